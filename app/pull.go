@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -18,7 +17,13 @@ type Pull struct {
 	Due          bool     // all subscriptions that are due (PULL-10)
 	Only         []string // with Due: only these subscriptions; nil means all
 	Subscriber   string
-	MaxBytes     int // limit for the whole output; 0 means inbox.DefaultMaxBytes (PULL-9)
+	// Also names more subscribers whose mail a pull with Due delivers, such as a role that
+	// the reader shares with others.
+	Also []string
+	// Wants reports whether a pull with Due delivers a subscription. Nil means all. It may
+	// be called under the write lock, and must not wait.
+	Wants    func(inbox.Subscription) bool `json:"-"`
+	MaxBytes int                           // limit for the whole output; 0 means inbox.DefaultMaxBytes (PULL-9)
 	// Limit is the most items of each subscription, where its rules allow more. 0 means that
 	// only the rules count. It does not change what select latest delivers (RPC-3).
 	Limit int64
@@ -225,49 +230,6 @@ func (p *pulling) plan(ctx context.Context, r storage.Reader, evaluate bool) (in
 		planner.Add(window)
 	}
 	return planner.Plan(), nil
-}
-
-// bound returns the bindings of the pull.
-func (p *pulling) bound(r storage.Reader) ([]inbox.BoundSubscription, error) {
-	if !p.pull.Due {
-		b, err := requireBound(r, p.pull.Subscription, p.pull.Subscriber)
-		if err != nil {
-			return nil, err
-		}
-		return []inbox.BoundSubscription{b}, usable(b.Subscription)
-	}
-	all, err := r.BoundBy(p.pull.Subscriber)
-	if err != nil {
-		return nil, err
-	}
-	if len(all) == 0 {
-		return nil, &domain.Error{
-			Code: domain.NotFound, Text: fmt.Sprintf("the subscriber %q has no subscription", p.pull.Subscriber),
-			Remedy: "bind it with tundish subscribe NAME --as " + p.pull.Subscriber,
-		}
-	}
-	due := inbox.DueOrder(all, p.now)
-	usables := due[:0]
-	for _, b := range due {
-		if p.pull.Only != nil && !slices.Contains(p.pull.Only, b.Subscription.Name) {
-			continue
-		}
-		if b.Subscription.Broken != "" {
-			p.skip(b.Subscription.Name, b.Subscription.Broken)
-			continue
-		}
-		usables = append(usables, b)
-	}
-	return usables, nil
-}
-
-func (p *pulling) skip(name, reason string) {
-	for _, s := range p.skipped {
-		if s.Subscription == name {
-			return
-		}
-	}
-	p.skipped = append(p.skipped, Skip{Subscription: name, Reason: reason})
 }
 
 func (p *pulling) window(ctx context.Context, r storage.Reader, b inbox.BoundSubscription, waiting int, evaluate bool) (inbox.Window, error) {

@@ -8,6 +8,7 @@ package agent
 func claudeCode() Host {
 	return Host{
 		Name: "claude-code", Title: "Claude Code", Proven: true, MaxBytes: Budget, Stdin: true, ReportsSubagents: true, Start: "claude", Environment: "CLAUDE_ENV_FILE",
+		Sessions: claudeSessions(),
 		Events: []Event{
 			{Name: "SessionStart", Form: Envelope, Opens: true, Hooked: true},
 			{Name: "UserPromptSubmit", Form: Envelope, Hooked: true},

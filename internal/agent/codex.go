@@ -25,6 +25,7 @@ import (
 func codex() Host {
 	return Host{
 		Name: "codex", Title: "Codex CLI", Proven: true, MaxBytes: Budget, Stdin: true, ReportsSubagents: true, Start: "codex",
+		Sessions: codexSessions(),
 		Events: []Event{
 			{Name: "SessionStart", Form: Envelope, Hooked: true},
 			{Name: "UserPromptSubmit", Form: Envelope, Hooked: true},

@@ -18,6 +18,7 @@ func copilot() Host {
 	}
 	return Host{
 		Name: "copilot", Title: "GitHub Copilot CLI", Proven: true, MaxBytes: Budget, Stdin: true, Start: "copilot",
+		Sessions: copilotSessions(),
 		Events: []Event{
 			{Name: "sessionStart", Form: Addition, Hooked: true},
 			{Name: "userPromptSubmitted", Form: Addition, Hooked: true},

@@ -7,6 +7,7 @@ import "github.com/tundish-go/tundish/internal/agent/edit"
 func gemini() Host {
 	return Host{
 		Name: "gemini", Title: "Gemini CLI", Proven: true, MaxBytes: Budget, Stdin: true, Start: "gemini",
+		Sessions: geminiSessions(),
 		Events: []Event{
 			{Name: "SessionStart", Form: Envelope, Hooked: true},
 			{Name: "BeforeAgent", Form: Envelope, Hooked: true},

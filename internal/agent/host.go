@@ -29,6 +29,8 @@ type Host struct {
 	Environment string
 	// ReportsSubagents says that standard input shows whether a subagent runs the hook.
 	ReportsSubagents bool
+	// Sessions says what the host tells about its sessions.
+	Sessions Sessions
 
 	// Where the hook is configured. The host text has none of this.
 

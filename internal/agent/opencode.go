@@ -9,6 +9,7 @@ func opencode() Host {
 	return Host{
 		Name: "opencode", Title: "opencode", Proven: true, MaxBytes: Budget, Stdin: true, ReportsSubagents: true,
 		Limit: "5000 ms", Start: "opencode",
+		Sessions: opencodeSessions(),
 		Events: []Event{
 			{Name: "chat.message", Form: Text, Hooked: true},
 			{Name: "tool.execute.after", Form: Text, Hooked: true},

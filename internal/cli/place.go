@@ -5,25 +5,42 @@ import (
 	"path/filepath"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/address"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // Place returns where hosts look for their files: in the home folder, or with project in
 // the repository of the working directory. Unlike the database, these files follow HOME.
 func (env *Env) Place(project bool) (agent.Place, error) {
-	home := env.Getenv("HOME")
-	if !filepath.IsAbs(home) {
-		var err error
-		if home, err = config.Home(); err != nil {
-			return agent.Place{}, err
-		}
+	home, err := env.hostsHome()
+	if err != nil {
+		return agent.Place{}, err
 	}
 	folder, err := os.Getwd()
 	if err != nil {
 		return agent.Place{}, &domain.Error{Code: domain.IO, Text: "the working directory is not known", Err: err}
 	}
 	return agent.Place{Home: home, Folder: projectRoot(folder), Project: project, Getenv: env.Getenv}, nil
+}
+
+func (env *Env) hostsHome() (string, error) {
+	if folder := env.Getenv("HOME"); filepath.IsAbs(folder) {
+		return folder, nil
+	}
+	return config.Home()
+}
+
+// Sessions returns the registry of the sessions that use the database: the one that was
+// opened last, or else that of the configuration.
+func (env *Env) Sessions() *session.Registry {
+	database := env.Database
+	if database == "" {
+		_, database, _ = env.Configuration() // the command reports that error when it opens the database
+	}
+	folder, _ := env.hostsHome() // without one, no session is recorded
+	return session.Open(folder, env.Local(database), address.Is(database))
 }
 
 // Served returns for whom a hook that init has installed reads the mail of this folder's

@@ -42,6 +42,9 @@ to agents' sessions.`,
 			if err := env.checkGlobals(cmd.Flags()); err != nil {
 				return err
 			}
+			if err := env.confine(cmd); err != nil {
+				return err
+			}
 			if err := env.defaultName(cmd.Flags()); err != nil {
 				return err
 			}

@@ -9,7 +9,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/wake"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // Glance is the state of an inbox in the order in which it matters.
@@ -40,7 +40,7 @@ const (
 // Agent is an agent and how mail wakes it.
 type Agent struct {
 	app.Agent
-	Wake wake.Agent
+	Wake session.Agent
 }
 
 // Queue is a queue and the subscribers that read it.
@@ -58,7 +58,7 @@ func Late(lag app.Lag) bool { return lag.Unread > 0 && lag.Age >= lateAfter }
 
 // Of arranges what a snapshot says. woken has the agents whose sessions mail wakes. Texts
 // are not escaped.
-func Of(all app.Overview, woken map[string]wake.Agent) Glance {
+func Of(all app.Overview, woken map[string]session.Agent) Glance {
 	var g Glance
 	for _, sub := range all.Subscriptions {
 		g.deadLetters(sub)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/wake"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // What needs somebody comes in the order of its weight, with a command that helps.
@@ -31,7 +31,7 @@ func TestSEE1_Needs(t *testing.T) {
 		Stopped: 1,
 	}
 	all.Agents = []app.Agent{{Name: "fixer"}, {Name: "planner"}}
-	g := Of(all, map[string]wake.Agent{"fixer": {Can: true, Today: 70, Tired: true}})
+	g := Of(all, map[string]session.Agent{"fixer": {Can: true, Today: 70, Tired: true}})
 	var needs []string
 	for _, n := range g.Needs {
 		needs = append(needs, n.Text+" > "+strings.Join(n.Do, " "))

@@ -7,7 +7,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/notes"
-	"github.com/tundish-go/tundish/internal/wake"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 type sendInput struct {
@@ -43,7 +43,7 @@ func (s *server) send(ctx context.Context, input sendInput) (out sentOutput, err
 	}
 	var sent app.Sent
 	if input.Wait > 0 {
-		defer wake.Ask(s.deps.Askers, who)()
+		defer session.Ask(s.deps.Askers, who)()
 	}
 	err = s.work(ctx, func(in *app.Inbox) error {
 		sent, err = in.Send(ctx, app.Send{From: who, To: input.To, Text: input.Text, Wait: input.Wait})
@@ -87,7 +87,7 @@ func (s *server) reply(ctx context.Context, input replyInput) (out sentOutput, e
 }
 
 // asks reports whether a command of an agent may wait for an answer.
-func (s *server) asks(who string) bool { return wake.Asks(s.deps.Askers, who) }
+func (s *server) asks(who string) bool { return session.Asks(s.deps.Askers, who) }
 
 type agentsInput struct{}
 
@@ -112,7 +112,7 @@ func (s *server) addAgents(to *sdk.Server) {
 		out := agentsOutput{Agents: []agentOf{}}
 		err := s.work(ctx, func(in *app.Inbox) error {
 			found, err := in.Agents(ctx)
-			woken, _ := wake.Agents(s.deps.Database, s.deps.Now()) // without it nobody can be woken, as far as is known
+			woken, _ := session.Agents(s.deps.Database, s.deps.Now()) // without it nobody can be woken, as far as is known
 			for _, a := range found {
 				out.Agents = append(out.Agents, agentOf{a.Name, a.Unread, a.Age, a.Leased, a.LastDelivery, woken[a.Name].Can})
 			}

@@ -10,7 +10,7 @@ import (
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/tundish-go/tundish/app"
-	"github.com/tundish-go/tundish/internal/wake"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // Rules: MSG-4.6, MSG-7.1
@@ -55,7 +55,7 @@ func (h *house) answerTo(text string) {
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
 	for until := time.Now().Add(time.Minute); time.Now().Before(until); <-tick.C {
-		asks := func(who string) bool { return wake.Asks(h.askers, who) }
+		asks := func(who string) bool { return session.Asks(h.askers, who) }
 		if _, err := h.inbox.Reply(context.Background(), app.Reply{Message: 1, Text: text, Asks: asks}); err == nil {
 			return
 		}

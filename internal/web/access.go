@@ -22,8 +22,8 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// session is how long a browser stays signed in.
-const session = 30 * 24 * time.Hour
+// cookieLife is how long a browser stays signed in.
+const cookieLife = 30 * 24 * time.Hour
 
 // guard knows who may see the page: who has a code that it printed, and then a cookie
 // (SEC-3).
@@ -105,7 +105,7 @@ func (g *guard) cookie(host string) *http.Cookie {
 		port = "80"
 	}
 	return &http.Cookie{
-		Name: "tundish-" + port, Value: g.ticket(g.now().Add(session).Unix()), Path: "/", MaxAge: int(session / time.Second),
+		Name: "tundish-" + port, Value: g.ticket(g.now().Add(cookieLife).Unix()), Path: "/", MaxAge: int(cookieLife / time.Second),
 		HttpOnly: true, SameSite: http.SameSiteStrictMode,
 	}
 }

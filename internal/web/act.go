@@ -14,7 +14,7 @@ import (
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/wake"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // maxForm is the longest form: a message whose every byte takes three.
@@ -119,7 +119,7 @@ func (s *server) reply(ctx context.Context, f form) error {
 		return err
 	}
 	_, err := s.Inbox.Reply(ctx, app.Reply{
-		Message: f.item, From: s.Person, Text: lines(f.Get("text")), Asks: func(who string) bool { return wake.Asks(s.Askers, who) },
+		Message: f.item, From: s.Person, Text: lines(f.Get("text")), Asks: func(who string) bool { return session.Asks(s.Askers, who) },
 	})
 	return err
 }

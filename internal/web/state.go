@@ -10,7 +10,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/internal/glance"
-	"github.com/tundish-go/tundish/internal/wake"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // pageWait is how long a page waits for the newest state. In a large database it then shows
@@ -146,7 +146,7 @@ func (s *server) readState(ctx context.Context) (*snapshot, error) {
 		return nil, err
 	}
 	now := s.Now()
-	woken, err := wake.Agents(s.Local, now)
+	woken, err := session.Agents(s.Local, now)
 	if err != nil {
 		return nil, err
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/cli/inboxcmd"
 	"github.com/tundish-go/tundish/internal/glance"
-	"github.com/tundish-go/tundish/internal/wake"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // Agents is tundish agents.
@@ -34,7 +34,7 @@ you.`,
 					return err
 				}
 				now := env.Clock.Now()
-				woken, err := wake.Agents(env.Local(env.Database), now)
+				woken, err := env.Sessions().Agents(now)
 				if err != nil {
 					return err
 				}
@@ -66,7 +66,7 @@ type agentJSON struct {
 	Wakes        int        `json:"wakes"` // today
 }
 
-func printAgent(env *cli.Env, a app.Agent, woken wake.Agent) {
+func printAgent(env *cli.Env, a app.Agent, woken session.Agent) {
 	line := agentJSON{Name: a.Name, Unread: a.Unread, Oldest: a.Age, Leased: a.Leased, CanWake: woken.Can, Wakes: woken.Today}
 	last := "never"
 	if a.LastDelivery != 0 {

@@ -7,13 +7,13 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/glance"
-	"github.com/tundish-go/tundish/internal/wake"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // sessions reports which sessions wait for mail, and how often each was woken today
 // (WAKE-6). It leaves out those that have ended.
 func (d *diagnosis) sessions() {
-	found, err := wake.Sessions(wake.Folder(d.env.Local(d.env.Database)))
+	found, err := d.env.Sessions().Wakeables()
 	if err != nil {
 		d.bad("wake", err.Error(), "")
 		return
@@ -26,7 +26,7 @@ func (d *diagnosis) sessions() {
 		times := s.Today(now)
 		waits := "waits for mail"
 		if !s.Waits {
-			if times == 0 || !wake.Runs(s.Process) {
+			if times == 0 || !session.Runs(s.Process) {
 				continue
 			}
 			waits = "does not wait now, as during a turn"

@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/recipes"
-	"github.com/tundish-go/tundish/internal/wake"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // Prime is tundish prime.
@@ -83,7 +83,7 @@ func primeAgent(ctx context.Context, env *cli.Env, who string, room int) error {
 	person, hearsBuilds := "", false
 	err := env.WithInbox(ctx, func(in *app.Inbox) error {
 		agents, err := in.Agents(ctx)
-		if people := wake.People(wake.Folder(env.Local(env.Database))); len(people) > 0 && people[0] != who {
+		if people := session.People(session.Folder(env.Local(env.Database))); len(people) > 0 && people[0] != who {
 			person = people[0]
 		}
 		for _, a := range agents {

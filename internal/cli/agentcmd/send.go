@@ -16,7 +16,7 @@ import (
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/cli/inboxcmd"
 	"github.com/tundish-go/tundish/internal/notes"
-	"github.com/tundish-go/tundish/internal/wake"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // Send is tundish send.
@@ -93,7 +93,7 @@ message.`,
 			if err != nil {
 				return err
 			}
-			request := app.Reply{Message: id, From: as, Asks: func(who string) bool { return wake.Asks(askers(env.Database), who) }}
+			request := app.Reply{Message: id, From: as, Asks: func(who string) bool { return session.Asks(askers(env.Database), who) }}
 			if request.Text, err = text(env, args[1:]); err != nil {
 				return err
 			}
@@ -150,7 +150,7 @@ func send(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Send) (a
 
 // awaited reports whether a session waits for the agent's mail, which may be its first.
 func awaited(env *cli.Env, who string) bool {
-	woken, _ := wake.Agents(env.Local(env.Database), env.Clock.Now()) // without it nobody can be woken, as far as is known
+	woken, _ := env.Sessions().Agents(env.Clock.Now()) // without it nobody can be woken, as far as is known
 	return woken[who].Can
 }
 
@@ -166,7 +166,7 @@ func askers(database string) string {
 	if address.Is(database) {
 		return ""
 	}
-	return wake.Folder(database)
+	return session.Folder(database)
 }
 
 // sendAndWait sends a question, waits for the answer and prints it (MSG-5).
@@ -181,7 +181,7 @@ func sendAndWait(ctx context.Context, env *cli.Env, request app.Send, wait strin
 	defer func() { release() }()
 	err := inboxcmd.WaitLoop(ctx, env, func(in *app.Inbox, _ bool) (next inboxcmd.Step, err error) {
 		if question.ID == 0 {
-			release = wake.Ask(askers(env.Database), request.From)
+			release = session.Ask(askers(env.Database), request.From)
 			question, err = send(context.WithoutCancel(ctx), env, in, request)
 			return inboxcmd.Rest, err
 		}

@@ -12,7 +12,6 @@ import (
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/glance"
-	"github.com/tundish-go/tundish/internal/wake"
 )
 
 // watchStatus shows the status on a terminal until a signal comes (SEE-1).
@@ -46,7 +45,7 @@ func overview(ctx context.Context, env *cli.Env, in *app.Inbox) (all app.Overvie
 		return all, g, err
 	}
 	now := env.Clock.Now()
-	woken, err := wake.Agents(env.Local(env.Database), now)
+	woken, err := env.Sessions().Agents(now)
 	if err != nil {
 		return all, g, err
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/stdio"
-	"github.com/tundish-go/tundish/internal/wake"
 )
 
 // wakeSession waits for mail, and wakes the session with it. It returns at once where
@@ -22,8 +22,8 @@ func wakeSession(ctx context.Context, env *cli.Env, host agent.Host, flags wakeF
 	if err != nil {
 		return err
 	}
-	folder, out := wake.Folder(env.Local(database)), env.Out
-	session := wake.Session{Host: host.Name, Subscriber: flags.as, Process: flags.process, ID: flags.session}
+	folder, out := session.Folder(env.Local(database)), env.Out
+	s := session.Wakeable{Host: host.Name, Subscriber: flags.as, Process: flags.process, ID: flags.session}
 	switch host.Name {
 	case "claude-code":
 		if !interactive(env) {
@@ -32,8 +32,8 @@ func wakeSession(ctx context.Context, env *cli.Env, host agent.Host, flags wakeF
 			}
 			return nil // claude -p would wait for its hooks
 		}
-		session.ID = env.Getenv("CLAUDE_CODE_SESSION_ID")
-		_, _ = fmt.Sscan(env.Getenv("CLAUDE_PID"), &session.Process)
+		s.ID = env.Getenv("CLAUDE_CODE_SESSION_ID")
+		_, _ = fmt.Sscan(env.Getenv("CLAUDE_PID"), &s.Process)
 		// The agent reads standard error: nothing but mail may be there.
 		out = &stdio.Output{File: env.Stderr}
 		restore, err := mute(env)
@@ -46,19 +46,19 @@ func wakeSession(ctx context.Context, env *cli.Env, host agent.Host, flags wakeF
 			return startForCodex(env, folder)
 		}
 	}
-	if session.Process == 0 {
-		session.Process = os.Getppid()
+	if s.Process == 0 {
+		s.Process = os.Getppid()
 	}
-	registration, ok, err := wake.Register(folder, session)
+	registration, ok, err := session.Register(folder, s)
 	if err != nil || !ok {
 		return err
 	}
-	waiter := &wake.Waiter{Registration: registration, Only: flags.only, Every: every, Now: env.Clock.Now, Sleep: time.Sleep}
+	waiter := &session.Waiter{Registration: registration, Only: flags.only, Every: every, Now: env.Clock.Now, Sleep: time.Sleep}
 	if host.Name == "codex" {
 		notifyCodex(waiter, flags.transcript)
 		return waitToWake(ctx, env, waiter, true)
 	}
-	waiter.HostRuns = func() bool { return wake.Runs(session.Process) && out.HasReader() }
+	waiter.HostRuns = func() bool { return session.Runs(s.Process) && out.HasReader() }
 	waiter.Wake = func(ctx context.Context, in *app.Inbox) (bool, error) {
 		pulled, err := in.Pull(ctx, wakePull(env, host, flags.as), out)
 		return pulled.Delivered > 0, err
@@ -85,7 +85,7 @@ func mute(env *cli.Env) (restore func(), err error) {
 
 // waitToWake waits until the session was woken. With stays, it continues for as long as
 // the host runs.
-func waitToWake(ctx context.Context, env *cli.Env, waiter *wake.Waiter, stays bool) error {
+func waitToWake(ctx context.Context, env *cli.Env, waiter *session.Waiter, stays bool) error {
 	woke := false
 	look := func(in *app.Inbox, reopened bool) (Step, error) {
 		if reopened && !env.Absent(ctx) {
@@ -93,10 +93,10 @@ func waitToWake(ctx context.Context, env *cli.Env, waiter *wake.Waiter, stays bo
 		}
 		next, err := waiter.Look(ctx, in, reopened)
 		switch {
-		case next == wake.Soon:
+		case next == session.Soon:
 			return Soon, err
-		case next == wake.Left, next == wake.Woke && !stays:
-			woke = next == wake.Woke
+		case next == session.Left, next == session.Woke && !stays:
+			woke = next == session.Woke
 			return Done, err
 		}
 		return Rest, err
@@ -119,27 +119,27 @@ func wakePull(env *cli.Env, host agent.Host, who string) app.Pull {
 // startForCodex starts a process that waits for the mail of a session of Codex, since
 // Codex waits for its hooks. The process ends with the one that the user sees.
 func startForCodex(env *cli.Env, folder string) error {
-	told := wake.ReadCodex(&boundedInput{file: env.Stdin, left: hookInputBytes, until: time.Now().Add(hookInputTime)})
+	told := session.ReadCodex(&boundedInput{file: env.Stdin, left: hookInputBytes, until: time.Now().Add(hookInputTime)})
 	if told.Session == "" {
 		return nil
 	}
-	waits, err := wake.Sessions(folder)
+	waits, err := session.Wakeables(folder)
 	if err != nil {
 		return err
 	}
-	process, ok := wake.Codex(os.Getpid(), told.Folder, waits)
+	process, ok := session.Codex(os.Getpid(), told.Folder, waits)
 	if !ok {
 		return nil
 	}
 	more := []string{"--process", fmt.Sprint(process), "--session", told.Session, "--transcript", told.Transcript}
-	return wake.Detach(append(env.Args[:len(env.Args):len(env.Args)], more...))
+	return session.Detach(append(env.Args[:len(env.Args):len(env.Args)], more...))
 }
 
 // notifyCodex lets a waiter send notices to a session of Codex when it is idle.
-func notifyCodex(waiter *wake.Waiter, transcript string) {
-	waiter.HostRuns = func() bool { return wake.Runs(waiter.Process) }
-	waiter.Idle = func() bool { return wake.CodexIdle(transcript, time.Now()) }
+func notifyCodex(waiter *session.Waiter, transcript string) {
+	waiter.HostRuns = func() bool { return session.Runs(waiter.Process) }
+	waiter.Idle = func() bool { return session.CodexIdle(transcript, time.Now()) }
 	waiter.Wake = func(ctx context.Context, _ *app.Inbox) (bool, error) {
-		return wake.NotifyCodex(ctx, waiter.Registration)
+		return session.NotifyCodex(ctx, waiter.Registration)
 	}
 }

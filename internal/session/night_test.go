@@ -1,4 +1,4 @@
-package wake
+package session
 
 import (
 	"bytes"
@@ -65,7 +65,7 @@ func (n *night) publish(queue, text string) {
 // waiter is a new process for the session, with the memory of the one before.
 func (n *night) waiter(folder string) *Waiter {
 	n.Helper()
-	r, ok, err := Register(folder, Session{Host: "claude-code", Subscriber: "fixer", Process: 1})
+	r, ok, err := Register(folder, Wakeable{Host: "claude-code", Subscriber: "fixer", Process: 1})
 	n.must(err)
 	if !ok {
 		n.Fatal("another process waits for the session")

@@ -1,6 +1,6 @@
 //go:build !linux && !darwin
 
-package wake
+package session
 
 import (
 	"errors"

@@ -1,4 +1,4 @@
-package wake
+package session
 
 import (
 	"os"
@@ -19,15 +19,15 @@ func TestWAKE7_WhoSitsAtCodex(t *testing.T) {
 		return process{id: 30, parent: parent, args: []string{"/bin/sh", "-c", "codex"}}
 	}
 	hook := process{id: 31, parent: 30, args: []string{"/opt/tundish", "wake", "codex"}}
-	waits := func(ids ...int) (all []Session) {
+	waits := func(ids ...int) (all []Wakeable) {
 		for _, id := range ids {
-			all = append(all, Session{Process: id, Waits: true})
+			all = append(all, Wakeable{Process: id, Waits: true})
 		}
 		return all
 	}
 	for name, c := range map[string]struct {
 		all   []process
-		waits []Session
+		waits []Wakeable
 		want  int
 	}{
 		"one session":             {[]process{codex(10, folder), server, shell(20), hook}, nil, 10},

@@ -1,4 +1,4 @@
-package wake
+package session
 
 import (
 	"encoding/json"
@@ -13,8 +13,8 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// Session is a session of an agent's host that mail can wake.
-type Session struct {
+// Wakeable is a session of an agent's host that mail can wake.
+type Wakeable struct {
 	Host       string  `json:"host"` // as in pull --hook
 	Subscriber string  `json:"subscriber"`
 	Process    int     `json:"process"` // of the host
@@ -26,12 +26,12 @@ type Session struct {
 }
 
 // Today counts the wake-ups since local midnight.
-func (s Session) Today(now time.Time) int {
+func (s Wakeable) Today(now time.Time) int {
 	return s.Since(time.Date(now.Year(), now.Month(), now.Day(), 0, 0, 0, 0, now.Location()))
 }
 
 // Since counts the wake-ups since a time.
-func (s Session) Since(begin time.Time) int {
+func (s Wakeable) Since(begin time.Time) int {
 	n := 0
 	for _, at := range s.Woken {
 		if at >= begin.UnixMilli() {
@@ -47,11 +47,11 @@ func Folder(database string) string { return database + "-wake" }
 const ending = ".json"
 
 // name returns the name of the session's file. Two agents may share a process of a host.
-func (s Session) name() string { return fmt.Sprintf("%d-%s%s", s.Process, s.Subscriber, ending) }
+func (s Wakeable) name() string { return fmt.Sprintf("%d-%s%s", s.Process, s.Subscriber, ending) }
 
 // Sessions returns the sessions in a folder, ordered by the names of their files. If the
 // folder does not exist, there are none, and neither if it belongs to another user.
-func Sessions(folder string) ([]Session, error) {
+func Wakeables(folder string) ([]Wakeable, error) {
 	entries, err := os.ReadDir(folder)
 	if err != nil {
 		if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) {
@@ -59,7 +59,7 @@ func Sessions(folder string) ([]Session, error) {
 		}
 		return nil, &domain.Error{Code: domain.IO, Text: "the sessions cannot be listed", Err: err}
 	}
-	var sessions []Session
+	var sessions []Wakeable
 	for _, entry := range entries {
 		if !strings.HasSuffix(entry.Name(), ending) {
 			continue
@@ -71,7 +71,7 @@ func Sessions(folder string) ([]Session, error) {
 	return sessions, nil
 }
 
-func readSession(path string) (s Session, ok bool) {
+func readSession(path string) (s Wakeable, ok bool) {
 	file, err := os.Open(path)
 	if err != nil {
 		return s, false
@@ -84,7 +84,7 @@ func readSession(path string) (s Session, ok bool) {
 
 // Registration makes this process the waiter of a session until it ends.
 type Registration struct {
-	Session
+	Wakeable
 	file *os.File
 }
 
@@ -94,7 +94,7 @@ const takeover = 5 * time.Second
 // Register makes this process the waiter of a session. Ok is false if another process is
 // its waiter. A host shows one session at a time, so Register ends the waiter of an
 // earlier session of the same process.
-func Register(folder string, s Session) (r *Registration, ok bool, err error) {
+func Register(folder string, s Wakeable) (r *Registration, ok bool, err error) {
 	if err := os.MkdirAll(folder, 0o700); err != nil {
 		return nil, false, registerError(err)
 	}
@@ -111,11 +111,11 @@ func Register(folder string, s Session) (r *Registration, ok bool, err error) {
 			_ = file.Close()
 			return nil, false, registerError(err)
 		}
-		var before Session
+		var before Wakeable
 		_ = json.NewDecoder(file).Decode(&before) // a new file is empty
 		if locked && isAt(file, path) {
 			s.Woken = before.Woken
-			r := &Registration{Session: s, file: file}
+			r := &Registration{Wakeable: s, file: file}
 			return r, true, r.write()
 		}
 		other := holder(file)
@@ -160,7 +160,7 @@ func (r *Registration) Remember(at time.Time) error {
 // write changes the file in place, because the lock belongs to the file. A reader sees
 // one whole object. The end of the old one may follow it.
 func (r *Registration) write() error {
-	text, err := json.Marshal(r.Session)
+	text, err := json.Marshal(r.Wakeable)
 	if err == nil {
 		_, err = r.file.WriteAt(append(text, '\n'), 0)
 	}

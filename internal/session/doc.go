@@ -5,4 +5,4 @@
 // the host. Waiter decides when to wake the session. A Registration sees to it that
 // there is one waiter for a session, and remembers the wake-ups. Sessions reads what
 // all of them remember.
-package wake
+package session

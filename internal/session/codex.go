@@ -1,4 +1,4 @@
-package wake
+package session
 
 import (
 	"bytes"
@@ -28,11 +28,11 @@ type process struct {
 // Codex runs hooks in a server that serves all sessions and outlives them. So the user's
 // process can only be guessed: it has a terminal, works in the folder, and belongs to no
 // other session in waits.
-func Codex(from int, folder string, waits []Session) (id int, ok bool) {
+func Codex(from int, folder string, waits []Wakeable) (id int, ok bool) {
 	return codexOf(processes(), from, folder, waits)
 }
 
-func codexOf(all []process, from int, folder string, waits []Session) (id int, ok bool) {
+func codexOf(all []process, from int, folder string, waits []Wakeable) (id int, ok bool) {
 	host := ancestor(all, from)
 	if host.interactive() {
 		return host.id, true
@@ -41,7 +41,7 @@ func codexOf(all []process, from int, folder string, waits []Session) (id int, o
 		return 0, false
 	}
 	free := func(p process) bool {
-		return !slices.ContainsFunc(waits, func(s Session) bool { return s.Waits && s.Process == p.id })
+		return !slices.ContainsFunc(waits, func(s Wakeable) bool { return s.Waits && s.Process == p.id })
 	}
 	all = slices.DeleteFunc(all, func(p process) bool { return !p.interactive() || p.folder != "" && !same(p.folder, folder) })
 	if i := slices.IndexFunc(all, free); i >= 0 {

@@ -1,0 +1,77 @@
+package app
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// bound returns the bindings of the pull.
+func (p *pulling) bound(r storage.Reader) ([]inbox.BoundSubscription, error) {
+	if !p.pull.Due {
+		b, err := requireBound(r, p.pull.Subscription, p.pull.Subscriber)
+		if err != nil {
+			return nil, err
+		}
+		return []inbox.BoundSubscription{b}, usable(b.Subscription)
+	}
+	all, err := boundByAny(r, p.pull.Subscriber, p.pull.Also)
+	if err != nil {
+		return nil, err
+	}
+	if len(all) == 0 {
+		return nil, &domain.Error{
+			Code: domain.NotFound, Text: fmt.Sprintf("the subscriber %q has no subscription", p.pull.Subscriber),
+			Remedy: "bind it with tundish subscribe NAME --as " + p.pull.Subscriber,
+		}
+	}
+	if p.pull.Wants != nil {
+		all = slices.DeleteFunc(all, func(b inbox.BoundSubscription) bool { return !p.pull.Wants(b.Subscription) })
+	}
+	due := inbox.DueOrder(all, p.now)
+	usables := due[:0]
+	for _, b := range due {
+		if p.pull.Only != nil && !slices.Contains(p.pull.Only, b.Subscription.Name) {
+			continue
+		}
+		if b.Subscription.Broken != "" {
+			p.skip(b.Subscription.Name, b.Subscription.Broken)
+			continue
+		}
+		usables = append(usables, b)
+	}
+	return usables, nil
+}
+
+func (p *pulling) skip(name, reason string) {
+	for _, s := range p.skipped {
+		if s.Subscription == name {
+			return
+		}
+	}
+	p.skipped = append(p.skipped, Skip{Subscription: name, Reason: reason})
+}
+
+// boundByAny returns the bindings of several subscribers. A subscription that more than one
+// of them reads is in the list once, for the first of them.
+func boundByAny(r storage.Reader, first string, others []string) ([]inbox.BoundSubscription, error) {
+	all, err := r.BoundBy(first)
+	if err != nil {
+		return nil, err
+	}
+	for _, subscriber := range others {
+		more, err := r.BoundBy(subscriber)
+		if err != nil {
+			return nil, err
+		}
+		for _, b := range more {
+			if !slices.ContainsFunc(all, func(a inbox.BoundSubscription) bool { return a.Subscription.Name == b.Subscription.Name }) {
+				all = append(all, b)
+			}
+		}
+	}
+	return all, nil
+}
