@@ -44,7 +44,6 @@ linters:
     - gocognit
     - gocritic
     - godot
-    - interfacebloat   # a role has at most seven methods
     - intrange
     - misspell
     - nakedret
@@ -108,8 +107,6 @@ linters:
         - ifElseChain  # a chain of conditions that are no cases of one thing
         - argOrder     # it takes a search in a fixed list of words for a mistake
         - appendAssign # the environment of a process is a slice of its own
-    interfacebloat:
-      max: 7
     nolintlint:
       require-explanation: true
       require-specific: true

@@ -156,7 +156,7 @@ check-vet:
 # in which goroutines of ours share memory, and not their long tests with one goroutine.
 # The driver without cgo runs the same tests as the one with it. SQLite in C is not checked
 # for races, and is compiled quickly there.
-RACE := /(adapters/(deliver_.*|internal/(httpsend|sqlstore)|jq|memory|postgres.*|sqlite_cgo)|app.*|internal/(loopback|mcpserver|stdio|web|webhooks))$$
+RACE := /(adapters/(deliver_.*|internal/(httpsend|sqlstore)|jq|memory|postgres.*|sqlite_cgo)|app.*|internal/(cli|cli/outboxcmd|(lib/)?(loopback|stdio|watch)|mcpserver|service|session|web|webhooks))$$
 LONG := TestSTO4_STO5_Faults|TestPULL15_EveryEvaluationEnds|TestPULL15_HostileOutcomes
 
 # Tests keep their files in memory, if programs run there and 3 GB are free: a disk takes a
@@ -227,13 +227,15 @@ axe: $(PEERS)/node_modules/axe-core ## check that everybody can use the web page
 $(PEERS)/node_modules/axe-core:
 	npm install --prefix $(PEERS) --no-fund --no-audit --ignore-scripts axe-core@4.14.1
 
-# Real hosts of agents. HOSTS may name a folder that holds them already, ONLY a part
-# of the table such as codex or claude-code/Stop, and with RECORD=1 what the hooks
-# are told becomes the fixtures of their tests.
+# Real hosts of agents. HOSTS may name a folder that holds them already, ONLY a test such
+# as TestPage or a part of the table such as codex or claude-code/Stop. With RECORD=1,
+# what the hooks are told becomes the fixtures of their tests.
 HOSTS ?= $(CURDIR)/$(BIN)/hosts
 ONLY  ?= .
 
-HOST_claude-code     := @anthropic-ai/claude-code@2.1.349
+HOST_TESTS = $(if $(filter . Test%,$(ONLY)),,TestHosts/)$(ONLY)
+
+HOST_claude-code     := @anthropic-ai/claude-code@2.1.358
 HOST_codex           := @openai/codex@0.177.3
 HOST_gemini          := @google/gemini-cli@0.72.0
 HOST_copilot         := @github/copilot@1.0.102
@@ -244,7 +246,7 @@ HOST_gaff            := gaffr==0.1.4
 .PHONY: hosts
 hosts: build $(addprefix $(HOSTS)/,$(addsuffix /node_modules,claude-code codex gemini copilot opencode opencode-plugin) gaff/bin/gaff) ## run agents in real hosts, which npm and pip install into bin/hosts, and print where mail reached the model
 	TUNDISH_HOSTS=$(HOSTS) TUNDISH_HOSTS_RECORD=$(RECORD) TUNDISH_PROGRAM=$(CURDIR)/$(BIN)/tundish \
-		$(TEST) -count=1 -timeout 2h -v -run 'TestHosts/$(ONLY)|TestControl|TestTwoAgents|TestNewcomer|TestPage' ./internal/hosttest
+		$(TEST) -count=1 -timeout 2h -v -run '$(HOST_TESTS)' ./internal/hosttest
 
 $(HOSTS)/%/node_modules:
 	npm install --prefix $(HOSTS)/$* --no-fund --no-audit --ignore-scripts $(HOST_$*)

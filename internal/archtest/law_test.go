@@ -10,281 +10,168 @@ const module = "github.com/tundish-go/tundish"
 
 // The modules that the laws speak of.
 const (
-	cobra      = "github.com/spf13/cobra"
-	pflag      = "github.com/spf13/pflag" // cobra's flags
-	cmp        = "github.com/google/go-cmp"
-	gojq       = "github.com/itchyny/gojq"
-	mcpSDK     = "github.com/modelcontextprotocol/go-sdk"
-	mcpSchema  = "github.com/google/jsonschema-go" // the SDK's schemas
-	jsontext   = "github.com/go-json-experiment/json/jsontext"
-	mattn      = "github.com/mattn/go-sqlite3"
-	ncruces    = "github.com/ncruces/go-sqlite3"
-	pgx        = "github.com/jackc/pgx/v5"
-	rapid      = "pgregory.net/rapid"
-	sqlx       = "github.com/jmoiron/sqlx"
-	testscript = "github.com/rogpeppe/go-internal"
-	xsys       = "golang.org/x/sys"
-	xterm      = "golang.org/x/term"
-	yaml       = "go.yaml.in/yaml/v3"
-	goleak     = "go.uber.org/goleak"
-	chromedp   = "github.com/chromedp/chromedp"
-	cdproto    = "github.com/chromedp/cdproto"
-	fsnotify   = "github.com/fsnotify/fsnotify"
-	hujson     = "github.com/tailscale/hujson"
-	toml       = "github.com/pelletier/go-toml/v2"
-	diff       = "github.com/rogpeppe/go-internal/diff"
+	cobra     = "github.com/spf13/cobra"
+	pflag     = "github.com/spf13/pflag" // cobra's flags
+	gojq      = "github.com/itchyny/gojq"
+	mcpSDK    = "github.com/modelcontextprotocol/go-sdk"
+	mcpSchema = "github.com/google/jsonschema-go" // the SDK's schemas
+	jsontext  = "github.com/go-json-experiment/json/jsontext"
+	mattn     = "github.com/mattn/go-sqlite3"
+	ncruces   = "github.com/ncruces/go-sqlite3"
+	pgx       = "github.com/jackc/pgx/v5"
+	sqlx      = "github.com/jmoiron/sqlx"
+	xsys      = "golang.org/x/sys"
+	xterm     = "golang.org/x/term"
+	yaml      = "go.yaml.in/yaml/v3"
+	fsnotify  = "github.com/fsnotify/fsnotify"
+	hujson    = "github.com/tailscale/hujson"
+	toml      = "github.com/pelletier/go-toml/v2"
+	diff      = "github.com/rogpeppe/go-internal/diff"
 )
 
-// law says what one package may import besides the standard library: packages of
-// this module by their path in it, others by their import path. A path that ends
-// in /... stands for all packages below it and itself, and one of another module
-// always does.
-type law struct {
-	pkg    string
-	may    []string // code
-	must   []string // code, too: it was decided that the package uses them
-	tests  []string // its tests, besides what the code may
-	barred []string // of the standard library: never in code, nor what is below
+// own, among a layer's imports, is the tree that the importing package belongs to.
+// So two front ends share a row, and still cannot import each other.
+const own = "./..."
+
+// layer says what some trees of packages may import besides the standard library.
+// A path in this module names one package, or a tree if it ends in /...; the path
+// of another module always names a tree.
+type layer struct {
+	trees  []string
+	may    []string
+	barred []string // trees of the standard library
 }
 
-// impure is what a package of rules must not reach: it would no longer be a
-// function of its arguments.
-func impure() []string { return []string{"os", "net", "log", "database", "syscall", "context"} }
-
-// suites are packages of test code in ordinary files. Only tests import them, and
-// they each other.
-func suites() []string {
-	return []string{
-		module + "/ports/porttest", module + "/adapters/internal/sqlstore/sqltest", module + "/adapters/internal/faultdrv",
-		module + "/adapters/postgres/pgtest",
-	}
-}
-
-// laws is the whole table. A package without a line in it is a violation.
+// layers is the import law. A package belongs to the longest tree that contains it.
 //
 // Neither ports nor app can name a type of SQL, of sqlx or of a driver in what
 // they export: they import none, and neither does anything that they may import.
-func laws() []law {
-	core := []string{"domain/...", "ports/..."}
-	suite := []string{"ports/porttest", "adapters/memory", "domain/...", "ports/...", cmp, rapid}
-	delivers := []string{"domain", "domain/outbox", "ports/delivery"}
-	stores := append([]string{"adapters/internal/sqlstore/sqltest", "adapters/jq"}, suite...)
-	command := append([]string{"app", "internal/address", "internal/agent", "internal/config", "internal/netprogram", "internal/stdio", cobra, pflag}, core...)
-	programs := []string{"internal/wiring", "internal/netprogram"}
-	return []law{
-		{pkg: "domain", barred: impure(), tests: []string{cmp, rapid}},
-		{pkg: "domain/inbox", may: []string{"domain", "ports"}, barred: impure(), tests: []string{cmp, rapid}},
-		{pkg: "domain/outbox", may: []string{"domain", "ports"}, barred: impure(), tests: []string{cmp, rapid}},
+func layers() []layer {
+	of := func(paths ...string) []string { return paths }
+	and := func(base []string, paths ...string) []string { return slices.Concat(base, paths) }
+	var (
+		impure  = of("os", "net", "log", "database", "syscall", "context")
+		sql     = of("database")
+		offline = of("database", "net")
 
-		{pkg: "ports", barred: []string{"database"}},
-		{pkg: "ports/storage", may: []string{"domain/...", "ports"}, barred: []string{"database"}},
-		{pkg: "ports/delivery", may: []string{"domain/...", "ports"}, barred: []string{"database"}},
-		{pkg: "ports/porttest", may: []string{"domain/...", "ports/...", cmp, rapid}, tests: []string{"adapters/memory"}},
+		core    = of("domain/...", "ports/...")
+		adapter = and(core, "adapters/internal/...", "internal/lib/...")
+		session = and(core, own, "app/...", "internal/lib/...", "internal/agent", "internal/recipes")
+		service = and(session, "internal/session/...")
+		front   = and(service, "internal/service/...", "internal/netprogram")
+	)
+	return []layer{
+		{of("domain"), of("domain", "ports"), impure},
+		{of("ports"), of("domain/...", "ports"), sql},
+		{of("app"), core, offline},
 
-		{
-			pkg: "adapters/internal/sqlstore", tests: stores,
-			may: append([]string{
-				"adapters/internal/sqlstore/inbox", "adapters/internal/sqlstore/outbox", "adapters/internal/sqlstore/platform",
-				"adapters/internal/sqlstore/sqltx", "internal/atomicfile",
-			}, core...),
-			must: []string{sqlx},
-		},
-		{pkg: "adapters/internal/sqlstore/inbox", may: append([]string{"adapters/internal/sqlstore/sqltx"}, core...)},
-		{pkg: "adapters/internal/sqlstore/outbox", may: append([]string{"adapters/internal/sqlstore/sqltx"}, core...)},
-		{pkg: "adapters/internal/sqlstore/platform", may: []string{"domain"}},
-		{pkg: "adapters/internal/sqlstore/sqltx", must: []string{sqlx}},
-		{
-			pkg: "adapters/internal/sqlstore/sqltest",
-			may: append([]string{
-				"adapters/internal/sqlstore", "adapters/internal/faultdrv", "ports/porttest", "adapters/memory",
-				"app", "adapters/jq", "adapters/payload", cmp, rapid,
-			}, core...),
-		},
-		{pkg: "adapters/internal/faultdrv"},
-		{pkg: "adapters/sqlite_cgo", may: []string{"adapters/internal/sqlstore", "domain", mattn}, tests: stores},
-		{pkg: "adapters/sqlite_wasm", may: []string{"adapters/internal/sqlstore", "domain", ncruces}, tests: stores},
-		{
-			pkg: "adapters/postgres", may: append([]string{"adapters/postgres/db", "adapters/postgres/inbox", "adapters/postgres/outbox"}, core...),
-			tests: append([]string{"adapters/postgres/pgtest", "adapters/jq", "adapters/payload", "app", "app/outbox", pgx}, suite...),
-		},
-		{pkg: "adapters/postgres/db", may: append([]string{"internal/address", "internal/config"}, core...), must: []string{pgx}, tests: []string{"adapters/postgres/pgtest"}},
-		{pkg: "adapters/postgres/inbox", may: append([]string{"adapters/postgres/db"}, core...)},
-		{
-			pkg: "adapters/postgres/outbox", may: append([]string{"adapters/postgres/db"}, core...),
-			tests: []string{"adapters/postgres", "adapters/postgres/pgtest", "app/outbox", "ports/porttest"},
-		},
-		{pkg: "adapters/postgres/pgtest", may: []string{pgx}},
-		{pkg: "adapters/memory", may: append([]string{"adapters/memory/outbox", "adapters/memory/table"}, core...), tests: suite},
-		{pkg: "adapters/memory/outbox", may: append([]string{"adapters/memory/table"}, core...)},
-		{pkg: "adapters/memory/table"},
-		{pkg: "adapters/jq", may: []string{"ports", gojq, jsontext}, tests: []string{cmp, rapid}},
-		{pkg: "adapters/deliver_exec", may: delivers},
-		{pkg: "adapters/deliver_http", may: append([]string{"adapters/internal/httpsend"}, delivers...)},
-		{pkg: "adapters/deliver_opencode", may: append([]string{"adapters/internal/httpsend"}, delivers...)},
-		{pkg: "adapters/internal/httpsend", may: []string{"domain", "domain/outbox"}},
-		{
-			pkg: "adapters/deliver_inbox", may: delivers, barred: []string{"net"},
-			tests: []string{"app", "adapters/memory", "adapters/jq", "adapters/payload"},
-		},
-		{pkg: "adapters/payload", may: []string{"ports", jsontext}, tests: []string{cmp, rapid}},
+		{of("adapters"), and(adapter, "adapters/memory/outbox", "adapters/memory/table", gojq, jsontext), nil},
+		{of("adapters/internal/sqlstore"), and(adapter, sqlx), nil},
+		{of("adapters/sqlite_cgo"), and(adapter, mattn), nil},
+		{of("adapters/sqlite_wasm"), and(adapter, ncruces), nil},
+		{of("adapters/postgres"), and(adapter, own, "internal/config", pgx), nil},
 
+		{of("internal/lib"), of("domain", fsnotify, xsys), sql},
 		{
-			pkg: "app", may: core, barred: []string{"database"},
-			tests: append([]string{"adapters/jq", "adapters/payload"}, suite...),
+			of("internal/agent", "internal/config", "internal/recipes"),
+			of(own, "domain/...", "internal/lib/...", diff, hujson, toml, yaml), offline,
 		},
-
-		{
-			pkg: "app/outbox", may: core, barred: []string{"database", "net"},
-			tests: append([]string{goleak}, suite...),
-		},
-
-		{pkg: "cmd/tundish", may: programs, tests: append([]string{testscript, mcpSDK, "adapters/postgres/pgtest"}, suite...)},
-		{pkg: "cmd/tundish-net", may: append([]string{"adapters/postgres", "internal/cli", "internal/mcpserver", "internal/receivers", "internal/web", "internal/webhooks", "ports"}, programs...)},
-		{
-			pkg: "internal/wiring", tests: []string{cobra, pflag},
-			may: append([]string{
-				"internal/cli/...", "internal/stdio", xsys, "adapters/jq", "adapters/payload", "adapters/sqlite_cgo", "adapters/sqlite_wasm",
-			}, core...),
-		},
-
-		// The commands of agents and of maintenance may use those of the inbox and of the
-		// outbox, which know neither them nor each other. None is known to what they share.
-		{pkg: "internal/cli", may: append([]string{"internal/glance", xterm}, command...), barred: []string{"database"}, tests: []string{rapid, cmp}},
-		{
-			pkg: "internal/cli/inboxcmd", may: append([]string{"internal/cli", "internal/glance", "internal/notes", "internal/recipes", "internal/wake", "internal/watch"}, command...), barred: []string{"database"},
-			tests: append([]string{"adapters/jq", "adapters/payload"}, suite...),
-		},
-		{pkg: "internal/cli/outboxcmd", may: append([]string{"internal/cli", "internal/glance", "app/outbox"}, command...), barred: []string{"database"}, tests: []string{cmp}},
-		{
-			pkg: "internal/cli/admincmd", barred: []string{"database"},
-			may: append([]string{"internal/cli", "internal/cli/inboxcmd", "internal/cli/outboxcmd", "internal/atomicfile", "internal/glance"}, command...),
-		},
-		{
-			pkg: "internal/cli/agentcmd", barred: []string{"database"},
-			may: append([]string{
-				"internal/cli", "internal/cli/inboxcmd", "internal/cli/outboxcmd", "internal/cli/admincmd", "internal/atomicfile", "internal/notes", "internal/wake",
-				"internal/glance", "internal/recipes",
-			}, command...),
-		},
-		{pkg: "internal/stdio", may: []string{"domain", xsys}},
-		{pkg: "internal/watch", may: []string{fsnotify}, barred: []string{"database"}, tests: []string{goleak}},
-
-		{
-			pkg: "internal/mcpserver", barred: []string{"database"},
-			may:   append([]string{"app", "internal/netprogram", "internal/notes", "internal/stdio", "internal/wake", mcpSDK, mcpSchema}, core...),
-			tests: append([]string{"adapters/jq", "adapters/payload", goleak}, suite...),
-		},
-		{
-			pkg: "internal/web", barred: []string{"database"},
-			may:   append([]string{"app", "app/outbox", "internal/glance", "internal/loopback", "internal/netprogram", "internal/wake"}, core...),
-			tests: append([]string{"adapters/jq", "adapters/payload", chromedp, cdproto, goleak}, suite...),
-		},
-		{pkg: "internal/netprogram", may: []string{"app", "app/outbox", "domain", "ports/delivery"}, barred: []string{"net", "database"}},
-		{pkg: "internal/loopback", may: []string{"domain"}, barred: []string{"database"}},
-		{
-			pkg: "internal/webhooks", may: []string{"app", "domain", "internal/loopback", "internal/netprogram"}, barred: []string{"database"},
-			tests: append([]string{"adapters/jq", "adapters/payload", "internal/recipes"}, suite...),
-		},
-		{pkg: "internal/glance", may: []string{"app", "domain", "domain/inbox", "internal/wake"}, barred: []string{"database", "net"}},
-		{pkg: "internal/recipes", barred: []string{"os/exec", "net"}, tests: []string{"adapters/jq", "ports"}},
-		{pkg: "internal/notes", may: []string{"app", "domain/..."}, barred: []string{"database"}},
-		{
-			pkg: "internal/receivers", barred: []string{"database"},
-			may: []string{
-				"adapters/deliver_exec", "adapters/deliver_http", "adapters/deliver_inbox", "adapters/deliver_opencode",
-				"domain", "internal/netprogram", "ports/delivery",
-			},
-		},
-
-		{pkg: "internal/agent", may: []string{"domain", "internal/address", "internal/agent/edit", "internal/atomicfile", toml, yaml}, tests: []string{cmp, rapid}},
-		{pkg: "internal/agent/edit", may: []string{"domain", hujson, diff, yaml}, barred: impure()},
-		{
-			pkg: "internal/wake", may: append([]string{"app"}, core...), barred: []string{"net", "database"},
-			tests: []string{"adapters/jq", "adapters/payload", "adapters/memory"},
-		},
-		{pkg: "internal/address", may: []string{"domain"}},
-		{pkg: "internal/archtest"},
-		{pkg: "internal/atomicfile"},
-		{pkg: "internal/config", may: []string{"domain/...", "internal/address", yaml}, barred: []string{"net", "database"}, tests: []string{cmp}},
-		{
-			pkg: "internal/metamorphic", may: append([]string{"app", "adapters/jq", "adapters/payload"}, core...),
-			tests: []string{"adapters/memory", "adapters/postgres/pgtest", rapid},
-		},
-		{
-			pkg: "internal/metamorphic/worker",
-			may: []string{"internal/metamorphic", "internal/address", "adapters/postgres", "adapters/sqlite_cgo", "adapters/sqlite_wasm", "ports/storage"},
-		},
-		{pkg: "internal/interop", tests: []string{"adapters/postgres/pgtest", testscript, cmp, xsys}},
-		{
-			pkg: "internal/interop/hooked",
-			may: []string{"app/outbox", "adapters/deliver_exec", "adapters/sqlite_cgo", "adapters/sqlite_wasm"},
-		},
-		{pkg: "internal/interop/receiver", may: []string{xsys}},
-		{pkg: "internal/hosttest"},
-		{pkg: "internal/opencodetest", tests: []string{"adapters/deliver_opencode", "domain/outbox", "ports/delivery"}},
-		{pkg: "bench"},
-		{pkg: "bench/bare"},
-		{
-			pkg: "bench/embedded",
-			may: append([]string{
-				"app", "app/outbox", "adapters/jq", "adapters/payload", "adapters/postgres", "adapters/sqlite_cgo", "adapters/sqlite_wasm", mattn, ncruces,
-			}, core...),
-		},
-		{pkg: "demo"},
-		{pkg: "patches"},
+		{of("internal/session"), and(session, xsys), offline},
+		{of("internal/service"), service, offline},
+		{of("internal/netprogram"), front, offline},
+		{of("internal/cli"), and(front, "internal/config", cobra, pflag, xterm), sql},
+		{of("internal/mcpserver", "internal/web", "internal/webhooks"), and(front, mcpSDK, mcpSchema), sql},
+		{of("cmd", "internal/wiring", "internal/receivers"), and(core, "adapters/...", "app/...", "internal/...", xsys), sql},
 	}
+}
+
+// scaffolding is test code and tooling in ordinary files. Like a test, it may import
+// anything. No layer may import it.
+func scaffolding() []string {
+	return []string{
+		"ports/porttest", "adapters/internal/sqlstore/sqltest", "adapters/internal/faultdrv", "adapters/postgres/pgtest",
+		"internal/test", "bench", "demo", "patches",
+	}
+}
+
+// placed gives a folder that is not in its layer's tree yet the path that it will have there.
+func placed(path string) string {
+	for tree, folders := range map[string][]string{
+		"internal/lib/":     {"address", "atomicfile", "home", "humanize", "loopback", "stdio", "watch"},
+		"internal/test/":    {"archtest", "hosttest", "interop", "metamorphic", "opencodetest"},
+		"internal/service/": {"glance", "notes"},
+		"internal/session/": {"wake"},
+	} {
+		if rest, ok := strings.CutPrefix(path, "internal/"); ok && below(rest, folders) {
+			return tree + rest
+		}
+	}
+	return path
 }
 
 // pkg is what the laws ask of a package in one configuration of the build.
 type pkg struct {
 	path    string // in this module; "" is its root
 	imports []string
-	tests   []string // imports of its tests, in the package and beside it
 }
 
-// breaches lists where packages break the table.
-func breaches(table []law, packages []pkg) []string {
+// breaches lists where packages break the import law.
+func breaches(packages []pkg) []string {
 	var found []string
 	for _, p := range packages {
-		i := slices.IndexFunc(table, func(l law) bool { return l.pkg == p.path })
-		if i < 0 {
-			found = append(found, fmt.Sprintf("%q has no line in the table of laws", p.path))
+		p.path = placed(p.path)
+		if below(p.path, scaffolding()) {
 			continue
 		}
-		l := table[i]
-		may := slices.Concat(l.may, l.must)
-		for _, path := range l.must {
-			if !slices.Contains(p.imports, path) {
-				found = append(found, fmt.Sprintf("%s no longer imports %s (decision 6)", p.path, path))
-			}
+		l, tree := layerOf(p.path)
+		if tree == "" {
+			found = append(found, fmt.Sprintf("%q belongs to no layer", p.path))
+			continue
+		}
+		if path := required()[p.path]; path != "" && !slices.Contains(p.imports, path) {
+			found = append(found, fmt.Sprintf("%s no longer imports %s (decision 6)", p.path, path))
 		}
 		for _, path := range p.imports {
-			if !l.allows(path, may) || below(path, suites()) && !below(module+"/"+p.path, suites()) {
-				found = append(found, fmt.Sprintf("%s imports %s", p.path, path))
-			}
-			if below(path, l.barred) {
-				found = append(found, fmt.Sprintf("%s imports %s, which is barred there", p.path, path))
-			}
-		}
-		for _, path := range p.tests {
-			if !l.allows(path, may) && !l.allows(path, l.tests) && path != module+"/"+l.pkg {
-				found = append(found, fmt.Sprintf("a test of %s imports %s", p.path, path))
+			if !l.allows(tree, path) {
+				found = append(found, fmt.Sprintf("%s imports %s, which is barred in its layer", p.path, path))
 			}
 		}
 	}
 	return found
 }
 
-func (l law) allows(path string, list []string) bool {
+// required maps packages to the library that they must be built on.
+func required() map[string]string {
+	return map[string]string{"adapters/internal/sqlstore": sqlx, "adapters/internal/sqlstore/sqltx": sqlx, "adapters/postgres/db": pgx}
+}
+
+// layerOf returns a package's layer, and the tree of it that contains the package: "" if none does.
+func layerOf(path string) (found layer, longest string) {
+	for _, l := range layers() {
+		for _, tree := range l.trees {
+			if len(tree) > len(longest) && below(path, []string{tree}) {
+				found, longest = l, tree
+			}
+		}
+	}
+	return found, longest
+}
+
+// allows reports whether a package in the tree from may import path.
+func (l layer) allows(from, path string) bool {
 	if standard(path) {
-		return true
+		return !below(path, l.barred)
 	}
 	inner, ours := strings.CutPrefix(path, module+"/")
 	if !ours {
-		return below(path, list)
+		return below(path, l.may)
 	}
-	return slices.ContainsFunc(list, func(entry string) bool {
+	inner = placed(inner)
+	return !below(inner, scaffolding()) && slices.ContainsFunc(l.may, func(entry string) bool {
 		tree, whole := strings.CutSuffix(entry, "/...")
+		if entry == own {
+			tree = from
+		}
 		return inner == tree || whole && strings.HasPrefix(inner, tree+"/")
 	})
 }

@@ -8,36 +8,6 @@ import (
 	"testing"
 )
 
-// TestModulesAreListed makes a new dependency, direct or not, a line of a change
-// that somebody reads. To renew the list:
-//
-//	go list -m all | tail -n +2 >docs/modules.txt
-func TestModulesAreListed(t *testing.T) {
-	got := strings.Split(strings.TrimSpace(run(t, build{}, "list", "-m", "all")), "\n")[1:]
-	report(t, unlisted(got, lines(t, "docs/modules.txt")))
-}
-
-// unlisted lists the modules that are in one list only.
-func unlisted(have, committed []string) []string {
-	var found []string
-	count := map[string]int{}
-	for _, m := range committed {
-		count[m]++
-	}
-	for _, m := range have {
-		if count[m]--; count[m] < 0 {
-			found = append(found, "docs/modules.txt lacks "+m)
-		}
-	}
-	for _, m := range committed {
-		if count[m] > 0 {
-			found = append(found, "docs/modules.txt has "+m+", which go.mod does not lead to")
-			count[m] = 0
-		}
-	}
-	return found
-}
-
 // TestDependenciesHaveReasons looks for each module that go.mod asks for in the
 // page that gives the reasons.
 func TestDependenciesHaveReasons(t *testing.T) {

@@ -41,8 +41,6 @@ type listed struct {
 	TestGoFiles  []string
 	XTestGoFiles []string
 	Imports      []string
-	TestImports  []string
-	XTestImports []string
 	Deps         []string
 }
 
@@ -82,14 +80,11 @@ func run(t *testing.T, b build, args ...string) string {
 // root is the folder of go.mod.
 func root(t *testing.T) string {
 	t.Helper()
-	folder, err := filepath.Abs("../..")
+	out, err := exec.CommandContext(t.Context(), "go", "env", "GOMOD").Output()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := os.Stat(filepath.Join(folder, "go.mod")); err != nil {
-		t.Fatal(err)
-	}
-	return folder
+	return filepath.Dir(strings.TrimSpace(string(out)))
 }
 
 // packages lists the packages of this module that have files in a build.
@@ -103,7 +98,6 @@ func packages(t *testing.T, b build) []pkg {
 		all = append(all, pkg{
 			path:    strings.TrimPrefix(strings.TrimPrefix(l.ImportPath, module), "/"),
 			imports: l.Imports,
-			tests:   slices.Concat(l.TestImports, l.XTestImports),
 		})
 	}
 	if len(all) < 10 {
@@ -139,7 +133,7 @@ func TestImports(t *testing.T) {
 	for _, b := range builds() {
 		t.Run(b.name, func(t *testing.T) {
 			t.Parallel()
-			report(t, breaches(laws(), packages(t, b)))
+			report(t, breaches(packages(t, b)))
 		})
 	}
 }

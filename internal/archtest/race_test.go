@@ -27,13 +27,23 @@ func unchecked(files []source, checked *regexp.Regexp) []string {
 			continue
 		}
 		ast.Inspect(file, func(n ast.Node) bool {
-			if _, ok := n.(*ast.GoStmt); ok {
+			if startsGoroutine(n) {
 				found = append(found, s.path+" starts a goroutine, and RACE in the Makefile does not name its package")
 			}
 			return true
 		})
 	}
 	return found
+}
+
+// startsGoroutine reports whether n is a go statement, or a call such as wg.Go(f).
+func startsGoroutine(n ast.Node) bool {
+	if call, ok := n.(*ast.CallExpr); ok {
+		method, ok := call.Fun.(*ast.SelectorExpr)
+		return ok && method.Sel.Name == "Go"
+	}
+	_, ok := n.(*ast.GoStmt)
+	return ok
 }
 
 func TestGoroutinesAreChecked(t *testing.T) {

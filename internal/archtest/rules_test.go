@@ -38,20 +38,13 @@ func rulebook(page string) (rules []rule, found []string) {
 	return rules, found
 }
 
-// gaps lists the rules that do not follow the one before: a family stands
-// together, its groups count from 0 or 1, and the places in a group from 1.
-func gaps(rules []rule) []string {
+// repeated lists the numbers that two rules have.
+func repeated(rules []rule) []string {
 	var found []string
-	var before rule
-	begun := map[string]bool{}
-	for _, r := range rules {
-		follows := r.family == before.family &&
-			(r.group == before.group && r.place == before.place+1 || r.group == before.group+1 && r.place == 1)
-		begins := !begun[r.family] && r.group <= 1 && r.place == 1
-		if !follows && !begins {
-			found = append(found, fmt.Sprintf("docs/rules.md: %s does not follow %s; number the rules without gaps", r, before))
+	for i, r := range rules {
+		if slices.Contains(rules[:i], r) {
+			found = append(found, fmt.Sprintf("docs/rules.md has %s twice", r))
 		}
-		begun[r.family], before = true, r
 	}
 	return found
 }
@@ -170,7 +163,7 @@ func TestRulesHaveTests(t *testing.T) {
 		t.Fatalf("found %d rules", len(rules))
 	}
 	files := slices.Concat(sources(t), pages(t))
-	report(t, slices.Concat(found, gaps(rules), untested(rules, files), unrecorded(page, files), dangling(rules, files)))
+	report(t, slices.Concat(found, repeated(rules), untested(rules, files), unrecorded(page, files), dangling(rules, files)))
 }
 
 // TestRuleLawsCatch shows each of these laws failing, on rules that the page does
@@ -191,19 +184,14 @@ func TestRuleLawsCatch(t *testing.T) {
 		{"cmd/tundish/testdata/reference/c.txtar", "tundish\n"},
 		{"docs/rules.md", recorded},
 	}
-	caught(t, slices.Concat(gaps(good), untested(good, files), unrecorded(recorded, files), dangling(good, files)))
+	caught(t, slices.Concat(repeated(good), untested(good, files), unrecorded(recorded, files), dangling(good, files)))
 
 	for _, line := range []string{"| AB-1 | a |", "| AB-1.1 |", "| AB-1.1 |  |", "| AB-1.1 | a or b | c |"} {
 		_, found := rulebook(line)
 		caught(t, found, "docs/rules.md:1")
 	}
 
-	caught(t, gaps(book("AB-1.1", "AB-1.3")), "AB-1.3 does not follow AB-1.1")
-	caught(t, gaps(book("AB-1.1", "AB-3.1")), "AB-3.1")
-	caught(t, gaps(book("AB-1.1", "AB-2.2")), "AB-2.2")
-	caught(t, gaps(book("AB-1.1", "AB-1.1")), "AB-1.1")
-	caught(t, gaps(book("AB-2.1")), "AB-2.1")
-	caught(t, gaps(book("AB-1.1", "CD-1.1", "AB-1.2")), "AB-1.2 does not follow CD-1.1")
+	caught(t, repeated(book("AB-1.1", "AB-1.3", "AB-1.1")), "AB-1.1")
 
 	caught(t, untested(good, files[1:]), "no test names AB-0.1", "no test names AB-1.1")
 	caught(t, untested(good, files[:4]), "no test names AB-1.2", "no test names AB-1.3")

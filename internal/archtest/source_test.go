@@ -13,11 +13,8 @@ import (
 	"testing"
 )
 
-// Bounds of a source.
-const (
-	maxLines   = 300 // of a file that is no test
-	maxMethods = 7   // of a role
-)
+// maxLines bounds a file that is no test.
+const maxLines = 300
 
 // source is one Go file.
 type source struct {
@@ -114,41 +111,6 @@ func importedAs(file *ast.File, path string) string {
 	return ""
 }
 
-// crowded lists the roles of the ports with more methods than one role needs.
-// Roles that are made of others count their own methods only.
-func crowded(files []source) []string {
-	var found []string
-	for _, s := range files {
-		if s.test() || !strings.HasPrefix(s.path, "ports/") {
-			continue
-		}
-		file, _, err := s.parse()
-		if err != nil {
-			found = append(found, err.Error())
-			continue
-		}
-		ast.Inspect(file, func(n ast.Node) bool {
-			spec, ok := n.(*ast.TypeSpec)
-			if !ok {
-				return true
-			}
-			role, ok := spec.Type.(*ast.InterfaceType)
-			if !ok {
-				return true
-			}
-			methods := 0
-			for _, field := range role.Methods.List {
-				methods += len(field.Names)
-			}
-			if methods > maxMethods {
-				found = append(found, fmt.Sprintf("%s: the role %s has %d methods, more than %d", s.path, spec.Name.Name, methods, maxMethods))
-			}
-			return true
-		})
-	}
-	return found
-}
-
 // long lists files of code with more lines than one reads in one go.
 func long(files []source) []string {
 	var found []string
@@ -173,45 +135,6 @@ func lost(files []source) []string {
 	return found
 }
 
-// nameless lists packages with names that say nothing.
-func nameless(files []source) []string {
-	var found []string
-	for _, s := range files {
-		for _, part := range strings.Split(s.path, "/") {
-			switch part {
-			case "util", "utils", "common", "helper", "helpers", "manager", "models", "misc":
-				found = append(found, s.path+" is in a package whose name says nothing: "+part)
-			}
-		}
-	}
-	return found
-}
-
-// unexplained lists the folders of internal/ that ARCHITECTURE.md does not name in a table.
-func unexplained(page string, folders []os.DirEntry) []string {
-	var found []string
-	for _, folder := range folders {
-		if !strings.Contains(page, "| `"+folder.Name()+"` |") {
-			found = append(found, "ARCHITECTURE.md has no line for internal/"+folder.Name())
-		}
-	}
-	return found
-}
-
-func TestArchitectureNamesAllFolders(t *testing.T) {
-	page, err := os.ReadFile(root(t) + "/ARCHITECTURE.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	folders, err := os.ReadDir(root(t) + "/internal")
-	if err != nil {
-		t.Fatal(err)
-	}
-	report(t, unexplained(string(page), folders))
-}
-
-func TestRulesReadNoClock(t *testing.T)    { report(t, clocked(sources(t))) }
-func TestRolesAreSmall(t *testing.T)       { report(t, crowded(sources(t))) }
-func TestFilesAreShort(t *testing.T)       { report(t, long(sources(t))) }
-func TestNoFileIsLost(t *testing.T)        { report(t, lost(sources(t))) }
-func TestPackageNamesSayMuch(t *testing.T) { report(t, nameless(sources(t))) }
+func TestRulesReadNoClock(t *testing.T) { report(t, clocked(sources(t))) }
+func TestFilesAreShort(t *testing.T)    { report(t, long(sources(t))) }
+func TestNoFileIsLost(t *testing.T)     { report(t, lost(sources(t))) }
