@@ -10,7 +10,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/glance"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
 // PrintResult prints a result as JSON if --json was given, and otherwise as text.
@@ -66,7 +66,7 @@ func (env *Env) clockTimes(to *os.File, text string) string {
 		if err != nil {
 			return found
 		}
-		return words[1] + glance.Clock(at, env.Clock.Now())
+		return words[1] + humanize.Clock(at, env.Clock.Now())
 	})
 }
 

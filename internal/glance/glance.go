@@ -9,6 +9,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/session"
 )
 
@@ -86,7 +87,7 @@ func Of(all app.Overview, woken map[string]session.Agent) Glance {
 		g.queue(q, readers[q.Queue])
 	}
 	if all.Stopped > 0 {
-		g.need([]string{"outbox", "list"}, "%s of the outbox in error; the list says what happened", Count(all.Stopped, "prompt"))
+		g.need([]string{"outbox", "list"}, "%s of the outbox in error; the list says what happened", humanize.Count(all.Stopped, "prompt"))
 		g.last().About = OutboxNeed
 	}
 	return g
@@ -103,7 +104,7 @@ func (g *Glance) last() *Need { return &g.Needs[len(g.Needs)-1] }
 func (g *Glance) deadLetters(sub app.SubscriptionStatus) {
 	if sub.Parked > 0 {
 		g.need([]string{"list", sub.Queue, "--parked", "--subscription", sub.Subscription},
-			"%s of %s failed on every attempt", Count(sub.Parked, "item"), sub.Subscription)
+			"%s of %s failed on every attempt", humanize.Count(sub.Parked, "item"), sub.Subscription)
 		g.last().Queue = sub.Queue
 	}
 }
@@ -131,7 +132,7 @@ func (g *Glance) unread(sub app.SubscriptionStatus) {
 		}
 		if Late(lag) {
 			g.need([]string{"pull", sub.Subscription, "--as", lag.Subscriber, "--peek"},
-				"%s read %s; the oldest waits for %s", who, itemsOf(sub, lag.Unread), Span(lag.Age))
+				"%s read %s; the oldest waits for %s", who, itemsOf(sub, lag.Unread), humanize.Span(lag.Age))
 			g.last().Agent = lag.Subscriber
 		}
 		if sub.Share == inbox.One {
@@ -142,9 +143,9 @@ func (g *Glance) unread(sub app.SubscriptionStatus) {
 
 func itemsOf(sub app.SubscriptionStatus, n int64) string {
 	if inbox.MailboxOwner(sub.Queue) != "" {
-		return Count(n, "message")
+		return humanize.Count(n, "message")
 	}
-	return Count(n, "item") + " of " + sub.Subscription
+	return humanize.Count(n, "item") + " of " + sub.Subscription
 }
 
 // queue adds a queue, and says so if nobody reads it.
@@ -156,7 +157,7 @@ func (g *Glance) queue(q app.QueueStatus, readers []string) {
 	row := Queue{QueueStatus: q, Readers: slices.Compact(readers)}
 	if len(row.Readers) == 0 && q.Items > 0 {
 		name := cmp.Or(inbox.FitName(q.Queue, inbox.MaxNameBytes), "NAME")
-		g.need([]string{"subscribe", name, "--as", "WHO", "--queue", q.Queue}, "nobody reads the queue %s (%s)", q.Queue, Count(q.Items, "item"))
+		g.need([]string{"subscribe", name, "--as", "WHO", "--queue", q.Queue}, "nobody reads the queue %s (%s)", q.Queue, humanize.Count(q.Items, "item"))
 		g.last().About, g.last().Queue = QueueNeed, q.Queue
 		g.last().Or = []string{"purge", q.Queue} // its name may be mistyped
 	}

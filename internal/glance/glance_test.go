@@ -8,6 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/session"
 )
 
@@ -67,7 +68,7 @@ func TestSEE2_Times(t *testing.T) {
 		20 * 86400: {"in 20 days", "Jan 6 2027 10:43"},
 	} {
 		at := now.Unix() + seconds
-		if got := [2]string{Distance(at, now.Unix()), Clock(at, now)}; got != want {
+		if got := [2]string{humanize.Distance(at, now.Unix()), humanize.Clock(at, now)}; got != want {
 			t.Errorf("%d seconds: %q, want %q", seconds, got, want)
 		}
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/glance"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
 // queueData is what the page of a queue, and a search through all of them, show.
@@ -164,12 +164,12 @@ func happened(story app.Story, now time.Time) (all []event) {
 		all = append(all, event{At: ack.At, Text: "acked in " + ack.Subscription + " by", Who: ack.Owner, Note: ack.Note})
 	}
 	for _, l := range story.Leases {
-		tries := glance.Count(l.Attempts, "attempt")
+		tries := humanize.Count(l.Attempts, "attempt")
 		switch {
 		case l.Parked:
 			all = append(all, event{At: l.Until, Text: "parked in " + l.Subscription + " after " + tries + ", as a dead letter", Lease: &l})
 		case l.Held(now.Unix()):
-			all = append(all, event{At: l.Granted, Text: "leased to " + l.Owner + " in " + l.Subscription + " (" + tries + "), until " + glance.Clock(l.Until, now), Lease: &l})
+			all = append(all, event{At: l.Granted, Text: "leased to " + l.Owner + " in " + l.Subscription + " (" + tries + "), until " + humanize.Clock(l.Until, now), Lease: &l})
 		default:
 			all = append(all, event{At: l.Granted, Text: "given back in " + l.Subscription + " after " + tries})
 		}

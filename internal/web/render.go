@@ -13,7 +13,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/glance"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
 // page is what every template gets.
@@ -157,10 +157,10 @@ func blank(command string) string {
 // functions are what templates call.
 func functions(now func() time.Time) template.FuncMap {
 	return template.FuncMap{
-		"span":    glance.Span,
-		"count":   func(n any, thing string) string { return glance.Count(number(n), thing) },
-		"clock":   func(at int64) string { return glance.Clock(at, now()) },
-		"ago":     func(at int64) string { return glance.Distance(at, now().Unix()) },
+		"span":    humanize.Span,
+		"count":   func(n any, thing string) string { return humanize.Count(number(n), thing) },
+		"clock":   func(at int64) string { return humanize.Clock(at, now()) },
+		"ago":     func(at int64) string { return humanize.Distance(at, now().Unix()) },
 		"exact":   func(at int64) string { return time.Unix(at, 0).In(now().Location()).Format("2006-01-02 15:04:05 MST") },
 		"clean":   inbox.Strip,
 		"summary": summary,

@@ -7,7 +7,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/cli"
-	"github.com/tundish-go/tundish/internal/glance"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -40,7 +40,7 @@ only with --force. An interrupted backup leaves no file.`,
 					return err
 				}
 				env.PrintResult(backupJSON{path, done.Items, done.Bytes}, "backed up %s in %s to %s\n",
-					glance.Count(done.Items, "item"), glance.Count(done.Bytes, "byte"), path)
+					humanize.Count(done.Items, "item"), humanize.Count(done.Bytes, "byte"), path)
 				return nil
 			})
 		},

@@ -9,7 +9,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
-	"github.com/tundish-go/tundish/internal/glance"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
 // Delete is tundish delete.
@@ -53,10 +53,10 @@ its file. That takes about as long as copying the file.`,
 }
 
 func printDeleted(env *cli.Env, d app.Deleted) {
-	bindings := glance.Count(int64(len(d.Subscribers)), "binding")
+	bindings := humanize.Count(int64(len(d.Subscribers)), "binding")
 	if len(d.Subscribers) > 0 {
 		bindings += " (" + strings.Join(d.Subscribers, ", ") + ")"
 	}
 	env.PrintResult(d, "deleted %s: %s, %s, %s, %s\n", d.Subscription, bindings,
-		glance.Count(d.Acks, "ack"), glance.Count(d.Leases, "lease"), glance.Count(d.Shown, "shown mark"))
+		humanize.Count(d.Acks, "ack"), humanize.Count(d.Leases, "lease"), humanize.Count(d.Shown, "shown mark"))
 }

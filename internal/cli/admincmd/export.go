@@ -10,7 +10,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/cli/inboxcmd"
-	"github.com/tundish-go/tundish/internal/glance"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
 type exportFlags struct {
@@ -105,7 +105,7 @@ func exportTo(ctx context.Context, env *cli.Env, flags exportFlags, path string)
 		noteSkipped(env, done)
 		noteNothing(ctx, env, in, flags.queue, done)
 		env.PrintResult(exportedJSON{path, done.Subscriptions, done.Items, done.Scheduled, int64(len(done.Skipped))},
-			"exported %s, %s%s to %s\n", glance.Count(done.Items, "item"), glance.Count(done.Subscriptions, "subscription"), scheduled(done.Scheduled), path)
+			"exported %s, %s%s to %s\n", humanize.Count(done.Items, "item"), humanize.Count(done.Subscriptions, "subscription"), scheduled(done.Scheduled), path)
 		return nil
 	})
 }

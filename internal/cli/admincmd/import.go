@@ -11,7 +11,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/cli"
-	"github.com/tundish-go/tundish/internal/glance"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
 // Import is tundish import.
@@ -51,8 +51,8 @@ func importFrom(ctx context.Context, env *cli.Env, in *app.Inbox, source io.Read
 		if err != nil {
 			return err
 		}
-		env.PrintResult(done, "imported %s, %s, %s%s\n", glance.Count(done.Items, "item"),
-			glance.Count(done.Subscriptions, "subscription"), glance.Count(done.Bindings, "binding"), scheduled(done.Scheduled))
+		env.PrintResult(done, "imported %s, %s, %s%s\n", humanize.Count(done.Items, "item"),
+			humanize.Count(done.Subscriptions, "subscription"), humanize.Count(done.Bindings, "binding"), scheduled(done.Scheduled))
 		return nil
 	}
 	done, err := in.ImportItems(ctx, source)
@@ -61,16 +61,16 @@ func importFrom(ctx context.Context, env *cli.Env, in *app.Inbox, source io.Read
 		if done.Items > 0 {
 			under = " under new ids"
 		}
-		env.PrintResult(done, "published %s%s\n", glance.Count(done.Items, "item"), under)
+		env.PrintResult(done, "published %s%s\n", humanize.Count(done.Items, "item"), under)
 	}
 	if done.Expired > 0 {
-		env.Note("%s left out: expired", glance.Count(done.Expired, "item"))
+		env.Note("%s left out: expired", humanize.Count(done.Expired, "item"))
 	}
 	if done.Waiting > 0 {
-		env.Note("%s left out: --items publishes no scheduled items", glance.Count(done.Waiting, "scheduled item"))
+		env.Note("%s left out: --items publishes no scheduled items", humanize.Count(done.Waiting, "scheduled item"))
 	}
 	if err != nil && done.Items > 0 {
-		return &domain.Error{Code: domain.CodeOf(err), Text: "stopped after " + glance.Count(done.Items, "stored item"), Err: err}
+		return &domain.Error{Code: domain.CodeOf(err), Text: "stopped after " + humanize.Count(done.Items, "stored item"), Err: err}
 	}
 	return err
 }

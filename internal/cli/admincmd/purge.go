@@ -14,7 +14,7 @@ import (
 	"github.com/tundish-go/tundish/internal/address"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/cli/inboxcmd"
-	"github.com/tundish-go/tundish/internal/glance"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
 type purgeFlags struct {
@@ -106,7 +106,7 @@ func planPurge(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Pur
 	}
 	unread := append([]app.Unread{}, plan.Unread...)
 	lines := fmt.Sprintf("would purge %s: %s, %s%s\n", domain.Escape(request.Queue),
-		glance.Count(plan.Items, "item"), glance.Count(plan.Bytes, "byte"), scheduled(plan.Scheduled))
+		humanize.Count(plan.Items, "item"), humanize.Count(plan.Bytes, "byte"), scheduled(plan.Scheduled))
 	for _, u := range plan.Unread {
 		lines += fmt.Sprintf("%s\t%s\tunread=%d\tleased=%d\n", u.Subscription, cmp.Or(u.Subscriber, "-"), u.Items, u.Leased)
 	}
@@ -138,7 +138,7 @@ func purge(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Purge, 
 			return nil // the note says it all
 		}
 		env.PrintResult(purgedJSON{Queue: request.Queue, Items: done.Items, Scheduled: done.Scheduled},
-			"purged %s: %s%s\n", domain.Escape(request.Queue), glance.Count(done.Items, "item"), scheduled(done.Scheduled))
+			"purged %s: %s%s\n", domain.Escape(request.Queue), humanize.Count(done.Items, "item"), scheduled(done.Scheduled))
 		if address.Is(env.Database) && done != (app.Purged{}) {
 			env.Note("the server's log, its replicas and its backups may still hold what was purged")
 		}
@@ -162,7 +162,7 @@ func purgeQuestion(queue string, plan app.PurgePlan) string {
 	if len(readers) > 0 {
 		unread = " (" + strings.Join(readers, ", ") + ")"
 	}
-	return fmt.Sprintf("purge %s%s of %s%s?", glance.Count(plan.Items, "item"), scheduled(plan.Scheduled), queue, unread)
+	return fmt.Sprintf("purge %s%s of %s%s?", humanize.Count(plan.Items, "item"), scheduled(plan.Scheduled), queue, unread)
 }
 
 // scheduled returns the number of scheduled messages as the end of a sentence, or "".

@@ -7,7 +7,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/cli"
-	"github.com/tundish-go/tundish/internal/glance"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -53,7 +53,7 @@ finds out whether they arrived.`,
 				if err != nil {
 					return err
 				}
-				env.PrintResult(restoredJSON{path, done.Items, done.Kept, done.Held}, "restored %s from %s\n", glance.Count(done.Items, "item"), path)
+				env.PrintResult(restoredJSON{path, done.Items, done.Kept, done.Held}, "restored %s from %s\n", humanize.Count(done.Items, "item"), path)
 				if done.Damaged {
 					env.Note("the damaged database is kept in %q; items that were published after the backup are only there", done.Kept)
 				} else if done.Kept != "" {
@@ -61,7 +61,7 @@ finds out whether they arrived.`,
 				}
 				if done.Held > 0 {
 					env.Note("%s of the outbox parked, because prompts may have been sent after the backup; see tundish outbox list",
-						glance.Count(done.Held, "workspace"))
+						humanize.Count(done.Held, "workspace"))
 				}
 				return nil
 			})

@@ -8,7 +8,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/address"
 	"github.com/tundish-go/tundish/internal/cli"
-	"github.com/tundish-go/tundish/internal/glance"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -38,7 +38,7 @@ reads for more than five seconds, the command says so and exits 1.`,
 				if err != nil {
 					return err
 				}
-				env.PrintResult(done, "%s before, %s after\n", glance.Count(done.Before, "byte"), glance.Count(done.After, "byte"))
+				env.PrintResult(done, "%s before, %s after\n", humanize.Count(done.Before, "byte"), humanize.Count(done.After, "byte"))
 				return nil
 			})
 		},

@@ -14,7 +14,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/address"
 	"github.com/tundish-go/tundish/internal/cli"
-	"github.com/tundish-go/tundish/internal/glance"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/stdio"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -100,7 +100,7 @@ func addLine(ctx context.Context, env *cli.Env, in *app.Inbox, message app.Messa
 	}
 	if n := len(b.preamble); n > 0 {
 		b.preamble = nil
-		env.Note("skipped %s before the first JSON document", glance.Count(int64(n), "line"))
+		env.Note("skipped %s before the first JSON document", humanize.Count(int64(n), "line"))
 	}
 	if len(b.drafts) == 0 {
 		b.first = number

@@ -12,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/glance"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
 // watchStatus shows the status on a terminal until a signal comes (SEE-1).
@@ -115,10 +116,10 @@ func AgentTable(env *cli.Env, agents []glance.Agent, now time.Time) cli.Table {
 	for _, a := range agents {
 		oldest, last := "", "never"
 		if a.Unread > 0 {
-			oldest = glance.Short(a.Age)
+			oldest = humanize.Short(a.Age)
 		}
 		if a.LastDelivery != 0 {
-			last = glance.Short(now.Unix()-a.LastDelivery) + " ago"
+			last = humanize.Short(now.Unix()-a.LastDelivery) + " ago"
 		}
 		t.Rows = append(t.Rows, []string{a.Name, number(a.Unread), oldest, number(a.Leased), last, listening(a, you), strconv.Itoa(a.Wake.Today)})
 	}
@@ -143,7 +144,7 @@ func queueTable(queues []glance.Queue, now int64) cli.Table {
 	for _, q := range queues {
 		scheduled := ""
 		if q.Scheduled > 0 {
-			scheduled = number(q.Scheduled) + ", next " + glance.Distance(q.NextAt, now)
+			scheduled = number(q.Scheduled) + ", next " + humanize.Distance(q.NextAt, now)
 		}
 		t.Rows = append(t.Rows, []string{domain.Escape(q.Queue), number(q.Items), scheduled, strings.Join(q.Readers, ", ")})
 	}
@@ -157,7 +158,7 @@ func subscriptionTable(bindings []app.BindingStatus, now int64) cli.Table {
 	}
 	for _, b := range bindings {
 		t.Rows = append(t.Rows, []string{
-			b.Subscription, b.Subscriber, domain.Escape(b.Queue), number(b.Cursor), number(b.Unread), glance.Distance(max(b.NextAt, now), now),
+			b.Subscription, b.Subscriber, domain.Escape(b.Queue), number(b.Cursor), number(b.Unread), humanize.Distance(max(b.NextAt, now), now),
 			number(b.Counts.Dropped), number(b.Counts.Errors), number(b.Counts.Parked), statusError(b),
 		})
 	}
@@ -177,11 +178,11 @@ func leaseTable(subs []app.SubscriptionStatus, now time.Time) cli.Table {
 	}
 	for _, sub := range subs {
 		for _, l := range sub.Leases {
-			add(l, l.Owner, glance.Clock(l.Until, now))
+			add(l, l.Owner, humanize.Clock(l.Until, now))
 		}
 		more(sub, sub.Leased, len(sub.Leases), "leases")
 		for _, l := range sub.ParkedItems {
-			add(l, "", "failed "+glance.Distance(l.Until, now.Unix()))
+			add(l, "", "failed "+humanize.Distance(l.Until, now.Unix()))
 		}
 		more(sub, sub.Parked, len(sub.ParkedItems), "failed")
 	}

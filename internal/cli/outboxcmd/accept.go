@@ -13,7 +13,7 @@ import (
 	rules "github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
-	"github.com/tundish-go/tundish/internal/glance"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
 type acceptFlags struct{ id, user, model string }
@@ -107,7 +107,7 @@ func fullLane(env *cli.Env, asked outbox.Entry) error {
 	}
 	return fullLaneError{&domain.Error{
 		Text: fmt.Sprintf("session %q of workspace %q already has %s, the limit of outbox.cap",
-			domain.Shorten(asked.SessionID), domain.Shorten(asked.WorkspaceID), glance.Count(int64(limits.Cap), "prompt")),
+			domain.Shorten(asked.SessionID), domain.Shorten(asked.WorkspaceID), humanize.Count(int64(limits.Cap), "prompt")),
 		Remedy: "dismiss one, or raise outbox.cap",
 	}}
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/cli"
-	"github.com/tundish-go/tundish/internal/glance"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
 func list(env *cli.Env) *cobra.Command {
@@ -82,7 +82,7 @@ func entryTable(entries []outbox.Entry, now time.Time) cli.Table {
 	for _, e := range entries {
 		due := dueIn(e, now)
 		if e.Waits() && e.NextAttemptAt.After(now) {
-			due = glance.Distance(e.NextAttemptAt.Unix(), now.Unix())
+			due = humanize.Distance(e.NextAttemptAt.Unix(), now.Unix())
 		}
 		t.Rows = append(t.Rows, []string{
 			domain.Escape(e.ID), domain.Escape(e.WorkspaceID), domain.Escape(e.SessionID), domain.Escape(e.Status), strconv.Itoa(e.Attempts), due,

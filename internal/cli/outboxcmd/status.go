@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/cli"
-	"github.com/tundish-go/tundish/internal/glance"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
 func status(env *cli.Env) *cobra.Command {
@@ -165,9 +165,9 @@ func timesForPeople(now time.Time) (at func(time.Time) string, span func(time.Du
 		if t.IsZero() {
 			return "-"
 		}
-		return glance.Distance(t.Unix(), now.Unix())
+		return humanize.Distance(t.Unix(), now.Unix())
 	}
-	return at, func(d time.Duration) string { return glance.Span(int64(d / time.Second)) }
+	return at, func(d time.Duration) string { return humanize.Span(int64(d / time.Second)) }
 }
 
 // figures returns the counts in a fixed order, and then those with other names.

@@ -8,7 +8,7 @@ import (
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/cli"
-	"github.com/tundish-go/tundish/internal/glance"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
 func sweep(env *cli.Env) *cobra.Command {
@@ -35,7 +35,7 @@ whether there is nobody to ask.`,
 				}
 				env.PrintResult(sweptJSON{args[0], done.Rearmed, done.Completed, done.Indeterminate}, "rearmed %d completed %d\n", done.Rearmed, done.Completed)
 				if n := done.Indeterminate; n > 0 {
-					env.Note("the ledger could not be asked about %s, so nothing changed there", glance.Count(int64(n), "prompt"))
+					env.Note("the ledger could not be asked about %s, so nothing changed there", humanize.Count(int64(n), "prompt"))
 				}
 				noteSilent(env, all, args[0])
 				return nil

@@ -1,0 +1,77 @@
+// Package humanize formats durations, times, counts and texts for people.
+package humanize
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// Span spells a number of seconds as people say it, such as 9 minutes. It rounds down.
+func Span(seconds int64) string {
+	return Count(inUnit(seconds))
+}
+
+// Short is Span for a column of a table, such as 9m.
+func Short(seconds int64) string {
+	n, unit := inUnit(seconds)
+	return fmt.Sprint(n, unit[:1])
+}
+
+func inUnit(seconds int64) (n int64, unit string) {
+	const minute, hour, day = 60, 3600, 24 * 3600
+	switch {
+	case seconds >= 2*day:
+		return seconds / day, "day"
+	case seconds >= 2*hour:
+		return seconds / hour, "hour"
+	case seconds >= 2*minute:
+		return seconds / minute, "minute"
+	}
+	return seconds, "second"
+}
+
+// Count is a number of things: 1 item, 2 items.
+func Count(n int64, thing string) string {
+	if n == 1 {
+		return "1 " + thing
+	}
+	return fmt.Sprintf("%d %ss", n, thing)
+}
+
+// Distance says how far a Unix time is from now: in 9 minutes, 9 minutes ago, or now.
+func Distance(at, now int64) string {
+	switch {
+	case at > now:
+		return "in " + Span(at-now)
+	case at < now:
+		return Span(now-at) + " ago"
+	}
+	return "now"
+}
+
+// Clock is a Unix time as a clock on the wall shows it now: 10:52, and with the date if
+// that is not today's.
+func Clock(at int64, now time.Time) string {
+	when := time.Unix(at, 0).In(now.Location())
+	switch {
+	case when.Format(time.DateOnly) == now.Format(time.DateOnly):
+		return when.Format("15:04")
+	case when.Year() == now.Year():
+		return when.Format("Jan 2 15:04")
+	}
+	return when.Format("Jan 2 2006 15:04")
+}
+
+// Line returns a text as one line of at most size bytes and an ellipsis, without hidden
+// characters.
+func Line(text string, size int) string {
+	text = strings.Join(strings.Fields(inbox.Strip(text)), " ")
+	if len(text) <= size {
+		return text
+	}
+	return domain.Truncate(text, size) + "…"
+}
