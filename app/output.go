@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"os"
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
@@ -13,6 +14,11 @@ import (
 
 // maxWrite is how long a pull may write under the write lock (PULL-12).
 const maxWrite = 500 * time.Millisecond
+
+// writeGrace is how long after its deadline a write is abandoned, so that the lock is
+// released. Not every writer can keep a deadline: a stalled terminal reports room for a
+// chunk, and then blocks.
+const writeGrace = time.Second
 
 // print writes the output of a plan.
 func (p *pulling) print(ctx context.Context, w io.Writer, plan inbox.Plan) error {
@@ -43,31 +49,43 @@ func (p *pulling) passItems(r storage.Reader, plan inbox.Plan) error {
 	return nil
 }
 
-// write writes the whole output at once, before its deadline (PULL-12).
+// write writes the whole output at once, before its deadline (PULL-12). Each use case that
+// prints under the write lock does it here.
 func write(ctx context.Context, w io.Writer, text []byte) error {
 	if len(text) == 0 {
 		return nil
 	}
-	if d, ok := w.(interface{ SetWriteDeadline(time.Time) error }); ok {
-		until := time.Now().Add(maxWrite)
-		if deadline, ok := ctx.Deadline(); ok && deadline.Before(until) {
-			until = deadline
-		}
-		if err := d.SetWriteDeadline(until); err != nil {
-			return outputError(err)
-		}
+	d, ok := w.(interface{ SetWriteDeadline(time.Time) error })
+	if !ok {
+		return writeAll(w, text)
 	}
+	until := time.Now().Add(maxWrite)
+	if deadline, ok := ctx.Deadline(); ok && deadline.Before(until) {
+		until = deadline
+	}
+	if err := d.SetWriteDeadline(until); err != nil {
+		return outputError(err)
+	}
+	written := make(chan error, 1)
+	go func() { written <- writeAll(w, text) }()
+	select {
+	case err := <-written:
+		return err
+	case <-time.After(max(0, time.Until(until)) + writeGrace):
+		return outputError(os.ErrDeadlineExceeded)
+	}
+}
+
+func writeAll(w io.Writer, text []byte) error {
 	n, err := w.Write(text)
 	if err == nil && n < len(text) {
 		err = io.ErrShortWrite
 	}
+	if f, ok := w.(interface{ Flush() error }); ok && err == nil {
+		err = f.Flush()
+	}
 	if err != nil {
 		return outputError(err)
-	}
-	if f, ok := w.(interface{ Flush() error }); ok {
-		if err := f.Flush(); err != nil {
-			return outputError(err)
-		}
 	}
 	return nil
 }

@@ -2,8 +2,10 @@ package mcpserver
 
 import (
 	"context"
+	"errors"
 	"os"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
@@ -14,6 +16,7 @@ import (
 // answer was written, or when it must not be written any more (MCP-4).
 type delivery struct {
 	offered chan string   // the text, once
+	used    atomic.Bool   // Write was called
 	frame   []byte        // the whole answer, if it was made before the time to write began
 	written chan error    // result of the write
 	ended   chan struct{} // the use case has ended
@@ -64,6 +67,9 @@ func (d *delivery) SetWriteDeadline(t time.Time) error {
 func (d *delivery) Write(text []byte) (int, error) {
 	late := time.NewTimer(time.Until(d.deadline()))
 	defer late.Stop()
+	if d.used.Swap(true) {
+		return 0, errors.New("the call has its answer already")
+	}
 	d.offered <- string(text)
 	err := os.ErrDeadlineExceeded
 	select {

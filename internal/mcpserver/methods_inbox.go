@@ -126,6 +126,9 @@ func (s *methodServer) pullRows(ctx context.Context, input pullRowsInput) (json.
 	asked.Whole = func(item inbox.Item) { items = append(items, item) }
 	of, d := callFrom(ctx), newDelivery(ctx)
 	asked.Form = func(plan inbox.Plan) (_ []byte, err error) {
+		if plan.Delivered() == 0 { // it only passes items that the filter skips
+			return nil, nil
+		}
 		// A large payload takes long to encode, and the time to write it is short.
 		d.frame, err = encodeMessage(&jsonrpc.Response{ID: of.id, Result: json.RawMessage(domain.JSON(rowsOf(plan, items)))})
 		return []byte("in the frame"), err

@@ -20,10 +20,6 @@ const (
 	Suspect
 )
 
-// Chunk is how many bytes can be written without blocking to a pipe that poll reports as
-// writable.
-const Chunk = 4096
-
 // Output is standard output with a deadline for writes.
 type Output struct {
 	File     *os.File

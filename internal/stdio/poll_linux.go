@@ -7,6 +7,10 @@ import (
 	"golang.org/x/sys/unix"
 )
 
+// Chunk is how many bytes can be written without blocking to a pipe that poll reports as
+// writable.
+const Chunk = 4096
+
 // WaitEmpty waits until the reader has read everything in a pipe, but no longer than
 // left. It fails if the reader has gone. Other files are always empty.
 func WaitEmpty(file *os.File, left time.Duration) error {

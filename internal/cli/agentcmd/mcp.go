@@ -59,6 +59,7 @@ SIGTERM or SIGINT.`,
 	cmd.Flags().StringVar(&as, "as", "", "serve only the subscriber `WHO`")
 	cmd.Flags().StringVar(&maxBytes, "max-bytes", strconv.Itoa(mcpMaxBytes), "a pull returns at most `N` bytes, unless the call says otherwise; 400 or more")
 	cmd.Flags().StringVar(&plugin, "plugin", "", "serve the agent of the plugin of `HOST`")
+	cmd.Flags().StringVar(&plugin, "auto", "", "serve only the session of `HOST` that makes the call")
 	cmd.Flags().Lookup("plugin").Hidden = true
 	return cmd
 }

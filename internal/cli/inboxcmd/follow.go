@@ -3,6 +3,7 @@ package inboxcmd
 import (
 	"context"
 	"errors"
+	"os"
 
 	"github.com/spf13/cobra"
 
@@ -71,7 +72,8 @@ func follow(ctx context.Context, env *cli.Env, request app.Pull) error {
 					noteSkip(env, skip)
 				}
 			}
-			if errors.Is(err, errSlowReader) {
+			if errors.Is(err, errSlowReader) || domain.CodeOf(err) == domain.Output && errors.Is(err, os.ErrDeadlineExceeded) {
+				out.resume()
 				continue
 			}
 			if err != nil || pulled.Delivered == 0 {

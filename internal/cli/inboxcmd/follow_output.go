@@ -18,6 +18,8 @@ type slowOutput struct {
 	text  []byte // begun, and not marked yet
 	rest  []byte // of text: what is not written yet
 	large bool   // batches may need more room than one chunk
+
+	written chan []byte // gets the text of the last Write when that ends; nil if it failed
 }
 
 // errSlowReader says that the reader has not taken the whole text yet.
@@ -26,8 +28,28 @@ var errSlowReader = errors.New("the reader is slow")
 // readerWait is how long one look waits for a slow reader.
 const readerWait = 250 * time.Millisecond
 
+// SetWriteDeadline lets the pull abandon a Write that blocks all the same, as on a stalled
+// terminal. Call resume then.
+func (o *slowOutput) SetWriteDeadline(time.Time) error {
+	o.written = make(chan []byte, 1)
+	return nil
+}
+
+// resume waits for the end of an abandoned Write, so that its text is not written twice.
+func (o *slowOutput) resume() {
+	if text := <-o.written; text != nil {
+		o.text = text
+	}
+}
+
 // Write writes as much as fits now. It succeeds if the reader has the whole text already.
-func (o *slowOutput) Write(text []byte) (int, error) {
+func (o *slowOutput) Write(text []byte) (n int, err error) {
+	defer func() {
+		if err == nil {
+			o.written <- text
+		}
+		close(o.written)
+	}()
 	begun := o.text
 	o.text = nil
 	if begun != nil && bytes.Equal(begun, text) {
@@ -39,7 +61,7 @@ func (o *slowOutput) Write(text []byte) (int, error) {
 			return 0, errSlowReader
 		}
 	}
-	n, err := stdio.WriteUntil(o.file, text, time.Now())
+	n, err = stdio.WriteUntil(o.file, text, time.Now())
 	if errors.Is(err, os.ErrDeadlineExceeded) {
 		err = errSlowReader
 		if n == len(text) { // where a write cannot be bounded
