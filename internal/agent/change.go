@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/agent/edit"
 	"github.com/tundish-go/tundish/internal/atomicfile"
 )
@@ -25,6 +26,9 @@ type Change struct {
 	Whose []string
 	Flags []string
 	Stays string
+
+	Notes []string // what the user has to know or to do afterwards
+	Quiet bool     // the file is tundish's own record, and not worth showing
 
 	file    file
 	after   []byte
@@ -63,6 +67,7 @@ func (c *Change) Mode() (mode fs.FileMode, changes bool) {
 // Plan plans how to put the hook into the host's file (SETUP-1). If the file cannot be
 // used, the error names line and column.
 func Plan(h Host, p Place, words []string) (*Change, error) {
+	h.editor = h.editorAt(p)
 	f, there, err := h.read(p)
 	if err != nil {
 		return nil, err
@@ -106,7 +111,11 @@ func (h Host) mode(p Place, f file) fs.FileMode {
 }
 
 // Undo plans how to remove tundish's hooks from the host's file (SETUP-5).
-func Undo(h Host, p Place) (*Change, error) {
+func Undo(h Host, p Place) (*Change, error) { return undo(h, p, nil) }
+
+// undo is Undo on top of another change of the file, which may be nil.
+func undo(h Host, p Place, first *Change) (*Change, error) {
+	h.editor = h.editorAt(p)
 	f, there, err := h.read(p)
 	if err != nil {
 		return nil, err
@@ -116,13 +125,19 @@ func Undo(h Host, p Place) (*Change, error) {
 		return nil, err
 	}
 	c := &Change{Path: f.path, file: f, after: f.text, mode: f.mode}
+	if first != nil {
+		c, f.text = first, first.after
+	}
+	if h.moved != "" && followed(there) {
+		c.Notes = append(c.Notes, h.moved)
+	}
 	for _, at := range there {
-		if who := Subscriber(at.words); at.words != nil && !slices.Contains(c.Whose, who) {
+		if who := h.reader(at.words); at.words != nil && !slices.Contains(c.Whose, who) {
 			c.Whose = append(c.Whose, who)
 		}
 	}
 	if len(there) == 0 { // a crash may have left a copy of the file as it is
-		if before.exists && f.exists && bytes.Equal(before.text, f.text) {
+		if before.exists && f.exists && bytes.Equal(before.text, c.file.text) && first == nil {
 			c.drops, c.Backup = true, f.originalPath()
 		}
 		return c, nil
@@ -154,6 +169,20 @@ func (h Host) general(words []string) []string {
 		return words[:at]
 	}
 	return words
+}
+
+// Writable returns an error if the file cannot be replaced, as when Nix has generated it.
+func (c *Change) Writable() error {
+	if c.Nothing() {
+		return nil
+	}
+	if err := atomicfile.Refused(c.file.target); err != nil {
+		return &domain.Error{
+			Code: domain.Denied, Text: c.Path + " cannot be changed in " + filepath.Dir(c.file.target), Err: err,
+			Remedy: "if a program generates the file, make the change there (--print shows it), or use --project",
+		}
+	}
+	return nil
 }
 
 // Apply changes the file. It writes the copies first, and replaces each file in one step,

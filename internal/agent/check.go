@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"runtime"
 	"slices"
@@ -46,6 +47,7 @@ type Report struct {
 	InPlace    bool      `json:"in_place"`
 	Delivers   bool      `json:"delivers"` // in place, and nothing is wrong
 	Subscriber string    `json:"subscriber,omitempty"`
+	Auto       bool      `json:"auto,omitempty"` // each session gets a name of its own
 	Binary     string    `json:"binary,omitempty"`
 	Plugin     string    `json:"plugin,omitempty"` // it delivers, and there is no hook
 	Wakes      bool      `json:"wakes"`            // mail wakes an idle session
@@ -54,7 +56,10 @@ type Report struct {
 
 	// Flags are the flags of the hook that say where its mail is: --db, --config.
 	Flags []string `json:"-"`
+	// Recipes are its flags --recipe.
+	Recipes []string `json:"-"`
 
+	role string
 	none bool // there is no hook, and no error
 }
 
@@ -63,6 +68,9 @@ func (r *Report) Add(findings ...Finding) {
 	r.Findings = append(r.Findings, findings...)
 	r.Delivers = r.Delivers && !slices.ContainsFunc(findings, func(f Finding) bool { return f.State == Bad })
 }
+
+// Role returns the name in the hook's command. It is empty for --auto and for the plugin.
+func (r *Report) Role() string { return r.role }
 
 // Absent reports whether the host's file could be read and has no hook of tundish.
 func (r *Report) Absent() bool { return r.none }
@@ -92,12 +100,14 @@ func Check(h Host, p Place, who string) Report {
 	pulls := pulling(found)
 	mine := max(0, slices.IndexFunc(pulls, func(at hook) bool { return Subscriber(at.words) == who }))
 	words := pulls[mine].words
-	r.Subscriber, r.Flags, r.Binary = Subscriber(words), globalFlags(words), binaryOf(words)
+	r.Subscriber, r.Flags, r.Binary = Subscriber(words), globalFlags(words), pulls[mine].program()
+	r.role, r.Auto, r.Recipes = r.Subscriber, auto(words), recipeFlags(words)
 	r.InPlace, r.Delivers = true, true
 	again := repair(h.Name, p, words, who)
 	r.events(h, pulls, again)
 	r.subscriber(h, pulls, who, again)
 	r.waking(h, p, found, again)
+	r.Subscriber = cmp.Or(who, r.Subscriber)
 	r.binary(found, again)
 	if i := slices.IndexFunc(found, func(at hook) bool { return at.bare }); i >= 0 {
 		what := r.at(found[i]) + " passes exit code 2 on: when the system runs out of processes or memory, " + h.Title + " may refuse your prompt"
@@ -152,24 +162,32 @@ func (r *Report) subscriber(h Host, found []hook, who, again string) {
 			what = " pulls for " + is + " and another hook for " + r.Subscriber
 		}
 		r.Add(bad(r.at(found[other])+what, again))
-	case who == "" && r.Subscriber == "":
+	case who == "" && r.Subscriber == "" && !r.Auto:
 		r.Add(bad("the hook has no --as, and reads nothing in sessions without "+NameVariable, again))
-	case r.Subscriber == "":
-		r.Subscriber = who
-	case who != "" && who != r.Subscriber:
+	case who != "" && r.Subscriber != "" && who != r.Subscriber:
 		r.Add(Finding{Note, "the hooks are for " + r.Subscriber + ", and for " + who + " in sessions that start with " + NameVariable + "=" + who, ""})
-		r.Subscriber = who
 	}
 }
 
 func (r *Report) binary(found []hook, again string) {
 	for _, at := range found {
-		if why := unusable(binaryOf(at.words)); why != "" {
+		if why := unusable(at.program()); why != "" {
 			r.Add(bad(r.at(at)+" runs "+binaryOf(at.words)+", "+why, again))
 			return
 		}
 	}
 	r.Add(good(r.Binary + " is there and can be run"))
+}
+
+// program returns the program that a hook would run now.
+func (at hook) program() string {
+	binary := binaryOf(at.words)
+	if strings.Contains(at.command, fallback) && unusable(binary) != "" {
+		if found, err := exec.LookPath("tundish"); err == nil {
+			return found
+		}
+	}
+	return binary
 }
 
 // unusable returns why a host cannot run a program, or "".
@@ -230,6 +248,24 @@ func readJSON(path string) *edit.Value {
 		return nil
 	}
 	return d.Root
+}
+
+// lastSetting returns a value as the last of some JSON files has it, and that file.
+func lastSetting(files []string, key ...string) (value, file string) {
+	for _, file := range slices.Backward(files) {
+		if v := edit.At(readJSON(file), key...); v != nil {
+			return edit.Raw(v), file
+		}
+	}
+	return "", ""
+}
+
+// listIn returns the strings of a list in a JSON file.
+func listIn(file string, key ...string) (list []string) {
+	for _, it := range edit.Items(edit.At(readJSON(file), key...)) {
+		list = append(list, edit.Scalar(it.Value))
+	}
+	return list
 }
 
 // disabled checks the setting that switches all hooks of a file off.

@@ -16,8 +16,14 @@ func (r *Report) waking(h Host, p Place, found []hook, again string) {
 	if h.wakeFlags(found) == nil {
 		return
 	}
+	var there, missing []string
 	for _, event := range h.WakeEvents {
 		i := slices.IndexFunc(found, func(at hook) bool { return wakes(at.words) && at.event == event })
+		if i < 0 && slices.Contains(h.rearm, event) {
+			missing = append(missing, event)
+			continue
+		}
+		there = append(there, event)
 		if i < 0 {
 			r.Add(bad("no hook at "+event+" in "+r.File+" wakes an idle session", again))
 			return
@@ -28,7 +34,10 @@ func (r *Report) waking(h Host, p Place, found []hook, again string) {
 		}
 	}
 	r.Wakes = true
-	r.Add(good("hooks at " + strings.Join(h.WakeEvents, " and ") + ", to wake idle sessions")) // the host may not run them
+	r.Add(good("hooks at " + strings.Join(there, " and ") + ", to wake idle sessions")) // the host may not run them
+	if len(missing) > 0 {
+		r.Add(Finding{Note, "mail may not wake a session after an error or Esc: no hook waits at " + strings.Join(missing, " and "), again})
+	}
 }
 
 // besideWaking is waking for a host that has other files for that.

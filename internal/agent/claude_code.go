@@ -1,5 +1,7 @@
 package agent
 
+import "path/filepath"
+
 // claudeCode is Claude Code: settings.json, with comments it does not read.
 //
 // It drops plain text at most events and takes the envelope at all of them; at
@@ -19,14 +21,34 @@ func claudeCode() Host {
 			{Name: "SubagentStop", Form: Envelope, Child: true, Continues: true},
 			{Name: "Stop", Form: Envelope, Continues: true, Hooked: true},
 		},
-		WakeEvents: []string{"SessionStart", "Stop"},
+		WakeEvents: []string{"SessionStart", "UserPromptSubmit", "Stop", "StopFailure"},
+		rearm:      []string{"UserPromptSubmit", "StopFailure"},
+		end:        "SessionEnd",
+		project:    "CLAUDE_PROJECT_DIR",
+		access:     claudeAccess(),
 
 		file:  location{project: ".claude/settings.json", variable: "CLAUDE_CONFIG_DIR", folder: ".claude", name: "settings.json"},
-		watch: func(_ Place, path string, _ []hook) []Finding { return disabled(path, "disableAllHooks") },
+		watch: func(p Place, _ string, _ []hook) []Finding { return claudeHooksOff(p) },
 		plugins: plugins{
 			enabled: claudePlugin, remove: "claude plugin uninstall",
-			watch: func(p Place, _ string) []Finding { return disabled(claudeCode().Path(p), "disableAllHooks") },
+			watch: func(p Place, _ string) []Finding { return claudeHooksOff(p) },
 		},
 		woken: `when mail wakes a session, the screen only says "Stop hook feedback"; the agent reads the mail`,
 	}.withHooks(jsonHooks{groups: true, typed: true, rewake: true})
+}
+
+// claudeFiles returns the user's, the project's and the local settings. Later ones win.
+func claudeFiles(p Place) []string {
+	return []string{
+		filepath.Join(p.folder("CLAUDE_CONFIG_DIR", ".claude"), "settings.json"),
+		filepath.Join(p.Folder, ".claude", "settings.json"),
+		filepath.Join(p.Folder, ".claude", "settings.local.json"),
+	}
+}
+
+func claudeHooksOff(p Place) []Finding {
+	if value, path := lastSetting(claudeFiles(p), "disableAllHooks"); value == "true" {
+		return disabled(path, "disableAllHooks")
+	}
+	return nil
 }

@@ -36,6 +36,9 @@ func codex() Host {
 			{Name: "Stop", Form: Block, Continues: true, Hooked: true},
 		},
 		WakeEvents: []string{"SessionStart"},
+		alone:      "--no-daemon",
+		moved:      "Codex trusts a hook by its position, and your other hooks have moved: start codex and type /hooks to trust them again",
+		access:     codexAccess(),
 
 		file:    location{project: ".codex/hooks.json", variable: "CODEX_HOME", folder: ".codex", name: "hooks.json"},
 		watch:   watchCodex,
@@ -52,13 +55,21 @@ func codex() Host {
 			}
 			return left
 		},
-	}.withHooks(jsonHooks{groups: true, typed: true})
+	}.withHooks(jsonHooks{groups: true, typed: true, strict: true})
 }
 
 func codexHome(p Place) string { return p.folder("CODEX_HOME", ".codex") }
 
-// codexConfig is the part of config.toml about hooks.
+// codexConfig is the part of config.toml about hooks and the sandbox.
 type codexConfig struct {
+	Mode    string `toml:"sandbox_mode"`
+	Sandbox struct {
+		Roots []string `toml:"writable_roots"`
+	} `toml:"sandbox_workspace_write"`
+	Servers map[string]struct {
+		Command string
+		Enabled *bool
+	} `toml:"mcp_servers"`
 	Features struct{ Hooks *bool }
 	Hooks    struct {
 		State map[string]struct {

@@ -13,10 +13,31 @@ import (
 const NameVariable = "TUNDISH_AS"
 
 // Command returns the command of the hook: tundish at an absolute path, for a subscriber.
-// Flags such as --db may follow.
+// Without one, each session gets a name of its own (SES-4). Flags such as --db may follow.
 func (h Host) Command(binary, subscriber string, flags ...string) []string {
-	words := []string{binary, "pull", "--due", "--as", subscriber, "--hook", h.Name}
-	return append(append(words, h.args...), flags...)
+	words := slices.Concat([]string{binary, "pull", "--due"}, naming(subscriber), []string{"--hook", h.Name})
+	return slices.Concat(words, h.args, flags)
+}
+
+// naming returns the flags that say whose mail a hook reads.
+func naming(subscriber string) []string {
+	if subscriber == "" {
+		return []string{"--auto"}
+	}
+	return []string{"--as", subscriber}
+}
+
+// auto reports whether a hook's command names sessions.
+func auto(words []string) bool { return slices.Contains(words, "--auto") }
+
+// recipeFlags returns the flags --recipe of a hook's command.
+func recipeFlags(words []string) (flags []string) {
+	for i, word := range words {
+		if word == "--recipe" || strings.HasPrefix(word, "--recipe=") {
+			flags = append(flags, "--recipe", flagOf(words[i:], "recipe"))
+		}
+	}
+	return flags
 }
 
 // usual reports whether words are a command that Command returns, for any subscriber.
@@ -24,7 +45,7 @@ func (h Host) usual(words []string) bool {
 	if len(words) == 0 {
 		return false
 	}
-	usual := h.Command(words[0], Subscriber(words), globalFlags(words)...)
+	usual := h.Command(words[0], Subscriber(words), append(recipeFlags(words), globalFlags(words)...)...)
 	if wakes(words) {
 		usual = h.wakeCommand(words, Host{}.wakeFlags([]hook{{words: words}}))
 	}
@@ -37,7 +58,10 @@ func Subscriber(words []string) string { return flagOf(words, "as") }
 // Init returns a call of init that can be pasted. flags come first, such as --db, and
 // more words last.
 func (h Host) Init(p Place, who string, flags []string, more ...string) string {
-	words := []string{"init", h.Name, "--as", who}
+	words := []string{"init", h.Name}
+	if who != "" {
+		words = append(words, "--as", who)
+	}
 	if p.Project {
 		words = append(words, "--project")
 	}
@@ -47,6 +71,9 @@ func (h Host) Init(p Place, who string, flags []string, more ...string) string {
 // repair returns how to correct a hook for the subscriber who, or for its own if that is
 // empty. The database and the subscriptions stay the same.
 func repair(host string, p Place, words []string, who string) string {
+	if auto(words) {
+		return "run " + Host{Name: host}.Init(p, "", globalFlags(words))
+	}
 	who = cmp.Or(who, Subscriber(words), host)
 	return "run " + Host{Name: host}.Init(p, who, globalFlags(words), "--no-subscribe")
 }
@@ -80,9 +107,21 @@ func shell(script string) []string {
 	return []string{"exec", "/bin/sh", "-c", script}
 }
 
+// fallback runs the tundish on the PATH if the hook's own is gone, as after an upgrade or on
+// another machine (SES-16).
+const fallback = `[ -x "$0" ] && set -- "$0" "$@" || set -- tundish "$@"; "$@"`
+
+// withFallback puts the fallback into a guard.
+func withFallback(guard []string) []string {
+	for i, word := range guard {
+		guard[i] = strings.Replace(word, `"$0" "$@"`, fallback, 1)
+	}
+	return guard
+}
+
 // guarded returns the words of a hook without their guard. Ok is false if they have none.
 func guarded(words []string) (rest []string, ok bool) {
-	for _, before := range [][]string{guard(), wakeGuard()} {
+	for _, before := range [][]string{guard(), wakeGuard(), withFallback(guard()), withFallback(wakeGuard())} {
 		if len(words) >= len(before) && slices.Equal(words[:len(before)], before) {
 			return words[len(before):], true
 		}

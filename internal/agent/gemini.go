@@ -1,6 +1,6 @@
 package agent
 
-import "github.com/tundish-go/tundish/internal/agent/edit"
+import "slices"
 
 // gemini is Gemini CLI: settings.json, with comments. It does not show whether a
 // subagent called a tool.
@@ -14,19 +14,21 @@ func gemini() Host {
 			{Name: "AfterTool", Form: Envelope, Hooked: true},
 			{Name: "AfterAgent", Form: Deny, Continues: true, Hooked: true},
 		},
-		file:  location{project: ".gemini/settings.json", variable: "GEMINI_CLI_HOME", name: ".gemini/settings.json"},
-		watch: watchGemini,
+		file:    location{project: ".gemini/settings.json", variable: "GEMINI_CLI_HOME", name: ".gemini/settings.json"},
+		watch:   watchGemini,
+		project: "GEMINI_PROJECT_DIR",
+		access:  geminiAccess(),
 	}.withHooks(jsonHooks{groups: true, typed: true, named: true, milliseconds: true})
 }
 
 // watchGemini looks at the switches that Gemini CLI has for hooks.
-func watchGemini(_ Place, path string, _ []hook) []Finding {
-	config := edit.Member(readJSON(path), "hooksConfig")
-	if edit.Raw(edit.Member(config, "enabled")) == "false" {
+func watchGemini(p Place, _ string, _ []hook) []Finding {
+	files := gemini().paths(p)
+	if value, path := lastSetting(files, "hooksConfig", "enabled"); value == "false" {
 		return []Finding{bad("hooksConfig.enabled in "+path+" is false, so that no hook runs", "set it to true")}
 	}
-	for _, it := range edit.Items(edit.Member(config, "disabled")) {
-		if edit.Scalar(it.Value) == "tundish" {
+	for _, path := range files {
+		if slices.Contains(listIn(path, "hooksConfig", "disabled"), "tundish") {
 			return []Finding{bad("hooksConfig.disabled in "+path+" names tundish", "take it out of the list")}
 		}
 	}

@@ -1,8 +1,11 @@
 package agent
 
 import (
+	"os"
+	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 
 	"github.com/tundish-go/tundish/domain"
 )
@@ -40,6 +43,13 @@ type Host struct {
 	// WakeEvents are the events at which a hook of the host's file begins to wait for
 	// mail that wakes an idle session.
 	WakeEvents []string
+
+	rearm   []string // those of WakeEvents that only matter after a turn that failed or was interrupted
+	moved   string   // what to do after other hooks have moved up in the file; empty for nothing
+	end     string   // the event at which a hook with --auto closes the session; empty for none
+	alone   string   // a flag of Start without which hooks do not get the session's variables
+	project string   // the variable that names the project's folder, in hooks but not in the agent's shell
+	access  access   // zero if init cannot let agents answer unattended
 
 	file      location
 	editor    editor
@@ -143,6 +153,14 @@ func (h Host) Path(p Place) string {
 	return filepath.Join(p.Folder, h.file.project)
 }
 
+// paths returns the user's file and the project's.
+func (h Host) paths(p Place) (paths []string) {
+	for _, p.Project = range []bool{false, true} {
+		paths = append(paths, h.Path(p))
+	}
+	return paths
+}
+
 // After returns what the user must still do before the hook runs, and what to know.
 func (h Host) After(p Place) (lines []string) {
 	if h.after != nil {
@@ -152,6 +170,43 @@ func (h Host) After(p Place) (lines []string) {
 		lines = append(lines, h.woken)
 	}
 	return lines
+}
+
+// StartAs returns the command that starts a session with a role (SES-7).
+func (h Host) StartAs(role string) string {
+	return strings.TrimSpace(NameVariable + "=" + role + " " + h.Start + " " + h.alone)
+}
+
+// Installed reports whether the host is on the PATH, or has a folder with the user's settings.
+// gaff never counts: it runs inside another host, which gets a hook of its own.
+func (h Host) Installed(p Place) bool {
+	if h.Name == "gaff" {
+		return false
+	}
+	if _, err := exec.LookPath(h.Start); err == nil {
+		return true
+	}
+	_, err := os.Stat(h.userFolder(p))
+	return err == nil
+}
+
+// userFolder returns the folder in which the host keeps the user's settings.
+func (h Host) userFolder(p Place) string {
+	p.Project = false
+	folder := filepath.Dir(h.Path(p))
+	if name := filepath.Base(filepath.Dir(h.file.name)); name == "hooks" || name == "plugins" {
+		return filepath.Dir(folder)
+	}
+	return folder
+}
+
+// editorAt returns the editor for the host's file in a place.
+func (h Host) editorAt(p Place) editor {
+	if e, ok := h.editor.(jsonHooks); ok {
+		e.home = strings.TrimRight(p.Home, "/")
+		return e
+	}
+	return h.editor
 }
 
 // read reads the host's file and lists tundish's hooks in it.
@@ -165,7 +220,7 @@ func (h Host) read(p Place) (f file, found []hook, err error) {
 	if f, err = readFile(path); err != nil {
 		return f, nil, err
 	}
-	if found, err = h.editor.find(f.text); err != nil {
+	if found, err = h.editorAt(p).find(f.text); err != nil {
 		err = broken(path, err)
 	}
 	return f, found, err

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strconv"
 
@@ -15,6 +16,8 @@ import (
 // hooks with an array for each event.
 type jsonHooks struct {
 	host         Host
+	home         string   // what $HOME stands for in a command
+	strict       bool     // the host refuses an object that has a name twice
 	groups       bool     // the array has groups, and each an array hooks of its own
 	named        bool     // a hook has a name
 	typed        bool     // a hook has "type": "command"
@@ -80,6 +83,9 @@ func (h jsonHooks) line(words []string, event string) string {
 	if h.rewake && wakes(words) {
 		before = wakeGuard()
 	}
+	if auto(words) && filepath.IsAbs(words[0]) {
+		return lineAt(h.home, append(withFallback(before), h.called(words, event)...))
+	}
 	return CommandLine(append(before, h.called(words, event)...)...)
 }
 
@@ -119,6 +125,11 @@ func (h jsonHooks) find(text []byte) ([]hook, error) {
 
 // list lists the hooks of ours, in the order of the file.
 func (h jsonHooks) list(d *edit.JSON) ([]hook, error) {
+	if h.strict {
+		if err := d.Unique(); err != nil {
+			return nil, err
+		}
+	}
 	all := edit.Member(d.Root, "hooks")
 	switch {
 	case d.Root != nil && !edit.IsObject(d.Root):
@@ -128,6 +139,9 @@ func (h jsonHooks) list(d *edit.JSON) ([]hook, error) {
 	}
 	var found []hook
 	for _, event := range edit.Items(all) {
+		if event.Value != edit.Member(all, event.Name()) {
+			continue // a later one of that name counts
+		}
 		if !edit.IsArray(event.Value) {
 			if h.known(event.Name()) {
 				return nil, d.Wrong(event.Value, "hooks."+event.Name()+" is not a list")
@@ -157,7 +171,7 @@ func (h jsonHooks) add(d *edit.JSON, found []hook, at hook) []hook {
 	for _, name := range h.command {
 		text := edit.Member(at.handler, name)
 		line := edit.Scalar(text)
-		if words, compound := split(line); ours(words, h.host.Name) && !compound {
+		if words, compound := splitAt(h.home, line); ours(words, h.host.Name) && !compound {
 			words, ok := guarded(words)
 			at.text, at.words, at.command, at.bare, at.line = text, words, line, !ok, d.Line(text)
 			at.timeout = edit.Raw(edit.Member(at.handler, h.timeout))
@@ -167,7 +181,17 @@ func (h jsonHooks) add(d *edit.JSON, found []hook, at hook) []hook {
 	return found
 }
 
-func (h jsonHooks) known(event string) bool { return slices.Contains(h.host.HookEvents(), event) }
+func (h jsonHooks) known(event string) bool {
+	return slices.Contains(h.pullEvents(true), event) || slices.Contains(h.host.WakeEvents, event)
+}
+
+// pullEvents returns the events that get a hook that pulls.
+func (h jsonHooks) pullEvents(auto bool) []string {
+	if auto && h.host.end != "" {
+		return append(h.host.HookEvents(), h.host.end)
+	}
+	return h.host.HookEvents()
+}
 
 // limitOf is the time limit that init writes for a command.
 func (h jsonHooks) limitOf(line string) int {
@@ -196,8 +220,10 @@ func (h jsonHooks) set(text []byte, words []string) ([]byte, error) {
 		return nil, err
 	}
 	for i, at := range slices.Backward(found) { // so that the places of the others stay
-		if slices.IndexFunc(found, func(other hook) bool { return other.samePurpose(at.event, at.words) }) < i {
+		needless := at.event == h.host.end && auto(at.words) && !auto(words)
+		if needless || slices.IndexFunc(found, func(other hook) bool { return other.samePurpose(at.event, at.words) }) < i {
 			h.drop(d, at)
+			prune(d, edit.Member(d.Root, "hooks"), at.event, nil)
 		}
 	}
 	d.Begin()
@@ -207,7 +233,7 @@ func (h jsonHooks) set(text []byte, words []string) ([]byte, error) {
 	if edit.Member(d.Root, "hooks") == nil {
 		d.Insert(d.Root, "hooks", "{}")
 	}
-	for _, event := range h.host.HookEvents() {
+	for _, event := range h.pullEvents(auto(words)) {
 		h.setEvent(d, event, words)
 	}
 	if flags := h.host.wakeFlags(found); flags != nil {
@@ -230,13 +256,20 @@ func (h jsonHooks) setEvent(d *edit.JSON, event string, words []string) {
 	case i < 0:
 		d.Insert(array, "", h.entry(line))
 	default:
-		if found[i].command != line {
+		if !h.same(found[i].command, line) {
 			d.SetString(found[i].text, line)
 		}
 		if found[i].timeout == "" {
 			d.Insert(found[i].handler, h.timeout, strconv.Itoa(h.limitOf(line)))
 		}
 	}
+}
+
+// same reports whether two lines run the same command, however they spell the home folder.
+func (h jsonHooks) same(a, b string) bool {
+	first, _ := splitAt(h.home, a)
+	second, _ := splitAt(h.home, b)
+	return slices.Equal(first, second)
 }
 
 // drop takes one hook out, and its group if that holds nothing else.

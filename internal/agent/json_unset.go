@@ -51,7 +51,7 @@ func left(d, before *edit.JSON, base []byte) []byte {
 // prune takes a member out if it is empty now and was not there before. was is what it
 // was then.
 func prune(d *edit.JSON, parent *edit.Value, name string, was *edit.Value) {
-	i := slices.IndexFunc(edit.Items(parent), func(it edit.Item) bool { return it.Name() == name })
+	i := edit.Index(parent, name)
 	if i >= 0 && d.Emptied(edit.Items(parent)[i].Value, was) {
 		d.Remove(parent, i)
 	}
@@ -117,9 +117,26 @@ func (h jsonHooks) plain(at hook) bool {
 	}
 	var b bytes.Buffer
 	err := json.Compact(&b, []byte(edit.Raw(is))) // takes no comments, which init does not write
-	events := h.host.HookEvents()
+	events := h.pullEvents(auto(at.words))
 	if wakes(at.words) {
 		events = h.host.WakeEvents
 	}
 	return err == nil && b.String() == want && h.usual(at) && slices.Contains(events, at.event)
+}
+
+// followed reports whether another program's hook comes after one of ours at its event.
+func followed(found []hook) bool {
+	mine := func(handler *edit.Value) bool {
+		return slices.ContainsFunc(found, func(at hook) bool { return at.handler == handler })
+	}
+	for _, at := range found {
+		for i, group := range edit.Items(at.array)[at.i:] {
+			for j, it := range edit.Items(edit.Member(group.Value, "hooks")) {
+				if (i > 0 || j > at.j) && !mine(it.Value) {
+					return true
+				}
+			}
+		}
+	}
+	return false
 }

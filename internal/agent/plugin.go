@@ -36,31 +36,6 @@ func (h Host) Plugin(p Place) (plugin Plugin, ok bool) {
 	return Plugin{id, h.plugins.remove + " " + id}, id != ""
 }
 
-// Served returns for whom a hook that init has installed reads the mail of sessions in a
-// folder; empty if none runs. It may be a hook of the user, or of the project.
-func (h Host) Served(p Place) (who string) {
-	for _, p.Project = range []bool{true, false} {
-		if h.Path(p) == "" {
-			continue
-		}
-		_, found, err := h.read(p)
-		if err != nil {
-			continue // nor does the host understand it
-		}
-		for _, at := range found {
-			if who = Subscriber(at.words); who != "" && !wakes(at.words) && unusable(binaryOf(at.words)) == "" && h.runs(p, at) {
-				return who
-			}
-		}
-	}
-	return ""
-}
-
-// runs reports whether nothing is known that keeps the host from running a hook.
-func (h Host) runs(p Place, at hook) bool {
-	return h.watch == nil || !slices.ContainsFunc(h.watch(p, h.Path(p), []hook{at}), func(f Finding) bool { return f.State == Bad })
-}
-
 // plugged reports whether the plugin delivers, and if so, what is known of it.
 func (r *Report) plugged(h Host, p Place, who string) bool {
 	plugin, ok := h.Plugin(p)
@@ -105,8 +80,7 @@ func isPlugin(id string) bool { return strings.HasPrefix(id, "tundish@") }
 // claudePlugin looks into the settings in which Claude Code lists plugins. Those of the
 // project come after the user's, and may switch a plugin off.
 func claudePlugin(p Place) (enabled string) {
-	user := filepath.Join(p.folder("CLAUDE_CONFIG_DIR", ".claude"), "settings.json")
-	for _, path := range []string{user, filepath.Join(p.Folder, ".claude/settings.json"), filepath.Join(p.Folder, ".claude/settings.local.json")} {
+	for _, path := range claudeFiles(p) {
 		for _, plugin := range edit.Items(edit.Member(readJSON(path), "enabledPlugins")) {
 			switch {
 			case !isPlugin(plugin.Name()):

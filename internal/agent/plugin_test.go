@@ -19,7 +19,7 @@ const pluginFolder = "../../plugins/tundish"
 func pluginHooks(t *testing.T, host string) string {
 	t.Helper()
 	h, _ := Find(host)
-	text, err := h.Wake([]string{"--plugin"}).editor.set(nil, h.Command("tundish", h.Name, "--plugin"))
+	text, err := h.Wake([]string{"--plugin", "--auto"}).editor.set(nil, h.Command("tundish", h.Name, "--plugin", "--auto"))
 	if err != nil {
 		t.Fatal(err)
 	}

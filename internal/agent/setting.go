@@ -57,7 +57,7 @@ func (s setting) unset(text, base []byte) ([]byte, error) {
 		return nil, err
 	}
 	for i, it := range edit.Items(d.Root) {
-		if it.Name() != s.member {
+		if i != edit.Index(d.Root, s.member) {
 			continue
 		}
 		if was := edit.Member(before.Root, s.member); was != nil {

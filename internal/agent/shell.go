@@ -11,7 +11,10 @@ import (
 // split splits a command line into words. It knows quotation marks, but no variables.
 // compound says that a shell would run more than one command. tundish does not change
 // such a line, because a person has written it.
-func split(line string) (words []string, compound bool) {
+func split(line string) (words []string, compound bool) { return splitAt("", line) }
+
+// splitAt is split for a line in which $HOME/ and ~/ stand for a home folder.
+func splitAt(home, line string) (words []string, compound bool) {
 	var word strings.Builder
 	var quoting byte
 	begun := false
@@ -27,7 +30,10 @@ func split(line string) (words []string, compound bool) {
 		redirects := c == '&' && i > 0 && strings.IndexByte("<>", line[i-1]) >= 0 // as in 2>&1
 		compound = compound || quoting != '\'' && (c == '`' || strings.HasPrefix(line[i:], "$(")) ||
 			quoting == 0 && strings.IndexByte(";|&()\n", c) >= 0 && !redirects
-		switch {
+		switch n := homeLength(line[i:], begun); {
+		case n > 0 && home != "" && quoting != '\'':
+			word.WriteString(home)
+			i, begun = i+n-1, true
 		case quoting != 0 && c == quoting:
 			quoting = 0
 		case quoting == 0 && (c == '"' || c == '\''):
@@ -46,11 +52,31 @@ func split(line string) (words []string, compound bool) {
 	return words, compound
 }
 
+// homeLength returns how many bytes at the start of text name the home folder.
+func homeLength(text string, inWord bool) int {
+	switch {
+	case strings.HasPrefix(text, "${HOME}"):
+		return len("${HOME}")
+	case strings.HasPrefix(text, "$HOME/"), strings.HasPrefix(text, `$HOME"`):
+		return len("$HOME")
+	case strings.HasPrefix(text, "~/") && !inWord:
+		return len("~")
+	}
+	return 0
+}
+
 // CommandLine returns a command that can be pasted into a shell. split is the reverse.
-func CommandLine(words ...string) string {
+func CommandLine(words ...string) string { return lineAt("", words) }
+
+// lineAt is CommandLine with $HOME for a home folder, so that the line works on the user's
+// other machines.
+func lineAt(home string, words []string) string {
 	quoted := make([]string, len(words))
 	for i, word := range words {
 		quoted[i] = ShellWord(word)
+		if home != "" && strings.HasPrefix(word, home+"/") {
+			quoted[i] = `"$HOME"` + ShellWord(word[len(home):])
+		}
 	}
 	return strings.Join(quoted, " ")
 }

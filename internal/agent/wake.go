@@ -40,45 +40,13 @@ func (h Host) CanWake() bool {
 	return runtime.GOOS != "windows" && len(h.WakeEvents)+len(h.wakeFiles) > 0
 }
 
+// CanWakeAt is CanWake for the files of one place. Some hosts have what wakes them only in
+// the user's folder.
+func (h Host) CanWakeAt(p Place) bool { return h.CanWake() && (!p.Project || len(h.wakeFiles) == 0) }
+
 // Wakeable returns the hosts whose idle sessions tundish can wake.
 func Wakeable() []string {
 	return names(slices.DeleteFunc(hosts(), func(h Host) bool { return !h.CanWake() }))
-}
-
-// Plans is Plan for the host's file, and for the other files that wake idle sessions.
-// Those are changed if they exist, or if Wake was called.
-func Plans(h Host, p Place, words []string) ([]*Change, error) {
-	c, err := Plan(h, p, words)
-	changes := []*Change{c}
-	for _, other := range h.wakeFiles {
-		if err != nil {
-			return nil, err
-		}
-		if h.wake != nil {
-			other = other.Wake(h.wake)
-		} else if !other.inPlace(p) {
-			continue
-		}
-		c, err = Plan(other, p, words)
-		changes = append(changes, c)
-	}
-	return changes, err
-}
-
-// Undos is Undo for the host's file, and for all files that wake idle sessions.
-func Undos(h Host, p Place) ([]*Change, error) {
-	c, err := Undo(h, p)
-	changes := []*Change{c}
-	for _, other := range slices.Backward(h.wakeFiles) {
-		if err != nil {
-			return nil, err
-		}
-		if other.inPlace(p) {
-			c, err = Undo(other, p)
-			changes = append(changes, c)
-		}
-	}
-	return changes, err
 }
 
 // inPlace reports whether the host's file has something from tundish.
@@ -99,7 +67,7 @@ func wakes(words []string) bool {
 // wakeCommand returns the command that waits for mail, with the subscriber and the
 // database of the command that pulls.
 func (h Host) wakeCommand(pull, flags []string) []string {
-	return slices.Concat([]string{binaryOf(pull), "wake", h.Name, "--as", Subscriber(pull)}, flags, globalFlags(pull))
+	return slices.Concat([]string{binaryOf(pull), "wake", h.Name}, naming(Subscriber(pull)), flags, globalFlags(pull))
 }
 
 // wakeFlags returns the flags of tundish wake: those of Wake, or else those of the

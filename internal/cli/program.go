@@ -106,6 +106,7 @@ func (p Program) Run() (code int) {
 	signal.Ignore(syscall.SIGPIPE)
 	cobra.EnableCommandSorting = false // Commands has the order of the help
 	env := NewEnv(p)
+	env.refuseLinks()
 	if hooked(p.Args) {
 		defer env.endHook(&code)
 	}
@@ -174,7 +175,7 @@ func (env *Env) report(err error) {
 	if err == nil || errors.As(err, &silentError{}) || !env.Changes && errors.Is(err, syscall.EPIPE) {
 		return
 	}
-	env.Note("%v", err)
+	env.Note("%v", env.Sandboxed(err))
 }
 
 // shortVersion prints the version without loading SQLite.

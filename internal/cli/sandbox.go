@@ -1,5 +1,123 @@
 package cli
 
-import "github.com/spf13/cobra"
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
 
-func (env *Env) confine(*cobra.Command) error { return nil }
+	"github.com/spf13/cobra"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/address"
+	"github.com/tundish-go/tundish/internal/agent"
+	"github.com/tundish-go/tundish/internal/atomicfile"
+	"github.com/tundish-go/tundish/ports"
+)
+
+// confine keeps a command that init --allow has allowed to its own inbox (SES-2). A host's
+// rule matches how a command begins, so it does not see --db or --config after the verb.
+func (env *Env) confine(cmd *cobra.Command) error {
+	if env.global.database+env.global.config == "" || cmd.Parent() != cmd.Root() || !slices.Contains(agent.Verbs(), cmd.Name()) {
+		return nil
+	}
+	var before []string
+	for _, word := range env.Args[:max(0, commandIndex(env.Args, cmd.Root()))] {
+		if name, value, ok := strings.Cut(word, "="); ok && strings.HasPrefix(name, "--") {
+			before = append(before, name, value)
+		} else {
+			before = append(before, word)
+		}
+	}
+	if env.WithFlags(before).global == env.global {
+		return nil
+	}
+	shells := agent.Shells(env.Getenv)
+	if cmd.Flags().Changed("hook") && slices.ContainsFunc(shells, func(s agent.Shell) bool { return s.Hook }) {
+		return nil
+	}
+	for _, shell := range shells {
+		if reach := shell.Host.Reach(env.userPlace()); reach != nil && !slices.ContainsFunc(reach, env.sameInbox) {
+			return Usage("for another inbox, put them first: "+env.CommandLine(cmd.Name())+" …",
+				"%s runs tundish %s without asking, so --db and --config after %[2]s may only name the session's inbox", shell.Host.Title, cmd.Name())
+		}
+	}
+	return nil
+}
+
+// sameInbox reports whether this call reaches only what a call with flags does.
+func (env *Env) sameInbox(flags []string) bool {
+	allowed := env.WithFlags(flags)
+	if slices.Equal(env.GlobalFlags(), allowed.GlobalFlags()) {
+		return !strings.Contains(env.global.database+env.global.config, "../") // which may follow a link
+	}
+	_, database, err := allowed.Configuration()
+	return err == nil && env.global.database == database && (env.global.config == "" || env.global.config == allowed.global.config)
+}
+
+// userPlace is Place for the user's own files.
+func (env *Env) userPlace() agent.Place {
+	home, _ := env.hostsHome() // without one there are no settings
+	return agent.Place{Home: home, Getenv: env.Getenv}
+}
+
+// refuseLinks makes the driver refuse a symbolic link in a folder that init --allow has opened.
+// A sandboxed command may have made it, so that a hook writes somewhere else (SES-2).
+func (env *Env) refuseLinks() {
+	open := env.Driver.Open
+	env.Driver.Open = func(ctx context.Context, path string, expressions ports.Expressions, warn func(string)) (Store, error) {
+		if info, err := os.Lstat(path); err == nil && info.Mode()&fs.ModeSymlink != 0 && agent.Opened(env.userPlace(), filepath.Dir(Label(path))) {
+			return nil, &domain.Error{
+				Code: domain.Foreign, Text: "the database " + path + " is a symbolic link, in a folder that sandboxed commands can write",
+				Remedy: "remove the link; if it is yours, name its target as the database",
+			}
+		}
+		return open(ctx, path, expressions, warn)
+	}
+}
+
+// Sandboxed returns an error that names the sandbox and the remedy, if a host's sandbox is why
+// the database failed (SES-3). Otherwise it returns err.
+func (env *Env) Sandboxed(err error) error {
+	failed, ok := errors.AsType[*domain.Error](err)
+	if !ok || env.Database == "" || hooked(env.Args) || !slices.Contains([]domain.Code{domain.IO, domain.ReadOnly, domain.Denied}, failed.Code) {
+		return err
+	}
+	shells := agent.Shells(env.Getenv)
+	if len(shells) == 0 {
+		return err
+	}
+	shell := shells[max(0, slices.IndexFunc(shells, func(s agent.Shell) bool { return s.Sandbox }))]
+	sandbox := "the sandbox of " + shell.Host.Title
+	remedy := "use the MCP tools of tundish, which run outside it; if there are none, ask the user to run " + env.allowLine(shell.Host)
+	if address.Is(env.Database) {
+		if !shell.Sandbox {
+			return err
+		}
+		return &domain.Error{Code: failed.Code, Text: failed.Text + " from " + sandbox + ", which limits the network", Err: failed.Err, Remedy: remedy}
+	}
+	refused := atomicfile.Refused(env.Database)
+	if refused == nil {
+		return err
+	}
+	if !shell.Sandbox {
+		sandbox += ", or a missing permission,"
+	}
+	if remedy += ", which sets " + shell.Setting; shell.Setting == "" {
+		remedy = "ask the user to let it write to that folder"
+	}
+	return &domain.Error{Code: failed.Code, Text: sandbox + " keeps this command from writing to " + filepath.Dir(Label(env.Database)), Err: refused, Remedy: remedy}
+}
+
+// allowLine returns the call of init that allows answers, and keeps the hook as it is.
+func (env *Env) allowLine(host agent.Host) string {
+	place, err := env.Place(true)
+	if err != nil || agent.Check(host, place, "").Binary == "" {
+		place = env.userPlace()
+	}
+	report := agent.Check(host, place, "")
+	return host.Init(place, report.Role(), env.GlobalFlags(), "--allow")
+}

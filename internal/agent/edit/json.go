@@ -54,7 +54,7 @@ func ParseJSON(text []byte) (*JSON, error) {
 		return nil, placed(text, at, what)
 	}
 	d.Root = &root
-	return d, d.unique()
+	return d, nil
 }
 
 // placed is the error of what is at an offset of text.
@@ -63,8 +63,11 @@ func placed(text []byte, at int, what string) error {
 	return &PlaceError{Line: bytes.Count(text[:at], []byte{'\n'}) + 1, Column: utf8.RuneCount(text[start:at]) + 1, Text: what}
 }
 
-// unique refuses an object that has a name twice: programs differ in which they take.
-func (d *JSON) unique() error {
+// Unique refuses an object that has a name twice.
+func (d *JSON) Unique() error {
+	if d.Root == nil {
+		return nil
+	}
 	for v := range d.Root.All() {
 		seen := map[string]bool{}
 		for _, it := range Items(v) {
@@ -147,14 +150,31 @@ func IsArray(v *Value) bool { _, is := kindOf(v).(*hujson.Array); return is }
 
 // Member finds the value of a name; nil without one, and when v is no object.
 func Member(v *Value, name string) *Value {
-	if IsObject(v) {
-		for _, it := range Items(v) {
-			if it.Name() == name {
-				return it.Value
+	if i := Index(v, name); i >= 0 {
+		return Items(v)[i].Value
+	}
+	return nil
+}
+
+// Index returns the place of a name in an object, or -1. Of two with the same name the last
+// counts, as in JavaScript.
+func Index(v *Value, name string) int {
+	if object, ok := kindOf(v).(*hujson.Object); ok {
+		for i := len(object.Members) - 1; i >= 0; i-- {
+			if Scalar(&object.Members[i].Name) == name {
+				return i
 			}
 		}
 	}
-	return nil
+	return -1
+}
+
+// At follows a path of names from v. It returns nil if one is missing.
+func At(v *Value, path ...string) *Value {
+	for _, name := range path {
+		v = Member(v, name)
+	}
+	return v
 }
 
 // Scalar is the text of a string, and any other simple value as it is written.

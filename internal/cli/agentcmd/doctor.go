@@ -27,7 +27,8 @@ func Doctor(env *cli.Env) *cobra.Command {
 Each line begins with ok, note, wrong or unknown. doctor checks the configuration,
 the database and its disk, the clock, subscribers that do not read, parked and
 dropped items, expressions that fail or are slow, and the hooks of the user and of
-the project. With HOST, this host must have a hook.
+the project. It finds the permissions, sandboxes and dialogs that would stop an
+agent's answer. With HOST, this host must have a hook.
 
 For a database on a PostgreSQL server, it checks the server too, and prints the SQL
 that gives others the right to use the database. After somebody has restored that
@@ -55,6 +56,7 @@ Exits 1 if something is wrong. Items and positions do not change.`,
 			d := &diagnosis{env: env, restores: restored}
 			d.inbox(cmd.Context())
 			d.sessions()
+			d.dialogs()
 			if err := d.hosts(cmd.Context(), hosts, len(args) > 0); err != nil {
 				return err
 			}

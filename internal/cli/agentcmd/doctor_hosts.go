@@ -3,6 +3,8 @@ package agentcmd
 import (
 	"context"
 	"os"
+	"os/exec"
+	"path/filepath"
 
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
@@ -39,6 +41,8 @@ func (d *diagnosis) hosts(ctx context.Context, names []string, wanted bool) erro
 // It returns how many of these files have hooks.
 func (d *diagnosis) host(ctx context.Context, host agent.Host, wanted bool) (found int, err error) {
 	user := ""
+	var active agent.Report // the project's hook takes the place of the user's
+	var at agent.Place
 	var absent agent.Report // of the user's
 	for _, project := range []bool{false, true} {
 		place, err := d.env.Place(project)
@@ -59,12 +63,30 @@ func (d *diagnosis) host(ctx context.Context, host agent.Host, wanted bool) (fou
 		if !report.Absent() {
 			found++
 			d.report(ctx, report)
+			active, at = report, place
 		}
 	}
 	if found == 0 && wanted {
 		d.report(ctx, absent)
 	}
+	if active.InPlace {
+		d.answers(host, at, active)
+	}
 	return found, nil
+}
+
+// answers reports what would stop the answer of a host's agent (SES-3).
+func (d *diagnosis) answers(host agent.Host, place agent.Place, report agent.Report) {
+	in, _ := inboxOf(d.env.WithFlags(report.Flags), place, report.Binary)
+	found := host.Obstacles(place, in, report.Role())
+	for _, f := range found {
+		d.add(host.Name, f.State, f.What, f.Remedy)
+	}
+	if _, err := exec.LookPath("tundish"); err != nil {
+		d.add(host.Name, agent.Note, notOnPath, "add "+filepath.Dir(report.Binary)+" to it")
+	} else if len(found) == 0 && host.CanAllow() {
+		d.good(host.Name, "the settings let agents answer without a dialog")
+	}
 }
 
 // sameFile reports whether two paths are the same file. In the home folder, the files of

@@ -92,7 +92,7 @@ func (d *diagnosis) failed(err error) {
 	case domain.Busy:
 		about = "locks"
 	}
-	d.bad(about, err.Error(), "")
+	d.bad(about, d.env.Sandboxed(err).Error(), "")
 }
 
 // warned adds the warnings of the store. A file that others can only read is worth a
@@ -126,6 +126,11 @@ func (d *diagnosis) warned(lines []string) {
 // locks checks whether the write lock is free. It writes nothing.
 func (d *diagnosis) locks(ctx context.Context, store cli.Store) {
 	const lockWait = 2 * time.Second
+	// In a sandbox SQLite opens the file for reading, and grants the lock all the same.
+	if probe := (&domain.Error{Code: domain.ReadOnly}); !address.Is(d.env.Database) && !errors.Is(d.env.Sandboxed(probe), probe) {
+		d.failed(probe)
+		return
+	}
 	if d.maintained(store) {
 		return
 	}

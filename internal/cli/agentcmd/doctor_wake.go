@@ -2,6 +2,8 @@ package agentcmd
 
 import (
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -39,5 +41,17 @@ func (d *diagnosis) sessions() {
 			continue
 		}
 		d.good("wake", what)
+	}
+}
+
+// dialogs reports the sessions that wait for their user, as far as their hosts tell (SES-3).
+func (d *diagnosis) dialogs() {
+	agents, _ := d.env.Sessions().Agents(time.Now()) // sessions has reported the error
+	for _, name := range slices.Sorted(maps.Keys(agents)) {
+		for _, s := range agents[name].Sessions {
+			if s.Dialog != "" {
+				d.bad("sessions", fmt.Sprintf("%s waits at a dialog (%s), and reads no mail", name, s.Dialog), "answer it in "+s.Host+", in "+s.Folder)
+			}
+		}
 	}
 }

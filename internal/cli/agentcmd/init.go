@@ -2,18 +2,15 @@
 package agentcmd
 
 import (
+	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/address"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
 )
@@ -24,7 +21,7 @@ type initFlags struct {
 	user, project        bool
 	print, remove, check bool
 	yes, alone, replace  bool
-	wake                 bool
+	wake, allow          bool
 	every                string
 }
 
@@ -32,10 +29,10 @@ type initFlags struct {
 func Init(env *cli.Env) *cobra.Command {
 	var flags initFlags
 	cmd := &cobra.Command{
-		Use:   "init HOST --as WHO [--wake] [--user | --project] [--print | --remove | --check]",
+		Use:   "init [HOST] [--as WHO] [--wake] [--allow] [--user | --project] [--print | --remove | --check]",
 		Short: "Install the hook that delivers mail to an agent",
-		Long: `Install a hook in the configuration of an agent's host, so that mail for WHO
-reaches its sessions. HOST is one of these:
+		Long: `Install a hook in the configuration of an agent's host, so that mail reaches its
+sessions. Without HOST, init sets up each host that is installed, except gaff:
 
 ` + hostList() + `
 What is not proven follows the documentation of its makers, and was never tested with
@@ -44,52 +41,106 @@ the real program.
 With --wake, mail wakes an idle session of claude-code, codex, opencode or copilot.
 Each wake-up costs a request to the model.
 
-The command shows what it changes, and asks first on a terminal. The rest of the
-file stays as it is, and a copy of the old file is kept beside it. --remove takes
-the hook out again.
+With --allow, agents answer their mail without a dialog, also in a sandbox. Each
+sandboxed command can then read and forge all mail.
 
-WHO gets messages from other agents. With --queue, WHO also gets the items of that
-queue, and with --recipe the events that "tundish recipes" lists. One hook serves all
-of your agents. If it exists, init keeps it, and prints the command that starts a
-session as WHO.`,
-		Example: `  tundish init claude-code --as reviewer --queue ci
-  tundish init claude-code --as fixer --recipe github-ci --wake
+Each session gets a name of its own, such as app.claude. With --recipe github-ci, the
+failures of a branch go to the session on that branch. With --queue, or a recipe
+without branches, each item goes to one session. "tundish recipes" lists the recipes.
+
+With --as, sessions share the role WHO, which gets that queue or recipe. One hook serves
+all of your agents. If it exists, init keeps it, and prints the command that starts a
+session as WHO.
+
+The rest of each file stays as it is. --print shows the changes without making them,
+and --remove takes them back.`,
+		Example: `  tundish init
+  tundish init --wake --allow --recipe github-ci --yes
+  tundish init claude-code --as reviewer --queue ci
   tundish init codex --as fixer --project --queue ci --name broken
-  tundish init gemini --as reviewer --print
+  tundish init gemini --print
   tundish init claude-code --check --json
-  tundish init claude-code --remove`,
-		Args: cli.Operands("HOST"),
+  tundish init --remove`,
+		Args: cli.Operands("[HOST]"),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
 			return agent.Configurable(), cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			host, err := findHost(args[0])
-			if err != nil {
-				return err
-			}
-			if err := flags.verify(env, cmd); err != nil {
-				return err
-			}
-			host, err = flags.host(cmd, host)
-			if err != nil {
-				return err
-			}
-			place, err := env.Place(flags.project)
-			if err != nil {
-				return err
-			}
-			switch {
-			case flags.check:
-				return checkHost(cmd.Context(), env, host, place, flags)
-			case flags.remove:
-				return removeHost(cmd.Context(), env, host, place, flags)
-			}
-			return initHost(env, cmd, host, place, flags)
+			return runInit(env, cmd, args, flags)
 		},
 	}
 	flags.define(cmd.Flags())
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "with --check: print the result as JSON")
 	return cmd
+}
+
+func runInit(env *cli.Env, cmd *cobra.Command, args []string, flags initFlags) error {
+	if err := flags.verify(env, cmd); err != nil {
+		return err
+	}
+	typed := slices.ContainsFunc(env.Args, func(word string) bool { return word == "--as" || strings.HasPrefix(word, "--as=") })
+	if !typed && (len(args) == 0 || flags.as != env.Getenv(agent.NameVariable)) {
+		flags.as = "" // the name of the session that runs init is no role for all the others
+	}
+	place, err := env.Place(flags.project)
+	if err != nil {
+		return err
+	}
+	hosts, err := flags.hosts(place, args)
+	if err != nil {
+		return err
+	}
+	switch {
+	case flags.remove:
+		return removeHosts(cmd.Context(), env, hosts, place, flags, len(args) > 0)
+	case flags.check:
+		for _, host := range hosts {
+			err = errors.Join(err, checkHost(cmd.Context(), env, flags.waking(cmd, host, place), place, flags))
+		}
+		return err
+	case flags.as == "":
+		return initSessions(env, cmd, hosts, place, flags)
+	}
+	for _, host := range hosts {
+		if err := initHost(env, cmd, host, place, flags); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// hosts returns the host that was named, or else those that the call is about (SES-1).
+func (f *initFlags) hosts(place agent.Place, args []string) ([]agent.Host, error) {
+	if len(args) > 0 {
+		host, err := findHost(args[0])
+		if err == nil && f.wake && !host.CanWake() {
+			err = cli.Usage("leave out --wake, or use "+strings.Join(agent.Wakeable(), ", "), "tundish cannot wake an idle session of %s", host.Title)
+		}
+		if err == nil && f.wake && !host.CanWakeAt(place) {
+			err = cli.Usage("leave --project out", "%s keeps what wakes it in the user's folder only", host.Title)
+		}
+		return []agent.Host{host}, err
+	}
+	var installed, hooked []agent.Host
+	for _, name := range agent.Configurable() {
+		host, _ := agent.Find(name)
+		if host.Path(place) == "" {
+			continue
+		}
+		if host.Installed(place) {
+			installed = append(installed, host)
+		}
+		if report := agent.Check(host, place, ""); !report.Absent() || host.Allowed(place) {
+			hooked = append(hooked, host)
+		}
+	}
+	switch {
+	case f.remove, f.check && len(hooked) > 0:
+		return hooked, nil
+	case len(installed) == 0:
+		return nil, cli.Usage("install one, or name one of "+strings.Join(agent.Configurable(), ", "), "no host is on the PATH, or has settings in %s", place.Home)
+	}
+	return installed, nil
 }
 
 // findHost finds a host that init can configure.
@@ -117,19 +168,20 @@ func hostList() string {
 }
 
 func (f *initFlags) define(flags *pflag.FlagSet) {
-	flags.StringVar(&f.as, "as", "", "the subscriber `WHO`: a name that stays, such as the agent's role")
+	flags.StringVar(&f.as, "as", "", "the role `WHO` that sessions share, in place of a name for each")
 	flags.BoolVar(&f.user, "user", false, "change the user's configuration (the default)")
 	flags.BoolVar(&f.project, "project", false, "change the project's configuration: in the root of the repository, or in this folder")
 	flags.StringVar(&f.queue, "queue", "", "subscribe WHO to this `QUEUE`, unless WHO is subscribed already")
 	flags.StringVar(&f.recipe, "recipe", "", "subscribe WHO by this `RECIPE`, such as github-ci")
 	flags.StringVar(&f.name, "name", "", "the `NAME` of that subscription; without it, the name of the queue or the recipe")
 	flags.BoolVar(&f.alone, "no-subscribe", false, "do not change subscriptions")
-	flags.BoolVar(&f.replace, "replace", false, "let the hook pull for WHO in sessions without a name, not for another agent")
+	flags.BoolVar(&f.replace, "replace", false, "replace a hook that is for another role or database")
 	flags.BoolVar(&f.wake, "wake", false, "let mail wake idle sessions too; each wake-up costs a request to the model")
+	flags.BoolVar(&f.allow, "allow", false, "let agents answer without a dialog, also in a sandbox; sandboxed commands can then read and forge all mail")
 	flags.StringVar(&f.every, "every", "1m", "with --wake: wake at most once in this `DURATION`, except for messages from agents")
 	flags.BoolVar(&f.yes, "yes", false, "do not ask on a terminal")
 	flags.BoolVar(&f.print, "print", false, "change nothing: print the new file, and the difference on standard error; on a terminal only the difference")
-	flags.BoolVar(&f.remove, "remove", false, "remove the hook; with --as, only if it is WHO's; subscriptions stay")
+	flags.BoolVar(&f.remove, "remove", false, "remove the hook and what --allow added; with --as, only if it is WHO's; subscriptions stay")
 	flags.BoolVar(&f.check, "check", false, "exit 0 if the hook is installed and would deliver; otherwise exit 1 and say why")
 }
 
@@ -153,7 +205,7 @@ func (f *initFlags) verify(env *cli.Env, cmd *cobra.Command) error {
 			return err
 		}
 	}
-	for _, name := range []string{"queue", "recipe", "name", "no-subscribe"} {
+	for _, name := range []string{"queue", "recipe", "name", "no-subscribe", "allow"} {
 		for _, other := range []string{"remove", "check"} {
 			if flags.Changed(name) && flags.Changed(other) {
 				return cli.Usage("leave one of them out", "--%s has no meaning with --%s", name, other)
@@ -165,85 +217,24 @@ func (f *initFlags) verify(env *cli.Env, cmd *cobra.Command) error {
 		return cli.Usage("add --check", "--json was given without --check")
 	case flags.Changed("name") && !flags.Changed("queue") && !flags.Changed("recipe"):
 		return cli.Usage("add --queue QUEUE", "--name was given without --queue")
-	case !flags.Changed("as") && !f.remove && !f.check:
-		return cli.Missing(cmd, "--as WHO")
-	case flags.Changed("as"):
-		return inbox.CheckSubscriber(f.as)
+	case flags.Changed("every") && !f.wake:
+		return cli.Usage("add --wake", "--every was given without --wake")
+	case f.wake && f.remove:
+		return cli.Usage("leave --wake out", "--remove also removes what wakes sessions")
 	}
-	return nil
+	if _, err := cli.DurationFlag("every", f.every); err != nil || !flags.Changed("as") {
+		return err
+	}
+	return inbox.CheckSubscriber(f.as)
 }
 
-// host returns the host with the options of --wake and --every.
-func (f *initFlags) host(cmd *cobra.Command, host agent.Host) (agent.Host, error) {
-	every := cmd.Flags().Changed("every")
+// waking returns the host with the options of --wake and --every, if it can be woken.
+func (f *initFlags) waking(cmd *cobra.Command, host agent.Host, place agent.Place) agent.Host {
 	switch {
-	case !f.wake && every:
-		return host, cli.Usage("add --wake", "--every was given without --wake")
-	case !f.wake:
-		return host, nil
-	case f.remove:
-		return host, cli.Usage("leave --wake out", "--remove also removes what wakes sessions")
-	case !host.CanWake():
-		return host, cli.Usage("leave out --wake, or use "+strings.Join(agent.Wakeable(), ", "), "tundish cannot wake an idle session of %s", host.Title)
-	case !every:
-		return host.Wake(nil), nil
+	case !f.wake || !host.CanWakeAt(place):
+		return host
+	case cmd.Flags().Changed("every"):
+		return host.Wake([]string{"--every", f.every})
 	}
-	_, err := cli.DurationFlag("every", f.every)
-	return host.Wake([]string{"--every", f.every}), err
-}
-
-// binary returns the path of the program that the hook runs. If the PATH has this
-// program, it is the path there, which stays the same after most upgrades.
-func binary(env *cli.Env) (string, error) {
-	self, err := os.Executable()
-	if err != nil {
-		return "", &domain.Error{Code: domain.IO, Text: "the path of this program is not known", Err: err}
-	}
-	if err := lasting(self); err != nil {
-		return "", err
-	}
-	name, suffix := "tundish", ""
-	if _, database, err := env.Configuration(); err == nil && address.Is(database) {
-		name = "tundish-net" // tundish would have to start it at each pull
-	}
-	if strings.HasSuffix(self, ".exe") {
-		suffix = ".exe"
-	}
-	if filepath.Base(self) != name+suffix {
-		self = filepath.Join(filepath.Dir(self), name+suffix)
-	}
-	info, err := os.Stat(self)
-	if err != nil {
-		return "", &domain.Error{
-			Code: domain.Invalid, Text: "the hook needs the program " + self + ", which is not there", Err: err, Remedy: "install the program under the name " + name,
-		}
-	}
-	for _, folder := range filepath.SplitList(env.Getenv("PATH")) {
-		path := filepath.Join(folder, name+suffix)
-		if there, err := os.Stat(path); err == nil && filepath.IsAbs(folder) && os.SameFile(info, there) {
-			return path, nil
-		}
-	}
-	return self, nil
-}
-
-// lasting returns an error for a program in the cache of uvx or npx, which is emptied
-// from time to time.
-func lasting(program string) error {
-	install := ""
-	for folder := range strings.SplitSeq(filepath.ToSlash(program), "/") {
-		switch {
-		case folder == "_npx":
-			install = "npm install -g instead of npx"
-		case strings.HasPrefix(folder, "archive-v"), strings.HasPrefix(folder, "environments-v"):
-			install = "uv tool install instead of uvx"
-		}
-	}
-	if install == "" {
-		return nil
-	}
-	return &domain.Error{
-		Code: domain.Invalid, Text: "the hook would run " + program + ", which is in a cache that gets emptied",
-		Remedy: "use " + install + ", and then run tundish init again",
-	}
+	return host.Wake(nil)
 }

@@ -1,6 +1,7 @@
 package agentcmd
 
 import (
+	"cmp"
 	"context"
 	"os"
 	"slices"
@@ -26,6 +27,9 @@ func checkHost(ctx context.Context, env *cli.Env, host agent.Host, place agent.P
 	if len(env.GlobalFlags()) > 0 {
 		if f, differ := otherDatabase(env, report); differ {
 			f.State, f.Remedy = agent.Bad, "run "+host.Init(place, report.Subscriber, env.GlobalFlags(), "--no-subscribe")
+			if report.Auto {
+				f.Remedy = "run " + host.Init(place, "", env.GlobalFlags(), "--replace")
+			}
 			report.Add(f)
 			report.InPlace = false
 		}
@@ -122,7 +126,7 @@ func (m mailbox) subscribe(who string, flags []string) string {
 func (m mailbox) stranded(report agent.Report) []agent.Finding {
 	box, _ := inbox.Mailbox(report.Host) // its name is valid
 	i := slices.IndexFunc(m.bindings, func(b app.BindingStatus) bool { return b.Subscription == box && b.Unread > 0 })
-	if i < 0 || report.Plugin != "" || slices.Contains(m.of(report.Subscriber), box) {
+	if i < 0 || report.Auto || report.Plugin != "" || slices.Contains(m.of(report.Subscriber), box) {
 		return nil
 	}
 	return []agent.Finding{{
@@ -155,15 +159,17 @@ func (m mailbox) sharing(who string) []agent.Finding {
 // the hook (SETUP-6).
 func hookMail(ctx context.Context, env *cli.Env, report agent.Report) []agent.Finding {
 	who := report.Subscriber
-	if who == "" {
+	if who == "" && !report.Auto {
 		return nil // there is no hook, or it was said
 	}
 	m, err := openMailbox(ctx, env, report.Flags)
 	if err != nil {
-		return []agent.Finding{{State: agent.Bad, What: "the mail of " + who + " cannot be looked at: " + err.Error()}}
+		return []agent.Finding{{State: agent.Bad, What: "the mail of " + cmp.Or(who, "sessions") + " cannot be looked at: " + err.Error()}}
 	}
 	names := m.of(who)
 	switch {
+	case who == "":
+		return []agent.Finding{{State: agent.Good, What: "each session gets a name of its own, and its mail from " + m.path}}
 	case len(names) > 0:
 		good := agent.Finding{State: agent.Good, What: who + " subscribes to " + strings.Join(names, ", ") + " in " + m.path}
 		return append(m.stranded(report), append([]agent.Finding{good}, m.sharing(who)...)...)
@@ -186,7 +192,7 @@ func hookMail(ctx context.Context, env *cli.Env, report agent.Report) []agent.Fi
 
 // otherDatabase returns a finding if a hook uses another database than this call.
 func otherDatabase(env *cli.Env, report agent.Report) (f agent.Finding, differ bool) {
-	if report.Subscriber == "" {
+	if report.Subscriber == "" && !report.Auto {
 		return f, false
 	}
 	_, hooks, err := env.WithFlags(report.Flags).Configuration()

@@ -1,6 +1,7 @@
 package agentcmd
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"os"
@@ -17,25 +18,14 @@ import (
 // initHost installs the hook (SETUP-1). It finds all errors that it can before it changes
 // anything.
 func initHost(env *cli.Env, cmd *cobra.Command, host agent.Host, place agent.Place, flags initFlags) error {
-	binary, err := binary(env)
+	plan, err := planHost(env, cmd, host, place, flags)
 	if err != nil {
 		return err
 	}
-	more := env.GlobalFlags()
-	before := agent.Check(host, place, "")
-	if before.Plugin != "" && !cmd.Flags().Changed("wake") { // the plugin wakes sessions too
-		host, flags.wake = host.Wake(nil), true
-	}
-	name, err := hookName(env, before, flags)
-	if err != nil {
-		return err
-	}
-	changes, err := agent.Plans(host, place, host.Command(binary, name, more...))
-	if err != nil {
-		return err
-	}
+	changes, name, before := plan.changes, plan.role, plan.before
+	host, flags.wake = plan.host, plan.wakes
 	if name != flags.as {
-		host.Start = agent.NameVariable + "=" + flags.as + " " + host.Start
+		host.Start = host.StartAs(flags.as)
 	}
 	var subscription subscription
 	if !flags.print || flags.queue != "" || flags.recipe != "" { // --print asks nothing
@@ -60,11 +50,19 @@ func initHost(env *cli.Env, cmd *cobra.Command, host agent.Host, place agent.Pla
 			return err
 		}
 	}
+	if flags.allow {
+		if err := createDatabase(cmd.Context(), env); err != nil {
+			return err
+		}
+	}
 	if err := applyChanges(env, host, place, changes); err != nil {
 		return err
 	}
 	tellInstalled(env, host, flags, name, before.Plugin, inherits)
-	tellNext(env, host, place, flags, subscription, more)
+	for _, note := range plan.notes {
+		env.Print("%s\n", note)
+	}
+	tellNext(env, host, place, flags, subscription, env.GlobalFlags())
 	return nil
 }
 
@@ -74,7 +72,7 @@ func tellInstalled(env *cli.Env, host agent.Host, flags initFlags, name, plugin 
 		env.Print("mail wakes idle sessions: each wake-up costs a request to the model, at most one every %s except for messages, and 60 an hour\n", flags.every)
 	}
 	if name != flags.as {
-		env.Print("the hook is for %s, and for other agents in sessions with their names; to start %s:\n%s\n", name, flags.as, host.Start)
+		env.Print("the hook is for %s, and for other agents in sessions with their names; to start %s:\n%s\n", cmp.Or(name, "sessions without a role"), flags.as, host.Start)
 	}
 	if plugin != "" {
 		env.Print("the plugin %s delivers until this hook runs, and then leaves the mail to it\n", plugin)
@@ -99,22 +97,12 @@ func applyChanges(env *cli.Env, host agent.Host, place agent.Place, changes []*a
 	return nil
 }
 
-// hookName returns the name in the hook's command. One hook serves all agents of a user, so
-// an existing one keeps its name (NAME-3). The plugin's names are only for sessions that
-// nobody has named.
-func hookName(env *cli.Env, report agent.Report, flags initFlags) (string, error) {
-	if report.Subscriber == "" || report.Subscriber == flags.as || report.Plugin != "" || flags.replace {
-		return flags.as, nil
-	}
-	if f, differ := otherDatabase(env, report); differ {
-		return "", cli.Usage("use the same database, or give --replace", "the hook is for %s, but %s", report.Subscriber, f.What)
-	}
-	return report.Subscriber, nil
-}
-
 // printPlans prints what init would do.
 func printPlans(env *cli.Env, place agent.Place, changes []*agent.Change, who string, wanted subscription) error {
 	for _, change := range changes {
+		if change.Quiet {
+			continue
+		}
 		if err := printPlan(env, change); err != nil {
 			return err
 		}
@@ -179,7 +167,7 @@ func tellEdited(env *cli.Env, change *agent.Change) {
 
 // noteShared prints a note if a file in a repository gets paths of this machine.
 func noteShared(env *cli.Env, place agent.Place, change *agent.Change) {
-	if !place.Project || change.Nothing() {
+	if !place.Project || change.Nothing() || change.Quiet {
 		return
 	}
 	if _, err := os.Stat(filepath.Join(place.Folder, ".git")); err == nil {
@@ -189,7 +177,7 @@ func noteShared(env *cli.Env, place agent.Place, change *agent.Change) {
 
 // confirmChange prints a change, and asks for confirmation on a terminal.
 func confirmChange(env *cli.Env, change *agent.Change, yes bool) error {
-	if change.Nothing() {
+	if change.Nothing() || change.Quiet {
 		return nil
 	}
 	env.Print("%s", change.Diff())
@@ -205,6 +193,8 @@ func confirmChange(env *cli.Env, change *agent.Change, yes bool) error {
 // tellChange prints what was changed.
 func tellChange(env *cli.Env, change *agent.Change) {
 	switch {
+	case change.Quiet:
+		return
 	case change.Nothing():
 		env.Print("the hook is in place already: %s\n", change.Path)
 		return

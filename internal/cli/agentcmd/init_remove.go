@@ -10,35 +10,62 @@ import (
 	"github.com/tundish-go/tundish/internal/cli"
 )
 
-// removeHost removes the hook (SETUP-5).
-func removeHost(ctx context.Context, env *cli.Env, host agent.Host, place agent.Place, flags initFlags) error {
-	changes, err := agent.Undos(host, place)
-	if err != nil {
-		return err
-	}
-	if !slices.ContainsFunc(changes, func(c *agent.Change) bool { return !c.Nothing() }) {
-		env.Print("no hook of tundish in %s\n", changes[0].Path)
-		tellPlugin(env, host, place)
+// removeHosts removes the hooks, and what --allow has added (SETUP-5). With diffs, it shows
+// each change and asks about it; otherwise it asks once.
+func removeHosts(ctx context.Context, env *cli.Env, hosts []agent.Host, place agent.Place, flags initFlags, diffs bool) (err error) {
+	if len(hosts) == 0 {
+		env.Print("no host has a hook of tundish\n")
 		return nil
 	}
-	for _, change := range changes {
-		if whose := others(change.Whose, flags.as); flags.as != "" && len(whose) > 0 {
-			return cli.Usage("run "+host.Init(place, whose[0], nil, "--remove"), "the hook in %s is for %s, not for %s",
-				change.Path, strings.Join(whose, " and "), flags.as)
-		}
-		if err := confirmChange(env, change, flags.yes); err != nil {
+	plans := make([][]*agent.Change, len(hosts))
+	for i, host := range hosts {
+		if plans[i], err = planRemoval(host, place, flags.as); err != nil {
 			return err
 		}
 	}
-	for _, change := range changes {
-		if err := change.Apply(); err != nil {
-			return err
-		}
-		tellRemoved(env, change)
+	if err := env.Confirm(flags.yes || diffs, "Remove tundish from %s?", titles(hosts)); err != nil {
+		return err
 	}
-	tellSubscriptions(ctx, env, changes[0])
-	tellPlugin(env, host, place)
+	if diffs {
+		for _, change := range slices.Concat(plans...) {
+			if err := confirmChange(env, change, flags.yes); err != nil {
+				return err
+			}
+		}
+	}
+	for i, changes := range plans {
+		for _, change := range changes {
+			if err := change.Apply(); err != nil {
+				return err
+			}
+			tellRemoved(env, change)
+		}
+		if changes[0].Nothing() {
+			env.Print("no hook of tundish in %s\n", changes[0].Path)
+		} else {
+			tellSubscriptions(ctx, env, changes[0])
+		}
+		tellPlugin(env, hosts[i], place)
+	}
 	return nil
+}
+
+// planRemoval returns an error if who is not empty and the hook is for somebody else.
+func planRemoval(host agent.Host, place agent.Place, who string) ([]*agent.Change, error) {
+	changes, err := agent.Undos(host, place)
+	if err != nil {
+		return nil, err
+	}
+	for _, change := range changes {
+		if whose := others(change.Whose, who); who != "" && len(whose) > 0 {
+			return nil, cli.Usage("run "+host.Init(place, whose[0], nil, "--remove"), "the hook in %s is for %s, not for %s",
+				change.Path, strings.Join(whose, " and "), who)
+		}
+		if err := change.Writable(); err != nil {
+			return nil, err
+		}
+	}
+	return changes, nil
 }
 
 // tellPlugin prints that the plugin still delivers, if it does.
@@ -51,18 +78,22 @@ func tellPlugin(env *cli.Env, host agent.Host, place agent.Place) {
 // tellRemoved prints what happened to a file.
 func tellRemoved(env *cli.Env, change *agent.Change) {
 	switch {
-	case change.Nothing():
-		return
+	case change.Nothing(), change.Quiet:
 	case change.Removes && change.Edited != "":
 		env.Print("removed %s\n", change.Path)
 	case change.Removes:
 		env.Print("removed %s, in which nothing else was\n", change.Path)
 	case change.Backup != "":
 		env.Print("%s is as it was before, to the byte; %s is gone\n", change.Path, change.Backup)
+	case change.Whose == nil:
+		env.Print("took the settings of tundish out of %s\n", change.Path)
 	default:
 		env.Print("took the hook out of %s\n", change.Path)
 	}
-	if change.Stays != "" {
+	for _, note := range change.Notes {
+		env.Print("%s\n", note)
+	}
+	if change.Stays != "" && !change.Nothing() {
 		env.Print("it was edited since, so that the copy of the file as it was before stays: %s\n", change.Stays)
 	}
 	tellEdited(env, change)

@@ -20,6 +20,7 @@ type subscription struct {
 	name, queue string
 	rules       inbox.Rules // if it is created
 	wanted      bool        // it does not exist yet
+	quiet       bool        // the role is that of a host: it needs no mailbox, and nothing is printed
 }
 
 // subscriptionFor finds out which subscription init must create, if any. It changes
@@ -83,7 +84,7 @@ func subscriptionFor(ctx context.Context, env *cli.Env, flags initFlags) (subscr
 // neither the plugin nor such mail.
 func inherit(ctx context.Context, env *cli.Env, host agent.Host, who string, plugin bool) (ok bool, err error) {
 	box, err := inbox.Mailbox(host.Name)
-	if err != nil || who == host.Name {
+	if err != nil || who == host.Name || who == "" {
 		return false, err
 	}
 	rules := inbox.DefaultRules(box)
@@ -127,7 +128,7 @@ func subscribeFor(ctx context.Context, env *cli.Env, who string, wanted *subscri
 			request.Rules = &wanted.rules
 			done, err = in.Subscribe(ctx, request)
 		}
-		if err != nil {
+		if err != nil || wanted.quiet {
 			return err
 		}
 		inboxcmd.PrintSubscribed(env, wanted.name, who, done)

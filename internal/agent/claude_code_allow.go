@@ -1,0 +1,116 @@
+package agent
+
+import (
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/tundish-go/tundish/internal/agent/edit"
+)
+
+func claudeAccess() access {
+	return access{
+		shell: []string{"CLAUDECODE", "CLAUDE_CODE_SESSION_ID"}, sandbox: []string{"SANDBOX_RUNTIME"},
+		setting: "sandbox.filesystem.allowWrite", grants: claudeGrants, obstacles: claudeObstacles,
+		files: func(p Place) (string, string) { return claudeCode().Path(p), claudeServers(p) },
+	}
+}
+
+// claudeServers returns the file that lists MCP servers.
+func claudeServers(p Place) string {
+	if p.Project {
+		return filepath.Join(p.Folder, ".mcp.json")
+	}
+	return filepath.Join(p.folder("CLAUDE_CONFIG_DIR", ""), ".claude.json")
+}
+
+// claudeGrants allows the commands and opens the folder. Without a folder, commands fail in the
+// sandbox, so it adds the MCP server, which runs outside.
+func claudeGrants(p Place, in Inbox) (grants []grant) {
+	allow := func(before string, names []string, after string) {
+		for _, name := range names {
+			grants = append(grants, element(before+name+after, "permissions", "allow"))
+		}
+	}
+	allow("Bash(", in.commands(), ":*)")
+	if claudePlugin(p) != "" {
+		allow("mcp__plugin_tundish_tundish__", Verbs(), "")
+	}
+	if in.Folder != "" {
+		return append(grants, element(in.Folder, "sandbox", "filesystem", "allowWrite"))
+	}
+	allow("mcp__tundish__", Verbs(), "")
+	return append(grants, grant{Addition: edit.Addition{Key: []string{"mcpServers", "tundish"}, Table: in.server("claude-code")}})
+}
+
+func claudeObstacles(p Place, in Inbox) (found []Finding) {
+	files, asked := claudeFiles(p), in.commands()
+	for _, file := range slices.Compact(slices.Clone(files)) {
+		for _, rule := range listIn(file, "permissions", "allow") {
+			asked = slices.DeleteFunc(asked, claudeRule(rule))
+		}
+		for _, list := range []string{"deny", "ask"} {
+			for _, rule := range listIn(file, "permissions", list) {
+				if slices.ContainsFunc(in.commands(), claudeRule(rule)) {
+					found = append(found, bad(rule+" in permissions."+list+" of "+file+" stops an agent's answer", "remove the rule, or narrow it"))
+				}
+			}
+		}
+	}
+	switch mode, file := lastSetting(files, "permissions", "defaultMode"); {
+	case mode == `"plan"`:
+		found = append(found, Finding{Note, "permissions.defaultMode in " + file + " is plan, in which an agent may not answer", "leave that mode before you leave the session"})
+	case mode != `"bypassPermissions"` && len(asked) > 0:
+		found = append(found, bad("an agent's answer waits at a dialog: permissions.allow has no rule for "+asked[0], ""))
+	}
+	if on, file := lastSetting(files, "sandbox", "enabled"); on == "true" {
+		found = append(found, claudeSandbox(p, in, "the sandbox, which "+file+" turns on,")...)
+	}
+	return found
+}
+
+func claudeSandbox(p Place, in Inbox, sandbox string) []Finding {
+	if in.Folder == "" {
+		if server, _ := lastSetting([]string{claudeServers(p)}, "mcpServers", "tundish"); server != "" || claudePlugin(p) != "" {
+			return nil
+		}
+		return []Finding{bad(sandbox+" keeps commands from the database, and there are no MCP tools", "")}
+	}
+	open := false
+	for _, file := range claudeFiles(p) {
+		for _, list := range []string{"denyWrite", "denyRead"} {
+			if p.covers(listIn(file, "sandbox", "filesystem", list), in.Folder) {
+				return []Finding{bad("sandbox.filesystem."+list+" in "+file+" closes "+in.Folder, "remove the entry, or narrow it")}
+			}
+		}
+		open = open || p.covers(listIn(file, "sandbox", "filesystem", "allowWrite"), in.Folder)
+	}
+	if open {
+		return nil
+	}
+	return []Finding{bad(sandbox+" stops an agent's answer: sandbox.filesystem.allowWrite lacks "+in.Folder, "")}
+}
+
+// covers reports whether a folder is within one of a sandbox's roots.
+func (p Place) covers(roots []string, folder string) bool {
+	return slices.ContainsFunc(roots, func(root string) bool {
+		if below, ok := strings.CutPrefix(root, "~"); ok {
+			root = p.Home + below
+		}
+		return Within(folder, strings.TrimSuffix(root, "/**"))
+	})
+}
+
+// claudeRule returns a test whether a permission rule matches a command with any arguments.
+func claudeRule(rule string) func(command string) bool {
+	pattern, ok := strings.CutPrefix(strings.TrimSuffix(rule, ")"), "Bash(")
+	if prefix, ok := strings.CutSuffix(pattern, ":*"); ok {
+		pattern = prefix + " *"
+	}
+	pattern = "^" + strings.ReplaceAll(regexp.QuoteMeta(pattern), `\*`, ".*") + "$"
+	return func(command string) bool {
+		matches, _ := regexp.MatchString(pattern, command+" …") // a rule that is not UTF-8 matches nothing
+		return rule == "Bash" || ok && matches
+	}
+}

@@ -1,0 +1,89 @@
+package edit
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"github.com/tundish-go/tundish/domain"
+)
+
+// Addition is a string for a list, or a whole table, at a path of names in JSON or TOML. It
+// can be taken out again after other edits, and then leaves no trace.
+type Addition struct {
+	Key     []string       `json:"key,omitempty"`
+	Element string         `json:"element,omitempty"`
+	Table   map[string]any `json:"table,omitempty"` // of strings and lists of strings
+
+	// Adding it records what was there.
+
+	Had   int    `json:"had,omitempty"`   // so many names of Key
+	Space string `json:"space,omitempty"` // in the last of them, if that was empty
+}
+
+// Value returns the element or the table as JSON.
+func (a *Addition) Value() string {
+	if a.Table != nil {
+		return domain.JSON(a.Table)
+	}
+	return domain.JSON(a.Element)
+}
+
+func (a *Addition) indexIn(list *Value) int {
+	return slices.IndexFunc(Items(list), func(it Item) bool { return Scalar(it.Value) == a.Element })
+}
+
+// AddJSON adds a to a text, unless that has the element, or any table of that name.
+func (a *Addition) AddJSON(text []byte) ([]byte, error) {
+	d, err := ParseJSON(text)
+	if err != nil {
+		return nil, err
+	}
+	d.Begin()
+	at := d.Root
+	for a.Had = 0; a.Had < len(a.Key) && Member(at, a.Key[a.Had]) != nil; a.Had++ {
+		at = Member(at, a.Key[a.Had])
+	}
+	missing := a.Key[a.Had:]
+	switch {
+	case len(missing) > 0 && !IsObject(at), len(missing) == 0 && a.Table == nil && !IsArray(at):
+		return nil, d.Wrong(at, "this value has the wrong type for "+strings.Join(a.Key, "."))
+	case len(missing) == 0 && (a.Table != nil || a.indexIn(at) >= 0):
+		return text, nil
+	case len(Items(at)) == 0:
+		a.Space = string(*Inner(at))
+	}
+	name, value := "", a.Value()
+	if len(missing) > 0 {
+		if name = missing[0]; a.Table == nil {
+			value = "[" + value + "]"
+		}
+		for _, inner := range slices.Backward(missing[1:]) {
+			value = "{" + domain.JSON(inner) + ":" + value + "}"
+		}
+	}
+	d.Insert(at, name, value)
+	return d.Text(), nil
+}
+
+// RemoveJSON is the reverse of AddJSON. A table that somebody has changed stays.
+func (a *Addition) RemoveJSON(text []byte) ([]byte, error) {
+	d, err := ParseJSON(text)
+	if err != nil {
+		return nil, err
+	}
+	at := At(d.Root, a.Key...)
+	var table map[string]any
+	whole := a.Table != nil && json.Unmarshal([]byte(Raw(at)), &table) == nil && domain.JSON(table) == a.Value()
+	if i := a.indexIn(at); a.Table == nil && i >= 0 {
+		d.Remove(at, i)
+	}
+	for n := len(a.Key) - 1; n >= a.Had && (whole || d.Emptied(at, nil)); n-- {
+		at, whole = At(d.Root, a.Key[:n]...), false
+		d.Remove(at, Index(at, a.Key[n]))
+	}
+	if inner := Inner(at); inner != nil && len(Items(at)) == 0 && slices.Equal(strings.Fields(string(*inner)), strings.Fields(a.Space)) {
+		*inner = []byte(a.Space)
+	}
+	return d.Text(), nil
+}

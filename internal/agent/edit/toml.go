@@ -1,0 +1,223 @@
+package edit
+
+import (
+	"bytes"
+	"errors"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/pelletier/go-toml/v2"
+	"github.com/pelletier/go-toml/v2/unstable"
+
+	"github.com/tundish-go/tundish/domain"
+)
+
+// tomlText is a TOML text with the places of its parts.
+type tomlText struct {
+	text   []byte
+	begin  int // after a byte order mark
+	values map[string]any
+	parts  []tomlPart
+}
+
+// tomlPart is the header of a table, a key with its value, or a string in a list.
+type tomlPart struct {
+	kind       unstable.Kind // Table for a header, else that of the value
+	key        []string      // from the root
+	scope      int           // so many names of key are those of the table around it
+	element    string
+	inline     bool // it is between brackets or braces
+	start, end int
+	inside     int // after the bracket or brace that opens its value
+}
+
+func parseTOML(text []byte) (*tomlText, error) {
+	body := bytes.TrimPrefix(text, []byte(byteOrderMark))
+	d := &tomlText{text: text, begin: len(text) - len(body)}
+	if err := toml.Unmarshal(body, &d.values); err != nil {
+		if wrong, ok := errors.AsType[*toml.DecodeError](err); ok {
+			line, column := wrong.Position()
+			return nil, &PlaceError{Line: line, Column: column, Text: wrong.Error()}
+		}
+		return nil, err
+	}
+	var parser unstable.Parser
+	var table []string
+	for parser.Reset(body); parser.NextExpression(); {
+		node := parser.Expression()
+		if node.Kind == unstable.KeyValue {
+			d.pair(node, table, false)
+			continue
+		}
+		key, start, end := d.key(node)
+		start, end = bytes.LastIndexByte(text[:start], '['), end+bytes.IndexByte(text[end:], ']')+1
+		table, d.parts = key, append(d.parts, tomlPart{kind: node.Kind, key: key, scope: len(key), start: start, end: end})
+	}
+	return d, parser.Error()
+}
+
+func (d *tomlText) span(node *unstable.Node) (start, end int) {
+	return d.begin + int(node.Raw.Offset), d.begin + int(node.Raw.Offset+node.Raw.Length)
+}
+
+func (d *tomlText) key(node *unstable.Node) (key []string, start, end int) {
+	for it := node.Key(); it.Next(); {
+		from, to := d.span(it.Node())
+		if key == nil {
+			start = from
+		}
+		key, end = append(key, string(it.Node().Data)), to
+	}
+	return key, start, end
+}
+
+// pair records a key with its value, and what is in that.
+func (d *tomlText) pair(node *unstable.Node, table []string, inline bool) {
+	key, _, after := d.key(node)
+	part := tomlPart{kind: node.Value().Kind, key: slices.Concat(table, key), scope: len(table), inline: inline}
+	part.start, part.end = d.span(node)
+	part.inside = after + bytes.IndexAny(d.text[after:part.end], "[{") + 1
+	d.parts = append(d.parts, part)
+	for it := node.Value().Children(); it.Next(); {
+		if child := it.Node(); child.Kind == unstable.KeyValue {
+			d.pair(child, part.key, true)
+		} else if child.Kind == unstable.String {
+			start, end := d.span(child)
+			d.parts = append(d.parts, tomlPart{key: part.key, element: string(child.Data), inline: true, start: start, end: end})
+		}
+	}
+}
+
+// at returns the value of a key, or nil.
+func (d *tomlText) at(key []string) any {
+	var value any = d.values
+	for _, name := range key {
+		table, _ := value.(map[string]any)
+		value = table[name]
+	}
+	return value
+}
+
+func (d *tomlText) empty(key []string) bool {
+	value := domain.JSON(d.at(key))
+	return value == "[]" || value == "{}"
+}
+
+func under(key, table []string) bool {
+	return len(key) >= len(table) && slices.Equal(key[:len(table)], table)
+}
+
+// AddTOML is AddJSON for TOML. Key has at least two names, which need no quotes.
+func (a *Addition) AddTOML(text []byte) ([]byte, error) {
+	d, err := parseTOML(text)
+	if err != nil {
+		return nil, err
+	}
+	for a.Had = len(a.Key); a.Had > 0 && d.at(a.Key[:a.Had]) == nil; {
+		a.Had--
+	}
+	last := len(a.Key) - 1
+	switch list, isList := d.at(a.Key).([]any); {
+	case a.Table != nil && a.Had > last, slices.Contains(list, any(a.Element)):
+		return text, nil
+	case a.Table != nil:
+		text = d.insert(a.Key, a.Table)
+	case isList:
+		text = d.prepend(d.parts[slices.IndexFunc(d.parts, func(p tomlPart) bool { return under(p.key, a.Key) })], a.Value())
+	default:
+		text = d.insert(a.Key[:last], map[string]any{a.Key[last]: []string{a.Element}})
+	}
+	if _, err := parseTOML(text); err != nil {
+		return nil, errors.New("a value has the wrong type for " + strings.Join(a.Key, "."))
+	}
+	return text, nil
+}
+
+// prepend puts items first into a list or an inline table.
+func (d *tomlText) prepend(into tomlPart, items ...string) []byte {
+	if !d.empty(into.key) {
+		items = append(items, "")
+	}
+	return Apply(d.text, Cut{into.inside, into.inside, strings.Join(items, ", ")})
+}
+
+// insert adds members to a table, in the form in which the text has that table.
+func (d *tomlText) insert(table []string, members map[string]any) []byte {
+	pairs := func(scope int) (lines []string) {
+		for _, name := range slices.Sorted(maps.Keys(members)) {
+			lines = append(lines, strings.Join(append(slices.Clone(table[scope:]), name), ".")+" = "+domain.JSON(members[name]))
+		}
+		return lines
+	}
+	nl := Newline(d.text)
+	for _, p := range slices.Backward(d.parts) {
+		switch {
+		case p.kind == unstable.InlineTable && under(table, p.key):
+			return d.prepend(p, pairs(len(p.key))...)
+		case !p.inline && under(p.key, table) && p.scope <= len(table):
+			end := d.lineEnd(p.end)
+			return Apply(d.text, Cut{end, end, nl + strings.Join(pairs(p.scope), nl)})
+		}
+	}
+	block := "[" + strings.Join(table, ".") + "]" + nl + strings.Join(pairs(len(table)), nl)
+	if len(d.text) == d.begin {
+		return append(slices.Clone(d.text), block+nl...)
+	}
+	end := d.beforeBreak(len(d.text))
+	return Apply(d.text, Cut{end, end, nl + nl + block})
+}
+
+func (d *tomlText) lineEnd(at int) int {
+	if i := bytes.IndexAny(d.text[at:], "\r\n"); i >= 0 {
+		return at + i
+	}
+	return len(d.text)
+}
+
+// beforeBreak steps back over a line break, if there is one.
+func (d *tomlText) beforeBreak(at int) int {
+	return len(bytes.TrimSuffix(bytes.TrimSuffix(d.text[:at], []byte("\n")), []byte("\r")))
+}
+
+// RemoveTOML is the reverse of AddTOML. A table that somebody has changed stays.
+func (a *Addition) RemoveTOML(text []byte) ([]byte, error) {
+	d, err := parseTOML(text)
+	if err != nil {
+		return nil, err
+	}
+	whole := a.Table != nil && domain.JSON(d.at(a.Key)) == a.Value()
+	for i := len(d.parts) - 1; i >= 0; i-- { // so that the parts before it keep their places
+		p := d.parts[i]
+		added := under(p.key, a.Key) && (whole || a.Table == nil && p.element == a.Element)
+		emptied := under(a.Key, p.key) && len(p.key) > a.Had && d.empty(p.key)
+		if added || emptied {
+			if d, err = parseTOML(d.without(p)); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return d.text, nil
+}
+
+// without returns the text without a part and its comma or line break. Comments stay.
+func (d *tomlText) without(p tomlPart) []byte {
+	cut := Cut{Start: p.start, End: p.end}
+	switch {
+	case p.inline:
+		if comma := regexp.MustCompile(`^\s*, ?`).Find(d.text[p.end:]); comma != nil {
+			cut.End += len(comma)
+		} else {
+			cut.Start = len(bytes.TrimSuffix(d.text[:p.start], []byte(", ")))
+		}
+	case d.lineEnd(p.end) > p.end:
+	case p.start == d.begin:
+		cut.End += bytes.IndexByte(d.text[p.end:], '\n') + 1
+	case p.kind == unstable.Table:
+		cut.Start = d.beforeBreak(d.beforeBreak(p.start))
+	default:
+		cut.Start = d.beforeBreak(p.start)
+	}
+	return append([]byte{}, Apply(d.text, cut)...)
+}

@@ -1,0 +1,163 @@
+package agent
+
+import (
+	"bytes"
+	"encoding/json"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/agent/edit"
+)
+
+// grant is a setting that lets agents answer. Without a Key, its Element is text for the end of a file.
+type grant struct {
+	edit.Addition
+	Created bool `json:"created,omitempty"` // the file did not exist
+}
+
+// receipt lists what init --allow has added in one place. The settings themselves do not show
+// who wrote them, and --remove must leave those of the user (SES-1).
+type receipt struct {
+	Inbox
+	Grants []grant `json:"grants"`
+}
+
+// scope is the key of a place's receipt.
+func (p Place) scope() string {
+	if p.Project {
+		return p.Folder
+	}
+	return "user"
+}
+
+// receiptPath is in the user's folder also for projects, where a sandbox could write it.
+func (h Host) receiptPath(p Place) string {
+	return filepath.Join(h.userFolder(p), "tundish-allowed.json")
+}
+
+// receipts returns the host's receipts by their scope. regrant reports a damaged file.
+func (h Host) receipts(p Place) (all map[string]receipt) {
+	if h.CanAllow() {
+		f, _ := readFile(h.receiptPath(p))
+		_ = json.Unmarshal(f.text, &all)
+	}
+	return all
+}
+
+func (h Host) fileOf(p Place, g grant) string {
+	settings, servers := h.access.files(p)
+	if g.Table != nil {
+		return servers
+	}
+	return settings
+}
+
+// regrant adds to changes those that make wanted the grants of a place. The last change is
+// that of the receipts.
+func (h Host) regrant(p Place, changes []*Change, in Inbox, wanted []grant) ([]*Change, error) {
+	if !h.CanAllow() {
+		return changes, nil
+	}
+	f, err := readFile(h.receiptPath(p))
+	if err != nil {
+		return nil, err
+	}
+	all := map[string]receipt{}
+	if err := json.Unmarshal(f.text, &all); f.exists && err != nil || all == nil {
+		return nil, &domain.Error{Code: domain.Invalid, Text: f.path + " is damaged", Err: err, Remedy: "delete it; --remove then leaves what --allow has added"}
+	}
+	d := &draft{host: h, place: p, changes: changes}
+	granted := all[p.scope()].Grants
+	if slices.ContainsFunc(granted, func(g grant) bool { return !slices.ContainsFunc(wanted, g.same) }) {
+		for _, g := range slices.Backward(granted) {
+			d.edit(g, g.remove)
+		}
+		granted = nil
+	}
+	for _, g := range wanted {
+		if d.edit(g, g.add) && !slices.ContainsFunc(granted, g.same) {
+			granted = append(granted, g)
+		}
+	}
+	if !h.Sandboxed() {
+		in.Folder = ""
+	}
+	if all[p.scope()] = (receipt{in, granted}); wanted == nil {
+		delete(all, p.scope())
+	}
+	record := &Change{Path: f.path, Quiet: true, Removes: f.exists && len(all) == 0, file: f, mode: h.mode(Place{}, f)}
+	if len(all) > 0 {
+		record.after = []byte(domain.JSON(all) + "\n")
+	}
+	return append(d.changes, record), d.err
+}
+
+// draft collects edits, with one change for each file. It stops at the first error.
+type draft struct {
+	host    Host
+	place   Place
+	changes []*Change
+	err     error
+}
+
+// edit gives the file of a grant the text that do returns, and reports whether that is new.
+func (d *draft) edit(g grant, do func(*Change) ([]byte, error)) bool {
+	path := d.host.fileOf(d.place, g)
+	i := slices.IndexFunc(d.changes, func(c *Change) bool { return c.Path == path })
+	if i < 0 && d.err == nil {
+		var f file
+		f, d.err = readFile(path)
+		i, d.changes = len(d.changes), append(d.changes, &Change{Path: path, file: f, after: f.text, mode: d.host.mode(d.place, f)})
+	}
+	if d.err != nil {
+		return false
+	}
+	c := d.changes[i]
+	text, err := do(c)
+	if err != nil {
+		d.err = broken(path, err)
+		return false
+	}
+	changed := !bytes.Equal(text, c.after)
+	c.after, c.Removes = text, text == nil && c.file.exists
+	return changed
+}
+
+func (g *grant) same(other grant) bool {
+	return slices.Equal(g.Key, other.Key) && g.Value() == other.Value()
+}
+
+func (g *grant) add(c *Change) ([]byte, error) {
+	g.Created = c.after == nil
+	switch {
+	case g.Key == nil && bytes.Contains(c.after, []byte(g.Element)):
+		return c.after, nil
+	case g.Key == nil:
+		return append(slices.Clone(c.after), g.Element...), nil
+	case filepath.Ext(c.Path) == ".toml":
+		return g.AddTOML(c.after)
+	}
+	return g.AddJSON(c.after)
+}
+
+func (g *grant) remove(c *Change) (text []byte, err error) {
+	switch {
+	case c.after == nil:
+		return nil, nil
+	case g.Key == nil:
+		text = []byte(strings.Replace(string(c.after), g.Element, "", 1))
+	case filepath.Ext(c.Path) == ".toml":
+		text, err = g.RemoveTOML(c.after)
+	default:
+		text, err = g.RemoveJSON(c.after)
+	}
+	if (g.Key == nil || g.Table != nil) && bytes.Equal(text, c.after) {
+		c.Notes = append(c.Notes, "what --allow wrote into "+c.Path+" was edited since, and stays as it is")
+	}
+	if g.Created && len(bytes.Trim(text, "{} \r\n")) == 0 {
+		return nil, err
+	}
+	return text, err
+}

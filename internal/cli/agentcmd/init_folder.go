@@ -1,0 +1,76 @@
+package agentcmd
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/tundish-go/tundish/internal/address"
+	"github.com/tundish-go/tundish/internal/agent"
+	"github.com/tundish-go/tundish/internal/cli"
+)
+
+// inboxOf returns how agents reach the database. If no folder may be opened in a sandbox,
+// closed says why (SES-2).
+func inboxOf(env *cli.Env, place agent.Place, binary string) (in agent.Inbox, closed string) {
+	in = agent.Inbox{Binary: binary, Flags: env.GlobalFlags()}
+	_, database, err := env.Configuration()
+	switch {
+	case err != nil:
+		return in, err.Error()
+	case address.Is(database):
+		return in, "the database is on a server"
+	}
+	folder := filepath.Dir(cli.Label(database))
+	if why := notOurs(folder, filepath.Base(database), reserved(place)); why != "" {
+		return in, folder + " is not opened: " + why + "; give the database a folder of its own"
+	}
+	in.Folder = folder
+	return in, ""
+}
+
+// reserved returns paths that no sandbox may get, even while they are empty or do not exist.
+func reserved(place agent.Place) []string {
+	configuration, _ := cli.UnderHome("~/.config/tundish")
+	paths := append(filepath.SplitList(place.Getenv("PATH")), configuration, os.TempDir(), filepath.Join(place.Home, ".local", "state", "tundish-sessions"))
+	for _, name := range agent.Configurable() {
+		host, _ := agent.Find(name)
+		for _, place.Project = range []bool{false, true} {
+			paths = append(paths, host.Path(place))
+		}
+	}
+	return paths
+}
+
+// notOurs returns why a folder is more than the place of a database, or "".
+func notOurs(folder, database string, reserved []string) string {
+	if strings.ContainsAny(folder, "*?[") {
+		return "a host would take its name for a pattern"
+	}
+	entries, err := os.ReadDir(folder)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return "it cannot be listed"
+	}
+	beside := regexp.MustCompile(`^(|-wal|-shm|-journal|-wake|\..*\.part|\.(before-restore|damaged|old-0).*)$`)
+	for _, entry := range entries {
+		name := entry.Name()
+		suffix, ok := strings.CutPrefix(name, database)
+		switch {
+		case entry.Type()&fs.ModeSymlink != 0:
+			return name + " is a symbolic link"
+		case ok && beside.MatchString(suffix), name == "web.key", name == "metrics.token", name == ".DS_Store":
+		case strings.HasPrefix(name, "postgres") && strings.HasSuffix(name, "-wake"):
+		default:
+			return "it also holds " + name
+		}
+	}
+	for _, path := range reserved {
+		if agent.Within(path, folder) {
+			return "it is also the place of " + path
+		}
+	}
+	return ""
+}
