@@ -46,6 +46,8 @@ type Pending struct {
 	First   int64 // the id of the first of them; 0 without one
 	Partial bool  // there was no time for all unread items: look again
 	Skipped []Skip
+	// Subscriber is whom the first item is for: see Pull.Also.
+	Subscriber string
 }
 
 // Watch returns a Watcher for a pull. It ignores the Form of the pull.
@@ -72,7 +74,7 @@ func (l *Watcher) Look(ctx context.Context) (Pending, error) {
 	pending := Pending{Items: plan.Delivered(), Skipped: run.skipped}
 	for _, batch := range slices.Backward(plan.Batches) {
 		if len(batch.Items) > 0 {
-			pending.First = batch.Items[0]
+			pending.First, pending.Subscriber = batch.Items[0], batch.Binding.Subscriber
 		}
 	}
 	pending.Partial = run.more && pending.Items == 0

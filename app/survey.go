@@ -24,6 +24,7 @@ func newSurvey(r storage.Reader, now int64) (*survey, error) {
 	if v.subs, err = r.Subscriptions(); err != nil || len(v.subs) == 0 {
 		return v, err
 	}
+	v.subs = slices.DeleteFunc(v.subs, func(sub inbox.Subscription) bool { return sub.Reserves() != "" })
 	bindings, err := r.AllBindings()
 	if err != nil {
 		return nil, err

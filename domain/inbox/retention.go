@@ -1,5 +1,7 @@
 package inbox
 
+import "slices"
+
 // Retention limits what a queue keeps (CFG-2). 0 means no limit.
 type Retention struct {
 	MaxItems int64 // items
@@ -43,11 +45,13 @@ func (r Retention) Excess(count int64) int64 {
 
 // Hold returns the highest id that the count limit may remove: all bound subscribers
 // have passed it, and it is below the lowest open lease of share-one subscriptions with
-// subscribers (RET-1). A subscription without subscribers holds nothing back (RET-3).
+// subscribers (RET-1). A subscription without subscribers holds nothing back (RET-3),
+// and neither does a closed session (SES-8).
 // If its rules cannot be read, both share all and share one are assumed. If nobody
 // holds anything back, Hold returns top.
 func Hold(readers []QueueReader, top int64) int64 {
 	for _, r := range readers {
+		r.Bindings = slices.DeleteFunc(slices.Clone(r.Bindings), func(b Binding) bool { return b.NextAt == Suspended })
 		if len(r.Bindings) == 0 {
 			continue
 		}

@@ -2,8 +2,18 @@ package agent
 
 import (
 	"os"
+	"strconv"
 	"strings"
 )
+
+// ownerVariable has the name of the agent in whose shell it is set, an @, and its host's process.
+const ownerVariable = "TUNDISH_SESSION"
+
+// Inherits reports whether a host's process was started by another agent of that name (SES-6).
+func Inherits(name string, process int, getenv func(string) string) bool {
+	owner, found := strings.CutPrefix(getenv(ownerVariable), name+"@")
+	return found && owner != strconv.Itoa(process)
+}
 
 // TellShell writes the agent's name into the environment of its session's shell, so that
 // messages from there have the right sender (NAME-4). Some hosts have a file for that,
@@ -13,6 +23,9 @@ func (h Host) TellShell(name string, getenv func(string) string) error {
 		return nil
 	}
 	path, set := getenv(h.Environment), "export "+NameVariable+"="
+	if process, err := strconv.Atoi(getenv(h.Sessions.Process)); err == nil {
+		name += " " + ownerVariable + "=" + name + "@" + strconv.Itoa(process)
+	}
 	text, err := os.ReadFile(path)
 	if err != nil && !os.IsNotExist(err) {
 		return ioError("the environment of the session cannot be read", err)

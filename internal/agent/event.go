@@ -3,8 +3,6 @@ package agent
 import (
 	"cmp"
 	"strings"
-
-	"github.com/tundish-go/tundish/domain"
 )
 
 // Form is the form in which a host takes text at an event: a JSON object, in which EVENT
@@ -21,10 +19,6 @@ const (
 	Deny     Form = `{"decision":"deny","reason":TEXT}`
 	Followup Form = `{"followup_message":TEXT}`
 )
-
-// Notice returns the output of a hook that only the user sees, and not the model. It is
-// for hosts that have a plugin of tundish.
-func Notice(text string) []byte { return []byte(`{"systemMessage":` + domain.JSON(text) + "}\n") }
 
 // Event is a moment at which a host takes text.
 type Event struct {

@@ -12,7 +12,19 @@ type Input struct {
 	Subagent bool   // the hook runs inside a subagent (HOOK-3)
 	Ending   bool   // the turn ends, whatever a hook prints
 	Partial  bool   // there was something, but not one whole JSON object
+
+	Session    string // the id of the conversation
+	Folder     string // in which the agent works now
+	Transcript string // the file in which the host logs the conversation
+	Source     string // why a conversation begins or ends, such as clear
+	Typed      bool   // the event is a prompt, and not the one that WakeNotice makes
 }
+
+// EndEvent is the event at which a conversation ends.
+const EndEvent = "SessionEnd"
+
+// Switches reports whether a conversation ends only because its session shows another one.
+func (in *Input) Switches() bool { return in.Source == "clear" || in.Source == "resume" }
 
 // cursorTurns is how often a hook of Cursor may continue a turn by default.
 const cursorTurns = 5
@@ -54,6 +66,16 @@ func (in *Input) member(name json.Token, value json.RawMessage) {
 	switch name {
 	case "hook_event_name":
 		in.Event = text(value)
+	case "session_id", "sessionId":
+		in.Session = text(value)
+	case "cwd":
+		in.Folder = text(value)
+	case "transcript_path":
+		in.Transcript = text(value)
+	case "source", "reason":
+		in.Source = text(value)
+	case "prompt":
+		in.Typed = string(value) != `"`+WakeNotice+`"`
 	case "agent_id", "agentId":
 		in.Subagent = in.Subagent || text(value) != "" || value[0] != '"' && string(value) != "null"
 	case "is_subagent": // of our plugin for opencode

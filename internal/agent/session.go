@@ -1,17 +1,115 @@
 package agent
 
-// Sessions says what a host tells about its sessions.
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// Sessions says what a host tells about its sessions. Each field may be empty.
 type Sessions struct {
-	// Short ends the names of its sessions, as in app.claude. Empty means the name of the host.
-	Short string
+	Short string // ends the names of its sessions, as in app.claude
+
+	// Variables of the environment.
+	Marker  string // is set in the agent's shell
+	ID      string // has the id of the conversation
+	Process string // has the id of the host's process
+	Folder  string // has the folder in which the session began
+
+	// Arguments of the host's process.
+	Batch  []string // each makes it a run that nobody attends
+	Server []string // each makes it a server for many sessions
+
+	Start string // the event at which a conversation begins
+	// Mode reports how the host runs, if the environment tells.
+	Mode func(getenv func(string) string) Mode
+	// Trace returns the file that Activity and Loaded start from.
+	Trace func(p Place, process int, in Input) string
+	// Activity reports whether a turn is under way, and what the host asks its user.
+	Activity func(trace string, now time.Time) (busy bool, dialog string)
+	// Loaded lists the conversations that terminals have opened, each with the time. It is for
+	// a host that keeps one running after its user has left it.
+	Loaded func(trace string) map[string]time.Time
+
+	// Notify returns the command that sends WakeNotice to a conversation. It is for a host that
+	// waits for its hooks, so that they cannot wait for mail.
+	Notify func(id string) []string
+	// Stderr says that the host takes the mail that wakes a session from standard error.
+	Stderr bool
 }
 
-func claudeSessions() Sessions { return Sessions{Short: "claude"} }
+// Mode is how a host runs.
+type Mode uint8
 
-func codexSessions() Sessions { return Sessions{Short: "codex"} }
+// The values of Mode.
+const (
+	Embedded Mode = iota // in an editor, or it is not known
+	Terminal
+	Headless
+)
 
-func geminiSessions() Sessions { return Sessions{Short: "gemini"} }
+// ModeOf reports how the host of a hook runs, as far as the environment tells.
+func (h Host) ModeOf(getenv func(string) string) Mode {
+	if h.Sessions.Mode == nil {
+		return Embedded
+	}
+	return h.Sessions.Mode(getenv)
+}
 
-func opencodeSessions() Sessions { return Sessions{Short: "opencode"} }
+// Enclosing returns the hosts in whose shell a command runs. There are several if one
+// agent has started another.
+func Enclosing(getenv func(string) string) []Host {
+	return slices.DeleteFunc(hosts(), func(h Host) bool { return h.Sessions.Marker == "" || getenv(h.Sessions.Marker) == "" })
+}
 
-func copilotSessions() Sessions { return Sessions{Short: "copilot"} }
+func claudeSessions() Sessions {
+	return Sessions{
+		Short: "claude", Marker: "CLAUDE_CODE_SESSION_ID", ID: "CLAUDE_CODE_SESSION_ID", Process: "CLAUDE_PID", Folder: "CLAUDE_PROJECT_DIR",
+		Start: "SessionStart", Mode: claudeMode, Activity: claudeActivity, Stderr: true,
+		Trace: func(p Place, process int, _ Input) string {
+			return filepath.Join(p.folder("CLAUDE_CONFIG_DIR", ".claude"), "sessions", strconv.Itoa(process)+".json")
+		},
+	}
+}
+
+func claudeMode(getenv func(string) string) Mode {
+	switch entry := getenv("CLAUDE_CODE_ENTRYPOINT"); {
+	case entry == "cli":
+		return Terminal
+	case strings.HasPrefix(entry, "sdk-"), getenv("CLAUDE_CODE_SESSION_ATTENDED") == "0":
+		return Headless
+	}
+	return Embedded
+}
+
+// claudeActivity reads the status that claude agents shows. No hook tells of Esc or of a dialog.
+func claudeActivity(trace string, _ time.Time) (busy bool, dialog string) {
+	var now struct {
+		Status     string `json:"status"`
+		WaitingFor string `json:"waitingFor"`
+	}
+	text, err := os.ReadFile(trace)
+	if err != nil || json.Unmarshal(text, &now) != nil {
+		return false, ""
+	}
+	return now.Status == "busy" || now.WaitingFor != "", now.WaitingFor
+}
+
+func geminiSessions() Sessions {
+	return Sessions{Short: "gemini", Marker: "GEMINI_CLI", Folder: "GEMINI_PROJECT_DIR", Batch: []string{"-p", "--prompt"}, Start: "SessionStart"}
+}
+
+func opencodeSessions() Sessions {
+	return Sessions{Short: "opencode", Marker: "OPENCODE_PID", Process: "OPENCODE_PID", Batch: []string{"run"}, Server: []string{"serve", "web", "acp"}}
+}
+
+func copilotSessions() Sessions {
+	return Sessions{
+		Short: "copilot", Marker: "COPILOT_AGENT_SESSION_ID", ID: "COPILOT_AGENT_SESSION_ID", Folder: "COPILOT_PROJECT_DIR",
+		Batch: []string{"-p", "--prompt"}, Server: []string{"--acp"}, Start: "sessionStart",
+	}
+}

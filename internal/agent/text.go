@@ -66,3 +66,27 @@ func (e Event) Wrap(text string) []byte {
 	values := strings.NewReplacer("EVENT", domain.JSON(e.Name), "TEXT", domain.JSON(text))
 	return []byte(values.Replace(string(e.Form)) + "\n")
 }
+
+// Notice is Wrap with a line that only the user sees, and not the model. It is for hosts that
+// have a plugin of tundish.
+func (e Event) Notice(line, text string) []byte {
+	rest := "}\n"
+	if text != "" {
+		rest = "," + string(e.Wrap(text)[1:])
+	}
+	return []byte(`{"systemMessage":` + domain.JSON(line) + rest)
+}
+
+// maxGreeting is the size of the longest greeting (SES-5).
+const maxGreeting = 400
+
+// Greeting tells an agent its name and how to write to others. program begins its commands.
+func Greeting(name, program string) string {
+	begin := "You are " + name + " in tundish, the mail between agents. Mail reaches you by itself. "
+	text := begin + "To write: " + program + ` send NAME 'text' (an apostrophe is '\''). ` +
+		"Add --wait 10m to wait for the answer. The subcommand agents lists the names.\n"
+	if len(text) > maxGreeting {
+		return begin + "Each message says how to answer it. To write first, see tundish send --help.\n"
+	}
+	return text
+}

@@ -4,21 +4,22 @@ import (
 	"cmp"
 
 	"github.com/spf13/cobra"
-	"github.com/spf13/pflag"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
-// defaultName takes --as from the environment, unless it was given (NAME-1). In a hook
-// the environment comes first: see HookName.
-func (env *Env) defaultName(flags *pflag.FlagSet) error {
+// defaultName takes --as from the environment, or from the agent's session, unless it was
+// given (NAME-1, SES-5). A hook finds its name itself: see session.Hook.
+func (env *Env) defaultName(cmd *cobra.Command) error {
+	flags := cmd.Flags()
 	if flag := flags.Lookup("as"); flag == nil || flag.Changed || flags.Changed("hook") {
 		return nil
 	}
-	name := env.Getenv(agent.NameVariable)
+	name := cmp.Or(env.Getenv(agent.NameVariable), env.sessionName(cmd))
 	if name == "" {
 		return nil
 	}
@@ -26,6 +27,27 @@ func (env *Env) defaultName(flags *pflag.FlagSet) error {
 		return &domain.Error{Code: domain.Invalid, Text: agent.NameVariable, Err: err}
 	}
 	return flags.Set("as", name)
+}
+
+// sessionName returns the name under which an agent runs a command, or "".
+func (env *Env) sessionName(cmd *cobra.Command) string {
+	switch cmd.Name() {
+	case "init", "doctor", "web": // they work for the person
+		return ""
+	case "wake", "mcp", "rpc": // they ask when they need it
+		return ""
+	case "send":
+		return env.Caller().Sender
+	}
+	return env.Caller().Name
+}
+
+// Caller returns the agent in whose shell this command runs.
+func (env *Env) Caller() session.Caller {
+	if len(agent.Enclosing(env.Getenv)) == 0 {
+		return session.Caller{}
+	}
+	return env.Sessions().Caller(session.Call{Getenv: env.Getenv})
 }
 
 // Person returns the name of who works in a shell: as, which may come from TUNDISH_AS, or else
@@ -37,16 +59,8 @@ func Person(as string) string {
 // Self returns as, the value of --as. Without --as, it is the name of the person on a terminal
 // (NAME-6). Somebody who gives an empty one has probably a variable that is not set.
 func (env *Env) Self(cmd *cobra.Command, as string) string {
-	if as == "" && !cmd.Flags().Changed("as") && IsTerminal(env.Stdout) {
+	if as == "" && !cmd.Flags().Changed("as") && IsTerminal(env.Stdout) && env.Caller().Host == "" {
 		return Person("")
 	}
 	return as
-}
-
-// HookName returns the name under which a hook reads mail. One hook serves all sessions of
-// a user, so the name in the environment comes first, and as is for sessions without one.
-// ok is false if there is no valid name: the hook then reads nothing (NAME-2).
-func (env *Env) HookName(as string) (name string, ok bool) {
-	name = cmp.Or(env.Getenv(agent.NameVariable), as)
-	return name, inbox.CheckSubscriber(name) == nil
 }

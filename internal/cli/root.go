@@ -45,7 +45,7 @@ to agents' sessions.`,
 			if err := env.confine(cmd); err != nil {
 				return err
 			}
-			if err := env.defaultName(cmd.Flags()); err != nil {
+			if err := env.defaultName(cmd); err != nil {
 				return err
 			}
 			return env.compileJQ(cmd.Context(), cmd.Flags())

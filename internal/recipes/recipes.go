@@ -6,6 +6,8 @@ import (
 	"embed"
 	"encoding/json"
 	"strings"
+
+	"github.com/tundish-go/tundish/domain"
 )
 
 //go:embed */*.jq */*.json
@@ -64,6 +66,13 @@ func (r Recipe) jq(name string) string {
 // HasBranch reports whether the events are about branches.
 func (r Recipe) HasBranch() bool { return r.here != "" }
 
+// Routed reports whether there is a recipe of that name with branches. Unlike Find, it is
+// quick enough for a hook.
+func Routed(name string) bool {
+	_, err := files.ReadFile(name + "/here.jq")
+	return err == nil
+}
+
 // Branch narrows a recipe that has branches to events about a branch of a repository such
 // as me/app.
 func (r Recipe) Branch(repository, branch string) Recipe {
@@ -91,4 +100,22 @@ func ending(repository, branch string) string {
 		panic(err) // strings always encode
 	}
 	return " | . == " + string(place) + ")"
+}
+
+// worktreeMark follows the path with which the filter of a subscription for one worktree begins.
+const worktreeMark = " as $worktree | "
+
+// In marks a recipe as being for the sessions in one worktree. The mark is part of the
+// filter, where it changes no result (SES-10).
+func (r Recipe) In(worktree string) Recipe {
+	r.Filter = domain.JSON(worktree) + worktreeMark + r.Filter
+	return r
+}
+
+// WorktreeOf returns the worktree that In has put into a filter, or "".
+func WorktreeOf(filter string) (worktree string) {
+	if quoted, _, ok := strings.Cut(filter, `"`+worktreeMark); ok {
+		_ = json.Unmarshal([]byte(quoted+`"`), &worktree) // another filter has no worktree
+	}
+	return worktree
 }

@@ -1,6 +1,8 @@
 package session
 
 import (
+	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -39,26 +41,76 @@ type Session struct {
 	Dialog               string // what the host asks its user; empty if nothing, or unknown
 }
 
-// Agents returns by name how mail wakes the agents that use a database. Agents without
-// sessions that can be woken are missing, except for people who read mail on a page.
-func Agents(database string, now time.Time) (map[string]Agent, error) {
-	folder := Folder(database)
-	sessions, err := Wakeables(folder)
+// Agents returns by name what is known about agents. Those without sessions are missing,
+// except for people who read mail on a page.
+func (r *Registry) Agents(now time.Time) (map[string]Agent, error) {
+	return r.agents(now, r.records(closedFolder))
+}
+
+// Agent returns what is known about one agent. It does not read the records of all closed sessions.
+func (r *Registry) Agent(name string, now time.Time) (Agent, error) {
+	var closed []*Record
+	if s := readRecord(r.path(closedFolder, hash(name))); s != nil {
+		closed = append(closed, s)
+	}
+	agents, err := r.agents(now, closed)
+	return agents[name], err
+}
+
+// Wakeables returns the sessions for which a process has waited within a day.
+func (r *Registry) Wakeables() ([]Wakeable, error) { return Wakeables(r.path(waitersFolder, "")) }
+
+func (r *Registry) agents(now time.Time, closed []*Record) (map[string]Agent, error) {
+	waiters, err := r.Wakeables()
 	if err != nil {
 		return nil, err
 	}
-	agents := map[string]Agent{}
-	for _, s := range sessions {
+	agents := r.sessions(now, closed)
+	for _, s := range waiters {
 		a := agents[s.Subscriber]
 		a.Can = a.Can || s.Waits
 		a.Today += s.Today(now)
 		a.Tired = a.Tired || s.Since(now.Add(-inbox.WakeHour*time.Millisecond)) >= inbox.MaxWakes
 		agents[s.Subscriber] = a
 	}
-	for _, person := range People(folder) {
+	for _, person := range People(Folder(r.local)) {
 		a := agents[person]
 		a.Page = true
 		agents[person] = a
 	}
 	return agents, nil
+}
+
+func (r *Registry) sessions(now time.Time, closed []*Record) map[string]Agent {
+	agents := map[string]Agent{}
+	var ended []*Record
+	for _, s := range r.records(openFolder) {
+		if r.alive(s) {
+			agents[s.Name] = Agent{Sessions: append(agents[s.Name].Sessions, r.show(s))}
+		} else if info, err := os.Stat(r.path(openFolder, s.key)); err == nil && !s.headless {
+			s.worked, s.branch = info.ModTime().UnixMilli(), checkedOut(s.folder)
+			ended = append(ended, s)
+		}
+	}
+	for _, s := range append(ended, closed...) {
+		if _, known := agents[s.Name]; !known {
+			agents[s.Name] = Agent{
+				Sessions: []Session{{Host: s.host, Folder: s.folder, Branch: s.branch, State: Closed}},
+				Gone:     s.named() && now.Sub(time.UnixMilli(s.worked)) > week,
+			}
+		}
+	}
+	return agents
+}
+
+func (r *Registry) show(s *Record) Session {
+	busy, dialog := s.activity()
+	shown := Session{Host: s.host, Folder: s.folder, Branch: checkedOut(s.folder), State: Idle, Dialog: dialog}
+	switch {
+	case dialog != "" || attended(filepath.Join(Folder(r.local), s.Name+askerEnding)):
+		shown.State = Waiting
+	case busy:
+		shown.State = Working
+	}
+	return shown
 }

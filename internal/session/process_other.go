@@ -5,6 +5,7 @@ package session
 import (
 	"errors"
 	"os"
+	"time"
 )
 
 // This system has no locks that tell which process has them, so mail wakes no sessions.
@@ -23,3 +24,18 @@ func Runs(int) bool { return false }
 
 // Detach starts this program as a process of its own.
 func Detach([]string) error { return errors.ErrUnsupported }
+
+// Nothing is known about other processes here, so the sessions in a folder share a name.
+func processes() []process { return nil }
+
+func processOf(int) (process, bool) { return process{}, false }
+
+func birth(int) string { return "" }
+
+func namespace() string { return "" }
+
+func exclude(*os.File) bool { return true }
+
+func writable(string) bool { return true }
+
+func lastRead(string) time.Time { return time.Time{} }

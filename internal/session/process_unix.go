@@ -11,6 +11,9 @@ import (
 	"os"
 	"os/exec"
 	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
 )
 
 // lock locks a file until this process closes it or ends. Ok is false if another process
@@ -74,4 +77,21 @@ func Detach(args []string) error {
 	cmd := exec.CommandContext(context.Background(), self, args...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	return cmd.Start()
+}
+
+// exclude locks a file until it is closed, and reports false if another has the lock. A file
+// system without locks must do without.
+func exclude(file *os.File) bool {
+	return !errors.Is(syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB), syscall.EWOULDBLOCK)
+}
+
+func writable(folder string) bool { return unix.Access(folder, unix.W_OK) == nil }
+
+// lastRead returns when a terminal last had input, or the zero time.
+func lastRead(terminal string) time.Time {
+	var info unix.Stat_t
+	if unix.Stat(terminal, &info) != nil {
+		return time.Time{}
+	}
+	return time.Unix(info.Atim.Unix())
 }

@@ -2,13 +2,17 @@ package session
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"os"
 	"strconv"
 	"strings"
+	"time"
+
+	"golang.org/x/sys/unix"
 )
 
-// processes lists the processes of this user, in the order of their ids.
+// processes lists the processes of this user.
 func processes() (all []process) {
 	own := fmt.Appendf(nil, "\nUid:\t%d\t", os.Getuid()) // the owner of the folder can be root
 	entries, _ := os.ReadDir("/proc")
@@ -17,22 +21,62 @@ func processes() (all []process) {
 		if err != nil {
 			continue
 		}
-		folder := "/proc/" + entry.Name()
-		if status, _ := os.ReadFile(folder + "/status"); !bytes.Contains(status, own) {
+		if status, _ := os.ReadFile("/proc/" + entry.Name() + "/status"); !bytes.Contains(status, own) {
 			continue
 		}
-		args, _ := os.ReadFile(folder + "/cmdline")
-		stat, err := os.ReadFile(folder + "/stat")
-		p := process{id: id, args: strings.Split(strings.TrimSuffix(string(args), "\x00"), "\x00")}
-		var state string
-		var group, session, terminal int
-		fields := stat[bytes.LastIndexByte(stat, ')')+1:]
-		if _, unread := fmt.Sscan(string(fields), &state, &p.parent, &group, &session, &terminal); err != nil || unread != nil {
-			continue // it has ended
+		if p, ok := processOf(id); ok {
+			all = append(all, p)
 		}
-		p.terminal = terminal != 0
-		p.folder, _ = os.Readlink(folder + "/cwd")
-		all = append(all, p)
 	}
 	return all
+}
+
+// Fields of /proc/ID/stat, counted from the one after the name.
+const (
+	statParent   = 1
+	statTerminal = 4
+	statStart    = 19 // in hundredths of a second since the boot
+)
+
+// stat returns nil if there is no such process.
+func stat(id int) []string {
+	text, _ := os.ReadFile("/proc/" + strconv.Itoa(id) + "/stat")
+	if fields := strings.Fields(string(text[bytes.LastIndexByte(text, ')')+1:])); len(fields) > statStart {
+		return fields
+	}
+	return nil
+}
+
+func processOf(id int) (p process, ok bool) {
+	fields := stat(id)
+	if fields == nil {
+		return p, false
+	}
+	folder := "/proc/" + strconv.Itoa(id)
+	args, _ := os.ReadFile(folder + "/cmdline")
+	p = process{id: id, args: strings.Split(strings.TrimSuffix(string(args), "\x00"), "\x00")}
+	p.parent, _ = strconv.Atoi(fields[statParent])
+	p.folder, _ = os.Readlink(folder + "/cwd")
+	if input, _ := os.Readlink(folder + "/fd/0"); fields[statTerminal] != "0" && !strings.HasPrefix(input, "pipe:") {
+		p.terminal = cmp.Or(input, folder+"/fd/0")
+	}
+	var up unix.Timespec
+	if ticks, err := strconv.Atoi(fields[statStart]); err == nil && unix.ClockGettime(unix.CLOCK_BOOTTIME, &up) == nil {
+		p.started = time.Now().Add(time.Duration(ticks)*10*time.Millisecond - time.Duration(up.Nano()))
+	}
+	return p, true
+}
+
+// birth returns a text that tells a process from others that had its id, or "" if it is unknown.
+func birth(id int) string {
+	if fields := stat(id); fields != nil {
+		return fields[statStart]
+	}
+	return ""
+}
+
+// namespace names the set of processes whose ids this one can see.
+func namespace() string {
+	name, _ := os.Readlink("/proc/self/ns/pid")
+	return name
 }

@@ -41,7 +41,7 @@ func (s Wakeable) Since(begin time.Time) int {
 	return n
 }
 
-// Folder returns the folder with the sessions of a database.
+// Folder returns the folder with the locks of askers and pages. Sandboxed commands write to it.
 func Folder(database string) string { return database + "-wake" }
 
 const ending = ".json"
@@ -49,7 +49,7 @@ const ending = ".json"
 // name returns the name of the session's file. Two agents may share a process of a host.
 func (s Wakeable) name() string { return fmt.Sprintf("%d-%s%s", s.Process, s.Subscriber, ending) }
 
-// Sessions returns the sessions in a folder, ordered by the names of their files. If the
+// Wakeables returns the sessions in a folder, ordered by the names of their files. If the
 // folder does not exist, there are none, and neither if it belongs to another user.
 func Wakeables(folder string) ([]Wakeable, error) {
 	entries, err := os.ReadDir(folder)

@@ -2,9 +2,14 @@ package session
 
 import (
 	"context"
+	"crypto/rand"
+	"hash/fnv"
+	"os"
+	"path/filepath"
+	"strconv"
 	"time"
 
-	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
 )
 
 // Registry knows one user's sessions on this machine that use one database. It keeps
@@ -13,37 +18,109 @@ type Registry struct {
 	home   string
 	local  string // the path of the database, or what stands for a server
 	server bool   // other machines use the database too
+	folder string
 }
+
+// The folders of a registry.
+const (
+	openFolder    = "open"          // a record for each open session, by its key
+	closedFolder  = "closed"        // the last record of each name that has no open session
+	idFolder      = "conversations" // a link to the record for each conversation
+	replayFolder  = "replay"        // mail that may have gone to a conversation off the screen
+	waitersFolder = "waiters"       // see Registration
+	claimsFolder  = "claims"        // items for which a session is being woken
+)
 
 // Open returns the registry of a database. It creates no file. local is the path next to
 // which this machine keeps files about the database.
 func Open(home, local string, server bool) *Registry {
-	return &Registry{home: home, local: local, server: server}
+	absolute, _ := filepath.Abs(local) // without a working directory, the database cannot be opened either
+	database := filepath.Join(resolve(filepath.Dir(absolute)), filepath.Base(absolute))
+	return &Registry{home: home, local: local, server: server, folder: filepath.Join(home, ".local/state/tundish-sessions", hash(database))}
 }
 
-// Agents returns by name what is known about agents. Those without sessions are missing.
-func (r *Registry) Agents(now time.Time) (map[string]Agent, error) { return Agents(r.local, now) }
-
-// Wakeables returns the sessions for which a process has waited within a day.
-func (r *Registry) Wakeables() ([]Wakeable, error) { return Wakeables(Folder(r.local)) }
-
-// Call says where a command or a call of a tool comes from.
-type Call struct {
-	Getenv  func(name string) string
-	Host    string // that has started this MCP server; empty if unknown, and in a shell
-	Session string // the host's id of the conversation, if the call has one
+// resolve returns a path without symbolic links. Its end need not exist.
+func resolve(path string) string {
+	if target, err := filepath.EvalSymlinks(path); err == nil {
+		return target
+	}
+	if parent := filepath.Dir(path); parent != path {
+		return filepath.Join(resolve(parent), filepath.Base(path))
+	}
+	return path
 }
 
-// Caller is the agent behind a call. The zero value stands for a person or a program.
-type Caller struct {
-	Host   string   // as in pull --hook
-	Name   string   // whose mail it reads; empty for a run that gets none
-	Also   []string // other subscribers whose mail it reads: see app.Pull
-	Sender string   // the name under which it writes, even if Name is empty
+// hash makes the name of a file from any text.
+func hash(text string) string {
+	sum := fnv.New64a()
+	_, _ = sum.Write([]byte(text)) // it never fails
+	return strconv.FormatUint(sum.Sum64(), 36)
 }
 
-// Caller finds the session behind a call (SES-5).
-func (r *Registry) Caller(Call) Caller { return Caller{} }
+func (r *Registry) path(folder, name string) string { return filepath.Join(r.folder, folder, name) }
 
-// Sweep closes the sessions whose hosts have ended, so that they hold no retention (SES-8).
-func (r *Registry) Sweep(context.Context, *app.Inbox) {}
+// change calls do while no other process changes the registry.
+func (r *Registry) change(ctx context.Context, do func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	if r.home == "" {
+		return &domain.Error{Code: domain.IO, Text: "the session cannot be recorded without a home folder", Remedy: "set HOME"}
+	}
+	for _, folder := range []string{openFolder, closedFolder, idFolder, replayFolder, claimsFolder} {
+		if err := os.MkdirAll(r.path(folder, ""), 0o700); err != nil {
+			return r.failed(err)
+		}
+	}
+	file, err := os.OpenFile(r.path("", "lock"), os.O_RDWR|os.O_CREATE, 0o600)
+	if err != nil {
+		return r.failed(err)
+	}
+	defer file.Close()
+	for !exclude(file) {
+		select {
+		case <-ctx.Done():
+			return &domain.Error{Code: domain.Busy, Text: "another process keeps " + file.Name() + " locked", Remedy: "the next hook tries again"}
+		case <-time.After(2 * time.Millisecond): // the system cannot wait for a lock with a deadline
+		}
+	}
+	return do(ctx)
+}
+
+func (r *Registry) failed(err error) error {
+	if err == nil {
+		return nil
+	}
+	return &domain.Error{Code: domain.IO, Text: "the session cannot be recorded", Err: err, Remedy: "make " + filepath.Dir(r.folder) + " writable"}
+}
+
+// user returns a random text that stands for this user on this machine. Login names repeat
+// from machine to machine, and the name of a laptop changes with its network.
+func (r *Registry) user() (string, error) {
+	path := filepath.Join(filepath.Dir(r.folder), "user")
+	if text, err := os.ReadFile(path); err == nil && len(text) > 0 {
+		return string(text), nil
+	}
+	user := rand.Text()
+	return user, r.failed(replace(path, []byte(user)))
+}
+
+// replace writes a file so that readers see all of the old text or all of the new one. It
+// does not sync: a session does not outlive its machine.
+func replace(path string, text []byte) error {
+	draft := filepath.Join(filepath.Dir(path), ".draft")
+	if err := os.WriteFile(draft, text, 0o600); err != nil {
+		return err
+	}
+	return os.Rename(draft, path)
+}
+
+// older returns the files in a folder that have not changed for some time.
+func (r *Registry) older(folder string, age time.Duration) (names []string) {
+	entries, _ := os.ReadDir(r.path(folder, "")) // without the folder there are none
+	for _, entry := range entries {
+		if info, err := entry.Info(); err == nil && time.Since(info.ModTime()) > age {
+			names = append(names, entry.Name())
+		}
+	}
+	return names
+}

@@ -2,6 +2,9 @@ package session
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"io"
 	"slices"
 	"time"
 
@@ -17,7 +20,7 @@ type Next uint8
 const (
 	Rest Next = iota // look again when the database changes, or after some seconds
 	Soon             // look again in a moment: there was no time for everything
-	Woke             // the session was woken
+	Woke             // the mail is printed, and the end of this process wakes the session
 	Left             // the host has ended
 )
 
@@ -25,37 +28,36 @@ const (
 // goroutine.
 type Waiter struct {
 	*Registration
-	Only  []string      // the subscriptions whose items wake the session; nil for all
-	Every time.Duration // between wake-ups for items that are no messages (WAKE-6)
+	registry *Registry
+	hook     *Waking
+	session  *Record
+	sleep    func(time.Duration)
 
-	Now   func() time.Time
-	Sleep func(time.Duration)
-	// HostRuns reports whether the host still runs.
-	HostRuns func() bool
-	// Idle reports whether the session can be woken. Nil means always.
-	Idle func() bool
-	// Wake wakes the session. It reports false if it did not, such as when another
-	// session of the same agent has taken the mail.
-	Wake func(context.Context, *app.Inbox) (bool, error)
-
-	mail, messages *app.Watcher
-	announced      int64 // the first item of the mail that the session was woken for
+	mail, urgent *app.Watcher
+	led          []string  // the routes whose news is for this session now
+	announced    string    // the conversation that was notified last, and the mail for it
+	skimmed      time.Time // see skim
 }
 
-// nap is the longest time that a look waits until it may wake the session. The host may
-// end meanwhile.
-const nap = 2 * time.Second
+const (
+	nap      = 2 * time.Second  // the longest wait within a look: the host may end meanwhile
+	skimTime = 10 * time.Second // between two calls of skim
+)
 
 // Look looks at the inbox once, and wakes the session if it should (WAKE-2, WAKE-6).
 // reopened says that in is another inbox than before.
 func (w *Waiter) Look(ctx context.Context, in *app.Inbox, reopened bool) (Next, error) {
-	if !w.HostRuns() {
+	if !w.reload() {
+		w.registry.Sweep(ctx, in)
 		return Left, nil
 	}
 	if reopened {
 		if err := w.watch(in); err != nil {
 			return Rest, err
 		}
+	}
+	if s := w.session; s.moved() {
+		return Soon, w.registry.route(ctx, in, s, s.recipes)
 	}
 	pending, err := w.mail.Look(ctx)
 	switch {
@@ -64,41 +66,82 @@ func (w *Waiter) Look(ctx context.Context, in *app.Inbox, reopened bool) (Next, 
 	case err != nil:
 		return Rest, err
 	case pending.Partial:
-		return Soon, nil
-	case pending.Items == 0 || pending.First == w.announced || w.Idle != nil && !w.Idle():
-		return Rest, nil
+		return Soon, w.skim(ctx, in)
+	case pending.Items > 0:
+		return w.wakeInTime(ctx, in, fmt.Sprintln(pending.Subscriber, pending.First))
 	}
-	wait, err := w.wait(ctx)
-	if err != nil || wait > nap {
-		return Rest, err
+	if w.announced = ""; time.Since(w.skimmed) > skimTime {
+		err = w.skim(ctx, in)
 	}
-	if w.Sleep(wait); !w.HostRuns() {
-		return Left, nil
+	return Rest, err
+}
+
+// reload reads what hooks have recorded since, and reports whether the session is still open.
+func (w *Waiter) reload() bool {
+	if key := w.session.key; key != "" {
+		s := w.registry.byKey(key)
+		if s == nil || s.named() && w.session.named() && s.Name != w.session.Name {
+			return false
+		}
+		if s.Name == w.session.Name {
+			w.session = s
+		}
 	}
-	return w.wake(ctx, in, pending.First)
+	w.led = slices.DeleteFunc(slices.Clone(w.session.routes), func(route string) bool { return !w.registry.leads(w.session, route) })
+	return Runs(w.Process) && (w.hook.Host.Sessions.Notify != nil || w.hook.Out.HasReader())
+}
+
+func (w *Waiter) pull(wants func(inbox.Subscription) bool) app.Pull {
+	return app.Pull{Due: true, Subscriber: w.session.Name, Also: w.session.also(), ItemsOnly: true, Wants: wants}
+}
+
+func (w *Waiter) wants(sub inbox.Subscription) bool {
+	if sub.IsRoute() {
+		return slices.Contains(w.led, sub.Name)
+	}
+	return w.hook.here(w.session, sub)
 }
 
 func (w *Waiter) watch(in *app.Inbox) (err error) {
-	mail := app.Pull{Due: true, Only: w.Only, Subscriber: w.Subscriber, ItemsOnly: true}
-	if w.mail, err = in.Watch(mail); err != nil {
+	wakes := func(sub inbox.Subscription) bool {
+		return (w.hook.Only == nil || slices.ContainsFunc(w.hook.Only, sub.Called)) && w.wants(sub)
+	}
+	if w.mail, err = in.Watch(w.pull(wakes)); err != nil {
 		return err
 	}
-	mailbox, unnamed := inbox.Mailbox(w.Subscriber) // a long name has none
-	if w.messages = nil; unnamed != nil || w.Only != nil && !slices.Contains(w.Only, mailbox) {
+	w.urgent, err = in.Watch(w.pull(func(sub inbox.Subscription) bool {
+		return wakes(sub) && (inbox.MailboxOwner(sub.Name) != "" || sub.IsRoute() && w.hook.EagerRoutes)
+	}))
+	return err
+}
+
+var errMail = errors.New("there is mail")
+
+// skim moves the session's routes past the events of other branches. Otherwise these would
+// count as unread, and hold back retention, for as long as the session is idle.
+func (w *Waiter) skim(ctx context.Context, in *app.Inbox) error {
+	if w.skimmed = time.Now(); len(w.led) == 0 {
 		return nil
 	}
-	shared, _ := inbox.Mailbox(w.Host) // that of sessions without a name, which init may have given to this agent
-	mail.Only = []string{mailbox, shared}
-	w.messages, err = in.Watch(mail)
-	return err
+	p := w.pull(inbox.Subscription.IsRoute)
+	p.Form = func(plan inbox.Plan) (text []byte, err error) {
+		if plan.Delivered() > 0 {
+			err = errMail
+		}
+		return nil, err
+	}
+	if _, err := in.Pull(ctx, p, io.Discard); !errors.Is(err, errMail) {
+		return err
+	}
+	return nil
 }
 
 // wait returns the time until the mail may wake the session.
 func (w *Waiter) wait(ctx context.Context) (time.Duration, error) {
-	now := w.Now().UnixMilli()
-	next := inbox.NextWake(w.Woken, now, false, w.Every.Milliseconds())
-	if next > now && w.messages != nil {
-		pending, err := w.messages.Look(ctx)
+	now := w.hook.Now().UnixMilli()
+	next := inbox.NextWake(w.Woken, now, false, w.hook.Every.Milliseconds())
+	if next > now {
+		pending, err := w.urgent.Look(ctx)
 		if err != nil {
 			return 0, err
 		}
@@ -109,11 +152,51 @@ func (w *Waiter) wait(ctx context.Context) (time.Duration, error) {
 	return time.Duration(next-now) * time.Millisecond, nil
 }
 
-func (w *Waiter) wake(ctx context.Context, in *app.Inbox, first int64) (Next, error) {
-	if woke, err := w.Wake(ctx, in); err != nil || !woke {
+// wakeInTime wakes the session if it is idle and the limits allow it. In a turn, hooks deliver
+// the mail, and the waiter stays for a turn that ends without a hook (SES-15).
+func (w *Waiter) wakeInTime(ctx context.Context, in *app.Inbox, mail string) (Next, error) {
+	wait, err := w.wait(ctx)
+	if err != nil || wait > nap {
 		return Rest, err
 	}
-	w.announced = first
-	_ = w.Remember(w.Now()) // the mail was delivered and must reach the host, even if this fails
+	if wait > 0 {
+		w.sleep(wait)
+		if now, err := w.mail.Look(ctx); err != nil || now.Items == 0 || !w.reload() || w.session.moved() {
+			return Soon, err
+		}
+	}
+	host := w.hook.Host
+	if busy, _ := w.session.activity(); busy && host.Sessions.Activity != nil {
+		return Soon, nil
+	}
+	conversation := ""
+	if host.Sessions.Notify != nil {
+		if conversation = w.registry.onScreen(host, w.session); conversation == "" || conversation+mail == w.announced {
+			return Rest, nil
+		}
+	}
+	return w.wake(ctx, in, conversation, mail)
+}
+
+// wake notifies a conversation, or prints the mail if there is none to notify.
+func (w *Waiter) wake(ctx context.Context, in *app.Inbox, conversation, mail string) (Next, error) {
+	release, ok := w.registry.claim(ctx, mail)
+	if !ok {
+		return Rest, nil
+	}
+	if conversation != "" {
+		err := w.Remember(w.hook.Now()) // a notice that fails counts too, so that it is not tried again at once
+		if w.notify(ctx, conversation) {
+			w.announced = conversation + mail
+		} else {
+			release()
+		}
+		return Rest, err
+	}
+	defer release()
+	if woke, err := w.print(ctx, in); err != nil || !woke {
+		return Rest, err
+	}
+	_ = w.Remember(w.hook.Now()) // the mail was delivered and must reach the host, even if this fails
 	return Woke, nil
 }

@@ -1,6 +1,7 @@
 package agentcmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/recipes"
@@ -76,7 +78,7 @@ const primeBytes = 2000
 // bytes. If the agent's shell knows its name, the commands need no --as (NAME-4).
 func primeAgent(ctx context.Context, env *cli.Env, who string, room int) error {
 	as := " --as " + who
-	if env.Getenv(agent.NameVariable) == who {
+	if cmp.Or(env.Getenv(agent.NameVariable), env.Caller().Name) == who {
 		as = ""
 	}
 	var names []string
@@ -129,13 +131,14 @@ You are the agent %s. Other agents can send you messages, and you can write to t
 	return text
 }
 
-// hearsAllBuilds reports whether the agent gets the failed builds of all branches. One
-// more subscription for its own branch would only repeat them.
+// hearsAllBuilds reports whether the agent gets the failed builds of all branches, or of
+// whichever it is on. One more subscription for its own branch would only repeat them.
 func hearsAllBuilds(ctx context.Context, in *app.Inbox, who string) (bool, error) {
 	builds, _ := recipes.Find("github-ci")
 	all, err := in.Overview(ctx)
 	return slices.ContainsFunc(all.Subscriptions, func(sub app.SubscriptionStatus) bool {
-		return sub.Rules.Filter == builds.Filter &&
+		route := inbox.Subscription{Name: sub.Subscription, Rules: sub.Rules}
+		return (sub.Rules.Filter == builds.Filter || route.IsRoute() && route.Called(builds.Name)) &&
 			slices.ContainsFunc(sub.Subscribers, func(lag app.Lag) bool { return lag.Subscriber == who })
 	}), err
 }

@@ -85,7 +85,12 @@ func (f *ackFlags) request(cmd *cobra.Command, args []string) (request app.AckMa
 }
 
 func ack(ctx context.Context, env *cli.Env, in *app.Inbox, request app.AckMany) error {
-	done, err := in.AckMany(ctx, request)
+	var done []app.Acked
+	err := env.Caller().Claim(request.Subscriber, func(who string) (err error) {
+		request.Subscriber = who
+		done, err = in.AckMany(ctx, request)
+		return err
+	})
 	for _, one := range done {
 		env.PrintResult(claimJSON{Item: one.Item, Subscription: one.Subscription, Acked: new(true), Owner: request.Subscriber}, "acked %d\n", one.Item)
 		noteAcked(env, one)

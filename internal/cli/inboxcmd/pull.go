@@ -10,6 +10,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/stdio"
 )
 
@@ -28,7 +29,8 @@ func Pull(env *cli.Env) *cobra.Command {
 		Long: `Print new items for a subscriber and mark them delivered.
 
 On a terminal, "tundish pull" alone prints your own mail: you are TUNDISH_AS, or else
-your login name. Elsewhere, say whose mail, and which.
+your login name. In an agent's shell it prints the mail of that session. Elsewhere,
+say whose mail, and which.
 
 Give the NAME of one subscription, or --due for all subscriptions of the
 subscriber that are due. Items count as delivered after all of the output was written,
@@ -43,6 +45,7 @@ Each item is an object too. --max-bytes limits the text in them.
 --hook is for the hook of an agent's host. The host says on standard input what
 happened, or you say it with --event. The output has the form that this HOST
 accepts at this event. There is no output without new items, or inside a subagent.
+With --auto, a session without TUNDISH_AS gets a name of its own, such as app.claude.
 The exit code is 0 or 1.`,
 		Example: `  tundish pull
   tundish pull builds --as reviewer
@@ -62,12 +65,14 @@ The exit code is 0 or 1.`,
 }
 
 func (f *pullFlags) run(env *cli.Env, cmd *cobra.Command, args []string) error {
+	var caller session.Caller
 	if cmd.Flags().Changed("hook") {
-		if !f.nameHook(env) {
+		if hook := (session.Hook{Getenv: env.Getenv, As: f.as, Auto: f.hook.auto}); hook.Nameless() {
 			return nil
 		}
 	} else {
-		f.as, f.due = env.Self(cmd, f.as), f.due || len(args) == 0 && cli.IsTerminal(env.Stdout)
+		caller = env.Caller()
+		f.as, f.due = env.Self(cmd, f.as), f.due || len(args) == 0 && (caller.Name != "" || cli.IsTerminal(env.Stdout))
 	}
 	request, err := f.request(cmd, args)
 	if err != nil {
@@ -87,6 +92,9 @@ func (f *pullFlags) run(env *cli.Env, cmd *cobra.Command, args []string) error {
 		return pullInHook(env, cmd, h, request, limit, f.hook)
 	}
 	nameAnswers(env, &request)
+	if caller.Name == request.Subscriber {
+		request.Also = caller.Also
+	}
 	if env.JSON {
 		request.Form = func(plan inbox.Plan) ([]byte, error) { return pullForm(env, plan) }
 	}
@@ -95,12 +103,6 @@ func (f *pullFlags) run(env *cli.Env, cmd *cobra.Command, args []string) error {
 		do = peek
 	}
 	return unknownName(cmd, env, request, do(env, cmd, request, limit))
-}
-
-// nameHook sets the name under which a hook pulls. Ok is false if there is none.
-func (f *pullFlags) nameHook(env *cli.Env) (ok bool) {
-	f.as, ok = env.HookName(f.as)
-	return ok
 }
 
 func (f *pullFlags) define(env *cli.Env, flags *pflag.FlagSet) {
@@ -120,7 +122,7 @@ func (f *pullFlags) request(cmd *cobra.Command, args []string) (app.Pull, error)
 		return request, cli.Usage("give one of them", "the subscription %q and --due were both given", args[0])
 	case !f.due && len(args) == 0:
 		return request, cli.Missing(cmd, "the NAME of a subscription, or --due,")
-	case f.as == "" && !cmd.Flags().Changed("as"):
+	case f.as == "" && !cmd.Flags().Changed("as") && !cmd.Flags().Changed("hook"):
 		return request, cli.Missing(cmd, "--as WHO")
 	case !f.due:
 		request.Subscription = args[0]

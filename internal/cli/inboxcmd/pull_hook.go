@@ -1,10 +1,10 @@
 package inboxcmd
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 	"time"
 
@@ -16,6 +16,8 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/recipes"
+	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/stdio"
 )
 
@@ -29,6 +31,8 @@ const (
 type hookFlags struct {
 	host, event string
 	subagents   bool
+	auto        bool
+	recipes     []string
 	plugin      bool // the host's plugin runs this, and not a hook that init has installed
 }
 
@@ -36,6 +40,8 @@ func (f *hookFlags) define(flags *pflag.FlagSet) {
 	flags.StringVar(&f.host, "hook", "", "print the form that a hook of `HOST` accepts: "+strings.Join(agent.Names(), ", "))
 	flags.StringVar(&f.event, "event", "", "with --hook: the `EVENT`, if the host does not name it itself")
 	flags.BoolVar(&f.subagents, "subagents", false, "with --hook: deliver inside subagents too")
+	flags.BoolVar(&f.auto, "auto", false, "with --hook: name each session after its worktree and its host")
+	flags.StringArrayVar(&f.recipes, "recipe", nil, "with --auto: deliver the events of this `RECIPE` that are about the session's branch; you can repeat this flag")
 	flags.BoolVar(&f.plugin, "plugin", false, "with --hook: leave the mail to a hook that init has installed")
 	flags.Lookup("plugin").Hidden = true
 }
@@ -58,7 +64,7 @@ func (f *hookFlags) complete(cmd *cobra.Command) {
 // find returns the host in --hook. Ok is false without that flag.
 func (f *hookFlags) find(flags *pflag.FlagSet) (h agent.Host, ok bool, err error) {
 	if !flags.Changed("hook") {
-		for _, name := range []string{"event", "subagents"} {
+		for _, name := range []string{"event", "subagents", "auto", "recipe"} {
 			if flags.Changed(name) {
 				return h, false, cli.Usage("add --hook HOST", "--%s was given without --hook", name)
 			}
@@ -67,6 +73,11 @@ func (f *hookFlags) find(flags *pflag.FlagSet) (h agent.Host, ok bool, err error
 	}
 	if h, ok = agent.Find(f.host); !ok {
 		return h, false, cli.Usage("use one of "+strings.Join(agent.Names(), ", "), "there is no host %q", f.host)
+	}
+	for _, name := range f.recipes {
+		if !f.auto || !recipes.Routed(name) {
+			return h, false, cli.Usage("give --auto and a recipe such as github-ci", "the events of %q cannot go to the session on their branch", domain.Shorten(name))
+		}
 	}
 	return h, true, nil
 }
@@ -83,12 +94,18 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h agent.Host, request app.Pull
 	if !limit.set {
 		limit = timeLimit{set: true, given: hookTime, by: "--hook"}
 	}
-	request.MaxBytes = hookBudget(h, request.MaxBytes, cmd.Flags().Changed("max-bytes")) - agent.LeadBytes(request.Subscriber)
-	if request.MaxBytes < inbox.MinMaxBytes {
-		least := inbox.MinMaxBytes + agent.LeadBytes(request.Subscriber)
+	hook := session.Hook{Host: h, Getenv: env.Getenv, As: request.Subscriber, Auto: f.auto, Inbox: env.WithInbox}
+	request.MaxBytes = hookBudget(h, request.MaxBytes, cmd.Flags().Changed("max-bytes"))
+	if least := inbox.MinMaxBytes + hook.LeadBytes(); request.MaxBytes < least {
 		return cli.Usage(fmt.Sprintf("use %d or more: the first line is part of it", least), "--max-bytes is too small for a hook")
 	}
-	event, why, ok := h.EventFor(hookInput(env, h, env.Begun.Add(limit.usable())), f.event, f.subagents)
+	request.Program = shownProgram(env, request.MaxBytes-hook.LeadBytes())
+	if hook.Input = hookInput(env, h, env.Begun.Add(limit.usable())); hook.Input.Event == agent.EndEvent && f.auto {
+		ctx, cancel := limit.bound(cmd.Context(), env.Begun)
+		defer cancel()
+		return env.Sessions().End(ctx, &hook)
+	}
+	event, why, ok := h.EventFor(hook.Input, f.event, f.subagents)
 	if !ok {
 		if why == "" {
 			return nil
@@ -99,27 +116,11 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h agent.Host, request app.Pull
 		env.Note("nothing was pulled: %s", why)
 		return nil
 	}
-	if err := h.TellShell(request.Subscriber, env.Getenv); err != nil {
-		env.Note("%v", err)
-	}
-	if f.plugin && event.Name == "SessionStart" {
-		ctx, cancel := limit.bound(cmd.Context(), env.Begun)
-		defer cancel()
-		if greeted, err := welcome(ctx, env, request.Subscriber); greeted || err != nil {
-			return err
-		}
-	}
-	if event.Opens && interactive(env) {
-		env.Note("nothing was pulled: mail wakes an interactive session that has just begun, or comes with the first prompt")
-		return nil
-	}
-	request.ItemsOnly, request.Program = event.Continues, shownProgram(env, request.MaxBytes)
-	request.Form = func(plan inbox.Plan) ([]byte, error) { return hookText(event, request.Subscriber, plan), nil }
-	err := pull(env, cmd, request, limit)
-	if request.Due && domain.CodeOf(err) == domain.NotFound {
-		return nil // who has no subscription has no mail
-	}
-	return err
+	return timely(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
+		return env.Sessions().Deliver(ctx, in, &session.Delivery{
+			Hook: hook, Event: event, Pull: request, Recipes: f.recipes, Plugin: f.plugin, Out: env.Out, Note: env.Note,
+		})
+	})
 }
 
 // shownProgram returns how commands begin in the text of a hook. The agent's shell does
@@ -139,34 +140,6 @@ func hookBudget(h agent.Host, given int, set bool) int {
 		return h.MaxBytes
 	}
 	return given
-}
-
-// hookText returns the output of a plan in the form of an event. Its first line says what
-// the text is (HOOK-6).
-func hookText(event agent.Event, subscriber string, plan inbox.Plan) []byte {
-	text := plan.Output()
-	if len(text) == 0 {
-		return nil
-	}
-	queues := printedQueues(plan)
-	lead := agent.Lead(subscriber, queues)
-	if !slices.ContainsFunc(queues, func(queue string) bool { return inbox.MailboxOwner(queue) == "" }) {
-		lead = agent.MessageLead(subscriber)
-	}
-	return event.Wrap(lead + string(text))
-}
-
-// printedQueues returns the queues of the printed items, each once.
-func printedQueues(plan inbox.Plan) []string {
-	var queues []string
-	seen := map[string]bool{}
-	for _, b := range plan.Batches {
-		if queue := domain.Escape(b.Subscription.Rules.Queue); b.Printed && !seen[queue] {
-			seen[queue] = true
-			queues = append(queues, queue)
-		}
-	}
-	return queues
 }
 
 // hookInput returns what the host says about the event. It waits at most until a time

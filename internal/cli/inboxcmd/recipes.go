@@ -3,6 +3,8 @@ package inboxcmd
 import (
 	"cmp"
 	"context"
+	"os"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -14,6 +16,7 @@ import (
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/recipes"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // Recipes is tundish recipes.
@@ -100,6 +103,7 @@ func (f *recipeFlags) define(flags *pflag.FlagSet) {
 type named struct {
 	name               string
 	repository, branch string
+	worktree           string
 	chosen             bool // the name was given
 }
 
@@ -147,18 +151,23 @@ func (n *named) narrow(ctx context.Context, r recipes.Recipe) (recipes.Recipe, e
 	if !r.HasBranch() {
 		return r, cli.Usage("leave --here out", "the events of %s have no branch", r.Name)
 	}
-	var err error
-	if n.repository, n.branch, err = workingBranch(ctx); err != nil {
+	folder, err := os.Getwd()
+	if err != nil {
+		return r, &domain.Error{Code: domain.IO, Text: "the working directory is not known", Err: err}
+	}
+	n.worktree = session.Worktree(folder)
+	if n.repository, n.branch, err = session.PushTarget(ctx, folder); err != nil {
 		return r, err
 	}
 	if !n.chosen {
 		n.name = inbox.FitName(r.Name+":"+n.branch, inbox.MaxNameBytes)
 	}
-	return r.Branch(n.repository, n.branch), nil
+	return r.Branch(n.repository, n.branch).In(n.worktree), nil
 }
 
 // freeName returns the name of the subscription. If the same branch of another repository
-// has a subscription of that name, the new name also contains the repository.
+// has a subscription of that name, the new name also contains the repository. In another
+// clone of the same repository, it also has a number.
 func (n *named) freeName(ctx context.Context, in *app.Inbox) (string, error) {
 	if n.repository == "" || n.chosen {
 		return n.name, nil
@@ -167,13 +176,18 @@ func (n *named) freeName(ctx context.Context, in *app.Inbox) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	taken := map[string]bool{}
 	for _, sub := range all.Subscriptions {
-		if sub.Subscription == n.name && !recipes.IsAbout(sub.Rules.Filter, n.repository, n.branch) {
-			recipe, _, _ := strings.Cut(n.name, ":")
-			return inbox.FitName(recipe+":"+n.repository+":"+n.branch, inbox.MaxNameBytes), nil
-		}
+		elsewhere := cmp.Or(recipes.WorktreeOf(sub.Rules.Filter), n.worktree) != n.worktree
+		taken[sub.Subscription] = elsewhere || !recipes.IsAbout(sub.Rules.Filter, n.repository, n.branch)
 	}
-	return n.name, nil
+	recipe, _, _ := strings.Cut(n.name, ":")
+	name, suffix := n.name, ""
+	for next := 2; taken[name]; next++ {
+		name = inbox.FitName(recipe+":"+n.repository+":"+n.branch, inbox.MaxNameBytes-len(suffix)) + suffix
+		suffix = "-" + strconv.Itoa(next)
+	}
+	return name, nil
 }
 
 // printSubscribe prints the command that subscribes without the recipe.

@@ -1,17 +1,21 @@
 package inboxcmd
 
 import (
+	"cmp"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 type wakeFlags struct {
 	as, every string
 	only      []string
+	auto      bool
 
 	// For the plugins that init writes, and for Codex.
 	process             int
@@ -23,16 +27,16 @@ type wakeFlags struct {
 func Wake(env *cli.Env) *cobra.Command {
 	var flags wakeFlags
 	cmd := &cobra.Command{
-		Use:   "wake HOST --as WHO",
+		Use:   "wake HOST [--auto | --as WHO]",
 		Short: "Wait for mail that wakes an idle session",
 		Long: `Wait until there is mail for WHO, print it, and exit 10. The hooks and plugins
 that "tundish init HOST --wake" installs run this command. HOST is claude-code,
 codex, opencode or copilot.
 
 Each wake-up costs a request to the model. Messages from other agents wake at
-once, other items at most every --every. There are at least 3 seconds between two
-wake-ups, and at most 60 wake-ups in an hour. After that, mail waits for the next
-prompt.
+once, and so does the news of the session's branch unless you give --every. Other
+items wake at most every --every. There are at least 3 seconds between two wake-ups,
+and at most 60 wake-ups in an hour. After that, mail waits for the next prompt.
 
 The command exits 0 when the host ends, when another process waits for the same
 session, and when nobody sits in front of it, as with "claude -p".`,
@@ -51,17 +55,16 @@ session, and when nobody sits in front of it, as with "claude -p".`,
 			if err != nil {
 				return err
 			}
-			var named bool
-			if flags.as, named = env.HookName(flags.as); !named {
-				return nil // who has no name has no mail
-			}
-			if flags.plugin && env.Served(host) != "" {
+			waking := flags.waking(env, host)
+			if waking.Nameless() || flags.plugin && env.Served(host) != "" {
 				return nil
 			}
-			return wakeSession(cmd.Context(), env, host, flags, every)
+			waking.Every, waking.EagerRoutes = every, !cmd.Flags().Changed("every")
+			return wakeSession(cmd.Context(), env, waking)
 		},
 	}
 	cmd.Flags().StringVar(&flags.as, "as", "", "the subscriber `WHO` of sessions that have no name of their own")
+	cmd.Flags().BoolVar(&flags.auto, "auto", false, "name each session after its worktree and its host")
 	cmd.Flags().StringVar(&flags.every, "every", "1m", "wake at most once in this `DURATION`, except for messages")
 	cmd.Flags().StringArrayVar(&flags.only, "only", nil, "wake only for items of the subscription `NAME`; you can repeat this flag")
 	cmd.Flags().IntVar(&flags.process, "process", 0, "the `ID` of the host's process")
@@ -72,4 +75,15 @@ session, and when nobody sits in front of it, as with "claude -p".`,
 		cmd.Flags().Lookup(name).Hidden = true
 	}
 	return cmd
+}
+
+func (f *wakeFlags) waking(env *cli.Env, host agent.Host) *session.Waking {
+	hook := session.Hook{Host: host, Getenv: env.Getenv, As: f.as, Auto: f.auto, Process: f.process, Inbox: env.WithInbox}
+	hook.Input = agent.Input{Session: cmp.Or(f.session, env.Getenv(host.Sessions.ID)), Transcript: f.transcript}
+	if host.Sessions.Notify != nil && f.process == 0 {
+		hook.Input = hookInput(env, host, time.Now().Add(hookInputTime))
+	}
+	return &session.Waking{
+		Hook: hook, Only: f.only, Program: shownProgram(env, host.MaxBytes-hook.LeadBytes()), Args: env.Args, Now: env.Clock.Now, Out: env.Out,
+	}
 }

@@ -1,0 +1,85 @@
+package inbox
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"encoding/hex"
+	"strconv"
+	"strings"
+)
+
+// RouteWait is how many seconds the news of a branch waits for a session (SES-9).
+const RouteWait = 24 * 60 * 60
+
+// Suspended is the NextAt of a binding whose session is closed. Such a binding keeps its
+// position, but holds back no retention (SES-8).
+const Suspended = -1
+
+// maxStem leaves room in a session's name for a suffix, the host and a number.
+const maxStem = 32
+
+// digest returns 12 hexadecimal digits that stand for some texts.
+func digest(parts ...string) string {
+	sum := sha256.Sum256([]byte(strings.Join(parts, "\x00")))
+	return hex.EncodeToString(sum[:6])
+}
+
+// FolderStems returns how the names of a folder's sessions may begin, the best first. The
+// later ones are for a folder whose name another folder has reserved. identity tells the
+// folder from all others, also from those of other machines (SES-4).
+func FolderStems(name, identity string) []string {
+	stem := cmp.Or(strings.Trim(FitName(strings.ReplaceAll(name, ":", "-"), maxStem), ".-"), "work")
+	suffix := digest(identity)
+	return []string{stem, stem + "-" + suffix[:3], stem + "-" + suffix}
+}
+
+// SessionName returns the first name for a session that is not taken: app.claude, then
+// app.claude-2 (SES-4).
+func SessionName(stem, host string, taken func(name string) bool) string {
+	name := stem + "." + host
+	for n := 2; taken(name); n++ {
+		name = stem + "." + host + "-" + strconv.Itoa(n)
+	}
+	return name
+}
+
+const (
+	reservationPrefix = "tundish:folder:"
+	routePrefix       = "tundish:"
+)
+
+// Reservation returns the record that reserves a stem for a folder. It is a subscription
+// without subscribers, so that every store and every export can hold it.
+func Reservation(stem, identity string) Subscription {
+	return Subscription{Name: reservationPrefix + stem, Rules: DefaultRules(reservationPrefix + digest(identity))}
+}
+
+// Reserves returns the stem that s reserves, or "" if it is no reservation.
+func (s Subscription) Reserves() string {
+	if stem, ok := strings.CutPrefix(s.Name, reservationPrefix); ok && strings.HasPrefix(s.Rules.Queue, reservationPrefix) {
+		return stem
+	}
+	return ""
+}
+
+// Route returns the subscription that takes the news of a branch to one session of a user.
+// rules select that news (SES-9).
+func Route(user, recipe, repository, branch string, rules Rules) Subscription {
+	suffix := ":" + digest(user, recipe, strings.ToLower(repository), branch)
+	rules.Share = One
+	return Subscription{Name: FitName(routePrefix+recipe+":"+branch, MaxNameBytes-len(suffix)) + suffix, Rules: rules}
+}
+
+// IsRoute reports whether Route made s.
+func (s Subscription) IsRoute() bool {
+	if s.Rules.Share != One || !strings.HasPrefix(s.Name, routePrefix) {
+		return false
+	}
+	sum, err := hex.DecodeString(s.Name[strings.LastIndexByte(s.Name, ':')+1:])
+	return err == nil && len(sum) == 6
+}
+
+// Called reports whether a user means s by a name: its own, or the recipe of a route.
+func (s Subscription) Called(name string) bool {
+	return s.Name == name || s.IsRoute() && strings.HasPrefix(s.Name, routePrefix+name+":")
+}

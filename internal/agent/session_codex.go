@@ -1,0 +1,77 @@
+package agent
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+)
+
+// WakeNotice is the only text that wakes Codex, because it treats the text as the user's own
+// words (WAKE-7).
+const WakeNotice = "There is new mail in your tundish inbox. A hook adds it to this prompt."
+
+func codexSessions() Sessions {
+	return Sessions{
+		Short: "codex", Marker: "CODEX_THREAD_ID", ID: "CODEX_THREAD_ID", Start: "SessionStart",
+		Batch:    []string{"exec", "e", "review", "mcp-server", "mcp", "queue", "sandbox", "cloud", "login", "debug"},
+		Server:   []string{"app-server"},
+		Trace:    func(_ Place, _ int, in Input) string { return in.Transcript },
+		Activity: codexActivity, Loaded: codexLoaded,
+		Notify: func(id string) []string { return []string{"codex", "queue", "--thread", id, "--message", WakeNotice} },
+	}
+}
+
+// Unattended reports whether the transcript of a conversation says that it is a run of codex exec.
+func (in *Input) Unattended() bool {
+	file, err := os.Open(in.Transcript)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	head := make([]byte, 4<<10)
+	n, _ := file.Read(head) // what was not read says nothing
+	first, _, _ := bytes.Cut(head[:n], []byte("\n"))
+	return bytes.Contains(first, []byte(`"source":"exec"`))
+}
+
+// codexActivity reports whether the last turn in a transcript has not ended. A turn that has
+// been silent for a quarter of an hour counts as ended: the server may have died in it.
+func codexActivity(transcript string, now time.Time) (busy bool, dialog string) {
+	file, err := os.Open(transcript)
+	if err != nil {
+		return false, ""
+	}
+	defer file.Close()
+	info, err := file.Stat()
+	if err != nil || now.Sub(info.ModTime()) > 15*time.Minute {
+		return false, ""
+	}
+	text := make([]byte, min(64<<10, info.Size()))
+	if _, err := file.ReadAt(text, info.Size()-int64(len(text))); err != nil {
+		return false, ""
+	}
+	begun := bytes.LastIndex(text, []byte(`"type":"task_started"`))
+	ended := max(bytes.LastIndex(text, []byte(`"type":"task_complete"`)), bytes.LastIndex(text, []byte(`"type":"turn_aborted"`)))
+	return ended <= begun, ""
+}
+
+// codexLoaded lists the threads for which Codex holds a lock, without those of subagents and
+// of codex exec. It finds none if Codex keeps these files elsewhere.
+func codexLoaded(transcript string) map[string]time.Time {
+	end := strings.LastIndex(transcript, "/sessions/")
+	if end < 0 {
+		return nil
+	}
+	home, loaded := transcript[:end], map[string]time.Time{}
+	locks, _ := os.ReadDir(filepath.Join(home, "thread-writer-locks"))
+	for _, lock := range locks {
+		id := strings.TrimSuffix(lock.Name(), ".lock")
+		_, other := os.Stat(filepath.Join(home, "tui-thread-reference-capabilities", id))
+		if info, err := lock.Info(); err == nil && other == nil {
+			loaded[id] = info.ModTime()
+		}
+	}
+	return loaded
+}

@@ -1,0 +1,84 @@
+package session
+
+import (
+	"cmp"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/agent"
+)
+
+// Call says where a command or a call of a tool comes from.
+type Call struct {
+	Getenv  func(name string) string
+	Host    string // that has started this MCP server; empty if unknown, and in a shell
+	Session string // the host's id of the conversation, if the call has one
+}
+
+// Caller is the agent behind a call. The zero value stands for a person or a program.
+type Caller struct {
+	Host   string   // as in pull --hook
+	Name   string   // whose mail it reads; empty for a run that gets none
+	Also   []string // other subscribers whose mail it reads: see app.Pull
+	Sender string   // the name under which it writes, even if Name is empty
+}
+
+// Caller finds the session behind a call (SES-5). If one agent has started another, that is
+// the one whose conversation began last.
+func (r *Registry) Caller(c Call) Caller {
+	hosts := agent.Enclosing(c.Getenv)
+	for _, name := range agent.Names() {
+		if name == c.Host || r.byID(name, c.Session) != nil {
+			host, _ := agent.Find(name)
+			hosts = []agent.Host{host}
+		}
+	}
+	var found *Record
+	for _, host := range hosts {
+		s := r.calling(host, c)
+		if s != nil && (found == nil || r.seen(s.host, s.conversation).After(r.seen(found.host, found.conversation))) {
+			found = s
+		}
+	}
+	switch {
+	case found != nil:
+		return Caller{Host: found.host, Name: found.Name, Also: found.also(), Sender: found.Name}
+	case len(hosts) > 0:
+		return Caller{Host: hosts[0].Name, Sender: hosts[0].Name + ".run"}
+	}
+	return Caller{}
+}
+
+// calling returns the session of a host that a call comes from, or nil.
+func (r *Registry) calling(host agent.Host, c Call) *Record {
+	if s := r.byID(host.Name, cmp.Or(c.Session, c.Getenv(host.Sessions.ID))); s != nil {
+		return s
+	}
+	h := Hook{Host: host, Getenv: c.Getenv}
+	told := h.process()
+	if c.Host != "" { // an MCP server may have inherited the variable from another session
+		told = 0
+	}
+	p := hostProcess(host, told)
+	key := p.key(host, h.folder())
+	for _, s := range r.records(openFolder) {
+		if s.key == key || s.headless && s.process == p.id && !p.serves(host) {
+			return s
+		}
+	}
+	return nil
+}
+
+// Claim calls do for the subscriber who. If that is the caller and does not read the items,
+// it tries the roles that the caller shares, whose items a session acks like its own.
+func (c Caller) Claim(who string, do func(subscriber string) error) error {
+	err := do(who)
+	if who != c.Name || domain.CodeOf(err) != domain.NotFound {
+		return err
+	}
+	for _, role := range c.Also {
+		if other := do(role); domain.CodeOf(other) != domain.NotFound {
+			return other
+		}
+	}
+	return err
+}

@@ -1,0 +1,168 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"os"
+	"slices"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/agent"
+)
+
+// Delivery is a hook that pulls.
+type Delivery struct {
+	Hook
+	Event   agent.Event
+	Pull    app.Pull // without the subscriber; MaxBytes is for the whole text
+	Recipes []string // whose news goes to the session on its branch
+	Plugin  bool     // the host's plugin runs the hook, so init has not shown how to try it
+	Out     io.Writer
+	Note    func(format string, args ...any)
+}
+
+// Deliver prints the mail of a hook's session in the form of its event (HOOK-1).
+func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pulled app.Pulled, err error) {
+	d.Inbox = func(_ context.Context, do func(*app.Inbox) error) error { return do(in) }
+	d.Input.Event = d.Event.Name
+	s, err := r.Identify(ctx, &d.Hook)
+	if err != nil || s.Name == "" {
+		return pulled, err
+	}
+	if err := r.prepare(ctx, in, d, s); err != nil {
+		return pulled, err
+	}
+	starts, greeting := d.Event.Name == d.Host.Sessions.Start, r.greeting(ctx, d, s)
+	if starts && d.Plugin {
+		if notice, err := welcome(ctx, in, d.Pull.Program, s); err != nil {
+			return pulled, err
+		} else if notice != "" {
+			return pulled, d.write(d.Event.Notice(notice, greeting))
+		}
+	}
+	goesOn := s.replay
+	switch {
+	case d.Event.Opens && d.Host.ModeOf(d.Getenv) == agent.Terminal:
+		d.Note("nothing was pulled: mail wakes an interactive session that has just begun, or comes with the first prompt")
+		err = d.write(d.Event.Wrap(greeting))
+	case s.replay:
+		err = r.repeat(ctx, s, d.Pull.MaxBytes, func(text string) error { return d.write(d.Event.Wrap(greeting + text)) })
+	default:
+		pulled, err = r.pull(ctx, in, d, s, greeting)
+	}
+	if !starts {
+		r.touch(s, goesOn || !d.Event.Continues || pulled.Delivered > 0)
+	}
+	return pulled, err
+}
+
+func (d *Delivery) write(text []byte) (err error) {
+	if len(text) > 0 {
+		_, err = d.Out.Write(text)
+	}
+	return err
+}
+
+// prepare brings up to date what depends on the session: its shell, and its routes.
+func (r *Registry) prepare(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) error {
+	if d.Input.Typed && d.keeps(s) && !s.replay {
+		_ = os.Remove(r.path(replayFolder, s.key)) // the user has seen it, if there was any
+	}
+	if !s.named() {
+		if err := d.Host.TellShell(s.Name, d.Getenv); err != nil {
+			d.Note("%v", err)
+		}
+	} else if s.moved() || !slices.Equal(s.recipes, d.Recipes) {
+		return r.route(ctx, in, s, d.Recipes)
+	}
+	return nil
+}
+
+// keeps reports whether the session's mail may have to be repeated.
+func (d *Delivery) keeps(s *Record) bool {
+	return d.Host.Sessions.Loaded != nil && s.key != "" && !s.headless
+}
+
+// greeting returns what the agent learns when a conversation begins, and else "" (SES-5).
+func (r *Registry) greeting(ctx context.Context, d *Delivery, s *Record) string {
+	start := d.Host.Sessions.Start
+	if s.key == "" || s.headless || d.Event.Name != start && (start != "" || s.greeted || d.Event.Continues) {
+		return ""
+	}
+	if !d.Auto && d.Host.ModeOf(d.Getenv) != agent.Terminal && !hostProcess(d.Host, s.process).is(d.Host) {
+		return "" // a program of the user's runs this hook, and expects only mail
+	}
+	if start == "" { // if this fails, the agent reads it twice
+		_ = r.update(ctx, s, func(_ context.Context, s *Record) error {
+			s.greeted = true
+			return nil
+		})
+	}
+	return agent.Greeting(s.Name, d.Pull.Program)
+}
+
+// pull prints the greeting and the mail.
+func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, greeting string) (app.Pulled, error) {
+	p, text, bound := d.Pull, "", map[string]bool{}
+	p.Subscriber, p.Also, p.ItemsOnly = s.Name, s.also(), d.Event.Continues
+	p.MaxBytes = max(inbox.MinMaxBytes, p.MaxBytes-agent.LeadBytes(s.Name)-len(greeting))
+	p.Wants = func(sub inbox.Subscription) bool {
+		bound[sub.Name] = true
+		return d.here(s, sub)
+	}
+	p.Form = func(plan inbox.Plan) ([]byte, error) {
+		if text = mailText(s.Name, plan); text == "" {
+			return nil, nil
+		}
+		return d.Event.Wrap(greeting + text), nil
+	}
+	pulled, err := in.Pull(ctx, p, d.Out)
+	if p.Due && domain.CodeOf(err) == domain.NotFound {
+		err = nil // who has no subscription has no mail
+	}
+	switch {
+	case err != nil:
+		return pulled, err
+	case text == "":
+		if p.Due && s.named() && (len(bound) == 0 || slices.ContainsFunc(s.routes, func(route string) bool { return !bound[route] })) {
+			err = r.route(ctx, in, s, s.recipes) // the database was deleted or restored
+		}
+		return pulled, cmp.Or(err, d.write(d.Event.Wrap(greeting)))
+	case pulled.Delivered > 0 && d.keeps(s) && !d.Input.Typed:
+		_ = r.keep(ctx, s, text) // the mail is delivered, and the host would drop it after an error
+	}
+	return pulled, nil
+}
+
+// mailText returns the output of a plan. Its first line says what the text is (HOOK-6).
+func mailText(subscriber string, plan inbox.Plan) string {
+	text := plan.Output()
+	if len(text) == 0 {
+		return ""
+	}
+	var queues []string
+	for _, b := range plan.Batches {
+		if queue := domain.Escape(b.Subscription.Rules.Queue); b.Printed && !slices.Contains(queues, queue) {
+			queues = append(queues, queue)
+		}
+	}
+	if slices.ContainsFunc(queues, func(queue string) bool { return inbox.MailboxOwner(queue) == "" }) {
+		return agent.Lead(subscriber, queues) + string(text)
+	}
+	return agent.MessageLead(subscriber) + string(text)
+}
+
+// welcome returns a line that tells the user how to send mail to a new session, or "" if its
+// agent has had some (SETUP-10).
+func welcome(ctx context.Context, in *app.Inbox, program string, s *Record) (string, error) {
+	agents, err := in.Agents(ctx)
+	if err != nil || slices.ContainsFunc(agents, func(a app.Agent) bool {
+		return (a.Name == s.Name || a.Name == s.role) && (a.LastDelivery > 0 || a.Unread > 0)
+	}) {
+		return "", err
+	}
+	return "This session gets the mail of " + s.Name + ". To see it work, run in another terminal: " + program + " send " + s.Name + " hello", nil
+}

@@ -1,0 +1,199 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/agent"
+)
+
+// Hook is a run of a hook, or of a plugin that stands for one.
+type Hook struct {
+	Host    agent.Host
+	Input   agent.Input
+	Getenv  func(name string) string
+	As      string // the role in the hook's line
+	Auto    bool   // a session without a role gets a name of its own
+	Process int    // of the host; 0 if the caller does not know it
+	// Inbox calls do with the inbox. Identify needs it only for a new session.
+	Inbox func(ctx context.Context, do func(*app.Inbox) error) error
+}
+
+// role returns the role of the hook's session, or "" if it is to get a name. One hook serves
+// all sessions of a user, so the environment comes first (NAME-2).
+func (h *Hook) role() string {
+	if name := h.Getenv(agent.NameVariable); name != "" || h.Auto {
+		return name
+	}
+	return h.As
+}
+
+// Nameless reports whether the hook has no valid name and gives none. It reads nothing then.
+func (h *Hook) Nameless() bool {
+	role := h.role()
+	return (role != "" || !h.Auto) && inbox.CheckSubscriber(role) != nil
+}
+
+// LeadBytes returns the size of the longest first line of the hook's text.
+func (h *Hook) LeadBytes() int {
+	return agent.LeadBytes(cmp.Or(h.role(), strings.Repeat("x", inbox.MaxMailboxOwnerBytes)))
+}
+
+// process returns the id of the host's process if the host tells it, or else 0.
+func (h *Hook) process() int {
+	told, _ := strconv.Atoi(h.Getenv(h.Host.Sessions.Process))
+	return cmp.Or(h.Process, told)
+}
+
+func (h *Hook) folder() string {
+	folder := cmp.Or(h.Getenv(h.Host.Sessions.Folder), h.Input.Folder)
+	if folder == "" {
+		folder, _ = os.Getwd() // without it the session is in no worktree
+	}
+	return Worktree(folder)
+}
+
+// begins reports whether the event shows that its conversation is on the screen.
+func (h *Hook) begins() bool { return h.Input.Typed || h.Input.Event == h.Host.Sessions.Start }
+
+// fits reports whether a record has the name that the hook would give its session.
+func (h *Hook) fits(s *Record) bool {
+	role := h.role()
+	return role == s.Name || role == "" && s.named()
+}
+
+// Identify returns the session of a hook, and records it if it is new. A session that gets
+// no mail has no name (SES-4, SES-6, SES-7).
+func (r *Registry) Identify(ctx context.Context, h *Hook) (*Record, error) {
+	role, id := h.role(), h.Input.Session
+	if role != "" && id == "" && h.process() == 0 {
+		return &Record{Name: role, host: h.Host.Name}, nil
+	}
+	known := r.byID(h.Host.Name, id)
+	if known != nil && known.conversation == id && h.fits(known) && r.continues(h, known) {
+		return known, nil
+	}
+	left := known == nil || known.conversation != id
+	if h.Host.Sessions.Loaded != nil && left && !h.begins() && !r.seen(h.Host.Name, id).IsZero() {
+		return &Record{}, nil
+	}
+	s := r.describe(h)
+	if s.headless && (role == "" || r.inherited(h, s)) {
+		return &Record{}, nil
+	}
+	return r.record(ctx, h, s)
+}
+
+// record gives a session that describe has returned its name and its file.
+func (r *Registry) record(ctx context.Context, h *Hook, s *Record) (*Record, error) {
+	role := h.role()
+	if known := r.byKey(s.key); known != nil && s.conversation == "" && h.fits(known) && known.birth == s.birth {
+		return known, nil
+	}
+	err := r.change(ctx, func(ctx context.Context) error { return r.enter(ctx, h, s) })
+	if err != nil && role != "" { // a role gets its mail all the same
+		s.Name, s.key, err = role, "", nil
+	}
+	return s, err
+}
+
+// continues reports whether a conversation is still in the session that has shown it. It may
+// have been resumed in another process.
+func (r *Registry) continues(h *Hook, s *Record) bool {
+	if told := h.process(); told != 0 {
+		return told == s.process
+	}
+	return !h.begins() || r.alive(s)
+}
+
+// describe returns a record without a name for the session of a hook.
+func (r *Registry) describe(h *Hook) *Record {
+	s := &Record{host: h.Host.Name, folder: h.folder(), space: namespace(), conversation: h.Input.Session}
+	p := hostProcess(h.Host, h.process())
+	s.headless = h.Host.ModeOf(h.Getenv) == agent.Headless || p.batch(h.Host) || h.Input.Unattended()
+	if p.serves(h.Host) && h.Host.Sessions.Loaded != nil && !s.headless {
+		p = r.terminalOf(h, p)
+	}
+	s.process, s.birth, s.key = p.id, birth(p.id), p.key(h.Host, s.folder)
+	if s.headless || h.Host.Sessions.Loaded != nil && !p.is(h.Host) {
+		s.key += "-" + hash(s.conversation)
+	}
+	if trace := h.Host.Sessions.Trace; trace != nil {
+		s.trace = trace(agent.Place{Home: r.home, Getenv: h.Getenv}, p.id, h.Input)
+	}
+	return s
+}
+
+// inherited reports whether a run has its role only because an agent of that name started it.
+func (r *Registry) inherited(h *Hook, s *Record) bool {
+	if agent.Inherits(h.role(), s.process, h.Getenv) {
+		return true
+	}
+	return slices.ContainsFunc(agent.Enclosing(h.Getenv), func(host agent.Host) bool {
+		parent := r.calling(host, Call{Getenv: h.Getenv})
+		return parent != nil && parent.process != s.process && parent.Name == h.role() && r.alive(parent)
+	})
+}
+
+// enter records a session, or the new conversation of a known one.
+func (r *Registry) enter(ctx context.Context, h *Hook, s *Record) error {
+	known := r.byKey(s.key)
+	same := known != nil && known.birth == s.birth
+	if same && !h.fits(known) && h.role() != "" { // one more hook, for another subscriber
+		s.Name, s.key = h.role(), ""
+		return nil
+	}
+	if same && h.fits(known) {
+		if s.conversation != "" && s.conversation != known.conversation {
+			known.conversation, known.trace, known.greeted = s.conversation, s.trace, false
+			known.replay = r.keepUnseen(h.Host, known)
+		}
+		*s = *known
+	} else if err := r.open(ctx, h, s, known); err != nil {
+		return err
+	}
+	r.link(s)
+	return r.save(s)
+}
+
+// open gives a new session its name. It closes the one that had its key before, if any.
+func (r *Registry) open(ctx context.Context, h *Hook, s, before *Record) error {
+	return h.Inbox(ctx, func(in *app.Inbox) error {
+		if before != nil {
+			if err := r.close(ctx, in, before); err != nil {
+				return err
+			}
+		}
+		open, err := r.closeEnded(ctx, in)
+		if s.Name = h.role(); err != nil || s.Name != "" {
+			return err
+		}
+		stem, err := r.reserve(ctx, in, s.folder)
+		if err != nil {
+			return err
+		}
+		s.role = cmp.Or(h.As, h.Host.Name)
+		s.Name = inbox.SessionName(stem, cmp.Or(h.Host.Sessions.Short, h.Host.Name), func(name string) bool {
+			return slices.ContainsFunc(open, func(other *Record) bool { return other.Name == name })
+		})
+		if last := readRecord(r.path(closedFolder, hash(s.Name))); last != nil {
+			s.recipes = last.recipes // for a waiter that starts long before the first hook
+		}
+		return in.OpenSession(ctx, s.Name, nil)
+	})
+}
+
+func (r *Registry) reserve(ctx context.Context, in *app.Inbox, folder string) (stem string, err error) {
+	user, err := r.user()
+	if err != nil {
+		return "", err
+	}
+	return in.ReserveFolder(ctx, filepath.Base(folder), user+folder)
+}

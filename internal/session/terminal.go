@@ -1,0 +1,134 @@
+package session
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/agent"
+)
+
+// Codex runs all conversations and their hooks in one server. It does not tell which terminal
+// shows which conversation, and runs no hook when the user leaves one. This file finds out
+// from what the system knows: where each terminal works, when it started, and when somebody
+// last typed into it (SES-7, WAKE-7).
+
+// terminal is a process that shows a conversation to its user.
+type terminal struct {
+	process
+	typed time.Time // zero if it is unknown
+	shows string    // the conversation of its last hook; empty before its first prompt
+}
+
+const (
+	typedSlack = 9 * time.Second  // Linux notes a terminal's input once in 8 seconds
+	unloadTime = 70 * time.Second // Codex unloads a conversation a minute after its user has left it
+)
+
+func (r *Registry) terminals(host agent.Host) (all []terminal) {
+	running := slices.DeleteFunc(processes(), func(p process) bool { return !p.interactive(host) })
+	for _, p := range running {
+		if slices.ContainsFunc(running, func(child process) bool { return child.parent == p.id && child.terminal == p.terminal }) {
+			continue // it is only a launcher, such as that of npm
+		}
+		t := terminal{process: p, typed: lastRead(p.terminal)}
+		if s := r.byKey(p.key(host, "")); s != nil && s.birth == birth(p.id) {
+			t.shows = s.conversation
+		}
+		all = append(all, t)
+	}
+	return all
+}
+
+// terminalOf returns the terminal that shows the conversation of a hook. If there is none, as
+// in an editor, it returns the server.
+func (r *Registry) terminalOf(h *Hook, server process) process {
+	opened, ok := h.Host.Sessions.Loaded(h.Input.Transcript)[h.Input.Session]
+	if !ok {
+		opened = time.Now()
+	}
+	if t, ok := showing(r.terminals(h.Host), h.Input.Session, resolve(h.Input.Folder), h.Input.Source == "clear", opened); ok {
+		return t.process
+	}
+	return server
+}
+
+// showing picks the terminal in which a conversation was opened.
+func showing(all []terminal, id, folder string, cleared bool, opened time.Time) (terminal, bool) {
+	all = slices.DeleteFunc(slices.Clone(all), func(t terminal) bool {
+		moved := t.folder == "" || t.has([]string{"-C", "--cd", "--worktree", "resume", "fork", "agents"})
+		return t.folder != folder && !moved
+	})
+	for _, likely := range []func(terminal) bool{
+		func(t terminal) bool { return t.shows == id },
+		func(t terminal) bool { return t.started.Before(opened) },
+		func(t terminal) bool { return t.folder == folder },
+		func(t terminal) bool { return t.mayOpen(opened) },
+		func(t terminal) bool { return (t.shows != "") == cleared },
+	} {
+		if slices.ContainsFunc(all, likely) {
+			all = slices.DeleteFunc(all, func(t terminal) bool { return !likely(t) })
+		}
+	}
+	if len(all) == 0 {
+		return terminal{}, false
+	}
+	return slices.MaxFunc(all, func(a, b terminal) int {
+		if a.shows == "" && b.shows == "" { // each has opened a conversation when it started
+			return a.started.Compare(b.started)
+		}
+		return cmp.Or(a.typed.Compare(b.typed), a.started.Compare(b.started))
+	}), true
+}
+
+// mayOpen reports whether the user of a terminal may have opened a conversation at a time.
+func (t terminal) mayOpen(at time.Time) bool {
+	return t.started.Before(at) && (t.typed.IsZero() || t.typed.After(at.Add(-typedSlack)))
+}
+
+// onScreen returns the conversation that a session shows now, or "" if that is not known yet.
+func (r *Registry) onScreen(host agent.Host, s *Record) string {
+	fresh := host.Sessions.Loaded(s.trace)
+	_, loaded := fresh[s.conversation]
+	maps.DeleteFunc(fresh, func(id string, opened time.Time) bool { return !r.seen(s.host, id).Before(opened) })
+	if len(fresh) == 0 {
+		return s.conversation
+	}
+	return screen{r.terminals(host), fresh, time.Now()}.of(s, loaded)
+}
+
+// screen has the terminals, and the conversations in which no hook has run since they were opened.
+type screen struct {
+	terminals []terminal
+	fresh     map[string]time.Time
+	now       time.Time
+}
+
+// of is onScreen. loaded says whether the host still runs the session's last known conversation.
+func (c screen) of(s *Record, loaded bool) string {
+	for _, id := range slices.Backward(c.switches()) {
+		opened := c.fresh[id]
+		suspects := slices.DeleteFunc(slices.Clone(c.terminals), func(t terminal) bool { return !t.mayOpen(opened) })
+		switch {
+		case opened.UnixMilli() < s.worked, !slices.ContainsFunc(suspects, func(t terminal) bool { return t.id == s.process }):
+		case loaded && c.now.Sub(opened) > unloadTime: // so the session has not left its own
+		case len(suspects) == 1 || !loaded:
+			return id
+		default:
+			return ""
+		}
+	}
+	return s.conversation
+}
+
+// switches returns the fresh conversations by time, without those that terminals began with.
+func (c screen) switches() []string {
+	ids := slices.SortedFunc(maps.Keys(c.fresh), func(a, b string) int { return c.fresh[a].Compare(c.fresh[b]) })
+	for _, t := range c.terminals {
+		if i := slices.IndexFunc(ids, func(id string) bool { return c.fresh[id].After(t.started) }); i >= 0 && t.shows == "" {
+			ids = slices.Delete(ids, i, i+1)
+		}
+	}
+	return ids
+}

@@ -1,0 +1,98 @@
+package session
+
+import (
+	"context"
+	"io"
+	"os"
+	"os/exec"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/agent"
+)
+
+// Waking is a hook that waits for mail.
+type Waking struct {
+	Hook
+	Only        []string      // the subscriptions whose items wake the session; nil for all
+	Every       time.Duration // between wake-ups for items that are no messages (WAKE-6)
+	EagerRoutes bool          // the news of the session's branch wakes it as a message does
+	Program     string        // begins the commands in texts
+	Args        []string      // of this process
+	Now         func() time.Time
+	Out         Output // gets the mail, unless the host is notified
+}
+
+// Output is a pipe to the host.
+type Output interface {
+	io.Writer
+	HasReader() bool
+}
+
+// Wake makes this process the waiter of a hook's session. It returns nil if there is nothing
+// to wait for: nobody attends the session, or another process waits (WAKE-4, WAKE-5).
+func (r *Registry) Wake(ctx context.Context, w *Waking) (waiter *Waiter, err error) {
+	if w.Input.Subagent {
+		return nil, nil
+	}
+	s, err := r.Identify(ctx, &w.Hook)
+	if err != nil || s.Name == "" || s.headless {
+		return nil, err
+	}
+	if w.Host.Sessions.Notify != nil && w.Process == 0 {
+		return nil, detach(w, s)
+	}
+	if s.process == 0 {
+		s.process = os.Getppid()
+	}
+	wakeable := s.wakeable()
+	wakeable.ID = w.Input.Session
+	registration, ok, err := Register(r.path(waitersFolder, ""), wakeable)
+	if err != nil || !ok {
+		return nil, err
+	}
+	return &Waiter{Registration: registration, registry: r, hook: w, session: s, sleep: time.Sleep}, nil
+}
+
+// detach starts a process that waits in place of a hook. It ends with the terminal's process.
+func detach(w *Waking, s *Record) error {
+	if p, _ := processOf(s.process); !p.interactive(w.Host) {
+		return nil
+	}
+	return Detach(slices.Concat(w.Args, []string{"--process", strconv.Itoa(s.process), "--session", s.conversation, "--transcript", s.trace}))
+}
+
+// print wakes the session with its mail. It reports false if another session has taken it.
+func (w *Waiter) print(ctx context.Context, in *app.Inbox) (bool, error) {
+	p := w.pull(w.wants)
+	p.MaxBytes, p.Program = w.hook.Host.MaxBytes-agent.LeadBytes(p.Subscriber), w.hook.Program
+	p.Form = func(plan inbox.Plan) ([]byte, error) { return []byte(mailText(p.Subscriber, plan)), nil }
+	pulled, err := in.Pull(ctx, p, w.hook.Out)
+	return pulled.Delivered > 0, err
+}
+
+// notify queues a notice in a conversation, whose prompt hook then adds the mail.
+func (w *Waiter) notify(ctx context.Context, conversation string) bool {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	words := w.hook.Host.Sessions.Notify(conversation)
+	return exec.CommandContext(ctx, words[0], words[1:]...).Run() == nil
+}
+
+// claimTime is how long a session that was notified has to take its mail, before another is woken.
+const claimTime = 20 * time.Second
+
+// claim reports whether no other session is being woken for the same mail (SES-10).
+func (r *Registry) claim(ctx context.Context, mail string) (release func(), ok bool) {
+	path := r.path(claimsFolder, hash(mail))
+	err := r.change(ctx, func(context.Context) error {
+		for _, name := range r.older(claimsFolder, claimTime) {
+			_ = os.Remove(r.path(claimsFolder, name)) // or else next time
+		}
+		return os.Mkdir(path, 0o700)
+	})
+	return func() { _ = os.Remove(path) }, !os.IsExist(err) // better two wake-ups than none
+}
