@@ -25,7 +25,7 @@ type waiter struct {
 func waitFor(t *testing.T, b build, dir string, host *exec.Cmd, session string) *waiter {
 	t.Helper()
 	cmd := command(t, b, dir, "wake", "claude-code", "--as", "a")
-	cmd.Env = append(cmd.Env, "CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_PID="+strconv.Itoa(host.Process.Pid), "CLAUDE_CODE_SESSION_ID="+session)
+	cmd.Env = append(cmd.Env, "HOME="+dir, "CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_PID="+strconv.Itoa(host.Process.Pid), "CLAUDE_CODE_SESSION_ID="+session)
 	return startWaiter(t, cmd)
 }
 
@@ -65,7 +65,7 @@ func registered(t *testing.T, dir, session string) {
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
 	for until := time.Now().Add(time.Minute); time.Now().Before(until); <-tick.C {
-		files, _ := filepath.Glob(filepath.Join(dir, "t.db-wake", "*.json"))
+		files, _ := filepath.Glob(filepath.Join(dir, ".local/state/tundish-sessions/*/waiters/*.json"))
 		for _, file := range files {
 			if text, err := os.ReadFile(file); err == nil && strings.Contains(string(text), `"session":"`+session+`"`) {
 				return

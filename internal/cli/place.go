@@ -53,6 +53,16 @@ func (env *Env) Served(h agent.Host) (who string) {
 	return h.Served(place)
 }
 
+// Yields reports whether a hook leaves the mail to another one: the plugin's to that of init,
+// and the user's to the project's (SETUP-10, SES-6).
+func (env *Env) Yields(h agent.Host, plugin bool) bool {
+	if plugin {
+		return env.Served(h) != ""
+	}
+	place, err := env.Place(false)
+	return err == nil && h.Overridden(place, env.Args)
+}
+
 // projectRoot returns the root of the repository around a folder, or the folder itself.
 func projectRoot(folder string) string {
 	for at := folder; ; at = filepath.Dir(at) {

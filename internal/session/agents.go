@@ -114,3 +114,8 @@ func (r *Registry) show(s *Record) Session {
 	}
 	return shown
 }
+
+// Agents is Registry.Agents for callers that have no registry.
+func Agents(local string, now time.Time) (map[string]Agent, error) {
+	return Open(os.Getenv("HOME"), local, false).Agents(now)
+}

@@ -68,17 +68,18 @@ func (r *Registry) calling(host agent.Host, c Call) *Record {
 	return nil
 }
 
-// Claim calls do for the subscriber who. If that is the caller and does not read the items,
-// it tries the roles that the caller shares, whose items a session acks like its own.
-func (c Caller) Claim(who string, do func(subscriber string) error) error {
-	err := do(who)
-	if who != c.Name || domain.CodeOf(err) != domain.NotFound {
-		return err
+// Claim calls do, which acks, nacks or extends items for the subscriber who. If that is the
+// caller and does not read the items, Claim sets who to each role that the caller shares.
+func Claim[T any](c Caller, who *string, do func() (T, error)) (T, error) {
+	done, err := do()
+	if *who != c.Name || domain.CodeOf(err) != domain.NotFound {
+		return done, err
 	}
-	for _, role := range c.Also {
-		if other := do(role); domain.CodeOf(other) != domain.NotFound {
-			return other
+	for _, *who = range c.Also {
+		if done, err := do(); domain.CodeOf(err) != domain.NotFound {
+			return done, err
 		}
 	}
-	return err
+	*who = c.Name
+	return done, err
 }

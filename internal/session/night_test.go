@@ -1,8 +1,6 @@
 package session
 
 import (
-	"bytes"
-	"context"
 	"fmt"
 	"math/rand/v2"
 	"strings"
@@ -14,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/payload"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/agent"
 )
 
 // clock is moved by the test, and by those who sleep.
@@ -30,7 +29,6 @@ type night struct {
 	clock *clock
 	inbox *app.Inbox
 	texts []string // of the wake-ups
-	times []time.Time
 }
 
 func newNight(t *testing.T) *night {
@@ -65,21 +63,22 @@ func (n *night) publish(queue, text string) {
 // waiter is a new process for the session, with the memory of the one before.
 func (n *night) waiter(folder string) *Waiter {
 	n.Helper()
-	r, ok, err := Register(folder, Wakeable{Host: "claude-code", Subscriber: "fixer", Process: 1})
+	host, _ := agent.Find("opencode")
+	hook := Hook{Host: host, Getenv: func(string) string { return "" }, As: "fixer"}
+	w, err := Open(folder, "t.db", false).Wake(n.Context(), &Waking{Hook: hook, Every: time.Minute, Now: n.clock.Now, Out: n})
 	n.must(err)
-	if !ok {
+	if w == nil {
 		n.Fatal("another process waits for the session")
 	}
-	return &Waiter{
-		Registration: r, Every: time.Minute, Now: n.clock.Now, Sleep: n.clock.sleep,
-		HostRuns: func() bool { return true },
-		Wake: func(ctx context.Context, in *app.Inbox) (bool, error) {
-			var out bytes.Buffer
-			done, err := in.Pull(ctx, app.Pull{Due: true, Subscriber: "fixer", MaxBytes: 9000, ItemsOnly: true}, &out)
-			n.texts, n.times = append(n.texts, out.String()), append(n.times, n.clock.now)
-			return done.Delivered > 0, err
-		},
-	}
+	w.sleep = n.clock.sleep
+	return w
+}
+
+func (n *night) HasReader() bool { return true }
+
+func (n *night) Write(text []byte) (int, error) {
+	n.texts = append(n.texts, string(text))
+	return len(text), nil
 }
 
 // A night of 500 events, one in ten of them a message, and an agent that is idle but

@@ -9,6 +9,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // ackFlags are those of ack.
@@ -85,12 +86,7 @@ func (f *ackFlags) request(cmd *cobra.Command, args []string) (request app.AckMa
 }
 
 func ack(ctx context.Context, env *cli.Env, in *app.Inbox, request app.AckMany) error {
-	var done []app.Acked
-	err := env.Caller().Claim(request.Subscriber, func(who string) (err error) {
-		request.Subscriber = who
-		done, err = in.AckMany(ctx, request)
-		return err
-	})
+	done, err := session.Claim(env.Caller(), &request.Subscriber, func() ([]app.Acked, error) { return in.AckMany(ctx, request) })
 	for _, one := range done {
 		env.PrintResult(claimJSON{Item: one.Item, Subscription: one.Subscription, Acked: new(true), Owner: request.Subscriber}, "acked %d\n", one.Item)
 		noteAcked(env, one)

@@ -5,6 +5,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // Extend is tundish extend.
@@ -35,7 +36,7 @@ nobody does.`,
 				return err
 			}
 			return WithTagged(cmd.Context(), env, flags.tags, func(in *app.Inbox) error {
-				done, err := in.Extend(cmd.Context(), request)
+				done, err := session.Claim(env.Caller(), &request.Subscriber, func() ([]app.Extended, error) { return in.Extend(cmd.Context(), request) })
 				if err != nil {
 					return refused(env, err, len(request.Items), claimJSON{Subscription: request.Subscription, Extended: new(false)})
 				}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // Nack is tundish nack.
@@ -36,7 +37,7 @@ nobody does.`,
 				}
 			}
 			return WithTagged(cmd.Context(), env, flags.tags, func(in *app.Inbox) error {
-				done, err := in.Nack(cmd.Context(), request)
+				done, err := session.Claim(env.Caller(), &request.Subscriber, func() ([]app.Nacked, error) { return in.Nack(cmd.Context(), request) })
 				if err != nil {
 					return refused(env, err, len(request.Items), claimJSON{Subscription: request.Subscription, Nacked: new(false)})
 				}

@@ -87,7 +87,7 @@ func (f *hookFlags) find(flags *pflag.FlagSet) (h agent.Host, ok bool, err error
 // host has ended the shell of the hook, nobody reads the output, and the write fails
 // (HOOK-2).
 func pullInHook(env *cli.Env, cmd *cobra.Command, h agent.Host, request app.Pull, limit timeLimit, f hookFlags) error {
-	if f.plugin && env.Served(h) != "" {
+	if env.Yields(h, f.plugin) {
 		return nil
 	}
 	env.Out.Parent = os.Getppid()

@@ -56,7 +56,7 @@ session, and when nobody sits in front of it, as with "claude -p".`,
 				return err
 			}
 			waking := flags.waking(env, host)
-			if waking.Nameless() || flags.plugin && env.Served(host) != "" {
+			if waking.Nameless() || flags.transcript == "" && env.Yields(host, flags.plugin) {
 				return nil
 			}
 			waking.Every, waking.EagerRoutes = every, !cmd.Flags().Changed("every")
