@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"context"
 	"encoding/json"
 	"os"
 	"path/filepath"
@@ -34,10 +35,12 @@ type Sessions struct {
 	// Loaded lists the conversations that terminals have opened, each with the time. It is for
 	// a host that keeps one running after its user has left it.
 	Loaded func(trace string) map[string]time.Time
+	// FolderOf asks the host for the folder of a loaded conversation. It returns "" if that fails.
+	FolderOf func(ctx context.Context, id string) string
 
-	// Notify returns the command that sends WakeNotice to a conversation. It is for a host that
-	// waits for its hooks, so that they cannot wait for mail.
-	Notify func(id string) []string
+	// Notify sends WakeNotice to a conversation, whose prompt hook then adds the mail. It is for
+	// a host that waits for its hooks, so that they cannot wait for mail.
+	Notify func(ctx context.Context, id, trace string) error
 	// Stderr says that the host takes the mail that wakes a session from standard error.
 	Stderr bool
 }

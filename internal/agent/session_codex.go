@@ -2,8 +2,11 @@ package agent
 
 import (
 	"bytes"
+	"context"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 )
@@ -18,8 +21,7 @@ func codexSessions() Sessions {
 		Batch:    []string{"exec", "e", "review", "mcp-server", "mcp", "queue", "sandbox", "cloud", "login", "debug"},
 		Server:   []string{"app-server"},
 		Trace:    func(_ Place, _ int, in Input) string { return in.Transcript },
-		Activity: codexActivity, Loaded: codexLoaded,
-		Notify: func(id string) []string { return []string{"codex", "queue", "--thread", id, "--message", WakeNotice} },
+		Activity: codexActivity, Loaded: codexLoaded, FolderOf: codexFolder, Notify: notifyCodex,
 	}
 }
 
@@ -39,22 +41,57 @@ func (in *Input) Unattended() bool {
 // codexActivity reports whether the last turn in a transcript has not ended. A turn that has
 // been silent for a quarter of an hour counts as ended: the server may have died in it.
 func codexActivity(transcript string, now time.Time) (busy bool, dialog string) {
+	turn, changed := codexTurn(transcript)
+	return turn == turnStarted && now.Sub(changed) < 15*time.Minute, ""
+}
+
+// What a transcript says about a turn.
+const (
+	turnStarted  = `"type":"task_started"`
+	turnComplete = `"type":"task_complete"`
+	turnAborted  = `"type":"turn_aborted"`
+)
+
+// codexTurn returns the state of the last turn in a transcript, or "" if it cannot be read.
+func codexTurn(transcript string) (turn string, changed time.Time) {
 	file, err := os.Open(transcript)
 	if err != nil {
-		return false, ""
+		return "", changed
 	}
 	defer file.Close()
 	info, err := file.Stat()
-	if err != nil || now.Sub(info.ModTime()) > 15*time.Minute {
-		return false, ""
+	if err != nil {
+		return "", changed
 	}
 	text := make([]byte, min(64<<10, info.Size()))
 	if _, err := file.ReadAt(text, info.Size()-int64(len(text))); err != nil {
-		return false, ""
+		return "", changed
 	}
-	begun := bytes.LastIndex(text, []byte(`"type":"task_started"`))
-	ended := max(bytes.LastIndex(text, []byte(`"type":"task_complete"`)), bytes.LastIndex(text, []byte(`"type":"turn_aborted"`)))
-	return ended <= begun, ""
+	return slices.MaxFunc([]string{turnStarted, turnComplete, turnAborted}, func(a, b string) int {
+		return bytes.LastIndex(text, []byte(a)) - bytes.LastIndex(text, []byte(b))
+	}), info.ModTime()
+}
+
+// notifyCodex queues the notice. Esc pauses the queue, so it starts that again (SES-15).
+func notifyCodex(ctx context.Context, thread, transcript string) error {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	turn, _ := codexTurn(transcript)
+	err := exec.CommandContext(ctx, "codex", "queue", "--thread", thread, "--message", WakeNotice).Run()
+	if err == nil && turn == turnAborted {
+		_ = callCodex(ctx, "thread/queue/start", thread, nil) // without the shared server, mail comes with the next prompt
+	}
+	return err
+}
+
+func codexFolder(ctx context.Context, thread string) string {
+	var answer struct {
+		Thread struct {
+			Folder string `json:"cwd"`
+		} `json:"thread"`
+	}
+	_ = callCodex(ctx, "thread/read", thread, &answer) // then it is unknown
+	return answer.Thread.Folder
 }
 
 // codexLoaded lists the threads for which Codex holds a lock, without those of subagents and

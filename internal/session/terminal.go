@@ -2,6 +2,7 @@ package session
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"slices"
 	"time"
@@ -17,8 +18,9 @@ import (
 // terminal is a process that shows a conversation to its user.
 type terminal struct {
 	process
-	typed time.Time // zero if it is unknown
-	shows string    // the conversation of its last hook; empty before its first prompt
+	typed    time.Time // zero if it is unknown
+	worktree string    // of its session; empty before its first prompt
+	shows    string    // the conversation of its last hook; empty before its first prompt
 }
 
 const (
@@ -34,7 +36,7 @@ func (r *Registry) terminals(host agent.Host) (all []terminal) {
 		}
 		t := terminal{process: p, typed: lastRead(p.terminal)}
 		if s := r.byKey(p.key(host, "")); s != nil && s.birth == birth(p.id) {
-			t.shows = s.conversation
+			t.shows, t.worktree = s.conversation, s.folder
 		}
 		all = append(all, t)
 	}
@@ -56,10 +58,7 @@ func (r *Registry) terminalOf(h *Hook, server process) process {
 
 // showing picks the terminal in which a conversation was opened.
 func showing(all []terminal, id, folder string, cleared bool, opened time.Time) (terminal, bool) {
-	all = slices.DeleteFunc(slices.Clone(all), func(t terminal) bool {
-		moved := t.folder == "" || t.has([]string{"-C", "--cd", "--worktree", "resume", "fork", "agents"})
-		return t.folder != folder && !moved
-	})
+	all = slices.DeleteFunc(slices.Clone(all), func(t terminal) bool { return !t.mayWork(folder) })
 	for _, likely := range []func(terminal) bool{
 		func(t terminal) bool { return t.shows == id },
 		func(t terminal) bool { return t.started.Before(opened) },
@@ -82,26 +81,36 @@ func showing(all []terminal, id, folder string, cleared bool, opened time.Time) 
 	}), true
 }
 
+// mayWork reports whether a terminal may show a conversation of a folder, which may be unknown.
+func (t terminal) mayWork(folder string) bool {
+	if folder == "" || t.folder == resolve(folder) || t.worktree == Worktree(folder) {
+		return true
+	}
+	return t.worktree == "" && (t.folder == "" || t.has([]string{"-C", "--cd", "--worktree", "resume", "fork", "agents"}))
+}
+
 // mayOpen reports whether the user of a terminal may have opened a conversation at a time.
 func (t terminal) mayOpen(at time.Time) bool {
 	return t.started.Before(at) && (t.typed.IsZero() || t.typed.After(at.Add(-typedSlack)))
 }
 
 // onScreen returns the conversation that a session shows now, or "" if that is not known yet.
-func (r *Registry) onScreen(host agent.Host, s *Record) string {
+func (r *Registry) onScreen(ctx context.Context, host agent.Host, s *Record) string {
 	fresh := host.Sessions.Loaded(s.trace)
 	_, loaded := fresh[s.conversation]
 	maps.DeleteFunc(fresh, func(id string, opened time.Time) bool { return !r.seen(s.host, id).Before(opened) })
 	if len(fresh) == 0 {
 		return s.conversation
 	}
-	return screen{r.terminals(host), fresh, time.Now()}.of(s, loaded)
+	folderOf := func(id string) string { return host.Sessions.FolderOf(ctx, id) }
+	return screen{r.terminals(host), fresh, folderOf, time.Now()}.of(s, loaded)
 }
 
 // screen has the terminals, and the conversations in which no hook has run since they were opened.
 type screen struct {
 	terminals []terminal
 	fresh     map[string]time.Time
+	folderOf  func(id string) string
 	now       time.Time
 }
 
@@ -109,10 +118,15 @@ type screen struct {
 func (c screen) of(s *Record, loaded bool) string {
 	for _, id := range slices.Backward(c.switches()) {
 		opened := c.fresh[id]
-		suspects := slices.DeleteFunc(slices.Clone(c.terminals), func(t terminal) bool { return !t.mayOpen(opened) })
+		own := func(t terminal) bool { return t.id == s.process && t.mayOpen(opened) }
+		stayed := opened.UnixMilli() < s.worked || loaded && c.now.Sub(opened) > unloadTime
+		if stayed || !slices.ContainsFunc(c.terminals, own) {
+			continue
+		}
+		folder := c.folderOf(id)
+		suspects := slices.DeleteFunc(slices.Clone(c.terminals), func(t terminal) bool { return !t.mayOpen(opened) || !t.mayWork(folder) })
 		switch {
-		case opened.UnixMilli() < s.worked, !slices.ContainsFunc(suspects, func(t terminal) bool { return t.id == s.process }):
-		case loaded && c.now.Sub(opened) > unloadTime: // so the session has not left its own
+		case !slices.ContainsFunc(suspects, own):
 		case len(suspects) == 1 || !loaded:
 			return id
 		default:

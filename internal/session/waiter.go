@@ -171,7 +171,7 @@ func (w *Waiter) wakeInTime(ctx context.Context, in *app.Inbox, mail string) (Ne
 	}
 	conversation := ""
 	if host.Sessions.Notify != nil {
-		if conversation = w.registry.onScreen(host, w.session); conversation == "" || conversation+mail == w.announced {
+		if conversation = w.registry.onScreen(ctx, host, w.session); conversation == "" || conversation+mail == w.announced {
 			return Rest, nil
 		}
 	}
@@ -186,7 +186,7 @@ func (w *Waiter) wake(ctx context.Context, in *app.Inbox, conversation, mail str
 	}
 	if conversation != "" {
 		err := w.Remember(w.hook.Now()) // a notice that fails counts too, so that it is not tried again at once
-		if w.notify(ctx, conversation) {
+		if w.hook.Host.Sessions.Notify(ctx, conversation, w.session.trace) == nil {
 			w.announced = conversation + mail
 		} else {
 			release()

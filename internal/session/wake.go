@@ -4,7 +4,6 @@ import (
 	"context"
 	"io"
 	"os"
-	"os/exec"
 	"slices"
 	"strconv"
 	"time"
@@ -72,14 +71,6 @@ func (w *Waiter) print(ctx context.Context, in *app.Inbox) (bool, error) {
 	p.Form = func(plan inbox.Plan) ([]byte, error) { return []byte(mailText(p.Subscriber, plan)), nil }
 	pulled, err := in.Pull(ctx, p, w.hook.Out)
 	return pulled.Delivered > 0, err
-}
-
-// notify queues a notice in a conversation, whose prompt hook then adds the mail.
-func (w *Waiter) notify(ctx context.Context, conversation string) bool {
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
-	defer cancel()
-	words := w.hook.Host.Sessions.Notify(conversation)
-	return exec.CommandContext(ctx, words[0], words[1:]...).Run() == nil
 }
 
 // claimTime is how long a session that was notified has to take its mail, before another is woken.
