@@ -24,17 +24,20 @@ func holdAnswer(tx storage.Writer, to, key string, asked inbox.Message, answer *
 	if err != nil {
 		return err
 	}
-	answered := false
-	err = answersTo(tx, box, key, answer.Re, func(inbox.Item, inbox.Message) bool {
-		answered = true
-		return false
-	})
-	if err != nil || answered {
+	if answered, err := hasAnswer(tx, box, key, answer.Re); err != nil || answered {
 		return err
 	}
 	_, err = tx.Schedule(inbox.Scheduled{Queue: box, Key: &key, Payload: answer.JSON(), At: until, MadeAt: now, Delayed: true})
 	answer.Held = until
 	return err
+}
+
+func hasAnswer(r storage.Reader, box, key string, message int64) (found bool, err error) {
+	err = answersTo(r, box, key, message, func(inbox.Item, inbox.Message) bool {
+		found = true
+		return false
+	})
+	return found, err
 }
 
 // answersTo calls yield with each answer to a message until yield returns false.

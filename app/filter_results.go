@@ -57,9 +57,9 @@ func (v *filterResults) matches(subscription string, item int64) bool {
 	return !known || o.result == inbox.Matched || o.result == inbox.Expired
 }
 
-// ask runs the missing filters on a snapshot. Their time starts after they were
+// runFilters runs the missing filters on a snapshot. Their time starts after they were
 // compiled.
-func (in *Inbox) ask(ctx context.Context, v *filterResults) error {
+func (in *Inbox) runFilters(ctx context.Context, v *filterResults) error {
 	v.settled = true
 	return in.store.View(ctx, func(r storage.Reader) error {
 		v.compile()

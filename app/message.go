@@ -43,11 +43,22 @@ type Sent struct {
 // creates it (MSG-1, MSG-2).
 func (in *Inbox) Send(ctx context.Context, s Send) (Sent, error) {
 	return in.post(ctx, s.To, nil, inbox.Message{From: s.From, Text: s.Text}, func(_ storage.Writer, m *inbox.Message, now int64) error {
-		if s.Wait > 0 {
-			m.Until = now + s.Wait + 1 // now is cut to seconds, and so earlier than it is
-		}
+		m.Until = s.until(now)
 		return nil
 	})
+}
+
+// until returns the Unix second at which the sender stops waiting, or 0 if it does not wait.
+func (s Send) until(now int64) int64 {
+	if s.Wait <= 0 {
+		return 0
+	}
+	return now + s.Wait + 1 // now is cut to seconds, and so earlier than it is
+}
+
+// SendAll is Send for several agents: all of them get the message, or none (SES-14).
+func (in *Inbox) SendAll(ctx context.Context, from string, to []string, text string) ([]Sent, error) {
+	return in.postAll(ctx, to, nil, inbox.Message{From: from, Text: text}, func(storage.Writer, *inbox.Message, int64) error { return nil })
 }
 
 // Reply stores the answer to a message in the mailbox of its sender. A reply to one's own
@@ -98,37 +109,49 @@ func (in *Inbox) Reply(ctx context.Context, r Reply) (Sent, error) {
 	return sent, err
 }
 
-// post stores a message in the mailbox of an agent. complete can change the message when
-// the transaction has begun.
-func (in *Inbox) post(
-	ctx context.Context, to string, key *string, m inbox.Message, complete func(storage.Writer, *inbox.Message, int64) error,
-) (Sent, error) {
-	done := Sent{From: m.From, To: to}
-	box, err := inbox.Mailbox(to)
-	if err == nil {
-		err = m.Check()
-	}
+// completion can change a message when its transaction has begun.
+type completion func(tx storage.Writer, m *inbox.Message, now int64) error
+
+// post stores a message in the mailbox of an agent.
+func (in *Inbox) post(ctx context.Context, to string, key *string, m inbox.Message, complete completion) (Sent, error) {
+	sent, err := in.postAll(ctx, []string{to}, key, m, complete)
 	if err != nil {
 		return Sent{}, err
 	}
-	err = in.insert(ctx, box, MaxPayloadBytes, func(tx storage.Writer, now int64) (_ int, err error) {
-		message := m
-		if done.Unknown, err = unknownReader(tx, to); err != nil {
-			return 0, err
+	return sent[0], nil
+}
+
+// postAll stores a message in several mailboxes, in one transaction.
+func (in *Inbox) postAll(ctx context.Context, readers []string, key *string, m inbox.Message, complete completion) ([]Sent, error) {
+	sent, parts := make([]Sent, len(readers)), make([]insertion, len(readers))
+	for i, to := range readers {
+		box, err := inbox.Mailbox(to)
+		if err != nil {
+			return nil, err
 		}
-		if err := openMailbox(tx, to, inbox.StartNew); err != nil {
-			return 0, err
-		}
-		if err := complete(tx, &message, now); err != nil {
-			return 0, err
-		}
-		done.ID, err = tx.Insert(inbox.Item{Queue: box, Key: key, Payload: message.JSON(), CreatedAt: now})
-		return 1, err
-	})
-	if err != nil {
-		return Sent{}, err
+		sent[i] = Sent{From: m.From, To: to}
+		parts[i] = insertion{box, func(tx storage.Writer, now int64) (_ int, err error) {
+			message := m
+			if sent[i].Unknown, err = unknownReader(tx, to); err != nil {
+				return 0, err
+			}
+			if err := openMailbox(tx, to, inbox.StartNew); err != nil {
+				return 0, err
+			}
+			if err := complete(tx, &message, now); err != nil {
+				return 0, err
+			}
+			sent[i].ID, err = tx.Insert(inbox.Item{Queue: box, Key: key, Payload: message.JSON(), CreatedAt: now})
+			return 1, err
+		}}
 	}
-	return done, nil
+	if err := m.Check(); err != nil {
+		return nil, err
+	}
+	if err := in.insertAll(ctx, MaxPayloadBytes, parts...); err != nil {
+		return nil, err
+	}
+	return sent, nil
 }
 
 // OpenMailbox creates the mailbox of an agent if it does not exist. The agent is known from

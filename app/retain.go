@@ -13,27 +13,50 @@ import (
 // lock. Usually that is one transaction. If unread items would be removed, it rolls
 // back, runs the filters on a snapshot, and starts again.
 func (in *Inbox) insert(ctx context.Context, queue string, bytes int, put func(storage.Writer, int64) (int, error)) error {
-	v := &filterResults{evaluators: map[string]*evaluator{}}
-	attempt := func(tx storage.Writer) error {
-		now := in.now()
-		released, err := releaseScheduled(tx, queue, bytes, now)
-		if err != nil {
+	return in.insertAll(ctx, bytes, insertion{queue, put})
+}
+
+// insertion puts items into a queue, and returns their number.
+type insertion struct {
+	queue string
+	put   func(tx storage.Writer, now int64) (int, error)
+}
+
+// insertAll is insert for several queues. It starts again at most once for each.
+func (in *Inbox) insertAll(ctx context.Context, bytes int, parts ...insertion) error {
+	results := make([]filterResults, len(parts))
+	for i := range results {
+		results[i].evaluators = map[string]*evaluator{}
+	}
+	for {
+		var last *filterResults
+		err := in.store.Update(ctx, func(tx storage.Writer) (err error) {
+			for i := 0; i < len(parts) && err == nil; i++ {
+				last = &results[i]
+				err = in.insertPart(tx, bytes, parts[i], last)
+			}
+			return err
+		})
+		if !errors.Is(err, errNotEvaluated) {
 			return err
 		}
-		stored, err := put(tx, now)
-		if err != nil || len(released)+stored == 0 {
+		if err := in.runFilters(ctx, last); err != nil {
 			return err
 		}
-		return in.retain(tx, queue, now, released, inbox.Removal(len(released)+stored), v)
 	}
-	err := in.store.Update(ctx, attempt)
-	if !errors.Is(err, errNotEvaluated) {
+}
+
+func (in *Inbox) insertPart(tx storage.Writer, bytes int, part insertion, v *filterResults) error {
+	now := in.now()
+	released, err := releaseScheduled(tx, part.queue, bytes, now)
+	if err != nil {
 		return err
 	}
-	if err := in.ask(ctx, v); err != nil {
+	stored, err := part.put(tx, now)
+	if err != nil || len(released)+stored == 0 {
 		return err
 	}
-	return in.store.Update(ctx, attempt)
+	return in.retain(tx, part.queue, now, released, inbox.Removal(len(released)+stored), v)
 }
 
 // retain removes at most so many items: those over the queue's limits (RET-1, RET-2,

@@ -9,11 +9,14 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/address"
 	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // WithInbox reads the configuration, opens the database, and calls do with its inbox.
@@ -35,14 +38,20 @@ func (env *Env) WithInbox(ctx context.Context, do func(*app.Inbox) error) error 
 // database, it returns an error with the path, and creates none (CMD-5).
 func (env *Env) WithExisting(ctx context.Context, do func(*app.Inbox) error) error {
 	return env.WithInbox(ctx, func(in *app.Inbox) error {
-		switch there, err := env.Exists(ctx); {
-		case err != nil:
+		if err := env.RequireDatabase(ctx); err != nil {
 			return err
-		case !there:
-			return env.NoDatabase()
 		}
 		return do(in)
 	})
+}
+
+// RequireDatabase returns an error if there is no database where the last one was opened.
+func (env *Env) RequireDatabase(ctx context.Context) error {
+	there, err := env.Exists(ctx)
+	if err == nil && !there {
+		return env.NoDatabase()
+	}
+	return err
 }
 
 // Now returns the time from which flags such as --since 2h count, in Unix seconds. For a
@@ -98,7 +107,7 @@ func Label(database string) string {
 }
 
 // Inbox returns the inbox in a store.
-func (env *Env) Inbox(store Store, settings config.Config) (*app.Inbox, error) {
+func (env *Env) Inbox(store storage.Store, settings config.Config) (*app.Inbox, error) {
 	return app.New(app.Options{
 		Store: store, Clock: env.Clock, Expressions: env.Expressions(), Payloads: env.Payloads(),
 		Retention: settings.Retention,
@@ -111,13 +120,43 @@ func (env *Env) WithStore(ctx context.Context, path string, warn func(string), d
 	if err != nil {
 		return err
 	}
-	defer func() {
-		_ = env.text.Flush() // before the log is shortened, which may take a moment; Run reports the error
-		if left := store.Leave(); left != nil && err == nil {
-			env.Note("the database could not be closed cleanly: %v", left)
-		}
-	}()
+	defer func() { env.leave(store, err) }()
 	return do(store)
+}
+
+// leave closes the store of a command that has ended with err.
+func (env *Env) leave(store service.Store, err error) {
+	_ = env.text.Flush() // before the log is shortened, which may take a moment; Run reports the error
+	if left := store.Leave(); left != nil && err == nil {
+		env.Note("the database could not be closed cleanly: %v", left)
+	}
+}
+
+// WithService reads the configuration, opens the database, and calls do with its service.
+func (env *Env) WithService(ctx context.Context, mode service.Mode, do func(*service.Service) error) (err error) {
+	settings, path, err := env.Configuration()
+	if err != nil {
+		return err
+	}
+	env.Database = path
+	s, err := service.Open(context.WithoutCancel(ctx), service.Options{
+		Mode: mode, Database: path, Sessions: env.Sessions(), Program: env.CommandLine(), Exists: env.Exists, Note: env.Note,
+		Now:   func() time.Time { return env.Clock.Now() }, // a server replaces the clock
+		Inbox: func(store storage.Store) (*app.Inbox, error) { return env.Inbox(store, settings) },
+		Open: func(ctx context.Context) (service.Store, error) {
+			if mode == service.Waker { // a host waits for its end, so it leaves the log to others: see Driver.Open
+				var cancel context.CancelFunc
+				ctx, cancel = context.WithTimeout(ctx, 24*time.Hour)
+				defer cancel()
+			}
+			return env.Open(ctx, path, env.Warn)
+		},
+	})
+	if err != nil {
+		return err
+	}
+	defer func() { env.leave(s.Store(), err) }()
+	return do(s)
 }
 
 // Open opens the database at a path or an address. Exists, Absent and NoDatabase are then

@@ -53,6 +53,13 @@ func (env *Env) Note(format string, args ...any) {
 	fmt.Fprintln(env.Stderr, "tundish: "+domain.Escape(env.clockTimes(env.Stderr, fmt.Sprintf(format, args...))))
 }
 
+// Notes writes each line as a note.
+func (env *Env) Notes(lines []string) {
+	for _, line := range lines {
+		env.Note("%s", line)
+	}
+}
+
 // clockTimes returns a text as it is written to a file. On a terminal, times such as
 // "until 1765970000" become "until 10:52" (SEE-2).
 func (env *Env) clockTimes(to *os.File, text string) string {

@@ -19,23 +19,14 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/netprogram"
+	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/stdio"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // Store is what the commands need from a database.
-type Store interface {
-	storage.Store
-	storage.Outbox
-	// Leave is Close for a process that ends, after its output was written. No other
-	// call may follow.
-	Leave() error
-	// TrimLog shortens a long write-ahead log, as far as no process reads from it.
-	TrimLog()
-	// Maintained reports whether another process vacuums, purges, deletes or restores.
-	Maintained() bool
-}
+type Store = service.Store
 
 // Server is a Store that is on a server and not in a file of this machine.
 type Server interface {

@@ -126,7 +126,7 @@ func TestMCP5_LeftOut(t *testing.T) {
 // White space, and a name that is given twice, are as in any JSON.
 // Rules: MCP-5.3
 func TestMCP5_Spelling(t *testing.T) {
-	schema := inputSchema[ackInput](tool{}, "w")
+	schema := schemaOf[ackInput]()
 	var input ackInput
 	refused, err := decode(json.RawMessage("\n{ \"note\" : \"a\" ,\t\"ids\": [ 1.0 ,\n2 ] , \"note\": \"b\", \"as\" : null }\n"), schema, &input)
 	if refused != nil || err != nil || input.Note != "b" || input.As != "" || !slices.Equal(input.IDs, []int64{1, 2}) {

@@ -3,6 +3,7 @@ package mcpserver
 import (
 	"context"
 	"sync"
+	"sync/atomic"
 
 	"github.com/modelcontextprotocol/go-sdk/auth"
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
@@ -12,9 +13,13 @@ import (
 // call is a request that waits for its answer.
 type call struct {
 	id     jsonrpc.ID
-	before <-chan struct{} // closed when the call of a tool before this one is answered
-	after  chan struct{}   // closed when this one is
+	before <-chan struct{} // closed when the call of a tool before this one is answered, or waits
+	after  chan struct{}   // the same for this one
+	yield  func()          // closes after, once
 	last   <-chan struct{} // closed when the input has ended
+
+	session   string      // the host's id of the conversation, if it sent one
+	cancelled atomic.Bool // it must get no answer
 
 	mu       sync.Mutex
 	delivery *delivery // of a pull with items

@@ -7,6 +7,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 type ackInput struct {
@@ -21,20 +22,20 @@ type ackOutput struct {
 }
 
 func (s *server) addAck(to *sdk.Server) {
-	add(s, to, tool{
-		name: "ack", title: "Take responsibility for items", idempotent: true, as: true,
+	add(to, tool{
+		name: "ack", title: "Take responsibility for items", idempotent: true,
 		description: `Take responsibility for items of one subscription, all of them or none. Call it before you act on them. The first ack wins.
 An error that says "already acked by WHO at SECONDS" or "leased by WHO until SECONDS" means that another agent has the item: leave it to them, and do not act on it.`,
 	}, s.ack)
 }
 
 func (s *server) ack(ctx context.Context, input ackInput) (out ackOutput, err error) {
-	who, err := s.claims(input.As, input.IDs)
+	who, err := s.claims(ctx, input.As, input.IDs)
 	if err != nil {
 		return out, err
 	}
-	err = s.work(ctx, func(in *app.Inbox) error {
-		out.Acked, err = in.AckMany(ctx, app.AckMany{Items: input.IDs, Subscriber: who, Subscription: input.Subscription, Note: input.Note})
+	err = s.work(ctx, func(svc *service.Service) error {
+		out.Acked, err = svc.Inbox.AckMany(ctx, app.AckMany{Items: input.IDs, Subscriber: who, Subscription: input.Subscription, Note: input.Note})
 		return err
 	})
 	return out, err
@@ -52,15 +53,15 @@ type nackOutput struct {
 }
 
 func (s *server) addNack(to *sdk.Server) {
-	add(s, to, tool{
-		name: "nack", title: "Give items back", as: true,
+	add(to, tool{
+		name: "nack", title: "Give items back",
 		description: `Give back items that a pull leased to you and that you will not handle, all of them or none. The next pull of any subscriber gets them, or the first one after the delay. This counts as an attempt. After the last attempt, an item is parked.
 Only a subscription with share one and consume on-ack leases items.`,
 	}, s.nack)
 }
 
 func (s *server) nack(ctx context.Context, input nackInput) (out nackOutput, err error) {
-	who, err := s.claims(input.As, input.IDs)
+	who, err := s.claims(ctx, input.As, input.IDs)
 	if err != nil {
 		return out, err
 	}
@@ -70,15 +71,15 @@ func (s *server) nack(ctx context.Context, input nackInput) (out nackOutput, err
 			return out, ofArgument("delay", err)
 		}
 	}
-	err = s.work(ctx, func(in *app.Inbox) error {
-		out.Nacked, err = in.Nack(ctx, request)
+	err = s.work(ctx, func(svc *service.Service) error {
+		out.Nacked, err = svc.Inbox.Nack(ctx, request)
 		return err
 	})
 	return out, err
 }
 
 // claims checks the ids, and returns the subscriber of the call.
-func (s *server) claims(as string, ids []int64) (who string, err error) {
+func (s *server) claims(ctx context.Context, as string, ids []int64) (string, error) {
 	const remedy = "give the number after # in the item's tag"
 	if len(ids) == 0 {
 		return "", invalid(remedy, "ids [] is empty")
@@ -88,5 +89,6 @@ func (s *server) claims(as string, ids []int64) (who string, err error) {
 			return "", invalid(remedy, "%d is not an item's id", id)
 		}
 	}
-	return s.who(as)
+	who, err := s.reader(ctx, as)
+	return who.Name, err
 }

@@ -42,7 +42,9 @@ type conn struct {
 	note  func(format string, args ...any)
 	// refused answers a call whose delivery failed with an error.
 	refused func(jsonrpc.ID, error) *jsonrpc.Response
-	deep    bool // requests need not fit the SDK, which reads 1000 levels of JSON
+	// plain is set for JSON-RPC without MCP. Requests need not fit the SDK, which reads 1000
+	// levels of JSON, and a cancelled call is answered.
+	plain bool
 
 	writer chan struct{} // holds the token of the one who writes
 
@@ -100,7 +102,7 @@ func (c *conn) Read(context.Context) (jsonrpc.Message, error) {
 		case len(bytes.TrimSpace(line)) == 0:
 			continue
 		default:
-			message, id, rest, decoded := decodeMessage(line, c.deep)
+			message, id, rest, decoded := decodeMessage(line, c.plain)
 			c.more = rest
 			switch {
 			case decoded != nil:
@@ -108,6 +110,7 @@ func (c *conn) Read(context.Context) (jsonrpc.Message, error) {
 			case !c.expect(message):
 				err = c.refuse(nil, jsonrpc.CodeInvalidRequest, "the id of the request is in use")
 			default:
+				c.noteCancelled(message)
 				return message, nil
 			}
 		}
@@ -157,6 +160,7 @@ func (c *conn) expect(message jsonrpc.Message) bool {
 		return false
 	}
 	made := &call{id: request.ID, before: c.last, after: make(chan struct{}), last: c.ended}
+	made.yield = sync.OnceFunc(func() { close(made.after) })
 	if request.Method == methodCall {
 		c.last = made.after
 	}
@@ -164,6 +168,17 @@ func (c *conn) expect(message jsonrpc.Message) bool {
 	c.left++
 	made.attach(request)
 	return true
+}
+
+// noteCancelled marks the call that a message cancels. MCP forbids an answer to it (MCP-7).
+func (c *conn) noteCancelled(message jsonrpc.Message) {
+	if id, ok := cancelledID(message); ok && !c.plain {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		if of := c.open[id]; of != nil {
+			of.cancelled.Store(true)
+		}
+	}
 }
 
 // settle waits until all calls are answered, or the connection is closed.
@@ -180,120 +195,4 @@ func (c *conn) settle() {
 	case <-rest:
 	case <-c.stopped:
 	}
-}
-
-// Write implements [sdk.Connection]. It returns after the message was written. For the
-// answer of a pull, it also waits for the commit, so that the next call sees what was
-// delivered.
-func (c *conn) Write(_ context.Context, message jsonrpc.Message) error {
-	frame, err := encodeMessage(message)
-	if err != nil {
-		return err
-	}
-	answer, ok := message.(*jsonrpc.Response)
-	if !ok {
-		return c.put(frame)
-	}
-	of := c.begin(answer.ID)
-	if of == nil {
-		return c.put(frame)
-	}
-	defer c.answered(of)
-	if d := of.held(); d != nil {
-		return c.deliver(answer.ID, d, d.whole(frame))
-	}
-	return c.put(frame)
-}
-
-// begin returns the call that is answered. Its id can be used again.
-func (c *conn) begin(id jsonrpc.ID) *call {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	found := c.open[id]
-	delete(c.open, id)
-	return found
-}
-
-func (c *conn) answered(of *call) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	close(of.after)
-	if c.left--; c.left == 0 && c.rest != nil {
-		close(c.rest)
-		c.rest = nil
-	}
-}
-
-// deliver writes the frame of a pull while the use case waits for it (MCP-4).
-func (c *conn) deliver(id jsonrpc.ID, d *delivery, frame []byte) error {
-	select {
-	case c.writer <- struct{}{}:
-	case <-d.ended: // its time was over before another write has ended
-		return c.putRefusal(id, d)
-	}
-	if !d.turn(begun) {
-		<-c.writer
-		<-d.ended
-		return c.putRefusal(id, d)
-	}
-	n, err := c.writeUntil(frame, d.deadline())
-	d.written <- err
-	<-d.ended
-	if n > 0 && errors.Is(err, os.ErrDeadlineExceeded) { // the write lock is free now
-		err = c.finish(frame[n:])
-	}
-	<-c.writer
-	switch {
-	case err != nil && n == 0 && errors.Is(err, os.ErrDeadlineExceeded):
-		return c.putRefusal(id, d) // the host is slow, and nothing was written
-	case err != nil:
-		return err
-	case d.err != nil:
-		c.note("the items of a pull will be delivered again, because they could not be marked: %v", d.err)
-	}
-	return nil
-}
-
-// putRefusal writes an error as the answer of a pull whose text must not be written.
-func (c *conn) putRefusal(id jsonrpc.ID, d *delivery) error {
-	frame, err := encodeMessage(c.refused(id, d.err))
-	if err != nil {
-		return err
-	}
-	return c.put(frame)
-}
-
-// put writes a frame. It waits for a slow host until the connection is closed.
-func (c *conn) put(frame []byte) error {
-	select {
-	case c.writer <- struct{}{}:
-		defer func() { <-c.writer }()
-	case <-c.stopped:
-		return stoppedError{}
-	}
-	return c.finish(frame)
-}
-
-// finish writes a frame, or the rest of it. The caller holds the token.
-func (c *conn) finish(frame []byte) error {
-	for {
-		n, err := c.writeUntil(frame, time.Now().Add(pollInterval))
-		if !errors.Is(err, os.ErrDeadlineExceeded) {
-			return err
-		}
-		frame = frame[n:]
-		select {
-		case <-c.stopped:
-			return stoppedError{}
-		default:
-		}
-	}
-}
-
-// writeUntil writes until a time. The caller holds the token.
-func (c *conn) writeUntil(frame []byte, until time.Time) (int, error) {
-	if err := c.out.SetWriteDeadline(until); err != nil {
-		return 0, err
-	}
-	return c.out.Write(frame)
 }

@@ -7,8 +7,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
-
-	"github.com/tundish-go/tundish/app"
 )
 
 // delivery connects a pull, which holds the write lock, with the connection, which writes
@@ -20,8 +18,7 @@ type delivery struct {
 	frame   []byte        // the whole answer, if it was made before the time to write began
 	written chan error    // result of the write
 	ended   chan struct{} // the use case has ended
-	pulled  app.Pulled    // its result, then
-	err     error
+	err     error         // its result, then
 
 	over <-chan struct{} // closed if the call ends without an answer
 	why  func() error    // the reason
@@ -44,6 +41,34 @@ func newDelivery(ctx context.Context) *delivery {
 		offered: make(chan string, 1), written: make(chan error, 1), ended: make(chan struct{}),
 		over: ctx.Done(), why: func() error { return context.Cause(ctx) },
 	}
+}
+
+// offer runs a use case that prints to a delivery. If it prints, offer returns the text
+// while the transaction stays open. That ends after the connection has written the answer.
+func (s *server) offer(ctx context.Context, run func(*delivery) error) (text string, err error) {
+	d := newDelivery(ctx)
+	s.pulls.Go(func() {
+		defer close(d.ended)
+		d.err = run(d)
+	})
+	select {
+	case text = <-d.offered:
+		callFrom(ctx).hold(d)
+		return text, nil
+	case <-d.ended:
+		return "", d.err
+	}
+}
+
+// HasReader reports whether the call can still be answered.
+func (d *delivery) HasReader() bool { return d.why() == nil }
+
+// drop rolls the use case back, and waits for that.
+func (d *delivery) drop() {
+	if d.turn(begun) {
+		d.written <- context.Canceled
+	}
+	<-d.ended
 }
 
 // whole returns the answer to write: the one that was made before, if there is one.

@@ -205,9 +205,9 @@ func TestMCP5_IdInUse(t *testing.T) {
 	r.news()
 }
 
-// A call that the host cancels while another one works is answered at once,
+// A call that the host cancels while another one works gets no answer,
 // and does nothing.
-// Rules: MCP-7.1
+// Rules: MCP-7.1, MCP-7.2
 func TestMCP7_CancelledInTheQueue(t *testing.T) {
 	held, release := make(chan struct{}), make(chan struct{})
 	r := newRaw(t)
@@ -225,7 +225,8 @@ func TestMCP7_CancelledInTheQueue(t *testing.T) {
 	publish("2")
 	publish("3")
 	r.send(`{"jsonrpc":"2.0","method":"notifications/cancelled","params":{"requestId":2}}`)
-	if a := r.read(); a.ID != float64(2) || a.Error == nil && !a.Result.IsError {
+	r.send(`{"jsonrpc":"2.0","id":9,"method":"ping"}`)
+	if a := r.read(); a.ID != float64(9) {
 		t.Errorf("%+v", a)
 	}
 	close(release)

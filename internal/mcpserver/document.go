@@ -58,3 +58,18 @@ func (d document) plain() bool {
 		}
 	}
 }
+
+// Hosts built on the TypeScript SDK close the connection at a message of 10 MiB (MCP-3).
+const (
+	maxAnswerBytes = 9 << 20
+	maxEscape      = len(`\u003c`) // the most that JSON makes of one byte
+)
+
+// fits reports whether an answer can have the document twice: as a value, and in its text.
+func (d document) fits() bool {
+	if len(d) <= listBytes {
+		return true
+	}
+	text, err := json.Marshal(domain.Escape(domain.JSON(d)))
+	return err == nil && 2*len(text) <= maxAnswerBytes
+}

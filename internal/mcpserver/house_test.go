@@ -11,11 +11,12 @@ import (
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
-	"github.com/tundish-go/tundish/adapters/jq"
 	"github.com/tundish-go/tundish/adapters/memory"
-	"github.com/tundish-go/tundish/adapters/payload"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/netprogram"
+	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/test/servicetest"
+	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -58,16 +59,18 @@ type house struct {
 	over    chan struct{} // Serve has returned
 	mu      sync.Mutex
 	notes   []string
-	askers  string // folder
+	deps    netprogram.ServerDeps
 	session *sdk.ClientSession
 }
 
 func newHouse(t *testing.T, as string, change ...func(*house)) *house {
 	t.Helper()
 	h := &house{T: t, store: &store{Store: memory.New().Open(), failed: make(chan struct{}, 9)}, over: make(chan struct{})}
-	var err error
-	h.inbox, err = app.New(app.Options{Store: h.store, Expressions: jq.New(), Payloads: payload.New()})
-	h.must(err)
+	h.deps = netprogram.ServerDeps{
+		Version: "test", Subscriber: as, MaxBytes: 9000, Service: servicetest.Open(t, h.store, ports.SystemClock()),
+		Caller: func(string) session.Caller { return session.Caller{} },
+	}
+	h.inbox = h.deps.Service.Inbox
 	in, toIt := h.pipe()
 	fromIt, out := h.pipe()
 	h.toIt, h.fromIt, h.output = toIt, fromIt, piped{out}
@@ -75,20 +78,15 @@ func newHouse(t *testing.T, as string, change ...func(*house)) *house {
 		c(h)
 	}
 	ctx, stop := context.WithCancel(t.Context())
-	h.stop, h.askers = stop, t.TempDir()
-	deps := netprogram.ServerDeps{
-		Version: "test", Subscriber: as, MaxBytes: 9000, Input: in, Output: h.output,
-		Now: time.Now, Askers: h.askers,
-		Inbox: func(_ context.Context, do func(*app.Inbox) error) error { return do(h.inbox) },
-		Note: func(format string, args ...any) {
-			h.mu.Lock()
-			defer h.mu.Unlock()
-			h.notes = append(h.notes, fmt.Sprintf(format, args...))
-		},
+	h.stop, h.deps.Input, h.deps.Output = stop, in, h.output
+	h.deps.Note = func(format string, args ...any) {
+		h.mu.Lock()
+		defer h.mu.Unlock()
+		h.notes = append(h.notes, fmt.Sprintf(format, args...))
 	}
 	go func() {
 		defer close(h.over)
-		h.served = Serve(ctx, deps)
+		h.served = Serve(ctx, h.deps)
 		out.Close()
 	}()
 	t.Cleanup(func() {

@@ -48,7 +48,7 @@ func decodeMessage(line []byte, deep bool) (message jsonrpc.Message, id json.Raw
 	switch {
 	case ok && request.IsCall():
 		request.ID = exactID(id)
-	case ok && request.Method == "notifications/cancelled":
+	case ok && request.Method == methodCancelled:
 		request.Params = exactCancel(request.Params)
 	}
 	return message, id, rest, nil
@@ -107,6 +107,21 @@ func shallow(line []byte) []byte {
 		escaped = b == '\\' && !escaped
 	}
 	return kept
+}
+
+const methodCancelled = "notifications/cancelled"
+
+// cancelledID returns the id of the call that a message cancels.
+func cancelledID(message jsonrpc.Message) (id jsonrpc.ID, ok bool) {
+	var of struct {
+		ID any `json:"requestId"`
+	}
+	request, ok := message.(*jsonrpc.Request)
+	if !ok || request.IsCall() || request.Method != methodCancelled || json.Unmarshal(request.Params, &of) != nil {
+		return id, false
+	}
+	id, err := jsonrpc.MakeID(of.ID)
+	return id, err == nil
 }
 
 // exactCancel replaces the id in the notification that cancels a call by that of the SDK.

@@ -2,16 +2,17 @@ package mcpserver
 
 import (
 	"context"
+	"strings"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/tundish-go/tundish/app"
-	"github.com/tundish-go/tundish/internal/notes"
-	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 type sendInput struct {
-	To   string `json:"to" jsonschema:"the agent who gets the message; agents lists them"`
+	To   string `json:"to" jsonschema:"the agent who gets the message; agents lists them. Without wait also several, as a,b, or @all for each other open session"`
 	Text string `json:"text" jsonschema:"plain text of at most 100 KiB"`
 	As   string `json:"as,omitempty" jsonschema:"you, the sender"`
 	Wait int64  `json:"wait,omitempty" jsonschema:"wait for the answer for so many seconds, at most 600, and return it"`
@@ -20,6 +21,7 @@ type sendInput struct {
 type sentOutput struct {
 	ID    int64    `json:"id" jsonschema:"the message's id"`
 	To    string   `json:"to" jsonschema:"the agent who gets it"`
+	IDs   []int64  `json:"ids,omitempty" jsonschema:"with several agents in to: the id for each"`
 	Notes []string `json:"notes,omitempty" jsonschema:"what you should know, such as that nobody has read mail under this name"`
 	// With wait, and if there is an answer:
 	Answer string `json:"answer,omitempty" jsonschema:"the text of the answer that you waited for"`
@@ -27,35 +29,75 @@ type sentOutput struct {
 }
 
 func (s *server) addSend(to *sdk.Server) {
-	add(s, to, tool{
-		name: "send", title: "Send a message to an agent", as: true,
+	add(to, tool{
+		name: "send", title: "Send a message to an agent",
 		description: "Send a message to another agent. The agent reads who wrote it and how to answer. The answer reaches you like other mail. With wait, it is the result of this call.",
 	}, s.send)
 }
 
 func (s *server) send(ctx context.Context, input sendInput) (out sentOutput, err error) {
-	who, err := s.who(input.As)
+	who, err := s.caller(ctx, input.As)
 	if err != nil {
 		return out, err
 	}
 	if input.Wait < 0 || input.Wait > maxAnswerWait {
 		return out, invalid("give 1 to 600, or leave it out", "wait %d is out of range", input.Wait)
 	}
-	var sent app.Sent
+	request := app.Send{From: who.Sender, To: input.To, Text: input.Text, Wait: input.Wait}
 	if input.Wait > 0 {
-		defer session.Ask(s.deps.Askers, who)()
+		return s.ask(ctx, request)
 	}
-	err = s.work(ctx, func(in *app.Inbox) error {
-		sent, err = in.Send(ctx, app.Send{From: who, To: input.To, Text: input.Text, Wait: input.Wait})
-		if err == nil && sent.Unknown {
-			agents, _ := in.Agents(ctx) // without them the note names no other
-			out.Notes = notes.OnSend(sent, agents)
-		}
-		out.ID, out.To = sent.ID, sent.To
+	err = s.work(ctx, func(svc *service.Service) error {
+		sent, err := svc.Send(ctx, request)
+		out = sentOf(sent...)
 		return err
 	})
-	if err == nil && input.Wait > 0 {
-		err = s.awaitAnswer(ctx, sent, input.Wait, &out)
+	return out, err
+}
+
+func sentOf(all ...service.Sent) (out sentOutput) {
+	readers := make([]string, len(all))
+	for i, sent := range all {
+		readers[i], out.ID, out.Notes = sent.To, all[0].ID, append(out.Notes, sent.Notes...)
+		if len(all) > 1 {
+			out.IDs = append(out.IDs, sent.ID)
+		}
+	}
+	out.To = strings.Join(readers, ",")
+	return out
+}
+
+// ask sends a question and waits for the answer. As in a pull, that counts as delivered
+// after the result was written (MCP-4).
+func (s *server) ask(ctx context.Context, request app.Send) (sentOutput, error) {
+	var question service.Question
+	err := s.work(ctx, func(svc *service.Service) (err error) {
+		question, err = svc.Ask(ctx, request)
+		return err
+	})
+	if err != nil {
+		return sentOutput{}, err
+	}
+	out := sentOf(question.Sent)
+	out.Answer, err = s.offer(ctx, func(d *delivery) error {
+		err := waitFor(ctx, request.Wait, func(ctx context.Context) error {
+			return s.deps.Service.Await(ctx, question, d, func(from, text string) []byte {
+				out.From = from
+				return []byte(text)
+			})
+		})
+		switch {
+		case err == nil:
+			return nil
+		case ctx.Err() != nil:
+			return context.Cause(ctx)
+		}
+		return &domain.Error{
+			Code: domain.CodeOf(err), Text: "the message was sent, but its answer cannot be awaited", Err: err, Remedy: "it will be delivered like other mail",
+		}
+	})
+	if out.From == "" {
+		out.Notes = append(out.Notes, "no answer came in time; it will be delivered like other mail")
 	}
 	return out, err
 }
@@ -67,27 +109,24 @@ type replyInput struct {
 }
 
 func (s *server) addReply(to *sdk.Server) {
-	add(s, to, tool{
-		name: "reply", title: "Answer a message", as: true,
+	add(to, tool{
+		name: "reply", title: "Answer a message",
 		description: "Answer a message of another agent. The answer goes to its sender, who may be waiting for it.",
 	}, s.reply)
 }
 
 func (s *server) reply(ctx context.Context, input replyInput) (out sentOutput, err error) {
-	who, err := s.who(input.As)
+	who, err := s.caller(ctx, input.As)
 	if err != nil {
 		return out, err
 	}
-	err = s.work(ctx, func(in *app.Inbox) error {
-		sent, err := in.Reply(ctx, app.Reply{Message: input.ID, From: who, Text: input.Text, Asks: s.asks})
-		out.ID, out.To, out.Notes = sent.ID, sent.To, notes.OnReply(input.ID, sent)
+	err = s.work(ctx, func(svc *service.Service) error {
+		sent, err := svc.Reply(ctx, app.Reply{Message: input.ID, From: who.Sender, Text: input.Text})
+		out = sentOf(sent)
 		return err
 	})
 	return out, err
 }
-
-// asks reports whether a command of an agent may wait for an answer.
-func (s *server) asks(who string) bool { return session.Asks(s.deps.Askers, who) }
 
 type agentsInput struct{}
 
@@ -102,22 +141,24 @@ type agentOf struct {
 	Leased       int64  `json:"leased" jsonschema:"items that it holds a lease on"`
 	LastDelivery int64  `json:"last_delivery,omitempty" jsonschema:"Unix seconds at which it last received an item"`
 	CanWake      bool   `json:"can_wake" jsonschema:"a message wakes its session if that is idle"`
+	service.Presence
 }
 
 func (s *server) addAgents(to *sdk.Server) {
-	add(s, to, tool{
+	add(to, tool{
 		name: "agents", title: "List the agents", readOnly: true, idempotent: true,
-		description: "List the agents to whom you can send messages, with how much mail waits for each.",
-	}, func(ctx context.Context, _ agentsInput) (agentsOutput, error) {
-		out := agentsOutput{Agents: []agentOf{}}
-		err := s.work(ctx, func(in *app.Inbox) error {
-			found, err := in.Agents(ctx)
-			woken, _ := session.Agents(s.deps.Database, s.deps.Now()) // without it nobody can be woken, as far as is known
-			for _, a := range found {
-				out.Agents = append(out.Agents, agentOf{a.Name, a.Unread, a.Age, a.Leased, a.LastDelivery, woken[a.Name].Can})
-			}
-			return err
-		})
-		return out, err
+		description: "List the agents to whom you can send messages, with how much mail waits for each, and the host, folder, branch and state of their sessions.",
+	}, s.agents)
+}
+
+func (s *server) agents(ctx context.Context, _ agentsInput) (agentsOutput, error) {
+	out := agentsOutput{Agents: []agentOf{}}
+	err := s.work(ctx, func(svc *service.Service) error {
+		found, err := svc.Agents(ctx)
+		for _, a := range found {
+			out.Agents = append(out.Agents, agentOf{a.Name, a.Unread, a.Age, a.Leased, a.LastDelivery, a.Wake.Can, service.PresenceOf(a.Wake)})
+		}
+		return err
 	})
+	return out, err
 }

@@ -10,7 +10,6 @@ import (
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/tundish-go/tundish/app"
-	"github.com/tundish-go/tundish/internal/session"
 )
 
 // Rules: MSG-4.6, MSG-7.1
@@ -55,8 +54,7 @@ func (h *house) answerTo(text string) {
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
 	for until := time.Now().Add(time.Minute); time.Now().Before(until); <-tick.C {
-		asks := func(who string) bool { return session.Asks(h.askers, who) }
-		if _, err := h.inbox.Reply(context.Background(), app.Reply{Message: 1, Text: text, Asks: asks}); err == nil {
+		if _, err := h.deps.Service.Reply(context.Background(), app.Reply{Message: 1, Text: text}); err == nil {
 			return
 		}
 	}
@@ -99,7 +97,9 @@ func TestMSG7_WaitCancelled(t *testing.T) {
 	if err := <-ended; !errors.Is(err, context.Canceled) {
 		t.Fatal(err)
 	}
-	h.good("status", args{}) // comes after the end of that call
+	for h.deps.Service.Sessions.MayAsk("planner") {
+		<-tick.C
+	}
 	h.answerTo("yes")
 	if got := h.good("pull", args{}); !strings.Contains(got, "yes") {
 		t.Error(got)

@@ -36,7 +36,7 @@ func ServeMethods(ctx context.Context, deps netprogram.ServerDeps) error {
 		server: &server{deps: deps, gate: make(chan struct{}, 1), open: true},
 		conn:   newConn(deps), cancels: map[jsonrpc.ID]context.CancelFunc{},
 	}
-	s.conn.deep = true
+	s.conn.plain = true
 	s.conn.refused = func(id jsonrpc.ID, err error) *jsonrpc.Response {
 		return &jsonrpc.Response{ID: id, Error: methodError(err)}
 	}
@@ -69,8 +69,8 @@ func (s *methodServer) outcome(ctx context.Context) error {
 	return &domain.Error{Code: domain.Output, Text: "the connection to the caller broke", Err: s.broken}
 }
 
-// take answers a request before the next one is read. A pull that may wait is answered in
-// another goroutine, so that other calls continue (RPC-4).
+// take answers a request before the next one is read. A call that may wait is answered in
+// another goroutine, and the next one is read when it begins to wait (RPC-4).
 func (s *methodServer) take(ctx context.Context, request *jsonrpc.Request) {
 	if !request.IsCall() {
 		s.cancel(request)
@@ -79,7 +79,7 @@ func (s *methodServer) take(ctx context.Context, request *jsonrpc.Request) {
 	var may struct {
 		Wait json.RawMessage `json:"wait"`
 	}
-	if request.Method != "pull" || json.Unmarshal(request.Params, &may) != nil || may.Wait == nil {
+	if request.Method != "pull" && request.Method != "send" || json.Unmarshal(request.Params, &may) != nil || may.Wait == nil {
 		s.answer(ctx, request)
 		return
 	}
@@ -96,20 +96,16 @@ func (s *methodServer) take(ctx context.Context, request *jsonrpc.Request) {
 		}()
 		s.answer(ctx, request)
 	})
+	extra, _ := request.Extra.(*sdk.RequestExtra)
+	<-callOf(extra).after
 }
 
 // cancel ends a call that waits.
 func (s *methodServer) cancel(request *jsonrpc.Request) {
-	var of struct {
-		ID any `json:"requestId"`
-	}
-	if request.Method != "notifications/cancelled" || json.Unmarshal(request.Params, &of) != nil {
-		return
-	}
-	id, err := jsonrpc.MakeID(of.ID)
+	id, ok := cancelledID(request)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if cancel := s.cancels[id]; err == nil && cancel != nil {
+	if cancel := s.cancels[id]; ok && cancel != nil {
 		cancel()
 	}
 }

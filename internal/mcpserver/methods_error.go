@@ -10,6 +10,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // codeRefused is the JSON-RPC code of all errors that are not of the protocol. Their data
@@ -33,6 +34,9 @@ func methodError(err error) *jsonrpc.Error {
 	data := errorData{Code: codeName(err)}
 	if claimed, ok := errors.AsType[*inbox.ClaimedError](err); ok {
 		data.Item, data.Owner, data.At, data.Until = claimed.Item, claimed.Owner, claimed.At, claimed.Until
+	}
+	if ring, ok := errors.AsType[*service.RingError](err); ok {
+		data.Code, data.Item = "deadlock", ring.Question
 	}
 	text := "the call was cancelled"
 	if err != nil {

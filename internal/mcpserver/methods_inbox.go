@@ -3,13 +3,13 @@ package mcpserver
 import (
 	"context"
 	"encoding/json"
-	"time"
 
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // all returns the methods (RPC-1).
@@ -19,6 +19,7 @@ func (s *methodServer) all() map[string]method {
 		"publish": typed(s.publish),
 		"send":    typed(s.send),
 		"reply":   typed(s.reply),
+		"agents":  typed(s.agents),
 		"pull":    typed(s.pullRows),
 		"ack":     typed(s.ackRows),
 		"nack":    typed(s.nackRows),
@@ -42,9 +43,9 @@ type ackRow struct {
 func (s *methodServer) ackRows(ctx context.Context, input ackInput) ([]ackRow, error) {
 	done, err := s.ack(ctx, input)
 	rows := []ackRow{}
-	who, _ := s.who(input.As) // which ack has checked
+	who, _ := s.reader(ctx, input.As) // which ack has checked
 	for _, one := range done.Acked {
-		rows = append(rows, ackRow{one.Item, one.Subscription, true, who})
+		rows = append(rows, ackRow{one.Item, one.Subscription, true, who.Name})
 	}
 	return rows, err
 }
@@ -67,14 +68,14 @@ type extendInput struct {
 
 func (s *methodServer) extendRows(ctx context.Context, input extendInput) (rows []app.ExtendRow, err error) {
 	request := app.Extend{Items: input.IDs, Subscription: input.Subscription}
-	if request.Subscriber, err = s.claims(input.As, input.IDs); err != nil {
+	if request.Subscriber, err = s.claims(ctx, input.As, input.IDs); err != nil {
 		return nil, err
 	}
 	if request.Lease, err = inbox.ParseDuration(input.Lease); err != nil {
 		return nil, ofArgument("lease", err)
 	}
-	err = s.work(ctx, func(in *app.Inbox) error {
-		done, err := in.Extend(ctx, request)
+	err = s.work(ctx, func(svc *service.Service) error {
+		done, err := svc.Inbox.Extend(ctx, request)
 		for _, one := range done {
 			rows = append(rows, one.Row())
 		}
@@ -97,7 +98,7 @@ const (
 	rowsMaxBytes = 64 << 10 // of text, unless the call says otherwise
 )
 
-func (s *methodServer) asked(input pullRowsInput) (asked app.Pull, err error) {
+func (s *methodServer) asked(ctx context.Context, input pullRowsInput) (asked app.Pull, err error) {
 	asked = app.Pull{Subscription: input.Subscription, MaxBytes: rowsMaxBytes, Limit: max(1, input.Limit), ItemsOnly: true}
 	switch {
 	case input.Subscription == "":
@@ -111,42 +112,45 @@ func (s *methodServer) asked(input pullRowsInput) (asked app.Pull, err error) {
 	case input.MaxBytes != 0:
 		asked.MaxBytes = int(min(input.MaxBytes, 1<<30))
 	}
-	asked.Subscriber, err = s.who(input.As)
+	who, err := s.reader(ctx, input.As)
+	asked.Subscriber, asked.Also = who.Name, who.Also
 	return asked, err
 }
 
 // pullRows pulls as the tool does: the items count as delivered when the answer was written
 // (RPC-2).
 func (s *methodServer) pullRows(ctx context.Context, input pullRowsInput) (json.RawMessage, error) {
-	asked, err := s.asked(input)
+	asked, err := s.asked(ctx, input)
 	if err != nil {
 		return nil, err
 	}
 	var items []inbox.Item
 	asked.Whole = func(item inbox.Item) { items = append(items, item) }
-	of, d := callFrom(ctx), newDelivery(ctx)
-	asked.Form = func(plan inbox.Plan) (_ []byte, err error) {
-		if plan.Delivered() == 0 { // it only passes items that the filter skips
-			return nil, nil
+	_, err = s.offer(ctx, func(d *delivery) error {
+		asked.Form = func(plan inbox.Plan) (_ []byte, err error) {
+			// A large payload takes long to encode, and the time to write it is short.
+			d.frame, err = encodeMessage(&jsonrpc.Response{ID: callFrom(ctx).id, Result: json.RawMessage(domain.JSON(rowsOf(plan, items)))})
+			return []byte("in the frame"), err
 		}
-		// A large payload takes long to encode, and the time to write it is short.
-		d.frame, err = encodeMessage(&jsonrpc.Response{ID: of.id, Result: json.RawMessage(domain.JSON(rowsOf(plan, items)))})
-		return []byte("in the frame"), err
-	}
-	s.pulls.Go(func() {
-		defer close(d.ended)
-		d.err = s.repeat(ctx, time.Duration(input.Wait)*time.Second, of.last, func(in *app.Inbox) (bool, error) {
-			pulled, err := in.Pull(ctx, asked, d)
-			return pulled.Delivered > 0, err
+		pull := func(svc *service.Service) error {
+			items = nil
+			_, err := svc.Pull(ctx, asked, d)
+			return err
+		}
+		if input.Wait == 0 {
+			return s.work(ctx, pull)
+		}
+		return waitFor(ctx, input.Wait, func(waiting context.Context) error {
+			return s.deps.Service.Wait(waiting, func(context.Context, bool) (app.Step, error) {
+				err := s.work(ctx, pull)
+				if d.used.Load() {
+					return app.Done, err
+				}
+				return app.Rest, err
+			})
 		})
 	})
-	select {
-	case <-d.offered:
-		of.hold(d)
-		return json.RawMessage("[]"), nil // which the frame replaces
-	case <-d.ended:
-		return json.RawMessage("[]"), d.err
-	}
+	return json.RawMessage("[]"), err // the frame replaces it, if there are items
 }
 
 type itemRow struct {

@@ -15,17 +15,17 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
-	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/netprogram"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // server answers the calls of one host.
 type server struct {
 	deps  netprogram.ServerDeps
 	gate  chan struct{} // holds the token of the call that works
-	open  bool          // calls may name another subscriber than deps.Subscriber
+	open  bool          // calls may always name another subscriber
 	pulls sync.WaitGroup
 }
 
@@ -82,9 +82,11 @@ func (s *server) tools() *sdk.Server {
 }
 
 func (s *server) instructions() string {
-	who := "Each call says in \"as\" for which subscriber it is; use one lasting name."
+	who := "A call is for your session. If that has no name, say in \"as\" for which subscriber it is; use one lasting name."
 	if s.deps.Subscriber != "" {
 		who = "You are the subscriber " + s.deps.Subscriber + "."
+	} else if s.deps.Host != "" {
+		who = "Each call is for your session; leave \"as\" out."
 	}
 	return "tundish is a local inbox for agents. " + who + ` Programs and other agents publish JSON items into queues; your subscriptions choose which of them you get.
 Call pull to get what is new. An item begins with its tag, such as [ci#17]: queue ci, item 17.
@@ -98,8 +100,12 @@ Items that were leased to you and that you will not handle: nack.`
 func inTurn(next sdk.MethodHandler) sdk.MethodHandler {
 	return func(ctx context.Context, method string, request sdk.Request) (sdk.Result, error) {
 		if call, ok := request.(*sdk.CallToolRequest); ok {
+			of := callOf(call.Extra)
+			of.session, _ = call.Params.Meta["threadId"].(string)
+			ctx = of.within(ctx)
+			defer reportProgress(ctx, call)()
 			select {
-			case <-callOf(call.Extra).before:
+			case <-of.before:
 			case <-ctx.Done():
 			}
 		}
@@ -107,40 +113,18 @@ func inTurn(next sdk.MethodHandler) sdk.MethodHandler {
 	}
 }
 
-// enter waits until no other call uses the inbox. A cancelled call lets the next one
-// begin while it still runs.
-func (s *server) enter(ctx context.Context) error {
+// work calls do with the service when no other call uses it. A cancelled call lets the next
+// one begin while it still runs (MCP-7).
+func (s *server) work(ctx context.Context, do func(*service.Service) error) error {
 	select {
 	case s.gate <- struct{}{}:
-		return nil
+		defer func() { <-s.gate }()
+		if !callFrom(ctx).cancelled.Load() { // the SDK ends ctx a moment later
+			return do(s.deps.Service)
+		}
 	case <-ctx.Done():
-		return &domain.Error{Code: domain.Deadline, Text: "the call was cancelled before it began", Err: context.Cause(ctx)}
 	}
-}
-
-func (s *server) exit() { <-s.gate }
-
-// work calls do with the inbox when no other call uses it (MCP-7).
-func (s *server) work(ctx context.Context, do func(*app.Inbox) error) error {
-	if err := s.enter(ctx); err != nil {
-		return err
-	}
-	defer s.exit()
-	return s.deps.Inbox(ctx, do)
-}
-
-// who returns the subscriber of a call (MCP-2).
-func (s *server) who(as string) (string, error) {
-	switch only := s.deps.Subscriber; {
-	case only == "" && as == "":
-		return "", invalid("say in as for which subscriber the call is", "as is missing")
-	case only == "" || s.open && as != "":
-		return as, inbox.CheckSubscriber(as)
-	case as != "" && as != only:
-		return "", invalid("leave as out", "this server serves the subscriber %s only, and the call is for %q", only, domain.Shorten(as))
-	default:
-		return only, nil
-	}
+	return &domain.Error{Code: domain.Deadline, Text: "the call was cancelled before it began", Err: context.Cause(ctx)}
 }
 
 // failure returns the result of a call that has failed (MCP-5). Its text names the wrong

@@ -9,7 +9,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/notes"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 type subscribeInput struct {
@@ -40,12 +40,12 @@ type subscribeOutput struct {
 }
 
 func (s *server) addSubscribe(to *sdk.Server) {
-	add(s, to, tool{
-		name: "subscribe", title: "Subscribe to a queue", destructive: true, idempotent: true, as: true,
+	add(to, tool{
+		name: "subscribe", title: "Subscribe to a queue", destructive: true, idempotent: true,
 		description: `Add a subscriber to a subscription, which filters and formats the items of one queue. Without queue, the subscription must exist, and its rules stay as they are.
 With queue, the subscription is created, or all of its rules are replaced, for its other subscribers too: a rule that you leave out gets its default. status lists the subscriptions.`,
 	}, func(ctx context.Context, input subscribeInput) (out subscribeOutput, err error) {
-		who, err := s.who(input.As)
+		who, err := s.reader(ctx, input.As)
 		if err != nil {
 			return out, err
 		}
@@ -53,12 +53,12 @@ With queue, the subscription is created, or all of its rules are replaced, for i
 		if err != nil {
 			return out, err
 		}
-		err = s.work(ctx, func(in *app.Inbox) error {
-			request := app.Subscribe{Name: input.Name, Subscriber: who, Rules: rules}
-			done, err := in.Subscribe(ctx, request)
+		err = s.work(ctx, func(svc *service.Service) error {
+			request := app.Subscribe{Name: input.Name, Subscriber: who.Name, Rules: rules}
+			done, err := svc.Subscribe(ctx, request)
 			out = subscribeOutput{
 				Created: done.Created, Replaced: done.Replaced, MovedFrom: done.MovedFrom, Bound: done.Bound,
-				Rules: done.Rules, SharedWith: done.SharedWith, Lost: done.Lost, Notes: notes.OnSubscribe(notes.ByTool, request, done),
+				Rules: done.Rules, SharedWith: done.SharedWith, Lost: done.Lost, Notes: done.Notes,
 			}
 			return err
 		})

@@ -18,13 +18,12 @@ type tool struct {
 	readOnly                 bool
 	idempotent               bool // a second call with the same arguments changes nothing
 	destructive              bool // it may replace or delete something
-	as                       bool // it has the argument as for the subscriber
 }
 
 // add registers a tool. Its schemas come from the types. Unlike the typed tools of the
 // SDK, it keeps the digits of numbers.
-func add[In, Out any](s *server, to *sdk.Server, t tool, run func(context.Context, In) (Out, error)) {
-	in := inputSchema[In](t, s.deps.Subscriber)
+func add[In, Out any](to *sdk.Server, t tool, run func(context.Context, In) (Out, error)) {
+	in := schemaOf[In]()
 	described := t.described(in)
 	described.OutputSchema = schemaOf[Out]()
 	to.AddTool(described, func(ctx context.Context, request *sdk.CallToolRequest) (*sdk.CallToolResult, error) {
@@ -32,7 +31,7 @@ func add[In, Out any](s *server, to *sdk.Server, t tool, run func(context.Contex
 		if refused, err := decode(request.Params.Arguments, in, &input); refused != nil || err != nil {
 			return refused, err
 		}
-		out, err := run(callOf(request.Extra).within(ctx), input)
+		out, err := run(ctx, input)
 		if err != nil {
 			return failure(err), nil
 		}
@@ -50,16 +49,6 @@ func (t tool) described(in *jsonschema.Schema) *sdk.Tool {
 			DestructiveHint: &t.destructive, OpenWorldHint: &no,
 		},
 	}
-}
-
-// inputSchema returns the schema of the arguments. If the server has no subscriber, as is
-// required.
-func inputSchema[In any](t tool, subscriber string) *jsonschema.Schema {
-	schema := schemaOf[In]()
-	if t.as && subscriber == "" {
-		schema.Required = append(schema.Required, "as")
-	}
-	return schema
 }
 
 // schemaOf returns the schema of a type.

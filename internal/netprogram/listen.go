@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // ListenDeps is what the receiver of webhooks works with.
@@ -13,7 +14,7 @@ type ListenDeps struct {
 	Hosts    []string  // names, in lower case, for which requests may come besides those of this machine
 	Webhooks []Webhook // at most one of each sender
 	// Publish stores an item durably. Several goroutines call it.
-	Publish func(context.Context, app.Message) (app.Published, error)
+	Publish func(context.Context, app.Message) (service.Published, error)
 	Now     func() time.Time
 	// Ready is called with the address once it can be reached.
 	Ready func(address string)

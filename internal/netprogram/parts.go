@@ -9,8 +9,9 @@ import (
 	"os"
 	"time"
 
-	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/app/outbox"
+	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/ports/delivery"
 )
 
@@ -61,17 +62,16 @@ type Publish func(ctx context.Context, queue, key, dedupe string, payload []byte
 
 // ServerDeps is what the MCP server works with.
 type ServerDeps struct {
-	Version    string
-	Subscriber string // whose mail it is; empty lets each call say it (MCP-2)
-	MaxBytes   int    // budget of a pull that names none
-	Database   string // path beside which this machine remembers the sessions that mail wakes
-	Askers     string // folder for wake.Ask; may be empty
-	Input      *os.File
-	Output     Output
-	// Inbox lets do work with the inbox: one caller at a time.
-	Inbox func(ctx context.Context, do func(*app.Inbox) error) error
-	// Now is the time of day by which messages wait and expire.
-	Now func() time.Time
+	Version string
+	Service *service.Service
+	// A call that names nobody is for Subscriber, or else for its Caller, or else for Default.
+	// With Subscriber or Host, a call of a tool cannot name anybody else (MCP-2, SES-5).
+	Subscriber, Default, Host string
+	// Caller finds the session behind a call. id is the host's, if the call has one.
+	Caller   func(id string) session.Caller
+	MaxBytes int // budget of a pull that names none
+	Input    *os.File
+	Output   Output
 	// Note tells a person one line. It may be called at any time.
 	Note func(format string, args ...any)
 }
@@ -89,14 +89,12 @@ type WebDeps struct {
 	Listen   string // address of this machine
 	Person   string // whose mail it shows first, and who answers
 	ReadOnly bool
-	Database string                     // names the database for people
-	Local    string                     // path beside which this machine remembers the sessions that mail wakes
-	Askers   string                     // folder for wake.Ask; may be empty
-	Private  string                     // folder of the keys of sessions and of metrics; made if it is missing
-	Absent   func(context.Context) bool // whether it is certain that there is no database yet
-	Inbox    *app.Inbox
-	Outbox   *outbox.Service
-	Now      func() time.Time
-	Command  func(words ...string) string // spells a command for a shell
-	Ready    func(address string)
+	Database string // names the database for people
+	Home     string // the folder that is shown as ~
+	Private  string // folder of the keys of sessions and of metrics; made if it is missing
+	*service.Service
+	Outbox  *outbox.Service
+	Now     func() time.Time
+	Command func(words ...string) string // spells a command for a shell
+	Ready   func(address string)
 }

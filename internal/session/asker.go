@@ -3,41 +3,76 @@ package session
 import (
 	"os"
 	"path/filepath"
+	"syscall"
 )
+
+// Commands that wait, and pages, each hold a lock on an empty file: a mark. Unlike a process
+// id, a lock means the same in every PID namespace. Marks are next to the database, where
+// sandboxed commands can write, so nothing there is trusted (SES-2).
 
 const askerEnding = ".asks"
 
-// Ask records that a command of an agent waits for an answer, until release is called or
-// the process ends. If that fails, or the folder is empty, nothing is recorded. Then the
-// answer to a command that was killed comes later.
-func Ask(folder, agent string) (release func()) {
-	if folder == "" {
+// Ask records that a command of an agent waits for the answer of another, until release is
+// called or the process ends. If that fails, nothing is recorded. Then the answer to a
+// command that was killed comes later.
+func (r *Registry) Ask(from, to string) (release func()) {
+	agent, pair := hold(Folder(r.local), from+askerEnding), hold(Folder(r.local), pairMark(from, to))
+	return func() {
+		pair()
+		agent()
+	}
+}
+
+func pairMark(from, to string) string { return from + "," + to + ".waits" }
+
+// MayAsk reports whether a command of an agent may wait for an answer. With a database on a
+// server, it may run on another machine.
+func (r *Registry) MayAsk(agent string) bool {
+	locked, known := held(Folder(r.local), agent+askerEnding)
+	return locked || !known || r.server
+}
+
+// Asks reports whether a command of an agent on this machine waits for an answer now.
+func Asks(folder, agent string) bool {
+	locked, _ := held(folder, agent+askerEnding)
+	return locked
+}
+
+// MayWaitFor reports whether a command of an agent may wait for the answer of another. It is
+// false if the agent has asked that one from this machine, and all those commands have ended.
+func (r *Registry) MayWaitFor(from, to string) bool {
+	locked, known := held(Folder(r.local), pairMark(from, to))
+	return locked || !known
+}
+
+// hold locks a mark until release is called or the process ends. Others can hold it too.
+// Nobody removes it, because another command may have just opened it.
+func hold(folder, name string) (release func()) {
+	_ = os.MkdirAll(folder, 0o700) // which follows no dangling link; without it the next step fails
+	file, err := openMark(folder, name, os.O_CREATE)
+	if err != nil {
 		return func() {}
 	}
-	return hold(folder, agent+askerEnding)
+	share(file)
+	return func() { _ = file.Close() }
 }
 
-// hold locks a file in a folder until release is called or the process ends. Others can hold it
-// too. Nobody removes it, because another command may have just opened it.
-func hold(folder, name string) (release func()) {
-	if err := os.MkdirAll(folder, 0o700); err == nil {
-		if file, err := os.OpenFile(filepath.Join(folder, name), os.O_RDWR|os.O_CREATE, 0o600); err == nil {
-			share(file)
-			return func() { _ = file.Close() }
-		}
-	}
-	return func() {}
-}
-
-// Asks reports whether a command of an agent may wait for an answer.
-func Asks(folder, agent string) bool {
-	if folder == "" {
-		return true
-	}
-	file, err := os.OpenFile(filepath.Join(folder, agent+askerEnding), os.O_RDWR, 0)
+// held reports whether a process holds a mark. known is false if the mark cannot be opened.
+func held(folder, name string) (locked, known bool) {
+	file, err := openMark(folder, name, 0)
 	if err != nil {
-		return true // unknown
+		return false, false
 	}
 	defer file.Close()
-	return shared(file)
+	return shared(file), true
+}
+
+// openMark follows no link out of the database's folder, and does not block on a named pipe.
+func openMark(folder, name string, flag int) (*os.File, error) {
+	root, err := os.OpenRoot(filepath.Dir(folder))
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = root.Close() }()
+	return root.OpenFile(filepath.Join(filepath.Base(folder), name), flag|os.O_RDONLY|syscall.O_NONBLOCK, 0o600)
 }

@@ -52,6 +52,9 @@ func New(path string, lost func(error)) *Watch {
 	return w
 }
 
+// Restart makes the next looks come soon, as after New.
+func (w *Watch) Restart() { w.pause = burst }
+
 // Close ends the watch.
 func (w *Watch) Close() error {
 	if w.notify == nil {

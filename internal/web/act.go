@@ -14,7 +14,6 @@ import (
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/session"
 )
 
 // maxForm is the longest form: a message whose every byte takes three.
@@ -110,7 +109,7 @@ func (s *server) sendTo(ctx context.Context, f form) error {
 	if err := s.Inbox.OpenMailbox(ctx, s.Person); err != nil { // else agents are told that nobody reads it
 		return err
 	}
-	_, err := s.Inbox.Send(ctx, app.Send{From: s.Person, To: f.Get("to"), Text: lines(f.Get("text"))})
+	_, err := s.Send(ctx, app.Send{From: s.Person, To: f.Get("to"), Text: lines(f.Get("text"))})
 	return err
 }
 
@@ -118,9 +117,7 @@ func (s *server) reply(ctx context.Context, f form) error {
 	if err := s.Inbox.OpenMailbox(ctx, s.Person); err != nil {
 		return err
 	}
-	_, err := s.Inbox.Reply(ctx, app.Reply{
-		Message: f.item, From: s.Person, Text: lines(f.Get("text")), Asks: func(who string) bool { return session.Asks(s.Askers, who) },
-	})
+	_, err := s.Reply(ctx, app.Reply{Message: f.item, From: s.Person, Text: lines(f.Get("text"))})
 	return err
 }
 

@@ -7,12 +7,12 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/glance"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // agentData is what the page of an agent shows.
 type agentData struct {
-	glance.Agent
+	service.Agent
 	Known         bool
 	HasMailbox    bool
 	Subscriptions []agentQueue
@@ -44,11 +44,11 @@ func (s *server) agent(r *http.Request, p *page) error {
 	if err != nil {
 		return err
 	}
-	data := &agentData{Agent: glance.Agent{Agent: app.Agent{Name: name}}, Asked: r.URL.Query().Get("next") != ""}
+	data := &agentData{Agent: service.Agent{Agent: app.Agent{Name: name}}, Asked: r.URL.Query().Get("next") != ""}
 	_, noMailbox := inbox.Mailbox(name)
 	data.HasMailbox = noMailbox == nil
-	if at := slices.IndexFunc(state.Glance.Agents, func(a glance.Agent) bool { return a.Name == name }); at >= 0 {
-		data.Agent, data.Known = state.Glance.Agents[at], true
+	if at := slices.IndexFunc(state.Status.Agents, func(a service.Agent) bool { return a.Name == name }); at >= 0 {
+		data.Agent, data.Known = state.Status.Agents[at], true
 	}
 	for _, sub := range state.Subscriptions {
 		for _, lag := range sub.Subscribers {

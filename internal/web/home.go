@@ -11,7 +11,7 @@ import (
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/glance"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // maxRows is how many rows a table shows, the ones that need somebody most.
@@ -24,7 +24,7 @@ type homeData struct {
 	Prompts []outbox.Entry
 	Needs   []need
 	Total   int
-	Agents  []glance.Agent
+	Agents  []service.Agent
 	Queues  []queueRow
 	More    struct{ Agents, Queues int }
 	Start   string // the command that connects the first agent
@@ -38,9 +38,9 @@ type deadLetter struct {
 	About string
 }
 
-// need is a glance.Need with commands as one line.
+// need is a service.Need with commands as one line.
 type need struct {
-	glance.Need
+	service.Need
 	Command string
 	Purge   string // for a queue that nobody reads
 }
@@ -81,7 +81,7 @@ func (s *server) home(r *http.Request, p *page) error {
 		state = &snapshot{At: s.Now()}
 	}
 	p.Stopped, p.Late = state.Stopped, s.late(state.At)
-	data := &homeData{Early: early, Dead: state.Dead, Start: s.Command("init", "claude-code", "--as", "reviewer", "--wake")}
+	data := &homeData{Early: early, Dead: state.Dead, Start: s.Command("init", "--wake")}
 	if data.Letters, err = s.Inbox.Unanswered(r.Context(), s.Person); err != nil {
 		return err
 	}
@@ -97,7 +97,7 @@ func (s *server) home(r *http.Request, p *page) error {
 	}
 	data.Total = len(data.Letters) + len(data.Dead) + len(data.Prompts)
 	for _, n := range state.Needs {
-		if n.Agent == s.Person || n.About == glance.OutboxNeed && state.Stopped <= int64(len(data.Prompts)) || len(n.Do) > 4 && n.Do[2] == "--parked" && shown[n.Do[4]] {
+		if n.Agent == s.Person || n.About == service.OutboxNeed && state.Stopped <= int64(len(data.Prompts)) || len(n.Do) > 4 && n.Do[2] == "--parked" && shown[n.Do[4]] {
 			continue // it is there already
 		}
 		data.Total++
@@ -105,7 +105,7 @@ func (s *server) home(r *http.Request, p *page) error {
 			data.Needs = append(data.Needs, need{n, s.Command(n.Do...), s.Command(n.Or...)})
 		}
 	}
-	data.Agents, data.Queues = state.Glance.Agents, state.Rows
+	data.Agents, data.Queues = state.Status.Agents, state.Rows
 	if len(data.Agents) == 1 && data.Agents[0].Name == s.Person && data.Agents[0].Unread == 0 {
 		data.Agents = nil // the command that connects the first agent helps more
 	}
@@ -137,7 +137,7 @@ func (s *server) deadLetters(ctx context.Context, state *snapshot) (dead []deadL
 
 // queueRow is a queue with the places of its readers.
 type queueRow struct {
-	glance.Queue
+	service.Queue
 	Marks []mark // the last one first
 	Worst int64  // items that the last one has not read
 }
@@ -157,8 +157,8 @@ func queueRows(state *snapshot) []queueRow {
 			marks[sub.Queue] = append(marks[sub.Queue], mark{Reader: lag.Subscriber, Subscription: sub.Subscription, Unread: lag.Unread, Parked: sub.Parked})
 		}
 	}
-	rows := make([]queueRow, 0, len(state.Glance.Queues))
-	for _, q := range state.Glance.Queues {
+	rows := make([]queueRow, 0, len(state.Status.Queues))
+	for _, q := range state.Status.Queues {
 		row := queueRow{Queue: q, Marks: marks[q.QueueStatus.Queue]}
 		for i := range row.Marks {
 			m := &row.Marks[i]

@@ -65,7 +65,7 @@ func TestWEB1_Summary(t *testing.T) {
 func TestWEB7_Empty(t *testing.T) {
 	r := newRig(t)
 	for path, want := range map[string]string{
-		"/": "tundish init claude-code --as reviewer --wake", "/outbox": "tundish outbox accept", "/agent?name=x": "Nobody has read mail under this name yet",
+		"/": "tundish init --wake", "/outbox": "tundish outbox accept", "/agent?name=x": "Nobody has read mail under this name yet",
 		"/queue?name=..": "This queue is empty", "/queue?find=x": "No item has this text",
 	} {
 		if text := r.get(path); !strings.Contains(text, want) {

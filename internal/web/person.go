@@ -3,8 +3,6 @@ package web
 import (
 	"context"
 	"time"
-
-	"github.com/tundish-go/tundish/internal/session"
 )
 
 // attend lets agents know the person while the page is served. It creates no database: it waits
@@ -18,6 +16,6 @@ func (s *server) attend(ctx context.Context) {
 		}
 	}
 	_ = s.Inbox.OpenMailbox(ctx, s.Person) // if that fails, the first message to the person does it
-	defer session.Attend(session.Folder(s.Local), s.Person)()
+	defer s.Sessions.Attend(s.Person)()
 	<-ctx.Done()
 }

@@ -78,7 +78,7 @@ func (s *server) search(r *http.Request, text string, state *snapshot, data *que
 			data.ID = id
 		}
 	}
-	for _, a := range state.Glance.Agents {
+	for _, a := range state.Status.Agents {
 		if strings.Contains(a.Name, text) && len(data.Names) < maxRows {
 			data.Names = append(data.Names, a.Name)
 		}

@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"net/url"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -15,13 +14,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/tundish-go/tundish/adapters/jq"
 	"github.com/tundish-go/tundish/adapters/memory"
-	"github.com/tundish-go/tundish/adapters/payload"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/netprogram"
+	"github.com/tundish-go/tundish/internal/test/servicetest"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -57,14 +55,13 @@ func newRig(t *testing.T, change ...func(*netprogram.WebDeps)) *rig {
 	r := &rig{T: t, clock: &clock{}, store: memory.New().Open()}
 	r.clock.at.Store(noon)
 	var err error
-	r.inbox, err = app.New(app.Options{Store: r.store, Expressions: jq.New(), Payloads: payload.New(), Clock: r.clock})
-	r.must(err)
+	svc := servicetest.Open(t, r.store, r.clock)
+	r.inbox = svc.Inbox
 	r.prompt, err = outbox.New(outbox.Options{Store: r.store, Clock: r.clock})
 	r.must(err)
 	deps := netprogram.WebDeps{
-		Version: "1.2.3", Person: "ann", Database: "/home/ann/mail.db", Local: filepath.Join(t.TempDir(), "mail.db"), Inbox: r.inbox, Outbox: r.prompt,
-		Absent: func(context.Context) bool { return false },
-		Now:    r.clock.Now, Command: func(words ...string) string { return strings.Join(append([]string{"tundish"}, words...), " ") },
+		Version: "1.2.3", Person: "ann", Database: "/home/ann/mail.db", Home: "/home/ann", Service: svc, Outbox: r.prompt,
+		Now: r.clock.Now, Command: func(words ...string) string { return strings.Join(append([]string{"tundish"}, words...), " ") },
 	}
 	for _, c := range change {
 		c(&deps)

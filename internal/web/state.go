@@ -9,8 +9,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/app/outbox"
-	"github.com/tundish-go/tundish/internal/glance"
-	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // pageWait is how long a page waits for the newest state. In a large database it then shows
@@ -40,7 +39,7 @@ type state[T any] struct {
 // snapshot is the inbox at one moment.
 type snapshot struct {
 	app.Overview
-	glance.Glance
+	service.Status
 	Rows []queueRow // those first whose readers are furthest behind
 	Dead []deadLetter
 	At   time.Time
@@ -141,18 +140,13 @@ func (s *server) warm(ctx context.Context) {
 }
 
 func (s *server) readState(ctx context.Context) (*snapshot, error) {
-	all, err := s.Inbox.Overview(ctx)
+	status, err := s.Status(ctx, "") // a page reads the person's messages itself, since it must not be late with them
 	if err != nil {
 		return nil, err
 	}
-	now := s.Now()
-	woken, err := session.Agents(s.Local, now)
-	if err != nil {
-		return nil, err
-	}
-	state := &snapshot{Overview: all, Glance: glance.Of(all, woken), At: now}
+	state := &snapshot{Overview: status.Overview, Status: status, At: s.Now()}
 	state.Rows = queueRows(state)
-	slices.SortStableFunc(state.Glance.Agents, func(a, b glance.Agent) int {
+	slices.SortStableFunc(state.Status.Agents, func(a, b service.Agent) int {
 		return cmp.Or(cmp.Compare(b.Age, a.Age), cmp.Compare(b.Unread, a.Unread))
 	})
 	state.Dead, err = s.deadLetters(ctx, state)

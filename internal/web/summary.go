@@ -5,7 +5,7 @@ import (
 	"encoding/json"
 	"strings"
 
-	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // maxSummary is the length of a summary in bytes.
@@ -48,7 +48,7 @@ func summary(payload []byte) string {
 	if line == "" {
 		line = string(payload[:min(len(payload), 2*maxSummary)])
 	}
-	return humanize.Line(line, maxSummary)
+	return service.Line(line, maxSummary)
 }
 
 // happening describes the event of a webhook, such as "issue opened: Spelling error".

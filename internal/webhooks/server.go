@@ -19,6 +19,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/loopback"
 	"github.com/tundish-go/tundish/internal/netprogram"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // Serve implements Listen of [netprogram.Parts].
@@ -38,7 +39,7 @@ func Serve(ctx context.Context, deps netprogram.ListenDeps) error {
 	storing, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	var running sync.RWMutex
 	publish := deps.Publish
-	deps.Publish = func(_ context.Context, message app.Message) (done app.Published, err error) {
+	deps.Publish = func(_ context.Context, message app.Message) (done service.Published, err error) {
 		running.RLock()
 		defer running.RUnlock()
 		if err := storing.Err(); err != nil {

@@ -19,13 +19,14 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/tundish-go/tundish/adapters/jq"
 	"github.com/tundish-go/tundish/adapters/memory"
-	"github.com/tundish-go/tundish/adapters/payload"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/netprogram"
 	"github.com/tundish-go/tundish/internal/recipes"
+	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/test/servicetest"
+	"github.com/tundish-go/tundish/ports"
 )
 
 const secret = "s3cret"
@@ -40,12 +41,9 @@ type site struct {
 
 func newSite(t *testing.T) *site {
 	t.Helper()
-	in, err := app.New(app.Options{Store: memory.New().Open(), Expressions: jq.New(), Payloads: payload.New()})
-	if err != nil {
-		t.Fatal(err)
-	}
-	s := &site{T: t, inbox: in}
-	s.deps = netprogram.ListenDeps{Publish: in.Publish, Now: time.Now, Note: t.Logf, Hosts: []string{"hooks.example.com"}}
+	svc := servicetest.Open(t, memory.New().Open(), ports.SystemClock())
+	s := &site{T: t, inbox: svc.Inbox}
+	s.deps = netprogram.ListenDeps{Publish: svc.Publish, Now: time.Now, Note: t.Logf, Hosts: []string{"hooks.example.com"}}
 	for _, sender := range []string{"github", "gitlab", "slack", "json"} {
 		s.deps.Webhooks = append(s.deps.Webhooks, netprogram.Webhook{Sender: sender, Queue: sender, Secret: secret})
 	}
@@ -279,7 +277,7 @@ func TestHOOKIN1_Stored(t *testing.T) {
 	defer hangUp()
 	publish, left := s.deps.Publish, make(chan struct{})
 	s.deps.Address = "127.0.0.1:0"
-	s.deps.Publish = func(ctx context.Context, message app.Message) (app.Published, error) {
+	s.deps.Publish = func(ctx context.Context, message app.Message) (service.Published, error) {
 		hangUp()
 		stop()
 		<-left
@@ -311,8 +309,8 @@ func TestHOOKIN1_Stored(t *testing.T) {
 // Rules: HOOK-IN-1.2
 func TestHOOKIN1_NotStored(t *testing.T) {
 	s := newSite(t)
-	s.deps.Publish = func(context.Context, app.Message) (app.Published, error) {
-		return app.Published{}, errors.New("the disk is full")
+	s.deps.Publish = func(context.Context, app.Message) (service.Published, error) {
+		return service.Published{}, errors.New("the disk is full")
 	}
 	s.Handler = handler(s.deps)
 	if status, answer := s.send(post("json", []byte("1"))); status != http.StatusServiceUnavailable || strings.Contains(answer, "disk") {

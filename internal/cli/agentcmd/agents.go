@@ -1,15 +1,17 @@
 package agentcmd
 
 import (
+	"cmp"
+	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
-	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/cli/inboxcmd"
-	"github.com/tundish-go/tundish/internal/glance"
-	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // Agents is tundish agents.
@@ -24,29 +26,28 @@ are in seconds.
 
 LISTENING is yes if a session waits, so that mail wakes it. Otherwise mail waits for
 the agent's next prompt, or for its own pull. A person reads it on the web page, or is
-you.`,
+you.
+
+Each session on this machine is shown with its host, folder, branch and state: working,
+idle, waiting for an answer, or closed. A closed session is listed for a week, and for
+as long as a message to it is unread.`,
 		Example: "  tundish agents\n  tundish agents --json",
 		Args:    cli.Operands(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return env.ReadInbox(cmd.Context(), func(in *app.Inbox) error {
-				found, err := in.Agents(cmd.Context())
-				if err != nil {
+			return env.WithService(cmd.Context(), service.Command, func(s *service.Service) error {
+				if err := env.NoteAbsent(cmd.Context()); err != nil {
 					return err
 				}
-				now := env.Clock.Now()
-				woken, err := env.Sessions().Agents(now)
+				found, err := s.Agents(cmd.Context())
 				if err != nil {
 					return err
 				}
 				if env.Tabular() {
-					if len(found) == 0 {
-						env.Print("%s", inboxcmd.NoMail(env))
-					}
-					env.PrintTable(inboxcmd.AgentTable(env, glance.Of(app.Overview{Agents: found}, woken).Agents, now))
+					env.Print("%s", cmp.Or(inboxcmd.AgentsText(env, found), inboxcmd.NoMail(env)))
 					return nil
 				}
 				for _, a := range found {
-					printAgent(env, a, woken[a.Name])
+					printAgent(env, a)
 				}
 				return nil
 			})
@@ -64,15 +65,20 @@ type agentJSON struct {
 	LastDelivery *time.Time `json:"last_delivery"` // null for never
 	CanWake      bool       `json:"can_wake"`
 	Wakes        int        `json:"wakes"` // today
+	service.Presence
 }
 
-func printAgent(env *cli.Env, a app.Agent, woken session.Agent) {
-	line := agentJSON{Name: a.Name, Unread: a.Unread, Oldest: a.Age, Leased: a.Leased, CanWake: woken.Can, Wakes: woken.Today}
+func printAgent(env *cli.Env, a service.Agent) {
+	line := agentJSON{Name: a.Name, Unread: a.Unread, Oldest: a.Age, Leased: a.Leased, CanWake: a.Wake.Can, Wakes: a.Wake.Today, Presence: service.PresenceOf(a.Wake)}
 	last := "never"
 	if a.LastDelivery != 0 {
 		at := time.Unix(a.LastDelivery, 0).UTC()
 		line.LastDelivery, last = &at, at.Format(time.RFC3339)
 	}
-	env.PrintResult(line, "%s\tunread=%d\toldest=%d\tleased=%d\tlast_delivery=%s\tcan_wake=%t\twakes=%d\n",
-		a.Name, a.Unread, a.Age, a.Leased, last, woken.Can, woken.Today)
+	var sessions strings.Builder
+	for _, s := range a.Wake.Sessions {
+		fmt.Fprintf(&sessions, "\thost=%s\tfolder=%s\tbranch=%s\tstate=%s", s.Host, domain.Escape(s.Folder), domain.Escape(s.Branch), s.State)
+	}
+	env.PrintResult(line, "%s\tunread=%d\toldest=%d\tleased=%d\tlast_delivery=%s\tcan_wake=%t\twakes=%d%s\n",
+		a.Name, a.Unread, a.Age, a.Leased, last, a.Wake.Can, a.Wake.Today, &sessions)
 }

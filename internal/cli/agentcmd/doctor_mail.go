@@ -13,7 +13,8 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
-	"github.com/tundish-go/tundish/internal/glance"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // mail checks all subscriptions and their subscribers.
@@ -37,17 +38,17 @@ func (d *diagnosis) mail(ctx context.Context, in *app.Inbox, limits func(queue s
 		d.parked(sub)
 	}
 	d.deserted(deserted)
-	for _, need := range glance.Of(all, nil).Needs {
-		if remedy := "run " + d.env.CommandLine(need.Do...); need.About == glance.OutboxNeed {
+	for _, need := range service.StatusOf(all, nil).Needs {
+		if remedy := "run " + d.env.CommandLine(need.Do...); need.About == service.OutboxNeed {
 			d.bad(need.About, need.Text, remedy)
-		} else if need.About == glance.QueueNeed { // somebody may subscribe later
+		} else if need.About == service.QueueNeed { // somebody may subscribe later
 			d.add(need.About, agent.Note, need.Text, remedy)
 		}
 	}
 	d.allGood(since, "subscribers", "no subscriber is far behind")
 	for _, b := range d.bindings {
 		if b.Counts.Dropped > 0 {
-			d.bad("dropped", fmt.Sprintf("retention removed %s that %s had not got from %s", glance.Count(b.Counts.Dropped, "item"), b.Subscriber, b.Subscription),
+			d.bad("dropped", fmt.Sprintf("retention removed %s that %s had not got from %s", humanize.Count(b.Counts.Dropped, "item"), b.Subscriber, b.Subscription),
 				"pull more often, or raise max_items and max_age of the queue "+domain.Escape(b.Queue))
 		}
 		d.expressions(ctx, in, b)
@@ -66,7 +67,7 @@ func (d *diagnosis) deserted(subscriptions []string) {
 	}
 	what := "nobody subscribes to " + subscriptions[0]
 	if more := len(subscriptions) - 1; more > 0 {
-		what += " and " + glance.Count(int64(more), "other subscription")
+		what += " and " + humanize.Count(int64(more), "other subscription")
 	}
 	d.add("subscribers", agent.Unknown, what, "if nobody will, run "+d.env.CommandLine("delete", subscriptions[0]))
 }
@@ -79,12 +80,12 @@ func (d *diagnosis) reader(sub app.SubscriptionStatus, lag app.Lag, most int64) 
 		remedy = "let it pull; to look at them, run " + d.env.CommandLine("pull", sub.Subscription, "--as", lag.Subscriber, "--peek")
 	}
 	switch {
-	case glance.Late(lag):
+	case service.Late(lag):
 		d.bad("subscribers", fmt.Sprintf("%s has left %s of %s unread, the oldest for %s",
-			lag.Subscriber, glance.Count(lag.Unread, "item"), sub.Subscription, glance.Span(lag.Age)), remedy)
+			lag.Subscriber, humanize.Count(lag.Unread, "item"), sub.Subscription, humanize.Span(lag.Age)), remedy)
 	case most > 0 && lag.Unread > most:
 		d.bad("subscribers", fmt.Sprintf("%s has left %s of %s unread, so that retention cannot cut %s to %d",
-			lag.Subscriber, glance.Count(lag.Unread, "item"), sub.Subscription, domain.Escape(sub.Queue), most), remedy)
+			lag.Subscriber, humanize.Count(lag.Unread, "item"), sub.Subscription, domain.Escape(sub.Queue), most), remedy)
 	}
 }
 
@@ -98,7 +99,7 @@ func (d *diagnosis) parked(sub app.SubscriptionStatus) {
 	for _, lease := range sub.ParkedItems[:min(most, len(sub.ParkedItems))] {
 		ids = append(ids, strconv.FormatInt(lease.Item, 10))
 	}
-	what := fmt.Sprintf("%s has %s on which every attempt failed: %s", sub.Subscription, glance.Count(sub.Parked, "item"), strings.Join(ids, ", "))
+	what := fmt.Sprintf("%s has %s on which every attempt failed: %s", sub.Subscription, humanize.Count(sub.Parked, "item"), strings.Join(ids, ", "))
 	if left := sub.Parked - int64(len(ids)); left > 0 {
 		what += fmt.Sprintf(" and %d more", left)
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/tundish-go/tundish/internal/address"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
-	"github.com/tundish-go/tundish/internal/glance"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -55,7 +55,7 @@ func (d *diagnosis) server(ctx context.Context, server cli.Server) bool {
 func (d *diagnosis) snapshots(s storage.Server) {
 	switch {
 	case s.Readers > 0:
-		d.bad("vacuum", fmt.Sprintf("the server cannot remove dead rows because of %s of other programs, the oldest for %s", glance.Count(s.Readers, "transaction"), s.Oldest),
+		d.bad("vacuum", fmt.Sprintf("the server cannot remove dead rows because of %s of other programs, the oldest for %s", humanize.Count(s.Readers, "transaction"), s.Oldest),
 			"find them in pg_stat_activity, and end them")
 	case !s.Hidden: // else nobody knows, which is usual
 		d.good("vacuum", "no other program delays the vacuum")
@@ -88,7 +88,7 @@ func (d *diagnosis) restored(ctx context.Context, server cli.Server, in *app.Inb
 	}
 	d.good("restored", "new ids are higher than all that were given after the backup")
 	if held > 0 {
-		d.add("restored", agent.Note, glance.Count(held, "workspace")+" of the outbox parked, because prompts may have been sent after the backup", "see "+d.env.CommandLine("outbox", "list"))
+		d.add("restored", agent.Note, humanize.Count(held, "workspace")+" of the outbox parked, because prompts may have been sent after the backup", "see "+d.env.CommandLine("outbox", "list"))
 	}
 	return nil
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
-	"github.com/tundish-go/tundish/internal/glance"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/session"
 )
 
@@ -33,7 +33,7 @@ func (d *diagnosis) sessions() {
 			}
 			waits = "does not wait now, as during a turn"
 		}
-		what := fmt.Sprintf("%s in %s %s; mail woke it %s today (process %d)", s.Subscriber, s.Host, waits, glance.Count(int64(times), "time"), s.Process)
+		what := fmt.Sprintf("%s in %s %s; mail woke it %s today (process %d)", s.Subscriber, s.Host, waits, humanize.Count(int64(times), "time"), s.Process)
 		next := time.UnixMilli(inbox.NextWake(s.Woken, now.UnixMilli(), true, 0))
 		if next.Sub(now) > inbox.WakePause*time.Millisecond {
 			d.add("wake", agent.Note, what+fmt.Sprintf(", %d times in an hour", inbox.MaxWakes),

@@ -13,7 +13,7 @@ import (
 	"github.com/tundish-go/tundish/internal/address"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
-	"github.com/tundish-go/tundish/internal/glance"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
 // checkHost prints the state of the hook. It returns an error if the hook is missing or
@@ -130,7 +130,7 @@ func (m mailbox) stranded(report agent.Report) []agent.Finding {
 		return nil
 	}
 	return []agent.Finding{{
-		State: agent.Note, What: "the hook does not pull for " + report.Host + ", which has " + glance.Count(m.bindings[i].Unread, "unread message"),
+		State: agent.Note, What: "the hook does not pull for " + report.Host + ", which has " + humanize.Count(m.bindings[i].Unread, "unread message"),
 		Remedy: "to let " + report.Subscriber + " read that mail: " +
 			agent.Call(report.Flags, "subscribe", box, "--as", report.Subscriber, "--queue", box, "--share", "one"),
 	}}

@@ -11,8 +11,8 @@ import (
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/cli/inboxcmd"
-	"github.com/tundish-go/tundish/internal/notes"
 	"github.com/tundish-go/tundish/internal/recipes"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // subscription is the subscription that init gives the agent.
@@ -109,12 +109,13 @@ func takenName(wanted subscription, queue string) error {
 // subscribeFor creates the agent's mailbox and the subscription, or binds the agent to the
 // subscription of that name.
 func subscribeFor(ctx context.Context, env *cli.Env, who string, wanted *subscription) error {
-	return env.WithInbox(ctx, func(in *app.Inbox) error {
+	return env.WithService(ctx, service.Command, func(s *service.Service) error {
+		in := s.Inbox
 		if !wanted.wanted {
 			return in.OpenMailbox(ctx, who)
 		}
 		request := app.Subscribe{Name: wanted.name, Subscriber: who}
-		done, err := in.Subscribe(ctx, request)
+		done, err := s.Subscribe(ctx, request)
 		switch {
 		case err == nil && done.Rules.Queue != wanted.queue:
 			if done.Bound { // it had no subscriber, so that status did not show it
@@ -126,18 +127,16 @@ func subscribeFor(ctx context.Context, env *cli.Env, who string, wanted *subscri
 			return takenName(*wanted, done.Rules.Queue)
 		case domain.CodeOf(err) == domain.NotFound:
 			request.Rules = &wanted.rules
-			done, err = in.Subscribe(ctx, request)
+			done, err = s.Subscribe(ctx, request)
 		}
 		if err != nil || wanted.quiet {
 			return err
 		}
-		inboxcmd.PrintSubscribed(env, wanted.name, who, done)
+		inboxcmd.PrintSubscribed(env, wanted.name, who, done.Subscribed)
 		if done.Rules.Template == "" { // those of a recipe fill a screen
 			env.Print("rules: %s\n", done.Rules.JSON())
 		}
-		for _, line := range notes.OnSubscribe(notes.Caller(env.CommandLine()), request, done) {
-			env.Note("%s", line)
-		}
+		env.Notes(done.Notes)
 		return in.OpenMailbox(ctx, who)
 	})
 }

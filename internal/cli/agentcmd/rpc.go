@@ -18,18 +18,18 @@ func RPC(env *cli.Env) *cobra.Command {
 writes JSON-RPC 2.0 requests to its standard input, one a line. Each answer is a line
 on standard output.
 
-The methods are publish, send, reply, pull, ack, nack, extend and version. Parameters
-are named as the flags are: as, subscription, key, dedupe, delay. publish, pull, ack, nack
-and extend return what the commands print with --json, as an array if it can be several
-lines. send and reply return the id. An error has code and, if somebody else has the
-item, owner and until in its data.
+The methods are publish, send, reply, pull, ack, nack, extend, agents and version.
+Parameters are named as the flags are: as, subscription, key, dedupe, delay. publish,
+pull, ack, nack and extend return what the commands print with --json, as an array if it
+can be several lines. send and reply return the id. An error has code and, if somebody
+else has the item, owner and until in its data.
 
 pull gives 1 item, or up to "limit", each with its payload. With "wait", it waits for
 so many seconds, and other calls go on. Items count as delivered after the answer was
 written. The command stops at the end of standard input, or at SIGTERM or SIGINT.
 
 WHO is the subscriber or sender of calls without "as". Without --as, that is
-TUNDISH_AS, or else your login name.`,
+TUNDISH_AS, the session of the agent that runs the program, or else your login name.`,
 		Example: `  echo '{"jsonrpc":"2.0","id":1,"method":"publish",
     "params":{"queue":"ci","payload":{"ok":false}}}' | tr -d '\n' | tundish rpc`,
 		Args: cli.Operands(),
@@ -39,7 +39,7 @@ TUNDISH_AS, or else your login name.`,
 					return err
 				}
 			}
-			return serve(cmd.Context(), env, netprogram.ServerDeps{Subscriber: cli.Person(as)}, "JSON-RPC requests, one a line", env.Net.ServeMethods)
+			return serve(cmd.Context(), env, netprogram.ServerDeps{Subscriber: as, Default: cli.Person("")}, "JSON-RPC requests, one a line", env.Net.ServeMethods)
 		},
 	}
 	cmd.Flags().StringVar(&as, "as", "", "the subscriber `WHO` of calls that name none")

@@ -2,8 +2,7 @@ package agentcmd
 
 import (
 	"context"
-	"errors"
-	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
@@ -12,11 +11,9 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/address"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/cli/inboxcmd"
-	"github.com/tundish-go/tundish/internal/notes"
-	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // Send is tundish send.
@@ -26,17 +23,22 @@ func Send(env *cli.Env) *cobra.Command {
 		Use:   "send WHO [TEXT] [--as ME] [--wait DURATION]",
 		Short: "Send a message to another agent and print its id",
 		Long: `Send a message to another agent and print its id. The agent reads who wrote it and
-how to answer. Without TEXT, or with -, the text is read from standard input.
+how to answer. Without TEXT, or with -, the text is read from standard input. Put TEXT
+in single quotes, so that the shell leaves backticks and $ alone.
 
-ME is the sender, who gets the answer. Without --as, that is TUNDISH_AS, or else
-your login name.
+WHO can be several names with commas between them, or @all for each other open session.
+All of them get the message or none does, and each id is printed on a line.
+
+ME is the sender, who gets the answer. Without --as, that is TUNDISH_AS, the session
+that runs the command, or else your login name.
 
 With --wait, the command waits for the answer and prints only that. If somebody else
 than WHO answers, standard error says who it was. If no answer comes in this time, it
-exits 1, and a later answer is delivered like other mail.`,
-		Example: `  tundish send reviewer "feat/x is ready" --as planner
+exits 1, and a later answer is delivered like other mail. If WHO is waiting for your
+answer, also through others, it exits 1 at once and names the message to answer first.`,
+		Example: `  tundish send reviewer,tester 'feat/x is ready' --as planner
   git diff | tundish send reviewer - --as planner
-  verdict=$(tundish send reviewer --wait 10m "may I merge feat/x?")`,
+  verdict=$(tundish send reviewer --wait 10m 'may I merge feat/x?')`,
 		Args: textOperands("WHO"),
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			request := app.Send{From: cli.Person(as), To: args[0]}
@@ -48,23 +50,24 @@ exits 1, and a later answer is delivered like other mail.`,
 					return &domain.Error{Code: domain.Invalid, Text: "--wait", Err: err}
 				}
 			}
-			for _, name := range []string{request.To, request.From} {
-				if _, err := inbox.Mailbox(name); err != nil {
-					return err
-				}
-			}
-			if request.Text, err = text(env, args[1:]); err != nil {
+			if _, err := inbox.Mailbox(request.From); err != nil {
 				return err
 			}
-			if request.Wait > 0 {
-				return sendAndWait(cmd.Context(), env, request, wait)
-			}
-			return env.WithInbox(cmd.Context(), func(in *app.Inbox) error {
-				sent, err := send(cmd.Context(), env, in, request)
+			return env.WithService(cmd.Context(), service.Command, func(s *service.Service) error {
+				if _, err := s.Readers(request); err != nil { // before somebody types the text
+					return err
+				}
+				if request.Text, err = text(env, args[1:]); err != nil {
+					return err
+				}
+				if request.Wait > 0 {
+					return ask(cmd.Context(), env, s, request, wait)
+				}
+				sent, err := s.Send(cmd.Context(), request)
 				if err != nil {
 					return err
 				}
-				return printSent(env, sent)
+				return printSent(env, sent...)
 			})
 		},
 	}
@@ -82,9 +85,9 @@ func Reply(env *cli.Env) *cobra.Command {
 		Long: `Answer the message with this ID and print the answer's id. The answer goes to the
 sender of the message. Without TEXT, or with -, it is read from standard input.
 
-ME is who answers. Without --as, that is TUNDISH_AS, or else the agent who got the
-message.`,
-		Example: `  tundish reply 17 "yes, merge it"
+ME is who answers. Without --as, that is TUNDISH_AS, the session that runs the command,
+or else the agent who got the message.`,
+		Example: `  tundish reply 17 'yes, merge it'
   tundish reply 17 - <review.md`,
 		Args: textOperands("ID"),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -93,17 +96,23 @@ message.`,
 			if err != nil {
 				return err
 			}
-			request := app.Reply{Message: id, From: as, Asks: func(who string) bool { return session.Asks(askers(env.Database), who) }}
+			request := app.Reply{Message: id, From: as}
 			if request.Text, err = text(env, args[1:]); err != nil {
 				return err
 			}
-			return inboxcmd.WithTagged(cmd.Context(), env, named, func(in *app.Inbox) error {
-				sent, err := in.Reply(cmd.Context(), request)
+			return env.WithService(cmd.Context(), service.Command, func(s *service.Service) error {
+				if err := env.RequireDatabase(cmd.Context()); err != nil {
+					return err
+				}
+				if err := named.Check(cmd.Context(), s.Inbox); err != nil {
+					return err
+				}
+				sent, err := s.Reply(cmd.Context(), request)
 				if err != nil {
 					return err
 				}
-				for _, line := range append(notes.OnReply(request.Message, sent), notes.OnOthersReply(request.Message, sent, env.Self(cmd, as))...) {
-					env.Note("%s", line)
+				if you := env.Self(cmd, as); you != "" && you != sent.From { // MSG-4
+					env.Note("message %d is to %s, and the answer went out as %[2]s, not as you (%s)", id, sent.From, you)
 				}
 				return printSent(env, sent)
 			})
@@ -134,71 +143,40 @@ func text(env *cli.Env, args []string) (string, error) {
 	return strings.TrimSuffix(strings.TrimSuffix(string(read), "\n"), "\r"), err
 }
 
-// send sends a message. It prints a note if nobody has ever read mail under that name
-// (MSG-6).
-func send(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Send) (app.Sent, error) {
-	sent, err := in.Send(ctx, request)
-	if err != nil || !sent.Unknown || awaited(env, sent.To) {
-		return sent, err
+func printSent(env *cli.Env, all ...service.Sent) error {
+	ids := make([]string, len(all))
+	for i, sent := range all {
+		ids[i] = strconv.FormatInt(sent.ID, 10)
+		env.Notes(sent.Notes)
+		env.Print("%d\n", sent.ID)
 	}
-	agents, _ := in.Agents(ctx) // without them the note names no other
-	for _, line := range notes.OnSend(sent, agents) {
-		env.Note("%s", line)
-	}
-	return sent, nil
+	return env.FlushStored("the message is sent as "+strings.Join(ids, ", "), "send")
 }
 
-// awaited reports whether a session waits for the agent's mail, which may be its first.
-func awaited(env *cli.Env, who string) bool {
-	woken, _ := env.Sessions().Agents(env.Clock.Now()) // without it nobody can be woken, as far as is known
-	return woken[who].Can
-}
-
-func printSent(env *cli.Env, sent app.Sent) error {
-	env.Print("%d\n", sent.ID)
-	return env.FlushStored(fmt.Sprintf("the message is sent as %d", sent.ID), "send")
-}
-
-// askers returns the folder that shows which agents have commands that wait for answers.
-// It is empty for a database on a server, because those commands may run on other
-// machines.
-func askers(database string) string {
-	if address.Is(database) {
-		return ""
-	}
-	return session.Folder(database)
-}
-
-// sendAndWait sends a question, waits for the answer and prints it (MSG-5).
-func sendAndWait(ctx context.Context, env *cli.Env, request app.Send, wait string) error {
-	late := &domain.Error{
+// ask sends a question, waits for the answer and prints it (MSG-5).
+func ask(ctx context.Context, env *cli.Env, s *service.Service, request app.Send, wait string) error {
+	ctx, cancel := context.WithDeadlineCause(ctx, env.Begun.Add(time.Duration(request.Wait)*time.Second), &domain.Error{
 		Code: domain.Deadline, Text: "no answer from " + request.To + " came within " + wait, Remedy: "it will be delivered like other mail",
-	}
-	ctx, cancel := context.WithDeadlineCause(ctx, env.Begun.Add(time.Duration(request.Wait)*time.Second), late)
-	defer cancel()
-	var question app.Sent
-	release := func() {}
-	defer func() { release() }()
-	err := inboxcmd.WaitLoop(ctx, env, func(in *app.Inbox, _ bool) (next inboxcmd.Step, err error) {
-		if question.ID == 0 {
-			release = session.Ask(askers(env.Database), request.From)
-			question, err = send(context.WithoutCancel(ctx), env, in, request)
-			return inboxcmd.Rest, err
-		}
-		if !env.Out.HasReader() { // such as when a host has killed the shell, but not this command
-			return inboxcmd.Done, &domain.Error{Code: domain.Output, Text: "nobody reads the answer any more", Remedy: late.Remedy}
-		}
-		from, err := in.TakeAnswer(context.WithoutCancel(ctx), question, env.Out, nil)
-		if from == "" {
-			return inboxcmd.Rest, err
-		}
-		if from != request.To {
-			env.Note("the answer is from %s, not from %s", from, request.To)
-		}
-		return inboxcmd.Done, err
 	})
-	if question.ID == 0 && errors.Is(err, late) {
-		return &domain.Error{Code: domain.Deadline, Text: "the message was not sent: the server did not answer within " + wait}
+	defer cancel()
+	if _, err := env.Exists(ctx); err != nil {
+		if ctx.Err() != nil {
+			return &domain.Error{Code: domain.Deadline, Text: "the message was not sent: the server did not answer within " + wait}
+		}
+		return err
+	}
+	question, err := s.Ask(context.WithoutCancel(ctx), request)
+	if err != nil {
+		return err
+	}
+	env.Notes(question.Notes)
+	from := request.To
+	err = s.Await(ctx, question, env.Out, func(who, text string) []byte {
+		from = who
+		return []byte(text + "\n")
+	})
+	if err == nil && from != request.To {
+		env.Note("the answer is from %s, not from %s", from, request.To)
 	}
 	return err
 }

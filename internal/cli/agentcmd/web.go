@@ -11,6 +11,7 @@ import (
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/cli/outboxcmd"
 	"github.com/tundish-go/tundish/internal/netprogram"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // Web is tundish web.
@@ -70,15 +71,12 @@ func serveWeb(ctx context.Context, env *cli.Env, deps netprogram.WebDeps) error 
 	}
 	ctx, stop := cli.UntilSignal(ctx)
 	defer stop()
-	return env.WithStore(context.WithoutCancel(ctx), path, env.Warn, func(store cli.Store) error {
-		if deps.Inbox, err = env.Inbox(store, settings); err != nil {
-			return err
-		}
-		if deps.Outbox, err = outboxcmd.Service(env, store, settings); err != nil {
+	return env.WithService(ctx, service.Server, func(s *service.Service) error {
+		if deps.Outbox, err = outboxcmd.Service(env, s.Store(), settings); err != nil {
 			return err
 		}
 		deps.Version, deps.Database, deps.Command = env.Version, cli.Label(path), env.CommandLine
-		deps.Local, deps.Askers, deps.Absent = env.Local(path), askers(path), env.Absent
+		deps.Service, deps.Home = s, env.Getenv("HOME")
 		deps.Now = func() time.Time {
 			if now := env.Clock.Now(); !now.IsZero() {
 				return now.Local()

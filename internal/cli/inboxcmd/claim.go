@@ -41,7 +41,7 @@ func (f *claimFlags) ids(cmd *cobra.Command, args []string) (ids []int64, err er
 // their tags.
 func WithTagged(ctx context.Context, env *cli.Env, named Tags, do func(*app.Inbox) error) error {
 	return env.WithExisting(ctx, func(in *app.Inbox) error {
-		if err := named.check(ctx, in); err != nil {
+		if err := named.Check(ctx, in); err != nil {
 			return err
 		}
 		return do(in)

@@ -11,6 +11,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // Follow is tundish follow.
@@ -39,7 +40,9 @@ nothing more and exits 1.`,
 			if env.JSON {
 				request.Form = func(plan inbox.Plan) ([]byte, error) { return pullForm(env, plan) }
 			}
-			return follow(cmd.Context(), env, request)
+			ctx, stop := cli.UntilSignal(cmd.Context())
+			defer stop()
+			return env.WithService(ctx, service.Command, func(s *service.Service) error { return follow(ctx, env, s, request) })
 		},
 	}
 	cmd.Flags().BoolVar(&flags.due, "due", false, "follow all subscriptions of the subscriber, each when it is due")
@@ -50,22 +53,20 @@ nothing more and exits 1.`,
 }
 
 // follow pulls whenever there is something, until a signal comes (WAIT-3).
-func follow(ctx context.Context, env *cli.Env, request app.Pull) error {
-	ctx, stop := cli.UntilSignal(ctx)
-	defer stop()
+func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.Pull) error {
 	told := map[string]bool{}
 	out := &slowOutput{file: env.Stdout}
-	err := WaitLoop(ctx, env, func(in *app.Inbox, reopened bool) (Step, error) {
+	err := s.Wait(ctx, func(_ context.Context, reopened bool) (app.Step, error) {
 		if reopened {
 			out.text = nil // it is from another database
 		}
 		for ctx.Err() == nil || out.text != nil {
 			if ready, err := out.ready(); err != nil {
-				return Rest, &domain.Error{Code: domain.Output, Text: "the output could not be written", Err: err}
+				return app.Rest, &domain.Error{Code: domain.Output, Text: "the output could not be written", Err: err}
 			} else if !ready {
-				return Soon, nil
+				return app.Soon, nil
 			}
-			pulled, err := in.Pull(context.WithoutCancel(ctx), request, out)
+			pulled, err := s.Inbox.Pull(context.WithoutCancel(ctx), request, out)
 			for _, skip := range pulled.Skipped {
 				if !told[skip.Subscription] {
 					told[skip.Subscription] = true
@@ -77,10 +78,10 @@ func follow(ctx context.Context, env *cli.Env, request app.Pull) error {
 				continue
 			}
 			if err != nil || pulled.Delivered == 0 {
-				return Rest, err
+				return app.Rest, err
 			}
 		}
-		return Rest, nil
+		return app.Rest, nil
 	})
 	if ctx.Err() != nil {
 		_, _ = out.ready() // to complete the last line, if the reader still reads

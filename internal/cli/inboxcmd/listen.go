@@ -5,11 +5,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/internal/netprogram"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // Listen is tundish listen.
@@ -44,12 +44,12 @@ forward. See "tundish docs how-to-webhooks".`,
 			}
 			ctx, stop := cli.UntilSignal(cmd.Context())
 			defer stop()
-			return env.WithInbox(cmd.Context(), func(in *app.Inbox) error {
-				deps.Publish = in.Publish
+			return env.WithService(cmd.Context(), service.Server, func(s *service.Service) error {
+				deps.Publish = s.Publish
 				deps.Ready = func(address string) {
 					greet(env, settings.Listen, "http://"+address)
 					for _, hook := range deps.Webhooks {
-						noteUnread(ctx, env, in, hook.Queue)
+						env.Notes(s.CheckQueue(ctx, hook.Queue))
 					}
 				}
 				return env.Net.Listen(ctx, deps)

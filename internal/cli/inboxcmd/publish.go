@@ -18,7 +18,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
-	"github.com/tundish-go/tundish/internal/notes"
+	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/stdio"
 )
 
@@ -58,19 +58,15 @@ it see it in dropped=.`,
 			if err != nil {
 				return err
 			}
-			return env.WithInbox(cmd.Context(), func(in *app.Inbox) error {
+			return env.WithService(cmd.Context(), service.Command, func(s *service.Service) error {
 				if flags.lines { // which may go on for days
-					if _, err := in.Now(cmd.Context()); err != nil {
+					if _, err := s.Inbox.Now(cmd.Context()); err != nil {
 						return err // a server that was never reached
 					}
-					noteUnread(cmd.Context(), env, in, message.Queue)
-					return publishLines(cmd.Context(), env, in, message)
+					env.Notes(s.CheckQueue(cmd.Context(), message.Queue))
+					return publishLines(cmd.Context(), env, s, message)
 				}
-				err := publishOne(cmd.Context(), env, in, message, args[1:])
-				if err == nil {
-					noteUnread(cmd.Context(), env, in, message.Queue)
-				}
-				return err
+				return publishOne(cmd.Context(), env, s, message, args[1:])
 			})
 		},
 	}
@@ -138,14 +134,14 @@ func (f publishFlags) message(env *cli.Env, cmd *cobra.Command, queue string) (a
 	return message, nil
 }
 
-func publishOne(ctx context.Context, env *cli.Env, in *app.Inbox, message app.Message, payload []string) (err error) {
+func publishOne(ctx context.Context, env *cli.Env, s *service.Service, message app.Message, payload []string) (err error) {
 	given := len(payload) == 1 && payload[0] != "-"
 	if given {
 		message.Payload = []byte(payload[0])
 	} else if message.Payload, err = readPayload(env); err != nil {
 		return err
 	}
-	published, err := in.Publish(ctx, message)
+	published, err := s.Publish(ctx, message)
 	if err != nil {
 		return withHint(err, payloadHint(message.Queue, string(message.Payload), given))
 	}
@@ -156,18 +152,8 @@ func publishOne(ctx context.Context, env *cli.Env, in *app.Inbox, message app.Me
 	if published.Duplicate {
 		env.Note("duplicate: %s was published to %s before, as item %d", dedupeFlag(message), message.Queue, published.ID)
 	}
+	env.Notes(published.Notes)
 	return env.FlushStored(fmt.Sprintf("the item is stored under id %d", published.ID), "publish")
-}
-
-// noteUnread prints a note if the name of the queue is probably mistyped (MSG-6).
-func noteUnread(ctx context.Context, env *cli.Env, in *app.Inbox, queue string) {
-	subscribed, err := in.SubscribedQueues(ctx)
-	if err != nil {
-		return
-	}
-	for _, line := range notes.OnUnread(queue, subscribed) {
-		env.Note("%s", line)
-	}
 }
 
 // dedupeFlag returns the flag that made a message a duplicate.

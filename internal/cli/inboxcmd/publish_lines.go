@@ -12,9 +12,9 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/address"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/stdio"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -47,7 +47,7 @@ type refusedLine struct {
 const maxPreamble = 5
 
 // publishLines publishes each line of standard input as an item (PUB-3).
-func publishLines(ctx context.Context, env *cli.Env, in *app.Inbox, message app.Message) error {
+func publishLines(ctx context.Context, env *cli.Env, s *service.Service, message app.Message) error {
 	env.NoteTyping("waiting for one JSON document a line from the terminal; end them with Ctrl-D")
 	defer env.ClearProgress()
 	source := &stdio.LineReader{File: env.Stdin, Most: app.MaxPayloadBytes}
@@ -59,14 +59,14 @@ func publishLines(ctx context.Context, env *cli.Env, in *app.Inbox, message app.
 		}
 		line, err := source.Next(until)
 		if err == nil {
-			err = addLine(ctx, env, in, message, &waiting, line, source.Number)
+			err = addLine(ctx, env, s, message, &waiting, line, source.Number)
 		}
 		ended, none := errors.Is(err, io.EOF), errors.Is(err, os.ErrDeadlineExceeded)
 		if err != nil && !ended && !none {
 			return waiting.partly(err)
 		}
 		if ended || none || waiting.full() {
-			if err := commitLines(ctx, env, in, message.Queue, &waiting); err != nil {
+			if err := commitLines(ctx, env, s, message.Queue, &waiting); err != nil {
 				return waiting.partly(err)
 			}
 		}
@@ -85,7 +85,7 @@ func (b *batch) full() bool { return len(b.drafts) >= batchLines || b.bytes >= b
 // addLine checks a line and adds it to the batch. If the line is wrong, addLine reports
 // it and leaves it out. It returns an error only if no line can be stored: if an
 // expression does not compile, or if the failure has nothing to do with the line.
-func addLine(ctx context.Context, env *cli.Env, in *app.Inbox, message app.Message, b *batch, line stdio.Line, number int64) error {
+func addLine(ctx context.Context, env *cli.Env, s *service.Service, message app.Message, b *batch, line stdio.Line, number int64) error {
 	if len(bytes.TrimSpace(line.Text)) == 0 && line.Size <= app.MaxPayloadBytes {
 		return nil
 	}
@@ -93,7 +93,7 @@ func addLine(ctx context.Context, env *cli.Env, in *app.Inbox, message app.Messa
 	err := tooLong("the line", line.Size)
 	if line.Size <= app.MaxPayloadBytes {
 		message.Payload = line.Text
-		draft, err = in.Prepare(ctx, message)
+		draft, err = s.Inbox.Prepare(ctx, message)
 	}
 	if err != nil {
 		return refuseLine(env, b, refusedLine{number, err}, line.Text)
@@ -144,11 +144,11 @@ func reportRefused(env *cli.Env, b *batch) {
 }
 
 // commitLines stores the batch and then prints the ids.
-func commitLines(ctx context.Context, env *cli.Env, in *app.Inbox, queue string, b *batch) error {
+func commitLines(ctx context.Context, env *cli.Env, s *service.Service, queue string, b *batch) error {
 	if len(b.drafts) == 0 {
 		return nil
 	}
-	done, err := publishAll(ctx, env, in, queue, b.drafts)
+	done, err := s.PublishAll(ctx, queue, b.drafts)
 	if err != nil {
 		outcome := "are not stored"
 		if errors.Is(err, storage.ErrUnknown) {
@@ -176,25 +176,6 @@ func commitLines(ctx context.Context, env *cli.Env, in *app.Inbox, queue string,
 	env.Progress("%d stored, %d refused", b.stored, b.refused)
 	b.drafts, b.bytes = b.drafts[:0], 0
 	return nil
-}
-
-// publishAll publishes drafts. If a server cannot be reached or only allows to read, it
-// tries again for as long as it is certain that nothing was stored (SRV-3).
-func publishAll(ctx context.Context, env *cli.Env, in *app.Inbox, queue string, drafts []app.Draft) ([]app.Published, error) {
-	for pause := 250 * time.Millisecond; ; pause = min(2*pause, 2*time.Second) {
-		done, err := in.PublishAll(ctx, queue, drafts)
-		if err == nil || !address.Is(env.Database) || !isAway(err) {
-			return done, err
-		}
-		if pause == 250*time.Millisecond {
-			noteAway(env, err)
-		}
-		select {
-		case <-ctx.Done():
-			return nil, err
-		case <-time.After(pause):
-		}
-	}
 }
 
 // partly adds to an error how many items were stored before.

@@ -10,7 +10,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
-	"github.com/tundish-go/tundish/internal/notes"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // times reads the flags for when an item is published and when it expires.
@@ -40,11 +40,10 @@ type scheduledJSON struct {
 }
 
 // printScheduled prints the number of a scheduled item (TIME-1).
-func printScheduled(env *cli.Env, message app.Message, published app.Published) error {
+func printScheduled(env *cli.Env, message app.Message, published service.Published) error {
 	number := published.Scheduled
-	remarks := notes.OnPublish(notes.Caller(env.CommandLine()), message, published, env.Clock.Now().Unix())
-	env.PrintResult(scheduledJSON{Scheduled: number, Duplicate: published.Duplicate, Notes: remarks}, "scheduled %d\n", number)
-	noteAll(env, remarks)
+	env.PrintResult(scheduledJSON{Scheduled: number, Duplicate: published.Duplicate, Notes: published.Notes}, "scheduled %d\n", number)
+	env.Notes(published.Notes)
 	if published.Duplicate {
 		env.Note("duplicate: %s was published to %s before, and is scheduled as number %d", dedupeFlag(message), message.Queue, number)
 	}

@@ -27,7 +27,7 @@ func Show(env *cli.Env) *cobra.Command {
 				return err
 			}
 			return env.WithInbox(cmd.Context(), func(in *app.Inbox) error {
-				if err := named.check(cmd.Context(), in); err != nil {
+				if err := named.Check(cmd.Context(), in); err != nil {
 					return err
 				}
 				item, err := in.Item(cmd.Context(), id)

@@ -8,6 +8,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // Status is tundish status.
@@ -18,9 +19,9 @@ func Status(env *cli.Env) *cobra.Command {
 		Short: "Show what needs you, the agents and the queues",
 		Long: `On a terminal, show the messages to you that you have neither answered nor acked, and
 what else needs somebody, such as dead letters and mail that nobody reads, then the
-agents and the queues. You are TUNDISH_AS, or else your login name. With --watch, show
-it again whenever something changes. With --all, also show each subscription and each
-lease.
+agents, their sessions and the queues. You are TUNDISH_AS, or else your login name.
+With --watch, show it again whenever something changes. With --all, also show each
+subscription and each lease.
 
 Through a pipe, and with --json, print a line for each subscriber of each subscription:
 its position, how many items come after it (before filtering), when it is due again,
@@ -35,27 +36,30 @@ items.`,
 		Example: "  tundish status\n  tundish status --watch\n  tundish status --all\n  tundish status --json",
 		Args:    cli.Operands(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if watch {
-				return watchStatus(cmd.Context(), env, all)
+			if watch && !env.Tabular() {
+				return cli.Usage("leave it out, or run tundish follow", "--watch needs a terminal, and does not go with --json")
 			}
-			return env.ReadInbox(cmd.Context(), func(in *app.Inbox) error {
+			return env.WithService(cmd.Context(), service.Command, func(s *service.Service) error {
+				if watch {
+					return watchStatus(cmd.Context(), env, s, all)
+				}
+				if err := env.NoteAbsent(cmd.Context()); err != nil {
+					return err
+				}
 				if env.Tabular() {
-					text, err := statusText(cmd.Context(), env, in, all)
+					text, err := statusText(cmd.Context(), env, s, all)
 					env.Print("%s", text)
 					return err
 				}
 				if all {
-					return printOverview(cmd.Context(), env, in)
+					return printOverview(cmd.Context(), env, s)
 				}
-				bindings, err := in.Status(cmd.Context())
-				if err != nil {
-					return err
-				}
+				bindings, err := s.Bindings(cmd.Context())
 				for _, b := range bindings {
 					printStatus(env, b)
 				}
 				noteBroken(env, bindings)
-				return nil
+				return err
 			})
 		},
 	})
@@ -65,11 +69,11 @@ items.`,
 	return cmd
 }
 
-func printStatus(env *cli.Env, b app.BindingStatus) {
+func printStatus(env *cli.Env, b service.Binding) {
 	env.PrintResult(b,
 		"%s\t%s\tqueue=%s\tcursor=%d\tunread=%d\tnext_at=%d\tdropped=%d\terrors=%d\tparked=%d\tlast_error=%s\n",
 		b.Subscription, b.Subscriber, domain.Escape(b.Queue), b.Cursor, b.Unread, b.NextAt,
-		b.Counts.Dropped, b.Counts.Errors, b.Counts.Parked, statusError(b))
+		b.Counts.Dropped, b.Counts.Errors, b.Counts.Parked, statusError(b.BindingStatus))
 }
 
 // statusError returns what is wrong with a subscription as JSON text, or "".
@@ -81,7 +85,7 @@ func statusError(b app.BindingStatus) string {
 }
 
 // noteBroken prints a note for each subscription whose rules cannot be used (PULL-10).
-func noteBroken(env *cli.Env, bindings []app.BindingStatus) {
+func noteBroken(env *cli.Env, bindings []service.Binding) {
 	named := ""
 	for _, b := range bindings {
 		if b.Broken != "" && b.Subscription != named {

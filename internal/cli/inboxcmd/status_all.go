@@ -6,11 +6,12 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // printOverview prints status --all (VIEW-9).
-func printOverview(ctx context.Context, env *cli.Env, in *app.Inbox) error {
-	all, g, err := overview(ctx, env, in)
+func printOverview(ctx context.Context, env *cli.Env, s *service.Service) error {
+	g, err := s.Status(ctx, person(env))
 	if err != nil {
 		return err
 	}
@@ -19,7 +20,7 @@ func printOverview(ctx context.Context, env *cli.Env, in *app.Inbox) error {
 		env.PrintResult(line, "need\t%s\t%s\n", domain.Escape(line.Text), domain.Escape(line.Command))
 	}
 	now := env.Clock.Now().Unix()
-	for _, sub := range all.Subscriptions {
+	for _, sub := range g.Overview.Subscriptions {
 		if env.JSON {
 			env.PrintJSON(overviewOf(sub, now))
 		} else {
@@ -29,7 +30,7 @@ func printOverview(ctx context.Context, env *cli.Env, in *app.Inbox) error {
 			env.Note("the rules of %s cannot be used: %s", sub.Subscription, sub.Broken)
 		}
 	}
-	for _, q := range all.Queues {
+	for _, q := range g.Overview.Queues {
 		env.PrintResult(queueOverview{"queue", q},
 			"queue\t%s\titems=%d\tscheduled=%d\tnext_at=%d\n", domain.Escape(q.Queue), q.Items, q.Scheduled, q.NextAt)
 	}

@@ -11,22 +11,20 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
-	"github.com/tundish-go/tundish/internal/glance"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // watchStatus shows the status on a terminal until a signal comes (SEE-1).
-func watchStatus(ctx context.Context, env *cli.Env, all bool) error {
-	if !env.Tabular() {
-		return cli.Usage("leave it out, or run tundish follow", "--watch needs a terminal, and does not go with --json")
-	}
+func watchStatus(ctx context.Context, env *cli.Env, s *service.Service, all bool) error {
 	ctx, stop := cli.UntilSignal(ctx)
 	defer stop()
 	shown := ""
-	err := WaitLoop(ctx, env, func(in *app.Inbox, _ bool) (Step, error) {
-		text, err := statusText(reading(ctx, env), env, in, all)
+	err := s.Wait(ctx, func(ctx context.Context, _ bool) (app.Step, error) {
+		text, err := statusText(ctx, env, s, all)
 		if err != nil || text == shown {
-			return Rest, err
+			return app.Rest, err
 		}
 		if env.Colours() {
 			env.Print("\x1b[H\x1b[2J") // from the top of an empty screen
@@ -35,44 +33,28 @@ func watchStatus(ctx context.Context, env *cli.Env, all bool) error {
 		}
 		env.Print("%s", text)
 		shown = text
-		return Rest, env.Flush()
+		return app.Rest, env.Flush()
 	})
 	return cli.ExitBySignal(err)
-}
-
-// overview reads the inbox, and finds what needs the person in this shell or somebody else.
-func overview(ctx context.Context, env *cli.Env, in *app.Inbox) (all app.Overview, g glance.Glance, err error) {
-	if all, err = in.Overview(ctx); err != nil {
-		return all, g, err
-	}
-	now := env.Clock.Now()
-	woken, err := env.Sessions().Agents(now)
-	if err != nil {
-		return all, g, err
-	}
-	g = glance.Of(all, woken)
-	letters, err := in.Unanswered(ctx, person(env))
-	g.Letters(letters, now)
-	return all, g, err
 }
 
 // person returns the name of who works in this shell (SEE-1).
 func person(env *cli.Env) string { return cli.Person(env.Getenv(agent.NameVariable)) }
 
 // statusText is the status for a person.
-func statusText(ctx context.Context, env *cli.Env, in *app.Inbox, whole bool) (string, error) {
-	all, g, err := overview(ctx, env, in)
+func statusText(ctx context.Context, env *cli.Env, s *service.Service, whole bool) (string, error) {
+	g, err := s.Status(ctx, person(env))
 	if err != nil {
 		return "", err
 	}
 	now := env.Clock.Now()
-	parts := []string{needsText(env, g.Needs), env.TableText(AgentTable(env, g.Agents, now)), env.TableText(queueTable(g.Queues, now.Unix()))}
+	parts := []string{needsText(env, g.Needs), AgentsText(env, g.Agents), env.TableText(queueTable(g.Queues, now.Unix()))}
 	if whole {
-		bindings, err := in.Status(ctx)
+		bindings, err := s.Inbox.Status(ctx)
 		if err != nil {
 			return "", err
 		}
-		parts = append(parts, env.TableText(subscriptionTable(bindings, now.Unix())), env.TableText(leaseTable(all.Subscriptions, now)))
+		parts = append(parts, env.TableText(subscriptionTable(bindings, now.Unix())), env.TableText(leaseTable(g.Overview.Subscriptions, now)))
 	}
 	text := ""
 	for _, part := range parts {
@@ -89,11 +71,11 @@ func statusText(ctx context.Context, env *cli.Env, in *app.Inbox, whole bool) (s
 
 // NoMail returns the text for a person who has neither agents nor queues yet.
 func NoMail(env *cli.Env) string {
-	return "There is no mail yet. To connect an agent: " + env.CommandLine("init", "claude-code", "--as", "fixer", "--queue", "ci") + "\n"
+	return "There is no mail yet. To connect an agent: " + env.CommandLine("init") + "\n"
 }
 
 // needsText lists each need with the command that helps.
-func needsText(env *cli.Env, needs []glance.Need) string {
+func needsText(env *cli.Env, needs []service.Need) string {
 	if len(needs) == 0 {
 		return ""
 	}
@@ -109,8 +91,23 @@ func needsText(env *cli.Env, needs []glance.Need) string {
 	return b.String()
 }
 
-// AgentTable lists agents for a person.
-func AgentTable(env *cli.Env, agents []glance.Agent, now time.Time) cli.Table {
+// AgentsText lists agents, and then their sessions, for a person (SES-8).
+func AgentsText(env *cli.Env, agents []service.Agent) string {
+	sessions := cli.Table{Head: []string{"SESSION", "STATE", "HOST", "BRANCH", "FOLDER"}, Whole: 2}
+	for _, a := range agents {
+		for _, s := range a.Wake.Sessions {
+			folder := humanize.Path(s.Folder, env.Getenv("HOME"))
+			sessions.Rows = append(sessions.Rows, []string{a.Name, string(s.State), s.Host, domain.Escape(s.Branch), domain.Escape(folder)})
+		}
+	}
+	text := env.TableText(agentTable(env, agents, env.Clock.Now()))
+	if len(sessions.Rows) > 0 {
+		text += "\n" + env.TableText(sessions)
+	}
+	return text
+}
+
+func agentTable(env *cli.Env, agents []service.Agent, now time.Time) cli.Table {
 	t := cli.Table{Head: []string{"AGENT", "UNREAD", "OLDEST", "LEASED", "LAST MAIL", "LISTENING", "WOKEN TODAY"}, Whole: 1}
 	you := person(env)
 	for _, a := range agents {
@@ -127,7 +124,7 @@ func AgentTable(env *cli.Env, agents []glance.Agent, now time.Time) cli.Table {
 }
 
 // listening says when an agent reads new mail, or where a person does.
-func listening(a glance.Agent, you string) string {
+func listening(a service.Agent, you string) string {
 	switch {
 	case a.Wake.Can:
 		return "yes"
@@ -135,11 +132,13 @@ func listening(a glance.Agent, you string) string {
 		return "web page"
 	case a.Name == you:
 		return "you"
+	case len(a.Wake.Sessions) > 0 && a.Wake.Sessions[0].State == session.Closed:
+		return "closed"
 	}
 	return "next prompt"
 }
 
-func queueTable(queues []glance.Queue, now int64) cli.Table {
+func queueTable(queues []service.Queue, now int64) cli.Table {
 	t := cli.Table{Head: []string{"QUEUE", "ITEMS", "SCHEDULED", "READ BY"}}
 	for _, q := range queues {
 		scheduled := ""

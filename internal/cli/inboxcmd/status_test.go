@@ -7,6 +7,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // printed is what do prints on standard output.
@@ -59,7 +60,7 @@ func TestCMD1_StatusLine(t *testing.T) {
 			}
 			if got := printed(t, func(env *cli.Env) {
 				env.JSON = asJSON
-				printStatus(env, test.status)
+				printStatus(env, service.Binding{BindingStatus: test.status})
 			}); got != want+"\n" {
 				t.Errorf("got  %s\nwant %s", got, want)
 			}

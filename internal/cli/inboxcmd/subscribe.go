@@ -13,7 +13,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
-	"github.com/tundish-go/tundish/internal/notes"
+	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/ports"
 )
 
@@ -84,26 +84,25 @@ func (f *subscribeFlags) run(cmd *cobra.Command, env *cli.Env, args []string) er
 		printSubscribe(env, place.name, f.as, cmd.Flags())
 		return nil
 	}
-	return env.WithInbox(cmd.Context(), func(in *app.Inbox) error {
-		name, err := place.freeName(cmd.Context(), in)
+	return env.WithService(cmd.Context(), service.Command, func(s *service.Service) error {
+		name, err := place.freeName(cmd.Context(), s.Inbox)
 		if err != nil {
 			return err
 		}
 		request := app.Subscribe{Name: name, Subscriber: f.as, Rules: rules}
-		done, err := in.Subscribe(cmd.Context(), request)
+		done, err := s.Subscribe(cmd.Context(), request)
 		if err != nil {
 			return f.naming(err)
 		}
-		remarks := notes.OnSubscribe(notes.Caller(env.CommandLine()), request, done)
 		if env.JSON {
-			env.PrintJSON(subscribedOf(request, done, remarks))
+			env.PrintJSON(subscribedOf(request, done.Subscribed, done.Notes))
 		} else {
-			PrintSubscribed(env, name, f.as, done)
+			PrintSubscribed(env, name, f.as, done.Subscribed)
 			if !cmd.Flags().Changed("recipe") || !cli.IsTerminal(env.Stdout) { // the rules of a recipe fill a screen
 				env.Print("rules: %s\n", done.Rules.JSON())
 			}
 		}
-		noteAll(env, remarks)
+		env.Notes(done.Notes)
 		return nil
 	})
 }
@@ -263,12 +262,5 @@ func subscribedOf(request app.Subscribe, done app.Subscribed, remarks []string) 
 	return subscribedJSON{
 		request.Name, request.Subscriber, done.Created, done.Replaced, done.MovedFrom, done.Bound,
 		json.RawMessage(done.Rules.JSON()), done.SharedWith, done.Lost, remarks,
-	}
-}
-
-// noteAll writes each remark as a note.
-func noteAll(env *cli.Env, remarks []string) {
-	for _, line := range remarks {
-		env.Note("%s", line)
 	}
 }

@@ -38,7 +38,7 @@ func parseTag(text string) (tag, error) {
 // Tags are the tags in the arguments of a call.
 type Tags []tag
 
-// ID parses an argument that names an item, and keeps its tag for check.
+// ID parses an argument that names an item, and keeps its tag for Check.
 func (t *Tags) ID(text string) (int64, error) {
 	named, err := parseTag(text)
 	if err == nil && named.queue != "" {
@@ -60,9 +60,9 @@ func (t *Tags) IDs(args []string) ([]int64, error) {
 	return ids, nil
 }
 
-// check returns an error if the item of a tag is in another queue. Then the tag is from
+// Check returns an error if the item of a tag is in another queue. Then the tag is from
 // another database, or mistyped. The command itself reports items that do not exist.
-func (t *Tags) check(ctx context.Context, in *app.Inbox) error {
+func (t *Tags) Check(ctx context.Context, in *app.Inbox) error {
 	for _, named := range *t {
 		item, err := in.Item(ctx, named.item)
 		switch {

@@ -8,6 +8,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // Wait is tundish wait.
@@ -40,7 +41,7 @@ for it. A subscription that does not exist in the database is an error.`,
 				ctx, cancel = context.WithDeadlineCause(ctx, env.Begun.Add(given), late)
 				defer cancel()
 			}
-			return wait(ctx, env, request)
+			return env.WithService(ctx, service.Command, func(s *service.Service) error { return wait(ctx, env, s, request) })
 		},
 	})
 	cmd.Flags().BoolVar(&flags.due, "due", false, "wait for any subscription of the subscriber that is due")
@@ -52,17 +53,17 @@ for it. A subscription that does not exist in the database is an error.`,
 }
 
 // wait waits until a pull would deliver something (WAIT-1).
-func wait(ctx context.Context, env *cli.Env, request app.Pull) error {
+func wait(ctx context.Context, env *cli.Env, s *service.Service, request app.Pull) error {
 	var out *app.Watcher
 	told := map[string]bool{}
 	result := waitJSON{Subscription: request.Subscription, Subscriber: request.Subscriber}
-	err := WaitLoop(ctx, env, func(in *app.Inbox, reopened bool) (next Step, err error) {
+	err := s.Wait(ctx, func(ctx context.Context, reopened bool) (next app.Step, err error) {
 		if reopened {
-			if out, err = in.Watch(request); err != nil {
-				return Rest, err
+			if out, err = s.Inbox.Watch(request); err != nil {
+				return app.Rest, err
 			}
 		}
-		pending, err := out.Look(reading(ctx, env))
+		pending, err := out.Look(ctx)
 		for _, skip := range pending.Skipped {
 			if !told[skip.Subscription] {
 				told[skip.Subscription] = true
@@ -72,13 +73,13 @@ func wait(ctx context.Context, env *cli.Env, request app.Pull) error {
 		result.Items = pending.Items
 		switch {
 		case err != nil:
-			return Rest, err
+			return app.Rest, err
 		case pending.Items > 0:
-			return Done, nil
+			return app.Done, nil
 		case pending.Partial:
-			return Soon, nil
+			return app.Soon, nil
 		}
-		return Rest, nil
+		return app.Rest, nil
 	})
 	result.Deliverable = err == nil
 	if env.JSON && (err == nil || domain.CodeOf(err) == domain.Deadline) {

@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -52,9 +53,16 @@ func served(t *testing.T, server cli.Server) (env *cli.Env, stderr string) {
 		t.Fatal(err)
 	}
 	return cli.NewEnv(cli.Program{
-		Stderr: file, Expressions: func() ports.Expressions { return jq.New() }, Payloads: func() ports.Payloads { return payload.New() },
+		Stderr: file, Getenv: func(string) string { return dir },
+		Expressions: func() ports.Expressions { return jq.New() }, Payloads: func() ports.Payloads { return payload.New() },
 		Driver: cli.Driver{Server: func(string) (cli.Server, error) { return server, nil }},
 	}).WithFlags([]string{"--config", filepath.Join(dir, "c.yml")}), file.Name()
+}
+
+func waitAs(ctx context.Context, env *cli.Env, mode service.Mode, look func(*service.Service) (app.Step, error)) error {
+	return env.WithService(ctx, mode, func(s *service.Service) error {
+		return s.Wait(ctx, func(context.Context, bool) (app.Step, error) { return look(s) })
+	})
 }
 
 // vanishing is a server that is lost during each commit.
@@ -70,15 +78,15 @@ func (vanishing) Update(context.Context, func(storage.Writer) error) error {
 func TestSRV3_Unknown(t *testing.T) {
 	env, _ := served(t, vanishing{&ailing{staying: staying{memory.New().Open()}}})
 	ctx, cancel := context.WithCancel(t.Context())
-	err := WaitLoop(ctx, env, func(in *app.Inbox, _ bool) (Step, error) {
+	err := waitAs(ctx, env, service.Command, func(s *service.Service) (app.Step, error) {
 		message := app.Message{Queue: "q", Payload: []byte("1")}
-		draft, err := in.Prepare(ctx, message)
+		draft, err := s.Inbox.Prepare(ctx, message)
 		if err != nil {
-			return Done, err
+			return app.Done, err
 		}
-		err = commitLines(ctx, env, in, "q", &batch{drafts: []app.Draft{draft}, first: 3, last: 3})
+		err = commitLines(ctx, env, s, "q", &batch{drafts: []app.Draft{draft}, first: 3, last: 3})
 		cancel()
-		return Done, err
+		return app.Rest, err
 	})
 	if !errors.Is(err, storage.ErrUnknown) || !strings.Contains(err.Error(), "lines 3 to 3 may be stored") {
 		t.Errorf("the error is %v", err)
@@ -92,25 +100,26 @@ func TestSRV3_WaitingForTheServer(t *testing.T) {
 	answer := func(code domain.Code) error { return &domain.Error{Code: code, Text: "ailing"} }
 	away := []error{answer(domain.IO), answer(domain.ReadOnly), answer(domain.Deadline), answer(domain.Busy)}
 	for name, test := range map[string]struct {
-		loop    func(context.Context, *cli.Env, func(*app.Inbox, bool) (Step, error)) error
+		mode    service.Mode
 		answers []error
 		want    domain.Code // of the error; Internal for none
 	}{
-		"wait":                 {WaitLoop, append([]error{nil}, away...), domain.Internal},
-		"wait, never reached":  {WaitLoop, away, domain.IO},
-		"wait, without rights": {WaitLoop, []error{nil, answer(domain.Denied)}, domain.Denied},
-		"wake":                 {runWakeLoop, append([]error{answer(domain.IO)}, away...), domain.Internal},
+		"wait":                 {service.Command, append([]error{nil}, away...), domain.Internal},
+		"wait, never reached":  {service.Command, away, domain.IO},
+		"wait, without rights": {service.Command, []error{nil, answer(domain.Denied)}, domain.Denied},
+		"call":                 {service.Server, append([]error{nil}, away...), domain.Internal},
+		"wake":                 {service.Waker, append([]error{answer(domain.IO)}, away...), domain.Internal},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			env, stderr := served(t, &ailing{staying: staying{memory.New().Open()}, answers: test.answers})
 			looks := 0
-			err := test.loop(t.Context(), env, func(in *app.Inbox, _ bool) (Step, error) {
+			err := waitAs(t.Context(), env, test.mode, func(s *service.Service) (app.Step, error) {
 				looks++
-				if _, err := in.Queues(t.Context()); err != nil || looks == 1 {
-					return Rest, err
+				if _, err := s.Inbox.Queues(t.Context()); err != nil || looks == 1 {
+					return app.Rest, err
 				}
-				return Done, nil
+				return app.Done, nil
 			})
 			if (err != nil) != (test.want != domain.Internal) || domain.CodeOf(err) != test.want {
 				t.Errorf("after %d looks the error is %v", looks, err)

@@ -1,13 +1,10 @@
-// Package humanize formats durations, times, counts and texts for people.
+// Package humanize formats durations, times, counts and paths for people.
 package humanize
 
 import (
 	"fmt"
 	"strings"
 	"time"
-
-	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/domain/inbox"
 )
 
 // Span spells a number of seconds as people say it, such as 9 minutes. It rounds down.
@@ -66,12 +63,10 @@ func Clock(at int64, now time.Time) string {
 	return when.Format("Jan 2 2006 15:04")
 }
 
-// Line returns a text as one line of at most size bytes and an ellipsis, without hidden
-// characters.
-func Line(text string, size int) string {
-	text = strings.Join(strings.Fields(inbox.Strip(text)), " ")
-	if len(text) <= size {
-		return text
+// Path abbreviates the home folder in a path as ~.
+func Path(path, home string) string {
+	if rest, ok := strings.CutPrefix(path, home+"/"); ok && home != "" {
+		return "~/" + rest
 	}
-	return domain.Truncate(text, size) + "…"
+	return path
 }

@@ -1,9 +1,8 @@
-// Package glance picks from the state of an inbox what a person wants to see first. The
-// command line prints it, and a web page can show the same.
-package glance
+package service
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 
@@ -13,11 +12,12 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// Glance is the state of an inbox in the order in which it matters.
-type Glance struct {
-	Needs  []Need // what needs somebody, the most urgent first
-	Agents []Agent
-	Queues []Queue // by name, without mailboxes, which belong to their agents
+// Status is the state of an inbox in the order in which it matters.
+type Status struct {
+	Overview app.Overview
+	Needs    []Need // what needs somebody, the most urgent first
+	Agents   []Agent
+	Queues   []Queue // by name, without mailboxes, which belong to their agents
 }
 
 // Need is something that does not get better by itself.
@@ -38,12 +38,6 @@ const (
 	OutboxNeed = "outbox"
 )
 
-// Agent is an agent and how mail wakes it.
-type Agent struct {
-	app.Agent
-	Wake session.Agent
-}
-
 // Queue is a queue and the subscribers that read it.
 type Queue struct {
 	app.QueueStatus
@@ -57,10 +51,28 @@ const lateAfter = 3600
 // look.
 func Late(lag app.Lag) bool { return lag.Unread > 0 && lag.Age >= lateAfter }
 
-// Of arranges what a snapshot says. woken has the agents whose sessions mail wakes. Texts
+// Status reads the inbox and finds what needs somebody. The messages to person come first,
+// unless that is empty (SEE-1).
+func (s *Service) Status(ctx context.Context, person string) (Status, error) {
+	all, err := s.Inbox.Overview(ctx)
+	if err != nil {
+		return Status{}, err
+	}
+	now := s.o.Now().Local()
+	present, err := s.Sessions.Agents(now)
+	status := StatusOf(all, present)
+	if err != nil || person == "" {
+		return status, err
+	}
+	letters, err := s.Inbox.Unanswered(ctx, person)
+	status.letters(letters, now)
+	return status, err
+}
+
+// StatusOf arranges what a snapshot says. woken has the agents whose sessions mail wakes. Texts
 // are not escaped.
-func Of(all app.Overview, woken map[string]session.Agent) Glance {
-	var g Glance
+func StatusOf(all app.Overview, woken map[string]session.Agent) Status {
+	g := Status{Overview: all, Agents: join(all.Agents, woken)}
 	for _, sub := range all.Subscriptions {
 		g.deadLetters(sub)
 	}
@@ -70,9 +82,8 @@ func Of(all app.Overview, woken map[string]session.Agent) Glance {
 	for _, sub := range all.Subscriptions {
 		g.unread(sub)
 	}
-	for _, a := range all.Agents {
-		g.Agents = append(g.Agents, Agent{a, woken[a.Name]})
-		if woken[a.Name].Tired {
+	for _, a := range g.Agents {
+		if a.Wake.Tired {
 			g.need([]string{"agents"}, "mail has woken %s %d times in an hour; further mail waits for its next turn", a.Name, inbox.MaxWakes)
 			g.last().Agent = a.Name
 		}
@@ -93,15 +104,15 @@ func Of(all app.Overview, woken map[string]session.Agent) Glance {
 	return g
 }
 
-func (g *Glance) need(do []string, format string, args ...any) {
+func (g *Status) need(do []string, format string, args ...any) {
 	g.Needs = append(g.Needs, Need{Text: fmt.Sprintf(format, args...), Do: do})
 }
 
 // last returns the last need, to say what it is about.
-func (g *Glance) last() *Need { return &g.Needs[len(g.Needs)-1] }
+func (g *Status) last() *Need { return &g.Needs[len(g.Needs)-1] }
 
 // deadLetters adds the items on which every attempt failed.
-func (g *Glance) deadLetters(sub app.SubscriptionStatus) {
+func (g *Status) deadLetters(sub app.SubscriptionStatus) {
 	if sub.Parked > 0 {
 		g.need([]string{"list", sub.Queue, "--parked", "--subscription", sub.Subscription},
 			"%s of %s failed on every attempt", humanize.Count(sub.Parked, "item"), sub.Subscription)
@@ -110,7 +121,7 @@ func (g *Glance) deadLetters(sub app.SubscriptionStatus) {
 }
 
 // fault adds rules that fail.
-func (g *Glance) fault(sub app.SubscriptionStatus) {
+func (g *Status) fault(sub app.SubscriptionStatus) {
 	fault := sub.Broken
 	for _, lag := range sub.Subscribers {
 		fault = cmp.Or(fault, lag.LastError)
@@ -122,7 +133,7 @@ func (g *Glance) fault(sub app.SubscriptionStatus) {
 }
 
 // unread adds subscribers that have not read their mail for long.
-func (g *Glance) unread(sub app.SubscriptionStatus) {
+func (g *Status) unread(sub app.SubscriptionStatus) {
 	for _, lag := range sub.Subscribers {
 		who := lag.Subscriber
 		if sub.Share == inbox.One {
@@ -149,7 +160,7 @@ func itemsOf(sub app.SubscriptionStatus, n int64) string {
 }
 
 // queue adds a queue, and says so if nobody reads it.
-func (g *Glance) queue(q app.QueueStatus, readers []string) {
+func (g *Status) queue(q app.QueueStatus, readers []string) {
 	if inbox.MailboxOwner(q.Queue) != "" {
 		return
 	}

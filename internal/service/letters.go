@@ -1,11 +1,13 @@
-package glance
+package service
 
 import (
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
@@ -16,9 +18,9 @@ const (
 	maxLetterBytes = 160
 )
 
-// Letters puts the messages to a person before the other needs, the newest first. letters has
+// letters puts the messages to a person before the other needs, the newest first. letters has
 // those that wait for an answer, the oldest first. Now is in the person's time zone (SEE-1).
-func (g *Glance) Letters(letters []app.Letter, now time.Time) {
+func (g *Status) letters(letters []app.Letter, now time.Time) {
 	if len(letters) == 0 {
 		return
 	}
@@ -32,8 +34,18 @@ func (g *Glance) Letters(letters []app.Letter, now time.Time) {
 			break
 		}
 		id := strconv.FormatInt(l.ID, 10)
-		g.need([]string{"reply", id, "…"}, "%s wrote to %s (%s): %s", l.From, to, humanize.Clock(l.At, now), humanize.Line(l.Text, maxLetterBytes))
+		g.need([]string{"reply", id, "…"}, "%s wrote to %s (%s): %s", l.From, to, humanize.Clock(l.At, now), Line(l.Text, maxLetterBytes))
 		g.last().Or = []string{"ack", id}
 	}
 	g.Needs = append(g.Needs, rest...)
+}
+
+// Line returns a text as one line of at most size bytes and an ellipsis, without hidden
+// characters.
+func Line(text string, size int) string {
+	text = strings.Join(strings.Fields(inbox.Strip(text)), " ")
+	if len(text) <= size {
+		return text
+	}
+	return domain.Truncate(text, size) + "…"
 }

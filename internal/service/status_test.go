@@ -1,14 +1,12 @@
-package glance
+package service
 
 import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/session"
 )
 
@@ -32,7 +30,7 @@ func TestSEE1_Needs(t *testing.T) {
 		Stopped: 1,
 	}
 	all.Agents = []app.Agent{{Name: "fixer"}, {Name: "planner"}}
-	g := Of(all, map[string]session.Agent{"fixer": {Can: true, Today: 70, Tired: true}})
+	g := StatusOf(all, map[string]session.Agent{"fixer": {Can: true, Today: 70, Tired: true}})
 	var needs []string
 	for _, n := range g.Needs {
 		needs = append(needs, n.Text+" > "+strings.Join(n.Do, " "))
@@ -56,20 +54,5 @@ func TestSEE1_Needs(t *testing.T) {
 	}
 	if readers != "ci=fixer,idle,new events= jobs=w1,w2 later= " {
 		t.Error(readers)
-	}
-}
-
-// Rules: SEE-2.1
-func TestSEE2_Times(t *testing.T) {
-	now := time.Date(2026, 12, 17, 10, 43, 0, 0, time.FixedZone("here", 3600))
-	for seconds, want := range map[int64][2]string{
-		0: {"now", "10:43"}, 1: {"in 1 second", "10:43"}, 119: {"in 119 seconds", "10:44"}, 9 * 60: {"in 9 minutes", "10:52"},
-		-7199: {"119 minutes ago", "08:43"}, 47 * 3600: {"in 47 hours", "Dec 19 09:43"}, -90 * 86400: {"90 days ago", "Sep 18 10:43"},
-		20 * 86400: {"in 20 days", "Jan 6 2027 10:43"},
-	} {
-		at := now.Unix() + seconds
-		if got := [2]string{humanize.Distance(at, now.Unix()), humanize.Clock(at, now)}; got != want {
-			t.Errorf("%d seconds: %q, want %q", seconds, got, want)
-		}
 	}
 }

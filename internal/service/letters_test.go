@@ -1,4 +1,4 @@
-package glance
+package service
 
 import (
 	"fmt"
@@ -10,7 +10,6 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
 // The newest messages come first, then the number of the others, then what else needs somebody.
@@ -19,14 +18,14 @@ import (
 func TestSEE1_Letters(t *testing.T) {
 	now := time.Date(2026, 12, 17, 10, 43, 0, 0, time.UTC)
 	late := []app.Lag{{Subscriber: "ann", Unread: 7, Age: 7200}}
-	g := Of(app.Overview{Subscriptions: []app.SubscriptionStatus{
+	g := StatusOf(app.Overview{Subscriptions: []app.SubscriptionStatus{
 		{Subscription: "builds", Queue: "ci", Subscribers: late}, {Subscription: "mail:ann", Queue: "mail:ann", Subscribers: late},
 	}}, nil)
 	var letters []app.Letter
 	for id := range int64(7) {
 		letters = append(letters, app.Letter{ID: id + 1, To: "ann", At: now.Unix() - 60, Message: inbox.Message{From: "fixer", Text: fmt.Sprint("a\n\x1bb ", id+1)}})
 	}
-	g.Letters(letters, now)
+	g.letters(letters, now)
 	var got []string
 	for _, n := range g.Needs {
 		got = append(got, n.Text+" > "+strings.Join(n.Do, " "))
@@ -39,7 +38,7 @@ func TestSEE1_Letters(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}
-	if line := humanize.Line(strings.Repeat("é", 100), 99); !utf8.ValidString(line) || len(line) != 98+len("…") {
+	if line := Line(strings.Repeat("é", 100), 99); !utf8.ValidString(line) || len(line) != 98+len("…") {
 		t.Errorf("%q", line)
 	}
 }

@@ -1,4 +1,4 @@
-package notes
+package service
 
 import (
 	"slices"
@@ -8,7 +8,7 @@ import (
 )
 
 // Rules: MSG-6.2
-func TestMSG6_OnSend(t *testing.T) {
+func TestMSG6_unknownNote(t *testing.T) {
 	agents := []app.Agent{{Name: "planner"}, {Name: "reviewer"}, {Name: "reviwer", Unknown: true}}
 	for _, tt := range []struct {
 		sent   app.Sent
@@ -20,14 +20,14 @@ func TestMSG6_OnSend(t *testing.T) {
 		{app.Sent{To: "nobody-like-this", Unknown: true}, agents, []string{"nobody has read mail as nobody-like-this yet; the message waits"}},
 		{app.Sent{To: "reviwer", Unknown: true}, agents[2:], []string{"nobody has read mail as reviwer yet; the message waits"}},
 	} {
-		if got := OnSend(tt.sent, tt.agents); !slices.Equal(got, tt.want) {
+		if got := unknownNote(tt.sent, tt.agents); !slices.Equal(got, tt.want) {
 			t.Errorf("%+v: %q", tt.sent, got)
 		}
 	}
 }
 
 // Rules: MSG-6.3
-func TestMSG6_OnUnread(t *testing.T) {
+func TestMSG6_mistypedNote(t *testing.T) {
 	subscribed := []string{"builds", "ci", "github", "mail:reviewer"}
 	for queue, want := range map[string]string{
 		"builds": "", "build": "builds", "Builds": "builds", "bulids": "builds", "CI": "ci", "cd": "", "gitlab": "", "githug": "github",
@@ -37,7 +37,7 @@ func TestMSG6_OnUnread(t *testing.T) {
 		if want != "" {
 			lines = []string{"no subscription reads the queue " + queue + ", but one reads " + want}
 		}
-		if got := OnUnread(queue, slices.Clone(subscribed)); !slices.Equal(got, lines) {
+		if got := mistypedNote(queue, slices.Clone(subscribed)); !slices.Equal(got, lines) {
 			t.Errorf("%s: %q", queue, got)
 		}
 	}

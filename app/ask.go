@@ -1,0 +1,53 @@
+package app
+
+import (
+	"bytes"
+	"context"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// maxQuestions is among how many of a mailbox's newest messages Ask looks for questions.
+const maxQuestions = 1000
+
+// Ask is Send with Wait, unless the reader waits for the sender already. Then ring has the
+// questions as [inbox.Ring] returns them, and the message is stored as ordinary mail. Of
+// several calls at the same time, only the one that closes a ring finds it (SES-13).
+//
+// waits reports whether a command of an agent may still wait for another one. It is called
+// under the write lock and must not block. Nil means that each waits for its whole time.
+func (in *Inbox) Ask(ctx context.Context, s Send, waits func(from, to string) bool) (sent Sent, ring []inbox.Question, err error) {
+	sent, err = in.post(ctx, s.To, nil, inbox.Message{From: s.From, Text: s.Text}, func(tx storage.Writer, m *inbox.Message, now int64) (err error) {
+		ring, err = inbox.Ring(s.From, s.To, func(to string) ([]inbox.Question, error) { return openQuestions(tx, to, now, waits) })
+		if ring == nil {
+			m.Until = s.until(now)
+		}
+		return err
+	})
+	return sent, ring, err
+}
+
+// openQuestions returns the messages to an agent whose senders wait, the newest first.
+func openQuestions(r storage.Reader, to string, now int64, waits func(from, to string) bool) (open []inbox.Question, err error) {
+	box, err := inbox.Mailbox(to)
+	if err != nil {
+		return nil, err
+	}
+	err = r.Scan(storage.Scan{Queue: box, Descending: true, Limit: maxQuestions}, func(item inbox.Item) (bool, error) {
+		if !bytes.Contains(item.Payload, []byte(`"until"`)) { // much cheaper than parsing
+			return true, nil
+		}
+		m, ok := inbox.ParseMessage(box, item.Payload)
+		if !ok || m.Until <= now || waits != nil && !waits(m.From, to) {
+			return true, nil
+		}
+		back, _ := inbox.Mailbox(m.From) // which ParseMessage has checked
+		done, err := hasAnswer(r, back, inbox.ConversationKey(item), item.ID)
+		if !done {
+			open = append(open, inbox.Question{ID: item.ID, From: m.From, To: to, Text: m.Text})
+		}
+		return true, err
+	})
+	return open, err
+}

@@ -1,0 +1,52 @@
+package app
+
+import (
+	"context"
+	"time"
+
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// Step says how [Inbox.Wait] goes on after a look.
+type Step uint8
+
+// The values of Step.
+const (
+	Rest Step = iota // look again when something may have changed
+	Soon             // look again in a moment
+	Done             // stop waiting
+)
+
+// Wait calls look at once, and again whenever the database may have changed, until look
+// returns Done or an error. If ctx ends first, the error is its cause. No lock is held
+// between two looks. A store that is not [storage.Watched] is polled five times a second.
+func (in *Inbox) Wait(ctx context.Context, look func() (Step, error)) error {
+	step, err := look()
+	if err != nil || step == Done {
+		return err
+	}
+	var changes storage.Watch = polling{}
+	if watched, ok := in.store.(storage.Watched); ok {
+		changes = watched.Watch()
+	}
+	defer func() { _ = changes.Close() }()
+	for err == nil && step != Done {
+		if err = changes.Next(ctx, step == Soon); err == nil {
+			step, err = look()
+		}
+	}
+	return err
+}
+
+type polling struct{}
+
+func (polling) Close() error { return nil }
+
+func (polling) Next(ctx context.Context, _ bool) error {
+	select {
+	case <-ctx.Done():
+		return context.Cause(ctx)
+	case <-time.After(200 * time.Millisecond):
+		return nil
+	}
+}

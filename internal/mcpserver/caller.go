@@ -1,0 +1,46 @@
+package mcpserver
+
+import (
+	"context"
+	"slices"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/session"
+)
+
+// caller returns for whom a call is. The session is looked up each time, because a server
+// can start before its session has a name, and can serve several (MCP-2, SES-5).
+func (s *server) caller(ctx context.Context, as string) (session.Caller, error) {
+	named := func(name string) session.Caller { return session.Caller{Name: name, Sender: name} }
+	if as != "" && (s.open || s.deps.Subscriber == "" && s.deps.Host == "") {
+		return named(as), inbox.CheckSubscriber(as)
+	}
+	own := named(s.deps.Subscriber)
+	if own.Sender == "" {
+		own = s.deps.Caller(callFrom(ctx).session)
+	}
+	if own.Sender == "" {
+		own = named(s.deps.Default)
+	}
+	switch {
+	case own.Sender == "" && s.deps.Host != "":
+		return own, invalid("run tundish doctor", "the call comes from no known session of %s", s.deps.Host)
+	case own.Sender == "":
+		return own, invalid("say in as for which subscriber the call is", "as is missing")
+	case slices.Contains(own.Also, as):
+		return named(as), nil
+	case as != "" && as != own.Sender:
+		return own, invalid("leave as out", "this server serves the subscriber %s only, and the call is for %q", own.Sender, domain.Shorten(as))
+	}
+	return own, nil
+}
+
+// reader is caller for a call that reads mail, which not every run does (SES-6).
+func (s *server) reader(ctx context.Context, as string) (session.Caller, error) {
+	who, err := s.caller(ctx, as)
+	if err == nil && who.Name == "" {
+		err = invalid("start it with a role in TUNDISH_AS", "this run of %s has no name, so it gets no mail", who.Host)
+	}
+	return who, err
+}

@@ -1,0 +1,67 @@
+package mcpserver
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"time"
+
+	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
+)
+
+// maxAnswerWait bounds how long a call waits, in seconds.
+const maxAnswerWait = 600
+
+// progressEvery is how often a host hears from a call that waits. Some hosts give up after
+// a minute of silence.
+const progressEvery = 10 * time.Second
+
+// errWaited ends a wait that brought nothing.
+var errWaited = errors.New("the time to wait is over")
+
+// waitFor lets the next calls begin, and runs wait until the time is over or the input ends.
+// Neither is an error (MCP-7, RPC-4).
+func waitFor(ctx context.Context, seconds int64, wait func(context.Context) error) error {
+	of := callFrom(ctx)
+	of.yield()
+	var timing sync.WaitGroup
+	defer timing.Wait()
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	timing.Go(func() {
+		select {
+		case <-ctx.Done():
+		case <-of.last:
+		case <-time.After(time.Duration(seconds) * time.Second):
+		}
+		cancel(errWaited)
+	})
+	if err := wait(ctx); !errors.Is(err, errWaited) {
+		return err
+	}
+	return nil
+}
+
+// reportProgress tells a host that asked for it that its call is alive, until stop is called.
+func reportProgress(ctx context.Context, request *sdk.CallToolRequest) (stop func()) {
+	token := request.Params.GetProgressToken()
+	if token == nil {
+		return func() {}
+	}
+	var reporting sync.WaitGroup
+	over := make(chan struct{})
+	reporting.Go(func() {
+		for waited := progressEvery; ; waited += progressEvery {
+			select {
+			case <-over:
+				return
+			case <-time.After(progressEvery):
+				_ = request.Session.NotifyProgress(ctx, &sdk.ProgressNotificationParams{ProgressToken: token, Progress: waited.Seconds()})
+			}
+		}
+	})
+	return func() {
+		close(over)
+		reporting.Wait()
+	}
+}

@@ -1,0 +1,94 @@
+package service
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/session"
+)
+
+// Agent is a subscriber with what this machine knows about its sessions.
+type Agent struct {
+	app.Agent
+	Wake session.Agent
+}
+
+// Agents lists the agents by name (SES-8).
+func (s *Service) Agents(ctx context.Context) ([]Agent, error) {
+	subscribers, err := s.Inbox.Agents(ctx)
+	if err != nil {
+		return nil, err
+	}
+	present, err := s.Sessions.Agents(s.o.Now().Local())
+	return join(subscribers, present), err
+}
+
+// join adds the sessions that have no subscription yet, and leaves out those that are long
+// gone and have no mail.
+func join(subscribers []app.Agent, present map[string]session.Agent) (agents []Agent) {
+	rest := maps.Clone(present)
+	for _, a := range subscribers {
+		agents = append(agents, Agent{a, present[a.Name]})
+		delete(rest, a.Name)
+	}
+	for name, a := range rest {
+		if len(a.Sessions) > 0 {
+			agents = append(agents, Agent{app.Agent{Name: name}, a})
+		}
+	}
+	slices.SortFunc(agents, func(a, b Agent) int { return cmp.Compare(a.Name, b.Name) })
+	return slices.DeleteFunc(agents, func(a Agent) bool { return a.Wake.Gone && a.Unread == 0 })
+}
+
+// Binding is where a subscriber stands in a subscription, with its sessions.
+type Binding struct {
+	app.BindingStatus
+	Presence
+}
+
+// Bindings lists the bindings of the agents that Agents lists. The list is not nil.
+func (s *Service) Bindings(ctx context.Context) ([]Binding, error) {
+	all, err := s.Inbox.Status(ctx)
+	if err != nil {
+		return nil, err
+	}
+	present, _ := s.Sessions.Agents(s.o.Now()) // the positions are of use without them
+	bindings := []Binding{}
+	for _, b := range all {
+		if a := present[b.Subscriber]; !a.Gone || b.Unread > 0 {
+			bindings = append(bindings, Binding{b, PresenceOf(a)})
+		}
+	}
+	return bindings, nil
+}
+
+// Place has the JSON fields of a session.
+type Place struct {
+	Host   string `json:"host,omitempty"`
+	Folder string `json:"folder,omitempty"`
+	Branch string `json:"branch,omitempty"`
+	State  string `json:"state,omitempty" jsonschema:"working, idle, waiting (for an answer) or closed"`
+}
+
+// Presence has the JSON fields that sessions add to an agent, in each front end.
+type Presence struct {
+	Place            // of the session that worked last
+	Sessions []Place `json:"sessions,omitempty" jsonschema:"all sessions, if several share the name"`
+}
+
+// PresenceOf describes the sessions of an agent.
+func PresenceOf(a session.Agent) (p Presence) {
+	for i, s := range a.Sessions {
+		place := Place{s.Host, s.Folder, s.Branch, string(s.State)}
+		if i == 0 {
+			p.Place = place
+		}
+		if len(a.Sessions) > 1 {
+			p.Sessions = append(p.Sessions, place)
+		}
+	}
+	return p
+}

@@ -1,0 +1,82 @@
+package service
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// Question is a message whose sender waits for the answer. Await must follow.
+type Question struct {
+	Sent
+	release func()
+}
+
+// Ask sends a question (MSG-5). If its reader waits for the sender, directly or through
+// others, it stays as ordinary mail, and the error is a *RingError (SES-13).
+func (s *Service) Ask(ctx context.Context, m app.Send) (Question, error) {
+	if _, err := s.Readers(m); err != nil {
+		return Question{}, err
+	}
+	release := s.Sessions.Ask(m.From, m.To)
+	sent, ring, err := s.Inbox.Ask(ctx, m, s.Sessions.MayWaitFor)
+	if err == nil && len(ring) > 0 {
+		err = &RingError{Question: ring[len(ring)-1].ID, text: s.ringText(sent, ring)}
+	}
+	if err != nil {
+		release()
+		return Question{}, err
+	}
+	s.reached.Store(true)
+	return Question{s.withNotes(ctx, sent), release}, nil
+}
+
+// RingError says that agents would wait for each other.
+type RingError struct {
+	Question int64 // to answer first
+	text     string
+}
+
+func (e *RingError) Error() string { return e.text }
+
+func (s *Service) ringText(sent app.Sent, ring []inbox.Question) string {
+	var chain strings.Builder
+	for _, q := range ring[1:] {
+		chain.WriteString(q.From + ", who waits for ")
+	}
+	first, how := ring[len(ring)-1], "reply"
+	if s.o.Mode != Server {
+		how = fmt.Sprintf("%s reply %d '…'", s.o.Program, first.ID)
+	}
+	return fmt.Sprintf("%s waits for %syour answer to message %d (%q); your question stays as message %d, and its answer will come as mail; answer first with %s",
+		sent.To, &chain, first.ID, Line(first.Text, maxLetterBytes), sent.ID, how)
+}
+
+// AnswerWriter is where Await writes an answer.
+type AnswerWriter interface {
+	io.Writer
+	// HasReader reports whether somebody may still read the answer.
+	HasReader() bool
+}
+
+// Await waits for the answer and writes it to w, at most once, as form returns it. If ctx
+// ends first, the error is its cause, and the answer will be ordinary mail.
+func (s *Service) Await(ctx context.Context, q Question, w AnswerWriter, form func(from, text string) []byte) error {
+	defer q.release()
+	return s.Wait(ctx, func(ctx context.Context, _ bool) (app.Step, error) {
+		if !w.HasReader() { // such as when a host has killed the shell, but not the command
+			return app.Done, &domain.Error{Code: domain.Output, Text: "nobody reads the answer any more", Remedy: "it will be delivered like other mail"}
+		}
+		step := app.Rest
+		_, err := s.Inbox.TakeAnswer(context.WithoutCancel(ctx), q.Sent.Sent, w, func(from, text string) []byte {
+			step = app.Done
+			return form(from, text)
+		})
+		return step, err
+	})
+}

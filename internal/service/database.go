@@ -1,0 +1,94 @@
+package service
+
+import (
+	"context"
+	"io/fs"
+	"os"
+	"sync/atomic"
+
+	"github.com/tundish-go/tundish/internal/watch"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// Store is what the programs need from a database.
+type Store interface {
+	storage.Store
+	storage.Outbox
+	// Leave is Close for a process that ends, after its output was written. No other
+	// call may follow.
+	Leave() error
+	// TrimLog shortens a long write-ahead log, as far as no process reads from it.
+	TrimLog()
+	// Maintained reports whether another process vacuums, purges, deletes or restores.
+	Maintained() bool
+}
+
+// database is the one open store of a process. It implements [storage.Watched].
+type database struct {
+	Store
+	o      Options
+	remote bool
+	file   fs.FileInfo // for which Store was opened; nil for none
+
+	lent     atomic.Bool // a wait uses notified
+	notified *watch.Watch
+}
+
+// open opens the store, unless it is open for the file that is at the path now. An open
+// file keeps its inode, so a new one has another.
+func (d *database) open(ctx context.Context) (opened bool, err error) {
+	file, _ := os.Stat(d.o.Database) // the store reports what is wrong with the path
+	if d.Store != nil && (file == nil && d.file == nil || os.SameFile(file, d.file)) {
+		return false, nil
+	}
+	store, err := d.o.Open(ctx)
+	if err != nil {
+		return false, err
+	}
+	if d.Store != nil {
+		if err := d.Close(); err != nil {
+			d.o.Note("the database could not be closed cleanly: %v", err)
+		}
+	}
+	d.Store, d.file = store, file
+	return true, nil
+}
+
+// Watch uses the system's notifications for one wait at a time, because a user has only
+// few of them. Further waits watch the times of the files.
+func (d *database) Watch() storage.Watch {
+	if server, ok := d.Store.(storage.Operated); ok {
+		return watch.NewCount(server.Commits)
+	}
+	if d.o.Mode == Waker || d.lent.Swap(true) {
+		return watch.NewPoll(d.o.Database)
+	}
+	if d.notified == nil {
+		d.notified = watch.New(d.o.Database, func(err error) {
+			d.o.Note("the system does not report changes of files, so tundish looks twice a second: %v", err)
+		})
+	}
+	d.notified.Restart()
+	return loan{d.notified, &d.lent}
+}
+
+// loan is a watch that stays open after its wait. On macOS it holds the files of the
+// database, and closing them would release the store's locks.
+type loan struct {
+	*watch.Watch
+	lent *atomic.Bool
+}
+
+func (l loan) Close() error {
+	l.lent.Store(false)
+	return nil
+}
+
+// Leave closes the watch after the store: see loan.
+func (d *database) Leave() error {
+	err := d.Store.Leave()
+	if d.notified != nil {
+		_ = d.notified.Close()
+	}
+	return err
+}

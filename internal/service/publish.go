@@ -1,0 +1,80 @@
+package service
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+)
+
+// Published is the result of Publish.
+type Published struct {
+	app.Published
+	Notes []string
+}
+
+// Publish stores an item. Notes say if its time has passed already (TIME-1), or if its queue
+// is probably mistyped.
+func (s *Service) Publish(ctx context.Context, m app.Message) (done Published, err error) {
+	s.sweep(ctx)
+	if done.Published, err = s.Inbox.Publish(ctx, m); err != nil {
+		return done, err
+	}
+	if at := m.Release.At; done.Scheduled != 0 && !done.Duplicate && at != 0 && at <= s.o.Now().Unix() {
+		done.Notes = []string{fmt.Sprintf(
+			"the time of %s has passed: it becomes an item with the next publish to %s, or the next pull from it", s.flag("at"), m.Queue)}
+	}
+	done.Notes = append(done.Notes, s.CheckQueue(ctx, m.Queue)...)
+	return done, nil
+}
+
+// PublishAll stores a batch of a stream whose caller has reached the database before. If a
+// server is away, it waits for as long as it is certain that nothing was stored (SRV-3).
+func (s *Service) PublishAll(ctx context.Context, queue string, drafts []app.Draft) (done []app.Published, err error) {
+	s.sweep(ctx)
+	if done, err = s.Inbox.PublishAll(ctx, queue, drafts); !s.away(err) {
+		return done, err
+	}
+	s.reached.Store(true)
+	err = s.Wait(ctx, func(context.Context, bool) (_ app.Step, err error) {
+		if done, err = s.Inbox.PublishAll(ctx, queue, drafts); s.away(err) {
+			return app.Rest, err
+		}
+		return app.Done, err
+	})
+	return done, err
+}
+
+// maxChecked is how many names of queues a Service remembers.
+const maxChecked = 10_000
+
+// CheckQueue returns a note if the name of a queue is probably mistyped. It looks only once
+// for each queue (MSG-6).
+func (s *Service) CheckQueue(ctx context.Context, queue string) []string {
+	s.mu.Lock()
+	checked := s.checked[queue]
+	if len(s.checked) == maxChecked {
+		clear(s.checked)
+	}
+	s.checked[queue] = true
+	s.mu.Unlock()
+	if checked {
+		return nil
+	}
+	subscribed, _ := s.Inbox.SubscribedQueues(ctx) // without them there is no note
+	return mistypedNote(queue, subscribed)
+}
+
+// sweep frees what closed sessions hold before retention runs, at most once a minute (SES-8).
+func (s *Service) sweep(ctx context.Context) {
+	s.mu.Lock()
+	due := time.Since(s.swept) >= time.Minute
+	if due {
+		s.swept = time.Now()
+	}
+	s.mu.Unlock()
+	if due {
+		s.Sessions.Sweep(ctx, s.Inbox)
+	}
+}

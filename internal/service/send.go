@@ -1,0 +1,107 @@
+package service
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/session"
+)
+
+// Everybody is the address of all other open sessions (SES-14).
+const Everybody = "@all"
+
+// Sent is a stored message.
+type Sent struct {
+	app.Sent
+	Notes []string
+}
+
+// Readers returns whom a message goes to. Its To is a name, several with commas between
+// them, or Everybody. A question has one reader (SES-14).
+func (s *Service) Readers(m app.Send) (names []string, err error) {
+	if m.Wait > 0 && (m.To == Everybody || strings.Contains(m.To, ",")) {
+		return nil, &domain.Error{
+			Code: domain.Invalid, Text: fmt.Sprintf("%s takes one agent, not %q", s.flag("wait"), domain.Shorten(m.To)),
+			Remedy: "ask each agent separately, or leave it out and get the answers as mail",
+		}
+	}
+	if m.To == Everybody {
+		return s.othersOpen(m.From)
+	}
+	for name := range strings.SplitSeq(m.To, ",") {
+		if _, err := inbox.Mailbox(name); err != nil {
+			return nil, err
+		}
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names, nil
+}
+
+func (s *Service) othersOpen(me string) (names []string, err error) {
+	present, err := s.Sessions.Agents(time.Now())
+	for _, name := range slices.Sorted(maps.Keys(present)) {
+		if _, noMailbox := inbox.Mailbox(name); noMailbox == nil && name != me && isOpen(present[name]) {
+			names = append(names, name)
+		}
+	}
+	if err == nil && len(names) == 0 {
+		err = &domain.Error{
+			Code: domain.NotFound, Text: Everybody + " reaches nobody: no other session is open on this machine", Remedy: "name an agent; tundish agents lists them",
+		}
+	}
+	return names, err
+}
+
+func isOpen(a session.Agent) bool {
+	return a.Can || len(a.Sessions) > 0 && a.Sessions[0].State != session.Closed
+}
+
+// Send stores a message for all of its Readers, or for none.
+func (s *Service) Send(ctx context.Context, m app.Send) ([]Sent, error) {
+	readers, err := s.Readers(m)
+	if err != nil {
+		return nil, err
+	}
+	stored, err := s.Inbox.SendAll(ctx, m.From, readers, m.Text)
+	if err != nil {
+		return nil, err
+	}
+	sent := make([]Sent, len(stored))
+	for i, one := range stored {
+		sent[i] = s.withNotes(ctx, one)
+	}
+	return sent, nil
+}
+
+// withNotes says if nobody will read a message soon (MSG-6, SES-12).
+func (s *Service) withNotes(ctx context.Context, sent app.Sent) Sent {
+	present, _ := s.Sessions.Agents(s.o.Now()) // without them no session is known
+	switch reader := present[sent.To]; {
+	case isOpen(reader) || reader.Page:
+	case len(reader.Sessions) > 0:
+		return Sent{sent, []string{"the session of " + sent.To + " is closed; the message waits for the next one"}}
+	case sent.Unknown:
+		agents, _ := s.Inbox.Agents(ctx) // without them the note names no other
+		return Sent{sent, unknownNote(sent, agents)}
+	}
+	return Sent{Sent: sent}
+}
+
+// Reply answers a message. A note says if it was sent to somebody else: perhaps the caller
+// has the wrong name (MSG-4).
+func (s *Service) Reply(ctx context.Context, r app.Reply) (sent Sent, err error) {
+	r.Asks = s.Sessions.MayAsk
+	if sent.Sent, err = s.Inbox.Reply(ctx, r); sent.Asked != "" {
+		sent.Notes = []string{fmt.Sprintf("message %d was sent to %s, and the answer went out as %s", r.Message, sent.Asked, sent.From)}
+	}
+	return sent, err
+}

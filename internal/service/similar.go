@@ -1,0 +1,43 @@
+package service
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// unknownNote returns a line if nobody has ever read mail under the name that a message went
+// to. The name may be mistyped, so the line names an agent with a similar name (MSG-6).
+func unknownNote(sent app.Sent, agents []app.Agent) []string {
+	if !sent.Unknown {
+		return nil
+	}
+	var known []string
+	for _, a := range agents {
+		if !a.Unknown {
+			known = append(known, a.Name)
+		}
+	}
+	line := fmt.Sprintf("nobody has read mail as %s yet; the message waits", sent.To)
+	if name := domain.Similar(sent.To, known); name != "" {
+		line += ". Did you mean " + name + "?"
+	}
+	return []string{line}
+}
+
+// mistypedNote returns a line if no subscription reads the queue of a publish, but one reads a
+// queue with a similar name (MSG-6).
+func mistypedNote(queue string, subscribed []string) []string {
+	if slices.Contains(subscribed, queue) {
+		return nil
+	}
+	subscribed = slices.DeleteFunc(subscribed, func(name string) bool { return inbox.MailboxOwner(name) != "" })
+	name := domain.Similar(queue, subscribed)
+	if name == "" {
+		return nil
+	}
+	return []string{fmt.Sprintf("no subscription reads the queue %s, but one reads %s", queue, name)}
+}

@@ -1,0 +1,112 @@
+package service
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/address"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// Look looks at the database once. ctx is for reading: a file answers at once, so ctx
+// ends with the wait only for a server. fresh is set for the first look at a database.
+// An error that comes with app.Done ends the wait, even if it could pass.
+type Look func(ctx context.Context, fresh bool) (app.Step, error)
+
+// maxFailures is how many looks in a row may fail with errors that can pass.
+const maxFailures = 3
+
+// waiting is the state of one Wait.
+type waiting struct {
+	*Service
+	looked    bool
+	mayAppear bool // the database is new, so a missing subscription may still be created
+	failures  int  // number of failed looks in a row
+}
+
+// Wait calls look until that returns app.Done, or an error that does not pass. If ctx ends
+// first, the error is its cause.
+func (s *Service) Wait(ctx context.Context, look Look) error {
+	w, reading, first := &waiting{Service: s}, ctx, true
+	if !s.db.remote {
+		reading = context.WithoutCancel(ctx)
+	}
+	return s.Inbox.Wait(ctx, func() (app.Step, error) {
+		step, err := w.turn(reading, look)
+		if err != nil && step != app.Done {
+			step, err = w.outlast(ctx, err)
+		}
+		if first && err == nil && step != app.Done && s.o.Mode != Server && s.Absent(ctx) {
+			s.o.Note("there is no database at %s yet; waiting for it", address.Label(s.o.Database))
+		}
+		first = false
+		return step, err
+	})
+}
+
+// turn looks once. A Server keeps its store, which other calls use.
+func (w *waiting) turn(ctx context.Context, look Look) (app.Step, error) {
+	if w.o.Mode != Server {
+		if err := w.follow(ctx); err != nil {
+			return app.Rest, err
+		}
+	}
+	step, err := look(ctx, !w.looked)
+	if w.looked = true; err == nil {
+		w.mayAppear, w.failures = false, 0
+		w.reached.Store(true)
+	}
+	return step, err
+}
+
+// follow turns to the database that is at the path now.
+func (w *waiting) follow(ctx context.Context) error {
+	replaced, err := w.db.open(ctx)
+	if err != nil || w.looked && !replaced {
+		return err
+	}
+	there, err := w.o.Exists(ctx)
+	w.looked, w.mayAppear = false, replaced || err == nil && !there
+	return err
+}
+
+// outlast decides whether the wait goes on after an error. It does if the database or the
+// subscription may still be created, while a server is away, and a few times if the error
+// can pass.
+func (w *waiting) outlast(ctx context.Context, err error) (app.Step, error) {
+	code := domain.CodeOf(err)
+	passes := code == domain.Busy || code == domain.IO || code == domain.Corrupt || code == domain.NotFound // as while somebody deletes its files
+	switch {
+	case w.db.remote && ctx.Err() != nil:
+		if errors.Is(err, storage.ErrUnknown) {
+			return app.Done, err
+		}
+		return app.Done, context.Cause(ctx)
+	case code == domain.NotFound && w.mayAppear, code == domain.IO && !w.db.remote && w.Absent(ctx):
+		w.mayAppear = true
+		w.reached.Store(true)
+		return app.Rest, nil
+	case w.o.Mode == Waker && passes:
+		return app.Rest, nil
+	case w.away(err) && (w.o.Mode == Waker || w.reached.Load()):
+		if w.failures++; w.failures == 1 {
+			w.o.Note("%v; tundish goes on when the server is back", err)
+		}
+		return app.Rest, nil
+	}
+	if w.failures++; !w.reached.Load() || !passes || w.failures > maxFailures {
+		return app.Done, err
+	}
+	return app.Soon, nil
+}
+
+// away reports whether an error passes when the server is back: after a restart, a time in
+// which it only allowed to read, or a failure of the network (SRV-3). If nobody knows
+// whether a change was stored, it must not be repeated.
+func (s *Service) away(err error) bool {
+	passing := []domain.Code{domain.Busy, domain.IO, domain.ReadOnly, domain.Deadline}
+	return s.db.remote && slices.Contains(passing, domain.CodeOf(err)) && !errors.Is(err, storage.ErrUnknown)
+}

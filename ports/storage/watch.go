@@ -1,0 +1,20 @@
+package storage
+
+import "context"
+
+// Watched is a store that can tell when its database may have changed. It is optional:
+// other stores are polled.
+type Watched interface {
+	// Watch begins a watch. Several can run at the same time.
+	Watch() Watch
+}
+
+// Watch waits for changes of a database. It belongs to one goroutine.
+type Watch interface {
+	// Next returns when it is time to look at the database: shortly after its first call,
+	// after a commit, and every few seconds, because leases end and messages become due.
+	// soon asks for a look as after a commit. If ctx ends first, the error is its cause.
+	Next(ctx context.Context, soon bool) error
+	// Close ends the watch.
+	Close() error
+}
