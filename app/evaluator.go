@@ -111,16 +111,16 @@ func (e *evaluator) evaluate(ctx context.Context, item inbox.Item, first bool) (
 // text returns an item's text. Ok is false if there was no time.
 func (e *evaluator) text(ctx context.Context, item inbox.Item, first bool) (text string, ok bool) {
 	if e.template == nil {
-		return inbox.ItemText(item, e.rules.Consume, nil, e.limit, e.program), true
+		return inbox.ItemTextAt(item, e.rules.Consume, nil, e.limit, e.program, e.now), true
 	}
 	text, err := e.template.Render(ctx, e.document(item))
 	if err == nil {
-		return inbox.ItemText(item, e.rules.Consume, &inbox.Rendering{Text: text}, e.limit, e.program), true
+		return inbox.ItemTextAt(item, e.rules.Consume, &inbox.Rendering{Text: text}, e.limit, e.program, e.now), true
 	}
 	if timedOut(ctx) && !first {
 		return "", false
 	}
-	return inbox.ItemText(item, e.rules.Consume, &inbox.Rendering{Err: err.Error()}, e.limit, e.program), true
+	return inbox.ItemTextAt(item, e.rules.Consume, &inbox.Rendering{Err: err.Error()}, e.limit, e.program, e.now), true
 }
 
 func (e *evaluator) document(item inbox.Item) ports.Document {

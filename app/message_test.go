@@ -35,7 +35,7 @@ func (h *house) payload(id int64) string {
 }
 
 func from(who, more, id string) string {
-	return " from " + who + more + "; to answer: tundish reply " + id + ` "…"`
+	return " from " + who + more + "; to answer: tundish reply " + id + ` '…'`
 }
 
 // Rules: MSG-1.2, MSG-2.1, MSG-4.1, MSG-4.2, MSG-4.3

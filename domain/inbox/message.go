@@ -178,14 +178,29 @@ func ConversationKey(message Item) string {
 }
 
 // messageText returns what the agent reads: the sender and how to answer, and then the
-// text. If the text is cut, the first line stays (MSG-3).
-func messageText(item Item, m Message, program string) string {
+// text. If the text is cut, the first line stays (MSG-3). In single quotes, the shell leaves
+// backticks and $ alone (SES-11).
+func messageText(item Item, m Message, program string, now int64) string {
 	tag, id := Tag(item.Queue, item.ID), strconv.FormatInt(item.ID, 10)
 	head := tag + " from " + m.From
 	if m.Re != 0 {
 		head += ", re message " + strconv.FormatInt(m.Re, 10)
 	}
-	return guardLines(head+"; to answer: "+cmp.Or(program, Program)+" reply "+id+" \"…\"\n"+Strip(m.Text), tag)
+	return guardLines(head+ageText(now-item.CreatedAt)+"; to answer: "+cmp.Or(program, Program)+" reply "+id+" '…'\n"+Strip(m.Text), tag)
+}
+
+// ageText returns the age of a message that is older than ten minutes, and else "" (SES-12).
+func ageText(seconds int64) string {
+	const minute, hour, day = 60, 3600, 24 * 3600
+	switch {
+	case seconds >= 2*day:
+		return fmt.Sprintf(", sent %d days ago", seconds/day)
+	case seconds >= 2*hour:
+		return fmt.Sprintf(", sent %d hours ago", seconds/hour)
+	case seconds > 10*minute:
+		return fmt.Sprintf(", sent %d minutes ago", seconds/minute)
+	}
+	return ""
 }
 
 // headLike reports whether line looks like the first line of a message without its tag.

@@ -30,9 +30,9 @@ func Tag(queue string, id int64) string {
 
 // defaultText returns the text of an item without a template: tag, key, payload (PULL-8).
 // For a message it is the sender, how to answer, and the text (MSG-3).
-func defaultText(item Item, limit int, program string) string {
+func defaultText(item Item, limit int, program string, now int64) string {
 	if message, ok := ParseMessage(item.Queue, item.Payload); ok {
-		return messageText(item, message, program)
+		return messageText(item, message, program, now)
 	}
 	tag, payload := Tag(item.Queue, item.ID), domain.Escape(string(beginning(item.Payload, limit)))
 	if item.Key == nil {
@@ -71,15 +71,20 @@ const maxTemplateError = 200
 // than limit bytes. It does not fit in either case, and Cut returns the same for both
 // (PULL-9). So a large payload costs no more than the part that can be printed.
 func ItemText(item Item, consume Consume, rendering *Rendering, limit int, program string) string {
+	return ItemTextAt(item, consume, rendering, limit, program, item.CreatedAt)
+}
+
+// ItemTextAt is ItemText for a pull at the Unix second now. An old message shows its age (SES-12).
+func ItemTextAt(item Item, consume Consume, rendering *Rendering, limit int, program string, now int64) string {
 	if rendering == nil {
-		return defaultText(item, limit, program)
+		return defaultText(item, limit, program, now)
 	}
 	if rendering.Err != "" {
-		return defaultText(item, limit, program) + " (template error: " + errorText(rendering.Err) + ")"
+		return defaultText(item, limit, program, now) + " (template error: " + errorText(rendering.Err) + ")"
 	}
 	text := Strip(rendering.Text)
 	if text == "" {
-		return defaultText(item, limit, program)
+		return defaultText(item, limit, program, now)
 	}
 	tag := Tag(item.Queue, item.ID)
 	if consume == OnAck {

@@ -20,12 +20,13 @@ func (s *server) caller(ctx context.Context, as string) (session.Caller, error) 
 	if own.Sender == "" {
 		own = s.deps.Caller(callFrom(ctx).session)
 	}
+	if own.Name == "" && s.deps.Role != "" {
+		own = named(s.deps.Role)
+	}
 	if own.Sender == "" {
-		own = named(s.deps.Default)
+		own = named(s.deps.Person)
 	}
 	switch {
-	case own.Sender == "" && s.deps.Host != "":
-		return own, invalid("run tundish doctor", "the call comes from no known session of %s", s.deps.Host)
 	case own.Sender == "":
 		return own, invalid("say in as for which subscriber the call is", "as is missing")
 	case slices.Contains(own.Also, as):
@@ -40,7 +41,7 @@ func (s *server) caller(ctx context.Context, as string) (session.Caller, error) 
 func (s *server) reader(ctx context.Context, as string) (session.Caller, error) {
 	who, err := s.caller(ctx, as)
 	if err == nil && who.Name == "" {
-		err = invalid("start it with a role in TUNDISH_AS", "this run of %s has no name, so it gets no mail", who.Host)
+		err = invalid("give it a role with TUNDISH_AS, or run tundish doctor", "this run of %s has no name, so it gets no mail", who.Host)
 	}
 	return who, err
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 type ackInput struct {
@@ -19,6 +20,7 @@ type ackInput struct {
 
 type ackOutput struct {
 	Acked []app.Acked `json:"acked"`
+	owner string
 }
 
 func (s *server) addAck(to *sdk.Server) {
@@ -35,7 +37,9 @@ func (s *server) ack(ctx context.Context, input ackInput) (out ackOutput, err er
 		return out, err
 	}
 	err = s.work(ctx, func(svc *service.Service) error {
-		out.Acked, err = svc.Inbox.AckMany(ctx, app.AckMany{Items: input.IDs, Subscriber: who, Subscription: input.Subscription, Note: input.Note})
+		request := app.AckMany{Items: input.IDs, Subscriber: who.Name, Subscription: input.Subscription, Note: input.Note}
+		out.Acked, err = session.Claim(who, &request.Subscriber, func() ([]app.Acked, error) { return svc.Inbox.AckMany(ctx, request) })
+		out.owner = request.Subscriber
 		return err
 	})
 	return out, err
@@ -65,30 +69,29 @@ func (s *server) nack(ctx context.Context, input nackInput) (out nackOutput, err
 	if err != nil {
 		return out, err
 	}
-	request := app.Nack{Items: input.IDs, Subscriber: who, Subscription: input.Subscription}
+	request := app.Nack{Items: input.IDs, Subscriber: who.Name, Subscription: input.Subscription}
 	if input.Delay != "" {
 		if request.Delay, err = inbox.ParseDuration(input.Delay); err != nil {
 			return out, ofArgument("delay", err)
 		}
 	}
 	err = s.work(ctx, func(svc *service.Service) error {
-		out.Nacked, err = svc.Inbox.Nack(ctx, request)
+		out.Nacked, err = session.Claim(who, &request.Subscriber, func() ([]app.Nacked, error) { return svc.Inbox.Nack(ctx, request) })
 		return err
 	})
 	return out, err
 }
 
 // claims checks the ids, and returns the subscriber of the call.
-func (s *server) claims(ctx context.Context, as string, ids []int64) (string, error) {
+func (s *server) claims(ctx context.Context, as string, ids []int64) (session.Caller, error) {
 	const remedy = "give the number after # in the item's tag"
 	if len(ids) == 0 {
-		return "", invalid(remedy, "ids [] is empty")
+		return session.Caller{}, invalid(remedy, "ids [] is empty")
 	}
 	for _, id := range ids {
 		if id < 1 {
-			return "", invalid(remedy, "%d is not an item's id", id)
+			return session.Caller{}, invalid(remedy, "%d is not an item's id", id)
 		}
 	}
-	who, err := s.reader(ctx, as)
-	return who.Name, err
+	return s.reader(ctx, as)
 }

@@ -69,14 +69,19 @@ func TestMCP10_CancelledByItsId(t *testing.T) {
 	publish("9007199254740992")
 	publish("9007199254740993")
 	r.send(`{"jsonrpc":"2.0","method":"notifications/cancelled","params":{"requestId":9007199254740993,"reason":"x"}}`)
-	if got := r.line(); !strings.HasPrefix(got, `{"jsonrpc":"2.0","id":9007199254740993,`) {
+	r.send(`{"jsonrpc":"2.0","id":9,"method":"ping"}`)
+	if got := r.line(); !strings.HasPrefix(got, `{"jsonrpc":"2.0","id":9,`) {
 		t.Errorf("%.120s", got)
 	}
 	close(release)
 	for range 2 {
-		if got := r.line(); !strings.Contains(got, `"duplicate":false`) {
+		if got := r.line(); !strings.Contains(got, `"duplicate":false`) || strings.Contains(got, "9007199254740993") {
 			t.Errorf("%.200s", got)
 		}
+	}
+	r.end()
+	if rest, _ := r.lines.ReadString('\n'); rest != "" {
+		t.Errorf("the cancelled call got an answer: %.200s", rest)
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // all returns the methods (RPC-1).
@@ -43,9 +44,8 @@ type ackRow struct {
 func (s *methodServer) ackRows(ctx context.Context, input ackInput) ([]ackRow, error) {
 	done, err := s.ack(ctx, input)
 	rows := []ackRow{}
-	who, _ := s.reader(ctx, input.As) // which ack has checked
 	for _, one := range done.Acked {
-		rows = append(rows, ackRow{one.Item, one.Subscription, true, who.Name})
+		rows = append(rows, ackRow{one.Item, one.Subscription, true, done.owner})
 	}
 	return rows, err
 }
@@ -67,15 +67,16 @@ type extendInput struct {
 }
 
 func (s *methodServer) extendRows(ctx context.Context, input extendInput) (rows []app.ExtendRow, err error) {
-	request := app.Extend{Items: input.IDs, Subscription: input.Subscription}
-	if request.Subscriber, err = s.claims(ctx, input.As, input.IDs); err != nil {
+	who, err := s.claims(ctx, input.As, input.IDs)
+	if err != nil {
 		return nil, err
 	}
+	request := app.Extend{Items: input.IDs, Subscriber: who.Name, Subscription: input.Subscription}
 	if request.Lease, err = inbox.ParseDuration(input.Lease); err != nil {
 		return nil, ofArgument("lease", err)
 	}
 	err = s.work(ctx, func(svc *service.Service) error {
-		done, err := svc.Inbox.Extend(ctx, request)
+		done, err := session.Claim(who, &request.Subscriber, func() ([]app.Extended, error) { return svc.Inbox.Extend(ctx, request) })
 		for _, one := range done {
 			rows = append(rows, one.Row())
 		}

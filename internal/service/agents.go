@@ -16,6 +16,9 @@ type Agent struct {
 	Wake session.Agent
 }
 
+// Closed reports whether the agent has had sessions, and none is open.
+func (a Agent) Closed() bool { return len(a.Wake.Sessions) > 0 && !isOpen(a.Wake) }
+
 // Agents lists the agents by name (SES-8).
 func (s *Service) Agents(ctx context.Context) ([]Agent, error) {
 	subscribers, err := s.Inbox.Agents(ctx)

@@ -84,8 +84,8 @@ func (s *Service) Send(ctx context.Context, m app.Send) ([]Sent, error) {
 
 // withNotes says if nobody will read a message soon (MSG-6, SES-12).
 func (s *Service) withNotes(ctx context.Context, sent app.Sent) Sent {
-	present, _ := s.Sessions.Agents(s.o.Now()) // without them no session is known
-	switch reader := present[sent.To]; {
+	reader, _ := s.Sessions.Agent(sent.To, s.o.Now()) // without it no session is known
+	switch {
 	case isOpen(reader) || reader.Page:
 	case len(reader.Sessions) > 0:
 		return Sent{sent, []string{"the session of " + sent.To + " is closed; the message waits for the next one"}}

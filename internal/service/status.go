@@ -80,28 +80,46 @@ func StatusOf(all app.Overview, woken map[string]session.Agent) Status {
 		g.fault(sub)
 	}
 	for _, sub := range all.Subscriptions {
-		g.unread(sub)
-	}
-	for _, a := range g.Agents {
-		if a.Wake.Tired {
-			g.need([]string{"agents"}, "mail has woken %s %d times in an hour; further mail waits for its next turn", a.Name, inbox.MaxWakes)
-			g.last().Agent = a.Name
+		if !isRoute(sub) { // most of its unread items are for other branches
+			g.unread(sub)
 		}
 	}
-	readers := map[string][]string{}
+	for _, a := range g.Agents {
+		g.stuck(a)
+	}
+	readers, routed := map[string][]string{}, map[string]bool{}
 	for _, sub := range all.Subscriptions {
+		routed[sub.Queue] = routed[sub.Queue] || isRoute(sub)
 		for _, lag := range sub.Subscribers {
 			readers[sub.Queue] = append(readers[sub.Queue], lag.Subscriber)
 		}
 	}
 	for _, q := range all.Queues {
-		g.queue(q, readers[q.Queue])
+		g.queue(q, readers[q.Queue], routed[q.Queue])
 	}
 	if all.Stopped > 0 {
 		g.need([]string{"outbox", "list"}, "%s of the outbox in error; the list says what happened", humanize.Count(all.Stopped, "prompt"))
 		g.last().About = OutboxNeed
 	}
 	return g
+}
+
+func isRoute(sub app.SubscriptionStatus) bool {
+	return inbox.Subscription{Name: sub.Subscription, Rules: sub.Rules}.IsRoute()
+}
+
+// stuck adds an agent whose mail waits for its user.
+func (g *Status) stuck(a Agent) {
+	for _, s := range a.Wake.Sessions {
+		if s.Dialog != "" {
+			g.need([]string{"doctor"}, "%s waits at a dialog in its terminal: %s", a.Name, s.Dialog)
+			g.last().Agent = a.Name
+		}
+	}
+	if a.Wake.Tired {
+		g.need([]string{"agents"}, "mail has woken %s %d times in an hour; further mail waits for its next turn", a.Name, inbox.MaxWakes)
+		g.last().Agent = a.Name
+	}
 }
 
 func (g *Status) need(do []string, format string, args ...any) {
@@ -159,14 +177,15 @@ func itemsOf(sub app.SubscriptionStatus, n int64) string {
 	return humanize.Count(n, "item") + " of " + sub.Subscription
 }
 
-// queue adds a queue, and says so if nobody reads it.
-func (g *Status) queue(q app.QueueStatus, readers []string) {
+// queue adds a queue, and says so if nobody reads it. The items of a routed one wait for the
+// next session on their branch.
+func (g *Status) queue(q app.QueueStatus, readers []string, routed bool) {
 	if inbox.MailboxOwner(q.Queue) != "" {
 		return
 	}
 	slices.Sort(readers)
 	row := Queue{QueueStatus: q, Readers: slices.Compact(readers)}
-	if len(row.Readers) == 0 && q.Items > 0 {
+	if len(row.Readers) == 0 && q.Items > 0 && !routed {
 		name := cmp.Or(inbox.FitName(q.Queue, inbox.MaxNameBytes), "NAME")
 		g.need([]string{"subscribe", name, "--as", "WHO", "--queue", q.Queue}, "nobody reads the queue %s (%s)", q.Queue, humanize.Count(q.Items, "item"))
 		g.last().About, g.last().Queue = QueueNeed, q.Queue

@@ -2,7 +2,6 @@ package session
 
 import (
 	"os"
-	"path/filepath"
 	"time"
 
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -107,15 +106,10 @@ func (r *Registry) show(s *Record) Session {
 	busy, dialog := s.activity()
 	shown := Session{Host: s.host, Folder: s.folder, Branch: checkedOut(s.folder), State: Idle, Dialog: dialog}
 	switch {
-	case dialog != "" || attended(filepath.Join(Folder(r.local), s.Name+askerEnding)):
+	case dialog != "" || r.asks(s.Name):
 		shown.State = Waiting
 	case busy:
 		shown.State = Working
 	}
 	return shown
-}
-
-// Agents is Registry.Agents for callers that have no registry.
-func Agents(local string, now time.Time) (map[string]Agent, error) {
-	return Open(os.Getenv("HOME"), local, false).Agents(now)
 }

@@ -32,9 +32,9 @@ func (r *Registry) MayAsk(agent string) bool {
 	return locked || !known || r.server
 }
 
-// Asks reports whether a command of an agent on this machine waits for an answer now.
-func Asks(folder, agent string) bool {
-	locked, _ := held(folder, agent+askerEnding)
+// asks reports whether a command of an agent on this machine waits for an answer now.
+func (r *Registry) asks(agent string) bool {
+	locked, _ := held(Folder(r.local), agent+askerEnding)
 	return locked
 }
 

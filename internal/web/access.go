@@ -17,6 +17,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
@@ -52,14 +53,33 @@ func secretIn(path string) ([]byte, error) {
 	if err != nil && !errors.Is(err, fs.ErrExist) {
 		return nil, fail(err)
 	}
-	key, err := os.ReadFile(path)
+	key, info, err := readRegular(path)
 	if err != nil {
 		return nil, fail(err)
 	}
-	if info, err := os.Stat(path); len(key) < 52 || err != nil || info.Mode().Perm()&0o077 != 0 && os.PathSeparator == '/' {
+	if len(key) < 52 || info.Mode().Perm()&0o077 != 0 && os.PathSeparator == '/' {
 		return nil, &domain.Error{Code: domain.IO, Text: "the secret of this server in " + path + " is incomplete, or others can read it", Remedy: "delete the file"}
 	}
 	return key, nil
+}
+
+// readRegular reads a file, but not through a link. Sandboxed commands may write its folder,
+// and must not make another file pass for a secret (SES-2).
+func readRegular(path string) ([]byte, fs.FileInfo, error) {
+	named, err := os.Lstat(path)
+	if err != nil {
+		return nil, nil, err
+	}
+	file, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer file.Close()
+	if opened, err := file.Stat(); err != nil || !named.Mode().IsRegular() || !os.SameFile(named, opened) {
+		return nil, nil, errors.New("it is a link or a special file; delete it")
+	}
+	text, err := io.ReadAll(file)
+	return text, named, err
 }
 
 // newAddress returns the path of an address that lets one browser in.

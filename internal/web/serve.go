@@ -15,6 +15,7 @@ import (
 	"syscall"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/loopback"
 	"github.com/tundish-go/tundish/internal/netprogram"
 )
@@ -70,7 +71,9 @@ func Serve(ctx context.Context, deps netprogram.WebDeps) error {
 }
 
 func newServer(ctx context.Context, deps netprogram.WebDeps, key []byte, token string) (*server, error) {
-	pages, err := template.New("").Funcs(functions(deps.Now)).ParseFS(assets, "assets/*.html")
+	pages, err := template.New("").Funcs(functions(deps.Now)).Funcs(template.FuncMap{
+		"folder": func(path string) string { return humanize.Path(path, deps.Home) },
+	}).ParseFS(assets, "assets/*.html")
 	if err != nil {
 		return nil, &domain.Error{Text: "the templates of the page are broken", Err: err}
 	}

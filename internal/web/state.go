@@ -147,10 +147,18 @@ func (s *server) readState(ctx context.Context) (*snapshot, error) {
 	state := &snapshot{Overview: status.Overview, Status: status, At: s.Now()}
 	state.Rows = queueRows(state)
 	slices.SortStableFunc(state.Status.Agents, func(a, b service.Agent) int {
-		return cmp.Or(cmp.Compare(b.Age, a.Age), cmp.Compare(b.Unread, a.Unread))
+		return cmp.Or(cmp.Compare(b.Age, a.Age), cmp.Compare(b.Unread, a.Unread), cmp.Compare(closed(a), closed(b)))
 	})
 	state.Dead, err = s.deadLetters(ctx, state)
 	return state, err
+}
+
+// closed sorts closed sessions last, so that they push no open one off the page.
+func closed(a service.Agent) int {
+	if a.Closed() {
+		return 1
+	}
+	return 0
 }
 
 func (s *server) readPrompts(ctx context.Context) (*prompts, error) {

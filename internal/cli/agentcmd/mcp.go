@@ -47,10 +47,8 @@ end of standard input, or at SIGTERM or SIGINT.`,
 			switch host, ok := agent.Find(deps.Host); {
 			case cmd.Flags().Changed("auto") && !ok:
 				return cli.Usage("name the host that starts the server, such as codex", "--auto: there is no host %q", domain.Shorten(auto))
-			case auto != "": // a role may be inherited, which the session knows (SES-6)
-				deps.Subscriber, deps.Default = "", as
-			case ok: // the name of the hooks, so that answers come back
-				deps.Subscriber, deps.Default = "", cmp.Or(as, env.Served(host), host.Name)
+			case ok && auto == "": // the name of the hooks, so that answers come back
+				deps.Role = env.Served(host)
 			}
 			if cmd.Flags().Changed("as") {
 				if err := inbox.CheckSubscriber(as); err != nil {

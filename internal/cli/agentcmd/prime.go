@@ -14,7 +14,7 @@ import (
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/recipes"
-	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // Prime is tundish prime.
@@ -83,18 +83,19 @@ func primeAgent(ctx context.Context, env *cli.Env, who string, room int) error {
 	}
 	var names []string
 	person, hearsBuilds := "", false
-	err := env.WithInbox(ctx, func(in *app.Inbox) error {
-		agents, err := in.Agents(ctx)
-		if people := session.People(session.Folder(env.Local(env.Database))); len(people) > 0 && people[0] != who {
-			person = people[0]
-		}
+	err := env.WithService(ctx, service.Command, func(s *service.Service) error {
+		agents, err := s.Agents(ctx)
 		for _, a := range agents {
-			if a.Name != who && a.Name != person && !a.Unknown {
+			switch {
+			case a.Name == who:
+			case a.Wake.Page && person == "":
+				person = a.Name
+			case !a.Unknown:
 				names = append(names, a.Name)
 			}
 		}
 		if err == nil {
-			hearsBuilds, err = hearsAllBuilds(ctx, in, who)
+			hearsBuilds, err = hearsAllBuilds(ctx, s.Inbox, who)
 		}
 		return err
 	})
@@ -113,13 +114,15 @@ func primeAgent(ctx context.Context, env *cli.Env, who string, room int) error {
 func introduction(program, as, who, person string, hearsBuilds bool) string {
 	text := fmt.Sprintf(`
 You are the agent %s. Other agents can send you messages, and you can write to them:
-  %s send <agent> "<text>"%s
-  %s send <agent> --wait 10m "<question>"%s   (prints the answer)
-  %s reply <id> "<text>"%s
+  %s send <agent> '<text>'%s
+  %s send <agent> --wait 10m '<question>'%s   (prints the answer)
+  %s reply <id> '<text>'%s
+In single quotes, write an apostrophe as '\''. In Claude Code, give a text of several
+lines as a here-document: <<'EOF' in place of '<text>'.
 `, who, program, as, program, as, program, as)
 	if person != "" {
 		text += fmt.Sprintf(`%s is a person, who reads and answers on a web page. To ask:
-  %s send %s --wait 10m "<question>"%s
+  %s send %s --wait 10m '<question>'%s
 `, person, program, person, as)
 	}
 	if !hearsBuilds {

@@ -39,7 +39,7 @@ TUNDISH_AS, the session of the agent that runs the program, or else your login n
 					return err
 				}
 			}
-			return serve(cmd.Context(), env, netprogram.ServerDeps{Subscriber: as, Default: cli.Person("")}, "JSON-RPC requests, one a line", env.Net.ServeMethods)
+			return serve(cmd.Context(), env, netprogram.ServerDeps{Subscriber: as, Person: cli.Person("")}, "JSON-RPC requests, one a line", env.Net.ServeMethods)
 		},
 	}
 	cmd.Flags().StringVar(&as, "as", "", "the subscriber `WHO` of calls that name none")

@@ -13,7 +13,6 @@ import (
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/service"
-	"github.com/tundish-go/tundish/internal/session"
 )
 
 // watchStatus shows the status on a terminal until a signal comes (SEE-1).
@@ -132,7 +131,7 @@ func listening(a service.Agent, you string) string {
 		return "web page"
 	case a.Name == you:
 		return "you"
-	case len(a.Wake.Sessions) > 0 && a.Wake.Sessions[0].State == session.Closed:
+	case a.Closed():
 		return "closed"
 	}
 	return "next prompt"
