@@ -26,7 +26,7 @@ func (s source) test() bool { return strings.HasSuffix(s.path, "_test.go") }
 
 func (s source) parse() (*ast.File, *token.FileSet, error) {
 	fset := token.NewFileSet()
-	file, err := parser.ParseFile(fset, s.path, s.text, parser.SkipObjectResolution)
+	file, err := parser.ParseFile(fset, s.path, s.text, parser.SkipObjectResolution|parser.ParseComments)
 	return file, fset, err
 }
 
