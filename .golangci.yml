@@ -2,7 +2,8 @@
 version: "2"
 
 run:
-  timeout: 10m
+  timeout: 20m
+  allow-parallel-runners: true
 
 linters:
   default: none
@@ -89,7 +90,6 @@ linters:
         - os.Remove
     forbidigo:
       forbid:
-        - {pattern: '^time\.Sleep$', msg: "wait for what you are waiting for"}
         - {pattern: '^print(ln)?$', msg: "left over from debugging"}
         - {pattern: '^fmt\.Print(f|ln)?$', msg: "the command line has its own output"}
     funlen:
@@ -157,9 +157,6 @@ linters:
       # A send ends before the renewals of its lease and the storing of its result do.
       - path: ^app/outbox/(take|job|hook)\.go$
         linters: [containedctx, contextcheck]
-      # The system does not report when another process has freed a lock or has ended.
-      - path: ^(internal/wake/session|internal/cli/inboxcmd/wake_session)\.go$
-        linters: [forbidigo]
       # A process that waits for a session's mail outlives the hook that starts it.
       - path: ^internal/cli/inboxcmd/wake_session\.go$
         linters: [contextcheck]

@@ -121,9 +121,28 @@ demo: build-wasm ## show how a failed build wakes an agent, and how two agents t
 
 # ---- check
 
+# Tests run through SKIPS, which notes in SKIPPED what did not run, and why.
+SKIPS     := $(BIN)/tools/skips
+SKIPPED   := $(BIN)/skipped
+NOTE_TEST  = $(SKIPS) record $(SKIPPED) $(TEST) -json
+LEFT_OUT   = printf 'make\t%s\t%s\n' >>$(SKIPPED) $@
+
 .PHONY: test
-test: check-format check-modules check-vet check-builds check-tests ## everything that must pass: format, modules, vet, laws, all tests on both builds
+test: check-format check-modules check-vet check-macos check-builds check-tests check-python ## format, modules, vet, laws, all tests on both builds, and those of Python
+	@$(SKIPS) list $(SKIPPED) .ci/skips
 	@echo "make test: passed"
+
+.PHONY: test-root
+test-root: SKIPPED := $(SKIPPED)-root
+test-root: skip-log ## as root: run the tests that the last make test skipped for lack of root
+	@[ "$$(id -u)" = 0 ] || { echo "make test-root needs root"; exit 1; }
+	tests=$$($(SKIPS) root $(BIN)/skipped) && $(NOTE_TEST) $$tests
+	@$(SKIPS) list $(SKIPPED) .ci/skips
+
+.PHONY: skip-log
+skip-log:
+	@CGO_ENABLED=0 $(GO) build -o $(SKIPS) ./internal/test/skips
+	@: >$(SKIPPED)
 
 .PHONY: test-slow
 test-slow: ## the same with the long loops and the slow scripts
@@ -152,6 +171,12 @@ check-vet:
 	CGO_ENABLED=0 $(GO) vet ./...
 	@[ -z "$(HAVE_CC)" ] || { set -x; CGO_ENABLED=1 $(GO) vet ./...; }
 
+# Nothing runs this build, so it is not optimized.
+.PHONY: check-macos
+check-macos: export GOGC = 400
+check-macos:
+	CGO_ENABLED=0 GOOS=darwin GOARCH=arm64 $(GO) vet -gcflags='all=-N -l -dwarf=false' ./...
+
 # The race detector needs cgo, and compiles everything again. So it runs only the packages
 # in which goroutines of ours share memory, and not their long tests with one goroutine.
 # The driver without cgo runs the same tests as the one with it. SQLite in C is not checked
@@ -166,24 +191,84 @@ MEMORY = $(shell ! grep -q " /dev/shm .*noexec" /proc/mounts 2>/dev/null && \
 
 .PHONY: check-tests
 check-tests: export TMPDIR ?= $(MEMORY)
-check-tests:
-	@if [ -n "$(HAVE_CC)" ]; then set -x; \
-		all=$$($(GO) list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...) && \
-		CGO_ENABLED=1 $(TEST) $$(echo "$$all" | grep -vE '$(RACE)') && \
-		CGO_ENABLED=1 $(TEST) -run '$(LONG)' ./adapters/jq ./adapters/sqlite_cgo && \
-		CGO_ENABLED=1 CGO_CFLAGS="$$CGO_CFLAGS -O0" $(TEST) -race -skip '$(LONG)' $$(echo "$$all" | grep -E '$(RACE)'); \
+check-tests: skip-log
+	@if [ -n "$(HAVE_CC)" ]; then \
+		all=$$($(GO) list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...) || exit; \
+		export CGO_ENABLED=1; status=0; \
+		$(NOTE_TEST) $$(echo "$$all" | grep -vE '$(RACE)') || status=1; \
+		$(NOTE_TEST) -run '$(LONG)' ./adapters/jq ./adapters/sqlite_cgo || status=1; \
+		echo "with the race detector:"; \
+		CGO_CFLAGS="$$CGO_CFLAGS -O0" $(NOTE_TEST) -race -skip '$(LONG)' $$(echo "$$all" | grep -E '$(RACE)') && exit $$status; \
 	else \
-		(set -x; CGO_ENABLED=0 $(TEST) ./...) && \
-		echo "make test: NO C COMPILER, so the cgo half (its driver, the scripts on its build, the race detector) DID NOT RUN"; \
+		$(LEFT_OUT) "no C compiler: the cgo driver, the scripts on its build and the race detector did not run"; \
+		CGO_ENABLED=0 $(NOTE_TEST) ./...; \
 	fi
 
+VENV   := $(BIN)/python
+PYTHON ?= python3
+PIP    := $(VENV)/bin/python -m pip install --quiet --disable-pip-version-check
+
+$(VENV)/installed: tools/requirements.txt
+	$(PYTHON) -m venv --clear $(VENV)
+	$(PIP) -r $<
+	@touch $@
+
+# The tests import the package as pip installs it.
+PYTEST = VERSION=$(SOURCE_VERSION) $(PIP) --no-index --no-build-isolation --force-reinstall ./python && \
+	TUNDISH_PROGRAM="$(abspath $(BIN))/tundish" $(SKIPS) record $(SKIPPED) \
+	$(VENV)/bin/python -B -X dev -m pytest -q -rfEs -p no:cacheprovider python/tests
+
+.PHONY: check-python
+check-python: build skip-log
+	@if ! $(PYTHON) -c 'import ensurepip, sys; sys.exit(sys.version_info < (3, 10))' 2>/dev/null; then \
+		$(LEFT_OUT) "no Python 3.10 or newer with venv: pytest did not run"; \
+	elif ! $(MAKE) --no-print-directory $(VENV)/installed; then \
+		$(LEFT_OUT) "pip could not install tools/requirements.txt: pytest did not run"; \
+	else \
+		$(PYTEST); \
+	fi
+
+.PHONY: python
+python: build skip-log ## test only the Python package, in a fresh environment of PYTHON (python3)
+	@$(MAKE) --no-print-directory --always-make $(VENV)/installed
+	$(PYTEST)
+
+# A tool's path has its version, so that a new version is installed when the line changes.
+GOLANGCI := $(BIN)/tools/v2.15.0/golangci-lint
+APIDIFF  := $(BIN)/tools/v0.0.0-20261211212107-2c960c75c82f/apidiff
+
+$(GOLANGCI): FROM := github.com/golangci/golangci-lint/v2
+$(APIDIFF):  FROM := golang.org/x/exp
+$(GOLANGCI) $(APIDIFF):
+	CGO_ENABLED=0 GOGC=400 GOBIN="$(abspath $(@D))" $(GO) install $(FROM)/cmd/$(@F)@$(notdir $(@D))
+
+.PHONY: check-tools
+check-tools: $(GOLANGCI) $(APIDIFF) $(VENV)/installed
+
 .PHONY: lint
-lint: ## golangci-lint, from PATH or from GOPATH/bin
-	@lint=$$(command -v golangci-lint || echo "$$($(GO) env GOPATH)/bin/golangci-lint"); \
-	if [ ! -x "$$lint" ]; then \
-		echo "golangci-lint is missing: $(GO) install github.com/golangci/golangci-lint/v2/cmd/golangci-lint@v2.15.0"; exit 1; \
-	fi; \
-	set -x; "$$lint" run ./... && CGO_ENABLED=0 "$$lint" run ./...
+lint: lint-go lint-python lint-api ## golangci-lint, ruff, mypy and apidiff, which it installs into bin
+
+.PHONY: lint-go
+lint-go: $(GOLANGCI)
+	$(GOLANGCI) run ./...
+	CGO_ENABLED=0 $(GOLANGCI) run ./...
+
+.PHONY: lint-python
+lint-python: $(VENV)/installed
+	$(VENV)/bin/ruff check --no-cache --config python/pyproject.toml --extend-exclude $(BIN) .
+	$(VENV)/bin/mypy --cache-dir=/dev/null --config-file python/pyproject.toml python/tundish python/tests
+
+# apidiff exits with 0 whatever it finds.
+.PHONY: lint-api
+lint-api: $(APIDIFF)
+	@broken=$$(CGO_ENABLED=1 $(APIDIFF) -m -incompatible api/go.zip $$($(GO) list -m) 2>$(BIN)/apidiff.log) || { cat $(BIN)/apidiff.log; exit 1; }; \
+	if [ -n "$$broken" ]; then echo "these changes break the released Go API:"; echo "$$broken"; exit 1; fi
+	@echo "the released Go API is intact"
+
+.PHONY: api
+api: lint-api ## for a release: make today's Go API the one that must not break
+	CGO_ENABLED=1 $(APIDIFF) -m -w api/go.zip $$($(GO) list -m)
+	zip -qd api/go.zip '*/internal/*' '*/cmd/*' '*/bench*' '*/demo*' '*/patches*'
 
 .PHONY: fmt
 fmt: ## format all Go files
@@ -221,7 +306,7 @@ $(PEERS)/node_modules/opencode-ai:
 	npm install --prefix $(PEERS) --no-fund --no-audit --ignore-scripts $(HOST_opencode) $(HOST_opencode-plugin)
 
 .PHONY: axe
-axe: $(PEERS)/node_modules/axe-core ## check that everybody can use the web page, with rules that npm installs into bin/peers
+axe: $(PEERS)/node_modules/axe-core ## check the web page's accessibility, with rules that npm installs into bin/peers
 	AXE=$(PEERS)/node_modules/axe-core/axe.min.js $(TEST) -count=1 -run TestWEB7_Everywhere ./internal/web
 
 $(PEERS)/node_modules/axe-core:
@@ -254,17 +339,6 @@ $(HOSTS)/%/node_modules:
 $(HOSTS)/gaff/bin/gaff:
 	python3 -m venv $(HOSTS)/gaff
 	$(HOSTS)/gaff/bin/pip install --quiet $(HOST_gaff)
-
-VENV   := $(BIN)/python
-PYTHON ?= python3
-
-.PHONY: python
-python: build ## install the Python package into a fresh environment with pip, and test it there with PYTHON (python3)
-	rm -rf $(VENV) && $(PYTHON) -m venv $(VENV)
-	VERSION=$$($(BIN)/tundish --version | cut -d' ' -f2) $(VENV)/bin/pip install --quiet --disable-pip-version-check \
-		./python pytest mypy gunicorn slack_sdk websockets
-	cd python && ../$(VENV)/bin/mypy --cache-dir=/dev/null tundish tests
-	cd python/tests && TUNDISH_PROGRAM=$(CURDIR)/$(BIN)/tundish ../../$(VENV)/bin/python -X dev -m pytest -q -p no:cacheprovider .
 
 .PHONY: bench
 bench: ## measure whole processes and print the table of bench/README.md

@@ -61,7 +61,7 @@ func TestPG4_SlowProcess(t *testing.T) {
 	store := direct(t).Open(t)
 	defer store.Close()
 	err := store.Update(t.Context(), func(w storage.Writer) error {
-		<-time.After(1500 * time.Millisecond)
+		<-time.After(1500 * time.Millisecond) // slow work, by the server's real clock
 		_, err := w.Insert(inbox.Item{Queue: "q", Payload: []byte("1")})
 		return err
 	})

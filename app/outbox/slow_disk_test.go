@@ -31,7 +31,7 @@ func (d *slowDisk) inTurn(ctx context.Context, fn func() error) error {
 		return &domain.Error{Code: domain.Busy, Text: "others write"}
 	}
 	defer func() { <-d.turn }()
-	<-time.After(d.write)
+	<-time.After(d.write) // under synctest
 	if ctx.Err() != nil {
 		return &domain.Error{Code: domain.Deadline, Text: "it was too slow"}
 	}

@@ -37,6 +37,7 @@ func TestGuides(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
+				needTools(t, fences(string(text)))
 				if strings.Contains(string(text), guideServer) {
 					server := pgtest.Start(t, pgtest.Settings{})
 					b.env = clientEnv(t, server.Address(""))
@@ -49,6 +50,28 @@ func TestGuides(t *testing.T) {
 			})
 		}
 	})
+}
+
+// needTools skips a guide whose blocks run a program that is not installed.
+func needTools(t *testing.T, blocks []fence) {
+	t.Helper()
+	tools := regexp.MustCompile(`(?m)(?:^|[ (])(curl|openssl|python3) `)
+	needed := []string{"git"} // for before.sh
+	for _, block := range blocks {
+		switch block.kind {
+		case "python":
+			needed = append(needed, "python3")
+		case "sh", "console":
+			for _, found := range tools.FindAllStringSubmatch(block.body, -1) {
+				needed = append(needed, found[1])
+			}
+		}
+	}
+	for _, name := range needed {
+		if _, err := exec.LookPath(name); err != nil {
+			t.Skip(name, "is not installed")
+		}
+	}
 }
 
 // guideServer is a server in a guide.

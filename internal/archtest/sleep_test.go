@@ -67,21 +67,27 @@ func mentions(decl ast.Decl, names ...string) bool {
 	return false
 }
 
-// sleeps finds time.Sleep, and <-time.After that is not a case of a select.
+// sleeps finds time.Sleep, and <-time.After that is not a case of a select. The pause of a
+// loop that polls is none: that loop waits for a condition.
 func sleeps(decl ast.Decl, timePackage string) []token.Pos {
 	calls := func(e ast.Expr, name string) bool {
 		call, ok := e.(*ast.CallExpr)
 		return ok && types.ExprString(call.Fun) == timePackage+"."+name
 	}
 	var found []token.Pos
-	var selected ast.Stmt
+	var waits []ast.Stmt
 	for n := range ast.Preorder(decl) {
 		switch n := n.(type) {
 		case *ast.CommClause:
-			selected = n.Comm
+			waits = append(waits, n.Comm)
+		case *ast.ForStmt:
+			if _, counts := n.Post.(*ast.IncDecStmt); !counts {
+				waits = append(append(waits, n.Post), n.Body.List...)
+			}
 		case *ast.ExprStmt:
 			receive, ok := n.X.(*ast.UnaryExpr)
-			if calls(n.X, "Sleep") || ok && n != selected && calls(receive.X, "After") {
+			pauses := calls(n.X, "Sleep") || ok && calls(receive.X, "After")
+			if pauses && !slices.Contains(waits, ast.Stmt(n)) {
 				found = append(found, n.Pos())
 			}
 		}
@@ -100,7 +106,9 @@ func TestSleepLawCatches(t *testing.T) {
 	}
 	caught(t, in("time.Sleep(1)"), "a_test.go:2")
 	caught(t, in("<-time.After(1)"), "a_test.go:2")
-	caught(t, in("for ; ; <-time.After(1) {}"), "a_test.go:2")
+	caught(t, in("for i := 0; i < 3; i++ { time.Sleep(1) }"), "a_test.go:2")
+	caught(t, in("for !done() { time.Sleep(1) }"))
+	caught(t, in("for ; !done(); <-time.After(1) {}"))
 	caught(t, in("select { case <-done: <-time.After(1) }"), "a_test.go:2")
 	caught(t, in("select { case <-done: case <-time.After(1): }"))
 	caught(t, in("time.Sleep(1) // why"))

@@ -38,6 +38,9 @@ const serverIP = "10.9.0.1"
 
 func newNetwork(t *testing.T) *network {
 	t.Helper()
+	if os.Getuid() != 0 {
+		t.Skip("only root can connect network namespaces")
+	}
 	if out, err := exec.Command("unshare", "--net", "ip", "link").CombinedOutput(); err != nil {
 		t.Skipf("no network namespaces: %v %s", err, out)
 	}

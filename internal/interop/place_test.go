@@ -293,7 +293,9 @@ func TestSTO5_ReadOnlyPlace(t *testing.T) {
 		s.ok(b, "publish", "q", "1")
 		folder := filepath.Dir(s.db)
 		before := snapshot(t, s.dir)
-		for _, path := range []string{folder, s.db, s.db + "-wal", s.db + "-shm"} {
+		beside, err := filepath.Glob(s.db + "-*") // the log may have gone with the last process
+		must(t, err)
+		for _, path := range append(beside, folder, s.db) {
 			if err := os.Chmod(path, 0o500); err != nil {
 				t.Fatal(err)
 			}

@@ -191,7 +191,7 @@ func TestOUT20_Restarts(t *testing.T) {
 			if err := server.Crash(); err != nil {
 				t.Error(err)
 			}
-			<-time.After(300 * time.Millisecond)
+			<-time.After(300 * time.Millisecond) // spreads the crashes over the work
 		}
 	}()
 	for n, running := 0, true; running; n++ {
