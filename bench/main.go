@@ -31,6 +31,7 @@ type options struct {
 	outbox     int
 	server     string
 	web        string
+	hooks      string
 	dir        string
 	bin        string
 }
@@ -44,6 +45,7 @@ func main() {
 	flag.IntVar(&o.outbox, "outbox", 0, "accept so many prompts, beside the bare driver, and time ticks and deliveries")
 	flag.StringVar(&o.server, "server", "", "compare this PostgreSQL server, its pgbouncer, a file and River; bench/server.sh gives it")
 	flag.StringVar(&o.web, "web", "", "time the pages of tundish web on this large database, which is made if it is not there; with -server, on this schema")
+	flag.StringVar(&o.hooks, "hooks", "", "time an idle hook beside tundish-cgo and tundish-wasm of an earlier release in this folder")
 	flag.StringVar(&o.dir, "dir", "", "where the temporary folder is made")
 	flag.StringVar(&o.bin, "bin", "", "measure tundish-cgo and tundish-wasm of this folder instead of building them")
 	flag.Parse()
@@ -72,6 +74,8 @@ func bench(ctx context.Context, o options) (err error) {
 		}
 	}
 	switch {
+	case o.hooks != "":
+		return hooks(ctx, dir, programs, o)
 	case o.web != "":
 		return web(ctx, dir, programs, o)
 	case o.scale != "":

@@ -67,7 +67,7 @@ func (s Subscription) Reserves() string {
 func Route(user, recipe, repository, branch string, rules Rules) Subscription {
 	suffix := ":" + digest(user, recipe, strings.ToLower(repository), branch)
 	rules.Share = One
-	return Subscription{Name: FitName(routePrefix+recipe+":"+branch, MaxNameBytes-len(suffix)) + suffix, Rules: rules}
+	return Subscription{Name: FitName(routePrefix+recipe+":"+FitName(branch, MaxNameBytes), MaxNameBytes-len(suffix)) + suffix, Rules: rules}
 }
 
 // IsRoute reports whether Route made s.

@@ -1,6 +1,8 @@
 package agent_test
 
 import (
+	"cmp"
+	"encoding/json"
 	"io/fs"
 	"os"
 	"path"
@@ -61,6 +63,14 @@ func checkInput(t *testing.T, name, event, file, text string) {
 	want := agent.Input{Event: event, Subagent: strings.HasPrefix(file, "subagent"), Ending: strings.HasPrefix(file, "ending")}
 	if name == "copilot" && in.Event == "" {
 		want.Event = ""
+	}
+	var told map[string]any
+	if json.Unmarshal([]byte(text), &told) == nil {
+		want.Session, _ = cmp.Or(told["session_id"], told["sessionId"]).(string)
+		want.Source, _ = cmp.Or(told["source"], told["reason"]).(string)
+		want.Folder, _ = told["cwd"].(string)
+		want.Transcript, _ = told["transcript_path"].(string)
+		want.Typed = told["prompt"] != nil
 	}
 	if in != want {
 		t.Errorf("read %+v, want %+v", in, want)

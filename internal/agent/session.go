@@ -41,6 +41,8 @@ type Sessions struct {
 	// Notify sends WakeNotice to a conversation, whose prompt hook then adds the mail. It is for
 	// a host that waits for its hooks, so that they cannot wait for mail.
 	Notify func(ctx context.Context, id, trace string) error
+	// HereDocuments says that what --allow writes covers a command with a here-document.
+	HereDocuments bool
 	// Stderr says that the host takes the mail that wakes a session from standard error.
 	Stderr bool
 }
@@ -72,7 +74,7 @@ func Enclosing(getenv func(string) string) []Host {
 func claudeSessions() Sessions {
 	return Sessions{
 		Short: "claude", Marker: "CLAUDE_CODE_SESSION_ID", ID: "CLAUDE_CODE_SESSION_ID", Process: "CLAUDE_PID", Folder: "CLAUDE_PROJECT_DIR",
-		Start: "SessionStart", Mode: claudeMode, Activity: claudeActivity, Stderr: true,
+		Start: "SessionStart", Mode: claudeMode, Activity: claudeActivity, Stderr: true, HereDocuments: true,
 		Trace: func(p Place, process int, _ Input) string {
 			return filepath.Join(p.folder("CLAUDE_CONFIG_DIR", ".claude"), "sessions", strconv.Itoa(process)+".json")
 		},

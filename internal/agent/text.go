@@ -81,12 +81,21 @@ func (e Event) Notice(line, text string) []byte {
 const maxGreeting = 400
 
 // Greeting tells an agent its name and how to write to others. program begins its commands.
-func Greeting(name, program string) string {
-	begin := "You are " + name + " in tundish, the mail between agents. Mail reaches you by itself. "
-	text := begin + "To write: " + program + ` send NAME 'text' (an apostrophe is '\''). ` +
-		"Add --wait 10m to wait for the answer. The subcommand agents lists the names.\n"
-	if len(text) > maxGreeting {
-		return begin + "Each message says how to answer it. To write first, see tundish send --help.\n"
+func (h Host) Greeting(name, program string) string {
+	text := "You are " + name + " in tundish, the mail between agents. Mail reaches you by itself. "
+	send := "To write: " + program + " send NAME '…'. "
+	quoting := `In '…' write an apostrophe as '\''. `
+	if h.Sessions.HereDocuments {
+		quoting += "For several lines, use <<'EOF' in place of '…'. "
 	}
-	return text
+	if len(text+send+quoting) > maxGreeting {
+		send = "To write, see tundish send --help. "
+	}
+	text += send + quoting
+	for _, more := range []string{"--wait 10m waits for the answer. ", program + " agents lists the names. "} {
+		if len(text+more) <= maxGreeting {
+			text += more
+		}
+	}
+	return strings.TrimSpace(text) + "\n"
 }

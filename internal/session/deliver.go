@@ -101,7 +101,7 @@ func (r *Registry) greeting(ctx context.Context, d *Delivery, s *Record) string 
 			return nil
 		})
 	}
-	return agent.Greeting(s.Name, d.Pull.Program)
+	return d.Host.Greeting(s.Name, d.Pull.Program)
 }
 
 // pull prints the greeting and the mail.

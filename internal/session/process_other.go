@@ -39,3 +39,5 @@ func exclude(*os.File) bool { return true }
 func writable(string) bool { return true }
 
 func lastRead(string) time.Time { return time.Time{} }
+
+func openFiles(int) []string { return nil }

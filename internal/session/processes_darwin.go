@@ -51,3 +51,5 @@ func birth(id int) string {
 }
 
 func namespace() string { return "" }
+
+func openFiles(int) []string { return nil }

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
@@ -79,4 +80,15 @@ func birth(id int) string {
 func namespace() string {
 	name, _ := os.Readlink("/proc/self/ns/pid")
 	return name
+}
+
+// openFiles returns the names of the files that a process has open.
+func openFiles(id int) (names []string) {
+	links, _ := filepath.Glob("/proc/" + strconv.Itoa(id) + "/fd/*")
+	for _, link := range links {
+		if path, err := os.Readlink(link); err == nil {
+			names = append(names, filepath.Base(path))
+		}
+	}
+	return names
 }

@@ -18,6 +18,7 @@ import (
 // terminal is a process that shows a conversation to its user.
 type terminal struct {
 	process
+	files    []string  // the names of its open files; without the server, it has the locks of its conversations
 	typed    time.Time // zero if it is unknown
 	worktree string    // of its session; empty before its first prompt
 	shows    string    // the conversation of its last hook; empty before its first prompt
@@ -34,7 +35,7 @@ func (r *Registry) terminals(host agent.Host) (all []terminal) {
 		if slices.ContainsFunc(running, func(child process) bool { return child.parent == p.id && child.terminal == p.terminal }) {
 			continue // it is only a launcher, such as that of npm
 		}
-		t := terminal{process: p, typed: lastRead(p.terminal)}
+		t := terminal{process: p, files: openFiles(p.id), typed: lastRead(p.terminal)}
 		if s := r.byKey(p.key(host, "")); s != nil && s.birth == birth(p.id) {
 			t.shows, t.worktree = s.conversation, s.folder
 		}
@@ -58,7 +59,7 @@ func (r *Registry) terminalOf(h *Hook, server process) process {
 
 // showing picks the terminal in which a conversation was opened.
 func showing(all []terminal, id, folder string, cleared bool, opened time.Time) (terminal, bool) {
-	all = slices.DeleteFunc(slices.Clone(all), func(t terminal) bool { return !t.mayWork(folder) })
+	all = slices.DeleteFunc(slices.Clone(all), func(t terminal) bool { return !t.mayWork(folder) || t.has([]string{"--no-daemon"}) })
 	for _, likely := range []func(terminal) bool{
 		func(t terminal) bool { return t.shows == id },
 		func(t terminal) bool { return t.started.Before(opened) },
@@ -121,6 +122,12 @@ func (c screen) of(s *Record, loaded bool) string {
 		own := func(t terminal) bool { return t.id == s.process && t.mayOpen(opened) }
 		stayed := opened.UnixMilli() < s.worked || loaded && c.now.Sub(opened) > unloadTime
 		if stayed || !slices.ContainsFunc(c.terminals, own) {
+			continue
+		}
+		if i := slices.IndexFunc(c.terminals, func(t terminal) bool { return slices.Contains(t.files, id+".lock") }); i >= 0 {
+			if own(c.terminals[i]) {
+				return id
+			}
 			continue
 		}
 		folder := c.folderOf(id)

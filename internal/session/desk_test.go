@@ -1,0 +1,158 @@
+package session
+
+import (
+	"bytes"
+	"context"
+	"crypto/rand"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/agent"
+	"github.com/tundish-go/tundish/internal/recipes"
+)
+
+// desk is a user's machine, with real repositories and a real process for each host.
+type desk struct {
+	*night
+	*Registry
+}
+
+func newDesk(t *testing.T) desk {
+	t.Helper()
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip("git is not installed")
+	}
+	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
+	t.Setenv("GIT_CONFIG_NOSYSTEM", "1")
+	return desk{night: newNight(t)}.elsewhere()
+}
+
+// elsewhere returns another machine with the same inbox.
+func (d desk) elsewhere() desk {
+	home := resolve(d.TempDir())
+	return desk{d.night, Open(home, filepath.Join(home, "state/t.db"), false)}
+}
+
+func (d desk) git(folder, line string) {
+	d.Helper()
+	_, err := git(d.Context(), folder, strings.Fields("-c user.name=ann -c user.email=ann@example.com "+line)...)
+	d.must(err)
+}
+
+func (d desk) clone(name, repository, branch string) string {
+	d.Helper()
+	folder := filepath.Join(d.home, name)
+	d.git(d.home, "init -b "+branch+" "+name)
+	d.git(folder, "commit --allow-empty -m first")
+	d.git(folder, "remote add origin git@example.com:"+repository+".git")
+	return folder
+}
+
+func (d desk) write(path, text string) {
+	d.Helper()
+	d.must(os.MkdirAll(filepath.Dir(path), 0o700))
+	d.must(os.WriteFile(path, []byte(text), 0o600))
+}
+
+func (d desk) send(to, text string) {
+	d.Helper()
+	_, err := d.inbox.Send(d.Context(), app.Send{From: "ann", To: to, Text: text})
+	d.must(err)
+}
+
+// fail publishes a failed build of me/app.
+func (d desk) fail(branch string) {
+	d.Helper()
+	recipe, _ := recipes.Find("github-ci")
+	_, err := d.inbox.Publish(d.Context(), app.Message{Queue: "github", Payload: bytes.ReplaceAll(recipe.Sample, []byte("fix/login"), []byte(branch))})
+	d.must(err)
+}
+
+// has demands a part exactly once in a text. An empty part demands an empty text.
+func (d desk) has(text, part string) {
+	d.Helper()
+	if strings.Count(text, part) != 1 {
+		d.Fatalf("want %q once in %q", part, text)
+	}
+}
+
+// window is a session of a host.
+type window struct {
+	desk
+	hook    Hook
+	env     map[string]string
+	process *exec.Cmd
+	waiter  *Waiter
+}
+
+// start begins a session. Its first hook has not run yet.
+func (d desk) start(host, folder string) *window {
+	d.Helper()
+	w := &window{desk: d, process: exec.CommandContext(d.Context(), "sleep", "600"), env: map[string]string{"CLAUDE_CODE_ENTRYPOINT": "cli"}}
+	d.must(w.process.Start())
+	d.Cleanup(w.kill)
+	w.hook = Hook{
+		Auto: true, Process: w.process.Process.Pid, Input: agent.Input{Folder: folder}, Getenv: func(name string) string { return w.env[name] },
+		Inbox: func(_ context.Context, do func(*app.Inbox) error) error { return do(d.inbox) },
+	}
+	w.hook.Host, _ = agent.Find(host)
+	w.show(rand.Text())
+	return w
+}
+
+// claude begins a session of Claude Code, and demands its name.
+func (d desk) claude(folder, name string) *window {
+	d.Helper()
+	w := d.start("claude-code", folder)
+	d.has(w.fire("SessionStart"), "You are "+name)
+	return w
+}
+
+func (w *window) show(id string) { w.hook.Input.Session, w.env[w.hook.Host.Sessions.ID] = id, id }
+
+func (w *window) kill() {
+	_ = w.process.Process.Kill()
+	_ = w.process.Wait()
+}
+
+// fire runs the hook of an event and returns its output.
+func (w *window) fire(event string) string {
+	w.Helper()
+	time.Sleep(2 * time.Millisecond) // records have times in milliseconds
+	var out bytes.Buffer
+	d := Delivery{Hook: w.hook, Pull: app.Pull{Due: true, MaxBytes: agent.Budget, Program: "tundish"}, Recipes: []string{"github-ci"}, Out: &out, Note: w.Logf}
+	d.Event, _ = d.Host.Event(event)
+	_, err := w.Deliver(w.Context(), w.inbox, &d)
+	w.must(err)
+	return out.String()
+}
+
+// woken lets some seconds pass, and returns the mail that wakes the session.
+func (w *window) woken() string {
+	w.Helper()
+	var err error
+	if w.waiter == nil {
+		w.waiter, err = w.Wake(w.Context(), &Waking{Hook: w.hook, Every: time.Minute, EagerRoutes: true, Now: w.clock.Now, Out: w.night})
+		w.must(err)
+	}
+	w.texts = nil
+	w.clock.sleep(4 * time.Second)
+	for range 2 { // the first look may only follow a switch of branch
+		next, err := w.waiter.Look(w.Context(), w.inbox, true)
+		if w.must(err); next != Soon {
+			break
+		}
+	}
+	return strings.Join(w.texts, "")
+}
+
+// status writes what Claude Code says about the session.
+func (w *window) status(text string) {
+	w.write(filepath.Join(w.home, ".claude/sessions", strconv.Itoa(w.hook.Process)+".json"), text)
+}

@@ -1,0 +1,179 @@
+package session
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/tundish-go/tundish/app"
+)
+
+// Rules: SES-4.1, SES-4.2
+func TestSES4_ANameStaysWithItsSession(t *testing.T) {
+	d := newDesk(t)
+	folder := d.clone("app", "me/app", "main")
+	first, second := d.claude(folder, "app.claude "), d.claude(filepath.Join(folder, "src"), "app.claude-2 ")
+	d.has(d.start("codex", folder).fire("SessionStart"), "You are app.codex ")
+	d.send("app.claude", "for the first")
+	first.kill()
+
+	second.hook.Input.Source = "clear"
+	d.must(d.End(t.Context(), &second.hook))
+	second.show("cleared")
+	second.hook.Input.Folder = d.home
+	d.has(second.fire("SessionStart"), "You are app.claude-2 ")
+	d.has(second.fire("Stop"), "")
+	d.has(d.claude(folder, "app.claude ").fire("Stop"), "for the first")
+
+	second.hook.Input.Source = "prompt_input_exit"
+	d.must(d.End(t.Context(), &second.hook))
+	d.claude(folder, "app.claude-2 ")
+}
+
+// Rules: SES-4.3
+func TestSES4_FoldersOfOneName(t *testing.T) {
+	d := newDesk(t)
+	one, two := d.clone("a/app", "me/app", "main"), d.clone("b/app", "me/app", "main")
+	d.claude(one, "app.claude ").kill()
+	d.claude(two, "app-")
+	d.elsewhere().claude(one, "app-")
+	d.must(os.Symlink(one, filepath.Join(d.home, "link")))
+	d.claude(filepath.Join(d.home, "link"), "app.claude ")
+}
+
+// Rules: SES-4.4, SES-5.1
+func TestSES4_TheHostsRoleIsShared(t *testing.T) {
+	d := newDesk(t)
+	folder := d.clone("app", "me/app", "main")
+	first, second := d.claude(folder, "app.claude "), d.claude(folder, "app.claude-2 ")
+	d.send("claude-code", "for any")
+	d.has(second.woken(), "for any")
+	d.has(first.woken(), "")
+	for _, call := range []Call{{Getenv: second.hook.Getenv}, {Getenv: first.hook.Getenv, Session: second.hook.Input.Session}} {
+		want := Caller{Host: "claude-code", Name: "app.claude-2", Sender: "app.claude-2", Also: []string{"claude-code"}}
+		if diff := cmp.Diff(want, d.Caller(call)); diff != "" {
+			t.Error(diff)
+		}
+	}
+}
+
+// Rules: SES-6.1, SES-6.2
+func TestSES6_CodexExec(t *testing.T) {
+	d := newDesk(t)
+	parent := d.start("claude-code", d.home)
+	parent.env["TUNDISH_AS"] = "fixer"
+	parent.fire("SessionStart")
+	d.send("fixer", "letter")
+	d.send("codex", "letter")
+	run := d.start("codex", d.home)
+	run.hook.Input.Transcript = filepath.Join(d.home, "rollout.jsonl")
+	d.write(run.hook.Input.Transcript, `{"payload":{"source":"exec"}}`)
+	d.has(run.fire("SessionStart"), "")
+	run.env = parent.env
+	d.has(run.fire("SessionStart"), "")
+	run.env = map[string]string{"TUNDISH_AS": "fixer"}
+	d.has(run.fire("SessionStart"), "letter")
+}
+
+// Rules: SES-7.2
+func TestSES7_MailOffTheScreenComesAgain(t *testing.T) {
+	d := newDesk(t)
+	w := d.start("claude-code", d.clone("app", "me/app", "main"))
+	var opened time.Time
+	w.hook.Host.Sessions.Loaded = func(string) map[string]time.Time { return map[string]time.Time{"new": opened} }
+	w.hook.Host.Sessions.Short, w.env["CLAUDE_CODE_ENTRYPOINT"] = "sleep", "" // the host that runs
+	w.show("old")
+	w.fire("SessionStart")
+	d.send("app.sleep", "letter 1")
+	d.has(w.fire("Stop"), "letter 1")
+	opened = time.Now()
+	d.send("app.sleep", "letter 2")
+	d.has(w.fire("Stop"), "letter 2")
+	w.show("new")
+	again := w.fire("SessionStart")
+	d.has(again, "letter 2")
+	d.has(again, "letter")
+	d.has(w.fire("Stop"), "")
+	d.send("app.sleep", "letter 3")
+	w.show("old")
+	d.has(w.fire("Stop"), "")
+	w.show("new")
+	d.has(w.fire("Stop"), "letter 3")
+}
+
+// Rules: SES-8.2, SES-15.2
+func TestSES8_States(t *testing.T) {
+	d := newDesk(t)
+	folder := d.clone("app", "me/app", "main")
+	w := d.claude(folder, "app.claude ")
+	is := func(state State, dialog string) {
+		t.Helper()
+		got, err := d.Agent("app.claude", time.Now())
+		d.must(err)
+		if diff := cmp.Diff([]Session{{Host: "claude-code", Folder: folder, Branch: "main", State: state, Dialog: dialog}}, got.Sessions); diff != "" {
+			t.Error(diff)
+		}
+	}
+	is(Idle, "")
+	w.fire("UserPromptSubmit")
+	w.status(`{"status":"busy"}`)
+	is(Working, "")
+	w.status(`{"status":"waiting","waitingFor":"permission prompt"}`)
+	is(Waiting, "permission prompt")
+	d.send("app.claude", "letter")
+	d.has(w.woken(), "")
+	w.status(`{"status":"idle"}`) // Esc, at which no hook runs
+	is(Idle, "")
+	d.has(w.woken(), "letter")
+	w.kill()
+	is(Closed, "")
+	d.Sweep(t.Context(), d.inbox)
+	is(Closed, "")
+}
+
+// Rules: SES-8.4
+func TestSES8_OldSessionsAreForgotten(t *testing.T) {
+	d := newDesk(t)
+	for _, name := range []string{"read", "unread"} {
+		d.claude(d.clone(name, "me/app", name), name+".claude ").kill()
+	}
+	d.send("unread.claude", "letter")
+	d.Sweep(t.Context(), d.inbox)
+	if a, err := d.Agent("read.claude", time.Now().Add(8*day)); err != nil || !a.Gone {
+		t.Errorf("after a week it is %+v, %v", a, err)
+	}
+	files, _ := filepath.Glob(d.path(closedFolder, "*"))
+	for _, file := range append(files, d.path("", "tidied")) {
+		d.must(os.Chtimes(file, time.Time{}, time.Now().Add(-8*day)))
+	}
+	d.claude(d.clone("b/unread", "me/app", "main"), "unread-")
+	agents, err := d.inbox.Agents(t.Context())
+	if err != nil || slices.ContainsFunc(agents, func(a app.Agent) bool { return a.Name == "read.claude" }) {
+		t.Errorf("the agents are %+v, %v", agents, err)
+	}
+	d.claude(d.clone("b/read", "me/app", "main"), "read.claude ")
+	d.has(d.claude(filepath.Join(d.home, "unread"), "unread.claude ").fire("Stop"), "letter")
+}
+
+// A sandbox or another container cannot see the host, and must not close its session.
+// Rules: SES-8.2
+func TestSES8_WhoIsAlive(t *testing.T) {
+	d := newDesk(t)
+	w := d.claude(d.clone("app", "me/app", "main"), "app.claude ")
+	s := d.records(openFolder)[0]
+	if s.birth += "0"; d.alive(s) {
+		t.Error("a later process with the same id counts as the host")
+	}
+	w.kill()
+	if s.space = "another"; !d.alive(s) {
+		t.Error("a session of another container counts as closed")
+	}
+	d.must(os.Chtimes(d.path(openFolder, s.key), time.Time{}, time.Now().Add(-time.Hour)))
+	if d.alive(s) {
+		t.Error("it stays open without a sign of life")
+	}
+}
