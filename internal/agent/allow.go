@@ -1,10 +1,7 @@
 package agent
 
 import (
-	"bytes"
 	"fmt"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
@@ -42,13 +39,16 @@ type access struct {
 	sandbox []string // those that it has in a sandbox
 	setting string   // that opens a folder in the sandbox; empty if init opens none
 
+	userOnly  bool // the host takes no such settings from a project
 	files     func(Place) (settings, servers string)
 	grants    func(Place, Inbox) []grant
 	obstacles func(Place, Inbox) []Finding // those without a remedy are for --allow to remove
 }
 
-// CanAllow reports whether Allow knows settings for the host.
-func (h Host) CanAllow() bool { return h.access.grants != nil }
+// CanAllow reports whether Allow knows settings for the host in a place.
+func (h Host) CanAllow(p Place) bool {
+	return h.access.grants != nil && (!p.Project || !h.access.userOnly)
+}
 
 // Sandboxed reports whether Allow opens the database's folder in the host's sandbox.
 func (h Host) Sandboxed() bool { return h.access.setting != "" }
@@ -87,6 +87,7 @@ func (h Host) Obstacles(p Place, in Inbox, who string) []Finding {
 		return nil
 	}
 	found := h.access.obstacles(p, in)
+	p.Project = p.Project && !h.access.userOnly
 	for i := range found {
 		if found[i].Remedy == "" {
 			found[i].Remedy = "run " + h.Init(p, who, in.Flags, "--allow")
@@ -102,80 +103,6 @@ func (h Host) Obstacles(p Place, in Inbox, who string) []Finding {
 func (h Host) Allowed(p Place) bool {
 	_, ok := h.receipts(p)[p.scope()]
 	return ok
-}
-
-// Opened reports whether init --allow has opened a folder in the sandbox of a host.
-func Opened(p Place, folder string) bool {
-	for _, h := range hosts() {
-		for _, r := range h.receipts(p) {
-			if r.Folder != "" && Within(folder, r.Folder) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// Within reports whether path is a folder or lies below it, with or without symbolic links.
-func Within(path, folder string) bool {
-	for _, path := range spellings(path) {
-		for _, folder := range spellings(folder) {
-			if below, err := filepath.Rel(folder, path); err == nil && filepath.IsLocal(below) {
-				return true
-			}
-		}
-	}
-	return false
-}
-
-// Shell is the shell of a host's agent.
-type Shell struct {
-	Host    Host
-	Sandbox bool   // the host says that it is in a sandbox
-	Setting string // that opens a folder there; may be empty
-	Hook    bool   // it has the variables of a hook
-}
-
-// Shells returns the shells that a process with these variables runs in. There are several
-// if one agent has started another.
-func Shells(getenv func(string) string) (shells []Shell) {
-	set := func(name string) bool { return name != "" && getenv(name) != "" }
-	for _, h := range hosts() {
-		if sandbox := slices.ContainsFunc(h.access.sandbox, set); sandbox || slices.ContainsFunc(h.access.shell, set) {
-			shells = append(shells, Shell{h, sandbox, h.access.setting, set(h.project)})
-		}
-	}
-	return shells
-}
-
-// Reach returns the flags of the inboxes to which the host's agents are confined. It is empty
-// if the user has never allowed their commands. It reads only the user's own files, since an
-// agent chooses its folder.
-func (h Host) Reach(p Place) (inboxes [][]string) {
-	for _, r := range h.receipts(p) {
-		inboxes = append(inboxes, r.Flags)
-	}
-	p.Project = false
-	if inboxes == nil { // the rules may have come from another machine, without the receipt
-		text, _ := os.ReadFile(h.fileOf(p, grant{}))
-		if !bytes.Contains(text, []byte(" nack")) || !bytes.Contains(text, []byte(" extend")) {
-			return nil
-		}
-	}
-	_, found, _ := h.read(p)
-	for _, at := range found {
-		in := Inbox{Flags: globalFlags(at.words)}
-		if inboxes != nil || h.hasRules(p, in) {
-			inboxes = append(inboxes, in.Flags)
-		}
-	}
-	return inboxes
-}
-
-// hasRules reports whether the host's settings name all commands that Allow allows.
-func (h Host) hasRules(p Place, in Inbox) bool {
-	text, _ := os.ReadFile(h.fileOf(p, grant{}))
-	return !slices.ContainsFunc(in.commands(), func(command string) bool { return !bytes.Contains(text, []byte(command)) })
 }
 
 // element returns the grant of a string in a list.

@@ -224,7 +224,7 @@ func (c *Change) Apply() error {
 			return err
 		}
 	}
-	return replace(c.file.target, c.after, c.mode, c.file.info)
+	return replace(c.file.target, c.file.encode(c.after), c.mode, c.file.info)
 }
 
 func removeFile(path string) error {

@@ -26,6 +26,7 @@ func claudeCode() Host {
 		end:        "SessionEnd",
 		project:    "CLAUDE_PROJECT_DIR",
 		access:     claudeAccess(),
+		wide:       true,
 
 		file:  location{project: ".claude/settings.json", variable: "CLAUDE_CONFIG_DIR", folder: ".claude", name: "settings.json"},
 		watch: func(p Place, _ string, _ []hook) []Finding { return claudeHooksOff(p) },

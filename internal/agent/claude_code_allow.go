@@ -13,16 +13,17 @@ func claudeAccess() access {
 	return access{
 		shell: []string{"CLAUDECODE", "CLAUDE_CODE_SESSION_ID"}, sandbox: []string{"SANDBOX_RUNTIME"},
 		setting: "sandbox.filesystem.allowWrite", grants: claudeGrants, obstacles: claudeObstacles,
-		files: func(p Place) (string, string) { return claudeCode().Path(p), claudeServers(p) },
+		files: claudeAllowFiles,
 	}
 }
 
-// claudeServers returns the file that lists MCP servers.
-func claudeServers(p Place) string {
+// claudeAllowFiles returns the files for permissions and for MCP servers. In a project, the
+// permissions go into the local settings, so that a commit widens nobody else's.
+func claudeAllowFiles(p Place) (settings, servers string) {
 	if p.Project {
-		return filepath.Join(p.Folder, ".mcp.json")
+		return claudeFiles(p)[2], filepath.Join(p.Folder, ".mcp.json")
 	}
-	return filepath.Join(p.folder("CLAUDE_CONFIG_DIR", ""), ".claude.json")
+	return claudeFiles(p)[0], filepath.Join(p.folder("CLAUDE_CONFIG_DIR", ""), ".claude.json")
 }
 
 // claudeGrants allows the commands and opens the folder. Without a folder, commands fail in the
@@ -72,7 +73,8 @@ func claudeObstacles(p Place, in Inbox) (found []Finding) {
 
 func claudeSandbox(p Place, in Inbox, sandbox string) []Finding {
 	if in.Folder == "" {
-		if server, _ := lastSetting([]string{claudeServers(p)}, "mcpServers", "tundish"); server != "" || claudePlugin(p) != "" {
+		_, servers := claudeAllowFiles(p)
+		if server, _ := lastSetting([]string{servers}, "mcpServers", "tundish"); server != "" || claudePlugin(p) != "" {
 			return nil
 		}
 		return []Finding{bad(sandbox+" keeps commands from the database, and there are no MCP tools", "")}

@@ -21,6 +21,7 @@ type file struct {
 	path   string // as the host names it
 	target string // behind symbolic links
 	exists bool
+	wide   bool   // it is in UTF-16, and text in UTF-8
 	text   []byte // nil when it does not exist
 	mode   fs.FileMode
 	info   fs.FileInfo
@@ -49,7 +50,7 @@ func readFile(path string) (file, error) {
 		return f, ioError("the file cannot be read", err)
 	}
 	f.exists, f.info, f.mode = true, info, info.Mode().Perm()
-	f.text = append([]byte{}, text...) // not nil, though it may be empty
+	f.text, f.wide = narrow(append([]byte{}, text...)) // not nil, though it may be empty
 	return f, nil
 }
 
@@ -89,7 +90,7 @@ func (f file) backupPath() (string, error) {
 }
 
 // copyTo makes a copy of the file as it was read.
-func (f file) copyTo(path string) error { return replace(path, f.text, f.mode, f.info) }
+func (f file) copyTo(path string) error { return replace(path, f.encode(f.text), f.mode, f.info) }
 
 // replace replaces the file at path in one step. A reader sees the old or the new file,
 // also after a crash. The new file gets the owner of like if the system allows that. like

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/agent/edit"
 )
 
 // Host is a program that runs hooks.
@@ -54,6 +55,7 @@ type Host struct {
 	file      location
 	editor    editor
 	wake      []string                              // flags of tundish wake; nil if Wake was not called
+	wide      bool                                  // the host reads UTF-16 too
 	private   bool                                  // the host refuses a file that others may read
 	args      []string                              // more arguments of the hook's command
 	watch     func(Place, string, []hook) []Finding // what else decides whether the hook runs
@@ -219,6 +221,9 @@ func (h Host) read(p Place) (f file, found []hook, err error) {
 	}
 	if f, err = readFile(path); err != nil {
 		return f, nil, err
+	}
+	if f.wide && !h.wide {
+		return f, nil, broken(path, &edit.PlaceError{Line: 1, Text: "it is saved as UTF-16, not as UTF-8"})
 	}
 	if found, err = h.editorAt(p).find(f.text); err != nil {
 		err = broken(path, err)

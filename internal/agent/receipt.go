@@ -39,7 +39,7 @@ func (h Host) receiptPath(p Place) string {
 
 // receipts returns the host's receipts by their scope. regrant reports a damaged file.
 func (h Host) receipts(p Place) (all map[string]receipt) {
-	if h.CanAllow() {
+	if h.access.grants != nil {
 		f, _ := readFile(h.receiptPath(p))
 		_ = json.Unmarshal(f.text, &all)
 	}
@@ -57,7 +57,7 @@ func (h Host) fileOf(p Place, g grant) string {
 // regrant adds to changes those that make wanted the grants of a place. The last change is
 // that of the receipts.
 func (h Host) regrant(p Place, changes []*Change, in Inbox, wanted []grant) ([]*Change, error) {
-	if !h.CanAllow() {
+	if !h.CanAllow(p) {
 		return changes, nil
 	}
 	f, err := readFile(h.receiptPath(p))
@@ -69,6 +69,7 @@ func (h Host) regrant(p Place, changes []*Change, in Inbox, wanted []grant) ([]*
 		return nil, &domain.Error{Code: domain.Invalid, Text: f.path + " is damaged", Err: err, Remedy: "delete it; --remove then leaves what --allow has added"}
 	}
 	d := &draft{host: h, place: p, changes: changes}
+	var notes []string
 	granted := all[p.scope()].Grants
 	if slices.ContainsFunc(granted, func(g grant) bool { return !slices.ContainsFunc(wanted, g.same) }) {
 		for _, g := range slices.Backward(granted) {
@@ -77,9 +78,16 @@ func (h Host) regrant(p Place, changes []*Change, in Inbox, wanted []grant) ([]*
 		granted = nil
 	}
 	for _, g := range wanted {
-		if d.edit(g, g.add) && !slices.ContainsFunc(granted, g.same) {
+		switch added := d.edit(g, g.add); {
+		case slices.ContainsFunc(granted, g.same):
+		case added:
 			granted = append(granted, g)
+		case g.Table != nil:
+			notes = append(notes, "your own "+strings.Join(g.Key, ".")+" stays; for the names of sessions it needs "+g.Value())
 		}
+	}
+	if wanted == nil && !h.Allowed(p) && h.hasRules(p, Inbox{Flags: Check(h, p, "").Flags}) {
+		notes = append(notes, "the rules for tundish in "+h.fileOf(p, grant{})+" stay, since init did not add them on this machine")
 	}
 	if !h.Sandboxed() {
 		in.Folder = ""
@@ -87,7 +95,7 @@ func (h Host) regrant(p Place, changes []*Change, in Inbox, wanted []grant) ([]*
 	if all[p.scope()] = (receipt{in, granted}); wanted == nil {
 		delete(all, p.scope())
 	}
-	record := &Change{Path: f.path, Quiet: true, Removes: f.exists && len(all) == 0, file: f, mode: h.mode(Place{}, f)}
+	record := &Change{Path: f.path, Quiet: true, Notes: notes, Removes: f.exists && len(all) == 0, file: f, mode: h.mode(Place{}, f)}
 	if len(all) > 0 {
 		record.after = []byte(domain.JSON(all) + "\n")
 	}

@@ -58,6 +58,7 @@ func (h Host) Overridden(p Place, args []string) bool {
 	user := p
 	user.Project, p.Project, p.Folder = false, true, cmp.Or(p.Getenv(h.project), p.Folder)
 	text, _ := os.ReadFile(h.Path(p)) // the host runs no hook from a file that cannot be read
+	text, _ = narrow(text)
 	if !bytes.Contains(text, []byte("--hook")) || bytes.Contains(text, []byte(domain.JSON(lineAt(p.Home, args))[1:])) {
 		return false
 	}

@@ -93,6 +93,9 @@ func TestSETUP7_BrokenFilesStay(t *testing.T) {
 			if host == "opencode" || (filepath.Ext(path) == ".yml") != (host == "gaff") {
 				continue
 			}
+			if filepath.Base(path) == "twice.json" && host != "codex" {
+				continue // hosts in JavaScript take the last one (SES-16)
+			}
 			t.Run(filepath.Base(path)+"/"+host, func(t *testing.T) {
 				d := newDesk(t, host)
 				d.write(t, text)

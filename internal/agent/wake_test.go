@@ -71,7 +71,7 @@ func (d desk) waits(t *testing.T, who string, flags ...string) {
 		}
 	}
 	slices.Sort(events)
-	if !slices.Equal(events, d.host.WakeEvents) || len(found) != len(events)+len(d.host.HookEvents()) {
+	if !slices.Equal(events, slices.Sorted(slices.Values(d.host.WakeEvents))) || len(found) != len(events)+len(d.host.HookEvents()) {
 		t.Errorf("hooks wait at %q, want %q", events, d.host.WakeEvents)
 	}
 }
@@ -81,7 +81,7 @@ func (d desk) waits(t *testing.T, who string, flags ...string) {
 func TestWAKE1_ClaudeCode(t *testing.T) {
 	d := newDesk(t, "claude-code").waking()
 	d.init(t, "ann")
-	if text := d.read(t); bytes.Count(text, []byte(`"asyncRewake": true`)) != 2 || bytes.Count(text, []byte(`"timeout": 86400`)) != 2 {
+	if text := d.read(t); bytes.Count(text, []byte(`"asyncRewake": true`)) != 4 || bytes.Count(text, []byte(`"timeout": 86400`)) != 4 {
 		t.Errorf("the file is\n%s", text)
 	}
 	words := d.host.Command(program(t, d), "ann")

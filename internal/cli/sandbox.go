@@ -3,8 +3,6 @@ package cli
 import (
 	"context"
 	"errors"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/atomicfile"
 	"github.com/tundish-go/tundish/ports"
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // confine keeps a command that init --allow has allowed to its own inbox (SES-2). A host's
@@ -69,19 +68,26 @@ func (env *Env) userPlace() agent.Place {
 func (env *Env) refuseLinks() {
 	open := env.Driver.Open
 	env.Driver.Open = func(ctx context.Context, path string, expressions ports.Expressions, warn func(string)) (Store, error) {
-		if info, err := os.Lstat(path); err == nil && info.Mode()&fs.ModeSymlink != 0 && agent.Opened(env.userPlace(), filepath.Dir(Label(path))) {
+		store, err := open(ctx, path, expressions, warn) // it follows the link, but uses no file yet
+		if err != nil {
+			return nil, err
+		}
+		if file, ok := store.(interface{ Path() string }); ok && file.Path() != Label(path) && agent.Opened(env.userPlace(), filepath.Dir(Label(path))) {
+			_ = store.Close()
 			return nil, &domain.Error{
 				Code: domain.Foreign, Text: "the database " + path + " is a symbolic link, in a folder that sandboxed commands can write",
 				Remedy: "remove the link; if it is yours, name its target as the database",
 			}
 		}
-		return open(ctx, path, expressions, warn)
+		return store, nil
 	}
 }
 
 // Sandboxed returns an error that names the sandbox and the remedy, if a host's sandbox is why
 // the database failed (SES-3). Otherwise it returns err.
-func (env *Env) Sandboxed(err error) error {
+func (env *Env) Sandboxed(err error) error { return env.sandboxed(err, atomicfile.Refused) }
+
+func (env *Env) sandboxed(err error, refuses func(path string) error) error {
 	failed, ok := errors.AsType[*domain.Error](err)
 	if !ok || env.Database == "" || hooked(env.Args) || !slices.Contains([]domain.Code{domain.IO, domain.ReadOnly, domain.Denied}, failed.Code) {
 		return err
@@ -94,12 +100,12 @@ func (env *Env) Sandboxed(err error) error {
 	sandbox := "the sandbox of " + shell.Host.Title
 	remedy := "use the MCP tools of tundish, which run outside it; if there are none, ask the user to run " + env.allowLine(shell.Host)
 	if address.Is(env.Database) {
-		if !shell.Sandbox {
+		if !shell.Sandbox || failed.Code != domain.IO || errors.Is(err, storage.ErrUnknown) {
 			return err
 		}
-		return &domain.Error{Code: failed.Code, Text: failed.Text + " from " + sandbox + ", which limits the network", Err: failed.Err, Remedy: remedy}
+		return &domain.Error{Code: failed.Code, Text: sandbox + " limits the network: " + failed.Text, Err: failed.Err, Remedy: remedy}
 	}
-	refused := atomicfile.Refused(env.Database)
+	refused := refuses(env.Database)
 	if refused == nil {
 		return err
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+	"os"
 	"path/filepath"
 	"sync"
 	"sync/atomic"
@@ -130,6 +131,11 @@ func (s *Store) Close() error {
 
 // connect opens a new connection. The pool keeps none itself.
 func (s *Store) connect(ctx context.Context) (*session, error) {
+	// Open has followed the links of that time. SQLite would follow a newer one to a file that
+	// nobody has named (SES-2).
+	if info, err := os.Lstat(s.path); err == nil && info.Mode()&os.ModeSymlink != 0 {
+		return nil, s.foreign("has become a symbolic link")
+	}
 	file := s.current()
 	pool, err := s.lazyPool()
 	if err != nil {

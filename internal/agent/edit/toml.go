@@ -129,7 +129,7 @@ func (a *Addition) AddTOML(text []byte) ([]byte, error) {
 	default:
 		text = d.insert(a.Key[:last], map[string]any{a.Key[last]: []string{a.Element}})
 	}
-	if _, err := parseTOML(text); err != nil {
+	if d, err = parseTOML(text); err != nil || d.at(a.Key) == nil {
 		return nil, errors.New("a value has the wrong type for " + strings.Join(a.Key, "."))
 	}
 	return text, nil

@@ -41,7 +41,7 @@ func (d *diagnosis) hosts(ctx context.Context, names []string, wanted bool) erro
 // It returns how many of these files have hooks.
 func (d *diagnosis) host(ctx context.Context, host agent.Host, wanted bool) (found int, err error) {
 	user := ""
-	var active agent.Report // the project's hook takes the place of the user's
+	var reports []agent.Report
 	var at agent.Place
 	var absent agent.Report // of the user's
 	for _, project := range []bool{false, true} {
@@ -62,15 +62,17 @@ func (d *diagnosis) host(ctx context.Context, host agent.Host, wanted bool) (fou
 		}
 		if !report.Absent() {
 			found++
-			d.report(ctx, report)
-			active, at = report, place
+			reports, at = append(reports, report), place
 		}
 	}
 	if found == 0 && wanted {
 		d.report(ctx, absent)
 	}
-	if active.InPlace {
-		d.answers(host, at, active)
+	if found > 0 && reports[found-1].InPlace { // the project's hook takes the place of the user's
+		d.answers(host, at, reports[found-1])
+	}
+	for _, report := range reports {
+		d.report(ctx, report)
 	}
 	return found, nil
 }
@@ -84,7 +86,7 @@ func (d *diagnosis) answers(host agent.Host, place agent.Place, report agent.Rep
 	}
 	if _, err := exec.LookPath("tundish"); err != nil {
 		d.add(host.Name, agent.Note, notOnPath, "add "+filepath.Dir(report.Binary)+" to it")
-	} else if len(found) == 0 && host.CanAllow() {
+	} else if len(found) == 0 && host.CanAllow(place) {
 		d.good(host.Name, "the settings let agents answer without a dialog")
 	}
 }

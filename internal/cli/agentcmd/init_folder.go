@@ -63,6 +63,7 @@ func notOurs(folder, database string, reserved []string) string {
 			return name + " is a symbolic link"
 		case ok && beside.MatchString(suffix), name == "web.key", name == "metrics.token", name == ".DS_Store":
 		case strings.HasPrefix(name, "postgres") && strings.HasSuffix(name, "-wake"):
+		case placeholder(filepath.Join(folder, name)):
 		default:
 			return "it also holds " + name
 		}
@@ -73,4 +74,11 @@ func notOurs(folder, database string, reserved []string) string {
 		}
 	}
 	return ""
+}
+
+// placeholder reports whether a path is a hidden folder with nothing in it, such as the .git
+// that the sandbox of Codex puts into each folder that it opens.
+func placeholder(path string) bool {
+	entries, err := os.ReadDir(path)
+	return strings.HasPrefix(filepath.Base(path), ".") && err == nil && len(entries) == 0
 }

@@ -102,9 +102,11 @@ func (f *initFlags) byBranch() bool {
 func (p *hostPlan) allow(env *cli.Env, place agent.Place, binary string, wanted bool) (err error) {
 	in, closed := inboxOf(env, place, binary)
 	switch {
-	case !p.host.CanAllow():
-		if wanted {
-			p.note("--allow changes nothing here; see tundish docs how-to-" + p.host.Name)
+	case !p.host.CanAllow(place):
+		if wanted && p.host.CanAllow(agent.Place{}) {
+			p.note("--allow works only without --project for this host")
+		} else if wanted {
+			p.note("--allow has no settings for this host: its own permissions decide")
 		}
 		return nil
 	case !wanted:

@@ -75,7 +75,7 @@ func (f *initFlags) ask(env *cli.Env, cmd *cobra.Command, hosts []agent.Host, pl
 		return !h.CanWakeAt(place) || agent.Check(h, place, "").Wakes
 	})
 	ask("allow", &f.allow, "May agents answer unattended (--allow: "+allowCost+")?", func(h agent.Host) bool {
-		return !h.CanAllow() || h.Allowed(place)
+		return !h.CanAllow(place) || h.Allowed(place)
 	})
 }
 

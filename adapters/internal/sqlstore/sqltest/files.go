@@ -283,4 +283,14 @@ func testLinks(t *testing.T, opener Opener) {
 	if names := snapshot(t, link); !strings.HasSuffix(names, "\nlink.db") {
 		t.Errorf("beside the link are %.200q", names)
 	}
+
+	// A link that comes after Open leads nowhere.
+	late, other := Place{opener, filepath.Join(dir, "late.db")}, filepath.Join(dir, "other")
+	store := late.store(t, sqlstore.Options{})
+	must(t, os.WriteFile(other, nil, 0o600))
+	must(t, os.Symlink(other, late.path))
+	err := publish(t.Context(), store)
+	if text, _ := os.ReadFile(other); err == nil || len(text) > 0 {
+		t.Errorf("%d bytes were written through a late link (%v)", len(text), err)
+	}
 }

@@ -1,0 +1,89 @@
+package agent
+
+import (
+	"bytes"
+	"os"
+	"path/filepath"
+	"slices"
+)
+
+// Opened reports whether init --allow has opened a folder in the sandbox of a host.
+func Opened(p Place, folder string) bool {
+	for _, h := range hosts() {
+		for _, r := range h.receipts(p) {
+			if r.Folder != "" && Within(folder, r.Folder) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// Within reports whether path is a folder or lies below it, with or without symbolic links.
+func Within(path, folder string) bool {
+	for _, path := range spellings(path) {
+		for _, folder := range spellings(folder) {
+			if below, err := filepath.Rel(folder, path); err == nil && filepath.IsLocal(below) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// Shell is the shell of a host's agent.
+type Shell struct {
+	Host    Host
+	Sandbox bool   // the host says that it is in a sandbox
+	Setting string // that opens a folder there; may be empty
+	Hook    bool   // it has the variables of a hook
+}
+
+// Shells returns the shells that a process with these variables runs in. There are several
+// if one agent has started another.
+func Shells(getenv func(string) string) (shells []Shell) {
+	set := func(name string) bool { return name != "" && getenv(name) != "" }
+	for _, h := range hosts() {
+		if sandbox := slices.ContainsFunc(h.access.sandbox, set); sandbox || slices.ContainsFunc(h.access.shell, set) {
+			shells = append(shells, Shell{h, sandbox, h.access.setting, set(h.project)})
+		}
+	}
+	return shells
+}
+
+// Reach returns the flags of the inboxes to which the host's agents are confined. It is empty
+// if the user has never allowed their commands. It reads only the user's own files, since an
+// agent chooses its folder.
+func (h Host) Reach(p Place) (inboxes [][]string) {
+	for _, r := range h.receipts(p) {
+		inboxes = append(inboxes, r.Flags)
+	}
+	p.Project = false
+	if inboxes == nil { // the rules may have come from another machine, without the receipt
+		text := h.rules(p)
+		if !bytes.Contains(text, []byte(" nack")) || !bytes.Contains(text, []byte(" extend")) {
+			return nil
+		}
+	}
+	_, found, _ := h.read(p)
+	for _, at := range found {
+		in := Inbox{Flags: globalFlags(at.words)}
+		if inboxes != nil || h.hasRules(p, in) {
+			inboxes = append(inboxes, in.Flags)
+		}
+	}
+	return inboxes
+}
+
+// rules returns the text of the file that gets the permissions, or nothing.
+func (h Host) rules(p Place) []byte {
+	text, _ := os.ReadFile(h.fileOf(p, grant{}))
+	text, _ = narrow(text)
+	return text
+}
+
+// hasRules reports whether the host's settings name all commands that Allow allows.
+func (h Host) hasRules(p Place, in Inbox) bool {
+	text := h.rules(p)
+	return !slices.ContainsFunc(in.commands(), func(command string) bool { return !bytes.Contains(text, []byte(command)) })
+}

@@ -1,0 +1,47 @@
+package agent
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestSES6_Overridden(t *testing.T) {
+	const pull, wake = "pull --due --auto --hook claude-code", "wake claude-code --auto"
+	for _, c := range []struct {
+		name, role, program, args string
+		want                      bool
+	}{
+		{"another role", "ann", "", pull, true},
+		{"its waiter", "ann", "", wake, true},
+		{"the project's own", "ann", "", "pull --due --as ann --hook claude-code", false},
+		{"neither", "ann", "", "pull --due --as bob --hook claude-code", false},
+		{"the same line", "", "", pull, false},
+		{"the waiter of the same line", "", "", wake, false},
+		{"a program that is gone", "ann", "/gone", pull, false},
+	} {
+		d := newDesk(t, "claude-code")
+		binary, args := program(t, d), strings.Fields(c.args)
+		applied(t, func() (*Change, error) { return Plan(d.host.Wake(nil), d.place, d.host.Command(binary, "")) })
+		if d.host.Overridden(d.place, args) || d.host.Served(d.place) != "claude-code" {
+			t.Errorf("%s: the user's hook alone does not serve", c.name)
+		}
+		d.place.Project = true
+		applied(t, func() (*Change, error) { return Plan(d.host, d.place, d.host.Command(c.program+binary, c.role)) })
+		if got := d.host.Overridden(d.place, args); got != c.want {
+			t.Errorf("%s: overridden is %t", c.name, got)
+		}
+	}
+}
+
+// Rules: SES-1.6
+func TestSES1_EarlierHooksPassWithANote(t *testing.T) {
+	d := newDesk(t, "claude-code")
+	earlier := d.host
+	earlier.WakeEvents = []string{"SessionStart", "Stop"}
+	applied(t, func() (*Change, error) { return Plan(earlier.Wake(nil), d.place, d.host.Command(program(t, d), "ann")) })
+	if r := Check(d.host, d.place, ""); !r.Delivers || !r.Wakes || !strings.Contains(says(r, Note), "UserPromptSubmit and StopFailure") {
+		t.Errorf("the report is %+v", r)
+	}
+	d.remove(t)
+	d.same(t, nil)
+}
