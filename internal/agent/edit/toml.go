@@ -127,6 +127,9 @@ func (a *Addition) AddTOML(text []byte) ([]byte, error) {
 	case isList:
 		text = d.prepend(d.parts[slices.IndexFunc(d.parts, func(p tomlPart) bool { return under(p.key, a.Key) })], a.Value())
 	default:
+		if !slices.ContainsFunc(d.parts, func(p tomlPart) bool { return slices.Equal(p.key, a.Key[:last]) }) {
+			a.Had = min(a.Had, last-1) // the table is at most implied, so a header for it is ours
+		}
 		text = d.insert(a.Key[:last], map[string]any{a.Key[last]: []string{a.Element}})
 	}
 	if d, err = parseTOML(text); err != nil || d.at(a.Key) == nil {
@@ -191,7 +194,8 @@ func (a *Addition) RemoveTOML(text []byte) ([]byte, error) {
 	for i := len(d.parts) - 1; i >= 0; i-- { // so that the parts before it keep their places
 		p := d.parts[i]
 		added := under(p.key, a.Key) && (whole || a.Table == nil && p.element == a.Element)
-		emptied := under(a.Key, p.key) && len(p.key) > a.Had && d.empty(p.key)
+		bare := p.kind == unstable.Table && (i+1 == len(d.parts) || !under(d.parts[i+1].key, p.key))
+		emptied := under(a.Key, p.key) && len(p.key) > a.Had && (bare || d.empty(p.key))
 		if added || emptied {
 			if d, err = parseTOML(d.without(p)); err != nil {
 				return nil, err
