@@ -15,6 +15,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/address"
+	"github.com/tundish-go/tundish/internal/lib/home"
 )
 
 const (
@@ -85,7 +86,7 @@ func parse(file string, text []byte, home func() (string, error)) (c Config, err
 }
 
 func read(path string) ([]byte, error) {
-	file, err := open(path)
+	file, err := home.Open(path)
 	if err != nil {
 		return nil, err
 	}

@@ -1,12 +1,10 @@
 package config
 
 import (
-	"cmp"
-	"os"
 	"path/filepath"
 	"strings"
 
-	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/home"
 )
 
 // UnderHome replaces a leading ~/ with the home folder. Shells do this too, but not in
@@ -20,22 +18,8 @@ func UnderHome(path string, home func() (string, error)) (string, error) {
 	return filepath.Join(folder, rest), err
 }
 
-// homeOr checks the home folder from the user database. If there is none, it takes the
-// one from the environment.
-func homeOr(folder string) (string, error) {
-	if filepath.IsAbs(folder) {
-		return folder, nil
-	}
-	folder, err := os.UserHomeDir()
-	if err != nil || !filepath.IsAbs(folder) {
-		return "", &domain.Error{
-			Code: domain.IO, Text: "your home folder is not known: the passwd database has no entry for you and HOME is not set",
-			Remedy: "give --db and --config",
-		}
-	}
-	return folder, nil
-}
+// Home is [home.Folder].
+func Home() (string, error) { return home.Folder() }
 
-func loginOr(name string) string {
-	return cmp.Or(name, os.Getenv("LOGNAME"), os.Getenv("USER"))
-}
+// Login is [home.Login].
+func Login() string { return home.Login() }

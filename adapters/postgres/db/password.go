@@ -10,7 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/lib/home"
 )
 
 // passfile is the file with the passwords. Its name is for messages, and does not show whose
@@ -32,11 +32,11 @@ func findPassfile(query url.Values) passfile {
 		f.path, f.name = os.Getenv("PGPASSFILE"), "the file that PGPASSFILE names"
 	}
 	if f.path == "" {
-		home, err := os.UserHomeDir()
+		homeFolder, err := os.UserHomeDir()
 		if err != nil {
-			home, _ = config.Home()
+			homeFolder, _ = home.Folder()
 		}
-		f.path, f.name = filepath.Join(home, ".pgpass"), "~/.pgpass"
+		f.path, f.name = filepath.Join(homeFolder, ".pgpass"), "~/.pgpass"
 	}
 	info, err := os.Stat(f.path)
 	f.missing = err != nil

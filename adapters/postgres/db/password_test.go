@@ -4,7 +4,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/lib/home"
 )
 
 // Hooks may have no HOME. The password file is then in the home folder of the account.
@@ -13,7 +13,7 @@ func TestPG13_PasswordFile(t *testing.T) {
 	for _, variable := range []string{"PGPASSFILE", "PGSERVICE", "HOME"} {
 		t.Setenv(variable, "")
 	}
-	home, err := config.Home()
+	homeFolder, err := home.Folder()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -27,7 +27,7 @@ func TestPG13_PasswordFile(t *testing.T) {
 			t.Errorf("%s: the password file is %s, want %s", text, at.passfile.path, want)
 		}
 	}
-	check("postgres://db/mail", filepath.Join(home, ".pgpass"))
+	check("postgres://db/mail", filepath.Join(homeFolder, ".pgpass"))
 	t.Setenv("HOME", "/elsewhere")
 	check("postgres://db/mail", "/elsewhere/.pgpass")
 	t.Setenv("PGPASSFILE", "/variable")

@@ -1,6 +1,6 @@
 //go:build unix
 
-package config
+package home
 
 import (
 	"errors"
@@ -9,9 +9,9 @@ import (
 	"syscall"
 )
 
-// open is os.Open without the network poller, whose setup takes longer than reading this
-// file.
-func open(path string) (*os.File, error) {
+// Open is os.Open without the network poller, whose setup takes longer than reading passwd
+// or the configuration.
+func Open(path string) (*os.File, error) {
 	for {
 		fd, err := syscall.Open(path, syscall.O_RDONLY|syscall.O_CLOEXEC, 0)
 		switch {

@@ -1,6 +1,6 @@
 //go:build unix && !darwin
 
-package config
+package home
 
 import (
 	"os"
@@ -30,8 +30,8 @@ func TestCFG1_Home(t *testing.T) {
 		want = "/from/environment"
 	}
 	t.Setenv("HOME", "/from/environment")
-	if got, err := Home(); err != nil || got != want {
-		t.Errorf("Home() = %q, %v, want %q", got, err, want)
+	if got, err := Folder(); err != nil || got != want {
+		t.Errorf("Folder() = %q, %v, want %q", got, err, want)
 	}
 	if got, err := homeOr(""); err != nil || got != "/from/environment" {
 		t.Errorf("without an entry: %q, %v", got, err)

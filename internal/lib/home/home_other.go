@@ -1,15 +1,15 @@
 //go:build !unix || darwin
 
-package config
+package home
 
 import (
 	"os/user"
 	"strings"
 )
 
-// Home returns the home folder from the system's user database, or HOME if that has no
+// Folder returns the home folder from the system's user database, or HOME if that has no
 // entry (CFG-1).
-func Home() (string, error) {
+func Folder() (string, error) {
 	u, err := user.Current()
 	if err != nil {
 		return homeOr("")

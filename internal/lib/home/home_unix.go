@@ -1,6 +1,6 @@
 //go:build unix && !darwin
 
-package config
+package home
 
 import (
 	"bufio"
@@ -10,11 +10,11 @@ import (
 	"strings"
 )
 
-// Home returns the user's home folder from the passwd database, or HOME if that has no
+// Folder returns the user's home folder from the passwd database, or HOME if that has no
 // entry (CFG-1). So a hook with few variables finds the same files as its user. It reads
 // the file itself, because os/user gives different answers in builds with and without a C
 // library.
-func Home() (string, error) {
+func Folder() (string, error) {
 	_, home := ownEntry()
 	return homeOr(home)
 }
@@ -27,7 +27,7 @@ func Login() string {
 }
 
 func ownEntry() (login, home string) {
-	file, err := open("/etc/passwd")
+	file, err := Open("/etc/passwd")
 	if err != nil {
 		return "", ""
 	}

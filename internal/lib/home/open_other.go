@@ -1,0 +1,8 @@
+//go:build !unix
+
+package home
+
+import "os"
+
+// Open is os.Open.
+func Open(path string) (*os.File, error) { return os.Open(path) }
