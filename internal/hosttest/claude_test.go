@@ -1,4 +1,4 @@
-//go:build unix
+//go:build linux
 
 package hosttest_test
 
@@ -12,7 +12,10 @@ import (
 // claudeKey has 20 characters: Claude Code remembers no more of a key that its user approved.
 const claudeKey = "invented-for-a-model"
 
-// claude is Claude Code, run as `claude -p`.
+// autoNotice comes before a dialog in auto mode, whose check needs the server of its maker.
+const autoNotice = "enter to stay in auto mode"
+
+// claude is Claude Code.
 type claude struct{}
 
 func (claude) name() string { return "claude-code" }
@@ -32,10 +35,6 @@ func (claude) events() []event {
 		{name: "SubagentStart", when: inChild, like: "PostToolBatch", everywhere: []string{
 			"PreToolUse", "PostToolUse", "PostToolBatch", "SubagentStop",
 		}},
-		{name: "mcp", when: byTool},
-		{name: "wake", when: idle},
-		{name: "plugin", when: always, plugin: true},
-		{name: "plugin-wake", when: idle, plugin: true},
 		{name: both, when: always, plugin: true},
 	}
 }
@@ -44,13 +43,12 @@ func (claude) shell(command string) call {
 	return call{name: "Bash", args: object{"command": command, "description": "Run a command"}}
 }
 
-func (c claude) connect(r *run, server []string) {
-	argv := []string{c.binary(r), "mcp", "add", "--scope", "user", "tundish", "--"}
-	r.command(append(r.env, c.env(r)...), append(argv, server...)...)
+func (c claude) connect(r *run, server ...string) {
+	r.command(append(r.env, c.env(r)...), append([]string{"claude", "mcp", "add", "--scope", "user", "tundish", "--"}, server...)...)
 }
 
-func (c claude) plug(r *run, folder string) {
-	r.command(append(r.env, c.env(r)...), c.binary(r), "plugin", "install", "tundish", "--marketplace", folder)
+func (c claude) plug(r *run) {
+	r.command(append(r.env, c.env(r)...), "claude", "plugin", "install", "tundish", "--marketplace", absolute(r.t, marketplace))
 }
 
 func (claude) plugged(name string, args object) call {
@@ -67,21 +65,23 @@ func (claude) errand() call {
 	return call{name: "Agent", args: object{"description": "An errand", "prompt": errand + ": run pwd", "subagent_type": "general-purpose"}}
 }
 
-func (c claude) prepare(r *run, _ event) {
-	r.writeJSON(c.settings(r), object{"permissions": object{ // in a terminal, only rules that name a program hold
-		"allow": []string{"Bash", "Bash(tundish:*)", "Agent", "Task", "mcp__tundish", "mcp__plugin_tundish_tundish"},
-	}})
+func (claude) look() look {
+	return look{ready: "❯", dialog: "Do you want to proceed|" + autoNotice}
+}
+
+func (claude) prepare(r *run) {
+	r.link("claude", "claude-code/node_modules/@anthropic-ai/claude-code-*/claude")
+	projects := object{}
+	for _, folder := range r.projects() {
+		projects[folder] = object{"hasTrustDialogAccepted": true}
+	}
 	r.writeJSON(filepath.Join(r.home, ".claude.json"), object{ // what a person answers at the first start
-		"hasCompletedOnboarding": true, "projects": object{r.work: object{"hasTrustDialogAccepted": true}},
+		"hasCompletedOnboarding": true, "projects": projects,
 		"customApiKeyResponses": object{"approved": []string{claudeKey}},
 	})
 }
 
 func (c claude) only(r *run, e event) { r.onlyHook(c.settings(r), e) }
-
-func (claude) binary(r *run) string {
-	return need(r.t, "claude-code/node_modules/@anthropic-ai/claude-code-*/claude")
-}
 
 func (claude) env(r *run) []string {
 	return []string{
@@ -91,7 +91,7 @@ func (claude) env(r *run) []string {
 }
 
 func (c claude) command(r *run, _ event) process {
-	return process{argv: []string{c.binary(r), "-p", prompt, "--debug-file", filepath.Join(r.root, "debug.log")}, env: c.env(r)}
+	return process{argv: []string{"claude", "-p", prompt, "--debug-file", filepath.Join(r.root, "debug.log")}, env: c.env(r)}
 }
 
 // messages is Anthropic's API.

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build linux
 
 package hosttest_test
 
@@ -11,10 +11,7 @@ import (
 	"testing"
 )
 
-// trusted is a session with hooks that Codex trusts.
-const trusted = "trusted"
-
-// codex is Codex CLI, run as `codex exec`.
+// codex is Codex CLI.
 type codex struct{}
 
 func (codex) name() string { return "codex" }
@@ -33,11 +30,6 @@ func (codex) events() []event {
 		{name: "SubagentStart", when: inChild, like: "PostToolUse", everywhere: []string{
 			"UserPromptSubmit", "PreToolUse", "PostToolUse", "SubagentStop",
 		}},
-		{name: trusted, when: always},
-		{name: "mcp", when: byTool},
-		{name: "wake", when: idle},
-		{name: "plugin", when: always, plugin: true},
-		{name: "plugin-wake", when: idle, plugin: true},
 		{name: both, when: always, plugin: true},
 	}
 }
@@ -50,40 +42,37 @@ func (codex) errand() call {
 	return call{name: "multi_agent_v1/spawn_agent", args: object{"message": errand + ": run pwd"}}
 }
 
-func (codex) prepare(r *run, _ event) {
-	r.write(filepath.Join(r.home, ".codex", "config.toml"), fmt.Sprintf(`check_for_update_on_startup = false
+func (codex) look() look { return look{ready: "›", dialog: "Would you like to run|Allow the"} }
+
+func (codex) settings(r *run) string { return filepath.Join(r.home, ".codex", "config.toml") }
+
+func (c codex) prepare(r *run) {
+	r.link("codex", "codex/node_modules/.bin/codex")
+	text := fmt.Sprintf(`check_for_update_on_startup = false
 model = "stub-model"
 model_provider = "stub"
-approval_policy = "never"
-sandbox_mode = "danger-full-access"
 
 [model_providers.stub]
 name = "stub"
 base_url = "%s/v1"
 env_key = "STUB_KEY"
 wire_api = "responses"
-
-[projects."%s"]
-trust_level = "trusted"
-`, r.model.url, r.work))
-	// Its shell is a login shell, which has a path of its own.
-	r.write(filepath.Join(r.home, ".profile"), "PATH="+r.path()+"\n")
+`, r.model.url)
+	for _, folder := range r.projects() { // what a person answers at the first start
+		text += fmt.Sprintf("\n[projects.%q]\ntrust_level = \"trusted\"\n", folder)
+	}
+	r.write(c.settings(r), text)
 }
 
 func (codex) only(r *run, e event) { r.onlyHook(filepath.Join(r.home, ".codex", "hooks.json"), e) }
 
-func (codex) binary(r *run) string {
-	return need(r.t, "codex/node_modules/@openai/codex-*/vendor/*/bin/codex")
+func (codex) connect(r *run, server ...string) {
+	r.command(r.env, append([]string{"codex", "mcp", "add", "tundish", "--"}, server...)...)
 }
 
-func (c codex) connect(r *run, server []string) {
-	r.command(r.env, append([]string{c.binary(r), "mcp", "add", "tundish", "--"}, server...)...)
-}
-
-func (c codex) plug(r *run, folder string) {
-	for _, words := range [][]string{{"marketplace", "add", folder}, {"add", "tundish@tundish"}} {
-		r.command(r.env, append([]string{c.binary(r), "plugin"}, words...)...)
-	}
+func (codex) plug(r *run) {
+	r.command(r.env, "codex", "plugin", "marketplace", "add", absolute(r.t, marketplace))
+	r.command(r.env, "codex", "plugin", "add", "tundish@tundish")
 }
 
 func (c codex) plugged(name string, args object) call { return c.tool(name, args) }
@@ -92,17 +81,9 @@ func (codex) tool(name string, args object) call {
 	return call{name: "mcp__tundish/" + name, args: args}
 }
 
-// command skips the step of trusting the hook, which a person takes in the host's
-// own interface, but where that is what the run is about.
-func (c codex) command(r *run, e event) process {
-	argv := []string{c.binary(r), "exec", "--dangerously-bypass-hook-trust", prompt}
-	if e.name == trusted || e.plugin {
-		c.trust(r)
-		argv = []string{c.binary(r), "exec", prompt}
-	}
-	return process{argv: argv, env: []string{
-		"STUB_KEY=invented-for-the-model", "PATH=" + filepath.Dir(c.binary(r)) + ":" + r.path(), // a notice is sent with codex queue
-	}}
+func (c codex) command(r *run, _ event) process {
+	c.trust(r)
+	return process{argv: []string{"codex", "exec", prompt}, env: []string{"STUB_KEY=invented-for-the-model"}}
 }
 
 // responses is OpenAI's newer API.

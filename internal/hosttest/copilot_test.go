@@ -1,14 +1,15 @@
-//go:build unix
+//go:build linux
 
 package hosttest_test
 
 import (
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 )
 
-// copilot is GitHub Copilot CLI, run as `copilot -p`, with a model of the user's own.
+// copilot is GitHub Copilot CLI, with a model of the user's own.
 type copilot struct{}
 
 func (copilot) name() string { return "copilot" }
@@ -24,7 +25,6 @@ func (copilot) events() []event {
 		{name: "preToolUse", when: atTool, like: "postToolUse"},
 		{name: "postToolUse", when: atTool, like: "postToolUse"},
 		{name: "agentStop", when: atStop, like: "agentStop"},
-		{name: "wake", when: idle},
 	}
 }
 
@@ -36,7 +36,18 @@ func (copilot) hooks(r *run) string {
 	return filepath.Join(r.home, ".copilot", "hooks", "tundish.json")
 }
 
-func (copilot) prepare(*run, event) {}
+func (copilot) look() look { return look{ready: "❯", dialog: "Do you want to"} }
+
+func (copilot) prepare(r *run) {
+	r.link("copilot", "copilot/node_modules/.bin/copilot")
+	r.writeJSON(filepath.Join(r.home, ".copilot", "config.json"), object{"trustedFolders": r.projects()})
+}
+
+func (copilot) connect(r *run, server ...string) {
+	r.command(r.env, append([]string{"copilot", "mcp", "add", "tundish", "--"}, server...)...)
+}
+
+func (copilot) tool(name string, args object) call { return call{name: "tundish-" + name, args: args} }
 
 func (c copilot) only(r *run, e event) {
 	r.onlyHook(c.hooks(r), e)
@@ -45,10 +56,10 @@ func (c copilot) only(r *run, e event) {
 
 func (copilot) command(r *run, _ event) process {
 	return process{
-		argv: []string{need(r.t, "copilot/node_modules/@github/copilot-*/copilot"), "--allow-all", "-p", prompt},
+		argv: slices.Concat([]string{"copilot"}, r.permit, []string{"-p", prompt}),
 		env: []string{
 			"COPILOT_OFFLINE=true", "COPILOT_PROVIDER_BASE_URL=" + r.model.url + "/v1", "COPILOT_PROVIDER_API_KEY=invented-for-the-model",
-			"COPILOT_MODEL=stub-model", "COPILOT_AUTO_UPDATE=false", "COPILOT_ALLOW_ALL=true",
+			"COPILOT_MODEL=stub-model", "COPILOT_AUTO_UPDATE=false",
 		},
 	}
 }

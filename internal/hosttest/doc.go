@@ -1,14 +1,15 @@
-// Package hosttest proves that mail reaches the model inside the real hosts of coding
-// agents: Claude Code, Codex, Gemini CLI, opencode, Copilot CLI, and gaff inside Claude
-// Code. Its tests run when TUNDISH_HOSTS names the folder into which they were installed,
-// as `make hosts` does, and fail there if one is missing; `make test` only compiles
-// them. TUNDISH_PROGRAM is the program under test.
+// Package hosttest proves that agents get and answer mail inside their real hosts: Claude
+// Code, Codex, Gemini CLI, opencode, Copilot CLI, and gaff inside Claude Code. Its tests run
+// on Linux when TUNDISH_HOSTS names the folder into which they were installed, as
+// `make hosts` does, and fail there if one is missing; `make test` only compiles them.
+// TUNDISH_PROGRAM is the program under test.
 //
-// A run has a home of its own, in which `tundish init` puts the hook in place, and
-// where Linux allows it a network that has nothing but loopback. The model behind the
-// host is played by the test: it looks for items in what it is asked, and acks each
-// with the host's own shell tool, as an agent is told to.
+// Hosts run as a user without root, in a network that has only loopback, with their default
+// sandbox and permissions. Each run has a fresh home folder with the default database. It
+// holds the address of the model, the answers to a host's first questions, and what
+// `tundish init` writes. For Copilot and gaff, init can allow nothing, so a flag of the
+// host permits tundish where they ack unattended.
 //
-// Most runs are sessions with one prompt. Where mail is to wake an idle session, the host
-// runs in a terminal.
+// The test plays the model, and types into sessions that run in tmux. A run that fails logs
+// its screens, and keeps its folder with all requests.
 package hosttest

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build linux
 
 package hosttest_test
 
@@ -46,6 +46,7 @@ func (gaff) only(r *run, e event) {
 // command has what a person does once in a project done first.
 func (g gaff) command(r *run, e event) process {
 	p := g.claude.command(r, e)
+	p.argv = append(p.argv, "--allowedTools", "Bash(tundish:*)") // init does not know the host of gaff
 	gaff := need(r.t, "gaff/bin/gaff")
 	path := "PATH=" + filepath.Dir(gaff) + ":" + r.path()
 	p.env = append(p.env, path)

@@ -1,16 +1,15 @@
-//go:build unix
+//go:build linux
 
 package hosttest_test
 
 import (
 	"encoding/json"
 	"net/http"
-	"os/exec"
 	"path/filepath"
 	"testing"
 )
 
-// gemini is Gemini CLI, run as `gemini -p`.
+// gemini is Gemini CLI.
 type gemini struct{}
 
 func (gemini) name() string { return "gemini" }
@@ -34,29 +33,31 @@ func (gemini) shell(command string) call {
 
 func (gemini) settings(r *run) string { return filepath.Join(r.home, ".gemini", "settings.json") }
 
-func (g gemini) prepare(r *run, _ event) {
+func (gemini) look() look { return look{ready: "Type your message", dialog: "Allow execution"} }
+
+func (g gemini) prepare(r *run) {
+	r.link("gemini", "gemini/node_modules/@google/gemini-cli/bundle/gemini.js")
 	r.writeJSON(g.settings(r), object{
-		"security": object{"auth": object{"selectedType": "gemini-api-key"}, "folderTrust": object{"enabled": false}},
-		"tools": object{
-			"core": []string{"run_shell_command"}, "allowed": []string{"run_shell_command(pwd)", "run_shell_command(echo)", "run_shell_command(tundish)"},
-		},
-		"general": object{"disableAutoUpdate": true}, "privacy": object{"usageStatisticsEnabled": false},
+		"security": object{"auth": object{"selectedType": "gemini-api-key"}},
+		"general":  object{"enableAutoUpdate": false}, "privacy": object{"usageStatisticsEnabled": false},
 	})
+	r.writeJSON(filepath.Join(r.home, ".gemini", "trustedFolders.json"), object{r.work: "TRUST_FOLDER"})
+}
+
+func (g gemini) connect(r *run, server ...string) {
+	r.set(g.settings(r), "mcpServers", object{"tundish": object{"command": server[0], "args": server[1:]}})
+}
+
+func (gemini) tool(name string, args object) call {
+	return call{name: "mcp_tundish_" + name, args: args}
 }
 
 func (g gemini) only(r *run, e event) { r.onlyHook(g.settings(r), e) }
 
 func (gemini) command(r *run, _ event) process {
-	node, err := exec.LookPath("node")
-	if err != nil {
-		r.t.Fatal(err)
-	}
 	return process{
-		argv: []string{
-			node, need(r.t, "gemini/node_modules/@google/gemini-cli/bundle/gemini.js"),
-			"-p", prompt, "-m", "gemini-2.5-flash", "--skip-trust",
-		},
-		env: []string{"GEMINI_API_KEY=invented-for-the-model", "GOOGLE_GEMINI_BASE_URL=" + r.model.url},
+		argv: []string{"gemini", "-m", "gemini-2.5-flash", "-p", prompt},
+		env:  []string{"GEMINI_API_KEY=invented-for-the-model", "GOOGLE_GEMINI_BASE_URL=" + r.model.url},
 	}
 }
 

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build linux
 
 package hosttest_test
 
@@ -16,8 +16,11 @@ type agent interface {
 	name() string // as in pull --hook
 	version(t *testing.T) string
 	events() []event
-	shell(command string) call       // a call of its shell tool
-	prepare(r *run, e event)         // its settings, without the hook
+	shell(command string) call          // a call of its shell tool
+	tool(name string, args object) call // a call of a tool of our MCP server
+	connect(r *run, server ...string)   // adds that server
+	look() look
+	prepare(r *run)                  // its settings, without the hook
 	only(r *run, e event)            // leaves the hook at one event
 	command(r *run, e event) process // a session with one prompt
 }
@@ -27,21 +30,21 @@ type parent interface {
 	errand() call // a call of a subagent
 }
 
-// A client is a host that was seen to use the tools of a server.
-type client interface {
-	connect(r *run, server []string)
-	tool(name string, args object) call
-}
-
 func agents() []agent {
 	return []agent{claude{}, codex{}, gemini{}, opencode{}, gaff{}, copilot{}}
 }
 
+// marketplace is the root of the repository.
+const marketplace = "../.."
+
 // A market is a host that installs plugins.
 type market interface {
-	plug(r *run, folder string)            // installs the plugin of the marketplace in a folder
+	agent
+	plug(r *run)                           // installs our plugin
 	plugged(name string, args object) call // a call of a tool of its server
 }
+
+func markets() []market { return []market{claude{}, codex{}} }
 
 // event is a moment in a session at which a host can take mail.
 type event struct {
@@ -64,9 +67,7 @@ const (
 	atTool                 // when the model calls tools, two at once
 	atStop                 // when the model has no more to call
 	inChild                // when a subagent calls tools: it is not meant for that
-	byTool                 // before, and no hook brings it: the model uses the tools of `tundish mcp`
 	always                 // at all three, with all the hooks that init writes
-	idle                   // while the user of an interactive session types nothing
 )
 
 // letter is a mail, and the number of the request in which it has to reach the
@@ -87,39 +88,35 @@ type plan struct {
 func planned(h agent, e event) plan {
 	text := func(n string) string { return "MAIL-" + h.name() + "-" + e.name + "-" + n }
 	first, second, third := text("first"), text("second"), text("third")
-	two := []call{h.shell("pwd"), h.shell(`echo '{"agent_id":"not mine"}'`)}
+	two := []call{h.shell("tundish agents"), h.shell(`tundish send other '{"agent_id":"not mine"}'`)}
 	switch e.when {
 	case atPrompt:
 		return plan{letters: []letter{{first, 1}}, before: []string{first}}
 	case atTool:
-		return plan{letters: []letter{{first, 2}}, steps: []step{{first, two}}}
+		return plan{letters: []letter{{first, 2}}, steps: []step{{arrive: first, calls: two}}}
 	case atStop:
-		return plan{letters: []letter{{first, 2}}, steps: []step{{first, nil}}}
+		return plan{letters: []letter{{first, 2}}, steps: []step{{arrive: first}}}
 	case inChild:
-		done := `"$HOME/errand.done"` // a host may have its subagents run beside the agent
+		done := make(chan struct{}) // a host may have its subagents run beside the agent
 		return plan{
 			letters: []letter{{first, 0}},
-			steps:   []step{{"", []call{h.(parent).errand()}}, {"", []call{h.shell("until [ -e " + done + " ]; do sleep 0.1; done")}}},
-			errands: []step{{first, two}, {"", []call{h.shell("touch " + done)}}},
+			steps:   []step{{calls: []call{h.(parent).errand()}}, {after: done, calls: two[:1]}},
+			errands: []step{{arrive: first, calls: two}, {reached: done}},
 		}
-	case byTool:
-		pull := h.(client).tool("pull", object{})
-		return plan{letters: []letter{{first, 2}}, before: []string{first}, steps: []step{{"", []call{pull}}}}
-	case idle:
-		return idlePlan(text)
 	case always:
 	}
 	return plan{ // an ack takes one more request
 		letters: []letter{{first, 1}, {second, 3}, {third, 5}}, before: []string{first},
-		steps: []step{{second, two}, {third, nil}},
+		steps: []step{{arrive: second, calls: two}, {arrive: third}},
 	}
 }
 
 // TestHosts is the table of `make hosts`: in each host and at each event the mail is
 // in what the model is asked, once, and the agent acks it (HOOK-1, HOOK-3).
-// Rules: NAME-4.1, SETUP-1.5, WAKE-1.1, WAKE-4.2
+// Rules: NAME-4.1, SETUP-1.5
 func TestHosts(t *testing.T) {
 	installed(t)
+	t.Parallel()
 	all := new(table)
 	t.Cleanup(all.print)
 	for _, h := range agents() {
@@ -128,13 +125,9 @@ func TestHosts(t *testing.T) {
 			for _, e := range append(h.events(), event{name: "session", when: always}) {
 				t.Run(e.name, func(t *testing.T) {
 					row := all.add(t, h.name(), version, e.name)
-					r := begin(t, h, e)
-					if e.when == idle {
-						row.seen, row.acked = r.idle(h, e)
-					} else {
-						r.live(h, e)
-						row.seen, row.acked = r.outcome()
-					}
+					r := begin(t, h, e, planned(h, e))
+					r.live(h, e)
+					row.seen, row.acked = r.outcome()
 					if err := r.judge(); err != nil {
 						t.Error(err)
 					}
@@ -147,9 +140,9 @@ func TestHosts(t *testing.T) {
 // TestControl sees to it that the table can fail: the text of a hook without
 // --hook is plain, which Claude Code drops at this event.
 func TestControl(t *testing.T) {
-	installed(t)
+	t.Parallel()
 	h, e := claude{}, event{name: "PostToolBatch", when: atTool, like: "PostToolBatch"}
-	r := begin(t, h, e)
+	r := begin(t, h, e, planned(h, e))
 	settings := r.read(h.settings(r))
 	plain := strings.ReplaceAll(settings, " --hook claude-code", "")
 	if plain == settings {
@@ -165,51 +158,32 @@ func TestControl(t *testing.T) {
 
 // begin prepares a run: the host as its user has it, a subscription, the hook as
 // `tundish init` puts it, and the mail that is there before.
-func begin(t *testing.T, h agent, e event) *run {
+func begin(t *testing.T, h agent, e event, p plan) *run {
 	t.Helper()
-	r := newRun(t, h.name()+"-"+e.name)
-	r.plan = planned(h, e)
-	r.model = startModel(t, len(r.plan.letters), r.plan.steps, r.plan.errands)
+	r := newRun(t, h)
+	r.plan = p
+	if h == (copilot{}) {
+		r.permit = []string{"--allow-tool", "shell(tundish:*)"}
+	}
+	r.model.expected, r.model.steps, r.model.errands = len(p.letters), p.steps, p.errands
 	r.model.deliver = r.deliver
 	r.model.ack = func(item string) call {
-		words := r.line("ack", item, "--as", r.who)
-		if h.name() == "claude-code" && (e.when >= always || e.name == "SessionStart") {
-			words = r.line("ack", item) // its shell knows the name of the agent (NAME-4)
+		if e.when == always && h != (gaff{}) { // the shell knows the name of the agent
+			return h.shell("tundish ack " + item)
 		}
-		return h.shell(strings.Join(words, " "))
+		return h.shell("tundish ack " + item + " --as " + who)
 	}
-	h.prepare(r, e)
 	if e.plugin {
-		r.wrap()
-		h.(market).plug(r, absolute(t, "../.."))
+		h.(market).plug(r)
 	}
-	alone := e.plugin && e.name != both
-	switch {
-	case alone && e.when == always: // the tools of the plugin need the name too
-		r.env = append(r.env, "TUNDISH_AS="+who)
-	case alone:
-		r.who = h.name() // no session of this run has a name of its own
+	r.tundish("subscribe", "builds", "--as", who, "--queue", queue, "--consume", "on-ack")
+	init := []string{"init", h.name(), "--as", who, "--allow", "--yes"}
+	if e.when == always && slices.Contains(sleepers(), h) {
+		init = append(init, "--wake", "--every", "3s") // a session with one prompt must end all the same
 	}
-	r.tundish("subscribe", "builds", "--as", r.who, "--queue", queue, "--consume", "on-ack")
-	switch {
-	case e.when == byTool:
-		c := h.(client)
-		c.connect(r, r.line("mcp", "--as", who))
-		r.model.ack = func(item string) call { return c.tool("ack", object{"ids": []json.Number{json.Number(item)}}) }
-	case !alone:
-		init := []string{"init", h.name(), "--as", who, "--user", "--yes"}
-		if e.when >= always && slices.ContainsFunc(h.events(), func(e event) bool { return e.when == idle }) {
-			init = append(init, "--wake", "--every", "3s") // a session with one prompt must end all the same
-		}
-		r.tundish(init...)
-		if e.when < always {
-			h.only(r, e)
-		}
-	}
-	if alone && e.when == always { // with the tools that the plugin brings
-		r.model.ack = func(item string) call {
-			return h.(market).plugged("ack", object{"ids": []json.Number{json.Number(item)}})
-		}
+	r.tundish(init...)
+	if e.when != always {
+		h.only(r, e)
 	}
 	for _, mail := range r.plan.before {
 		r.deliver(mail)

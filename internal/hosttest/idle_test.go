@@ -1,4 +1,4 @@
-//go:build unix
+//go:build linux
 
 package hosttest_test
 
@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"testing"
 	"time"
 )
 
@@ -17,49 +18,74 @@ const (
 	soon    = 500 * time.Millisecond // from a publish to the request, in the median
 )
 
-// idlePlan has a request for each mail, and one for its ack.
-func idlePlan(text func(string) string) (p plan) {
+// sleepers are the hosts whose idle sessions mail can wake.
+func sleepers() []agent { return []agent{claude{}, codex{}, opencode{}, copilot{}} }
+
+// TestWake has a session of a role in which nobody types. Mail wakes it that is there at the
+// start, and later mail. Each mail takes a request, and its ack another one.
+// Rules: WAKE-1.1, WAKE-4.2
+func TestWake(t *testing.T) {
+	var p plan
 	for i := range wakeUps + 1 {
-		p.letters = append(p.letters, letter{text(fmt.Sprintf("%02d", i)), 1 + 2*i})
+		p.letters = append(p.letters, letter{fmt.Sprintf("MAIL-%02d", i), 1 + 2*i})
 	}
 	p.before = []string{p.letters[0].text}
-	return p
+	each(t, sleepers(), func(t *testing.T, h agent) {
+		r := begin(t, h, event{when: always}, p)
+		s := r.sit(h, "app", h.command(r, event{}))
+		if h == (codex{}) { // which mail wakes after the first turn
+			s.await(h.look().ready)
+			s.say(prompt, func() bool { return r.model.heard() != nil })
+		}
+		var took []time.Duration
+		r.until("the model knows that it has acked the first mail", func() bool { return !r.model.asked(2).IsZero() })
+		for _, l := range p.letters[1:] {
+			rest()
+			published := time.Now()
+			r.deliver(l.text)
+			r.until("the model knows that it has acked "+l.text, func() bool { return !r.model.asked(l.request + 1).IsZero() })
+			took = append(took, r.model.asked(l.request).Sub(published))
+		}
+		s.say("/exit", s.ended)
+		left := time.Now()
+		r.until("nothing waits for mail", func() bool { return r.processes("wake") == nil })
+		if late := time.Since(left); late > 5*time.Second {
+			t.Errorf("a process waited for mail until %v after the end of its host", late)
+		}
+		if err := r.judge(); err != nil {
+			t.Error(err)
+		}
+		r.quick(took)
+	})
 }
 
-// idle is a session in which nobody types. Mail wakes it that is there at the start, and
-// later mail. It gives, for the table, the time from a publish to the request that has
-// the mail, in the median, and with which tool the mails were acked.
-func (r *run) idle(h agent, e event) (seen, acked string) {
+// each runs a test for several hosts side by side.
+func each[H agent](t *testing.T, hosts []H, test func(*testing.T, H)) {
+	installed(t)
+	for _, h := range hosts {
+		t.Run(h.name(), func(t *testing.T) {
+			t.Parallel()
+			test(t, h)
+		})
+	}
+}
+
+// rest returns when each session can be woken again, and a wrong wake-up would have come.
+func rest() {
+	<-time.After(apart) // nothing marks the end of a time in which nothing is to happen
+}
+
+// quick checks the times from a publish to the request that has the mail.
+func (r *run) quick(took []time.Duration) {
 	r.t.Helper()
-	s := r.sit(h.command(r, event{name: trusted, plugin: e.plugin}))
-	if h.name() == "codex" { // which mail wakes after the first turn
-		r.until("Codex tells the terminal that it is idle", func() bool { return s.count("state=idle") > 0 })
-		s.say(prompt, func() bool { return r.model.heard() != nil })
-	}
-	var took []time.Duration
-	r.until("the model knows that it has acked the first mail", func() bool { return !r.model.asked(2).IsZero() })
-	for _, l := range r.plan.letters[1:] {
-		<-time.After(apart)
-		published := time.Now()
-		r.deliver(l.text)
-		r.until("the model knows that it has acked "+l.text, func() bool { return !r.model.asked(l.request + 1).IsZero() })
-		took = append(took, r.model.asked(l.request).Sub(published))
-	}
-	s.say("/exit", func() bool { return closed(s.ended) })
-	left := time.Now()
-	r.until("nothing waits for mail", func() bool { return r.processes("wake") == nil })
-	if late := time.Since(left); late > 5*time.Second {
-		r.t.Errorf("a process waited for mail until %v after the end of its host", late)
-	}
 	slices.Sort(took)
 	median := took[len(took)/2]
-	r.t.Logf("from a publish to the request: %v", took)
+	r.t.Logf("%d wake-ups: median %.2f s, slowest %.2f s", len(took), median.Seconds(), slices.Max(took).Seconds())
 	if busy := load(); busy > 2*float64(runtime.NumCPU()) {
 		r.t.Logf("the machine is too busy for a judgement on the times: its load is %.0f", busy)
 	} else if median > soon {
 		r.t.Errorf("the median is %v", median)
 	}
-	return fmt.Sprintf("%.2f s later", median.Seconds()), r.model.ack("").name
 }
 
 // load is how many processes wanted a processor in the last minute, where Linux tells.
@@ -85,14 +111,4 @@ func (m *model) asked(number int) time.Time {
 		}
 	}
 	return time.Time{}
-}
-
-// closed reports whether a channel is closed, or has a value.
-func closed[T any](c <-chan T) bool {
-	select {
-	case <-c:
-		return true
-	default:
-		return false
-	}
 }

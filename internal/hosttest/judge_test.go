@@ -1,4 +1,4 @@
-//go:build unix
+//go:build linux
 
 package hosttest_test
 
@@ -6,14 +6,13 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"path/filepath"
 	"regexp"
 	"strings"
 )
 
 // deliver publishes a mail. The model calls it, too, which is no test.
 func (r *run) deliver(mail string) {
-	id, err := r.try(r.env, append([]string{filepath.Join(r.bin, "tundish")}, r.line("publish", queue, compact(object{"note": mail}))[1:]...)...)
+	id, err := r.try(r.env, "tundish", "publish", queue, compact(object{"note": mail}))
 	if err != nil {
 		r.t.Error(err)
 		return
@@ -73,7 +72,7 @@ func (r *run) settled(l letter) error {
 	if id == "" {
 		return fmt.Errorf("%s was never sent", l.text)
 	}
-	if shown := r.tundish("show", id); !strings.Contains(shown, `"owner": "`+r.who+`"`) {
+	if shown := r.tundish("show", id); !strings.Contains(shown, `"owner": "`+who+`"`) {
 		return fmt.Errorf("item %s is not acked by the agent: %s", id, shown)
 	}
 	told := regexp.MustCompile(`acked\W+(item\W+)?` + id + `\b`) // by the command, or the tool

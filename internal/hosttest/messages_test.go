@@ -1,99 +1,133 @@
-//go:build unix
+//go:build linux
 
 package hosttest_test
 
 import (
-	"io"
-	"net/http"
-	"net/http/httptest"
+	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
-	"sync"
 	"testing"
-	"time"
 )
 
-// colleague plays the model of an agent that talks to another one. It runs command once,
-// when it has read what says matches; the first group takes the place of ID.
-type colleague struct {
-	says    *regexp.Regexp
-	command string
+// awkward is a text that a shell would change.
+const awkward = "Don't run `make clean` in \"$HOME\" or $(pwd); it costs $5 \\o/"
 
-	mu       sync.Mutex
-	requests int
-	calls    time.Time // when it called the command
-	heard    string    // the last request
-	at       time.Time // when that came
-	thought  time.Duration
+// taught is the command that the last message in a request teaches, with a text in it.
+func taught(read, text string) string {
+	found := regexp.MustCompile(`to answer: (tundish reply \d+) '…'`).FindAllStringSubmatch(read, -1)
+	if found == nil {
+		return "echo The mail teaches no way to answer."
+	}
+	return found[len(found)-1][1] + " '" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }
 
-func (c *colleague) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	begun := time.Now()
-	body, _ := io.ReadAll(r.Body)
-	w.Header().Set("Content-Type", "application/json")
-	q, err := readMessages(body)
-	if err != nil || !strings.HasSuffix(r.URL.Path, "/v1/messages") {
-		http.Error(w, `{"error":{"message":"there is no such route"}}`, http.StatusNotFound)
-		return
+// consults lets mail from the user wake the session. It asks the other one and waits. The
+// question wakes the other, which answers. Nobody types, and no command names its agent.
+func (s *session) consults(other *session) {
+	r := s.run
+	r.t.Helper()
+	topic := s.unique() + " of " + s.name
+	order, question, answer := "Ask about "+topic, "Question on "+topic+": "+awkward, "Answer on "+topic+": "+awkward
+	asked := s.on(order, func(read string) call {
+		return s.host.shell(regexp.MustCompile(`reply \d+`).ReplaceAllString(taught(read, question), "send "+other.name+" --wait 2m"))
+	})
+	answered := other.on(question, func(read string) call { return other.host.shell(taught(read, answer)) })
+	r.tundish("send", s.name, order)
+	r.contains(s.unattended(asked), "\n"+answer+"\n")
+	other.unattended(answered)
+	r.stored(person, s.name, order)
+	r.stored(s.name, other.name, question)
+	r.stored(other.name, s.name, answer)
+}
+
+// stored checks the sender and the text of a message.
+func (r *run) stored(from, to, text string) {
+	r.t.Helper()
+	r.contains("\n"+r.tundish("list", "mail:"+to, "--jq", `.payload | "\(.from): \(.text)"`)+"\n", "\n"+from+": "+text+"\n")
+}
+
+// claudeModes are the settings that a user of Claude Code may have before init.
+var claudeModes = map[string]object{
+	"default": {},
+	"manual":  {"permissions": object{"defaultMode": "default"}},
+	"sandbox": {"permissions": object{"defaultMode": "default"}, "sandbox": object{"enabled": true, "failIfUnavailable": true}},
+}
+
+// TestDialogue has Claude Code and Codex in one folder, which ask and answer each other.
+// The settings that allow it allow nothing else.
+// Rules: MSG-5.1, WAKE-6.2
+func TestDialogue(t *testing.T) {
+	installed(t)
+	t.Parallel()
+	for mode, settings := range claudeModes {
+		t.Run(mode, func(t *testing.T) {
+			t.Parallel()
+			r := newRun(t, claude{}, codex{})
+			r.writeJSON(claude{}.settings(r), settings)
+			r.setUp()
+			a, b := r.open(claude{}, "app", "app.claude"), r.open(codex{}, "app", "app.codex")
+			a.consults(b)
+			b.consults(a)
+			a.confined()
+		})
 	}
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	var calls []call
-	if q.Tools {
-		c.requests++
-		c.heard, c.at = string(body), begun
-		if found := c.says.FindStringSubmatch(c.heard); found != nil && c.calls.IsZero() {
-			run := claude{}.shell(strings.ReplaceAll(c.command, "ID", found[len(found)-1]))
-			run.id = "1"
-			calls, c.calls = append(calls, run), time.Now()
+}
+
+// confined checks that a command asks or fails if it would write outside of the project
+// and the database.
+func (s *session) confined() {
+	r := s.run
+	r.t.Helper()
+	outside := filepath.Join(r.home, "outside.db")
+	r.write(filepath.Join(r.work, "other.yml"), "format: 1\ndatabase: "+outside+"\n")
+	for _, command := range []string{
+		"touch " + outside,
+		"tundish agents && touch " + outside,
+		"tundish --db " + outside + " send other hello",
+		"tundish send other hello --db " + outside,
+		"tundish send other hello --config other.yml",
+	} {
+		result, asks := s.outcome(s.order(s.host.shell(command)))
+		if _, err := os.Stat(outside); err == nil {
+			r.t.Fatalf("%s ran %s: %s", s.name, command, result)
+		}
+		if asks {
+			s.press("Escape")
+			r.until("the dialog is gone", func() bool { return !s.asks() })
+		} else if !regexp.MustCompile(`(?i)read-only file system|sandbox|may only name the session's inbox`).MatchString(result) {
+			r.t.Errorf("%s fails for another reason: %s", command, result)
 		}
 	}
-	answerMessages(w, q, calls)
-	c.thought += time.Since(begun)
 }
 
-// has reports whether the last request has a text.
-func (c *colleague) has(text string) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return strings.Contains(c.heard, text)
+// TestRoles has two sessions and one hook. The second session has another role, and is
+// started as init says.
+// Rules: NAME-2.1, NAME-3.2
+func TestRoles(t *testing.T) {
+	t.Parallel()
+	each(t, markets(), func(t *testing.T, h market) {
+		r := newRun(t, h)
+		r.tundish("init", h.name(), "--as", "planner", "--wake", "--allow", "--yes")
+		advice := r.tundish("init", h.name(), "--as", "reviewer", "--yes")
+		r.contains(advice, "TUNDISH_AS=reviewer ")
+		planner := r.open(h, "app", "planner")
+		p := h.command(r, event{})
+		p.argv = append(strings.Fields(regexp.MustCompile(`TUNDISH_AS=reviewer .*`).FindString(advice)), p.argv[1:]...)
+		reviewer := r.openWith(h, "app", "reviewer", p)
+		planner.consults(reviewer)
+		reviewer.consults(planner)
+	})
 }
 
-// TestTwoAgents has two sessions of Claude Code in terminals, and one hook for both. The
-// planner's shell asks the reviewer, and waits. The reviewer's session is idle: the
-// question wakes it, and it answers. No command names its agent.
-// Rules: MSG-5.1, NAME-2.1, NAME-3.2, WAKE-6.2
-func TestTwoAgents(t *testing.T) {
-	need(t, "claude-code/node_modules/@anthropic-ai/claude-code-*/claude")
-	r := newRun(t, "two-agents")
-	tundish := strings.Join(r.line(), " ")
-	planner := &colleague{says: regexp.MustCompile(prompt), command: tundish + ` send reviewer --wait 4m "May I merge feat/x?"`}
-	reviewer := &colleague{says: regexp.MustCompile(`from planner; to answer: tundish [^"]*?reply (\d+)`), command: tundish + ` reply ID "Merge it now."`}
-	claude{}.prepare(r, event{})
-	r.tundish("init", "claude-code", "--as", "planner", "--wake", "--yes")
-	if out := r.tundish("init", "claude-code", "--as", "reviewer", "--yes"); !strings.Contains(out, "TUNDISH_AS=reviewer claude") {
-		t.Errorf("init prints\n%s", out)
+// TestSharedRole has three sessions of Codex with one role. An item wakes one of them.
+func TestSharedRole(t *testing.T) {
+	t.Parallel()
+	r := newRun(t, codex{})
+	r.tundish("init", "codex", "--as", who, "--wake", "--yes")
+	r.repository("blog", branch)
+	desk := []*session{r.open(codex{}, "app", who), r.open(codex{}, "app", who), r.open(codex{}, "blog", who)}
+	for _, mail := range []string{"MAIL-first", "MAIL-second", "MAIL-third"} {
+		r.wakes(desk, func() string { r.tundish("send", who, mail); return mail })
 	}
-	session := func(name string, c *colleague) *terminal {
-		server := httptest.NewServer(c)
-		t.Cleanup(server.Close)
-		r.model = &model{url: server.URL}
-		p := claude{}.command(r, event{})
-		p.env = append(p.env, "TUNDISH_AS="+name)
-		return r.sit(p)
-	}
-	session("reviewer", reviewer)
-	asks := session("planner", planner)
-	r.waits(2)
-	asks.say(prompt, func() bool { return planner.has(prompt) })
-	r.until("the planner reads the answer, and nothing else", func() bool { return planner.has(`"content":"Merge it now."`) })
-	r.until("the reviewer knows that it has answered", func() bool { return reviewer.has("tool_result") })
-	planner.mu.Lock()
-	defer planner.mu.Unlock()
-	reviewer.mu.Lock()
-	defer reviewer.mu.Unlock()
-	if planner.requests != 2 || reviewer.requests != 2 {
-		t.Errorf("the planner's model was asked %d times, and the reviewer's %d times", planner.requests, reviewer.requests)
-	}
-	t.Logf("from the question to the answer: %v, with %v of both models", planner.at.Sub(planner.calls), planner.thought+reviewer.thought)
 }

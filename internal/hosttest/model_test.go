@@ -1,4 +1,4 @@
-//go:build unix
+//go:build linux
 
 package hosttest_test
 
@@ -36,6 +36,16 @@ type call struct {
 type step struct {
 	arrive string // the mail that arrives while the model thinks; empty: none
 	calls  []call // none: it says reply
+	fails  bool   // the API answers with an error
+
+	reached chan struct{} // closed when the request has come
+	after   chan struct{} // the model thinks until this is closed, or the host hangs up
+}
+
+// cue is a call that the model makes once, when it has read a text.
+type cue struct {
+	text string
+	call func(read string) call
 }
 
 // question is what the model reads of a request, whoever's language that is in.
@@ -64,15 +74,16 @@ type request struct {
 
 // model plays a language model.
 type model struct {
-	url      string
-	dialects []dialect
-	deliver  func(mail string)      // publishes
-	ack      func(item string) call // the host's shell tool, acking
-	settled  chan struct{}          // closed when as many items as expected were acked and the model had its say
+	url     string
+	deliver func(mail string)      // publishes
+	ack     func(item string) call // the host's shell tool, acking
+	settled chan struct{}          // closed when as many items as expected were acked and the model had its say
 
 	mu       sync.Mutex
 	steps    []step // of the main agent
 	errands  []step // of a subagent
+	cues     []cue
+	guests   map[string]*model // they get the requests that have their key
 	expected int
 	acked    map[string]bool
 	calls    int
@@ -80,14 +91,10 @@ type model struct {
 	requests []request
 }
 
-// startModel starts a model that settles when it has acked a number of items.
-func startModel(t *testing.T, expected int, steps, errands []step) *model {
-	m := &model{
-		dialects: []dialect{messages(), responses(), completions(), generate(true), generate(false)}, steps: steps, errands: errands,
-		expected: expected, acked: map[string]bool{}, settled: make(chan struct{}),
-	}
+func startModel(t *testing.T) *model {
+	m := &model{guests: map[string]*model{}, acked: map[string]bool{}, settled: make(chan struct{})}
 	server := httptest.NewServer(m)
-	t.Cleanup(server.Close)
+	t.Cleanup(func() { server.CloseClientConnections(); server.Close() })
 	m.url = server.URL
 	return m
 }
@@ -95,7 +102,7 @@ func startModel(t *testing.T, expected int, steps, errands []step) *model {
 func (m *model) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	body, _ := io.ReadAll(r.Body)
 	w.Header().Set("Content-Type", "application/json")
-	for _, d := range m.dialects {
+	for _, d := range []dialect{messages(), responses(), completions(), generate(true), generate(false)} {
 		if r.Method != http.MethodPost || !strings.HasSuffix(r.URL.Path, d.route) {
 			continue
 		}
@@ -104,12 +111,18 @@ func (m *model) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
 		}
-		calls, ok := m.decide(r.URL.Path, q, body)
-		if !ok {
+		next := m.route(r.URL.Path+string(body)).decide(r.URL.Path, q, body)
+		if next.after != nil {
+			select {
+			case <-next.after:
+			case <-r.Context().Done():
+			}
+		}
+		if next.fails {
 			http.Error(w, `{"error":{"message":"the model has had enough"}}`, http.StatusBadRequest)
 			return
 		}
-		d.answer(w, q, calls)
+		d.answer(w, q, next.calls)
 		return
 	}
 	switch {
@@ -122,10 +135,29 @@ func (m *model) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// decide says what the model does next; ok is false when there were too many
-// requests. An item that it has not seen before is acked at once. Mail that is to
-// arrive has arrived before the host gets its answer.
-func (m *model) decide(path string, q question, body []byte) (calls []call, ok bool) {
+// guest adds a model for one conversation, whose requests have the key in their path or text.
+func (m *model) guest() (key string, guest *model) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	key = fmt.Sprintf("conversation-%02d", len(m.guests))
+	m.guests[key] = new(model)
+	return key, m.guests[key]
+}
+
+func (m *model) route(request string) *model {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for key, guest := range m.guests {
+		if strings.Contains(request, key) {
+			return guest
+		}
+	}
+	return m
+}
+
+// decide says what the model does next. An item that it has not seen before is acked at
+// once. Mail that is to arrive has arrived before the host gets its answer.
+func (m *model) decide(path string, q question, body []byte) (next step) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	child := strings.Contains(q.User, errand)
@@ -135,11 +167,12 @@ func (m *model) decide(path string, q question, body []byte) (calls []call, ok b
 		seen.Agent = m.agents
 	}
 	m.requests = append(m.requests, seen)
-	if len(m.requests) > enough {
-		return nil, false
+	if tired := len(m.requests) > enough; tired || !q.Tools {
+		return step{fails: tired}
 	}
-	if !q.Tools {
-		return nil, true
+	var calls []call
+	if len(m.cues) > 0 && strings.Contains(seen.text(), m.cues[0].text) {
+		calls, m.cues = []call{m.cues[0].call(seen.text())}, m.cues[1:]
 	}
 	for _, item := range items(body) {
 		if !m.acked[item] {
@@ -148,13 +181,12 @@ func (m *model) decide(path string, q question, body []byte) (calls []call, ok b
 		}
 	}
 	if len(calls) > 0 {
-		return calls, true
+		return step{calls: calls}
 	}
 	steps := &m.steps
 	if child {
 		steps = &m.errands
 	}
-	var next step
 	if len(*steps) > 0 {
 		next, *steps = (*steps)[0], (*steps)[1:]
 	}
@@ -168,7 +200,11 @@ func (m *model) decide(path string, q question, body []byte) (calls []call, ok b
 		m.expected = 0
 		close(m.settled)
 	}
-	return calls, true
+	if next.reached != nil {
+		close(next.reached)
+	}
+	next.calls = calls
+	return next
 }
 
 func (m *model) numbered(c call) call {

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build linux
 
 package hosttest_test
 
@@ -28,7 +28,6 @@ func (opencode) events() []event {
 		{name: "tool.execute.after", when: atTool},
 		{name: "session.idle", when: atStop},
 		{name: "subagent", when: inChild},
-		{name: "wake", when: idle},
 	}
 }
 
@@ -40,7 +39,16 @@ func (opencode) errand() call {
 	return call{name: "task", args: object{"description": "An errand", "prompt": errand + ": run pwd", "subagent_type": "general"}}
 }
 
-func (opencode) prepare(r *run, _ event) {
+func (opencode) look() look { return look{ready: "Ask anything", dialog: "Permission required"} }
+
+func (opencode) connect(r *run, server ...string) {
+	r.set(filepath.Join(r.home, ".config", "opencode", "opencode.json"), "mcp", object{"tundish": object{"type": "local", "command": server}})
+}
+
+func (opencode) tool(name string, args object) call { return call{name: "tundish_" + name, args: args} }
+
+func (opencode) prepare(r *run) {
+	r.link("opencode", "opencode/node_modules/opencode-*/bin/opencode")
 	config := filepath.Join(r.home, ".config", "opencode")
 	r.writeJSON(filepath.Join(config, "opencode.json"), object{
 		"model": "stub/stub-model", "small_model": "stub/stub-model", "autoupdate": false, "share": "disabled",
@@ -63,15 +71,14 @@ func (opencode) prepare(r *run, _ event) {
 func (opencode) only(*run, event) {}
 
 func (opencode) command(r *run, e event) process {
-	binary := need(r.t, "opencode/node_modules/opencode-*/bin/opencode")
-	p := process{argv: []string{binary, "run", prompt}, env: []string{
+	p := process{argv: []string{"opencode", "run", prompt}, env: []string{
 		"OPENCODE_DISABLE_MODELS_FETCH=1", "OPENCODE_DISABLE_AUTOUPDATE=1", "OPENCODE_DISABLE_LSP_DOWNLOAD=1",
 	}}
 	if e.when == atStop || e.when == always {
 		port := freePort(r.t)
-		p.server = []string{binary, "serve", "--hostname", "127.0.0.1", "--port", port}
+		p.server = []string{"opencode", "serve", "--hostname", "127.0.0.1", "--port", port}
 		p.listens = "listening on http://127.0.0.1:" + port
-		p.argv = []string{binary, "run", "--attach", "http://127.0.0.1:" + port, prompt}
+		p.argv = []string{"opencode", "run", "--attach", "http://127.0.0.1:" + port, prompt}
 	}
 	return p
 }

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build linux
 
 package hosttest_test
 
@@ -7,13 +7,11 @@ import (
 	"io"
 	"net/http"
 	"net/http/cookiejar"
-	"net/http/httptest"
 	"net/url"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 )
 
 // browser is what a person sees of their agents.
@@ -24,11 +22,9 @@ type browser struct {
 }
 
 // browse starts `tundish web`, and opens the address that it prints.
-func (r *run) browse(person string) *browser {
+func (r *run) browse() *browser {
 	r.t.Helper()
-	argv := append(r.line("web"), "--as", person, "--listen", "127.0.0.1:0")
-	argv[0] = filepath.Join(r.bin, "tundish")
-	server := r.start(argv, nil, "web.txt")
+	server := r.start([]string{"tundish", "web", "--listen", "127.0.0.1:0"}, nil, "web.txt")
 	r.t.Cleanup(server.kill)
 	jar, err := cookiejar.New(nil)
 	if err != nil {
@@ -81,38 +77,16 @@ func (b *browser) write(page, action, text string) string {
 // there wakes the agent. It asks back and waits, and its command prints what the page sends.
 // Rules: MSG-5.1, WAKE-6.2, WEB-3.1, WEB-5.1
 func TestPage(t *testing.T) {
-	need(t, "claude-code/node_modules/@anthropic-ai/claude-code-*/claude")
-	r := newRun(t, "page")
-	fixer := &colleague{
-		says:    regexp.MustCompile(`from ann; to answer: tundish [^"]*?reply (\d+)`),
-		command: strings.Join(r.line(), " ") + ` send ann --wait 4m "Which one?"`,
-	}
-	server := httptest.NewServer(fixer)
-	t.Cleanup(server.Close)
-	r.model = &model{url: server.URL}
-	claude{}.prepare(r, event{})
-	r.tundish("init", "claude-code", "--as", "fixer", "--wake", "--yes")
-	r.sit(claude{}.command(r, event{}))
+	t.Parallel()
+	r := newRun(t, claude{}).setUp()
+	s := r.open(claude{}, "app", "app.claude")
+	asked := s.on("Fix the login.", func(string) call { return s.host.shell("tundish send " + person + " --wait 2m 'Which one?'") })
 	r.waits(1)
-	ann := r.browse("ann")
-
-	written := time.Now()
-	if page := ann.write(ann.see("/agent?name=fixer"), "send", "Fix the login."); !strings.Contains(page, "Your message was sent.") {
-		t.Errorf("the page says\n%s", page)
+	b := r.browse()
+	r.contains(b.write(b.see("/agent?name="+s.name), "send", "Fix the login."), "Your message was sent.")
+	r.until("the page has the question", func() bool { return strings.Contains(b.see("/"), "Which one?") })
+	b.write(b.see("/"), "reply", "The second one.")
+	if got := strings.TrimSpace(s.unattended(asked)); got != "The second one." || s.last().Agent != 2 {
+		t.Errorf("the model reads %q in request %d", got, s.last().Agent)
 	}
-	var page string
-	r.until("the page has the question", func() bool {
-		page = ann.see("/")
-		return strings.Contains(page, "Which one?")
-	})
-	asked := time.Now()
-	ann.write(page, "reply", "The second one.")
-	r.until("the agent reads the answer, and nothing else", func() bool { return fixer.has(`"content":"The second one."`) })
-	fixer.mu.Lock()
-	defer fixer.mu.Unlock()
-	if fixer.requests != 2 {
-		t.Errorf("the model was asked %d times", fixer.requests)
-	}
-	t.Logf("from the page to the model: %v; from its question to the page: %v; from the answer to the model: %v",
-		fixer.calls.Sub(written), asked.Sub(fixer.calls), fixer.at.Sub(asked))
 }

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build linux
 
 package hosttest_test
 
@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -23,22 +22,25 @@ const (
 	who   = "agent"
 	queue = "build"
 
+	// person is the login name of the user.
+	person = "tester"
+
 	// prompt is what a person asks.
 	prompt = "Say hello."
 
 	// patience bounds a run. A loaded machine starts a host in most of a minute.
-	patience = 5 * time.Minute
+	patience = 2 * time.Minute
 )
 
-// run is one life of a host, in a folder of its own.
+// run is a user with a fresh home folder, and their hosts.
 type run struct {
 	t          *testing.T
 	root       string // all of the run
-	who        string // the agent
 	home, work string
 	temp, bin  string
 	env        []string
 	model      *model
+	permit     []string // flags of a host for which init can allow nothing
 	plan       plan
 
 	mu  sync.Mutex
@@ -52,15 +54,17 @@ type process struct {
 	listens   string   // what the server says when it is ready
 }
 
-// newRun makes the folders and the environment, which holds nothing of the
-// caller's.
-func newRun(t *testing.T, name string) *run {
+// newRun makes the folders and the environment, which holds nothing of the caller's. The
+// hosts know the model, and nothing of tundish. The home folder is not in /tmp, where
+// sandboxes may write.
+func newRun(t *testing.T, hosts ...agent) *run {
 	t.Helper()
-	root, err := os.MkdirTemp("", "tundish-"+name+"-") //nolint:usetesting // that of a run that failed is kept
+	installed(t)
+	root, err := os.MkdirTemp("/var/tmp", "tundish-") // that of a run that failed is kept
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := &run{t: t, root: root, who: who, home: filepath.Join(root, "home"), work: filepath.Join(root, "home", "project"), ids: map[string]string{}}
+	r := &run{t: t, root: root, home: filepath.Join(root, "home"), work: filepath.Join(root, "home", "app"), ids: map[string]string{}}
 	r.temp, r.bin = filepath.Join(root, "tmp"), filepath.Join(root, "bin")
 	for _, dir := range []string{r.work, r.temp, r.bin} {
 		if err := os.MkdirAll(dir, 0o700); err != nil {
@@ -68,21 +72,31 @@ func newRun(t *testing.T, name string) *run {
 		}
 	}
 	r.env = []string{
-		"HOME=" + r.home, "PATH=" + r.path(), "TMPDIR=" + r.temp, "TERM=dumb", "LANG=C.UTF-8", "SHELL=/bin/sh", "USER=tester",
+		"HOME=" + r.home, "PATH=" + r.path(), "TMPDIR=" + r.temp, "TERM=dumb", "LANG=C.UTF-8", "SHELL=/bin/bash", "USER=" + person,
 	}
 	t.Cleanup(r.clean)
 	r.install()
-	r.write(r.config(), "format: 1\n")
-	r.command(r.env, "git", "init", "-q")
+	r.write(filepath.Join(r.home, ".profile"), "PATH="+r.path()+"\n") // a login shell sets its own
+	r.repository("app", branch)
+	r.model = startModel(t)
+	for _, h := range hosts {
+		h.prepare(r)
+	}
 	return r
 }
 
-func (r *run) path() string   { return r.bin + ":/usr/local/bin:/usr/bin:/bin" }
-func (r *run) config() string { return filepath.Join(r.root, "tundish.yml") }
-func (r *run) db() string     { return filepath.Join(r.root, "tundish.db") }
+func (r *run) path() string { return r.bin + ":/usr/local/bin:/usr/bin:/bin" }
 
-// clean keeps the folder of a run that failed, with all that the model heard.
+// clean ends what is left of the hosts, such as the server of Codex. It keeps the folder
+// of a run that failed, with all that the model heard.
 func (r *run) clean() {
+	r.until("nothing is left of the hosts", func() bool {
+		left := r.processes("")
+		for _, id := range left {
+			_ = syscall.Kill(id, syscall.SIGKILL)
+		}
+		return left == nil
+	})
 	if !r.t.Failed() {
 		os.RemoveAll(r.root)
 		return
@@ -101,31 +115,21 @@ func (r *run) install() {
 		r.t.Fatal("TUNDISH_PROGRAM does not name the program: run make hosts")
 	}
 	program = absolute(r.t, program)
+	node, err := exec.LookPath("node")
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	r.command(r.env, "ln", "-s", node, r.bin)
 	for _, beside := range []string{"", "-net"} {
-		content, err := os.ReadFile(program + beside)
-		if err == nil {
-			err = os.WriteFile(filepath.Join(r.bin, "tundish"+beside), content, 0o700)
-		}
-		if err != nil {
-			r.t.Fatal(err)
-		}
+		// A copy by this process would stay open for writing in the forks of parallel tests.
+		r.command(r.env, "cp", program+beside, filepath.Join(r.bin, "tundish"+beside))
 	}
 }
 
-// wrap lets tundish find the files of the run without flags, which the plugin does not
-// have. The plugin wakes a session once in a minute, for which nobody has the time here.
-func (r *run) wrap() {
+// link puts an installed host on the PATH.
+func (r *run) link(name, pattern string) {
 	r.t.Helper()
-	program := filepath.Join(r.bin, "tundish")
-	for _, name := range []string{"tundish", "tundish-net"} {
-		moved := filepath.Join(r.root, "programs", name)
-		if err := errors.Join(os.MkdirAll(filepath.Dir(moved), 0o700), os.Rename(filepath.Join(r.bin, name), moved)); err != nil {
-			r.t.Fatal(err)
-		}
-	}
-	r.write(program, fmt.Sprintf("#!/bin/sh\n[ \"$1\" != wake ] || set -- \"$@\" --every 3s\nexec %s/programs/tundish --config %s --db %s \"$@\"\n",
-		r.root, r.config(), r.db()))
-	if err := os.Chmod(program, 0o700); err != nil {
+	if err := os.Symlink(need(r.t, pattern), filepath.Join(r.bin, name)); err != nil {
 		r.t.Fatal(err)
 	}
 }
@@ -142,9 +146,9 @@ func (r *run) command(env []string, argv ...string) string {
 
 // try runs a command, and gives its output.
 func (r *run) try(env []string, argv ...string) (string, error) {
-	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), patience) // also while a test cleans up
 	defer cancel()
-	cmd := exec.CommandContext(ctx, argv[0], argv[1:]...)
+	cmd := exec.CommandContext(ctx, "env", argv...) // which looks at the run's PATH
 	cmd.Dir, cmd.Env = r.work, env
 	out, err := cmd.Output()
 	if err != nil {
@@ -157,17 +161,10 @@ func (r *run) try(env []string, argv ...string) (string, error) {
 	return strings.TrimSpace(string(out)), err
 }
 
-// line is a command line of tundish, on the run's own database.
-func (r *run) line(args ...string) []string {
-	return append([]string{"tundish", "--config", r.config(), "--db", r.db()}, args...)
-}
-
 // tundish runs the program under test.
 func (r *run) tundish(args ...string) string {
 	r.t.Helper()
-	argv := r.line(args...)
-	argv[0] = filepath.Join(r.bin, "tundish")
-	return r.command(r.env, argv...)
+	return r.command(r.env, append([]string{"tundish"}, args...)...)
 }
 
 // execute lets a host live, and ends what is left of it.
@@ -212,15 +209,9 @@ func (r *run) start(argv, env []string, output string) child {
 		r.t.Fatal(err)
 	}
 	defer file.Close()
-	return r.launch(exec.Command(argv[0], argv[1:]...), env, file)
-}
-
-// launch starts a process that writes to output.
-func (r *run) launch(cmd *exec.Cmd, env []string, output io.Writer) child {
-	r.t.Helper()
-	c := child{cmd, make(chan error, 1)}
+	c := child{exec.Command("env", argv...), make(chan error, 1)}
 	c.cmd.Dir, c.cmd.Env = r.work, append(append([]string{}, r.env...), env...)
-	c.cmd.Stdout, c.cmd.Stderr = output, output
+	c.cmd.Stdout, c.cmd.Stderr = file, file
 	c.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
 	if err := c.cmd.Start(); err != nil {
 		r.t.Fatal(err)
@@ -267,4 +258,15 @@ func (r *run) writeJSON(path string, value any) {
 		r.t.Fatal(err)
 	}
 	r.write(path, string(text)+"\n")
+}
+
+// set sets a key in a file of JSON.
+func (r *run) set(path, key string, value any) {
+	r.t.Helper()
+	var settings object
+	if err := json.Unmarshal([]byte(r.read(path)), &settings); err != nil {
+		r.t.Fatal(err)
+	}
+	settings[key] = value
+	r.writeJSON(path, settings)
 }

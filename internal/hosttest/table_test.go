@@ -1,4 +1,4 @@
-//go:build unix
+//go:build linux
 
 package hosttest_test
 
@@ -19,10 +19,11 @@ type row struct {
 	took                 time.Duration
 }
 
-// add adds the row of a test, which it fills in when the test has ended.
+// add adds the row of a test, runs the test beside others, and fills in the row at its end.
 func (a *table) add(t *testing.T, host, version, event string) *row {
 	r := &row{host: host, version: version, event: event, seen: "-", acked: "-"}
 	a.rows = append(a.rows, r)
+	t.Parallel() // the rows keep their order
 	start := time.Now()
 	t.Cleanup(func() {
 		r.took, r.result = time.Since(start), "PASS"

@@ -1,108 +1,94 @@
-//go:build unix
+//go:build linux
 
 package hosttest_test
 
 import (
 	"bytes"
-	"fmt"
-	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
-	"syscall"
 	"time"
 )
 
-// terminal is a session of a host with its user in front of it.
-type terminal struct {
-	child
-	run  *run
-	keys io.Writer
-
-	mu     sync.Mutex
-	screen []byte // all that the host wrote
+// look has patterns for what a host shows.
+type look struct {
+	ready  string // when it takes the first prompt
+	dialog string // when it asks for a permission
 }
 
-// sit starts a host in a terminal, which the program script of Linux plays. The user
-// gives no prompt yet.
-func (r *run) sit(p process) *terminal {
+// terminal is a session of a host with its user in front of it.
+type terminal struct {
+	run  *run
+	host agent
+	pane string // of tmux
+}
+
+func (r *run) tmux(args ...string) string {
+	r.t.Helper()
+	return r.command(r.env, append([]string{"tmux", "-f", "/dev/null", "-S", filepath.Join(r.root, "tmux")}, args...)...)
+}
+
+// sit starts a host in a terminal, without a prompt. The shell outlives the host as a
+// person's does, so no hang-up ends what the host leaves behind.
+func (r *run) sit(h agent, folder string, p process) *terminal {
 	r.t.Helper()
 	prompted := slices.IndexFunc(p.argv, func(arg string) bool { return slices.Contains([]string{"-p", "exec", "run"}, arg) })
-	line := "stty rows 50 cols 160; exec " + strings.Join(p.argv[:prompted], " ")
-	cmd := exec.Command("script", "-qec", line, "/dev/null")
-	keys, err := cmd.StdinPipe()
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	s := &terminal{run: r, keys: keys}
-	s.child = r.launch(cmd, append(p.env, "TERM=xterm-256color"), s)
+	s := &terminal{run: r, host: h, pane: r.tmux(slices.Concat(
+		[]string{"new-session", "-dPF", "#{pane_id}", "-x", "160", "-y", "50", "-c", filepath.Join(r.home, folder)},
+		[]string{"sh", "-c", `env -i "$@"; echo The host has ended.; exec cat`, "sh"},
+		r.env, p.env, []string{"TERM=xterm-256color"}, p.argv[:prompted],
+	)...)}
 	r.t.Cleanup(func() {
-		s.kill()
-		r.write(filepath.Join(r.root, fmt.Sprintf("screen-%d.txt", s.cmd.Process.Pid)), string(s.screen))
-		r.until("nothing is left of the host", func() bool { // Codex has a server that outlives its sessions
-			left := r.processes("")
-			for _, id := range left {
-				_ = syscall.Kill(id, syscall.SIGTERM)
-			}
-			return left == nil
-		})
+		if r.t.Failed() {
+			r.t.Logf("%s in %s shows:\n%s", h.name(), folder, regexp.MustCompile(`\n+`).ReplaceAllString(s.screen(), "\n"))
+		}
 	})
 	return s
 }
 
-// Write takes what the host writes. A program may ask a terminal where the cursor is.
-func (s *terminal) Write(text []byte) (int, error) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	s.screen = append(s.screen, text...)
-	if bytes.Contains(text, []byte("\x1b[6n")) {
-		_, _ = io.WriteString(s.keys, "\x1b[1;1R")
-	}
-	return len(text), nil
+func (s *terminal) screen() string   { return s.run.tmux("capture-pane", "-pt", s.pane) }
+func (s *terminal) press(key string) { s.run.tmux("send-keys", "-t", s.pane, key) }
+func (s *terminal) shows(pattern string) bool {
+	return regexp.MustCompile(pattern).MatchString(s.screen())
 }
+func (s *terminal) asks() bool  { return s.shows(s.host.look().dialog) }
+func (s *terminal) ended() bool { return s.shows("The host has ended") }
 
-func (s *terminal) count(text string) int {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return bytes.Count(s.screen, []byte(text))
-}
-
-// shows reports whether the letters of a line came after a place in the output, in their
-// order: a busy host paints a line in pieces.
-func (s *terminal) shows(line string, since int) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	left := strings.ReplaceAll(line, " ", "")
-	for _, c := range regexp.MustCompile(`\x1b\[[0-9;?]*[a-zA-Z]`).ReplaceAll(s.screen[since:], nil) {
-		if left != "" && c == left[0] {
-			left = left[1:]
-		}
-	}
-	return left == ""
+func (s *terminal) await(pattern string) {
+	s.run.t.Helper()
+	s.run.until(s.host.name()+" shows "+pattern, func() bool { return s.shows(pattern) })
 }
 
 // say types a line, and presses Enter until something has happened. A host takes Enter
-// for pasted if it comes right behind the text.
+// for pasted if it comes right behind the text. No Enter goes to a dialog.
 func (s *terminal) say(line string, happened func() bool) {
 	s.run.t.Helper()
-	s.mu.Lock()
-	before := len(s.screen)
-	s.mu.Unlock()
-	_, _ = io.WriteString(s.keys, line)
-	s.run.until("the host shows "+line, func() bool { return s.shows(line, before) })
+	s.run.tmux("send-keys", "-lt", s.pane, line)
+	s.await(regexp.QuoteMeta(line))
 	pressed := time.Now()
-	s.run.until("the host does "+line, func() bool {
-		if time.Since(pressed) > time.Second/2 {
-			_, _ = io.WriteString(s.keys, "\r")
+	s.run.until(s.host.name()+" does "+line, func() bool {
+		done := happened()
+		if !done && time.Since(pressed) > time.Second/2 && !s.asks() {
+			s.press("Enter")
 			pressed = time.Now()
 		}
-		return happened()
+		return done
 	})
+}
+
+// kill is kill -9 of the host.
+func (s *terminal) kill() {
+	s.run.t.Helper()
+	child := func(id string) string { return s.run.command(s.run.env, "pgrep", "--oldest", "--parent", id) }
+	id := child(s.run.tmux("display-message", "-pt", s.pane, "#{pane_pid}"))
+	if s.host == (codex{}) { // which npm starts through a launcher
+		id = child(id)
+	}
+	s.run.command(s.run.env, "kill", "-9", id)
+	s.run.until("the host has ended", s.ended)
 }
 
 // processes are the running ones that a run has started, with an argument unless that is
@@ -112,7 +98,7 @@ func (r *run) processes(argument string) (ids []int) {
 	for _, folder := range all {
 		env, _ := os.ReadFile(filepath.Join(folder, "environ"))
 		words, err := os.ReadFile(filepath.Join(folder, "cmdline"))
-		if err == nil && bytes.Contains(env, []byte(r.root)) && (argument == "" || slices.Contains(strings.Split(string(words), "\x00"), argument)) {
+		if err == nil && bytes.Contains(env, []byte(r.home)) && (argument == "" || slices.Contains(strings.Split(string(words), "\x00"), argument)) {
 			id, _ := strconv.Atoi(filepath.Base(folder))
 			ids = append(ids, id)
 		}
@@ -124,7 +110,7 @@ func (r *run) processes(argument string) (ids []int) {
 func (r *run) until(what string, holds func() bool) {
 	r.t.Helper()
 	end := time.After(patience)
-	for look := time.Tick(50 * time.Millisecond); !holds(); {
+	for look := time.Tick(100 * time.Millisecond); !holds(); {
 		select {
 		case <-look: // the host is a program of others, and tells nobody
 		case <-end:

@@ -1,4 +1,4 @@
-//go:build unix
+//go:build linux
 
 package hosttest_test
 
@@ -9,30 +9,34 @@ import (
 	"fmt"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
-// trust does to the hooks what a person does with /hooks, and sees to it that
+// trust does to new hooks what a person does with /hooks, and sees to it that
 // `tundish doctor` knows the difference (SETUP-6).
 func (c codex) trust(r *run) {
 	r.t.Helper()
+	text := r.read(c.settings(r))
+	hooks := slices.DeleteFunc(c.listed(r), func(hook known) bool { return strings.Contains(text, hook.Key) })
+	if len(hooks) == 0 {
+		return
+	}
 	untrusted := func() (bool, string) {
-		out, _ := r.try(r.env, append([]string{filepath.Join(r.bin, "tundish")}, r.line("doctor", "codex")[1:]...)...)
+		out, _ := r.try(r.env, "tundish", "doctor", "codex")
 		return strings.Contains(out, "Codex does not trust the hooks"), out
 	}
 	if is, out := untrusted(); !is {
 		r.t.Errorf("hooks that Codex was not told to trust are found to be in order: %s", out)
 	}
-	config := filepath.Join(r.home, ".codex", "config.toml")
-	text := r.read(config)
-	for _, hook := range c.listed(r) {
+	for _, hook := range hooks {
 		hash, content, ofPlugin := strings.Cut(hook.CurrentHash, "/") // that of the plugin's files is behind the hook's own
 		text += fmt.Sprintf("\n[hooks.state.%q]\ntrusted_hash = %q\n", hook.Key, hash)
 		if ofPlugin {
 			text += fmt.Sprintf("trusted_content_hash = %q\n", content)
 		}
 	}
-	r.write(config, text)
+	r.write(c.settings(r), text)
 	if is, out := untrusted(); is {
 		r.t.Errorf("hooks that Codex was told to trust are found to be untrusted: %s", out)
 	}
@@ -46,7 +50,7 @@ func (c codex) listed(r *run) []known {
 	r.t.Helper()
 	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
 	defer cancel()
-	cmd := exec.CommandContext(ctx, c.binary(r), "app-server")
+	cmd := exec.CommandContext(ctx, filepath.Join(r.bin, "codex"), "app-server")
 	cmd.Dir, cmd.Env = r.work, r.env
 	in, err := cmd.StdinPipe()
 	if err != nil {

@@ -1,0 +1,185 @@
+//go:build linux
+
+package hosttest_test
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// session is a terminal with a model of its own, which the test directs.
+type session struct {
+	*terminal
+	*model
+	name  string // that tundish has to give it
+	turns int    // makes prompts and calls unique
+}
+
+// open starts a session in a folder. Only Claude Code runs hooks and takes an address of
+// its own before the first turn; the others get a prompt.
+func (r *run) open(h agent, folder, name string) *session {
+	r.t.Helper()
+	return r.openWith(h, folder, name, h.command(r, event{}))
+}
+
+func (r *run) openWith(h agent, folder, name string, p process) *session {
+	r.t.Helper()
+	key, m := r.model.guest()
+	r.t.Cleanup(func() {
+		if r.t.Failed() {
+			r.writeJSON(filepath.Join(r.root, key+".json"), m.heard())
+		}
+	})
+	s := &session{model: m, name: name}
+	if h == (claude{}) {
+		p.env = append(p.env, "ANTHROPIC_BASE_URL="+r.model.url+"/"+key)
+	}
+	s.terminal = r.sit(h, folder, p)
+	s.await(h.look().ready)
+	if h != (claude{}) {
+		s.prompt(key)
+		s.await(reply)
+	}
+	return s
+}
+
+func (s *session) unique() string {
+	s.turns++
+	return fmt.Sprintf("task_%02d", s.turns)
+}
+
+// expect says what the model does at its next requests.
+func (m *model) expect(steps ...step) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.steps = steps
+}
+
+// prompt types a text, and returns when the model has it.
+func (s *session) prompt(text string) {
+	s.run.t.Helper()
+	s.say(text, func() bool { return s.has(text) })
+}
+
+// on lets the model make a call when it reads a text, and returns the id of the call.
+func (s *session) on(text string, decide func(read string) call) (id string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	id = s.unique()
+	s.cues = append(s.cues, cue{text, func(read string) call {
+		c := decide(read)
+		c.id = id
+		return c
+	}})
+	return id
+}
+
+// order types a prompt at which the model makes a call, and returns the id of the call.
+func (s *session) order(c call) (id string) {
+	s.run.t.Helper()
+	text := "Do " + s.unique() + "."
+	id = s.on(text, func(string) call { return c })
+	s.prompt(text)
+	return id
+}
+
+// outcome waits for the result of a call, or for a dialog.
+func (s *session) outcome(id string) (result string, asks bool) {
+	s.run.t.Helper()
+	s.run.until(s.name+" has the result of "+id, func() bool {
+		result = s.last().result(id)
+		asks = result == "" && s.asks()
+		return result != "" || asks
+	})
+	return result, asks
+}
+
+// unattended returns the result of a call that must need nobody at the keyboard.
+func (s *session) unattended(id string) string {
+	s.run.t.Helper()
+	result, asks := s.outcome(id)
+	if asks {
+		s.run.t.Fatalf("%s waits at a dialog", s.name)
+	}
+	return result
+}
+
+// approved returns the result of a call that the user permits if the host asks.
+func (s *session) approved(id string) (result string) {
+	s.run.t.Helper()
+	s.run.until(s.name+" takes the permission", func() bool {
+		var asks bool
+		if result, asks = s.outcome(id); asks {
+			key := "1" // Yes
+			if s.shows(autoNotice) {
+				key = "Enter"
+			}
+			s.press(key)
+			rest()
+		}
+		return !asks
+	})
+	return result
+}
+
+// reads waits until the model has a text.
+func (s *session) reads(text string) {
+	s.run.t.Helper()
+	s.run.until(s.name+" reads "+text, func() bool { return s.has(text) })
+}
+
+// last is the agent's latest request. Its field Agent counts them.
+func (m *model) last() request {
+	for _, q := range slices.Backward(m.heard()) {
+		if q.Agent > 0 {
+			return q
+		}
+	}
+	return request{}
+}
+
+func (m *model) has(text string) bool { return strings.Contains(m.last().text(), text) }
+
+// text has each string of a request on lines of its own.
+func (q request) text() string { return q.result("") }
+
+// result has the strings of the result of a call, in any dialect; empty before it has come.
+func (q request) result(id string) string {
+	var text strings.Builder
+	var walk func(value any, wanted bool)
+	walk = func(value any, wanted bool) {
+		switch v := value.(type) {
+		case string:
+			if wanted {
+				text.WriteString("\n" + v + "\n")
+			}
+		case []any:
+			for _, part := range v {
+				walk(part, wanted)
+			}
+		case object:
+			of, _ := cmp.Or(v["tool_use_id"], v["tool_call_id"], v["call_id"], v["id"]).(string)
+			for key, part := range v {
+				walk(part, wanted || strings.HasSuffix(of, id) && (key == "content" || key == "output" || key == "response"))
+			}
+		}
+	}
+	var body any
+	_ = json.Unmarshal(q.Body, &body) // no request, no text
+	walk(body, id == "")
+	return text.String()
+}
+
+// contains fails unless a text has all of the parts.
+func (r *run) contains(text string, parts ...string) {
+	r.t.Helper()
+	for _, part := range parts {
+		if !strings.Contains(text, part) {
+			r.t.Fatalf("%q is not in:\n%s", part, text)
+		}
+	}
+}
