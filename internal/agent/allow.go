@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -39,7 +40,8 @@ type access struct {
 	sandbox []string // those that it has in a sandbox
 	setting string   // that opens a folder in the sandbox; empty if init opens none
 
-	userOnly  bool // the host takes no such settings from a project
+	byHand    string // what the user can do where there are no grants
+	userOnly  bool   // the host takes no such settings from a project
 	files     func(Place) (settings, servers string)
 	grants    func(Place, Inbox) []grant
 	obstacles func(Place, Inbox) []Finding // those without a remedy are for --allow to remove
@@ -49,6 +51,9 @@ type access struct {
 func (h Host) CanAllow(p Place) bool {
 	return h.access.grants != nil && (!p.Project || !h.access.userOnly)
 }
+
+// ByHand says how agents come to answer unattended where CanAllow is false.
+func (h Host) ByHand() string { return cmp.Or(h.access.byHand, "the host's own permissions decide") }
 
 // Sandboxed reports whether Allow opens the database's folder in the host's sandbox.
 func (h Host) Sandboxed() bool { return h.access.setting != "" }

@@ -17,7 +17,8 @@ const (
 // geminiAccess is for the user only, because Gemini CLI ignores the policies of a project.
 func geminiAccess() access {
 	return access{
-		shell: []string{"GEMINI_CLI"}, grants: geminiGrants, obstacles: geminiObstacles, userOnly: true,
+		shell: []string{"GEMINI_CLI"}, grants: geminiGrants, obstacles: geminiObstacles,
+		userOnly: true, byHand: "run it without --project",
 		files: func(p Place) (string, string) { return filepath.Join(geminiPolicies(p), "tundish.toml"), "" },
 	}
 }

@@ -103,10 +103,8 @@ func (p *hostPlan) allow(env *cli.Env, place agent.Place, binary string, wanted 
 	in, closed := inboxOf(env, place, binary)
 	switch {
 	case !p.host.CanAllow(place):
-		if wanted && p.host.CanAllow(agent.Place{}) {
-			p.note("--allow works only without --project for this host")
-		} else if wanted {
-			p.note("--allow has no settings for this host: its own permissions decide")
+		if wanted {
+			p.note("--allow changes nothing here; " + p.host.ByHand())
 		}
 		return nil
 	case !wanted:
