@@ -23,8 +23,8 @@ func (s stalled) Write(text []byte) (int, error) {
 	return len(text), nil
 }
 
-// Rules: LOCK-1.1
-func TestLOCK1_WriterIgnoresItsDeadline(t *testing.T) {
+// Rules: PULL-12.7
+func TestPULL12_WriterIgnoresItsDeadline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		in, err := app.New(app.Options{Store: memory.New().Open(), Expressions: jq.New(), Payloads: payload.New()})
 		if err != nil {

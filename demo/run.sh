@@ -63,7 +63,7 @@ reviewer() {
 	scene reviewer '
 The question wakes the reviewer, who answers:'
 	shows "$out"
-	types 'tundish reply 2 "Yes, the new page is right."'
+	types "tundish reply 2 'Yes, the new page is right.'"
 	shows "$out"
 }
 
@@ -74,7 +74,7 @@ fixer() {
 	scene fixer '
 The failed build wakes the fixer, who asks the reviewer:'
 	shows "$out"
-	types 'tundish send reviewer --wait 10m "The test is out of date. Fix it?"'
+	types "tundish send reviewer --wait 10m 'The test is out of date. Fix it?'"
 	wait "$reviewer"
 	scene fixer '
 The command prints the answer. The fixer takes the failed build:'

@@ -30,8 +30,11 @@ func run(t *testing.T, b build, dir, stdin string, args ...string) string {
 func command(t *testing.T, b build, dir string, args ...string) *exec.Cmd {
 	t.Helper()
 	config := filepath.Join(dir, "config.yml")
-	if err := os.WriteFile(config, []byte("format: 1\ndatabase: t.db\n"), 0o600); err != nil {
-		t.Fatal(err)
+	const settings = "format: 1\ndatabase: t.db\n"
+	if text, _ := os.ReadFile(config); string(text) != settings { // an earlier command may be reading it
+		if err := os.WriteFile(config, []byte(settings), 0o600); err != nil {
+			t.Fatal(err)
+		}
 	}
 	cmd := exec.CommandContext(t.Context(), b.path, append([]string{"--config", config}, args...)...)
 	cmd.Env = append(os.Environ(), "HOME="+dir, "GAFF_TIMEOUT_MS=", "TURNS_FILE="+filepath.Join(dir, "turns"))

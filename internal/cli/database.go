@@ -164,7 +164,7 @@ func (env *Env) WithService(ctx context.Context, mode service.Mode, do func(*ser
 func (env *Env) Open(ctx context.Context, database string, warn func(string)) (Store, error) {
 	env.Database, env.server = database, nil
 	if !address.Is(database) {
-		return env.Driver.Open(ctx, database, env.Expressions(), warn)
+		return env.openFile(ctx, database, warn)
 	}
 	if env.Driver.Server == nil { // a hook names another database than this call
 		if env.Completing() {
@@ -183,6 +183,27 @@ func (env *Env) Open(ctx context.Context, database string, warn func(string)) (S
 		env.Clock = server.Clock()
 	}
 	return server, nil
+}
+
+// openFile opens a database in a file. Agents' sandboxes may write its folder. A link that
+// they put in its place must not make this process create a file elsewhere (SES-2).
+func (env *Env) openFile(ctx context.Context, path string, warn func(string)) (Store, error) {
+	store, err := env.Driver.Open(ctx, path, env.Expressions(), warn)
+	if err != nil {
+		return nil, err
+	}
+	file, ok := store.(interface{ Path() string })
+	if !ok || file.Path() == Label(path) {
+		return store, nil
+	}
+	if info, err := os.Stat(file.Path()); err == nil && info.Size() > 0 || !env.Sessions().Used() {
+		return store, nil
+	}
+	_ = store.Close() // it has opened nothing yet
+	return nil, &domain.Error{
+		Code: domain.IO, Text: fmt.Sprintf("%q is a link to %q, where there is no database", Label(path), file.Path()),
+		Remedy: "an agent may have made it: remove the link, or create the database by naming its target with --db",
+	}
 }
 
 // Configuration reads the configuration once. It also returns where the database is: a

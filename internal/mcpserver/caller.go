@@ -16,11 +16,11 @@ func (s *server) caller(ctx context.Context, as string) (session.Caller, error) 
 	if as != "" && (s.open || s.deps.Subscriber == "" && s.deps.Host == "") {
 		return named(as), inbox.CheckSubscriber(as)
 	}
-	own := named(s.deps.Subscriber)
+	own, id := named(s.deps.Subscriber), callFrom(ctx).session
 	if own.Sender == "" {
-		own = s.deps.Caller(callFrom(ctx).session)
+		own = s.deps.Caller(id)
 	}
-	if own.Name == "" && s.deps.Role != "" {
+	if own.Name == "" && id == "" && s.deps.Role != "" {
 		own = named(s.deps.Role)
 	}
 	if own.Sender == "" {
@@ -28,7 +28,7 @@ func (s *server) caller(ctx context.Context, as string) (session.Caller, error) 
 	}
 	switch {
 	case own.Sender == "":
-		return own, invalid("say in as for which subscriber the call is", "as is missing")
+		return own, invalid("give a string (the subscriber for whom the call is)", "as is missing")
 	case slices.Contains(own.Also, as):
 		return named(as), nil
 	case as != "" && as != own.Sender:

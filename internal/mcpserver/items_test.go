@@ -72,3 +72,15 @@ func TestMCP5_Times(t *testing.T) {
 		t.Errorf("%+v waits, %v", waits, err)
 	}
 }
+
+// Rules: MCP-3.6
+func TestMCP3_AnswersFitTheHost(t *testing.T) {
+	r := newRaw(t)
+	r.publish(`"` + strings.Repeat("<", 2<<20) + `"`)
+	for _, call := range []string{`"show","arguments":{"id":2}`, `"list","arguments":{"queue":"q"}`} {
+		r.send(`{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":` + call + `}}`)
+		if got := r.line(); len(got) > maxAnswerBytes || !strings.Contains(got, `"cut_from":2097154`) {
+			t.Errorf("%s gives %d bytes: %.200s", call, len(got), got)
+		}
+	}
+}

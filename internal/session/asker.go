@@ -45,6 +45,12 @@ func (r *Registry) MayWaitFor(from, to string) bool {
 	return locked || !known
 }
 
+// Used reports whether sessions have used the database, so that a sandbox may write its folder.
+func (r *Registry) Used() bool {
+	_, err := os.Stat(r.folder)
+	return err == nil
+}
+
 // hold locks a mark until release is called or the process ends. Others can hold it too.
 // Nobody removes it, because another command may have just opened it.
 func hold(folder, name string) (release func()) {

@@ -3,6 +3,7 @@ package web
 import (
 	"bytes"
 	"context"
+	"errors"
 	"net/http"
 	"net/url"
 	"os"
@@ -157,5 +158,16 @@ func TestWEB1_PortInUse(t *testing.T) {
 	second.Listen = silent.Addr().String()
 	if err := Serve(t.Context(), second); domain.CodeOf(err) != domain.IO || !strings.Contains(err.Error(), "cannot listen") {
 		t.Error(err)
+	}
+}
+
+// Rules: SES-2.11
+func TestSES2_SecretIsNoLink(t *testing.T) {
+	other, link := filepath.Join(t.TempDir(), "other"), filepath.Join(t.TempDir(), "metrics.token")
+	if err := errors.Join(os.WriteFile(other, []byte(strings.Repeat("s", 60)), 0o600), os.Symlink(other, link)); err != nil {
+		t.Fatal(err)
+	}
+	if secret, err := secretIn(link); err == nil || !strings.Contains(err.Error(), "is a link") {
+		t.Errorf("the secret is %q (%v)", secret, err)
 	}
 }

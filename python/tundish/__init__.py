@@ -32,8 +32,9 @@ def open(
 ) -> Box:
     """Return the inbox in a database: the user's own, or that at a path or an address.
 
-    name is the sender and subscriber of calls that give none: by default TUNDISH_AS, or the
-    login name. program is the path of tundish, if it is neither beside Python nor on PATH.
+    name is the sender and subscriber of calls that give none: by default TUNDISH_AS, the session
+    of the agent that runs this program, or the login name.
+    program is the path of tundish, if it is neither beside Python nor on PATH.
     Nothing is started or opened before the first call. Threads may share a box.
     """
     return Box(database, name, program)

@@ -127,7 +127,10 @@ class Box:
         return _run(self._core, lambda core: core.publish(queue, payload, key, dedupe, delay, at, expires))
 
     def send(self, to: str, text: str, *, sender: str | None = None) -> Item:
-        """Send a message to an agent. Its id is what the agent answers to."""
+        """Send a message to an agent. Its id is what the agent answers to.
+
+        to can also be "a,b" or "@all". The result is then the first agent's message.
+        """
         return _run(self._core, lambda core: core.write("send", to=to, text=text, **{"as": sender}))
 
     def reply(self, id: int, text: str, *, sender: str | None = None) -> Item:

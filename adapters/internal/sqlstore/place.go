@@ -37,6 +37,10 @@ func (s *Store) exists() (bool, error) {
 		return false, s.foreign("is not a regular file")
 	case info.Size() == 1: // SQLite in C would treat it as empty and overwrite it
 		return false, s.foreign("is no SQLite database")
+	case info.Size() == 0:
+		if _, err := os.Readlink(s.path); err == nil { // Open has resolved the links that were there
+			return false, s.foreign("has become a link to an empty file")
+		}
 	}
 	return info.Size() > 0, s.suitable()
 }

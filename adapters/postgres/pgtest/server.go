@@ -166,11 +166,15 @@ default_pool_size = 60
 func exists(path string) bool { _, err := os.Stat(path); return err == nil }
 
 // Crash ends the server as a power cut would, and starts it again.
-func (s *Server) Crash() error {
+func (s *Server) Crash() error { return s.Outage(func() {}) }
+
+// Outage is Crash, and calls meanwhile while the server is down.
+func (s *Server) Outage(meanwhile func()) error {
 	stop := exec.Command(filepath.Join(filepath.Dir(s.args[0]), "pg_ctl"), "stop", "-D", filepath.Join(s.dir, "data"), "-m", "immediate")
 	if out, err := asUser(stop, s.dir).CombinedOutput(); err != nil {
 		return fmt.Errorf("pg_ctl: %w\n%s", err, out)
 	}
+	meanwhile()
 	return s.run("server.log", s.args)
 }
 

@@ -47,8 +47,8 @@ end of standard input, or at SIGTERM or SIGINT.`,
 			switch host, ok := agent.Find(deps.Host); {
 			case cmd.Flags().Changed("auto") && !ok:
 				return cli.Usage("name the host that starts the server, such as codex", "--auto: there is no host %q", domain.Shorten(auto))
-			case ok && auto == "": // the name of the hooks, so that answers come back
-				deps.Role = env.Served(host)
+			case ok && auto == "" && host.ModeOf(env.Getenv) != agent.Headless: // the name of the hooks, so that answers come back
+				deps.Role = cmp.Or(env.Served(host), host.Name)
 			}
 			if cmd.Flags().Changed("as") {
 				if err := inbox.CheckSubscriber(as); err != nil {

@@ -1,0 +1,28 @@
+package service
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/session"
+)
+
+// Rules: SES-8.11
+func TestSES8_WhoIsListed(t *testing.T) {
+	closed := []session.Session{{State: session.Closed}}
+	status := StatusOf(app.Overview{Agents: []app.Agent{{Name: "gone"}, {Name: "owed", Unread: 1}, {Name: "recent"}, {Name: "role"}}}, map[string]session.Agent{
+		"gone": {Gone: true, Sessions: closed}, "owed": {Gone: true, Sessions: closed}, "recent": {Sessions: closed},
+		"new": {Sessions: []session.Session{{State: session.Waiting, Dialog: "permission prompt"}}},
+	})
+	var names []string
+	for _, a := range status.Agents {
+		names = append(names, a.Name)
+	}
+	if !slices.Equal(names, []string{"new", "owed", "recent", "role"}) {
+		t.Errorf("the agents are %q", names)
+	}
+	if len(status.Needs) != 1 || status.Needs[0].Text != "new waits at a dialog in its terminal: permission prompt" {
+		t.Errorf("the needs are %+v", status.Needs)
+	}
+}
