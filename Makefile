@@ -331,7 +331,7 @@ HOST_gaff            := gaffr==0.1.4
 .PHONY: hosts
 hosts: build $(addprefix $(HOSTS)/,$(addsuffix /node_modules,claude-code codex gemini copilot opencode opencode-plugin) gaff/bin/gaff) ## run agents in real hosts, which npm and pip install into bin/hosts, and print where mail reached the model
 	TUNDISH_HOSTS=$(HOSTS) TUNDISH_HOSTS_RECORD=$(RECORD) TUNDISH_PROGRAM=$(CURDIR)/$(BIN)/tundish \
-		$(TEST) -count=1 -timeout 2h -v -run '$(HOST_TESTS)' ./internal/hosttest
+		$(TEST) -count=1 -timeout 2h -parallel 4 -v -run '$(HOST_TESTS)' ./internal/hosttest
 
 $(HOSTS)/%/node_modules:
 	npm install --prefix $(HOSTS)/$* --no-fund --no-audit --ignore-scripts $(HOST_$*)

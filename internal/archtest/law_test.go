@@ -69,9 +69,9 @@ func layers() []layer {
 		{of("adapters/internal/sqlstore"), and(adapter, sqlx), nil},
 		{of("adapters/sqlite_cgo"), and(adapter, mattn), nil},
 		{of("adapters/sqlite_wasm"), and(adapter, ncruces), nil},
-		{of("adapters/postgres"), and(adapter, own, "internal/config", pgx), nil},
+		{of("adapters/postgres"), and(adapter, own, pgx), nil},
 
-		{of("internal/lib"), of("domain", fsnotify, xsys), sql},
+		{of("internal/lib"), of("domain/...", fsnotify, xsys), sql},
 		{
 			of("internal/agent", "internal/config", "internal/recipes"),
 			of(own, "domain/...", "internal/lib/...", diff, hujson, toml, yaml), offline,
