@@ -71,7 +71,7 @@ func aboutFiles() map[string]string {
 		"outbox-unreadable": file, "read": file, "rule-broken-rules": file, "rule-damage": file, "rule-network-files": file,
 		"backup": backup, "delete": backup, "restore": backup, "restore-damaged": backup, "restore-outbox": backup, "vacuum": backup, "wait": backup,
 		"hook-project": quotes, "init": quotes, "init-wake": quotes, "recipes": quotes, "send": quotes,
-		"plugin": quotes, "shown-flags": quotes, "subscribe-again": quotes, "recipes-here": width, "status-people": width,
+		"plugin": quotes, "sessions": program, "shown-flags": quotes, "subscribe-again": quotes, "recipes-here": width, "status-people": width,
 		"slow-default-retention": long, "counters-reported-once": quick,
 		"absent": program, "net": program, "output-closed": program, "server-address": program,
 	}

@@ -8,7 +8,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
-	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/session"
 )
 
@@ -53,7 +53,7 @@ func (env *Env) Caller() session.Caller {
 // Person returns the name of who works in a shell: as, which may come from TUNDISH_AS, or else
 // the login name. It returns "" if the user has none (MSG-2, WEB-2).
 func Person(as string) string {
-	return cmp.Or(as, inbox.FitName(config.Login(), inbox.MaxMailboxOwnerBytes))
+	return cmp.Or(as, inbox.FitName(home.Login(), inbox.MaxMailboxOwnerBytes))
 }
 
 // Self returns as, the value of --as. Without --as, it is the name of the person on a terminal

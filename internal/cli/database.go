@@ -15,6 +15,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/address"
 	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -217,7 +218,7 @@ func (env *Env) Configuration() (config.Config, string, error) {
 }
 
 func (env *Env) readConfiguration() (config.Config, string, error) {
-	settings, err := config.Load(env.global.config, config.Home)
+	settings, err := config.Load(env.global.config, home.Folder)
 	if err != nil || env.global.database == "" && settings.Database != "" {
 		return settings, settings.Database, err
 	}
@@ -229,7 +230,7 @@ func (env *Env) readConfiguration() (config.Config, string, error) {
 }
 
 // UnderHome replaces a leading ~/ with the user's home folder (CFG-3).
-func UnderHome(path string) (string, error) { return config.UnderHome(path, config.Home) }
+func UnderHome(path string) (string, error) { return config.UnderHome(path, home.Folder) }
 
 // Private returns the folder for files of this machine that belong to no database, such
 // as secrets. It is the folder of the configuration in --config, or of the default

@@ -7,7 +7,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/address"
 	"github.com/tundish-go/tundish/internal/agent"
-	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/session"
 )
 
@@ -29,7 +29,7 @@ func (env *Env) hostsHome() (string, error) {
 	if folder := env.Getenv("HOME"); filepath.IsAbs(folder) {
 		return folder, nil
 	}
-	return config.Home()
+	return home.Folder()
 }
 
 // Sessions returns the registry of the sessions that use the database: the one that was

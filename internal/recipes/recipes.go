@@ -102,20 +102,23 @@ func ending(repository, branch string) string {
 	return " | . == " + string(place) + ")"
 }
 
-// worktreeMark follows the path with which the filter of a subscription for one worktree begins.
+// worktreeMark follows the path in the filter of a subscription for one worktree.
 const worktreeMark = " as $worktree | "
 
-// In marks a recipe as being for the sessions in one worktree. The mark is part of the
-// filter, where it changes no result (SES-10).
-func (r Recipe) In(worktree string) Recipe {
-	r.Filter = domain.JSON(worktree) + worktreeMark + r.Filter
-	return r
+// Here is Branch for the sessions in one worktree. Its path becomes part of the filter, where
+// it changes no result (SES-10).
+func (r Recipe) Here(worktree, repository, branch string) Recipe {
+	r.here = domain.JSON(worktree) + worktreeMark + r.here
+	return r.Branch(repository, branch)
 }
 
-// WorktreeOf returns the worktree that In has put into a filter, or "".
-func WorktreeOf(filter string) (worktree string) {
-	if quoted, _, ok := strings.Cut(filter, `"`+worktreeMark); ok {
-		_ = json.Unmarshal([]byte(quoted+`"`), &worktree) // another filter has no worktree
+// WorktreeOf returns the worktree that Here has put into a filter, or "".
+func WorktreeOf(filter string) string {
+	before, _, marked := strings.Cut(filter, `"`+worktreeMark)
+	if !marked {
+		return ""
 	}
+	var worktree string
+	_ = json.Unmarshal([]byte(before[max(0, strings.LastIndex(before, ` "`)):]+`"`), &worktree) // another filter has none
 	return worktree
 }

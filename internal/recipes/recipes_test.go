@@ -146,3 +146,14 @@ func TestREC3_Branch(t *testing.T) {
 		}
 	}
 }
+
+// Rules: SES-10.1
+func TestSES10_TheFilterKeepsTheWorktree(t *testing.T) {
+	r, _ := Find("github-ci")
+	for _, path := range []string{"/src/app", `/my "app" \(1) `, "/größe\n"} {
+		here := r.Here(path, "me/app", "fix/login")
+		if got := WorktreeOf(here.Filter); got != path || try(t, jq.New(), here, r.Sample) == "" {
+			t.Errorf("the worktree of %s is %q", here.Filter, got)
+		}
+	}
+}

@@ -59,6 +59,9 @@ func (r *Registry) calling(host agent.Host, c Call) *Record {
 		told = 0
 	}
 	p := hostProcess(host, told)
+	if c.Host == "" && told == 0 && !p.is(host) {
+		return nil
+	}
 	key := p.key(host, h.folder())
 	for _, s := range r.records(openFolder) {
 		if s.key == key || s.headless && s.process == p.id && !p.serves(host) {

@@ -27,14 +27,12 @@ func (r *Registry) Sweep(ctx context.Context, in *app.Inbox) {
 }
 
 // End closes the session of a hook whose host is about to exit.
-func (r *Registry) End(ctx context.Context, h *Hook) error {
+func (r *Registry) End(ctx context.Context, in *app.Inbox, h *Hook) error {
 	s := r.byID(h.Host.Name, h.Input.Session)
 	if s == nil || s.conversation != h.Input.Session || !r.continues(h, s) || h.Input.Switches() {
 		return nil
 	}
-	return r.change(ctx, func(ctx context.Context) error {
-		return h.Inbox(ctx, func(in *app.Inbox) error { return r.close(ctx, in, s) })
-	})
+	return r.change(ctx, func(ctx context.Context) error { return r.close(ctx, in, s) })
 }
 
 // closeEnded closes the sessions whose hosts have ended, and returns the others.

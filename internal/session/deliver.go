@@ -29,7 +29,7 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 	d.Inbox = func(_ context.Context, do func(*app.Inbox) error) error { return do(in) }
 	d.Input.Event = d.Event.Name
 	s, err := r.Identify(ctx, &d.Hook)
-	if err != nil || s.Name == "" {
+	if err != nil || s.Name == "" || r.offScreen(ctx, d, s) {
 		return pulled, err
 	}
 	if err := r.prepare(ctx, in, d, s); err != nil {
@@ -54,7 +54,7 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 		pulled, err = r.pull(ctx, in, d, s, greeting)
 	}
 	if !starts {
-		r.touch(s, goesOn || !d.Event.Continues || pulled.Delivered > 0)
+		r.touch(s, goesOn || !d.Event.Continues || pulled.Delivered > 0, d.Input.Typed)
 	}
 	return pulled, err
 }
@@ -79,6 +79,12 @@ func (r *Registry) prepare(ctx context.Context, in *app.Inbox, d *Delivery, s *R
 		return r.route(ctx, in, s, d.Recipes)
 	}
 	return nil
+}
+
+// offScreen reports whether the user has left the conversation, such as while a notice was on
+// its way. Only a turn that nobody has typed for can begin there (SES-7).
+func (r *Registry) offScreen(ctx context.Context, d *Delivery, s *Record) bool {
+	return d.keeps(s) && !s.working && !d.begins() && cmp.Or(r.onScreen(ctx, d.Host, s), s.conversation) != s.conversation
 }
 
 // keeps reports whether the session's mail may have to be repeated.

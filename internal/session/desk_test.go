@@ -145,7 +145,7 @@ func (w *window) woken() string {
 	w.clock.sleep(4 * time.Second)
 	for range 2 { // the first look may only follow a switch of branch
 		next, err := w.waiter.Look(w.Context(), w.inbox, true)
-		if w.must(err); next != Soon {
+		if w.must(err); next != app.Soon {
 			break
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -80,8 +81,7 @@ func (r *Registry) Identify(ctx context.Context, h *Hook) (*Record, error) {
 	if known != nil && known.conversation == id && h.fits(known) && r.continues(h, known) {
 		return known, nil
 	}
-	left := known == nil || known.conversation != id
-	if h.Host.Sessions.Loaded != nil && left && !h.begins() && !r.seen(h.Host.Name, id).IsZero() {
+	if (known == nil || known.conversation != id) && r.abandoned(h) {
 		return &Record{}, nil
 	}
 	s := r.describe(h)
@@ -89,6 +89,12 @@ func (r *Registry) Identify(ctx context.Context, h *Hook) (*Record, error) {
 		return &Record{}, nil
 	}
 	return r.record(ctx, h, s)
+}
+
+// abandoned reports whether a hook's conversation runs on although its session has left it.
+func (r *Registry) abandoned(h *Hook) bool {
+	return h.Host.Sessions.Loaded != nil && !h.begins() && !r.seen(h.Host.Name, h.Input.Session).IsZero() &&
+		hostProcess(h.Host, h.process()).is(h.Host)
 }
 
 // record gives a session that describe has returned its name and its file.
@@ -151,7 +157,7 @@ func (r *Registry) enter(ctx context.Context, h *Hook, s *Record) error {
 		return nil
 	}
 	if same && h.fits(known) {
-		if s.conversation != "" && s.conversation != known.conversation {
+		if s.conversation != "" && s.conversation != known.conversation && !h.Input.Subagent {
 			known.conversation, known.trace, known.greeted = s.conversation, s.trace, false
 			known.replay = r.keepUnseen(h.Host, known)
 		}
@@ -159,6 +165,7 @@ func (r *Registry) enter(ctx context.Context, h *Hook, s *Record) error {
 	} else if err := r.open(ctx, h, s, known); err != nil {
 		return err
 	}
+	s.shown = time.Now().UnixMilli()
 	r.link(s)
 	return r.save(s)
 }

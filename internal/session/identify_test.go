@@ -22,7 +22,7 @@ func TestSES4_ANameStaysWithItsSession(t *testing.T) {
 	first.kill()
 
 	second.hook.Input.Source = "clear"
-	d.must(d.End(t.Context(), &second.hook))
+	d.must(d.End(t.Context(), d.inbox, &second.hook))
 	second.show("cleared")
 	second.hook.Input.Folder = d.home
 	d.has(second.fire("SessionStart"), "You are app.claude-2 ")
@@ -30,7 +30,7 @@ func TestSES4_ANameStaysWithItsSession(t *testing.T) {
 	d.has(d.claude(folder, "app.claude ").fire("Stop"), "for the first")
 
 	second.hook.Input.Source = "prompt_input_exit"
-	d.must(d.End(t.Context(), &second.hook))
+	d.must(d.End(t.Context(), d.inbox, &second.hook))
 	d.claude(folder, "app.claude-2 ")
 }
 

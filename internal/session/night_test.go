@@ -111,7 +111,7 @@ func TestWAKE6_ANightOf500Events(t *testing.T) {
 		next, err := w.Look(t.Context(), n.inbox, reopened)
 		n.must(err)
 		reopened = false
-		if next == Woke { // its turn takes some seconds, and then there is a new process
+		if next == app.Done { // its turn takes some seconds, and then there is a new process
 			n.must(w.Close())
 			n.clock.sleep(4 * time.Second)
 			w, reopened = n.waiter(folder), true

@@ -3,6 +3,7 @@
 package session
 
 import (
+	"context"
 	"errors"
 	"os"
 	"time"
@@ -23,7 +24,7 @@ func shared(*os.File) bool { return true }
 func Runs(int) bool { return false }
 
 // Detach starts this program as a process of its own.
-func Detach([]string) error { return errors.ErrUnsupported }
+func Detach(context.Context, []string) error { return errors.ErrUnsupported }
 
 // Nothing is known about other processes here, so the sessions in a folder share a name.
 func processes() []process { return nil }

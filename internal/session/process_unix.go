@@ -69,12 +69,12 @@ func Runs(process int) bool {
 
 // Detach starts this program with other arguments. The new process continues if this one,
 // its group or its terminal ends.
-func Detach(args []string) error {
+func Detach(ctx context.Context, args []string) error {
 	self, err := os.Executable()
 	if err != nil {
 		return err
 	}
-	cmd := exec.CommandContext(context.Background(), self, args...)
+	cmd := exec.CommandContext(context.WithoutCancel(ctx), self, args...)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	return cmd.Start()
 }

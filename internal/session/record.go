@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"net/url"
 	"os"
 	"path/filepath"
 	"slices"
@@ -41,7 +40,8 @@ type Record struct {
 	routes  []string // the names of its routes
 
 	worked  int64 // Unix milliseconds of its last hook in a turn; 0 for none
-	working bool  // that hook did not end the turn
+	shown   int64 // Unix milliseconds at which its conversation was last known to be on the screen
+	working bool  // its last hook did not end the turn
 }
 
 // named reports whether the session has a name of its own (SES-4).
@@ -50,7 +50,7 @@ func (s *Record) named() bool { return s.role != "" }
 // also returns the other subscribers whose mail the session reads.
 func (s *Record) also() []string { return strings.Fields(s.role) }
 
-// fields lists what the second line of a record's file holds, as a query string. Each hook
+// fields lists what a record's file holds, as lines of a name and a value. Each hook
 // reads a record, and encoding/json would spend more time on reflection than SES-17 allows.
 func (s *Record) fields() map[string]any {
 	return map[string]any{
@@ -62,46 +62,58 @@ func (s *Record) fields() map[string]any {
 }
 
 // head returns the first line of the file. Its length is fixed, so that a hook can overwrite it.
-func (s *Record) head() []byte { return fmt.Appendf(nil, "%015d %5t\n", s.worked, s.working) }
-
-func (s *Record) text() []byte {
-	values := url.Values{}
-	for name, field := range s.fields() {
-		switch field := field.(type) {
-		case *string:
-			values.Set(name, *field)
-		case *int:
-			values.Set(name, strconv.Itoa(*field))
-		case *bool:
-			values.Set(name, strconv.FormatBool(*field))
-		case *[]string:
-			values[name] = *field
-		}
-	}
-	return append(s.head(), values.Encode()+"\n"...)
+func (s *Record) head() []byte {
+	return fmt.Appendf(nil, "%015d %5t %015d\n", s.worked, s.working, s.shown)
 }
 
-// readRecord returns nil if there is no whole record at path.
-func readRecord(path string) *Record {
-	text, _ := os.ReadFile(path)
-	parts := strings.Fields(string(text))
-	if len(parts) != 3 || text[len(text)-1] != '\n' {
-		return nil
-	}
-	values, _ := url.ParseQuery(parts[2]) // what cannot be read stays empty
-	s := &Record{working: parts[1] == "true"}
-	s.worked, _ = strconv.ParseInt(parts[0], 10, 64)
+func (s *Record) text() []byte {
+	text := s.head()
 	for name, field := range s.fields() {
+		var values []string
 		switch field := field.(type) {
 		case *string:
-			*field = values.Get(name)
+			values = []string{*field}
 		case *int:
-			*field, _ = strconv.Atoi(values.Get(name))
+			values = []string{strconv.Itoa(*field)}
 		case *bool:
-			*field = values.Get(name) == "true"
+			values = []string{strconv.FormatBool(*field)}
 		case *[]string:
-			*field = values[name]
+			values = *field
 		}
+		for _, value := range values {
+			text = fmt.Appendf(text, "%s %q\n", name, value)
+		}
+	}
+	return text
+}
+
+// readRecord returns nil if there is no record at path. A value that cannot be read stays empty.
+func readRecord(path string) *Record {
+	text, _ := os.ReadFile(path)
+	first, rest, _ := strings.Cut(string(text), "\n")
+	head := strings.Fields(first)
+	if len(head) != 3 {
+		return nil
+	}
+	s := &Record{working: head[1] == "true"}
+	s.worked, _ = strconv.ParseInt(head[0], 10, 64)
+	s.shown, _ = strconv.ParseInt(head[2], 10, 64)
+	fields := s.fields()
+	for line := range strings.SplitSeq(rest, "\n") {
+		name, quoted, _ := strings.Cut(line, " ")
+		switch value, _ := strconv.Unquote(quoted); field := fields[name].(type) {
+		case *string:
+			*field = value
+		case *int:
+			*field, _ = strconv.Atoi(value)
+		case *bool:
+			*field = value == "true"
+		case *[]string:
+			*field = append(*field, value)
+		}
+	}
+	if s.key == "" || s.Name == "" {
+		return nil
 	}
 	return s
 }
@@ -167,11 +179,14 @@ func (r *Registry) update(ctx context.Context, s *Record, do func(context.Contex
 
 // touch notes that a session works now, or has just ended its turn. If that fails, the next
 // hook does it.
-func (r *Registry) touch(s *Record, working bool) {
+func (r *Registry) touch(s *Record, working, typed bool) {
 	if s.key == "" {
 		return
 	}
 	s.worked, s.working = time.Now().UnixMilli(), working
+	if typed {
+		s.shown = s.worked
+	}
 	if file, err := os.OpenFile(r.path(openFolder, s.key), os.O_WRONLY, 0); err == nil {
 		_, _ = file.Write(s.head())
 		_ = file.Close()

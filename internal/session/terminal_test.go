@@ -49,14 +49,14 @@ func TestSES7_WhatIsOnTheScreen(t *testing.T) {
 	holder := twin
 	holder.files = []string{"new.lock"}
 	for name, c := range map[string]struct {
-		all         []terminal
-		worked, now int64
-		unloaded    bool
-		want        string
+		all        []terminal
+		shown, now int64
+		unloaded   bool
+		want       string
 	}{
 		"it was cleared":            {all: []terminal{typed}, want: "new"},
 		"nobody typed into it":      {all: []terminal{tty(1, "/p", "old", 30), twin}, want: "old"},
-		"it has worked since":       {all: []terminal{typed}, worked: 51, want: "old"},
+		"it got a prompt since":     {all: []terminal{typed}, shown: 51, want: "old"},
 		"another has started":       {all: []terminal{typed, tty(49, "/p", "", 49)}, want: "old"},
 		"the other is elsewhere":    {all: []terminal{typed, tty(2, "/q", "b", 49)}, want: "new"},
 		"it is elsewhere":           {all: []terminal{tty(1, "/q", "old", 49), twin}, want: "old"},
@@ -66,7 +66,7 @@ func TestSES7_WhatIsOnTheScreen(t *testing.T) {
 		"its own has been unloaded": {all: []terminal{typed, twin}, now: 115, unloaded: true, want: "new"},
 	} {
 		all := screen{c.all, map[string]time.Time{"new": second(50)}, func(string) string { return "/p" }, second(max(c.now, 55))}
-		if got := all.of(&Record{process: 1, conversation: "old", worked: second(c.worked).UnixMilli()}, !c.unloaded); got != c.want {
+		if got := all.of(&Record{process: 1, conversation: "old", shown: second(c.shown).UnixMilli()}, !c.unloaded); got != c.want {
 			t.Errorf("%s: it shows %q, want %q", name, got, c.want)
 		}
 	}
@@ -75,9 +75,9 @@ func TestSES7_WhatIsOnTheScreen(t *testing.T) {
 // Rules: SES-6.1
 func TestSES6_WhichProcessesAreAttended(t *testing.T) {
 	for line, want := range map[string]bool{
-		"codex /opt/codex resume --last": true, "codex codex exec hi": false, "codex codex app-server": false, "codex sh -c codex": false,
+		"codex /opt/codex resume --last": true, "codex /bin/codex exec hi": false, "codex /bin/codex app-server": false, "codex sh -c codex": false,
 		"gemini node --max-old-space-size=9 /x/gemini.js": true, "gemini node /x/gemini.js --prompt=hi": false,
-		"opencode opencode": true, "opencode opencode run hi": false, "copilot copilot -p hi": false,
+		"opencode /bin/opencode": true, "opencode /bin/opencode run hi": false, "copilot /bin/copilot -p hi": false,
 	} {
 		words := strings.Fields(line)
 		host, _ := agent.Find(words[0])

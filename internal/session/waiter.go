@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
@@ -13,21 +14,13 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Next says what happens after a look of a Waiter.
-type Next uint8
-
-// The values of Next.
-const (
-	Rest Next = iota // look again when the database changes, or after some seconds
-	Soon             // look again in a moment: there was no time for everything
-	Woke             // the mail is printed, and the end of this process wakes the session
-	Left             // the host has ended
-)
-
 // Waiter waits for the mail of one session, and wakes the session. It belongs to one
 // goroutine.
 type Waiter struct {
 	*Registration
+	// Printed says that the mail is printed, so that the end of this process wakes the session.
+	Printed bool
+
 	registry *Registry
 	hook     *Waking
 	session  *Record
@@ -46,34 +39,34 @@ const (
 
 // Look looks at the inbox once, and wakes the session if it should (WAKE-2, WAKE-6).
 // reopened says that in is another inbox than before.
-func (w *Waiter) Look(ctx context.Context, in *app.Inbox, reopened bool) (Next, error) {
+func (w *Waiter) Look(ctx context.Context, in *app.Inbox, reopened bool) (app.Step, error) {
 	if !w.reload() {
 		w.registry.Sweep(ctx, in)
-		return Left, nil
+		return app.Done, nil
 	}
 	if reopened {
 		if err := w.watch(in); err != nil {
-			return Rest, err
+			return app.Rest, err
 		}
 	}
 	if s := w.session; s.moved() {
-		return Soon, w.registry.route(ctx, in, s, s.recipes)
+		return app.Soon, w.registry.route(ctx, in, s, s.recipes)
 	}
 	pending, err := w.mail.Look(ctx)
 	switch {
 	case domain.CodeOf(err) == domain.NotFound: // there is no subscription yet
-		return Rest, nil
+		return app.Rest, nil
 	case err != nil:
-		return Rest, err
+		return app.Rest, err
 	case pending.Partial:
-		return Soon, w.skim(ctx, in)
+		return app.Soon, w.skim(ctx, in)
 	case pending.Items > 0:
 		return w.wakeInTime(ctx, in, fmt.Sprintln(pending.Subscriber, pending.First))
 	}
 	if w.announced = ""; time.Since(w.skimmed) > skimTime {
 		err = w.skim(ctx, in)
 	}
-	return Rest, err
+	return app.Rest, err
 }
 
 // reload reads what hooks have recorded since, and reports whether the session is still open.
@@ -154,35 +147,35 @@ func (w *Waiter) wait(ctx context.Context) (time.Duration, error) {
 
 // wakeInTime wakes the session if it is idle and the limits allow it. In a turn, hooks deliver
 // the mail, and the waiter stays for a turn that ends without a hook (SES-15).
-func (w *Waiter) wakeInTime(ctx context.Context, in *app.Inbox, mail string) (Next, error) {
+func (w *Waiter) wakeInTime(ctx context.Context, in *app.Inbox, mail string) (app.Step, error) {
 	wait, err := w.wait(ctx)
 	if err != nil || wait > nap {
-		return Rest, err
+		return app.Rest, err
 	}
 	if wait > 0 {
 		w.sleep(wait)
 		if now, err := w.mail.Look(ctx); err != nil || now.Items == 0 || !w.reload() || w.session.moved() {
-			return Soon, err
+			return app.Soon, err
 		}
 	}
 	host := w.hook.Host
 	if busy, _ := w.session.activity(); busy && host.Sessions.Activity != nil {
-		return Soon, nil
+		return app.Soon, nil
 	}
 	conversation := ""
 	if host.Sessions.Notify != nil {
 		if conversation = w.registry.onScreen(ctx, host, w.session); conversation == "" || conversation+mail == w.announced {
-			return Rest, nil
+			return app.Rest, nil
 		}
 	}
 	return w.wake(ctx, in, conversation, mail)
 }
 
 // wake notifies a conversation, or prints the mail if there is none to notify.
-func (w *Waiter) wake(ctx context.Context, in *app.Inbox, conversation, mail string) (Next, error) {
+func (w *Waiter) wake(ctx context.Context, in *app.Inbox, conversation, mail string) (app.Step, error) {
 	release, ok := w.registry.claim(ctx, mail)
-	if !ok {
-		return Rest, nil
+	if !ok && !strings.HasSuffix(w.announced, mail) { // else the claim is its own, for another conversation
+		return app.Rest, nil
 	}
 	if conversation != "" {
 		err := w.Remember(w.hook.Now()) // a notice that fails counts too, so that it is not tried again at once
@@ -191,12 +184,13 @@ func (w *Waiter) wake(ctx context.Context, in *app.Inbox, conversation, mail str
 		} else {
 			release()
 		}
-		return Rest, err
+		return app.Rest, err
 	}
 	defer release()
 	if woke, err := w.print(ctx, in); err != nil || !woke {
-		return Rest, err
+		return app.Rest, err
 	}
 	_ = w.Remember(w.hook.Now()) // the mail was delivered and must reach the host, even if this fails
-	return Woke, nil
+	w.Printed = true
+	return app.Done, nil
 }

@@ -42,7 +42,7 @@ func (r *Registry) Wake(ctx context.Context, w *Waking) (waiter *Waiter, err err
 		return nil, err
 	}
 	if w.Host.Sessions.Notify != nil && w.Process == 0 {
-		return nil, detach(w, s)
+		return nil, detach(ctx, w, s)
 	}
 	if s.process == 0 {
 		s.process = os.Getppid()
@@ -57,11 +57,11 @@ func (r *Registry) Wake(ctx context.Context, w *Waking) (waiter *Waiter, err err
 }
 
 // detach starts a process that waits in place of a hook. It ends with the terminal's process.
-func detach(w *Waking, s *Record) error {
+func detach(ctx context.Context, w *Waking, s *Record) error {
 	if p, _ := processOf(s.process); !p.interactive(w.Host) {
 		return nil
 	}
-	return Detach(slices.Concat(w.Args, []string{"--process", strconv.Itoa(s.process), "--session", s.conversation, "--transcript", s.trace}))
+	return Detach(ctx, slices.Concat(w.Args, []string{"--process", strconv.Itoa(s.process), "--session", s.conversation, "--transcript", s.trace}))
 }
 
 // print wakes the session with its mail. It reports false if another session has taken it.

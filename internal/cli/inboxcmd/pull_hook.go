@@ -94,7 +94,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h agent.Host, request app.Pull
 	if !limit.set {
 		limit = timeLimit{set: true, given: hookTime, by: "--hook"}
 	}
-	hook := session.Hook{Host: h, Getenv: env.Getenv, As: request.Subscriber, Auto: f.auto, Inbox: env.WithInbox}
+	hook := session.Hook{Host: h, Getenv: env.Getenv, As: request.Subscriber, Auto: f.auto}
 	request.MaxBytes = hookBudget(h, request.MaxBytes, cmd.Flags().Changed("max-bytes"))
 	if least := inbox.MinMaxBytes + hook.LeadBytes(); request.MaxBytes < least {
 		return cli.Usage(fmt.Sprintf("use %d or more: the first line is part of it", least), "--max-bytes is too small for a hook")
@@ -103,7 +103,8 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h agent.Host, request app.Pull
 	if hook.Input = hookInput(env, h, env.Begun.Add(limit.usable())); hook.Input.Event == agent.EndEvent && f.auto {
 		ctx, cancel := limit.bound(cmd.Context(), env.Begun)
 		defer cancel()
-		return env.Sessions().End(ctx, &hook)
+		// Without a deadline the store shortens its log at the end. No mail is lost if the host kills that.
+		return env.WithInbox(cmd.Context(), func(in *app.Inbox) error { return env.Sessions().End(ctx, in, &hook) })
 	}
 	event, why, ok := h.EventFor(hook.Input, f.event, f.subagents)
 	if !ok {

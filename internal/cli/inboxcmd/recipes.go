@@ -162,7 +162,7 @@ func (n *named) narrow(ctx context.Context, r recipes.Recipe) (recipes.Recipe, e
 	if !n.chosen {
 		n.name = inbox.FitName(r.Name+":"+n.branch, inbox.MaxNameBytes)
 	}
-	return r.Branch(n.repository, n.branch).In(n.worktree), nil
+	return r.Here(n.worktree, n.repository, n.branch), nil
 }
 
 // freeName returns the name of the subscription. If the same branch of another repository

@@ -8,6 +8,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/stdio"
 )
@@ -55,22 +56,15 @@ func mute(env *cli.Env) (restore func(), err error) {
 
 // waitToWake waits until the session was woken, or has ended.
 func waitToWake(ctx context.Context, env *cli.Env, waiter *session.Waiter) error {
-	woke := false
-	look := func(in *app.Inbox, reopened bool) (Step, error) {
-		if reopened && !env.Absent(ctx) {
-			_ = in.OpenMailbox(ctx, waiter.Subscriber) // else the first message does it, and takes the agent for unknown
-		}
-		next, err := waiter.Look(ctx, in, reopened)
-		switch next {
-		case session.Soon:
-			return Soon, err
-		case session.Left, session.Woke:
-			woke = next == session.Woke
-			return Done, err
-		}
-		return Rest, err
-	}
-	if err := runWakeLoop(ctx, env, look); err != nil || !woke {
+	err := env.WithService(ctx, service.Waker, func(s *service.Service) error {
+		return s.Wait(ctx, func(_ context.Context, reopened bool) (app.Step, error) {
+			if reopened && !env.Absent(ctx) {
+				_ = s.Inbox.OpenMailbox(ctx, waiter.Subscriber) // else the first message does it, and takes the agent for unknown
+			}
+			return waiter.Look(ctx, s.Inbox, reopened)
+		})
+	})
+	if err != nil || !waiter.Printed {
 		return err
 	}
 	return cli.Exit(agent.WokeMail)

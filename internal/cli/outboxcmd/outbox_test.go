@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	rules "github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/netprogram"
 )
 
@@ -35,7 +36,7 @@ func TestDocs_OutboxDefaults(t *testing.T) {
 	if err := os.WriteFile(path, []byte(text), 0o600); !ok || err != nil {
 		t.Fatal(ok, err)
 	}
-	settings, err := config.Load(path, config.Home)
+	settings, err := config.Load(path, home.Folder)
 	if err != nil {
 		t.Fatal(err)
 	}
