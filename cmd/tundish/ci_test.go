@@ -35,6 +35,9 @@ func TestREC4_FailedBuildWakesAgent(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip("git is not installed")
+	}
 	var commands []string
 	for _, block := range fences(string(readme)) {
 		if block.kind == "sh" && strings.HasPrefix(block.body, "gh ") {
@@ -74,11 +77,14 @@ func TestREC4_FailedBuildWakesAgent(t *testing.T) {
 			}
 		}
 		send(ghBefore)
-		g.must(t, "sh", "-c", commands[1])
+		g.must(t, "sh", "-ec", `mkdir -p "$HOME/.claude"; git init -qb fix/login; git remote add origin git@example.com:me/app.git; `+commands[1])
 
-		hook, _ := start(wakeLine(t, filepath.Join(g.folder, "home", ".claude", "settings.json")),
-			"CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_PID="+strconv.Itoa(os.Getpid()), "CLAUDE_CODE_SESSION_ID=one")
-		registered(t, g.folder, "one")
+		settings := filepath.Join(g.folder, "home", ".claude", "settings.json")
+		session := []string{"CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_PID=" + strconv.Itoa(os.Getpid()), "CLAUDE_CODE_SESSION_ID=one"}
+		pull, _ := start(`echo '{"session_id":"one","hook_event_name":"SessionStart"}' | `+startLine(t, settings, false), session...)
+		hook, _ := start(startLine(t, settings, true), session...)
+		pull.end(t, 0)
+		registered(t, filepath.Join(g.folder, "home"), "one")
 		send(ghFailure)
 		took := hook.end(t, 2)
 		t.Logf("woken after %v", took.Round(time.Millisecond))
@@ -98,8 +104,8 @@ func TestREC4_FailedBuildWakesAgent(t *testing.T) {
 	})
 }
 
-// wakeLine is the command of the hook with which Claude Code can be woken.
-func wakeLine(t *testing.T, path string) string {
+// startLine is the command of a hook at the start of Claude Code: the one that wakes it, or the other.
+func startLine(t *testing.T, path string, wakes bool) string {
 	t.Helper()
 	text, err := os.ReadFile(path)
 	if err != nil {
@@ -120,7 +126,7 @@ func wakeLine(t *testing.T, path string) string {
 	}
 	for _, group := range settings.Hooks.SessionStart {
 		for _, hook := range group.Hooks {
-			if hook.AsyncRewake {
+			if hook.AsyncRewake == wakes {
 				return hook.Command
 			}
 		}

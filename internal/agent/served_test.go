@@ -5,6 +5,7 @@ import (
 	"testing"
 )
 
+// Rules: SES-6.3
 func TestSES6_Overridden(t *testing.T) {
 	const pull, wake = "pull --due --auto --hook claude-code", "wake claude-code --auto"
 	for _, c := range []struct {

@@ -3,8 +3,6 @@ package config
 import (
 	"path/filepath"
 	"strings"
-
-	"github.com/tundish-go/tundish/internal/lib/home"
 )
 
 // UnderHome replaces a leading ~/ with the home folder. Shells do this too, but not in
@@ -17,9 +15,3 @@ func UnderHome(path string, home func() (string, error)) (string, error) {
 	folder, err := home()
 	return filepath.Join(folder, rest), err
 }
-
-// Home is [home.Folder].
-func Home() (string, error) { return home.Folder() }
-
-// Login is [home.Login].
-func Login() string { return home.Login() }

@@ -37,6 +37,7 @@ func topics() []guide {
 		{"how-to-messages", "Your agents talk to each other"},
 		{"how-to-team", "Share an inbox between machines, on a PostgreSQL server"},
 		{"how-to-web", "See your agents in a browser, and answer them"},
+		{"how-to-sessions", "Many sessions: their names, and which one hears of a branch"},
 		{"how-to-wake", "What wakes an idle session in each host, and what that costs"},
 		{"how-to-mcp", "Read and publish mail with tools (MCP)"},
 		{"how-to-publish", "Publish from a shell, Go, cron or any program"},
