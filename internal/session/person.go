@@ -1,8 +1,10 @@
 package session
 
 import (
+	"fmt"
 	"os"
 	"strings"
+	"time"
 
 	"github.com/tundish-go/tundish/domain/inbox"
 )
@@ -29,3 +31,7 @@ func People(folder string) (people []string) {
 	}
 	return people
 }
+
+// Version changes when a session opens, closes, or changes its state or branch. None of that
+// need change the database, and a page shows it all the same.
+func (r *Registry) Version(now time.Time) string { return fmt.Sprint(r.sessions(now, nil)) }

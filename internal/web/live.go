@@ -20,10 +20,11 @@ func (s *server) events(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Type", "text/event-stream")
 	ticker := time.NewTicker(beat)
 	defer ticker.Stop()
-	var seen any
+	var seen [2]any
 	told := time.Time{}
 	for {
-		version, err := s.Inbox.Version(r.Context())
+		stored, err := s.Inbox.Version(r.Context())
+		version := [2]any{stored, s.Sessions.Version(s.Now())}
 		if err == nil && version != seen || time.Since(told) > stale {
 			seen, told = version, time.Now()
 			s.state.settle(r.Context(), s.over)

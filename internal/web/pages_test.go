@@ -2,6 +2,7 @@ package web
 
 import (
 	"bytes"
+	"context"
 	"fmt"
 	"net/http"
 	"os"
@@ -11,8 +12,11 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/netprogram"
+	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // The pages of a small inbox are as stored in testdata. With TUNDISH_WEB_RECORD set, the
@@ -135,5 +139,19 @@ func TestWEB3_ReadOnly(t *testing.T) {
 	}
 	if status, text := r.post("send", "to", "reviewer", "text", "x"); status != http.StatusBadRequest || !strings.Contains(text, "--read-only") {
 		t.Error(status, text)
+	}
+}
+
+// Rules: SES-8.10
+func TestSES8_SessionsOnThePage(t *testing.T) {
+	r := newRig(t)
+	r.page.state.read = func(context.Context) (*snapshot, error) {
+		sessions := []session.Session{{Host: "codex", Folder: "/home/ann/<app>", Branch: "fix/login", State: session.Waiting}}
+		return &snapshot{Status: service.StatusOf(app.Overview{}, map[string]session.Agent{"app.codex": {Sessions: sessions}}), At: r.clock.Now()}, nil
+	}
+	for _, path := range []string{"/agent?name=app.codex", "/"} {
+		if _, text, _ := r.ask("GET", path, ""); !strings.Contains(text, "waits for an answer</b> · codex in ~/&lt;app&gt; on fix/login") {
+			t.Errorf("%s shows\n%s", path, text)
+		}
 	}
 }

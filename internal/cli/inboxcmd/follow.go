@@ -54,7 +54,7 @@ nothing more and exits 1.`,
 
 // follow pulls whenever there is something, until a signal comes (WAIT-3).
 func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.Pull) error {
-	told := map[string]bool{}
+	told := skipNotes{}
 	out := &slowOutput{file: env.Stdout}
 	err := s.Wait(ctx, func(_ context.Context, reopened bool) (app.Step, error) {
 		if reopened {
@@ -67,12 +67,7 @@ func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.P
 				return app.Soon, nil
 			}
 			pulled, err := s.Inbox.Pull(context.WithoutCancel(ctx), request, out)
-			for _, skip := range pulled.Skipped {
-				if !told[skip.Subscription] {
-					told[skip.Subscription] = true
-					noteSkip(env, skip)
-				}
-			}
+			told.note(env, pulled.Skipped)
 			if errors.Is(err, errSlowReader) || domain.CodeOf(err) == domain.Output && errors.Is(err, os.ErrDeadlineExceeded) {
 				out.resume()
 				continue

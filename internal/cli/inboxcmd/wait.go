@@ -55,7 +55,7 @@ for it. A subscription that does not exist in the database is an error.`,
 // wait waits until a pull would deliver something (WAIT-1).
 func wait(ctx context.Context, env *cli.Env, s *service.Service, request app.Pull) error {
 	var out *app.Watcher
-	told := map[string]bool{}
+	told := skipNotes{}
 	result := waitJSON{Subscription: request.Subscription, Subscriber: request.Subscriber}
 	err := s.Wait(ctx, func(ctx context.Context, reopened bool) (next app.Step, err error) {
 		if reopened {
@@ -64,12 +64,7 @@ func wait(ctx context.Context, env *cli.Env, s *service.Service, request app.Pul
 			}
 		}
 		pending, err := out.Look(ctx)
-		for _, skip := range pending.Skipped {
-			if !told[skip.Subscription] {
-				told[skip.Subscription] = true
-				noteSkip(env, skip)
-			}
-		}
+		told.note(env, pending.Skipped)
 		result.Items = pending.Items
 		switch {
 		case err != nil:
@@ -86,6 +81,18 @@ func wait(ctx context.Context, env *cli.Env, s *service.Service, request app.Pul
 		env.PrintJSON(result)
 	}
 	return err
+}
+
+// skipNotes notes each skipped subscription once.
+type skipNotes map[string]bool
+
+func (told skipNotes) note(env *cli.Env, skipped []app.Skip) {
+	for _, skip := range skipped {
+		if !told[skip.Subscription] {
+			told[skip.Subscription] = true
+			noteSkip(env, skip)
+		}
+	}
 }
 
 type waitJSON struct {
