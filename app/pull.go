@@ -70,7 +70,8 @@ var errRaced = errors.New("app: other subscribers were faster")
 //
 // The deadline of ctx limits the wait for the lock, the expressions and the writing. A
 // pull that misses it does not commit (PULL-11). If w has SetWriteDeadline(time.Time)
-// error, writing also ends after 500 ms.
+// error, writing also ends after 500 ms. If such a Write still blocks a second later, Pull
+// returns without it.
 func (in *Inbox) Pull(ctx context.Context, p Pull, w io.Writer) (Pulled, error) {
 	run, err := in.begin(p)
 	if err != nil {

@@ -68,10 +68,7 @@ func TestWAKE3_LimitsNeverWake(t *testing.T) {
 			}
 		}
 		s.ok(b, "publish", "q", "1")
-		if err := os.Mkdir(s.db+"-wake", 0o700); err != nil {
-			t.Fatal(err)
-		}
-		s.open(0o777, filepath.Dir(s.dir), s.dir, s.config, s.db, s.db+"-wake") // other users run the hook
+		s.open(0o777, filepath.Dir(s.dir), s.dir, s.config, s.db) // other users run the hook
 		var wg sync.WaitGroup
 		var mu sync.Mutex
 		codes := map[int]int{}
@@ -80,7 +77,7 @@ func TestWAKE3_LimitsNeverWake(t *testing.T) {
 				wg.Go(func() {
 					name := fmt.Sprint("a", user(i, j))
 					cmd := limited(s, shell, limit, line, user(i, j))
-					cmd.Env = append(slices.Clone(s.env), "TUNDISH_AS="+name, "CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_PID="+strconv.Itoa(os.Getpid()))
+					cmd.Env = append(slices.Clone(s.env), "HOME="+filepath.Join(s.dir, name), "TUNDISH_AS="+name, "CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_PID="+strconv.Itoa(os.Getpid()))
 					r := s.finish(cmd)
 					if aborted(shell, r) {
 						return
