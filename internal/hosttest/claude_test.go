@@ -12,9 +12,6 @@ import (
 // claudeKey has 20 characters: Claude Code remembers no more of a key that its user approved.
 const claudeKey = "invented-for-a-model"
 
-// autoNotice comes before a dialog in auto mode, whose check needs the server of its maker.
-const autoNotice = "enter to stay in auto mode"
-
 // claude is Claude Code.
 type claude struct{}
 
@@ -66,7 +63,7 @@ func (claude) errand() call {
 }
 
 func (claude) look() look {
-	return look{ready: "❯", dialog: "Do you want to proceed|" + autoNotice}
+	return look{ready: "❯", dialog: "Do you want to proceed|enter to stay in auto mode"} // whose check needs a server
 }
 
 func (claude) prepare(r *run) {

@@ -10,8 +10,8 @@ import (
 	"testing"
 )
 
-// awkward is a text that a shell would change.
-const awkward = "Don't run `make clean` in \"$HOME\" or $(pwd); it costs $5 \\o/"
+// awkward is a text that a shell would change. In quotes, its second line makes Claude Code ask.
+const awkward = "Don't run `make clean` in \"$HOME\" or $(pwd); it costs $5 \\o/\n# Why"
 
 // taught is the command that the last message in a request teaches, with a text in it.
 func taught(read, text string) string {
@@ -19,7 +19,11 @@ func taught(read, text string) string {
 	if found == nil {
 		return "echo The mail teaches no way to answer."
 	}
-	return found[len(found)-1][1] + " '" + strings.ReplaceAll(text, "'", `'\''`) + "'"
+	command := found[len(found)-1][1]
+	if strings.Contains(read, "<<'EOF' in place of '…'") {
+		return command + " <<'EOF'\n" + text + "\nEOF"
+	}
+	return command + " '" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }
 
 // consults lets mail from the user wake the session. It asks the other one and waits. The
@@ -69,7 +73,13 @@ func TestDialogue(t *testing.T) {
 			a, b := r.open(claude{}, "app", "app.claude"), r.open(codex{}, "app", "app.codex")
 			a.consults(b)
 			b.consults(a)
+			r.tundish("doctor")
 			a.confined()
+			a.order(a.host.shell("touch ../outside"))
+			r.until("doctor finds the dialog", func() bool {
+				out, _ := r.try(r.env, "tundish", "doctor")
+				return strings.Contains(out, "app.claude waits at a dialog")
+			})
 		})
 	}
 }

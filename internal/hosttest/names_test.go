@@ -65,7 +65,7 @@ func TestNames(t *testing.T) {
 	})
 }
 
-// TestTwins has two sessions of one host in one folder.
+// TestTwins has two sessions of one host in one folder. Their names outlive /clear.
 func TestTwins(t *testing.T) {
 	t.Parallel()
 	each(t, markets(), func(t *testing.T, h market) {
@@ -78,6 +78,7 @@ func TestTwins(t *testing.T) {
 		second := r.open(h, "app", nameOf(h)+"-2")
 		first.consults(second)
 		first.signs(h.tool)
+		cleared(second)
 		second.signs(h.tool)
 	})
 }

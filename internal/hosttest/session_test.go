@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 )
 
 // session is a terminal with a model of its own, which the test directs.
@@ -114,12 +115,12 @@ func (s *session) approved(id string) (result string) {
 	s.run.until(s.name+" takes the permission", func() bool {
 		var asks bool
 		if result, asks = s.outcome(id); asks {
-			key := "1" // Yes
-			if s.shows(autoNotice) {
-				key = "Enter"
+			key := "Enter"
+			if s.shows("❯ No") {
+				key = "Down"
 			}
 			s.press(key)
-			rest()
+			<-time.After(time.Second) // a dialog ignores keys at first, and may be followed by another
 		}
 		return !asks
 	})
