@@ -17,7 +17,7 @@ type Pull struct {
 	Due          bool     // all subscriptions that are due (PULL-10)
 	Only         []string // with Due: only these subscriptions; nil means all
 	Subscriber   string
-	// Also names more subscribers whose mail a pull with Due delivers, such as a role that
+	// Also names more subscribers whose mail the pull delivers, such as a role that
 	// the reader shares with others.
 	Also []string
 	// Wants reports whether a pull with Due delivers a subscription. Nil means all. It may

@@ -13,6 +13,14 @@ import (
 func (p *pulling) bound(r storage.Reader) ([]inbox.BoundSubscription, error) {
 	if !p.pull.Due {
 		b, err := requireBound(r, p.pull.Subscription, p.pull.Subscriber)
+		for _, other := range p.pull.Also {
+			if domain.CodeOf(err) != domain.NotFound {
+				break
+			}
+			if shared, ok, failed := r.Bound(p.pull.Subscription, other); ok || failed != nil {
+				b, err = shared, failed
+			}
+		}
 		if err != nil {
 			return nil, err
 		}

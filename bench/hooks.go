@@ -15,7 +15,7 @@ import (
 // hooks times the line that init writes for Claude Code, in a session without mail, beside
 // that of an earlier release. The runs take turns in random order (SES-17).
 func hooks(ctx context.Context, dir string, programs []program, o options) error {
-	fmt.Println("| build | earlier release | 1 worktree | 1,000 worktrees |\n| --- | ---: | ---: | ---: |")
+	fmt.Fprintln(os.Stdout, "| build | earlier release | 1 worktree | 1,000 worktrees |\n| --- | ---: | ---: | ---: |")
 	for _, p := range programs {
 		var lines [3]command
 		for i, d := range []desk{
@@ -38,7 +38,7 @@ func hooks(ctx context.Context, dir string, programs []program, o options) error
 			}
 		}
 		before, one, many := ms(median(took[0])), ms(median(took[1])), ms(median(took[2]))
-		fmt.Printf("| %s | %.2f ms | %.2f ms (%.2f) | %.2f ms (%.2f) |\n", p.name, before, one, one/before, many, many/before)
+		fmt.Fprintf(os.Stdout, "| %s | %.2f ms | %.2f ms (%.2f) | %.2f ms (%.2f) |\n", p.name, before, one, one/before, many, many/before)
 	}
 	return nil
 }

@@ -110,6 +110,12 @@ func (h Host) Allowed(p Place) bool {
 	return ok
 }
 
+// AllowedElsewhere reports whether init --allow was run for the place with another inbox.
+func (h Host) AllowedElsewhere(p Place, in Inbox) bool {
+	receipt, ok := h.receipts(p)[p.scope()]
+	return ok && !slices.Equal(receipt.Flags, in.Flags)
+}
+
 // element returns the grant of a string in a list.
 func element(value string, key ...string) grant {
 	return grant{Addition: edit.Addition{Key: key, Element: value}}

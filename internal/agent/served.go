@@ -49,8 +49,8 @@ func (h Host) delivers(p Place, at hook) bool {
 }
 
 // Overridden reports whether the hook that runs with args is the user's, and a working hook
-// of the project with another command takes its place (SES-6). args are without the program.
-// It parses nothing unless the project has a hook that is spelled otherwise.
+// of the project with another command for the same inbox takes its place (SES-6). args are
+// without the program. It parses nothing unless the project has a hook that is spelled otherwise.
 func (h Host) Overridden(p Place, args []string) bool {
 	if h.file.project == "" {
 		return false
@@ -71,7 +71,7 @@ func (h Host) Overridden(p Place, args []string) bool {
 		return slices.Equal(h.general(at.args()), h.general(args))
 	}
 	return slices.ContainsFunc(users, same) && !slices.ContainsFunc(projects, same) &&
-		slices.ContainsFunc(projects, func(at hook) bool { return h.delivers(p, at) })
+		slices.ContainsFunc(projects, func(at hook) bool { return h.delivers(p, at) && slices.Equal(globalFlags(at.words), globalFlags(args)) })
 }
 
 // args returns the words after the program.

@@ -31,6 +31,12 @@ func TestSES6_Overridden(t *testing.T) {
 		if got := d.host.Overridden(d.place, args); got != c.want {
 			t.Errorf("%s: overridden is %t", c.name, got)
 		}
+		applied(t, func() (*Change, error) {
+			return Plan(d.host, d.place, d.host.Command(binary, "ann", "--db", "/other.db"))
+		})
+		if d.host.Overridden(d.place, args) {
+			t.Errorf("%s: a hook for another inbox overrides it", c.name)
+		}
 	}
 }
 

@@ -1,6 +1,7 @@
 package mcpserver
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -40,8 +41,5 @@ func (s *server) caller(ctx context.Context, as string) (session.Caller, error) 
 // reader is caller for a call that reads mail, which not every run does (SES-6).
 func (s *server) reader(ctx context.Context, as string) (session.Caller, error) {
 	who, err := s.caller(ctx, as)
-	if err == nil && who.Name == "" {
-		err = invalid("give it a role with TUNDISH_AS, or run tundish doctor", "this run of %s has no name, so it gets no mail", who.Host)
-	}
-	return who, err
+	return who, cmp.Or(err, who.Unnamed())
 }

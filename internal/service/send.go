@@ -86,7 +86,7 @@ func (s *Service) Send(ctx context.Context, m app.Send) ([]Sent, error) {
 func (s *Service) withNotes(ctx context.Context, sent app.Sent) Sent {
 	reader, _ := s.Sessions.Agent(sent.To, s.o.Now()) // without it no session is known
 	switch {
-	case isOpen(reader) || reader.Page:
+	case isOpen(reader) || reader.Page || s.Sessions.Shares(sent.To):
 	case len(reader.Sessions) > 0:
 		return Sent{sent, []string{"the session of " + sent.To + " is closed; the message waits for the next one"}}
 	case sent.Unknown:

@@ -2,6 +2,7 @@ package session
 
 import (
 	"os"
+	"slices"
 	"time"
 
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -54,6 +55,11 @@ func (r *Registry) Agent(name string, now time.Time) (Agent, error) {
 	}
 	agents, err := r.agents(now, closed)
 	return agents[name], err
+}
+
+// Shares reports whether an open session reads the mail of a role besides its own.
+func (r *Registry) Shares(role string) bool {
+	return slices.ContainsFunc(r.records(openFolder), func(s *Record) bool { return s.role == role && r.alive(s) })
 }
 
 // Wakeables returns the sessions for which a process has waited within a day.

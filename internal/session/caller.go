@@ -48,10 +48,12 @@ func (r *Registry) Caller(c Call) Caller {
 	return Caller{}
 }
 
-// calling returns the session of a host that a call comes from, or nil.
+// calling returns the session of a host that a call comes from, or nil. The process counts
+// before the conversation, which may have been resumed in another one.
 func (r *Registry) calling(host agent.Host, c Call) *Record {
-	if s := r.byID(host.Name, cmp.Or(c.Session, c.Getenv(host.Sessions.ID))); s != nil {
-		return s
+	shown := r.byID(host.Name, cmp.Or(c.Session, c.Getenv(host.Sessions.ID)))
+	if shown != nil && (c.Session != "" || host.Sessions.Loaded != nil) { // one process runs them all
+		return shown
 	}
 	h := Hook{Host: host, Getenv: c.Getenv}
 	told := h.process()
@@ -59,8 +61,9 @@ func (r *Registry) calling(host agent.Host, c Call) *Record {
 		told = 0
 	}
 	p := hostProcess(host, told)
-	if c.Host == "" && told == 0 && !p.is(host) {
-		return nil
+	sure := told != 0 || p.is(host)
+	if !sure && c.Host == "" {
+		return shown
 	}
 	key := p.key(host, h.folder())
 	for _, s := range r.records(openFolder) {
@@ -68,11 +71,24 @@ func (r *Registry) calling(host agent.Host, c Call) *Record {
 			return s
 		}
 	}
-	return nil
+	if sure && !p.serves(host) {
+		return nil
+	}
+	return shown
 }
 
-// Claim calls do, which acks, nacks or extends items for the subscriber who. If that is the
-// caller and does not read the items, Claim sets who to each role that the caller shares.
+// Unnamed returns an error if the caller is an agent that gets no mail (SES-6).
+func (c Caller) Unnamed() error {
+	if c.Host == "" || c.Name != "" {
+		return nil
+	}
+	return &domain.Error{
+		Code: domain.Invalid, Text: "this run of " + c.Host + " has no name, so it gets no mail", Remedy: "give it a role with TUNDISH_AS, or run tundish doctor",
+	}
+}
+
+// Claim calls do, which acts on a subscription for the subscriber who. If that is the
+// caller and is not bound to it, Claim sets who to each role that the caller shares.
 func Claim[T any](c Caller, who *string, do func() (T, error)) (T, error) {
 	done, err := do()
 	if *who != c.Name || domain.CodeOf(err) != domain.NotFound {

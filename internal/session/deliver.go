@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"slices"
+	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
@@ -16,12 +17,11 @@ import (
 // Delivery is a hook that pulls.
 type Delivery struct {
 	Hook
-	Event   agent.Event
-	Pull    app.Pull // without the subscriber; MaxBytes is for the whole text
-	Recipes []string // whose news goes to the session on its branch
-	Plugin  bool     // the host's plugin runs the hook, so init has not shown how to try it
-	Out     io.Writer
-	Note    func(format string, args ...any)
+	Event  agent.Event
+	Pull   app.Pull // without the subscriber; MaxBytes is for the whole text
+	Plugin bool     // the host's plugin runs the hook, so init has not shown how to try it
+	Out    io.Writer
+	Note   func(format string, args ...any)
 }
 
 // Deliver prints the mail of a hook's session in the form of its event (HOOK-1).
@@ -32,31 +32,40 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 	if err != nil || s.Name == "" || r.offScreen(ctx, d, s) {
 		return pulled, err
 	}
-	if err := r.prepare(ctx, in, d, s); err != nil {
-		return pulled, err
+	r.prepare(ctx, in, d, s)
+	greeting, goesOn := d.greeting(s), s.replay || !d.Event.Continues
+	pulled, err = r.print(ctx, in, d, s, greeting)
+	s.greeted = s.greeted || greeting != "" && err == nil
+	if !d.starts() {
+		s.worked, s.working = time.Now().UnixMilli(), goesOn || pulled.Delivered > 0
 	}
-	starts, greeting := d.Event.Name == d.Host.Sessions.Start, r.greeting(ctx, d, s)
-	if starts && d.Plugin {
-		if notice, err := welcome(ctx, in, d.Pull.Program, s); err != nil {
-			return pulled, err
-		} else if notice != "" {
-			return pulled, d.write(d.Event.Notice(notice, greeting))
-		}
+	if d.Input.Typed {
+		s.shown = s.worked
 	}
-	goesOn := s.replay
+	r.touch(s)
+	return pulled, err
+}
+
+func (d *Delivery) starts() bool { return d.Event.Name != "" && d.Event.Name == d.Host.Sessions.Start }
+
+// print writes the one output that a hook has.
+func (r *Registry) print(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, greeting string) (none app.Pulled, err error) {
+	notice := ""
+	if d.starts() && d.Plugin {
+		notice, err = welcome(ctx, in, d.Pull.Program, s)
+	}
 	switch {
+	case err != nil:
+		return none, err
+	case notice != "":
+		return none, d.write(d.Event.Notice(notice, greeting))
 	case d.Event.Opens && d.Host.ModeOf(d.Getenv) == agent.Terminal:
 		d.Note("nothing was pulled: mail wakes an interactive session that has just begun, or comes with the first prompt")
-		err = d.write(d.Event.Wrap(greeting))
+		return none, d.write(d.Event.Wrap(greeting))
 	case s.replay:
-		err = r.repeat(ctx, s, d.Pull.MaxBytes, func(text string) error { return d.write(d.Event.Wrap(greeting + text)) })
-	default:
-		pulled, err = r.pull(ctx, in, d, s, greeting)
+		return none, r.repeat(ctx, s, d.Pull.MaxBytes, func(text string) error { return d.write(d.Event.Wrap(greeting + text)) })
 	}
-	if !starts {
-		r.touch(s, goesOn || !d.Event.Continues || pulled.Delivered > 0, d.Input.Typed)
-	}
-	return pulled, err
+	return r.pull(ctx, in, d, s, greeting)
 }
 
 func (d *Delivery) write(text []byte) (err error) {
@@ -66,19 +75,21 @@ func (d *Delivery) write(text []byte) (err error) {
 	return err
 }
 
-// prepare brings up to date what depends on the session: its shell, and its routes.
-func (r *Registry) prepare(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) error {
+// prepare brings up to date what depends on the session: its shell, and its routes. Messages
+// are delivered even if that fails.
+func (r *Registry) prepare(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) {
 	if d.Input.Typed && d.keeps(s) && !s.replay {
 		_ = os.Remove(r.path(replayFolder, s.key)) // the user has seen it, if there was any
 	}
+	var err error
 	if !s.named() {
-		if err := d.Host.TellShell(s.Name, d.Getenv); err != nil {
-			d.Note("%v", err)
-		}
+		err = d.Host.TellShell(s.Name, d.Getenv)
 	} else if s.moved() || !slices.Equal(s.recipes, d.Recipes) {
-		return r.route(ctx, in, s, d.Recipes)
+		err = r.route(ctx, in, s, d.Recipes)
 	}
-	return nil
+	if err != nil {
+		d.Note("%v", err)
+	}
 }
 
 // offScreen reports whether the user has left the conversation, such as while a notice was on
@@ -92,20 +103,15 @@ func (d *Delivery) keeps(s *Record) bool {
 	return d.Host.Sessions.Loaded != nil && s.key != "" && !s.headless
 }
 
-// greeting returns what the agent learns when a conversation begins, and else "" (SES-5).
-func (r *Registry) greeting(ctx context.Context, d *Delivery, s *Record) string {
-	start := d.Host.Sessions.Start
-	if s.key == "" || s.headless || d.Event.Name != start && (start != "" || s.greeted || d.Event.Continues) {
+// greeting returns what the agent learns when a conversation begins, or with a prompt if it
+// has missed that. Otherwise it returns "" (SES-5).
+func (d *Delivery) greeting(s *Record) string {
+	prompt := d.Input.Typed || d.Host.Sessions.Start == "" && !d.Event.Continues
+	if s.key == "" || s.headless || !d.starts() && (s.greeted || !prompt) {
 		return ""
 	}
 	if !d.Auto && d.Host.ModeOf(d.Getenv) != agent.Terminal && !hostProcess(d.Host, s.process).is(d.Host) {
 		return "" // a program of the user's runs this hook, and expects only mail
-	}
-	if start == "" { // if this fails, the agent reads it twice
-		_ = r.update(ctx, s, func(_ context.Context, s *Record) error {
-			s.greeted = true
-			return nil
-		})
 	}
 	return d.Host.Greeting(s.Name, d.Pull.Program)
 }

@@ -98,7 +98,7 @@ func (d desk) start(host, folder string) *window {
 	d.must(w.process.Start())
 	d.Cleanup(w.kill)
 	w.hook = Hook{
-		Auto: true, Process: w.process.Process.Pid, Input: agent.Input{Folder: folder}, Getenv: func(name string) string { return w.env[name] },
+		Auto: true, Recipes: []string{"github-ci"}, Process: w.process.Process.Pid, Input: agent.Input{Folder: folder}, Getenv: func(name string) string { return w.env[name] },
 		Inbox: func(_ context.Context, do func(*app.Inbox) error) error { return do(d.inbox) },
 	}
 	w.hook.Host, _ = agent.Find(host)
@@ -126,7 +126,7 @@ func (w *window) fire(event string) string {
 	w.Helper()
 	time.Sleep(2 * time.Millisecond) // records have times in milliseconds
 	var out bytes.Buffer
-	d := Delivery{Hook: w.hook, Pull: app.Pull{Due: true, MaxBytes: agent.Budget, Program: "tundish"}, Recipes: []string{"github-ci"}, Out: &out, Note: w.Logf}
+	d := Delivery{Hook: w.hook, Pull: app.Pull{Due: true, MaxBytes: agent.Budget, Program: "tundish"}, Out: &out, Note: w.Logf}
 	d.Event, _ = d.Host.Event(event)
 	_, err := w.Deliver(w.Context(), w.inbox, &d)
 	w.must(err)

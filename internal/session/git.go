@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -92,7 +93,10 @@ func PushTarget(ctx context.Context, folder string) (repository, branch string, 
 		return "", "", &domain.Error{Text: "--here finds no branch", Err: err, Remedy: "run it in the working folder of a repository, with a branch checked out"}
 	}
 	settings := map[string][]string{}
-	listed, _ := git(ctx, folder, "config", "--get-regexp", `^(branch\..*\.(remote|pushremote|merge)|push\.default|remote\.(pushdefault|.*\.push))$`) // it fails if there are none
+	listed, err := git(ctx, folder, "config", "--get-regexp", `^(branch\..*\.(remote|pushremote|merge)|push\.default|remote\.(pushdefault|.*\.push))$`)
+	if err != nil && !exited(err, 1) { // 1: there are none
+		return "", "", &domain.Error{Text: "--here cannot read the settings of git", Err: err}
+	}
 	for line := range strings.Lines(listed) {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), " ")
 		settings[key] = append(settings[key], value)
@@ -103,10 +107,19 @@ func PushTarget(ctx context.Context, folder string) (repository, branch string, 
 		address, err = git(ctx, folder, "remote", "get-url", "--push", "--", remote)
 	}
 	if repository = repositoryOf(address); repository == "" {
-		err = cmp.Or(err, errors.New("the remote "+remote+" is "+address))
+		if err == nil || exited(err, 2) { // 2: there is no such remote
+			err = fmt.Errorf("%w as the remote %s", errNoServer, remote)
+		}
 		return "", "", &domain.Error{Text: "--here finds no repository on a server", Err: err, Remedy: "add a remote named origin"}
 	}
 	return repository, branch, nil
+}
+
+var errNoServer = errors.New("no server is set")
+
+func exited(err error, code int) bool {
+	failed, ok := errors.AsType[*exec.ExitError](err)
+	return ok && failed.ExitCode() == code
 }
 
 const heads = "refs/heads/"
@@ -144,10 +157,12 @@ func pushedTo(local string, settings map[string][]string) (remote, branch string
 func git(ctx context.Context, folder string, args ...string) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	out, err := exec.CommandContext(ctx, "git", append([]string{"-C", folder}, args...)...).Output()
+	cmd := exec.CommandContext(ctx, "git", append([]string{"-C", folder}, args...)...)
+	cmd.WaitDelay = 200 * time.Millisecond // the child of a wrapper may keep the pipes
+	out, err := cmd.Output()
 	if failed, ok := errors.AsType[*exec.ExitError](err); ok && len(failed.Stderr) > 0 {
 		first, _, _ := strings.Cut(string(failed.Stderr), "\n")
-		err = errors.New(strings.TrimPrefix(first, "fatal: "))
+		err = fmt.Errorf("%s (%w)", strings.TrimPrefix(first, "fatal: "), err)
 	}
 	return strings.TrimSpace(string(out)), err
 }

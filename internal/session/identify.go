@@ -20,9 +20,10 @@ type Hook struct {
 	Host    agent.Host
 	Input   agent.Input
 	Getenv  func(name string) string
-	As      string // the role in the hook's line
-	Auto    bool   // a session without a role gets a name of its own
-	Process int    // of the host; 0 if the caller does not know it
+	As      string   // the role in the hook's line
+	Auto    bool     // a session without a role gets a name of its own
+	Recipes []string // whose news goes to the session on its branch
+	Process int      // of the host; 0 if the caller does not know it
 	// Inbox calls do with the inbox. Identify needs it only for a new session.
 	Inbox func(ctx context.Context, do func(*app.Inbox) error) error
 }
@@ -103,7 +104,16 @@ func (r *Registry) record(ctx context.Context, h *Hook, s *Record) (*Record, err
 	if known := r.byKey(s.key); known != nil && s.conversation == "" && h.fits(known) && known.birth == s.birth {
 		return known, nil
 	}
-	err := r.change(ctx, func(ctx context.Context) error { return r.enter(ctx, h, s) })
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	err := h.Inbox(ctx, func(in *app.Inbox) error {
+		if role == "" { // connect to a server before the lock, for which other new sessions wait
+			if _, err := in.Now(ctx); err != nil {
+				return err
+			}
+		}
+		return r.change(ctx, func(ctx context.Context) error { return r.enter(ctx, in, h, s) })
+	})
 	if err != nil && role != "" { // a role gets its mail all the same
 		s.Name, s.key, err = role, "", nil
 	}
@@ -149,7 +159,7 @@ func (r *Registry) inherited(h *Hook, s *Record) bool {
 }
 
 // enter records a session, or the new conversation of a known one.
-func (r *Registry) enter(ctx context.Context, h *Hook, s *Record) error {
+func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, s *Record) error {
 	known := r.byKey(s.key)
 	same := known != nil && known.birth == s.birth
 	if same && !h.fits(known) && h.role() != "" { // one more hook, for another subscriber
@@ -162,7 +172,7 @@ func (r *Registry) enter(ctx context.Context, h *Hook, s *Record) error {
 			known.replay = r.keepUnseen(h.Host, known)
 		}
 		*s = *known
-	} else if err := r.open(ctx, h, s, known); err != nil {
+	} else if err := r.open(ctx, in, h, s, known); err != nil {
 		return err
 	}
 	s.shown = time.Now().UnixMilli()
@@ -171,30 +181,31 @@ func (r *Registry) enter(ctx context.Context, h *Hook, s *Record) error {
 }
 
 // open gives a new session its name. It closes the one that had its key before, if any.
-func (r *Registry) open(ctx context.Context, h *Hook, s, before *Record) error {
-	return h.Inbox(ctx, func(in *app.Inbox) error {
-		if before != nil {
-			if err := r.close(ctx, in, before); err != nil {
-				return err
-			}
-		}
-		open, err := r.closeEnded(ctx, in)
-		if s.Name = h.role(); err != nil || s.Name != "" {
+func (r *Registry) open(ctx context.Context, in *app.Inbox, h *Hook, s, before *Record) error {
+	if before != nil {
+		if err := r.close(ctx, in, before); err != nil {
 			return err
 		}
-		stem, err := r.reserve(ctx, in, s.folder)
-		if err != nil {
-			return err
-		}
-		s.role = cmp.Or(h.As, h.Host.Name)
-		s.Name = inbox.SessionName(stem, cmp.Or(h.Host.Sessions.Short, h.Host.Name), func(name string) bool {
-			return slices.ContainsFunc(open, func(other *Record) bool { return other.Name == name })
-		})
-		if last := readRecord(r.path(closedFolder, hash(s.Name))); last != nil {
-			s.recipes = last.recipes // for a waiter that starts long before the first hook
-		}
-		return in.OpenSession(ctx, s.Name, nil)
+	}
+	open, err := r.closeEnded(ctx, in)
+	if s.Name = h.role(); err != nil || s.Name != "" {
+		return err
+	}
+	stem, err := r.reserve(ctx, in, s.folder)
+	if err != nil {
+		return err
+	}
+	s.role = cmp.Or(h.As, h.Host.Name)
+	s.Name = inbox.SessionName(stem, cmp.Or(h.Host.Sessions.Short, h.Host.Name), func(name string) bool {
+		return slices.ContainsFunc(open, func(other *Record) bool { return other.Name == name })
 	})
+	if s.recipes = h.Recipes; len(s.recipes) > 0 {
+		return nil // route opens it next
+	}
+	if last := readRecord(r.path(closedFolder, hash(s.Name))); last != nil {
+		s.recipes = last.recipes // for a waiter that starts long before the first hook
+	}
+	return in.OpenSession(ctx, s.Name, nil)
 }
 
 func (r *Registry) reserve(ctx context.Context, in *app.Inbox, folder string) (stem string, err error) {

@@ -177,3 +177,12 @@ func TestSES8_WhoIsAlive(t *testing.T) {
 		t.Error("it stays open without a sign of life")
 	}
 }
+
+// Rules: SES-5.3
+func TestSES5_AMissedGreetingComesWithThePrompt(t *testing.T) {
+	d := newDesk(t)
+	w := d.start("claude-code", d.clone("app", "me/app", "main"))
+	w.hook.Input.Typed = true
+	d.has(w.fire("UserPromptSubmit"), "You are app.claude ")
+	d.has(w.fire("UserPromptSubmit"), "")
+}

@@ -52,11 +52,16 @@ func (p process) runs(program string) bool {
 
 func (p process) is(host agent.Host) bool { return p.runs(host.Sessions.Short) }
 
+// has reports whether one of some flags or subcommands is among the arguments. The name of a
+// profile or a folder is neither.
 func (p process) has(words []string) bool {
-	return slices.ContainsFunc(p.args, func(arg string) bool {
-		word, _, _ := strings.Cut(arg, "=")
-		return slices.Contains(words, word)
-	})
+	valued := []string{"-p", "--profile", "-C", "--cd", "--add-dir", "-m", "--model", "--agent", "resume", "fork"}
+	for i := 1; i < len(p.args); i++ {
+		if word, _, _ := strings.Cut(p.args[i], "="); slices.Contains(words, word) && (word[0] == '-' || !slices.Contains(valued, p.args[i-1])) {
+			return true
+		}
+	}
+	return false
 }
 
 // serves reports whether a process runs many sessions of a host.

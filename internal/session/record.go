@@ -37,6 +37,7 @@ type Record struct {
 	recipes []string // whose news it gets
 	watched []string // the files that decide where git pushes
 	stamp   string   // their state when routes was made
+	retry   int      // Unix second at which to ask git again, after it has failed; else 0
 	routes  []string // the names of its routes
 
 	worked  int64 // Unix milliseconds of its last hook in a turn; 0 for none
@@ -56,14 +57,14 @@ func (s *Record) fields() map[string]any {
 	return map[string]any{
 		"name": &s.Name, "key": &s.key, "host": &s.host, "role": &s.role, "folder": &s.folder, "branch": &s.branch, "headless": &s.headless,
 		"process": &s.process, "birth": &s.birth, "space": &s.space,
-		"conversation": &s.conversation, "trace": &s.trace, "greeted": &s.greeted, "replay": &s.replay,
-		"recipe": &s.recipes, "watched": &s.watched, "stamp": &s.stamp, "route": &s.routes,
+		"conversation": &s.conversation, "trace": &s.trace, "replay": &s.replay,
+		"recipe": &s.recipes, "watched": &s.watched, "stamp": &s.stamp, "retry": &s.retry, "route": &s.routes,
 	}
 }
 
 // head returns the first line of the file. Its length is fixed, so that a hook can overwrite it.
 func (s *Record) head() []byte {
-	return fmt.Appendf(nil, "%015d %5t %015d\n", s.worked, s.working, s.shown)
+	return fmt.Appendf(nil, "%015d %5t %015d %5t\n", s.worked, s.working, s.shown, s.greeted)
 }
 
 func (s *Record) text() []byte {
@@ -92,10 +93,10 @@ func readRecord(path string) *Record {
 	text, _ := os.ReadFile(path)
 	first, rest, _ := strings.Cut(string(text), "\n")
 	head := strings.Fields(first)
-	if len(head) != 3 {
+	if len(head) != 4 {
 		return nil
 	}
-	s := &Record{working: head[1] == "true"}
+	s := &Record{working: head[1] == "true", greeted: head[3] == "true"}
 	s.worked, _ = strconv.ParseInt(head[0], 10, 64)
 	s.shown, _ = strconv.ParseInt(head[2], 10, 64)
 	fields := s.fields()
@@ -177,15 +178,10 @@ func (r *Registry) update(ctx context.Context, s *Record, do func(context.Contex
 	})
 }
 
-// touch notes that a session works now, or has just ended its turn. If that fails, the next
-// hook does it.
-func (r *Registry) touch(s *Record, working, typed bool) {
+// touch stores what each hook changes, without the lock. If that fails, the next hook does it.
+func (r *Registry) touch(s *Record) {
 	if s.key == "" {
 		return
-	}
-	s.worked, s.working = time.Now().UnixMilli(), working
-	if typed {
-		s.shown = s.worked
 	}
 	if file, err := os.OpenFile(r.path(openFolder, s.key), os.O_WRONLY, 0); err == nil {
 		_, _ = file.Write(s.head())

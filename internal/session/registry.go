@@ -21,6 +21,9 @@ type Registry struct {
 	folder string
 }
 
+// Root is where registries are, below the home folder. No sandbox may write there (SES-2).
+const Root = ".local/state/tundish-sessions"
+
 // The folders of a registry.
 const (
 	openFolder    = "open"          // a record for each open session, by its key
@@ -36,7 +39,7 @@ const (
 func Open(home, local string, server bool) *Registry {
 	absolute, _ := filepath.Abs(local) // without a working directory, the database cannot be opened either
 	database := filepath.Join(resolve(filepath.Dir(absolute)), filepath.Base(absolute))
-	return &Registry{home: home, local: local, server: server, folder: filepath.Join(home, ".local/state/tundish-sessions", hash(database))}
+	return &Registry{home: home, local: local, server: server, folder: filepath.Join(home, Root, hash(database))}
 }
 
 // resolve returns a path without symbolic links. Its end need not exist.

@@ -2,16 +2,21 @@ package session
 
 import (
 	"context"
+	"errors"
 	"slices"
+	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/recipes"
 )
 
+// gitRetry is the pause after git has failed or was too slow. Events wait meanwhile.
+const gitRetry = 15 * time.Second
+
 // moved reports whether the worktree of a session may be on another branch than its routes.
 func (s *Record) moved() bool {
-	return len(s.recipes) > 0 && (s.watched == nil || stampOf(s.watched) != s.stamp)
+	return len(s.recipes) > 0 && (s.watched == nil || stampOf(s.watched) != s.stamp || s.retry != 0 && time.Now().Unix() >= int64(s.retry))
 }
 
 // route subscribes a session to the news of the branch that its worktree is on (SES-9).
@@ -19,11 +24,12 @@ func (r *Registry) route(ctx context.Context, in *app.Inbox, s *Record, names []
 	watched := gitFiles(s.folder, r.home)
 	stamp := stampOf(watched) // before git reads them, so that a change meanwhile is noticed
 	routes, err := r.routesOf(ctx, s.folder, names)
+	retry := 0
 	if err != nil {
-		return err
+		retry = int(time.Now().Add(gitRetry).Unix())
 	}
 	return r.update(ctx, s, func(ctx context.Context, s *Record) error {
-		s.recipes, s.watched, s.stamp, s.routes = names, watched, stamp, nil
+		s.recipes, s.watched, s.stamp, s.retry, s.routes = names, watched, stamp, retry, nil
 		for _, route := range routes {
 			s.routes = append(s.routes, route.Name)
 		}
@@ -36,9 +42,16 @@ func (r *Registry) routesOf(ctx context.Context, folder string, names []string) 
 	if len(names) == 0 {
 		return nil, nil
 	}
+	if deadline, ok := ctx.Deadline(); ok { // leave time for the pull
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, time.Until(deadline)/2)
+		defer cancel()
+	}
 	repository, branch, err := PushTarget(ctx, folder)
-	if err != nil || ctx.Err() != nil {
-		return nil, context.Cause(ctx)
+	if errors.Is(err, errNoServer) || err != nil && checkedOut(folder) == "" {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
 	}
 	user, err := r.user()
 	for _, name := range names {
@@ -69,8 +82,5 @@ func (r *Registry) leads(s *Record, route string) bool {
 // here reports whether a subscription is for the worktree of a hook's session (SES-10).
 func (h *Hook) here(s *Record, sub inbox.Subscription) bool {
 	worktree := recipes.WorktreeOf(sub.Rules.Filter)
-	if worktree != "" && s.folder == "" {
-		s.folder = h.folder()
-	}
-	return worktree == "" || worktree == s.folder || h.Input.Folder != "" && worktree == Worktree(h.Input.Folder)
+	return worktree == "" || worktree == s.folder || worktree == h.folder() || h.Input.Folder != "" && worktree == Worktree(h.Input.Folder)
 }

@@ -121,3 +121,22 @@ func TestSES10_OneNoticeForOneItem(t *testing.T) {
 		t.Errorf("there were %d notices", notices)
 	}
 }
+
+// Rules: SES-9.4
+func TestSES9_GitFailsOnce(t *testing.T) {
+	d := newDesk(t)
+	folder := d.clone("app", "me/app", "main")
+	t.Setenv("GIT_CONFIG_COUNT", "none")
+	w := d.claude(folder, "app.claude ")
+	d.fail("main")
+	d.send("app.claude", "letter")
+	d.has(w.fire("Stop"), "delivered=1")
+	t.Setenv("GIT_CONFIG_COUNT", "0")
+	s := d.records(openFolder)[0]
+	if s.moved() || s.retry == 0 {
+		t.Fatalf("git is asked again at %d", s.retry)
+	}
+	s.retry -= int(gitRetry.Seconds())
+	d.must(d.save(s))
+	d.has(w.woken(), "failed on main")
+}

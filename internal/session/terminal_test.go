@@ -14,7 +14,7 @@ func second(n int64) time.Time { return time.Unix(1000+n, 0) }
 
 // tty is a terminal that started at the second of its id.
 func tty(id int, folder, shows string, typed int64, args ...string) terminal {
-	return terminal{process: process{id: id, folder: folder, args: args, started: second(int64(id))}, shows: shows, typed: second(typed)}
+	return terminal{process: process{id: id, folder: folder, args: append([]string{"codex"}, args...), started: second(int64(id))}, shows: shows, typed: second(typed)}
 }
 
 // Rules: WAKE-7.1
@@ -76,6 +76,7 @@ func TestSES7_WhatIsOnTheScreen(t *testing.T) {
 func TestSES6_WhichProcessesAreAttended(t *testing.T) {
 	for line, want := range map[string]bool{
 		"codex /opt/codex resume --last": true, "codex /bin/codex exec hi": false, "codex /bin/codex app-server": false, "codex sh -c codex": false,
+		"codex /bin/codex --profile review -C cloud": true, "codex /bin/codex -C cloud review": false,
 		"gemini node --max-old-space-size=9 /x/gemini.js": true, "gemini node /x/gemini.js --prompt=hi": false,
 		"opencode /bin/opencode": true, "opencode /bin/opencode run hi": false, "copilot /bin/copilot -p hi": false,
 	} {

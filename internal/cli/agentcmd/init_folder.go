@@ -11,6 +11,7 @@ import (
 	"github.com/tundish-go/tundish/internal/address"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // inboxOf returns how agents reach the database. If no folder may be opened in a sandbox,
@@ -35,7 +36,7 @@ func inboxOf(env *cli.Env, place agent.Place, binary string) (in agent.Inbox, cl
 // reserved returns paths that no sandbox may get, even while they are empty or do not exist.
 func reserved(place agent.Place) []string {
 	configuration, _ := cli.UnderHome("~/.config/tundish")
-	paths := append(filepath.SplitList(place.Getenv("PATH")), configuration, os.TempDir(), filepath.Join(place.Home, ".local", "state", "tundish-sessions"))
+	paths := append(filepath.SplitList(place.Getenv("PATH")), configuration, os.TempDir(), filepath.Join(place.Home, session.Root))
 	for _, name := range agent.Configurable() {
 		host, _ := agent.Find(name)
 		for _, place.Project = range []bool{false, true} {

@@ -107,6 +107,8 @@ func (p *hostPlan) allow(env *cli.Env, place agent.Place, binary string, wanted 
 			p.note("--allow changes nothing here; " + p.host.ByHand())
 		}
 		return nil
+	case !wanted && p.host.AllowedElsewhere(place, in):
+		return cli.Usage("add --allow to move those settings, or run init --remove first", "agents of %s are allowed to answer in another inbox", p.host.Title)
 	case !wanted:
 		if !p.host.Allowed(place) && len(p.host.Obstacles(place, in, p.role)) > 0 {
 			p.note("to let agents answer unattended, add --allow, which sets " + p.host.Allowance(place, in))

@@ -29,7 +29,7 @@ nothing more and exits 1.`,
   tundish follow --due --as reviewer --json | your-program`,
 		Args: cli.Operands("[NAME]"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			request, err := flags.request(cmd, args)
+			request, err := flags.request(env, cmd, args)
 			if err != nil {
 				return err
 			}

@@ -1,6 +1,7 @@
 package inboxcmd
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/spf13/cobra"
@@ -65,16 +66,14 @@ The exit code is 0 or 1.`,
 }
 
 func (f *pullFlags) run(env *cli.Env, cmd *cobra.Command, args []string) error {
-	var caller session.Caller
 	if cmd.Flags().Changed("hook") {
 		if hook := (session.Hook{Getenv: env.Getenv, As: f.as, Auto: f.hook.auto}); hook.Nameless() {
 			return nil
 		}
 	} else {
-		caller = env.Caller()
-		f.as, f.due = env.Self(cmd, f.as), f.due || len(args) == 0 && (caller.Name != "" || cli.IsTerminal(env.Stdout))
+		f.as, f.due = env.Self(cmd, f.as), f.due || len(args) == 0 && (env.Caller().Host != "" || cli.IsTerminal(env.Stdout))
 	}
-	request, err := f.request(cmd, args)
+	request, err := f.request(env, cmd, args)
 	if err != nil {
 		return err
 	}
@@ -92,9 +91,6 @@ func (f *pullFlags) run(env *cli.Env, cmd *cobra.Command, args []string) error {
 		return pullInHook(env, cmd, h, request, limit, f.hook)
 	}
 	nameAnswers(env, &request)
-	if caller.Name == request.Subscriber {
-		request.Also = caller.Also
-	}
 	if env.JSON {
 		request.Form = func(plan inbox.Plan) ([]byte, error) { return pullForm(env, plan) }
 	}
@@ -115,15 +111,21 @@ func (f *pullFlags) define(env *cli.Env, flags *pflag.FlagSet) {
 	f.hook.define(flags)
 }
 
-func (f *pullFlags) request(cmd *cobra.Command, args []string) (app.Pull, error) {
+func (f *pullFlags) request(env *cli.Env, cmd *cobra.Command, args []string) (app.Pull, error) {
 	request := app.Pull{Due: f.due, Subscriber: f.as}
+	var caller session.Caller
+	if !cmd.Flags().Changed("hook") {
+		if caller = env.Caller(); caller.Name == f.as {
+			request.Also = caller.Also
+		}
+	}
 	switch {
 	case f.due && len(args) > 0:
 		return request, cli.Usage("give one of them", "the subscription %q and --due were both given", args[0])
 	case !f.due && len(args) == 0:
 		return request, cli.Missing(cmd, "the NAME of a subscription, or --due,")
 	case f.as == "" && !cmd.Flags().Changed("as") && !cmd.Flags().Changed("hook"):
-		return request, cli.Missing(cmd, "--as WHO")
+		return request, cmp.Or(caller.Unnamed(), cli.Missing(cmd, "--as WHO"))
 	case !f.due:
 		request.Subscription = args[0]
 		if err := inbox.CheckSubscription(args[0]); err != nil {

@@ -94,7 +94,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h agent.Host, request app.Pull
 	if !limit.set {
 		limit = timeLimit{set: true, given: hookTime, by: "--hook"}
 	}
-	hook := session.Hook{Host: h, Getenv: env.Getenv, As: request.Subscriber, Auto: f.auto}
+	hook := session.Hook{Host: h, Getenv: env.Getenv, As: request.Subscriber, Auto: f.auto, Recipes: f.recipes}
 	request.MaxBytes = hookBudget(h, request.MaxBytes, cmd.Flags().Changed("max-bytes"))
 	if least := inbox.MinMaxBytes + hook.LeadBytes(); request.MaxBytes < least {
 		return cli.Usage(fmt.Sprintf("use %d or more: the first line is part of it", least), "--max-bytes is too small for a hook")
@@ -119,7 +119,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h agent.Host, request app.Pull
 	}
 	return timely(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
 		return env.Sessions().Deliver(ctx, in, &session.Delivery{
-			Hook: hook, Event: event, Pull: request, Recipes: f.recipes, Plugin: f.plugin, Out: env.Out, Note: env.Note,
+			Hook: hook, Event: event, Pull: request, Plugin: f.plugin, Out: env.Out, Note: env.Note,
 		})
 	})
 }

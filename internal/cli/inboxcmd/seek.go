@@ -9,6 +9,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // Seek is tundish seek.
@@ -50,7 +51,7 @@ Acks, leases and counts stay.`,
 				return err
 			}
 			return env.WithExisting(cmd.Context(), func(in *app.Inbox) error {
-				done, err := in.Seek(cmd.Context(), request)
+				done, err := session.Claim(env.Caller(), &request.Subscriber, func() (app.Sought, error) { return in.Seek(cmd.Context(), request) })
 				if err != nil {
 					return err
 				}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // Unsubscribe is tundish unsubscribe.
@@ -22,7 +23,8 @@ subscription stays, also without subscribers.`,
 				return cli.Missing(cmd, "--as WHO")
 			}
 			return env.WithExisting(cmd.Context(), func(in *app.Inbox) error {
-				if err := in.Unsubscribe(cmd.Context(), args[0], as); err != nil {
+				unbind := func() (struct{}, error) { return struct{}{}, in.Unsubscribe(cmd.Context(), args[0], as) }
+				if _, err := session.Claim(env.Caller(), &as, unbind); err != nil {
 					return err
 				}
 				env.PrintResult(unboundJSON{args[0], as, true}, "unbound %s from %s; its read position was removed\n", as, args[0])

@@ -26,7 +26,7 @@ for it. A subscription that does not exist in the database is an error.`,
   tundish wait --due --as reviewer --timeout 10m`,
 		Args: cli.Operands("[NAME]"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			request, err := flags.request(cmd, args)
+			request, err := flags.request(env, cmd, args)
 			if err != nil {
 				return err
 			}
