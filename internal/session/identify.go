@@ -168,7 +168,7 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, s *Record)
 	}
 	if same && h.fits(known) {
 		if s.conversation != "" && s.conversation != known.conversation && !h.Input.Subagent {
-			known.conversation, known.trace, known.greeted = s.conversation, s.trace, false
+			known.conversation, known.notified, known.trace, known.greeted = s.conversation, "", s.trace, false
 			known.replay = r.keepUnseen(h.Host, known)
 		}
 		*s = *known

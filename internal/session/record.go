@@ -30,6 +30,7 @@ type Record struct {
 	space   string // the namespace in which the id of the process is valid
 
 	conversation string
+	notified     string // another conversation that its waiter has found on the screen
 	trace        string // see agent.Sessions
 	greeted      bool   // the conversation has been told its name
 	replay       bool   // mail of the conversation before is still to be repeated
@@ -57,7 +58,7 @@ func (s *Record) fields() map[string]any {
 	return map[string]any{
 		"name": &s.Name, "key": &s.key, "host": &s.host, "role": &s.role, "folder": &s.folder, "branch": &s.branch, "headless": &s.headless,
 		"process": &s.process, "birth": &s.birth, "space": &s.space,
-		"conversation": &s.conversation, "trace": &s.trace, "replay": &s.replay,
+		"conversation": &s.conversation, "notified": &s.notified, "trace": &s.trace, "replay": &s.replay,
 		"recipe": &s.recipes, "watched": &s.watched, "stamp": &s.stamp, "retry": &s.retry, "route": &s.routes,
 	}
 }
@@ -193,7 +194,8 @@ func (r *Registry) touch(s *Record) {
 // alone cannot tell, because none runs when the user interrupts a turn.
 func (s *Record) activity() (busy bool, dialog string) {
 	host, _ := agent.Find(s.host)
-	if !s.working && s.key != "" || host.Sessions.Activity == nil {
+	ended := !s.working && s.key != "" && s.worked >= s.shown // a new conversation may begin with a turn
+	if ended || host.Sessions.Activity == nil {
 		return s.working, ""
 	}
 	return host.Sessions.Activity(s.trace, time.Now())

@@ -21,6 +21,7 @@ type terminal struct {
 	files    []string  // the names of its open files; without the server, it has the locks of its conversations
 	typed    time.Time // zero if it is unknown
 	worktree string    // of its session; empty before its first prompt
+	notified string    // the conversation that its waiter has found on the screen since
 	shows    string    // the conversation of its last hook; empty before its first prompt
 }
 
@@ -37,7 +38,7 @@ func (r *Registry) terminals(host agent.Host) (all []terminal) {
 		}
 		t := terminal{process: p, files: openFiles(p.id), typed: lastRead(p.terminal)}
 		if s := r.byKey(p.key(host, "")); s != nil && s.birth == birth(p.id) {
-			t.shows, t.worktree = s.conversation, s.folder
+			t.shows, t.notified, t.worktree = s.conversation, s.notified, s.folder
 		}
 		all = append(all, t)
 	}
@@ -61,7 +62,7 @@ func (r *Registry) terminalOf(h *Hook, server process) process {
 func showing(all []terminal, id, folder string, cleared bool, opened time.Time) (terminal, bool) {
 	all = slices.DeleteFunc(slices.Clone(all), func(t terminal) bool { return !t.mayWork(folder) || t.has([]string{"--no-daemon"}) })
 	for _, likely := range []func(terminal) bool{
-		func(t terminal) bool { return t.shows == id },
+		func(t terminal) bool { return t.shows == id || t.notified == id },
 		func(t terminal) bool { return t.started.Before(opened) },
 		func(t terminal) bool { return t.folder == folder },
 		func(t terminal) bool { return t.mayOpen(opened) },
@@ -103,7 +104,13 @@ func (r *Registry) onScreen(ctx context.Context, host agent.Host, s *Record) str
 	if len(fresh) == 0 {
 		return s.conversation
 	}
-	folderOf := func(id string) string { return host.Sessions.FolderOf(ctx, id) }
+	folders := map[string]string{}
+	folderOf := func(id string) string {
+		if _, asked := folders[id]; !asked {
+			folders[id] = host.Sessions.FolderOf(ctx, id)
+		}
+		return folders[id]
+	}
 	return screen{r.terminals(host), fresh, folderOf, time.Now()}.of(s, loaded)
 }
 
@@ -117,7 +124,8 @@ type screen struct {
 
 // of is onScreen. loaded says whether the host still runs the session's last known conversation.
 func (c screen) of(s *Record, loaded bool) string {
-	for _, id := range slices.Backward(c.switches()) {
+	ids := slices.SortedFunc(maps.Keys(c.fresh), func(a, b string) int { return c.fresh[a].Compare(c.fresh[b]) })
+	for _, id := range slices.Backward(ids) {
 		opened := c.fresh[id]
 		own := func(t terminal) bool { return t.id == s.process && t.mayOpen(opened) }
 		stayed := opened.UnixMilli() < s.shown || loaded && c.now.Sub(opened) > unloadTime
@@ -133,7 +141,7 @@ func (c screen) of(s *Record, loaded bool) string {
 		folder := c.folderOf(id)
 		suspects := slices.DeleteFunc(slices.Clone(c.terminals), func(t terminal) bool { return !t.mayOpen(opened) || !t.mayWork(folder) })
 		switch {
-		case !slices.ContainsFunc(suspects, own):
+		case !slices.ContainsFunc(suspects, own), slices.Contains(c.firsts(ids), id):
 		case len(suspects) == 1 || !loaded:
 			return id
 		default:
@@ -143,13 +151,14 @@ func (c screen) of(s *Record, loaded bool) string {
 	return s.conversation
 }
 
-// switches returns the fresh conversations by time, without those that terminals began with.
-func (c screen) switches() []string {
-	ids := slices.SortedFunc(maps.Keys(c.fresh), func(a, b string) int { return c.fresh[a].Compare(c.fresh[b]) })
+// firsts returns the conversations that terminals began with. ids are ordered by time.
+func (c screen) firsts(ids []string) (firsts []string) {
 	for _, t := range c.terminals {
-		if i := slices.IndexFunc(ids, func(id string) bool { return c.fresh[id].After(t.started) }); i >= 0 && t.shows == "" {
-			ids = slices.Delete(ids, i, i+1)
+		if i := slices.IndexFunc(ids, func(id string) bool {
+			return t.shows == "" && c.fresh[id].After(t.started) && !slices.Contains(firsts, id) && t.mayWork(c.folderOf(id))
+		}); i >= 0 {
+			firsts = append(firsts, ids[i])
 		}
 	}
-	return ids
+	return firsts
 }

@@ -24,17 +24,18 @@ func TestWAKE7_WhichTerminalOpenedIt(t *testing.T) {
 		cleared bool
 		want    int
 	}{
-		"the one in the folder":  {[]terminal{tty(1, "/p", "", 60), tty(2, "/q", "", 60)}, false, 1},
-		"a second one":           {[]terminal{tty(1, "/p", "a", 61), tty(49, "/p", "", 60)}, false, 49},
-		"three without a prompt": {[]terminal{tty(1, "/p", "", 61), tty(49, "/p", "", 60), tty(55, "/p", "", 61)}, false, 49},
-		"cleared beside a new":   {[]terminal{tty(1, "/p", "a", 50), tty(49, "/p", "", 60)}, true, 1},
-		"cleared, one of two":    {[]terminal{tty(1, "/p", "a", 48), tty(2, "/p", "b", 20)}, true, 1},
-		"/new beside an unused":  {[]terminal{tty(1, "/p", "a", 50), tty(2, "/p", "", 2)}, false, 1},
-		"known already":          {[]terminal{tty(1, "/p", "id", 2), tty(2, "/p", "", 60)}, false, 1},
-		"started with --cd":      {[]terminal{tty(1, "/q", "", 60, "--cd=/p")}, false, 1},
-		"folders are not known":  {[]terminal{tty(1, "", "", 60)}, false, 1},
-		"one without the server": {[]terminal{tty(1, "/p", "", 60, "--no-daemon")}, false, 0},
-		"the user has left":      {nil, false, 0},
+		"the one in the folder":   {[]terminal{tty(1, "/p", "", 60), tty(2, "/q", "", 60)}, false, 1},
+		"a second one":            {[]terminal{tty(1, "/p", "a", 61), tty(49, "/p", "", 60)}, false, 49},
+		"three without a prompt":  {[]terminal{tty(1, "/p", "", 61), tty(49, "/p", "", 60), tty(55, "/p", "", 61)}, false, 49},
+		"cleared beside a new":    {[]terminal{tty(1, "/p", "a", 50), tty(49, "/p", "", 60)}, true, 1},
+		"cleared, one of two":     {[]terminal{tty(1, "/p", "a", 48), tty(2, "/p", "b", 20)}, true, 1},
+		"/new beside an unused":   {[]terminal{tty(1, "/p", "a", 50), tty(2, "/p", "", 2)}, false, 1},
+		"its waiter has found it": {[]terminal{{process: process{id: 1}, notified: "id"}, tty(2, "/p", "b", 60)}, true, 1},
+		"known already":           {[]terminal{tty(1, "/p", "id", 2), tty(2, "/p", "", 60)}, false, 1},
+		"started with --cd":       {[]terminal{tty(1, "/q", "", 60, "--cd=/p")}, false, 1},
+		"folders are not known":   {[]terminal{tty(1, "", "", 60)}, false, 1},
+		"one without the server":  {[]terminal{tty(1, "/p", "", 60, "--no-daemon")}, false, 0},
+		"the user has left":       {nil, false, 0},
 	} {
 		if got, ok := showing(c.all, "id", "/p", c.cleared, second(50)); got.id != c.want || ok != (c.want != 0) {
 			t.Errorf("%s: the terminal is %d, want %d", name, got.id, c.want)
@@ -58,6 +59,7 @@ func TestSES7_WhatIsOnTheScreen(t *testing.T) {
 		"nobody typed into it":      {all: []terminal{tty(1, "/p", "old", 30), twin}, want: "old"},
 		"it got a prompt since":     {all: []terminal{typed}, shown: 51, want: "old"},
 		"another has started":       {all: []terminal{typed, tty(49, "/p", "", 49)}, want: "old"},
+		"one has started elsewhere": {all: []terminal{typed, tty(49, "/q", "", 49)}, want: "new"},
 		"the other is elsewhere":    {all: []terminal{typed, tty(2, "/q", "b", 49)}, want: "new"},
 		"it is elsewhere":           {all: []terminal{tty(1, "/q", "old", 49), twin}, want: "old"},
 		"the other holds its lock":  {all: []terminal{typed, holder}, want: "old"},

@@ -179,7 +179,7 @@ func (w *Waiter) wake(ctx context.Context, in *app.Inbox, conversation, mail str
 	}
 	if conversation != "" {
 		err := w.Remember(w.hook.Now()) // a notice that fails counts too, so that it is not tried again at once
-		if w.hook.Host.Sessions.Notify(ctx, conversation, w.session.trace) == nil {
+		if w.notify(ctx, conversation) == nil {
 			w.announced = conversation + mail
 		} else {
 			release()

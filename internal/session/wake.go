@@ -73,6 +73,17 @@ func (w *Waiter) print(ctx context.Context, in *app.Inbox) (bool, error) {
 	return pulled.Delivered > 0, err
 }
 
+// notify sends a notice to a conversation. If that is a new one, its first hook must find this session.
+func (w *Waiter) notify(ctx context.Context, conversation string) error {
+	if conversation != w.session.conversation {
+		_ = w.registry.update(ctx, w.session, func(_ context.Context, s *Record) error { // or else the hook guesses
+			s.notified = conversation
+			return nil
+		})
+	}
+	return w.hook.Host.Sessions.Notify(ctx, conversation, w.session.trace)
+}
+
 // claimTime is how long a session that was notified has to take its mail, before another is woken.
 const claimTime = 20 * time.Second
 
