@@ -9,6 +9,7 @@ import (
 
 // TestAfter has Claude Code and Codex in one folder, and something happens to one of them.
 // The next failure on its branch still wakes it, and the two still ask and answer.
+// Rules: SES-4.2, SES-7.1, SES-15.2
 func TestAfter(t *testing.T) {
 	installed(t)
 	t.Parallel()

@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 )
@@ -30,6 +31,15 @@ func TestWake(t *testing.T) {
 		p.letters = append(p.letters, letter{fmt.Sprintf("MAIL-%02d", i), 1 + 2*i})
 	}
 	p.before = []string{p.letters[0].text}
+	var alone sync.Mutex // hosts that wake at the same moment would slow each other down
+	wake := func(r *run, l letter) time.Duration {
+		alone.Lock()
+		defer alone.Unlock()
+		published := time.Now()
+		r.deliver(l.text)
+		r.until("the model knows that it has acked "+l.text, func() bool { return !r.model.asked(l.request + 1).IsZero() })
+		return r.model.asked(l.request).Sub(published)
+	}
 	each(t, sleepers(), func(t *testing.T, h agent) {
 		r := begin(t, h, event{when: always}, p)
 		s := r.sit(h, "app", h.command(r, event{}))
@@ -41,10 +51,7 @@ func TestWake(t *testing.T) {
 		r.until("the model knows that it has acked the first mail", func() bool { return !r.model.asked(2).IsZero() })
 		for _, l := range p.letters[1:] {
 			rest()
-			published := time.Now()
-			r.deliver(l.text)
-			r.until("the model knows that it has acked "+l.text, func() bool { return !r.model.asked(l.request + 1).IsZero() })
-			took = append(took, r.model.asked(l.request).Sub(published))
+			took = append(took, wake(r, l))
 		}
 		s.say("/exit", s.ended)
 		left := time.Now()

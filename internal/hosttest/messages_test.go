@@ -60,7 +60,7 @@ var claudeModes = map[string]object{
 
 // TestDialogue has Claude Code and Codex in one folder, which ask and answer each other.
 // The settings that allow it allow nothing else.
-// Rules: MSG-5.1, WAKE-6.2
+// Rules: MSG-5.1, SES-2.1, SES-2.3, SES-11.1, WAKE-6.2
 func TestDialogue(t *testing.T) {
 	installed(t)
 	t.Parallel()
@@ -131,6 +131,7 @@ func TestRoles(t *testing.T) {
 }
 
 // TestSharedRole has three sessions of Codex with one role. An item wakes one of them.
+// Rules: SES-10.2
 func TestSharedRole(t *testing.T) {
 	t.Parallel()
 	r := newRun(t, codex{})

@@ -35,8 +35,22 @@ func (s *session) signs(tool func(string, object) call) {
 	s.run.stored(s.name, person, "tool")
 }
 
+// pulls checks that the MCP server gives the session the mail that came while its model thought.
+func (s *session) pulls() {
+	s.run.t.Helper()
+	pulled := s.on("Pull now.", func(string) call {
+		if _, err := s.run.try(s.run.env, "tundish", "send", s.name, "MAIL-by-tool"); err != nil {
+			s.run.t.Error(err)
+		}
+		return s.host.tool("pull", object{})
+	})
+	s.prompt("Pull now.")
+	s.run.contains(s.approved(pulled), "MAIL-by-tool")
+}
+
 // TestNames has a session of each host. A run without a terminal comes first, and leaves
 // the mail to it. The session answers unattended, under its name, and can do no more.
+// Rules: SES-5.1, SES-6.1
 func TestNames(t *testing.T) {
 	t.Parallel()
 	each(t, named(), func(t *testing.T, h agent) {
@@ -66,6 +80,7 @@ func TestNames(t *testing.T) {
 }
 
 // TestTwins has two sessions of one host in one folder. Their names outlive /clear.
+// Rules: SES-4.1, SES-4.2, SES-5.10
 func TestTwins(t *testing.T) {
 	t.Parallel()
 	each(t, markets(), func(t *testing.T, h market) {
@@ -78,6 +93,7 @@ func TestTwins(t *testing.T) {
 		second := r.open(h, "app", nameOf(h)+"-2")
 		first.consults(second)
 		first.signs(h.tool)
+		second.pulls()
 		cleared(second)
 		second.signs(h.tool)
 	})
@@ -85,6 +101,7 @@ func TestTwins(t *testing.T) {
 
 // TestReadOnly has Codex in a sandbox in which the shell cannot answer. The error points to
 // the MCP tools, which can.
+// Rules: SES-3.1
 func TestReadOnly(t *testing.T) {
 	t.Parallel()
 	h := codex{}

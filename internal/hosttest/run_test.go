@@ -60,7 +60,7 @@ type process struct {
 func newRun(t *testing.T, hosts ...agent) *run {
 	t.Helper()
 	installed(t)
-	root, err := os.MkdirTemp("/var/tmp", "tundish-") // that of a run that failed is kept
+	root, err := os.MkdirTemp("/var/tmp", "tundish-") //nolint:usetesting // that of a run that failed is kept
 	if err != nil {
 		t.Fatal(err)
 	}
