@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
@@ -215,6 +216,10 @@ func TestTIME6_ReleasedTooLate(t *testing.T) {
 // TestTIME7_ReleasedTooLateForNobody: it does not count if the filter does not match.
 // Rules: TIME-7.2
 func TestTIME7_ReleasedTooLateForNobody(t *testing.T) {
+	synctest.Test(t, releasedTooLateForNobody) // a busy machine must not use up the time for filters
+}
+
+func releasedTooLateForNobody(t *testing.T) {
 	h := newHouse(t)
 	r := rules("")
 	r.Filter = ".payload > 5"

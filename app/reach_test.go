@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"testing"
+	"testing/synctest"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -33,6 +34,10 @@ func TestPULL1_ClaimsFarAhead(t *testing.T) {
 // TestPULL12_NewMatchesBehindAKnownStretch repeats under the lock what was found
 // before, without reading again what the filter did not match.
 func TestPULL12_NewMatchesBehindAKnownStretch(t *testing.T) {
+	synctest.Test(t, matchesBehindAKnownStretch) // a busy machine must not use up the time for filters
+}
+
+func matchesBehindAKnownStretch(t *testing.T) {
 	h := newHouse(t)
 	h.limits["q"] = inbox.Retention{}
 	h.fill("q", 1700)
