@@ -64,6 +64,7 @@ func runScripts(t *testing.T, b build, files []string) {
 				return err
 			}
 			env.Setenv("PATH", bin+string(filepath.ListSeparator)+env.Getenv("PATH"))
+			env.Setenv("HOME", filepath.Join(env.WorkDir, ".home")) // only root can write to the default
 			env.Setenv("DRIVER", b.driver)
 			env.Setenv("TURNS_FILE", filepath.Join(bin, "turns"))
 			env.Vars = append(env.Vars, b.env...)
