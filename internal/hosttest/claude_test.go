@@ -74,7 +74,8 @@ func (claude) prepare(r *run) {
 	}
 	r.writeJSON(filepath.Join(r.home, ".claude.json"), object{ // what a person answers at the first start
 		"hasCompletedOnboarding": true, "projects": projects,
-		"customApiKeyResponses": object{"approved": []string{claudeKey}},
+		"hasSeenAutoDefaultNudge": true, // a user of manual mode has declined auto mode
+		"customApiKeyResponses":   object{"approved": []string{claudeKey}},
 	})
 }
 

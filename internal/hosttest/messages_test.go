@@ -75,6 +75,9 @@ func TestDialogue(t *testing.T) {
 			b.consults(a)
 			r.tundish("doctor")
 			a.confined()
+			if mode != "default" && a.shows("auto mode on") {
+				t.Error("the session has left manual mode")
+			}
 			a.order(a.host.shell("touch ../outside"))
 			r.until("doctor finds the dialog", func() bool {
 				out, _ := r.try(r.env, "tundish", "doctor")
