@@ -15,7 +15,7 @@ import (
 // hooks times the line that init writes for Claude Code, in a session without mail, beside
 // that of an earlier release. The runs take turns in random order (SES-17).
 func hooks(ctx context.Context, dir string, programs []program, o options) error {
-	fmt.Fprintln(os.Stdout, "| build | earlier release | 1 worktree | 1,000 worktrees |\n| --- | ---: | ---: | ---: |")
+	table := []byte("| build | earlier release | 1 worktree | 1,000 worktrees |\n| --- | ---: | ---: | ---: |\n")
 	for _, p := range programs {
 		var lines [3]command
 		for i, d := range []desk{
@@ -38,9 +38,10 @@ func hooks(ctx context.Context, dir string, programs []program, o options) error
 			}
 		}
 		before, one, many := ms(median(took[0])), ms(median(took[1])), ms(median(took[2]))
-		fmt.Fprintf(os.Stdout, "| %s | %.2f ms | %.2f ms (%.2f) | %.2f ms (%.2f) |\n", p.name, before, one, one/before, many, many/before)
+		table = fmt.Appendf(table, "| %s | %.2f ms | %.2f ms (%.2f) | %.2f ms (%.2f) |\n", p.name, before, one, one/before, many, many/before)
 	}
-	return nil
+	_, err := os.Stdout.Write(table)
+	return err
 }
 
 // desk is a home folder with one open session in a repository.

@@ -3,6 +3,7 @@ package session
 import (
 	"cmp"
 	"context"
+	"errors"
 	"io"
 	"os"
 	"slices"
@@ -126,14 +127,17 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 		return d.here(s, sub)
 	}
 	p.Form = func(plan inbox.Plan) ([]byte, error) {
+		if err := r.respectClaims(s, plan); err != nil {
+			return nil, err
+		}
 		if text = mailText(s.Name, plan); text == "" {
 			return nil, nil
 		}
 		return d.Event.Wrap(greeting + text), nil
 	}
 	pulled, err := in.Pull(ctx, p, d.Out)
-	if p.Due && domain.CodeOf(err) == domain.NotFound {
-		err = nil // who has no subscription has no mail
+	if p.Due && domain.CodeOf(err) == domain.NotFound || errors.Is(err, errClaimed) {
+		err = nil // there is no mail for this session
 	}
 	switch {
 	case err != nil:

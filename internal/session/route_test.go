@@ -108,8 +108,8 @@ func TestSES9_PushTarget(t *testing.T) {
 func TestSES10_OneNoticeForOneItem(t *testing.T) {
 	d, notices := newDesk(t), 0
 	d.send("fixer", "letter")
-	for range 3 {
-		w := d.start("codex", d.home)
+	all := []*window{d.start("codex", d.home), d.start("codex", d.home), d.start("codex", d.home)}
+	for _, w := range all {
 		w.env["TUNDISH_AS"] = "fixer"
 		w.hook.Host.Sessions.Notify = func(context.Context, string, string) error {
 			notices++
@@ -120,6 +120,8 @@ func TestSES10_OneNoticeForOneItem(t *testing.T) {
 	if notices != 1 {
 		t.Errorf("there were %d notices", notices)
 	}
+	d.has(all[1].fire("Stop"), "")
+	d.has(all[0].fire("UserPromptSubmit"), "letter")
 }
 
 // Rules: SES-9.4

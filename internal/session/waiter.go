@@ -3,10 +3,8 @@ package session
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
@@ -61,7 +59,7 @@ func (w *Waiter) Look(ctx context.Context, in *app.Inbox, reopened bool) (app.St
 	case pending.Partial:
 		return app.Soon, w.skim(ctx, in)
 	case pending.Items > 0:
-		return w.wakeInTime(ctx, in, fmt.Sprintln(pending.Subscriber, pending.First))
+		return w.wakeInTime(ctx, in, mailKey(pending.Subscriber, pending.First))
 	}
 	if w.announced = ""; time.Since(w.skimmed) > skimTime {
 		err = w.skim(ctx, in)
@@ -173,11 +171,15 @@ func (w *Waiter) wakeInTime(ctx context.Context, in *app.Inbox, mail string) (ap
 
 // wake notifies a conversation, or prints the mail if there is none to notify.
 func (w *Waiter) wake(ctx context.Context, in *app.Inbox, conversation, mail string) (app.Step, error) {
-	release, ok := w.registry.claim(ctx, mail)
-	if !ok && !strings.HasSuffix(w.announced, mail) { // else the claim is its own, for another conversation
+	release, ok := w.registry.claim(ctx, w.session, mail)
+	if !ok {
 		return app.Rest, nil
 	}
 	if conversation != "" {
+		if now, err := w.mail.Look(ctx); err != nil || mailKey(now.Subscriber, now.First) != mail { // a hook was faster than the claim
+			release()
+			return app.Soon, err
+		}
 		err := w.Remember(w.hook.Now()) // a notice that fails counts too, so that it is not tried again at once
 		if w.notify(ctx, conversation) == nil {
 			w.announced = conversation + mail

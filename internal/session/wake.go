@@ -83,18 +83,3 @@ func (w *Waiter) notify(ctx context.Context, conversation string) error {
 	}
 	return w.hook.Host.Sessions.Notify(ctx, conversation, w.session.trace)
 }
-
-// claimTime is how long a session that was notified has to take its mail, before another is woken.
-const claimTime = 20 * time.Second
-
-// claim reports whether no other session is being woken for the same mail (SES-10).
-func (r *Registry) claim(ctx context.Context, mail string) (release func(), ok bool) {
-	path := r.path(claimsFolder, hash(mail))
-	err := r.change(ctx, func(context.Context) error {
-		for _, name := range r.older(claimsFolder, claimTime) {
-			_ = os.Remove(r.path(claimsFolder, name)) // or else next time
-		}
-		return os.Mkdir(path, 0o700)
-	})
-	return func() { _ = os.Remove(path) }, !os.IsExist(err) // better two wake-ups than none
-}
