@@ -59,7 +59,7 @@ linters:
 
   settings:
     depguard:
-      # The whole import law is a test, internal/archtest. This repeats the two
+      # The whole import law is a test, internal/test/archtest. This repeats the two
       # lines of it that an editor should show while one types.
       rules:
         domain:
@@ -168,7 +168,7 @@ linters:
       - path: ^adapters/sqlite_cgo/files_linux\.go$
         linters: [dupword]
       # Programs that tests start and kill.
-      - path: ^internal/interop/hooked/
+      - path: ^internal/test/interop/hooked/
         linters: [forbidigo]
       # A store is closed whether there is time left or not.
       - path: ^adapters/internal/sqlstore/(backup|restore|restore_damaged|vacuum|sqltest/erase)\.go$

@@ -181,7 +181,7 @@ check-macos:
 # in which goroutines of ours share memory, and not their long tests with one goroutine.
 # The driver without cgo runs the same tests as the one with it. SQLite in C is not checked
 # for races, and is compiled quickly there.
-RACE := /(adapters/(deliver_.*|internal/(httpsend|sqlstore)|jq|memory|postgres.*|sqlite_cgo)|app.*|internal/(cli|cli/outboxcmd|(lib/)?(loopback|stdio|watch)|mcpserver|service|session|web|webhooks))$$
+RACE := /(adapters/(deliver_.*|internal/(httpsend|sqlstore)|jq|memory|postgres.*|sqlite_cgo)|app.*|internal/(cli|cli/outboxcmd|lib/(loopback|stdio|watch)|mcpserver|service|session|web|webhooks))$$
 LONG := TestSTO4_STO5_Faults|TestPULL15_EveryEvaluationEnds|TestPULL15_HostileOutcomes
 
 # Tests keep their files in memory, if programs run there and 3 GB are free: a disk takes a
@@ -294,13 +294,13 @@ MONKEYTIME ?= 20m
 .PHONY: monkey
 monkey: ## use one database in every way at random, with kills and full disks, for MONKEYTIME (20m) on both builds
 	TUNDISH_MONKEY=$(MONKEYTIME) TUNDISH_MONKEY_SEED=$(SEED) TUNDISH_MONKEY_STEPS='$(STEPS)' \
-		$(TEST) -count=1 -timeout 24h -v -run 'TestMonkey$$/$(ONLY)' ./internal/interop
+		$(TEST) -count=1 -timeout 24h -v -run 'TestMonkey$$/$(ONLY)' ./internal/test/interop
 
 PEERS ?= $(CURDIR)/$(BIN)/peers
 
 .PHONY: peers
 peers: $(PEERS)/node_modules/opencode-ai ## deliver to a real opencode server, which npm installs into bin/peers
-	TUNDISH_PEERS=$(PEERS) $(TEST) -count=1 -timeout 20m -v ./internal/opencodetest
+	TUNDISH_PEERS=$(PEERS) $(TEST) -count=1 -timeout 20m -v ./internal/test/opencodetest
 
 $(PEERS)/node_modules/opencode-ai:
 	npm install --prefix $(PEERS) --no-fund --no-audit --ignore-scripts $(HOST_opencode) $(HOST_opencode-plugin)
@@ -331,7 +331,7 @@ HOST_gaff            := gaffr==0.1.4
 .PHONY: hosts
 hosts: build $(addprefix $(HOSTS)/,$(addsuffix /node_modules,claude-code codex gemini copilot opencode opencode-plugin) gaff/bin/gaff) ## run agents in real hosts, which npm and pip install into bin/hosts, and print where mail reached the model
 	TUNDISH_HOSTS=$(HOSTS) TUNDISH_HOSTS_RECORD=$(RECORD) TUNDISH_PROGRAM=$(CURDIR)/$(BIN)/tundish \
-		$(TEST) -count=1 -timeout 2h -parallel 4 -v -run '$(HOST_TESTS)' ./internal/hosttest
+		$(TEST) -count=1 -timeout 2h -parallel 4 -v -run '$(HOST_TESTS)' ./internal/test/hosttest
 
 $(HOSTS)/%/node_modules:
 	npm install --prefix $(HOSTS)/$* --no-fund --no-audit --ignore-scripts $(HOST_$*)

@@ -1,6 +1,6 @@
 // Package deliveropencode sends entries to the sessions of an opencode server, and
 // verifies whether they have arrived (OUT-15). The comments describe version 1.19.5,
-// and internal/opencodetest tests that version.
+// and internal/test/opencodetest tests that version.
 //
 // A send posts the text to /session/S/prompt_async. The server answers 204 before it
 // has stored anything, and forgets the prompt if it dies then. So the deliverer asks

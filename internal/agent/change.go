@@ -9,7 +9,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/agent/edit"
-	"github.com/tundish-go/tundish/internal/atomicfile"
+	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 )
 
 // Change is a planned change of one host's file. Apply makes it.

@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/address"
+	"github.com/tundish-go/tundish/internal/lib/address"
 )
 
 // split splits a command line into words. It knows quotation marks, but no variables.

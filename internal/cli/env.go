@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/internal/config"
-	"github.com/tundish-go/tundish/internal/stdio"
+	"github.com/tundish-go/tundish/internal/lib/stdio"
 )
 
 // Env is what a command works with: the program, the global flags, the output and the

@@ -5,8 +5,8 @@ import (
 	"path/filepath"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/address"
 	"github.com/tundish-go/tundish/internal/agent"
+	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/session"
 )

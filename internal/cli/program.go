@@ -18,9 +18,9 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/netprogram"
 	"github.com/tundish-go/tundish/internal/service"
-	"github.com/tundish-go/tundish/internal/stdio"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
 )

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/address"
-	"github.com/tundish-go/tundish/internal/stdio"
+	"github.com/tundish-go/tundish/internal/lib/address"
+	"github.com/tundish-go/tundish/internal/lib/stdio"
 )
 
 // errVersion says that --version was given, with any command.

@@ -16,8 +16,8 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/netprogram"
-	"github.com/tundish-go/tundish/internal/stdio"
 )
 
 // maxLine is the longest message of the host: the largest payload, and the JSON around

@@ -6,7 +6,7 @@ import (
 	"os"
 	"sync/atomic"
 
-	"github.com/tundish-go/tundish/internal/watch"
+	"github.com/tundish-go/tundish/internal/lib/watch"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
-	"github.com/tundish-go/tundish/internal/address"
+	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/ports/storage"
 )

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/loopback"
+	"github.com/tundish-go/tundish/internal/lib/loopback"
 	"github.com/tundish-go/tundish/internal/netprogram"
 )
 

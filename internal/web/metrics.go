@@ -11,7 +11,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/app/outbox"
-	"github.com/tundish-go/tundish/internal/loopback"
+	"github.com/tundish-go/tundish/internal/lib/loopback"
 	"github.com/tundish-go/tundish/internal/netprogram"
 )
 

@@ -16,7 +16,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
-	"github.com/tundish-go/tundish/internal/loopback"
+	"github.com/tundish-go/tundish/internal/lib/loopback"
 	"github.com/tundish-go/tundish/internal/netprogram"
 )
 

@@ -17,7 +17,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/loopback"
+	"github.com/tundish-go/tundish/internal/lib/loopback"
 	"github.com/tundish-go/tundish/internal/netprogram"
 	"github.com/tundish-go/tundish/internal/service"
 )

@@ -18,7 +18,7 @@ __attribute__((constructor)) static void tundish_look_at_stdout(void) {
 */
 import "C"
 
-import "github.com/tundish-go/tundish/internal/stdio"
+import "github.com/tundish-go/tundish/internal/lib/stdio"
 
 // outputState reports whether the process began with a standard output (PULL-12).
 func outputState() stdio.State {

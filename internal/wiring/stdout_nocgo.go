@@ -7,7 +7,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
-	"github.com/tundish-go/tundish/internal/stdio"
+	"github.com/tundish-go/tundish/internal/lib/stdio"
 )
 
 // outputState reports whether the process may have begun without a standard

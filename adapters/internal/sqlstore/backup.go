@@ -11,7 +11,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/platform"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/atomicfile"
+	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 

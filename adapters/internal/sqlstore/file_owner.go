@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/platform"
-	"github.com/tundish-go/tundish/internal/atomicfile"
+	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 )
 
 // MakeBeside creates the missing files that SQLite will use next to a database, such as

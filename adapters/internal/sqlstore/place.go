@@ -9,7 +9,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/platform"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/atomicfile"
+	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 )
 
 // The modes of new files and folders. Payloads are private (STO-2).

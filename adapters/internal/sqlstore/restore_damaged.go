@@ -13,7 +13,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/domain/outbox"
-	"github.com/tundish-go/tundish/internal/atomicfile"
+	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 

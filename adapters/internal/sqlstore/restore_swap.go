@@ -13,7 +13,7 @@ import (
 
 	outboxtables "github.com/tundish-go/tundish/adapters/internal/sqlstore/outbox"
 	"github.com/tundish-go/tundish/domain/outbox"
-	"github.com/tundish-go/tundish/internal/atomicfile"
+	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 

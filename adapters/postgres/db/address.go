@@ -15,7 +15,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/address"
+	"github.com/tundish-go/tundish/internal/lib/address"
 )
 
 // maxSchema is the longest name in bytes. PostgreSQL cuts longer ones, so that two

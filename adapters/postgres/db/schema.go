@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/address"
+	"github.com/tundish-go/tundish/internal/lib/address"
 )
 
 // migrationTime is how long a migration may take.

@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/atomicfile"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 )
 
 // writeFile creates a file that only its owner can read, and calls write to fill it. The

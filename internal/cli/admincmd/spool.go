@@ -8,8 +8,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/tundish-go/tundish/internal/atomicfile"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 )
 
 // spooled calls write with a temporary file, and then copies the file to out. So a slow

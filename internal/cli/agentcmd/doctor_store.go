@@ -13,11 +13,11 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/address"
 	"github.com/tundish-go/tundish/internal/agent"
-	"github.com/tundish-go/tundish/internal/atomicfile"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/cli/admincmd"
+	"github.com/tundish-go/tundish/internal/lib/address"
+	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 

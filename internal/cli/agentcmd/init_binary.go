@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/address"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/lib/address"
 )
 
 // binary returns the path of the program that the hook runs. If the PATH has this

@@ -8,9 +8,9 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/tundish-go/tundish/internal/address"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/session"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/tundish-go/tundish/internal/address"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/lib/address"
 )
 
 // initHost installs the hook (SETUP-1). It finds all errors that it can before it changes

@@ -12,10 +12,10 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/netprogram"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
-	"github.com/tundish-go/tundish/internal/stdio"
 )
 
 // mcpMaxBytes is the default limit of a pull. Hosts do not cut a text of this size.

@@ -6,7 +6,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/tundish-go/tundish/internal/stdio"
+	"github.com/tundish-go/tundish/internal/lib/stdio"
 )
 
 // slowOutput is standard output for follow, whose reader may be slow. A pull holds the

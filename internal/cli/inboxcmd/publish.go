@@ -18,8 +18,8 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/service"
-	"github.com/tundish-go/tundish/internal/stdio"
 )
 
 type publishFlags struct {

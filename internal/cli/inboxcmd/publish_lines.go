@@ -14,8 +14,8 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/service"
-	"github.com/tundish-go/tundish/internal/stdio"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
 )

@@ -11,8 +11,8 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/session"
-	"github.com/tundish-go/tundish/internal/stdio"
 )
 
 type pullFlags struct {

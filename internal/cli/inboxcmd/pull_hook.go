@@ -16,9 +16,9 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/session"
-	"github.com/tundish-go/tundish/internal/stdio"
 )
 
 // Bounds of a pull in a hook (HOOK-1).

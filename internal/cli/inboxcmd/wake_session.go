@@ -8,9 +8,9 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
-	"github.com/tundish-go/tundish/internal/stdio"
 )
 
 // wakeSession waits for mail, and wakes the session with it. It returns at once where

@@ -33,7 +33,7 @@ type hostile struct {
 // hostiles reads the list, or a part of it.
 func hostiles(t *testing.T) []hostile {
 	t.Helper()
-	data, err := os.ReadFile("../../adapters/jq/testdata/hostile.txt")
+	data, err := os.ReadFile("../../../adapters/jq/testdata/hostile.txt")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,8 +9,8 @@ import (
 	"os"
 
 	"github.com/tundish-go/tundish/adapters/postgres"
-	"github.com/tundish-go/tundish/internal/address"
-	"github.com/tundish-go/tundish/internal/metamorphic"
+	"github.com/tundish-go/tundish/internal/lib/address"
+	"github.com/tundish-go/tundish/internal/test/metamorphic"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 

@@ -35,7 +35,7 @@ func agents() []agent {
 }
 
 // marketplace is the root of the repository.
-const marketplace = "../.."
+const marketplace = "../../.."
 
 // A market is a host that installs plugins.
 type market interface {

@@ -38,7 +38,7 @@ func buildAndRun(m *testing.M) (int, error) {
 		return 0, err
 	}
 	patched := filepath.Join(dir, "patched")
-	if out, err := exec.Command("go", "run", "-trimpath", "../../patches", patched).CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "run", "-trimpath", "../../../patches", patched).CombinedOutput(); err != nil {
 		return 0, fmt.Errorf("patches: %w\n%s", err, out)
 	}
 	modfile := "-modfile=" + filepath.Join(patched, "go.mod")
@@ -58,7 +58,7 @@ func buildAndRun(m *testing.M) (int, error) {
 func build(dir, name, env string, flags ...string) error {
 	path := filepath.Join(dir, "tundish-"+name)
 	for _, p := range []struct{ path, source string }{
-		{path, "../../cmd/tundish"}, {path + "-net", "../../cmd/tundish-net"},
+		{path, "../../../cmd/tundish"}, {path + "-net", "../../../cmd/tundish-net"},
 		{filepath.Join(dir, "hooked-"+name), "./hooked"}, {filepath.Join(dir, "receiver"), "./receiver"},
 	} {
 		args := append([]string{"build", "-trimpath", "-buildvcs=false", "-o", p.path}, flags...)

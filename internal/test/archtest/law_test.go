@@ -94,21 +94,6 @@ func scaffolding() []string {
 	}
 }
 
-// placed gives a folder that is not in its layer's tree yet the path that it will have there.
-func placed(path string) string {
-	for tree, folders := range map[string][]string{
-		"internal/lib/":     {"address", "atomicfile", "home", "humanize", "loopback", "stdio", "watch"},
-		"internal/test/":    {"archtest", "hosttest", "interop", "metamorphic", "opencodetest"},
-		"internal/service/": {"glance", "notes"},
-		"internal/session/": {"wake"},
-	} {
-		if rest, ok := strings.CutPrefix(path, "internal/"); ok && below(rest, folders) {
-			return tree + rest
-		}
-	}
-	return path
-}
-
 // pkg is what the laws ask of a package in one configuration of the build.
 type pkg struct {
 	path    string // in this module; "" is its root
@@ -119,7 +104,6 @@ type pkg struct {
 func breaches(packages []pkg) []string {
 	var found []string
 	for _, p := range packages {
-		p.path = placed(p.path)
 		if below(p.path, scaffolding()) {
 			continue
 		}
@@ -166,7 +150,6 @@ func (l layer) allows(from, path string) bool {
 	if !ours {
 		return below(path, l.may)
 	}
-	inner = placed(inner)
 	return !below(inner, scaffolding()) && slices.ContainsFunc(l.may, func(entry string) bool {
 		tree, whole := strings.CutSuffix(entry, "/...")
 		if entry == own {
