@@ -157,9 +157,6 @@ linters:
       # A send ends before the renewals of its lease and the storing of its result do.
       - path: ^app/outbox/(take|job|hook)\.go$
         linters: [containedctx, contextcheck]
-      # A process that waits for a session's mail outlives the hook that starts it.
-      - path: ^internal/cli/inboxcmd/wake_session\.go$
-        linters: [contextcheck]
       # An example that cannot go on ends, whatever is left to clean up.
       - path: example.*_test\.go$
         linters: [gocritic]

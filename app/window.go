@@ -51,7 +51,7 @@ func (w *windowBuilder) build() (inbox.Window, error) {
 
 // retries adds items with ended leases, and counts those to be parked (PULL-1, PULL-6).
 func (w *windowBuilder) retries() error {
-	if w.rules().Share != inbox.One {
+	if w.rules().Share != inbox.One || w.window.Bound.Subscription.IsRoute() { // a route grants no leases
 		return nil
 	}
 	expiry := inbox.LeaseExpiryAt(w.evaluator.now)

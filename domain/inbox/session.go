@@ -66,13 +66,13 @@ func (s Subscription) Reserves() string {
 // rules select that news (SES-9).
 func Route(user, recipe, repository, branch string, rules Rules) Subscription {
 	suffix := ":" + digest(user, recipe, strings.ToLower(repository), branch)
-	rules.Share = One
+	rules.Share, rules.Consume = One, OnRead
 	return Subscription{Name: FitName(routePrefix+recipe+":"+FitName(branch, MaxNameBytes), MaxNameBytes-len(suffix)) + suffix, Rules: rules}
 }
 
 // IsRoute reports whether Route made s.
 func (s Subscription) IsRoute() bool {
-	if s.Rules.Share != One || !strings.HasPrefix(s.Name, routePrefix) {
+	if s.Rules.Share != One || s.Rules.Consume != OnRead || !strings.HasPrefix(s.Name, routePrefix) {
 		return false
 	}
 	sum, err := hex.DecodeString(s.Name[strings.LastIndexByte(s.Name, ':')+1:])

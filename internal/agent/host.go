@@ -72,16 +72,41 @@ type Host struct {
 // adds.
 const Budget = 9000
 
-// hosts lists all hosts in the order of the help.
-func hosts() []Host {
-	return []Host{
-		claudeCode(), codex(), gemini(), opencode(), gaff(), cursor(), copilot(),
-		{Name: "text", Proven: true}, // any program that puts plain text before a model
+// knownHost builds a host when it is needed. A hook needs one, and has no time for the others.
+type knownHost struct {
+	name   string
+	marker string // a variable that is set in its agent's shell; empty if there is none
+	build  func() Host
+}
+
+// knownHosts lists all hosts in the order of the help.
+func knownHosts() []knownHost {
+	return []knownHost{
+		{"claude-code", "CLAUDE_CODE_SESSION_ID", claudeCode},
+		{"codex", "CODEX_THREAD_ID", codex},
+		{"gemini", "GEMINI_CLI", gemini},
+		{"opencode", "OPENCODE_PID", opencode},
+		{"gaff", "", gaff},
+		{"cursor", "", cursor},
+		{"copilot", "COPILOT_AGENT_SESSION_ID", copilot},
+		{"text", "", func() Host { return Host{Name: "text", Proven: true} }}, // any program that puts plain text before a model
 	}
 }
 
+func hosts() (all []Host) {
+	for _, e := range knownHosts() {
+		all = append(all, e.build())
+	}
+	return all
+}
+
 // Names returns the hosts that pull --hook knows.
-func Names() []string { return names(hosts()) }
+func Names() (all []string) {
+	for _, e := range knownHosts() {
+		all = append(all, e.name)
+	}
+	return all
+}
 
 // Configurable returns the hosts that init can configure.
 func Configurable() []string {
@@ -98,9 +123,10 @@ func names(hosts []Host) []string {
 
 // Find finds a host by its name.
 func Find(name string) (h Host, ok bool) {
-	all := hosts()
-	if i := slices.IndexFunc(all, func(h Host) bool { return h.Name == name }); i >= 0 {
-		return all[i], true
+	for _, e := range knownHosts() {
+		if e.name == name {
+			return e.build(), true
+		}
 	}
 	return Host{}, false
 }

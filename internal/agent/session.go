@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -16,7 +15,6 @@ type Sessions struct {
 	Short string // ends the names of its sessions, as in app.claude
 
 	// Variables of the environment.
-	Marker  string // is set in the agent's shell
 	ID      string // has the id of the conversation
 	Process string // has the id of the host's process
 	Folder  string // has the folder in which the session began
@@ -67,13 +65,23 @@ func (h Host) ModeOf(getenv func(string) string) Mode {
 
 // Enclosing returns the hosts in whose shell a command runs. There are several if one
 // agent has started another.
-func Enclosing(getenv func(string) string) []Host {
-	return slices.DeleteFunc(hosts(), func(h Host) bool { return h.Sessions.Marker == "" || getenv(h.Sessions.Marker) == "" })
+func Enclosing(getenv func(string) string) (found []Host) {
+	for _, known := range knownHosts() {
+		if known.marker != "" && getenv(known.marker) != "" {
+			found = append(found, known.build())
+		}
+	}
+	return found
+}
+
+// InHook reports whether a process has a variable that the host sets only for its hooks.
+func (h Host) InHook(getenv func(string) string) bool {
+	return h.project != "" && getenv(h.project) != ""
 }
 
 func claudeSessions() Sessions {
 	return Sessions{
-		Short: "claude", Marker: "CLAUDE_CODE_SESSION_ID", ID: "CLAUDE_CODE_SESSION_ID", Process: "CLAUDE_PID", Folder: "CLAUDE_PROJECT_DIR",
+		Short: "claude", ID: "CLAUDE_CODE_SESSION_ID", Process: "CLAUDE_PID", Folder: "CLAUDE_PROJECT_DIR",
 		Start: "SessionStart", Mode: claudeMode, Activity: claudeActivity, Stderr: true, HereDocuments: true,
 		Trace: func(p Place, process int, _ Input) string {
 			return filepath.Join(p.folder("CLAUDE_CONFIG_DIR", ".claude"), "sessions", strconv.Itoa(process)+".json")
@@ -105,16 +113,16 @@ func claudeActivity(trace string, _ time.Time) (busy bool, dialog string) {
 }
 
 func geminiSessions() Sessions {
-	return Sessions{Short: "gemini", Marker: "GEMINI_CLI", Folder: "GEMINI_PROJECT_DIR", Batch: []string{"-p", "--prompt"}, Start: "SessionStart"}
+	return Sessions{Short: "gemini", Folder: "GEMINI_PROJECT_DIR", Batch: []string{"-p", "--prompt"}, Start: "SessionStart"}
 }
 
 func opencodeSessions() Sessions {
-	return Sessions{Short: "opencode", Marker: "OPENCODE_PID", Process: "OPENCODE_PID", Batch: []string{"run"}, Server: []string{"serve", "web", "acp"}}
+	return Sessions{Short: "opencode", Process: "OPENCODE_PID", Batch: []string{"run"}, Server: []string{"serve", "web", "acp"}}
 }
 
 func copilotSessions() Sessions {
 	return Sessions{
-		Short: "copilot", Marker: "COPILOT_AGENT_SESSION_ID", ID: "COPILOT_AGENT_SESSION_ID", Folder: "COPILOT_PROJECT_DIR",
+		Short: "copilot", ID: "COPILOT_AGENT_SESSION_ID", Folder: "COPILOT_PROJECT_DIR",
 		Batch: []string{"-p", "--prompt"}, Server: []string{"--acp"}, Start: "sessionStart",
 	}
 }

@@ -17,7 +17,7 @@ const WakeNotice = "There is new mail in your tundish inbox. A hook adds it to t
 
 func codexSessions() Sessions {
 	return Sessions{
-		Short: "codex", Marker: "CODEX_THREAD_ID", ID: "CODEX_THREAD_ID", Start: "SessionStart",
+		Short: "codex", ID: "CODEX_THREAD_ID", Start: "SessionStart",
 		Batch:    []string{"exec", "e", "review", "mcp-server", "mcp", "queue", "sandbox", "cloud", "login", "debug"},
 		Server:   []string{"app-server"},
 		Trace:    func(_ Place, _ int, in Input) string { return in.Transcript },

@@ -23,6 +23,11 @@ func (env *Env) confine(cmd *cobra.Command) error {
 	if env.global.database+env.global.config == "" || cmd.Parent() != cmd.Root() || !slices.Contains(agent.Verbs(), cmd.Name()) {
 		return nil
 	}
+	if hook := cmd.Flags().Lookup("hook"); hook != nil {
+		if host, _ := agent.Find(hook.Value.String()); host.InHook(env.Getenv) {
+			return nil
+		}
+	}
 	var before []string
 	for _, word := range env.Args[:max(0, commandIndex(env.Args, cmd.Root()))] {
 		if name, value, ok := strings.Cut(word, "="); ok && strings.HasPrefix(name, "--") {

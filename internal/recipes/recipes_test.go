@@ -66,7 +66,7 @@ type webhook struct {
 
 func recorded(t *testing.T) (list []webhook) {
 	t.Helper()
-	file, err := os.Open("../interop/testdata/github-webhooks.ndjson")
+	file, err := os.Open("../test/interop/testdata/github-webhooks.ndjson")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -85,7 +85,7 @@ func (s *site) items(queue string) (all []app.ItemView) {
 // Each real event of GitHub becomes one item, however often it is sent.
 // Rules: HOOK-IN-1.1, HOOK-IN-2.3, HOOK-IN-4.1
 func TestHOOKIN4_RealWebhooks(t *testing.T) {
-	file, err := os.Open("../interop/testdata/github-webhooks.ndjson")
+	file, err := os.Open("../test/interop/testdata/github-webhooks.ndjson")
 	if err != nil {
 		t.Fatal(err)
 	}

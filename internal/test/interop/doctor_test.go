@@ -69,7 +69,8 @@ func clinic(t *testing.T, b binary) *site {
 	if err := os.Link(b.path, self); err != nil {
 		t.Fatal(err)
 	}
-	s.ok(binary{b.name, self}, "init", "claude-code", "--as", "w", "--queue", "q", "--yes")
+	s.env = append(s.env, "PATH="+s.dir+":"+os.Getenv("PATH")) // where an agent finds it
+	s.ok(binary{b.name, self}, "init", "claude-code", "--as", "w", "--queue", "q", "--allow", "--yes")
 	s.ok(b, "publish", "q", "1")
 	s.ok(b, "pull", "q", "--as", "w")
 	for _, queue := range []string{"p", "junk"} { // of the tests
