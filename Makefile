@@ -248,10 +248,13 @@ check-tools: $(GOLANGCI) $(APIDIFF) $(VENV)/installed
 .PHONY: lint
 lint: lint-go lint-python lint-api ## golangci-lint, ruff, mypy and apidiff, which it installs into bin
 
+# The second run is for the packages that have other files without cgo.
+LIST_FILES = $(GO) list -e -f '{{.ImportPath}} {{.GoFiles}} {{.CgoFiles}} {{.TestGoFiles}} {{.XTestGoFiles}}' ./...
+
 .PHONY: lint-go
 lint-go: $(GOLANGCI)
 	$(GOLANGCI) run ./...
-	CGO_ENABLED=0 $(GOLANGCI) run ./...
+	CGO_ENABLED=0 $(GOLANGCI) run $$(CGO_ENABLED=0 $(LIST_FILES) | grep -vxF "$$(CGO_ENABLED=1 $(LIST_FILES))" | sed "s| .*||; s|^$$($(GO) list -m)|.|")
 
 .PHONY: lint-python
 lint-python: $(VENV)/installed
