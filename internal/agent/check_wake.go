@@ -34,7 +34,7 @@ func (r *Report) waking(h Host, p Place, found []hook, again string) {
 		}
 	}
 	r.Wakes = true
-	r.Add(good("hooks at " + strings.Join(there, ", ") + ", to wake idle sessions")) // the host may not run them
+	r.Add(good("hooks at " + strings.Join(there, ", ") + ", to wake idle sessions" + h.WakesFrom())) // the host may not run them
 	if len(missing) > 0 {
 		r.Add(Finding{Note, "mail may not wake a session after an error or Esc: no hook waits at " + strings.Join(missing, " and "), again})
 	}

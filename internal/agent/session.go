@@ -74,6 +74,14 @@ func Enclosing(getenv func(string) string) (found []Host) {
 	return found
 }
 
+// WakesFrom ends a sentence about waking sessions, if the host runs no hook before a prompt.
+func (h Host) WakesFrom() string {
+	if h.Sessions.Notify == nil {
+		return ""
+	}
+	return " once they have had a first prompt"
+}
+
 // InHook reports whether a process has a variable that the host sets only for its hooks.
 func (h Host) InHook(getenv func(string) string) bool {
 	return h.project != "" && getenv(h.project) != ""

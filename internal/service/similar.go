@@ -3,6 +3,7 @@ package service
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
@@ -22,7 +23,11 @@ func unknownNote(sent app.Sent, agents []app.Agent) []string {
 		}
 	}
 	line := fmt.Sprintf("nobody has read mail as %s yet; the message waits", sent.To)
-	if name := domain.Similar(sent.To, known); name != "" {
+	name := domain.Similar(sent.To, known)
+	if i := slices.IndexFunc(known, func(n string) bool { return slices.Contains(strings.Split(n, "."), sent.To) }); i >= 0 {
+		name = known[i] // only the folder or the host of a session was given
+	}
+	if name != "" {
 		line += ". Did you mean " + name + "?"
 	}
 	return []string{line}

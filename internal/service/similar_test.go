@@ -17,6 +17,7 @@ func TestMSG6_unknownNote(t *testing.T) {
 	}{
 		{app.Sent{To: "reviewer"}, agents, nil},
 		{app.Sent{To: "reviwer", Unknown: true}, agents, []string{"nobody has read mail as reviwer yet; the message waits. Did you mean reviewer?"}},
+		{app.Sent{To: "claude", Unknown: true}, []app.Agent{{Name: "app.claude"}}, []string{"nobody has read mail as claude yet; the message waits. Did you mean app.claude?"}},
 		{app.Sent{To: "nobody-like-this", Unknown: true}, agents, []string{"nobody has read mail as nobody-like-this yet; the message waits"}},
 		{app.Sent{To: "reviwer", Unknown: true}, agents[2:], []string{"nobody has read mail as reviwer yet; the message waits"}},
 	} {

@@ -26,6 +26,9 @@ func (d *diagnosis) mail(ctx context.Context, in *app.Inbox, limits func(queue s
 	}
 	var deserted []string // such as those of branches that were merged
 	for _, sub := range all.Subscriptions {
+		if (inbox.Subscription{Name: sub.Subscription, Rules: sub.Rules}).IsRoute() { // sessions look after it
+			continue
+		}
 		if len(sub.Subscribers) == 0 {
 			deserted = append(deserted, sub.Subscription)
 		}
@@ -80,6 +83,7 @@ func (d *diagnosis) reader(sub app.SubscriptionStatus, lag app.Lag, most int64) 
 		remedy = "let it pull; to look at them, run " + d.env.CommandLine("pull", sub.Subscription, "--as", lag.Subscriber, "--peek")
 	}
 	switch {
+	case lag.NextAt == inbox.Suspended:
 	case service.Late(lag):
 		d.bad("subscribers", fmt.Sprintf("%s has left %s of %s unread, the oldest for %s",
 			lag.Subscriber, humanize.Count(lag.Unread, "item"), sub.Subscription, humanize.Span(lag.Age)), remedy)

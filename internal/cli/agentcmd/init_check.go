@@ -218,15 +218,15 @@ func adviseInit(ctx context.Context, env *cli.Env, host agent.Host, place agent.
 
 func initLine(ctx context.Context, env *cli.Env, host agent.Host, place agent.Place, who string) string {
 	flags := env.GlobalFlags()
-	m, _ := openMailbox(ctx, env, flags) // init will say what is wrong with it
-	if who == "" && len(m.bindings) > 0 {
-		who = m.bindings[0].Subscriber
+	m, _ := openMailbox(ctx, env, flags)                                  // init will say what is wrong with it
+	role := slices.IndexFunc(m.bindings, func(b app.BindingStatus) bool { // the names of sessions have a dot
+		return inbox.MailboxOwner(b.Queue) == "" && !strings.Contains(b.Subscriber, ".") && !slices.Contains(agent.Names(), b.Subscriber)
+	})
+	if who == "" && role >= 0 {
+		who = m.bindings[role].Subscriber
 	}
 	var more []string
-	if who == "" {
-		who = "agent"
-	}
-	if !slices.ContainsFunc(m.bindings, func(b app.BindingStatus) bool { return b.Subscriber == who }) {
+	if who != "" && !slices.ContainsFunc(m.bindings, func(b app.BindingStatus) bool { return b.Subscriber == who }) {
 		more = []string{"--queue", m.queue}
 	}
 	return host.Init(place, who, flags, more...)

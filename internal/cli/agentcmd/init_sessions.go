@@ -131,7 +131,7 @@ func (p *hostPlan) install(ctx context.Context, env *cli.Env, place agent.Place,
 func (p *hostPlan) review(place agent.Place) {
 	report := agent.Check(p.host, place, "")
 	if report.Wakes {
-		p.notes = slices.Insert(p.notes, 0, "mail wakes idle sessions; "+wakeCost)
+		p.notes = slices.Insert(p.notes, 0, "mail wakes idle sessions"+p.host.WakesFrom()+"; "+wakeCost)
 	} else if p.host.CanWakeAt(place) {
 		p.notes = slices.Insert(p.notes, 0, "mail comes with the next prompt; to let it wake idle sessions, add --wake")
 	}
