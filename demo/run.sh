@@ -13,6 +13,7 @@ played=
 trap 'kill $played 2>/dev/null || true; rm -rf "$folder"' EXIT
 trap 'exit 1' HUP INT TERM
 cd "$folder"
+export HOME="$folder" # sessions are recorded there
 unset TUNDISH_AS CLAUDE_PID CLAUDE_CODE_SESSION_ID
 export CLAUDE_CODE_ENTRYPOINT=cli # as in an interactive session
 bold='' plain=''

@@ -67,8 +67,8 @@ type ServerDeps struct {
 	// A call that names nobody is for Subscriber, or else for its Caller. With Subscriber or
 	// Host, a call of a tool cannot name anybody else (MCP-2, SES-5).
 	Subscriber, Host string
-	Role             string // stands in if the session cannot be told; may be empty
-	Person           string // stands in if no agent is behind the call; may be empty
+	Role             string // the name to use if the calling session is unknown; may be empty
+	Person           string // the name to use if the caller is not an agent; may be empty
 	// Caller finds the session behind a call. id is the host's, if the call has one.
 	Caller   func(id string) session.Caller
 	MaxBytes int // budget of a pull that names none

@@ -46,7 +46,7 @@ func join(subscribers []app.Agent, present map[string]session.Agent) (agents []A
 	return slices.DeleteFunc(agents, func(a Agent) bool { return a.Wake.Gone && a.Unread == 0 })
 }
 
-// Binding is where a subscriber stands in a subscription, with its sessions.
+// Binding is a subscriber's status in one subscription, with its sessions.
 type Binding struct {
 	app.BindingStatus
 	Presence

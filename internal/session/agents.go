@@ -93,7 +93,7 @@ func (r *Registry) sessions(now time.Time, closed []*Record) map[string]Agent {
 		if r.alive(s) {
 			agents[s.Name] = Agent{Sessions: append(agents[s.Name].Sessions, r.show(s))}
 		} else if info, err := os.Stat(r.path(openFolder, s.key)); err == nil && !s.headless {
-			s.worked, s.branch = info.ModTime().UnixMilli(), checkedOut(s.folder)
+			s.worked, s.branch = info.ModTime().UnixMicro(), checkedOut(s.folder)
 			ended = append(ended, s)
 		}
 	}
@@ -101,7 +101,7 @@ func (r *Registry) sessions(now time.Time, closed []*Record) map[string]Agent {
 		if _, known := agents[s.Name]; !known {
 			agents[s.Name] = Agent{
 				Sessions: []Session{{Host: s.host, Folder: s.folder, Branch: s.branch, State: Closed}},
-				Gone:     s.named() && now.Sub(time.UnixMilli(s.worked)) > week,
+				Gone:     s.named() && now.Sub(time.UnixMicro(s.worked)) > week,
 			}
 		}
 	}

@@ -57,7 +57,7 @@ func (r *Registry) close(ctx context.Context, in *app.Inbox, s *Record) error {
 	if s.headless {
 		_ = os.Remove(r.idPath(s.host, s.conversation))
 	} else {
-		s.worked, s.working, s.branch = time.Now().UnixMilli(), false, checkedOut(s.folder)
+		s.worked, s.working, s.branch = time.Now().UnixMicro(), false, checkedOut(s.folder)
 		if err := replace(r.path(closedFolder, hash(s.Name)), s.text()); err != nil {
 			return r.failed(err)
 		}

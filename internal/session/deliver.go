@@ -38,7 +38,7 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 	pulled, err = r.print(ctx, in, d, s, greeting)
 	s.greeted = s.greeted || greeting != "" && err == nil
 	if !d.starts() {
-		s.worked, s.working = time.Now().UnixMilli(), goesOn || pulled.Delivered > 0
+		s.worked, s.working = time.Now().UnixMicro(), goesOn || pulled.Delivered > 0
 	}
 	if d.Input.Typed {
 		s.shown = s.worked

@@ -124,7 +124,6 @@ func (w *window) kill() {
 // fire runs the hook of an event and returns its output.
 func (w *window) fire(event string) string {
 	w.Helper()
-	time.Sleep(2 * time.Millisecond) // records have times in milliseconds
 	var out bytes.Buffer
 	d := Delivery{Hook: w.hook, Pull: app.Pull{Due: true, MaxBytes: agent.Budget, Program: "tundish"}, Out: &out, Note: w.Logf}
 	d.Event, _ = d.Host.Event(event)

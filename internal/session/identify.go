@@ -15,7 +15,7 @@ import (
 	"github.com/tundish-go/tundish/internal/agent"
 )
 
-// Hook is a run of a hook, or of a plugin that stands for one.
+// Hook is one call of tundish by a host's hook or plugin.
 type Hook struct {
 	Host    agent.Host
 	Input   agent.Input
@@ -175,7 +175,7 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, s *Record)
 	} else if err := r.open(ctx, in, h, s, known); err != nil {
 		return err
 	}
-	s.shown = time.Now().UnixMilli()
+	s.shown = time.Now().UnixMicro()
 	r.link(s)
 	return r.save(s)
 }

@@ -68,7 +68,7 @@ func processOf(id int) (p process, ok bool) {
 	return p, true
 }
 
-// birth returns a text that tells a process from others that had its id, or "" if it is unknown.
+// birth returns the start time of a process, or "" if it is unknown. It detects a reused id.
 func birth(id int) string {
 	if fields := stat(id); fields != nil {
 		return fields[statStart]

@@ -26,7 +26,7 @@ type Record struct {
 	headless bool
 
 	process int
-	birth   string // tells the process from a later one with its id
+	birth   string // its start time, to detect a reused id
 	space   string // the namespace in which the id of the process is valid
 
 	conversation string
@@ -41,8 +41,8 @@ type Record struct {
 	retry   int      // Unix second at which to ask git again, after it has failed; else 0
 	routes  []string // the names of its routes
 
-	worked  int64 // Unix milliseconds of its last hook in a turn; 0 for none
-	shown   int64 // Unix milliseconds at which its conversation was last known to be on the screen
+	worked  int64 // Unix microseconds of its last hook in a turn; 0 for none
+	shown   int64 // Unix microseconds at which its conversation was last known to be on the screen
 	working bool  // its last hook did not end the turn
 }
 
@@ -65,7 +65,7 @@ func (s *Record) fields() map[string]any {
 
 // head returns the first line of the file. Its length is fixed, so that a hook can overwrite it.
 func (s *Record) head() []byte {
-	return fmt.Appendf(nil, "%015d %5t %015d %5t\n", s.worked, s.working, s.shown, s.greeted)
+	return fmt.Appendf(nil, "%017d %5t %017d %5t\n", s.worked, s.working, s.shown, s.greeted)
 }
 
 func (s *Record) text() []byte {

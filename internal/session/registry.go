@@ -16,7 +16,7 @@ import (
 // no state in memory, and is safe for concurrent use.
 type Registry struct {
 	home   string
-	local  string // the path of the database, or what stands for a server
+	local  string // the path of the database, or a local path named after its server
 	server bool   // other machines use the database too
 	folder string
 }
@@ -96,7 +96,7 @@ func (r *Registry) failed(err error) error {
 	return &domain.Error{Code: domain.IO, Text: "the session cannot be recorded", Err: err, Remedy: "make " + filepath.Dir(r.folder) + " writable"}
 }
 
-// user returns a random text that stands for this user on this machine. Login names repeat
+// user returns a random id for this user on this machine. Login names repeat
 // from machine to machine, and the name of a laptop changes with its network.
 func (r *Registry) user() (string, error) {
 	path := filepath.Join(filepath.Dir(r.folder), "user")

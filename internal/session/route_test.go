@@ -142,3 +142,15 @@ func TestSES9_GitFailsOnce(t *testing.T) {
 	d.must(d.save(s))
 	d.has(w.woken(), "failed on main")
 }
+
+// Rules: SES-9.1
+func TestSES9_OtherBranchesDoNotStayUnread(t *testing.T) {
+	d := newDesk(t)
+	w := d.claude(d.clone("app", "me/app", "main"), "app.claude ")
+	d.fail("other")
+	d.has(w.woken(), "")
+	agents, err := d.inbox.Agents(t.Context())
+	if d.must(err); agents[0].Name != "app.claude" || agents[0].Unread != 0 {
+		t.Errorf("the idle session is %+v", agents[0])
+	}
+}

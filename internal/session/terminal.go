@@ -128,7 +128,7 @@ func (c screen) of(s *Record, loaded bool) string {
 	for _, id := range slices.Backward(ids) {
 		opened := c.fresh[id]
 		own := func(t terminal) bool { return t.id == s.process && t.mayOpen(opened) }
-		stayed := opened.UnixMilli() < s.shown || loaded && c.now.Sub(opened) > unloadTime
+		stayed := opened.UnixMicro() < s.shown || loaded && c.now.Sub(opened) > unloadTime
 		if stayed || !slices.ContainsFunc(c.terminals, own) {
 			continue
 		}

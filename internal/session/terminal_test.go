@@ -68,7 +68,7 @@ func TestSES7_WhatIsOnTheScreen(t *testing.T) {
 		"its own has been unloaded": {all: []terminal{typed, twin}, now: 115, unloaded: true, want: "new"},
 	} {
 		all := screen{c.all, map[string]time.Time{"new": second(50)}, func(string) string { return "/p" }, second(max(c.now, 55))}
-		if got := all.of(&Record{process: 1, conversation: "old", shown: second(c.shown).UnixMilli()}, !c.unloaded); got != c.want {
+		if got := all.of(&Record{process: 1, conversation: "old", shown: second(c.shown).UnixMicro()}, !c.unloaded); got != c.want {
 			t.Errorf("%s: it shows %q, want %q", name, got, c.want)
 		}
 	}
