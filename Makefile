@@ -271,7 +271,7 @@ lint-api: $(APIDIFF)
 .PHONY: api
 api: lint-api ## for a release: make today's Go API the one that must not break
 	CGO_ENABLED=1 $(APIDIFF) -m -w api/go.zip $$($(GO) list -m)
-	zip -qd api/go.zip '*/internal/*' '*/cmd/*' '*/bench*' '*/demo*' '*/patches*'
+	zip -qd api/go.zip '*/internal/*' '*/cmd/*' '*/bench*' '*/demo*' '*/docs/*' '*/patches*'
 
 .PHONY: fmt
 fmt: ## format all Go files

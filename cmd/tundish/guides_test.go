@@ -22,7 +22,7 @@ import (
 // not count. Programs in Python and Go have to run too. What needs a host or a
 // server, and pieces of programs, are in blocks of other kinds.
 func TestGuides(t *testing.T) {
-	pages, err := filepath.Glob("../../internal/cli/admincmd/docs/*.md")
+	pages, err := filepath.Glob("../../docs/guides/*.md")
 	if err != nil || len(pages) < 5 {
 		t.Fatalf("%d guides (%v)", len(pages), err)
 	}

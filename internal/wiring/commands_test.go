@@ -29,7 +29,7 @@ func each(cmd *cobra.Command, do func(*cobra.Command)) {
 // guide reads a page that tundish docs prints.
 func guide(t *testing.T, topic string) string {
 	t.Helper()
-	page, err := os.ReadFile("../cli/admincmd/docs/" + topic + ".md")
+	page, err := os.ReadFile("../../docs/guides/" + topic + ".md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -137,10 +137,6 @@ func TestDocs_Outbox(t *testing.T) {
 			}
 		})
 	})
-	file, err := os.ReadFile("../../docs/outbox.md")
-	if err != nil || string(file) != page {
-		t.Errorf("docs/outbox.md is not what is bundled (%v)", err)
-	}
 }
 
 // The short texts of the help look alike.

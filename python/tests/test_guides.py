@@ -93,7 +93,7 @@ class Slack:
 def test_slack_socket(home: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The one thing that is replaced is the address, which Slack's service would tell."""
     run("tundish", "subscribe", "--as", "helper", "--recipe", "slack")
-    short, program = blocks("internal/cli/admincmd/docs/how-to-python.md", "py")
+    short, program = blocks("docs/guides/how-to-python.md", "py")
     run(sys.executable, "-c", short)
     (home / "slack_events.py").write_text(program)
     slack = Slack()

@@ -1,19 +1,16 @@
 package admincmd
 
 import (
-	"embed"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/tundish-go/tundish/docs/guides"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
 )
-
-//go:embed docs/*.md
-var guides embed.FS
 
 // guide is one bundled page.
 type guide struct{ topic, about string }
@@ -27,7 +24,7 @@ func topics() []guide {
 	}
 	for _, name := range agent.Configurable() {
 		host, _ := agent.Find(name)
-		if _, err := guides.Open("docs/how-to-" + name + ".md"); err == nil {
+		if _, err := guides.Pages.Open("how-to-" + name + ".md"); err == nil {
 			first = append(first, guide{"how-to-" + name, "Deliver into " + host.Title})
 		}
 	}
@@ -54,7 +51,7 @@ func topics() []guide {
 
 // text returns the guide.
 func (g guide) text() string {
-	page, err := guides.ReadFile("docs/" + g.topic + ".md")
+	page, err := guides.Pages.ReadFile(g.topic + ".md")
 	if err != nil {
 		panic(err) // built in, and tested
 	}
@@ -152,8 +149,8 @@ func noGuide(topic string) error {
 	return &domain.Error{Text: "there is no guide \"" + domain.Shorten(topic) + "\"", Remedy: remedy}
 }
 
-func listDocs(env *cli.Env, guides []guide) {
-	for _, g := range guides {
+func listDocs(env *cli.Env, listed []guide) {
+	for _, g := range listed {
 		env.Print("  %-20s %s\n", g.topic, g.about)
 	}
 }

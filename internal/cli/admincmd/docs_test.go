@@ -4,11 +4,13 @@ import (
 	"io/fs"
 	"strings"
 	"testing"
+
+	"github.com/tundish-go/tundish/docs/guides"
 )
 
 // The list of guides and the files agree, and prime is short enough.
 func TestDocs(t *testing.T) {
-	files, err := fs.Glob(guides, "docs/*.md")
+	files, err := fs.Glob(guides.Pages, "*.md")
 	if err != nil || len(files) != len(topics()) {
 		t.Errorf("%d files and %d topics (%v)", len(files), len(topics()), err)
 	}

@@ -21,7 +21,7 @@ import (
 // guide is the page on the outbox, which tundish docs prints too.
 func guide(t *testing.T) string {
 	t.Helper()
-	page, err := os.ReadFile("../../../docs/outbox.md")
+	page, err := os.ReadFile("../../../docs/guides/outbox.md")
 	if err != nil {
 		t.Fatal(err)
 	}

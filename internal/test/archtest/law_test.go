@@ -71,6 +71,7 @@ func layers() []layer {
 		{of("adapters/sqlite_wasm"), and(adapter, ncruces), nil},
 		{of("adapters/postgres"), and(adapter, own, pgx), nil},
 
+		{of("docs/guides"), nil, impure},
 		{of("internal/lib"), of("domain/...", fsnotify, xsys), sql},
 		{
 			of("internal/agent", "internal/config", "internal/recipes"),
@@ -79,7 +80,7 @@ func layers() []layer {
 		{of("internal/session"), and(session, xsys), offline},
 		{of("internal/service"), service, offline},
 		{of("internal/netprogram"), front, offline},
-		{of("internal/cli"), and(front, "internal/config", cobra, pflag, xterm), sql},
+		{of("internal/cli"), and(front, "internal/config", "docs/guides", cobra, pflag, xterm), sql},
 		{of("internal/mcpserver", "internal/web", "internal/webhooks"), and(front, mcpSDK, mcpSchema), sql},
 		{of("cmd", "internal/wiring", "internal/receivers"), and(core, "adapters/...", "app/...", "internal/...", xsys), sql},
 	}
