@@ -25,7 +25,7 @@ type Message struct {
 // Deliverer publishes each entry to one queue. It is safe for concurrent use.
 type Deliverer struct {
 	queue   string
-	publish func(context.Context, Message) error
+	publish *func(context.Context, Message) error // a pointer keeps the struct comparable
 }
 
 var _ delivery.Deliverer = (*Deliverer)(nil)
@@ -39,7 +39,7 @@ func New(queue string, publish func(context.Context, Message) error) (*Deliverer
 	if err := domain.CheckLabel("queue", queue); err != nil {
 		return nil, err
 	}
-	return &Deliverer{queue: queue, publish: publish}, nil
+	return &Deliverer{queue: queue, publish: &publish}, nil
 }
 
 // Kind is "inbox".
@@ -59,7 +59,7 @@ func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	if err := send.Held(ctx); err != nil {
 		return outbox.Transient(fmt.Errorf("nothing was published: %w", err))
 	}
-	err = d.publish(ctx, Message{
+	err = (*d.publish)(ctx, Message{
 		Queue: d.queue, Key: send.Entry.SessionID, Dedupe: send.Entry.ID, Payload: payload,
 	})
 	if err == nil {

@@ -11,6 +11,7 @@ import (
 )
 
 func (r reader) Scheduled(query storage.ScheduleQuery, yield func(inbox.Scheduled) (bool, error)) error {
+	query.DueBy = cmp.Or(query.DueBy, query.Ripe) //nolint:staticcheck // older programs set it
 	if query.DueBy != nil && query.Queue == "" {
 		return misuse("DueBy needs a queue")
 	}

@@ -48,7 +48,7 @@ func (w writer) ResetClaims(subscription string) error {
 }
 
 func (w writer) RemoveSubscription(name string) (size storage.SubscriptionSize, err error) {
-	w.bindings.Remove(func(p pair) bool { return p.subscription == name })
+	size.Bindings = w.bindings.Remove(func(p pair) bool { return p.subscription == name }) //nolint:staticcheck // older programs read it
 	size.Acks = w.acks.Remove(func(c claim) bool { return c.subscription == name })
 	size.Leases = w.leases.Remove(func(c claim) bool { return c.subscription == name })
 	size.Shown = w.shown.Remove(func(m mark) bool { return m.subscription == name })

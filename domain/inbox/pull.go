@@ -26,6 +26,11 @@ type Batch struct {
 	ExpiredRetries      []int64 // items whose leases must be deleted (TIME-7)
 	Acks                []Ack   // to be stored
 	Shown               []int64 // to be marked as shown to the binding
+
+	// Lapsed is the same as ExpiredRetries.
+	//
+	// Deprecated: Use ExpiredRetries.
+	Lapsed []int64
 }
 
 // Plan is what a pull prints and commits.
@@ -111,6 +116,7 @@ func (p *Planner) Room(b BoundSubscription) bool {
 
 // Add chooses the window's items. Room must have returned true.
 func (p *Planner) Add(w Window) {
+	w = w.upgraded()
 	reserve := statusReserve(w.Bound.Binding.Subscription, w.Bound.Binding.Subscriber)
 	s := w.take(p.left-reserve, !p.placed)
 	if len(s.texts) > 0 {
@@ -165,7 +171,7 @@ func (p *Planner) status(w Window, s selection) Status {
 func (p *Planner) batch(w Window, s selection, status Status, printed bool) Batch {
 	b := Batch{
 		Status: status, Texts: s.texts, Items: s.ids(), Printed: printed, Park: w.Parked > 0,
-		Subscription: w.Bound.Subscription, Binding: w.Bound.Binding, ExpiredRetries: w.ExpiredRetries,
+		Subscription: w.Bound.Subscription, Binding: w.Bound.Binding, ExpiredRetries: w.ExpiredRetries, Lapsed: w.ExpiredRetries,
 	}
 	fresh := w.skipped(s)
 	if b.Subscription.Rules.Share == One {

@@ -125,6 +125,11 @@ type FieldError struct {
 	Key    string // the field's name in a configuration file: lease_ttl for LeaseTTL
 	Reason string // such as: is 1s and must be at least 2s
 	Err    *domain.Error
+
+	// Field is the field's name in Config.
+	//
+	// Deprecated: Use Key.
+	Field string
 }
 
 func (e *FieldError) Error() string { return e.Err.Error() }
@@ -134,7 +139,10 @@ func (e *FieldError) Unwrap() error { return e.Err }
 
 func wrong(key string, value any, what string) error {
 	reason := fmt.Sprintf("is %v and %s", value, what)
-	return &FieldError{key, reason, &domain.Error{Code: domain.Invalid, Text: "the outbox's " + key + " " + reason}}
+	return &FieldError{
+		Key: key, Field: fieldName(key), Reason: reason,
+		Err: &domain.Error{Code: domain.Invalid, Text: "the outbox's " + key + " " + reason},
+	}
 }
 
 // LongestDelay is the longest possible time until an entry is due.

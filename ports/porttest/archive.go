@@ -199,7 +199,8 @@ func testRemoveSubscription(t *testing.T, f Factory) {
 			done(w.PutLease(lease(sub, 3, "v")))
 			done(w.MarkShown(sub, "v", []int64{2, 3, 4}))
 		}
-		same(t, "what went", one(w.RemoveSubscription("s")), storage.SubscriptionSize{Acks: 1, Leases: 2, Shown: 3})
+		size := one(w.RemoveSubscription("s"))
+		same(t, "acks, leases and marks that went", []int64{size.Acks, size.Leases, size.Shown}, []int64{1, 2, 3})
 		same(t, "what went of none", one(w.RemoveSubscription("absent")), storage.SubscriptionSize{})
 	})
 	s.view(func(r storage.Reader) {

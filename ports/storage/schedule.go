@@ -9,6 +9,11 @@ type ScheduleQuery struct {
 	DueBy     *inbox.DueBy // only messages that are due
 	Limit     int          // 0 means no limit
 	HeadsOnly bool         // leave Payload empty without reading it
+
+	// Ripe counts if DueBy is nil. Stores outside this module need not read it.
+	//
+	// Deprecated: Use DueBy.
+	Ripe *inbox.DueBy
 }
 
 // ScheduleReader reads scheduled messages.

@@ -32,6 +32,11 @@ type SubscriptionWriter interface {
 // SubscriptionSize counts the claims of a subscription.
 type SubscriptionSize struct {
 	Acks, Leases, Shown int64
+
+	// Bindings is the number of subscribers. Stores outside this module may leave it 0.
+	//
+	// Deprecated: Count the result of [BindingReader.Bindings] before the removal.
+	Bindings int64
 }
 
 // BindingReader reads bindings.

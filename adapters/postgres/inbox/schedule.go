@@ -1,6 +1,7 @@
 package inbox
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
@@ -11,6 +12,7 @@ import (
 // Scheduled implements [storage.ScheduleReader]. It reads page by page, because payloads may
 // be large.
 func (r Reader) Scheduled(query storage.ScheduleQuery, yield func(inbox.Scheduled) (bool, error)) error {
+	query.DueBy = cmp.Or(query.DueBy, query.Ripe) //nolint:staticcheck // older programs set it
 	if query.DueBy != nil && r.f.noneDue(*query.DueBy) {
 		return nil
 	}

@@ -80,10 +80,11 @@ DELETE FROM shown WHERE subscription = $1`, subscription)
 
 // RemoveSubscription implements [storage.SubscriptionWriter].
 func (w Writer) RemoveSubscription(name string) (size storage.SubscriptionSize, err error) {
-	_, err = w.t.Returning([]any{&size.Acks, &size.Leases, &size.Shown}, `
-WITH b AS (DELETE FROM binding WHERE subscription = $1), a AS (DELETE FROM ack WHERE subscription = $1 RETURNING 1),
+	counts := []any{&size.Acks, &size.Leases, &size.Shown, &size.Bindings} //nolint:staticcheck // older programs read Bindings
+	_, err = w.t.Returning(counts, `
+WITH b AS (DELETE FROM binding WHERE subscription = $1 RETURNING 1), a AS (DELETE FROM ack WHERE subscription = $1 RETURNING 1),
   l AS (DELETE FROM lease WHERE subscription = $1 RETURNING 1), m AS (DELETE FROM shown WHERE subscription = $1 RETURNING 1),
   s AS (DELETE FROM subscription WHERE name = $1)
-SELECT (SELECT count(*) FROM a), (SELECT count(*) FROM l), (SELECT count(*) FROM m)`, name)
+SELECT (SELECT count(*) FROM a), (SELECT count(*) FROM l), (SELECT count(*) FROM m), (SELECT count(*) FROM b)`, name)
 	return size, err
 }

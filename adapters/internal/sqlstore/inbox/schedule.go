@@ -1,6 +1,7 @@
 package inbox
 
 import (
+	"cmp"
 	"database/sql"
 	"strings"
 
@@ -10,6 +11,7 @@ import (
 
 // Scheduled implements [storage.ScheduleReader].
 func (r Reader) Scheduled(query storage.ScheduleQuery, yield func(inbox.Scheduled) (bool, error)) error {
+	query.DueBy = cmp.Or(query.DueBy, query.Ripe) //nolint:staticcheck // older programs set it
 	if !r.t.HasV4() {
 		return nil
 	}

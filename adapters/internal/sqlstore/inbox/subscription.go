@@ -108,6 +108,7 @@ func (w Writer) RemoveSubscription(name string) (size storage.SubscriptionSize, 
 	_, err = w.t.Get(&size, `
 SELECT (SELECT COUNT(*) FROM ack WHERE subscription_id = s.id) AS acks,
   (SELECT COUNT(*) FROM lease WHERE subscription_id = s.id) AS leases,
+  (SELECT COUNT(*) FROM binding WHERE subscription_id = s.id) AS bindings,
   (SELECT COUNT(*) FROM shown WHERE subscription_id = s.id) AS shown
 FROM subscription AS s WHERE s.name = ?`, name)
 	if err == nil {

@@ -1,0 +1,6 @@
+package memory
+
+// Place is the former name of [Database].
+//
+// Deprecated: Use [Database].
+type Place = Database
