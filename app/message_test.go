@@ -184,7 +184,7 @@ func TestMSG5_TheWaitingCommandGetsTheAnswer(t *testing.T) {
 	h.reply(1, "wait, no")
 	h.want(h.due("planner"), line("mail:planner", "planner", 1, 0, 0, 0, 0, 0, 0), "[mail:planner#4]"+from("reviewer", ", re message 1", "4"), "wait, no")
 	h.want(h.take(other))
-	h.want(h.take(question), "yes", "[31mdo")
+	h.want(h.take(question), "yes", "do")
 	h.want(h.take(question))
 	h.reply(2, "no")
 	if agents, err := h.Agents(context.Background()); err != nil || agents[0].Unread != 1 {

@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
-	"unicode/utf8"
 
 	"github.com/tundish-go/tundish/domain"
 )
@@ -103,10 +102,8 @@ func (m Message) Check() error {
 	case len(m.Text) > MaxMessageBytes:
 		return invalid(fmt.Sprintf("write at most %d bytes, or store the text in a file and send its path", MaxMessageBytes),
 			"the message is longer than %d KiB", MaxMessageBytes>>10)
-	case !utf8.ValidString(m.Text):
-		return invalid("encode it as UTF-8, or store it in a file and send its path", "the message is not valid UTF-8")
 	}
-	return nil
+	return domain.CheckUTF8("the message", []byte(m.Text))
 }
 
 // JSON returns the message as a payload.

@@ -9,7 +9,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// Strip removes [domain.Hidden] characters from text (PULL-16).
+// Strip removes the escape sequences of terminals and [domain.Hidden] characters from text (PULL-16).
 func Strip(text string) string {
 	if domain.Plain(text) {
 		return text
@@ -19,7 +19,7 @@ func Strip(text string) string {
 			return -1
 		}
 		return r
-	}, strings.ToValidUTF8(text, "\uFFFD"))
+	}, domain.StripANSI(strings.ToValidUTF8(text, "\uFFFD")))
 }
 
 // Tag returns the tag of an item, [queue#id]. A ] in an old queue name is escaped, so

@@ -134,7 +134,7 @@ func TestPULL8_TemplateText(t *testing.T) {
 		{"empty on-ack", OnAck, Rendering{}, plain},
 		{"nothing visible", OnRead, Rendering{Text: "\x00\u202e\r"}, plain},
 		{"nothing visible on-ack", OnAck, Rendering{Text: "\x1b"}, plain},
-		{"controls", OnRead, Rendering{Text: "a\x1b[31mb\r\nc\u2028d"}, "a[31mb\ncd"},
+		{"controls", OnRead, Rendering{Text: "a\x1b[31mb\r\nc\u2028d"}, "ab\ncd"},
 		{"error", OnRead, Rendering{Err: "bad number"}, plain + " (template error: bad number)"},
 		{"error on-ack", OnAck, Rendering{Err: "bad"}, plain + " (template error: bad)"},
 		{"error beats text", OnRead, Rendering{Text: "half", Err: "bad"}, plain + " (template error: bad)"},

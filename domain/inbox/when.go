@@ -26,33 +26,51 @@ func (m When) From(now int64) int64 {
 // latestTime is the last second of the year 9999.
 const latestTime = 253402300799
 
-// ParseTime parses @SECONDS or RFC 3339 and returns Unix seconds. The time must be
-// after 1970 and before the year 10000.
-func ParseTime(text string) (int64, error) { return parseTimeOr("", text) }
+// LooksLikeUnixTime reports whether the duration was probably meant as a Unix time: as one, it
+// is between a year before now and ten years after (IN-3).
+func (m When) LooksLikeUnixTime(now int64) bool {
+	const year = 365 * 86400
+	return m.In > max(now-year, 30*year) && m.In < now+10*year
+}
 
-// ParseWhen parses a duration from now, or a time as ParseTime does.
-func ParseWhen(text string) (m When, err error) {
-	if strings.TrimRight(text, "smhd0123456789") != text && !strings.ContainsAny(text, "@T:") {
+// ParseTime is ParseTimeIn for a time that must name its zone.
+func ParseTime(text string) (int64, error) { return ParseTimeIn(text, nil) }
+
+// ParseWhen is ParseWhenIn for a time that must name its zone.
+func ParseWhen(text string) (m When, err error) { return ParseWhenIn(text, nil) }
+
+// ParsePast is ParsePastIn for a time that must name its zone.
+func ParsePast(text string, now int64) (int64, error) { return ParsePastIn(text, now, nil) }
+
+// ParseTimeIn parses @SECONDS, or a date such as 2026-01-31 with an optional time of day and
+// offset, and returns Unix seconds. A text without an offset is in zone, or is refused if zone
+// is nil. The time must be after 1970 and before the year 10000 (IN-3).
+func ParseTimeIn(text string, zone *time.Location) (int64, error) { return parseTimeOr("", text, zone) }
+
+// ParseWhenIn parses a duration from now, or a time as ParseTimeIn does.
+func ParseWhenIn(text string, zone *time.Location) (m When, err error) {
+	date := strings.Count(text, "-") > 1 || strings.Count(text, ".") > 1 || strings.ContainsAny(text, "@T:/")
+	if strings.TrimRight(text, "smhd0123456789") != text && !date {
 		m.In, err = ParseDuration(text)
 		return m, err
 	}
-	m.At, err = parseTimeOr("a duration such as 1d, ", text)
+	m.At, err = parseTimeOr("a duration such as 1d, ", text, zone)
 	return m, err
 }
 
-// ParsePast parses a duration that ends at now, or a time as ParseTime does, and
+// ParsePastIn parses a duration that ends at now, or a time as ParseTimeIn does, and
 // returns Unix seconds. The duration needs a unit, because a bare number could be the
 // id of an item.
-func ParsePast(text string, now int64) (int64, error) {
+func ParsePastIn(text string, now int64, zone *time.Location) (int64, error) {
 	if text != "" && strings.ContainsAny(text[len(text)-1:], "smhd") {
 		ago, err := ParseDuration(text)
 		return max(now-ago, 1), err
 	}
-	return parseTimeOr("a duration such as 2h for two hours ago, ", text)
+	return parseTimeOr("a duration such as 2h for two hours ago, ", text, zone)
 }
 
-// parseTimeOr is ParseTime with an error that also names another valid form.
-func parseTimeOr(other, text string) (int64, error) {
+// parseTimeOr is ParseTimeIn with an error that also names another valid form.
+func parseTimeOr(other, text string, zone *time.Location) (int64, error) {
 	remedy := "use " + other + "@SECONDS of Unix time, or a time such as 2026-01-31T09:30:00Z"
 	var seconds int64
 	if digits, unix := strings.CutPrefix(text, "@"); unix {
@@ -62,8 +80,8 @@ func parseTimeOr(other, text string) (int64, error) {
 		}
 		seconds = n
 	} else {
-		at, err := time.Parse(time.RFC3339, text)
-		if err != nil {
+		at, ok := parseDate(text, zone)
+		if !ok {
 			return 0, invalid(remedy, "%q is not a time", domain.Shorten(text))
 		}
 		seconds = at.Unix()
@@ -72,4 +90,32 @@ func parseTimeOr(other, text string) (int64, error) {
 		return 0, invalid(remedy, "the time %q is too far away", domain.Shorten(text))
 	}
 	return seconds, nil
+}
+
+// parseDate reads RFC 3339 and its relatives, as date, git and SQL print them. It takes no form
+// that could mean two things, such as 01/02/2026 or the zone CST.
+func parseDate(text string, zone *time.Location) (time.Time, bool) {
+	text = strings.ToUpper(strings.Join(strings.Fields(text), " "))
+	if rest, utc := strings.CutSuffix(text, " UTC"); utc {
+		text, zone = rest, time.UTC
+	}
+	for _, layout := range []string{"2006-1-2T15:04:05", "2006-1-2 15:04:05", "2006-1-2T15:04", "2006-1-2 15:04"} {
+		for _, offset := range []string{"Z07:00", "Z0700", "Z07", " Z07:00", " Z0700", " Z07"} {
+			if at, err := time.ParseInLocation(layout+offset, text, time.UTC); err == nil {
+				return at, true
+			}
+		}
+		if at, ok := parseLocal(layout, text, zone); ok {
+			return at, true
+		}
+	}
+	return parseLocal("2006-1-2", text, zone)
+}
+
+func parseLocal(layout, text string, zone *time.Location) (time.Time, bool) {
+	if zone == nil {
+		return time.Time{}, false
+	}
+	at, err := time.ParseInLocation(layout, text, zone)
+	return at, err == nil
 }

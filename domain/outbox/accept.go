@@ -51,7 +51,7 @@ func (a Acceptance) Check() error {
 	case len(a.Text) > MaxTextBytes:
 		return invalid(fmt.Sprintf("shorten it to %d bytes", MaxTextBytes), "the text is %d bytes long", len(a.Text))
 	case !utf8.ValidString(a.Text):
-		return invalid("encode it as UTF-8", "the text is not valid UTF-8")
+		return domain.CheckUTF8("the text", []byte(a.Text))
 	case len(a.Model) > MaxModelBytes:
 		return invalid(fmt.Sprintf("shorten it to %d bytes", MaxModelBytes), "the model is %d bytes long", len(a.Model))
 	case len(a.Model) > 0 && !(json.Valid(a.Model) && utf8.Valid(a.Model)):

@@ -1,0 +1,49 @@
+package domain
+
+import "strings"
+
+// StripANSI removes the escape sequences of terminals from text: colors, cursor movements,
+// titles and the targets of links. A sequence that is not complete in its line loses only
+// its escape character, so that it cannot swallow text (PULL-16).
+func StripANSI(text string) string {
+	before, rest, found := strings.Cut(text, "\x1b")
+	if !found {
+		return text
+	}
+	var b strings.Builder
+	b.Grow(len(text))
+	for found {
+		b.WriteString(before)
+		before, rest, found = strings.Cut(afterSequence(rest), "\x1b")
+	}
+	b.WriteString(before)
+	return b.String()
+}
+
+// afterSequence skips the sequence of ECMA-48 whose escape character came just before text.
+func afterSequence(text string) string {
+	if len(text) == 0 {
+		return text
+	}
+	rest := text[1:]
+	switch text[0] {
+	case '[': // parameters, and a letter that says what to do with them
+		if rest = strings.TrimLeft(rest, "0123456789:;<=>?"); rest != "" && rest[0] >= '@' && rest[0] <= '~' {
+			return rest[1:]
+		}
+	case ']', 'P', '_': // a string for the terminal itself
+		end := max(strings.IndexAny(rest, "\a\x1b\n"), 0)
+		for _, terminator := range []string{"\a", "\x1b\\"} {
+			if after, ok := strings.CutPrefix(rest[end:], terminator); ok {
+				return after
+			}
+		}
+	case '(', ')': // a character set, as tput sgr0 chooses it
+		if rest != "" && rest[0] >= '0' && rest[0] <= 'Z' {
+			return rest[1:]
+		}
+	case '7', '8', '=', '>', 'M', 'c': // cursor, keypad and reset
+		return rest
+	}
+	return text
+}
