@@ -17,9 +17,10 @@ const maxQuestions = 1000
 //
 // waits reports whether a command of an agent may still wait for another one. It is called
 // under the write lock and must not block. Nil means that each waits for its whole time.
-func (in *Inbox) Ask(ctx context.Context, s Send, waits func(from, to string) bool) (sent Sent, ring []inbox.Question, err error) {
+// sole is as in [inbox.Ring], and may be nil.
+func (in *Inbox) Ask(ctx context.Context, s Send, sole map[string]string, waits func(from, to string) bool) (sent Sent, ring []inbox.Question, err error) {
 	sent, err = in.post(ctx, s.To, nil, inbox.Message{From: s.From, Text: s.Text}, func(tx storage.Writer, m *inbox.Message, now int64) (err error) {
-		ring, err = inbox.Ring(s.From, s.To, func(to string) ([]inbox.Question, error) { return openQuestions(tx, to, now, waits) })
+		ring, err = inbox.Ring(s.From, s.To, sole, func(to string) ([]inbox.Question, error) { return openQuestions(tx, to, now, waits) })
 		if ring == nil {
 			m.Until = s.until(now)
 		}

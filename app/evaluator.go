@@ -30,6 +30,7 @@ type evaluator struct {
 	now         int64
 	limit       int    // bytes of the whole output
 	program     string // begins the commands in texts
+	waking      bool   // items that wake nobody do not match
 	compiled    bool
 	filter      ports.Matcher  // nil if there is no filter
 	template    ports.Renderer // nil for the default form
@@ -83,7 +84,7 @@ func (e *evaluator) key() *string {
 // expression. Otherwise no scan would ever get past it (PULL-15).
 func (e *evaluator) evaluate(ctx context.Context, item inbox.Item, first bool) (o evaluation, ok bool) {
 	o.result = inbox.Matched
-	if item.Held() {
+	if item.Held() || e.waking && !item.Wakes() {
 		o.result = inbox.NotMatched
 	} else if e.filter != nil {
 		matched, err := e.filter.Match(ctx, e.document(item))

@@ -59,6 +59,15 @@ func (in *Inbox) Watch(p Pull) (*Watcher, error) {
 	return &Watcher{run: run, fresh: in.clock.Elapsed() + memory}, nil
 }
 
+// WatchWaking is Watch for the items that wake a session: see inbox.Item.Wakes.
+func (in *Inbox) WatchWaking(p Pull) (*Watcher, error) {
+	watcher, err := in.Watch(p)
+	if err == nil {
+		watcher.run.waking = true
+	}
+	return watcher, err
+}
+
 // Look reads a snapshot, for at most the time of a pull. It marks nothing, but turns
 // due messages into items, as a pull does (TIME-1). Errors are as in [Inbox.Pull].
 func (l *Watcher) Look(ctx context.Context) (Pending, error) {

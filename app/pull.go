@@ -139,6 +139,7 @@ type pulling struct {
 	content    any  // identifies the database content that the results belong to
 	seen       any  // the database version that planSnapshot made the plan from
 	more       bool // the last plan does not have all unread items
+	waking     bool // see WatchWaking; such a plan is never stored
 
 	releases  bool     // due messages become items; otherwise they are ignored
 	notice    bool     // check for due messages first
@@ -253,7 +254,7 @@ func (p *pulling) evaluatorFor(sub inbox.Subscription) *evaluator {
 	e := p.evaluators[sub.Name]
 	if e == nil || e.rules != sub.Rules {
 		e = p.in.newEvaluator(sub.Rules, p.now)
-		e.limit, e.program = p.pull.MaxBytes, p.pull.program(sub)
+		e.limit, e.program, e.waking = p.pull.MaxBytes, p.pull.program(sub), p.waking
 		p.evaluators[sub.Name] = e
 	}
 	e.now = p.now

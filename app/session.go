@@ -36,9 +36,12 @@ func (in *Inbox) ReserveFolder(ctx context.Context, name, identity string) (stem
 }
 
 // OpenSession gives a session its mailbox, the subscriptions that its name had before, and
-// these routes in place of any others. See inbox.Route (SES-4, SES-9).
-func (in *Inbox) OpenSession(ctx context.Context, name string, routes []inbox.Subscription) error {
+// these routes in place of any others. See inbox.Route. If several sessions share the name,
+// keep names the routes of the others (SES-4, SES-9).
+func (in *Inbox) OpenSession(ctx context.Context, name string, routes []inbox.Subscription, keep ...string) error {
+	keep = slices.Clone(keep)
 	for _, route := range routes {
+		keep = append(keep, route.Name)
 		if err := in.checkSubscribe(Subscribe{Name: route.Name, Subscriber: name, Rules: &route.Rules}); err != nil {
 			return err
 		}
@@ -52,7 +55,7 @@ func (in *Inbox) OpenSession(ctx context.Context, name string, routes []inbox.Su
 				return err
 			}
 		}
-		return rebind(tx, name, routes, in.now(), func(nextAt int64) int64 { return max(nextAt, 0) })
+		return rebind(tx, name, keep, in.now(), func(nextAt int64) int64 { return max(nextAt, 0) })
 	})
 }
 
@@ -73,14 +76,13 @@ func (in *Inbox) CloseSession(ctx context.Context, name string) error {
 }
 
 // rebind takes a session off all routes but these, and changes when its other bindings are due.
-func rebind(tx storage.Writer, name string, routes []inbox.Subscription, now int64, due func(int64) int64) error {
+func rebind(tx storage.Writer, name string, routes []string, now int64, due func(int64) int64) error {
 	bound, err := tx.BoundBy(name)
 	if err != nil {
 		return err
 	}
 	for _, b := range bound {
-		stays := slices.ContainsFunc(routes, func(route inbox.Subscription) bool { return route.Name == b.Subscription.Name })
-		if b.Subscription.IsRoute() && !stays {
+		if b.Subscription.IsRoute() && !slices.Contains(routes, b.Subscription.Name) {
 			err = leaveRoute(tx, b.Subscription, name, now)
 		} else if next := due(b.Binding.NextAt); next != b.Binding.NextAt && !b.OwnMailbox() {
 			b.Binding.NextAt = next

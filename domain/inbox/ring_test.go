@@ -12,7 +12,7 @@ import (
 
 func ringOf(t *testing.T, asker, reader string, all []inbox.Question) []inbox.Question {
 	t.Helper()
-	ring, err := inbox.Ring(asker, reader, func(to string) ([]inbox.Question, error) {
+	ring, err := inbox.Ring(asker, reader, map[string]string{"A": "a", "B": "b", "C": "c"}, func(to string) ([]inbox.Question, error) {
 		return slices.DeleteFunc(slices.Clone(all), func(q inbox.Question) bool { return q.To != to }), nil
 	})
 	if err != nil {
@@ -21,11 +21,12 @@ func ringOf(t *testing.T, asker, reader string, all []inbox.Question) []inbox.Qu
 	return ring
 }
 
-// a asks b. A pair of letters is an open question.
+// a asks b. A pair of letters is an open question. A capital is a role that only one agent reads.
 // Rules: SES-13.1
 func TestSES13_Ring(t *testing.T) {
 	for open, want := range map[string]string{
 		"": "", "ab": "", "ba": "ba", "ca": "", "bc ca": "bc ca", "bc ca ba": "ba", "cd dc ca": "", "bc cd da aa": "bc cd da",
+		"bA": "bA", "bC cA": "bC cA", "bD da": "",
 	} {
 		var all []inbox.Question
 		for pair := range strings.FieldsSeq(open) {
@@ -34,6 +35,9 @@ func TestSES13_Ring(t *testing.T) {
 		var got []string
 		for _, q := range ringOf(t, "a", "b", all) {
 			got = append(got, q.From+q.To)
+		}
+		if !slices.Equal(ringOf(t, "a", "B", all), ringOf(t, "a", "b", all)) {
+			t.Errorf("with %q, a question to the role of b has another ring", open)
 		}
 		if strings.Join(got, " ") != want {
 			t.Errorf("with %q the ring is %q, want %q", open, got, want)

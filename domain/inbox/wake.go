@@ -1,6 +1,9 @@
 package inbox
 
-import "slices"
+import (
+	"encoding/json"
+	"slices"
+)
 
 // Bounds of wake-ups: two times in milliseconds, and how many there are in an hour at
 // most. Each wake-up costs a request to a model (WAKE-6).
@@ -32,4 +35,16 @@ func NextWake(woken []int64, now int64, message bool, every int64) int64 {
 		next = max(next, past[len(past)-MaxWakes]+WakeHour)
 	}
 	return next
+}
+
+// WatchQueue is the queue to which tundish watch publishes.
+const WatchQueue = "github-watch"
+
+// Wakes reports whether an item is worth a request to the model. One that is not comes with
+// the next delivery (WAKE-8).
+func (i Item) Wakes() bool {
+	news := struct {
+		Wake bool `json:"wake"`
+	}{Wake: true}
+	return i.Queue != WatchQueue || json.Unmarshal(i.Payload, &news) != nil || news.Wake
 }

@@ -24,7 +24,7 @@ func claudeCode() Host {
 		WakeEvents: []string{"SessionStart", "UserPromptSubmit", "Stop", "StopFailure"},
 		rearm:      []string{"UserPromptSubmit", "StopFailure"},
 		end:        "SessionEnd",
-		project:    "CLAUDE_PROJECT_DIR",
+		project:    claudeProject,
 		access:     claudeAccess(),
 		wide:       true,
 

@@ -16,7 +16,7 @@ func gemini() Host {
 		},
 		file:    location{project: ".gemini/settings.json", variable: "GEMINI_CLI_HOME", name: ".gemini/settings.json"},
 		watch:   watchGemini,
-		project: "GEMINI_PROJECT_DIR",
+		project: geminiProject,
 		access:  geminiAccess(),
 	}.withHooks(jsonHooks{groups: true, typed: true, named: true, milliseconds: true})
 }

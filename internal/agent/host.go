@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -202,6 +203,9 @@ func (h Host) After(p Place) (lines []string) {
 
 // StartAs returns the command that starts a session with a role (SES-7).
 func (h Host) StartAs(role string) string {
+	if runtime.GOOS == "linux" { // there, hooks can read the terminal's environment
+		h.alone = ""
+	}
 	return strings.TrimSpace(NameVariable + "=" + role + " " + h.Start + " " + h.alone)
 }
 

@@ -36,7 +36,6 @@ type Shell struct {
 	Host    Host
 	Sandbox bool   // the host says that it is in a sandbox
 	Setting string // that opens a folder there; may be empty
-	Hook    bool   // it has the variables of a hook
 }
 
 // Shells returns the shells that a process with these variables runs in. There are several
@@ -45,7 +44,7 @@ func Shells(getenv func(string) string) (shells []Shell) {
 	set := func(name string) bool { return name != "" && getenv(name) != "" }
 	for _, h := range hosts() {
 		if sandbox := slices.ContainsFunc(h.access.sandbox, set); sandbox || slices.ContainsFunc(h.access.shell, set) {
-			shells = append(shells, Shell{h, sandbox, h.access.setting, set(h.project)})
+			shells = append(shells, Shell{h, sandbox, h.access.setting})
 		}
 	}
 	return shells

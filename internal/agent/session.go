@@ -82,14 +82,20 @@ func (h Host) WakesFrom() string {
 	return " once they have had a first prompt"
 }
 
-// InHook reports whether a process has a variable that the host sets only for its hooks.
-func (h Host) InHook(getenv func(string) string) bool {
-	return h.project != "" && getenv(h.project) != ""
+// InHook reports whether a process has a variable that a host sets only for its hooks.
+func InHook(getenv func(string) string) bool {
+	return getenv(claudeProject) != "" || getenv(geminiProject) != ""
 }
+
+// The variables in which hosts tell their hooks the project's folder.
+const (
+	claudeProject = "CLAUDE_PROJECT_DIR"
+	geminiProject = "GEMINI_PROJECT_DIR"
+)
 
 func claudeSessions() Sessions {
 	return Sessions{
-		Short: "claude", ID: "CLAUDE_CODE_SESSION_ID", Process: "CLAUDE_PID", Folder: "CLAUDE_PROJECT_DIR",
+		Short: "claude", ID: "CLAUDE_CODE_SESSION_ID", Process: "CLAUDE_PID", Folder: claudeProject,
 		Start: "SessionStart", Mode: claudeMode, Activity: claudeActivity, Stderr: true, HereDocuments: true,
 		Trace: func(p Place, process int, _ Input) string {
 			return filepath.Join(p.folder("CLAUDE_CONFIG_DIR", ".claude"), "sessions", strconv.Itoa(process)+".json")

@@ -19,7 +19,7 @@ func (env *Env) defaultName(cmd *cobra.Command) error {
 	if flag := flags.Lookup("as"); flag == nil || flag.Changed || flags.Changed("hook") {
 		return nil
 	}
-	name := cmp.Or(env.Getenv(agent.NameVariable), env.sessionName(cmd))
+	name := cmp.Or(env.Role(), env.sessionName(cmd))
 	if name == "" {
 		return nil
 	}
@@ -27,6 +27,19 @@ func (env *Env) defaultName(cmd *cobra.Command) error {
 		return &domain.Error{Code: domain.Invalid, Text: agent.NameVariable, Err: err}
 	}
 	return flags.Set("as", name)
+}
+
+// Role returns TUNDISH_AS. If the shell has only inherited it from a shared server, it
+// returns the name of the shell's session (SES-7).
+func (env *Env) Role() string {
+	name := env.Getenv(agent.NameVariable)
+	if name == "" {
+		return ""
+	}
+	if caller := env.Caller(); caller.Stray == name {
+		return caller.Name
+	}
+	return name
 }
 
 // sessionName returns the name under which an agent runs a command, or "".

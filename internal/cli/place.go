@@ -22,7 +22,7 @@ func (env *Env) Place(project bool) (agent.Place, error) {
 	if err != nil {
 		return agent.Place{}, &domain.Error{Code: domain.IO, Text: "the working directory is not known", Err: err}
 	}
-	return agent.Place{Home: home, Folder: projectRoot(folder), Project: project, Getenv: env.Getenv}, nil
+	return agent.Place{Home: home, Folder: session.ProjectRoot(folder), Project: project, Getenv: env.Getenv}, nil
 }
 
 func (env *Env) hostsHome() (string, error) {
@@ -61,16 +61,4 @@ func (env *Env) Yields(h agent.Host, plugin bool) bool {
 	}
 	place, err := env.Place(false)
 	return err == nil && h.Overridden(place, env.Args)
-}
-
-// projectRoot returns the root of the repository around a folder, or the folder itself.
-func projectRoot(folder string) string {
-	for at := folder; ; at = filepath.Dir(at) {
-		if _, err := os.Stat(filepath.Join(at, ".git")); err == nil {
-			return at
-		}
-		if at == filepath.Dir(at) {
-			return folder
-		}
-	}
 }

@@ -23,10 +23,8 @@ func (env *Env) confine(cmd *cobra.Command) error {
 	if env.global.database+env.global.config == "" || cmd.Parent() != cmd.Root() || !slices.Contains(agent.Verbs(), cmd.Name()) {
 		return nil
 	}
-	if hook := cmd.Flags().Lookup("hook"); hook != nil {
-		if host, _ := agent.Find(hook.Value.String()); host.InHook(env.Getenv) {
-			return nil
-		}
+	if cmd.Flags().Changed("hook") && agent.InHook(env.Getenv) {
+		return nil
 	}
 	var before []string
 	for _, word := range env.Args[:max(0, commandIndex(env.Args, cmd.Root()))] {
@@ -39,11 +37,7 @@ func (env *Env) confine(cmd *cobra.Command) error {
 	if env.WithFlags(before).global == env.global {
 		return nil
 	}
-	shells := agent.Shells(env.Getenv)
-	if cmd.Flags().Changed("hook") && slices.ContainsFunc(shells, func(s agent.Shell) bool { return s.Hook }) {
-		return nil
-	}
-	for _, shell := range shells {
+	for _, shell := range agent.Shells(env.Getenv) {
 		if reach := shell.Host.Reach(env.userPlace()); reach != nil && !slices.ContainsFunc(reach, env.sameInbox) {
 			return Usage("for another inbox, put them first: "+env.CommandLine(cmd.Name())+" …",
 				"%s runs tundish %s without asking, so --db and --config after %[2]s may only name the session's inbox", shell.Host.Title, cmd.Name())

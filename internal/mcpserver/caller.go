@@ -18,8 +18,10 @@ func (s *server) caller(ctx context.Context, as string) (session.Caller, error) 
 		return named(as), inbox.CheckSubscriber(as)
 	}
 	own, id := named(s.deps.Subscriber), callFrom(ctx).session
-	if own.Sender == "" {
-		own = s.deps.Caller(id)
+	if own.Sender == "" || s.deps.Host != "" {
+		if found := s.deps.Caller(id); slices.Contains([]string{"", found.Name, found.Stray}, own.Sender) {
+			own = found
+		}
 	}
 	if own.Name == "" && id == "" && s.deps.Role != "" {
 		own = named(s.deps.Role)

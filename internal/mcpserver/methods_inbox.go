@@ -114,7 +114,7 @@ func (s *methodServer) asked(ctx context.Context, input pullRowsInput) (asked ap
 		asked.MaxBytes = int(min(input.MaxBytes, 1<<30))
 	}
 	who, err := s.reader(ctx, input.As)
-	asked.Subscriber, asked.Also = who.Name, who.Also
+	asked.Subscriber, asked.Also, asked.Wants = who.Name, who.Also, who.Wants
 	return asked, err
 }
 

@@ -43,7 +43,7 @@ If you mean to act on an item that others may get too, call ack with its id firs
 
 func (s *server) asked(ctx context.Context, input pullInput) (app.Pull, error) {
 	who, err := s.reader(ctx, input.As)
-	asked := app.Pull{Subscription: input.Subscription, Due: input.Subscription == "", Subscriber: who.Name, Also: who.Also, MaxBytes: s.deps.MaxBytes}
+	asked := app.Pull{Subscription: input.Subscription, Due: input.Subscription == "", Subscriber: who.Name, Also: who.Also, Wants: who.Wants, MaxBytes: s.deps.MaxBytes}
 	if input.MaxBytes != 0 {
 		if input.MaxBytes < inbox.MinMaxBytes {
 			return asked, invalid("give 400 or more, or leave it out", "max_bytes %d is too small", input.MaxBytes)

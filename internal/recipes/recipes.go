@@ -8,10 +8,14 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
 )
 
 //go:embed */*.jq */*.json
 var files embed.FS
+
+// Watch is the recipe for the items of tundish watch.
+const Watch = "github-watch"
 
 // Recipe is a ready subscription.
 type Recipe struct {
@@ -31,6 +35,7 @@ func All() []Recipe {
 	list := []Recipe{
 		{Name: "github-ci", Queue: "github", About: "failed workflow runs and checks of GitHub"},
 		{Name: "github-review", Queue: "github", About: "reviews, review requests and comments on pull requests of GitHub"},
+		{Name: Watch, Queue: inbox.WatchQueue, About: "failed builds, reviews and conflicts that tundish watch finds"},
 		{Name: "gitlab-ci", Queue: "gitlab", About: "failed pipelines of GitLab"},
 		{Name: "slack", Queue: "slack", About: "mentions of your Slack app, and direct messages to it"},
 		{Name: "jobs", Queue: "jobs", About: "failed cron jobs: see tundish docs how-to-publish"},

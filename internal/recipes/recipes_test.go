@@ -47,6 +47,7 @@ func TestREC2_Samples(t *testing.T) {
 	want := map[string]string{
 		"github-ci":     "me/app: test failed on fix/login at 9f2c1e7. Log: gh run view 8123456789 --repo me/app --log-failed",
 		"github-review": "me/app#12 (Remember the last page): anna requested changes. Read: gh pr view 12 --repo me/app --comments | The new page needs a test. Please also rename `tmp`.",
+		"github-watch":  "me/app: test failed on fix/login at 9f2c1e7.",
 		"gitlab-ci":     "me/app: unit failed on fix/login at 9f2c1e7. Log: glab ci trace 50122 --repo me/app",
 		"slack":         "Slack: U07ANNA01 in C07BUILDS1, thread 1765970000.000100: <@U07AGENT1> is the login page fixed?",
 		"jobs":          "backup failed with exit code 3. Log: tundish show 17 | no space left on device",

@@ -24,7 +24,7 @@ func (s *Service) Ask(ctx context.Context, m app.Send) (Question, error) {
 		return Question{}, err
 	}
 	release := s.Sessions.Ask(m.From, m.To)
-	sent, ring, err := s.Inbox.Ask(ctx, m, s.Sessions.MayWaitFor)
+	sent, ring, err := s.Inbox.Ask(ctx, m, s.Sessions.SoleReaders(), s.Sessions.MayWaitFor)
 	if err == nil && len(ring) > 0 {
 		err = &RingError{Question: ring[len(ring)-1].ID, text: s.ringText(sent, ring)}
 	}

@@ -1,6 +1,8 @@
 package session
 
 import (
+	"cmp"
+	"maps"
 	"os"
 	"slices"
 	"time"
@@ -60,6 +62,22 @@ func (r *Registry) Agent(name string, now time.Time) (Agent, error) {
 // Shares reports whether an open session reads the mail of a role besides its own.
 func (r *Registry) Shares(role string) bool {
 	return slices.ContainsFunc(r.records(openFolder), func(s *Record) bool { return s.role == role && r.alive(s) })
+}
+
+// SoleReaders maps each shared role that only one open session reads to that session. With a
+// server, sessions on other machines may read any role (SES-13).
+func (r *Registry) SoleReaders() map[string]string {
+	if r.server {
+		return nil
+	}
+	sole, readers := map[string]string{}, map[string]int{}
+	for _, s := range r.living() {
+		role := cmp.Or(s.role, s.Name)
+		sole[role] = s.Name
+		readers[role]++
+	}
+	maps.DeleteFunc(sole, func(role, name string) bool { return readers[role] > 1 || role == name })
+	return sole
 }
 
 // Wakeables returns the sessions for which a process has waited within a day.

@@ -2,8 +2,10 @@ package session
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
 )
 
@@ -20,6 +22,13 @@ type Caller struct {
 	Name   string   // whose mail it reads; empty for a run that gets none
 	Also   []string // other subscribers whose mail it reads: see app.Pull
 	Sender string   // the name under which it writes, even if Name is empty
+	Stray  string   // a TUNDISH_AS that its commands inherit from a shared server, and that stands for Name
+	Routes []string // for a role: those of this session
+}
+
+// Wants is app.Pull.Wants: a session leaves the branches of others with its role to them.
+func (c Caller) Wants(sub inbox.Subscription) bool {
+	return c.Host == "" || len(c.Also) > 0 || !sub.IsRoute() || slices.Contains(c.Routes, sub.Name)
 }
 
 // Caller finds the session behind a call (SES-5). If one agent has started another, that is
@@ -41,7 +50,11 @@ func (r *Registry) Caller(c Call) Caller {
 	}
 	switch {
 	case found != nil:
-		return Caller{Host: found.host, Name: found.Name, Also: found.also(), Sender: found.Name}
+		c := Caller{Host: found.host, Name: found.Name, Also: found.also(), Sender: found.Name, Stray: found.start.stray}
+		if !found.named() {
+			c.Routes = found.routes
+		}
+		return c
 	case len(hosts) > 0:
 		return Caller{Host: hosts[0].Name, Sender: hosts[0].Name + ".run"}
 	}

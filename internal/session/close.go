@@ -52,6 +52,10 @@ func (r *Registry) close(ctx context.Context, in *app.Inbox, s *Record) error {
 		if err := in.CloseSession(ctx, s.Name); err != nil {
 			return err
 		}
+	} else if len(s.routes) > 0 { // its role stays open, without this branch
+		if err := in.OpenSession(ctx, s.Name, nil, r.routesBeside(s)...); err != nil {
+			return err
+		}
 	}
 	_ = os.Remove(r.path(replayFolder, s.key)) // few sessions have one
 	if s.headless {

@@ -85,9 +85,11 @@ func (r *Registry) prepare(ctx context.Context, in *app.Inbox, d *Delivery, s *R
 	var err error
 	if !s.named() {
 		err = d.Host.TellShell(s.Name, d.Getenv)
-	} else if s.moved() || !slices.Equal(s.recipes, d.Recipes) {
-		err = r.route(ctx, in, s, d.Recipes)
 	}
+	if routed := d.routed(s); s.moved() || !slices.Equal(s.recipes, routed) {
+		err = errors.Join(err, r.route(ctx, in, s, routed))
+	}
+	r.startPoller(ctx, &d.Hook, s)
 	if err != nil {
 		d.Note("%v", err)
 	}
@@ -117,6 +119,8 @@ func (d *Delivery) greeting(s *Record) string {
 	return d.Host.Greeting(s.Name, d.Pull.Program)
 }
 
+var errQuiet = errors.New("this mail can wait for the next delivery")
+
 // pull prints the greeting and the mail.
 func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, greeting string) (app.Pulled, error) {
 	p, text, bound := d.Pull, "", map[string]bool{}
@@ -126,7 +130,14 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 		bound[sub.Name] = true
 		return d.here(s, sub)
 	}
+	wakes := !d.Event.Continues // continuing a turn costs a request, as waking does
+	if !wakes {
+		p.Whole = func(item inbox.Item) { wakes = wakes || item.Wakes() }
+	}
 	p.Form = func(plan inbox.Plan) ([]byte, error) {
+		if !wakes && plan.Delivered() > 0 && !slices.ContainsFunc(plan.Batches, func(b inbox.Batch) bool { return b.Status.More }) {
+			return nil, errQuiet
+		}
 		if err := r.respectClaims(s, plan); err != nil {
 			return nil, err
 		}
@@ -136,14 +147,14 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 		return d.Event.Wrap(greeting + text), nil
 	}
 	pulled, err := in.Pull(ctx, p, d.Out)
-	if p.Due && domain.CodeOf(err) == domain.NotFound || errors.Is(err, errClaimed) {
+	if p.Due && domain.CodeOf(err) == domain.NotFound || errors.Is(err, errClaimed) || errors.Is(err, errQuiet) {
 		err = nil // there is no mail for this session
 	}
 	switch {
 	case err != nil:
 		return pulled, err
 	case text == "":
-		if p.Due && s.named() && (len(bound) == 0 || slices.ContainsFunc(s.routes, func(route string) bool { return !bound[route] })) {
+		if p.Due && (s.named() && len(bound) == 0 || slices.ContainsFunc(s.routes, func(route string) bool { return !bound[route] })) {
 			err = r.route(ctx, in, s, s.recipes) // the database was deleted or restored
 		}
 		return pulled, cmp.Or(err, d.write(d.Event.Wrap(greeting)))

@@ -16,10 +16,12 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// Worktree returns the root of the worktree around a folder, or the folder itself. The path
-// has no symbolic links.
-func Worktree(folder string) string {
-	folder = resolve(folder)
+// Worktree is ProjectRoot without symbolic links.
+func Worktree(folder string) string { return ProjectRoot(resolve(folder)) }
+
+// ProjectRoot returns the root of the worktree around a folder, or the folder itself. An empty
+// .git, as sandboxes leave behind, makes no worktree.
+func ProjectRoot(folder string) string {
 	for at := folder; ; at = filepath.Dir(at) {
 		if _, err := os.Stat(filepath.Join(gitFolder(at), "HEAD")); err == nil {
 			return at
@@ -66,7 +68,7 @@ func checkedOut(worktree string) string {
 	return branch
 }
 
-// gitFiles returns the files on which the result of PushTarget depends.
+// gitFiles returns the files on which the result of UpstreamOf depends.
 func gitFiles(worktree, home string) []string {
 	own := gitFolder(worktree)
 	rare := []string{filepath.Join(own, "config.worktree"), filepath.Join(own, "reftable/tables.list"), filepath.Join(home, ".config/git/config")}
@@ -85,17 +87,24 @@ func stampOf(paths []string) string {
 	return string(stamp)
 }
 
-// PushTarget returns the repository, such as me/app, and the branch that git push would write
-// to in a folder. Where it would write nowhere, that is the local name on origin (SES-9).
-func PushTarget(ctx context.Context, folder string) (repository, branch string, err error) {
+// Upstream is a branch on a server.
+type Upstream struct {
+	Host   string // as in the remote's address, such as github.com; without the port
+	Repo   string // such as me/app
+	Branch string
+}
+
+// UpstreamOf returns the branch that git push would write to in a folder. Where it would write
+// nowhere, that is the local name on origin (SES-9).
+func UpstreamOf(ctx context.Context, folder string) (Upstream, error) {
 	head, err := git(ctx, folder, "symbolic-ref", "HEAD")
 	if err != nil {
-		return "", "", &domain.Error{Text: "--here finds no branch", Err: err, Remedy: "run it in the working folder of a repository, with a branch checked out"}
+		return Upstream{}, &domain.Error{Text: "--here finds no branch", Err: err, Remedy: "run it in the working folder of a repository, with a branch checked out"}
 	}
 	settings := map[string][]string{}
 	listed, err := git(ctx, folder, "config", "--get-regexp", `^(branch\..*\.(remote|pushremote|merge)|push\.default|remote\.(pushdefault|.*\.push))$`)
 	if err != nil && !exited(err, 1) { // 1: there are none
-		return "", "", &domain.Error{Text: "--here cannot read the settings of git", Err: err}
+		return Upstream{}, &domain.Error{Text: "--here cannot read the settings of git", Err: err}
 	}
 	for line := range strings.Lines(listed) {
 		key, value, _ := strings.Cut(strings.TrimSpace(line), " ")
@@ -106,13 +115,14 @@ func PushTarget(ctx context.Context, folder string) (repository, branch string, 
 	if repositoryOf(remote) == "" {
 		address, err = git(ctx, folder, "remote", "get-url", "--push", "--", remote)
 	}
-	if repository = repositoryOf(address); repository == "" {
+	repository := repositoryOf(address)
+	if repository == "" {
 		if err == nil || exited(err, 2) { // 2: there is no such remote
 			err = fmt.Errorf("%w as the remote %s", errNoServer, remote)
 		}
-		return "", "", &domain.Error{Text: "--here finds no repository on a server", Err: err, Remedy: "add a remote named origin"}
+		return Upstream{}, &domain.Error{Text: "--here finds no repository on a server", Err: err, Remedy: "add a remote named origin"}
 	}
-	return repository, branch, nil
+	return Upstream{Host: hostOf(address), Repo: repository, Branch: branch}, nil
 }
 
 var errNoServer = errors.New("no server is set")
@@ -181,4 +191,14 @@ func repositoryOf(address string) string {
 		return ""
 	}
 	return path
+}
+
+// hostOf returns the server of an address for which repositoryOf finds a path.
+func hostOf(address string) string {
+	if _, rest, ok := strings.Cut(address, "://"); ok {
+		address = rest
+	}
+	address, _, _ = strings.Cut(address, "/")
+	host, _, _ := strings.Cut(address[strings.LastIndexByte(address, '@')+1:], ":")
+	return strings.ToLower(host)
 }

@@ -24,23 +24,12 @@ type Hook struct {
 	Auto    bool     // a session without a role gets a name of its own
 	Recipes []string // whose news goes to the session on its branch
 	Process int      // of the host; 0 if the caller does not know it
+	// Poll returns the command that runs the poller. If it is nil, the hook starts none.
+	Poll func() []string
 	// Inbox calls do with the inbox. Identify needs it only for a new session.
 	Inbox func(ctx context.Context, do func(*app.Inbox) error) error
-}
 
-// role returns the role of the hook's session, or "" if it is to get a name. One hook serves
-// all sessions of a user, so the environment comes first (NAME-2).
-func (h *Hook) role() string {
-	if name := h.Getenv(agent.NameVariable); name != "" || h.Auto {
-		return name
-	}
-	return h.As
-}
-
-// Nameless reports whether the hook has no valid name and gives none. It reads nothing then.
-func (h *Hook) Nameless() bool {
-	role := h.role()
-	return (role != "" || !h.Auto) && inbox.CheckSubscriber(role) != nil
+	start start // of its session, once Identify has found that
 }
 
 // LeadBytes returns the size of the longest first line of the hook's text.
@@ -74,11 +63,14 @@ func (h *Hook) fits(s *Record) bool {
 // Identify returns the session of a hook, and records it if it is new. A session that gets
 // no mail has no name (SES-4, SES-6, SES-7).
 func (r *Registry) Identify(ctx context.Context, h *Hook) (*Record, error) {
-	role, id := h.role(), h.Input.Session
-	if role != "" && id == "" && h.process() == 0 {
+	id := h.Input.Session
+	if role := h.role(); role != "" && id == "" && h.process() == 0 {
 		return &Record{Name: role, host: h.Host.Name}, nil
 	}
 	known := r.byID(h.Host.Name, id)
+	if known != nil {
+		h.start = known.start
+	}
 	if known != nil && known.conversation == id && h.fits(known) && r.continues(h, known) {
 		return known, nil
 	}
@@ -86,7 +78,7 @@ func (r *Registry) Identify(ctx context.Context, h *Hook) (*Record, error) {
 		return &Record{}, nil
 	}
 	s := r.describe(h)
-	if s.headless && (role == "" || r.inherited(h, s)) {
+	if h.Nameless() || s.headless && (h.role() == "" || r.inherited(h, s)) {
 		return &Record{}, nil
 	}
 	return r.record(ctx, h, s)
@@ -135,8 +127,13 @@ func (r *Registry) describe(h *Hook) *Record {
 	p := hostProcess(h.Host, h.process())
 	s.headless = h.Host.ModeOf(h.Getenv) == agent.Headless || p.batch(h.Host) || h.Input.Unattended()
 	if p.serves(h.Host) && h.Host.Sessions.Loaded != nil && !s.headless {
-		p = r.terminalOf(h, p)
+		server := p
+		p = r.terminalOf(h, server)
+		h.start = startOf(p, server)
+	} else if h.Process == 0 { // a detached waiter still has the server's environment
+		h.start = start{}
 	}
+	s.start, s.remote = h.start, r.server
 	s.process, s.birth, s.key = p.id, birth(p.id), p.key(h.Host, s.folder)
 	if s.headless || h.Host.Sessions.Loaded != nil && !p.is(h.Host) {
 		s.key += "-" + hash(s.conversation)
@@ -154,7 +151,7 @@ func (r *Registry) inherited(h *Hook, s *Record) bool {
 	}
 	return slices.ContainsFunc(agent.Enclosing(h.Getenv), func(host agent.Host) bool {
 		parent := r.calling(host, Call{Getenv: h.Getenv})
-		return parent != nil && parent.process != s.process && parent.Name == h.role() && r.alive(parent)
+		return parent != nil && parent.process != s.process && (parent.Name == h.role() || parent.start.stray == h.role()) && r.alive(parent)
 	})
 }
 
@@ -171,6 +168,7 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, s *Record)
 			known.conversation, known.notified, known.trace, known.greeted = s.conversation, "", s.trace, false
 			known.replay = r.keepUnseen(h.Host, known)
 		}
+		known.start = s.start
 		*s = *known
 	} else if err := r.open(ctx, in, h, s, known); err != nil {
 		return err
@@ -195,6 +193,7 @@ func (r *Registry) open(ctx context.Context, in *app.Inbox, h *Hook, s, before *
 	if err != nil {
 		return err
 	}
+	open = append(open, r.siblings(s)...)
 	s.role = cmp.Or(h.As, h.Host.Name)
 	s.Name = inbox.SessionName(stem, cmp.Or(h.Host.Sessions.Short, h.Host.Name), func(name string) bool {
 		return slices.ContainsFunc(open, func(other *Record) bool { return other.Name == name })
@@ -206,6 +205,21 @@ func (r *Registry) open(ctx context.Context, in *app.Inbox, h *Hook, s, before *
 		s.recipes = last.recipes // for a waiter that starts long before the first hook
 	}
 	return in.OpenSession(ctx, s.Name, nil)
+}
+
+// siblings returns this user's other sessions that may use the same server by another address,
+// and so have another registry.
+func (r *Registry) siblings(s *Record) (all []*Record) {
+	if !r.server {
+		return nil
+	}
+	root := filepath.Dir(r.folder)
+	entries, _ := os.ReadDir(root) // change has made it
+	for _, entry := range entries {
+		other := Registry{folder: filepath.Join(root, entry.Name())}
+		all = append(all, other.living()...)
+	}
+	return slices.DeleteFunc(all, func(other *Record) bool { return !other.remote || other.key == s.key })
 }
 
 func (r *Registry) reserve(ctx context.Context, in *app.Inbox, folder string) (stem string, err error) {

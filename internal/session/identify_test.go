@@ -186,3 +186,22 @@ func TestSES5_AMissedGreetingComesWithThePrompt(t *testing.T) {
 	d.has(w.fire("UserPromptSubmit"), "You are app.claude ")
 	d.has(w.fire("UserPromptSubmit"), "")
 }
+
+// Rules: SES-4.1
+func TestSES4_TwoAddressesOfOneServer(t *testing.T) {
+	d := newDesk(t)
+	folder := d.clone("app", "me/app", "main")
+	desk{d.night, Open(d.home, "localhost", true)}.claude(folder, "app.claude")
+	desk{d.night, Open(d.home, "127.0.0.1", true)}.claude(folder, "app.claude-2")
+}
+
+// Rules: SES-13.3
+func TestSES13_SoleReaders(t *testing.T) {
+	d := newDesk(t)
+	folder := d.clone("app", "me/app", "main")
+	first := d.claude(folder, "app.claude")
+	d.claude(folder, "app.claude-2")
+	d.has(d.SoleReaders()["claude-code"], "")
+	first.kill()
+	d.has(d.SoleReaders()["claude-code"], "app.claude-2")
+}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"syscall"
 	"time"
 )
 
@@ -25,6 +26,8 @@ func Runs(int) bool { return false }
 
 // Detach starts this program as a process of its own.
 func Detach(context.Context, []string) error { return errors.ErrUnsupported }
+
+func detached() *syscall.SysProcAttr { return nil }
 
 // Nothing is known about other processes here, so the sessions in a folder share a name.
 func processes() []process { return nil }

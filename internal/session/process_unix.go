@@ -75,9 +75,11 @@ func Detach(ctx context.Context, args []string) error {
 		return err
 	}
 	cmd := exec.CommandContext(context.WithoutCancel(ctx), self, args...)
-	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+	cmd.SysProcAttr = detached()
 	return cmd.Start()
 }
+
+func detached() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setsid: true} }
 
 // exclude locks a file until it is closed, and reports false if another has the lock. A file
 // system without locks must do without.

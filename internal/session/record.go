@@ -24,6 +24,8 @@ type Record struct {
 	folder   string // the root of its worktree
 	branch   string // on which it was closed
 	headless bool
+	remote   bool // its database is on a server
+	start    start
 
 	process int
 	birth   string // its start time, to detect a reused id
@@ -35,11 +37,12 @@ type Record struct {
 	greeted      bool   // the conversation has been told its name
 	replay       bool   // mail of the conversation before is still to be repeated
 
-	recipes []string // whose news it gets
-	watched []string // the files that decide where git pushes
-	stamp   string   // their state when routes was made
-	retry   int      // Unix second at which to ask git again, after it has failed; else 0
-	routes  []string // the names of its routes
+	recipes  []string // whose news it gets
+	watched  []string // the files that decide where git pushes
+	stamp    string   // their state when routes was made
+	retry    int      // Unix second at which to ask git again, after it has failed; else 0
+	routes   []string // the names of its routes
+	upstream Upstream // that they are for
 
 	worked  int64 // Unix microseconds of its last hook in a turn; 0 for none
 	shown   int64 // Unix microseconds at which its conversation was last known to be on the screen
@@ -60,6 +63,8 @@ func (s *Record) fields() map[string]any {
 		"process": &s.process, "birth": &s.birth, "space": &s.space,
 		"conversation": &s.conversation, "notified": &s.notified, "trace": &s.trace, "replay": &s.replay,
 		"recipe": &s.recipes, "watched": &s.watched, "stamp": &s.stamp, "retry": &s.retry, "route": &s.routes,
+		"forge": &s.upstream.Host, "repo": &s.upstream.Repo, "pushed": &s.upstream.Branch,
+		"remote": &s.remote, "given": &s.start.given, "stray": &s.start.stray,
 	}
 }
 
@@ -158,6 +163,11 @@ func (r *Registry) records(folder string) (all []*Record) {
 	}
 	slices.SortStableFunc(all, func(a, b *Record) int { return cmp.Compare(b.worked, a.worked) })
 	return all
+}
+
+// living returns the records of the sessions whose hosts still run.
+func (r *Registry) living() []*Record {
+	return slices.DeleteFunc(r.records(openFolder), func(s *Record) bool { return !r.alive(s) })
 }
 
 func (r *Registry) save(s *Record) error {

@@ -23,45 +23,68 @@ func (s *Record) moved() bool {
 func (r *Registry) route(ctx context.Context, in *app.Inbox, s *Record, names []string) error {
 	watched := gitFiles(s.folder, r.home)
 	stamp := stampOf(watched) // before git reads them, so that a change meanwhile is noticed
-	routes, err := r.routesOf(ctx, s.folder, names)
+	upstream, routes, err := r.routesOf(ctx, s.folder, names)
 	retry := 0
 	if err != nil {
 		retry = int(time.Now().Add(gitRetry).Unix())
 	}
 	return r.update(ctx, s, func(ctx context.Context, s *Record) error {
 		s.recipes, s.watched, s.stamp, s.retry, s.routes = names, watched, stamp, retry, nil
+		s.upstream = upstream
 		for _, route := range routes {
 			s.routes = append(s.routes, route.Name)
 		}
-		return in.OpenSession(ctx, s.Name, routes)
+		return in.OpenSession(ctx, s.Name, routes, r.routesBeside(s)...)
 	})
 }
 
+// routesBeside returns the routes of the other sessions that have the same role.
+func (r *Registry) routesBeside(s *Record) (routes []string) {
+	for _, other := range r.records(openFolder) {
+		if other.Name == s.Name && other.key != s.key {
+			routes = append(routes, other.routes...)
+		}
+	}
+	return routes
+}
+
+// routed returns those of a hook's recipes whose news its session gets by branch. A role gets
+// webhooks through its own subscriptions.
+func (h *Hook) routed(s *Record) []string {
+	switch {
+	case s.named():
+		return h.Recipes
+	case s.key != "" && !s.headless && slices.Contains(h.Recipes, recipes.Watch):
+		return []string{recipes.Watch}
+	}
+	return nil
+}
+
 // routesOf returns none for a folder that is on no branch of a repository on a server.
-func (r *Registry) routesOf(ctx context.Context, folder string, names []string) (routes []inbox.Subscription, err error) {
+func (r *Registry) routesOf(ctx context.Context, folder string, names []string) (up Upstream, routes []inbox.Subscription, err error) {
 	if len(names) == 0 {
-		return nil, nil
+		return up, nil, nil
 	}
 	if deadline, ok := ctx.Deadline(); ok { // leave time for the pull
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, time.Until(deadline)/2)
 		defer cancel()
 	}
-	repository, branch, err := PushTarget(ctx, folder)
+	up, err = UpstreamOf(ctx, folder)
 	if errors.Is(err, errNoServer) || err != nil && checkedOut(folder) == "" {
-		return nil, nil
+		return up, nil, nil
 	} else if err != nil {
-		return nil, err
+		return up, nil, err
 	}
 	user, err := r.user()
 	for _, name := range names {
 		if recipe, ok := recipes.Find(name); ok && recipe.HasBranch() {
 			rules := inbox.DefaultRules(recipe.Queue)
-			rules.Filter, rules.Template = recipe.Branch(repository, branch).Filter, recipe.TextFor(false)
-			routes = append(routes, inbox.Route(user, name, repository, branch, rules))
+			rules.Filter, rules.Template = recipe.Branch(up.Repo, up.Branch).Filter, recipe.TextFor(false)
+			routes = append(routes, inbox.Route(user, name, up.Repo, up.Branch, rules))
 		}
 	}
-	return routes, err
+	return up, routes, err
 }
 
 // leads reports whether a session has worked last among those on a route.
@@ -81,6 +104,9 @@ func (r *Registry) leads(s *Record, route string) bool {
 
 // here reports whether a subscription is for the worktree of a hook's session (SES-10).
 func (h *Hook) here(s *Record, sub inbox.Subscription) bool {
+	if sub.IsRoute() && !s.named() {
+		return slices.Contains(s.routes, sub.Name)
+	}
 	worktree := recipes.WorktreeOf(sub.Rules.Filter)
 	return worktree == "" || worktree == s.folder || worktree == h.folder() || h.Input.Folder != "" && worktree == Worktree(h.Input.Folder)
 }

@@ -77,7 +77,7 @@ func TestSES9_NewsWaitsADayForEachUser(t *testing.T) {
 }
 
 // Rules: SES-9.3
-func TestSES9_PushTarget(t *testing.T) {
+func TestSES9_Upstream(t *testing.T) {
 	d := newDesk(t)
 	const tracks = "branch.fix/a.remote fork,branch.fix/a.merge refs/heads/"
 	for i, c := range []struct{ settings, want string }{
@@ -91,6 +91,7 @@ func TestSES9_PushTarget(t *testing.T) {
 		{"remote.pushDefault fork,branch.fix/a.pushRemote https://example.com/cy/app.git", "cy/app fix/a"},
 		{"remote.origin.pushurl ssh://git@example.com:22/group/sub/app", "group/sub/app fix/a"},
 		{"remote.origin.push +refs/heads/*:refs/heads/ann/*", "me/app ann/fix/a"},
+		{"remote.origin.url https://ann:a@b@Example.com:8443/me/app", "me/app fix/a"},
 		{"remote.origin.push HEAD:review", "me/app review"},
 	} {
 		folder := d.clone(fmt.Sprint("app", i), "me/app", "fix/a")
@@ -98,8 +99,8 @@ func TestSES9_PushTarget(t *testing.T) {
 		for setting := range strings.SplitSeq(c.settings, ",") {
 			d.git(folder, "config "+setting)
 		}
-		if repository, branch, err := PushTarget(t.Context(), folder); repository+" "+branch != c.want {
-			t.Errorf("with %s: %s %s, %v, want %s", c.settings, repository, branch, err, c.want)
+		if up, err := UpstreamOf(t.Context(), folder); up.Host != "example.com" || up.Repo+" "+up.Branch != c.want {
+			t.Errorf("with %s: %v, %v, want %s", c.settings, up, err, c.want)
 		}
 	}
 }

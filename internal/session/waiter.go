@@ -50,6 +50,7 @@ func (w *Waiter) Look(ctx context.Context, in *app.Inbox, reopened bool) (app.St
 	if s := w.session; s.moved() {
 		return app.Soon, w.registry.route(ctx, in, s, s.recipes)
 	}
+	w.registry.startPoller(ctx, &w.hook.Hook, w.session)
 	pending, err := w.mail.Look(ctx)
 	switch {
 	case domain.CodeOf(err) == domain.NotFound: // there is no subscription yet
@@ -97,10 +98,10 @@ func (w *Waiter) watch(in *app.Inbox) (err error) {
 	wakes := func(sub inbox.Subscription) bool {
 		return (w.hook.Only == nil || slices.ContainsFunc(w.hook.Only, sub.Called)) && w.wants(sub)
 	}
-	if w.mail, err = in.Watch(w.pull(wakes)); err != nil {
+	if w.mail, err = in.WatchWaking(w.pull(wakes)); err != nil {
 		return err
 	}
-	w.urgent, err = in.Watch(w.pull(func(sub inbox.Subscription) bool {
+	w.urgent, err = in.WatchWaking(w.pull(func(sub inbox.Subscription) bool {
 		return wakes(sub) && (inbox.MailboxOwner(sub.Name) != "" || sub.IsRoute() && w.hook.EagerRoutes)
 	}))
 	return err
@@ -114,7 +115,7 @@ func (w *Waiter) skim(ctx context.Context, in *app.Inbox) error {
 	if w.skimmed = time.Now(); len(w.led) == 0 {
 		return nil
 	}
-	p := w.pull(inbox.Subscription.IsRoute)
+	p := w.pull(func(sub inbox.Subscription) bool { return slices.Contains(w.session.routes, sub.Name) })
 	p.Form = func(plan inbox.Plan) (text []byte, err error) {
 		if plan.Delivered() > 0 {
 			err = errMail

@@ -11,7 +11,6 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/service"
@@ -78,7 +77,7 @@ const primeBytes = 2000
 // bytes. If the agent's shell knows its name, the commands need no --as (NAME-4).
 func primeAgent(ctx context.Context, env *cli.Env, who string, room int) error {
 	as := " --as " + who
-	if cmp.Or(env.Getenv(agent.NameVariable), env.Caller().Name) == who {
+	if cmp.Or(env.Role(), env.Caller().Name) == who {
 		as = ""
 	}
 	var names []string

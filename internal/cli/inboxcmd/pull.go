@@ -116,7 +116,7 @@ func (f *pullFlags) request(env *cli.Env, cmd *cobra.Command, args []string) (ap
 	var caller session.Caller
 	if !cmd.Flags().Changed("hook") {
 		if caller = env.Caller(); caller.Name == f.as {
-			request.Also = caller.Also
+			request.Also, request.Wants = caller.Also, caller.Wants
 		}
 	}
 	switch {

@@ -156,9 +156,11 @@ func (n *named) narrow(ctx context.Context, r recipes.Recipe) (recipes.Recipe, e
 		return r, &domain.Error{Code: domain.IO, Text: "the working directory is not known", Err: err}
 	}
 	n.worktree = session.Worktree(folder)
-	if n.repository, n.branch, err = session.PushTarget(ctx, folder); err != nil {
+	upstream, err := session.UpstreamOf(ctx, folder)
+	if err != nil {
 		return r, err
 	}
+	n.repository, n.branch = upstream.Repo, upstream.Branch
 	if !n.chosen {
 		n.name = inbox.FitName(r.Name+":"+n.branch, inbox.MaxNameBytes)
 	}

@@ -130,7 +130,29 @@ func TestRoles(t *testing.T) {
 		reviewer := r.openWith(h, "app", "reviewer", p)
 		planner.consults(reviewer)
 		reviewer.consults(planner)
+		rest()
+		interrupted(reviewer)
+		planner.consults(reviewer)
 	})
+}
+
+// TestServerRole starts Codex's shared server from a session with a role. The next session
+// does not inherit that, in its hooks, its shell or its tools.
+// Rules: SES-7.3
+func TestServerRole(t *testing.T) {
+	t.Parallel()
+	h := codex{}
+	r := newRun(t, h).setUp()
+	p := h.command(r, event{})
+	p.argv = append([]string{"TUNDISH_AS=reviewer"}, p.argv...)
+	reviewer := r.openWith(h, "app", "reviewer", p)
+	plain := r.open(h, "app", "app.codex")
+	plain.consults(reviewer)
+	reviewer.consults(plain)
+	for _, s := range []*session{plain, reviewer} {
+		s.unattended(s.order(h.tool("send", object{"to": person, "text": "from " + s.name})))
+		r.stored(s.name, person, "from "+s.name)
+	}
 }
 
 // TestSharedRole has three sessions of Codex with one role. An item wakes one of them.

@@ -1,0 +1,102 @@
+package session
+
+import (
+	"context"
+	"fmt"
+	"testing"
+	"testing/synctest"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/recipes"
+)
+
+// watching begins a session that gets the news of tundish watch.
+func (d desk) watching(folder, branch, role string) *window {
+	w := d.start("claude-code", d.clone(folder, "me/app", branch))
+	w.hook.Recipes, w.env["TUNDISH_AS"] = []string{recipes.Watch}, role
+	w.fire("SessionStart")
+	return w
+}
+
+func (d desk) news(branch, text string, wake bool) {
+	d.Helper()
+	payload := fmt.Appendf(nil, `{"repo":"me/app","branch":%q,"text":%q,"wake":%t}`, branch, text, wake)
+	_, err := d.inbox.Publish(d.Context(), app.Message{Queue: inbox.WatchQueue, Payload: payload})
+	d.must(err)
+}
+
+// Rules: WAKE-8.1
+func TestWAKE8_QuietNewsComesWithTheNextDelivery(t *testing.T) {
+	d := newDesk(t)
+	w := d.watching("app", "fix", "")
+	d.news("fix", "GREEN", false)
+	d.has(w.woken(), "")
+	d.has(w.fire("Stop"), "")
+	d.news("fix", "RED", true)
+	mail := w.woken()
+	d.has(mail, "GREEN")
+	d.has(mail, "RED")
+
+	d.news("fix", "MERGED", false)
+	d.has(w.fire("UserPromptSubmit"), "MERGED")
+	d.news("fix", "REVIEW", true)
+	d.has(w.fire("Stop"), "REVIEW")
+}
+
+// Rules: WAKE-8.1
+func TestWAKE8_QuietNewsHidesNoOther(t *testing.T) {
+	d := newDesk(t)
+	w := d.watching("app", "fix", "")
+	for i := range 200 {
+		d.news("fix", fmt.Sprintf("COMMENT %0100d", i), false)
+	}
+	d.news("fix", "RED", true)
+	all := w.woken()
+	for more := all; more != ""; all += more {
+		more = w.fire("Stop")
+	}
+	d.has(all, "RED")
+}
+
+// Rules: SES-9.5
+func TestSES9_SessionsOfOneRoleKeepTheirBranches(t *testing.T) {
+	d := newDesk(t)
+	a, b := d.watching("a", "fix", "fixer"), d.watching("b", "feat", "fixer")
+	d.news("fix", "FIRST", true)
+	d.has(b.woken(), "")
+	d.has(b.fire("Stop"), "")
+	d.has(a.woken(), "FIRST")
+
+	d.news("fix", "SECOND", true)
+	a.kill()
+	d.Sweep(t.Context(), d.inbox)
+	d.news("feat", "THIRD", true)
+	d.has(b.fire("Stop"), "THIRD")
+	d.has(d.watching("c", "fix", "fixer").woken(), "SECOND")
+}
+
+// Rules: SES-9.5
+func TestSES9_ThePollerEndsWithTheLastSession(t *testing.T) {
+	d := newDesk(t)
+	a, b := d.watching("a", "fix", ""), d.watching("b", "fix", "fixer")
+	d.claude(d.clone("c", "me/app", "other"), "c.claude")
+	want := []Upstream{{Host: "example.com", Repo: "me/app", Branch: "fix"}}
+	synctest.Test(t, func(t *testing.T) {
+		d.must(d.Poll(t.Context(), func(ctx context.Context) error {
+			for _, w := range []*window{a, b} {
+				if diff := cmp.Diff(want, d.Upstreams()); diff != "" {
+					t.Error(diff)
+				}
+				w.kill()
+			}
+			<-ctx.Done()
+			return ctx.Err()
+		}))
+	})
+	if left := d.Upstreams(); left != nil {
+		t.Errorf("%v is still watched", left)
+	}
+}
