@@ -2,8 +2,10 @@ package githubtest
 
 import (
 	"cmp"
+	"maps"
 	"net/http"
 	"path"
+	"slices"
 	"strings"
 )
 
@@ -90,15 +92,24 @@ func (q request) getBranch(r *Repo, branch string) answer {
 	})
 }
 
+func (q request) ref(r *Repo, branch string) object {
+	sha := r.heads[branch].after
+	return object{
+		"ref": "refs/heads/" + branch, "node_id": "REF_" + branch, "url": q.url(r, "/git/refs/heads/", branch),
+		"object": object{"type": "commit", "sha": sha, "url": q.url(r, "/git/commits/", sha)},
+	}
+}
+
 func (q request) getRef(r *Repo, branch string) answer {
-	head, exists := r.heads[branch]
-	if !exists {
+	if _, exists := r.heads[branch]; !exists {
 		return notFound()
 	}
-	return ok(object{
-		"ref": "refs/heads/" + branch, "node_id": "REF_" + branch, "url": q.url(r, "/git/refs/heads/", branch),
-		"object": object{"type": "commit", "sha": head.after, "url": q.url(r, "/git/commits/", head.after)},
-	})
+	return ok(q.ref(r, branch))
+}
+
+func (q request) listRefs(r *Repo, prefix string) answer {
+	branches := where(slices.Sorted(maps.Keys(r.heads)), func(branch string) bool { return strings.HasPrefix(branch, prefix) })
+	return ok(each(branches, func(branch string) object { return q.ref(r, branch) }))
 }
 
 // listActivity has only a first page. GitHub pages this list by cursors.

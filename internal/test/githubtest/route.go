@@ -81,6 +81,8 @@ func (q request) routeInRepo(r *Repo, path string) answer {
 		return q.getBranch(r, rest)
 	case strings.HasPrefix(path, "git/ref/heads/"):
 		return q.getRef(r, strings.TrimPrefix(path, "git/ref/heads/"))
+	case strings.HasPrefix(path, "git/matching-refs/heads/"):
+		return q.listRefs(r, strings.TrimPrefix(path, "git/matching-refs/heads/"))
 	case first == "collaborators" && strings.HasSuffix(rest, "/permission"):
 		return q.getPermission(r, strings.TrimSuffix(rest, "/permission"))
 	case first == "commits" && rest != "":

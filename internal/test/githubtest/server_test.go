@@ -78,6 +78,8 @@ var facts = []struct{ path, query, want string }{
 	{"repos/Stranger/app", ".parent.full_name", "me/app"},
 	{"~/branches/fix/login", ".commit.sha", "SHA"},
 	{"~/git/ref/heads/fix%2Flogin", ".object.sha", "SHA"},
+	{"~/git/matching-refs/heads/fix", ".[].ref", "refs/heads/fix/login"},
+	{"~/git/matching-refs/heads/unpushed", "length", "0"},
 	{"~/commits/heads/fix/login", ".sha, .author.login", "SHA me"},
 	{"~/activity?ref=fix/login", ".[].activity_type", "force_push branch_creation"},
 	{"~/collaborators/reviewer/permission", ".permission", "write"},
