@@ -20,6 +20,7 @@ type state struct {
 	dedupes       table.Table[origin, inbox.Dedupe]
 	lastScheduled int64 // the highest number so far
 	scheduled     table.Table[int64, inbox.Scheduled]
+	states        table.Table[string, inbox.State]
 	outbox        outbox.State
 }
 
@@ -49,6 +50,7 @@ func (s *state) next() *state {
 	n.shown.Share()
 	n.dedupes.Share()
 	n.scheduled.Share()
+	n.states.Share()
 	n.outbox.Share()
 	return &n
 }

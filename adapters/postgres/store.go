@@ -84,10 +84,5 @@ func (s *Store) ViewArchive(ctx context.Context, fn func(storage.ArchiveReader) 
 
 // UpdateArchive implements [storage.Archive].
 func (s *Store) UpdateArchive(ctx context.Context, fn func(storage.ArchiveWriter) error) error {
-	return s.db.Update(ctx, inbox.Writing(), func(t *db.Tx) error {
-		w := inbox.NewWriter(t)
-		err := fn(w)
-		w.Finish()
-		return err
-	})
+	return inbox.Update(ctx, s.db, func(w inbox.Writer) error { return fn(w) })
 }

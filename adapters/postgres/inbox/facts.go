@@ -21,6 +21,8 @@ type facts struct {
 	queues   map[string]queueFacts
 	complete bool // there are no other queues
 
+	limits map[string]inbox.State // the held limits of queues; nil if they are not known
+
 	asked    *Lookup     // the last one
 	bindings *bindings   // the last ones that were asked for
 	item     int64       // the one that an ack or the like has asked for; 0 in a pull

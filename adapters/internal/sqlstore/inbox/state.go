@@ -1,0 +1,80 @@
+package inbox
+
+import (
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+var _ storage.StateWriter = Writer{}
+
+// A state is a row of counter, because released programs cannot restore a database that has a
+// table they don't know (decision 33). The row's name is stateCounter and three fields with tabs
+// between them: name, version, and data in base64. Its value is the time of expiry.
+const (
+	stateCounter = "state:"
+	withPrefix   = "name >= ?1 AND name < ?1 || x'ff'"
+)
+
+// State implements [storage.StateReader].
+func (r Reader) State(name string) (inbox.State, error) {
+	states, err := r.States(name + "\t")
+	if err != nil || len(states) == 0 {
+		return inbox.State{}, err
+	}
+	return states[0], nil
+}
+
+// States implements [storage.StateReader].
+func (r Reader) States(prefix string) (states []inbox.State, err error) {
+	var row string
+	var expiresAt int64
+	err = r.t.Scan("SELECT name, value / 1000 FROM counter WHERE "+withPrefix+" ORDER BY name",
+		[]any{stateCounter + prefix}, []any{&row, &expiresAt}, func() (bool, error) {
+			s, err := parseState(row, expiresAt)
+			states = append(states, s)
+			return true, err
+		})
+	return states, err
+}
+
+func parseState(row string, expiresAt int64) (inbox.State, error) {
+	name, rest, _ := strings.Cut(strings.TrimPrefix(row, stateCounter), "\t")
+	number, encoded, _ := strings.Cut(rest, "\t")
+	version, versionErr := strconv.ParseInt(number, 10, 64)
+	data, dataErr := base64.StdEncoding.DecodeString(encoded)
+	if errors.Join(versionErr, dataErr) != nil {
+		return inbox.State{}, &domain.Error{
+			Code: domain.Corrupt, Text: fmt.Sprintf("the state %q is damaged", domain.Shorten(name)), Remedy: "restore a backup",
+		}
+	}
+	return inbox.State{Name: name, Version: version, Data: data, ExpiresAt: expiresAt}, nil
+}
+
+// PutState implements [storage.StateWriter].
+func (w Writer) PutState(s inbox.State) error {
+	if err := w.RemoveState(s.Name); err != nil {
+		return err
+	}
+	row := fmt.Sprintf("%s%s\t%d\t%s", stateCounter, s.Name, s.Version, base64.StdEncoding.EncodeToString(s.Data))
+	_, err := w.t.Exec("INSERT INTO counter (name, value) VALUES (?, ?)", row, toMS(s.ExpiresAt))
+	return err
+}
+
+// RemoveState implements [storage.StateWriter].
+func (w Writer) RemoveState(name string) error {
+	_, err := w.t.Exec("DELETE FROM counter WHERE "+withPrefix, stateCounter+name+"\t")
+	return err
+}
+
+// ForgetStates implements [storage.StateWriter].
+func (w Writer) ForgetStates(at int64) error {
+	_, err := w.t.Exec("DELETE FROM counter WHERE "+withPrefix+" AND value <> 0 AND value <= ?2", stateCounter, toMS(at))
+	return err
+}

@@ -1,0 +1,84 @@
+package inbox
+
+import (
+	"context"
+	"encoding/base64"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/tundish-go/tundish/adapters/postgres/db"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+var _ storage.StateWriter = Writer{}
+
+// A state is a row of ack, because the members of a team cannot create a table (decision 33). No
+// item has its id, 0, and no subscription has its name, which begins with a space.
+const stateQuery = "SELECT substr(subscription, 2), owner::bigint, decode(note, 'base64'), at FROM ack WHERE item = 0 AND "
+
+func stateKey(name string) string { return " " + name }
+
+func stateDest(s *inbox.State) []any { return []any{&s.Name, &s.Version, &s.Data, &s.ExpiresAt} }
+
+// maxLimits is the number of queues whose held limits come with the opening.
+const maxLimits = 100
+
+// Update runs fn with the write lock. The held limits come with the opening, so that a publish
+// needs no round trip for them.
+func Update(ctx context.Context, d *db.DB, fn func(Writer) error) error {
+	var limits map[string]inbox.State
+	p := Writing()
+	p.Ahead = func() []db.Question {
+		limits = map[string]inbox.State{}
+		var s inbox.State
+		query := fmt.Sprintf("%s subscription LIKE '%s%%' LIMIT %d", stateQuery, stateKey(inbox.LimitsPrefix), maxLimits)
+		return []db.Question{{SQL: query, Dest: stateDest(&s), Next: func() { limits[s.Name] = s }}}
+	}
+	return d.Update(ctx, p, func(t *db.Tx) error {
+		w := NewWriter(t)
+		w.f.limits = limits
+		err := fn(w)
+		w.Finish()
+		return err
+	})
+}
+
+// State implements [storage.StateReader].
+func (r Reader) State(name string) (inbox.State, error) {
+	complete := r.f.limits != nil && len(r.f.limits) < maxLimits
+	if s, known := r.f.limits[name]; known || complete && strings.HasPrefix(name, inbox.LimitsPrefix) {
+		return s, nil
+	}
+	s, _, err := first(db.Collect(r.t, stateDest, stateQuery+"subscription = $1", stateKey(name)))
+	return s, err
+}
+
+// States implements [storage.StateReader].
+func (r Reader) States(prefix string) ([]inbox.State, error) {
+	return db.Collect(r.t, stateDest, stateQuery+"starts_with(subscription, $1) ORDER BY subscription", stateKey(prefix))
+}
+
+// PutState implements [storage.StateWriter].
+func (w Writer) PutState(s inbox.State) error {
+	return w.changeStates(`
+INSERT INTO ack (subscription, item, owner, at, note) VALUES ($1, 0, $2, $3, $4)
+ON CONFLICT (subscription, item) DO UPDATE SET owner = excluded.owner, at = excluded.at, note = excluded.note`,
+		stateKey(s.Name), strconv.FormatInt(s.Version, 10), s.ExpiresAt, base64.StdEncoding.EncodeToString(s.Data))
+}
+
+// RemoveState implements [storage.StateWriter].
+func (w Writer) RemoveState(name string) error {
+	return w.changeStates("DELETE FROM ack WHERE item = 0 AND subscription = $1", stateKey(name))
+}
+
+// ForgetStates implements [storage.StateWriter].
+func (w Writer) ForgetStates(at int64) error {
+	return w.changeStates("DELETE FROM ack WHERE item = 0 AND at <> 0 AND at <= $1", at)
+}
+
+func (w Writer) changeStates(query string, args ...any) error {
+	w.f.limits = nil
+	return w.t.Later(query, args...)
+}

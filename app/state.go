@@ -1,0 +1,193 @@
+package app
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// ErrStateChanged says that somebody else has committed a state since it was read. Nothing was
+// stored.
+var ErrStateChanged error = &domain.Error{Code: domain.Claimed, Text: "another publisher has changed the state", Remedy: "read it again"}
+
+var errNoStates error = &domain.Error{
+	Code: domain.Unsupported, Text: "the store keeps no states", Remedy: "implement storage.StateWriter in its transactions",
+}
+
+const defaultKeep = 30 * 24 * time.Hour
+
+// StateChange is a publisher's new state, with the news that follows from it (PUB-5).
+type StateChange struct {
+	Name    string
+	Version int64 // of the state that the change is based on; 0 if there was none
+	// Data returns the new state, at most inbox.MaxStateBytes. It gets the item ids of Publish. It
+	// runs under the write lock, and may run twice. If Data is nil, the state is deleted.
+	Data func(ids []int64) ([]byte, error)
+	// Keep is how long the state lasts without another commit. 0 means 30 days.
+	Keep time.Duration
+
+	Queue   string    // of Publish and Withdraw
+	Publish []Message // their Queue may be empty; they cannot be scheduled
+	// Withdraw has ids of items that are out of date. They are deleted, and do not count as
+	// dropped. An item that all of its readers have got stays. Unknown ids are ignored.
+	Withdraw []int64
+}
+
+// StateCommitted is the result of CommitState.
+type StateCommitted struct {
+	State     inbox.State
+	IDs       []int64 // of the published items, in their order
+	Withdrawn []int64 // the items that were deleted, ascending
+}
+
+// State returns a publisher's state. Its version is 0 if there is none, or if it has expired.
+func (in *Inbox) State(ctx context.Context, name string) (state inbox.State, err error) {
+	if err := inbox.CheckState(name); err != nil {
+		return state, err
+	}
+	err = in.viewStates(ctx, func(r storage.StateReader) error {
+		state, err = currentState(r, name, in.now())
+		return err
+	})
+	return state, err
+}
+
+// States returns the publishers' states whose names begin with prefix, by name.
+func (in *Inbox) States(ctx context.Context, prefix string) (states []inbox.State, err error) {
+	if err := inbox.CheckState(prefix); prefix != "" && err != nil {
+		return nil, err
+	}
+	err = in.viewStates(ctx, func(r storage.StateReader) error {
+		states, err = r.States(prefix)
+		return err
+	})
+	return slices.DeleteFunc(states, func(s inbox.State) bool {
+		return s.Expired(in.now()) || strings.HasPrefix(s.Name, inbox.LimitsPrefix)
+	}), err
+}
+
+func (in *Inbox) viewStates(ctx context.Context, fn func(storage.StateReader) error) error {
+	return in.store.View(ctx, func(r storage.Reader) error {
+		if states, ok := r.(storage.StateReader); ok {
+			return fn(states)
+		}
+		return errNoStates
+	})
+}
+
+func currentState(r storage.StateReader, name string, now int64) (inbox.State, error) {
+	state, err := r.State(name)
+	if state.Version == 0 || state.Expired(now) {
+		state = inbox.State{Name: name}
+	}
+	return state, err
+}
+
+// CommitState stores a state, publishes and withdraws in one transaction. If the state no longer
+// has c.Version, it returns ErrStateChanged. So a change is published once, however many
+// publishers notice it (PUB-5).
+func (in *Inbox) CommitState(ctx context.Context, c StateChange) (StateCommitted, error) {
+	drafts, err := in.prepareChange(ctx, c)
+	if err != nil {
+		return StateCommitted{}, err
+	}
+	outdated, err := in.prepareWithdrawal(ctx, c.Queue, c.Withdraw)
+	if err != nil {
+		return StateCommitted{}, err
+	}
+	var done StateCommitted
+	put := func(tx storage.Writer, now int64) (_ int, err error) {
+		done, err = c.commit(tx, drafts, outdated, now)
+		return len(drafts), err
+	}
+	if len(drafts) > 0 {
+		err = in.insert(ctx, c.Queue, MaxPayloadBytes, put)
+	} else {
+		err = in.store.Update(ctx, func(tx storage.Writer) error {
+			_, err := put(tx, in.now())
+			return err
+		})
+	}
+	if err != nil {
+		return StateCommitted{}, err
+	}
+	return done, nil
+}
+
+func (in *Inbox) prepareChange(ctx context.Context, c StateChange) (drafts []Draft, err error) {
+	if err := inbox.CheckState(c.Name); err != nil {
+		return nil, err
+	}
+	if c.Keep != 0 && c.Keep < time.Second {
+		return nil, &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("a state cannot be kept for %s", c.Keep), Remedy: "keep it for a second or more"}
+	}
+	drafts = make([]Draft, len(c.Publish))
+	for i, m := range c.Publish {
+		if m.Queue = cmp.Or(m.Queue, c.Queue); m.Queue != c.Queue || m.Release != (inbox.When{}) {
+			return nil, &domain.Error{
+				Code: domain.Invalid, Text: fmt.Sprintf("message %d is scheduled, or is not for the queue %q", i+1, c.Queue), Remedy: "publish it separately",
+			}
+		}
+		if drafts[i], err = in.Prepare(ctx, m); err != nil {
+			return nil, err
+		}
+	}
+	return drafts, nil
+}
+
+func (c StateChange) commit(tx storage.Writer, drafts []Draft, outdated withdrawal, now int64) (done StateCommitted, err error) {
+	states, ok := tx.(storage.StateWriter)
+	if !ok {
+		return done, errNoStates
+	}
+	old, err := currentState(states, c.Name, now)
+	if err != nil {
+		return done, err
+	}
+	if old.Version != c.Version {
+		return done, ErrStateChanged
+	}
+	if done.Withdrawn, err = outdated.apply(tx, now); err != nil {
+		return done, err
+	}
+	published, err := storeEach(tx, drafts, now)
+	if err != nil {
+		return done, err
+	}
+	for _, p := range published {
+		done.IDs = append(done.IDs, p.ID)
+	}
+	done.State, err = c.replace(states, old, done.IDs, now)
+	return done, err
+}
+
+// replace stores the new state. Whoever adds a state deletes the expired ones.
+func (c StateChange) replace(states storage.StateWriter, old inbox.State, ids []int64, now int64) (inbox.State, error) {
+	if c.Data == nil {
+		return inbox.State{Name: c.Name}, states.RemoveState(c.Name)
+	}
+	data, err := c.Data(ids)
+	if err != nil {
+		return old, err
+	}
+	if len(data) > inbox.MaxStateBytes {
+		return old, &domain.Error{
+			Code: domain.Invalid, Text: fmt.Sprintf("the state %q has %d bytes", c.Name, len(data)), Remedy: "split it into states of at most 1 MiB",
+		}
+	}
+	if old.Version == 0 {
+		if err := states.ForgetStates(now); err != nil {
+			return old, err
+		}
+	}
+	keep := int64(cmp.Or(c.Keep, defaultKeep) / time.Second)
+	state := inbox.State{Name: c.Name, Version: old.NextVersion(now), Data: data, ExpiresAt: now + keep}
+	return state, states.PutState(state)
+}

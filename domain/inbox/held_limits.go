@@ -1,0 +1,67 @@
+package inbox
+
+import "slices"
+
+// LimitsPrefix and a queue's name are the name of the state with that queue's HeldLimits.
+const LimitsPrefix = "retention/"
+
+// HeldLimit is a retention limit that keeps more than the default. The store remembers it, so
+// that other publishers respect it (RET-5).
+type HeldLimit struct {
+	Owner    string `json:"owner"`
+	MaxItems int64  `json:"max_items"` // 0 means no limit
+	MaxAge   int64  `json:"max_age"`   // seconds; 0 means no limit
+}
+
+// HeldLimits are those of one queue, one for each owner, the oldest first.
+type HeldLimits []HeldLimit
+
+// maxEqualLimits is how many owners of the same limit are remembered. Each run of a container
+// may be a new owner.
+const maxEqualLimits = 16
+
+// Retention returns the limit without its owner.
+func (l HeldLimit) Retention() Retention { return Retention{MaxItems: l.MaxItems, MaxAge: l.MaxAge} }
+
+// KeepsMore reports whether the limits can keep an item that the default removes.
+func (r Retention) KeepsMore() bool {
+	return r.MaxItems == 0 || r.MaxItems > DefaultRetention().MaxItems
+}
+
+// With returns the limits after a publish by an owner whose configuration says own.
+func (h HeldLimits) With(owner string, own Retention) HeldLimits {
+	limit := HeldLimit{owner, own.MaxItems, own.MaxAge}
+	if owner == "" || slices.Contains(h, limit) {
+		return h
+	}
+	h = slices.DeleteFunc(slices.Clone(h), func(l HeldLimit) bool { return l.Owner == owner })
+	if !own.KeepsMore() {
+		return h
+	}
+	var equal []int
+	for i, l := range h {
+		if l.Retention() == own {
+			equal = append(equal, i)
+		}
+	}
+	if len(equal) >= maxEqualLimits {
+		h = slices.Delete(h, equal[0], equal[0]+1)
+	}
+	return append(h, limit)
+}
+
+// Over returns the limits that restrain a publisher's own count limit. None restrains a limit
+// below the default, which somebody has chosen on purpose.
+func (h HeldLimits) Over(own Retention) HeldLimits {
+	if own.MaxItems < DefaultRetention().MaxItems {
+		return nil
+	}
+	return h
+}
+
+// Keep reports whether an owner keeps the oldest of count items, which is age seconds old.
+func (h HeldLimits) Keep(count, age int64) bool {
+	return slices.ContainsFunc(h, func(l HeldLimit) bool {
+		return l.Retention().Excess(count) == 0 && (l.MaxAge == 0 || age <= l.MaxAge)
+	})
+}

@@ -1,0 +1,55 @@
+package inbox
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tundish-go/tundish/domain"
+)
+
+// State is what a publisher remembers between its runs, such as the last thing it saw (PUB-5).
+type State struct {
+	Name      string
+	Version   int64  // changes with each commit; 0 if there is no such state
+	Data      []byte // any bytes
+	ExpiresAt int64  // Unix seconds; 0 for never
+}
+
+// Limits of a state.
+const (
+	MaxStateBytes     = 1 << 20
+	maxStateNameBytes = 1024
+)
+
+// Expired reports whether the state no longer exists at now.
+func (s State) Expired(now int64) bool { return expired(s.ExpiresAt, now) }
+
+// NextVersion returns the version for a commit at now. Versions follow the clock, so that a
+// state that was deleted and made again later does not repeat them.
+func (s State) NextVersion(now int64) int64 { return max(s.Version+1, now*1_000_000) }
+
+// CheckState returns an error if a publisher cannot give a state this name.
+func CheckState(name string) error {
+	switch {
+	case name == "" || len(name) > maxStateNameBytes || domain.Escape(name) != name:
+		return invalid(fmt.Sprintf("use 1 to %d bytes of UTF-8 without control characters", maxStateNameBytes),
+			"the state name %q is not valid", domain.Shorten(name))
+	case strings.HasPrefix(name, LimitsPrefix):
+		return invalid("choose another prefix", "the state name %q is reserved for retention limits", domain.Shorten(name))
+	}
+	return nil
+}
+
+// Withdrawn reports whether an item goes when its publisher takes it back. It stays only if
+// somebody has got it and nobody would get it later (PUB-5). Readers are those whose filter
+// matches the item. Acks and leases are those on the item.
+func Withdrawn(item int64, readers []QueueReader, acks []Ack, leases []Lease, now int64) bool {
+	for _, loss := range Losses(readers, []int64{item}, acks, leases) {
+		held := func(l Lease) bool { return l.Subscription == loss.Subscription && l.Held(now) }
+		if !slices.ContainsFunc(leases, held) {
+			return true
+		}
+	}
+	return len(acks) == 0 && !slices.ContainsFunc(readers, func(r QueueReader) bool { return len(r.Bindings) > 0 })
+}

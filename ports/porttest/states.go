@@ -1,0 +1,99 @@
+package porttest
+
+import (
+	"bytes"
+	"fmt"
+	"testing"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+func stateTopics() []topic {
+	return []topic{{"PUB-5 states", testStates}, {"RET-5 the limits of many queues", testManyLimits}}
+}
+
+// newStateSite skips the test if the store has no states.
+func newStateSite(t *testing.T, f Factory) *site {
+	t.Helper()
+	s, ok := newSite(t, f), false
+	s.view(func(r storage.Reader) { _, ok = r.(storage.StateReader) })
+	if !ok {
+		t.Skip("the store has no states")
+	}
+	return s
+}
+
+// Rules: PUB-5.1, PUB-5.3
+func testStates(t *testing.T, f Factory) {
+	s := newStateSite(t, f)
+	check := func(prefix string, want ...inbox.State) {
+		t.Helper()
+		s.view(func(r storage.Reader) {
+			states := r.(storage.StateReader)
+			same(t, "states of "+prefix, one(states.States(prefix)), want)
+			for _, state := range want {
+				same(t, state.Name, one(states.State(state.Name)), state)
+			}
+			same(t, "a part of a name", one(states.State("a/")), inbox.State{})
+		})
+	}
+	check("")
+	all := []inbox.State{
+		{Name: "B", Version: 1, Data: []byte{0}},
+		{Name: "a", Version: 1 << 60, Data: []byte("\x00\t\xff'"), ExpiresAt: noon},
+		{Name: "a %", Version: 3, Data: bytes.Repeat([]byte{7}, inbox.MaxStateBytes), ExpiresAt: noon + 1},
+		{Name: "a/\U0010FFFFé", Version: 4, Data: []byte("{}")},
+	}
+	s.update(func(w storage.Writer) {
+		fill(w, "q", 1)
+		join(w, "a", "q", "w")
+		done(w.PutAck(ack("a", 1, "w")))
+		one(w.NextPull("w", noon))
+		for _, state := range all {
+			done(w.(storage.StateWriter).PutState(inbox.State{Name: state.Name, Version: 9, Data: []byte("replaced")}))
+			done(w.(storage.StateWriter).PutState(state))
+		}
+	})
+	s.try(func(w storage.Writer) { done(w.(storage.StateWriter).RemoveState("B")) })
+	s.reopen()
+	check("", all...)
+	check("a/", all[3])
+	check("%")
+	s.update(func(w storage.Writer) {
+		done(w.(storage.StateWriter).ForgetStates(noon))
+		same(t, "acks", one(w.Acks([]int64{1})), []inbox.Ack{ack("a", 1, "w")})
+		same(t, "deliveries", one(w.LastDeliveries()), map[string]int64{"w": noon})
+		one(w.RemoveSubscription("B"))
+		done(w.Remove("q", []int64{0, 1}))
+	})
+	check("", all[0], all[2], all[3])
+	s.update(func(w storage.Writer) {
+		done(w.(storage.StateWriter).RemoveState("a"))
+		done(w.(storage.StateWriter).RemoveState("B"))
+	})
+	check("", all[2:]...)
+	same(t, "findings", one(s.store.Check(t.Context())), nil)
+}
+
+// A store may read some of these states ahead.
+// Rules: RET-5.1
+func testManyLimits(t *testing.T, f Factory) {
+	s := newStateSite(t, f)
+	var stored []inbox.State
+	for _, more := range []int{2, 120, 0} {
+		s.update(func(w storage.Writer) {
+			states := w.(storage.StateWriter)
+			for _, state := range stored {
+				same(t, "committed", one(states.State(state.Name)), state)
+			}
+			for range more {
+				name := fmt.Sprint(inbox.LimitsPrefix, len(stored))
+				state := inbox.State{Name: name, Version: 1, Data: []byte(name)}
+				done(states.PutState(state))
+				same(t, "not committed yet", one(states.State(name)), state)
+				stored = append(stored, state)
+			}
+		})
+	}
+}

@@ -1,0 +1,24 @@
+package storage
+
+import "github.com/tundish-go/tundish/domain/inbox"
+
+// StateReader is a [Reader] that has the states of publishers. It is optional. It returns
+// expired states too. Names have no control characters.
+type StateReader interface {
+	// State returns a state, or the zero State if there is none. Each publish asks for one whose
+	// name begins with [inbox.LimitsPrefix], so that must be cheap.
+	State(name string) (inbox.State, error)
+	// States returns the states whose names begin with prefix, in bytewise order.
+	States(prefix string) ([]inbox.State, error)
+}
+
+// StateWriter is a [Writer] that changes states. A store has both roles or neither.
+type StateWriter interface {
+	StateReader
+	// PutState stores a state. It replaces an existing one with that name.
+	PutState(state inbox.State) error
+	// RemoveState deletes a state. If there is none, there is no error.
+	RemoveState(name string) error
+	// ForgetStates deletes the states that expire at a time or before.
+	ForgetStates(at int64) error
+}
