@@ -38,6 +38,7 @@ func TestPULL15_EveryEvaluationEnds(t *testing.T) {
 		`.payload / ""`, `.payload | [range(100000) as $i | .[$i:]]`, `.payload | [range(1000) | ascii_upcase]`,
 		`[.payload | range(100000) as $i | .]| @csv`, `.payload as $p | [range(10000) | $p] | join("")`,
 		`.payload as $p | [range(10000) | $p] | add`, `.payload | repeat(test("(a|b|c| )*$"))`,
+		`.payload | [sub("c"; range(1000) | "")] | length`, `null | pick(.[range(1000)][900000]) | length`,
 		`try ("x" * 1e9) catch "caught"`, `try repeat(1) catch "caught"`, `("x" * 1e9)? // 1`,
 	} {
 		renderer, err := New().Template(text)

@@ -98,6 +98,9 @@ func compile(text string) (*program, error) {
 		return nil, fault(text, "", "the expression is empty", "write . for the whole item")
 	}
 	q, err := gojq.Parse(text)
+	if err == nil {
+		err = resolveLocations(text, q)
+	}
 	if err != nil {
 		return nil, syntaxFault(text, err)
 	}

@@ -22,6 +22,8 @@ func FuzzCompileAndRun(f *testing.F) {
 		{`select(.key == "k1") | .payload[]?`, `{"b":2,"a":[1]}`},
 		{`def f(g): g | .; .payload | f(.[]) |= tojson`, `[1,{"x":2}]`},
 		{`.payload | gsub("(?<l>[a-z])"; "<\(.l)>"; "i")`, `"Hello"`},
+		{`.payload | sub("a* [ #] # c"; "1", "\({$__loc__})"; "gxnl")`, `"aa #"`},
+		{`.payload | pick(.[1].a, .[0], .[0][2], .[-1])`, `[[1],{"a":2}]`},
 		{`reduce range(34) as $i (1; [.,.]) | tojson`, `0`},
 		{`. as [$a] ?// {id: $a} | $a | @base64`, `{}`},
 		{`[limit(3; repeat(.))] | del(.[0]) | .[5] = $__loc__`, `1e400`},

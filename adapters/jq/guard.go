@@ -37,6 +37,7 @@ func guards() map[string]func(m *meter, v, arg any) int {
 		"times":  times,
 		"path":   func(m *meter, v, arg any) int { return copying(m, v, []any{arg}) },
 		"paths":  copying,
+		"reach":  reaching,
 		"index":  index,
 		"caught": func(m *meter, _, _ any) int { return max(m.dear-8192, 0) },
 	}
@@ -75,20 +76,42 @@ func copying(m *meter, v, paths any) int {
 			}
 			same = same && i < len(last) && gojq.Compare(last[i], step) == 0
 			n += elementWork + index(m, step, nil)
-			switch container := inner.(type) {
-			case map[string]any:
-				key, _ := step.(string)
-				inner = container[key]
-			case []any:
-				at, _ := gojq.ToInt(step)
-				if inner = nil; 0 <= at && at < len(container) {
-					inner = container[at]
-				}
-			}
+			inner = child(inner, step)
 		}
 		last = path
 	}
 	return n
+}
+
+// reaching returns the cost of reading the value at a path. Objects and arrays on the way
+// are not copied.
+func reaching(m *meter, v, path any) int {
+	n := 0
+	steps, _ := path.([]any)
+	for _, step := range steps {
+		size := m.size(v) // also notes what it would cost to show v in an error
+		if _, isText := v.(string); isText {
+			n += size
+		}
+		n += elementWork + index(m, step, nil)
+		v = child(v, step)
+	}
+	return n
+}
+
+// child returns the value at one step of a path. Any other value than a container stays.
+func child(v, step any) any {
+	switch container := v.(type) {
+	case map[string]any:
+		key, _ := step.(string)
+		return container[key]
+	case []any:
+		if at, _ := gojq.ToInt(step); 0 <= at && at < len(container) {
+			return container[at]
+		}
+		return nil
+	}
+	return v
 }
 
 // index returns the cost of finding v, or arg if there is one. An array is searched in
@@ -120,7 +143,8 @@ read* split/1 format/1
 sort sort/0 unique/0
 pairs* contains/1 inside/1 join/1
 places* indices/1 index/1 rindex/1
-path* getpath/1 setpath/2
+reach* getpath/1
+path* setpath/2
 walk* delpaths/1 startswith/1 endswith/1 ltrimstr/1 rtrimstr/1 trimstr/1 bsearch/1 flatten/1
 clock* strftime/1 strflocaltime/1 strptime/1
 rounds builtins/0
@@ -148,6 +172,8 @@ func natives(m *meter) []gojq.CompilerOption {
 			decoded, err := m.decode([]byte(v.(string)))
 			return cmp.Or[any](err, decoded)
 		}),
+		gojq.WithFunction("__splice", 0, 0, func(v any, _ []any) any { return m.splice(v.([]any)) }),
+		gojq.WithFunction("__assemble", 0, 0, func(v any, _ []any) any { return m.assemble(v.([]any)) }),
 		gojq.WithFunction("__match", 3, 3, func(v any, args []any) any { return m.match(v, args[0], args[1], args[2].(string)) }),
 	}
 	for name, cost := range guards() {

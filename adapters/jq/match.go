@@ -21,17 +21,22 @@ type pattern struct {
 	first  *regexp.Regexp // searches from the start of the text
 	next   *regexp.Regexp // searches after one character; its match is group 1
 	global bool
-	work   int // cost of reading a byte
-	run    int // the last evaluation that has counted its cost
+	filled bool // empty matches do not count
+	work   int  // cost of reading a byte
+	run    int  // the last evaluation that has counted its cost
 }
 
 // compilePattern compiles a pattern in RE2's syntax. Flags are those of jq: g for all
-// matches, i for any case, p or s if a dot matches a newline too.
+// matches, i for any case, p or s if a dot matches a newline too, x to ignore spaces and
+// comments, n to ignore empty matches, l for the longest match.
 func compilePattern(text, flags string) (*pattern, error) {
-	if bad := strings.Trim(flags, "gips"); bad != "" {
+	if bad := strings.Trim(flags, "gipsxnl"); bad != "" {
 		return nil, fmt.Errorf("%s is not a valid flag of a regular expression", gojq.Preview(bad))
 	}
-	flagged := "(?" + strings.NewReplacer("g", "", "p", "s").Replace(flags) + ")" + text
+	if strings.Contains(flags, "x") {
+		text = regexp.MustCompile(spacing).ReplaceAllString(text, "$1")
+	}
+	flagged := "(?" + strings.NewReplacer("g", "", "x", "", "n", "", "l", "", "p", "s").Replace(flags) + ")" + text
 	tree, err := syntax.Parse(flagged, syntax.Perl)
 	if err != nil {
 		reason := err.Error()
@@ -44,15 +49,26 @@ func compilePattern(text, flags string) (*pattern, error) {
 	if size > maxPattern || size*tree.MaxCap() > 64*maxPattern {
 		return nil, errors.New("a regular expression is too large")
 	}
-	return &pattern{
-		first: regexp.MustCompile(flagged), next: regexp.MustCompile(`\A(?s:.)(?s:.*?)(` + flagged + `)`),
-		global: strings.Contains(flags, "g"), work: 16 + size*(8+tree.MaxCap())/4,
-	}, nil
+	p := &pattern{global: strings.Contains(flags, "g"), filled: strings.Contains(flags, "n"), work: 16 + size*(8+tree.MaxCap())/4}
+	if p.next, err = regexp.Compile(`(?s:.)(` + flagged + `)`); err != nil {
+		return nil, fmt.Errorf(`%s is nested too deeply, or has \Q without \E`, gojq.Preview(text))
+	}
+	if p.first = regexp.MustCompile(flagged); strings.Contains(flags, "l") {
+		p.first.Longest()
+		p.next.Longest()
+	}
+	return p, nil
 }
+
+// spacing matches what the flag x ignores. Escapes and classes are group 1, and stay.
+const spacing = `(?s)(\\.|\[\^?\]?(?:\\.|\[:\^?[a-z]+:\]|[^\]])*)|[\s\v]+|#[^\n]*`
 
 // patternSize estimates the number of instructions after repetitions are written out.
 func patternSize(re *syntax.Regexp) int {
 	size := 1 + len(re.Rune)
+	if re.Op == syntax.OpCharClass { // one instruction, which searches its ranges by halves
+		size = 1 + len(re.Rune)/8
+	}
 	for _, sub := range re.Sub {
 		size += patternSize(sub)
 	}
@@ -65,8 +81,10 @@ func patternSize(re *syntax.Regexp) int {
 // pattern returns the compiled pattern of a call. The flags may be in an array with the
 // pattern.
 func (m *meter) pattern(re, flags any) (*pattern, error) {
-	if both, ok := re.([]any); ok && len(both) == 2 {
-		re, flags = both[0], both[1]
+	if both, ok := re.([]any); ok && len(both) > 0 {
+		if re = both[0]; len(both) > 1 {
+			flags = both[1]
+		}
 	}
 	text, ok := re.(string)
 	options, isText := flags.(string)
@@ -152,13 +170,16 @@ func (m *meter) match(v, re, flags any, function string) any {
 			from += max(size, 1)
 		}
 		_ = m.spend(256 * len(places)) // the cost of a match object
+		if p.filled && start == end {
+			continue
+		}
 		if between {
 			found = append(found, text[behind:start])
 		}
 		if function != "split" {
 			found = append(found, s.result(p.first.SubexpNames(), places, function))
 		}
-		if behind = end; !p.global && function != "scan" && function != "split" {
+		if behind = end; function == "test" || !p.global && function != "scan" && function != "split" {
 			break
 		}
 	}
@@ -200,4 +221,38 @@ func (s *subject) result(names []string, places []int, function string) any {
 		return whole
 	}
 	return named
+}
+
+// splice returns the results of sub. Parts has the texts between the matches, and for each
+// match the outputs of the replacement. The nth outputs make the nth result.
+func (m *meter) splice(parts []any) any {
+	var texts [][]byte
+	var gap []byte // since the last match
+	for _, part := range append(parts, nil) {
+		if text, ok := part.(string); ok {
+			gap = append(gap, text...)
+			continue
+		}
+		outputs, ok := part.([]any)
+		if !ok { // the end belongs to each result
+			outputs = make([]any, len(texts))
+		}
+		texts = append(texts, make([][]byte, max(0, len(outputs)-len(texts)))...)
+		for i, output := range outputs {
+			text, ok := output.(string)
+			if !ok && output != nil {
+				return errors.New("sub needs a text for a match, and got a value of type " + gojq.TypeOf(output))
+			}
+			if i > 0 && m.spend(4*len(gap)) != nil { // a guard has counted the first copy
+				return m.err
+			}
+			texts[i] = append(append(texts[i], gap...), text...)
+		}
+		gap = gap[:0]
+	}
+	results := make([]any, len(texts))
+	for i, text := range texts {
+		results[i] = string(text)
+	}
+	return results
 }

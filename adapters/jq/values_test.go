@@ -66,7 +66,7 @@ func TestPULL15_GuardsChangeNothing(t *testing.T) {
 		`.payload.s | [match("é?"; "g").length] | length`:                                                                   "12",
 		`"añb" | match("b"), capture("(?<l>.)b"), test("Ñ"; "i")`:                                                           "{\"captures\":[],\"length\":1,\"offset\":2,\"string\":\"b\"}\n{\"l\":\"ñ\"}\ntrue",
 		`"aXbxc a" | [match(["x", "gi"]).offset], split("x"; "i"), gsub("^a|\\ba"; "-"), gsub(""; "."; "p")`:                "[1,3]\n[\"a\",\"b\",\"c a\"]\n-Xbxc -\n.a.X.b.x.c. .a.",
-		`try ("ab" | sub("b"; "1", "2")) catch .`:                                                                           "sub needs one text for a match",
+		`"ab" | sub("b"; "1", "2")`: "a1\na2",
 	})
 }
 

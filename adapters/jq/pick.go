@@ -1,0 +1,69 @@
+package jq
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/itchyny/gojq"
+)
+
+// copied has the steps that were set below a value. If there are any, the value is a copy
+// that may be changed in place.
+type copied map[any]copied
+
+// assemble builds a value from pairs of a path and a value, and returns it in an array. It
+// copies each container once, where setpath would copy it for each pair. It returns nil if
+// a step is neither a key nor an index from the start: the engine must handle those.
+func (m *meter) assemble(pairs []any) any {
+	var result any
+	own := copied{}
+	for _, p := range pairs {
+		pair, _ := p.([]any)
+		path, ok := pair[0].([]any)
+		if ok {
+			result, ok = m.set(result, own, path, pair[1])
+		}
+		if !ok {
+			return nil
+		}
+	}
+	return []any{result}
+}
+
+func (m *meter) set(in any, own copied, path []any, value any) (out any, ok bool) {
+	if len(path) == 0 {
+		clear(own)
+		return value, true
+	}
+	shared := len(own) == 0
+	if len(path) > maxDepth || m.spend(256+index(m, path[0], nil)) != nil || shared && m.spend(512+m.size(in)) != nil {
+		return nil, false
+	}
+	key, isKey := path[0].(string)
+	if object, isObject := in.(map[string]any); isKey && (isObject || in == nil) {
+		if shared {
+			object = maps.Collect(maps.All(object))
+		}
+		object[key], ok = m.set(object[key], own.below(key), path[1:], value)
+		return object, ok
+	}
+	at, isIndex := gojq.ToInt(path[0])
+	array, isArray := in.([]any)
+	missing := max(0, at+1-len(array))
+	if !isIndex || at < 0 || !isArray && in != nil || m.spend(elementWork*missing) != nil {
+		return nil, false
+	}
+	if shared {
+		array = slices.Clone(array)
+	}
+	array = append(array, make([]any, missing)...)
+	array[at], ok = m.set(array[at], own.below(at), path[1:], value)
+	return array, ok
+}
+
+func (c copied) below(step any) copied {
+	if c[step] == nil {
+		c[step] = copied{}
+	}
+	return c[step]
+}
