@@ -1,0 +1,130 @@
+package forge
+
+import (
+	"bufio"
+	"bytes"
+	"errors"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/domain"
+)
+
+// What the runner of GitHub Actions writes into a log.
+const (
+	logStepMark  = "##[group]Run "
+	logGroupMark = "##[group]"
+	logGroupEnd  = "##[endgroup]"
+	logErrorMark = "##[error]"
+	logExit      = "Process completed with exit code "
+)
+
+// logLineBytes is how much of a line is read. Color codes can be most of it.
+const logLineBytes = 4096
+
+// Excerpt is ExcerptSince for a step whose start is not known.
+func Excerpt(log io.Reader, limit int) (string, error) { return ExcerptSince(log, 0, limit) }
+
+// ExcerptSince quotes the first error and the last lines of the failing step in a log of
+// GitHub Actions (WATCH-7). It prefers steps that began at start or later, in Unix seconds,
+// because an earlier step may have been allowed to fail.
+//
+// The result has at most limit bytes of UTF-8, without times, color codes and hidden
+// characters. A line "[...]" marks a gap. The log is read to its end in constant memory.
+// If reading fails, the result is the excerpt so far, with the error.
+func ExcerptSince(log io.Reader, start int64, limit int) (string, error) {
+	s := logScanner{start: start, patterns: newLogPatterns()}
+	lines := bufio.NewReaderSize(log, logLineBytes)
+	for {
+		line, err := logReadLine(lines)
+		s.scan(logSplit(line))
+		if err == nil {
+			continue
+		}
+		if errors.Is(err, io.EOF) {
+			err = nil
+		}
+		s.nextStep("")
+		return s.best.quote(limit), err
+	}
+}
+
+// logReadLine returns the start of the next line, and skips the rest of a long one.
+func logReadLine(r *bufio.Reader) (string, error) {
+	part, err := r.ReadSlice('\n')
+	line := string(part)
+	for errors.Is(err, bufio.ErrBufferFull) {
+		part, err = r.ReadSlice('\n')
+		if bytes.ContainsRune(bytes.TrimRight(part, "\r\n"), '\r') { // a progress bar starts over
+			line = string(part)
+		}
+	}
+	return line, err
+}
+
+// logSplit returns a line's time, if it has one, and the text that a terminal would show.
+func logSplit(line string) (stamp, text string) {
+	text = strings.TrimRight(strings.TrimPrefix(line, "\ufeff"), "\r\n")
+	if first, rest, _ := strings.Cut(text, " "); len(first) >= len("2006-01-02T15:04:05Z") &&
+		first[4] == '-' && first[10] == 'T' && strings.HasSuffix(first, "Z") {
+		stamp, text = first, rest
+	}
+	if !domain.Plain(text) {
+		text = strings.TrimRight(domain.StripANSI(text), " \r")
+		text = strings.Map(func(r rune) rune {
+			if domain.Hidden(r) {
+				return -1
+			}
+			return r
+		}, text[strings.LastIndexByte(text, '\r')+1:])
+	}
+	return stamp, strings.TrimRight(text, " \t")
+}
+
+// logScanner divides a log into steps, and keeps the one that most likely failed the job.
+type logScanner struct {
+	start      int64
+	patterns   logPatterns
+	step, best logStep
+	cleaningUp bool
+
+	// A step opens with a group that echoes its script and settings. A script can print a
+	// group with such a title too, so only the group's end decides.
+	inHeader, isHeader bool
+	headerStamp        string
+	beforeHeader       logStep
+}
+
+func (s *logScanner) scan(stamp, text string) {
+	switch {
+	case strings.HasPrefix(text, logStepMark):
+		s.inHeader, s.isHeader, s.headerStamp, s.beforeHeader = true, false, stamp, s.step
+	case text == logGroupEnd:
+		if s.inHeader && (s.isHeader || s.step.count == s.beforeHeader.count) {
+			s.step = s.beforeHeader
+			s.nextStep(s.headerStamp)
+		}
+		s.inHeader = false
+	case text == "Post job cleanup.", text == "Cleaning up orphan processes":
+		s.nextStep(stamp)
+		s.cleaningUp = true
+	case text != "" && !strings.HasPrefix(text, "##[debug]"):
+		s.isHeader = s.isHeader || strings.HasPrefix(text, "shell: ") || text == "with:" || text == "env:"
+		s.step.add(strings.TrimPrefix(text, logGroupMark), stamp != "", s.patterns)
+		if strings.HasPrefix(text, logErrorMark+logExit) {
+			s.nextStep(stamp)
+			s.inHeader = false
+		}
+	}
+}
+
+// nextStep ends the current step. Of equal failures the first is kept. Without any, it is
+// the last step that printed something: the runner was lost, or the log is incomplete.
+func (s *logScanner) nextStep(stamp string) {
+	if s.step.blame() > s.best.blame() || s.best.blame() == 0 && s.step.count > 0 && !s.cleaningUp {
+		s.best = s.step
+	}
+	began, err := time.Parse(time.RFC3339, stamp)
+	s.step = logStep{expected: s.start != 0 && err == nil && began.Unix() >= s.start}
+}
