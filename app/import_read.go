@@ -3,6 +3,7 @@ package app
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -18,6 +19,9 @@ import (
 // it.
 const maxLine = MaxPayloadBytes + 4<<20
 
+// maxBlank is how many bytes of blank lines may follow each other.
+const maxBlank = 1 << 20
+
 // sink receives the lines of an export.
 type sink interface {
 	header(headerLine) error
@@ -31,7 +35,8 @@ type sink interface {
 type reading struct {
 	in    *Inbox
 	sink  sink
-	lines int64 // number of lines so far
+	lines int64 // number of lines so far, without blank ones
+	blank int   // bytes of blank lines since the last other one
 	place int   // index in the order of line types
 	ended bool
 	top   int64               // the highest id according to the header
@@ -49,24 +54,25 @@ func (in *Inbox) read(ctx context.Context, source io.ReadSeeker, to sink) error 
 	r := &reading{in: in, sink: to, bound: map[string][]string{}, waits: map[int64]bool{}}
 	scanner := bufio.NewScanner(source)
 	scanner.Buffer(make([]byte, 0, 64<<10), maxLine)
-	for scanner.Scan() {
+	var number int64
+	for scanner.Scan() && scanner.Err() == nil { // a failed read leaves half a line
+		number++
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
-		if err := r.line(ctx, scanner.Bytes()); err != nil {
-			return atLine(r.lines+1, err)
+		if err := r.next(ctx, scanner.Bytes()); err != nil {
+			return atLine(number, err)
 		}
-		r.lines++
 	}
 	switch err := scanner.Err(); {
 	case errors.Is(err, bufio.ErrTooLong):
-		return atLine(r.lines+1, malformed("it is longer than %d bytes", maxLine))
+		return atLine(number+1, malformed("it is longer than %d bytes", maxLine))
 	case err != nil:
 		return unreadable(err)
 	case r.lines == 0:
 		return notExport("there is nothing")
 	case !r.ended:
-		return atLine(r.lines, malformed("it is the last one, but no end line: the rest is missing"))
+		return atLine(number, malformed("it is the last one, but no end line: the rest is missing"))
 	}
 	return nil
 }
@@ -90,6 +96,22 @@ func atLine(number int64, err error) error {
 		return err
 	}
 	return &domain.Error{Code: domain.Payload, Text: fmt.Sprintf("line %d", number), Err: err}
+}
+
+// next reads a line, and skips what an editor may have added (IN-1).
+func (r *reading) next(ctx context.Context, text []byte) error {
+	if text = domain.TrimBOM(text); len(bytes.TrimSpace(text)) == 0 {
+		if r.blank += len(text) + 1; r.blank > maxBlank {
+			return malformed("there are more than %d bytes of blank lines", maxBlank)
+		}
+		return nil
+	}
+	if err := cmp.Or(domain.CheckEncoding("it", text), domain.CheckUTF8("it", text)); err != nil {
+		return err
+	}
+	err := r.line(ctx, text)
+	r.lines, r.blank = r.lines+1, 0
+	return err
 }
 
 func (r *reading) line(ctx context.Context, text []byte) error {

@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -19,7 +20,7 @@ const (
 type Message struct {
 	Queue   string
 	Key     *string // nil for none
-	Payload []byte  // any valid JSON text
+	Payload []byte  // any valid JSON text, also after a byte order mark
 	// Dedupe is the publisher's id of the message, or empty (PUB-3).
 	Dedupe string
 	// DedupeSelector is an expression that computes Dedupe from the payload, or empty. A
@@ -161,8 +162,9 @@ func (in *Inbox) Prepare(ctx context.Context, m Message) (Draft, error) {
 			return Draft{}, err
 		}
 	}
-	payload, err := in.payloads.Canonical(m.Payload, MaxPayloadDepth)
+	payload, err := in.payloads.Canonical(domain.TrimBOM(m.Payload), MaxPayloadDepth)
 	if err != nil {
+		err = cmp.Or(domain.CheckEncoding("it", m.Payload), domain.CheckUTF8("it", m.Payload), err)
 		return Draft{}, &domain.Error{Code: domain.Payload, Text: "the payload is not valid JSON", Err: err}
 	}
 	key := m.Key

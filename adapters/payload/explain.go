@@ -11,6 +11,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/ports"
 )
 
@@ -28,11 +29,16 @@ func explain(raw []byte, syntax *jsontext.SyntacticError) *ports.PayloadError {
 	fault := &ports.PayloadError{Offset: syntax.ByteOffset, Reason: syntax.Err.Error()}
 	before, rest := raw[:syntax.ByteOffset], raw[syntax.ByteOffset:]
 	first, _ := utf8.DecodeRune(rest)
+	lookalike, remedy := humanize.Lookalike(first)
 	switch {
 	case len(bytes.TrimSpace(raw)) == 0:
 		fault.Offset, fault.Reason = -1, "there is no JSON value: the text is empty"
 	case errors.Is(syntax.Err, io.ErrUnexpectedEOF):
 		fault.Reason = "the text ends too early"
+	case lookalike != "":
+		fault.Reason += "; it is " + lookalike + ", so " + remedy
+	case strings.Contains(fault.Reason, "surrogate"):
+		fault.Reason += "; it is half of a character: the publisher has cut a text, or read one that is not UTF-8"
 	case first == '\'':
 		fault.Reason = "single quotes are not JSON; put names and text in double quotes"
 	case unicode.IsDigit(first) && bytes.HasSuffix(before, []byte("0")):

@@ -61,6 +61,7 @@ func TestVIEW7_ParsePast(t *testing.T) {
 	}
 }
 
+// Rules: IN-3.1
 func TestTimesAsPeopleTypeThem(t *testing.T) {
 	const midnight, hour = 1780272000, 3600 // 2026-06-01 in UTC
 	zone := time.FixedZone("", 2*hour)

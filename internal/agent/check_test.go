@@ -203,8 +203,8 @@ func TestSETUP6_CodexTrust(t *testing.T) {
 		if err := os.WriteFile(config, []byte("a = [\n"), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if r := Check(d.host, p, ""); !strings.Contains(says(r, Unknown), "cannot be read") {
-			t.Errorf("an unreadable configuration gives %+v", r)
+		if r := Check(d.host, p, ""); r.Delivers || !strings.Contains(says(r, Bad), "is not TOML") {
+			t.Errorf("a broken configuration gives %+v", r)
 		}
 		if err := os.Remove(config); err != nil {
 			t.Fatal(err)

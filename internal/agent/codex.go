@@ -1,9 +1,9 @@
 package agent
 
 import (
-	"bytes"
 	"cmp"
 	"crypto/sha256"
+	"errors"
 	"fmt"
 	"path/filepath"
 	"regexp"
@@ -83,10 +83,32 @@ type codexConfig struct {
 	}
 }
 
+// brokenConfigError says that config.toml is not TOML.
+type brokenConfigError struct {
+	path string
+	err  error
+}
+
+func (e *brokenConfigError) Error() string {
+	place := e.path
+	if syntax, ok := errors.AsType[*toml.DecodeError](e.err); ok {
+		line, _ := syntax.Position()
+		place += ":" + strconv.Itoa(line)
+	}
+	return place + " is not TOML: " + strings.TrimPrefix(e.err.Error(), "toml: ")
+}
+
 func readCodexConfig(path string) (config codexConfig, err error) {
 	f, err := readFile(path)
-	if err == nil {
-		err = toml.Unmarshal(bytes.TrimPrefix(f.text, []byte("\ufeff")), &config)
+	if err != nil {
+		return config, err
+	}
+	text := domain.TrimBOM(f.text)
+	if err = toml.Unmarshal(text, &config); err != nil {
+		// A value of another type may be right for a newer Codex.
+		if syntax := toml.Unmarshal(text, new(map[string]any)); syntax != nil {
+			return config, &brokenConfigError{path, syntax}
+		}
 	}
 	return config, err
 }
@@ -96,6 +118,9 @@ func readCodexConfig(path string) (config codexConfig, err error) {
 func watchCodex(p Place, path string, found []hook) []Finding {
 	file := filepath.Join(codexHome(p), "config.toml")
 	config, err := readCodexConfig(file)
+	if broken, ok := errors.AsType[*brokenConfigError](err); ok {
+		return []Finding{bad("Codex does not start, because "+broken.Error(), "correct it")}
+	}
 	if err != nil {
 		return []Finding{unknown("whether the hooks are trusted: "+file+" cannot be read: "+err.Error(), "correct it")}
 	}

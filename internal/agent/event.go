@@ -59,7 +59,10 @@ func (h Host) EventFor(in Input, given string, subagents bool) (e Event, why str
 		name = given
 	}
 	e, ok = h.Event(name)
+	const long = "standard input is longer than the 1 MiB that a hook reads; the mail waits for the next event"
 	switch {
+	case !ok && in.Long:
+		return e, long, false
 	case !ok && in.Partial:
 		return e, "standard input was not one whole JSON object with a hook_event_name", false
 	case !ok && name == "":
@@ -68,6 +71,8 @@ func (h Host) EventFor(in Input, given string, subagents bool) (e Event, why str
 		return e, h.Name + " takes no text at the event " + name + ", but at " + strings.Join(h.EventNames(), ", "), false
 	case !subagents && (in.Subagent || e.Child):
 		return e, "", false
+	case !subagents && in.Long && h.ReportsSubagents:
+		return e, long, false
 	case !subagents && in.Partial && h.ReportsSubagents:
 		return e, "standard input was not one whole JSON object, so that a subagent could not be told", false
 	case in.Ending && e.Continues:

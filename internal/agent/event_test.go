@@ -67,6 +67,8 @@ func TestHOOK3_Occasion(t *testing.T) {
 		{host: "claude-code", in: agent.Input{Partial: true}, why: "not one whole JSON object with a hook_event_name"},
 		{host: "codex", in: agent.Input{Event: "UserPromptSubmit", Subagent: true}},
 		{host: "codex", in: agent.Input{Event: "PostToolBatch"}, why: "PostToolBatch"},
+		{host: "claude-code", in: agent.Input{Partial: true, Long: true}, why: "1 MiB"},
+		{host: "claude-code", in: agent.Input{Event: "Stop", Partial: true, Long: true}, why: "1 MiB"},
 		{host: "gemini", in: agent.Input{Event: "AfterTool", Partial: true}, want: "AfterTool"},
 		{host: "opencode", in: agent.Input{Event: "chat.message", Subagent: true}},
 		{host: "gaff", in: agent.Input{Event: "prompt"}, given: "stop", want: "prompt"},

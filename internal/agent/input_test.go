@@ -16,6 +16,7 @@ func TestHOOK1_OddInputs(t *testing.T) {
 	for text, want := range map[string]agent.Input{
 		"":           {},
 		" \r\n\t ":   {},
+		"\uFEFF{}":   {},
 		"nonsense":   {Partial: true},
 		"\x00":       {Partial: true},
 		"null":       {Partial: true},

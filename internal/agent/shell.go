@@ -2,6 +2,7 @@ package agent
 
 import (
 	"runtime"
+	"slices"
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
@@ -88,7 +89,24 @@ func Call(flags []string, words ...string) string {
 	for _, flag := range flags {
 		line = append(line, address.Shown(flag))
 	}
-	return CommandLine(append(line, words...)...)
+	return CommandLine(append(line, nameLast(words)...)...)
+}
+
+// nameLast moves the operands of a command behind -- if the first one is a name that begins with
+// a dash, such as the id of a chat. Callers put that name before all flags (IN-4).
+func nameLast(words []string) []string {
+	for _, command := range []string{"delete", "list", "publish", "pull", "purge", "seek", "send", "subscribe", "unsubscribe", "outbox unpark"} {
+		at := strings.Count(command, " ") + 1
+		if len(words) <= at || strings.Join(words[:at], " ") != command || !strings.HasPrefix(words[at], "-") {
+			continue
+		}
+		end := at + 1
+		for end < len(words) && !strings.HasPrefix(words[end], "--") {
+			end++
+		}
+		return slices.Concat(words[:at], words[end:], []string{"--"}, words[at:end])
+	}
+	return words
 }
 
 // ShellWord quotes a word for a shell if it needs that.

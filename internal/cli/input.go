@@ -2,6 +2,7 @@ package cli
 
 import (
 	"io"
+	"strings"
 
 	"github.com/tundish-go/tundish/domain"
 )
@@ -22,4 +23,15 @@ func (env *Env) ReadInput(what string, most int) ([]byte, error) {
 		return nil, &domain.Error{Code: domain.IO, Text: "standard input cannot be read", Err: err, Remedy: "give " + what + " as an argument"}
 	}
 	return text, nil
+}
+
+// ReadText is ReadInput for a text. It leaves out a byte order mark and the last line break (IN-1).
+// The result is longer than most bytes if the text is.
+func (env *Env) ReadText(what string, most int) (string, error) {
+	read, err := env.ReadInput(what, most+len("\uFEFF\r\n"))
+	if err != nil {
+		return "", err
+	}
+	text := strings.TrimSuffix(string(domain.TrimBOM(read)), "\n")
+	return strings.TrimSuffix(text, "\r"), domain.CheckEncoding(what, read)
 }

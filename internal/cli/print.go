@@ -25,6 +25,12 @@ func (env *Env) PrintResult(value any, format string, args ...any) {
 // PrintJSON prints a value as one line of JSON. Flush returns its error.
 func (env *Env) PrintJSON(value any) { _ = env.PrintRaw([]byte(domain.JSON(value))) }
 
+// PrintIndented prints valid JSON for people. Flush returns its error.
+func (env *Env) PrintIndented(value []byte) {
+	_ = humanize.WriteJSON(env.text, value)
+	env.Print("\n")
+}
+
 // Progress shows on a terminal how far a long command is.
 func (env *Env) Progress(format string, args ...any) {
 	if IsTerminal(env.Stderr) {

@@ -222,7 +222,10 @@ func (env *Env) flagError(cmd *cobra.Command, err error) error {
 	remedy := cmd.CommandPath() + " --help lists the flags"
 	if unknown, ok := errors.AsType[*pflag.NotExistError](err); ok {
 		name := unknown.GetSpecifiedName()
-		if unknown.GetSpecifiedShortnames() != "" {
+		if short := unknown.GetSpecifiedShortnames(); short != "" {
+			if len(short) > 1 && cmd.Flag(short) == nil {
+				remedy += "; a name that begins with a dash goes last, after --"
+			}
 			return Usage(remedy, "there is no flag -%s", name)
 		}
 		if near := nearFlags(cmd, name); len(near) > 0 {

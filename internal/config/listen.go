@@ -1,14 +1,15 @@
 package config
 
 import (
-	"bytes"
 	"errors"
+	"fmt"
 	"os"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
 
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/stdio"
 )
 
 // Listen is the part of the file about webhooks.
@@ -62,15 +63,28 @@ func (w *Webhook) Secret() (string, error) {
 	if w.SecretFile == "" {
 		return "", w.Wrong("secret_file", "the key is missing; name a file with the secret")
 	}
-	text, err := os.ReadFile(w.SecretFile)
+	text, err := stdio.ReadSecret(w.SecretFile, maxFileBytes)
 	if errors.Is(err, os.ErrNotExist) {
 		return "", w.Wrong("secret_file", w.SecretFile+" does not exist; create it: (umask 077; openssl rand -hex 32 >FILE)")
 	}
 	if err != nil {
 		return "", w.Wrong("secret_file", err.Error())
 	}
-	if text = bytes.TrimSpace(text); len(text) == 0 {
+	if text == "" {
 		return "", w.Wrong("secret_file", w.SecretFile+" is empty; write the secret into it")
 	}
-	return string(text), nil
+	return text, nil
+}
+
+// Check returns an error for each sender whose secret cannot be read (IN-4).
+func (l *Listen) Check() (errs []error) {
+	for _, hook := range l.Webhooks {
+		if info, err := os.Stat(hook.SecretFile); err == nil && info.Mode()&os.ModeNamedPipe != 0 {
+			continue // reading it would wait, and take the secret away from listen
+		}
+		if _, err := hook.Secret(); err != nil {
+			errs = append(errs, fmt.Errorf("tundish listen would not start: %w", err))
+		}
+	}
+	return errs
 }

@@ -98,7 +98,7 @@ func (c *conn) Read(context.Context) (jsonrpc.Message, error) {
 		case err != nil:
 			return nil, err
 		case !whole:
-			err = c.refuse(nil, jsonrpc.CodeInvalidRequest, fmt.Sprintf("a message holds at most %d bytes", maxLine))
+			err = c.refuse(leadingID(line), jsonrpc.CodeInvalidRequest, fmt.Sprintf("a message holds at most %d bytes", maxLine))
 		case len(bytes.TrimSpace(line)) == 0:
 			continue
 		default:
@@ -106,7 +106,7 @@ func (c *conn) Read(context.Context) (jsonrpc.Message, error) {
 			c.more = rest
 			switch {
 			case decoded != nil:
-				err = c.refuse(id, jsonrpc.CodeParseError, "the line is not one JSON-RPC message; arrays and objects in it may be nested 1000 deep")
+				err = c.refuse(id, jsonrpc.CodeParseError, whyUnreadable(line))
 			case !c.expect(message):
 				err = c.refuse(nil, jsonrpc.CodeInvalidRequest, "the id of the request is in use")
 			default:
@@ -133,7 +133,10 @@ func (c *conn) next() (line []byte, whole bool, err error) {
 		default:
 		}
 		if !errors.Is(err, os.ErrDeadlineExceeded) {
-			return bytes.Clone(line.Text), line.Size <= maxLine, err
+			if line.Long {
+				return line.Text, false, nil
+			}
+			return bytes.Clone(line.Text), true, err
 		}
 	}
 }

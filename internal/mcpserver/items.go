@@ -2,6 +2,7 @@ package mcpserver
 
 import (
 	"context"
+	"time"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
@@ -61,11 +62,11 @@ func (p publishInput) message() (message app.Message, err error) {
 		message.Release.In, err = inbox.ParseDuration(p.Delay)
 		err = ofArgument("delay", err)
 	case p.At != "":
-		message.Release.At, err = inbox.ParseTime(p.At)
+		message.Release.At, err = inbox.ParseTimeIn(p.At, time.Local)
 		err = ofArgument("at", err)
 	}
 	if err == nil && p.Expires != "" {
-		message.Expires, err = inbox.ParseWhen(p.Expires)
+		message.Expires, err = inbox.ParseWhenIn(p.Expires, time.Local)
 		err = ofArgument("expires", err)
 	}
 	return message, err

@@ -67,6 +67,32 @@ func split(line []byte) (first []byte, id json.RawMessage, rest []byte, err erro
 	return line[:end], of.ID, line[end:], nil
 }
 
+// leadingID returns the id of a message that is cut off, if its first bytes have one (IN-2).
+func leadingID(start []byte) json.RawMessage {
+	reader := json.NewDecoder(bytes.NewReader(start[:min(len(start), 64<<10)]))
+	if first, err := reader.Token(); err != nil || first != json.Delim('{') {
+		return nil
+	}
+	for {
+		var value json.RawMessage
+		name, err := reader.Token()
+		if err != nil || reader.Decode(&value) != nil || !reader.More() { // the cut may be within a number
+			return nil
+		}
+		if name == "id" {
+			return value
+		}
+	}
+}
+
+// whyUnreadable returns the reason for refusing a line that cannot be decoded.
+func whyUnreadable(line []byte) string {
+	if err := domain.CheckEncoding("the line", line); err != nil {
+		return err.Error()
+	}
+	return "the line is not one JSON-RPC message; arrays and objects in it may be nested 1000 deep"
+}
+
 // decodeDeep reads the parameters of a request without the SDK.
 func decodeDeep(line []byte) (jsonrpc.Message, error) {
 	var members map[string]json.RawMessage

@@ -104,3 +104,25 @@ func TestMCP10_SeveralMessagesOnALine(t *testing.T) {
 		t.Errorf("a message and nonsense give %s", answers)
 	}
 }
+
+// Rules: IN-2.1
+func TestLongCallIsRefusedUnderItsID(t *testing.T) {
+	r := newRaw(t)
+	r.send(`{"jsonrpc":"2.0","id":7,"method":"` + strings.Repeat("x", maxLine) + `"}`)
+	if got := r.line(); !strings.HasPrefix(got, `{"jsonrpc":"2.0","id":7,"error"`) {
+		t.Errorf("%.200s", got)
+	}
+}
+
+// Wherever a message is cut, its id is right or unknown.
+func FuzzLeadingID(f *testing.F) {
+	const message = `{"params":{"id":1},"id":234,"method":"ping"}`
+	for cut := range len(message) {
+		f.Add([]byte(message[:cut]), []byte(message[cut:]))
+	}
+	f.Fuzz(func(t *testing.T, start, rest []byte) {
+		if id, whole := leadingID(start), leadingID(slices.Concat(start, rest)); id != nil && string(id) != string(whole) {
+			t.Errorf("%q has the id %s, and with %q it has %s", start, id, rest, whole)
+		}
+	})
+}

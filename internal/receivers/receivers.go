@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	deliverinbox "github.com/tundish-go/tundish/adapters/deliver_inbox"
 	deliveropencode "github.com/tundish-go/tundish/adapters/deliver_opencode"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/netprogram"
 	"github.com/tundish-go/tundish/ports/delivery"
 )
@@ -132,19 +132,10 @@ func (r receivers) token() (string, error) {
 	case path == "":
 		return "", refused("name the token's file in it, or unset it", varTokenFile+" is set and empty", nil)
 	}
-	file, err := os.Open(path)
+	token, err := stdio.ReadSecret(path, maxTokenBytes)
 	if err != nil {
 		return "", refused("", "the file of "+varTokenFile+" cannot be read", err)
 	}
-	defer file.Close()
-	text, err := io.ReadAll(io.LimitReader(file, maxTokenBytes+1))
-	switch {
-	case err != nil:
-		return "", refused("", "the file of "+varTokenFile+" cannot be read", err)
-	case len(text) > maxTokenBytes:
-		return "", refused("", fmt.Sprintf("the file of %s is longer than %d bytes", varTokenFile, maxTokenBytes), nil)
-	}
-	token := strings.TrimSpace(string(text))
 	if token == "" {
 		return "", refused("write the token into it, or unset the variable", "the file of "+varTokenFile+" is empty", nil)
 	}

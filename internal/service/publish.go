@@ -3,9 +3,11 @@ package service
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
 )
 
 // Published is the result of Publish.
@@ -25,8 +27,21 @@ func (s *Service) Publish(ctx context.Context, m app.Message) (done Published, e
 		done.Notes = []string{fmt.Sprintf(
 			"the time of %s has passed: it becomes an item with the next publish to %s, or the next pull from it", s.flag("at"), m.Queue)}
 	}
-	done.Notes = append(done.Notes, s.CheckQueue(ctx, m.Queue)...)
+	done.Notes = slices.Concat(done.Notes, s.CheckDurations(m), s.CheckQueue(ctx, m.Queue))
 	return done, nil
+}
+
+// CheckDurations returns a note for each duration that was probably meant as a Unix time (IN-3).
+func (s *Service) CheckDurations(m app.Message) (notes []string) {
+	check := func(when inbox.When, given, meant string) {
+		if when.In > 0 && when.LooksLikeUnixTime(s.o.Now().Unix()) {
+			notes = append(notes, fmt.Sprintf("%s %d is a duration of %d years; for a Unix time, write %s=@%[2]d",
+				s.flag(given), when.In, when.In/(365*86400), s.flag(meant)))
+		}
+	}
+	check(m.Release, "delay", "at")
+	check(m.Expires, "expires", "expires")
+	return notes
 }
 
 // PublishAll stores a batch of a stream whose caller has reached the database before. If a

@@ -3,6 +3,7 @@ package web
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/url"
 	"slices"
@@ -16,8 +17,8 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// maxForm is the longest form: a message whose every byte takes three.
-const maxForm = 3*inbox.MaxMessageBytes + 10_000
+// maxForm is the longest form: a message of line breaks, which take six bytes each.
+const maxForm = 6*inbox.MaxMessageBytes + 10_000
 
 // notices say what an action did.
 func notices() map[string]string {
@@ -50,7 +51,11 @@ func (s *server) act(w http.ResponseWriter, r *http.Request) {
 		"retry": s.retry, "dismiss": s.dismiss, "park": s.park, "resume": s.resume,
 	}[action]
 	r.Body = http.MaxBytesReader(w, r.Body, maxForm)
-	if err := r.ParseForm(); err != nil || !known {
+	err := r.ParseForm()
+	if _, long := errors.AsType[*http.MaxBytesError](err); long {
+		err = fmt.Errorf("the text is longer than %d KiB; store it in a file and send its path", inbox.MaxMessageBytes>>10)
+	}
+	if err != nil || !known {
 		s.fail(w, &domain.Error{Code: domain.Invalid, Text: "the form cannot be used", Err: err})
 		return
 	}

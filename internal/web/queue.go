@@ -183,7 +183,7 @@ func readable(payload []byte) (text string, cut bool) {
 		return inbox.Strip(strings.ToValidUTF8(string(payload[:maxPayload]), "")), true
 	}
 	var b bytes.Buffer
-	if json.Indent(&b, payload, "", "  ") != nil || b.Len() > 16*maxPayload { // deep nesting makes it very long
+	if !json.Valid(payload) || humanize.WriteJSON(&b, payload) != nil || b.Len() > 16*maxPayload { // deep nesting makes it very long
 		return inbox.Strip(string(payload)), false
 	}
 	return inbox.Strip(b.String()), false

@@ -9,6 +9,7 @@ import (
 	"net/url"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/netprogram"
 )
 
@@ -35,12 +36,12 @@ func messageOf(hook netprogram.Webhook, header http.Header, body []byte, form bo
 	sum := sha256.Sum256(body)
 	hash := "sha256:" + hex.EncodeToString(sum[:])
 	if form {
-		if message.Payload, err = formJSON(body); err != nil {
+		if message.Payload, err = formJSON(hook.Sender, body); err != nil {
 			return message, "", err
 		}
 	}
 	var event about
-	_ = json.Unmarshal(message.Payload, &event) // fills what has the right form; a publish checks the JSON
+	_ = json.Unmarshal(domain.TrimBOM(message.Payload), &event) // fills what has the right form; a publish checks the JSON
 	var key string
 	switch hook.Sender {
 	case "github": // signs the body alone, so that its delivery id proves nothing
@@ -62,15 +63,18 @@ func messageOf(hook netprogram.Webhook, header http.Header, body []byte, form bo
 	return message, "", nil
 }
 
-// formJSON turns a form of Slack into JSON: that of its field payload, or else an object
-// with all fields, as for a command.
-func formJSON(body []byte) ([]byte, error) {
+// formJSON turns a form into JSON: that of its field payload, or else an object
+// with all fields, as for a command of Slack.
+func formJSON(sender string, body []byte) ([]byte, error) {
 	form, err := url.ParseQuery(string(body))
 	if err != nil {
 		return nil, &refusal{http.StatusBadRequest, "the form cannot be read"}
 	}
 	if payload := form.Get("payload"); payload != "" {
 		return []byte(payload), nil
+	}
+	if sender != "slack" {
+		return nil, &refusal{http.StatusUnsupportedMediaType, "the form has no field payload; for JSON, set the content type to application/json"}
 	}
 	fields := make(map[string]string, len(form))
 	for name := range form {

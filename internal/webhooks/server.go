@@ -140,15 +140,17 @@ func receive(deps netprogram.ListenDeps, hook netprogram.Webhook, r *http.Reques
 }
 
 // readEvent reads the body of a request, and checks who sends it. form says that it is not
-// JSON but a form of Slack.
+// JSON but a form of Slack or GitHub.
 func readEvent(hook netprogram.Webhook, r *http.Request, now time.Time) (body []byte, form bool, err error) {
 	kind, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
-	form = hook.Sender == "slack" && kind == "application/x-www-form-urlencoded"
+	form = (hook.Sender == "slack" || hook.Sender == "github") && kind == "application/x-www-form-urlencoded"
 	if kind != "application/json" && !form {
 		return nil, false, &refusal{http.StatusUnsupportedMediaType, fmt.Sprintf("the content type is %q; set it to application/json", domain.Shorten(kind))}
 	}
-	body, err = io.ReadAll(http.MaxBytesReader(nil, r.Body, app.MaxPayloadBytes))
-	if _, long := errors.AsType[*http.MaxBytesError](err); long {
+	if r.ContentLength <= app.MaxPayloadBytes {
+		body, err = io.ReadAll(http.MaxBytesReader(nil, r.Body, app.MaxPayloadBytes))
+	}
+	if _, long := errors.AsType[*http.MaxBytesError](err); long || r.ContentLength > app.MaxPayloadBytes {
 		return nil, false, &refusal{http.StatusRequestEntityTooLarge, fmt.Sprintf("the event is longer than %d bytes", app.MaxPayloadBytes)}
 	}
 	if err != nil {

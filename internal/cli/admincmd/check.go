@@ -38,6 +38,9 @@ do not change the exit code.`,
 				warnings = append(warnings, line)
 				env.Warn(line)
 			}
+			for _, err := range settings.Listen.Check() {
+				warn(err.Error())
+			}
 			return env.WithStore(cmd.Context(), path, warn, func(store cli.Store) error {
 				in, err := env.Inbox(store, settings)
 				if err != nil {

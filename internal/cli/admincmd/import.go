@@ -75,28 +75,59 @@ func importFrom(ctx context.Context, env *cli.Env, in *app.Inbox, source io.Read
 	return err
 }
 
-// exportSource opens the file that import reads twice. Standard input is first copied to
-// a temporary file without a name, so that a slow one does not block the database.
-func exportSource(env *cli.Env, args []string) (*os.File, error) {
-	if len(args) == 1 && args[0] != "-" {
-		path, err := fileOperand(args[0])
-		if err != nil {
-			return nil, err
-		}
-		file, err := os.Open(path)
-		if err != nil {
-			return nil, fileError("read", path, err)
-		}
-		return file, nil
+// exportSource opens what import reads twice.
+func exportSource(env *cli.Env, args []string) (io.ReadSeekCloser, error) {
+	if len(args) == 0 || args[0] == "-" {
+		env.NoteTyping("waiting for an export from the terminal; end it with Ctrl-D")
+		return record(io.NopCloser(env.Stdin))
 	}
-	env.NoteTyping("waiting for an export from the terminal; end it with Ctrl-D")
-	file, err := os.CreateTemp("", "tundish-import-*")
+	path, err := fileOperand(args[0])
 	if err != nil {
-		return nil, fileError("made", os.TempDir(), err)
+		return nil, err
 	}
-	os.Remove(file.Name())
-	if _, err := io.Copy(file, env.Stdin); err != nil {
-		return nil, errors.Join(fileError("kept", file.Name(), err), file.Close())
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, fileError("read", path, err)
+	}
+	if _, err := file.Seek(0, io.SeekStart); err != nil { // a pipe, such as <(gunzip -c FILE)
+		return record(file)
 	}
 	return file, nil
 }
+
+// recording is a stream that can seek within what was read. Import checks lines as they come, so
+// that a wrong one is refused at once (IN-2). It stores them from the copy, so that a slow
+// stream does not block the database.
+type recording struct {
+	stream io.ReadCloser
+	kept   *os.File // has no name
+	ended  bool
+}
+
+func record(stream io.ReadCloser) (io.ReadSeekCloser, error) {
+	file, err := os.CreateTemp("", "tundish-import-*")
+	if err != nil {
+		return nil, errors.Join(fileError("made", os.TempDir(), err), stream.Close())
+	}
+	os.Remove(file.Name())
+	return &recording{stream: stream, kept: file}, nil
+}
+
+// Read implements [io.Reader].
+func (r *recording) Read(p []byte) (int, error) {
+	if n, err := r.kept.Read(p); r.ended || !errors.Is(err, io.EOF) {
+		return n, err
+	}
+	n, err := r.stream.Read(p)
+	r.ended = errors.Is(err, io.EOF)
+	if _, err := r.kept.Write(p[:n]); err != nil {
+		return 0, fileError("kept", r.kept.Name(), err)
+	}
+	return n, err
+}
+
+// Seek implements [io.Seeker].
+func (r *recording) Seek(offset int64, whence int) (int64, error) { return r.kept.Seek(offset, whence) }
+
+// Close implements [io.Closer].
+func (r *recording) Close() error { return errors.Join(r.kept.Close(), r.stream.Close()) }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -78,7 +79,7 @@ func purgeRequest(env *cli.Env, cmd *cobra.Command, flags purgeFlags, queue stri
 		if err != nil {
 			return request, err
 		}
-		if request.Before, err = inbox.ParsePast(flags.before, now); err != nil {
+		if request.Before, err = inbox.ParsePastIn(flags.before, now, time.Local); err != nil {
 			return request, cli.Usage("use @SECONDS of Unix time, a time such as 2026-01-31T09:30:00Z, or a duration such as 2d for two days ago",
 				"--before %q is no time", domain.Shorten(flags.before))
 		}

@@ -3,8 +3,10 @@ package admincmd
 import (
 	"bufio"
 	"errors"
+	"fmt"
 	"io"
 	"io/fs"
+	"math"
 	"os"
 	"path/filepath"
 
@@ -33,10 +35,26 @@ func spooled(env *cli.Env, out io.Writer, write func(io.Writer) error) error {
 		_, err = file.Seek(0, io.SeekStart)
 	}
 	if err == nil {
-		_, err = io.Copy(out, file)
+		err = copyVisible(env, out, file)
 	}
 	if errors.As(err, new(*fs.PathError)) {
 		return fileError("used", file.Name(), err)
 	}
 	return err
+}
+
+// copyVisible copies lines of JSON, and escapes what could disturb a terminal (CMD-5).
+func copyVisible(env *cli.Env, out io.Writer, from io.Reader) error {
+	if !cli.IsTerminal(env.Stdout) {
+		_, err := io.Copy(out, from)
+		return err
+	}
+	lines := bufio.NewScanner(from)
+	lines.Buffer(nil, math.MaxInt)
+	for lines.Scan() {
+		if _, err := fmt.Fprintf(out, "%s\n", env.Visible(lines.Bytes())); err != nil {
+			return err
+		}
+	}
+	return lines.Err()
 }

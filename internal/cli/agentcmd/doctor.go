@@ -140,6 +140,9 @@ func (d *diagnosis) inbox(ctx context.Context) {
 		return
 	}
 	d.good("config", "the configuration is valid; the database is "+address.Label(path))
+	for _, err := range settings.Listen.Check() {
+		d.bad("webhooks", err.Error(), "")
+	}
 	var warnings []string
 	since := len(d.findings)
 	err = d.env.WithStore(ctx, path, func(line string) { warnings = append(warnings, line) }, func(store cli.Store) error {

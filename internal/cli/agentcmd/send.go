@@ -2,9 +2,11 @@ package agentcmd
 
 import (
 	"context"
+	"fmt"
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
@@ -134,13 +136,31 @@ func textOperands(name string) cobra.PositionalArgs {
 }
 
 // text returns the text of a message: an argument, or standard input without its last
-// newline.
-func text(env *cli.Env, args []string) (string, error) {
+// newline. A stray byte in a log does not stop the report of a failure (IN-1).
+func text(env *cli.Env, args []string) (given string, err error) {
 	if len(args) == 1 && args[0] != "-" {
-		return args[0], nil
+		given = args[0]
+	} else if given, err = env.ReadText("the text", inbox.MaxMessageBytes); err != nil {
+		return "", err
 	}
-	read, err := env.ReadInput("the text", inbox.MaxMessageBytes+len("\r\n"))
-	return strings.TrimSuffix(strings.TrimSuffix(string(read), "\n"), "\r"), err
+	if utf8.ValidString(given) || len(given) > inbox.MaxMessageBytes || strings.Contains(given, "\x00") {
+		return given, nil // a send refuses a long text, and a binary file
+	}
+	env.Note(`the text has bytes that are not UTF-8; they are sent in the form \xfc`)
+	return escapeInvalid(given), nil
+}
+
+// escapeInvalid writes each byte that is not part of a UTF-8 character as \xNN.
+func escapeInvalid(text string) string {
+	var b strings.Builder
+	for i, r := range text {
+		if r == utf8.RuneError && !strings.HasPrefix(text[i:], "\uFFFD") {
+			fmt.Fprintf(&b, `\x%02x`, text[i])
+		} else {
+			b.WriteRune(r)
+		}
+	}
+	return b.String()
 }
 
 func printSent(env *cli.Env, all ...service.Sent) error {

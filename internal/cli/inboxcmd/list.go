@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -178,7 +179,7 @@ func (f listFlags) views(env *cli.Env, cmd *cobra.Command, request *app.List) er
 	if err != nil {
 		return err
 	}
-	request.Since, err = inbox.ParsePast(f.since, now)
+	request.Since, err = inbox.ParsePastIn(f.since, now, time.Local)
 	return ofFlag("since", err)
 }
 

@@ -1,10 +1,13 @@
 package inboxcmd
 
 import (
+	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/config"
@@ -47,7 +50,7 @@ forward. See "tundish docs how-to-webhooks".`,
 			return env.WithService(cmd.Context(), service.Server, func(s *service.Service) error {
 				deps.Publish = s.Publish
 				deps.Ready = func(address string) {
-					greet(env, settings.Listen, "http://"+address)
+					greet(env, settings.Listen, deps.Webhooks, "http://"+address)
 					for _, hook := range deps.Webhooks {
 						env.Notes(s.CheckQueue(ctx, hook.Queue))
 					}
@@ -77,14 +80,14 @@ func webhooks(settings config.Listen) (all []netprogram.Webhook, err error) {
 
 // greet prints the address of the server, and commands that send events to it
 // (HOOK-IN-5).
-func greet(env *cli.Env, settings config.Listen, server string) {
+func greet(env *cli.Env, settings config.Listen, read []netprogram.Webhook, server string) {
 	env.Print("Webhooks become items until you stop this command. Events that are sent while it is stopped are lost.\n")
-	for _, hook := range settings.Webhooks {
+	for i, hook := range settings.Webhooks {
 		path, err := filepath.Abs(hook.SecretFile) // another terminal may be in another folder
 		if err != nil {
 			path = hook.SecretFile
 		}
-		at, secret := server+"/"+hook.Sender, "$(cat "+agent.ShellWord(path)+")"
+		at, secret := server+"/"+hook.Sender, shellSecret(path, read[i].Secret)
 		env.Print("\n%s goes to the queue %s. ", hook.Sender, hook.Queue)
 		switch hook.Sender {
 		case "github":
@@ -94,6 +97,19 @@ func greet(env *cli.Env, settings config.Listen, server string) {
 		default:
 			env.Print("Let a tunnel lead to\n  %s\n", at)
 		}
+		if hook.Sender == "gitlab" {
+			env.Print("GitLab.com disables a webhook that keeps failing. After a break, send a test event from its settings.\n")
+		}
 	}
 	_ = env.Flush() // a server needs no reader
+}
+
+// shellSecret returns how a shell gets the secret from its file. Cat would keep a byte order mark
+// and a carriage return, which are not part of it.
+func shellSecret(path, secret string) string {
+	info, err := os.Stat(path)
+	if err == nil && info.Size() > int64(len(secret+"\n")) && domain.Plain(secret) && !strings.Contains(secret, " ") {
+		return "$(LC_ALL=C tr -cd '[:graph:]' <" + agent.ShellWord(path) + ")"
+	}
+	return "$(cat " + agent.ShellWord(path) + ")"
 }

@@ -3,10 +3,11 @@
 package inboxcmd
 
 import (
+	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"strings"
 	"unicode"
@@ -63,6 +64,7 @@ it see it in dropped=.`,
 					if _, err := s.Inbox.Now(cmd.Context()); err != nil {
 						return err // a server that was never reached
 					}
+					env.Notes(s.CheckDurations(message))
 					env.Notes(s.CheckQueue(cmd.Context(), message.Queue))
 					return publishLines(cmd.Context(), env, s, message)
 				}
@@ -75,7 +77,7 @@ it see it in dropped=.`,
 	cmd.Flags().StringVar(&flags.dedupe, "dedupe", "", "store nothing if the queue got an item with this `ID` in the last 24 hours")
 	cmd.Flags().StringVar(&flags.dedupeSelector, "dedupe-jq", "", "take the ID for --dedupe from the payload with this jq `EXPRESSION`; a duplicate starts the 24 hours again")
 	cmd.Flags().StringVar(&flags.delay, "delay", "", "publish the item after this `DURATION`, such as 90s or 2h")
-	cmd.Flags().StringVar(&flags.at, "at", "", "publish the item at this `TIME`: RFC 3339, or @ and Unix seconds")
+	cmd.Flags().StringVar(&flags.at, "at", "", "publish the item at this `TIME`: RFC 3339, a local time such as '2026-01-31 09:30', or @ and Unix seconds")
 	cmd.Flags().StringVar(&flags.expires, "expires", "", "do not deliver the item after this `DURATION`, or after this time")
 	cmd.Flags().BoolVar(&flags.lines, "lines", false, "read one JSON document per line from standard input")
 	env.AddJSON(cmd)
@@ -176,19 +178,45 @@ func readPayload(env *cli.Env) ([]byte, error) {
 		return nil, err
 	}
 	if len(payload) > app.MaxPayloadBytes {
-		rest, _ := io.Copy(io.Discard, env.Stdin) // only to say how long it is
-		return nil, tooLong("the payload", int64(len(payload))+rest)
+		return nil, longInput(env.Stdin, payload)
 	}
 	stdio.FreeLargeBuffers(len(payload))
 	return payload, nil
 }
 
-func tooLong(what string, size int64) error {
+// longInput returns the error for an input whose start is too long already. It reads no more,
+// because the input may never end (IN-2).
+func longInput(input *os.File, start []byte) error {
+	var size int64
+	if info, err := input.Stat(); err == nil && info.Mode().IsRegular() {
+		size = info.Size()
+	}
+	err := tooLong("the payload", size)
+	if hasLines(start) {
+		err.Remedy = linesHint
+	}
+	return err
+}
+
+// tooLong returns the error for more than an item holds. Size is 0 if it is not known.
+func tooLong(what string, size int64) *domain.Error {
+	length := fmt.Sprintf("at least %d bytes", app.MaxPayloadBytes+1)
+	if size > 0 {
+		length = fmt.Sprintf("%d bytes", size)
+	}
 	return &domain.Error{
 		Code:   domain.Payload,
-		Text:   fmt.Sprintf("%s is %d bytes long, and an item holds at most %d", what, size, app.MaxPayloadBytes),
+		Text:   fmt.Sprintf("%s is %s long, and an item holds at most %d", what, length, app.MaxPayloadBytes),
 		Remedy: "store it in a file and publish the path",
 	}
+}
+
+const linesHint = "to publish each line as an item, add --lines"
+
+// hasLines reports whether the first of several lines is a JSON document by itself.
+func hasLines(text []byte) bool {
+	first, rest, _ := bytes.Cut(domain.TrimBOM(text), []byte("\n"))
+	return len(rest) > 0 && json.Valid(first)
 }
 
 // payloadHint guesses what is wrong with a payload that is not JSON (CMD-5). It returns
@@ -200,10 +228,12 @@ func payloadHint(queue, text string, argument bool) string {
 		return `give one JSON value in single quotes, such as '{"a": 1}', or - for standard input`
 	case text == "":
 		return "standard input held nothing"
+	case !argument && hasLines([]byte(text)):
+		return linesHint
 	case !argument:
 		return ""
 	case isFile(text):
-		return "to publish what is in the file: tundish publish " + agent.ShellWord(queue) + " - <" + agent.ShellWord(text)
+		return "to publish what is in the file: " + agent.Call(nil, "publish", queue, "-") + " <" + agent.ShellWord(text)
 	case strings.ContainsAny(text[:1], "{[") && !strings.ContainsAny(text, `"'`) && strings.ContainsFunc(text, unicode.IsLetter):
 		return "the shell may have removed the quotation marks: put the JSON in single quotes"
 	case !strings.ContainsAny(text, "{}[]\"',"):

@@ -3,12 +3,14 @@ package inboxcmd
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"time"
 	"unicode"
+	"unicode/utf8"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
@@ -83,18 +85,21 @@ func publishLines(ctx context.Context, env *cli.Env, s *service.Service, message
 func (b *batch) full() bool { return len(b.drafts) >= batchLines || b.bytes >= batchBytes }
 
 // addLine checks a line and adds it to the batch. If the line is wrong, addLine reports
-// it and leaves it out. It returns an error only if no line can be stored: if an
-// expression does not compile, or if the failure has nothing to do with the line.
+// it and leaves it out. It returns an error only if no line can be stored: if the
+// input has another encoding, if an expression does not compile, or
+// if the failure has nothing to do with the line.
 func addLine(ctx context.Context, env *cli.Env, s *service.Service, message app.Message, b *batch, line stdio.Line, number int64) error {
-	if len(bytes.TrimSpace(line.Text)) == 0 && line.Size <= app.MaxPayloadBytes {
+	if err := domain.CheckEncoding("standard input", line.Text); err != nil && number == 1 {
+		return &domain.Error{Code: domain.Payload, Text: "nothing was stored", Err: err}
+	}
+	if line.Long {
+		return refuseLine(env, b, refusedLine{number, tooLong("the line", 0)}, nil)
+	}
+	if len(bytes.TrimSpace(line.Text)) == 0 {
 		return nil
 	}
-	var draft app.Draft
-	err := tooLong("the line", line.Size)
-	if line.Size <= app.MaxPayloadBytes {
-		message.Payload = line.Text
-		draft, err = s.Inbox.Prepare(ctx, message)
-	}
+	message.Payload = line.Text
+	draft, err := s.Inbox.Prepare(ctx, message)
 	if err != nil {
 		return refuseLine(env, b, refusedLine{number, err}, line.Text)
 	}
@@ -121,16 +126,18 @@ func refuseLine(env *cli.Env, b *batch, line refusedLine, text []byte) error {
 	}
 	b.preamble = append(b.preamble, line)
 	first := b.stored+b.refused+b.duplicates+int64(len(b.drafts)) == 0
-	if !first || !startsWithWord(text) || len(b.preamble) > maxPreamble {
+	if !first || !isProse(text) || len(b.preamble) > maxPreamble {
 		reportRefused(env, b)
 	}
 	return nil
 }
 
-// startsWithWord reports whether a line begins like a word, so that it is not damaged JSON.
-func startsWithWord(line []byte) bool {
+// isProse reports whether a line is words for a person, and neither JSON nor a damaged piece of it.
+func isProse(line []byte) bool {
 	line = bytes.TrimSpace(line)
-	return len(line) > 0 && unicode.IsLetter(rune(line[0]))
+	first, _ := utf8.DecodeRune(line)
+	return unicode.IsLetter(first) && !json.Valid(line) && !bytes.ContainsAny(line, "{}") &&
+		bytes.Count(line, []byte(`"`))%2 == 0 && !bytes.HasSuffix(line, []byte("]"))
 }
 
 // reportRefused reports the lines that are refused.

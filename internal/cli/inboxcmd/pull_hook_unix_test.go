@@ -44,21 +44,11 @@ func TestHOOK1_BoundedInput(t *testing.T) {
 	if got := agent.Read(&boundedInput{file: r, left: hookInputBytes, until: time.Now()}); got != (agent.Input{}) {
 		t.Errorf("of an input without anything came %+v", got)
 	}
-	large, err := os.CreateTemp(t.TempDir(), "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer large.Close()
-	if _, err := io.WriteString(large, `{"hook_event_name":"Stop","x":"`+strings.Repeat("x", hookInputBytes)+`"}`); err != nil {
-		t.Fatal(err)
-	}
-	for bytes, want := range map[int]bool{hookInputBytes: true, 2 * hookInputBytes: false} {
-		if _, err := large.Seek(0, io.SeekStart); err != nil {
-			t.Fatal(err)
-		}
-		got := agent.Read(&boundedInput{file: large, left: bytes, until: far})
-		if got != (agent.Input{Event: "Stop", Partial: want}) {
-			t.Errorf("of a large input %d bytes give %+v", bytes, got)
+	const start, end = `{"hook_event_name":"Stop","x":"`, `"}`
+	for size, long := range map[int]bool{1 << 20: false, 1<<20 + 1: true} {
+		got := agent.Read(strings.NewReader(start + strings.Repeat("x", size-len(start+end)) + end))
+		if got != (agent.Input{Event: "Stop", Partial: long, Long: long}) {
+			t.Errorf("%d bytes give %+v", size, got)
 		}
 	}
 }

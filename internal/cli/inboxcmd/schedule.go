@@ -3,6 +3,7 @@ package inboxcmd
 import (
 	"fmt"
 	"strconv"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -23,11 +24,11 @@ func (f publishFlags) times(given func(string) bool, message *app.Message) (err 
 	case given("delay"):
 		message.Release.In, err = duration("delay", f.delay)
 	case given("at"):
-		message.Release.At, err = inbox.ParseTime(f.at)
+		message.Release.At, err = inbox.ParseTimeIn(f.at, time.Local)
 		err = ofFlag("at", err)
 	}
 	if err == nil && given("expires") {
-		message.Expires, err = inbox.ParseWhen(f.expires)
+		message.Expires, err = inbox.ParseWhenIn(f.expires, time.Local)
 		err = ofFlag("expires", err)
 	}
 	return err

@@ -2,6 +2,7 @@ package inboxcmd
 
 import (
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -80,7 +81,7 @@ func place(text string, now int64) (inbox.Place, error) {
 		at, err := parseTag(text)
 		return inbox.Place{Item: at.item}, err
 	}
-	since, err := inbox.ParsePast(text, now)
+	since, err := inbox.ParsePastIn(text, now, time.Local)
 	if err != nil {
 		return inbox.Place{}, cli.Usage(forms, "--to %q is not a position in a queue", domain.Shorten(text))
 	}

@@ -1,7 +1,6 @@
 package inboxcmd
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 
@@ -40,14 +39,14 @@ func Show(env *cli.Env) *cobra.Command {
 				if env.JSON {
 					return env.PrintRaw(item.JSON())
 				}
-				var indented bytes.Buffer
-				if err := json.Indent(&indented, env.Visible(item.JSON()), "", "  "); err != nil {
+				text := env.Visible(item.JSON())
+				if !json.Valid(text) {
 					return &domain.Error{
 						Code: domain.Corrupt, Text: fmt.Sprintf("the payload of item %d is not JSON", id),
-						Remedy: "tundish check finds other damage", Err: err,
+						Remedy: "tundish check finds other damage",
 					}
 				}
-				env.Print("%s\n", indented.Bytes())
+				env.PrintIndented(text)
 				return nil
 			})
 		},

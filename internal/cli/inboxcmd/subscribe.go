@@ -220,7 +220,7 @@ func (f *subscribeFlags) naming(err error) error {
 		return err
 	}
 	flag := "--template"
-	if broken.Text == f.filter {
+	if broken.Text == f.filter || broken.Text != f.template && strings.HasPrefix(f.filter, broken.Text) { // a long one is cut
 		flag = "--filter"
 	}
 	return &domain.Error{Code: domain.CodeOf(err), Text: flag, Err: err}

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -69,7 +68,7 @@ func printAccepted(env *cli.Env, asked outbox.Entry, entry *outbox.Entry, err er
 	case errors.Is(err, outbox.ErrCapped):
 		return fullLane(env, asked)
 	case domain.CodeOf(err) == domain.Invalid:
-		return &domain.Error{Code: domain.Payload, Text: "nothing was accepted", Err: err} // the arguments were right, but not the prompt
+		return notAccepted(err)
 	case err != nil:
 		return err
 	}
@@ -82,10 +81,15 @@ func printAccepted(env *cli.Env, asked outbox.Entry, entry *outbox.Entry, err er
 		if entry.Reason != "" {
 			because = ": " + entry.Reason
 		}
-		env.Note("workspace %q is parked%s; its prompts wait for tundish outbox unpark %s",
-			entry.WorkspaceID, because, agent.ShellWord(entry.WorkspaceID))
+		env.Note("workspace %q is parked%s; its prompts wait for %s",
+			entry.WorkspaceID, because, agent.Call(nil, "outbox", "unpark", entry.WorkspaceID))
 	}
 	return nil
+}
+
+// notAccepted returns the error for a call whose arguments are right, but not its prompt.
+func notAccepted(err error) error {
+	return &domain.Error{Code: domain.Payload, Text: "nothing was accepted", Err: err}
 }
 
 type acceptedJSON struct {
@@ -120,11 +124,13 @@ func (fullLaneError) Unwrap() error { return outbox.ErrCapped }
 
 // readPrompt reads standard input without one newline at the end.
 func readPrompt(env *cli.Env) (string, error) {
-	text, err := env.ReadInput("the prompt", rules.MaxTextBytes+len("\n"))
+	prompt, err := env.ReadText("the prompt", rules.MaxTextBytes)
+	if domain.CodeOf(err) == domain.Invalid {
+		return "", notAccepted(err)
+	}
 	if err != nil {
 		return "", err
 	}
-	prompt := strings.TrimSuffix(string(text), "\n")
 	if len(prompt) > rules.MaxTextBytes { // the rest was not read
 		return "", &domain.Error{
 			Code: domain.Payload, Text: fmt.Sprintf("nothing was accepted: the text is longer than %d bytes", rules.MaxTextBytes),

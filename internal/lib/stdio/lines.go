@@ -18,37 +18,38 @@ type LineReader struct {
 	Most   int   // bytes of a line that are kept
 	Number int64 // of the line returned last, from 1
 
-	unread  []byte
-	skipped int64 // bytes already thrown away of a line that is too long
-	ended   bool
+	unread   []byte
+	skipping bool // the rest of a long line
+	ended    bool
 }
 
-// Line is a line without its newline. Size is its length. If it is longer than the reader
-// keeps, Text is empty.
+// Line is a line without its newline. If it is Long, Text is only its beginning.
 type Line struct {
 	Text []byte
-	Size int64
+	Long bool
 }
 
-// Next returns the next line. Its text is valid until the next call. At the end of the
-// input, the error is io.EOF. If no whole line has come by until, it is
+// Next returns the next line, without a byte order mark: files that were joined have one
+// each (IN-1). Its text is valid until the next call. A line is returned as soon as it is too
+// long, and the next call skips its rest (IN-2).
+//
+// At the end of the input, the error is io.EOF. If no whole line has come by until, it is
 // os.ErrDeadlineExceeded, and the next call continues. The zero time means no limit.
 func (r *LineReader) Next(until time.Time) (Line, error) {
+	if err := r.skip(until); err != nil {
+		return Line{}, err
+	}
 	searched := 0
 	for {
 		if end := bytes.IndexByte(r.unread[searched:], '\n'); end >= 0 {
 			return r.take(searched+end, 1), nil
 		}
-		if len(r.unread) > r.Most {
-			r.skipped += int64(len(r.unread))
-			r.unread = r.unread[:0]
-		}
 		searched = len(r.unread)
-		if r.ended {
-			if searched == 0 && r.skipped == 0 {
-				return Line{}, io.EOF
-			}
+		if r.skipping = searched > r.Most; r.skipping || r.ended && searched > 0 {
 			return r.take(searched, 0), nil
+		}
+		if r.ended {
+			return Line{}, io.EOF
 		}
 		if err := r.more(until); err != nil {
 			return Line{}, err
@@ -58,14 +59,28 @@ func (r *LineReader) Next(until time.Time) (Line, error) {
 
 // take returns the first n bytes of the input as a line, and skips the newline.
 func (r *LineReader) take(n, newline int) Line {
-	line := Line{Text: r.unread[:n], Size: r.skipped + int64(n)}
-	if r.skipped > 0 {
-		line.Text = nil
-	}
+	line := Line{Text: domain.TrimBOM(r.unread[:min(n, r.Most)]), Long: n > r.Most}
 	r.unread = r.unread[n+newline:]
-	r.skipped = 0
 	r.Number++
 	return line
+}
+
+// skip drops the rest of a long line, which may never end.
+func (r *LineReader) skip(until time.Time) error {
+	for r.skipping && !r.ended {
+		if err := r.more(until); err != nil {
+			return err
+		}
+		if _, rest, found := bytes.Cut(r.unread, []byte("\n")); found {
+			r.unread, r.skipping = rest, false
+			break
+		}
+		r.unread = r.unread[:0]
+		if !until.IsZero() && time.Now().After(until) {
+			return os.ErrDeadlineExceeded
+		}
+	}
+	return nil
 }
 
 func (r *LineReader) more(until time.Time) error {

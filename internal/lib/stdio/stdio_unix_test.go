@@ -112,7 +112,7 @@ func TestPUB3_SlowLine(t *testing.T) {
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if line, err := lines.Next(time.Time{}); err != nil || string(line.Text) != "last" || line.Size != 4 {
+	if line, err := lines.Next(time.Time{}); err != nil || string(line.Text) != "last" || line.Long {
 		t.Errorf("the last line is %q, %v", line.Text, err)
 	}
 	for range 2 {
@@ -131,12 +131,13 @@ func TestPUB3_LongLine(t *testing.T) {
 		wrote <- errors.Join(err, w.Close())
 	}()
 	lines := &LineReader{File: r, Most: 10}
-	for _, want := range []Line{{[]byte("short"), 5}, {nil, 300_000}, {[]byte("exactly10!"), 10}, {nil, 300_000}} {
+	cut := Line{[]byte(long[:10]), true}
+	for _, want := range []Line{{[]byte("short"), false}, cut, {[]byte("exactly10!"), false}, cut} {
 		line, err := lines.Next(time.Time{})
-		if err != nil || line.Size != want.Size {
-			t.Errorf("line %d has size %d, want %d (%v)", lines.Number, line.Size, want.Size, err)
+		if err != nil || line.Long != want.Long {
+			t.Errorf("line %d is long: %t, want %t (%v)", lines.Number, line.Long, want.Long, err)
 		}
-		if want.Text != nil && !bytes.Equal(line.Text, want.Text) {
+		if !bytes.Equal(line.Text, want.Text) {
 			t.Errorf("line %d is %q, want %q", lines.Number, line.Text, want.Text)
 		}
 	}
@@ -157,4 +158,45 @@ func TestPUB3_UnreadableInput(t *testing.T) {
 	if _, err := lines.Next(time.Time{}); err == nil || errors.Is(err, io.EOF) || domain.CodeOf(err) != domain.IO {
 		t.Errorf("a closed input gives %v", err)
 	}
+}
+
+// Rules: IN-2.1
+func TestLineWithoutEnd(t *testing.T) {
+	zeros, err := os.Open("/dev/zero")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer zeros.Close()
+	lines := &LineReader{File: zeros, Most: 10}
+	if line, err := lines.Next(time.Time{}); err != nil || !line.Long {
+		t.Fatalf("%+v, %v", line, err)
+	}
+	if _, err := lines.Next(time.Now()); !errors.Is(err, os.ErrDeadlineExceeded) {
+		t.Error(err)
+	}
+}
+
+// The lines are the same wherever a read ends.
+func FuzzLineReader(f *testing.F) {
+	f.Add([]byte("\uFEFFa\n\nfar too long a line\nb"), uint8(18))
+	f.Fuzz(func(t *testing.T, text []byte, read uint8) {
+		const most = 8
+		text = text[:min(len(text), 512)] // which fits into any pipe
+		at := min(int(read), len(text))
+		r, w := pipe(t)
+		if _, err := w.Write(text[at:]); errors.Join(err, w.Close()) != nil {
+			t.Fatal(err)
+		}
+		lines := &LineReader{File: r, Most: most, unread: bytes.Clone(text[:at])}
+		for want := range bytes.Lines(text) {
+			want = bytes.TrimSuffix(want, []byte("\n"))
+			got, err := lines.Next(time.Time{})
+			if err != nil || got.Long != (len(want) > most) || !bytes.Equal(got.Text, domain.TrimBOM(want[:min(len(want), most)])) {
+				t.Fatalf("line %d is %+v, %v, want %q", lines.Number, got, err, want)
+			}
+		}
+		if line, err := lines.Next(time.Time{}); !errors.Is(err, io.EOF) {
+			t.Errorf("after the end: %+v, %v", line, err)
+		}
+	})
 }

@@ -1,2 +1,2 @@
-.payload.event | .type == "app_mention"
-or (.type == "message" and .channel_type == "im" and .bot_id == null and (.subtype == null or .subtype == "file_share"))
+.payload.event | .bot_id == null and .subtype != "bot_message" and (.type == "app_mention"
+or (.type == "message" and .channel_type == "im" and (.subtype == null or .subtype == "file_share")))

@@ -1,0 +1,57 @@
+package humanize
+
+import (
+	"bufio"
+	"io"
+	"strings"
+)
+
+// indentedLevels is how many levels of JSON get lines of their own. Without a bound, a deep
+// value would grow to a thousand times its size.
+const indentedLevels = 32
+
+// WriteJSON writes valid JSON with two spaces for each level. What is nested more than 32 levels
+// deep stays on one line. Its memory does not depend on the value (IN-2).
+func WriteJSON(w io.Writer, value []byte) error {
+	out := bufio.NewWriter(w)
+	margin := "\n" + strings.Repeat("  ", indentedLevels)
+	depth, last := 0, byte(0)
+	for len(value) > 0 {
+		token := value[:tokenLength(value)]
+		value = value[len(token):]
+		c := token[0]
+		if c <= ' ' {
+			continue
+		}
+		opened, closes, indented := last == '[' || last == '{', c == ']' || c == '}', depth <= indentedLevels
+		if closes {
+			depth--
+		}
+		switch {
+		case !indented:
+		case last == ',', opened != closes:
+			_, _ = out.WriteString(margin[:1+2*depth]) // Flush returns the first error
+		case last == ':':
+			_ = out.WriteByte(' ')
+		}
+		_, _ = out.Write(token)
+		if last = c; c == '[' || c == '{' {
+			depth++
+		}
+	}
+	return out.Flush()
+}
+
+// tokenLength returns the length of the string with which value begins, or 1 if it is none.
+func tokenLength(value []byte) int {
+	if value[0] != '"' {
+		return 1
+	}
+	end := 1
+	for ; value[end] != '"'; end++ {
+		if value[end] == '\\' {
+			end++
+		}
+	}
+	return end + 1
+}

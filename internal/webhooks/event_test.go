@@ -1,0 +1,64 @@
+package webhooks
+
+import (
+	"io"
+	"net/http"
+	"net/url"
+	"testing"
+	"testing/iotest"
+
+	"github.com/tundish-go/tundish/app"
+)
+
+// Rules: HOOK-IN-1.4, IN-1.1
+func TestGitHubContentTypes(t *testing.T) {
+	const event, form = `{"repository":{"full_name":"me/app"},"text":"a+b & ü"}`, "application/x-www-form-urlencoded"
+	for _, test := range []struct {
+		kind, body string
+		unsigned   bool
+		want       int
+	}{
+		{form, "payload=" + url.QueryEscape(event), false, http.StatusOK},
+		{form, "payload=" + url.QueryEscape(event), true, http.StatusUnauthorized},
+		{form, event, false, http.StatusUnsupportedMediaType},
+		{"application/json; charset=utf-8", "\uFEFF" + event, false, http.StatusOK},
+	} {
+		s, r := newSite(t), post("github", []byte(test.body))
+		r.Header.Set("Content-Type", test.kind)
+		if test.unsigned {
+			r.Header.Del("X-Hub-Signature-256")
+		}
+		status, answer := s.send(r)
+		items := s.items("github")
+		if status != test.want || (len(items) == 1) != (status == http.StatusOK) {
+			t.Errorf("%+v: %d %q, and %d items", test, status, answer, len(items))
+		}
+		for _, item := range items {
+			if string(item.Payload) != event || item.Key == nil || *item.Key != "github:me/app" {
+				t.Errorf("%+v is stored as %s", test, item.JSON())
+			}
+		}
+	}
+}
+
+// Rules: IN-2.1
+func TestLongEventIsNotRead(t *testing.T) {
+	r := post("json", nil)
+	r.ContentLength, r.Body = app.MaxPayloadBytes+1, io.NopCloser(iotest.ErrReader(io.ErrUnexpectedEOF))
+	if status, answer := newSite(t).send(r); status != http.StatusRequestEntityTooLarge {
+		t.Errorf("%d %q", status, answer)
+	}
+}
+
+func FuzzFormJSON(f *testing.F) {
+	f.Add(`{"a":"b+c&d=%"}`)
+	f.Add("payload=%7B&payload")
+	f.Fuzz(func(t *testing.T, text string) {
+		if got, err := formJSON("github", []byte("payload="+url.QueryEscape(text))); string(got) != text || (err != nil) != (text == "") {
+			t.Errorf("%q became %q, %v", text, got, err)
+		}
+		if got, err := formJSON("slack", []byte(text)); (err != nil) != (len(got) == 0) {
+			t.Errorf("the form %q gives %q, %v", text, got, err)
+		}
+	})
+}
