@@ -112,7 +112,7 @@ func TestPG11_Commits(t *testing.T) {
 // Nothing is sent for an address with a password, or with a parameter that nobody knows.
 // Rules: PG-13.1
 func TestPG13_Addresses(t *testing.T) {
-	for _, query := range []string{"password=s3cret", "shema=team", "search_path=team", "options=-c%20x=y"} {
+	for _, query := range []string{"password=s3cret", "shema=team", "search_path=team", "sslcrl=x", "gssencmode=require", "ssl=false", "sslmode=%zz", "ssl_max_protocol_version=TLSv1"} {
 		_, err := open("postgres://olga@db/mail?" + query)
 		if domain.CodeOf(err) != domain.Invalid || strings.Contains(err.Error(), "s3cret") || strings.Contains(err.Error(), "olga") {
 			t.Errorf("%s: %v", query, err)

@@ -32,8 +32,8 @@ func main() {
 	os.Exit(program.Run())
 }
 
-func openServer(address string) (cli.Server, error) {
-	store, err := postgres.Open(address)
+func openServer(address string, password func() string) (cli.Server, error) {
+	store, err := postgres.OpenWithPassword(address, password)
 	if err != nil {
 		return nil, err
 	}

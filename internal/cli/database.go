@@ -175,7 +175,7 @@ func (env *Env) Open(ctx context.Context, database string, warn func(string)) (S
 			Code: domain.Unsupported, Text: "tundish cannot reach " + address.Label(database) + " by itself", Remedy: "run tundish-net with the same arguments",
 		}
 	}
-	server, err := env.Driver.Server(database)
+	server, err := env.Driver.Server(database, env.password(database))
 	if err != nil {
 		return nil, err
 	}

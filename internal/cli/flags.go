@@ -52,6 +52,8 @@ func checkDatabase(database string) error {
 	switch {
 	case address.Is(database):
 		return address.Check(database)
+	case address.CheckPath(database) != nil:
+		return address.CheckPath(database)
 	case database == "~":
 		return Usage("name a file, such as ~/tundish.db", "--db ~ is a folder")
 	case strings.HasPrefix(database, ":memory:"):

@@ -87,7 +87,8 @@ type Driver struct {
 	// deadline, the process leaves the write-ahead log to other processes.
 	Open func(ctx context.Context, path string, expressions ports.Expressions, warn func(line string)) (Store, error)
 	// Server returns a store at the address of a server. Only tundish-net has it.
-	Server func(address string) (Server, error)
+	// It calls password, which may be nil, for each connection.
+	Server func(address string, password func() string) (Server, error)
 }
 
 // Run runs one command and returns the exit code of the process (CMD-4).

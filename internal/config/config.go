@@ -33,6 +33,8 @@ type Config struct {
 	// directory when the file's own path is. It may also be the address of a server.
 	// Empty means the default.
 	Database string
+	// Password was in the address, and is not in Database.
+	Password string
 	// Queues has the queues that the file lists.
 	Queues map[string]inbox.Retention
 	Outbox Outbox
@@ -56,13 +58,13 @@ func Load(path string, home func() (string, error)) (Config, error) {
 	if err != nil {
 		return Config{}, err
 	}
-	text, err := read(file)
+	text, mode, err := read(file)
 	absent := errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
 	switch {
 	case err == nil && len(text) > maxFileBytes:
 		return Config{}, value{file: file}.wrong("the file is longer than %d bytes; a configuration is not", maxFileBytes)
 	case err == nil:
-		return parse(file, text, home)
+		return parse(file, text, mode, home)
 	case absent && path == "":
 		return Config{}, nil
 	case absent:
@@ -73,7 +75,7 @@ func Load(path string, home func() (string, error)) (Config, error) {
 	return Config{}, &domain.Error{Code: domain.IO, Text: "the configuration cannot be read", Err: err}
 }
 
-func parse(file string, text []byte, home func() (string, error)) (c Config, err error) {
+func parse(file string, text []byte, mode fs.FileMode, home func() (string, error)) (c Config, err error) {
 	root, err := document(file, text)
 	if err == nil {
 		err = root.read(c.keys(home))
@@ -81,27 +83,35 @@ func parse(file string, text []byte, home func() (string, error)) (c Config, err
 	if err == nil && root.child("format").null() {
 		err = root.Wrong("format", "the format is missing; the first line of the file must be format: 1")
 	}
+	if err == nil {
+		err = c.checkPrivate(root, mode)
+	}
 	c.Outbox.value = root.child("outbox")
 	return c, err
 }
 
-func read(path string) ([]byte, error) {
+func read(path string) ([]byte, fs.FileMode, error) {
 	file, err := home.Open(path)
 	if err != nil {
-		return nil, err
+		return nil, 0, err
 	}
 	defer file.Close()
-	if info, err := file.Stat(); err == nil && info.IsDir() {
-		return nil, fmt.Errorf("%s is a folder, not a configuration file", path)
+	info, err := file.Stat()
+	if err != nil {
+		return nil, 0, err
 	}
-	return io.ReadAll(io.LimitReader(file, maxFileBytes+1))
+	if info.IsDir() {
+		return nil, 0, fmt.Errorf("%s is a folder, not a configuration file", path)
+	}
+	text, err := io.ReadAll(io.LimitReader(file, maxFileBytes+1))
+	return text, info.Mode(), err
 }
 
-// databasePath returns the path or the address in a text of the file (CFG-3).
+// databasePath returns the path in a text of the file (CFG-3).
 func databasePath(text, file string, home func() (string, error)) (string, error) {
 	switch {
-	case address.Is(text):
-		return text, address.Check(text)
+	case address.CheckPath(text) != nil:
+		return "", address.CheckPath(text)
 	case text == "":
 		return "", errors.New("the path is empty; name a file, or leave the key out")
 	case strings.HasPrefix(text, ":memory:"):

@@ -253,7 +253,7 @@ func FuzzConfig(f *testing.F) {
 	}
 	home := func() (string, error) { return "/home/ann", nil }
 	f.Fuzz(func(t *testing.T, text []byte) {
-		got, err := parse("/etc/c.yml", text, home)
+		got, err := parse("/etc/c.yml", text, 0o600, home)
 		if err != nil {
 			if domain.CodeOf(err) != domain.Invalid || !strings.Contains(err.Error(), ": /etc/c.yml:") {
 				t.Errorf("the error %v names no file", err)

@@ -60,9 +60,7 @@ func (c *Config) keys(home func() (string, error)) keys {
 			}
 			return nil
 		}},
-		{"database", func(v value) error {
-			return scalar(v, &c.Database, "", "a path", func(text string) (string, error) { return databasePath(text, v.file, home) })
-		}},
+		{"database", func(v value) error { return c.readDatabase(v, home) }},
 		{"queues", func(v value) error {
 			c.Queues = map[string]inbox.Retention{}
 			return v.each(func(queue string, v value) error {

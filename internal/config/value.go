@@ -14,6 +14,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/address"
 )
 
 // value is a value in the file, with its place.
@@ -65,7 +66,7 @@ func (v value) wrong(format string, args ...any) error {
 		place += ":" + strconv.Itoa(v.line)
 	}
 	if v.key != "" {
-		place += ": " + v.key
+		place += ": " + address.Hide(v.key)
 	}
 	return &domain.Error{
 		Code: domain.Invalid, Text: "the configuration cannot be used: " + place, Err: fmt.Errorf(format, args...),
@@ -195,7 +196,7 @@ func (v value) describe() string {
 	case v.node.Kind == yaml.SequenceNode:
 		return "a list"
 	case v.node.ShortTag() == "!!str":
-		return "the text " + strconv.Quote(v.node.Value)
+		return "the text " + strconv.Quote(address.Hide(v.node.Value))
 	}
 	return v.node.Value
 }

@@ -1,13 +1,13 @@
 package db
 
 import (
+	"errors"
 	"fmt"
-	"maps"
+	"io/fs"
 	"net/netip"
 	"net/url"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -33,7 +33,8 @@ type location struct {
 
 	text     string
 	passfile passfile
-	named    bool // somebody has chosen the user
+	password func() string // goes before libpq's places; optional
+	named    bool          // somebody has chosen the user
 }
 
 // parse reads an address such as postgres://host/database?schema=team. Everything else in
@@ -50,8 +51,8 @@ func parse(text string) (*location, error) {
 	if err != nil {
 		return nil, unusable("the address of the database cannot be read", "write postgres://HOST/DATABASE?schema=NAME")
 	}
-	query := u.Query()
-	if err := checkParameters(query); err != nil {
+	query, err := readParameters(u.RawQuery)
+	if err != nil {
 		return nil, err
 	}
 	at := &location{schema: schema, label: address.Label(text), text: text, passfile: findPassfile(query)}
@@ -59,26 +60,6 @@ func parse(text string) (*location, error) {
 	at.passfile.choose(query)
 	at.config, err = parseConfig(*u, query)
 	return at, err
-}
-
-// parameters are those that an address may have. PostgreSQL would take any other one for a
-// setting of the session, which poolers refuse, and a misspelled schema for none.
-func parameters() []string {
-	return []string{
-		"host", "port", "user", "dbname", "passfile", "service", "servicefile", "connect_timeout", "application_name",
-		"sslmode", "sslrootcert", "sslcert", "sslkey", "sslsni", "sslnegotiation", "ssl_min_protocol_version", "ssl_max_protocol_version",
-		"channel_binding", "require_auth", "target_session_attrs", "krbsrvname",
-	}
-}
-
-func checkParameters(query url.Values) error {
-	for _, name := range slices.Sorted(maps.Keys(query)) {
-		if !slices.Contains(parameters(), name) {
-			return unusable(fmt.Sprintf("the address of the database has the unknown parameter %q", domain.Shorten(name)),
-				"use schema, or one of libpq such as sslmode")
-		}
-	}
-	return nil
 }
 
 func checkSchema(name string) error {
@@ -100,12 +81,15 @@ func unusable(text, remedy string) error {
 // server must prove its name, unless it is on this machine (PG-13).
 func parseConfig(u url.URL, query url.Values) (*pgx.ConnConfig, error) {
 	read := func() (*pgx.ConnConfig, error) {
-		u.RawQuery = query.Encode()
+		u.RawQuery = encodeParameters(query)
 		config, err := pgx.ParseConfig(u.String())
-		if err != nil { // its text may have the user's name
-			return nil, unusable("the address of the database cannot be used", "check its host, its port, and the files that it and the PG… variables name")
+		if file, ok := errors.AsType[*fs.PathError](err); ok {
+			return nil, unusable(fmt.Sprintf("the address of the database cannot be used: %q: %v", file.Path, file.Err), "correct that path in the address or in the PG… variable")
 		}
-		return config, nil
+		if err != nil { // its text may have the user's name
+			return nil, unusable("the address of the database cannot be used", "check its host, its port, its parameters, and the files that it and the PG… variables name")
+		}
+		return config, applyRest(config)
 	}
 	config, err := read()
 	if err != nil {

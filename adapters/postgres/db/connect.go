@@ -1,6 +1,7 @@
 package db
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net"
@@ -112,6 +113,7 @@ func (db *DB) dial(ctx context.Context) (*link, error) {
 	l := &link{}
 	var connected atomic.Bool
 	config := db.settings()
+	config.Password = cmp.Or(db.at.givenPassword(), config.Password)
 	ctx, cancel := context.WithTimeout(ctx, config.ConnectTimeout)
 	defer cancel()
 	config.ConnectTimeout /= time.Duration(hosts(config)) // pgx gives it to each of them
@@ -131,6 +133,7 @@ func (db *DB) dial(ctx context.Context) (*link, error) {
 	db.trips.Add(1)
 	conn, err := pgx.ConnectConfig(ctx, config)
 	connected.Store(true)
+	recode(err)
 	l.Conn = conn
 	return l, err
 }

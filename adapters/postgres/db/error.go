@@ -101,6 +101,10 @@ func (db *DB) serverProblem(e *pgconn.PgError) problem {
 		return db.at.passwordProblem()
 	case "28000":
 		return problem{domain.Denied, "the server does not accept the user or the password", "name the user in the address, and put the password into the file that PGPASSFILE names"}
+	case badOptions:
+		return problem{domain.Invalid, "the server refuses a setting: " + db.redact(e.Message), "correct or remove options in the address, or PGOPTIONS"}
+	case "XX001", "XX002":
+		return problem{domain.Corrupt, db.redact(e.Message), "look at the server's log"}
 	case "42501":
 		return problem{domain.Denied, "the role lacks a right", "run the SQL that `tundish doctor` prints, as the owner of the database"}
 	case "3D000":
@@ -125,7 +129,7 @@ func (db *DB) serverProblem(e *pgconn.PgError) problem {
 	case "57", "08":
 		return problem{domain.IO, text, "try again when the server is up"}
 	case "XX":
-		return problem{domain.Corrupt, text, "look at the server's log"}
+		return problem{domain.IO, text, "try again, or look at the log of the server or its pooler"}
 	case "0A", "42":
 		return problem{domain.Unsupported, text, "use PostgreSQL 15 or newer"}
 	}
@@ -146,6 +150,14 @@ func connectionProblem(err error) problem {
 	var dns *net.DNSError
 	var call *os.SyscallError
 	switch {
+	case errors.Is(err, errOtherProtocol), errors.As(err, new(tls.RecordHeaderError)):
+		return problem{domain.IO, "what answers there is not PostgreSQL", "look at the address, above all at its port"}
+	case strings.Contains(err.Error(), "channel binding"):
+		return problem{domain.Denied, "the server does not offer what channel_binding requires", "use TLS and a SCRAM password there, or take the parameter out"}
+	case strings.Contains(err.Error(), "require_auth check"):
+		return problem{domain.Denied, "the server authenticates in a way that require_auth does not allow", "change its pg_hba.conf, or the parameter"}
+	case strings.Contains(err.Error(), "tls: protocol version"):
+		return problem{domain.Denied, "the server accepts none of the allowed versions of TLS", "look at " + minTLS + " and " + maxTLS}
 	case errors.As(err, &expired) && expired.Reason == x509.Expired:
 		return problem{domain.Denied, "the server's certificate has expired or is not valid yet", "renew it, and look at the clocks"}
 	case errors.As(err, &unknown):

@@ -69,6 +69,7 @@ func (db *DB) roles() []string {
 	return []string{
 		"CREATE ROLE " + owner + " LOGIN",
 		"CREATE ROLE " + member + " LOGIN",
+		"GRANT " + owner + " TO CURRENT_USER", // the administrator of a hosted server is no superuser
 		"CREATE SCHEMA IF NOT EXISTS " + schema + " AUTHORIZATION " + owner,
 		"GRANT USAGE ON SCHEMA " + schema + " TO " + member,
 		"GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA " + schema + " TO " + member,

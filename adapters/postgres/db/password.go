@@ -53,6 +53,16 @@ func (f passfile) choose(query url.Values) {
 	}
 }
 
+// UsePassword sets what is asked for the password of each connection. Call it before all else.
+func (db *DB) UsePassword(password func() string) { db.at.password = password }
+
+func (at *location) givenPassword() string {
+	if at.password == nil {
+		return ""
+	}
+	return at.password()
+}
+
 // passwordProblem says what is known when the server does not accept the password.
 func (at *location) passwordProblem() problem {
 	host := at.config.Host
@@ -62,6 +72,8 @@ func (at *location) passwordProblem() problem {
 	place, file := fmt.Sprintf("%s:%d:%s", host, at.config.Port, at.config.Database), at.passfile
 	what, remedy := "there is no line for "+place+" and the user in "+file.name, "add it, or correct the address"
 	switch {
+	case at.givenPassword() != "":
+		what, remedy = "the server does not accept the user with the password in the configuration", "correct one of them"
 	case at.config.Password != "" && os.Getenv("PGPASSWORD") != "":
 		what, remedy = "the server does not accept the user with the password in PGPASSWORD", "correct one of them"
 	case at.config.Password != "":

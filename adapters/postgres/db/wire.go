@@ -1,8 +1,11 @@
 package db
 
 import (
+	"errors"
 	"net"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -10,6 +13,8 @@ import (
 // or received may be long.
 type wire struct {
 	net.Conn
+	heard atomic.Bool // the other side has sent something
+
 	mu    sync.Mutex
 	limit time.Duration // 0 while pgx connects, which has limits of its own
 	ended bool          // nobody waits any more
@@ -41,10 +46,20 @@ func (w *wire) extend() {
 	}
 }
 
+// firstBytes can begin a server's first answer: about TLS, authentication, an error, the version
+// of the protocol, or a record of TLS.
+const firstBytes = "SNREv\x15\x16"
+
+var errOtherProtocol = errors.New("the answer is in another protocol")
+
 // Read implements [net.Conn].
 func (w *wire) Read(b []byte) (int, error) {
 	w.extend()
-	return w.Conn.Read(b)
+	n, err := w.Conn.Read(b)
+	if n > 0 && !w.heard.Swap(true) && strings.IndexByte(firstBytes, b[0]) < 0 {
+		return 0, errOtherProtocol
+	}
+	return n, err
 }
 
 // Write implements [net.Conn].

@@ -29,7 +29,7 @@ func (d *diagnosis) hosts(ctx context.Context, names []string, wanted bool) erro
 		}
 		found += here
 	}
-	if found == 0 && !wanted {
+	if found == 0 && !wanted && !d.restores { // an administrator's machine needs no hook
 		host, _ := agent.Find(names[0])
 		d.bad("hooks", "no host has a hook of tundish, in your configuration or in this project's",
 			"for example, run "+initLine(ctx, d.env, host, agent.Place{}, ""))

@@ -57,7 +57,9 @@ func (d *diagnosis) snapshots(s storage.Server) {
 	case s.Readers > 0:
 		d.bad("vacuum", fmt.Sprintf("the server cannot remove dead rows because of %s of other programs, the oldest for %s", humanize.Count(s.Readers, "transaction"), s.Oldest),
 			"find them in pg_stat_activity, and end them")
-	case !s.Hidden: // else nobody knows, which is usual
+	case s.Hidden:
+		d.add("vacuum", agent.Unknown, "the role may not see whether old transactions of other roles delay the vacuum", "an administrator can GRANT pg_read_all_stats to it")
+	default:
 		d.good("vacuum", "no other program delays the vacuum")
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/session"
@@ -23,8 +24,9 @@ import (
 
 // Bounds of a pull in a hook (HOOK-1).
 const (
-	hookTime       = 2 * time.Second        // unless the environment or --timeout say another
-	hookInputTime  = 200 * time.Millisecond // from the first look at standard input
+	hookTime       = 2 * time.Second         // unless the environment or --timeout say another
+	serverHookTime = 4600 * time.Millisecond // for a server, which may be far away; hosts wait 5 s
+	hookInputTime  = 200 * time.Millisecond  // from the first look at standard input
 	hookInputBytes = 1 << 20
 )
 
@@ -93,6 +95,9 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h agent.Host, request app.Pull
 	env.Out.Parent = os.Getppid()
 	if !limit.set {
 		limit = timeLimit{set: true, given: hookTime, by: "--hook"}
+		if _, database, _ := env.Configuration(); address.Is(database) {
+			limit.given = serverHookTime
+		}
 	}
 	hook := session.Hook{Host: h, Getenv: env.Getenv, As: request.Subscriber, Auto: f.auto, Recipes: f.recipes}
 	request.MaxBytes = hookBudget(h, request.MaxBytes, cmd.Flags().Changed("max-bytes"))

@@ -55,7 +55,7 @@ func served(t *testing.T, server cli.Server) (env *cli.Env, stderr string) {
 	return cli.NewEnv(cli.Program{
 		Stderr: file, Getenv: func(string) string { return dir },
 		Expressions: func() ports.Expressions { return jq.New() }, Payloads: func() ports.Payloads { return payload.New() },
-		Driver: cli.Driver{Server: func(string) (cli.Server, error) { return server, nil }},
+		Driver: cli.Driver{Server: func(string, func() string) (cli.Server, error) { return server, nil }},
 	}).WithFlags([]string{"--config", filepath.Join(dir, "c.yml")}), file.Name()
 }
 

@@ -32,7 +32,7 @@ func Check(text string) error {
 	}
 	if hasPassword(rest) {
 		return refuse("the address of the database has a password in it, which other users of this machine can read",
-			"take it out, and put it into the file that PGPASSFILE names, into a service file, or into PGPASSWORD")
+			"put the address into a configuration of mode 600, or the password into the file that PGPASSFILE names, a service file, or PGPASSWORD")
 	}
 	if u, err := url.Parse(text); err != nil || u.Opaque != "" || u.Fragment != "" {
 		return refuse("the address of the database cannot be read", "it looks like "+form)
@@ -59,18 +59,19 @@ func hasPassword(rest string) bool {
 	return false
 }
 
-// split returns the name and the value of a parameter. What cannot be decoded stays.
+// split returns the name and the encoded value of a parameter.
 func split(parameter string) (name, value string) {
 	name, value, _ = strings.Cut(parameter, "=")
-	for _, part := range []*string{&name, &value} {
-		if plain, err := url.QueryUnescape(*part); err == nil {
-			*part = plain
-		}
-	}
-	return name, value
+	return decode(name), value
 }
 
-// without returns an address without one of its parameters, and the value of that one.
+// decode leaves a text as it is if it cannot be decoded.
+func decode(text string) string {
+	plain, _ := url.QueryUnescape(text)
+	return cmp.Or(plain, text)
+}
+
+// without returns an address without one of its parameters, and the encoded value of that one.
 func without(text, parameter string) (rest, value string) {
 	rest, query, _ := strings.Cut(text, "?")
 	mark := "?"
@@ -116,5 +117,9 @@ func as(user, label string) string { return strings.Replace(label, "://", "://"+
 // of PostgreSQL take it.
 func Schema(text string) (schema, rest string) {
 	rest, schema = without(text, "schema")
-	return cmp.Or(schema, "tundish"), rest
+	// Providers add these for Prisma and other clients.
+	for _, name := range []string{"pgbouncer", "supa", "workaround", "connection_limit", "pool_timeout", "uselibpqcompat"} {
+		rest, _ = without(rest, name)
+	}
+	return cmp.Or(decode(schema), "tundish"), rest
 }

@@ -1,0 +1,29 @@
+package config
+
+import (
+	"io/fs"
+
+	"github.com/tundish-go/tundish/internal/lib/address"
+)
+
+// readDatabase reads a path or an address. It takes the password out of an address at once,
+// so that nothing can show or store it by mistake (SRV-1).
+func (c *Config) readDatabase(v value, home func() (string, error)) error {
+	return scalar(v, &c.Database, "", "a path", func(text string) (database string, err error) {
+		if !address.Is(text) {
+			return databasePath(text, v.file, home)
+		}
+		database, c.Password, err = address.CutPassword(text)
+		return database, err
+	})
+}
+
+// checkPrivate refuses a password in a file that is open to others.
+func (c *Config) checkPrivate(root value, mode fs.FileMode) error {
+	if c.Password == "" || mode.Perm()&0o077 == 0 {
+		return nil
+	}
+	return root.child("database").wrong(
+		"the address of the database has a password in it, and the file is open to other users (mode %o); "+
+			"run chmod 600 on it, or move the password to ~/.pgpass or the file that PGPASSFILE names", mode.Perm())
+}

@@ -1,0 +1,64 @@
+package address
+
+import (
+	"cmp"
+	"net/url"
+	"strings"
+)
+
+// CutPassword returns an address without its password, and the password, which may be empty.
+// The rest has passed [Check], so it may be shown and stored (SRV-1).
+func CutPassword(text string) (rest, password string, err error) {
+	kind, rest, _ := strings.Cut(text, "://")
+	place, _, _ := strings.Cut(rest, "?")
+	if at := strings.LastIndexByte(place, '@'); at >= 0 {
+		var user string
+		user, password, _ = strings.Cut(place[:at], ":")
+		if password != "" && strings.Contains(rest[at+1:], "@") {
+			return "", "", unclear()
+		}
+		rest = user + rest[at:]
+	}
+	if shorter, value := without(rest, "password"); value != "" {
+		rest, password = shorter, value
+	}
+	if hasPassword(rest) {
+		return "", "", unclear()
+	}
+	rest = kind + "://" + rest
+	if err := Check(rest); err != nil {
+		return "", "", err
+	}
+	decoded, _ := url.PathUnescape(password) // if that fails, it was pasted without encoding
+	return rest, cmp.Or(decoded, password), nil
+}
+
+func unclear() error {
+	return refuse("the password in the address of the database cannot be told from the rest",
+		"write postgres://USER:PASSWORD@HOST/DATABASE, with %3F for ? in the password and %40 for any other @; sslpassword belongs in PGSSLPASSWORD")
+}
+
+// CheckPath refuses a path that is really a provider's line for another program, such as
+// psql 'postgres://…'. Its password would become the name of a file.
+func CheckPath(path string) error {
+	for _, mark := range []string{"postgres://", "postgresql://", "password="} {
+		if strings.Contains(strings.ToLower(path), mark) {
+			return refuse("the database is neither a path nor an address", "write only the address, which looks like "+form)
+		}
+	}
+	return nil
+}
+
+// Hide replaces whatever may be the password of an address somewhere in a message.
+func Hide(text string) string {
+	if before, rest, ok := strings.Cut(text, "://"); ok {
+		if at := strings.LastIndexByte(rest, '@'); at >= 0 && strings.Contains(rest[:at], ":") {
+			text = before + "://…" + rest[at:]
+		}
+	}
+	if before, rest, ok := strings.Cut(text, "password="); ok {
+		_, after, _ := strings.Cut(rest, " ")
+		text = strings.TrimSpace(before + "password=… " + after)
+	}
+	return text
+}
