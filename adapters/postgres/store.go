@@ -84,5 +84,5 @@ func (s *Store) ViewArchive(ctx context.Context, fn func(storage.ArchiveReader) 
 
 // UpdateArchive implements [storage.Archive].
 func (s *Store) UpdateArchive(ctx context.Context, fn func(storage.ArchiveWriter) error) error {
-	return inbox.Update(ctx, s.db, func(w inbox.Writer) error { return fn(w) })
+	return inbox.Update(ctx, s.db, s.asked.Load(), func(w inbox.Writer) error { return fn(w) })
 }

@@ -87,7 +87,7 @@ func kinds() map[string]porttest.Factory {
 	if os.Getenv("TUNDISH_SLOW") == "" {
 		return map[string]porttest.Factory{"mixed": mixed}
 	}
-	return map[string]porttest.Factory{"direct": direct, "pgbouncer": pooled}
+	return map[string]porttest.Factory{"direct": direct, "pgbouncer": pooled, "distant": distant}
 }
 
 type oracle struct{ *memory.Database }

@@ -27,7 +27,7 @@ func TestSRV4_StrangeServers(t *testing.T) {
 	}
 	for name, test := range map[string]struct{ says, want string }{
 		"silent":      {"", "it does not answer; look at the address, the server and the network"},
-		"web server":  {"HTTP/1.1 400 Bad Request\r\n\r\n", ""},
+		"web server":  {"HTTP/1.1 400 Bad Request\r\n\r\n", "is not PostgreSQL"},
 		"too old":     {greets("server_version", "13.4"), "PostgreSQL 13.4; use PostgreSQL 15 or newer"},
 		"CockroachDB": {greets("server_version", "15.0", "crdb_version", "v25"), "is not PostgreSQL; use PostgreSQL 15 or newer"},
 	} {

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"net/url"
 	"os"
 	"path/filepath"
 	"time"
@@ -248,7 +247,7 @@ func (env *Env) Local(database string) string {
 		return database
 	}
 	folder, _ := env.Private() // without a home folder it is this one
-	return filepath.Join(folder, url.PathEscape(address.Label(database)))
+	return filepath.Join(folder, address.FileName(database))
 }
 
 // Absent reports whether it is certain that there is no database yet.

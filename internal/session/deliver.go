@@ -185,10 +185,7 @@ func mailText(subscriber string, plan inbox.Plan) string {
 // welcome returns a line that tells the user how to send mail to a new session, or "" if its
 // agent has had some (SETUP-10).
 func welcome(ctx context.Context, in *app.Inbox, program string, s *Record) (string, error) {
-	agents, err := in.Agents(ctx)
-	if err != nil || slices.ContainsFunc(agents, func(a app.Agent) bool {
-		return (a.Name == s.Name || a.Name == s.role) && (a.LastDelivery > 0 || a.Unread > 0)
-	}) {
+	if had, err := in.HadMail(ctx, s.Name, cmp.Or(s.role, s.Name)); had || err != nil {
 		return "", err
 	}
 	return "This session gets the mail of " + s.Name + ". To see it work, run in another terminal: " + program + " send " + s.Name + " hello", nil

@@ -67,8 +67,9 @@ func (db *DB) begin(ctx context.Context, p Purpose) (t *Tx, err error) {
 // tryBegin is begin without a second attempt. Suspect says that the server has waited for
 // the locks so long that it does not trust this process to live.
 func (db *DB) tryBegin(ctx context.Context, p Purpose) (t *Tx, suspect bool, err error) {
+	var plain bool
 	l, results, err := db.startWith(ctx, func(l *link) (string, []Question) {
-		if p.Plain != "" && !l.used {
+		if plain = p.Plain != "" && !l.used && !l.distant(); plain {
 			return db.plainOpening(p), nil
 		}
 		sql, ahead := db.opening(ctx, p), []Question(nil)
@@ -90,7 +91,7 @@ func (db *DB) tryBegin(ctx context.Context, p Purpose) (t *Tx, suspect bool, err
 		}
 		return nil, false, db.fail(ctx, p.Op, err)
 	}
-	t = &Tx{ctx: ctx, db: db, link: l, op: p.Op, plain: p.Plain != "" && !l.used}
+	t = &Tx{ctx: ctx, db: db, link: l, op: p.Op, plain: plain}
 	return t.check(results, p)
 }
 

@@ -37,7 +37,9 @@ type link struct {
 	used   bool // it has worked before, so the server may have ended it meanwhile
 	broken bool // an answer is missing, or others cannot use it
 
-	rollback *pgconn.MultiResultReader // its answer is not read yet
+	rollback     *pgconn.MultiResultReader // its answer is not read yet
+	owesRollback bool                      // it is not even sent
+	lingers      *time.Timer               // sends it
 }
 
 // errCancel refuses the connections on which pgx wants to send cancel requests. They can
@@ -71,6 +73,7 @@ func (db *DB) connect(ctx context.Context) (*link, error) {
 				l.close()
 				return nil, err
 			}
+			db.distant.Store(l.distant())
 			return l, nil
 		}
 		if !acceptsSoon(err) || time.Since(begun)+nap > lockWait {
@@ -127,7 +130,7 @@ func (db *DB) dial(ctx context.Context) (*link, error) {
 			return nil, errCancel
 		}
 		conn, err := dialer.DialContext(ctx, network, address)
-		l.wire = &wire{Conn: conn}
+		l.wire = &wire{Conn: conn, opened: time.Now()}
 		return l.wire, err
 	}
 	db.trips.Add(1)
@@ -172,9 +175,12 @@ func (db *DB) checkServer(l *link) error {
 func (db *DB) put(l *link) {
 	l.used = true
 	db.mu.Lock()
-	keep := !db.closed && !l.broken && !l.IsClosed() && (l.rollback != nil || l.PgConn().TxStatus() == 'I') && len(db.idle) < maxIdle
+	keep := !db.closed && !l.broken && !l.IsClosed() && (l.rollback != nil || l.owesRollback || l.PgConn().TxStatus() == 'I') && len(db.idle) < maxIdle
 	if keep {
 		db.idle = append(db.idle, l)
+		if l.owesRollback {
+			db.linger(l)
+		}
 	}
 	db.mu.Unlock()
 	if !keep {
@@ -184,6 +190,7 @@ func (db *DB) put(l *link) {
 
 // close ends a connection. If an answer is missing, it says no goodbye.
 func (l *link) close() {
+	l.sendRollback()
 	l.wire.allow(silence)
 	if l.broken || l.rolledBack() != nil {
 		_ = l.wire.Close()

@@ -21,6 +21,7 @@ type DB struct {
 	migrations []string
 	clock      *ports.ServerClock
 	trips      atomic.Int64
+	distant    atomic.Bool
 	writers    chan struct{} // has one token for each transaction that writes
 
 	mu     sync.Mutex
@@ -68,7 +69,7 @@ type Purpose struct {
 	Facts  string // a query for [Tx.Facts], which runs after the locks
 	Keeps  bool   // do not create the schema; if there is none, fn does not run
 
-	// Plain is Facts without functions, for a reader on a new connection. It is optional.
+	// Plain is Facts without functions, for a reader on a new connection nearby. It is optional.
 	Plain string
 	// Ahead returns questions without arguments that are asked with the opening, after the
 	// facts. It is called again if the transaction has to begin again. It is optional.

@@ -30,9 +30,16 @@ func (r Row) Int(column int) int64 {
 // may be questions, which read their rows themselves.
 func (db *DB) run(ctx context.Context, l *link, limit time.Duration, sql string, ahead ...Question) (results [][]Row, err error) {
 	db.trips.Add(1)
+	owed := l.takeRollback()
+	if owed {
+		sql = "ROLLBACK; " + sql
+	}
 	err = l.exchange(ctx, limit, func(ctx context.Context) error {
 		answers := l.PgConn().Exec(ctx, sql)
 		var failed error
+		if owed && answers.NextResult() {
+			_, failed = answers.ResultReader().Close()
+		}
 		for n := 0; answers.NextResult(); n++ {
 			if i := n - openingStatements; i >= 0 && i < len(ahead) {
 				failed = errors.Join(failed, ahead[i].read(pgx.RowsFromResultReader(l.TypeMap(), answers.ResultReader())))
@@ -103,9 +110,9 @@ func (db *DB) Number(ctx context.Context, query string) (int64, error) {
 // rollback, pgbouncer would close its own connection to the server (PG-9). Who uses or closes
 // the connection next reads the answer, which has come by then.
 func (db *DB) end(l *link) {
-	if !l.broken && !l.IsClosed() && l.PgConn().TxStatus() != 'I' {
-		l.wire.allow(silence)
-		l.rollback = l.PgConn().Exec(context.Background(), "ROLLBACK")
+	l.owesRollback = !l.broken && !l.IsClosed() && l.PgConn().TxStatus() != 'I'
+	if !l.distant() {
+		l.sendRollback()
 	}
 	db.put(l)
 }

@@ -13,7 +13,8 @@ import (
 // or received may be long.
 type wire struct {
 	net.Conn
-	heard atomic.Bool // the other side has sent something
+	opened time.Time
+	heard  atomic.Int64 // nanoseconds from then until the first answer; 0 before it
 
 	mu    sync.Mutex
 	limit time.Duration // 0 while pgx connects, which has limits of its own
@@ -52,11 +53,14 @@ const firstBytes = "SNREv\x15\x16"
 
 var errOtherProtocol = errors.New("the answer is in another protocol")
 
+// trip returns how long the first round trip took.
+func (w *wire) trip() time.Duration { return time.Duration(w.heard.Load()) }
+
 // Read implements [net.Conn].
 func (w *wire) Read(b []byte) (int, error) {
 	w.extend()
 	n, err := w.Conn.Read(b)
-	if n > 0 && !w.heard.Swap(true) && strings.IndexByte(firstBytes, b[0]) < 0 {
+	if n > 0 && w.heard.CompareAndSwap(0, int64(max(1, time.Since(w.opened)))) && strings.IndexByte(firstBytes, b[0]) < 0 {
 		return 0, errOtherProtocol
 	}
 	return n, err

@@ -42,6 +42,9 @@ func (row *boundRow) read() inbox.BoundSubscription {
 
 // Bindings implements [storage.BindingReader].
 func (r Reader) Bindings(subscription string) ([]inbox.Binding, error) {
+	if r.names.lacks(subscription) {
+		return nil, nil
+	}
 	return db.Collect(r.t, bindingDest, "SELECT "+bindingColumns+" FROM binding AS b WHERE b.subscription = $1 ORDER BY b.subscriber", subscription)
 }
 

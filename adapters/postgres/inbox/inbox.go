@@ -5,13 +5,15 @@ import (
 	"context"
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // Reader reads in one transaction.
 type Reader struct {
-	t *db.Tx
-	f *facts
+	t     *db.Tx
+	f     *facts
+	names *names
 }
 
 // Writer is a reader that can also write.
@@ -31,23 +33,35 @@ func Reading() db.Purpose {
 // with the opening. View returns what it has asked for this time.
 func View(ctx context.Context, d *db.DB, before *Lookup, fn func(Reader) error) (asked *Lookup, err error) {
 	p := Reading()
-	var b *bindings
-	if before != nil {
-		p.Ahead = func() []db.Question {
-			b = &bindings{lookup: *before}
-			return b.questions(true)
-		}
-	}
+	var a ahead
+	p.Ahead = func() []db.Question { return a.repeat(before) }
 	err = d.View(ctx, p, func(t *db.Tx) error {
-		r := NewReader(t)
-		if t.Facts() != nil && !t.Plain() { // a new connection was not asked, only the lost one before it
-			r.f.bindings = b
-		}
+		r := a.reader(t)
 		err := fn(r)
 		asked = r.f.asked
 		return err
 	})
 	return asked, err
+}
+
+// Update runs fn in a transaction that writes. A distant server sends with the opening what the
+// last [View] has asked for, as a pull asks it again.
+func Update(ctx context.Context, d *db.DB, before *Lookup, fn func(Writer) error) error {
+	p := Writing()
+	var a ahead
+	p.Ahead = func() []db.Question {
+		if a = (ahead{limits: map[string]inbox.State{}}); !d.Distant() {
+			return []db.Question{askLimits(a.limits)}
+		}
+		a.names = new(names)
+		return append(a.repeat(before), a.names.question(), askLimits(a.limits))
+	}
+	return d.Update(ctx, p, func(t *db.Tx) error {
+		w := Writer{a.reader(t)}
+		err := fn(w)
+		w.Finish()
+		return err
+	})
 }
 
 // Writing is the purpose of a transaction that writes. The advisory lock lets writers wait
@@ -60,7 +74,7 @@ func Writing() db.Purpose {
 const Commits = "SELECT commits FROM SCHEMA.counter"
 
 // NewReader returns a reader for a transaction.
-func NewReader(t *db.Tx) Reader { return Reader{t, newFacts(t.Facts())} }
+func NewReader(t *db.Tx) Reader { return Reader{t: t, f: newFacts(t.Facts())} }
 
 // NewWriter returns a writer for a transaction. Call Finish before the commit.
 func NewWriter(t *db.Tx) Writer { return Writer{NewReader(t)} }

@@ -38,6 +38,7 @@ func (s *stretch[T]) add(id int64, row T, fits bool) {
 type Lookup struct {
 	all                      bool // of the subscriber
 	subscription, subscriber string
+	earlier                  string // a subscriber whose bindings were asked for before: a session also reads for its role
 }
 
 // bindings are those of a lookup, with what a pull or an ack asks next. That comes in the same
@@ -48,6 +49,8 @@ type bindings struct {
 	leases map[string][]inbox.Lease // all of a subscription
 	acks   map[string]stretch[inbox.Ack]
 	items  map[string]stretch[inbox.Item] // by queue
+
+	earlier *bindings // of the lookup before; it has no earlier one itself
 }
 
 // holder returns what reads the binding of an item's lease.
@@ -124,8 +127,14 @@ func (b *bindings) add(one inbox.BoundSubscription, items bool) {
 
 // readers returns the bindings of a lookup.
 func (r Reader) readers(lookup Lookup) ([]inbox.BoundSubscription, error) {
-	r.f.asked = &lookup
-	if known := r.known(); known.lookup == lookup {
+	asked := lookup
+	if last := r.f.asked; last != nil && last.all && lookup.all {
+		if asked.earlier = last.subscriber; last.subscriber == lookup.subscriber {
+			asked.earlier = last.earlier
+		}
+	}
+	r.f.asked = &asked
+	if known := r.known(func(b *bindings) bool { return b.lookup == lookup }); known.lookup == lookup {
 		return slices.Clone(known.found), nil
 	}
 	b := &bindings{lookup: lookup}
@@ -136,16 +145,25 @@ func (r Reader) readers(lookup Lookup) ([]inbox.BoundSubscription, error) {
 	if err := r.t.Ask(questions...); err != nil {
 		return nil, err
 	}
+	if b.earlier = r.f.bindings; b.earlier != nil {
+		b.earlier.earlier = nil
+	}
 	r.f.bindings = b
 	return slices.Clone(b.found), nil
 }
 
-// known returns what has come with the bindings, or nothing if it may have changed.
-func (r Reader) known() *bindings {
-	if r.f.bindings == nil || r.t.Changed() {
-		return &bindings{}
+// known returns what has come with the last lookup that fits, or nothing if it may have changed.
+func (r Reader) known(fits func(*bindings) bool) *bindings {
+	for b := r.f.bindings; b != nil && !r.t.Changed(); b = b.earlier {
+		if fits(b) {
+			return b
+		}
 	}
-	return r.f.bindings
+	return &bindings{}
+}
+
+func (r Reader) knownOf(subscription string) *bindings {
+	return r.known(func(b *bindings) bool { _, ok := b.leases[subscription]; return ok })
 }
 
 // Item implements [storage.ItemReader]. Whoever changes something about an item asks for its
@@ -170,7 +188,7 @@ func (w Writer) Item(id int64) (item inbox.Item, found bool, err error) {
 
 // knownLeases returns the leases that a query selects, if they have come with the bindings.
 func (r Reader) knownLeases(subscription string, query storage.LeaseQuery) (found []inbox.Lease, known bool) {
-	all, known := r.known().leases[subscription]
+	all, known := r.knownOf(subscription).leases[subscription]
 	if !known || len(all) > maxClaims {
 		return nil, false
 	}
@@ -184,7 +202,7 @@ func (r Reader) knownLeases(subscription string, query storage.LeaseQuery) (foun
 
 // knownAck returns the ack of an item, if it is known whether there is one.
 func (r Reader) knownAck(subscription string, item int64) (ack inbox.Ack, found, known bool) {
-	acks := r.known().acks[subscription]
+	acks := r.knownOf(subscription).acks[subscription]
 	switch {
 	case item == r.f.item && !r.t.Changed():
 		acks.rows = r.f.itsAcks
@@ -201,7 +219,7 @@ func (r Reader) knownAck(subscription string, item int64) (ack inbox.Ack, found,
 // knownClaims is Claimed, if the answer has come with the bindings.
 func (r Reader) knownClaims(subscription string, after, through int64) (ids []int64, known bool) {
 	leases, known := r.knownLeases(subscription, storage.LeaseQuery{})
-	acks := r.known().acks[subscription]
+	acks := r.knownOf(subscription).acks[subscription]
 	if !known || after < acks.after || through > acks.through {
 		return nil, false
 	}
@@ -219,7 +237,9 @@ func (r Reader) knownClaims(subscription string, after, through int64) (ids []in
 // scanKnown yields the items of a scan that have come with the bindings, and moves its start
 // after them.
 func (r Reader) scanKnown(scan *storage.Scan, yield func(inbox.Item) (bool, error)) (ended bool, err error) {
-	items := r.known().items[scan.Queue]
+	items := r.known(func(b *bindings) bool {
+		return b.items[scan.Queue].after <= scan.After && scan.After < b.items[scan.Queue].through
+	}).items[scan.Queue]
 	if scan.Descending || scan.After < items.after || scan.After >= items.through {
 		return false, nil
 	}

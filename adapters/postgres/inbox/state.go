@@ -1,7 +1,6 @@
 package inbox
 
 import (
-	"context"
 	"encoding/base64"
 	"fmt"
 	"strconv"
@@ -25,24 +24,11 @@ func stateDest(s *inbox.State) []any { return []any{&s.Name, &s.Version, &s.Data
 // maxLimits is the number of queues whose held limits come with the opening.
 const maxLimits = 100
 
-// Update runs fn with the write lock. The held limits come with the opening, so that a publish
-// needs no round trip for them.
-func Update(ctx context.Context, d *db.DB, fn func(Writer) error) error {
-	var limits map[string]inbox.State
-	p := Writing()
-	p.Ahead = func() []db.Question {
-		limits = map[string]inbox.State{}
-		var s inbox.State
-		query := fmt.Sprintf("%s subscription LIKE '%s%%' LIMIT %d", stateQuery, stateKey(inbox.LimitsPrefix), maxLimits)
-		return []db.Question{{SQL: query, Dest: stateDest(&s), Next: func() { limits[s.Name] = s }}}
-	}
-	return d.Update(ctx, p, func(t *db.Tx) error {
-		w := NewWriter(t)
-		w.f.limits = limits
-		err := fn(w)
-		w.Finish()
-		return err
-	})
+// askLimits returns what reads the held limits, so that a publish needs no round trip for them.
+func askLimits(limits map[string]inbox.State) db.Question {
+	var s inbox.State
+	query := fmt.Sprintf("%s subscription LIKE '%s%%' LIMIT %d", stateQuery, stateKey(inbox.LimitsPrefix), maxLimits)
+	return db.Question{SQL: query, Dest: stateDest(&s), Next: func() { limits[s.Name] = s }}
 }
 
 // State implements [storage.StateReader].

@@ -34,6 +34,9 @@ func (row *subscriptionRow) read() inbox.Subscription {
 
 // Subscription implements [storage.SubscriptionReader].
 func (r Reader) Subscription(name string) (inbox.Subscription, bool, error) {
+	if r.names.lacks(name) {
+		return inbox.Subscription{}, false, nil
+	}
 	return first(r.subscriptions("WHERE s.name = $1", name))
 }
 
@@ -57,6 +60,7 @@ func (w Writer) PutSubscription(sub inbox.Subscription) error {
 	if sub.Broken != "" {
 		return &domain.Error{Code: domain.Internal, Text: fmt.Sprintf("subscription %s has no rules to store", sub.Name)}
 	}
+	w.names.add(sub.Name)
 	return w.t.Later(`
 INSERT INTO subscription (name, queue, rules, scan, dropped, errors, parked, last_error) VALUES ($1, $2, $3, $4, $5, $6, $7, $8)
 ON CONFLICT (name) DO UPDATE SET queue = excluded.queue, rules = excluded.rules, scan = excluded.scan,

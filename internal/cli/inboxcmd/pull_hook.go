@@ -25,7 +25,7 @@ import (
 // Bounds of a pull in a hook (HOOK-1).
 const (
 	hookTime       = 2 * time.Second         // unless the environment or --timeout say another
-	serverHookTime = 4600 * time.Millisecond // for a server, which may be far away; hosts wait 5 s
+	serverHookTime = 4500 * time.Millisecond // for a server, which may be far away; hosts wait 5 s
 	hookInputTime  = 200 * time.Millisecond  // from the first look at standard input
 	hookInputBytes = 1 << 20
 )

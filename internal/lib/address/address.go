@@ -4,7 +4,9 @@ package address
 
 import (
 	"cmp"
+	"hash/fnv"
 	"net/url"
+	"strconv"
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
@@ -94,6 +96,17 @@ func Label(text string) string {
 	kind, rest, _ := strings.Cut(text, "://")
 	place, _, _ := strings.Cut(rest, "?")
 	return kind + "://" + rest[strings.LastIndexByte(place, '@')+1:]
+}
+
+// FileName is the name of a file about an address. It leaves room for a short suffix.
+func FileName(text string) string {
+	name := url.PathEscape(Label(text))
+	if len(name) <= 250 {
+		return name
+	}
+	sum := fnv.New64a()
+	_, _ = sum.Write([]byte(name)) // it never fails
+	return name[:200] + "-" + strconv.FormatUint(sum.Sum64(), 36)
 }
 
 // Shown is an address in a command for somebody to run. USER stands for the user, if it

@@ -10,11 +10,14 @@ import (
 // The rest has passed [Check], so it may be shown and stored (SRV-1).
 func CutPassword(text string) (rest, password string, err error) {
 	kind, rest, _ := strings.Cut(text, "://")
-	place, _, _ := strings.Cut(rest, "?")
+	place, query, _ := strings.Cut(rest, "?")
+	if strings.Contains(place, ":") && hasHost(query) {
+		return "", "", unclear()
+	}
 	if at := strings.LastIndexByte(place, '@'); at >= 0 {
 		var user string
 		user, password, _ = strings.Cut(place[:at], ":")
-		if password != "" && strings.Contains(rest[at+1:], "@") {
+		if password != "" && strings.Contains(query, "@") {
 			return "", "", unclear()
 		}
 		rest = user + rest[at:]
@@ -31,6 +34,19 @@ func CutPassword(text string) (rest, password string, err error) {
 	}
 	decoded, _ := url.PathUnescape(password) // if that fails, it was pasted without encoding
 	return rest, cmp.Or(decoded, password), nil
+}
+
+// hasHost reports whether a query has @HOST/DATABASE in it, as if its ? were part of a password.
+// The path of a file may look like that too.
+func hasHost(query string) bool {
+	for parameter := range strings.SplitSeq(query, "&") {
+		name, value := split(parameter)
+		file := strings.HasPrefix(name, "ssl") || strings.HasSuffix(name, "file") || name == "host"
+		if _, after, _ := strings.Cut(value, "@"); !file && strings.Contains(after, "/") {
+			return true
+		}
+	}
+	return false
 }
 
 func unclear() error {

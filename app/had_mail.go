@@ -1,0 +1,28 @@
+package app
+
+import (
+	"context"
+	"slices"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// HadMail reports whether one of some subscribers has ever received an item, or has unread ones
+// before filtering. Unlike [Inbox.Agents], it costs the same however many others there are.
+func (in *Inbox) HadMail(ctx context.Context, subscribers ...string) (had bool, err error) {
+	err = in.store.View(ctx, func(r storage.Reader) error {
+		for _, name := range subscribers {
+			last, err := r.LastDelivery(name)
+			if had = last > 0; had || err != nil {
+				return err
+			}
+			bound, err := r.BoundBy(name)
+			if had = slices.ContainsFunc(bound, func(b inbox.BoundSubscription) bool { return b.Newest > b.Position() }); had || err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+	return had, err
+}
