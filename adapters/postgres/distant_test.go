@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/tundish-go/tundish/adapters/postgres"
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/porttest"
@@ -49,7 +50,7 @@ func TestPG6_RollbacksFromAfar(t *testing.T) {
 			<-time.After(10 * time.Millisecond)
 		}
 		before := link.Trips.Load()
-		if count(t, store); link.Trips.Load() > before+2 {
+		if _, err := store.(*postgres.Store).Commits(t.Context()); err != nil || link.Trips.Load() != before+1 {
 			t.Error("the last transaction was left to the server")
 		}
 	}
