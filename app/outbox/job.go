@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
@@ -42,8 +43,8 @@ func (j *job) keep(lost, stale context.CancelCauseFunc) (release func()) {
 	kept := make(chan struct{})
 	go func() {
 		defer close(kept)
-		old := time.AfterFunc(j.s.config.LeaseTTL, func() { stale(errStale) })
-		defer old.Stop()
+		disarm := j.giveUpAfter(j.s.config.LeaseTTL, stale)
+		defer func() { disarm() }()
 		tick := time.NewTicker(j.s.config.LeaseTTL * 3 / 10)
 		defer tick.Stop()
 		for {
@@ -63,13 +64,37 @@ func (j *job) keep(lost, stale context.CancelCauseFunc) (release func()) {
 				lost(ErrLeaseLost)
 				return
 			default:
-				old.Reset(j.s.config.LeaseTTL - (j.s.clock.Elapsed() - now))
+				disarm()
+				disarm = j.giveUpAfter(j.s.config.LeaseTTL-(j.s.clock.Elapsed()-now), stale)
 			}
 		}
 	}()
 	return func() {
 		cancel()
 		<-kept
+	}
+}
+
+// giveUpAfter calls stale when the time that is left of the lease is over, unless it is
+// disarmed. It waits in two steps. So a worker that was paused beyond the end of its lease still
+// has the second step, half a lease, to renew it (OUT-5).
+func (j *job) giveUpAfter(left time.Duration, stale context.CancelCauseFunc) (disarm func()) {
+	disarmed := make(chan struct{})
+	var waiting sync.WaitGroup
+	waiting.Go(func() {
+		half := j.s.config.LeaseTTL / 2
+		for _, step := range []time.Duration{left - half, half} {
+			select {
+			case <-disarmed:
+				return
+			case <-time.After(step):
+			}
+		}
+		stale(errStale)
+	})
+	return func() {
+		close(disarmed)
+		waiting.Wait()
 	}
 }
 

@@ -1,0 +1,45 @@
+package outbox
+
+import (
+	"context"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// paused is the store and the clock of a worker that stands still for an hour in its first
+// renewal.
+type paused struct {
+	storage.Outbox
+	*stepping
+	once sync.Once
+}
+
+func (p *paused) Elapsed() time.Duration { return p.stepping.Elapsed() + time.Duration(p.ahead.Load()) }
+
+func (p *paused) Renew(ctx context.Context, lease storage.LaneLease, until time.Time) (bool, error) {
+	p.once.Do(func() { p.step(time.Hour) })
+	return p.Outbox.Renew(ctx, lease, until)
+}
+
+// Rules: OUT-5.7
+func TestOUT5_APausedWorkerRenews(t *testing.T) {
+	bubble(t, func(r *rig) {
+		p := &paused{Outbox: r.other(), stepping: newStepping()}
+		s := r.service(Options{Store: p, Clock: p})
+		r.accept(s, "s", "text")
+		r.peer.answer = func(ctx context.Context, _ Entry) error {
+			select {
+			case <-ctx.Done():
+			case <-time.After(3 * time.Minute):
+			}
+			return ctx.Err()
+		}
+		r.once(s, "s")
+		if r.left(s) != 0 {
+			r.Error("the send was cancelled, although nobody had taken the lane")
+		}
+	})
+}
