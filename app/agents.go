@@ -12,7 +12,7 @@ import (
 // Agent is a subscriber with the sums over all its subscriptions.
 type Agent struct {
 	Name         string
-	Unread       int64 // items that it has not read, before filtering
+	Unread       int64 // items that it has not read; only FilteredOverview applies filters
 	Age          int64 // seconds since the oldest of these was published; 0 when there is none
 	Leased       int64 // items that it holds
 	LastDelivery int64 // Unix seconds at which it last received an item; 0 for never

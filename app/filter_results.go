@@ -77,12 +77,13 @@ func (in *Inbox) runFilters(ctx context.Context, v *filterResults) error {
 	})
 }
 
-// compile compiles the missing filters. One that does not compile fails on every item.
+// compile compiles the missing filters. One that does not compile has stopped its subscription,
+// so every item counts as lost (RET-4).
 func (v *filterResults) compile() {
 	for _, l := range v.wanted {
 		e := v.evaluators[l.Subscription]
 		if _, known := e.evaluations[l.Item]; !known && e.compile() != nil {
-			e.evaluations[l.Item] = evaluation{result: inbox.Failed}
+			e.evaluations[l.Item] = evaluation{result: inbox.Matched}
 		}
 	}
 }

@@ -47,7 +47,10 @@ func (in *Inbox) Import(ctx context.Context, source io.ReadSeeker) (done Importe
 		if err := in.read(ctx, source, p); err != nil {
 			return err
 		}
-		return p.flush()
+		if err := p.flush(); err != nil {
+			return err
+		}
+		return in.holdAllLimits(tx)
 	})
 	if err != nil {
 		return Imported{}, err

@@ -3,6 +3,7 @@ package app
 import (
 	"context"
 	"errors"
+	"sync"
 
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports"
@@ -19,6 +20,10 @@ type Options struct {
 	// Retention returns the limits of a queue. If it is nil, every queue has
 	// inbox.DefaultRetention (CFG-2).
 	Retention func(queue string) inbox.Retention
+	// Owner names where Retention comes from. The store remembers limits that keep more than
+	// the default under this name, and other publishers respect them (RET-5). The default is
+	// the name of the program. It is called at most once, when it is needed.
+	Owner func() string
 }
 
 // Inbox has the use cases of the inbox. It is safe for concurrent use and has no state.
@@ -29,6 +34,7 @@ type Inbox struct {
 	expressions ports.Expressions
 	payloads    ports.Payloads
 	retention   func(queue string) inbox.Retention
+	owner       func() string
 }
 
 // New returns an Inbox. It does not use the store yet. The caller must close the store.
@@ -39,10 +45,17 @@ func New(o Options) (*Inbox, error) {
 	if o.Clock == nil {
 		o.Clock = storage.ClockOf(o.Store)
 	}
+	switch {
+	case o.Owner != nil:
+	case o.Retention != nil:
+		o.Owner = programName
+	default: // it must not end the limits of another Inbox in this program
+		o.Owner = func() string { return "" }
+	}
 	if o.Retention == nil {
 		o.Retention = func(string) inbox.Retention { return inbox.DefaultRetention() }
 	}
-	return &Inbox{o.Store, o.Clock, o.Expressions, o.Payloads, o.Retention}, nil
+	return &Inbox{o.Store, o.Clock, o.Expressions, o.Payloads, o.Retention, sync.OnceValue(o.Owner)}, nil
 }
 
 // Now returns the time for the rules, in whole Unix seconds. It reads an empty snapshot if

@@ -24,7 +24,7 @@ type SubscriptionStatus struct {
 	Share        inbox.Share
 	Rules        inbox.Rules
 	Subscribers  []Lag // by name; if it is empty, nobody reads the items
-	Unread       int64 // unread items of that subscriber, before filtering
+	Unread       int64 // unread items of that subscriber
 	Age          int64 // seconds since the oldest unread item was published; 0 if there is none
 	Leases       []inbox.Lease
 	Leased       int64         // number of open leases; Leases has the first 1,000 of them, by item
@@ -36,10 +36,11 @@ type SubscriptionStatus struct {
 // Lag says how far a subscriber is behind. Under share one it is the same for all.
 type Lag struct {
 	Subscriber string `json:"subscriber"`
-	Unread     int64  `json:"unread"`  // items after its position, before filtering
+	Unread     int64  `json:"unread"`  // items after its position, without Rejected
 	Age        int64  `json:"age"`     // seconds since the oldest of them was published; 0 if there is none
 	NextAt     int64  `json:"next_at"` // Unix seconds; due from then on
 	LastError  string `json:"-"`       // of the filter, or empty
+	Rejected   int64  `json:"-"`       // items after its position that FilteredOverview has left out
 }
 
 // QueueStatus describes a queue.
@@ -53,11 +54,23 @@ type QueueStatus struct {
 // maxHolders is how many leases an overview lists for a subscription.
 const maxHolders = 1000
 
-// Overview reads one snapshot and changes nothing.
-func (in *Inbox) Overview(ctx context.Context) (all Overview, err error) {
+// Overview reads one snapshot and changes nothing. It runs no filter, so every item after a
+// position counts as unread.
+func (in *Inbox) Overview(ctx context.Context) (Overview, error) { return in.overview(ctx, false) }
+
+// FilteredOverview is Overview without the unread items that filters reject. The filters get
+// 0.4 seconds of processor time. Items that they don't reach count as unread (VIEW-9).
+func (in *Inbox) FilteredOverview(ctx context.Context) (Overview, error) {
+	return in.overview(ctx, true)
+}
+
+func (in *Inbox) overview(ctx context.Context, filtered bool) (all Overview, err error) {
 	err = in.store.View(ctx, func(r storage.Reader) error {
 		all = Overview{}
 		v, err := newSurvey(r, in.now())
+		if err == nil && filtered {
+			err = v.sieve(ctx, in)
+		}
 		if err != nil {
 			return err
 		}
@@ -107,7 +120,10 @@ func (v *survey) overviewOf(sub inbox.Subscription) (SubscriptionStatus, error) 
 	}
 	all.Unread, all.Age = ofOne.unread, ofOne.age
 	for i, b := range v.bindings[sub.Name] {
-		lag := Lag{Subscriber: b.Subscriber, Unread: lags[i].unread, Age: lags[i].age, NextAt: b.NextAt, LastError: lastError(sub, b)}
+		lag := Lag{
+			Subscriber: b.Subscriber, Unread: lags[i].unread, Rejected: lags[i].rejected, Age: lags[i].age,
+			NextAt: b.NextAt, LastError: lastError(sub, b),
+		}
 		all.Subscribers = append(all.Subscribers, lag)
 		all.Unread, all.Age = max(all.Unread, lag.Unread), max(all.Age, lag.Age)
 	}

@@ -64,6 +64,10 @@ func (in *Inbox) insertPart(tx storage.Writer, bytes int, part insertion, v *fil
 // because no snapshot has them yet, and filters could not look at them.
 func (in *Inbox) retain(tx storage.Writer, queue string, now int64, released []int64, most int, v *filterResults) error {
 	limits := in.retention(queue)
+	held, err := in.holdLimits(tx, queue, limits)
+	if err != nil {
+		return err
+	}
 	over, err := expired(tx, queue, now, released, most)
 	if err != nil || limits == (inbox.Retention{}) && len(over) == 0 {
 		return err
@@ -77,7 +81,11 @@ func (in *Inbox) retain(tx storage.Writer, queue string, now int64, released []i
 	if err != nil {
 		return err
 	}
-	excess := min(limits.Excess(count-int64(len(removed))), int64(most-len(removed)))
+	count -= int64(len(removed))
+	excess := min(limits.Excess(count), int64(most-len(removed)))
+	if excess, err = unheld(tx, queue, held.Over(limits), removed, count, excess, now); err != nil {
+		return err
+	}
 	if len(removed) == 0 && excess == 0 {
 		return nil
 	}

@@ -200,8 +200,6 @@ func droppedAfter(t *testing.T, p poison) int64 {
 	return h.line("s", "w").Counts.Dropped
 }
 
-// TestRET4_AFailingFilterIsNoMatch also covers one that does not compile any
-// more.
 // Rules: RET-4.5
 func TestRET4_AFailingFilterIsNoMatch(t *testing.T) {
 	h := newHouse(t)

@@ -16,6 +16,8 @@ type survey struct {
 	bindings map[string][]inbox.Binding // by subscription
 	claims   map[string]storage.Claims
 	backlogs map[storage.QueuePosition]storage.Backlog
+
+	rejections map[readerPosition]rejection // empty unless sieve has run
 }
 
 func newSurvey(r storage.Reader, now int64) (*survey, error) {
@@ -48,12 +50,8 @@ func (v *survey) measure() error {
 		}
 	}
 	for _, sub := range v.subs {
-		if sub.Rules.Share == inbox.One {
-			add(storage.QueuePosition{Queue: sub.Rules.Queue, After: sub.Scan})
-			continue
-		}
-		for _, b := range v.bindings[sub.Name] {
-			add(storage.QueuePosition{Queue: sub.Rules.Queue, After: b.Position})
+		for _, after := range v.positions(sub) {
+			add(storage.QueuePosition{Queue: sub.Rules.Queue, After: after})
 		}
 	}
 	backlogs, err := v.r.Backlogs(positions)
@@ -63,9 +61,25 @@ func (v *survey) measure() error {
 	return err
 }
 
-// lag is how many items somebody still has to get, before filtering, and how many seconds
-// ago the oldest of them was published.
-type lag struct{ unread, age int64 }
+// positions returns the different positions of a subscription's readers.
+func (v *survey) positions(sub inbox.Subscription) (all []int64) {
+	if sub.Rules.Share == inbox.One {
+		return []int64{sub.Scan}
+	}
+	for _, b := range v.bindings[sub.Name] {
+		all = append(all, b.Position)
+	}
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// lag is how many items somebody still has to get, and how many seconds ago the oldest of them
+// was published.
+type lag struct {
+	unread, age int64
+	rejected    int64 // by the filter; they are not in unread
+	retries     bool  // the oldest one was delivered before
+}
 
 // age returns how many seconds ago the first item of a backlog was published. It returns 0
 // if there is none, and for a time in the future.
@@ -81,6 +95,7 @@ func (v *survey) age(b storage.Backlog) int64 {
 func (v *survey) lags(sub inbox.Subscription) (lags []lag, ofOne lag, err error) {
 	if sub.Rules.Share == inbox.One {
 		ofOne, err = v.ofOne(sub)
+		ofOne = v.filtered(sub, sub.Scan, ofOne)
 	}
 	for _, b := range v.bindings[sub.Name] {
 		if sub.Rules.Share == inbox.One {
@@ -88,13 +103,13 @@ func (v *survey) lags(sub inbox.Subscription) (lags []lag, ofOne lag, err error)
 			continue
 		}
 		backlog := v.backlogs[storage.QueuePosition{Queue: sub.Rules.Queue, After: b.Position}]
-		one := lag{backlog.Count, v.age(backlog)}
+		one := lag{unread: backlog.Count, age: v.age(backlog)}
 		if v.claims[sub.Name].Last > b.Position {
 			if one, err = v.unanswered(inbox.BoundSubscription{Subscription: sub, Binding: b}, one); err != nil {
 				return nil, lag{}, err
 			}
 		}
-		lags = append(lags, one)
+		lags = append(lags, v.filtered(sub, b.Position, one))
 	}
 	return lags, ofOne, err
 }
@@ -134,7 +149,7 @@ func (v *survey) ofOne(sub inbox.Subscription) (lag, error) {
 			return lag{}, err
 		}
 	}
-	all := lag{unread: backlog.Count - int64(len(claimed)) + retries}
+	all := lag{unread: backlog.Count - int64(len(claimed)) + retries, retries: retries > 0}
 	switch {
 	case all.unread == 0:
 	case retries > 0:

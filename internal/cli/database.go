@@ -110,7 +110,7 @@ func Label(database string) string {
 func (env *Env) Inbox(store storage.Store, settings config.Config) (*app.Inbox, error) {
 	return app.New(app.Options{
 		Store: store, Clock: env.Clock, Expressions: env.Expressions(), Payloads: env.Payloads(),
-		Retention: settings.Retention,
+		Retention: settings.Retention, Owner: env.owner,
 	})
 }
 

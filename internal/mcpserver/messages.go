@@ -136,7 +136,7 @@ type agentsOutput struct {
 
 type agentOf struct {
 	Name         string `json:"name"`
-	Unread       int64  `json:"unread" jsonschema:"items that it has not read, before filtering"`
+	Unread       int64  `json:"unread" jsonschema:"items that it has not read, without those that its filters reject"`
 	Oldest       int64  `json:"oldest" jsonschema:"seconds since the oldest of them was published"`
 	Leased       int64  `json:"leased" jsonschema:"items that it holds a lease on"`
 	LastDelivery int64  `json:"last_delivery,omitempty" jsonschema:"Unix seconds at which it last received an item"`

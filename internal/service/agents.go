@@ -21,10 +21,23 @@ func (a Agent) Closed() bool { return len(a.Wake.Sessions) > 0 && !isOpen(a.Wake
 
 // Agents lists the agents by name (SES-8).
 func (s *Service) Agents(ctx context.Context) ([]Agent, error) {
+	all, err := s.Inbox.FilteredOverview(ctx)
+	if err != nil {
+		return nil, err
+	}
+	return s.withSessions(all.Agents)
+}
+
+// Roster is Agents for hooks. It runs no filter, so its unread counts can be too high.
+func (s *Service) Roster(ctx context.Context) ([]Agent, error) {
 	subscribers, err := s.Inbox.Agents(ctx)
 	if err != nil {
 		return nil, err
 	}
+	return s.withSessions(subscribers)
+}
+
+func (s *Service) withSessions(subscribers []app.Agent) ([]Agent, error) {
 	present, err := s.Sessions.Agents(s.o.Now().Local())
 	return join(subscribers, present), err
 }

@@ -54,7 +54,7 @@ func Late(lag app.Lag) bool { return lag.Unread > 0 && lag.Age >= lateAfter }
 // Status reads the inbox and finds what needs somebody. The messages to person come first,
 // unless that is empty (SEE-1).
 func (s *Service) Status(ctx context.Context, person string) (Status, error) {
-	all, err := s.Inbox.Overview(ctx)
+	all, err := s.Inbox.FilteredOverview(ctx)
 	if err != nil {
 		return Status{}, err
 	}

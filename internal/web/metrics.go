@@ -65,7 +65,7 @@ func (m metrics) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	var all gauges
 	if m.inbox != nil {
-		state, err := m.inbox.Overview(r.Context())
+		state, err := m.inbox.FilteredOverview(r.Context())
 		if err != nil {
 			http.Error(w, err.Error(), http.StatusInternalServerError)
 			return
@@ -117,12 +117,12 @@ func (g *gauges) ofInbox(state app.Overview) {
 	g.one("dead_letters", "Items on which every attempt failed.", dead)
 	g.one("leases", "Items that a subscriber holds now.", leases)
 	g.one("subscribers", "Subscribers.", int64(len(state.Agents)))
-	g.one("unread_items", "Unread items of all subscribers, before filtering.", unread)
+	g.one("unread_items", "Unread items of all subscribers, without those that filters reject.", unread)
 	g.one("oldest_unread_seconds", "Age of the oldest unread item, or 0.", oldest)
 	if len(state.Agents) > maxSeries {
 		return
 	}
-	g.head("subscriber_unread_items", "Unread items of a subscriber, before filtering.")
+	g.head("subscriber_unread_items", "Unread items of a subscriber, without those that filters reject.")
 	for _, a := range state.Agents {
 		g.of("subscriber_unread_items", "subscriber", a.Name, a.Unread)
 	}

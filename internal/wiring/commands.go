@@ -58,6 +58,7 @@ func commands() []cli.Group {
 			{Name: "restore", New: admincmd.Restore},
 			{Name: "export", New: admincmd.Export},
 			{Name: "import", New: admincmd.Import},
+			{Name: "retention", New: admincmd.Retention},
 			{Name: "purge", New: admincmd.Purge},
 			{Name: "delete", New: admincmd.Delete},
 			{Name: "vacuum", New: admincmd.Vacuum},

@@ -20,7 +20,7 @@ import (
 // mail checks all subscriptions and their subscribers.
 func (d *diagnosis) mail(ctx context.Context, in *app.Inbox, limits func(queue string) inbox.Retention) error {
 	since := len(d.findings)
-	all, err := in.Overview(ctx)
+	all, err := in.FilteredOverview(ctx)
 	if err != nil {
 		return err
 	}
@@ -59,7 +59,18 @@ func (d *diagnosis) mail(ctx context.Context, in *app.Inbox, limits func(queue s
 	d.allGood(since, "parked", "no items are parked")
 	d.allGood(since, "dropped", "no unread item was lost")
 	d.allGood(since, "expressions", "filters and templates work, and are quick")
-	return nil
+	return d.heldLimits(ctx, in, limits)
+}
+
+// heldLimits names the owners whose limits differ from those of this configuration (RET-5).
+func (d *diagnosis) heldLimits(ctx context.Context, in *app.Inbox, limits func(queue string) inbox.Retention) error {
+	held, err := in.HeldLimits(ctx)
+	held = slices.DeleteFunc(held, func(l app.QueueLimit) bool { return l.Retention() == limits(l.Queue) })
+	for _, l := range slices.CompactFunc(held, func(a, b app.QueueLimit) bool { return a.Queue == b.Queue }) {
+		d.add("retention", agent.Note, domain.Escape(l.Owner+" has set other limits for "+l.Queue+" than your configuration has"),
+			"to see them, run "+d.env.CommandLine("retention"))
+	}
+	return err
 }
 
 // deserted reports subscriptions without subscribers. It names the first and counts the
@@ -87,9 +98,9 @@ func (d *diagnosis) reader(sub app.SubscriptionStatus, lag app.Lag, most int64) 
 	case service.Late(lag):
 		d.bad("subscribers", fmt.Sprintf("%s has left %s of %s unread, the oldest for %s",
 			lag.Subscriber, humanize.Count(lag.Unread, "item"), sub.Subscription, humanize.Span(lag.Age)), remedy)
-	case most > 0 && lag.Unread > most:
+	case most > 0 && lag.Unread+lag.Rejected > most:
 		d.bad("subscribers", fmt.Sprintf("%s has left %s of %s unread, so that retention cannot cut %s to %d",
-			lag.Subscriber, humanize.Count(lag.Unread, "item"), sub.Subscription, domain.Escape(sub.Queue), most), remedy)
+			lag.Subscriber, humanize.Count(lag.Unread+lag.Rejected, "item"), sub.Subscription, domain.Escape(sub.Queue), most), remedy)
 	}
 }
 

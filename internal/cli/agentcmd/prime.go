@@ -83,7 +83,7 @@ func primeAgent(ctx context.Context, env *cli.Env, who string, room int) error {
 	var names []string
 	person, hearsBuilds := "", false
 	err := env.WithService(ctx, service.Command, func(s *service.Service) error {
-		agents, err := s.Agents(ctx)
+		agents, err := s.Roster(ctx)
 		for _, a := range agents {
 			switch {
 			case a.Name == who:

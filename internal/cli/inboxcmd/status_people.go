@@ -53,7 +53,7 @@ func statusText(ctx context.Context, env *cli.Env, s *service.Service, whole boo
 		if err != nil {
 			return "", err
 		}
-		parts = append(parts, env.TableText(subscriptionTable(bindings, now.Unix())), env.TableText(leaseTable(g.Overview.Subscriptions, now)))
+		parts = append(parts, env.TableText(subscriptionTable(bindings, g.Overview, now.Unix())), env.TableText(leaseTable(g.Overview.Subscriptions, now)))
 	}
 	text := ""
 	for _, part := range parts {
@@ -149,12 +149,19 @@ func queueTable(queues []service.Queue, now int64) cli.Table {
 	return t
 }
 
-func subscriptionTable(bindings []app.BindingStatus, now int64) cli.Table {
+func subscriptionTable(bindings []app.BindingStatus, all app.Overview, now int64) cli.Table {
+	unread := map[[2]string]int64{} // after filtering, unlike that of a binding
+	for _, sub := range all.Subscriptions {
+		for _, lag := range sub.Subscribers {
+			unread[[2]string{sub.Subscription, lag.Subscriber}] = lag.Unread
+		}
+	}
 	t := cli.Table{
 		Head:  []string{"SUBSCRIPTION", "SUBSCRIBER", "QUEUE", "CURSOR", "UNREAD", "DUE", "DROPPED", "ERRORS", "PARKED", "LAST ERROR"},
 		Brief: []string{"NAME", "WHO", "QUEUE", "POS", "UNREAD", "DUE", "DROP", "ERRS", "PARK", "LAST ERR"},
 	}
 	for _, b := range bindings {
+		b.Unread = unread[[2]string{b.Subscription, b.Subscriber}]
 		t.Rows = append(t.Rows, []string{
 			b.Subscription, b.Subscriber, domain.Escape(b.Queue), number(b.Cursor), number(b.Unread), humanize.Distance(max(b.NextAt, now), now),
 			number(b.Counts.Dropped), number(b.Counts.Errors), number(b.Counts.Parked), statusError(b),

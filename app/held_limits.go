@@ -1,0 +1,137 @@
+package app
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// QueueLimit is a retention limit that the store remembers for a queue (RET-5).
+type QueueLimit struct {
+	Queue string `json:"queue"`
+	inbox.HeldLimit
+}
+
+// HeldLimits lists the limits that the store remembers, by queue.
+func (in *Inbox) HeldLimits(ctx context.Context) (limits []QueueLimit, err error) {
+	err = in.viewStates(ctx, func(r storage.StateReader) error {
+		states, err := r.States(inbox.LimitsPrefix)
+		for _, state := range states {
+			held, err := decodeLimits(state)
+			if err != nil {
+				return err
+			}
+			for _, limit := range held {
+				limits = append(limits, QueueLimit{strings.TrimPrefix(state.Name, inbox.LimitsPrefix), limit})
+			}
+		}
+		return err
+	})
+	return limits, err
+}
+
+// ForgetLimit ends the limit of an owner who no longer publishes to a queue. If there is no such
+// limit, the code is domain.NotFound.
+func (in *Inbox) ForgetLimit(ctx context.Context, queue, owner string) error {
+	if err := inbox.CheckQueue(queue); err != nil {
+		return err
+	}
+	return in.store.Update(ctx, func(tx storage.Writer) error {
+		_, changed, err := changeLimits(tx, queue, func() string { return owner }, inbox.DefaultRetention())
+		if err != nil || changed {
+			return err
+		}
+		return &domain.Error{
+			Code: domain.NotFound, Text: fmt.Sprintf("%q holds no limit on the queue %q", owner, queue), Remedy: "tundish retention lists the owners",
+		}
+	})
+}
+
+// holdLimits records this publisher's limits of a queue, and returns those of all owners.
+func (in *Inbox) holdLimits(tx storage.Writer, queue string, own inbox.Retention) (inbox.HeldLimits, error) {
+	held, _, err := changeLimits(tx, queue, in.owner, own)
+	return held, err
+}
+
+// holdAllLimits is holdLimits for each queue that has items.
+func (in *Inbox) holdAllLimits(tx storage.Writer) error {
+	queues, err := tx.Queues()
+	for _, q := range queues {
+		if _, err := in.holdLimits(tx, q.Queue, in.retention(q.Queue)); err != nil {
+			return err
+		}
+	}
+	return err
+}
+
+// changeLimits sets the limits of one owner. It writes only if they differ from the stored ones.
+func changeLimits(tx storage.Writer, queue string, owner func() string, own inbox.Retention) (held inbox.HeldLimits, changed bool, err error) {
+	states, ok := tx.(storage.StateWriter)
+	if !ok {
+		return nil, false, nil
+	}
+	name := inbox.LimitsPrefix + queue
+	state, err := states.State(name)
+	if err != nil || state.Version == 0 && !own.KeepsMore() {
+		return nil, false, err
+	}
+	before, err := decodeLimits(state)
+	if err != nil {
+		return nil, false, err
+	}
+	switch held = before.With(domain.Escape(owner()), own); {
+	case slices.Equal(held, before):
+		return held, false, nil
+	case len(held) == 0:
+		return nil, true, states.RemoveState(name)
+	}
+	return held, true, states.PutState(inbox.State{Name: name, Version: state.Version + 1, Data: []byte(domain.JSON(held))})
+}
+
+func decodeLimits(state inbox.State) (held inbox.HeldLimits, _ error) {
+	if state.Version == 0 {
+		return nil, nil
+	}
+	if err := json.Unmarshal(state.Data, &held); err != nil {
+		return nil, &domain.Error{Code: domain.Corrupt, Text: fmt.Sprintf("the state %q is damaged", state.Name), Err: err, Remedy: "restore a backup"}
+	}
+	return held, nil
+}
+
+// unheld returns how many of a queue's oldest items no owner keeps, at most excess. The queue has
+// count items besides the removed ones, which must be ascending.
+func unheld(r storage.Reader, queue string, held inbox.HeldLimits, removed []int64, count, excess, now int64) (n int64, err error) {
+	for excess > 0 && held.Keep(count-excess+1, math.MaxInt64) {
+		excess--
+	}
+	if excess == 0 || !held.Keep(count-excess+1, 0) { // ages make no difference
+		return excess, nil
+	}
+	err = r.Scan(storage.Scan{Queue: queue, Limit: int(excess) + len(removed), HeadsOnly: true}, func(item inbox.Item) (bool, error) {
+		if _, gone := slices.BinarySearch(removed, item.ID); gone {
+			return true, nil
+		}
+		if held.Keep(count-n, now-item.CreatedAt) {
+			return false, nil
+		}
+		n++
+		return n < excess, nil
+	})
+	return n, err
+}
+
+// programName is the default of Options.Owner.
+func programName() string {
+	host, _ := os.Hostname() // either part alone is still a name
+	path, _ := os.Executable()
+	return host + ":" + filepath.Base(path)
+}

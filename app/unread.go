@@ -1,0 +1,136 @@
+package app
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// The time in which one overview may run filters (VIEW-9). No reader gets more than half.
+const (
+	countTime = 400 * time.Millisecond // of the processor
+	countWait = 2 * time.Second        // of the clock
+)
+
+// readerPosition is a position in a subscription.
+type readerPosition struct {
+	subscription string
+	after        int64
+}
+
+// rejection is how many unread items a filter rejects, and the age of the oldest other one.
+type rejection struct{ items, age int64 }
+
+// sieve runs the filters over the unread items, the shortest backlog first, as far as the time
+// allows.
+func (v *survey) sieve(ctx context.Context, in *Inbox) error {
+	type work struct {
+		sub     inbox.Subscription
+		after   int64
+		backlog int64
+	}
+	var all []work
+	for _, sub := range v.subs {
+		if sub.Rules.Filter == "" || sub.Broken != "" {
+			continue
+		}
+		for _, after := range v.positions(sub) {
+			if n := v.backlogs[storage.QueuePosition{Queue: sub.Rules.Queue, After: after}].Count; n > 0 {
+				all = append(all, work{sub, after, n})
+			}
+		}
+	}
+	slices.SortStableFunc(all, func(a, b work) int { return cmp.Compare(a.backlog, b.backlog) })
+	ctx, stop := withWorkTime(ctx, countTime, countWait)
+	defer stop()
+	v.rejections = map[readerPosition]rejection{}
+	filters := map[string]*evaluator{} // readers with the same filter share its results
+	for _, w := range all {
+		if timedOut(ctx) {
+			break
+		}
+		filter := w.sub.Rules.Filter
+		if filters[filter] == nil {
+			filters[filter] = in.newEvaluator(inbox.Rules{Filter: filter}, v.now)
+		}
+		if filters[filter].compile() != nil { // all of its mail is stuck
+			continue
+		}
+		found, err := v.reject(ctx, filters[filter], w.sub, w.after)
+		if err != nil {
+			return err
+		}
+		v.rejections[readerPosition{w.sub.Name, w.after}] = found
+	}
+	return nil
+}
+
+// reject runs a filter over the items after a position.
+func (v *survey) reject(ctx context.Context, e *evaluator, sub inbox.Subscription, after int64) (found rejection, err error) {
+	skipped, err := v.uncounted(sub, after)
+	if err != nil {
+		return found, err
+	}
+	ctx, stop := withWorkTime(ctx, countTime/2, countWait/2)
+	defer stop()
+	err = v.r.Scan(storage.Scan{Queue: sub.Rules.Queue, After: after}, func(item inbox.Item) (bool, error) {
+		if _, skip := slices.BinarySearch(skipped, item.ID); skip {
+			return true, nil
+		}
+		late := timedOut(ctx)
+		if !late && e.rejects(ctx, item) {
+			found.items++
+		} else {
+			found.age = max(found.age, v.now-item.CreatedAt)
+		}
+		return !late, nil
+	})
+	return found, err
+}
+
+// uncounted returns the items after a position that a lag leaves out anyway, ascending.
+func (v *survey) uncounted(sub inbox.Subscription, after int64) ([]int64, error) {
+	if v.claims[sub.Name].Last <= after {
+		return nil, nil
+	}
+	if sub.Rules.Share == inbox.One {
+		return v.r.Claimed(sub.Name, after, 0)
+	}
+	for _, b := range v.bindings[sub.Name] {
+		if bound := (inbox.BoundSubscription{Subscription: sub, Binding: b}); b.Position == after && bound.OwnMailbox() {
+			return answered(v.r, bound)
+		}
+	}
+	return nil, nil
+}
+
+// rejects reports whether the filter says no to an item. A filter that fails does not.
+func (e *evaluator) rejects(ctx context.Context, item inbox.Item) bool {
+	o, known := e.evaluations[item.ID]
+	if !known {
+		o.result = inbox.Matched
+		if matched, err := e.filter.Match(ctx, e.document(item)); err == nil && !matched {
+			o.result = inbox.NotMatched
+		}
+		e.evaluations[item.ID] = o
+	}
+	return o.result == inbox.NotMatched
+}
+
+// filtered returns a lag without the items that sieve has rejected.
+func (v *survey) filtered(sub inbox.Subscription, after int64, all lag) lag {
+	found := v.rejections[readerPosition{sub.Name, after}]
+	if found.items == 0 {
+		return all
+	}
+	all.unread -= found.items
+	all.rejected = found.items
+	if !all.retries {
+		all.age = found.age
+	}
+	return all
+}
