@@ -136,14 +136,20 @@ func (r *Report) events(h Host, found []hook, again string) {
 			r.Events = append(r.Events, at.event)
 		}
 	}
+	var hooked []string
 	for _, event := range h.HookEvents() {
-		if !slices.Contains(r.Events, event) {
+		switch {
+		case slices.Contains(r.Events, event):
+			hooked = append(hooked, event)
+		case event == h.optional && !r.Auto:
+			r.Add(Finding{Note, "no hook of tundish at " + event + " in " + r.File + ", so mail waits for the next event", again})
+		default:
 			r.InPlace = false
 			r.Add(bad("no hook of tundish at "+event+" in "+r.File, again))
 		}
 	}
 	if r.InPlace {
-		r.Add(good("hooks at " + strings.Join(h.HookEvents(), ", ") + " in " + r.File))
+		r.Add(good("hooks at " + strings.Join(hooked, ", ") + " in " + r.File))
 	}
 }
 

@@ -115,7 +115,8 @@ func (gaffHandlers) loses(before, after []byte) bool {
 	})
 }
 
-// plain reports whether a handler of ours is to the byte as init writes it.
+// plain reports whether a handler of ours is to the byte as init writes it. The first
+// release wrote it without gaffPass.
 func (d handlersText) plain(h handler) bool {
 	known := slices.Equal(h.events, gaffWork()) || slices.Equal(h.events, []string{gaffStop})
 	_, name := edit.Pair(h.node, "name")
@@ -124,6 +125,7 @@ func (d handlersText) plain(h handler) bool {
 		return false
 	}
 	start, end := d.span(h)
-	want := d.written(entry(name.Value, h.events, h.words))
+	members := slices.DeleteFunc(entry(name.Value, h.events, h.words), func(member string) bool { return member == gaffPass && !h.named })
+	want := d.written(members)
 	return end >= 0 && strings.TrimRight(string(d.Text[start:end]), "\r\n") == strings.TrimRight(want, "\r\n")
 }

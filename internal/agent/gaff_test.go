@@ -86,7 +86,11 @@ func TestNAME3_GaffPassesTheName(t *testing.T) {
 		fresh := d.read(t)
 		old := bytes.ReplaceAll(fresh, []byte(gaffPass+"\n    "), []byte(other))
 		d.write(t, old)
-		d.kept(t, d.init(t, "ann"), "-1", old)
+		if change := d.init(t, "ann"); other == "" { // as the first release wrote it
+			d.alone(t)
+		} else {
+			d.kept(t, change, "-1", old)
+		}
 		if now := d.read(t); bytes.Equal(old, fresh) || !bytes.Equal(now, fresh) {
 			t.Errorf("the file is\n%s", now)
 		}

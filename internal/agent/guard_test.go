@@ -9,7 +9,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// A hook without a guard, as people write it, is found and gets one.
+// A hook without a guard, as the first release wrote it, is found and gets one.
 // Rules: SETUP-1.7
 func TestSETUP1_HooksGetTheGuard(t *testing.T) {
 	if runtime.GOOS == "windows" {
@@ -28,7 +28,8 @@ func TestSETUP1_HooksGetTheGuard(t *testing.T) {
 		if r := Check(d.host, d.place, "ann"); !r.InPlace || strings.Count(says(r, Note), "passes exit code 2 on") != 1 {
 			t.Errorf("%s: the report is %+v", host, r)
 		}
-		d.kept(t, d.init(t, "ann"), "-1", bare)
+		d.init(t, "ann")
+		d.alone(t)
 		if now := d.read(t); !bytes.Equal(now, fresh) {
 			t.Errorf("%s: init makes\n%s", host, now)
 		}

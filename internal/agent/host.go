@@ -60,6 +60,7 @@ type Host struct {
 	private   bool                                  // the host refuses a file that others may read
 	args      []string                              // more arguments of the hook's command
 	watch     func(Place, string, []hook) []Finding // what else decides whether the hook runs
+	optional  string                                // an event that an earlier release did not hook; a role gets its mail without it
 	after     func(Place) []string                  // what is left to do by hand
 	woken     string                                // what to know about the screen when mail wakes a session
 	plugins   plugins                               // zero if tundish has no plugin for the host

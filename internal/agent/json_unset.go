@@ -102,10 +102,10 @@ func (h jsonHooks) loses(before, after []byte) bool {
 }
 
 // usual reports whether the command of a hook is as init writes it, for any
-// subscriber.
+// subscriber. The first release wrote it without a guard.
 func (h jsonHooks) usual(at hook) bool {
 	words := h.host.general(at.words)
-	return h.host.usual(words) && at.command == h.line(words, at.event)
+	return h.host.usual(words) && (at.command == h.line(words, at.event) || at.command == CommandLine(h.called(words, at.event)...))
 }
 
 // plain reports whether a hook, with its group if that goes with it, is as init

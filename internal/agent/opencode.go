@@ -26,6 +26,7 @@ func opencode() Host {
 			return []string{"with a plugin there, opencode installs @opencode-ai/plugin beside it when it starts first, which needs the network"}
 		},
 	}.withScript(script{text: pluginText, sums: []string{
+		"65b496ef51b77e25eed45018257a6b8e2f6e5398f3071cd7e5693ca47ac701b8",
 		"b1f094ae6e709db45ab1647a0603751793ad910a57b33e2467d4b8a127124079",
 	}})
 }
