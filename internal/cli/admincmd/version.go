@@ -1,8 +1,12 @@
 package admincmd
 
 import (
+	"crypto/sha256"
+	"fmt"
+	"os"
 	"runtime"
 	"runtime/debug"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -19,10 +23,10 @@ func Version(env *cli.Env) *cobra.Command {
 		RunE: func(*cobra.Command, []string) error {
 			sqlite := env.Driver.SQLite()
 			if env.JSON {
-				env.PrintJSON(versionJSON{env.Version, env.Driver.Name, sqlite, runtime.Version(), patched()})
+				env.PrintJSON(versionJSON{env.Version, env.Driver.Name, sqlite, runtime.Version(), patched(), build()})
 				return nil
 			}
-			env.Print("tundish %s\ndriver %s\nsqlite %s\ngo %s\n", env.Version, env.Driver.Name, sqlite, runtime.Version())
+			env.Print("tundish %s\ndriver %s\nsqlite %s\ngo %s\nbuild %s\n", env.Version, env.Driver.Name, sqlite, runtime.Version(), build())
 			return nil
 		},
 	})
@@ -37,6 +41,35 @@ type versionJSON struct {
 	Go      string `json:"go"`
 	// Patched are the modules that this build has with our changes (decision 0014).
 	Patched []string `json:"patched"`
+	Build   string   `json:"build"`
+}
+
+// commit is set by the Makefile, if the source is a commit without changes.
+var commit string //nolint:gochecknoglobals // the linker can only set a variable
+
+func build() string {
+	module := ""
+	if info, ok := debug.ReadBuildInfo(); ok {
+		module = info.Main.Version
+	}
+	program, _ := os.Executable() // without a path, reading it fails
+	return buildName(commit, module, program)
+}
+
+// buildName returns what tells a build from others of its version: its commit, the version
+// that Go gave the module, or else the checksum of the program.
+func buildName(commit, module, program string) string {
+	if commit != "" {
+		return commit
+	}
+	if strings.HasPrefix(module, "v") && !strings.HasSuffix(module, "+dirty") {
+		return module
+	}
+	data, err := os.ReadFile(program)
+	if err != nil {
+		return "unknown"
+	}
+	return fmt.Sprintf("sha256:%.6x", sha256.Sum256(data))
 }
 
 func patched() []string {
