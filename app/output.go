@@ -63,7 +63,7 @@ func write(ctx context.Context, w io.Writer, text []byte) error {
 	if deadline, ok := ctx.Deadline(); ok && deadline.Before(until) {
 		until = deadline
 	}
-	if err := d.SetWriteDeadline(until); err != nil {
+	if err := d.SetWriteDeadline(until); err != nil && !errors.Is(err, os.ErrNoDeadline) { // the timer below still ends the wait
 		return outputError(err)
 	}
 	written := make(chan error, 1)
