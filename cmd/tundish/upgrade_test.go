@@ -1,0 +1,91 @@
+//go:build unix
+
+package main_test
+
+import (
+	"bytes"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
+)
+
+// fixture is a file of a release. testdata/released/record.sh says how it was made.
+type fixture struct {
+	path string
+	dir  string // where the test works
+}
+
+func eachFixture(t *testing.T, pattern string, test func(t *testing.T, f fixture)) {
+	top, _ := filepath.Abs("testdata/released")
+	paths, err := filepath.Glob(filepath.Join("testdata/released/*", pattern))
+	if err != nil || len(paths) == 0 {
+		t.Fatalf("no release has %s (%v)", pattern, err)
+	}
+	for _, path := range paths {
+		name := strings.TrimPrefix(path, "testdata/released/")
+		t.Run(name, func(t *testing.T) { test(t, fixture{filepath.Join(top, name), t.TempDir()}) })
+	}
+}
+
+func (f fixture) beside(name string) string { return filepath.Join(filepath.Dir(f.path), name) }
+
+// answers fails unless a shell script prints what the release printed. $1 is the fixture,
+// and use runs use.sh on a database.
+func (f fixture) answers(t *testing.T, b build, script string) {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), "sh", "-ec", `use() { sh "$USE" "$CONFIG" "$1"; }; `+script, "sh", f.path)
+	var stderr bytes.Buffer
+	cmd.Dir, cmd.Stderr = f.dir, &stderr
+	cmd.Env = append([]string{
+		"HOME=" + f.dir, "PATH=" + filepath.Dir(b.path) + ":" + os.Getenv("PATH"),
+		"USE=" + f.beside("../use.sh"), "CONFIG=" + f.beside("config.yml"),
+	}, b.env...)
+	got, err := cmd.Output()
+	if err != nil {
+		t.Fatalf("%v\n%s%s", err, got, &stderr)
+	}
+	name, _, _ := strings.Cut(filepath.Base(f.path), ".")
+	want, err := os.ReadFile(f.beside(name + ".txt"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(string(want), string(got)); diff != "" {
+		t.Errorf("-release +today:\n%s%s", diff, &stderr)
+	}
+}
+
+// Rules: STO-6.7
+func TestUpgrade_Files(t *testing.T) {
+	eachDriver(t, func(t *testing.T, b build) {
+		eachFixture(t, "schema-*.tar.gz", func(t *testing.T, f fixture) {
+			f.answers(t, b, `tar -xzf "$1"; use mail.db`)
+		})
+		eachFixture(t, "export.ndjson", func(t *testing.T, f fixture) {
+			f.answers(t, b, `tundish --config "$CONFIG" --db t.db --now 1800000000 import <"$1" >&2; use t.db`)
+		})
+	})
+}
+
+// Rules: STO-6.7
+func TestUpgrade_Server(t *testing.T) {
+	eachFixture(t, "postgres.sql.gz", func(t *testing.T, f fixture) {
+		b := builds[0]
+		b.env = clientEnv(t, pgtest.Start(t, pgtest.Settings{}).Address(""))
+		f.answers(t, b, `gzip -dc "$1" | psql -qX -v ON_ERROR_STOP=1 >&2; use 'postgres:///?schema=released'`)
+	})
+}
+
+func TestUpgrade_Programs(t *testing.T) {
+	eachFixture(t, "main.go", func(t *testing.T, f fixture) {
+		if err := compile(filepath.Join(f.dir, "program"), f.path, "0"); err != nil {
+			t.Fatal(err)
+		}
+		f.answers(t, builds[0], "./program")
+	})
+}
