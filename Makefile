@@ -21,8 +21,13 @@ STATIC_CC = $(shell printf 'int main(void) { return 0; }\n' | \
 TAGS           := netgo,osusergo,sqlite_omit_load_extension
 export GOFLAGS := $(GOFLAGS) -trimpath -buildvcs=false -ldflags=-s -tags=$(TAGS)
 
-BUILD_CGO  = CGO_ENABLED=1 $(GO) build -modfile $(PATCHED) -ldflags '-s$(STATIC_CC)'
-BUILD_WASM = CGO_ENABLED=0 $(GO) build -modfile $(PATCHED)
+BUILD_CGO  = CGO_ENABLED=1 $(GO) build -modfile $(PATCHED) -ldflags '-s $(STAMP)$(STATIC_CC)'
+BUILD_WASM = CGO_ENABLED=0 $(GO) build -modfile $(PATCHED) -ldflags '-s $(STAMP)'
+
+# tundish version prints the commit, which is the same in every clone. With changed files, or
+# without git, it prints the program's checksum.
+COMMIT = $(shell [ -e .git ] && git diff --quiet HEAD 2>/dev/null && git rev-parse HEAD | cut -c 1-12)
+STAMP  = -X github.com/tundish-go/tundish/internal/cli/admincmd.commit=$(COMMIT)
 
 # Uses a copy of gojq with the patch in patches/ (decision 14).
 PATCHED := $(BIN)/patched/go.mod
@@ -261,11 +266,15 @@ lint-python: $(VENV)/installed
 	$(VENV)/bin/ruff check --no-cache --config python/pyproject.toml --extend-exclude $(BIN) .
 	$(VENV)/bin/mypy --cache-dir=/dev/null --config-file python/pyproject.toml python/tundish python/tests
 
-# apidiff exits with 0 whatever it finds.
+# apidiff exits with 0 whatever it finds. A .txt beside a release's .zip lists its accepted breaks.
 .PHONY: lint-api
 lint-api: $(APIDIFF)
-	@broken=$$(CGO_ENABLED=1 $(APIDIFF) -m -incompatible api/go.zip $$($(GO) list -m) 2>$(BIN)/apidiff.log) || { cat $(BIN)/apidiff.log; exit 1; }; \
-	if [ -n "$$broken" ]; then echo "these changes break the released Go API:"; echo "$$broken"; exit 1; fi
+	@for release in api/*.zip; do \
+		broken=$$(CGO_ENABLED=1 $(APIDIFF) -m -incompatible $$release $$($(GO) list -m) 2>$(BIN)/apidiff.log) || { cat $(BIN)/apidiff.log; exit 1; }; \
+		accepted=$${release%.zip}.txt; \
+		[ ! -f $$accepted ] || broken=$$(echo "$$broken" | grep -vxFf $$accepted); \
+		if [ -n "$$broken" ]; then echo "these changes break the Go API in $$release:"; echo "$$broken"; exit 1; fi; \
+	done
 	@echo "the released Go API is intact"
 
 .PHONY: api
