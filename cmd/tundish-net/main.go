@@ -12,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/mcpserver"
 	"github.com/tundish-go/tundish/internal/netprogram"
+	"github.com/tundish-go/tundish/internal/poller"
 	"github.com/tundish-go/tundish/internal/receivers"
 	"github.com/tundish-go/tundish/internal/web"
 	"github.com/tundish-go/tundish/internal/webhooks"
@@ -26,7 +27,7 @@ func main() {
 	}
 	program.Net = &netprogram.Parts{
 		Receivers: receivers.New, Serve: mcpserver.Serve, ServeMethods: mcpserver.ServeMethods, Listen: webhooks.Serve, Web: web.Serve,
-		Metrics: web.ServeMetrics,
+		Metrics: web.ServeMetrics, Watch: poller.Watch,
 	}
 	program.Driver.Server = openServer
 	os.Exit(program.Run())

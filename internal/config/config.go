@@ -39,6 +39,7 @@ type Config struct {
 	Queues map[string]inbox.Retention
 	Outbox Outbox
 	Listen Listen
+	Watch  Watch
 }
 
 // Retention returns the limits of a queue. A queue in the file has only the limits that

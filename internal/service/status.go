@@ -61,6 +61,11 @@ func (s *Service) Status(ctx context.Context, person string) (Status, error) {
 	now := s.o.Now().Local()
 	present, err := s.Sessions.Agents(now)
 	status := StatusOf(all, present)
+	if err != nil {
+		return status, err
+	}
+	alerts, err := s.watchNeeds(ctx, now)
+	status.Needs = append(alerts, status.Needs...)
 	if err != nil || person == "" {
 		return status, err
 	}

@@ -14,6 +14,7 @@ func commands() []cli.Group {
 	return []cli.Group{
 		{Title: "Publish", Commands: []cli.Command{
 			{Name: "publish", New: inboxcmd.Publish},
+			{Name: "watch", New: inboxcmd.Watch, Net: true},
 			{Name: "listen", New: inboxcmd.Listen, Net: true},
 			{Name: "unschedule", New: inboxcmd.Unschedule},
 		}},

@@ -169,7 +169,7 @@ func TestNET1_HandOver(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer stderr.Close()
-	for _, call := range []string{"mcp", "rpc", "web", "listen", "outbox run", "outbox sweep web", "outbox retry web ses ob_1"} {
+	for _, call := range []string{"mcp", "rpc", "web", "listen", "watch", "outbox run", "outbox sweep web", "outbox retry web ses ob_1"} {
 		for _, test := range []struct {
 			code int
 			err  error

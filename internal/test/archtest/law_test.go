@@ -12,6 +12,7 @@ const module = "github.com/tundish-go/tundish"
 const (
 	cobra     = "github.com/spf13/cobra"
 	pflag     = "github.com/spf13/pflag" // cobra's flags
+	goGitHub  = "github.com/google/go-github/v93"
 	gojq      = "github.com/itchyny/gojq"
 	mcpSDK    = "github.com/modelcontextprotocol/go-sdk"
 	mcpSchema = "github.com/google/jsonschema-go" // the SDK's schemas
@@ -82,6 +83,7 @@ func layers() []layer {
 		{of("internal/netprogram"), front, offline},
 		{of("internal/cli"), and(front, "internal/config", "docs/guides", cobra, pflag, xterm), sql},
 		{of("internal/mcpserver", "internal/web", "internal/webhooks"), and(front, mcpSDK, mcpSchema), sql},
+		{of("internal/poller"), and(front, goGitHub), sql},
 		{of("cmd", "internal/wiring", "internal/receivers"), and(core, "adapters/...", "app/...", "internal/...", xsys), sql},
 	}
 }

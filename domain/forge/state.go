@@ -1,0 +1,66 @@
+package forge
+
+import "slices"
+
+// State is what has been reported about a branch. It is stored as JSON. The zero value
+// stands before the first look.
+type State struct {
+	Since  int64               `json:"since,omitempty"` // the first look
+	Head   string              `json:"head,omitempty"`
+	Builds builds              `json:"builds,omitzero"`
+	Pulls  map[int64]pullState `json:"pulls,omitempty"`
+}
+
+// Change is what follows from a look. All of it must be stored together (WATCH-5).
+type Change struct {
+	Mail     []Mail
+	Withdraw []int64 // the items of failures that are over (WATCH-6)
+
+	state  State
+	failed []string // the checks in Mail[0], if that is a failure
+}
+
+// Next compares a look with the state, which it does not modify. The logins in trust are
+// quoted like members (WATCH-8).
+func Next(old State, look Look, trust []string) Change {
+	c := Change{state: old}
+	c.state.Head = look.Head
+	if old.Since == 0 {
+		c.state.Since = look.Time
+	}
+	c.builds(old, look)
+	c.pulls(old, look, trust)
+	return c
+}
+
+// State returns the new state, given the item id of each Mail.
+func (c *Change) State(ids []int64) State {
+	s := c.state
+	if len(c.failed) > 0 {
+		s.Builds.Open = append(slices.Clip(s.Builds.Open), failure{Item: ids[0], Checks: c.failed})
+	}
+	return s
+}
+
+// Outage records that looks at a branch fail. The zero value means that they work.
+type Outage struct {
+	Since    int64 `json:"since,omitempty"`
+	Reported bool  `json:"reported,omitempty"`
+}
+
+// patience is how many seconds a forge may fail before that is mail.
+const patience = 10 * 60
+
+// Fail returns the outage after another failed look, and the mail that reports it once: at
+// once if access was refused, and otherwise after ten minutes. The reason includes the remedy.
+func (o Outage) Fail(look Look, refused bool, reason string) (Outage, []Mail) {
+	if o.Since == 0 || o.Since > look.Time {
+		o.Since = look.Time
+	}
+	if o.Reported || !refused && look.Time-o.Since < patience {
+		return o, nil
+	}
+	o.Reported = true
+	text := "tundish cannot see builds and reviews of " + look.Branch + ", and keeps trying: " + reason
+	return o, []Mail{look.mail("unreachable", look.URL, false, text)}
+}

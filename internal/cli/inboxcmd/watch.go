@@ -1,0 +1,123 @@
+package inboxcmd
+
+import (
+	"cmp"
+	"context"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/netprogram"
+	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/session"
+)
+
+type watchFlags struct {
+	once, sessions bool
+	repo, branch   string
+}
+
+// Watch is tundish watch.
+func Watch(env *cli.Env) *cobra.Command {
+	var f watchFlags
+	cmd := &cobra.Command{
+		Use:   "watch [--once] [--repo OWNER/NAME --branch BRANCH]",
+		Short: "Publish failed builds, reviews and conflicts from GitHub",
+		Long: `Ask GitHub every 30 seconds about the branch of this folder and those of your
+open sessions. Failed builds, reviews, comments, conflicts and merges become
+items of the queue github-watch. The id and first line of each are printed.
+
+It only reads, with the token in GH_TOKEN or the login of gh. After
+"tundish init --github", sessions run it in the background, so you need not.
+See "tundish docs how-to-ci".`,
+		Example: `  tundish watch
+  tundish watch --once --repo me/app --branch fix/login`,
+		Args: cli.Operands(),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if _, _, err := env.Configuration(); err != nil {
+				return err
+			}
+			branches, err := f.branches(cmd, env)
+			if err != nil {
+				return err
+			}
+			ctx, stop := cli.UntilSignal(cmd.Context())
+			defer stop()
+			run := func(ctx context.Context) error { return f.run(ctx, env, branches) }
+			if f.sessions {
+				return env.Sessions().Poll(ctx, run)
+			}
+			return cli.ExitBySignal(run(ctx))
+		},
+	}
+	cmd.Flags().BoolVar(&f.once, "once", false, "look once, and exit with 1 if that fails")
+	cmd.Flags().StringVar(&f.repo, "repo", "", "watch only a branch of the repository `[HOST/]OWNER/NAME`")
+	cmd.Flags().StringVar(&f.branch, "branch", "", "the `BRANCH` of --repo, as GitHub names it")
+	cmd.Flags().BoolVar(&f.sessions, "sessions", false, "watch silently for the open sessions, and end after the last one")
+	cmd.Flags().Lookup("sessions").Hidden = true
+	return cmd
+}
+
+// branchList returns the branches to watch now.
+type branchList = func(context.Context) []session.Upstream
+
+func (f *watchFlags) run(ctx context.Context, env *cli.Env, branches branchList) error {
+	settings, _, err := env.Configuration()
+	if err != nil {
+		return err
+	}
+	return env.WithService(ctx, service.Server, func(s *service.Service) error {
+		deps := netprogram.WatchDeps{
+			Version: env.Version, Inbox: s.Inbox, Branches: branches, Once: f.once, User: cli.Person(""),
+			Every: cmp.Or(settings.Watch.Every, 30*time.Second), Trust: settings.Watch.Trust, Hosts: settings.Watch.Hosts,
+			Getenv: env.Getenv, Now: env.Clock.Now, Note: env.Note,
+			Published: func(id int64, text string) {
+				line, _, _ := strings.Cut(text, "\n")
+				env.Print("%d %s\n", id, domain.Escape(line))
+				_ = env.Flush() // a watcher needs no reader
+			},
+		}
+		if f.sessions { // doctor takes all output for a failure
+			deps.Note, deps.Published = func(string, ...any) {}, func(int64, string) {}
+		}
+		return env.Net.Watch(ctx, deps)
+	})
+}
+
+func (f *watchFlags) branches(cmd *cobra.Command, env *cli.Env) (branchList, error) {
+	if cmd.Flags().Changed("repo") || cmd.Flags().Changed("branch") {
+		only, err := f.named()
+		return func(context.Context) []session.Upstream { return []session.Upstream{only} }, err
+	}
+	return func(ctx context.Context) []session.Upstream {
+		all := env.Sessions().Upstreams()
+		if f.sessions {
+			return all
+		}
+		if here, err := session.UpstreamOf(ctx, "."); err == nil {
+			all = append(all, here)
+		}
+		return all
+	}, nil
+}
+
+// named returns the branch of the flags.
+func (f *watchFlags) named() (session.Upstream, error) {
+	u := session.Upstream{Host: "github.com", Repo: strings.TrimSuffix(strings.TrimSuffix(strings.TrimPrefix(f.repo, "https://"), "/"), ".git"), Branch: f.branch}
+	if host, repo, _ := strings.Cut(u.Repo, "/"); strings.Contains(repo, "/") {
+		u.Host, u.Repo = strings.ToLower(host), repo
+	}
+	owner, name, _ := strings.Cut(u.Repo, "/")
+	switch {
+	case f.repo == "" || f.branch == "":
+		return u, cli.Usage("give both, or neither to watch the branch of this folder", "--repo and --branch go together")
+	case strings.Trim(owner, ".") == "" || strings.Trim(name, ".") == "" || !domain.Plain(f.repo) || len(f.repo) > domain.MaxLabelBytes || strings.ContainsAny(u.Host+owner+name, `/:@?#%\ `):
+		return u, cli.Usage("write OWNER/NAME or HOST/OWNER/NAME", "--repo %q is not a repository", domain.Shorten(f.repo[strings.LastIndex(f.repo, "@")+1:]))
+	case strings.ContainsAny(f.branch, `~^:?*[\ `) || strings.Contains(f.branch, ".."):
+		return u, cli.Usage("name one branch, such as fix/login", "--branch %q is not the name of a branch", domain.Shorten(f.branch))
+	}
+	return u, domain.CheckLabel("branch", f.branch)
+}

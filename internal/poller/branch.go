@@ -1,0 +1,113 @@
+package poller
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/forge"
+	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/session"
+)
+
+// branch is the stored state of a branch, which all watchers of an inbox share.
+type branch struct {
+	service.BranchSummary
+	State  forge.State     `json:"state"`
+	Memory json.RawMessage `json:"memory,omitempty"` // of the source
+}
+
+// alert is the stored state of a branch that one user cannot see, or that is muted.
+type alert struct {
+	service.WatchAlert
+	Outage forge.Outage `json:"outage,omitzero"`
+}
+
+var errMoved = errors.New("the branch has a new head")
+
+// visit looks at a branch and stores what follows. It looks again if a push or another watcher
+// has overtaken it. Errors are those of the database; those of the forge become setbacks.
+func (p *poller) visit(ctx context.Context, src source, u session.Upstream) error {
+	for range 3 {
+		if err := p.look(ctx, src, u); !errors.Is(err, app.ErrStateChanged) && !errors.Is(err, errMoved) {
+			return err
+		}
+	}
+	return nil
+}
+
+func (p *poller) look(ctx context.Context, src source, u session.Upstream) error {
+	old, err := load[branch](ctx, p, service.WatchBranches+service.WatchName(u))
+	if err != nil {
+		return err
+	}
+	alerted, err := load[alert](ctx, p, service.WatchAlerts+service.WatchName(u)+" "+p.User)
+	if err != nil {
+		return err
+	}
+	look, memory, err := src.Look(ctx, u.Repo, u.Branch, old.value.State, old.value.Memory)
+	if ctx.Err() != nil {
+		return ctx.Err()
+	} else if err != nil {
+		return p.failed(ctx, u, look, alerted, err)
+	}
+	change := forge.Next(old.value.State, look, p.Trust)
+	if len(change.Mail) > 0 && src.Moved(ctx, look, memory) { // logs take a while
+		return errMoved
+	}
+	if ctx.Err() != nil { // the mail may lack its excerpt
+		return ctx.Err()
+	}
+	var state forge.State
+	err = old.commit(ctx, change.Mail, change.Withdraw, func(ids []int64) branch {
+		state = change.State(ids)
+		return branch{summarize(look), state, memory}
+	})
+	if code := domain.CodeOf(err); code == domain.Invalid || code == domain.Payload { // too large; other branches go on
+		return p.failed(ctx, u, look, alerted, err)
+	} else if err != nil {
+		return err
+	}
+	delete(p.setbacks, u)
+	if !state.Muted() {
+		return alerted.delete(ctx)
+	}
+	return p.raise(ctx, alerted, nil, alert{WatchAlert: service.WatchAlert{
+		Text: fmt.Sprintf("%s of %s has failed five times without a green run; further failures wake nobody until it passes", u.Branch, u.Repo),
+		Do:   []string{"list", queue},
+	}})
+}
+
+// failed records a look that did not work.
+func (p *poller) failed(ctx context.Context, u session.Upstream, look forge.Look, alerted record[alert], cause error) error {
+	a := alerted.value
+	if domain.CodeOf(cause) == domain.Busy { // the source keeps the wait
+		p.setbacks[u] = setback{err: cause}
+		if a.Text == "" { // a limit is an answer, so the ten minutes start again
+			return alerted.delete(ctx)
+		}
+		return p.raise(ctx, alerted, nil, a)
+	}
+	count := p.setbacks[u].count + 1
+	p.setbacks[u] = setback{err: cause, count: count, rest: min(count/3, maxRest)}
+	var mail []forge.Mail
+	if a.Outage, mail = a.Outage.Fail(look, domain.CodeOf(cause) == domain.Denied, cause.Error()); a.Outage.Reported {
+		a.Text = fmt.Sprintf("%s of %s is unreachable: %v", u.Branch, u.Repo, cause)
+		a.Do = []string{"watch", "--once", "--repo", strings.TrimPrefix(u.Host+"/"+u.Repo, "github.com/"), "--branch", u.Branch}
+	}
+	return p.raise(ctx, alerted, mail, a)
+}
+
+// raise stores an alert, and confirms it often enough for status to keep showing it.
+func (p *poller) raise(ctx context.Context, old record[alert], mail []forge.Mail, a alert) error {
+	a.Confirmed = old.value.Confirmed
+	if now := p.Now(); now.Sub(time.Unix(a.Confirmed, 0)).Abs() > service.WatchAlertAge/6 {
+		a.Confirmed = now.Unix()
+	}
+	return old.commit(ctx, mail, nil, func([]int64) alert { return a })
+}

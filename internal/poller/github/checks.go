@@ -1,0 +1,157 @@
+package github
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+
+	gh "github.com/google/go-github/v93/github"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/forge"
+)
+
+// resultOf reads the conclusion of a run, job or check, or the state of a status.
+func resultOf(conclusion string) forge.Result {
+	switch conclusion {
+	case "failure", "timed_out", "startup_failure", "error":
+		return forge.Red
+	case "success":
+		return forge.Green
+	case "skipped", "neutral":
+		return forge.Skipped
+	}
+	return forge.Undecided
+}
+
+// report is a check run or a commit status.
+type report struct {
+	ID                    int64
+	Started               int64  `json:",omitempty"`
+	App, Name, Conclusion string `json:",omitempty"`
+	URL, Summary          string `json:",omitempty"`
+}
+
+// checkRunOf keeps nothing of the jobs of Actions, which findRuns knows better.
+func checkRunOf(c *gh.CheckRun) (report, bool) {
+	if c.GetApp().GetSlug() == "github-actions" {
+		return report{}, true
+	}
+	r := report{ID: c.GetID(), Started: unix(c.StartedAt), App: cmp.Or(c.GetApp().GetSlug(), "app"), Name: c.GetName(), Conclusion: c.GetConclusion()}
+	if out := c.GetOutput(); resultOf(r.Conclusion) == forge.Red {
+		r.URL, r.Summary = cmp.Or(c.GetHTMLURL(), c.GetDetailsURL()), domain.Truncate(lines(out.GetTitle(), out.GetSummary(), out.GetText()), 3000)
+	}
+	return r, c.ID != nil
+}
+
+func statusOf(s *gh.RepoStatus) (report, bool) {
+	return report{ID: s.GetID(), Name: s.GetContext(), Conclusion: s.GetState(), URL: s.GetTargetURL(), Summary: s.GetDescription()}, s.State != nil
+}
+
+func (s *survey) findChecks(ctx context.Context) error {
+	if s.look.Head == "" {
+		return nil
+	}
+	for i, repo := range s.builders {
+		if err := s.findRuns(ctx, repo); err != nil {
+			return err
+		}
+		checks, err := s.checkRuns(ctx, repo)
+		if err != nil {
+			return err
+		}
+		statuses, err := list(ctx, s.cache, under(repo, "/commits/%s/status", escape(s.look.Head)), func(a *gh.CombinedStatus) []*gh.RepoStatus { return a.Statuses }, statusOf)
+		if err != nil {
+			return err
+		}
+		group := func(r report) string { return fmt.Sprintf("%d %s %q", i, r.App, r.Name) }
+		for _, r := range newest(slices.Concat(checks, statuses), group, func(r report) int64 { return r.ID }) {
+			s.look.Checks = append(s.look.Checks, forge.Check{
+				Group: group(r), Attempt: fmt.Sprint(r.ID, r.Started), Name: r.Name, URL: r.URL, Result: resultOf(r.Conclusion), TimedOut: r.Conclusion == "timed_out",
+				Cause: func(limit int) string { return s.explain(ctx, repo, r, limit) },
+			})
+		}
+	}
+	return nil
+}
+
+// checkRuns returns the checks of other apps. A fine-grained token cannot read them.
+func (s *survey) checkRuns(ctx context.Context, repo string) ([]report, error) {
+	if s.checksRefused(repo) {
+		return nil, nil
+	}
+	checks, err := list(ctx, s.cache, under(repo, "/commits/%s/check-runs", escape(s.look.Head)), func(a *gh.ListCheckRunsResults) []*gh.CheckRun { return a.CheckRuns }, checkRunOf)
+	if err == nil {
+		delete(s.kept.NoChecks, repo)
+	} else if hasStatus(err, http.StatusForbidden) {
+		if s.kept.NoChecks[repo] == 0 {
+			s.Note("the token may not read the checks of %s, so checks of other apps and time-outs of jobs are missed; the token of gh auth login can", repo)
+		}
+		s.kept.NoChecks[repo], err = s.look.Time, nil
+	}
+	return slices.DeleteFunc(checks, func(r report) bool { return r.App == "" }), err
+}
+
+func (s *survey) checksRefused(repo string) bool { return s.within(s.kept.NoChecks[repo], seldom) }
+
+// explain returns the summary of a report, and the annotations of a check run.
+func (s *survey) explain(ctx context.Context, repo string, r report, limit int) string {
+	if r.App == "" {
+		return r.Summary
+	}
+	notes, _ := s.annotations(ctx, s.uncached(), repo, r.ID) // the mail comes without them
+	return lines(domain.Truncate(r.Summary, max(limit/2, limit-len(notes)-1)), notes)
+}
+
+// annotations returns the first annotations of a check run, those of failures first.
+func (s *survey) annotations(ctx context.Context, c cache, repo string, id int64) (string, error) {
+	if s.checksRefused(repo) {
+		return "", nil
+	}
+	text, err := get(ctx, c, under(repo, "/check-runs/%d/annotations?per_page=%d", id, pageSize), func(all []*gh.CheckRunAnnotation) (string, bool) {
+		var failures, others []string
+		for _, a := range all {
+			line := a.GetMessage()
+			if path := a.GetPath(); path != "" && path != ".github" {
+				line = fmt.Sprintf("%s:%d: %s", path, a.GetStartLine(), line)
+			}
+			switch {
+			case strings.Contains(line, timeOutWords):
+				failures = slices.Insert(failures, 0, line)
+			case a.GetAnnotationLevel() == "failure":
+				failures = append(failures, line)
+			default:
+				others = append(others, line)
+			}
+		}
+		return domain.Truncate(lines(append(failures, others...)...), 2000), true
+	})
+	return text, optional(err)
+}
+
+// newest returns the entry with the highest id of each group, in the order of the ids.
+func newest[T any](all []T, group func(T) string, id func(T) int64) []T {
+	last := map[string]T{}
+	for _, entry := range all {
+		if other, ok := last[group(entry)]; !ok || id(entry) > id(other) {
+			last[group(entry)] = entry
+		}
+	}
+	return slices.SortedFunc(maps.Values(last), func(a, b T) int { return cmp.Compare(id(a), id(b)) })
+}
+
+// lines joins the texts that are not empty.
+func lines(texts ...string) string {
+	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), "\n")
+}
+
+func unix(t *gh.Timestamp) int64 {
+	if t == nil {
+		return 0
+	}
+	return t.Unix()
+}

@@ -1,0 +1,190 @@
+// Package github looks at branches through GitHub's REST API. It only reads. Its requests are
+// conditional, go one at a time, and obey the limits that GitHub announces (WATCH-4).
+package github
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	gh "github.com/google/go-github/v93/github"
+
+	"github.com/tundish-go/tundish/domain"
+)
+
+const (
+	apiVersion     = "2022-11-28"
+	requestTimeout = 15 * time.Second // GitHub itself gives up after ten
+	maxAnswer      = 16 << 20
+	maxRedirects   = 3
+)
+
+// Options are what a Client needs from its process.
+type Options struct {
+	Version   string
+	Getenv    func(string) string
+	Now       func() time.Time
+	Note      func(format string, args ...any)
+	Transport http.RoundTripper // nil means the default
+}
+
+// Client asks one host. It is not safe for concurrent use.
+type Client struct {
+	Options
+	host  string
+	api   *gh.Client
+	token token
+	pace  pace
+	kept  hostMemory
+
+	// These last for one round.
+	user *string
+	down error // what all further requests would fail with
+}
+
+// hostMemory is what outlives the process.
+type hostMemory struct {
+	Limit limit           `json:"limit,omitzero"`
+	Pages map[string]page `json:"pages,omitempty"` // the user and repositories
+	// NoChecks has the repositories whose check runs are refused, with the time of the last try.
+	NoChecks map[string]int64 `json:"no_checks,omitempty"`
+}
+
+// New returns the client of a host. An empty address means the host's usual API.
+func New(host, address string, o Options) (*Client, error) {
+	if inCloud(host) {
+		address = cmp.Or(address, "https://api."+host)
+	}
+	address = strings.TrimRight(cmp.Or(address, "https://"+host+"/api/v3"), "/") + "/"
+	// The library gets no token and follows no redirect: send decides where the token goes.
+	plain := &http.Client{Transport: o.Transport, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+	api, err := gh.NewClient(gh.WithHTTPClient(plain), gh.WithURLs(&address, nil), gh.WithUserAgent("tundish/"+o.Version), gh.WithDisableRateLimitCheck())
+	if err != nil {
+		return nil, &domain.Error{Code: domain.Invalid, Text: "the API of " + host + " has no valid address", Err: err, Remedy: "correct watch.hosts in the configuration"}
+	}
+	return &Client{Options: o, host: host, api: api}, nil
+}
+
+func inCloud(host string) bool { return host == "github.com" || strings.HasSuffix(host, ".ghe.com") }
+
+// Begin starts a round with an earlier result of Memory, or nil. The longer wait holds.
+func (c *Client) Begin(memory []byte) {
+	kept := hostMemory{Pages: map[string]page{}, NoChecks: map[string]int64{}}
+	_ = json.Unmarshal(memory, &kept) // what is missing is asked for again
+	if kept.Limit.Until < c.kept.Limit.Until {
+		kept.Limit = c.kept.Limit
+	}
+	const unused = 30 * 24 * time.Hour
+	maps.DeleteFunc(kept.Pages, func(_ string, p page) bool { return p.Asked != 0 && !c.within(p.Asked, unused) })
+	maps.DeleteFunc(kept.NoChecks, func(_ string, asked int64) bool { return !c.within(asked, unused) })
+	c.kept, c.user, c.down = kept, nil, nil
+}
+
+// Memory returns what the next round needs, as JSON. It holds no token.
+func (c *Client) Memory() []byte { return []byte(domain.JSON(c.kept)) }
+
+func (c *Client) within(then int64, age time.Duration) bool {
+	return c.Now().Sub(time.Unix(then, 0)).Abs() < age
+}
+
+// read returns the answer for a path. Its status is 200, or 304 for the ETag.
+func (c *Client) read(ctx context.Context, path, etag string) (*gh.Response, []byte, error) {
+	if err := c.ready(ctx); err != nil {
+		return nil, nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	resp, err := c.send(ctx, path, etag)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer resp.Body.Close()
+	if resp.StatusCode == http.StatusNotModified && etag != "" {
+		return resp, nil, nil
+	} else if resp.StatusCode != http.StatusOK {
+		return nil, nil, c.refusal(path, resp)
+	}
+	body, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer+1))
+	switch {
+	case errors.Is(err, context.DeadlineExceeded):
+		return nil, nil, c.unusable(path, fmt.Sprintf("did not end within %v", requestTimeout))
+	case err != nil:
+		return nil, nil, c.unusable(path, "was cut off")
+	case len(body) > maxAnswer:
+		return nil, nil, c.unusable(path, fmt.Sprintf("is longer than %d MiB", maxAnswer>>20))
+	}
+	return resp, []byte(c.token.hide(string(body))), nil
+}
+
+// ready waits until a request may be sent, or returns why none can be in this round.
+func (c *Client) ready(ctx context.Context) error {
+	if c.down != nil {
+		return c.down
+	}
+	if c.kept.Limit.holds(c.Now()) {
+		return c.limited()
+	}
+	if c.token.value == "" || !c.within(c.token.found, tokenAge) {
+		if c.token, c.down = c.findToken(ctx); c.down != nil {
+			return c.down
+		}
+	}
+	return c.pace.wait(ctx)
+}
+
+// send makes a request. Of redirects it follows only that of a renamed repository, which stays
+// within the API (WATCH-3).
+func (c *Client) send(ctx context.Context, path, etag string) (*gh.Response, error) {
+	for hops := 0; ; hops++ {
+		req, err := c.api.NewRequest(ctx, http.MethodGet, path, nil, gh.WithVersion(apiVersion))
+		if err != nil {
+			return nil, c.silence(err)
+		}
+		req.Header.Set("Authorization", "Bearer "+c.token.value)
+		if etag != "" {
+			req.Header.Set("If-None-Match", etag)
+		}
+		resp, err := c.api.BareDo(req)
+		if resp == nil {
+			c.user = nil // asking for it again shows whether the whole host is down
+			return nil, c.silence(err)
+		}
+		if c.kept.Limit.observe(resp, err, c.Now()) {
+			return nil, c.limited()
+		}
+		to, renamed := c.renamed(req.URL, resp)
+		switch {
+		case hops == maxRedirects:
+			return resp, nil
+		case renamed:
+			delete(c.kept.Pages, "repos/"+repoOf(path)) // so the next look learns the new name
+			path = to
+		case resp.StatusCode != http.StatusUnauthorized || !c.renewToken(ctx):
+			return resp, nil
+		}
+		if err := c.ready(ctx); err != nil {
+			return nil, err
+		}
+	}
+}
+
+// renamed returns the path in the API to which an answer leads for good.
+func (c *Client) renamed(from *url.URL, resp *gh.Response) (path string, ok bool) {
+	if resp.StatusCode != http.StatusMovedPermanently {
+		return "", false
+	}
+	to, err := from.Parse(resp.Header.Get("Location"))
+	if err != nil {
+		return "", false
+	}
+	path, ok = strings.CutPrefix(to.String(), c.api.BaseURL())
+	return path, ok && (strings.HasPrefix(path, "repos/") || strings.HasPrefix(path, "repositories/"))
+}

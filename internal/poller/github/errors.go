@@ -1,0 +1,101 @@
+package github
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	gh "github.com/google/go-github/v93/github"
+
+	"github.com/tundish-go/tundish/domain"
+)
+
+// Errors become mail, so they quote nothing from the body of an answer.
+
+type statusError int
+
+func (e statusError) Error() string {
+	return strings.TrimSpace(fmt.Sprintf("%d %s", int(e), http.StatusText(int(e))))
+}
+
+func hasStatus(err error, codes ...int) bool {
+	status, ok := errors.AsType[statusError](err)
+	return ok && slices.Contains(codes, int(status))
+}
+
+// optional drops the error for something that a token may not read, or a server does not have.
+func optional(err error) error {
+	if hasStatus(err, http.StatusForbidden, http.StatusNotFound) {
+		return nil
+	}
+	return err
+}
+
+// refusal explains an unexpected status.
+func (c *Client) refusal(path string, resp *gh.Response) error {
+	e := &domain.Error{Code: domain.Denied, Text: c.host + " refuses " + withoutQuery(path), Err: statusError(resp.StatusCode)}
+	switch status := resp.StatusCode; {
+	case status == http.StatusUnauthorized:
+		e.Text, e.Remedy = c.host+" refuses the token", "run: "+c.login()
+		if c.token.variable != "" {
+			e.Remedy = "put a valid one in " + c.token.variable + ", or unset that and " + e.Remedy
+		}
+		c.down = e
+	case status == http.StatusForbidden && resp.Header.Get("X-GitHub-SSO") != "":
+		e.Remedy = "authorize the token for the organization's single sign-on (SSO), or run: " + c.login()
+	case status == http.StatusForbidden, status == http.StatusNotFound:
+		e.Remedy = "check the repository's name, and that the token may read its contents, actions, commit statuses and pull requests: gh auth status"
+	case status >= http.StatusInternalServerError:
+		e.Code, e.Text, e.Remedy = domain.IO, c.host+" fails", "try again later"
+	default:
+		e.Code, e.Text, e.Remedy = domain.IO, c.host+" gives an unexpected answer for "+withoutQuery(path), checkRoute
+	}
+	return e
+}
+
+func (c *Client) login() string { return "gh auth login --hostname " + c.host }
+
+const checkRoute = "check the network, the proxy, and watch.hosts in the configuration"
+
+func (c *Client) unusable(path, why string) error {
+	return &domain.Error{Code: domain.IO, Text: fmt.Sprintf("the answer of %s for %s %s", c.host, withoutQuery(path), why), Remedy: checkRoute}
+}
+
+// silence explains a request without an answer. It leaves out addresses and ports, which differ
+// from one try to the next.
+func (c *Client) silence(err error) error {
+	if e, ok := errors.AsType[*net.DNSError](err); ok {
+		err = errors.New("the name " + e.Name + " cannot be resolved")
+	} else if errors.Is(err, context.DeadlineExceeded) {
+		err = fmt.Errorf("nothing came within %v", requestTimeout)
+	} else if e, ok := errors.AsType[*net.OpError](err); ok {
+		err = e.Err
+	} else if e, ok := errors.AsType[*url.Error](err); ok {
+		err = e.Err
+	}
+	return &domain.Error{Code: domain.IO, Text: c.host + " does not answer: " + domain.Truncate(c.token.hide(err.Error()), 200), Remedy: checkRoute}
+}
+
+func (c *Client) limited() error {
+	return &domain.Error{
+		Code: domain.Busy, Text: "the rate limit of " + c.host + " is reached",
+		Remedy: "tundish asks again after " + time.Unix(c.kept.Limit.Until, 0).UTC().Format(time.RFC3339),
+	}
+}
+
+func withoutQuery(path string) string {
+	path, _, _ = strings.Cut(path, "?")
+	return path
+}
+
+// repoOf returns OWNER/NAME of a path under repos/.
+func repoOf(path string) string {
+	parts := strings.Split(withoutQuery(path), "/")
+	return strings.Join(parts[1:min(3, len(parts))], "/")
+}

@@ -1,0 +1,94 @@
+package github
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	gh "github.com/google/go-github/v93/github"
+)
+
+const (
+	// maxWait keeps a wrong header or clock from stopping the watcher for good.
+	maxWait = 24 * time.Hour
+	// perMinute leaves some of GitHub's 900 reads a minute to the user's other programs.
+	perMinute = 800
+)
+
+// limit is a wait that GitHub has asked for. The library's own ends with the process.
+type limit struct {
+	Until   int64 `json:"until"`             // Unix seconds
+	Strikes int   `json:"strikes,omitempty"` // refusals in a row that named no time
+}
+
+func (l *limit) holds(now time.Time) bool {
+	left := time.Unix(l.Until, 0).Sub(now)
+	return left > 0 && left <= maxWait+time.Second
+}
+
+// observe takes note of an answer, and reports whether a rate limit refused the request.
+func (l *limit) observe(resp *gh.Response, err error, now time.Time) (refused bool) {
+	wait := announced(resp, now)
+	refused = resp.StatusCode == http.StatusTooManyRequests || resp.StatusCode == http.StatusForbidden && (wait > 0 || namesLimit(err))
+	if refused && wait <= 0 {
+		wait = time.Minute << min(l.Strikes, 5)
+		l.Strikes++
+	} else if l.Strikes > 0 && now.Unix() > l.Until+60 { // one answer does not show that it is over
+		l.Strikes = 0
+	}
+	if wait > 0 {
+		l.Until = now.Add(min(wait, maxWait) + time.Second - 1).Unix()
+	}
+	return refused
+}
+
+// announced returns the wait in the headers. It counts by the server's clock, as ours may differ.
+func announced(resp *gh.Response, now time.Time) (wait time.Duration) {
+	after, spent := resp.Header.Get("Retry-After"), resp.Header.Get(gh.HeaderRateRemaining) == "0"
+	if after == "" && !spent {
+		return 0
+	}
+	if date, err := http.ParseTime(resp.Header.Get("Date")); err == nil {
+		now = date
+	}
+	if seconds, err := strconv.ParseInt(after, 10, 32); err == nil {
+		wait = time.Duration(seconds) * time.Second
+	} else if at, err := http.ParseTime(after); err == nil {
+		wait = at.Sub(now)
+	}
+	if spent {
+		wait = max(wait, resp.Rate.Reset.Sub(now))
+	}
+	return wait
+}
+
+func namesLimit(err error) bool {
+	if other, ok := errors.AsType[*gh.ErrorResponse](err); ok {
+		return strings.Contains(strings.ToLower(other.Message), "rate limit")
+	}
+	return errors.As(err, new(*gh.RateLimitError)) || errors.As(err, new(*gh.AbuseRateLimitError))
+}
+
+// pace is a token bucket that lets at most perMinute requests through in any minute.
+type pace struct{ full time.Time }
+
+func (p *pace) wait(ctx context.Context) error {
+	const (
+		burst = 200
+		cost  = time.Minute / (perMinute - burst)
+	)
+	if now := time.Now(); p.full.Before(now) {
+		p.full = now
+	}
+	p.full = p.full.Add(cost)
+	if wait := time.Until(p.full) - burst*cost; wait > 0 {
+		select {
+		case <-ctx.Done():
+		case <-time.After(wait):
+		}
+	}
+	return ctx.Err()
+}

@@ -1,0 +1,83 @@
+package github
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net/http"
+	"net/url"
+	"time"
+
+	"github.com/tundish-go/tundish/domain/forge"
+	"github.com/tundish-go/tundish/internal/lib/loopback"
+)
+
+const (
+	logTimeout = 30 * time.Second // for all logs of one mail
+	maxLog     = 512 << 20
+)
+
+// cause returns an excerpt of a job's log, or else its annotations, or nothing (WATCH-7).
+func (s *survey) cause(ctx context.Context, repo string, j job, limit int) string {
+	text, err := s.excerpt(ctx, repo, j, limit)
+	if err == nil && text != "" {
+		return s.token.hide(text)
+	}
+	if err != nil && ctx.Err() == nil {
+		why := "cannot be read" // the error may quote the log's address, which is a secret
+		if status, ok := errors.AsType[statusError](err); ok {
+			why += ": " + status.Error()
+		} else if errors.Is(err, context.DeadlineExceeded) || errors.As(err, new(*http.MaxBytesError)) {
+			why = "is too long or too slow"
+		}
+		s.Note("the log of job %d of %s %s; the mail comes without it", j.ID, repo, why)
+	}
+	text, _ = s.annotations(ctx, s.uncached(), repo, j.CheckRun) // nor does it wait for these
+	return text
+}
+
+func (s *survey) excerpt(ctx context.Context, repo string, j job, limit int) (string, error) {
+	if s.logsUntil.IsZero() {
+		s.logsUntil = time.Now().Add(logTimeout)
+	}
+	ctx, cancel := context.WithDeadline(ctx, s.logsUntil)
+	defer cancel()
+	if err := s.ready(ctx); err != nil {
+		return "", err
+	}
+	log, err := s.openLog(ctx, under(repo, "/actions/jobs/%d/logs", j.ID))
+	if err != nil {
+		return "", err
+	}
+	defer log.Close()
+	return forge.ExcerptSince(http.MaxBytesReader(nil, log, maxLog), j.StepStarted, limit)
+}
+
+// openLog follows the redirects to the storage of a log, without the token (WATCH-3).
+func (c *Client) openLog(ctx context.Context, path string) (io.ReadCloser, error) {
+	first, err := c.send(ctx, path, "")
+	if err != nil {
+		return nil, err
+	}
+	from, err := url.Parse(c.api.BaseURL() + path)
+	if err != nil {
+		return nil, err
+	}
+	resp := first.Response
+	for hops := 0; resp.StatusCode != http.StatusOK; hops++ {
+		_ = resp.Body.Close()
+		to, err := from.Parse(resp.Header.Get("Location"))
+		if err != nil || hops == maxRedirects || resp.StatusCode/100 != 3 || to.Scheme != "https" && !(loopback.Host(from.Host) && loopback.Host(to.Host)) {
+			return nil, statusError(resp.StatusCode)
+		}
+		req, err := http.NewRequestWithContext(ctx, http.MethodGet, to.String(), nil)
+		if err != nil {
+			return nil, err
+		}
+		if resp, err = c.api.Client().Do(req); err != nil {
+			return nil, err
+		}
+		from = to
+	}
+	return resp.Body, nil
+}

@@ -1,0 +1,193 @@
+package github
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+
+	gh "github.com/google/go-github/v93/github"
+
+	"github.com/tundish-go/tundish/domain/forge"
+)
+
+type pull struct {
+	ID              int64
+	Number          int
+	URL, Head, Base string
+	From            repository
+	Branch          string
+	Activity        string       // changes with each remark
+	Closed, Merged  bool         `json:",omitempty"`
+	Mergeable       forge.Result `json:",omitempty"`
+}
+
+func pullOf(p *gh.PullRequest) (pull, bool) {
+	facts := pull{
+		ID: cmp.Or(p.GetID(), int64(p.GetNumber())), Number: p.GetNumber(), URL: p.GetHTMLURL(), Head: p.GetHead().GetSHA(), Base: p.GetBase().GetRef(),
+		From: identify(p.GetHead().GetRepo()), Branch: p.GetHead().GetRef(), Closed: p.GetState() == "closed",
+	}
+	facts.Activity = fmt.Sprint(unix(p.UpdatedAt), p.GetComments(), p.GetReviewComments())
+	facts.Merged = facts.Closed && (p.GetMerged() || p.MergedAt != nil)
+	if p.GetMergeable() {
+		facts.Mergeable = forge.Green
+	} else if p.Mergeable != nil {
+		facts.Mergeable = forge.Red
+	}
+	return facts, facts.Number != 0 && p.GetState() != ""
+}
+
+func (p pull) neutral() forge.Pull {
+	return forge.Pull{ID: p.ID, Number: p.Number, URL: p.URL, Head: p.Head, Base: p.Base, Closed: p.Closed, Merged: p.Merged, Mergeable: p.Mergeable}
+}
+
+// findPulls finds the pull requests from our branch, in our repository and in its parent.
+func (s *survey) findPulls(ctx context.Context) error {
+	if err := s.pullsIn(ctx, s.repo.Name); err != nil || s.repo.Parent == "" {
+		return err
+	}
+	own := len(s.look.Pulls)
+	err := s.pullsIn(ctx, s.repo.Parent)
+	if slices.ContainsFunc(s.look.Pulls[own:], func(p forge.Pull) bool { return !p.Closed || p.Head == s.look.Head }) {
+		s.builders = append(s.builders, s.repo.Parent)
+	}
+	return err
+}
+
+func (s *survey) pullsIn(ctx context.Context, repo string) error {
+	owner, _, _ := strings.Cut(s.repo.Name, "/")
+	pulls, err := list(ctx, s.cache, under(repo, "/pulls?state=all&head=%s", url.QueryEscape(owner+":"+s.look.Branch)), bare, pullOf)
+	if err != nil {
+		return err
+	}
+	for _, p := range slices.Backward(pulls) {
+		if !s.repo.is(p.From) || p.Branch != s.look.Branch || slices.ContainsFunc(s.look.Pulls, func(q forge.Pull) bool { return q.ID == p.ID }) {
+			continue
+		}
+		found := p.neutral()
+		if s.state.Follows(found) {
+			if found, err = s.follow(ctx, repo, p.Number); err != nil {
+				return err
+			}
+		}
+		s.look.Pulls = append(s.look.Pulls, found)
+	}
+	return nil
+}
+
+// follow returns a pull request with what the list lacks: whether it can be merged, and its remarks.
+func (s *survey) follow(ctx context.Context, repo string, number int) (forge.Pull, error) {
+	path := under(repo, "/pulls/%d", number)
+	p, err := get(ctx, s.cache, path, pullOf)
+	found := p.neutral()
+	if err != nil || !s.state.Follows(found) {
+		return found, err
+	}
+	pages, before := s.cache, pull{}
+	if json.Unmarshal(s.old[path].Facts, &before) != nil || before.Activity != p.Activity {
+		pages.old = nil // a 304 would not link to a page that has just begun
+	}
+	err = s.findRemarks(ctx, pages, repo, &found)
+	return found, err
+}
+
+// remark keeps nobody's words in the cache. A remark on an unchanged page was reported when
+// the page was new, except for a comment whose review was pending.
+type remark struct {
+	ID      string
+	Review  string `json:",omitempty"`
+	Pending bool   `json:",omitempty"`
+	whole   forge.Remark
+}
+
+func remarkOf(id string, user *gh.User, association, url, body string, at gh.Timestamp) remark {
+	member := association == "OWNER" || association == "MEMBER" || association == "COLLABORATOR"
+	return remark{ID: id, whole: forge.Remark{Author: user.GetLogin(), Member: member, URL: url, Body: body, Time: at.Unix()}}
+}
+
+func reviewOf(v *gh.PullRequestReview) (remark, bool) {
+	r := remarkOf(fmt.Sprint("r", v.GetID()), v.User, v.GetAuthorAssociation(), v.GetHTMLURL(), v.GetBody(), v.GetSubmittedAt())
+	switch v.GetState() {
+	case "PENDING":
+		r.Pending = true
+	case "APPROVED":
+		r.whole.Verdict = "approved"
+	case "CHANGES_REQUESTED":
+		r.whole.Verdict = "requested changes on"
+	}
+	return r, v.ID != nil
+}
+
+func lineCommentOf(c *gh.PullRequestComment) (remark, bool) {
+	r := remarkOf(fmt.Sprint("l", c.GetID()), c.User, c.GetAuthorAssociation(), c.GetHTMLURL(), c.GetBody(), c.GetCreatedAt())
+	r.whole.Place, r.whole.Reply = c.GetPath(), c.GetInReplyTo() != 0
+	if line := cmp.Or(c.GetLine(), c.GetOriginalLine()); line != 0 {
+		r.whole.Place += fmt.Sprint(":", line)
+	}
+	if id := c.GetPullRequestReviewID(); id != 0 {
+		r.Review = fmt.Sprint("r", id)
+	}
+	return r, c.ID != nil
+}
+
+func commentOf(c *gh.IssueComment) (remark, bool) {
+	return remarkOf(fmt.Sprint("c", c.GetID()), c.User, c.GetAuthorAssociation(), c.GetHTMLURL(), c.GetBody(), c.GetCreatedAt()), c.ID != nil
+}
+
+// findRemarks asks for the reviews before their comments, so that each review is complete.
+func (s *survey) findRemarks(ctx context.Context, pages cache, repo string, p *forge.Pull) (err error) {
+	if p.Reviews, err = remarks(ctx, pages, under(repo, "/pulls/%d/reviews", p.Number), reviewOf); err != nil {
+		return err
+	}
+	lines := pages
+	if slices.ContainsFunc(p.Reviews, func(r forge.Remark) bool { return s.state.IsNew(*p, r) }) {
+		lines.old = nil // its comments may have been listed before, and now their words are needed
+	}
+	if p.LineComments, err = remarks(ctx, lines, under(repo, "/pulls/%d/comments", p.Number), lineCommentOf); err != nil {
+		return err
+	}
+	if p.Comments, err = remarks(ctx, pages, under(repo, "/issues/%d/comments", p.Number), commentOf); err != nil {
+		return err
+	}
+	for _, all := range [][]forge.Remark{p.Reviews, p.LineComments, p.Comments} {
+		for i, r := range all {
+			if r.Member || r.Author == "" || r.Author == s.look.User || !s.state.IsNew(*p, r) {
+				continue
+			}
+			if all[i].Member, err = s.mayPush(ctx, repo, r.Author); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func remarks[E any](ctx context.Context, c cache, path string, extract func(*E) (remark, bool)) (all []forge.Remark, err error) {
+	found, err := list(ctx, c, path, bare, extract)
+	listed := map[string]bool{} // pages can shift between two requests
+	for _, r := range found {
+		if r.whole.ID, r.whole.Review, r.whole.Pending = r.ID, r.Review, r.Pending; !listed[r.ID] {
+			all, listed[r.ID] = append(all, r.whole), true
+		}
+	}
+	return all, err
+}
+
+// mayPush finds the collaborators whose membership is private, whom a comment shows as outsiders.
+func (s *survey) mayPush(ctx context.Context, repo, login string) (bool, error) {
+	if strings.HasSuffix(login, "[bot]") { // an app can repeat what strangers wrote
+		return false, nil
+	}
+	path := under(repo, "/collaborators/%s/permission", url.PathEscape(login))
+	if may, asked := s.pushers[path]; asked {
+		return may, nil
+	}
+	may, err := get(ctx, s.uncached(), path, func(p *gh.RepositoryPermissionLevel) (bool, bool) {
+		return p.GetPermission() == "admin" || p.GetPermission() == "write", true
+	})
+	s.pushers[path] = may
+	return may, optional(err)
+}

@@ -1,0 +1,79 @@
+package github
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"os/exec"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/domain"
+)
+
+// tokenAge is how soon a new login or a logout is noticed.
+const tokenAge = 5 * time.Minute
+
+type token struct {
+	value    string
+	variable string // where it is from; empty for gh
+	found    int64  // Unix seconds
+}
+
+// findToken looks where gh looks (WATCH-3).
+func (c *Client) findToken(ctx context.Context) (token, error) {
+	variables := []string{"GH_ENTERPRISE_TOKEN", "GITHUB_ENTERPRISE_TOKEN"}
+	if inCloud(c.host) {
+		variables = []string{"GH_TOKEN", "GITHUB_TOKEN"}
+	}
+	for _, name := range variables {
+		if value := strings.TrimSpace(c.Getenv(name)); value != "" {
+			return c.checked(token{value: value, variable: name})
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, cmp.Or(c.Getenv("GH_PATH"), "gh"), "auth", "token", "--hostname", c.host)
+	cmd.WaitDelay = time.Second
+	out, err := cmd.Output()
+	e := &domain.Error{Code: domain.Denied, Text: "there is no token for " + c.host, Remedy: "set " + variables[0] + ", or run: " + c.login()}
+	switch value := strings.TrimSpace(string(out)); {
+	case err == nil && value != "":
+		return c.checked(token{value: value})
+	case ctx.Err() != nil:
+		e.Code, e.Err = domain.IO, errors.New("gh does not answer, maybe because the keychain is locked")
+	case errors.Is(err, exec.ErrNotFound):
+		e.Err = errors.New("gh is not installed")
+	}
+	return token{}, e
+}
+
+func (c *Client) checked(t token) (token, error) {
+	if !domain.Plain(t.value) || strings.Contains(t.value, " ") {
+		return token{}, &domain.Error{
+			Code: domain.Denied, Text: "the token from " + cmp.Or(t.variable, "gh") + " contains spaces or special characters",
+			Remedy: "give only the token, or run: " + c.login(),
+		}
+	}
+	t.found = c.Now().Unix()
+	return t, nil
+}
+
+// renewToken reports whether there is another token than the one that was refused.
+func (c *Client) renewToken(ctx context.Context) bool {
+	t, err := c.findToken(ctx)
+	if err != nil || t.value == c.token.value {
+		return false
+	}
+	c.token = t
+	return true
+}
+
+// hide removes the token from a text of the server. A short one is a placeholder, as for a
+// proxy that adds the real one, and would match ordinary words.
+func (t token) hide(text string) string {
+	if len(t.value) < 12 {
+		return text
+	}
+	return strings.ReplaceAll(text, t.value, "***")
+}

@@ -1,0 +1,172 @@
+// Package poller asks forges about branches, and publishes what has changed. domain/forge
+// decides what that is. A folder for each kind of forge asks the questions.
+package poller
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/forge"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/netprogram"
+	"github.com/tundish-go/tundish/internal/poller/github"
+	"github.com/tundish-go/tundish/internal/session"
+)
+
+const (
+	queue = inbox.WatchQueue
+	// maxRest is the most rounds that a branch is left out after failed looks.
+	maxRest = 4
+)
+
+// source is a host as one user sees it. What it needs to remember, such as ETags and
+// announced waits, it hands over as JSON: for the host, and for each branch.
+type source interface {
+	// Begin starts a round with what Memory returned before, maybe in another process.
+	Begin(memory []byte)
+	Memory() []byte
+	// Look returns an error with code Denied if access is refused, and Busy at a rate limit.
+	// Even then, the look has its names, time and address.
+	Look(ctx context.Context, repo, branch string, old forge.State, memory []byte) (forge.Look, []byte, error)
+	// Moved reports whether a look's branch is known to have another head by now.
+	Moved(ctx context.Context, look forge.Look, memory []byte) bool
+}
+
+type poller struct {
+	netprogram.WatchDeps
+	options  github.Options
+	sources  map[string]source
+	setbacks map[session.Upstream]setback
+	aliases  map[string]string
+	noted    []string // the problems of the last round
+}
+
+// setback slows down the looks at a branch that keep failing.
+type setback struct {
+	err         error
+	count, rest int
+}
+
+// Watch publishes the changes of branches until ctx ends (WATCH-2).
+func Watch(ctx context.Context, deps netprogram.WatchDeps) error { return newPoller(deps).run(ctx) }
+
+func newPoller(deps netprogram.WatchDeps) *poller {
+	return &poller{
+		WatchDeps: deps, sources: map[string]source{}, setbacks: map[session.Upstream]setback{}, aliases: map[string]string{},
+		options: github.Options{Version: deps.Version, Getenv: deps.Getenv, Now: deps.Now, Note: deps.Note},
+	}
+}
+
+func (p *poller) run(ctx context.Context) error {
+	tick := time.NewTicker(p.Every)
+	defer tick.Stop()
+	for {
+		problems, err := p.round(ctx)
+		switch {
+		case p.Once && ctx.Err() != nil:
+			return context.Cause(ctx)
+		case ctx.Err() != nil:
+			return nil
+		case err != nil && (p.Once || !canPass(err)):
+			return err
+		case err != nil:
+			problems = append(problems, err.Error())
+		case p.Once && len(problems) > 0:
+			last := len(problems) - 1
+			p.note(problems[:last])
+			return &domain.Error{Code: domain.IO, Text: problems[last]}
+		case p.Once:
+			return nil
+		}
+		p.note(problems)
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-tick.C:
+		}
+	}
+}
+
+// canPass reports whether a later round may succeed after an error of the database.
+func canPass(err error) bool {
+	return slices.Contains([]domain.Code{domain.Busy, domain.Deadline, domain.Full, domain.IO, domain.ReadOnly}, domain.CodeOf(err))
+}
+
+// note tells each problem once, for as long as it lasts.
+func (p *poller) note(problems []string) {
+	for _, problem := range problems {
+		if !slices.Contains(p.noted, problem) {
+			p.Note("%s", problem)
+		}
+	}
+	p.noted = problems
+}
+
+// round looks at each branch once. It returns why some could not be seen, or an error of the
+// database.
+func (p *poller) round(ctx context.Context) (problems []string, err error) {
+	hosts, unknown := p.byHost(ctx, p.Branches(ctx))
+	switch {
+	case len(hosts)+len(unknown) == 0:
+		return []string{"there is no branch to watch: neither this folder nor an open session is on a branch with a remote; name one with --repo and --branch"}, nil
+	case len(hosts) > 0 && p.Once: // a session on another forge is no failure
+		p.note(unknown)
+	default:
+		problems = unknown
+	}
+	for _, branches := range hosts {
+		if err = p.visitHost(ctx, branches); err != nil {
+			break
+		}
+		for _, u := range branches {
+			if s, failed := p.setbacks[u]; failed {
+				problems = append(problems, s.err.Error())
+			}
+		}
+	}
+	slices.Sort(problems)
+	return slices.Compact(problems), err
+}
+
+func (p *poller) visitHost(ctx context.Context, branches []session.Upstream) error {
+	host := branches[0].Host
+	if p.sources[host] == nil {
+		client, err := github.New(host, p.Hosts[host], p.options)
+		if err != nil {
+			return err
+		}
+		p.sources[host] = client
+	}
+	src := p.sources[host]
+	memory, err := load[json.RawMessage](ctx, p, "watch/host/"+host+" "+p.User)
+	if err != nil {
+		return err
+	}
+	src.Begin(memory.value)
+	for _, u := range branches {
+		if s := p.setbacks[u]; s.rest > 0 {
+			s.rest--
+			p.setbacks[u] = s
+		} else if err = p.visit(ctx, src, u); err != nil {
+			break
+		}
+	}
+	// An announced wait must reach the next process, also after a signal.
+	ctx = context.WithoutCancel(ctx)
+	for {
+		stored := memory.commit(ctx, nil, nil, func([]int64) json.RawMessage { return src.Memory() })
+		if !errors.Is(stored, app.ErrStateChanged) {
+			return cmp.Or(err, stored)
+		}
+		if memory, stored = load[json.RawMessage](ctx, p, memory.stored.Name); stored != nil {
+			return stored
+		}
+		src.Begin(memory.value)
+	}
+}

@@ -1,0 +1,100 @@
+package poller
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/test/githubtest"
+)
+
+// Rules: WATCH-8.1
+func TestWhoIsQuoted(t *testing.T) {
+	simulate(t, func(r *rig) {
+		p := r.repo.Pull(r.repo, "fix", "me")
+		r.repo.Associate("eve", "CONTRIBUTOR")
+		r.repo.Permit("eve", "read")
+		r.repo.Permit("private", "write")
+		r.look("")
+		for login, want := range map[string]string{"ann": "comment!", "private": "comment!", "Helper[bot]": "comment!", "me": "comment"} {
+			p.Comment(login, "please look")
+			r.look(want, login, "please look")
+		}
+		for _, login := range []string{"eve", "other[bot]", "helper", ""} {
+			v := p.Review(login)
+			v.Comment("UNSAID.go", 1, "UNSAID")
+			v.Submit("APPROVED", "UNSAID")
+			p.Comment(login, "UNSAID")
+			r.look("review comment", login, "/pull/1", "watch.trust")
+		}
+		if all := fmt.Sprint(r.stored(), r.states("")); strings.Contains(all, "UNSAID") {
+			r.Errorf("a stranger's words are stored: %s", all)
+		}
+	})
+}
+
+// Rules: WATCH-8.2, WATCH-5.1
+func TestReviews(t *testing.T) {
+	simulate(t, func(r *rig) {
+		p := r.repo.Pull(r.repo, "fix", "me")
+		old := p.Comment("ann", "before the first look")
+		mine, hers := p.Review("me"), p.Review("ann")
+		mine.Comment("b.go", 2, "use a map")
+		line := hers.Comment("a.go", 7, "off by one")
+		r.look("")
+		hers.Submit("CHANGES_REQUESTED", "nearly")
+		r.look("review!", "ann requested changes on pull request #1", "\nnearly\na.go:7: off by one")
+		line.Reply("me", "fixed")
+		line.Edit("off by two")
+		old.Edit("edited")
+		hers.Dismiss()
+		r.look("")
+		r.before("/pulls/1/comments", func() { line.Reply("ann", "not yet") })
+		r.look("review!", "a.go:7: not yet")
+		mine.Submit("COMMENTED", "")
+		r.look("review!", "b.go:2: use a map")
+	})
+}
+
+// Rules: WATCH-5.1
+func TestReviewAfterAFullPage(t *testing.T) {
+	simulate(t, func(r *rig) {
+		p := r.repo.Pull(r.repo, "fix", "me")
+		for range 100 {
+			p.Review("ann").Submit("COMMENTED", "old")
+		}
+		r.look("")
+		p.Review("ann").Submit("APPROVED", "")
+		r.look("review!", "ann approved")
+	})
+}
+
+// Rules: WATCH-5.1, WATCH-8.3
+func TestPullRequestInTheParent(t *testing.T) {
+	simulate(t, func(r *rig) {
+		parent := r.hub.Repo("org/lib")
+		fork := parent.Fork("me")
+		fork.Push("fix", "me")
+		p := parent.Pull(fork, "fix", "me")
+		p.Comment("org", "long ago")
+		p.Close()
+		r.watch("me/lib", "fix")
+		r.look("")
+		time.Sleep(time.Hour)
+		p.Reopen()
+		p.Comment("org", "welcome back")
+		p.Run("CI", "test").End("failure")
+		p.SetMergeable(githubtest.Conflict)
+		r.look("failed! comment! conflict!", "me/lib: ", "--repo org/lib", "welcome back", "conflict with main")
+		r.summary("failed [CI / test] 1", "conflict")
+		for _, m := range []githubtest.Mergeable{githubtest.Computing, githubtest.Conflict, githubtest.Clean} {
+			p.SetMergeable(m)
+			r.look("")
+		}
+		p.Merge()
+		fork.DeleteBranch("fix")
+		r.look("closed", "was merged into main")
+		r.summary("[] 1", "merged")
+	})
+}

@@ -1,0 +1,66 @@
+package poller
+
+import (
+	"context"
+	"encoding/json"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/forge"
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// keep is how long a state outlives its last use, less up to a day.
+const keep = 31 * 24 * time.Hour
+
+// record is a state of the inbox that holds a T as JSON.
+type record[T any] struct {
+	value  T
+	stored inbox.State
+	p      *poller
+}
+
+func load[T any](ctx context.Context, p *poller, name string) (record[T], error) {
+	stored, err := p.Inbox.State(ctx, name)
+	stored.Name = name
+	r := record[T]{stored: stored, p: p}
+	if stored.Version != 0 && json.Unmarshal(stored.Data, &r.value) != nil {
+		p.Note("the state %q cannot be read, so watching starts afresh", name)
+		r.value = *new(T)
+	}
+	return r, err
+}
+
+// commit stores a value with its mail and withdrawals, unless nothing has changed. If another
+// watcher was first, it stores nothing and returns [app.ErrStateChanged] (WATCH-5).
+func (r record[T]) commit(ctx context.Context, mail []forge.Mail, withdraw []int64, value func(ids []int64) T) error {
+	fresh := time.Unix(r.stored.ExpiresAt, 0).Sub(r.p.Now()) > keep-24*time.Hour
+	if len(mail)+len(withdraw) == 0 && fresh && domain.JSON(value(nil)) == string(r.stored.Data) {
+		return nil
+	}
+	change := app.StateChange{
+		Name: r.stored.Name, Version: r.stored.Version, Keep: keep, Queue: queue, Withdraw: withdraw,
+		Data: func(ids []int64) ([]byte, error) { return []byte(domain.JSON(value(ids))), nil },
+	}
+	for _, m := range mail {
+		key := domain.Truncate(domain.Escape(m.Repo+":"+m.Branch), domain.MaxLabelBytes)
+		change.Publish = append(change.Publish, app.Message{Key: &key, Payload: []byte(domain.JSON(m))})
+	}
+	done, err := r.p.Inbox.CommitState(ctx, change)
+	if err != nil {
+		return err
+	}
+	for i, id := range done.IDs {
+		r.p.Published(id, mail[i].Text)
+	}
+	return nil
+}
+
+func (r record[T]) delete(ctx context.Context) error {
+	if r.stored.Version == 0 {
+		return nil
+	}
+	_, err := r.p.Inbox.CommitState(ctx, app.StateChange{Name: r.stored.Name, Version: r.stored.Version})
+	return err
+}

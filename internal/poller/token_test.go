@@ -1,0 +1,70 @@
+//go:build unix
+
+package poller
+
+import (
+	"net/http"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/githubtest"
+)
+
+func script(t *testing.T, path, body string) {
+	if err := os.WriteFile(path, []byte("#!/bin/sh\n"+body+"\n"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+}
+
+// The transport only notes each request, so none leaves the process.
+// Rules: WATCH-3.1
+func TestWhichTokenGoesWhere(t *testing.T) {
+	bin := t.TempDir()
+	t.Setenv("PATH", bin)
+	script(t, filepath.Join(bin, "gh"), `echo "$1-$2-$4"`)
+	script(t, filepath.Join(bin, "ssh"), `if [ "$2" = work ]; then echo hostname github.com; else echo hostname "$2"; fi`)
+	all := map[string]string{"GH_TOKEN": "a\n", "GITHUB_TOKEN": "b", "GH_ENTERPRISE_TOKEN": "c", "GITHUB_ENTERPRISE_TOKEN": "d"}
+	for _, c := range []struct {
+		host string
+		env  map[string]string
+		want string
+	}{
+		{"github.com", all, "/cloud/user Bearer a"},
+		{"ssh.github.com", all, "/cloud/user Bearer a"},
+		{"work", all, "/cloud/user Bearer a"},
+		{"github.com", map[string]string{"GITHUB_TOKEN": "b"}, "/cloud/user Bearer b"},
+		{"github.com", map[string]string{"GH_ENTERPRISE_TOKEN": "c"}, "/cloud/user Bearer auth-token-github.com"},
+		{"named.test", all, "/named/user Bearer c"},
+		{"named.test", map[string]string{"GH_TOKEN": "a"}, "/named/user Bearer auth-token-named.test"},
+		{"unnamed.test", all, ""},
+		{"github.com", map[string]string{"GH_TOKEN": "a\nb"}, ""},
+		{"github.com", map[string]string{"GH_PATH": "missing"}, ""},
+	} {
+		r, got := newRig(t), ""
+		r.hosts = map[string]string{"github.com": "http://127.0.0.1/cloud", "named.test": "http://127.0.0.1/named/"}
+		r.env, r.branches[0].Host = c.env, c.host
+		r.answer("", func(req *http.Request) (*http.Response, error) {
+			got += req.URL.Path + " " + req.Header.Get("Authorization")
+			return nil, os.ErrClosed
+		})
+		if r.fails(); got != c.want {
+			t.Errorf("%s with %q: sent %q, want %q", c.host, c.env, got, c.want)
+		}
+	}
+}
+
+// Rules: WATCH-3.1
+func TestNewLoginIsNoOutage(t *testing.T) {
+	r := newRig(t)
+	delete(r.env, "GH_TOKEN")
+	p := r.start(true)
+	for _, token := range []string{githubtest.Token, "another-made-up-token"} {
+		script(t, r.env["GH_PATH"], "echo "+token)
+		r.hub.SetToken(token)
+		if err := p.run(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+	}
+	r.expect("")
+}

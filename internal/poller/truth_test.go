@@ -1,0 +1,153 @@
+package poller
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/tundish-go/tundish/domain/forge"
+	"github.com/tundish-go/tundish/internal/test/githubtest"
+)
+
+// truth changes a branch of the simulated week, and knows which mail that calls for.
+type truth struct {
+	*testing.T
+	name string
+	repo *githubtest.Repo
+
+	run     *githubtest.Run
+	running []string
+	red     map[string]bool // whether each red job was reported
+	broken  bool            // a failure was reported, and no pass since
+	wakes   int
+
+	pull     *githubtest.Pull
+	pending  *githubtest.Review
+	comment  *githubtest.Comment
+	conflict bool
+	flipped  bool            // conflict has changed, maybe unseen
+	owed     map[string]bool // whether each missing item wakes
+}
+
+func (b *truth) push(how func(branch, login string) string) {
+	if b.run != nil {
+		b.run.End("cancelled")
+	}
+	how(b.name, "me")
+	b.restart()
+	b.run = b.repo.Run(b.name, "CI", b.running...)
+}
+
+func (b *truth) restart() { b.running, b.red = []string{"lint", "test", "docs"}, map[string]bool{} }
+
+func (b *truth) change(rng *rand.Rand) {
+	switch n := rng.IntN(20); {
+	case n == 0:
+		b.push(b.repo.ForcePush)
+	case n >= 12:
+		b.discuss(rng)
+	case len(b.running) == 0 && n < 7:
+		b.push(b.repo.Push)
+	case len(b.running) == 0:
+		b.run.Rerun()
+		b.restart()
+	case n < 5:
+		b.run.End("success")
+		b.running = nil
+	default:
+		if job := b.run.Job(b.running[0]); n == 5 {
+			job.TimeOut()
+		} else {
+			job.Fail("Build", "error: it broke")
+		}
+		b.red["CI / "+b.running[0]], b.running = false, b.running[1:]
+	}
+}
+
+func (b *truth) discuss(rng *rand.Rand) {
+	if b.pull == nil {
+		b.pull, b.pending, b.conflict = b.repo.Pull(b.repo, b.name, "me"), nil, false
+	}
+	switch n := rng.IntN(12); {
+	case n < 4:
+		login := []string{"ann", "ann", "me", "eve"}[n]
+		b.comment = b.pull.Comment(login, "words of "+login)
+		b.owed[fmt.Sprint("comment ", b.comment.ID)] = login == "ann"
+	case n < 8 && b.pending == nil:
+		b.pending = b.pull.Review([]string{"ann", "me"}[n%2])
+		b.pending.Comment("a.go", 1, "first")
+	case n < 8:
+		line := b.pending.Comment("a.go", 2, "second")
+		b.pending.Submit("COMMENTED", "")
+		line.Reply("me", "done")
+		b.owed[fmt.Sprint("review ", b.pending.ID)], b.pending = true, nil
+	case n == 8 && b.comment != nil:
+		b.comment.Edit("edited")
+	case b.flipped:
+	case n == 9:
+		b.pull.Merge()
+		b.owed[fmt.Sprint("closed ", b.pull.Number)], b.pull = false, nil
+	case n == 10:
+		b.pull.SetMergeable(githubtest.Computing)
+	case b.conflict:
+		b.pull.SetMergeable(githubtest.Clean)
+		b.conflict, b.flipped = false, true
+	default:
+		b.pull.SetMergeable(githubtest.Conflict)
+		b.owed[fmt.Sprint("conflict ", b.pull.Number)], b.conflict, b.flipped = true, true, true
+	}
+}
+
+var lastNumber = regexp.MustCompile(`\d*$`)
+
+// receive checks that an item is true now, and that it is news.
+func (b *truth) receive(m forge.Mail) {
+	var right, wakes bool
+	switch m.Kind {
+	case "failed":
+		right, wakes = m.SHA == b.run.SHA && len(m.Jobs) > 0, b.wakes < 5
+		for _, job := range m.Jobs {
+			reported, red := b.red[job]
+			right, b.red[job] = right && red && !reported, true
+		}
+		b.broken = true
+		b.wakes++
+	case "passed":
+		right = m.SHA == b.run.SHA && b.owesPass()
+		b.broken, b.wakes = false, 0
+	default:
+		key := m.Kind
+		if key != "unreachable" {
+			key += " " + lastNumber.FindString(m.URL)
+		}
+		wakes, right = b.owed[key]
+		delete(b.owed, key)
+	}
+	incomplete := m.Kind == "review" && !strings.HasSuffix(m.Text, "a.go:1: first\na.go:2: second")
+	if !right || m.Wake != wakes || incomplete || strings.Contains(m.Text, "words of eve") {
+		b.Fatalf("stale, repeated or wrong: %+v\nthe truth: %+v", m, b)
+	}
+}
+
+func (b *truth) owesPass() bool { return b.broken && len(b.running)+len(b.red) == 0 }
+
+// settle checks that nothing is missing, and that the queue has just the failures that still hold.
+func (b *truth) settle(unread []forge.Mail) {
+	var waiting []string
+	for _, m := range unread {
+		if m.SHA != b.run.SHA || !slices.ContainsFunc(m.Jobs, func(job string) bool { return b.red[job] }) {
+			b.Fatalf("not withdrawn: %+v\nthe truth: %+v", m, b)
+		}
+		waiting = append(waiting, m.Jobs...)
+	}
+	missing := len(b.owed) > 0 || b.owesPass()
+	for job, reported := range b.red {
+		missing = missing || !reported || !slices.Contains(waiting, job)
+	}
+	if b.flipped = false; missing {
+		b.Fatalf("an item is missing: %+v", b)
+	}
+}

@@ -1,0 +1,147 @@
+package poller
+
+import (
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/domain/forge"
+	"github.com/tundish-go/tundish/internal/test/githubtest"
+)
+
+func slow() bool { return os.Getenv("TUNDISH_SLOW") != "" }
+
+// Twenty branches change for a week, while the server and the watcher fail. Each item is compared
+// with the truth when it is published, and after each undisturbed round nothing may be owed. The
+// rounds between changes are left out.
+// Rules: WATCH-5.1, WATCH-6.1, WATCH-4.2, WATCH-9.1
+func TestSimulatedWeek(t *testing.T) {
+	seeds, pause := uint64(1), 6*time.Hour
+	if slow() {
+		seeds, pause = 8, 90*time.Minute
+	}
+	for seed := range seeds {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			simulate(t, func(r *rig) {
+				w := newWeek(r, seed)
+				for end, step := time.Now().Add(7*24*time.Hour), 0; time.Now().Before(end); step++ {
+					time.Sleep(every + time.Duration(w.rng.Int64N(int64(pause))))
+					if step == 20 {
+						time.Sleep(48 * time.Hour)
+					}
+					w.change()
+					w.disturb(step % 7)
+					w.change()
+					w.settle()
+				}
+				if r.Logf("items %v, requests %+v", w.kinds, r.hub.Counts()); len(w.kinds) != 7 {
+					r.Error("some kind of item never came")
+				}
+			})
+		})
+	}
+}
+
+type week struct {
+	*rig
+	rng     *rand.Rand
+	watcher *poller
+	truths  map[string]*truth
+	kinds   map[string]int
+}
+
+func newWeek(r *rig, seed uint64) *week {
+	w := &week{rig: r, rng: rand.New(rand.NewPCG(seed, 7)), watcher: r.start(true), truths: map[string]*truth{}, kinds: map[string]int{}}
+	var names []string
+	for i := range 20 {
+		b := &truth{T: r.T, name: fmt.Sprint("topic/", i), repo: r.repo, owed: map[string]bool{}}
+		b.push(r.repo.Push)
+		w.truths[b.name], names = b, append(names, b.name)
+	}
+	r.watch("me/app", names...)
+	r.hub.SetPageSize(2 + int(seed%3))
+	r.onMail = func(m forge.Mail) {
+		w.kinds[m.Kind]++
+		w.truths[m.Branch].receive(m)
+	}
+	w.settle()
+	return w
+}
+
+func (w *week) change() {
+	for range w.rng.IntN(25) {
+		time.Sleep(time.Second) // on the fake clock
+		busy := min(w.rng.IntN(20), w.rng.IntN(20))
+		w.truths[w.branches[busy].Branch].change(w.rng)
+	}
+}
+
+// disturb runs a round in which something goes wrong at a random request.
+func (w *week) disturb(kind int) {
+	ctx, kill := context.WithCancel(w.Context())
+	defer kill()
+	left, lasts := w.rng.IntN(100), time.Duration(0)
+	w.hub.Intercept(func(http.ResponseWriter, *http.Request) bool {
+		if left--; left != -1 {
+			return false
+		}
+		switch kind {
+		case 0:
+			kill()
+			w.watcher = w.start(true)
+		case 1: // a second watcher overtakes this one, and sees newer facts
+			w.change()
+			w.finish(w.start(true))
+		case 2:
+			w.hub.FailNext(1, http.StatusBadGateway)
+		case 3:
+			lasts = 20 * time.Minute
+			w.hub.Throttle(lasts)
+		case 4:
+			lasts = time.Hour
+			w.hub.Spend(5000)
+		case 5:
+			lasts = 30 * time.Minute
+			w.hub.Outage(http.StatusServiceUnavailable, lasts)
+		case 6:
+			lasts = time.Minute
+			w.hub.SetToken("expired")
+		}
+		return false
+	})
+	for _, b := range w.truths {
+		if kind >= 5 {
+			b.owed["unreachable"] = false
+		}
+	}
+	_ = w.watcher.run(ctx)
+	for i := 0; i < 3 && lasts > 0; i++ {
+		_ = w.once()
+		time.Sleep(lasts/3 + time.Second) // on the fake clock
+	}
+	w.hub.Intercept(nil)
+	w.hub.SetToken(githubtest.Token)
+}
+
+func (w *week) finish(p *poller) {
+	if err := p.run(w.Context()); err != nil {
+		w.Fatal(err)
+	}
+}
+
+func (w *week) settle() {
+	w.finish(w.watcher)
+	unread := map[string][]forge.Mail{}
+	for _, m := range w.stored() {
+		if m.Kind == "failed" {
+			unread[m.Branch] = append(unread[m.Branch], m)
+		}
+	}
+	for name, b := range w.truths {
+		b.settle(unread[name])
+	}
+}
