@@ -118,6 +118,9 @@ func (r *reading) line(ctx context.Context, text []byte) error {
 	var kind struct{ Type string }
 	types := [...]string{typeHeader, typeSubscription, typeItem, typeDedupe, typeScheduled, typeEnd}
 	if err := json.Unmarshal(text, &kind); err != nil {
+		if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
+			return notExport(fmt.Sprintf("it is no JSON object: at byte %d: %v", syntax.Offset, err))
+		}
 		return notExport("it is no JSON object")
 	}
 	place := slices.Index(types[:], kind.Type)

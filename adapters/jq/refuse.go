@@ -5,9 +5,11 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/itchyny/gojq"
 
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/ports"
 )
 
@@ -32,7 +34,11 @@ func syntaxFault(text string, err error) error {
 	}
 	f := &ports.CompileError{Text: text, Offset: min(max(bad.Offset-len(bad.Token), 0), len(text)), Reason: bad.Error()}
 	before, after := text[:f.Offset], text[f.Offset:]
-	switch {
+	first, _ := utf8.DecodeRuneInString(bad.Token)
+	switch lookalike, remedy := humanize.Lookalike(first); {
+	case lookalike != "":
+		f.Reason, f.Hint = "there is "+lookalike, remedy
+		return f
 	case bad.Token == "'" || strings.HasPrefix(f.Reason, `unexpected token "'`):
 		f.Reason, f.Hint = "single quotes are not jq", "put text in double quotes"
 		return f

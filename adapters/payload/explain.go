@@ -39,6 +39,14 @@ func explain(raw []byte, syntax *jsontext.SyntacticError) *ports.PayloadError {
 		fault.Reason += "; it is " + lookalike + ", so " + remedy
 	case strings.Contains(fault.Reason, "surrogate"):
 		fault.Reason += "; it is half of a character: the publisher has cut a text, or read one that is not UTF-8"
+	case (first == '}' || first == ']') && bytes.HasSuffix(bytes.TrimSpace(before), []byte(",")):
+		fault.Reason += "; remove the comma before it"
+	case bytes.HasPrefix(rest, []byte("//")), bytes.HasPrefix(rest, []byte("/*")):
+		fault.Reason += "; JSON has no comments"
+	case bytes.HasPrefix(rest, []byte("```")):
+		fault.Reason += "; remove the Markdown fence around the JSON"
+	case bytes.HasPrefix(rest, []byte("\x1b[")):
+		fault.Reason += "; it begins a color code, so turn colors off in the program that prints it"
 	case first == '\'':
 		fault.Reason = "single quotes are not JSON; put names and text in double quotes"
 	case unicode.IsDigit(first) && bytes.HasSuffix(before, []byte("0")):

@@ -183,7 +183,20 @@ func messageText(item Item, m Message, program string, now int64) string {
 	if m.Re != 0 {
 		head += ", re message " + strconv.FormatInt(m.Re, 10)
 	}
-	return guardLines(head+ageText(now-item.CreatedAt)+"; to answer: "+cmp.Or(program, Program)+" reply "+id+" '…'\n"+Strip(m.Text), tag)
+	return guardLines(head+ageText(now-item.CreatedAt)+"; to answer: "+cmp.Or(program, Program)+" reply "+id+" '…'\n"+Strip(breakAtReturns(m.Text)), tag)
+}
+
+// breakAtReturns gives each state of a progress line a line of its own. Without its carriage
+// returns, the words would stick together (IN-1).
+func breakAtReturns(text string) string {
+	if !strings.Contains(text, "\r") {
+		return text
+	}
+	lines := strings.Split(domain.StripANSI(text), "\n")
+	for i, line := range lines {
+		lines[i] = strings.Join(strings.FieldsFunc(line, func(r rune) bool { return r == '\r' }), "\n")
+	}
+	return strings.Join(lines, "\n")
 }
 
 // ageText returns the age of a message that is older than ten minutes, and else "" (SES-12).

@@ -13,7 +13,7 @@ type Input struct {
 	Subagent bool   // the hook runs inside a subagent (HOOK-3)
 	Ending   bool   // the turn ends, whatever a hook prints
 	Partial  bool   // there was something, but not one whole JSON object
-	Long     bool   // Partial, because it has more than MaxInputBytes
+	Long     bool   // Partial, because it has more than maxInputBytes
 
 	Session    string // the id of the conversation
 	Folder     string // in which the agent works now
@@ -31,14 +31,14 @@ func (in *Input) Switches() bool { return in.Source == "clear" || in.Source == "
 // cursorTurns is how often a hook of Cursor may continue a turn by default.
 const cursorTurns = 5
 
-// MaxInputBytes is how much of its input a hook reads (HOOK-1).
-const MaxInputBytes = 1 << 20
+// maxInputBytes is how much of its input a hook reads (HOOK-1).
+const maxInputBytes = 1 << 20
 
 // Read reads an input up to the end of its JSON object. It does not wait for the end of
 // r, because a host may keep it open (HOOK-1). If r fails, Read returns what it has read
 // before.
 func Read(r io.Reader) Input {
-	limited := &io.LimitedReader{R: r, N: MaxInputBytes}
+	limited := &io.LimitedReader{R: r, N: maxInputBytes}
 	buffered := bufio.NewReader(limited)
 	if first, _, err := buffered.ReadRune(); err == nil && first != '\uFEFF' {
 		_ = buffered.UnreadRune() // it was just read

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -8,6 +9,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/agent"
 )
 
 // Subscribed is the result of Subscribe.
@@ -31,16 +33,16 @@ func (s *Service) subscribeNotes(request app.Subscribe, done app.Subscribed) (li
 	if s.o.Mode == Server {
 		program, show, keys = inbox.Program, "the tool show", "key"
 	}
-	command := func(verb, name string) string {
-		return fmt.Sprintf("%s %s %s --as %s", program, verb, name, request.Subscriber)
+	command := func(verb, name string, flags ...string) string {
+		return program + strings.TrimPrefix(agent.Call(nil, append([]string{verb, name, "--as", request.Subscriber}, flags...)...), inbox.Program)
 	}
 	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
 	if len(done.SharedWith) > 0 {
 		add("the rules of %s now changed for %s too", request.Name, strings.Join(done.SharedWith, ", "))
 	}
 	if done.Failed {
-		add("the old filter of %s failed on items, and they stay skipped; to get all kept items again, with those: %s --to all",
-			request.Name, command("seek", request.Name))
+		add("the old filter of %s failed on items, and they stay skipped; to get all kept items again, with those: %s",
+			request.Name, command("seek", request.Name, "--to", "all"))
 	}
 	if len(done.Lost) > 0 {
 		add("leased items that nobody gets again under share all: %s; read them with %s", idList(done.Lost), show)
@@ -48,6 +50,11 @@ func (s *Service) subscribeNotes(request app.Subscribe, done app.Subscribed) (li
 	if twice := done.Twice; twice.Name != "" {
 		add("%s gets the items of %s twice, also from %s; to get only these: %s; to get all, each once: %s",
 			request.Subscriber, twice.Name, twice.Also, command("unsubscribe", twice.Also), command("unsubscribe", twice.Name))
+	}
+	if rules := request.Rules; rules != nil {
+		if err := cmp.Or(domain.CheckUTF8("the filter", []byte(rules.Filter)), domain.CheckUTF8("the template", []byte(rules.Template))); err != nil {
+			add("a character was lost, because %v", err)
+		}
 	}
 	if done.FilterAssigns {
 		add("%s: a single = is an assignment, which always matches; use == to compare", s.flag("filter"))

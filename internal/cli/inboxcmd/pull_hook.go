@@ -27,7 +27,6 @@ const (
 	hookTime       = 2 * time.Second         // unless the environment or --timeout say another
 	serverHookTime = 4500 * time.Millisecond // for a server, which may be far away; hosts wait 5 s
 	hookInputTime  = 200 * time.Millisecond  // from the first look at standard input
-	hookInputBytes = 1 << 20
 )
 
 type hookFlags struct {
@@ -160,28 +159,19 @@ func hookInput(env *cli.Env, h agent.Host, until time.Time) agent.Input {
 	if soon := time.Now().Add(hookInputTime); soon.Before(until) {
 		until = soon
 	}
-	return agent.Read(&boundedInput{file: env.Stdin, left: hookInputBytes, until: until})
+	return agent.Read(&boundedInput{file: env.Stdin, until: until})
 }
 
-var errLargeInput = errors.New("standard input is too large")
-
-// boundedInput reads a limited number of bytes, and stops at a time. It needs no
-// goroutine.
+// boundedInput stops reading at a time. It needs no goroutine.
 type boundedInput struct {
 	file  *os.File
-	left  int
 	until time.Time
 }
 
 // Read implements [io.Reader].
 func (b *boundedInput) Read(p []byte) (int, error) {
-	if b.left == 0 {
-		return 0, errLargeInput
-	}
 	if err := stdio.WaitInput(b.file, time.Until(b.until)); err != nil {
 		return 0, err
 	}
-	n, err := b.file.Read(p[:min(len(p), b.left)])
-	b.left -= n
-	return n, err
+	return b.file.Read(p)
 }
