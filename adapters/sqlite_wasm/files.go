@@ -59,7 +59,7 @@ func (l logFile) Sync(flags vfs.SyncFlag) error {
 func (l logFile) Truncate(size int64) error {
 	err := l.File.Truncate(size)
 	if err == nil && size == 0 {
-		err = l.File.Sync(vfs.SYNC_NORMAL)
+		err = l.File.Sync(vfs.SYNC_FULL)
 	}
 	return err
 }

@@ -3,10 +3,8 @@
 package session
 
 import (
-	"bytes"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -62,9 +60,7 @@ func Runs(process int) bool {
 	if process <= 0 || err != nil && !errors.Is(err, syscall.EPERM) {
 		return false
 	}
-	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", process)) // of Linux
-	name := bytes.LastIndexByte(stat, ')')
-	return err != nil || name < 0 || !bytes.HasPrefix(stat[name:], []byte(") Z"))
+	return !zombie(process)
 }
 
 // Detach starts this program with other arguments. The new process continues if this one,

@@ -1,14 +1,15 @@
 package session
 
 import (
-	"encoding/binary"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strconv"
-	"strings"
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/tundish-go/tundish/internal/lib/xnu"
 )
 
 // processes lists the processes of this user.
@@ -22,7 +23,6 @@ func processes() (all []process) {
 	return all
 }
 
-// processOf does not know the folder: the system tells it only through its C library.
 func processOf(id int) (p process, ok bool) {
 	info, err := unix.SysctlKinfoProc("kern.proc.pid", id)
 	if err != nil || id <= 0 {
@@ -32,12 +32,8 @@ func processOf(id int) (p process, ok bool) {
 	if device := info.Eproc.Tdev; device != -1 {
 		p.terminal = fmt.Sprintf("/dev/ttys%03d", unix.Minor(uint64(device)))
 	}
-	// The number of arguments, the path of the program, padding, and the arguments.
-	if raw, err := unix.SysctlRaw("kern.procargs2", id); err == nil && len(raw) > 4 {
-		_, rest, _ := strings.Cut(string(raw[4:]), "\x00")
-		words := strings.Split(strings.TrimLeft(rest, "\x00"), "\x00")
-		p.args = words[:min(len(words), int(binary.NativeEndian.Uint32(raw)))]
-	}
+	raw, _ := unix.SysctlRaw("kern.procargs2", id) // refused for other users
+	p.args, p.folder = xnu.Arguments(raw), xnu.ProcessOf(id).Folder()
 	return p, true
 }
 
@@ -52,4 +48,16 @@ func birth(id int) string {
 
 func namespace() string { return "" }
 
-func openFiles(int) []string { return nil }
+func zombie(id int) bool {
+	const ended = 5 // SZOMB
+	info, err := unix.SysctlKinfoProc("kern.proc.pid", id)
+	return err == nil && info.Proc.P_stat == ended
+}
+
+// openFiles returns the names of the files that a process has open.
+func openFiles(id int) (names []string) {
+	for _, path := range xnu.ProcessOf(id).Files() {
+		names = append(names, filepath.Base(path))
+	}
+	return names
+}

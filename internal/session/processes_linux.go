@@ -76,6 +76,11 @@ func birth(id int) string {
 	return ""
 }
 
+func zombie(id int) bool {
+	fields := stat(id)
+	return fields != nil && fields[0] == "Z"
+}
+
 // namespace names the set of processes whose ids this one can see.
 func namespace() string {
 	name, _ := os.Readlink("/proc/self/ns/pid")

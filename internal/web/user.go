@@ -6,19 +6,25 @@ import (
 	"net/http"
 	"net/netip"
 	"os"
+	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/tundish-go/tundish/internal/lib/xnu"
 )
 
 // ownUser reports whether a request comes from a process of the user who runs the page.
 // Browsers send a cookie to all ports of a host, and other users can read what a browser is
 // started with, so a code or a cookie alone proves too little on a shared machine. Only
-// Linux says whose a connection is. Elsewhere, every user counts as the own one.
+// Linux and macOS say whose a connection is. Elsewhere, every user counts as the own one.
 func ownUser(r *http.Request) bool {
 	here, ok := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
 	there, err := netip.ParseAddrPort(r.RemoteAddr)
 	if !ok || err != nil {
 		return true
+	}
+	if users := xnu.SocketUsers(int(there.Port()), here.Port); len(users) > 0 {
+		return slices.Contains(users, os.Getuid())
 	}
 	from, to := fmt.Sprintf(":%04X", there.Port()), fmt.Sprintf(":%04X", here.Port)
 	own, foreign := strconv.Itoa(os.Getuid()), false

@@ -10,10 +10,12 @@ import (
 
 // setup has the settings that every statement needs, whatever the driver's defaults
 // are. SQLite does not wait for locks, because lockWait does that and checks the
-// context. It does not checkpoint by itself. It overwrites deleted data (STO-1).
+// context. It does not checkpoint by itself. It overwrites deleted data (STO-1). Without
+// fullfsync, macOS leaves a commit in the drive's cache (STO-4).
 const setup = noTimeout + `;
 PRAGMA wal_autocheckpoint = 0;
 PRAGMA synchronous = FULL;
+PRAGMA fullfsync = ON;
 PRAGMA foreign_keys = ON;
 PRAGMA secure_delete = ON`
 

@@ -2,7 +2,6 @@ package stdio
 
 import (
 	"os"
-	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -11,22 +10,8 @@ import (
 // writable.
 const Chunk = 4096
 
-// WaitEmpty waits until the reader has read everything in a pipe, but no longer than
-// left. It fails if the reader has gone. Other files are always empty.
-func WaitEmpty(file *os.File, left time.Duration) error {
-	if info, err := file.Stat(); err != nil || info.Mode()&os.ModeNamedPipe == 0 {
-		return nil
-	}
-	fd := int(file.Fd())
-	for end := time.Now().Add(left); ; {
-		if unread, err := unix.IoctlGetInt(fd, unix.TIOCINQ); err != nil || unread == 0 {
-			return nil
-		}
-		if !time.Now().Before(end) {
-			return os.ErrDeadlineExceeded
-		}
-		if wait(fd, 0, time.Millisecond) == nil { // as in waitOutput
-			return unix.EPIPE
-		}
-	}
+// unread returns how many bytes a pipe holds, or 0 if that is unknown.
+func unread(pipe *os.File) int {
+	n, _ := unix.IoctlGetInt(int(pipe.Fd()), unix.TIOCINQ)
+	return n
 }

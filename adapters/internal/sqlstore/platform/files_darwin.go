@@ -21,12 +21,16 @@ func FileSystem(folder string) string {
 	if syscall.Statfs(folder, &stat) != nil {
 		return ""
 	}
-	var kind []byte
-	for _, c := range stat.Fstypename {
+	return macKind(cString(stat.Fstypename[:]), cString(stat.Mntfromname[:]))
+}
+
+func cString(chars []int8) string {
+	var text []byte
+	for _, c := range chars {
 		if c == 0 {
 			break
 		}
-		kind = append(kind, byte(c))
+		text = append(text, byte(c))
 	}
-	return string(kind)
+	return string(text)
 }

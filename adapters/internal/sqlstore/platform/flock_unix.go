@@ -5,6 +5,7 @@ package platform
 import (
 	"errors"
 	"os"
+	"runtime"
 	"syscall"
 )
 
@@ -12,13 +13,37 @@ import (
 // returned file is closed. It returns nil if there is no lock. The wait cannot be
 // interrupted.
 func AwaitLock(path string) *os.File {
-	file, err := os.Open(path)
+	if runtime.GOOS == "darwin" {
+		return awaitByte(path)
+	}
+	return await(path, os.O_RDONLY, func(fd uintptr) error { return syscall.Flock(int(fd), syscall.LOCK_EX) })
+}
+
+// queueByte is the byte before those of [Work].
+const queueByte = Maintenance - 1
+
+// awaitByte is AwaitLock for macOS, where flock locks all bytes, also those of [LockWork].
+func awaitByte(path string) *os.File {
+	_, setAndWait := ofdCommands()
+	lock := syscall.Flock_t{Type: syscall.F_WRLCK, Start: int64(queueByte), Len: 1}
+	return await(path, os.O_RDWR, func(fd uintptr) error { return syscall.FcntlFlock(fd, setAndWait, &lock) })
+}
+
+// ofdCommands returns F_OFD_SETLK and F_OFD_SETLKW of macOS or Linux.
+func ofdCommands() (set, setAndWait int) {
+	if runtime.GOOS == "darwin" {
+		return 90, 91
+	}
+	return 37, 38
+}
+
+func await(path string, flag int, lock func(fd uintptr) error) *os.File {
+	file, err := os.OpenFile(path, flag, 0)
 	if err != nil {
 		return nil
 	}
 	for {
-		err := syscall.Flock(int(file.Fd()), syscall.LOCK_EX)
-		switch {
+		switch err := lock(file.Fd()); {
 		case err == nil:
 			return file
 		case !errors.Is(err, syscall.EINTR):

@@ -5,7 +5,6 @@ package platform
 import (
 	"io"
 	"os"
-	"runtime"
 	"syscall"
 )
 
@@ -13,10 +12,7 @@ import (
 // closed. It returns nil if that fails. An ordinary lock would end when any other
 // descriptor of the file is closed.
 func LockWork(log string, work Work) *os.File {
-	command := 37 // F_OFD_SETLK on Linux
-	if runtime.GOOS == "darwin" {
-		command = 90
-	}
+	command, _ := ofdCommands()
 	file, err := os.Open(log)
 	if err != nil {
 		return nil
@@ -38,5 +34,5 @@ func WorkLocked(log string, work Work) bool {
 	defer file.Close()
 	lock := syscall.Flock_t{Type: syscall.F_WRLCK, Whence: io.SeekStart, Start: int64(work), Len: 1}
 	err = syscall.FcntlFlock(file.Fd(), syscall.F_GETLK, &lock)
-	return err == nil && lock.Type != syscall.F_UNLCK && lock.Start == int64(work) // the lock of the queue has no start
+	return err == nil && lock.Type != syscall.F_UNLCK && lock.Start == int64(work) // macOS also reports an flock, with no start
 }

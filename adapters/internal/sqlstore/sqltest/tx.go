@@ -24,9 +24,9 @@ func testSettings(t *testing.T, opener Opener) {
 	p.raw(t, `CREATE TABLE spied (line TEXT);
 		CREATE TRIGGER spy AFTER INSERT ON item BEGIN
 		  INSERT INTO spied SELECT
-		    'synchronous=' || synchronous || ' foreign_keys=' || foreign_keys || ' secure_delete=' || secure_delete
+		    'synchronous=' || synchronous || ' fullfsync=' || fullfsync || ' foreign_keys=' || foreign_keys || ' secure_delete=' || secure_delete
 		    || ' journal_mode=' || journal_mode || ' application_id=' || application_id || ' user_version=' || user_version
-		  FROM pragma_synchronous, pragma_foreign_keys, pragma_secure_delete,
+		  FROM pragma_synchronous, pragma_fullfsync, pragma_foreign_keys, pragma_secure_delete,
 		    pragma_journal_mode, pragma_application_id, pragma_user_version;
 		END`)
 	if err := publish(t.Context(), store); err != nil && strings.Contains(err.Error(), "unsafe use") {
@@ -36,7 +36,7 @@ func testSettings(t *testing.T, opener Opener) {
 		must(t, err)
 	}
 	must(t, store.Close())
-	const want = "synchronous=2 foreign_keys=1 secure_delete=1 journal_mode=wal application_id=1953853028 user_version=2"
+	const want = "synchronous=2 fullfsync=1 foreign_keys=1 secure_delete=1 journal_mode=wal application_id=1953853028 user_version=2"
 	if got := p.ask(t, "SELECT line FROM spied"); got != want {
 		t.Errorf("settings are\n%s, want\n%s", got, want)
 	}

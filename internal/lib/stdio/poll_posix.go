@@ -1,0 +1,19 @@
+//go:build !linux
+
+package stdio
+
+import "os"
+
+// Chunk is how many bytes can be written without blocking to a pipe that poll reports as
+// writable.
+const Chunk = 512
+
+// unread returns how many bytes a pipe holds, or 0 if that is unknown. macOS reports it as the
+// size, at both ends.
+func unread(pipe *os.File) int {
+	info, err := pipe.Stat()
+	if err != nil {
+		return 0
+	}
+	return int(info.Size())
+}

@@ -1,0 +1,5 @@
+//go:build !darwin
+
+package xnu
+
+func sockets() []byte { return nil }

@@ -1,0 +1,75 @@
+// Package xnu asks the kernel of macOS what Linux shows in /proc, without cgo. The code that
+// reads its answers builds everywhere, so that it is tested everywhere.
+package xnu
+
+import (
+	"bytes"
+	"encoding/binary"
+	"slices"
+	"strings"
+)
+
+// Process asks about one process with the system call proc_info. It returns the answer, which has
+// at most size bytes, or nil.
+type Process func(call, flavor, arg, size int) []byte
+
+// Numbers and sizes of sys/proc_info.h.
+const (
+	callProcess = 2 // PROC_INFO_CALL_PIDINFO
+	callFile    = 3 // PROC_INFO_CALL_PIDFDINFO
+
+	listFiles  = 1 // PROC_PIDLISTFDS
+	folderPath = 9 // PROC_PIDVNODEPATHINFO
+	filePath   = 2 // PROC_PIDFDVNODEPATHINFO
+	typeVnode  = 1 // PROX_FDTYPE_VNODE
+
+	entryBytes = 8    // proc_fdinfo
+	fileBytes  = 24   // proc_fileinfo
+	vnodeBytes = 152  // vnode_info
+	pathBytes  = 1024 // MAXPATHLEN
+)
+
+const maxFiles = 4096
+
+// Folder returns the working directory, or "" if it is unknown.
+func (p Process) Folder() string {
+	return textAt(p(callProcess, folderPath, 0, 2*(vnodeBytes+pathBytes)), vnodeBytes)
+}
+
+// Files returns the paths of the open files.
+func (p Process) Files() (paths []string) {
+	for entry := range slices.Chunk(p(callProcess, listFiles, 0, maxFiles*entryBytes), entryBytes) {
+		if numberAt(entry, 4) != typeVnode {
+			continue
+		}
+		if path := textAt(p(callFile, filePath, numberAt(entry, 0), fileBytes+vnodeBytes+pathBytes), fileBytes+vnodeBytes); path != "" {
+			paths = append(paths, path)
+		}
+	}
+	return paths
+}
+
+// Arguments reads kern.procargs2: the number of arguments, the path of the program, padding, and
+// the arguments.
+func Arguments(raw []byte) []string {
+	count := numberAt(raw, 0)
+	if count <= 0 {
+		return nil
+	}
+	_, rest, _ := strings.Cut(string(raw[4:]), "\x00")
+	words := strings.Split(strings.TrimLeft(rest, "\x00"), "\x00")
+	return words[:min(len(words), count)]
+}
+
+func textAt(raw []byte, at int) string {
+	text, _, _ := bytes.Cut(raw[min(at, len(raw)):], []byte{0})
+	return string(text)
+}
+
+// numberAt returns -1 past the end.
+func numberAt(raw []byte, at int) int {
+	if len(raw) < at+4 {
+		return -1
+	}
+	return int(binary.LittleEndian.Uint32(raw[at:]))
+}
