@@ -18,7 +18,11 @@ STATIC_CC = $(shell printf 'int main(void) { return 0; }\n' | \
 # compiled once, with and without cgo: SQLite alone takes a minute. netgo, osusergo and
 # a static link each save start-up time. Without symbols for debuggers, linking takes a
 # third less. The repository's state is left out, so that a build is the same in every clone.
-TAGS           := netgo,osusergo,sqlite_omit_load_extension
+# On macOS, only the system's library knows the users, and the hosts of a VPN.
+SYSTEM         := $(or $(GOOS),$(shell $(GO) env GOOS))
+TAGS_darwin    := sqlite_omit_load_extension
+TAGS_other     := netgo,osusergo,sqlite_omit_load_extension
+TAGS           := $(or $(TAGS_$(SYSTEM)),$(TAGS_other))
 export GOFLAGS := $(GOFLAGS) -trimpath -buildvcs=false -ldflags=-s -tags=$(TAGS)
 
 BUILD_CGO  = CGO_ENABLED=1 $(GO) build -modfile $(PATCHED) -ldflags '-s $(STAMP)$(STATIC_CC)'
@@ -46,15 +50,12 @@ help: ## print this list
 
 # ---- build
 
+# The old programs are removed first: macOS kills a signed one that was overwritten in place.
 .PHONY: build
 build: ## build bin/tundish and bin/tundish-net: cgo where a C compiler is, else wasm
-	@if [ -n "$(HAVE_CC)" ]; then \
-		$(MAKE) --no-print-directory build-cgo && cp $(BIN)/tundish-cgo $(BIN)/tundish && \
-		cp $(BIN)/tundish-cgo-net $(BIN)/tundish-net && echo "$(BIN)/tundish is the cgo build"; \
-	else \
-		$(MAKE) --no-print-directory build-wasm && cp $(BIN)/tundish-wasm $(BIN)/tundish && \
-		cp $(BIN)/tundish-wasm-net $(BIN)/tundish-net && echo "$(BIN)/tundish is the wasm build"; \
-	fi
+	@kind=$(if $(HAVE_CC),cgo,wasm) && $(MAKE) --no-print-directory build-$$kind && \
+		rm -f $(BIN)/tundish $(BIN)/tundish-net && cp $(BIN)/tundish-$$kind $(BIN)/tundish && \
+		cp $(BIN)/tundish-$$kind-net $(BIN)/tundish-net && echo "$(BIN)/tundish is the $$kind build"
 
 PREFIX ?= $(HOME)/.local
 
@@ -180,7 +181,7 @@ check-vet:
 .PHONY: check-macos
 check-macos: export GOGC = 400
 check-macos:
-	CGO_ENABLED=0 GOOS=darwin GOARCH=arm64 $(GO) vet -gcflags='all=-N -l -dwarf=false' ./...
+	CGO_ENABLED=0 GOOS=darwin GOARCH=arm64 $(GO) vet -tags=$(TAGS_darwin) -gcflags='all=-N -l -dwarf=false' ./...
 
 # The race detector needs cgo, and compiles everything again. So it runs only the packages
 # in which goroutines of ours share memory, and not their long tests with one goroutine.
@@ -193,6 +194,11 @@ LONG := TestSTO4_STO5_Faults|TestPULL15_EveryEvaluationEnds|TestPULL15_HostileOu
 # fifth of the processor's time, and most of the waiting. The long tests use the disk.
 MEMORY = $(shell ! grep -q " /dev/shm .*noexec" /proc/mounts 2>/dev/null && \
 	df -Pk /dev/shm 2>/dev/null | awk 'NR == 2 && $$4 > 3e6 { print "/dev/shm" }')
+
+# The temporary folder of macOS is behind a link, and too long for the names of sockets.
+ifeq ($(shell uname),Darwin)
+export TMPDIR := /private/tmp
+endif
 
 .PHONY: check-tests
 check-tests: export TMPDIR ?= $(MEMORY)

@@ -5,6 +5,7 @@
 # The same commit gives the same bytes: all times are those of the commit, and the
 # entries of an archive are sorted and belong to root. It needs GNU tar.
 set -eu
+[ "$(uname)" = Linux ] || { echo "make dist needs GNU tools: run it on Linux, which builds the packages for macOS too"; exit 1; }
 
 top=$PWD out=bin/dist work=bin/release nfpm=bin/tools/nfpm python=bin/tools/python/bin/python
 for tool in $nfpm $python; do

@@ -55,7 +55,7 @@ func makeBuilds(dir string) ([]build, error) {
 		return []build{wasm}, nil
 	}
 	cgo := build{driver: "cgo", path: filepath.Join(dir, "cgo", "tundish")}
-	if err := compileAll(cgo.path, "1", modfile, "-tags", "netgo,osusergo,sqlite_omit_load_extension"); err != nil {
+	if err := compileAll(cgo.path, "1", modfile); err != nil {
 		return nil, err
 	}
 	turns := build{driver: "turns", path: filepath.Join(dir, "turns", "tundish")}

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -57,7 +58,7 @@ func runScripts(t *testing.T, b build, files []string) {
 		t.Fatal(err)
 	}
 	testscript.Run(t, testscript.Params{
-		Files: files,
+		Files: slices.DeleteFunc(slices.Clone(files), func(script string) bool { return hangsHere(t, script) }),
 		Setup: func(env *testscript.Env) error {
 			bin := filepath.Join(env.WorkDir, ".bin")
 			if err := errors.Join(link(bin, b.path), os.Symlink(lingers, filepath.Join(bin, "linger"))); err != nil {
@@ -79,7 +80,7 @@ func runScripts(t *testing.T, b build, files []string) {
 			}
 			return false, fmt.Errorf("unknown condition %s", cond)
 		},
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits},
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "edit": edit},
 	})
 }
 
@@ -98,6 +99,24 @@ func exits(ts *testscript.TestScript, not bool, args []string) {
 	if want := args[0]; strconv.Itoa(got) != want {
 		ts.Fatalf("exit code %d, want %s", got, want)
 	}
+}
+
+// edit is a script command: `edit s/a/b/ FILE` is sed -i, whose arguments differ between systems.
+func edit(ts *testscript.TestScript, not bool, args []string) {
+	if not || len(args) < 2 {
+		ts.Fatalf("usage: edit ARGUMENT... FILE")
+	}
+	ts.Check(ts.Exec("sed", args...))
+	ts.Check(os.WriteFile(ts.MkAbs(args[len(args)-1]), []byte(ts.ReadFile("stdout")), 0o600))
+}
+
+// hangsHere reports whether a script cannot run on this system, and records it as skipped.
+func hangsHere(t *testing.T, script string) bool {
+	if text, _ := os.ReadFile(script); runtime.GOOS != "darwin" || !strings.Contains(string(text), "ttyin") {
+		return false
+	}
+	t.Run(filepath.Base(script), func(t *testing.T) { t.Skip("testscript's terminal hangs on macOS") })
+	return true
 }
 
 // linger is a program for scripts with a terminal: it runs a command, and stays for a

@@ -47,7 +47,7 @@ func buildAndRun(m *testing.M) (int, error) {
 	}
 	if why := noCompiler(); why != "" {
 		fmt.Fprintf(os.Stderr, "interop: NO C COMPILER (%s): the cgo build is left out\n", why)
-	} else if err := build(dir, "cgo", "CGO_ENABLED=1", modfile, "-tags", "netgo,osusergo,sqlite_omit_load_extension"); err != nil {
+	} else if err := build(dir, "cgo", "CGO_ENABLED=1", modfile); err != nil {
 		return 0, err
 	}
 	return m.Run(), nil

@@ -38,7 +38,7 @@ func buildAndRun(m *testing.M) (int, error) {
 	}
 	if !compiles() {
 		fmt.Fprintln(os.Stderr, "metamorphic: NO C COMPILER: the cgo half is left out")
-	} else if err := build(dir, "cgo", "CGO_ENABLED=1", "-tags", "netgo,osusergo,sqlite_omit_load_extension"); err != nil {
+	} else if err := build(dir, "cgo", "CGO_ENABLED=1"); err != nil {
 		return 0, err
 	}
 	// Longer programs meet more, and take longer to shrink. The command line is

@@ -1,0 +1,42 @@
+name: test
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+concurrency:
+  group: ${{ github.workflow }}-${{ github.ref }}
+  cancel-in-progress: true
+
+jobs:
+  test:
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, macos-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: go.mod
+      - name: Install what the tests need on Linux
+        if: runner.os == 'Linux'
+        run: |
+          sudo apt-get update
+          sudo apt-get install --yes --no-install-recommends postgresql pgbouncer strace python3-venv
+      - name: Install what the tests need on macOS
+        if: runner.os == 'macOS'
+        run: |
+          brew install postgresql@17 pgbouncer
+          echo "$(brew --prefix postgresql@17)/bin" >>"$GITHUB_PATH"
+          echo LC_ALL=en_US.UTF-8 >>"$GITHUB_ENV"
+      # With CI=true, only the skips in .ci/skips pass, which are those of Debian.
+      - run: CI=false make --keep-going test TIMEOUT=30m
