@@ -39,6 +39,7 @@ type evaluator struct {
 	top         int64            // for latest: the newest item that was scanned
 	blank       inbox.Span       // items from the start of a scan that the filter does not match
 	keys        keys             // for latest per key
+	ahead       []laterEvent     // the last failed build, and the items after it
 }
 
 func (in *Inbox) newEvaluator(rules inbox.Rules, now int64) *evaluator {

@@ -104,5 +104,5 @@ func (v *filterResults) evaluate(ctx context.Context, r storage.Reader, l inbox.
 		}
 	}
 	e.evaluate(ctx, item, false)
-	return nil
+	return e.skipOvertaken(ctx, r, item)
 }

@@ -77,17 +77,20 @@ func (v *survey) reject(ctx context.Context, e *evaluator, sub inbox.Subscriptio
 	}
 	ctx, stop := withWorkTime(ctx, countTime/2, countWait/2)
 	defer stop()
-	err = v.r.Scan(storage.Scan{Queue: sub.Rules.Queue, After: after}, func(item inbox.Item) (bool, error) {
+	err = v.r.Scan(storage.Scan{Queue: sub.Rules.Queue, After: after}, func(item inbox.Item) (more bool, err error) {
 		if _, skip := slices.BinarySearch(skipped, item.ID); skip {
 			return true, nil
 		}
-		late := timedOut(ctx)
-		if !late && e.rejects(ctx, item) {
+		late, rejected := timedOut(ctx), false
+		if !late {
+			rejected, err = e.rejects(ctx, v.r, item)
+		}
+		if rejected {
 			found.items++
 		} else {
 			found.age = max(found.age, v.now-item.CreatedAt)
 		}
-		return !late, nil
+		return !late, err
 	})
 	return found, err
 }
@@ -109,7 +112,7 @@ func (v *survey) uncounted(sub inbox.Subscription, after int64) ([]int64, error)
 }
 
 // rejects reports whether the filter says no to an item. A filter that fails does not.
-func (e *evaluator) rejects(ctx context.Context, item inbox.Item) bool {
+func (e *evaluator) rejects(ctx context.Context, r storage.Reader, item inbox.Item) (rejected bool, err error) {
 	o, known := e.evaluations[item.ID]
 	if !known {
 		o.result = inbox.Matched
@@ -117,8 +120,9 @@ func (e *evaluator) rejects(ctx context.Context, item inbox.Item) bool {
 			o.result = inbox.NotMatched
 		}
 		e.evaluations[item.ID] = o
+		err = e.skipOvertaken(ctx, r, item)
 	}
-	return o.result == inbox.NotMatched
+	return e.evaluations[item.ID].result == inbox.NotMatched, err
 }
 
 // filtered returns a lag without the items that sieve has rejected.

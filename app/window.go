@@ -239,8 +239,8 @@ func (w *windowBuilder) add(item inbox.Item) (ok bool, err error) {
 func (w *windowBuilder) evaluation(item inbox.Item) (o evaluation, ok bool, err error) {
 	if w.rules().Select == inbox.LatestPerKey && item.Key != nil {
 		if !w.knows(*item.Key) { // an item that does not match needs no newer one
-			if o, ok = w.evaluated(item); !ok || o.result == inbox.NotMatched {
-				return o, ok, nil
+			if o, ok, err = w.evaluated(item); err != nil || !ok || o.result == inbox.NotMatched {
+				return o, ok, err
 			}
 		}
 		superseded, ok, err := w.superseded(item)
@@ -252,16 +252,19 @@ func (w *windowBuilder) evaluation(item inbox.Item) (o evaluation, ok bool, err 
 			w.evaluator.evaluations[item.ID] = evaluation{result: inbox.NotMatched}
 		}
 	}
-	o, ok = w.evaluated(item)
-	return o, ok, nil
+	return w.evaluated(item)
 }
 
-func (w *windowBuilder) evaluated(item inbox.Item) (o evaluation, ok bool) {
+func (w *windowBuilder) evaluated(item inbox.Item) (o evaluation, ok bool, err error) {
 	if o, ok = w.evaluator.evaluations[item.ID]; ok || !w.evaluate {
-		return o, ok
+		return o, ok, nil
 	}
 	w.scans++
-	return w.evaluator.evaluate(w.ctx, item, w.scans == 1)
+	if o, ok = w.evaluator.evaluate(w.ctx, item, w.scans == 1); ok && o.result == inbox.Matched {
+		err = w.evaluator.skipOvertaken(w.ctx, w.reader, item)
+		o = w.evaluator.evaluations[item.ID]
+	}
+	return o, ok, err
 }
 
 // pass stores that the filter does not match an item. If a scan begins with such items

@@ -37,7 +37,7 @@ func TestHOOKIN5_Process(t *testing.T) {
 		for lines := bufio.NewScanner(stdout); !strings.Contains(said.String(), "gh webhook forward") && lines.Scan(); {
 			said.WriteString(lines.Text() + "\n")
 		}
-		found := regexp.MustCompile(`--events workflow_run --url (http://127\.0\.0\.1:\d+)/github --secret "\$\(cat '` + secret + `'\)"`).FindStringSubmatch(said.String())
+		found := regexp.MustCompile(`sleep 60 \| gh .* --events workflow_run,\S+,issue_comment --url (http://127\.0\.0\.1:\d+)/github --secret "\$\(cat '` + secret + `'\)"`).FindStringSubmatch(said.String())
 		if found == nil || !strings.Contains(said.String(), "are lost") {
 			t.Fatalf("it says\n%s", &said)
 		}

@@ -25,6 +25,7 @@ type Recipe struct {
 	Filter   string // jq on one line
 	Template string // jq on one line; its result is one line too
 	Sample   []byte // JSON of an event that the filter selects
+	Misses   string // a note on the events that Branch loses, or empty
 	// here computes the repository and the branch of an event; it is empty if its events
 	// have none.
 	here string
@@ -34,7 +35,10 @@ type Recipe struct {
 func All() []Recipe {
 	list := []Recipe{
 		{Name: "github-ci", Queue: "github", About: "failed workflow runs and checks of GitHub"},
-		{Name: "github-review", Queue: "github", About: "reviews, review requests and comments on pull requests of GitHub"},
+		{
+			Name: "github-review", Queue: "github", About: "reviews, review requests and comments on pull requests of GitHub",
+			Misses: "plain comments on a pull request will not arrive, because their webhooks name no branch; tundish init --github delivers them",
+		},
 		{Name: Watch, Queue: inbox.WatchQueue, About: "failed builds, reviews and conflicts that tundish watch finds"},
 		{Name: "gitlab-ci", Queue: "gitlab", About: "failed pipelines of GitLab"},
 		{Name: "slack", Queue: "slack", About: "mentions of your Slack app, and direct messages to it"},
@@ -99,12 +103,15 @@ func IsAbout(filter, repository, branch string) bool {
 	return strings.HasSuffix(filter, ending(repository, branch))
 }
 
+// placeMark precedes the repository and the branch in a narrowed filter.
+const placeMark = " | . == "
+
 func ending(repository, branch string) string {
 	place, err := json.Marshal([]string{strings.ToLower(repository), branch})
 	if err != nil {
 		panic(err) // strings always encode
 	}
-	return " | . == " + string(place) + ")"
+	return placeMark + string(place) + ")"
 }
 
 // worktreeMark follows the path in the filter of a subscription for one worktree.

@@ -46,7 +46,7 @@ func TestREC2_Samples(t *testing.T) {
 	engine := jq.New()
 	want := map[string]string{
 		"github-ci":     "me/app: test failed on fix/login at 9f2c1e7. Log: gh run view 8123456789 --repo me/app --log-failed",
-		"github-review": "me/app#12 (Remember the last page): anna requested changes. Read: gh pr view 12 --repo me/app --comments | The new page needs a test. Please also rename `tmp`.",
+		"github-review": "me/app#12 (Remember the last page): anna requested changes. Read: gh api repos/me/app/pulls/12/reviews/2314567890 --jq .body | The new page needs a test. Please also rename `tmp`.",
 		"github-watch":  "me/app: test failed on fix/login at 9f2c1e7.",
 		"gitlab-ci":     "me/app: unit failed on fix/login at 9f2c1e7. Log: glab ci trace 50122 --repo me/app",
 		"slack":         "Slack: U07ANNA01 in C07BUILDS1, thread 1765970000.000100: <@U07AGENT1> is the login page fixed?",
@@ -105,6 +105,12 @@ func TestREC2_RealWebhooks(t *testing.T) {
 		action, _ := w.Payload["action"].(string)
 		if text := try(t, engine, ci, encoded(t, w.Payload)); text != "" {
 			t.Errorf("%s %s is selected: %s", w.Event, action, text)
+		}
+		if w.Event == "pull_request_review" { // all are empty, and by the pull request's author
+			if text := try(t, engine, review, encoded(t, w.Payload)); text != "" {
+				t.Errorf("the review around an own reply is selected: %s", text)
+			}
+			w.Payload["sender"] = map[string]any{"login": "reviewer"}
 		}
 		if try(t, engine, review, encoded(t, w.Payload)) != "" {
 			selected[w.Event+" "+action]++

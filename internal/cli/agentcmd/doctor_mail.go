@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/service"
 )
 
@@ -39,6 +40,7 @@ func (d *diagnosis) mail(ctx context.Context, in *app.Inbox, limits func(queue s
 			}
 		}
 		d.parked(sub)
+		d.recipe(sub)
 	}
 	d.deserted(deserted)
 	for _, need := range service.StatusOf(all, nil).Needs {
@@ -101,6 +103,14 @@ func (d *diagnosis) reader(sub app.SubscriptionStatus, lag app.Lag, most int64) 
 	case most > 0 && lag.Unread+lag.Rejected > most:
 		d.bad("subscribers", fmt.Sprintf("%s has left %s of %s unread, so that retention cannot cut %s to %d",
 			lag.Subscriber, humanize.Count(lag.Unread+lag.Rejected, "item"), sub.Subscription, domain.Escape(sub.Queue), most), remedy)
+	}
+}
+
+// recipe reports a subscription that has the unchanged recipe of an earlier release (REC-6).
+func (d *diagnosis) recipe(sub app.SubscriptionStatus) {
+	if renewed, name := recipes.Renew(sub.Rules); renewed != sub.Rules && len(sub.Subscribers) > 0 {
+		d.add("recipes", agent.Note, sub.Subscription+" has the recipe "+name+" of an earlier release",
+			"run "+d.env.CommandLine("subscribe", sub.Subscription, "--as", sub.Subscribers[0].Subscriber, "--renew"))
 	}
 }
 

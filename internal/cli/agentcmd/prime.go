@@ -137,10 +137,11 @@ lines as a here-document: <<'EOF' in place of '<text>'.
 // whichever it is on. One more subscription for its own branch would only repeat them.
 func hearsAllBuilds(ctx context.Context, in *app.Inbox, who string) (bool, error) {
 	builds, _ := recipes.Find("github-ci")
+	filters := builds.Filters()
 	all, err := in.Overview(ctx)
 	return slices.ContainsFunc(all.Subscriptions, func(sub app.SubscriptionStatus) bool {
 		route := inbox.Subscription{Name: sub.Subscription, Rules: sub.Rules}
-		return (sub.Rules.Filter == builds.Filter || route.IsRoute() && route.Called(builds.Name)) &&
+		return (slices.Contains(filters, sub.Rules.Filter) || route.IsRoute() && route.Called(builds.Name)) &&
 			slices.ContainsFunc(sub.Subscribers, func(lag app.Lag) bool { return lag.Subscriber == who })
 	}), err
 }

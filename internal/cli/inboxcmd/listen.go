@@ -78,6 +78,9 @@ func webhooks(settings config.Listen) (all []netprogram.Webhook, err error) {
 	return all, nil
 }
 
+// githubEvents are the events that the recipes read.
+const githubEvents = "workflow_run,check_run,status,push,pull_request,pull_request_review,pull_request_review_comment,issue_comment"
+
 // greet prints the address of the server, and commands that send events to it
 // (HOOK-IN-5).
 func greet(env *cli.Env, settings config.Listen, read []netprogram.Webhook, server string) {
@@ -90,8 +93,8 @@ func greet(env *cli.Env, settings config.Listen, read []netprogram.Webhook, serv
 		at, secret := server+"/"+hook.Sender, shellSecret(path, read[i].Secret)
 		env.Print("\n%s goes to the queue %s. ", hook.Sender, hook.Queue)
 		switch hook.Sender {
-		case "github":
-			env.Print("Run this in another terminal:\n  while sleep 1; do gh webhook forward --repo OWNER/REPO --events workflow_run --url %s --secret \"%s\"; done\n", at, secret)
+		case "github": // the pipe lasts a minute, so a gh that GitHub refuses does not start every second
+			env.Print("Run this in another terminal:\n  while sleep 1; do sleep 60 | gh webhook forward --repo OWNER/REPO --events %s --url %s --secret \"%s\"; done\n", githubEvents, at, secret)
 		case "json":
 			env.Print("To try it:\n  curl -d '{\"ok\":true}' -H 'Content-Type: application/json' -H \"Authorization: Bearer %s\" %s\n", secret, at)
 		default:

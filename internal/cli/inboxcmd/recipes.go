@@ -89,6 +89,7 @@ func FindRecipe(name string) (recipes.Recipe, error) {
 type recipeFlags struct {
 	name      string
 	here      bool
+	renew     bool
 	asCommand bool // --print
 }
 
@@ -96,6 +97,7 @@ func (f *recipeFlags) define(flags *pflag.FlagSet) {
 	flags.StringVar(&f.name, "recipe", "", "take queue, filter and template from this `RECIPE`, such as github-ci; other flags override them")
 	flags.BoolVar(&f.here, "here", false, "with --recipe: only for the repository and branch of the working folder")
 	flags.BoolVar(&f.asCommand, "print", false, "with --recipe: print the equal command without it, and do nothing")
+	flags.BoolVar(&f.renew, "renew", false, "replace the recipe of an earlier release with the current one; the branch and the other rules stay")
 }
 
 // named is the name of a subscription. With --here it also has the repository and the
@@ -104,6 +106,7 @@ type named struct {
 	name               string
 	repository, branch string
 	worktree           string
+	notes              []string
 	chosen             bool // the name was given
 }
 
@@ -113,6 +116,9 @@ func (f *subscribeFlags) useRecipe(cmd *cobra.Command, args []string) (named, er
 	flags, made := cmd.Flags(), named{chosen: len(args) > 0}
 	if made.chosen {
 		made.name = args[0]
+	}
+	if f.recipe.renew {
+		return made, checkRenew(flags)
 	}
 	if !flags.Changed("recipe") {
 		if f.recipe.here || f.recipe.asCommand {
@@ -163,6 +169,9 @@ func (n *named) narrow(ctx context.Context, r recipes.Recipe) (recipes.Recipe, e
 	n.repository, n.branch = upstream.Repo, upstream.Branch
 	if !n.chosen {
 		n.name = inbox.FitName(r.Name+":"+n.branch, inbox.MaxNameBytes)
+	}
+	if r.Misses != "" {
+		n.notes = []string{r.Misses}
 	}
 	return r.Here(n.worktree, n.repository, n.branch), nil
 }

@@ -86,6 +86,9 @@ func (f *subscribeFlags) run(cmd *cobra.Command, env *cli.Env, args []string) er
 	}
 	return env.WithService(cmd.Context(), service.Command, func(s *service.Service) error {
 		name, err := place.freeName(cmd.Context(), s.Inbox)
+		if err == nil && f.recipe.renew {
+			rules, err = renewedRules(cmd.Context(), s.Inbox, name)
+		}
 		if err != nil {
 			return err
 		}
@@ -94,11 +97,12 @@ func (f *subscribeFlags) run(cmd *cobra.Command, env *cli.Env, args []string) er
 		if err != nil {
 			return f.naming(err)
 		}
+		done.Notes = append(done.Notes, place.notes...)
 		if env.JSON {
 			env.PrintJSON(subscribedOf(request, done.Subscribed, done.Notes))
 		} else {
 			PrintSubscribed(env, name, f.as, done.Subscribed)
-			if !cmd.Flags().Changed("recipe") || !cli.IsTerminal(env.Stdout) { // the rules of a recipe fill a screen
+			if !cmd.Flags().Changed("recipe") && !f.recipe.renew || !cli.IsTerminal(env.Stdout) { // the rules of a recipe fill a screen
 				env.Print("rules: %s\n", done.Rules.JSON())
 			}
 		}

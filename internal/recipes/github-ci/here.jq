@@ -1,2 +1,3 @@
-(.workflow_run // .check_run.check_suite) as $run
-| [($run.head_repository // .repository).full_name, $run.head_branch]
+(.workflow_run // .check_run.check_suite) as $run | .sha as $sha
+| [($run.head_repository // .repository).full_name]
+  + ($run.head_branch // (.branches[]? | select(.commit.sha == $sha).name) | [.])

@@ -1,1 +1,1 @@
-.pull_request.head as $head | [($head.repo // .repository).full_name, $head.ref]
+.pull_request.head as $head | [$head.repo.full_name // "", $head.ref]

@@ -1,10 +1,14 @@
 .payload | .repository.full_name as $repo | (.pull_request // .issue) as $pr | (.review // .comment) as $said
-| "\($repo)#\($pr.number) (\($pr.title)): \(.sender.login) "
+| "\($repo)#\($pr.number)"
+  + if $pr.author_association | IN(null, "OWNER", "MEMBER", "COLLABORATOR") then " (\($pr.title))" else "" end
+  + ": \(.sender.login) "
   + if .action == "review_requested" then "asks \(.requested_reviewer.login // .requested_team.name // "somebody") for a review"
     else {approved: "approved", changes_requested: "requested changes"}[$said.state // ""] // "commented" end
   + if $said.path then " on \($said.path):\($said.line // $said.original_line // 1)" else "" end
   + ". Read: "
   + if $said.path then "gh api repos/\($repo)/pulls/comments/\($said.id) --jq .body"
-    else "gh pr view \($pr.number) --repo \($repo) --comments" end
+    elif .review then "gh api repos/\($repo)/pulls/\($pr.number)/reviews/\($said.id) --jq .body"
+    elif .comment then "gh api repos/\($repo)/issues/comments/\($said.id) --jq .body"
+    else "gh pr diff \($pr.number) --repo \($repo)" end
   + if ($said.body // "") == "" then "" else " | \($said.body | if length > 300 then .[:300] + "…" else . end)" end
 | gsub("\\s+"; " ")

@@ -1,1 +1,1 @@
-.payload | .object_kind == "pipeline" and .object_attributes.status == "failed"
+.payload | "fixed builds" as $withdraw | .object_kind == "pipeline" and .object_attributes.status == "failed"

@@ -1,1 +1,2 @@
-[(.merge_request.source.path_with_namespace // .project.path_with_namespace), .object_attributes.ref]
+select((.merge_request.source_project_id // .project.id) == .project.id)
+| [.project.path_with_namespace, .merge_request.source_branch // .object_attributes.ref]

@@ -1,0 +1,68 @@
+package recipes
+
+import (
+	_ "embed"
+	"encoding/json"
+	"strings"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// earlierJSON has the recipes of each release. Append those that a new release has changed.
+//
+//go:embed earlier.json
+var earlierJSON string
+
+func earlier() []Recipe {
+	var stored []struct{ Name, Filter, Template, Here string }
+	if err := json.Unmarshal([]byte(earlierJSON), &stored); err != nil {
+		panic(err) // a test reads the file
+	}
+	list := make([]Recipe, len(stored))
+	for i, r := range stored {
+		list[i] = Recipe{Name: r.Name, Filter: r.Filter, Template: r.Template, here: r.Here}
+	}
+	return list
+}
+
+// Filters returns the recipe's filter, and those that it had in earlier releases.
+func (r Recipe) Filters() []string {
+	filters := []string{r.Filter}
+	for _, old := range earlier() {
+		if old.Name == r.Name {
+			filters = append(filters, old.Filter)
+		}
+	}
+	return filters
+}
+
+// Renew finds the recipe, of this release or an earlier one, whose filter and template the rules
+// have. It returns its name and the rules with today's filter and template, for the same branch.
+// Other rules come back as they are, without a name (REC-6).
+func Renew(rules inbox.Rules) (renewed inbox.Rules, name string) {
+	if rules.Template == "" { // as in most subscriptions
+		return rules, ""
+	}
+	onAck := rules.Consume == inbox.OnAck
+	for _, old := range append(earlier(), All()...) {
+		if old.TextFor(onAck) == rules.Template && old.narrowedLike(rules.Filter).Filter == rules.Filter {
+			current, _ := Find(old.Name)
+			rules.Filter, rules.Template = current.narrowedLike(rules.Filter).Filter, current.TextFor(onAck)
+			return rules, old.Name
+		}
+	}
+	return rules, ""
+}
+
+// narrowedLike narrows r to the branch and the worktree that a filter names, if any.
+func (r Recipe) narrowedLike(filter string) Recipe {
+	var place [2]string
+	at := strings.LastIndex(filter, placeMark)
+	if at < 0 || json.Unmarshal([]byte(strings.TrimSuffix(filter[at+len(placeMark):], ")")), &place) != nil {
+		return r
+	}
+	if worktree := WorktreeOf(filter); worktree != "" {
+		return r.Here(worktree, place[0], place[1])
+	}
+	return r.Branch(place[0], place[1])
+}
