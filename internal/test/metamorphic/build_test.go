@@ -51,13 +51,12 @@ func buildAndRun(m *testing.M) (int, error) {
 
 // build compiles the worker as the Makefile does the program, so that both share
 // a cache.
-func build(dir, driver, env string, flags ...string) error {
+func build(dir, driver, env string) error {
 	path := filepath.Join(dir, "worker-"+driver)
 	if runtime.GOOS == "windows" {
 		path += ".exe"
 	}
-	args := append([]string{"build", "-trimpath", "-buildvcs=false", "-o", path}, flags...)
-	cmd := exec.Command("go", append(args, "./worker")...)
+	cmd := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-o", path, "./worker")
 	cmd.Env = append(os.Environ(), env)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("the %s build: %w\n%s", driver, err, out)
