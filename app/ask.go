@@ -19,7 +19,7 @@ const maxQuestions = 1000
 // under the write lock and must not block. Nil means that each waits for its whole time.
 // sole is as in [inbox.Ring], and may be nil.
 func (in *Inbox) Ask(ctx context.Context, s Send, sole map[string]string, waits func(from, to string) bool) (sent Sent, ring []inbox.Question, err error) {
-	sent, err = in.post(ctx, s.To, nil, inbox.Message{From: s.From, Text: s.Text}, func(tx storage.Writer, m *inbox.Message, now int64) (err error) {
+	sent, err = in.post(ctx, s.To, Draft{dedupe: s.Dedupe}, inbox.Message{From: s.From, Text: s.Text}, func(tx storage.Writer, m *inbox.Message, now int64) (err error) {
 		ring, err = inbox.Ring(s.From, s.To, sole, func(to string) ([]inbox.Question, error) { return openQuestions(tx, to, now, waits) })
 		if ring == nil {
 			m.Until = s.until(now)
@@ -36,19 +36,28 @@ func openQuestions(r storage.Reader, to string, now int64, waits func(from, to s
 		return nil, err
 	}
 	err = r.Scan(storage.Scan{Queue: box, Descending: true, Limit: maxQuestions}, func(item inbox.Item) (bool, error) {
-		if !bytes.Contains(item.Payload, []byte(`"until"`)) { // much cheaper than parsing
+		if !bytes.Contains(item.Payload, []byte(untilField)) { // much cheaper than parsing
 			return true, nil
 		}
 		m, ok := inbox.ParseMessage(box, item.Payload)
-		if !ok || m.Until <= now || waits != nil && !waits(m.From, to) {
+		if !ok {
 			return true, nil
 		}
-		back, _ := inbox.Mailbox(m.From) // which ParseMessage has checked
-		done, err := hasAnswer(r, back, inbox.ConversationKey(item), item.ID)
-		if !done {
+		blocked, err := blocks(r, item, m, now, waits)
+		if blocked {
 			open = append(open, inbox.Question{ID: item.ID, From: m.From, To: to, Text: m.Text})
 		}
 		return true, err
 	})
 	return open, err
+}
+
+// blocks reports whether the sender of a message waits for the answer now.
+func blocks(r storage.Reader, item inbox.Item, m inbox.Message, now int64, waits func(from, to string) bool) (bool, error) {
+	if m.Until <= now || waits != nil && !waits(m.From, inbox.MailboxOwner(item.Queue)) {
+		return false, nil
+	}
+	back, _ := inbox.Mailbox(m.From) // which ParseMessage has checked
+	done, err := hasAnswer(r, back, inbox.ConversationKey(item), item.ID)
+	return !done, err
 }

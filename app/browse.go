@@ -1,8 +1,8 @@
 package app
 
 import (
-	"bytes"
 	"context"
+	"slices"
 	"time"
 
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -13,7 +13,7 @@ import (
 type Browse struct {
 	Queue  string
 	Before int64  // only items with a lower id; 0 for all
-	Find   string // only items whose payload or key contains this text
+	Find   string // only items whose payload or key contains this text, whatever its case
 	Limit  int    // of the items on the page
 }
 
@@ -34,10 +34,10 @@ const (
 // Browse reads a page. It ends early if it takes too long or becomes too large, and always
 // has the first item.
 func (in *Inbox) Browse(ctx context.Context, b Browse) (page Page, err error) {
-	begun, text := in.clock.Elapsed(), []byte(b.Find)
+	begun, matches := in.clock.Elapsed(), matcher(b.Find)
 	err = in.store.View(ctx, func(r storage.Reader) error {
 		page = Page{}
-		bytesRead, ids := 0, []int64(nil)
+		bytesRead := 0
 		scan := storage.Scan{Queue: b.Queue, Through: max(0, b.Before-1), Descending: true, Limit: browseItems + 1}
 		if b.Before == 1 {
 			return nil
@@ -50,26 +50,30 @@ func (in *Inbox) Browse(ctx context.Context, b Browse) (page Page, err error) {
 			}
 			page.Seen++
 			bytesRead += len(item.Payload)
-			if bytes.Contains(item.Payload, text) || item.Key != nil && bytes.Contains([]byte(*item.Key), text) {
+			if matches(item) {
 				page.Items = append(page.Items, ItemView{Item: item})
-				ids = append(ids, item.ID)
 			}
 			return true, nil
 		})
 		if err != nil {
 			return err
 		}
-		acks, err := r.Acks(ids)
-		for _, ack := range acks {
-			for i := range page.Items {
-				if page.Items[i].ID == ack.Item {
-					page.Items[i].Acks = append(page.Items[i].Acks, ack)
-				}
-			}
-		}
-		return err
+		return page.addAcks(r)
 	})
 	return page, err
+}
+
+func (p Page) addAcks(r storage.Reader) error {
+	ids := make([]int64, len(p.Items))
+	for i, item := range p.Items {
+		ids[i] = item.ID
+	}
+	acks, err := r.Acks(ids)
+	for _, ack := range acks {
+		item := &p.Items[slices.Index(ids, ack.Item)]
+		item.Acks = append(item.Acks, ack)
+	}
+	return err
 }
 
 // Story is an item with what has happened to it.

@@ -3,6 +3,7 @@ package app
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/tundish-go/tundish/domain"
@@ -18,6 +19,7 @@ type Letter struct {
 	At     int64 // Unix seconds
 	Unread bool  // it is not done, and no pull has delivered it to its reader
 	Done   bool  // its reader has answered or acked it
+	Blocks bool  // its sender waits for the answer now; only OpenMail and Blocking set it
 }
 
 // maxLetters is how many messages of a mailbox a call looks at, the newest ones.
@@ -25,9 +27,10 @@ const maxLetters = 50
 
 // Letters returns the newest messages that an agent has got and sent, the oldest first. Of
 // those that it sent, it finds the ones to agents that have written to it, and to also.
+// [Inbox.Conversation] finds all of them.
 func (in *Inbox) Letters(ctx context.Context, who, also string) (letters []Letter, err error) {
 	err = in.store.View(ctx, func(r storage.Reader) error {
-		letters, err = lettersTo(r, who)
+		letters, err = lettersTo(r, who, maxLetters)
 		if err != nil {
 			return err
 		}
@@ -41,7 +44,7 @@ func (in *Inbox) Letters(ctx context.Context, who, also string) (letters []Lette
 			if peer == who || peer == "" {
 				continue
 			}
-			sent, err := lettersTo(r, peer)
+			sent, err := lettersTo(r, peer, maxLetters)
 			if err != nil {
 				return err
 			}
@@ -53,11 +56,12 @@ func (in *Inbox) Letters(ctx context.Context, who, also string) (letters []Lette
 	return letters, err
 }
 
-// Unanswered returns the newest messages to an agent that it has neither answered nor
-// acked, the oldest first. Whether a pull has delivered them does not matter.
+// Unanswered returns all messages to an agent that it has neither answered nor
+// acked, the oldest first. Whether a pull has delivered them does not matter. It reads the
+// whole mailbox; [Inbox.OpenMail] reads a page.
 func (in *Inbox) Unanswered(ctx context.Context, who string) (open []Letter, err error) {
 	err = in.store.View(ctx, func(r storage.Reader) error {
-		letters, err := lettersTo(r, who)
+		letters, err := lettersTo(r, who, 0)
 		open = slices.DeleteFunc(letters, func(l Letter) bool { return l.Done })
 		return err
 	})
@@ -103,21 +107,14 @@ func passAnswered(tx storage.Writer, b inbox.BoundSubscription) error {
 }
 
 // lettersTo returns the newest messages in a mailbox, the oldest first.
-func lettersTo(r storage.Reader, who string) ([]Letter, error) {
+func lettersTo(r storage.Reader, who string, limit int) (letters []Letter, err error) {
 	box, err := inbox.Mailbox(who)
 	if err != nil {
 		return nil, nil // an agent without a mailbox has no messages
 	}
-	bound, _, err := r.Bound(box, who)
-	if err != nil {
-		return nil, err
-	}
-	var letters []Letter
-	var ids []int64
-	err = r.Scan(storage.Scan{Queue: box, Descending: true, Limit: maxLetters}, func(item inbox.Item) (bool, error) {
-		if m, ok := inbox.ParseMessage(box, item.Payload); ok {
-			letters = append(letters, Letter{Message: m, ID: item.ID, To: who, At: item.CreatedAt, Unread: m.Held == 0 && item.ID > bound.Position()})
-			ids = append(ids, item.ID)
+	err = r.Scan(storage.Scan{Queue: box, Descending: true, Limit: limit}, func(item inbox.Item) (bool, error) {
+		if l, ok := letterOf(item); ok {
+			letters = append(letters, l)
 		}
 		return true, nil
 	})
@@ -125,12 +122,38 @@ func lettersTo(r storage.Reader, who string) ([]Letter, error) {
 		return nil, err
 	}
 	slices.Reverse(letters)
-	acks, err := r.Acks(ids)
+	return letters, markLetters(r, letters)
+}
+
+// letterOf reads an item of a mailbox. If it is no message, the text is its payload.
+func letterOf(item inbox.Item) (l Letter, isMessage bool) {
+	m, ok := inbox.ParseMessage(item.Queue, item.Payload)
+	if !ok {
+		m = inbox.Message{Text: domain.Truncate(string(item.Payload), inbox.MaxMessageBytes)}
+	}
+	return Letter{Message: m, ID: item.ID, To: inbox.MailboxOwner(item.Queue), At: item.CreatedAt}, ok
+}
+
+// markLetters sets Unread and Done.
+func markLetters(r storage.Reader, letters []Letter) error {
+	positions, byID := map[string]int64{}, map[int64]*Letter{}
+	for i := range letters {
+		l := &letters[i]
+		if _, known := positions[l.To]; !known {
+			box, _ := inbox.Mailbox(l.To) // the letter is in it
+			bound, _, err := r.Bound(box, l.To)
+			if err != nil {
+				return err
+			}
+			positions[l.To] = bound.Position()
+		}
+		l.Unread, byID[l.ID] = l.Held == 0 && l.ID > positions[l.To], l
+	}
+	acks, err := r.Acks(slices.Sorted(maps.Keys(byID)))
 	for _, ack := range acks {
-		at, found := slices.BinarySearchFunc(letters, ack.Item, func(l Letter, id int64) int { return cmp.Compare(l.ID, id) })
-		if found && ack.Owner == who {
-			letters[at].Done, letters[at].Unread = true, false
+		if l := byID[ack.Item]; ack.Owner == l.To {
+			l.Done, l.Unread = true, false
 		}
 	}
-	return letters, err
+	return err
 }

@@ -17,6 +17,9 @@ type Send struct {
 	// Wait is how many seconds a command of the sender waits for the answer with
 	// TakeAnswer, or 0 if none waits.
 	Wait int64
+	// Dedupe is the sender's id of the message, or empty. A second one with this id to the
+	// same agent stores nothing, and gets the item id of the first (PUB-3).
+	Dedupe string
 }
 
 // Reply is the answer to a message.
@@ -27,6 +30,8 @@ type Reply struct {
 	// Asks reports whether a command of an agent may still wait for an answer. If none
 	// does, the answer is ordinary mail at once. Nil means that one may (MSG-5).
 	Asks func(agent string) bool
+	// Dedupe is as in [Send].
+	Dedupe string
 }
 
 // Sent is a stored message.
@@ -42,7 +47,7 @@ type Sent struct {
 // Send stores a message in the mailbox of an agent. If the agent has no mailbox, Send
 // creates it (MSG-1, MSG-2).
 func (in *Inbox) Send(ctx context.Context, s Send) (Sent, error) {
-	return in.post(ctx, s.To, nil, inbox.Message{From: s.From, Text: s.Text}, func(_ storage.Writer, m *inbox.Message, now int64) error {
+	return in.post(ctx, s.To, Draft{dedupe: s.Dedupe}, inbox.Message{From: s.From, Text: s.Text}, func(_ storage.Writer, m *inbox.Message, now int64) error {
 		m.Until = s.until(now)
 		return nil
 	})
@@ -58,7 +63,7 @@ func (s Send) until(now int64) int64 {
 
 // SendAll is Send for several agents: all of them get the message, or none (SES-14).
 func (in *Inbox) SendAll(ctx context.Context, from string, to []string, text string) ([]Sent, error) {
-	return in.postAll(ctx, to, nil, inbox.Message{From: from, Text: text}, func(storage.Writer, *inbox.Message, int64) error { return nil })
+	return in.postAll(ctx, to, Draft{}, inbox.Message{From: from, Text: text}, func(storage.Writer, *inbox.Message, int64) error { return nil })
 }
 
 // Reply stores the answer to a message in the mailbox of its sender. A reply to one's own
@@ -95,7 +100,7 @@ func (in *Inbox) Reply(ctx context.Context, r Reply) (Sent, error) {
 	if asked.Until != 0 && r.Asks != nil && !r.Asks(to) {
 		asked.Until = 0
 	}
-	sent, err := in.post(ctx, to, &key, answer, func(tx storage.Writer, m *inbox.Message, now int64) error {
+	sent, err := in.post(ctx, to, Draft{key: &key, dedupe: r.Dedupe}, answer, func(tx storage.Writer, m *inbox.Message, now int64) error {
 		if answer.From == owner {
 			if err := messageDone(tx, item, owner, now); err != nil {
 				return err
@@ -112,9 +117,9 @@ func (in *Inbox) Reply(ctx context.Context, r Reply) (Sent, error) {
 // completion can change a message when its transaction has begun.
 type completion func(tx storage.Writer, m *inbox.Message, now int64) error
 
-// post stores a message in the mailbox of an agent.
-func (in *Inbox) post(ctx context.Context, to string, key *string, m inbox.Message, complete completion) (Sent, error) {
-	sent, err := in.postAll(ctx, []string{to}, key, m, complete)
+// post stores a message in the mailbox of an agent. envelope has its key and its dedupe id.
+func (in *Inbox) post(ctx context.Context, to string, envelope Draft, m inbox.Message, complete completion) (Sent, error) {
+	sent, err := in.postAll(ctx, []string{to}, envelope, m, complete)
 	if err != nil {
 		return Sent{}, err
 	}
@@ -122,7 +127,7 @@ func (in *Inbox) post(ctx context.Context, to string, key *string, m inbox.Messa
 }
 
 // postAll stores a message in several mailboxes, in one transaction.
-func (in *Inbox) postAll(ctx context.Context, readers []string, key *string, m inbox.Message, complete completion) ([]Sent, error) {
+func (in *Inbox) postAll(ctx context.Context, readers []string, envelope Draft, m inbox.Message, complete completion) ([]Sent, error) {
 	sent, parts := make([]Sent, len(readers)), make([]insertion, len(readers))
 	for i, to := range readers {
 		box, err := inbox.Mailbox(to)
@@ -131,7 +136,12 @@ func (in *Inbox) postAll(ctx context.Context, readers []string, key *string, m i
 		}
 		sent[i] = Sent{From: m.From, To: to}
 		parts[i] = insertion{box, func(tx storage.Writer, now int64) (_ int, err error) {
-			message := m
+			message, draft := m, envelope
+			draft.queue = box
+			if earlier, found, err := draft.earlier(tx, now); err != nil || found {
+				sent[i].ID = earlier.ID
+				return 0, err
+			}
 			if sent[i].Unknown, err = unknownReader(tx, to); err != nil {
 				return 0, err
 			}
@@ -141,11 +151,16 @@ func (in *Inbox) postAll(ctx context.Context, readers []string, key *string, m i
 			if err := complete(tx, &message, now); err != nil {
 				return 0, err
 			}
-			sent[i].ID, err = tx.Insert(inbox.Item{Queue: box, Key: key, Payload: message.JSON(), CreatedAt: now})
+			draft.payload = message.JSON()
+			stored, err := draft.store(tx, now)
+			sent[i].ID = stored.ID
 			return 1, err
 		}}
 	}
 	if err := m.Check(); err != nil {
+		return nil, err
+	}
+	if err := inbox.CheckDedupe(envelope.dedupe); envelope.dedupe != "" && err != nil {
 		return nil, err
 	}
 	if err := in.insertAll(ctx, MaxPayloadBytes, parts...); err != nil {

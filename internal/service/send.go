@@ -65,11 +65,18 @@ func isOpen(a session.Agent) bool {
 	return a.Can || len(a.Sessions) > 0 && a.Sessions[0].State != session.Closed
 }
 
-// Send stores a message for all of its Readers, or for none.
+// Send stores a message for all of its Readers, or for none. Dedupe counts only with one reader.
 func (s *Service) Send(ctx context.Context, m app.Send) ([]Sent, error) {
 	readers, err := s.Readers(m)
 	if err != nil {
 		return nil, err
+	}
+	if len(readers) == 1 {
+		one, err := s.Inbox.Send(ctx, app.Send{From: m.From, To: readers[0], Text: m.Text, Dedupe: m.Dedupe})
+		if err != nil {
+			return nil, err
+		}
+		return []Sent{s.withNotes(ctx, one)}, nil
 	}
 	stored, err := s.Inbox.SendAll(ctx, m.From, readers, m.Text)
 	if err != nil {

@@ -7,7 +7,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-func surveyTopics() []topic { return []topic{{"VIEW-9 all subscriptions at once", testSurvey}} }
+func surveyTopics() []topic {
+	return []topic{{"VIEW-9 all subscriptions at once", testSurvey}, {"WEB-6 several queues at once", testFind}, {"WEB-3 an ack is taken back", testRemoveAck}}
+}
 
 // Rules: VIEW-9.1
 func testSurvey(t *testing.T, f Factory) {

@@ -1,0 +1,48 @@
+package inbox
+
+import (
+	"cmp"
+	"math"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// ItemIDs implements [storage.Finder].
+func (r Reader) ItemIDs(q storage.ItemQuery) (ids []int64, err error) {
+	query, args := "SELECT id FROM item AS i WHERE id <= ?", []any{cmp.Or(q.Through, math.MaxInt64)}
+	if q.LastQueue != "" { // without the hint, SQLite may read the items of all queues
+		query = "SELECT id FROM item AS i INDEXED BY item_queue WHERE id <= ? AND queue_id IN (SELECT id FROM queue WHERE name BETWEEN ? AND ?)"
+		args = append(args, q.FirstQueue, q.LastQueue)
+	}
+	if q.UnackedBy != "" {
+		query += ` AND NOT EXISTS (
+  SELECT 1 FROM ack WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?) AND item_id = i.id AND owner = ?)`
+		args = append(args, q.Subscription, q.UnackedBy)
+	}
+	err = r.t.Select(&ids, query+" ORDER BY id DESC LIMIT ? + 0", append(args, bound(q.Limit))...)
+	return ids, err
+}
+
+// ScanItems implements [storage.Finder].
+func (r Reader) ScanItems(ids []int64, text string, yield func(inbox.Item) (bool, error)) error {
+	if len(ids) == 0 {
+		return nil
+	}
+	var item inbox.Item
+	dest := []any{&item.ID, &item.Queue, &item.CreatedAt, &item.ExpiresAt, &item.Key, (*payload)(&item.Payload)}
+	return r.t.Scan(`
+SELECT i.id, q.name, i.created_ms / 1000, `+r.expires()+`, i.key, i.payload FROM item AS i CROSS JOIN queue AS q ON q.id = i.queue_id
+WHERE i.id IN (SELECT value FROM json_each(?)) AND instr(i.payload, ?) > 0 ORDER BY i.id DESC`,
+		[]any{set(ids), text}, dest, func() (bool, error) { return yield(item) })
+}
+
+// RemoveAck implements [storage.AckRemover].
+func (w Writer) RemoveAck(subscription string, item int64) error {
+	const where = " WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?) AND item_id = ?"
+	_, err := w.t.Exec("DELETE FROM ack"+where, subscription, item)
+	if err == nil && w.t.HasV4() {
+		_, err = w.t.Exec("DELETE FROM note"+where, subscription, item)
+	}
+	return err
+}

@@ -1,0 +1,97 @@
+package app
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// Conversation selects the messages between two agents.
+type Conversation struct {
+	Who    string
+	With   string // empty for everybody
+	Before int64  // only messages with a lower id; 0 for all
+	Limit  int    // 0 means no limit
+}
+
+// Thread is a part of a conversation, without gaps.
+type Thread struct {
+	Letters []Letter // both directions, the oldest first
+	Older   int64    // Before of the next part; 0 if there is none
+}
+
+// threadWindow is how many messages a call searches in each direction.
+const threadWindow = 5000
+
+// Conversation reads the newest part of a conversation. Behind thousands of other messages, a
+// part can be empty and still have an older one (WEB-9).
+func (in *Inbox) Conversation(ctx context.Context, c Conversation) (t Thread, err error) {
+	if c.Before == 1 {
+		return t, nil
+	}
+	err = in.find(ctx, func(r finder) error {
+		got, err := c.direction(r, c.With, c.Who)
+		if err != nil {
+			return err
+		}
+		sent, err := c.direction(r, c.Who, c.With)
+		if err != nil {
+			return err
+		}
+		t = got.merge(sent, c.Limit)
+		return markLetters(r, t.Letters)
+	})
+	return t, err
+}
+
+// direction reads the messages from one agent to another. An empty name means everybody.
+func (c Conversation) direction(r finder, from, to string) (t Thread, err error) {
+	query := mailOf(to)
+	query.Through, query.Limit = max(0, c.Before-1), threadWindow
+	ids, err := r.ItemIDs(query)
+	if err != nil {
+		return t, err
+	}
+	if len(ids) == threadWindow {
+		t.Older = ids[len(ids)-1]
+	}
+	err = r.ScanItems(ids, senderField(from), func(item inbox.Item) (bool, error) {
+		if l, ok := letterOf(item); ok {
+			t.Letters = append(t.Letters, l)
+		}
+		return c.Limit <= 0 || len(t.Letters) <= c.Limit, nil // one more shows that there are older ones
+	})
+	return t, err
+}
+
+// merge joins two directions as far back as both were read.
+func (t Thread) merge(other Thread, limit int) Thread {
+	older := max(t.Older, other.Older)
+	letters := slices.DeleteFunc(slices.Concat(t.Letters, other.Letters), func(l Letter) bool { return l.ID < older })
+	slices.SortFunc(letters, func(a, b Letter) int { return cmp.Compare(a.ID, b.ID) })
+	letters = slices.Compact(letters) // a note to oneself is in both
+	if limit > 0 && len(letters) > limit {
+		letters = letters[len(letters)-limit:]
+		older = letters[0].ID
+	}
+	return Thread{letters, older}
+}
+
+// mailOf selects an agent's mailbox, or all mailboxes if the name is empty.
+func mailOf(name string) storage.ItemQuery {
+	const prefix = "mail:"
+	return storage.ItemQuery{FirstQueue: prefix + name, LastQueue: prefix + cmp.Or(name, "\U0010FFFF")}
+}
+
+// senderField returns what the payloads of an agent's messages contain. No text can contain it,
+// because its quotes are escaped.
+func senderField(name string) string {
+	if name == "" {
+		return ""
+	}
+	return `"from":` + domain.JSON(name)
+}

@@ -1,0 +1,117 @@
+package app
+
+import (
+	"context"
+	"slices"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// OpenMail selects messages that their reader has neither answered nor acked.
+type OpenMail struct {
+	To          string
+	From        string // empty for everybody
+	Skip, Limit int    // a Limit of 0 only counts
+	// Waits is as in [Inbox.Ask].
+	Waits func(from, to string) bool
+}
+
+// untilField is in the payloads of questions.
+const untilField = `"until":`
+
+// OpenMail returns a page of open messages, however old, and the number from all senders.
+// Questions that block their senders come first, the oldest first. Then come questions that
+// nobody waits for any more, and then other mail, both the newest first. An item of the mailbox
+// that is no message has no sender, and its payload as text (WEB-2).
+func (in *Inbox) OpenMail(ctx context.Context, o OpenMail) (page []Letter, total int, err error) {
+	box, noMailbox := inbox.Mailbox(o.To)
+	if noMailbox != nil {
+		return nil, 0, nil
+	}
+	err = in.find(ctx, func(r finder) error {
+		ids, err := r.ItemIDs(storage.ItemQuery{FirstQueue: box, LastQueue: box, Subscription: box, UnackedBy: o.To})
+		if total = len(ids); err != nil || o.Limit <= 0 {
+			return err
+		}
+		if page, err = o.read(r, ids, in.now()); err != nil {
+			return err
+		}
+		return markLetters(r, page)
+	})
+	return page, total, err
+}
+
+func (o OpenMail) read(r finder, ids []int64, now int64) ([]Letter, error) {
+	blocking, ended, err := questionsAmong(r, ids, now, o.Waits)
+	if err != nil {
+		return nil, err
+	}
+	letters := slices.DeleteFunc(append(blocking, ended...), func(l Letter) bool { return o.From != "" && l.From != o.From })
+	skip := max(0, o.Skip)
+	err = r.ScanItems(ids, senderField(o.From), func(item inbox.Item) (bool, error) {
+		if l, _ := letterOf(item); l.Until == 0 && (o.From == "" || l.From == o.From) {
+			letters = append(letters, l)
+		}
+		return len(letters)-skip < o.Limit, nil
+	})
+	letters = letters[min(skip, len(letters)):]
+	return letters[:min(o.Limit, len(letters))], err
+}
+
+// Blocking returns the questions whose senders wait for an answer now, the oldest first. It
+// searches the newest 5,000 messages. waits is as in [Inbox.Ask].
+func (in *Inbox) Blocking(ctx context.Context, waits func(from, to string) bool) (blocking []Letter, err error) {
+	err = in.find(ctx, func(r finder) error {
+		query := mailOf("")
+		query.Limit = threadWindow
+		ids, err := r.ItemIDs(query)
+		if err != nil {
+			return err
+		}
+		if blocking, _, err = questionsAmong(r, ids, in.now(), waits); err != nil {
+			return err
+		}
+		return markLetters(r, blocking)
+	})
+	return blocking, err
+}
+
+// questionsAmong returns the questions that block their senders, the oldest first, and the
+// others, the newest first.
+func questionsAmong(r finder, ids []int64, now int64, waits func(from, to string) bool) (blocking, ended []Letter, err error) {
+	err = r.ScanItems(ids, untilField, func(item inbox.Item) (_ bool, err error) {
+		l, _ := letterOf(item)
+		if l.Blocks, err = blocks(r, item, l.Message, now, waits); l.Blocks {
+			blocking = append(blocking, l)
+		} else if l.Until != 0 {
+			ended = append(ended, l)
+		}
+		return true, err
+	})
+	slices.Reverse(blocking)
+	return blocking, ended, err
+}
+
+// Reopen takes back an agent's acks of messages in its mailbox, so that they are open again.
+// It does not move the agent's position, and ignores other items (WEB-3).
+func (in *Inbox) Reopen(ctx context.Context, who string, messages []int64) error {
+	box, err := inbox.Mailbox(who)
+	if err != nil {
+		return err
+	}
+	return in.store.Update(ctx, func(tx storage.Writer) error {
+		remover, ok := tx.(storage.AckRemover)
+		if !ok {
+			return &domain.Error{Code: domain.Unsupported, Text: "the store cannot take an ack back", Remedy: "implement storage.AckRemover in its transactions"}
+		}
+		acks, err := tx.Acks(messages)
+		for _, ack := range acks {
+			if err == nil && ack.Subscription == box && ack.Owner == who {
+				err = remover.RemoveAck(box, ack.Item)
+			}
+		}
+		return err
+	})
+}

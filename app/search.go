@@ -1,0 +1,100 @@
+package app
+
+import (
+	"bytes"
+	"context"
+	"strings"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// Search selects items of all queues by a text in their payload or key, whatever its case.
+type Search struct {
+	Text   string
+	Mail   bool  // search the mailboxes; otherwise, all other queues
+	Before int64 // only items with a lower id; 0 for all
+	Limit  int   // of the items on the page; 0 means no limit
+}
+
+// A search reads so many items or bytes before it looks at the clock. So it finds recent items
+// on a busy machine too.
+const (
+	searchItems = 1000
+	searchBytes = 2 << 20
+)
+
+// Search reads a page of results, the newest first. Like Browse, it ends early if it takes too
+// long. Mail is searched by itself, so that no number of events hides a message (WEB-6).
+func (in *Inbox) Search(ctx context.Context, s Search) (page Page, err error) {
+	var query storage.ItemQuery
+	if s.Mail {
+		query = mailOf("")
+	}
+	begun, matches := in.clock.Elapsed(), matcher(s.Text)
+	err = in.find(ctx, func(r finder) error {
+		page = Page{}
+		items, size := 0, 0
+		look := func(item inbox.Item) (bool, error) {
+			spent := (items >= searchItems || size >= searchBytes) && in.clock.Elapsed()-begun > browseTime/2
+			if spent || items == browseItems || s.Limit > 0 && len(page.Items) == s.Limit {
+				page.Older = item.ID + 1
+				return false, nil
+			}
+			items, size = items+1, size+len(item.Payload)
+			if s.Mail == (inbox.MailboxOwner(item.Queue) != "") {
+				page.Seen++
+				if matches(item) {
+					page.Items = append(page.Items, ItemView{Item: item})
+				}
+			}
+			return true, nil
+		}
+		for before := s.Before; before != 1 && page.Older == 0; {
+			query.Through, query.Limit = max(0, before-1), 2*searchItems
+			ids, err := r.ItemIDs(query)
+			if err != nil {
+				return err
+			}
+			if len(ids) == 0 {
+				break
+			}
+			if err := r.ScanItems(ids, "", look); err != nil {
+				return err
+			}
+			before = ids[len(ids)-1]
+		}
+		return page.addAcks(r)
+	})
+	return page, err
+}
+
+// matcher returns a test for a text in an item. In a string of a payload, its quotes and
+// backslashes are escaped.
+func matcher(text string) func(inbox.Item) bool {
+	if text == "" {
+		return func(inbox.Item) bool { return true }
+	}
+	text = strings.ToLower(text)
+	plain, escaped := []byte(text), []byte(strings.NewReplacer(`"`, `\"`, `\`, `\\`).Replace(text))
+	return func(item inbox.Item) bool {
+		payload := bytes.ToLower(item.Payload)
+		return bytes.Contains(payload, plain) || bytes.Contains(payload, escaped) || item.Key != nil && strings.Contains(strings.ToLower(*item.Key), text)
+	}
+}
+
+type finder interface {
+	storage.Reader
+	storage.Finder
+}
+
+// find is View for what needs a [storage.Finder].
+func (in *Inbox) find(ctx context.Context, fn func(finder) error) error {
+	return in.store.View(ctx, func(r storage.Reader) error {
+		if f, ok := r.(finder); ok {
+			return fn(f)
+		}
+		return &domain.Error{Code: domain.Unsupported, Text: "the store cannot search several queues", Remedy: "implement storage.Finder in its transactions"}
+	})
+}
