@@ -19,7 +19,7 @@ const pullReleaseBytes = 1 << 20
 func releaseScheduled(tx storage.Writer, queue string, bytes int, now int64) ([]int64, error) {
 	dueBy := inbox.DueAt(now)
 	var due, numbers []int64
-	query := storage.ScheduleQuery{Queue: queue, DueBy: &dueBy, Ripe: &dueBy, Limit: inbox.MaxRelease, HeadsOnly: true}
+	query := storage.ScheduleQuery{Queue: queue, DueBy: &dueBy, Ripe: &dueBy, Limit: inbox.MaxRelease, HeadsOnly: true} //nolint:staticcheck // older wrappers of a store read Ripe
 	err := tx.Scheduled(query, func(s inbox.Scheduled) (bool, error) {
 		due = append(due, s.Number)
 		return true, nil
@@ -104,7 +104,7 @@ func dueQueues(r storage.Reader, bound []inbox.BoundSubscription, now int64) ([]
 		if slices.Contains(queues, queue) {
 			continue
 		}
-		query := storage.ScheduleQuery{Queue: queue, DueBy: &dueBy, Ripe: &dueBy, Limit: 1, HeadsOnly: true}
+		query := storage.ScheduleQuery{Queue: queue, DueBy: &dueBy, Ripe: &dueBy, Limit: 1, HeadsOnly: true} //nolint:staticcheck // older wrappers of a store read Ripe
 		err := r.Scheduled(query, func(inbox.Scheduled) (bool, error) {
 			queues = append(queues, queue)
 			return false, nil
