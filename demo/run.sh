@@ -1,6 +1,6 @@
 #!/bin/sh
 # run.sh BINARY: a build fails, and two agents deal with it. The commands and their
-# output are real. Functions play GitHub and the agents, in a temporary folder.
+# output are real. A test server plays GitHub, and functions the agents, in a temporary folder.
 set -eu
 
 if [ $# -ne 1 ]; then
@@ -12,6 +12,7 @@ folder=$(mktemp -d)
 played=
 trap 'kill $played 2>/dev/null || true; rm -rf "$folder"' EXIT
 trap 'exit 1' HUP INT TERM
+CGO_ENABLED=0 "${GO:-go}" build -C "$(dirname "$0")" -o "$folder/github" ./github
 cd "$folder"
 export HOME="$folder" # sessions are recorded there
 unset TUNDISH_AS CLAUDE_PID CLAUDE_CODE_SESSION_ID
@@ -53,9 +54,8 @@ idle() {
 
 github() {
 	until tundish agents | grep -q '^fixer.*can_wake=true'; do kill -0 $$; done
-	scene GitHub 'Two agents are idle. A build fails on GitHub:'
-	types 'tundish recipes github-ci | tundish publish github'
-	shows "$out"
+	echo 'Two agents are idle. A build fails on GitHub, and tundish watch sees it.'
+	./github "$binary" --config config.yml watch --once --repo me/app --branch fix/login >>setup
 }
 
 reviewer() {
@@ -85,7 +85,7 @@ The command prints the answer. The fixer takes the failed build:'
 }
 
 printf 'format: 1\ndatabase: demo.db\n' >config.yml
-tundish subscribe --as fixer --recipe github-ci --consume on-ack >setup
+tundish subscribe --as fixer --recipe github-watch --consume on-ack >setup
 tundish subscribe --as reviewer --recipe github-review >>setup
 reviewer & reviewer=$!
 github & github=$!

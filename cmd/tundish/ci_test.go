@@ -27,25 +27,16 @@ const (
 	ghFailure = `{"action":"completed","workflow_run":{"id":31,"name":"test","head_branch":"fix/login","head_sha":"9f2c1e7ab04d5b1f","status":"completed","conclusion":"failure"},"repository":{"full_name":"me/app"}}` + "\n"
 )
 
-// The README has the two commands. The test plays gh. It also plays Claude Code, which
+// The test plays gh, which forwards webhooks. It also plays Claude Code, which
 // runs the line of the hook.
 // Rules: REC-1.5, REC-2.2, REC-4.1, PUB-3.9, PUB-3.14, WAKE-1.1, WAKE-3.1
 func TestREC4_FailedBuildWakesAgent(t *testing.T) {
-	readme, err := os.ReadFile("../../README.md")
-	if err != nil {
-		t.Fatal(err)
-	}
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip("git is not installed")
 	}
-	var commands []string
-	for _, block := range fences(string(readme)) {
-		if block.kind == "sh" && strings.HasPrefix(block.body, "gh ") {
-			commands = strings.Split(strings.TrimSpace(block.body), "\n")
-		}
-	}
-	if len(commands) != 2 {
-		t.Fatalf("the README has these commands for CI: %q", commands)
+	commands := []string{
+		"gh webhook forward --repo me/app --events workflow_run | tundish publish github --lines",
+		"tundish init --wake --allow --recipe github-ci",
 	}
 	eachDriver(t, func(t *testing.T, b build) {
 		t.Parallel()

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 
@@ -61,4 +62,10 @@ func (env *Env) Yields(h agent.Host, plugin bool) bool {
 	}
 	place, err := env.Place(false)
 	return err == nil && h.Overridden(place, env.Args)
+}
+
+// PollCommand returns the command that runs tundish watch for the open sessions (WATCH-1).
+func (env *Env) PollCommand() []string {
+	self, _ := os.Executable() // or else the one on the PATH
+	return append([]string{cmp.Or(self, "tundish"), "watch", "--sessions"}, env.GlobalFlags()...)
 }

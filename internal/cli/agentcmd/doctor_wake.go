@@ -55,3 +55,17 @@ func (d *diagnosis) dialogs() {
 		}
 	}
 }
+
+// poller reports whether tundish watch runs for the sessions that need it (WATCH-1).
+func (d *diagnosis) poller() {
+	sessions := d.env.Sessions()
+	switch why := sessions.PollerError(); {
+	case len(sessions.Upstreams()) == 0:
+	case sessions.Poller() != 0:
+		d.good("watch", fmt.Sprintf("tundish watch runs for the open sessions (process %d)", sessions.Poller()))
+	case why != "":
+		d.bad("watch", "tundish watch has stopped: "+why, "")
+	default:
+		d.add("watch", agent.Note, "tundish watch does not run now", "the next hook starts it")
+	}
+}

@@ -21,7 +21,7 @@ type initFlags struct {
 	user, project        bool
 	print, remove, check bool
 	yes, alone, replace  bool
-	wake, allow          bool
+	wake, allow, github  bool
 	every                string
 }
 
@@ -29,7 +29,7 @@ type initFlags struct {
 func Init(env *cli.Env) *cobra.Command {
 	var flags initFlags
 	cmd := &cobra.Command{
-		Use:   "init [HOST] [--as WHO] [--wake] [--allow] [--user | --project] [--print | --remove | --check]",
+		Use:   "init [HOST] [--as WHO] [--github] [--wake] [--allow] [--user | --project] [--print | --remove | --check]",
 		Short: "Install the hook that delivers mail to an agent",
 		Long: `Install a hook in the configuration of an agent's host, so that mail reaches its
 sessions. Without HOST, init sets up each host that is installed, except gaff:
@@ -38,6 +38,10 @@ sessions. Without HOST, init sets up each host that is installed, except gaff:
 What is not proven follows the documentation of its makers, and was never tested with
 the real program.
 
+With --github, each session hears of failed builds, reviews and conflicts on its branch.
+While sessions are open, "tundish watch" reads GitHub for them with the login of gh.
+--github=false turns that off.
+
 With --wake, mail wakes an idle session of claude-code, codex, opencode or copilot.
 Each wake-up costs a request to the model.
 
@@ -45,7 +49,7 @@ With --allow, agents answer their mail without a dialog, also in a sandbox. Each
 sandboxed command can then read and forge all mail.
 
 Each session gets a name of its own, such as app.claude. With --recipe github-ci, the
-failures of a branch go to the session on that branch. With --queue, or a recipe
+webhooks of a branch go to the session on that branch. With --queue, or a recipe
 without branches, each item goes to one session. "tundish recipes" lists the recipes.
 
 With --as, sessions share the role WHO, which gets that queue or recipe. One hook serves
@@ -55,7 +59,7 @@ session as WHO.
 The rest of each file stays as it is. --print shows the changes without making them,
 and --remove takes them back.`,
 		Example: `  tundish init
-  tundish init --wake --allow --recipe github-ci --yes
+  tundish init --github --wake --allow --yes
   tundish init claude-code --as reviewer --queue ci
   tundish init codex --as fixer --project --queue ci --name broken
   tundish init gemini --print
@@ -176,6 +180,7 @@ func (f *initFlags) define(flags *pflag.FlagSet) {
 	flags.StringVar(&f.name, "name", "", "the `NAME` of that subscription; without it, the name of the queue or the recipe")
 	flags.BoolVar(&f.alone, "no-subscribe", false, "do not change subscriptions")
 	flags.BoolVar(&f.replace, "replace", false, "replace a hook that is for another role or database")
+	flags.BoolVar(&f.github, "github", false, "tell each session what happens to its branch on GitHub; uses the login of gh")
 	flags.BoolVar(&f.wake, "wake", false, "let mail wake idle sessions too; each wake-up costs a request to the model")
 	flags.BoolVar(&f.allow, "allow", false, "let agents answer without a dialog, also in a sandbox; sandboxed commands can then read and forge all mail")
 	flags.StringVar(&f.every, "every", "1m", "with --wake: wake at most once in this `DURATION`, except for messages from agents")
@@ -205,7 +210,7 @@ func (f *initFlags) verify(env *cli.Env, cmd *cobra.Command) error {
 			return err
 		}
 	}
-	for _, name := range []string{"queue", "recipe", "name", "no-subscribe", "allow"} {
+	for _, name := range []string{"queue", "recipe", "name", "no-subscribe", "allow", "github"} {
 		for _, other := range []string{"remove", "check"} {
 			if flags.Changed(name) && flags.Changed(other) {
 				return cli.Usage("leave one of them out", "--%s has no meaning with --%s", name, other)

@@ -62,6 +62,9 @@ func initHost(env *cli.Env, cmd *cobra.Command, host agent.Host, place agent.Pla
 	for _, note := range plan.notes {
 		env.Print("%s\n", note)
 	}
+	if flags.github {
+		tellGitHub(cmd.Context(), env)
+	}
 	tellNext(env, host, place, flags, subscription, env.GlobalFlags())
 	return nil
 }

@@ -46,7 +46,7 @@ func planHost(env *cli.Env, cmd *cobra.Command, host agent.Host, place agent.Pla
 	if p.role, err = hookRole(env, p.before, flags); err != nil {
 		return nil, err
 	}
-	if p.changes, err = agent.Plans(p.host, place, host.Command(binary, p.role, append(p.recipes(flags), env.GlobalFlags()...)...)); err != nil {
+	if p.changes, err = agent.Plans(p.host, place, host.Command(binary, p.role, append(p.recipes(cmd, flags), env.GlobalFlags()...)...)); err != nil {
 		return nil, err
 	}
 	if versioned(binary) {
@@ -81,15 +81,23 @@ func hookRole(env *cli.Env, report agent.Report, flags initFlags) (string, error
 	return role, nil
 }
 
-// recipes returns the flags --recipe of the hook: those that it has, and that of this call.
-func (p *hostPlan) recipes(flags initFlags) []string {
-	switch {
-	case p.role != "":
-		return nil
-	case flags.byBranch() && !slices.Contains(p.before.Recipes, flags.recipe):
-		return append(p.before.Recipes, "--recipe", flags.recipe)
+// recipes returns the flags --recipe of the hook: those that it has, and those of this call.
+func (p *hostPlan) recipes(cmd *cobra.Command, flags initFlags) (words []string) {
+	names := slices.DeleteFunc(slices.Clone(p.before.Recipes), func(word string) bool {
+		return word == "--recipe" || word == recipes.Watch && !flags.github && cmd.Flags().Changed("github")
+	})
+	if flags.byBranch() {
+		names = append(names, flags.recipe)
 	}
-	return p.before.Recipes
+	if flags.github {
+		names = append(names, recipes.Watch)
+	}
+	for _, name := range names {
+		if (p.role == "" || name == recipes.Watch) && !slices.Contains(words, name) {
+			words = append(words, "--recipe", name)
+		}
+	}
+	return words
 }
 
 // byBranch reports whether each session subscribes to the recipe itself, for its branch (SES-9).

@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/spf13/cobra"
 
@@ -11,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -47,7 +49,7 @@ func initSessions(env *cli.Env, cmd *cobra.Command, hosts []agent.Host, place ag
 		}
 	}
 	if !flags.print {
-		tellSessions(env, hosts[0], flags, shared[0])
+		tellSessions(cmd.Context(), env, hosts[0], flags, shared[0])
 	}
 	return nil
 }
@@ -66,8 +68,8 @@ func sharedSubscription(ctx context.Context, env *cli.Env, host agent.Host, flag
 // ask asks on a terminal about what neither a flag nor an earlier run has settled.
 func (f *initFlags) ask(env *cli.Env, cmd *cobra.Command, hosts []agent.Host, place agent.Place) {
 	ask := func(flag string, answer *bool, question string, settled func(agent.Host) bool) {
-		open := slices.DeleteFunc(slices.Clone(hosts), settled)
-		if env.CanAsk() && !f.yes && !f.print && !cmd.Flags().Changed(flag) && len(open) > 0 {
+		open := func(h agent.Host) bool { return !settled(h) }
+		if env.CanAsk() && !f.yes && !f.print && !cmd.Flags().Changed(flag) && slices.ContainsFunc(hosts, open) {
 			*answer = env.Confirm(false, "%s", question) == nil
 		}
 	}
@@ -76,6 +78,10 @@ func (f *initFlags) ask(env *cli.Env, cmd *cobra.Command, hosts []agent.Host, pl
 	})
 	ask("allow", &f.allow, "May agents answer unattended (--allow: "+allowCost+")?", func(h agent.Host) bool {
 		return !h.CanAllow(place) || h.Allowed(place)
+	})
+	loggedIn := sync.OnceValue(func() bool { return hasGitHubLogin(cmd.Context(), env) })
+	ask("github", &f.github, "Should agents hear of builds and reviews on their branches (--github: "+githubCost+")?", func(h agent.Host) bool {
+		return slices.Contains(agent.Check(h, place, "").Recipes, recipes.Watch) || !loggedIn()
 	})
 }
 
@@ -152,10 +158,13 @@ func (p *hostPlan) review(place agent.Place) {
 }
 
 // tellSessions prints what holds for all hosts, and a command to try.
-func tellSessions(env *cli.Env, first agent.Host, flags initFlags, shared subscription) {
+func tellSessions(ctx context.Context, env *cli.Env, first agent.Host, flags initFlags, shared subscription) {
 	env.Print("\neach session is named after its folder and its host; tundish agents lists them\n")
-	if flags.byBranch() {
-		env.Print("%s: an event goes to the session on its branch; to receive events, see tundish docs how-to-ci\n", flags.recipe)
+	if flags.github || flags.recipe == recipes.Watch {
+		tellGitHub(ctx, env)
+	}
+	if flags.byBranch() && flags.recipe != recipes.Watch {
+		env.Print("%s: an event goes to the session on its branch; to receive events, see tundish docs how-to-webhooks\n", flags.recipe)
 	} else if shared.name != "" {
 		env.Print("sessions share the subscription %s, on the queue %s\n", shared.name, domain.Escape(shared.queue))
 	}

@@ -42,7 +42,7 @@ func (f *hookFlags) define(flags *pflag.FlagSet) {
 	flags.StringVar(&f.event, "event", "", "with --hook: the `EVENT`, if the host does not name it itself")
 	flags.BoolVar(&f.subagents, "subagents", false, "with --hook: deliver inside subagents too")
 	flags.BoolVar(&f.auto, "auto", false, "with --hook: name each session after its worktree and its host")
-	flags.StringArrayVar(&f.recipes, "recipe", nil, "with --auto: deliver the events of this `RECIPE` that are about the session's branch; you can repeat this flag")
+	flags.StringArrayVar(&f.recipes, "recipe", nil, "with --hook: deliver the events of this `RECIPE` that are about the session's branch; you can repeat this flag")
 	flags.BoolVar(&f.plugin, "plugin", false, "with --hook: leave the mail to a hook that init has installed")
 	flags.Lookup("plugin").Hidden = true
 }
@@ -76,7 +76,7 @@ func (f *hookFlags) find(flags *pflag.FlagSet) (h agent.Host, ok bool, err error
 		return h, false, cli.Usage("use one of "+strings.Join(agent.Names(), ", "), "there is no host %q", f.host)
 	}
 	for _, name := range f.recipes {
-		if !f.auto || !recipes.Routed(name) {
+		if !f.auto && name != recipes.Watch || !recipes.Routed(name) {
 			return h, false, cli.Usage("give --auto and a recipe such as github-ci", "the events of %q cannot go to the session on their branch", domain.Shorten(name))
 		}
 	}
@@ -98,7 +98,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h agent.Host, request app.Pull
 			limit.given = serverHookTime
 		}
 	}
-	hook := session.Hook{Host: h, Getenv: env.Getenv, As: request.Subscriber, Auto: f.auto, Recipes: f.recipes}
+	hook := session.Hook{Host: h, Getenv: env.Getenv, As: request.Subscriber, Auto: f.auto, Recipes: f.recipes, Poll: env.PollCommand}
 	request.MaxBytes = hookBudget(h, request.MaxBytes, cmd.Flags().Changed("max-bytes"))
 	if least := inbox.MinMaxBytes + hook.LeadBytes(); request.MaxBytes < least {
 		return cli.Usage(fmt.Sprintf("use %d or more: the first line is part of it", least), "--max-bytes is too small for a hook")

@@ -78,7 +78,7 @@ session, and when nobody sits in front of it, as with "claude -p".`,
 }
 
 func (f *wakeFlags) waking(env *cli.Env, host agent.Host) *session.Waking {
-	hook := session.Hook{Host: host, Getenv: env.Getenv, As: f.as, Auto: f.auto, Process: f.process, Inbox: env.WithInbox}
+	hook := session.Hook{Host: host, Getenv: env.Getenv, As: f.as, Auto: f.auto, Process: f.process, Inbox: env.WithInbox, Poll: env.PollCommand}
 	hook.Input = agent.Input{Session: cmp.Or(f.session, env.Getenv(host.Sessions.ID)), Transcript: f.transcript}
 	if host.Sessions.Notify != nil && f.process == 0 {
 		hook.Input = hookInput(env, host, time.Now().Add(hookInputTime))
