@@ -23,9 +23,6 @@ const (
 // logLineBytes is how much of a line is read. Color codes can be most of it.
 const logLineBytes = 4096
 
-// Excerpt is ExcerptSince for a step whose start is not known.
-func Excerpt(log io.Reader, limit int) (string, error) { return ExcerptSince(log, 0, limit) }
-
 // ExcerptSince quotes the first error and the last lines of the failing step in a log of
 // GitHub Actions (WATCH-7). It prefers steps that began at start or later, in Unix seconds,
 // because an earlier step may have been allowed to fail.

@@ -51,8 +51,7 @@ func (p logPatterns) weigh(text string, marked bool, found logWeight) logWeight 
 		return 0
 	}
 	text = domain.Truncate(logUnindent(text), excerptLineBytes)
-	// The patterns are slow, and none matches a line without one of these.
-	if !marked && !logHasAny(strings.ToLower(text), "err", "fail", "fatal", ": ", "e   ", "not ok", "panic", "@@", "●", "✗", "✘", "✖", "✕", "×") {
+	if !marked && !logMayMatch(text) {
 		return 0
 	}
 	for weight := logVerdict; weight > found; weight-- {
@@ -61,6 +60,13 @@ func (p logPatterns) weigh(text string, marked bool, found logWeight) logWeight 
 		}
 	}
 	return 0
+}
+
+// logMayMatch spares most lines the patterns, which are slow. It must accept all that they match.
+func logMayMatch(text string) bool {
+	first, _, _ := strings.Cut(text, " ")
+	return strings.HasSuffix(first, ":") || slices.Contains([]string{"E", "not", "@@", "●", "✗", "✘", "✖", "✕", "×"}, first) ||
+		logHasAny(strings.ToLower(text), "err", "fail", "fatal", "exception", "panicked", "undefined")
 }
 
 // logUnindent removes white space, and the number and time that a Docker build puts before a line.
