@@ -330,6 +330,21 @@ axe: $(PEERS)/node_modules/axe-core ## check the web page's accessibility, with 
 $(PEERS)/node_modules/axe-core:
 	npm install --prefix $(PEERS) --no-fund --no-audit --ignore-scripts axe-core@4.14.1
 
+# The test server records what the poller's tests and gh exchange with it. The second run checks that.
+GH      ?= gh
+OPENAPI := $(PEERS)/node_modules/@octokit/openapi
+
+.PHONY: github
+github: export TUNDISH_GITHUB_RECORD = $(abspath $(BIN))/github
+github: $(OPENAPI) ## check the test server for GitHub and the poller against GitHub's OpenAPI description, and let GH (gh) read it
+	@command -v "$(GH)" >/dev/null || { echo "$(GH) was not found; install GitHub's gh, or set GH to its path"; exit 1; }
+	rm -rf $(BIN)/github && mkdir -p $(BIN)/github
+	TUNDISH_GH="$(GH)" $(TEST) -count=1 ./internal/test/githubtest ./internal/poller/...
+	TUNDISH_GITHUB_OPENAPI=$(OPENAPI)/generated/api.github.com.json $(TEST) -count=1 -v -run TestOpenAPI ./internal/test/githubtest
+
+$(OPENAPI):
+	npm install --prefix $(PEERS) --no-fund --no-audit --ignore-scripts @octokit/openapi@24.0.0
+
 # Real hosts of agents. HOSTS may name a folder that holds them already, ONLY a test such
 # as TestPage or a part of the table such as codex or claude-code/Stop. With RECORD=1,
 # what the hooks are told becomes the fixtures of their tests.

@@ -46,6 +46,8 @@ func (q request) routeRun(run *Run, form string, ids []int64) answer {
 	switch form {
 	case "":
 		return ok(q.attempt(a))
+	case "/artifacts":
+		return ok(object{"total_count": 0, "artifacts": []object{}})
 	case "/logs":
 		return q.redirectTo(emptyZip)
 	case "/jobs":
