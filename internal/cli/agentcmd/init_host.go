@@ -76,6 +76,7 @@ func tellInstalled(env *cli.Env, host agent.Host, flags initFlags, name, plugin 
 	}
 	if name != flags.as {
 		env.Print("the hook is for %s, and for other agents in sessions with their names; to start %s:\n%s\n", cmp.Or(name, "sessions without a role"), flags.as, host.Start)
+		env.Print("to give the hook itself to %s, add --replace\n", flags.as)
 	}
 	if plugin != "" {
 		env.Print("the plugin %s delivers until this hook runs, and then leaves the mail to it\n", plugin)
