@@ -101,4 +101,5 @@ type WebDeps struct {
 	Now     func() time.Time
 	Command func(words ...string) string // spells a command for a shell
 	Ready   func(address string)
+	Note    func(format string, args ...any)
 }

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"context"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,9 +19,21 @@ const (
 	maxLetterBytes = 160
 )
 
-// letters puts the messages to a person before the other needs, the newest first. letters has
-// those that wait for an answer, the oldest first. Now is in the person's time zone (SEE-1).
-func (g *Status) letters(letters []app.Letter, now time.Time) {
+// OpenMail returns a page of the messages that wait for a person, the most urgent first, and
+// the number of all (WEB-2).
+func (s *Service) OpenMail(ctx context.Context, o app.OpenMail) ([]app.Letter, int, error) {
+	o.Waits = s.Sessions.MayWaitFor
+	return s.Inbox.OpenMail(ctx, o)
+}
+
+// Blocking returns the questions whose senders wait for an answer now, the oldest first.
+func (s *Service) Blocking(ctx context.Context) ([]app.Letter, error) {
+	return s.Inbox.Blocking(ctx, s.Sessions.MayWaitFor)
+}
+
+// letters puts the first page of OpenMail before the other needs. Now is in the person's time
+// zone (SEE-1).
+func (g *Status) letters(letters []app.Letter, total int, now time.Time) {
 	if len(letters) == 0 {
 		return
 	}
@@ -28,14 +41,20 @@ func (g *Status) letters(letters []app.Letter, now time.Time) {
 	mailbox, _ := inbox.Mailbox(to) // it has one, since it got letters
 	rest := slices.DeleteFunc(g.Needs, func(n Need) bool { return n.Agent == to && slices.Contains(n.Do, mailbox) })
 	g.Needs = nil
-	for i, l := range slices.Backward(letters) {
-		if shown := len(letters) - 1 - i; shown == maxLetters {
-			g.need([]string{"web", "--open"}, "%s to %s", humanize.Count(int64(i)+1, "more message"), to)
-			break
+	for _, l := range letters {
+		id, text := strconv.FormatInt(l.ID, 10), Line(l.Text, maxLetterBytes)
+		switch reply := []string{"reply", id, "…"}; {
+		case l.From == "":
+			g.need([]string{"show", id}, "a program wrote to %s (%s): %s", to, humanize.Clock(l.At, now), text)
+		case l.Blocks:
+			g.need(reply, "%s has waited %s for %s: %s", l.From, humanize.Span(max(0, now.Unix()-l.At)), to, text)
+		default:
+			g.need(reply, "%s wrote to %s (%s): %s", l.From, to, humanize.Clock(l.At, now), text)
 		}
-		id := strconv.FormatInt(l.ID, 10)
-		g.need([]string{"reply", id, "…"}, "%s wrote to %s (%s): %s", l.From, to, humanize.Clock(l.At, now), Line(l.Text, maxLetterBytes))
 		g.last().Or = []string{"ack", id}
+	}
+	if more := total - len(letters); more > 0 {
+		g.need([]string{"web", "--open"}, "%s to %s", humanize.Count(int64(more), "more message"), to)
 	}
 	g.Needs = append(g.Needs, rest...)
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// The newest messages come first, then the number of the others, then what else needs somebody.
+// The most urgent messages come first, then the number of the others, then what else needs somebody.
 // That the same mail is late is not said again.
 // Rules: SEE-1.6
 func TestSEE1_Letters(t *testing.T) {
@@ -25,13 +25,15 @@ func TestSEE1_Letters(t *testing.T) {
 	for id := range int64(7) {
 		letters = append(letters, app.Letter{ID: id + 1, To: "ann", At: now.Unix() - 60, Message: inbox.Message{From: "fixer", Text: fmt.Sprint("a\n\x1bb ", id+1)}})
 	}
-	g.letters(letters, now)
+	slices.Reverse(letters)
+	letters[0].Blocks, letters[0].At = true, now.Unix()-180
+	g.letters(letters[:5], 7, now)
 	var got []string
 	for _, n := range g.Needs {
 		got = append(got, n.Text+" > "+strings.Join(n.Do, " "))
 	}
 	want := []string{
-		"fixer wrote to ann (10:42): a b 7 > reply 7 …", "fixer wrote to ann (10:42): a b 6 > reply 6 …", "fixer wrote to ann (10:42): a b 5 > reply 5 …",
+		"fixer has waited 3 minutes for ann: a b 7 > reply 7 …", "fixer wrote to ann (10:42): a b 6 > reply 6 …", "fixer wrote to ann (10:42): a b 5 > reply 5 …",
 		"fixer wrote to ann (10:42): a b 4 > reply 4 …", "fixer wrote to ann (10:42): a b 3 > reply 3 …", "2 more messages to ann > web --open",
 		"ann has not read 7 items of builds; the oldest waits for 2 hours > pull builds --as ann --peek",
 	}

@@ -69,8 +69,8 @@ func (s *Service) Status(ctx context.Context, person string) (Status, error) {
 	if err != nil || person == "" {
 		return status, err
 	}
-	letters, err := s.Inbox.Unanswered(ctx, person)
-	status.letters(letters, now)
+	letters, total, err := s.OpenMail(ctx, app.OpenMail{To: person, Limit: maxLetters})
+	status.letters(letters, total, now)
 	return status, err
 }
 

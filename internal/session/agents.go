@@ -40,7 +40,8 @@ const (
 type Session struct {
 	Host, Folder, Branch string
 	State                State
-	Dialog               string // what the host asks its user; empty if nothing, or unknown
+	Dialog               string   // what the host asks its user; empty if nothing, or unknown
+	Upstream             Upstream // the branch whose news it gets; zero if none
 }
 
 // Agents returns by name what is known about agents. Those without sessions are missing,
@@ -129,6 +130,9 @@ func (r *Registry) sessions(now time.Time, closed []*Record) map[string]Agent {
 func (r *Registry) show(s *Record) Session {
 	busy, dialog := s.activity()
 	shown := Session{Host: s.host, Folder: s.folder, Branch: checkedOut(s.folder), State: Idle, Dialog: dialog}
+	if !s.moved() {
+		shown.Upstream = s.upstream
+	}
 	switch {
 	case dialog != "" || r.asks(s.Name):
 		shown.State = Waiting

@@ -76,7 +76,7 @@ func serveWeb(ctx context.Context, env *cli.Env, deps netprogram.WebDeps) error 
 			return err
 		}
 		deps.Version, deps.Database, deps.Command = env.Version, cli.Label(path), env.CommandLine
-		deps.Service, deps.Home = s, env.Getenv("HOME")
+		deps.Service, deps.Home, deps.Note = s, env.Getenv("HOME"), env.Note
 		deps.Now = func() time.Time {
 			if now := env.Clock.Now(); !now.IsZero() {
 				return now.Local()

@@ -27,6 +27,7 @@ const (
 	fsnotify  = "github.com/fsnotify/fsnotify"
 	hujson    = "github.com/tailscale/hujson"
 	toml      = "github.com/pelletier/go-toml/v2"
+	goldmark  = "github.com/yuin/goldmark"
 	diff      = "github.com/rogpeppe/go-internal/diff"
 )
 
@@ -84,6 +85,7 @@ func layers() []layer {
 		{of("internal/cli"), and(front, "internal/config", "docs/guides", cobra, pflag, xterm), sql},
 		{of("internal/mcpserver", "internal/web", "internal/webhooks"), and(front, mcpSDK, mcpSchema), sql},
 		{of("internal/poller"), and(front, goGitHub), sql},
+		{of("internal/web/markdown"), of("domain/...", goldmark), sql},
 		{of("cmd", "internal/wiring", "internal/receivers"), and(core, "adapters/...", "app/...", "internal/...", xsys), sql},
 	}
 }

@@ -1,0 +1,91 @@
+package markdown
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+func examples() map[string]string {
+	const outside = `" target="_blank" rel="noreferrer">`
+	return map[string]string{
+		"# Plan\n**a** `<b>`\nsnake_case_name": `<p class="heading">Plan</p><p><strong>a</strong> <code>&lt;b&gt;</code><br>snake_case_name</p>`,
+		"```diff\n@@\n-<a>\n+b\n c\n```":       `<pre><code><span class="soft">@@</span><del>-&lt;a&gt;</del><ins>+b</ins> c</code></pre>`,
+		"```\"><x>\n-<a>":                      `<pre><code>-&lt;a&gt;</code></pre>`,
+		"|a|\n|-:|\n|1|":                       `<table tabindex="0"><thead><tr><th align="right">a</th></tr></thead><tbody><tr><td align="right">1</td></tr></tbody></table>`,
+		"see https://example.com/a?b&c.":       `<p>see <a href="https://example.com/a?b&amp;c` + outside + `https://example.com/a?b&amp;c</a>.</p>`,
+		`![plot](http://example.com/"x)`:       `<p><a href="http://example.com/%22x` + outside + `plot</a></p>`,
+		"[a](java&#115;cript:x) [b](//example.com) [c](/do/ack) <data:x> me@example.com": `<p>a (java&amp;#115;cript:x) b (//example.com) c (/do/ack) data:x me@example.com</p>`,
+		"<script>x</script>\n\n<!-- y -->":                                               `<p>&lt;script&gt;x&lt;/script&gt;</p><p>&lt;!-- y --&gt;</p>`,
+		"[warning]: disk":                                                                `<p>[warning]: disk</p>`,
+		"a&#x202e;b\x1b[31mc":                                                            `<p>abc</p>`,
+		strings.Repeat("> ", 40) + "<a>":                                                 "<pre>" + strings.Repeat("&gt; ", 40) + "&lt;a&gt;</pre>",
+		strings.Repeat("*a* ", 101) + "<a>":                                              "<p>" + strings.Repeat("<em>a</em> ", 100) + "*a* &lt;a&gt;</p>",
+	}
+}
+
+// Rules: WEB-10.1, SEC-5.1
+func TestWEB10_Render(t *testing.T) {
+	for text, want := range examples() {
+		if got := strings.ReplaceAll(string(Render(text)), "\n", ""); got != want {
+			t.Errorf("%q\ngot  %s\nwant %s", text, got, want)
+		}
+	}
+}
+
+// Rules: SEC-5.1
+func FuzzRender(f *testing.F) {
+	for text := range examples() {
+		f.Add(text)
+	}
+	allowed := regexp.MustCompile(`</?(p|br|hr|em|strong|code|pre|ins|del|span|ul|ol|li|blockquote|table|thead|tbody|tr|th|td|a)` +
+		`( (class|align|start|tabindex|target|rel)="\w+"| href="(?i:https?)://[^"<]+")*>`)
+	f.Fuzz(func(t *testing.T, text string) {
+		if html := string(Render(text)); strings.Contains(allowed.ReplaceAllString(html, ""), "<") {
+			t.Error(html)
+		}
+	})
+}
+
+// awkward returns messages of the largest size that are hard on parsers.
+func awkward() map[string]string {
+	fill := func(head, unit string) string {
+		return head + strings.Repeat(unit, (inbox.MaxMessageBytes-len(head)-7)/len(unit)) + "\n\nEND"
+	}
+	all := map[string]string{
+		"short rows":  fill(strings.Repeat("|a", 5000)+"\n"+strings.Repeat("|-", 5000)+"\n", "one cell of a long row\n"),
+		"references":  fill("[a]: http://example.com/"+strings.Repeat("x", 50000)+"\n\n", strings.Repeat("[a] ", 20)+"\n\n"),
+		"deep blanks": fill(strings.Repeat("- ", 32)+"a"+strings.Repeat("\n", 4000), "a"),
+		"deep lines":  fill("", strings.Repeat("- ", 10)+"a\n"),
+	}
+	stairs := ""
+	for i := range 95 {
+		stairs += strings.Repeat(" ", 20*i) + strings.Repeat("- ", 10) + "a\n"
+	}
+	all["stairs"] = fill(stairs+strings.Repeat("\n", 4000), "a")
+	for _, unit := range []string{"[", "[a](", "[a](<b", "![[]()", "*a_ ", "a**b", "*", "`a``", "<", "<a:", ">", "- ", "-\r", "1. ", "\n", "a ", "a@", "&#", "&a", "http://a ", "www.a", "(http://a.b/)", "|`\\|`", "\t", "a line of some twenty bytes\n"} {
+		all[unit] = fill("", unit)
+	}
+	return all
+}
+
+// Rules: WEB-10.2
+func TestWEB10_Awkward(t *testing.T) {
+	for name, text := range awkward() {
+		if html := string(Render(text)); len(html) > 12*len(text) || !strings.Contains(html, "END") {
+			t.Errorf("%q: %d bytes that end with %q", name, len(html), html[len(html)-20:])
+		}
+	}
+}
+
+func BenchmarkAwkward(b *testing.B) {
+	for name, text := range awkward() {
+		b.Run(name, func(b *testing.B) {
+			for b.Loop() {
+				Render(text)
+			}
+		})
+	}
+}
