@@ -73,7 +73,14 @@ func (in *Inbox) AckMany(ctx context.Context, a AckMany) (done []Acked, err erro
 
 // ackAll acks all items in one transaction, or none.
 func (in *Inbox) ackAll(ctx context.Context, who claimant, a AckMany) (done []Acked, err error) {
+	if len(a.Items) == 1 {
+		return in.ackShared(ctx, &ackCall{who: who, item: a.Items[0], note: a.Note})
+	}
 	err = in.store.Update(ctx, func(tx storage.Writer) error {
+		tx, err := withClaims(tx, a.Items)
+		if err != nil {
+			return err
+		}
 		now := in.now()
 		for _, item := range distinct(a.Items) {
 			one, err := ackOne(tx, who, item, a.Note, now)
@@ -153,6 +160,14 @@ func taken(r storage.Reader, b inbox.BoundSubscription, through, now int64) ([]i
 	return inbox.HeldBy(leases, who, through, now), err
 }
 
+// putAck stores an ack in the place of a lease, which may be nil.
+func putAck(tx storage.Writer, ack inbox.Ack, lease *inbox.Lease) error {
+	if err := tx.PutAck(ack); err != nil || lease == nil {
+		return err
+	}
+	return forgetFailures(tx, *lease)
+}
+
 func ackOne(tx storage.Writer, who claimant, item int64, note string, now int64) (Acked, error) {
 	facts, err := who.facts(tx, item)
 	if err != nil {
@@ -173,7 +188,7 @@ func ackOne(tx storage.Writer, who claimant, item int64, note string, now int64)
 	if _, err := park(tx, sub, now); err != nil {
 		return Acked{}, err
 	}
-	if err := tx.PutAck(*decision.Record); err != nil {
+	if err := putAck(tx, *decision.Record, facts.Lease); err != nil {
 		return Acked{}, err
 	}
 	if done.NeverPulled {

@@ -43,6 +43,9 @@ func (p *pulling) applyBatch(tx storage.Writer, b inbox.Batch, number int64) err
 		}
 	}
 	for _, item := range b.ExpiredRetries {
+		if err := forgetFailures(tx, inbox.Lease{Subscription: name, Item: item}); err != nil {
+			return err
+		}
 		if err := tx.RemoveLeases(name, storage.LeaseQuery{Item: item}); err != nil {
 			return err
 		}

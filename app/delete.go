@@ -42,6 +42,9 @@ func (in *Inbox) Delete(ctx context.Context, name string) (Deleted, error) {
 		for _, b := range bindings {
 			done.Subscribers = append(done.Subscribers, b.Subscriber)
 		}
+		if err := forgetAllFailures(tx, name); err != nil {
+			return err
+		}
 		size, err := tx.RemoveSubscription(name)
 		done.Acks, done.Leases, done.Shown = size.Acks, size.Leases, size.Shown
 		return err

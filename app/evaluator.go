@@ -39,6 +39,8 @@ type evaluator struct {
 	top         int64            // for latest: the newest item that was scanned
 	blank       inbox.Span       // items from the start of a scan that the filter does not match
 	keys        keys             // for latest per key
+
+	render func(inbox.Item) string // as in pulling
 	ahead       []laterEvent     // the last failed build, and the items after it
 }
 
@@ -112,6 +114,9 @@ func (e *evaluator) evaluate(ctx context.Context, item inbox.Item, first bool) (
 
 // text returns an item's text. Ok is false if there was no time.
 func (e *evaluator) text(ctx context.Context, item inbox.Item, first bool) (text string, ok bool) {
+	if e.render != nil {
+		return e.render(item), true
+	}
 	if e.template == nil {
 		return inbox.ItemTextAt(item, e.rules.Consume, nil, e.limit, e.program, e.now), true
 	}

@@ -26,7 +26,8 @@ type Options struct {
 	Owner func() string
 }
 
-// Inbox has the use cases of the inbox. It is safe for concurrent use and has no state.
+// Inbox has the use cases of the inbox. It is safe for concurrent use and keeps nothing
+// between calls. Its concurrent publishes share commits, and so do its acks (LIB-1).
 // Several Inboxes can use one database, also in different processes.
 type Inbox struct {
 	store       storage.Store
@@ -35,6 +36,10 @@ type Inbox struct {
 	payloads    ports.Payloads
 	retention   func(queue string) inbox.Retention
 	owner       func() string
+
+	publishes *group[*publishCall]
+	acks      *group[*ackCall]
+	arrivals  *arrivals
 }
 
 // New returns an Inbox. It does not use the store yet. The caller must close the store.
@@ -55,7 +60,12 @@ func New(o Options) (*Inbox, error) {
 	if o.Retention == nil {
 		o.Retention = func(string) inbox.Retention { return inbox.DefaultRetention() }
 	}
-	return &Inbox{o.Store, o.Clock, o.Expressions, o.Payloads, o.Retention, sync.OnceValue(o.Owner)}, nil
+	in := &Inbox{
+		store: o.Store, clock: o.Clock, expressions: o.Expressions, payloads: o.Payloads, retention: o.Retention,
+		owner: sync.OnceValue(o.Owner), arrivals: new(arrivals),
+	}
+	in.publishes, in.acks = &group[*publishCall]{commit: in.commitPublishes}, &group[*ackCall]{commit: in.commitAcks}
+	return in, nil
 }
 
 // Now returns the time for the rules, in whole Unix seconds. It reads an empty snapshot if

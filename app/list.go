@@ -121,12 +121,16 @@ func (l *listing) next() (items []ItemView, more bool, err error) {
 	if len(p.selected) == 0 {
 		return nil, more, nil
 	}
+	failures, err := failuresOn(l.r, p.selected...)
+	if err != nil {
+		return nil, false, err
+	}
 	bytes := 0
 	err = l.r.Scan(scan, func(item inbox.Item) (bool, error) {
 		if !slices.Contains(p.selected, item.ID) {
 			return true, nil
 		}
-		items = append(items, ItemView{Item: item, Acks: p.acks[item.ID]})
+		items = append(items, ItemView{Item: item, Acks: p.acks[item.ID], Failures: failures[item.ID]})
 		if bytes += len(item.Payload); bytes < listBytes {
 			return true, nil
 		}

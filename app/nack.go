@@ -15,6 +15,7 @@ type Nack struct {
 	Subscriber   string
 	Subscription string // as in Ack
 	Delay        int64  // seconds until pulls can get them, up to inbox.MaxDuration
+	Reason       string // kept as the items' last error, cut to 1 KiB; empty for none (ACK-4)
 }
 
 // Nacked is the result of a nack.
@@ -34,7 +35,7 @@ func (in *Inbox) Nack(ctx context.Context, n Nack) ([]Nacked, error) {
 	if err := n.check(); err != nil {
 		return nil, err
 	}
-	return replaceLeases(ctx, in, claimant{subscriber: n.Subscriber, subscription: n.Subscription}, n.Items,
+	return replaceLeases(ctx, in, claimant{subscriber: n.Subscriber, subscription: n.Subscription}, n.Items, n.Reason,
 		func(f inbox.ClaimFacts, now int64) (inbox.Lease, error) { return inbox.DecideNack(f, n.Delay, now) },
 		func(l inbox.Lease) Nacked {
 			if l.Parked {
@@ -56,7 +57,7 @@ func (n Nack) check() error {
 
 // replaceLeases stores a new lease on each item, or none, and returns the results.
 func replaceLeases[T any](
-	ctx context.Context, in *Inbox, who claimant, items []int64,
+	ctx context.Context, in *Inbox, who claimant, items []int64, reason string,
 	decide func(f inbox.ClaimFacts, now int64) (inbox.Lease, error), result func(inbox.Lease) T,
 ) ([]T, error) {
 	return whereTaken(ctx, in, who, items, func(who claimant) (done []T, err error) {
@@ -65,6 +66,9 @@ func replaceLeases[T any](
 			for _, item := range distinct(items) {
 				lease, err := replaceLease(tx, who, item, now, decide)
 				if err != nil {
+					return err
+				}
+				if err := putFailure(tx, lease.Failure(reason, now)); err != nil {
 					return err
 				}
 				done = append(done, result(lease))
@@ -125,7 +129,7 @@ func (in *Inbox) Extend(ctx context.Context, e Extend) ([]Extended, error) {
 	if err := e.check(); err != nil {
 		return nil, err
 	}
-	return replaceLeases(ctx, in, claimant{subscriber: e.Subscriber, subscription: e.Subscription}, e.Items,
+	return replaceLeases(ctx, in, claimant{subscriber: e.Subscriber, subscription: e.Subscription}, e.Items, "",
 		func(f inbox.ClaimFacts, now int64) (inbox.Lease, error) { return inbox.DecideExtend(f, e.Lease, now) },
 		func(l inbox.Lease) Extended {
 			return Extended{Item: l.Item, Subscription: l.Subscription, Until: l.Until}

@@ -57,7 +57,8 @@ type Published struct {
 
 // Publish stores a message durably and applies the queue's retention, in one
 // transaction (PUB-2, RET-1). Scheduled messages of the queue that are due become items
-// first (TIME-4).
+// first (TIME-4). Concurrent calls share a commit. A call that is in such a transaction waits
+// for its outcome, also if ctx ends (LIB-1).
 func (in *Inbox) Publish(ctx context.Context, m Message) (Published, error) {
 	draft, err := in.Prepare(ctx, m)
 	if err != nil {
@@ -73,47 +74,22 @@ func (in *Inbox) Publish(ctx context.Context, m Message) (Published, error) {
 // PublishAll stores drafts of one queue in one transaction, and returns the results in
 // their order. For retention, it counts as one publish (PUB-3).
 func (in *Inbox) PublishAll(ctx context.Context, queue string, drafts []Draft) (done []Published, err error) {
-	plain := true
+	bytes := 0
 	for _, d := range drafts {
 		if d.queue != queue {
 			return nil, &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("a batch for %q takes no other queues", queue)}
 		}
-		plain = plain && d.dedupe == "" && d.release == (inbox.When{})
+		bytes += len(d.payload)
 	}
 	if len(drafts) == 0 {
 		return nil, nil
 	}
-	store := storeEach
-	if plain && len(drafts) > 1 {
-		store = storeTogether
-	}
-	err = in.insert(ctx, queue, MaxPayloadBytes, func(tx storage.Writer, now int64) (stored int, err error) {
-		done, err = store(tx, drafts, now)
-		for _, p := range done {
-			if p.ID != 0 && !p.Duplicate {
-				stored++
-			}
-		}
-		return stored, err
-	})
-	if err != nil {
+	call := &publishCall{drafts: drafts}
+	if err := in.publishes.do(ctx, call, len(drafts), bytes); err != nil {
 		return nil, err
 	}
-	return done, nil
-}
-
-// storeTogether stores drafts that become items at once, and are nobody's duplicates.
-func storeTogether(tx storage.Writer, drafts []Draft, now int64) ([]Published, error) {
-	items := make([]inbox.Item, len(drafts))
-	for i, d := range drafts {
-		items[i] = d.item(now)
-	}
-	ids, err := tx.InsertAll(items)
-	done := make([]Published, len(ids))
-	for i, id := range ids {
-		done[i].ID = id
-	}
-	return done, err
+	in.arrivals.announce(queue)
+	return call.done, nil
 }
 
 func storeEach(tx storage.Writer, drafts []Draft, now int64) ([]Published, error) {
@@ -217,18 +193,24 @@ func (d Draft) item(now int64) inbox.Item {
 	return inbox.Item{Queue: d.queue, Key: d.key, Payload: d.payload, CreatedAt: now, ExpiresAt: d.expires.From(now)}
 }
 
+// Scheduled returns the draft as a message that is scheduled at now, in Unix seconds. Without a
+// time of release, it is due at once.
+func (d Draft) Scheduled(now int64) inbox.Scheduled {
+	s := inbox.Scheduled{
+		Queue: d.queue, Key: d.key, Payload: d.payload, Dedupe: d.dedupe, At: cmp.Or(d.release.From(now), now), ExpiresAt: d.expires.From(now),
+	}
+	if d.release.In > 0 {
+		s.Delayed, s.MadeAt = true, now
+	}
+	return s
+}
+
 // store stores the draft as an item or as a scheduled message.
 func (d Draft) store(tx storage.Writer, now int64) (done Published, err error) {
 	if d.release == (inbox.When{}) {
 		done.ID, err = tx.Insert(d.item(now))
 	} else {
-		waiting := inbox.Scheduled{
-			Queue: d.queue, Key: d.key, Payload: d.payload, Dedupe: d.dedupe, At: d.release.From(now), ExpiresAt: d.expires.From(now),
-		}
-		if d.release.In > 0 {
-			waiting.Delayed, waiting.MadeAt = true, now
-		}
-		done.Scheduled, err = tx.Schedule(waiting)
+		done.Scheduled, err = tx.Schedule(d.Scheduled(now))
 	}
 	if err != nil || d.dedupe == "" {
 		return done, err

@@ -141,6 +141,8 @@ type pulling struct {
 	more       bool // the last plan does not have all unread items
 	waking     bool // see WatchWaking; such a plan is never stored
 
+	render func(inbox.Item) string // replaces templates and the default form; optional
+
 	releases  bool     // due messages become items; otherwise they are ignored
 	notice    bool     // check for due messages first
 	dueQueues []string // queues in which the last plan has found due messages
@@ -255,6 +257,7 @@ func (p *pulling) evaluatorFor(sub inbox.Subscription) *evaluator {
 	if e == nil || e.rules != sub.Rules {
 		e = p.in.newEvaluator(sub.Rules, p.now)
 		e.limit, e.program, e.waking = p.pull.MaxBytes, p.pull.program(sub), p.waking
+		e.render = p.render
 		p.evaluators[sub.Name] = e
 	}
 	e.now = p.now

@@ -101,14 +101,16 @@ func (p Purge) step(tx storage.Writer, top, now int64) (Purged, error) {
 		return Purged{}, err
 	}
 	before := snapshot(readers)
-	if err := tx.Remove(p.Queue, removed); err != nil {
+	if err := removeItems(tx, p.Queue, removed); err != nil {
 		return Purged{}, err
 	}
 	if err := advance(tx, p.Queue, removed, readers); err != nil {
 		return Purged{}, err
 	}
 	if p.Before == 0 {
-		forgetErrors(readers)
+		if err := forgetErrors(tx, readers); err != nil {
+			return Purged{}, err
+		}
 	}
 	return Purged{Items: int64(len(removed))}, putChanged(tx, before, readers)
 }
@@ -159,12 +161,16 @@ func (p Purge) some(r storage.Reader, after, top int64) (ids []int64, err error)
 	return ids, err
 }
 
-// forgetErrors deletes the texts of filter errors, which may quote purged items.
-func forgetErrors(readers []inbox.QueueReader) {
+// forgetErrors deletes the texts of the errors of filters and handlers, which may quote purged items.
+func forgetErrors(tx storage.Writer, readers []inbox.QueueReader) error {
 	for i := range readers {
 		readers[i].Subscription.LastError = ""
 		for j := range readers[i].Bindings {
 			readers[i].Bindings[j].LastError = ""
 		}
+		if err := forgetAllFailures(tx, readers[i].Subscription.Name); err != nil {
+			return err
+		}
 	}
+	return nil
 }

@@ -11,14 +11,15 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// ItemView is an item with its acks, ordered by subscription.
+// ItemView is an item with its acks and last errors, ordered by subscription.
 type ItemView struct {
 	inbox.Item
-	Acks []inbox.Ack
+	Acks     []inbox.Ack
+	Failures []inbox.Failure
 }
 
 // JSON returns one compact JSON object: id, queue, key, payload, created_at and, if
-// there are any, expires_at and acks.
+// there are any, expires_at, acks and failures.
 func (v ItemView) JSON() []byte {
 	var b bytes.Buffer
 	b.WriteString(`{"id":` + strconv.FormatInt(v.ID, 10) + `,"queue":`)
@@ -31,6 +32,9 @@ func (v ItemView) JSON() []byte {
 			acks[i].Item = 0 // the object has it
 		}
 		b.WriteString(`,"acks":` + domain.JSON(acks))
+	}
+	if len(v.Failures) > 0 {
+		b.WriteString(`,"failures":` + domain.JSON(v.Failures))
 	}
 	b.WriteByte('}')
 	return b.Bytes()
@@ -56,7 +60,11 @@ func (in *Inbox) Item(ctx context.Context, id int64) (view ItemView, err error) 
 		if err != nil {
 			return err
 		}
-		view.Item = item
+		failures, err := failuresOn(r, id)
+		if err != nil {
+			return err
+		}
+		view.Item, view.Failures = item, failures[id]
 		view.Acks, err = r.Acks([]int64{id})
 		return err
 	})

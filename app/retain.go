@@ -24,24 +24,36 @@ type insertion struct {
 
 // insertAll is insert for several queues. It starts again at most once for each.
 func (in *Inbox) insertAll(ctx context.Context, bytes int, parts ...insertion) error {
-	results := make([]filterResults, len(parts))
-	for i := range results {
-		results[i].evaluators = map[string]*evaluator{}
-	}
+	_, err := in.insertTaken(ctx, bytes, func() []insertion { return parts })
+	return err
+}
+
+// insertTaken is insertAll for parts that are chosen under the lock. rolledBack says that one of
+// them failed, before the commit.
+func (in *Inbox) insertTaken(ctx context.Context, bytes int, take func() []insertion) (rolledBack bool, err error) {
+	var parts []insertion
+	var results []*filterResults
 	for {
 		var last *filterResults
 		err := in.store.Update(ctx, func(tx storage.Writer) (err error) {
+			if parts == nil {
+				parts = take()
+			}
 			for i := 0; i < len(parts) && err == nil; i++ {
-				last = &results[i]
+				if i == len(results) {
+					results = append(results, &filterResults{evaluators: map[string]*evaluator{}})
+				}
+				last = results[i]
 				err = in.insertPart(tx, bytes, parts[i], last)
 			}
+			rolledBack = err != nil && !errors.Is(err, errNotEvaluated)
 			return err
 		})
 		if !errors.Is(err, errNotEvaluated) {
-			return err
+			return rolledBack, err
 		}
 		if err := in.runFilters(ctx, last); err != nil {
-			return err
+			return true, err
 		}
 	}
 }
@@ -194,6 +206,9 @@ func (in *Inbox) remove(tx storage.Writer, queue string, now int64, removed []in
 	}
 	before := snapshot(readers)
 	inbox.Drop(readers, losses, v.matches)
+	if err := forgetFailures(tx, leases...); err != nil {
+		return err
+	}
 	if err := tx.Remove(queue, removed); err != nil {
 		return err
 	}

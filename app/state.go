@@ -69,7 +69,7 @@ func (in *Inbox) States(ctx context.Context, prefix string) (states []inbox.Stat
 		return err
 	})
 	return slices.DeleteFunc(states, func(s inbox.State) bool {
-		return s.Expired(in.now()) || strings.HasPrefix(s.Name, inbox.LimitsPrefix)
+		return s.Expired(in.now()) || strings.HasPrefix(s.Name, inbox.LimitsPrefix) || strings.HasPrefix(s.Name, inbox.FailurePrefix)
 	}), err
 }
 

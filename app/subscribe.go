@@ -153,6 +153,9 @@ func replace(tx storage.Writer, old inbox.Subscription, s Subscribe, newest int6
 	done.Replaced = !r.Moved
 	if r.Moved {
 		done.MovedFrom = old.Rules.Queue
+		if err := forgetAllFailures(tx, s.Name); err != nil {
+			return old, err
+		}
 		if err := tx.ResetClaims(s.Name); err != nil {
 			return old, err
 		}
@@ -193,6 +196,9 @@ func clearLeases(tx storage.Writer, name string, bindings []inbox.Binding) ([]in
 				return nil, err
 			}
 		}
+	}
+	if err := forgetFailures(tx, leases...); err != nil {
+		return nil, err
 	}
 	return lost, tx.RemoveLeases(name, open)
 }

@@ -69,5 +69,8 @@ func unparkOne(tx storage.Writer, sub inbox.Subscription, id, now int64) error {
 	if err != nil {
 		return err
 	}
+	if err := forgetFailures(tx, lease); err != nil {
+		return err
+	}
 	return tx.PutLease(free)
 }

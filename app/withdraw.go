@@ -62,7 +62,7 @@ func (w withdrawal) apply(tx storage.Writer, now int64) (removed []int64, err er
 		return nil, nil
 	}
 	before := snapshot(readers)
-	if err := tx.Remove(w.queue, removed); err != nil {
+	if err := removeItems(tx, w.queue, removed); err != nil {
 		return nil, err
 	}
 	if err := advance(tx, w.queue, removed, readers); err != nil {

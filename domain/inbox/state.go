@@ -35,6 +35,8 @@ func CheckState(name string) error {
 	case name == "" || len(name) > maxStateNameBytes || domain.Escape(name) != name:
 		return invalid(fmt.Sprintf("use 1 to %d bytes of UTF-8 without control characters", maxStateNameBytes),
 			"the state name %q is not valid", domain.Shorten(name))
+	case strings.HasPrefix(name, FailurePrefix):
+		return invalid("choose another prefix", "the state name %q is reserved for the errors of items", domain.Shorten(name))
 	case strings.HasPrefix(name, LimitsPrefix):
 		return invalid("choose another prefix", "the state name %q is reserved for retention limits", domain.Shorten(name))
 	}

@@ -50,6 +50,7 @@ type nackInput struct {
 	Delay        string  `json:"delay,omitempty" jsonschema:"deliver them again only after this duration, such as 90s or 10m"`
 	Subscription string  `json:"subscription,omitempty" jsonschema:"the subscription, if you have several to the items' queue"`
 	As           string  `json:"as,omitempty" jsonschema:"the subscriber who gives them back"`
+	Reason       string  `json:"reason,omitempty" jsonschema:"what went wrong: others see it when they show the item"`
 }
 
 type nackOutput struct {
@@ -69,7 +70,7 @@ func (s *server) nack(ctx context.Context, input nackInput) (out nackOutput, err
 	if err != nil {
 		return out, err
 	}
-	request := app.Nack{Items: input.IDs, Subscriber: who.Name, Subscription: input.Subscription}
+	request := app.Nack{Items: input.IDs, Subscriber: who.Name, Subscription: input.Subscription, Reason: input.Reason}
 	if input.Delay != "" {
 		if request.Delay, err = inbox.ParseDuration(input.Delay); err != nil {
 			return out, ofArgument("delay", err)

@@ -85,6 +85,8 @@ type itemOutput struct {
 	CreatedAt int64    `json:"created_at" jsonschema:"Unix seconds"`
 	ExpiresAt int64    `json:"expires_at,omitempty" jsonschema:"Unix seconds; it is not delivered after that"`
 	Acks      []ackOf  `json:"acks,omitempty"`
+
+	Failures []inbox.Failure `json:"failures,omitempty" jsonschema:"why it was last given back"`
 }
 
 type ackOf struct {
@@ -99,6 +101,7 @@ func itemOf(view app.ItemView) itemOutput {
 	if !out.Payload.fits() {
 		out.CutFrom, out.Payload = len(view.Payload), document(domain.JSON(domain.Truncate(string(view.Payload), listBytes)))
 	}
+	out.Failures = view.Failures
 	for _, a := range view.Acks {
 		out.Acks = append(out.Acks, ackOf{Subscription: a.Subscription, Owner: a.Owner, At: a.At, Note: a.Note})
 	}

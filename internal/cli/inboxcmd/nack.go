@@ -11,7 +11,7 @@ import (
 // Nack is tundish nack.
 func Nack(env *cli.Env) *cobra.Command {
 	var flags claimFlags
-	var delay string
+	var delay, reason string
 	cmd := &cobra.Command{
 		Use:   "nack ID... --as WHO [--subscription NAME]",
 		Short: "Give leased items back",
@@ -19,15 +19,16 @@ func Nack(env *cli.Env) *cobra.Command {
 With --delay, only a pull after that time gets them, but anybody may ack them
 before. Several items are given back together, or none of them is.
 
-This counts as an attempt. After the last attempt, the item is parked.
+This counts as an attempt. After the last attempt, the item is parked. list and
+show print the last --reason, until the item is acked or unparked.
 
 Exits 3 and names the subscriber if somebody else holds a lease, and exits 2 if
 nobody does.`,
 		Example: `  tundish nack 17 --as reviewer
-  tundish nack 17 18 --as reviewer --delay 10m`,
+  tundish nack 17 18 --as reviewer --delay 10m --reason 'the registry is down'`,
 		Args: items,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			request := app.Nack{Subscriber: flags.subscriber, Subscription: flags.subscription}
+			request := app.Nack{Subscriber: flags.subscriber, Subscription: flags.subscription, Reason: reason}
 			if request.Items, err = flags.ids(cmd, args); err != nil {
 				return err
 			}
@@ -53,5 +54,6 @@ nobody does.`,
 	}
 	flags.add(env, cmd, "nack")
 	cmd.Flags().StringVar(&delay, "delay", "", "deliver them again only after this `DURATION`, such as 90s or 10m")
+	cmd.Flags().StringVar(&reason, "reason", "", "keep the first KiB of this `TEXT` as their last error")
 	return cmd
 }

@@ -1,0 +1,183 @@
+package app
+
+import (
+	"context"
+	"slices"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// ackCall is an ack of one item.
+type ackCall struct {
+	who     claimant
+	item    int64
+	note    string
+	done    Acked
+	refusal error
+}
+
+// ackShared acks one item, in one transaction with other such calls (LIB-1).
+func (in *Inbox) ackShared(ctx context.Context, call *ackCall) ([]Acked, error) {
+	if err := in.acks.do(ctx, call, 1, len(call.note)); err != nil {
+		return nil, err
+	}
+	if call.refusal != nil {
+		return nil, call.refusal
+	}
+	return []Acked{call.done}, nil
+}
+
+func (in *Inbox) commitAcks(ctx context.Context, take func() []*ackCall) (rolledBack bool, err error) {
+	err = in.store.Update(ctx, func(tx storage.Writer) error {
+		err := storeAcks(tx, take(), in.now())
+		rolledBack = err != nil
+		return err
+	})
+	return rolledBack, err
+}
+
+// storeAcks goes on after an ack that is refused, since that has written nothing.
+func storeAcks(tx storage.Writer, calls []*ackCall, now int64) error {
+	items := make([]int64, len(calls))
+	for i, call := range calls {
+		items[i] = call.item
+	}
+	tx, err := withClaims(tx, items)
+	if err != nil {
+		return err
+	}
+	for _, call := range calls {
+		call.done, call.refusal = ackOne(tx, call.who, call.item, call.note, now)
+		code := domain.CodeOf(call.refusal)
+		refused := code == domain.Claimed || code == domain.NotFound || code == domain.Invalid
+		if call.refusal != nil && (!refused || len(calls) == 1) {
+			return call.refusal
+		}
+	}
+	return nil
+}
+
+// bulkWriter is a transaction on a server.
+type bulkWriter interface {
+	storage.Writer
+	storage.StateWriter
+	storage.BulkReader
+}
+
+// claimCache answers the questions of ackOne about some items from a few reads, where each ack
+// would need five round trips. It serves nothing else, and only one value of now.
+type claimCache struct {
+	bulkWriter
+	heads  map[int64]inbox.Item
+	acks   map[claimKey]inbox.Ack
+	leases map[claimKey]inbox.Lease
+	bound  map[string][]inbox.BoundSubscription // by subscriber
+	parked map[string]bool                      // by subscription
+}
+
+type claimKey struct {
+	subscription string
+	item         int64
+}
+
+// withClaims returns a transaction for acks of the items.
+func withClaims(tx storage.Writer, items []int64) (storage.Writer, error) {
+	bulk, ok := tx.(bulkWriter)
+	if !ok || len(items) < 2 {
+		return tx, nil
+	}
+	c := &claimCache{
+		bulkWriter: bulk, heads: map[int64]inbox.Item{}, acks: map[claimKey]inbox.Ack{},
+		bound: map[string][]inbox.BoundSubscription{}, parked: map[string]bool{},
+	}
+	heads, err := bulk.Heads(items)
+	if err != nil {
+		return nil, err
+	}
+	for _, head := range heads {
+		c.heads[head.ID] = head
+	}
+	acks, err := tx.Acks(items)
+	if err != nil {
+		return nil, err
+	}
+	for _, a := range acks {
+		c.acks[claimKey{a.Subscription, a.Item}] = a
+	}
+	c.leases, err = leasesByKey(tx, items)
+	return c, err
+}
+
+func leasesByKey(r storage.Reader, items []int64) (map[claimKey]inbox.Lease, error) {
+	if len(items) == 0 {
+		return nil, nil
+	}
+	leases, err := r.LeasesOn(items)
+	byKey := make(map[claimKey]inbox.Lease, len(leases))
+	for _, l := range leases {
+		byKey[claimKey{l.Subscription, l.Item}] = l
+	}
+	return byKey, err
+}
+
+func (c *claimCache) Item(id int64) (inbox.Item, bool, error) {
+	head, ok := c.heads[id]
+	return head, ok, nil
+}
+
+func (c *claimCache) Ack(subscription string, item int64) (inbox.Ack, bool, error) {
+	if _, known := c.heads[item]; !known {
+		return c.bulkWriter.Ack(subscription, item)
+	}
+	ack, ok := c.acks[claimKey{subscription, item}]
+	return ack, ok, nil
+}
+
+func (c *claimCache) Lease(subscription string, item int64) (inbox.Lease, bool, error) {
+	lease, ok := c.leases[claimKey{subscription, item}]
+	return lease, ok, nil
+}
+
+func (c *claimCache) BoundBy(subscriber string) (_ []inbox.BoundSubscription, err error) {
+	if _, known := c.bound[subscriber]; !known {
+		c.bound[subscriber], err = c.bulkWriter.BoundBy(subscriber)
+	}
+	return slices.Clone(c.bound[subscriber]), err
+}
+
+func (c *claimCache) Bound(subscription, subscriber string) (inbox.BoundSubscription, bool, error) {
+	all, err := c.BoundBy(subscriber)
+	for _, b := range all {
+		if b.Subscription.Name == subscription {
+			return b, true, err
+		}
+	}
+	return inbox.BoundSubscription{}, false, err
+}
+
+func (c *claimCache) Park(subscription string, query storage.LeaseQuery) (int64, error) {
+	if c.parked[subscription] {
+		return 0, nil
+	}
+	c.parked[subscription] = true
+	return c.bulkWriter.Park(subscription, query)
+}
+
+func (c *claimCache) PutAck(a inbox.Ack) error {
+	key := claimKey{a.Subscription, a.Item}
+	c.acks[key] = a
+	delete(c.leases, key)
+	return c.bulkWriter.PutAck(a)
+}
+
+func (c *claimCache) PutProgress(sub inbox.Subscription) error {
+	clear(c.bound)
+	return c.bulkWriter.PutProgress(sub)
+}
+
+func (c *claimCache) PutBinding(b inbox.Binding) error {
+	delete(c.bound, b.Subscriber)
+	return c.bulkWriter.PutBinding(b)
+}

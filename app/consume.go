@@ -1,0 +1,170 @@
+package app
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"math/rand/v2"
+	"time"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// Consumer says what [Inbox.Consume] reads, and how. Only Subscription is required.
+type Consumer struct {
+	// Subscription names the work. Its consumers share the items, also between processes.
+	Subscription string
+	// Subscriber owns the leases and acks. Consumers can share it. The default is "worker".
+	Subscriber string
+
+	// Queue creates the subscription, or replaces its rules, with the next three fields. Without
+	// Queue they must be zero, and the subscription must exist, with share one and consume on-ack.
+	Queue string
+	// Filter is a jq expression such as `.payload.ok == false`. The default is every item.
+	Filter string
+	// Lease is how long the items of a dead consumer wait for another one. It does not limit a
+	// handler. The default is a minute, and the minimum 3 seconds.
+	Lease time.Duration
+	// MaxAttempts is how often an item is tried before it is parked. The default is 10.
+	MaxAttempts int
+
+	// Workers is how many handlers run at once. The default is 1.
+	Workers int
+	// Backoff returns the pause after a failed attempt, which is kept to the second. It may be called
+	// concurrently. The default doubles from a second to an hour, and adds up to a quarter at random.
+	Backoff func(attempt int) time.Duration
+	// Drain is how long handlers may go on at shutdown before their contexts are cancelled. The
+	// default is 20 seconds. A negative value cancels them at once.
+	Drain time.Duration
+	// Log gets failed attempts, skipped items and outages. The default is [slog.Default].
+	Log *slog.Logger
+}
+
+// Delivery is one attempt at an item. The handler may keep and change it.
+type Delivery struct {
+	ID        int64
+	Queue     string
+	Key       string // empty for none
+	Payload   json.RawMessage
+	CreatedAt time.Time
+	ExpiresAt time.Time // zero for never
+	Attempt   int       // from 1
+}
+
+// Handler handles an item. It may get the same item again, for example after a crash.
+type Handler func(ctx context.Context, d Delivery) error
+
+// ErrLeaseLost is the [context.Cause] for a handler whose lease could not be renewed. Another
+// worker may have the item by now.
+var ErrLeaseLost error = &domain.Error{Code: domain.Claimed, Text: "the lease on the item was lost"}
+
+const (
+	// minLease leaves time to renew a lease, which loses up to a second to rounding.
+	minLease = 3 * time.Second
+
+	defaultLease    = time.Minute
+	defaultAttempts = 10
+	defaultDrain    = 20 * time.Second
+)
+
+// Consume calls handle for the items of a subscription until ctx ends (LIB-2). Handlers run
+// outside any lock, and their leases are renewed meanwhile. If a handler returns nil, its item is
+// acked. After an error or a panic, the item is tried again later, and at last parked with that error.
+//
+// When ctx ends, Consume takes no more items, waits for the handlers, stores their results and
+// returns nil. It outlasts a database that is away, locked or full. It returns an error if it cannot
+// start, if the subscription or the database becomes unusable, or if it could not store the last
+// results within c.Drain. It never returns while a handler runs.
+func (in *Inbox) Consume(ctx context.Context, c Consumer, handle Handler) error {
+	if err := c.check(handle); err != nil {
+		return err
+	}
+	c.Subscriber, c.Workers, c.Drain = cmp.Or(c.Subscriber, "worker"), cmp.Or(c.Workers, 1), cmp.Or(c.Drain, defaultDrain)
+	c.Log = cmp.Or(c.Log, slog.Default()).With("subscription", c.Subscription)
+	if c.Backoff == nil {
+		c.Backoff = defaultBackoff
+	}
+	queue, err := in.subscribeConsumer(ctx, c)
+	if err != nil && ctx.Err() == nil {
+		return err
+	}
+	run := &consuming{Consumer: c, in: in, handle: handle, returned: make(chan *job, min(c.Workers, maxAhead)), pending: true}
+	return run.run(ctx, queue)
+}
+
+func (c Consumer) check(handle Handler) error {
+	switch {
+	case handle == nil:
+		return &domain.Error{Code: domain.Invalid, Text: "the handler is nil"}
+	case c.Workers < 0:
+		return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("a consumer cannot have %d workers", c.Workers), Remedy: "use 1 or more"}
+	case c.Lease != 0 && c.Lease < minLease:
+		return shortLease(c.Lease)
+	case c.Queue == "" && (c.Filter != "" || c.Lease != 0 || c.MaxAttempts != 0):
+		return &domain.Error{
+			Code: domain.Invalid, Text: "Filter, Lease and MaxAttempts need Queue", Remedy: "name the queue, or leave them out to keep the stored rules",
+		}
+	}
+	return inbox.CheckSubscription(c.Subscription)
+}
+
+func (in *Inbox) subscribeConsumer(ctx context.Context, c Consumer) (queue string, err error) {
+	request := Subscribe{Name: c.Subscription, Subscriber: c.Subscriber}
+	if c.Queue != "" {
+		rules := inbox.DefaultRules(c.Queue)
+		rules.Filter, rules.Share, rules.Consume = c.Filter, inbox.One, inbox.OnAck
+		rules.Lease, rules.MaxAttempts = wholeSeconds(cmp.Or(c.Lease, defaultLease)), int64(cmp.Or(c.MaxAttempts, defaultAttempts))
+		request.Rules = &rules
+	} else { // a binding that cannot be used would hold back retention
+		err = in.store.View(ctx, func(r storage.Reader) error {
+			sub, err := requireSubscription(r, c.Subscription)
+			return cmp.Or(err, consumable(sub))
+		})
+	}
+	if err != nil {
+		return "", err
+	}
+	done, err := in.Subscribe(ctx, request)
+	if done.FilterStray != "" {
+		c.Log.WarnContext(ctx, "the filter reads a field that items do not have; their data is under .payload", "field", done.FilterStray)
+	}
+	return done.Rules.Queue, err
+}
+
+// consumable returns an error unless a subscription grants leases that can be renewed.
+func consumable(sub inbox.Subscription) error {
+	if err := usable(sub); err != nil {
+		return err
+	}
+	if sub.Rules.Share != inbox.One || sub.Rules.Consume != inbox.OnAck {
+		return &domain.Error{
+			Code: domain.Invalid, Text: fmt.Sprintf("the subscription %q does not lease its items", sub.Name),
+			Remedy: "use one with --share one and --consume on-ack",
+		}
+	}
+	if lease := time.Duration(sub.Rules.Lease) * time.Second; lease < minLease {
+		return shortLease(lease)
+	}
+	return nil
+}
+
+func shortLease(lease time.Duration) error {
+	return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("a lease of %s is too short to be renewed", lease), Remedy: "use 3s or more"}
+}
+
+func defaultBackoff(attempt int) time.Duration {
+	pause := min(time.Second<<min(attempt-1, 12), time.Hour)
+	return (pause + rand.N(pause/4)).Round(time.Second)
+}
+
+// wholeSeconds rounds up, within the range of the rules.
+func wholeSeconds(d time.Duration) int64 {
+	if d <= 0 {
+		return 0
+	}
+	return min(int64((d-1)/time.Second)+1, inbox.MaxDuration)
+}

@@ -1,0 +1,151 @@
+package app
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/tundish-go/tundish/domain"
+)
+
+// The shortest and the longest pause of a consumer after a failure of the store.
+const (
+	firstRetry = 50 * time.Millisecond
+	lastRetry  = time.Second
+)
+
+// consuming is the state of a Consume. It belongs to one goroutine, which alone uses the store.
+type consuming struct {
+	Consumer
+	in     *Inbox
+	handle Handler
+
+	jobs     []*job // from the lease until the result is stored
+	running  int    // jobs that have not come back through returned
+	returned chan *job
+	renewAt  time.Time  // of all running jobs
+	pending  bool       // items may be waiting
+	ahead    *lookahead // nil if none are known
+}
+
+// run takes items until ctx ends. The context of handlers, work, ends Drain later.
+func (c *consuming) run(ctx context.Context, queue string) error {
+	ctx, stop := context.WithCancel(ctx)
+	work, abort := context.WithCancelCause(context.WithoutCancel(ctx))
+	changed := make(chan struct{}, 1)
+	defer c.in.arrivals.listen(changed, queue)()
+	var watcher sync.WaitGroup
+	watcher.Go(func() {
+		for ctx.Err() == nil {
+			_ = c.in.Wait(ctx, func() (Step, error) { nudge(changed); return Rest, nil }) // a watch that fails is begun again
+			sleep(ctx, lastRetry)
+		}
+		sleep(work, c.Drain)
+		abort(context.Cause(ctx))
+	})
+	err := c.loop(ctx, work, changed)
+	abort(err)
+	stop()
+	for c.running > 0 {
+		c.finish(<-c.returned)
+	}
+	watcher.Wait()
+	return err
+}
+
+func (c *consuming) loop(ctx, work context.Context, changed <-chan struct{}) error {
+	var pause time.Duration
+	for ctx.Err() == nil || len(c.jobs) > 0 {
+		err := c.step(ctx, work)
+		switch {
+		case err == nil:
+			if pause > 0 && ctx.Err() == nil {
+				c.Log.InfoContext(ctx, "the database is back")
+			}
+			pause = 0
+			c.rest(ctx, changed)
+		case !mayPass(err):
+			return err
+		case work.Err() != nil && c.running == 0:
+			return fmt.Errorf("%d of the items may be delivered again, because their results were not stored: %w", len(c.jobs), err)
+		default:
+			if pause == 0 {
+				c.Log.WarnContext(ctx, "waiting for the database", "error", err)
+			}
+			pause = min(max(2*pause, firstRetry), lastRetry)
+			sleep(context.WithoutCancel(ctx), pause)
+		}
+	}
+	return nil
+}
+
+// mayPass reports whether to try again. That is safe also if a commit's outcome is unknown: leases
+// that nobody knows of end, and results are checked against the stored lease.
+func mayPass(err error) bool {
+	return slices.Contains([]domain.Code{domain.Busy, domain.IO, domain.ReadOnly, domain.Deadline, domain.Full}, domain.CodeOf(err))
+}
+
+// step looks for items if workers are free, and commits what there is to store.
+func (c *consuming) step(ctx, work context.Context) error {
+	c.collect()
+	if c.wantsItems(ctx) && !c.ahead.fresh() {
+		if err := c.look(ctx); err != nil && ctx.Err() == nil {
+			return err
+		}
+	}
+	if c.wantsItems(ctx) || len(c.jobs) > c.running || c.renewalDue() {
+		return c.commit(ctx, work)
+	}
+	return nil
+}
+
+func (c *consuming) wantsItems(ctx context.Context) bool {
+	return c.pending && c.running < c.Workers && ctx.Err() == nil
+}
+
+func (c *consuming) renewalDue() bool { return c.running > 0 && !time.Now().Before(c.renewAt) }
+
+// rest waits until there may be something to do.
+func (c *consuming) rest(ctx context.Context, changed <-chan struct{}) {
+	ended := ctx.Done()
+	if ctx.Err() != nil && c.running > 0 {
+		ended = nil
+	}
+	if c.wantsItems(ctx) {
+		return
+	}
+	var renew <-chan time.Time
+	if c.running > 0 {
+		renew = time.After(time.Until(c.renewAt))
+	}
+	select {
+	case j := <-c.returned:
+		c.finish(j)
+	case <-changed:
+		c.pending = true
+	case <-renew:
+	case <-ended:
+	}
+}
+
+// collect notes which handlers have returned.
+func (c *consuming) collect() {
+	for len(c.returned) > 0 {
+		c.finish(<-c.returned)
+	}
+}
+
+func (c *consuming) finish(j *job) {
+	j.expiry.Stop()
+	j.finished = true
+	c.running--
+}
+
+func sleep(ctx context.Context, d time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
+	}
+}

@@ -1,0 +1,198 @@
+package app
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime/debug"
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// job is one call of a handler.
+type job struct {
+	lease    inbox.Lease // as it was last committed
+	cancel   context.CancelCauseFunc
+	expiry   *time.Timer // cancels the handler when the lease ends
+	finished bool
+
+	// The handler's goroutine sets these before it sends the job back.
+	failed bool
+	reason string
+	delay  int64 // seconds until the next attempt
+}
+
+// turn is one transaction of a consumer. It stores results, renews leases and takes new items.
+type turn struct {
+	bound  inbox.BoundSubscription
+	now    int64
+	renews bool
+	jobs   []*job               // that have finished or are renewed
+	stored map[*job]inbox.Lease // without the jobs that have lost their lease
+	wanted int
+	taken  inbox.Batch
+}
+
+func (c *consuming) commit(ctx, work context.Context) error {
+	t := &turn{stored: map[*job]inbox.Lease{}}
+	storing := context.WithoutCancel(ctx)
+	err := c.in.store.Update(storing, func(tx storage.Writer) (err error) {
+		if t.bound, err = requireBound(tx, c.Subscription, c.Subscriber); err != nil {
+			return err
+		}
+		if err := consumable(t.bound.Subscription); err != nil {
+			return err
+		}
+		c.collect()
+		t.now, t.renews = c.in.now(), c.renewalDue()
+		if c.ahead != nil && c.wantsItems(ctx) {
+			t.wanted = c.Workers - c.running
+		}
+		return c.store(storing, tx, t)
+	})
+	if err == nil {
+		c.settle(ctx, t)
+		c.startAll(work, t)
+	}
+	return err
+}
+
+// store reads before it writes, which saves round trips to a server.
+func (c *consuming) store(ctx context.Context, tx storage.Writer, t *turn) error {
+	var items []int64
+	for _, j := range c.jobs {
+		if j.finished || t.renews {
+			t.jobs, items = append(t.jobs, j), append(items, j.lease.Item)
+		}
+	}
+	leases, err := leasesByKey(tx, items)
+	if err != nil {
+		return err
+	}
+	for key, lease := range leases {
+		if key.subscription == c.Subscription && !lease.Live(t.now) {
+			t.wanted = 0 // a late ack must be stored before its item is taken again
+		}
+	}
+	if t.wanted > 0 {
+		if t.taken, err = c.ahead.lease(ctx, tx, t.wanted, t.now); err != nil {
+			return err
+		}
+	}
+	for _, j := range t.jobs {
+		key := claimKey{c.Subscription, j.lease.Item}
+		lease, ok := leases[key]
+		if !ok { // acked or removed
+			continue
+		}
+		if err := t.storeJob(tx, j, lease); err != nil {
+			return err
+		}
+		if _, stored := t.stored[j]; stored {
+			delete(leases, key) // an older job may have the same item
+		}
+	}
+	return nil
+}
+
+// storeJob acks, nacks or renews. It never touches the lease of another worker (LIB-3).
+func (t *turn) storeJob(tx storage.Writer, j *job, lease inbox.Lease) error {
+	facts, own := inbox.ClaimFacts{Bound: t.bound, Item: lease.Item, Lease: &lease}, lease.Continues(j.lease)
+	var err error
+	switch {
+	case j.finished && !j.failed && (own || !lease.Held(t.now)):
+		decision, err := inbox.DecideAck(facts, "", t.now)
+		if err != nil {
+			return err
+		}
+		t.stored[j] = j.lease
+		return putAck(tx, *decision.Record, &lease)
+	case !own || !lease.Held(t.now):
+		return nil
+	case !j.finished:
+		t.stored[j], err = inbox.DecideExtend(facts, t.bound.Subscription.Rules.Lease, t.now)
+	default:
+		if t.stored[j], err = inbox.DecideNack(facts, j.delay, t.now); err == nil {
+			err = putFailure(tx, lease.Failure(j.reason, t.now))
+		}
+	}
+	if err != nil {
+		return err
+	}
+	return tx.PutLease(t.stored[j])
+}
+
+// settle brings the jobs up to date with a committed turn.
+func (c *consuming) settle(ctx context.Context, t *turn) {
+	for _, j := range t.jobs {
+		switch lease, stored := t.stored[j]; {
+		case !j.finished && stored:
+			j.lease = lease
+			j.expiry.Reset(c.timeLeft(lease))
+		case !j.finished:
+			j.cancel(ErrLeaseLost)
+		case !stored:
+			c.Log.WarnContext(ctx, "the handler returned after the end of its lease", "item", j.lease.Item, "attempt", j.lease.Attempts, "error", j.reason)
+		case lease.Parked:
+			c.Log.ErrorContext(ctx, "the last attempt failed, and the item is parked", "item", lease.Item, "attempt", lease.Attempts, "error", j.reason)
+		case j.failed:
+			c.Log.WarnContext(ctx, "an attempt failed", "item", lease.Item, "attempt", lease.Attempts, "error", j.reason)
+			c.pending = true
+		}
+	}
+	c.jobs = slices.DeleteFunc(c.jobs, func(j *job) bool { return j.finished })
+	next := time.Now().Add(time.Duration(t.bound.Subscription.Rules.Lease) * time.Second / 4)
+	if t.renews || c.running == 0 || next.Before(c.renewAt) {
+		c.renewAt = next
+	}
+}
+
+func (c *consuming) timeLeft(lease inbox.Lease) time.Duration {
+	return time.Unix(lease.Until, 0).Sub(c.in.clock.Now())
+}
+
+// startAll starts the handlers for the items that a turn has taken.
+func (c *consuming) startAll(work context.Context, t *turn) {
+	counts := t.taken.Status.Counts
+	if counts.Errors > 0 {
+		c.Log.WarnContext(work, "items were skipped because the filter failed", "items", counts.Errors, "error", t.taken.Subscription.LastError)
+	}
+	if counts.Dropped > 0 || counts.Parked > 0 {
+		c.Log.WarnContext(work, "items were not handled in time", "dropped", counts.Dropped, "parked", counts.Parked)
+	}
+	for i, lease := range t.taken.Leases {
+		ctx, cancel := context.WithCancelCause(work)
+		j := &job{lease: lease, cancel: cancel, expiry: time.AfterFunc(c.timeLeft(lease), func() { cancel(ErrLeaseLost) })}
+		c.jobs = append(c.jobs, j)
+		c.running++
+		go c.call(ctx, j, c.ahead.delivery(lease, t.taken.Texts[i]))
+	}
+	if len(t.taken.Leases) < t.wanted {
+		c.ahead = nil
+	}
+}
+
+var errExited = errors.New("the handler has ended its goroutine")
+
+// call runs the handler, and sends the job back however that ends.
+func (c *consuming) call(ctx context.Context, j *job, d Delivery) {
+	err := errExited
+	defer func() {
+		if value := recover(); value != nil {
+			err = fmt.Errorf("panic: %v", value)
+			c.Log.ErrorContext(ctx, "the handler panicked", "item", d.ID, "panic", value, "stack", string(debug.Stack()))
+		}
+		if j.failed = err != nil; j.failed {
+			j.reason = fmt.Sprint(err) // also survives an error that is a nil pointer
+		}
+		if j.failed && ctx.Err() == nil { // an item that was interrupted need not wait
+			j.delay = wholeSeconds(c.Backoff(d.Attempt))
+		}
+		j.cancel(nil)
+		c.returned <- j
+	}()
+	err = c.handle(ctx, d)
+}

@@ -1,0 +1,180 @@
+package app
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// Limits of a shared transaction. A call that is larger gets one of its own.
+const (
+	groupItems = 256
+	groupBytes = 1 << 20
+	groupWait  = 5 * time.Second // for a place in one, as for the write lock (STO-1)
+)
+
+var (
+	errGroupBusy error = &domain.Error{Code: domain.Busy, Text: "the database was locked or did not answer for 5 s, and nothing was stored", Remedy: "try again"}
+	errPanicked  error = &domain.Error{Text: "another call in the same transaction has panicked", Err: storage.ErrUnknown}
+	errAlone           = errors.New("app: the call must be repeated by itself")
+)
+
+// group lets concurrent calls share a commit (LIB-1). It has no goroutine and no delay: the first
+// call in line leads. It opens a transaction, and takes the others along once it has the lock.
+type group[T any] struct {
+	// commit calls take under the write lock, and stores those requests in that transaction.
+	// rolledBack says that it failed before the commit, maybe because of one request.
+	commit func(ctx context.Context, take func() []T) (rolledBack bool, err error)
+
+	mu      sync.Mutex
+	line    []*groupCall[T] // not yet in a transaction
+	leader  *groupCall[T]
+	crowded bool  // the last transaction was shared
+	failure error // why the last leader could not begin
+}
+
+type groupCall[T any] struct {
+	request      T
+	items, bytes int
+	ended        func() error  // the Err of the caller's context
+	lead         chan struct{} // closed when the call becomes the leader
+	done         chan error
+}
+
+// do returns after the commit of request. The end of ctx withdraws the request, unless it is in a
+// shared transaction already.
+func (g *group[T]) do(ctx context.Context, request T, items, bytes int) error {
+	err := errAlone
+	if items < groupItems && bytes < groupBytes {
+		c := &groupCall[T]{request, items, bytes, ctx.Err, make(chan struct{}), make(chan error, 1)}
+		err = g.share(ctx, c)
+	}
+	if errors.Is(err, errAlone) { // if ctx has ended, the store says so
+		_, err = g.commit(ctx, func() []T { return []T{request} })
+	}
+	return err
+}
+
+func (g *group[T]) share(ctx context.Context, c *groupCall[T]) error {
+	first, crowded := g.join(c)
+	defer g.leave(c)
+	if first && !crowded { // it takes nobody along, so the store can go by its deadline
+		_, err := g.commit(ctx, func() []T { return []T{c.request} })
+		g.noteFailure(ctx, err)
+		return err
+	}
+	wait, cancel := context.WithTimeout(ctx, groupWait)
+	defer cancel()
+	select {
+	case err := <-c.done:
+		return err
+	case <-c.lead:
+		if taken, err := g.lead(wait); !taken && wait.Err() == nil {
+			return err
+		}
+	case <-wait.Done():
+	}
+	waiting, failure := g.leave(c)
+	switch {
+	case !waiting:
+		return <-c.done
+	case ctx.Err() != nil:
+		return errAlone
+	case failure != nil:
+		return failure
+	}
+	return errGroupBusy
+}
+
+// lead runs a transaction and answers its calls. wait only limits the wait for the lock.
+func (g *group[T]) lead(wait context.Context) (taken bool, err error) {
+	ctx, cancel := context.WithCancel(context.WithoutCancel(wait))
+	defer cancel()
+	detach := context.AfterFunc(wait, cancel)
+	defer detach()
+
+	var calls []*groupCall[T]
+	answer := errPanicked
+	defer func() {
+		for _, c := range calls {
+			c.done <- answer
+		}
+	}()
+	rolledBack, err := g.commit(ctx, sync.OnceValue(func() (requests []T) {
+		if detach() {
+			calls = g.take()
+		}
+		for _, c := range calls {
+			requests = append(requests, c.request)
+		}
+		return requests
+	}))
+	if answer = err; rolledBack && len(calls) > 1 {
+		answer = errAlone
+	}
+	g.noteFailure(wait, err)
+	return len(calls) > 0, err
+}
+
+func (g *group[T]) join(c *groupCall[T]) (first, crowded bool) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	g.line = append(g.line, c)
+	g.elect()
+	return g.leader == c, g.crowded
+}
+
+// leave takes c out of the line, and reports whether it was still there.
+func (g *group[T]) leave(c *groupCall[T]) (waiting bool, failure error) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	i := slices.Index(g.line, c)
+	if i >= 0 {
+		g.line = slices.Delete(g.line, i, i+1)
+	}
+	if g.leader == c {
+		g.leader = nil
+		g.elect()
+	}
+	return i >= 0, g.failure
+}
+
+func (g *group[T]) elect() {
+	if g.leader == nil && len(g.line) > 0 {
+		g.leader = g.line[0]
+		close(g.leader.lead)
+	}
+}
+
+// take removes as many calls from the head of the line as fit into a transaction.
+func (g *group[T]) take() (calls []*groupCall[T]) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	var n, items, bytes int
+	for _, c := range g.line {
+		if items, bytes = items+c.items, bytes+c.bytes; items > groupItems || bytes > groupBytes {
+			break
+		}
+		if n++; c != g.leader && c.ended() != nil {
+			c.done <- errAlone
+		} else {
+			calls = append(calls, c)
+		}
+	}
+	g.line, g.crowded = slices.Delete(g.line, 0, n), n > 1
+	return calls
+}
+
+// noteFailure keeps the store's words for a locked database, for calls that give up in line.
+func (g *group[T]) noteFailure(ctx context.Context, err error) {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if err == nil || ctx.Err() == nil && domain.CodeOf(err) == domain.Busy {
+		g.failure = err
+	}
+}

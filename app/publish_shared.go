@@ -1,0 +1,147 @@
+package app
+
+import (
+	"context"
+	"slices"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// publishCall is one call of PublishAll.
+type publishCall struct {
+	drafts []Draft // of one queue; at least one
+	done   []Published
+}
+
+// commitPublishes stores calls in one transaction. Retention runs once for each queue.
+func (in *Inbox) commitPublishes(ctx context.Context, take func() []*publishCall) (rolledBack bool, err error) {
+	return in.insertTaken(ctx, MaxPayloadBytes, func() (parts []insertion) {
+		byQueue := map[string][]*publishCall{}
+		for _, call := range take() {
+			queue := call.drafts[0].queue
+			if byQueue[queue] == nil {
+				parts = append(parts, insertion{queue, func(tx storage.Writer, now int64) (int, error) {
+					return storeCalls(tx, byQueue[queue], now)
+				}})
+			}
+			byQueue[queue] = append(byQueue[queue], call)
+		}
+		return parts
+	})
+}
+
+// storeCalls stores the calls of one queue, and returns the number of new items.
+func storeCalls(tx storage.Writer, calls []*publishCall, now int64) (stored int, err error) {
+	drafts := slices.Clip(calls[0].drafts)
+	for _, call := range calls[1:] {
+		drafts = append(drafts, call.drafts...)
+	}
+	store := storeTogether
+	if len(drafts) == 1 {
+		store = storeEach
+	}
+	done, err := store(tx, drafts, now)
+	if err != nil {
+		return 0, err
+	}
+	for _, p := range done {
+		if p.ID != 0 && !p.Duplicate {
+			stored++
+		}
+	}
+	for _, call := range calls {
+		n := len(call.drafts)
+		call.done, done = done[:n:n], done[n:]
+	}
+	return stored, nil
+}
+
+// storeTogether does what storeEach does, with one lookup of dedupe ids and one insert.
+func storeTogether(tx storage.Writer, drafts []Draft, now int64) ([]Published, error) {
+	records, err := heldDedupes(tx, drafts, now)
+	if err != nil {
+		return nil, err
+	}
+	done, items := make([]Published, len(drafts)), make([]inbox.Item, 0, len(drafts))
+	for i, d := range drafts {
+		if _, done[i].Duplicate = records[d.dedupe]; done[i].Duplicate {
+			continue
+		}
+		if d.dedupe != "" {
+			records[d.dedupe] = inbox.Dedupe{} // recordDedupes fills it in
+		}
+		if d.release == (inbox.When{}) {
+			items = append(items, d.item(now))
+		} else if done[i].Scheduled, err = tx.Schedule(d.Scheduled(now)); err != nil {
+			return nil, err
+		}
+	}
+	ids, err := tx.InsertAll(items)
+	if err != nil {
+		return nil, err
+	}
+	for i := range done {
+		if done[i] == (Published{}) {
+			done[i].ID, ids = ids[0], ids[1:]
+		}
+	}
+	return done, recordDedupes(tx, drafts, done, records, now)
+}
+
+// recordDedupes stores new and renewed ids, and completes the results of duplicates.
+func recordDedupes(tx storage.Writer, drafts []Draft, done []Published, records map[string]inbox.Dedupe, now int64) error {
+	added := 0
+	for i, d := range drafts {
+		if d.dedupe == "" {
+			continue
+		}
+		if p := &done[i]; !p.Duplicate {
+			added++
+		} else if p.ID, p.Scheduled = records[d.dedupe].Item, records[d.dedupe].Scheduled; !d.renews {
+			continue
+		}
+		records[d.dedupe] = inbox.Dedupe{Queue: d.queue, ID: d.dedupe, Item: done[i].ID, Scheduled: done[i].Scheduled, At: now}
+		if err := tx.PutDedupe(records[d.dedupe]); err != nil {
+			return err
+		}
+	}
+	if added == 0 {
+		return nil
+	}
+	return tx.ForgetDedupes(now-inbox.DedupeTTL, added+inbox.MaxRemoval)
+}
+
+// heldDedupes returns the records that make drafts duplicates, by id.
+func heldDedupes(r storage.Reader, drafts []Draft, now int64) (map[string]inbox.Dedupe, error) {
+	var ids []string
+	for _, d := range drafts {
+		if d.dedupe != "" {
+			ids = append(ids, d.dedupe)
+		}
+	}
+	records, err := dedupesOf(r, drafts[0].queue, ids)
+	held := make(map[string]inbox.Dedupe, len(ids))
+	for _, record := range records {
+		if record.Holds(now) {
+			held[record.ID] = record
+		}
+	}
+	return held, err
+}
+
+func dedupesOf(r storage.Reader, queue string, ids []string) (records []inbox.Dedupe, err error) {
+	if bulk, ok := r.(storage.BulkReader); ok && len(ids) > 1 {
+		return bulk.DedupesOf(queue, ids)
+	}
+	for _, id := range ids {
+		record, found, err := r.Dedupe(queue, id)
+		if err != nil {
+			return nil, err
+		}
+		if found {
+			records = append(records, record)
+		}
+	}
+	return records, nil
+}
