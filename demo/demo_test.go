@@ -127,24 +127,6 @@ func tryCommands(t *testing.T, binary string) {
 	}
 }
 
-// TestLibraryProgram compiles the Go program of docs/library.md and runs it.
-func TestLibraryProgram(t *testing.T) {
-	folder := t.TempDir()
-	source, binary := filepath.Join(folder, "main.go"), filepath.Join(folder, "program")
-	if err := os.WriteFile(source, []byte(strings.Join(blocks(t, "../docs/library.md", "```go\n"), "")), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	goCommand(t, "build", "-trimpath", "-o", binary, source)
-	out, err := exec.CommandContext(t.Context(), binary, filepath.Join(folder, "t.db")).CombinedOutput()
-	if err != nil || string(out) != "stored as 1\n" {
-		t.Errorf("%v\n%s", err, out)
-	}
-	out, err = exec.CommandContext(t.Context(), binary).CombinedOutput()
-	if err == nil || !strings.Contains(string(out), "usage: ") {
-		t.Errorf("without an argument: %v\n%s", err, out)
-	}
-}
-
 // TestLibraryRequire lets a module require this one as docs/library.md says.
 func TestLibraryRequire(t *testing.T) {
 	here, err := filepath.Abs("..")

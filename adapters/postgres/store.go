@@ -18,6 +18,8 @@ type Store struct {
 	outbox.Store
 	db    *db.DB
 	asked atomic.Pointer[inbox.Lookup] // by the last View; it is asked again with the next one
+
+	created atomic.Bool // ScheduleIn has made sure that the tables exist
 }
 
 var (

@@ -14,7 +14,7 @@ func TestImportLawCatches(t *testing.T) {
 		want string // a part of the only violation; "" for none
 	}{
 		"a package in no layer":    {pkg{path: "internal/website"}, "no layer"},
-		"the root":                 {pkg{path: ""}, "no layer"},
+		"the root":                 {pkg{path: "", imports: []string{module + "/internal/cli"}}, "barred"},
 		"standard library":         {pkg{path: "adapters/memory", imports: []string{"os", "database/sql"}}, ""},
 		"domain on a module":       {pkg{path: "domain", imports: []string{yaml}}, "domain imports " + yaml},
 		"inbox on storage":         {pkg{path: "domain/inbox", imports: []string{module + "/ports/storage"}}, "ports/storage"},

@@ -1,6 +1,7 @@
 package archtest
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -73,6 +74,9 @@ func layers() []layer {
 		{of("adapters/sqlite_wasm"), and(adapter, ncruces), nil},
 		{of("adapters/postgres"), and(adapter, own, pgx), nil},
 
+		{of("."), and(core, "app", "adapters/...", "internal/config", "internal/lib/...", "internal/sqlite", pgx), nil},
+		{of("internal/sqlite"), of("ports", "adapters/sqlite_cgo", "adapters/sqlite_wasm"), sql},
+
 		{of("docs/guides"), nil, impure},
 		{of("internal/lib"), of("domain/...", fsnotify, xsys), sql},
 		{
@@ -112,7 +116,7 @@ func breaches(packages []pkg) []string {
 		if below(p.path, scaffolding()) {
 			continue
 		}
-		l, tree := layerOf(p.path)
+		l, tree := layerOf(cmp.Or(p.path, "."))
 		if tree == "" {
 			found = append(found, fmt.Sprintf("%q belongs to no layer", p.path))
 			continue

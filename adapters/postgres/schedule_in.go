@@ -1,0 +1,82 @@
+package postgres
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// The number of a message in a caller's transaction cannot come from the counter, whose row is the
+// lock of the inbox. It is made of the transaction's id and a count, far above the counter and still
+// exact in JSON. So open transactions never wait for each other.
+const (
+	firstForeign = 1 << 52
+	perForeign   = 1 << 20
+	nextForeign  = `
+SELECT floor(extract(epoch FROM clock_timestamp()))::bigint, txid_current() & 4294967295,
+  set_config('tundish.messages', (COALESCE(NULLIF(current_setting('tundish.messages', true), ''), '0')::bigint + 1)::text, true)::bigint`
+	insertForeign = `
+WITH s AS (
+  INSERT INTO %s.scheduled (number, queue, at, made, delayed, expires, dedupe, key, payload)
+  VALUES ($1, $2, $3, $4, $5, $6, '', $7, $8) ON CONFLICT DO NOTHING RETURNING 1)
+SELECT count(*) > 0 FROM s`
+)
+
+// ScheduleIn stores a scheduled message in a transaction of the caller, and returns its number.
+// The transaction holds no lock of the inbox afterwards (LIB-4). It must be in the store's database.
+//
+// queryRow is the method of that name of a [pgx.Tx]. message gets the server's time in Unix
+// seconds; pass the method Scheduled of an app.Draft. A dedupe id is refused with code Invalid.
+func (s *Store) ScheduleIn(
+	ctx context.Context, queryRow func(ctx context.Context, sql string, args ...any) pgx.Row, message func(now int64) inbox.Scheduled,
+) (int64, error) {
+	if !s.created.Load() {
+		if err := s.Update(ctx, func(storage.Writer) error { return nil }); err != nil {
+			return 0, err
+		}
+		s.created.Store(true)
+	}
+	for { // a restored message may have the number
+		var now, transaction, count int64
+		if err := queryRow(ctx, nextForeign).Scan(&now, &transaction, &count); err != nil {
+			return 0, s.notScheduled(err)
+		}
+		m := message(now)
+		if err := checkForeign(m, count); err != nil {
+			return 0, err
+		}
+		number, stored := firstForeign+transaction*perForeign+count, false
+		row := queryRow(ctx, fmt.Sprintf(insertForeign, s.db.Quoted()), number, m.Queue, m.At, m.MadeAt, m.Delayed, m.ExpiresAt, m.Key, m.Payload)
+		if err := row.Scan(&stored); err != nil {
+			return 0, s.notScheduled(err)
+		}
+		if stored {
+			return number, nil
+		}
+	}
+}
+
+func checkForeign(m inbox.Scheduled, count int64) error {
+	switch {
+	case m.Dedupe != "":
+		return &domain.Error{
+			Code: domain.Invalid, Text: fmt.Sprintf("the dedupe id %q cannot be used in your transaction, because other publishers would wait for it", m.Dedupe),
+			Remedy: "use a unique key in your own table",
+		}
+	case count >= perForeign:
+		return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("a transaction can publish at most %d messages", perForeign-1), Remedy: "split it"}
+	}
+	return nil
+}
+
+func (s *Store) notScheduled(err error) error {
+	return &domain.Error{
+		Code: domain.IO, Text: "cannot publish in your transaction", Err: err,
+		Remedy: "it must be open, in the inbox's database, and allowed to write to the schema " + s.db.Quoted(),
+	}
+}

@@ -1,0 +1,185 @@
+// Package tundish is a durable inbox for Go programs, in an SQLite file or on a PostgreSQL server.
+// The program tundish and coding agents can use the same database at the same time.
+//
+// [Open] an inbox, store JSON with [app.Inbox.Publish], and handle it with [app.Inbox.Consume]:
+//
+//	box, err := tundish.Open(ctx, tundish.Options{})
+//	if err != nil {
+//		return err
+//	}
+//	defer box.Close()
+//	builds := tundish.Consumer{Subscription: "builds", Queue: "ci", Workers: 8}
+//	return box.Consume(ctx, builds, func(ctx context.Context, d tundish.Delivery) error {
+//		return report(ctx, d.Payload)
+//	})
+//
+// The package links one SQLite driver: mattn/go-sqlite3 with cgo, and ncruces/go-sqlite3 without
+// cgo or with the build tag tundish_wasm.
+package tundish
+
+import (
+	"cmp"
+	"context"
+	"database/sql"
+	"log/slog"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/tundish-go/tundish/adapters/jq"
+	"github.com/tundish-go/tundish/adapters/payload"
+	"github.com/tundish-go/tundish/adapters/postgres"
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/lib/address"
+	"github.com/tundish-go/tundish/internal/lib/home"
+	"github.com/tundish-go/tundish/internal/sqlite"
+	"github.com/tundish-go/tundish/ports"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+type (
+	// Message is what a publisher publishes.
+	Message = app.Message
+	// Published is the result of a publish.
+	Published = app.Published
+	// Consumer says what Consume reads, and how.
+	Consumer = app.Consumer
+	// Delivery is one attempt at an item.
+	Delivery = app.Delivery
+	// Handler handles an item.
+	Handler = app.Handler
+)
+
+// ErrLeaseLost is the [context.Cause] for a handler whose lease could not be renewed.
+var ErrLeaseLost = app.ErrLeaseLost
+
+// Options say which inbox to open. The zero value means the one that the program tundish uses.
+type Options struct {
+	// Database is the path of a file, or an address such as postgres://user:password@host/database.
+	// The default is the database of the configuration.
+	Database string
+	// Config is the path of the configuration file, which also says what queues keep. The default
+	// is the user's, if there is one.
+	Config string
+}
+
+// Inbox is an open inbox, with all methods of [app.Inbox]. It is safe for concurrent use. Open one
+// for the whole program: its concurrent calls share commits.
+type Inbox struct {
+	*app.Inbox
+	store storage.Store
+}
+
+// Open reads the configuration and checks that the database can be read. A database that does not
+// exist is created by the first write. ctx only limits Open itself (LIB-5).
+func Open(ctx context.Context, o Options) (*Inbox, error) {
+	settings, err := o.load()
+	if err != nil {
+		return nil, err
+	}
+	expressions := jq.New()
+	store, err := o.openStore(ctx, settings, expressions)
+	if err != nil {
+		return nil, err
+	}
+	in, err := app.New(app.Options{Store: store, Expressions: expressions, Payloads: payload.New(), Retention: settings.Retention})
+	if err == nil {
+		_, err = in.Version(ctx)
+	}
+	if err != nil {
+		_ = store.Close()
+		return nil, err
+	}
+	return &Inbox{in, store}, nil
+}
+
+// load reads the configuration. A user without a home folder, as in a container, has none.
+func (o Options) load() (config.Config, error) {
+	if _, homeless := home.Folder(); homeless != nil && o.Config == "" {
+		return config.Config{}, nil
+	}
+	return config.Load(o.Config, home.Folder)
+}
+
+func (o Options) openStore(ctx context.Context, settings config.Config, expressions ports.Expressions) (storage.Store, error) {
+	database := cmp.Or(o.Database, settings.Database, config.DefaultDatabase)
+	if address.Is(database) {
+		return o.openServer(database, settings)
+	}
+	if err := address.CheckPath(database); err != nil {
+		return nil, err
+	}
+	path, err := config.UnderHome(database, home.Folder)
+	if err != nil {
+		return nil, err
+	}
+	return sqlite.Open(ctx, path, expressions, func(line string) { slog.Warn("tundish: " + line) })
+}
+
+func (o Options) openServer(database string, settings config.Config) (storage.Store, error) {
+	database, password, err := address.CutPassword(database)
+	switch {
+	case err != nil:
+		return nil, err
+	case password != "":
+		return postgres.OpenWithPassword(database, func() string { return password })
+	case settings.Password == "" || settings.Database != database:
+		return postgres.Open(database)
+	}
+	return postgres.OpenWithPassword(database, func() string { // it may be changed while the program runs
+		if now, err := o.load(); err == nil && now.Database == database {
+			return now.Password
+		}
+		return settings.Password
+	})
+}
+
+// Close closes the database. All other calls must have returned, also Consume.
+func (in *Inbox) Close() error { return in.store.Close() }
+
+// PublishTx publishes in the caller's transaction, which must be in the inbox's PostgreSQL database.
+// The message is delivered if and only if tx commits, and tx holds up nobody meanwhile (LIB-4).
+//
+// Like a scheduled message, it gets its id from the next consumer, pull or publish of its queue. So
+// the result only has Scheduled. A message with a dedupe id is refused.
+func (in *Inbox) PublishTx(ctx context.Context, tx pgx.Tx, m Message) (Published, error) {
+	return in.publishIn(ctx, tx.QueryRow, m)
+}
+
+// PublishSQLTx is [Inbox.PublishTx] for database/sql.
+func (in *Inbox) PublishSQLTx(ctx context.Context, tx *sql.Tx, m Message) (Published, error) {
+	return in.publishIn(ctx, func(ctx context.Context, query string, args ...any) pgx.Row {
+		return tx.QueryRowContext(ctx, query, args...)
+	}, m)
+}
+
+func (in *Inbox) publishIn(ctx context.Context, queryRow func(context.Context, string, ...any) pgx.Row, m Message) (Published, error) {
+	server, ok := in.store.(*postgres.Store)
+	if !ok {
+		return Published{}, &domain.Error{
+			Code: domain.Unsupported, Text: "an inbox in a file cannot publish in your transaction",
+			Remedy: "store the message in your own table, and publish it with Dedupe after the commit",
+		}
+	}
+	draft, err := in.Prepare(ctx, m)
+	if err != nil {
+		return Published{}, err
+	}
+	number, err := server.ScheduleIn(ctx, queryRow, draft.Scheduled)
+	return Published{Scheduled: number}, err
+}
+
+// After returns the time d after the publish, for a Message's Release or Expires. It is kept to
+// the second, and is at least one.
+func After(d time.Duration) inbox.When { return inbox.When{In: int64((max(d, 1)-1)/time.Second) + 1} }
+
+// At returns t for a Message's Release or Expires, rounded up to the second. The zero time means none.
+func At(t time.Time) inbox.When {
+	if t.IsZero() {
+		return inbox.When{}
+	}
+	return inbox.When{At: max(1, t.Add(time.Second-1).Unix())}
+}
