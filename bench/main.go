@@ -30,6 +30,7 @@ type options struct {
 	throughput int
 	outbox     int
 	server     string
+	load       bool
 	web        string
 	hooks      string
 	dir        string
@@ -44,6 +45,7 @@ func main() {
 	flag.IntVar(&o.throughput, "throughput", 0, "store and read so many items, beside the bare driver")
 	flag.IntVar(&o.outbox, "outbox", 0, "accept so many prompts, beside the bare driver, and time ticks and deliveries")
 	flag.StringVar(&o.server, "server", "", "compare this PostgreSQL server, its pgbouncer, a file and River; bench/server.sh gives it")
+	flag.BoolVar(&o.load, "load", false, "with -server: many goroutines publish and consume, beside River")
 	flag.StringVar(&o.web, "web", "", "time the pages of tundish web on this large database, which is made if it is not there; with -server, on this schema")
 	flag.StringVar(&o.hooks, "hooks", "", "time an idle hook beside tundish-cgo and tundish-wasm of an earlier release in this folder")
 	flag.StringVar(&o.dir, "dir", "", "where the temporary folder is made")
@@ -67,6 +69,9 @@ func bench(ctx context.Context, o options) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+	if o.load {
+		return underLoad(ctx, dir, o)
+	}
 	programs := built(o.bin)
 	if o.bin == "" {
 		if programs, err = build(ctx, dir); err != nil {

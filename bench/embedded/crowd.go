@@ -8,7 +8,6 @@ import (
 	"os"
 	"slices"
 	"strconv"
-	"sync"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
@@ -33,21 +32,7 @@ func crowd(ctx context.Context, what, number, path string, n int) error {
 	if what != "publish" {
 		return take(ctx, sides[0].mail, what, n)
 	}
-	took, failed := make([][]time.Duration, clients), make([]error, clients)
-	length := time.Duration(n) * time.Millisecond
-	var all sync.WaitGroup
-	begun := time.Now()
-	for i, s := range sides {
-		all.Go(func() {
-			for failed[i] == nil && time.Since(begun) < length {
-				begun := time.Now()
-				failed[i] = s.publish(ctx, small())
-				took[i] = append(took[i], time.Since(begun))
-			}
-		})
-	}
-	all.Wait()
-	return report(slices.Concat(took...), length, errors.Join(failed...))
+	return publishFor(time.Duration(n)*time.Millisecond, clients, func(i, _ int) error { return sides[i].publish(ctx, small()) })
 }
 
 // take delivers items that are there already, one by one. To "lease" acks each of them too.

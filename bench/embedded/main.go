@@ -3,7 +3,7 @@
 // and bench/outbox.go compare the two. Of the drivers it holds the one that
 // tundish would hold in the same build.
 //
-// Its arguments are app or bare, what to do, a database file, and either the
+// Its arguments are app, shared or bare, what to do, a database file, and either the
 // number of items, entries or ticks or, for lines, the file that they are in.
 package main
 
@@ -60,6 +60,9 @@ func work(ctx context.Context, args []string) (err error) {
 		return outbox(ctx, args[0], args[1], args[2], n)
 	}
 	if what, clients, ok := strings.Cut(args[1], ":"); ok {
+		if args[0] == "shared" {
+			return load(ctx, what, clients, args[2], n)
+		}
 		return crowd(ctx, what, clients, args[2], n)
 	}
 	open := openBare

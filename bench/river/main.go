@@ -1,7 +1,7 @@
 // Command river does with the job queue River what bench/embedded does with tundish on a
 // PostgreSQL server. It is a module of its own, so that tundish does not depend on River.
 //
-// Its arguments are the address of a server, "publish", "deliver" or "lease", the number of
+// Its arguments are the address of a server, "publish", "queues", "deliver" or "lease", the number of
 // clients, and for how many milliseconds they publish or how many jobs are there. It prints how
 // many were done in a second, and the median and the 99th percentile in milliseconds.
 package main
@@ -72,15 +72,24 @@ func run(ctx context.Context, args []string) error {
 	if _, err := migrator.Migrate(ctx, rivermigrate.DirectionUp, nil); err != nil {
 		return err
 	}
-	if args[1] == "publish" {
-		return publish(ctx, pool, clients, time.Duration(n)*time.Millisecond)
+	if _, err := pool.Exec(ctx, "TRUNCATE river_job"); err != nil {
+		return err
+	}
+	if queues := map[string]int{"publish": 1, "queues": 8}[args[1]]; queues > 0 {
+		return publish(ctx, pool, clients, queues, time.Duration(n)*time.Millisecond)
 	}
 	return deliver(ctx, pool, clients, n, args[1] == "lease")
 }
 
+// awaitStart lets several processes begin together, when their input ends.
+func awaitStart() {
+	fmt.Fprintln(os.Stderr, "ready")
+	_, _ = io.Copy(io.Discard, os.Stdin)
+}
+
 func quiet() *slog.Logger { return slog.New(slog.NewTextHandler(io.Discard, nil)) }
 
-func publish(ctx context.Context, pool *pgxpool.Pool, clients int, length time.Duration) error {
+func publish(ctx context.Context, pool *pgxpool.Pool, clients, queues int, length time.Duration) error {
 	client, err := river.NewClient(riverpgxv5.New(pool), &river.Config{Logger: quiet()})
 	if err != nil {
 		return err
@@ -91,17 +100,19 @@ func publish(ctx context.Context, pool *pgxpool.Pool, clients int, length time.D
 	start := make(chan struct{})
 	for i := range clients {
 		all.Go(func() {
-			_, failed[i] = client.Insert(ctx, small, nil) // connects
+			to := &river.InsertOpts{Queue: "q" + strconv.Itoa(i%queues)}
+			_, failed[i] = client.Insert(ctx, small, to) // connects
 			ready.Done()
 			<-start
 			for end := time.Now().Add(length); failed[i] == nil && time.Now().Before(end); {
 				begun := time.Now()
-				_, failed[i] = client.Insert(ctx, small, nil)
+				_, failed[i] = client.Insert(ctx, small, to)
 				took[i] = append(took[i], time.Since(begun))
 			}
 		})
 	}
 	ready.Wait()
+	awaitStart()
 	close(start)
 	all.Wait()
 	return report(slices.Concat(took...), length, errors.Join(failed...))
@@ -137,6 +148,10 @@ func deliver(ctx context.Context, pool *pgxpool.Pool, clients, jobs int, complet
 	if _, err := client.InsertMany(ctx, params); err != nil {
 		return err
 	}
+	if _, err := pool.Exec(ctx, "ANALYZE river_job"); err != nil {
+		return err
+	}
+	awaitStart()
 	if err := client.Start(ctx); err != nil {
 		return err
 	}
