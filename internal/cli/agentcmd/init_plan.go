@@ -49,6 +49,9 @@ func planHost(env *cli.Env, cmd *cobra.Command, host agent.Host, place agent.Pla
 	if p.changes, err = agent.Plans(p.host, place, host.Command(binary, p.role, append(p.recipes(cmd, flags), env.GlobalFlags()...)...)); err != nil {
 		return nil, err
 	}
+	if recipe, _ := recipes.Find(flags.recipe); recipe.Misses != "" && flags.byBranch() && !flags.github {
+		p.note(recipe.Misses)
+	}
 	if versioned(binary) {
 		p.note("an upgrade may remove " + binary + "; tundish doctor then says whether to run init again")
 	}
