@@ -42,12 +42,12 @@ func TestGhReadsTheState(t *testing.T) {
 	}
 	s.SetPageSize(100) // gh takes a short page of runs for the last
 	for command, want := range map[string]string{
-		"run list --commit SHA":                  "CI fix/login push RUN",
-		"run list --json status --jq .[].status": "in_progress completed completed",
-		"run view RUN":                           "X Run go test",
-		"run view --job SLOW":                    "exceeded the maximum execution time",
-		"run view RUN --log-failed":              "--- FAIL: TestLogin",
-		"run view --job JOB --log":               "--- FAIL: TestLogin",
+		"run list --commit SHA":                   "CI fix/login push RUN",
+		"run list --json workflowName --jq .[][]": "CI Broken CI",
+		"run view RUN":                            "X Run go test",
+		"run view --job SLOW":                     "exceeded the maximum execution time",
+		"run view RUN --log-failed":               "--- FAIL: TestLogin",
+		"run view --job JOB --log":                "--- FAIL: TestLogin",
 	} {
 		if got := gh(strings.Fields(s.names.Replace(command))...); !strings.Contains(got, s.names.Replace(want)) {
 			t.Errorf("gh %s: want %q in %s", command, want, got)
