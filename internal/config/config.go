@@ -88,7 +88,7 @@ func parse(file string, text []byte, mode fs.FileMode, home func() (string, erro
 		err = c.checkPrivate(root, mode)
 	}
 	c.Outbox.value = root.child("outbox")
-	return c, err
+	return c, withInvisible(err, text)
 }
 
 func read(path string) ([]byte, fs.FileMode, error) {

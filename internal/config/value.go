@@ -32,6 +32,10 @@ type seconds int64
 // only white space and comments.
 func document(file string, text []byte) (value, error) {
 	root := value{file: file}
+	if err := domain.CheckEncoding("the file", text); err != nil {
+		root.line = 1
+		return root, root.wrong("%w", err)
+	}
 	for line := range bytes.Lines(text) {
 		if root.line++; !utf8.Valid(line) {
 			return root, root.wrong("the text is not UTF-8; save the file as UTF-8")

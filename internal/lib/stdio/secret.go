@@ -9,7 +9,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// ReadSecret returns the text of a file of at most most bytes, without what editors add: a byte
+// ReadSecret returns the text of a file of up to most bytes, without what editors add: a byte
 // order mark and white space around it (IN-1). No error shows any of the text.
 func ReadSecret(path string, most int) (string, error) {
 	file, err := os.Open(path)

@@ -1,0 +1,39 @@
+package config
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
+)
+
+// withInvisible adds to the error of a file the first mistake that an editor does not show. The
+// error itself is often about another line (IN-1).
+func withInvisible(err error, text []byte) error {
+	wrong, ok := errors.AsType[*domain.Error](err)
+	if !ok || wrong.Remedy != "" {
+		return err
+	}
+	for i, line := range strings.Split(string(domain.TrimBOM(text)), "\n") {
+		if name, remedy := invisibleIn(line); name != "" {
+			wrong.Remedy = fmt.Sprintf("line %d has %s, so %s", i+1, name, remedy)
+			break
+		}
+	}
+	return err
+}
+
+func invisibleIn(line string) (name, remedy string) {
+	if strings.HasPrefix(strings.TrimLeft(line, " "), "\t") {
+		return "a tab at its start", "indent it with spaces"
+	}
+	line, _, _ = strings.Cut(line, "#")
+	for _, r := range line {
+		if name, remedy = humanize.Lookalike(r); name != "" {
+			break
+		}
+	}
+	return name, remedy
+}
