@@ -128,7 +128,7 @@ func TestHOOKIN4_RealWebhooks(t *testing.T) {
 func TestHOOKIN4_Recipes(t *testing.T) {
 	s := newSite(t)
 	for _, r := range recipes.All() {
-		if r.Queue == "jobs" {
+		if r.Queue == "jobs" || r.Queue == "github-watch" { // no webhook sends these
 			continue
 		}
 		rules := inbox.DefaultRules(r.Queue)
