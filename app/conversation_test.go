@@ -58,7 +58,7 @@ func TestWEB2_OpenMail(t *testing.T) {
 }
 
 // The parts of a conversation have each of its messages once, also across a flood of other mail.
-// Rules: WEB-1.1
+// Rules: WEB-9.1
 func TestWEB9_Conversation(t *testing.T) {
 	h := newHouse(t)
 	names, random := []string{"ann", "fixer", "fixer2"}, rand.New(rand.NewPCG(1, 2))

@@ -18,6 +18,7 @@ const (
 	largeSubscriptions = 10_000
 	largeAgents        = 2000
 	largePrompts       = 100_000
+	mailEvery          = 200 // one of so many items is a message
 )
 
 // makeLarge makes the inbox with tundish import, and the outbox with the embedded program.
@@ -41,7 +42,11 @@ func makeLarge(dir string, p program, embedded, db string) error {
 		largeSubscription(line, i)
 	}
 	for id := 1; id <= largeItems; id++ {
-		largeItem(line, id, now-int64(largeItems-id)/2) // of six days
+		write := largeItem
+		if id%mailEvery == 1 {
+			write = largeMessage
+		}
+		write(line, id, now-int64(largeItems-id)/2) // of six days
 	}
 	line(`{"type":"end","lines":%d}`, lines)
 	if err := errors.Join(w.Flush(), file.Close()); err != nil {
@@ -87,4 +92,14 @@ func largeItem(line func(string, ...any), id int, at int64) {
 	}
 	line(`{"type":"item","id":%d,"queue":"q%d","key":"k%d","payload":{"title":"Build #%[1]d of repo%[3]d has passed","text":%[4]q},"created_at":%[5]d%[6]s}`,
 		id, queue, id%50, strings.Repeat("x", 130), at, more)
+}
+
+// largeMessage writes 2 KB of Markdown between the person and one of five agents. None is done.
+func largeMessage(line func(string, ...any), id int, at int64) {
+	from, to := "ann", fmt.Sprint("a", 5+id/mailEvery%5)
+	if id/mailEvery%2 == 0 {
+		from, to = to, from
+	}
+	text := "## Plan\n\n" + strings.Repeat("1. Move the next handler to `client.Do`, and run **all** of its tests.\n", 28)
+	line(`{"type":"item","id":%d,"queue":"mail:%s","key":null,"payload":{"from":%q,"text":%q},"created_at":%d}`, id, to, from, text, at)
 }

@@ -26,7 +26,8 @@ type visit struct{ name, path string }
 
 func visits() []visit {
 	return []visit{
-		{"first page", "/"}, {"agent", "/agent?name=a7"}, {"queue", "/queue?name=q0"}, {"item", "/item?id=500000"},
+		{"first page", "/"}, {"agent", "/agent?name=a7"}, {"agent without messages", "/agent?name=a70"},
+		{"queue", "/queue?name=q0"}, {"item", "/item?id=500000"},
 		{"outbox", "/outbox"}, {"search for a name", "/queue?find=q77"}, {"search for a text that is nowhere", "/queue?find=nowhere"},
 		{"the same in one queue", "/queue?name=q0&find=nowhere"},
 	}
@@ -63,7 +64,7 @@ func web(ctx context.Context, dir string, programs []program, o options) error {
 		fmt.Fprintf(&b, " %s |", p.name)
 	}
 	b.WriteString("\n|---|" + strings.Repeat("---:|", len(programs)) + "\n")
-	names := []string{"first page after a start"}
+	names := []string{"first page after a start", "first agent after a start"}
 	for _, v := range visits() {
 		names = append(names, v.name)
 	}
@@ -93,26 +94,28 @@ func look(ctx context.Context, p program, db, config string, rounds int) (cells 
 		err = errors.Join(err, server.Process.Signal(syscall.SIGTERM), server.Wait())
 		if err == nil {
 			spent := server.ProcessState.UserTime() + server.ProcessState.SystemTime()
-			cells = append(cells, fmt.Sprintf("%.1f", ms(spent)/float64(1+rounds*len(visits()))))
+			cells = append(cells, fmt.Sprintf("%.1f", ms(spent)/float64(2+rounds*len(visits()))))
 		}
 	}()
 	address, err := bufio.NewReader(out).ReadString('\n')
 	if err != nil {
 		return nil, err
 	}
-	address = strings.TrimSpace(address)
 	jar, err := cookiejar.New(nil)
 	if err != nil {
 		return nil, err
 	}
 	client := &http.Client{Jar: jar}
-	first, err := fetch(ctx, client, address)
-	if err != nil {
-		return nil, err
-	}
-	cells = append(cells, fmt.Sprintf("%.0f", ms(first)))
-	defer crowdOf(ctx, p, db, config)()
+	entry := strings.TrimSpace(address)
 	address, _, _ = strings.Cut(address, "/?")
+	for _, page := range []string{entry, address + "/agent?name=a7"} {
+		first, err := fetch(ctx, client, page)
+		if err != nil {
+			return nil, err
+		}
+		cells = append(cells, fmt.Sprintf("%.0f", ms(first)))
+	}
+	defer crowdOf(ctx, p, db, config)()
 	took := make([][]time.Duration, len(visits()))
 	for range rounds {
 		for i, v := range visits() {

@@ -182,6 +182,9 @@ func (s *server) join(ctx context.Context, taken error) error {
 			Code: domain.IO, Text: s.Listen + " has another page, " + domain.Shorten(domain.Escape(shown)), Remedy: "name another port with --listen",
 		}
 	}
+	if answer.Header.Get(versionHeader) != s.Version {
+		s.Note("%s is still served by another version of tundish, and this is %s; restart that tundish web", s.Listen, s.Version)
+	}
 	s.Ready(base + way)
 	return nil
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/url"
 	"os"
@@ -50,7 +51,7 @@ func TestSEC_Strangers(t *testing.T) {
 			}
 		})
 	}
-	if text := r.get("/agent?name=fixer"); strings.Count(text, `class="text"`) != 1 || !strings.Contains(text, "own form") {
+	if text := r.get("/agent?name=fixer"); strings.Count(text, `class="message"`) != 1 || !strings.Contains(text, "own form") {
 		t.Error(text)
 	}
 }
@@ -131,7 +132,15 @@ func TestWEB1_PortInUse(t *testing.T) {
 	r.must(err)
 	second := r.page.WebDeps
 	second.Listen = first.Host
+	var notes []string
+	second.Note = func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) }
 	r.must(Serve(t.Context(), second))
+	<-addresses
+	second.Version = "1.3.0"
+	r.must(Serve(t.Context(), second))
+	if len(notes) != 1 || !strings.Contains(notes[0], "another version of tundish, and this is 1.3.0; restart") {
+		t.Errorf("after an upgrade: %q", notes)
+	}
 	other := <-addresses
 	if other == first.String() || !strings.HasPrefix(other, "http://"+first.Host+"/?code=") {
 		t.Error(other)

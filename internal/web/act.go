@@ -2,8 +2,10 @@ package web
 
 import (
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -20,19 +22,29 @@ import (
 // maxForm is the longest form: a message of line breaks, which take six bytes each.
 const maxForm = 6*inbox.MaxMessageBytes + 10_000
 
-// notices say what an action did.
-func notices() map[string]string {
-	return map[string]string{
-		"send": "Your message was sent.", "reply": "Your answer was sent.", "ack": "Done: it is acked.", "nack": "Given back. Somebody else can have it now.",
-		"unpark": "The next pull delivers it again.", "retry": "The worker sends it again.", "dismiss": "The prompt was deleted.",
-		"park": "The workspace is parked.", "resume": "The workspace is not parked any more.",
-	}
-}
-
 // form is what a browser sent.
 type form struct {
 	url.Values
 	item int64
+}
+
+func (f form) items() (ids []int64) {
+	for _, text := range f.Values["item"] {
+		id, _ := strconv.ParseInt(text, 10, 64) // there is no item 0
+		ids = append(ids, id)
+	}
+	return ids
+}
+
+// id is the same if a form is sent again, and differs between the forms of a page and after
+// an edit. It is empty for a form without a token.
+func (f form) id(action string) string {
+	if f.Get("once") == "" {
+		return ""
+	}
+	fields := maps.Clone(f.Values)
+	fields.Del("back")
+	return fmt.Sprintf("%s:%x", action, sha256.Sum256([]byte(fields.Encode())))
 }
 
 // question is an error that asks before something is lost.
@@ -47,7 +59,7 @@ func (q question) Error() string { return q.Text }
 func (s *server) act(w http.ResponseWriter, r *http.Request) {
 	action := r.PathValue("action")
 	does, known := map[string]func(context.Context, form) error{
-		"send": s.sendTo, "reply": s.reply, "ack": s.ack, "nack": s.nack, "unpark": s.unpark,
+		"send": s.sendTo, "reply": s.reply, "ack": s.ack, "undo": s.undo, "nack": s.nack, "unpark": s.unpark,
 		"retry": s.retry, "dismiss": s.dismiss, "park": s.park, "resume": s.resume,
 	}[action]
 	r.Body = http.MaxBytesReader(w, r.Body, maxForm)
@@ -65,7 +77,7 @@ func (s *server) act(w http.ResponseWriter, r *http.Request) {
 	}
 	f := form{Values: r.PostForm}
 	f.item, _ = strconv.ParseInt(f.Get("item"), 10, 64)
-	back, once := ownPath(f.Get("back")), f.Get("once")
+	back, once := ownPath(f.Get("back")), f.id(action)
 	s.acts.Lock()
 	defer s.acts.Unlock()
 	if s.sent.take(once) {
@@ -81,6 +93,9 @@ func (s *server) act(w http.ResponseWriter, r *http.Request) {
 	}
 	values := back.Query()
 	values.Set("done", action)
+	if action == "ack" && f.Get("as") == s.Person && inbox.MailboxOwner(f.Get("subscription")) == s.Person {
+		values["item"] = f.Values["item"]
+	}
 	back.RawQuery = values.Encode()
 	http.Redirect(w, r, back.String(), http.StatusSeeOther)
 }
@@ -114,7 +129,7 @@ func (s *server) sendTo(ctx context.Context, f form) error {
 	if err := s.Inbox.OpenMailbox(ctx, s.Person); err != nil { // else agents are told that nobody reads it
 		return err
 	}
-	_, err := s.Send(ctx, app.Send{From: s.Person, To: f.Get("to"), Text: lines(f.Get("text"))})
+	_, err := s.Send(ctx, app.Send{From: s.Person, To: f.Get("to"), Text: lines(f.Get("text")), Dedupe: f.id("send")})
 	return err
 }
 
@@ -122,7 +137,7 @@ func (s *server) reply(ctx context.Context, f form) error {
 	if err := s.Inbox.OpenMailbox(ctx, s.Person); err != nil {
 		return err
 	}
-	_, err := s.Reply(ctx, app.Reply{Message: f.item, From: s.Person, Text: lines(f.Get("text"))})
+	_, err := s.Reply(ctx, app.Reply{Message: f.item, From: s.Person, Text: lines(f.Get("text")), Dedupe: f.id("reply")})
 	return err
 }
 
@@ -130,8 +145,12 @@ func (s *server) reply(ctx context.Context, f form) error {
 func lines(text string) string { return strings.ReplaceAll(text, "\r\n", "\n") }
 
 func (s *server) ack(ctx context.Context, f form) error {
-	_, err := s.Inbox.Ack(ctx, app.Ack{Item: f.item, Subscriber: f.Get("as"), Subscription: f.Get("subscription")})
+	_, err := s.Inbox.AckMany(ctx, app.AckMany{Items: f.items(), Subscriber: f.Get("as"), Subscription: f.Get("subscription")})
 	return err
+}
+
+func (s *server) undo(ctx context.Context, f form) error {
+	return s.Inbox.Reopen(ctx, s.Person, f.items())
 }
 
 func (s *server) nack(ctx context.Context, f form) error {
@@ -180,7 +199,8 @@ func (s *server) resume(ctx context.Context, f form) error {
 	return err
 }
 
-// tokens are those of the forms that were sent. A form that is sent twice works once.
+// tokens are those of the forms that were sent. A form that is sent twice works once. For
+// messages, the database remembers that across a restart too.
 type tokens struct {
 	mu   sync.Mutex
 	used []string // the oldest first

@@ -2,22 +2,27 @@ package web
 
 import (
 	"bytes"
+	"context"
 	"net/http"
 	"slices"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/service"
 )
 
 // agentData is what the page of an agent shows.
 type agentData struct {
-	service.Agent
+	agentRow
+	app.Thread
+	All           bool   // the thread has its messages with everybody, not only with the person
+	Before        int64  // the thread is an older part
+	Field         *field // nil if the person cannot write to it
 	Known         bool
-	HasMailbox    bool
 	Subscriptions []agentQueue
 	Held          []inbox.Lease
-	Conversations []conversation
+	Others        []repository
 	Next          string // what the agent reads next, if somebody asked for it
 	Asked         bool
 }
@@ -28,14 +33,8 @@ type agentQueue struct {
 	app.Lag
 }
 
-// conversation has the messages between an agent and another one.
-type conversation struct {
-	With    string
-	Letters []app.Letter
-}
-
 func (s *server) agent(r *http.Request, p *page) error {
-	name := r.URL.Query().Get("name")
+	name := r.FormValue("name")
 	if err := inbox.CheckSubscriber(name); err != nil {
 		return err
 	}
@@ -44,65 +43,98 @@ func (s *server) agent(r *http.Request, p *page) error {
 	if err != nil {
 		return err
 	}
-	data := &agentData{Agent: service.Agent{Agent: app.Agent{Name: name}}, Asked: r.URL.Query().Get("next") != ""}
-	_, noMailbox := inbox.Mailbox(name)
-	data.HasMailbox = noMailbox == nil
-	if at := slices.IndexFunc(state.Status.Agents, func(a service.Agent) bool { return a.Name == name }); at >= 0 {
-		data.Agent, data.Known = state.Status.Agents[at], true
-	}
-	for _, sub := range state.Subscriptions {
-		for _, lag := range sub.Subscribers {
-			if lag.Subscriber == name {
-				data.Subscriptions = append(data.Subscriptions, agentQueue{sub.Subscription, sub.Queue, lag})
-			}
-		}
-		for _, lease := range sub.Leases {
-			if lease.Owner == name && len(data.Held) < maxRows {
-				data.Held = append(data.Held, lease)
-			}
-		}
-	}
-	letters, err := s.Inbox.Letters(r.Context(), name, s.Person)
+	blocking, err := s.Blocking(r.Context())
 	if err != nil {
 		return err
 	}
-	data.Conversations = conversations(name, s.Person, letters)
-	if data.Asked {
-		var text bytes.Buffer
-		if _, err := s.Inbox.Peek(r.Context(), app.Pull{Due: true, Subscriber: name, Program: s.Command()}, &text); err != nil {
+	data := &agentData{Asked: r.FormValue("next") != "", All: r.FormValue("with") == "all" || name == s.Person, Before: integer(r, "before")}
+	p.Data = data
+	data.describe(name, state, blocking)
+	data.Others, _ = s.repositories(state, blocking)
+	if err := s.thread(r, data); err != nil {
+		return err
+	}
+	if _, noMailbox := inbox.Mailbox(name); noMailbox == nil && name != s.Person {
+		if data.Field, err = s.fieldFor(r, *p, data); err != nil {
 			return err
 		}
+	}
+	if data.Asked {
+		var text bytes.Buffer
+		_, err = s.Inbox.Peek(r.Context(), app.Pull{Due: true, Subscriber: name, Program: s.Command()}, &text)
 		data.Next = text.String()
 	}
-	p.Data = data
-	return nil
+	return err
 }
 
-// conversations groups the messages of an agent, that with first before the newest others.
-func conversations(name, first string, letters []app.Letter) []conversation {
-	var all []conversation
-	for _, l := range slices.Backward(letters) {
-		with := l.From
-		if with == name {
-			with = l.To
-		}
-		at := slices.IndexFunc(all, func(c conversation) bool { return c.With == with })
-		if at < 0 {
-			at, all = len(all), append(all, conversation{With: with})
-		}
-		all[at].Letters = append(all[at].Letters, l)
+func (d *agentData) describe(name string, state *snapshot, blocking []app.Letter) {
+	agent := service.Agent{Agent: app.Agent{Name: name}}
+	if at := slices.IndexFunc(state.Status.Agents, func(a service.Agent) bool { return a.Name == name }); at >= 0 {
+		agent, d.Known = state.Status.Agents[at], true
 	}
-	for _, c := range all {
-		slices.Reverse(c.Letters)
-	}
-	slices.SortStableFunc(all, func(a, b conversation) int {
-		switch first {
-		case a.With:
-			return -1
-		case b.With:
-			return 1
+	d.agentRow = state.row(agent, blocking)
+	for _, sub := range state.Subscriptions {
+		for _, lag := range sub.Subscribers {
+			if lag.Subscriber == name {
+				d.Subscriptions = append(d.Subscriptions, agentQueue{sub.Subscription, sub.Queue, lag})
+			}
 		}
-		return 0
-	})
-	return all
+		for _, lease := range sub.Leases {
+			if lease.Owner == name && len(d.Held) < maxRows {
+				d.Held = append(d.Held, lease)
+			}
+		}
+	}
+}
+
+// thread reads the agent's messages with the person. If there are none, it shows all (WEB-9).
+func (s *server) thread(r *http.Request, d *agentData) (err error) {
+	if !d.All {
+		d.Thread, err = s.Inbox.Conversation(r.Context(), app.Conversation{Who: d.Name, With: s.Person, Before: d.Before, Limit: pageLetters})
+		d.All = err == nil && len(d.Letters) == 0 && d.Older == 0 && r.FormValue("with") == ""
+	}
+	if d.All {
+		d.Thread, err = s.Inbox.Conversation(r.Context(), app.Conversation{Who: d.Name, Before: d.Before, Limit: pageLetters})
+	}
+	for i, l := range d.Letters {
+		d.Letters[i].Blocks = slices.ContainsFunc(d.Waits, func(q app.Letter) bool { return q.ID == l.ID })
+	}
+	return err
+}
+
+// fieldFor returns the field of a conversation. It answers the message that re names, or
+// else the agent's most urgent open one. With re=0, it writes a new message (WEB-9).
+func (s *server) fieldFor(r *http.Request, p page, agent *agentData) (*field, error) {
+	open, _, err := s.OpenMail(r.Context(), app.OpenMail{To: s.Person, From: agent.Name, Limit: pageLetters})
+	for _, own := range agent.Letters {
+		if own.From == s.Person { // a follow-up must not pass for the answer to an earlier message
+			open = slices.DeleteFunc(open, func(l app.Letter) bool { return l.ID < own.ID && !l.Blocks })
+		}
+	}
+	open = append(slices.DeleteFunc(slices.Clone(agent.Waits), func(q app.Letter) bool { return q.To != s.Person }), open...)
+	var question app.Letter
+	if len(open) > 0 && r.FormValue("re") != "0" {
+		question = open[0]
+	}
+	if id := integer(r, "re"); err == nil && id > 0 {
+		var chosen app.Letter
+		if chosen, err = s.letter(r.Context(), id); chosen.From == agent.Name {
+			question = chosen
+		}
+	}
+	if question.ID == 0 {
+		return &field{button: p.Button("send", "Write to "+agent.Name, "to", agent.Name), Key: agent.Name + " 0", To: agent.Name}, err
+	}
+	answer := p.Answer(question)
+	answer.About = gist(question.Text)
+	return &answer, err
+}
+
+// letter returns a message, or the zero Letter if the item is gone or is no message.
+func (s *server) letter(ctx context.Context, id int64) (app.Letter, error) {
+	item, err := s.Inbox.Item(ctx, id)
+	if domain.CodeOf(err) == domain.NotFound {
+		err = nil
+	}
+	return letterOf(item.Item), err
 }

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
-	"testing"
 	"time"
 
 	"github.com/chromedp/cdproto/cdp"
@@ -86,33 +84,20 @@ func (b *browser) screen(width int64, scheme string) {
 	}))
 }
 
-// TestShots stores pictures of all pages in the folder SHOTS, for somebody who changes
-// them. With SHARP=1 they have twice as many pixels: docs/web.png is home-light-1200.
-func TestShots(t *testing.T) {
-	folder := os.Getenv("SHOTS")
-	if folder == "" {
-		t.Skip("SHOTS names no folder")
-	}
-	r := newRig(t)
-	r.village()
-	b := r.open()
-	for name, path := range map[string]string{
-		"home": "/", "agent": "/agent?name=reviewer&next=1", "queue": "/queue?name=github", "item": "/item?id=41", "message": "/item?id=43",
-		"outbox": "/outbox", "find": "/queue?find=lint", "planner": "/agent?name=planner",
-	} {
-		for _, width := range []int64{380, 900, 1200, 1600} {
-			for _, scheme := range []string{"light", "dark"} {
-				if only := os.Getenv("ONLY"); only != "" && only != name {
-					continue
-				}
-				b.screen(width, scheme)
-				if os.Getenv("SHARP") != "" {
-					run(b, chromedp.EmulateViewport(width, 900, chromedp.EmulateScale(2)))
-				}
-				run(b, chromedp.Navigate(r.url+path))
-				picture := run(b, chromedp.FullScreenshot(100))
-				r.must(os.WriteFile(filepath.Join(folder, fmt.Sprintf("%s-%s-%d.png", name, scheme, width)), picture, 0o600))
-			}
-		}
-	}
+// visit opens a page, and waits for its scripts.
+func (b *browser) visit(path string) {
+	b.Helper()
+	run(b, chromedp.Navigate(b.url+path))
+	b.until("!document.getElementById('live').hidden")
+}
+
+// see waits until an element shows a text.
+func (b *browser) see(selector, text string) {
+	b.Helper()
+	b.until(fmt.Sprintf("document.querySelector(%q).innerText.includes(%q)", selector, text))
+}
+
+func (b *browser) script(code string) {
+	b.Helper()
+	run(b, chromedp.Evaluate[chromedp.Void](code))
 }

@@ -3,6 +3,7 @@ package web
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"net/http"
 	"slices"
 	"time"
@@ -19,17 +20,22 @@ const maxRows = 50
 
 // homeData is what the first page shows.
 type homeData struct {
-	Letters []app.Letter
-	Dead    []deadLetter
-	Prompts []outbox.Entry
-	Needs   []need
-	Total   int
-	Agents  []service.Agent
-	Queues  []queueRow
-	More    struct{ Agents, Queues int }
-	Start   string // the command that connects the first agent
-	Early   bool   // after a start, the rest is still being read
+	Letters    []app.Letter
+	Skip, Rest int     // open messages before and after them
+	Next       int     // Skip of the next page
+	AllDone    *button // for those that are no questions, if there are many
+	Dead       []deadLetter
+	Prompts    []outbox.Entry
+	Needs      []need
+	Total      int
+	Agents     []repository
+	Queues     []queueRow
+	More       struct{ Agents, Queues int }
+	Start      string // the command that connects the first agent
 }
+
+// Problems counts what needs the person besides messages.
+func (d *homeData) Problems() int { return d.Total - d.Next - d.Rest }
 
 // deadLetter is an item on which every attempt failed.
 type deadLetter struct {
@@ -47,15 +53,28 @@ type need struct {
 
 // current reads the inbox and completes the head of the page.
 func (s *server) current(ctx context.Context, p *page) (*snapshot, error) {
-	if _, err := s.state.recent(ctx); err != nil { // after a start, it waits
-		return nil, err
+	if state, err := s.badge(ctx, p); err != nil || p.Early {
+		return state, err
 	}
+	return s.newest(ctx, p)
+}
+
+// newest is current for a page that does not wait after a start.
+func (s *server) newest(ctx context.Context, p *page) (*snapshot, error) {
 	state, err := s.state.get(ctx, p.wait())
-	if err != nil {
-		return nil, err
+	if state != nil {
+		p.Late = s.late(state.At)
 	}
-	p.Stopped, p.Late = state.Stopped, s.late(state.At)
-	return state, nil
+	return p.shows(state), err
+}
+
+// shows completes the head of the page. Without a state, it returns an empty one (WEB-6).
+func (p *page) shows(state *snapshot) *snapshot {
+	if p.Early = state == nil; p.Early {
+		return &snapshot{}
+	}
+	p.Stopped = state.Stopped
+	return state
 }
 
 // late returns how many seconds ago something was read.
@@ -63,29 +82,20 @@ func (s *server) late(at time.Time) int64 { return int64(s.Now().Sub(at).Seconds
 
 // badge completes the head of a page that shows nothing else of the inbox's state.
 func (s *server) badge(ctx context.Context, p *page) (*snapshot, error) {
-	state, err := s.state.recent(ctx)
-	if err == nil {
-		p.Stopped = state.Stopped
-	}
-	return state, err
+	state, err := s.state.recent(ctx, startWait)
+	return p.shows(state), err
 }
 
 func (s *server) home(r *http.Request, p *page) error {
-	p.Title, p.Part = "Agents", "agents"
-	state, err := s.state.get(r.Context(), p.wait())
+	p.Title, p.Part = "Inbox", "agents"
+	state, err := s.newest(r.Context(), p)
 	if err != nil {
 		return err
 	}
-	early := state == nil
-	if early {
-		state = &snapshot{At: s.Now()}
-	}
-	p.Stopped, p.Late = state.Stopped, s.late(state.At)
-	data := &homeData{Early: early, Dead: state.Dead, Start: s.Command("init", "--wake")}
-	if data.Letters, err = s.Inbox.Unanswered(r.Context(), s.Person); err != nil {
+	data := &homeData{Dead: state.Dead, Start: s.Command("init", "--wake")}
+	if err := s.openLetters(r, *p, data); err != nil {
 		return err
 	}
-	slices.Reverse(data.Letters)
 	if state.Stopped > 0 {
 		if data.Prompts, err = s.Outbox.ListSome(r.Context(), outbox.StatusError, 0, 5); err != nil {
 			return err
@@ -95,7 +105,7 @@ func (s *server) home(r *http.Request, p *page) error {
 	for _, d := range data.Dead {
 		shown[d.Subscription] = true
 	}
-	data.Total = len(data.Letters) + len(data.Dead) + len(data.Prompts)
+	data.Total += len(data.Dead) + len(data.Prompts)
 	for _, n := range state.Needs {
 		if n.Agent == s.Person || n.About == service.OutboxNeed && state.Stopped <= int64(len(data.Prompts)) || len(n.Do) > 4 && n.Do[2] == "--parked" && shown[n.Do[4]] {
 			continue // it is there already
@@ -105,14 +115,25 @@ func (s *server) home(r *http.Request, p *page) error {
 			data.Needs = append(data.Needs, need{n, s.Command(n.Do...), s.Command(n.Or...)})
 		}
 	}
-	data.Agents, data.Queues = state.Status.Agents, state.Rows
-	if len(data.Agents) == 1 && data.Agents[0].Name == s.Person && data.Agents[0].Unread == 0 {
-		data.Agents = nil // the command that connects the first agent helps more
-	}
-	data.More.Agents, data.More.Queues = max(0, len(data.Agents)-maxRows), max(0, len(data.Queues)-maxRows)
-	data.Agents, data.Queues = data.Agents[:min(maxRows, len(data.Agents))], data.Queues[:min(maxRows, len(data.Queues))]
+	blocking, err := s.Blocking(r.Context())
+	data.Agents, data.More.Agents = s.repositories(state, blocking)
+	data.Queues, data.More.Queues = state.Rows[:min(maxRows, len(state.Rows))], max(0, len(state.Rows)-maxRows)
 	p.Data = data
-	return nil
+	return err
+}
+
+// openLetters reads a page of the messages that wait for the person (WEB-2).
+func (s *server) openLetters(r *http.Request, p page, d *homeData) (err error) {
+	if skip := integer(r, "skip"); skip < int64(p.Open) {
+		d.Skip = int(skip)
+	}
+	d.Letters, d.Total, err = s.OpenMail(r.Context(), app.OpenMail{To: s.Person, Skip: d.Skip, Limit: pageLetters})
+	d.Next = d.Skip + len(d.Letters)
+	d.Rest = max(0, d.Total-d.Next)
+	if notes := slices.DeleteFunc(slices.Clone(d.Letters), func(l app.Letter) bool { return l.Until != 0 }); len(notes) > 2 {
+		d.AllDone = new(p.Done(fmt.Sprintf("Done with these %d messages", len(notes)), notes...))
+	}
+	return err
 }
 
 // deadLetters returns the first few dead letters of each subscription that has some.

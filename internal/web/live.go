@@ -1,9 +1,14 @@
 package web
 
 import (
+	"context"
 	"fmt"
 	"net/http"
+	"sync"
 	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
 )
 
 // Times of the stream of changes.
@@ -12,33 +17,79 @@ const (
 	stale = 20 * time.Second // after this time a page is told to look again, because ages have changed
 )
 
-// events says that something has changed, on connecting and then at most once a second
-// (WEB-5). The browser then fetches the page that it shows.
+// events is the stream that the tabs of a browser share (WEB-5). "changed" makes them fetch
+// their pages. "mail" has what calls the person, and does not wait until a large inbox is read.
 func (s *server) events(w http.ResponseWriter, r *http.Request) {
 	control := http.NewResponseController(w)
 	_ = control.SetReadDeadline(time.Time{}) // or the server would end the stream when the time for a request is over
 	w.Header().Set("Content-Type", "text/event-stream")
-	ticker := time.NewTicker(beat)
-	defer ticker.Stop()
+	ctx, end := context.WithCancel(r.Context())
+	defer end()
+	var writing sync.Mutex
+	send := func(event, data string) {
+		writing.Lock()
+		defer writing.Unlock()
+		_ = control.SetWriteDeadline(time.Now().Add(10 * time.Second))
+		if _, err := fmt.Fprintf(w, "event: %s\ndata: %s\n\n", event, data); err != nil || control.Flush() != nil {
+			end()
+		}
+	}
+	var settling sync.WaitGroup
+	defer settling.Wait()
+	changes := make(chan struct{}, 1)
+	defer close(changes)
+	settling.Go(func() {
+		for range changes {
+			s.state.settle(ctx, s.over)
+			send("changed", s.Version)
+		}
+	})
+	told := ""
+	s.onChange(ctx, func() {
+		select {
+		case changes <- struct{}{}:
+		default:
+		}
+		if mail, err := s.mail(ctx); err == nil && mail != told {
+			told = mail
+			send("mail", mail)
+		}
+	})
+}
+
+// onChange calls changed at once, and then at most once a second.
+func (s *server) onChange(ctx context.Context, changed func()) {
 	var seen [2]any
-	told := time.Time{}
-	for {
-		stored, err := s.Inbox.Version(r.Context())
+	var told time.Time
+	for tick := time.Tick(beat); ; {
+		stored, err := s.Inbox.Version(ctx)
 		version := [2]any{stored, s.Sessions.Version(s.Now())}
 		if err == nil && version != seen || time.Since(told) > stale {
 			seen, told = version, time.Now()
-			s.state.settle(r.Context(), s.over)
-			_ = control.SetWriteDeadline(told.Add(10 * time.Second))
-			if _, err := fmt.Fprintf(w, "event: changed\ndata: %s\n\n", s.Version); err != nil || control.Flush() != nil {
-				return
-			}
+			changed()
 		}
 		select {
-		case <-r.Context().Done():
+		case <-ctx.Done():
 			return
 		case <-s.over: // before the server waits for its requests
 			return
-		case <-ticker.C:
+		case <-tick:
 		}
 	}
+}
+
+// mail returns the number of open messages and the newest of them, as JSON (WEB-12).
+func (s *server) mail(ctx context.Context) (string, error) {
+	_, open, err := s.OpenMail(ctx, app.OpenMail{To: s.Person})
+	if err != nil {
+		return "", err
+	}
+	newest, err := s.Inbox.Browse(ctx, app.Browse{Queue: "mail:" + s.Person, Limit: 10})
+	letters := []map[string]any{}
+	for _, item := range newest.Items {
+		if l := letterOf(item.Item); l.ID != 0 && len(item.Acks) == 0 {
+			letters = append(letters, map[string]any{"id": l.ID, "at": l.At, "from": l.From, "asks": l.Until != 0, "text": gist(l.Text)})
+		}
+	}
+	return domain.JSON(map[string]any{"open": open, "letters": letters}), err
 }

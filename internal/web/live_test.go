@@ -126,12 +126,14 @@ func TestWEB7_Keys(t *testing.T) {
 func TestWEB7_Everywhere(t *testing.T) {
 	r := newRig(t)
 	r.village()
+	r.reports(1)
+	r.team()
 	b := r.open()
 	axe, err := os.ReadFile(os.Getenv("AXE"))
 	if err != nil {
 		t.Log("without the rules of axe-core: run make axe")
 	}
-	for _, path := range []string{"/", "/agent?name=reviewer&next=1", "/queue?name=github", "/queue?find=lint", "/item?id=40", "/item?id=42", "/outbox", "/item?id=x", "/agent?name=nobody"} {
+	for _, path := range []string{"/?done=ack&item=45", "/agent?name=shop.claude", "/agent?name=reviewer&next=1", "/queue?name=github", "/queue?find=lint", "/item?id=40", "/item?id=49", "/outbox", "/item?id=x", "/agent?name=nobody"} {
 		grounds := map[string]bool{}
 		for _, scheme := range []string{"light", "dark"} {
 			b.screen(380, scheme)

@@ -28,7 +28,7 @@ const fewRows = 20
 
 func (s *server) outbox(r *http.Request, p *page) error {
 	p.Title, p.Part = "Outbox", "outbox"
-	if _, err := s.prompts.recent(r.Context()); err != nil { // after a start there is nothing yet
+	if _, err := s.prompts.recent(r.Context(), forever); err != nil { // after a start there is nothing yet
 		return err
 	}
 	status, err := s.prompts.get(r.Context(), p.wait())

@@ -2,7 +2,6 @@ package web
 
 import (
 	"bytes"
-	"context"
 	"fmt"
 	"net/http"
 	"os"
@@ -12,10 +11,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/netprogram"
-	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
 )
 
@@ -25,6 +22,7 @@ import (
 func TestWEB1_Pages(t *testing.T) {
 	r := newRig(t)
 	r.village()
+	r.page.state.settle(t.Context(), nil)
 	for name, path := range map[string]string{
 		"home": "/", "agent": "/agent?name=reviewer&next=1", "queue": "/queue?name=jobs", "item": "/item?id=40", "message": "/item?id=42",
 		"outbox": "/outbox", "find": "/queue?find=lint",
@@ -145,10 +143,8 @@ func TestWEB3_ReadOnly(t *testing.T) {
 // Rules: SES-8.10
 func TestSES8_SessionsOnThePage(t *testing.T) {
 	r := newRig(t)
-	r.page.state.read = func(context.Context) (*snapshot, error) {
-		sessions := []session.Session{{Host: "codex", Folder: "/home/ann/<app>", Branch: "fix/login", State: session.Waiting}}
-		return &snapshot{Status: service.StatusOf(app.Overview{}, map[string]session.Agent{"app.codex": {Sessions: sessions}}), At: r.clock.Now()}, nil
-	}
+	sessions := []session.Session{{Host: "codex", Folder: "/home/ann/<app>", Branch: "fix/login", State: session.Waiting}}
+	r.sessions(map[string]session.Agent{"app.codex": {Sessions: sessions}})
 	for _, path := range []string{"/agent?name=app.codex", "/"} {
 		if _, text, _ := r.ask("GET", path, ""); !strings.Contains(text, "waits for an answer</b> · codex in ~/&lt;app&gt; on fix/login") {
 			t.Errorf("%s shows\n%s", path, text)

@@ -35,7 +35,9 @@ func TestWEB3_WithoutScript(t *testing.T) {
 	run(b, chromedp.Click(".letter summary"))
 	run(b, chromedp.SendKeys(".letter textarea", "Fix them."))
 	press("reply", "Your answer was sent.")
-	press("ack", "Done: it is acked.")
+	press("ack", "Done with #45 from planner")
+	press("undo", "Open again.")
+	press("ack", "Done with #45")
 	press("unpark", "The next pull delivers it again.")
 	if text := run(b, chromedp.Evaluate[string]("document.getElementById('needs').innerText")); strings.Contains(text, "wrote") || strings.Contains(text, "Dead letter") {
 		t.Error(text)

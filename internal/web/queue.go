@@ -18,25 +18,26 @@ import (
 
 // queueData is what the page of a queue, and a search through all of them, show.
 type queueData struct {
-	Name   string
-	Row    queueRow
-	Known  bool
-	Items  []app.ItemView
-	Older  int64 // where the next page begins; 0 for none
-	Seen   int   // number of items that a search looked at
-	Whole  bool  // a search looked at everything
-	Before int64
-	Names  []string // agents whose names a search found
-	Queues []string
-	ID     int64  // of the item that was searched for; 0 for none
-	Reads  string // the command that makes a subscription
-	Purge  string // the command for a queue that was a mistake
+	Name      string
+	Row       queueRow
+	Known     bool
+	Items     []app.ItemView
+	Older     int64 // where the next page begins; 0 for none
+	OlderMail int64 // the same for the messages of a search
+	Seen      int   // number of items that a search looked at
+	Whole     bool  // a search looked at everything
+	Before    int64
+	Names     []string // agents whose names a search found
+	Queues    []string
+	ID        int64  // of the item that was searched for; 0 for none
+	Reads     string // the command that makes a subscription
+	Purge     string // the command for a queue that was a mistake
 }
 
 func (s *server) queue(r *http.Request, p *page) error {
 	values := r.URL.Query()
 	data := &queueData{Name: values.Get("name"), Whole: true}
-	data.Before, _ = strconv.ParseInt(values.Get("before"), 10, 64)
+	data.Before = integer(r, "before")
 	p.Data = data
 	if data.Name == "" {
 		p.Title = "Search"
@@ -70,8 +71,8 @@ func (d *queueData) Acked() bool {
 	return slices.ContainsFunc(d.Items, func(item app.ItemView) bool { return len(item.Acks) > 0 })
 }
 
-// search looks for names, and then for items in one queue after the other while there is
-// time.
+// search looks for names, then for messages, and then for other items. Older results are of
+// one of these two kinds (WEB-6).
 func (s *server) search(r *http.Request, text string, state *snapshot, data *queueData) error {
 	if id, err := strconv.ParseInt(strings.TrimPrefix(text, "#"), 10, 64); err == nil {
 		if _, err := s.Inbox.Item(r.Context(), id); err == nil {
@@ -83,22 +84,27 @@ func (s *server) search(r *http.Request, text string, state *snapshot, data *que
 			data.Names = append(data.Names, a.Name)
 		}
 	}
-	begun := time.Now()
 	for _, q := range state.Overview.Queues {
 		if strings.Contains(q.Queue, text) && inbox.MailboxOwner(q.Queue) == "" && len(data.Queues) < maxRows {
 			data.Queues = append(data.Queues, q.Queue)
 		}
-		if len(data.Items) >= maxRows || time.Since(begun) > pageWait {
-			data.Whole = false
+	}
+	for _, kind := range []string{"mail", "events"} {
+		if cmp.Or(r.FormValue("in"), kind) != kind {
 			continue
 		}
-		found, err := s.Inbox.Browse(r.Context(), app.Browse{Queue: q.Queue, Find: text, Limit: maxRows - len(data.Items)})
+		found, err := s.Inbox.Search(r.Context(), app.Search{Text: text, Mail: kind == "mail", Before: data.Before, Limit: maxRows / 2})
 		if err != nil {
 			return err
 		}
 		data.Items = append(data.Items, found.Items...)
 		data.Seen += found.Seen
 		data.Whole = data.Whole && found.Older == 0
+		if kind == "mail" {
+			data.OlderMail = found.Older
+		} else {
+			data.Older = found.Older
+		}
 	}
 	return nil
 }
@@ -109,7 +115,7 @@ const maxPayload = 64 << 10
 // itemData is what the page of an item shows.
 type itemData struct {
 	app.Story
-	Letter   *inbox.Message
+	Letter   *app.Letter
 	Text     string
 	Size     int
 	Cut      bool
@@ -135,8 +141,8 @@ func (s *server) item(r *http.Request, p *page) error {
 	}
 	p.Title = "#" + strconv.FormatInt(story.ID, 10)
 	data := &itemData{Story: story, Size: len(story.Payload)}
-	if m, ok := inbox.ParseMessage(story.Queue, story.Payload); ok {
-		data.Letter = &m
+	if l := letterOf(story.Item); l.ID != 0 {
+		data.Letter = &l
 	}
 	data.Text, data.Cut = readable(story.Payload)
 	begin := event{At: story.CreatedAt, Text: "published"}

@@ -8,12 +8,15 @@ import (
 	"html/template"
 	"net/http"
 	"net/url"
+	"strconv"
 	"strings"
 	"time"
 
+	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/web/markdown"
 )
 
 // page is what every template gets.
@@ -22,8 +25,11 @@ type page struct {
 	Part     string // of the navigation: agents, outbox, or empty
 	Person   string
 	ReadOnly bool
-	Notice   string // about the last action
-	Command  string // that a reader may need
+	Notice   string  // about the last action
+	Undo     *button // for that action, or nil
+	Open     int     // messages that wait for the person
+	Early    bool    // after a start, the state is still being read
+	Command  string  // that a reader may need
 	Find     string
 	Database string
 	Version  string
@@ -52,18 +58,30 @@ func (s *server) show(w http.ResponseWriter, r *http.Request, fill func(*http.Re
 	}
 	back := *r.URL
 	values := back.Query()
-	notice := notices()[values.Get("done")]
-	values.Del("done")
+	for _, passing := range []string{"done", "item", "re"} {
+		values.Del(passing)
+	}
 	back.RawQuery = values.Encode()
 	p := page{
 		Person: s.Person, ReadOnly: s.ReadOnly, Database: s.Database, Version: s.Version, Zone: zone,
-		Notice: notice, Find: values.Get("find"), Back: back.RequestURI(), Once: rand.Text(),
+		Find: values.Get("find"), Back: back.RequestURI(), Once: rand.Text(),
 	}
-	if err := fill(r, &p); err != nil {
+	s.notice(r, &p)
+	var err error
+	if _, p.Open, err = s.OpenMail(r.Context(), app.OpenMail{To: s.Person}); err == nil {
+		err = fill(r, &p)
+	}
+	if err != nil {
 		s.fail(w, err)
 		return
 	}
 	s.render(w, http.StatusOK, templateOf(r.URL.Path), p)
+}
+
+// integer returns a number of the query, or 0 if it is missing, wrong or negative.
+func integer(r *http.Request, name string) int64 {
+	n, _ := strconv.ParseInt(r.FormValue(name), 10, 64)
+	return max(0, n)
 }
 
 func templateOf(path string) string { return cmp.Or(strings.Trim(path, "/"), "home") }
@@ -157,14 +175,19 @@ func blank(command string) string {
 // functions are what templates call.
 func functions(now func() time.Time) template.FuncMap {
 	return template.FuncMap{
-		"span":    humanize.Span,
-		"count":   func(n any, thing string) string { return humanize.Count(number(n), thing) },
-		"clock":   func(at int64) string { return humanize.Clock(at, now()) },
-		"ago":     func(at int64) string { return humanize.Distance(at, now().Unix()) },
-		"exact":   func(at int64) string { return time.Unix(at, 0).In(now().Location()).Format("2006-01-02 15:04:05 MST") },
-		"clean":   inbox.Strip,
-		"summary": summary,
-		"blank":   blank,
+		"span":     humanize.Span,
+		"count":    func(n any, thing string) string { return humanize.Count(number(n), thing) },
+		"clock":    func(at int64) string { return humanize.Clock(at, now()) },
+		"ago":      func(at int64) string { return humanize.Distance(at, now().Unix()) },
+		"exact":    func(at int64) string { return time.Unix(at, 0).In(now().Location()).Format("2006-01-02 15:04:05 MST") },
+		"clean":    inbox.Strip,
+		"summary":  summary,
+		"since":    func(at int64) string { return humanize.Span(max(0, now().Unix()-at)) },
+		"body":     bodyOf,
+		"gist":     gist,
+		"excerpt":  excerpt,
+		"markdown": markdown.Render,
+		"blank":    blank,
 		"to": func(path string, pairs ...any) string {
 			values := url.Values{}
 			for i := 0; i+1 < len(pairs); i += 2 {

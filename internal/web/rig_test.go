@@ -142,6 +142,14 @@ func (r *rig) send(from, to, text string) int64 {
 	return sent.ID
 }
 
+// question sends a message whose sender waits for the answer.
+func (r *rig) question(from, to, text string) app.Sent {
+	r.Helper()
+	sent, err := r.inbox.Send(r.Context(), app.Send{From: from, To: to, Text: text, Wait: 3600})
+	r.must(err)
+	return sent
+}
+
 func (r *rig) reply(id int64, text string) {
 	r.Helper()
 	_, err := r.inbox.Reply(r.Context(), app.Reply{Message: id, Text: text})

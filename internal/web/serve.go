@@ -72,6 +72,7 @@ func Serve(ctx context.Context, deps netprogram.WebDeps) error {
 
 func newServer(ctx context.Context, deps netprogram.WebDeps, key []byte, token string) (*server, error) {
 	pages, err := template.New("").Funcs(functions(deps.Now)).Funcs(template.FuncMap{
+		"me":     func(name string) bool { return name == deps.Person },
 		"folder": func(path string) string { return humanize.Path(path, deps.Home) },
 	}).ParseFS(assets, "assets/*.html")
 	if err != nil {
@@ -97,7 +98,9 @@ func (s *server) handler() http.Handler {
 
 	public := http.NewServeMux()
 	public.HandleFunc("GET /style.css", s.file("text/css; charset=utf-8"))
-	public.HandleFunc("GET /page.js", s.file("text/javascript; charset=utf-8"))
+	for _, script := range []string{"page", "live", "morph", "drafts", "keys"} {
+		public.HandleFunc("GET /"+script+".js", s.file("text/javascript; charset=utf-8"))
+	}
 	public.HandleFunc("GET /icon.svg", s.file("image/svg+xml"))
 	public.Handle("GET /metrics", metrics{s.token, s.Inbox, s.Outbox})
 	public.Handle("/", s.authenticated(private))
@@ -131,8 +134,11 @@ func (s *server) file(kind string) http.HandlerFunc {
 	}
 }
 
+const versionHeader = "Tundish-Version"
+
 // address gives a new way in to another process of this user, which found the port taken.
 func (s *server) address(w http.ResponseWriter, _ *http.Request) {
+	w.Header().Set(versionHeader, s.Version)
 	_, _ = io.WriteString(w, s.guard.newAddress()+"\n"+s.shows())
 }
 

@@ -19,6 +19,9 @@ const pageWait = 30 * time.Millisecond
 // actionWait is how long the page after an action waits, since it must show what changed.
 const actionWait = 2 * time.Second
 
+// startWait is how long a page waits for the first state. Then it shows messages without it.
+const startWait = 400 * time.Millisecond
+
 // forever is the limit for what can do nothing before.
 const forever = time.Hour
 
@@ -40,9 +43,10 @@ type state[T any] struct {
 type snapshot struct {
 	app.Overview
 	service.Status
-	Rows []queueRow // those first whose readers are furthest behind
-	Dead []deadLetter
-	At   time.Time
+	Rows     []queueRow // those first whose readers are furthest behind
+	Dead     []deadLetter
+	Sessions map[string][]sessionRow // by agent
+	At       time.Time
 }
 
 // prompts are the counts of the outbox at one moment.
@@ -104,15 +108,15 @@ func (s *state[T]) refresh(ctx context.Context, asked time.Time) {
 	}
 }
 
-// recent returns what is there, for a page that hardly shows it.
-func (s *state[T]) recent(ctx context.Context) (*T, error) {
+// recent returns what is there, for a page that hardly shows it. After a start, it is get.
+func (s *state[T]) recent(ctx context.Context, limit time.Duration) (*T, error) {
 	s.mu.Lock()
 	latest := s.latest
 	s.mu.Unlock()
 	if latest != nil {
 		return latest, nil
 	}
-	return s.get(ctx, forever)
+	return s.get(ctx, limit)
 }
 
 // settle waits until a page can show what has happened until now, or until over is closed.
@@ -144,11 +148,18 @@ func (s *server) readState(ctx context.Context) (*snapshot, error) {
 	if err != nil {
 		return nil, err
 	}
+	return s.arrange(ctx, status)
+}
+
+func (s *server) arrange(ctx context.Context, status service.Status) (_ *snapshot, err error) {
 	state := &snapshot{Overview: status.Overview, Status: status, At: s.Now()}
 	state.Rows = queueRows(state)
 	slices.SortStableFunc(state.Status.Agents, func(a, b service.Agent) int {
 		return cmp.Or(cmp.Compare(b.Age, a.Age), cmp.Compare(b.Unread, a.Unread), cmp.Compare(closed(a), closed(b)))
 	})
+	if state.Sessions, err = s.readSessions(ctx, state.Status.Agents); err != nil {
+		return nil, err
+	}
 	state.Dead, err = s.deadLetters(ctx, state)
 	return state, err
 }

@@ -1,115 +1,130 @@
-'use strict'
-// All of this is optional. Each page and each form works without it.
-const body = document.body, live = document.getElementById('live')
+// Scripts are optional: each page and each form works without them.
+import { draftFor, restoreDrafts, saveDraft } from './drafts.js'
+import './keys.js'
+import { listen } from './live.js'
+import { postponed, steady, update } from './morph.js'
 
-function showCopyButtons() { // after each change of the page
-  for (const b of document.querySelectorAll('[data-copy]')) b.hidden = !navigator.clipboard
+const live = document.getElementById('live'), notices = document.getElementById('notices')
+const agent = document.getElementById('talk')?.dataset.agent
+let paused = false, outdated = false, due = false, last = Promise.resolve()
+
+// inTurn runs requests one after the other, so that an older page never replaces a newer one.
+const inTurn = (request, failed) => last = last.then(request).catch(failed)
+
+async function load(address, options) {
+  const answer = await fetch(address, { signal: AbortSignal.timeout(60_000), ...options })
+    .catch(() => { throw new Error('tundish web does not answer. Start it, and try again.') })
+  const page = new DOMParser().parseFromString(await answer.text(), 'text/html')
+  if (!answer.ok) throw new Error((page.getElementById('error') ?? page.querySelector('h1') ?? page.body).textContent)
+  return page
 }
 
-// morph changes the children of one element into those of another, and leaves alone what a
-// person has typed, opened or focused.
-function morph(from, to) {
-  let at = from.firstChild
-  for (const want of [...to.childNodes]) {
-    let have = at
-    if (want.id) have = [...from.children].find(e => e.id === want.id)
-    else while (have?.id) have = have.nextSibling
-    if (have?.nodeName !== want.nodeName) {
-      if (want.id && want.dataset?.row !== undefined) want.classList.add('new')
-      from.insertBefore(want, at)
-      continue
-    }
-    if (have === at) at = at.nextSibling
-    else from.insertBefore(have, at)
-    if (have.nodeType !== 1) { if (have.data !== want.data) have.data = want.data; continue }
-    for (const { name } of [...have.attributes]) if (!want.hasAttribute(name) && name !== 'open') have.removeAttribute(name)
-    for (const { name, value } of want.attributes) if (have.getAttribute(name) !== value && name !== 'open') have.setAttribute(name, value)
-    if (have.nodeName !== 'TEXTAREA') morph(have, want)
-  }
-  while (at) {
-    const gone = at
-    at = at.nextSibling
-    if (![...(gone.querySelectorAll?.('textarea') ?? [])].some(t => t.value)) gone.remove()
-  }
+function say(text) {
+  live.textContent = outdated ? 'live: off, reload' : paused ? 'paused' : text
+  live.classList.toggle('off', live.textContent !== 'live')
 }
 
-// The server says when something has changed. Then the page fetches itself.
-let stream, paused = false, busy = false, again = false
-function say(text, off) { live.textContent = text; live.classList.toggle('off', !!off) }
-async function refresh() {
-  if (busy) { again = true; return }
-  busy = true
-  try {
-    const answer = await fetch(location.href, { redirect: 'error' })
-    if (!answer.ok) throw new Error(answer.status)
-    const page = new DOMParser().parseFromString(await answer.text(), 'text/html')
-    if (page.body.dataset.version !== body.dataset.version) { stop(); say('live: off, reload', true); live.onclick = () => location.reload(); return }
-    const focus = document.activeElement
-    for (const id of ['main', 'head']) if (id !== 'head' || !document.getElementById('head').contains(focus)) {
-      const part = page.getElementById(id)
-      part.querySelector('#live')?.replaceWith(live.cloneNode(true))
-      const notice = document.querySelector('.notice') // stays until the next page
-      if (id === 'main' && notice) part.prepend(notice.cloneNode(true))
-      morph(document.getElementById(id), part)
-    }
-    if (focus !== document.activeElement && focus.isConnected) focus.focus({ preventScroll: true })
-    showCopyButtons()
-    say('live')
-  } catch { say('live: no answer', true) } finally {
-    busy = false
-    if (again) { again = false; refresh() }
-  }
-}
-function start() {
-  if (stream || paused || document.hidden) return
-  stream = new EventSource('/events')
-  stream.addEventListener('changed', refresh)
-  stream.onerror = () => say('live: no answer', true)
+function show(page) {
+  outdated = page.body.dataset.version !== document.body.dataset.version
+  if (!outdated) update(page)
+  complete()
   say('live')
 }
-function stop() { stream?.close(); stream = undefined }
-if (live) {
-  live.hidden = false
-  live.title = 'This page shows changes at once. Click to pause it, or to go on.'
-  live.onclick = () => { paused = !paused; if (paused) { stop(); say('paused', true) } else start() }
-  document.addEventListener('visibilitychange', () => document.hidden ? stop() : start())
-  start()
+
+function complete() {
+  restoreDrafts()
+  for (const button of document.querySelectorAll('[data-copy]')) button.hidden = !navigator.clipboard
 }
-if (location.search.includes('done=')) { // so that a reload does not say it again
+
+function complain({ message }) {
+  notices.innerHTML = '<div class="notice"><b class="state"></b><a class="close" href="" aria-label="Close"></a></div>'
+  notices.querySelector('b').textContent = message
+}
+
+// setQuery changes the address in place. Without a value, it removes the name.
+function setQuery(name, value) {
   const url = new URL(location)
-  url.searchParams.delete('done')
+  value ? url.searchParams.set(name, value) : url.searchParams.delete(name)
   history.replaceState(null, '', url)
 }
 
-document.addEventListener('click', event => {
-  const b = event.target.closest('[data-copy]')
-  if (b) navigator.clipboard.writeText(b.previousElementSibling.textContent).then(() => { b.textContent = 'copied' })
-})
-document.addEventListener('toggle', event => { if (event.target.open && event.target.closest('.do')) event.target.querySelector('textarea')?.focus() }, true)
+function refresh() {
+  if (due || paused || outdated || document.hidden) return
+  due = true
+  inTurn(async () => {
+    due = false
+    const url = new URL(location), re = draftFor(agent) // a conversation returns to the message that has a draft
+    if (re && !url.searchParams.has('re')) url.searchParams.set('re', re)
+    show(await load(url))
+  }, () => say('live: no answer'))
+}
 
-const focusable = row => row.matches('summary') ? row : row.querySelector('a')
-const keys = {
-  '/': () => document.getElementById('find').focus(),
-  '?': () => document.getElementById('keys').showModal(),
-  j: () => step(1), k: () => step(-1),
-  a() {
-    const row = document.activeElement.closest('[data-row]') ?? document
-    const details = row.querySelector('.do details') ?? document.querySelector('.do details')
-    if (details) details.open = true
-    const field = details?.querySelector('textarea') ?? document.querySelector('textarea')
-    field?.focus()
+// Mail is sent without leaving the page. A draft is dropped only once it is stored.
+addEventListener('submit', event => {
+  const form = event.target, field = form.querySelector('textarea')
+  if (!/\/do\/(send|reply|ack|undo)$/.test(form.action)) return
+  event.preventDefault()
+  const body = new URLSearchParams(new FormData(form)), text = field?.value
+  if (!field) { // the button may have come with older messages, and may be used again after an undo
+    body.set('back', location.href)
+    body.delete('once')
+  }
+  inTurn(async () => {
+    const page = await load(form.action, { method: 'POST', body })
+    if (field?.value.startsWith(text)) { field.value = field.value.slice(text.length); saveDraft(field); setQuery('re') }
+    form.classList.add('sent')
+    // Updates don't bring the older messages of a conversation.
+    document.querySelector(`article#letter-${body.get('item')}`)?.classList.toggle('settled', !form.action.endsWith('undo'))
+    notices.replaceChildren(...page.getElementById('notices').children)
+    show(page)
+    if (field) document.getElementById('scroll')?.scrollTo(0, 0)
+  }, complain)
+})
+addEventListener('input', () => notices.querySelector('form') || notices.replaceChildren())
+
+const clicks = {
+  '.close': () => notices.replaceChildren(),
+  '[data-copy]': button => navigator.clipboard.writeText(button.previousElementSibling.textContent).then(() => { button.textContent = 'copied' }),
+  '.fold summary': summary => steady(summary.parentElement.open ? summary : summary.closest('.message'), () => summary.parentElement.toggleAttribute('open')),
+  '.answer summary'({ parentElement: details }) {
+    details.toggleAttribute('open')
+    details.querySelector('textarea').focus()
+  },
+  '[data-re]': link => inTurn(async () => {
+    const page = await load(link.href), field = document.querySelector('textarea')
+    if (!field) return location.assign(link.href)
+    setQuery('re', link.dataset.re)
+    field.form.replaceWith(page.querySelector('.write'))
+    complete()
+    document.querySelector('textarea').focus()
+  }, complain),
+  '#older': link => inTurn(async () => {
+    const older = (await load(link.href)).querySelectorAll('#older, #thread > article')
+    steady(link.nextElementSibling, () => link.replaceWith(...older))
+  }, complain),
+  '#live'() {
+    if (outdated) location.reload()
+    paused = !paused
+    say('live')
+    refresh()
   },
 }
-function step(by) {
-  const rows = [...document.querySelectorAll('[data-row]')].filter(r => r.offsetParent && focusable(r))
-  const at = rows.indexOf(document.activeElement.closest('[data-row]'))
-  focusable(rows[at < 0 ? 0 : Math.max(0, Math.min(rows.length - 1, at + by))] ?? body)?.focus()
-}
-document.addEventListener('keydown', event => {
-  const typing = event.target.matches('input, textarea')
-  if (typing && event.key === 'Enter' && (event.ctrlKey || event.metaKey)) event.target.form.requestSubmit()
-  if (typing || event.ctrlKey || event.metaKey || event.altKey || !keys[event.key]) return
+addEventListener('click', event => {
+  if (event.detail > 1 && event.target.matches('form button')) event.preventDefault() // the second click may hit another message
+  const selector = Object.keys(clicks).find(one => event.target.closest(one))
+  if (!selector || event.ctrlKey || event.metaKey) return
   event.preventDefault()
-  keys[event.key]()
+  clicks[selector](event.target.closest(selector))
 })
-showCopyButtons()
+
+setQuery('done') // so that a reload does not say it again
+setQuery('item')
+complete()
+if (live) {
+  live.hidden = false
+  live.title = 'This page shows changes at once. Click to pause it, or to go on.'
+  listen(event => event === 'error' ? say('live: no answer') : refresh())
+  document.addEventListener('visibilitychange', refresh)
+  addEventListener('pointerout', ({ target, relatedTarget }) => postponed?.contains(target) && !postponed.contains(relatedTarget) && refresh())
+  refresh()
+}

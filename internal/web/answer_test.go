@@ -1,0 +1,149 @@
+package web
+
+import (
+	"context"
+	"fmt"
+	"testing"
+
+	permissions "github.com/chromedp/cdproto/browser"
+	"github.com/chromedp/cdproto/cdp"
+	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/chromedp"
+)
+
+// drafts waits until the fields with a text are these, as "item=text".
+func (b *browser) drafts(want string) {
+	b.Helper()
+	b.until(fmt.Sprintf(`[...document.querySelectorAll('textarea')].filter(f => f.value && f.checkVisibility()).
+		map(f => new FormData(f.form).get('item') + '=' + f.value).join() === %q`, want))
+}
+
+// point moves the pointer to an element.
+func (b *browser) point(selector string) (x, y float64) {
+	b.Helper()
+	at := run(b, chromedp.Evaluate[[]float64](fmt.Sprintf("(r => [r.x + r.width/2, r.y + r.height/2])(document.querySelector(%q).getBoundingClientRect())", selector)))
+	run(b, chromedp.MouseEvent("mouseMoved", at[0], at[1]))
+	b.until(fmt.Sprintf("document.querySelector(%q).matches(':hover')", selector))
+	return at[0], at[1]
+}
+
+// Rules: WEB-11.1, WEB-9.2
+func TestWEB11_Drafts(t *testing.T) {
+	r := newRig(t)
+	r.send("release", "ann", "May I tag it?")
+	b := r.open()
+	b.screen(1280, "light")
+	run(b, chromedp.Click("#letter-1 summary"))
+	run(b, chromedp.SendKeys("#letter-1 textarea", "Yes"))
+	run(b, chromedp.Click("#letter-1 .who"))
+	b.see("h1", "release")
+	b.drafts("1=Yes")
+
+	other, urgent := r.question("fixer", "ann", "May I drop the users?"), r.question("release", "ann", "May I force it?")
+	b.see("#thread", "May I force it?")
+	b.drafts("1=Yes")
+	run(b, chromedp.Reload())
+	b.drafts("1=Yes")
+	b.see(".write", "Answers #1: May I tag it?")
+	b.script("history.back()")
+	b.see("#needs", "May I drop the users?")
+	b.drafts("1=Yes")
+	run(b, chromedp.Click("#letter-2 .do button"))
+	b.see(".notice", "Done with #2")
+	b.drafts("1=Yes")
+
+	b.visit("/agent?name=release")
+	b.drafts("1=Yes")
+	run(b, chromedp.Click("#letter-3 [data-re]"))
+	b.see(".write", "Answers #3")
+	b.drafts("")
+	run(b, chromedp.SendKeys("textarea", "No"))
+	b.script("window.working = fetch; fetch = (to, options) => working(to, options).then(() => Promise.reject())") // the answer is lost
+	run(b, chromedp.Click(".write button"))
+	b.see(".notice", "does not answer")
+	run(b, chromedp.Reload())
+	b.drafts("3=No")
+	run(b, chromedp.Click(".write button"))
+	b.see(".notice", "Your answer was sent.")
+	b.drafts("1=Yes")
+	b.until("document.querySelectorAll('.mine').length === 1")
+	if got := r.answerTo(urgent) + "," + r.answerTo(other); got != "No," {
+		t.Errorf("the agents have got %q", got)
+	}
+}
+
+// Rules: WEB-11.2, WEB-3.6
+func TestWEB11_DoneDuringArrival(t *testing.T) {
+	r := newRig(t)
+	r.send("docs", "ann", "The guide is merged")
+	above := r.send("planner", "ann", "answered elsewhere")
+	b := r.open()
+	b.screen(1280, "light")
+	x, y := b.point("#letter-1 .do button")
+	r.reply(above, "yes")
+	r.question("fixer", "ann", "May I drop the users?")
+	b.see("#needs", "May I drop the users?")
+	run(b, chromedp.MouseClickXY(x, y))
+	b.see(".notice", "Done with #1 from docs: “The guide is merged”")
+	b.until(fmt.Sprintf("document.title.startsWith('(1)') && document.elementFromPoint(%f, %f).matches('#letter-1.gone')", x, y))
+	run(b, chromedp.MouseClickXY(b.point(".notice button")))
+	b.until("[...document.querySelectorAll('.letter')].map(l => l.id).join() === 'letter-4,letter-1' && document.title.startsWith('(2)')")
+	b.see("#letter-1", "The guide is merged")
+}
+
+// Rules: WEB-9.1, WEB-9.3
+func TestWEB9_Chat(t *testing.T) {
+	r := newRig(t)
+	for i := range 25 {
+		r.send("fixer", "ann", report(i))
+	}
+	b := r.open()
+	b.screen(1280, "light")
+	b.visit("/agent?name=fixer")
+	b.script("window.box = selector => document.querySelector(selector).getBoundingClientRect()")
+	const atEnd = "Math.abs(box('.write').top - box('article:last-of-type').bottom) < 40 && box('.write').bottom <= innerHeight"
+	b.until(atEnd + " && box('#letter-25').height < 300")
+	r.send("fixer", "ann", "one more")
+	b.see("#thread", "one more")
+	b.until(atEnd)
+
+	b.script("document.getElementById('older').scrollIntoView({block: 'nearest'}); window.was = box('#letter-6').top")
+	const still = "Math.abs(box('#letter-6').top - was) < 2 && document.querySelectorAll('article').length === "
+	run(b, chromedp.MouseClickXY(b.point("#older")))
+	b.until(still + "26")
+	run(b, chromedp.MouseClickXY(b.point("#letter-6 summary")))
+	r.send("fixer", "ann", "and another")
+	b.until(still + "27 && box('#letter-6').height > 900 && !document.getElementById('older')")
+	run(b, chromedp.Click("#letter-2 .do button"))
+	b.until("document.title.startsWith('(26)') && !document.querySelector('#letter-2 .unread').checkVisibility()")
+}
+
+// Ten tabs share one stream. It calls the person from a hidden tab, once, and another tab takes
+// it over.
+// Rules: WEB-12.1, WEB-12.2, WEB-5.4
+func TestWEB12_Calls(t *testing.T) {
+	r := newRig(t)
+	r.send("docs", "ann", "old news")
+	b := r.open()
+	run(b, chromedp.Func(func(ctx context.Context, tab *chromedp.Target) error {
+		_, err := cdp.Call(ctx, tab, permissions.SetPermission, permissions.SetPermissionParams{
+			Permission: &permissions.PermissionDescriptor{Name: "notifications"}, Setting: permissions.PermissionSettingGranted,
+		})
+		if err == nil {
+			_, err = cdp.Call(ctx, tab, emulation.SetFocusEmulationEnabled, emulation.SetFocusEmulationEnabledParams{})
+		}
+		return err
+	}))
+	b.until("Object.keys(localStorage).some(key => key.endsWith('told'))")
+	run(b, chromedp.Click("#notify"))
+	b.until("document.getElementById('notify').ariaPressed === 'true'")
+	b.script("window.tabs = [window, ...Array.from({length: 9}, () => open('/'))]; open('about:blank'); 0")
+	b.until("tabs.every(tab => !tab.document.getElementById('live').hidden && tab.document.hidden)")
+	b.script(`window.notes = []; for (const tab of tabs) tab.Notification = class extends tab.Notification {
+		constructor(...all) { super(...all); notes.push(this.title + ': ' + this.body) } }; 0`)
+	r.question("fixer", "ann", "May I merge?")
+	b.until("tabs.every(tab => tab.document.title.startsWith('(2) ')) && notes.join() === 'fixer waits for your answer: May I merge?'")
+	b.script("dispatchEvent(new Event('pagehide'))")
+	r.send("docs", "ann", "news")
+	b.until("tabs.every(tab => tab.document.title.startsWith('(3) ')) && notes.slice(1).join() === 'docs wrote: news'")
+}

@@ -1,0 +1,59 @@
+// A browser opens only six connections to a server. So one tab listens, hidden or not, and tells the others.
+import { recall, remember } from './drafts.js'
+
+// listen calls tell with 'changed', 'mail' or 'error'.
+export function listen(tell) {
+  const tabs = new BroadcastChannel('events')
+  const receive = ({ type, data }) => {
+    if (type === 'mail') call(JSON.parse(data))
+    tell(type)
+  }
+  tabs.onmessage = ({ data }) => receive(data)
+  const lead = () => navigator.locks.request('events', () => new Promise(release => {
+    const stream = new EventSource('/events')
+    addEventListener('pagehide', () => { stream.close(); release() })
+    for (const type of ['changed', 'mail', 'error']) stream.addEventListener(type, ({ data }) => {
+      tabs.postMessage({ type, data })
+      receive({ type, data })
+      if (type === 'mail') setTimeout(notify, 300, JSON.parse(data).letters) // a tab with the focus comes first
+      if (stream.readyState === EventSource.CLOSED) { release(); setTimeout(lead, 5000) }
+    })
+  }))
+  lead()
+  addEventListener('pageshow', ({ persisted }) => persisted && lead())
+}
+
+function call({ open, letters }) {
+  document.title = (open ? `(${open}) ` : '') + document.title.replace(/^\(\d+\) /, '')
+  if (!document.hidden && document.hasFocus()) takeNew(letters)
+}
+
+// takeNew returns the messages of which no tab has told the person yet.
+function takeNew(letters) {
+  const last = recall('told') ?? { id: 0, at: 0 }
+  const fresh = letters.filter(({ id, at }) => id > last.id || at > last.at) // a new database counts from 1 again
+  if (fresh.length) remember('told', { id: fresh[0].id, at: Math.max(...letters.map(({ at }) => at)) })
+  return fresh
+}
+
+const button = document.getElementById('notify')
+const wanted = () => recall('notify') === true && window.Notification?.permission === 'granted'
+
+function notify(letters) {
+  for (const { id, from, asks, text } of takeNew(letters).reverse().filter(wanted)) {
+    const note = new Notification(asks ? `${from} waits for your answer` : `${from} wrote`, { body: text, tag: id, requireInteraction: asks })
+    note.onclick = () => { open(`/agent?${new URLSearchParams({ name: from, re: id })}`, 'tundish')?.focus(); note.close() }
+  }
+}
+
+if (button && window.Notification) {
+  const show = () => { button.ariaPressed = wanted() }
+  button.hidden = false
+  button.onclick = async () => {
+    remember('notify', !wanted() && await Notification.requestPermission() === 'granted')
+    button.textContent = Notification.permission === 'denied' ? 'Blocked by the browser' : 'Notify me'
+    show()
+  }
+  addEventListener('storage', show)
+  show()
+}

@@ -1,0 +1,98 @@
+package web
+
+import (
+	"cmp"
+	"fmt"
+	"html/template"
+	"strings"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/web/markdown"
+)
+
+// Sizes of messages in lists.
+const (
+	pageLetters = 20
+	foldLines   = 12       // a longer message is folded
+	lineBytes   = 90       // about where a line wraps
+	listBytes   = 16 << 10 // the rest is on the page of the item
+)
+
+// body is the text of a message in a list.
+type body struct {
+	ID        int64
+	HTML      template.HTML
+	Long, Cut bool
+	Question  template.HTML // with which a long message ends; folding does not hide it
+}
+
+func bodyOf(l app.Letter) body {
+	text := domain.Truncate(l.Text, listBytes)
+	b := body{ID: l.ID, Cut: len(text) < len(l.Text)}
+	if l.From == "" { // a payload, which has one line
+		text = "    " + text
+	}
+	lines := 0
+	for line := range strings.Lines(l.Text) {
+		if line = strings.TrimSpace(line); line != "" {
+			lines += 1 + len(line)/lineBytes
+		}
+	}
+	b.HTML, b.Long = markdown.Render(text), lines > foldLines
+	if last := closingQuestion(l.Text); b.Long && last != "" {
+		b.Question = markdown.Render(last)
+	}
+	return b
+}
+
+// field is a form with a text. The browser keeps the draft under its key (WEB-11).
+type field struct {
+	button
+	Key, To string
+	Re      int64
+	About   string // the message that it answers, if that is not next to it
+}
+
+// Answer returns the field for a message. The time is in the key because a new database
+// counts from 1 again.
+func (p page) Answer(l app.Letter) field {
+	to := l.From
+	if to == p.Person {
+		to = l.To
+	}
+	return field{button: p.Button("reply", "Your answer to "+to, "item", l.ID), Key: fmt.Sprintf("%s %d %d", to, l.ID, l.At), To: to, Re: l.ID}
+}
+
+// Done returns the button that marks messages to the person as done.
+func (p page) Done(label string, letters ...app.Letter) button {
+	b := p.Button("ack", label, "as", p.Person, "subscription", "mail:"+p.Person)
+	for _, l := range letters {
+		b.Fields = append(b.Fields, "item", text(l.ID))
+	}
+	return b
+}
+
+// letterOf returns the zero Letter for an item that is no message.
+func letterOf(item inbox.Item) (l app.Letter) {
+	if m, ok := inbox.ParseMessage(item.Queue, item.Payload); ok {
+		l = app.Letter{Message: m, ID: item.ID, To: inbox.MailboxOwner(item.Queue), At: item.CreatedAt}
+	}
+	return l
+}
+
+// gist is a message in one line: the question with which it ends, or else its beginning.
+func gist(text string) string {
+	return service.Line(strings.TrimLeft(cmp.Or(closingQuestion(text), text), "# "), maxSummary)
+}
+
+// closingQuestion returns the last line of a text, if it is a short question.
+func closingQuestion(text string) string {
+	text = strings.TrimSpace(text)
+	if last := text[strings.LastIndexByte(text, '\n')+1:]; len(last) < 4*lineBytes && strings.Contains(last+" ", "? ") {
+		return last
+	}
+	return ""
+}

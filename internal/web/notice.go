@@ -1,0 +1,34 @@
+package web
+
+import (
+	"fmt"
+	"net/http"
+
+	"github.com/tundish-go/tundish/internal/service"
+)
+
+// notice says what the last action did. "Done" names its message and can be undone (WEB-3).
+func (s *server) notice(r *http.Request, p *page) {
+	action := r.FormValue("done")
+	p.Notice = map[string]string{
+		"send": "Your message was sent.", "reply": "Your answer was sent.", "ack": "Done: it is acked.", "undo": "Open again.",
+		"nack": "Given back. Somebody else can have it now.", "unpark": "The next pull delivers it again.", "retry": "The worker sends it again.",
+		"dismiss": "The prompt was deleted.", "park": "The workspace is parked.", "resume": "The workspace is not parked any more.",
+	}[action]
+	items := form{Values: r.Form}.items()
+	if action != "ack" || len(items) == 0 {
+		return
+	}
+	p.Undo = new(p.Button("undo", "Undo"))
+	for _, id := range items {
+		p.Undo.Fields = append(p.Undo.Fields, "item", text(id))
+	}
+	switch l, _ := s.letter(r.Context(), items[0]); { // the id will do without it
+	case len(items) > 1:
+		p.Notice = fmt.Sprintf("Done with %d messages.", len(items))
+	case l.ID == 0:
+		p.Notice = fmt.Sprintf("Done with #%d.", items[0])
+	default:
+		p.Notice = fmt.Sprintf("Done with #%d from %s: “%s”", l.ID, l.From, service.Line(gist(l.Text), 60))
+	}
+}

@@ -1,0 +1,100 @@
+package web
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/session"
+)
+
+// repository has the agents with a session in it. Agents without sessions are in one without
+// a name.
+type repository struct {
+	Name   string
+	Agents []agentRow
+}
+
+// agentRow is an agent with what it waits for.
+type agentRow struct {
+	service.Agent
+	Sessions []sessionRow
+	Waits    []app.Letter // its questions that block it
+}
+
+// sessionRow is a session with the checks of its branch.
+type sessionRow struct {
+	session.Session
+	service.BranchSummary
+	Repository string
+}
+
+// readSessions returns the sessions of each agent. A repository has its name on the server if
+// one of its sessions knows that, and else the folder of its main worktree.
+func (s *server) readSessions(ctx context.Context, agents []service.Agent) (_ map[string][]sessionRow, err error) {
+	rows, names := map[string][]sessionRow{}, map[string]string{}
+	for _, a := range agents {
+		for _, one := range a.Wake.Sessions {
+			row := sessionRow{Session: one, Repository: session.MainWorktree(one.Folder)}
+			if one.Upstream.Repo != "" {
+				names[row.Repository] = one.Upstream.Repo
+				if row.BranchSummary, err = s.Branch(ctx, one.Upstream); err != nil {
+					return nil, err
+				}
+			}
+			rows[a.Name] = append(rows[a.Name], row)
+		}
+	}
+	for _, sessions := range rows {
+		for i, row := range sessions {
+			sessions[i].Repository = cmp.Or(names[row.Repository], humanize.Path(row.Repository, s.Home))
+		}
+	}
+	return rows, nil
+}
+
+func (state *snapshot) row(a service.Agent, blocking []app.Letter) agentRow {
+	return agentRow{a, state.Sessions[a.Name], slices.DeleteFunc(slices.Clone(blocking), func(q app.Letter) bool { return q.From != a.Name })}
+}
+
+// repositories groups the agents that matter most, and counts the rest. Both groups and agents
+// are ordered by name, so that they keep their places. Closed ones come last (WEB-1).
+func (s *server) repositories(state *snapshot, blocking []app.Letter) (all []repository, more int) {
+	shown := map[string]service.Agent{}
+	for _, q := range blocking { // such an agent may have no mailbox yet
+		shown[q.From] = service.Agent{Agent: app.Agent{Name: q.From}}
+	}
+	for _, a := range state.Status.Agents {
+		if _, waits := shown[a.Name]; waits || len(shown) < maxRows || len(a.Wake.Sessions) > 0 && !a.Closed() {
+			shown[a.Name] = a
+		} else {
+			more++
+		}
+	}
+	groups := map[string][]agentRow{}
+	for _, name := range slices.Sorted(maps.Keys(shown)) {
+		row, in := state.row(shown[name], blocking), map[string][]sessionRow{}
+		for _, one := range row.Sessions {
+			in[one.Repository] = append(in[one.Repository], one)
+		}
+		if len(in) == 0 && (name != s.Person || row.Unread > 0 || len(shown) > 1) { // a person alone is shown how to begin
+			in[""] = nil
+		}
+		for group, sessions := range in {
+			row.Sessions = sessions
+			groups[group] = append(groups[group], row)
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(groups)) {
+		slices.SortStableFunc(groups[name], func(a, b agentRow) int { return cmp.Compare(closed(a.Agent), closed(b.Agent)) })
+		all = append(all, repository{name, groups[name]})
+	}
+	if len(groups[""]) > 0 {
+		all = append(all[1:], all[0])
+	}
+	return all, more
+}
