@@ -8,17 +8,22 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
+// WatchSettings is the configuration of the watcher.
+type WatchSettings struct {
+	Every time.Duration     // from the start of one round to the start of the next
+	Trust []string          // logins that are quoted like members
+	Hosts map[string]string // hosts besides github.com, with their API's address or "" for the usual one
+}
+
 // WatchDeps is what the watcher of branches works with.
 type WatchDeps struct {
 	Version string
 	Inbox   *app.Inbox
-	// Branches is called at the start of each round. It may name a branch twice.
+	// These are called at the start of each round. Branches may name one twice.
+	Settings func() WatchSettings
 	Branches func(context.Context) []session.Upstream
-	Once     bool              // end after one round, with an error if a branch could not be seen
-	Every    time.Duration     // from the start of one round to the start of the next
-	Trust    []string          // logins that are quoted like members
-	Hosts    map[string]string // hosts besides github.com, with their API's address or "" for the usual one
-	User     string            // keeps apart the limits and outages of those who share an inbox
+	Once     bool   // end after one round, with an error if a branch could not be seen
+	User     string // keeps apart the limits and outages of those who share an inbox
 	Getenv   func(string) string
 	Now      func() time.Time
 	// Published is called for each item after it is stored.

@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 )
@@ -81,7 +82,7 @@ func TestRequestsAnHour(t *testing.T) {
 				r.repo.Pull(r.repo, name, "me").Comment("ann", "fine")
 			}
 			r.watch("me/app", names...)
-			r.look("failed! failed! failed! failed!")
+			r.look("failed!" + strings.Repeat(" failed!", 3))
 			time.Sleep(every)
 			first, states := r.hub.Counts(), r.states("branch")
 			for _, name := range names {

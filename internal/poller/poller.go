@@ -40,6 +40,7 @@ type source interface {
 
 type poller struct {
 	netprogram.WatchDeps
+	netprogram.WatchSettings
 	options  github.Options
 	sources  map[string]source
 	setbacks map[session.Upstream]setback
@@ -58,7 +59,8 @@ func Watch(ctx context.Context, deps netprogram.WatchDeps) error { return newPol
 
 func newPoller(deps netprogram.WatchDeps) *poller {
 	return &poller{
-		WatchDeps: deps, sources: map[string]source{}, setbacks: map[session.Upstream]setback{}, aliases: map[string]string{},
+		WatchDeps: deps, WatchSettings: deps.Settings(),
+		sources: map[string]source{}, setbacks: map[session.Upstream]setback{}, aliases: map[string]string{},
 		options: github.Options{Version: deps.Version, Getenv: deps.Getenv, Now: deps.Now, Note: deps.Note},
 	}
 }
@@ -89,8 +91,17 @@ func (p *poller) run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-tick.C:
+			p.reload(tick)
 		}
 	}
+}
+
+func (p *poller) reload(tick *time.Ticker) {
+	settings := p.Settings()
+	if settings.Every != p.Every {
+		tick.Reset(settings.Every)
+	}
+	p.WatchSettings = settings
 }
 
 // canPass reports whether a later round may succeed after an error of the database.

@@ -80,7 +80,10 @@ func (r *rig) watch(repo string, branches ...string) {
 // start returns the poller of a new process.
 func (r *rig) start(once bool) *poller {
 	p := newPoller(netprogram.WatchDeps{
-		Inbox: r.service.Inbox, Once: once, Every: every, Trust: []string{"helper[bot]"}, Hosts: r.hosts, User: "me", Now: time.Now,
+		Inbox: r.service.Inbox, Once: once, User: "me", Now: time.Now,
+		Settings: func() netprogram.WatchSettings {
+			return netprogram.WatchSettings{Every: every, Trust: []string{"helper[bot]"}, Hosts: r.hosts}
+		},
 		Branches: func(context.Context) []session.Upstream { return r.branches },
 		Getenv:   func(name string) string { return r.env[name] },
 		Note:     func(format string, args ...any) { r.notes = append(r.notes, fmt.Sprintf(format, args...)) },

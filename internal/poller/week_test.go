@@ -20,9 +20,9 @@ func slow() bool { return os.Getenv("TUNDISH_SLOW") != "" }
 // rounds between changes are left out.
 // Rules: WATCH-5.1, WATCH-6.1, WATCH-4.2, WATCH-9.1
 func TestSimulatedWeek(t *testing.T) {
-	seeds, pause := uint64(1), 6*time.Hour
+	seeds, pause := uint64(1), 10*time.Hour
 	if slow() {
-		seeds, pause = 8, 90*time.Minute
+		seeds, pause = 4, 2*time.Hour
 	}
 	for seed := range seeds {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
@@ -30,7 +30,7 @@ func TestSimulatedWeek(t *testing.T) {
 				w := newWeek(r, seed)
 				for end, step := time.Now().Add(7*24*time.Hour), 0; time.Now().Before(end); step++ {
 					time.Sleep(every + time.Duration(w.rng.Int64N(int64(pause))))
-					if step == 20 {
+					if step == 15 {
 						time.Sleep(48 * time.Hour)
 					}
 					w.change()

@@ -65,15 +65,10 @@ See "tundish docs how-to-ci".`,
 type branchList = func(context.Context) []session.Upstream
 
 func (f *watchFlags) run(ctx context.Context, env *cli.Env, branches branchList) error {
-	settings, _, err := env.Configuration()
-	if err != nil {
-		return err
-	}
 	return env.WithService(ctx, service.Server, func(s *service.Service) error {
 		deps := netprogram.WatchDeps{
-			Version: env.Version, Inbox: s.Inbox, Branches: branches, Once: f.once, User: cli.Person(""),
-			Every: cmp.Or(settings.Watch.Every, 30*time.Second), Trust: settings.Watch.Trust, Hosts: settings.Watch.Hosts,
-			Getenv: env.Getenv, Now: env.Clock.Now, Note: env.Note,
+			Version: env.Version, Inbox: s.Inbox, Branches: branches, Settings: watchSettings(env), Once: f.once,
+			User: cli.Person(""), Getenv: env.Getenv, Now: env.Clock.Now, Note: env.Note,
 			Published: func(id int64, text string) {
 				line, _, _ := strings.Cut(text, "\n")
 				env.Print("%d %s\n", id, domain.Escape(line))
@@ -85,6 +80,19 @@ func (f *watchFlags) run(ctx context.Context, env *cli.Env, branches branchList)
 		}
 		return env.Net.Watch(ctx, deps)
 	})
+}
+
+// watchSettings reads the configuration at each call, since nobody restarts a watcher in the
+// background. While the file is broken, the last settings hold; other commands report that.
+// The hosts stay, so that the loss of the file cannot send a token elsewhere.
+func watchSettings(env *cli.Env) func() netprogram.WatchSettings {
+	last, _, _ := env.Configuration()
+	return func() netprogram.WatchSettings {
+		if now, _, err := env.WithFlags(env.GlobalFlags()).Configuration(); err == nil {
+			last.Watch.Every, last.Watch.Trust = now.Watch.Every, now.Watch.Trust
+		}
+		return netprogram.WatchSettings{Every: cmp.Or(last.Watch.Every, 30*time.Second), Trust: last.Watch.Trust, Hosts: last.Watch.Hosts}
+	}
 }
 
 func (f *watchFlags) branches(cmd *cobra.Command, env *cli.Env) (branchList, error) {

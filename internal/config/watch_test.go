@@ -1,0 +1,44 @@
+package config
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+// Rules: WATCH-3.3
+func TestWatch(t *testing.T) {
+	got, err := Load(write(t, `format: 1
+watch:
+  every: 1m
+  trust: ["@ann", "app[bot]", 42]
+  hosts:
+    Git.example.com:
+    a.test: {api: "http://[::1]:81"}
+    b.test: {api: "http://127.0.0.1/v3"}
+`), noHome(t))
+	want := Watch{
+		Every: time.Minute, Trust: []string{"ann", "app[bot]", "42"},
+		Hosts: map[string]string{"git.example.com": "", "a.test": "http://[::1]:81", "b.test": "http://127.0.0.1/v3"},
+	}
+	if diff := cmp.Diff(want, got.Watch); err != nil || diff != "" {
+		t.Error(err, diff)
+	}
+	for text, says := range map[string]string{
+		`every: 0`:                                       "not a duration",
+		`trust: ann`:                                     "not a list",
+		`trust: ["*"]`:                                   "not a login",
+		`hosts: {"https://a.test": {}}`:                  "not the name of a host",
+		`hosts: {a: {api: "a.test"}}`:                    "not the address",
+		`hosts: {a: {api: "http://a.test"}}`:             "unencrypted",
+		`hosts: {a: {api: "http://localhost.a.test"}}`:   "unencrypted",
+		`hosts: {a: {api: "https://me:hunter2@a.test"}}`: "without a user",
+	} {
+		_, err := Load(write(t, "format: 1\nwatch: {"+text+"}\n"), noHome(t))
+		if err == nil || !strings.Contains(err.Error(), says) || strings.Contains(err.Error(), "hunter2") {
+			t.Errorf("%s: got %v, want %q", text, err, says)
+		}
+	}
+}
