@@ -38,6 +38,7 @@ func logNoise(format string) string {
 	return log.String()
 }
 
+// Rules: WATCH-7.2
 func TestExcerptQuotesTheFailingStep(t *testing.T) {
 	const exit, cleanup = "\nProcess completed with exit code 1.", "Post job cleanup.\ngit version\n"
 	for name, c := range map[string]struct{ log, want string }{
@@ -71,6 +72,7 @@ func TestExcerptPassesAStepThatMayFail(t *testing.T) {
 	}
 }
 
+// Rules: WATCH-7.2
 func TestExcerptFindsTheFirstErrorInALongStep(t *testing.T) {
 	harmless := "Compiling quick-error v2\n0 failed\na.c:1:2: warning: unused\n"
 	misleading := harmless + "ERROR: a test provokes this\n##[error]a_test.go:3: so far so good\n"
@@ -119,6 +121,7 @@ func (p *logProbe) Read([]byte) (int, error) {
 	return 0, io.EOF
 }
 
+// Rules: WATCH-7.2
 func TestExcerptNeedsConstantMemory(t *testing.T) {
 	size := 8 << 20
 	if os.Getenv("TUNDISH_SLOW") != "" {

@@ -64,7 +64,7 @@ func (s *Service) Status(ctx context.Context, person string) (Status, error) {
 	if err != nil {
 		return status, err
 	}
-	alerts, err := s.watchNeeds(ctx, now)
+	alerts, err := s.WatchNeeds(ctx)
 	status.Needs = append(alerts, status.Needs...)
 	if err != nil || person == "" {
 		return status, err

@@ -26,12 +26,12 @@ type WatchAlert struct {
 	Confirmed int64    `json:"confirmed,omitempty"` // Unix seconds
 }
 
-// watchNeeds returns the alerts of the branches that are still watched.
-func (s *Service) watchNeeds(ctx context.Context, now time.Time) (needs []Need, err error) {
+// WatchNeeds returns the alerts of the branches that are still watched.
+func (s *Service) WatchNeeds(ctx context.Context) (needs []Need, err error) {
 	states, err := s.Inbox.States(ctx, WatchAlerts)
 	for _, state := range states {
 		var a WatchAlert
-		if json.Unmarshal(state.Data, &a) == nil && a.Text != "" && now.Sub(time.Unix(a.Confirmed, 0)) < WatchAlertAge {
+		if json.Unmarshal(state.Data, &a) == nil && a.Text != "" && s.o.Now().Sub(time.Unix(a.Confirmed, 0)) < WatchAlertAge {
 			needs = append(needs, Need{Text: a.Text, Do: a.Do})
 		}
 	}

@@ -59,6 +59,13 @@ items.`,
 					printStatus(env, b)
 				}
 				noteBroken(env, bindings)
+				if err != nil {
+					return err
+				}
+				alerts, err := s.WatchNeeds(cmd.Context())
+				for _, alert := range alerts {
+					env.Note("%s", alert.Text)
+				}
 				return err
 			})
 		},
