@@ -59,8 +59,8 @@ func storeAcks(tx storage.Writer, calls []*ackCall, now int64) error {
 	return nil
 }
 
-// bulkWriter is a transaction on a server.
-type bulkWriter interface {
+// serverTx is a transaction on a server.
+type serverTx interface {
 	storage.Writer
 	storage.StateWriter
 	storage.BulkReader
@@ -69,7 +69,7 @@ type bulkWriter interface {
 // claimCache answers the questions of ackOne about some items from a few reads, where each ack
 // would need five round trips. It serves nothing else, and only one value of now.
 type claimCache struct {
-	bulkWriter
+	serverTx
 	heads  map[int64]inbox.Item
 	acks   map[claimKey]inbox.Ack
 	leases map[claimKey]inbox.Lease
@@ -84,12 +84,12 @@ type claimKey struct {
 
 // withClaims returns a transaction for acks of the items.
 func withClaims(tx storage.Writer, items []int64) (storage.Writer, error) {
-	bulk, ok := tx.(bulkWriter)
+	bulk, ok := tx.(serverTx)
 	if !ok || len(items) < 2 {
 		return tx, nil
 	}
 	c := &claimCache{
-		bulkWriter: bulk, heads: map[int64]inbox.Item{}, acks: map[claimKey]inbox.Ack{},
+		serverTx: bulk, heads: map[int64]inbox.Item{}, acks: map[claimKey]inbox.Ack{}, leases: map[claimKey]inbox.Lease{},
 		bound: map[string][]inbox.BoundSubscription{}, parked: map[string]bool{},
 	}
 	heads, err := bulk.Heads(items)
@@ -106,20 +106,11 @@ func withClaims(tx storage.Writer, items []int64) (storage.Writer, error) {
 	for _, a := range acks {
 		c.acks[claimKey{a.Subscription, a.Item}] = a
 	}
-	c.leases, err = leasesByKey(tx, items)
-	return c, err
-}
-
-func leasesByKey(r storage.Reader, items []int64) (map[claimKey]inbox.Lease, error) {
-	if len(items) == 0 {
-		return nil, nil
-	}
-	leases, err := r.LeasesOn(items)
-	byKey := make(map[claimKey]inbox.Lease, len(leases))
+	leases, err := tx.LeasesOn(items)
 	for _, l := range leases {
-		byKey[claimKey{l.Subscription, l.Item}] = l
+		c.leases[claimKey{l.Subscription, l.Item}] = l
 	}
-	return byKey, err
+	return c, err
 }
 
 func (c *claimCache) Item(id int64) (inbox.Item, bool, error) {
@@ -129,7 +120,7 @@ func (c *claimCache) Item(id int64) (inbox.Item, bool, error) {
 
 func (c *claimCache) Ack(subscription string, item int64) (inbox.Ack, bool, error) {
 	if _, known := c.heads[item]; !known {
-		return c.bulkWriter.Ack(subscription, item)
+		return c.serverTx.Ack(subscription, item)
 	}
 	ack, ok := c.acks[claimKey{subscription, item}]
 	return ack, ok, nil
@@ -142,7 +133,7 @@ func (c *claimCache) Lease(subscription string, item int64) (inbox.Lease, bool, 
 
 func (c *claimCache) BoundBy(subscriber string) (_ []inbox.BoundSubscription, err error) {
 	if _, known := c.bound[subscriber]; !known {
-		c.bound[subscriber], err = c.bulkWriter.BoundBy(subscriber)
+		c.bound[subscriber], err = c.serverTx.BoundBy(subscriber)
 	}
 	return slices.Clone(c.bound[subscriber]), err
 }
@@ -162,22 +153,22 @@ func (c *claimCache) Park(subscription string, query storage.LeaseQuery) (int64,
 		return 0, nil
 	}
 	c.parked[subscription] = true
-	return c.bulkWriter.Park(subscription, query)
+	return c.serverTx.Park(subscription, query)
 }
 
 func (c *claimCache) PutAck(a inbox.Ack) error {
 	key := claimKey{a.Subscription, a.Item}
 	c.acks[key] = a
 	delete(c.leases, key)
-	return c.bulkWriter.PutAck(a)
+	return c.serverTx.PutAck(a)
 }
 
 func (c *claimCache) PutProgress(sub inbox.Subscription) error {
 	clear(c.bound)
-	return c.bulkWriter.PutProgress(sub)
+	return c.serverTx.PutProgress(sub)
 }
 
 func (c *claimCache) PutBinding(b inbox.Binding) error {
 	delete(c.bound, b.Subscriber)
-	return c.bulkWriter.PutBinding(b)
+	return c.serverTx.PutBinding(b)
 }

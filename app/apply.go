@@ -50,15 +50,11 @@ func (p *pulling) applyBatch(tx storage.Writer, b inbox.Batch, number int64) err
 			return err
 		}
 	}
-	for _, lease := range b.Leases {
-		if err := tx.PutLease(lease); err != nil {
-			return err
-		}
+	if err := putAll(tx, b.Leases, tx.PutLease, storage.BulkWriter.PutLeases); err != nil {
+		return err
 	}
-	for _, ack := range b.Acks {
-		if err := tx.PutAck(ack); err != nil {
-			return err
-		}
+	if err := putAll(tx, b.Acks, tx.PutAck, storage.BulkWriter.PutAcks); err != nil {
+		return err
 	}
 	if len(b.Shown) > 0 {
 		return tx.MarkShown(name, b.Binding.Subscriber, b.Shown)

@@ -20,9 +20,10 @@ const (
 // lookahead has items that a consumer has read and filtered, but not leased. It is a pull that is
 // planned once on a snapshot, and then many times under the lock. Its texts are the payloads.
 type lookahead struct {
-	pull  *pulling
-	heads map[int64]inbox.Item
-	made  time.Time
+	pull    *pulling
+	heads   map[int64]inbox.Item
+	made    time.Time
+	retries bool // some leases had ended
 }
 
 func (a *lookahead) fresh() bool { return a != nil && time.Since(a.made) < aheadTime }
@@ -48,19 +49,23 @@ func (c *consuming) look(ctx context.Context) error {
 		return err
 	}
 	if c.pending = !plan.Empty(); c.pending {
-		c.ahead = &lookahead{p, heads, time.Now()}
+		b := plan.Batches[0]
+		c.ahead = &lookahead{p, heads, time.Now(), b.Park || len(b.ExpiredRetries)+len(p.evaluators[c.Subscription].texts) > 0}
 	}
 	return nil
 }
 
 // lease stores leases on at most n of the items that are still free.
-func (a *lookahead) lease(ctx context.Context, tx storage.Writer, n int, now int64) (inbox.Batch, error) {
+func (a *lookahead) lease(ctx context.Context, tx storage.Writer, known *storage.Upcoming, n int, now int64) (inbox.Batch, error) {
 	p := a.pull
 	p.now, p.pull.Limit, p.pull.MaxBytes = now, int64(n), math.MaxInt32 // no payload may be cut
 	if err := p.forget(tx); err != nil {
 		return inbox.Batch{}, err
 	}
-	plan, err := p.plan(ctx, shortScans{tx, min(n, maxAhead) + 1}, false)
+	if p.claimed = (claimedItems{}); len(known.Heads) > 0 {
+		p.claimed = claimedItems{through: known.Heads[len(known.Heads)-1].ID, size: 1, items: known.Claimed}
+	}
+	plan, err := p.plan(ctx, turnReader{tx, known, a.retries}, false)
 	if err != nil {
 		return inbox.Batch{}, err
 	}
@@ -79,28 +84,35 @@ func (a *lookahead) delivery(lease inbox.Lease, payload string) Delivery {
 	return d
 }
 
-// shortScans first asks for as many items as are likely to be enough, since a server sends all that
-// it is asked for.
-type shortScans struct {
+// turnReader answers the questions of a lookahead's plan from what the transaction has read already.
+type turnReader struct {
 	storage.Reader
-	enough int
+	known   *storage.Upcoming
+	retries bool
 }
 
-func (r shortScans) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) error {
-	if scan.Descending || scan.Limit <= r.enough {
-		return r.Reader.Scan(scan, yield)
+func (r turnReader) Bound(_, _ string) (inbox.BoundSubscription, bool, error) {
+	return r.known.Bound, true, nil
+}
+
+// Leases is asked for those that have ended. If the snapshot had none, they wait for the next one.
+func (r turnReader) Leases(subscription string, query storage.LeaseQuery) ([]inbox.Lease, error) {
+	if !r.retries {
+		return nil, nil
 	}
-	first, accepted := scan, 0
-	first.Limit, scan.Limit = r.enough, scan.Limit-r.enough
-	err := r.Reader.Scan(first, func(item inbox.Item) (bool, error) {
-		more, err := yield(item)
-		if scan.After = item.ID; more {
-			accepted++
+	return r.Reader.Leases(subscription, query)
+}
+
+// Scan is asked for heads after the position, in ascending order.
+func (r turnReader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) error {
+	for _, head := range r.known.Heads {
+		if scan.Key != nil || head.ID <= scan.After {
+			continue
 		}
-		return more, err
-	})
-	if err != nil || accepted < r.enough {
-		return err
+		if more, err := yield(head); err != nil || !more || scan.Limit == 1 || head.ID == r.known.Bound.Newest {
+			return err
+		}
+		scan.After, scan.Limit = head.ID, max(0, scan.Limit-1)
 	}
-	return shortScans{r.Reader, 8 * r.enough}.Scan(scan, yield)
+	return r.Reader.Scan(scan, yield)
 }

@@ -32,6 +32,7 @@ type turn struct {
 	renews bool
 	jobs   []*job               // that have finished or are renewed
 	stored map[*job]inbox.Lease // without the jobs that have lost their lease
+	acks   []inbox.Ack
 	wanted int
 	taken  inbox.Batch
 }
@@ -39,13 +40,7 @@ type turn struct {
 func (c *consuming) commit(ctx, work context.Context) error {
 	t := &turn{stored: map[*job]inbox.Lease{}}
 	storing := context.WithoutCancel(ctx)
-	err := c.in.store.Update(storing, func(tx storage.Writer) (err error) {
-		if t.bound, err = requireBound(tx, c.Subscription, c.Subscriber); err != nil {
-			return err
-		}
-		if err := consumable(t.bound.Subscription); err != nil {
-			return err
-		}
+	err := c.in.store.Update(storing, func(tx storage.Writer) error {
 		c.collect()
 		t.now, t.renews = c.in.now(), c.renewalDue()
 		if c.ahead != nil && c.wantsItems(ctx) {
@@ -68,23 +63,34 @@ func (c *consuming) store(ctx context.Context, tx storage.Writer, t *turn) error
 			t.jobs, items = append(t.jobs, j), append(items, j.lease.Item)
 		}
 	}
-	leases, err := leasesByKey(tx, items)
+	known, err := upcomingOf(tx, &c.Consumer, min(t.wanted, maxAhead)+1, items)
 	if err != nil {
 		return err
 	}
-	for key, lease := range leases {
-		if key.subscription == c.Subscription && !lease.Live(t.now) {
+	t.bound = known.Bound
+	if err := consumable(t.bound.Subscription); err != nil {
+		return err
+	}
+	leases := map[int64]inbox.Lease{}
+	for _, lease := range known.Leases {
+		if lease.Subscription != c.Subscription {
+			continue
+		}
+		if leases[lease.Item] = lease; !lease.Live(t.now) {
 			t.wanted = 0 // a late ack must be stored before its item is taken again
 		}
 	}
 	if t.wanted > 0 {
-		if t.taken, err = c.ahead.lease(ctx, tx, t.wanted, t.now); err != nil {
+		if t.taken, err = c.ahead.lease(ctx, tx, &known, t.wanted, t.now); err != nil {
 			return err
 		}
 	}
+	return t.storeJobs(tx, leases)
+}
+
+func (t *turn) storeJobs(tx storage.Writer, leases map[int64]inbox.Lease) error {
 	for _, j := range t.jobs {
-		key := claimKey{c.Subscription, j.lease.Item}
-		lease, ok := leases[key]
+		lease, ok := leases[j.lease.Item]
 		if !ok { // acked or removed
 			continue
 		}
@@ -92,10 +98,10 @@ func (c *consuming) store(ctx context.Context, tx storage.Writer, t *turn) error
 			return err
 		}
 		if _, stored := t.stored[j]; stored {
-			delete(leases, key) // an older job may have the same item
+			delete(leases, lease.Item) // two jobs have the same item if the first has lost its lease
 		}
 	}
-	return nil
+	return putAll(tx, t.acks, tx.PutAck, storage.BulkWriter.PutAcks)
 }
 
 // storeJob acks, nacks or renews. It never touches the lease of another worker (LIB-3).
@@ -108,8 +114,8 @@ func (t *turn) storeJob(tx storage.Writer, j *job, lease inbox.Lease) error {
 		if err != nil {
 			return err
 		}
-		t.stored[j] = j.lease
-		return putAck(tx, *decision.Record, &lease)
+		t.stored[j], t.acks = j.lease, append(t.acks, *decision.Record)
+		return forgetFailures(tx, lease)
 	case !own || !lease.Held(t.now):
 		return nil
 	case !j.finished:

@@ -41,7 +41,7 @@ type evaluator struct {
 	keys        keys             // for latest per key
 
 	render func(inbox.Item) string // as in pulling
-	ahead       []laterEvent     // the last failed build, and the items after it
+	ahead  []laterEvent            // the last failed build, and the items after it
 }
 
 func (in *Inbox) newEvaluator(rules inbox.Rules, now int64) *evaluator {

@@ -42,7 +42,7 @@ func (s *slowStore) Update(ctx context.Context, fn func(storage.Writer) error) e
 		return errAway
 	}
 	err := s.Store.Update(ctx, func(tx storage.Writer) error {
-		defer func() { <-time.After(s.pause) }()
+		defer func() { <-time.After(s.pause) }() // the commit, in fake time
 		return fn(faultyWriter{tx, tx.(storage.StateWriter)})
 	})
 	if err == nil {

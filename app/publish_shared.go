@@ -2,6 +2,7 @@ package app
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -91,25 +92,24 @@ func storeTogether(tx storage.Writer, drafts []Draft, now int64) ([]Published, e
 
 // recordDedupes stores new and renewed ids, and completes the results of duplicates.
 func recordDedupes(tx storage.Writer, drafts []Draft, done []Published, records map[string]inbox.Dedupe, now int64) error {
-	added := 0
+	changed := map[string]inbox.Dedupe{}
 	for i, d := range drafts {
 		if d.dedupe == "" {
 			continue
 		}
-		if p := &done[i]; !p.Duplicate {
-			added++
-		} else if p.ID, p.Scheduled = records[d.dedupe].Item, records[d.dedupe].Scheduled; !d.renews {
-			continue
+		if p := &done[i]; p.Duplicate {
+			if p.ID, p.Scheduled = records[d.dedupe].Item, records[d.dedupe].Scheduled; !d.renews {
+				continue
+			}
 		}
 		records[d.dedupe] = inbox.Dedupe{Queue: d.queue, ID: d.dedupe, Item: done[i].ID, Scheduled: done[i].Scheduled, At: now}
-		if err := tx.PutDedupe(records[d.dedupe]); err != nil {
-			return err
-		}
+		changed[d.dedupe] = records[d.dedupe]
 	}
-	if added == 0 {
-		return nil
+	err := putAll(tx, slices.Collect(maps.Values(changed)), tx.PutDedupe, storage.BulkWriter.PutDedupes)
+	if err != nil || len(changed) == 0 {
+		return err
 	}
-	return tx.ForgetDedupes(now-inbox.DedupeTTL, added+inbox.MaxRemoval)
+	return tx.ForgetDedupes(now-inbox.DedupeTTL, len(changed)+inbox.MaxRemoval)
 }
 
 // heldDedupes returns the records that make drafts duplicates, by id.
@@ -128,20 +128,4 @@ func heldDedupes(r storage.Reader, drafts []Draft, now int64) (map[string]inbox.
 		}
 	}
 	return held, err
-}
-
-func dedupesOf(r storage.Reader, queue string, ids []string) (records []inbox.Dedupe, err error) {
-	if bulk, ok := r.(storage.BulkReader); ok && len(ids) > 1 {
-		return bulk.DedupesOf(queue, ids)
-	}
-	for _, id := range ids {
-		record, found, err := r.Dedupe(queue, id)
-		if err != nil {
-			return nil, err
-		}
-		if found {
-			records = append(records, record)
-		}
-	}
-	return records, nil
 }

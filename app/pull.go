@@ -141,7 +141,8 @@ type pulling struct {
 	more       bool // the last plan does not have all unread items
 	waking     bool // see WatchWaking; such a plan is never stored
 
-	render func(inbox.Item) string // replaces templates and the default form; optional
+	render  func(inbox.Item) string // replaces templates and the default form; optional
+	claimed claimedItems            // what is known before the scan of the only subscription; optional
 
 	releases  bool     // due messages become items; otherwise they are ignored
 	notice    bool     // check for due messages first
@@ -239,7 +240,8 @@ func (p *pulling) plan(ctx context.Context, r storage.Reader, evaluate bool) (in
 func (p *pulling) window(ctx context.Context, r storage.Reader, b inbox.BoundSubscription, waiting int, evaluate bool) (inbox.Window, error) {
 	w := &windowBuilder{
 		reader: r, evaluator: p.evaluatorFor(b.Subscription), watch: p.watch, budget: p.pull.MaxBytes, evaluate: evaluate,
-		window: inbox.Window{Bound: b, Limit: p.pull.Limit, Program: p.pull.program(b.Subscription)},
+		claimed: p.claimed,
+		window:  inbox.Window{Bound: b, Limit: p.pull.Limit, Program: p.pull.program(b.Subscription)},
 	}
 	part, cancel, left := p.watch.share(ctx, waiting)
 	defer cancel()

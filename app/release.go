@@ -17,32 +17,37 @@ const pullReleaseBytes = 1 << 20
 // times, until their payloads have so many bytes. It returns the ids of the items
 // (TIME-1, TIME-4).
 func releaseScheduled(tx storage.Writer, queue string, bytes int, now int64) ([]int64, error) {
-	dueBy := inbox.DueAt(now)
-	var due, numbers []int64
-	query := storage.ScheduleQuery{Queue: queue, DueBy: &dueBy, Ripe: &dueBy, Limit: inbox.MaxRelease, HeadsOnly: true} //nolint:staticcheck // older wrappers of a store read Ripe
-	err := tx.Scheduled(query, func(s inbox.Scheduled) (bool, error) {
-		due = append(due, s.Number)
-		return true, nil
-	})
+	due, err := dueMessages(tx, queue, bytes, now)
 	if err != nil {
 		return nil, err
 	}
-	var ids []int64
-	for _, number := range due {
-		s, err := scheduledAs(tx, number)
-		if err != nil {
-			return nil, err
-		}
+	var numbers, ids []int64
+	for _, s := range due {
 		id, err := releaseOne(tx, s, now)
 		if err != nil {
 			return nil, err
 		}
-		numbers, ids = append(numbers, number), append(ids, id)
-		if bytes -= len(s.Payload); bytes <= 0 {
-			break
-		}
+		numbers, ids = append(numbers, s.Number), append(ids, id)
 	}
 	return ids, tx.Unschedule(numbers)
+}
+
+// dueMessages reads what releaseScheduled releases. A server sends the payloads in the same round trip.
+func dueMessages(r storage.Reader, queue string, bytes int, now int64) (due []inbox.Scheduled, err error) {
+	dueBy := inbox.DueAt(now)
+	_, server := r.(storage.BulkReader)
+	query := storage.ScheduleQuery{Queue: queue, DueBy: &dueBy, Ripe: &dueBy, Limit: inbox.MaxRelease, HeadsOnly: !server}
+	err = r.Scheduled(query, func(s inbox.Scheduled) (bool, error) {
+		due, bytes = append(due, s), bytes-len(s.Payload)
+		return bytes > 0, nil
+	})
+	for i := 0; query.HeadsOnly && err == nil && i < len(due); i++ {
+		due[i], err = scheduledAs(r, due[i].Number)
+		if bytes -= len(due[i].Payload); bytes <= 0 {
+			due = due[:i+1]
+		}
+	}
+	return due, err
 }
 
 // scheduledAs reads one scheduled message. To read all due messages with their payloads

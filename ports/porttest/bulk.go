@@ -7,7 +7,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-func bulkTopics() []topic { return []topic{{"LIB-1 lookups before the commit", testBulk}} }
+func bulkTopics() []topic {
+	return []topic{{"LIB-1 lookups before the commit", testBulk}, {"LIB-2 the claims of a consumer", testBulkClaims}}
+}
 
 // Calls that share a transaction must see each other's writes, one by one and in bulk.
 // Rules: LIB-1.1
@@ -21,8 +23,9 @@ func testBulk(t *testing.T, f Factory) {
 		records := []inbox.Dedupe{
 			{Queue: "q", ID: "NULL", Item: 1, At: noon}, {Queue: "q", ID: `a,"{\`, Scheduled: 1, At: noon}, {Queue: "r", ID: "c", Item: 2, At: noon},
 		}
+		same(t, "the error", w.PutDedupe(inbox.Dedupe{Queue: "r", ID: "c", Item: 9}), nil)
+		putAll(t, w, records, w.PutDedupe, storage.BulkWriter.PutDedupes)
 		for _, want := range records {
-			same(t, "the error", w.PutDedupe(want), nil)
 			got, _, err := w.Dedupe(want.Queue, want.ID)
 			same(t, "one record", one(got, err), want)
 		}
@@ -32,4 +35,50 @@ func testBulk(t *testing.T, f Factory) {
 			same(t, "no ids", len(one(bulk.Heads(nil)))+len(one(bulk.DedupesOf("q", nil))), 0)
 		}
 	})
+}
+
+// Rules: LIB-2.1
+func testBulkClaims(t *testing.T, f Factory) {
+	newSite(t, f).update(func(w storage.Writer) {
+		fill(w, "q", 6)
+		join(w, "a", "q", "w")
+		join(w, "b", "q", "w")
+		items := []int64{1, 2, 3, 4}
+		leases := []inbox.Lease{
+			{Subscription: "a", Item: 2, Owner: "w", Granted: noon, Until: noon + 1, Attempts: 1},
+			{Subscription: "b", Item: 2, Granted: noon, Until: noon + 2, Attempts: 2},
+			{Subscription: "a", Item: 3, Owner: "w", Granted: noon, Until: noon + 3, Attempts: 3, Parked: true},
+		}
+		acks := []inbox.Ack{{Subscription: "a", Item: 2, Owner: "w", At: noon, Note: "{\"\n"}, {Subscription: "b", Item: 4, Owner: "w", At: noon}}
+		same(t, "the error", w.MarkShown("b", "w", items), nil)
+		same(t, "the error", w.PutLease(inbox.Lease{Subscription: "a", Item: 3, Owner: "v", Attempts: 1}), nil)
+		putAll(t, w, leases, w.PutLease, storage.BulkWriter.PutLeases)
+		putAll(t, w, acks, w.PutAck, storage.BulkWriter.PutAcks)
+		same(t, "acks", one(w.Acks(items)), acks)
+		same(t, "leases", one(w.LeasesOn(items)), leases[1:])
+		same(t, "shown", one(w.ShownTo("b", "w", 9)), items[:3])
+
+		if bulk, ok := w.(storage.BulkReader); ok {
+			bound := one(w.BoundBy("w"))[0]
+			bound.Subscription.Scan = 1
+			same(t, "the error", w.PutProgress(bound.Subscription), nil)
+			same(t, "upcoming", one(bulk.Upcoming("a", "w", 3, items)), storage.Upcoming{
+				Bound: bound, Heads: one(bulk.Heads(items[1:])), Claimed: map[int64]bool{2: true, 3: true}, Leases: leases[1:],
+			})
+			same(t, "no binding", one(bulk.Upcoming("a", "v", 1, nil)).Bound, inbox.BoundSubscription{})
+		}
+	})
+}
+
+// putAll writes in bulk if the store can. All stores must have the same content afterwards.
+func putAll[T any](t *testing.T, w storage.Writer, records []T, put func(T) error, all func(storage.BulkWriter, []T) error) {
+	t.Helper()
+	if bulk, ok := w.(storage.BulkWriter); ok {
+		same(t, "the error of none", all(bulk, nil), nil)
+		same(t, "the error", all(bulk, records), nil)
+		return
+	}
+	for _, record := range records {
+		same(t, "the error", put(record), nil)
+	}
 }
