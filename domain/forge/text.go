@@ -44,7 +44,7 @@ func (l Look) failureMail(red []Check, wake bool) Mail {
 		}
 		quoted = append(quoted, c)
 		if log := cmp.Or(c.Command, c.URL); log != "" {
-			logs = append(logs, "\nLog: "+cut(domain.Escape(log), minQuote))
+			logs = append(logs, "\nLog: "+cut(domain.Escape(log), 450))
 		}
 	}
 	text := nameList(names) + " failed " + l.place() + "." + strings.Join(logs, "")

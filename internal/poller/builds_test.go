@@ -13,7 +13,7 @@ func TestLifeOfAFailure(t *testing.T) {
 		run := r.repo.Run("fix", "CI", "test", "lint", "docs")
 		run.Job("test").Fail("Run tests", "--- FAIL: TestLogin")
 		run.Job("lint").Fail("Run vet", "error: x is unused")
-		r.look("failed!", "me/app: CI / test, CI / lint failed on fix at "+run.SHA[:7], "gh api repos/me/app/actions/jobs/", `"Run tests"`, "TestLogin", "x is unused")
+		r.look("failed!", "me/app: CI / test, CI / lint failed on fix at "+run.SHA[:7], "/logs --allow-escape-sequences || gh api repos/me/app/actions/jobs/", `"Run tests"`, "TestLogin", "x is unused")
 		run.Job("docs").TimeOut()
 		r.look("failed!", "CI / docs timed out", "gh run view --job")
 		run.Rerun()

@@ -155,5 +155,6 @@ func (s *survey) logCommand(repo string, r run, j job) string {
 	if s.host != "github.com" {
 		command += " --hostname " + s.host
 	}
-	return command
+	// A new gh prints a log with colours only with this flag, which an old one does not know.
+	return command + " --allow-escape-sequences || " + command
 }
