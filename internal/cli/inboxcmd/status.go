@@ -1,6 +1,7 @@
 package inboxcmd
 
 import (
+	"context"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -54,19 +55,7 @@ items.`,
 				if all {
 					return printOverview(cmd.Context(), env, s)
 				}
-				bindings, err := s.Bindings(cmd.Context())
-				for _, b := range bindings {
-					printStatus(env, b)
-				}
-				noteBroken(env, bindings)
-				if err != nil {
-					return err
-				}
-				alerts, err := s.WatchNeeds(cmd.Context())
-				for _, alert := range alerts {
-					env.Note("%s", alert.Text)
-				}
-				return err
+				return printBindings(cmd.Context(), env, s)
 			})
 		},
 	})
@@ -74,6 +63,23 @@ items.`,
 	cmd.Flags().BoolVar(&all, "all", false, "also print subscriptions, leases, parked items and queues")
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object per line")
 	return cmd
+}
+
+// printBindings is the status for a pipe. What is broken or unreachable goes into notes.
+func printBindings(ctx context.Context, env *cli.Env, s *service.Service) error {
+	bindings, err := s.Bindings(ctx)
+	for _, b := range bindings {
+		printStatus(env, b)
+	}
+	noteBroken(env, bindings)
+	if err != nil {
+		return err
+	}
+	alerts, err := s.WatchNeeds(ctx)
+	for _, alert := range alerts {
+		env.Note("%s", alert.Text)
+	}
+	return err
 }
 
 func printStatus(env *cli.Env, b service.Binding) {
