@@ -225,7 +225,7 @@ $(VENV)/installed: tools/requirements.txt
 	@touch $@
 
 # The tests import the package as pip installs it.
-PYTEST = VERSION=$(SOURCE_VERSION) $(PIP) --no-index --no-build-isolation --force-reinstall ./python && \
+PYTEST = TUNDISH_CLIENT_ONLY=1 $(PIP) --no-index --no-build-isolation --force-reinstall ./python && \
 	TUNDISH_PROGRAM="$(abspath $(BIN))/tundish" $(SKIPS) record $(SKIPPED) \
 	$(VENV)/bin/python -B -X dev -m pytest -q -rfEs -p no:cacheprovider python/tests
 

@@ -16,6 +16,7 @@ type Nack struct {
 	Subscription string // as in Ack
 	Delay        int64  // seconds until pulls can get them, up to inbox.MaxDuration
 	Reason       string // kept as the items' last error, cut to 1 KiB; empty for none (ACK-4)
+	Attempt      int64  // if not 0, a lease of another attempt counts as somebody else's (RPC-8)
 }
 
 // Nacked is the result of a nack.
@@ -36,7 +37,10 @@ func (in *Inbox) Nack(ctx context.Context, n Nack) ([]Nacked, error) {
 		return nil, err
 	}
 	return replaceLeases(ctx, in, claimant{subscriber: n.Subscriber, subscription: n.Subscription}, n.Items, n.Reason,
-		func(f inbox.ClaimFacts, now int64) (inbox.Lease, error) { return inbox.DecideNack(f, n.Delay, now) },
+		func(f inbox.ClaimFacts, now int64) (inbox.Lease, error) {
+			f.Attempt = n.Attempt
+			return inbox.DecideNack(f, n.Delay, now)
+		},
 		func(l inbox.Lease) Nacked {
 			if l.Parked {
 				l.Until = 0
@@ -115,6 +119,7 @@ type Extend struct {
 	Subscriber   string
 	Subscription string // as in Ack
 	Lease        int64  // seconds from now, 1 to inbox.MaxDuration
+	Attempt      int64  // as in Nack
 }
 
 // Extended is the result of an extend.
@@ -130,7 +135,10 @@ func (in *Inbox) Extend(ctx context.Context, e Extend) ([]Extended, error) {
 		return nil, err
 	}
 	return replaceLeases(ctx, in, claimant{subscriber: e.Subscriber, subscription: e.Subscription}, e.Items, "",
-		func(f inbox.ClaimFacts, now int64) (inbox.Lease, error) { return inbox.DecideExtend(f, e.Lease, now) },
+		func(f inbox.ClaimFacts, now int64) (inbox.Lease, error) {
+			f.Attempt = e.Attempt
+			return inbox.DecideExtend(f, e.Lease, now)
+		},
 		func(l inbox.Lease) Extended {
 			return Extended{Item: l.Item, Subscription: l.Subscription, Until: l.Until}
 		})

@@ -40,6 +40,9 @@ type ClaimFacts struct {
 	Item  int64
 	Ack   *Ack   // nil if nobody has acked
 	Lease *Lease // nil if there is none
+	// Attempt is the one at which the caller got the item, or 0 for any. In a nack or an
+	// extension, it tells workers with one name apart (RPC-8).
+	Attempt int64
 }
 
 // DecideNack returns the lease that remains when the subscriber gives an item back. It
@@ -90,7 +93,7 @@ func (f ClaimFacts) held(what string, now int64) (Lease, error) {
 		return missing("has no lease in %s any more: it ended at %d", sub.Name, l.Until)
 	case l.Owner == "":
 		return missing("was given back in %s and belongs to nobody until %d", sub.Name, l.Until)
-	case l.Owner != f.Bound.Binding.Subscriber:
+	case l.Owner != f.Bound.Binding.Subscriber, f.Attempt != 0 && f.Attempt != l.Attempts:
 		return Lease{}, claimed(what, &ClaimedError{Item: f.Item, Owner: l.Owner, Until: l.Until})
 	}
 	return *l, nil

@@ -65,12 +65,16 @@ Only a subscription with share one and consume on-ack leases items.`,
 	}, s.nack)
 }
 
-func (s *server) nack(ctx context.Context, input nackInput) (out nackOutput, err error) {
+func (s *server) nack(ctx context.Context, input nackInput) (nackOutput, error) {
+	return s.nackAttempt(ctx, input, 0)
+}
+
+func (s *server) nackAttempt(ctx context.Context, input nackInput, attempt int64) (out nackOutput, err error) {
 	who, err := s.claims(ctx, input.As, input.IDs)
 	if err != nil {
 		return out, err
 	}
-	request := app.Nack{Items: input.IDs, Subscriber: who.Name, Subscription: input.Subscription, Reason: input.Reason}
+	request := app.Nack{Items: input.IDs, Subscriber: who.Name, Subscription: input.Subscription, Reason: input.Reason, Attempt: attempt}
 	if input.Delay != "" {
 		if request.Delay, err = inbox.ParseDuration(input.Delay); err != nil {
 			return out, ofArgument("delay", err)

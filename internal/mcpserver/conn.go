@@ -45,6 +45,8 @@ type conn struct {
 	// plain is set for JSON-RPC without MCP. Requests need not fit the SDK, which reads 1000
 	// levels of JSON, and a cancelled call is answered.
 	plain bool
+	// flush answers the calls that were held back. Read calls it before it reads or refuses.
+	flush func()
 
 	writer chan struct{} // holds the token of the one who writes
 
@@ -66,7 +68,7 @@ func newConn(deps netprogram.ServerDeps) *conn {
 		lines: &stdio.LineReader{File: deps.Input, Most: maxLine}, out: deps.Output, note: deps.Note,
 		writer: make(chan struct{}, 1), open: map[jsonrpc.ID]*call{}, last: closed, stopped: make(chan struct{}),
 		ended:   make(chan struct{}),
-		refused: refusedTool,
+		refused: refusedTool, flush: func() {},
 	}
 }
 
@@ -107,7 +109,7 @@ func (c *conn) Read(context.Context) (jsonrpc.Message, error) {
 			switch {
 			case decoded != nil:
 				err = c.refuse(id, jsonrpc.CodeParseError, whyUnreadable(line))
-			case !c.expect(message):
+			case !c.admit(message):
 				err = c.refuse(nil, jsonrpc.CodeInvalidRequest, "the id of the request is in use")
 			default:
 				c.noteCancelled(message)
@@ -124,6 +126,9 @@ func (c *conn) Read(context.Context) (jsonrpc.Message, error) {
 func (c *conn) next() (line []byte, whole bool, err error) {
 	if line, c.more = c.more, nil; len(line) > 0 {
 		return line, true, nil
+	}
+	if !c.lines.HasLine() {
+		c.flush()
 	}
 	for {
 		line, err := c.lines.Next(time.Now().Add(pollInterval))
@@ -143,11 +148,21 @@ func (c *conn) next() (line []byte, whole bool, err error) {
 
 // refuse answers an invalid message, with its id if it has one.
 func (c *conn) refuse(id json.RawMessage, code int64, text string) error {
+	c.flush()
 	if !isID(id) {
 		id = json.RawMessage("null")
 	}
 	answer := `{"jsonrpc":"2.0","id":` + string(id) + `,"error":` + domain.JSON(&jsonrpc.Error{Code: code, Message: text}) + "}\n"
 	return c.put([]byte(answer))
+}
+
+// admit is expect, except that a call may reuse the id of one that is only held back.
+func (c *conn) admit(message jsonrpc.Message) bool {
+	if c.expect(message) {
+		return true
+	}
+	c.flush()
+	return c.expect(message)
 }
 
 // expect registers a call. It returns false if another call with that id is not answered

@@ -2,12 +2,14 @@ package mcpserver
 
 import (
 	"context"
+	"fmt"
 	"strings"
 
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/service"
 )
 
@@ -40,8 +42,12 @@ func (s *server) send(ctx context.Context, input sendInput) (out sentOutput, err
 	if err != nil {
 		return out, err
 	}
-	if input.Wait < 0 || input.Wait > maxAnswerWait {
-		return out, invalid("give 1 to 600, or leave it out", "wait %d is out of range", input.Wait)
+	longest := int64(maxAnswerWait)
+	if s.open {
+		longest = inbox.MaxDuration // no host gives up on a program's call
+	}
+	if input.Wait < 0 || input.Wait > longest {
+		return out, invalid(fmt.Sprintf("give 1 to %d, or leave it out", longest), "wait %d is out of range", input.Wait)
 	}
 	request := app.Send{From: who.Sender, To: input.To, Text: input.Text, Wait: input.Wait}
 	if input.Wait > 0 {

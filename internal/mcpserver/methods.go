@@ -7,6 +7,7 @@ import (
 	"io"
 	"sync"
 
+	"github.com/google/jsonschema-go/jsonschema"
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 
@@ -23,10 +24,17 @@ type methodServer struct {
 	conn    *conn
 	methods map[string]method
 
-	waiting sync.WaitGroup
+	held          heldPublishes // belongs to the goroutine that reads
+	publishSchema func() *jsonschema.Schema
+
+	waiting   sync.WaitGroup
+	consumers sync.RWMutex // each holds it for reading
+
 	mu      sync.Mutex
 	cancels map[jsonrpc.ID]context.CancelFunc // of the calls that wait
-	broken  error                             // of the output
+	jobs    map[int64]chan<- error            // that the caller has not finished
+	lastJob int64
+	broken  error // of the output
 }
 
 // ServeMethods answers calls in plain JSON-RPC until the input or ctx ends. It returns
@@ -34,14 +42,20 @@ type methodServer struct {
 func ServeMethods(ctx context.Context, deps netprogram.ServerDeps) error {
 	s := &methodServer{
 		server: &server{deps: deps, gate: make(chan struct{}, 1), open: true},
-		conn:   newConn(deps), cancels: map[jsonrpc.ID]context.CancelFunc{},
+		conn:   newConn(deps), cancels: map[jsonrpc.ID]context.CancelFunc{}, jobs: map[int64]chan<- error{},
 	}
+	s.publishSchema = sync.OnceValue(schemaOf[publishInput])
+	s.conn.flush = func() { s.flush(ctx) }
 	s.conn.plain = true
 	s.conn.refused = func(id jsonrpc.ID, err error) *jsonrpc.Response {
 		return &jsonrpc.Response{ID: id, Error: methodError(err)}
 	}
 	s.methods = s.all()
-	stop := context.AfterFunc(ctx, func() { _ = s.conn.Close() })
+	stop := context.AfterFunc(ctx, func() {
+		s.consumers.Lock() // they drain, and need the connection for that
+		defer s.consumers.Unlock()
+		_ = s.conn.Close()
+	})
 	defer stop()
 	defer s.pulls.Wait()
 	defer s.waiting.Wait()
@@ -51,6 +65,7 @@ func ServeMethods(ctx context.Context, deps netprogram.ServerDeps) error {
 			return s.outcome(ctx)
 		}
 		if err != nil {
+			_ = s.conn.Close()
 			return err
 		}
 		if request, ok := message.(*jsonrpc.Request); ok {
@@ -69,17 +84,18 @@ func (s *methodServer) outcome(ctx context.Context) error {
 	return &domain.Error{Code: domain.Output, Text: "the connection to the caller broke", Err: s.broken}
 }
 
-// take answers a request before the next one is read. A call that may wait is answered in
+// take answers or holds a request before the next one is read. A call that may wait is answered in
 // another goroutine, and the next one is read when it begins to wait (RPC-4).
 func (s *methodServer) take(ctx context.Context, request *jsonrpc.Request) {
 	if !request.IsCall() {
 		s.cancel(request)
 		return
 	}
-	var may struct {
-		Wait json.RawMessage `json:"wait"`
+	if s.hold(ctx, request) {
+		return
 	}
-	if request.Method != "pull" && request.Method != "send" || json.Unmarshal(request.Params, &may) != nil || may.Wait == nil {
+	s.flush(ctx)
+	if !mayWait(request) {
 		s.answer(ctx, request)
 		return
 	}
@@ -96,8 +112,22 @@ func (s *methodServer) take(ctx context.Context, request *jsonrpc.Request) {
 		}()
 		s.answer(ctx, request)
 	})
+	<-callIn(request).after
+}
+
+func callIn(request *jsonrpc.Request) *call {
 	extra, _ := request.Extra.(*sdk.RequestExtra)
-	<-callOf(extra).after
+	return callOf(extra)
+}
+
+func mayWait(request *jsonrpc.Request) bool {
+	if request.Method != "pull" && request.Method != "send" {
+		return request.Method == "consume"
+	}
+	var may struct {
+		Wait json.RawMessage `json:"wait"`
+	}
+	return json.Unmarshal(request.Params, &may) == nil && may.Wait != nil
 }
 
 // cancel ends a call that waits.
@@ -111,19 +141,28 @@ func (s *methodServer) cancel(request *jsonrpc.Request) {
 }
 
 func (s *methodServer) answer(ctx context.Context, request *jsonrpc.Request) {
-	answer := &jsonrpc.Response{ID: request.ID}
-	if do := s.methods[request.Method]; do == nil {
-		answer.Error = &jsonrpc.Error{Code: jsonrpc.CodeMethodNotFound, Message: "there is no method " + domain.Shorten(request.Method)}
-	} else {
-		extra, _ := request.Extra.(*sdk.RequestExtra)
-		result, err := do(callOf(extra).within(ctx), request.Params)
-		if err != nil {
-			answer.Error = methodError(err)
-		} else {
-			answer.Result = json.RawMessage(domain.JSON(result))
-		}
+	do := s.methods[request.Method]
+	if do == nil {
+		s.respond(ctx, request, nil, &jsonrpc.Error{Code: jsonrpc.CodeMethodNotFound, Message: "there is no method " + domain.Shorten(request.Method)})
+		return
 	}
-	if err := s.conn.Write(ctx, answer); err != nil {
+	result, err := do(callIn(request).within(ctx), request.Params)
+	s.respond(ctx, request, result, err)
+}
+
+func (s *methodServer) respond(ctx context.Context, request *jsonrpc.Request, result any, err error) {
+	answer := &jsonrpc.Response{ID: request.ID}
+	if err != nil {
+		answer.Error = methodError(err)
+	} else {
+		answer.Result = json.RawMessage(domain.JSON(result))
+	}
+	s.write(ctx, answer)
+}
+
+// write ends the server if the message cannot be written.
+func (s *methodServer) write(ctx context.Context, message jsonrpc.Message) {
+	if err := s.conn.Write(ctx, message); err != nil {
 		s.mu.Lock()
 		s.broken = err
 		s.mu.Unlock()

@@ -25,6 +25,11 @@ func (s *methodServer) all() map[string]method {
 		"ack":     typed(s.ackRows),
 		"nack":    typed(s.nackRows),
 		"extend":  typed(s.extendRows),
+
+		"subscribe":    typed(s.subscribe),
+		"publish_many": typed(s.publishMany),
+		"consume":      typed(s.consume),
+		"finish":       typed(s.finish),
 	}
 }
 
@@ -50,8 +55,13 @@ func (s *methodServer) ackRows(ctx context.Context, input ackInput) ([]ackRow, e
 	return rows, err
 }
 
-func (s *methodServer) nackRows(ctx context.Context, input nackInput) ([]app.NackRow, error) {
-	done, err := s.nack(ctx, input)
+type nackRowsInput struct {
+	nackInput
+	Attempt int64 `json:"attempt,omitempty" jsonschema:"the attempt that the pull gave; a lease of another one is left alone"`
+}
+
+func (s *methodServer) nackRows(ctx context.Context, input nackRowsInput) ([]app.NackRow, error) {
+	done, err := s.nackAttempt(ctx, input.nackInput, input.Attempt)
 	rows := []app.NackRow{}
 	for _, one := range done.Nacked {
 		rows = append(rows, one.Row())
@@ -64,6 +74,7 @@ type extendInput struct {
 	Lease        string  `json:"lease" jsonschema:"how long to hold them from now on, such as 30m"`
 	Subscription string  `json:"subscription,omitempty" jsonschema:"whose items they are"`
 	As           string  `json:"as,omitempty" jsonschema:"the subscriber who holds them"`
+	Attempt      int64   `json:"attempt,omitempty" jsonschema:"the attempt that the pull gave; a lease of another one is left alone"`
 }
 
 func (s *methodServer) extendRows(ctx context.Context, input extendInput) (rows []app.ExtendRow, err error) {
@@ -71,7 +82,7 @@ func (s *methodServer) extendRows(ctx context.Context, input extendInput) (rows 
 	if err != nil {
 		return nil, err
 	}
-	request := app.Extend{Items: input.IDs, Subscriber: who.Name, Subscription: input.Subscription}
+	request := app.Extend{Items: input.IDs, Subscriber: who.Name, Subscription: input.Subscription, Attempt: input.Attempt}
 	if request.Lease, err = inbox.ParseDuration(input.Lease); err != nil {
 		return nil, ofArgument("lease", err)
 	}
@@ -161,6 +172,7 @@ type itemRow struct {
 	Text         string   `json:"text"`
 	Key          *string  `json:"key"`
 	Payload      document `json:"payload"`
+	Attempt      int64    `json:"attempt,omitempty"` // of a leased item
 }
 
 // rowsOf returns the rows for a plan of one subscription, with its items.
@@ -172,8 +184,12 @@ func rowsOf(plan inbox.Plan, items []inbox.Item) []any {
 		}
 		status := app.RowOf(b)
 		rows = append(rows, status)
+		attempts := map[int64]int64{}
+		for _, lease := range b.Leases {
+			attempts[lease.Item] = lease.Attempts
+		}
 		for i, text := range b.Texts {
-			rows = append(rows, itemRow{items[i].ID, status.Queue, status.Subscription, text, items[i].Key, items[i].Payload})
+			rows = append(rows, itemRow{items[i].ID, status.Queue, status.Subscription, text, items[i].Key, items[i].Payload, attempts[items[i].ID]})
 		}
 	}
 	return rows

@@ -44,26 +44,28 @@ func (s *server) addSubscribe(to *sdk.Server) {
 		name: "subscribe", title: "Subscribe to a queue", destructive: true, idempotent: true,
 		description: `Add a subscriber to a subscription, which filters and formats the items of one queue. Without queue, the subscription must exist, and its rules stay as they are.
 With queue, the subscription is created, or all of its rules are replaced, for its other subscribers too: a rule that you leave out gets its default. status lists the subscriptions.`,
-	}, func(ctx context.Context, input subscribeInput) (out subscribeOutput, err error) {
-		who, err := s.reader(ctx, input.As)
-		if err != nil {
-			return out, err
-		}
-		rules, err := input.rules()
-		if err != nil {
-			return out, err
-		}
-		err = s.work(ctx, func(svc *service.Service) error {
-			request := app.Subscribe{Name: input.Name, Subscriber: who.Name, Rules: rules}
-			done, err := svc.Subscribe(ctx, request)
-			out = subscribeOutput{
-				Created: done.Created, Replaced: done.Replaced, MovedFrom: done.MovedFrom, Bound: done.Bound,
-				Rules: done.Rules, SharedWith: done.SharedWith, Lost: done.Lost, Notes: done.Notes,
-			}
-			return err
-		})
+	}, s.subscribe)
+}
+
+func (s *server) subscribe(ctx context.Context, input subscribeInput) (out subscribeOutput, err error) {
+	who, err := s.reader(ctx, input.As)
+	if err != nil {
 		return out, err
+	}
+	rules, err := input.rules()
+	if err != nil {
+		return out, err
+	}
+	err = s.work(ctx, func(svc *service.Service) error {
+		request := app.Subscribe{Name: input.Name, Subscriber: who.Name, Rules: rules}
+		done, err := svc.Subscribe(ctx, request)
+		out = subscribeOutput{
+			Created: done.Created, Replaced: done.Replaced, MovedFrom: done.MovedFrom, Bound: done.Bound,
+			Rules: done.Rules, SharedWith: done.SharedWith, Lost: done.Lost, Notes: done.Notes,
+		}
+		return err
 	})
+	return out, err
 }
 
 // rules returns nil if the input has no rules.

@@ -23,12 +23,17 @@ func (s *Service) Publish(ctx context.Context, m app.Message) (done Published, e
 	if done.Published, err = s.Inbox.Publish(ctx, m); err != nil {
 		return done, err
 	}
+	done.Notes = s.PublishNotes(ctx, m, done.Published)
+	return done, nil
+}
+
+// PublishNotes returns the notes of Publish for a stored message.
+func (s *Service) PublishNotes(ctx context.Context, m app.Message, done app.Published) (notes []string) {
 	if at := m.Release.At; done.Scheduled != 0 && !done.Duplicate && at != 0 && at <= s.o.Now().Unix() {
-		done.Notes = []string{fmt.Sprintf(
+		notes = []string{fmt.Sprintf(
 			"the time of %s has passed: it becomes an item with the next publish to %s, or the next pull from it", s.flag("at"), m.Queue)}
 	}
-	done.Notes = slices.Concat(done.Notes, s.CheckDurations(m), s.CheckQueue(ctx, m.Queue))
-	return done, nil
+	return slices.Concat(notes, s.CheckDurations(m), s.CheckQueue(ctx, m.Queue))
 }
 
 // CheckDurations returns a note for each duration that was probably meant as a Unix time (IN-3).
@@ -44,11 +49,16 @@ func (s *Service) CheckDurations(m app.Message) (notes []string) {
 	return notes
 }
 
+// PublishBatch stores all drafts or none.
+func (s *Service) PublishBatch(ctx context.Context, queue string, drafts []app.Draft) ([]app.Published, error) {
+	s.sweep(ctx)
+	return s.Inbox.PublishAll(ctx, queue, drafts)
+}
+
 // PublishAll stores a batch of a stream whose caller has reached the database before. If a
 // server is away, it waits for as long as it is certain that nothing was stored (SRV-3).
 func (s *Service) PublishAll(ctx context.Context, queue string, drafts []app.Draft) (done []app.Published, err error) {
-	s.sweep(ctx)
-	if done, err = s.Inbox.PublishAll(ctx, queue, drafts); !s.away(err) {
+	if done, err = s.PublishBatch(ctx, queue, drafts); !s.away(err) {
 		return done, err
 	}
 	s.reached.Store(true)

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"io"
 	"slices"
@@ -12,12 +13,23 @@ import (
 // Pull is a pull for callers who take an empty answer for an empty queue. It goes on past
 // the items that a filter skips, however many they are. It writes to w at most once (RPC-5).
 func (s *Service) Pull(ctx context.Context, p app.Pull, w io.Writer) (app.Pulled, error) {
+	if own, err := inbox.Mailbox(p.Subscriber); err == nil && own == p.Subscription { // RPC-5.2
+		if s.Absent(ctx) {
+			return app.Pulled{}, nil
+		}
+		if err := s.Inbox.OpenMailbox(ctx, p.Subscriber); err != nil {
+			return app.Pulled{}, err
+		}
+	}
 	ahead, err := s.Inbox.Watch(p)
 	if err != nil {
 		return app.Pulled{}, err
 	}
+	var last inbox.Plan
+	defer func() { s.noteFilterErrors(last) }()
 	form, skipped := p.Form, false
 	p.Form = func(plan inbox.Plan) ([]byte, error) {
+		last = plan
 		skipped = !slices.ContainsFunc(plan.Batches, func(b inbox.Batch) bool { return b.Printed })
 		if skipped || form == nil {
 			return plan.Output(), nil
@@ -32,6 +44,23 @@ func (s *Service) Pull(ctx context.Context, p app.Pull, w io.Writer) (app.Pulled
 		}
 		if pending, err := ahead.Look(ctx); err != nil || pending.Items == 0 && !pending.Partial {
 			return pulled, err
+		}
+	}
+}
+
+// noteFilterErrors tells of newly skipped items at once. A status line counts them only with the next
+// item, and behind a filter that always fails there is none (RPC-5).
+func (s *Service) noteFilterErrors(plan inbox.Plan) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, b := range plan.Batches {
+		reader := [2]string{b.Subscription.Name, b.Binding.Subscriber}
+		unreported := b.Subscription.Unreported.Errors + b.Binding.Unreported.Errors
+		if n := b.Status.Counts.Errors - s.noted[reader]; n > 0 {
+			s.o.Note("%s skipped %d of its items, because the filter failed: %s", reader[0], n, cmp.Or(b.Binding.LastError, b.Subscription.LastError))
+		}
+		if s.noted[reader] = unreported; unreported == 0 {
+			delete(s.noted, reader)
 		}
 	}
 }

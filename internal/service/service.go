@@ -56,7 +56,8 @@ type Service struct {
 
 	mu      sync.Mutex
 	swept   time.Time
-	checked map[string]bool // queues whose names were checked for typos
+	checked map[string]bool     // queues whose names were checked for typos
+	noted   map[[2]string]int64 // by subscription and subscriber: unreported errors that had a note
 }
 
 // Open opens the store. It creates no database.
@@ -69,7 +70,7 @@ func Open(ctx context.Context, o Options) (*Service, error) {
 	if err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
-	return &Service{Inbox: in, Sessions: o.Sessions, o: o, db: db, checked: map[string]bool{}}, nil
+	return &Service{Inbox: in, Sessions: o.Sessions, o: o, db: db, checked: map[string]bool{}, noted: map[[2]string]int64{}}, nil
 }
 
 // Store returns the open store. Its Leave ends the Service.

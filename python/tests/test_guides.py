@@ -6,6 +6,7 @@ import json
 import os
 import pathlib
 import re
+import signal
 import subprocess
 import sys
 import threading
@@ -14,6 +15,8 @@ from typing import Any
 import pytest
 from conftest import wait_until
 from websockets.sync.server import ServerConnection, serve
+
+import tundish
 
 ROOT = pathlib.Path(__file__).parents[2]
 
@@ -59,6 +62,26 @@ def test_readme(home: pathlib.Path) -> None:
     assert run(sys.executable, checked(home, tasks)) == '[ci#3] {"repo":"web","ok":true}\n'
 
 
+# Rules: PY-7.1, PY-7.2, PY-8.1
+def test_workers_of_the_guide(home: pathlib.Path) -> None:
+    _, threads, tasks, asker, _ = blocks("docs/guides/how-to-python.md", "py")
+    for program, stop, status in (threads, signal.SIGTERM, 0), (tasks, signal.SIGINT, -signal.SIGINT):
+        for action in "closed", "opened":
+            item = run("tundish", "publish", "github", json.dumps({"action": action, "issue": {"title": action}}))
+        interactive = "import signal; signal.signal(signal.SIGINT, signal.default_int_handler)\n"
+        with subprocess.Popen([sys.executable, "-c", interactive + program], stdout=subprocess.PIPE) as worker:
+            assert worker.stdout
+            line = worker.stdout.readline()
+            worker.send_signal(stop)
+            assert (line, worker.stdout.read(), worker.wait()) == (b"opened\n", b"", status)
+        assert '"owner":"worker"' in run("tundish", "show", item.strip(), "--json")
+    with subprocess.Popen([sys.executable, "-c", asker], stdout=subprocess.PIPE) as asking:
+        with tundish.open(name="fixer") as box:
+            question = next(box.pull("mail:fixer", wait=60))
+            box.reply(question.id, question.payload["text"] + " Yes.")
+        assert asking.communicate()[0] == b"Roll back 8? Yes.\n"
+
+
 class Slack:
     """A socket that behaves as Slack's does. It notes what is stored when an answer comes."""
 
@@ -93,7 +116,7 @@ class Slack:
 def test_slack_socket(home: pathlib.Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """The one thing that is replaced is the address, which Slack's service would tell."""
     run("tundish", "subscribe", "--as", "helper", "--recipe", "slack")
-    short, program = blocks("docs/guides/how-to-python.md", "py")
+    short, *_, program = blocks("docs/guides/how-to-python.md", "py")
     run(sys.executable, "-c", short)
     (home / "slack_events.py").write_text(program)
     slack = Slack()

@@ -8,40 +8,46 @@
         print(mail.payload)
         mail.ack()
 
-All work is done by the program tundish, of which a box keeps one child.
+All work is done by the program tundish, of which a box keeps one child, and one for each consumer.
 """
 
 from __future__ import annotations
 
 import os
 
-from ._box import AsyncBox, AsyncMail, Box, Mail
+from ._box import AsyncBox, Box
 from ._errors import Error, Invalid, Leased, NotFound
+from ._handlers import Delivery
+from ._mail import AsyncMail, Mail
 from ._steps import Item
 
 __all__ = [
-    "AsyncBox", "AsyncMail", "Box", "Error", "Invalid", "Item", "Leased", "Mail", "NotFound", "open", "open_async",
+    "AsyncBox", "AsyncMail", "Box", "Delivery", "Error", "Invalid", "Item", "Leased", "Mail", "NotFound",
+    "open", "open_async",
 ]  # fmt: skip
 
-for _public in (AsyncBox, AsyncMail, Box, Error, Invalid, Item, Leased, Mail, NotFound):
+for _public in (AsyncBox, AsyncMail, Box, Delivery, Error, Invalid, Item, Leased, Mail, NotFound):
     _public.__module__ = __name__  # a traceback says tundish.Leased
 
 
 def open(
-    database: str | os.PathLike[str] | None = None, *, name: str | None = None, program: str | None = None
-) -> Box:
+    database: str | os.PathLike[str] | None = None, *, name: str | None = None, program: str | None = None,
+    config: str | os.PathLike[str] | None = None,
+) -> Box:  # fmt: skip
     """Return the inbox in a database: the user's own, or that at a path or an address.
 
     name is the sender and subscriber of calls that give none: by default TUNDISH_AS, the session
     of the agent that runs this program, or the login name.
     program is the path of tundish, if it is neither beside Python nor on PATH.
+    config is the path of a configuration file to read instead of the user's.
     Nothing is started or opened before the first call. Threads may share a box.
     """
-    return Box(database, name, program)
+    return Box(database, name, program, config)
 
 
 def open_async(
-    database: str | os.PathLike[str] | None = None, *, name: str | None = None, program: str | None = None
-) -> AsyncBox:
+    database: str | os.PathLike[str] | None = None, *, name: str | None = None, program: str | None = None,
+    config: str | os.PathLike[str] | None = None,
+) -> AsyncBox:  # fmt: skip
     """Return the same as open does, with methods for asyncio."""
-    return AsyncBox(database, name, program)
+    return AsyncBox(database, name, program, config)

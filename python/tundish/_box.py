@@ -1,130 +1,51 @@
 from __future__ import annotations
 
 import asyncio
-import os
-from collections.abc import AsyncIterator, Callable, Iterator
-from dataclasses import dataclass, field
+from collections.abc import AsyncIterator, Awaitable, Callable, Iterable, Iterator, Sequence
+from datetime import datetime, timedelta
 from types import TracebackType
-from typing import Any
+from typing import Any, Literal
 
-from ._steps import Core, Item, Steps, T
-
-
-def _run(core: Core, call: Callable[[Core], Steps[T]]) -> T:
-    """Take the steps of a call, and wait in this thread."""
-    if core.here.calling:
-        return _wait(call(core.interrupting()))
-    try:
-        core.here.calling = True
-        return _wait(call(core))
-    finally:
-        core.here.calling = False
-
-
-def _wait(steps: Steps[T]) -> T:
-    try:
-        future = next(steps)
-        while True:
-            try:
-                answer = future.result()
-            except BaseException as error:
-                future = steps.throw(error)
-            else:
-                future = steps.send(answer)
-    except StopIteration as end:
-        done: T = end.value
-        return done
-
-
-async def _await(steps: Steps[T]) -> T:
-    """Take the steps, and let other tasks run meanwhile."""
-    try:
-        future = next(steps)
-        while True:
-            try:
-                answer = await asyncio.wrap_future(future)
-            except BaseException as error:
-                future = steps.throw(error)
-            else:
-                future = steps.send(answer)
-    except StopIteration as end:
-        done: T = end.value
-        return done
-
-
-@dataclass(frozen=True)
-class _Mail:
-    """An item that was delivered.
-
-    payload is the JSON value that was published; one that is nested more than 64 deep, or has a
-    number beyond a float, is its JSON text. text is what an agent would read.
-    """
-
-    id: int
-    queue: str
-    key: str | None
-    payload: Any
-    text: str
-    _of: tuple[Core, str, str | None] = field(repr=False, compare=False)
-
-    def _claim(self, core: Core, method: str, again: bool, **more: int | str | None) -> Steps[Any]:
-        _, subscription, subscriber = self._of
-        return core.call(method, again, ids=[self.id], subscription=subscription, **{"as": subscriber}, **more)
-
-
-class Mail(_Mail):
-    __doc__ = _Mail.__doc__
-
-    def ack(self, note: str | None = None) -> None:
-        """Take responsibility for the item. If somebody else has it, that raises Leased."""
-        _run(self._of[0], lambda core: self._claim(core, "ack", True, note=note))
-
-    def nack(self, delay: int | str | None = None) -> None:
-        """Give a leased item back: others get it at once, or after so many seconds, or "10m"."""
-        _run(self._of[0], lambda core: self._claim(core, "nack", False, delay=delay))
-
-    def extend(self, lease: int | str) -> None:
-        """Hold a leased item for so many seconds from now on, or for a time such as "1h"."""
-        _run(self._of[0], lambda core: self._claim(core, "extend", True, lease=lease))
-
-
-class AsyncMail(_Mail):
-    __doc__ = _Mail.__doc__
-
-    async def ack(self, note: str | None = None) -> None:
-        """Do as Mail.ack."""
-        await _await(self._claim(self._of[0], "ack", True, note=note))
-
-    async def nack(self, delay: int | str | None = None) -> None:
-        """Do as Mail.nack."""
-        await _await(self._claim(self._of[0], "nack", False, delay=delay))
-
-    async def extend(self, lease: int | str) -> None:
-        """Do as Mail.extend."""
-        await _await(self._claim(self._of[0], "extend", True, lease=lease))
-
-
-def _fields(core: Core, subscription: str, subscriber: str | None, row: dict[str, Any]) -> tuple[Any, ...]:
-    return row["item"], row["queue"], row["key"], row["payload"], row["text"], (core, subscription, subscriber)
+from ._consumer import Consumer
+from ._handlers import Delivery, Tasks, Threads
+from ._mail import AsyncMail, Mail, _fields
+from ._run import _await, _run
+from ._steps import Core, Item, T
+from ._values import Duration, Path
 
 
 class Box:
     """An inbox. Threads may share it, and a fork gets a child of its own."""
 
-    def __init__(self, database: str | os.PathLike[str] | None, name: str | None, program: str | None) -> None:
-        self._core = Core(database, name, program)
+    def __init__(
+        self, database: Path | None, name: str | None, program: str | None, config: Path | None = None
+    ) -> None:
+        self._core = Core(database, name, program, config)
 
     def publish(
         self, queue: str, payload: Any, *, key: str | None = None, dedupe: str | None = None,
-        delay: int | str | None = None, at: str | None = None, expires: int | str | None = None,
+        delay: Duration | None = None, at: datetime | str | None = None, expires: Duration | datetime | None = None,
     ) -> Item:  # fmt: skip
         """Publish any JSON value of up to 16 MiB. It is on the disk when this returns.
 
         key is a label for filters, such as "slack:C123". dedupe is an id of yours: if the queue got
-        the same one in the last 24 hours, nothing is stored. delay (seconds, or "2h") and at
-        ("2030-01-31T09:30:00Z") let the item wait. Nobody gets it after expires, which is either.
+        the same one in the last 24 hours, nothing is stored. delay (seconds, a timedelta or "2h")
+        and at (a datetime or "2030-01-31T09:30:00Z") let the item wait. Nobody gets it after
+        expires, which is either.
         """
         return _run(self._core, lambda core: core.publish(queue, payload, key, dedupe, delay, at, expires))
+
+    def publish_many(
+        self, queue: str, payloads: Iterable[T], *, key: str | Callable[[T], str | None] | None = None,
+        dedupe: Callable[[T], str | None] | None = None,
+        delay: Duration | None = None, at: datetime | str | None = None, expires: Duration | datetime | None = None,
+    ) -> list[Item]:  # fmt: skip
+        """Publish up to 10,000 values, of 16 MiB together, in one transaction: all or none.
+
+        The arguments are those of publish. dedupe is a function of the payload, and key can be one.
+        """
+        times = {"delay": delay, "at": at, "expires": expires}
+        return _run(self._core, lambda core: core.publish_many(queue, payloads, key, dedupe, **times))
 
     def send(self, to: str, text: str, *, sender: str | None = None) -> Item:
         """Send a message to an agent. Its id is what the agent answers to.
@@ -133,22 +54,74 @@ class Box:
         """
         return _run(self._core, lambda core: core.write("send", to=to, text=text, **{"as": sender}))
 
+    def ask(self, to: str, text: str, *, sender: str | None = None, wait: float | timedelta = 600) -> str | None:
+        """Send a message to an agent, and return the text of its answer.
+
+        After wait seconds, or if the box is closed, return None. The answer then comes as mail.
+        If the agent is waiting for your answer, that raises Error with the code "deadlock".
+        """
+        return _run(self._core, lambda core: core.ask(to, text, sender, wait))
+
     def reply(self, id: int, text: str, *, sender: str | None = None) -> Item:
         """Answer the message with an id."""
         return _run(self._core, lambda core: core.write("reply", id=id, text=text, **{"as": sender}))
 
-    def pull(self, subscription: str, *, subscriber: str | None = None, wait: float = 0) -> Iterator[Mail]:
+    def subscribe(
+        self, subscription: str, *, subscriber: str | None = None, queue: str | None = None,
+        filter: str | None = None, template: str | None = None, limit: int | None = None,
+        select: Literal["since-last-read", "latest", "latest-per-key"] | None = None,
+        share: Literal["all", "one"] | None = None, consume: Literal["on-read", "on-ack"] | None = None,
+        lease: Duration | None = None, max_attempts: int | None = None, every: Duration | None = None,
+        start: Literal["all", "new"] | None = None,
+    ) -> None:  # fmt: skip
+        """Join a subscription. With queue, create it or replace all its rules first.
+
+        The rules and their defaults are those of `tundish subscribe --help`.
+        """
+        _run(self._core, lambda core: core.subscribe(
+            subscription, subscriber, queue=queue, filter=filter, template=template, limit=limit, select=select,
+            share=share, consume=consume, lease=lease, max_attempts=max_attempts, every=every, start=start,
+        ))  # fmt: skip
+
+    def consume(
+        self, subscription: str, handler: Callable[[Delivery], object], *, subscriber: str | None = None,
+        queue: str | None = None, filter: str | None = None, lease: Duration | None = None,
+        max_attempts: int | None = None, workers: int = 1, backoff: Sequence[float | timedelta] = (),
+        drain: Duration | None = None,
+    ) -> None:  # fmt: skip
+        """Call handler for each item, in as many threads as workers, until close or Ctrl-C.
+
+        If handler returns, the item is acked. If it raises, the item is tried again, and after
+        max_attempts (10) it is parked with that error. backoff lists the pauses, of which the last
+        repeats; by default they double from a second to an hour.
+
+        queue creates the subscription, or replaces its rules, with filter, lease and max_attempts.
+        The lease (a minute) is renewed while handler runs. subscriber is by default the name that
+        open was given, or "worker".
+
+        At the end, consume waits for the running handlers and stores their results. After drain
+        (20 seconds) it sets their Delivery.cancelled. A second Ctrl-C abandons them.
+        """
+        consumer = Consumer(
+            self._core, subscriber, workers, backoff,
+            subscription=subscription, queue=queue, filter=filter, lease=lease, max_attempts=max_attempts, drain=drain,
+        )  # fmt: skip
+        with Threads(handler, workers) as threads:
+            _run(self._core, lambda _: consumer.run(threads))
+
+    def pull(self, subscription: str, *, subscriber: str | None = None, wait: float | timedelta = 0) -> Iterator[Mail]:
         """Yield new items until none comes for so many whole seconds; math.inf waits for ever.
 
-        `tundish subscribe` makes the subscription, and says who reads it. Each item is fetched when
+        subscribe makes the subscription, and says who reads it. Each item is fetched when
         the loop asks for it. It counts as delivered then, and does not come again. Only where the
-        subscription leases items (`--share one --consume on-ack`), it comes again unless you ack it.
+        subscription leases items (share="one", consume="on-ack"), it comes again unless you ack it.
         """
-        while row := _run(self._core, lambda core: core.next(subscription, subscriber, wait)):
+        closes = self._core.closes if wait else None
+        while row := _run(self._core, lambda core: core.next(subscription, subscriber, wait, closes)):
             yield Mail(*_fields(self._core, subscription, subscriber, row))
 
     def close(self) -> None:
-        """End the child. The next call would start another one."""
+        """End the child and the calls that wait, and tell consumers to stop. The next call starts another child."""
         self._core.close()
 
     def __enter__(self) -> Box:
@@ -161,29 +134,74 @@ class Box:
 class AsyncBox:
     """An inbox for asyncio. Tasks may share it, and a fork gets a child of its own."""
 
-    def __init__(self, database: str | os.PathLike[str] | None, name: str | None, program: str | None) -> None:
-        self._core = Core(database, name, program)
+    def __init__(
+        self, database: Path | None, name: str | None, program: str | None, config: Path | None = None
+    ) -> None:
+        self._core = Core(database, name, program, config)
 
     async def publish(
         self, queue: str, payload: Any, *, key: str | None = None, dedupe: str | None = None,
-        delay: int | str | None = None, at: str | None = None, expires: int | str | None = None,
+        delay: Duration | None = None, at: datetime | str | None = None, expires: Duration | datetime | None = None,
     ) -> Item:  # fmt: skip
         """Do as Box.publish."""
         return await _await(self._core.publish(queue, payload, key, dedupe, delay, at, expires))
+
+    async def publish_many(
+        self, queue: str, payloads: Iterable[T], *, key: str | Callable[[T], str | None] | None = None,
+        dedupe: Callable[[T], str | None] | None = None,
+        delay: Duration | None = None, at: datetime | str | None = None, expires: Duration | datetime | None = None,
+    ) -> list[Item]:  # fmt: skip
+        """Do as Box.publish_many."""
+        return await _await(self._core.publish_many(queue, payloads, key, dedupe, delay=delay, at=at, expires=expires))
 
     async def send(self, to: str, text: str, *, sender: str | None = None) -> Item:
         """Do as Box.send."""
         return await _await(self._core.write("send", to=to, text=text, **{"as": sender}))
 
+    async def ask(self, to: str, text: str, *, sender: str | None = None, wait: float | timedelta = 600) -> str | None:
+        """Do as Box.ask."""
+        return await _await(self._core.ask(to, text, sender, wait))
+
     async def reply(self, id: int, text: str, *, sender: str | None = None) -> Item:
         """Do as Box.reply."""
         return await _await(self._core.write("reply", id=id, text=text, **{"as": sender}))
 
+    async def subscribe(
+        self, subscription: str, *, subscriber: str | None = None, queue: str | None = None,
+        filter: str | None = None, template: str | None = None, limit: int | None = None,
+        select: Literal["since-last-read", "latest", "latest-per-key"] | None = None,
+        share: Literal["all", "one"] | None = None, consume: Literal["on-read", "on-ack"] | None = None,
+        lease: Duration | None = None, max_attempts: int | None = None, every: Duration | None = None,
+        start: Literal["all", "new"] | None = None,
+    ) -> None:  # fmt: skip
+        """Do as Box.subscribe."""
+        await _await(self._core.subscribe(
+            subscription, subscriber, queue=queue, filter=filter, template=template, limit=limit, select=select,
+            share=share, consume=consume, lease=lease, max_attempts=max_attempts, every=every, start=start,
+        ))  # fmt: skip
+
+    async def consume(
+        self, subscription: str, handler: Callable[[Delivery], Awaitable[object]], *, subscriber: str | None = None,
+        queue: str | None = None, filter: str | None = None, lease: Duration | None = None,
+        max_attempts: int | None = None, workers: int = 1, backoff: Sequence[float | timedelta] = (),
+        drain: Duration | None = None,
+    ) -> None:  # fmt: skip
+        """Do as Box.consume, with a task for each item, until close or until this task is cancelled.
+
+        A handler's task is cancelled when its Delivery.cancelled is set.
+        """
+        consumer = Consumer(
+            self._core, subscriber, workers, backoff,
+            subscription=subscription, queue=queue, filter=filter, lease=lease, max_attempts=max_attempts, drain=drain,
+        )  # fmt: skip
+        await _await(consumer.run(Tasks(handler)))
+
     async def pull(
-        self, subscription: str, *, subscriber: str | None = None, wait: float = 0
+        self, subscription: str, *, subscriber: str | None = None, wait: float | timedelta = 0
     ) -> AsyncIterator[AsyncMail]:
         """Do as Box.pull."""
-        while row := await _await(self._core.next(subscription, subscriber, wait)):
+        closes = self._core.closes if wait else None
+        while row := await _await(self._core.next(subscription, subscriber, wait, closes)):
             yield AsyncMail(*_fields(self._core, subscription, subscriber, row))
 
     async def close(self) -> None:

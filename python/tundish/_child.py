@@ -13,6 +13,7 @@ import select
 import subprocess
 import threading
 import weakref
+from collections.abc import Callable
 from concurrent.futures import Future
 from typing import Any
 
@@ -35,6 +36,10 @@ class Child:
     """
 
     def __init__(self, command: list[str]) -> None:
+        self.notified: Callable[[str, dict[str, Any]], None] | None = None  # called in the thread that reads
+        self.closed = False
+        self.exited: Future[None] = Future()
+        self.exited.set_running_or_notify_cancel()
         self.lock = threading.Lock()
         self.calls: dict[int, Future[Any]] = {}
         self.begun = 0  # the last request of which the child may have got a part
@@ -97,13 +102,13 @@ class Child:
 
     def cancel(self, future: Future[Any]) -> None:
         """Let a call that waits end soon. It still has an answer."""
-        with self.lock:
-            number = next((n for n, f in self.calls.items() if f is future), 0)
+        number = next((n for n, f in self.calls.copy().items() if f is future), 0)  # no lock, for signal handlers
         note = {"jsonrpc": "2.0", "method": "notifications/cancelled", "params": {"requestId": number}}
         self.requests.put((0, json.dumps(note).encode() + b"\n"))
 
     def close(self, wait: bool = True) -> None:
         """End the child when it has answered, and wait for that."""
+        self.closed = True
         self.requests.put(None)
         if wait:
             self.reading.join()
@@ -151,6 +156,7 @@ class Child:
             left, self.calls = self.calls, {}
         for number, future in left.items():
             future.set_exception(Gone(self._why(), number <= self.begun))
+        self.exited.set_result(None)
 
     def _answer(self, line: bytes) -> None:
         try:
@@ -162,6 +168,8 @@ class Child:
             if isinstance(answer, dict) and "error" in answer:  # nobody knows which call was refused
                 self.said.append(str(from_answer(answer["error"])))
                 self.requests.put(None)  # so that all calls end
+            elif isinstance(answer, dict) and "method" in answer and self.notified:
+                self.notified(answer["method"], answer["params"])
             return
         with self.lock:
             future = self.calls.pop(number, None)
@@ -238,7 +246,7 @@ def _request(method: str, params: dict[str, Any]) -> bytes:
     request = {"jsonrpc": "2.0", "method": method, "params": params}
     line = json.dumps(request, allow_nan=False, ensure_ascii=False, separators=(",", ":"))[:-1].encode() + b","
     if len(line) > LARGEST:
-        text = f"the call has {len(line)} bytes; publish at most 16 MiB, for example the path of a file"
+        text = f"the call has {len(line)} bytes; publish at most 16 MiB at once, for example the path of a file"
         raise Invalid(text, "invalid")
     return line
 

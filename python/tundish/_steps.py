@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import collections
 import copy
+import itertools
+import logging
 import math
 import os
 import re
@@ -13,19 +15,24 @@ import sysconfig
 import threading
 import time
 import weakref
-from collections.abc import Generator
+from collections.abc import Callable, Generator, Iterable
 from concurrent.futures import Future
 from dataclasses import dataclass
+from datetime import datetime, timedelta
 from importlib import metadata
 from typing import Any, TypeVar
 
 from ._child import Child, Single, starting
 from ._errors import Error, Gone, Invalid
+from ._values import Duration, Path, parameters, seconds, whole_seconds
 
 T = TypeVar("T")
 Steps = Generator["Future[Any]", Any, T]
 
 TRIES = 4  # of a call whose child ends, or that the program could not finish
+MAX_BATCH = 10_000  # items that the program takes in one call
+
+log = logging.getLogger("tundish")
 
 
 @dataclass(frozen=True)
@@ -50,23 +57,30 @@ class Here(threading.local):
 class Core:
     """A database, the child that serves it, and the mail that was fetched and not taken yet."""
 
-    def __init__(self, database: str | os.PathLike[str] | None, name: str | None, program: str | None) -> None:
+    def __init__(self, database: Path | None, name: str | None, program: str | None, config: Path | None) -> None:
         self.options = ["rpc"]
         if database is not None:
             self.options += ["--db", os.fspath(database)]
         if name is not None:
             self.options += ["--as", name]
+        if config is not None:
+            self.options += ["--config", os.fspath(config)]
         self.program = program
+        self.closes = 0  # how often close was called
+        self.on_close: set[Callable[[], None]] = set()
         self.child: Child | None = None
         self.single: Single | None = None  # instead of the child
         self.here = Here()
         self.pid = os.getpid()
         self.fetched: dict[tuple[str, str | None], collections.deque[dict[str, Any]]] = {}
 
-    def call(self, method: str, again: bool, **params: Any) -> Steps[Any]:
-        """Call a method. again says that a second call does no harm if the first one was done."""
-        given = {name: value for name, value in params.items() if value is not None or name == "payload"}
-        given.update({name: str(given[name]) for name in ("delay", "expires", "lease") if name in given})
+    def call(self, method: str, again: bool, closes: int | None = None, /, **params: Any) -> Steps[Any]:
+        """Call a method. again says that a second call does no harm if the first one was done.
+
+        With closes, the result is None if the box was closed since it had that count.
+        """
+        given = parameters(**params)
+        asks = method == "send" and "wait" in given
         error = Error("")
         for _ in range(TRIES):
             child = self.running()
@@ -75,14 +89,18 @@ class Core:
                 if not child.checked:
                     check((yield child.call(Future(), "version", {})), self.program)
                     child.checked = True
+                if self.closed_since(closes):
+                    return None
                 future = Future()  # here, so that Ctrl-C in the next call doesn't lose it
                 return (yield child.call(future, method, given))
             except Gone as gone:
                 error = Error(f"the program {self.program} ended before it answered: {gone}", "unknown")
                 if gone.begun and future is not None and not again:
                     raise error from None
+                if self.closed_since(closes):
+                    return None
             except Error as refused:
-                if refused.code != "unfinished":
+                if refused.code != "unfinished" or asks:
                     raise
                 error = refused
             except RecursionError as wrong:
@@ -93,6 +111,8 @@ class Core:
             except BaseException:  # Ctrl-C, or the task was cancelled
                 if future is not None and method == "pull":
                     self.give_up(child, future, given)
+                elif future is not None and asks:
+                    child.cancel(future)
                 raise
         raise error
 
@@ -102,13 +122,20 @@ class Core:
             return self.single
         with starting():
             if self.child is None or self.child.ended:
-                self.program = self.program or find()
-                try:
-                    self.child = Child([self.program, *self.options])
-                except OSError as wrong:
-                    raise Error(f"{self.program} cannot be started: {wrong}") from wrong
+                self.child = self.start()
                 weakref.finalize(self, self.child.requests.put, None)
             return self.child
+
+    def start(self) -> Child:
+        with starting():
+            self.program = self.program or find()
+            try:
+                return Child([self.program, *self.options])
+            except OSError as wrong:
+                raise Error(f"{self.program} cannot be started: {wrong}") from wrong
+
+    def closed_since(self, closes: int | None) -> bool:
+        return closes is not None and closes != self.closes
 
     def interrupting(self) -> Core:
         """Return the same for a signal handler that has interrupted a call."""
@@ -119,6 +146,9 @@ class Core:
 
     def close(self) -> None:
         """End the child. A signal handler that has interrupted a call, or this one, does not wait for that."""
+        self.closes += 1
+        for stop in self.on_close.copy():
+            stop()
         if self.child is None:
             return
         calling, self.here.calling = self.here.calling, True
@@ -141,37 +171,79 @@ class Core:
         kept = self.fetched.setdefault((params["subscription"], params.get("as")), collections.deque())
         kept.extend(row for row in rows if "item" in row)
 
-    def next(self, subscription: str, subscriber: str | None, wait: float) -> Steps[dict[str, Any] | None]:
-        """Fetch one item, or None if none came in time."""
+    def next(
+        self, subscription: str, subscriber: str | None, wait: float | timedelta, closes: int | None
+    ) -> Steps[dict[str, Any] | None]:
+        """Fetch one item, or None if none came in time. closes is as in call."""
         if self.pid != os.getpid():  # what was fetched before a fork is the parent's
             self.pid, self.fetched = os.getpid(), {}
-        until = time.monotonic() + wait
+        until = time.monotonic() + seconds(wait)
         late = False
         while True:
             kept = self.fetched.get((subscription, subscriber))
             if kept:
                 return kept.popleft()
-            if late:
+            if late or self.closed_since(closes):
                 return None
             left = min(until - time.monotonic(), 60)
             params = {"subscription": subscription, "as": subscriber, "wait": math.ceil(left) if left > 0 else None}
-            self.keep(params, (yield from self.call("pull", True, **params)))
+            self.keep(params, (yield from self.call("pull", True, closes, **params)) or [])
             late = time.monotonic() >= until
 
     def publish(
-        self, queue: str, payload: Any, key: str | None, dedupe: str | None, delay: int | str | None, at: str | None,
-        expires: int | str | None,
+        self, queue: str, payload: Any, key: str | None, dedupe: str | None, delay: Duration | None,
+        at: datetime | str | None, expires: Duration | datetime | None,
     ) -> Steps[Item]:  # fmt: skip
-        # An id lets a second try store nothing twice. The time in front keeps the index in order, which is quicker.
-        own = dedupe or f"{time.time_ns():x}{os.urandom(8).hex()}"
+        own = dedupe or new_id()
         done = yield from self.call(
             "publish", True, queue=queue, payload=payload, key=key, dedupe=own, delay=delay, at=at, expires=expires
         )
-        return Item(done.get("id", 0), done.get("scheduled", 0), bool(dedupe) and done["duplicate"])
+        return item_of(done, dedupe)
+
+    def publish_many(
+        self, queue: str, payloads: Iterable[T], key: str | Callable[[T], str | None] | None,
+        dedupe: Callable[[T], str | None] | None, **times: Duration | datetime | None,
+    ) -> Steps[list[Item]]:  # fmt: skip
+        if isinstance(payloads, str | bytes | dict):
+            raise Invalid(f"payloads is one {type(payloads).__name__}; give a list, or call publish", "invalid")
+        values = list(itertools.islice(payloads, MAX_BATCH + 1))
+        ids = [dedupe(value) if dedupe else None for value in values]
+        items = [
+            parameters(payload=value, key=key(value) if callable(key) else key, dedupe=given or new_id(), **times)
+            for value, given in zip(values, ids, strict=True)
+        ]
+        rows = yield from self.call("publish_many", True, queue=queue, items=items)
+        return list(map(item_of, rows, ids))
+
+    def subscribe(self, name: str, subscriber: str | None, **rules: Any) -> Steps[None]:
+        warn((yield from self.call("subscribe", True, name=name, **{"as": subscriber}, **rules)))
+
+    def ask(self, to: str, text: str, sender: str | None, wait: float | timedelta) -> Steps[str | None]:
+        if not seconds(wait) > 0:
+            raise Invalid(f"wait {wait} leaves no time for an answer; give a second or more, or call send", "invalid")
+        done = yield from self.call("send", False, to=to, text=text, wait=whole_seconds(wait), **{"as": sender})
+        if "from" not in done:
+            warn(done)
+            return None
+        return str(done.get("answer", ""))
 
     def write(self, method: str, **params: Any) -> Steps[Item]:
         done = yield from self.call(method, False, **params)
         return Item(done["id"])
+
+
+def new_id() -> str:
+    """Return an id with which a second try stores nothing twice. The time in front keeps the index in order."""
+    return f"{time.time_ns():x}{os.urandom(8).hex()}"
+
+
+def item_of(row: dict[str, Any], dedupe: str | None) -> Item:
+    return Item(row.get("id", 0), row.get("scheduled", 0), bool(dedupe) and row["duplicate"])
+
+
+def warn(answer: dict[str, Any]) -> None:
+    for note in answer.get("notes", ()):
+        log.warning("%s", note)
 
 
 def find() -> str:

@@ -38,7 +38,7 @@ func topics() []guide {
 		{"how-to-wake", "What wakes an idle session in each host, and what that costs"},
 		{"how-to-mcp", "Read and publish mail with tools (MCP)"},
 		{"how-to-publish", "Publish from a shell, Go, cron or any program"},
-		{"how-to-python", "Publish from Python, such as the events of a Slack socket"},
+		{"how-to-python", "Publish and consume from Python; events of a Slack socket"},
 		{"how-to-webhooks", "Receive webhooks of GitHub, GitLab, Slack and others"},
 		{"acknowledge", "Ack items, give them back, find dead letters, read again; JSON and jq"},
 		{"maintenance", "Back up, restore, export, delete, uninstall, and find problems"},

@@ -18,7 +18,9 @@ func RPC(env *cli.Env) *cobra.Command {
 writes JSON-RPC 2.0 requests to its standard input, one a line. Each answer is a line
 on standard output.
 
-The methods are publish, send, reply, pull, ack, nack, extend, agents and version.
+The methods are publish, publish_many, subscribe, send, reply, pull, ack, nack, extend,
+consume, finish, agents and version.
+
 Parameters are named as the flags are: as, subscription, key, dedupe, delay. publish,
 pull, ack, nack and extend return what the commands print with --json, as an array if it
 can be several lines. send and reply return the id. An error has code and, if somebody
@@ -28,8 +30,20 @@ pull gives 1 item, or up to "limit", each with its payload. With "wait", it wait
 so many seconds, and other calls go on. Items count as delivered after the answer was
 written. The command stops at the end of standard input, or at SIGTERM or SIGINT.
 
+A leased item has "attempt". Pass it to nack and extend if workers share a name.
+publish_many takes "queue" and up to 10000 "items", each with the other parameters of
+publish. It stores all or none. subscribe takes "name" and the rules.
+
+consume takes "subscription", and optionally as, queue, filter, lease, max_attempts,
+workers, backoff and drain; see tundish docs how-to-python. It sends the notification
+"handle" for each item, and renews the lease until you call finish with its "job". With
+"error", the item is tried again; without, it is acked. The notification "abort" asks
+you to finish a job early. To stop, send notifications/cancelled with the call's id as
+"requestId". Then, and at a signal, consume waits for the open jobs.
+
 WHO is the subscriber or sender of calls without "as". Without --as, that is
-TUNDISH_AS, the session of the agent that runs the program, or else your login name.`,
+TUNDISH_AS, the session of the agent that runs the program, or else your login name.
+For consume it is "worker".`,
 		Example: `  echo '{"jsonrpc":"2.0","id":1,"method":"publish",
     "params":{"queue":"ci","payload":{"ok":false}}}' | tr -d '\n' | tundish rpc`,
 		Args: cli.Operands(),

@@ -57,6 +57,9 @@ func (r *LineReader) Next(until time.Time) (Line, error) {
 	}
 }
 
+// HasLine reports whether Next can return a whole line without reading.
+func (r *LineReader) HasLine() bool { return bytes.IndexByte(r.unread, '\n') >= 0 }
+
 // take returns the first n bytes of the input as a line, and skips the newline.
 func (r *LineReader) take(n, newline int) Line {
 	line := Line{Text: domain.TrimBOM(r.unread[:min(n, r.Most)]), Long: n > r.Most}

@@ -1,0 +1,188 @@
+package mcpserver
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"log/slog"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+type consumeInput struct {
+	Subscription string  `json:"subscription" jsonschema:"the subscription whose items are handled"`
+	As           string  `json:"as,omitempty" jsonschema:"the subscriber who leases and acks them"`
+	Queue        string  `json:"queue,omitempty" jsonschema:"create the subscription on this queue, or replace its rules"`
+	Filter       string  `json:"filter,omitempty" jsonschema:"a jq expression that selects the items"`
+	Lease        string  `json:"lease,omitempty" jsonschema:"how long the items of a dead consumer wait, such as 1m"`
+	MaxAttempts  int     `json:"max_attempts,omitempty" jsonschema:"attempts at an item before it is parked"`
+	Workers      int     `json:"workers,omitempty" jsonschema:"how many jobs may be open at once"`
+	Backoff      []int64 `json:"backoff,omitempty" jsonschema:"seconds to wait after each failed attempt; the last one repeats"`
+	Drain        string  `json:"drain,omitempty" jsonschema:"how long jobs may go on at shutdown, such as 20s or 0"`
+}
+
+func (i consumeInput) consumer() (c app.Consumer, err error) {
+	c = app.Consumer{Subscription: i.Subscription, Queue: i.Queue, Filter: i.Filter, MaxAttempts: i.MaxAttempts, Workers: i.Workers}
+	if i.Queue == "" && (i.Filter != "" || i.Lease != "" || i.MaxAttempts != 0) {
+		return c, invalid("name the queue, or leave them out to keep the stored rules", "filter, lease and max_attempts need queue")
+	}
+	if pauses := i.Backoff; len(pauses) > 0 {
+		if slices.Min(pauses) < 0 || slices.Max(pauses) > inbox.MaxDuration {
+			return c, invalid("give 0 seconds to 36500 days", "backoff %s is out of range", domain.Shorten(domain.JSON(pauses)))
+		}
+		c.Backoff = func(attempt int) time.Duration {
+			return time.Duration(pauses[min(attempt, len(pauses))-1]) * time.Second
+		}
+	}
+	if c.Lease, err = optionalDuration("lease", i.Lease); err != nil {
+		return c, err
+	}
+	if i.Drain == "0" {
+		c.Drain = -1
+		return c, nil
+	}
+	c.Drain, err = optionalDuration("drain", i.Drain)
+	return c, err
+}
+
+func optionalDuration(argument, text string) (time.Duration, error) {
+	if text == "" {
+		return 0, nil
+	}
+	seconds, err := inbox.ParseDuration(text)
+	return time.Duration(seconds) * time.Second, ofArgument(argument, err)
+}
+
+// consume runs a consumer whose handlers are in the caller's process, until the call is
+// cancelled or the input ends (RPC-6).
+func (s *methodServer) consume(ctx context.Context, input consumeInput) (none struct{}, err error) {
+	consumer, err := input.consumer()
+	if err != nil {
+		return none, err
+	}
+	// A session's name is no default here: its hooks would take the items.
+	consumer.Subscriber = cmp.Or(input.As, s.deps.Subscriber)
+	consumer.Log = noteLogger(s.deps.Note)
+	if !s.consumers.TryRLock() {
+		return none, context.Canceled
+	}
+	defer s.consumers.RUnlock()
+	callFrom(ctx).yield()
+
+	var watcher sync.WaitGroup
+	defer watcher.Wait()
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	watcher.Go(func() {
+		select {
+		case <-ctx.Done():
+		case <-s.conn.ended:
+		case <-s.conn.stopped:
+		}
+		stop()
+	})
+	return none, s.deps.Service.Inbox.Consume(ctx, consumer, func(ctx context.Context, d app.Delivery) error {
+		err := s.handle(ctx, input.Subscription, d)
+		if errors.Is(err, errCallerGone) {
+			stop() // before the free worker takes another item
+		}
+		return err
+	})
+}
+
+var errCallerGone = errors.New("the handler's program has ended")
+
+// jobRow is one attempt at an item.
+type jobRow struct {
+	Job          int64    `json:"job"`
+	Subscription string   `json:"subscription"`
+	Item         int64    `json:"item"`
+	Queue        string   `json:"queue"`
+	Key          string   `json:"key,omitempty"`
+	Payload      document `json:"payload"`
+	CreatedAt    int64    `json:"created_at"`
+	ExpiresAt    int64    `json:"expires_at,omitempty"`
+	Attempt      int      `json:"attempt"`
+}
+
+// handle gives an item to the caller and waits for its result, also after ctx has ended.
+func (s *methodServer) handle(ctx context.Context, subscription string, d app.Delivery) error {
+	result := make(chan error, 1)
+	s.mu.Lock()
+	s.lastJob++
+	job := s.lastJob
+	s.jobs[job] = result
+	s.mu.Unlock()
+
+	s.notify(ctx, "handle", jobRow{
+		Job: job, Subscription: subscription, Item: d.ID, Queue: d.Queue, Key: d.Key, Payload: document(d.Payload),
+		CreatedAt: d.CreatedAt.Unix(), ExpiresAt: max(d.ExpiresAt.Unix(), 0), Attempt: d.Attempt,
+	})
+	for cancelled := ctx.Done(); ; {
+		select {
+		case err := <-result:
+			return err
+		case <-cancelled:
+			cancelled = nil
+			s.notify(ctx, "abort", map[string]int64{"job": job})
+			continue
+		case <-s.conn.ended:
+		case <-s.conn.stopped:
+		}
+		if len(result) == 0 {
+			return errCallerGone
+		}
+	}
+}
+
+func (s *methodServer) notify(ctx context.Context, method string, params any) {
+	s.write(ctx, &jsonrpc.Request{Method: method, Params: json.RawMessage(domain.JSON(params))})
+}
+
+type finishInput struct {
+	Job   int64  `json:"job" jsonschema:"the number from the notification handle"`
+	Error string `json:"error,omitempty" jsonschema:"why the job failed; without it, the item is acked"`
+}
+
+// finish takes the result of a job. The consumer stores it with its next commit.
+func (s *methodServer) finish(_ context.Context, input finishInput) (none struct{}, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	result := s.jobs[input.Job]
+	delete(s.jobs, input.Job)
+	switch {
+	case result == nil:
+		return none, invalid("finish each job once", "job %d is not open", input.Job)
+	case input.Error != "":
+		result <- errors.New(input.Error)
+	default:
+		result <- nil
+	}
+	return none, nil
+}
+
+// noteLogger returns a logger that writes each record as a note.
+func noteLogger(note noteWriter) *slog.Logger {
+	return slog.New(slog.NewTextHandler(note, &slog.HandlerOptions{ReplaceAttr: func(_ []string, a slog.Attr) slog.Attr {
+		if a.Key == slog.TimeKey || a.Key == slog.LevelKey {
+			return slog.Attr{}
+		}
+		return a
+	}}))
+}
+
+type noteWriter func(format string, args ...any)
+
+func (note noteWriter) Write(line []byte) (int, error) {
+	note("%s", strings.TrimSpace(string(line)))
+	return len(line), nil
+}

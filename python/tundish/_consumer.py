@@ -1,0 +1,135 @@
+"""Connects handlers to a consumer in the program, which leases, renews, acks and retries."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+import traceback
+from collections.abc import Sequence
+from concurrent.futures import Future
+from datetime import datetime, timedelta, timezone
+from typing import Any
+
+from ._child import Child
+from ._errors import Error, Gone, Invalid
+from ._handlers import Delivery, Job, Tasks, Threads
+from ._steps import TRIES, Core, Steps, check, log
+from ._values import parameters, whole_seconds
+
+SETTLED = 10  # seconds after which the end of a child is not a failure to start
+MAX_REASON = 2000  # characters, which is more than the program keeps
+
+
+class Consumer:
+    """One call of consume. It has a child of its own, so that it can drain after the box was closed."""
+
+    def __init__(
+        self, core: Core, subscriber: str | None, workers: int, backoff: Sequence[float | timedelta], **params: Any
+    ) -> None:
+        if workers < 1:
+            raise Invalid(f"a consumer cannot have {workers} workers; use 1 or more", "invalid")
+        if not isinstance(backoff, Sequence) or any(isinstance(pause, str) for pause in backoff):
+            raise Invalid(f"backoff {backoff!r} is not a list of seconds or timedeltas, such as [1, 60]", "invalid")
+        pauses = [whole_seconds(pause) for pause in backoff]
+        self.params = parameters(workers=workers, backoff=pauses, **{"as": subscriber}, **params)
+        self.core, self.closes = core, core.closes
+
+    def run(self, handlers: Threads | Tasks) -> Steps[None]:
+        """Consume until the box is closed. A child that ends before is replaced."""
+        failures = 0
+        while not self.core.closed_since(self.closes):
+            began = time.monotonic()
+            try:
+                yield from self._serve(Connection(self.core.start(), handlers))
+                return
+            except Gone as gone:
+                failures = failures + 1 if time.monotonic() - began < SETTLED else 1
+                text = f"the program {self.core.program} ended, and items may be handled again: {gone}"
+                if failures == TRIES:
+                    raise Error(text, "unknown") from None
+                if gone.begun:
+                    log.warning("%s", text)
+
+    def _serve(self, connection: Connection) -> Steps[None]:
+        child = connection.child
+        try:
+            self.core.on_close.add(connection.stop)
+            check((yield child.call(Future(), "version", {})), self.core.program)
+            child.call(connection.call, "consume", self.params)
+            if self.core.closed_since(self.closes):
+                connection.stop()
+            yield connection.call
+            if not child.closed:  # as it is when Python exits
+                raise Gone("it was told to stop", False)
+        except GeneratorExit:
+            raise
+        except BaseException:  # also Ctrl-C, or the task was cancelled; a second one ends the drain
+            yield from connection.drain()
+            raise
+        finally:
+            self.core.on_close.discard(connection.stop)
+            connection.cancel_jobs()
+            child.close(wait=False)
+
+
+class Connection:
+    """A child that consumes, and its open jobs."""
+
+    def __init__(self, child: Child, handlers: Threads | Tasks) -> None:
+        self.child, self.handlers = child, handlers
+        self.call: Future[Any] = Future()
+        self.jobs: dict[int, tuple[Job, Future[None]]] = {}
+        child.notified = self._notified
+
+    def stop(self) -> None:
+        """Take no more items. A signal handler may call this."""
+        self.child.cancel(self.call)
+
+    def drain(self) -> Steps[None]:
+        """Stop, and wait until no handler runs and the child has ended."""
+        if self.call in self.child.calls.copy().values():
+            self.stop()
+            try:
+                yield self.call
+            except (Error, Gone) as error:
+                log.warning("the consumer did not stop cleanly: %s", error)
+        self.child.close(wait=False)
+        yield self.child.exited
+        self.cancel_jobs()
+        for _, finished in self.jobs.copy().values():
+            yield finished
+
+    def cancel_jobs(self) -> None:
+        for job, _ in self.jobs.copy().values():
+            self.handlers.cancel(job)
+
+    def _notified(self, method: str, row: dict[str, Any]) -> None:
+        if method == "handle":
+            number = row["job"]
+            job = Job(_delivery(row), lambda error: self._finish(number, error))
+            finished: Future[None] = Future()
+            finished.set_running_or_notify_cancel()
+            self.jobs[number] = job, finished
+            self.handlers.start(job)
+        elif method == "abort" and (found := self.jobs.get(row["job"])):
+            self.handlers.cancel(found[0])
+
+    def _finish(self, number: int, error: BaseException | None) -> None:
+        job, finished = self.jobs.pop(number)
+        if error is not None and not isinstance(error, asyncio.CancelledError):
+            log.error("the handler failed on item %d", job.delivery.id, exc_info=error)
+        self.child.call(Future(), "finish", {"job": number, "error": None if error is None else _reason(error)})
+        finished.set_result(None)
+
+
+def _delivery(row: dict[str, Any]) -> Delivery:
+    return Delivery(
+        id=row["item"], queue=row["queue"], key=row.get("key"), payload=row["payload"], attempt=row["attempt"],
+        created_at=datetime.fromtimestamp(row["created_at"], timezone.utc),
+        expires_at=datetime.fromtimestamp(row["expires_at"], timezone.utc) if "expires_at" in row else None,
+    )  # fmt: skip
+
+
+def _reason(error: BaseException) -> str:
+    """Return a text that the program accepts, whatever the error says."""
+    return "".join(traceback.format_exception_only(error))[:MAX_REASON].encode(errors="replace").decode().strip()

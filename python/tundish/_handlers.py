@@ -1,0 +1,120 @@
+"""Runs the handlers of a consumer, in threads or in tasks."""
+
+from __future__ import annotations
+
+import asyncio
+import contextlib
+import contextvars
+import inspect
+import queue
+import threading
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass, field
+from datetime import datetime
+from typing import Any
+
+from ._errors import Invalid
+
+
+@dataclass(frozen=True, kw_only=True)
+class Delivery:
+    """One attempt at an item. After a crash, a handler may get the same item again.
+
+    payload is as in Mail. Times are in UTC, and attempt counts from 1. cancelled is set when the
+    handler should give up by raising: its lease is lost, or the time to drain is over.
+    """
+
+    id: int
+    queue: str
+    key: str | None = None
+    payload: Any
+    created_at: datetime
+    expires_at: datetime | None = None
+    attempt: int = 1
+    cancelled: threading.Event = field(default_factory=threading.Event, repr=False, compare=False)
+
+
+@dataclass(eq=False)
+class Job:
+    delivery: Delivery
+    finish: Callable[[BaseException | None], None]
+
+
+class Threads:
+    """Calls a function. The threads last, so that each can keep a connection of its own.
+
+    A ThreadPoolExecutor would refuse work after the main thread has returned, and would hold up
+    the exit after a second Ctrl-C.
+    """
+
+    def __init__(self, handler: Callable[[Delivery], object], workers: int) -> None:
+        if not callable(handler) or inspect.iscoroutinefunction(handler):
+            raise Invalid(f"the handler {handler!r} is not a plain function; for async def, use open_async", "invalid")
+        self.handler, self.workers = handler, workers
+        self.jobs: queue.SimpleQueue[Job | None] = queue.SimpleQueue()
+
+    def __enter__(self) -> Threads:
+        for _ in range(self.workers):
+            threading.Thread(target=contextvars.copy_context().run, args=(self._work,), daemon=True).start()
+        return self
+
+    def __exit__(self, *exception: object) -> None:
+        for _ in range(self.workers):
+            self.jobs.put(None)
+
+    def start(self, job: Job) -> None:
+        self.jobs.put(job)
+
+    def cancel(self, job: Job) -> None:
+        job.delivery.cancelled.set()
+
+    def _work(self) -> None:
+        while job := self.jobs.get():
+            try:
+                result = self.handler(job.delivery)
+                if inspect.iscoroutine(result):  # its work was not done, so it must not be acked
+                    result.close()
+                    raise TypeError("the handler returned a coroutine; use open_async")
+            except BaseException as error:
+                job.finish(error)
+            else:
+                job.finish(None)
+
+
+class Tasks:
+    """Awaits a function in the running loop. Any thread may start and cancel jobs."""
+
+    def __init__(self, handler: Callable[[Delivery], Awaitable[object]]) -> None:
+        if not callable(handler):
+            raise Invalid(f"the handler {handler!r} is not a function; pass it without calling it", "invalid")
+        self.handler = handler
+        self.loop, self.context = asyncio.get_running_loop(), contextvars.copy_context()
+        self.tasks: dict[Job, asyncio.Task[None]] = {}
+
+    def start(self, job: Job) -> None:
+        try:
+            self.loop.call_soon_threadsafe(self._start, job, context=self.context)
+        except RuntimeError as closed:
+            job.finish(closed)
+
+    def cancel(self, job: Job) -> None:
+        job.delivery.cancelled.set()
+        with contextlib.suppress(RuntimeError):  # the loop is closed
+            self.loop.call_soon_threadsafe(self._cancel, job)
+
+    def _start(self, job: Job) -> None:
+        async def handle() -> None:
+            result = self.handler(job.delivery)
+            if inspect.isawaitable(result):  # else it has done its work, which must not be repeated
+                await result
+
+        def finish(task: asyncio.Task[None]) -> None:
+            del self.tasks[job]
+            job.finish(asyncio.CancelledError() if task.cancelled() else task.exception())
+
+        self.tasks[job] = self.loop.create_task(handle())
+        self.tasks[job].add_done_callback(finish)
+
+    def _cancel(self, job: Job) -> None:
+        if task := self.tasks.get(job):
+            task.cancel()

@@ -1,0 +1,41 @@
+"""Turns Python's values into the program's parameters."""
+
+from __future__ import annotations
+
+import math
+import os
+from datetime import datetime, timedelta
+from typing import Any, TypeAlias
+
+Duration: TypeAlias = float | timedelta | str
+Path: TypeAlias = str | os.PathLike[str]
+
+LONGEST = timedelta(days=36500)  # that the program takes
+
+
+def parameters(**params: Any) -> dict[str, Any]:
+    """Leave out what was not given, and write times as the command line does."""
+    given = {name: value for name, value in params.items() if value is not None or name == "payload"}
+    for name in given.keys() & {"at", "delay", "drain", "every", "expires", "lease"}:
+        given[name] = _time_text(given[name])
+    if given.get("delay") == "0":
+        del given["delay"]
+    return given
+
+
+def seconds(duration: float | timedelta) -> float:
+    return duration.total_seconds() if isinstance(duration, timedelta) else duration
+
+
+def whole_seconds(duration: float | timedelta) -> int:
+    """Round up. math.inf becomes the longest duration."""
+    return math.ceil(min(seconds(duration), seconds(LONGEST)))
+
+
+def _time_text(value: object) -> str:
+    """Round up to a second, so that nothing happens early. The program refuses what is not a time."""
+    if isinstance(value, datetime):
+        return f"@{math.ceil(value.timestamp())}"
+    if isinstance(value, float | timedelta) and math.isfinite(seconds(value)):
+        return str(math.ceil(seconds(value)))
+    return str(value)
