@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"runtime"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -72,10 +73,10 @@ func TestConsumeDelivers(t *testing.T) {
 		var got []app.Delivery
 		var log strings.Builder
 		c := app.Consumer{Filter: ".payload.n > 0", Log: slog.New(slog.NewTextHandler(&log, nil))}
-		stop := h.consume(c, func(_ context.Context, d app.Delivery) error {
+		stop := h.consume(c, func(ctx context.Context, d app.Delivery) error {
 			got = append(got, d)
-			h.publish("other", "1") // no lock is held
-			return nil
+			_, err := h.Publish(ctx, app.Message{Queue: "other", Payload: []byte("1")}) // no lock is held
+			return err
 		})
 		h.publish("q", `{"n":0}`)
 		h.publish("q", `"the filter fails"`)
@@ -128,14 +129,14 @@ func TestConsumeRetriesAndParks(t *testing.T) {
 		var seen []string
 		c := app.Consumer{MaxAttempts: 3, Backoff: func(n int) time.Duration { return time.Duration(n) * 10 * time.Second }}
 		stop := h.consume(c, func(_ context.Context, d app.Delivery) error {
-			seen = append(seen, fmt.Sprint(time.Since(begun), " ", h.fate(id)))
+			seen = append(seen, fmt.Sprint(time.Since(begun), " ", h.fate(id))) //nolint:contextcheck // the test looks, not the handler
 			switch d.Attempt {
 			case 1:
 				panic("boom")
 			case 2:
 				runtime.Goexit()
 			}
-			return errors.New("\x1b[31mred\x00\xff\n")
+			return errors.New("\n\x1b[31mred\x00\xff")
 		})
 		elapse(2 * time.Minute)
 		h.must(stop())
@@ -187,6 +188,38 @@ func TestConsumeOutlastsAnOutage(t *testing.T) {
 		h.equal("an ack after the end of the lease", h.fate(1), "acked")
 		h.equal("a shutdown in an outage fails", errors.Is(stop(), errAway), true)
 		h.equal("handled", seen, []int64{1, 2})
+	})
+}
+
+// stallingStore is a store whose next scan of a snapshot takes longer than a filter may.
+type stallingStore struct {
+	storage.Store
+	once *sync.Once
+}
+
+type stallingReader struct {
+	storage.Reader
+	once *sync.Once
+}
+
+func (s stallingStore) View(ctx context.Context, fn func(storage.Reader) error) error {
+	return s.Store.View(ctx, func(r storage.Reader) error { return fn(stallingReader{r, s.once}) })
+}
+
+func (r stallingReader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) error {
+	r.once.Do(func() { <-time.After(3 * time.Second) }) // in fake time
+	return r.Reader.Scan(scan, yield)
+}
+
+// Rules: LIB-2.3
+func TestConsumeBlamesNoItemForAStall(t *testing.T) {
+	inBubble(t, func(h *house, store *slowStore) {
+		id := h.publish("q", "[1]")
+		store.Store = stallingStore{store.Store, new(sync.Once)}
+		stop := h.consume(app.Consumer{Filter: ".payload | any(. > 0)"}, func(context.Context, app.Delivery) error { return nil })
+		elapse(5 * time.Second)
+		h.must(stop())
+		h.equal("the item", h.fate(id), "acked")
 	})
 }
 

@@ -62,7 +62,7 @@ func (g *group[T]) do(ctx context.Context, request T, items, bytes int) error {
 
 func (g *group[T]) share(ctx context.Context, c *groupCall[T]) error {
 	first, crowded := g.join(c)
-	defer g.leave(c)
+	defer func() { _, _ = g.leave(c) }()
 	if first && !crowded { // it takes nobody along, so the store can go by its deadline
 		_, err := g.commit(ctx, func() []T { return []T{c.request} })
 		g.noteFailure(ctx, err)

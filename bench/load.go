@@ -50,8 +50,10 @@ func underLoad(ctx context.Context, dir string, o options) error {
 	if out, err := exec.CommandContext(ctx, "go", "build", "-C", "bench/river", "-o", filepath.Join(dir, "river")).CombinedOutput(); err != nil {
 		return fmt.Errorf("building River: %w\n%s", err, out)
 	}
-	fmt.Fprintf(os.Stdout, "%s, medians of %d rounds in turn (%d for files)\n\n", machine(), loadRounds, fileRounds)
-	fmt.Fprintln(os.Stdout, "| per second | file, cgo | file, wasm | server | River | server : River (range) |\n|---|---:|---:|---:|---:|---:|")
+	const head = "| per second | file, cgo | file, wasm | server | River | server : River (range) |\n|---|---:|---:|---:|---:|---:|\n"
+	if _, err := fmt.Fprintf(os.Stdout, "%s, medians of %d rounds in turn (%d for files)\n\n"+head, machine(), loadRounds, fileRounds); err != nil {
+		return err
+	}
 	for i, row := range loadRows() {
 		if !strings.Contains(row.name, o.only) {
 			continue

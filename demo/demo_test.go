@@ -43,17 +43,6 @@ func install(t *testing.T) string {
 	return filepath.Join(folder, ".local", "bin", "tundish")
 }
 
-// goCommand runs the go command without cgo at the root of the module.
-func goCommand(t *testing.T, args ...string) {
-	t.Helper()
-	cmd := exec.CommandContext(t.Context(), "go", args...)
-	cmd.Dir = ".."
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		t.Fatalf("go %s: %v\n%s", strings.Join(args, " "), err, out)
-	}
-}
-
 // TestReadme runs what the README shows: installing, the demo and the commands.
 func TestReadme(t *testing.T) {
 	binary := install(t)
