@@ -61,11 +61,11 @@ func (o OpenMail) read(r finder, ids []int64, now int64) ([]Letter, error) {
 }
 
 // Blocking returns the questions whose senders wait for an answer now, the oldest first. It
-// searches the newest 5,000 messages. waits is as in [Inbox.Ask].
+// searches the newest 1,000 messages. waits is as in [Inbox.Ask].
 func (in *Inbox) Blocking(ctx context.Context, waits func(from, to string) bool) (blocking []Letter, err error) {
 	err = in.find(ctx, func(r finder) error {
 		query := mailOf("")
-		query.Limit = threadWindow
+		query.Limit = maxQuestions
 		ids, err := r.ItemIDs(query)
 		if err != nil {
 			return err
