@@ -28,6 +28,8 @@ type alert struct {
 	Outage forge.Outage `json:"outage,omitzero"`
 }
 
+const confirmEvery = service.WatchAlertAge / 6
+
 var errMoved = errors.New("the branch has a new head")
 
 // visit looks at a branch and stores what follows. It looks again if a push or another watcher
@@ -93,6 +95,10 @@ func (p *poller) failed(ctx context.Context, u session.Upstream, look forge.Look
 		}
 		return p.raise(ctx, alerted, nil, a)
 	}
+	// The alert is confirmed while looks fail. If it was not, nobody has asked, as during a sleep.
+	if gap := p.Now().Sub(time.Unix(a.Confirmed, 0)); !p.Once && !a.Outage.Reported && gap > 2*confirmEvery+(maxRest+1)*p.Every {
+		a.Outage = forge.Outage{}
+	}
 	count := p.setbacks[u].count + 1
 	p.setbacks[u] = setback{err: cause, count: count, rest: min(count/3, maxRest)}
 	var mail []forge.Mail
@@ -106,7 +112,7 @@ func (p *poller) failed(ctx context.Context, u session.Upstream, look forge.Look
 // raise stores an alert, and confirms it often enough for status to keep showing it.
 func (p *poller) raise(ctx context.Context, old record[alert], mail []forge.Mail, a alert) error {
 	a.Confirmed = old.value.Confirmed
-	if now := p.Now(); now.Sub(time.Unix(a.Confirmed, 0)).Abs() > service.WatchAlertAge/6 {
+	if now := p.Now(); now.Sub(time.Unix(a.Confirmed, 0)).Abs() > confirmEvery {
 		a.Confirmed = now.Unix()
 	}
 	return old.commit(ctx, mail, nil, func([]int64) alert { return a })

@@ -63,7 +63,8 @@ func TestRequestsAnHour(t *testing.T) {
 		most int
 	}{
 		{"quiet", func(*rig, string) {}, 50},
-		{"quiet, with ten pushes to other branches", func(r *rig, _ string) { r.repo.Push("other", "ann") }, 250},
+		{"quiet, with ten pushes to other branches", func(r *rig, _ string) { r.repo.Push("other", "ann") }, 50},
+		{"quiet, with ten pushes to their base", func(r *rig, _ string) { r.repo.Push("main", "ann") }, 250},
 		{"each is pushed once, and fails", func(r *rig, branch string) {
 			r.repo.Push(branch, "me")
 			r.repo.Run(branch, "CI", "test", "lint").Job("test").Fail("Test", "error")

@@ -98,3 +98,59 @@ func TestPullRequestInTheParent(t *testing.T) {
 		r.summary("[] 1", "merged")
 	})
 }
+
+// Rules: WATCH-8.2
+func TestCopilotHasTwoLogins(t *testing.T) {
+	simulate(t, func(r *rig) {
+		p := r.repo.Pull(r.repo, "fix", "me")
+		r.look("")
+		v := p.Review(githubtest.Copilot)
+		v.Comment("a.go", 1, "first")
+		v.Comment("a.go", 2, "second")
+		v.Submit("COMMENTED", "two findings")
+		r.look("review!", "two findings\na.go:1: first\na.go:2: second")
+	})
+}
+
+// Rules: WATCH-4.3
+func TestBusyRepositoryKeepsNewsTimely(t *testing.T) {
+	simulate(t, func(r *rig) {
+		busy := func() (charged int) {
+			for range 5 {
+				time.Sleep(every)
+				charged = r.hub.Counts().Charged
+				r.repo.Push("other", "ann")
+				r.look("")
+			}
+			return r.hub.Counts().Charged - charged
+		}
+		p := r.repo.Pull(r.repo, "fix", "me")
+		for _, step := range []struct {
+			do   func()
+			want string
+		}{
+			{func() { p.Review("ann").Submit("APPROVED", "") }, "review!"},
+			{func() { r.repo.Push("main", "ann"); p.SetMergeable(githubtest.Conflict) }, "conflict!"},
+			{func() { r.repo.Push("fix", "me"); p.SetMergeable(githubtest.Clean) }, ""},
+			{func() {
+				r.repo.Push("main", "ann")
+				r.look("") // GitHub has not begun its trial merge
+				p.SetMergeable(githubtest.Computing)
+				busy()
+				p.SetMergeable(githubtest.Conflict)
+			}, "conflict!"},
+			{p.Close, "closed"},
+			{func() { r.repo.Pull(r.repo, "fix", "me").Comment("ann", "again") }, "comment!"},
+		} {
+			if charged := busy(); charged != 0 {
+				r.Errorf("before %q, a push to another branch costs %d requests", step.want, charged)
+			}
+			step.do()
+			r.look(step.want)
+		}
+		r.answer("/issues/2", respond(403, text("{}")))
+		busy()
+		r.repo.Pull(r.repo, "fix", "me").Close()
+		r.look("closed")
+	})
+}

@@ -82,7 +82,7 @@ func (r *rig) start(once bool) *poller {
 	p := newPoller(netprogram.WatchDeps{
 		Inbox: r.service.Inbox, Once: once, User: "me", Now: time.Now,
 		Settings: func() netprogram.WatchSettings {
-			return netprogram.WatchSettings{Every: every, Trust: []string{"helper[bot]"}, Hosts: r.hosts}
+			return netprogram.WatchSettings{Every: every, Trust: []string{"helper[bot]", githubtest.Copilot}, Hosts: r.hosts}
 		},
 		Branches: func(context.Context) []session.Upstream { return r.branches },
 		Getenv:   func(name string) string { return r.env[name] },

@@ -174,3 +174,17 @@ func TestOneBranchDoesNotBlockOthers(t *testing.T) {
 		r.expect("failed!")
 	})
 }
+
+// A laptop often has no network just before and after it sleeps.
+// Rules: WATCH-5.3
+func TestSleepIsNoOutage(t *testing.T) {
+	simulate(t, func(r *rig) {
+		r.transport = transportFunc(silent)
+		r.runFor(time.Minute)
+		time.Sleep(8 * time.Hour)
+		r.runFor(9 * time.Minute)
+		r.expect("")
+		r.runFor(3 * time.Minute)
+		r.expect("unreachable")
+	})
+}

@@ -91,14 +91,19 @@ func (b *truth) discuss(rng *rand.Rand) {
 		b.pull.Merge()
 		b.owed[fmt.Sprint("closed ", b.pull.Number)], b.pull = false, nil
 	case n == 10:
-		b.pull.SetMergeable(githubtest.Computing)
+		b.moveBase(githubtest.Computing)
 	case b.conflict:
-		b.pull.SetMergeable(githubtest.Clean)
+		b.moveBase(githubtest.Clean)
 		b.conflict, b.flipped = false, true
 	default:
-		b.pull.SetMergeable(githubtest.Conflict)
+		b.moveBase(githubtest.Conflict)
 		b.owed[fmt.Sprint("conflict ", b.pull.Number)], b.conflict, b.flipped = true, true, true
 	}
+}
+
+func (b *truth) moveBase(result githubtest.Mergeable) {
+	b.repo.Push("main", "ann")
+	b.pull.SetMergeable(result)
 }
 
 var lastNumber = regexp.MustCompile(`\d*$`)

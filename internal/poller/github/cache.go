@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"strconv"
 	"strings"
@@ -14,18 +15,22 @@ import (
 )
 
 const (
-	pageSize = 100
-	maxPages = 50
+	pageSize  = 100
+	maxPages  = 50
+	maxTokens = 8 // whose ETags a page keeps
 	// maxMemory bounds the pages of one branch, which are stored with its state.
 	maxMemory = 700 << 10
 )
 
 // page is what is kept of an answer, to stand in for it after a 304.
 type page struct {
-	ETag  string          `json:"etag,omitempty"`
-	More  bool            `json:"more,omitempty"`  // it links to a next page
-	Asked int64           `json:"asked,omitempty"` // Unix seconds; only if it may be reused unasked
-	Facts json.RawMessage `json:"facts"`
+	// ETags differ between tokens. The key of each is its token's seal on the path and the facts.
+	// So whoever can write the database cannot make us ask about another repository (WATCH-3).
+	ETags map[string]string `json:"etags,omitempty"`
+	More  bool              `json:"more,omitempty"`  // it links to a next page
+	Noisy bool              `json:"noisy,omitempty"` // its answer has changed without its facts
+	Asked int64             `json:"asked,omitempty"` // Unix seconds; a 304 counts only if the page may be reused unasked
+	Facts json.RawMessage   `json:"facts"`
 }
 
 // cache has the pages of the last look, and collects those of this one.
@@ -33,6 +38,7 @@ type cache struct {
 	*Client
 	old, used map[string]page
 	maxAge    time.Duration // for which a page is reused without asking
+	notBefore int64         // nor is one that was asked for before this time
 }
 
 func (c cache) reusing(maxAge time.Duration) cache {
@@ -40,19 +46,40 @@ func (c cache) reusing(maxAge time.Duration) cache {
 	return c
 }
 
+// recalled returns a page of the last look, or zero values unless our token has sealed it.
+func recalled[F any](c cache, path string) (p page, facts F) {
+	p = c.old[path]
+	if _, sealed := p.ETags[c.token.seal(path, p.Facts)]; !sealed || json.Unmarshal(p.Facts, &facts) != nil {
+		return page{}, *new(F)
+	}
+	return p, facts
+}
+
+// renewed returns the page of a new answer. Other tokens keep their ETags if the facts are the same.
+func (c cache) renewed(path string, header http.Header, facts []byte) page {
+	old, seal := c.old[path], c.token.seal(path, facts)
+	_, known := old.ETags[seal]
+	p := page{ETags: map[string]string{}, Noisy: old.Noisy || known, Asked: c.Now().Unix(), Facts: facts}
+	if bytes.Equal(old.Facts, facts) && len(old.ETags) <= maxTokens {
+		maps.Copy(p.ETags, old.ETags)
+	}
+	p.ETags[seal] = c.token.hide(header.Get("ETag"))
+	return p
+}
+
 // get asks for a path. extract takes the facts from an answer, and reports whether that has
 // the fields that it must have. Facts without a JSON form are lost at the next 304.
 func get[A, F any](ctx context.Context, c cache, path string, extract func(A) (F, bool)) (facts F, err error) {
-	p, known := c.old[path]
-	if !known || json.Unmarshal(p.Facts, &facts) != nil {
-		p = page{}
+	var none F
+	if err := c.ready(ctx); err != nil {
+		return none, err
 	}
-	if p.Asked != 0 && c.within(p.Asked, c.maxAge) {
+	p, facts := recalled[F](c, path)
+	if p.Asked >= c.notBefore && c.within(p.Asked, c.maxAge) {
 		c.used[path] = p
 		return facts, nil
 	}
-	var none F
-	resp, body, err := c.read(ctx, path, p.ETag)
+	resp, body, err := c.read(ctx, path, p.ETags[c.token.seal(path, p.Facts)])
 	if err != nil {
 		return none, err
 	}
@@ -65,7 +92,7 @@ func get[A, F any](ctx context.Context, c cache, path string, extract func(A) (F
 		if !valid {
 			return none, c.unusable(path, "is not the JSON that GitHub sends")
 		}
-		p = page{ETag: c.token.hide(resp.Header.Get("ETag")), Facts: json.RawMessage(domain.JSON(facts))}
+		p = c.renewed(path, resp.Header, []byte(domain.JSON(facts)))
 	}
 	p.More = p.More || resp.NextPage != 0
 	if c.maxAge > 0 {
@@ -77,10 +104,7 @@ func get[A, F any](ctx context.Context, c cache, path string, extract func(A) (F
 
 // list is get for all pages of a list. entries returns nil for an answer without the list.
 func list[A, E, F any](ctx context.Context, c cache, path string, entries func(A) []*E, extract func(*E) (F, bool)) (all []F, err error) {
-	first := path + "?per_page=" + strconv.Itoa(pageSize)
-	if strings.Contains(path, "?") {
-		first = path + "&per_page=" + strconv.Itoa(pageSize)
-	}
+	first := firstPage(path)
 	for n, at := 1, first; n <= maxPages; n, at = n+1, first+"&page="+strconv.Itoa(n+1) {
 		facts, err := get(ctx, c, at, func(answer A) ([]F, bool) { return extractAll(entries(answer), extract) })
 		if err != nil {
@@ -92,6 +116,13 @@ func list[A, E, F any](ctx context.Context, c cache, path string, entries func(A
 		}
 	}
 	return nil, c.unusable(path, fmt.Sprintf("has more than %d pages", maxPages))
+}
+
+func firstPage(path string) string {
+	if strings.Contains(path, "?") {
+		return path + "&per_page=" + strconv.Itoa(pageSize)
+	}
+	return path + "?per_page=" + strconv.Itoa(pageSize)
 }
 
 func extractAll[E, F any](entries []*E, extract func(*E) (F, bool)) (all []F, valid bool) {

@@ -44,6 +44,8 @@ type Client struct {
 	token token
 	pace  pace
 	kept  hostMemory
+	// noSigns has the repositories that refuse what pullPages asks.
+	noSigns map[string]bool
 
 	// These last for one round.
 	user *string
@@ -53,7 +55,7 @@ type Client struct {
 // hostMemory is what outlives the process.
 type hostMemory struct {
 	Limit limit           `json:"limit,omitzero"`
-	Pages map[string]page `json:"pages,omitempty"` // the user and repositories
+	Pages map[string]page `json:"pages,omitempty"` // the user, repositories and base branches
 	// NoChecks has the repositories whose check runs are refused, with the time of the last try.
 	NoChecks map[string]int64 `json:"no_checks,omitempty"`
 }
@@ -70,20 +72,26 @@ func New(host, address string, o Options) (*Client, error) {
 	if err != nil {
 		return nil, &domain.Error{Code: domain.Invalid, Text: "the API of " + host + " has no valid address", Err: err, Remedy: "correct watch.hosts in the configuration"}
 	}
-	return &Client{Options: o, host: host, api: api}, nil
+	return &Client{Options: o, host: host, api: api, noSigns: map[string]bool{}}, nil
 }
 
 func inCloud(host string) bool { return host == "github.com" || strings.HasSuffix(host, ".ghe.com") }
 
 // Begin starts a round with an earlier result of Memory, or nil. The longer wait holds.
 func (c *Client) Begin(memory []byte) {
-	kept := hostMemory{Pages: map[string]page{}, NoChecks: map[string]int64{}}
+	var kept hostMemory
 	_ = json.Unmarshal(memory, &kept) // what is missing is asked for again
+	if kept.Pages == nil {
+		kept.Pages = map[string]page{}
+	}
+	if kept.NoChecks == nil {
+		kept.NoChecks = map[string]int64{}
+	}
 	if kept.Limit.Until < c.kept.Limit.Until {
 		kept.Limit = c.kept.Limit
 	}
 	const unused = 30 * 24 * time.Hour
-	maps.DeleteFunc(kept.Pages, func(_ string, p page) bool { return p.Asked != 0 && !c.within(p.Asked, unused) })
+	maps.DeleteFunc(kept.Pages, func(_ string, p page) bool { return !c.within(p.Asked, unused) })
 	maps.DeleteFunc(kept.NoChecks, func(_ string, asked int64) bool { return !c.within(asked, unused) })
 	c.kept, c.user, c.down = kept, nil, nil
 }
@@ -97,9 +105,6 @@ func (c *Client) within(then int64, age time.Duration) bool {
 
 // read returns the answer for a path. Its status is 200, or 304 for the ETag.
 func (c *Client) read(ctx context.Context, path, etag string) (*gh.Response, []byte, error) {
-	if err := c.ready(ctx); err != nil {
-		return nil, nil, err
-	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	resp, err := c.send(ctx, path, etag)
@@ -124,7 +129,7 @@ func (c *Client) read(ctx context.Context, path, etag string) (*gh.Response, []b
 	return resp, []byte(c.token.hide(string(body))), nil
 }
 
-// ready waits until a request may be sent, or returns why none can be in this round.
+// ready finds the token, or returns why no request can be sent in this round.
 func (c *Client) ready(ctx context.Context) error {
 	if c.down != nil {
 		return c.down
@@ -133,17 +138,18 @@ func (c *Client) ready(ctx context.Context) error {
 		return c.limited()
 	}
 	if c.token.value == "" || !c.within(c.token.found, tokenAge) {
-		if c.token, c.down = c.findToken(ctx); c.down != nil {
-			return c.down
-		}
+		c.token, c.down = c.findToken(ctx)
 	}
-	return c.pace.wait(ctx)
+	return c.down
 }
 
 // send makes a request. Of redirects it follows only that of a renamed repository, which stays
 // within the API (WATCH-3).
 func (c *Client) send(ctx context.Context, path, etag string) (*gh.Response, error) {
 	for hops := 0; ; hops++ {
+		if err := c.pace.wait(ctx); err != nil {
+			return nil, err
+		}
 		req, err := c.api.NewRequest(ctx, http.MethodGet, path, nil, gh.WithVersion(apiVersion))
 		if err != nil {
 			return nil, c.silence(err)

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"slices"
 	"strings"
 	"time"
 
@@ -132,16 +131,26 @@ func (s *survey) findHead(ctx context.Context) (err error) {
 	return nil
 }
 
-// absent reports whether the branch is known to be unpushed. Unlike the 404 for the branch
-// itself, this answer has an ETag, so that asking again is free.
-func (s *survey) absent(ctx context.Context) (bool, error) {
-	absent, err := get(ctx, s.cache, under(s.repo.Name, "/git/matching-refs/heads/%s", escape(s.look.Branch)), func(refs []*gh.Reference) (bool, bool) {
-		return !slices.ContainsFunc(refs, func(r *gh.Reference) bool { return r.GetRef() == "refs/heads/"+s.look.Branch }), true
+// tip returns the head of a branch, or "" if there is none. Unlike the 404 for the branch
+// itself, that answer has an ETag, so that asking again is free.
+func tip(ctx context.Context, c cache, repo, branch string) (string, error) {
+	return get(ctx, c, under(repo, "/git/matching-refs/heads/%s", escape(branch)), func(refs []*gh.Reference) (string, bool) {
+		for _, r := range refs {
+			if sha := r.GetObject().GetSHA(); r.GetRef() == "refs/heads/"+branch {
+				return sha, sha != ""
+			}
+		}
+		return "", true
 	})
+}
+
+// absent reports whether the branch is known to be unpushed.
+func (s *survey) absent(ctx context.Context) (bool, error) {
+	head, err := tip(ctx, s.cache, s.repo.Name, s.look.Branch)
 	if hasStatus(err, http.StatusConflict) { // the repository is empty
 		return true, nil
 	}
-	return absent, optional(err)
+	return head == "" && err == nil, optional(err)
 }
 
 // under returns a path of a repository.

@@ -57,9 +57,17 @@ func (s *survey) findPulls(ctx context.Context) error {
 	return err
 }
 
-func (s *survey) pullsIn(ctx context.Context, repo string) error {
+func (s *survey) pullList(repo, state string) string {
 	owner, _, _ := strings.Cut(s.repo.Name, "/")
-	pulls, err := list(ctx, s.cache, under(repo, "/pulls?state=all&head=%s", url.QueryEscape(owner+":"+s.look.Branch)), bare, pullOf)
+	return under(repo, "/pulls?state=%s&head=%s", state, url.QueryEscape(owner+":"+s.look.Branch))
+}
+
+func (s *survey) pullsIn(ctx context.Context, repo string) error {
+	pages, err := s.pullPages(ctx, repo)
+	if err != nil {
+		return err
+	}
+	pulls, err := list(ctx, pages, s.pullList(repo, "all"), bare, pullOf)
 	if err != nil {
 		return err
 	}
@@ -69,7 +77,7 @@ func (s *survey) pullsIn(ctx context.Context, repo string) error {
 		}
 		found := p.neutral()
 		if s.state.Follows(found) {
-			if found, err = s.follow(ctx, repo, p.Number); err != nil {
+			if found, err = s.follow(ctx, pages, repo, p.Number); err != nil {
 				return err
 			}
 		}
@@ -79,9 +87,9 @@ func (s *survey) pullsIn(ctx context.Context, repo string) error {
 }
 
 // follow returns a pull request with what the list lacks: whether it can be merged, and its remarks.
-func (s *survey) follow(ctx context.Context, repo string, number int) (forge.Pull, error) {
+func (s *survey) follow(ctx context.Context, pullPages cache, repo string, number int) (forge.Pull, error) {
 	path := under(repo, "/pulls/%d", number)
-	p, err := get(ctx, s.cache, path, pullOf)
+	p, err := get(ctx, pullPages, path, pullOf)
 	found := p.neutral()
 	if err != nil || !s.state.Follows(found) {
 		return found, err
@@ -149,6 +157,7 @@ func (s *survey) findRemarks(ctx context.Context, pages cache, repo string, p *f
 	if p.LineComments, err = remarks(ctx, lines, under(repo, "/pulls/%d/comments", p.Number), lineCommentOf); err != nil {
 		return err
 	}
+	nameCopilot(p)
 	if p.Comments, err = remarks(ctx, pages, under(repo, "/issues/%d/comments", p.Number), commentOf); err != nil {
 		return err
 	}
@@ -163,6 +172,20 @@ func (s *survey) findRemarks(ctx context.Context, pages cache, repo string, p *f
 		}
 	}
 	return nil
+}
+
+// nameCopilot gives Copilot's comments on lines the login of their review, which is another one.
+func nameCopilot(p *forge.Pull) {
+	for i, c := range p.LineComments {
+		if c.Author != "Copilot" {
+			continue
+		}
+		for _, v := range p.Reviews {
+			if v.ID == c.Review && strings.HasSuffix(v.Author, "[bot]") {
+				p.LineComments[i].Author = v.Author
+			}
+		}
+	}
 }
 
 func remarks[E any](ctx context.Context, c cache, path string, extract func(*E) (remark, bool)) (all []forge.Remark, err error) {

@@ -3,6 +3,9 @@ package github
 import (
 	"cmp"
 	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/hex"
 	"errors"
 	"os/exec"
 	"strings"
@@ -76,4 +79,11 @@ func (t token) hide(text string) string {
 		return text
 	}
 	return strings.ReplaceAll(text, t.value, "***")
+}
+
+// seal returns a mark for an answer that only a holder of the token can make.
+func (t token) seal(path string, facts []byte) string {
+	mac := hmac.New(sha256.New, []byte(t.value))
+	mac.Write(append([]byte(path+"\n"), facts...))
+	return hex.EncodeToString(mac.Sum(nil)[:12])
 }

@@ -12,6 +12,9 @@ const (
 	Computing Mergeable = "unknown"
 )
 
+// Copilot is the login of Copilot's reviews. Their comments on lines have another one.
+const Copilot = "copilot-pull-request-reviewer[bot]"
+
 const pending = "PENDING"
 
 // Pull is a pull request into main. While it is open, it follows its branch.

@@ -33,6 +33,8 @@ func (q request) routePull(r *Repo, path string) answer {
 			comments = directed(q, comments, "asc")
 		}
 		return q.listComments(comments, q.lineComment)
+	case "issues/N":
+		return ok(q.issue(p))
 	case "issues/N/comments":
 		return q.listComments(p.plainComments(), q.plainComment)
 	}
@@ -125,6 +127,15 @@ func (q request) fullPull(p *Pull) object {
 	return o
 }
 
+// issue is a pull request as an issue, which does not contain its repository.
+func (q request) issue(p *Pull) object {
+	return q.post(p, p.id, p.login, "", "").and(object{
+		"number": p.Number, "title": "Work on " + p.head.branch, "state": p.state(), "labels": []object{}, "locked": false,
+		"url": q.url(p.repo, "/issues/", p.Number), "comments": len(p.plainComments()),
+		"created_at": timestamp(p.created), "updated_at": timestamp(p.updated), "closed_at": timestamp(p.closed),
+	}).urls("comments events labels repository").fill(nil, "assignee milestone")
+}
+
 func (q request) review(v *Review) object {
 	p := v.pull
 	o := q.post(p, v.ID, v.login, v.body, "#pullrequestreview-").and(object{
@@ -148,7 +159,7 @@ func (q request) plainComment(c *Comment) object {
 // reviewComment is a comment in the list of one review. GitHub promises no line there.
 func (q request) reviewComment(c *Comment) object {
 	p := c.pull
-	o := q.post(p, c.ID, c.login, c.body, "#discussion_r").and(object{
+	o := q.post(p, c.ID, strings.Replace(c.login, Copilot, "Copilot", 1), c.body, "#discussion_r").and(object{
 		"created_at": timestamp(c.created), "updated_at": timestamp(c.updated),
 		"pull_request_review_id": c.review.ID, "path": c.path, "diff_hunk": "@@ -1 +1 @@",
 		"url": q.url(p.repo, "/pulls/comments/", c.ID), "pull_request_url": q.url(p.repo, "/pulls/", p.Number),

@@ -199,12 +199,12 @@ func (s *Server) answer(r *http.Request) answer {
 }
 
 // conditional answers with 304 if the client has the body already. The ETag covers only
-// the body: a full page keeps it when a next page appears.
+// the token and the body: a full page keeps it when a next page appears.
 func (s *Server) conditional(q request) answer {
 	if q.Method != http.MethodGet {
 		return q.unknown()
 	}
-	address := q.api + q.path + "?" + q.URL.RawQuery + " " + q.Header.Get("Accept")
+	address := q.api + q.path + "?" + q.URL.RawQuery + " " + q.Header.Get("Accept") + " " + s.gate.token
 	etag, known := s.etags[address]
 	if !known {
 		brief := q
@@ -213,7 +213,7 @@ func (s *Server) conditional(q request) answer {
 		if a.status != http.StatusOK || q.path == "/rate_limit" {
 			return a
 		}
-		etag = fmt.Sprintf(`W/"%x"`, sha256.Sum256([]byte(a.body)))
+		etag = fmt.Sprintf(`W/"%x"`, sha256.Sum256([]byte(s.gate.token+a.body)))
 		s.etags[address] = etag
 	}
 	if q.Header.Get("If-None-Match") == etag {

@@ -85,6 +85,7 @@ var facts = []struct{ path, query, want string }{
 	{"~/collaborators/reviewer/permission", ".permission", "write"},
 	{"~/pulls", `.[] | .number, .head.sha, has("mergeable")`, "1 SHA false"},
 	{"repos/me/old/pulls?state=all&head=stranger:main", ".[].number", "2"},
+	{"~/issues/1", ".state", "open"},
 	{"~/pulls/1", ".state, .mergeable", "open false"},
 	{"~/pulls/2", ".merged, .state, .mergeable == null", "true closed true"},
 	{"~/pulls/1/reviews", ".[] | .author_association, .state", "MEMBER CHANGES_REQUESTED OWNER COMMENTED OWNER PENDING"},
