@@ -62,7 +62,7 @@ func printUsage(cmd *cobra.Command) error {
 	writeFlags(&b, "Flags", cmd.LocalFlags())
 	writeFlags(&b, "Global flags", cmd.InheritedFlags())
 	if cmd.HasAvailableSubCommands() {
-		fmt.Fprintf(&b, "\n%s COMMAND --help tells more about a command.\n", cmd.CommandPath())
+		fmt.Fprintf(&b, "\nRun %s COMMAND --help for details.\n", cmd.CommandPath())
 	}
 	_, err := io.WriteString(cmd.OutOrStderr(), b.String())
 	return err

@@ -24,13 +24,12 @@ func (env *Env) Root() *cobra.Command {
 		Short: "Local mail for coding agents",
 		Long: `Local mail for coding agents.
 
-Programs publish JSON items to queues in one SQLite file. A subscription filters
-and formats the items of a queue. A hook runs "tundish pull", and the agent reads
-what it prints. "tundish init" installs the hook. "tundish outbox" sends prompts
-to agents' sessions.`,
-		Example: `  tundish publish ci '{"repo":"web","ok":false}'
-  tundish subscribe builds --as reviewer --queue ci --filter '.payload.ok | not'
-  tundish pull --due --as reviewer`,
+Deliver failed builds, reviews and other events to your agents' sessions, and
+let agents message each other and you. Mail lives in one SQLite file, or on
+PostgreSQL. New here? Run "tundish docs getting-started".`,
+		Example: `  tundish init --github --wake
+  tundish send app.claude 'What are you working on?'
+  tundish status`,
 		SilenceErrors:         true,
 		SilenceUsage:          true,
 		DisableFlagsInUseLine: true,

@@ -12,6 +12,17 @@ import (
 // one place that knows them. Net marks those that only tundish-net carries out.
 func commands() []cli.Group {
 	return []cli.Group{
+		{Title: "Get started", Commands: []cli.Command{
+			{Name: "init", New: agentcmd.Init},
+			{Name: "send", New: agentcmd.Send},
+			{Name: "status", New: inboxcmd.Status},
+			{Name: "web", New: agentcmd.Web, Net: true},
+			{Name: "doctor", New: agentcmd.Doctor},
+		}},
+		{Title: "Messages", Commands: []cli.Command{
+			{Name: "reply", New: agentcmd.Reply},
+			{Name: "agents", New: agentcmd.Agents},
+		}},
 		{Title: "Publish", Commands: []cli.Command{
 			{Name: "publish", New: inboxcmd.Publish},
 			{Name: "watch", New: inboxcmd.Watch, Net: true},
@@ -33,20 +44,11 @@ func commands() []cli.Group {
 			{Name: "extend", New: inboxcmd.Extend},
 			{Name: "unpark", New: inboxcmd.Unpark},
 		}},
-		{Title: "Messages between agents", Commands: []cli.Command{
-			{Name: "send", New: agentcmd.Send},
-			{Name: "reply", New: agentcmd.Reply},
-			{Name: "agents", New: agentcmd.Agents},
-		}},
 		{Title: "Inspect", Commands: []cli.Command{
-			{Name: "status", New: inboxcmd.Status},
 			{Name: "list", New: inboxcmd.List},
 			{Name: "show", New: inboxcmd.Show},
 		}},
-		{Title: "Agents and their hosts", Commands: []cli.Command{
-			{Name: "init", New: agentcmd.Init},
-			{Name: "doctor", New: agentcmd.Doctor},
-			{Name: "web", New: agentcmd.Web, Net: true},
+		{Title: "Integrate", Commands: []cli.Command{
 			{Name: "wake", New: inboxcmd.Wake},
 			{Name: "prime", New: agentcmd.Prime, Plain: true},
 			{Name: "mcp", New: agentcmd.MCP, Net: true},

@@ -17,12 +17,12 @@ func Backup(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "backup FILE",
 		Short: "Copy the whole database to a file",
-		Long: `Copy the whole database, inbox and outbox, to a file. Others can use the database
-meanwhile. The copy is a database itself, which only its owner can read. tundish
-restore takes it back.
+		Long: `Copy the whole database, inbox and outbox, to a file for "tundish restore". The
+database can stay in use. The copy is itself a database, readable only by its
+owner.
 
-FILE appears when the copy is complete and on disk. A file that exists is replaced
-only with --force. An interrupted backup leaves no file.`,
+FILE appears only once the copy is complete and on disk, so an interrupted
+backup leaves nothing behind. Replacing an existing file requires --force.`,
 		Example: "  tundish backup tundish-backup.db\n  tundish backup tundish-backup.db --force --json",
 		Args:    cli.Operands("[FILE]"),
 		RunE: func(cmd *cobra.Command, args []string) error {

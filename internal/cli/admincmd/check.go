@@ -18,11 +18,11 @@ func Check(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "check",
 		Short: "Check the configuration, the rules and the database",
-		Long: `Check the configuration, the stored rules with their expressions, and the database
-file. Prints ok, or prints one problem per line on standard error and exits 1.
+		Long: `Check the configuration, the stored rules and their expressions, and the
+database. Prints ok, or lists the problems on standard error and exits 1.
 
-Warnings go to standard error too, such as about a file that others may read. They
-do not change the exit code.`,
+Warnings also go to standard error, but do not affect the exit code. They cover
+a missing database and loose permissions, except on shared folders such as /tmp.`,
 		Example: "  tundish check\n  tundish check --json",
 		Args:    cli.Operands(),
 		RunE: func(cmd *cobra.Command, _ []string) error {

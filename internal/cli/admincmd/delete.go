@@ -18,13 +18,12 @@ func Delete(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "delete NAME",
 		Short: "Delete a subscription with its positions and acks",
-		Long: `Delete a subscription with its subscribers and their positions, its acks with
-their notes, and its leases. The items of its queue stay; "tundish purge QUEUE"
-deletes them. On a terminal the command asks first; elsewhere it needs --yes, and
-exits 2 without it.
+		Long: `Delete a subscription with its subscribers, positions, acks, notes and leases.
+The items of its queue stay; "tundish purge QUEUE" deletes them. On a terminal
+the command asks first; elsewhere it exits 2 without --yes.
 
-At the end the database is compacted, so that nobody can read the deleted data in
-its file. That takes about as long as copying the file.`,
+The database is then compacted to erase the data, which takes about as long as
+copying the file.`,
 		Example: "  tundish delete builds --yes\n  tundish delete builds --yes --json",
 		Args:    cli.Operands("NAME"),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -18,34 +18,35 @@ type guide struct{ topic, about string }
 // topics lists the guides in the order in which they are best read.
 func topics() []guide {
 	first := []guide{
+		{"getting-started", "Connect your agents and send them mail"},
 		{"what-is-tundish", "Items, queues, subscriptions, delivery and retention"},
-		{"getting-started", "Publish an item, subscribe, pull it and ack it"},
-		{"hosts", "Deliver mail into an agent's session: hosts and hooks"},
+		{"how-to-ci", "Tell agents about failed builds and reviews on GitHub"},
+		{"how-to-messages", "Send messages between agents, and ask questions"},
+		{"how-to-web", "See your agents in a browser, and answer them"},
+		{"how-to-sessions", "Run several sessions: names, roles and branches"},
+		{"how-to-wake", "Wake idle agents, and limit the cost"},
+		{"security", "Who can read and write what"},
+		{"hosts", "Install hooks or the plugin; what an agent sees"},
 	}
 	for _, name := range agent.Configurable() {
 		host, _ := agent.Find(name)
 		if _, err := guides.Pages.Open("how-to-" + name + ".md"); err == nil {
-			first = append(first, guide{"how-to-" + name, "Deliver into " + host.Title})
+			first = append(first, guide{"how-to-" + name, "Deliver mail to " + host.Title})
 		}
 	}
 	return append(first, []guide{
-		{"how-to-others", "Deliver into Cursor, Copilot and other hosts"},
-		{"how-to-ci", "CI wakes your agent"},
-		{"how-to-messages", "Your agents talk to each other"},
-		{"how-to-team", "Share an inbox between machines, on a PostgreSQL server"},
-		{"how-to-web", "See your agents in a browser, and answer them"},
-		{"how-to-sessions", "Many sessions: their names, and which one hears of a branch"},
-		{"how-to-wake", "What wakes an idle session in each host, and what that costs"},
-		{"how-to-mcp", "Read and publish mail with tools (MCP)"},
-		{"how-to-publish", "Publish from a shell, Go, cron or any program"},
-		{"how-to-python", "Publish and consume from Python; events of a Slack socket"},
-		{"how-to-webhooks", "Receive webhooks of GitHub, GitLab, Slack and others"},
-		{"acknowledge", "Ack items, give them back, find dead letters, read again; JSON and jq"},
-		{"maintenance", "Back up, restore, export, delete, uninstall, and find problems"},
-		{"troubleshooting", "After a crash: disk full, damage, a lost or busy database"},
-		{"outbox", "Send prompts to agents' sessions: routes, states, crashes"},
-		{"cli-reference", "Names, rules, output, configuration and exit codes"},
-		{"expressions", "Filters and templates: jq, its limits, and what is refused"},
+		{"how-to-others", "Deliver mail to Copilot, Cursor and other hosts"},
+		{"how-to-mcp", "Give agents mail tools through MCP"},
+		{"how-to-publish", "Publish from a shell, cron or any program"},
+		{"how-to-webhooks", "Receive webhooks from GitHub, GitLab, Slack and others"},
+		{"how-to-python", "Publish and consume from Python; forward Slack events"},
+		{"acknowledge", "Share work: acks, retries, dead letters and replay"},
+		{"outbox", "Push prompts to agents' sessions reliably"},
+		{"how-to-team", "Share an inbox between machines with PostgreSQL"},
+		{"maintenance", "Back up, move or delete data; run services; uninstall"},
+		{"troubleshooting", "Missing mail, crashes, disk full, a corrupt database"},
+		{"cli-reference", "Files, configuration, rules, JSON output and exit codes"},
+		{"expressions", "Filters and templates: jq, its limits and differences"},
 	}...)
 }
 
@@ -64,11 +65,10 @@ func Docs(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "docs [TOPIC | list | search TEXT]",
 		Short: "Read the guides",
-		Long: `Read the guides that come with the program. Opens neither configuration nor
-database.
+		Long: `Read the built-in guides. This needs no configuration or database.
 
 "tundish gen-completions SHELL" prints completions for bash, zsh, fish or
-powershell. "tundish gen-man DIR" writes the help of all commands as man pages.`,
+powershell. "tundish gen-man DIR" writes man pages for all commands.`,
 		Example: `  tundish docs
   tundish docs getting-started
   tundish docs search lease

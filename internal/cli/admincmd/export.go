@@ -24,15 +24,15 @@ func Export(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "export [FILE]",
 		Short: "Write the inbox as JSON lines",
-		Long: `Write the inbox, as it is at one moment, as JSON lines to a file. Without FILE, or
-with -, they go to standard output.
+		Long: `Write a consistent snapshot of the inbox as JSON lines. Without FILE, or with -,
+write to standard output.
 
-An export has a header, subscriptions with their subscribers, items with their
-acks and leases, dedupe ids, scheduled items, and an end line. Without its end
-line it is incomplete. Payloads are copied exactly. The outbox is not exported;
-tundish backup copies everything.
+An export contains a header, subscriptions and their subscribers, items with
+their acks and leases, dedupe ids, scheduled items, and an end line that marks
+it complete. Payloads are copied exactly. To include the outbox, use
+"tundish backup".
 
-Only the owner can read the file. A file that exists is replaced only with
+The file is readable only by its owner. Replacing an existing file requires
 --force.`,
 		Example: "  tundish export inbox.ndjson\n  tundish export --queue ci | gzip >ci.ndjson.gz",
 		Args:    cli.Operands("[FILE]"),

@@ -19,14 +19,13 @@ func Import(env *cli.Env) *cobra.Command {
 	var items bool
 	cmd := &cobra.Command{
 		Use:   "import [FILE]",
-		Short: "Read what tundish export has written",
-		Long: `Read an export from a file. Without FILE, or with -, read it from standard input.
-The database must be without items and subscriptions. Ids, positions, acks and
-leases stay the same. If a line is wrong, nothing is stored. New items get higher
-ids than all that were ever used.
+		Short: "Load an exported inbox",
+		Long: `Import an export. Without FILE, or with -, read standard input. The database
+must have no items or subscriptions. Ids, positions, acks and leases are
+preserved, and no id is reused later. If any line is invalid, nothing is stored.
 
-With --items, only publish the items, under new ids. This works with any database.
-Expired and scheduled items are left out, and standard error says how many.`,
+--items publishes only the items, under new ids, into any database. Expired and
+scheduled items are skipped and counted on standard error.`,
 		Example: "  tundish import inbox.ndjson\n  gunzip -c ci.ndjson.gz | tundish import --items",
 		Args:    cli.Operands("[FILE]"),
 		RunE: func(cmd *cobra.Command, args []string) error {

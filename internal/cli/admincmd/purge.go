@@ -29,22 +29,20 @@ func Purge(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "purge QUEUE [--before TIME]",
 		Short: "Delete the items of a queue",
-		Long: `Delete the items of a queue, read or not, with their acks and leases. Its
-scheduled items are deleted too. Items that are published meanwhile stay. On a
-terminal the command asks first; elsewhere it needs --yes, and exits 2 without it.
+		Long: `Delete a queue's items, read or not, with their acks and leases, and its
+scheduled items. Items published during the purge are kept. On a terminal the
+command asks first; elsewhere it exits 2 without --yes.
 
-With --before, only items that were created before a time are deleted, and
-scheduled items stay. The time is @SECONDS of Unix time, 2026-01-31T09:30:00Z, or
-a duration such as 2d for two days ago.
+--before deletes only older items and keeps scheduled ones. TIME is a timestamp
+such as 2026-01-31T09:30:00Z, @UNIX_SECONDS, or an age such as 2d.
 
---dry-run deletes nothing and needs no --yes. It prints how many items would go
-and, for each subscriber, how many of them were not delivered yet (unread=) and
-how many are leased and not acked (leased=). With --share one, a line with - in
-place of the name counts for all subscribers together.
+--dry-run needs no --yes. It prints how many items would be deleted and, for
+each subscriber, how many of them are undelivered (unread=) or leased (leased=).
+With --share one, a line named - covers all subscribers.
 
-Deleted items do not count as dropped, and their ids are not used again. At the
-end the database is compacted, so that nobody can read the deleted data in its
-file. That takes about as long as copying the file.`,
+Deleted items do not count as dropped, and their ids are not reused. The
+database is then compacted to erase the data, which takes about as long as
+copying the file.`,
 		Example: `  tundish purge ci --before 30d --dry-run
   tundish purge ci --before 2026-01-31T00:00:00Z --yes
   tundish purge ci --yes`,
@@ -63,7 +61,7 @@ file. That takes about as long as copying the file.`,
 		},
 	}
 	cmd.Flags().StringVar(&flags.before, "before", "", "only items created before this `TIME`")
-	cmd.Flags().BoolVar(&flags.dryRun, "dry-run", false, "delete nothing; print what would go, and who has not read it")
+	cmd.Flags().BoolVar(&flags.dryRun, "dry-run", false, "delete nothing; print what would be deleted, and who has not read it")
 	cmd.Flags().BoolVar(&flags.yes, "yes", false, "do not ask; needed without a terminal")
 	env.AddJSON(cmd)
 	return cmd

@@ -17,23 +17,19 @@ func Restore(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "restore FILE",
 		Short: "Replace the database with a backup",
-		Long: `Replace everything in the database, inbox and outbox, with a backup. Others can
-use the database meanwhile. The backup is checked first. The old content is kept
-in a file beside the database, and the command prints its name. On a terminal it
-asks first; elsewhere it does not need --yes.
+		Long: `Replace the whole database, inbox and outbox, with a backup, after checking the
+backup. The database can be in use, or damaged. Its previous contents are saved
+beside it, and the command prints that file's name. It asks for confirmation
+only on a terminal.
 
-This also works if the database is damaged. The damaged file is kept under a new
-name.
+Positions, acks and leases revert to the backup, so items delivered since then
+are redelivered. Items published since then are only in the saved file. Ids are
+not reused.
 
-Positions, acks and leases are those of the backup. Items that were delivered
-after the backup are delivered again. Items that were published after the backup
-are only in the file with the old content. New items get higher ids than all that
-were ever used.
-
-Workspaces of the outbox with waiting prompts are parked, because the prompts may
-have been sent after the backup. Look at them with "tundish outbox list", then let
-them go on with "tundish outbox unpark WORKSPACE". A route with a verifier first
-finds out whether they arrived.`,
+Outbox workspaces with waiting prompts are parked, because those prompts may
+have been sent since the backup. Review them with "tundish outbox list", then
+run "tundish outbox unpark WORKSPACE". A route with a verifier first checks
+whether they arrived.`,
 		Example: "  tundish restore tundish-backup.db\n  tundish restore tundish-backup.db --yes --json",
 		Args:    cli.Operands("[FILE]"),
 		RunE: func(cmd *cobra.Command, args []string) error {

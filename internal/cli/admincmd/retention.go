@@ -17,12 +17,12 @@ func Retention(env *cli.Env) *cobra.Command {
 	var owner string
 	cmd := &cobra.Command{
 		Use:   "retention [QUEUE]",
-		Short: "Show who keeps more items than the default",
+		Short: "List retention limits above the default",
 		Long: `List the limits that keep more than 10,000 items, with the configuration that set
 each one. The database learns a limit when its owner publishes to the queue. From then
 on, publishers without an entry for the queue keep those items too.
 
-To end your limit, remove the entry and publish again. Use --forget for an owner that
+To drop your limit, remove the entry and publish again. Use --forget for an owner that
 no longer publishes. Later publishes then remove what nobody else keeps.
 
 Through a pipe and with --json, max_age is in seconds, and 0 means no limit.`,
@@ -45,7 +45,7 @@ Through a pipe and with --json, max_age is in seconds, and 0 means no limit.`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&owner, "forget", "", "end the limit that this `OWNER` holds on the queue")
+	cmd.Flags().StringVar(&owner, "forget", "", "remove the limit that this `OWNER` holds on the queue")
 	env.AddJSON(cmd)
 	return cmd
 }

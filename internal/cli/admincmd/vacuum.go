@@ -17,11 +17,11 @@ func Vacuum(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "vacuum",
 		Short: "Compact the database and erase deleted data",
-		Long: `Compact the database and erase deleted data from its files. Others can read
-meanwhile. Writers wait, for about as long as it takes to copy the file.
+		Long: `Compact the database and erase deleted data from its files. Readers are not
+blocked. Writers wait about as long as it takes to copy the file.
 
-The write-ahead log can only be emptied while no program reads from it. If one
-reads for more than five seconds, the command says so and exits 1.`,
+The write-ahead log cannot be truncated while it is being read. If a reader
+holds it for more than five seconds, the command reports that and exits 1.`,
 		Example: "  tundish vacuum\n  tundish vacuum --json",
 		Args:    cli.Operands(),
 		RunE: func(cmd *cobra.Command, _ []string) error {

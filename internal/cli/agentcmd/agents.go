@@ -18,19 +18,18 @@ import (
 func Agents(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "agents",
-		Short: "List the agents and the mail that waits for them",
-		Long: `List all subscribers. For each one, print how many items it has not read (before
-filtering) and how old the oldest is, how many items it holds a lease on, when it
-last received an item, and how often mail has woken it today. Through a pipe, ages
+		Short: "List the agents and their unread mail",
+		Long: `List all subscribers with their unread items (after filtering), the age of the
+oldest, their leases, their last delivery and today's wake-ups. When piped, ages
 are in seconds.
 
-LISTENING is yes if a session waits, so that mail wakes it. Otherwise mail waits for
-the agent's next prompt, or for its own pull. A person reads it on the web page, or is
-you.
+LISTENING is yes if mail would wake a session. Otherwise mail waits for the
+agent's next prompt or pull. "person" means you, or someone reading on the web
+page.
 
-Each session on this machine is shown with its host, folder, branch and state: working,
-idle, waiting for an answer, or closed. A closed session is listed for a week, and for
-as long as a message to it is unread.`,
+Sessions on this machine are shown with their host, folder, branch and state:
+working, idle, waiting for a reply, or closed. A closed session stays listed for
+a week, or as long as it has unread messages.`,
 		Example: "  tundish agents\n  tundish agents --json",
 		Args:    cli.Operands(),
 		RunE: func(cmd *cobra.Command, _ []string) error {

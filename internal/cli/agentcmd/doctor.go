@@ -24,17 +24,15 @@ func Doctor(env *cli.Env) *cobra.Command {
 		Short: "Find out why mail does not arrive",
 		Long: `Find out why mail does not arrive, and what to do about it.
 
-Each line begins with ok, note, wrong or unknown. doctor checks the configuration,
-the database and its disk, the clock, subscribers that do not read, parked and
-dropped items, expressions that fail or are slow, and the hooks of the user and of
-the project. It finds the permissions, sandboxes and dialogs that would stop an
-agent's answer. With HOST, this host must have a hook.
+doctor checks the configuration, database, disk and clock; stalled subscribers;
+parked and dropped items; failing or slow expressions; user and project hooks;
+and permissions or sandboxes that would block an agent's reply. Each line starts
+with ok, note, wrong or unknown. With HOST, a missing hook for that host is an
+error.
 
-For a database on a PostgreSQL server, it checks the server too, and prints the SQL
-that gives others the right to use the database. After somebody has restored that
-database from a backup, run "tundish doctor --restored" once: new items then get
-higher ids than all that were given before, and prompts that may have been sent wait
-for you.
+With PostgreSQL, it also checks the server and prints the SQL that grants others
+access. After restoring such a database, run "tundish doctor --restored" once.
+This prevents id reuse and parks prompts that may already have been sent.
 
 Exits 1 if something is wrong. Items and positions do not change.`,
 		Example: "  tundish doctor\n  tundish doctor codex\n  tundish doctor --json",
@@ -64,7 +62,7 @@ Exits 1 if something is wrong. Items and positions do not change.`,
 			return d.print()
 		},
 	})
-	cmd.Flags().BoolVar(&restored, "restored", false, "make the database on a server usable after it was restored from a backup")
+	cmd.Flags().BoolVar(&restored, "restored", false, "prepare a PostgreSQL database for use after a restore")
 	env.AddJSON(cmd)
 	return cmd
 }

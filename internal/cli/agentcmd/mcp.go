@@ -29,16 +29,16 @@ func MCP(env *cli.Env) *cobra.Command {
 		Short: "Serve the inbox as tools to an agent's host (MCP)",
 		Long: `Serve the inbox as tools to an agent's host.
 
-The host starts this program, and speaks the Model Context Protocol with it on
-standard input and output. The tools are publish, pull, ack, nack, list, show,
-subscribe, status, send, reply and agents.
+The host starts this command and speaks the Model Context Protocol over standard
+input and output. The tools are publish, pull, ack, nack, list, show, subscribe,
+status, send, reply and agents.
 
-With --as, they pull, ack and write as WHO only. With --auto, they do so as the session
-of HOST that makes the call. Without either, a call can name any subscriber, and is for
-its session if it names none. In each case, list and show can read everybody's mail.
+With --as, the tools act only as WHO; with --auto, only as the calling session
+of HOST. With neither, a call can name any subscriber and defaults to its
+session. In every case, list and show can read everyone's mail.
 
-A pull counts as delivered after its whole answer was written. The program stops at the
-end of standard input, or at SIGTERM or SIGINT.`,
+Pulled items count as delivered once the whole response is written. The server
+stops at the end of standard input, or on SIGTERM or SIGINT.`,
 		Example: `  claude mcp add tundish -- tundish mcp --as reviewer
   tundish mcp --as reviewer --max-bytes 4096`,
 		Args: cli.Operands(),

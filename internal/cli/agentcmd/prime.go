@@ -22,12 +22,12 @@ func Prime(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "prime [--as WHO]",
 		Short: "Print a short introduction for an agent",
-		Long: `Print what tundish is and how to use it, in at most 700 bytes, for an agent's
-context. Opens neither configuration nor database.
+		Long: `Print an introduction to tundish for an agent's context, in at most 700 bytes.
+This needs no configuration or database.
 
-With a name, also print which other agents there are, who answers on the page of
-"tundish web", and how to write to them, in at most 2000 bytes. This reads the
-database, if there is one.`,
+With a name, also list the other agents and whoever is on the web page, and
+explain how to write to them, in at most 2000 bytes. This reads the database, if
+there is one.`,
 		Example: "  tundish prime\n  tundish prime --as reviewer",
 		Args:    cli.Operands(),
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -15,19 +15,19 @@ func RPC(env *cli.Env) *cobra.Command {
 		Use:   "rpc [--as WHO]",
 		Short: "Serve the inbox to a program in any language (JSON-RPC)",
 		Long: `Serve the inbox to a program in any language. The program starts this command once and
-writes JSON-RPC 2.0 requests to its standard input, one a line. Each answer is a line
+writes JSON-RPC 2.0 requests to its standard input, one per line. Each response is a line
 on standard output.
 
 The methods are publish, publish_many, subscribe, send, reply, pull, ack, nack, extend,
 consume, finish, agents and version.
 
-Parameters are named as the flags are: as, subscription, key, dedupe, delay. publish,
+Parameters are named after the flags: as, subscription, key, dedupe, delay. publish,
 pull, ack, nack and extend return what the commands print with --json, as an array if it
 can be several lines. send and reply return the id. An error has code and, if somebody
 else has the item, owner and until in its data.
 
-pull gives 1 item, or up to "limit", each with its payload. With "wait", it waits for
-so many seconds, and other calls go on. Items count as delivered after the answer was
+pull returns one item, or up to "limit", each with its payload. With "wait", it waits for
+that many seconds without blocking other calls. Items are delivered once the response is
 written. The command stops at the end of standard input, or at SIGTERM or SIGINT.
 
 A leased item has "attempt". Pass it to nack and extend if workers share a name.
@@ -37,7 +37,7 @@ publish. It stores all or none. subscribe takes "name" and the rules.
 consume takes "subscription", and optionally as, queue, filter, lease, max_attempts,
 workers, backoff and drain; see tundish docs how-to-python. It sends the notification
 "handle" for each item, and renews the lease until you call finish with its "job". With
-"error", the item is tried again; without, it is acked. The notification "abort" asks
+"error", the item is retried; otherwise it is acked. The notification "abort" asks
 you to finish a job early. To stop, send notifications/cancelled with the call's id as
 "requestId". Then, and at a signal, consume waits for the open jobs.
 

@@ -23,21 +23,22 @@ func Send(env *cli.Env) *cobra.Command {
 	var as, wait string
 	cmd := &cobra.Command{
 		Use:   "send WHO [TEXT] [--as ME] [--wait DURATION]",
-		Short: "Send a message to another agent and print its id",
-		Long: `Send a message to another agent and print its id. The agent reads who wrote it and
-how to answer. Without TEXT, or with -, the text is read from standard input. Put TEXT
-in single quotes, so that the shell leaves backticks and $ alone.
+		Short: "Send a message to an agent or a person",
+		Long: `Send a message to an agent or a person, and print its id. Without TEXT, or with
+-, read it from standard input. Put TEXT in single quotes, so that the shell
+leaves backticks and $ alone.
 
-WHO can be several names with commas between them, or @all for each other open session.
-All of them get the message or none does, and each id is printed on a line.
+WHO can be a comma-separated list, or @all for every other open session. Either
+all recipients get the message or none does, and each id is printed on its own
+line.
 
-ME is the sender, who gets the answer. Without --as, that is TUNDISH_AS, the session
-that runs the command, or else your login name.
+Replies go to ME, which defaults to TUNDISH_AS, then the calling session, then
+your login name.
 
-With --wait, the command waits for the answer and prints only that. If somebody else
-than WHO answers, standard error says who it was. If no answer comes in this time, it
-exits 1, and a later answer is delivered like other mail. If WHO is waiting for your
-answer, also through others, it exits 1 at once and names the message to answer first.`,
+--wait blocks until a reply arrives and prints only that. If it is not from WHO,
+standard error names the sender. On timeout the command exits 1, and a late
+reply arrives as ordinary mail. If WHO is waiting for you, directly or through
+others, it exits 1 immediately and names the message to answer first.`,
 		Example: `  tundish send reviewer,tester 'feat/x is ready' --as planner
   git diff | tundish send reviewer - --as planner
   verdict=$(tundish send reviewer --wait 10m 'may I merge feat/x?')`,
@@ -74,7 +75,7 @@ answer, also through others, it exits 1 at once and names the message to answer 
 		},
 	}
 	cmd.Flags().StringVar(&as, "as", "", "the sender `ME`")
-	cmd.Flags().StringVar(&wait, "wait", "", "wait for the answer for this `DURATION`, such as 10m, and print it")
+	cmd.Flags().StringVar(&wait, "wait", "", "wait up to this `DURATION`, such as 10m, and print the reply")
 	return cmd
 }
 
@@ -83,12 +84,12 @@ func Reply(env *cli.Env) *cobra.Command {
 	var as string
 	cmd := &cobra.Command{
 		Use:   "reply ID [TEXT] [--as ME]",
-		Short: "Answer a message and print the answer's id",
-		Long: `Answer the message with this ID and print the answer's id. The answer goes to the
-sender of the message. Without TEXT, or with -, it is read from standard input.
+		Short: "Reply to a message",
+		Long: `Reply to the sender of message ID and print the reply's id. Without TEXT, or
+with -, read it from standard input.
 
-ME is who answers. Without --as, that is TUNDISH_AS, the session that runs the command,
-or else the agent who got the message.`,
+ME defaults to TUNDISH_AS, then the calling session, then the message's
+recipient.`,
 		Example: `  tundish reply 17 'yes, merge it'
   tundish reply 17 - <review.md`,
 		Args: textOperands("ID"),
@@ -120,7 +121,7 @@ or else the agent who got the message.`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&as, "as", "", "`ME`, who answers")
+	cmd.Flags().StringVar(&as, "as", "", "reply as `ME`")
 	return cmd
 }
 

@@ -21,21 +21,18 @@ func Web(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "web [--listen ADDRESS] [--as ME] [--read-only] [--open]",
 		Short: "Show your agents on a web page, and answer them there",
-		Long: `Show your agents on a web page, and answer them there. The page begins with what
-needs you: messages to you, items that every attempt failed on, and prompts that
-may not have arrived. It changes by itself when something happens.
+		Long: `Show your agents on a web page, and answer them there. The page updates live and
+starts with what needs you: messages, dead letters, and prompts that may not
+have arrived.
 
-The command prints the address of the page and serves it until SIGTERM or SIGINT.
-Each address lets one browser in, which then stays signed in for 30 days. If the
-page is served already, the command prints a new address and ends.
+The command prints a link and serves the page until interrupted. Each link signs
+one browser in for 30 days. If the server is already running, the command prints
+a new link and exits.
 
-Prometheus reads figures at /metrics.
+The server listens on loopback only. For remote access with ssh -L, and for
+Prometheus metrics at /metrics, see "tundish docs how-to-web".
 
-Only this machine can open the page. From another one, use ssh -L; see
-tundish docs how-to-web.
-
-ME is who reads and answers. Without --as, that is TUNDISH_AS, or else your login
-name.`,
+You read and reply as ME, which defaults to TUNDISH_AS, then your login name.`,
 		Example: `  tundish web --open
   tundish web --listen 127.0.0.1:8080 --as ann --read-only`,
 		Args: cli.Operands(),
@@ -53,7 +50,7 @@ name.`,
 			return serveWeb(cmd.Context(), env, deps)
 		},
 	}
-	cmd.Flags().StringVar(&deps.Listen, "listen", "127.0.0.1:7717", "serve the page at this `ADDRESS` of this machine")
+	cmd.Flags().StringVar(&deps.Listen, "listen", "127.0.0.1:7717", "serve the page on this loopback `ADDRESS`")
 	cmd.Flags().StringVar(&deps.Person, "as", "", "read and answer mail as `ME`")
 	cmd.Flags().BoolVar(&deps.ReadOnly, "read-only", false, "show everything and change nothing")
 	cmd.Flags().BoolVar(&open, "open", false, "open the page in your browser")

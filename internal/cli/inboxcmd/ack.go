@@ -24,17 +24,15 @@ func Ack(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "ack ID... --as WHO [--subscription NAME]",
 		Short: "Acknowledge items",
-		Long: `Acknowledge items: WHO takes them on. Without --as on a terminal, that is you.
+		Long: `Acknowledge items, claiming them for WHO. On a terminal, WHO defaults to you.
 
-If another subscriber has acked an item or holds its lease, the command exits 3
-and names the subscriber: leave the item to them. Several items are acked
-together, or none of them is.
+If another subscriber has acked or leased an item, the command names them and
+exits 3: leave the item to them. Either all the items are acked or none is.
 
---through ID acks all items up to this one that were shown to WHO and that nobody
-has acked. With --share one, it acks those that are leased to WHO now.
+--through ID acks every unacked item up to ID that was shown to WHO. With
+--share one, it acks those currently leased to WHO.
 
-An ID can be the whole tag that a pull prints, such as '[ci#17]'. All commands
-take it.`,
+Any command that takes an ID also accepts the full tag, such as '[ci#17]'.`,
 		Example: `  tundish ack 17 --as reviewer
   tundish ack 17 18 21 --as reviewer --subscription builds
   tundish ack 17 --as reviewer --note 'fixed in 4f1c2ab'

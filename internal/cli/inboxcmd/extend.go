@@ -15,12 +15,10 @@ func Extend(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "extend ID... --as WHO --lease DURATION",
 		Short: "Extend the leases of items",
-		Long: `Set how long WHO holds leased items. The new time counts from now, and may be
-longer or shorter than before. All of the leases change, or none of them does.
-This is not a new attempt.
+		Long: `Set WHO's leases to expire DURATION from now, which may also shorten them.
+Either all the leases change or none does. This does not count as an attempt.
 
-Exits 3 and names the subscriber if somebody else holds a lease, and exits 2 if
-nobody does.`,
+Exits 3 if another subscriber holds the lease, and 2 if nobody does.`,
 		Example: `  tundish extend 17 --as reviewer --lease 1h
   tundish extend 17 18 --as reviewer --lease 30s`,
 		Args: items,
@@ -48,6 +46,6 @@ nobody does.`,
 		},
 	}
 	flags.add(env, cmd, "extend")
-	cmd.Flags().StringVar(&lease, "lease", "", "hold them for this `DURATION` from now on, such as 30m")
+	cmd.Flags().StringVar(&lease, "lease", "", "hold them for this `DURATION` from now, such as 30m")
 	return cmd
 }

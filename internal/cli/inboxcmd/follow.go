@@ -20,11 +20,10 @@ func Follow(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "follow [NAME | --due] --as WHO",
 		Short: "Print new items as they arrive",
-		Long: `Print new items for a subscriber as they arrive, until you interrupt it.
+		Long: `Print new items for a subscriber as they arrive, until interrupted.
 
-A batch counts as delivered after all of it was written. An interrupt lets the
-current batch finish. If the program that reads the output ends, follow marks
-nothing more and exits 1.`,
+A batch counts as delivered once it is fully written. An interrupt lets the
+current batch finish. On a broken pipe, follow marks nothing more and exits 1.`,
 		Example: `  tundish follow builds --as reviewer
   tundish follow --due --as reviewer --json | your-program`,
 		Args: cli.Operands("[NAME]"),
@@ -47,7 +46,7 @@ nothing more and exits 1.`,
 	}
 	cmd.Flags().BoolVar(&flags.due, "due", false, "follow all subscriptions of the subscriber, each when it is due")
 	cmd.Flags().StringVar(&flags.as, "as", "", "the subscriber `WHO`")
-	cmd.Flags().StringVar(&flags.maxBytes, "max-bytes", defaultMaxBytes, "print at most `N` bytes a batch; 400 or more")
+	cmd.Flags().StringVar(&flags.maxBytes, "max-bytes", defaultMaxBytes, "print at most `N` bytes per batch; 400 or more")
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object per line: status lines and items")
 	return cmd
 }

@@ -27,14 +27,14 @@ func List(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "list [QUEUE]",
 		Short: "List the queues, or the items of a queue",
-		Long: `List the queues with their number of items. With QUEUE, list its newest items, one
-JSON object per line, oldest first. Nothing is marked as read.
+		Long: `List the queues and their item counts. With QUEUE, list its newest items as JSON
+lines, oldest first. Nothing is marked as read.
 
---parked lists the dead letters of a subscription: items whose last attempt
-failed. unpark makes them deliverable again.
+--parked lists a subscription's dead letters: items whose last attempt failed.
+unpark makes them deliverable again.
 
---scheduled lists items that will be published later, the next one first.
-"scheduled" is the number that unschedule takes, and "at" is the time.`,
+--scheduled lists items to be published later, soonest first. "scheduled" is the
+number to pass to unschedule, and "at" is the time.`,
 		Example: `  tundish list
   tundish list ci --limit 5
   tundish list ci --unacked --subscription builds
@@ -73,7 +73,7 @@ failed. unpark makes them deliverable again.
 	cmd.Flags().BoolVar(&flags.parked, "parked", false, "only items that are parked in --subscription")
 	cmd.Flags().StringVar(&flags.subscription, "subscription", "", "with --unacked or --parked: look at this subscription `NAME`")
 	cmd.Flags().StringVar(&flags.key, "key", "", "only items with this `KEY`")
-	cmd.Flags().StringVar(&flags.since, "since", "", "only items of the last `DURATION`, such as 2h, or since a time")
+	cmd.Flags().StringVar(&flags.since, "since", "", "only items from the last `DURATION`, such as 2h, or since a time")
 	cmd.Flags().StringVar(&flags.text, "text", "", "only items whose payload contains this `TEXT`, as list prints it")
 	cmd.Flags().BoolVar(&flags.scheduled, "scheduled", false, "items that will be published later")
 	cmd.Flags().StringVar(&flags.limit, "limit", "50", "the newest `N` items; -1 for all, 0 for none")

@@ -20,19 +20,20 @@ func Listen(env *cli.Env) *cobra.Command {
 	var address string
 	cmd := &cobra.Command{
 		Use:   "listen [--listen ADDRESS]",
-		Short: "Receive webhooks of GitHub, GitLab, Slack and others",
-		Long: `Receive webhooks of GitHub, GitLab, Slack and others, and publish each event as
-an item, until a signal comes. Events that are sent while it is stopped are lost.
+		Short: "Receive webhooks from GitHub, GitLab, Slack and others",
+		Long: `Receive webhooks from GitHub, GitLab, Slack and others, and publish each event
+as an item. Runs until interrupted. Events sent while it is down are lost unless
+the sender retries.
 
-The configuration names the senders, each with the file of its secret:
+List each sender and its secret in the configuration:
 
   listen:
     github: {secret_file: github.secret}
 
-The senders are github, gitlab, slack, and json for your own programs. Their
-events go to the queue of the same name, or to that of the key queue. The server
-can be reached from this machine only: a tunnel leads to it, or gh webhook
-forward. See "tundish docs how-to-webhooks".`,
+The senders are github, gitlab, slack and, for your own programs, json. Events
+go to a queue named after the sender, unless you set "queue". The server listens
+on loopback only, so use a tunnel or "gh webhook forward". See
+"tundish docs how-to-webhooks".`,
 		Example: `  tundish listen
   tundish listen --listen 127.0.0.1:9000`,
 		Args: cli.Operands(),
@@ -59,7 +60,7 @@ forward. See "tundish docs how-to-webhooks".`,
 			})
 		},
 	}
-	cmd.Flags().StringVar(&address, "listen", "127.0.0.1:7718", "the `ADDRESS` and the port, on this machine")
+	cmd.Flags().StringVar(&address, "listen", "127.0.0.1:7718", "listen on this loopback `ADDRESS` and port")
 	return cmd
 }
 

@@ -14,16 +14,15 @@ func Nack(env *cli.Env) *cobra.Command {
 	var delay, reason string
 	cmd := &cobra.Command{
 		Use:   "nack ID... --as WHO [--subscription NAME]",
-		Short: "Give leased items back",
-		Long: `Give back items that are leased to WHO. The next pull of any subscriber gets them.
-With --delay, only a pull after that time gets them, but anybody may ack them
-before. Several items are given back together, or none of them is.
+		Short: "Release leased items for redelivery",
+		Long: `Release items leased to WHO, so that any subscriber can pull them. --delay
+postpones redelivery, though anyone may ack them in the meantime. Either all the
+items are released or none is.
 
-This counts as an attempt. After the last attempt, the item is parked. list and
-show print the last --reason, until the item is acked or unparked.
+A nack counts as an attempt, and after the last attempt the item is parked. list
+and show print the latest --reason until the item is acked or unparked.
 
-Exits 3 and names the subscriber if somebody else holds a lease, and exits 2 if
-nobody does.`,
+Exits 3 if another subscriber holds the lease, and 2 if nobody does.`,
 		Example: `  tundish nack 17 --as reviewer
   tundish nack 17 18 --as reviewer --delay 10m --reason 'the registry is down'`,
 		Args: items,

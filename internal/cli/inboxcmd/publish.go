@@ -36,16 +36,15 @@ func Publish(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "publish QUEUE [JSON]",
 		Short: "Publish a JSON item to a queue and print its id",
-		Long: `Publish a JSON item to a queue and print its id.
+		Long: `Publish a JSON item to a queue and print its id once it is on disk.
 
-Without JSON, or with -, the item is read from standard input. The id is printed
-after the item is on disk. With --lines, each line of standard input is an item. A
-line that is not JSON is named on standard error, and the other lines are stored.
+Without JSON, or with -, the item is read from standard input. With --lines,
+each line is an item; invalid lines are reported and the others are stored.
 
-With --delay or --at, the item is published later, and the command prints
-"scheduled N". list --scheduled shows such items, and unschedule N cancels one.
-With --expires, the item is not delivered after that time. Subscribers who missed
-it see it in dropped=.`,
+With --delay or --at, the item is published later and the command prints
+"scheduled N". "list --scheduled" shows such items, and "unschedule N" cancels
+one. An item is not delivered after --expires; subscribers who missed it see it
+counted in dropped=.`,
 		Example: `  tundish publish ci '{"repo":"web","ok":false}' --key ci:web
   curl -s https://example.com/event.json | tundish publish events
   tundish publish events --lines --key-jq .repo <events.ndjson
@@ -75,7 +74,7 @@ it see it in dropped=.`,
 	cmd.Flags().StringVar(&flags.key, "key", "", "a `KEY` to filter on, such as slack:C123")
 	cmd.Flags().StringVar(&flags.keySelector, "key-jq", "", "take the key from the payload with this jq `EXPRESSION`")
 	cmd.Flags().StringVar(&flags.dedupe, "dedupe", "", "store nothing if the queue got an item with this `ID` in the last 24 hours")
-	cmd.Flags().StringVar(&flags.dedupeSelector, "dedupe-jq", "", "take the ID for --dedupe from the payload with this jq `EXPRESSION`; a duplicate starts the 24 hours again")
+	cmd.Flags().StringVar(&flags.dedupeSelector, "dedupe-jq", "", "take the ID for --dedupe from the payload with this jq `EXPRESSION`; a duplicate restarts the 24 hours")
 	cmd.Flags().StringVar(&flags.delay, "delay", "", "publish the item after this `DURATION`, such as 90s or 2h")
 	cmd.Flags().StringVar(&flags.at, "at", "", "publish the item at this `TIME`: RFC 3339, a local time such as '2026-01-31 09:30', or @ and Unix seconds")
 	cmd.Flags().StringVar(&flags.expires, "expires", "", "do not deliver the item after this `DURATION`, or after this time")

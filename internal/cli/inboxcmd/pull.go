@@ -29,25 +29,21 @@ func Pull(env *cli.Env) *cobra.Command {
 		Short: "Print new items for a subscriber and mark them delivered",
 		Long: `Print new items for a subscriber and mark them delivered.
 
-On a terminal, "tundish pull" alone prints your own mail: you are TUNDISH_AS, or else
-your login name. In an agent's shell it prints the mail of that session. Elsewhere,
-say whose mail, and which.
+Give a subscription's NAME, or --due for all that are due. On a terminal, a bare
+"tundish pull" prints your own mail, as TUNDISH_AS or your login name. In an
+agent's shell, it prints that session's mail.
 
-Give the NAME of one subscription, or --due for all subscriptions of the
-subscriber that are due. Items count as delivered after all of the output was written,
-also if a reader such as head takes only the first line. A pull that fails, or runs
-out of time, marks nothing, and the next one prints the items again. --timeout
-limits the time, and so does GAFF_TIMEOUT_MS in the environment; the shorter one
-counts. more=1 in a status line means that there are more items: pull again.
+Items count as delivered once all output is written, even if a reader such as
+head discards some. A pull that fails or times out marks nothing. The shorter of
+--timeout and GAFF_TIMEOUT_MS applies. If a status line has more=1, pull again.
 
-With --json, each status line is a JSON object that says how many items follow.
-Each item is an object too. --max-bytes limits the text in them.
+With --json, each status line and each item is an object, and --max-bytes limits
+the text inside them.
 
---hook is for the hook of an agent's host. The host says on standard input what
-happened, or you say it with --event. The output has the form that this HOST
-accepts at this event. There is no output without new items, or inside a subagent.
-With --auto, a session without TUNDISH_AS gets a name of its own, such as app.claude.
-The exit code is 0 or 1.`,
+--hook formats the output for HOST and the event, which comes from standard
+input or --event. It prints nothing without new items or inside a subagent, and
+exits only 0 or 1. With --auto, a session without TUNDISH_AS gets its own name,
+such as app.claude.`,
 		Example: `  tundish pull
   tundish pull builds --as reviewer
   tundish pull --due --as reviewer --max-bytes 4096 --timeout 400ms

@@ -56,8 +56,8 @@ func Unschedule(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "unschedule NUMBER",
 		Short: "Cancel a scheduled item",
-		Long: `Cancel an item that publish --delay or --at has scheduled. Its --dedupe id can be
-used again. An item that is published already stays.`,
+		Long: `Cancel an item scheduled with publish --delay or --at, and free its --dedupe id.
+An item that has already been published is unaffected.`,
 		Example: "  tundish unschedule 3",
 		Args:    cli.Operands("NUMBER"),
 		RunE: func(cmd *cobra.Command, args []string) error {

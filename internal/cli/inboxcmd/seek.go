@@ -19,19 +19,18 @@ func Seek(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "seek NAME --as WHO --to ID|new|all|TIME",
 		Short: "Move a subscriber's read position",
-		Long: `Move a subscriber's read position, backward or forward, and make it due. --to says
-where the next pull begins:
+		Long: `Move a subscriber's read position and make the subscription due. --to sets where
+the next pull starts:
 
-    17     at item 17, or at the next one after it
-    all    at the oldest item that is kept
-    new    after all items that are there now
-    2h     at the first item of the last two hours; 2026-01-31T09:30:00Z
-           and @SECONDS of Unix time work too
+    17     at item 17, or the first one after it
+    all    at the oldest retained item
+    new    after all existing items
+    2h     two hours ago; 2026-01-31T09:30:00Z and @UNIX_SECONDS work too
 
-After a move backward, items come again, also those that are acked. Items that a
-move forward skips do not count as dropped. With --share one, the position belongs
-to all subscribers, and items that are acked, leased or parked do not come again.
-Acks, leases and counts stay.`,
+Seeking backward redelivers items, including acked ones. Items skipped by
+seeking forward do not count as dropped. With --share one, all subscribers share
+the position, and acked, leased or parked items are not redelivered. Acks,
+leases and counters are unchanged.`,
 		Example: `  tundish seek builds --as reviewer --to 17
   tundish seek builds --as reviewer --to new
   tundish seek builds --as reviewer --to 2h`,

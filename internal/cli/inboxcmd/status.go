@@ -18,22 +18,19 @@ func Status(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "status",
 		Short: "Show what needs you, the agents and the queues",
-		Long: `On a terminal, show the messages to you that you have neither answered nor acked, and
-what else needs somebody, such as dead letters and mail that nobody reads, then the
-agents, their sessions and the queues. You are TUNDISH_AS, or else your login name.
-With --watch, show it again whenever something changes. With --all, also show each
-subscription and each lease.
+		Long: `On a terminal, show your open messages and anything else that needs attention,
+such as dead letters and unread queues, followed by agents, sessions and queues.
+You are TUNDISH_AS, or else your login name. --all adds subscriptions and
+leases.
 
-Through a pipe, and with --json, print a line for each subscriber of each subscription:
-its position, how many items come after it (before filtering), when it is due again,
-the counts that were not reported yet, the parked items, and the last error of the
-filter. For what needs you, add --all, or run "tundish doctor".
+When piped, or with --json, print one line per subscriber and subscription: its
+position, unread items (before filtering), next due time, unreported counts,
+parked items and last filter error.
 
-There, --all begins with a line for each thing that needs you, with a command that
-helps. Then it prints a line for each subscription, with how many items and seconds
-its slowest subscriber is behind; for each lease, at most 1,000 per subscription; for
-each parked item, at most 100 per subscription; and for each queue, with its scheduled
-items.`,
+In that format, --all starts with what needs attention, each with a suggested
+command. It adds lines for subscriptions (with the lag of the slowest subscriber
+in items and seconds), leases (up to 1,000 per subscription), parked items (up
+to 100 per subscription) and queues (with their scheduled items).`,
 		Example: "  tundish status\n  tundish status --watch\n  tundish status --all\n  tundish status --json",
 		Args:    cli.Operands(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -59,7 +56,7 @@ items.`,
 			})
 		},
 	})
-	cmd.Flags().BoolVar(&watch, "watch", false, "on a terminal: show it again whenever something changes")
+	cmd.Flags().BoolVar(&watch, "watch", false, "on a terminal: refresh whenever something changes")
 	cmd.Flags().BoolVar(&all, "all", false, "also print subscriptions, leases, parked items and queues")
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object per line")
 	return cmd

@@ -33,15 +33,15 @@ func Subscribe(env *cli.Env) *cobra.Command {
 		Short: "Subscribe to a queue, or change the rules",
 		Long: `Add a subscriber to the subscription NAME, and print its rules.
 
-With --queue, the subscription is created, or all of its rules are replaced: a
-rule that you leave out gets its default. Without --queue, the rules stay as they
-are. Filters and templates are jq over {id, queue, key, payload, created_at}.
+--queue creates the subscription or replaces all its rules; omitted rules revert
+to their defaults. Without --queue, the rules are unchanged. Filters and
+templates are jq over {id, queue, key, payload, created_at}.
 
-With --share one, add --limit 1: without it, the first subscriber that pulls gets all
-items that fit into its output, and the others get none.
+To spread work with --share one, add --limit 1. Otherwise the first subscriber
+to pull takes as many items as fit in its output.
 
-With --recipe, the rules are ready for the events of GitHub and others, and NAME is
-optional. "tundish recipes" lists them.`,
+--recipe uses predefined rules and makes NAME optional. "tundish recipes" lists
+them.`,
 		Example: `  tundish subscribe builds --as reviewer --queue ci --filter '.payload.ok | not'
   tundish subscribe work --as w1 --queue jobs --share one --consume on-ack --limit 1
   tundish subscribe digest --as lead --queue ci --select latest --limit 5 --every 1h
@@ -112,18 +112,18 @@ func (f *subscribeFlags) run(cmd *cobra.Command, env *cli.Env, args []string) er
 }
 
 func (f *subscribeFlags) define(flags *pflag.FlagSet) {
-	flags.StringVar(&f.as, "as", "", "the subscriber `WHO`: a name that stays, such as the agent's role")
+	flags.StringVar(&f.as, "as", "", "the subscriber `WHO`: a stable name, such as the agent's role")
 	flags.StringVar(&f.queue, "queue", "", "create the subscription on this `QUEUE`, or replace its rules")
 	flags.StringVar(&f.filter, "filter", "", "a jq `EXPRESSION`; an item matches if any output is neither false nor null")
 	flags.StringVar(&f.selected, "select", "since-last-read", "`HOW` to choose items: since-last-read for all unread ones, latest for only the newest --limit ones, latest-per-key for only the newest of each key")
-	flags.StringVar(&f.limit, "limit", "", "at most `N` items a pull")
-	flags.StringVar(&f.consume, "consume", "on-read", "`HOW` an item is done: on-read when it was printed, on-ack when somebody acked it")
+	flags.StringVar(&f.limit, "limit", "", "at most `N` items per pull")
+	flags.StringVar(&f.consume, "consume", "on-read", "`HOW` an item is done: on-read once printed, on-ack once acked")
 	flags.StringVar(&f.share, "share", "all", "`HOW` to share items: all for each subscriber, one for only one of them")
 	flags.StringVar(&f.every, "every", "", "with pull --due: deliver at most once in this `DURATION`, such as 90s, 10m or 1h")
 	flags.StringVar(&f.template, "template", "", "a jq `EXPRESSION` that returns the text to print")
 	flags.StringVar(&f.lease, "lease", "600s", "with --share one --consume on-ack: a pull leases its items for this `DURATION`")
 	flags.StringVar(&f.attempts, "max-attempts", "3", "park an item after `N` leases without an ack")
-	flags.StringVar(&f.start, "start", "all", "`WHERE` to begin: all for the kept items too, new for later items only")
+	flags.StringVar(&f.start, "start", "all", "`WHERE` to begin: all to include existing items, new to skip them")
 	f.recipe.define(flags)
 }
 

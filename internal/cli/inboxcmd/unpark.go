@@ -15,9 +15,8 @@ func Unpark(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "unpark ID... --subscription NAME",
 		Short: "Make parked items deliverable again",
-		Long: `Make parked items deliverable again. An item is parked, as a dead letter, after
-its last attempt. Now it has all of its attempts again, and the next pull can get
-it. All of the items are unparked, or none of them is.
+		Long: `Make parked items (dead letters) deliverable again and reset their attempts.
+Either all the items are unparked or none is.
 
 "tundish list QUEUE --parked --subscription NAME" shows parked items.`,
 		Example: "  tundish unpark 17 18 --subscription builds",

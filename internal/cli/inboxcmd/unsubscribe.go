@@ -14,8 +14,8 @@ func Unsubscribe(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "unsubscribe NAME --as WHO",
 		Short: "Remove a subscriber from a subscription",
-		Long: `Remove a subscriber from a subscription, and forget its read position. The
-subscription stays, also without subscribers.`,
+		Long: `Remove a subscriber from a subscription and forget its read position. Its leases
+last until they expire. The subscription remains, even without subscribers.`,
 		Example: "  tundish unsubscribe builds --as fixer",
 		Args:    cli.Operands("NAME"),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -17,11 +17,11 @@ func Wait(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "wait [NAME | --due] --as WHO",
 		Short: "Wait until there is something to pull",
-		Long: `Wait until a pull with the same NAME, or with --due, would deliver at least one
-item. Then exit 0. If --timeout is over first, exit 1. Nothing is delivered.
+		Long: `Wait until the equivalent pull would deliver an item, then exit 0 without
+delivering it. Exit 1 on timeout.
 
-Waiting costs no processor time. If there is no database yet, the command waits
-for it. A subscription that does not exist in the database is an error.`,
+If the database does not exist yet, wait for it. If it exists but lacks the
+subscription, that is an error.`,
 		Example: `  tundish wait builds --as reviewer && tundish pull builds --as reviewer
   tundish wait --due --as reviewer --timeout 10m`,
 		Args: cli.Operands("[NAME]"),

@@ -29,17 +29,15 @@ func Wake(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "wake HOST [--auto | --as WHO]",
 		Short: "Wait for mail that wakes an idle session",
-		Long: `Wait until there is mail for WHO, print it, and exit 10. The hooks and plugins
-that "tundish init HOST --wake" installs run this command. HOST is claude-code,
-codex, opencode or copilot.
+		Long: `Wait for mail for WHO, print it and exit 10. This is run by the hooks and
+plugins that "tundish init HOST --wake" installs. HOST is claude-code, codex,
+opencode or copilot.
 
-Each wake-up costs a request to the model. Messages from other agents wake at
-once, and so does the news of the session's branch unless you give --every. Other
-items wake at most every --every. There are at least 3 seconds between two wake-ups,
-and at most 60 wake-ups in an hour. After that, mail waits for the next prompt.
+Each wake-up costs a model request, so they are rate limited: see
+"tundish docs how-to-wake".
 
-The command exits 0 when the host ends, when another process waits for the same
-session, and when nobody sits in front of it, as with "claude -p".`,
+Exits 0 when the host exits, when another process is waiting for the same
+session, or when the session is not interactive, as with "claude -p".`,
 		Example: `  tundish init claude-code --as fixer --wake
   tundish wake claude-code --as fixer --every 5m --only builds`,
 		Args: cli.Operands("HOST"),
@@ -66,7 +64,7 @@ session, and when nobody sits in front of it, as with "claude -p".`,
 	cmd.Flags().StringVar(&flags.as, "as", "", "the subscriber `WHO` of sessions that have no name of their own")
 	cmd.Flags().BoolVar(&flags.auto, "auto", false, "name each session after its worktree and its host")
 	cmd.Flags().StringVar(&flags.every, "every", "1m", "wake at most once in this `DURATION`, except for messages")
-	cmd.Flags().StringArrayVar(&flags.only, "only", nil, "wake only for items of the subscription `NAME`; you can repeat this flag")
+	cmd.Flags().StringArrayVar(&flags.only, "only", nil, "wake only for items of the subscription `NAME`; repeatable")
 	cmd.Flags().IntVar(&flags.process, "process", 0, "the `ID` of the host's process")
 	cmd.Flags().StringVar(&flags.session, "session", "", "the host's `ID` of the session")
 	cmd.Flags().StringVar(&flags.transcript, "transcript", "", "the `FILE` in which Codex logs the session")

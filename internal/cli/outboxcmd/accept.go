@@ -22,13 +22,12 @@ func accept(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "accept WORKSPACE SESSION [TEXT]",
 		Short: "Accept a prompt for a session and print its id",
-		Long: `Accept a prompt for a session and print its id.
+		Long: `Accept a prompt for a session and print its id once it is on disk.
 
-Without TEXT, or with -, the prompt is read from standard input, without its last
-newline. The id is printed after the prompt is on disk. If the session knows the
---id already, nothing is stored: the command prints "duplicate", the id of the
-first prompt and its state. A parked workspace accepts prompts too, and
-standard error says so. Exits 4 if the session's outbox is full.`,
+Without TEXT, or with -, the prompt is read from standard input, minus its final
+newline. If --id was already used for this session, nothing is stored, and the
+command prints "duplicate" with the original's id and state. A parked workspace
+still accepts prompts, with a note. Exits 4 if the session's outbox is full.`,
 		Example: `  tundish outbox accept web ses_1 'run the tests again'
   git diff | tundish outbox accept web ses_1 --id review-17 --user ann
   tundish outbox accept web ses_1 --model '{"name":"small"}' -- '-v means what?'`,

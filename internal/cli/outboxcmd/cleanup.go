@@ -12,10 +12,10 @@ import (
 func cleanup(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "cleanup WORKSPACE",
-		Short: "Delete everything of a workspace",
-		Long: `Delete everything of a workspace, and print how many rows that were: prompts,
-known client ids, records of deliveries, and whether it is parked. A send that is
-running stores nothing when it ends. You can repeat the command.`,
+		Short: "Delete all of a workspace's data",
+		Long: `Delete all of a workspace's data and print the number of rows: prompts, client
+ids, delivery records and its parked state. The result of a send in progress is
+discarded. The command is safe to repeat.`,
 		Example:           "  tundish outbox cleanup web",
 		Args:              cli.Operands("WORKSPACE"),
 		ValidArgsFunction: completeEntries(env, 1),

@@ -11,9 +11,9 @@ func dismiss(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "dismiss WORKSPACE SESSION ID",
 		Short: "Delete a prompt",
-		Long: `Delete a prompt for good, also one that cannot be read. The session still knows
-its --id. A prompt that is being sent or verified is not deleted, and the command
-exits 3.`,
+		Long: `Delete a prompt permanently, even an unreadable one. Its --id still counts as
+used. If the prompt is being sent or verified, it is kept and the command exits
+3.`,
 		Example:           "  tundish outbox dismiss web ses_1 ob_0198c6f2-7e1a-7cc3-98c8-0123456789ab",
 		Args:              cli.Operands("WORKSPACE", "SESSION", "ID"),
 		ValidArgsFunction: completeEntries(env, 3),

@@ -17,12 +17,12 @@ import (
 func list(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "list [WORKSPACE [SESSION]]",
-		Short: "List the prompts that are not delivered yet",
-		Long: `List the prompts that are not delivered yet, oldest first, one per line: id,
-workspace, session, status, attempts= (sends that failed), due=, unknown= (1 if
-the last send may have arrived), reason= (of an error or of parking), blocked=,
-prior_since= (since when the receiver has held an earlier attempt) and
-last_error=. The text of a prompt is shown with --json only.`,
+		Short: "List undelivered prompts",
+		Long: `List undelivered prompts, oldest first, one per line: id, workspace, session,
+status, attempts= (failed sends), due=, unknown= (1 if the last send may have
+arrived), reason= (why it is in error or parked), blocked=, prior_since= (when
+the receiver began deciding on an earlier attempt) and last_error=. Only --json
+includes the text.`,
 		Example:           "  tundish outbox list\n  tundish outbox list web ses_1 --json",
 		Args:              cli.Operands("[WORKSPACE]", "[SESSION]"),
 		ValidArgsFunction: completeEntries(env, 2),

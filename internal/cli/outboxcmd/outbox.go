@@ -23,10 +23,10 @@ func Outbox(*cli.Env) *cobra.Command {
 		Short: "Send prompts to agents' sessions",
 		Long: `Send prompts to agents' sessions.
 
-outbox accept returns once the prompt is on disk. A worker, outbox run, delivers
-it. If a send was cut off, the worker finds out whether the prompt arrived before
-it sends it again. The prompts of one session are sent one after the other.
-Sessions do not wait for each other.`,
+"outbox accept" returns once the prompt is on disk, and a worker, "outbox run",
+delivers it. After an interrupted send, the worker checks whether the prompt
+arrived before resending it. Each session gets one prompt at a time,
+independently of the others.`,
 		Example: `  tundish outbox accept web ses_1 'run the tests again' --id chat-17
   tundish outbox run --deliver exec:/usr/local/bin/to-agent
   tundish outbox list web`,

@@ -78,7 +78,7 @@ func TestDocs_OutboxEntry(t *testing.T) {
 	for failures := 1; failures < c.MaxTransientFailures; failures++ {
 		wait += rules.Backoff(c.RetryBackoff, c.MaxBackoff, failures)
 	}
-	if wait != 32*time.Minute+30*time.Second || !strings.Contains(page, "32 minutes and a half") {
+	if wait != 32*time.Minute+30*time.Second || !strings.Contains(page, "about 33 minutes") {
 		t.Errorf("a receiver that is away is waited for %v", wait)
 	}
 }

@@ -14,12 +14,12 @@ func park(env *cli.Env) *cobra.Command {
 	var reason string
 	cmd := &cobra.Command{
 		Use:   "park WORKSPACE",
-		Short: "Let the prompts of a workspace wait",
-		Long: `Park a workspace: its prompts wait, also new ones, until "tundish outbox unpark".
-Print how many that are. A send that has begun goes on to its end.
+		Short: "Pause delivery to a workspace",
+		Long: `Hold a workspace's prompts, including new ones, until "tundish outbox unpark",
+and print their number. A send in progress is allowed to finish.
 
-Parked items of the inbox are something else: dead letters.`,
-		Example:           "  tundish outbox park web --reason 'moves to another host'",
+This is unrelated to the inbox's parked items, which are dead letters.`,
+		Example:           "  tundish outbox park web --reason 'moving to another host'",
 		Args:              cli.Operands("WORKSPACE"),
 		ValidArgsFunction: completeEntries(env, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -36,10 +36,9 @@ Parked items of the inbox are something else: dead letters.`,
 func unpark(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "unpark WORKSPACE",
-		Short: "Deliver the prompts of a parked workspace",
-		Long: `Deliver the prompts of a parked workspace, and print how many that are. If a
-prompt was being sent when it was parked, the worker first finds out whether it
-arrived.`,
+		Short: "Resume delivery to a parked workspace",
+		Long: `Release a parked workspace's prompts and print their number. If one was being
+sent when it was parked, the worker first checks whether it arrived.`,
 		Example:           "  tundish outbox unpark web",
 		Args:              cli.Operands("WORKSPACE"),
 		ValidArgsFunction: completeEntries(env, 1),

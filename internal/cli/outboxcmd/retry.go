@@ -15,9 +15,9 @@ func retry(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "retry WORKSPACE SESSION ID",
 		Short: "Retry a prompt in error",
-		Long: `Retry a prompt in error, with all of its attempts. If nobody knows whether its
-last send arrived, the verifier of its route is asked first. Without a verifier,
-only --resend sends it again, and it may arrive twice.`,
+		Long: `Retry a prompt in error and reset its attempts. If the outcome of its last send
+is unknown, the route's verifier is asked first. Without a verifier you need
+--resend, and the prompt may arrive twice.`,
 		Example:           "  tundish outbox retry web ses_1 ob_0198c6f2-7e1a-7cc3-98c8-0123456789ab",
 		Args:              cli.Operands("WORKSPACE", "SESSION", "ID"),
 		ValidArgsFunction: completeEntries(env, 3),

@@ -29,18 +29,17 @@ func run(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "run [--deliver [GLOB=]SPEC]...",
 		Short: "Run the worker that delivers prompts",
-		Long: `Run the worker that delivers prompts, until a signal comes.
+		Long: `Run the worker that delivers prompts, until interrupted.
 
-Routes say where prompts go. A route has a SPEC: exec:PROGRAM, an http:// or
-https:// address, opencode:URL or inbox:QUEUE. GLOB limits it to some workspaces.
-PROGRAM can have arguments, but none with spaces: quotation marks do not help.
-The first route that matches counts: those of --deliver come before those of the
-configuration. Prompts without a route wait.
+A route's SPEC is exec:PROGRAM, an http:// or https:// URL, opencode:URL or
+inbox:QUEUE. GLOB limits it to matching workspaces. PROGRAM's arguments are
+split at spaces and cannot be quoted. The first matching route wins, and
+--deliver takes precedence over the configuration. Prompts without a route wait.
 
-At SIGTERM or SIGINT the worker starts no more sends, waits for the running ones
-for --drain, and then cancels them. A second signal cancels them at once, unless
-it follows within a quarter of a second. With --once, the worker does what is due
-now, prints counts and ends.`,
+On SIGTERM or SIGINT, the worker starts no new sends, gives running ones --drain
+to finish, and then cancels them, leaving their outcome unknown. A second signal
+cancels them immediately, unless it comes within 250 ms: programs such as
+timeout send each signal twice.`,
 		Example: `  tundish outbox run
   tundish outbox run --deliver exec:/usr/local/bin/to-agent
   tundish outbox run --deliver 'web-*=https://agents.example.com/prompts' --deliver inbox:prompts
@@ -66,12 +65,12 @@ now, prints counts and ends.`,
 			})
 		},
 	}
-	cmd.Flags().StringArrayVar(&flags.delivers, "deliver", nil, "a route `[GLOB=]SPEC`: prompts for workspaces that match GLOB, or for all, go to SPEC; you can repeat this flag")
+	cmd.Flags().StringArrayVar(&flags.delivers, "deliver", nil, "a route `[GLOB=]SPEC`: prompts for workspaces that match GLOB, or for all, go to SPEC; repeatable")
 	cmd.Flags().StringVar(&flags.workers, "workers", "", "at most `N` sends and verifications at once, from 1 to 256; slow ones do not count")
-	cmd.Flags().StringVar(&flags.drain, "drain", "", "at the end, wait this `DURATION` for running sends, such as 500ms or 2m")
+	cmd.Flags().StringVar(&flags.drain, "drain", "", "at shutdown, wait up to this `DURATION` for running sends, such as 500ms or 2m")
 	cmd.Flags().StringVar(&flags.level, "log-level", "info", "log this `LEVEL` and above: debug, info, warn or error")
-	cmd.Flags().StringVar(&flags.metrics, "metrics", "", "serve figures for Prometheus at this `ADDRESS` of this machine; see tundish docs how-to-web")
-	cmd.Flags().BoolVar(&flags.once, "once", false, "do what is due now, print counts and end")
+	cmd.Flags().StringVar(&flags.metrics, "metrics", "", "serve Prometheus metrics on this loopback `ADDRESS`; see tundish docs how-to-web")
+	cmd.Flags().BoolVar(&flags.once, "once", false, "process what is due, print counts and exit")
 	env.AddJSON(cmd)
 	err := cmd.RegisterFlagCompletionFunc("log-level", cobra.FixedCompletions([]cobra.Completion{"debug", "info", "warn", "error"}, cobra.ShellCompDirectiveNoFileComp))
 	if err != nil {

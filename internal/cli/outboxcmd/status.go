@@ -19,9 +19,9 @@ func status(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "status",
 		Short: "Print a summary of the outbox",
-		Long: `Print a summary of the outbox: prompts by status, the oldest prompt, the results
-of all sweeps, when a worker last looked for work, the parked workspaces, and the
-sessions on which workers work.`,
+		Long: `Print a summary of the outbox: prompts by status, the oldest prompt, sweep
+totals, when a worker last polled, parked workspaces, and sessions with an
+active worker.`,
 		Example:           "  tundish outbox status\n  tundish outbox status --json",
 		Args:              cli.Operands(),
 		ValidArgsFunction: cobra.NoFileCompletions,

@@ -14,13 +14,13 @@ import (
 func sweep(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sweep WORKSPACE",
-		Short: "Find out now what became of prompts in error",
-		Long: `Find out now what became of the prompts in error of a workspace: ask the ledger,
-and verify those whose last send may have arrived. The worker does this by itself
-every minute. Use the command when a receiver is back.
+		Short: "Recheck whether failed prompts arrived",
+		Long: `Recheck a workspace's failed prompts now: query the ledger, and verify those
+whose last send may have arrived. The worker does this every minute; use the
+command when a receiver has just come back.
 
-Standard error says how many prompts the ledger could not be asked about, and
-whether there is nobody to ask.`,
+Standard error reports how many ledger queries failed, or that there is no
+ledger or verifier to ask.`,
 		Example:           "  tundish outbox sweep web",
 		Args:              cli.Operands("WORKSPACE"),
 		ValidArgsFunction: completeEntries(env, 1),
