@@ -24,8 +24,7 @@ oldest, their leases, their last delivery and today's wake-ups. When piped, ages
 are in seconds.
 
 LISTENING is yes if mail would wake a session. Otherwise mail waits for the
-agent's next prompt or pull. "person" means you, or someone reading on the web
-page.
+agent's next prompt or pull. For a person, it says "you" or "web page".
 
 Sessions on this machine are shown with their host, folder, branch and state:
 working, idle, waiting for a reply, or closed. A closed session stays listed for

@@ -110,7 +110,8 @@ func TestWorkerOfTheGuide(t *testing.T) {
 	for _, block := range regexp.MustCompile("(?s)```go\n(.*?)```").FindAllSubmatch(must(os.ReadFile("../../../docs/library.md")), -1) {
 		source += string(block[1])
 	}
-	source = strings.Replace(source, "import (", `import ("database/sql"; "errors"; "fmt"; "time"; "github.com/jackc/pgx/v5"`, 1)
+	source = strings.Replace(source, "import (", `import ("database/sql"; "errors"; "fmt"; "time"; "github.com/jackc/pgx/v5"
+		"github.com/tundish-go/tundish/app/outbox"; "github.com/tundish-go/tundish/ports/storage"`, 1)
 	source = strings.Replace(source, "Options{", "Options{Config: os.Args[1], ", 1) // never the user's
 	worker := filepath.Join(t.TempDir(), "worker")
 	check(os.WriteFile(worker+".go", []byte(source), 0o600))
