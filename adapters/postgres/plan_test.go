@@ -1,6 +1,7 @@
 package postgres_test
 
 import (
+	"errors"
 	"io"
 	"strconv"
 	"testing"
@@ -9,6 +10,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/payload"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // A connection plans its statements while the tables are nearly empty, and uses the plans when
@@ -48,13 +50,7 @@ func TestPG6_PlansOfSmallTables(t *testing.T) {
 	}
 	p.server.Query(t, "INSERT INTO "+p.schema+".queue SELECT 'x' || n, 0, 0, 0 FROM generate_series(1, $1::int) AS n", rows)
 	p.server.Query(t, "INSERT INTO "+p.schema+".item SELECT 100 + n, 'x1', n, n, NULL, NULL, '1' FROM generate_series(1, $1::int) AS n", rows)
-	read := func() int {
-		n, _ := strconv.Atoi(p.server.Query(t, `
-SELECT (sum(seq_tup_read) + (SELECT sum(idx_tup_read) FROM pg_stat_all_indexes WHERE schemaname = $1))::int
-FROM pg_stat_all_tables WHERE schemaname = $1`, p.schema))
-		return n
-	}
-	before := read()
+	before := p.rowsRead(t)
 	for range times {
 		work()
 	}
@@ -63,7 +59,48 @@ FROM pg_stat_all_tables WHERE schemaname = $1`, p.schema))
 	}
 	for len(p.Left(t)) > 0 {
 	}
-	if n := (read() - before) / times; n > 8000 { // the counts of a thousand queues, for each transaction
+	if n := (p.rowsRead(t) - before) / times; n > 8000 { // the counts of a thousand queues, for each transaction
 		t.Errorf("a publish, a pull and an ack read %d rows", n)
+	}
+}
+
+func (p place) rowsRead(t *testing.T) int {
+	t.Helper()
+	n, _ := strconv.Atoi(p.server.Query(t, `
+SELECT (sum(seq_tup_read) + (SELECT sum(idx_tup_read) FROM pg_stat_all_indexes WHERE schemaname = $1))::int
+FROM pg_stat_all_tables WHERE schemaname = $1`, p.schema))
+	return n
+}
+
+// The statistics say that each item has one ack. Then many states arrive, which all have item 0.
+// Rules: PG-6.2
+func TestPG6_ManyStates(t *testing.T) {
+	p := direct(t).(place)
+	work := func() {
+		t.Helper()
+		store := p.Open(t)
+		err := store.Update(t.Context(), func(w storage.Writer) error {
+			states := w.(storage.StateWriter)
+			_, one := states.State("a")
+			_, some := states.States("a")
+			return errors.Join(one, some, states.RemoveState("a"), states.PutState(inbox.State{Name: "a", Version: 1}))
+		})
+		if err := errors.Join(err, store.Close()); err != nil {
+			t.Fatal(err)
+		}
+		for len(p.Left(t)) > 0 {
+		}
+	}
+	work()
+	const states = 2000
+	table := p.schema + ".ack"
+	p.server.Query(t, "ALTER TABLE "+table+" SET (autovacuum_enabled = off)")
+	p.server.Query(t, "INSERT INTO "+table+" SELECT repeat('s', 64), n, 'w', 1, '' FROM generate_series(1, 20000) AS n")
+	p.server.Query(t, "ANALYZE "+table)
+	p.server.Query(t, "INSERT INTO "+table+" SELECT ' other' || n, 0, '1', 0, '' FROM generate_series(1, $1::int) AS n", states)
+	before := p.rowsRead(t)
+	work()
+	if n := p.rowsRead(t) - before; n >= states {
+		t.Errorf("a transaction with one state read %d rows", n)
 	}
 }

@@ -75,5 +75,8 @@ func Run(t *testing.T, subject, oracle Factory) {
 			topic.run(t, subject)
 		})
 	}
-	t.Run("transcripts", func(t *testing.T) { compare(t, transcriptSeeds, transcript(subject), transcript(oracle)) })
+	t.Run("transcripts", func(t *testing.T) {
+		states := newSite(t, subject).hasStates() && newSite(t, oracle).hasStates()
+		compare(t, transcriptSeeds, transcript(subject, states), transcript(oracle, states))
+	})
 }

@@ -13,12 +13,16 @@ func stateTopics() []topic {
 	return []topic{{"PUB-5 states", testStates}, {"RET-5 the limits of many queues", testManyLimits}}
 }
 
+func (s *site) hasStates() (ok bool) {
+	s.view(func(r storage.Reader) { _, ok = r.(storage.StateReader) })
+	return ok
+}
+
 // newStateSite skips the test if the store has no states.
 func newStateSite(t *testing.T, f Factory) *site {
 	t.Helper()
-	s, ok := newSite(t, f), false
-	s.view(func(r storage.Reader) { _, ok = r.(storage.StateReader) })
-	if !ok {
+	s := newSite(t, f)
+	if !s.hasStates() {
 		t.Skip("the store has no states")
 	}
 	return s
@@ -62,7 +66,7 @@ func testStates(t *testing.T, f Factory) {
 	check("%")
 	s.update(func(w storage.Writer) {
 		done(w.(storage.StateWriter).ForgetStates(noon))
-		same(t, "acks", one(w.Acks([]int64{1})), []inbox.Ack{ack("a", 1, "w")})
+		same(t, "acks", one(w.Acks([]int64{0, 1})), []inbox.Ack{ack("a", 1, "w")})
 		same(t, "deliveries", one(w.LastDeliveries()), map[string]int64{"w": noon})
 		one(w.RemoveSubscription("B"))
 		done(w.Remove("q", []int64{0, 1}))
@@ -96,4 +100,40 @@ func testManyLimits(t *testing.T, f Factory) {
 			}
 		})
 	}
+}
+
+// stateName picks a name. Some begin with others, and some are also those of subscriptions.
+func (s *script) stateName() string {
+	return pick(s, []string{"s", "S", "s-2", "s_", "ü 'x'", inbox.LimitsPrefix + s.queue()})
+}
+
+// changeState sometimes makes a random change to the states, and reads them afterwards.
+func (s *script) changeState(w storage.Writer) {
+	if !s.states || s.rng.IntN(5) > 0 {
+		return
+	}
+	states := w.(storage.StateWriter)
+	state := inbox.State{Name: s.stateName(), Version: 1 + s.small(), Data: []byte(s.queue()), ExpiresAt: pick(s, []int64{0, s.time()})}
+	s.note("state %q: %s", state.Name, written(one(states.State(state.Name))))
+	switch s.rng.IntN(5) {
+	case 0:
+		s.note("remove it")
+		done(states.RemoveState(state.Name))
+	case 1:
+		s.note("forget states until %d", state.ExpiresAt)
+		done(states.ForgetStates(state.ExpiresAt))
+	default:
+		s.note("put state %s", written(state))
+		done(states.PutState(state))
+	}
+	s.askStates(w)
+}
+
+func (s *script) askStates(r storage.Reader) {
+	if !s.states {
+		return
+	}
+	states, name, prefix := r.(storage.StateReader), s.stateName(), pick(s, []string{"", s.stateName()})
+	s.note("state %q: %s", name, written(one(states.State(name))))
+	s.note("states of %q: %s", prefix, written(list(one(states.States(prefix)))))
 }

@@ -43,14 +43,14 @@ func line(lines []string, i int) string {
 
 // transcript returns a function that does random operations, which depend on the seed and
 // the results, and returns a line for each.
-func transcript(f Factory) func(*testing.T, uint64) []string {
-	return func(t *testing.T, seed uint64) []string { return inboxTranscript(t, f, seed) }
+func transcript(f Factory, states bool) func(*testing.T, uint64) []string {
+	return func(t *testing.T, seed uint64) []string { return inboxTranscript(t, f, seed, states) }
 }
 
-func inboxTranscript(t *testing.T, f Factory, seed uint64) []string {
+func inboxTranscript(t *testing.T, f Factory, seed uint64, states bool) []string {
 	t.Helper()
 	s := newSite(t, f)
-	script := &script{rng: rand.New(rand.NewPCG(seed, 7)), stores: []*site{s, {t: t, place: s.place}}}
+	script := &script{rng: rand.New(rand.NewPCG(seed, 7)), states: states, stores: []*site{s, {t: t, place: s.place}}}
 	script.stores[1].store = s.place.Open(t)
 	t.Cleanup(func() { s.close(script.stores[1].store) })
 	for n := range transactions {
@@ -66,6 +66,7 @@ func inboxTranscript(t *testing.T, f Factory, seed uint64) []string {
 type script struct {
 	rng    *rand.Rand
 	extras int     // 1 for a database with scheduled messages and expiry, else 0
+	states bool    // both sides of the comparison have states
 	stores []*site // two stores in one place
 	lines  []string
 }
@@ -87,6 +88,7 @@ func (s *script) transaction(t *testing.T) {
 		for range 6 {
 			s.ask(r)
 		}
+		s.askStates(r)
 		if s.rng.IntN(3) == 0 {
 			s.lines = append(s.lines, strings.Split(dump(r, queues()...), "\n")...)
 		}
@@ -100,6 +102,7 @@ func (s *script) write(t *testing.T, store storage.Store) {
 		return store.Update(ctx, func(w storage.Writer) error {
 			for range 1 + s.rng.IntN(9) {
 				s.change(w)
+				s.changeState(w)
 				if s.rng.IntN(3) == 0 {
 					s.ask(w)
 				}

@@ -17,7 +17,7 @@ func (r Reader) Ack(subscription string, item int64) (inbox.Ack, bool, error) {
 
 // Acks implements [storage.AckReader].
 func (r Reader) Acks(items []int64) ([]inbox.Ack, error) {
-	return r.acks("WHERE item = ANY($1)", items)
+	return r.acks("WHERE item = ANY($1) AND item <> 0", items) // states have item 0
 }
 
 func ackDest(a *inbox.Ack) []any { return []any{&a.Subscription, &a.Item, &a.Owner, &a.At, &a.Note} }

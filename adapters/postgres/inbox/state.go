@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+	"unicode"
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -14,8 +15,9 @@ import (
 var _ storage.StateWriter = Writer{}
 
 // A state is a row of ack, because the members of a team cannot create a table (decision 33). No
-// item has its id, 0, and no subscription has its name, which begins with a space.
-const stateQuery = "SELECT substr(subscription, 2), owner::bigint, decode(note, 'base64'), at FROM ack WHERE item = 0 AND "
+// item has its id, 0, and no subscription has its name, which begins with a space. Queries go by
+// the name alone: given the item, the planner may choose its index and read all states.
+const stateQuery = "SELECT substr(subscription, 2), owner::bigint, decode(note, 'base64'), at FROM ack WHERE "
 
 func stateKey(name string) string { return " " + name }
 
@@ -43,7 +45,11 @@ func (r Reader) State(name string) (inbox.State, error) {
 
 // States implements [storage.StateReader].
 func (r Reader) States(prefix string) ([]inbox.State, error) {
-	return db.Collect(r.t, stateDest, stateQuery+"starts_with(subscription, $1) ORDER BY subscription", stateKey(prefix))
+	// A prepared statement needs a range to use the index. Raising an ASCII character gives an end that is valid text.
+	from := stateKey(prefix)
+	last := strings.LastIndexFunc(from, func(c rune) bool { return c < unicode.MaxASCII })
+	return db.Collect(r.t, stateDest, stateQuery+"subscription >= $1 AND subscription < $2 AND starts_with(subscription, $1) ORDER BY subscription",
+		from, from[:last]+string(from[last]+1))
 }
 
 // PutState implements [storage.StateWriter].
@@ -56,7 +62,7 @@ ON CONFLICT (subscription, item) DO UPDATE SET owner = excluded.owner, at = excl
 
 // RemoveState implements [storage.StateWriter].
 func (w Writer) RemoveState(name string) error {
-	return w.changeStates("DELETE FROM ack WHERE item = 0 AND subscription = $1", stateKey(name))
+	return w.changeStates("DELETE FROM ack WHERE subscription = $1", stateKey(name))
 }
 
 // ForgetStates implements [storage.StateWriter].
