@@ -53,6 +53,9 @@ func hasPassword(rest string) bool {
 	if at := strings.LastIndexByte(place, '@'); at >= 0 && strings.Contains(place[:at], ":") {
 		return true
 	}
+	if strings.Contains(strings.ToLower(place), "password=") { // after & instead of ?
+		return true
+	}
 	for _, parameter := range strings.Split(query, "&") {
 		if name, _ := split(parameter); strings.ContainsAny(name, "@%") || strings.Contains(strings.ToLower(name), "password") {
 			return true

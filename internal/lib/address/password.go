@@ -3,6 +3,7 @@ package address
 import (
 	"cmp"
 	"net/url"
+	"slices"
 	"strings"
 )
 
@@ -23,6 +24,9 @@ func CutPassword(text string) (rest, password string, err error) {
 		rest = user + rest[at:]
 	}
 	if shorter, value := without(rest, "password"); value != "" {
+		if hasBareWord(shorter) { // the rest of a password with & in it
+			return "", "", unclear()
+		}
 		rest, password = shorter, value
 	}
 	if hasPassword(rest) {
@@ -49,18 +53,25 @@ func hasHost(query string) bool {
 	return false
 }
 
+// hasBareWord reports whether an address has a parameter without a value.
+func hasBareWord(text string) bool {
+	_, query, found := strings.Cut(text, "?")
+	return found && slices.ContainsFunc(strings.Split(query, "&"), func(p string) bool { return !strings.Contains(p, "=") })
+}
+
 func unclear() error {
 	return refuse("the password in the address of the database cannot be told from the rest",
 		"write postgres://USER:PASSWORD@HOST/DATABASE, with %3F for ? in the password and %40 for any other @; sslpassword belongs in PGSSLPASSWORD")
 }
 
 // CheckPath refuses a path that is really a provider's line for another program, such as
-// psql 'postgres://…'. Its password would become the name of a file.
+// psql 'postgres://…', or a mistyped address. Its password would become the name of a file.
 func CheckPath(path string) error {
-	for _, mark := range []string{"postgres://", "postgresql://", "password="} {
-		if strings.Contains(strings.ToLower(path), mark) {
-			return refuse("the database is neither a path nor an address", "write only the address, which looks like "+form)
-		}
+	path = strings.ToLower(path)
+	has := func(mark string) bool { return strings.Contains(path, mark) }
+	mistyped := strings.HasPrefix(path, "postgres") && has(":") && has("@")
+	if mistyped || has("postgres://") || has("postgresql://") || has("password=") {
+		return refuse("the database is neither a path nor an address", "write only the address, which looks like "+form)
 	}
 	return nil
 }

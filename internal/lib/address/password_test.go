@@ -47,3 +47,20 @@ func TestFileName(t *testing.T) {
 		t.Errorf("a short one has %s", got)
 	}
 }
+
+// Rules: SRV-1.6
+func TestSRV1_TyposShowNoPassword(t *testing.T) {
+	for _, text := range []string{"db/mail&password=s3cret", "db/mail?password=a&s3cret"} {
+		if rest, _, err := CutPassword("postgres://" + text); err == nil || strings.Contains(err.Error(), "s3cret") {
+			t.Errorf("%s gives %s: %v", text, rest, err)
+		}
+	}
+	for path, refused := range map[string]bool{
+		"postgres:/olga:s3cret@db/mail": true, "postgresql//olga:s3cret@db/mail": true, "psql 'postgres://db/mail'": true,
+		"postgresql@17/mail.db": false, "/home/olga@corp/12:00.db": false,
+	} {
+		if err := CheckPath(path); (err != nil) != refused {
+			t.Errorf("%s: %v", path, err)
+		}
+	}
+}
