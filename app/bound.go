@@ -19,7 +19,15 @@ func requireBound(r storage.Reader, subscription, subscriber string) (inbox.Boun
 	if _, err := requireSubscription(r, subscription); err != nil {
 		return b, err
 	}
-	return b, notBound(r, subscription, subscriber, fmt.Sprintf("bind it with tundish subscribe %s --as %s", subscription, subscriber))
+	return b, notBound(r, subscription, subscriber, "bind it with "+subscribeCommand(subscription, "--as "+subscriber))
+}
+
+// subscribeCommand returns the command for a remedy. A name that begins with a dash goes last (IN-4).
+func subscribeCommand(name, flags string) string {
+	if strings.HasPrefix(name, "-") {
+		return "tundish subscribe " + flags + " -- " + name
+	}
+	return "tundish subscribe " + name + " " + flags
 }
 
 // notBound returns the error for a subscriber that a subscription does not have.
@@ -74,7 +82,7 @@ func requireSubscription(r storage.Reader, name string) (inbox.Subscription, err
 	if err != nil {
 		return sub, err
 	}
-	return sub, noSubscription(r, name, cmp.Or(remedy, fmt.Sprintf("tundish subscribe %s --as WHO --queue QUEUE creates it", name)))
+	return sub, noSubscription(r, name, cmp.Or(remedy, subscribeCommand(name, "--as WHO --queue QUEUE")+" creates it"))
 }
 
 // noSubscription returns the error for a subscription that does not exist.
@@ -112,6 +120,6 @@ func usable(sub inbox.Subscription) error {
 	}
 	return &domain.Error{
 		Code: domain.Corrupt, Text: fmt.Sprintf("the subscription %q cannot be used: %s", sub.Name, sub.Broken),
-		Remedy: fmt.Sprintf("set its rules again with tundish subscribe %s --queue %s", sub.Name, domain.Escape(sub.Rules.Queue)),
+		Remedy: "set its rules again with " + subscribeCommand(sub.Name, "--queue "+domain.Escape(sub.Rules.Queue)),
 	}
 }

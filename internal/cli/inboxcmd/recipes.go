@@ -203,7 +203,11 @@ func (n *named) freeName(ctx context.Context, in *app.Inbox) (string, error) {
 
 // printSubscribe prints the command that subscribes without the recipe.
 func printSubscribe(env *cli.Env, name, who string, flags *pflag.FlagSet) {
-	env.Print("%s", env.CommandLine("subscribe", name, "--as", who))
+	last := "" // a name that begins with a dash goes after all flags (IN-4)
+	if strings.HasPrefix(name, "-") {
+		last = " -- " + agent.ShellWord(name)
+	}
+	env.Print("%s", strings.TrimSuffix(env.CommandLine("subscribe", name, "--as", who), last))
 	expressions := ""
 	for _, flag := range append([]string{"queue"}, ruleFlags()...) {
 		value := agent.ShellWord(flags.Lookup(flag).Value.String())
@@ -213,5 +217,5 @@ func printSubscribe(env *cli.Env, name, who string, flags *pflag.FlagSet) {
 			env.Print(" --%s %s", flag, value)
 		}
 	}
-	env.Print("%s\n", expressions)
+	env.Print("%s%s\n", expressions, last)
 }
