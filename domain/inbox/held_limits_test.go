@@ -1,6 +1,7 @@
 package inbox
 
 import (
+	"math/rand/v2"
 	"slices"
 	"strconv"
 	"testing"
@@ -42,6 +43,29 @@ func TestRET5_Keep(t *testing.T) {
 	}{{10000, 20000, 61, true}, {10000, 20001, 60, true}, {10000, 20001, 61, false}, {15000, 20000, 0, true}, {9999, 20000, 0, false}} {
 		if got := held.Over(Retention{MaxItems: c.own}).Keep(c.count, c.age); got != c.want {
 			t.Errorf("%+v: got %t", c, got)
+		}
+	}
+}
+
+// Above the default, an item is kept exactly if some owner's latest configuration keeps it.
+// Rules: RET-5.2, RET-5.3
+func TestRET5_RandomPublishes(t *testing.T) {
+	rng := rand.New(rand.NewPCG(5, 5))
+	var held HeldLimits
+	latest := map[string]Retention{}
+	for step := range 5000 {
+		owner, own := strconv.Itoa(rng.IntN(4)), Retention{MaxItems: 5000 * rng.Int64N(5), MaxAge: rng.Int64N(3)}
+		before, saved := held, slices.Clone(held)
+		held, latest[owner] = held.With(owner, own), own
+		if !slices.Equal(before, saved) || !slices.Equal(held.With(owner, own), held) {
+			t.Fatalf("step %d: With changes its receiver, or is not idempotent: %v", step, held)
+		}
+		count, age, want := 15000+5000*rng.Int64N(2)+rng.Int64N(2), rng.Int64N(4), false
+		for _, r := range latest {
+			want = want || (r.MaxItems == 0 || count <= r.MaxItems) && (r.MaxAge == 0 || age <= r.MaxAge)
+		}
+		if got := held.Keep(count, age); got != want {
+			t.Fatalf("step %d: %v keeps the oldest of %d at age %d: %t; the owners have %v", step, held, count, age, got, latest)
 		}
 	}
 }
