@@ -85,7 +85,8 @@ func Open(ctx context.Context, o Options) (*Inbox, error) {
 	if err != nil {
 		return nil, err
 	}
-	in, err := app.New(app.Options{Store: store, Expressions: expressions, Payloads: payload.New(), Retention: settings.Retention})
+	live := config.Follow(settings, o.Config, home.Folder)
+	in, err := app.New(app.Options{Store: store, Expressions: expressions, Payloads: payload.New(), Retention: live.Retention, Owner: live.Owner})
 	if err == nil {
 		_, err = in.Version(ctx)
 	}
@@ -129,12 +130,7 @@ func (o Options) openServer(database string, settings config.Config) (storage.St
 	case settings.Password == "" || settings.Database != database:
 		return postgres.Open(database)
 	}
-	return postgres.OpenWithPassword(database, func() string { // it may be changed while the program runs
-		if now, err := o.load(); err == nil && now.Database == database {
-			return now.Password
-		}
-		return settings.Password
-	})
+	return postgres.OpenWithPassword(database, config.Follow(settings, o.Config, home.Folder).Password)
 }
 
 // Close closes the database. All other calls must have returned, also Consume.

@@ -22,7 +22,7 @@ type Options struct {
 	Retention func(queue string) inbox.Retention
 	// Owner names where Retention comes from. The store remembers limits that keep more than
 	// the default under this name, and other publishers respect them (RET-5). The default is
-	// the name of the program. It is called at most once, when it is needed.
+	// the host name and the name of the program. It is called at most once, when it is needed.
 	Owner func() string
 }
 

@@ -108,9 +108,10 @@ func Label(database string) string {
 
 // Inbox returns the inbox in a store.
 func (env *Env) Inbox(store storage.Store, settings config.Config) (*app.Inbox, error) {
+	live := config.Follow(settings, env.global.config, home.Folder)
 	return app.New(app.Options{
 		Store: store, Clock: env.Clock, Expressions: env.Expressions(), Payloads: env.Payloads(),
-		Retention: settings.Retention, Owner: env.owner,
+		Retention: live.Retention, Owner: live.Owner,
 	})
 }
 

@@ -12,11 +12,5 @@ func (env *Env) password(database string) func() string {
 	if err != nil || first.Password == "" || first.Database != database {
 		return nil
 	}
-	file := env.global.config
-	return func() string {
-		if now, err := config.Load(file, home.Folder); err == nil && now.Database == database {
-			return now.Password
-		}
-		return first.Password
-	}
+	return config.Follow(first, env.global.config, home.Folder).Password
 }
