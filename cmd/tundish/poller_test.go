@@ -65,9 +65,17 @@ func TestWATCH1_SessionsRunThePoller(t *testing.T) {
 			t.Errorf("the agent reads %q", hook.text.String())
 		}
 
+		start := `echo '{"session_id":"one","hook_event_name":"SessionStart"}' | ` + startLine(t, settings, false)
+		g.must(t, "sh", "-c", "tundish init --remove --yes")
+		if left := pollerAfter(t, sessions, second); left != 0 {
+			t.Errorf("process %d polls after init --remove", left)
+		}
+		g.must(t, "sh", "-c", start)
+		third := pollerAfter(t, sessions, 0)
+
 		check(host.Process.Kill())
 		_ = host.Wait()
-		if left := pollerAfter(t, sessions, second); left != 0 {
+		if left := pollerAfter(t, sessions, third); left != 0 {
 			t.Errorf("process %d still polls", left)
 		}
 	})

@@ -122,7 +122,9 @@ func (p *poller) note(problems []string) {
 // round looks at each branch once. It returns why some could not be seen, or an error of the
 // database.
 func (p *poller) round(ctx context.Context) (problems []string, err error) {
-	hosts, unknown := p.byHost(ctx, p.Branches(ctx))
+	all := p.Branches(ctx)
+	defer p.Looked(ctx, all)
+	hosts, unknown := p.byHost(ctx, all)
 	switch {
 	case len(hosts)+len(unknown) == 0:
 		return []string{"there is no branch to watch: neither this folder nor an open session is on a branch with a remote; name one with --repo and --branch"}, nil

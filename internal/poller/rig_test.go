@@ -85,6 +85,7 @@ func (r *rig) start(once bool) *poller {
 			return netprogram.WatchSettings{Every: every, Trust: []string{"helper[bot]", githubtest.Copilot}, Hosts: r.hosts}
 		},
 		Branches: func(context.Context) []session.Upstream { return r.branches },
+		Looked:   func(context.Context, []session.Upstream) {},
 		Getenv:   func(name string) string { return r.env[name] },
 		Note:     func(format string, args ...any) { r.notes = append(r.notes, fmt.Sprintf(format, args...)) },
 		Published: func(id int64, _ string) {

@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"errors"
 	"os"
 	"os/exec"
 	"slices"
@@ -33,6 +34,19 @@ func (r *Registry) Upstreams() (all []Upstream) {
 		}
 	}
 	return all
+}
+
+// Unwatch stops polling for the open sessions of a host, until a hook asks for it again.
+func (r *Registry) Unwatch(ctx context.Context, host string) (err error) {
+	for _, s := range r.records(openFolder) {
+		if s.host == host && slices.Contains(s.recipes, recipes.Watch) {
+			err = errors.Join(err, r.update(ctx, s, func(_ context.Context, s *Record) error {
+				s.recipes = slices.DeleteFunc(s.recipes, func(name string) bool { return name == recipes.Watch })
+				return nil
+			}))
+		}
+	}
+	return err
 }
 
 // Poller returns the poller's process id, -1 if it is in another container, or 0 if none runs.

@@ -3,8 +3,10 @@ package session
 import (
 	"context"
 	"fmt"
+	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -98,5 +100,41 @@ func TestSES9_ThePollerEndsWithTheLastSession(t *testing.T) {
 	})
 	if left := d.Upstreams(); left != nil {
 		t.Errorf("%v is still watched", left)
+	}
+}
+
+// Rules: SES-9.6
+func TestSES9_UnreadNewsOfTheWatcherOutlastsAWeekend(t *testing.T) {
+	for days, want := range map[time.Duration]string{3: "UNREAD", 31: ""} {
+		d := newDesk(t)
+		w := d.watching("app", "fix", "")
+		d.news("fix", "EARLIER", true)
+		d.has(w.fire("Stop"), "EARLIER")
+		d.news("fix", "UNREAD", true)
+		w.kill()
+		d.clock.sleep(days * day)
+		d.Sweep(t.Context(), d.inbox)
+		mail := d.watching("next", "fix", "").woken()
+		if d.has(mail, want); strings.Contains(mail, "EARLIER") {
+			t.Errorf("mail came again: %q", mail)
+		}
+	}
+}
+
+// Rules: SES-9.7
+func TestSES9_AnOldFailureWaitsForALook(t *testing.T) {
+	for _, role := range []string{"", "fixer"} {
+		d := newDesk(t)
+		d.clock.sleep(time.Since(d.clock.Now()) - time.Hour)
+		_, err := d.inbox.Publish(t.Context(), app.Message{Queue: inbox.WatchQueue, Payload: []byte(`{"kind":"failed","repo":"me/app","branch":"fix","text":"RED"}`)})
+		d.must(err)
+		w, other := d.watching("app", "fix", role), d.watching("other", "feat", role)
+		d.news("feat", "REVIEW", true)
+		d.has(other.fire("Stop"), "REVIEW")
+		d.Looked(t.Context(), []Upstream{{Host: "example.com", Repo: "me/app", Branch: "feat"}})
+		d.has(w.woken(), "")
+		d.has(w.fire("Stop"), "")
+		d.Looked(t.Context(), d.Upstreams())
+		d.has(w.woken(), "RED")
 	}
 }

@@ -43,6 +43,7 @@ type Record struct {
 	retry    int      // Unix second at which to ask git again, after it has failed; else 0
 	routes   []string // the names of its routes
 	upstream Upstream // that they are for
+	doubt    int      // Unix second until which the poller's news waits for a look; else 0
 
 	worked  int64 // Unix microseconds of its last hook in a turn; 0 for none
 	shown   int64 // Unix microseconds at which its conversation was last known to be on the screen
@@ -63,7 +64,7 @@ func (s *Record) fields() map[string]any {
 		"process": &s.process, "birth": &s.birth, "space": &s.space,
 		"conversation": &s.conversation, "notified": &s.notified, "trace": &s.trace, "replay": &s.replay,
 		"recipe": &s.recipes, "watched": &s.watched, "stamp": &s.stamp, "retry": &s.retry, "route": &s.routes,
-		"forge": &s.upstream.Host, "repo": &s.upstream.Repo, "pushed": &s.upstream.Branch,
+		"forge": &s.upstream.Host, "repo": &s.upstream.Repo, "pushed": &s.upstream.Branch, "doubt": &s.doubt,
 		"remote": &s.remote, "given": &s.start.given, "stray": &s.start.stray,
 	}
 }

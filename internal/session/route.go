@@ -29,12 +29,17 @@ func (r *Registry) route(ctx context.Context, in *app.Inbox, s *Record, names []
 		retry = int(time.Now().Add(gitRetry).Unix())
 	}
 	return r.update(ctx, s, func(ctx context.Context, s *Record) error {
+		joins := !s.polled() || s.upstream != upstream
 		s.recipes, s.watched, s.stamp, s.retry, s.routes = names, watched, stamp, retry, nil
 		s.upstream = upstream
 		for _, route := range routes {
 			s.routes = append(s.routes, route.Name)
 		}
-		return in.OpenSession(ctx, s.Name, routes, r.routesBeside(s)...)
+		err := in.OpenSession(ctx, s.Name, routes, r.routesBeside(s)...)
+		if err == nil && joins {
+			s.doubtOldFailures(ctx, in)
+		}
+		return err
 	})
 }
 
@@ -104,6 +109,9 @@ func (r *Registry) leads(s *Record, route string) bool {
 
 // here reports whether a subscription is for the worktree of a hook's session (SES-10).
 func (h *Hook) here(s *Record, sub inbox.Subscription) bool {
+	if s.doubts(sub) {
+		return false
+	}
 	if sub.IsRoute() && !s.named() {
 		return slices.Contains(s.routes, sub.Name)
 	}

@@ -89,7 +89,7 @@ func (w *Waiter) pull(wants func(inbox.Subscription) bool) app.Pull {
 
 func (w *Waiter) wants(sub inbox.Subscription) bool {
 	if sub.IsRoute() {
-		return slices.Contains(w.led, sub.Name)
+		return slices.Contains(w.led, sub.Name) && !w.session.doubts(sub)
 	}
 	return w.hook.here(w.session, sub)
 }

@@ -94,6 +94,9 @@ func runInit(env *cli.Env, cmd *cobra.Command, args []string, flags initFlags) e
 	if err != nil {
 		return err
 	}
+	for _, host := range hosts {
+		defer unwatchAfter(cmd.Context(), env, host, place)()
+	}
 	switch {
 	case flags.remove:
 		return removeHosts(cmd.Context(), env, hosts, place, flags, len(args) > 0)
