@@ -68,3 +68,11 @@ func TestTwoTokensKeepTheirETags(t *testing.T) {
 		}
 	})
 }
+
+// Rules: WATCH-3.1
+func TestRemoteCannotLeaveTheAPI(t *testing.T) {
+	simulate(t, func(r *rig) {
+		r.watch("../..", "fix")
+		r.fails("is no path", "remote")
+	})
+}

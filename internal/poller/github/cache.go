@@ -79,11 +79,11 @@ func get[A, F any](ctx context.Context, c cache, path string, extract func(A) (F
 		c.used[path] = p
 		return facts, nil
 	}
-	resp, body, err := c.read(ctx, path, p.ETags[c.token.seal(path, p.Facts)])
+	header, body, err := c.read(ctx, path, p.ETags[c.token.seal(path, p.Facts)])
 	if err != nil {
 		return none, err
 	}
-	if resp.StatusCode == http.StatusOK {
+	if body != nil {
 		var answer A
 		valid := json.Unmarshal(body, &answer) == nil && string(bytes.TrimSpace(body)) != "null"
 		if valid {
@@ -92,9 +92,9 @@ func get[A, F any](ctx context.Context, c cache, path string, extract func(A) (F
 		if !valid {
 			return none, c.unusable(path, "is not the JSON that GitHub sends")
 		}
-		p = c.renewed(path, resp.Header, []byte(domain.JSON(facts)))
+		p = c.renewed(path, header, []byte(domain.JSON(facts)))
 	}
-	p.More = p.More || resp.NextPage != 0
+	p.More = p.More || strings.Contains(header.Get("Link"), `rel="next"`)
 	if c.maxAge > 0 {
 		p.Asked = c.Now().Unix()
 	}

@@ -37,10 +37,14 @@ type Options struct {
 }
 
 // Client asks one host. It is not safe for concurrent use.
+//
+// It uses the library's types and errors, but not its client. Templates make the linker keep all
+// exported methods, so that would add each of GitHub's endpoints to the program.
 type Client struct {
 	Options
 	host  string
-	api   *gh.Client
+	api   string // its address, with a slash at the end
+	web   *http.Client
 	token token
 	pace  pace
 	kept  hostMemory
@@ -66,13 +70,12 @@ func New(host, address string, o Options) (*Client, error) {
 		address = cmp.Or(address, "https://api."+host)
 	}
 	address = strings.TrimRight(cmp.Or(address, "https://"+host+"/api/v3"), "/") + "/"
-	// The library gets no token and follows no redirect: send decides where the token goes.
+	// No redirect is followed here: send decides where the token goes.
 	plain := &http.Client{Transport: o.Transport, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
-	api, err := gh.NewClient(gh.WithHTTPClient(plain), gh.WithURLs(&address, nil), gh.WithUserAgent("tundish/"+o.Version), gh.WithDisableRateLimitCheck())
-	if err != nil {
+	if _, err := url.Parse(address); err != nil {
 		return nil, &domain.Error{Code: domain.Invalid, Text: "the API of " + host + " has no valid address", Err: err, Remedy: "correct watch.hosts in the configuration"}
 	}
-	return &Client{Options: o, host: host, api: api, noSigns: map[string]bool{}}, nil
+	return &Client{Options: o, host: host, api: address, web: plain, noSigns: map[string]bool{}}, nil
 }
 
 func inCloud(host string) bool { return host == "github.com" || strings.HasSuffix(host, ".ghe.com") }
@@ -103,8 +106,8 @@ func (c *Client) within(then int64, age time.Duration) bool {
 	return c.Now().Sub(time.Unix(then, 0)).Abs() < age
 }
 
-// read returns the answer for a path. Its status is 200, or 304 for the ETag.
-func (c *Client) read(ctx context.Context, path, etag string) (*gh.Response, []byte, error) {
+// read returns the header and the body for a path. The body is nil if the ETag still holds.
+func (c *Client) read(ctx context.Context, path, etag string) (http.Header, []byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	resp, err := c.send(ctx, path, etag)
@@ -113,7 +116,7 @@ func (c *Client) read(ctx context.Context, path, etag string) (*gh.Response, []b
 	}
 	defer resp.Body.Close()
 	if resp.StatusCode == http.StatusNotModified && etag != "" {
-		return resp, nil, nil
+		return resp.Header, nil, nil
 	} else if resp.StatusCode != http.StatusOK {
 		return nil, nil, c.refusal(path, resp)
 	}
@@ -126,7 +129,7 @@ func (c *Client) read(ctx context.Context, path, etag string) (*gh.Response, []b
 	case len(body) > maxAnswer:
 		return nil, nil, c.unusable(path, fmt.Sprintf("is longer than %d MiB", maxAnswer>>20))
 	}
-	return resp, []byte(c.token.hide(string(body))), nil
+	return resp.Header, []byte(c.token.hide(string(body))), nil
 }
 
 // ready finds the token, or returns why no request can be sent in this round.
@@ -145,25 +148,26 @@ func (c *Client) ready(ctx context.Context) error {
 
 // send makes a request. Of redirects it follows only that of a renamed repository, which stays
 // within the API (WATCH-3).
-func (c *Client) send(ctx context.Context, path, etag string) (*gh.Response, error) {
+func (c *Client) send(ctx context.Context, path, etag string) (*http.Response, error) {
 	for hops := 0; ; hops++ {
 		if err := c.pace.wait(ctx); err != nil {
 			return nil, err
 		}
-		req, err := c.api.NewRequest(ctx, http.MethodGet, path, nil, gh.WithVersion(apiVersion))
+		req, err := c.request(ctx, path, etag)
 		if err != nil {
-			return nil, c.silence(err)
+			return nil, err
 		}
-		req.Header.Set("Authorization", "Bearer "+c.token.value)
-		if etag != "" {
-			req.Header.Set("If-None-Match", etag)
-		}
-		resp, err := c.api.BareDo(req)
-		if resp == nil {
+		resp, err := c.web.Do(req)
+		if err != nil {
 			c.user = nil // asking for it again shows whether the whole host is down
 			return nil, c.silence(err)
 		}
-		if c.kept.Limit.observe(resp, err, c.Now()) {
+		body, failure := resp.Body, error(nil)
+		if resp.StatusCode != http.StatusOK {
+			failure = gh.CheckResponse(resp) // replaces the body
+			_ = body.Close()
+		}
+		if c.kept.Limit.observe(resp, failure, c.Now()) {
 			return nil, c.limited()
 		}
 		to, renamed := c.renamed(req.URL, resp)
@@ -182,8 +186,23 @@ func (c *Client) send(ctx context.Context, path, etag string) (*gh.Response, err
 	}
 }
 
+func (c *Client) request(ctx context.Context, path, etag string) (*http.Request, error) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.api+path, nil)
+	if err != nil || strings.Contains(req.URL.Path+"/", "/../") {
+		return nil, &domain.Error{Code: domain.Denied, Text: fmt.Sprintf("%q is no path of GitHub's API", withoutQuery(path)), Remedy: "check the address of the remote"}
+	}
+	req.Header.Set("Accept", "application/vnd.github+json")
+	req.Header.Set("Authorization", "Bearer "+c.token.value)
+	req.Header.Set("User-Agent", "tundish/"+c.Version)
+	req.Header.Set("X-GitHub-Api-Version", apiVersion)
+	if etag != "" {
+		req.Header.Set("If-None-Match", etag)
+	}
+	return req, nil
+}
+
 // renamed returns the path in the API to which an answer leads for good.
-func (c *Client) renamed(from *url.URL, resp *gh.Response) (path string, ok bool) {
+func (c *Client) renamed(from *url.URL, resp *http.Response) (path string, ok bool) {
 	if resp.StatusCode != http.StatusMovedPermanently {
 		return "", false
 	}
@@ -191,6 +210,6 @@ func (c *Client) renamed(from *url.URL, resp *gh.Response) (path string, ok bool
 	if err != nil {
 		return "", false
 	}
-	path, ok = strings.CutPrefix(to.String(), c.api.BaseURL())
+	path, ok = strings.CutPrefix(to.String(), c.api)
 	return path, ok && (strings.HasPrefix(path, "repos/") || strings.HasPrefix(path, "repositories/"))
 }

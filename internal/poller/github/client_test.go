@@ -11,7 +11,7 @@ func TestUsualAddresses(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := c.api.BaseURL(); got != want {
+		if got := c.api; got != want {
 			t.Errorf("%s has the API %s, want %s", host, got, want)
 		}
 	}

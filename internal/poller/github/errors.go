@@ -11,8 +11,6 @@ import (
 	"strings"
 	"time"
 
-	gh "github.com/google/go-github/v93/github"
-
 	"github.com/tundish-go/tundish/domain"
 )
 
@@ -38,7 +36,7 @@ func optional(err error) error {
 }
 
 // refusal explains an unexpected status.
-func (c *Client) refusal(path string, resp *gh.Response) error {
+func (c *Client) refusal(path string, resp *http.Response) error {
 	e := &domain.Error{Code: domain.Denied, Text: c.host + " refuses " + withoutQuery(path), Err: statusError(resp.StatusCode)}
 	switch status := resp.StatusCode; {
 	case status == http.StatusUnauthorized:

@@ -18,7 +18,7 @@ const (
 	perMinute = 800
 )
 
-// limit is a wait that GitHub has asked for. The library's own ends with the process.
+// limit is a wait that GitHub has asked for.
 type limit struct {
 	Until   int64 `json:"until"`             // Unix seconds
 	Strikes int   `json:"strikes,omitempty"` // refusals in a row that named no time
@@ -30,7 +30,7 @@ func (l *limit) holds(now time.Time) bool {
 }
 
 // observe takes note of an answer, and reports whether a rate limit refused the request.
-func (l *limit) observe(resp *gh.Response, err error, now time.Time) (refused bool) {
+func (l *limit) observe(resp *http.Response, err error, now time.Time) (refused bool) {
 	wait := announced(resp, now)
 	refused = resp.StatusCode == http.StatusTooManyRequests || resp.StatusCode == http.StatusForbidden && (wait > 0 || namesLimit(err))
 	if refused && wait <= 0 {
@@ -46,7 +46,7 @@ func (l *limit) observe(resp *gh.Response, err error, now time.Time) (refused bo
 }
 
 // announced returns the wait in the headers. It counts by the server's clock, as ours may differ.
-func announced(resp *gh.Response, now time.Time) (wait time.Duration) {
+func announced(resp *http.Response, now time.Time) (wait time.Duration) {
 	after, spent := resp.Header.Get("Retry-After"), resp.Header.Get(gh.HeaderRateRemaining) == "0"
 	if after == "" && !spent {
 		return 0
@@ -59,8 +59,8 @@ func announced(resp *gh.Response, now time.Time) (wait time.Duration) {
 	} else if at, err := http.ParseTime(after); err == nil {
 		wait = at.Sub(now)
 	}
-	if spent {
-		wait = max(wait, resp.Rate.Reset.Sub(now))
+	if reset, err := strconv.ParseInt(resp.Header.Get(gh.HeaderRateReset), 10, 64); spent && err == nil {
+		wait = max(wait, time.Unix(reset, 0).Sub(now))
 	}
 	return wait
 }

@@ -55,15 +55,14 @@ func (s *survey) excerpt(ctx context.Context, repo string, j job, limit int) (st
 
 // openLog follows the redirects to the storage of a log, without the token (WATCH-3).
 func (c *Client) openLog(ctx context.Context, path string) (io.ReadCloser, error) {
-	first, err := c.send(ctx, path, "")
+	from, err := url.Parse(c.api + path)
 	if err != nil {
 		return nil, err
 	}
-	from, err := url.Parse(c.api.BaseURL() + path)
+	resp, err := c.send(ctx, path, "")
 	if err != nil {
 		return nil, err
 	}
-	resp := first.Response
 	for hops := 0; resp.StatusCode != http.StatusOK; hops++ {
 		_ = resp.Body.Close()
 		to, err := from.Parse(resp.Header.Get("Location"))
@@ -74,7 +73,7 @@ func (c *Client) openLog(ctx context.Context, path string) (io.ReadCloser, error
 		if err != nil {
 			return nil, err
 		}
-		if resp, err = c.api.Client().Do(req); err != nil {
+		if resp, err = c.web.Do(req); err != nil {
 			return nil, err
 		}
 		from = to
