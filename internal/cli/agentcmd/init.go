@@ -30,34 +30,35 @@ func Init(env *cli.Env) *cobra.Command {
 	var flags initFlags
 	cmd := &cobra.Command{
 		Use:   "init [HOST] [--as WHO] [--github] [--wake] [--allow] [--user | --project] [--print | --remove | --check]",
-		Short: "Install the hook that delivers mail to an agent",
-		Long: `Install a hook in the configuration of an agent's host, so that mail reaches its
-sessions. Without HOST, init sets up each host that is installed, except gaff:
+		Short: "Install the hooks that deliver mail to your agents",
+		Long: `Install hooks that deliver mail to a host's sessions. Without HOST, set up every
+installed host except gaff:
 
 ` + hostList() + `
-What is not proven follows the documentation of its makers, and was never tested with
-the real program.
+A host marked "not proven" is set up as its documentation describes, but has not
+been tested.
 
-With --github, each session hears of failed builds, reviews and conflicts on its branch.
-While sessions are open, "tundish watch" reads GitHub for them with the login of gh.
---github=false turns that off.
+--github tells each session about failed builds, reviews and conflicts on its
+branch. While sessions are open, "tundish watch" polls GitHub with your gh
+login. --github=false turns this off.
 
-With --wake, mail wakes an idle session of claude-code, codex, opencode or copilot.
-Each wake-up costs a request to the model.
+--wake lets mail wake idle sessions of claude-code, codex, opencode and copilot.
+Each wake-up costs a model request.
 
-With --allow, agents answer their mail without a dialog, also in a sandbox. Each
-sandboxed command can then read and forge all mail.
+--allow lets agents reply without a permission prompt, even in a sandbox. Every
+sandboxed command can then read and forge all mail: see "tundish docs security".
 
-Each session gets a name of its own, such as app.claude. With --recipe github-ci, the
-webhooks of a branch go to the session on that branch. With --queue, or a recipe
-without branches, each item goes to one session. "tundish recipes" lists the recipes.
+Each session gets its own name, such as app.claude. With --recipe github-ci, a
+branch's webhooks go to the session on that branch. With --queue, or a recipe
+without branches, each item goes to one session. "tundish recipes" lists the
+recipes.
 
-With --as, sessions share the role WHO, which gets that queue or recipe. One hook serves
-all of your agents. If it exists, init keeps it, and prints the command that starts a
-session as WHO.
+With --as, sessions share the role WHO, which is subscribed to that queue or
+recipe. One hook serves all roles: if it already exists, init keeps it and
+prints the command that starts a session as WHO.
 
-The rest of each file stays as it is. --print shows the changes without making them,
-and --remove takes them back.`,
+Other settings are left untouched. --print previews the changes, and --remove
+reverts them.`,
 		Example: `  tundish init
   tundish init --github --wake --allow --yes
   tundish init claude-code --as reviewer --queue ci
@@ -175,20 +176,20 @@ func hostList() string {
 }
 
 func (f *initFlags) define(flags *pflag.FlagSet) {
-	flags.StringVar(&f.as, "as", "", "the role `WHO` that sessions share, in place of a name for each")
+	flags.StringVar(&f.as, "as", "", "the role `WHO` that sessions share, instead of individual names")
 	flags.BoolVar(&f.user, "user", false, "change the user's configuration (the default)")
 	flags.BoolVar(&f.project, "project", false, "change the project's configuration: in the root of the repository, or in this folder")
-	flags.StringVar(&f.queue, "queue", "", "subscribe WHO to this `QUEUE`, unless WHO is subscribed already")
-	flags.StringVar(&f.recipe, "recipe", "", "subscribe WHO by this `RECIPE`, such as github-ci")
+	flags.StringVar(&f.queue, "queue", "", "subscribe WHO to this `QUEUE`, unless already subscribed")
+	flags.StringVar(&f.recipe, "recipe", "", "subscribe WHO with this `RECIPE`, such as github-ci")
 	flags.StringVar(&f.name, "name", "", "the `NAME` of that subscription; without it, the name of the queue or the recipe")
 	flags.BoolVar(&f.alone, "no-subscribe", false, "do not change subscriptions")
 	flags.BoolVar(&f.replace, "replace", false, "replace a hook that is for another role or database")
-	flags.BoolVar(&f.github, "github", false, "tell each session what happens to its branch on GitHub; uses the login of gh")
-	flags.BoolVar(&f.wake, "wake", false, "let mail wake idle sessions too; each wake-up costs a request to the model")
-	flags.BoolVar(&f.allow, "allow", false, "let agents answer without a dialog, also in a sandbox; sandboxed commands can then read and forge all mail")
+	flags.BoolVar(&f.github, "github", false, "tell each session what happens to its branch on GitHub; uses your gh login")
+	flags.BoolVar(&f.wake, "wake", false, "let mail wake idle sessions too; each wake-up costs a model request")
+	flags.BoolVar(&f.allow, "allow", false, "let agents reply without a permission prompt, even in a sandbox; sandboxed commands can then read and forge all mail")
 	flags.StringVar(&f.every, "every", "1m", "with --wake: wake at most once in this `DURATION`, except for messages from agents")
 	flags.BoolVar(&f.yes, "yes", false, "do not ask on a terminal")
-	flags.BoolVar(&f.print, "print", false, "change nothing: print the new file, and the difference on standard error; on a terminal only the difference")
+	flags.BoolVar(&f.print, "print", false, "change nothing: print the new file, and a diff on standard error; on a terminal only the diff")
 	flags.BoolVar(&f.remove, "remove", false, "remove the hook and what --allow added; with --as, only if it is WHO's; subscriptions stay")
 	flags.BoolVar(&f.check, "check", false, "exit 0 if the hook is installed and would deliver; otherwise exit 1 and say why")
 }

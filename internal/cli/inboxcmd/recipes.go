@@ -23,12 +23,12 @@ import (
 func Recipes(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "recipes [NAME]",
-		Short: "List ready subscriptions for GitHub, GitLab, Slack and cron",
-		Long: `List the recipes: their names, queues, and what they select. A recipe has the
-filter and the template of a subscription, for events as GitHub and others post
-them. "tundish subscribe --recipe NAME" uses one.
+		Short: "List predefined subscriptions for GitHub, GitLab, Slack and cron",
+		Long: `List the recipes with their queues and what they select. A recipe is a
+predefined filter and template for events from a service such as GitHub. Use one
+with "tundish subscribe --recipe NAME".
 
-With NAME, print a sample event to try it with.`,
+With NAME, print a sample event for that recipe.`,
 		Example: `  tundish recipes
   tundish subscribe --as fixer --recipe github-ci
   tundish recipes github-ci | tundish publish github`,
@@ -95,8 +95,8 @@ type recipeFlags struct {
 
 func (f *recipeFlags) define(flags *pflag.FlagSet) {
 	flags.StringVar(&f.name, "recipe", "", "take queue, filter and template from this `RECIPE`, such as github-ci; other flags override them")
-	flags.BoolVar(&f.here, "here", false, "with --recipe: only for the repository and branch of the working folder")
-	flags.BoolVar(&f.asCommand, "print", false, "with --recipe: print the equal command without it, and do nothing")
+	flags.BoolVar(&f.here, "here", false, "with --recipe: only for the current repository and branch")
+	flags.BoolVar(&f.asCommand, "print", false, "with --recipe: print the equivalent command and change nothing")
 	flags.BoolVar(&f.renew, "renew", false, "replace the recipe of an earlier release with the current one; the branch and the other rules stay")
 }
 

@@ -26,13 +26,14 @@ func Watch(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "watch [--once] [--repo OWNER/NAME --branch BRANCH]",
 		Short: "Publish failed builds, reviews and conflicts from GitHub",
-		Long: `Ask GitHub every 30 seconds about the branch of this folder and those of your
-open sessions. Failed builds, reviews, comments, conflicts and merges become
-items of the queue github-watch. The id and first line of each are printed.
+		Long: `Poll GitHub every 30 seconds for the current branch and the branches of your
+open sessions. Failed builds, reviews, comments, conflicts and merges are
+published to the queue github-watch, and the id and first line of each are
+printed.
 
-It only reads, with the token in GH_TOKEN or the login of gh. After
-"tundish init --github", sessions run it in the background, so you need not.
-See "tundish docs how-to-ci".`,
+Access is read-only, using GH_TOKEN or your gh login. After
+"tundish init --github", sessions run this in the background for you. See
+"tundish docs how-to-ci".`,
 		Example: `  tundish watch
   tundish watch --once --repo me/app --branch fix/login`,
 		Args: cli.Operands(),
@@ -53,7 +54,7 @@ See "tundish docs how-to-ci".`,
 			return cli.ExitBySignal(run(ctx))
 		},
 	}
-	cmd.Flags().BoolVar(&f.once, "once", false, "look once, and exit with 1 if that fails")
+	cmd.Flags().BoolVar(&f.once, "once", false, "poll once, and exit 1 on failure")
 	cmd.Flags().StringVar(&f.repo, "repo", "", "watch only a branch of the repository `[HOST/]OWNER/NAME`")
 	cmd.Flags().StringVar(&f.branch, "branch", "", "the `BRANCH` of --repo, as GitHub names it")
 	cmd.Flags().BoolVar(&f.sessions, "sessions", false, "watch silently for the open sessions, and end after the last one")
