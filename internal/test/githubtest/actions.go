@@ -2,7 +2,6 @@ package githubtest
 
 import (
 	"fmt"
-	"io"
 	"slices"
 	"time"
 )
@@ -35,7 +34,6 @@ type Job struct {
 	attempt      *attempt
 	check        *Check
 	step, output string
-	log          func() io.Reader
 	logStatus    int
 }
 

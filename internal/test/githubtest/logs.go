@@ -19,12 +19,6 @@ type download struct {
 	expires time.Time
 }
 
-// SetLog replaces the job's whole log. Each download calls open.
-func (j *Job) SetLog(open func() io.Reader) {
-	defer j.check.repo.s.lock()()
-	j.log = open
-}
-
 // LoseLog answers requests for the job's log with a status, such as 410. Zero brings the log back.
 func (j *Job) LoseLog(status int) {
 	defer j.check.repo.s.lock()()
@@ -37,8 +31,6 @@ func (q request) getLog(j *Job) answer {
 		return refuse(j.logStatus, http.StatusText(j.logStatus))
 	case j.check.conclusion == "":
 		return notFound()
-	case j.log != nil:
-		return q.redirectTo(j.log)
 	}
 	log := j.defaultLog()
 	return q.redirectTo(func() io.Reader { return strings.NewReader(log) })

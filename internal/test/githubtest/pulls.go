@@ -87,7 +87,7 @@ func (p *Pull) Merge() {
 	defer p.update()()
 	p.closed, p.merged, p.mergeable = p.updated, p.updated, Computing
 	r := p.repo
-	r.move("pr_merge", defaultBranch, r.newCommit(r.heads[defaultBranch].after, p.login), r.owner())
+	r.move(defaultBranch, r.newCommit(r.heads[defaultBranch].after, p.login), r.owner())
 }
 
 // Close closes the pull request without merging it.

@@ -24,7 +24,7 @@ type Repo struct {
 
 	commits  map[string]commit // shared with forks
 	heads    map[string]push
-	pushes   []push
+	pushed   time.Time
 	pulls    []*Pull // into this repository
 	proposed []*Pull // from this repository
 
@@ -43,9 +43,8 @@ type commit struct {
 
 // push is a move of a branch. A branch that does not exist is at "".
 type push struct {
-	id                                 int64
-	kind, branch, before, after, login string
-	at                                 time.Time
+	branch, after, login string
+	at                   time.Time
 }
 
 // Repo returns the repository OWNER/NAME. A new one has one commit.
@@ -54,7 +53,7 @@ func (s *Server) Repo(name string) *Repo {
 	r := s.repos[strings.ToLower(name)]
 	if r == nil {
 		r = s.newRepo(name)
-		r.move("push", defaultBranch, r.newCommit("", r.owner()), r.owner())
+		r.move(defaultBranch, r.newCommit("", r.owner()), r.owner())
 	}
 	return r
 }
@@ -77,7 +76,7 @@ func (r *Repo) Fork(owner string) *Repo {
 	defer r.s.change()()
 	fork := r.s.newRepo(owner + "/" + path.Base(r.name))
 	fork.parent, fork.commits = r, r.commits
-	fork.move("push", defaultBranch, r.heads[defaultBranch].after, owner)
+	fork.move(defaultBranch, r.heads[defaultBranch].after, owner)
 	return fork
 }
 
@@ -124,25 +123,25 @@ func (r *Repo) Push(branch, login string) string {
 	if !exists {
 		head = r.heads[defaultBranch]
 	}
-	return r.move("push", branch, r.newCommit(head.after, login), login)
+	return r.move(branch, r.newCommit(head.after, login), login)
 }
 
 // ForcePush replaces a branch's last commit, and returns the new one.
 func (r *Repo) ForcePush(branch, login string) string {
 	defer r.s.change()()
-	return r.move("force_push", branch, r.newCommit(r.commits[r.heads[branch].after].parent, login), login)
+	return r.move(branch, r.newCommit(r.commits[r.heads[branch].after].parent, login), login)
 }
 
 // Reset moves a branch to an existing commit.
 func (r *Repo) Reset(branch, sha, login string) {
 	defer r.s.change()()
-	r.move("force_push", branch, sha, login)
+	r.move(branch, sha, login)
 }
 
 // DeleteBranch deletes a branch, which closes its pull requests.
 func (r *Repo) DeleteBranch(branch string) {
 	defer r.s.change()()
-	r.move("branch_deletion", branch, "", r.owner())
+	r.move(branch, "", r.owner())
 	delete(r.heads, branch)
 }
 
@@ -152,12 +151,9 @@ func (r *Repo) newCommit(parent, author string) string {
 	return sha
 }
 
-func (r *Repo) move(kind, branch, sha, login string) string {
-	p := push{r.s.newID(), kind, branch, r.heads[branch].after, sha, login, r.s.now()}
-	if p.before == "" {
-		p.kind = "branch_creation"
-	}
-	r.heads[branch], r.pushes = p, append(r.pushes, p)
+func (r *Repo) move(branch, sha, login string) string {
+	p := push{branch, sha, login, r.s.now()}
+	r.heads[branch], r.pushed = p, p.at
 	for _, pull := range r.openFrom(branch) {
 		if pull.updated = p.at; sha == "" {
 			pull.closed = p.at

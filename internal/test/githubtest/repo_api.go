@@ -25,7 +25,7 @@ func (q request) minimalRepo(r *Repo) object {
 
 // repo changes with a push to any branch, and so does the ETag of each answer that contains it.
 func (q request) repo(r *Repo) object {
-	o := q.minimalRepo(r).and(object{"pushed_at": timestamp(r.pushes[len(r.pushes)-1].at), "default_branch": defaultBranch})
+	o := q.minimalRepo(r).and(object{"pushed_at": timestamp(r.pushed), "default_branch": defaultBranch})
 	if q.brief {
 		return o
 	}
@@ -100,30 +100,9 @@ func (q request) ref(r *Repo, branch string) object {
 	}
 }
 
-func (q request) getRef(r *Repo, branch string) answer {
-	if _, exists := r.heads[branch]; !exists {
-		return notFound()
-	}
-	return ok(q.ref(r, branch))
-}
-
 func (q request) listRefs(r *Repo, prefix string) answer {
 	branches := where(slices.Sorted(maps.Keys(r.heads)), func(branch string) bool { return strings.HasPrefix(branch, prefix) })
 	return ok(each(branches, func(branch string) object { return q.ref(r, branch) }))
-}
-
-// listActivity has only a first page. GitHub pages this list by cursors.
-func (q request) listActivity(r *Repo) answer {
-	pushes := directed(q, where(r.pushes, func(p push) bool {
-		return q.wants("ref", p.branch, "refs/heads/"+p.branch) && q.wants("actor", p.login) && q.wants("activity_type", p.kind)
-	}), "desc")
-	none := strings.Repeat("0", 40)
-	return ok(each(pushes[:min(len(pushes), q.number("per_page", 30))], func(p push) object {
-		return node(p.id).and(object{
-			"activity_type": p.kind, "ref": "refs/heads/" + p.branch, "before": cmp.Or(p.before, none), "after": cmp.Or(p.after, none),
-			"actor": q.user(p.login), "timestamp": timestamp(p.at),
-		})
-	}))
 }
 
 func (q request) getPermission(r *Repo, login string) answer {

@@ -73,14 +73,10 @@ func (q request) routeInRepo(r *Repo, path string) answer {
 	switch first, rest, _ := strings.Cut(path, "/"); {
 	case path == "":
 		return ok(q.fullRepo(r))
-	case path == "activity":
-		return q.listActivity(r)
 	case path == "pulls":
 		return q.listPulls(r)
 	case first == "branches" && rest != "":
 		return q.getBranch(r, rest)
-	case strings.HasPrefix(path, "git/ref/heads/"):
-		return q.getRef(r, strings.TrimPrefix(path, "git/ref/heads/"))
 	case strings.HasPrefix(path, "git/matching-refs/heads/"):
 		return q.listRefs(r, strings.TrimPrefix(path, "git/matching-refs/heads/"))
 	case first == "collaborators" && strings.HasSuffix(rest, "/permission"):
