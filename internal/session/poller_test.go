@@ -105,14 +105,14 @@ func TestSES9_ThePollerEndsWithTheLastSession(t *testing.T) {
 
 // Rules: SES-9.6
 func TestSES9_UnreadNewsOfTheWatcherOutlastsAWeekend(t *testing.T) {
-	for days, want := range map[time.Duration]string{3: "UNREAD", 31: ""} {
+	for pause, want := range map[time.Duration]string{3 * day: "UNREAD", 31 * day: ""} {
 		d := newDesk(t)
 		w := d.watching("app", "fix", "")
 		d.news("fix", "EARLIER", true)
 		d.has(w.fire("Stop"), "EARLIER")
 		d.news("fix", "UNREAD", true)
 		w.kill()
-		d.clock.sleep(days * day)
+		d.clock.sleep(pause)
 		d.Sweep(t.Context(), d.inbox)
 		mail := d.watching("next", "fix", "").woken()
 		if d.has(mail, want); strings.Contains(mail, "EARLIER") {
