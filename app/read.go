@@ -92,3 +92,13 @@ func (in *Inbox) SubscribedQueues(ctx context.Context) (queues []string, err err
 	})
 	return queues, err
 }
+
+// Subscribed reports whether a subscription reads a queue. Those of other queues cost nothing.
+func (in *Inbox) Subscribed(ctx context.Context, queue string) (subscribed bool, err error) {
+	err = in.store.View(ctx, func(r storage.Reader) error {
+		subs, err := r.SubscriptionsOn(queue)
+		subscribed = len(subs) > 0
+		return err
+	})
+	return subscribed, err
+}

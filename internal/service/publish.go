@@ -87,6 +87,9 @@ func (s *Service) CheckQueue(ctx context.Context, queue string) []string {
 	if checked {
 		return nil
 	}
+	if read, err := s.Inbox.Subscribed(ctx, queue); read || err != nil {
+		return nil
+	}
 	subscribed, _ := s.Inbox.SubscribedQueues(ctx) // without them there is no note
 	return mistypedNote(queue, subscribed)
 }
