@@ -108,6 +108,9 @@ func (in *Inbox) Story(ctx context.Context, id int64) (s Story, err error) {
 		if s.Leases, err = r.LeasesOn([]int64{id}); err != nil {
 			return err
 		}
+		if s.Failures, err = failuresOf(r, s.Leases); err != nil {
+			return err
+		}
 		for i, lease := range s.Leases {
 			sub, _, err := r.Subscription(lease.Subscription)
 			if err != nil {

@@ -25,7 +25,7 @@ type Thread struct {
 }
 
 // threadWindow is how many messages a call searches in each direction.
-const threadWindow = 5000
+const threadWindow = 2000
 
 // Conversation reads the newest part of a conversation. Behind thousands of other messages, a
 // part can be empty and still have an older one (WEB-9).

@@ -44,7 +44,6 @@ func TestWEB2_OpenMail(t *testing.T) {
 	open(app.OpenMail{Limit: 9}, 6, first, second, killed, expired, event.ID, old)
 	open(app.OpenMail{Skip: 3, Limit: 2}, 6, expired, event.ID)
 	open(app.OpenMail{Skip: 9, Limit: 2}, 6)
-	open(app.OpenMail{From: "fixer", Limit: 9}, 6, second, expired, old)
 	if all, err := h.Unanswered(t.Context(), "ann"); err != nil || len(all) != 5 {
 		t.Errorf("unanswered: %v, %v", letterIDs(all), err)
 	}
@@ -54,7 +53,7 @@ func TestWEB2_OpenMail(t *testing.T) {
 	h.must(h.Reopen(t.Context(), "bob", []int64{done}))
 	open(app.OpenMail{}, 6)
 	h.must(h.Reopen(t.Context(), "ann", []int64{done, old, 9999}))
-	open(app.OpenMail{From: "planner", Limit: 9}, 7, first, done)
+	open(app.OpenMail{Skip: 5, Limit: 9}, 7, done, old)
 }
 
 // The parts of a conversation have each of its messages once, also across a flood of other mail.
@@ -73,7 +72,7 @@ func TestWEB9_Conversation(t *testing.T) {
 			}
 		}
 		if i == 40 {
-			h.flood("mail:fixer", `{"from":"bot","text":"noise"}`, 5100)
+			h.flood("mail:fixer", `{"from":"bot","text":"noise"}`, 2100)
 		}
 	}
 	for with, want := range want {

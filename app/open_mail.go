@@ -12,8 +12,7 @@ import (
 // OpenMail selects messages that their reader has neither answered nor acked.
 type OpenMail struct {
 	To          string
-	From        string // empty for everybody
-	Skip, Limit int    // a Limit of 0 only counts
+	Skip, Limit int // a Limit of 0 only counts
 	// Waits is as in [Inbox.Ask].
 	Waits func(from, to string) bool
 }
@@ -21,7 +20,7 @@ type OpenMail struct {
 // untilField is in the payloads of questions.
 const untilField = `"until":`
 
-// OpenMail returns a page of open messages, however old, and the number from all senders.
+// OpenMail returns a page of open messages, however old, and the number of all.
 // Questions that block their senders come first, the oldest first. Then come questions that
 // nobody waits for any more, and then other mail, both the newest first. An item of the mailbox
 // that is no message has no sender, and its payload as text (WEB-2).
@@ -48,10 +47,9 @@ func (o OpenMail) read(r finder, ids []int64, now int64) ([]Letter, error) {
 	if err != nil {
 		return nil, err
 	}
-	letters := slices.DeleteFunc(append(blocking, ended...), func(l Letter) bool { return o.From != "" && l.From != o.From })
-	skip := max(0, o.Skip)
-	err = r.ScanItems(ids, senderField(o.From), func(item inbox.Item) (bool, error) {
-		if l, _ := letterOf(item); l.Until == 0 && (o.From == "" || l.From == o.From) {
+	letters, skip := append(blocking, ended...), max(0, o.Skip)
+	err = r.ScanItems(ids, "", func(item inbox.Item) (bool, error) {
+		if l, _ := letterOf(item); l.Until == 0 {
 			letters = append(letters, l)
 		}
 		return len(letters)-skip < o.Limit, nil

@@ -102,21 +102,30 @@ func (s *server) thread(r *http.Request, d *agentData) (err error) {
 	return err
 }
 
-// fieldFor returns the field of a conversation. It answers the message that re names, or
-// else the agent's most urgent open one. With re=0, it writes a new message (WEB-9).
-func (s *server) fieldFor(r *http.Request, p page, agent *agentData) (*field, error) {
-	open, _, err := s.OpenMail(r.Context(), app.OpenMail{To: s.Person, From: agent.Name, Limit: pageLetters})
-	for _, own := range agent.Letters {
-		if own.From == s.Person { // a follow-up must not pass for the answer to an earlier message
-			open = slices.DeleteFunc(open, func(l app.Letter) bool { return l.ID < own.ID && !l.Blocks })
+// openQuestion returns the question with which the agent waits for the person, or else its
+// newest open message. A follow-up of the person must not pass for the answer to an earlier one.
+func (d *agentData) openQuestion(person string) (question app.Letter) {
+	if at := slices.IndexFunc(d.Waits, func(q app.Letter) bool { return q.To == person }); at >= 0 {
+		return d.Waits[at]
+	}
+	for _, l := range d.Letters {
+		if l.From == person {
+			question = app.Letter{}
+		} else if l.To == person && !l.Done && (l.Until != 0 || question.Until == 0) {
+			question = l
 		}
 	}
-	open = append(slices.DeleteFunc(slices.Clone(agent.Waits), func(q app.Letter) bool { return q.To != s.Person }), open...)
+	return question
+}
+
+// fieldFor returns the field of a conversation. It answers the message that re names, or
+// else the open question. With re=0, it writes a new message (WEB-9).
+func (s *server) fieldFor(r *http.Request, p page, agent *agentData) (_ *field, err error) {
 	var question app.Letter
-	if len(open) > 0 && r.FormValue("re") != "0" {
-		question = open[0]
+	if r.FormValue("re") != "0" {
+		question = agent.openQuestion(s.Person)
 	}
-	if id := integer(r, "re"); err == nil && id > 0 {
+	if id := integer(r, "re"); id > 0 {
 		var chosen app.Letter
 		if chosen, err = s.letter(r.Context(), id); chosen.From == agent.Name {
 			question = chosen

@@ -42,6 +42,7 @@ type deadLetter struct {
 	inbox.Lease
 	Queue string
 	About string
+	Error string // the reason of its last nack
 }
 
 // need is a service.Need with commands as one line.
@@ -150,10 +151,19 @@ func (s *server) deadLetters(ctx context.Context, state *snapshot) (dead []deadL
 			if err != nil {
 				return nil, err
 			}
-			dead = append(dead, deadLetter{lease, sub.Queue, summary(item.Payload)})
+			dead = append(dead, deadLetter{Lease: lease, Queue: sub.Queue, About: summary(item.Payload), Error: lastError(item, lease)})
 		}
 	}
 	return dead, nil
+}
+
+func lastError(item app.ItemView, lease inbox.Lease) string {
+	for _, f := range item.Failures {
+		if f.Subscription == lease.Subscription {
+			return f.Error
+		}
+	}
+	return ""
 }
 
 // queueRow is a queue with the places of its readers.

@@ -119,3 +119,14 @@ func TestWEB1_Repositories(t *testing.T) {
 	r.page.state.settle(t.Context(), nil)
 	inOrder(t, r.get("/"), "<h3>"+main+"<", ">a</a>", ">b</a>", "<h3>Without a session here")
 }
+
+// Rules: WEB-1.1
+func TestWEB1_LastError(t *testing.T) {
+	r := newRig(t)
+	r.village()
+	_, err := r.inbox.Nack(t.Context(), app.Nack{Items: []int64{44}, Subscriber: "fixer", Reason: "no <notes>"})
+	r.must(err)
+	r.page.state.settle(t.Context(), nil)
+	inOrder(t, r.get("/"), "Write the release notes", "no &lt;notes&gt;", "Deliver again")
+	inOrder(t, r.get("/item?id=44"), "attempt 1 failed in jobs", "no &lt;notes&gt;")
+}

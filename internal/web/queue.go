@@ -169,6 +169,9 @@ func happened(story app.Story, now time.Time) (all []event) {
 	for _, ack := range story.Acks {
 		all = append(all, event{At: ack.At, Text: "acked in " + ack.Subscription + " by", Who: ack.Owner, Note: ack.Note})
 	}
+	for _, f := range story.Failures {
+		all = append(all, event{At: f.At, Text: "attempt " + text(f.Attempt) + " failed in " + f.Subscription, Note: f.Error})
+	}
 	for _, l := range story.Leases {
 		tries := humanize.Count(l.Attempts, "attempt")
 		switch {

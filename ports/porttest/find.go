@@ -41,7 +41,7 @@ func testFind(t *testing.T, f Factory) {
 		} {
 			same(t, "ids", one(finder.ItemIDs(query)), want)
 		}
-		for text, want := range map[string][]int64{"": {6, 4, 3, 2}, "é%b": {6, 4, 1}, "x%": nil} {
+		for text, want := range map[string][]int64{"": {6, 4, 3, 2}, "é%b": {6, 4, 1}, "x%": nil, "é*": nil, "é?": nil, "é[%]": nil} {
 			var got []int64
 			done(finder.ScanItems([]int64{9, 6, 4, 3, 2, 1}, text, func(item inbox.Item) (bool, error) {
 				stored, _, err := r.Item(item.ID)

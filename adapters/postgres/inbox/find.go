@@ -27,7 +27,7 @@ WHERE q.name BETWEEN $5 AND $6 ORDER BY id DESC LIMIT $4`, append(args, q.FirstQ
 // ScanItems implements [storage.Finder]. Like Scan, it reads page by page.
 func (r Reader) ScanItems(ids []int64, text string, yield func(inbox.Item) (bool, error)) error {
 	query := paged("SELECT "+itemColumns+" FROM item WHERE id = ANY($1) AND ($2::bytea = '' OR position($2 IN payload) > 0)", "id DESC")
-	for size := 4 * firstPage; len(ids) > 0; size = min(2*size, headsPage) {
+	for size := 4 * firstPage; len(ids) > 0; size = largePage {
 		passed := min(size, len(ids))
 		page, err := db.Collect(r.t, pagedItem, query, ids[:passed], []byte(text))
 		if err != nil {

@@ -3,6 +3,9 @@ package inbox
 import (
 	"cmp"
 	"math"
+	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -20,7 +23,13 @@ func (r Reader) ItemIDs(q storage.ItemQuery) (ids []int64, err error) {
   SELECT 1 FROM ack WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?) AND item_id = i.id AND owner = ?)`
 		args = append(args, q.Subscription, q.UnackedBy)
 	}
-	err = r.t.Select(&ids, query+" ORDER BY id DESC LIMIT ? + 0", append(args, bound(q.Limit))...)
+	var list string // one row costs much less than thousands
+	_, err = r.t.Get(&list, "SELECT COALESCE(group_concat(id, ' '), '') FROM ("+query+" ORDER BY id DESC LIMIT ? + 0)", append(args, bound(q.Limit))...)
+	for field := range strings.FieldsSeq(list) {
+		id, _ := strconv.ParseInt(field, 10, 64) // a rowid
+		ids = append(ids, id)
+	}
+	slices.SortFunc(ids, func(a, b int64) int { return cmp.Compare(b, a) })
 	return ids, err
 }
 
@@ -29,11 +38,12 @@ func (r Reader) ScanItems(ids []int64, text string, yield func(inbox.Item) (bool
 	if len(ids) == 0 {
 		return nil
 	}
+	text = strings.NewReplacer("*", "[*]", "?", "[?]", "[", "[[]").Replace(text) // GLOB is faster than instr
 	var item inbox.Item
 	dest := []any{&item.ID, &item.Queue, &item.CreatedAt, &item.ExpiresAt, &item.Key, (*payload)(&item.Payload)}
 	return r.t.Scan(`
 SELECT i.id, q.name, i.created_ms / 1000, `+r.expires()+`, i.key, i.payload FROM item AS i CROSS JOIN queue AS q ON q.id = i.queue_id
-WHERE i.id IN (SELECT value FROM json_each(?)) AND instr(i.payload, ?) > 0 ORDER BY i.id DESC`,
+WHERE i.id IN (SELECT value FROM json_each(?)) AND i.payload GLOB '*' || ? || '*' ORDER BY i.id DESC`,
 		[]any{set(ids), text}, dest, func() (bool, error) { return yield(item) })
 }
 
