@@ -11,6 +11,10 @@ import (
 // commands lists all commands, in the groups and in the order of the help. This is the
 // one place that knows them. Net marks those that only tundish-net carries out.
 func commands() []cli.Group {
+	return append(mailCommands(), adminCommands()...)
+}
+
+func mailCommands() []cli.Group {
 	return []cli.Group{
 		{Title: "Get started", Commands: []cli.Command{
 			{Name: "init", New: agentcmd.Init},
@@ -55,6 +59,11 @@ func commands() []cli.Group {
 			{Name: "rpc", New: agentcmd.RPC, Net: true},
 			{Name: "outbox", New: outboxcmd.Outbox, Sub: outboxcmd.Commands()},
 		}},
+	}
+}
+
+func adminCommands() []cli.Group {
+	return []cli.Group{
 		{Title: "Maintenance", Commands: []cli.Command{
 			{Name: "check", New: admincmd.Check},
 			{Name: "backup", New: admincmd.Backup},
