@@ -4,6 +4,7 @@ import (
 	"context"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/tundish-go/tundish/ports/storage"
@@ -40,6 +41,22 @@ func TestOUT5_APausedWorkerRenews(t *testing.T) {
 		r.once(s, "s")
 		if r.left(s) != 0 {
 			r.Error("the send was cancelled, although nobody had taken the lane")
+		}
+	})
+}
+
+// However long a renewal has taken, the worker gives up before another may take its lane.
+func TestOUT5_GivesUpBeforeATakeover(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		j := job{s: &Service{}}
+		j.s.config.LeaseTTL = time.Minute
+		for slow := time.Duration(0); slow <= time.Minute; slow += time.Second {
+			renewed, stale := time.Now().Add(-slow), make(chan time.Time)
+			disarm := j.giveUpAfter(time.Minute-slow, func(error) { stale <- time.Now() })
+			if after := (<-stale).Sub(renewed); after < time.Minute || after >= j.s.config.TakeoverDelay() {
+				t.Errorf("after a renewal of %v it gives up at %v", slow, after)
+			}
+			disarm()
 		}
 	})
 }
