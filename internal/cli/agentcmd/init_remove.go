@@ -82,7 +82,7 @@ func tellRemoved(env *cli.Env, change *agent.Change) {
 	case change.Removes && change.Edited != "":
 		env.Print("removed %s\n", change.Path)
 	case change.Removes:
-		env.Print("removed %s, in which nothing else was\n", change.Path)
+		env.Print("removed %s, which held nothing else\n", change.Path)
 	case change.Backup != "":
 		env.Print("%s is as it was before, to the byte; %s is gone\n", change.Path, change.Backup)
 	case change.Whose == nil:
