@@ -51,23 +51,32 @@ func (in *Inbox) Search(ctx context.Context, s Search) (page Page, err error) {
 			}
 			return true, nil
 		}
-		for before := s.Before; before != 1 && page.Older == 0; {
-			query.Through, query.Limit = max(0, before-1), 2*searchItems
-			ids, err := r.ItemIDs(query)
-			if err != nil {
-				return err
-			}
-			if len(ids) == 0 {
-				break
-			}
-			if err := r.ScanItems(ids, "", look); err != nil {
-				return err
-			}
-			before = ids[len(ids)-1]
+		if err := scanBack(r, query, s.Before, look); err != nil {
+			return err
 		}
 		return page.addAcks(r)
 	})
 	return page, err
+}
+
+// scanBack calls yield for the selected items with an id below before, or for all if that is 0.
+func scanBack(r finder, query storage.ItemQuery, before int64, yield func(inbox.Item) (bool, error)) error {
+	for more := true; more && before != 1; {
+		query.Through, query.Limit = max(0, before-1), 2*searchItems
+		ids, err := r.ItemIDs(query)
+		if err != nil || len(ids) == 0 {
+			return err
+		}
+		err = r.ScanItems(ids, "", func(item inbox.Item) (_ bool, err error) {
+			more, err = yield(item)
+			return more, err
+		})
+		if err != nil {
+			return err
+		}
+		before = ids[len(ids)-1]
+	}
+	return nil
 }
 
 // matcher returns a test for a text in an item. In a string of a payload, its quotes and

@@ -66,11 +66,11 @@ func (s *server) newest(ctx context.Context, p *page) (*snapshot, error) {
 	if state != nil {
 		p.Late = s.late(state.At)
 	}
-	return p.shows(state), err
+	return head(p, state), err
 }
 
-// shows completes the head of the page. Without a state, it returns an empty one (WEB-6).
-func (p *page) shows(state *snapshot) *snapshot {
+// head completes the head of the page. Without a state, it returns an empty one (WEB-6).
+func head(p *page, state *snapshot) *snapshot {
 	if p.Early = state == nil; p.Early {
 		return &snapshot{}
 	}
@@ -84,7 +84,7 @@ func (s *server) late(at time.Time) int64 { return int64(s.Now().Sub(at).Seconds
 // badge completes the head of a page that shows nothing else of the inbox's state.
 func (s *server) badge(ctx context.Context, p *page) (*snapshot, error) {
 	state, err := s.state.recent(ctx, startWait)
-	return p.shows(state), err
+	return head(p, state), err
 }
 
 func (s *server) home(r *http.Request, p *page) error {
