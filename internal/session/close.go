@@ -18,7 +18,11 @@ func (r *Registry) Sweep(ctx context.Context, in *app.Inbox) {
 	if !slices.ContainsFunc(r.records(openFolder), func(s *Record) bool { return !r.alive(s) }) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	limit := time.Second
+	if r.server { // closing a session takes many round trips
+		limit = 8 * time.Second
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	_ = r.change(ctx, func(ctx context.Context) error {
 		_, err := r.closeEnded(ctx, in)

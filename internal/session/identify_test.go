@@ -114,7 +114,11 @@ func TestSES8_States(t *testing.T) {
 		t.Helper()
 		got, err := d.Agent("app.claude", time.Now())
 		d.must(err)
-		if diff := cmp.Diff([]Session{{Host: "claude-code", Folder: folder, Branch: "main", State: state, Dialog: dialog}}, got.Sessions); diff != "" {
+		want := Session{Host: "claude-code", Folder: folder, Branch: "main", State: state, Dialog: dialog}
+		if state != Closed {
+			want.Upstream = Upstream{Host: "example.com", Repo: "me/app", Branch: "main"}
+		}
+		if diff := cmp.Diff([]Session{want}, got.Sessions); diff != "" {
 			t.Error(diff)
 		}
 	}

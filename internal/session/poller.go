@@ -98,11 +98,14 @@ func (r *Registry) Poll(ctx context.Context, run func(context.Context) error) er
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	ended := make(chan error, 1)
-	go func() { ended <- run(ctx) }()
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		err = run(ctx)
+	}()
 	for check := time.Tick(pollerCheck); len(r.Upstreams()) > 0 && inPlace(file); {
 		select {
-		case err := <-ended:
+		case <-ended:
 			return err
 		case <-check:
 		}
