@@ -19,7 +19,7 @@ import (
 )
 
 // The README has the command. The test plays GitHub, and Claude Code, which runs the hooks.
-// Rules: WATCH-1.1, WATCH-1.2, WATCH-1.3
+// Rules: WATCH-1.1, WATCH-1.2, WATCH-1.3, WEB-1.3
 func TestWATCH1_SessionsRunThePoller(t *testing.T) {
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip("git is not installed")
@@ -63,6 +63,15 @@ func TestWATCH1_SessionsRunThePoller(t *testing.T) {
 		repo.Run("fix/login", "CI", "test").Job("test").Fail("go test", "--- FAIL: TestLogin")
 		if hook.end(t, 2); !strings.Contains(hook.text.String(), "--- FAIL: TestLogin") {
 			t.Errorf("the agent reads %q", hook.text.String())
+		}
+
+		web := exec.CommandContext(t.Context(), "sh", "-c", "exec tundish web --as ann --listen 127.0.0.1:0")
+		web.Dir, web.Env = g.folder, g.env
+		page, shown := visitCommand(t, web), regexp.MustCompile(`(?s)<h3>me/app<.*on fix/login.*checks failed`)
+		for end := time.Now().Add(time.Minute); !shown.MatchString(page.text("GET /")); { // its first reading may be slow
+			if time.Now().After(end) {
+				t.Fatalf("the page shows\n%s", page.text("GET /"))
+			}
 		}
 
 		start := `echo '{"session_id":"one","hook_event_name":"SessionStart"}' | ` + startLine(t, settings, false)

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/http/cookiejar"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -107,7 +108,12 @@ type visitor struct {
 // visitServer starts a command, and opens the first address that it prints. That signs in to the page.
 func visitServer(t *testing.T, dir string, args ...string) *visitor {
 	t.Helper()
-	s := startStay(t, command(t, builds[0], dir, append(args, "--listen", "127.0.0.1:0")...))
+	return visitCommand(t, command(t, builds[0], dir, append(args, "--listen", "127.0.0.1:0")...))
+}
+
+func visitCommand(t *testing.T, cmd *exec.Cmd) *visitor {
+	t.Helper()
+	s := startStay(t, cmd)
 	t.Cleanup(func() { _ = s.cmd.Wait() })
 	jar, err := cookiejar.New(nil)
 	if err != nil {
@@ -117,7 +123,7 @@ func visitServer(t *testing.T, dir string, args ...string) *visitor {
 	for {
 		line, err := s.stdout.ReadString('\n')
 		if err != nil {
-			t.Fatalf("%v printed no address: %v", args, err)
+			t.Fatalf("%v printed no address: %v", cmd.Args, err)
 		}
 		if found := address.FindStringSubmatch(line); found != nil {
 			v := &visitor{t: t, client: http.Client{Jar: jar}, origin: found[1]}
