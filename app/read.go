@@ -83,6 +83,11 @@ func (in *Inbox) Queues(ctx context.Context) (queues []inbox.QueueCount, err err
 // SubscribedQueues lists the queues that a subscription reads. Some may be listed twice.
 func (in *Inbox) SubscribedQueues(ctx context.Context) (queues []string, err error) {
 	err = in.store.View(ctx, func(r storage.Reader) error {
+		if quick, ok := r.(storage.SubscribedReader); ok {
+			queues, err = quick.SubscribedQueues()
+			slices.Sort(queues)
+			return err
+		}
 		queues = nil
 		subs, err := r.Subscriptions()
 		for _, sub := range subs {
@@ -96,6 +101,10 @@ func (in *Inbox) SubscribedQueues(ctx context.Context) (queues []string, err err
 // Subscribed reports whether a subscription reads a queue. Those of other queues cost nothing.
 func (in *Inbox) Subscribed(ctx context.Context, queue string) (subscribed bool, err error) {
 	err = in.store.View(ctx, func(r storage.Reader) error {
+		if quick, ok := r.(storage.SubscribedReader); ok {
+			subscribed, err = quick.Subscribed(queue)
+			return err
+		}
 		subs, err := r.SubscriptionsOn(queue)
 		subscribed = len(subs) > 0
 		return err

@@ -2,6 +2,7 @@ package memory
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -18,6 +19,20 @@ func (r reader) Subscriptions() ([]inbox.Subscription, error) {
 
 func (r reader) SubscriptionsOn(queue string) ([]inbox.Subscription, error) {
 	return r.subscriptions.Pick(func(s inbox.Subscription) bool { return s.Rules.Queue == queue }, byName), nil
+}
+
+func (r reader) Subscribed(queue string) (bool, error) {
+	subs, err := r.SubscriptionsOn(queue)
+	return len(subs) > 0, err
+}
+
+func (r reader) SubscribedQueues() (queues []string, err error) {
+	subs, err := r.Subscriptions()
+	for _, sub := range subs {
+		queues = append(queues, sub.Rules.Queue)
+	}
+	slices.Sort(queues)
+	return slices.Compact(queues), err
 }
 
 func byName(a, b inbox.Subscription) int { return cmp.Compare(a.Name, b.Name) }

@@ -48,6 +48,19 @@ func (r Reader) SubscriptionsOn(queue string) ([]inbox.Subscription, error) {
 	return r.subscriptions("WHERE s.queue = $1", queue)
 }
 
+// Subscribed implements [storage.SubscribedReader].
+func (r Reader) Subscribed(queue string) (found bool, err error) {
+	err = r.t.Rows([]any{&found}, func() {}, "SELECT true FROM subscription WHERE queue = $1 LIMIT 1", queue)
+	return found, err
+}
+
+// SubscribedQueues implements [storage.SubscribedReader].
+func (r Reader) SubscribedQueues() (queues []string, err error) {
+	var queue string
+	err = r.t.Rows([]any{&queue}, func() { queues = append(queues, queue) }, "SELECT DISTINCT queue FROM subscription")
+	return queues, err
+}
+
 func (r Reader) subscriptions(where string, args ...any) (subs []inbox.Subscription, err error) {
 	var row subscriptionRow
 	err = r.t.Rows(row.dest(), func() { subs = append(subs, row.read()) },

@@ -44,6 +44,23 @@ func (r Reader) SubscriptionsOn(queue string) ([]inbox.Subscription, error) {
 	return r.subscriptions("WHERE q.name = +? ORDER BY s.name", queue)
 }
 
+// Subscribed implements [storage.SubscribedReader].
+func (r Reader) Subscribed(queue string) (found bool, err error) {
+	err = r.t.Scan("SELECT 1 FROM subscription WHERE queue_id = (SELECT id FROM queue WHERE name = +?) LIMIT 1",
+		[]any{queue}, []any{&found}, func() (bool, error) { return false, nil })
+	return found, err
+}
+
+// SubscribedQueues implements [storage.SubscribedReader].
+func (r Reader) SubscribedQueues() (queues []string, err error) {
+	var queue string
+	err = r.t.Scan("SELECT name FROM queue WHERE id IN (SELECT queue_id FROM subscription)", nil, []any{&queue}, func() (bool, error) {
+		queues = append(queues, queue)
+		return true, nil
+	})
+	return queues, err
+}
+
 func (r Reader) subscriptions(where string, args ...any) (subs []inbox.Subscription, err error) {
 	var row subscriptionRow
 	err = r.t.Scan("SELECT"+subscriptionColumns+`
