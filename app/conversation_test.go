@@ -54,6 +54,9 @@ func TestWEB2_OpenMail(t *testing.T) {
 	open(app.OpenMail{}, 6)
 	h.must(h.Reopen(t.Context(), "ann", []int64{done, old, 9999}))
 	open(app.OpenMail{Skip: 5, Limit: 9}, 7, done, old)
+	h.flood("mail:ann", `{"from":"bot","text":"noise"}`, 997)
+	open(app.OpenMail{Limit: 1}, 1004, second)
+	open(app.OpenMail{Skip: 1000, Limit: 9}, 1004, first, killed, expired, old)
 }
 
 // The parts of a conversation have each of its messages once, also across a flood of other mail.

@@ -22,8 +22,9 @@ const untilField = `"until":`
 
 // OpenMail returns a page of open messages, however old, and the number of all.
 // Questions that block their senders come first, the oldest first. Then come questions that
-// nobody waits for any more, and then other mail, both the newest first. An item of the mailbox
-// that is no message has no sender, and its payload as text (WEB-2).
+// nobody waits for any more, and then other mail, both the newest first. Behind 1,000 newer open
+// messages, a question counts as other mail. An item of the mailbox that is no message has no
+// sender, and its payload as text (WEB-2).
 func (in *Inbox) OpenMail(ctx context.Context, o OpenMail) (page []Letter, total int, err error) {
 	box, noMailbox := inbox.Mailbox(o.To)
 	if noMailbox != nil {
@@ -43,13 +44,14 @@ func (in *Inbox) OpenMail(ctx context.Context, o OpenMail) (page []Letter, total
 }
 
 func (o OpenMail) read(r finder, ids []int64, now int64) ([]Letter, error) {
-	blocking, ended, err := questionsAmong(r, ids, now, o.Waits)
+	ranked := ids[:min(len(ids), maxQuestions)]
+	blocking, ended, err := questionsAmong(r, ranked, now, o.Waits)
 	if err != nil {
 		return nil, err
 	}
 	letters, skip := append(blocking, ended...), max(0, o.Skip)
 	err = r.ScanItems(ids, "", func(item inbox.Item) (bool, error) {
-		if l, _ := letterOf(item); l.Until == 0 {
+		if l, _ := letterOf(item); l.Until == 0 || l.ID < ranked[len(ranked)-1] {
 			letters = append(letters, l)
 		}
 		return len(letters)-skip < o.Limit, nil

@@ -21,8 +21,8 @@ type Search struct {
 // A search reads so many items or bytes before it looks at the clock. So it finds recent items
 // on a busy machine too.
 const (
-	searchItems = 1000
-	searchBytes = 2 << 20
+	searchItems = 500
+	searchBytes = 1 << 20
 )
 
 // Search reads a page of results, the newest first. Like Browse, it ends early if it takes too
@@ -62,7 +62,7 @@ func (in *Inbox) Search(ctx context.Context, s Search) (page Page, err error) {
 // scanBack calls yield for the selected items with an id below before, or for all if that is 0.
 func scanBack(r finder, query storage.ItemQuery, before int64, yield func(inbox.Item) (bool, error)) error {
 	for more := true; more && before != 1; {
-		query.Through, query.Limit = max(0, before-1), 2*searchItems
+		query.Through, query.Limit = max(0, before-1), 4*searchItems
 		ids, err := r.ItemIDs(query)
 		if err != nil || len(ids) == 0 {
 			return err

@@ -94,7 +94,7 @@ func (s *server) home(r *http.Request, p *page) error {
 		return err
 	}
 	data := &homeData{Dead: state.Dead, Start: s.Command("init", "--wake")}
-	if err := s.openLetters(r, *p, data); err != nil {
+	if err := s.openLetters(r, p, data); err != nil {
 		return err
 	}
 	if state.Stopped > 0 {
@@ -124,11 +124,14 @@ func (s *server) home(r *http.Request, p *page) error {
 }
 
 // openLetters reads a page of the messages that wait for the person (WEB-2).
-func (s *server) openLetters(r *http.Request, p page, d *homeData) (err error) {
-	if skip := integer(r, "skip"); skip < int64(p.Open) {
-		d.Skip = int(skip)
+func (s *server) openLetters(r *http.Request, p *page, d *homeData) (err error) {
+	for _, d.Skip = range []int{int(integer(r, "skip")), 0} { // the messages of a later page may all be done
+		d.Letters, p.Open, err = s.OpenMail(r.Context(), app.OpenMail{To: s.Person, Skip: d.Skip, Limit: pageLetters})
+		if err != nil || d.Skip == 0 || len(d.Letters) > 0 {
+			break
+		}
 	}
-	d.Letters, d.Total, err = s.OpenMail(r.Context(), app.OpenMail{To: s.Person, Skip: d.Skip, Limit: pageLetters})
+	d.Total = p.Open
 	d.Next = d.Skip + len(d.Letters)
 	d.Rest = max(0, d.Total-d.Next)
 	if notes := slices.DeleteFunc(slices.Clone(d.Letters), func(l app.Letter) bool { return l.Until != 0 }); len(notes) > 2 {

@@ -44,6 +44,7 @@ func TestWEB2_AllOpenMessages(t *testing.T) {
 	r.clock.at.Add(300)
 	inOrder(t, r.get("/"), "<title>(62) ", "has waited 5 minutes for you", "May I drop it?", "step 59", `"/?skip=20">42 older messages`, "Done with these 19")
 	inOrder(t, r.get("/?skip=60"), "step 0", "the oldest")
+	inOrder(t, r.get("/?skip=80"), "May I drop it?", "42 older")
 	status, err := r.page.Status(t.Context(), "ann")
 	r.must(err)
 	inOrder(t, fmt.Sprint(status.Needs), "fixer has waited 5 minutes for ann: May I drop it?", "step 59", "57 more messages")

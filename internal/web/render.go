@@ -67,9 +67,9 @@ func (s *server) show(w http.ResponseWriter, r *http.Request, fill func(*http.Re
 		Find: values.Get("find"), Back: back.RequestURI(), Once: rand.Text(),
 	}
 	s.notice(r, &p)
-	var err error
-	if _, p.Open, err = s.OpenMail(r.Context(), app.OpenMail{To: s.Person}); err == nil {
-		err = fill(r, &p)
+	err := fill(r, &p)
+	if err == nil && p.Open == 0 { // the first page has counted them
+		_, p.Open, err = s.OpenMail(r.Context(), app.OpenMail{To: s.Person})
 	}
 	if err != nil {
 		s.fail(w, err)
