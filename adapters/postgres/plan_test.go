@@ -3,6 +3,7 @@ package postgres_test
 import (
 	"errors"
 	"io"
+	"slices"
 	"strconv"
 	"testing"
 
@@ -102,5 +103,29 @@ func TestPG6_ManyStates(t *testing.T) {
 	work()
 	if n := p.rowsRead(t) - before; n >= states {
 		t.Errorf("a transaction with one state read %d rows", n)
+	}
+}
+
+// After a burst of publishes, the statistics know nothing of the backlog.
+// Rules: PG-6.2
+func TestPG6_BacklogWithoutStatistics(t *testing.T) {
+	p := direct(t).(place)
+	store := p.Open(t)
+	const backlog, page = 20000, 500
+	err := store.Update(t.Context(), func(w storage.Writer) error {
+		_, err := w.InsertAll(slices.Repeat([]inbox.Item{{Queue: "q", Payload: make([]byte, 1000)}}, backlog))
+		return errors.Join(err, w.PutSubscription(inbox.NewSubscription("s", inbox.DefaultRules("q"), 0)))
+	})
+	err = errors.Join(err, store.View(t.Context(), func(r storage.Reader) error {
+		_, err := r.(storage.BulkReader).Upcoming("s", "w", page, nil)
+		return errors.Join(err, r.Scan(storage.Scan{Queue: "q", Limit: page}, func(inbox.Item) (bool, error) { return true, nil }))
+	}), store.Close())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for len(p.Left(t)) > 0 {
+	}
+	if n := p.rowsRead(t); n > 3*page {
+		t.Errorf("two scans of %d items read %d rows", page, n)
 	}
 }

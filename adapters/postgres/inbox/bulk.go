@@ -40,7 +40,7 @@ func (r Reader) Upcoming(subscription, subscriber string, n int, leased []int64)
 SELECT id, queue, created, COALESCE(expires, 0),
   $1 = ANY(ARRAY(SELECT subscription FROM ack WHERE item = i.id) || ARRAY(SELECT subscription FROM lease WHERE item = i.id))
 FROM item AS i WHERE queue = (SELECT queue FROM subscription WHERE name = $1) AND id > (SELECT scan FROM subscription WHERE name = $1)
-ORDER BY id LIMIT $2`, Args: []any{subscription, n},
+ORDER BY id` + hiddenLimit("$2"), Args: []any{subscription, n},
 		Dest: []any{&head.ID, &head.Queue, &head.CreatedAt, &head.ExpiresAt, &claimed}, Next: func() {
 			if u.Heads = append(u.Heads, head); claimed {
 				u.Claimed[head.ID] = true

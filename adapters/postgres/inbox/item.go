@@ -92,7 +92,7 @@ func (r Reader) page(scan storage.Scan, size int) (items []inbox.Item, whole boo
 	if scan.Key != nil {
 		query, args = query+" AND key = $5", append(args, *scan.Key)
 	}
-	query += " ORDER BY " + order + " LIMIT $4"
+	query += " ORDER BY " + order + hiddenLimit("$4")
 	if scan.HeadsOnly {
 		items, err = db.Collect(r.t, itemDest, query, args...)
 		return items, len(items) < size, err
@@ -104,6 +104,10 @@ func (r Reader) page(scan storage.Scan, size int) (items []inbox.Item, whole boo
 	}
 	return items, len(items) < size && bytes < pageBytes, err
 }
+
+// hiddenLimit returns a LIMIT whose value the planner cannot see, so that it reads an index in
+// order. If old statistics promise fewer rows than a visible limit, it reads and sorts them all.
+func hiddenLimit(parameter string) string { return " LIMIT (SELECT " + parameter + "::bigint)" }
 
 func pagedItem(i *inbox.Item) []any { return append(itemDest(i), nil) }
 
