@@ -41,17 +41,26 @@ type group[T any] struct {
 type groupCall[T any] struct {
 	request      T
 	items, bytes int
-	ended        func() error  // the Err of the caller's context
-	lead         chan struct{} // closed when the call becomes the leader
+	ended        <-chan struct{} // the Done of the caller's context
+	lead         chan struct{}   // closed when the call becomes the leader
 	done         chan error
 }
 
+func (c *groupCall[T]) gaveUp() bool {
+	select {
+	case <-c.ended:
+		return true
+	default:
+		return false
+	}
+}
+
 // do returns after the commit of request. The end of ctx withdraws the request, unless it is in a
-// shared transaction already.
+// transaction for which another call still waits.
 func (g *group[T]) do(ctx context.Context, request T, items, bytes int) error {
 	err := errAlone
 	if items < groupItems && bytes < groupBytes {
-		c := &groupCall[T]{request, items, bytes, ctx.Err, make(chan struct{}), make(chan error, 1)}
+		c := &groupCall[T]{request, items, bytes, ctx.Done(), make(chan struct{}), make(chan error, 1)}
 		err = g.share(ctx, c)
 	}
 	if errors.Is(err, errAlone) { // if ctx has ended, the store says so
@@ -74,7 +83,7 @@ func (g *group[T]) share(ctx context.Context, c *groupCall[T]) error {
 	case err := <-c.done:
 		return err
 	case <-c.lead:
-		if taken, err := g.lead(wait); !taken && wait.Err() == nil {
+		if taken, err := g.lead(ctx, wait); !taken && wait.Err() == nil {
 			return err
 		}
 	case <-wait.Done():
@@ -91,12 +100,13 @@ func (g *group[T]) share(ctx context.Context, c *groupCall[T]) error {
 	return errGroupBusy
 }
 
-// lead runs a transaction and answers its calls. wait only limits the wait for the lock.
-func (g *group[T]) lead(wait context.Context) (taken bool, err error) {
-	ctx, cancel := context.WithCancel(context.WithoutCancel(wait))
-	defer cancel()
-	detach := context.AfterFunc(wait, cancel)
-	defer detach()
+// lead runs a transaction and answers its calls. wait only limits the wait for the lock. After
+// that, the transaction is cancelled when the leader's own context and those of all others have ended.
+func (g *group[T]) lead(own, wait context.Context) (taken bool, err error) {
+	ctx, cancel := context.WithCancelCause(context.WithoutCancel(wait))
+	defer cancel(nil)
+	detach := context.AfterFunc(wait, func() { cancel(nil) })
+	defer func() { detach() }()
 
 	var calls []*groupCall[T]
 	answer := errPanicked
@@ -108,6 +118,10 @@ func (g *group[T]) lead(wait context.Context) (taken bool, err error) {
 	rolledBack, err := g.commit(ctx, sync.OnceValue(func() (requests []T) {
 		if detach() {
 			calls = g.take()
+			detach = context.AfterFunc(own, func() {
+				awaitEnds(ctx, calls)
+				cancel(context.Cause(own))
+			})
 		}
 		for _, c := range calls {
 			requests = append(requests, c.request)
@@ -119,6 +133,16 @@ func (g *group[T]) lead(wait context.Context) (taken bool, err error) {
 	}
 	g.noteFailure(wait, err)
 	return len(calls) > 0, err
+}
+
+// awaitEnds returns when all calls have given up, or ctx has ended.
+func awaitEnds[T any](ctx context.Context, calls []*groupCall[T]) {
+	for _, c := range calls {
+		select {
+		case <-c.ended:
+		case <-ctx.Done():
+		}
+	}
 }
 
 func (g *group[T]) join(c *groupCall[T]) (first, crowded bool) {
@@ -160,7 +184,7 @@ func (g *group[T]) take() (calls []*groupCall[T]) {
 		if items, bytes = items+c.items, bytes+c.bytes; items > groupItems || bytes > groupBytes {
 			break
 		}
-		if n++; c != g.leader && c.ended() != nil {
+		if n++; c != g.leader && c.gaveUp() {
 			c.done <- errAlone
 		} else {
 			calls = append(calls, c)

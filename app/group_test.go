@@ -209,3 +209,20 @@ func TestAcksShareACommit(t *testing.T) {
 		h.equal("commits", store.commits.Load(), int64(2))
 	})
 }
+
+// The first call commits alone. The others have the lock at 3 ms, and give up before their commit.
+// Rules: LIB-1.2
+func TestTransactionEndsWithItsLastCaller(t *testing.T) {
+	for _, calls := range []int{2, 4} {
+		synctest.Test(t, func(t *testing.T) {
+			h, _ := slowHouse(t, memory.New(), time.Millisecond)
+			inLine(calls, func(i int) {
+				ctx, cancel := context.WithTimeout(t.Context(), time.Duration(3500+i)*time.Microsecond)
+				defer cancel()
+				_, err := h.Publish(ctx, app.Message{Queue: "q", Payload: []byte("1")})
+				h.equal(fmt.Sprint("call ", i, " is out of time: ", err), errors.Is(err, context.DeadlineExceeded), i > 0)
+			})
+			h.equal("the next id", h.publish("q", "1"), int64(2))
+		})
+	}
+}

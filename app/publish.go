@@ -58,7 +58,7 @@ type Published struct {
 // Publish stores a message durably and applies the queue's retention, in one
 // transaction (PUB-2, RET-1). Scheduled messages of the queue that are due become items
 // first (TIME-4). Concurrent calls share a commit. A call that is in such a transaction waits
-// for its outcome, also if ctx ends (LIB-1).
+// for its outcome, also if ctx ends. It is cancelled once all of its calls are (LIB-1).
 func (in *Inbox) Publish(ctx context.Context, m Message) (Published, error) {
 	draft, err := in.Prepare(ctx, m)
 	if err != nil {
