@@ -2,6 +2,7 @@ package markdown
 
 import (
 	"bytes"
+	"math"
 	"strings"
 
 	"github.com/yuin/goldmark/ast"
@@ -17,6 +18,7 @@ const (
 	maxIndent = 64   // columns before such a block, which bounds their nesting
 	maxMarks  = 200  // inline marks in a paragraph, heading or cell
 	maxCells  = 5000 // in all tables of a message
+	maxPipes  = 200  // escaped ones in those cells
 )
 
 // tooComplex reports whether a message has too many lines or blocks, or nests too deeply. It
@@ -62,17 +64,35 @@ func (m *markLimit) Parse(block ast.Node, reader text.Reader, _ parser.Context) 
 	return ast.NewRawTextSegment(segment.WithStop(segment.Start + size))
 }
 
-// cellLimit finds tables while they stay within maxCells. Short rows count as full ones.
-type cellLimit struct{ cells int }
+// cellLimit finds tables while they stay within maxCells and maxPipes. Short rows count as full ones.
+type cellLimit struct{ cells, pipes int }
 
 func (c *cellLimit) Transform(paragraph *ast.Paragraph, reader text.Reader, context parser.Context) {
-	lines, columns := paragraph.Lines(), 0
-	for i := range lines.Len() {
-		line := lines.At(i)
-		columns = max(columns, bytes.Count(line.Value(reader.Source()), []byte("|")))
+	rows, columns, pipes := make([]string, paragraph.Lines().Len()), 0, c.pipes
+	for i := range rows {
+		line := paragraph.Lines().At(i)
+		rows[i] = string(line.Value(reader.Source()))
+		columns, pipes = max(columns, strings.Count(rows[i], "|")), pipes+strings.Count(rows[i], `\|`)
 	}
-	if cells := c.cells + columns*lines.Len(); columns > 0 && cells <= maxCells {
-		c.cells = cells
+	if cells := c.cells + columns*len(rows); columns > 0 && cells <= maxCells && pipes <= maxPipes && !overflows(rows) {
+		c.cells, c.pipes = cells, pipes
 		extension.NewTableParagraphTransformer().Transform(paragraph, reader, context)
 	}
+}
+
+// overflows reports whether a row has more cells than a delimiter row above it. A table would drop
+// them, and with them the rest of a command such as `ls | xargs rm`.
+func overflows(rows []string) bool {
+	columns := math.MaxInt
+	for _, row := range rows {
+		row = strings.TrimSuffix(strings.TrimPrefix(strings.TrimSpace(row), "|"), "|")
+		cells := 1 + strings.Count(row, "|") - strings.Count(row, `\|`)
+		if cells > columns {
+			return true
+		}
+		if strings.Contains(row, "-") && strings.Trim(row, "|:- \t") == "" {
+			columns = cells
+		}
+	}
+	return false
 }

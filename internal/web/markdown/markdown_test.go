@@ -89,3 +89,30 @@ func BenchmarkAwkward(b *testing.B) {
 		})
 	}
 }
+
+// A person must see all that they agree to.
+// Rules: WEB-10.1
+func TestWEB10_HidesNothing(t *testing.T) {
+	for _, text := range []string{
+		"| step | command |\n|-|-|\n| 1 | `ls | xargs rm <all>` |",
+		"> a | b\n> :-|-\n> 1 | 2 | rm <all>",
+		"a\n:-\nls | rm <all>",
+		"```rm <all>\nls\n```",
+		`[a](http://example.com "rm <all>")`,
+		`![a](b "rm <all>")`,
+	} {
+		if html := string(Render(text)); !strings.Contains(html, "rm &lt;all&gt;") {
+			t.Errorf("%q became %s", text, html)
+		}
+	}
+}
+
+// Rules: WEB-10.2
+func TestWEB10_EscapedPipes(t *testing.T) {
+	for rows, want := range map[int]bool{200: true, 201: false} {
+		html := string(Render("a|b\n-|-\n" + strings.Repeat("| 1 | `ls \\| wc` |\n", rows)))
+		if strings.Contains(html, "<td><code>ls | wc</code>") != want {
+			t.Errorf("%d rows became %.200s", rows, html)
+		}
+	}
+}

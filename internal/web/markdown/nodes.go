@@ -33,13 +33,15 @@ func around(node ast.Node, source []byte) (before, after string) {
 	case *ast.Heading: // it is no part of the page's outline
 		return `<p class="heading">`, "</p>\n"
 	case *ast.Link:
-		return link(n.Destination, n.HasChildren())
+		before, after = link(n.Destination, n.HasChildren())
+		return before, after + title(n.Title)
 	case *ast.Image:
-		return link(n.Destination, n.HasChildren())
+		before, after = link(n.Destination, n.HasChildren())
+		return before, after + title(n.Title)
 	case *ast.AutoLink:
 		return link(n.Label(source), false)
 	case *ast.FencedCodeBlock:
-		return "<pre><code>" + code(string(n.Lines().Value(source)), string(n.Language(source))), "</code></pre>\n"
+		return "<pre><code>" + info(n, source) + code(string(n.Lines().Value(source)), string(n.Language(source))), "</code></pre>\n"
 	default: // keys can scroll a wide table
 		return `<table tabindex="0">`, "</table>\n"
 	}
@@ -57,6 +59,21 @@ func link(address []byte, labeled bool) (before, after string) {
 		before += shown
 	}
 	return before, after
+}
+
+func title(text []byte) string {
+	if len(text) == 0 {
+		return ""
+	}
+	return " (" + html.EscapeString(string(text)) + ")"
+}
+
+// info shows what follows an opening fence, if that is more than a language.
+func info(block *ast.FencedCodeBlock, source []byte) string {
+	if block.Info == nil || block.Info.Segment.Len() == len(block.Language(source)) {
+		return ""
+	}
+	return `<span class="soft">` + html.EscapeString(string(block.Info.Value(source))) + "</span>\n"
 }
 
 // code marks the changed lines of a diff.
