@@ -105,8 +105,10 @@ func (s *server) thread(r *http.Request, d *agentData) (err error) {
 // openQuestion returns the question with which the agent waits for the person, or else its
 // newest open message. A follow-up of the person must not pass for the answer to an earlier one.
 func (d *agentData) openQuestion(person string) (question app.Letter) {
-	if at := slices.IndexFunc(d.Waits, func(q app.Letter) bool { return q.To == person }); at >= 0 {
-		return d.Waits[at]
+	for _, q := range slices.Backward(d.Waits) { // the command of an earlier one may have been killed
+		if q.To == person {
+			return q
+		}
 	}
 	for _, l := range d.Letters {
 		if l.From == person {

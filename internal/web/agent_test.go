@@ -1,0 +1,15 @@
+package web
+
+import "testing"
+
+// A host kills a command that waits too long, and the agent asks again.
+// Rules: WEB-9.2
+func TestWEB9_AskedAgain(t *testing.T) {
+	r := newRig(t)
+	killed := r.page.Sessions.Ask("fixer", "ann")
+	r.question("fixer", "ann", "May I drop it?")
+	killed()
+	t.Cleanup(r.page.Sessions.Ask("fixer", "ann"))
+	r.question("fixer", "ann", "May I rename it instead?")
+	inOrder(t, r.get("/agent?name=fixer"), `<form class="write"`, `name="item" value="2"`, "#2</a>: May I rename it instead?")
+}
