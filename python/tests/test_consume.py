@@ -7,6 +7,7 @@ import json
 import os
 import pathlib
 import signal
+import subprocess
 import threading
 from datetime import datetime, timedelta, timezone
 from typing import Any
@@ -137,3 +138,23 @@ def test_killed_worker_frees_its_item(path: pathlib.Path, command: Command) -> N
 def test_refused(path: pathlib.Path, arguments: dict[str, Any], text: str) -> None:
     with tundish.open(path) as box, pytest.raises(tundish.Error, match=text):
         box.consume(**{"subscription": "s", "handler": print, **arguments})
+
+
+# Rules: PY-7.1
+def test_expiry_beyond_datetime(tmp_path: pathlib.Path, path: pathlib.Path) -> None:
+    """A Go program or an import can store such a time."""
+    with tundish.open(path) as box:
+        box.publish("q", 1, expires="@4000000000")
+    program, export, copy = os.environ["TUNDISH_PROGRAM"], tmp_path / "export", tmp_path / "copy.db"
+    lines = subprocess.check_output([program, "export", "--db", path])
+    export.write_bytes(lines.replace(b"4000000000", b"4000000000000"))
+    subprocess.check_call([program, "import", export, "--db", copy])
+    got = []
+
+    def handle(delivery: tundish.Delivery) -> None:
+        got.append(delivery.expires_at)
+        box.close()
+
+    with tundish.open(copy) as box:
+        box.consume("s", handle)
+    assert got == [datetime(9999, 12, 31, tzinfo=timezone.utc)]

@@ -18,6 +18,7 @@ from ._values import parameters, whole_seconds
 
 SETTLED = 10  # seconds after which the end of a child is not a failure to start
 MAX_REASON = 2000  # characters, which is more than the program keeps
+LAST_DAY = datetime(9999, 12, 31, tzinfo=timezone.utc)  # of a datetime; the program can store later times
 
 
 class Consumer:
@@ -125,9 +126,12 @@ class Connection:
 def _delivery(row: dict[str, Any]) -> Delivery:
     return Delivery(
         id=row["item"], queue=row["queue"], key=row.get("key"), payload=row["payload"], attempt=row["attempt"],
-        created_at=datetime.fromtimestamp(row["created_at"], timezone.utc),
-        expires_at=datetime.fromtimestamp(row["expires_at"], timezone.utc) if "expires_at" in row else None,
+        created_at=_time(row["created_at"]), expires_at=_time(row["expires_at"]) if "expires_at" in row else None,
     )  # fmt: skip
+
+
+def _time(seconds: int) -> datetime:
+    return datetime.fromtimestamp(seconds, timezone.utc) if seconds < LAST_DAY.timestamp() else LAST_DAY
 
 
 def _reason(error: BaseException) -> str:
