@@ -78,12 +78,12 @@ func (j *job) keep(lost, stale context.CancelCauseFunc) (release func()) {
 // giveUpAfter calls stale when the time that is left of the lease is over, unless it is
 // disarmed. It waits in two steps. So a worker that was paused beyond the end of its lease still
 // has the second step to renew it. After a slow renewal that step is shorter, so that it ends
-// before another worker may take over (OUT-5).
+// when another worker may take over (OUT-5).
 func (j *job) giveUpAfter(left time.Duration, stale context.CancelCauseFunc) (disarm func()) {
 	disarmed := make(chan struct{})
 	var waiting sync.WaitGroup
 	waiting.Go(func() {
-		last := min(max(left, j.s.config.LeaseTTL/4), j.s.config.LeaseTTL/2)
+		last := min(max(left, j.s.config.TakeoverDelay(j.lease)), j.s.config.LeaseTTL/2)
 		for _, step := range []time.Duration{left - last, last} {
 			select {
 			case <-disarmed:

@@ -45,7 +45,8 @@ func TestOUT5_APausedWorkerRenews(t *testing.T) {
 	})
 }
 
-// However long a renewal has taken, the worker gives up before another may take its lane.
+// However long a renewal has taken, the worker gives up as soon as another may take its lane:
+// when the lease has expired, and has not changed for the takeover delay.
 func TestOUT5_GivesUpBeforeATakeover(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		j := job{s: &Service{}}
@@ -53,7 +54,7 @@ func TestOUT5_GivesUpBeforeATakeover(t *testing.T) {
 		for slow := time.Duration(0); slow <= time.Minute; slow += time.Second {
 			renewed, stale := time.Now().Add(-slow), make(chan time.Time)
 			disarm := j.giveUpAfter(time.Minute-slow, func(error) { stale <- time.Now() })
-			if after := (<-stale).Sub(renewed); after < time.Minute || after >= j.s.config.TakeoverDelay() {
+			if after := (<-stale).Sub(renewed); after != max(time.Minute, slow+j.s.config.TakeoverDelay(j.lease)) {
 				t.Errorf("after a renewal of %v it gives up at %v", slow, after)
 			}
 			disarm()
