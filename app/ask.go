@@ -15,10 +15,10 @@ const maxQuestions = 1000
 // questions as [inbox.Ring] returns them, and the message is stored as ordinary mail. Of
 // several calls at the same time, only the one that closes a ring finds it (SES-13).
 //
-// waits reports whether a command of an agent may still wait for another one. It is called
+// waits reports whether the command that has asked a question may still wait. It is called
 // under the write lock and must not block. Nil means that each waits for its whole time.
 // sole is as in [inbox.Ring], and may be nil.
-func (in *Inbox) Ask(ctx context.Context, s Send, sole map[string]string, waits func(from, to string) bool) (sent Sent, ring []inbox.Question, err error) {
+func (in *Inbox) Ask(ctx context.Context, s Send, sole map[string]string, waits func(inbox.Question) bool) (sent Sent, ring []inbox.Question, err error) {
 	sent, err = in.post(ctx, s.To, Draft{dedupe: s.Dedupe}, inbox.Message{From: s.From, Text: s.Text}, func(tx storage.Writer, m *inbox.Message, now int64) (err error) {
 		ring, err = inbox.Ring(s.From, s.To, sole, func(to string) ([]inbox.Question, error) { return openQuestions(tx, to, now, waits) })
 		if ring == nil {
@@ -30,7 +30,7 @@ func (in *Inbox) Ask(ctx context.Context, s Send, sole map[string]string, waits 
 }
 
 // openQuestions returns the messages to an agent whose senders wait, the newest first.
-func openQuestions(r storage.Reader, to string, now int64, waits func(from, to string) bool) (open []inbox.Question, err error) {
+func openQuestions(r storage.Reader, to string, now int64, waits func(inbox.Question) bool) (open []inbox.Question, err error) {
 	box, err := inbox.Mailbox(to)
 	if err != nil {
 		return nil, err
@@ -53,8 +53,8 @@ func openQuestions(r storage.Reader, to string, now int64, waits func(from, to s
 }
 
 // blocks reports whether the sender of a message waits for the answer now.
-func blocks(r storage.Reader, item inbox.Item, m inbox.Message, now int64, waits func(from, to string) bool) (bool, error) {
-	if m.Until <= now || waits != nil && !waits(m.From, inbox.MailboxOwner(item.Queue)) {
+func blocks(r storage.Reader, item inbox.Item, m inbox.Message, now int64, waits func(inbox.Question) bool) (bool, error) {
+	if m.Until <= now || waits != nil && !waits(inbox.Question{ID: item.ID, From: m.From, To: inbox.MailboxOwner(item.Queue), Text: m.Text}) {
 		return false, nil
 	}
 	back, _ := inbox.Mailbox(m.From) // which ParseMessage has checked

@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
 )
 
 func letterIDs(letters []app.Letter) (ids []int64) {
@@ -32,7 +33,7 @@ func TestWEB2_OpenMail(t *testing.T) {
 	event, err := h.Publish(t.Context(), app.Message{Queue: "mail:ann", Payload: []byte(`{"from":"fixer","until":9999}`)})
 	h.must(err)
 	h.at(1010)
-	waits := func(from, _ string) bool { return from != "gone" }
+	waits := func(q inbox.Question) bool { return q.From != "gone" }
 	open := func(o app.OpenMail, count int, want ...int64) {
 		t.Helper()
 		o.To, o.Waits = "ann", waits

@@ -14,7 +14,7 @@ type OpenMail struct {
 	To          string
 	Skip, Limit int // a Limit of 0 only counts
 	// Waits is as in [Inbox.Ask].
-	Waits func(from, to string) bool
+	Waits func(inbox.Question) bool
 }
 
 // untilField is in the payloads of questions.
@@ -62,7 +62,7 @@ func (o OpenMail) read(r finder, ids []int64, now int64) ([]Letter, error) {
 
 // Blocking returns the questions whose senders wait for an answer now, the oldest first. It
 // searches the newest 1,000 messages. waits is as in [Inbox.Ask].
-func (in *Inbox) Blocking(ctx context.Context, waits func(from, to string) bool) (blocking []Letter, err error) {
+func (in *Inbox) Blocking(ctx context.Context, waits func(inbox.Question) bool) (blocking []Letter, err error) {
 	err = in.find(ctx, func(r finder) error {
 		query := mailOf("")
 		query.Limit = maxQuestions
@@ -80,7 +80,7 @@ func (in *Inbox) Blocking(ctx context.Context, waits func(from, to string) bool)
 
 // questionsAmong returns the questions that block their senders, the oldest first, and the
 // others, the newest first.
-func questionsAmong(r finder, ids []int64, now int64, waits func(from, to string) bool) (blocking, ended []Letter, err error) {
+func questionsAmong(r finder, ids []int64, now int64, waits func(inbox.Question) bool) (blocking, ended []Letter, err error) {
 	err = r.ScanItems(ids, untilField, func(item inbox.Item) (_ bool, err error) {
 		l, _ := letterOf(item)
 		if l.Blocks, err = blocks(r, item, l.Message, now, waits); l.Blocks {

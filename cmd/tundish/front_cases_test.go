@@ -116,7 +116,7 @@ func (f front) sessions() {
 // Links in the database's folder lead no write out of it.
 // Rules: SES-2.10
 func TestSES2_LinksInTheFolder(t *testing.T) {
-	for _, name := range []string{"t.db", "t.db-wal", "t.db-shm", "t.db-wake", "t.db-wake/a.asks", "t.db-wake/a,b.waits"} {
+	for _, name := range []string{"t.db", "t.db-wal", "t.db-shm", "t.db-wake", "t.db-wake/a.asks", "t.db-wake/1.question"} {
 		eachDriver(t, func(t *testing.T, b build) {
 			f, outside := front{T: t, b: b, dir: t.TempDir()}, t.TempDir()
 			f.session("app")

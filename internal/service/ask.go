@@ -14,7 +14,7 @@ import (
 // Question is a message whose sender waits for the answer. Await must follow.
 type Question struct {
 	Sent
-	release func()
+	release func(answered bool)
 }
 
 // Ask sends a question (MSG-5). If its reader waits for the sender, directly or through
@@ -23,7 +23,7 @@ func (s *Service) Ask(ctx context.Context, m app.Send) (Question, error) {
 	if _, err := s.Readers(m); err != nil {
 		return Question{}, err
 	}
-	release := s.Sessions.Ask(m.From, m.To)
+	release := s.Sessions.Ask(m.From)
 	sent, ring, err := s.Inbox.Ask(ctx, m, s.Sessions.SoleReaders(), s.Sessions.MayWaitFor)
 	if err == nil && len(ring) > 0 {
 		err = &RingError{Question: ring[len(ring)-1].ID, text: s.ringText(sent, ring)}
@@ -33,7 +33,11 @@ func (s *Service) Ask(ctx context.Context, m app.Send) (Question, error) {
 		return Question{}, err
 	}
 	s.reached.Store(true)
-	return Question{s.withNotes(ctx, sent), release}, nil
+	awaited := s.Sessions.Await(sent.ID)
+	return Question{s.withNotes(ctx, sent), func(answered bool) {
+		awaited(answered)
+		release()
+	}}, nil
 }
 
 // RingError says that agents would wait for each other.
@@ -66,8 +70,8 @@ type AnswerWriter interface {
 
 // Await waits for the answer and writes it to w, at most once, as form returns it. If ctx
 // ends first, the error is its cause, and the answer will be ordinary mail.
-func (s *Service) Await(ctx context.Context, q Question, w AnswerWriter, form func(from, text string) []byte) error {
-	defer q.release()
+func (s *Service) Await(ctx context.Context, q Question, w AnswerWriter, form func(from, text string) []byte) (err error) {
+	defer func() { q.release(err == nil) }()
 	return s.Wait(ctx, func(ctx context.Context, _ bool) (app.Step, error) {
 		if !w.HasReader() { // such as when a host has killed the shell, but not the command
 			return app.Done, &domain.Error{Code: domain.Output, Text: "nobody reads the answer any more", Remedy: "it will be delivered like other mail"}

@@ -3,7 +3,10 @@ package session
 import (
 	"os"
 	"path/filepath"
+	"strconv"
 	"syscall"
+
+	"github.com/tundish-go/tundish/domain/inbox"
 )
 
 // Commands that wait, and pages, each hold a lock on an empty file: a mark. Unlike a process
@@ -12,18 +15,10 @@ import (
 
 const askerEnding = ".asks"
 
-// Ask records that a command of an agent waits for the answer of another, until release is
-// called or the process ends. If that fails, nothing is recorded. Then the answer to a
-// command that was killed comes later.
-func (r *Registry) Ask(from, to string) (release func()) {
-	agent, pair := hold(Folder(r.local), from+askerEnding), hold(Folder(r.local), pairMark(from, to))
-	return func() {
-		pair()
-		agent()
-	}
-}
-
-func pairMark(from, to string) string { return from + "," + to + ".waits" }
+// Ask records that a command of an agent waits for an answer, until release is called or the
+// process ends. If that fails, nothing is recorded. Then the answer to a command that was
+// killed comes later.
+func (r *Registry) Ask(from string) (release func()) { return hold(Folder(r.local), from+askerEnding) }
 
 // MayAsk reports whether a command of an agent may wait for an answer. With a database on a
 // server, it may run on another machine.
@@ -38,11 +33,29 @@ func (r *Registry) asks(agent string) bool {
 	return locked
 }
 
-// MayWaitFor reports whether a command of an agent may wait for the answer of another. It is
-// false if the agent has asked that one from this machine, and all those commands have ended.
-func (r *Registry) MayWaitFor(from, to string) bool {
-	locked, known := held(Folder(r.local), pairMark(from, to))
-	return locked || !known
+// Await records which question a command waits for, once that has an id. Without an answer,
+// the mark stays and says that nobody waits any more.
+func (r *Registry) Await(question int64) (release func(answered bool)) {
+	folder := Folder(r.local)
+	unlock := hold(folder, questionMark(question))
+	return func(answered bool) {
+		unlock()
+		if root, err := os.OpenRoot(filepath.Dir(folder)); err == nil {
+			if answered {
+				_ = root.Remove(filepath.Join(filepath.Base(folder), questionMark(question))) // or else it stays
+			}
+			_ = root.Close()
+		}
+	}
+}
+
+func questionMark(id int64) string { return strconv.FormatInt(id, 10) + ".question" }
+
+// MayWaitFor reports whether a command may still wait for the answer to a question. It is false
+// if that was asked on this machine, and the command has ended.
+func (r *Registry) MayWaitFor(q inbox.Question) bool {
+	locked, known := held(Folder(r.local), questionMark(q.ID))
+	return locked || !known && r.MayAsk(q.From)
 }
 
 // Used reports whether sessions have used the database, so that a sandbox may write its folder.
@@ -52,7 +65,7 @@ func (r *Registry) Used() bool {
 }
 
 // hold locks a mark until release is called or the process ends. Others can hold it too.
-// Nobody removes it, because another command may have just opened it.
+// Nobody removes an agent's mark, because another command may have just opened it.
 func hold(folder, name string) (release func()) {
 	_ = os.MkdirAll(folder, 0o700) // which follows no dangling link; without it the next step fails
 	file, err := openMark(folder, name, os.O_CREATE)

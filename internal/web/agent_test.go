@@ -6,10 +6,11 @@ import "testing"
 // Rules: WEB-9.2
 func TestWEB9_AskedAgain(t *testing.T) {
 	r := newRig(t)
-	killed := r.page.Sessions.Ask("fixer", "ann")
+	killed := r.page.Sessions.Await(1)
 	r.question("fixer", "ann", "May I drop it?")
-	killed()
-	t.Cleanup(r.page.Sessions.Ask("fixer", "ann"))
+	killed(false)
+	defer r.page.Sessions.Await(2)(true)
 	r.question("fixer", "ann", "May I rename it instead?")
+	inOrder(t, r.get("/"), "May I rename it instead?", "May I drop it?")
 	inOrder(t, r.get("/agent?name=fixer"), `<form class="write"`, `name="item" value="2"`, "#2</a>: May I rename it instead?")
 }

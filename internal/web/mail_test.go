@@ -37,7 +37,7 @@ func TestWEB2_AllOpenMessages(t *testing.T) {
 	r := newRig(t)
 	r.send("docs", "ann", "the oldest")
 	r.question("fixer", "ann", "May I drop it?")
-	ended := r.page.Sessions.Ask("fixer", "ann")
+	ended := r.page.Sessions.Await(2)
 	for i := range 60 {
 		r.send("planner", "ann", fmt.Sprint("step ", i))
 	}
@@ -48,7 +48,7 @@ func TestWEB2_AllOpenMessages(t *testing.T) {
 	status, err := r.page.Status(t.Context(), "ann")
 	r.must(err)
 	inOrder(t, fmt.Sprint(status.Needs), "fixer has waited 5 minutes for ann: May I drop it?", "step 59", "57 more messages")
-	ended()
+	ended(false)
 	inOrder(t, r.get("/"), "and stopped waiting", "May I drop it?", "step 59")
 
 	_, to, header := r.ask("POST", "/do/ack", "as=ann&subscription=mail:ann&item=3&item=4")
