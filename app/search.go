@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"strings"
+	"time"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -23,6 +24,7 @@ type Search struct {
 const (
 	searchItems = 500
 	searchBytes = 1 << 20
+	searchTime  = 20 * time.Millisecond // the web page runs two searches
 )
 
 // Search reads a page of results, the newest first. Like Browse, it ends early if it takes too
@@ -37,7 +39,7 @@ func (in *Inbox) Search(ctx context.Context, s Search) (page Page, err error) {
 		page = Page{}
 		items, size := 0, 0
 		look := func(item inbox.Item) (bool, error) {
-			spent := (items >= searchItems || size >= searchBytes) && in.clock.Elapsed()-begun > browseTime/2
+			spent := (items >= searchItems || size >= searchBytes) && in.clock.Elapsed()-begun > searchTime
 			if spent || items == browseItems || s.Limit > 0 && len(page.Items) == s.Limit {
 				page.Older = item.ID + 1
 				return false, nil
@@ -62,7 +64,7 @@ func (in *Inbox) Search(ctx context.Context, s Search) (page Page, err error) {
 // scanBack calls yield for the selected items with an id below before, or for all if that is 0.
 func scanBack(r finder, query storage.ItemQuery, before int64, yield func(inbox.Item) (bool, error)) error {
 	for more := true; more && before != 1; {
-		query.Through, query.Limit = max(0, before-1), 4*searchItems
+		query.Through, query.Limit = max(0, before-1), searchItems+1 // the last one may end the search
 		ids, err := r.ItemIDs(query)
 		if err != nil || len(ids) == 0 {
 			return err
