@@ -76,6 +76,9 @@ const Commits = "SELECT commits FROM SCHEMA.counter"
 // NewReader returns a reader for a transaction.
 func NewReader(t *db.Tx) Reader { return Reader{t: t, f: newFacts(t.Facts())} }
 
+// NewWriter returns a writer for a transaction. Call Finish before the commit.
+func NewWriter(t *db.Tx) Writer { return Writer{NewReader(t)} }
+
 // Finish stores the counters with the commit, if something has changed.
 func (w Writer) Finish() {
 	if w.t.Changed() || w.f.counted {
