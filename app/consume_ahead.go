@@ -15,7 +15,6 @@ const (
 	maxAhead       = 1000
 	aheadBytes     = 4 << 20
 	aheadTime      = time.Second // filters can depend on the time
-	maxStalls      = 3           // looks in a row that are repeated
 )
 
 // lookahead has items that a consumer has read and filtered, but not leased. It is a pull that is
@@ -37,7 +36,7 @@ func (c *consuming) look(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	heads, begun := map[int64]inbox.Item{}, time.Now()
+	heads := map[int64]inbox.Item{}
 	p.watch = newWatch(context.WithoutCancel(ctx), c.in.clock)
 	p.render = func(item inbox.Item) string {
 		payload := string(item.Payload)
@@ -49,13 +48,6 @@ func (c *consuming) look(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	// A filter that is out of time fails, and its item is skipped for good (PULL-15). But it may be
-	// the database or this process that has stalled.
-	if time.Since(begun) >= firstTime && plan.Batches[0].Status.Counts.Errors > 0 && c.stalls < maxStalls {
-		c.stalls++
-		return nil
-	}
-	c.stalls = 0
 	if c.pending = !plan.Empty(); c.pending {
 		b := plan.Batches[0]
 		c.ahead = &lookahead{p, heads, time.Now(), b.Park || len(b.ExpiredRetries)+len(p.evaluators[c.Subscription].texts) > 0}

@@ -28,7 +28,6 @@ type consuming struct {
 	renewAt  time.Time  // of all running jobs
 	pending  bool       // items may be waiting
 	ahead    *lookahead // nil if none are known
-	stalls   int        // looks in a row that ran out of time
 }
 
 // run takes items until ctx ends. The context of handlers, work, ends Drain later.

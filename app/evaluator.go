@@ -2,17 +2,11 @@ package app
 
 import (
 	"context"
-	"errors"
-	"time"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports"
 )
-
-// errOutOfTime ends an evaluation when its part of the scan time is over, while the
-// pull still has time.
-var errOutOfTime = errors.New("not finished in time")
 
 // evaluation has the results of the expressions for one item.
 type evaluation struct {
@@ -82,10 +76,9 @@ func (e *evaluator) key() *string {
 	return nil
 }
 
-// evaluate returns the results for an item. Ok is false if there was no time. If the item
-// is the first of its scan and has no result in time, that counts as an error of the
-// expression. Otherwise no scan would ever get past it (PULL-15).
-func (e *evaluator) evaluate(ctx context.Context, item inbox.Item, first bool) (o evaluation, ok bool) {
+// evaluate returns the results for an item. Ok is false if there was no time. In a final
+// attempt, that counts as an error of the expression instead (PULL-15).
+func (e *evaluator) evaluate(ctx context.Context, item inbox.Item, final bool) (o evaluation, ok bool) {
 	o.result = inbox.Matched
 	if item.Held() || e.waking && !item.Wakes() {
 		o.result = inbox.NotMatched
@@ -94,7 +87,7 @@ func (e *evaluator) evaluate(ctx context.Context, item inbox.Item, first bool) (
 		switch {
 		case err == nil && !matched:
 			o.result = inbox.NotMatched
-		case err != nil && timedOut(ctx) && !first:
+		case err != nil && timedOut(ctx) && !final:
 			return o, false
 		case err != nil:
 			o.result, o.err = inbox.Failed, err.Error()
@@ -104,7 +97,7 @@ func (e *evaluator) evaluate(ctx context.Context, item inbox.Item, first bool) (
 		o.result = inbox.Expired
 	}
 	if o.result == inbox.Matched {
-		if o.text, ok = e.text(ctx, item, first); !ok {
+		if o.text, ok = e.text(ctx, item, final); !ok {
 			return o, false
 		}
 	}
@@ -113,7 +106,7 @@ func (e *evaluator) evaluate(ctx context.Context, item inbox.Item, first bool) (
 }
 
 // text returns an item's text. Ok is false if there was no time.
-func (e *evaluator) text(ctx context.Context, item inbox.Item, first bool) (text string, ok bool) {
+func (e *evaluator) text(ctx context.Context, item inbox.Item, final bool) (text string, ok bool) {
 	if e.render != nil {
 		return e.render(item), true
 	}
@@ -124,7 +117,7 @@ func (e *evaluator) text(ctx context.Context, item inbox.Item, first bool) (text
 	if err == nil {
 		return inbox.ItemTextAt(item, e.rules.Consume, &inbox.Rendering{Text: text}, e.limit, e.program, e.now), true
 	}
-	if timedOut(ctx) && !first {
+	if timedOut(ctx) && !final {
 		return "", false
 	}
 	return inbox.ItemTextAt(item, e.rules.Consume, &inbox.Rendering{Err: err.Error()}, e.limit, e.program, e.now), true
@@ -137,38 +130,3 @@ func (e *evaluator) document(item inbox.Item) ports.Document {
 }
 
 func timedOut(ctx context.Context) bool { return ctx.Err() != nil }
-
-// Limits of a scan (PULL-14).
-const (
-	scanTime  = 100 * time.Millisecond // of a whole pull, after the first step
-	firstTime = 2 * time.Second        // of a first step
-)
-
-// watch measures the time that a pull spends on expressions.
-type watch struct {
-	clock ports.Clock
-	soft  time.Duration // by clock.Elapsed: no new step starts after this
-	hard  time.Duration // by clock.Elapsed: every evaluation ends here
-}
-
-func newWatch(ctx context.Context, clock ports.Clock) watch {
-	soft, hard := scanTime, firstTime
-	if deadline, ok := ctx.Deadline(); ok {
-		half := time.Until(deadline) / 2
-		soft, hard = min(soft, half), min(hard, half)
-	}
-	start := clock.Elapsed()
-	return watch{clock: clock, soft: start + soft, hard: start + hard}
-}
-
-// over reports whether the scan time is over.
-func (w watch) over() bool { return w.clock.Elapsed() >= w.soft }
-
-// share gives the next subscription its part of the time, so that none can use all of
-// it. Waiting is the number of subscriptions that still need time. Left is false if
-// there is no time.
-func (w watch) share(ctx context.Context, waiting int) (part context.Context, cancel context.CancelFunc, left bool) {
-	span := (w.hard - w.clock.Elapsed()) / time.Duration(max(1, waiting))
-	part, cancel = context.WithTimeoutCause(ctx, span, errOutOfTime)
-	return part, cancel, span > 0
-}

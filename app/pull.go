@@ -223,7 +223,9 @@ func (p *pulling) plan(ctx context.Context, r storage.Reader, evaluate bool) (in
 		if !planner.Room(b) {
 			continue
 		}
-		window, err := p.window(ctx, r, b, len(bound)-i, evaluate)
+		share := p.watch.share(ctx, len(bound)-i, len(bound))
+		window, err := p.window(share, r, b, evaluate)
+		share.stop()
 		if p.pull.Due && domain.CodeOf(err) == domain.Expression {
 			p.skip(b.Subscription.Name, err.Error())
 			continue
@@ -237,17 +239,11 @@ func (p *pulling) plan(ctx context.Context, r storage.Reader, evaluate bool) (in
 	return planner.Plan(), nil
 }
 
-func (p *pulling) window(ctx context.Context, r storage.Reader, b inbox.BoundSubscription, waiting int, evaluate bool) (inbox.Window, error) {
+func (p *pulling) window(share *timeShare, r storage.Reader, b inbox.BoundSubscription, evaluate bool) (inbox.Window, error) {
 	w := &windowBuilder{
 		reader: r, evaluator: p.evaluatorFor(b.Subscription), watch: p.watch, budget: p.pull.MaxBytes, evaluate: evaluate,
-		claimed: p.claimed,
-		window:  inbox.Window{Bound: b, Limit: p.pull.Limit, Program: p.pull.program(b.Subscription)},
-	}
-	part, cancel, left := p.watch.share(ctx, waiting)
-	defer cancel()
-	w.ctx = part
-	if !left {
-		w.scans = 1 // if a scan starts without time, that is not the fault of its first item (PULL-15)
+		claimed: p.claimed, share: share,
+		window: inbox.Window{Bound: b, Limit: p.pull.Limit, Program: p.pull.program(b.Subscription)},
 	}
 	return w.build()
 }

@@ -15,7 +15,7 @@ const stepItems = 1000
 // evaluate is false, it only uses the results of the evaluator, and an item without a
 // result ends the window (PULL-12).
 type windowBuilder struct {
-	ctx       context.Context // ends with the time for expressions
+	share     *timeShare
 	reader    storage.Reader
 	evaluator *evaluator
 	watch     watch
@@ -28,7 +28,6 @@ type windowBuilder struct {
 	answered []int64      // in the reader's own mailbox; also what it has acked
 	ready    int64
 	bytes    int
-	scans    int  // number of items that were passed to the evaluator
 	done     bool // the window is complete
 }
 
@@ -103,10 +102,12 @@ func (w *windowBuilder) retryText(id int64) (text string, ok bool, err error) {
 	if err := w.evaluator.compile(); err != nil {
 		return "", false, err
 	}
-	w.scans++
-	if text, ok = w.evaluator.text(w.ctx, item, w.scans == 1); ok {
-		w.evaluator.texts[id] = text
-	}
+	ok = w.share.run(func(ctx context.Context, final bool) (ok bool) {
+		if text, ok = w.evaluator.text(ctx, item, final); ok {
+			w.evaluator.texts[id] = text
+		}
+		return ok
+	})
 	return text, ok, nil
 }
 
@@ -259,9 +260,12 @@ func (w *windowBuilder) evaluated(item inbox.Item) (o evaluation, ok bool, err e
 	if o, ok = w.evaluator.evaluations[item.ID]; ok || !w.evaluate {
 		return o, ok, nil
 	}
-	w.scans++
-	if o, ok = w.evaluator.evaluate(w.ctx, item, w.scans == 1); ok && o.result == inbox.Matched {
-		err = w.evaluator.skipOvertaken(w.ctx, w.reader, item)
+	ok = w.share.run(func(ctx context.Context, final bool) (ok bool) {
+		o, ok = w.evaluator.evaluate(ctx, item, final)
+		return ok
+	})
+	if ok && o.result == inbox.Matched {
+		err = w.evaluator.skipOvertaken(w.share.ctx, w.reader, item)
 		o = w.evaluator.evaluations[item.ID]
 	}
 	return o, ok, err

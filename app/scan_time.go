@@ -1,0 +1,80 @@
+package app
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/tundish-go/tundish/ports"
+)
+
+// errOutOfTime ends an evaluation when its part of the scan time is over, while the
+// pull still has time.
+var errOutOfTime = errors.New("not finished in time")
+
+// Limits of a scan (PULL-14).
+const (
+	scanTime  = 100 * time.Millisecond // of a whole pull, after the first step
+	firstTime = 2 * time.Second        // of a first step
+	finalTime = 10 * time.Millisecond  // the least that a final attempt gets
+)
+
+// watch measures the time that a pull spends on expressions.
+type watch struct {
+	clock ports.Clock
+	soft  time.Duration // by clock.Elapsed: no new step starts after this
+	hard  time.Duration // by clock.Elapsed: every evaluation but a final attempt ends here
+	whole time.Duration // from the start to hard
+}
+
+func newWatch(ctx context.Context, clock ports.Clock) watch {
+	soft, hard := scanTime, firstTime
+	if deadline, ok := ctx.Deadline(); ok {
+		half := time.Until(deadline) / 2
+		soft, hard = min(soft, half), min(hard, half)
+	}
+	start := clock.Elapsed()
+	return watch{clock: clock, soft: start + soft, hard: start + hard, whole: hard}
+}
+
+// over reports whether the scan time is over.
+func (w watch) over() bool { return w.clock.Elapsed() >= w.soft }
+
+// share gives the next subscription its part of the time, so that none can use all of
+// it. Of all subscriptions, waiting still need time. The caller must call stop.
+func (w watch) share(ctx context.Context, waiting, all int) *timeShare {
+	span := (w.hard - w.clock.Elapsed()) / time.Duration(waiting)
+	s := &timeShare{pull: ctx}
+	if span > 0 {
+		s.owed = max(span, w.whole/time.Duration(all))
+	}
+	s.ctx, s.cancel = context.WithTimeoutCause(ctx, span, errOutOfTime)
+	return s
+}
+
+// timeShare is the time for the expressions of one subscription.
+type timeShare struct {
+	ctx    context.Context // ends with that time
+	cancel context.CancelFunc
+	pull   context.Context
+	owed   time.Duration // to the first item; 0 if no item may fail for lack of time
+	items  int           // how many were evaluated
+}
+
+func (s *timeShare) stop() { s.cancel() }
+
+// run evaluates one item, and reports whether there was time. The first item must get a
+// result, or no scan would pass a slow one. But a stall of the store or of this process may
+// have used its time, so it fails only in a second, final attempt (PULL-15).
+func (s *timeShare) run(evaluate func(ctx context.Context, final bool) (ok bool)) bool {
+	if s.items++; s.items > 1 || s.owed == 0 {
+		return evaluate(s.ctx, false)
+	}
+	begun := time.Now()
+	if evaluate(s.ctx, false) {
+		return true
+	}
+	s.cancel()
+	s.ctx, s.cancel = context.WithTimeoutCause(s.pull, max(s.owed-time.Since(begun), s.owed/8, finalTime), errOutOfTime)
+	return evaluate(s.ctx, true)
+}
