@@ -33,7 +33,7 @@ BUILD_WASM = CGO_ENABLED=0 $(GO) build -modfile $(PATCHED) -ldflags '-s $(STAMP)
 COMMIT = $(shell [ -e .git ] && git diff --quiet HEAD 2>/dev/null && git rev-parse HEAD | cut -c 1-12)
 STAMP  = -X github.com/tundish-go/tundish/internal/cli/admincmd.commit=$(COMMIT)
 
-# Uses a copy of gojq with the patch in patches/ (decision 14).
+# Uses copies of gojq and goldmark with the patches in patches/ (decision 14).
 PATCHED := $(BIN)/patched/go.mod
 
 # What a short process never fills: SQLite's memory for pages and small objects
@@ -374,7 +374,7 @@ $(HOSTS)/gaff/bin/gaff:
 	$(HOSTS)/gaff/bin/pip install --quiet $(HOST_gaff)
 
 .PHONY: bench
-bench: ## measure whole processes and print the table of bench/README.md
+bench: ## measure whole processes (docs/performance.md)
 	$(GO) run ./bench
 
 .PHONY: clean

@@ -1,5 +1,5 @@
-// Command patches copies gojq, applies the patch of this folder to the copy, and
-// writes a go.mod that uses it. It needs Go, but neither git nor patch:
+// Command patches copies gojq and goldmark, applies the patches of this folder to the copies,
+// and writes a go.mod that uses them. It needs Go, but neither git nor patch:
 //
 //	go run ./patches bin/patched
 //	go build -modfile bin/patched/go.mod ./cmd/tundish
@@ -17,11 +17,6 @@ import (
 	"strings"
 )
 
-const (
-	module = "github.com/itchyny/gojq"
-	patch  = "patches/gojq-lazy-tables.patch"
-)
-
 func main() {
 	if len(os.Args) != 2 {
 		fmt.Fprintln(os.Stderr, "usage: patches FOLDER")
@@ -33,38 +28,26 @@ func main() {
 	}
 }
 
-// prepare writes the patched copy and the go.mod to folder.
+// prepare writes the patched copies and the go.mod to folder.
 func prepare(folder string) error {
-	// The go command downloads the module if it is missing.
-	out, err := exec.CommandContext(context.Background(), "go", "list", "-f", "{{.Module.Dir}}\n{{.Module.Version}}", module).Output()
-	if err != nil {
-		return fmt.Errorf("go list %s: %w", module, err)
-	}
-	source, version, _ := strings.Cut(strings.TrimSpace(string(out)), "\n")
-	out, err = exec.CommandContext(context.Background(), "go", "env", "GOMOD").Output()
+	out, err := exec.CommandContext(context.Background(), "go", "env", "GOMOD").Output()
 	if err != nil {
 		return fmt.Errorf("go env GOMOD: %w", err)
 	}
 	root := filepath.Dir(strings.TrimSpace(string(out)))
-	diff, err := os.ReadFile(filepath.Join(root, patch))
-	if err != nil {
-		return err
+	var replace []byte
+	for _, module := range []string{"github.com/itchyny/gojq", "github.com/yuin/goldmark"} {
+		name := filepath.Base(module)
+		target := filepath.Join(folder, name)
+		if err := copyPatched(module, filepath.Join(root, "patches", name+"-lazy-tables.patch"), target); err != nil {
+			return err
+		}
+		if !filepath.IsAbs(target) {
+			target = "./" + target
+		}
+		replace = fmt.Appendf(replace, "\nreplace %s => %q\n", module, filepath.ToSlash(target))
 	}
-	target := filepath.Join(folder, "gojq")
-	if err := os.RemoveAll(target); err != nil {
-		return err
-	}
-	if err := os.CopyFS(target, os.DirFS(source)); err != nil {
-		return err
-	}
-	if err := apply(string(diff), target); err != nil {
-		return fmt.Errorf("%s does not fit %s %s: %w; write the patch again for this version, or remove it", patch, module, version, err)
-	}
-	if !filepath.IsAbs(target) {
-		target = "./" + target
-	}
-	replace := fmt.Sprintf("\nreplace %s => %q\n", module, filepath.ToSlash(target))
-	for name, more := range map[string]string{"go.mod": replace, "go.sum": ""} {
+	for name, more := range map[string][]byte{"go.mod": replace, "go.sum": nil} {
 		text, err := os.ReadFile(filepath.Join(root, name))
 		if err != nil {
 			return err
@@ -76,6 +59,30 @@ func prepare(folder string) error {
 	return nil
 }
 
+// copyPatched copies a module to target, and applies a patch there.
+func copyPatched(module, patch, target string) error {
+	// The go command downloads the module if it is missing.
+	out, err := exec.CommandContext(context.Background(), "go", "list", "-f", "{{.Module.Dir}}\n{{.Module.Version}}", module).Output()
+	if err != nil {
+		return fmt.Errorf("go list %s: %w", module, err)
+	}
+	source, version, _ := strings.Cut(strings.TrimSpace(string(out)), "\n")
+	diff, err := os.ReadFile(patch)
+	if err != nil {
+		return err
+	}
+	if err := os.RemoveAll(target); err != nil {
+		return err
+	}
+	if err := os.CopyFS(target, os.DirFS(source)); err != nil {
+		return err
+	}
+	if err := apply(string(diff), target); err != nil {
+		return fmt.Errorf("%s does not fit %s %s: %w; write the patch again for this version, or remove it", patch, module, version, err)
+	}
+	return nil
+}
+
 // apply applies a unified diff to the files in folder. Each line must be exactly where
 // the diff has it.
 func apply(diff, folder string) error {
@@ -83,6 +90,10 @@ func apply(diff, folder string) error {
 		name, hunks, _ := strings.Cut(part, "\n")
 		path := filepath.Join(folder, filepath.FromSlash(name))
 		text, err := os.ReadFile(path)
+		if os.IsNotExist(err) && strings.Contains(hunks, "\n@@ -0,0 ") { // a new file
+			hunks = strings.Replace(hunks, "\n@@ -0,0 ", "\n@@ -1,0 ", 1)
+			err = os.MkdirAll(filepath.Dir(path), 0o755)
+		}
 		if err != nil {
 			return err
 		}

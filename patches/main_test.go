@@ -34,3 +34,17 @@ func TestApply(t *testing.T) {
 		})
 	}
 }
+
+func TestApplyCreatesAFileOnce(t *testing.T) {
+	const diff = "--- a/new/x\n+++ b/new/x\n@@ -0,0 +1,2 @@\n+one\n+two\n"
+	folder := t.TempDir()
+	if err := apply(diff, folder); err != nil {
+		t.Fatal(err)
+	}
+	if apply(diff, folder) == nil {
+		t.Error("an existing file was accepted")
+	}
+	if got, err := os.ReadFile(filepath.Join(folder, "new", "x")); string(got) != "one\ntwo\n" {
+		t.Errorf("the file has %q (%v)", got, err)
+	}
+}

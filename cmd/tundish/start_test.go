@@ -50,3 +50,19 @@ func TestLittleIsPreparedBeforeMain(t *testing.T) {
 		})
 	}
 }
+
+// Hooks for a PostgreSQL inbox start tundish-net. Without its patch, goldmark alone prepares 500 KB.
+func TestLittleIsPreparedBeforeMainOfNet(t *testing.T) {
+	const most = 400 << 10
+	cmd := exec.Command(builds[0].path+"-net", "--version")
+	cmd.Env = append(cmd.Environ(), "GODEBUG=inittrace=1")
+	out, err := cmd.CombinedOutput()
+	all := 0
+	for _, init := range regexp.MustCompile(`(\d+) bytes, `).FindAllSubmatch(out, -1) {
+		bytes, _ := strconv.Atoi(string(init[1]))
+		all += bytes
+	}
+	if err != nil || all == 0 || all > most {
+		t.Errorf("packages prepare %d bytes before main, want at most %d (%v):\n%s", all, most, err, out)
+	}
+}
