@@ -9,53 +9,85 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strconv"
-	"time"
+	"strings"
 )
 
-// hooks times the line that init writes for Claude Code, in a session without mail, beside
-// that of an earlier release. The runs take turns in random order (SES-17).
+// hooks times the line that init writes for Claude Code, in a session without mail, and a
+// publish, beside those of an earlier release (SES-17).
 func hooks(ctx context.Context, dir string, programs []program, o options) error {
-	table := []byte("| build | earlier release | 1 worktree | 1,000 worktrees |\n| --- | ---: | ---: | ---: |\n")
+	table := []byte("| what | build | earlier release, ms | ms | ratio |\n| --- | --- | ---: | ---: | ---: |\n")
 	for _, p := range programs {
-		var lines [3]command
-		for i, d := range []desk{
-			{program: filepath.Join(o.hooks, "tundish-"+p.name), flags: "--as fixer"}, {program: p.path}, {program: p.path, closed: 999},
+		const recipe = "--recipe github-ci"
+		earlier := desk{program: filepath.Join(o.hooks, "tundish-"+p.name), flags: recipe + " --as fixer"}
+		for n, row := range []struct {
+			name    string
+			desk    desk
+			publish bool
+		}{
+			{name: "idle hook", desk: desk{program: p.path, flags: recipe}},
+			{name: "with 1,000 worktrees", desk: desk{program: p.path, flags: recipe, closed: 999}},
+			{name: "with --github", desk: desk{program: p.path, flags: "--github"}},
+			{name: "publish", desk: desk{program: p.path, flags: recipe}, publish: true},
 		} {
-			var err error
-			d.home = filepath.Join(dir, p.name+strconv.Itoa(i))
-			if lines[i], err = d.prepare(ctx); err != nil {
-				return err
+			if !strings.Contains(row.name, o.only) {
+				continue
 			}
-		}
-		var took [3][]time.Duration
-		for range o.runs {
-			for _, i := range rand.Perm(len(lines)) {
-				done, err := run(lines[i])
-				if err != nil {
+			var pair [2]command
+			for i, d := range []desk{earlier, row.desk} {
+				name := fmt.Sprint(p.name, n*2+i)
+				d.home, d.db = filepath.Join(dir, name), filepath.Join(dir, name, "state", "t.db")
+				if o.server != "" {
+					d.db = o.server + "&schema=" + filepath.Base(dir) + name
+				}
+				var err error
+				if pair[i], err = d.prepare(ctx); err != nil {
 					return err
 				}
-				took[i] = append(took[i], done.wall)
+				if row.publish {
+					pair[i] = command{args: []string{filepath.Join(d.home, "tundish"), "--db", d.db, "publish", "q", payload()}, env: []string{"HOME=" + d.home}}
+				}
 			}
+			before, now, ratio, err := compareRuns(pair, o.runs)
+			if err != nil {
+				return err
+			}
+			table = fmt.Appendf(table, "| %s | %s | %.2f | %.2f | %.3f |\n", row.name, p.name, before, now, ratio)
 		}
-		before, one, many := ms(median(took[0])), ms(median(took[1])), ms(median(took[2]))
-		table = fmt.Appendf(table, "| %s | %.2f ms | %.2f ms (%.2f) | %.2f ms (%.2f) |\n", p.name, before, one, one/before, many, many/before)
 	}
 	_, err := os.Stdout.Write(table)
 	return err
 }
 
-// desk is a home folder with one open session in a repository.
+// compareRuns runs two commands in random order. It returns the medians of their milliseconds and ratios.
+func compareRuns(pair [2]command, runs int) (first, second, ratio float64, err error) {
+	var took [2][]float64
+	var ratios []float64
+	for n := range runs {
+		for _, i := range rand.Perm(len(pair)) {
+			done, err := run(pair[i])
+			if err != nil {
+				return 0, 0, 0, err
+			}
+			took[i] = append(took[i], ms(done.wall))
+		}
+		ratios = append(ratios, took[1][n]/took[0][n])
+	}
+	return median(took[0]), median(took[1]), median(ratios), nil
+}
+
+// desk is a home folder with one open session in a repository. Its remote is not on GitHub, so
+// a watcher makes no requests.
 type desk struct {
-	home, program string
-	flags         string // of init
-	closed        int    // sessions that were open in other folders before
+	home, db, program string
+	flags             string // of init
+	closed            int    // sessions that were open in other folders before
 }
 
 // prepare returns the hook that runs after each tool.
 func (d desk) prepare(ctx context.Context) (hook command, err error) {
-	setup := exec.CommandContext(ctx, "sh", "-ec", `mkdir "$HOME"; cp "$0" "$HOME/tundish"; cd
+	setup := exec.CommandContext(ctx, "sh", "-ec", `mkdir "$HOME"; cp "$0" "$HOME/tundish"; cp "$0-net" "$HOME/tundish-net"; cd
 		git init -qb topic app; git -C app remote add origin git@example.com:me/app.git
-		./tundish --db "$HOME/state/t.db" init claude-code --recipe github-ci --yes `+d.flags, d.program)
+		./tundish --db "$1" init claude-code --yes `+d.flags, d.program, d.db)
 	setup.Env = append(os.Environ(), "HOME="+d.home, "CLAUDE_CONFIG_DIR=")
 	if out, err := setup.CombinedOutput(); err != nil {
 		return hook, fmt.Errorf("%w\n%s", err, out)

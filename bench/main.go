@@ -1,5 +1,5 @@
 // Command bench measures whole processes of tundish, both builds, and writes one
-// table of bench/README.md to standard output, and what it is doing to standard
+// table of docs/performance.md to standard output, and what it is doing to standard
 // error. Run it in the root of the repository, on a machine with nothing else to
 // do: go run ./bench for the time of small commands, with -scale 1000,1000000
 // for what they cost in a small and a large database, with -throughput 100000
@@ -47,7 +47,7 @@ func main() {
 	flag.StringVar(&o.server, "server", "", "compare this PostgreSQL server, its pgbouncer, a file and River; bench/server.sh gives it")
 	flag.BoolVar(&o.load, "load", false, "with -server: many goroutines publish and consume, beside River")
 	flag.StringVar(&o.web, "web", "", "time the pages of tundish web on this large database, which is made if it is not there; with -server, on this schema")
-	flag.StringVar(&o.hooks, "hooks", "", "time an idle hook beside tundish-cgo and tundish-wasm of an earlier release in this folder")
+	flag.StringVar(&o.hooks, "hooks", "", "time an idle hook and a publish beside the builds of an earlier release in this folder; also with -server")
 	flag.StringVar(&o.dir, "dir", "", "where the temporary folder is made")
 	flag.StringVar(&o.bin, "bin", "", "measure tundish-cgo and tundish-wasm of this folder instead of building them")
 	flag.Parse()

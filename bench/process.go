@@ -57,7 +57,8 @@ func run(c command) (done outcome, err error) {
 		return done, err
 	}
 	defer out.Close()
-	attr := &os.ProcAttr{Files: []*os.File{in, out, out}, Env: append(os.Environ(), c.env...)}
+	env := exec.Cmd{Env: append(os.Environ(), c.env...)} // keeps the last value of each name
+	attr := &os.ProcAttr{Files: []*os.File{in, out, out}, Env: env.Environ()}
 	begun := time.Now()
 	process, err := os.StartProcess(c.args[0], c.args, attr)
 	if err != nil {
