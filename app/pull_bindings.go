@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -66,20 +67,25 @@ func (p *pulling) skip(name, reason string) {
 // boundByAny returns the bindings of several subscribers. A subscription that more than one
 // of them reads is in the list once, for the first of them.
 func boundByAny(r storage.Reader, first string, others []string) ([]inbox.BoundSubscription, error) {
-	all, err := r.BoundBy(first)
-	if err != nil {
-		return nil, err
+	subscribers := slices.Compact(append([]string{first}, others...))
+	all, err := boundByEach(r, subscribers)
+	slices.SortFunc(all, func(a, b inbox.BoundSubscription) int {
+		return cmp.Or(cmp.Compare(a.Subscription.Name, b.Subscription.Name),
+			slices.Index(subscribers, a.Binding.Subscriber)-slices.Index(subscribers, b.Binding.Subscriber))
+	})
+	return slices.CompactFunc(all, func(a, b inbox.BoundSubscription) bool { return a.Subscription.Name == b.Subscription.Name }), err
+}
+
+func boundByEach(r storage.Reader, subscribers []string) (all []inbox.BoundSubscription, _ error) {
+	if pair, ok := r.(storage.BindingPairReader); ok && len(subscribers) == 2 {
+		return pair.BoundByBoth(subscribers[0], subscribers[1])
 	}
-	for _, subscriber := range others {
+	for _, subscriber := range subscribers {
 		more, err := r.BoundBy(subscriber)
 		if err != nil {
 			return nil, err
 		}
-		for _, b := range more {
-			if !slices.ContainsFunc(all, func(a inbox.BoundSubscription) bool { return a.Subscription.Name == b.Subscription.Name }) {
-				all = append(all, b)
-			}
-		}
+		all = append(all, more...)
 	}
 	return all, nil
 }

@@ -82,32 +82,27 @@ func (in *Inbox) Queues(ctx context.Context) (queues []inbox.QueueCount, err err
 
 // SubscribedQueues lists the queues that a subscription reads. Some may be listed twice.
 func (in *Inbox) SubscribedQueues(ctx context.Context) (queues []string, err error) {
+	return in.SubscribedInstead(ctx, "")
+}
+
+// SubscribedInstead is SubscribedQueues, but returns nothing if a subscription reads the given
+// queue. Then the subscriptions of other queues cost nothing.
+func (in *Inbox) SubscribedInstead(ctx context.Context, queue string) (queues []string, err error) {
 	err = in.store.View(ctx, func(r storage.Reader) error {
+		queues = nil
 		if quick, ok := r.(storage.SubscribedReader); ok {
-			queues, err = quick.SubscribedQueues()
+			queues, err = quick.SubscribedInstead(queue)
 			slices.Sort(queues)
 			return err
 		}
-		queues = nil
 		subs, err := r.Subscriptions()
 		for _, sub := range subs {
 			queues = append(queues, sub.Rules.Queue)
 		}
+		if slices.Contains(queues, queue) {
+			queues = nil
+		}
 		return err
 	})
 	return queues, err
-}
-
-// Subscribed reports whether a subscription reads a queue. Those of other queues cost nothing.
-func (in *Inbox) Subscribed(ctx context.Context, queue string) (subscribed bool, err error) {
-	err = in.store.View(ctx, func(r storage.Reader) error {
-		if quick, ok := r.(storage.SubscribedReader); ok {
-			subscribed, err = quick.Subscribed(queue)
-			return err
-		}
-		subs, err := r.SubscriptionsOn(queue)
-		subscribed = len(subs) > 0
-		return err
-	})
-	return subscribed, err
 }

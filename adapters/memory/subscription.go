@@ -21,12 +21,10 @@ func (r reader) SubscriptionsOn(queue string) ([]inbox.Subscription, error) {
 	return r.subscriptions.Pick(func(s inbox.Subscription) bool { return s.Rules.Queue == queue }, byName), nil
 }
 
-func (r reader) Subscribed(queue string) (bool, error) {
-	subs, err := r.SubscriptionsOn(queue)
-	return len(subs) > 0, err
-}
-
-func (r reader) SubscribedQueues() (queues []string, err error) {
+func (r reader) SubscribedInstead(queue string) (queues []string, err error) {
+	if subs, err := r.SubscriptionsOn(queue); err != nil || len(subs) > 0 {
+		return nil, err
+	}
 	subs, err := r.Subscriptions()
 	for _, sub := range subs {
 		queues = append(queues, sub.Rules.Queue)

@@ -84,6 +84,15 @@ func TestPG6_RoundTrips(t *testing.T) {
 	trips("an ack of a message that no pull has delivered", 6, ack(7))
 	trips("a pull that passes over it", 4, pull)
 	trips("a pull that finds nothing", 1, pull)
+	withRole := func() error {
+		_, err := in.Pull(t.Context(), app.Pull{Due: true, Subscriber: "session", Also: []string{"role"}}, new(bytes.Buffer))
+		return err
+	}
+	if _, err := in.Subscribe(t.Context(), app.Subscribe{Name: "r", Subscriber: "role", Rules: new(inbox.DefaultRules("empty"))}); err != nil {
+		t.Fatal(err)
+	}
+	trips("a pull for a session and its role", 2, withRole)
+	trips("the same again", 1, withRole)
 
 	// A failure costs no connection.
 	for _, change := range []func(storage.Writer) error{

@@ -87,10 +87,7 @@ func (s *Service) CheckQueue(ctx context.Context, queue string) []string {
 	if checked {
 		return nil
 	}
-	if read, err := s.Inbox.Subscribed(ctx, queue); read || err != nil {
-		return nil
-	}
-	subscribed, _ := s.Inbox.SubscribedQueues(ctx) // without them there is no note
+	subscribed, _ := s.Inbox.SubscribedInstead(ctx, queue) // without them there is no note
 	return mistypedNote(queue, subscribed)
 }
 
@@ -102,7 +99,7 @@ func (s *Service) sweep(ctx context.Context) {
 		s.swept = time.Now()
 	}
 	s.mu.Unlock()
-	if due {
+	if due && !s.Sessions.Swept() {
 		s.Sessions.Sweep(ctx, s.Inbox)
 	}
 }

@@ -12,24 +12,6 @@ import (
 // week is how long lists show a closed session (SES-8).
 const week = 7 * day
 
-// Sweep closes the sessions whose hosts have ended, so that they hold no retention (SES-8).
-// What it cannot do at once is left to the next call.
-func (r *Registry) Sweep(ctx context.Context, in *app.Inbox) {
-	if !slices.ContainsFunc(r.records(openFolder), func(s *Record) bool { return !r.alive(s) }) {
-		return
-	}
-	limit := time.Second
-	if r.server { // closing a session takes many round trips
-		limit = 8 * time.Second
-	}
-	ctx, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
-	_ = r.change(ctx, func(ctx context.Context) error {
-		_, err := r.closeEnded(ctx, in)
-		return err
-	})
-}
-
 // End closes the session of a hook whose host is about to exit.
 func (r *Registry) End(ctx context.Context, in *app.Inbox, h *Hook) error {
 	s := r.byID(h.Host.Name, h.Input.Session)

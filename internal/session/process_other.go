@@ -24,6 +24,8 @@ func shared(*os.File) bool { return true }
 // Runs reports whether a process runs.
 func Runs(int) bool { return false }
 
+func processExists(int) bool { return false }
+
 // Detach starts this program as a process of its own.
 func Detach(context.Context, []string) error { return errors.ErrUnsupported }
 

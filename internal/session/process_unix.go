@@ -55,12 +55,11 @@ func end(process int) {
 
 // Runs reports whether a process is running. A process that has ended does not count,
 // even if its parent has not read its exit code yet.
-func Runs(process int) bool {
-	err := syscall.Kill(process, 0)
-	if process <= 0 || err != nil && !errors.Is(err, syscall.EPERM) {
-		return false
-	}
-	return !zombie(process)
+func Runs(process int) bool { return processExists(process) && !zombie(process) }
+
+func processExists(id int) bool {
+	err := syscall.Kill(id, 0)
+	return id > 0 && (err == nil || errors.Is(err, syscall.EPERM))
 }
 
 // Detach starts this program with other arguments. The new process continues if this one,

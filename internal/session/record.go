@@ -172,6 +172,7 @@ func (r *Registry) living() []*Record {
 }
 
 func (r *Registry) save(s *Record) error {
+	defer os.Remove(r.path("", sweptFile))
 	return r.failed(replace(r.path(openFolder, s.key), s.text()))
 }
 

@@ -2,13 +2,15 @@ package porttest
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
 func subscribedTopics() []topic {
-	return []topic{{"MSG-6 the queues that are read", testSubscribedQueues}}
+	return []topic{{"MSG-6 the queues that are read", testSubscribedQueues}, {"the bindings of two subscribers", testBoundByBoth}}
 }
 
 // Rules: MSG-6.1
@@ -19,11 +21,40 @@ func testSubscribedQueues(t *testing.T, f Factory) {
 			return
 		}
 		fill(w, "unread", 1)
-		same(t, "without subscriptions", len(one(r.SubscribedQueues())), 0)
+		same(t, "without subscriptions", len(one(r.SubscribedInstead("q"))), 0)
 		join(w, "a", "r", "w")
 		join(w, "b", "q", "w")
 		join(w, "c", "r", "w")
-		same(t, "one by one", []bool{one(r.Subscribed("r")), one(r.Subscribed("unread")), one(r.Subscribed("none"))}, []bool{true, false, false})
-		same(t, "queues", slices.Sorted(slices.Values(one(r.SubscribedQueues()))), []string{"q", "r"})
+		same(t, "instead of one that is read", len(one(r.SubscribedInstead("r"))), 0)
+		for _, queue := range []string{"unread", "none", ""} {
+			same(t, "instead of "+queue, slices.Sorted(slices.Values(one(r.SubscribedInstead(queue)))), []string{"q", "r"})
+		}
 	})
+}
+
+func testBoundByBoth(t *testing.T, f Factory) {
+	check := func(r storage.Reader) {
+		pair, ok := r.(storage.BindingPairReader)
+		if !ok {
+			return
+		}
+		for _, second := range []string{"w", "nobody", "w"} {
+			got := one(pair.BoundByBoth("v", second))
+			slices.SortFunc(got, func(a, b inbox.BoundSubscription) int {
+				return strings.Compare(a.Binding.Subscriber+a.Subscription.Name, b.Binding.Subscriber+b.Subscription.Name)
+			})
+			same(t, "v and "+second, got, slices.Concat(one(r.BoundBy("v")), one(r.BoundBy(second))))
+		}
+	}
+	s := newSite(t, f)
+	s.update(func(w storage.Writer) {
+		fill(w, "q", 2)
+		join(w, "b", "q", "v")
+		join(w, "other", "q", "x")
+		check(w)
+		join(w, "a", "r", "w")
+		join(w, "c", "r", "v")
+		check(w)
+	})
+	s.view(check)
 }

@@ -64,3 +64,10 @@ type BindingWriter interface {
 	// new number, from 1 (OBJ-3). LastDelivery then returns at for the subscriber.
 	NextPull(subscriber string, at int64) (int64, error)
 }
+
+// BindingPairReader is a [Reader] that saves a query when a session reads for itself and its
+// role. It is optional.
+type BindingPairReader interface {
+	// BoundByBoth returns what BoundBy does for two different subscribers, in any order.
+	BoundByBoth(first, second string) ([]inbox.BoundSubscription, error)
+}

@@ -1,6 +1,8 @@
 package inbox
 
 import (
+	"slices"
+
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/domain/inbox"
 )
@@ -23,6 +25,27 @@ func (r Reader) Bound(subscription, subscriber string) (inbox.BoundSubscription,
 // BoundBy implements [storage.BindingReader].
 func (r Reader) BoundBy(subscriber string) ([]inbox.BoundSubscription, error) {
 	return r.readers(Lookup{all: true, subscriber: subscriber})
+}
+
+// BoundByBoth implements [storage.BindingPairReader], in at most one round trip.
+func (r Reader) BoundByBoth(first, second string) ([]inbox.BoundSubscription, error) {
+	r.f.asked = &Lookup{all: true, subscriber: second, earlier: first}
+	one := &bindings{lookup: Lookup{all: true, subscriber: first}}
+	two := &bindings{lookup: Lookup{all: true, subscriber: second}, earlier: one}
+	if b := r.f.bindings; b != nil && !r.t.Changed() && b.lookup == two.lookup && b.earlier != nil && b.earlier.lookup == one.lookup {
+		return slices.Concat(b.earlier.found, b.found), nil
+	}
+	if r.t.Plain() {
+		var row boundRow
+		var found []inbox.BoundSubscription
+		err := r.t.Rows(row.dest(), func() { found = append(found, row.read()) }, allBindings+" WHERE b.subscriber IN ($1, $2)", first, second)
+		return found, err
+	}
+	if err := r.t.Ask(append(one.questions(true), two.questions(true)...)...); err != nil {
+		return nil, err
+	}
+	r.f.bindings = two
+	return slices.Concat(one.found, two.found), nil
 }
 
 // boundRow receives a binding with its subscription.

@@ -20,8 +20,9 @@ type Reader struct {
 type Writer struct{ Reader }
 
 var (
-	_ storage.ArchiveReader = Reader{}
-	_ storage.ArchiveWriter = Writer{}
+	_ storage.BindingPairReader = Reader{}
+	_ storage.ArchiveReader     = Reader{}
+	_ storage.ArchiveWriter     = Writer{}
 )
 
 // Reading is the purpose of a transaction that only reads.

@@ -38,7 +38,7 @@ func (s *stretch[T]) add(id int64, row T, fits bool) {
 type Lookup struct {
 	all                      bool // of the subscriber
 	subscription, subscriber string
-	earlier                  string // a subscriber whose bindings were asked for before: a session also reads for its role
+	earlier                  string // the first subscriber of BoundByBoth
 }
 
 // bindings are those of a lookup, with what a pull or an ack asks next. That comes in the same
@@ -127,13 +127,7 @@ func (b *bindings) add(one inbox.BoundSubscription, items bool) {
 
 // readers returns the bindings of a lookup.
 func (r Reader) readers(lookup Lookup) ([]inbox.BoundSubscription, error) {
-	asked := lookup
-	if last := r.f.asked; last != nil && last.all && lookup.all {
-		if asked.earlier = last.subscriber; last.subscriber == lookup.subscriber {
-			asked.earlier = last.earlier
-		}
-	}
-	r.f.asked = &asked
+	r.f.asked = &lookup
 	if known := r.known(func(b *bindings) bool { return b.lookup == lookup }); known.lookup == lookup {
 		return slices.Clone(known.found), nil
 	}

@@ -48,16 +48,11 @@ func (r Reader) SubscriptionsOn(queue string) ([]inbox.Subscription, error) {
 	return r.subscriptions("WHERE s.queue = $1", queue)
 }
 
-// Subscribed implements [storage.SubscribedReader].
-func (r Reader) Subscribed(queue string) (found bool, err error) {
-	err = r.t.Rows([]any{&found}, func() {}, "SELECT true FROM subscription WHERE queue = $1 LIMIT 1", queue)
-	return found, err
-}
-
-// SubscribedQueues implements [storage.SubscribedReader].
-func (r Reader) SubscribedQueues() (queues []string, err error) {
-	var queue string
-	err = r.t.Rows([]any{&queue}, func() { queues = append(queues, queue) }, "SELECT DISTINCT queue FROM subscription")
+// SubscribedInstead implements [storage.SubscribedReader].
+func (r Reader) SubscribedInstead(queue string) (queues []string, err error) {
+	var other string
+	err = r.t.Rows([]any{&other}, func() { queues = append(queues, other) },
+		"SELECT DISTINCT queue FROM subscription WHERE NOT EXISTS (SELECT FROM subscription WHERE queue = $1)", queue)
 	return queues, err
 }
 

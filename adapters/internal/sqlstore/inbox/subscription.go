@@ -44,18 +44,17 @@ func (r Reader) SubscriptionsOn(queue string) ([]inbox.Subscription, error) {
 	return r.subscriptions("WHERE q.name = +? ORDER BY s.name", queue)
 }
 
-// Subscribed implements [storage.SubscribedReader].
-func (r Reader) Subscribed(queue string) (found bool, err error) {
+// SubscribedInstead implements [storage.SubscribedReader].
+func (r Reader) SubscribedInstead(queue string) (queues []string, err error) {
+	var found bool
 	err = r.t.Scan("SELECT 1 FROM subscription WHERE queue_id = (SELECT id FROM queue WHERE name = +?) LIMIT 1",
 		[]any{queue}, []any{&found}, func() (bool, error) { return false, nil })
-	return found, err
-}
-
-// SubscribedQueues implements [storage.SubscribedReader].
-func (r Reader) SubscribedQueues() (queues []string, err error) {
-	var queue string
-	err = r.t.Scan("SELECT name FROM queue WHERE id IN (SELECT queue_id FROM subscription)", nil, []any{&queue}, func() (bool, error) {
-		queues = append(queues, queue)
+	if err != nil || found {
+		return nil, err
+	}
+	var other string
+	err = r.t.Scan("SELECT name FROM queue WHERE id IN (SELECT queue_id FROM subscription)", nil, []any{&other}, func() (bool, error) {
+		queues = append(queues, other)
 		return true, nil
 	})
 	return queues, err
