@@ -16,8 +16,9 @@ import (
 // Store implements [storage.Store] and [storage.Outbox].
 type Store struct {
 	outbox.Store
-	db    *db.DB
-	asked atomic.Pointer[inbox.Lookup] // by the last View; it is asked again with the next one
+	db     *db.DB
+	asked  atomic.Pointer[inbox.Lookup] // by the last View; it is asked again with the next one
+	limits inbox.LimitsCache
 
 	created atomic.Bool // ScheduleIn has made sure that the tables exist
 }
@@ -86,5 +87,5 @@ func (s *Store) ViewArchive(ctx context.Context, fn func(storage.ArchiveReader) 
 
 // UpdateArchive implements [storage.Archive].
 func (s *Store) UpdateArchive(ctx context.Context, fn func(storage.ArchiveWriter) error) error {
-	return inbox.Update(ctx, s.db, s.asked.Load(), func(w inbox.Writer) error { return fn(w) })
+	return inbox.Update(ctx, s.db, s.asked.Load(), &s.limits, func(w inbox.Writer) error { return fn(w) })
 }

@@ -47,22 +47,34 @@ func View(ctx context.Context, d *db.DB, before *Lookup, fn func(Reader) error) 
 
 // Update runs fn in a transaction that writes. A distant server sends with the opening what the
 // last [View] has asked for, as a pull asks it again.
-func Update(ctx context.Context, d *db.DB, before *Lookup, fn func(Writer) error) error {
-	p := Writing()
+func Update(ctx context.Context, d *db.DB, before *Lookup, cache *LimitsCache, fn func(Writer) error) error {
+	p, cached := Writing(), cache.last.Load()
 	var a ahead
 	p.Ahead = func() []db.Question {
+		if a = (ahead{}); !d.Distant() && cached.likely() {
+			return nil
+		}
 		if a = (ahead{limits: map[string]inbox.State{}}); !d.Distant() {
 			return []db.Question{askLimits(a.limits)}
 		}
 		a.names = new(names)
 		return append(a.repeat(before), a.names.question(), askLimits(a.limits))
 	}
-	return d.Update(ctx, p, func(t *db.Tx) error {
+	var next *cachedLimits
+	err := d.Update(ctx, p, func(t *db.Tx) error {
 		w := Writer{a.reader(t)}
+		next = cached.supply(w.f)
 		err := fn(w)
+		if t.Changed() { // otherwise the commit is not counted
+			next.limits = w.f.limits
+		}
 		w.Finish()
 		return err
 	})
+	if err == nil {
+		cache.last.Store(next)
+	}
+	return err
 }
 
 // Writing is the purpose of a transaction that writes. The advisory lock lets writers wait
