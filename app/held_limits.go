@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -46,7 +47,7 @@ func (in *Inbox) ForgetLimit(ctx context.Context, queue, owner string) error {
 		return err
 	}
 	return in.store.Update(ctx, func(tx storage.Writer) error {
-		_, changed, err := changeLimits(tx, queue, func() string { return owner }, inbox.DefaultRetention())
+		_, changed, err := in.changeLimits(tx, queue, func() string { return owner }, inbox.DefaultRetention())
 		if err != nil || changed {
 			return err
 		}
@@ -58,7 +59,7 @@ func (in *Inbox) ForgetLimit(ctx context.Context, queue, owner string) error {
 
 // holdLimits records this publisher's limits of a queue, and returns those of all owners.
 func (in *Inbox) holdLimits(tx storage.Writer, queue string, own inbox.Retention) (inbox.HeldLimits, error) {
-	held, _, err := changeLimits(tx, queue, in.owner, own)
+	held, _, err := in.changeLimits(tx, queue, in.owner, own)
 	return held, err
 }
 
@@ -74,7 +75,7 @@ func (in *Inbox) holdAllLimits(tx storage.Writer) error {
 }
 
 // changeLimits sets the limits of one owner. It writes only if they differ from the stored ones.
-func changeLimits(tx storage.Writer, queue string, owner func() string, own inbox.Retention) (held inbox.HeldLimits, changed bool, err error) {
+func (in *Inbox) changeLimits(tx storage.Writer, queue string, owner func() string, own inbox.Retention) (held inbox.HeldLimits, changed bool, err error) {
 	states, ok := tx.(storage.StateWriter)
 	if !ok {
 		return nil, false, nil
@@ -84,7 +85,7 @@ func changeLimits(tx storage.Writer, queue string, owner func() string, own inbo
 	if err != nil || state.Version == 0 && !own.KeepsMore() {
 		return nil, false, err
 	}
-	before, err := decodeLimits(state)
+	before, err := in.limits.decode(state)
 	if err != nil {
 		return nil, false, err
 	}
@@ -95,6 +96,27 @@ func changeLimits(tx storage.Writer, queue string, owner func() string, own inbo
 		return nil, true, states.RemoveState(name)
 	}
 	return held, true, states.PutState(inbox.State{Name: name, Version: state.Version + 1, Data: []byte(domain.JSON(held))})
+}
+
+// limitsDecoder keeps its last result, because each publish to a queue reads the same state.
+// Callers must not change the result.
+type limitsDecoder struct {
+	mu   sync.Mutex
+	data string
+	held inbox.HeldLimits
+}
+
+func (d *limitsDecoder) decode(state inbox.State) (inbox.HeldLimits, error) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if d.held == nil || string(state.Data) != d.data {
+		held, err := decodeLimits(state)
+		if err != nil {
+			return nil, err
+		}
+		d.data, d.held = string(state.Data), held
+	}
+	return d.held, nil
 }
 
 func decodeLimits(state inbox.State) (held inbox.HeldLimits, _ error) {

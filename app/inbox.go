@@ -40,6 +40,7 @@ type Inbox struct {
 	publishes *group[*publishCall]
 	acks      *group[*ackCall]
 	arrivals  *arrivals
+	limits    *limitsDecoder
 }
 
 // New returns an Inbox. It does not use the store yet. The caller must close the store.
@@ -62,7 +63,7 @@ func New(o Options) (*Inbox, error) {
 	}
 	in := &Inbox{
 		store: o.Store, clock: o.Clock, expressions: o.Expressions, payloads: o.Payloads, retention: o.Retention,
-		owner: sync.OnceValue(o.Owner), arrivals: new(arrivals),
+		owner: sync.OnceValue(o.Owner), limits: new(limitsDecoder), arrivals: new(arrivals),
 	}
 	in.publishes, in.acks = &group[*publishCall]{commit: in.commitPublishes}, &group[*ackCall]{commit: in.commitAcks}
 	return in, nil

@@ -19,16 +19,20 @@ var _ storage.StateWriter = Writer{}
 // between them: name, version, and data in base64. Its value is the time of expiry.
 const (
 	stateCounter = "state:"
-	withPrefix   = "name >= ?1 AND name < ?1 || x'ff'"
+	withPrefix   = "name >= +?1 AND name < ?1 || x'ff'"
 )
 
 // State implements [storage.StateReader].
 func (r Reader) State(name string) (inbox.State, error) {
-	states, err := r.States(name + "\t")
-	if err != nil || len(states) == 0 {
+	var row string
+	var expiresAt int64
+	key := stateCounter + name
+	err := r.t.Scan("SELECT name, value / 1000 FROM counter WHERE name >= +? AND name < +?", []any{key + "\t", key + "\n"},
+		[]any{&row, &expiresAt}, func() (bool, error) { return false, nil })
+	if err != nil || row == "" {
 		return inbox.State{}, err
 	}
-	return states[0], nil
+	return parseState(row, expiresAt)
 }
 
 // States implements [storage.StateReader].
