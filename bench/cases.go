@@ -22,10 +22,9 @@ type testCase struct {
 	config  string // besides the format
 }
 
-// step is a command with its standard input.
+// step is a command that prepares a database.
 type step struct {
-	args  []string
-	stdin string
+	args []string
 }
 
 func cases() []testCase {
@@ -47,9 +46,8 @@ func cases() []testCase {
 		{
 			name: "pull of four items",
 			prepare: func(runs int) []step {
-				backlog := step{args: []string{"publish", "q", "--lines"}, stdin: strings.Repeat(payload()+"\n", 4*runs)}
 				four := step{args: append(append([]string{}, bound.args...), "--limit", "4")}
-				return []step{item, four, backlog}
+				return append([]step{item, four}, slices.Repeat([]step{item}, 4*runs)...)
 			},
 			args: append(append([]string{}, pulled.args...), "--max-bytes", "2048"),
 		},
@@ -77,6 +75,7 @@ func cases() []testCase {
 			prepare: func(int) []step { return slices.Repeat([]step{accept}, 10) },
 			args:    []string{"outbox", "list", "w", "s"},
 		},
+		{name: "--version", prepare: func(int) []step { return nil }, args: []string{"--version"}},
 	}
 }
 
@@ -89,7 +88,6 @@ func prepare(ctx context.Context, db, config string, p program, c testCase, runs
 	for _, step := range c.prepare(runs) {
 		args := append(append([]string{}, global...), step.args...)
 		cmd := exec.CommandContext(ctx, args[0], args[1:]...)
-		cmd.Stdin = strings.NewReader(step.stdin)
 		if out, err := cmd.CombinedOutput(); err != nil {
 			return nil, fmt.Errorf("%w\n%s", err, out)
 		}

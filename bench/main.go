@@ -1,11 +1,6 @@
-// Command bench measures whole processes of tundish, both builds, and writes one
-// table of docs/performance.md to standard output, and what it is doing to standard
-// error. Run it in the root of the repository, on a machine with nothing else to
-// do: go run ./bench for the time of small commands, with -scale 1000,1000000
-// for what they cost in a small and a large database, with -throughput 100000
-// for many items beside the bare driver, with -outbox 20000 for the push half, and
-// by bench/server.sh for a database on a PostgreSQL server. -web FILE times the pages of
-// tundish web.
+// Command bench measures both builds of tundish. It writes a table to standard output, and its
+// progress to standard error. Run it in the root of the repository, on a quiet machine.
+// docs/performance.md has the commands and their results.
 package main
 
 import (
@@ -33,6 +28,8 @@ type options struct {
 	load       bool
 	web        string
 	hooks      string
+	peer       string
+	contention bool
 	dir        string
 	bin        string
 }
@@ -48,6 +45,8 @@ func main() {
 	flag.BoolVar(&o.load, "load", false, "with -server: many goroutines publish and consume, beside River")
 	flag.StringVar(&o.web, "web", "", "time the pages of tundish web on this large database, which is made if it is not there; with -server, on this schema")
 	flag.StringVar(&o.hooks, "hooks", "", "time an idle hook and a publish beside the builds of an earlier release in this folder; also with -server")
+	flag.BoolVar(&o.contention, "contention", false, "time publishes among 24 busy processes")
+	flag.StringVar(&o.peer, "peer", "", "also time this program of tundish 0.1.2, for single commands and -contention")
 	flag.StringVar(&o.dir, "dir", "", "where the temporary folder is made")
 	flag.StringVar(&o.bin, "bin", "", "measure tundish-cgo and tundish-wasm of this folder instead of building them")
 	flag.Parse()
@@ -96,6 +95,12 @@ func bench(ctx context.Context, o options) (err error) {
 	case o.outbox > 0:
 		return outbox(ctx, dir, programs, o.outbox, o.only)
 	}
+	if o.peer != "" {
+		programs = append(programs, program{peerName, o.peer})
+	}
+	if o.contention {
+		return contention(ctx, dir, programs)
+	}
 	return times(ctx, dir, programs, o.runs, o.only)
 }
 
@@ -110,6 +115,9 @@ func sizes(text string) (small, large int, err error) {
 	}
 	return small, large, nil
 }
+
+// peerName is the version that tundish replaces. It has no outbox.
+const peerName = "0.1.2"
 
 // program is one build of tundish.
 type program struct{ name, path string }

@@ -77,7 +77,12 @@ func (y *yard) makeBase(size int) (base, error) {
 			return b, err
 		}
 	}
-	return b, nil
+	host, err := os.Hostname()
+	if err != nil {
+		return b, err
+	}
+	// Otherwise this configuration would keep what the cases' limits are meant to remove (RET-5).
+	return b, at.step("retention", "q", "--forget", host+":"+config)
 }
 
 // lines publishes documents in one process.

@@ -26,6 +26,9 @@ func times(ctx context.Context, dir string, programs []program, runs int, only s
 			continue
 		}
 		for _, p := range programs {
+			if p.name == peerName && c.args[0] == "outbox" {
+				continue
+			}
 			db := filepath.Join(dir, fmt.Sprintf("%d-%s.db", len(measured), p.name))
 			m, err := prepare(ctx, db, db+".yml", p, c, runs+warmUp+1)
 			if err != nil {

@@ -120,9 +120,9 @@ func (w *witness) UpdateLane(context.Context, rules.Lane, func(storage.LaneWrite
 
 func (w *witness) Forget(context.Context, time.Time, int) (int, error) { return 0, w.act() }
 
-// Count stores nothing of the mark that a worker leaves before its first tick.
+// Count stores nothing of the mark that a worker leaves after its first tick.
 func (w *witness) Count(context.Context, map[string]int64, map[string]int64) error {
-	if len(w.looks) == 0 {
+	if len(w.looks) == 1 {
 		return nil
 	}
 	return w.act()

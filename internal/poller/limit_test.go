@@ -54,7 +54,7 @@ func TestShortIntervalKeepsThePace(t *testing.T) {
 	})
 }
 
-// TestRequestsAnHour logs the table of bench/README.md.
+// TestRequestsAnHour logs the table of docs/performance.md.
 // Rules: WATCH-4.1
 func TestRequestsAnHour(t *testing.T) {
 	for i, c := range []struct {
