@@ -23,6 +23,16 @@ func TestSES5_GreetingFits(t *testing.T) {
 	}
 }
 
+// Rules: SES-5.3
+func TestSES5_GreetingNamesTheSenderIfTheShellCannot(t *testing.T) {
+	for name, want := range map[string]bool{"cursor": true, "gaff": true, "claude-code": false, "gemini": false} {
+		h, _ := Find(name)
+		if text := h.Greeting("app", "tundish"); strings.Contains(text, "send --as app NAME") != want {
+			t.Errorf("the greeting of %s is %q", name, text)
+		}
+	}
+}
+
 // Rules: SES-15.2
 func TestSES15_CodexActivity(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "rollout.jsonl")

@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
@@ -84,6 +85,9 @@ const maxGreeting = 400
 func (h Host) Greeting(name, program string) string {
 	text := "You are " + name + " in tundish, the mail between agents. Mail reaches you by itself. "
 	send := "To write: " + program + " send NAME '…'. "
+	if !slices.ContainsFunc(knownHosts(), func(known knownHost) bool { return known.name == h.Name && known.marker != "" }) {
+		send = "To write: " + program + " send --as " + name + " NAME '…'. " // its shell does not say who runs it
+	}
 	quoting := `In '…' write an apostrophe as '\''. `
 	if h.Sessions.HereDocuments {
 		quoting += "For several lines, use <<'EOF' in place of '…'. "

@@ -43,6 +43,8 @@ func planHost(env *cli.Env, cmd *cobra.Command, host agent.Host, place agent.Pla
 	if flags.wake && !p.wakes {
 		p.note("mail cannot wake its idle sessions, and comes with the next prompt")
 	}
+	p.staysOn(cmd, "wake", p.before.Wakes && p.before.Plugin == "")
+	p.staysOn(cmd, "allow", host.Allowed(place))
 	if p.role, err = hookRole(env, p.before, flags); err != nil {
 		return nil, err
 	}
@@ -67,6 +69,13 @@ func planHost(env *cli.Env, cmd *cobra.Command, host agent.Host, place agent.Pla
 }
 
 func (p *hostPlan) note(line string) { p.notes = append(p.notes, line) }
+
+// staysOn notes that a flag which is set to false does not undo an earlier init.
+func (p *hostPlan) staysOn(cmd *cobra.Command, name string, on bool) {
+	if flag := cmd.Flag(name); on && flag.Changed && flag.Value.String() == "false" {
+		p.note("--" + name + " stays on; to turn it off, run init --remove, and then init without it")
+	}
+}
 
 // hookRole returns the role in the hook's command, or "" if the hook names sessions. One hook
 // serves all agents of a user, so an existing one stays as it is (NAME-3).

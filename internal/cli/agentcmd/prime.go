@@ -25,7 +25,7 @@ func Prime(env *cli.Env) *cobra.Command {
 		Long: `Print an introduction to tundish for an agent's context, in at most 700 bytes.
 This needs no configuration or database.
 
-With a name, also list the other agents and whoever is on the web page, and
+With a name, also list the other agents and the people on the web page, and
 explain how to write to them, in at most 2000 bytes. This reads the database, if
 there is one.`,
 		Example: "  tundish prime\n  tundish prime --as reviewer",

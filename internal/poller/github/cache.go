@@ -22,10 +22,10 @@ const (
 	maxMemory = 700 << 10
 )
 
-// page is what is kept of an answer, to stand in for it after a 304.
+// page is a cached answer, which is used after a 304.
 type page struct {
 	// ETags differ between tokens. The key of each is its token's seal on the path and the facts.
-	// So whoever can write the database cannot make us ask about another repository (WATCH-3).
+	// So a writer of the database cannot make us ask about another repository (WATCH-3).
 	ETags map[string]string `json:"etags,omitempty"`
 	More  bool              `json:"more,omitempty"`  // it links to a next page
 	Noisy bool              `json:"noisy,omitempty"` // its answer has changed without its facts

@@ -1,4 +1,4 @@
-// Package githubtest is a server that stands in for GitHub's REST API. Tests change its
+// Package githubtest is a fake of GitHub's REST API. Tests change its
 // state with methods, and clients read it over HTTP. All methods are safe for concurrent use.
 //
 // `make github` checks it against GitHub's OpenAPI description, and lets gh read it.
