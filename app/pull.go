@@ -223,9 +223,7 @@ func (p *pulling) plan(ctx context.Context, r storage.Reader, evaluate bool) (in
 		if !planner.Room(b) {
 			continue
 		}
-		share := p.watch.share(ctx, len(bound)-i, len(bound))
-		window, err := p.window(share, r, b, evaluate)
-		share.stop()
+		window, err := p.window(ctx, r, b, len(bound)-i, len(bound), evaluate)
 		if p.pull.Due && domain.CodeOf(err) == domain.Expression {
 			p.skip(b.Subscription.Name, err.Error())
 			continue
@@ -239,12 +237,15 @@ func (p *pulling) plan(ctx context.Context, r storage.Reader, evaluate bool) (in
 	return planner.Plan(), nil
 }
 
-func (p *pulling) window(share *timeShare, r storage.Reader, b inbox.BoundSubscription, evaluate bool) (inbox.Window, error) {
+func (p *pulling) window(ctx context.Context, r storage.Reader, b inbox.BoundSubscription, waiting, all int, evaluate bool) (inbox.Window, error) {
 	w := &windowBuilder{
 		reader: r, evaluator: p.evaluatorFor(b.Subscription), watch: p.watch, budget: p.pull.MaxBytes, evaluate: evaluate,
-		claimed: p.claimed, share: share,
-		window: inbox.Window{Bound: b, Limit: p.pull.Limit, Program: p.pull.program(b.Subscription)},
+		claimed: p.claimed,
+		window:  inbox.Window{Bound: b, Limit: p.pull.Limit, Program: p.pull.program(b.Subscription)},
 	}
+	var stop func()
+	w.ctx, w.renew, stop = p.watch.share(ctx, waiting, all)
+	defer stop()
 	return w.build()
 }
 

@@ -40,41 +40,36 @@ func newWatch(ctx context.Context, clock ports.Clock) watch {
 // over reports whether the scan time is over.
 func (w watch) over() bool { return w.clock.Elapsed() >= w.soft }
 
-// share gives the next subscription its part of the time, so that none can use all of
-// it. Of all subscriptions, waiting still need time. The caller must call stop.
-func (w watch) share(ctx context.Context, waiting, all int) *timeShare {
+// renewal returns the context for a final attempt, after a first one that has used some time.
+type renewal func(used time.Duration) context.Context
+
+// share gives the next subscription its part of the time, so that none can use all of it. Of all
+// subscriptions, waiting still need time. Renew is nil if none is left. The caller must call stop.
+func (w watch) share(ctx context.Context, waiting, all int) (part context.Context, renew renewal, stop func()) {
 	span := (w.hard - w.clock.Elapsed()) / time.Duration(waiting)
-	s := &timeShare{pull: ctx}
-	if span > 0 {
-		s.owed = max(span, w.whole/time.Duration(all))
+	part, cancel := context.WithTimeoutCause(ctx, span, errOutOfTime)
+	if span <= 0 {
+		return part, nil, cancel
 	}
-	s.ctx, s.cancel = context.WithTimeoutCause(ctx, span, errOutOfTime)
-	return s
+	owed := max(span, w.whole/time.Duration(all))
+	return part, func(used time.Duration) (final context.Context) {
+		cancel()
+		final, cancel = context.WithTimeoutCause(ctx, max(owed-used, owed/8, finalTime), errOutOfTime)
+		return final
+	}, func() { cancel() }
 }
 
-// timeShare is the time for the expressions of one subscription.
-type timeShare struct {
-	ctx    context.Context // ends with that time
-	cancel context.CancelFunc
-	pull   context.Context
-	owed   time.Duration // to the first item; 0 if no item may fail for lack of time
-	items  int           // how many were evaluated
-}
-
-func (s *timeShare) stop() { s.cancel() }
-
-// run evaluates one item, and reports whether there was time. The first item must get a
+// timed evaluates one item, and reports whether there was time. The first item must get a
 // result, or no scan would pass a slow one. But a stall of the store or of this process may
 // have used its time, so it fails only in a second, final attempt (PULL-15).
-func (s *timeShare) run(evaluate func(ctx context.Context, final bool) (ok bool)) bool {
-	if s.items++; s.items > 1 || s.owed == 0 {
-		return evaluate(s.ctx, false)
+func (w *windowBuilder) timed(evaluate func(final bool) (ok bool)) bool {
+	if w.scans++; w.scans > 1 || w.renew == nil {
+		return evaluate(false)
 	}
 	begun := time.Now()
-	if evaluate(s.ctx, false) {
+	if evaluate(false) {
 		return true
 	}
-	s.cancel()
-	s.ctx, s.cancel = context.WithTimeoutCause(s.pull, max(s.owed-time.Since(begun), s.owed/8, finalTime), errOutOfTime)
-	return evaluate(s.ctx, true)
+	w.ctx = w.renew(time.Since(begun))
+	return evaluate(true)
 }

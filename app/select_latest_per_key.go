@@ -33,7 +33,7 @@ func (w *windowBuilder) superseded(item inbox.Item) (superseded, ok bool, err er
 	known, keys := w.knows(*item.Key), &w.evaluator.keys
 	newest := keys.newest[*item.Key]
 	if !known {
-		if w.share.items >= stepItems && w.late() {
+		if w.scans >= stepItems && w.late() {
 			return false, false, nil
 		}
 		if newest, ok, err = w.newestMatch(item); err != nil || !ok {
@@ -54,10 +54,11 @@ func (w *windowBuilder) newestMatch(item inbox.Item) (newest int64, ok bool, err
 	}
 	reader.Subscription.Rules.Select, reader.Subscription.Rules.Limit = inbox.Latest, 1
 	down := &windowBuilder{
-		share: w.share, reader: w.reader, evaluator: w.evaluator, watch: w.watch, budget: w.budget, evaluate: true,
-		window: inbox.Window{Bound: reader}, only: item.Key,
+		ctx: w.ctx, reader: w.reader, evaluator: w.evaluator, watch: w.watch, budget: w.budget, evaluate: true,
+		window: inbox.Window{Bound: reader}, only: item.Key, scans: w.scans, renew: w.renew,
 	}
 	err = down.scanLatest()
+	w.ctx, w.scans = down.ctx, down.scans
 	for _, it := range down.window.Items {
 		if it.Result == inbox.Matched {
 			return it.ID, true, err
@@ -86,10 +87,7 @@ func (e *evaluator) superseded(ctx context.Context, r storage.Reader, item inbox
 		return false, err
 	}
 	reader := inbox.BoundSubscription{Subscription: inbox.Subscription{Rules: e.rules}, Newest: newest}
-	w := &windowBuilder{
-		share: &timeShare{ctx: ctx}, reader: r, evaluator: e, watch: newWatch(ctx, e.in.clock), evaluate: true,
-		window: inbox.Window{Bound: reader},
-	}
+	w := &windowBuilder{ctx: ctx, reader: r, evaluator: e, watch: newWatch(ctx, e.in.clock), evaluate: true, window: inbox.Window{Bound: reader}}
 	superseded, ok, err := w.superseded(item)
 	return ok && superseded, err
 }

@@ -15,7 +15,8 @@ const stepItems = 1000
 // evaluate is false, it only uses the results of the evaluator, and an item without a
 // result ends the window (PULL-12).
 type windowBuilder struct {
-	share     *timeShare
+	ctx       context.Context // ends with the time for expressions
+	renew     renewal         // nil if no item may fail for lack of time
 	reader    storage.Reader
 	evaluator *evaluator
 	watch     watch
@@ -28,6 +29,7 @@ type windowBuilder struct {
 	answered []int64      // in the reader's own mailbox; also what it has acked
 	ready    int64
 	bytes    int
+	scans    int  // number of items that were passed to the evaluator
 	done     bool // the window is complete
 }
 
@@ -102,12 +104,13 @@ func (w *windowBuilder) retryText(id int64) (text string, ok bool, err error) {
 	if err := w.evaluator.compile(); err != nil {
 		return "", false, err
 	}
-	ok = w.share.run(func(ctx context.Context, final bool) (ok bool) {
-		if text, ok = w.evaluator.text(ctx, item, final); ok {
-			w.evaluator.texts[id] = text
-		}
+	ok = w.timed(func(final bool) (ok bool) {
+		text, ok = w.evaluator.text(w.ctx, item, final)
 		return ok
 	})
+	if ok {
+		w.evaluator.texts[id] = text
+	}
 	return text, ok, nil
 }
 
@@ -260,12 +263,12 @@ func (w *windowBuilder) evaluated(item inbox.Item) (o evaluation, ok bool, err e
 	if o, ok = w.evaluator.evaluations[item.ID]; ok || !w.evaluate {
 		return o, ok, nil
 	}
-	ok = w.share.run(func(ctx context.Context, final bool) (ok bool) {
-		o, ok = w.evaluator.evaluate(ctx, item, final)
+	ok = w.timed(func(final bool) (ok bool) {
+		o, ok = w.evaluator.evaluate(w.ctx, item, final)
 		return ok
 	})
 	if ok && o.result == inbox.Matched {
-		err = w.evaluator.skipOvertaken(w.share.ctx, w.reader, item)
+		err = w.evaluator.skipOvertaken(w.ctx, w.reader, item)
 		o = w.evaluator.evaluations[item.ID]
 	}
 	return o, ok, err
