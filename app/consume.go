@@ -129,6 +129,10 @@ func (in *Inbox) subscribeConsumer(ctx context.Context, c Consumer) (queue strin
 		return "", err
 	}
 	done, err := in.Subscribe(ctx, request)
+	if done.Replaced && !done.Same {
+		c.Log.WarnContext(ctx, "replaced the rules for all consumers of the subscription; tundish seek goes back to items that an earlier filter skipped",
+			"queue", c.Queue, "filter", c.Filter)
+	}
 	if done.FilterStray != "" {
 		c.Log.WarnContext(ctx, "the filter reads a field that items do not have; their data is under .payload", "field", done.FilterStray)
 	}

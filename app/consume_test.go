@@ -191,6 +191,19 @@ func TestConsumeOutlastsAnOutage(t *testing.T) {
 	})
 }
 
+func TestConsumeLogsReplacedRules(t *testing.T) {
+	inBubble(t, func(h *house, _ *slowStore) {
+		var logged []bool
+		for _, filter := range []string{".payload.a", ".payload.a", ".payload.b"} {
+			var log strings.Builder
+			c := app.Consumer{Filter: filter, Log: slog.New(slog.NewTextHandler(&log, nil))}
+			h.must(h.consume(c, func(context.Context, app.Delivery) error { return nil })())
+			logged = append(logged, strings.Contains(log.String(), "replaced the rules"))
+		}
+		h.equal("a warning", logged, []bool{false, false, true})
+	})
+}
+
 // stallingStore is a store whose next scan of a snapshot takes longer than a filter may.
 type stallingStore struct {
 	storage.Store
