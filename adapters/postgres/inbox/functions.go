@@ -1,6 +1,6 @@
 package inbox
 
-// These two are also used without the functions. If you change them, the schema needs a new
+// These queries are also used without the functions. If you change them, the schema needs a new
 // version.
 const (
 	factsQuery = `
