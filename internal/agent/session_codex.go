@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 )
 
@@ -54,22 +55,31 @@ const (
 
 // codexTurn returns the state of the last turn in a transcript, or "" if it cannot be read.
 func codexTurn(transcript string) (turn string, changed time.Time) {
-	file, err := os.Open(transcript)
-	if err != nil {
-		return "", changed
-	}
-	defer file.Close()
-	info, err := file.Stat()
-	if err != nil {
-		return "", changed
-	}
-	text := make([]byte, min(64<<10, info.Size()))
-	if _, err := file.ReadAt(text, info.Size()-int64(len(text))); err != nil {
+	text, changed := transcriptTail(transcript, 64<<10)
+	if text == nil {
 		return "", changed
 	}
 	return slices.MaxFunc([]string{turnStarted, turnComplete, turnAborted}, func(a, b string) int {
 		return bytes.LastIndex(text, []byte(a)) - bytes.LastIndex(text, []byte(b))
-	}), info.ModTime()
+	}), changed
+}
+
+// transcriptTail returns at most the last size bytes of a regular file, or nil if it cannot be read.
+func transcriptTail(path string, size int64) (text []byte, changed time.Time) {
+	file, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0) // a FIFO would block
+	if err != nil {
+		return nil, changed
+	}
+	defer file.Close()
+	info, err := file.Stat()
+	if err != nil || !info.Mode().IsRegular() {
+		return nil, changed
+	}
+	text = make([]byte, min(size, info.Size()))
+	if _, err := file.ReadAt(text, info.Size()-int64(len(text))); err != nil {
+		return nil, changed
+	}
+	return text, info.ModTime()
 }
 
 // notifyCodex queues the notice. Esc pauses the queue, so it starts that again (SES-15).
