@@ -68,6 +68,11 @@ func (h Host) Allow(p Place, in Inbox, changes []*Change) ([]*Change, error) {
 	return slices.Concat(changes[last:], changes[:last]), nil
 }
 
+// Disallow adds to the changes of Plans those that take back what Allow has added.
+func (h Host) Disallow(p Place, changes []*Change) ([]*Change, error) {
+	return h.regrant(p, changes, Inbox{}, nil)
+}
+
 // Allowance says in one line what Allow would write.
 func (h Host) Allowance(p Place, in Inbox) string {
 	var parts []string

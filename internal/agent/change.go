@@ -19,6 +19,7 @@ type Change struct {
 	Edited  string // the copy that Apply makes because edits by hand would be lost; empty for none
 	Was     string // the earlier subscriber of the hook, if it changes
 	Removes bool   // the file is removed
+	Undoes  bool   // the change takes back what init wrote
 	Private string // why only the user may read the file; empty if others may
 
 	// For removals: the subscribers of the hooks, their flags as in Report, and the copy
@@ -80,6 +81,10 @@ func Plan(h Host, p Place, words []string) (*Change, error) {
 	if len(there) > 0 && Subscriber(there[0].words) != Subscriber(words) {
 		c.Was = Subscriber(there[0].words)
 	}
+	waiters := slices.DeleteFunc(slices.Clone(there), func(at hook) bool { return !wakes(at.words) })
+	if h.wakeOff && h.moved != "" && followed(waiters) {
+		c.Notes = append(c.Notes, h.moved)
+	}
 	if h.private {
 		c.Private = h.Title + " refuses a file that others may read or write"
 	}
@@ -128,6 +133,7 @@ func undo(h Host, p Place, first *Change) (*Change, error) {
 	if first != nil {
 		c, f.text = first, first.after
 	}
+	c.Undoes = true
 	if h.moved != "" && followed(there) {
 		c.Notes = append(c.Notes, h.moved)
 	}

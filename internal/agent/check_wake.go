@@ -60,3 +60,17 @@ func (r *Report) besideWaking(h Host, p Place, again string) {
 	r.Wakes = true
 	r.Add(good("mail wakes idle sessions, by " + strings.Join(there, " and ")))
 }
+
+// StillWakes is the check for a user who wants no wake-ups. It returns what wakes sessions in
+// the project's folder: the plugin, the user's hooks or the project's (WAKE-1).
+func (h Host) StillWakes(p Place) []Finding {
+	if plugin, ok := h.Plugin(p); ok && h.Served(p) == "" {
+		return []Finding{bad("the plugin "+plugin.ID+" wakes idle sessions until a hook of init runs in its place", "to remove it, run "+plugin.Remove)}
+	}
+	for _, p.Project = range []bool{false, true} {
+		if r := Check(h, p, ""); r.Wakes {
+			return []Finding{bad("waking is on for the hooks in "+r.File, "run "+h.Init(p, r.role, r.Flags, "--wake=false"))}
+		}
+	}
+	return nil
+}

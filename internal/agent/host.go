@@ -56,6 +56,7 @@ type Host struct {
 	file      location
 	editor    editor
 	wake      []string                              // flags of tundish wake; nil if Wake was not called
+	wakeOff   bool                                  // WakeOff was called
 	wide      bool                                  // the host reads UTF-16 too
 	private   bool                                  // the host refuses a file that others may read
 	args      []string                              // more arguments of the hook's command

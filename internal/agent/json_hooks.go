@@ -209,7 +209,7 @@ func (at hook) samePurpose(event string, words []string) bool {
 
 // set puts a hook for each event in place, or brings what is there up to date.
 // More than one of ours for the same purpose at an event becomes one. Hooks that wake
-// are put in place where the host asks for them, and kept where they are.
+// are put in place or removed if the host asks for that, and else kept where they are.
 func (h jsonHooks) set(text []byte, words []string) ([]byte, error) {
 	d, err := edit.ParseJSON(text)
 	if err != nil {
@@ -220,7 +220,7 @@ func (h jsonHooks) set(text []byte, words []string) ([]byte, error) {
 		return nil, err
 	}
 	for i, at := range slices.Backward(found) { // so that the places of the others stay
-		needless := at.event == h.host.end && auto(at.words) && !auto(words)
+		needless := at.event == h.host.end && auto(at.words) && !auto(words) || h.host.wakeOff && wakes(at.words)
 		if needless || slices.IndexFunc(found, func(other hook) bool { return other.samePurpose(at.event, at.words) }) < i {
 			h.drop(d, at)
 			prune(d, edit.Member(d.Root, "hooks"), at.event, nil)
@@ -236,7 +236,7 @@ func (h jsonHooks) set(text []byte, words []string) ([]byte, error) {
 	for _, event := range h.pullEvents(auto(words)) {
 		h.setEvent(d, event, words)
 	}
-	if flags := h.host.wakeFlags(found); flags != nil {
+	if flags := h.host.wakeFlags(found); flags != nil && !h.host.wakeOff {
 		for _, event := range h.host.WakeEvents {
 			h.setEvent(d, event, h.host.wakeCommand(words, flags))
 		}

@@ -24,6 +24,17 @@ func wakeGuard() []string {
 // flags are --every and --only of tundish wake.
 func (h Host) Wake(flags []string) Host {
 	h.wake = append([]string{}, flags...)
+	return h.withOptions()
+}
+
+// WakeOff returns the host with the option that init removes what wakes idle sessions.
+func (h Host) WakeOff() Host {
+	h.wakeOff = true
+	return h.withOptions()
+}
+
+// withOptions passes the host's options on to its editor.
+func (h Host) withOptions() Host {
 	switch e := h.editor.(type) {
 	case jsonHooks:
 		e.host = h

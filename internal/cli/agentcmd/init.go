@@ -23,6 +23,8 @@ type initFlags struct {
 	yes, alone, replace  bool
 	wake, allow, github  bool
 	every                string
+
+	given func(name string) bool // the flag is on the command line
 }
 
 // Init is tundish init.
@@ -40,13 +42,16 @@ been tested.
 
 --github tells each session about failed builds, reviews and conflicts on its
 branch. While sessions are open, "tundish watch" polls GitHub with your gh
-login. --github=false turns this off.
+login.
 
 --wake lets mail wake idle sessions of claude-code, codex, opencode and copilot.
 Each wake-up costs a model request.
 
 --allow lets agents reply without a permission prompt, even in a sandbox. Every
 sandboxed command can then read and forge all mail: see "tundish docs security".
+
+These three stay on until you give --github=false, --wake=false or
+--allow=false.
 
 Each session gets its own name, such as app.claude. With --recipe github-ci, a
 branch's webhooks go to the session on that branch. With --queue, or a recipe
@@ -176,6 +181,7 @@ func hostList() string {
 }
 
 func (f *initFlags) define(flags *pflag.FlagSet) {
+	f.given = flags.Changed
 	flags.StringVar(&f.as, "as", "", "the role `WHO` that sessions share, instead of individual names")
 	flags.BoolVar(&f.user, "user", false, "change the user's configuration (the default)")
 	flags.BoolVar(&f.project, "project", false, "change the project's configuration: in the root of the repository, or in this folder")
@@ -240,6 +246,8 @@ func (f *initFlags) verify(env *cli.Env, cmd *cobra.Command) error {
 // waking returns the host with the options of --wake and --every, if it can be woken.
 func (f *initFlags) waking(cmd *cobra.Command, host agent.Host, place agent.Place) agent.Host {
 	switch {
+	case f.wakeOff():
+		return host.WakeOff()
 	case !f.wake || !host.CanWakeAt(place):
 		return host
 	case cmd.Flags().Changed("every"):
@@ -247,3 +255,6 @@ func (f *initFlags) waking(cmd *cobra.Command, host agent.Host, place agent.Plac
 	}
 	return host.Wake(nil)
 }
+
+// wakeOff reports whether --wake=false was given.
+func (f *initFlags) wakeOff() bool { return f.given("wake") && !f.wake }

@@ -34,6 +34,9 @@ func checkHost(ctx context.Context, env *cli.Env, host agent.Host, place agent.P
 			report.InPlace = false
 		}
 	}
+	if flags.wakeOff() {
+		report.Add(host.StillWakes(place)...)
+	}
 	if env.JSON {
 		env.PrintJSON(report)
 	} else {

@@ -59,6 +59,7 @@ func initHost(env *cli.Env, cmd *cobra.Command, host agent.Host, place agent.Pla
 		return err
 	}
 	tellInstalled(env, host, flags, name, before.Plugin, inherits)
+	plan.noteOff(place, flags)
 	for _, note := range plan.notes {
 		env.Print("%s\n", note)
 	}
@@ -171,7 +172,7 @@ func tellEdited(env *cli.Env, change *agent.Change) {
 
 // noteShared prints a note if a file in a repository gets paths of this machine.
 func noteShared(env *cli.Env, place agent.Place, change *agent.Change) {
-	if !place.Project || change.Nothing() || change.Quiet {
+	if !place.Project || change.Nothing() || change.Quiet || change.Removes {
 		return
 	}
 	if _, err := os.Stat(filepath.Join(place.Folder, ".git")); err == nil {
@@ -198,6 +199,9 @@ func confirmChange(env *cli.Env, change *agent.Change, yes bool) error {
 func tellChange(env *cli.Env, change *agent.Change) {
 	switch {
 	case change.Quiet:
+		return
+	case change.Undoes, change.Removes:
+		tellRemoved(env, change)
 		return
 	case change.Nothing():
 		env.Print("the hook is in place already: %s\n", change.Path)

@@ -43,8 +43,6 @@ func planHost(env *cli.Env, cmd *cobra.Command, host agent.Host, place agent.Pla
 	if flags.wake && !p.wakes {
 		p.note("mail cannot wake its idle sessions, and comes with the next prompt")
 	}
-	p.staysOn(cmd, "wake", p.before.Wakes && p.before.Plugin == "")
-	p.staysOn(cmd, "allow", host.Allowed(place))
 	if p.role, err = hookRole(env, p.before, flags); err != nil {
 		return nil, err
 	}
@@ -57,7 +55,7 @@ func planHost(env *cli.Env, cmd *cobra.Command, host agent.Host, place agent.Pla
 	if versioned(binary) {
 		p.note("an upgrade may remove " + binary + "; tundish doctor then says whether to run init again")
 	}
-	if err := p.allow(env, place, binary, flags.allow); err != nil {
+	if err := p.allow(env, place, binary, flags); err != nil {
 		return nil, err
 	}
 	for _, change := range p.changes {
@@ -70,10 +68,18 @@ func planHost(env *cli.Env, cmd *cobra.Command, host agent.Host, place agent.Pla
 
 func (p *hostPlan) note(line string) { p.notes = append(p.notes, line) }
 
-// staysOn notes that a flag which is set to false does not undo an earlier init.
-func (p *hostPlan) staysOn(cmd *cobra.Command, name string, on bool) {
-	if flag := cmd.Flag(name); on && flag.Changed && flag.Value.String() == "false" {
-		p.note("--" + name + " stays on; to turn it off, run init --remove, and then init without it")
+// noteOff notes what --wake=false and --github=false have done, once the files are changed.
+func (p *hostPlan) noteOff(place agent.Place, flags initFlags) {
+	if flags.given("github") && !flags.github && slices.Contains(p.before.Recipes, recipes.Watch) {
+		p.note("sessions no longer hear of their branches on GitHub")
+	}
+	if !flags.wakeOff() {
+		return
+	}
+	if still := p.host.StillWakes(place); still != nil {
+		p.note(still[0].What + "; " + still[0].Remedy)
+	} else if p.before.Wakes {
+		p.note("waking is off; sessions that are open now may still be woken until you restart them")
 	}
 }
 
@@ -118,15 +124,20 @@ func (f *initFlags) byBranch() bool {
 	return f.as == "" && recipe.HasBranch()
 }
 
-// allow plans the settings of --allow if they are wanted, and else notes what they are (SES-2).
-func (p *hostPlan) allow(env *cli.Env, place agent.Place, binary string, wanted bool) (err error) {
+// allow plans the settings of --allow or their removal, and else notes what they are (SES-2).
+func (p *hostPlan) allow(env *cli.Env, place agent.Place, binary string, flags initFlags) (err error) {
 	in, closed := inboxOf(env, place, binary)
+	wanted := flags.allow
 	switch {
 	case !p.host.CanAllow(place):
 		if wanted {
 			p.note("--allow changes nothing here; " + p.host.ByHand())
 		}
 		return nil
+	case !wanted && flags.given("allow") && p.host.Allowed(place):
+		p.note("what --allow added is taken back")
+		p.changes, err = p.host.Disallow(place, p.changes)
+		return err
 	case !wanted && p.host.AllowedElsewhere(place, in):
 		return cli.Usage("add --allow to move those settings, or run init --remove first", "agents of %s are allowed to answer in another inbox", p.host.Title)
 	case !wanted:

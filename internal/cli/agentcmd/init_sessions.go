@@ -42,7 +42,7 @@ func initSessions(env *cli.Env, cmd *cobra.Command, hosts []agent.Host, place ag
 		if flags.print {
 			err = printPlans(env, place, plan.changes, plan.host.Name, shared[i])
 		} else {
-			err = plan.install(cmd.Context(), env, place, shared[i])
+			err = plan.install(cmd.Context(), env, place, flags, shared[i])
 		}
 		if err != nil {
 			return err
@@ -100,7 +100,7 @@ func createDatabase(ctx context.Context, env *cli.Env) error {
 }
 
 // install makes the changes, and prints a few lines about them.
-func (p *hostPlan) install(ctx context.Context, env *cli.Env, place agent.Place, shared subscription) error {
+func (p *hostPlan) install(ctx context.Context, env *cli.Env, place agent.Place, flags initFlags, shared subscription) error {
 	err := createDatabase(ctx, env)
 	if err == nil && shared.wanted {
 		err = subscribeFor(ctx, env, p.host.Name, &shared)
@@ -108,24 +108,32 @@ func (p *hostPlan) install(ctx context.Context, env *cli.Env, place agent.Place,
 	if err != nil {
 		return err
 	}
-	var wrote []string
+	var wrote, removed []string
 	for _, change := range p.changes {
 		if err := change.Apply(); err != nil {
 			return err
 		}
-		if !change.Nothing() && !change.Quiet {
-			wrote = append(wrote, strings.Replace(change.Path, place.Home+"/", "~/", 1))
+		switch path := strings.Replace(change.Path, place.Home+"/", "~/", 1); {
+		case change.Nothing(), change.Quiet:
+		case change.Removes:
+			removed = append(removed, path)
+		default:
+			wrote = append(wrote, path)
 		}
 		if change.Edited != "" {
 			p.note("your edits of the hook were replaced; a copy is in " + change.Edited)
 		}
 		noteShared(env, place, change)
 	}
-	if len(wrote) == 0 {
-		env.Print("%s: in place already\n", p.host.Title)
-	} else {
+	if wrote != nil {
 		env.Print("%s: wrote %s\n", p.host.Title, strings.Join(wrote, ", "))
 	}
+	if removed != nil {
+		env.Print("%s: removed %s\n", p.host.Title, strings.Join(removed, ", "))
+	} else if wrote == nil {
+		env.Print("%s: in place already\n", p.host.Title)
+	}
+	p.noteOff(place, flags)
 	p.review(place)
 	for _, note := range p.notes {
 		env.Print("  %s\n", domain.Escape(note))
