@@ -35,6 +35,9 @@ func (r *Report) waking(h Host, p Place, found []hook, again string) {
 	}
 	r.Wakes = true
 	r.Add(good("hooks at " + strings.Join(there, ", ") + ", to wake idle sessions" + h.WakesFrom())) // the host may not run them
+	if i := slices.IndexFunc(found, hook.waitsADay); i >= 0 {
+		r.Add(Finding{Note, r.at(found[i]) + " stops waking a session that has been idle for a day", strings.TrimSuffix(again, " --wake")})
+	}
 	if len(missing) > 0 {
 		r.Add(Finding{Note, "mail may not wake a session after an error or Esc: no hook waits at " + strings.Join(missing, " and "), again})
 	}

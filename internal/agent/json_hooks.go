@@ -24,7 +24,7 @@ type jsonHooks struct {
 	event        bool     // the command must say the event itself
 	version      bool     // the file has "version": 1
 	milliseconds bool     // the time limit is in these, not in seconds
-	rewake       bool     // a hook that wakes runs in the background, for a day
+	rewake       bool     // a hook that wakes runs in the background, until wakeLimit
 	command      []string // members that may hold the command, by default command; the first is written
 	timeout      string   // member with the time limit, by default timeout
 }
@@ -261,9 +261,14 @@ func (h jsonHooks) setEvent(d *edit.JSON, event string, words []string) {
 		}
 		if found[i].timeout == "" {
 			d.Insert(found[i].handler, h.timeout, strconv.Itoa(h.limitOf(line)))
+		} else if found[i].waitsADay() {
+			d.SetNumber(edit.Member(found[i].handler, h.timeout), h.limitOf(line))
 		}
 	}
 }
+
+// waitsADay reports whether a hook that wakes has the time limit of an earlier release.
+func (at hook) waitsADay() bool { return wakes(at.words) && at.timeout == earlierWakeLimit }
 
 // same reports whether two lines run the same command, however they spell the home folder.
 func (h jsonHooks) same(a, b string) bool {

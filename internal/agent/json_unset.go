@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/tundish-go/tundish/internal/agent/edit"
 )
@@ -114,6 +116,9 @@ func (h jsonHooks) plain(at hook) bool {
 	is, want := at.handler, h.handler(at.command)
 	if at.onlyHookInGroup() {
 		is, want = edit.Items(at.array)[at.i].Value, h.entry(at.command)
+	}
+	if at.waitsADay() {
+		want = strings.Replace(want, ":"+strconv.Itoa(wakeLimit), ":"+earlierWakeLimit, 1)
 	}
 	var b bytes.Buffer
 	err := json.Compact(&b, []byte(edit.Raw(is))) // takes no comments, which init does not write

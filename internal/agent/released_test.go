@@ -50,3 +50,33 @@ func TestSETUP4_FilesOfReleases(t *testing.T) {
 		}
 	}
 }
+
+// The hooks of c245ae9 wait for a day. They pass the check, and count as unedited when init
+// renews or removes them.
+// Rules: SETUP-4.4, WAKE-1.7
+func TestWAKE1_HooksThatWaitForADay(t *testing.T) {
+	earlier, err := os.ReadFile("testdata/wake-c245ae9.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	d := newDesk(t, "claude-code")
+	d.waking().init(t, "")
+	fresh := d.read(t)
+
+	d.write(t, earlier)
+	if r := Check(d.host, d.place, ""); !r.InPlace || !r.Wakes || !strings.HasSuffix(strings.TrimSpace(says(r, Note)), "run tundish init claude-code") ||
+		strings.Contains(says(r, Note), "exit code") {
+		t.Errorf("the report is %+v", r)
+	}
+	d.init(t, "")
+	d.same(t, fresh)
+
+	d.write(t, earlier)
+	d.remove(t)
+	d.same(t, nil)
+
+	d.write(t, bytes.ReplaceAll(earlier, []byte("86400"), []byte("3600")))
+	if d.init(t, ""); bytes.Count(d.read(t), []byte(`"timeout": 3600`)) != 4 {
+		t.Errorf("the user's limit is lost:\n%s", d.read(t))
+	}
+}

@@ -9,8 +9,12 @@ import (
 // WokeMail is the exit code of tundish wake if it has printed mail.
 const WokeMail = 10
 
-// wakeLimit is how long a hook may wait for mail, in seconds: a day.
-const wakeLimit = 86_400
+// wakeLimit is how long a hook may wait for mail, in seconds: 20 days. That outlasts a weekly
+// usage limit, and fits the timers of Node.js, which end at 24.8 days.
+const wakeLimit = 20 * 86_400
+
+// earlierWakeLimit is the limit that releases before 0.3.0 wrote.
+const earlierWakeLimit = "86400"
 
 // wakeGuard returns how the command line of a hook begins that wakes an agent by its exit
 // code (WAKE-3). For the host, 2 means that there is mail. But a Go program also exits

@@ -76,12 +76,12 @@ func (d desk) waits(t *testing.T, who string, flags ...string) {
 	}
 }
 
-// Claude Code gets a hook that runs in the background for a day.
-// Rules: WAKE-1.1
+// Claude Code gets a hook that runs in the background for 20 days.
+// Rules: WAKE-1.1, WAKE-1.7
 func TestWAKE1_ClaudeCode(t *testing.T) {
 	d := newDesk(t, "claude-code").waking()
 	d.init(t, "ann")
-	if text := d.read(t); bytes.Count(text, []byte(`"asyncRewake": true`)) != 4 || bytes.Count(text, []byte(`"timeout": 86400`)) != 4 {
+	if text := d.read(t); bytes.Count(text, []byte(`"asyncRewake": true`)) != 4 || bytes.Count(text, []byte(`"timeout": 1728000`)) != 4 {
 		t.Errorf("the file is\n%s", text)
 	}
 	words := d.host.Command(program(t, d), "ann")

@@ -18,6 +18,12 @@ func (d *JSON) SetString(v *Value, text string) {
 	d.Root.UpdateOffsets()
 }
 
+// SetNumber puts a number in the place of a value.
+func (d *JSON) SetNumber(v *Value, n int) {
+	v.Value = hujson.Int(int64(n))
+	d.Root.UpdateOffsets()
+}
+
 // indent is the space that begins the line of an offset, and whether nothing else
 // is in front of it.
 func indent(text []byte, at int) (space string, alone bool) {
