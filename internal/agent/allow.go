@@ -109,15 +109,15 @@ func (h Host) Obstacles(p Place, in Inbox, who string) []Finding {
 	return found
 }
 
-// Allowed reports whether init --allow was run for the place.
+// Allowed reports whether init --allow was run for the place, on this machine.
 func (h Host) Allowed(p Place) bool {
-	_, ok := h.receipts(p)[p.scope()]
+	_, ok := h.receipt(p)
 	return ok
 }
 
 // AllowedElsewhere reports whether init --allow was run for the place with another inbox.
 func (h Host) AllowedElsewhere(p Place, in Inbox) bool {
-	receipt, ok := h.receipts(p)[p.scope()]
+	receipt, ok := h.receipt(p)
 	return ok && !slices.Equal(receipt.Flags, in.Flags)
 }
 

@@ -96,7 +96,19 @@ func globalFlags(words []string) []string {
 //
 // A host may use any shell, such as fish. So the line starts sh, and exec leaves nothing
 // to do for the other shell. On Windows there is no guard.
-func guard() []string { return shell(`trap "exit 1" EXIT; "$0" "$@" && trap - EXIT`) }
+func guard() []string { return shell(needsProgram + `trap "exit 1" EXIT; "$0" "$@" && trap - EXIT`) }
+
+// These end a hook silently where tundish is not installed, as in a container that shares the
+// user's settings (SES-16). Where it is, they start no process and open no file.
+const (
+	needsProgram  = `[ -x "$0" ] || command -v "$0" >/dev/null || exit 0; `
+	needsFallback = `[ -x "$0" ] || command -v tundish >/dev/null || exit 0; `
+)
+
+// earlier returns a guard's script, or a line with one, as releases before 0.3.0 wrote it.
+func earlier(text string) string {
+	return strings.Replace(strings.Replace(text, needsProgram, "", 1), needsFallback, "", 1)
+}
 
 // shell returns how a command line begins whose other words are the arguments of a
 // script.
@@ -114,15 +126,16 @@ const fallback = `[ -x "$0" ] && set -- "$0" "$@" || set -- tundish "$@"; "$@"`
 // withFallback puts the fallback into a guard.
 func withFallback(guard []string) []string {
 	for i, word := range guard {
-		guard[i] = strings.Replace(word, `"$0" "$@"`, fallback, 1)
+		guard[i] = strings.Replace(strings.Replace(word, needsProgram, needsFallback, 1), `"$0" "$@"`, fallback, 1)
 	}
 	return guard
 }
 
 // guarded returns the words of a hook without their guard. Ok is false if they have none.
 func guarded(words []string) (rest []string, ok bool) {
+	same := func(word, want string) bool { return earlier(word) == earlier(want) }
 	for _, before := range [][]string{guard(), wakeGuard(), withFallback(guard()), withFallback(wakeGuard())} {
-		if len(words) >= len(before) && slices.Equal(words[:len(before)], before) {
+		if len(words) >= len(before) && slices.EqualFunc(words[:len(before)], before, same) {
 			return words[len(before):], true
 		}
 	}

@@ -14,8 +14,8 @@ import (
 const pluginFolder = "../../plugins/tundish"
 
 // pluginHooks are the hooks of the plugin: those of init --wake, for the program on the
-// PATH. If there is none, the first hook of a session tells the user, and the others
-// nothing.
+// PATH. If there is none, the first hook of a session tells the user, except in a
+// container.
 func pluginHooks(t *testing.T, host string) string {
 	t.Helper()
 	h, _ := Find(host)
@@ -23,9 +23,9 @@ func pluginHooks(t *testing.T, host string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const begins, missing = `'trap `, `'command -v \"$0\" >/dev/null || `
-	hooks := strings.Replace(string(text), begins, missing+`exec cat \"$CLAUDE_PLUGIN_ROOT/hooks/missing.json\"; trap `, 1)
-	return strings.ReplaceAll(hooks, begins, missing+`exit 0; trap `)
+	const tells = `{ [ -e /.dockerenv ] || [ -e /run/.containerenv ] || [ \"$container\" ] || cat \"$CLAUDE_PLUGIN_ROOT/hooks/missing.json\"; exit 0; }`
+	hooks := strings.ReplaceAll(string(text), `[ -x \"$0\" ] || `, "") // it would look in the session's folder
+	return strings.Replace(hooks, "exit 0", tells, 1)
 }
 
 // The plugin's hooks are those of init, and are written only there.
@@ -41,7 +41,7 @@ func TestSETUP10_HooksOfThePlugin(t *testing.T) {
 }
 
 // Without the program, the first hook of a session tells the user, the others print
-// nothing, and none fails.
+// nothing, and none fails. In a container all are silent.
 // Rules: SETUP-10.1
 func TestSETUP10_ProgramIsMissing(t *testing.T) {
 	if runtime.GOOS == "windows" {
@@ -57,12 +57,21 @@ func TestSETUP10_ProgramIsMissing(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for i, at := range found {
-			cmd := exec.Command("/bin/sh", "-c", at.command)
-			cmd.Env = []string{"PATH=/usr/bin:/bin", "CLAUDE_PLUGIN_ROOT=" + root}
-			out, err := cmd.CombinedOutput()
-			if told := strings.HasPrefix(string(out), `{"systemMessage":"`); err != nil || told != (i == 0) || !told && len(out) > 0 {
-				t.Errorf("%s at %s, hook %d: %v\n%s", host, at.event, i, err, out)
+		for _, sign := range []string{"none", ".dockerenv", ".containerenv", "container=podman"} {
+			signs := t.TempDir() // in place of the root, since the test itself may run in a container
+			if err := os.WriteFile(filepath.Join(signs, sign), nil, 0o600); err != nil {
+				t.Fatal(err)
+			}
+			for i, at := range found {
+				cmd := exec.Command("/bin/sh", "-c", strings.NewReplacer("-e /run/", "-e ", "-e /", "-e ").Replace(at.command))
+				cmd.Dir, cmd.Env = signs, []string{"PATH=/usr/bin:/bin", "CLAUDE_PLUGIN_ROOT=" + root}
+				if strings.Contains(sign, "=") {
+					cmd.Env = append(cmd.Env, sign)
+				}
+				out, err := cmd.CombinedOutput()
+				if told := strings.HasPrefix(string(out), `{"systemMessage":"`); err != nil || told != (i == 0 && sign == "none") || !told && len(out) > 0 {
+					t.Errorf("%s at %s, hook %d, with %s: %v\n%s", host, at.event, i, sign, err, out)
+				}
 			}
 		}
 	}

@@ -2,7 +2,9 @@ package agent
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -22,9 +24,52 @@ type grant struct {
 type receipt struct {
 	Inbox
 	Grants []grant `json:"grants"`
+	Home   string  `json:"home,omitempty"` // tells apart machines that share the settings; empty before 0.3.0
 }
 
-// scope is the key of a place's receipt.
+// madeAt reports whether init wrote the receipt on this machine, and not in a container that
+// shares the settings, or on that container's host. Without Home, it goes by the folder.
+func (r receipt) madeAt(p Place) bool {
+	if r.Home != "" {
+		return Within(r.Home, p.Home) && Within(p.Home, r.Home)
+	}
+	_, err := os.Stat(r.Folder)
+	return err == nil || r.Folder == "" || r.Flags != nil || Within(r.Folder, p.Home)
+}
+
+// receipts has the content of a host's file of receipts. The first one of a place is under the
+// place's scope, and those of other machines under the scope and their home folder.
+type receipts map[string]receipt
+
+// split returns the key of this machine's receipt for a place, which need not exist, and the
+// grants that other machines have there.
+func (all receipts) split(p Place) (own string, others []grant) {
+	own = p.scope()
+	if _, taken := all[own]; taken {
+		own += " at " + p.Home
+	}
+	for key, r := range all {
+		if key != p.scope() && key != p.scope()+" at "+r.Home {
+			continue
+		}
+		if r.madeAt(p) {
+			own = key
+		} else {
+			others = append(others, r.Grants...)
+		}
+	}
+	return own, others
+}
+
+// receipt returns this machine's receipt for a place.
+func (h Host) receipt(p Place) (r receipt, ok bool) {
+	all := h.receipts(p)
+	key, _ := all.split(p)
+	r, ok = all[key]
+	return r, ok
+}
+
+// scope names a place in the keys of receipts.
 func (p Place) scope() string {
 	if p.Project {
 		return p.Folder
@@ -37,8 +82,8 @@ func (h Host) receiptPath(p Place) string {
 	return filepath.Join(h.userFolder(p), "tundish-allowed.json")
 }
 
-// receipts returns the host's receipts by their scope. regrant reports a damaged file.
-func (h Host) receipts(p Place) (all map[string]receipt) {
+// receipts returns the host's receipts. regrant reports a damaged file.
+func (h Host) receipts(p Place) (all receipts) {
 	if h.access.grants != nil {
 		f, _ := readFile(h.receiptPath(p))
 		_ = json.Unmarshal(f.text, &all)
@@ -54,8 +99,9 @@ func (h Host) fileOf(p Place, g grant) string {
 	return settings
 }
 
-// regrant adds to changes those that make wanted the grants of a place. The last change is
-// that of the receipts.
+// regrant adds to changes those that make wanted the grants of a place. A grant that
+// another machine has too stays until both have taken it back. The last change is that of the
+// receipts.
 func (h Host) regrant(p Place, changes []*Change, in Inbox, wanted []grant) ([]*Change, error) {
 	if !h.CanAllow(p) {
 		return changes, nil
@@ -64,36 +110,42 @@ func (h Host) regrant(p Place, changes []*Change, in Inbox, wanted []grant) ([]*
 	if err != nil {
 		return nil, err
 	}
-	all := map[string]receipt{}
+	all := receipts{}
 	if err := json.Unmarshal(f.text, &all); f.exists && err != nil || all == nil {
 		return nil, &domain.Error{Code: domain.Invalid, Text: f.path + " is damaged", Err: err, Remedy: "delete it; --remove then leaves what --allow has added"}
 	}
 	d := &draft{host: h, place: p, changes: changes}
 	var notes []string
-	granted := all[p.scope()].Grants
+	key, others := all.split(p)
+	granted := all[key].Grants
 	if slices.ContainsFunc(granted, func(g grant) bool { return !slices.ContainsFunc(wanted, g.same) }) {
 		for _, g := range slices.Backward(granted) {
-			d.edit(g, g.remove)
+			if !slices.ContainsFunc(others, g.same) {
+				d.edit(g, g.remove)
+			}
 		}
 		granted = nil
 	}
 	for _, g := range wanted {
 		switch added := d.edit(g, g.add); {
 		case slices.ContainsFunc(granted, g.same):
-		case added:
+		case added, slices.ContainsFunc(others, g.same):
+			g.follow(others)
 			granted = append(granted, g)
 		case g.Table != nil:
 			notes = append(notes, "your own "+strings.Join(g.Key, ".")+" stays; for the names of sessions it needs "+g.Value())
 		}
 	}
-	if wanted == nil && !h.Allowed(p) && h.hasRules(p, Inbox{Flags: Check(h, p, "").Flags}) {
+	if wanted == nil && others != nil {
+		notes = append(notes, "what --allow added to "+h.fileOf(p, grant{})+" on another machine or in a container stays; take it back there")
+	} else if wanted == nil && !h.Allowed(p) && h.hasRules(p, Inbox{Flags: Check(h, p, "").Flags}) {
 		notes = append(notes, "the rules for tundish in "+h.fileOf(p, grant{})+" stay, since init did not add them on this machine")
 	}
 	if !h.Sandboxed() {
 		in.Folder = ""
 	}
-	if all[p.scope()] = (receipt{in, granted}); wanted == nil {
-		delete(all, p.scope())
+	if all[key] = (receipt{in, granted, p.Home}); wanted == nil {
+		delete(all, key)
 	}
 	record := &Change{Path: f.path, Quiet: true, Notes: notes, Removes: f.exists && len(all) == 0, file: f, mode: h.mode(Place{}, f)}
 	if len(all) > 0 {
@@ -135,6 +187,16 @@ func (d *draft) edit(g grant, do func(*Change) ([]byte, error)) bool {
 
 func (g *grant) same(other grant) bool {
 	return slices.Equal(g.Key, other.Key) && g.Value() == other.Value()
+}
+
+// follow records what was at the grant's key before other machines added to it, so that the
+// last one to take its grants back leaves no trace.
+func (g *grant) follow(others []grant) {
+	for _, other := range others {
+		if slices.Equal(g.Key, other.Key) {
+			g.Had, g.Space, g.Created = min(g.Had, other.Had), cmp.Or(g.Space, other.Space), g.Created || other.Created
+		}
+	}
 }
 
 func (g *grant) add(c *Change) ([]byte, error) {

@@ -55,7 +55,7 @@ func TestSETUP4_FilesOfReleases(t *testing.T) {
 // renews or removes them.
 // Rules: SETUP-4.4, WAKE-1.7
 func TestWAKE1_HooksThatWaitForADay(t *testing.T) {
-	earlier, err := os.ReadFile("testdata/wake-c245ae9.json")
+	released, err := os.ReadFile("testdata/wake-c245ae9.json")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -63,7 +63,7 @@ func TestWAKE1_HooksThatWaitForADay(t *testing.T) {
 	d.waking().init(t, "")
 	fresh := d.read(t)
 
-	d.write(t, earlier)
+	d.write(t, released)
 	if r := Check(d.host, d.place, ""); !r.InPlace || !r.Wakes || !strings.HasSuffix(strings.TrimSpace(says(r, Note)), "run tundish init claude-code") ||
 		strings.Contains(says(r, Note), "exit code") {
 		t.Errorf("the report is %+v", r)
@@ -71,11 +71,11 @@ func TestWAKE1_HooksThatWaitForADay(t *testing.T) {
 	d.init(t, "")
 	d.same(t, fresh)
 
-	d.write(t, earlier)
+	d.write(t, released)
 	d.remove(t)
 	d.same(t, nil)
 
-	d.write(t, bytes.ReplaceAll(earlier, []byte("86400"), []byte("3600")))
+	d.write(t, bytes.ReplaceAll(released, []byte("86400"), []byte("3600")))
 	if d.init(t, ""); bytes.Count(d.read(t), []byte(`"timeout": 3600`)) != 4 {
 		t.Errorf("the user's limit is lost:\n%s", d.read(t))
 	}

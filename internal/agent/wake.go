@@ -21,7 +21,7 @@ const earlierWakeLimit = "86400"
 // with 2 if the system has no threads left. So tundish exits with 10, which the line
 // turns into 2, and it turns every failure into 1.
 func wakeGuard() []string {
-	return shell(`trap "exit 1" EXIT; "$0" "$@"; case $? in 0) trap - EXIT;; 10) trap - EXIT; exit 2; esac`)
+	return shell(needsProgram + `trap "exit 1" EXIT; "$0" "$@"; case $? in 0) trap - EXIT;; 10) trap - EXIT; exit 2; esac`)
 }
 
 // Wake returns the host with the option that init also installs what wakes idle sessions.

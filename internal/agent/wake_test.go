@@ -121,8 +121,8 @@ func TestWAKE3_OnlyMailExitsWith2(t *testing.T) {
 				t.Errorf("%s: %q becomes %d, want %d", shell, command, cmd.ProcessState.ExitCode(), want)
 			}
 		}
-		if cmd := exec.Command(path, "-c", wakeGuard()[3], "/no/such/program"); shell != "busybox" && (cmd.Run() == nil || cmd.ProcessState.ExitCode() != 1) {
-			t.Errorf("%s: without the program the code is %d", shell, cmd.ProcessState.ExitCode())
+		if out, err := exec.Command(path, "-c", wakeGuard()[3], "/no/such/program").CombinedOutput(); shell != "busybox" && (err != nil || len(out) > 0) {
+			t.Errorf("%s: without the program: %v\n%s", shell, err, out)
 		}
 	}
 	t.Logf("%d shells", shells)
