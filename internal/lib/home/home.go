@@ -1,28 +1,38 @@
-// Package home finds the user's home folder and login name, whatever the environment says.
+// Package home finds the user's home folder and login name, from the user database if it can.
 package home
 
 import (
 	"cmp"
+	"errors"
+	"io/fs"
 	"os"
 	"path/filepath"
 
 	"github.com/tundish-go/tundish/domain"
 )
 
-// homeOr checks the home folder from the user database. If there is none, it takes the
-// one from the environment.
-func homeOr(folder string) (string, error) {
-	if filepath.IsAbs(folder) {
-		return folder, nil
-	}
+// homeOr checks the home folder from the user database. If there is none, or it does not
+// exist, it takes the one from the environment. A HOME that a process has kept from another
+// user replaces no entry.
+func homeOr(listed string) (string, error) {
 	folder, err := os.UserHomeDir()
-	if err != nil || !filepath.IsAbs(folder) {
+	set := err == nil && filepath.IsAbs(folder)
+	switch {
+	case filepath.IsAbs(listed) && (!set || folder == listed || !missing(listed) || denied(folder)):
+		return listed, nil
+	case !set:
 		return "", &domain.Error{
 			Code: domain.IO, Text: "your home folder is not known: the passwd database has no entry for you and HOME is not set",
 			Remedy: "give --db and --config",
 		}
 	}
 	return folder, nil
+}
+
+// missing reports whether it is certain that there is no such folder.
+func missing(folder string) bool {
+	info, err := os.Stat(folder)
+	return errors.Is(err, fs.ErrNotExist) || err == nil && !info.IsDir()
 }
 
 func loginOr(name string) string {

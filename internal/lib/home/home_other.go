@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// Folder returns the home folder from the system's user database, or HOME if that has no
-// entry (CFG-1).
+// Folder returns the home folder from the system's user database, or HOME if the entry or
+// its folder is missing (CFG-1).
 func Folder() (string, error) {
 	u, err := user.Current()
 	if err != nil {

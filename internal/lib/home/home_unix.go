@@ -10,10 +10,10 @@ import (
 	"strings"
 )
 
-// Folder returns the user's home folder from the passwd database, or HOME if that has no
-// entry (CFG-1). So a hook with few variables finds the same files as its user. It reads
-// the file itself, because os/user gives different answers in builds with and without a C
-// library.
+// Folder returns the user's home folder from the passwd database, so that a hook with few
+// variables finds the same files as its user. HOME stands in for a missing entry or folder
+// (CFG-1). It reads the file itself, because os/user gives different answers in builds with
+// and without a C library.
 func Folder() (string, error) {
 	_, home := ownEntry()
 	return homeOr(home)

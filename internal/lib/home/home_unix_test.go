@@ -4,6 +4,7 @@ package home
 
 import (
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 )
@@ -26,7 +27,7 @@ func TestCFG1_Home(t *testing.T) {
 		t.Skip("this system has no passwd file")
 	}
 	_, want := passwdEntry(strings.NewReader(string(file)), os.Getuid())
-	if want == "" {
+	if _, err := os.Stat(want); err != nil {
 		want = "/from/environment"
 	}
 	t.Setenv("HOME", "/from/environment")
@@ -41,5 +42,41 @@ func TestCFG1_Home(t *testing.T) {
 		if got, err := homeOr(""); err == nil || !strings.Contains(err.Error(), "--db") {
 			t.Errorf("with HOME=%q and no entry: %q, %v", bad, got, err)
 		}
+	}
+}
+
+// Rules: CFG-1.2, CFG-1.5
+func TestCFG1_HomeThatDoesNotExist(t *testing.T) {
+	there, other := t.TempDir(), t.TempDir()
+	gone := filepath.Join(there, "nonexistent")
+	for name, c := range map[string]struct{ listed, variable, want string }{
+		"it exists":             {there, other, there},
+		"it is missing":         {gone, other, other},
+		"it is no folder":       {os.DevNull, other, other},
+		"HOME is still to make": {gone, other + "/new", other + "/new"},
+		"HOME is not set":       {gone, "", gone},
+		"HOME is relative":      {gone, "here", gone},
+	} {
+		t.Setenv("HOME", c.variable)
+		if got, err := homeOr(c.listed); err != nil || got != c.want {
+			t.Errorf("%s: %q, %v, want %q", name, got, err, c.want)
+		}
+	}
+}
+
+// A service that drops root's rights often keeps root's HOME, where it cannot read a configuration.
+// Rules: CFG-1.5
+func TestCFG1_HomeOfAnotherUser(t *testing.T) {
+	if os.Getuid() == 0 {
+		t.Skip("root may write everywhere")
+	}
+	closed := filepath.Join(t.TempDir(), "closed")
+	if err := os.Mkdir(closed, 0o500); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("HOME", closed)
+	gone := filepath.Join(t.TempDir(), "nonexistent")
+	if got, err := homeOr(gone); err != nil || got != gone {
+		t.Errorf("homeOr = %q, %v, want %q", got, err, gone)
 	}
 }

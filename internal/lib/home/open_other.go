@@ -6,3 +6,5 @@ import "os"
 
 // Open is os.Open.
 func Open(path string) (*os.File, error) { return os.Open(path) }
+
+func denied(string) bool { return false }
