@@ -117,7 +117,9 @@ func (o Options) openStore(ctx context.Context, settings config.Config, expressi
 	if err != nil {
 		return nil, err
 	}
-	return sqlite.Open(ctx, path, expressions, func(line string) { slog.Warn("tundish: " + line) })
+	return sqlite.Open(ctx, path, sqlite.Options{
+		Expressions: expressions, ContainerOnly: settings.ContainerOnly, Warn: func(line string) { slog.Warn("tundish: " + line) },
+	})
 }
 
 func (o Options) openServer(database string, settings config.Config) (storage.Store, error) {

@@ -25,6 +25,7 @@ type Options = sqlstore.Options
 func Open(ctx context.Context, path string, opts Options) (*Store, error) {
 	return sqlstore.Open(ctx, sqlstore.Driver{
 		Connector: newConnector,
+		WithMode:  withMode,
 		Classify:  classify,
 	}, path, opts)
 }
@@ -41,12 +42,14 @@ type connector struct {
 	dsn    string
 }
 
-// newConnector writes the path as a URI. Only a URI can have any character in the path,
+func newConnector(path string) (driver.Connector, error) { return withMode(path, "rw") }
+
+// withMode writes the path as a URI. Only a URI can have any character in the path,
 // and tell SQLite not to create the file. It also sets synchronous, which the driver
 // would otherwise change for every connection.
-func newConnector(path string) (driver.Connector, error) {
+func withMode(path, mode string) (driver.Connector, error) {
 	uri := url.URL{Scheme: "file", OmitHost: true, Path: path}
-	return connector{&sqlite3.SQLiteDriver{}, uri.String() + "?mode=rw&_synchronous=FULL&_busy_timeout=0" + filesParameter()}, nil
+	return connector{&sqlite3.SQLiteDriver{}, uri.String() + "?mode=" + mode + "&_synchronous=FULL&_busy_timeout=0" + filesParameter()}, nil
 }
 
 // Connect implements [driver.Connector].

@@ -1,6 +1,9 @@
 package sqlitewasm
 
 import (
+	"errors"
+	"os"
+
 	"github.com/ncruces/go-sqlite3/vfs"
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore"
@@ -9,10 +12,10 @@ import (
 // filesName is the name of files in SQLite.
 const filesName = "tundish"
 
-// files is the driver's file access with two changes. The log is a logFile. And the log,
-// the lock file and the journal get the owner and the mode of the database, as with SQLite
-// in C: the driver would create them for the user of this process, and with the mode of the
-// umask at first.
+// files is the driver's file access with three changes. The log is a logFile. A database with
+// readonly_shm is a readerFile. And the log, the lock file and the journal get the owner and the
+// mode of the database, as with SQLite in C: the driver would create them for the user of this
+// process, and with the mode of the umask at first.
 type files struct{ vfs.VFSFilename }
 
 // registerFiles registers files with the driver. It can be called more than once.
@@ -35,7 +38,34 @@ func (f files) OpenFilename(name *vfs.Filename, flags vfs.OpenFlag) (vfs.File, v
 	if err == nil && flags&vfs.OPEN_WAL != 0 {
 		file = logFile{file}
 	}
+	if err == nil && flags&vfs.OPEN_MAIN_DB != 0 && name.URIParameter("readonly_shm") != "" {
+		file, err = withOwnIndex(file, flags)
+	}
 	return file, out, err
+}
+
+// readerFile is a database that is only read. The index of its log is in a temporary file,
+// because the driver ignores readonly_shm, and would write to the shared one.
+type readerFile struct {
+	vfs.File
+	index vfs.SharedMemory
+	path  string // of the index
+}
+
+func withOwnIndex(file vfs.File, flags vfs.OpenFlag) (vfs.File, error) {
+	index, err := os.CreateTemp("", "tundish-*-shm")
+	if err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	return readerFile{file, vfs.NewSharedMemory(index.Name(), flags), index.Name()}, index.Close()
+}
+
+// SharedMemory implements [vfs.FileSharedMemory].
+func (r readerFile) SharedMemory() vfs.SharedMemory { return r.index }
+
+// Close implements [vfs.File].
+func (r readerFile) Close() error {
+	return errors.Join(r.index.Close(), os.Remove(r.path), r.File.Close())
 }
 
 // logFile is a write-ahead log that is synced once where SQLite syncs it twice.

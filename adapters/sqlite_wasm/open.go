@@ -33,6 +33,7 @@ func Open(ctx context.Context, path string, opts Options) (*Store, error) {
 	}
 	return sqlstore.Open(ctx, sqlstore.Driver{
 		Connector: newConnector,
+		WithMode:  withMode,
 		Classify:  classify,
 	}, path, opts)
 }
@@ -57,13 +58,15 @@ func Driver() (name, sqliteVersion string) {
 	return name, sqliteVersion
 }
 
-// newConnector writes the path as a URI. Only a URI can have any character in the path,
+func newConnector(path string) (driver.Connector, error) { return withMode(path, "rw") }
+
+// withMode writes the path as a URI. Only a URI can have any character in the path,
 // and tell SQLite not to create the file. The store begins its transactions itself, so
 // the lock mode of the driver does not matter.
-func newConnector(path string) (driver.Connector, error) {
+func withMode(path, mode string) (driver.Connector, error) {
 	registerFiles()
 	uri := url.URL{Scheme: "file", OmitHost: true, Path: path}
-	return (&sqlitedriver.SQLite{}).OpenConnector(uri.String() + "?vfs=" + filesName + "&mode=rw&_txlock=immediate&_pragma=busy_timeout(0)")
+	return (&sqlitedriver.SQLite{}).OpenConnector(uri.String() + "?vfs=" + filesName + "&mode=" + mode + "&_txlock=immediate&_pragma=busy_timeout(0)")
 }
 
 // classify returns the code for an SQLite error.

@@ -189,7 +189,8 @@ func (env *Env) Open(ctx context.Context, database string, warn func(string)) (S
 // openFile opens a database in a file. Agents' sandboxes may write its folder. A link that
 // they put in its place must not make this process create a file elsewhere (SES-2).
 func (env *Env) openFile(ctx context.Context, path string, warn func(string)) (Store, error) {
-	store, err := env.Driver.Open(ctx, path, env.Expressions(), warn)
+	settings, _, _ := env.Configuration() // the caller has reported its error
+	store, err := env.Driver.Open(ctx, path, env.Expressions(), warn, settings.ContainerOnly)
 	if err != nil {
 		return nil, err
 	}

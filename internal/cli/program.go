@@ -85,7 +85,7 @@ type Driver struct {
 	// expressions are for the upgrade of an old database. warn gets a line for the
 	// user, without a newline, during any later call of the store. If ctx has a
 	// deadline, the process leaves the write-ahead log to other processes.
-	Open func(ctx context.Context, path string, expressions ports.Expressions, warn func(line string)) (Store, error)
+	Open func(ctx context.Context, path string, expressions ports.Expressions, warn func(line string), containerOnly bool) (Store, error)
 	// Server returns a store at the address of a server. Only tundish-net has it.
 	// It calls password, which may be nil, for each connection.
 	Server func(address string, password func() string) (Server, error)

@@ -66,8 +66,8 @@ func (env *Env) userPlace() agent.Place {
 // A sandboxed command may have made it, so that a hook writes somewhere else (SES-2).
 func (env *Env) refuseLinks() {
 	open := env.Driver.Open
-	env.Driver.Open = func(ctx context.Context, path string, expressions ports.Expressions, warn func(string)) (Store, error) {
-		store, err := open(ctx, path, expressions, warn) // it follows the link, but uses no file yet
+	env.Driver.Open = func(ctx context.Context, path string, expressions ports.Expressions, warn func(string), containerOnly bool) (Store, error) {
+		store, err := open(ctx, path, expressions, warn, containerOnly) // it follows the link, but uses no file yet
 		if err != nil {
 			return nil, err
 		}

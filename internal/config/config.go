@@ -35,6 +35,8 @@ type Config struct {
 	Database string
 	// Password was in the address, and is not in Database.
 	Password string
+	// ContainerOnly says that a container's host never opens the database (STO-5).
+	ContainerOnly bool
 	// Queues has the queues that the file lists.
 	Queues map[string]inbox.Retention
 	Outbox Outbox

@@ -61,6 +61,7 @@ func (c *Config) keys(home func() (string, error)) keys {
 			return nil
 		}},
 		{"database", func(v value) error { return c.readDatabase(v, home) }},
+		{"container_only", &c.ContainerOnly},
 		{"queues", func(v value) error {
 			c.Queues = map[string]inbox.Retention{}
 			return v.each(func(queue string, v value) error {

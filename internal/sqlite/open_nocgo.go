@@ -7,10 +7,18 @@ import (
 	"context"
 
 	driver "github.com/tundish-go/tundish/adapters/sqlite_wasm"
-	"github.com/tundish-go/tundish/ports"
 )
 
+// Options are the options of Open.
+type Options = driver.Options
+
 // Open returns a store for the file at path.
-func Open(ctx context.Context, path string, expressions ports.Expressions, warn func(string)) (*driver.Store, error) {
-	return driver.Open(ctx, path, driver.Options{Expressions: expressions, Warn: warn})
+func Open(ctx context.Context, path string, o Options) (*driver.Store, error) {
+	return driver.Open(ctx, path, o)
 }
+
+// Name is the name of the driver.
+const Name = "wasm"
+
+// Driver returns the name of the driver and the version of SQLite, which it may have to start.
+func Driver() (name, version string) { return driver.Driver() }

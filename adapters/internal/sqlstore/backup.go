@@ -135,6 +135,9 @@ func (s *Store) newPart() (*atomicfile.File, error) {
 
 // removeAbandoned deletes unfinished copies that killed processes have left.
 func (s *Store) removeAbandoned() {
+	if s.unlocked.Load() != nil { // the host's copies would all look abandoned
+		return
+	}
 	for _, path := range atomicfile.Abandoned(s.path) {
 		_ = os.Remove(path)
 	}

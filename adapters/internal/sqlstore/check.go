@@ -73,6 +73,9 @@ func (s *Store) find(ctx context.Context, look func(*tx) ([]string, error)) (fou
 func (s *Store) checkModes() {
 	folder := filepath.Dir(s.path)
 	s.checkFolder(folder)
+	if kind := platform.FileSystem(folder); s.opts.ContainerOnly && classifyFS(kind) == unlocked {
+		s.opts.warn(fmt.Sprintf("%q is on a file system of Docker Desktop (%s), and container_only is set: use it from the container only", s.path, kind))
+	}
 	if platform.DiskFull(folder) {
 		s.opts.warn(fmt.Sprintf("the disk of %q is full; free some space", s.path))
 	}

@@ -12,6 +12,8 @@ type Driver struct {
 	// Connector returns a connector for the file at an absolute path. The file must
 	// exist, because connections never create it.
 	Connector func(path string) (driver.Connector, error)
+	// WithMode is Connector with another mode than rw in the URI, and parameters after it.
+	WithMode func(path, mode string) (driver.Connector, error)
 	// Classify returns the code for an error of the driver, by its primary result code.
 	// It returns Internal for other errors.
 	Classify func(err error) domain.Code
@@ -29,6 +31,9 @@ type Options struct {
 	// KeepLog leaves the write-ahead log to other processes. It is for a process that
 	// may be killed at a deadline, such as a hook. See [Store.Leave].
 	KeepLog bool
+	// ContainerOnly allows changes in a folder that Docker Desktop shares with its host. Set it
+	// only if the host never opens the database (STO-5).
+	ContainerOnly bool
 }
 
 func (o Options) warn(line string) {

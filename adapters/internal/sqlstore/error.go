@@ -39,6 +39,9 @@ func (s *Store) fail(ctx context.Context, op string, err error) error {
 		return ended(ctx, op, s.path)
 	}
 	code := s.classify(err)
+	if s.unlocked.Load() != nil && (code == domain.Corrupt || code == domain.IO) {
+		return &domain.Error{Code: code, Text: cannot(op, s.path), Err: err, Remedy: "the host may be writing to it: try again, or run this on the host"}
+	}
 	switch code {
 	case domain.Busy:
 		return s.busy(op, err)

@@ -33,6 +33,8 @@ type Store struct {
 	missing     atomic.Bool   // the database has disappeared, and Warn was called
 	closed      atomic.Bool
 
+	unlocked atomic.Pointer[string] // the file system's name, if the database may only be read there
+
 	mu     sync.Mutex
 	pool   *sqlx.DB // nil until the first connection is needed
 	file   *dbFile  // the last file that was found at the path
@@ -168,6 +170,9 @@ func (s *Store) lazyPool() (*sqlx.DB, error) {
 		if err != nil {
 			return nil, err
 		}
+		if s.unlocked.Load() != nil {
+			connector = reader{connector, s}
+		}
 		s.pool = sqlx.NewDb(sql.OpenDB(connector), "sqlite3")
 		s.pool.SetMaxIdleConns(-1)
 	}
@@ -190,7 +195,7 @@ func (s *Store) take(ctx context.Context) (*session, error) {
 // put takes back a connection, which must not be in a transaction.
 func (s *Store) put(sess *session) {
 	s.mu.Lock()
-	keep := !s.closed.Load() && !sess.broken && len(s.idle) < maxIdle
+	keep := !s.closed.Load() && !sess.broken && len(s.idle) < maxIdle && s.unlocked.Load() == nil // a reader misses later commits
 	if keep {
 		s.idle = append(s.idle, sess)
 	}

@@ -1,6 +1,7 @@
 package sqlstore
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -46,7 +47,7 @@ func (s *Store) exists() (bool, error) {
 }
 
 // suitable refuses network file systems, where locks and shared memory do not work. It
-// warns of file systems where they may not work (STO-5).
+// warns of file systems where they may not work, and notes those that can only be read (STO-5).
 func (s *Store) suitable() error {
 	kind := platform.FileSystem(nearestExisting(filepath.Dir(s.path)))
 	switch classifyFS(kind) {
@@ -56,7 +57,11 @@ func (s *Store) suitable() error {
 			Text: fmt.Sprintf("%q is on a network file system (%s), which cannot hold the database", s.path, kind),
 		}
 	case doubtful:
-		s.warnOnce(fmt.Sprintf("%q is on a shared file system (%s): use the database from one machine only", s.path, kind))
+		s.warnOnce(fmt.Sprintf("%q is on a shared file system (%s): use the database from one machine only, and count a container and its host as two", s.path, kind))
+	case unlocked:
+		if !s.opts.ContainerOnly {
+			s.unlocked.Store(&kind)
+		}
 	}
 	return nil
 }
@@ -84,7 +89,7 @@ func (s *Store) warnOnce(line string) {
 
 // makeFile creates the folder and an empty file, if they are missing.
 func (s *Store) makeFile() error {
-	if err := s.suitable(); err != nil {
+	if err := cmp.Or(s.suitable(), s.writable()); err != nil {
 		return err
 	}
 	folder := filepath.Dir(s.path)
@@ -149,6 +154,7 @@ type verdict uint8
 const (
 	fine verdict = iota
 	doubtful
+	unlocked // a container shares it with its host, but without locks
 	refused
 )
 
@@ -159,6 +165,8 @@ func classifyFS(kind string) verdict {
 		return refused
 	case "9p", "virtiofs":
 		return doubtful
+	case "fakeowner", "fuse.grpcfuse", "fuse.osxfs":
+		return unlocked
 	}
 	return fine
 }

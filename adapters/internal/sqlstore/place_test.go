@@ -7,12 +7,13 @@ import (
 )
 
 // Network file systems are refused. Shared ones cause a warning.
-// Rules: STO-5.6
+// Rules: STO-5.6, STO-5.17
 func TestSTO5_FileSystems(t *testing.T) {
 	for kind, want := range map[string]verdict{
 		"nfs": refused, "nfs4": refused, "smb2": refused, "cifs": refused, "smbfs": refused,
 		"afs": refused, "afpfs": refused, "fuse.sshfs": refused,
 		"9p": doubtful, "virtiofs": doubtful,
+		"fakeowner": unlocked, "fuse.grpcfuse": unlocked, "fuse.osxfs": unlocked,
 		"": fine, "ext4": fine, "apfs": fine, "fuse.gocryptfs": fine, "fuseblk": fine,
 	} {
 		if got := classifyFS(kind); got != want {

@@ -1,6 +1,7 @@
 package sqlstore
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -21,6 +22,9 @@ import (
 // tables of the database and fills them from it. So all processes can keep the file
 // open. If the database is damaged, it is renamed, and the staged copy takes its place.
 func (s *Store) Restore(ctx context.Context, path string, hold outbox.Hold) (done storage.Restored, err error) {
+	if err := cmp.Or(s.suitable(), s.writable()); err != nil {
+		return done, err
+	}
 	staged, err := s.stage(ctx, path)
 	if err != nil {
 		return done, err

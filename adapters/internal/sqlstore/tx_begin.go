@@ -48,6 +48,9 @@ func (s *Store) begin(ctx context.Context, p purpose) (*tx, error) {
 		if there, err := s.prepareFile(ctx, p); err != nil || !there {
 			return nil, err
 		}
+		if err := s.writable(); p.write && err != nil {
+			return nil, err
+		}
 		var sess *session
 		err := wait.lock(ctx, p.op, func() (err error) {
 			sess, err = s.take(ctx)

@@ -23,6 +23,9 @@ const oldTables = `["acks","items","leases","sqlite_sequence","subscribers","sub
 // many.
 func (s *Store) upgrade012(ctx context.Context, wait *lockWait, sess *session) error {
 	const op = "take over"
+	if err := s.writable(); err != nil {
+		return err
+	}
 	var found state
 	err := wait.lock(ctx, op, func() (err error) {
 		found, _, err = s.look(ctx, sess, "BEGIN IMMEDIATE", inboxSchema)

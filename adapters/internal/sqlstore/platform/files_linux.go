@@ -37,13 +37,16 @@ func ChangedAt(info fs.FileInfo) (at time.Time, ok bool) {
 // fuse is the type of all file systems in user space. Their names are in mountinfo.
 const fuse = 0x65735546
 
+// fakeowner is the type of Docker Desktop's shared folders. A plain virtiofs may have it too.
+const fakeowner = 0x6A656A63
+
 // FileSystem returns the name of a folder's file system, or an empty string if it is unknown.
 func FileSystem(folder string) string {
 	var stat syscall.Statfs_t
 	if syscall.Statfs(folder, &stat) != nil {
 		return ""
 	}
-	if int64(stat.Type) == fuse {
+	if int64(stat.Type) == fuse || int64(stat.Type) == fakeowner && fuseKind(folder) == "virtiofs" {
 		return fuseKind(folder)
 	}
 	return kindOf(int64(stat.Type))
@@ -64,6 +67,8 @@ func kindOf(number int64) string {
 		return "afs"
 	case 0x01021997:
 		return "9p"
+	case fakeowner:
+		return "fakeowner"
 	}
 	return ""
 }

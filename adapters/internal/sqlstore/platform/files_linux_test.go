@@ -8,7 +8,7 @@ import (
 func TestSTO5_FileSystemNumbers(t *testing.T) {
 	for number, want := range map[int64]string{
 		0x6969: "nfs", 0x517B: "smb", 0xFE534D42: "smb2", 0xFF534D42: "cifs", 0x5346414F: "afs",
-		0x01021997: "9p", 0xEF53: "", 0x01021994: "",
+		0x01021997: "9p", 0x6A656A63: "fakeowner", 0xEF53: "", 0x01021994: "",
 		int64(int32(-0x00ACB2BE)): "cifs", // where the number has a sign
 	} {
 		if got := kindOf(number); got != want {

@@ -1,0 +1,44 @@
+package sqlstore
+
+import (
+	"context"
+	"database/sql/driver"
+	"fmt"
+
+	"github.com/tundish-go/tundish/domain"
+)
+
+// writable refuses changes where the host's programs do not see our locks, since each side
+// would overwrite the other's commits (STO-5). Suitable must have run.
+func (s *Store) writable() error {
+	kind := s.unlocked.Load()
+	if kind == nil {
+		return nil
+	}
+	return &domain.Error{
+		Code:   domain.Unsupported,
+		Text:   fmt.Sprintf("%q is on a file system of Docker Desktop (%s), which shares no locks with the host, so writing could lose mail", s.path, *kind),
+		Remedy: "use a named volume or PostgreSQL, or set container_only: true in the configuration if the host never opens this database",
+	}
+}
+
+// reader makes connections that change no file. An ordinary one would see no other user, so
+// it would reset the index of the host's log, and delete the log when it closes.
+type reader struct {
+	driver.Connector
+	s *Store
+}
+
+// Connect implements [driver.Connector].
+func (r reader) Connect(ctx context.Context) (driver.Conn, error) {
+	mode := "ro&immutable=1"
+	if r.s.logSize() > 0 {
+		mode = "ro&readonly_shm=1"
+		MakeBeside(r.s.path, "-shm") // SQLite reads no log without it
+	}
+	connector, err := r.s.driver.WithMode(r.s.path, mode)
+	if err != nil {
+		return nil, err
+	}
+	return connector.Connect(ctx)
+}
