@@ -59,13 +59,6 @@ func storeAcks(tx storage.Writer, calls []*ackCall, now int64) error {
 	return nil
 }
 
-// serverTx is a transaction on a server.
-type serverTx interface {
-	storage.Writer
-	storage.StateWriter
-	storage.BulkReader
-}
-
 // claimCache answers the questions of ackOne about some items from a few reads, where each ack
 // would need five round trips. It serves nothing else, and only one value of now.
 type claimCache struct {
@@ -84,8 +77,8 @@ type claimKey struct {
 
 // withClaims returns a transaction for acks of the items.
 func withClaims(tx storage.Writer, items []int64) (storage.Writer, error) {
-	bulk, ok := tx.(serverTx)
-	if !ok || len(items) < 2 {
+	bulk := asServerTx(tx)
+	if bulk == nil || len(items) < 2 {
 		return tx, nil
 	}
 	c := &claimCache{

@@ -3,7 +3,6 @@ package app
 import (
 	"context"
 
-	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -40,20 +39,10 @@ func (in *Inbox) Vacuum(ctx context.Context) (storage.Vacuumed, error) {
 	return maintenance.Vacuum(ctx)
 }
 
-func (in *Inbox) maintenance() (storage.Maintenance, error) {
-	maintenance, ok := in.store.(storage.Maintenance)
-	if !ok {
-		return nil, &domain.Error{Code: domain.Unsupported, Text: "the store has no file", Remedy: "use a store on SQLite"}
-	}
-	return maintenance, nil
-}
-
 // scrub runs Vacuum after something was deleted. A store without a file needs nothing.
-func (in *Inbox) scrub(ctx context.Context) error {
-	maintenance, ok := in.store.(storage.Maintenance)
-	if !ok {
-		return nil
+func (in *Inbox) scrub(ctx context.Context) (err error) {
+	if maintenance, none := in.maintenance(); none == nil {
+		_, err = maintenance.Vacuum(ctx)
 	}
-	_, err := maintenance.Vacuum(ctx)
 	return err
 }

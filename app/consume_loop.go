@@ -3,11 +3,10 @@ package app
 import (
 	"context"
 	"fmt"
-	"slices"
 	"sync"
 	"time"
 
-	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/trouble"
 )
 
 // The shortest and the longest pause of a consumer after a failure of the store.
@@ -55,6 +54,8 @@ func (c *consuming) run(ctx context.Context, queue string) error {
 	return err
 }
 
+// loop tries again also if a commit's outcome is unknown: leases that nobody knows of end, and
+// results are checked against the stored lease.
 func (c *consuming) loop(ctx, work context.Context, changed <-chan struct{}) error {
 	var pause time.Duration
 	for ctx.Err() == nil || len(c.jobs) > 0 {
@@ -66,7 +67,7 @@ func (c *consuming) loop(ctx, work context.Context, changed <-chan struct{}) err
 			}
 			pause = 0
 			c.rest(ctx, changed)
-		case !mayPass(err):
+		case !trouble.Temporary(err):
 			return err
 		case work.Err() != nil && c.running == 0:
 			return fmt.Errorf("%d of the items may be delivered again, because their results were not stored: %w", len(c.jobs), err)
@@ -79,12 +80,6 @@ func (c *consuming) loop(ctx, work context.Context, changed <-chan struct{}) err
 		}
 	}
 	return nil
-}
-
-// mayPass reports whether to try again. That is safe also if a commit's outcome is unknown: leases
-// that nobody knows of end, and results are checked against the stored lease.
-func mayPass(err error) bool {
-	return slices.Contains([]domain.Code{domain.Busy, domain.IO, domain.ReadOnly, domain.Deadline, domain.Full}, domain.CodeOf(err))
 }
 
 // step looks for items if workers are free, and commits what there is to store.

@@ -4,9 +4,7 @@ import (
 	"encoding/json"
 	"strconv"
 
-	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // The format of an export. A new field or type needs a new version, because a reader
@@ -134,12 +132,3 @@ func (l scheduledLine) scheduled() inbox.Scheduled {
 }
 
 func decimal(n int64) string { return strconv.FormatInt(n, 10) }
-
-// archive returns the store's methods for export and import.
-func (in *Inbox) archive() (storage.Archive, error) {
-	archive, ok := in.store.(storage.Archive)
-	if !ok {
-		return nil, &domain.Error{Code: domain.Unsupported, Text: "the store can neither be exported nor imported"}
-	}
-	return archive, nil
-}

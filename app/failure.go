@@ -19,8 +19,8 @@ func failureName(subscription string, item int64) string {
 }
 
 func putFailure(tx storage.Writer, f inbox.Failure) error {
-	states, ok := tx.(storage.StateWriter)
-	if !ok || f.Error == "" {
+	states := asStateWriter(tx)
+	if states == nil || f.Error == "" {
 		return nil
 	}
 	return states.PutState(inbox.State{Name: failureName(f.Subscription, f.Item), Version: 1, Data: []byte(domain.JSON(f))})
@@ -28,9 +28,9 @@ func putFailure(tx storage.Writer, f inbox.Failure) error {
 
 // failuresOf returns the failures of those leases that have one, in their order.
 func failuresOf(r storage.Reader, leases []inbox.Lease) (failures []inbox.Failure, err error) {
-	states, ok := r.(storage.StateReader)
+	states := asStateReader(r)
 	for _, l := range leases {
-		if !ok || !l.MayHaveFailed() {
+		if states == nil || !l.MayHaveFailed() {
 			continue
 		}
 		state, err := states.State(failureName(l.Subscription, l.Item))
@@ -67,9 +67,9 @@ func failuresOn(r storage.Reader, items ...int64) (map[int64][]inbox.Failure, er
 
 // forgetFailures deletes the failures of leases that are removed or reset.
 func forgetFailures(tx storage.Writer, leases ...inbox.Lease) error {
-	states, ok := tx.(storage.StateWriter)
+	states := asStateWriter(tx)
 	for _, l := range leases {
-		if !ok || !l.MayHaveFailed() {
+		if states == nil || !l.MayHaveFailed() {
 			continue
 		}
 		if err := states.RemoveState(failureName(l.Subscription, l.Item)); err != nil {
@@ -82,8 +82,8 @@ func forgetFailures(tx storage.Writer, leases ...inbox.Lease) error {
 // forgetAllFailures deletes the failures of a subscription, also those whose leases an older
 // program has removed.
 func forgetAllFailures(tx storage.Writer, subscription string) error {
-	states, ok := tx.(storage.StateWriter)
-	if !ok {
+	states := asStateWriter(tx)
+	if states == nil {
 		return nil
 	}
 	all, err := states.States(failuresIn(subscription))

@@ -76,8 +76,8 @@ func (in *Inbox) holdAllLimits(tx storage.Writer) error {
 
 // changeLimits sets the limits of one owner. It writes only if they differ from the stored ones.
 func (in *Inbox) changeLimits(tx storage.Writer, queue string, owner func() string, own inbox.Retention) (held inbox.HeldLimits, changed bool, err error) {
-	states, ok := tx.(storage.StateWriter)
-	if !ok {
+	states := asStateWriter(tx)
+	if states == nil {
 		return nil, false, nil
 	}
 	name := inbox.LimitsPrefix + queue

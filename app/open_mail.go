@@ -102,8 +102,8 @@ func (in *Inbox) Reopen(ctx context.Context, who string, messages []int64) error
 		return err
 	}
 	return in.store.Update(ctx, func(tx storage.Writer) error {
-		remover, ok := tx.(storage.AckRemover)
-		if !ok {
+		remover := asAckRemover(tx)
+		if remover == nil {
 			return &domain.Error{Code: domain.Unsupported, Text: "the store cannot take an ack back", Remedy: "implement storage.AckRemover in its transactions"}
 		}
 		acks, err := tx.Acks(messages)

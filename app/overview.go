@@ -80,7 +80,7 @@ func (in *Inbox) overview(ctx context.Context, filtered bool) (all Overview, err
 		all.Queues, err = queueStatus(r)
 		return err
 	})
-	if prompts, ok := in.store.(storage.Outbox); ok && err == nil {
+	if prompts := asOutbox(in.store); prompts != nil && err == nil {
 		all.Stopped, err = stopped(ctx, prompts)
 	}
 	return all, err

@@ -75,17 +75,3 @@ func boundByAny(r storage.Reader, first string, others []string) ([]inbox.BoundS
 	})
 	return slices.CompactFunc(all, func(a, b inbox.BoundSubscription) bool { return a.Subscription.Name == b.Subscription.Name }), err
 }
-
-func boundByEach(r storage.Reader, subscribers []string) (all []inbox.BoundSubscription, _ error) {
-	if pair, ok := r.(storage.BindingPairReader); ok && len(subscribers) == 2 {
-		return pair.BoundByBoth(subscribers[0], subscribers[1])
-	}
-	for _, subscriber := range subscribers {
-		more, err := r.BoundBy(subscriber)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, more...)
-	}
-	return all, nil
-}

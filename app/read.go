@@ -90,7 +90,7 @@ func (in *Inbox) SubscribedQueues(ctx context.Context) (queues []string, err err
 func (in *Inbox) SubscribedInstead(ctx context.Context, queue string) (queues []string, err error) {
 	err = in.store.View(ctx, func(r storage.Reader) error {
 		queues = nil
-		if quick, ok := r.(storage.SubscribedReader); ok {
+		if quick := asSubscribed(r); quick != nil {
 			queues, err = quick.SubscribedInstead(queue)
 			slices.Sort(queues)
 			return err

@@ -35,8 +35,7 @@ func releaseScheduled(tx storage.Writer, queue string, bytes int, now int64) ([]
 // dueMessages reads what releaseScheduled releases. A server sends the payloads in the same round trip.
 func dueMessages(r storage.Reader, queue string, bytes int, now int64) (due []inbox.Scheduled, err error) {
 	dueBy := inbox.DueAt(now)
-	_, server := r.(storage.BulkReader)
-	query := storage.ScheduleQuery{Queue: queue, DueBy: &dueBy, Ripe: &dueBy, Limit: inbox.MaxRelease, HeadsOnly: !server} //nolint:staticcheck // older stores read Ripe
+	query := storage.ScheduleQuery{Queue: queue, DueBy: &dueBy, Ripe: &dueBy, Limit: inbox.MaxRelease, HeadsOnly: asBulkReader(r) == nil} //nolint:staticcheck // older stores read Ripe
 	err = r.Scheduled(query, func(s inbox.Scheduled) (bool, error) {
 		due, bytes = append(due, s), bytes-len(s.Payload)
 		return bytes > 0, nil

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -93,19 +92,4 @@ func matcher(text string) func(inbox.Item) bool {
 		payload := bytes.ToLower(item.Payload)
 		return bytes.Contains(payload, plain) || bytes.Contains(payload, escaped) || item.Key != nil && strings.Contains(strings.ToLower(*item.Key), text)
 	}
-}
-
-type finder interface {
-	storage.Reader
-	storage.Finder
-}
-
-// find is View for what needs a [storage.Finder].
-func (in *Inbox) find(ctx context.Context, fn func(finder) error) error {
-	return in.store.View(ctx, func(r storage.Reader) error {
-		if f, ok := r.(finder); ok {
-			return fn(f)
-		}
-		return &domain.Error{Code: domain.Unsupported, Text: "the store cannot search several queues", Remedy: "implement storage.Finder in its transactions"}
-	})
 }

@@ -17,10 +17,6 @@ import (
 // stored.
 var ErrStateChanged error = &domain.Error{Code: domain.Claimed, Text: "another publisher has changed the state", Remedy: "read it again"}
 
-var errNoStates error = &domain.Error{
-	Code: domain.Unsupported, Text: "the store keeps no states", Remedy: "implement storage.StateWriter in its transactions",
-}
-
 const defaultKeep = 30 * 24 * time.Hour
 
 // StateChange is a publisher's new state, with the news that follows from it (PUB-5).
@@ -71,15 +67,6 @@ func (in *Inbox) States(ctx context.Context, prefix string) (states []inbox.Stat
 	return slices.DeleteFunc(states, func(s inbox.State) bool {
 		return s.Expired(in.now()) || strings.HasPrefix(s.Name, inbox.LimitsPrefix) || strings.HasPrefix(s.Name, inbox.FailurePrefix)
 	}), err
-}
-
-func (in *Inbox) viewStates(ctx context.Context, fn func(storage.StateReader) error) error {
-	return in.store.View(ctx, func(r storage.Reader) error {
-		if states, ok := r.(storage.StateReader); ok {
-			return fn(states)
-		}
-		return errNoStates
-	})
 }
 
 func currentState(r storage.StateReader, name string, now int64) (inbox.State, error) {
@@ -143,8 +130,8 @@ func (in *Inbox) prepareChange(ctx context.Context, c StateChange) (drafts []Dra
 }
 
 func (c StateChange) commit(tx storage.Writer, drafts []Draft, outdated withdrawal, now int64) (done StateCommitted, err error) {
-	states, ok := tx.(storage.StateWriter)
-	if !ok {
+	states := asStateWriter(tx)
+	if states == nil {
 		return done, errNoStates
 	}
 	old, err := currentState(states, c.Name, now)

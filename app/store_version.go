@@ -7,31 +7,10 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// versioned is a reader of a store that can identify its version. If two versions are
-// equal (==), nothing was committed between them. If they differ, something may have
-// changed. A transaction must ask before its first change.
-type versioned interface {
-	Version() (any, error)
-}
-
-// versionOf returns nil if the store has no versions.
-func versionOf(r storage.Reader) (any, error) {
-	if r, ok := r.(versioned); ok {
-		return r.Version()
-	}
-	return nil, nil
-}
-
-// identified is a reader of a store that can identify its content. While the value
-// stays equal (==), an id means the same item.
-type identified interface {
-	Content() (any, error)
-}
-
 // forget deletes all results if a restore has replaced the items.
 func (p *pulling) forget(r storage.Reader) error {
-	named, ok := r.(identified)
-	if !ok {
+	named := asIdentified(r)
+	if named == nil {
 		return nil
 	}
 	content, err := named.Content()

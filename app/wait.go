@@ -26,7 +26,7 @@ func (in *Inbox) Wait(ctx context.Context, look func() (Step, error)) error {
 		return err
 	}
 	var changes storage.Watch = polling{}
-	if watched, ok := in.store.(storage.Watched); ok {
+	if watched := asWatched(in.store); watched != nil {
 		changes = watched.Watch()
 	}
 	defer func() { _ = changes.Close() }()

@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/trouble"
 	"github.com/tundish-go/tundish/internal/netprogram"
 	"github.com/tundish-go/tundish/internal/poller/github"
 	"github.com/tundish-go/tundish/internal/session"
@@ -75,7 +76,7 @@ func (p *poller) run(ctx context.Context) error {
 			return context.Cause(ctx)
 		case ctx.Err() != nil:
 			return nil
-		case err != nil && (p.Once || !canPass(err)):
+		case err != nil && (p.Once || !trouble.Temporary(err)):
 			return err
 		case err != nil:
 			problems = append(problems, err.Error())
@@ -102,11 +103,6 @@ func (p *poller) reload(tick *time.Ticker) {
 		tick.Reset(settings.Every)
 	}
 	p.WatchSettings = settings
-}
-
-// canPass reports whether a later round may succeed after an error of the database.
-func canPass(err error) bool {
-	return slices.Contains([]domain.Code{domain.Busy, domain.Deadline, domain.Full, domain.IO, domain.ReadOnly}, domain.CodeOf(err))
 }
 
 // note tells each problem once, for as long as it lasts.

@@ -3,11 +3,11 @@ package service
 import (
 	"context"
 	"errors"
-	"slices"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/address"
+	"github.com/tundish-go/tundish/internal/lib/trouble"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -78,7 +78,8 @@ func (w *waiting) follow(ctx context.Context) error {
 // can pass.
 func (w *waiting) outlast(ctx context.Context, err error) (app.Step, error) {
 	code := domain.CodeOf(err)
-	passes := code == domain.Busy || code == domain.IO || code == domain.Corrupt || code == domain.NotFound // as while somebody deletes its files
+	replaced := code == domain.Corrupt || code == domain.NotFound // as while somebody deletes its files
+	passes := replaced || trouble.Temporary(err, domain.Deadline, domain.Full, domain.ReadOnly)
 	switch {
 	case w.db.remote && ctx.Err() != nil:
 		if errors.Is(err, storage.ErrUnknown) {
@@ -107,6 +108,5 @@ func (w *waiting) outlast(ctx context.Context, err error) (app.Step, error) {
 // which it only allowed to read, or a failure of the network (SRV-3). If nobody knows
 // whether a change was stored, it must not be repeated.
 func (s *Service) away(err error) bool {
-	passing := []domain.Code{domain.Busy, domain.IO, domain.ReadOnly, domain.Deadline}
-	return s.db.remote && slices.Contains(passing, domain.CodeOf(err)) && !errors.Is(err, storage.ErrUnknown)
+	return s.db.remote && trouble.Temporary(err, domain.Full) && !errors.Is(err, storage.ErrUnknown)
 }

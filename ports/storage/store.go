@@ -21,6 +21,15 @@ var ErrClosed error = &domain.Error{Text: "the store is closed"}
 
 // Store is a database. It is safe for concurrent use. Several stores can use one
 // database, also in different processes, and see each other's commits.
+//
+// Optional ports are found by type assertion, so a wrapper must forward those that it wraps:
+//   - of a store: [Archive], [Clocked], [Maintenance], [Operated], [Outbox] and [Watched];
+//   - of a transaction: [StateReader] and [StateWriter], or else publishers silently delete items
+//     that others' limits keep (RET-5), and the errors of failed attempts are lost;
+//   - [Finder] and [AckRemover], or else their use cases return code Unsupported;
+//   - Content() (any, error), or else a pull does not notice a restore while it runs;
+//   - for speed: [BulkReader], [BulkWriter], [BindingPairReader], [SubscribedReader], and
+//     Version() (any, error), without which app.Inbox.Version returns nil.
 type Store interface {
 	// View runs fn on a consistent snapshot. If there is no database yet, fn sees an
 	// empty one, and nothing is created (CMD-5).

@@ -74,10 +74,11 @@ func (s *Store) checkModes() {
 	folder := filepath.Dir(s.path)
 	s.checkFolder(folder)
 	if kind := platform.FileSystem(folder); s.opts.ContainerOnly && classifyFS(kind) == unlocked {
-		s.opts.warn(fmt.Sprintf("%q is on a file system of Docker Desktop (%s), and container_only is set: use it from the container only", s.path, kind))
+		text := fmt.Sprintf("%q is on a file system of Docker Desktop (%s), and container_only is set", s.path, kind)
+		s.opts.warn(warning{Shared: true, Text: text, Remedy: "use it from the container only"})
 	}
 	if platform.DiskFull(folder) {
-		s.opts.warn(fmt.Sprintf("the disk of %q is full; free some space", s.path))
+		s.opts.warn(warning{DiskFull: true, Text: fmt.Sprintf("the disk of %q is full", s.path), Remedy: "free some space"})
 	}
 	private := fileMode
 	if info, err := os.Stat(folder); err == nil && info.Mode()&fs.ModeSetgid != 0 {
@@ -86,8 +87,9 @@ func (s *Store) checkModes() {
 	for _, path := range []string{s.path, s.path + "-wal", s.path + "-shm"} {
 		info, err := os.Stat(path)
 		if err == nil && info.Mode().Perm()&0o077&^private != 0 {
-			s.opts.warn(fmt.Sprintf("the file %q has mode %04o, which lets others at your items; chmod %04o makes it private",
-				path, info.Mode().Perm(), private))
+			text := fmt.Sprintf("the file %q has mode %04o, which lets others at your items", path, info.Mode().Perm())
+			chmod := fmt.Sprintf("chmod %04o", private)
+			s.opts.warn(warning{Mode: info.Mode(), Text: text, Remedy: chmod + " makes it private", Fix: chmod, Path: path})
 			return // the other files get their mode from the database
 		}
 	}
@@ -110,8 +112,8 @@ func (s *Store) checkFolder(path string) {
 	if info.Mode().Perm()&others&write != 0 {
 		danger = "others could replace the database by a file of theirs"
 	}
-	s.opts.warn(fmt.Sprintf("the folder %q has mode %04o: %s; a folder of its own with mode %04o is private",
-		path, info.Mode().Perm(), danger, folderMode))
+	text := fmt.Sprintf("the folder %q has mode %04o: %s", path, info.Mode().Perm(), danger)
+	s.opts.warn(warning{Mode: info.Mode(), Text: text, Remedy: fmt.Sprintf("a folder of its own with mode %04o is private", folderMode)})
 }
 
 // damage uses SQLite's own check, which also finds values of a wrong type. Some damage

@@ -2,8 +2,10 @@ package sqlstore
 
 import (
 	"database/sql/driver"
+	"strings"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/trouble"
 	"github.com/tundish-go/tundish/ports"
 )
 
@@ -34,10 +36,18 @@ type Options struct {
 	// ContainerOnly allows changes in a folder that Docker Desktop shares with its host. Set it
 	// only if the host never opens the database (STO-5).
 	ContainerOnly bool
+	handle        func(warning) // replaces Warn
 }
 
-func (o Options) warn(line string) {
-	if o.Warn != nil {
-		o.Warn(line)
+type warning = trouble.Warning
+
+func (o Options) warn(w warning) {
+	switch {
+	case o.handle != nil:
+		o.handle(w)
+	case o.Warn != nil && w.Shared:
+		o.Warn(w.Text + ": " + w.Remedy)
+	case o.Warn != nil:
+		o.Warn(strings.TrimSuffix(w.Text+"; "+w.Remedy, "; "))
 	}
 }

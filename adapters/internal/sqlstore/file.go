@@ -30,7 +30,7 @@ func (s *Store) current() *dbFile {
 	info, err := os.Stat(s.path)
 	gone := errors.Is(err, fs.ErrNotExist) && s.served.Load()
 	if !s.missing.Swap(gone) && gone {
-		s.opts.warn(fmt.Sprintf("the database %q is gone; put it back, or restore a backup", s.path))
+		s.opts.warn(warning{Text: fmt.Sprintf("the database %q is gone", s.path), Remedy: "put it back, or restore a backup"})
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -66,7 +66,7 @@ func (p *lockWait) waitsFor(ctx context.Context, work platform.Work, name string
 	}
 	if _, hurried := ctx.Deadline(); !hurried && !p.told {
 		p.told = true
-		p.store.opts.warn("waiting until " + name + " of the database has ended")
+		p.store.opts.warn(warning{Text: "waiting until " + name + " of the database has ended"})
 	}
 	return true
 }

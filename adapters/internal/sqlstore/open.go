@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/outbox"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
+	"github.com/tundish-go/tundish/internal/lib/trouble"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -31,15 +32,15 @@ type Store struct {
 	commits     atomic.Int64  // number of transactions
 	maintains   atomic.Bool   // this process does maintenance
 	missing     atomic.Bool   // the database has disappeared, and Warn was called
+	warned      atomic.Bool   // the file system is not suitable, and Warn was called
 	closed      atomic.Bool
 
 	unlocked atomic.Pointer[string] // the file system's name, if the database may only be read there
 
-	mu     sync.Mutex
-	pool   *sqlx.DB // nil until the first connection is needed
-	file   *dbFile  // the last file that was found at the path
-	idle   []*session
-	warned bool // the file system is not suitable, and Warn was called
+	mu   sync.Mutex
+	pool *sqlx.DB // nil until the first connection is needed
+	file *dbFile  // the last file that was found at the path
+	idle []*session
 }
 
 var _ storage.Store = (*Store)(nil)
@@ -71,6 +72,7 @@ func Open(ctx context.Context, driver Driver, path string, opts Options) (*Store
 	if err := checkLength(abs); err != nil {
 		return nil, err
 	}
+	opts.handle, _ = ctx.Value(trouble.HandlerKey{}).(func(warning))
 	return newStore(driver, opts, abs), nil
 }
 

@@ -57,7 +57,10 @@ func (s *Store) suitable() error {
 			Text: fmt.Sprintf("%q is on a network file system (%s), which cannot hold the database", s.path, kind),
 		}
 	case doubtful:
-		s.warnOnce(fmt.Sprintf("%q is on a shared file system (%s): use the database from one machine only, and count a container and its host as two", s.path, kind))
+		if !s.warned.Swap(true) {
+			text := fmt.Sprintf("%q is on a shared file system (%s)", s.path, kind)
+			s.opts.warn(warning{Shared: true, Text: text, Remedy: "use the database from one machine only, and count a container and its host as two"})
+		}
 	case unlocked:
 		if !s.opts.ContainerOnly {
 			s.unlocked.Store(&kind)
@@ -74,16 +77,6 @@ func nearestExisting(path string) string {
 			return path
 		}
 		path = above
-	}
-}
-
-func (s *Store) warnOnce(line string) {
-	s.mu.Lock()
-	told := s.warned
-	s.warned = true
-	s.mu.Unlock()
-	if !told {
-		s.opts.warn(line)
 	}
 }
 

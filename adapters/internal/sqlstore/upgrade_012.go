@@ -49,7 +49,7 @@ func (s *Store) upgrade012(ctx context.Context, wait *lockWait, sess *session) e
 		}
 		return s.fail(ctx, op, err)
 	}
-	s.opts.warn(fmt.Sprintf("took over the database of tundish 0.1.2 in %q; the old one is kept in %q", s.path, copied))
+	s.opts.warn(warning{Text: fmt.Sprintf("took over the database of tundish 0.1.2 in %q", s.path), Remedy: fmt.Sprintf("the old one is kept in %q", copied)})
 	return nil
 }
 

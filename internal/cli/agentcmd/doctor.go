@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/internal/cli/outboxcmd"
 	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/internal/lib/address"
+	"github.com/tundish-go/tundish/internal/lib/trouble"
 )
 
 // Doctor is tundish doctor.
@@ -142,9 +143,10 @@ func (d *diagnosis) inbox(ctx context.Context) {
 	for _, err := range settings.Listen.Check() {
 		d.bad("webhooks", err.Error(), "")
 	}
-	var warnings []string
+	var warnings []trouble.Warning
+	ctx = context.WithValue(ctx, trouble.HandlerKey{}, func(w trouble.Warning) { warnings = append(warnings, w) })
 	since := len(d.findings)
-	err = d.env.WithStore(ctx, path, func(line string) { warnings = append(warnings, line) }, func(store cli.Store) error {
+	err = d.env.WithStore(ctx, path, nil, func(store cli.Store) error {
 		return d.store(ctx, store, settings)
 	})
 	d.warned(warnings)

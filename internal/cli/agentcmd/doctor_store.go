@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
@@ -18,6 +16,7 @@ import (
 	"github.com/tundish-go/tundish/internal/cli/admincmd"
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
+	"github.com/tundish-go/tundish/internal/lib/trouble"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -97,29 +96,21 @@ func (d *diagnosis) failed(err error) {
 
 // warned adds the warnings of the store. A file that others can only read is worth a
 // note, as in check.
-func (d *diagnosis) warned(lines []string) {
-	for _, line := range lines {
-		if what, remedy, shared := strings.Cut(line, ": use "); shared && strings.Contains(what, "file system") {
-			d.add("file system", agent.Unknown, what, "use "+remedy)
-			continue
+func (d *diagnosis) warned(warnings []trouble.Warning) {
+	for _, w := range warnings {
+		if w.Fix != "" {
+			w.Remedy = "run " + w.Fix + " " + agent.ShellWord(w.Path)
 		}
-		what, remedy, _ := strings.Cut(line, "; ")
-		if strings.HasPrefix(line, "the disk of ") {
-			d.bad("file system", what, remedy)
-			continue
+		switch {
+		case w.Shared:
+			d.add("file system", agent.Unknown, w.Text, w.Remedy)
+		case w.DiskFull:
+			d.bad("file system", w.Text, w.Remedy)
+		case w.Mode != 0 && w.Mode&0o022 == 0:
+			d.add("permissions", agent.Note, w.Text, w.Remedy)
+		default:
+			d.bad("permissions", w.Text, w.Remedy)
 		}
-		state := agent.Bad
-		var kind, path string
-		var mode fs.FileMode
-		if n, _ := fmt.Sscanf(line, "the %s %q has mode %o", &kind, &path, &mode); n == 3 {
-			if mode&0o022 == 0 {
-				state = agent.Note
-			}
-			if kind == "file" {
-				remedy = "run " + strings.TrimSuffix(remedy, " makes it private") + " " + agent.ShellWord(path)
-			}
-		}
-		d.add("permissions", state, what, remedy)
 	}
 }
 

@@ -66,7 +66,7 @@ func layers() []layer {
 	return []layer{
 		{of("domain"), of("domain", "ports"), impure},
 		{of("ports"), of("domain/...", "ports"), sql},
-		{of("app"), core, offline},
+		{of("app"), and(core, "internal/lib/trouble"), offline},
 
 		{of("adapters"), and(adapter, "adapters/memory/outbox", "adapters/memory/table", gojq, jsontext), nil},
 		{of("adapters/internal/sqlstore"), and(adapter, sqlx), nil},
