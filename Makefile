@@ -138,6 +138,11 @@ test: check-format check-modules check-vet check-macos check-builds check-tests 
 	@$(SKIPS) list $(SKIPPED) .ci/skips
 	@echo "make test: passed"
 
+.PHONY: quick
+quick: export TMPDIR ?= $(MEMORY)
+quick: ## test only the pure packages, app and service, in under a minute
+	$(TEST) $(patsubst %,./%/...,$(wildcard domain internal/domain app internal/service))
+
 .PHONY: test-root
 test-root: SKIPPED := $(SKIPPED)-root
 test-root: skip-log ## as root: run the tests that the last make test skipped for lack of root
