@@ -2,7 +2,6 @@
 package agentcmd
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,7 +14,11 @@ import (
 	"github.com/tundish-go/tundish/internal/cli"
 )
 
-type initFlags struct {
+// setup is one call of init.
+type setup struct {
+	env   *cli.Env
+	place agent.Place
+
 	as, queue, name      string
 	recipe               string
 	user, project        bool
@@ -29,7 +32,7 @@ type initFlags struct {
 
 // Init is tundish init.
 func Init(env *cli.Env) *cobra.Command {
-	var flags initFlags
+	s := &setup{env: env}
 	cmd := &cobra.Command{
 		Use:   "init [HOST] [--as WHO] [--github] [--wake] [--allow] [--user | --project] [--print | --remove | --check]",
 		Short: "Install the hooks that deliver mail to your agents",
@@ -76,60 +79,22 @@ reverts them.`,
 			return agent.Configurable(), cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return runInit(env, cmd, args, flags)
+			return s.run(cmd.Context(), args)
 		},
 	}
-	flags.define(cmd.Flags())
+	s.define(cmd.Flags())
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "with --check: print the result as JSON")
 	return cmd
 }
 
-func runInit(env *cli.Env, cmd *cobra.Command, args []string, flags initFlags) error {
-	if err := flags.verify(env, cmd); err != nil {
-		return err
-	}
-	typed := slices.ContainsFunc(env.Args, func(word string) bool { return word == "--as" || strings.HasPrefix(word, "--as=") })
-	if !typed && (len(args) == 0 || flags.as != env.Getenv(agent.NameVariable)) {
-		flags.as = "" // the name of the session that runs init is no role for all the others
-	}
-	place, err := env.Place(flags.project)
-	if err != nil {
-		return err
-	}
-	hosts, err := flags.hosts(place, args)
-	if err != nil {
-		return err
-	}
-	for _, host := range hosts {
-		defer unwatchAfter(cmd.Context(), env, host, place)()
-	}
-	switch {
-	case flags.remove:
-		return removeHosts(cmd.Context(), env, hosts, place, flags, len(args) > 0)
-	case flags.check:
-		for _, host := range hosts {
-			err = errors.Join(err, checkHost(cmd.Context(), env, flags.waking(cmd, host, place), place, flags))
-		}
-		return err
-	case flags.as == "":
-		return initSessions(env, cmd, hosts, place, flags)
-	}
-	for _, host := range hosts {
-		if err := initHost(env, cmd, host, place, flags); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // hosts returns the host that was named, or else those that the call is about (SES-1).
-func (f *initFlags) hosts(place agent.Place, args []string) ([]agent.Host, error) {
+func (s *setup) hosts(args []string) ([]agent.Host, error) {
 	if len(args) > 0 {
 		host, err := findHost(args[0])
-		if err == nil && f.wake && !host.CanWake() {
+		if err == nil && s.wake && !host.CanWake() {
 			err = cli.Usage("leave out --wake, or use "+strings.Join(agent.Wakeable(), ", "), "tundish cannot wake an idle session of %s", host.Title)
 		}
-		if err == nil && f.wake && !host.CanWakeAt(place) {
+		if err == nil && s.wake && !host.CanWakeAt(s.place) {
 			err = cli.Usage("leave --project out", "%s keeps what wakes it in the user's folder only", host.Title)
 		}
 		return []agent.Host{host}, err
@@ -137,21 +102,21 @@ func (f *initFlags) hosts(place agent.Place, args []string) ([]agent.Host, error
 	var installed, hooked []agent.Host
 	for _, name := range agent.Configurable() {
 		host, _ := agent.Find(name)
-		if host.Path(place) == "" {
+		if host.Path(s.place) == "" {
 			continue
 		}
-		if host.Installed(place) {
+		if host.Installed(s.place) {
 			installed = append(installed, host)
 		}
-		if report := agent.Check(host, place, ""); !report.Absent() || host.Allowed(place) {
+		if report := agent.Check(host, s.place, ""); !report.Absent() || host.Allowed(s.place) {
 			hooked = append(hooked, host)
 		}
 	}
 	switch {
-	case f.remove, f.check && len(hooked) > 0:
+	case s.remove, s.check && len(hooked) > 0:
 		return hooked, nil
 	case len(installed) == 0:
-		return nil, cli.Usage("install one, or name one of "+strings.Join(agent.Configurable(), ", "), "no host is on the PATH, or has settings in %s", place.Home)
+		return nil, cli.Usage("install one, or name one of "+strings.Join(agent.Configurable(), ", "), "no host is on the PATH, or has settings in %s", s.place.Home)
 	}
 	return installed, nil
 }
@@ -180,81 +145,52 @@ func hostList() string {
 	return list.String()
 }
 
-func (f *initFlags) define(flags *pflag.FlagSet) {
-	f.given = flags.Changed
-	flags.StringVar(&f.as, "as", "", "the role `WHO` that sessions share, instead of individual names")
-	flags.BoolVar(&f.user, "user", false, "change the user's configuration (the default)")
-	flags.BoolVar(&f.project, "project", false, "change the project's configuration: in the root of the repository, or in this folder")
-	flags.StringVar(&f.queue, "queue", "", "subscribe WHO to this `QUEUE`, unless already subscribed")
-	flags.StringVar(&f.recipe, "recipe", "", "subscribe WHO with this `RECIPE`, such as github-ci")
-	flags.StringVar(&f.name, "name", "", "the `NAME` of that subscription; without it, the name of the queue or the recipe")
-	flags.BoolVar(&f.alone, "no-subscribe", false, "do not change subscriptions")
-	flags.BoolVar(&f.replace, "replace", false, "replace a hook that is for another role or database")
-	flags.BoolVar(&f.github, "github", false, "tell each session what happens to its branch on GitHub; uses your gh login")
-	flags.BoolVar(&f.wake, "wake", false, "let mail wake idle sessions too; each wake-up costs a model request")
-	flags.BoolVar(&f.allow, "allow", false, "let agents reply without a permission prompt, even in a sandbox; sandboxed commands can then read and forge all mail")
-	flags.StringVar(&f.every, "every", "1m", "with --wake: wake at most once in this `DURATION`, except for messages from agents")
-	flags.BoolVar(&f.yes, "yes", false, "do not ask on a terminal")
-	flags.BoolVar(&f.print, "print", false, "change nothing: print the new file, and a diff on standard error; on a terminal only the diff")
-	flags.BoolVar(&f.remove, "remove", false, "remove the hook and what --allow added; with --as, only if it is WHO's; subscriptions stay")
-	flags.BoolVar(&f.check, "check", false, "exit 0 if the hook is installed and would deliver; otherwise exit 1 and say why")
+func (s *setup) define(flags *pflag.FlagSet) {
+	s.given = flags.Changed
+	flags.StringVar(&s.as, "as", "", "the role `WHO` that sessions share, instead of individual names")
+	flags.BoolVar(&s.user, "user", false, "change the user's configuration (the default)")
+	flags.BoolVar(&s.project, "project", false, "change the project's configuration: in the root of the repository, or in this folder")
+	flags.StringVar(&s.queue, "queue", "", "subscribe WHO to this `QUEUE`, unless already subscribed")
+	flags.StringVar(&s.recipe, "recipe", "", "subscribe WHO with this `RECIPE`, such as github-ci")
+	flags.StringVar(&s.name, "name", "", "the `NAME` of that subscription; without it, the name of the queue or the recipe")
+	flags.BoolVar(&s.alone, "no-subscribe", false, "do not change subscriptions")
+	flags.BoolVar(&s.replace, "replace", false, "replace a hook that is for another role or database")
+	flags.BoolVar(&s.github, "github", false, "tell each session what happens to its branch on GitHub; uses your gh login")
+	flags.BoolVar(&s.wake, "wake", false, "let mail wake idle sessions too; each wake-up costs a model request")
+	flags.BoolVar(&s.allow, "allow", false, "let agents reply without a permission prompt, even in a sandbox; sandboxed commands can then read and forge all mail")
+	flags.StringVar(&s.every, "every", "1m", "with --wake: wake at most once in this `DURATION`, except for messages from agents")
+	flags.BoolVar(&s.yes, "yes", false, "do not ask on a terminal")
+	flags.BoolVar(&s.print, "print", false, "change nothing: print the new file, and a diff on standard error; on a terminal only the diff")
+	flags.BoolVar(&s.remove, "remove", false, "remove the hook and what --allow added; with --as, only if it is WHO's; subscriptions stay")
+	flags.BoolVar(&s.check, "check", false, "exit 0 if the hook is installed and would deliver; otherwise exit 1 and say why")
 }
 
 // verify returns an error for flags that cannot be combined.
-func (f *initFlags) verify(env *cli.Env, cmd *cobra.Command) error {
-	flags := cmd.Flags()
-	together := func(names ...string) error {
-		var given []string
-		for _, name := range names {
-			if flags.Changed(name) {
-				given = append(given, "--"+name)
-			}
-		}
-		if len(given) > 1 {
-			return cli.Usage("give one of them", "%s and %s were both given", given[0], given[1])
-		}
-		return nil
-	}
+func (s *setup) verify() error {
 	for _, names := range [][]string{{"user", "project"}, {"print", "remove", "check"}, {"queue", "recipe", "no-subscribe"}, {"name", "no-subscribe"}} {
-		if err := together(names...); err != nil {
-			return err
+		if given := slices.DeleteFunc(names, func(name string) bool { return !s.given(name) }); len(given) > 1 {
+			return cli.Usage("give one of them", "--%s and --%s were both given", given[0], given[1])
 		}
 	}
 	for _, name := range []string{"queue", "recipe", "name", "no-subscribe", "allow", "github"} {
 		for _, other := range []string{"remove", "check"} {
-			if flags.Changed(name) && flags.Changed(other) {
+			if s.given(name) && s.given(other) {
 				return cli.Usage("leave one of them out", "--%s has no meaning with --%s", name, other)
 			}
 		}
 	}
 	switch {
-	case env.JSON && !f.check:
+	case s.env.JSON && !s.check:
 		return cli.Usage("add --check", "--json was given without --check")
-	case flags.Changed("name") && !flags.Changed("queue") && !flags.Changed("recipe"):
+	case s.given("name") && !s.given("queue") && !s.given("recipe"):
 		return cli.Usage("add --queue QUEUE", "--name was given without --queue")
-	case flags.Changed("every") && !f.wake:
+	case s.given("every") && !s.wake:
 		return cli.Usage("add --wake", "--every was given without --wake")
-	case f.wake && f.remove:
+	case s.wake && s.remove:
 		return cli.Usage("leave --wake out", "--remove also removes what wakes sessions")
 	}
-	if _, err := cli.DurationFlag("every", f.every); err != nil || !flags.Changed("as") {
+	if _, err := cli.DurationFlag("every", s.every); err != nil || !s.given("as") {
 		return err
 	}
-	return inbox.CheckSubscriber(f.as)
+	return inbox.CheckSubscriber(s.as)
 }
-
-// waking returns the host with the options of --wake and --every, if it can be woken.
-func (f *initFlags) waking(cmd *cobra.Command, host agent.Host, place agent.Place) agent.Host {
-	switch {
-	case f.wakeOff():
-		return host.WakeOff()
-	case !f.wake || !host.CanWakeAt(place):
-		return host
-	case cmd.Flags().Changed("every"):
-		return host.Wake([]string{"--every", f.every})
-	}
-	return host.Wake(nil)
-}
-
-// wakeOff reports whether --wake=false was given.
-func (f *initFlags) wakeOff() bool { return f.given("wake") && !f.wake }

@@ -18,30 +18,30 @@ import (
 
 // checkHost prints the state of the hook. It returns an error if the hook is missing or
 // would not deliver (SETUP-6).
-func checkHost(ctx context.Context, env *cli.Env, host agent.Host, place agent.Place, flags initFlags) error {
-	report := agent.Check(host, place, flags.as)
-	adviseInit(ctx, env, host, place, flags.as, &report)
-	for _, f := range hookMail(ctx, env, report) {
+func (s *setup) checkHost(ctx context.Context, host agent.Host) error {
+	report := agent.Check(host, s.place, s.as)
+	adviseInit(ctx, s.env, host, s.place, s.as, &report)
+	for _, f := range hookMail(ctx, s.env, report) {
 		report.Add(f)
 	}
-	if len(env.GlobalFlags()) > 0 {
-		if f, differ := otherDatabase(env, report); differ {
-			f.State, f.Remedy = agent.Bad, "run "+host.Init(place, report.Subscriber, env.GlobalFlags(), "--no-subscribe")
+	if len(s.env.GlobalFlags()) > 0 {
+		if f, differ := otherDatabase(s.env, report); differ {
+			f.State, f.Remedy = agent.Bad, "run "+host.Init(s.place, report.Subscriber, s.env.GlobalFlags(), "--no-subscribe")
 			if report.Auto {
-				f.Remedy = "run " + host.Init(place, "", env.GlobalFlags(), "--replace")
+				f.Remedy = "run " + host.Init(s.place, "", s.env.GlobalFlags(), "--replace")
 			}
 			report.Add(f)
 			report.InPlace = false
 		}
 	}
-	if flags.wakeOff() {
-		report.Add(host.StillWakes(place)...)
+	if s.off("wake", s.wake) {
+		report.Add(host.StillWakes(s.place)...)
 	}
-	if env.JSON {
-		env.PrintJSON(report)
+	if s.env.JSON {
+		s.env.PrintJSON(report)
 	} else {
 		for _, f := range report.Findings {
-			printFinding(env, host.Name, f)
+			printFinding(s.env, host.Name, f)
 		}
 	}
 	if report.Delivers {

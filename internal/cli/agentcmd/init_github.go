@@ -35,16 +35,13 @@ func tellGitHub(ctx context.Context, env *cli.Env) {
 	}
 }
 
-// unwatchAfter returns a function to call when a host's hook may have changed. If the hook has
-// lost --github, that stops the polling for its open sessions, which may never run a hook again.
-func unwatchAfter(ctx context.Context, env *cli.Env, host agent.Host, place agent.Place) func() {
-	before := agent.Check(host, place, "")
-	return func() {
-		if !slices.Contains(before.Recipes, recipes.Watch) || slices.Contains(agent.Check(host, place, "").Recipes, recipes.Watch) {
-			return
-		}
-		if err := env.WithFlags(before.Flags).Sessions().Unwatch(ctx, host.Name); err != nil {
-			env.Note("GitHub is read until the open sessions of %s end: %v", host.Title, err)
-		}
+// unwatch stops the polling for a host's open sessions if its hook has lost --github. They may
+// never run a hook again.
+func (s *setup) unwatch(ctx context.Context, p *hostPlan) {
+	if !slices.Contains(p.before.Recipes, recipes.Watch) || slices.Contains(agent.Check(p.host, s.place, "").Recipes, recipes.Watch) {
+		return
+	}
+	if err := s.env.WithFlags(p.before.Flags).Sessions().Unwatch(ctx, p.host.Name); err != nil {
+		s.env.Note("GitHub is read until the open sessions of %s end: %v", p.host.Title, err)
 	}
 }

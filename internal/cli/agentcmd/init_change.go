@@ -1,0 +1,144 @@
+package agentcmd
+
+import (
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+
+	"github.com/tundish-go/tundish/internal/agent"
+	"github.com/tundish-go/tundish/internal/cli"
+)
+
+// preview prints what init would do.
+func (s *setup) preview(plans []*hostPlan) error {
+	for _, p := range plans {
+		for _, change := range p.changes {
+			if change.Quiet {
+				continue
+			}
+			if err := printPlan(s.env, change); err != nil {
+				return err
+			}
+			s.noteShared(change)
+		}
+		switch sub := p.subscription; {
+		case sub.wanted:
+			s.env.Note("%s would get the subscription %s, on the queue %s", sub.who, sub.name, sub.queue)
+		case sub.name != "":
+			s.env.Note("%s has a subscription on the queue %s already: %s", sub.who, sub.queue, sub.name)
+		}
+	}
+	return nil
+}
+
+// printPlan prints the new file to standard output, and the difference to standard error.
+// On a terminal it prints only the difference.
+func printPlan(env *cli.Env, change *agent.Change) error {
+	screen := cli.IsTerminal(env.Stdout)
+	switch {
+	case !screen:
+		env.Print("%s", change.Text())
+	case !change.Nothing():
+		env.Print("%s would change:\n%s", change.Path, change.Diff())
+	}
+	if err := env.Flush(); err != nil {
+		return err
+	}
+	if !screen {
+		_, _ = io.WriteString(env.Stderr, change.Diff())
+	}
+	if change.Nothing() {
+		env.Note("%s is like that already", change.Path)
+	}
+	for _, line := range effects(change) {
+		env.Note("%s", line)
+	}
+	return nil
+}
+
+// effects returns what a change does besides its difference: new permissions, and the
+// loss of edits by hand.
+func effects(change *agent.Change) (lines []string) {
+	if mode, changes := change.Mode(); changes {
+		line := fmt.Sprintf("the permissions of %s become %o", change.Path, mode)
+		if change.Private != "" {
+			line += ": " + change.Private
+		}
+		lines = append(lines, line)
+	}
+	if change.Edited != "" {
+		lines = append(lines, fmt.Sprintf("%s was changed by hand, which this takes back; a copy of it as it is will be in %s", change.Path, change.Edited))
+	}
+	return lines
+}
+
+// noteShared prints a note if a file in a repository gets paths of this machine.
+func (s *setup) noteShared(change *agent.Change) {
+	if !s.project || s.remove || change.Nothing() || change.Quiet || change.Removes {
+		return
+	}
+	if _, err := os.Stat(filepath.Join(s.place.Folder, ".git")); err == nil {
+		s.env.Note("%s is in a git work tree and contains paths of this machine; a commit would share them", change.Path)
+	}
+}
+
+// confirmChange prints a change, and asks for confirmation on a terminal.
+func confirmChange(env *cli.Env, change *agent.Change, yes bool) error {
+	if change.Nothing() || change.Quiet {
+		return nil
+	}
+	env.Print("%s", change.Diff())
+	for _, line := range effects(change) {
+		env.Print("%s\n", line)
+	}
+	if err := env.Flush(); err != nil { // before the question
+		return err
+	}
+	return env.Confirm(yes, "Change %s?", change.Path)
+}
+
+// tellChange prints what happened to a file.
+func (s *setup) tellChange(change *agent.Change) {
+	switch {
+	case change.Quiet && !s.remove:
+	case s.remove, change.Undoes, change.Removes:
+		tellRemoved(s.env, change)
+	case change.Nothing():
+		s.env.Print("the hook is in place already: %s\n", change.Path)
+	default:
+		if change.Was != "" {
+			s.env.Print("the hook was for %s before\n", change.Was)
+		}
+		s.env.Print("wrote %s\n", change.Path)
+		if change.Backup != "" {
+			s.env.Print("the file as it was: %s\n", change.Backup)
+		}
+	}
+	if change.Edited != "" {
+		s.env.Print("the file with the changes by hand: %s\n", change.Edited)
+	}
+}
+
+// tellRemoved prints what was taken out of a file.
+func tellRemoved(env *cli.Env, change *agent.Change) {
+	switch {
+	case change.Nothing(), change.Quiet:
+	case change.Removes && change.Edited != "":
+		env.Print("removed %s\n", change.Path)
+	case change.Removes:
+		env.Print("removed %s, which held nothing else\n", change.Path)
+	case change.Backup != "":
+		env.Print("%s is as it was before, to the byte; %s is gone\n", change.Path, change.Backup)
+	case change.Whose == nil:
+		env.Print("took the settings of tundish out of %s\n", change.Path)
+	default:
+		env.Print("took the hook out of %s\n", change.Path)
+	}
+	for _, note := range change.Notes {
+		env.Print("%s\n", note)
+	}
+	if change.Stays != "" && !change.Nothing() {
+		env.Print("it was edited since, so that the copy of the file as it was before stays: %s\n", change.Stays)
+	}
+}
