@@ -104,7 +104,7 @@ func TestLimitedUntil_Codex(t *testing.T) {
 	checkLimit(t, "codex", "the week is used up", used("12.5", "100.0"), secondaryReset)
 	checkLimit(t, "codex", "both windows are used up", used("100.0", "100.0"), secondaryReset)
 	checkLimit(t, "codex", "no window is used up", limit+used("12.5", "40.0"), 0)
-	checkLimit(t, "codex", "no usage is reported", limit[strings.Index(limit, "\n"):], 0)
+	checkLimit(t, "codex", "no usage is reported", strings.SplitAfter(limit, "\n")[1], 0)
 	checkLimit(t, "codex", "the model calls a tool", limit+p["call"], 0)
 	checkLimit(t, "codex", "another error", limit+p["error"], 0)
 	checkLimit(t, "codex", "an error with details", limit+strings.Replace(p["error"], `"other"`, `{"failed":{}}`, 1), 0)
