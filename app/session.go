@@ -95,13 +95,17 @@ func rebind(tx storage.Writer, name string, routes []string, now int64, due func
 	return nil
 }
 
-// watchWait is how many seconds the watcher's news that a session has left unread waits for the
-// next one. The watcher does not report it again for as long (SES-9).
+// watchWait is how many seconds the watcher's news waits for a session. The watcher does not
+// report it again for as long (SES-9).
 const watchWait = 30 * 24 * 60 * 60
 
-// staleThrough returns the id up to which the items of a queue are older than a time.
-func staleThrough(r storage.Reader, queue string, since int64) (int64, error) {
-	first, err := r.FirstSince(queue, since)
+// staleThrough returns the id up to which the items of a queue have waited too long for a session.
+func staleThrough(r storage.Reader, queue string, now int64) (int64, error) {
+	wait := int64(inbox.RouteWait)
+	if queue == inbox.WatchQueue {
+		wait = watchWait
+	}
+	first, err := r.FirstSince(queue, now-wait)
 	if err != nil || first > 0 {
 		return first - 1, err
 	}
@@ -109,7 +113,7 @@ func staleThrough(r storage.Reader, queue string, since int64) (int64, error) {
 }
 
 func joinRoute(tx storage.Writer, route inbox.Subscription, name string, now int64) error {
-	sub, known, err := tx.Subscription(route.Name)
+	sub, _, err := tx.Subscription(route.Name)
 	if err != nil {
 		return err
 	}
@@ -119,11 +123,7 @@ func joinRoute(tx storage.Writer, route inbox.Subscription, name string, now int
 	}
 	sub.Name, sub.Rules, sub.Broken = route.Name, route.Rules, ""
 	if len(bindings) == 0 {
-		since := now - inbox.RouteWait
-		if known && route.Rules.Queue == inbox.WatchQueue {
-			since = now - watchWait
-		}
-		stale, err := staleThrough(tx, route.Rules.Queue, since)
+		stale, err := staleThrough(tx, route.Rules.Queue, now)
 		if err != nil {
 			return err
 		}
@@ -142,15 +142,12 @@ func leaveRoute(tx storage.Writer, route inbox.Subscription, name string, now in
 	return pruneRoute(tx, route, now)
 }
 
-// pruneRoute removes a route that has no session, unless a new one would repeat or skip its items.
+// pruneRoute removes a route that has no session, unless a new one would repeat its items.
 func pruneRoute(tx storage.Writer, route inbox.Subscription, now int64) error {
 	if bindings, err := tx.Bindings(route.Name); err != nil || len(bindings) > 0 {
 		return err
 	}
-	if waits, err := newsWaits(tx, route, now); err != nil || waits {
-		return err
-	}
-	stale, err := staleThrough(tx, route.Rules.Queue, now-inbox.RouteWait)
+	stale, err := staleThrough(tx, route.Rules.Queue, now)
 	if err != nil {
 		return err
 	}
@@ -159,19 +156,6 @@ func pruneRoute(tx storage.Writer, route inbox.Subscription, now int64) error {
 	}
 	_, err = tx.RemoveSubscription(route.Name)
 	return err
-}
-
-// newsWaits reports whether a route of the watcher has a next item that still waits.
-func newsWaits(r storage.Reader, route inbox.Subscription, now int64) (bool, error) {
-	if route.Rules.Queue != inbox.WatchQueue {
-		return false, nil
-	}
-	stale, err := staleThrough(r, inbox.WatchQueue, now-watchWait)
-	if err != nil {
-		return false, err
-	}
-	next, err := r.NextAfter(inbox.WatchQueue, route.Scan)
-	return next > stale, err
 }
 
 // ForgetSessions removes the bindings and mailboxes of closed sessions, and the routes that

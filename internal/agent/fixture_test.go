@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -72,7 +73,7 @@ func checkInput(t *testing.T, name, event, file, text string) {
 		want.Transcript, _ = told["transcript_path"].(string)
 		want.Typed = told["prompt"] != nil
 	}
-	if in != want {
+	if !reflect.DeepEqual(in, want) {
 		t.Errorf("read %+v, want %+v", in, want)
 	}
 	known := slices.Contains(h.EventNames(), event)

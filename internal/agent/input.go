@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"io"
+	"strings"
 )
 
 // Input is what a host tells a hook. The zero value is for a host that tells nothing.
@@ -19,7 +20,11 @@ type Input struct {
 	Folder     string // in which the agent works now
 	Transcript string // the file in which the host logs the conversation
 	Source     string // why a conversation begins or ends, such as clear
-	Typed      bool   // the event is a prompt, and not the one that WakeNotice makes
+	Typed      bool   // the event is a prompt, and not one that announces mail or a finished task
+	Notice     bool   // the event is the prompt that WakeNotice makes
+
+	// Pushing has the shell commands that have just run, if they may push.
+	Pushing []string
 }
 
 // EndEvent is the event at which a conversation ends.
@@ -50,6 +55,7 @@ func Read(r io.Reader) Input {
 
 func readObject(r io.Reader) Input {
 	var in Input
+	var call toolCall
 	decoder := json.NewDecoder(r)
 	start, err := decoder.Token()
 	if err != nil {
@@ -70,15 +76,36 @@ func readObject(r io.Reader) Input {
 		if decoder.Decode(&value) != nil {
 			return in
 		}
-		in.member(name, value)
+		in.member(name, value, &call)
 	}
 	_, err = decoder.Token() // the closing brace
 	in.Partial = err != nil
+	if in.Event == "PostToolUse" || in.Event == "AfterTool" {
+		in.ran(call)
+	}
 	return in
 }
 
+type toolCall struct {
+	Name  string                   `json:"tool_name"`
+	Input struct{ Command string } `json:"tool_input"`
+}
+
+// decodePushing spends no time on calls that cannot push.
+func decodePushing(value json.RawMessage, into any) {
+	if bytes.Contains(value, []byte("push")) {
+		_ = json.Unmarshal(value, into) // other tools have other inputs
+	}
+}
+
+func (in *Input) ran(call toolCall) {
+	if shell := call.Name == "Bash" || call.Name == "PowerShell" || call.Name == "run_shell_command"; shell && strings.Contains(call.Input.Command, "push") {
+		in.Pushing = append(in.Pushing, call.Input.Command)
+	}
+}
+
 // member reads one member of the object.
-func (in *Input) member(name json.Token, value json.RawMessage) {
+func (in *Input) member(name json.Token, value json.RawMessage, call *toolCall) {
 	switch name {
 	case "hook_event_name":
 		in.Event = text(value)
@@ -91,7 +118,18 @@ func (in *Input) member(name json.Token, value json.RawMessage) {
 	case "source", "reason":
 		in.Source = text(value)
 	case "prompt":
-		in.Typed = string(value) != `"`+WakeNotice+`"`
+		in.Notice = string(value) == `"`+WakeNotice+`"`
+		in.Typed = !in.Notice && !bytes.HasPrefix(value, []byte(`"<task-notification>`))
+	case "tool_name":
+		call.Name = text(value)
+	case "tool_input":
+		decodePushing(value, &call.Input)
+	case "tool_calls":
+		var calls []toolCall
+		decodePushing(value, &calls)
+		for _, call := range calls {
+			in.ran(call)
+		}
 	case "agent_id", "agentId":
 		in.Subagent = in.Subagent || text(value) != "" || value[0] != '"' && string(value) != "null"
 	case "is_subagent": // of our plugin for opencode

@@ -3,6 +3,7 @@ package agent_test
 import (
 	"errors"
 	"io"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -60,7 +61,7 @@ func TestHOOK1_OddInputs(t *testing.T) {
 		`{"loop_count":1e999}`:         {},
 		`{"a":"` + "\xff" + `","b":0}`: {},
 	} {
-		if got := agent.Read(strings.NewReader(text)); got != want {
+		if got := agent.Read(strings.NewReader(text)); !reflect.DeepEqual(got, want) {
 			t.Errorf("%.80q is read as %+v, want %+v", text, got, want)
 		}
 	}

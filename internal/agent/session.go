@@ -22,6 +22,12 @@ type Sessions struct {
 	// Arguments of the host's process.
 	Batch  []string // each makes it a run that nobody attends
 	Server []string // each makes it a server for many sessions
+	Shared []string // each makes it the server that runs the conversations of terminals
+	Script []string // each makes it a run to which a program may send further prompts
+
+	// Detached says that conversations run in a server, apart from the terminal or app that shows
+	// them, and go on there after the user has left. Such a host needs Loaded and FolderOf.
+	Detached bool
 
 	Start string // the event at which a conversation begins
 	// Mode reports how the host runs, if the environment tells.
@@ -30,8 +36,7 @@ type Sessions struct {
 	Trace func(p Place, process int, in Input) string
 	// Activity reports whether a turn is under way, and what the host asks its user.
 	Activity func(trace string, now time.Time) (busy bool, dialog string)
-	// Loaded lists the conversations that terminals have opened, each with the time. It is for
-	// a host that keeps one running after its user has left it.
+	// Loaded lists the conversations that terminals have opened, each with the time.
 	Loaded func(trace string) map[string]time.Time
 	// FolderOf asks the host for the folder of a loaded conversation. It returns "" if that fails.
 	FolderOf func(ctx context.Context, id string) string
@@ -39,6 +44,8 @@ type Sessions struct {
 	// Notify sends WakeNotice to a conversation, whose prompt hook then adds the mail. It is for
 	// a host that waits for its hooks, so that they cannot wait for mail.
 	Notify func(ctx context.Context, id, trace string) error
+	// TimesOut says that the host ends a hook that has waited for long.
+	TimesOut bool
 	// HereDocuments says that what --allow writes covers a command with a here-document.
 	HereDocuments bool
 	// Stderr says that the host takes the mail that wakes a session from standard error.
@@ -50,15 +57,15 @@ type Mode uint8
 
 // The values of Mode.
 const (
-	Embedded Mode = iota // in an editor, or it is not known
-	Terminal
+	Unstated Mode = iota
+	Attended      // in a terminal, an editor or a desktop app
 	Headless
 )
 
 // ModeOf reports how the host of a hook runs, as far as the environment tells.
 func (h Host) ModeOf(getenv func(string) string) Mode {
 	if h.Sessions.Mode == nil {
-		return Embedded
+		return Unstated
 	}
 	return h.Sessions.Mode(getenv)
 }
@@ -96,7 +103,7 @@ const (
 func claudeSessions() Sessions {
 	return Sessions{
 		Short: "claude", ID: "CLAUDE_CODE_SESSION_ID", Process: "CLAUDE_PID", Folder: claudeProject,
-		Start: "SessionStart", Mode: claudeMode, Activity: claudeActivity, Stderr: true, HereDocuments: true,
+		Start: "SessionStart", Mode: claudeMode, Activity: claudeActivity, Stderr: true, TimesOut: true, HereDocuments: true, Script: []string{"--input-format"},
 		Trace: func(p Place, process int, _ Input) string {
 			return filepath.Join(p.folder("CLAUDE_CONFIG_DIR", ".claude"), "sessions", strconv.Itoa(process)+".json")
 		},
@@ -104,13 +111,13 @@ func claudeSessions() Sessions {
 }
 
 func claudeMode(getenv func(string) string) Mode {
-	switch entry := getenv("CLAUDE_CODE_ENTRYPOINT"); {
-	case entry == "cli":
-		return Terminal
-	case strings.HasPrefix(entry, "sdk-"), getenv("CLAUDE_CODE_SESSION_ATTENDED") == "0":
+	switch entry, attended := getenv("CLAUDE_CODE_ENTRYPOINT"), getenv("CLAUDE_CODE_SESSION_ATTENDED"); {
+	case entry == "cli", attended == "1" && !strings.HasPrefix(entry, "sdk-"): // claude --bg says cli and 0
+		return Attended
+	case strings.HasPrefix(entry, "sdk-"), attended == "0":
 		return Headless
 	}
-	return Embedded
+	return Unstated
 }
 
 // claudeActivity reads the status that claude agents shows. No hook tells of Esc or of a dialog.

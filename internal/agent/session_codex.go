@@ -18,9 +18,10 @@ const WakeNotice = "There is new mail in your tundish inbox. A hook adds it to t
 
 func codexSessions() Sessions {
 	return Sessions{
-		Short: "codex", ID: "CODEX_THREAD_ID", Start: "SessionStart",
+		Short: "codex", ID: "CODEX_THREAD_ID", Start: "SessionStart", Detached: true,
 		Batch:    []string{"exec", "e", "review", "mcp-server", "mcp", "queue", "sandbox", "cloud", "login", "debug"},
 		Server:   []string{"app-server"},
+		Shared:   []string{"--managed-daemon", "unix://"},
 		Trace:    func(_ Place, _ int, in Input) string { return in.Transcript },
 		Activity: codexActivity, Loaded: codexLoaded, FolderOf: codexFolder, Notify: notifyCodex,
 	}

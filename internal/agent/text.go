@@ -2,6 +2,7 @@ package agent
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
@@ -52,6 +53,20 @@ func Lead(subscriber string, queues []string) string {
 // something, so it does not call them data. The user may have sent them, on the page or from
 // a terminal, but so can any process under any name.
 func MessageLead(subscriber string) string { return leadStart + subscriber + leadMessages }
+
+// Inherited adds to a first line that the messages up to an id were sent before the session
+// began. That takes at most InheritedBytes (SES-12).
+func Inherited(lead string, id int64) string {
+	return strings.TrimSuffix(lead, "\n") + " Messages up to #" + strconv.FormatInt(id, 10) + inheritedEnd
+}
+
+const inheritedEnd = " were sent before this session began, and may be meant for an earlier one.\n"
+
+// InheritedBytes is what Inherited may add.
+const InheritedBytes = 36 + len(inheritedEnd)
+
+// Again precedes mail that is repeated after a usage limit (WAKE-10).
+const Again = "A usage limit ended the turn that had this mail, so here it is again.\n"
 
 // LeadBytes returns the size of the longest first line.
 func LeadBytes(subscriber string) int {

@@ -36,7 +36,7 @@ func (env *Env) Role() string {
 	if name == "" {
 		return ""
 	}
-	if caller := env.Caller(); caller.Stray == name {
+	if caller := env.Caller(); caller.ServerRole == name {
 		return caller.Name
 	}
 	return name

@@ -198,7 +198,7 @@ func (env *Env) openFile(ctx context.Context, path string, warn func(string)) (S
 	if !ok || file.Path() == Label(path) {
 		return store, nil
 	}
-	if info, err := os.Stat(file.Path()); err == nil && info.Size() > 0 || !env.Sessions().Used() {
+	if info, err := os.Stat(file.Path()); err == nil && info.Size() > 0 || !env.Sessions().Records.Used() {
 		return store, nil
 	}
 	_ = store.Close() // it has opened nothing yet

@@ -10,6 +10,7 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/session/git"
 )
 
 // Place returns where hosts look for their files: in the home folder, or with project in
@@ -23,7 +24,7 @@ func (env *Env) Place(project bool) (agent.Place, error) {
 	if err != nil {
 		return agent.Place{}, &domain.Error{Code: domain.IO, Text: "the working directory is not known", Err: err}
 	}
-	return agent.Place{Home: home, Folder: session.ProjectRoot(folder), Project: project, Getenv: env.Getenv}, nil
+	return agent.Place{Home: home, Folder: git.ProjectRoot(folder), Project: project, Getenv: env.Getenv}, nil
 }
 
 func (env *Env) hostsHome() (string, error) {

@@ -19,7 +19,7 @@ func (s *server) caller(ctx context.Context, as string) (session.Caller, error) 
 	}
 	own, id := named(s.deps.Subscriber), callFrom(ctx).session
 	if own.Sender == "" || s.deps.Host != "" {
-		if found := s.deps.Caller(id); slices.Contains([]string{"", found.Name, found.Stray}, own.Sender) {
+		if found := s.deps.Caller(id); slices.Contains([]string{"", found.Name, found.ServerRole}, own.Sender) {
 			own = found
 		}
 	}

@@ -31,9 +31,9 @@ type Recipe struct {
 	here string
 }
 
-// All returns the recipes in the order in which they are listed.
-func All() []Recipe {
-	list := []Recipe{
+// heads returns the recipes without what is in their files.
+func heads() []Recipe {
+	return []Recipe{
 		{Name: "github-ci", Queue: "github", About: "failed workflow runs and checks of GitHub"},
 		{
 			Name: "github-review", Queue: "github", About: "reviews, review requests and comments on pull requests of GitHub",
@@ -44,6 +44,21 @@ func All() []Recipe {
 		{Name: "slack", Queue: "slack", About: "mentions of your Slack app, and direct messages to it"},
 		{Name: "jobs", Queue: "jobs", About: "failed cron jobs: see tundish docs how-to-publish"},
 	}
+}
+
+// QueueOf returns the queue of a recipe, or "". Unlike Find, it is quick enough for a hook.
+func QueueOf(name string) string {
+	for _, r := range heads() {
+		if r.Name == name {
+			return r.Queue
+		}
+	}
+	return ""
+}
+
+// All returns the recipes in the order in which they are listed.
+func All() []Recipe {
+	list := heads()
 	for i := range list {
 		r := &list[i]
 		r.Filter, r.Template, r.here = r.jq("filter"), r.jq("template"), r.jq("here")

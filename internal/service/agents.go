@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/session"
@@ -87,6 +88,9 @@ type Place struct {
 	Folder string `json:"folder,omitempty"`
 	Branch string `json:"branch,omitempty"`
 	State  string `json:"state,omitempty" jsonschema:"working, idle, waiting (for an answer) or closed"`
+
+	Pushed       []string `json:"pushed,omitempty" jsonschema:"branches that it has pushed and hears of, the latest first"`
+	LimitedUntil string   `json:"limited_until,omitempty" jsonschema:"when its usage limit resets; mail waits until then"`
 }
 
 // Presence has the JSON fields that sessions add to an agent, in each front end.
@@ -95,10 +99,22 @@ type Presence struct {
 	Sessions []Place `json:"sessions,omitempty" jsonschema:"all sessions, if several share the name"`
 }
 
+// PlaceOf describes a session.
+func PlaceOf(s session.Session) Place {
+	place := Place{Host: s.Host, Folder: s.Folder, Branch: s.Branch, State: string(s.State)}
+	for _, branch := range s.Pushed {
+		place.Pushed = append(place.Pushed, branch.Branch)
+	}
+	if !s.LimitedUntil.IsZero() {
+		place.LimitedUntil = s.LimitedUntil.UTC().Format(time.RFC3339)
+	}
+	return place
+}
+
 // PresenceOf describes the sessions of an agent.
 func PresenceOf(a session.Agent) (p Presence) {
 	for i, s := range a.Sessions {
-		place := Place{s.Host, s.Folder, s.Branch, string(s.State)}
+		place := PlaceOf(s)
 		if i == 0 {
 			p.Place = place
 		}

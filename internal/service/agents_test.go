@@ -3,8 +3,10 @@ package service
 import (
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/tundish-go/tundish/app"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session"
 )
 
@@ -14,7 +16,7 @@ func TestSES8_WhoIsListed(t *testing.T) {
 	status := StatusOf(app.Overview{Agents: []app.Agent{{Name: "gone"}, {Name: "owed", Unread: 1}, {Name: "recent"}, {Name: "role"}}}, map[string]session.Agent{
 		"gone": {Gone: true, Sessions: closed}, "owed": {Gone: true, Sessions: closed}, "recent": {Sessions: closed},
 		"new": {Sessions: []session.Session{{State: session.Waiting, Dialog: "permission prompt"}}},
-	})
+	}, explain(session.Held{Hold: rules.Hold{Reason: rules.Dialog, Detail: "permission prompt"}, Name: "new"}, time.Time{}))
 	var names []string
 	for _, a := range status.Agents {
 		names = append(names, a.Name)
@@ -22,7 +24,7 @@ func TestSES8_WhoIsListed(t *testing.T) {
 	if !slices.Equal(names, []string{"new", "owed", "recent", "role"}) {
 		t.Errorf("the agents are %q", names)
 	}
-	if len(status.Needs) != 1 || status.Needs[0].Text != "new waits at a dialog in its terminal: permission prompt" {
+	if len(status.Needs) != 1 || status.Needs[0].Text != "new waits at a dialog (permission prompt), and reads no mail" {
 		t.Errorf("the needs are %+v", status.Needs)
 	}
 }

@@ -99,7 +99,7 @@ func (s *Service) sweep(ctx context.Context) {
 		s.swept = time.Now()
 	}
 	s.mu.Unlock()
-	if due && !s.Sessions.Swept() {
+	if due && !s.Sessions.Records.Swept() {
 		s.Sessions.Sweep(ctx, s.Inbox)
 	}
 }

@@ -16,26 +16,45 @@ import (
 type Status struct {
 	Overview app.Overview
 	Needs    []Need // what needs somebody, the most urgent first
+	Waiting  []Need // mail that waits for a reason that passes by itself
 	Agents   []Agent
 	Queues   []Queue // by name, without mailboxes, which belong to their agents
 }
 
-// Need is something that does not get better by itself.
+// Need is a finding of status, doctor and the page.
 type Need struct {
 	Text string
 	Do   []string // the command that helps, without tundish itself
 	Or   []string // another one, or nil
-	// About is set if it is about no subscription and no agent, but about QueueNeed or
-	// OutboxNeed.
-	About string
+	// Remedy says what helps, if that is no command. Do then shows more.
+	Remedy string
+	About  string // one of the constants below, or empty
+	Weight Weight
+	// Sub is set for ParkedNeed and LateNeed, and Lag for the second.
+	Sub app.SubscriptionStatus
+	Lag app.Lag
 	// Queue or Agent is set if the need is about one.
 	Queue, Agent string
 }
 
 // What a need can be about.
 const (
-	QueueNeed  = "queues"
-	OutboxNeed = "outbox"
+	QueueNeed   = "queues"
+	OutboxNeed  = "outbox"
+	ParkedNeed  = "parked"
+	LateNeed    = "subscribers"
+	SessionNeed = "sessions"
+	WakeNeed    = "wake"
+)
+
+// Weight says how much a need matters.
+type Weight uint8
+
+// The values of Weight.
+const (
+	Wrong     Weight = iota // it does not get better by itself
+	Attention               // it may be meant, but somebody should know
+	Passing                 // nobody has to act
 )
 
 // Queue is a queue and the subscribers that read it.
@@ -47,10 +66,6 @@ type Queue struct {
 // lateAfter is the age of unread mail, in seconds, from which somebody should look.
 const lateAfter = 3600
 
-// Late reports whether a subscriber has not read its mail for so long that somebody should
-// look.
-func Late(lag app.Lag) bool { return lag.Unread > 0 && lag.Age >= lateAfter }
-
 // Status reads the inbox and finds what needs somebody. The messages to person come first,
 // unless that is empty (SEE-1).
 func (s *Service) Status(ctx context.Context, person string) (Status, error) {
@@ -60,7 +75,7 @@ func (s *Service) Status(ctx context.Context, person string) (Status, error) {
 	}
 	now := s.o.Now().Local()
 	present, err := s.Sessions.Agents(now)
-	status := StatusOf(all, present)
+	status := StatusOf(all, present, Holds(ctx, s.Sessions, all, now)...)
 	if err != nil {
 		return status, err
 	}
@@ -74,9 +89,10 @@ func (s *Service) Status(ctx context.Context, person string) (Status, error) {
 	return status, err
 }
 
-// StatusOf arranges what a snapshot says. woken has the agents whose sessions mail wakes. Texts
+// StatusOf arranges what a snapshot says. woken has the agents whose sessions mail wakes. holds
+// are those of Holds. Texts
 // are not escaped.
-func StatusOf(all app.Overview, woken map[string]session.Agent) Status {
+func StatusOf(all app.Overview, woken map[string]session.Agent, holds ...Need) Status {
 	g := Status{Overview: all, Agents: join(all.Agents, woken)}
 	for _, sub := range all.Subscriptions {
 		g.deadLetters(sub)
@@ -89,8 +105,12 @@ func StatusOf(all app.Overview, woken map[string]session.Agent) Status {
 			g.unread(sub)
 		}
 	}
-	for _, a := range g.Agents {
-		g.stuck(a)
+	for _, hold := range holds {
+		if hold.Weight == Passing {
+			g.Waiting = append(g.Waiting, hold)
+		} else {
+			g.Needs = append(g.Needs, hold)
+		}
 	}
 	readers, routed := map[string][]string{}, map[string]bool{}
 	for _, sub := range all.Subscriptions {
@@ -113,20 +133,6 @@ func isRoute(sub app.SubscriptionStatus) bool {
 	return inbox.Subscription{Name: sub.Subscription, Rules: sub.Rules}.IsRoute()
 }
 
-// stuck adds an agent whose mail waits for its user.
-func (g *Status) stuck(a Agent) {
-	for _, s := range a.Wake.Sessions {
-		if s.Dialog != "" {
-			g.need([]string{"doctor"}, "%s waits at a dialog in its terminal: %s", a.Name, s.Dialog)
-			g.last().Agent = a.Name
-		}
-	}
-	if a.Wake.Tired {
-		g.need([]string{"agents"}, "mail has woken %s %d times in an hour; further mail waits for its next turn", a.Name, inbox.MaxWakes)
-		g.last().Agent = a.Name
-	}
-}
-
 func (g *Status) need(do []string, format string, args ...any) {
 	g.Needs = append(g.Needs, Need{Text: fmt.Sprintf(format, args...), Do: do})
 }
@@ -139,7 +145,7 @@ func (g *Status) deadLetters(sub app.SubscriptionStatus) {
 	if sub.Parked > 0 {
 		g.need([]string{"list", sub.Queue, "--parked", "--subscription", sub.Subscription},
 			"%s of %s failed on every attempt", humanize.Count(sub.Parked, "item"), sub.Subscription)
-		g.last().Queue = sub.Queue
+		g.last().About, g.last().Queue, g.last().Sub = ParkedNeed, sub.Queue, sub
 	}
 }
 
@@ -164,10 +170,10 @@ func (g *Status) unread(sub app.SubscriptionStatus) {
 		} else {
 			who += " has not"
 		}
-		if Late(lag) {
+		if lag.Unread > 0 && lag.Age >= lateAfter && lag.NextAt != inbox.Suspended {
 			g.need([]string{"pull", sub.Subscription, "--as", lag.Subscriber, "--peek"},
 				"%s read %s; the oldest waits for %s", who, itemsOf(sub, lag.Unread), humanize.Span(lag.Age))
-			g.last().Agent = lag.Subscriber
+			g.last().About, g.last().Agent, g.last().Sub, g.last().Lag = LateNeed, lag.Subscriber, sub, lag
 		}
 		if sub.Share == inbox.One {
 			return
@@ -193,8 +199,8 @@ func (g *Status) queue(q app.QueueStatus, readers []string, routed bool) {
 	if len(row.Readers) == 0 && q.Items > 0 && !routed {
 		name := cmp.Or(inbox.FitName(q.Queue, inbox.MaxNameBytes), "NAME")
 		g.need([]string{"subscribe", name, "--as", "WHO", "--queue", q.Queue}, "nobody reads the queue %s (%s)", q.Queue, humanize.Count(q.Items, "item"))
-		g.last().About, g.last().Queue = QueueNeed, q.Queue
-		g.last().Or = []string{"purge", q.Queue} // its name may be mistyped
+		g.last().About, g.last().Queue, g.last().Weight = QueueNeed, q.Queue, Attention // somebody may subscribe later
+		g.last().Or = []string{"purge", q.Queue}                                        // its name may be mistyped
 	}
 	g.Queues = append(g.Queues, row)
 }

@@ -4,9 +4,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session"
 )
 
@@ -30,7 +32,7 @@ func TestSEE1_Needs(t *testing.T) {
 		Stopped: 1,
 	}
 	all.Agents = []app.Agent{{Name: "fixer"}, {Name: "planner"}}
-	g := StatusOf(all, map[string]session.Agent{"fixer": {Can: true, Today: 70, Tired: true}})
+	g := StatusOf(all, map[string]session.Agent{"fixer": {Can: true, Today: 70}}, explain(session.Held{Hold: rules.Hold{Reason: rules.RateLimit}, Name: "fixer"}, time.Time{}))
 	var needs []string
 	for _, n := range g.Needs {
 		needs = append(needs, n.Text+" > "+strings.Join(n.Do, " "))

@@ -2,19 +2,21 @@ package session
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
-	"os"
 	"slices"
 	"time"
 
-	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/agent"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/session/git"
+	"github.com/tundish-go/tundish/internal/session/reconcile"
 )
 
 // Agent says how mail wakes the sessions of an agent.
 type Agent struct {
 	Can   bool // a process waits for mail and would wake a session
 	Today int  // number of wake-ups since local midnight
-	Tired bool // a session has reached the limit of an hour, so mail waits (WAKE-6)
 	Page  bool // it is a person who reads mail on a page now
 
 	// Sessions has the open sessions, the one that worked last first. If none is open, it has
@@ -40,20 +42,22 @@ const (
 type Session struct {
 	Host, Folder, Branch string
 	State                State
-	Dialog               string   // what the host asks its user; empty if nothing, or unknown
-	Upstream             Upstream // the branch whose news it gets; zero if none
+	Dialog               string     // what the host asks its user; empty if nothing, or unknown
+	Upstream             Upstream   // the branch whose news it gets; zero if none
+	Pushed               []Upstream // the branches that it has pushed, the latest first
+	LimitedUntil         time.Time  // when its usage limit resets; zero if it has none
 }
 
 // Agents returns by name what is known about agents. Those without sessions are missing,
 // except for people who read mail on a page.
 func (r *Registry) Agents(now time.Time) (map[string]Agent, error) {
-	return r.agents(now, r.records(closedFolder))
+	return r.agents(now, r.Records.Closed())
 }
 
 // Agent returns what is known about one agent. It does not read the records of all closed sessions.
 func (r *Registry) Agent(name string, now time.Time) (Agent, error) {
 	var closed []*Record
-	if s := readRecord(r.path(closedFolder, hash(name))); s != nil {
+	if s := r.Records.ClosedAs(name); s != nil {
 		closed = append(closed, s)
 	}
 	agents, err := r.agents(now, closed)
@@ -62,18 +66,18 @@ func (r *Registry) Agent(name string, now time.Time) (Agent, error) {
 
 // Shares reports whether an open session reads the mail of a role besides its own.
 func (r *Registry) Shares(role string) bool {
-	return slices.ContainsFunc(r.records(openFolder), func(s *Record) bool { return s.role == role && r.alive(s) })
+	return slices.ContainsFunc(r.Records.Sessions(), func(s *Record) bool { return s.Role == role && r.Alive(s) })
 }
 
 // SoleReaders maps each shared role that only one open session reads to that session. With a
 // server, sessions on other machines may read any role (SES-13).
 func (r *Registry) SoleReaders() map[string]string {
-	if r.server {
+	if r.Server {
 		return nil
 	}
 	sole, readers := map[string]string{}, map[string]int{}
-	for _, s := range r.living() {
-		role := cmp.Or(s.role, s.Name)
+	for _, s := range r.Living() {
+		role := cmp.Or(s.Role, s.Name)
 		sole[role] = s.Name
 		readers[role]++
 	}
@@ -81,11 +85,12 @@ func (r *Registry) SoleReaders() map[string]string {
 	return sole
 }
 
-// Wakeables returns the sessions for which a process has waited within a day.
-func (r *Registry) Wakeables() ([]Wakeable, error) { return Wakeables(r.path(waitersFolder, "")) }
+// Version changes when a session opens, closes, or changes its state or branches. None of that
+// need change the database, and a page shows it all the same.
+func (r *Registry) Version(now time.Time) string { return fmt.Sprint(r.sessions(now, nil)) }
 
 func (r *Registry) agents(now time.Time, closed []*Record) (map[string]Agent, error) {
-	waiters, err := r.Wakeables()
+	waiters, err := r.Records.Wakeables()
 	if err != nil {
 		return nil, err
 	}
@@ -94,10 +99,9 @@ func (r *Registry) agents(now time.Time, closed []*Record) (map[string]Agent, er
 		a := agents[s.Subscriber]
 		a.Can = a.Can || s.Waits
 		a.Today += s.Today(now)
-		a.Tired = a.Tired || s.Since(now.Add(-inbox.WakeHour*time.Millisecond)) >= inbox.MaxWakes
 		agents[s.Subscriber] = a
 	}
-	for _, person := range People(Folder(r.local)) {
+	for _, person := range r.People() {
 		a := agents[person]
 		a.Page = true
 		agents[person] = a
@@ -108,33 +112,41 @@ func (r *Registry) agents(now time.Time, closed []*Record) (map[string]Agent, er
 func (r *Registry) sessions(now time.Time, closed []*Record) map[string]Agent {
 	agents := map[string]Agent{}
 	var ended []*Record
-	for _, s := range r.records(openFolder) {
-		if r.alive(s) {
-			agents[s.Name] = Agent{Sessions: append(agents[s.Name].Sessions, r.show(s))}
-		} else if info, err := os.Stat(r.path(openFolder, s.key)); err == nil && !s.headless {
-			s.worked, s.branch = info.ModTime().UnixMicro(), checkedOut(s.folder)
+	for _, s := range r.Records.Sessions() {
+		if r.Alive(s) {
+			agents[s.Name] = Agent{Sessions: append(agents[s.Name].Sessions, r.show(s, now))}
+		} else if !s.Headless {
+			s.Worked, s.Branch = r.Records.Touched(s).UnixMicro(), git.CheckedOut(s.Folder)
 			ended = append(ended, s)
 		}
 	}
 	for _, s := range append(ended, closed...) {
 		if _, known := agents[s.Name]; !known {
 			agents[s.Name] = Agent{
-				Sessions: []Session{{Host: s.host, Folder: s.folder, Branch: s.branch, State: Closed}},
-				Gone:     s.named() && now.Sub(time.UnixMicro(s.worked)) > week,
+				Sessions: []Session{{Host: s.Host, Folder: s.Folder, Branch: s.Branch, State: Closed}},
+				Gone:     s.Named() && now.Sub(time.UnixMicro(s.Worked)) > rules.Week,
 			}
 		}
 	}
 	return agents
 }
 
-func (r *Registry) show(s *Record) Session {
-	busy, dialog := s.activity()
-	shown := Session{Host: s.host, Folder: s.folder, Branch: checkedOut(s.folder), State: Idle, Dialog: dialog}
-	if !s.moved() {
-		shown.Upstream = s.upstream
+func (r *Registry) show(s *Record, now time.Time) Session {
+	busy, dialog := activity(s)
+	shown := Session{Host: s.Host, Folder: s.Folder, Branch: git.CheckedOut(s.Folder), State: Idle, Dialog: dialog}
+	if !reconcile.Moved(s) {
+		shown.Upstream = s.Upstream
+	}
+	for _, push := range slices.Backward(s.Pushes.Branches) {
+		shown.Pushed = append(shown.Pushed, push.Upstream)
+	}
+	if host, _ := agent.Find(s.Host); !busy && (s.Working || s.Worked < s.Shown) { // no hook has ended its last turn
+		if reset := host.LimitedUntil(s.Transcript); rules.Limited(reset, now) {
+			shown.LimitedUntil = reset
+		}
 	}
 	switch {
-	case dialog != "" || r.asks(s.Name):
+	case dialog != "" || r.Asks(s.Name):
 		shown.State = Waiting
 	case busy:
 		shown.State = Working

@@ -7,6 +7,8 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/session/process"
 )
 
 // Call says where a command or a call of a tool comes from.
@@ -18,12 +20,12 @@ type Call struct {
 
 // Caller is the agent behind a call. The zero value stands for a person or a program.
 type Caller struct {
-	Host   string   // as in pull --hook
-	Name   string   // whose mail it reads; empty for a run that gets none
-	Also   []string // other subscribers whose mail it reads: see app.Pull
-	Sender string   // the name under which it writes, even if Name is empty
-	Stray  string   // a TUNDISH_AS that its commands inherit from a shared server, and that stands for Name
-	Routes []string // for a role: those of this session
+	Host       string   // as in pull --hook
+	Name       string   // whose mail it reads; empty for a run that gets none
+	Also       []string // other subscribers whose mail it reads: see app.Pull
+	Sender     string   // the name under which it writes, even if Name is empty
+	ServerRole string   // a TUNDISH_AS that its commands inherit from a shared server, and that stands for Name
+	Routes     []string // for a role: those of this session
 }
 
 // Wants is app.Pull.Wants: a session leaves the branches of others with its role to them.
@@ -36,7 +38,7 @@ func (c Caller) Wants(sub inbox.Subscription) bool {
 func (r *Registry) Caller(c Call) Caller {
 	hosts := agent.Enclosing(c.Getenv)
 	for _, name := range agent.Names() {
-		if name == c.Host || r.byID(name, c.Session) != nil {
+		if name == c.Host || r.Records.ByID(name, c.Session) != nil {
 			host, _ := agent.Find(name)
 			hosts = []agent.Host{host}
 		}
@@ -44,15 +46,15 @@ func (r *Registry) Caller(c Call) Caller {
 	var found *Record
 	for _, host := range hosts {
 		s := r.calling(host, c)
-		if s != nil && (found == nil || r.seen(s.host, s.conversation).After(r.seen(found.host, found.conversation))) {
+		if s != nil && (found == nil || r.Records.Seen(s.Host, s.Conversation).After(r.Records.Seen(found.Host, found.Conversation))) {
 			found = s
 		}
 	}
 	switch {
 	case found != nil:
-		c := Caller{Host: found.host, Name: found.Name, Also: found.also(), Sender: found.Name, Stray: found.start.stray}
-		if !found.named() {
-			c.Routes = found.routes
+		c := Caller{Host: found.Host, Name: found.Name, Also: found.Also(), Sender: found.Name, ServerRole: found.Roles.Server}
+		if !found.Named() {
+			c.Routes = found.Routes
 		}
 		return c
 	case len(hosts) > 0:
@@ -64,8 +66,8 @@ func (r *Registry) Caller(c Call) Caller {
 // calling returns the session of a host that a call comes from, or nil. The process counts
 // before the conversation, which may have been resumed in another one.
 func (r *Registry) calling(host agent.Host, c Call) *Record {
-	shown := r.byID(host.Name, cmp.Or(c.Session, c.Getenv(host.Sessions.ID)))
-	if shown != nil && (c.Session != "" || host.Sessions.Loaded != nil) { // one process runs them all
+	shown := r.Records.ByID(host.Name, cmp.Or(c.Session, c.Getenv(host.Sessions.ID)))
+	if shown != nil && (c.Session != "" || host.Sessions.Detached) { // one process runs them all
 		return shown
 	}
 	h := Hook{Host: host, Getenv: c.Getenv}
@@ -73,18 +75,19 @@ func (r *Registry) calling(host agent.Host, c Call) *Record {
 	if c.Host != "" { // an MCP server may have inherited the variable from another session
 		told = 0
 	}
-	p := hostProcess(host, told)
-	sure := told != 0 || p.is(host)
+	p := process.OfHost(host, told)
+	sure := told != 0 || p.Is(host)
 	if !sure && c.Host == "" {
 		return shown
 	}
-	key := p.key(host, h.folder())
-	for _, s := range r.records(openFolder) {
-		if s.key == key || s.headless && s.process == p.id && !p.serves(host) {
-			return s
-		}
+	folder := h.folder()
+	same := slices.DeleteFunc(r.Records.Sessions(), func(s *Record) bool {
+		return s.Host != host.Name || s.Process != p.ID || p.Serves(host) && (s.Folder != folder || s.Headless || s.App)
+	})
+	if s := rules.Likeliest(same, process.Namespace(), cmp.Or(c.Session, c.Getenv(host.Sessions.ID))); s != nil {
+		return s
 	}
-	if sure && !p.serves(host) {
+	if sure && !p.Serves(host) {
 		return nil
 	}
 	return shown

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"os"
 	"slices"
 	"time"
 
@@ -13,6 +12,10 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
+	"github.com/tundish-go/tundish/internal/session/process"
+	"github.com/tundish-go/tundish/internal/session/reconcile"
+	"github.com/tundish-go/tundish/internal/session/records"
+	"github.com/tundish-go/tundish/internal/session/screen"
 )
 
 // Delivery is a hook that pulls.
@@ -30,20 +33,28 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 	d.Inbox = func(_ context.Context, do func(*app.Inbox) error) error { return do(in) }
 	d.Input.Event = d.Event.Name
 	s, err := r.Identify(ctx, &d.Hook)
-	if err != nil || s.Name == "" || r.offScreen(ctx, d, s) {
+	if err == nil && s.Script && d.Event.Continues {
+		_ = r.Records.Change(ctx, func(context.Context) error { return r.Records.EndTurn(s) }) // or else it stays a script
+	}
+	switch {
+	case err != nil:
 		return pulled, err
+	case s.Name == "":
+		return pulled, r.pushed(ctx, in, &d.Hook, s)
+	case r.offScreen(ctx, d, s):
+		return pulled, nil
 	}
 	r.prepare(ctx, in, d, s)
-	greeting, goesOn := d.greeting(s), s.replay || !d.Event.Continues
+	greeting, goesOn := d.greeting(s), s.Replay || !d.Event.Continues
 	pulled, err = r.print(ctx, in, d, s, greeting)
-	s.greeted = s.greeted || greeting != "" && err == nil
+	s.Greeted = s.Greeted || greeting != "" && err == nil
 	if !d.starts() {
-		s.worked, s.working = time.Now().UnixMicro(), goesOn || pulled.Delivered > 0
+		s.Worked, s.Working = time.Now().UnixMicro(), goesOn || pulled.Delivered > 0
 	}
 	if d.Input.Typed {
-		s.shown = s.worked
+		s.Shown = s.Worked
 	}
-	r.touch(s)
+	r.Records.Touch(s)
 	return pulled, err
 }
 
@@ -60,11 +71,15 @@ func (r *Registry) print(ctx context.Context, in *app.Inbox, d *Delivery, s *Rec
 		return none, err
 	case notice != "":
 		return none, d.write(d.Event.Notice(notice, greeting))
-	case d.Event.Opens && d.Host.ModeOf(d.Getenv) == agent.Terminal:
+	case d.Event.Opens && d.Host.ModeOf(d.Getenv) == agent.Attended:
 		d.Note("nothing was pulled: mail wakes an interactive session that has just begun, or comes with the first prompt")
 		return none, d.write(d.Event.Wrap(greeting))
-	case s.replay:
-		return none, r.repeat(ctx, s, d.Pull.MaxBytes, func(text string) error { return d.write(d.Event.Wrap(greeting + text)) })
+	case s.Replay:
+		return none, r.Edit(ctx, s, func(s *Record) error {
+			return r.Records.Replay(s, d.Pull.MaxBytes, func(text string) error { return d.write(d.Event.Wrap(greeting + text)) })
+		})
+	case d.Input.Notice && r.metLimit(d.Host, s):
+		return none, r.repeat(s, func(text string) error { return d.write(d.Event.Wrap(greeting + text)) })
 	}
 	return r.pull(ctx, in, d, s, greeting)
 }
@@ -79,17 +94,24 @@ func (d *Delivery) write(text []byte) (err error) {
 // prepare brings up to date what depends on the session: its shell, and its routes. Messages
 // are delivered even if that fails.
 func (r *Registry) prepare(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) {
-	if d.Input.Typed && d.keeps(s) && !s.replay {
-		_ = os.Remove(r.path(replayFolder, s.key)) // the user has seen it, if there was any
+	if d.Input.Typed && d.keeps(s) && !s.Replay {
+		r.Records.DropKept(s)
+	}
+	if d.Event.Continues && !d.Input.Subagent && s.Key != "" {
+		r.Records.DropTurnMail(s)
 	}
 	var err error
-	if !s.named() {
+	if !s.Named() {
 		err = d.Host.TellShell(s.Name, d.Getenv)
 	}
-	if routed := d.routed(s); s.moved() || !slices.Equal(s.recipes, routed) {
-		err = errors.Join(err, r.route(ctx, in, s, routed))
+	if told := d.Input.Transcript; told != "" && told != s.Transcript && s.Key != "" && !d.Input.Subagent {
+		err = errors.Join(err, r.Edit(ctx, s, func(s *Record) error { s.Transcript = told; return nil }))
 	}
-	r.startPoller(ctx, &d.Hook, s)
+	if routed := s.Routed(d.Recipes); reconcile.Moved(s) || !slices.Equal(s.Recipes, routed) {
+		err = errors.Join(err, r.Route(ctx, in, s, routed))
+	}
+	err = errors.Join(err, r.pushed(ctx, in, &d.Hook, s), r.Follow(ctx, in, s))
+	r.StartPoller(ctx, d.Poll, s)
 	if err != nil {
 		d.Note("%v", err)
 	}
@@ -98,50 +120,57 @@ func (r *Registry) prepare(ctx context.Context, in *app.Inbox, d *Delivery, s *R
 // offScreen reports whether the user has left the conversation, such as while a notice was on
 // its way. Only a turn that nobody has typed for can begin there (SES-7).
 func (r *Registry) offScreen(ctx context.Context, d *Delivery, s *Record) bool {
-	return d.keeps(s) && !s.working && !d.begins() && cmp.Or(r.onScreen(ctx, d.Host, s), s.conversation) != s.conversation
+	return d.keeps(s) && !s.Working && !d.begins() && cmp.Or(screen.Showing(ctx, r.Records, d.Host, s), s.Conversation) != s.Conversation
 }
 
 // keeps reports whether the session's mail may have to be repeated.
 func (d *Delivery) keeps(s *Record) bool {
-	return d.Host.Sessions.Loaded != nil && s.key != "" && !s.headless
+	return d.Host.Sessions.Detached && s.Key != "" && !s.Headless && !s.App
 }
 
 // greeting returns what the agent learns when a conversation begins, or with a prompt if it
 // has missed that. Otherwise it returns "" (SES-5).
 func (d *Delivery) greeting(s *Record) string {
 	prompt := d.Input.Typed || d.Host.Sessions.Start == "" && !d.Event.Continues
-	if s.key == "" || s.headless || !d.starts() && (s.greeted || !prompt) {
+	if s.Key == "" || s.Headless || !d.starts() && (s.Greeted || !prompt) {
 		return ""
 	}
-	if !d.Auto && d.Host.ModeOf(d.Getenv) != agent.Terminal && !hostProcess(d.Host, s.process).is(d.Host) {
+	if !d.Auto && d.Host.ModeOf(d.Getenv) != agent.Attended && !process.OfHost(d.Host, s.Process).Is(d.Host) {
 		return "" // a program of the user's runs this hook, and expects only mail
 	}
 	return d.Host.Greeting(s.Name, d.Pull.Program)
 }
 
-var errQuiet = errors.New("this mail can wait for the next delivery")
+var (
+	errQuiet   = errors.New("this mail can wait for the next delivery")
+	errClaimed = errors.New("another session is being woken for this mail")
+)
 
 // pull prints the greeting and the mail.
 func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, greeting string) (app.Pulled, error) {
 	p, text, bound := d.Pull, "", map[string]bool{}
-	p.Subscriber, p.Also, p.ItemsOnly = s.Name, s.also(), d.Event.Continues
-	p.MaxBytes = max(inbox.MinMaxBytes, p.MaxBytes-agent.LeadBytes(s.Name)-len(greeting))
+	p.Subscriber, p.Also, p.ItemsOnly = s.Name, s.Also(), d.Event.Continues
+	mail := letter{session: s}
+	p.MaxBytes = max(inbox.MinMaxBytes, p.MaxBytes-mail.leadBytes()-len(greeting))
 	p.Wants = func(sub inbox.Subscription) bool {
 		bound[sub.Name] = true
-		return d.here(s, sub)
+		return reads(s, sub, d.worktrees) && !s.AwaitsPoll(sub, time.Now().Unix())
 	}
 	wakes := !d.Event.Continues // continuing a turn costs a request, as waking does
-	if !wakes {
-		p.Whole = func(item inbox.Item) { wakes = wakes || item.Wakes() }
+	if !wakes || s.Named() {
+		p.Whole = func(item inbox.Item) {
+			wakes = wakes || item.Wakes()
+			mail.note(item)
+		}
 	}
 	p.Form = func(plan inbox.Plan) ([]byte, error) {
 		if !wakes && plan.Delivered() > 0 && !slices.ContainsFunc(plan.Batches, func(b inbox.Batch) bool { return b.Status.More }) {
 			return nil, errQuiet
 		}
-		if err := r.respectClaims(s, plan); err != nil {
-			return nil, err
+		if r.claimedByOther(s, plan) {
+			return nil, errClaimed
 		}
-		if text = mailText(s.Name, plan); text == "" {
+		if text = mail.text(plan); text == "" {
 			return nil, nil
 		}
 		return d.Event.Wrap(greeting + text), nil
@@ -154,38 +183,29 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 	case err != nil:
 		return pulled, err
 	case text == "":
-		if p.Due && (s.named() && len(bound) == 0 || slices.ContainsFunc(s.routes, func(route string) bool { return !bound[route] })) {
-			err = r.route(ctx, in, s, s.recipes) // the database was deleted or restored
+		if p.Due && (s.Named() && len(bound) == 0 || slices.ContainsFunc(s.Routes, func(route string) bool { return !bound[route] })) {
+			err = r.Rebind(ctx, in, s)
 		}
 		return pulled, cmp.Or(err, d.write(d.Event.Wrap(greeting)))
-	case pulled.Delivered > 0 && d.keeps(s) && !d.Input.Typed:
-		_ = r.keep(ctx, s, text) // the mail is delivered, and the host would drop it after an error
+	case pulled.Delivered == 0:
+		return pulled, nil
+	case d.keeps(s) && !d.Input.Typed:
+		_ = r.Records.Keep(ctx, s, text) // the mail is delivered, and the host would drop it after an error
 	}
+	r.keepForTurn(d.Host, s, text)
 	return pulled, nil
 }
 
-// mailText returns the output of a plan. Its first line says what the text is (HOOK-6).
-func mailText(subscriber string, plan inbox.Plan) string {
-	text := plan.Output()
-	if len(text) == 0 {
-		return ""
-	}
-	var queues []string
-	for _, b := range plan.Batches {
-		if queue := domain.Escape(b.Subscription.Rules.Queue); b.Printed && !slices.Contains(queues, queue) {
-			queues = append(queues, queue)
-		}
-	}
-	if slices.ContainsFunc(queues, func(queue string) bool { return inbox.MailboxOwner(queue) == "" }) {
-		return agent.Lead(subscriber, queues) + string(text)
-	}
-	return agent.MessageLead(subscriber) + string(text)
+// claimedByOther reports whether a plan would leave another session's wake-up empty (SES-10).
+func (r *Registry) claimedByOther(s *Record, plan inbox.Plan) bool {
+	first := slices.IndexFunc(plan.Batches, func(b inbox.Batch) bool { return len(b.Items) > 0 })
+	return first >= 0 && s.Process != 0 && r.Records.ClaimedByOther(s, records.MailKey(plan.Batches[first].Binding.Subscriber, plan.Batches[first].Items[0]))
 }
 
 // welcome returns a line that tells the user how to send mail to a new session, or "" if its
 // agent has had some (SETUP-10).
 func welcome(ctx context.Context, in *app.Inbox, program string, s *Record) (string, error) {
-	if had, err := in.HadMail(ctx, s.Name, cmp.Or(s.role, s.Name)); had || err != nil {
+	if had, err := in.HadMail(ctx, s.Name, cmp.Or(s.Role, s.Name)); had || err != nil {
 		return "", err
 	}
 	return "This session gets the mail of " + s.Name + ". To see it work, run in another terminal: " + program + " send " + s.Name + " hello", nil

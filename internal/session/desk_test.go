@@ -15,6 +15,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/recipes"
+	"github.com/tundish-go/tundish/internal/session/git"
 )
 
 // desk is a user's machine, with real repositories and a real process for each host.
@@ -30,25 +31,37 @@ func newDesk(t *testing.T) desk {
 	}
 	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
 	t.Setenv("GIT_CONFIG_NOSYSTEM", "1")
-	return desk{night: newNight(t)}.elsewhere()
+	home := git.Resolve(t.TempDir())
+	return desk{newNight(t), Open(home, filepath.Join(home, "t.db"), false)}
 }
 
-// elsewhere returns another machine with the same inbox.
+const day = 24 * time.Hour
+
+// elsewhere returns another machine that has the same inbox on a server.
 func (d desk) elsewhere() desk {
-	home := resolve(d.TempDir())
-	return desk{d.night, Open(home, filepath.Join(home, "state/t.db"), false)}
+	home := git.Resolve(d.TempDir())
+	return desk{d.night, Open(home, filepath.Join(home, "server"), true)}
 }
 
 func (d desk) git(folder, line string) {
 	d.Helper()
-	_, err := git(d.Context(), folder, strings.Fields("-c user.name=ann -c user.email=ann@example.com "+line)...)
-	d.must(err)
+	d.sh(folder, "git "+line)
+}
+
+func (d desk) sh(folder, line string) {
+	d.Helper()
+	cmd := exec.CommandContext(d.Context(), "sh", "-c", line)
+	cmd.Dir = folder
+	cmd.Env = append(os.Environ(), "HOME="+d.Home, "GIT_AUTHOR_NAME=ann", "GIT_COMMITTER_NAME=ann", "EMAIL=ann@example.com")
+	if out, err := cmd.CombinedOutput(); err != nil {
+		d.Fatalf("%s: %v: %s", line, err, out)
+	}
 }
 
 func (d desk) clone(name, repository, branch string) string {
 	d.Helper()
-	folder := filepath.Join(d.home, name)
-	d.git(d.home, "init -b "+branch+" "+name)
+	folder := filepath.Join(d.Home, name)
+	d.git(d.Home, "init -b "+branch+" "+name)
 	d.git(folder, "commit --allow-empty -m first")
 	d.git(folder, "remote add origin git@example.com:"+repository+".git")
 	return folder
@@ -153,5 +166,5 @@ func (w *window) woken() string {
 
 // status writes what Claude Code says about the session.
 func (w *window) status(text string) {
-	w.write(filepath.Join(w.home, ".claude/sessions", strconv.Itoa(w.hook.Process)+".json"), text)
+	w.write(filepath.Join(w.Home, ".claude/sessions", strconv.Itoa(w.hook.Process)+".json"), text)
 }

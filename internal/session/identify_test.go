@@ -24,7 +24,7 @@ func TestSES4_ANameStaysWithItsSession(t *testing.T) {
 	second.hook.Input.Source = "clear"
 	d.must(d.End(t.Context(), d.inbox, &second.hook))
 	second.show("cleared")
-	second.hook.Input.Folder = d.home
+	second.hook.Input.Folder = d.Home
 	d.has(second.fire("SessionStart"), "You are app.claude-2 ")
 	d.has(second.fire("Stop"), "")
 	d.has(d.claude(folder, "app.claude ").fire("Stop"), "for the first")
@@ -41,8 +41,8 @@ func TestSES4_FoldersOfOneName(t *testing.T) {
 	d.claude(one, "app.claude ").kill()
 	d.claude(two, "app-")
 	d.elsewhere().claude(one, "app-")
-	d.must(os.Symlink(one, filepath.Join(d.home, "link")))
-	d.claude(filepath.Join(d.home, "link"), "app.claude ")
+	d.must(os.Symlink(one, filepath.Join(d.Home, "link")))
+	d.claude(filepath.Join(d.Home, "link"), "app.claude ")
 }
 
 // Rules: SES-4.4, SES-5.1
@@ -64,13 +64,13 @@ func TestSES4_TheHostsRoleIsShared(t *testing.T) {
 // Rules: SES-6.1, SES-6.2
 func TestSES6_CodexExec(t *testing.T) {
 	d := newDesk(t)
-	parent := d.start("claude-code", d.home)
+	parent := d.start("claude-code", d.Home)
 	parent.env["TUNDISH_AS"] = "fixer"
 	parent.fire("SessionStart")
 	d.send("fixer", "letter")
 	d.send("codex", "letter")
-	run := d.start("codex", d.home)
-	run.hook.Input.Transcript = filepath.Join(d.home, "rollout.jsonl")
+	run := d.start("codex", d.Home)
+	run.hook.Input.Transcript = filepath.Join(d.Home, "rollout.jsonl")
 	d.write(run.hook.Input.Transcript, `{"payload":{"source":"exec"}}`)
 	d.has(run.fire("SessionStart"), "")
 	run.env = parent.env
@@ -85,6 +85,7 @@ func TestSES7_MailOffTheScreenComesAgain(t *testing.T) {
 	w := d.start("claude-code", d.clone("app", "me/app", "main"))
 	var opened time.Time
 	w.hook.Host.Sessions.Loaded = func(string) map[string]time.Time { return map[string]time.Time{"new": opened} }
+	w.hook.Host.Sessions.Detached = true
 	w.hook.Host.Sessions.Short, w.env["CLAUDE_CODE_ENTRYPOINT"] = "sleep", "" // the host that runs
 	w.show("old")
 	w.fire("SessionStart")
@@ -147,11 +148,12 @@ func TestSES8_OldSessionsAreForgotten(t *testing.T) {
 	}
 	d.send("unread.claude", "letter")
 	d.Sweep(t.Context(), d.inbox)
+	d.must(os.RemoveAll(filepath.Join(d.Home, "read")))
 	if a, err := d.Agent("read.claude", time.Now().Add(8*day)); err != nil || !a.Gone {
 		t.Errorf("after a week it is %+v, %v", a, err)
 	}
-	files, _ := filepath.Glob(d.path(closedFolder, "*"))
-	for _, file := range append(files, d.path("", "tidied")) {
+	files, _ := filepath.Glob(d.Records.Path("closed/*"))
+	for _, file := range append(files, d.Records.Path("tidied")) {
 		d.must(os.Chtimes(file, time.Time{}, time.Now().Add(-8*day)))
 	}
 	d.claude(d.clone("b/unread", "me/app", "main"), "unread-")
@@ -160,7 +162,7 @@ func TestSES8_OldSessionsAreForgotten(t *testing.T) {
 		t.Errorf("the agents are %+v, %v", agents, err)
 	}
 	d.claude(d.clone("b/read", "me/app", "main"), "read.claude ")
-	d.has(d.claude(filepath.Join(d.home, "unread"), "unread.claude ").fire("Stop"), "letter")
+	d.has(d.claude(filepath.Join(d.Home, "unread"), "unread.claude ").fire("Stop"), "letter")
 }
 
 // A sandbox or another container cannot see the host, and must not close its session.
@@ -168,16 +170,16 @@ func TestSES8_OldSessionsAreForgotten(t *testing.T) {
 func TestSES8_WhoIsAlive(t *testing.T) {
 	d := newDesk(t)
 	w := d.claude(d.clone("app", "me/app", "main"), "app.claude ")
-	s := d.records(openFolder)[0]
-	if s.birth += "0"; d.alive(s) {
+	s := d.Records.Sessions()[0]
+	if s.Birth += "0"; d.Alive(s) {
 		t.Error("a later process with the same id counts as the host")
 	}
 	w.kill()
-	if s.space = "another"; !d.alive(s) {
+	if s.Space = "another"; !d.Alive(s) {
 		t.Error("a session of another container counts as closed")
 	}
-	d.must(os.Chtimes(d.path(openFolder, s.key), time.Time{}, time.Now().Add(-time.Hour)))
-	if d.alive(s) {
+	d.must(os.Chtimes(d.Records.Path("open/"+s.Key), time.Time{}, time.Now().Add(-time.Hour)))
+	if d.Alive(s) {
 		t.Error("it stays open without a sign of life")
 	}
 }
@@ -195,8 +197,8 @@ func TestSES5_AMissedGreetingComesWithThePrompt(t *testing.T) {
 func TestSES4_TwoAddressesOfOneServer(t *testing.T) {
 	d := newDesk(t)
 	folder := d.clone("app", "me/app", "main")
-	desk{d.night, Open(d.home, "localhost", true)}.claude(folder, "app.claude")
-	desk{d.night, Open(d.home, "127.0.0.1", true)}.claude(folder, "app.claude-2")
+	desk{d.night, Open(d.Home, "localhost", true)}.claude(folder, "app.claude")
+	desk{d.night, Open(d.Home, "127.0.0.1", true)}.claude(folder, "app.claude-2")
 }
 
 // Rules: SES-13.3

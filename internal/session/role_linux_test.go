@@ -3,11 +3,13 @@ package session
 import (
 	"os/exec"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/session/process"
 )
 
 // Rules: SES-7.3
 func TestSES7_TheTerminalGivesTheRole(t *testing.T) {
-	with := func(role string) process {
+	with := func(role string) process.Process {
 		cmd := exec.CommandContext(t.Context(), "sh", "-c", "echo; read line")
 		cmd.Env = []string{"MY_TUNDISH_AS=other", "TUNDISH_AS=" + role}
 		_, _ = cmd.StdinPipe()
@@ -17,7 +19,7 @@ func TestSES7_TheTerminalGivesTheRole(t *testing.T) {
 		}
 		t.Cleanup(func() { _ = cmd.Wait() })
 		_, _ = ready.Read(make([]byte, 1))
-		return process{id: cmd.Process.Pid}
+		return process.Process{ID: cmd.Process.Pid}
 	}
 	for _, c := range []struct{ terminal, server, hook, want string }{
 		{"reviewer", "", "", "reviewer"},
@@ -25,7 +27,7 @@ func TestSES7_TheTerminalGivesTheRole(t *testing.T) {
 		{"", "fixer", "fixer", ""},
 		{"", "", "in-the-line", "in-the-line"},
 	} {
-		h := Hook{Auto: true, Getenv: func(string) string { return c.hook }, start: startOf(with(c.terminal), with(c.server))}
+		h := Hook{Auto: true, Getenv: func(string) string { return c.hook }, roles: rolesOf(with(c.terminal), with(c.server))}
 		if got := h.role(); got != c.want {
 			t.Errorf("%+v: the role is %q", c, got)
 		}

@@ -9,6 +9,9 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/session/git"
+	"github.com/tundish-go/tundish/internal/session/reconcile"
 )
 
 // Sessions open, work, switch branches and are killed at random. Each failure reaches the
@@ -19,7 +22,7 @@ func TestSES9_ADayOnThreeBranches(t *testing.T) {
 	main := d.clone("app", "me/app", "b0")
 	d.git(main, "worktree add -b b1 ../tree")
 	d.git(main, "branch b2")
-	folders := []string{main, filepath.Join(d.home, "tree")}
+	folders := []string{main, filepath.Join(d.Home, "tree")}
 	on, waits := map[string]string{folders[0]: "b0", folders[1]: "b1"}, map[string]int{}
 	blog := d.claude(d.clone("blog", "me/blog", "b0"), "blog.claude ")
 	var open []*window // the one that worked last is the first
@@ -97,9 +100,9 @@ func TestSES9_Upstream(t *testing.T) {
 		folder := d.clone(fmt.Sprint("app", i), "me/app", "fix/a")
 		d.git(folder, "remote add fork https://example.com/bea/app")
 		for setting := range strings.SplitSeq(c.settings, ",") {
-			d.git(folder, "config "+setting)
+			d.git(folder, "config "+strings.Replace(setting, " ", " '", 1)+"'")
 		}
-		if up, err := UpstreamOf(t.Context(), folder); up.Host != "example.com" || up.Repo+" "+up.Branch != c.want {
+		if up, err := git.UpstreamOf(t.Context(), folder); up.Host != "example.com" || up.Repo+" "+up.Branch != c.want {
 			t.Errorf("with %s: %v, %v, want %s", c.settings, up, err, c.want)
 		}
 	}
@@ -109,7 +112,7 @@ func TestSES9_Upstream(t *testing.T) {
 func TestSES10_OneNoticeForOneItem(t *testing.T) {
 	d, notices := newDesk(t), 0
 	d.send("fixer", "letter")
-	all := []*window{d.start("codex", d.home), d.start("codex", d.home), d.start("codex", d.home)}
+	all := []*window{d.start("codex", d.Home), d.start("codex", d.Home), d.start("codex", d.Home)}
 	for _, w := range all {
 		w.env["TUNDISH_AS"] = "fixer"
 		w.hook.Host.Sessions.Notify = func(context.Context, string, string) error {
@@ -135,12 +138,12 @@ func TestSES9_GitFailsOnce(t *testing.T) {
 	d.send("app.claude", "letter")
 	d.has(w.fire("Stop"), "delivered=1")
 	t.Setenv("GIT_CONFIG_COUNT", "0")
-	s := d.records(openFolder)[0]
-	if s.moved() || s.retry == 0 {
-		t.Fatalf("git is asked again at %d", s.retry)
+	s := d.Records.Sessions()[0]
+	if reconcile.Moved(s) || s.Retry == 0 {
+		t.Fatalf("git is asked again at %d", s.Retry)
 	}
-	s.retry -= int(gitRetry.Seconds())
-	d.must(d.save(s))
+	s.Retry -= 15
+	d.must(d.Records.Save(s))
 	d.has(w.woken(), "failed on main")
 }
 

@@ -13,12 +13,12 @@ func TestSES8_ASweepHoldsUntilSomethingChanges(t *testing.T) {
 	for name, change := range map[string]func(){
 		"a host ended":    d.claude(d.clone("ends", "me/app", "one"), "ends.claude ").kill,
 		"a session began": func() { d.claude(d.clone("new", "me/app", "two"), "new.claude ") },
-		"a minute passed": func() { d.must(os.Chtimes(d.path("", sweptFile), time.Time{}, time.Now().Add(-time.Minute))) },
+		"a minute passed": func() { d.must(os.Chtimes(d.Records.Path("swept"), time.Time{}, time.Now().Add(-time.Minute))) },
 	} {
-		if d.Sweep(t.Context(), d.inbox); !d.Swept() {
+		if d.Sweep(t.Context(), d.inbox); !d.Records.Swept() {
 			t.Errorf("the sweep does not hold before %s", name)
 		}
-		if change(); d.Swept() {
+		if change(); d.Records.Swept() {
 			t.Errorf("the sweep holds although %s", name)
 		}
 		d.Sweep(t.Context(), d.inbox)

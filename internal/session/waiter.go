@@ -10,24 +10,32 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/session/process"
+	"github.com/tundish-go/tundish/internal/session/reconcile"
+	"github.com/tundish-go/tundish/internal/session/records"
 )
 
 // Waiter waits for the mail of one session, and wakes the session. It belongs to one
 // goroutine.
 type Waiter struct {
-	*Registration
+	*records.Registration
 	// Printed says that the mail is printed, so that the end of this process wakes the session.
 	Printed bool
 
 	registry *Registry
 	hook     *Waking
 	session  *Record
+	release  func(done bool)
 	sleep    func(time.Duration)
 
-	mail, urgent *app.Watcher
-	led          []string  // the routes whose news is for this session now
-	announced    string    // the conversation that was notified last, and the mail for it
-	skimmed      time.Time // see skim
+	desk        *rules.Desk
+	mail, ready *app.Watcher // what is for this session, and what of that wakes it now
+	facts       rules.Facts  // for ready
+	next        rules.Hold   // of what ready has left out, the hold that ends first
+	shown       string       // the conversation on the screen
+	announced   string       // the conversation that was notified last, and the mail for it
+	skimmed     time.Time    // see skim
 }
 
 const (
@@ -37,7 +45,12 @@ const (
 
 // Look looks at the inbox once, and wakes the session if it should (WAKE-2, WAKE-6).
 // reopened says that in is another inbox than before.
-func (w *Waiter) Look(ctx context.Context, in *app.Inbox, reopened bool) (app.Step, error) {
+func (w *Waiter) Look(ctx context.Context, in *app.Inbox, reopened bool) (step app.Step, err error) {
+	defer func() {
+		if step == app.Done {
+			w.release(true)
+		}
+	}()
 	if !w.reload() {
 		w.registry.Sweep(ctx, in)
 		return app.Done, nil
@@ -47,11 +60,14 @@ func (w *Waiter) Look(ctx context.Context, in *app.Inbox, reopened bool) (app.St
 			return app.Rest, err
 		}
 	}
-	if s := w.session; s.moved() {
-		return app.Soon, w.registry.route(ctx, in, s, s.recipes)
+	if s := w.session; reconcile.Moved(s) {
+		return app.Soon, w.registry.Route(ctx, in, s, s.Recipes)
 	}
-	w.registry.startPoller(ctx, &w.hook.Hook, w.session)
-	pending, err := w.mail.Look(ctx)
+	if err := w.registry.Follow(ctx, in, w.session); err != nil {
+		return app.Rest, err
+	}
+	w.registry.StartPoller(ctx, w.hook.Poll, w.session)
+	pending, err := w.pending(ctx)
 	switch {
 	case domain.CodeOf(err) == domain.NotFound: // there is no subscription yet
 		return app.Rest, nil
@@ -59,8 +75,8 @@ func (w *Waiter) Look(ctx context.Context, in *app.Inbox, reopened bool) (app.St
 		return app.Rest, err
 	case pending.Partial:
 		return app.Soon, w.skim(ctx, in)
-	case pending.Items > 0:
-		return w.wakeInTime(ctx, in, mailKey(pending.Subscriber, pending.First))
+	case pending.key != "":
+		return w.wakeInTime(ctx, in, pending)
 	}
 	if w.announced = ""; time.Since(w.skimmed) > skimTime {
 		err = w.skim(ctx, in)
@@ -70,40 +86,65 @@ func (w *Waiter) Look(ctx context.Context, in *app.Inbox, reopened bool) (app.St
 
 // reload reads what hooks have recorded since, and reports whether the session is still open.
 func (w *Waiter) reload() bool {
-	if key := w.session.key; key != "" {
-		s := w.registry.byKey(key)
-		if s == nil || s.named() && w.session.named() && s.Name != w.session.Name {
+	if key := w.session.Key; key != "" {
+		s := w.registry.Records.ByKey(key)
+		if s == nil || s.Named() && w.session.Named() && s.Name != w.session.Name {
 			return false
 		}
 		if s.Name == w.session.Name {
 			w.session = s
 		}
 	}
-	w.led = slices.DeleteFunc(slices.Clone(w.session.routes), func(route string) bool { return !w.registry.leads(w.session, route) })
-	return Runs(w.Process) && (w.hook.Host.Sessions.Notify != nil || w.hook.Out.HasReader())
+	if w.desk = new(rules.Desk); len(w.session.Routes) > 0 {
+		w.desk = w.registry.Observe()
+	}
+	return process.Runs(w.Process) && (w.hook.Host.Sessions.Notify != nil || w.hook.Out.HasReader())
+}
+
+// unread is the mail that waits for a session.
+type unread struct {
+	app.Pending
+	key   string // names it; empty if there is none
+	again bool   // it has met a usage limit
+}
+
+func (w *Waiter) pending(ctx context.Context) (u unread, err error) {
+	if w.registry.metLimit(w.hook.Host, w.session) {
+		return unread{key: records.MailKey(w.session.Key, w.registry.Records.TurnMailTime(w.session).UnixMicro()), again: true}, nil
+	}
+	if u.Pending, err = w.mail.Look(ctx); u.Items > 0 {
+		u.key = records.MailKey(u.Subscriber, u.First)
+	}
+	return u, err
 }
 
 func (w *Waiter) pull(wants func(inbox.Subscription) bool) app.Pull {
-	return app.Pull{Due: true, Subscriber: w.session.Name, Also: w.session.also(), ItemsOnly: true, Wants: wants}
+	return app.Pull{Due: true, Subscriber: w.session.Name, Also: w.session.Also(), ItemsOnly: true, Wants: wants}
 }
 
-func (w *Waiter) wants(sub inbox.Subscription) bool {
-	if sub.IsRoute() {
-		return slices.Contains(w.led, sub.Name) && !w.session.doubts(sub)
+// wants reports whether a wake-up brings the items of a subscription.
+func (w *Waiter) wants(sub inbox.Subscription) bool { return w.takes(sub, nil) }
+
+// takes reports whether the items of a subscription wake the session once it is ready.
+func (w *Waiter) takes(sub inbox.Subscription, only []string) bool {
+	ready := rules.Facts{Session: w.session, Desk: w.desk, Now: time.Now(), Waiter: rules.Waiter{Runs: true, Only: only}}
+	return reads(w.session, sub, w.hook.worktrees) && w.registry.check(ready, sub).Reason == ""
+}
+
+// wakes reports whether they wake it now.
+func (w *Waiter) wakes(sub inbox.Subscription) bool {
+	hold := w.registry.check(w.facts, sub)
+	if hold.Reason != "" && (w.next.Until.IsZero() || !hold.Until.IsZero() && hold.Until.Before(w.next.Until)) {
+		w.next = hold
 	}
-	return w.hook.here(w.session, sub)
+	return hold.Reason == ""
 }
 
 func (w *Waiter) watch(in *app.Inbox) (err error) {
-	wakes := func(sub inbox.Subscription) bool {
-		return (w.hook.Only == nil || slices.ContainsFunc(w.hook.Only, sub.Called)) && w.wants(sub)
-	}
-	if w.mail, err = in.WatchWaking(w.pull(wakes)); err != nil {
+	if w.mail, err = in.WatchWaking(w.pull(func(sub inbox.Subscription) bool { return w.takes(sub, w.Only) })); err != nil {
 		return err
 	}
-	w.urgent, err = in.WatchWaking(w.pull(func(sub inbox.Subscription) bool {
-		return wakes(sub) && (inbox.MailboxOwner(sub.Name) != "" || sub.IsRoute() && w.hook.EagerRoutes)
-	}))
+	w.ready, err = in.WatchWaking(w.pull(func(sub inbox.Subscription) bool { return w.takes(sub, w.Only) && w.wakes(sub) }))
 	return err
 }
 
@@ -112,10 +153,10 @@ var errMail = errors.New("there is mail")
 // skim moves the session's routes past the events of other branches. Otherwise these would
 // count as unread, and hold back retention, for as long as the session is idle.
 func (w *Waiter) skim(ctx context.Context, in *app.Inbox) error {
-	if w.skimmed = time.Now(); len(w.led) == 0 {
+	if w.skimmed = time.Now(); !slices.ContainsFunc(w.session.Routes, func(route string) bool { return w.desk.Leader(w.session, route) == w.session }) {
 		return nil
 	}
-	p := w.pull(func(sub inbox.Subscription) bool { return slices.Contains(w.session.routes, sub.Name) })
+	p := w.pull(func(sub inbox.Subscription) bool { return slices.Contains(w.session.Routes, sub.Name) })
 	p.Form = func(plan inbox.Plan) (text []byte, err error) {
 		if plan.Delivered() > 0 {
 			err = errMail
@@ -128,72 +169,28 @@ func (w *Waiter) skim(ctx context.Context, in *app.Inbox) error {
 	return nil
 }
 
-// wait returns the time until the mail may wake the session.
-func (w *Waiter) wait(ctx context.Context) (time.Duration, error) {
-	now := w.hook.Now().UnixMilli()
-	next := inbox.NextWake(w.Woken, now, false, w.hook.Every.Milliseconds())
-	if next > now {
-		pending, err := w.urgent.Look(ctx)
-		if err != nil {
-			return 0, err
-		}
-		if pending.Items > 0 {
-			next = inbox.NextWake(w.Woken, now, true, 0)
-		}
-	}
-	return time.Duration(next-now) * time.Millisecond, nil
-}
-
-// wakeInTime wakes the session if it is idle and the limits allow it. In a turn, hooks deliver
+// wakeInTime wakes the session unless the rules have a reason to wait. In a turn, hooks deliver
 // the mail, and the waiter stays for a turn that ends without a hook (SES-15).
-func (w *Waiter) wakeInTime(ctx context.Context, in *app.Inbox, mail string) (app.Step, error) {
-	wait, err := w.wait(ctx)
-	if err != nil || wait > nap {
-		return app.Rest, err
-	}
-	if wait > 0 {
-		w.sleep(wait)
-		if now, err := w.mail.Look(ctx); err != nil || now.Items == 0 || !w.reload() || w.session.moved() {
-			return app.Soon, err
+func (w *Waiter) wakeInTime(ctx context.Context, in *app.Inbox, mail unread) (app.Step, error) {
+	waiter := w.Waiter()
+	waiter.Runs, w.next = true, rules.Hold{}
+	w.facts, w.shown = w.registry.facts(ctx, w.hook.Host, w.session, w.desk, waiter, w.hook.Now())
+	if mail.again {
+		w.facts.Waiter.Only = nil
+		if w.wakes(mailboxOf(w.session)) {
+			return w.wake(ctx, in, mail.key)
 		}
+	} else if ready, err := w.ready.Look(ctx); err != nil {
+		return app.Rest, err
+	} else if ready.Items > 0 {
+		return w.wake(ctx, in, mail.key)
 	}
-	host := w.hook.Host
-	if busy, _ := w.session.activity(); busy && host.Sessions.Activity != nil {
+	if wait := w.next.Until.Sub(w.facts.Now); wait > 0 && wait <= nap {
+		w.sleep(wait)
 		return app.Soon, nil
 	}
-	conversation := ""
-	if host.Sessions.Notify != nil {
-		if conversation = w.registry.onScreen(ctx, host, w.session); conversation == "" || conversation+mail == w.announced {
-			return app.Rest, nil
-		}
+	if w.facts.Busy {
+		return app.Soon, nil
 	}
-	return w.wake(ctx, in, conversation, mail)
-}
-
-// wake notifies a conversation, or prints the mail if there is none to notify.
-func (w *Waiter) wake(ctx context.Context, in *app.Inbox, conversation, mail string) (app.Step, error) {
-	release, ok := w.registry.claim(ctx, w.session, mail)
-	if !ok {
-		return app.Rest, nil
-	}
-	if conversation != "" {
-		if now, err := w.mail.Look(ctx); err != nil || mailKey(now.Subscriber, now.First) != mail { // a hook was faster than the claim
-			release()
-			return app.Soon, err
-		}
-		err := w.Remember(w.hook.Now()) // a notice that fails counts too, so that it is not tried again at once
-		if w.notify(ctx, conversation) == nil {
-			w.announced = conversation + mail
-		} else {
-			release()
-		}
-		return app.Rest, err
-	}
-	defer release()
-	if woke, err := w.print(ctx, in); err != nil || !woke {
-		return app.Rest, err
-	}
-	_ = w.Remember(w.hook.Now()) // the mail was delivered and must reach the host, even if this fails
-	w.Printed = true
-	return app.Done, nil
+	return app.Rest, nil
 }

@@ -10,7 +10,9 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/agent"
+	"github.com/tundish-go/tundish/internal/session/process"
+	"github.com/tundish-go/tundish/internal/session/reconcile"
+	"github.com/tundish-go/tundish/internal/session/records"
 )
 
 // Waking is a hook that waits for mail.
@@ -38,48 +40,97 @@ func (r *Registry) Wake(ctx context.Context, w *Waking) (waiter *Waiter, err err
 		return nil, nil
 	}
 	s, err := r.Identify(ctx, &w.Hook)
-	if err != nil || s.Name == "" || s.headless {
+	if err != nil || s.Name == "" || s.Headless || s.Script {
 		return nil, err
 	}
 	if w.Host.Sessions.Notify != nil && w.Process == 0 {
 		return nil, detach(ctx, w, s)
 	}
-	if s.process == 0 {
-		s.process = os.Getppid()
+	if s.Process == 0 {
+		s.Process = os.Getppid()
 	}
-	wakeable := s.wakeable()
-	wakeable.ID = w.Input.Session
-	registration, ok, err := Register(r.path(waitersFolder, ""), wakeable)
+	release := func(bool) {}
+	if s.Key != "" { // before the other waiter ends, so that somebody always listens
+		release = r.Listen(s.Name, reconcile.MarkID(s), w.Host.Sessions.Activity != nil) // plugins end their waiters at will
+	}
+	wakeable := records.WakeableOf(s)
+	wakeable.ID, wakeable.Every, wakeable.EagerRoutes, wakeable.Only = w.Input.Session, w.Every, w.EagerRoutes, w.Only
+	registration, ok, err := r.Records.Register(wakeable, w.Host.Sessions.TimesOut)
 	if err != nil || !ok {
+		release(false)
 		return nil, err
 	}
-	return &Waiter{Registration: registration, registry: r, hook: w, session: s, sleep: time.Sleep}, nil
+	return &Waiter{Registration: registration, release: release, registry: r, hook: w, session: s, sleep: time.Sleep}, nil
 }
 
-// detach starts a process that waits in place of a hook. It ends with the terminal's process.
+// detach starts a process that waits in place of a hook. It ends with the session.
 func detach(ctx context.Context, w *Waking, s *Record) error {
-	if p, _ := processOf(s.process); !p.interactive(w.Host) {
+	if p, _ := process.Of(s.Process); !s.App && !p.Interactive(w.Host) {
 		return nil
 	}
-	return Detach(ctx, slices.Concat(w.Args, []string{"--process", strconv.Itoa(s.process), "--session", s.conversation, "--transcript", s.trace}))
+	return process.Detach(ctx, slices.Concat(w.Args, []string{"--process", strconv.Itoa(s.Process), "--session", s.Conversation, "--transcript", s.Trace}))
+}
+
+// wake notifies the conversation on the screen, or prints the mail if the host takes no notice.
+func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mail string) (app.Step, error) {
+	notifies := w.hook.Host.Sessions.Notify != nil
+	if notifies && w.shown+mail == w.announced {
+		return app.Rest, nil
+	}
+	release, ok := w.registry.Records.Claim(ctx, w.session, mail)
+	if !ok {
+		return app.Rest, nil
+	}
+	if notifies {
+		if now, err := w.pending(ctx); err != nil || now.key != mail { // a hook was faster than the claim
+			release()
+			return app.Soon, err
+		}
+		err := w.Remember(w.hook.Now()) // a notice that fails counts too, so that it is not tried again at once
+		if w.announced = w.shown + mail; w.notify(ctx) != nil {
+			w.announced = ""
+			release()
+		}
+		return app.Rest, err
+	}
+	defer release()
+	if woke, err := w.print(ctx, in); err != nil || !woke {
+		return app.Rest, err
+	}
+	_ = w.Remember(w.hook.Now()) // the mail was delivered and must reach the host, even if this fails
+	w.Printed = true
+	return app.Done, nil
 }
 
 // print wakes the session with its mail. It reports false if another session has taken it.
 func (w *Waiter) print(ctx context.Context, in *app.Inbox) (bool, error) {
-	p := w.pull(w.wants)
-	p.MaxBytes, p.Program = w.hook.Host.MaxBytes-agent.LeadBytes(p.Subscriber), w.hook.Program
-	p.Form = func(plan inbox.Plan) ([]byte, error) { return []byte(mailText(p.Subscriber, plan)), nil }
+	r, host, s := w.registry, w.hook.Host, w.session
+	if r.metLimit(host, s) {
+		return true, r.repeat(s, func(text string) error {
+			_, err := io.WriteString(w.hook.Out, text)
+			return err
+		})
+	}
+	p, mail, text := w.pull(w.wants), letter{session: s}, ""
+	p.MaxBytes, p.Program, p.Whole = host.MaxBytes-mail.leadBytes(), w.hook.Program, mail.note
+	p.Form = func(plan inbox.Plan) ([]byte, error) {
+		text = mail.text(plan)
+		return []byte(text), nil
+	}
 	pulled, err := in.Pull(ctx, p, w.hook.Out)
+	if err == nil && pulled.Delivered > 0 {
+		r.keepForTurn(host, s, text)
+	}
 	return pulled.Delivered > 0, err
 }
 
-// notify sends a notice to a conversation. If that is a new one, its first hook must find this session.
-func (w *Waiter) notify(ctx context.Context, conversation string) error {
-	if conversation != w.session.conversation {
-		_ = w.registry.update(ctx, w.session, func(_ context.Context, s *Record) error { // or else the hook guesses
-			s.notified = conversation
-			return nil
-		})
+// notify sends a notice to the conversation on the screen. If that is a new one, its first hook
+// must find this session.
+func (w *Waiter) notify(ctx context.Context) error {
+	if w.shown != w.session.Conversation {
+		_ = w.registry.Edit(ctx, w.session, func(s *Record) error { s.Notified = w.shown; return nil }) // or else the hook guesses
 	}
-	return w.hook.Host.Sessions.Notify(ctx, conversation, w.session.trace)
+	err := w.hook.Host.Sessions.Notify(ctx, w.shown, w.session.Trace)
+	_ = w.Report(err) // only status reads it
+	return err
 }

@@ -108,7 +108,7 @@ func (s *server) home(r *http.Request, p *page) error {
 	}
 	data.Total += len(data.Dead) + len(data.Prompts)
 	for _, n := range state.Needs {
-		if n.Agent == s.Person || n.About == service.OutboxNeed && state.Stopped <= int64(len(data.Prompts)) || len(n.Do) > 4 && n.Do[2] == "--parked" && shown[n.Do[4]] {
+		if n.Agent == s.Person || n.About == service.OutboxNeed && state.Stopped <= int64(len(data.Prompts)) || n.About == service.ParkedNeed && shown[n.Sub.Subscription] {
 			continue // it is there already
 		}
 		data.Total++

@@ -175,6 +175,7 @@ func blank(command string) string {
 // functions are what templates call.
 func functions(now func() time.Time) template.FuncMap {
 	return template.FuncMap{
+		"until":    func(at time.Time) string { return humanize.Clock(at.Unix(), now().Local()) },
 		"span":     humanize.Span,
 		"count":    func(n any, thing string) string { return humanize.Count(number(n), thing) },
 		"clock":    func(at int64) string { return humanize.Clock(at, now()) },

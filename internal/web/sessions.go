@@ -10,6 +10,7 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/session/git"
 )
 
 // repository has the agents with a session in it. Agents without sessions are in one without
@@ -31,7 +32,17 @@ type sessionRow struct {
 	session.Session
 	service.BranchSummary
 	Repository string
+	Others     []branchRow // the latest that it has pushed, besides the one that is checked out
+	More       int         // how many further ones there are
 }
+
+// branchRow is a branch with its checks.
+type branchRow struct {
+	Branch string
+	service.BranchSummary
+}
+
+const maxBranches = 5
 
 // readSessions returns the sessions of each agent. A repository has its name on the server if
 // one of its sessions knows that, and else the folder of its main worktree.
@@ -39,12 +50,21 @@ func (s *server) readSessions(ctx context.Context, agents []service.Agent) (_ ma
 	rows, names := map[string][]sessionRow{}, map[string]string{}
 	for _, a := range agents {
 		for _, one := range a.Wake.Sessions {
-			row := sessionRow{Session: one, Repository: session.MainWorktree(one.Folder)}
+			row := sessionRow{Session: one, Repository: git.MainWorktree(one.Folder)}
 			if one.Upstream.Repo != "" {
 				names[row.Repository] = one.Upstream.Repo
 				if row.BranchSummary, err = s.Branch(ctx, one.Upstream); err != nil {
 					return nil, err
 				}
+			}
+			others := slices.DeleteFunc(slices.Clone(one.Pushed), one.Upstream.Same)
+			row.More = max(0, len(others)-maxBranches)
+			for _, branch := range others[:len(others)-row.More] {
+				summary, err := s.Branch(ctx, branch)
+				if err != nil {
+					return nil, err
+				}
+				row.Others = append(row.Others, branchRow{branch.Branch, summary})
 			}
 			rows[a.Name] = append(rows[a.Name], row)
 		}

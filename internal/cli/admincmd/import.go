@@ -52,6 +52,7 @@ func importFrom(ctx context.Context, env *cli.Env, in *app.Inbox, source io.Read
 		}
 		env.PrintResult(done, "imported %s, %s, %s%s\n", humanize.Count(done.Items, "item"),
 			humanize.Count(done.Subscriptions, "subscription"), humanize.Count(done.Bindings, "binding"), scheduled(done.Scheduled))
+		restored(ctx, env, in)
 		return nil
 	}
 	done, err := in.ImportItems(ctx, source)

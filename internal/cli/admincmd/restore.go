@@ -50,6 +50,7 @@ whether they arrived.`,
 					return err
 				}
 				env.PrintResult(restoredJSON{path, done.Items, done.Kept, done.Held}, "restored %s from %s\n", humanize.Count(done.Items, "item"), path)
+				restored(cmd.Context(), env, in)
 				if done.Damaged {
 					env.Note("the damaged database is kept in %q; items that were published after the backup are only there", done.Kept)
 				} else if done.Kept != "" {
@@ -66,6 +67,13 @@ whether they arrived.`,
 	cmd.Flags().BoolVar(&yes, "yes", false, "do not ask")
 	env.AddJSON(cmd)
 	return cmd
+}
+
+// restored tells the sessions that the inbox has another content.
+func restored(ctx context.Context, env *cli.Env, in *app.Inbox) {
+	if err := env.Sessions().Restored(ctx, in); err != nil {
+		env.Note("sessions may not get their old names back: %v", err)
+	}
 }
 
 type restoredJSON struct {

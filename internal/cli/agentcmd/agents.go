@@ -27,8 +27,9 @@ LISTENING is yes if mail would wake a session. Otherwise mail waits for the
 agent's next prompt or pull. For a person, it says "you" or "web page".
 
 Sessions on this machine are shown with their host, folder, branch and state:
-working, idle, waiting for a reply, or closed. A closed session stays listed for
-a week, or as long as it has unread messages.`,
+working, idle, waiting for a reply, limited until its usage limit resets, or
+closed. The other branches that a session has pushed follow. A closed session
+stays listed for a week, or as long as it has unread messages.`,
 		Example: "  tundish agents\n  tundish agents --json",
 		Args:    cli.Operands(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -76,6 +77,13 @@ func printAgent(env *cli.Env, a service.Agent) {
 	var sessions strings.Builder
 	for _, s := range a.Wake.Sessions {
 		fmt.Fprintf(&sessions, "\thost=%s\tfolder=%s\tbranch=%s\tstate=%s", s.Host, domain.Escape(s.Folder), domain.Escape(s.Branch), s.State)
+		place := service.PlaceOf(s)
+		if len(place.Pushed) > 0 {
+			fmt.Fprintf(&sessions, "\tpushed=%s", domain.Escape(strings.Join(place.Pushed, " ")))
+		}
+		if place.LimitedUntil != "" {
+			fmt.Fprintf(&sessions, "\tlimited_until=%s", place.LimitedUntil)
+		}
 	}
 	env.PrintResult(line, "%s\tunread=%d\toldest=%d\tleased=%d\tlast_delivery=%s\tcan_wake=%t\twakes=%d%s\n",
 		a.Name, a.Unread, a.Age, a.Leased, last, a.Wake.Can, a.Wake.Today, &sessions)

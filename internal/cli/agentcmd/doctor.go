@@ -55,7 +55,6 @@ Exits 1 if something is wrong. Items and positions do not change.`,
 			d := &diagnosis{env: env, restores: restored}
 			d.inbox(cmd.Context())
 			d.sessions()
-			d.dialogs()
 			d.poller()
 			if err := d.hosts(cmd.Context(), hosts, len(args) > 0); err != nil {
 				return err

@@ -29,6 +29,9 @@ func (d *diagnosis) hosts(ctx context.Context, names []string, wanted bool) erro
 		}
 		found += here
 	}
+	if found > 0 {
+		d.recordable()
+	}
 	if found == 0 && !wanted && !d.restores { // an administrator's machine needs no hook
 		host, _ := agent.Find(names[0])
 		d.bad("hooks", "no host has a hook of tundish, in your configuration or in this project's",

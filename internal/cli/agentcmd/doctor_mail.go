@@ -1,6 +1,7 @@
 package agentcmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -39,16 +40,12 @@ func (d *diagnosis) mail(ctx context.Context, in *app.Inbox, limits func(queue s
 				break
 			}
 		}
-		d.parked(sub)
 		d.recipe(sub)
 	}
 	d.deserted(deserted)
-	for _, need := range service.StatusOf(all, nil).Needs {
-		if remedy := "run " + d.env.CommandLine(need.Do...); need.About == service.OutboxNeed {
-			d.bad(need.About, need.Text, remedy)
-		} else if need.About == service.QueueNeed { // somebody may subscribe later
-			d.add(need.About, agent.Note, need.Text, remedy)
-		}
+	status := service.StatusOf(all, nil, service.Holds(ctx, d.env.Sessions(), all, d.env.Clock.Now().Local())...)
+	for _, need := range append(status.Needs, status.Waiting...) {
+		d.need(need)
 	}
 	d.allGood(since, "subscribers", "no subscriber is far behind")
 	for _, b := range d.bindings {
@@ -88,21 +85,36 @@ func (d *diagnosis) deserted(subscriptions []string) {
 	d.add("subscribers", agent.Unknown, what, "if nobody will, run "+d.env.CommandLine("delete", subscriptions[0]))
 }
 
-// reader checks whether a subscriber reads its items. If it does not, retention cannot
-// limit the queue.
-func (d *diagnosis) reader(sub app.SubscriptionStatus, lag app.Lag, most int64) {
-	remedy := "let it pull, or run " + d.env.CommandLine("unsubscribe", sub.Subscription, "--as", lag.Subscriber)
-	if inbox.MailboxOwner(sub.Queue) == lag.Subscriber { // without it, messages would be lost
-		remedy = "let it pull; to look at them, run " + d.env.CommandLine("pull", sub.Subscription, "--as", lag.Subscriber, "--peek")
+// need reports a finding that status has too.
+func (d *diagnosis) need(n service.Need) {
+	switch n.About {
+	case "": // expressions says more
+	case service.ParkedNeed:
+		d.parked(n.Sub)
+	case service.LateNeed:
+		d.bad(n.About, fmt.Sprintf("%s has left %s of %s unread, the oldest for %s",
+			n.Agent, humanize.Count(n.Lag.Unread, "item"), n.Sub.Subscription, humanize.Span(n.Lag.Age)), d.letPull(n.Sub, n.Agent))
+	default:
+		state := agent.Note
+		if n.Weight == service.Wrong {
+			state = agent.Bad
+		}
+		d.add(n.About, state, n.Text, cmp.Or(n.Remedy, "run "+d.env.CommandLine(n.Do...)))
 	}
-	switch {
-	case lag.NextAt == inbox.Suspended:
-	case service.Late(lag):
-		d.bad("subscribers", fmt.Sprintf("%s has left %s of %s unread, the oldest for %s",
-			lag.Subscriber, humanize.Count(lag.Unread, "item"), sub.Subscription, humanize.Span(lag.Age)), remedy)
-	case most > 0 && lag.Unread+lag.Rejected > most:
+}
+
+func (d *diagnosis) letPull(sub app.SubscriptionStatus, subscriber string) string {
+	if inbox.MailboxOwner(sub.Queue) == subscriber { // without it, messages would be lost
+		return "let it pull; to look at them, run " + d.env.CommandLine("pull", sub.Subscription, "--as", subscriber, "--peek")
+	}
+	return "let it pull, or run " + d.env.CommandLine("unsubscribe", sub.Subscription, "--as", subscriber)
+}
+
+// reader reports a subscriber whose unread items keep retention from limiting the queue.
+func (d *diagnosis) reader(sub app.SubscriptionStatus, lag app.Lag, most int64) {
+	if lag.NextAt != inbox.Suspended && most > 0 && lag.Unread+lag.Rejected > most {
 		d.bad("subscribers", fmt.Sprintf("%s has left %s of %s unread, so that retention cannot cut %s to %d",
-			lag.Subscriber, humanize.Count(lag.Unread+lag.Rejected, "item"), sub.Subscription, domain.Escape(sub.Queue), most), remedy)
+			lag.Subscriber, humanize.Count(lag.Unread+lag.Rejected, "item"), sub.Subscription, domain.Escape(sub.Queue), most), d.letPull(sub, lag.Subscriber))
 	}
 }
 
@@ -116,9 +128,6 @@ func (d *diagnosis) recipe(sub app.SubscriptionStatus) {
 
 // parked reports dead letters, and the commands that help.
 func (d *diagnosis) parked(sub app.SubscriptionStatus) {
-	if sub.Parked == 0 {
-		return
-	}
 	const most = 5
 	var ids []string
 	for _, lease := range sub.ParkedItems[:min(most, len(sub.ParkedItems))] {

@@ -2,20 +2,17 @@ package agentcmd
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 	"time"
 
-	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
-	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/session/process"
 )
 
 // sessions reports which sessions wait for mail, and how often each was woken today
 // (WAKE-6). It leaves out those that have ended.
 func (d *diagnosis) sessions() {
-	found, err := d.env.Sessions().Wakeables()
+	found, err := d.env.Sessions().Records.Wakeables()
 	if err != nil {
 		d.bad("wake", err.Error(), "")
 		return
@@ -28,31 +25,19 @@ func (d *diagnosis) sessions() {
 		times := s.Today(now)
 		waits := "waits for mail"
 		if !s.Waits {
-			if times == 0 || !session.Runs(s.Process) {
+			if times == 0 || !process.Runs(s.Process) {
 				continue
 			}
 			waits = "does not wait now, as during a turn"
 		}
-		what := fmt.Sprintf("%s in %s %s; mail woke it %s today (process %d)", s.Subscriber, s.Host, waits, humanize.Count(int64(times), "time"), s.Process)
-		next := time.UnixMilli(inbox.NextWake(s.Woken, now.UnixMilli(), true, 0))
-		if next.Sub(now) > inbox.WakePause*time.Millisecond {
-			d.add("wake", agent.Note, what+fmt.Sprintf(", %d times in an hour", inbox.MaxWakes),
-				"mail waits for the next prompt, or until "+next.Format(time.TimeOnly))
-			continue
-		}
-		d.good("wake", what)
+		d.good("wake", fmt.Sprintf("%s in %s %s; mail woke it %s today (process %d)", s.Subscriber, s.Host, waits, humanize.Count(int64(times), "time"), s.Process))
 	}
 }
 
-// dialogs reports the sessions that wait for their user, as far as their hosts tell (SES-3).
-func (d *diagnosis) dialogs() {
-	agents, _ := d.env.Sessions().Agents(time.Now()) // sessions has reported the error
-	for _, name := range slices.Sorted(maps.Keys(agents)) {
-		for _, s := range agents[name].Sessions {
-			if s.Dialog != "" {
-				d.bad("sessions", fmt.Sprintf("%s waits at a dialog (%s), and reads no mail", name, s.Dialog), "answer it in "+s.Host+", in "+s.Folder)
-			}
-		}
+// recordable tries what a hook needs besides the database. A sandbox may not write there (SES-18).
+func (d *diagnosis) recordable() {
+	if err := d.env.Sessions().Records.Writable(); err != nil && len(agent.Enclosing(d.env.Getenv)) == 0 {
+		d.bad("sessions", "hooks cannot name or wake sessions: "+err.Error(), "")
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/lib/address"
-	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/session/records"
 )
 
 // inboxOf returns how agents reach the database. If no folder may be opened in a sandbox,
@@ -36,7 +36,7 @@ func inboxOf(env *cli.Env, place agent.Place, binary string) (in agent.Inbox, cl
 // reserved returns paths that no sandbox may get, even while they are empty or do not exist.
 func reserved(place agent.Place) []string {
 	configuration, _ := cli.UnderHome("~/.config/tundish")
-	paths := append(filepath.SplitList(place.Getenv("PATH")), configuration, os.TempDir(), filepath.Join(place.Home, session.Root))
+	paths := append(filepath.SplitList(place.Getenv("PATH")), configuration, os.TempDir(), filepath.Join(place.Home, records.Root))
 	for _, name := range agent.Configurable() {
 		host, _ := agent.Find(name)
 		for _, place.Project = range []bool{false, true} {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"time"
 
@@ -84,7 +85,7 @@ func (f *hookFlags) find(flags *pflag.FlagSet) (h agent.Host, ok bool, err error
 }
 
 // pullInHook pulls at an event of a host (HOOK-1). If the host takes no text at the
-// event, or in a subagent, nothing is printed or taken, and no database is opened. If the
+// event, or in a subagent, nothing is printed or taken, and only a push opens the database. If the
 // host has ended the shell of the hook, nobody reads the output, and the write fails
 // (HOOK-2).
 func pullInHook(env *cli.Env, cmd *cobra.Command, h agent.Host, request app.Pull, limit timeLimit, f hookFlags) error {
@@ -112,6 +113,11 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h agent.Host, request app.Pull
 	}
 	event, why, ok := h.EventFor(hook.Input, f.event, f.subagents)
 	if !ok {
+		if why == "" && len(f.recipes) > 0 && slices.ContainsFunc(hook.Input.Pushing, session.Pushes) {
+			return timely(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
+				return app.Pulled{}, env.Sessions().Pushed(ctx, in, &hook)
+			})
+		}
 		if why == "" {
 			return nil
 		}

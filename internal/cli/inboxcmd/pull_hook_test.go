@@ -75,8 +75,10 @@ func (d *desk) run(t interface{ Fatal(...any) }, input string, args ...string) (
 		Commands: []cli.Group{{Title: "All", Commands: []cli.Command{{Name: "pull", New: Pull}}}},
 		Clock:    timer{}, Getenv: func(string) string { return "" }, Stdin: files[0], Stdout: files[1], Stderr: files[2],
 		Expressions: func() ports.Expressions { return jq.New() }, Payloads: func() ports.Payloads { return payload.New() },
-		Driver: cli.Driver{Open: func(context.Context, string, ports.Expressions, func(string), bool) (cli.Store, error) { return d.open() }},
-		Args:   append([]string{"--config", filepath.Join(d.dir, "c.yml"), "--db", filepath.Join(d.dir, "t.db")}, args...),
+		Driver: cli.Driver{Open: func(context.Context, string, ports.Expressions, func(string), bool) (cli.Store, error) {
+			return d.open()
+		}},
+		Args: append([]string{"--config", filepath.Join(d.dir, "c.yml"), "--db", filepath.Join(d.dir, "t.db")}, args...),
 	}.Run()
 	out, err := os.ReadFile(files[1].Name())
 	told, err2 := os.ReadFile(files[2].Name())

@@ -16,7 +16,7 @@ import (
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/recipes"
-	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/session/git"
 )
 
 // Recipes is tundish recipes.
@@ -161,8 +161,8 @@ func (n *named) narrow(ctx context.Context, r recipes.Recipe) (recipes.Recipe, e
 	if err != nil {
 		return r, &domain.Error{Code: domain.IO, Text: "the working directory is not known", Err: err}
 	}
-	n.worktree = session.Worktree(folder)
-	upstream, err := session.UpstreamOf(ctx, folder)
+	n.worktree = git.Worktree(folder)
+	upstream, err := git.UpstreamOf(ctx, folder)
 	if err != nil {
 		return r, err
 	}

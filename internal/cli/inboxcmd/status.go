@@ -20,6 +20,7 @@ func Status(env *cli.Env) *cobra.Command {
 		Short: "Show what needs you, the agents and the queues",
 		Long: `On a terminal, show your open messages and anything else that needs attention,
 such as dead letters and unread queues, followed by agents, sessions and queues.
+It also says why unread mail has not woken a session, and what helps.
 You are TUNDISH_AS, or else your login name. --all adds subscriptions and
 leases.
 
@@ -76,7 +77,21 @@ func printBindings(ctx context.Context, env *cli.Env, s *service.Service) error 
 	for _, alert := range alerts {
 		env.Note("%s", alert.Text)
 	}
+	if err != nil {
+		return err
+	}
+	holds, err := s.Holds(ctx)
+	noteHolds(env, holds)
 	return err
+}
+
+// noteHolds says why mail waits for sessions (WAKE-9).
+func noteHolds(env *cli.Env, holds []service.Need) {
+	for _, hold := range holds {
+		if hold.Remedy != "" {
+			env.Note("%s; %s", hold.Text, hold.Remedy)
+		}
+	}
 }
 
 func printStatus(env *cli.Env, b service.Binding) {

@@ -19,6 +19,7 @@ func printOverview(ctx context.Context, env *cli.Env, s *service.Service) error 
 		line := needOverview{"need", need.Text, env.CommandLine(need.Do...)}
 		env.PrintResult(line, "need\t%s\t%s\n", domain.Escape(line.Text), domain.Escape(line.Command))
 	}
+	noteHolds(env, append(g.Needs, g.Waiting...))
 	now := env.Clock.Now().Unix()
 	for _, sub := range g.Overview.Subscriptions {
 		if env.JSON {

@@ -1,6 +1,7 @@
 package inboxcmd
 
 import (
+	"cmp"
 	"context"
 	"strconv"
 	"strings"
@@ -47,7 +48,7 @@ func statusText(ctx context.Context, env *cli.Env, s *service.Service, whole boo
 		return "", err
 	}
 	now := env.Clock.Now()
-	parts := []string{needsText(env, g.Needs), AgentsText(env, g.Agents), env.TableText(queueTable(g.Queues, now.Unix()))}
+	parts := []string{needsText(env, "NEEDS YOU", g.Needs), needsText(env, "WAITING MAIL", g.Waiting), AgentsText(env, g.Agents), env.TableText(queueTable(g.Queues, now.Unix()))}
 	if whole {
 		bindings, err := s.Inbox.Status(ctx)
 		if err != nil {
@@ -73,15 +74,15 @@ func NoMail(env *cli.Env) string {
 	return "There is no mail yet. To connect an agent: " + env.CommandLine("init") + "\n"
 }
 
-// needsText lists each need with the command that helps.
-func needsText(env *cli.Env, needs []service.Need) string {
+// needsText lists each need with what helps.
+func needsText(env *cli.Env, title string, needs []service.Need) string {
 	if len(needs) == 0 {
 		return ""
 	}
 	var b strings.Builder
-	b.WriteString(env.Bold("NEEDS YOU") + "\n")
+	b.WriteString(env.Bold(title) + "\n")
 	for _, need := range needs {
-		command := env.CommandLine(need.Do...)
+		command := cmp.Or(need.Remedy, env.CommandLine(need.Do...))
 		if need.Or != nil {
 			command += ", or " + env.CommandLine(need.Or...)
 		}
@@ -96,7 +97,16 @@ func AgentsText(env *cli.Env, agents []service.Agent) string {
 	for _, a := range agents {
 		for _, s := range a.Wake.Sessions {
 			folder := humanize.Path(s.Folder, env.Getenv("HOME"))
-			sessions.Rows = append(sessions.Rows, []string{a.Name, string(s.State), s.Host, domain.Escape(s.Branch), domain.Escape(folder)})
+			state := string(s.State)
+			if !s.LimitedUntil.IsZero() {
+				state = "limited until " + humanize.Clock(s.LimitedUntil.Unix(), env.Clock.Now().Local())
+			}
+			sessions.Rows = append(sessions.Rows, []string{a.Name, state, s.Host, domain.Escape(s.Branch), domain.Escape(folder)})
+			for _, branch := range s.Pushed {
+				if !branch.Same(s.Upstream) || branch.Branch != s.Branch {
+					sessions.Rows = append(sessions.Rows, []string{"", "", "", domain.Escape(branch.Branch), "pushed to " + domain.Escape(branch.Repo)})
+				}
+			}
 		}
 	}
 	text := env.TableText(agentTable(env, agents, env.Clock.Now()))

@@ -36,7 +36,7 @@ opencode or copilot.
 Each wake-up costs a model request, so they are rate limited: see
 "tundish docs how-to-wake".
 
-Exits 0 when the host exits, when another process is waiting for the same
+Exits 0 when the host exits, when another process takes over the
 session, or when the session is not interactive, as with "claude -p".`,
 		Example: `  tundish init claude-code --as fixer --wake
   tundish wake claude-code --as fixer --every 5m --only builds`,

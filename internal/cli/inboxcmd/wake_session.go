@@ -20,11 +20,11 @@ func wakeSession(ctx context.Context, env *cli.Env, w *session.Waking) error {
 		return err
 	}
 	if w.Host.Sessions.Stderr {
-		if w.Host.ModeOf(env.Getenv) != agent.Terminal {
+		if w.Host.ModeOf(env.Getenv) == agent.Unstated {
 			if cli.IsTerminal(env.Stdin) {
 				env.Note("%s runs this command in a hook; there is no session to wake here", w.Host.Title)
 			}
-			return nil // claude -p would wait for its hooks
+			return nil
 		}
 		w.Out = &stdio.Output{File: env.Stderr} // nothing but mail may be there
 		restore, err := mute(env)
@@ -37,7 +37,7 @@ func wakeSession(ctx context.Context, env *cli.Env, w *session.Waking) error {
 	if err != nil || waiter == nil {
 		return err
 	}
-	return waitToWake(ctx, env, waiter)
+	return waitToWake(ctx, env, w.Host, waiter)
 }
 
 // mute discards notes until restore is called.
@@ -55,17 +55,26 @@ func mute(env *cli.Env) (restore func(), err error) {
 }
 
 // waitToWake waits until the session was woken, or has ended.
-func waitToWake(ctx context.Context, env *cli.Env, waiter *session.Waiter) error {
+func waitToWake(ctx context.Context, env *cli.Env, host agent.Host, waiter *session.Waiter) error {
+	until := ctx
+	if host.Sessions.TimesOut { // its next hook ends this one, but not between the commit and the exit code
+		var stop func()
+		until, stop = cli.UntilSignal(ctx)
+		defer stop()
+	}
 	err := env.WithService(ctx, service.Waker, func(s *service.Service) error {
-		return s.Wait(ctx, func(_ context.Context, reopened bool) (app.Step, error) {
+		return s.Wait(until, func(_ context.Context, reopened bool) (app.Step, error) {
 			if reopened && !env.Absent(ctx) {
 				_ = s.Inbox.OpenMailbox(ctx, waiter.Subscriber) // else the first message does it, and takes the agent for unknown
 			}
 			return waiter.Look(ctx, s.Inbox, reopened)
 		})
 	})
-	if err != nil || !waiter.Printed {
-		return err
+	switch {
+	case waiter.Printed:
+		return cli.Exit(agent.WokeMail)
+	case until.Err() != nil:
+		return nil
 	}
-	return cli.Exit(agent.WokeMail)
+	return err
 }

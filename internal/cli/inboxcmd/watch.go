@@ -13,6 +13,7 @@ import (
 	"github.com/tundish-go/tundish/internal/netprogram"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/session/git"
 )
 
 type watchFlags struct {
@@ -69,7 +70,11 @@ func (f *watchFlags) run(ctx context.Context, env *cli.Env, branches branchList)
 	return env.WithService(ctx, service.Server, func(s *service.Service) error {
 		deps := netprogram.WatchDeps{
 			Version: env.Version, Inbox: s.Inbox, Branches: branches, Settings: watchSettings(env), Once: f.once,
-			User: cli.Person(""), Getenv: env.Getenv, Now: env.Clock.Now, Note: env.Note, Looked: env.Sessions().Looked,
+			User: cli.Person(""), Getenv: env.Getenv, Now: env.Clock.Now, Note: env.Note,
+			Looked: func(ctx context.Context, branches []session.Upstream) {
+				s.Sessions.Looked(ctx, branches)
+				s.Sessions.Sweep(ctx, s.Inbox) // a session that was killed passes its branches on
+			},
 			Published: func(id int64, text string) {
 				line, _, _ := strings.Cut(text, "\n")
 				env.Print("%d %s\n", id, domain.Escape(line))
@@ -106,7 +111,7 @@ func (f *watchFlags) branches(cmd *cobra.Command, env *cli.Env) (branchList, err
 		if f.sessions {
 			return all
 		}
-		if here, err := session.UpstreamOf(ctx, "."); err == nil {
+		if here, err := git.UpstreamOf(ctx, "."); err == nil {
 			all = append(all, here)
 		}
 		return all

@@ -59,12 +59,13 @@ func layers() []layer {
 
 		core    = of("domain/...", "ports/...")
 		adapter = and(core, "adapters/internal/...", "internal/lib/...")
-		session = and(core, own, "app/...", "internal/lib/...", "internal/agent", "internal/recipes")
+		session = and(core, own, "internal/domain/...", "app/...", "internal/lib/...", "internal/agent", "internal/recipes")
 		service = and(session, "internal/session/...")
 		front   = and(service, "internal/service/...", "internal/netprogram")
 	)
 	return []layer{
 		{of("domain"), of("domain", "ports"), impure},
+		{of("internal/domain"), of("domain/..."), impure},
 		{of("ports"), of("domain/...", "ports"), sql},
 		{of("app"), and(core, "internal/lib/trouble"), offline},
 

@@ -1,0 +1,61 @@
+package session
+
+import (
+	"slices"
+	"strings"
+	"time"
+)
+
+// Signs are what can be known about a session whose process is in another container. Process
+// ids mean nothing there, but locks do (SES-18).
+type Signs struct {
+	Listens bool          // its waiter holds a lock
+	Killed  bool          // its waiter has ended without a word
+	Quiet   time.Duration // since its last hook
+}
+
+const (
+	maxQuiet = 10 * time.Minute
+
+	// Week is how long lists show a closed session (SES-8).
+	Week = 7 * 24 * time.Hour
+	// Memory is how long a conversation keeps its name, and a session the branches that it pushed.
+	Memory = 30 * 24 * time.Hour
+)
+
+// Alive reports whether the session counts as open.
+func (s Signs) Alive() bool { return s.Listens || !s.Killed && s.Quiet < maxQuiet }
+
+// Neighbor is a session of the same inbox whose record is out of reach, as in a container with
+// a home folder of its own.
+type Neighbor struct {
+	Name string
+	ID   string // tells it from others of that name
+	Signs
+}
+
+// gone reports whether a neighbor may be closed. One without a waiter may only be idle.
+func (n Neighbor) gone() bool { return !n.Listens && (n.Killed || n.Quiet > Week) }
+
+// Absence describes a name that was closed.
+type Absence struct {
+	For          time.Duration
+	FolderExists bool
+	Foreign      bool // it was closed in another container, whose folders may not be visible
+}
+
+// Forgets reports whether a name loses its subscriptions. It keeps them while its folder exists
+// (SES-8).
+func (d *Desk) Forgets(name string, a Absence) bool {
+	return !d.taken(name) && !a.FolderExists && (a.For > Week && !a.Foreign || a.For > Memory)
+}
+
+// StemOf returns the first part of an automatic name, such as app of app.claude-2. It returns ""
+// for a name that ends in none of the hosts' short names.
+func StemOf(name string, hosts []string) string {
+	dot := strings.LastIndexByte(name, '.')
+	if host := strings.TrimSuffix(strings.TrimRight(name[dot+1:], "0123456789"), "-"); dot < 0 || !slices.Contains(hosts, host) {
+		return ""
+	}
+	return name[:dot]
+}

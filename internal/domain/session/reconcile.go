@@ -1,0 +1,128 @@
+package session
+
+import (
+	"slices"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// Desk has one user's sessions of one inbox, as this machine sees them.
+type Desk struct {
+	Open      []*Session // the one that worked last first
+	Elsewhere []Neighbor
+}
+
+// Plan says how to bring the inbox in line with the records. Its parts are applied in order.
+type Plan struct {
+	Close   []*Session // their records
+	Evict   []Neighbor // that are gone, or whose name has passed on
+	Suspend []string   // automatic names that no session has any more
+	Bind    []Binding
+}
+
+// Binding has all the routes of a name, which sessions with a role share.
+type Binding struct {
+	Name   string
+	Routes []Route
+}
+
+// Route takes one recipe's news of a branch to a session.
+type Route struct {
+	Recipe string
+	Upstream
+}
+
+// Name returns the name of the route's subscription for a user.
+func (r Route) Name(user string) string {
+	return inbox.Route(user, r.Recipe, r.Repo, r.Branch, inbox.Rules{}).Name
+}
+
+// CheckOut gives a session its recipes and its branch. The others in its worktree are on that
+// branch too.
+func (d *Desk) CheckOut(s *Session, recipes []string, c Checkout) {
+	s.Recipes, s.Checkout, s.Moved = recipes, c, false
+	for _, other := range d.Open {
+		if len(recipes) > 0 && other.Moved && other.Folder == s.Folder && other.Space == s.Space {
+			other.Checkout, other.Moved = c, false
+		}
+	}
+}
+
+// Reconcile closes the sessions that have ended, and gives the others their routes (SES-8, SES-9).
+func (d *Desk) Reconcile(user string) (plan Plan) {
+	var changed []string
+	for _, s := range d.Open {
+		if s.Ended {
+			plan.Close = append(plan.Close, s)
+		}
+	}
+	d.Open = slices.DeleteFunc(slices.Clone(d.Open), func(s *Session) bool { return s.Ended })
+	for _, s := range plan.Close {
+		if s.Named() && !d.taken(s.Name) {
+			plan.Suspend = append(plan.Suspend, s.Name)
+		} else if !s.Named() && len(s.Routes) > 0 { // its role stays open, without these branches
+			changed = append(changed, s.Name)
+		}
+	}
+	for _, n := range d.Elsewhere {
+		if taken := d.taken(n.Name); n.gone() || taken && !n.Alive() {
+			if plan.Evict = append(plan.Evict, n); !taken {
+				plan.Suspend = append(plan.Suspend, n.Name)
+			}
+		}
+	}
+	d.settlePushes()
+	wanted := map[string][]Route{}
+	for _, s := range d.Open {
+		var names []string
+		for _, route := range d.routes(s) {
+			names, wanted[s.Name] = append(names, route.Name(user)), append(wanted[s.Name], route)
+		}
+		if !slices.Equal(names, s.Routes) || s.Rebind && (s.Named() || len(names) > 0) {
+			changed = append(changed, s.Name)
+		}
+		s.Routes, s.Rebind = names, false
+	}
+	slices.Sort(changed)
+	for _, name := range slices.Compact(changed) {
+		plan.Bind = append(plan.Bind, Binding{name, wanted[name]})
+	}
+	return plan
+}
+
+// routes returns the routes that a session is to be bound to. A branch is for the session that
+// has pushed it, or else for those that have it checked out.
+func (d *Desk) routes(s *Session) (routes []Route) {
+	var branches []Upstream
+	if pusher, _ := d.pusher(s.Upstream); s.Upstream.Repo != "" && (pusher == nil || pusher == s) {
+		branches = append(branches, s.Upstream)
+	}
+	for _, push := range slices.Backward(s.Pushes.Branches) {
+		if push.Unread && !push.Same(s.Upstream) && len(branches) < maxBound {
+			branches = append(branches, push.Upstream)
+		}
+	}
+	for _, branch := range branches {
+		for _, recipe := range s.Recipes {
+			routes = append(routes, Route{recipe, branch})
+		}
+	}
+	return routes
+}
+
+// maxBound limits the work of one hook. Branches with older news follow when these are read.
+const maxBound = 20
+
+// Leader returns the session that a route's news wakes: of those on the route, the one that
+// worked last.
+func (d *Desk) Leader(s *Session, route string) *Session {
+	for _, other := range d.Open {
+		if other.Key == s.Key {
+			break
+		}
+		if slices.Contains(other.Routes, route) && !other.Moved && !other.Ended {
+			return other
+		}
+	}
+	return s
+}

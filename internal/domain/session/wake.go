@@ -1,0 +1,135 @@
+package session
+
+import (
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// Reason says why mail does not wake a session now.
+type Reason string
+
+// The values of Reason, which is empty if mail wakes the session.
+const (
+	Closed        Reason = "closed"
+	GitFailed     Reason = "git failed"
+	OtherLeads    Reason = "another session leads"
+	AwaitsPoll    Reason = "poller"
+	UsageLimit    Reason = "usage limit"
+	Dialog        Reason = "dialog"
+	Busy          Reason = "busy"
+	WaiterKilled  Reason = "waiter killed"
+	NoWaiter      Reason = "no waiter"
+	NotInOnly     Reason = "not in --only"
+	NoticeFailed  Reason = "notice failed"
+	RateLimit     Reason = "rate limit"
+	Batched       Reason = "batched"
+	ScreenUnknown Reason = "screen unknown"
+)
+
+// Lasts reports whether a reason is worth telling even before there is mail.
+func (r Reason) Lasts() bool {
+	return slices.Contains([]Reason{GitFailed, UsageLimit, Dialog, WaiterKilled, RateLimit}, r)
+}
+
+// Facts are what is known about a session that has unread mail.
+type Facts struct {
+	Session *Session
+	Desk    *Desk
+	Now     time.Time
+
+	Busy          bool
+	Dialog        string    // what the host asks its user
+	Reset         time.Time // of the usage limit that ended its last turn; else zero
+	Waiter        Waiter
+	ScreenUnknown bool // nobody knows which conversation its terminal shows
+}
+
+// Waiter describes the process that waits for the mail of a session.
+type Waiter struct {
+	Runs, Killed bool
+	Woken        []int64       // Unix times in milliseconds
+	Every        time.Duration // between wake-ups for items that are not urgent
+	EagerRoutes  bool          // the news of a branch is urgent
+	Only         []string      // the subscriptions whose items wake the session; nil for all
+	Error        string        // of its last notice
+}
+
+// Hold is the answer of Check. The zero value says that the mail wakes the session.
+type Hold struct {
+	Reason Reason
+	Until  time.Time // when it ends by itself; zero if that is unknown
+	Detail string    // the other session, the dialog or the error
+}
+
+// resetSlack allows for a clock that is ahead of the model's server.
+const resetSlack = 5 * time.Second
+
+// Check says why the items of a subscription do not wake a session now. The waiter acts on the
+// answer, and status and doctor print it (WAKE-9).
+func Check(f Facts, sub inbox.Subscription) Hold {
+	s, w := f.Session, f.Waiter
+	switch {
+	case s.Ended:
+		return Hold{Reason: Closed}
+	case sub.IsRoute() && s.GitError != "" && !slices.Contains(s.Routes, sub.Name):
+		return Hold{Reason: GitFailed, Detail: s.GitError}
+	case sub.IsRoute() && f.Desk.Leader(s, sub.Name) != s:
+		return Hold{Reason: OtherLeads, Detail: f.Desk.Leader(s, sub.Name).Name}
+	case s.AwaitsPoll(sub, f.Now.Unix()):
+		return Hold{Reason: AwaitsPoll, Until: time.Unix(s.PollBy, 0)}
+	case Limited(f.Reset, f.Now):
+		return Hold{Reason: UsageLimit, Until: f.Reset}
+	case f.Dialog != "":
+		return Hold{Reason: Dialog, Detail: f.Dialog}
+	case f.Busy:
+		return Hold{Reason: Busy}
+	case w.Killed:
+		return Hold{Reason: WaiterKilled}
+	case !w.Runs:
+		return Hold{Reason: NoWaiter}
+	case w.Only != nil && !slices.ContainsFunc(w.Only, sub.Called):
+		return Hold{Reason: NotInOnly, Detail: sub.Name}
+	}
+	return f.pace(inbox.MailboxOwner(sub.Name) != "" || sub.IsRoute() && w.EagerRoutes)
+}
+
+// pace is Check for an idle session with a waiter. Urgent mail does not wait for Every (WAKE-6).
+func (f Facts) pace(urgent bool) Hold {
+	w, now := f.Waiter, f.Now.UnixMilli()
+	next := inbox.NextWake(w.Woken, now, urgent, w.Every.Milliseconds())
+	switch {
+	case next > now && w.Error != "":
+		return Hold{Reason: NoticeFailed, Until: time.UnixMilli(next), Detail: w.Error}
+	case w.atRateLimit(f.Now):
+		return Hold{Reason: RateLimit, Until: time.UnixMilli(next)}
+	case next > now:
+		return Hold{Reason: Batched, Until: time.UnixMilli(next)}
+	case f.ScreenUnknown:
+		return Hold{Reason: ScreenUnknown}
+	}
+	return Hold{}
+}
+
+// atRateLimit reports whether the session has had the most wake-ups of an hour.
+func (w Waiter) atRateLimit(now time.Time) bool {
+	return inbox.NextWake(w.Woken, now.UnixMilli(), true, 0)-now.UnixMilli() > inbox.WakePause
+}
+
+// Limited reports whether a usage limit with this reset time still holds (WAKE-10).
+func Limited(reset, now time.Time) bool { return now.Before(reset.Add(resetSlack)) }
+
+// MetLimit reports whether mail went into a turn that a usage limit has ended. It comes once
+// more after the reset (WAKE-10).
+func MetLimit(delivered, reset time.Time) bool { return delivered.Before(reset) }
+
+// Rival describes the waiter that a new one finds in its place.
+type Rival struct {
+	SameConversation bool
+	Outdated         bool // an earlier release runs it
+	TimesOut         bool // its host ends each waiter after some time, the oldest first
+}
+
+// Stays reports whether the rival goes on waiting. Otherwise the new waiter ends it (WAKE-4).
+func (r Rival) Stays() bool { return r.SameConversation && !r.Outdated && !r.TimesOut }

@@ -1,0 +1,81 @@
+package service
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/session"
+)
+
+// Holds says why mail waits for the sessions of this machine (WAKE-9).
+func Holds(ctx context.Context, sessions *session.Registry, all app.Overview, now time.Time) (needs []Need) {
+	unread := map[string][]inbox.Subscription{}
+	for _, sub := range all.Subscriptions {
+		for _, lag := range sub.Subscribers {
+			if lag.Unread > 0 && lag.NextAt != inbox.Suspended {
+				unread[lag.Subscriber] = append(unread[lag.Subscriber], inbox.Subscription{Name: sub.Subscription, Rules: sub.Rules})
+			}
+		}
+	}
+	for _, held := range sessions.Holds(ctx, unread, now) {
+		needs = append(needs, explain(held, now))
+	}
+	return needs
+}
+
+// Holds is the function of that name for the whole inbox. It reads nothing if no session has used that.
+func (s *Service) Holds(ctx context.Context) ([]Need, error) {
+	if !s.Sessions.Records.Used() {
+		return nil, nil
+	}
+	all, err := s.Inbox.FilteredOverview(ctx)
+	return Holds(ctx, s.Sessions, all, s.o.Now().Local()), err
+}
+
+// explain words a reason and its remedy.
+func explain(h session.Held, now time.Time) Need {
+	n := Need{About: WakeNeed, Agent: h.Name, Do: []string{"agents"}, Weight: Passing}
+	say := func(remedy, format string, args ...any) { n.Text, n.Remedy = fmt.Sprintf(format, args...), remedy }
+	until, prompt := humanize.Clock(h.Until.Unix(), now), "type a prompt in "+h.Host+", in "+h.Folder
+	switch h.Reason {
+	case rules.Closed:
+		say("start or resume "+h.Host+" in "+h.Folder, "mail for %s waits, because its session is closed", h.Name)
+	case rules.GitFailed:
+		n.Weight = Wrong
+		say("make git work in "+h.Folder+"; tundish tries again by itself", "%s gets no news of its branch, because git failed: %s", h.Name, h.Detail)
+	case rules.OtherLeads:
+		say("to get it here instead, "+prompt, "news does not wake %s, because %s has worked on that branch since", h.Name, h.Detail)
+	case rules.AwaitsPoll:
+		say("it comes by "+until+", unless the build has passed since", "an old failure waits for %s until tundish watch has checked it", h.Name)
+	case rules.UsageLimit:
+		say("mail wakes it then; to try sooner, "+prompt, "%s is limited until %s: its usage limit is reached", h.Name, until)
+	case rules.Dialog:
+		n.About, n.Weight, n.Do = SessionNeed, Wrong, []string{"doctor"}
+		say("answer it in "+h.Host+", in "+h.Folder, "%s waits at a dialog (%s), and reads no mail", h.Name, h.Detail)
+	case rules.Busy:
+		say("it gets the mail after its next tool call, or when the turn ends", "mail for %s waits, because it is busy", h.Name)
+	case rules.WaiterKilled:
+		n.Weight = Wrong
+		say("to start another, "+prompt, "mail cannot wake %s, because its waiter was killed", h.Name)
+	case rules.NoWaiter:
+		say(prompt+"; tundish init --wake lets mail wake sessions", "mail for %s waits for its next prompt, because it has no waiter", h.Name)
+	case rules.NotInOnly:
+		say(prompt+", or name it in init --wake --only", "%s does not wake %s, because --only leaves it out", h.Detail, h.Name)
+	case rules.NoticeFailed:
+		n.Weight = Wrong
+		say("check that "+h.Host+" is on the PATH of its hooks, or "+prompt, "mail cannot wake %s, because the notice failed: %s", h.Name, h.Detail)
+	case rules.RateLimit:
+		n.Weight = Attention
+		say("it can wake again at "+until+"; before that, "+prompt, "mail has woken %s %d times in an hour; further mail waits for its next turn", h.Name, inbox.MaxWakes)
+	case rules.Batched:
+		say("it wakes at "+until+"; init --wake --every sets the pause", "mail for %s waits, because it was woken a moment ago", h.Name)
+	case rules.ScreenUnknown:
+		say("wait a minute, or "+prompt, "mail for %s waits until it is known which conversation its terminal shows", h.Name)
+	}
+	return n
+}

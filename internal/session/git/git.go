@@ -1,0 +1,233 @@
+// Package git reads from a repository what sessions need: its worktrees, where a branch is
+// pushed to, and what was pushed. It starts git only where the files do not tell.
+package git
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/session"
+)
+
+// Resolve returns a path without symbolic links. Its end need not exist.
+func Resolve(path string) string {
+	if target, err := filepath.EvalSymlinks(path); err == nil {
+		return target
+	}
+	if parent := filepath.Dir(path); parent != path {
+		return filepath.Join(Resolve(parent), filepath.Base(path))
+	}
+	return path
+}
+
+// Worktree is ProjectRoot without symbolic links.
+func Worktree(folder string) string { return ProjectRoot(Resolve(folder)) }
+
+// ProjectRoot returns the root of the worktree around a folder, or the folder itself. An empty
+// .git, as sandboxes leave behind, makes no worktree.
+func ProjectRoot(folder string) string {
+	for at := folder; ; at = filepath.Dir(at) {
+		if _, err := os.Stat(filepath.Join(gitFolder(at), "HEAD")); err == nil {
+			return at
+		}
+		if at == filepath.Dir(at) {
+			return folder
+		}
+	}
+}
+
+// firstLine returns the first line of one of git's small files, or "".
+func firstLine(path string) string {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Size() > 8<<10 {
+		return ""
+	}
+	text, _ := os.ReadFile(path)
+	line, _, _ := strings.Cut(string(text), "\n")
+	return strings.TrimSpace(line)
+}
+
+// from returns a path that may be relative to a folder.
+func from(folder, path string) string {
+	if filepath.IsAbs(path) {
+		return path
+	}
+	return filepath.Join(folder, path)
+}
+
+// gitFolder returns where git keeps the HEAD of a worktree.
+func gitFolder(worktree string) string {
+	folder := filepath.Join(worktree, ".git")
+	if linked, ok := strings.CutPrefix(firstLine(folder), "gitdir: "); ok {
+		return from(worktree, linked)
+	}
+	return folder
+}
+
+// commonFolder returns where git keeps what all worktrees of a repository share.
+func commonFolder(worktree string) string {
+	own := gitFolder(worktree)
+	return from(own, firstLine(filepath.Join(own, "commondir")))
+}
+
+// CheckedOut returns the branch of a worktree without asking git, or "" if HEAD names none.
+func CheckedOut(worktree string) string {
+	branch, ok := strings.CutPrefix(firstLine(filepath.Join(gitFolder(worktree), "HEAD")), "ref: refs/heads/")
+	if !ok || branch == ".invalid" { // the references are in a reftable
+		return ""
+	}
+	return branch
+}
+
+// Files returns the files on which the result of UpstreamOf depends.
+func Files(worktree, home string) []string {
+	own := gitFolder(worktree)
+	rare := []string{filepath.Join(own, "config.worktree"), filepath.Join(own, "reftable/tables.list"), filepath.Join(home, ".config/git/config")}
+	return append(slices.DeleteFunc(rare, func(path string) bool { return Stamp([]string{path}) == "" }),
+		filepath.Join(own, "HEAD"), filepath.Join(commonFolder(worktree), "config"), filepath.Join(home, ".gitconfig"))
+}
+
+// Stamp returns a text that changes whenever one of the files does.
+func Stamp(paths []string) string {
+	var stamp []byte
+	for _, path := range paths {
+		if info, err := os.Stat(path); err == nil {
+			stamp = strconv.AppendInt(strconv.AppendInt(stamp, info.ModTime().UnixNano(), 36), info.Size(), 36)
+		}
+	}
+	return string(stamp)
+}
+
+// UpstreamOf returns the branch that git push would write to in a folder. Where it would write
+// nowhere, that is the local name on origin (SES-9).
+func UpstreamOf(ctx context.Context, folder string) (session.Upstream, error) {
+	head, err := run(ctx, folder, "symbolic-ref", "HEAD")
+	if err != nil {
+		return session.Upstream{}, &domain.Error{Text: "--here finds no branch", Err: err, Remedy: "run it in the working folder of a repository, with a branch checked out"}
+	}
+	settings := map[string][]string{}
+	listed, err := run(ctx, folder, "config", "--get-regexp", `^(branch\..*\.(remote|pushremote|merge)|push\.default|remote\.(pushdefault|.*\.push))$`)
+	if err != nil && !exited(err, 1) { // 1: there are none
+		return session.Upstream{}, &domain.Error{Text: "--here cannot read the settings of git", Err: err}
+	}
+	for line := range strings.Lines(listed) {
+		key, value, _ := strings.Cut(strings.TrimSpace(line), " ")
+		settings[key] = append(settings[key], value)
+	}
+	local := strings.TrimPrefix(head, heads)
+	remote, branch := pushedTo(local, settings, func(remote, branch string) bool { return pushedFrom(folder, local, remote+"/"+branch) })
+	return onRemote(ctx, folder, remote, branch)
+}
+
+// onRemote returns a branch of a remote, which is a name or an address.
+func onRemote(ctx context.Context, folder, remote, branch string) (_ session.Upstream, err error) {
+	address := remote // gh pr checkout stores the address of a fork in place of a name
+	if repositoryOf(remote) == "" {
+		address, err = run(ctx, folder, "remote", "get-url", "--push", "--", remote)
+	}
+	repository := repositoryOf(address)
+	if repository == "" {
+		if err == nil || exited(err, 2) { // 2: there is no such remote
+			err = fmt.Errorf("%w as the remote %s", ErrNoServer, remote)
+		}
+		return session.Upstream{}, &domain.Error{Text: "--here finds no repository on a server", Err: err, Remedy: "add a remote named origin"}
+	}
+	return session.Upstream{Host: hostOf(address), Repo: repository, Branch: branch}, nil
+}
+
+// ErrNoServer says that a remote is missing, or is a local folder.
+var ErrNoServer = errors.New("no server is set")
+
+func exited(err error, code int) bool {
+	failed, ok := errors.AsType[*exec.ExitError](err)
+	return ok && failed.ExitCode() == code
+}
+
+const heads = "refs/heads/"
+
+// pushedTo applies the rules of git push to its settings. A branch that tracks one of another
+// name counts as that one if it was pushed there.
+func pushedTo(local string, settings map[string][]string, wasPushed func(remote, branch string) bool) (remote, branch string) {
+	last := func(key string) string {
+		if values := settings[key]; len(values) > 0 {
+			return values[len(values)-1]
+		}
+		return ""
+	}
+	fetched := last("branch." + local + ".remote")
+	remote = cmp.Or(last("branch."+local+".pushremote"), last("remote.pushdefault"), fetched, "origin")
+	for _, refspec := range settings["remote."+remote+".push"] {
+		source, target, _ := strings.Cut(strings.ReplaceAll(strings.TrimPrefix(refspec, "+"), heads, ""), ":")
+		prefix, pattern := strings.CutSuffix(source, "*")
+		if rest, ok := strings.CutPrefix(local, prefix); source == "HEAD" || ok && (pattern || rest == "") {
+			return remote, cmp.Or(strings.Replace(target, "*", rest, 1), local)
+		}
+	}
+	upstream, tracks := strings.CutPrefix(last("branch."+local+".merge"), heads)
+	switch mode := last("push.default"); {
+	case remote == ".":
+	case remote != fetched || upstream == local || mode == "current" || mode == "matching":
+		return remote, local
+	case tracks && (mode == "upstream" || mode == "tracking" || wasPushed(remote, upstream)):
+		return remote, upstream
+	}
+	return "origin", local
+}
+
+// HalfTime limits git, so as to leave a hook time for its pull.
+func HalfTime(ctx context.Context) (context.Context, context.CancelFunc) {
+	if deadline, ok := ctx.Deadline(); ok {
+		return context.WithTimeout(ctx, time.Until(deadline)/2)
+	}
+	return ctx, func() {}
+}
+
+// run runs a command of git that only reads references or settings. These start no program
+// that the repository names.
+func run(ctx context.Context, folder string, args ...string) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, "git", append([]string{"-C", folder}, args...)...)
+	cmd.WaitDelay = 200 * time.Millisecond // the child of a wrapper may keep the pipes
+	out, err := cmd.Output()
+	if failed, ok := errors.AsType[*exec.ExitError](err); ok && len(failed.Stderr) > 0 {
+		first, _, _ := strings.Cut(string(failed.Stderr), "\n")
+		err = fmt.Errorf("%s (%w)", strings.TrimPrefix(first, "fatal: "), err)
+	}
+	return strings.TrimSpace(string(out)), err
+}
+
+// repositoryOf is the path of a remote on its server, such as me/app of
+// git@github.com:me/app.git. It is empty for a local path.
+func repositoryOf(address string) string {
+	_, path, remote := strings.Cut(address, "://")
+	if remote {
+		_, path, remote = strings.Cut(path, "/")
+	} else if host, rest, ok := strings.Cut(address, ":"); ok && !strings.Contains(host, "/") {
+		path, remote = rest, true
+	}
+	path = strings.TrimSuffix(strings.Trim(path, "/"), ".git")
+	if !remote || !strings.Contains(path, "/") || strings.HasPrefix(address, "file:") {
+		return ""
+	}
+	return path
+}
+
+// hostOf returns the server of an address for which repositoryOf finds a path.
+func hostOf(address string) string {
+	if _, rest, ok := strings.Cut(address, "://"); ok {
+		address = rest
+	}
+	address, _, _ = strings.Cut(address, "/")
+	host, _, _ := strings.Cut(address[strings.LastIndexByte(address, '@')+1:], ":")
+	return strings.ToLower(host)
+}

@@ -1,0 +1,81 @@
+package session
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/agent"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/session/reconcile"
+	"github.com/tundish-go/tundish/internal/session/screen"
+)
+
+// facts observes what may keep mail from waking a session. shown is the conversation to notify.
+func (r *Registry) facts(ctx context.Context, host agent.Host, s *Record, desk *rules.Desk, w rules.Waiter, now time.Time) (f rules.Facts, shown string) {
+	f = rules.Facts{Session: s, Desk: desk, Now: now, Waiter: w, Reset: host.LimitedUntil(s.Transcript)}
+	f.Busy, f.Dialog = activity(s)
+	f.Busy = f.Busy && (host.Sessions.Activity != nil || !w.Runs) // a plugin's waiter runs only while it is idle
+	if host.Sessions.Detached && w.Runs && !f.Busy {
+		shown = screen.Showing(ctx, r.Records, host, s)
+		f.ScreenUnknown = shown == ""
+	}
+	return f, shown
+}
+
+func mailboxOf(s *Record) inbox.Subscription {
+	name, _ := inbox.Mailbox(s.Name) // a name that is too long has none
+	return inbox.Subscription{Name: name}
+}
+
+// Held is a reason why mail does not wake a session.
+type Held struct {
+	rules.Hold
+	Name, Host, Folder string
+}
+
+// Holds says for each session why its unread mail waits. unread has each subscriber's
+// subscriptions with such mail. A reason that would hold any mail for long is listed without (WAKE-9).
+func (r *Registry) Holds(ctx context.Context, unread map[string][]inbox.Subscription, now time.Time) (all []Held) {
+	desk := r.Observe()
+	sessions := slices.DeleteFunc(slices.Clone(desk.Open), func(s *Record) bool { return s.Ended || s.Headless })
+	for _, name := range slices.Sorted(maps.Keys(unread)) {
+		has := func(s *Record) bool { return s.Name == name }
+		closed := r.Records.ClosedAs(name)
+		if i := slices.IndexFunc(desk.Open, has); i >= 0 { // its host has ended since the last sweep
+			closed = desk.Open[i]
+		}
+		if closed != nil && closed.Named() && !slices.ContainsFunc(sessions, has) {
+			closed.Ended = true
+			all = append(all, Held{r.check(rules.Facts{Session: closed}, mailboxOf(closed)), name, closed.Host, closed.Folder})
+		}
+	}
+	for _, s := range sessions {
+		host, _ := agent.Find(s.Host)
+		waiter := r.Records.Wakeable(s).Waiter()
+		signs, _ := r.Signs(s.Name, reconcile.MarkID(s))
+		waiter.Killed = signs.Killed && !waiter.Runs
+		f, _ := r.facts(ctx, host, s, desk, waiter, now)
+		var holds []rules.Hold
+		for _, subscriber := range append(s.Also(), s.Name) {
+			for _, sub := range unread[subscriber] {
+				if reads(s, sub, nil) {
+					holds = append(holds, r.check(f, sub))
+				}
+			}
+		}
+		for _, sub := range []inbox.Subscription{mailboxOf(s), inbox.Route("", "", "", "", inbox.Rules{})} {
+			if hold := r.check(f, sub); hold.Reason.Lasts() {
+				holds = append(holds, hold)
+			}
+		}
+		for i, hold := range holds {
+			if hold.Reason != "" && slices.IndexFunc(holds, func(h rules.Hold) bool { return h.Reason == hold.Reason }) == i {
+				all = append(all, Held{hold, s.Name, s.Host, s.Folder})
+			}
+		}
+	}
+	return all
+}

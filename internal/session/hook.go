@@ -1,0 +1,103 @@
+package session
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/agent"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/recipes"
+	"github.com/tundish-go/tundish/internal/session/git"
+	"github.com/tundish-go/tundish/internal/session/process"
+)
+
+// Hook is one call of tundish by a host's hook or plugin.
+type Hook struct {
+	Host    agent.Host
+	Input   agent.Input
+	Getenv  func(name string) string
+	As      string   // the role in the hook's line
+	Auto    bool     // a session without a role gets a name of its own
+	Recipes []string // whose news goes to the session on its branch
+	Process int      // of the host; 0 if the caller does not know it
+	// Poll returns the command that runs the poller. If it is nil, the hook starts none.
+	Poll func() []string
+	// Inbox calls do with the inbox. Identify needs it only for a new session.
+	Inbox func(ctx context.Context, do func(*app.Inbox) error) error
+
+	roles rules.Roles // of its session, once Identify has found that
+}
+
+// LeadBytes returns the size of the longest first line of the hook's text.
+func (h *Hook) LeadBytes() int {
+	return agent.LeadBytes(cmp.Or(h.role(), strings.Repeat("x", inbox.MaxMailboxOwnerBytes)))
+}
+
+// process returns the id of the host's process if the host tells it, or else 0.
+func (h *Hook) process() int {
+	told, _ := strconv.Atoi(h.Getenv(h.Host.Sessions.Process))
+	return cmp.Or(h.Process, told)
+}
+
+func (h *Hook) folder() string {
+	folder := cmp.Or(h.Getenv(h.Host.Sessions.Folder), h.Input.Folder)
+	if folder == "" {
+		folder, _ = os.Getwd() // without it the session is in no worktree
+	}
+	return git.Worktree(folder)
+}
+
+// begins reports whether the event shows that its conversation is on the screen.
+func (h *Hook) begins() bool { return h.Input.Typed || h.Input.Event == h.Host.Sessions.Start }
+
+// rolesOf returns the zero value if the system does not show environments.
+func rolesOf(terminal, server process.Process) rules.Roles {
+	given, known := terminal.Role()
+	if inherited, ok := server.Role(); ok && known {
+		return rules.Roles{Terminal: given, Server: inherited}
+	}
+	return rules.Roles{}
+}
+
+// role returns the role of the hook's session, or "" if it is to get a name. One hook serves
+// all sessions of a user, so the environment comes first (NAME-2).
+func (h *Hook) role() string {
+	name := h.Getenv(agent.NameVariable)
+	if name == h.roles.Server {
+		name = h.roles.Terminal
+	}
+	if name != "" || h.Auto {
+		return name
+	}
+	return h.As
+}
+
+// Nameless reports whether the hook has no valid name and gives none. It reads nothing then.
+func (h *Hook) Nameless() bool {
+	role := h.role()
+	return (role != "" || !h.Auto) && inbox.CheckSubscriber(role) != nil
+}
+
+// reads reports whether a subscription is for the branches and the worktree of a session. others
+// are further worktrees that it counts as being in (SES-10).
+func reads(s *Record, sub inbox.Subscription, others func() []string) bool {
+	if sub.IsRoute() {
+		return slices.Contains(s.Routes, sub.Name)
+	}
+	worktree := recipes.WorktreeOf(sub.Rules.Filter)
+	return worktree == "" || worktree == s.Folder || others != nil && slices.Contains(others(), worktree)
+}
+
+// worktrees returns where a hook runs.
+func (h *Hook) worktrees() []string {
+	if h.Input.Folder == "" {
+		return []string{h.folder()}
+	}
+	return []string{h.folder(), git.Worktree(h.Input.Folder)}
+}

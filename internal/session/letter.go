@@ -1,0 +1,77 @@
+package session
+
+import (
+	"slices"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/agent"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+)
+
+// letter makes the text of one delivery.
+type letter struct {
+	session   *Record
+	inherited int64 // the last message that was sent before the session began
+}
+
+func (l *letter) leadBytes() int {
+	if l.session.Named() {
+		return agent.LeadBytes(l.session.Name) + agent.InheritedBytes
+	}
+	return agent.LeadBytes(l.session.Name)
+}
+
+// note is app.Pull.Whole.
+func (l *letter) note(item inbox.Item) {
+	if l.session.Inherits(item) {
+		l.inherited = max(l.inherited, item.ID)
+	}
+}
+
+// text returns the output of a plan. Its first line says what the text is (HOOK-6).
+func (l *letter) text(plan inbox.Plan) string {
+	text := plan.Output()
+	if len(text) == 0 {
+		return ""
+	}
+	var queues []string
+	for _, b := range plan.Batches {
+		if queue := domain.Escape(b.Subscription.Rules.Queue); b.Printed && !slices.Contains(queues, queue) {
+			queues = append(queues, queue)
+		}
+	}
+	lead := agent.MessageLead(l.session.Name)
+	if slices.ContainsFunc(queues, func(queue string) bool { return inbox.MailboxOwner(queue) == "" }) {
+		lead = agent.Lead(l.session.Name, queues)
+	}
+	if l.inherited != 0 {
+		lead = agent.Inherited(lead, l.inherited)
+	}
+	return lead + string(text)
+}
+
+// keepForTurn keeps a delivery until its turn has ended well, if a waiter could repeat it.
+func (r *Registry) keepForTurn(host agent.Host, s *Record, text string) {
+	if host.Sessions.Activity != nil && s.Key != "" && !s.Headless {
+		r.Records.AddTurnMail(s, text, host.MaxBytes-len(agent.Again))
+	}
+}
+
+// metLimit reports whether a session's last mail went into a turn that a usage limit ended (WAKE-10).
+func (r *Registry) metLimit(host agent.Host, s *Record) bool {
+	if s.Key == "" {
+		return false
+	}
+	delivered := r.Records.TurnMailTime(s)
+	return !delivered.IsZero() && rules.MetLimit(delivered, host.LimitedUntil(s.Transcript))
+}
+
+// repeat writes that mail for the second and last time.
+func (r *Registry) repeat(s *Record, write func(text string) error) error {
+	err := write(agent.Again + r.Records.TurnMail(s))
+	if err == nil {
+		r.Records.DropTurnMail(s)
+	}
+	return err
+}

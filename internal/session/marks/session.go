@@ -1,0 +1,102 @@
+package marks
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/lib/filelock"
+)
+
+// A session's mark tells other containers that its name is in use. Hooks renew its time. A waiter
+// holds its lock (SES-18).
+const sessionEnding = ".session"
+
+func sessionMark(name, id string) string { return name + "@" + id + sessionEnding }
+
+// Add marks a session as open. If that fails, other containers may take its name.
+func (m Marks) Add(name, id string) {
+	_ = os.Mkdir(m.folder, 0o700) // without it the next step fails
+	if file, err := openMark(m.folder, sessionMark(name, id), os.O_CREATE); err == nil {
+		_ = file.Close()
+	}
+}
+
+// Renew shows that a session is in use, and reports whether it still has its mark.
+func (m Marks) Renew(name, id string) bool {
+	return m.change(sessionMark(name, id), func(root *os.Root, path string) error { return root.Chtimes(path, time.Time{}, time.Now()) })
+}
+
+// Remove takes away the mark of a session.
+func (m Marks) Remove(name, id string) { m.change(sessionMark(name, id), (*os.Root).Remove) }
+
+func (m Marks) change(name string, do func(root *os.Root, path string) error) bool {
+	root, err := os.OpenRoot(filepath.Dir(m.folder))
+	if err != nil {
+		return false
+	}
+	defer root.Close()
+	return do(root, filepath.Join(filepath.Base(m.folder), name)) == nil
+}
+
+// Listen shows that this process waits for the mail of a session, until release is called. A
+// lasting waiter counts as killed unless it is done. That is a bit of the mark's mode: a write could
+// reach another file through a link.
+func (m Marks) Listen(name, id string, lasting bool) (release func(done bool)) {
+	m.Add(name, id)
+	file, err := openMark(m.folder, sessionMark(name, id), 0)
+	if err != nil {
+		return func(bool) {}
+	}
+	filelock.Share(file)
+	if !lasting || !isMark(file) {
+		return func(bool) { _ = file.Close() }
+	}
+	_ = file.Chmod(0o700) // or else its end goes unnoticed for some minutes
+	return func(done bool) {
+		if done {
+			_ = file.Chmod(0o600)
+			m.Renew(name, id)
+		}
+		_ = file.Close()
+	}
+}
+
+func isMark(file *os.File) bool {
+	info, err := file.Stat()
+	return err == nil && info.Mode().IsRegular() && info.Size() == 0
+}
+
+// Signs returns what the mark of a session tells. Ok is false if it has none.
+func (m Marks) Signs(name, id string) (signs session.Signs, ok bool) {
+	file, err := openMark(m.folder, sessionMark(name, id), 0)
+	if err != nil {
+		return signs, false
+	}
+	defer file.Close()
+	listens := filelock.Shared(file)
+	info, err := file.Stat()
+	if err != nil {
+		return signs, false
+	}
+	return session.Signs{Listens: listens, Killed: !listens && info.Mode()&0o100 != 0, Quiet: time.Since(info.ModTime())}, true
+}
+
+// Sessions returns the marked sessions whose ids are wanted.
+func (m Marks) Sessions(wanted func(name, id string) bool) (all []session.Neighbor) {
+	entries, _ := os.ReadDir(m.folder) // without it there are none
+	for _, entry := range entries {
+		rest, marked := strings.CutSuffix(entry.Name(), sessionEnding)
+		name, id, _ := strings.Cut(rest, "@")
+		if !marked || inbox.CheckSubscriber(name) != nil || !wanted(name, id) {
+			continue
+		}
+		if signs, ok := m.Signs(name, id); ok {
+			all = append(all, session.Neighbor{Name: name, ID: id, Signs: signs})
+		}
+	}
+	return all
+}

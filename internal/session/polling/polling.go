@@ -1,0 +1,156 @@
+// Package polling runs tundish watch for the sessions that get its news.
+package polling
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/lib/filelock"
+	"github.com/tundish-go/tundish/internal/recipes"
+	"github.com/tundish-go/tundish/internal/session/process"
+	"github.com/tundish-go/tundish/internal/session/reconcile"
+	"github.com/tundish-go/tundish/internal/session/records"
+)
+
+// While sessions get the news of tundish watch, one such process runs for all of them: the
+// poller. It holds the lock of one file, and its last words go to another (WATCH-1).
+const (
+	pollerLock = "poller"
+	pollerLog  = "poller.log"
+
+	pollerRetry = 10 * time.Second // between two starts
+	pollerCheck = 2 * time.Second  // how often it looks whether it is still needed
+)
+
+// Supervisor starts the poller, and tells it what to watch.
+type Supervisor struct{ sessions *reconcile.Reconciler }
+
+// For returns the Supervisor of some sessions.
+func For(sessions *reconcile.Reconciler) Supervisor { return Supervisor{sessions} }
+
+// Upstreams returns the branches whose news open sessions get from tundish watch, each once.
+func (p Supervisor) Upstreams() (all []rules.Upstream) {
+	for _, s := range p.sessions.Living() {
+		for _, branch := range s.Branches() {
+			if s.Polled() && !slices.Contains(all, branch) {
+				all = append(all, branch)
+			}
+		}
+	}
+	return all
+}
+
+// Looked releases the news that has waited for a look at these branches.
+func (p Supervisor) Looked(ctx context.Context, branches []rules.Upstream) {
+	for _, s := range p.sessions.Records.Sessions() {
+		if s.PollBy != 0 && !slices.ContainsFunc(s.Branches(), func(b rules.Upstream) bool { return !slices.Contains(branches, b) }) {
+			_ = p.sessions.Edit(ctx, s, func(s *rules.Session) error { s.PollBy = 0; return nil }) // or else its time runs out
+		}
+	}
+}
+
+// Unwatch stops polling for the open sessions of a host, until a hook asks for it again.
+func (p Supervisor) Unwatch(ctx context.Context, host string) (err error) {
+	for _, s := range p.sessions.Records.Sessions() {
+		if s.Host == host && slices.Contains(s.Recipes, recipes.Watch) {
+			err = errors.Join(err, p.sessions.Edit(ctx, s, func(s *rules.Session) error {
+				s.Recipes = slices.DeleteFunc(s.Recipes, func(name string) bool { return name == recipes.Watch })
+				return nil
+			}))
+		}
+	}
+	return err
+}
+
+// Poller returns the poller's process id, -1 if it is in another container, or 0 if none runs.
+// The poller itself must not call it: closing the file would release its lock.
+func (p Supervisor) Poller() int {
+	file, err := os.Open(p.sessions.Records.Path(pollerLock))
+	if err != nil {
+		return 0
+	}
+	defer file.Close()
+	return filelock.Holder(file)
+}
+
+// PollerError returns why the last poller has ended, or "" if it did not say.
+func (p Supervisor) PollerError() string {
+	text, _ := os.ReadFile(p.sessions.Records.Path(pollerLog)) // without the file it said nothing
+	line, _, _ := strings.Cut(string(text), "\n")
+	return strings.TrimPrefix(line, "tundish: ")
+}
+
+// StartPoller starts the poller if a session needs one and none runs. It does not wait for it.
+func (p Supervisor) StartPoller(ctx context.Context, command func() []string, s *rules.Session) {
+	if command == nil || !s.Polled() {
+		return
+	}
+	if running := p.Poller(); running != 0 {
+		if len(s.Pushes.Branches) > 0 && !p.pollsPushes(running) {
+			process.End(running) // the next hook or look starts another
+		}
+		return
+	}
+	path := p.sessions.Records.Path(pollerLog)
+	if info, err := os.Stat(path); err == nil && time.Since(info.ModTime()).Abs() < pollerRetry {
+		return
+	}
+	log, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	if err != nil {
+		return
+	}
+	defer log.Close()
+	// The shell ends at once. So the poller is no child of a waiter, which would have to reap it.
+	cmd := exec.CommandContext(ctx, "/bin/sh", append([]string{"-c", `"$0" "$@" &`}, command()...)...)
+	cmd.Dir, cmd.Stderr, cmd.SysProcAttr = p.sessions.Home, log, process.Detached()
+	_ = cmd.Run() // doctor says if none runs
+}
+
+// pollsPushes is false for a poller of an earlier release, which does not write its id into the
+// lock. One that has just started has not written it yet.
+func (p Supervisor) pollsPushes(id int) bool {
+	text, _ := os.ReadFile(p.sessions.Records.Path(pollerLock))
+	poller, ok := process.Of(id)
+	return !ok || time.Since(poller.Started) < pollerCheck || strings.HasPrefix(string(text), strconv.Itoa(id)+"\n")
+}
+
+// Poll makes this process the poller, and calls run with a context that ends when no session
+// needs it any more. It returns at once if there is a poller already.
+func (p Supervisor) Poll(ctx context.Context, run func(context.Context) error) error {
+	file, err := os.OpenFile(p.sessions.Records.Path(pollerLock), os.O_RDWR|os.O_CREATE, 0o600)
+	if err != nil {
+		return p.sessions.Records.Failed(err)
+	}
+	defer file.Close()
+	if ok, err := filelock.Lock(file); !ok {
+		return p.sessions.Records.Failed(err)
+	}
+	if _, err := fmt.Fprintln(file, os.Getpid()); err != nil {
+		return p.sessions.Records.Failed(err)
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	ended := make(chan struct{})
+	go func() {
+		defer close(ended)
+		err = run(ctx)
+	}()
+	for check := time.Tick(pollerCheck); len(p.Upstreams()) > 0 && records.IsAt(file, file.Name()); {
+		select {
+		case <-ended:
+			return err
+		case <-check:
+		}
+	}
+	cancel()
+	<-ended
+	return p.sessions.Records.Failed(os.RemoveAll(p.sessions.Records.Path(pollerLog))) // the next session starts one at once
+}

@@ -1,0 +1,90 @@
+// Package process tells which processes run on this machine, and which of them are hosts.
+package process
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/agent"
+)
+
+// Process is a process of this machine.
+type Process struct {
+	ID, Parent int
+	Args       []string
+	Folder     string // working directory; empty if it is unknown
+	Terminal   string // the path of the terminal that it reads; empty for none
+	Started    time.Time
+}
+
+// OfHost returns the process of the host that has started this one. told is its id, or
+// 0 if that is unknown. If no ancestor looks like the host, it is the first that is no shell.
+func OfHost(host agent.Host, told int) Process {
+	if told != 0 {
+		p, _ := Of(told)
+		p.ID = told
+		return p
+	}
+	first := Process{ID: os.Getppid()}
+	for p, ok := Of(first.ID); ok; p, ok = Of(p.Parent) {
+		if p.Is(host) {
+			return p
+		}
+		if first.Args == nil && !p.runs("gaff") && !slices.Contains(p.Args, "-c") {
+			first = p
+		}
+	}
+	return first
+}
+
+// runs reports whether a process is a program of that name, or node with such a script.
+func (p Process) runs(program string) bool {
+	for _, arg := range p.Args {
+		if name := filepath.Base(arg); name != "node" && !strings.HasPrefix(arg, "-") {
+			return program != "" && strings.HasPrefix(name, program)
+		}
+	}
+	return false
+}
+
+// Is reports whether a process is a program of the host.
+func (p Process) Is(host agent.Host) bool { return p.runs(host.Sessions.Short) }
+
+// Has reports whether one of some flags or subcommands is among the arguments. The name of a
+// profile or a folder is neither.
+func (p Process) Has(words []string) bool {
+	valued := []string{"-p", "--profile", "-C", "--cd", "--add-dir", "-m", "--model", "--agent", "resume", "fork"}
+	for i := 1; i < len(p.Args); i++ {
+		if word, _, _ := strings.Cut(p.Args[i], "="); slices.Contains(words, word) && (word[0] == '-' || !slices.Contains(valued, p.Args[i-1])) {
+			return true
+		}
+	}
+	return false
+}
+
+// Serves reports whether a process runs many sessions of a host.
+func (p Process) Serves(host agent.Host) bool {
+	return host.Sessions.Short == "" || p.Is(host) && p.Has(host.Sessions.Server)
+}
+
+// Batch reports whether a process is a run of the host that nobody attends.
+func (p Process) Batch(host agent.Host) bool {
+	return host.Sessions.Batch != nil && p.Is(host) && !p.Serves(host) && (p.Terminal == "" || p.Has(host.Sessions.Batch))
+}
+
+// Interactive reports whether a process shows a session of the host in a terminal.
+func (p Process) Interactive(host agent.Host) bool {
+	return p.Is(host) && !p.Serves(host) && !p.Batch(host)
+}
+
+// Role returns the TUNDISH_AS of a process. Known is false if the system does not show it.
+func (p Process) Role() (name string, known bool) {
+	text, _ := os.ReadFile("/proc/" + strconv.Itoa(p.ID) + "/environ") // of Linux
+	_, rest, _ := strings.Cut("\x00"+string(text), "\x00"+agent.NameVariable+"=")
+	name, _, _ = strings.Cut(rest, "\x00")
+	return name, len(text) > 0
+}

@@ -1,0 +1,36 @@
+package process
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/agent"
+)
+
+// Rules: SES-6.1
+func TestSES6_WhichProcessesAreAttended(t *testing.T) {
+	for line, want := range map[string]bool{
+		"codex /opt/codex resume --last": true, "codex /bin/codex exec hi": false, "codex /bin/codex app-server": false, "codex sh -c codex": false,
+		"codex /bin/codex --profile review -C cloud": true, "codex /bin/codex -C cloud review": false,
+		"gemini node --max-old-space-size=9 /x/gemini.js": true, "gemini node /x/gemini.js --prompt=hi": false,
+		"opencode /bin/opencode": true, "opencode /bin/opencode run hi": false, "copilot /bin/copilot -p hi": false,
+	} {
+		words := strings.Fields(line)
+		host, _ := agent.Find(words[0])
+		if (Process{Args: words[1:], Terminal: "/dev/pts/0"}).Interactive(host) != want || (Process{Args: words[1:]}).Interactive(host) {
+			t.Errorf("%s: want %v in a terminal, and false without one", line, want)
+		}
+	}
+}
+
+// Rules: WAKE-7.1
+func TestWAKE7_Processes(t *testing.T) {
+	if !slices.ContainsFunc(All(), func(p Process) bool {
+		return p.ID == os.Getpid() && p.Parent == os.Getppid() && slices.Equal(p.Args, os.Args) && time.Since(p.Started).Abs() < 24*time.Hour
+	}) {
+		t.Error("this process is not listed as it is")
+	}
+}

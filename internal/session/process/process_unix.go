@@ -1,0 +1,55 @@
+//go:build linux || darwin
+
+package process
+
+import (
+	"context"
+	"errors"
+	"os"
+	"os/exec"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// End asks a process to end.
+func End(process int) {
+	if process > 1 {
+		_ = syscall.Kill(process, syscall.SIGTERM)
+	}
+}
+
+// Runs reports whether a process is running. A process that has ended does not count,
+// even if its parent has not read its exit code yet.
+func Runs(process int) bool { return Exists(process) && !zombie(process) }
+
+// Exists is Runs, but also counts a process that has ended and is still listed.
+func Exists(id int) bool {
+	err := syscall.Kill(id, 0)
+	return id > 0 && (err == nil || errors.Is(err, syscall.EPERM))
+}
+
+// Detach starts this program with other arguments. The new process continues if this one,
+// its group or its terminal ends.
+func Detach(ctx context.Context, args []string) error {
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	cmd := exec.CommandContext(context.WithoutCancel(ctx), self, args...)
+	cmd.SysProcAttr = Detached()
+	return cmd.Start()
+}
+
+// Detached returns the attributes of a process that outlives its group and its terminal.
+func Detached() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setsid: true} }
+
+// LastInput returns when a terminal last had input, or the zero time.
+func LastInput(terminal string) time.Time {
+	var info unix.Stat_t
+	if unix.Stat(terminal, &info) != nil {
+		return time.Time{}
+	}
+	return time.Unix(info.Atim.Unix())
+}

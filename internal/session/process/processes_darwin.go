@@ -1,0 +1,65 @@
+package process
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/tundish-go/tundish/internal/lib/xnu"
+)
+
+// All lists the processes of this user.
+func All() (all []Process) {
+	infos, _ := unix.SysctlKinfoProcSlice("kern.proc.uid", os.Getuid())
+	for i := range infos {
+		if p, ok := Of(int(infos[i].Proc.P_pid)); ok {
+			all = append(all, p)
+		}
+	}
+	return all
+}
+
+// Of returns the process with an id. Ok is false if there is none.
+func Of(id int) (p Process, ok bool) {
+	info, err := unix.SysctlKinfoProc("kern.proc.pid", id)
+	if err != nil || id <= 0 {
+		return p, false
+	}
+	p = Process{ID: id, Parent: int(info.Eproc.Ppid), Started: time.Unix(info.Proc.P_starttime.Unix())}
+	if device := info.Eproc.Tdev; device != -1 {
+		p.Terminal = fmt.Sprintf("/dev/ttys%03d", unix.Minor(uint64(device)))
+	}
+	raw, _ := unix.SysctlRaw("kern.procargs2", id) // refused for other users
+	p.Args, p.Folder = xnu.Arguments(raw), xnu.ProcessOf(id).Folder()
+	return p, true
+}
+
+// Birth returns the start time of a process, or "" if it is unknown. It detects a reused id.
+func Birth(id int) string {
+	info, err := unix.SysctlKinfoProc("kern.proc.pid", id)
+	if err != nil {
+		return ""
+	}
+	return strconv.FormatInt(info.Proc.P_starttime.Nano(), 10)
+}
+
+// Namespace is empty: macOS has one set of processes.
+func Namespace() string { return "" }
+
+func zombie(id int) bool {
+	const ended = 5 // SZOMB
+	info, err := unix.SysctlKinfoProc("kern.proc.pid", id)
+	return err == nil && info.Proc.P_stat == ended
+}
+
+// OpenFiles returns the names of the files that a process has open.
+func OpenFiles(id int) (names []string) {
+	for _, path := range xnu.ProcessOf(id).Files() {
+		names = append(names, filepath.Base(path))
+	}
+	return names
+}

@@ -1,0 +1,90 @@
+// Package reconcile keeps the records of sessions and their bindings in the inbox in line. The
+// records are the truth, and every change of a binding is derived from them in one step: Run.
+package reconcile
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/session/marks"
+	"github.com/tundish-go/tundish/internal/session/process"
+	"github.com/tundish-go/tundish/internal/session/records"
+)
+
+// Reconciler has one user's sessions of one database on this machine.
+type Reconciler struct {
+	marks.Marks
+	Records *records.Store
+	Home    string
+	Server  bool // other machines use the database too
+}
+
+// Observe observes the recorded sessions.
+func (r *Reconciler) Observe() *rules.Desk {
+	open := r.Records.Sessions()
+	for _, s := range open {
+		s.Ended, s.Moved = !r.Alive(s), Moved(s)
+	}
+	return &rules.Desk{Open: open}
+}
+
+// Living returns the records of the sessions whose hosts still run.
+func (r *Reconciler) Living() []*rules.Session {
+	return slices.DeleteFunc(r.Records.Sessions(), func(s *rules.Session) bool { return !r.Alive(s) })
+}
+
+// Alive reports whether the host of a session still runs. A sandbox cannot see that process,
+// and believes the record. Another container goes by the session's signs of life.
+func (r *Reconciler) Alive(s *rules.Session) bool {
+	if s.Space == process.Namespace() {
+		born := process.Birth(s.Process)
+		return process.Runs(s.Process) && (born == "" || born == s.Birth)
+	}
+	signs, _ := r.Signs(s.Name, MarkID(s))
+	signs.Listens, signs.Quiet = signs.Listens || r.Records.Wakeable(s).Waits, time.Since(r.Records.Touched(s))
+	return signs.Alive() || r.Records.Writable() != nil
+}
+
+// roleMark begins the id in the mark of a session that shares its name.
+const roleMark = "role-"
+
+// MarkID returns the id in the mark of a session.
+func MarkID(s *rules.Session) string {
+	if s.Named() {
+		return records.ID(s)
+	}
+	return roleMark + records.ID(s)
+}
+
+// Edit changes what no binding depends on in the record of a session, unless that was closed.
+func (r *Reconciler) Edit(ctx context.Context, s *rules.Session, do func(*rules.Session) error) error {
+	return r.Records.Change(ctx, func(context.Context) error {
+		stored := r.Records.ByKey(s.Key)
+		if stored == nil {
+			return nil
+		}
+		if err := do(stored); err != nil {
+			return err
+		}
+		*s = *stored
+		return r.Records.Save(s)
+	})
+}
+
+// Siblings returns this user's other sessions that may use the same server by another address,
+// and so have another registry.
+func (r *Reconciler) Siblings(key string) (all []rules.Neighbor) {
+	if !r.Server {
+		return nil
+	}
+	for _, store := range r.Records.All() {
+		for _, s := range (&Reconciler{Marks: r.Marks, Records: store}).Living() {
+			if s.Remote && s.Key != key && *store != *r.Records {
+				all = append(all, rules.Neighbor{Name: s.Name, Signs: rules.Signs{Listens: true}})
+			}
+		}
+	}
+	return all
+}

@@ -1,0 +1,76 @@
+package reconcile
+
+import (
+	"context"
+	"errors"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/session/git"
+)
+
+// gitRetry is the pause after git has failed or was too slow. Events wait meanwhile.
+const gitRetry = 15 * time.Second
+
+// Moved reports whether the worktree of a session may be on another branch than its record says.
+func Moved(s *rules.Session) bool {
+	return len(s.Recipes) > 0 && (s.Watched == nil || git.Stamp(s.Watched) != s.Stamp || s.Retry != 0 && time.Now().Unix() >= s.Retry)
+}
+
+// Checkout asks git which branch of a repository on a server a worktree is on.
+func (r *Reconciler) Checkout(ctx context.Context, folder string) (c rules.Checkout) {
+	ctx, cancel := git.HalfTime(ctx)
+	defer cancel()
+	c.Watched = git.Files(folder, r.Home)
+	c.Stamp = git.Stamp(c.Watched) // before git reads them, so that a change meanwhile is noticed
+	var err error
+	if c.Upstream, err = git.UpstreamOf(ctx, folder); err != nil && !errors.Is(err, git.ErrNoServer) && git.CheckedOut(folder) != "" {
+		c.GitError, c.Retry = errors.Unwrap(err).Error(), time.Now().Add(gitRetry).Unix()
+	}
+	return c
+}
+
+// Route gives a session the news of some recipes for the branch that its worktree is on (SES-9).
+func (r *Reconciler) Route(ctx context.Context, in *app.Inbox, s *rules.Session, names []string) error {
+	var c rules.Checkout
+	if len(names) > 0 {
+		c = r.Checkout(ctx, s.Folder)
+	}
+	return r.Update(ctx, in, s, func(_ context.Context, desk *rules.Desk, s *rules.Session) error {
+		desk.CheckOut(s, names, c)
+		return nil
+	})
+}
+
+// Rebind binds a session again, after the database was deleted or replaced.
+func (r *Reconciler) Rebind(ctx context.Context, in *app.Inbox, s *rules.Session) error {
+	return r.Update(ctx, in, s, func(ctx context.Context, _ *rules.Desk, s *rules.Session) error {
+		now, err := in.Now(ctx)
+		s.Rebind = true
+		s.Pushes.Reset(now)
+		return err
+	})
+}
+
+var errMail = errors.New("there is mail")
+
+// awaitPoll shows the rules the unread news of a session that has come to a branch. watched has
+// its branches before.
+func awaitPoll(ctx context.Context, in *app.Inbox, s *rules.Session, watched []rules.Upstream) {
+	if !s.Polled() || !slices.ContainsFunc(s.Branches(), func(b rules.Upstream) bool { return !slices.ContainsFunc(watched, b.Same) }) {
+		return
+	}
+	peek := app.Pull{
+		Due: true, Subscriber: s.Name, ItemsOnly: true,
+		Wants: func(sub inbox.Subscription) bool {
+			return sub.Rules.Queue == inbox.WatchQueue && slices.Contains(s.Routes, sub.Name)
+		},
+		Form:  func(inbox.Plan) ([]byte, error) { return nil, errMail }, // leaves the items unread
+		Whole: func(item inbox.Item) { s.Joined(item, time.Now().Unix()) },
+	}
+	_, _ = in.Pull(ctx, peek, io.Discard) // the pull that follows reports errors
+}

@@ -1,0 +1,102 @@
+package records
+
+import (
+	"errors"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/domain/session"
+)
+
+// Close removes the record of an open session. Unless it was headless, it is kept for its name
+// and for its conversation.
+func (r *Store) Close(s *session.Session) error {
+	if s.Headless {
+		_ = os.Remove(r.path(idFolder, conversationFile(s.Host, s.Conversation)))
+	} else if err := errors.Join(r.replace(r.path(closedFolder, hash(s.Name)), append(head(s), body(s)...)), r.SavePast(s)); err != nil {
+		return err
+	}
+	for _, folder := range []string{pushesFolder, replayFolder, turnFolder} {
+		_ = os.Remove(r.path(folder, s.Key)) // few sessions have them
+	}
+	return r.Failed(os.RemoveAll(r.path(openFolder, s.Key)))
+}
+
+func readClosed(path string) *session.Session { return parse(readText(path)) }
+
+// Closed returns the last record of each name that was closed.
+func (r *Store) Closed() []*session.Session { return r.list(closedFolder, readClosed) }
+
+// ClosedAs returns the last record that was closed with a name, or nil.
+func (r *Store) ClosedAs(name string) *session.Session {
+	return readClosed(r.path(closedFolder, hash(name)))
+}
+
+// Forget removes the record of ClosedAs.
+func (r *Store) Forget(name string) { _ = os.Remove(r.path(closedFolder, hash(name))) } // or else next week
+
+// SavePast keeps a record for the time when its conversation is resumed.
+func (r *Store) SavePast(s *session.Session) error {
+	if s.Conversation == "" {
+		return nil
+	}
+	return r.replace(r.path(pastFolder, conversationFile(s.Host, s.Conversation)), slices.Concat(head(s), body(s), pushesText(s.Pushes)))
+}
+
+// Past returns what SavePast has kept for a conversation, or nil.
+func (r *Store) Past(host, id string) *session.Session {
+	text := readText(r.path(pastFolder, conversationFile(host, id)))
+	s := parse(text)
+	if s != nil {
+		s.Pushes = parsePushes(text)
+	}
+	return s
+}
+
+// EndTurn records that a script has ended a turn.
+func (r *Store) EndTurn(s *session.Session) error {
+	return r.replace(r.path(scriptsFolder, ID(s)), nil)
+}
+
+// HadTurn reports whether EndTurn was called for a script.
+func (r *Store) HadTurn(s *session.Session) bool { return exists(r.path(scriptsFolder, ID(s))) }
+
+// EndScript removes what EndTurn has recorded.
+func (r *Store) EndScript(s *session.Session) { _ = os.Remove(r.path(scriptsFolder, ID(s))) }
+
+// maxOld bounds the work of a hook that finds many old sessions.
+const maxOld = 50
+
+// Tidy removes old files, at most once a day. It returns closed sessions that were last looked at
+// over a week ago, and reports whether it has run.
+func (r *Store) Tidy() (old []*session.Session, ran bool) {
+	if time.Since(changed(r.Path("tidied"))) < day {
+		return nil, false
+	}
+	for _, id := range r.older(idFolder, session.Week) {
+		if !exists(r.path(idFolder, id)) {
+			_ = os.Remove(r.path(idFolder, id)) // or else tomorrow
+		}
+	}
+	for folder, age := range map[string]time.Duration{pastFolder: session.Memory, scriptsFolder: session.Week} {
+		for _, file := range r.older(folder, age) {
+			_ = os.Remove(r.path(folder, file))
+		}
+	}
+	for _, file := range r.older(closedFolder, session.Week) {
+		path := r.path(closedFolder, file)
+		s := readClosed(path)
+		if s == nil || !s.Named() {
+			_ = os.Remove(path)
+			continue
+		}
+		s.Worked = min(s.Worked, changed(path).UnixMicro())
+		_ = os.Chtimes(path, time.Time{}, time.Now()) // if it stays, look again in a week
+		if old = append(old, s); len(old) == maxOld {
+			return old, true
+		}
+	}
+	_ = r.replace(r.Path("tidied"), nil) // or else the next session looks again
+	return old, true
+}

@@ -1,0 +1,139 @@
+package records
+
+import (
+	"bytes"
+	"cmp"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/domain/session"
+)
+
+// keyPart precedes each part of a key that tells apart sessions with one process id.
+const keyPart = "@"
+
+// Key returns the key of the session that a process runs.
+func Key(host string, process int) string { return host + "-" + strconv.Itoa(process) }
+
+// KeyFor returns the key of one of a process's sessions: that of a folder, or of a run.
+func KeyFor(key, what string) string { return key + "-" + hash(what) }
+
+// KeyIn returns a key for one namespace of process ids, or for one conversation of an app.
+func KeyIn(key, scope string) string {
+	const outermost = "pid:[4026531836]" // the namespace of Linux outside of any container
+	if scope == "" || scope == outermost {
+		return key
+	}
+	return key + keyPart + hash(scope)
+}
+
+// ID tells a session from all others, also from later ones with its key.
+func ID(s *session.Session) string { return hash(s.Key + " " + s.Birth + " " + s.Space) }
+
+func readText(path string) string {
+	text, _ := os.ReadFile(path) // what is missing is empty
+	return string(text)
+}
+
+func (r *Store) readOpen(path string) *session.Session {
+	s := parse(readText(path))
+	if s != nil {
+		s.Pushes = parsePushes(readText(r.path(pushesFolder, s.Key)))
+	}
+	return s
+}
+
+// ByKey returns an open session, or nil.
+func (r *Store) ByKey(key string) *session.Session { return r.readOpen(r.path(openFolder, key)) }
+
+// ByProcess is ByKey in one namespace of process ids. The keys of earlier releases don't show it.
+func (r *Store) ByProcess(key, space string) *session.Session {
+	for _, key := range []string{KeyIn(key, space), key} {
+		if s := r.ByKey(key); s != nil && s.Space == space {
+			return s
+		}
+	}
+	return nil
+}
+
+func conversationFile(host, id string) string { return host + "-" + hash(id) }
+
+// ByID returns the session that shows a conversation, or has shown it last.
+func (r *Store) ByID(host, id string) *session.Session {
+	if id == "" {
+		return nil
+	}
+	return r.readOpen(r.path(idFolder, conversationFile(host, id)))
+}
+
+// Link lets ByID find a session by its conversation. On a system without symbolic links,
+// hooks find it by its process.
+func (r *Store) Link(s *session.Session) {
+	path := r.path(idFolder, conversationFile(s.Host, s.Conversation))
+	_ = os.Remove(path)
+	_ = os.Symlink(filepath.Join("..", openFolder, s.Key), path)
+}
+
+// Seen returns when a session last began to show a conversation, or the zero time.
+func (r *Store) Seen(host, id string) time.Time {
+	return changed(r.path(idFolder, conversationFile(host, id)))
+}
+
+// Touched returns the time of an open session's last hook, or the zero time.
+func (r *Store) Touched(s *session.Session) time.Time { return changed(r.path(openFolder, s.Key)) }
+
+// Sessions returns the open sessions, the one that worked last first.
+func (r *Store) Sessions() []*session.Session { return r.list(openFolder, r.readOpen) }
+
+func (r *Store) list(folder string, read func(path string) *session.Session) (all []*session.Session) {
+	entries, _ := os.ReadDir(r.path(folder, "")) // without the folder there are none
+	for _, entry := range entries {
+		if s := read(r.path(folder, entry.Name())); s != nil && !strings.HasPrefix(entry.Name(), ".") {
+			all = append(all, s)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b *session.Session) int { return cmp.Compare(b.Worked, a.Worked) })
+	return all
+}
+
+// SavePushes stores the pushes of a session, if they have changed.
+func (r *Store) SavePushes(s *session.Session) error {
+	path, text := r.path(pushesFolder, s.Key), pushesText(s.Pushes)
+	switch {
+	case readText(path) == string(text):
+		return nil
+	case len(text) == 0:
+		return r.Failed(os.Remove(path))
+	}
+	return r.replace(path, text)
+}
+
+// Save stores the rest of a record, if that has changed. The first line of an existing one stays:
+// its hooks write that with Touch.
+func (r *Store) Save(s *session.Session) error {
+	path, rest := r.path(openFolder, s.Key), body(s)
+	first, stored, found := bytes.Cut([]byte(readText(path)), []byte("\n"))
+	if bytes.Equal(stored, rest) {
+		return nil
+	}
+	if first = append(first, '\n'); !found {
+		first = head(s)
+	}
+	defer os.Remove(r.Path(sweptFile))
+	return r.replace(path, append(first, rest...))
+}
+
+// Touch stores what each hook changes, without the lock. If that fails, the next hook does it.
+func (r *Store) Touch(s *session.Session) {
+	if s.Key == "" {
+		return
+	}
+	if file, err := os.OpenFile(r.path(openFolder, s.Key), os.O_WRONLY, 0); err == nil {
+		_, _ = file.Write(head(s))
+		_ = file.Close()
+	}
+}

@@ -1,0 +1,226 @@
+package records
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/lib/filelock"
+	"github.com/tundish-go/tundish/internal/session/process"
+)
+
+// Wakeable is a session of an agent's host that mail can wake.
+type Wakeable struct {
+	Host       string  `json:"host"` // as in pull --hook
+	Subscriber string  `json:"subscriber"`
+	Process    int     `json:"process"` // of the host
+	ID         string  `json:"session"` // by which the host knows it; may be empty
+	Woken      []int64 `json:"woken"`   // Unix times in milliseconds, of the last day
+
+	Key         string        `json:"key"`   // of its record; empty if it has none, or an earlier release waits
+	Every       time.Duration `json:"every"` // see session.Waiter
+	EagerRoutes bool          `json:"eager"`
+	Only        []string      `json:"only"`
+	Error       string        `json:"error"`
+
+	// Waits reports whether a process waits for mail now.
+	Waits bool `json:"-"`
+}
+
+// WakeableOf returns the registration that the waiter of a session makes.
+func WakeableOf(s *session.Session) Wakeable {
+	return Wakeable{Host: s.Host, Subscriber: s.Name, Process: s.Process, ID: s.Conversation, Key: s.Key}
+}
+
+// Waiter describes the process that waits for the session.
+func (s Wakeable) Waiter() session.Waiter {
+	return session.Waiter{Runs: s.Waits, Woken: s.Woken, Every: s.Every, EagerRoutes: s.EagerRoutes, Only: s.Only, Error: s.Error}
+}
+
+// Today counts the wake-ups since local midnight.
+func (s Wakeable) Today(now time.Time) (n int) {
+	midnight := time.Date(now.Year(), now.Month(), now.Day(), 0, 0, 0, 0, now.Location())
+	for _, at := range s.Woken {
+		if at >= midnight.UnixMilli() {
+			n++
+		}
+	}
+	return n
+}
+
+const ending = ".json"
+
+// name returns the name of the session's file. Two agents may share a process of a host.
+func (s Wakeable) name() string {
+	_, parts, _ := strings.Cut(s.Key, keyPart)
+	return fmt.Sprintf("%d-%s%s%s", s.Process, s.Subscriber, parts, ending)
+}
+
+// Wakeable returns the last registration for a session, or the zero value.
+func (r *Store) Wakeable(s *session.Session) Wakeable {
+	found, _ := readSession(r.path(waitersFolder, WakeableOf(s).name()))
+	return found
+}
+
+// Wakeables returns the sessions for which a process has waited within a day, ordered by the
+// names of their files. There are none if the folder belongs to another user.
+func (r *Store) Wakeables() ([]Wakeable, error) {
+	folder := r.path(waitersFolder, "")
+	entries, err := os.ReadDir(folder)
+	if err != nil {
+		if errors.Is(err, fs.ErrNotExist) || errors.Is(err, fs.ErrPermission) {
+			return nil, nil
+		}
+		return nil, &domain.Error{Code: domain.IO, Text: "the sessions cannot be listed", Err: err}
+	}
+	var sessions []Wakeable
+	for _, entry := range entries {
+		if !strings.HasSuffix(entry.Name(), ending) {
+			continue
+		}
+		if s, ok := readSession(filepath.Join(folder, entry.Name())); ok {
+			sessions = append(sessions, s)
+		}
+	}
+	return sessions, nil
+}
+
+func readSession(path string) (s Wakeable, ok bool) {
+	file, err := os.Open(path)
+	if err != nil {
+		return s, false
+	}
+	defer file.Close()
+	ok = json.NewDecoder(file).Decode(&s) == nil
+	s.Waits = filelock.Holder(file) != 0
+	return s, ok
+}
+
+// Registration makes this process the waiter of a session until it ends.
+type Registration struct {
+	Wakeable
+	file *os.File
+}
+
+// How long Register waits for another waiter to show its process, and then to end.
+const (
+	takeover = 5 * time.Second
+	slowEnd  = time.Minute // it finishes its look at the inbox first
+)
+
+// Register makes this process the waiter of a session, and ends the one before. Ok is false if
+// that one stays. See session.Rival for timesOut.
+func (r *Store) Register(s Wakeable, timesOut bool) (_ *Registration, ok bool, err error) {
+	folder := r.path(waitersFolder, "")
+	if err := os.MkdirAll(folder, 0o700); err != nil {
+		return nil, false, registerError(err)
+	}
+	forget(folder)
+	// The system does not report when another process has freed a lock, so this looks again.
+	path, waiter, ended := filepath.Join(folder, s.name()), 0, 0
+	for until := time.Now().Add(takeover); ; time.Sleep(20 * time.Millisecond) {
+		file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
+		if err != nil {
+			return nil, false, registerError(err)
+		}
+		locked, err := filelock.Lock(file)
+		if err != nil {
+			_ = file.Close()
+			return nil, false, registerError(err)
+		}
+		var before Wakeable
+		_ = json.NewDecoder(file).Decode(&before) // a new file is empty
+		if locked && IsAt(file, path) {
+			s.Woken = before.Woken
+			own := &Registration{Wakeable: s, file: file}
+			return own, true, own.write()
+		}
+		other := filelock.Holder(file)
+		_ = file.Close()
+		rival := session.Rival{SameConversation: before.ID == s.ID, Outdated: before.Key != s.Key, TimesOut: timesOut}
+		if !locked && (rival.Stays() || time.Now().After(until)) {
+			return nil, false, nil
+		}
+		if other == waiter && other != ended { // it has had time to write its session
+			process.End(other) // once: a second signal would not let it finish a wake-up
+			ended, until = other, time.Now().Add(slowEnd)
+		}
+		waiter = other
+	}
+}
+
+func registerError(err error) error {
+	return &domain.Error{Code: domain.IO, Text: "the session cannot be registered for wake-ups", Err: err}
+}
+
+// IsAt reports whether an open file is still the one at path. Another process may have
+// removed it.
+func IsAt(file *os.File, path string) bool {
+	mine, err := file.Stat()
+	there, gone := os.Stat(path)
+	return err == nil && gone == nil && os.SameFile(mine, there)
+}
+
+// day is how long wake-ups are kept.
+const day = 24 * time.Hour
+
+// Remember stores a wake-up.
+func (r *Registration) Remember(at time.Time) error {
+	var last []int64
+	for _, t := range append(r.Woken, at.UnixMilli()) {
+		if t > at.Add(-day).UnixMilli() {
+			last = append(last, t)
+		}
+	}
+	r.Woken = last
+	return r.write()
+}
+
+// Report stores why the last notice has failed, or that it has not.
+func (r *Registration) Report(failure error) error {
+	if r.Error = ""; failure != nil {
+		r.Error = failure.Error()
+	}
+	return r.write()
+}
+
+// write changes the file in place, because the lock belongs to the file. A reader sees
+// one whole object. The end of the old one may follow it.
+func (r *Registration) write() error {
+	text, err := json.Marshal(r.Wakeable)
+	if err == nil {
+		_, err = r.file.WriteAt(append(text, '\n'), 0)
+	}
+	if err == nil {
+		err = r.file.Truncate(int64(len(text)) + 1)
+	}
+	if err != nil {
+		return &domain.Error{Code: domain.IO, Text: "the wake-ups cannot be remembered", Err: err}
+	}
+	return nil
+}
+
+// Close ends the registration.
+func (r *Registration) Close() error { return r.file.Close() }
+
+// forget removes the files of sessions that ended more than a day ago.
+func forget(folder string) {
+	entries, _ := os.ReadDir(folder)
+	for _, entry := range entries {
+		path := filepath.Join(folder, entry.Name())
+		info, err := entry.Info()
+		if err != nil || time.Since(info.ModTime()) < day || !strings.HasSuffix(path, ending) {
+			continue
+		}
+		if s, ok := readSession(path); !ok || !s.Waits {
+			_ = os.Remove(path)
+		}
+	}
+}

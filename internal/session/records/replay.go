@@ -1,0 +1,95 @@
+package records
+
+import (
+	"context"
+	"encoding/json"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/session"
+)
+
+// A host that keeps conversations running off the screen may get mail in one of them. So the
+// store keeps what a session got since its user last typed. If it turns out that the user
+// had left that conversation, the new one gets the same texts (SES-7).
+
+// printed is the text of a delivery.
+type printed struct {
+	At    time.Time `json:"at"`
+	Text  string    `json:"text"`
+	Again bool      `json:"again"` // it is to be repeated
+}
+
+func (r *Store) printedTo(s *session.Session) (all []printed) {
+	text, _ := os.ReadFile(r.path(replayFolder, s.Key))
+	_ = json.Unmarshal(text, &all) // without the file there are none
+	return all
+}
+
+func (r *Store) setPrinted(s *session.Session, all []printed) error {
+	text, err := json.Marshal(all[max(0, len(all)-inbox.MaxWakes):])
+	if err != nil {
+		return err
+	}
+	return r.replace(r.path(replayFolder, s.Key), text)
+}
+
+// Keep remembers a delivery.
+func (r *Store) Keep(ctx context.Context, s *session.Session, text string) error {
+	return r.Change(ctx, func(context.Context) error {
+		return r.setPrinted(s, append(r.printedTo(s), printed{At: time.Now(), Text: text}))
+	})
+}
+
+// DropKept forgets the deliveries, as the user has seen them.
+func (r *Store) DropKept(s *session.Session) { _ = os.Remove(r.path(replayFolder, s.Key)) }
+
+// KeepUnseen marks what a session got after its new conversation was opened, or all if that
+// time is unknown. It reports whether there is something to repeat.
+func (r *Store) KeepUnseen(s *session.Session, opened time.Time) bool {
+	all := slices.DeleteFunc(r.printedTo(s), func(p printed) bool { return !p.Again && p.At.Before(opened) })
+	for i := range all {
+		all[i].Again = true
+	}
+	return r.setPrinted(s, all) == nil && len(all) > 0
+}
+
+// Replay passes the next texts that are to be repeated to write: one, and more within size bytes.
+func (r *Store) Replay(s *session.Session, size int, write func(text string) error) error {
+	all, text := r.printedTo(s), ""
+	for len(all) > 0 && all[0].Again && (text == "" || len(text)+len(all[0].Text) <= size) {
+		text, all = text+all[0].Text, all[1:]
+	}
+	if err := write(text); err != nil {
+		return err
+	}
+	s.Replay = len(all) > 0 && all[0].Again
+	return r.setPrinted(s, all)
+}
+
+// The mail of a turn is kept until the turn has ended well. If a usage limit ends it, the mail
+// comes again (WAKE-10).
+
+// AddTurnMail keeps a delivery, if all of the turn's fit in size bytes. The conversation has them
+// in any case.
+func (r *Store) AddTurnMail(s *session.Session, text string, size int) {
+	if before := r.TurnMail(s); len(before+text) <= size {
+		text = before + text
+	}
+	_ = os.WriteFile(r.path(turnFolder, s.Key), []byte(text), 0o600) // the mail is delivered all the same
+}
+
+// TurnMail returns the kept deliveries.
+func (r *Store) TurnMail(s *session.Session) string { return readText(r.path(turnFolder, s.Key)) }
+
+// TurnMailTime returns the time of the last of them, or the zero time.
+func (r *Store) TurnMailTime(s *session.Session) time.Time { return changed(r.path(turnFolder, s.Key)) }
+
+// DropTurnMail forgets them.
+func (r *Store) DropTurnMail(s *session.Session) {
+	if !r.TurnMailTime(s).IsZero() { // one call of the system, where removing takes two
+		_ = os.Remove(r.path(turnFolder, s.Key))
+	}
+}

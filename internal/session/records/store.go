@@ -1,0 +1,165 @@
+// Package records stores what is known about one user's sessions of one inbox, in files that no
+// sandbox may write (SES-2). It decides nothing. Earlier releases read the same files.
+package records
+
+import (
+	"context"
+	"hash/fnv"
+	"os"
+	"path/filepath"
+	"strconv"
+	"time"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/filelock"
+)
+
+// Root is where stores are, below the home folder.
+const Root = ".local/state/tundish-sessions"
+
+// The folders of a store.
+const (
+	openFolder    = "open"          // a record for each open session, by its key
+	pushesFolder  = "pushes"        // beside it, as a waiter of an earlier release drops fields that it does not know
+	closedFolder  = "closed"        // the last record of each name that has no open session
+	idFolder      = "conversations" // a link to the record for each conversation
+	pastFolder    = "past"          // the last record of each conversation that may be resumed
+	scriptsFolder = "scripts"       // an empty file for each script that has ended a turn
+	replayFolder  = "replay"        // mail that may have gone to a conversation off the screen
+	turnFolder    = "turn"          // mail of a turn that has not ended well yet
+	waitersFolder = "waiters"       // see Registration
+	claimsFolder  = "claims"        // items for which a session is being woken
+)
+
+// Store keeps no state in memory, and is safe for concurrent use.
+type Store struct{ folder string }
+
+// Open returns the store for a database, whose path has no links. It creates no file.
+func Open(home, database string) *Store { return &Store{filepath.Join(home, Root, hash(database))} }
+
+// All returns this store and those of the user's other databases.
+func (r *Store) All() (all []*Store) {
+	root := filepath.Dir(r.folder)
+	entries, _ := os.ReadDir(root) // without it there are none
+	for _, entry := range entries {
+		all = append(all, &Store{filepath.Join(root, entry.Name())})
+	}
+	return all
+}
+
+// hash makes the name of a file from any text.
+func hash(text string) string {
+	sum := fnv.New64a()
+	_, _ = sum.Write([]byte(text)) // it never fails
+	return strconv.FormatUint(sum.Sum64(), 36)
+}
+
+func (r *Store) path(folder, name string) string { return filepath.Join(r.folder, folder, name) }
+
+// Path returns the path of a file that belongs to no single session.
+func (r *Store) Path(name string) string { return r.path("", name) }
+
+// Used reports whether sessions have used the database, so that a sandbox may write its folder.
+func (r *Store) Used() bool { return exists(r.folder) }
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
+}
+
+// Writable returns an error if a hook could not record a session. It creates no file.
+func (r *Store) Writable() error {
+	folder := r.folder
+	for !exists(folder) && folder != filepath.Dir(folder) {
+		folder = filepath.Dir(folder)
+	}
+	if filelock.Writable(folder) {
+		return nil
+	}
+	return r.Failed(&domain.Error{Text: folder + " is not writable"})
+}
+
+// Change calls do while no other process changes the store.
+func (r *Store) Change(ctx context.Context, do func(context.Context) error) error {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	if !filepath.IsAbs(r.folder) {
+		return &domain.Error{Code: domain.IO, Text: "the session cannot be recorded without a home folder", Remedy: "set HOME"}
+	}
+	for _, folder := range []string{openFolder, pushesFolder, closedFolder, idFolder, pastFolder, scriptsFolder, replayFolder, turnFolder, claimsFolder} {
+		if err := os.MkdirAll(r.path(folder, ""), 0o700); err != nil {
+			return r.Failed(err)
+		}
+	}
+	file, err := os.OpenFile(r.Path("lock"), os.O_RDWR|os.O_CREATE, 0o600)
+	if err != nil {
+		return r.Failed(err)
+	}
+	defer file.Close()
+	for !filelock.Exclude(file) {
+		select {
+		case <-ctx.Done():
+			return &domain.Error{Code: domain.Busy, Text: "another process keeps " + file.Name() + " locked", Remedy: "the next hook tries again"}
+		case <-time.After(2 * time.Millisecond): // the system cannot wait for a lock with a deadline
+		}
+	}
+	return do(ctx)
+}
+
+// Failed explains an error of the store's files. It returns nil for nil.
+func (r *Store) Failed(err error) error {
+	if err == nil {
+		return nil
+	}
+	return &domain.Error{Code: domain.IO, Text: "the session cannot be recorded", Err: err, Remedy: "make " + filepath.Dir(r.folder) + " writable"}
+}
+
+// User returns the id of this user, or "" if there is none yet. A store has one of its own after
+// a restore.
+func (r *Store) User() string {
+	text, _ := os.ReadFile(r.Path("user"))
+	if len(text) == 0 {
+		text, _ = os.ReadFile(r.Path("../user"))
+	}
+	return string(text)
+}
+
+// SetUser stores the id: for all databases if it is the first, and else for this one.
+func (r *Store) SetUser(id string) error {
+	switch r.User() {
+	case id:
+		return nil
+	case "":
+		return r.replace(r.Path("../user"), []byte(id))
+	}
+	return r.replace(r.Path("user"), []byte(id))
+}
+
+// replace writes a file so that readers see all of the old text or all of the new one. It
+// does not sync: a session does not outlive its machine.
+func (r *Store) replace(path string, text []byte) error {
+	draft := r.Path(".draft")
+	if err := os.WriteFile(draft, text, 0o600); err != nil {
+		return r.Failed(err)
+	}
+	return r.Failed(os.Rename(draft, path))
+}
+
+// older returns the files in a folder that have not changed for some time.
+func (r *Store) older(folder string, age time.Duration) (names []string) {
+	entries, _ := os.ReadDir(r.path(folder, "")) // without the folder there are none
+	for _, entry := range entries {
+		if info, err := entry.Info(); err == nil && time.Since(info.ModTime()) > age {
+			names = append(names, entry.Name())
+		}
+	}
+	return names
+}
+
+// changed returns when a file or a link was last written, or the zero time.
+func changed(path string) time.Time {
+	if info, err := os.Lstat(path); err == nil {
+		return info.ModTime()
+	}
+	return time.Time{}
+}

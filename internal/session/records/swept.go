@@ -1,0 +1,40 @@
+package records
+
+import (
+	"io"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/lib/home"
+	"github.com/tundish-go/tundish/internal/session/process"
+)
+
+// sweptFile lists the process ids of the hosts that the last sweep found alive. Saving a record
+// removes it.
+const sweptFile = "swept"
+
+// Swept reports whether a sweep within the last minute still holds. Each publish asks, so it
+// reads no records. It overlooks zombies, reused ids and hosts in other containers for that minute.
+func (r *Store) Swept() bool {
+	file, err := home.Open(r.Path(sweptFile))
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	if info, err := file.Stat(); err != nil || time.Since(info.ModTime()).Abs() >= time.Minute {
+		return false
+	}
+	ids, err := io.ReadAll(file)
+	return err == nil && !slices.ContainsFunc(strings.Fields(string(ids)), func(text string) bool {
+		id, _ := strconv.Atoi(text)
+		return !process.Exists(id)
+	})
+}
+
+// MarkSwept records that these hosts of open sessions were all found alive.
+func (r *Store) MarkSwept(ids []string) {
+	_ = os.WriteFile(r.Path(sweptFile), []byte(strings.Join(ids, " ")+"\n"), 0o600) // or else the next publish sweeps again
+}

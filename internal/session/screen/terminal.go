@@ -1,0 +1,174 @@
+// Package screen finds out which terminal of Codex shows which conversation.
+//
+// Codex runs all conversations and their hooks in one server. It does not tell which terminal
+// shows which, and runs no hook when the user leaves one. So this package goes by what the
+// system knows: where each terminal works, when it started, and when somebody last typed into it
+// (SES-7, WAKE-7).
+package screen
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/agent"
+	"github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/session/git"
+	"github.com/tundish-go/tundish/internal/session/process"
+	"github.com/tundish-go/tundish/internal/session/records"
+)
+
+// terminal is a process that shows a conversation to its user.
+type terminal struct {
+	process.Process
+	files    []string  // the names of its open files; without the server, it has the locks of its conversations
+	typed    time.Time // zero if it is unknown
+	worktree string    // of its session; empty before its first prompt
+	notified string    // the conversation that its waiter has found on the screen since
+	shows    string    // the conversation of its last hook; empty before its first prompt
+}
+
+const (
+	typedSlack = 9 * time.Second  // Linux notes a terminal's input once in 8 seconds
+	unloadTime = 70 * time.Second // Codex unloads a conversation a minute after its user has left it
+)
+
+func terminals(store *records.Store, host agent.Host) (all []terminal) {
+	running := slices.DeleteFunc(process.All(), func(p process.Process) bool { return !p.Interactive(host) })
+	for _, p := range running {
+		if slices.ContainsFunc(running, func(child process.Process) bool { return child.Parent == p.ID && child.Terminal == p.Terminal }) {
+			continue // it is only a launcher, such as that of npm
+		}
+		t := terminal{Process: p, files: process.OpenFiles(p.ID), typed: process.LastInput(p.Terminal)}
+		if s := store.ByProcess(records.Key(host.Name, p.ID), process.Namespace()); s != nil && s.Birth == process.Birth(p.ID) {
+			t.shows, t.notified, t.worktree = s.Conversation, s.Notified, s.Folder
+		}
+		all = append(all, t)
+	}
+	return all
+}
+
+// Terminal returns the terminal that shows the conversation of a hook in the shared server. Ok is
+// false if an app shows it.
+func Terminal(store *records.Store, host agent.Host, in agent.Input) (_ process.Process, ok bool) {
+	all, loaded := terminals(store, host), host.Sessions.Loaded(in.Transcript)
+	opened, byTerminal := loaded[in.Session]
+	if !byTerminal {
+		opened = time.Now()
+	}
+	if !byTerminal && len(loaded) > 0 { // an app has begun it; a terminal can only have resumed it, with a prompt
+		all = slices.DeleteFunc(all, func(t terminal) bool { return in.Source == "startup" || !t.mayOpen(opened) })
+	}
+	t, ok := showing(all, in.Session, git.Resolve(in.Folder), in.Source == "clear", opened)
+	return t.Process, ok
+}
+
+// showing picks the terminal in which a conversation was opened.
+func showing(all []terminal, id, folder string, cleared bool, opened time.Time) (terminal, bool) {
+	all = slices.DeleteFunc(slices.Clone(all), func(t terminal) bool { return !t.mayWork(folder) || t.Has([]string{"--no-daemon"}) })
+	for _, likely := range []func(terminal) bool{
+		func(t terminal) bool { return t.shows == id || t.notified == id },
+		func(t terminal) bool { return t.Started.Before(opened) },
+		func(t terminal) bool { return t.Folder == folder },
+		func(t terminal) bool { return t.mayOpen(opened) },
+		func(t terminal) bool { return (t.shows != "") == cleared },
+	} {
+		if slices.ContainsFunc(all, likely) {
+			all = slices.DeleteFunc(all, func(t terminal) bool { return !likely(t) })
+		}
+	}
+	if len(all) == 0 {
+		return terminal{}, false
+	}
+	return slices.MaxFunc(all, func(a, b terminal) int {
+		if a.shows == "" && b.shows == "" { // each has opened a conversation when it started
+			return a.Started.Compare(b.Started)
+		}
+		return cmp.Or(a.typed.Compare(b.typed), a.Started.Compare(b.Started))
+	}), true
+}
+
+// mayWork reports whether a terminal may show a conversation of a folder, which may be unknown.
+func (t terminal) mayWork(folder string) bool {
+	if folder == "" || t.Folder == git.Resolve(folder) || t.worktree == git.Worktree(folder) {
+		return true
+	}
+	return t.worktree == "" && (t.Folder == "" || t.Has([]string{"-C", "--cd", "--worktree", "resume", "fork", "agents"}))
+}
+
+// mayOpen reports whether the user of a terminal may have opened a conversation at a time.
+func (t terminal) mayOpen(at time.Time) bool {
+	return t.Started.Before(at) && (t.typed.IsZero() || t.typed.After(at.Add(-typedSlack)))
+}
+
+// Showing returns the conversation that a session shows now, or "" if that is not known yet.
+func Showing(ctx context.Context, store *records.Store, host agent.Host, s *session.Session) string {
+	if s.App {
+		return s.Conversation
+	}
+	fresh := host.Sessions.Loaded(s.Trace)
+	_, loaded := fresh[s.Conversation]
+	maps.DeleteFunc(fresh, func(id string, opened time.Time) bool { return !store.Seen(s.Host, id).Before(opened) })
+	if len(fresh) == 0 {
+		return s.Conversation
+	}
+	folders := map[string]string{}
+	folderOf := func(id string) string {
+		if _, asked := folders[id]; !asked {
+			folders[id] = host.Sessions.FolderOf(ctx, id)
+		}
+		return folders[id]
+	}
+	return screen{terminals(store, host), fresh, folderOf, time.Now()}.of(s, loaded)
+}
+
+// screen has the terminals, and the conversations in which no hook has run since they were opened.
+type screen struct {
+	terminals []terminal
+	fresh     map[string]time.Time
+	folderOf  func(id string) string
+	now       time.Time
+}
+
+// of is Showing. loaded says whether the host still runs the session's last known conversation.
+func (c screen) of(s *session.Session, loaded bool) string {
+	ids := slices.SortedFunc(maps.Keys(c.fresh), func(a, b string) int { return c.fresh[a].Compare(c.fresh[b]) })
+	for _, id := range slices.Backward(ids) {
+		opened := c.fresh[id]
+		own := func(t terminal) bool { return t.ID == s.Process && t.mayOpen(opened) }
+		stayed := opened.UnixMicro() < s.Shown || loaded && c.now.Sub(opened) > unloadTime
+		if stayed || !slices.ContainsFunc(c.terminals, own) {
+			continue
+		}
+		if i := slices.IndexFunc(c.terminals, func(t terminal) bool { return slices.Contains(t.files, id+".lock") }); i >= 0 {
+			if own(c.terminals[i]) {
+				return id
+			}
+			continue
+		}
+		folder := c.folderOf(id)
+		suspects := slices.DeleteFunc(slices.Clone(c.terminals), func(t terminal) bool { return !t.mayOpen(opened) || !t.mayWork(folder) })
+		switch {
+		case !slices.ContainsFunc(suspects, own), slices.Contains(c.firsts(ids), id):
+		case len(suspects) == 1 || !loaded:
+			return id
+		default:
+			return ""
+		}
+	}
+	return s.Conversation
+}
+
+// firsts returns the conversations that terminals began with. ids are ordered by time.
+func (c screen) firsts(ids []string) (firsts []string) {
+	for _, t := range c.terminals {
+		if i := slices.IndexFunc(ids, func(id string) bool {
+			return t.shows == "" && c.fresh[id].After(t.Started) && !slices.Contains(firsts, id) && t.mayWork(c.folderOf(id))
+		}); i >= 0 {
+			firsts = append(firsts, ids[i])
+		}
+	}
+	return firsts
+}
