@@ -359,6 +359,7 @@ ONLY  ?= .
 HOST_TESTS = $(if $(filter . Test%,$(ONLY)),,TestHosts/)$(ONLY)
 
 HOST_claude-code     := @anthropic-ai/claude-code@2.1.358
+HOST_claude-sdk      := @anthropic-ai/claude-agent-sdk@0.3.358
 HOST_codex           := @openai/codex@0.177.3
 HOST_gemini          := @google/gemini-cli@0.72.0
 HOST_copilot         := @github/copilot@1.0.102
@@ -367,7 +368,7 @@ HOST_opencode-plugin := @opencode-ai/plugin@1.19.3
 HOST_gaff            := gaffr==0.1.4
 
 .PHONY: hosts
-hosts: build $(addprefix $(HOSTS)/,$(addsuffix /node_modules,claude-code codex gemini copilot opencode opencode-plugin) gaff/bin/gaff) ## run agents in real hosts, which npm and pip install into bin/hosts, and print where mail reached the model
+hosts: build $(addprefix $(HOSTS)/,$(addsuffix /node_modules,claude-code claude-sdk codex gemini copilot opencode opencode-plugin) gaff/bin/gaff) ## run agents in real hosts, which npm and pip install into bin/hosts, and print where mail reached the model
 	TUNDISH_HOSTS=$(HOSTS) TUNDISH_HOSTS_RECORD=$(RECORD) TUNDISH_PROGRAM=$(CURDIR)/$(BIN)/tundish \
 		$(TEST) -count=1 -timeout 2h -parallel 4 -v -run '$(HOST_TESTS)' ./internal/test/hosttest
 

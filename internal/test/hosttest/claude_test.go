@@ -6,7 +6,9 @@ import (
 	"encoding/json"
 	"net/http"
 	"path/filepath"
+	"strconv"
 	"testing"
+	"time"
 )
 
 // claudeKey has 20 characters: Claude Code remembers no more of a key that its user approved.
@@ -94,7 +96,15 @@ func (c claude) command(r *run, _ event) process {
 
 // messages is Anthropic's API.
 func messages() dialect {
-	return dialect{route: "/v1/messages", read: readMessages, answer: answerMessages}
+	return dialect{route: "/v1/messages", read: readMessages, answer: answerMessages, refuse: refuseMessages}
+}
+
+func refuseMessages(w http.ResponseWriter, reset time.Time) {
+	w.Header().Set("Anthropic-Ratelimit-Unified-Status", "rejected")
+	w.Header().Set("Anthropic-Ratelimit-Unified-Representative-Claim", "five_hour")
+	w.Header().Set("Anthropic-Ratelimit-Unified-Reset", strconv.FormatInt(reset.Unix(), 10))
+	w.WriteHeader(http.StatusTooManyRequests)
+	say(w, false, object{"type": "error", "error": object{"type": "rate_limit_error", "message": "the limit is reached"}})
 }
 
 func readMessages(body []byte) (q question, err error) {

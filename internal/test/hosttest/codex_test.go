@@ -7,8 +7,10 @@ import (
 	"fmt"
 	"net/http"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
+	"time"
 )
 
 // codex is Codex CLI.
@@ -88,7 +90,19 @@ func (c codex) command(r *run, _ event) process {
 
 // responses is OpenAI's newer API.
 func responses() dialect {
-	return dialect{route: "/responses", read: readResponses, answer: answerResponses}
+	return dialect{route: "/responses", read: readResponses, answer: answerResponses, refuse: refuseResponses}
+}
+
+// refuseResponses says that the shorter of two windows is used up.
+func refuseResponses(w http.ResponseWriter, reset time.Time) {
+	for name, value := range map[string]int64{
+		"Primary-Used-Percent": 100, "Primary-Window-Minutes": 300, "Primary-Reset-At": reset.Unix(),
+		"Secondary-Used-Percent": 40, "Secondary-Window-Minutes": 10080, "Secondary-Reset-At": reset.Add(72 * time.Hour).Unix(),
+	} {
+		w.Header().Set("X-Codex-"+name, strconv.FormatInt(value, 10))
+	}
+	w.WriteHeader(http.StatusTooManyRequests)
+	say(w, false, object{"error": object{"type": "usage_limit_reached", "plan_type": "plus", "resets_at": reset.Unix()}})
 }
 
 func readResponses(body []byte) (q question, err error) {

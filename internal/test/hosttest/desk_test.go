@@ -16,7 +16,7 @@ const branch = "fix/login"
 
 // projects are the folders that the user trusts.
 func (r *run) projects() []string {
-	return []string{r.work, filepath.Join(r.home, "tree"), filepath.Join(r.home, "blog")}
+	return []string{r.work, filepath.Join(r.home, "tree"), filepath.Join(r.home, "blog"), filepath.Join(r.home, "code")}
 }
 
 func (r *run) git(folder string, args ...string) {

@@ -10,6 +10,10 @@
 // `tundish init` writes. For Copilot and gaff, init can allow nothing, so a flag of the
 // host permits tundish where they ack unattended.
 //
+// No editor or desktop app runs. The programs in testdata/apps take their place: one uses the
+// Claude Agent SDK, and one is a client of `codex app-server`. Pushes are real, and go to a
+// bare repository in the run's folder. The one with jj is skipped unless jj is on the PATH.
+//
 // The test plays the model, and types into sessions that run in tmux. A run that fails logs
 // its screens, and keeps its folder with all requests.
 package hosttest

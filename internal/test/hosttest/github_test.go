@@ -14,28 +14,38 @@ import (
 	"github.com/tundish-go/tundish/internal/test/githubtest"
 )
 
+// poll is how often GitHub is asked.
+const poll = 5 * time.Second
+
+// withGitHub puts a test server in GitHub's place, and runs the one command that a user needs.
+// It returns me/app.
+func (r *run) withGitHub() *githubtest.Repo {
+	r.t.Helper()
+	github := githubtest.New(nil)
+	server := httptest.NewServer(github)
+	r.t.Cleanup(server.Close)
+	r.configure("watch: {every: " + poll.String() + ", hosts: {github.com: {api: '" + server.URL + "'}}}\n")
+	if err := os.WriteFile(filepath.Join(r.bin, "gh"), []byte("#!/bin/sh\necho "+githubtest.Token), 0o700); err != nil {
+		r.t.Fatal(err)
+	}
+	r.tundish("init", "--github", "--wake", "--allow", "--yes")
+	return github.Repo("me/app")
+}
+
 // TestGitHub has Claude Code and Codex in two worktrees, and a test server in GitHub's place.
 // Rules: WATCH-1.1, WATCH-1.2
 func TestGitHub(t *testing.T) {
-	const every = 5 * time.Second
-	r, github := newRun(t, claude{}, codex{}), githubtest.New(nil)
-	repo := github.Repo("me/app")
-	repo.Associate("bea", "MEMBER")
-	server := httptest.NewServer(github)
-	defer server.Close()
-	r.configure("watch: {every: " + every.String() + ", hosts: {github.com: {api: '" + server.URL + "'}}}\n")
-	if err := os.WriteFile(filepath.Join(r.bin, "gh"), []byte("#!/bin/sh\necho "+githubtest.Token), 0o700); err != nil {
-		t.Fatal(err)
-	}
+	r := newRun(t, claude{}, codex{})
 	r.git("app", "worktree", "add", "-b", "feat/search", "../tree")
-	r.tundish("init", "--github", "--wake", "--allow", "--yes")
+	repo := r.withGitHub()
+	repo.Associate("bea", "MEMBER")
 	desk := []*session{r.open(claude{}, "app", "app.claude"), r.open(codex{}, "tree", "tree.codex")}
 
 	for i, branch := range []string{branch, "feat/search"} {
 		s := desk[i]
 		wakes := func(mail string, happen func(text string)) {
 			woken, took := r.wakes(desk, func() string { happen(mail); return mail })
-			if t.Logf("%s woke after %v", woken.name, took); woken != s || took > every+time.Second {
+			if t.Logf("%s woke after %v", woken.name, took); woken != s || took > poll+time.Second {
 				t.Errorf("%q woke %s after %v", mail, woken.name, took)
 			}
 		}

@@ -38,6 +38,8 @@ type step struct {
 	calls  []call // none: it says reply
 	fails  bool   // the API answers with an error
 
+	reset time.Time // the API refuses because of a usage limit, which ends then
+
 	reached chan struct{} // closed when the request has come
 	after   chan struct{} // the model thinks until this is closed, or the host hangs up
 }
@@ -61,6 +63,7 @@ type dialect struct {
 	route  string // the end of the path
 	read   func(body []byte) (question, error)
 	answer func(w http.ResponseWriter, q question, calls []call)
+	refuse func(w http.ResponseWriter, reset time.Time) // at a usage limit; nil: no test needs that
 }
 
 // request is one that the model got.
@@ -68,6 +71,7 @@ type request struct {
 	Path  string          `json:"path"`
 	Agent int             `json:"agent,omitempty"` // its number among those with tools of the main agent
 	Child bool            `json:"child,omitempty"`
+	Limit bool            `json:"limit,omitempty"` // it was refused because of a usage limit
 	Body  json.RawMessage `json:"body"`
 	at    time.Time
 }
@@ -84,6 +88,7 @@ type model struct {
 	errands  []step // of a subagent
 	cues     []cue
 	guests   map[string]*model // they get the requests that have their key
+	reset    time.Time         // until then, the usage limit is reached
 	expected int
 	acked    map[string]bool
 	calls    int
@@ -117,6 +122,10 @@ func (m *model) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			case <-next.after:
 			case <-r.Context().Done():
 			}
+		}
+		if !next.reset.IsZero() {
+			d.refuse(w, next.reset)
+			return
 		}
 		if next.fails {
 			http.Error(w, `{"error":{"message":"the model has had enough"}}`, http.StatusBadRequest)
@@ -162,6 +171,10 @@ func (m *model) decide(path string, q question, body []byte) (next step) {
 	defer m.mu.Unlock()
 	child := strings.Contains(q.User, errand)
 	seen := request{Path: path, Child: child, Body: body, at: time.Now()}
+	if seen.Limit = q.Tools && seen.at.Before(m.reset); seen.Limit {
+		m.requests = append(m.requests, seen)
+		return step{reset: m.reset}
+	}
 	if q.Tools && !child {
 		m.agents++
 		seen.Agent = m.agents

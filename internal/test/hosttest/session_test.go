@@ -17,6 +17,8 @@ type session struct {
 	*terminal
 	*model
 	name  string // that tundish has to give it
+	key   string // leads requests to its model
+	label string // begins each prompt, in an app with several conversations
 	turns int    // makes prompts and calls unique
 }
 
@@ -27,25 +29,36 @@ func (r *run) open(h agent, folder, name string) *session {
 	return r.openWith(h, folder, name, h.command(r, event{}))
 }
 
-func (r *run) openWith(h agent, folder, name string, p process) *session {
-	r.t.Helper()
+// newSession makes a session that has no terminal yet.
+func (r *run) newSession(name string) *session {
 	key, m := r.model.guest()
 	r.t.Cleanup(func() {
 		if r.t.Failed() {
 			r.writeJSON(filepath.Join(r.root, key+".json"), m.heard())
 		}
 	})
-	s := &session{model: m, name: name}
-	if h == (claude{}) {
-		p.env = append(p.env, "ANTHROPIC_BASE_URL="+r.model.url+"/"+key)
-	}
-	s.terminal = r.sit(h, folder, p)
-	s.await(h.look().ready)
+	return &session{model: m, name: name, key: key}
+}
+
+func (r *run) openWith(h agent, folder, name string, p process) *session {
+	r.t.Helper()
+	s := r.newSession(name)
+	s.launch(r, h, folder, p)
 	if h != (claude{}) {
-		s.prompt(key)
+		s.prompt(s.key)
 		s.await(reply)
 	}
 	return s
+}
+
+// launch gives the session a new terminal, and returns when its host takes a prompt.
+func (s *session) launch(r *run, h agent, folder string, p process) {
+	r.t.Helper()
+	if h == (claude{}) {
+		p.env = append(p.env, "ANTHROPIC_BASE_URL="+r.model.url+"/"+s.key)
+	}
+	s.terminal = r.sit(h, folder, p)
+	s.await(h.look().ready)
 }
 
 func (s *session) unique() string {
@@ -63,7 +76,7 @@ func (m *model) expect(steps ...step) {
 // prompt types a text, and returns when the model has it.
 func (s *session) prompt(text string) {
 	s.run.t.Helper()
-	s.say(text, func() bool { return s.has(text) })
+	s.say(s.label+text, func() bool { return s.has(text) })
 }
 
 // on lets the model make a call when it reads a text, and returns the id of the call.
@@ -115,16 +128,21 @@ func (s *session) approved(id string) (result string) {
 	s.run.until(s.name+" takes the permission", func() bool {
 		var asks bool
 		if result, asks = s.outcome(id); asks {
-			key := "Enter"
-			if s.shows("❯ No") {
-				key = "Down"
-			}
-			s.press(key)
-			<-time.After(time.Second) // a dialog ignores keys at first, and may be followed by another
+			s.agree()
 		}
 		return !asks
 	})
 	return result
+}
+
+// agree presses the next key on the way to a dialog's yes.
+func (s *terminal) agree() {
+	key := "Enter"
+	if s.shows("❯ No") {
+		key = "Down"
+	}
+	s.press(key)
+	<-time.After(time.Second) // a dialog ignores keys at first, and may be followed by another
 }
 
 // reads waits until the model has a text.

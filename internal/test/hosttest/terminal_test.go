@@ -36,6 +36,9 @@ func (r *run) tmux(args ...string) string {
 func (r *run) sit(h agent, folder string, p process) *terminal {
 	r.t.Helper()
 	prompted := slices.IndexFunc(p.argv, func(arg string) bool { return slices.Contains([]string{"-p", "exec", "run"}, arg) })
+	if prompted < 0 {
+		prompted = len(p.argv)
+	}
 	s := &terminal{run: r, host: h, pane: r.tmux(slices.Concat(
 		[]string{"new-session", "-dPF", "#{pane_id}", "-x", "160", "-y", "50", "-c", filepath.Join(r.home, folder)},
 		[]string{"sh", "-c", `env -i "$@"; echo The host has ended.; exec cat`, "sh"},
