@@ -12,6 +12,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/lib/filelock"
 )
 
 // waiter is a process that waits for the mail of a session.
@@ -67,7 +69,7 @@ func registered(t *testing.T, dir, session string) {
 	for until := time.Now().Add(time.Minute); time.Now().Before(until); <-tick.C {
 		files, _ := filepath.Glob(filepath.Join(dir, ".local/state/tundish-sessions/*/waiters/*.json"))
 		for _, file := range files {
-			if text, err := os.ReadFile(file); err == nil && strings.Contains(string(text), `"session":"`+session+`"`) {
+			if text, err := os.ReadFile(file); err == nil && strings.Contains(string(text), `"session":"`+session+`"`) && locked(file) {
 				return
 			}
 		}
@@ -75,8 +77,14 @@ func registered(t *testing.T, dir, session string) {
 	t.Fatalf("nobody waits for %s", session)
 }
 
-// A second process for the same session leaves at once, one for a new session of the
-// host takes the place of the first, and a host that is killed takes its waiter along.
+func locked(path string) bool {
+	file, _ := os.Open(path)
+	defer file.Close()
+	return filelock.Holder(file) != 0
+}
+
+// Each new process takes the place of the one before, also for the same session, and a host
+// that is killed takes its waiter along.
 // Rules: WAKE-4.1, WAKE-4.2, WAKE-4.3
 func TestWAKE4_OneWaiterForEachHost(t *testing.T) {
 	eachDriver(t, func(t *testing.T, b build) {
@@ -89,9 +97,11 @@ func TestWAKE4_OneWaiterForEachHost(t *testing.T) {
 		}
 		first := waitFor(t, b, dir, host, "one")
 		registered(t, dir, "one")
-		waitFor(t, b, dir, host, "one").end(t, 0)
+		newer := waitFor(t, b, dir, host, "one")
+		first.end(t, 0)
+		registered(t, dir, "one")
 		second := waitFor(t, b, dir, host, "two")
-		first.end(t, -1) // by a signal
+		newer.end(t, 0)
 		registered(t, dir, "two")
 		if err := host.Process.Kill(); err != nil {
 			t.Fatal(err)

@@ -71,7 +71,8 @@ func checkInput(t *testing.T, name, event, file, text string) {
 		want.Source, _ = cmp.Or(told["source"], told["reason"]).(string)
 		want.Folder, _ = told["cwd"].(string)
 		want.Transcript, _ = told["transcript_path"].(string)
-		want.Typed = told["prompt"] != nil
+		prompt, prompted := told["prompt"].(string)
+		want.Typed = prompted && !strings.HasPrefix(prompt, "<task-notification>")
 	}
 	if !reflect.DeepEqual(in, want) {
 		t.Errorf("read %+v, want %+v", in, want)

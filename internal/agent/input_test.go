@@ -43,6 +43,10 @@ func TestHOOK1_OddInputs(t *testing.T) {
 		`{"hook_event_name":"\u0053top","agent_id":"a"}`:         {Event: "Stop", Subagent: true},
 		`{"agent_id":"a","hook_event_name":"Stop","agent_id":0}`: {Event: "Stop", Subagent: true},
 
+		`{"prompt":"Go on."}`:                   {Typed: true},
+		`{"prompt":"<task-notification>\n"}`:    {},
+		`{"prompt":"` + agent.WakeNotice + `"}`: {Notice: true},
+
 		`{"agent_id":""}`:              {},
 		`{"agent_id":null}`:            {},
 		`{"agent_id":"a"}`:             {Subagent: true},
@@ -67,6 +71,23 @@ func TestHOOK1_OddInputs(t *testing.T) {
 	}
 }
 
+// Rules: SES-9.8
+func TestInputHasOnlyShellCommandsThatHaveRunAndMayPush(t *testing.T) {
+	const push = `"tool_name":"Bash","tool_input":{"command":"git push"}`
+	for text, want := range map[string][]string{
+		`{"hook_event_name":"PostToolUse",` + push + `}`: {"git push"},
+		`{` + push + `,"hook_event_name":"PostToolUse"}`: {"git push"},
+		`{"hook_event_name":"PreToolUse",` + push + `}`:  nil,
+
+		`{"tool_calls":[{"tool_name":"Read","tool_input":"push"},{"tool_name":"Bash","tool_input":{"command":"ls"}},{` + push + `}]}`: {"git push"},
+		`{"hook_event_name":"PostToolUse","tool_name":"apply_patch","tool_input":{"command":" git push"}}`:                            nil,
+	} {
+		if got := agent.Read(strings.NewReader(text)).Pushing; !reflect.DeepEqual(got, want) {
+			t.Errorf("%s has %q, want %q", text, got, want)
+		}
+	}
+}
+
 // Nothing is read behind the object, which a host may never end.
 // Rules: HOOK-1.3
 func TestHOOK1_InputIsReadToTheEndOfTheObject(t *testing.T) {
@@ -77,7 +98,7 @@ func TestHOOK1_InputIsReadToTheEndOfTheObject(t *testing.T) {
 		` `:                                         {},
 		``:                                          {},
 	} {
-		if got := agent.Read(io.MultiReader(strings.NewReader(text), failing{late})); got != want {
+		if got := agent.Read(io.MultiReader(strings.NewReader(text), failing{late})); !reflect.DeepEqual(got, want) {
 			t.Errorf("%q is read as %+v, want %+v", text, got, want)
 		}
 	}
@@ -97,7 +118,7 @@ func FuzzRead(f *testing.F) {
 		if in.Event != "" && !strings.Contains(text, "hook") && !strings.Contains(text, `\u`) {
 			t.Errorf("%q has the event %q", text, in.Event)
 		}
-		if half := agent.Read(strings.NewReader(text + `{"agent_id":"a"}`)); in != (agent.Input{}) && !in.Partial && half != in {
+		if half := agent.Read(strings.NewReader(text + `{"agent_id":"a"}`)); !reflect.DeepEqual(in, agent.Input{}) && !in.Partial && !reflect.DeepEqual(half, in) {
 			t.Errorf("%q is %+v, and %+v with more behind it", text, in, half)
 		}
 	})

@@ -14,15 +14,7 @@ import (
 
 // Holds says why mail waits for the sessions of this machine (WAKE-9).
 func Holds(ctx context.Context, sessions *session.Registry, all app.Overview, now time.Time) (needs []Need) {
-	unread := map[string][]inbox.Subscription{}
-	for _, sub := range all.Subscriptions {
-		for _, lag := range sub.Subscribers {
-			if lag.Unread > 0 && lag.NextAt != inbox.Suspended {
-				unread[lag.Subscriber] = append(unread[lag.Subscriber], inbox.Subscription{Name: sub.Subscription, Rules: sub.Rules})
-			}
-		}
-	}
-	for _, held := range sessions.Holds(ctx, unread, now) {
+	for _, held := range sessions.Holds(ctx, all, now) {
 		needs = append(needs, explain(held, now))
 	}
 	return needs

@@ -52,7 +52,8 @@ func (d desk) sh(folder, line string) {
 	d.Helper()
 	cmd := exec.CommandContext(d.Context(), "sh", "-c", line)
 	cmd.Dir = folder
-	cmd.Env = append(os.Environ(), "HOME="+d.Home, "GIT_AUTHOR_NAME=ann", "GIT_COMMITTER_NAME=ann", "EMAIL=ann@example.com")
+	cmd.Env = append(os.Environ(), "HOME="+d.Home, "GIT_AUTHOR_NAME=ann", "GIT_COMMITTER_NAME=ann", "EMAIL=ann@example.com",
+		"GIT_CONFIG_COUNT=1", "GIT_CONFIG_KEY_0=url.file://"+d.Home+"/server/.insteadOf", "GIT_CONFIG_VALUE_0=git@example.com:")
 	if out, err := cmd.CombinedOutput(); err != nil {
 		d.Fatalf("%s: %v: %s", line, err, out)
 	}
@@ -105,9 +106,15 @@ type window struct {
 }
 
 // start begins a session. Its first hook has not run yet.
-func (d desk) start(host, folder string) *window {
+// args are those of its process, from the name of the program on.
+func (d desk) start(host, folder string, args ...string) *window {
 	d.Helper()
 	w := &window{desk: d, process: exec.CommandContext(d.Context(), "sleep", "600"), env: map[string]string{"CLAUDE_CODE_ENTRYPOINT": "cli"}}
+	if len(args) > 0 {
+		w.process = exec.CommandContext(d.Context(), "sh")
+		w.process.Args = append([]string{args[0], "-s", "--"}, args[1:]...)
+		_, _ = w.process.StdinPipe()
+	}
 	d.must(w.process.Start())
 	d.Cleanup(w.kill)
 	w.hook = Hook{
@@ -151,7 +158,9 @@ func (w *window) woken() string {
 	var err error
 	if w.waiter == nil {
 		w.waiter, err = w.Wake(w.Context(), &Waking{Hook: w.hook, Every: time.Minute, EagerRoutes: true, Now: w.clock.Now, Out: w.night})
-		w.must(err)
+		if w.must(err); w.waiter == nil {
+			return "no waiter"
+		}
 	}
 	w.texts = nil
 	w.clock.sleep(4 * time.Second)

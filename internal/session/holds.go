@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
@@ -18,7 +19,7 @@ func (r *Registry) facts(ctx context.Context, host agent.Host, s *Record, desk *
 	f = rules.Facts{Session: s, Desk: desk, Now: now, Waiter: w, Reset: host.LimitedUntil(s.Transcript)}
 	f.Busy, f.Dialog = activity(s)
 	f.Busy = f.Busy && (host.Sessions.Activity != nil || !w.Runs) // a plugin's waiter runs only while it is idle
-	if host.Sessions.Detached && w.Runs && !f.Busy {
+	if shown = s.Conversation; host.Sessions.Detached && w.Runs && !f.Busy {
 		shown = screen.Showing(ctx, r.Records, host, s)
 		f.ScreenUnknown = shown == ""
 	}
@@ -36,10 +37,10 @@ type Held struct {
 	Name, Host, Folder string
 }
 
-// Holds says for each session why its unread mail waits. unread has each subscriber's
-// subscriptions with such mail. A reason that would hold any mail for long is listed without (WAKE-9).
-func (r *Registry) Holds(ctx context.Context, unread map[string][]inbox.Subscription, now time.Time) (all []Held) {
-	desk := r.Observe()
+// Holds says for each session why its unread mail waits. A reason that would hold any mail for
+// long is listed even if there is none (WAKE-9).
+func (r *Registry) Holds(ctx context.Context, overview app.Overview, now time.Time) (all []Held) {
+	desk, unread := r.Observe(), unreadBy(overview)
 	sessions := slices.DeleteFunc(slices.Clone(desk.Open), func(s *Record) bool { return s.Ended || s.Headless })
 	for _, name := range slices.Sorted(maps.Keys(unread)) {
 		has := func(s *Record) bool { return s.Name == name }
@@ -78,4 +79,17 @@ func (r *Registry) Holds(ctx context.Context, unread map[string][]inbox.Subscrip
 		}
 	}
 	return all
+}
+
+// unreadBy returns the subscriptions with unread items of each subscriber.
+func unreadBy(all app.Overview) map[string][]inbox.Subscription {
+	unread := map[string][]inbox.Subscription{}
+	for _, sub := range all.Subscriptions {
+		for _, lag := range sub.Subscribers {
+			if lag.Unread > 0 && lag.NextAt != inbox.Suspended {
+				unread[lag.Subscriber] = append(unread[lag.Subscriber], inbox.Subscription{Name: sub.Subscription, Rules: sub.Rules})
+			}
+		}
+	}
+	return unread
 }

@@ -28,15 +28,17 @@ func (r *Registry) Identify(ctx context.Context, h *Hook) (*Record, error) {
 		h.roles = known.Roles
 	}
 	shown := known != nil && known.Conversation == id
-	if shown && r.continues(h, known) && r.holds(h, known) {
+	continued := shown && r.continues(h, known)
+	if continued && r.holds(h, known) {
 		return known, nil
 	}
 	if !shown && r.abandoned(h) {
 		return &Record{}, nil
 	}
 	s := r.describe(h)
-	known = r.Records.ByKey(s.Key)
-	if known != nil && !known.SameProcess(s) {
+	if continued && known.Fits(h.role()) { // the record knows better where the conversation is shown
+		s.Key, s.Process, s.Birth, s.Space, s.App = known.Key, known.Process, known.Birth, known.Space, known.App
+	} else if known = r.Records.ByKey(s.Key); known != nil && !known.SameProcess(s) {
 		known = nil
 	}
 	switch {

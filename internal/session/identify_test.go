@@ -197,8 +197,8 @@ func TestSES5_AMissedGreetingComesWithThePrompt(t *testing.T) {
 func TestSES4_TwoAddressesOfOneServer(t *testing.T) {
 	d := newDesk(t)
 	folder := d.clone("app", "me/app", "main")
-	desk{d.night, Open(d.Home, "localhost", true)}.claude(folder, "app.claude")
-	desk{d.night, Open(d.Home, "127.0.0.1", true)}.claude(folder, "app.claude-2")
+	desk{d.night, Open(d.Home, d.Home+"/localhost", true)}.claude(folder, "app.claude")
+	desk{d.night, Open(d.Home, d.Home+"/127.0.0.1", true)}.claude(folder, "app.claude-2")
 }
 
 // Rules: SES-13.3

@@ -65,7 +65,7 @@ func (n *night) waiter(folder string) *Waiter {
 	n.Helper()
 	host, _ := agent.Find("opencode")
 	hook := Hook{Host: host, Getenv: func(string) string { return "" }, As: "fixer"}
-	w, err := Open(folder, "t.db", false).Wake(n.Context(), &Waking{Hook: hook, Every: time.Minute, Now: n.clock.Now, Out: n})
+	w, err := Open(folder, folder+"/t.db", false).Wake(n.Context(), &Waking{Hook: hook, Every: time.Minute, Now: n.clock.Now, Out: n})
 	n.must(err)
 	if w == nil {
 		n.Fatal("another process waits for the session")

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -148,6 +149,23 @@ func TestSES8_SessionsOnThePage(t *testing.T) {
 	for _, path := range []string{"/agent?name=app.codex", "/"} {
 		if _, text, _ := r.ask("GET", path, ""); !strings.Contains(text, "waits for an answer</b> · codex in ~/&lt;app&gt; on fix/login") {
 			t.Errorf("%s shows\n%s", path, text)
+		}
+	}
+}
+
+// Rules: SES-8.10
+func TestThePageListsPushedBranchesAndAUsageLimit(t *testing.T) {
+	r := newRig(t)
+	one := session.Session{Host: "codex", Folder: "/home/ann/app", Branch: "b0", State: session.Idle, LimitedUntil: time.Date(2100, 1, 1, 3, 0, 0, 0, time.Local)}
+	for _, branch := range []string{"b0", "<b1>", "b2", "b3", "b4", "b5", "b6"} {
+		one.Pushed = append(one.Pushed, session.Upstream{Host: "github.com", Repo: "me/app", Branch: branch})
+	}
+	one.Upstream = one.Pushed[0]
+	r.sessions(map[string]session.Agent{"app.codex": {Sessions: []session.Session{one}}})
+	_, text, _ := r.ask("GET", "/", "")
+	for _, want := range []string{"limited until Jan 1 2100 03:00</b> · codex in ~/app on b0", "pushed &lt;b1&gt;", "pushed b5", "and 1 more"} {
+		if !strings.Contains(text, want) || strings.Contains(text, "pushed b0") {
+			t.Errorf("want %q, and b0 once, in\n%s", want, text)
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package marks
 
 import (
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -19,27 +20,31 @@ func sessionMark(name, id string) string { return name + "@" + id + sessionEndin
 
 // Add marks a session as open. If that fails, other containers may take its name.
 func (m Marks) Add(name, id string) {
+	if m.server { // the folder of a file is made with the database
+		_ = os.MkdirAll(filepath.Dir(m.folder), 0o700)
+	}
 	_ = os.Mkdir(m.folder, 0o700) // without it the next step fails
 	if file, err := openMark(m.folder, sessionMark(name, id), os.O_CREATE); err == nil {
 		_ = file.Close()
 	}
 }
 
-// Renew shows that a session is in use, and reports whether it still has its mark.
+// Renew shows that a session is in use, and reports false if its mark is gone.
 func (m Marks) Renew(name, id string) bool {
-	return m.change(sessionMark(name, id), func(root *os.Root, path string) error { return root.Chtimes(path, time.Time{}, time.Now()) })
+	err := m.change(sessionMark(name, id), func(root *os.Root, path string) error { return root.Chtimes(path, time.Time{}, time.Now()) })
+	return !errors.Is(err, os.ErrNotExist)
 }
 
 // Remove takes away the mark of a session.
-func (m Marks) Remove(name, id string) { m.change(sessionMark(name, id), (*os.Root).Remove) }
+func (m Marks) Remove(name, id string) { _ = m.change(sessionMark(name, id), (*os.Root).Remove) }
 
-func (m Marks) change(name string, do func(root *os.Root, path string) error) bool {
+func (m Marks) change(name string, do func(root *os.Root, path string) error) error {
 	root, err := os.OpenRoot(filepath.Dir(m.folder))
 	if err != nil {
-		return false
+		return err
 	}
 	defer root.Close()
-	return do(root, filepath.Join(filepath.Base(m.folder), name)) == nil
+	return do(root, filepath.Join(filepath.Base(m.folder), name))
 }
 
 // Listen shows that this process waits for the mail of a session, until release is called. A

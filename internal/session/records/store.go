@@ -73,10 +73,10 @@ func (r *Store) Writable() error {
 	for !exists(folder) && folder != filepath.Dir(folder) {
 		folder = filepath.Dir(folder)
 	}
-	if filelock.Writable(folder) {
+	if filelock.Writable(folder + "/") { // which a file is not
 		return nil
 	}
-	return r.Failed(&domain.Error{Text: folder + " is not writable"})
+	return r.Failed(&domain.Error{Text: folder + " is not a writable folder"})
 }
 
 // Change calls do while no other process changes the store.

@@ -1,0 +1,31 @@
+package service
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/session"
+)
+
+// Rules: WAKE-9.1, WAKE-9.2
+func TestEachReasonHasItsWordsItsRemedyAndItsWeight(t *testing.T) {
+	now := time.Date(2026, 12, 16, 1, 0, 0, 0, time.UTC)
+	for reason, want := range map[rules.Reason]struct {
+		words  string
+		weight Weight
+	}{
+		rules.Closed: {"closed", Passing}, rules.OtherLeads: {"DETAIL has worked", Passing}, rules.AwaitsPoll: {"tundish watch", Passing},
+		rules.UsageLimit: {"limited until 03:00", Passing}, rules.Busy: {"busy", Passing}, rules.NoWaiter: {"no waiter", Passing},
+		rules.NotInOnly: {"--only", Passing}, rules.Batched: {"a moment ago", Passing}, rules.ScreenUnknown: {"which conversation", Passing},
+		rules.RateLimit: {"60 times", Attention},
+		rules.GitFailed: {"git failed: DETAIL", Wrong}, rules.Dialog: {"dialog (DETAIL)", Wrong},
+		rules.WaiterKilled: {"killed", Wrong}, rules.NoticeFailed: {"notice failed: DETAIL", Wrong},
+	} {
+		n := explain(session.Held{Hold: rules.Hold{Reason: reason, Until: now.Add(2 * time.Hour), Detail: "DETAIL"}, Name: "app.claude"}, now)
+		if !strings.Contains(n.Text, want.words) || !strings.Contains(n.Text, "app.claude") || n.Remedy == "" || n.Weight != want.weight {
+			t.Errorf("%s: %+v", reason, n)
+		}
+	}
+}

@@ -1,0 +1,105 @@
+package session
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/session/git"
+	"github.com/tundish-go/tundish/internal/session/reconcile"
+	"github.com/tundish-go/tundish/internal/session/records"
+)
+
+// container returns another home folder that has the same database in a volume.
+func (d desk) container() desk {
+	return desk{d.night, Open(git.Resolve(d.TempDir()), filepath.Join(d.Home, "t.db"), false)}
+}
+
+// moveOut makes the record of the only session one of another container.
+func (d desk) moveOut() *Record {
+	d.Helper()
+	s := d.Records.Sessions()[0]
+	d.Remove(s.Name, reconcile.MarkID(s))
+	d.must(d.Records.Close(s))
+	s.Space, s.Key = "pid:[1]", records.KeyIn(s.Key, "pid:[1]")
+	d.must(d.Records.Save(s))
+	d.Records.Link(s)
+	return s
+}
+
+// Rules: SES-18.1, SES-18.2
+func TestEqualProcessIDsInTwoContainersAreTwoSessions(t *testing.T) {
+	d := newDesk(t)
+	w := d.claude(d.clone("app", "me/app", "main"), "app.claude ")
+	there := d.moveOut()
+	release := d.Listen(there.Name, reconcile.MarkID(there), true)
+	w.show("here")
+	d.has(w.fire("SessionStart"), "You are app.claude-2 ")
+	w.env["CLAUDE_PID"] = strconv.Itoa(w.hook.Process)
+	d.is(d.Caller(Call{Getenv: w.hook.Getenv}).Name, "app.claude-2")
+
+	release(false) // as when its container is stopped
+	d.claude(w.hook.Input.Folder, "app.claude ")
+}
+
+// Rules: SES-18.2, SES-18.3
+func TestARebuiltContainerGetsItsNamesAndRepeatsNoNews(t *testing.T) {
+	d := newDesk(t)
+	d.claude(d.clone("a/app", "me/blog", "main"), "app.claude ")
+	folder := d.clone("b/app", "me/app", "main")
+	old := d.listening(folder)
+	d.news("main", "READ", true)
+	d.has(old.fire("Stop"), "READ")
+	s := d.Records.ByID("claude-code", old.hook.Input.Session)
+	release := d.Listen(s.Name, reconcile.MarkID(s), true)
+	d.send(s.Name, "letter")
+	d.container().claude(folder, s.Name+"-2 ")
+
+	release(false)
+	mail := d.container().listening(folder).woken()
+	if d.has(mail, "letter"); strings.Contains(mail, "READ") {
+		t.Errorf("news came again: %q", mail)
+	}
+}
+
+// Rules: SES-18.2
+func TestAQuietSessionGivesUpANameThatAnotherContainerHasTaken(t *testing.T) {
+	d := newDesk(t)
+	folder := d.clone("app", "me/app", "main")
+	quiet := d.claude(folder, "app.claude ")
+	marks, _ := filepath.Glob(filepath.Join(d.Home, "t.db-wake/*.session"))
+	d.must(os.Chtimes(marks[0], time.Time{}, time.Now().Add(-time.Hour)))
+	d.container().claude(folder, "app.claude ")
+	d.has(quiet.prompt(), "You are app.claude-2 ")
+}
+
+// Rules: SES-18.4
+func TestAfterARestoreOrImportFoldersGetTheirNamesAndHoldNothingBack(t *testing.T) {
+	for _, imported := range []bool{false, true} {
+		d := newDesk(t)
+		folder := d.clone("app", "me/app", "main")
+		d.claude(folder, "app.claude ")
+		d.send("app.claude", "letter")
+		home := git.Resolve(t.TempDir())
+		laptop := desk{d.night, Open(home, filepath.Join(home, "t.db"), false)}
+		d.must(laptop.Records.Change(t.Context(), func(context.Context) error { return laptop.Records.SetUser("another") }))
+		if imported { // an export has no states
+			states, err := d.inbox.States(t.Context(), "sessions/")
+			d.must(err)
+			_, err = d.inbox.CommitState(t.Context(), app.StateChange{Name: states[0].Name, Version: states[0].Version})
+			d.must(err)
+		}
+		d.must(laptop.Restored(t.Context(), d.inbox))
+		all, err := d.inbox.Status(t.Context())
+		if d.must(err); slices.ContainsFunc(all, func(b app.BindingStatus) bool { return b.Queue == "github" }) {
+			t.Errorf("a session that is gone still has its route: %+v", all)
+		}
+		d.has(laptop.claude(folder, "app.claude ").fire("Stop"), "letter")
+	}
+}

@@ -1,0 +1,219 @@
+package session
+
+import (
+	"cmp"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/recipes"
+	"github.com/tundish-go/tundish/internal/session/git"
+)
+
+// served makes a clone of me/app whose pushes go to a folder.
+func (d desk) served(name string) string {
+	d.Helper()
+	d.git(d.Home, "init --bare -b main server/me/app.git")
+	folder := d.clone(name, "me/app", "main")
+	d.git(folder, "push -u origin main")
+	return folder
+}
+
+// listening begins a session in a folder that gets the news of tundish watch.
+func (d desk) listening(folder string) *window {
+	w := d.start("claude-code", folder)
+	w.hook.Recipes, w.env["CLAUDE_PROJECT_DIR"] = []string{recipes.Watch}, folder
+	w.fire("SessionStart")
+	return w
+}
+
+// run runs a command as the agent does, and ends the turn.
+func (w *window) run(line string) {
+	w.Helper()
+	w.sh(w.hook.Input.Folder, line)
+	w.hook.Input.Pushing = []string{line}
+	if w.hook.Input.Subagent {
+		w.must(w.Pushed(w.Context(), w.inbox, &w.hook))
+	} else {
+		w.fire("PostToolBatch")
+	}
+	w.hook.Input.Pushing, w.hook.Input.Subagent = nil, false
+	w.fire("Stop")
+}
+
+// pushed lists the branches that the session has pushed, as agents does.
+func (w *window) pushed() string {
+	w.Helper()
+	a, err := w.Agent(w.Records.ByID("claude-code", w.hook.Input.Session).Name, time.Now())
+	w.must(err)
+	var names []string
+	for _, branch := range a.Sessions[0].Pushed {
+		names = append(names, branch.Branch)
+	}
+	slices.Sort(names)
+	return strings.Join(names, " ")
+}
+
+func (d desk) is(got, want string) {
+	d.Helper()
+	if got != want {
+		d.Fatalf("got %q, want %q", got, want)
+	}
+}
+
+const commit = "git commit -q --allow-empty -m $$$(date +%s)$(git rev-parse HEAD)"
+
+func pushing(branch string) string {
+	return "git switch -qC " + branch + " && " + commit + " && git push -qf origin " + branch
+}
+
+// Rules: SES-9.8, SES-8.10
+func TestEachWayOfPushingWakesTheSessionThatPushedAndNoOther(t *testing.T) {
+	for name, c := range map[string]struct {
+		before, in, line, want string
+		subagent               bool
+	}{
+		"back to main":     {line: "git switch -c pay && " + commit + " && git push -u origin HEAD && git switch main"},
+		"a stack":          {line: "git switch -c base && " + commit + " && git push origin HEAD && " + pushing("pay"), want: "base pay"},
+		"another name":     {line: commit + " && git push origin HEAD:pay"},
+		"a detached HEAD":  {line: "git switch --detach && " + commit + " && git push origin HEAD:refs/heads/pay"},
+		"in a worktree":    {before: "git worktree add -b pay ../tree", in: "tree", line: commit + " && git push -q origin HEAD"},
+		"a subagent":       {before: "git worktree add -b pay ../tree", in: "tree", line: commit + " && git push origin pay", subagent: true},
+		"git -C":           {before: "git worktree add -b pay ../tree", line: "git -C ../tree push origin HEAD"},
+		"from its parent":  {before: "git worktree add -b pay ../tree", in: ".", line: "cd ~/tree && git push origin HEAD | tail -1"},
+		"all branches":     {before: "git branch pay && git branch old", line: "git push --all", want: "old pay"},
+		"without a log":    {before: "git config remote.origin.fetch +refs/heads/main:refs/remotes/origin/main", line: pushing("pay")},
+		"to an address":    {line: "git switch -c pay && git push git@example.com:me/app.git HEAD"},
+		"beside a tag":     {line: "git tag v1 && git push origin v1 && " + pushing("pay")},
+		"beside a refusal": {line: "git push origin main; git push origin nothing; " + pushing("pay")},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d := newDesk(t)
+			folder := d.served("app")
+			d.sh(folder, "touch -t 200001010000 .git/logs/refs/remotes/origin/main; "+c.before)
+			w, other := d.listening(folder), d.listening(folder)
+			w.hook.Input.Folder, w.hook.Input.Subagent = filepath.Join(d.Home, cmp.Or(c.in, "app")), c.subagent
+			w.run(c.line)
+			d.is(w.pushed(), cmp.Or(c.want, "pay"))
+			other.run("git status # no push")
+			d.news("pay", "RED", true)
+			d.has(other.woken()+other.fire("Stop"), "")
+			d.has(w.woken(), "RED")
+			d.has(w.woken()+w.fire("Stop"), "")
+			if !slices.Contains(d.Upstreams(), Upstream{Host: "example.com", Repo: "me/app", Branch: "pay"}) {
+				t.Errorf("the poller watches %v", d.Upstreams())
+			}
+		})
+	}
+}
+
+// Rules: SES-9.1, SES-9.9
+func TestABranchPassesOnWithAPushAndWhenItsSessionCloses(t *testing.T) {
+	d := newDesk(t)
+	folder := d.served("app")
+	d.git(folder, "worktree add -b tree ../tree")
+	first, second := d.listening(folder), d.listening(filepath.Join(d.Home, "tree"))
+	first.run(pushing("pay"))
+	d.news("pay", "FIRST", true)
+	second.run(commit + " && git push -f origin HEAD:pay")
+	d.is(first.pushed(), "")
+	d.news("pay", "SECOND", true)
+	d.has(first.woken()+first.fire("Stop"), "")
+	d.has(second.woken(), "SECOND")
+
+	d.news("pay", "THIRD", true)
+	second.kill()
+	d.Sweep(t.Context(), d.inbox)
+	mail := first.woken()
+	d.has(mail, "THIRD")
+	d.has(mail, "[github-watch#")
+
+	resumed := d.start("claude-code", second.hook.Input.Folder)
+	resumed.hook.Recipes = second.hook.Recipes
+	resumed.show(second.hook.Input.Session)
+	resumed.fire("SessionStart")
+	d.news("pay", "FOURTH", true)
+	d.has(first.woken(), "")
+	d.has(resumed.woken(), "FOURTH")
+}
+
+// Rules: SES-9.8
+func TestAPushTakesNoBranchThatAnotherSessionHasJustPushed(t *testing.T) {
+	d := newDesk(t)
+	folder := d.served("app")
+	first, second := d.listening(folder), d.listening(folder)
+	first.run(commit + " && git push && " + pushing("pay"))
+	second.run("git switch -c docs && " + commit + " && git push origin HEAD")
+	d.is(first.pushed()+", "+second.pushed(), "main pay, docs")
+}
+
+// Rules: SES-9.9
+func TestABranchIsDroppedAfterItsMergeWasReadOrAfterAMonth(t *testing.T) {
+	d := newDesk(t)
+	w := d.listening(d.served("app"))
+	w.run(pushing("pay") + " && " + pushing("old") + " && git switch main")
+	_, err := d.inbox.Publish(t.Context(), app.Message{
+		Queue: inbox.WatchQueue, Payload: []byte(`{"kind":"closed","repo":"Me/App","branch":"pay","text":"MERGED","wake":false}`),
+	})
+	d.must(err)
+	d.has(w.woken(), "")
+	d.is(w.pushed(), "old pay")
+	d.has(w.fire("UserPromptSubmit"), "MERGED")
+	w.fire("Stop")
+	d.is(w.pushed(), "old")
+	d.clock.sleep(31 * day)
+	w.fire("Stop")
+	d.is(w.pushed(), "")
+}
+
+// Rules: SES-9.10
+func TestQuietBranchesAreNotBoundAndMissNoNews(t *testing.T) {
+	d := newDesk(t)
+	w := d.listening(d.served("app"))
+	w.hook.Recipes = []string{"github-ci", recipes.Watch}
+	const branches = 30
+	w.run(fmt.Sprintf("for n in $(seq %d); do git branch b$n && git push -q origin b$n; done", branches))
+	bound := func() int {
+		w.fire("Stop")
+		all, err := d.inbox.Status(t.Context())
+		d.must(err)
+		return len(slices.DeleteFunc(all, func(b app.BindingStatus) bool { return b.Subscriber != "app.claude" }))
+	}
+	if n := bound(); n != 3 {
+		t.Errorf("it has %d bindings, want its mailbox and two routes of main", n)
+	}
+	d.clock.sleep(time.Hour)
+	for n := range branches {
+		d.news(fmt.Sprint("b", n+1), fmt.Sprintf("RED %d.", n), true)
+	}
+	d.fail("b7")
+	mail := w.fire("Stop") + w.fire("Stop") + w.fire("Stop")
+	for n := range branches {
+		d.has(mail, fmt.Sprintf("RED %d.", n))
+	}
+	if d.has(mail, "failed on b7"); bound() != 3 {
+		t.Error("the branches stay bound after their news was read")
+	}
+}
+
+// Rules: SES-9.3
+func TestABranchCountsAsTheOneItTracksOnlyIfItWasPushedThere(t *testing.T) {
+	for line, want := range map[string]string{
+		"git switch -c work && git push -u origin HEAD:fix":                                        "fix",
+		"git push origin main:fix && git switch -c work origin/fix":                                "work",
+		"git switch -c work origin/main && " + commit + " && git push origin HEAD:main":            "main",
+		"git branch work origin/main && " + commit + " && git push && git switch work && git pull": "work",
+	} {
+		d := newDesk(t)
+		folder := d.served("app")
+		d.sh(folder, line)
+		if up, err := git.UpstreamOf(t.Context(), folder); up.Branch != want {
+			t.Errorf("after %s: %v, %v, want %s", line, up, err, want)
+		}
+	}
+}
