@@ -139,6 +139,12 @@ func (r *Registry) inherited(h *Hook, s *Record) bool {
 // if that has been forgotten since, or is in use.
 func (r *Registry) last(h *Hook, s *Record) *Record {
 	last := r.Records.Past(s.Host, h.Input.Session)
+	if last == nil && h.Input.Source == "resume" { // earlier releases kept only the last record of each name
+		closed := r.Records.Closed()
+		if i := slices.IndexFunc(closed, func(c *Record) bool { return c.Host == s.Host && c.Conversation == s.Conversation }); i >= 0 {
+			last = closed[i]
+		}
+	}
 	if last == nil {
 		return nil
 	}

@@ -217,3 +217,12 @@ func TestABranchCountsAsTheOneItTracksOnlyIfItWasPushedThere(t *testing.T) {
 		}
 	}
 }
+
+// Rules: SES-9.10
+func TestThePollerBindsASessionWithoutAWaiterToItsNews(t *testing.T) {
+	d := newDesk(t)
+	d.listening(d.served("app")).run(pushing("pay") + " && git switch main")
+	d.news("pay", "RED", true)
+	d.Looked(t.Context(), d.inbox, d.Upstreams())
+	d.is(d.reasons(), "app.claude: no waiter")
+}

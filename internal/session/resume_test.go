@@ -44,6 +44,21 @@ func TestAResumedConversationGetsItsLastNameIfThatIsFree(t *testing.T) {
 	d.has(first.resume(folder).fire("SessionStart"), "You are app.claude-2 ")
 }
 
+// Earlier releases kept only the last record of each name.
+// Rules: SES-4.5
+func TestAConversationWithoutARecordOfItsOwnFindsItsName(t *testing.T) {
+	d := newDesk(t)
+	folder := d.clone("app", "me/app", "main")
+	first, second := d.claude(folder, "app.claude "), d.claude(folder, "app.claude-2 ")
+	first.kill()
+	second.kill()
+	d.Sweep(t.Context(), d.inbox)
+	d.must(os.RemoveAll(d.Records.Path("past")))
+	second = second.resume(folder)
+	second.hook.Input.Source = "resume"
+	d.has(second.fire("SessionStart"), "You are app.claude-2 ")
+}
+
 // Rules: SES-12.3
 func TestMailFromBeforeASessionSaysSo(t *testing.T) {
 	d := newDesk(t)

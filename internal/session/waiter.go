@@ -94,6 +94,7 @@ func (w *Waiter) reload() bool {
 		if s.Name == w.session.Name {
 			w.session = s
 		}
+		w.registry.Records.Renew(s)
 	}
 	if w.desk = new(rules.Desk); len(w.session.Routes) > 0 {
 		w.desk = w.registry.Observe()

@@ -71,10 +71,7 @@ func (f *watchFlags) run(ctx context.Context, env *cli.Env, branches branchList)
 		deps := netprogram.WatchDeps{
 			Version: env.Version, Inbox: s.Inbox, Branches: branches, Settings: watchSettings(env), Once: f.once,
 			User: cli.Person(""), Getenv: env.Getenv, Now: env.Clock.Now, Note: env.Note,
-			Looked: func(ctx context.Context, branches []session.Upstream) {
-				s.Sessions.Looked(ctx, branches)
-				s.Sessions.Sweep(ctx, s.Inbox) // a session that was killed passes its branches on
-			},
+			Looked: func(ctx context.Context, branches []session.Upstream) { s.Sessions.Looked(ctx, s.Inbox, branches) },
 			Published: func(id int64, text string) {
 				line, _, _ := strings.Cut(text, "\n")
 				env.Print("%d %s\n", id, domain.Escape(line))

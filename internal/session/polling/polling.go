@@ -8,10 +8,10 @@ import (
 	"os"
 	"os/exec"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
+	"github.com/tundish-go/tundish/app"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/lib/filelock"
 	"github.com/tundish-go/tundish/internal/recipes"
@@ -48,9 +48,12 @@ func (p Supervisor) Upstreams() (all []rules.Upstream) {
 	return all
 }
 
-// Looked releases the news that has waited for a look at these branches.
-func (p Supervisor) Looked(ctx context.Context, branches []rules.Upstream) {
+// Looked follows a round of the poller. It releases the news that has waited for a look at these
+// branches, and binds sessions without a waiter to what is new. A killed one passes its branches on.
+func (p Supervisor) Looked(ctx context.Context, in *app.Inbox, branches []rules.Upstream) {
+	p.sessions.Sweep(ctx, in)
 	for _, s := range p.sessions.Records.Sessions() {
+		_ = p.sessions.Follow(ctx, in, s) // or else its next hook does
 		if s.PollBy != 0 && !slices.ContainsFunc(s.Branches(), func(b rules.Upstream) bool { return !slices.Contains(branches, b) }) {
 			_ = p.sessions.Edit(ctx, s, func(s *rules.Session) error { s.PollBy = 0; return nil }) // or else its time runs out
 		}
@@ -93,10 +96,7 @@ func (p Supervisor) StartPoller(ctx context.Context, command func() []string, s 
 	if command == nil || !s.Polled() {
 		return
 	}
-	if running := p.Poller(); running != 0 {
-		if len(s.Pushes.Branches) > 0 && !p.pollsPushes(running) {
-			process.End(running) // the next hook or look starts another
-		}
+	if p.Poller() != 0 && (len(s.Pushes.Branches) == 0 || !p.endOutdated()) {
 		return
 	}
 	path := p.sessions.Records.Path(pollerLog)
@@ -114,12 +114,12 @@ func (p Supervisor) StartPoller(ctx context.Context, command func() []string, s 
 	_ = cmd.Run() // doctor says if none runs
 }
 
-// pollsPushes is false for a poller of an earlier release, which does not write its id into the
-// lock. One that has just started has not written it yet.
-func (p Supervisor) pollsPushes(id int) bool {
-	text, _ := os.ReadFile(p.sessions.Records.Path(pollerLock))
-	poller, ok := process.Of(id)
-	return !ok || time.Since(poller.Started) < pollerCheck || strings.HasPrefix(string(text), strconv.Itoa(id)+"\n")
+// endOutdated ends a poller of an earlier release, which knows no pushes and leaves its lock empty.
+// A poller ends when that file is gone.
+func (p Supervisor) endOutdated() bool {
+	path := p.sessions.Records.Path(pollerLock)
+	info, err := os.Stat(path)
+	return err == nil && info.Size() == 0 && os.Remove(path) == nil
 }
 
 // Poll makes this process the poller, and calls run with a context that ends when no session
@@ -136,6 +136,7 @@ func (p Supervisor) Poll(ctx context.Context, run func(context.Context) error) e
 	if _, err := fmt.Fprintln(file, os.Getpid()); err != nil {
 		return p.sessions.Records.Failed(err)
 	}
+	defer func() { _ = file.Truncate(0) }()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	ended := make(chan struct{})

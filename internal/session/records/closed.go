@@ -79,6 +79,11 @@ func (r *Store) Tidy() (old []*session.Session, ran bool) {
 			_ = os.Remove(r.path(idFolder, id)) // or else tomorrow
 		}
 	}
+	for _, key := range r.older(pushesFolder, session.Week) {
+		if !exists(r.path(openFolder, key)) { // an earlier release has closed it
+			_ = os.Remove(r.path(pushesFolder, key))
+		}
+	}
 	for folder, age := range map[string]time.Duration{pastFolder: session.Memory, scriptsFolder: session.Week} {
 		for _, file := range r.older(folder, age) {
 			_ = os.Remove(r.path(folder, file))

@@ -86,6 +86,13 @@ func (r *Store) Seen(host, id string) time.Time {
 // Touched returns the time of an open session's last hook, or the zero time.
 func (r *Store) Touched(s *session.Session) time.Time { return changed(r.path(openFolder, s.Key)) }
 
+// Renew keeps earlier releases from closing a session whose waiter's file they cannot find.
+func (r *Store) Renew(s *session.Session) {
+	if strings.Contains(s.Key, keyPart) && time.Since(r.Touched(s)) > time.Minute {
+		_ = os.Chtimes(r.path(openFolder, s.Key), time.Time{}, time.Now())
+	}
+}
+
 // Sessions returns the open sessions, the one that worked last first.
 func (r *Store) Sessions() []*session.Session { return r.list(openFolder, r.readOpen) }
 
