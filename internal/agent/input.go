@@ -24,7 +24,8 @@ type Input struct {
 	Notice     bool   // the event is the prompt that WakeNotice makes
 
 	// Pushing has the shell commands that have just run, if they may push.
-	Pushing []string
+	Pushing    []string
+	Background bool // one of them has only been started
 }
 
 // EndEvent is the event at which a conversation ends.
@@ -87,8 +88,11 @@ func readObject(r io.Reader) Input {
 }
 
 type toolCall struct {
-	Name  string                   `json:"tool_name"`
-	Input struct{ Command string } `json:"tool_input"`
+	Name  string `json:"tool_name"`
+	Input struct {
+		Command    string
+		Background bool `json:"run_in_background"`
+	} `json:"tool_input"`
 }
 
 // decodePushing spends no time on calls that cannot push.
@@ -100,7 +104,7 @@ func decodePushing(value json.RawMessage, into any) {
 
 func (in *Input) ran(call toolCall) {
 	if shell := call.Name == "Bash" || call.Name == "PowerShell" || call.Name == "run_shell_command"; shell && strings.Contains(call.Input.Command, "push") {
-		in.Pushing = append(in.Pushing, call.Input.Command)
+		in.Pushing, in.Background = append(in.Pushing, call.Input.Command), in.Background || call.Input.Background
 	}
 }
 

@@ -86,6 +86,8 @@ func TestAfterARestoreOrImportFoldersGetTheirNamesAndHoldNothingBack(t *testing.
 		folder := d.clone("app", "me/app", "main")
 		d.claude(folder, "app.claude ")
 		d.send("app.claude", "letter")
+		_, err := d.inbox.Subscribe(t.Context(), app.Subscribe{Name: "ci", Subscriber: "role.claude"})
+		d.must(err)
 		home := git.Resolve(t.TempDir())
 		laptop := desk{d.night, Open(home, filepath.Join(home, "t.db"), false)}
 		d.must(laptop.Records.Change(t.Context(), func(context.Context) error { return laptop.Records.SetUser("another") }))
@@ -97,8 +99,8 @@ func TestAfterARestoreOrImportFoldersGetTheirNamesAndHoldNothingBack(t *testing.
 		}
 		d.must(laptop.Restored(t.Context(), d.inbox))
 		all, err := d.inbox.Status(t.Context())
-		if d.must(err); slices.ContainsFunc(all, func(b app.BindingStatus) bool { return b.Queue == "github" }) {
-			t.Errorf("a session that is gone still has its route: %+v", all)
+		if d.must(err); slices.ContainsFunc(all, func(b app.BindingStatus) bool { return b.Queue == "github" || b.NextAt < 0 }) {
+			t.Errorf("a session that is gone still has its route, or a role is suspended: %+v", all)
 		}
 		d.has(laptop.claude(folder, "app.claude ").fire("Stop"), "letter")
 	}

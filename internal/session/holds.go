@@ -54,31 +54,36 @@ func (r *Registry) Holds(ctx context.Context, overview app.Overview, now time.Ti
 		}
 	}
 	for _, s := range sessions {
-		host, _ := agent.Find(s.Host)
-		waiter := r.Records.Wakeable(s).Waiter()
-		signs, _ := r.Signs(s.Name, reconcile.MarkID(s))
-		waiter.Killed = signs.Killed && !waiter.Runs
-		f, _ := r.facts(ctx, host, s, desk, waiter, now)
-		var holds []rules.Hold
-		for _, subscriber := range append(s.Also(), s.Name) {
-			for _, sub := range unread[subscriber] {
-				if reads(s, sub, nil) {
-					holds = append(holds, r.check(f, sub))
-				}
-			}
-		}
-		for _, sub := range []inbox.Subscription{mailboxOf(s), inbox.Route("", "", "", "", inbox.Rules{})} {
-			if hold := r.check(f, sub); hold.Reason.Lasts() {
-				holds = append(holds, hold)
-			}
-		}
-		for i, hold := range holds {
-			if hold.Reason != "" && slices.IndexFunc(holds, func(h rules.Hold) bool { return h.Reason == hold.Reason }) == i {
-				all = append(all, Held{hold, s.Name, s.Host, s.Folder})
-			}
+		for _, hold := range r.holdsOf(ctx, s, desk, unread, now) {
+			all = append(all, Held{hold, s.Name, s.Host, s.Folder})
 		}
 	}
 	return all
+}
+
+// holdsOf returns each reason of an open session once.
+func (r *Registry) holdsOf(ctx context.Context, s *Record, desk *rules.Desk, unread map[string][]inbox.Subscription, now time.Time) (holds []rules.Hold) {
+	host, _ := agent.Find(s.Host)
+	waiter := r.Records.Wakeable(s).Waiter()
+	signs, _ := r.Signs(s.Name, reconcile.MarkID(s))
+	waiter.Killed = signs.Killed && !waiter.Runs
+	f, _ := r.facts(ctx, host, s, desk, waiter, now)
+	add := func(hold rules.Hold) {
+		if hold.Reason != "" && !slices.ContainsFunc(holds, func(h rules.Hold) bool { return h.Reason == hold.Reason }) {
+			holds = append(holds, hold)
+		}
+	}
+	for _, sub := range slices.Concat(unread[s.Name], unread[s.Role]) {
+		if reads(s, sub, nil) {
+			add(r.check(f, sub))
+		}
+	}
+	for _, sub := range []inbox.Subscription{mailboxOf(s), inbox.Route("", "", "", "", inbox.Rules{})} {
+		if hold := r.check(f, sub); hold.Reason.Lasts() {
+			add(hold)
+		}
+	}
+	return holds
 }
 
 // unreadBy returns the subscriptions with unread items of each subscriber.

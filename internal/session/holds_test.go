@@ -71,6 +71,11 @@ func TestAWakeUpThatMetTheLimitIsRepeatedOnce(t *testing.T) {
 	d.has(w.woken(), "letter")
 	w.limit(d.clock.Now().Add(time.Hour))
 	d.has(w.woken(), "")
+	w.kill()
+	closed := w
+	w = closed.resume(closed.hook.Input.Folder)
+	w.hook.Input.Transcript = closed.hook.Input.Transcript
+	w.fire("SessionStart")
 	d.clock.sleep(time.Hour)
 	again := w.woken()
 	d.has(again, "letter")

@@ -205,7 +205,6 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, desk *rule
 		if h.Host.Sessions.Detached {
 			s.Replay = r.Records.KeepUnseen(s, h.Host.Sessions.Loaded(s.Trace)[s.Conversation])
 		}
-		r.Records.DropTurnMail(s)
 		left.Pushes = rules.Pushes{} // they stay with the session
 		return s, r.Records.SavePast(&left)
 	}

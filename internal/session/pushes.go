@@ -3,6 +3,7 @@ package session
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
@@ -10,11 +11,11 @@ import (
 	"github.com/tundish-go/tundish/internal/session/git"
 )
 
-// How long before its hook a push may have run. Calls run side by side, and a subagent's hooks
-// leave no time in the record.
+// How far from its hook a push may be. Calls run side by side. A subagent's hooks leave no time in
+// the record, and a command in the background has only begun.
 const (
-	pushAge         = 2 * time.Minute
-	subagentPushAge = 30 * time.Minute
+	nearPush = 2 * time.Minute
+	farPush  = 30 * time.Minute
 )
 
 // Pushes reports whether a line for the shell has a push.
@@ -34,7 +35,7 @@ func (r *Registry) Pushed(ctx context.Context, in *app.Inbox, h *Hook) error {
 // pushed gives a session the branches that the commands before a hook have pushed (SES-9).
 func (r *Registry) pushed(ctx context.Context, in *app.Inbox, h *Hook, s *Record) error {
 	unnamed := s.Name == "" && s.Script && len(h.Recipes) > 0
-	if len(h.Input.Pushing) == 0 || len(s.Recipes) == 0 && !unnamed {
+	if len(h.Input.Pushing)+len(s.Pending.Lines) == 0 || len(s.Recipes) == 0 && !unnamed {
 		return nil
 	}
 	pushes, err := r.findPushes(ctx, h, s)
@@ -60,17 +61,33 @@ func (r *Registry) pushed(ctx context.Context, in *app.Inbox, h *Hook, s *Record
 	})
 }
 
-func (r *Registry) findPushes(ctx context.Context, h *Hook, s *Record) (all []rules.Push, err error) {
+// findPushes looks for the pushes of a hook's commands, and of one that was left in the background.
+func (r *Registry) findPushes(ctx context.Context, h *Hook, s *Record) ([]rules.Push, error) {
+	age := farPush
+	if s.Worked != 0 && !h.Input.Subagent {
+		age = max(nearPush, time.Since(time.UnixMicro(s.Worked)))
+	}
+	call, pending := rules.Call{Lines: h.Input.Pushing, Folder: h.Input.Folder, Since: time.Now().Add(-age).Unix()}, s.Pending
+	late, _ := r.pushesOf(ctx, pending, s, true) // after an error it stays pending
+	pushes, err := r.pushesOf(ctx, call, s, false)
+	switch {
+	case h.Input.Background && slices.ContainsFunc(call.Lines, Pushes):
+		pending = rules.Call{Lines: call.Lines, Folder: call.Folder, Since: time.Now().Unix()}
+	case pending.Lines != nil && (len(late) > 0 || time.Since(time.Unix(pending.Since, 0)) > farPush):
+		pending = rules.Call{}
+	default:
+		return pushes, err
+	}
+	return append(late, pushes...), errors.Join(err, r.Edit(ctx, s, func(s *Record) error { s.Pending = pending; return nil }))
+}
+
+func (r *Registry) pushesOf(ctx context.Context, call rules.Call, s *Record, onlyLogged bool) (all []rules.Push, err error) {
 	ctx, cancel := git.HalfTime(ctx)
 	defer cancel()
-	age := subagentPushAge
-	if s.Worked != 0 && !h.Input.Subagent {
-		age = max(pushAge, time.Since(time.UnixMicro(s.Worked)))
-	}
-	for _, line := range h.Input.Pushing {
+	for _, line := range call.Lines {
 		for _, command := range rules.PushCommands(line) {
-			if worktree := git.Find(command.Folder, r.Home, h.Input.Folder, s.Folder); worktree != "" {
-				pushes, failed := git.Pushes(ctx, worktree, command, time.Now().Add(-age))
+			if worktree := git.Find(command.Folder, r.Home, call.Folder, s.Folder); worktree != "" {
+				pushes, failed := git.Pushes(ctx, worktree, command, time.Unix(call.Since, 0), onlyLogged)
 				all, err = append(all, pushes...), errors.Join(err, failed)
 			}
 		}

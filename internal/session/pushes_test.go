@@ -78,19 +78,21 @@ func TestEachWayOfPushingWakesTheSessionThatPushedAndNoOther(t *testing.T) {
 		before, in, line, want string
 		subagent               bool
 	}{
-		"back to main":     {line: "git switch -c pay && " + commit + " && git push -u origin HEAD && git switch main"},
-		"a stack":          {line: "git switch -c base && " + commit + " && git push origin HEAD && " + pushing("pay"), want: "base pay"},
-		"another name":     {line: commit + " && git push origin HEAD:pay"},
-		"a detached HEAD":  {line: "git switch --detach && " + commit + " && git push origin HEAD:refs/heads/pay"},
-		"in a worktree":    {before: "git worktree add -b pay ../tree", in: "tree", line: commit + " && git push -q origin HEAD"},
-		"a subagent":       {before: "git worktree add -b pay ../tree", in: "tree", line: commit + " && git push origin pay", subagent: true},
-		"git -C":           {before: "git worktree add -b pay ../tree", line: "git -C ../tree push origin HEAD"},
-		"from its parent":  {before: "git worktree add -b pay ../tree", in: ".", line: "cd ~/tree && git push origin HEAD | tail -1"},
-		"all branches":     {before: "git branch pay && git branch old", line: "git push --all", want: "old pay"},
-		"without a log":    {before: "git config remote.origin.fetch +refs/heads/main:refs/remotes/origin/main", line: pushing("pay")},
-		"to an address":    {line: "git switch -c pay && git push git@example.com:me/app.git HEAD"},
-		"beside a tag":     {line: "git tag v1 && git push origin v1 && " + pushing("pay")},
-		"beside a refusal": {line: "git push origin main; git push origin nothing; " + pushing("pay")},
+		"back to main":       {line: "git switch -c pay && " + commit + " && git push -u origin HEAD && git switch main"},
+		"a stack":            {line: "git switch -c base && " + commit + " && git push origin HEAD && " + pushing("pay"), want: "base pay"},
+		"another name":       {line: commit + " && git push origin HEAD:pay"},
+		"a detached HEAD":    {line: "git switch --detach && " + commit + " && git push origin HEAD:refs/heads/pay"},
+		"in a worktree":      {before: "git worktree add -b pay ../tree", in: "tree", line: commit + " && git push -q origin HEAD"},
+		"a subagent":         {before: "git worktree add -b pay ../tree", in: "tree", line: commit + " && git push origin pay", subagent: true},
+		"git -C":             {before: "git worktree add -b pay ../tree", line: "git -C ../tree push origin HEAD"},
+		"from its parent":    {before: "git worktree add -b pay ../tree", in: ".", line: "cd ~/tree && git push origin HEAD | tail -1"},
+		"all branches":       {before: "git branch pay && git branch old", line: "git push --all", want: "old pay"},
+		"without a log":      {before: "git config remote.origin.fetch +refs/heads/main:refs/remotes/origin/main", line: pushing("pay")},
+		"to an address":      {line: "git switch -c pay && git push git@example.com:me/app.git HEAD"},
+		"a removed worktree": {line: "git worktree add -b pay ../tree && cd ../tree && " + commit + " && git push origin HEAD && cd ../app && git worktree remove ../tree"},
+		"a variable":         {line: "git switch -c pay && " + commit + ` && git push origin "$(git branch --show-current)"`},
+		"beside a tag":       {line: "git tag v1 && git push origin v1 && " + pushing("pay")},
+		"beside a refusal":   {line: "git push origin main; git push origin nothing; " + pushing("pay")},
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := newDesk(t)
@@ -150,6 +152,56 @@ func TestAPushTakesNoBranchThatAnotherSessionHasJustPushed(t *testing.T) {
 	first.run(commit + " && git push && " + pushing("pay"))
 	second.run("git switch -c docs && " + commit + " && git push origin HEAD")
 	d.is(first.pushed()+", "+second.pushed(), "main pay, docs")
+}
+
+// Rules: SES-9.8
+func TestARejectedPushTakesNoBranch(t *testing.T) {
+	d := newDesk(t)
+	folder := d.served("app")
+	d.git(folder, "worktree add -b tree ../tree")
+	first := d.listening(folder)
+	first.run(pushing("pay"))
+	for _, folder := range []string{filepath.Join(d.Home, "tree"), d.clone("clone", "me/app", "other")} {
+		d.listening(folder).run(commit + " -m other && ! git push origin HEAD:pay")
+		d.is(first.pushed(), "pay")
+	}
+}
+
+// Rules: SES-9.8
+func TestAPushWhoseHookIsLateGetsItsBranchBack(t *testing.T) {
+	d := newDesk(t)
+	folder := d.served("app")
+	d.git(folder, "worktree add -b pay ../tree")
+	slow, quick := d.listening(filepath.Join(d.Home, "tree")), d.listening(folder)
+	d.sh(slow.hook.Input.Folder, commit+" && git push origin HEAD")
+	quick.run("git push --all")
+	slow.run("git push origin HEAD")
+	d.is(slow.pushed(), "pay")
+}
+
+// Rules: SES-9.8
+func TestAPushInTheBackgroundCountsOnceItIsLogged(t *testing.T) {
+	d := newDesk(t)
+	folder := d.served("app")
+	w, line := d.listening(folder), commit+" && git push origin HEAD:pay"
+	w.hook.Input.Pushing, w.hook.Input.Background = []string{line}, true
+	w.fire("PostToolBatch")
+	w.hook.Input.Pushing, w.hook.Input.Background = nil, false
+	w.fire("Stop")
+	d.is(w.pushed(), "")
+	d.sh(folder, line)
+	w.fire("UserPromptSubmit")
+	d.is(w.pushed(), "pay")
+}
+
+// Rules: SES-9.1
+func TestAPushLeavesOthersTheRecipesThatItsSessionLacks(t *testing.T) {
+	d := newDesk(t)
+	folder := d.served("app")
+	webhooks := d.claude(folder, "app.claude ")
+	d.listening(folder).run(commit + " && git push")
+	d.fail("main")
+	d.has(webhooks.woken(), "failed on main")
 }
 
 // Rules: SES-9.9

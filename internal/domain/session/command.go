@@ -13,6 +13,8 @@ type PushCommand struct {
 	Branches []Refspec
 	Head     bool // it pushes what is checked out
 	Any      bool // it does not show which branches it pushes
+	Repeats  bool // its line has a loop, or another push
+	Wanders  bool // its line changes the folder, so the host may tell another one
 }
 
 // Refspec names the branch on the server that a push writes.
@@ -26,9 +28,10 @@ func PushCommands(line string) (pushes []PushCommand) {
 	if !strings.Contains(line, "push") {
 		return nil
 	}
-	folders := []string{""} // of each subshell
+	folders, loops, wanders := []string{""}, false, false // a folder for each subshell
 	for _, words := range commands(withoutHereDocuments(line)) {
 		folder := &folders[len(folders)-1]
+		loops = loops || len(words) > 0 && words[0] == "do"
 		switch words = unwrap(words); {
 		case len(words) == 0:
 		case words[0] == "(":
@@ -36,13 +39,16 @@ func PushCommands(line string) (pushes []PushCommand) {
 		case words[0] == ")":
 			folders = folders[:max(1, len(folders)-1)]
 		case (words[0] == "cd" || words[0] == "pushd") && len(words) > 1:
-			*folder = enter(*folder, words[len(words)-1])
+			*folder, wanders = enter(*folder, words[len(words)-1]), true
 		default:
-			for _, push := range pushesOf(words) {
+			for _, push := range pushesOf(words, loops) {
 				push.Folder = enter(*folder, push.Folder)
 				pushes = append(pushes, push)
 			}
 		}
+	}
+	for i, push := range pushes {
+		pushes[i].Repeats, pushes[i].Wanders = loops || len(pushes) > 1, wanders || push.Folder != ""
 	}
 	return pushes
 }
@@ -63,7 +69,7 @@ func unwrap(words []string) []string {
 	return words
 }
 
-func pushesOf(words []string) []PushCommand {
+func pushesOf(words []string, loops bool) []PushCommand {
 	var push PushCommand
 	program, args := path.Base(words[0]), words[1:]
 	if slices.Contains([]string{"sh", "bash", "zsh"}, program) && len(args) > 1 && strings.HasSuffix(args[0], "c") {
@@ -85,14 +91,13 @@ func pushesOf(words []string) []PushCommand {
 		push.Any = true
 		return []PushCommand{push}
 	case program == "git" && len(args) > 0 && args[0] == "push":
-		push.read(args[1:])
-		return []PushCommand{push}
+		return []PushCommand{push.with(args[1:], loops)}
 	}
 	return nil
 }
 
-// read takes the arguments of git push.
-func (c *PushCommand) read(args []string) {
+// with adds the arguments of git push. Outside of a loop, a variable stands for the current branch.
+func (c PushCommand) with(args []string, loops bool) PushCommand {
 	var operands []string
 	for i := 0; i < len(args); i++ {
 		switch arg := args[i]; {
@@ -105,7 +110,7 @@ func (c *PushCommand) read(args []string) {
 		}
 	}
 	if c.Head = len(operands) < 2 && !slices.Contains(args, "--tags"); len(operands) == 0 {
-		return
+		return c
 	}
 	c.Remote = operands[0]
 	for _, refspec := range operands[1:] {
@@ -114,23 +119,48 @@ func (c *PushCommand) read(args []string) {
 			target = source
 		}
 		switch branch := strings.TrimPrefix(target, "refs/heads/"); {
-		case strings.ContainsAny(branch, "$`*"):
+		case strings.Contains(branch, "*"), loops && strings.ContainsAny(branch, "$`"):
 			c.Any = true
-		case branch == "HEAD", branch == "@":
+		case branch == "HEAD", branch == "@", strings.ContainsAny(branch, "$`"):
 			c.Head = true
 		case source != "" && !strings.HasPrefix(branch, "refs/"):
 			c.Branches = append(c.Branches, Refspec{branch, !both && branch == target})
 		}
 	}
+	return c
 }
 
-// Names reports whether the command names a branch.
-func (c PushCommand) Names(branch string) bool {
+// Logged is a push in git's log, which all worktrees of a repository share.
+type Logged struct {
+	Remote, Branch, Commit string
+	FromHere               bool // the commit has been checked out where the command ran
+}
+
+// Made returns the pushes that the command may have made, of recent ones, the newest first.
+func (c PushCommand) Made(recent []Logged) (made []Logged) {
+	newest := slices.IndexFunc(recent, func(l Logged) bool { return l.FromHere })
+	if newest < 0 && c.Wanders {
+		newest = 0
+	}
+	for i, l := range recent {
+		if c.Any || c.names(l.Branch) || c.Head && (i == newest || c.Repeats && l.FromHere) {
+			made = append(made, l)
+		}
+	}
+	return made
+}
+
+// Evidence ranks how sure it is that the command has made a push.
+func (c PushCommand) Evidence(l Logged) (rank int64) {
+	if l.FromHere {
+		rank += 2
+	}
+	if c.names(l.Branch) {
+		rank++
+	}
+	return rank
+}
+
+func (c PushCommand) names(branch string) bool {
 	return slices.ContainsFunc(c.Branches, func(r Refspec) bool { return r.Branch == branch })
-}
-
-// Made reports whether the command may have made a push that git has just logged. All worktrees
-// share that log. fromHere says that the commit was checked out where the command ran.
-func (c PushCommand) Made(branch string, fromHere bool) bool {
-	return c.Any || c.Names(branch) || c.Head && fromHere
 }

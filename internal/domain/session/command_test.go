@@ -31,6 +31,7 @@ func TestPushCommandsFindsEachPushAndNothingElse(t *testing.T) {
 		"git push --tags":                                     `[""]`,
 		"git push --all":                                      `["HEAD ANY"]`,
 		"for b in a b; do git push origin $b; done":           `["to:origin ANY"]`,
+		`git push origin "$(git branch --show-current)"`:      `["to:origin HEAD"]`,
 		"jj git push -b pay":                                  `["ANY"]`,
 		"jj -R ../app git push":                               `["in:../app ANY"]`,
 

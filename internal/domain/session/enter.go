@@ -29,7 +29,7 @@ func (d *Desk) Continues(a *Arrival) *Session {
 // NeedsName reports whether Enter may need the Stem of an arrival that has no role.
 func (d *Desk) NeedsName(a *Arrival) bool {
 	s := d.Continues(a)
-	return s == nil || !s.Named() || d.heldElsewhere(s.Name)
+	return s == nil || !s.Named() || d.HeldElsewhere(s.Name)
 }
 
 // ScriptGoesOn decides how a script counts. Its host takes 30 seconds to exit while a waiter runs,
@@ -52,7 +52,7 @@ func (d *Desk) Enter(a Arrival) *Session {
 	case s == nil:
 	case !s.Fits(a.Name) && a.Name != "": // one more hook, for another subscriber
 		return &Session{Name: a.Name, Host: a.Host, Folder: a.Folder, Process: a.Process}
-	case !s.Fits(a.Name), s.Named() && d.heldElsewhere(s.Name), a.switches(s) && a.Name == "" && d.lastName(&a) != "":
+	case !s.Fits(a.Name), s.Named() && d.HeldElsewhere(s.Name), a.switches(s) && a.Name == "" && d.lastName(&a) != "":
 		if a.resumes(s) {
 			a.Last = s
 		}
@@ -114,9 +114,10 @@ func (d *Desk) lastName(a *Arrival) string {
 func (s *Session) NameFolder() string { return cmp.Or(s.NamedAfter, s.Folder) }
 
 func (d *Desk) taken(name string) bool {
-	return d.heldElsewhere(name) || slices.ContainsFunc(d.Open, func(s *Session) bool { return !s.Ended && s.Name == name })
+	return d.HeldElsewhere(name) || slices.ContainsFunc(d.Open, func(s *Session) bool { return !s.Ended && s.Name == name })
 }
 
-func (d *Desk) heldElsewhere(name string) bool {
+// HeldElsewhere reports whether an open session in another container has a name.
+func (d *Desk) HeldElsewhere(name string) bool {
 	return slices.ContainsFunc(d.Elsewhere, func(other Neighbor) bool { return other.Name == name && other.Alive() })
 }

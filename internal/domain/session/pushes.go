@@ -25,11 +25,11 @@ type Pushes struct {
 // Push is a branch that a session has pushed.
 type Push struct {
 	Upstream
-	Commit string // empty if git has not logged it
-	At     int64  // Unix second, by the inbox's clock
-	Unread bool   // it may have unread news
-	Closed bool   // its pull request was merged or closed
-	Named  bool   // the command has named the branch; not stored
+	Commit   string // empty if git has not logged it
+	Evidence int64  // see PushCommand.Evidence
+	At       int64  // Unix second, by the inbox's clock
+	Unread   bool   // it may have unread news
+	Closed   bool   // its pull request was merged or closed
 }
 
 // lookBack is how many seconds an item may be older than its commit.
@@ -82,10 +82,10 @@ func (p *Pushes) Reset(now int64) {
 }
 
 // Pushed gives a session the branch of a push. git logs the pushes of all worktrees in one place,
-// so a commit that another session has reported stays with that one, unless the command named it.
+// so a commit that another session has reported stays with that one, unless there is better evidence.
 func (d *Desk) Pushed(s *Session, push Push) {
 	if pusher, known := d.pusher(push.Upstream); pusher != nil {
-		if push.Commit != "" && push.Commit == known.Commit && !push.Named {
+		if push.Commit != "" && push.Commit == known.Commit && push.Evidence <= known.Evidence {
 			return
 		}
 		if push.At = max(push.At, known.At); pusher != s {

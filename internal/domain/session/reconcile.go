@@ -49,28 +49,8 @@ func (d *Desk) CheckOut(s *Session, recipes []string, c Checkout) {
 }
 
 // Reconcile closes the sessions that have ended, and gives the others their routes (SES-8, SES-9).
-func (d *Desk) Reconcile(user string) (plan Plan) {
-	var changed []string
-	for _, s := range d.Open {
-		if s.Ended {
-			plan.Close = append(plan.Close, s)
-		}
-	}
-	d.Open = slices.DeleteFunc(slices.Clone(d.Open), func(s *Session) bool { return s.Ended })
-	for _, s := range plan.Close {
-		if s.Named() && !d.taken(s.Name) {
-			plan.Suspend = append(plan.Suspend, s.Name)
-		} else if !s.Named() && len(s.Routes) > 0 { // its role stays open, without these branches
-			changed = append(changed, s.Name)
-		}
-	}
-	for _, n := range d.Elsewhere {
-		if taken := d.taken(n.Name); n.gone() || taken && !n.Alive() {
-			if plan.Evict = append(plan.Evict, n); !taken {
-				plan.Suspend = append(plan.Suspend, n.Name)
-			}
-		}
-	}
+func (d *Desk) Reconcile(user string) Plan {
+	plan, changed := d.closeEnded()
 	d.settlePushes()
 	wanted := map[string][]Route{}
 	for _, s := range d.Open {
@@ -90,21 +70,42 @@ func (d *Desk) Reconcile(user string) (plan Plan) {
 	return plan
 }
 
+// closeEnded also returns the roles that lose routes with a session.
+func (d *Desk) closeEnded() (plan Plan, roles []string) {
+	for _, s := range d.Open {
+		if !s.Ended {
+			continue
+		}
+		if plan.Close = append(plan.Close, s); s.Named() && !d.taken(s.Name) {
+			plan.Suspend = append(plan.Suspend, s.Name)
+		} else if !s.Named() && len(s.Routes) > 0 {
+			roles = append(roles, s.Name)
+		}
+	}
+	d.Open = slices.DeleteFunc(slices.Clone(d.Open), func(s *Session) bool { return s.Ended })
+	for _, n := range d.Elsewhere {
+		if taken := d.taken(n.Name); n.gone() || taken && !n.Alive() {
+			if plan.Evict = append(plan.Evict, n); !taken {
+				plan.Suspend = append(plan.Suspend, n.Name)
+			}
+		}
+	}
+	return plan, roles
+}
+
 // routes returns the routes that a session is to be bound to. A branch is for the session that
 // has pushed it, or else for those that have it checked out.
 func (d *Desk) routes(s *Session) (routes []Route) {
-	var branches []Upstream
-	if pusher, _ := d.pusher(s.Upstream); s.Upstream.Repo != "" && (pusher == nil || pusher == s) {
-		branches = append(branches, s.Upstream)
-	}
-	for _, push := range slices.Backward(s.Pushes.Branches) {
-		if push.Unread && !push.Same(s.Upstream) && len(branches) < maxBound {
-			branches = append(branches, push.Upstream)
+	pusher, _ := d.pusher(s.Upstream)
+	for _, recipe := range s.Recipes {
+		if s.Upstream.Repo != "" && (pusher == nil || pusher == s || !slices.Contains(pusher.Recipes, recipe)) {
+			routes = append(routes, Route{recipe, s.Upstream})
 		}
 	}
-	for _, branch := range branches {
+	unread := slices.DeleteFunc(slices.Clone(s.Pushes.Branches), func(push Push) bool { return !push.Unread || push.Same(s.Upstream) })
+	for _, push := range unread[max(0, len(unread)-maxBound):] {
 		for _, recipe := range s.Recipes {
-			routes = append(routes, Route{recipe, branch})
+			routes = append(routes, Route{recipe, push.Upstream})
 		}
 	}
 	return routes

@@ -44,9 +44,10 @@ type Session struct {
 
 	Recipes []string // whose news it gets
 	Checkout
-	Pushes Pushes
-	Routes []string // the names of the routes that it is bound to
-	PollBy int64    // Unix second until which the poller's news waits for its next round; else 0
+	Pending Call // a push that runs in the background, and is not in git's log yet
+	Pushes  Pushes
+	Routes  []string // the names of the routes that it is bound to
+	PollBy  int64    // Unix second until which the poller's news waits for its next round; else 0
 
 	Worked  int64 // Unix microseconds of its last hook in a turn; 0 for none
 	Shown   int64 // Unix microseconds at which its conversation was last known to be on the screen
@@ -56,6 +57,13 @@ type Session struct {
 	Ended  bool // it is to be closed
 	Moved  bool // its worktree may be on another branch than Upstream
 	Rebind bool // the inbox may lack its bindings
+}
+
+// Call has shell commands of an agent that may push.
+type Call struct {
+	Lines  []string
+	Folder string
+	Since  int64 // Unix second after which they began
 }
 
 // Checkout says which branch a worktree is on.

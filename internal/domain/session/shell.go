@@ -26,7 +26,7 @@ func withoutHereDocuments(script string) string {
 func commands(script string) (all [][]string) {
 	var words []string
 	for script != "" {
-		word, size := "", 1
+		size := 1
 		switch c := script[0]; {
 		case c == ' ', c == '\t':
 		case strings.HasPrefix(script, "\\\n"):
@@ -42,6 +42,7 @@ func commands(script string) (all [][]string) {
 			_, size = firstWord(target)
 			size += len(script) - len(target)
 		default:
+			var word string
 			word, size = firstWord(script)
 			words = append(words, word)
 		}

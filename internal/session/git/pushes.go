@@ -61,92 +61,91 @@ func pushedFrom(folder, local, tracked string) bool {
 	})
 }
 
-// Find returns the worktree that a path in a command leads to from the first of some folders where
-// it leads to one, or "". A host may tell the shell's folder after the command, so the first
-// folder itself counts too.
+// Find returns the worktree that a path in a command leads to from one of some folders, or "". A
+// host may tell the shell's folder after the command, so at last the folders themselves count.
 func Find(path, home string, folders ...string) string {
 	for _, prefix := range []string{"~", "$HOME", "${HOME}"} {
 		if rest, ok := strings.CutPrefix(path, prefix); ok {
 			path = home + rest
 		}
 	}
-	for _, folder := range folders {
-		for _, at := range []string{from(folder, path), folder} {
-			if _, err := os.Stat(at); err == nil && filepath.IsAbs(at) {
-				if worktree := Worktree(at); Stamp([]string{filepath.Join(gitFolder(worktree), "HEAD")}) != "" {
-					return worktree
-				}
+	for _, path := range []string{path, ""} {
+		for _, folder := range folders {
+			at := from(folder, path)
+			if _, err := os.Stat(at); err == nil && filepath.IsAbs(at) && Stamp([]string{filepath.Join(gitFolder(Worktree(at)), "HEAD")}) != "" {
+				return Worktree(at)
 			}
 		}
 	}
 	return ""
 }
 
-// Pushes returns the branches that a command has pushed from a worktree since some time.
-func Pushes(ctx context.Context, worktree string, c session.PushCommand, since time.Time) (all []session.Push, err error) {
-	pushed := logged(worktree, c, since)
-	if len(pushed) == 0 {
-		pushed = unlogged(ctx, worktree, c)
+// Pushes returns the branches that a command has pushed from a worktree since some time. With
+// onlyLogged, it starts git only if it finds one.
+func Pushes(ctx context.Context, worktree string, c session.PushCommand, since time.Time, onlyLogged bool) (all []session.Push, err error) {
+	made := c.Made(logged(worktree, since))
+	if len(made) == 0 && !onlyLogged {
+		made = unlogged(ctx, worktree, c)
 	}
 	remotes := map[string]session.Upstream{}
-	for _, p := range pushed {
-		up, known := remotes[p.remote]
+	for _, push := range made {
+		up, known := remotes[push.Remote]
 		if !known {
-			if up, err = onRemote(ctx, worktree, p.remote, ""); err != nil && !errors.Is(err, ErrNoServer) {
+			if up, err = onRemote(ctx, worktree, push.Remote, ""); err != nil && !errors.Is(err, ErrNoServer) {
 				return all, err
 			}
-			remotes[p.remote] = up
+			remotes[push.Remote] = up
 		}
-		if up.Branch = p.branch; up.Repo != "" {
-			all = append(all, session.Push{Upstream: up, Commit: p.commit, Named: c.Names(p.branch)})
+		if up.Branch = push.Branch; up.Repo != "" {
+			all = append(all, session.Push{Upstream: up, Commit: push.Commit, Evidence: c.Evidence(push)})
 		}
 	}
 	return all, nil
 }
 
-type push struct{ remote, branch, commit string }
-
-// logged returns the pushes of a command that are in git's logs.
-func logged(worktree string, c session.PushCommand, since time.Time) (all []push) {
+// logged returns the last push of each branch since some time, the newest first.
+func logged(worktree string, since time.Time) (all []session.Logged) {
 	root, head := filepath.Join(commonFolder(worktree), remoteLogs), logOf(filepath.Join(gitFolder(worktree), "logs/HEAD"))
+	written := map[session.Logged]time.Time{}                                                  // finer than the seconds in the log
 	_ = fs.WalkDir(os.DirFS(root), ".", func(name string, file fs.DirEntry, err error) error { // it fails if there are none
 		if err != nil || file.IsDir() {
 			return err
 		}
 		if info, err := file.Info(); err == nil && !info.ModTime().Before(since) {
-			remote, branch, _ := strings.Cut(name, "/")
 			log := logOf(filepath.Join(root, name))
-			i := slices.IndexFunc(log, entry.isPush)
-			if i >= 0 && log[i].at >= since.Unix() && c.Made(branch, slices.ContainsFunc(head, func(e entry) bool { return e.commit == log[i].commit })) {
-				all = append(all, push{remote, branch, log[i].commit})
+			if i := slices.IndexFunc(log, entry.isPush); i >= 0 && log[i].at >= since.Unix() {
+				push := session.Logged{Commit: log[i].commit, FromHere: slices.ContainsFunc(head, func(e entry) bool { return e.commit == log[i].commit })}
+				push.Remote, push.Branch, _ = strings.Cut(name, "/")
+				all, written[push] = append(all, push), info.ModTime()
 			}
 		}
 		return nil
 	})
+	slices.SortFunc(all, func(a, b session.Logged) int { return written[b].Compare(written[a]) })
 	return all
 }
 
-// unlogged returns the branches of a command for which git keeps no log: in a shallow clone, with
-// a reftable, or after a push to an address. If there is a log, the push has changed nothing.
-func unlogged(ctx context.Context, worktree string, c session.PushCommand) (all []push) {
-	branches := c.Branches
-	if c.Head {
-		if head, err := run(ctx, worktree, "symbolic-ref", "HEAD"); err == nil {
-			branches = append(branches, session.Refspec{Branch: strings.TrimPrefix(head, heads)})
-		}
+// unlogged returns the branches of a command whose pushes git would not log: in a shallow clone,
+// with a reftable, or to an address. Nothing tells whether these have worked.
+func unlogged(ctx context.Context, worktree string, c session.PushCommand) (all []session.Logged) {
+	remote, branches := cmp.Or(c.Remote, "origin"), c.Branches
+	fetched, _ := run(ctx, worktree, "config", "--get-all", "remote."+remote+".fetch") // an address has none
+	if Stamp([]string{filepath.Join(commonFolder(worktree), "logs")}) == "" {
+		fetched = ""
 	}
-	remote := cmp.Or(c.Remote, "origin")
+	if strings.Contains(fetched, heads+"*:") {
+		return nil
+	}
+	if head, err := run(ctx, worktree, "symbolic-ref", "HEAD"); err == nil && c.Head {
+		branches = append(branches, session.Refspec{Branch: strings.TrimPrefix(head, heads)})
+	}
 	for _, b := range branches {
-		if _, err := run(ctx, worktree, "check-ref-format", heads+b.Branch); err != nil {
-			continue
-		}
+		check := []string{"check-ref-format", heads + b.Branch}
 		if b.OrTag {
-			if _, err := run(ctx, worktree, "show-ref", "--verify", heads+b.Branch); err != nil {
-				continue
-			}
+			check = []string{"show-ref", "--verify", heads + b.Branch}
 		}
-		if logOf(filepath.Join(commonFolder(worktree), remoteLogs, remote, b.Branch)) == nil {
-			all = append(all, push{remote: remote, branch: b.Branch})
+		if _, err := run(ctx, worktree, check...); err == nil && !strings.Contains(fetched, heads+b.Branch+":") {
+			all = append(all, session.Logged{Remote: remote, Branch: b.Branch})
 		}
 	}
 	return all

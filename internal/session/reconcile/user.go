@@ -63,7 +63,10 @@ func (r *Reconciler) Restored(ctx context.Context, in *app.Inbox) error {
 		host, _ := agent.Find(name)
 		hosts = append(hosts, cmp.Or(host.Sessions.Short, name))
 	}
-	agents = slices.DeleteFunc(agents, func(a app.Agent) bool { return rules.StemOf(a.Name, hosts) == "" })
+	agents = slices.DeleteFunc(agents, func(a app.Agent) bool {
+		reservation := inbox.Reservation(rules.StemOf(a.Name, hosts), "")
+		return in.List(ctx, app.List{Subscription: reservation.Name}, nil) != nil // it is a role
+	})
 	if err != nil || len(agents) == 0 && !r.Records.Used() {
 		return err
 	}
@@ -77,6 +80,9 @@ func (r *Reconciler) Restored(ctx context.Context, in *app.Inbox) error {
 			known[rules.StemOf(s.Name, hosts)] = true
 		}
 		for _, a := range agents {
+			if desk.HeldElsewhere(a.Name) {
+				continue
+			}
 			err = errors.Join(err, in.CloseSession(ctx, a.Name))
 			// Without the id, nothing tells whose the name was. The first folder that is called so gets it.
 			if stem := rules.StemOf(a.Name, hosts); kept.Version == 0 && !r.Server && !known[stem] {

@@ -17,7 +17,7 @@ func (r *Store) Close(s *session.Session) error {
 	} else if err := errors.Join(r.replace(r.path(closedFolder, hash(s.Name)), append(head(s), body(s)...)), r.SavePast(s)); err != nil {
 		return err
 	}
-	for _, folder := range []string{pushesFolder, replayFolder, turnFolder} {
+	for _, folder := range []string{pushesFolder, replayFolder} {
 		_ = os.Remove(r.path(folder, s.Key)) // few sessions have them
 	}
 	return r.Failed(os.RemoveAll(r.path(openFolder, s.Key)))
@@ -84,7 +84,7 @@ func (r *Store) Tidy() (old []*session.Session, ran bool) {
 			_ = os.Remove(r.path(pushesFolder, key))
 		}
 	}
-	for folder, age := range map[string]time.Duration{pastFolder: session.Memory, scriptsFolder: session.Week} {
+	for folder, age := range map[string]time.Duration{pastFolder: session.Memory, turnFolder: session.Memory, scriptsFolder: session.Week} {
 		for _, file := range r.older(folder, age) {
 			_ = os.Remove(r.path(folder, file))
 		}

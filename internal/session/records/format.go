@@ -22,6 +22,7 @@ func fields(s *session.Session) map[string]any {
 		"process": &s.Process, "birth": &s.Birth, "space": &s.Space,
 		"conversation": &s.Conversation, "notified": &s.Notified, "trace": &s.Trace, "transcript": &s.Transcript, "replay": &s.Replay,
 		"recipe": &s.Recipes, "watched": &s.Watched, "stamp": &s.Stamp, "git-error": &s.GitError, "retry": &s.Retry,
+		"pending": &s.Pending.Lines, "pending-folder": &s.Pending.Folder, "pending-since": &s.Pending.Since,
 		"forge": &s.Upstream.Host, "repo": &s.Upstream.Repo, "pushed": &s.Upstream.Branch, "route": &s.Routes, "doubt": &s.PollBy,
 	}
 }
@@ -100,7 +101,7 @@ func pushesText(p session.Pushes) (text []byte) {
 		text = fmt.Appendf(text, "seen\t%s\t%d\n", queue, p.Seen[queue])
 	}
 	for _, b := range p.Branches {
-		text = fmt.Appendf(text, "push\t%s\t%s\t%s\t%s\t%d\t%t\t%t\n", b.Host, b.Repo, b.Branch, b.Commit, b.At, b.Unread, b.Closed)
+		text = fmt.Appendf(text, "push\t%s\t%s\t%s\t%s\t%d\t%t\t%t\t%d\n", b.Host, b.Repo, b.Branch, b.Commit, b.At, b.Unread, b.Closed, b.Evidence)
 	}
 	return text
 }
@@ -111,7 +112,7 @@ func parsePushes(text string) (p session.Pushes) {
 	}
 	p.Seen, p.Branches = map[string]int64{}, make([]session.Push, 0, strings.Count(text, "\npush\t"))
 	for line := range strings.SplitSeq(text, "\n") {
-		var v [8]string
+		var v [9]string
 		for i := range v {
 			v[i], line, _ = strings.Cut(line, "\t")
 		}
@@ -122,7 +123,8 @@ func parsePushes(text string) (p session.Pushes) {
 			p.Seen[v[1]] = number(v[2])
 		case "push":
 			p.Branches = append(p.Branches, session.Push{
-				Upstream: session.Upstream{Host: v[1], Repo: v[2], Branch: v[3]}, Commit: v[4], At: number(v[5]), Unread: v[6] == "true", Closed: v[7] == "true",
+				Upstream: session.Upstream{Host: v[1], Repo: v[2], Branch: v[3]},
+				Commit:   v[4], At: number(v[5]), Unread: v[6] == "true", Closed: v[7] == "true", Evidence: number(v[8]),
 			})
 		}
 	}
