@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -77,6 +78,25 @@ func TestAQuietSessionGivesUpANameThatAnotherContainerHasTaken(t *testing.T) {
 	d.must(os.Chtimes(marks[0], time.Time{}, time.Now().Add(-time.Hour)))
 	d.container().claude(folder, "app.claude ")
 	d.has(quiet.prompt(), "You are app.claude-2 ")
+}
+
+// Rules: SES-18.2
+func TestContainersThatStartTogetherGetDifferentNames(t *testing.T) {
+	d := newDesk(t)
+	d.claude(d.Home+"/app", "app.claude ")
+	names := make([]string, 6)
+	var all sync.WaitGroup
+	for i := range names {
+		w := d.container().start("claude-code", d.Home+"/app")
+		all.Go(func() {
+			if s, err := w.Identify(t.Context(), &w.hook); err == nil {
+				names[i] = s.Name
+			}
+		})
+	}
+	all.Wait()
+	slices.Sort(names)
+	d.is(strings.Join(names, " "), "app.claude-2 app.claude-3 app.claude-4 app.claude-5 app.claude-6 app.claude-7")
 }
 
 // Rules: SES-18.4

@@ -110,7 +110,7 @@ func (r *Registry) prepare(ctx context.Context, in *app.Inbox, d *Delivery, s *R
 	if routed := s.Routed(d.Recipes); reconcile.Moved(s) || !slices.Equal(s.Recipes, routed) {
 		err = errors.Join(err, r.Route(ctx, in, s, routed))
 	}
-	err = errors.Join(err, r.pushed(ctx, in, &d.Hook, s), r.Follow(ctx, in, s))
+	err = errors.Join(err, r.followPushes(ctx, in, &d.Hook, s))
 	r.StartPoller(ctx, d.Poll, s)
 	if err != nil {
 		d.Note("%v", err)

@@ -16,9 +16,12 @@ import (
 
 // facts observes what may keep mail from waking a session. shown is the conversation to notify.
 func (r *Registry) facts(ctx context.Context, host agent.Host, s *Record, desk *rules.Desk, w rules.Waiter, now time.Time) (f rules.Facts, shown string) {
-	f = rules.Facts{Session: s, Desk: desk, Now: now, Waiter: w, Reset: host.LimitedUntil(s.Transcript)}
+	f = rules.Facts{Session: s, Desk: desk, Now: now, Waiter: w}
 	f.Busy, f.Dialog = activity(s)
 	f.Busy = f.Busy && (host.Sessions.Activity != nil || !w.Runs) // a plugin's waiter runs only while it is idle
+	if !f.Busy {
+		f.Reset = host.LimitedUntil(s.Transcript)
+	}
 	if shown = s.Conversation; host.Sessions.Detached && w.Runs && !f.Busy {
 		shown = screen.Showing(ctx, r.Records, host, s)
 		f.ScreenUnknown = shown == ""
@@ -50,7 +53,7 @@ func (r *Registry) Holds(ctx context.Context, overview app.Overview, now time.Ti
 		}
 		if closed != nil && closed.Named() && !slices.ContainsFunc(sessions, has) {
 			closed.Ended = true
-			all = append(all, Held{r.check(rules.Facts{Session: closed}, mailboxOf(closed)), name, closed.Host, closed.Folder})
+			all = append(all, Held{r.check(rules.Facts{Session: closed}, mailboxOf(closed)), name, closed.Host, closed.NameFolder()})
 		}
 	}
 	for _, s := range sessions {

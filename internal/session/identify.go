@@ -170,6 +170,7 @@ func (r *Registry) record(ctx context.Context, h *Hook, s *Record, fresh bool) (
 			if a.Began += now; err != nil {
 				return err
 			}
+			defer r.Exclude(ctx)()
 		}
 		return r.Run(ctx, in, func(ctx context.Context, desk *rules.Desk) (_ *Record, err error) {
 			entered, err = r.enter(ctx, in, h, desk, a)

@@ -32,6 +32,21 @@ func (r *Registry) Pushed(ctx context.Context, in *app.Inbox, h *Hook) error {
 	return err
 }
 
+// followPushes records a hook's pushes, and binds those with news. It leaves time for the pull. The
+// poller binds too, so beside it a hook only lets go of what was read, unless that takes round trips.
+func (r *Registry) followPushes(ctx context.Context, in *app.Inbox, h *Hook, s *Record) error {
+	if len(h.Input.Pushing)+len(s.Pending.Lines)+len(s.Pushes.Branches) == 0 {
+		return nil
+	}
+	ctx, cancel := git.HalfTime(ctx)
+	defer cancel()
+	err := r.pushed(ctx, in, h, s)
+	if h.Poll != nil && len(s.Recipes) == 1 && s.Polled() && (r.Server || !s.Pushes.HasUnread()) && r.Poller() != 0 {
+		return err
+	}
+	return errors.Join(err, r.Follow(ctx, in, s))
+}
+
 // pushed gives a session the branches that the commands before a hook have pushed (SES-9).
 func (r *Registry) pushed(ctx context.Context, in *app.Inbox, h *Hook, s *Record) error {
 	unnamed := s.Name == "" && s.Script && len(h.Recipes) > 0
@@ -68,8 +83,8 @@ func (r *Registry) findPushes(ctx context.Context, h *Hook, s *Record) ([]rules.
 		age = max(nearPush, time.Since(time.UnixMicro(s.Worked)))
 	}
 	call, pending := rules.Call{Lines: h.Input.Pushing, Folder: h.Input.Folder, Since: time.Now().Add(-age).Unix()}, s.Pending
-	late, _ := r.pushesOf(ctx, pending, s, true) // after an error it stays pending
-	pushes, err := r.pushesOf(ctx, call, s, false)
+	late, _ := git.Pushes(ctx, pending, r.Home, s.Folder, true) // after an error it stays pending
+	pushes, err := git.Pushes(ctx, call, r.Home, s.Folder, false)
 	switch {
 	case h.Input.Background && slices.ContainsFunc(call.Lines, Pushes):
 		pending = rules.Call{Lines: call.Lines, Folder: call.Folder, Since: time.Now().Unix()}
@@ -79,18 +94,4 @@ func (r *Registry) findPushes(ctx context.Context, h *Hook, s *Record) ([]rules.
 		return pushes, err
 	}
 	return append(late, pushes...), errors.Join(err, r.Edit(ctx, s, func(s *Record) error { s.Pending = pending; return nil }))
-}
-
-func (r *Registry) pushesOf(ctx context.Context, call rules.Call, s *Record, onlyLogged bool) (all []rules.Push, err error) {
-	ctx, cancel := git.HalfTime(ctx)
-	defer cancel()
-	for _, line := range call.Lines {
-		for _, command := range rules.PushCommands(line) {
-			if worktree := git.Find(command.Folder, r.Home, call.Folder, s.Folder); worktree != "" {
-				pushes, failed := git.Pushes(ctx, worktree, command, time.Unix(call.Since, 0), onlyLogged)
-				all, err = append(all, pushes...), errors.Join(err, failed)
-			}
-		}
-	}
-	return all, err
 }

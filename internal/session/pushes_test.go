@@ -230,8 +230,11 @@ func TestQuietBranchesAreNotBoundAndMissNoNews(t *testing.T) {
 	w.hook.Recipes = []string{"github-ci", recipes.Watch}
 	const branches = 30
 	w.run(fmt.Sprintf("for n in $(seq %d); do git branch b$n && git push -q origin b$n; done", branches))
+	mail := ""
 	bound := func() int {
-		w.fire("Stop")
+		for range branches / 4 { // each hook binds only some
+			mail += w.fire("Stop")
+		}
 		all, err := d.inbox.Status(t.Context())
 		d.must(err)
 		return len(slices.DeleteFunc(all, func(b app.BindingStatus) bool { return b.Subscriber != "app.claude" }))
@@ -244,11 +247,11 @@ func TestQuietBranchesAreNotBoundAndMissNoNews(t *testing.T) {
 		d.news(fmt.Sprint("b", n+1), fmt.Sprintf("RED %d.", n), true)
 	}
 	d.fail("b7")
-	mail := w.fire("Stop") + w.fire("Stop") + w.fire("Stop")
+	left := bound()
 	for n := range branches {
 		d.has(mail, fmt.Sprintf("RED %d.", n))
 	}
-	if d.has(mail, "failed on b7"); bound() != 3 {
+	if d.has(mail, "failed on b7"); left != 3 {
 		t.Error("the branches stay bound after their news was read")
 	}
 }

@@ -110,7 +110,7 @@ type unread struct {
 }
 
 func (w *Waiter) pending(ctx context.Context) (u unread, err error) {
-	if w.registry.metLimit(w.hook.Host, w.session) {
+	if busy, _ := activity(w.session); !busy && w.registry.metLimit(w.hook.Host, w.session) {
 		return unread{key: records.MailKey(w.session.Key, w.registry.Records.TurnMailTime(w.session).UnixMicro()), again: true}, nil
 	}
 	if u.Pending, err = w.mail.Look(ctx); u.Items > 0 {

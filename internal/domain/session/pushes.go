@@ -115,13 +115,18 @@ func (d *Desk) settlePushes() {
 	}
 }
 
-// Read notes which branches have no unread news left, and drops those whose work is over.
-func (p *Pushes) Read(unread func(Upstream) bool, now int64) {
+// HasUnread reports whether a branch may have unread news.
+func (p *Pushes) HasUnread() bool {
+	return slices.ContainsFunc(p.Branches, func(push Push) bool { return push.Unread })
+}
+
+// Read notes that some branches have no unread news left, and drops those whose work is over.
+func (p *Pushes) Read(branches []Upstream, now int64) {
 	if p.Since > now { // the clock was set back
 		p.Since = now - lookBack
 	}
 	for i, push := range p.Branches {
-		p.Branches[i].Unread = push.Unread && unread(push.Upstream)
+		p.Branches[i].Unread = push.Unread && !slices.ContainsFunc(branches, push.Same)
 	}
 	p.Branches = slices.DeleteFunc(p.Branches, func(push Push) bool {
 		return !push.Unread && (push.Closed || now-push.At > int64(Memory/time.Second))

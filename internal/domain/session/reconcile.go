@@ -22,8 +22,9 @@ type Plan struct {
 
 // Binding has all the routes of a name, which sessions with a role share.
 type Binding struct {
-	Name   string
-	Routes []Route
+	Name string
+	Join []Route
+	Keep []string // the names of those that it has already
 }
 
 // Route takes one recipe's news of a branch to a session.
@@ -52,12 +53,19 @@ func (d *Desk) CheckOut(s *Session, recipes []string, c Checkout) {
 func (d *Desk) Reconcile(user string) Plan {
 	plan, changed := d.closeEnded()
 	d.settlePushes()
-	wanted := map[string][]Route{}
+	wanted := map[string]Binding{}
 	for _, s := range d.Open {
 		var names []string
+		b := wanted[s.Name]
 		for _, route := range d.routes(s) {
-			names, wanted[s.Name] = append(names, route.Name(user)), append(wanted[s.Name], route)
+			name := route.Name(user)
+			if names = append(names, name); slices.Contains(s.Routes, name) && !s.Rebind {
+				b.Keep = append(b.Keep, name)
+			} else {
+				b.Join = append(b.Join, route)
+			}
 		}
+		wanted[s.Name] = b
 		if !slices.Equal(names, s.Routes) || s.Rebind && (s.Named() || len(names) > 0) {
 			changed = append(changed, s.Name)
 		}
@@ -65,7 +73,7 @@ func (d *Desk) Reconcile(user string) Plan {
 	}
 	slices.Sort(changed)
 	for _, name := range slices.Compact(changed) {
-		plan.Bind = append(plan.Bind, Binding{name, wanted[name]})
+		plan.Bind = append(plan.Bind, Binding{name, wanted[name].Join, wanted[name].Keep})
 	}
 	return plan
 }
@@ -112,7 +120,7 @@ func (d *Desk) routes(s *Session) (routes []Route) {
 }
 
 // maxBound limits the work of one hook. Branches with older news follow when these are read.
-const maxBound = 20
+const maxBound = 8
 
 // Leader returns the session that a route's news wakes: of those on the route, the one that
 // worked last.

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -15,11 +16,17 @@ import (
 // waiters that time out, usage limits, restores and holidays.
 // Rules: SES-4.1, SES-4.2, SES-4.5, SES-8.3, SES-8.4, SES-9.1, SES-9.9, WAKE-4.1, WAKE-10.1
 func TestAThousandMonthsKeepAllPromises(t *testing.T) {
-	for seed := range uint64(1000) {
-		if err := newWorld(realRules(), seed).month(); err != nil {
-			t.Fatalf("month %d: %v", seed, err)
-		}
+	var halves sync.WaitGroup
+	for half := range uint64(2) {
+		halves.Go(func() {
+			for seed := half; seed < 1000 && !t.Failed(); seed += 2 {
+				if err := newWorld(realRules(), seed).month(); err != nil {
+					t.Errorf("month %d: %v", seed, err)
+				}
+			}
+		})
 	}
+	halves.Wait()
 }
 
 func TestTheSimulationFindsFaultyRules(t *testing.T) {
@@ -175,7 +182,7 @@ func (w *world) verify(subscribed map[string]bool) {
 	open := map[string]bool{}
 	for _, h := range w.hosts {
 		w.demand(!open[h.Name], "two sessions are called %s", h.Name)
-		w.demand(!w.inbox.suspended[h.Name] && slices.Equal(w.inbox.routes[h.Name], h.Routes), "the bindings of %s differ from its record", h.Name)
+		w.demand(!w.inbox.suspended[h.Name] && slices.Equal(w.inbox.routes[h.Name], slices.Sorted(slices.Values(h.Routes))), "the bindings of %s differ from its record", h.Name)
 		if open[h.Name] = true; w.mail[h.Name] > 0 && w.offer(h, inbox.Subscription{Name: "mail:" + h.Name}) == "" {
 			w.turn(h)
 		}

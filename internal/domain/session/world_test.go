@@ -92,10 +92,12 @@ func (w *world) reconcile() {
 		w.inbox.suspended[name], w.inbox.routes[name] = true, nil
 	}
 	for _, b := range plan.Bind {
-		w.inbox.suspended[b.Name], w.inbox.routes[b.Name] = false, nil
-		for _, route := range b.Routes {
-			w.inbox.routes[b.Name] = append(w.inbox.routes[b.Name], route.Name("ann"))
+		routes := slices.DeleteFunc(slices.Clone(w.inbox.routes[b.Name]), func(route string) bool { return !slices.Contains(b.Keep, route) })
+		for _, route := range b.Join {
+			routes = append(routes, route.Name("ann"))
 		}
+		slices.Sort(routes)
+		w.inbox.suspended[b.Name], w.inbox.routes[b.Name] = false, routes
 	}
 	for _, s := range plan.Close {
 		s.Worked = w.now.UnixMicro()
@@ -150,7 +152,7 @@ func (w *world) waits(h *host) bool { return w.now.Sub(h.waiter) < hookLimit }
 // turn runs the hooks of a turn, which deliver all mail.
 func (w *world) turn(h *host) {
 	h.Worked, w.mail[h.Name] = w.now.UnixMicro(), 0
-	h.Pushes.Read(func(b Upstream) bool { return !slices.Contains(h.Routes, routeOf(b).Name) }, w.now.Unix())
+	h.Pushes.Read(h.Branches(), w.now.Unix())
 	w.reconcile()
 	w.arm(h, true)
 }

@@ -4,6 +4,7 @@
 package filelock
 
 import (
+	"context"
 	"errors"
 	"os"
 )
@@ -16,6 +17,6 @@ func Share(*os.File) {}
 
 func Shared(*os.File) bool { return true }
 
-func Exclude(*os.File) bool { return true }
+func Await(context.Context, *os.File) bool { return true }
 
 func Writable(string) bool { return true }

@@ -4,10 +4,12 @@
 package filelock
 
 import (
+	"context"
 	"errors"
 	"io"
 	"os"
 	"syscall"
+	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -44,10 +46,17 @@ func Shared(file *os.File) bool {
 	return syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) != nil
 }
 
-// Exclude locks a file until it is closed, and reports false if another has the lock. A file
-// system without locks must do without.
-func Exclude(file *os.File) bool {
-	return !errors.Is(syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB), syscall.EWOULDBLOCK)
+// Await locks a file until it is closed, and reports false if ctx ends first. A file system
+// without locks must do without.
+func Await(ctx context.Context, file *os.File) bool {
+	for errors.Is(syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB), syscall.EWOULDBLOCK) {
+		select {
+		case <-ctx.Done():
+			return false
+		case <-time.After(2 * time.Millisecond): // the system cannot wait for a lock with a deadline
+		}
+	}
+	return true
 }
 
 // Writable reports whether this process may create files in a folder.

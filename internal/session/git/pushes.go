@@ -61,9 +61,9 @@ func pushedFrom(folder, local, tracked string) bool {
 	})
 }
 
-// Find returns the worktree that a path in a command leads to from one of some folders, or "". A
+// find returns the worktree that a path in a command leads to from one of some folders, or "". A
 // host may tell the shell's folder after the command, so at last the folders themselves count.
-func Find(path, home string, folders ...string) string {
+func find(path, home string, folders ...string) string {
 	for _, prefix := range []string{"~", "$HOME", "${HOME}"} {
 		if rest, ok := strings.CutPrefix(path, prefix); ok {
 			path = home + rest
@@ -80,9 +80,21 @@ func Find(path, home string, folders ...string) string {
 	return ""
 }
 
-// Pushes returns the branches that a command has pushed from a worktree since some time. With
-// onlyLogged, it starts git only if it finds one.
-func Pushes(ctx context.Context, worktree string, c session.PushCommand, since time.Time, onlyLogged bool) (all []session.Push, err error) {
+// Pushes returns the branches that a call has pushed. start is the folder in which its session
+// began. With onlyLogged, it starts git only if it finds one.
+func Pushes(ctx context.Context, call session.Call, home, start string, onlyLogged bool) (all []session.Push, err error) {
+	for _, line := range call.Lines {
+		for _, command := range session.PushCommands(line) {
+			if worktree := find(command.Folder, home, call.Folder, start); worktree != "" {
+				pushes, failed := pushesOf(ctx, worktree, command, time.Unix(call.Since, 0), onlyLogged)
+				all, err = append(all, pushes...), errors.Join(err, failed)
+			}
+		}
+	}
+	return all, err
+}
+
+func pushesOf(ctx context.Context, worktree string, c session.PushCommand, since time.Time, onlyLogged bool) (all []session.Push, err error) {
 	made := c.Made(logged(worktree, since))
 	if len(made) == 0 && !onlyLogged {
 		made = unlogged(ctx, worktree, c)

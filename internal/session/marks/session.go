@@ -1,6 +1,7 @@
 package marks
 
 import (
+	"context"
 	"errors"
 	"os"
 	"path/filepath"
@@ -27,6 +28,20 @@ func (m Marks) Add(name, id string) {
 	if file, err := openMark(m.folder, sessionMark(name, id), os.O_CREATE); err == nil {
 		_ = file.Close()
 	}
+}
+
+// Exclude keeps other containers from choosing a name until release is called. A sandbox could
+// hold that lock for good, so it goes on without it after a second.
+func (m Marks) Exclude(ctx context.Context) (release func()) {
+	_ = os.Mkdir(m.folder, 0o700) // without it the next step fails
+	file, err := openMark(m.folder, "names", os.O_CREATE)
+	if err != nil {
+		return func() {}
+	}
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	filelock.Await(ctx, file)
+	return func() { _ = file.Close() }
 }
 
 // Renew shows that a session is in use, and reports false if its mark is gone.

@@ -16,55 +16,69 @@ func (r *Reconciler) Follow(ctx context.Context, in *app.Inbox, s *rules.Session
 	if len(s.Pushes.Branches) == 0 || len(s.Recipes) == 0 {
 		return nil
 	}
-	trial := *s // without the lock, as mostly nothing changes
-	trial.Pushes = s.Pushes.Clone()
-	if bound, err := r.readNews(ctx, in, &trial); err != nil || bound && trial.Pushes.Equal(s.Pushes) {
+	before := s.Pushes
+	next, bound, err := r.readNews(ctx, in, s) // without the lock, as mostly nothing changes
+	if err != nil || bound && next.Equal(before) {
 		return err
 	}
-	return r.Update(ctx, in, s, func(ctx context.Context, _ *rules.Desk, s *rules.Session) error {
-		_, err := r.readNews(ctx, in, s)
+	return r.Update(ctx, in, s, func(ctx context.Context, _ *rules.Desk, s *rules.Session) (err error) {
+		if !s.Pushes.Equal(before) {
+			next, _, err = r.readNews(ctx, in, s)
+		}
+		s.Pushes = next
 		return err
 	})
 }
 
-// readNews brings the pushes of a session up to date. Bound is false if one lacks its routes.
-func (r *Reconciler) readNews(ctx context.Context, in *app.Inbox, s *rules.Session) (bound bool, err error) {
+// readNews returns the pushes of a session as they are now. Bound is false if one lacks its routes.
+func (r *Reconciler) readNews(ctx context.Context, in *app.Inbox, s *rules.Session) (next rules.Pushes, bound bool, err error) {
 	now, err := in.Now(ctx)
-	if bound = true; err != nil {
-		return bound, err
+	if next, bound = s.Pushes.Clone(), true; err != nil {
+		return next, bound, err
 	}
-	s.Pushes.Read(func(branch rules.Upstream) bool {
-		var routes []string
-		for _, recipe := range s.Recipes {
-			routes = append(routes, rules.Route{Recipe: recipe, Upstream: branch}.Name(r.Records.User()))
-		}
-		bound = bound && slices.Contains(s.Routes, routes[0])
-		return hasNews(ctx, in, s, routes)
-	}, now)
+	var read []rules.Upstream
+	if next.HasUnread() {
+		read, bound = r.readBranches(ctx, in, s)
+	}
+	next.Read(read, now)
 	var queues []string
 	for _, recipe := range s.Recipes {
 		queues = append(queues, recipes.QueueOf(recipe))
 	}
-	since := s.Pushes.Since
+	since := next.Since
 	for _, queue := range slices.Compact(queues) {
 		err = errors.Join(err, in.List(ctx, app.List{Queue: queue, Since: since, Limit: -1}, func(v app.ItemView) error {
-			s.Pushes.See(v.Item, now)
+			next.See(v.Item, now)
 			return nil
 		}))
 	}
-	return bound, err
+	return next, bound, err
 }
 
-// hasNews is false only if a session is bound to some routes, and has read them all.
-func hasNews(ctx context.Context, in *app.Inbox, s *rules.Session, routes []string) bool {
-	found := map[string]bool{}
+// readBranches returns the pushed branches that a session is bound to, if none of them has news.
+func (r *Reconciler) readBranches(ctx context.Context, in *app.Inbox, s *rules.Session) (read []rules.Upstream, bound bool) {
+	user, branches := r.Records.User(), map[string]rules.Upstream{}
+	bound = true
+	for _, push := range s.Pushes.Branches {
+		for _, recipe := range s.Recipes {
+			if push.Unread {
+				route := rules.Route{Recipe: recipe, Upstream: push.Upstream}.Name(user)
+				branches[route], bound = push.Upstream, bound && slices.Contains(s.Routes, route)
+			}
+		}
+	}
 	watcher, err := in.Watch(app.Pull{Due: true, Subscriber: s.Name, ItemsOnly: true, Wants: func(sub inbox.Subscription) bool {
-		found[sub.Name] = true
-		return slices.Contains(routes, sub.Name)
+		branch, wanted := branches[sub.Name]
+		if wanted {
+			read = append(read, branch)
+		}
+		return wanted
 	}})
 	if err != nil {
-		return true
+		return nil, bound
 	}
-	pending, err := watcher.Look(ctx)
-	return err != nil || pending.Items > 0 || pending.Partial || !found[routes[0]]
+	if pending, err := watcher.Look(ctx); err != nil || pending.Items > 0 || pending.Partial {
+		return nil, bound
+	}
+	return read, bound
 }

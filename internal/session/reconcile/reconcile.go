@@ -83,14 +83,14 @@ func (r *Reconciler) bind(ctx context.Context, in *app.Inbox, plan rules.Plan, u
 	}
 	for _, b := range plan.Bind {
 		var routes []inbox.Subscription
-		for _, route := range b.Routes {
+		for _, route := range b.Join {
 			if recipe, ok := recipes.Find(route.Recipe); ok && recipe.HasBranch() {
 				selects := inbox.DefaultRules(recipe.Queue)
 				selects.Filter, selects.Template = recipe.Branch(route.Repo, route.Branch).Filter, recipe.TextFor(false)
 				routes = append(routes, inbox.Route(user, route.Recipe, route.Repo, route.Branch, selects))
 			}
 		}
-		if err := in.OpenSession(ctx, b.Name, routes); err != nil {
+		if err := in.OpenSession(ctx, b.Name, routes, b.Keep...); err != nil {
 			return err
 		}
 	}

@@ -96,12 +96,8 @@ func (r *Store) Change(ctx context.Context, do func(context.Context) error) erro
 		return r.Failed(err)
 	}
 	defer file.Close()
-	for !filelock.Exclude(file) {
-		select {
-		case <-ctx.Done():
-			return &domain.Error{Code: domain.Busy, Text: "another process keeps " + file.Name() + " locked", Remedy: "the next hook tries again"}
-		case <-time.After(2 * time.Millisecond): // the system cannot wait for a lock with a deadline
-		}
+	if !filelock.Await(ctx, file) {
+		return &domain.Error{Code: domain.Busy, Text: "another process keeps " + file.Name() + " locked", Remedy: "the next hook tries again"}
 	}
 	return do(ctx)
 }
