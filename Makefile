@@ -322,11 +322,14 @@ monkey: ## use one database in every way at random, with kills and full disks, f
 PEERS ?= $(CURDIR)/$(BIN)/peers
 
 .PHONY: peers
-peers: $(PEERS)/node_modules/opencode-ai ## deliver to a real opencode server, which npm installs into bin/peers
+peers: $(PEERS)/node_modules/opencode-ai $(PEERS)/opencode2/node_modules ## deliver to real servers of opencode 1 and 2, which npm installs into bin/peers
 	TUNDISH_PEERS=$(PEERS) $(TEST) -count=1 -timeout 20m -v ./internal/test/opencodetest
 
 $(PEERS)/node_modules/opencode-ai:
 	npm install --prefix $(PEERS) --no-fund --no-audit --ignore-scripts $(HOST_opencode) $(HOST_opencode-plugin)
+
+$(PEERS)/opencode2/node_modules:
+	npm install --prefix $(PEERS)/opencode2 --no-fund --no-audit --ignore-scripts @opencode/cli@2.2.5
 
 .PHONY: axe
 axe: $(PEERS)/node_modules/axe-core ## check the web page's accessibility, with rules that npm installs into bin/peers

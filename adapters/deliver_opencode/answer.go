@@ -1,6 +1,7 @@
 package deliveropencode
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"net/http"
@@ -25,9 +26,13 @@ func (a answer) err() error {
 		Data struct {
 			Message string `json:"message"`
 		} `json:"data"`
+		Message string `json:"message"` // of version 2
 	}
-	if json.Unmarshal(a.body, &told) == nil && told.Data.Message != "" && !shows(told.Data.Message, a.secrets) {
-		err = fmt.Errorf("%w: %s", err, clip(told.Data.Message))
+	if json.Unmarshal(a.body, &told) != nil {
+		return err
+	}
+	if text := cmp.Or(told.Data.Message, told.Message); text != "" && !shows(text, a.secrets) {
+		err = fmt.Errorf("%w: %s", err, clip(text))
 	}
 	return err
 }

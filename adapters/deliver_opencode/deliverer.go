@@ -6,11 +6,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
 	"strings"
 	"time"
 
-	"github.com/tundish-go/tundish/adapters/internal/httpsend"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/ports/delivery"
@@ -56,25 +54,37 @@ func (d *Deliverer) PeerID(entry outbox.Entry, now time.Time) string {
 	return messageID(d.ids.next(now), entry.ID)
 }
 
-// Deliver posts the prompt with the entry's PeerID as the message id. It returns nil
-// after the message was stored with its text. It checks the lease right before the
-// first byte. If the server does not answer within 30 s, or does not show the message
-// within ten seconds after that, the outcome is ambiguous.
+// Deliver posts the prompt, and returns nil once the server has stored it with its text.
+// The session keeps its agent, and its model unless the entry names one. Deliver checks
+// the lease right before the first byte of each request up to the prompt. If the server
+// does not answer the prompt within 30 s, or version 1 does not show the message within
+// ten seconds after that, the outcome is ambiguous.
 func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	entry := send.Entry
-	body, err := prompt(entry)
+	if !isMessageID(entry.PeerID) {
+		return errors.New("the send was staged without the id of its message")
+	}
+	if !strings.HasPrefix(entry.SessionID, sessionPrefix) {
+		return outbox.Pointless(fmt.Errorf("the session %q is none of opencode's", domain.Shorten(entry.SessionID)))
+	}
+	model, err := modelOf(entry.Model)
 	if err != nil {
 		return err
 	}
 	held := func() error { return send.Held(ctx) }
-	a, err := d.server.ask(ctx, http.MethodPost, sessionPath(entry.SessionID)+"/prompt_async", body, answerTime, held)
-	if _, unsent := errors.AsType[*httpsend.UnsentError](err); unsent {
-		return outbox.Transient(fmt.Errorf("nothing was sent: %w", err))
-	}
+	to, err := d.server.session(ctx, entry.SessionID, held)
 	if err != nil {
-		return outbox.Ambiguous(err)
+		return err
 	}
-	if err := a.taken(time.Now()); err != nil {
+	if to.version2 {
+		return d.server.deliver2(ctx, entry, to, model, held)
+	}
+	if to.Agent == "" {
+		if to, err = d.server.inherited(ctx, to, held); err != nil {
+			return err
+		}
+	}
+	if _, err := d.server.post(ctx, sessionPath(to.ID)+"/prompt_async", newPrompt(entry, to, model), held); err != nil {
 		return err
 	}
 	return d.await(ctx, entry)
@@ -104,35 +114,47 @@ func (d *Deliverer) await(ctx context.Context, entry outbox.Entry) error {
 	}
 }
 
-// prompt returns the body of the request. After an error, the entry is not sent.
-func prompt(entry outbox.Entry) ([]byte, error) {
-	if !isMessageID(entry.PeerID) {
-		return nil, errors.New("the send was staged without the id of its message")
-	}
-	if !strings.HasPrefix(entry.SessionID, sessionPrefix) {
-		return nil, outbox.Pointless(fmt.Errorf("the session %q is none of opencode's", domain.Shorten(entry.SessionID)))
-	}
-	model, err := modelOf(entry.Model)
-	if err != nil {
-		return nil, err
-	}
-	type part struct {
-		ID   string `json:"id"`
-		Type string `json:"type"`
-		Text string `json:"text"`
-	}
-	body, err := json.Marshal(struct {
-		MessageID string          `json:"messageID"`
-		Model     json.RawMessage `json:"model,omitempty"`
-		Parts     []part          `json:"parts"`
-	}{entry.PeerID, model, []part{{partID(entry.PeerID), "text", entry.Text}}})
-	if err != nil {
-		return nil, outbox.Pointless(fmt.Errorf("the prompt cannot be written as JSON: %w", err))
-	}
-	return body, nil
+// prompt is the body of a prompt for version 1.
+type prompt struct {
+	MessageID string          `json:"messageID"`
+	Agent     string          `json:"agent,omitempty"`
+	Model     json.RawMessage `json:"model,omitempty"`
+	Variant   string          `json:"variant,omitempty"`
+	Parts     []part          `json:"parts"`
 }
 
-// modelOf returns the model in the server's form, or nil for the server's default.
+type part struct {
+	ID   string `json:"id"`
+	Type string `json:"type"`
+	Text string `json:"text"`
+}
+
+// newPrompt repeats the agent, model and variant of the session. Version 1 resets those
+// that a prompt leaves out.
+func newPrompt(entry outbox.Entry, to session, model json.RawMessage) prompt {
+	if model == nil && to.Model.ID != "" {
+		model, _ = json.Marshal(map[string]string{"providerID": to.Model.ProviderID, "modelID": to.Model.ID}) // strings cannot fail
+	}
+	p := prompt{MessageID: entry.PeerID, Agent: to.Agent, Model: model, Parts: []part{{partID(entry.PeerID), "text", entry.Text}}}
+	if to.Model.is(model) {
+		p.Variant = to.Model.Variant
+	}
+	return p
+}
+
+// refOf converts a result of modelOf. The server refuses it if a name is missing.
+func refOf(model json.RawMessage) modelRef {
+	var named struct{ ProviderID, ModelID string }
+	_ = json.Unmarshal(model, &named)
+	return modelRef{ProviderID: named.ProviderID, ID: named.ModelID}
+}
+
+// is reports whether a result of modelOf names this model, in any variant.
+func (m modelRef) is(model json.RawMessage) bool {
+	return m.ID != "" && refOf(model) == modelRef{ProviderID: m.ProviderID, ID: m.ID}
+}
+
+// modelOf returns the model in the form of version 1's prompts, or nil if there is none.
 func modelOf(model json.RawMessage) (json.RawMessage, error) {
 	trimmed := bytes.TrimSpace(model)
 	if len(trimmed) == 0 || string(trimmed) == "null" {

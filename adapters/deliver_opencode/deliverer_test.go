@@ -28,15 +28,15 @@ func TestOUT15_DeliveredOnceStored(t *testing.T) {
 	if err := d.Deliver(t.Context(), sendOf(entry)); err != nil {
 		t.Fatal(err)
 	}
-	if posts, looks := p.count("POST"), p.count("GET"); posts != 1 || looks != 6 {
-		t.Errorf("%d posts and %d looks, want 1 and 6", posts, looks)
+	if posts, looks := p.count("POST"), p.count("GET"); posts != 1 || looks != 1+6 {
+		t.Errorf("%d posts and %d looks, want 1, and one for the session and 6 for the message", posts, looks)
 	}
-	want := `{"messageID":"msg_22f2b0caf0044a1b2c3d4e5f60","model":{"providerID":"p","modelID":"m"},` +
+	want := `{"messageID":"msg_22f2b0caf0044a1b2c3d4e5f60","agent":"build","model":{"providerID":"p","modelID":"m"},` +
 		`"parts":[{"id":"prt_22f2b0caf0044a1b2c3d4e5f60","type":"text","text":"say \"hello\"\n\u003cb\u003e"}]}`
 	if p.bodies[0] != want {
 		t.Errorf("posted %s, want %s", p.bodies[0], want)
 	}
-	if path := p.seen[1].URL.Path; path != "/session/ses_1/message/"+theMessage {
+	if path := p.seen[2].URL.Path; path != "/session/ses_1/message/"+theMessage {
 		t.Errorf("looked at %s", path)
 	}
 }
@@ -50,7 +50,7 @@ func TestOUT15_TakenButNotShown(t *testing.T) {
 			d := mustDeliverer(t, p.URL, Options{})
 			d.seenTime = 300 * time.Millisecond
 			outcome(t, d.Deliver(t.Context(), sendOf(anEntry())), outbox.UnknownOutcome)
-			if p.count("POST") != 1 || p.count("GET") < 2 {
+			if p.count("POST") != 1 || p.count("GET") < 1+2 {
 				t.Errorf("%d posts and %d looks", p.count("POST"), p.count("GET"))
 			}
 		})
@@ -79,7 +79,7 @@ func TestOUT15_StatusClasses(t *testing.T) {
 			}
 		}
 	}
-	if n := p.count("GET"); n != 0 {
+	if n := p.count("GET") - p.count("POST"); n != 0 {
 		t.Errorf("%d looks after refusals: a redirect was followed, or a message expected", n)
 	}
 }

@@ -1,18 +1,22 @@
 // Package deliveropencode sends entries to the sessions of an opencode server, and
-// verifies whether they have arrived (OUT-15). The comments describe version 1.19.5,
-// and internal/test/opencodetest tests that version.
+// verifies whether they have arrived (OUT-15). The comments describe versions 1.19.5
+// and 2.2.5, which internal/test/opencodetest tests.
 //
-// A send posts the text to /session/S/prompt_async. The server answers 204 before it
-// has stored anything, and forgets the prompt if it dies then. So the deliverer asks
-// for the message until it is stored together with the part that has the text. The
-// server writes these two one after the other. If it is killed in between, the message
-// stays without text, and no model ever sees it.
+// A send to version 1 posts the text to /session/S/prompt_async. The server answers
+// 204 before it has stored anything, and forgets the prompt if it dies then. So the
+// deliverer asks for the message until it is stored together with the part that has the
+// text. The server writes these two one after the other. If it is killed in between,
+// the message stays without text, and no model ever sees it.
+//
+// A send to version 2 posts to /api/session/S/prompt. The server stores the prompt before
+// it answers, and ignores an id that it already has. Every send of an entry has the same
+// id there, which is not its PeerID, so no resend can add a copy.
 //
 // The session of an entry is the id of a session at the server, which uses that
 // session's directory. The model of an entry, if it has one, is an object with
 // providerID and modelID, or a string with a slash between them.
 //
-// # Message ids
+// # Message ids of version 1
 //
 // The client chooses the id of the message, so that it can ask for it later. The id is
 // stored before the send, and stays the same while the number of the send does. With

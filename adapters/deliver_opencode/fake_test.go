@@ -52,7 +52,7 @@ func missing() page {
 	return page{404, `{"name":"NotFoundError","data":{"message":"Message not found"}}`}
 }
 
-func known() page { return page{200, `{"id":"` + theSession + `","slug":"x"}`} }
+func known() page { return page{200, `{"id":"` + theSession + `","agent":"build"}`} }
 
 // peer is an HTTP server that plays scripts. The last page of each is repeated.
 type peer struct {
@@ -118,7 +118,7 @@ func mustDeliverer(t *testing.T, address string, options Options) *Deliverer {
 }
 
 // rawPeer accepts connections, reads one request from each, and passes the connection
-// to a function. The channel gets every request.
+// to a function. The channel gets every such request. It answers those for the session itself.
 func rawPeer(t *testing.T, then func(net.Conn)) (address string, requests <-chan string) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -136,7 +136,12 @@ func rawPeer(t *testing.T, then func(net.Conn)) (address string, requests <-chan
 			}
 			serving.Go(func() {
 				defer conn.Close()
-				got <- readRequest(conn)
+				request := readRequest(conn)
+				if strings.HasPrefix(request, "GET /session/"+theSession+" ") {
+					_, _ = io.WriteString(conn, "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n"+known().body)
+					return
+				}
+				got <- request
 				then(conn)
 			})
 		}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"net/http"
 	"net/url"
 	"strings"
@@ -71,7 +70,10 @@ func (s server) find(ctx context.Context, session, entryID string) (messageState
 // message is a message as the server shows it.
 type message struct {
 	Info struct {
-		ID string `json:"id"`
+		ID       string                                        `json:"id"`
+		ParentID string                                        `json:"parentID"` // the prompt of an answer
+		Agent    string                                        `json:"agent"`
+		Model    struct{ ProviderID, ModelID, Variant string } `json:"model"`
 	} `json:"info"`
 	Parts []json.RawMessage `json:"parts"`
 }
@@ -81,26 +83,6 @@ func (m message) state() (messageState, error) {
 		return textless, errors.New("opencode has the message without its text")
 	}
 	return stored, nil
-}
-
-// requireSession returns nil if the server knows the session. Otherwise a missing message proves
-// nothing.
-func (s server) requireSession(ctx context.Context, session string) error {
-	a, err := s.ask(ctx, http.MethodGet, sessionPath(session), nil, lookTime, always)
-	if err != nil {
-		return err
-	}
-	if a.status != http.StatusOK {
-		return fmt.Errorf("the session: %w", a.err())
-	}
-	var known struct {
-		ID string `json:"id"`
-	}
-	// A server without this route answers with the page of its web client.
-	if json.Unmarshal(a.body, &known) != nil || known.ID != session {
-		return errors.New("opencode answered with something else than the session")
-	}
-	return nil
 }
 
 func always() error { return nil }

@@ -73,20 +73,27 @@ func (v *Verifier) Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdi
 	}
 	key := send{entry.ID, entry.AttemptNo, entry.PeerID}
 	begun := v.now()
-	look := func() (messageState, error) { return v.server.look(ctx, entry.SessionID, entry.PeerID) }
-	if restored {
-		look = func() (messageState, error) { return v.server.find(ctx, entry.SessionID, entry.ID) }
+	// If the server does not know the session, a missing message proves nothing.
+	in, err := v.server.session(ctx, entry.SessionID, always)
+	if err != nil {
+		return outbox.VerdictInconclusive, fmt.Errorf("the session cannot be checked: %w", err)
 	}
-	seen, missing := look()
+	var seen messageState
+	var missing error
+	switch {
+	case in.version2:
+		seen, missing = v.server.look2(ctx, entry)
+	case restored:
+		seen, missing = v.server.find(ctx, entry.SessionID, entry.ID)
+	default:
+		seen, missing = v.server.look(ctx, entry.SessionID, entry.PeerID)
+	}
 	switch seen {
 	case stored:
 		v.forget(key)
 		return outbox.VerdictDelivered, nil
 	case unknown:
 		return outbox.VerdictInconclusive, missing
-	}
-	if err := v.server.requireSession(ctx, entry.SessionID); err != nil {
-		return outbox.VerdictInconclusive, fmt.Errorf("%w, which proves nothing: %w", missing, err)
 	}
 	if v.again(key, seen, begun) {
 		return outbox.VerdictAbsent, nil

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"path"
 	"strings"
 	"sync"
 	"testing"
@@ -23,6 +24,10 @@ type wire struct {
 	prompts []string // bodies
 	strike  func()   // at the next answer to a prompt; nil to let it pass
 	cut     bool     // keep that answer back
+
+	// If they are set, they get the number of each prompt, and report whether it or its
+	// answer is lost. Set them before a worker starts.
+	losesPrompt, losesAnswer func(n int) bool
 }
 
 func startWire(t *testing.T, target string) *wire {
@@ -44,11 +49,16 @@ func (w *wire) ServeHTTP(out http.ResponseWriter, r *http.Request) {
 	if err != nil {
 		panic(http.ErrAbortHandler)
 	}
-	prompt := r.Method == http.MethodPost && strings.HasSuffix(r.URL.Path, "/prompt_async")
+	prompt := r.Method == http.MethodPost && strings.HasPrefix(path.Base(r.URL.Path), "prompt")
+	var n int
 	if prompt {
 		w.mu.Lock()
 		w.prompts = append(w.prompts, string(body))
+		n = len(w.prompts)
 		w.mu.Unlock()
+	}
+	if prompt && w.losesPrompt != nil && w.losesPrompt(n) {
+		panic(http.ErrAbortHandler)
 	}
 	request, err := http.NewRequestWithContext(r.Context(), r.Method, w.target+r.URL.RequestURI(), bytes.NewReader(body))
 	if err != nil {
@@ -62,7 +72,7 @@ func (w *wire) ServeHTTP(out http.ResponseWriter, r *http.Request) {
 		panic(http.ErrAbortHandler)
 	}
 	defer answer.Body.Close()
-	if prompt && w.struck() {
+	if prompt && (w.struck() || w.losesAnswer != nil && w.losesAnswer(n)) {
 		panic(http.ErrAbortHandler)
 	}
 	out.WriteHeader(answer.StatusCode)
