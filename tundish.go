@@ -13,6 +13,8 @@
 //		return report(ctx, d.Payload)
 //	})
 //
+// [Inbox.Outbox] sends prompts to the sessions of agents, from the same database.
+//
 // The package links one SQLite driver: mattn/go-sqlite3 with cgo, and ncruces/go-sqlite3 without
 // cgo or with the build tag tundish_wasm.
 package tundish
@@ -70,7 +72,8 @@ type Options struct {
 // for the whole program: its concurrent calls share commits.
 type Inbox struct {
 	*app.Inbox
-	store storage.Store
+	store  storage.Store
+	outbox *config.Outbox
 }
 
 // Open reads the configuration and checks that the database can be read. A database that does not
@@ -94,7 +97,7 @@ func Open(ctx context.Context, o Options) (*Inbox, error) {
 		_ = store.Close()
 		return nil, err
 	}
-	return &Inbox{in, store}, nil
+	return &Inbox{in, store, &settings.Outbox}, nil
 }
 
 // load reads the configuration. A user without a home folder, as in a container, has none.

@@ -10,15 +10,15 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app/outbox"
+	"github.com/tundish-go/tundish/internal/routes"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
-	"github.com/tundish-go/tundish/ports/delivery"
 )
 
 // Parts are what only tundish-net links.
 type Parts struct {
 	// Receivers makes what the routes of the outbox name.
-	Receivers func(Publish) Receivers
+	Receivers func(routes.Publish) routes.Receivers
 	// Serve is the MCP server. It answers calls until the input ends or ctx does.
 	Serve func(ctx context.Context, deps ServerDeps) error
 	// ServeMethods is like Serve, with plain methods for programs in place of tools. A call
@@ -35,32 +35,6 @@ type Parts struct {
 	// Outbox and Ready, which gets their address.
 	Metrics func(ctx context.Context, deps WebDeps, work func() error) error
 }
-
-// The forms of what a route names.
-const (
-	FormExec     = "exec"
-	FormHTTP     = "http" // https too: the rest is the whole address
-	FormOpencode = "opencode"
-	FormInbox    = "inbox"
-)
-
-// Receivers makes what routes name. Errors have code Invalid and show no secret.
-type Receivers interface {
-	// Deliverer makes the deliverer of a form from the rest of its text.
-	Deliverer(form, rest string) (delivery.Deliverer, error)
-	// Verifier makes a verifier of sends of a kind of deliverer: a program, or an
-	// opencode server.
-	Verifier(form, rest, kind string) (delivery.Verifier, error)
-	// Ledger makes a probe of a program.
-	Ledger(rest string) (delivery.LedgerProbe, error)
-	// Check looks, when a worker starts, whether what a form needs is there. A
-	// warning is for what may still come; empty means that all is well.
-	Check(form, rest string) (warning string, err error)
-}
-
-// Publish publishes a payload into a queue of the inbox, unless one with that id
-// for duplicates was published before.
-type Publish func(ctx context.Context, queue, key, dedupe string, payload []byte) error
 
 // ServerDeps is what the MCP server works with.
 type ServerDeps struct {

@@ -16,7 +16,7 @@ import (
 	deliveropencode "github.com/tundish-go/tundish/adapters/deliver_opencode"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
-	"github.com/tundish-go/tundish/internal/netprogram"
+	"github.com/tundish-go/tundish/internal/routes"
 	"github.com/tundish-go/tundish/ports/delivery"
 )
 
@@ -32,52 +32,52 @@ const (
 // receivers makes what routes name.
 type receivers struct {
 	lookup  func(name string) (value string, found bool) // in the environment
-	publish netprogram.Publish
+	publish routes.Publish
 }
 
 // New makes the receivers of a process. Those of form inbox publish by publish.
-func New(publish netprogram.Publish) netprogram.Receivers {
+func New(publish routes.Publish) routes.Receivers {
 	return receivers{lookup: os.LookupEnv, publish: publish}
 }
 
-// Check implements [netprogram.Receivers].
+// Check implements [routes.Receivers].
 func (r receivers) Check(form, rest string) (warning string, err error) {
 	switch form {
-	case netprogram.FormExec:
+	case routes.FormExec:
 		program, _, _ := strings.Cut(strings.TrimLeft(rest, " "), " ")
 		if _, err := exec.LookPath(program); err != nil {
 			return fmt.Sprintf("the program %q cannot be run now: %v", domain.Shorten(program), errors.Unwrap(err)), nil
 		}
-	case netprogram.FormHTTP:
+	case routes.FormHTTP:
 		_, err = r.token()
-	case netprogram.FormOpencode:
+	case routes.FormOpencode:
 		_, _, err = r.login()
 	}
 	return "", err
 }
 
-// Deliverer implements [netprogram.Receivers].
+// Deliverer implements [routes.Receivers].
 func (r receivers) Deliverer(form, rest string) (delivery.Deliverer, error) {
 	switch form {
-	case netprogram.FormExec:
+	case routes.FormExec:
 		made, err := deliverexec.New(rest)
 		if err != nil {
 			return nil, err
 		}
 		return made, nil
-	case netprogram.FormHTTP:
+	case routes.FormHTTP:
 		made, err := deliverhttp.New(rest, deliverhttp.Options{Token: r.token})
 		if err != nil {
 			return nil, err
 		}
 		return made, nil
-	case netprogram.FormOpencode:
+	case routes.FormOpencode:
 		made, err := deliveropencode.New(rest, deliveropencode.Options{Login: r.login})
 		if err != nil {
 			return nil, err
 		}
 		return made, nil
-	case netprogram.FormInbox:
+	case routes.FormInbox:
 		publish := func(ctx context.Context, m deliverinbox.Message) error {
 			return r.publish(ctx, m.Queue, m.Key, m.Dedupe, m.Payload)
 		}
@@ -90,16 +90,16 @@ func (r receivers) Deliverer(form, rest string) (delivery.Deliverer, error) {
 	return nil, fmt.Errorf("nothing delivers by %q", form)
 }
 
-// Verifier implements [netprogram.Receivers].
+// Verifier implements [routes.Receivers].
 func (r receivers) Verifier(form, rest, kind string) (delivery.Verifier, error) {
 	switch form {
-	case netprogram.FormExec:
+	case routes.FormExec:
 		made, err := deliverexec.NewVerifier(kind, rest)
 		if err != nil {
 			return nil, err
 		}
 		return made, nil
-	case netprogram.FormOpencode:
+	case routes.FormOpencode:
 		made, err := deliveropencode.NewVerifier(rest, deliveropencode.Options{Login: r.login})
 		if err != nil {
 			return nil, err
@@ -109,7 +109,7 @@ func (r receivers) Verifier(form, rest, kind string) (delivery.Verifier, error) 
 	return nil, fmt.Errorf("nothing verifies by %q", form)
 }
 
-// Ledger implements [netprogram.Receivers].
+// Ledger implements [routes.Receivers].
 func (receivers) Ledger(rest string) (delivery.LedgerProbe, error) {
 	return deliverexec.NewLedger(rest)
 }

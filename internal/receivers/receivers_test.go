@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/netprogram"
+	"github.com/tundish-go/tundish/internal/routes"
 )
 
 // OUT-15: secrets come from the environment, or from a file that is read again for
@@ -55,7 +55,7 @@ func TestOUT15_Secrets(t *testing.T) {
 func TestOUT16_Receivers(t *testing.T) {
 	r := receivers{lookup: func(string) (string, bool) { return "", false }}
 	for form, rest := range map[string]string{
-		netprogram.FormExec: "cat", netprogram.FormHTTP: "https://localhost/", netprogram.FormOpencode: "http://localhost:1", netprogram.FormInbox: "q",
+		routes.FormExec: "cat", routes.FormHTTP: "https://localhost/", routes.FormOpencode: "http://localhost:1", routes.FormInbox: "q",
 	} {
 		made, err := r.Deliverer(form, rest)
 		if err != nil || made.Kind() != form {
@@ -63,7 +63,7 @@ func TestOUT16_Receivers(t *testing.T) {
 		}
 	}
 	for form, bad := range map[string]string{
-		netprogram.FormExec: "a\x00b", netprogram.FormHTTP: "http://u:p@h/", netprogram.FormOpencode: "http://h/?q", netprogram.FormInbox: "a\nb", "smtp": "x",
+		routes.FormExec: "a\x00b", routes.FormHTTP: "http://u:p@h/", routes.FormOpencode: "http://h/?q", routes.FormInbox: "a\nb", "smtp": "x",
 	} {
 		if made, err := r.Deliverer(form, bad); err == nil || made != nil {
 			t.Errorf("%s:%s makes %v, %v", form, bad, made, err)
@@ -72,10 +72,10 @@ func TestOUT16_Receivers(t *testing.T) {
 			t.Errorf("%s:%s makes the verifier %v, %v", form, bad, made, err)
 		}
 	}
-	if v, err := r.Verifier(netprogram.FormExec, "cat", "http"); err != nil || v.Kind() != "http" {
+	if v, err := r.Verifier(routes.FormExec, "cat", "http"); err != nil || v.Kind() != "http" {
 		t.Errorf("a program verifies %v, %v", v, err)
 	}
-	if v, err := r.Verifier(netprogram.FormOpencode, "http://localhost:1", "exec"); err != nil || v.Kind() != "opencode" {
+	if v, err := r.Verifier(routes.FormOpencode, "http://localhost:1", "exec"); err != nil || v.Kind() != "opencode" {
 		t.Errorf("opencode verifies %v, %v", v, err)
 	}
 	if probe, err := r.Ledger(" "); err == nil || probe != nil {
@@ -107,13 +107,13 @@ func TestOUT16_Check(t *testing.T) {
 			}
 			return test.value, true
 		}}
-		for form, rest := range map[string]string{netprogram.FormHTTP: "http://localhost/", netprogram.FormOpencode: "http://localhost:1"} {
+		for form, rest := range map[string]string{routes.FormHTTP: "http://localhost/", routes.FormOpencode: "http://localhost:1"} {
 			warning, err := r.Check(form, rest)
 			if warning != "" || (err == nil) != (test.want == "") || err != nil && (!strings.HasPrefix(err.Error(), test.want) || domain.CodeOf(err) != domain.Invalid) {
 				t.Errorf("%s with %s=%q: %q, %v", form, test.name, test.value, warning, err)
 			}
 		}
-		if warning, err := r.Check(netprogram.FormInbox, "q"); warning != "" || err != nil {
+		if warning, err := r.Check(routes.FormInbox, "q"); warning != "" || err != nil {
 			t.Errorf("a queue needs no token: %q, %v", warning, err)
 		}
 	}
@@ -121,7 +121,7 @@ func TestOUT16_Check(t *testing.T) {
 	for rest, want := range map[string]string{
 		" sh  -c x": "", "no-such-program x": `the program "no-such-program" cannot be run now: `, empty: "cannot be run now: ",
 	} {
-		warning, err := r.Check(netprogram.FormExec, rest)
+		warning, err := r.Check(routes.FormExec, rest)
 		if err != nil || (warning == "") != (want == "") || !strings.Contains(warning, want) {
 			t.Errorf("exec:%s: %q, %v", rest, warning, err)
 		}

@@ -10,7 +10,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/cli"
-	"github.com/tundish-go/tundish/internal/cli/outboxcmd"
+	"github.com/tundish-go/tundish/internal/routes"
 )
 
 // Check is tundish check.
@@ -28,7 +28,7 @@ a missing database and loose permissions, except on shared folders such as /tmp.
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			settings, path, err := env.Configuration()
 			if err == nil {
-				err = outboxcmd.CheckConfig(settings.Outbox)
+				err = routes.CheckConfig(settings.Outbox)
 			}
 			if err != nil {
 				return err

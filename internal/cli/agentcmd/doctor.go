@@ -11,10 +11,10 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
-	"github.com/tundish-go/tundish/internal/cli/outboxcmd"
 	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
+	"github.com/tundish-go/tundish/internal/routes"
 )
 
 // Doctor is tundish doctor.
@@ -132,7 +132,7 @@ func (d *diagnosis) print() error {
 func (d *diagnosis) inbox(ctx context.Context) {
 	settings, path, err := d.env.Configuration()
 	if err == nil {
-		err = outboxcmd.CheckConfig(settings.Outbox)
+		err = routes.CheckConfig(settings.Outbox)
 	}
 	if err != nil {
 		d.bad("config", err.Error(), "")

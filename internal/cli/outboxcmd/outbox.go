@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/routes"
 )
 
 // Outbox is tundish outbox. Its subcommands are in Commands.
@@ -67,16 +68,16 @@ func withWorker(ctx context.Context, env *cli.Env, o workerOptions, do func(*out
 type makeRoutes func(*cli.Env, cli.Store, config.Config, workerOptions) ([]outbox.Route, error)
 
 // open reads the configuration, opens the database, and calls do with the outbox.
-func open(ctx context.Context, env *cli.Env, o workerOptions, routes makeRoutes, do func(*outbox.Service, []outbox.Route) error) error {
+func open(ctx context.Context, env *cli.Env, o workerOptions, build makeRoutes, do func(*outbox.Service, []outbox.Route) error) error {
 	settings, path, err := env.Configuration()
 	if err != nil {
 		return err
 	}
-	if err := CheckConfig(settings.Outbox); err != nil {
+	if err := routes.CheckConfig(settings.Outbox); err != nil {
 		return err
 	}
 	return env.WithStore(ctx, path, env.Warn, func(store cli.Store) error {
-		service, all, err := serviceOn(env, store, settings, o, routes)
+		service, all, err := serviceOn(env, store, settings, o, build)
 		if err != nil {
 			return err
 		}
@@ -87,15 +88,15 @@ func open(ctx context.Context, env *cli.Env, o workerOptions, routes makeRoutes,
 // Service returns an outbox on an open database, for a person who decides about prompts.
 // It can ask receivers about them.
 func Service(env *cli.Env, store cli.Store, settings config.Config) (*outbox.Service, error) {
-	if err := CheckConfig(settings.Outbox); err != nil {
+	if err := routes.CheckConfig(settings.Outbox); err != nil {
 		return nil, err
 	}
 	service, _, err := serviceOn(env, store, settings, workerOptions{}, workerRoutes)
 	return service, err
 }
 
-func serviceOn(env *cli.Env, store cli.Store, settings config.Config, o workerOptions, routes makeRoutes) (*outbox.Service, []outbox.Route, error) {
-	all, err := routes(env, store, settings, o)
+func serviceOn(env *cli.Env, store cli.Store, settings config.Config, o workerOptions, build makeRoutes) (*outbox.Service, []outbox.Route, error) {
+	all, err := build(env, store, settings, o)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -109,6 +110,16 @@ func serviceOn(env *cli.Env, store cli.Store, settings config.Config, o workerOp
 	return service, all, err
 }
 
+// orders returns the routes for a process that delivers nothing. They only have the
+// order, and whether the receiver ignores duplicates.
+func orders(_ *cli.Env, _ cli.Store, settings config.Config, _ workerOptions) ([]outbox.Route, error) {
+	all := make([]outbox.Route, len(settings.Outbox.Routes))
+	for i, r := range settings.Outbox.Routes {
+		all[i] = outbox.Route{Workspace: r.Workspace, Idempotent: r.Idempotent, Order: r.Order}
+	}
+	return all, nil
+}
+
 // workerRoutes makes the routes of a worker, and checks whether their receivers can work.
 func workerRoutes(env *cli.Env, store cli.Store, settings config.Config, o workerOptions) ([]outbox.Route, error) {
 	publish := func(ctx context.Context, queue, key, dedupe string, payload []byte) error {
@@ -119,15 +130,15 @@ func workerRoutes(env *cli.Env, store cli.Store, settings config.Config, o worke
 		_, err = in.Publish(ctx, app.Message{Queue: queue, Key: &key, Payload: payload, Dedupe: dedupe})
 		return err
 	}
-	made := &routeMaker{Receivers: env.Net.Receivers(publish)}
-	all, err := made.routes(o.delivers, settings.Outbox)
+	made := &routes.Maker{Receivers: env.Net.Receivers(publish)}
+	all, err := made.Routes(o.delivers, settings.Outbox)
 	if err != nil || !o.worker {
 		return all, err
 	}
 	if len(all) == 0 {
 		return nil, cli.Usage("give --deliver, such as --deliver exec:PROGRAM, or set outbox.routes in the configuration", "there is no route, so prompts have no receiver")
 	}
-	return all, made.check(env)
+	return all, made.Ready(func(warning string) { env.Note("%s", warning) })
 }
 
 // busy returns the error for a prompt that is being sent or verified.

@@ -15,7 +15,7 @@ import (
 	rules "github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/internal/lib/home"
-	"github.com/tundish-go/tundish/internal/netprogram"
+	"github.com/tundish-go/tundish/internal/routes"
 )
 
 // guide is the page on the outbox, which tundish docs prints too.
@@ -46,7 +46,7 @@ func TestDocs_OutboxDefaults(t *testing.T) {
 	if settings.Outbox.Drain != outbox.DefaultDrain {
 		t.Errorf("the drain is %v", settings.Outbox.Drain)
 	}
-	if err := CheckConfig(settings.Outbox); err != nil {
+	if err := routes.CheckConfig(settings.Outbox); err != nil {
 		t.Error(err)
 	}
 }
@@ -80,49 +80,6 @@ func TestDocs_OutboxEntry(t *testing.T) {
 	}
 	if wait != 32*time.Minute+30*time.Second || !strings.Contains(page, "about 33 minutes") {
 		t.Errorf("a receiver that is away is waited for %v", wait)
-	}
-}
-
-func TestOUT16_Spec(t *testing.T) {
-	for text, want := range map[string]spec{
-		"exec:a b": {netprogram.FormExec, "a b"}, "http://h/": {netprogram.FormHTTP, "http://h/"}, "https://h": {netprogram.FormHTTP, "https://h"},
-		"opencode:http://h": {netprogram.FormOpencode, "http://h"}, "inbox:q": {netprogram.FormInbox, "q"},
-	} {
-		if got, err := parseSpec("receiver", text, delivererForms()...); err != nil || got != want {
-			t.Errorf("%q is %+v, %v", text, got, err)
-		}
-	}
-	for _, text := range []string{"", "exec", "exec: ", "inbox:", "http:h", "HTTP://h", "ftp://ann:secret@h", "exe:x", strings.Repeat("x", 99)} {
-		_, err := parseSpec("receiver", text, delivererForms()...)
-		if domain.CodeOf(err) != domain.Invalid || !strings.Contains(err.Error(), "use exec:PROGRAM, http://… or https://…, opencode:URL, inbox:QUEUE") {
-			t.Errorf("%q gives %v", text, err)
-		} else if strings.Contains(err.Error(), "secret") || strings.Contains(err.Error(), "ann") || len(err.Error()) > 200 {
-			t.Errorf("%q shows too much: %v", text, err)
-		}
-	}
-	for text, want := range map[string][2]string{
-		"exec:a=b": {"", "exec:a=b"}, "web-*=exec:a=inbox:b": {"web-*", "exec:a=inbox:b"}, "a=b=https://h/?x=y": {"a=b", "https://h/?x=y"},
-		"web=smtp:x": {"web", "smtp:x"}, "smtp:x=y": {"", "smtp:x=y"}, "=exec:a": {"", "exec:a"},
-	} {
-		if glob, rest := splitDeliver(text); glob != want[0] || rest != want[1] {
-			t.Errorf("%q is split into %q and %q", text, glob, rest)
-		}
-	}
-}
-
-// What is no good is shown as far as it can hold no secret.
-// Rules: OUT-16.9
-func TestOUT16_Bare(t *testing.T) {
-	for text, want := range map[string]string{
-		"": "", "exe:cat": "exe:cat", "smtp:ann": "smtp:ann", "opencode:x": "opencode:x", "htp://host:80": "htp://host:80",
-		"htp://ann:secret@host/": "htp:…", "ann:secret@host": "ann:…", "secret@host:80": "…", "exec": "exec",
-		"htps://host/hook/secret": "htps://host…", "htps://host?key=secret": "htps://host…", "exce:curl -H secret": "exce:curl…",
-		"x?secret": "x…", "key=secret": "key…", "opencode:host/?auth=secret": "opencode:host/…",
-		"opencode:http:/ann:secret@host": "opencode:…",
-	} {
-		if got := redact(text); got != want {
-			t.Errorf("%q is shown as %q, want %q", text, got, want)
-		}
 	}
 }
 

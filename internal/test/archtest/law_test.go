@@ -75,7 +75,7 @@ func layers() []layer {
 		{of("adapters/sqlite_wasm"), and(adapter, ncruces), nil},
 		{of("adapters/postgres"), and(adapter, own, pgx), nil},
 
-		{of("."), and(core, "app", "adapters/...", "internal/config", "internal/lib/...", "internal/sqlite", pgx), nil},
+		{of("."), and(core, "app/...", "adapters/...", "internal/config", "internal/lib/...", "internal/receivers", "internal/routes", "internal/sqlite", pgx), nil},
 		{of("internal/sqlite"), of("ports", "adapters/sqlite_cgo", "adapters/sqlite_wasm"), sql},
 
 		{of("docs/guides"), nil, impure},
@@ -86,8 +86,9 @@ func layers() []layer {
 		},
 		{of("internal/session"), and(session, xsys), offline},
 		{of("internal/service"), service, offline},
-		{of("internal/netprogram"), front, offline},
-		{of("internal/cli"), and(front, "internal/config", "docs/guides", cobra, pflag, xterm), sql},
+		{of("internal/routes"), and(core, "app/outbox", "internal/config"), offline},
+		{of("internal/netprogram"), and(front, "internal/routes"), offline},
+		{of("internal/cli"), and(front, "internal/config", "internal/routes", "docs/guides", cobra, pflag, xterm), sql},
 		{of("internal/mcpserver", "internal/web", "internal/webhooks"), and(front, mcpSDK, mcpSchema), sql},
 		{of("internal/poller"), and(front, goGitHub), sql},
 		{of("internal/web/markdown"), of("domain/...", goldmark), sql},

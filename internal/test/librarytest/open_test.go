@@ -103,21 +103,28 @@ func TestTimes(t *testing.T) {
 	equal(t, "At", []inbox.When{tundish.At(time.Time{}), tundish.At(time.Unix(7, 0)), tundish.At(time.Unix(7, 1))}, []inbox.When{{}, {At: 7}, {At: 8}})
 }
 
-// The first block of the guide is a program. The others are functions, which must compile.
-// Rules: LIB-2.1, LIB-2.4
-func TestWorkerOfTheGuide(t *testing.T) {
+// buildGuide builds the Go blocks of the guide, with pairs of old and new text. The first
+// block is a program. The others are functions, which must compile.
+func buildGuide(t *testing.T, replacements ...string) (path string) {
 	var source string
 	for _, block := range regexp.MustCompile("(?s)```go\n(.*?)```").FindAllSubmatch(must(os.ReadFile("../../../docs/library.md")), -1) {
 		source += string(block[1])
 	}
 	source = strings.Replace(source, "import (", `import ("database/sql"; "errors"; "fmt"; "time"; "github.com/jackc/pgx/v5"
-		"github.com/tundish-go/tundish/app/outbox"; "github.com/tundish-go/tundish/ports/storage"`, 1)
+		"github.com/tundish-go/tundish/app/outbox"`, 1)
 	source = strings.Replace(source, "Options{", "Options{Config: os.Args[1], ", 1) // never the user's
+	source = strings.NewReplacer(replacements...).Replace(source)
 	worker := filepath.Join(t.TempDir(), "worker")
 	check(os.WriteFile(worker+".go", []byte(source), 0o600))
 	if out, err := exec.Command("go", "build", "-trimpath", "-o", worker, worker+".go").CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
+	return worker
+}
+
+// Rules: LIB-2.1, LIB-2.4
+func TestWorkerOfTheGuide(t *testing.T) {
+	worker := buildGuide(t)
 	onBoth(t, func(t *testing.T, database string) {
 		cmd := exec.CommandContext(t.Context(), worker, configure(t, "other.db"))
 		cmd.Env = append(os.Environ(), "INBOX="+database)

@@ -1,4 +1,4 @@
-package outboxcmd
+package routes
 
 import (
 	"fmt"
@@ -6,7 +6,6 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/netprogram"
 )
 
 // spec is a SPEC such as exec:PROGRAM in two parts.
@@ -15,22 +14,22 @@ type spec struct{ form, rest string }
 // parseSpec parses a SPEC that must have one of the forms.
 func parseSpec(what, text string, forms ...string) (spec, error) {
 	for _, form := range forms {
-		if form == netprogram.FormHTTP && (strings.HasPrefix(text, "http://") || strings.HasPrefix(text, "https://")) {
+		if form == FormHTTP && (strings.HasPrefix(text, "http://") || strings.HasPrefix(text, "https://")) {
 			return spec{form, text}, nil
 		}
 		rest, ok := strings.CutPrefix(text, form+":")
-		if !ok || form == netprogram.FormHTTP {
+		if !ok || form == FormHTTP {
 			continue
 		}
 		if strings.TrimSpace(rest) == "" {
 			return spec{}, &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("nothing follows %s:", form), Remedy: "use " + spelled(forms)}
 		}
-		if form == netprogram.FormInbox {
+		if form == FormInbox {
 			if err := inbox.CheckQueue(rest); err != nil {
 				return spec{}, err
 			}
 		}
-		if form == netprogram.FormOpencode && !strings.HasPrefix(strings.ToLower(rest), "http://") && !strings.HasPrefix(strings.ToLower(rest), "https://") {
+		if form == FormOpencode && !strings.HasPrefix(strings.ToLower(rest), "http://") && !strings.HasPrefix(strings.ToLower(rest), "https://") {
 			return spec{}, &domain.Error{
 				Code: domain.Invalid, Text: fmt.Sprintf("%q has no server address", redact(text)),
 				Remedy: "write opencode:http://HOST:PORT or opencode:https://HOST",
@@ -73,7 +72,7 @@ func redact(text string) string {
 // spelled lists forms for a message.
 func spelled(forms []string) string {
 	known := map[string]string{
-		netprogram.FormExec: "exec:PROGRAM", netprogram.FormHTTP: "http://… or https://…", netprogram.FormOpencode: "opencode:URL", netprogram.FormInbox: "inbox:QUEUE",
+		FormExec: "exec:PROGRAM", FormHTTP: "http://… or https://…", FormOpencode: "opencode:URL", FormInbox: "inbox:QUEUE",
 	}
 	texts := make([]string, len(forms))
 	for i, form := range forms {
@@ -83,10 +82,10 @@ func spelled(forms []string) string {
 }
 
 func delivererForms() []string {
-	return []string{netprogram.FormExec, netprogram.FormHTTP, netprogram.FormOpencode, netprogram.FormInbox}
+	return []string{FormExec, FormHTTP, FormOpencode, FormInbox}
 }
 
-func verifierForms() []string { return []string{netprogram.FormExec, netprogram.FormOpencode} }
+func verifierForms() []string { return []string{FormExec, FormOpencode} }
 
 // splitDeliver splits the value of --deliver into the pattern, which is optional, and the
 // SPEC. A pattern may contain an equals sign, so it ends where a SPEC begins.

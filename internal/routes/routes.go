@@ -1,26 +1,15 @@
-package outboxcmd
+package routes
 
 import (
 	"errors"
+	"fmt"
 	"path"
 	"slices"
 
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/config"
-	"github.com/tundish-go/tundish/internal/netprogram"
 )
-
-// orders returns the routes for a process that delivers nothing. They only have the
-// order, and whether the receiver ignores duplicates.
-func orders(_ *cli.Env, _ cli.Store, settings config.Config, _ workerOptions) ([]outbox.Route, error) {
-	routes := make([]outbox.Route, len(settings.Outbox.Routes))
-	for i, r := range settings.Outbox.Routes {
-		routes[i] = outbox.Route{Workspace: r.Workspace, Idempotent: r.Idempotent, Order: r.Order}
-	}
-	return routes, nil
-}
 
 // CheckConfig checks the outbox in the configuration, as far as that needs no receivers.
 func CheckConfig(o config.Outbox) error {
@@ -33,7 +22,7 @@ func CheckConfig(o config.Outbox) error {
 			forms           []string
 		}{
 			{"deliver", r.Deliver, "receiver", delivererForms()}, {"verify", r.Verify, "verifier", verifierForms()},
-			{"ledger", r.Ledger, "ledger", []string{netprogram.FormExec}},
+			{"ledger", r.Ledger, "ledger", []string{FormExec}},
 		} {
 			if part.text == "" {
 				continue
@@ -54,13 +43,13 @@ type partError struct {
 
 func (e partError) Unwrap() error { return e.error }
 
-// routeMaker makes routes, and remembers what they name.
-type routeMaker struct {
-	netprogram.Receivers
+// Maker makes routes, and remembers what they name.
+type Maker struct {
+	Receivers
 	named []spec // each once
 }
 
-func (m *routeMaker) parse(what, text string, forms ...string) (spec, error) {
+func (m *Maker) parse(what, text string, forms ...string) (spec, error) {
 	to, err := parseSpec(what, text, forms...)
 	if err == nil && !slices.Contains(m.named, to) {
 		m.named = append(m.named, to)
@@ -68,16 +57,16 @@ func (m *routeMaker) parse(what, text string, forms ...string) (spec, error) {
 	return to, err
 }
 
-// check checks the receivers before a worker starts. A secret that cannot be read is an
-// error. If something may still be installed, such as a program, it prints a warning.
-func (m *routeMaker) check(env *cli.Env) error {
+// Ready checks the receivers before a worker starts. A secret that cannot be read is an
+// error. If something may still be installed, such as a program, it calls warn.
+func (m *Maker) Ready(warn func(string)) error {
 	for _, to := range m.named {
 		warning, err := m.Check(to.form, to.rest)
 		if err != nil {
 			return err
 		}
 		if warning != "" {
-			env.Note("%s", warning)
+			warn(warning)
 		}
 	}
 	return nil
@@ -85,7 +74,7 @@ func (m *routeMaker) check(env *cli.Env) error {
 
 // route makes a route. An opencode server also verifies what it received, and the inbox
 // ignores an entry that it already has.
-func (m *routeMaker) route(r config.Route) (done outbox.Route, err error) {
+func (m *Maker) route(r config.Route) (done outbox.Route, err error) {
 	done = outbox.Route{Workspace: r.Workspace, Idempotent: r.Idempotent, Order: r.Order}
 	to, err := m.parse("receiver", r.Deliver, delivererForms()...)
 	if err == nil {
@@ -94,19 +83,19 @@ func (m *routeMaker) route(r config.Route) (done outbox.Route, err error) {
 	if err != nil {
 		return done, partError{"deliver", err}
 	}
-	done.Idempotent = done.Idempotent || to.form == netprogram.FormInbox
+	done.Idempotent = done.Idempotent || to.form == FormInbox
 	by := to
 	if r.Verify != "" {
 		by, err = m.parse("verifier", r.Verify, verifierForms()...)
 	}
-	if err == nil && (r.Verify != "" || to.form == netprogram.FormOpencode) {
+	if err == nil && (r.Verify != "" || to.form == FormOpencode) {
 		done.Verifier, err = m.Verifier(by.form, by.rest, done.Deliverer.Kind())
 	}
 	if err != nil {
 		return done, partError{"verify", err}
 	}
 	if r.Ledger != "" {
-		by, err := m.parse("ledger", r.Ledger, netprogram.FormExec)
+		by, err := m.parse("ledger", r.Ledger, FormExec)
 		if err == nil {
 			done.Ledger, err = m.Ledger(by.rest)
 		}
@@ -117,12 +106,12 @@ func (m *routeMaker) route(r config.Route) (done outbox.Route, err error) {
 	return done, nil
 }
 
-// routes makes the routes of --deliver, and then those of the configuration.
-func (m *routeMaker) routes(delivers []string, o config.Outbox) (all []outbox.Route, err error) {
+// Routes makes the routes of --deliver, and then those of the configuration.
+func (m *Maker) Routes(delivers []string, o config.Outbox) (all []outbox.Route, err error) {
 	for _, text := range delivers {
 		glob, to := splitDeliver(text)
 		if _, err := path.Match(glob, ""); err != nil {
-			return nil, cli.Usage("close its brackets", "--deliver: the pattern %q is malformed", glob)
+			return nil, &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("--deliver: the pattern %q is malformed", glob), Remedy: "close its brackets"}
 		}
 		r, err := m.route(config.Route{Workspace: glob, Deliver: to})
 		if err != nil {

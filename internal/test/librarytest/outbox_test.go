@@ -1,0 +1,99 @@
+package librarytest
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/tundish-go/tundish"
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/app/outbox"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// openWith opens an inbox whose configuration has these settings under outbox:.
+func openWith(t *testing.T, database, settings string) *tundish.Inbox {
+	path := filepath.Join(t.TempDir(), "config.yml")
+	check(os.WriteFile(path, []byte("format: 1\noutbox: "+settings+"\n"), 0o600))
+	box := must(tundish.Open(t.Context(), tundish.Options{Config: path, Database: database}))
+	t.Cleanup(func() { check(box.Close()) })
+	return box
+}
+
+// Rules: LIB-6.1
+func TestOutboxOfTheGuideDeliversItsPrompt(t *testing.T) {
+	program := buildGuide(t, "\ttriage := ", "\treturn prompt(ctx, box)\n\ttriage := ")
+	onBoth(t, func(t *testing.T, database string) {
+		cmd := exec.CommandContext(t.Context(), program, configure(t, "other.db"))
+		cmd.Env = append(os.Environ(), "INBOX="+database)
+		log := bufio.NewScanner(must(cmd.StderrPipe()))
+		check(cmd.Start())
+		for !strings.HasSuffix(log.Text(), "to ses_1: run the tests again") {
+			if !log.Scan() {
+				t.Fatalf("the program ended without sending its prompt: %v", cmd.Wait())
+			}
+		}
+		check(cmd.Process.Signal(syscall.SIGTERM))
+		equal(t, "its exit", cmd.Wait(), nil)
+		_, err := must(open(t, database).Outbox(outbox.Options{})).Accept(t.Context(), "web", "ses_1", "", "chat-17", "again", nil)
+		if !strings.Contains(err.Error(), "delivered") {
+			t.Errorf("the same id again: %v", err)
+		}
+	})
+}
+
+// Rules: LIB-6.1
+func TestOutboxFollowsTheConfigurationUnlessOptionsOverrideIt(t *testing.T) {
+	onBoth(t, func(t *testing.T, database string) {
+		box := openWith(t, database, "{cap: 1, routes: [{deliver: 'inbox:prompts'}]}")
+		var own []string
+		prompts := must(box.Outbox(outbox.Options{
+			Config: outbox.Config{Workers: 1},
+			Routes: []outbox.Route{{Workspace: "own", Deliverer: outbox.Deliverer(func(_ context.Context, _, _ string, e outbox.Entry) error {
+				own = append(own, e.Text)
+				return nil
+			})}},
+		}))
+		must(prompts.Accept(t.Context(), "own", "s", "", "", "to the code", nil))
+		must(prompts.Accept(t.Context(), "web", "s", "", "", "to the queue", nil))
+		if _, err := prompts.Accept(t.Context(), "web", "s", "", "", "one too many", nil); !errors.Is(err, outbox.ErrCapped) {
+			t.Errorf("above the configuration's cap: %v", err)
+		}
+		equal(t, "delivered", must(prompts.RunOnce(t.Context(), nil)).Delivered, 2)
+		equal(t, "the route of the options", own, []string{"to the code"})
+		if got := payloads(t, box, app.List{Queue: "prompts"}); len(got) != 1 || !strings.Contains(got[0], "to the queue") {
+			t.Errorf("the queue has %q", got)
+		}
+		roomy := must(box.Outbox(outbox.Options{Config: outbox.Config{Cap: 2}}))
+		for range 2 {
+			must(roomy.Accept(t.Context(), "web", "s", "", "", "within the cap of the options", nil))
+		}
+	})
+}
+
+// Rules: LIB-6.1
+func TestOutboxNamesAnInvalidSetting(t *testing.T) {
+	t.Setenv("TUNDISH_DELIVER_TOKEN", "")
+	for _, test := range []struct {
+		settings string
+		options  outbox.Options
+		names    string
+	}{
+		{"{lease_ttl: 1s}", outbox.Options{}, "outbox.lease_ttl"},
+		{"{routes: [{deliver: 'smtp:ann'}]}", outbox.Options{}, "outbox.routes[0].deliver"},
+		{"{routes: [{deliver: 'http://127.0.0.1:1'}]}", outbox.Options{}, "TUNDISH_DELIVER_TOKEN"},
+		{"{}", outbox.Options{Store: struct{ storage.Outbox }{}}, "Options.Store"},
+	} {
+		_, err := openWith(t, filepath.Join(t.TempDir(), "t.db"), test.settings).Outbox(test.options)
+		if domain.CodeOf(err) != domain.Invalid || !strings.Contains(err.Error(), test.names) {
+			t.Errorf("%s: %v", test.settings, err)
+		}
+	}
+}
