@@ -32,7 +32,7 @@ type Parts struct {
 	// once. If a page of this user has the port already, that is its address.
 	Web func(ctx context.Context, deps WebDeps) error
 	// Metrics serves the figures of the outbox while work runs. Of deps it needs Listen, Private,
-	// Outbox and Ready, which gets their address.
+	// Outbox, Now and Ready, which gets their address.
 	Metrics func(ctx context.Context, deps WebDeps, work func() error) error
 }
 

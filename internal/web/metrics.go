@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/app/outbox"
@@ -24,6 +25,7 @@ type metrics struct {
 	token  string
 	inbox  *app.Inbox // nil if another server has its figures
 	outbox *outbox.Service
+	now    func() time.Time
 }
 
 // metricsToken reads the token from a private file in a folder, or makes it.
@@ -43,7 +45,7 @@ func ServeMetrics(ctx context.Context, deps netprogram.WebDeps, work func() erro
 		return err
 	}
 	mux := http.NewServeMux()
-	mux.Handle("GET /metrics", metrics{token: token, outbox: deps.Outbox})
+	mux.Handle("GET /metrics", metrics{token: token, outbox: deps.Outbox, now: deps.Now})
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	ended := make(chan error, 1)
@@ -77,7 +79,7 @@ func (m metrics) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		http.Error(w, err.Error(), http.StatusInternalServerError)
 		return
 	}
-	all.ofOutbox(prompts)
+	all.ofOutbox(prompts, m.now())
 	w.Header().Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
 	_, _ = all.WriteTo(w)
 }
@@ -86,8 +88,11 @@ func (m metrics) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 type gauges struct{ bytes.Buffer }
 
 // head begins a gauge. Its values follow.
-func (g *gauges) head(name, help string) {
-	fmt.Fprintf(&g.Buffer, "# HELP tundish_%s %s\n# TYPE tundish_%[1]s gauge\n", name, help)
+func (g *gauges) head(name, help string) { g.declare(name, "gauge", help) }
+
+// declare begins a metric of any type.
+func (g *gauges) declare(name, kind, help string) {
+	fmt.Fprintf(&g.Buffer, "# HELP tundish_%s %s\n# TYPE tundish_%[1]s %[3]s\n", name, help, kind)
 }
 
 // one writes a gauge with one value.
@@ -132,11 +137,32 @@ func (g *gauges) ofInbox(state app.Overview) {
 	}
 }
 
-func (g *gauges) ofOutbox(prompts outbox.Status) {
+func (g *gauges) ofOutbox(prompts outbox.Status, now time.Time) {
 	g.head("outbox_entries", "Prompts in the outbox by status; error is for those that somebody must decide about.")
 	for _, status := range []string{
 		outbox.StatusPending, outbox.StatusDelivering, outbox.StatusVerifying, outbox.StatusError, outbox.StatusParked, outbox.StatusUnreadable,
 	} {
 		g.of("outbox_entries", "status", status, prompts.Entries[status])
+	}
+	var oldest, lastLoop, stale int64
+	if !prompts.OldestAt.IsZero() {
+		oldest = max(0, int64(now.Sub(prompts.OldestAt)/time.Second))
+	}
+	if !prompts.LastLoopAt.IsZero() {
+		lastLoop = prompts.LastLoopAt.Unix()
+	}
+	for _, lease := range prompts.Leases {
+		if lease.Stale {
+			stale++
+		}
+	}
+	g.one("outbox_oldest_entry_seconds", "Age of the oldest prompt in any status, or 0.", oldest)
+	g.one("outbox_last_loop_timestamp_seconds", "Unix time at which a worker last started or swept, or 0.", lastLoop)
+	g.one("outbox_leases", "Lanes that a worker holds.", int64(len(prompts.Leases)))
+	g.one("outbox_stale_leases", "Lanes whose worker seems to be dead.", stale)
+	g.one("outbox_parked_workspaces", "Workspaces that are parked.", int64(len(prompts.Holds)))
+	g.declare("outbox_swept_total", "counter", "Prompts in error that sweeps have looked at, by outcome.")
+	for _, outcome := range []string{"completed", "rearmed", "unchanged", "indeterminate"} {
+		g.of("outbox_swept_total", "outcome", outcome, prompts.Sweeps[outcome])
 	}
 }

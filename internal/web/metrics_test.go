@@ -3,15 +3,18 @@ package web
 import (
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"regexp"
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/app/outbox"
 )
 
 // figures parses the text format of Prometheus. Each value comes after the type of its gauge.
@@ -25,7 +28,11 @@ func figures(t *testing.T, text string) map[string]int64 {
 			continue
 		}
 		if name, ok := strings.CutPrefix(line, "# TYPE "); ok {
-			gauge = strings.TrimSuffix(name, " gauge")
+			kind := " gauge"
+			if strings.Contains(name, "_total ") {
+				kind = " counter"
+			}
+			gauge = strings.TrimSuffix(name, kind)
 			continue
 		}
 		found := value.FindStringSubmatch(line)
@@ -112,9 +119,33 @@ func TestWEB8_Worker(t *testing.T) {
 		r.must(err)
 		text, err := io.ReadAll(answer.Body)
 		r.must(err)
-		if got := figures(t, string(text)); len(got) != 6 || got["outbox_entries error"] != 1 {
+		if got := figures(t, string(text)); len(got) != 15 || got["outbox_entries error"] != 1 {
 			t.Error(got)
 		}
 		return answer.Body.Close()
 	}))
+}
+
+// Rules: WEB-8.4
+func TestMetricsShowAStuckOutbox(t *testing.T) {
+	now := time.Unix(5000, 0)
+	var empty, stuck gauges
+	empty.ofOutbox(outbox.Status{}, now)
+	want := figures(t, empty.String())
+	for name, n := range want {
+		if n != 0 {
+			t.Errorf("%s of an empty outbox is %d", name, n)
+		}
+	}
+	stuck.ofOutbox(outbox.Status{
+		OldestAt: time.Unix(1000, 0), LastLoopAt: time.Unix(2000, 0), Sweeps: map[string]int64{"rearmed": 3},
+		Leases: []outbox.ActiveLane{{Stale: true}, {}}, Holds: []outbox.ParkedWorkspace{{}},
+	}, now)
+	maps.Copy(want, map[string]int64{
+		"outbox_oldest_entry_seconds ": 4000, "outbox_last_loop_timestamp_seconds ": 2000, "outbox_swept_total rearmed": 3,
+		"outbox_leases ": 2, "outbox_stale_leases ": 1, "outbox_parked_workspaces ": 1,
+	})
+	if diff := cmp.Diff(want, figures(t, stuck.String())); diff != "" {
+		t.Error(diff)
+	}
 }

@@ -102,7 +102,7 @@ func (s *server) handler() http.Handler {
 		public.HandleFunc("GET /"+script+".js", s.file("text/javascript; charset=utf-8"))
 	}
 	public.HandleFunc("GET /icon.svg", s.file("image/svg+xml"))
-	public.Handle("GET /metrics", metrics{s.token, s.Inbox, s.Outbox})
+	public.Handle("GET /metrics", metrics{s.token, s.Inbox, s.Outbox, s.Now})
 	public.Handle("/", s.authenticated(private))
 	return loopback.OnlyThisMachine(headed(http.NewCrossOriginProtection().Handler(public)))
 }

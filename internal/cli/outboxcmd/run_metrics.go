@@ -17,7 +17,7 @@ func withMetrics(ctx context.Context, env *cli.Env, service *outbox.Service, add
 	if err != nil {
 		return err
 	}
-	deps := netprogram.WebDeps{Listen: address, Private: private, Outbox: service}
+	deps := netprogram.WebDeps{Listen: address, Private: private, Outbox: service, Now: env.Clock.Now}
 	deps.Ready = func(at string) { env.Note("figures for Prometheus are at %s", at) }
 	return env.Net.Metrics(ctx, deps, work)
 }
