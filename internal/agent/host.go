@@ -1,6 +1,7 @@
 package agent
 
 import (
+	"context"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -63,6 +64,7 @@ type Host struct {
 	watch     func(Place, string, []hook) []Finding // what else decides whether the hook runs
 	optional  string                                // an event that an earlier release did not hook; a role gets its mail without it
 	after     func(Place) []string                  // what is left to do by hand
+	version   func(context.Context) []Finding       // whether the installed version can run the hook
 	woken     string                                // what to know about the screen when mail wakes a session
 	plugins   plugins                               // zero if tundish has no plugin for the host
 	wakeFiles []Host                                // other files that wake idle sessions, in the order in which they are written
@@ -190,6 +192,15 @@ func (h Host) paths(p Place) (paths []string) {
 		paths = append(paths, h.Path(p))
 	}
 	return paths
+}
+
+// CheckVersion reports if the host on the PATH cannot run the hook (SETUP-6.7). Unlike Check, it
+// may start the host's program.
+func (h Host) CheckVersion(ctx context.Context) []Finding {
+	if h.version == nil {
+		return nil
+	}
+	return h.version(ctx)
 }
 
 // After returns what the user must still do before the hook runs, and what to know.

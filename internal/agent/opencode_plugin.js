@@ -66,8 +66,14 @@ export const TundishPlugin = async ({ client, directory }) => {
     event: async ({ event }) => {
       if (event.type !== "session.idle") return
       const id = event.properties.sessionID
+      // opencode resets the agent, the model and the variant that a prompt leaves out.
+      const session = (await client.session.get({ path: { id } }).catch(() => ({}))).data
+      if (!session) return
+      const { agent, model } = session
+      const chosen = model && { model: { providerID: model.providerID, modelID: model.id }, variant: model.variant }
       const text = await ask("session.idle", id)
-      if (text !== "") await client.session.prompt({ path: { id }, body: { parts: [{ type: "text", text }] } })
+      if (text === "") return
+      await client.session.prompt({ path: { id }, body: { agent, ...chosen, parts: [{ type: "text", text }] } })
     },
   }
 }

@@ -48,7 +48,7 @@ export default {
       const sessionID = route.current.params?.sessionID ?? (await create())
       const { agent, model } = state.session.messages(sessionID).findLast((m) => m.role === "user") ?? {}
       const parts = [{ type: "text", text }]
-      await client.session.prompt({ sessionID, agent, model, parts }, { throwOnError: true })
+      await client.session.prompt({ sessionID, agent, model, variant: model?.variant, parts }, { throwOnError: true })
     }
     const wait = async () => {
       while (!over) {

@@ -68,6 +68,9 @@ func (d *diagnosis) host(ctx context.Context, host agent.Host, wanted bool) (fou
 			reports, at = append(reports, report), place
 		}
 	}
+	if found > 0 {
+		reports[found-1].Add(host.CheckVersion(ctx)...)
+	}
 	if found == 0 && wanted {
 		d.report(ctx, absent)
 	}

@@ -21,6 +21,7 @@ import (
 func (s *setup) checkHost(ctx context.Context, host agent.Host) error {
 	report := agent.Check(host, s.place, s.as)
 	adviseInit(ctx, s.env, host, s.place, s.as, &report)
+	report.Add(host.CheckVersion(ctx)...)
 	for _, f := range hookMail(ctx, s.env, report) {
 		report.Add(f)
 	}

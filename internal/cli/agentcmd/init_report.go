@@ -35,6 +35,11 @@ func (s *setup) report(ctx context.Context, p *hostPlan) {
 		s.reportRole(ctx, p)
 		s.tellNext(p)
 	}
+	if !s.remove {
+		for _, f := range p.host.CheckVersion(ctx) {
+			s.env.Note("%s; %s", f.What, f.Remedy)
+		}
+	}
 }
 
 // sumUp prints which files of a host were changed.
