@@ -49,6 +49,18 @@ func TestEqualProcessIDsInTwoContainersAreTwoSessions(t *testing.T) {
 	d.claude(w.hook.Input.Folder, "app.claude ")
 }
 
+// Rules: SES-18.1
+func TestAConversationResumedInARestartedContainerIsWoken(t *testing.T) {
+	d := newDesk(t)
+	w := d.claude(d.clone("app", "me/app", "main"), "app.claude ")
+	before := d.moveOut()
+	d.Listen(before.Name, reconcile.MarkID(before), true)(false)
+	d.has(w.woken(), "") // the waiter's hook comes first
+	d.has(w.fire("SessionStart"), "You are app.claude ")
+	d.send("app.claude", "letter")
+	d.has(w.woken(), "letter")
+}
+
 // Rules: SES-18.2, SES-18.3
 func TestARebuiltContainerGetsItsNamesAndRepeatsNoNews(t *testing.T) {
 	d := newDesk(t)

@@ -29,7 +29,7 @@ func (r *Registry) Identify(ctx context.Context, h *Hook) (*Record, error) {
 	}
 	shown := known != nil && known.Conversation == id
 	continued := shown && r.continues(h, known)
-	if continued && r.holds(h, known) {
+	if continued && r.upToDate(h, known) {
 		return known, nil
 	}
 	if !shown && r.abandoned(h) {
@@ -44,7 +44,7 @@ func (r *Registry) Identify(ctx context.Context, h *Hook) (*Record, error) {
 	switch {
 	case h.Nameless(), s.Headless && h.role() != "" && r.inherited(h, s):
 		return &Record{}, nil
-	case known != nil && id == "" && r.holds(h, known):
+	case known != nil && id == "" && r.upToDate(h, known):
 		return known, nil
 	case s.Script:
 		s.ScriptGoesOn(known, r.last(h, s), h.Input.Typed && r.Records.HadTurn(s))
@@ -58,17 +58,17 @@ func (r *Registry) Identify(ctx context.Context, h *Hook) (*Record, error) {
 // continues reports whether a conversation is still in the session that has shown it. It may
 // have been resumed in another process.
 func (r *Registry) continues(h *Hook, s *Record) bool {
-	if told := h.process(); told != 0 && !h.begins() {
-		return told == s.Process
-	} else if told != 0 { // a container gives the same ids again
-		return told == s.Process && s.Space == process.Namespace() && r.Alive(s)
+	told := h.process()
+	if told == 0 {
+		return !h.begins() || r.Alive(s)
 	}
-	return !h.begins() || r.Alive(s)
+	inTurn := h.Input.Event != "" && !h.begins() // otherwise a restarted container may have given the id again
+	return told == s.Process && (inTurn || s.Space == process.Namespace() && r.Alive(s))
 }
 
-// holds reports whether a record needs no change for a hook. Once a minute it renews the mark,
+// upToDate reports whether a record needs no change for a hook. Once a minute it renews the mark,
 // which a session of another container removes when it takes the name.
-func (r *Registry) holds(h *Hook, s *Record) bool {
+func (r *Registry) upToDate(h *Hook, s *Record) bool {
 	recent := time.Now().Unix()/60 == time.UnixMicro(s.Worked).Unix()/60
 	return s.Fits(h.role()) && !(s.Script && h.Input.Typed) && (recent || !s.Named() || r.Renew(s.Name, reconcile.MarkID(s)))
 }
@@ -139,7 +139,7 @@ func (r *Registry) inherited(h *Hook, s *Record) bool {
 // if that has been forgotten since, or is in use.
 func (r *Registry) last(h *Hook, s *Record) *Record {
 	last := r.Records.Past(s.Host, h.Input.Session)
-	if last == nil && h.Input.Source == "resume" { // earlier releases kept only the last record of each name
+	if last == nil && !s.Script && h.Input.Source != "startup" && h.Input.Source != "clear" { // earlier releases kept only the last record of each name
 		closed := r.Records.Closed()
 		if i := slices.IndexFunc(closed, func(c *Record) bool { return c.Host == s.Host && c.Conversation == s.Conversation }); i >= 0 {
 			last = closed[i]
