@@ -133,7 +133,7 @@ type part struct {
 // that a prompt leaves out.
 func newPrompt(entry outbox.Entry, to session, model json.RawMessage) prompt {
 	if model == nil && to.Model.ID != "" {
-		model, _ = json.Marshal(map[string]string{"providerID": to.Model.ProviderID, "modelID": to.Model.ID}) // strings cannot fail
+		model = json.RawMessage(domain.JSON(map[string]string{"providerID": to.Model.ProviderID, "modelID": to.Model.ID}))
 	}
 	p := prompt{MessageID: entry.PeerID, Agent: to.Agent, Model: model, Parts: []part{{partID(entry.PeerID), "text", entry.Text}}}
 	if to.Model.is(model) {

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"slices"
 
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
@@ -57,7 +58,7 @@ func (s server) deliver2(ctx context.Context, entry outbox.Entry, to session, mo
 
 // switchModel sets the model of a session. A prompt of version 2 cannot name one.
 func (s server) switchModel(ctx context.Context, session string, model modelRef, held func() error) error {
-	body, _ := json.Marshal(map[string]modelRef{"model": model}) // strings cannot fail
+	body := []byte(domain.JSON(map[string]modelRef{"model": model}))
 	a, err := s.ask(ctx, http.MethodPost, sessionPath2(session)+"/model", body, answerTime, held)
 	if err != nil {
 		return outbox.Transient(err)
