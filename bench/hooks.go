@@ -1,61 +1,112 @@
 package main
 
 import (
+	"bytes"
 	"context"
-	"encoding/json"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 	"strings"
 )
+
+const (
+	hookBound = 1.05 // the highest ratio to the earlier release
+	warmUps   = 20   // untimed runs, in which a session also catches up with its pushes
+
+	ciRecipe = "--recipe github-ci"
+)
+
+// hookCase is a row of the table. Without an event, it times a publish.
+type hookCase struct {
+	name  string
+	desk  desk
+	event event
+}
+
+func hookCases() []hookCase {
+	tool := afterCommand("go test ./...", "ok")
+	return []hookCase{
+		{"idle hook", desk{flags: ciRecipe}, tool},
+		{"with 1,000 worktrees", desk{flags: ciRecipe, closed: 999}, tool},
+		{"with --github", desk{flags: "--github"}, tool},
+		{"with its branch pushed", desk{flags: "--github", pushes: 1}, tool},
+		{"with 100 pushed branches", desk{flags: "--github", pushes: 100}, tool},
+		{"Stop, 100 pushed branches", desk{flags: "--github", pushes: 100}, event{Name: "Stop"}},
+		{"UserPromptSubmit, 100 pushed branches", desk{flags: "--github", pushes: 100}, prompt()},
+		{"publish", desk{flags: ciRecipe}, event{}},
+	}
+}
 
 // hooks times the line that init writes for Claude Code, in a session without mail, and a
 // publish, beside those of an earlier release (SES-17).
 func hooks(ctx context.Context, dir string, programs []program, o options) error {
 	table := []byte("| what | build | earlier release, ms | ms | ratio |\n| --- | --- | ---: | ---: | ---: |\n")
 	for _, p := range programs {
-		const recipe = "--recipe github-ci"
-		earlier := desk{program: filepath.Join(o.hooks, "tundish-"+p.name), flags: recipe + " --as fixer"}
-		for n, row := range []struct {
-			name    string
-			desk    desk
-			publish bool
-		}{
-			{name: "idle hook", desk: desk{program: p.path, flags: recipe}},
-			{name: "with 1,000 worktrees", desk: desk{program: p.path, flags: recipe, closed: 999}},
-			{name: "with --github", desk: desk{program: p.path, flags: "--github"}},
-			{name: "publish", desk: desk{program: p.path, flags: recipe}, publish: true},
-		} {
-			if !strings.Contains(row.name, o.only) {
+		for n, c := range hookCases() {
+			if !strings.Contains(c.name, o.only) {
 				continue
 			}
-			var pair [2]command
-			for i, d := range []desk{earlier, row.desk} {
-				name := fmt.Sprint(p.name, n*2+i)
-				d.home, d.db = filepath.Join(dir, name), filepath.Join(dir, name, "state", "t.db")
+			desks := [2]desk{c.desk.ofRelease(ctx, filepath.Join(o.hooks, "tundish-"+p.name)), c.desk}
+			desks[1].program = p.path
+			for i := range desks {
+				name := fmt.Sprintf("%s%02d", p.name, n*2+i)
+				desks[i].home, desks[i].db = filepath.Join(dir, name), filepath.Join(dir, name, "state", "t.db")
 				if o.server != "" {
-					d.db = o.server + "&schema=" + filepath.Base(dir) + name
-				}
-				var err error
-				if pair[i], err = d.prepare(ctx); err != nil {
-					return err
-				}
-				if row.publish {
-					pair[i] = command{args: []string{filepath.Join(d.home, "tundish"), "--db", d.db, "publish", "q", payload()}, env: []string{"HOME=" + d.home}}
+					desks[i].db = o.server + "&schema=" + filepath.Base(dir) + name
 				}
 			}
-			before, now, ratio, err := compareRuns(pair, o.runs)
+			before, now, ratio, err := c.measure(ctx, desks, o.runs)
 			if err != nil {
-				return err
+				return fmt.Errorf("%s, %s: %w", c.name, p.name, err)
 			}
-			table = fmt.Appendf(table, "| %s | %s | %.2f | %.2f | %.3f |\n", row.name, p.name, before, now, ratio)
+			if ratio > hookBound {
+				fmt.Fprintf(os.Stderr, "bench: %s, %s: the ratio %.3f is above %.2f\n", c.name, p.name, ratio, hookBound)
+			}
+			table = fmt.Appendf(table, "| %s | %s | %.2f | %.2f | %.3f |\n", c.name, p.name, before, now, ratio)
 		}
 	}
 	_, err := os.Stdout.Write(table)
 	return err
+}
+
+// ofRelease returns the same desk for an earlier program. One that has no sessions gets a role.
+func (d desk) ofRelease(ctx context.Context, program string) desk {
+	help, err := exec.CommandContext(ctx, program, "pull", "--help").Output()
+	if err == nil && !bytes.Contains(help, []byte("--auto")) {
+		d = desk{flags: ciRecipe + " --as fixer"}
+	}
+	d.program = program
+	return d
+}
+
+// measure compares the earlier release's desk with today's. Then it ends their sessions, so that
+// their watchers do not disturb the next case.
+func (c hookCase) measure(ctx context.Context, desks [2]desk, runs int) (before, now, ratio float64, err error) {
+	var pair [2]command
+	for i, d := range desks {
+		if pair[i], err = c.prepare(ctx, d); err != nil {
+			return 0, 0, 0, err
+		}
+	}
+	if _, _, _, err = compareRuns(pair, warmUps); err == nil {
+		before, now, ratio, err = compareRuns(pair, runs)
+	}
+	end := event{Name: "SessionEnd"}
+	return before, now, ratio, errors.Join(err, desks[1].checkPushes(ctx), desks[0].fire("app", end), desks[1].fire("app", end))
+}
+
+// prepare opens a desk, and returns the command to time.
+func (c hookCase) prepare(ctx context.Context, d desk) (command, error) {
+	if err := d.open(ctx); err != nil {
+		return command{}, err
+	}
+	if c.event.Name == "" {
+		return command{args: []string{filepath.Join(d.home, "tundish"), "--db", d.db, "publish", "q", payload()}, env: d.env()}, nil
+	}
+	return d.hook("app", c.event)
 }
 
 // compareRuns runs two commands in random order. It returns the medians of their milliseconds and ratios.
@@ -73,54 +124,4 @@ func compareRuns(pair [2]command, runs int) (first, second, ratio float64, err e
 		ratios = append(ratios, took[1][n]/took[0][n])
 	}
 	return median(took[0]), median(took[1]), median(ratios), nil
-}
-
-// desk is a home folder with one open session in a repository. Its remote is not on GitHub, so
-// a watcher makes no requests.
-type desk struct {
-	home, db, program string
-	flags             string // of init
-	closed            int    // sessions that were open in other folders before
-}
-
-// prepare returns the hook that runs after each tool.
-func (d desk) prepare(ctx context.Context) (hook command, err error) {
-	setup := exec.CommandContext(ctx, "sh", "-ec", `mkdir "$HOME"; cp "$0" "$HOME/tundish"; cp "$0-net" "$HOME/tundish-net"; cd
-		git init -qb topic app; git -C app remote add origin git@example.com:me/app.git
-		./tundish --db "$1" init claude-code --yes `+d.flags, d.program, d.db)
-	setup.Env = append(os.Environ(), "HOME="+d.home, "CLAUDE_CONFIG_DIR=")
-	if out, err := setup.CombinedOutput(); err != nil {
-		return hook, fmt.Errorf("%w\n%s", err, out)
-	}
-	for i := range d.closed {
-		for _, event := range []string{"SessionStart", "SessionEnd"} {
-			if _, err := d.fire("tree"+strconv.Itoa(i), event); err != nil {
-				return hook, err
-			}
-		}
-	}
-	return d.fire("app", "PostToolBatch")
-}
-
-// fire runs the hook of an event as Claude Code does, and returns it.
-func (d desk) fire(folder, event string) (hook command, err error) {
-	var settings struct {
-		Hooks map[string][]struct{ Hooks []struct{ Command string } }
-	}
-	text, err := os.ReadFile(filepath.Join(d.home, ".claude/settings.json"))
-	if err == nil {
-		err = json.Unmarshal(text, &settings)
-	}
-	if err != nil {
-		return hook, err
-	}
-	path := filepath.Join(d.home, folder)
-	hook = command{args: []string{"/bin/sh", "-c", settings.Hooks[event][0].Hooks[0].Command}, stdin: filepath.Join(d.home, "input.json"), env: []string{
-		"HOME=" + d.home, "CLAUDE_CONFIG_DIR=", "CLAUDE_PROJECT_DIR=" + path, "CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_PID=" + strconv.Itoa(os.Getpid()),
-	}}
-	input := fmt.Appendf(nil, `{"session_id":%q,"transcript_path":%q,"cwd":%q,"hook_event_name":%q}`, folder, path+".jsonl", path, event)
-	if err = os.WriteFile(hook.stdin, input, 0o600); err == nil {
-		_, err = run(hook)
-	}
-	return hook, err
 }
