@@ -1,0 +1,66 @@
+#!/bin/sh
+# Records a home folder with the open and closed sessions of a release, for upgrade_sessions_test.go.
+#
+# It needs Linux, bubblewrap, git and jq. Build the release from its commit, and run in this folder:
+#
+#     sh record-sessions.sh RELEASE PATH/tundish
+set -eu
+if [ "$1" != inside ]; then # a sandbox gives each recording the same paths, and ends its processes
+	mkdir -p "$1"
+	exec bwrap --ro-bind / / --dev /dev --tmpfs /srv --unshare-pid --unshare-net --proc /proc --die-with-parent \
+		--ro-bind "$2" /srv/bin/tundish --ro-bind "$2-net" /srv/bin/tundish-net \
+		env -i HOME=/srv/ann PATH=/srv/bin:/usr/bin:/bin sh "$0" inside >"$1/sessions.tar.gz"
+fi
+exec 3>&1 >&2
+mkdir "$HOME"
+cd
+
+t() { tundish --db "$HOME/.local/state/tundish/tundish.db" --now 1800000000 "$@"; }
+
+# hook EVENT [GROUP] runs a hook of the session in $folder, as Claude Code does. Group 1 waits.
+hook() {
+	line=$(jq -r ".hooks.$1[${2:-0}].hooks[0].command" .claude/settings.json) more=
+	[ "$1" != UserPromptSubmit ] || more=',"prompt":"Go on."'
+	printf '{"hook_event_name":"%s","session_id":"%s","cwd":"%s"%s}' "$1" "$folder" "$HOME/$folder" "$more" |
+		CLAUDE_CODE_ENTRYPOINT=cli CLAUDE_CODE_SESSION_ID=$folder CLAUDE_PID=$host CLAUDE_PROJECT_DIR=$HOME/$folder \
+			TUNDISH_AS=$role sh -c "$line --now 1800000000"
+}
+
+# begin FOLDER [ROLE] begins a session in a new repository. It stays in a turn, so nothing wakes it.
+begin() {
+	folder=$1 role=${2:-}
+	git init -qb topic "$folder"
+	git -C "$folder" remote add origin "git@example.com:me/$folder.git"
+	sleep 60 &
+	host=$!
+	echo '{"status":"busy"}' >".claude/sessions/$host.json"
+	hook SessionStart
+	hook UserPromptSubmit
+}
+
+# mail NAME WORD sends a message to the session in $folder, and news to its branch.
+mail() {
+	t send --as ann "$1" "$2 message for $folder"
+	t publish github-watch "$(jq -nc --arg text "$2 news for $folder" --arg repo "me/$folder" '{kind: "review", $repo, branch: "topic", wake: true, $text}')"
+}
+
+# leave NAME gives the session mail that it reads, a waiter, and mail that it does not read.
+leave() {
+	mail "$1" old
+	hook PostToolBatch
+	hook UserPromptSubmit 1 &
+	until [ -s "$(echo .local/state/tundish-sessions/*/waiters/"$host"-*)" ]; do sleep 1; done
+	mail "$1" unread
+}
+
+t init claude-code --github --wake --allow --yes
+mkdir .claude/sessions
+begin app
+leave app.claude
+begin blog fixer
+leave fixer
+begin docs
+leave docs.claude
+hook SessionEnd
+t agents
+tar -c --owner=0 --group=0 --numeric-owner --sort=name --exclude='*-shm' .claude/settings.json .local | gzip -9n >&3

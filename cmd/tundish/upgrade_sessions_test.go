@@ -1,0 +1,159 @@
+//go:build unix
+
+package main_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/tundish-go/tundish/internal/session/git"
+	"github.com/tundish-go/tundish/internal/session/process"
+	"github.com/tundish-go/tundish/internal/session/records"
+)
+
+// Where testdata/released/record-sessions.sh has worked.
+const (
+	recordedHome     = "/srv/ann"
+	recordedDatabase = "/.local/state/tundish/tundish.db"
+)
+
+// oldHome is a home folder that a release has left, with today's program on the PATH. The test's
+// process is the host of its session.
+type oldHome struct {
+	*testing.T
+	build build
+	path  string
+	store *records.Store
+}
+
+func eachOldHome(t *testing.T, test func(h oldHome)) {
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip("git is not installed")
+	}
+	eachDriver(t, func(t *testing.T, b build) {
+		eachFixture(t, "sessions.tar.gz", func(t *testing.T, f fixture) {
+			h := oldHome{T: t, build: b, path: git.Resolve(f.dir)}
+			h.store = records.Open(h.path, h.path+recordedDatabase)
+			h.sh(`tar -xmzf "$1"; mv "$2" "$3"`, f.path, records.Open(h.path, recordedHome+recordedDatabase).Path(""), h.store.Path(""))
+			h.sh(`rm -f "$1"; mkdir "$1"`, h.store.Path("poller.log")) // a poller would outlive the test, and without a log none starts
+			test(h)
+		})
+	})
+}
+
+func (h oldHome) sh(script string, args ...string) string {
+	h.Helper()
+	cmd := exec.CommandContext(h.Context(), "sh", append([]string{"-ec", script, "sh"}, args...)...)
+	cmd.Dir = h.path
+	cmd.Env = append([]string{
+		"HOME=" + h.path, "PATH=" + filepath.Dir(h.build.path) + ":" + os.Getenv("PATH"), "GIT_CONFIG_NOSYSTEM=1",
+		"CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_PID=" + strconv.Itoa(os.Getpid()),
+	}, h.build.env...)
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		h.Fatalf("%s: %v\n%s", script, err, out)
+	}
+	return string(out)
+}
+
+// clone makes a repository on the branch that the release has seen, and returns its folder.
+func (h oldHome) clone(name string) string {
+	h.sh(`git init -qb topic "$1"; git -C "$1" remote add origin "git@example.com:me/$1.git"`, name)
+	return filepath.Join(h.path, name)
+}
+
+// adopt moves the open session of a conversation to this home folder and this process.
+func (h oldHome) adopt(conversation string) {
+	h.Helper()
+	s := h.store.ByID("claude-code", conversation)
+	if s == nil {
+		h.Fatalf("the conversation %s has no record", conversation)
+	}
+	if waiter := h.store.Wakeable(s); waiter.ID != conversation {
+		h.Errorf("the waiter of %s is %+v", s.Name, waiter)
+	}
+	path, id := h.store.Path("open/"+s.Key), os.Getpid()
+	text, err := os.ReadFile(path)
+	if err != nil {
+		h.Fatal(err)
+	}
+	key := fmt.Sprint("claude-code-", id)
+	for name, value := range map[string]string{"key": key, "process": strconv.Itoa(id), "birth": process.Birth(id), "space": process.Namespace()} {
+		text = regexp.MustCompile("(?m)^"+name+" .*").ReplaceAllLiteral(text, fmt.Appendf(nil, "%s %q", name, value))
+	}
+	h.sh(`cd "$1"; rm "open/$2"; printf %s "$4" >"open/$3"
+		for link in conversations/*; do [ "$(readlink "$link")" != "../open/$2" ] || ln -sf "../open/$3" "$link"; done`,
+		h.store.Path(""), s.Key, key, strings.ReplaceAll(string(text), recordedHome, h.path))
+}
+
+// prompt runs the hook that the release has written for a prompt, an hour after the recording.
+func (h oldHome) prompt(conversation, folder, role string) string {
+	h.Helper()
+	var settings struct {
+		Hooks map[string][]struct{ Hooks []struct{ Command string } }
+	}
+	if err := json.Unmarshal([]byte(h.sh("cat .claude/settings.json")), &settings); err != nil {
+		h.Fatal(err)
+	}
+	input := fmt.Sprintf(`{"hook_event_name":"UserPromptSubmit","session_id":%q,"cwd":%q,"prompt":"Go on."}`, conversation, folder)
+	line := settings.Hooks["UserPromptSubmit"][0].Hooks[0].Command
+	return h.sh(`printf %s "$2" | CLAUDE_PROJECT_DIR=$3 TUNDISH_AS=$4 sh -c "$1 --now 1800003600"`, line, input, folder, role)
+}
+
+// delivered fails unless a text has each of some parts once, and no other mail of the recording.
+func (h oldHome) delivered(text string, parts ...string) {
+	h.Helper()
+	got := regexp.MustCompile(`(old|unread) (message|news) for \w+`).FindAllString(text, -1)
+	if slices.Sort(got); !slices.Equal(got, parts) {
+		h.Errorf("want %q in\n%s", parts, text)
+	}
+}
+
+// Rules: STO-6.7, SES-4.2, SES-9.5
+func TestUpgrade_OpenSessionKeepsItsNameRoutesAndMail(t *testing.T) {
+	for _, c := range []struct{ folder, role, name string }{{"app", "", "app.claude"}, {"blog", "fixer", "fixer"}} {
+		t.Run(c.name, func(t *testing.T) {
+			eachOldHome(t, func(h oldHome) {
+				folder := h.clone(c.folder)
+				h.adopt(c.folder)
+				before := h.store.ByID("claude-code", c.folder)
+
+				text := h.prompt(c.folder, folder, c.role)
+				if h.delivered(text, "unread message for "+c.folder, "unread news for "+c.folder); strings.Contains(text, "You are") {
+					h.Errorf("the session is greeted again: %s", text)
+				}
+				h.delivered(h.prompt(c.folder, folder, c.role))
+				s := h.store.ByID("claude-code", c.folder)
+				if s == nil || s.Name != c.name || len(s.Routes) != 1 || !slices.Equal(s.Routes, before.Routes) {
+					h.Errorf("the record was\n%+v\nand is\n%+v", before, s)
+				}
+			})
+		})
+	}
+}
+
+// The name belongs to the recorded path and the user's id. The path need not exist.
+// Rules: STO-6.7, SES-4.2, SES-4.3
+func TestUpgrade_ClosedSessionKeepsItsNameAndMessages(t *testing.T) {
+	eachOldHome(t, func(h oldHome) {
+		text := h.prompt("next", recordedHome+"/docs", "")
+		if h.delivered(text, "unread message for docs"); !strings.Contains(text, "You are docs.claude in") {
+			h.Errorf("the session has another name: %s", text)
+		}
+	})
+}
+
+// Rules: STO-6.7, SES-9.6
+func TestUpgrade_NewsOfAClosedSessionWaitsForTheNext(t *testing.T) {
+	eachOldHome(t, func(h oldHome) {
+		h.delivered(h.prompt("next", h.clone("docs"), ""), "unread news for docs")
+	})
+}
