@@ -174,7 +174,7 @@ func TestOUT13_TransientFailuresConverge(t *testing.T) {
 			r.Errorf("after a minute it is %+v", e)
 		}
 		wait(time.Hour)
-		if e := r.entry(s, id); e.Status != StatusError || e.TransientFails != 20 || e.Attempts != 0 || e.AttemptNo != 20 {
+		if e := r.entry(s, id); e.Status != StatusError || e.TransientFails != 20 || e.Attempts != 0 || e.AttemptNo != 1 {
 			r.Errorf("in the end it is %+v", e)
 		}
 		r.peer.refuse(nil)

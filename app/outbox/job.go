@@ -105,7 +105,7 @@ func (j *job) sendAndSettle(ctx, sending context.Context) settlement {
 		j.staged(sending)
 	}
 	j.s.tellChange(sending, settlement{after: j.entry})
-	err := j.send(sending)
+	err := j.sendUnlessAdmitted(sending)
 	outcome, after := outbox.OutcomeOf(err)
 	text := ""
 	if err != nil {
@@ -220,7 +220,7 @@ func (j *job) note(ctx context.Context, peerID string) error {
 // verify finds out whether the last send arrived, and stores the answer. If the worker
 // stops during a verification, the verification does not count.
 func (j *job) verify(ctx context.Context) settlement {
-	verified := outbox.Verified{NoVerifier: j.route.Verifier == nil && !j.running}
+	verified := outbox.Verified{NoVerifier: j.route.Verifier == nil && !j.running, Moved: j.moved}
 	if !verified.NoVerifier {
 		var err error
 		verified.Verdict, err = j.verdict(ctx)

@@ -87,7 +87,8 @@ func TestOUT9_JSON(t *testing.T) {
 // Rules: OUT-9.2
 func TestOUT9_Status(t *testing.T) {
 	bubble(t, func(r *rig) {
-		plain, s := r.service(Options{}), r.service(Options{Owner: "me", Routes: []Route{{Workspace: "x", Deliverer: Deliverer(r.peer.deliver)}}})
+		plain := r.service(Options{Config: Config{MaxAttempts: 1}})
+		s := r.service(Options{Owner: "me", Routes: []Route{{Workspace: "x", Deliverer: Deliverer(r.peer.deliver)}}})
 		states := map[string]string{"ledgered": "LEDGERED", "failed": "FAILED", "none": "", "admitted": "ADMITTED"}
 		s.SetLedgerProbe(func(_ ctx, _, ses, _ string, _ uint32) (string, error) {
 			state, ok := states[ses]
@@ -96,7 +97,7 @@ func TestOUT9_Status(t *testing.T) {
 			}
 			return state, nil
 		})
-		r.peer.refuse(Pointless(errCut))
+		r.peer.refuse(errCut)
 		var ids []string
 		for _, session := range []string{"down", "ledgered", "failed", "none", "admitted"} {
 			ids = append(ids, r.accept(plain, session, "text"))

@@ -80,10 +80,11 @@ var (
 func DefaultConfig() Config { return outbox.DefaultConfig() }
 
 // Ambiguous marks err as an unknown outcome. The entry is verified, and never blindly
-// sent again.
+// sent again. It returns nil for nil.
 func Ambiguous(err error) error { return outbox.Ambiguous(err) }
 
-// Transient marks err as a failure to reach the receiver. Nothing was sent.
+// Transient marks err as a failure to reach the receiver. Nothing was sent, and the next
+// send has the same attempt number. It returns nil for nil.
 func Transient(err error) error { return outbox.Transient(err) }
 
 // PriorAttemptPending says that the receiver still decides about an earlier attempt.

@@ -16,6 +16,11 @@ type Route struct {
 	// An empty pattern matches every workspace.
 	Workspace string
 	Deliverer delivery.Deliverer
+	// Receiver names where Deliverer sends to, such as its URL. A hash of it is stored with
+	// each send. If it changes while the outcome of a send is open, that entry is not sent
+	// again automatically, because the new receiver knows nothing of the old one's prompts.
+	// If it is empty, only the kinds of deliverers are compared.
+	Receiver string
 	// Verifier finds out whether a send arrived. If it is nil, that of SetVerifier is
 	// used.
 	Verifier delivery.Verifier

@@ -80,7 +80,7 @@ func (s *Service) RunOnce(ctx context.Context, d Deliverer) (Round, error) {
 func (s *Service) DeliverOnce(ctx context.Context, workspaceID, sessionID string, d Deliverer) bool {
 	route := s.known(workspaceID)
 	if d != nil {
-		route.Deliverer = d
+		route.Deliverer, route.Receiver = d, ""
 	}
 	if route.Deliverer == nil {
 		return false

@@ -73,6 +73,7 @@ type Service struct {
 	mu           sync.Mutex
 	observations map[outbox.Lane]outbox.Observation // leases of other workers
 	reached      map[string]bool                    // workspaces whose receiver has answered last time
+	unanswered   map[string]string                  // by workspace: the entry about which its ledger has failed last
 	back         []string                           // workspaces whose receiver answers again
 	claims       map[string]outbox.Observation      // claims of other workers on hooks, by entry id
 	hooked       map[string]bool                    // by entry id: hooks that were started here and are not marked yet, and whether they have finished
@@ -113,7 +114,7 @@ func New(o Options) (*Service, error) {
 		store: o.Store, config: config, routes: o.Routes, clock: o.Clock, log: o.Log, drain: o.Drain,
 		owner:       o.Owner + ":" + token()[:8],
 		onDelivered: o.OnDelivered, fallible: o.OnDelivered != nil, onStaged: o.OnStaged, onChange: o.OnChange,
-		observations: map[outbox.Lane]outbox.Observation{}, reached: map[string]bool{},
+		observations: map[outbox.Lane]outbox.Observation{}, reached: map[string]bool{}, unanswered: map[string]string{},
 		hooked: map[string]bool{}, workers: map[*worker]struct{}{}, abandoned: map[*call]struct{}{},
 	}, nil
 }

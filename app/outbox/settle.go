@@ -44,7 +44,7 @@ func (j *job) settle(ctx context.Context, event func(*outbox.Ledger) outbox.Even
 		switch {
 		case err == nil && done.probe != nil:
 			written()
-			answer := j.s.ask(ctx, j.route, *done.probe)
+			answer := j.s.ask(context.WithoutCancel(ctx), j.route, *done.probe)
 			ledger = &answer
 			written = sync.OnceFunc(j.slot.write())
 			continue
@@ -171,34 +171,4 @@ func (s *Service) apply(w storage.LaneWriter, route Route, id string, event outb
 		return settlement{}, err
 	}
 	return settlement{stored: true, finished: true, record: record}, w.Remove(id, outbox.StatusDelivered)
-}
-
-// ask asks the ledger about the last attempt that has certainly failed, and the next
-// one.
-func (s *Service) ask(ctx context.Context, route Route, e Entry) outbox.Ledger {
-	var l outbox.Ledger
-	l.Last = s.probe(ctx, route, e, e.FailedNo)
-	if !l.Last.Failed {
-		l.Next = s.probe(ctx, route, e, e.FailedNo+1)
-	}
-	s.contact(e.WorkspaceID, !l.Indeterminate())
-	return l
-}
-
-func (s *Service) probe(ctx context.Context, route Route, e Entry, attempt int) (a outbox.Answer) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.config.ProbeTimeout)
-	defer cancel()
-	var state string
-	err := s.call(ctx, call{"the ledger", e.Lane()}, func() (err error) {
-		state, err = route.Ledger(ctx, e.WorkspaceID, e.SessionID, e.ID, uint32(attempt))
-		return err
-	}, nil)
-	if err != nil { // otherwise it may still write to it
-		s.log.Warn("the ledger could not be asked", "entry", e.ID, "attempt", attempt, "err", err)
-		return outbox.Answer{Failed: true}
-	}
-	if a.State = state; !a.Known() {
-		s.log.Warn("the ledger returned an unknown state", "entry", e.ID, "attempt", attempt, "state", a.State)
-	}
-	return a
 }

@@ -72,6 +72,9 @@ func (s *Service) sweepErrors(ctx context.Context, workspace string) (Sweep, err
 	}
 	return s.sweep(ctx, workspace, func(e Entry) (Sweep, error) {
 		ledger := s.ask(ctx, route, e)
+		if ctx.Err() != nil {
+			return Sweep{}, context.Cause(ctx)
+		}
 		if ledger.Indeterminate() {
 			return Sweep{Indeterminate: 1}, nil
 		}
@@ -111,8 +114,8 @@ func (s *Service) sweep(ctx context.Context, workspace string, one func(Entry) (
 	return total, err
 }
 
-// each calls one for the selected entries, until one fails. Each page has its own
-// snapshot. The entries have no text.
+// each calls one for the selected entries, until one fails or ctx ends. Each page has its
+// own snapshot. The entries have no text.
 func (s *Service) each(ctx context.Context, query storage.EntryQuery, one func(Entry) error) error {
 	query.Limit, query.HeadsOnly = page, true
 	for {
@@ -125,6 +128,9 @@ func (s *Service) each(ctx context.Context, query storage.EntryQuery, one func(E
 			return err
 		}
 		for _, e := range entries {
+			if ctx.Err() != nil {
+				return context.Cause(ctx)
+			}
 			if err := one(e); err != nil {
 				return err
 			}

@@ -10,9 +10,9 @@ import (
 // refused brings an entry of a session to error with one failed send.
 func (r *rig) refused(session string) string {
 	r.Helper()
-	plain := r.service(Options{Store: r.other()})
+	plain := r.service(Options{Store: r.other(), Config: Config{MaxAttempts: 1}})
 	id := r.accept(plain, session, "text")
-	r.peer.refuse(Pointless(errCut))
+	r.peer.refuse(errCut)
 	defer r.peer.refuse(nil)
 	r.once(plain, session)
 	if e := r.entry(plain, id); e.Status != StatusError || e.Attempts != 1 || e.FailedNo != 1 {
@@ -247,8 +247,8 @@ func TestOUT14_RunSweeps(t *testing.T) {
 		s := r.service(Options{Routes: []Route{{Workspace: "w*", Deliverer: Deliverer(r.peer.deliver)}}})
 		elsewhere, err := s.Accept(r.Context(), "v", "s", "", "", "text", nil)
 		r.must(err)
-		r.peer.refuse(Pointless(errCut))
-		s.DeliverOnce(r.Context(), "v", "s", r.peer.deliver)
+		r.peer.refuse(errCut)
+		r.service(Options{Config: Config{MaxAttempts: 1}}).DeliverOnce(r.Context(), "v", "s", r.peer.deliver)
 		r.peer.refuse(nil)
 		s.SetLedgerProbe(ledger(nil))
 		stop := r.runBy(s, nil)

@@ -19,8 +19,9 @@ type job struct {
 	lease   outbox.Lease
 	entry   Entry // as it was stored with the lease
 	action  outbox.Action
-	fresh   bool            // the entry was pending, so this send gets a new number
+	fresh   bool            // the entry was pending, so this send repeats no open one
 	running bool            // the process of the last send is still running, so nothing can be verified
+	moved   bool            // the last send is open, and went to another receiver
 	caller  context.Context // the context of DeliverOnce; nil in a worker
 	release func()          // ends the renewals of the lease; can be called again
 	slot    *slot           // in the pool; nil in DeliverOnce
@@ -126,7 +127,10 @@ func (s *Service) choose(w storage.LaneWriter, lane outbox.Lane, route Route, he
 	if reporter, ok := route.Deliverer.(delivery.RunningReporter); ok && entry.Unknown && entry.Deliverer == reporter.Kind() {
 		j.running = reporter.Running(entry)
 	}
-	if j.running {
+	if j.moved, err = moved(w, route, entry); err != nil {
+		return nil, err
+	}
+	if j.running || j.moved {
 		j.action = outbox.Verify
 	}
 	if j.action == outbox.StartSend {
@@ -157,19 +161,21 @@ func next(w storage.LaneReader, p outbox.Policy, order Order, heads []Entry, now
 	}
 }
 
-// stageOut stores the beginning of a send. If it repeats an attempt, it keeps the name
-// at the receiver.
+// stageOut stores the beginning of a send. If it repeats one that is still open, it
+// keeps the name at the receiver.
 func (j *job) stageOut(w storage.LaneWriter, policy outbox.Policy, now time.Time) error {
-	peer := j.entry.PeerID
-	if j.fresh {
-		numbered := j.entry
-		numbered.AttemptNo++
-		peer = j.route.Deliverer.PeerID(numbered, now)
-	}
-	next, _, err := policy.Next(j.entry, outbox.StageOut{Token: j.lease.Token, Deliverer: j.route.Deliverer.Kind(), PeerID: peer}, now)
+	next, _, err := policy.Next(j.entry, outbox.StageOut{Token: j.lease.Token, Deliverer: j.route.Deliverer.Kind(), PeerID: j.entry.PeerID}, now)
 	if err != nil {
 		return err
 	}
+	if j.fresh {
+		numbered := j.entry
+		numbered.AttemptNo = next.AttemptNo
+		next.PeerID = j.route.Deliverer.PeerID(numbered, now)
+	}
 	j.entry = next
-	return w.Put(next)
+	if err := w.Put(next); err != nil || j.route.Receiver == "" {
+		return err
+	}
+	return w.PutDedupe(receiverRecord(next, j.route.Receiver))
 }

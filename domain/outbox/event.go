@@ -32,6 +32,7 @@ type (
 		Verdict    Verdict
 		Err        string
 		NoVerifier bool // there is no verifier, and Verdict has no meaning
+		Moved      bool // the last send went to another receiver, so VerdictAbsent proves nothing
 		Ledger     *Ledger
 	}
 	// Retried says that a person wants an entry in error to be sent.

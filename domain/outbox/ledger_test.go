@@ -92,7 +92,7 @@ func sweepCase(t *testing.T, last, next said, e Entry, unsure string) {
 	case result == "arm" && e.Attempts < 5:
 		want, refusal = with(e, status(StatusPending), transients(0), reason(""), dueNow), nil
 	case result == "count and arm" && counted < 5:
-		want, refusal = with(e, status(StatusPending), transients(0), reason(""), dueNow, attempts(counted)), nil
+		want, refusal = with(e, status(StatusPending), transients(0), reason(""), dueNow, attempts(counted), failedNo(e.AttemptNo)), nil
 	}
 	got, did, err := policy(ledgered, verifiable, idempotent).Next(e, Swept{Ledger: ledger}, at())
 	if !errors.Is(err, refusal) || did != effect {
@@ -141,7 +141,7 @@ func brinks() []brink {
 	return []brink{
 		{"definitive", sending(attempts(4)), settle(Definitive), failed(fifth, "said so")},
 		{"pointless", sending(attempts(4)), settle(PointlessOutcome), failed(also(fifth, reason(ReasonRefused)), "said so")},
-		{"transient", sending(transients(19)), settle(TransientOutcome), failed([]change{reason(ReasonUnreachable), transients(20), failedNo(2)}, "said so")},
+		{"transient", sending(transients(19)), settle(TransientOutcome), failed([]change{reason(ReasonUnreachable), transients(20)}, "said so")},
 		{"asked again", with(waiting(attempts(4)), func(e *Entry) { e.SendToken = token }), settle(Definitive), failed(also(fifth, notPrior), "said so")},
 		{"unparked", sending(attempts(4), status(StatusVerifying)), settle(Definitive), failed(fifth, "said so")},
 		{"sent again", sending(unknown, passes(39)), settle(Definitive), failed(fortieth, "said so")},

@@ -30,8 +30,13 @@ func (e *AmbiguousError) Error() string { return describe(e.Err, "the outcome is
 // Unwrap returns the cause.
 func (e *AmbiguousError) Unwrap() error { return e.Err }
 
-// Ambiguous marks err as an AmbiguousError.
-func Ambiguous(err error) error { return &AmbiguousError{err} }
+// Ambiguous marks err as an AmbiguousError. It returns nil for nil, which means delivered.
+func Ambiguous(err error) error {
+	if err == nil {
+		return nil
+	}
+	return &AmbiguousError{err}
+}
 
 // TransientDeliveryError says that the entry was not delivered because the receiver is
 // not available.
@@ -42,8 +47,14 @@ func (e *TransientDeliveryError) Error() string { return describe(e.Err, "could 
 // Unwrap returns the cause.
 func (e *TransientDeliveryError) Unwrap() error { return e.Err }
 
-// Transient marks err as a TransientDeliveryError.
-func Transient(err error) error { return &TransientDeliveryError{err} }
+// Transient marks err as a TransientDeliveryError. It returns nil for nil, which means
+// delivered.
+func Transient(err error) error {
+	if err == nil {
+		return nil
+	}
+	return &TransientDeliveryError{err}
+}
 
 // PriorAttemptPendingError says that nothing was sent because the receiver still
 // decides about an earlier attempt.

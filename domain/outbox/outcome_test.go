@@ -29,7 +29,9 @@ func TestOUT13_OutcomeOf(t *testing.T) {
 		{"transient", Transient(io.EOF), TransientOutcome, 0},
 		{"prior", PriorAttemptPending(io.EOF), PriorPending, 0},
 		{"pointless", Pointless(io.EOF), PointlessOutcome, 0},
-		{"without a cause", Ambiguous(nil), UnknownOutcome, 0},
+		{"without a cause", &AmbiguousError{}, UnknownOutcome, 0},
+		{"success marked as ambiguous", Ambiguous(nil), Delivered, 0},
+		{"success marked as transient", Transient(nil), Delivered, 0},
 		{"wrapped", fmt.Errorf("send: %w", fmt.Errorf("post: %w", Transient(io.EOF))), TransientOutcome, 0},
 		{"joined", errors.Join(io.EOF, Pointless(io.EOF)), PointlessOutcome, 0},
 		{"ambiguous before prior", errors.Join(PriorAttemptPending(io.EOF), Ambiguous(io.EOF)), UnknownOutcome, 0},
@@ -63,8 +65,10 @@ func TestOUT13_MarksKeepTheirCause(t *testing.T) {
 		if err := mark(io.EOF); !errors.Is(err, io.EOF) || err.Error() != "EOF" {
 			t.Errorf("%s: %v", name, err)
 		}
-		if err := mark(nil); err.Error() == "" || errors.Unwrap(err) != nil {
-			t.Errorf("%s: %q", name, err)
+	}
+	for _, err := range []error{&AmbiguousError{}, &TransientDeliveryError{}, PriorAttemptPending(nil), Pointless(nil), RetryAfter(nil, 0)} {
+		if err.Error() == "" || errors.Unwrap(err) != nil {
+			t.Errorf("%T: %q", err, err)
 		}
 	}
 	var a *AmbiguousError

@@ -14,7 +14,7 @@ func parked(e Entry, reason string) (Entry, Effect, error) {
 }
 
 // unparked returns an entry to its earlier status. It is due at once.
-func unparked(e Entry) (Entry, Effect, error) {
+func (p Policy) unparked(e Entry) (Entry, Effect, error) {
 	if e.Status != StatusParked {
 		return e, Store, WrongState
 	}
@@ -27,6 +27,8 @@ func unparked(e Entry) (Entry, Effect, error) {
 		e.Reason = ReasonFailed
 		if e.Unknown {
 			e.Reason = ReasonUnverifiable
+		} else if e.Attempts > 0 && e.Attempts < p.Config.MaxAttempts && e.TransientFails < p.Config.MaxTransientFailures {
+			e.Reason = ReasonRefused // no limit was reached, and a sweep must leave it alone
 		}
 	default:
 		if e.Sending() { // the result of the send says more than a verification

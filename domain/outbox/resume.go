@@ -65,10 +65,13 @@ func (p Policy) swept(e Entry, ledger Ledger) (Entry, Effect, error) {
 		return e, Store, WrongState
 	case ledger.completes():
 		return e, Finish, nil
+	case e.Reason == ReasonRefused:
+		return e, Store, WrongState
 	case e.Unknown, !ledger.Last.failed() && !ledger.Last.none(), !ledger.Next.failed() && !ledger.Next.none():
 		return e, Store, WrongState // the ledger could not be asked, the receiver is still deciding, or the state is unknown
 	case ledger.Next.failed():
 		e.Attempts++
+		e.FailedNo = e.AttemptNo
 	}
 	if e.Attempts >= p.Config.MaxAttempts {
 		return before, Store, WrongState

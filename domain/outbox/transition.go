@@ -30,7 +30,7 @@ func (p Policy) Next(e Entry, event Event, now time.Time) (Entry, Effect, error)
 	case Parked:
 		return parked(e, ev.Reason)
 	case Unparked:
-		return unparked(e)
+		return p.unparked(e)
 	}
 	panic("outbox: no such event")
 }
@@ -61,7 +61,7 @@ func (p Policy) stageOut(e Entry, ev StageOut, now time.Time) (Entry, Effect, er
 		return e, Store, WrongState
 	}
 	if e.Status == StatusPending { // a repeated send keeps its number
-		e.AttemptNo++
+		e = e.numbered()
 		e.Unknown = e.Unknown && p.Idempotent
 		e.LastAttemptAt = now // a verifier looks at all sends since then
 	}
@@ -95,17 +95,28 @@ func (p Policy) settled(e Entry, ev Settled, now time.Time) (Entry, Effect, erro
 		enter(&e, StatusVerifying, now.Add(p.Config.VerifyDelay))
 		return e, Store, nil
 	case TransientOutcome:
-		e.TransientFails++
-		e.FailedNo = e.AttemptNo
-		if e.TransientFails >= p.Config.MaxTransientFailures {
-			explain(&e, ReasonUnreachable)
-			return p.giveUp(before, e, ev.Ledger, now)
-		}
-		wait := Backoff(p.Config.RetryBackoff, p.Config.MaxBackoff, e.TransientFails)
-		enter(&e, StatusPending, now.Add(max(wait, after)))
-		return e, Store, nil
+		return p.unreached(before, e, after, ev.Ledger, now)
 	}
 	return p.failed(before, e, ev.Outcome == PointlessOutcome, after, ev.Ledger, now)
+}
+
+// unreached counts a send that has reached nobody. If the receiver was deciding about the
+// attempt, it may have admitted it since, so the attempt stays open.
+func (p Policy) unreached(before, e Entry, after time.Duration, ledger *Ledger, now time.Time) (Entry, Effect, error) {
+	open := !e.PriorSince.IsZero()
+	e.TransientFails++
+	if e.TransientFails >= p.Config.MaxTransientFailures {
+		e.Unknown = open
+		explain(&e, ReasonUnreachable)
+		return p.giveUp(before, e, ledger, now)
+	}
+	status := StatusPending
+	if open {
+		status = StatusDelivering
+	}
+	wait := Backoff(p.Config.RetryBackoff, p.Config.MaxBackoff, e.TransientFails)
+	enter(&e, status, now.Add(max(wait, after)))
+	return e, Store, nil
 }
 
 // prior waits while the receiver is deciding about an earlier attempt.
@@ -186,12 +197,21 @@ func (p Policy) recovered(e Entry) (Entry, Effect, error) {
 	return e, Store, nil
 }
 
+// movedText is the last error of an entry whose route has changed.
+const movedText = "the last send went to another receiver, which may have the prompt; restore that route, or dismiss or resend the prompt"
+
 func (p Policy) verified(e Entry, ev Verified, now time.Time) (Entry, Effect, error) {
 	switch {
 	case e.Sending():
 		return e, Store, Busy
+	case ev.Moved && e.Stage() == StatusDelivering: // the receiver that was deciding cannot be asked again
+		e.Unknown, e.VerifyAttempts = true, 0
+		enter(&e, StatusVerifying, time.Time{})
 	case !e.doubtful():
 		return e, Store, WrongState
+	}
+	if ev.Moved && (ev.NoVerifier || ev.Verdict == VerdictAbsent) {
+		ev.Verdict, e.LastError = VerdictInconclusive, movedText
 	}
 	before := e
 	switch {

@@ -17,7 +17,9 @@ func TestOUT13_StageOut(t *testing.T) {
 	run(t, []row{
 		{"pending, at once", policy(), pending(), stage, []change{staged, minted}, Store, nil},
 		{"pending, due", policy(), pending(due(0)), stage, []change{staged, minted}, Store, nil},
-		{"pending, a failure behind it", policy(), sending(idle, status(StatusPending)), stage, []change{staged, minted}, Store, nil},
+		{"pending, a failure behind it", policy(), sending(idle, status(StatusPending), failedNo(2)), stage, []change{staged, minted}, Store, nil},
+		{"pending, an outage behind it", policy(), sending(idle, status(StatusPending), transients(1)), stage,
+			[]change{staged, func(e *Entry) { e.LastAttemptAt = at() }}, Store, nil},
 		{"pending, not due", policy(), pending(due(1)), stage, nil, Store, WrongState},
 		{"pending, due beyond every delay", policy(), pending(due(hour + 1)), stage, []change{staged, minted}, Store, nil},
 		{"prior attempt pending, due", policy(), waiting(), stage, []change{staged}, Store, nil},
@@ -56,11 +58,11 @@ func TestOUT13_Settled(t *testing.T) {
 		{"prior attempt pending, unknown", policy(), sending(unknown, passes(39)), settled(PriorPending),
 			[]change{idle, says("said so"), due(15 * time.Second), func(e *Entry) { e.PriorSince = at() }}, Store, nil},
 		{"transient", policy(), sending(), settled(TransientOutcome),
-			[]change{idle, says("said so"), status(StatusPending), transients(1), failedNo(2), due(10 * time.Second)}, Store, nil},
+			[]change{idle, says("said so"), status(StatusPending), transients(1), due(10 * time.Second)}, Store, nil},
 		{"transient, the 19th", policy(), sending(transients(18)), settled(TransientOutcome),
-			[]change{idle, says("said so"), status(StatusPending), transients(19), failedNo(2), due(2 * time.Minute)}, Store, nil},
+			[]change{idle, says("said so"), status(StatusPending), transients(19), due(2 * time.Minute)}, Store, nil},
 		{"transient, the 20th", policy(), sending(transients(19)), settled(TransientOutcome),
-			[]change{idle, says("said so"), status(StatusError), reason(ReasonUnreachable), transients(20), failedNo(2)}, Store, nil},
+			[]change{idle, says("said so"), status(StatusError), reason(ReasonUnreachable), transients(20)}, Store, nil},
 		{"definitive", policy(), sending(attempts(0)), settled(Definitive),
 			[]change{idle, says("said so"), status(StatusPending), attempts(1), failedNo(2), due(10 * time.Second)}, Store, nil},
 		{"definitive, the 4th", policy(), sending(attempts(3)), settled(Definitive),
@@ -101,7 +103,7 @@ func TestOUT13_RepeatedSend(t *testing.T) {
 // Rules: OUT-13.2
 func TestOUT13_RetryAfter(t *testing.T) {
 	failure := []change{idle, says("said so"), status(StatusPending), attempts(2), failedNo(2)}
-	fault := []change{idle, says("said so"), status(StatusPending), transients(1), failedNo(2)}
+	fault := []change{idle, says("said so"), status(StatusPending), transients(1)}
 	run(t, []row{
 		{"shorter than the backoff", policy(), sending(), settled(Definitive, after(time.Second)), also(failure, due(20*time.Second)), Store, nil},
 		{"longer than the backoff", policy(), sending(), settled(Definitive, after(7*time.Minute)), also(failure, due(7*time.Minute)), Store, nil},

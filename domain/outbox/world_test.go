@@ -87,8 +87,14 @@ func (w *world) tell(event func(*Ledger) Event) (effect Effect, err error) {
 		return effect, nil
 	}
 	w.e = next
+	if ev, ok := event(nil).(Settled); ok && ev.Outcome == TransientOutcome && next.FailedNo != before.FailedNo {
+		w.t.Fatal("an outage used up a number")
+	}
+	if _, swept := event(nil).(Swept); swept && before.Reason == ReasonRefused {
+		w.t.Fatal("a sweep sends what was refused for good")
+	}
 	_, staged := event(nil).(StageOut)
-	minted := before.Status == StatusPending && staged
+	minted := before.Status == StatusPending && staged && before.FailedNo == before.AttemptNo
 	if grown := next.AttemptNo - before.AttemptNo; minted && grown != 1 || !minted && grown != 0 {
 		w.t.Fatalf("the number grew by %d at %T from %s", grown, event(nil), before.Status)
 	}

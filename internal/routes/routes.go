@@ -75,7 +75,7 @@ func (m *Maker) Ready(warn func(string)) error {
 // route makes a route. An opencode server also verifies what it received, and the inbox
 // ignores an entry that it already has.
 func (m *Maker) route(r config.Route) (done outbox.Route, err error) {
-	done = outbox.Route{Workspace: r.Workspace, Idempotent: r.Idempotent, Order: r.Order}
+	done = outbox.Route{Workspace: r.Workspace, Receiver: r.Deliver, Idempotent: r.Idempotent, Order: r.Order}
 	to, err := m.parse("receiver", r.Deliver, delivererForms()...)
 	if err == nil {
 		done.Deliverer, err = m.Deliverer(to.form, to.rest)

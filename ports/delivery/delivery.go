@@ -16,7 +16,8 @@ type Deliverer interface {
 	Kind() string
 	// PeerID returns the name of an attempt at the receiver, if it must be stored
 	// before the send, or an empty string. The entry has the number of the attempt and
-	// the name of the last one. A send that repeats an attempt keeps its name.
+	// the name of the last one. A send that repeats an open one keeps its name. After a
+	// transient failure, the same number gets a name again.
 	PeerID(entry outbox.Entry, now time.Time) string
 	// Deliver sends an entry. It returns when the outcome is known or ctx has ended:
 	// nil if the entry was delivered, or an error as Classify and outbox.OutcomeOf read

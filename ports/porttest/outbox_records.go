@@ -57,6 +57,7 @@ func testFinal(t *testing.T, f OutboxFactory) {
 			}
 		}
 		done(w.PutDedupe(dedupe(home(), "d2", "ob_later"))) // accepted again
+		done(w.PutDedupe(dedupe(home(), "\treceiver ob_1", "ob_1")))
 	})
 	p.lane(other, func(w storage.LaneWriter) { done(w.PutDedupe(dedupe(other, "d", "ob_1"))) })
 	p.lane(home(), func(w storage.LaneWriter) {
@@ -73,6 +74,7 @@ func testFinal(t *testing.T, f OutboxFactory) {
 	p.reopen()
 	p.lane(home(), func(w storage.LaneWriter) {
 		same(t, "delivered", found(w.Dedupe("d")), final("d", "ob_1", outbox.StatusDelivered))
+		same(t, "a second one", found(w.Dedupe("\treceiver ob_1")), final("\treceiver ob_1", "ob_1", outbox.StatusDelivered))
 		same(t, "dismissed", found(w.Dedupe("e")), final("e", "ob_2", outbox.StatusDismissed))
 		same(t, "living", found(w.Dedupe("ü")), final("ü", "ob_3", ""))
 		same(t, "of a later entry", found(w.Dedupe("d2")), final("d2", "ob_later", ""))

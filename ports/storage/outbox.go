@@ -147,8 +147,8 @@ type LaneWriter interface {
 	// Put stores an existing entry, except its Text and Model, which do not change. It
 	// increments the Version.
 	Put(entry outbox.Entry) error
-	// Remove deletes an entry, also one that cannot be read. It stores final in the
-	// entry's dedupe record, if there is one.
+	// Remove deletes an entry, also one that cannot be read. It stores final in each
+	// dedupe record that has the entry's id.
 	Remove(entryID, final string) error
 	// PutDedupe stores a dedupe record. It replaces an existing one with that id.
 	PutDedupe(record outbox.Dedupe) error
