@@ -23,6 +23,7 @@ type Consumer struct {
 
 	// Queue creates the subscription, or replaces its rules, with the next three fields. Without
 	// Queue they must be zero, and the subscription must exist, with share one and consume on-ack.
+	// If the subscription reads another queue, this one gets its own, whose name is logged (LIB-2).
 	Queue string
 	// Filter is a jq expression such as `.payload.ok == false`. The default is every item.
 	Filter string
@@ -84,11 +85,10 @@ func (in *Inbox) Consume(ctx context.Context, c Consumer, handle Handler) error 
 		return err
 	}
 	c.Subscriber, c.Workers, c.Drain = cmp.Or(c.Subscriber, "worker"), cmp.Or(c.Workers, 1), cmp.Or(c.Drain, defaultDrain)
-	c.Log = cmp.Or(c.Log, slog.Default()).With("subscription", c.Subscription)
 	if c.Backoff == nil {
 		c.Backoff = defaultBackoff
 	}
-	queue, err := in.subscribeConsumer(ctx, c)
+	queue, err := in.subscribeConsumer(ctx, &c)
 	if err != nil && ctx.Err() == nil {
 		return err
 	}
@@ -112,7 +112,8 @@ func (c Consumer) check(handle Handler) error {
 	return inbox.CheckSubscription(c.Subscription)
 }
 
-func (in *Inbox) subscribeConsumer(ctx context.Context, c Consumer) (queue string, err error) {
+// subscribeConsumer binds the consumer, and sets its final Subscription and Log.
+func (in *Inbox) subscribeConsumer(ctx context.Context, c *Consumer) (queue string, err error) {
 	request := Subscribe{Name: c.Subscription, Subscriber: c.Subscriber}
 	if c.Queue != "" {
 		rules := inbox.DefaultRules(c.Queue)
@@ -128,7 +129,14 @@ func (in *Inbox) subscribeConsumer(ctx context.Context, c Consumer) (queue strin
 	if err != nil {
 		return "", err
 	}
-	done, err := in.Subscribe(ctx, request)
+	done, err := in.subscribe(ctx, request, func(r storage.Reader) (_ string, err error) {
+		c.Subscription, err = subscriptionFor(r, request.Name, c.Queue)
+		return c.Subscription, err
+	})
+	c.Log = cmp.Or(c.Log, slog.Default()).With("subscription", c.Subscription)
+	if err == nil && c.Subscription != request.Name {
+		c.Log.WarnContext(ctx, "the name was in use for another queue, so this queue has a subscription of its own", "name", request.Name, "queue", c.Queue)
+	}
 	if done.Replaced && !done.Same {
 		c.Log.WarnContext(ctx, "replaced the rules for all consumers of the subscription; tundish seek goes back to items that an earlier filter skipped",
 			"queue", c.Queue, "filter", c.Filter)

@@ -48,6 +48,11 @@ func (c *consuming) look(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	for _, b := range plan.Batches {
+		if err := movedFrom(b.Subscription, c.Queue); err != nil {
+			return err
+		}
+	}
 	if c.pending = !plan.Empty(); c.pending {
 		b := plan.Batches[0]
 		c.ahead = &lookahead{p, heads, time.Now(), b.Park || len(b.ExpiredRetries)+len(p.evaluators[c.Subscription].texts) > 0}

@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -68,7 +69,7 @@ func (c *consuming) store(ctx context.Context, tx storage.Writer, t *turn) error
 		return err
 	}
 	t.bound = known.Bound
-	if err := consumable(t.bound.Subscription); err != nil {
+	if err := cmp.Or(movedFrom(t.bound.Subscription, c.Queue), consumable(t.bound.Subscription)); err != nil {
 		return err
 	}
 	leases := map[int64]inbox.Lease{}

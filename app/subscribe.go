@@ -50,6 +50,11 @@ type Twice struct{ Name, Also string }
 // Subscribe creates, replaces, moves and binds in one transaction. If an expression
 // does not compile, nothing is stored (CMD-3). Positions follow SUB-1 to SUB-5.
 func (in *Inbox) Subscribe(ctx context.Context, s Subscribe) (Subscribed, error) {
+	return in.subscribe(ctx, s, func(storage.Reader) (string, error) { return s.Name, nil })
+}
+
+// subscribe is Subscribe with a name that is chosen under the lock.
+func (in *Inbox) subscribe(ctx context.Context, s Subscribe, name func(storage.Reader) (string, error)) (Subscribed, error) {
 	if err := in.checkSubscribe(s); err != nil {
 		return Subscribed{}, err
 	}
@@ -63,7 +68,10 @@ func (in *Inbox) Subscribe(ctx context.Context, s Subscribe) (Subscribed, error)
 		}
 	}
 	var done Subscribed
-	err := in.store.Update(ctx, func(tx storage.Writer) error {
+	err := in.store.Update(ctx, func(tx storage.Writer) (err error) {
+		if s.Name, err = name(tx); err != nil {
+			return err
+		}
 		sub, err := in.settle(tx, s, &done)
 		if err != nil {
 			return err
