@@ -129,16 +129,16 @@ func decodeLimits(state inbox.State) (held inbox.HeldLimits, _ error) {
 	return held, nil
 }
 
-// unheld returns how many of a queue's oldest items no owner keeps, at most excess. The queue has
-// count items besides the removed ones, which must be ascending.
-func unheld(r storage.Reader, queue string, held inbox.HeldLimits, removed []int64, count, excess, now int64) (n int64, err error) {
+// unheld returns how many of a queue's oldest items after an id no owner keeps, at most excess. There
+// are count such items besides the removed ones, which must be ascending.
+func unheld(r storage.Reader, queue string, held inbox.HeldLimits, removed []int64, after, count, excess, now int64) (n int64, err error) {
 	for excess > 0 && held.Keep(count-excess+1, math.MaxInt64) {
 		excess--
 	}
 	if excess == 0 || !held.Keep(count-excess+1, 0) { // ages make no difference
 		return excess, nil
 	}
-	err = r.Scan(storage.Scan{Queue: queue, Limit: int(excess) + len(removed), HeadsOnly: true}, func(item inbox.Item) (bool, error) {
+	err = r.Scan(storage.Scan{Queue: queue, After: after, Limit: int(excess) + len(removed), HeadsOnly: true}, func(item inbox.Item) (bool, error) {
 		if _, gone := slices.BinarySearch(removed, item.ID); gone {
 			return true, nil
 		}

@@ -93,22 +93,23 @@ func (in *Inbox) retain(tx storage.Writer, queue string, now int64, released []i
 	if err != nil {
 		return err
 	}
-	count -= int64(len(removed))
-	excess := min(limits.Excess(count), int64(most-len(removed)))
-	if excess, err = unheld(tx, queue, held.Over(limits), removed, count, excess, now); err != nil {
+	t := trim{queue: queue, limits: limits, held: held.Over(limits), now: now, gone: removed, count: count - int64(len(removed)), most: most}
+	excess, err := t.excess(tx, spared{})
+	if err != nil || len(removed) == 0 && excess == 0 {
 		return err
-	}
-	if len(removed) == 0 && excess == 0 {
-		return nil
 	}
 	readers, err := parkAll(tx, queue, now)
 	if err != nil {
 		return err
 	}
-	if removed, err = overCount(tx, queue, removed, excess, readers); err != nil || len(removed) == 0 {
+	r, err := t.choose(tx, spared{}, excess, readers)
+	if err == nil && len(t.deadLetters(r)) > 0 {
+		r, err = t.chooseAroundDeadLetters(tx, readers)
+	}
+	if err != nil || len(r.items) == 0 {
 		return err
 	}
-	return in.remove(tx, queue, now, removed, readers, v)
+	return in.remove(tx, queue, now, r, readers, v)
 }
 
 // aged returns at most so many ids of items that are too old, ascending.
@@ -118,33 +119,6 @@ func aged(tx storage.Reader, queue string, limits inbox.Retention, now int64, mo
 		return nil, nil
 	}
 	return tx.Older(queue, before, most)
-}
-
-// overCount adds to removed the oldest items over the count limit that no subscriber
-// holds back. Removed must be ascending.
-func overCount(tx storage.Reader, queue string, removed []int64, excess int64, readers []inbox.QueueReader) ([]int64, error) {
-	if excess <= 0 {
-		return removed, nil
-	}
-	newest, err := tx.Newest(queue)
-	if err != nil {
-		return nil, err
-	}
-	hold := inbox.Hold(readers, newest)
-	if hold <= 0 {
-		return removed, nil
-	}
-	old := removed
-	scan := storage.Scan{Queue: queue, Through: hold, Limit: int(excess) + len(old), HeadsOnly: true}
-	err = tx.Scan(scan, func(item inbox.Item) (bool, error) {
-		if _, found := slices.BinarySearch(old, item.ID); !found {
-			removed = append(removed, item.ID)
-			excess--
-		}
-		return excess > 0, nil
-	})
-	slices.Sort(removed)
-	return removed, err
 }
 
 // parkAll stores which items are parked by now in the subscriptions of a queue, and
@@ -191,12 +165,9 @@ func park(tx storage.Writer, sub inbox.Subscription, now int64) (inbox.Subscript
 }
 
 // remove counts the losses, deletes the items, and moves the positions.
-func (in *Inbox) remove(tx storage.Writer, queue string, now int64, removed []int64, readers []inbox.QueueReader, v *filterResults) error {
+func (in *Inbox) remove(tx storage.Writer, queue string, now int64, r removal, readers []inbox.QueueReader, v *filterResults) error {
+	removed, leases := r.items, r.leases
 	acks, err := tx.Acks(removed)
-	if err != nil {
-		return err
-	}
-	leases, err := tx.LeasesOn(removed)
 	if err != nil {
 		return err
 	}

@@ -6,21 +6,29 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // Unpark is tundish unpark.
 func Unpark(env *cli.Env) *cobra.Command {
 	var request app.Unpark
 	var named Tags
+	var all bool
 	cmd := &cobra.Command{
 		Use:   "unpark ID... --subscription NAME",
 		Short: "Make parked items deliverable again",
 		Long: `Make parked items (dead letters) deliverable again and reset their attempts.
-Either all the items are unparked or none is.
+Either all the items are unparked or none is. --all works in batches, and
+prints what it has unparked even if it then fails.
 
 "tundish list QUEUE --parked --subscription NAME" shows parked items.`,
-		Example: "  tundish unpark 17 18 --subscription builds",
-		Args:    items,
+		Example: "  tundish unpark 17 18 --subscription builds\n  tundish unpark --all --subscription builds",
+		Args: func(cmd *cobra.Command, args []string) error {
+			if all {
+				return cli.Operands()(cmd, args)
+			}
+			return items(cmd, args)
+		},
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			if request.Items, err = named.IDs(args); err != nil {
 				return err
@@ -32,18 +40,21 @@ Either all the items are unparked or none is.
 				return err
 			}
 			return WithTagged(cmd.Context(), env, named, func(in *app.Inbox) error {
-				done, err := in.Unpark(cmd.Context(), request)
-				if err != nil {
-					return err
+				var done []int64
+				if all {
+					done, err = service.UnparkAll(cmd.Context(), in, request.Subscription)
+				} else {
+					done, err = in.Unpark(cmd.Context(), request)
 				}
 				for _, item := range done {
 					env.PrintResult(unparkJSON{item, request.Subscription, true}, "unparked %d\n", item)
 				}
-				return nil
+				return err
 			})
 		},
 	}
 	cmd.Flags().StringVar(&request.Subscription, "subscription", "", "the subscription `NAME` in which they are parked")
+	cmd.Flags().BoolVar(&all, "all", false, "unpark every parked item, instead of ID...")
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object per item")
 	return cmd
 }

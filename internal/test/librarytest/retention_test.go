@@ -1,0 +1,90 @@
+package librarytest
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/adapters/jq"
+	"github.com/tundish-go/tundish/adapters/memory"
+	"github.com/tundish-go/tundish/adapters/payload"
+	"github.com/tundish-go/tundish/adapters/postgres"
+	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/sqlite"
+	"github.com/tundish-go/tundish/ports"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+func onAllStores(t *testing.T, test func(*testing.T, storage.Store)) {
+	for name, open := range map[string]func(*testing.T) (storage.Store, error){
+		"memory": func(*testing.T) (storage.Store, error) { return memory.New().Open(), nil },
+		"file": func(t *testing.T) (storage.Store, error) {
+			return sqlite.Open(t.Context(), filepath.Join(t.TempDir(), "t.db"), sqlite.Options{Expressions: jq.New()})
+		},
+		"server": func(t *testing.T) (storage.Store, error) { return postgres.Open(pgtest.Shared(t).Address(rand.Text())) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			store := must(open(t))
+			defer store.Close()
+			test(t, store)
+		})
+	}
+}
+
+func inboxOn(store storage.Store, o app.Options) *app.Inbox {
+	o.Store, o.Expressions, o.Payloads = store, jq.New(), payload.New()
+	return must(app.New(o))
+}
+
+// fill publishes n items to the queue q, at most 500 at once.
+func fill(ctx context.Context, in *app.Inbox, n int) {
+	drafts := slices.Repeat([]app.Draft{must(in.Prepare(ctx, message("q", "0")))}, n)
+	for batch := range slices.Chunk(drafts, 500) {
+		must(in.PublishAll(ctx, "q", batch))
+	}
+}
+
+func count(t *testing.T, in *app.Inbox) int64 { return must(in.Queues(t.Context()))[0].Count }
+
+// stillClock stands at a Unix second.
+type stillClock struct {
+	ports.Clock
+	now int64
+}
+
+func (c *stillClock) Now() time.Time { return time.Unix(c.now, 0) }
+
+// Rules: RET-6.1
+func TestDefaultLimitSparesDeadLettersForAWeek(t *testing.T) {
+	const dead, week = 300, 7 * 24 * 60 * 60 // more than one publish looks at
+	onAllStores(t, func(t *testing.T, store storage.Store) {
+		ctx, clock := t.Context(), &stillClock{ports.SystemClock(), 1000}
+		in := inboxOn(store, app.Options{Clock: clock})
+		rules := inbox.DefaultRules("q")
+		rules.Share, rules.Consume = inbox.One, inbox.OnAck
+		must(in.Subscribe(ctx, app.Subscribe{Name: "s", Subscriber: "w", Rules: &rules}))
+		check(in.Unsubscribe(ctx, "s", "w"))
+		fill(ctx, in, 10_000)
+		check(store.Update(ctx, func(tx storage.Writer) (err error) {
+			for i := range int64(dead) {
+				err = errors.Join(err, tx.PutLease(inbox.Lease{Subscription: "s", Item: 5 + i + i/280*9, Until: 1000, Attempts: 3, Parked: true}))
+			}
+			return err
+		}))
+		for _, step := range []struct{ now, parked int64 }{{1000, dead}, {1000 + week, dead}, {1001 + week, 0}} {
+			clock.now = step.now
+			fill(ctx, in, 400)
+			for range 3 {
+				fill(ctx, in, 1)
+			}
+			equal(t, "dead letters", must(in.Overview(ctx)).Subscriptions[0].Parked, step.parked)
+			equal(t, "items", count(t, in), 10_000+step.parked)
+		}
+	})
+}
