@@ -1,7 +1,7 @@
 // Package tundish is a durable inbox for Go programs, in an SQLite file or on a PostgreSQL server.
 // The program tundish and coding agents can use the same database at the same time.
 //
-// [Open] an inbox, store JSON with [app.Inbox.Publish], and handle it with [app.Inbox.Consume]:
+// [Open] an inbox, store JSON with [Inbox.Publish], and handle it with [Inbox.Consume]:
 //
 //	box, err := tundish.Open(ctx, tundish.Options{})
 //	if err != nil {
@@ -57,6 +57,14 @@ type (
 
 // ErrLeaseLost is the [context.Cause] for a handler whose lease could not be renewed.
 var ErrLeaseLost = app.ErrLeaseLost
+
+// Park returns an error with which a [Handler] parks its item at once, because no attempt can
+// succeed. The dead letter keeps the text of err, which may be nil. The result may be wrapped.
+func Park(err error) error { return app.Park(err) }
+
+// RetryAfter returns an error with which a [Handler] asks for its item again after d, which is at
+// least a second. The attempt does not count, so this can go on for ever. The result may be wrapped.
+func RetryAfter(d time.Duration) error { return app.RetryAfter(d) }
 
 // Options say which inbox to open. The zero value means the one that the program tundish uses.
 type Options struct {
@@ -140,6 +148,21 @@ func (o Options) openServer(database string, settings config.Config) (storage.St
 
 // Close closes the database. All other calls must have returned, also Consume.
 func (in *Inbox) Close() error { return in.store.Close() }
+
+// Publish returns when the message is on disk. A [Message] needs a Queue and a JSON Payload. Key,
+// Dedupe, Release and Expires are optional. See [app.Inbox.Publish].
+func (in Inbox) Publish(ctx context.Context, m Message) (Published, error) {
+	return in.Inbox.Publish(ctx, m)
+}
+
+// Consume calls handle for the items of a subscription until ctx ends. If handle returns nil, the
+// item is acked. After an error, it is tried again, and at last parked. See also [Park] and [RetryAfter].
+//
+// A [Consumer] needs a Subscription, and a Queue to create it. Filter, Lease, MaxAttempts, Workers,
+// Backoff, Drain, Subscriber and Log are optional. See [app.Consumer] and [app.Inbox.Consume].
+func (in Inbox) Consume(ctx context.Context, c Consumer, handle Handler) error {
+	return in.Inbox.Consume(ctx, c, handle)
+}
 
 // PublishTx publishes in the caller's transaction, which must be in the inbox's PostgreSQL database.
 // The message is delivered if and only if tx commits, and tx holds up nobody meanwhile (LIB-4).

@@ -56,7 +56,8 @@ type Delivery struct {
 	Attempt   int       // from 1
 }
 
-// Handler handles an item. It may get the same item again, for example after a crash.
+// Handler handles an item. It may get the same item again, for example after a crash. Besides nil
+// and ordinary errors, it can return [Park] and [RetryAfter].
 type Handler func(ctx context.Context, d Delivery) error
 
 // ErrLeaseLost is the [context.Cause] for a handler whose lease could not be renewed. Another
@@ -77,7 +78,9 @@ const (
 // acked. After an error or a panic, the item is tried again later, and at last parked with that error.
 //
 // When ctx ends, Consume takes no more items, waits for the handlers, stores their results and
-// returns nil. It outlasts a database that is away, locked or full. It returns an error if it cannot
+// returns nil. An error from a handler that was cancelled then uses no attempt.
+//
+// Consume outlasts a database that is away, locked or full. It returns an error if it cannot
 // start, if the subscription or the database becomes unusable, or if it could not store the last
 // results within c.Drain. It never returns while a handler runs.
 func (in *Inbox) Consume(ctx context.Context, c Consumer, handle Handler) error {

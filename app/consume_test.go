@@ -251,7 +251,7 @@ func TestConsumeDrains(t *testing.T) {
 			return ctx.Err()
 		})())
 		h.equal("the shutdown", time.Since(begun), 20*time.Second)
-		h.equal("items", []string{h.fate(1), h.fate(2), h.fate(3)}, []string{"acked", "1: context canceled", ""})
+		h.equal("items", []string{h.fate(1), h.fate(2), h.fate(3)}, []string{"acked", "0", ""})
 	})
 }
 

@@ -3,9 +3,6 @@ package app
 import (
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
-	"runtime/debug"
 	"slices"
 	"time"
 
@@ -20,10 +17,7 @@ type job struct {
 	expiry   *time.Timer // cancels the handler when the lease ends
 	finished bool
 
-	// The handler's goroutine sets these before it sends the job back.
-	failed bool
-	reason string
-	delay  int64 // seconds until the next attempt
+	result // the handler's goroutine sets it before it sends the job back
 }
 
 // turn is one transaction of a consumer. It stores results, renews leases and takes new items.
@@ -110,7 +104,7 @@ func (t *turn) storeJob(tx storage.Writer, j *job, lease inbox.Lease) error {
 	facts, own := inbox.ClaimFacts{Bound: t.bound, Item: lease.Item, Lease: &lease}, lease.Continues(j.lease)
 	var err error
 	switch {
-	case j.finished && !j.failed && (own || !lease.Held(t.now)):
+	case j.finished && j.verdict == handled && (own || !lease.Held(t.now)):
 		decision, err := inbox.DecideAck(facts, "", t.now)
 		if err != nil {
 			return err
@@ -122,8 +116,13 @@ func (t *turn) storeJob(tx storage.Writer, j *job, lease inbox.Lease) error {
 	case !j.finished:
 		t.stored[j], err = inbox.DecideExtend(facts, t.bound.Subscription.Rules.Lease, t.now)
 	default:
-		if t.stored[j], err = inbox.DecideNack(facts, j.delay, t.now); err == nil {
+		if t.stored[j], err = j.release(facts, t.now); err == nil && j.verdict != deferred {
 			err = putFailure(tx, lease.Failure(j.reason, t.now))
+		}
+		if j.verdict != failed {
+			// The next lease may have the same attempt. If this commit succeeds unnoticed and is
+			// tried again, only its later start tells it from ours.
+			j.lease.Until = min(j.lease.Until, t.stored[j].Until)
 		}
 	}
 	if err != nil {
@@ -143,9 +142,14 @@ func (c *consuming) settle(ctx context.Context, t *turn) {
 			j.cancel(ErrLeaseLost)
 		case !stored:
 			c.Log.WarnContext(ctx, "the handler returned after the end of its lease", "item", j.lease.Item, "attempt", j.lease.Attempts, "error", j.reason)
+		case j.verdict == hopeless:
+			c.Log.ErrorContext(ctx, "the handler parked the item", "item", lease.Item, "attempt", lease.Attempts, "error", j.reason)
+		case j.verdict == deferred:
+			c.Log.DebugContext(ctx, "the item was given back, and the attempt does not count", "item", lease.Item, "reason", j.reason)
+			c.pending = true
 		case lease.Parked:
 			c.Log.ErrorContext(ctx, "the last attempt failed, and the item is parked", "item", lease.Item, "attempt", lease.Attempts, "error", j.reason)
-		case j.failed:
+		case j.verdict == failed:
 			c.Log.WarnContext(ctx, "an attempt failed", "item", lease.Item, "attempt", lease.Attempts, "error", j.reason)
 			c.pending = true
 		}
@@ -180,26 +184,4 @@ func (c *consuming) startAll(work context.Context, t *turn) {
 	if len(t.taken.Leases) < t.wanted {
 		c.ahead = nil
 	}
-}
-
-var errExited = errors.New("the handler has ended its goroutine")
-
-// call runs the handler, and sends the job back however that ends.
-func (c *consuming) call(ctx context.Context, j *job, d Delivery) {
-	err := errExited
-	defer func() {
-		if value := recover(); value != nil {
-			err = fmt.Errorf("panic: %v", value)
-			c.Log.ErrorContext(ctx, "the handler panicked", "item", d.ID, "panic", value, "stack", string(debug.Stack()))
-		}
-		if j.failed = err != nil; j.failed {
-			j.reason = fmt.Sprint(err) // also survives an error that is a nil pointer
-		}
-		if j.failed && ctx.Err() == nil { // an item that was interrupted need not wait
-			j.delay = wholeSeconds(c.Backoff(d.Attempt))
-		}
-		j.cancel(nil)
-		c.returned <- j
-	}()
-	err = c.handle(ctx, d)
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/trouble"
 )
 
 type consumeInput struct {
@@ -92,14 +93,12 @@ func (s *methodServer) consume(ctx context.Context, input consumeInput) (none st
 	})
 	return none, s.deps.Service.Inbox.Consume(ctx, consumer, func(ctx context.Context, d app.Delivery) error {
 		err := s.handle(ctx, input.Subscription, d)
-		if errors.Is(err, errCallerGone) {
+		if errors.Is(err, trouble.ErrHandlerGone) {
 			stop() // before the free worker takes another item
 		}
 		return err
 	})
 }
-
-var errCallerGone = errors.New("the handler's program has ended")
 
 // jobRow is one attempt at an item.
 type jobRow struct {
@@ -139,7 +138,7 @@ func (s *methodServer) handle(ctx context.Context, subscription string, d app.De
 		case <-s.conn.stopped:
 		}
 		if len(result) == 0 {
-			return errCallerGone
+			return trouble.ErrHandlerGone
 		}
 	}
 }
@@ -149,24 +148,43 @@ func (s *methodServer) notify(ctx context.Context, method string, params any) {
 }
 
 type finishInput struct {
-	Job   int64  `json:"job" jsonschema:"the number from the notification handle"`
-	Error string `json:"error,omitempty" jsonschema:"why the job failed; without it, the item is acked"`
+	Job        int64  `json:"job" jsonschema:"the number from the notification handle"`
+	Error      string `json:"error,omitempty" jsonschema:"why the job failed; without it, the item is acked"`
+	Park       bool   `json:"park,omitempty" jsonschema:"park the item at once, with the error"`
+	RetryAfter string `json:"retry_after,omitempty" jsonschema:"try again after this time, such as 30s; the attempt does not count"`
+}
+
+// result returns what a handler in Go would have returned.
+func (i finishInput) result() (result, err error) {
+	if i.Error != "" {
+		result = errors.New(i.Error)
+	}
+	switch {
+	case i.Park && i.RetryAfter != "":
+		return nil, invalid("give one of them", "park and retry_after exclude each other")
+	case i.Park:
+		return app.Park(result), nil
+	case i.RetryAfter != "":
+		pause, err := optionalDuration("retry_after", i.RetryAfter)
+		return app.RetryAfter(pause), err
+	}
+	return result, nil
 }
 
 // finish takes the result of a job. The consumer stores it with its next commit.
 func (s *methodServer) finish(_ context.Context, input finishInput) (none struct{}, err error) {
+	result, err := input.result()
+	if err != nil {
+		return none, err
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	result := s.jobs[input.Job]
-	delete(s.jobs, input.Job)
-	switch {
-	case result == nil:
+	job := s.jobs[input.Job]
+	if job == nil {
 		return none, invalid("finish each job once", "job %d is not open", input.Job)
-	case input.Error != "":
-		result <- errors.New(input.Error)
-	default:
-		result <- nil
 	}
+	delete(s.jobs, input.Job)
+	job <- result
 	return none, nil
 }
 

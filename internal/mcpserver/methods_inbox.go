@@ -30,6 +30,8 @@ func (s *methodServer) all() map[string]method {
 		"publish_many": typed(s.publishMany),
 		"consume":      typed(s.consume),
 		"finish":       typed(s.finish),
+		"dead_letters": typed(s.deadLetters),
+		"unpark":       typed(s.unpark),
 	}
 }
 

@@ -88,7 +88,7 @@ def test_cancelled_consumer_drains(path: pathlib.Path, command: Command, drain: 
             with pytest.raises(asyncio.CancelledError):
                 await consumer
             left = [(mail.id, mail.attempt) async for mail in box.pull("s", subscriber="next")]
-            assert left == ([(2, 1)] if drain else [(1, 2), (2, 1)])
+            assert left == ([(2, 1)] if drain else [(1, 1), (2, 1)])
 
     asyncio.run(main())
     assert bool(shown(command, 1).get("acks")) == bool(drain)
@@ -158,3 +158,40 @@ def test_expiry_beyond_datetime(tmp_path: pathlib.Path, path: pathlib.Path) -> N
     with tundish.open(copy) as box:
         box.consume("s", handle)
     assert got == [datetime(9999, 12, 31, tzinfo=timezone.utc)]
+
+
+# Rules: PY-7.4, RPC-6.1
+def test_handler_parks_and_postpones(path: pathlib.Path) -> None:
+    seen = []
+
+    def handle(delivery: tundish.Delivery) -> None:
+        seen.append((delivery.id, delivery.attempt))
+        if delivery.payload == "bad":
+            raise tundish.Park("malformed")
+        if seen.count((4, 1)) == 1:
+            raise tundish.RetryAfter(timedelta(0))
+        box.close()
+
+    with tundish.open(path) as box:
+        box.publish_many("q", ["bad", "bad", "bad", "early"], key="k")
+        box.consume("s", handle, queue="q")
+        assert seen == [(1, 1), (2, 1), (3, 1), (4, 1), (4, 1)]
+        newest = tundish.DeadLetter(id=3, queue="q", key="k", payload="bad", error="tundish.Park: malformed")
+        assert box.dead_letters("s", limit=1) == [newest]
+        assert (box.unpark("s", []), box.unpark("s", [2])) == ([], [2])
+        with pytest.raises(tundish.NotFound):
+            box.unpark("s", [1, 2])
+
+    async def unpark_the_rest() -> None:
+        async with tundish.open_async(path) as box:
+            assert [dead.id for dead in await box.dead_letters("s", limit=None)] == [1, 3]
+            assert (await box.unpark("s"), await box.dead_letters("s")) == ([1, 3], [])
+
+    asyncio.run(unpark_the_rest())
+
+
+# Rules: LIB-2.4
+def test_job_that_kills_its_worker_uses_an_attempt(path: pathlib.Path, command: Command) -> None:
+    kill = "lambda _: os.kill(os.getpid(), signal.SIGKILL)"
+    python(f"box.publish('q', 1)\nbox.consume('s', {kill}, queue='q', max_attempts=1, drain=0)", path)
+    wait_until(lambda: command("list", "q", "--parked", "--subscription", "s") != "")

@@ -17,16 +17,18 @@ import os
 
 from ._box import AsyncBox, Box
 from ._errors import Error, Invalid, Leased, NotFound
-from ._handlers import Delivery
+from ._handlers import DeadLetter, Delivery, Park, RetryAfter
 from ._mail import AsyncMail, Mail
 from ._steps import Item
 
 __all__ = [
-    "AsyncBox", "AsyncMail", "Box", "Delivery", "Error", "Invalid", "Item", "Leased", "Mail", "NotFound",
-    "open", "open_async",
+    "AsyncBox", "AsyncMail", "Box", "DeadLetter", "Delivery", "Error", "Invalid", "Item", "Leased", "Mail", "NotFound",
+    "Park", "RetryAfter", "open", "open_async",
 ]  # fmt: skip
 
-for _public in (AsyncBox, AsyncMail, Box, Delivery, Error, Invalid, Item, Leased, Mail, NotFound):
+for _public in (
+    AsyncBox, AsyncMail, Box, DeadLetter, Delivery, Error, Invalid, Item, Leased, Mail, NotFound, Park, RetryAfter,
+):  # fmt: skip
     _public.__module__ = __name__  # a traceback says tundish.Leased
 
 

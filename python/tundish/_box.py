@@ -7,7 +7,7 @@ from types import TracebackType
 from typing import Any, Literal
 
 from ._consumer import Consumer
-from ._handlers import Delivery, Tasks, Threads
+from ._handlers import DeadLetter, Delivery, Tasks, Threads
 from ._mail import AsyncMail, Mail, _fields
 from ._run import _await, _run
 from ._steps import Core, Item, T
@@ -93,7 +93,7 @@ class Box:
 
         If handler returns, the item is acked. If it raises, the item is tried again, and after
         max_attempts (10) it is parked with that error. backoff lists the pauses, of which the last
-        repeats; by default they double from a second to an hour.
+        repeats; by default they double from a second to an hour. See also Park and RetryAfter.
 
         queue creates the subscription, or replaces its rules, with filter, lease and max_attempts.
         The lease (a minute) is renewed while handler runs. subscriber is by default the name that
@@ -108,6 +108,17 @@ class Box:
         )  # fmt: skip
         with Threads(handler, workers) as threads:
             _run(self._core, lambda _: consumer.run(threads))
+
+    def dead_letters(self, subscription: str, *, limit: int | None = 100) -> list[DeadLetter]:
+        """Return the newest items that are parked in a subscription, by id. A limit of None means all."""
+        return _run(self._core, lambda core: core.dead_letters(subscription, limit))
+
+    def unpark(self, subscription: str, ids: Iterable[int] | None = None) -> list[int]:
+        """Give dead letters their attempts back, by default all of them, and return their ids.
+
+        If one of ids is not parked, that raises NotFound, and nothing changes.
+        """
+        return _run(self._core, lambda core: core.unpark(subscription, ids))
 
     def pull(self, subscription: str, *, subscriber: str | None = None, wait: float | timedelta = 0) -> Iterator[Mail]:
         """Yield new items until none comes for so many whole seconds; math.inf waits for ever.
@@ -195,6 +206,14 @@ class AsyncBox:
             subscription=subscription, queue=queue, filter=filter, lease=lease, max_attempts=max_attempts, drain=drain,
         )  # fmt: skip
         await _await(consumer.run(Tasks(handler)))
+
+    async def dead_letters(self, subscription: str, *, limit: int | None = 100) -> list[DeadLetter]:
+        """Do as Box.dead_letters."""
+        return await _await(self._core.dead_letters(subscription, limit))
+
+    async def unpark(self, subscription: str, ids: Iterable[int] | None = None) -> list[int]:
+        """Do as Box.unpark."""
+        return await _await(self._core.unpark(subscription, ids))
 
     async def pull(
         self, subscription: str, *, subscriber: str | None = None, wait: float | timedelta = 0

@@ -12,7 +12,7 @@ from typing import Any
 
 from ._child import Child
 from ._errors import Error, Gone, Invalid
-from ._handlers import Delivery, Job, Tasks, Threads
+from ._handlers import Delivery, Job, Park, RetryAfter, Tasks, Threads
 from ._steps import TRIES, Core, Steps, check, log
 from ._values import parameters, whole_seconds
 
@@ -117,9 +117,9 @@ class Connection:
 
     def _finish(self, number: int, error: BaseException | None) -> None:
         job, finished = self.jobs.pop(number)
-        if error is not None and not isinstance(error, asyncio.CancelledError):
+        if error is not None and not isinstance(error, asyncio.CancelledError | Park | RetryAfter):
             log.error("the handler failed on item %d", job.delivery.id, exc_info=error)
-        self.child.call(Future(), "finish", {"job": number, "error": None if error is None else _reason(error)})
+        self.child.call(Future(), "finish", {"job": number, **_result(error)})
         finished.set_result(None)
 
 
@@ -132,6 +132,14 @@ def _delivery(row: dict[str, Any]) -> Delivery:
 
 def _time(seconds: int) -> datetime:
     return datetime.fromtimestamp(seconds, timezone.utc) if seconds < LAST_DAY.timestamp() else LAST_DAY
+
+
+def _result(error: BaseException | None) -> dict[str, Any]:
+    if error is None:
+        return {}
+    if isinstance(error, RetryAfter):
+        return {"retry_after": f"{error._seconds}s"}
+    return {"error": _reason(error), "park": isinstance(error, Park)}
 
 
 def _reason(error: BaseException) -> str:

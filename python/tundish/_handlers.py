@@ -10,10 +10,11 @@ import queue
 import threading
 from collections.abc import Awaitable, Callable
 from dataclasses import dataclass, field
-from datetime import datetime
+from datetime import datetime, timedelta
 from typing import Any
 
 from ._errors import Invalid
+from ._values import whole_seconds
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -32,6 +33,29 @@ class Delivery:
     expires_at: datetime | None = None
     attempt: int = 1
     cancelled: threading.Event = field(default_factory=threading.Event, repr=False, compare=False)
+
+
+@dataclass(frozen=True, kw_only=True)
+class DeadLetter:
+    """A parked item. error is the last one that was stored, if any."""
+
+    id: int
+    queue: str
+    key: str | None
+    payload: Any
+    error: str | None
+
+
+class Park(Exception):
+    """A handler raises this to park its item at once, because no attempt can succeed."""
+
+
+class RetryAfter(Exception):
+    """A handler raises this to get its item again after delay, at least a second. The attempt does not count."""
+
+    def __init__(self, delay: float | timedelta) -> None:
+        super().__init__(delay)
+        self._seconds = max(1, whole_seconds(delay))
 
 
 @dataclass(eq=False)

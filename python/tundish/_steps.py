@@ -24,6 +24,7 @@ from typing import Any, TypeVar
 
 from ._child import Child, Single, starting
 from ._errors import Error, Gone, Invalid
+from ._handlers import DeadLetter
 from ._values import Duration, Path, parameters, seconds, whole_seconds
 
 T = TypeVar("T")
@@ -217,6 +218,19 @@ class Core:
 
     def subscribe(self, name: str, subscriber: str | None, **rules: Any) -> Steps[None]:
         warn((yield from self.call("subscribe", True, name=name, **{"as": subscriber}, **rules)))
+
+    def dead_letters(self, subscription: str, limit: int | None) -> Steps[list[DeadLetter]]:
+        if limit is not None and limit < 1:
+            raise Invalid(f"limit {limit} would list nothing; give 1 or more, or None for all", "invalid")
+        rows = yield from self.call("dead_letters", True, subscription=subscription, limit=limit or -1)
+        return [DeadLetter(id=row.pop("item"), error=row.pop("error", None), **row) for row in rows]
+
+    def unpark(self, subscription: str, ids: Iterable[int] | None) -> Steps[list[int]]:
+        which: dict[str, Any] = {"all": True} if ids is None else {"ids": list(ids)}
+        if which.get("ids") == []:
+            return []
+        rows = yield from self.call("unpark", False, subscription=subscription, **which)
+        return [row["item"] for row in rows]
 
     def ask(self, to: str, text: str, sender: str | None, wait: float | timedelta) -> Steps[str | None]:
         if not seconds(wait) > 0:

@@ -19,7 +19,7 @@ writes JSON-RPC 2.0 requests to its standard input, one per line. Each response 
 on standard output.
 
 The methods are publish, publish_many, subscribe, send, reply, pull, ack, nack, extend,
-consume, finish, agents and version.
+consume, finish, dead_letters, unpark, agents and version.
 
 Parameters are named after the flags: as, subscription, key, dedupe, delay. publish,
 pull, ack, nack and extend return what the commands print with --json, as an array if it
@@ -40,6 +40,8 @@ workers, backoff and drain; see tundish docs how-to-python. It sends the notific
 "error", the item is retried; otherwise it is acked. The notification "abort" asks
 you to finish a job early. To stop, send notifications/cancelled with the call's id as
 "requestId". Then, and at a signal, consume waits for the open jobs.
+finish also takes "park": true, or a duration as "retry_after". dead_letters takes
+"subscription" and "limit"; unpark takes "subscription", and "ids" or "all".
 
 WHO is the subscriber or sender of calls without "as". Without --as, that is
 TUNDISH_AS, the session of the agent that runs the program, or else your login name.

@@ -2,6 +2,7 @@
 package trouble
 
 import (
+	"errors"
 	"io/fs"
 	"slices"
 
@@ -14,6 +15,9 @@ func Temporary(err error, except ...domain.Code) bool {
 	codes := []domain.Code{domain.Busy, domain.Deadline, domain.Full, domain.IO, domain.ReadOnly}
 	return slices.Contains(codes, domain.CodeOf(err)) && !slices.Contains(except, domain.CodeOf(err))
 }
+
+// ErrHandlerGone is the result of a handler in another program that ended without an answer.
+var ErrHandlerGone = errors.New("the handler's program has ended")
 
 // Warning is a store's note for a person. Only Text is always set.
 type Warning struct {

@@ -66,3 +66,17 @@ func TestConsumerEndsWhenItsSubscriptionIsMoved(t *testing.T) {
 		}
 	})
 }
+
+// Rules: LIB-2.4, LIB-7.1
+func TestDeployUsesNoAttempt(t *testing.T) {
+	onBoth(t, func(t *testing.T, database string) {
+		box, c := open(t, database), tundish.Consumer{Subscription: "s", Queue: "q", MaxAttempts: 2, Drain: -1}
+		must(box.Publish(t.Context(), message("q", "1")))
+		handleSome(t, box, c, 1, func(ctx context.Context, _ tundish.Delivery) error { <-ctx.Done(); return ctx.Err() })
+		handleSome(t, box, c, 1, func(_ context.Context, d tundish.Delivery) error {
+			equal(t, "the attempt", d.Attempt, 1)
+			return tundish.Park(nil)
+		})
+		equal(t, "parked", payloads(t, box, app.List{Queue: "q", Subscription: "s", Parked: true}), []string{"1"})
+	})
+}
