@@ -258,6 +258,8 @@ func (j *job) verdict(ctx context.Context) (verdict Verdict, err error) {
 	if err == nil { // otherwise it may still write to it
 		verdict, err = said.verdict, said.err
 	}
-	j.s.contact(j.lane.Workspace, err == nil && verdict != VerdictInconclusive)
+	if !j.moved { // otherwise the answer settles nothing, and would restart checks for ever
+		j.s.contact(j.lane.Workspace, err == nil && verdict != VerdictInconclusive)
+	}
 	return verdict, err
 }
