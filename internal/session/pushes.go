@@ -35,15 +35,16 @@ func (r *Registry) Pushed(ctx context.Context, in *app.Inbox, h *Hook) error {
 // followPushes records a hook's pushes, and binds those with news. It leaves time for the pull. The
 // poller binds too, so beside it a hook only lets go of what was read, unless that takes round trips.
 func (r *Registry) followPushes(ctx context.Context, in *app.Inbox, h *Hook, s *Record) error {
-	if len(h.Input.Pushing)+len(s.Pending.Lines)+len(s.Pushes.Branches) == 0 {
+	if len(h.Input.Pushing)+len(s.Pending.Lines) == 0 && !s.HasPushes {
 		return nil
 	}
 	ctx, cancel := git.HalfTime(ctx)
 	defer cancel()
 	err := r.pushed(ctx, in, h, s)
-	if h.Poll != nil && len(s.Recipes) == 1 && s.Polled() && (r.Server || !s.Pushes.HasUnread()) && r.Poller() != 0 {
+	if h.Poll != nil && len(s.Recipes) == 1 && s.Polled() && (r.Server || !s.HasPushNews) && r.Poller() != 0 {
 		return err
 	}
+	s.Pushes = r.Records.Pushes(s)
 	return errors.Join(err, r.Follow(ctx, in, s))
 }
 

@@ -44,10 +44,11 @@ type Session struct {
 
 	Recipes []string // whose news it gets
 	Checkout
-	Pending Call // a push that runs in the background, and is not in git's log yet
-	Pushes  Pushes
-	Routes  []string // the names of the routes that it is bound to
-	PollBy  int64    // Unix second until which the poller's news waits for its next round; else 0
+	Pending                Call // a push that runs in the background, and is not in git's log yet
+	Pushes                 Pushes
+	HasPushes, HasPushNews bool     // what an idle hook must know of Pushes, which it does not read
+	Routes                 []string // the names of the routes that it is bound to
+	PollBy                 int64    // Unix second until which the poller's news waits for its next round; else 0
 
 	Worked  int64 // Unix microseconds of its last hook in a turn; 0 for none
 	Shown   int64 // Unix microseconds at which its conversation was last known to be on the screen
@@ -123,7 +124,7 @@ func (s *Session) Branches() (all []Upstream) {
 
 // Polled reports whether the session gets news from tundish watch.
 func (s *Session) Polled() bool {
-	return slices.Contains(s.Recipes, inbox.WatchQueue) && (s.Upstream.Repo != "" || len(s.Pushes.Branches) > 0)
+	return slices.Contains(s.Recipes, inbox.WatchQueue) && (s.Upstream.Repo != "" || s.HasPushes)
 }
 
 // Routed returns those of a hook's recipes whose news the session gets by branch. A role gets

@@ -96,7 +96,7 @@ func (p Supervisor) StartPoller(ctx context.Context, command func() []string, s 
 	if command == nil || !s.Polled() {
 		return
 	}
-	if p.Poller() != 0 && (len(s.Pushes.Branches) == 0 || !p.endOutdated()) {
+	if p.Poller() != 0 && (!s.HasPushes || !p.endOutdated()) {
 		return
 	}
 	path := p.sessions.Records.Path(pollerLog)

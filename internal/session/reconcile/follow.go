@@ -17,8 +17,8 @@ func (r *Reconciler) Follow(ctx context.Context, in *app.Inbox, s *rules.Session
 		return nil
 	}
 	before := s.Pushes
-	next, bound, err := r.readNews(ctx, in, s) // without the lock, as mostly nothing changes
-	if err != nil || bound && next.Equal(before) {
+	next, bound, err := r.readNews(ctx, in, s)                    // without the lock, as mostly nothing changes
+	if err != nil || bound && s.HasPushes && next.Equal(before) { // an earlier release drops HasPushes
 		return err
 	}
 	return r.Update(ctx, in, s, func(ctx context.Context, _ *rules.Desk, s *rules.Session) (err error) {

@@ -23,14 +23,12 @@ func (r *Store) Close(s *session.Session) error {
 	return r.Failed(os.RemoveAll(r.path(openFolder, s.Key)))
 }
 
-func readClosed(path string) *session.Session { return parse(readText(path)) }
-
 // Closed returns the last record of each name that was closed.
-func (r *Store) Closed() []*session.Session { return r.list(closedFolder, readClosed) }
+func (r *Store) Closed() []*session.Session { return r.list(closedFolder, readRecord) }
 
 // ClosedAs returns the last record that was closed with a name, or nil.
 func (r *Store) ClosedAs(name string) *session.Session {
-	return readClosed(r.path(closedFolder, hash(name)))
+	return readRecord(r.path(closedFolder, hash(name)))
 }
 
 // Forget removes the record of ClosedAs.
@@ -91,7 +89,7 @@ func (r *Store) Tidy() (old []*session.Session, ran bool) {
 	}
 	for _, file := range r.older(closedFolder, session.Week) {
 		path := r.path(closedFolder, file)
-		s := readClosed(path)
+		s := readRecord(path)
 		if s == nil || !s.Named() {
 			_ = os.Remove(path)
 			continue

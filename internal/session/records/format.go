@@ -22,6 +22,7 @@ func fields(s *session.Session) map[string]any {
 		"process": &s.Process, "birth": &s.Birth, "space": &s.Space,
 		"conversation": &s.Conversation, "notified": &s.Notified, "trace": &s.Trace, "transcript": &s.Transcript, "replay": &s.Replay,
 		"recipe": &s.Recipes, "watched": &s.Watched, "stamp": &s.Stamp, "git-error": &s.GitError, "retry": &s.Retry,
+		"has-pushes": &s.HasPushes, "has-push-news": &s.HasPushNews,
 		"pending": &s.Pending.Lines, "pending-folder": &s.Pending.Folder, "pending-since": &s.Pending.Since,
 		"forge": &s.Upstream.Host, "repo": &s.Upstream.Repo, "pushed": &s.Upstream.Branch, "route": &s.Routes, "doubt": &s.PollBy,
 	}

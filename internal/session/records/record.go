@@ -39,12 +39,19 @@ func readText(path string) string {
 	return string(text)
 }
 
+func readRecord(path string) *session.Session { return parse(readText(path)) }
+
 func (r *Store) readOpen(path string) *session.Session {
-	s := parse(readText(path))
+	s := readRecord(path)
 	if s != nil {
-		s.Pushes = parsePushes(readText(r.path(pushesFolder, s.Key)))
+		s.Pushes = r.Pushes(s)
 	}
 	return s
+}
+
+// Pushes returns what an open session has pushed.
+func (r *Store) Pushes(s *session.Session) session.Pushes {
+	return parsePushes(readText(r.path(pushesFolder, s.Key)))
 }
 
 // ByKey returns an open session, or nil.
@@ -62,12 +69,13 @@ func (r *Store) ByProcess(key, space string) *session.Session {
 
 func conversationFile(host, id string) string { return host + "-" + hash(id) }
 
-// ByID returns the session that shows a conversation, or has shown it last.
+// ByID returns the session that shows a conversation, or has shown it last. It lacks its
+// Pushes, so that a hook takes no longer with many.
 func (r *Store) ByID(host, id string) *session.Session {
 	if id == "" {
 		return nil
 	}
-	return r.readOpen(r.path(idFolder, conversationFile(host, id)))
+	return readRecord(r.path(idFolder, conversationFile(host, id)))
 }
 
 // Link lets ByID find a session by its conversation. On a system without symbolic links,
