@@ -30,16 +30,24 @@ func (s *setup) report(ctx context.Context, p *hostPlan) {
 		s.reportRemoval(ctx, p.host, p.changes[0])
 	case s.namesSessions():
 		s.sumUp(p)
-		s.review(p)
+		if s.versionFits(ctx, p.host) {
+			s.review(p)
+		}
 	default:
 		s.reportRole(ctx, p)
-		s.tellNext(p)
-	}
-	if !s.remove {
-		for _, f := range p.host.CheckVersion(ctx) {
-			s.env.Note("%s; %s", f.What, f.Remedy)
+		if s.versionFits(ctx, p.host) {
+			s.tellNext(p)
 		}
 	}
+}
+
+// versionFits reports whether the installed host can run the hook, and warns if not.
+func (s *setup) versionFits(ctx context.Context, host agent.Host) bool {
+	problems := host.CheckVersion(ctx)
+	for _, f := range problems {
+		s.env.Note("%s; %s", f.What, f.Remedy)
+	}
+	return len(problems) == 0
 }
 
 // sumUp prints which files of a host were changed.
