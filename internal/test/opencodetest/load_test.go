@@ -132,7 +132,7 @@ func (s *opencode) planningSession(t *testing.T) string {
 			"parts": []object{{"type": "text", "text": text}},
 		}
 	}
-	if status, err := s.call(t.Context(), http.MethodPost, s.api+"/session/"+id+path, prompt, nil); err != nil || status/100 != 2 {
+	if status, err := s.callWithin(t.Context(), patience, http.MethodPost, s.api+"/session/"+id+path, prompt, nil); err != nil || status/100 != 2 {
 		t.Fatalf("the first prompt: %d, %v", status, err)
 	}
 	s.hasEachOnce(t, id, []string{text})

@@ -69,7 +69,12 @@ func (s *opencode) start(t *testing.T) {
 
 // call is a request of another client of the server than the worker.
 func (s *opencode) call(ctx context.Context, method, path string, body, result any) (status int, err error) {
-	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	return s.callWithin(ctx, 5*time.Second, method, path, body, result)
+}
+
+// callWithin is call with another time limit, for a request that cannot be repeated.
+func (s *opencode) callWithin(ctx context.Context, limit time.Duration, method, path string, body, result any) (status int, err error) {
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	content, err := json.Marshal(body)
 	if err != nil {
