@@ -17,6 +17,7 @@ import (
 
 const (
 	pushed = "feat/pushed" // a branch that no session is on at first
+	origin = "git@github.com:me/app.git"
 	commit = "git commit -q --allow-empty -m Change && "
 )
 
@@ -57,6 +58,14 @@ func ways() []way {
 		}},
 		{name: "git-C", branches: []string{"feat/search"}, push: shell("git -C ../tree push -q origin HEAD")},
 		{name: "cd-outside", branches: []string{"feat/search"}, push: shell("cd ../tree && " + commit + "git push origin HEAD")},
+		{name: "shallow-clone", push: func(s *session) {
+			s.runs("", "git clone --depth 1 "+origin+" shallow")
+			s.runs("shallow", "git switch -c "+pushed+" && "+commit+"git push -u origin HEAD")
+		}},
+		{name: "to-an-address", push: shell(commit + "git push " + origin + " HEAD:" + pushed)},
+		{name: "removed-worktree", push: shell("git worktree add -b " + pushed + " ../gone && cd ../gone && " + commit +
+			"git push -u origin HEAD && cd ../app && git worktree remove ../gone")},
+		{name: "in-the-background", seats: []seat{claudeTerminal}, push: pushesInBackground},
 	}
 }
 
@@ -110,19 +119,29 @@ func TestLaterPushTakesTheBranch(t *testing.T) {
 	r.contains(r.tundish("agents"), pushed)
 }
 
+// TestRejectedPushTakesNothing has a second clone, whose push of the same branch is refused.
+func TestRejectedPushTakesNothing(t *testing.T) {
+	t.Parallel()
+	r := newRun(t, claude{}, codex{})
+	repo := r.withOrigin()
+	s, other := claudeTerminal.open(r, "app", "app.claude"), codexTerminal.open(r, "code", "code.codex")
+	s.runs("", commit+"git push origin HEAD:"+pushed)
+	r.contains(other.approved(other.order(gitCall(other.host, "clone", "git push origin HEAD:"+pushed))), "[rejected]")
+	s.hearsOf(repo, pushed, other)
+}
+
 // withOrigin is withGitHub with a remote that takes pushes: git's command for ssh leads to a bare
 // repository. Beside app there are its worktree tree, and another clone in code.
 func (r *run) withOrigin() *githubtest.Repo {
-	const address = "git@github.com:me/app.git"
 	r.git("", "init", "--bare", "-b", "main", "../me/app.git")
 	r.write(filepath.Join(r.root, "ssh"), "cd "+r.root+" && eval \"$2\"\n")
 	r.write(filepath.Join(r.home, ".gitconfig"), "[user]\nname = "+person+"\nemail = tester@example.com\n"+
 		"[ssh]\nvariant = simple\n[core]\nsshCommand = sh "+filepath.Join(r.root, "ssh")+"\n")
-	r.git("app", "remote", "set-url", "origin", address)
+	r.git("app", "remote", "set-url", "origin", origin)
 	r.git("app", "branch", "main")
 	r.git("app", "push", "-u", "origin", "main")
 	r.git("app", "worktree", "add", "-b", "feat/search", "../tree")
-	r.git("", "clone", address, "code/clone")
+	r.git("", "clone", origin, "code/clone")
 	r.git("code/clone", "switch", "-c", "feat/clone")
 	return r.withGitHub()
 }
@@ -183,6 +202,17 @@ func subagentPushes(s *session) {
 			return false
 		}
 	})
+}
+
+// pushesInBackground has a push that goes on until the turn, and so the command's hook, has ended.
+func pushesInBackground(s *session) {
+	gate := filepath.Join(s.run.root, "gate")
+	c := s.host.shell(commit + "until [ -e " + gate + " ]; do sleep 1; done; git push origin HEAD:" + pushed)
+	c.args["run_in_background"] = true
+	s.approved(s.order(c))
+	rest()
+	s.run.write(gate, "")
+	s.reads("<status>completed</status>")
 }
 
 // hearsOf fails a build of a branch that was pushed. That costs this session one request, and

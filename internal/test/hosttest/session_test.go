@@ -137,12 +137,12 @@ func (s *session) approved(id string) (result string) {
 
 // agree presses the next key on the way to a dialog's yes.
 func (s *terminal) agree() {
-	key := "Enter"
+	key, pause := "Enter", time.Second
 	if s.shows("❯ No") {
-		key = "Down"
+		key, pause = "Down", 3*time.Second // on a busy machine the screen lags, and a second Down leads back to No
 	}
 	s.press(key)
-	<-time.After(time.Second) // a dialog ignores keys at first, and may be followed by another
+	<-time.After(pause) // a dialog ignores keys at first, and may be followed by another
 }
 
 // reads waits until the model has a text.
