@@ -41,6 +41,7 @@ type Inbox struct {
 	acks      *group[*ackCall]
 	arrivals  *arrivals
 	limits    *limitsDecoder
+	warned    *sync.Map // queues that have lost items without a subscription
 }
 
 // New returns an Inbox. It does not use the store yet. The caller must close the store.
@@ -63,7 +64,7 @@ func New(o Options) (*Inbox, error) {
 	}
 	in := &Inbox{
 		store: o.Store, clock: o.Clock, expressions: o.Expressions, payloads: o.Payloads, retention: o.Retention,
-		owner: sync.OnceValue(o.Owner), limits: new(limitsDecoder), arrivals: new(arrivals),
+		owner: sync.OnceValue(o.Owner), limits: new(limitsDecoder), arrivals: new(arrivals), warned: new(sync.Map),
 	}
 	in.publishes, in.acks = &group[*publishCall]{commit: in.commitPublishes}, &group[*ackCall]{commit: in.commitAcks}
 	return in, nil

@@ -35,6 +35,7 @@ func (in *Inbox) insertTaken(ctx context.Context, bytes int, take func() []inser
 	var results []*filterResults
 	for {
 		var last *filterResults
+		var losses []loss
 		err := in.store.Update(ctx, func(tx storage.Writer) (err error) {
 			if parts == nil {
 				parts = take()
@@ -44,11 +45,17 @@ func (in *Inbox) insertTaken(ctx context.Context, bytes int, take func() []inser
 					results = append(results, &filterResults{evaluators: map[string]*evaluator{}})
 				}
 				last = results[i]
-				err = in.insertPart(tx, bytes, parts[i], last)
+				var lost loss
+				if lost, err = in.insertPart(tx, bytes, parts[i], last); lost.queue != "" {
+					losses = append(losses, lost)
+				}
 			}
 			rolledBack = err != nil && !errors.Is(err, errNotEvaluated)
 			return err
 		})
+		if err == nil {
+			in.warnOf(ctx, losses)
+		}
 		if !errors.Is(err, errNotEvaluated) {
 			return rolledBack, err
 		}
@@ -58,15 +65,15 @@ func (in *Inbox) insertTaken(ctx context.Context, bytes int, take func() []inser
 	}
 }
 
-func (in *Inbox) insertPart(tx storage.Writer, bytes int, part insertion, v *filterResults) error {
+func (in *Inbox) insertPart(tx storage.Writer, bytes int, part insertion, v *filterResults) (loss, error) {
 	now := in.now()
 	released, err := releaseScheduled(tx, part.queue, bytes, now)
 	if err != nil {
-		return err
+		return loss{}, err
 	}
 	stored, err := part.put(tx, now)
 	if err != nil || len(released)+stored == 0 {
-		return err
+		return loss{}, err
 	}
 	return in.retain(tx, part.queue, now, released, inbox.Removal(len(released)+stored), v)
 }
@@ -74,42 +81,42 @@ func (in *Inbox) insertPart(tx storage.Writer, bytes int, part insertion, v *fil
 // retain removes at most so many items: those over the queue's limits (RET-1, RET-2,
 // RET-4) and those that have expired (TIME-8). It keeps items that were just released,
 // because no snapshot has them yet, and filters could not look at them.
-func (in *Inbox) retain(tx storage.Writer, queue string, now int64, released []int64, most int, v *filterResults) error {
+func (in *Inbox) retain(tx storage.Writer, queue string, now int64, released []int64, most int, v *filterResults) (loss, error) {
 	limits := in.retention(queue)
 	held, err := in.holdLimits(tx, queue, limits)
 	if err != nil {
-		return err
+		return loss{}, err
 	}
 	over, err := expired(tx, queue, now, released, most)
 	if err != nil || limits == (inbox.Retention{}) && len(over) == 0 {
-		return err
+		return loss{}, err
 	}
 	removed, err := aged(tx, queue, limits, now, most)
 	if err != nil {
-		return err
+		return loss{}, err
 	}
 	removed = union(removed, over, most)
 	count, err := tx.Count(queue)
 	if err != nil {
-		return err
+		return loss{}, err
 	}
 	t := trim{queue: queue, limits: limits, held: held.Over(limits), now: now, gone: removed, count: count - int64(len(removed)), most: most}
 	excess, err := t.excess(tx, spared{})
 	if err != nil || len(removed) == 0 && excess == 0 {
-		return err
+		return loss{}, err
 	}
 	readers, err := parkAll(tx, queue, now)
 	if err != nil {
-		return err
+		return loss{}, err
 	}
 	r, err := t.choose(tx, spared{}, excess, readers)
 	if err == nil && len(t.deadLetters(r)) > 0 {
 		r, err = t.chooseAroundDeadLetters(tx, readers)
 	}
 	if err != nil || len(r.items) == 0 {
-		return err
+		return loss{}, err
 	}
-	return in.remove(tx, queue, now, r, readers, v)
+	return t.loss(r, readers), in.remove(tx, queue, now, r, readers, v)
 }
 
 // aged returns at most so many ids of items that are too old, ascending.

@@ -63,9 +63,14 @@ func (t trim) choose(r storage.Reader, s spared, excess int64, readers []inbox.Q
 
 // deadLetters returns those of the chosen items that the limit spares.
 func (t trim) deadLetters(chosen removal) map[int64]bool {
+	return t.parked(chosen, func(l inbox.Lease) bool { return spares(t.limits, l, t.now) })
+}
+
+// parked returns the items that the count limit has chosen, and that have such a parked lease.
+func (t trim) parked(chosen removal, such func(inbox.Lease) bool) map[int64]bool {
 	dead := map[int64]bool{}
 	for _, l := range chosen.leases {
-		if _, gone := slices.BinarySearch(t.gone, l.Item); !gone && spares(t.limits, l, t.now) {
+		if _, gone := slices.BinarySearch(t.gone, l.Item); !gone && l.Parked && such(l) {
 			dead[l.Item] = true
 		}
 	}

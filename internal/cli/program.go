@@ -19,6 +19,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
+	"github.com/tundish-go/tundish/internal/lib/trouble"
 	"github.com/tundish-go/tundish/internal/netprogram"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/ports"
@@ -113,7 +114,7 @@ func (p Program) Run() (code int) {
 func (env *Env) execute() error {
 	root := env.Root()
 	root.SetArgs(textLast(env.Args, root))
-	err := root.ExecuteContext(context.Background())
+	err := root.ExecuteContext(context.WithValue(context.Background(), trouble.NoteKey{}, env.Note))
 	switch {
 	case errors.Is(err, errVersion):
 		return env.shortVersion()

@@ -30,3 +30,7 @@ type Warning struct {
 // HandlerKey is a context key. Its func(Warning) gets the warnings of a store that is opened with
 // the context, because the stores' public options only offer lines.
 type HandlerKey struct{}
+
+// NoteKey is a context key. Its func(format string, args ...any) gets the warnings of a publish,
+// which otherwise go to the default logger.
+type NoteKey struct{}

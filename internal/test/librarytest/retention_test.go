@@ -4,8 +4,10 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"fmt"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -16,6 +18,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/trouble"
 	"github.com/tundish-go/tundish/internal/sqlite"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -52,6 +55,14 @@ func fill(ctx context.Context, in *app.Inbox, n int) {
 
 func count(t *testing.T, in *app.Inbox) int64 { return must(in.Queues(t.Context()))[0].Count }
 
+// noting returns a context that collects the warnings of publishes.
+func noting(t *testing.T) (context.Context, *[]string) {
+	notes := new([]string)
+	return context.WithValue(t.Context(), trouble.NoteKey{}, func(format string, args ...any) {
+		*notes = append(*notes, fmt.Sprintf(format, args...))
+	}), notes
+}
+
 // stillClock stands at a Unix second.
 type stillClock struct {
 	ports.Clock
@@ -60,11 +71,12 @@ type stillClock struct {
 
 func (c *stillClock) Now() time.Time { return time.Unix(c.now, 0) }
 
-// Rules: RET-6.1
+// Rules: RET-6.1, RET-6.2
 func TestDefaultLimitSparesDeadLettersForAWeek(t *testing.T) {
 	const dead, week = 300, 7 * 24 * 60 * 60 // more than one publish looks at
 	onAllStores(t, func(t *testing.T, store storage.Store) {
-		ctx, clock := t.Context(), &stillClock{ports.SystemClock(), 1000}
+		ctx, notes := noting(t)
+		clock := &stillClock{ports.SystemClock(), 1000}
 		in := inboxOn(store, app.Options{Clock: clock})
 		rules := inbox.DefaultRules("q")
 		rules.Share, rules.Consume = inbox.One, inbox.OnAck
@@ -85,6 +97,22 @@ func TestDefaultLimitSparesDeadLettersForAWeek(t *testing.T) {
 			}
 			equal(t, "dead letters", must(in.Overview(ctx)).Subscriptions[0].Parked, step.parked)
 			equal(t, "items", count(t, in), 10_000+step.parked)
+			equal(t, "a warning", len(*notes) > 0, step.parked == 0)
+		}
+	})
+}
+
+// Rules: RET-6.2
+func TestPublisherWarnsOnceWithoutASubscription(t *testing.T) {
+	onAllStores(t, func(t *testing.T, store storage.Store) {
+		ctx, notes := noting(t)
+		in := inboxOn(store, app.Options{})
+		fill(ctx, in, 10_000)
+		fill(ctx, inboxOn(store, app.Options{Retention: func(string) inbox.Retention { return inbox.Retention{MaxItems: 9999} }}), 1)
+		equal(t, "warnings at the limit, and for a chosen one", len(*notes), 0)
+		fill(ctx, in, 501)
+		if len(*notes) != 1 || !strings.Contains((*notes)[0], `"q" has no subscription`) {
+			t.Errorf("got %q", *notes)
 		}
 	})
 }
