@@ -133,8 +133,14 @@ func as(user, label string) string { return strings.Replace(label, "://", "://"+
 // of PostgreSQL take it.
 func Schema(text string) (schema, rest string) {
 	rest, schema = without(text, "schema")
-	// Providers add these for Prisma and other clients.
-	for _, name := range []string{"pgbouncer", "supa", "workaround", "connection_limit", "pool_timeout", "uselibpqcompat"} {
+	for _, name := range []string{
+		// Providers add these for Prisma and other clients.
+		"pgbouncer", "supa", "workaround", "connection_limit", "pool_timeout", "uselibpqcompat",
+		// A service sets these for its own pgx.
+		"default_query_exec_mode", "statement_cache_capacity", "description_cache_capacity",
+		"pool_max_conns", "pool_min_conns", "pool_min_idle_conns", "pool_health_check_period", "pool_ping_timeout",
+		"pool_max_conn_lifetime", "pool_max_conn_lifetime_jitter", "pool_max_conn_idle_time",
+	} {
 		rest, _ = without(rest, name)
 	}
 	return cmp.Or(decode(schema), "tundish"), rest

@@ -73,7 +73,24 @@ func CheckPath(path string) error {
 	if mistyped || has("postgres://") || has("postgresql://") || has("password=") {
 		return refuse("the database is neither a path nor an address", "write only the address, which looks like "+form)
 	}
+	if keyword := connectionKeyword(path); keyword != "" {
+		return refuse("the database has "+keyword+"=, so it is a connection string and not a path", "write it as "+form+", or begin the path with ./")
+	}
 	return nil
+}
+
+// connectionKeyword returns a keyword of a text such as "host=db dbname=shop", or else nothing.
+func connectionKeyword(text string) string {
+	if first, _, _ := strings.Cut(text, "="); strings.Contains(first, "/") {
+		return ""
+	}
+	for field := range strings.FieldsSeq(strings.ReplaceAll(text, " =", "=")) {
+		keyword, _, found := strings.Cut(field, "=")
+		if found && slices.Contains([]string{"host", "hostaddr", "port", "dbname", "database", "user", "service"}, keyword) {
+			return keyword
+		}
+	}
+	return ""
 }
 
 // Hide replaces whatever may be the password of an address somewhere in a message.

@@ -64,3 +64,15 @@ func TestSRV1_TyposShowNoPassword(t *testing.T) {
 		}
 	}
 }
+
+// Rules: SRV-1.1
+func TestConnectionStringIsNoPath(t *testing.T) {
+	for path, refused := range map[string]bool{
+		"host=db dbname=shop": true, "host=/run/postgresql": true, "sslmode=require dbname = shop": true, "service=shop": true,
+		"./host=db": false, "/data/my user=1/t.db": false, "day=3/t.db": false, "host": false,
+	} {
+		if err := CheckPath(path); (err != nil) != refused {
+			t.Errorf("%s: %v", path, err)
+		}
+	}
+}
