@@ -4,6 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
+	"regexp"
+	"strings"
 	"testing"
 	"time"
 
@@ -87,4 +90,20 @@ func TestRepeatedResultLeavesTheSameAttemptAlone(t *testing.T) {
 			h.equal("at the end", h.fate(id), "acked")
 		})
 	}
+}
+
+// Rules: LIB-2.8
+func TestHungHandlerShowsItsAge(t *testing.T) {
+	inBubble(t, func(h *house, _ *slowStore) {
+		var log strings.Builder
+		begun, id := time.Now(), h.publish("q", "1")
+		c := app.Consumer{Log: slog.New(slog.NewTextHandler(&log, nil))}
+		stop := h.consume(c, func(ctx context.Context, _ app.Delivery) error { <-ctx.Done(); return nil })
+		elapse(7 * time.Minute)
+		story, err := h.Story(h.Context(), id)
+		h.must(err)
+		h.equal("the start of the lease", story.Leases[0].Granted, begun.Unix())
+		h.must(stop())
+		h.equal("logged", regexp.MustCompile(`age=\w+`).FindAllString(log.String(), -1), []string{"age=3m0s", "age=6m0s"})
+	})
 }

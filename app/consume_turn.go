@@ -16,6 +16,7 @@ type job struct {
 	cancel   context.CancelCauseFunc
 	expiry   *time.Timer // cancels the handler when the lease ends
 	finished bool
+	loggedAt int64 // its age in seconds when it was last logged as slow
 
 	result // the handler's goroutine sets it before it sends the job back
 }
@@ -114,7 +115,7 @@ func (t *turn) storeJob(tx storage.Writer, j *job, lease inbox.Lease) error {
 	case !own || !lease.Held(t.now):
 		return nil
 	case !j.finished:
-		t.stored[j], err = inbox.DecideExtend(facts, t.bound.Subscription.Rules.Lease, t.now)
+		t.stored[j], err = renewed(facts, t.now)
 	default:
 		if t.stored[j], err = j.release(facts, t.now); err == nil && j.verdict != deferred {
 			err = putFailure(tx, lease.Failure(j.reason, t.now))
@@ -131,6 +132,17 @@ func (t *turn) storeJob(tx storage.Writer, j *job, lease inbox.Lease) error {
 	return tx.PutLease(t.stored[j])
 }
 
+// renewed returns a lease with a new end. It keeps its start, so that its age shows a hung handler.
+func renewed(f inbox.ClaimFacts, now int64) (inbox.Lease, error) {
+	l, err := inbox.DecideExtend(f, f.Bound.Subscription.Rules.Lease, now)
+	l.Granted = min(now, f.Lease.Granted)
+	return l, err
+}
+
+// slowLeases is how many leases a handler outlasts before it is logged. It is logged again each
+// time its age has doubled (LIB-2).
+const slowLeases = 3
+
 // settle brings the jobs up to date with a committed turn.
 func (c *consuming) settle(ctx context.Context, t *turn) {
 	for _, j := range t.jobs {
@@ -138,6 +150,10 @@ func (c *consuming) settle(ctx context.Context, t *turn) {
 		case !j.finished && stored:
 			j.lease = lease
 			j.expiry.Reset(c.timeLeft(lease))
+			if age := t.now - lease.Granted; age >= max(slowLeases*t.bound.Subscription.Rules.Lease, 2*j.loggedAt) {
+				j.loggedAt = age
+				c.Log.WarnContext(ctx, "the handler is still running; if it hangs, give it a timeout", "item", lease.Item, "age", time.Duration(age)*time.Second)
+			}
 		case !j.finished:
 			j.cancel(ErrLeaseLost)
 		case !stored:

@@ -143,6 +143,8 @@ func listening(a service.Agent, you string) string {
 		return "you"
 	case a.Closed():
 		return "closed"
+	case a.Leased > 0 && len(a.Wake.Sessions) == 0:
+		return "working"
 	}
 	return "next prompt"
 }
