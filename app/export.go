@@ -23,9 +23,10 @@ type Exported struct {
 }
 
 // Export writes the inbox to w as JSON lines, without the outbox: a header,
-// subscriptions with their bindings, items with their acks, leases and shown marks,
-// publishers' ids, scheduled messages, and a last line with the number of lines before
-// it. Everything is from one snapshot (CARE-7).
+// subscriptions with their bindings, remembered limits, items with their acks, leases,
+// shown marks and the reasons of dead letters, publishers' ids, scheduled messages, and
+// a last line with the number of lines before it.
+// Everything is from one snapshot (CARE-7).
 func (in *Inbox) Export(ctx context.Context, e Export, w io.Writer) (Exported, error) {
 	archive, err := in.archive()
 	if err != nil {
@@ -33,7 +34,7 @@ func (in *Inbox) Export(ctx context.Context, e Export, w io.Writer) (Exported, e
 	}
 	x := &exporting{queue: e.Queue, encoder: json.NewEncoder(w), left: map[string]bool{}}
 	x.encoder.SetEscapeHTML(false)
-	err = archive.ViewArchive(ctx, x.all)
+	err = archive.ViewArchive(ctx, func(r storage.ArchiveReader) error { return x.all(r, in.now()) })
 	return x.done, err
 }
 
@@ -44,6 +45,9 @@ type exporting struct {
 	lines   int64
 	left    map[string]bool // subscriptions that were left out; their acks and leases are left out too
 	done    Exported
+
+	held     []QueueLimit
+	failures map[int64][]inbox.Failure // of dead letters, by item
 }
 
 func (x *exporting) write(line any) error {
@@ -51,19 +55,22 @@ func (x *exporting) write(line any) error {
 	return x.encoder.Encode(line)
 }
 
-func (x *exporting) all(r storage.ArchiveReader) error {
+func (x *exporting) all(r storage.ArchiveReader, now int64) error {
 	last, err := r.Last()
+	if err == nil {
+		err = x.readStates(r, now)
+	}
 	if err != nil {
 		return err
 	}
 	header := headerLine{
-		Type: typeHeader, Format: formatName, Version: formatVersion, Queue: x.queue,
+		Type: typeHeader, Format: formatName, Version: x.version(), Queue: x.queue,
 		LastItem: last.Item, LastPull: last.Pull, LastScheduled: last.Scheduled,
 	}
 	if err := x.write(header); err != nil {
 		return err
 	}
-	for _, part := range []func(storage.ArchiveReader) error{x.subscriptions, x.items, x.dedupes, x.scheduled} {
+	for _, part := range []func(storage.ArchiveReader) error{x.subscriptions, x.limits, x.items, x.dedupes, x.scheduled} {
 		if err := part(r); err != nil {
 			return err
 		}
@@ -140,6 +147,7 @@ func (x *exporting) claimed(r storage.ArchiveReader, items []inbox.Item) error {
 	ids, lines := make([]int64, len(items)), make(map[int64]*itemLine, len(items))
 	for i, item := range items {
 		ids[i], lines[item.ID] = item.ID, itemFrom(item)
+		lines[item.ID].Failures = x.failures[item.ID]
 	}
 	if err := x.attach(r, ids, lines); err != nil {
 		return err

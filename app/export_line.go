@@ -11,10 +11,12 @@ import (
 // refuses what it does not know.
 const (
 	formatName    = "tundish-export"
-	formatVersion = 1
+	plainVersion  = 1 // without limits and failures, so that earlier releases can read it
+	formatVersion = 2
 
 	typeHeader       = "header"
 	typeSubscription = "subscription"
+	typeLimit        = "limit"
 	typeItem         = "item"
 	typeDedupe       = "dedupe"
 	typeScheduled    = "scheduled"
@@ -51,6 +53,10 @@ type (
 		JudgedAfter   int64  `json:"judged_after"`
 		JudgedThrough int64  `json:"judged_through"`
 	}
+	limitLine struct {
+		Type string `json:"type"`
+		QueueLimit
+	}
 	itemLine struct {
 		Type      string          `json:"type"`
 		ID        int64           `json:"id"`
@@ -62,6 +68,7 @@ type (
 		Acks      []inbox.Ack     `json:"acks,omitempty"`
 		Leases    []inbox.Lease   `json:"leases,omitempty"`
 		Shown     []inbox.Shown   `json:"shown,omitempty"`
+		Failures  []inbox.Failure `json:"failures,omitempty"`
 	}
 	dedupeLine struct {
 		Type string `json:"type"`

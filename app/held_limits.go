@@ -25,18 +25,23 @@ type QueueLimit struct {
 // HeldLimits lists the limits that the store remembers, by queue.
 func (in *Inbox) HeldLimits(ctx context.Context) (limits []QueueLimit, err error) {
 	err = in.viewStates(ctx, func(r storage.StateReader) error {
-		states, err := r.States(inbox.LimitsPrefix)
-		for _, state := range states {
-			held, err := decodeLimits(state)
-			if err != nil {
-				return err
-			}
-			for _, limit := range held {
-				limits = append(limits, QueueLimit{strings.TrimPrefix(state.Name, inbox.LimitsPrefix), limit})
-			}
-		}
+		limits, err = heldLimits(r)
 		return err
 	})
+	return limits, err
+}
+
+func heldLimits(r storage.StateReader) (limits []QueueLimit, _ error) {
+	states, err := r.States(inbox.LimitsPrefix)
+	for _, state := range states {
+		held, err := decodeLimits(state)
+		if err != nil {
+			return nil, err
+		}
+		for _, limit := range held {
+			limits = append(limits, QueueLimit{strings.TrimPrefix(state.Name, inbox.LimitsPrefix), limit})
+		}
+	}
 	return limits, err
 }
 

@@ -43,7 +43,7 @@ func (in *Inbox) Import(ctx context.Context, source io.ReadSeeker) (done Importe
 		if err := vacant(tx); err != nil {
 			return err
 		}
-		p := &importing{tx: tx, done: &done, waiting: map[string][]inbox.Item{}}
+		p := &importing{in: in, tx: tx, done: &done, waiting: map[string][]inbox.Item{}}
 		if err := in.read(ctx, source, p); err != nil {
 			return err
 		}
@@ -83,6 +83,7 @@ type ignored struct{}
 
 func (ignored) header(headerLine) error                                { return nil }
 func (ignored) subscription(inbox.Subscription, []inbox.Binding) error { return nil }
+func (ignored) limit(QueueLimit) error                                 { return nil }
 func (ignored) item(context.Context, itemLine) error                   { return nil }
 func (ignored) dedupe(inbox.Dedupe) error                              { return nil }
 func (ignored) scheduled(inbox.Scheduled) error                        { return nil }
@@ -91,6 +92,7 @@ func (ignored) scheduled(inbox.Scheduled) error                        { return 
 // queue, because each call changes its counts, and a server keeps all old versions of them
 // until the end.
 type importing struct {
+	in      *Inbox
 	tx      storage.ArchiveWriter
 	done    *Imported
 	waiting map[string][]inbox.Item // by queue
@@ -151,6 +153,11 @@ func (p *importing) attach(line itemLine) error {
 	}
 	for _, lease := range line.Leases {
 		if err := p.tx.PutLease(lease); err != nil {
+			return err
+		}
+	}
+	for _, f := range line.Failures {
+		if err := putFailure(p.tx, f); err != nil {
 			return err
 		}
 	}

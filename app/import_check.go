@@ -75,6 +75,9 @@ func (r *reading) item(ctx context.Context, text []byte) error {
 	if err := r.attached(line); err != nil {
 		return err
 	}
+	if err := r.failures(line); err != nil {
+		return err
+	}
 	return r.sink.item(ctx, line)
 }
 

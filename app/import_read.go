@@ -26,6 +26,7 @@ const maxBlank = 1 << 20
 type sink interface {
 	header(headerLine) error
 	subscription(inbox.Subscription, []inbox.Binding) error
+	limit(QueueLimit) error
 	item(context.Context, itemLine) error
 	dedupe(inbox.Dedupe) error
 	scheduled(inbox.Scheduled) error
@@ -33,16 +34,17 @@ type sink interface {
 
 // reading is the state of reading an export.
 type reading struct {
-	in    *Inbox
-	sink  sink
-	lines int64 // number of lines so far, without blank ones
-	blank int   // bytes of blank lines since the last other one
-	place int   // index in the order of line types
-	ended bool
-	top   int64               // the highest id according to the header
-	last  int64               // id of the last item
-	bound map[string][]string // subscribers of each subscription
-	waits map[int64]bool      // numbers of scheduled messages
+	in      *Inbox
+	sink    sink
+	lines   int64 // number of lines so far, without blank ones
+	blank   int   // bytes of blank lines since the last other one
+	place   int   // index in the order of line types
+	ended   bool
+	version int
+	top     int64               // the highest id according to the header
+	last    int64               // id of the last item
+	bound   map[string][]string // subscribers of each subscription
+	waits   map[int64]bool      // numbers of scheduled messages
 }
 
 // read checks all lines of an export and passes them to a sink. An error names its
@@ -116,7 +118,7 @@ func (r *reading) next(ctx context.Context, text []byte) error {
 
 func (r *reading) line(ctx context.Context, text []byte) error {
 	var kind struct{ Type string }
-	types := [...]string{typeHeader, typeSubscription, typeItem, typeDedupe, typeScheduled, typeEnd}
+	types := [...]string{typeHeader, typeSubscription, typeLimit, typeItem, typeDedupe, typeScheduled, typeEnd}
 	if err := json.Unmarshal(text, &kind); err != nil {
 		if syntax, ok := errors.AsType[*json.SyntaxError](err); ok {
 			return notExport(fmt.Sprintf("it is no JSON object: at byte %d: %v", syntax.Offset, err))
@@ -138,6 +140,8 @@ func (r *reading) line(ctx context.Context, text []byte) error {
 		return r.header(text)
 	case typeSubscription:
 		return r.subscription(text)
+	case typeLimit:
+		return r.limit(text)
 	case typeItem:
 		return r.item(ctx, text)
 	case typeDedupe:
@@ -163,7 +167,7 @@ func (r *reading) header(text []byte) error {
 	if err := json.Unmarshal(text, &line); err != nil || line.Format != formatName {
 		return notExport("it is no header of an export")
 	}
-	if line.Version != formatVersion {
+	if line.Version != plainVersion && line.Version != formatVersion {
 		return &domain.Error{
 			Code: domain.Newer, Remedy: "install a newer tundish",
 			Text: fmt.Sprintf("the export has version %d, and this tundish knows %d", line.Version, formatVersion),
@@ -175,7 +179,7 @@ func (r *reading) header(text []byte) error {
 	if !natural(line.LastItem, line.LastPull, line.LastScheduled) {
 		return malformed("a number is out of range")
 	}
-	r.top = line.LastItem
+	r.top, r.version = line.LastItem, line.Version
 	return r.sink.header(line)
 }
 
