@@ -55,6 +55,7 @@ current batch finish. On a broken pipe, follow marks nothing more and exits 1.`,
 func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.Pull) error {
 	told := skipNotes{}
 	out := &slowOutput{file: env.Stdout}
+	healthy := false // Wait has seen a look succeed since the start or the last error
 	err := s.Wait(ctx, func(_ context.Context, reopened bool) (app.Step, error) {
 		if reopened {
 			out.text = nil // it is from another database
@@ -71,8 +72,12 @@ func follow(ctx context.Context, env *cli.Env, s *service.Service, request app.P
 				out.resume()
 				continue
 			}
-			if err != nil || pulled.Delivered == 0 {
+			wasHealthy := healthy
+			if healthy = err == nil; err != nil || pulled.Delivered == 0 {
 				return app.Rest, err
+			}
+			if !wasHealthy && ctx.Err() == nil { // only then does Wait outlast an outage in this backlog (SRV-3)
+				return app.Soon, nil
 			}
 		}
 		return app.Rest, nil
