@@ -1,6 +1,7 @@
 package postgres_test
 
 import (
+	"io"
 	"net"
 	"strings"
 	"sync/atomic"
@@ -27,6 +28,10 @@ func pooler(t *testing.T, messages ...string) string {
 func TestPG13_Hosted(t *testing.T) {
 	near, behind := direct(t).(place).address, pooled(t).(place).address
 	web := serve(t, "HTTP/1.1 400 Bad Request\r\n\r\n")
+	ssh := listen(t, func(conn net.Conn) {
+		_, _ = conn.Write([]byte("SSH-2.0-OpenSSH_9.6\r\n"))
+		_, _ = io.Copy(io.Discard, conn) // ssh waits for the client's greeting
+	})
 	for _, test := range []struct {
 		address string
 		code    domain.Code
@@ -41,6 +46,9 @@ func TestPG13_Hosted(t *testing.T) {
 		{near + "&require_auth=scram-sha-256", domain.Denied, "require_auth does not allow"},
 		{pooler(t, "Max client connections reached", "second attempt"), domain.IO, "second attempt; try again"},
 		{pooler(t, "tenant/user olga not found"), domain.Denied, "does not accept the user"},
+		{ssh, domain.IO, "not PostgreSQL"},
+		{strings.Replace(ssh, "disable", "require", 1), domain.IO, "not PostgreSQL"},
+		{strings.Replace(ssh, "disable", "prefer", 1), domain.IO, "not PostgreSQL"},
 		{web, domain.IO, "not PostgreSQL"},
 		{strings.Replace(web, "disable", "require", 1), domain.IO, "not PostgreSQL"},
 		{strings.Replace(web, "disable", "prefer", 1), domain.IO, "not PostgreSQL"},

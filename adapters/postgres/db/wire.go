@@ -51,6 +51,15 @@ func (w *wire) extend() {
 // of the protocol, or a record of TLS.
 const firstBytes = "SNREv\x15\x16"
 
+// foreign reports whether a first answer cannot be PostgreSQL's. A greeting such as SSH-2.0 begins
+// with a fitting letter, but that would stand alone, or before a small length.
+func foreign(answer []byte) bool {
+	if len(answer) > 1 && strings.IndexByte("SNRv", answer[0]) >= 0 {
+		return answer[1] != 0
+	}
+	return strings.IndexByte(firstBytes, answer[0]) < 0
+}
+
 var errOtherProtocol = errors.New("the answer is in another protocol")
 
 // trip returns how long the first round trip took.
@@ -60,7 +69,7 @@ func (w *wire) trip() time.Duration { return time.Duration(w.heard.Load()) }
 func (w *wire) Read(b []byte) (int, error) {
 	w.extend()
 	n, err := w.Conn.Read(b)
-	if n > 0 && w.heard.CompareAndSwap(0, int64(max(1, time.Since(w.opened)))) && strings.IndexByte(firstBytes, b[0]) < 0 {
+	if n > 0 && w.heard.CompareAndSwap(0, int64(max(1, time.Since(w.opened)))) && foreign(b[:n]) {
 		return 0, errOtherProtocol
 	}
 	return n, err
