@@ -65,6 +65,23 @@ func viewAs[Port any](ctx context.Context, store storage.Store, fn func(Port) er
 	})
 }
 
+// updateWithStates is Update for a publish. If a wrapper hides the states of one of our stores, it
+// gets them through the context, because they say what other owners keep (RET-5).
+func (in *Inbox) updateWithStates(ctx context.Context, fn func(storage.Writer) error) error {
+	var states storage.StateWriter
+	return in.store.Update(context.WithValue(ctx, (*storage.StateWriter)(nil), &states), func(tx storage.Writer) error {
+		if states != nil && asStateWriter(tx) == nil {
+			tx = writerWithStates{tx, states}
+		}
+		return fn(tx)
+	})
+}
+
+type writerWithStates struct {
+	storage.Writer
+	storage.StateWriter
+}
+
 // serverTx is a transaction on a server.
 type serverTx interface {
 	storage.Writer

@@ -36,7 +36,7 @@ func (in *Inbox) insertTaken(ctx context.Context, bytes int, take func() []inser
 	for {
 		var last *filterResults
 		var losses []loss
-		err := in.store.Update(ctx, func(tx storage.Writer) (err error) {
+		err := in.updateWithStates(ctx, func(tx storage.Writer) (err error) {
 			if parts == nil {
 				parts = take()
 			}

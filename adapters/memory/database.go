@@ -13,6 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/tundish-go/tundish/adapters/internal/unwrapped"
 	"github.com/tundish-go/tundish/adapters/memory/outbox"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -124,7 +125,7 @@ func (s *Store) Update(ctx context.Context, fn func(storage.Writer) error) error
 	if err := s.usable(ctx); err != nil {
 		return err
 	}
-	return s.db.update(ctx, func(next *state) error { return fn(writer{reader{next}}) })
+	return s.db.update(ctx, func(next *state) error { return fn(unwrapped.Offer(ctx, writer{reader{next}})) })
 }
 
 // Check returns the subscriptions that Break has changed.

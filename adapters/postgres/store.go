@@ -6,6 +6,7 @@ import (
 	"context"
 	"sync/atomic"
 
+	"github.com/tundish-go/tundish/adapters/internal/unwrapped"
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/adapters/postgres/inbox"
 	"github.com/tundish-go/tundish/adapters/postgres/outbox"
@@ -87,5 +88,5 @@ func (s *Store) ViewArchive(ctx context.Context, fn func(storage.ArchiveReader) 
 
 // UpdateArchive implements [storage.Archive].
 func (s *Store) UpdateArchive(ctx context.Context, fn func(storage.ArchiveWriter) error) error {
-	return inbox.Update(ctx, s.db, s.asked.Load(), &s.limits, func(w inbox.Writer) error { return fn(w) })
+	return inbox.Update(ctx, s.db, s.asked.Load(), &s.limits, func(w inbox.Writer) error { return fn(unwrapped.Offer(ctx, w)) })
 }

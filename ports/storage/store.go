@@ -24,8 +24,9 @@ var ErrClosed error = &domain.Error{Text: "the store is closed"}
 //
 // Optional ports are found by type assertion, so a wrapper must forward those that it wraps:
 //   - of a store: [Archive], [Clocked], [Maintenance], [Operated], [Outbox] and [Watched];
-//   - of a transaction: [StateReader] and [StateWriter], or else publishers silently delete items
-//     that others' limits keep (RET-5), and the errors of failed attempts are lost;
+//   - of a transaction: [StateReader] and [StateWriter], or else the errors of failed attempts are
+//     lost. With this module's stores, a publish still respects others' limits (RET-5), if Update
+//     passes on its context or one derived from it;
 //   - [Finder] and [AckRemover], or else their use cases return code Unsupported;
 //   - Content() (any, error), or else a pull does not notice a restore while it runs;
 //   - for speed: [BulkReader], [BulkWriter], [BindingPairReader], [SubscribedReader], and

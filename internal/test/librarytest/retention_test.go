@@ -116,3 +116,20 @@ func TestPublisherWarnsOnceWithoutASubscription(t *testing.T) {
 		}
 	})
 }
+
+// traced wraps a store and its transactions as a user would, and so hides their optional ports.
+type traced struct{ storage.Store }
+
+func (s traced) Update(ctx context.Context, fn func(storage.Writer) error) error {
+	return s.Store.Update(ctx, func(tx storage.Writer) error { return fn(struct{ storage.Writer }{tx}) })
+}
+
+// Rules: RET-5.6
+func TestWrappedStoreRespectsAnotherOwnersLimit(t *testing.T) {
+	onAllStores(t, func(t *testing.T, store storage.Store) {
+		owner := inboxOn(store, app.Options{Retention: func(string) inbox.Retention { return inbox.Retention{MaxItems: 10_100} }})
+		fill(t.Context(), owner, 10_050)
+		fill(t.Context(), inboxOn(traced{store}, app.Options{}), 60)
+		equal(t, "items", count(t, owner), 10_100)
+	})
+}
