@@ -147,3 +147,18 @@ func TestSRV3_ProcessesOutliveTheServer(t *testing.T) {
 		t.Errorf("the two lines are stored %d times", got)
 	}
 }
+
+// Rules: SRV-3.1
+func TestFollowOutlivesARestartInABacklog(t *testing.T) {
+	server := pgtest.Start(t, pgtest.Settings{})
+	b, db := builds[0], "--db=postgres:///?schema=backlog"
+	b.env = clientEnv(t, server.Address(""))
+	run(t, b, t.TempDir(), "", "subscribe", "s", "--as", "a", "--queue", "q", "--limit", "1", db)
+	run(t, b, t.TempDir(), strings.Repeat("1\n", 400), "publish", "q", "--lines", db)
+	follow := startStay(t, command(t, b, t.TempDir(), "follow", "s", "--as", "a", db))
+	follow.await(follow.stdout, "[q#3]")
+	if err := server.Outage(func() { follow.await(follow.stderr, "tundish goes on when the server is back") }); err != nil {
+		t.Fatal(err)
+	}
+	follow.await(follow.stdout, "[q#400]")
+}
