@@ -78,6 +78,8 @@ type Options struct {
 
 // Inbox is an open inbox, with all methods of [app.Inbox]. It is safe for concurrent use. Open one
 // for the whole program: its concurrent calls share commits.
+//
+//nolint:recvcheck // Publish and Consume stay in the method set of the value, like the embedded methods
 type Inbox struct {
 	*app.Inbox
 	store  storage.Store
