@@ -55,9 +55,25 @@ func (f fixture) answers(t *testing.T, b build, script string) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if name == "export" {
+		want = f.withImportersLimit(t, want)
+	}
 	if diff := cmp.Diff(string(want), string(got)); diff != "" {
 		t.Errorf("-release +today:\n%s%s", diff, &stderr)
 	}
+}
+
+// withImportersLimit adds what the next export says of the limit that an import has recorded (RET-5.3, CARE-7.5).
+func (f fixture) withImportersLimit(t *testing.T, answers []byte) []byte {
+	host, err := os.Hostname()
+	if err != nil {
+		t.Fatal(err)
+	}
+	const firstItem = `{"type":"item","id":1,`
+	limit := `{"type":"limit","queue":"jobs","owner":"` + host + ":" + f.beside("config.yml") + `","max_items":0,"max_age":0}` + "\n"
+	return []byte(strings.NewReplacer(
+		`"tundish-export","version":1`, `"tundish-export","version":2`, firstItem, limit+firstItem, `"lines":13}`, `"lines":14}`,
+	).Replace(string(answers)))
 }
 
 // Rules: STO-6.7
