@@ -4,16 +4,20 @@ package main_test
 
 import (
 	"bytes"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
+	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/lib/filelock"
+	"github.com/tundish-go/tundish/internal/session/process"
 )
 
 // waiter is a process that waits for the mail of a session.
@@ -69,7 +73,7 @@ func registered(t *testing.T, dir, session string) {
 	for until := time.Now().Add(time.Minute); time.Now().Before(until); <-tick.C {
 		files, _ := filepath.Glob(filepath.Join(dir, ".local/state/tundish-sessions/*/waiters/*.json"))
 		for _, file := range files {
-			if text, err := os.ReadFile(file); err == nil && strings.Contains(string(text), `"session":"`+session+`"`) && locked(file) {
+			if text, err := os.ReadFile(file); err == nil && strings.Contains(string(text), `"session":"`+session+`"`) && holder(file) != 0 {
 				return
 			}
 		}
@@ -77,10 +81,10 @@ func registered(t *testing.T, dir, session string) {
 	t.Fatalf("nobody waits for %s", session)
 }
 
-func locked(path string) bool {
+func holder(path string) int {
 	file, _ := os.Open(path)
 	defer file.Close()
-	return filelock.Holder(file) != 0
+	return filelock.Holder(file)
 }
 
 // Each new process takes the place of the one before, also for the same session, and a host
@@ -114,6 +118,44 @@ func TestWAKE4_OneWaiterForEachHost(t *testing.T) {
 		if out := run(t, b, dir, "", "pull", "--due", "--as", "a"); !strings.Contains(out, "[q#1] 1") {
 			t.Errorf("the mail is gone: %q", out)
 		}
+	})
+}
+
+// Only the first hook of Codex starts a waiter.
+// Rules: WAKE-4.1
+func TestAPromptReplacesAKilledWaiterOfCodex(t *testing.T) {
+	eachDriver(t, func(t *testing.T, b build) {
+		t.Parallel()
+		dir := t.TempDir()
+		run(t, b, dir, "", "subscribe", "s", "--as", "a", "--queue", "q")
+		server := exec.CommandContext(t.Context(), "sh", "-s", "app-server")
+		server.Args[0], server.Dir = "codex", dir
+		hook := command(t, b, dir, "pull", "--due", "--hook", "codex", "--as", "a")
+		server.Env = append(hook.Env, "HOME="+dir)
+		script, _ := server.StdinPipe()
+		if err := server.Start(); err != nil {
+			t.Fatal(err)
+		}
+		defer server.Wait()
+		defer script.Close()
+		fire := func(input string, cmd *exec.Cmd) {
+			fmt.Fprintf(script, "echo '{\"session_id\":\"one\",%s}' | %s\n", input, agent.CommandLine(cmd.Args...))
+			registered(t, dir, "one")
+		}
+		fire(`"hook_event_name":"SessionStart"`, command(t, b, dir, "wake", "codex", "--as", "a"))
+		files, _ := filepath.Glob(filepath.Join(dir, ".local/state/tundish-sessions/*/waiters/*.json"))
+		kill := func() {
+			waiter := holder(files[0])
+			if waiter <= 0 || syscall.Kill(waiter, syscall.SIGKILL) != nil {
+				t.Fatalf("the waiter %d cannot be killed", waiter)
+			}
+			for process.Runs(waiter) || holder(files[0]) != 0 {
+				<-time.After(time.Millisecond)
+			}
+		}
+		kill()
+		fire(`"hook_event_name":"UserPromptSubmit","prompt":"Go on."`, hook)
+		kill()
 	})
 }
 

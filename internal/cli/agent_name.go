@@ -16,7 +16,7 @@ import (
 // given (NAME-1, SES-5). A hook finds its name itself: see session.Hook.
 func (env *Env) defaultName(cmd *cobra.Command) error {
 	flags := cmd.Flags()
-	if flag := flags.Lookup("as"); flag == nil || flag.Changed || flags.Changed("hook") {
+	if flag := flags.Lookup("as"); flag == nil || flag.Changed || flags.Changed("hook") || cmd.Name() == "wake" && flags.Changed("auto") {
 		return nil
 	}
 	name := cmp.Or(env.Role(), env.sessionName(cmd))

@@ -91,7 +91,7 @@ func (d *Delivery) write(text []byte) (err error) {
 	return err
 }
 
-// prepare brings up to date what depends on the session: its shell, and its routes. Messages
+// prepare brings up to date what depends on the session: its shell, routes and waiter. Messages
 // are delivered even if that fails.
 func (r *Registry) prepare(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) {
 	if d.Input.Typed && d.keeps(s) && !s.Replay {
@@ -111,6 +111,11 @@ func (r *Registry) prepare(ctx context.Context, in *app.Inbox, d *Delivery, s *R
 		err = errors.Join(err, r.Route(ctx, in, s, routed))
 	}
 	err = errors.Join(err, r.followPushes(ctx, in, &d.Hook, s))
+	if d.Host.Sessions.Notify != nil && s.Key != "" && (d.Input.Typed || len(d.Input.Pushing) > 0) { // only its first hook starts a waiter
+		if signs, _ := r.Signs(s.Name, reconcile.MarkID(s)); !signs.Listens {
+			err = errors.Join(err, r.Records.Restart(ctx, s, signs.Killed))
+		}
+	}
 	r.StartPoller(ctx, d.Poll, s)
 	if err != nil {
 		d.Note("%v", err)

@@ -18,9 +18,6 @@ const (
 	farPush  = 30 * time.Minute
 )
 
-// Pushes reports whether a line for the shell has a push.
-func Pushes(line string) bool { return len(rules.PushCommands(line)) > 0 }
-
 // Pushed gives the branches that a subagent has just pushed to its parent's session.
 func (r *Registry) Pushed(ctx context.Context, in *app.Inbox, h *Hook) error {
 	s := r.Records.ByID(h.Host.Name, h.Input.Session)
@@ -83,11 +80,11 @@ func (r *Registry) findPushes(ctx context.Context, h *Hook, s *Record) ([]rules.
 	if s.Worked != 0 && !h.Input.Subagent {
 		age = max(nearPush, time.Since(time.UnixMicro(s.Worked)))
 	}
-	call, pending := rules.Call{Lines: h.Input.Pushing, Folder: h.Input.Folder, Since: time.Now().Add(-age).Unix()}, s.Pending
+	call, pending := rules.Call{Lines: h.Input.Pushing, Folder: h.Input.Folder, Since: max(time.Now().Add(-age).Unix(), s.Began)}, s.Pending
 	late, _ := git.Pushes(ctx, pending, r.Home, s.Folder, true) // after an error it stays pending
 	pushes, err := git.Pushes(ctx, call, r.Home, s.Folder, false)
 	switch {
-	case h.Input.Background && slices.ContainsFunc(call.Lines, Pushes):
+	case h.Input.Background && slices.ContainsFunc(call.Lines, rules.HasPush):
 		pending = rules.Call{Lines: call.Lines, Folder: call.Folder, Since: time.Now().Unix()}
 	case pending.Lines != nil && (len(late) > 0 || time.Since(time.Unix(pending.Since, 0)) > farPush):
 		pending = rules.Call{}

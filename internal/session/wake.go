@@ -54,7 +54,7 @@ func (r *Registry) Wake(ctx context.Context, w *Waking) (waiter *Waiter, err err
 		release = r.Listen(s.Name, reconcile.MarkID(s), w.Host.Sessions.Activity != nil) // plugins end their waiters at will
 	}
 	wakeable := records.WakeableOf(s)
-	wakeable.ID, wakeable.Every, wakeable.EagerRoutes, wakeable.Only = w.Input.Session, w.Every, w.EagerRoutes, w.Only
+	wakeable.ID, wakeable.Every, wakeable.EagerRoutes, wakeable.Only, wakeable.Args = w.Input.Session, w.Every, w.EagerRoutes, w.Only, w.Args
 	registration, ok, err := r.Records.Register(wakeable, w.Host.Sessions.TimesOut)
 	if err != nil || !ok {
 		release(false)

@@ -23,6 +23,9 @@ type Refspec struct {
 	OrTag  bool // it may as well be a tag
 }
 
+// HasPush reports whether a line for the shell has a push.
+func HasPush(line string) bool { return len(PushCommands(line)) > 0 }
+
 // PushCommands finds the pushes in a line for the shell. It does not look into scripts.
 func PushCommands(line string) (pushes []PushCommand) {
 	if !strings.Contains(line, "push") {
@@ -139,11 +142,8 @@ type Logged struct {
 // Made returns the pushes that the command may have made, of recent ones, the newest first.
 func (c PushCommand) Made(recent []Logged) (made []Logged) {
 	newest := slices.IndexFunc(recent, func(l Logged) bool { return l.FromHere })
-	if newest < 0 && c.Wanders {
-		newest = 0
-	}
 	for i, l := range recent {
-		if c.Any || c.names(l.Branch) || c.Head && (i == newest || c.Repeats && l.FromHere) {
+		if c.Any || c.names(l.Branch) || c.Head && (i == newest || i == 0 && c.Wanders || c.Repeats && l.FromHere) {
 			made = append(made, l)
 		}
 	}

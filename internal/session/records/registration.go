@@ -1,12 +1,14 @@
 package records
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -28,10 +30,12 @@ type Wakeable struct {
 	Every       time.Duration `json:"every"` // see session.Waiter
 	EagerRoutes bool          `json:"eager"`
 	Only        []string      `json:"only"`
+	Args        []string      `json:"args"` // of the waiter
 	Error       string        `json:"error"`
 
 	// Waits reports whether a process waits for mail now.
-	Waits bool `json:"-"`
+	Waits  bool `json:"-"`
+	waiter int  // its id
 }
 
 // WakeableOf returns the registration that the waiter of a session makes.
@@ -69,6 +73,18 @@ func (r *Store) Wakeable(s *session.Session) Wakeable {
 	return found
 }
 
+// Restart starts a detached waiter again, if it was killed or an earlier release runs it.
+func (r *Store) Restart(ctx context.Context, s *session.Session, killed bool) error {
+	found := r.Wakeable(s)
+	if old, runs := process.Of(found.waiter); runs && found.Key == "" && slices.Contains(old.Args, "wake") {
+		return process.Detach(ctx, old.Args[1:]) // it ends the old one
+	}
+	if killed && !found.Waits && found.Args != nil {
+		return process.Detach(ctx, found.Args)
+	}
+	return nil
+}
+
 // Wakeables returns the sessions for which a process has waited within a day, ordered by the
 // names of their files. There are none if the folder belongs to another user.
 func (r *Store) Wakeables() ([]Wakeable, error) {
@@ -99,7 +115,8 @@ func readSession(path string) (s Wakeable, ok bool) {
 	}
 	defer file.Close()
 	ok = json.NewDecoder(file).Decode(&s) == nil
-	s.Waits = filelock.Holder(file) != 0
+	s.waiter = filelock.Holder(file)
+	s.Waits = s.waiter != 0
 	return s, ok
 }
 
