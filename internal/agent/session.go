@@ -26,7 +26,7 @@ type Sessions struct {
 	Script []string // each makes it a run to which a program may send further prompts
 
 	// Detached says that conversations run in a server, apart from the terminal or app that shows
-	// them, and go on there after the user has left. Such a host needs Loaded and FolderOf.
+	// them, and go on there after the user has left. Such a host needs Loaded, Opening and FolderOf.
 	Detached bool
 
 	Start string // the event at which a conversation begins
@@ -38,6 +38,8 @@ type Sessions struct {
 	Activity func(trace string, now time.Time) (busy bool, dialog string)
 	// Loaded lists the conversations that terminals have opened, each with the time.
 	Loaded func(trace string) map[string]time.Time
+	// Opening reports whether a conversation is so new that Loaded may not list it yet.
+	Opening func(trace string) bool
 	// FolderOf asks the host for the folder of a loaded conversation. It returns "" if that fails.
 	FolderOf func(ctx context.Context, id string) string
 

@@ -23,7 +23,7 @@ func codexSessions() Sessions {
 		Server:   []string{"app-server"},
 		Shared:   []string{"--managed-daemon", "unix://"},
 		Trace:    func(_ Place, _ int, in Input) string { return in.Transcript },
-		Activity: codexActivity, Loaded: codexLoaded, FolderOf: codexFolder, Notify: notifyCodex,
+		Activity: codexActivity, Loaded: codexLoaded, Opening: codexOpening, FolderOf: codexFolder, Notify: notifyCodex,
 	}
 }
 
@@ -105,9 +105,21 @@ func codexFolder(ctx context.Context, thread string) string {
 	return answer.Thread.Folder
 }
 
-// codexLoaded lists the threads for which Codex holds a lock, without those of subagents and
-// of codex exec. It finds none if Codex keeps these files elsewhere.
-func codexLoaded(transcript string) map[string]time.Time {
+func codexLoaded(transcript string) map[string]time.Time { return codexThreads(transcript, true) }
+
+// codexOpening allows for the moment between a thread's lock and the file that shows a terminal.
+func codexOpening(transcript string) bool {
+	for _, opened := range codexThreads(transcript, false) {
+		if time.Since(opened).Abs() < time.Second {
+			return true
+		}
+	}
+	return false
+}
+
+// codexThreads lists the threads for which Codex holds a lock: those of terminals, or else those
+// of subagents, apps and codex exec. It finds none if Codex keeps these files elsewhere.
+func codexThreads(transcript string, ofTerminals bool) map[string]time.Time {
 	end := strings.LastIndex(transcript, "/sessions/")
 	if end < 0 {
 		return nil
@@ -117,7 +129,7 @@ func codexLoaded(transcript string) map[string]time.Time {
 	for _, lock := range locks {
 		id := strings.TrimSuffix(lock.Name(), ".lock")
 		_, other := os.Stat(filepath.Join(home, "tui-thread-reference-capabilities", id))
-		if info, err := lock.Info(); err == nil && other == nil {
+		if info, err := lock.Info(); err == nil && (other == nil) == ofTerminals {
 			loaded[id] = info.ModTime()
 		}
 	}

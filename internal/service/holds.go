@@ -33,10 +33,11 @@ func (s *Service) Holds(ctx context.Context) ([]Need, error) {
 func explain(h session.Held, now time.Time) Need {
 	n := Need{About: WakeNeed, Agent: h.Name, Do: []string{"agents"}, Weight: Passing}
 	say := func(remedy, format string, args ...any) { n.Text, n.Remedy = fmt.Sprintf(format, args...), remedy }
-	until, prompt := humanize.Clock(h.Until.Unix(), now), "type a prompt in "+h.Host+", in "+h.Folder
+	where := fmt.Sprintf("%s, in %s (process %d)", h.Host, h.Folder, h.Process)
+	until, prompt := humanize.Clock(h.Until.Unix(), now), "type a prompt in "+where
 	switch h.Reason {
 	case rules.Closed:
-		say("start or resume "+h.Host+" in "+h.Folder, "mail for %s waits, because its session is closed", h.Name)
+		say("start "+h.Host+" in "+h.NameFolder()+" or resume the conversation "+h.Conversation+", and type a prompt", "mail for %s waits, because its session is closed", h.Name)
 	case rules.GitFailed:
 		n.Weight = Wrong
 		say("make git work in "+h.Folder+"; tundish tries again by itself", "%s gets no news of its branch, because git failed: %s", h.Name, h.Detail)
@@ -45,10 +46,10 @@ func explain(h session.Held, now time.Time) Need {
 	case rules.AwaitsPoll:
 		say("it comes by "+until+", unless the build has passed since", "an old failure waits for %s until tundish watch has checked it", h.Name)
 	case rules.UsageLimit:
-		say("mail wakes it then; to try sooner, "+prompt, "%s is limited until %s: its usage limit is reached", h.Name, until)
+		say("mail waits until then; to try sooner, "+prompt, "%s has hit a usage limit: limited until %s", h.Name, until)
 	case rules.Dialog:
 		n.About, n.Weight, n.Do = SessionNeed, Wrong, []string{"doctor"}
-		say("answer it in "+h.Host+", in "+h.Folder, "%s waits at a dialog (%s), and reads no mail", h.Name, h.Detail)
+		say("answer it in "+where, "%s waits at a dialog (%s), and reads no mail", h.Name, h.Detail)
 	case rules.Busy:
 		say("it gets the mail after its next tool call, or when the turn ends", "mail for %s waits, because it is busy", h.Name)
 	case rules.WaiterKilled:

@@ -23,7 +23,7 @@ func TestEachReasonHasItsWordsItsRemedyAndItsWeight(t *testing.T) {
 		rules.GitFailed: {"git failed: DETAIL", Wrong}, rules.Dialog: {"dialog (DETAIL)", Wrong},
 		rules.WaiterKilled: {"killed", Wrong}, rules.NoticeFailed: {"notice failed: DETAIL", Wrong},
 	} {
-		n := explain(session.Held{Hold: rules.Hold{Reason: reason, Until: now.Add(2 * time.Hour), Detail: "DETAIL"}, Name: "app.claude"}, now)
+		n := explain(session.Held{Hold: rules.Hold{Reason: reason, Until: now.Add(2 * time.Hour), Detail: "DETAIL"}, Record: session.Record{Name: "app.claude"}}, now)
 		if !strings.Contains(n.Text, want.words) || !strings.Contains(n.Text, "app.claude") || n.Remedy == "" || n.Weight != want.weight {
 			t.Errorf("%s: %+v", reason, n)
 		}

@@ -37,7 +37,7 @@ func mailboxOf(s *Record) inbox.Subscription {
 // Held is a reason why mail does not wake a session.
 type Held struct {
 	rules.Hold
-	Name, Host, Folder string
+	Record
 }
 
 // Holds says for each session why its unread mail waits. A reason that would hold any mail for
@@ -53,12 +53,12 @@ func (r *Registry) Holds(ctx context.Context, overview app.Overview, now time.Ti
 		}
 		if closed != nil && closed.Named() && !slices.ContainsFunc(sessions, has) {
 			closed.Ended = true
-			all = append(all, Held{r.check(rules.Facts{Session: closed}, mailboxOf(closed)), name, closed.Host, closed.NameFolder()})
+			all = append(all, Held{r.check(rules.Facts{Session: closed}, mailboxOf(closed)), *closed})
 		}
 	}
 	for _, s := range sessions {
 		for _, hold := range r.holdsOf(ctx, s, desk, unread, now) {
-			all = append(all, Held{hold, s.Name, s.Host, s.Folder})
+			all = append(all, Held{hold, *s})
 		}
 	}
 	return all

@@ -76,11 +76,11 @@ func (r *Registry) pushed(ctx context.Context, in *app.Inbox, h *Hook, s *Record
 
 // findPushes looks for the pushes of a hook's commands, and of one that was left in the background.
 func (r *Registry) findPushes(ctx context.Context, h *Hook, s *Record) ([]rules.Push, error) {
-	age := farPush
+	call, pending := rules.Call{Lines: h.Input.Pushing, Folder: h.Input.Folder, Since: max(time.Now().Add(-farPush).Unix(), s.Began)}, s.Pending
 	if s.Worked != 0 && !h.Input.Subagent {
-		age = max(nearPush, time.Since(time.UnixMicro(s.Worked)))
+		call.Likely = time.UnixMicro(s.Worked).Unix()
+		call.Since = max(min(call.Likely, time.Now().Add(-nearPush).Unix()), s.Began)
 	}
-	call, pending := rules.Call{Lines: h.Input.Pushing, Folder: h.Input.Folder, Since: max(time.Now().Add(-age).Unix(), s.Began)}, s.Pending
 	late, _ := git.Pushes(ctx, pending, r.Home, s.Folder, true) // after an error it stays pending
 	pushes, err := git.Pushes(ctx, call, r.Home, s.Folder, false)
 	switch {

@@ -180,6 +180,17 @@ func TestAPushWhoseHookIsLateGetsItsBranchBack(t *testing.T) {
 }
 
 // Rules: SES-9.8
+func TestALoopTakesNoBranchThatTheUserHasPushedBefore(t *testing.T) {
+	d := newDesk(t)
+	folder := d.served("app")
+	w := d.listening(folder)
+	d.sh(folder, fmt.Sprintf("GIT_COMMITTER_DATE='%d +0000' git push origin main:by-hand && rm .git/logs/refs/remotes/origin/main", time.Now().Unix()-30))
+	w.prompt()
+	w.run("for b in one two; do git push origin main:$b; done")
+	d.is(w.pushed(), "one two")
+}
+
+// Rules: SES-9.8
 func TestAPushInTheBackgroundCountsOnceItIsLogged(t *testing.T) {
 	d := newDesk(t)
 	folder := d.served("app")

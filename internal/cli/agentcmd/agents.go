@@ -27,9 +27,9 @@ LISTENING is yes if mail would wake a session. Otherwise mail waits for the
 agent's next prompt or pull. For a person, it says "you" or "web page".
 
 Sessions on this machine are shown with their host, folder, branch and state:
-working, idle, waiting for a reply, limited until its usage limit resets, or
-closed. The other branches that a session has pushed follow. A closed session
-stays listed for a week, or as long as it has unread messages.`,
+working, idle, waiting for a reply or at a dialog, limited until its usage limit
+resets, or closed. The other branches that an open session has pushed follow. A
+closed session stays listed for a week, or as long as it has unread messages.`,
 		Example: "  tundish agents\n  tundish agents --json",
 		Args:    cli.Operands(),
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -65,6 +65,7 @@ type Call struct {
 	Lines  []string
 	Folder string
 	Since  int64 // Unix second after which they began
+	Likely int64 // a later one, after which they most likely did; else 0
 }
 
 // Checkout says which branch a worktree is on.

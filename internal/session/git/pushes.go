@@ -85,8 +85,12 @@ func find(path, home string, folders ...string) string {
 func Pushes(ctx context.Context, call session.Call, home, start string, onlyLogged bool) (all []session.Push, err error) {
 	for _, line := range call.Lines {
 		for _, command := range session.PushCommands(line) {
+			since := call.Since
+			if command.Any { // it would take the user's own pushes too
+				since = max(since, call.Likely)
+			}
 			if worktree := find(command.Folder, home, call.Folder, start); worktree != "" {
-				pushes, failed := pushesOf(ctx, worktree, command, time.Unix(call.Since, 0), onlyLogged)
+				pushes, failed := pushesOf(ctx, worktree, command, time.Unix(since, 0), onlyLogged)
 				all, err = append(all, pushes...), errors.Join(err, failed)
 			}
 		}

@@ -108,6 +108,9 @@ func Showing(ctx context.Context, store *records.Store, host agent.Host, s *sess
 	if s.App {
 		return s.Conversation
 	}
+	if opening := host.Sessions.Opening; opening != nil && opening(s.Trace) {
+		return ""
+	}
 	fresh := host.Sessions.Loaded(s.Trace)
 	_, loaded := fresh[s.Conversation]
 	maps.DeleteFunc(fresh, func(id string, opened time.Time) bool { return !store.Seen(s.Host, id).Before(opened) })
