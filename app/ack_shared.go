@@ -20,7 +20,7 @@ type ackCall struct {
 
 // ackShared acks one item, in one transaction with other such calls (LIB-1).
 func (in *Inbox) ackShared(ctx context.Context, call *ackCall) ([]Acked, error) {
-	if err := in.acks.do(ctx, call, 1, len(call.note)); err != nil {
+	if err := in.acks.Do(ctx, call, 1, len(call.note)); err != nil {
 		return nil, err
 	}
 	if call.refusal != nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"sync"
 
+	"github.com/tundish-go/tundish/app/internal/group"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -37,8 +38,8 @@ type Inbox struct {
 	retention   func(queue string) inbox.Retention
 	owner       func() string
 
-	publishes *group[*publishCall]
-	acks      *group[*ackCall]
+	publishes *group.Group[*publishCall]
+	acks      *group.Group[*ackCall]
 	arrivals  *arrivals
 	limits    *limitsDecoder
 	warned    *sync.Map // queues that have lost items without a subscription
@@ -66,7 +67,7 @@ func New(o Options) (*Inbox, error) {
 		store: o.Store, clock: o.Clock, expressions: o.Expressions, payloads: o.Payloads, retention: o.Retention,
 		owner: sync.OnceValue(o.Owner), limits: new(limitsDecoder), arrivals: new(arrivals), warned: new(sync.Map),
 	}
-	in.publishes, in.acks = &group[*publishCall]{commit: in.commitPublishes}, &group[*ackCall]{commit: in.commitAcks}
+	in.publishes, in.acks = &group.Group[*publishCall]{Commit: in.commitPublishes}, &group.Group[*ackCall]{Commit: in.commitAcks}
 	return in, nil
 }
 

@@ -85,7 +85,7 @@ func (in *Inbox) PublishAll(ctx context.Context, queue string, drafts []Draft) (
 		return nil, nil
 	}
 	call := &publishCall{drafts: drafts}
-	if err := in.publishes.do(ctx, call, len(drafts), bytes); err != nil {
+	if err := in.publishes.Do(ctx, call, len(drafts), bytes); err != nil {
 		return nil, err
 	}
 	in.arrivals.announce(queue)

@@ -28,6 +28,7 @@ type options struct {
 	load       bool
 	web        string
 	hooks      string
+	prompts    string
 	peer       string
 	contention bool
 	dir        string
@@ -41,6 +42,7 @@ func main() {
 	flag.StringVar(&o.scale, "scale", "", "compare databases of so many items, as in 1000,1000000")
 	flag.IntVar(&o.throughput, "throughput", 0, "store and read so many items, beside the bare driver")
 	flag.IntVar(&o.outbox, "outbox", 0, "accept so many prompts, beside the bare driver, and time ticks and deliveries")
+	flag.StringVar(&o.prompts, "prompts", "", "time accepts, a burst, the wait for a send and idle ticks, beside the outbox of this commit")
 	flag.StringVar(&o.server, "server", "", "compare this PostgreSQL server, its pgbouncer, a file and River; bench/server.sh gives it")
 	flag.BoolVar(&o.load, "load", false, "with -server: many goroutines publish and consume, beside River")
 	flag.StringVar(&o.web, "web", "", "time the pages of tundish web on this large database, which is made if it is not there; with -server, on this schema")
@@ -70,6 +72,9 @@ func bench(ctx context.Context, o options) (err error) {
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	if o.load {
 		return underLoad(ctx, dir, o)
+	}
+	if o.prompts != "" {
+		return prompts(ctx, dir, o.prompts, o.only)
 	}
 	programs := built(o.bin)
 	if o.bin == "" {
@@ -145,6 +150,11 @@ func build(ctx context.Context, dir string) ([]program, error) {
 
 // buildGo builds one of our own programs without cgo, or with it.
 func buildGo(ctx context.Context, cgo bool, out, pkg string) error {
+	return buildGoIn(ctx, ".", cgo, out, pkg)
+}
+
+// buildGoIn is buildGo for the module in the folder source.
+func buildGoIn(ctx context.Context, source string, cgo bool, out, pkg string) error {
 	args := []string{"build", "-trimpath", "-ldflags", "-s -w", "-o", out}
 	enabled := "CGO_ENABLED=0"
 	if cgo {
@@ -152,7 +162,7 @@ func buildGo(ctx context.Context, cgo bool, out, pkg string) error {
 		args = append(args, "-tags", "netgo,osusergo,sqlite_omit_load_extension")
 	}
 	cmd := exec.CommandContext(ctx, "go", append(args, pkg)...)
-	cmd.Env = append(os.Environ(), enabled)
+	cmd.Dir, cmd.Env = source, append(os.Environ(), enabled)
 	if text, err := cmd.CombinedOutput(); err != nil {
 		return fmt.Errorf("go build %s: %w\n%s", pkg, err, text)
 	}

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/tundish-go/tundish/app/internal/group"
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -13,8 +14,9 @@ import (
 // Accept stores a prompt for a session. It returns the entry after the entry is on
 // disk. If the lane knows the clientMessageID, the error is a *Duplicate that names the
 // first entry, also if the lane is full. A full lane returns ErrCapped, and invalid
-// input ErrInvalid. UserID, clientMessageID and model may be empty (OUT-1). A Run of
-// the same Service delivers the entry at once, others at their next tick.
+// input ErrInvalid. UserID, clientMessageID and model may be empty (OUT-1). Concurrent
+// calls may share a commit. A Run of the same Service delivers the entry at once, and others
+// hear of it within 100 ms.
 func (s *Service) Accept(ctx context.Context, workspaceID, sessionID, userID, clientMessageID, text string, model json.RawMessage) (*Entry, error) {
 	a := outbox.Acceptance{
 		Lane: outbox.Lane{Workspace: workspaceID, Session: sessionID}, UserID: userID,
@@ -23,25 +25,9 @@ func (s *Service) Accept(ctx context.Context, workspaceID, sessionID, userID, cl
 	if err := a.Check(); err != nil {
 		return nil, err
 	}
-	digest := a.Digest()
-	var entry Entry
-	err := s.store.UpdateLane(ctx, a.Lane, func(w storage.LaneWriter) error {
-		facts, err := acceptFacts(w, a)
-		if err != nil {
-			return err
-		}
-		now := s.now()
-		a.ID = newID(now)
-		if entry, err = s.config.Admit(a, facts, now); err != nil {
-			return err
-		}
-		if err := w.Insert(entry); err != nil || clientMessageID == "" {
-			return err
-		}
-		return w.PutDedupe(outbox.Dedupe{
-			Lane: a.Lane, ClientMessageID: clientMessageID, EntryID: entry.ID, Digest: digest, AcceptedAt: now,
-		})
-	})
+	call := &acceptCall{Acceptance: a, digest: a.Digest()}
+	err := s.commitAccept(ctx, call)
+	entry := call.entry
 	var duplicate *Duplicate
 	switch {
 	case err == nil:
@@ -56,6 +42,65 @@ func (s *Service) Accept(ctx context.Context, workspaceID, sessionID, userID, cl
 	s.nudge(entry.Lane())
 	s.log.Debug("accepted", "entry", entry.ID, "workspace", workspaceID, "session", sessionID)
 	return &entry, nil
+}
+
+// acceptCall is one call of Accept on its way to a commit.
+type acceptCall struct {
+	outbox.Acceptance
+	digest  string
+	entry   Entry // as it was last given to the store
+	refusal error // why a shared transaction has left it out
+}
+
+// commitAccept stores one prompt, together with others if the store can do that (OUT-1.9).
+func (s *Service) commitAccept(ctx context.Context, c *acceptCall) error {
+	if s.accepts == nil {
+		return s.store.UpdateLane(ctx, c.Lane, func(w storage.LaneWriter) error { return s.admit(w, c) })
+	}
+	if err := s.accepts.Do(ctx, c, 1, len(c.Text)+len(c.Model)); err != nil {
+		return err
+	}
+	return c.refusal
+}
+
+// sharedAccepts returns the group in which accepts share the commits of store. A duplicate
+// or a full lane writes nothing, and so does not fail the others.
+func (s *Service) sharedAccepts(store storage.OutboxBatcher) *group.Group[*acceptCall] {
+	commit := func(ctx context.Context, take func() []*acceptCall) (rolledBack bool, err error) {
+		err = store.UpdateLanes(ctx, func(open func(outbox.Lane) storage.LaneWriter) error {
+			rolledBack = true
+			for _, c := range take() {
+				c.refusal = s.admit(open(c.Lane), c)
+				_, duplicate := errors.AsType[*Duplicate](c.refusal)
+				if c.refusal != nil && !duplicate && !errors.Is(c.refusal, ErrCapped) {
+					return c.refusal
+				}
+			}
+			rolledBack = false
+			return nil
+		})
+		return rolledBack, err
+	}
+	return &group.Group[*acceptCall]{Commit: commit}
+}
+
+// admit stores a prompt in its lane, if the rules allow it.
+func (s *Service) admit(w storage.LaneWriter, c *acceptCall) error {
+	facts, err := acceptFacts(w, c.Acceptance)
+	if err != nil {
+		return err
+	}
+	now := s.now()
+	c.ID = newID(now)
+	if c.entry, err = s.config.Admit(c.Acceptance, facts, now); err != nil {
+		return err
+	}
+	if err := w.Insert(c.entry); err != nil || c.ClientMessageID == "" {
+		return err
+	}
+	return w.PutDedupe(outbox.Dedupe{
+		Lane: c.Lane, ClientMessageID: c.ClientMessageID, EntryID: c.ID, Digest: c.digest, AcceptedAt: now,
+	})
 }
 
 func acceptFacts(w storage.LaneReader, a outbox.Acceptance) (outbox.Facts, error) {

@@ -181,10 +181,12 @@ func TestOUT3_BlockedLanesStarveNobody(t *testing.T) {
 	})
 }
 
-// TestOUT3_OneActionATick does one send or one verification a lane and tick.
+// TestOUT3_OneActionATick does one send or one verification a lane and tick, unless it
+// delivers.
 // Rules: OUT-3.1
 func TestOUT3_OneActionATick(t *testing.T) {
 	bubble(t, func(r *rig) {
+		r.peer.stays(errCut)
 		s := r.service(Options{})
 		for range 3 {
 			r.accept(s, "s", "text")

@@ -121,31 +121,36 @@ func (w *worker) start(ctx, hard context.Context, lane outbox.Lane) {
 	w.wg.Go(func() {
 		p := &slot{w: w}
 		slow := time.AfterFunc(outbox.SlowAfter, func() { p.change(func() { p.slow = true }) })
-		w.serve(ctx, hard, lane, route, p)
+		delivered := w.serve(ctx, hard, lane, route, p)
 		slow.Stop()
 		p.change(func() { p.over = true })
-		w.leave(lane)
+		w.leave(lane, delivered)
 	})
 }
 
-// leave frees the lane of a job that is over.
-func (w *worker) leave(lane outbox.Lane) {
+// leave frees the lane of a job that is over. After a delivery, the lane's next entry
+// need not wait for the tick, but a scan finds it behind those that have waited longer.
+func (w *worker) leave(lane outbox.Lane, delivered bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	delete(w.busy, lane)
 	w.load.Add(lane.Workspace, w.share(lane), -1)
+	if delivered && w.follows {
+		delete(w.served, lane)
+		w.news = true
+	}
 	w.slotFreed()
 }
 
 // slotFreed makes the worker start a lane that waits. The caller holds the mutex.
 func (w *worker) slotFreed() {
-	if w.more || len(w.queue) > 0 {
+	if w.news || w.more || len(w.queue) > 0 {
 		w.wakeUp()
 	}
 }
 
 // serve takes a lane and runs its action.
-func (w *worker) serve(ctx, hard context.Context, lane outbox.Lane, route Route, p *slot) {
+func (w *worker) serve(ctx, hard context.Context, lane outbox.Lane, route Route, p *slot) (delivered bool) {
 	taken := p.write()
 	j, recovered, err := w.s.take(ctx, lane, route)
 	taken()
@@ -162,7 +167,7 @@ func (w *worker) serve(ctx, hard context.Context, lane outbox.Lane, route Route,
 	w.done.Recovered += recovered
 	switch {
 	case err != nil || j == nil:
-		return
+		return false
 	case j.action == outbox.StartSend:
 		w.done.Sent++
 	default:
@@ -171,6 +176,7 @@ func (w *worker) serve(ctx, hard context.Context, lane outbox.Lane, route Route,
 	if done.finished {
 		w.done.Delivered++
 	}
+	return done.finished
 }
 
 // startUpkeep starts the work that does not belong to a lane: hooks that are due, and

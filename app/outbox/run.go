@@ -9,6 +9,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // Round has the counts of a worker.
@@ -20,7 +21,8 @@ type Round struct {
 }
 
 // Run delivers entries until ctx is cancelled. At every tick, it starts one action for
-// each lane with a due entry. D gets the entries of workspaces that no route matches.
+// each lane with a due entry. A new prompt, and the next one after a delivery, do not
+// wait for the tick. D gets the entries of workspaces that no route matches.
 // If d is nil, these are left to other workers. A tick of 0 means Config.Tick. After
 // ctx is cancelled, Run starts nothing new. It waits for its sends for the time of the
 // drain, cancels the rest, and stores the results. It returns when everything that it
@@ -42,6 +44,10 @@ func (s *Service) Run(ctx context.Context, d Deliverer, tick time.Duration) (err
 		w.end(ctx, hard)
 		err = s.stillRunning()
 	}()
+	w.follows = true
+	if store, ok := s.store.(storage.OutboxWatched); ok && tick > listenEvery {
+		w.wg.Go(func() { w.listen(ctx, store) })
+	}
 	w.begin()
 	if w.round(ctx, hard) == nil {
 		s.mark(ctx)
@@ -127,12 +133,13 @@ func (s *Service) all(d Deliverer) []Route {
 // worker is the state of one call of Run. Each lane has its own goroutine, and so has
 // the upkeep, so that nothing delays the next tick.
 type worker struct {
-	s      *Service
-	routes []Route
-	stop   context.CancelCauseFunc // cancels sends
-	wg     sync.WaitGroup
-	wake   chan struct{} // a slot in the pool is free
-	swept  time.Duration // time of the last sweep
+	s       *Service
+	routes  []Route
+	stop    context.CancelCauseFunc // cancels sends
+	wg      sync.WaitGroup
+	wake    chan struct{} // a slot in the pool is free
+	follows bool          // a delivery lets its lane go on within the tick
+	swept   time.Duration // time of the last sweep
 
 	mu      sync.Mutex
 	busy    map[outbox.Lane]bool // lanes on which a goroutine works
@@ -142,6 +149,7 @@ type worker struct {
 	queue   []outbox.Lane        // lanes of this tick that wait for a slot
 	fresh   []outbox.Lane        // lanes in which an entry is due since the last scan
 	more    bool                 // the store may have more lanes
+	news    bool                 // a lane may have become due since the last scan
 	hooking bool                 // hooks are running
 	upkeep  bool                 // the other upkeep is running
 	done    Round
@@ -205,6 +213,7 @@ func (w *worker) pause(ctx, hard context.Context, tick time.Duration) bool {
 			return ctx.Err() == nil
 		case <-w.wake:
 			_ = w.refill(ctx, hard)
+			w.follow(ctx, hard)
 		}
 	}
 }

@@ -74,7 +74,7 @@ func (w *worker) due(r storage.OutboxReader, dead []outbox.Lane, now time.Time) 
 			return nil, nil
 		}
 	}
-	dueErr := r.DueLanes(now, now.Add(w.s.config.LongestDelay()), func(due storage.DueLane) bool {
+	dueErr := w.dueLanes(r, held, now, func(due storage.DueLane) bool {
 		route, ok := w.wants(due.Lane)
 		if !ok || route.Deliverer == nil {
 			return true
@@ -89,6 +89,20 @@ func (w *worker) due(r storage.OutboxReader, dead []outbox.Lane, now time.Time) 
 		err = dueErr
 	}
 	return nil, err
+}
+
+// dueLanes yields the due lanes. If the store can, it leaves out the workspaces that are
+// parked or have no route (OUT-3.8).
+func (w *worker) dueLanes(r storage.OutboxReader, held map[string]bool, now time.Time, yield func(storage.DueLane) bool) error {
+	beyond := now.Add(w.s.config.LongestDelay())
+	filter, ok := r.(storage.DueFilter)
+	if !ok {
+		return r.DueLanes(now, beyond, yield)
+	}
+	return filter.DueLanesOf(func(workspace string) bool {
+		route, _ := w.s.route(w.routes, workspace)
+		return route.Deliverer != nil && !held[workspace]
+	}, now, beyond, yield)
 }
 
 // idle reports whether a lane has nothing to do: its workspace is parked, or the first

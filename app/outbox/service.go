@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/tundish-go/tundish/app/internal/group"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/ports"
@@ -63,6 +64,8 @@ type Service struct {
 	log    *slog.Logger
 	drain  time.Duration
 
+	accepts *group.Group[*acceptCall] // nil if the store cannot share commits
+
 	verifier    delivery.Verifier
 	ledger      LedgerProbe
 	onDelivered func(ctx context.Context, e Entry) error
@@ -110,13 +113,17 @@ func New(o Options) (*Service, error) {
 	if o.Drain == 0 {
 		o.Drain = DefaultDrain
 	}
-	return &Service{
+	s := &Service{
 		store: o.Store, config: config, routes: o.Routes, clock: o.Clock, log: o.Log, drain: o.Drain,
 		owner:       o.Owner + ":" + token()[:8],
 		onDelivered: o.OnDelivered, fallible: o.OnDelivered != nil, onStaged: o.OnStaged, onChange: o.OnChange,
 		observations: map[outbox.Lane]outbox.Observation{}, reached: map[string]bool{}, unanswered: map[string]string{},
 		hooked: map[string]bool{}, workers: map[*worker]struct{}{}, abandoned: map[*call]struct{}{},
-	}, nil
+	}
+	if store, ok := o.Store.(storage.OutboxBatcher); ok {
+		s.accepts = s.sharedAccepts(store)
+	}
+	return s, nil
 }
 
 // SetVerifier sets the verifier for all routes that have none. Call it before Run.

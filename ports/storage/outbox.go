@@ -14,6 +14,9 @@ import (
 //
 // Errors are as in [Store]. Times are UTC and are cut to milliseconds, as durations
 // are. A zero time stays zero.
+//
+// [OutboxBatcher], [OutboxWatched] and [DueFilter] are optional. A wrapper that does not
+// forward them makes the outbox slower, but no less safe.
 type Outbox interface {
 	OutboxUnits
 	OutboxWorkspaces

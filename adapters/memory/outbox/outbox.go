@@ -79,6 +79,22 @@ func (s Store) UpdateLane(ctx context.Context, lane outbox.Lane, fn func(storage
 	return s.db.Update(ctx, func(p *State) error { return fn(laneWriter{p, lane}) })
 }
 
+// UpdateLanes implements [storage.OutboxBatcher].
+func (s Store) UpdateLanes(ctx context.Context, fn func(func(outbox.Lane) storage.LaneWriter) error) error {
+	return s.db.Update(ctx, func(p *State) error {
+		return fn(func(lane outbox.Lane) storage.LaneWriter { return laneWriter{p, lane} })
+	})
+}
+
+// LastSeq implements [storage.OutboxWatched].
+func (s Store) LastSeq(ctx context.Context) (seq int64, err error) {
+	err = s.db.View(ctx, func(p *State) error {
+		seq = p.lastSeq
+		return nil
+	})
+	return seq, err
+}
+
 // Hold implements [storage.OutboxWorkspaces].
 func (s Store) Hold(ctx context.Context, workspace string, hold outbox.Hold) error {
 	return s.db.Update(ctx, func(p *State) error {

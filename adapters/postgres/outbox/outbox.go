@@ -29,6 +29,11 @@ func (s Store) UpdateLane(ctx context.Context, lane outbox.Lane, fn func(storage
 	return s.lane(ctx, lane, false, func(w *laneWriter) error { return fn(w) })
 }
 
+// LastSeq implements [storage.OutboxWatched].
+func (s Store) LastSeq(ctx context.Context) (int64, error) {
+	return s.db.Number(ctx, "SELECT coalesce(max(seq), 0) FROM SCHEMA.outbox_entry")
+}
+
 // lane runs fn with a lane locked. If keeps, and there is no schema, fn does not run.
 func (s Store) lane(ctx context.Context, lane outbox.Lane, keeps bool, fn func(*laneWriter) error) error {
 	p := db.Purpose{

@@ -3,6 +3,7 @@ package outbox
 import (
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
@@ -74,27 +75,37 @@ func (r reader) Entries(query storage.EntryQuery) (found []outbox.Entry, err err
 	}
 }
 
-// DueLanes implements [storage.OutboxReader]. It reads page by page, because there may be
-// many due entries and few free places.
+// DueLanes implements [storage.OutboxReader].
 func (r reader) DueLanes(now, beyond time.Time, yield func(storage.DueLane) bool) error {
+	return r.DueLanesOf(func(string) bool { return true }, now, beyond, yield)
+}
+
+// DueLanesOf implements [storage.DueFilter]. It reads page by page, because there may be
+// many due entries and few free places. The server leaves out the unwanted workspaces of
+// earlier pages.
+func (r reader) DueLanesOf(wanted func(string) bool, now, beyond time.Time, yield func(storage.DueLane) bool) error {
 	type dueRow struct {
 		entryRow
 		since int64
 	}
 	dest := func(d *dueRow) []any { return append(entryDest(&d.entryRow), &d.since) }
 	seen := map[outbox.Lane]bool{}
+	unwanted := []string{} // nil would be NULL
 	last := dueRow{since: math.MinInt64}
 	for size := 64; ; size *= 2 {
 		page, err := db.Collect(r.t, dest, "SELECT "+headColumns+`, since_ms FROM outbox_entry AS e
 WHERE since_ms IS NOT NULL AND (send_token <> '' OR next_attempt_ms <= $1 OR next_attempt_ms > $2) AND (since_ms, seq) > ($3, $4)
+  AND workspace <> ALL ($6::text[])
   AND NOT EXISTS (SELECT FROM outbox_lease AS l WHERE l.workspace = e.workspace AND l.session = e.session)
-ORDER BY since_ms, seq LIMIT $5`, toMS(now), toMS(beyond), last.since, last.Seq, size)
+ORDER BY since_ms, seq LIMIT $5`, toMS(now), toMS(beyond), last.since, last.Seq, size, unwanted)
 		if err != nil {
 			return err
 		}
 		for _, d := range page {
 			last = d
-			if lane := d.Lane(); !seen[lane] && d.Check() == nil {
+			if !wanted(d.WorkspaceID) {
+				unwanted = append(unwanted, d.WorkspaceID)
+			} else if lane := d.Lane(); !seen[lane] && d.Check() == nil {
 				seen[lane] = true
 				if !yield(storage.DueLane{Lane: lane, Since: fromMS(d.since)}) {
 					return nil
@@ -104,6 +115,8 @@ ORDER BY since_ms, seq LIMIT $5`, toMS(now), toMS(beyond), last.since, last.Seq,
 		if len(page) < size {
 			return nil
 		}
+		slices.Sort(unwanted)
+		unwanted = slices.Compact(unwanted)
 	}
 }
 

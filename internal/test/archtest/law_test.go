@@ -67,7 +67,7 @@ func layers() []layer {
 		{of("domain"), of("domain", "ports"), impure},
 		{of("internal/domain"), of("domain/..."), impure},
 		{of("ports"), of("domain/...", "ports"), sql},
-		{of("app"), and(core, "internal/lib/trouble"), offline},
+		{of("app"), and(core, "app/internal/group", "internal/lib/trouble"), offline},
 
 		{of("adapters"), and(adapter, "adapters/memory/outbox", "adapters/memory/table", gojq, jsontext), nil},
 		{of("adapters/internal/sqlstore"), and(adapter, sqlx), nil},

@@ -3,6 +3,8 @@ package outbox
 import (
 	"cmp"
 	"math"
+	"slices"
+	"sync"
 	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
@@ -33,9 +35,15 @@ ORDER BY +accepted_ms, seq LIMIT ? + 0`
 // an index, but not the place among many entries of the same millisecond.
 const minDuePage = 64
 
-// DueLanes implements [storage.OutboxReader]. It reads little more than yield gets,
-// because there may be many due entries and few free places.
+// DueLanes implements [storage.OutboxReader].
 func (r *reader) DueLanes(now, beyond time.Time, yield func(storage.DueLane) bool) error {
+	return r.DueLanesOf(func(string) bool { return true }, now, beyond, yield)
+}
+
+// DueLanesOf implements [storage.DueFilter]. It reads little more than yield gets, because
+// there may be many due entries and few free places. It lists the workspaces only after it
+// has met one that is not wanted.
+func (r *reader) DueLanesOf(wanted func(string) bool, now, beyond time.Time, yield func(storage.DueLane) bool) error {
 	queues := []*dueQueue{
 		{query: selectInterrupted, last: dueEntry{Since: math.MinInt64}, through: math.MaxInt64},
 		{query: selectReady, last: dueEntry{Since: math.MinInt64}, through: math.MaxInt64},
@@ -43,10 +51,17 @@ func (r *reader) DueLanes(now, beyond time.Time, yield func(storage.DueLane) boo
 		{query: selectDue, last: dueEntry{Since: toMS(beyond), Seq: math.MaxInt64}, through: math.MaxInt64},
 	}
 	seen := map[outbox.Lane]bool{}
+	narrow := sync.OnceValue(func() error { return r.narrow(queues[1:], wanted, now, beyond) })
 	for {
 		e, ok, err := r.nextDue(queues)
 		if err != nil || !ok {
 			return err
+		}
+		if !wanted(e.Workspace) {
+			if err := narrow(); err != nil {
+				return err
+			}
+			continue
 		}
 		if seen[e.Lane] {
 			continue
@@ -81,6 +96,8 @@ type dueQueue struct {
 	page    []dueEntry
 	size    int  // size of the last page, or 0
 	over    bool // there are no more pages
+
+	workspaces []any // the argument that narrow has added to the query, if any
 }
 
 // nextDue returns the entry that has waited longest, and removes it from its queue.
@@ -107,7 +124,8 @@ func (r *reader) fill(q *dueQueue) (err error) {
 		return nil
 	}
 	q.size = max(2*q.size, minDuePage)
-	err = r.t.Select(&q.page, q.query, q.last.Since, q.last.Seq, q.through, q.size)
+	args := slices.Concat(q.workspaces, []any{q.last.Since, q.last.Seq, q.through, q.size})
+	err = r.t.Select(&q.page, q.query, args...)
 	if q.over = len(q.page) < q.size; !q.over {
 		q.last = q.page[q.size-1]
 	}

@@ -41,6 +41,22 @@ func (s Store) UpdateLane(ctx context.Context, lane outbox.Lane, fn func(storage
 	return s.create(ctx, func(t sqltx.Tx) error { return fn(&laneWriter{t, lane}) })
 }
 
+// UpdateLanes implements [storage.OutboxBatcher].
+func (s Store) UpdateLanes(ctx context.Context, fn func(func(outbox.Lane) storage.LaneWriter) error) error {
+	return s.create(ctx, func(t sqltx.Tx) error {
+		return fn(func(lane outbox.Lane) storage.LaneWriter { return &laneWriter{t, lane} })
+	})
+}
+
+// LastSeq implements [storage.OutboxWatched].
+func (s Store) LastSeq(ctx context.Context) (seq int64, err error) {
+	err = s.db.View(ctx, func(t sqltx.Tx) error {
+		_, err := t.Get(&seq, "SELECT coalesce(max(seq), 0) FROM outbox_entry")
+		return err
+	})
+	return seq, err
+}
+
 // create runs a change that needs the tables.
 func (s Store) create(ctx context.Context, fn func(sqltx.Tx) error) error {
 	_, err := s.db.Change(ctx, true, fn)

@@ -136,13 +136,19 @@ func oldest(t sqltx.Tx, before int64, limit int) ([]old, error) {
 	return rows[:min(limit, len(rows))], nil
 }
 
-// Count implements [storage.OutboxUpkeep].
+// Count implements [storage.OutboxUpkeep]. Only workers set marks, so a mark also creates
+// their indexes.
 func (s Store) Count(ctx context.Context, add, marks map[string]int64) error {
 	change := s.amend
 	if len(add)+len(marks) > 0 {
 		change = s.create
 	}
 	return change(ctx, func(t sqltx.Tx) error {
+		if len(marks) > 0 {
+			if err := createWorkerIndexes(t); err != nil {
+				return err
+			}
+		}
 		for _, name := range slices.Sorted(maps.Keys(add)) {
 			_, err := t.Exec(`
 INSERT INTO outbox_figure (name, value) VALUES (?, ?) ON CONFLICT (name) DO UPDATE SET value = value + excluded.value`,

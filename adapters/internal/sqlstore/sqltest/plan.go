@@ -73,7 +73,11 @@ func checkPlan(t *testing.T, p Place, text string) {
 	sends := strings.Contains(text, "send_token <> ''")            // of dead workers: hardly ever one
 	hooks := strings.Contains(text, "hook_until_ms <= ? ORDER BY") // few are due at a time
 	check := strings.Contains(text, "SELECT client_message_id, ")  // of Check, which reads everything
-	for _, line := range plan(t, p, text) {
+	lines := plan(t, p, text)
+	if sends && !strings.Contains(strings.Join(lines, " "), "outbox_entry_sending") {
+		t.Errorf("%s\n\treads every entry that awaits verification: %q", text, lines)
+	}
+	for _, line := range lines {
 		scan := strings.HasPrefix(line, "SCAN") && line != "SCAN CONSTANT ROW"
 		sort := strings.Contains(line, "TEMP B-TREE")
 		if scan && !whole && !clean && !check || sort && !whole && !hooks && !sends {

@@ -1,4 +1,5 @@
-package app
+// Package group lets concurrent calls share a commit (decision 34).
+package group
 
 import (
 	"context"
@@ -24,12 +25,12 @@ var (
 	errAlone           = errors.New("app: the call must be repeated by itself")
 )
 
-// group lets concurrent calls share a commit (LIB-1). It has no goroutine and no delay: the first
+// Group lets concurrent calls share a commit (LIB-1). It has no goroutine and no delay: the first
 // call in line leads. It opens a transaction, and takes the others along once it has the lock.
-type group[T any] struct {
-	// commit calls take under the write lock, and stores those requests in that transaction.
+type Group[T any] struct {
+	// Commit calls take under the write lock, and stores those requests in that transaction.
 	// rolledBack says that it failed before the commit, maybe because of one request.
-	commit func(ctx context.Context, take func() []T) (rolledBack bool, err error)
+	Commit func(ctx context.Context, take func() []T) (rolledBack bool, err error)
 
 	mu      sync.Mutex
 	line    []*groupCall[T] // not yet in a transaction
@@ -55,25 +56,25 @@ func (c *groupCall[T]) gaveUp() bool {
 	}
 }
 
-// do returns after the commit of request. The end of ctx withdraws the request, unless it is in a
+// Do returns after the commit of request. The end of ctx withdraws the request, unless it is in a
 // transaction for which another call still waits.
-func (g *group[T]) do(ctx context.Context, request T, items, bytes int) error {
+func (g *Group[T]) Do(ctx context.Context, request T, items, bytes int) error {
 	err := errAlone
 	if items < groupItems && bytes < groupBytes {
 		c := &groupCall[T]{request, items, bytes, ctx.Done(), make(chan struct{}), make(chan error, 1)}
 		err = g.share(ctx, c)
 	}
 	if errors.Is(err, errAlone) { // if ctx has ended, the store says so
-		_, err = g.commit(ctx, func() []T { return []T{request} })
+		_, err = g.Commit(ctx, func() []T { return []T{request} })
 	}
 	return err
 }
 
-func (g *group[T]) share(ctx context.Context, c *groupCall[T]) error {
+func (g *Group[T]) share(ctx context.Context, c *groupCall[T]) error {
 	first, crowded := g.join(c)
 	defer func() { _, _ = g.leave(c) }()
 	if first && !crowded { // it takes nobody along, so the store can go by its deadline
-		_, err := g.commit(ctx, func() []T { return []T{c.request} })
+		_, err := g.Commit(ctx, func() []T { return []T{c.request} })
 		g.noteFailure(ctx, err)
 		return err
 	}
@@ -102,7 +103,7 @@ func (g *group[T]) share(ctx context.Context, c *groupCall[T]) error {
 
 // lead runs a transaction and answers its calls. wait only limits the wait for the lock. After
 // that, the transaction is cancelled when the leader's own context and those of all others have ended.
-func (g *group[T]) lead(own, wait context.Context) (taken bool, err error) {
+func (g *Group[T]) lead(own, wait context.Context) (taken bool, err error) {
 	ctx, cancel := context.WithCancelCause(context.WithoutCancel(wait))
 	defer cancel(nil)
 	detach := context.AfterFunc(wait, func() { cancel(nil) })
@@ -115,7 +116,7 @@ func (g *group[T]) lead(own, wait context.Context) (taken bool, err error) {
 			c.done <- answer
 		}
 	}()
-	rolledBack, err := g.commit(ctx, sync.OnceValue(func() (requests []T) {
+	rolledBack, err := g.Commit(ctx, sync.OnceValue(func() (requests []T) {
 		if detach() {
 			calls = g.take()
 			detach = context.AfterFunc(own, func() {
@@ -145,7 +146,7 @@ func awaitEnds[T any](ctx context.Context, calls []*groupCall[T]) {
 	}
 }
 
-func (g *group[T]) join(c *groupCall[T]) (first, crowded bool) {
+func (g *Group[T]) join(c *groupCall[T]) (first, crowded bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	g.line = append(g.line, c)
@@ -154,7 +155,7 @@ func (g *group[T]) join(c *groupCall[T]) (first, crowded bool) {
 }
 
 // leave takes c out of the line, and reports whether it was still there.
-func (g *group[T]) leave(c *groupCall[T]) (waiting bool, failure error) {
+func (g *Group[T]) leave(c *groupCall[T]) (waiting bool, failure error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	i := slices.Index(g.line, c)
@@ -168,7 +169,7 @@ func (g *group[T]) leave(c *groupCall[T]) (waiting bool, failure error) {
 	return i >= 0, g.failure
 }
 
-func (g *group[T]) elect() {
+func (g *Group[T]) elect() {
 	if g.leader == nil && len(g.line) > 0 {
 		g.leader = g.line[0]
 		close(g.leader.lead)
@@ -176,7 +177,7 @@ func (g *group[T]) elect() {
 }
 
 // take removes as many calls from the head of the line as fit into a transaction.
-func (g *group[T]) take() (calls []*groupCall[T]) {
+func (g *Group[T]) take() (calls []*groupCall[T]) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	var n, items, bytes int
@@ -195,7 +196,7 @@ func (g *group[T]) take() (calls []*groupCall[T]) {
 }
 
 // noteFailure keeps the store's words for a locked database, for calls that give up in line.
-func (g *group[T]) noteFailure(ctx context.Context, err error) {
+func (g *Group[T]) noteFailure(ctx context.Context, err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if err == nil || ctx.Err() == nil && domain.CodeOf(err) == domain.Busy {

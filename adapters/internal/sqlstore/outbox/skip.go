@@ -1,0 +1,51 @@
+package outbox
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/adapters/internal/sqlstore/sqltx"
+)
+
+// createWorkerIndexes lets ticks pass over entries that wait for a verification or have no
+// route. These indexes belong to no schema version: every release keeps them up to date
+// without knowing them, and all queries work without them (decision 20).
+func createWorkerIndexes(t sqltx.Tx) error {
+	for _, statement := range []string{
+		"CREATE INDEX IF NOT EXISTS outbox_entry_sending ON outbox_entry (status, accepted_ms) WHERE send_token <> ''",
+		"CREATE INDEX IF NOT EXISTS outbox_entry_waiting ON outbox_entry (workspace, next_ms) WHERE waits = 1",
+	} {
+		if _, err := t.Exec(statement); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// selectDueWorkspaces jumps from one workspace to the next, and reads none of their entries.
+const selectDueWorkspaces = `
+WITH RECURSIVE waiting (name) AS (
+  SELECT min(workspace) FROM outbox_entry WHERE waits = 1
+  UNION ALL
+  SELECT (SELECT min(workspace) FROM outbox_entry WHERE waits = 1 AND workspace > name) FROM waiting WHERE name IS NOT NULL
+)
+SELECT name FROM waiting
+WHERE EXISTS (SELECT 1 FROM outbox_entry WHERE waits = 1 AND workspace = name AND next_ms <= +?)
+   OR EXISTS (SELECT 1 FROM outbox_entry WHERE waits = 1 AND workspace = name AND next_ms > +?)`
+
+// narrow limits the next pages of queues to the wanted workspaces that have a due entry.
+func (r *reader) narrow(queues []*dueQueue, wanted func(string) bool, now, beyond time.Time) error {
+	var names []string
+	if err := r.t.Select(&names, selectDueWorkspaces, toMS(now), toMS(beyond)); err != nil {
+		return err
+	}
+	names = slices.DeleteFunc(names, func(name string) bool { return !wanted(name) })
+	list, err := json.Marshal(names)
+	for _, q := range queues {
+		q.query = strings.Replace(q.query, "WHERE ", "WHERE +workspace IN (SELECT value FROM json_each(?)) AND ", 1)
+		q.workspaces, q.over = []any{string(list)}, q.over || len(names) == 0
+	}
+	return err
+}

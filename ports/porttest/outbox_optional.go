@@ -1,0 +1,107 @@
+package porttest
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+
+	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// optionalTopics check the optional interfaces that a store has.
+func optionalTopics() []outboxTopic {
+	return []outboxTopic{
+		{"OUT-1 several lanes in one commit", testSeveralLanesCommitTogether},
+		{"OUT-3 the last number", testLastSeqChangesWithAnInsert},
+		{"OUT-3 due lanes of some workspaces", testDueLanesOfKeepsTheOrder},
+	}
+}
+
+// Rules: OUT-1.9
+func testSeveralLanesCommitTogether(t *testing.T, f OutboxFactory) {
+	p := newOutboxSite(t, f)
+	store, ok := p.another().(storage.OutboxBatcher)
+	if !ok {
+		return
+	}
+	other := neighbours()[0]
+	for _, c := range []struct {
+		end  error
+		want int
+	}{{errors.New("refused"), 0}, {nil, 3}} {
+		held := 0
+		err := store.UpdateLanes(t.Context(), func(open func(outbox.Lane) storage.LaneWriter) (err error) {
+			for i, lane := range []outbox.Lane{home(), other, home()} {
+				err = errors.Join(err, open(lane).Insert(prompt(lane, fmt.Sprint("ob_", i))))
+			}
+			held, _ = open(home()).Held()
+			return errors.Join(err, c.end)
+		})
+		if !errors.Is(err, c.end) || held != 2 {
+			t.Errorf("it ended with %v, and saw %d entries in the lane", err, held)
+		}
+		p.view(func(r storage.OutboxReader) { same(t, "entries", len(entries(r, storage.EntryQuery{})), c.want) })
+	}
+}
+
+// Rules: OUT-3.7
+func testLastSeqChangesWithAnInsert(t *testing.T, f OutboxFactory) {
+	p := newOutboxSite(t, f)
+	store, ok := p.another().(storage.OutboxWatched)
+	if !ok {
+		return
+	}
+	last := func() int64 {
+		n, err := store.LastSeq(t.Context())
+		p.must(err)
+		return n
+	}
+	same(t, "without a database", last(), 0)
+	p.insert(prompt(home(), "ob_1"))
+	first := last()
+	same(t, "without a change", last(), first)
+	p.lane(home(), func(w storage.LaneWriter) { done(w.Remove("ob_1", outbox.StatusDelivered)) })
+	p.insert(prompt(home(), "ob_2"))
+	if second := last(); first == 0 || second == first {
+		t.Errorf("two inserts gave %d and %d", first, second)
+	}
+}
+
+// testDueLanesOfKeepsTheOrder has more entries than a store reads at once. It asks before and
+// after a worker has left its mark.
+// Rules: OUT-3.8
+func testDueLanesOfKeepsTheOrder(t *testing.T, f OutboxFactory) {
+	p := newOutboxSite(t, f)
+	crowd, odd := outbox.Lane{Workspace: "a", Session: "s"}, `b"ü\`
+	p.lane(crowd, func(w storage.LaneWriter) {
+		for i := range 200 {
+			done(w.Insert(ripe(crowd, fmt.Sprint("ob_", i), outbox.StatusPending, when([]int64{1 << 62, -9000}[i%2]))))
+		}
+	})
+	for i, ms := range []int64{1 << 62, -5, 5, 3_600_001} {
+		p.insert(ripe(outbox.Lane{Workspace: odd, Session: fmt.Sprint(i)}, fmt.Sprint("ob_b", i), outbox.StatusPending, when(ms)))
+	}
+	interrupted := ripe(outbox.Lane{Workspace: "c", Session: "s"}, "ob_c", outbox.StatusVerifying, when(1<<62))
+	interrupted.SendToken = "t"
+	p.insert(interrupted)
+	compare := func(r storage.OutboxReader) {
+		filter, ok := r.(storage.DueFilter)
+		if !ok {
+			return
+		}
+		for _, names := range [][]string{nil, {"a"}, {odd}, {"c"}, {odd, "c"}, {"a", odd, "c"}} {
+			wanted := func(name string) bool { return slices.Contains(names, name) }
+			got := []storage.DueLane{}
+			done(filter.DueLanesOf(wanted, moment(0), moment(3_600_000), func(l storage.DueLane) bool {
+				got = append(got, l)
+				return true
+			}))
+			same(t, fmt.Sprint(names), got, slices.DeleteFunc(due(r), func(l storage.DueLane) bool { return !wanted(l.Lane.Workspace) }))
+		}
+	}
+	p.view(compare)
+	p.must(p.another().Count(t.Context(), nil, map[string]int64{"loop_ms": 1}))
+	p.view(compare)
+}
