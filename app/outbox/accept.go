@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"runtime"
 	"slices"
 
 	"github.com/tundish-go/tundish/app/internal/group"
@@ -69,6 +70,7 @@ func (s *Service) sharedAccepts(store storage.OutboxBatcher) *group.Group[*accep
 	commit := func(ctx context.Context, take func() []*acceptCall) (rolledBack bool, err error) {
 		err = store.UpdateLanes(ctx, func(open func(outbox.Lane) storage.LaneWriter) error {
 			rolledBack = true
+			runtime.Gosched() // callers of the last commit may be about to join, and else take turns with the others
 			for _, c := range take() {
 				c.refusal = s.admit(open(c.Lane), c)
 				_, duplicate := errors.AsType[*Duplicate](c.refusal)
