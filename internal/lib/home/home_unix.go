@@ -11,7 +11,7 @@ import (
 )
 
 // Folder returns the user's home folder from the passwd database, so that a hook with few
-// variables finds the same files as its user. HOME stands in for a missing entry or folder
+// variables finds the same files as its user. HOME replaces a missing entry or folder
 // (CFG-1). It reads the file itself, because os/user gives different answers in builds with
 // and without a C library.
 func Folder() (string, error) {

@@ -63,7 +63,7 @@ func noting(t *testing.T) (context.Context, *[]string) {
 	}), notes
 }
 
-// stillClock stands at a Unix second.
+// stillClock always tells one Unix second.
 type stillClock struct {
 	ports.Clock
 	now int64
