@@ -52,6 +52,7 @@ func (w *worker) dequeue() (lanes []outbox.Lane, look bool) {
 	slots := w.free()
 	if slots > 0 {
 		load := w.load.Clone()
+		w.slowLast()
 		w.queue = slices.DeleteFunc(w.queue, func(lane outbox.Lane) bool {
 			if w.busy[lane] || w.served[lane] || slices.Contains(lanes, lane) {
 				return true
@@ -65,6 +66,30 @@ func (w *worker) dequeue() (lanes []outbox.Lane, look bool) {
 		})
 	}
 	return lanes, len(lanes) == 0 && len(w.queue) == 0 && w.more
+}
+
+// slowLast lets other lanes pass those whose workspace or route has more jobs than the pool has
+// slots. When many of these time out together, the next ones would fill the pool again and again.
+// The caller holds the mutex.
+func (w *worker) slowLast() {
+	if len(w.busy) <= w.s.config.Workers {
+		return
+	}
+	workspaces, routes := map[string]int{}, map[string]int{}
+	for lane := range w.busy {
+		workspaces[lane.Workspace]++
+		routes[w.share(lane)]++
+	}
+	delete(routes, "") // the only route
+	var others, slow []outbox.Lane
+	for _, lane := range w.queue {
+		if max(workspaces[lane.Workspace], routes[w.share(lane)]) > w.s.config.Workers {
+			slow = append(slow, lane)
+		} else {
+			others = append(others, lane)
+		}
+	}
+	w.queue = append(others, slow...)
 }
 
 // nudge tells the workers of this Service to work on a lane before their next tick.

@@ -3,6 +3,7 @@ package outbox
 import (
 	"context"
 	"fmt"
+	"runtime"
 	"testing"
 	"time"
 )
@@ -19,6 +20,7 @@ func (r *rig) acceptIn(s *Service, workspace, session, text string) string {
 // another workspace, and to the workspaces of another route.
 // Rules: OUT-3.6
 func TestOUT3_HungServerStarvesNobody(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // Go 1.26's race detector crashes if two threads fire a bubble's timers at once
 	for name, c := range map[string]struct {
 		hung   func(n int) (workspace, session string)
 		routes func(d Deliverer) []Route
@@ -46,8 +48,8 @@ func TestOUT3_HungServerStarvesNobody(t *testing.T) {
 				}
 				other := r.service(Options{Store: r.other()}) // does not wake the worker
 				stop := r.runBy(s, nil)
-				for range 3 { // in the end sends run out of time, and are verified in vain
-					wait(40 * time.Second)
+				wait(39 * time.Second)
+				for range 30 { // in the end sends run out of time, and are verified in vain
 					fast := r.acceptIn(other, "other", "s", "fast")
 					wait(3 * time.Second)
 					if r.peer.times(fast) != 1 {
