@@ -32,9 +32,9 @@ func (d *Desk) NeedsName(a *Arrival) bool {
 	return s == nil || !s.Named() || d.HeldElsewhere(s.Name)
 }
 
-// ScriptGoesOn decides how a script counts. Its host takes 30 seconds to exit while a waiter runs,
-// and nothing tells whether a second prompt will come. So it is attended from that prompt on. Before,
-// it gets mail only if it resumes a conversation that has a name (SES-6).
+// ScriptGoesOn decides if a script counts as attended. Its host takes 30 seconds to exit while a
+// waiter runs, and a hook cannot know if a second prompt will come. So it is attended from that prompt
+// on. Before, it gets mail only if it resumes a conversation that has a name (SES-6).
 func (s *Session) ScriptGoesOn(known, last *Session, secondPrompt bool) {
 	s.Script = !secondPrompt && (known == nil || known.Script)
 	s.Headless = s.Script && (last == nil || !last.Named()) && (known == nil || known.Headless)

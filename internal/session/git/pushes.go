@@ -142,7 +142,7 @@ func logged(worktree string, since time.Time) (all []session.Logged) {
 }
 
 // unlogged returns the branches of a command whose pushes git would not log: in a shallow clone,
-// with a reftable, or to an address. Nothing tells whether these have worked.
+// with a reftable, or to an address. These count even if the push has failed.
 func unlogged(ctx context.Context, worktree string, c session.PushCommand) (all []session.Logged) {
 	remote, branches := cmp.Or(c.Remote, "origin"), c.Branches
 	fetched, _ := run(ctx, worktree, "config", "--get-all", "remote."+remote+".fetch") // an address has none
