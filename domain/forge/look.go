@@ -41,7 +41,7 @@ type Check struct {
 	URL        string
 	Command    string // prints the whole log
 	// Cause returns about limit bytes that explain a red result, or none. It may be nil, and
-	// is called only for a failure that is news.
+	// is called only for a failure that is news, at most twice.
 	Cause func(limit int) string
 }
 
@@ -57,6 +57,12 @@ type Pull struct {
 	Mergeable      Result
 	// These are oldest first. They are needed only if [State.Follows] reports true.
 	Reviews, LineComments, Comments []Remark
+	// Dequeued differs each time that the merge queue itself takes the pull request out. It is
+	// empty before that, and once the pull request is queued again.
+	Dequeued string
+	// QueueChecks returns the checks of its last try in the merge queue. It may be nil, and is
+	// called only for a removal that is news.
+	QueueChecks func() []Check
 }
 
 // Remark is a review or a comment.
@@ -67,6 +73,7 @@ type Remark struct {
 	Time    int64
 	URL     string
 	Body    string
+	Command string // prints all of it; for a review, also its comments on lines
 	Verdict string // of a review, such as "approved"; empty if it only comments
 	Pending bool   // a review that is not submitted yet
 	Review  string // the ID of a line comment's review, if it has one
