@@ -42,8 +42,8 @@ func (p *poller) named(host string) bool {
 
 // resolve returns the host behind the name in a remote, which may be an alias of ssh.
 func (p *poller) resolve(ctx context.Context, host string) string {
-	if host = canonical(host); p.named(host) {
-		return host
+	if name := canonical(host); p.named(name) {
+		return name
 	}
 	if _, asked := p.aliases[host]; !asked {
 		p.aliases[host] = canonical(sshHostname(ctx, host))
@@ -61,7 +61,7 @@ func canonical(host string) string {
 // sshHostname asks ssh for its settings, which opens no connection. They can run commands with
 // the name in them, so only a plain name is passed on.
 func sshHostname(ctx context.Context, alias string) string {
-	if strings.HasPrefix(alias, "-") || strings.Trim(alias, "abcdefghijklmnopqrstuvwxyz0123456789.-_") != "" {
+	if strings.HasPrefix(alias, "-") || strings.Trim(strings.ToLower(alias), "abcdefghijklmnopqrstuvwxyz0123456789.-_") != "" {
 		return alias
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)

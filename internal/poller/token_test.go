@@ -23,7 +23,7 @@ func TestWhichTokenGoesWhere(t *testing.T) {
 	bin := t.TempDir()
 	t.Setenv("PATH", bin)
 	script(t, filepath.Join(bin, "gh"), `echo "$1-$2-$4"`)
-	script(t, filepath.Join(bin, "ssh"), `if [ "$2" = work ]; then echo hostname github.com; else echo hostname "$2"; fi`)
+	script(t, filepath.Join(bin, "ssh"), `if [ "$2" = work ] || [ "$2" = At-Home ]; then echo hostname github.com; else echo hostname "$2"; fi`)
 	all := map[string]string{"GH_TOKEN": "a\n", "GITHUB_TOKEN": "b", "GH_ENTERPRISE_TOKEN": "c", "GITHUB_ENTERPRISE_TOKEN": "d"}
 	for _, c := range []struct {
 		host string
@@ -32,6 +32,9 @@ func TestWhichTokenGoesWhere(t *testing.T) {
 	}{
 		{"github.com", all, "/cloud/user Bearer a"},
 		{"ssh.github.com", all, "/cloud/user Bearer a"},
+		{"GitHub.com", all, "/cloud/user Bearer a"},
+		{"At-Home", all, "/cloud/user Bearer a"},
+		{"at-home", all, ""},
 		{"work", all, "/cloud/user Bearer a"},
 		{"github.com", map[string]string{"GITHUB_TOKEN": "b"}, "/cloud/user Bearer b"},
 		{"github.com", map[string]string{"GH_ENTERPRISE_TOKEN": "c"}, "/cloud/user Bearer auth-token-github.com"},
@@ -67,4 +70,14 @@ func TestNewLoginIsNoOutage(t *testing.T) {
 		}
 	}
 	r.expect("")
+}
+
+// Rules: WATCH-3.5
+func TestRefusalNamesTheAccountAndHowToChangeIt(t *testing.T) {
+	r := newRig(t)
+	r.watch("work/secret", "fix")
+	r.fails("404", "the account me may read", "change or unset GH_TOKEN")
+	delete(r.env, "GH_TOKEN")
+	script(t, r.env["GH_PATH"], "echo "+githubtest.Token)
+	r.fails("404", "the account me may read", "run: gh auth switch --hostname github.com")
 }

@@ -48,7 +48,7 @@ func (c *Client) refusal(path string, resp *http.Response) error {
 	case status == http.StatusForbidden && resp.Header.Get("X-GitHub-SSO") != "":
 		e.Remedy = "authorize the token for the organization's single sign-on (SSO), or run: " + c.login()
 	case status == http.StatusForbidden, status == http.StatusNotFound:
-		e.Remedy = "check the repository's name, and that the token may read its contents, actions, commit statuses and pull requests: gh auth status"
+		e.Remedy = "check the repository's name, and that " + c.account() + " may read its contents, actions, commit statuses and pull requests; " + c.otherAccount()
 	case status >= http.StatusInternalServerError:
 		e.Code, e.Text, e.Remedy = domain.IO, c.host+" fails", "try again later"
 	default:
@@ -58,6 +58,21 @@ func (c *Client) refusal(path string, resp *http.Response) error {
 }
 
 func (c *Client) login() string { return "gh auth login --hostname " + c.host }
+
+// account names who is asking, since gh can have several accounts for a host.
+func (c *Client) account() string {
+	if c.user == nil || *c.user == "" {
+		return "the token"
+	}
+	return "the account " + domain.Truncate(domain.Escape(*c.user), 60)
+}
+
+func (c *Client) otherAccount() string {
+	if c.token.variable != "" {
+		return "for another account, change or unset " + c.token.variable
+	}
+	return "for another account, run: gh auth switch --hostname " + c.host
+}
 
 const checkRoute = "check the network, the proxy, and watch.hosts in the configuration"
 

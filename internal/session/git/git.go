@@ -229,5 +229,5 @@ func hostOf(address string) string {
 	}
 	address, _, _ = strings.Cut(address, "/")
 	host, _, _ := strings.Cut(address[strings.LastIndexByte(address, '@')+1:], ":")
-	return strings.ToLower(host)
+	return host // with its capitals, which matter in an alias of ssh
 }
