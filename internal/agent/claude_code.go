@@ -26,6 +26,7 @@ func claudeCode() Host {
 		end:        "SessionEnd",
 		project:    claudeProject,
 		access:     claudeAccess(),
+		memory:     ownMemory("CLAUDE_CONFIG_DIR", ".claude", "rules/tundish.md"),
 		wide:       true,
 
 		file:  location{project: ".claude/settings.json", variable: "CLAUDE_CONFIG_DIR", folder: ".claude", name: "settings.json"},

@@ -39,6 +39,7 @@ func codex() Host {
 		alone:      "--no-daemon",
 		moved:      "Codex trusts a hook by its position, and your other hooks have moved: start codex and type /hooks to trust them again",
 		access:     codexAccess(),
+		memory:     memory{files: codexMemory},
 
 		file:    location{project: ".codex/hooks.json", variable: "CODEX_HOME", folder: ".codex", name: "hooks.json"},
 		watch:   watchCodex,

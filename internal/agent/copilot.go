@@ -31,6 +31,7 @@ func copilot() Host {
 		file:     location{project: ".github/hooks/tundish.json", variable: "COPILOT_HOME", folder: ".copilot", name: "hooks/tundish.json"},
 		watch:    func(_ Place, path string, _ []hook) []Finding { return disabled(path, "disableAllHooks") },
 		access:   access{byHand: "Copilot can only allow all of tundish: copilot --allow-tool 'shell(tundish:*)'"},
+		memory:   ownMemory("COPILOT_HOME", ".copilot", "instructions/tundish.instructions.md"),
 		wakeFiles: []Host{
 			copilotFile("extensions/tundish/extension.mjs").withScript(script{text: copilotWakeText, waits: true, sums: []string{
 				"d28b92b5cee1c4e5f3a1bf9176c0bcf7587b72dc4cc1b6aeb3c07769064471ed",

@@ -18,6 +18,7 @@ func gemini() Host {
 		watch:   watchGemini,
 		project: geminiProject,
 		access:  geminiAccess(),
+		memory:  memory{files: geminiMemory},
 	}.withHooks(jsonHooks{groups: true, typed: true, named: true, milliseconds: true})
 }
 

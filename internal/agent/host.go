@@ -53,6 +53,7 @@ type Host struct {
 	alone   string   // a flag of Start without which hooks do not get the session's variables
 	project string   // the variable that names the project's folder, in hooks but not in the agent's shell
 	access  access   // zero if init cannot let agents answer unattended
+	memory  memory   // zero if it has no file for the user's instructions
 
 	file      location
 	editor    editor

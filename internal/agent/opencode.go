@@ -29,6 +29,7 @@ func opencode() Host {
 			}}),
 			opencodePlugins(),
 		},
+		memory:  memory{files: opencodeMemory},
 		version: checkOpencodeVersion,
 		after: func(Place) []string {
 			return []string{"with a plugin there, opencode installs @opencode-ai/plugin beside it when it starts first, which needs the network"}

@@ -15,7 +15,7 @@ func TestSES5_GreetingFits(t *testing.T) {
 	for _, h := range hosts() {
 		for size := range 500 {
 			name := strings.Repeat("n", 1+size%64)
-			text := h.Greeting(name, "tundish --db "+strings.Repeat("x", size))
+			text := h.Greet(Greeting{Name: name, Person: name, Program: "tundish --db " + strings.Repeat("x", size), Watched: size%3 == 0})
 			if len(text) > 400 || !strings.HasPrefix(text, "You are "+name+" ") || !strings.Contains(text, " send ") {
 				t.Fatalf("%s has %d bytes: %s", h.Name, len(text), text)
 			}
@@ -27,7 +27,7 @@ func TestSES5_GreetingFits(t *testing.T) {
 func TestSES5_GreetingNamesTheSenderIfTheShellCannot(t *testing.T) {
 	for name, want := range map[string]bool{"cursor": true, "gaff": true, "claude-code": false, "gemini": false} {
 		h, _ := Find(name)
-		if text := h.Greeting("app", "tundish"); strings.Contains(text, "send --as app NAME") != want {
+		if text := h.Greet(Greeting{Name: "app", Person: "ann", Program: "tundish"}); strings.Contains(text, "send --as app NAME") != want {
 			t.Errorf("the greeting of %s is %q", name, text)
 		}
 	}

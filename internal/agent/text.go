@@ -1,7 +1,6 @@
 package agent
 
 import (
-	"slices"
 	"strconv"
 	"strings"
 
@@ -91,30 +90,4 @@ func (e Event) Notice(line, text string) []byte {
 		rest = "," + string(e.Wrap(text)[1:])
 	}
 	return []byte(`{"systemMessage":` + domain.JSON(line) + rest)
-}
-
-// maxGreeting is the size of the longest greeting (SES-5).
-const maxGreeting = 400
-
-// Greeting tells an agent its name and how to write to others. program begins its commands.
-func (h Host) Greeting(name, program string) string {
-	text := "You are " + name + " in tundish, the mail between agents. Mail reaches you by itself. "
-	send := "To write: " + program + " send NAME '…'. "
-	if !slices.ContainsFunc(knownHosts(), func(known knownHost) bool { return known.name == h.Name && known.marker != "" }) {
-		send = "To write: " + program + " send --as " + name + " NAME '…'. " // its shell does not say who runs it
-	}
-	quoting := `In '…' write an apostrophe as '\''. `
-	if h.Sessions.HereDocuments {
-		quoting += "For several lines, use <<'EOF' in place of '…'. "
-	}
-	if len(text+send+quoting) > maxGreeting {
-		send = "To write, see tundish send --help. "
-	}
-	text += send + quoting
-	for _, more := range []string{"--wait 10m waits for the answer. ", program + " agents lists the names. "} {
-		if len(text+more) <= maxGreeting {
-			text += more
-		}
-	}
-	return strings.TrimSpace(text) + "\n"
 }

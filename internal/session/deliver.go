@@ -45,7 +45,7 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 		return pulled, nil
 	}
 	r.prepare(ctx, in, d, s)
-	greeting, goesOn := d.greeting(s), s.Replay || !d.Event.Continues
+	greeting, goesOn := r.greeting(d, s), s.Replay || !d.Event.Continues
 	pulled, err = r.print(ctx, in, d, s, greeting)
 	s.Greeted = s.Greeted || greeting != "" && err == nil
 	if !d.starts() {
@@ -135,7 +135,7 @@ func (d *Delivery) keeps(s *Record) bool {
 
 // greeting returns what the agent learns when a conversation begins, or with a prompt if it
 // has missed that. Otherwise it returns "" (SES-5).
-func (d *Delivery) greeting(s *Record) string {
+func (r *Registry) greeting(d *Delivery, s *Record) string {
 	prompt := d.Input.Typed || d.Host.Sessions.Start == "" && !d.Event.Continues
 	if s.Key == "" || s.Headless || !d.starts() && (s.Greeted || !prompt) {
 		return ""
@@ -143,7 +143,7 @@ func (d *Delivery) greeting(s *Record) string {
 	if !d.Auto && d.Host.ModeOf(d.Getenv) != agent.Attended && !process.OfHost(d.Host, s.Process).Is(d.Host) {
 		return "" // a program of the user's runs this hook, and expects only mail
 	}
-	return d.Host.Greeting(s.Name, d.Pull.Program)
+	return d.Host.Greet(agent.Greeting{Name: s.Name, Person: r.Person(), Program: d.Pull.Program, Watched: slices.Contains(s.Recipes, inbox.WatchQueue)})
 }
 
 var (

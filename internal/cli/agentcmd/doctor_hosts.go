@@ -76,6 +76,7 @@ func (d *diagnosis) host(ctx context.Context, host agent.Host, wanted bool) (fou
 	}
 	if found > 0 && reports[found-1].InPlace { // the project's hook takes the place of the user's
 		d.answers(host, at, reports[found-1])
+		d.instructions(host, at, reports[found-1])
 	}
 	for _, report := range reports {
 		d.report(ctx, report)
@@ -94,6 +95,18 @@ func (d *diagnosis) answers(host agent.Host, place agent.Place, report agent.Rep
 		d.add(host.Name, agent.Note, notOnPath, "add "+filepath.Dir(report.Binary)+" to it")
 	} else if len(found) == 0 && host.CanAllow(place) {
 		d.good(host.Name, "the settings let agents answer without a dialog")
+	}
+}
+
+// instructions reports whether the user has told agents what mail may ask. Those that mail wakes
+// have nobody to ask (SES-19).
+func (d *diagnosis) instructions(host agent.Host, place agent.Place, report agent.Report) {
+	var missing agent.State
+	if report.Wakes {
+		missing = agent.Note
+	}
+	for _, f := range checkInstructions(host, place, report, missing) {
+		d.add(host.Name, f.State, f.What, f.Remedy)
 	}
 }
 

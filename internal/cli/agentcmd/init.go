@@ -25,6 +25,7 @@ type setup struct {
 	print, remove, check bool
 	yes, alone, replace  bool
 	wake, allow, github  bool
+	instructions         bool
 	every                string
 
 	given func(name string) bool // the flag is on the command line
@@ -34,7 +35,7 @@ type setup struct {
 func Init(env *cli.Env) *cobra.Command {
 	s := &setup{env: env}
 	cmd := &cobra.Command{
-		Use:   "init [HOST] [--as WHO] [--github] [--wake] [--allow] [--user | --project] [--print | --remove | --check]",
+		Use:   "init [HOST] [--as WHO] [--github] [--wake] [--allow] [--instructions] [--user | --project] [--print | --remove | --check]",
 		Short: "Install the hooks that deliver mail to your agents",
 		Long: `Install hooks that deliver mail to a host's sessions. Without HOST, set up every
 installed host except gaff:
@@ -53,8 +54,11 @@ Each wake-up costs a model request.
 --allow lets agents reply without a permission prompt, even in a sandbox. Every
 sandboxed command can then read and forge all mail: see "tundish docs security".
 
-These three stay on until you give --github=false, --wake=false or
---allow=false.
+--instructions adds a few lines to your own instructions for the host. They let
+agents fix builds, follow reviews and take tasks from mail without asking you.
+You can edit them.
+
+These four stay on until you turn them off, as with --wake=false.
 
 Each session gets its own name, such as app.claude. With --recipe github-ci, a
 branch's webhooks go to the session on that branch. With --queue, or a recipe
@@ -68,7 +72,7 @@ prints the command that starts a session as WHO.
 Other settings are left untouched. --print previews the changes, and --remove
 reverts them.`,
 		Example: `  tundish init
-  tundish init --github --wake --allow --yes
+  tundish init --github --wake --allow --instructions --yes
   tundish init claude-code --as reviewer --queue ci
   tundish init codex --as fixer --project --queue ci --name broken
   tundish init gemini --print
@@ -108,7 +112,7 @@ func (s *setup) hosts(args []string) ([]agent.Host, error) {
 		if host.Installed(s.place) {
 			installed = append(installed, host)
 		}
-		if report := agent.Check(host, s.place, ""); !report.Absent() || host.Allowed(s.place) {
+		if report := agent.Check(host, s.place, ""); !report.Absent() || host.Allowed(s.place) || host.Instructed(s.place) {
 			hooked = append(hooked, host)
 		}
 	}
@@ -158,10 +162,11 @@ func (s *setup) define(flags *pflag.FlagSet) {
 	flags.BoolVar(&s.github, "github", false, "tell each session what happens to its branch on GitHub; uses your gh login")
 	flags.BoolVar(&s.wake, "wake", false, "let mail wake idle sessions too; each wake-up costs a model request")
 	flags.BoolVar(&s.allow, "allow", false, "let agents reply without a permission prompt, even in a sandbox; sandboxed commands can then read and forge all mail")
+	flags.BoolVar(&s.instructions, "instructions", false, "add to your own instructions for the host what mail may ask of an agent")
 	flags.StringVar(&s.every, "every", "1m", "with --wake: wake at most once in this `DURATION`, except for messages from agents")
 	flags.BoolVar(&s.yes, "yes", false, "do not ask on a terminal")
 	flags.BoolVar(&s.print, "print", false, "change nothing: print the new file, and a diff on standard error; on a terminal only the diff")
-	flags.BoolVar(&s.remove, "remove", false, "remove the hook and what --allow added; with --as, only if it is WHO's; subscriptions stay")
+	flags.BoolVar(&s.remove, "remove", false, "remove the hook, and what --allow and --instructions added; with --as, only if it is WHO's; subscriptions stay")
 	flags.BoolVar(&s.check, "check", false, "exit 0 if the hook is installed and would deliver; otherwise exit 1 and say why")
 }
 
@@ -188,6 +193,10 @@ func (s *setup) verify() error {
 		return cli.Usage("add --wake", "--every was given without --wake")
 	case s.wake && s.remove:
 		return cli.Usage("leave --wake out", "--remove also removes what wakes sessions")
+	case s.given("instructions") && s.remove:
+		return cli.Usage("leave --instructions out, or give --instructions=false alone", "--remove removes the hook and the instructions")
+	case s.given("instructions") && s.project:
+		return cli.Usage("run init again without --project", "--instructions is for your own files, which hold in every project")
 	}
 	if _, err := cli.DurationFlag("every", s.every); err != nil || !s.given("as") {
 		return err

@@ -38,6 +38,7 @@ func (s *setup) checkHost(ctx context.Context, host agent.Host) error {
 	if s.off("wake", s.wake) {
 		report.Add(host.StillWakes(s.place)...)
 	}
+	report.Add(s.checkInstructions(host, report)...)
 	if s.env.JSON {
 		s.env.PrintJSON(report)
 	} else {

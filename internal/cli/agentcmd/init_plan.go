@@ -3,6 +3,7 @@ package agentcmd
 import (
 	"cmp"
 	"context"
+	"io"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -55,25 +56,37 @@ func (s *setup) plan(ctx context.Context, hosts []agent.Host) (plans []*hostPlan
 	if s.namesSessions() {
 		s.ask(ctx, plans)
 	}
-	for _, p := range plans {
+	for i, p := range plans {
 		if !s.remove {
 			if err := s.planHook(p); err != nil {
 				return nil, err
 			}
 		}
-		for _, change := range p.changes {
-			if p.notes = append(p.notes, change.Notes...); !s.print {
-				err = cmp.Or(err, change.Writable())
-			}
+		if err := s.planInstructions(p, plans[:i]); err != nil {
+			return nil, err
 		}
+		err = cmp.Or(err, s.checkChanges(p))
 	}
 	return plans, err
 }
 
+// checkChanges collects the notes of a plan's changes, and returns an error if one cannot be made.
+func (s *setup) checkChanges(p *hostPlan) (err error) {
+	for _, change := range p.changes {
+		if p.notes = append(p.notes, change.Notes...); !s.print {
+			err = cmp.Or(err, change.Writable())
+		}
+	}
+	return err
+}
+
 // ask asks on a terminal about what neither a flag nor an earlier run has settled.
 func (s *setup) ask(ctx context.Context, plans []*hostPlan) {
+	asks := func(flag string, open func(*hostPlan) bool) bool {
+		return s.env.CanAsk() && !s.yes && !s.print && !s.given(flag) && slices.ContainsFunc(plans, open)
+	}
 	ask := func(flag string, answer *bool, question string, open func(*hostPlan) bool) {
-		if s.env.CanAsk() && !s.yes && !s.print && !s.given(flag) && slices.ContainsFunc(plans, open) {
+		if asks(flag, open) {
 			*answer = s.env.Confirm(false, "%s", question) == nil
 		}
 	}
@@ -87,6 +100,10 @@ func (s *setup) ask(ctx context.Context, plans []*hostPlan) {
 	ask("github", &s.github, "Should agents hear of builds and reviews on their branches (--github: "+githubCost+")?", func(p *hostPlan) bool {
 		return !slices.Contains(p.before.Recipes, recipes.Watch) && loggedIn()
 	})
+	if asks("instructions", func(p *hostPlan) bool { return p.host.CanInstruct(s.place) && !p.host.Instructed(s.place) }) {
+		_, _ = io.WriteString(s.env.Stderr, "\n"+instructions(s.env.GlobalFlags())+"\n")
+		s.instructions = s.env.Confirm(false, "Add this to your own instructions for agents (--instructions; you can edit it)?") == nil
+	}
 }
 
 // planHook plans the hook of a host, and the settings of --allow.

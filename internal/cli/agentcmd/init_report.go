@@ -3,6 +3,7 @@ package agentcmd
 import (
 	"cmp"
 	"context"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -62,7 +63,7 @@ func (s *setup) sumUp(p *hostPlan) {
 			wrote = append(wrote, path)
 		}
 		if change.Edited != "" {
-			p.note("your edits of the hook were replaced; a copy is in " + change.Edited)
+			p.note("your edits of " + filepath.Base(change.Path) + " are taken back; a copy is in " + change.Edited)
 		}
 	}
 	if wrote != nil {

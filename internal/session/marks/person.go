@@ -2,9 +2,11 @@ package marks
 
 import (
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/home"
 )
 
 const pageEnding = ".page"
@@ -28,4 +30,14 @@ func (m Marks) People() (people []string) {
 		}
 	}
 	return people
+}
+
+// Person returns the name under which the user gets mail: that on an open page, or else the
+// login name. It is empty if there is neither (SES-5).
+func (m Marks) Person() string {
+	login, people := inbox.FitName(home.Login(), inbox.MaxMailboxOwnerBytes), m.People()
+	if len(people) == 0 || slices.Contains(people, login) {
+		return login
+	}
+	return people[0]
 }
