@@ -104,7 +104,7 @@ func (h Host) Instruct(p Place, text string) (changes []*Change, note string, er
 		return nil, "", err
 	}
 	if all == nil {
-		return nil, "--instructions changes nothing here; tundish docs security has the text to add by hand", nil
+		return nil, "--instructions changes nothing here; to add the text by hand, see tundish init codex --instructions --print", nil
 	}
 	in := all[0]
 	if in.Edited {
