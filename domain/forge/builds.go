@@ -1,17 +1,16 @@
 package forge
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/tundish-go/tundish/domain"
 )
 
-const (
-	// maxWakes is how often failures of a branch wake without a green run (WATCH-9).
-	maxWakes = 5
-	// startTime is how many seconds a workflow may take to appear after a push.
-	startTime = 5 * 60
-)
+// startTime is how many seconds a workflow may take to appear after a push.
+const startTime = 5 * 60
 
 // builds is the state of a branch's checks.
 type builds struct {
@@ -19,7 +18,11 @@ type builds struct {
 	Reported map[string]string `json:"reported,omitempty"` // the attempt of each red check
 	Open     []failure         `json:"open,omitempty"`
 	Broken   []string          `json:"broken,omitempty"` // groups that failed since all was green
-	Wakes    int               `json:"wakes,omitempty"`
+	Held     failure           `json:"held,omitzero"`    // the item about checks that wait for approval
+	// Streaks is by check. It is nil only if an earlier release has stored the state. That one
+	// knows only Wakes, which is the longest streak.
+	Streaks map[string]streak `json:"streaks,omitzero"`
+	Wakes   int               `json:"wakes,omitempty"`
 }
 
 // failure is an item that has not been withdrawn.
@@ -27,9 +30,6 @@ type failure struct {
 	Item   int64    `json:"item"`
 	Checks []string `json:"checks"`
 }
-
-// Muted reports whether further failures wake nobody (WATCH-9).
-func (s State) Muted() bool { return s.Builds.Wakes >= maxWakes }
 
 func (c *Change) builds(old State, look Look) {
 	b := &c.state.Builds
@@ -44,22 +44,59 @@ func (c *Change) builds(old State, look Look) {
 			c.Withdraw = append(c.Withdraw, f.Item)
 		}
 	}
+	// An earlier release forgets what it cannot see. Beside it, that would be news at each look.
+	forgotten := old.Builds.Streaks == nil && look.Head == old.Head
 	var news []Check
 	for _, check := range look.Checks {
 		attempt, known := b.Reported[check.id()]
 		if check.Result == Red && (!known || attempt != check.Attempt && !check.Copied) {
-			b.Reported[check.id()] = check.Attempt
-			news = append(news, check)
+			if b.Reported[check.id()] = check.Attempt; !forgotten || !look.tolerates(check) {
+				news = append(news, check)
+			}
 		}
 	}
+	b.Streaks = unbroken(old, look)
 	switch {
 	case look.Head == "": // a later branch of this name starts afresh
-		b.Broken, b.Wakes = nil, 0
+		b.Broken = nil
+		clear(b.Streaks)
 	case len(news) > 0:
 		c.fail(look, news)
 	case len(b.Broken) > 0 && b.green(look):
-		b.Broken, b.Wakes = nil, 0
+		b.Broken = nil
+		clear(b.Streaks)
 		c.Mail = append(c.Mail, look.mail("passed", look.URL, false, "all checks passed "+look.place()+"."))
+	}
+	b.Wakes = longest(b.Streaks)
+	c.hold(look, look.Head != old.Head, forgotten)
+}
+
+// tolerates reports whether a check's group has passed as a whole, as with continue-on-error.
+func (l Look) tolerates(check Check) bool {
+	return slices.ContainsFunc(l.Checks, func(whole Check) bool { return whole.Group == check.Group && whole.Key == "" && whole.Result == Green })
+}
+
+// hold reports the checks that have begun to wait for approval, and withdraws that when it is over.
+func (c *Change) hold(look Look, pushed, quiet bool) {
+	held := &c.state.Builds.Held
+	var ids, names []string
+	var url string
+	news := false
+	for _, check := range look.Checks {
+		if check.Held {
+			ids, names, url = append(ids, check.id()), append(names, cut(domain.Escape(check.Name), 200)), check.URL
+			news = news || pushed || !slices.Contains(held.Checks, check.id())
+		}
+	}
+	if !news && len(ids) > 0 {
+		return
+	}
+	if held.Item != 0 {
+		c.Withdraw = append(c.Withdraw, held.Item)
+	}
+	if *held = (failure{Checks: ids}); news && !quiet {
+		text := "a person must approve " + nameList(slices.Compact(names)) + " " + look.place() + ". " + domain.Escape(url)
+		c.Mail = append(c.Mail, look.mail("approval", cmp.Or(url, look.URL), false, strings.TrimSpace(text)))
 	}
 }
 
@@ -80,18 +117,16 @@ func stillRed(reported map[string]string, checks []Check) map[string]string {
 }
 
 func (c *Change) fail(look Look, news []Check) {
-	b := &c.state.Builds
-	ours := !look.Default
+	b, wake := &c.state.Builds, false
 	for _, check := range news {
 		c.failed = append(c.failed, check.id())
-		ours = ours || look.isUser(look.Pusher) && !check.Unprompted
+		if !look.Default || look.isUser(look.Pusher) && !check.Unprompted {
+			next := b.Streaks[check.id()].failed(look.Head)
+			b.Streaks[check.id()], wake = next, wake || next.length() <= maxWakes
+		}
 		if !slices.Contains(b.Broken, check.Group) {
 			b.Broken = append(slices.Clip(b.Broken), check.Group)
 		}
-	}
-	wake := ours && !c.state.Muted()
-	if wake {
-		b.Wakes++
 	}
 	c.Mail = append(c.Mail, look.failureMail(news, wake))
 }

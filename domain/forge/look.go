@@ -36,6 +36,8 @@ type Check struct {
 	Unprompted bool   // started by something other than a push, such as a schedule
 	Result     Result
 	TimedOut   bool
+	Stopped    bool // it is Undecided, and does not go on by itself: it was cancelled, or is Held
+	Held       bool // it waits for a person's approval
 
 	Name, Step string // for the reader; Step is the one that failed
 	URL        string

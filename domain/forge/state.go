@@ -39,6 +39,9 @@ func (c *Change) State(ids []int64) State {
 	if len(c.failed) > 0 {
 		s.Builds.Open = append(slices.Clip(s.Builds.Open), failure{Item: ids[0], Checks: c.failed})
 	}
+	if i := slices.IndexFunc(c.Mail, func(m Mail) bool { return m.Kind == "approval" }); i >= 0 {
+		s.Builds.Held.Item = ids[i]
+	}
 	return s
 }
 

@@ -42,7 +42,7 @@ func replay(t *testing.T, looks ...Look) string {
 	return strings.Join(all, "|")
 }
 
-// Rules: WATCH-5.1, WATCH-5.2, WATCH-6.1, WATCH-8.3, WATCH-9.1
+// Rules: WATCH-5.1, WATCH-5.2, WATCH-5.5, WATCH-6.1, WATCH-8.3, WATCH-9.1
 func TestBuilds(t *testing.T) {
 	at := func(head string, checks ...Check) Look { return Look{Head: head, Checks: checks} }
 	job := func(key string, r Result) Check { return Check{Group: "ci", Key: key, Result: r} }
@@ -55,6 +55,8 @@ func TestBuilds(t *testing.T) {
 	afterRed := func(l Look) []Look { return []Look{at("1", red), l, l, l, l} }
 	pulled := func(r Result) Look { return Look{Head: "2", Checks: []Check{quick}, Pulls: []Pull{{Mergeable: r}}} }
 	six := slices.Repeat([]Look{at("1", red), at("2", red)}, 3)
+	reruns := append(slices.Repeat([]Look{at("1", red), at("1", again)}, 3), at("2", red))
+	waits := Check{Group: "ci", Stopped: true, Held: true}
 	const muted = "failed!|failed! -1|failed! -2|failed! -3|failed! -4|failed -5|"
 	for name, c := range map[string]struct {
 		looks []Look
@@ -76,6 +78,11 @@ func TestBuilds(t *testing.T) {
 		"another's push to main": {main("ann", red), "failed"},
 		"a schedule on main":     {main("me", nightly), "failed"},
 		"muted until green":      {slices.Concat(six, []Look{at("3", green), at("4", red)}), muted + "passed -6|failed!"},
+		"another check wakes":    {slices.Concat(six, []Look{at("2", red, job("b", Red))}), muted + "failed!"},
+		"muted until it passes":  {slices.Concat(six, []Look{at("3", green, job("b", Red)), at("4", red)}), muted + "failed! -6|failed! -7"},
+		"a pass of another":      {slices.Concat(six, []Look{at("3", red, job("b", Green))}), muted + "failed -6"},
+		"re-runs without end":    {reruns, "failed!|failed!|failed!|failed!|failed!|failed|failed! -1 -2 -3 -4 -5 -6"},
+		"approval":               {[]Look{at("1", waits), at("1", waits), at("2", waits), at("2", green)}, "approval||approval -1|-2"},
 		"muted until deleted":    {slices.Concat(six, []Look{at(""), at("4", red)}), muted + "-6|failed!"},
 	} {
 		if got := replay(t, c.looks...); got != c.want {
@@ -121,6 +128,30 @@ func TestPulls(t *testing.T) {
 		if got := replay(t, looks...); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
 		}
+	}
+}
+
+// An earlier release counts wake-ups for the whole branch. It sees neither the red job of a run that
+// has passed nor an approval, and drops both each time it stores the state.
+// Rules: WATCH-5.1, WATCH-9.1
+func TestStateOfAnEarlierRelease(t *testing.T) {
+	next := func(stored string, look Look) Change {
+		var old State
+		if err := json.Unmarshal([]byte(stored), &old); err != nil {
+			t.Fatal(err)
+		}
+		return Next(old, look, nil)
+	}
+	const muted = `{"since":1,"head":"1","builds":{"reported":{"ci\na":"7"},"open":[{"item":9,"checks":["ci\na"]}],"broken":["ci"],"wakes":5}}`
+	for key, wakes := range map[string]bool{"a": false, "b": true} {
+		c := next(muted, Look{Head: "2", Checks: []Check{{Group: "ci", Key: key, Result: Red}}})
+		if len(c.Mail) != 1 || c.Mail[0].Wake != wakes || !slices.Equal(c.Withdraw, []int64{9}) || !c.State([]int64{10}).Muted() {
+			t.Errorf("a failure of %s gives %+v", key, c)
+		}
+	}
+	unseen := []Check{{Group: "ci", Result: Green}, {Group: "ci", Key: "a", Result: Red}, {Group: "deploy", Stopped: true, Held: true}}
+	if c := next(`{"since":1,"head":"1"}`, Look{Head: "1", Checks: unseen}); len(c.Mail) > 0 {
+		t.Errorf("each look beside an earlier release would give %+v", c.Mail)
 	}
 }
 

@@ -80,7 +80,7 @@ func (p *poller) look(ctx context.Context, src source, u session.Upstream) error
 		return alerted.delete(ctx)
 	}
 	return p.raise(ctx, alerted, nil, alert{WatchAlert: service.WatchAlert{
-		Text: fmt.Sprintf("%s of %s has failed five times without a green run; further failures wake nobody until it passes", u.Branch, u.Repo),
+		Text: fmt.Sprintf("%s of %s has failed five times in one check; that check wakes nobody until it passes", u.Branch, u.Repo),
 		Do:   []string{"list", queue},
 	}})
 }

@@ -40,7 +40,7 @@ func TestWhatIsRed(t *testing.T) {
 		kinds, text string
 	}{
 		"cancelled":          {func(r *rig) { r.repo.Run("fix", "CI", "test").End("cancelled") }, "", ""},
-		"waits for a person": {func(r *rig) { r.repo.Run("fix", "CI").End("action_required") }, "", ""},
+		"waits for a person": {func(r *rig) { r.repo.Run("fix", "CI").End("action_required") }, "approval", "a person must approve CI on fix"},
 		"cannot start":       {func(r *rig) { r.repo.Run("fix", "CI").End("startup_failure") }, "failed!", "could not start"},
 		"red without jobs":   {func(r *rig) { r.repo.Run("fix", "CI").End("failure") }, "failed!", "gh run view"},
 		"status":             {func(r *rig) { r.repo.Status(r.repo.Head("fix"), "ci/other", "error", "out of disk") }, "failed!", "out of disk"},
@@ -54,6 +54,24 @@ func TestWhatIsRed(t *testing.T) {
 			job.Fail("Build", "")
 			job.LoseLog(410)
 		}, "failed!", `"Build"`},
+		"log that comes late": {func(r *rig) {
+			job := r.repo.Run("fix", "CI", "test").Job("test")
+			job.Fail("Build", "no such file")
+			job.LoseLog(404)
+			time.AfterFunc(5*time.Second, func() { job.LoseLog(0) })
+		}, "failed!", "no such file"},
+		"log that never comes": {func(r *rig) {
+			job := r.repo.Run("fix", "CI", "test").Job("test")
+			job.Fail("Build", "")
+			job.LoseLog(404)
+		}, "failed!", `"Build"`},
+		"job of a run that passes": {func(r *rig) {
+			r.repo.Run("fix", "CI", "audit").Job("audit").ContinueOnError().Fail("Audit", "old library")
+		}, "failed!", "old library"},
+		"the same without the right to read checks": {func(r *rig) {
+			r.repo.RefuseChecks(true)
+			r.repo.Run("fix", "CI", "audit").Job("audit").ContinueOnError().Fail("Audit", "old library")
+		}, "failed!", "old library"},
 		"superseded": {func(r *rig) {
 			r.repo.Run("fix", "CI", "test").End("failure")
 			r.repo.Run("fix", "CI", "test")
@@ -149,6 +167,41 @@ func TestFiveFailuresMute(t *testing.T) {
 		if build("failure", "failed!"); r.status() != "" {
 			r.Errorf("status says %q", r.status())
 		}
+	})
+}
+
+// Rules: WATCH-5.5
+func TestApprovalIsWithdrawnOnceItIsGiven(t *testing.T) {
+	simulate(t, func(r *rig) {
+		run := r.repo.Run("fix", "Deploy", "staging")
+		r.look("")
+		run.Wait(true)
+		r.look("approval", "a person must approve Deploy on fix at "+run.SHA[:7], "/actions/runs/")
+		run.Wait(false)
+		if r.look(""); len(r.stored()) != 0 {
+			r.Errorf("not withdrawn: %v", r.stored())
+		}
+	})
+}
+
+// Rules: WATCH-4.4
+func TestStepsOfRunningJobsCostNothing(t *testing.T) {
+	simulate(t, func(r *rig) {
+		run := r.repo.Run("fix", "CI", "test", "lint")
+		advance := func() {
+			before := r.hub.Counts().Charged
+			run.Job("test").Advance()
+			if r.look(""); r.hub.Counts().Charged != before {
+				r.Errorf("a step cost %d requests", r.hub.Counts().Charged-before)
+			}
+		}
+		r.look("")
+		advance()
+		run.Job("lint").Fail("Vet", "x is unused")
+		r.look("failed!", `"Vet"`)
+		advance()
+		run.Job("test").Fail("Test", "it broke")
+		r.look("failed!", `"Test"`, "it broke")
 	})
 }
 

@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/test/githubtest"
 )
 
 // Rules: WATCH-4.2, WATCH-5.3
@@ -98,4 +100,94 @@ func TestRequestsAnHour(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Twenty branches have five workflows of four jobs each. Steps end all the time, and the first job of
+// each commit fails. A branch is pushed again when its last job has ended.
+// Rules: WATCH-4.4
+func TestRequestsAnHourWhileBuildsRun(t *testing.T) {
+	for _, pause := range []int{1, 3} { // polls between the ends of two jobs of a branch
+		if pause > 1 && !slow() {
+			return
+		}
+		simulate(t, func(r *rig) {
+			var names []string
+			for n := range 20 {
+				names = append(names, fmt.Sprint("topic", n))
+				r.repo.Push(names[n], "me")
+				r.repo.Pull(r.repo, names[n], "me")
+			}
+			r.watch("me/app", names...)
+			watcher, running := r.start(true), map[string][]*githubtest.Job{}
+			var gap, longest time.Duration
+			for tick := range int(time.Hour / every) {
+				next := time.Now().Add(every)
+				for n, name := range names {
+					if tick >= n { // they begin one after the other
+						running[name] = r.build(name, running[name], (tick+n)%pause == 0)
+					}
+				}
+				if gap += every; watcher.run(r.Context()) == nil {
+					longest, gap = max(longest, gap), 0
+				}
+				time.Sleep(time.Until(next)) // on the fake clock
+			}
+			all := r.hub.Counts()
+			r.Logf("| a job of each ends every %v | %d | %d | at most %v between looks", time.Duration(pause)*every, all.Requests, all.Charged, longest)
+			if all.Charged > 2500 || max(longest, gap) > 5*time.Minute {
+				r.Errorf("%d requests count, with up to %v between looks", all.Charged, max(longest, gap))
+			}
+		})
+	}
+}
+
+// build lets the running jobs of a branch go on, and returns those that are left.
+func (r *rig) build(branch string, running []*githubtest.Job, endOne bool) []*githubtest.Job {
+	jobs := []string{"a", "b", "c", "d"}
+	if len(running) == 0 {
+		r.repo.Push(branch, "me")
+		for _, workflow := range "ABCDE" {
+			run := r.repo.Run(branch, string(workflow), jobs...)
+			for _, name := range jobs {
+				running = append(running, run.Job(name))
+			}
+		}
+		return running
+	}
+	for _, job := range running {
+		job.Advance()
+	}
+	switch {
+	case !endOne:
+		return running
+	case len(running) == 5*len(jobs):
+		running[0].Fail("Test", "error")
+	default:
+		running[0].Pass()
+	}
+	return running[1:]
+}
+
+// Rules: WATCH-4.4
+func TestLooksSlowDownAsTheLimitNears(t *testing.T) {
+	simulate(t, func(r *rig) {
+		r.look("")
+		r.hub.Spend(4900 - r.hub.Counts().Charged)
+		before, looks := r.hub.Counts().Charged, 0
+		for range 100 {
+			r.repo.Push("fix", "me")
+			if err := r.once(); err == nil {
+				looks++
+			} else {
+				r.contains(err.Error(), "less often")
+			}
+			time.Sleep(every) // on the fake clock
+		}
+		if spent := r.hub.Counts().Charged - before; spent > 75 || looks < 10 || r.status() != "" {
+			r.Errorf("%d looks took %d of the last 100 requests; status says %q", looks, spent, r.status())
+		}
+		time.Sleep(10 * time.Minute)
+		r.repo.Run("fix", "CI", "test").End("failure")
+		r.look("failed!")
+	})
 }

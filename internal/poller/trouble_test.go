@@ -83,9 +83,11 @@ func TestBadAnswerLosesNothing(t *testing.T) {
 
 func (r *rig) survives(bad transportFunc, says string, paths ...string) {
 	p := r.repo.Pull(r.repo, "fix", "me")
-	r.repo.Run("fix", "CI", "test").End("failure")
+	run := r.repo.Run("fix", "CI", "test", "lint")
+	run.Job("test").End("failure")
 	r.look("failed!")
 	p.Comment("ann", "meanwhile")
+	run.Job("lint").Pass() // so the jobs are read again
 	before := r.states("branch")
 	for _, path := range paths {
 		r.answer(path, bad)

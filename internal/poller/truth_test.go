@@ -12,6 +12,9 @@ import (
 	"github.com/tundish-go/tundish/internal/test/githubtest"
 )
 
+// stubborn is the busiest branch. Its jobs never pass, so they reach the limit of wake-ups.
+const stubborn = "topic/0"
+
 // truth changes a branch of the simulated week, and knows which mail that calls for.
 type truth struct {
 	*testing.T
@@ -22,7 +25,12 @@ type truth struct {
 	running []string
 	red     map[string]bool // whether each red job was reported
 	broken  bool            // a failure was reported, and no pass since
-	wakes   int
+	// These have the commit of each reported failure of a job: since it passed, and since a watcher
+	// surely saw it pass.
+	sincePass, sinceSeen map[string][]string
+	passed               []string // the jobs of this attempt that have
+	waits                bool     // the run waits for approval
+	told                 bool     // and that was reported
 
 	pull     *githubtest.Pull
 	pending  *githubtest.Review
@@ -41,7 +49,9 @@ func (b *truth) push(how func(branch, login string) string) {
 	b.run = b.repo.Run(b.name, "CI", b.running...)
 }
 
-func (b *truth) restart() { b.running, b.red = []string{"lint", "test", "docs"}, map[string]bool{} }
+func (b *truth) restart() {
+	b.running, b.red, b.passed, b.waits, b.told = []string{"lint", "test", "docs"}, map[string]bool{}, nil, false, false
+}
 
 func (b *truth) change(rng *rand.Rand) {
 	switch n := rng.IntN(20); {
@@ -54,12 +64,23 @@ func (b *truth) change(rng *rand.Rand) {
 	case len(b.running) == 0:
 		b.run.Rerun()
 		b.restart()
-	case n < 5:
+	case b.waits:
+		b.run.Wait(false)
+		b.waits = false
+	case n == 1 && len(b.running) == 3 && !b.told:
+		b.run.Wait(true)
+		b.waits = true
+	case n < 5 && b.name != stubborn:
 		b.run.End("success")
-		b.running = nil
+		for _, job := range b.running {
+			delete(b.sincePass, "CI / "+job)
+		}
+		b.running, b.passed = nil, b.running
 	default:
 		if job := b.run.Job(b.running[0]); n == 5 {
 			job.TimeOut()
+		} else if n == 6 {
+			job.ContinueOnError().Fail("Audit", "error: it is old")
 		} else {
 			job.Fail("Build", "error: it broke")
 		}
@@ -113,16 +134,19 @@ func (b *truth) receive(m forge.Mail) {
 	var right, wakes bool
 	switch m.Kind {
 	case "failed":
-		right, wakes = m.SHA == b.run.SHA && len(m.Jobs) > 0, b.wakes < 5
+		right, wakes = m.SHA == b.run.SHA && len(m.Jobs) > 0, false
 		for _, job := range m.Jobs {
 			reported, red := b.red[job]
 			right, b.red[job] = right && red && !reported, true
+			may, must := b.countFailure(b.sincePass, job), b.countFailure(b.sinceSeen, job)
+			wakes = wakes || must || may && m.Wake
 		}
 		b.broken = true
-		b.wakes++
+	case "approval":
+		right, b.told = m.SHA == b.run.SHA && b.waits && !b.told, true
 	case "passed":
 		right = m.SHA == b.run.SHA && b.owesPass()
-		b.broken, b.wakes = false, 0
+		b.broken = false
 	default:
 		key := m.Kind
 		if key != "unreachable" {
@@ -137,6 +161,20 @@ func (b *truth) receive(m forge.Mail) {
 	}
 }
 
+// countFailure reports whether a job may still wake.
+func (b *truth) countFailure(commits map[string][]string, job string) bool {
+	commits[job] = append(commits[job], b.run.SHA)
+	all := commits[job]
+	return len(slices.Compact(slices.Clone(all))) <= 5 && len(all)-slices.Index(all, b.run.SHA) <= 5
+}
+
+// looked notes that a watcher has seen the jobs as they are now.
+func (b *truth) looked() {
+	for _, job := range b.passed {
+		delete(b.sinceSeen, "CI / "+job)
+	}
+}
+
 func (b *truth) owesPass() bool { return b.broken && len(b.running)+len(b.red) == 0 }
 
 // settle checks that nothing is missing, and that the queue has just the failures that still hold.
@@ -148,7 +186,7 @@ func (b *truth) settle(unread []forge.Mail) {
 		}
 		waiting = append(waiting, m.Jobs...)
 	}
-	missing := len(b.owed) > 0 || b.owesPass()
+	missing := len(b.owed) > 0 || b.owesPass() || b.waits && !b.told
 	for job, reported := range b.red {
 		missing = missing || !reported || !slices.Contains(waiting, job)
 	}

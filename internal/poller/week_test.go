@@ -18,7 +18,7 @@ func slow() bool { return os.Getenv("TUNDISH_SLOW") != "" }
 // Twenty branches change for a week, while the server and the watcher fail. Each item is compared
 // with the truth when it is published, and after each undisturbed round nothing may be owed. The
 // rounds between changes are left out.
-// Rules: WATCH-5.1, WATCH-6.1, WATCH-4.2, WATCH-9.1
+// Rules: WATCH-5.1, WATCH-5.5, WATCH-6.1, WATCH-4.2, WATCH-9.1
 func TestSimulatedWeek(t *testing.T) {
 	seeds, pause := uint64(1), 10*time.Hour
 	if slow() {
@@ -38,7 +38,7 @@ func TestSimulatedWeek(t *testing.T) {
 					w.change()
 					w.settle()
 				}
-				if r.Logf("items %v, requests %+v", w.kinds, r.hub.Counts()); len(w.kinds) != 7 {
+				if r.Logf("items %v, requests %+v", w.kinds, r.hub.Counts()); len(w.kinds) != 9 {
 					r.Error("some kind of item never came")
 				}
 			})
@@ -58,14 +58,16 @@ func newWeek(r *rig, seed uint64) *week {
 	w := &week{rig: r, rng: rand.New(rand.NewPCG(seed, 7)), watcher: r.start(true), truths: map[string]*truth{}, kinds: map[string]int{}}
 	var names []string
 	for i := range 20 {
-		b := &truth{T: r.T, name: fmt.Sprint("topic/", i), repo: r.repo, owed: map[string]bool{}}
+		b := &truth{T: r.T, name: fmt.Sprint("topic/", i), repo: r.repo, owed: map[string]bool{}, sincePass: map[string][]string{}, sinceSeen: map[string][]string{}}
 		b.push(r.repo.Push)
 		w.truths[b.name], names = b, append(names, b.name)
 	}
 	r.watch("me/app", names...)
 	r.hub.SetPageSize(2 + int(seed%3))
 	r.onMail = func(m forge.Mail) {
-		w.kinds[m.Kind]++
+		if w.kinds[m.Kind]++; m.Kind == "failed" && !m.Wake {
+			w.kinds["muted"]++
+		}
 		w.truths[m.Branch].receive(m)
 	}
 	w.settle()
@@ -142,6 +144,7 @@ func (w *week) settle() {
 		}
 	}
 	for name, b := range w.truths {
+		b.looked()
 		b.settle(unread[name])
 	}
 }

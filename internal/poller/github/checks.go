@@ -28,21 +28,41 @@ func resultOf(conclusion string) forge.Result {
 	return forge.Undecided
 }
 
+// waiting is the status of a run or job that needs approval to deploy. It stands in for a conclusion.
+const waiting = "waiting"
+
+func outcome(status, conclusion string) string {
+	if status == waiting {
+		return waiting
+	}
+	return conclusion
+}
+
+func held(conclusion string) bool { return conclusion == waiting || conclusion == "action_required" }
+
+func passes(conclusion string) bool {
+	return resultOf(conclusion) == forge.Green || resultOf(conclusion) == forge.Skipped
+}
+
+func stopped(conclusion string) bool {
+	return resultOf(conclusion) == forge.Undecided && conclusion != "" && conclusion != "pending"
+}
+
 // report is a check run or a commit status.
 type report struct {
 	ID                    int64
-	Started               int64  `json:",omitempty"`
+	Started, Suite        int64  `json:",omitempty"`
 	App, Name, Conclusion string `json:",omitempty"`
 	URL, Summary          string `json:",omitempty"`
 }
 
-// checkRunOf keeps nothing of the jobs of Actions, which findRuns knows better.
+// checkRunOf gives a job of Actions its suite, and no app. So earlier releases pass over it.
 func checkRunOf(c *gh.CheckRun) (report, bool) {
 	if c.GetApp().GetSlug() == "github-actions" {
-		return report{}, true
+		return report{ID: c.GetID(), Suite: c.GetCheckSuite().GetID(), Name: c.GetName(), Conclusion: outcome(c.GetStatus(), c.GetConclusion())}, true
 	}
 	r := report{ID: c.GetID(), Started: unix(c.StartedAt), App: cmp.Or(c.GetApp().GetSlug(), "app"), Name: c.GetName(), Conclusion: c.GetConclusion()}
-	if out := c.GetOutput(); resultOf(r.Conclusion) == forge.Red {
+	if out := c.GetOutput(); resultOf(r.Conclusion) == forge.Red || held(r.Conclusion) {
 		r.URL, r.Summary = cmp.Or(c.GetHTMLURL(), c.GetDetailsURL()), domain.Truncate(lines(out.GetTitle(), out.GetSummary(), out.GetText()), 3000)
 	}
 	return r, c.ID != nil
@@ -57,13 +77,18 @@ func (s *survey) findChecks(ctx context.Context) error {
 		return nil
 	}
 	for i, repo := range s.builders {
-		if err := s.findRuns(ctx, repo); err != nil {
+		runs, err := s.runs(ctx, repo) // first, so that the jobs of one that has ended are final
+		if err != nil {
 			return err
 		}
 		checks, err := s.checkRuns(ctx, repo)
 		if err != nil {
 			return err
 		}
+		if err := s.addRuns(ctx, repo, runs, checks); err != nil {
+			return err
+		}
+		checks = slices.DeleteFunc(checks, func(r report) bool { return r.App == "" })
 		statuses, err := list(ctx, s.cache, under(repo, "/commits/%s/status", escape(s.look.Head)), func(a *gh.CombinedStatus) []*gh.RepoStatus { return a.Statuses }, statusOf)
 		if err != nil {
 			return err
@@ -72,14 +97,14 @@ func (s *survey) findChecks(ctx context.Context) error {
 		for _, r := range newest(slices.Concat(checks, statuses), group, func(r report) int64 { return r.ID }) {
 			s.look.Checks = append(s.look.Checks, forge.Check{
 				Group: group(r), Attempt: fmt.Sprint(r.ID, r.Started), Name: r.Name, URL: r.URL, Result: resultOf(r.Conclusion), TimedOut: r.Conclusion == "timed_out",
-				Cause: func(limit int) string { return s.explain(ctx, repo, r, limit) },
+				Stopped: stopped(r.Conclusion), Held: held(r.Conclusion), Cause: func(limit int) string { return s.explain(ctx, repo, r, limit) },
 			})
 		}
 	}
 	return nil
 }
 
-// checkRuns returns the checks of other apps. A fine-grained token cannot read them.
+// checkRuns returns the check runs of the head. A fine-grained token cannot read them.
 func (s *survey) checkRuns(ctx context.Context, repo string) ([]report, error) {
 	if s.checksRefused(repo) {
 		return nil, nil
@@ -93,7 +118,7 @@ func (s *survey) checkRuns(ctx context.Context, repo string) ([]report, error) {
 		}
 		s.kept.NoChecks[repo], err = s.look.Time, nil
 	}
-	return slices.DeleteFunc(checks, func(r report) bool { return r.App == "" }), err
+	return checks, err
 }
 
 func (s *survey) checksRefused(repo string) bool { return s.within(s.kept.NoChecks[repo], seldom) }

@@ -25,6 +25,7 @@ const (
 	requestTimeout = 15 * time.Second // GitHub itself gives up after ten
 	maxAnswer      = 16 << 20
 	maxRedirects   = 3
+	unused         = 30 * 24 * time.Hour // after which a page is forgotten
 )
 
 // Options are what a Client needs from its process.
@@ -58,8 +59,9 @@ type Client struct {
 
 // hostMemory is what outlives the process.
 type hostMemory struct {
-	Limit limit           `json:"limit,omitzero"`
-	Pages map[string]page `json:"pages,omitempty"` // the user, repositories and base branches
+	Limit  limit           `json:"limit,omitzero"`
+	Budget budget          `json:"budget,omitempty"`
+	Pages  map[string]page `json:"pages,omitempty"` // the user, repositories and base branches
 	// NoChecks has the repositories whose check runs are refused, with the time of the last try.
 	NoChecks map[string]int64 `json:"no_checks,omitempty"`
 }
@@ -93,10 +95,12 @@ func (c *Client) Begin(memory []byte) {
 	if kept.Limit.Until < c.kept.Limit.Until {
 		kept.Limit = c.kept.Limit
 	}
-	const unused = 30 * 24 * time.Hour
+	kept.Budget = max(kept.Budget, c.kept.Budget)
 	maps.DeleteFunc(kept.Pages, func(_ string, p page) bool { return !c.within(p.Asked, unused) })
 	maps.DeleteFunc(kept.NoChecks, func(_ string, asked int64) bool { return !c.within(asked, unused) })
-	c.kept, c.user, c.down = kept, nil, nil
+	if c.kept, c.user, c.down = kept, nil, nil; kept.Budget.overdrawn(c.Now()) && !kept.Limit.holds(c.Now()) {
+		c.down = &domain.Error{Code: domain.Busy, Text: "tundish asks " + c.host + " less often, to leave some of the rate limit to gh", Remedy: "try again later"}
+	}
 }
 
 // Memory returns what the next round needs, as JSON. It holds no token.
@@ -167,6 +171,7 @@ func (c *Client) send(ctx context.Context, path, etag string) (*http.Response, e
 			failure = gh.CheckResponse(resp) // replaces the body
 			_ = body.Close()
 		}
+		c.kept.Budget.charge(resp, c.Now())
 		if c.kept.Limit.observe(resp, failure, c.Now()) {
 			return nil, c.limited()
 		}

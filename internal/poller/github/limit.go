@@ -45,15 +45,21 @@ func (l *limit) observe(resp *http.Response, err error, now time.Time) (refused 
 	return refused
 }
 
-// announced returns the wait in the headers. It counts by the server's clock, as ours may differ.
+// serverTime returns the time by the server's clock, as ours may differ.
+func serverTime(resp *http.Response, now time.Time) time.Time {
+	if date, err := http.ParseTime(resp.Header.Get("Date")); err == nil {
+		return date
+	}
+	return now
+}
+
+// announced returns the wait in the headers.
 func announced(resp *http.Response, now time.Time) (wait time.Duration) {
 	after, spent := resp.Header.Get("Retry-After"), resp.Header.Get(gh.HeaderRateRemaining) == "0"
 	if after == "" && !spent {
 		return 0
 	}
-	if date, err := http.ParseTime(resp.Header.Get("Date")); err == nil {
-		now = date
-	}
+	now = serverTime(resp, now)
 	if seconds, err := strconv.ParseInt(after, 10, 32); err == nil {
 		wait = time.Duration(seconds) * time.Second
 	} else if at, err := http.ParseTime(after); err == nil {
@@ -84,7 +90,11 @@ func (p *pace) wait(ctx context.Context) error {
 		p.full = now
 	}
 	p.full = p.full.Add(cost)
-	if wait := time.Until(p.full) - burst*cost; wait > 0 {
+	return pause(ctx, time.Until(p.full)-burst*cost)
+}
+
+func pause(ctx context.Context, wait time.Duration) error {
+	if wait > 0 {
 		select {
 		case <-ctx.Done():
 		case <-time.After(wait):

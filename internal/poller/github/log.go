@@ -20,6 +20,11 @@ const (
 // cause returns an excerpt of a job's log, or else its annotations, or nothing (WATCH-7).
 func (s *survey) cause(ctx context.Context, repo string, j job, limit int) string {
 	text, err := s.excerpt(ctx, repo, j, limit)
+	for _, wait := range []time.Duration{2 * time.Second, 8 * time.Second} { // a log can appear a moment after its job has ended
+		if hasStatus(err, http.StatusNotFound) && time.Until(s.logsUntil) > wait && pause(ctx, wait) == nil {
+			text, err = s.excerpt(ctx, repo, j, limit)
+		}
+	}
 	if err == nil && text != "" {
 		return s.token.hide(text)
 	}

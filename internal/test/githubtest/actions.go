@@ -24,6 +24,7 @@ type attempt struct {
 	number           int
 	jobs             []*Job
 	conclusion       string
+	waits            bool // for approval
 	started, updated time.Time
 }
 
@@ -35,6 +36,8 @@ type Job struct {
 	check        *Check
 	step, output string
 	logStatus    int
+	advanced     int  // steps that have passed since it began
+	tolerated    bool // its failure does not fail the run
 }
 
 // Run starts a run for the last push to a branch, with its jobs in progress.
@@ -98,6 +101,19 @@ func (r *Run) End(conclusion string) {
 	}
 }
 
+// Wait makes the run wait for the approval of a deployment, or go on.
+func (r *Run) Wait(waits bool) {
+	defer r.repo.s.change()()
+	r.latest().waits = waits
+}
+
+func (a *attempt) status() string {
+	if a.waits && a.conclusion == "" {
+		return "waiting"
+	}
+	return progress(a.conclusion)
+}
+
 // Rerun starts another attempt of all jobs, which get new ids.
 func (r *Run) Rerun() { r.rerun(false) }
 
@@ -114,6 +130,19 @@ func (r *Run) rerun(keepGreen bool) {
 		}
 	}
 	a.conclude()
+}
+
+// Advance passes a step. That changes the job, but not its check run.
+func (j *Job) Advance() {
+	defer j.check.repo.s.change()()
+	j.advanced++
+}
+
+// ContinueOnError lets the run pass even if the job fails.
+func (j *Job) ContinueOnError() *Job {
+	defer j.check.repo.s.lock()()
+	j.tolerated = true
+	return j
 }
 
 // Pass ends the job with success.
@@ -153,7 +182,9 @@ func (j *Job) end(conclusion string) {
 func (a *attempt) conclude() {
 	var found []string
 	for _, j := range a.jobs {
-		found = append(found, j.check.conclusion)
+		if found = append(found, j.check.conclusion); j.tolerated && j.check.conclusion == "failure" {
+			found[len(found)-1] = "success"
+		}
 	}
 	if found == nil || slices.Contains(found, "") {
 		return

@@ -100,7 +100,7 @@ func (q request) attempt(a *attempt) object {
 	return node(run.ID).and(object{
 		"name": run.workflow, "workflow_id": idOf(run.workflow), "path": run.file(), "display_title": c.message(),
 		"event": run.event, "run_number": run.number, "run_attempt": a.number, "check_suite_id": run.suite,
-		"status": progress(a.conclusion), "conclusion": orNull(a.conclusion),
+		"status": a.status(), "conclusion": orNull(a.conclusion),
 		"created_at": timestamp(run.attempts[0].started), "run_started_at": timestamp(a.started), "updated_at": timestamp(a.updated),
 		"head_branch": run.head.branch, "head_sha": run.SHA, "pull_requests": each(pulls, q.minimalPull),
 		"head_commit": object{"id": c.sha, "tree_id": c.sha, "message": c.message(), "timestamp": timestamp(c.at)}.
@@ -128,6 +128,9 @@ func (q request) job(j *Job) object {
 	steps := []object{
 		step(1, "Set up job", "success"), step(2, "Run actions/checkout@v4", "success"),
 		step(3, j.step, c.conclusion).fill(timestamp(c.ended), "completed_at"),
+	}
+	for n := range j.advanced {
+		steps = slices.Insert(steps, 2+n, step(8+n, "Run a script", "success"))
 	}
 	if c.conclusion != "" {
 		steps = append(steps, step(7, "Complete job", "success").fill(timestamp(c.ended), "started_at completed_at"))

@@ -1,0 +1,130 @@
+package github
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/http"
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	gh "github.com/google/go-github/v93/github"
+
+	"github.com/tundish-go/tundish/domain/forge"
+)
+
+// timeOutWords are in the annotation that tells a job that took too long from other cancelled ones.
+const timeOutWords = "maximum execution time"
+
+type job struct {
+	ID                           int64
+	Name                         string
+	Attempt                      int    `json:",omitempty"`
+	Conclusion, URL, Step        string `json:",omitempty"`
+	CheckRun, StepStarted, Ended int64  `json:",omitempty"`
+}
+
+func jobOf(j *gh.WorkflowJob) (job, bool) {
+	facts := job{ID: j.GetID(), Name: j.GetName(), Attempt: int(j.GetRunAttempt()), Conclusion: outcome(j.GetStatus(), j.GetConclusion())}
+	if resultOf(facts.Conclusion) != forge.Red && facts.Conclusion != "cancelled" {
+		return facts, j.ID != nil
+	}
+	checkRun, _ := strconv.ParseInt(path.Base(j.GetCheckRunURL()), 10, 64)
+	facts.URL, facts.Ended, facts.CheckRun = j.GetHTMLURL(), unix(j.CompletedAt), cmp.Or(checkRun, facts.ID)
+	for _, step := range j.Steps {
+		if resultOf(step.GetConclusion()) == forge.Red || step.GetConclusion() == "cancelled" {
+			facts.Step, facts.StepStarted = step.GetName(), unix(step.StartedAt)
+			break
+		}
+	}
+	return facts, j.ID != nil
+}
+
+// jobFacts returns the jobs of a run. Their own list changes with each step, and so costs a request
+// at each look. The check runs tell enough unless something has gone wrong (WATCH-4).
+func (s *survey) jobFacts(ctx context.Context, repo string, r run, checks []report) ([]job, error) {
+	var brief []job
+	fine := func(conclusion string) bool {
+		return conclusion == r.Conclusion && conclusion == "" || passes(conclusion)
+	}
+	enough := fine(r.Conclusion)
+	for _, c := range checks {
+		if c.Suite != 0 && c.Suite == r.Suite {
+			brief, enough = append(brief, job{ID: c.ID, Name: c.Name, Conclusion: c.Conclusion}), enough && fine(c.Conclusion)
+		}
+	}
+	if enough && brief != nil {
+		return brief, nil
+	}
+	read := func(pages cache) ([]job, error) {
+		return list(ctx, pages, under(repo, "/actions/runs/%d/jobs", r.ID), func(a *gh.Jobs) []*gh.WorkflowJob { return a.Jobs }, jobOf)
+	}
+	if brief != nil {
+		known, err := read(s.reusing(unused))
+		same := func(a, b job) bool { return a.ID == b.ID && a.Conclusion == b.Conclusion && a.Attempt == r.Attempt }
+		if err != nil || slices.EqualFunc(inOrder(known), inOrder(brief), same) {
+			return known, err
+		}
+	}
+	return read(s.cache)
+}
+
+// inOrder sorts jobs by id, and has each once: pages can shift between two requests.
+func inOrder(jobs []job) []job {
+	return newest(jobs, func(j job) string { return strconv.FormatInt(j.ID, 10) }, func(j job) int64 { return j.ID })
+}
+
+// jobs returns a check for each job of a run.
+func (s *survey) jobs(ctx context.Context, repo string, r run, whole forge.Check, reports []report) (checks []forge.Check, err error) {
+	if whole.Result == forge.Skipped {
+		return nil, nil
+	}
+	jobs, err := s.jobFacts(ctx, repo, r, reports)
+	if hasStatus(err, http.StatusNotFound) { // it was just deleted, which is no refusal
+		return nil, s.unusable(under(repo, "/actions/runs"), "lists a run that does not exist")
+	} else if err != nil {
+		return nil, err
+	}
+	namesakes := map[string]int{}
+	for _, j := range inOrder(jobs) {
+		namesakes[j.Name]++
+		c := forge.Check{
+			Group: whole.Group, Key: fmt.Sprint(namesakes[j.Name], " ", j.Name), Attempt: strconv.FormatInt(j.ID, 10), Unprompted: whole.Unprompted,
+			Copied: r.Attempt > 1 && j.Ended != 0 && j.Ended < r.Started, Result: resultOf(j.Conclusion), TimedOut: j.Conclusion == "timed_out",
+			Stopped: stopped(j.Conclusion), Name: r.Name + " / " + j.Name, Step: j.Step, URL: cmp.Or(j.URL, r.URL), Command: s.logCommand(repo, r, j),
+			Cause: func(limit int) string { return s.cause(ctx, repo, j, limit) },
+		}
+		if j.Conclusion == "cancelled" {
+			pages := s.cache
+			if !s.within(j.Ended, 5*time.Minute) { // a matrix can have hundreds, and they no longer change
+				pages = s.reusing(seldom)
+			}
+			notes, err := s.annotations(ctx, pages, repo, j.CheckRun)
+			if err != nil {
+				return nil, err
+			}
+			if strings.Contains(notes, timeOutWords) {
+				c.Result, c.TimedOut, c.Stopped = forge.Red, true, false
+			}
+		}
+		checks = append(checks, c)
+	}
+	return checks, nil
+}
+
+// logCommand returns a command that prints a job's log. gh run view refuses until the whole
+// run has ended.
+func (s *survey) logCommand(repo string, r run, j job) string {
+	if r.Conclusion != "" && r.Conclusion != waiting {
+		return fmt.Sprintf("gh run view --job %d --repo %s --log", j.ID, strings.TrimPrefix(s.host+"/"+repo, "github.com/"))
+	}
+	command := "gh api " + under(repo, "/actions/jobs/%d/logs", j.ID)
+	if s.host != "github.com" {
+		command += " --hostname " + s.host
+	}
+	// A new gh prints a log with colours only with this flag, which an old one does not know.
+	return command + " --allow-escape-sequences || " + command
+}
