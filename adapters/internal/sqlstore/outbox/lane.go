@@ -10,8 +10,9 @@ import (
 
 // laneWriter reads and changes one lane in one transaction.
 type laneWriter struct {
-	t    sqltx.Tx
-	lane outbox.Lane
+	t     sqltx.Tx
+	lane  outbox.Lane
+	holds map[string]*outbox.Hold // that the transaction has read, by workspace; nil for none
 }
 
 var _ storage.LaneWriter = (*laneWriter)(nil)
@@ -62,28 +63,33 @@ func (w *laneWriter) Held() (n int, err error) {
 
 // Dedupe implements [storage.LaneReader].
 func (w *laneWriter) Dedupe(clientMessageID string) (record outbox.Dedupe, ok bool, err error) {
-	var row struct {
-		Entry, Digest, Final string
-		Accepted             int64
-	}
-	ok, err = w.t.Get(&row, `
-SELECT entry_id AS entry, digest, final, accepted_ms AS accepted FROM outbox_dedupe
-WHERE workspace = +? AND session = +? AND client_message_id = +?`, w.keyed(clientMessageID)...)
-	if ok {
-		record = outbox.Dedupe{
-			Lane: w.lane, ClientMessageID: clientMessageID, EntryID: row.Entry, Digest: row.Digest, AcceptedAt: fromMS(row.Accepted), Final: row.Final,
-		}
-	}
+	var accepted int64
+	err = w.t.Scan(`
+SELECT entry_id, digest, final, accepted_ms FROM outbox_dedupe WHERE workspace = +? AND session = +? AND client_message_id = +?`,
+		w.keyed(clientMessageID), []any{&record.EntryID, &record.Digest, &record.Final, &accepted}, func() (bool, error) {
+			record.Lane, record.ClientMessageID, record.AcceptedAt, ok = w.lane, clientMessageID, fromMS(accepted), true
+			return false, nil
+		})
 	return record, ok, err
 }
 
 // WorkspaceHold implements [storage.LaneReader].
 func (w *laneWriter) WorkspaceHold() (hold outbox.Hold, ok bool, err error) {
-	var row holdRow
-	if ok, err = w.t.Get(&row, selectHold+"WHERE workspace = ?", w.lane.Workspace); ok {
-		hold = row.hold()
+	found, known := w.holds[w.lane.Workspace]
+	if !known {
+		var row holdRow
+		if ok, err = w.t.Get(&row, selectHold+"WHERE workspace = ?", w.lane.Workspace); err != nil {
+			return hold, false, err
+		}
+		if ok {
+			found = new(row.hold())
+		}
+		w.holds[w.lane.Workspace] = found
 	}
-	return hold, ok, err
+	if found == nil {
+		return hold, false, nil
+	}
+	return *found, true, nil
 }
 
 // Insert implements [storage.LaneWriter].
@@ -91,10 +97,15 @@ func (w *laneWriter) Insert(entry outbox.Entry) error {
 	if err := w.check(entry); err != nil {
 		return err
 	}
-	const columns = "workspace, session, id, version, waits, unknown, model, text, " + stateColumns
-	row := rowOf(entry)
-	row.Version = 1
-	return insert(w.t, "INSERT INTO outbox_entry", columns, row)
+	r := rowOf(entry) // named parameters would cost an accept a tenth of its time
+	_, err := w.t.Exec(`
+INSERT INTO outbox_entry (version, workspace, session, id, waits, unknown, model, text, `+stateColumns+`)
+VALUES (1, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
+		r.Workspace, r.Session, r.ID, r.Waits, r.Unknown, r.Model, r.Text,
+		r.Status, r.SendToken, r.Attempts, r.AttemptNo, r.FailedNo, r.AttemptStart, r.VerifyAttempts,
+		r.TransientFails, r.Next, r.Accepted, r.PriorSince, r.Deliverer, r.PeerID, r.Reason, r.LastError,
+		r.ParkedFrom, r.ParkedError, r.ClientMessageID, r.UserID)
+	return err
 }
 
 // Put implements [storage.LaneWriter].

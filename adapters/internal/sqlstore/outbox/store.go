@@ -38,13 +38,14 @@ func (s Store) ViewOutbox(ctx context.Context, fn func(storage.OutboxReader) err
 // UpdateLane implements [storage.OutboxUnits]. It locks the whole database. If nothing
 // has changed, the commit writes nothing.
 func (s Store) UpdateLane(ctx context.Context, lane outbox.Lane, fn func(storage.LaneWriter) error) error {
-	return s.create(ctx, func(t sqltx.Tx) error { return fn(&laneWriter{t, lane}) })
+	return s.UpdateLanes(ctx, func(open func(outbox.Lane) storage.LaneWriter) error { return fn(open(lane)) })
 }
 
 // UpdateLanes implements [storage.OutboxBatcher].
 func (s Store) UpdateLanes(ctx context.Context, fn func(func(outbox.Lane) storage.LaneWriter) error) error {
 	return s.create(ctx, func(t sqltx.Tx) error {
-		return fn(func(lane outbox.Lane) storage.LaneWriter { return &laneWriter{t, lane} })
+		holds := map[string]*outbox.Hold{}
+		return fn(func(lane outbox.Lane) storage.LaneWriter { return &laneWriter{t, lane, holds} })
 	})
 }
 
