@@ -99,7 +99,9 @@ func Open(ctx context.Context, o Options) (*Inbox, error) {
 		return nil, err
 	}
 	live := config.Follow(settings, o.Config, home.Folder)
-	in, err := app.New(app.Options{Store: store, Expressions: expressions, Payloads: payload.New(), Retention: live.Retention, Owner: live.Owner})
+	in, err := app.New(app.Options{
+		Store: store, Expressions: expressions, Payloads: payload.New(), Retention: live.Retention, Configured: live.Configured, Owner: live.Owner,
+	})
 	if err == nil {
 		_, err = in.Version(ctx)
 	}

@@ -21,27 +21,33 @@ type Options struct {
 	// Retention returns the limits of a queue. If it is nil, every queue has
 	// inbox.DefaultRetention (CFG-2).
 	Retention func(queue string) inbox.Retention
+	// Configured reports whether somebody has chosen a queue's limits. Such a limit is exact, also if
+	// it equals the default. If it is nil and Retention is not, a limit that equals the default spares
+	// dead letters (RET-6), but is not applied in steps (RET-7).
+	Configured func(queue string) bool
 	// Owner names where Retention comes from. The store remembers limits that keep more than
 	// the default under this name, and other publishers respect them (RET-5). The default is
 	// the host name and the name of the program. It is called at most once, when it is needed.
 	Owner func() string
 }
 
-// Inbox has the use cases of the inbox. It is safe for concurrent use and keeps nothing
-// between calls. Its concurrent publishes share commits, and so do its acks (LIB-1).
-// Several Inboxes can use one database, also in different processes.
+// Inbox has the use cases of the inbox. It is safe for concurrent use. Its concurrent
+// publishes share commits, and so do its acks (LIB-1). Several Inboxes
+// can use one database, also in different processes.
 type Inbox struct {
 	store       storage.Store
 	clock       ports.Clock
 	expressions ports.Expressions
 	payloads    ports.Payloads
 	retention   func(queue string) inbox.Retention
+	configured  func(queue string) bool // nil if that is not known
 	owner       func() string
 
 	publishes *group.Group[*publishCall]
 	acks      *group.Group[*ackCall]
 	arrivals  *arrivals
 	limits    *limitsDecoder
+	lately    *lately
 	warned    *sync.Map // queues that have lost items without a subscription
 }
 
@@ -62,12 +68,14 @@ func New(o Options) (*Inbox, error) {
 	}
 	if o.Retention == nil {
 		o.Retention = func(string) inbox.Retention { return inbox.DefaultRetention() }
+		o.Configured = func(string) bool { return false }
 	}
 	in := &Inbox{
-		store: o.Store, clock: o.Clock, expressions: o.Expressions, payloads: o.Payloads, retention: o.Retention,
-		owner: sync.OnceValue(o.Owner), limits: new(limitsDecoder), arrivals: new(arrivals), warned: new(sync.Map),
+		store: o.Store, clock: o.Clock, expressions: o.Expressions, payloads: o.Payloads, retention: o.Retention, configured: o.Configured,
+		owner: sync.OnceValue(o.Owner), limits: new(limitsDecoder), arrivals: new(arrivals), lately: new(lately), warned: new(sync.Map),
 	}
-	in.publishes, in.acks = &group.Group[*publishCall]{Commit: in.commitPublishes}, &group.Group[*ackCall]{Commit: in.commitAcks}
+	in.publishes = &group.Group[*publishCall]{Commit: in.commitPublishes, Shortcut: in.publishOptimistically}
+	in.acks = &group.Group[*ackCall]{Commit: in.commitAcks}
 	return in, nil
 }
 

@@ -135,7 +135,7 @@ func (in *Inbox) postAll(ctx context.Context, readers []string, envelope Draft, 
 			return nil, err
 		}
 		sent[i] = Sent{From: m.From, To: to}
-		parts[i] = insertion{box, func(tx storage.Writer, now int64) (_ int, err error) {
+		parts[i] = insertion{queue: box, put: func(tx storage.Writer, now int64) (_ int, err error) {
 			message, draft := m, envelope
 			draft.queue = box
 			if earlier, found, err := draft.earlier(tx, now); err != nil || found {

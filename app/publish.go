@@ -59,12 +59,13 @@ type Published struct {
 // transaction (PUB-2, RET-1). Scheduled messages of the queue that are due become items
 // first (TIME-4). Concurrent calls share a commit. A call that is in such a transaction waits
 // for its outcome, also if ctx ends. It is cancelled once all of its calls are (LIB-1).
+// An Inbox that keeps publishing applies the default limit in steps of 2 % (RET-7).
 func (in *Inbox) Publish(ctx context.Context, m Message) (Published, error) {
 	draft, err := in.Prepare(ctx, m)
 	if err != nil {
 		return Published{}, err
 	}
-	done, err := in.PublishAll(ctx, draft.queue, []Draft{draft})
+	done, err := in.publish(ctx, &publishCall{drafts: []Draft{draft}, steps: true}, len(draft.payload))
 	if err != nil {
 		return Published{}, err
 	}
@@ -84,11 +85,14 @@ func (in *Inbox) PublishAll(ctx context.Context, queue string, drafts []Draft) (
 	if len(drafts) == 0 {
 		return nil, nil
 	}
-	call := &publishCall{drafts: drafts}
-	if err := in.publishes.Do(ctx, call, len(drafts), bytes); err != nil {
+	return in.publish(ctx, &publishCall{drafts: drafts}, bytes)
+}
+
+func (in *Inbox) publish(ctx context.Context, call *publishCall, bytes int) ([]Published, error) {
+	if err := in.publishes.Do(ctx, call, len(call.drafts), bytes); err != nil {
 		return nil, err
 	}
-	in.arrivals.announce(queue)
+	in.arrivals.announce(call.drafts[0].queue)
 	return call.done, nil
 }
 

@@ -9,9 +9,10 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// publishCall is one call of PublishAll.
+// publishCall is one call of Publish or PublishAll.
 type publishCall struct {
 	drafts []Draft // of one queue; at least one
+	steps  bool    // see [insertion]
 	done   []Published
 }
 
@@ -22,11 +23,14 @@ func (in *Inbox) commitPublishes(ctx context.Context, take func() []*publishCall
 		for _, call := range take() {
 			queue := call.drafts[0].queue
 			if byQueue[queue] == nil {
-				parts = append(parts, insertion{queue, func(tx storage.Writer, now int64) (int, error) {
+				parts = append(parts, insertion{queue: queue, put: func(tx storage.Writer, now int64) (int, error) {
 					return storeCalls(tx, byQueue[queue], now)
 				}})
 			}
 			byQueue[queue] = append(byQueue[queue], call)
+		}
+		for i, part := range parts {
+			parts[i].steps = !slices.ContainsFunc(byQueue[part.queue], func(c *publishCall) bool { return !c.steps })
 		}
 		return parts
 	})

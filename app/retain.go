@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/retention"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -13,13 +14,14 @@ import (
 // lock. Usually that is one transaction. If unread items would be removed, it rolls
 // back, runs the filters on a snapshot, and starts again.
 func (in *Inbox) insert(ctx context.Context, queue string, bytes int, put func(storage.Writer, int64) (int, error)) error {
-	return in.insertAll(ctx, bytes, insertion{queue, put})
+	return in.insertAll(ctx, bytes, insertion{queue: queue, put: put})
 }
 
 // insertion puts items into a queue, and returns their number.
 type insertion struct {
 	queue string
 	put   func(tx storage.Writer, now int64) (int, error)
+	steps bool // the default limit may wait for its next step (RET-7)
 }
 
 // insertAll is insert for several queues. It starts again at most once for each.
@@ -35,7 +37,7 @@ func (in *Inbox) insertTaken(ctx context.Context, bytes int, take func() []inser
 	var results []*filterResults
 	for {
 		var last *filterResults
-		var losses []loss
+		var found []retained
 		err := in.updateWithStates(ctx, func(tx storage.Writer) (err error) {
 			if parts == nil {
 				parts = take()
@@ -45,16 +47,17 @@ func (in *Inbox) insertTaken(ctx context.Context, bytes int, take func() []inser
 					results = append(results, &filterResults{evaluators: map[string]*evaluator{}})
 				}
 				last = results[i]
-				var lost loss
-				if lost, err = in.insertPart(tx, bytes, parts[i], last); lost.queue != "" {
-					losses = append(losses, lost)
+				var r retained
+				if r, err = in.insertPart(tx, bytes, parts[i], last); r.queue != "" {
+					found = append(found, r)
 				}
 			}
 			rolledBack = err != nil && !errors.Is(err, errNotEvaluated)
 			return err
 		})
 		if err == nil {
-			in.warnOf(ctx, losses)
+			in.lately.note(found)
+			in.warnOf(ctx, found)
 		}
 		if !errors.Is(err, errNotEvaluated) {
 			return rolledBack, err
@@ -65,58 +68,73 @@ func (in *Inbox) insertTaken(ctx context.Context, bytes int, take func() []inser
 	}
 }
 
-func (in *Inbox) insertPart(tx storage.Writer, bytes int, part insertion, v *filterResults) (loss, error) {
+func (in *Inbox) insertPart(tx storage.Writer, bytes int, part insertion, v *filterResults) (retained, error) {
 	now := in.now()
 	released, err := releaseScheduled(tx, part.queue, bytes, now)
 	if err != nil {
-		return loss{}, err
+		return retained{}, err
 	}
 	stored, err := part.put(tx, now)
 	if err != nil || len(released)+stored == 0 {
-		return loss{}, err
+		return retained{}, err
 	}
-	return in.retain(tx, part.queue, now, released, inbox.Removal(len(released)+stored), v)
+	t, err := in.newTrim(tx, part.queue, now, released, inbox.Removal(len(released)+stored))
+	if err != nil {
+		return retained{}, err
+	}
+	last, running := in.lately.of(part.queue, now)
+	done := retained{queue: part.queue, now: now, limits: t.limits, held: t.held, left: last.left}
+	waits := part.steps && running && t.limits.inSteps && len(t.held)+len(last.held) == 0
+	if waits && len(t.gone) == 0 && t.count <= retention.Ceiling(last.left) {
+		return done, nil
+	}
+	done.loss, done.left, err = in.retain(tx, t, v)
+	return done, err
 }
 
-// retain removes at most so many items: those over the queue's limits (RET-1, RET-2,
-// RET-4) and those that have expired (TIME-8). It keeps items that were just released,
+// newTrim prepares the removal of at most so many items: those over the queue's limits (RET-1,
+// RET-2, RET-4) and those that have expired (TIME-8). It keeps items that were just released,
 // because no snapshot has them yet, and filters could not look at them.
-func (in *Inbox) retain(tx storage.Writer, queue string, now int64, released []int64, most int, v *filterResults) (loss, error) {
-	limits := in.retention(queue)
-	held, err := in.holdLimits(tx, queue, limits)
-	if err != nil {
-		return loss{}, err
+func (in *Inbox) newTrim(tx storage.Writer, queue string, now int64, released []int64, most int) (t trim, err error) {
+	t = trim{queue: queue, limits: in.limitsOf(queue), now: now, most: most}
+	if t.held, err = in.holdLimits(tx, queue, t.limits.Retention); err != nil {
+		return t, err
 	}
 	over, err := expired(tx, queue, now, released, most)
-	if err != nil || limits == (inbox.Retention{}) && len(over) == 0 {
-		return loss{}, err
+	if err != nil || t.limits.Retention == (inbox.Retention{}) && len(over) == 0 {
+		return t, err
 	}
-	removed, err := aged(tx, queue, limits, now, most)
+	old, err := aged(tx, queue, t.limits.Retention, now, most)
 	if err != nil {
-		return loss{}, err
+		return t, err
 	}
-	removed = union(removed, over, most)
-	count, err := tx.Count(queue)
+	t.gone = union(old, over, most)
+	t.count, err = tx.Count(queue)
+	t.count -= int64(len(t.gone))
+	return t, err
+}
+
+// retain removes items. Left is as in [retained].
+func (in *Inbox) retain(tx storage.Writer, t trim, v *filterResults) (_ loss, left int64, _ error) {
+	excess, err := t.excess(tx, retention.Spared{})
+	if err != nil || len(t.gone) == 0 && excess == 0 {
+		return loss{}, t.count, err
+	}
+	readers, err := parkAll(tx, t.queue, t.now)
 	if err != nil {
-		return loss{}, err
+		return loss{}, 0, err
 	}
-	t := trim{queue: queue, limits: limits, held: held.Over(limits), now: now, gone: removed, count: count - int64(len(removed)), most: most}
-	excess, err := t.excess(tx, spared{})
-	if err != nil || len(removed) == 0 && excess == 0 {
-		return loss{}, err
-	}
-	readers, err := parkAll(tx, queue, now)
-	if err != nil {
-		return loss{}, err
-	}
-	r, err := t.choose(tx, spared{}, excess, readers)
+	r, err := t.choose(tx, retention.Spared{}, excess, readers)
 	if err == nil && len(t.deadLetters(r)) > 0 {
 		r, err = t.chooseAroundDeadLetters(tx, readers)
 	}
-	if err != nil || len(r.items) == 0 {
-		return loss{}, err
+	if !r.full {
+		left = t.count + int64(len(t.gone)-len(r.items))
 	}
-	return t.loss(r, readers), in.remove(tx, queue, now, r, readers, v)
+	if err != nil || len(r.items) == 0 {
+		return loss{}, left, err
+	}
+	return t.loss(r, readers), left, in.remove(tx, t.queue, t.now, r, readers, v)
 }
 
 // aged returns at most so many ids of items that are too old, ascending.

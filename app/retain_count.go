@@ -6,13 +6,14 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/retention"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // trim applies the count limit of a queue.
 type trim struct {
 	queue  string
-	limits inbox.Retention
+	limits queueLimits
 	held   inbox.HeldLimits
 	now    int64
 	gone   []int64 // items that are too old or have expired, ascending
@@ -24,18 +25,19 @@ type trim struct {
 type removal struct {
 	items  []int64
 	leases []inbox.Lease
+	full   bool // it has looked at as many items as a publish may remove
 }
 
 // excess returns how many items after the spared ones are over the limits of all owners.
-func (t trim) excess(r storage.Reader, s spared) (int64, error) {
+func (t trim) excess(r storage.Reader, s retention.Spared) (int64, error) {
 	count := t.count - s.Count
 	excess := min(t.limits.Excess(count), int64(t.most-len(t.gone)))
-	return unheld(r, t.queue, t.held, t.gone, s.Through, count, excess, t.now)
+	return unheld(r, t.queue, t.held.Over(t.limits.Retention), t.gone, s.Through, count, excess, t.now)
 }
 
 // choose returns the items that are gone, and at most excess of the oldest after the spared ones
 // that no subscriber holds back.
-func (t trim) choose(r storage.Reader, s spared, excess int64, readers []inbox.QueueReader) (chosen removal, err error) {
+func (t trim) choose(r storage.Reader, s retention.Spared, excess int64, readers []inbox.QueueReader) (chosen removal, err error) {
 	chosen.items = slices.Clone(t.gone)
 	var newest int64
 	if excess > 0 {
@@ -57,13 +59,14 @@ func (t trim) choose(r storage.Reader, s spared, excess int64, readers []inbox.Q
 		return chosen, err
 	}
 	slices.Sort(chosen.items)
+	chosen.full = len(chosen.items) >= t.most
 	chosen.leases, err = r.LeasesOn(chosen.items)
 	return chosen, err
 }
 
 // deadLetters returns those of the chosen items that the limit spares.
 func (t trim) deadLetters(chosen removal) map[int64]bool {
-	return t.parked(chosen, func(l inbox.Lease) bool { return spares(t.limits, l, t.now) })
+	return t.parked(chosen, func(l inbox.Lease) bool { return t.limits.byDefault && retention.Spares(l, t.now) })
 }
 
 // parked returns the items that the count limit has chosen, and that have such a parked lease.
@@ -97,46 +100,28 @@ func (t trim) chooseAroundDeadLetters(tx storage.Writer, readers []inbox.QueueRe
 	}
 	chosen.items = slices.DeleteFunc(chosen.items, func(item int64) bool { return dead[item] })
 	chosen.leases = slices.DeleteFunc(chosen.leases, func(l inbox.Lease) bool { return dead[l.Item] })
-	return chosen, s.store(tx, t.queue)
-}
-
-const day = 24 * 60 * 60
-
-// spares reports whether the limits keep an item because of this lease: the default keeps a dead
-// letter for a week after its last attempt (RET-6).
-func spares(limits inbox.Retention, l inbox.Lease, now int64) bool {
-	return limits == inbox.DefaultRetention() && l.Parked && now-l.Until <= 7*day
-}
-
-// spared says that a queue has only dead letters up to an id, so that a publish need not read them
-// again (RET-4). It is dropped after a day, since they age or get unparked. Until then Count may be
-// too high, which only keeps more items.
-type spared struct {
-	Through int64 `json:"through"`
-	Count   int64 `json:"count"`
-	Since   int64 `json:"since"` // Unix seconds
+	return chosen, storeSpared(tx, t.queue, s)
 }
 
 // sparedName cannot be the name of a failure, because no subscription's name has a slash.
 func sparedName(queue string) string { return inbox.FailurePrefix + "spared/" + queue }
 
-func loadSpared(r storage.Reader, queue string, now int64) (spared, error) {
-	states, fresh := asStateReader(r), spared{Since: now}
+func loadSpared(r storage.Reader, queue string, now int64) (s retention.Spared, _ error) {
+	states := asStateReader(r)
 	if states == nil {
-		return fresh, nil
+		return retention.Spared{Since: now}, nil
 	}
 	state, err := states.State(sparedName(queue))
-	var s spared
-	if json.Unmarshal(state.Data, &s) != nil || now < s.Since || now >= s.Since+day {
-		return fresh, err
+	if json.Unmarshal(state.Data, &s) != nil {
+		return retention.Spared{Since: now}, err
 	}
-	return s, err
+	return s.At(now), err
 }
 
-func (s spared) store(tx storage.Writer, queue string) error {
+func storeSpared(tx storage.Writer, queue string, s retention.Spared) error {
 	states := asStateWriter(tx)
 	if states == nil {
 		return nil
 	}
-	return states.PutState(inbox.State{Name: sparedName(queue), Version: 1, Data: []byte(domain.JSON(s)), ExpiresAt: s.Since + day})
+	return states.PutState(inbox.State{Name: sparedName(queue), Version: 1, Data: []byte(domain.JSON(s)), ExpiresAt: s.Until()})
 }

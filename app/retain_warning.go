@@ -13,35 +13,32 @@ import (
 
 // loss is a removal that no pull will report, by a limit that nobody chose (RET-6).
 type loss struct {
-	queue        string // empty if there is no loss
 	unsubscribed bool
 	deadLetters  []int64 // ascending
 }
 
 func (t trim) loss(r removal, readers []inbox.QueueReader) loss {
-	if t.limits != inbox.DefaultRetention() || len(t.held) > 0 || len(r.items) == len(t.gone) {
+	if !t.limits.byDefault || len(t.held) > 0 || len(r.items) == len(t.gone) {
 		return loss{}
 	}
 	dead := t.parked(r, func(inbox.Lease) bool { return true })
-	if len(readers) > 0 && len(dead) == 0 {
-		return loss{}
-	}
-	return loss{t.queue, len(readers) == 0, slices.Sorted(maps.Keys(dead))}
+	return loss{len(readers) == 0, slices.Sorted(maps.Keys(dead))}
 }
 
 // warnOf reports committed losses. A queue without a subscription is named only once.
-func (in *Inbox) warnOf(ctx context.Context, losses []loss) {
-	for _, l := range losses {
+func (in *Inbox) warnOf(ctx context.Context, all []retained) {
+	for _, r := range all {
+		l := r.loss
 		if n := len(l.deadLetters); n > 0 {
 			warn(ctx, "the default limit removed dead letters older than a week from the queue %q: %d of the items %d to %d; unpark them sooner, or set max_items",
-				l.queue, n, l.deadLetters[0], l.deadLetters[n-1])
+				r.queue, n, l.deadLetters[0], l.deadLetters[n-1])
 		}
 		if !l.unsubscribed {
 			continue
 		}
-		if _, warned := in.warned.LoadOrStore(l.queue, true); !warned {
+		if _, warned := in.warned.LoadOrStore(r.queue, true); !warned {
 			warn(ctx, "the queue %q has no subscription, so the default limit of %d items removes its oldest ones unread; subscribe first, or set max_items",
-				l.queue, inbox.DefaultRetention().MaxItems)
+				r.queue, inbox.DefaultRetention().MaxItems)
 		}
 	}
 }

@@ -1,10 +1,12 @@
 package postgres_test
 
 import (
+	"context"
 	"errors"
 	"io"
 	"slices"
 	"strconv"
+	"sync/atomic"
 	"testing"
 
 	"github.com/tundish-go/tundish/adapters/jq"
@@ -127,5 +129,50 @@ func TestPG6_BacklogWithoutStatistics(t *testing.T) {
 	}
 	if n := p.rowsRead(t); n > 3*page {
 		t.Errorf("two scans of %d items read %d rows", page, n)
+	}
+}
+
+// A busy connection prepares its statements while the tables are nearly empty. Then they grow.
+// Rules: PG-6.2, PG-6.5
+func TestPreparedStatementsStillReadFewRowsOfGrownTables(t *testing.T) {
+	p := direct(t).(place)
+	b := newBusy(t, p.address, app.Options{Retention: func(string) inbox.Retention { return inbox.Retention{MaxItems: 90} }})
+	work := func(times int) {
+		for range times {
+			ctx, stop := context.WithCancel(t.Context())
+			for range 7 {
+				b.publish(app.Message{Dedupe: strconv.FormatInt(b.last, 10)})
+			}
+			var left atomic.Int64
+			left.Store(7)
+			err := b.Consume(ctx, app.Consumer{Subscription: "s", Queue: "q", Workers: 7}, func(context.Context, app.Delivery) error {
+				if left.Add(-1) == 0 {
+					stop()
+				}
+				return nil
+			})
+			if stop(); err != nil {
+				t.Fatal(err)
+			}
+		}
+	}
+	work(1)
+	p.server.Query(t, "ANALYZE")
+	work(25)
+	const rows = 20000
+	for _, table := range []string{
+		"item SELECT -n, 'q', n, 1000, NULL, NULL, '1'", "ack SELECT 's', -n, 'w', 1, ''", "dedupe SELECT 'q', 'x' || n, n, 0, 1000",
+	} {
+		p.server.Query(t, "INSERT INTO "+p.schema+"."+table+" FROM generate_series(1, $1::int) AS n", rows)
+	}
+	before := p.rowsRead(t)
+	work(3)
+	if err := b.store.Close(); err != nil {
+		t.Fatal(err)
+	}
+	for len(p.Left(t)) > 0 {
+	}
+	if n := p.rowsRead(t) - before; n >= rows {
+		t.Errorf("21 publishes and their acks read %d rows", n)
 	}
 }

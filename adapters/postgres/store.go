@@ -10,6 +10,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/adapters/postgres/inbox"
 	"github.com/tundish-go/tundish/adapters/postgres/outbox"
+	"github.com/tundish-go/tundish/internal/domain/optimistic"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -89,4 +90,12 @@ func (s *Store) ViewArchive(ctx context.Context, fn func(storage.ArchiveReader) 
 // UpdateArchive implements [storage.Archive].
 func (s *Store) UpdateArchive(ctx context.Context, fn func(storage.ArchiveWriter) error) error {
 	return inbox.Update(ctx, s.db, s.asked.Load(), &s.limits, func(w inbox.Writer) error { return fn(unwrapped.Offer(ctx, w)) })
+}
+
+// PublishOptimistically is for package app, which describes a publish that needs one round trip (PG-6.6).
+func (s *Store) PublishOptimistically(ctx context.Context, p optimistic.Publish) (id int64, tried bool, err error) {
+	if p.Store != any(s) {
+		return 0, false, nil
+	}
+	return inbox.PublishOptimistically(ctx, s.db, p)
 }

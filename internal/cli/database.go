@@ -111,7 +111,7 @@ func (env *Env) Inbox(store storage.Store, settings config.Config) (*app.Inbox, 
 	live := config.Follow(settings, env.global.config, home.Folder)
 	return app.New(app.Options{
 		Store: store, Clock: env.Clock, Expressions: env.Expressions(), Payloads: env.Payloads(),
-		Retention: live.Retention, Owner: live.Owner,
+		Retention: live.Retention, Configured: live.Configured, Owner: live.Owner,
 	})
 }
 

@@ -46,6 +46,12 @@ func (l *Live) Retention(queue string) inbox.Retention {
 	return settings.Retention(queue)
 }
 
+// Configured reports whether the file lists a queue now.
+func (l *Live) Configured(queue string) bool {
+	_, listed := l.current().Queues[queue]
+	return listed
+}
+
 // Password returns the current password of the database (SRV-3).
 func (l *Live) Password() string { return l.current().Password }
 

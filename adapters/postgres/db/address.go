@@ -108,7 +108,7 @@ func parseConfig(u url.URL, query url.Values) (*pgx.ConnConfig, error) {
 	if config.RuntimeParams["application_name"] == "" {
 		config.RuntimeParams["application_name"] = "tundish"
 	}
-	// One round trip for each query, and nothing prepared, which poolers need (PG-9).
+	// One round trip for each query, and nothing prepared behind our back, which poolers need (PG-9).
 	config.DefaultQueryExecMode = pgx.QueryExecModeExec
 	config.StatementCacheCapacity, config.DescriptionCacheCapacity = 0, 0
 	return config, nil

@@ -42,10 +42,7 @@ func (t *Tx) commit() error {
 	} else {
 		t.later.Queue("INSERT INTO token (id) VALUES ($1)", token)
 	}
-	if token%cleanEvery == 0 {
-		t.later.Queue("DELETE FROM token WHERE id < $1", tokenAt(t.begun-tokenLife.Microseconds()))
-	}
-	t.later.Queue("COMMIT")
+	t.queueCommit(token)
 	var done string
 	ctx := context.WithoutCancel(t.ctx)
 	err := t.send(ctx, within(t.ctx, silence), 1, func(results pgx.BatchResults) error {
@@ -64,6 +61,14 @@ func (t *Tx) commit() error {
 		return t.db.settle(ctx, token, t.begun)
 	}
 	return t.db.fail(ctx, "commit to", err)
+}
+
+// queueCommit ends the queue. Now and then, it removes old tokens first.
+func (t *Tx) queueCommit(token int64) {
+	if token%cleanEvery == 0 {
+		t.later.Queue("DELETE FROM "+t.db.Quoted()+".token WHERE id < $1", tokenAt(t.begun-tokenLife.Microseconds()))
+	}
+	t.later.Queue("COMMIT")
 }
 
 // within shortens a limit, so that a process ends soon after its time is over.

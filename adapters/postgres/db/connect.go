@@ -33,6 +33,7 @@ const (
 // link is a connection. One goroutine uses it at a time.
 type link struct {
 	*pgx.Conn
+	statements
 	wire   *wire
 	used   bool // it has worked before, so the server may have ended it meanwhile
 	broken bool // an answer is missing, or others cannot use it

@@ -22,6 +22,7 @@ type DB struct {
 	clock      *ports.ServerClock
 	trips      atomic.Int64
 	distant    atomic.Bool
+	pooled     atomic.Bool   // a pooler was found, so nothing is prepared
 	writers    chan struct{} // has one token for each transaction that writes
 
 	mu     sync.Mutex

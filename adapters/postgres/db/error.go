@@ -115,6 +115,8 @@ func (db *DB) serverProblem(e *pgconn.PgError) problem {
 		return problem{domain.Full, "the server's disk is full", "free space on it"}
 	case lockTimeout, "40P01":
 		return problem{domain.Busy, "others kept it locked", "try again"}
+	case noStatement, sameStatement:
+		return problem{domain.IO, "a pooler has mixed up prepared statements, so no more are used", "try again"}
 	case "22012":
 		return problem{domain.NotFound, "what the change belongs to does not exist", ""}
 	case "25P03":

@@ -105,16 +105,20 @@ type Question struct {
 func (t *Tx) Ask(questions ...Question) error {
 	return t.ask(questions, func(results pgx.BatchResults) error {
 		for _, q := range questions {
-			rows, err := results.Query()
-			if err == nil {
-				err = q.read(rows)
-			}
-			if err != nil {
+			if err := q.readNext(results); err != nil {
 				return err
 			}
 		}
 		return nil
 	})
+}
+
+func (q Question) readNext(results pgx.BatchResults) error {
+	rows, err := results.Query()
+	if err != nil {
+		return err
+	}
+	return q.read(rows)
 }
 
 func (q Question) read(rows pgx.Rows) error {
@@ -165,7 +169,10 @@ func (t *Tx) send(ctx context.Context, limit time.Duration, last int, read func(
 	t.later, t.size = pgx.Batch{}, 0
 	t.db.trips.Add(1)
 	defer func() { t.last = time.Now() }()
-	return t.link.exchange(ctx, limit, func(ctx context.Context) error {
+	err := t.link.exchange(ctx, limit, func(ctx context.Context) error {
+		if err := t.db.prepare(ctx, t.link, &batch); err != nil {
+			return err
+		}
 		results := t.link.SendBatch(ctx, &batch)
 		for range batch.Len() - last {
 			if _, err := results.Exec(); err != nil {
@@ -174,6 +181,11 @@ func (t *Tx) send(ctx context.Context, limit time.Duration, last int, read func(
 		}
 		return errors.Join(read(results), results.Close())
 	})
+	if hasCode(err, noStatement, sameStatement) {
+		t.db.pooled.Store(true)
+		t.link.broken = true
+	}
+	return err
 }
 
 // limitIdle returns the statement that limits how long the transaction may be idle.

@@ -24,5 +24,5 @@ ON CONFLICT (queue, id) DO UPDATE SET item = excluded.item, scheduled = excluded
 
 // ForgetDedupes implements [storage.DedupeWriter].
 func (w Writer) ForgetDedupes(before int64, limit int) error {
-	return w.t.Later("DELETE FROM dedupe WHERE (queue, id) IN (SELECT queue, id FROM dedupe WHERE at < $1 ORDER BY at LIMIT $2)", before, limit)
+	return w.t.Later("DELETE FROM dedupe WHERE ctid = ANY(ARRAY(SELECT ctid FROM dedupe WHERE at < $1 ORDER BY at LIMIT $2))", before, limit)
 }

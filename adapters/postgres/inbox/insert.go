@@ -52,17 +52,18 @@ func (w Writer) insert(ids []int64, items []inbox.Item) error {
 	return w.t.Call("insert_items", queue, ids[n-1], ids, created, expires, keys, payloads)
 }
 
-// Remove implements [storage.ItemWriter].
+// Remove implements [storage.ItemWriter]. Its conditions leave the server one index each: a join that
+// was planned for small tables would read all of them.
 func (w Writer) Remove(queue string, ids []int64) error {
 	if len(ids) == 0 {
 		return nil
 	}
 	w.f.forget(queue)
 	return w.t.Later(`
-WITH i AS (DELETE FROM item WHERE id = ANY($2) AND queue = $1 RETURNING id),
-  a AS (DELETE FROM ack WHERE item IN (SELECT id FROM i)),
-  l AS (DELETE FROM lease WHERE item IN (SELECT id FROM i)),
-  s AS (DELETE FROM shown WHERE item IN (SELECT id FROM i))
+WITH i AS (DELETE FROM item WHERE id = ANY($2) AND (queue = $1) IS TRUE RETURNING id),
+  a AS (DELETE FROM ack WHERE item = ANY(ARRAY(SELECT id FROM i))),
+  l AS (DELETE FROM lease WHERE item = ANY(ARRAY(SELECT id FROM i))),
+  s AS (DELETE FROM shown WHERE item = ANY(ARRAY(SELECT id FROM i)))
 UPDATE queue SET kept = kept - (SELECT count(*) FROM i),
   newest = COALESCE((SELECT id FROM item WHERE queue = $1 AND id <> ALL($2) ORDER BY id DESC LIMIT 1), 0)
 WHERE name = $1`, queue, ids)

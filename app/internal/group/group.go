@@ -31,6 +31,8 @@ type Group[T any] struct {
 	// Commit calls take under the write lock, and stores those requests in that transaction.
 	// rolledBack says that it failed before the commit, maybe because of one request.
 	Commit func(ctx context.Context, take func() []T) (rolledBack bool, err error)
+	// Shortcut is tried first for a request that has no company. It is optional.
+	Shortcut func(ctx context.Context, request T) (stored bool, err error)
 
 	mu      sync.Mutex
 	line    []*groupCall[T] // not yet in a transaction
@@ -74,7 +76,7 @@ func (g *Group[T]) share(ctx context.Context, c *groupCall[T]) error {
 	first, crowded := g.join(c)
 	defer func() { _, _ = g.leave(c) }()
 	if first && !crowded { // it takes nobody along, so the store can go by its deadline
-		_, err := g.Commit(ctx, func() []T { return []T{c.request} })
+		err := g.commitLone(ctx, c.request)
 		g.noteFailure(ctx, err)
 		return err
 	}
@@ -99,6 +101,16 @@ func (g *Group[T]) share(ctx context.Context, c *groupCall[T]) error {
 		return failure
 	}
 	return errGroupBusy
+}
+
+func (g *Group[T]) commitLone(ctx context.Context, request T) error {
+	if g.Shortcut != nil {
+		if stored, err := g.Shortcut(ctx, request); stored || err != nil {
+			return err
+		}
+	}
+	_, err := g.Commit(ctx, func() []T { return []T{request} })
+	return err
 }
 
 // lead runs a transaction and answers its calls. wait only limits the wait for the lock. After

@@ -68,11 +68,20 @@ type ledger struct {
 	mu       sync.Mutex
 	payloads map[int64]string
 	attempts map[int64][]int
+	refused  map[string]bool // payloads that were reported as not stored
+}
+
+func newLedger(t *testing.T) *ledger {
+	return &ledger{t: t, payloads: map[int64]string{}, attempts: map[int64][]int{}, refused: map[string]bool{}}
 }
 
 func (l *ledger) note(id int64, payload string, attempt int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+	if id == 0 {
+		l.refused[payload] = true
+		return
+	}
 	if before, ok := l.payloads[id]; ok && before != payload || slices.Contains(l.attempts[id], attempt) {
 		l.t.Errorf("id %d came as %s in attempt %d, and before as %s in %v", id, payload, attempt, before, l.attempts[id])
 	}
@@ -82,7 +91,13 @@ func (l *ledger) note(id int64, payload string, attempt int) {
 // start runs a client. progress waits until it has handled a hundred more items.
 func (l *ledger) start(config string) (progress, kill func()) {
 	cmd := exec.CommandContext(l.t.Context(), must(os.Executable()))
-	cmd.Env, cmd.Stderr = append(os.Environ(), clientVariable+"="+config), os.Stderr
+	cmd.Env = append(os.Environ(), clientVariable+"="+config)
+	return l.run(cmd, func(attempt int) bool { return attempt > 0 })
+}
+
+// run is start for any program. progress waits for a hundred more lines that count.
+func (l *ledger) run(cmd *exec.Cmd, counts func(attempt int) bool) (progress, kill func()) {
+	cmd.Stderr = os.Stderr
 	lines, ended := bufio.NewScanner(must(cmd.StdoutPipe())), make(chan struct{})
 	check(cmd.Start())
 	var handled atomic.Int64
@@ -93,8 +108,9 @@ func (l *ledger) start(config string) (progress, kill func()) {
 			var payload string
 			var attempt int
 			must(fmt.Sscan(lines.Text(), &id, &payload, &attempt))
-			l.note(id, payload, attempt)
-			handled.Add(int64(min(attempt, 1)))
+			if l.note(id, payload, attempt); id != 0 && counts(attempt) {
+				handled.Add(1)
+			}
 		}
 	}()
 	progress = func() {
@@ -123,7 +139,7 @@ func TestKillsAndCrashes(t *testing.T) {
 }
 
 func killAndCrash(t *testing.T, database string, crash func() error) {
-	l, config := &ledger{t: t, payloads: map[int64]string{}, attempts: map[int64][]int{}}, configure(t, database)
+	l, config := newLedger(t), configure(t, database)
 	survives, end := l.start(config)
 	for round := range size(2, 40) {
 		progress, kill := l.start(config)
@@ -138,14 +154,7 @@ func killAndCrash(t *testing.T, database string, crash func() error) {
 	end()
 
 	box := open(t, database)
-	for len(payloads(t, box, app.List{Queue: "q", Unacked: true})) > 0 {
-		ctx, stop := context.WithTimeout(t.Context(), time.Second)
-		check(box.Consume(ctx, workers, func(_ context.Context, d tundish.Delivery) error {
-			l.note(d.ID, string(d.Payload), d.Attempt)
-			return nil
-		}))
-		stop()
-	}
+	l.drain(box)
 	stored := payloads(t, box, app.List{Queue: "q"})
 	for i, payload := range stored { // ids have no gaps
 		if id := int64(i + 1); l.payloads[id] != payload || slices.Max(l.attempts[id]) == 0 {

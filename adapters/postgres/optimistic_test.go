@@ -1,0 +1,186 @@
+package postgres_test
+
+import (
+	"context"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/adapters/jq"
+	"github.com/tundish-go/tundish/adapters/payload"
+	"github.com/tundish-go/tundish/adapters/postgres"
+	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// busy is a publisher whose connection has prepared its statements. Its clock stands at 1000.
+type busy struct {
+	*app.Inbox
+	t     *testing.T
+	store *postgres.Store
+	last  int64 // id
+}
+
+func newBusy(t *testing.T, address string, o app.Options) *busy {
+	store, err := postgres.Open(address)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = store.Close() })
+	if o.Store == nil {
+		o.Store = store
+	}
+	o.Clock, o.Expressions, o.Payloads = still{store.Clock()}, jq.New(), payload.New()
+	b := &busy{t: t, store: store}
+	if b.Inbox, err = app.New(o); err != nil {
+		t.Fatal(err)
+	}
+	for n := range 80 {
+		b.publish(app.Message{Dedupe: map[bool]string{true: fmt.Sprint("warm", n)}[n%2 == 0]})
+	}
+	return b
+}
+
+// publish returns the number of round trips.
+func (b *busy) publish(m app.Message) (trips int64) {
+	b.t.Helper()
+	m.Queue, m.Payload, trips = "q", []byte("1"), b.store.Trips()
+	done, err := b.Publish(b.t.Context(), m)
+	if err != nil {
+		b.t.Fatal(err)
+	}
+	b.last = done.ID
+	return b.store.Trips() - trips
+}
+
+// fewest leaves out the round trips that renew prepared statements.
+func (b *busy) fewest(m func() app.Message) int64 {
+	return min(b.publish(m()), b.publish(m()), b.publish(m()))
+}
+
+// Rules: PG-6.5, PG-6.6, PG-9.1
+func TestBusyPublisherNeedsOneRoundTripUnlessItIsPooled(t *testing.T) {
+	for want, p := range map[int64]place{1: direct(t).(place), 2: pooled(t).(place)} {
+		b := newBusy(t, p.address, app.Options{})
+		if n := b.fewest(func() app.Message { return app.Message{} }); n != want {
+			t.Errorf("%d round trips, want %d", n, want)
+		}
+		if n := b.fewest(func() app.Message { return app.Message{Dedupe: fmt.Sprint(b.last)} }); n != 2*want-1 {
+			t.Errorf("%d round trips with a dedupe id, want %d", n, 2*want-1)
+		}
+	}
+}
+
+// Rules: PG-6.6
+func TestOptimisticPublishStoresWhatAnyOtherDoes(t *testing.T) {
+	var dumps []string
+	for _, p := range []place{direct(t).(place), pooled(t).(place)} {
+		b := newBusy(t, p.address, app.Options{})
+		b.publish(app.Message{Expires: inbox.When{In: 9}})
+		b.publish(app.Message{Key: new(`k'\`), Dedupe: "d"})
+		dump := ""
+		for _, table := range []string{"item", "queue", "dedupe", "counter"} {
+			dump += p.server.Query(t, "SELECT string_agg(r::text, ' ' ORDER BY r::text) FROM "+p.schema+"."+table+" AS r")
+		}
+		dumps = append(dumps, dump+p.server.Query(t, "SELECT count(*) FROM "+p.schema+".token"))
+	}
+	if dumps[0] != dumps[1] {
+		t.Errorf("optimistic:\n%s\nusual:\n%s", dumps[0], dumps[1])
+	}
+}
+
+// Somebody else changes each of the facts between two publishes.
+// Rules: PG-6.6
+func TestOptimisticPublishSkipsNoRule(t *testing.T) {
+	for name, c := range map[string]struct{ change, dedupe, proof string }{
+		"due":       {"INSERT INTO scheduled VALUES (1, 'q', 1000, 0, false, 0, '', NULL, '2')", "", "payload = '2' FROM item WHERE id = 81"},
+		"delayed":   {"INSERT INTO scheduled VALUES (1, 'q', 9000, 2000, true, 0, '', NULL, '2')", "", "count(*) = 0 FROM scheduled"},
+		"expired":   {"UPDATE item SET expires = 1000 WHERE id = 5", "", "count(*) = 80 FROM item"},
+		"forgotten": {"DELETE FROM ack WHERE item = 0", "", "count(*) = 1 FROM ack"},
+		"duplicate": {"SELECT FROM item", "warm2", "count(*) = 80 FROM item"},
+		"old id":    {"UPDATE dedupe SET at = -1000000 WHERE id = 'warm2'", "new", "count(*) = 40 FROM dedupe"},
+		"full":      {"UPDATE queue SET kept = 20000", "", "count(*) = 80 FROM item"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := direct(t).(place)
+			b := newBusy(t, p.address, app.Options{Retention: func(string) inbox.Retention { return inbox.Retention{MaxItems: 20_000} }})
+			inSchema := func(sql string) {
+				p.server.Query(t, "DO $$ BEGIN SET LOCAL search_path = "+p.schema+"; "+sql+"; END $$")
+			}
+			inSchema("EXECUTE $change$" + c.change + "$change$")
+			b.publish(app.Message{Dedupe: c.dedupe})
+			inSchema("ASSERT (SELECT " + c.proof + ")")
+		})
+	}
+}
+
+// Rules: PG-6.6, PG-12.4
+func TestOptimisticPublishRefusesANewerSchema(t *testing.T) {
+	p := direct(t).(place)
+	b := newBusy(t, p.address, app.Options{})
+	p.server.Query(t, "UPDATE "+p.schema+".tundish SET version = version + 1")
+	if _, err := b.Publish(t.Context(), app.Message{Queue: "q", Payload: []byte("1")}); domain.CodeOf(err) != domain.Newer {
+		t.Errorf("got %v", err)
+	}
+}
+
+// counting embeds the store, and so has all of its methods.
+type counting struct {
+	*postgres.Store
+	updates *int
+}
+
+func (c counting) Update(ctx context.Context, fn func(storage.Writer) error) error {
+	*c.updates++
+	return c.Store.Update(ctx, fn)
+}
+
+// Rules: PG-6.6
+func TestWrapperSeesEachPublish(t *testing.T) {
+	p := direct(t).(place)
+	wrapper := counting{p.Open(t).(*postgres.Store), new(int)}
+	defer wrapper.Close()
+	if b := newBusy(t, p.address, app.Options{Store: wrapper}); int64(*wrapper.updates) != b.last {
+		t.Errorf("it saw %d of %d", *wrapper.updates, b.last)
+	}
+}
+
+// The server has chosen the id, so the store must find it again. A commit that is lost is repeated.
+// Rules: PG-3.1, PG-3.2, PG-6.6
+func TestOptimisticPublishOutlivesALostCommit(t *testing.T) {
+	for _, loss := range []pgtest.Loss{pgtest.Answer, pgtest.Request, pgtest.Late} {
+		p := direct(t).(place)
+		proxy := p.server.Proxy(t)
+		b := newBusy(t, proxy.Address(p.schema), app.Options{})
+		proxy.Lose(loss)
+		if b.publish(app.Message{}); loss == pgtest.Late {
+			proxy.Deliver()
+		}
+		if n := count(t, b.store); b.last != 81 || n != 81 {
+			t.Errorf("loss %d: the id is %d, of %d items", loss, b.last, n)
+		}
+	}
+}
+
+// Its commit is sent already while it waits for the lock.
+// Rules: PG-3.2, PG-6.6
+func TestOptimisticPublishEndsWithItsContext(t *testing.T) {
+	for _, deadline := range []bool{false, true} {
+		p := direct(t).(place)
+		b, holder := newBusy(t, p.address, app.Options{}), p.Open(t)
+		err := holder.Update(t.Context(), func(storage.Writer) error {
+			ctx, cancel := context.WithTimeout(t.Context(), map[bool]time.Duration{false: time.Hour, true: 200 * time.Millisecond}[deadline])
+			defer cancel()
+			defer time.AfterFunc(300*time.Millisecond, cancel).Stop()
+			_, err := b.Publish(ctx, app.Message{Queue: "q", Payload: []byte("1")})
+			return err
+		})
+		if b.publish(app.Message{}); domain.CodeOf(err) != domain.Deadline || b.last != 81 {
+			t.Errorf("the next id is %d after the error %v", b.last, err)
+		}
+		_ = holder.Close()
+	}
+}
