@@ -9,7 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -24,16 +24,17 @@ type loadRow struct {
 
 func loadRows() []loadRow {
 	return []loadRow{
-		{"publishes, 1 goroutine", "publish", "publish", 1, "1", "500"},
-		{"publishes, 16 goroutines", "publish", "publish", 1, "16", "1000"},
-		{"publishes, 64 goroutines", "publish", "publish", 1, "64", "1000"},
-		{"64 goroutines, eight queues", "queues", "queues", 1, "64", "700"},
-		{"64 goroutines, dedupe ids", "dedupe", "", 1, "64", "500"},
-		{"64 goroutines, a queue at its limit", "full", "", 1, "64", "500"},
+		{"publishes, 1 goroutine", "publish", "publish", 1, "1", "1000"},
+		{"the same through a wrapped store", "wrapped", "publish", 1, "1", "1000"},
+		{"16 goroutines", "publish", "publish", 1, "16", "1000"},
+		{"64 goroutines", "publish", "publish", 1, "64", "1000"},
+		{"64, eight queues", "queues", "queues", 1, "64", "700"},
+		{"64, dedupe ids", "dedupe", "", 1, "64", "700"},
+		{"64, no limit", "unlimited", "", 1, "64", "700"},
 		{"4 processes of 16 goroutines", "publish", "publish", 4, "16", "700"},
-		{"16 processes of 1 goroutine", "publish", "publish", 16, "1", "700"},
-		{"handled and acked, 16 workers", "consume", "lease", 1, "16", "3000"},
-		{"16 workers, River stores results later", "consume", "deliver", 1, "16", "5000"},
+		{"16 processes of 1 goroutine", "publish", "publish", 16, "1", "1000"},
+		{"handled and acked, 16 workers", "consume", "lease", 1, "16", "2000"},
+		{"the same, River's default acks", "consume", "deliver", 1, "16", "5000"},
 	}
 }
 
@@ -47,10 +48,13 @@ func underLoad(ctx context.Context, dir string, o options) error {
 			return err
 		}
 	}
+	if o.soak > 0 {
+		return soak(ctx, dir, o)
+	}
 	if out, err := exec.CommandContext(ctx, "go", "build", "-C", "bench/river", "-o", filepath.Join(dir, "river")).CombinedOutput(); err != nil {
 		return fmt.Errorf("building River: %w\n%s", err, out)
 	}
-	const head = "| per second | file, cgo | file, wasm | server | River | server : River (range) |\n|---|---:|---:|---:|---:|---:|\n"
+	const head = "| per second | SQLite | PostgreSQL | pgbouncer | River | PostgreSQL ÷ River | pgbouncer ÷ River |\n|---|---:|---:|---:|---:|---:|---:|\n"
 	if _, err := fmt.Fprintf(os.Stdout, "%s, medians of %d rounds in turn (%d for files)\n\n"+head, machine(), loadRounds, fileRounds); err != nil {
 		return err
 	}
@@ -65,37 +69,68 @@ func underLoad(ctx context.Context, dir string, o options) error {
 	return nil
 }
 
-// measure prints the row. Each round has new databases.
+// measure prints the row, and the ratios of its rounds on standard error. Each round has new databases.
 func (r loadRow) measure(ctx context.Context, dir, server, prefix string) error {
-	var rates [4][]float64
-	var ratios []float64
+	const direct, river, pooled = 2, 3, 4
+	var rates, ratios [5][]float64
 	cgo, wasm, what := built(dir)[0].path, built(dir)[1].path, r.ours+":"+r.goroutines
 	for round := range loadRounds {
 		name := fmt.Sprint(prefix, "-", round)
 		for i, command := range [][]string{
 			{cgo, "shared", what, filepath.Join(dir, name+"c.db"), r.n},
 			{wasm, "shared", what, filepath.Join(dir, name+"w.db"), r.n},
-			{cgo, "shared", what, server + "&schema=" + name, r.n},
-			{filepath.Join(dir, "river"), server, r.river, r.goroutines, r.n},
+			direct: {cgo, "shared", what, server + "&schema=" + name, r.n},
+			river:  {filepath.Join(dir, "river"), server, r.river, r.goroutines, r.n},
+			pooled: {cgo, "shared", what, server + "&port=6432&schema=p" + name, r.n},
 		} {
-			if i < 2 && round >= fileRounds || i == 3 && r.river == "" {
+			if i < direct && round >= fileRounds || i == river && r.river == "" {
 				continue
 			}
 			rate, err := totalRate(ctx, r.processes, command)
 			if err != nil {
 				return err
 			}
-			if rates[i] = append(rates[i], rate); i == 3 {
-				ratios = append(ratios, rates[2][round]/rate)
-			}
+			rates[i] = append(rates[i], rate)
 		}
 	}
-	river := "|"
-	if r.river != "" {
-		river = fmt.Sprintf("%.0f | %.2f (%.2f–%.2f)", median(rates[3]), median(ratios), slices.Min(ratios), slices.Max(ratios))
+	for round, rate := range rates[river] {
+		ratios[direct], ratios[pooled] = append(ratios[direct], rates[direct][round]/rate), append(ratios[pooled], rates[pooled][round]/rate)
 	}
-	_, err := fmt.Fprintf(os.Stdout, "| %s | %.0f | %.0f | %.0f | %s |\n", r.name, median(rates[0]), median(rates[1]), median(rates[2]), river)
+	beside := "| |"
+	if r.river != "" {
+		beside = fmt.Sprintf("%s | %.2f | %.2f", rounded(rates[river]), median(ratios[direct]), median(ratios[pooled]))
+		fmt.Fprintf(os.Stderr, "bench: %s: %.2f, through pgbouncer %.2f, at a load of %s\n", r.name, ratios[direct], ratios[pooled], load())
+	}
+	_, err := fmt.Fprintf(os.Stdout, "| %s | %s / %s | %s | %s | %s |\n",
+		r.name, rounded(rates[0]), rounded(rates[1]), rounded(rates[direct]), rounded(rates[pooled]), beside)
 	return err
+}
+
+// rounded returns the median with three significant digits, such as 12,300.
+func rounded(rates []float64) string {
+	rate, _ := strconv.ParseFloat(fmt.Sprintf("%.3g", median(rates)), 64)
+	if n := int(rate); n >= 1000 {
+		return fmt.Sprintf("%d,%03d", n/1000, n%1000)
+	}
+	return fmt.Sprintf("%.0f", rate)
+}
+
+// soak prints the rate on the server in each tenth of a long run.
+func soak(ctx context.Context, dir string, o options) error {
+	for i, row := range [][2]string{{"publishes, 64 goroutines", "soak:64"}, {"published and handled, 16 of each", "soak-workers:16"}} {
+		if !strings.Contains(row[0], o.only) {
+			continue
+		}
+		address := fmt.Sprint(o.server, "&schema=", filepath.Base(dir), "-", i)
+		out, err := exec.CommandContext(ctx, built(dir)[0].path, "shared", row[1], address, fmt.Sprint(o.soak.Milliseconds())).Output()
+		if err != nil {
+			return errors.Join(err, stderr(err))
+		}
+		if _, err := fmt.Fprintf(os.Stdout, "| %s |%s\n", row[0], out); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // totalRate starts processes, lets them begin together when all are ready, and adds their rates.

@@ -15,6 +15,7 @@ import (
 	"strconv"
 	"strings"
 	"syscall"
+	"time"
 )
 
 // options are the flags.
@@ -26,6 +27,7 @@ type options struct {
 	outbox     int
 	server     string
 	load       bool
+	soak       time.Duration
 	web        string
 	hooks      string
 	prompts    string
@@ -45,6 +47,7 @@ func main() {
 	flag.StringVar(&o.prompts, "prompts", "", "time accepts, a burst, the wait for a send and idle ticks, beside the outbox of this commit")
 	flag.StringVar(&o.server, "server", "", "compare this PostgreSQL server, its pgbouncer, a file and River; bench/server.sh gives it")
 	flag.BoolVar(&o.load, "load", false, "with -server: many goroutines publish and consume, beside River")
+	flag.DurationVar(&o.soak, "soak", 0, "with -load: publish for so long, without and then with workers, and print the rate of each tenth")
 	flag.StringVar(&o.web, "web", "", "time the pages of tundish web on this large database, which is made if it is not there; with -server, on this schema")
 	flag.StringVar(&o.hooks, "hooks", "", "time an idle hook and a publish beside the builds of an earlier release in this folder; also with -server")
 	flag.BoolVar(&o.contention, "contention", false, "time publishes among 24 busy processes")

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"os"
 	"slices"
 	"strconv"
@@ -18,8 +19,8 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// load is crowd for goroutines that share one Inbox. It says "ready" on standard error, and begins
-// when its input ends.
+// load is crowd for goroutines that share one Inbox, whose queues are at the default limit. It says
+// "ready" on standard error, and begins when its input ends.
 func load(ctx context.Context, what, number, path string, n int) error {
 	clients, err := strconv.Atoi(number)
 	if err != nil {
@@ -30,43 +31,67 @@ func load(ctx context.Context, what, number, path string, n int) error {
 		return err
 	}
 	defer store.Close()
-	keeps, backlog := inbox.Retention{}, 1
+	o := app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()}
+	queues, items := 1, int(inbox.DefaultRetention().MaxItems)
 	switch what {
-	case "full":
-		keeps = inbox.DefaultRetention()
-		backlog = int(keeps.MaxItems)
-	case "consume":
-		backlog = n
+	case "unlimited":
+		o.Retention = func(string) inbox.Retention { return inbox.Retention{} }
+	case "wrapped": // a wrapper sees each transaction, so no publish is optimistic
+		o.Store = struct{ place }{store}
+	case "queues":
+		queues = 8
 	}
-	mail, err := app.New(app.Options{
-		Store: store, Expressions: jq.New(), Payloads: payload.New(), Retention: func(string) inbox.Retention { return keeps },
-	})
-	if err != nil {
+	mail, err := app.New(o)
+	for q := 0; q < queues && err == nil; q++ {
+		err = fillQueue(ctx, mail, fmt.Sprint("q", q), items)
+	}
+	var sent atomic.Int64
+	publish := func(client, _ int) error {
+		m := app.Message{Queue: "q" + strconv.Itoa(client%queues), Payload: []byte(small())}
+		if what == "dedupe" {
+			m.Dedupe = fmt.Sprint(os.Getpid(), sent.Add(1))
+		}
+		_, err := mail.Publish(ctx, m)
 		return err
 	}
-	draft, err := mail.Prepare(ctx, app.Message{Queue: "q", Payload: []byte(small())})
-	if err != nil {
-		return err
+	for i := 0; i < warmUp && err == nil; i++ {
+		err = publish(i, i)
 	}
-	if _, err := mail.PublishAll(ctx, "q", slices.Repeat([]app.Draft{draft}, backlog)); err != nil {
+	if err != nil {
 		return err
 	}
 	fmt.Fprintln(os.Stderr, "ready")
 	_, _ = io.Copy(io.Discard, os.Stdin)
-	if what == "consume" {
+	switch length := time.Duration(n) * time.Millisecond; what {
+	case "consume":
 		return consume(ctx, mail, clients, n)
+	case "soak", "soak-workers":
+		return soak(ctx, mail, length, clients, what == "soak-workers", publish)
+	default:
+		return publishFor(length, clients, publish)
 	}
-	return publishFor(time.Duration(n)*time.Millisecond, clients, func(client, count int) error {
-		m := app.Message{Queue: "q", Payload: []byte(small())}
-		switch what {
-		case "queues":
-			m.Queue += strconv.Itoa(client % 8)
-		case "dedupe":
-			m.Dedupe = fmt.Sprint(client, count)
-		}
-		_, err := mail.Publish(ctx, m)
+}
+
+// warmUp is how often a process publishes before the time is taken, as in bench/river.
+const warmUp = 100
+
+// fillQueue gives an empty queue its items, and the subscription of a worker who is not running. So
+// retention counts losses, and nothing holds it back.
+func fillQueue(ctx context.Context, mail *app.Inbox, queue string, items int) error {
+	counts, err := mail.Queues(ctx)
+	if err != nil || slices.ContainsFunc(counts, func(c inbox.QueueCount) bool { return c.Queue == queue }) {
 		return err
-	})
+	}
+	rules := inbox.DefaultRules(queue)
+	rules.Share, rules.Consume = inbox.One, inbox.OnAck
+	if _, err := mail.Subscribe(ctx, app.Subscribe{Name: queue, Subscriber: "w", Rules: &rules}); err != nil {
+		return err
+	}
+	draft, err := mail.Prepare(ctx, app.Message{Queue: queue, Payload: []byte(small())})
+	if err == nil {
+		_, err = mail.PublishAll(ctx, queue, slices.Repeat([]app.Draft{draft}, items))
+	}
+	return errors.Join(err, mail.Unsubscribe(ctx, queue, "w"))
 }
 
 // publishFor calls publish from several goroutines for some time, and prints the figures.
@@ -93,7 +118,7 @@ func consume(ctx context.Context, mail *app.Inbox, workers, n int) error {
 	defer stop()
 	var handled atomic.Int64
 	begun := time.Now()
-	err := mail.Consume(ctx, app.Consumer{Subscription: "s", Queue: "q", Workers: workers}, func(context.Context, app.Delivery) error {
+	err := mail.Consume(ctx, app.Consumer{Subscription: "q0", Workers: workers, Log: slog.New(slog.DiscardHandler)}, func(context.Context, app.Delivery) error {
 		if handled.Add(1) == int64(n) {
 			stop()
 		}

@@ -94,6 +94,11 @@ func publish(ctx context.Context, pool *pgxpool.Pool, clients, queues int, lengt
 	if err != nil {
 		return err
 	}
+	for range 100 { // as in bench/embedded
+		if _, err := client.Insert(ctx, small, nil); err != nil {
+			return err
+		}
+	}
 	took, failed := make([][]time.Duration, clients), make([]error, clients)
 	var ready, all sync.WaitGroup
 	ready.Add(clients)
