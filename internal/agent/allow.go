@@ -11,7 +11,7 @@ import (
 
 // Verbs returns the commands that an agent needs to read and answer its mail (SES-2).
 func Verbs() []string {
-	return []string{"send", "reply", "ack", "nack", "extend", "pull", "show", "agents"}
+	return []string{"send", "reply", "ack", "nack", "extend", "pull", "show", "agents", "ci"}
 }
 
 // Inbox says how an agent reaches its mail.

@@ -81,8 +81,11 @@ func (h Host) rules(p Place) []byte {
 	return text
 }
 
-// hasRules reports whether the host's settings name all commands that Allow allows.
+// hasRules reports whether the host's settings name all commands that Allow allows. Those of an
+// earlier release lack ci.
 func (h Host) hasRules(p Place, in Inbox) bool {
 	text := h.rules(p)
-	return !slices.ContainsFunc(in.commands(), func(command string) bool { return !bytes.Contains(text, []byte(command)) })
+	return !slices.ContainsFunc(in.commands(), func(command string) bool {
+		return command != Call(in.Flags, "ci") && !bytes.Contains(text, []byte(command))
+	})
 }

@@ -77,6 +77,7 @@ func (s *server) tools() *sdk.Server {
 	s.addSend(made)
 	s.addReply(made)
 	s.addAgents(made)
+	s.addCI(made)
 	made.AddReceivingMiddleware(inTurn)
 	return made
 }

@@ -33,7 +33,7 @@ func TestMCP1_Tools(t *testing.T) {
 			t.Errorf("%s has the output schema %v", tool.Name, tool.OutputSchema)
 		}
 	}
-	if got := strings.Join(names, " "); got != "ack agents list nack publish pull reply send show status subscribe" {
+	if got := strings.Join(names, " "); got != "ack agents ci list nack publish pull reply send show status subscribe" {
 		t.Error(got)
 	}
 	init := h.session.InitializeResult()

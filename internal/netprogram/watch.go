@@ -26,6 +26,8 @@ type WatchDeps struct {
 	User     string // keeps apart the limits and outages of those who share an inbox
 	Getenv   func(string) string
 	Now      func() time.Time
+	// Sessions returns this user's open sessions, whose requests are answered.
+	Sessions func() []*session.Record
 	// Looked gets the result of Branches at the end of its round.
 	Looked func(context.Context, []session.Upstream)
 	// Published is called for each item after it is stored.

@@ -4,13 +4,12 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
-	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/forge"
+	"github.com/tundish-go/tundish/internal/domain/ci"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
 )
@@ -18,8 +17,9 @@ import (
 // branch is the stored state of a branch, which all watchers of an inbox share.
 type branch struct {
 	service.BranchSummary
-	State  forge.State     `json:"state"`
-	Memory json.RawMessage `json:"memory,omitempty"` // of the source
+	State   forge.State     `json:"state"`
+	Memory  json.RawMessage `json:"memory,omitempty"` // of the source
+	History ci.History      `json:"history,omitzero"`
 }
 
 // alert is the stored state of a branch that one user cannot see, or that is muted.
@@ -66,9 +66,10 @@ func (p *poller) look(ctx context.Context, src source, u session.Upstream) error
 		return ctx.Err()
 	}
 	var state forge.State
+	history := old.value.History.After(look, change.Mail)
 	err = old.commit(ctx, change.Mail, change.Withdraw, func(ids []int64) branch {
 		state = change.State(ids)
-		return branch{summarize(look), state, memory}
+		return branch{summarize(look), state, memory, history}
 	})
 	if code := domain.CodeOf(err); code == domain.Invalid || code == domain.Payload { // too large; other branches go on
 		return p.failed(ctx, u, look, alerted, err)
@@ -76,13 +77,11 @@ func (p *poller) look(ctx context.Context, src source, u session.Upstream) error
 		return err
 	}
 	delete(p.setbacks, u)
+	p.found[service.WatchName(u)] = ci.Facts{Look: &look, History: history, Muted: state.Muted()}
 	if !state.Muted() {
 		return alerted.delete(ctx)
 	}
-	return p.raise(ctx, alerted, nil, alert{WatchAlert: service.WatchAlert{
-		Text: fmt.Sprintf("%s of %s has failed five times in one check; that check wakes nobody until it passes", u.Branch, u.Repo),
-		Do:   []string{"list", queue},
-	}})
+	return p.raise(ctx, alerted, nil, alert{WatchAlert: service.NewWatchAlert(service.WatchMuted, u)})
 }
 
 // failed records a look that did not work.
@@ -102,9 +101,13 @@ func (p *poller) failed(ctx context.Context, u session.Upstream, look forge.Look
 	count := p.setbacks[u].count + 1
 	p.setbacks[u] = setback{err: cause, count: count, rest: min(count/3, maxRest)}
 	var mail []forge.Mail
-	if a.Outage, mail = a.Outage.Fail(look, domain.CodeOf(cause) == domain.Denied, cause.Error()); a.Outage.Reported {
-		a.Text = fmt.Sprintf("%s of %s is unreachable: %v", u.Branch, u.Repo, cause)
-		a.Do = []string{"watch", "--once", "--repo", strings.TrimPrefix(u.Host+"/"+u.Repo, "github.com/"), "--branch", u.Branch}
+	code := service.WatchSilent
+	if domain.CodeOf(cause) == domain.Denied {
+		code = service.WatchRefused
+	}
+	if a.Outage, mail = a.Outage.Fail(look, code == service.WatchRefused, cause.Error()); a.Outage.Reported {
+		a.WatchAlert = service.NewWatchAlert(code, u)
+		p.found[service.WatchName(u)] = ci.Facts{Trouble: cause.Error()}
 	}
 	return p.raise(ctx, alerted, mail, a)
 }

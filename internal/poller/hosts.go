@@ -20,7 +20,7 @@ func (p *poller) byHost(ctx context.Context, all []session.Upstream) (hosts [][]
 			u.Host = host
 			watched = append(watched, u)
 		} else {
-			unknown = append(unknown, "branches on "+u.Host+" are not watched; if that is a GitHub server, add it to watch.hosts in the configuration")
+			unknown = append(unknown, notWatched(u.Host))
 		}
 	}
 	slices.SortFunc(watched, func(a, b session.Upstream) int { return strings.Compare(service.WatchName(a), service.WatchName(b)) })
@@ -33,6 +33,10 @@ func (p *poller) byHost(ctx context.Context, all []session.Upstream) (hosts [][]
 	}
 	slices.Sort(unknown)
 	return hosts, slices.Compact(unknown)
+}
+
+func notWatched(host string) string {
+	return "branches on " + host + " are not watched; if that is a GitHub server, add it to watch.hosts in the configuration"
 }
 
 func (p *poller) named(host string) bool {

@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/ci"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
 	"github.com/tundish-go/tundish/internal/netprogram"
 	"github.com/tundish-go/tundish/internal/poller/github"
@@ -46,7 +47,8 @@ type poller struct {
 	sources  map[string]source
 	setbacks map[session.Upstream]setback
 	aliases  map[string]string
-	noted    []string // the problems of the last round
+	found    map[string]ci.Facts // in this round, by service.WatchName
+	noted    []string            // the problems of the last round
 }
 
 // setback slows down the looks at a branch that keep failing.
@@ -120,10 +122,11 @@ func (p *poller) note(problems []string) {
 func (p *poller) round(ctx context.Context) (problems []string, err error) {
 	all := p.Branches(ctx)
 	defer p.Looked(ctx, all)
+	p.found = map[string]ci.Facts{}
 	hosts, unknown := p.byHost(ctx, all)
 	switch {
 	case len(hosts)+len(unknown) == 0:
-		return []string{"there is no branch to watch: neither this folder nor an open session is on a branch with a remote; name one with --repo and --branch"}, nil
+		return []string{"there is no branch to watch: neither this folder nor an open session is on a branch with a remote; name one with --repo and --branch"}, p.answerRequests(ctx)
 	case len(hosts) > 0 && p.Once: // a session on another forge is no failure
 		p.note(unknown)
 	default:
@@ -138,6 +141,9 @@ func (p *poller) round(ctx context.Context) (problems []string, err error) {
 				problems = append(problems, s.err.Error())
 			}
 		}
+	}
+	if err == nil {
+		err = p.answerRequests(ctx)
 	}
 	slices.Sort(problems)
 	return slices.Compact(problems), err

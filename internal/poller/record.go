@@ -44,8 +44,7 @@ func (r record[T]) commit(ctx context.Context, mail []forge.Mail, withdraw []int
 		Data: func(ids []int64) ([]byte, error) { return []byte(domain.JSON(value(ids))), nil },
 	}
 	for _, m := range mail {
-		key := domain.Truncate(domain.Escape(m.Repo+":"+m.Branch), domain.MaxLabelBytes)
-		change.Publish = append(change.Publish, app.Message{Key: &key, Payload: []byte(domain.JSON(m))})
+		change.Publish = append(change.Publish, messageOf(m))
 	}
 	done, err := r.p.Inbox.CommitState(ctx, change)
 	if err != nil {
@@ -55,6 +54,11 @@ func (r record[T]) commit(ctx context.Context, mail []forge.Mail, withdraw []int
 		r.p.Published(id, mail[i].Text)
 	}
 	return nil
+}
+
+func messageOf(m forge.Mail) app.Message {
+	key := domain.Truncate(domain.Escape(m.Repo+":"+m.Branch), domain.MaxLabelBytes)
+	return app.Message{Key: &key, Payload: []byte(domain.JSON(m))}
 }
 
 func (r record[T]) delete(ctx context.Context) error {

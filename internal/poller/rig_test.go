@@ -34,15 +34,17 @@ type rig struct {
 	env       map[string]string
 	hosts     map[string]string
 	branches  []session.Upstream
+	sessions  []*session.Record
 
-	news   []forge.Mail // since the last expect
-	notes  []string
-	onMail func(forge.Mail)
+	news     []forge.Mail // since the last expect
+	notes    []string
+	onMail   func(forge.Mail)
+	onAnswer func(text string) // in a mailbox
 }
 
 func newRig(t *testing.T) *rig {
 	r := &rig{T: t, hub: githubtest.New(nil), service: servicetest.Open(t, memory.New().Open(), ports.SystemClock())}
-	r.repo, r.transport = r.hub.Repo("me/app"), r.hub
+	r.repo, r.transport, r.onAnswer = r.hub.Repo("me/app"), r.hub, func(string) {}
 	r.env = map[string]string{"GH_TOKEN": githubtest.Token, "GH_PATH": filepath.Join(t.TempDir(), "gh")}
 	r.hosts = map[string]string{"github.com": "http://127.0.0.1"}
 	r.repo.Push("fix", "me")
@@ -85,11 +87,16 @@ func (r *rig) start(once bool) *poller {
 			return netprogram.WatchSettings{Every: every, Trust: []string{"helper[bot]", githubtest.Copilot}, Hosts: r.hosts}
 		},
 		Branches: func(context.Context) []session.Upstream { return r.branches },
+		Sessions: func() []*session.Record { return r.sessions },
 		Looked:   func(context.Context, []session.Upstream) {},
 		Getenv:   func(name string) string { return r.env[name] },
 		Note:     func(format string, args ...any) { r.notes = append(r.notes, fmt.Sprintf(format, args...)) },
-		Published: func(id int64, _ string) {
-			m := r.list(50)[id]
+		Published: func(id int64, text string) {
+			m, isNews := r.list(50)[id]
+			if !isNews {
+				r.onAnswer(text)
+				return
+			}
 			if r.news = append(r.news, m); r.onMail != nil {
 				r.onMail(m)
 			}

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/tundish-go/tundish/domain/forge"
+	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/test/githubtest"
 )
 
@@ -31,6 +32,10 @@ type truth struct {
 	passed               []string // the jobs of this attempt that have
 	waits                bool     // the run waits for approval
 	told                 bool     // and that was reported
+
+	session *session.Record
+	asked   string // the commit of its open request
+	woken   bool   // by a failure of that commit, since it asked
 
 	pull     *githubtest.Pull
 	pending  *githubtest.Review
@@ -141,7 +146,9 @@ func (b *truth) receive(m forge.Mail) {
 			may, must := b.countFailure(b.sincePass, job), b.countFailure(b.sinceSeen, job)
 			wakes = wakes || must || may && m.Wake
 		}
-		b.broken = true
+		b.broken, b.woken = true, b.woken || m.Wake && m.SHA == b.asked
+	case "answer":
+		right = m.SHA == b.asked && b.woken && len(b.running) > 0
 	case "approval":
 		right, b.told = m.SHA == b.run.SHA && b.waits && !b.told, true
 	case "passed":

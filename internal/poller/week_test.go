@@ -18,7 +18,7 @@ func slow() bool { return os.Getenv("TUNDISH_SLOW") != "" }
 // Twenty branches change for a week, while the server and the watcher fail. Each item is compared
 // with the truth when it is published, and after each undisturbed round nothing may be owed. The
 // rounds between changes are left out.
-// Rules: WATCH-5.1, WATCH-5.5, WATCH-6.1, WATCH-4.2, WATCH-9.1
+// Rules: WATCH-5.1, WATCH-5.5, WATCH-6.1, WATCH-4.2, WATCH-9.1, WATCH-10.2, WATCH-10.4
 func TestSimulatedWeek(t *testing.T) {
 	seeds, pause := uint64(1), 10*time.Hour
 	if slow() {
@@ -37,8 +37,9 @@ func TestSimulatedWeek(t *testing.T) {
 					w.disturb(step % 7)
 					w.change()
 					w.settle()
+					w.settleRequests()
 				}
-				if r.Logf("items %v, requests %+v", w.kinds, r.hub.Counts()); len(w.kinds) != 9 {
+				if r.Logf("items %v, answers %v, requests %+v", w.kinds, w.answers, r.hub.Counts()); len(w.kinds) != 10 || len(w.answers) < 5 {
 					r.Error("some kind of item never came")
 				}
 			})
@@ -48,22 +49,26 @@ func TestSimulatedWeek(t *testing.T) {
 
 type week struct {
 	*rig
-	rng     *rand.Rand
-	watcher *poller
-	truths  map[string]*truth
-	kinds   map[string]int
+	rng       *rand.Rand
+	watcher   *poller
+	truths    map[string]*truth
+	kinds     map[string]int
+	answers   map[string]int // to requests, by kind
+	disturbed bool
 }
 
 func newWeek(r *rig, seed uint64) *week {
-	w := &week{rig: r, rng: rand.New(rand.NewPCG(seed, 7)), watcher: r.start(true), truths: map[string]*truth{}, kinds: map[string]int{}}
+	w := &week{rig: r, rng: rand.New(rand.NewPCG(seed, 7)), watcher: r.start(true), truths: map[string]*truth{}, kinds: map[string]int{}, answers: map[string]int{}}
 	var names []string
 	for i := range 20 {
 		b := &truth{T: r.T, name: fmt.Sprint("topic/", i), repo: r.repo, owed: map[string]bool{}, sincePass: map[string][]string{}, sinceSeen: map[string][]string{}}
 		b.push(r.repo.Push)
+		b.session = r.open(fmt.Sprint("agent", i), b.name)
 		w.truths[b.name], names = b, append(names, b.name)
 	}
 	r.watch("me/app", names...)
 	r.hub.SetPageSize(2 + int(seed%3))
+	r.onAnswer = w.answer
 	r.onMail = func(m forge.Mail) {
 		if w.kinds[m.Kind]++; m.Kind == "failed" && !m.Wake {
 			w.kinds["muted"]++
@@ -78,7 +83,10 @@ func (w *week) change() {
 	for range w.rng.IntN(25) {
 		time.Sleep(time.Second) // on the fake clock
 		busy := min(w.rng.IntN(20), w.rng.IntN(20))
-		w.truths[w.branches[busy].Branch].change(w.rng)
+		b := w.truths[w.branches[busy].Branch]
+		if b.change(w.rng); w.rng.IntN(6) == 0 && b.asked == "" {
+			w.ask(b)
+		}
 	}
 }
 
@@ -86,6 +94,8 @@ func (w *week) change() {
 func (w *week) disturb(kind int) {
 	ctx, kill := context.WithCancel(w.Context())
 	defer kill()
+	w.disturbed = true
+	defer func() { w.disturbed = false }()
 	left, lasts := w.rng.IntN(100), time.Duration(0)
 	w.hub.Intercept(func(http.ResponseWriter, *http.Request) bool {
 		if left--; left != -1 {

@@ -3,10 +3,13 @@ package service
 import (
 	"context"
 	"encoding/json"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/session"
 )
 
@@ -19,21 +22,53 @@ const (
 	WatchAlertAge = time.Hour
 )
 
+// The codes of alerts.
+const (
+	WatchMuted   = "muted"
+	WatchRefused = "refused"
+	WatchSilent  = "silent"
+)
+
 // WatchAlert is what the watcher of a branch wants a person to know (WATCH-5, WATCH-9).
 type WatchAlert struct {
-	Text      string   `json:"text,omitempty"`
-	Do        []string `json:"do,omitempty"`
-	Confirmed int64    `json:"confirmed,omitempty"` // Unix seconds
+	Code      string `json:"code,omitempty"`      // empty if an earlier release has stored it
+	Confirmed int64  `json:"confirmed,omitempty"` // Unix seconds
+	// Earlier releases print these. Any sandbox can write them, so this one does not (WATCH-11).
+	Text string   `json:"text,omitempty"`
+	Do   []string `json:"do,omitempty"`
 }
 
-// WatchNeeds returns the alerts of the branches that are still watched.
+// NewWatchAlert words a code and its remedy.
+func NewWatchAlert(code string, u session.Upstream) WatchAlert {
+	a := WatchAlert{Code: code, Text: u.Branch + " of " + u.Repo, Do: []string{"watch", "--once"}}
+	switch code {
+	case WatchMuted:
+		a.Text += " has failed five times in one check; that check wakes nobody until it passes"
+		a.Do = []string{"list", inbox.WatchQueue}
+	case WatchRefused:
+		a.Text += " is unreachable: access is refused"
+	default:
+		a.Text += " is unreachable"
+	}
+	return a
+}
+
+// WatchNeeds returns the alerts of the branches that are still watched. The command of one names no
+// repository, or a forged alert could make the user read that one into the inbox.
 func (s *Service) WatchNeeds(ctx context.Context) (needs []Need, err error) {
 	states, err := s.Inbox.States(ctx, WatchAlerts)
 	for _, state := range states {
 		var a WatchAlert
-		if json.Unmarshal(state.Data, &a) == nil && a.Text != "" && s.o.Now().Sub(time.Unix(a.Confirmed, 0)) < WatchAlertAge {
-			needs = append(needs, Need{Text: a.Text, Do: a.Do})
+		words := strings.Fields(strings.TrimPrefix(state.Name, WatchAlerts)) // HOST/REPO BRANCH USER
+		if len(words) < 2 || json.Unmarshal(state.Data, &a) != nil || a.Text == "" || s.o.Now().Sub(time.Unix(a.Confirmed, 0)) >= WatchAlertAge {
+			continue
 		}
+		if a.Code == "" && slices.Contains(a.Do, inbox.WatchQueue) {
+			a.Code = WatchMuted
+		}
+		_, repo, _ := strings.Cut(words[0], "/")
+		a = NewWatchAlert(a.Code, session.Upstream{Repo: repo, Branch: words[1]})
+		needs = append(needs, Need{Text: a.Text, Do: a.Do})
 	}
 	return needs, err
 }
@@ -59,6 +94,9 @@ func (s *Service) Branch(ctx context.Context, u session.Upstream) (summary Branc
 		u.Host = "github.com"
 		return s.Branch(ctx, u)
 	}
-	_ = json.Unmarshal(state.Data, &summary) // the watcher replaces what it cannot read
+	_ = json.Unmarshal(state.Data, &summary)                                                                                // the watcher replaces what it cannot read
+	if host := "https://" + strings.ToLower(u.Host) + "/"; summary.Pull != 0 && !strings.HasPrefix(summary.PullURL, host) { // WATCH-11
+		summary.PullURL = host + u.Repo + "/pull/" + strconv.Itoa(summary.Pull)
+	}
 	return summary, err
 }

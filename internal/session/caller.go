@@ -21,6 +21,7 @@ type Call struct {
 // Caller is the agent behind a call. The zero value stands for a person or a program.
 type Caller struct {
 	Host       string   // as in pull --hook
+	Key        string   // of its session; empty if that has no record
 	Name       string   // whose mail it reads; empty for a run that gets none
 	Also       []string // other subscribers whose mail it reads: see app.Pull
 	Sender     string   // the name under which it writes, even if Name is empty
@@ -52,7 +53,7 @@ func (r *Registry) Caller(c Call) Caller {
 	}
 	switch {
 	case found != nil:
-		c := Caller{Host: found.Host, Name: found.Name, Also: found.Also(), Sender: found.Name, ServerRole: found.Roles.Server}
+		c := Caller{Host: found.Host, Key: found.Key, Name: found.Name, Also: found.Also(), Sender: found.Name, ServerRole: found.Roles.Server}
 		if !found.Named() {
 			c.Routes = found.Routes
 		}

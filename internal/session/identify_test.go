@@ -54,7 +54,7 @@ func TestSES4_TheHostsRoleIsShared(t *testing.T) {
 	d.has(second.woken(), "for any")
 	d.has(first.woken(), "")
 	for _, call := range []Call{{Getenv: second.hook.Getenv}, {Getenv: first.hook.Getenv, Session: second.hook.Input.Session}} {
-		want := Caller{Host: "claude-code", Name: "app.claude-2", Sender: "app.claude-2", Also: []string{"claude-code"}}
+		want := Caller{Host: "claude-code", Key: d.Records.ByID("claude-code", second.hook.Input.Session).Key, Name: "app.claude-2", Sender: "app.claude-2", Also: []string{"claude-code"}}
 		if diff := cmp.Diff(want, d.Caller(call)); diff != "" {
 			t.Error(diff)
 		}

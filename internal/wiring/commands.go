@@ -25,6 +25,7 @@ func mailCommands() []cli.Group {
 		}},
 		{Title: "Messages", Commands: []cli.Command{
 			{Name: "reply", New: agentcmd.Reply},
+			{Name: "ci", New: agentcmd.CI},
 			{Name: "agents", New: agentcmd.Agents},
 		}},
 		{Title: "Publish", Commands: []cli.Command{

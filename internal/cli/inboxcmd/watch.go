@@ -70,7 +70,7 @@ func (f *watchFlags) run(ctx context.Context, env *cli.Env, branches branchList)
 	return env.WithService(ctx, service.Server, func(s *service.Service) error {
 		deps := netprogram.WatchDeps{
 			Version: env.Version, Inbox: s.Inbox, Branches: branches, Settings: watchSettings(env), Once: f.once,
-			User: cli.Person(""), Getenv: env.Getenv, Now: env.Clock.Now, Note: env.Note,
+			User: cli.Person(""), Getenv: env.Getenv, Now: env.Clock.Now, Note: env.Note, Sessions: s.Sessions.Living,
 			Looked: func(ctx context.Context, branches []session.Upstream) { s.Sessions.Looked(ctx, s.Inbox, branches) },
 			Published: func(id int64, text string) {
 				line, _, _ := strings.Cut(text, "\n")

@@ -2,6 +2,7 @@ package session
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/tundish-go/tundish/domain/inbox"
 )
@@ -121,6 +122,29 @@ func (d *Desk) routes(s *Session) (routes []Route) {
 
 // maxBound limits the work of one hook. Branches with older news follow when these are read.
 const maxBound = 8
+
+// Watched returns a branch as the record of a polled session names it.
+func (d *Desk) Watched(branch Upstream) (Upstream, bool) {
+	for _, s := range d.Open {
+		for _, b := range s.Branches() {
+			if s.Polled() && b.Same(branch) && strings.EqualFold(b.Host, branch.Host) {
+				return b, true
+			}
+		}
+	}
+	return Upstream{}, false
+}
+
+// Hearer returns the session that the poller's news of a branch wakes, or nil.
+func (d *Desk) Hearer(branch Upstream) *Session {
+	if pusher, _ := d.pusher(branch); pusher != nil && pusher.Polled() {
+		return pusher
+	}
+	if i := slices.IndexFunc(d.Open, func(s *Session) bool { return s.Polled() && s.Upstream.Same(branch) }); i >= 0 {
+		return d.Open[i]
+	}
+	return nil
+}
 
 // Leader returns the session that a route's news wakes: of those on the route, the one that
 // worked last.

@@ -57,7 +57,11 @@ func (s *survey) signs(ctx context.Context, repo string, pulls []pull) (string, 
 	open := slices.DeleteFunc(slices.Clone(pulls), func(p pull) bool { return p.Closed })
 	if len(open) == 0 {
 		opened, err := list(ctx, s.cache, s.pullList(repo, "open"), bare, pullOf)
-		return fmt.Sprint(signs, " ", len(opened)), err
+		if err != nil {
+			return "", err
+		}
+		base, err := tip(ctx, s.shared(), repo, pulls[0].Base) // one may be opened and merged between two looks
+		return fmt.Sprint(signs, " ", len(opened), " ", base), err
 	}
 	for _, p := range open {
 		issue, err := get(ctx, s.cache, under(repo, "/issues/%d", p.Number), func(i *gh.Issue) (string, bool) {

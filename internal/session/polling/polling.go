@@ -25,6 +25,7 @@ import (
 const (
 	pollerLock = "poller"
 	pollerLog  = "poller.log"
+	pollerMark = "\nanswers requests\n" // follows the process id in the lock
 
 	pollerRetry = 10 * time.Second // between two starts
 	pollerCheck = 2 * time.Second  // how often it looks whether it is still needed
@@ -114,12 +115,12 @@ func (p Supervisor) StartPoller(ctx context.Context, command func() []string, s 
 	_ = cmd.Run() // doctor says if none runs
 }
 
-// endOutdated ends a poller of an earlier release, which knows no pushes and leaves its lock empty.
-// A poller ends when that file is gone.
+// endOutdated ends a poller of an earlier release, which answers no requests and leaves at most
+// its process id in its lock. A poller ends when that file is gone.
 func (p Supervisor) endOutdated() bool {
 	path := p.sessions.Records.Path(pollerLock)
 	info, err := os.Stat(path)
-	return err == nil && info.Size() == 0 && os.Remove(path) == nil
+	return err == nil && info.Size() < int64(len(pollerMark)) && os.Remove(path) == nil
 }
 
 // Poll makes this process the poller, and calls run with a context that ends when no session
@@ -133,7 +134,7 @@ func (p Supervisor) Poll(ctx context.Context, run func(context.Context) error) e
 	if ok, err := filelock.Lock(file); !ok {
 		return p.sessions.Records.Failed(err)
 	}
-	if _, err := fmt.Fprintln(file, os.Getpid()); err != nil {
+	if _, err := fmt.Fprint(file, os.Getpid(), pollerMark); err != nil {
 		return p.sessions.Records.Failed(err)
 	}
 	defer func() { _ = file.Truncate(0) }()

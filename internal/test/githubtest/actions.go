@@ -24,7 +24,6 @@ type attempt struct {
 	number           int
 	jobs             []*Job
 	conclusion       string
-	waits            bool // for approval
 	started, updated time.Time
 }
 
@@ -104,11 +103,13 @@ func (r *Run) End(conclusion string) {
 // Wait makes the run wait for the approval of a deployment, or go on.
 func (r *Run) Wait(waits bool) {
 	defer r.repo.s.change()()
-	r.latest().waits = waits
+	for _, j := range r.latest().jobs {
+		j.check.waits = waits
+	}
 }
 
 func (a *attempt) status() string {
-	if a.waits && a.conclusion == "" {
+	if slices.ContainsFunc(a.jobs, func(j *Job) bool { return j.check.status() == "waiting" }) {
 		return "waiting"
 	}
 	return progress(a.conclusion)

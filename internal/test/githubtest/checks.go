@@ -17,6 +17,7 @@ type Check struct {
 	started, ended      time.Time
 	annotations         []annotation
 	replaced            bool
+	waits               bool // for the approval of a deployment
 }
 
 type annotation struct {
@@ -73,10 +74,17 @@ func progress(conclusion string) string {
 	return "completed"
 }
 
+func (c *Check) status() string {
+	if c.waits && c.conclusion == "" {
+		return "waiting"
+	}
+	return progress(c.conclusion)
+}
+
 // fields returns what a check run and its job have in common.
 func (c *Check) fields() object {
 	return node(c.ID).and(object{
-		"name": c.name, "head_sha": c.sha, "html_url": c.url, "status": progress(c.conclusion), "conclusion": orNull(c.conclusion),
+		"name": c.name, "head_sha": c.sha, "html_url": c.url, "status": c.status(), "conclusion": orNull(c.conclusion),
 		"started_at": timestamp(c.started), "completed_at": timestamp(c.ended),
 	})
 }

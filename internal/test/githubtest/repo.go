@@ -132,9 +132,12 @@ func (r *Repo) ForcePush(branch, login string) string {
 	return r.move(branch, r.newCommit(r.commits[r.heads[branch].after].parent, login), login)
 }
 
-// Reset moves a branch to an existing commit.
+// Reset moves a branch to a commit, which may be that of a real push.
 func (r *Repo) Reset(branch, sha, login string) {
 	defer r.s.change()()
+	if _, known := r.commits[sha]; !known {
+		r.commits[sha] = commit{sha, r.heads[branch].after, login, r.s.now()}
+	}
 	r.move(branch, sha, login)
 }
 

@@ -1,0 +1,99 @@
+//go:build unix
+
+package main_test
+
+import (
+	"fmt"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/test/githubtest"
+)
+
+// The test plays GitHub, and Claude Code, which runs the hooks. Its branch has a generated name.
+// Rules: WATCH-10.1, WATCH-10.3, WATCH-10.4
+func TestAgentHearsTheResultOfItsPush(t *testing.T) {
+	if _, err := exec.LookPath("git"); err != nil {
+		t.Skip("git is not installed")
+	}
+	eachDriver(t, func(t *testing.T, b build) {
+		t.Parallel()
+		g, github := newGuide(t, b), githubtest.New(nil)
+		repo, server := github.Repo("me/app"), httptest.NewServer(github)
+		defer server.Close()
+		config := "format: 1\ndatabase: t.db\nwatch: {every: 1s, hosts: {github.com: {api: '" + server.URL + "'}}}\n"
+		host := exec.CommandContext(t.Context(), "sleep", "600")
+		if os.WriteFile(filepath.Join(g.folder, "c.yml"), []byte(config), 0o600) != nil || host.Start() != nil {
+			t.Fatal("cannot write the configuration, or start sleep")
+		}
+		says := func(line, want string) {
+			t.Helper()
+			if got := g.must(t, "sh", "-c", "("+line+") 2>&1; echo exit $?"); !strings.Contains(got, want) {
+				t.Fatalf("%s: got %q, want %q", line, got, want)
+			}
+		}
+		g.env = append(g.env, "GH_TOKEN="+githubtest.Token)
+		says(`mkdir "$HOME/.claude"; git init -qb tree-1; git remote add origin git@github.com:me/app.git; tundish init --wake --yes`, "exit 0")
+		says("tundish ci", "no agent's session that mail can wake; follow the checks with gh pr checks --watch\nexit 2")
+
+		g.env = append(g.env, "CLAUDECODE=1", "CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_PID="+strconv.Itoa(host.Process.Pid), "CLAUDE_CODE_SESSION_ID=one")
+		home := filepath.Join(g.folder, "home")
+		settings, sessions := filepath.Join(home, ".claude", "settings.json"), session.Open(home, filepath.Join(g.folder, "t.db"), false)
+		hook := func(input string) {
+			says(`echo '{"session_id":"one",`+input+`}' | `+startLine(t, settings, false), "exit 0")
+		}
+		hook(`"hook_event_name":"SessionStart"`)
+		says("tundish ci", "gets no mail from GitHub; ask the user to run tundish init --github")
+		says("tundish init --github --yes", "exit 0")
+		hook(`"hook_event_name":"SessionStart"`)
+		poller := pollerAfter(t, sessions, 0)
+		says("tundish ci", "there is no commit")
+
+		const commit = "git -c user.name=me -c user.email=me@example.com commit -q --allow-empty -m more"
+		const push = "git -c url.$PWD/server/.insteadOf=git@github.com: push -q origin HEAD:fix"
+		wakes := func(want string) {
+			t.Helper()
+			idle := exec.CommandContext(t.Context(), "sh", "-c", startLine(t, settings, true))
+			idle.Dir, idle.Env = g.folder, g.env
+			waiter := startWaiter(t, idle)
+			if waiter.end(t, 2); !strings.Contains(waiter.text.String(), want) {
+				t.Fatalf("the agent reads %q, want %q", waiter.text.String(), want)
+			}
+			t.Log(waiter.text.String())
+		}
+		build := func() *githubtest.Job {
+			says(commit+" && "+push+" && tundish ci", "End your turn now, and do not poll.\nexit 0")
+			hook(fmt.Sprintf(`"hook_event_name":"PostToolBatch","cwd":%q,"tool_calls":[{"tool_name":"Bash","tool_input":{"command":"git push origin HEAD:fix && tundish ci"}}]`, g.folder))
+			hook(`"hook_event_name":"Stop"`)
+			repo.Reset("fix", strings.TrimSpace(g.must(t, "git", "rev-parse", "HEAD")), githubtest.Login)
+			return repo.Run("fix", "CI", "test").Job("test")
+		}
+		says("git init -q --bare server/me/app.git", "exit 0")
+		build().Fail("Run tests", "--- FAIL: TestLogin")
+		wakes("--- FAIL: TestLogin")
+		build().Pass()
+		wakes("have finished and passed: CI / test.")
+		// A poller of the last release has only its process id in its lock, and would not answer.
+		if err := os.Truncate(sessions.Records.Path("poller"), int64(len(strconv.Itoa(poller)+"\n"))); err != nil {
+			t.Fatal(err)
+		}
+		says(commit+" && tundish ci", "Git has logged no push of that commit")
+		hook(`"hook_event_name":"Stop"`)
+		wakes("was not pushed")
+		outdated := poller
+		if poller = sessions.Poller(); poller == outdated {
+			t.Error("the outdated poller still runs")
+		}
+
+		_, _ = host.Process.Kill(), host.Wait()
+		if left := pollerAfter(t, sessions, poller); left != 0 {
+			t.Errorf("process %d still polls", left)
+		}
+	})
+}
