@@ -90,7 +90,7 @@ func gist(text string) string {
 
 // closingQuestion returns the last line of a text, if it is a short question.
 func closingQuestion(text string) string {
-	text = strings.TrimSpace(text)
+	text = strings.TrimSpace(inbox.Strip(text))
 	if last := text[strings.LastIndexByte(text, '\n')+1:]; len(last) < 4*lineBytes && strings.Contains(last+" ", "? ") {
 		return last
 	}

@@ -1,5 +1,6 @@
-// Package markdown renders messages for the web page. HTML stays text, nothing is loaded, and
-// links are http or https. Time and output grow linearly with the text (WEB-10).
+// Package markdown renders messages for the web page. A person approves what it shows, so every
+// mark that could belong to a command or a path stays visible. HTML stays text, nothing is loaded,
+// and links are http or https. Time and output grow linearly with the text (WEB-10).
 package markdown
 
 import (
@@ -24,32 +25,26 @@ func Render(message string) template.HTML {
 	if tooComplex(message) || newRenderer().Render(&out, source, newParser().Parse(text.NewReader(source))) != nil {
 		return template.HTML("<pre>" + template.HTMLEscapeString(message) + "</pre>")
 	}
-	return template.HTML(inbox.Strip(out.String())) // an entity may have become a hidden character
+	return template.HTML(out.String())
 }
 
-// newParser returns a parser for one message. It knows no HTML. Nor does it know link
-// definitions, which hide text and can repeat a long address without end.
+// newParser returns a parser for the blocks of one message. It knows no HTML, and none of the
+// blocks that would take a #, > or --- from a script. What is within a line is left to inline.
 func newParser() parser.Parser {
 	return parser.NewParser(
 		parser.WithBlockParsers(inOrder(
-			parser.NewSetextHeadingParser(), parser.NewThematicBreakParser(), parser.NewListParser(), parser.NewListItemParser(),
-			parser.NewCodeBlockParser(), parser.NewATXHeadingParser(), parser.NewFencedCodeBlockParser(), parser.NewBlockquoteParser(),
-			parser.NewParagraphParser(),
-		)...),
-		parser.WithInlineParsers(inOrder(
-			&markLimit{}, parser.NewCodeSpanParser(), parser.NewLinkParser(), parser.NewAutoLinkParser(), parser.NewEmphasisParser(),
-			extension.NewLinkifyParser(),
+			newDiffs(), parser.NewListParser(), markedItems{parser.NewListItemParser()},
+			parser.NewCodeBlockParser(), parser.NewFencedCodeBlockParser(), indented{parser.NewParagraphParser()},
 		)...),
 		parser.WithParagraphTransformers(inOrder(&cellLimit{})...),
-		parser.WithASTTransformers(inOrder(extension.NewTableASTTransformer())...),
 	)
 }
 
 func newRenderer() renderer.Renderer {
 	return renderer.NewRenderer(renderer.WithNodeRenderers(inOrder(
-		nodes{},
+		nodes{newMarks()},
 		extension.NewTableHTMLRenderer(extension.WithTableCellAlignMethod(extension.TableCellAlignAttribute)), // SEC-4 forbids style=
-		html.NewRenderer(html.WithHardWraps()),
+		html.NewRenderer(),
 	)...))
 }
 

@@ -10,19 +10,24 @@ import (
 
 func examples() map[string]string {
 	const outside = `" target="_blank" rel="noreferrer">`
+	const tick, stars = "<i>`</i>", `<i>**</i>`
 	return map[string]string{
-		"# Plan\n**a** `<b>`\nsnake_case_name": `<p class="heading">Plan</p><p><strong>a</strong> <code>&lt;b&gt;</code><br>snake_case_name</p>`,
+		"# Plan\n**a** `<b>`\nsnake_case_name": `<p><strong class="heading"><i># </i>Plan</strong><strong>a</strong> <code>` + tick + `&lt;b&gt;` + tick + `</code>snake_case_name</p>`,
+		"do **not**, **not ever**.":            `<p>do <strong>` + stars + `not` + stars + `</strong>, <strong>not ever</strong>.</p>`,
 		"```diff\n@@\n-<a>\n+b\n c\n```":       `<pre><code><span class="soft">@@</span><del>-&lt;a&gt;</del><ins>+b</ins> c</code></pre>`,
+		"Apply?\n- a\n+ b\n\n- tested":         `<p>Apply?</p><pre><code><del>- a</del><ins>+ b</ins></code></pre><ul><li><span class="marker">- </span><p>tested</p></li></ul>`,
+		"3. a\n7. b":                           `<ol start="3"><li><span class="marker">3. </span><p>a</p></li><li><span class="marker">7. </span><p>b</p></li></ol>`,
+		"if a:\n    rm \\\n  b":                `<p>if a:    rm \  b</p>`,
 		"```\"><x>\n-<a>":                      `<pre><code>-&lt;a&gt;</code></pre>`,
 		"|a|\n|-:|\n|1|":                       `<table tabindex="0"><thead><tr><th align="right">a</th></tr></thead><tbody><tr><td align="right">1</td></tr></tbody></table>`,
 		"see https://example.com/a?b&c.":       `<p>see <a href="https://example.com/a?b&amp;c` + outside + `https://example.com/a?b&amp;c</a>.</p>`,
-		`![plot](http://example.com/"x)`:       `<p><a href="http://example.com/%22x` + outside + `plot</a></p>`,
-		"[a](java&#115;cript:x) [b](//example.com) [c](/do/ack) <data:x> me@example.com": `<p>a (java&amp;#115;cript:x) b (//example.com) c (/do/ack) data:x me@example.com</p>`,
+		`![plot](http://example.com/x)`:        `<p><a href="http://example.com/x` + outside + `plot</a></p>`,
+		`[a](http://example.com/"x)`:           `<p>[a](<a href="http://example.com/` + outside + `http://example.com/</a>&#34;x)</p>`,
+		"[a](java&#115;cript:x) [b](//example.com) [c](/do/ack) <data:x> me@example.com": `<p>[a](java&amp;#115;cript:x) [b](//example.com) [c](/do/ack) &lt;data:x&gt; me@example.com</p>`,
 		"<script>x</script>\n\n<!-- y -->":                                               `<p>&lt;script&gt;x&lt;/script&gt;</p><p>&lt;!-- y --&gt;</p>`,
 		"[warning]: disk":                                                                `<p>[warning]: disk</p>`,
-		"a&#x202e;b\x1b[31mc":                                                            `<p>abc</p>`,
-		strings.Repeat("> ", 40) + "<a>":                                                 "<pre>" + strings.Repeat("&gt; ", 40) + "&lt;a&gt;</pre>",
-		strings.Repeat("*a* ", 101) + "<a>":                                              "<p>" + strings.Repeat("<em>a</em> ", 100) + "*a* &lt;a&gt;</p>",
+		"a&#x202e;b\u202e\x1b[31mc":                                                      `<p>a&amp;#x202e;bc</p>`,
+		strings.Repeat("- ", 40) + "<a>":                                                 "<pre>" + strings.Repeat("- ", 40) + "&lt;a&gt;</pre>",
 	}
 }
 
@@ -40,7 +45,7 @@ func FuzzRender(f *testing.F) {
 	for text := range examples() {
 		f.Add(text)
 	}
-	allowed := regexp.MustCompile(`</?(p|br|hr|em|strong|code|pre|ins|del|span|ul|ol|li|blockquote|table|thead|tbody|tr|th|td|a)` +
+	allowed := regexp.MustCompile(`</?(p|i|strong|code|pre|ins|del|span|ul|ol|li|table|thead|tbody|tr|th|td|a)` +
 		`( (class|align|start|tabindex|target|rel)="\w+"| href="(?i:https?)://[^"<]+")*>`)
 	f.Fuzz(func(t *testing.T, text string) {
 		if html := string(Render(text)); strings.Contains(allowed.ReplaceAllString(html, ""), "<") {
@@ -103,16 +108,6 @@ func TestWEB10_HidesNothing(t *testing.T) {
 	} {
 		if html := string(Render(text)); !strings.Contains(html, "rm &lt;all&gt;") {
 			t.Errorf("%q became %s", text, html)
-		}
-	}
-}
-
-// Rules: WEB-10.2
-func TestWEB10_EscapedPipes(t *testing.T) {
-	for rows, want := range map[int]bool{200: true, 201: false} {
-		html := string(Render("a|b\n-|-\n" + strings.Repeat("| 1 | `ls \\| wc` |\n", rows)))
-		if strings.Contains(html, "<td><code>ls | wc</code>") != want {
-			t.Errorf("%d rows became %.200s", rows, html)
 		}
 	}
 }

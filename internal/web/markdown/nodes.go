@@ -1,8 +1,8 @@
 package markdown
 
 import (
+	"fmt"
 	"html"
-	"net/url"
 	"strings"
 
 	"github.com/yuin/goldmark/ast"
@@ -12,60 +12,45 @@ import (
 )
 
 // nodes renders what the page shows differently from goldmark.
-type nodes struct{}
+type nodes struct{ marks }
 
-func (nodes) RegisterFuncs(r renderer.NodeRendererFuncRegisterer) {
-	for _, kind := range []ast.NodeKind{ast.KindHeading, ast.KindLink, ast.KindImage, ast.KindAutoLink, ast.KindFencedCodeBlock, tables.KindTable} {
+func (n nodes) RegisterFuncs(r renderer.NodeRendererFuncRegisterer) {
+	for _, kind := range []ast.NodeKind{ast.KindText, ast.KindTextBlock, ast.KindListItem, ast.KindFencedCodeBlock, tables.KindTable} {
 		r.Register(kind, func(w util.BufWriter, source []byte, node ast.Node, entering bool) (ast.WalkStatus, error) {
-			text, after := around(node, source)
-			if !entering {
-				text = after
-			}
-			_, err := w.WriteString(text)
+			_, err := w.WriteString(n.html(node, source, entering))
 			return ast.WalkContinue, err
 		})
 	}
 }
 
-// around returns the HTML before and after the children of a node.
-func around(node ast.Node, source []byte) (before, after string) {
-	switch n := node.(type) {
-	case *ast.Heading: // it is no part of the page's outline
-		return `<p class="heading">`, "</p>\n"
-	case *ast.Link:
-		before, after = link(n.Destination, n.HasChildren())
-		return before, after + title(n.Title)
-	case *ast.Image:
-		before, after = link(n.Destination, n.HasChildren())
-		return before, after + title(n.Title)
-	case *ast.AutoLink:
-		return link(n.Label(source), false)
+// html returns what comes before the children of a node, or else after them.
+func (n nodes) html(node ast.Node, source []byte, before bool) string {
+	switch node := node.(type) {
+	case *ast.Text: // the first one stands for its whole block, from which goldmark has dropped backslashes
+		if before && node.PreviousSibling() == nil {
+			return n.inline(string(node.Parent().Lines().Value(source)))
+		}
+	case *ast.TextBlock: // of a list item
+		if before {
+			return "<p>"
+		}
+		return "</p>"
+	case *ast.ListItem:
+		if marker, _ := node.AttributeString("marker"); before {
+			return fmt.Sprintf(`<li><span class="marker">%s </span>`, marker)
+		}
+		return "</li>\n"
 	case *ast.FencedCodeBlock:
-		return "<pre><code>" + info(n, source) + code(string(n.Lines().Value(source)), string(n.Language(source))), "</code></pre>\n"
-	default: // keys can scroll a wide table
-		return `<table tabindex="0">`, "</table>\n"
+		if before {
+			return "<pre><code>" + info(node, source) + code(node, source) + "</code></pre>\n"
+		}
+	default:
+		if before {
+			return `<table tabindex="0">` // keys can scroll a wide one
+		}
+		return "</table>\n"
 	}
-}
-
-// link shows an address as text unless it is http or https.
-func link(address []byte, labeled bool) (before, after string) {
-	shown, target := html.EscapeString(string(address)), string(util.URLEscape(address, true))
-	if u, err := url.Parse(target); err == nil && u.Host != "" && (u.Scheme == "http" || u.Scheme == "https") {
-		before, after = `<a href="`+html.EscapeString(target)+`" target="_blank" rel="noreferrer">`, "</a>"
-	} else if labeled {
-		after = " (" + shown + ")"
-	}
-	if !labeled {
-		before += shown
-	}
-	return before, after
-}
-
-func title(text []byte) string {
-	if len(text) == 0 {
-		return ""
-	}
-	return " (" + html.EscapeString(string(text)) + ")"
+	return ""
 }
 
 // info shows what follows an opening fence, if that is more than a language.
@@ -73,12 +58,14 @@ func info(block *ast.FencedCodeBlock, source []byte) string {
 	if block.Info == nil || block.Info.Segment.Len() == len(block.Language(source)) {
 		return ""
 	}
-	return `<span class="soft">` + html.EscapeString(string(block.Info.Value(source))) + "</span>\n"
+	return soft(string(block.Info.Value(source))) + "\n"
 }
 
 // code marks the changed lines of a diff.
-func code(text, language string) string {
-	if language != "diff" && language != "patch" && !strings.HasPrefix(text, "diff --git ") {
+func code(block *ast.FencedCodeBlock, source []byte) string {
+	text, language := string(block.Lines().Value(source)), string(block.Language(source))
+	_, diff := block.AttributeString("diff")
+	if !diff && language != "diff" && language != "patch" && !strings.HasPrefix(text, "diff -") && !strings.Contains("\n"+text, "\n@@ -") {
 		return html.EscapeString(text)
 	}
 	var b strings.Builder

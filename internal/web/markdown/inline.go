@@ -1,0 +1,74 @@
+package markdown
+
+import (
+	"html"
+	"regexp"
+	"strings"
+)
+
+// marks finds what is shown specially within a line.
+type marks struct{ span, heading *regexp.Regexp }
+
+func newMarks() marks {
+	const address = `https?://[\pL\pN][^\s<>()"'` + "`]*"
+	return marks{
+		heading: regexp.MustCompile(`^#{1,6} `),
+		span: regexp.MustCompile("``[^`]+``|`[^`]+`|" + address + `|(?:^| )(?:!?\[[^\[\]]+\]\(` + address + `\)` +
+			`|\*\*\pL[^*/\\]*[^\s*/\\]\*\*)|^\*\*\pL\*\*`),
+	}
+}
+
+// inline returns the lines of a paragraph or a cell as HTML.
+func (m marks) inline(text string) string {
+	lines := strings.Split(strings.TrimRight(text, " \t\n"), "\n")
+	for i, line := range lines {
+		if hashes := m.heading.FindString(line); hashes != "" { // or a comment in a script
+			lines[i] = `<strong class="heading">` + soft(hashes) + m.spans(line[len(hashes):]) + "</strong>"
+		} else {
+			lines[i] = m.spans(line)
+		}
+	}
+	return strings.Join(lines, "\n")
+}
+
+func (m marks) spans(line string) string {
+	var b strings.Builder
+	done := 0
+	for _, at := range m.span.FindAllStringIndex(line, -1) {
+		span := strings.TrimPrefix(line[at[0]:at[1]], " ")
+		b.WriteString(html.EscapeString(line[done : at[1]-len(span)]))
+		switch done = at[1]; span[0] {
+		case '`': // the shell gives them a meaning too
+			code := strings.Trim(span, "`")
+			ticks := soft(span[:(len(span)-len(code))/2])
+			b.WriteString("<code>" + ticks + html.EscapeString(code) + ticks + "</code>")
+		case '*':
+			b.WriteString(m.bold(span, at[0] == 0, line[done:]))
+		case '!', '[':
+			label, address, _ := strings.Cut(strings.TrimPrefix(span, "!")[1:], "](")
+			b.WriteString(link(strings.TrimSuffix(address, ")"), label))
+		default:
+			address := strings.TrimRight(span, ".,:;!?*")
+			b.WriteString(link(address, address) + span[len(address):])
+		}
+	}
+	return b.String() + html.EscapeString(line[done:])
+}
+
+// bold drops its stars only where they cannot be a pattern for files: at the start of a line or
+// around several words, and before a space or the end of a sentence.
+func (m marks) bold(span string, first bool, rest string) string {
+	words, stars := strings.Trim(span, "*"), soft("**")
+	next := strings.TrimLeft(rest[:min(len(rest), 2)], ".,:;!?")
+	if (first || strings.Contains(words, " ")) && (next == "" && len(rest) < 2 || strings.HasPrefix(next, " ")) {
+		stars = ""
+	}
+	return "<strong>" + stars + m.spans(words) + stars + "</strong>"
+}
+
+func link(address, label string) string {
+	return `<a href="` + html.EscapeString(address) + `" target="_blank" rel="noreferrer">` + html.EscapeString(label) + "</a>"
+}
+
+// soft shows a mark in a quiet colour.
+func soft(text string) string { return "<i>" + html.EscapeString(text) + "</i>" }
