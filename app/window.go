@@ -268,7 +268,7 @@ func (w *windowBuilder) evaluated(item inbox.Item) (o evaluation, ok bool, err e
 		return ok
 	})
 	if ok && o.result == inbox.Matched {
-		err = w.evaluator.skipOvertaken(w.ctx, w.reader, item)
+		err = w.evaluator.revise(w.ctx, w.reader, item)
 		o = w.evaluator.evaluations[item.ID]
 	}
 	return o, ok, err

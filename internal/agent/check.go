@@ -151,6 +151,9 @@ func (r *Report) events(h Host, found []hook, again string) {
 	if r.InPlace {
 		r.Add(good("hooks at " + strings.Join(hooked, ", ") + " in " + r.File))
 	}
+	if event := h.Sessions.Dialog; r.InPlace && event != "" && !slices.Contains(r.Events, event) {
+		r.Add(Finding{Note, "no hook of tundish at " + event + " in " + r.File + ", so nothing tells you of a permission prompt", again})
+	}
 }
 
 // subscriber looks for events at which no hook pulls for the subscriber from the same

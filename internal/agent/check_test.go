@@ -93,7 +93,7 @@ func TestSETUP6_PlantedFaults(t *testing.T) {
 			words := d.host.Command(program(t, d), "ann")
 			applied(t, func() (*Change, error) { return Plan(d.host, d.place, words) })
 			r := Check(d.host, d.place, "ann")
-			if !r.InPlace || r.Subscriber != "ann" || r.Binary != words[0] || !sameSet(r.Events, d.host.HookEvents()) {
+			if !r.InPlace || r.Subscriber != "ann" || r.Binary != words[0] || !sameSet(r.Events, d.host.installed()) {
 				t.Fatalf("after init there is %+v", r)
 			}
 			if needs := test.host == "codex" || test.host == "gaff"; r.Delivers == needs {

@@ -131,6 +131,8 @@ func watchCodex(p Place, path string, found []hook) []Finding {
 	wrong := codexDistrusts(path, config, found)
 	if len(wrong) == 0 {
 		wrong = []Finding{good("Codex trusts the hooks as they are, says " + file)}
+	} else if len(wrong) > 1 { // the remedy for the others covers the note
+		wrong = slices.DeleteFunc(wrong, func(f Finding) bool { return f.State == Note })
 	}
 	return append(codexProject(p, config, file), wrong...)
 }
@@ -167,6 +169,8 @@ func codexDistrusts(path string, config codexConfig, found []hook) (findings []F
 			enabled = enabled && (state.Enabled == nil || *state.Enabled)
 		}
 		switch {
+		case h.event == codexDialog && (!enabled || trusted == "" || trusted != codexHash(h)): // mail does not depend on it
+			findings = append(findings, Finding{Note, "Codex skips the hook at " + h.event + ", so nothing tells you of a permission prompt", "start codex and type /hooks"})
 		case !enabled:
 			events[off] = append(events[off], h.event)
 		case trusted == "":

@@ -154,9 +154,17 @@ func (d desk) inPlace(t testing.TB, who string) {
 		}
 	}
 	slices.Sort(events)
-	want := slices.Clone(d.host.HookEvents())
+	want := d.host.installed()
 	slices.Sort(want)
 	if !slices.Equal(events, want) {
 		t.Errorf("there are hooks at %q, want %q", events, want)
 	}
+}
+
+// installed returns the events at which init hooks a role.
+func (h Host) installed() []string {
+	if h.Name == "codex" {
+		return append(h.HookEvents(), "PermissionRequest")
+	}
+	return h.HookEvents()
 }

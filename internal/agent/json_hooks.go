@@ -187,10 +187,14 @@ func (h jsonHooks) known(event string) bool {
 
 // pullEvents returns the events that get a hook that pulls.
 func (h jsonHooks) pullEvents(auto bool) []string {
-	if auto && h.host.end != "" {
-		return append(h.host.HookEvents(), h.host.end)
+	events := h.host.HookEvents()
+	if dialog := h.host.Sessions.Dialog; dialog != "" {
+		events = append(events, dialog)
 	}
-	return h.host.HookEvents()
+	if auto && h.host.end != "" {
+		events = append(events, h.host.end)
+	}
+	return events
 }
 
 // limitOf is the time limit that init writes for a command.

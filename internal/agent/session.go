@@ -36,6 +36,10 @@ type Sessions struct {
 	Trace func(p Place, process int, in Input) string
 	// Activity reports whether a turn is under way, and what the host asks its user.
 	Activity func(trace string, now time.Time) (busy bool, dialog string)
+	// Dialog is the event before a permission prompt, if Activity cannot see those. StillAsks then
+	// reports whether the prompt that it has announced at some time is unanswered.
+	Dialog    string
+	StillAsks func(trace string, since time.Time) bool
 	// Loaded lists the conversations that terminals have opened, each with the time.
 	Loaded func(trace string) map[string]time.Time
 	// Opening reports whether a conversation is so new that Loaded may not list it yet.

@@ -3,6 +3,7 @@ package agent
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,13 +17,16 @@ import (
 // words (WAKE-7).
 const WakeNotice = "There is new mail in your tundish inbox. A hook adds it to this prompt."
 
+const codexDialog = "PermissionRequest"
+
 func codexSessions() Sessions {
 	return Sessions{
 		Short: "codex", ID: "CODEX_THREAD_ID", Start: "SessionStart", Detached: true,
-		Batch:    []string{"exec", "e", "review", "mcp-server", "mcp", "queue", "sandbox", "cloud", "login", "debug"},
-		Server:   []string{"app-server"},
-		Shared:   []string{"--managed-daemon", "unix://"},
-		Trace:    func(_ Place, _ int, in Input) string { return in.Transcript },
+		Batch:  []string{"exec", "e", "review", "mcp-server", "mcp", "queue", "sandbox", "cloud", "login", "debug"},
+		Server: []string{"app-server"},
+		Shared: []string{"--managed-daemon", "unix://"},
+		Trace:  func(_ Place, _ int, in Input) string { return in.Transcript },
+		Dialog: codexDialog, StillAsks: codexStillAsks,
 		Activity: codexActivity, Loaded: codexLoaded, Opening: codexOpening, FolderOf: codexFolder, Notify: notifyCodex,
 	}
 }
@@ -45,6 +49,20 @@ func (in *Input) Unattended() bool {
 func codexActivity(transcript string, now time.Time) (busy bool, dialog string) {
 	turn, changed := codexTurn(transcript)
 	return turn == turnStarted && now.Sub(changed) < 15*time.Minute, ""
+}
+
+// codexStillAsks reports whether a turn is under way in which no tool has returned since some time.
+// Codex logs neither a prompt nor its answer, but a long command returns a first output within seconds.
+func codexStillAsks(transcript string, since time.Time) bool {
+	text, _ := transcriptTail(transcript, 64<<10)
+	for line := range bytes.Lines(text) {
+		var entry struct{ Timestamp time.Time }
+		if bytes.Contains(line, []byte(`_call_output"`)) && json.Unmarshal(line, &entry) == nil && entry.Timestamp.After(since) {
+			return false
+		}
+	}
+	turn, _ := codexTurn(transcript)
+	return turn == turnStarted
 }
 
 // What a transcript says about a turn.

@@ -71,7 +71,7 @@ func (d desk) waits(t *testing.T, who string, flags ...string) {
 		}
 	}
 	slices.Sort(events)
-	if !slices.Equal(events, slices.Sorted(slices.Values(d.host.WakeEvents))) || len(found) != len(events)+len(d.host.HookEvents()) {
+	if !slices.Equal(events, slices.Sorted(slices.Values(d.host.WakeEvents))) || len(found) != len(events)+len(d.host.installed()) {
 		t.Errorf("hooks wait at %q, want %q", events, d.host.WakeEvents)
 	}
 }

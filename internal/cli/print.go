@@ -6,6 +6,7 @@ import (
 	"os"
 	"regexp"
 	"strconv"
+	"strings"
 
 	"golang.org/x/term"
 
@@ -88,7 +89,24 @@ func (env *Env) Warn(line string) { env.Note("%s", line) }
 
 // Print adds to standard output. Flush returns its errors.
 func (env *Env) Print(format string, args ...any) {
-	fmt.Fprintf(env.text, format, args...)
+	_, _ = env.text.WriteString(Harmless(env.Stdout, fmt.Sprintf(format, args...)))
+}
+
+// ClearScreen lets the output go on at the top of an empty screen.
+func (env *Env) ClearScreen() { _, _ = env.text.WriteString("\x1b[H\x1b[2J") }
+
+// Harmless returns a text as it is written to a file. On a terminal, all that could steer it is
+// escaped, except for Bold (SEE-2).
+func Harmless(to *os.File, text string) string {
+	if !strings.ContainsFunc(text, domain.Hidden) || !IsTerminal(to) {
+		return text
+	}
+	return regexp.MustCompile(`\x1b\[[01]m|[^\t\n -~]`).ReplaceAllStringFunc(text, func(part string) string {
+		if strings.HasPrefix(part, "\x1b[") {
+			return part
+		}
+		return domain.Escape(part)
+	})
 }
 
 // Flush writes the output of all calls before it. It returns the first error, also that

@@ -42,6 +42,7 @@ type Config struct {
 	Outbox Outbox
 	Listen Listen
 	Watch  Watch
+	Notify Notify
 }
 
 // Retention returns the limits of a queue. A queue in the file has only the limits that

@@ -77,6 +77,7 @@ func (c *Config) keys(home func() (string, error)) keys {
 		{"outbox", c.Outbox.keys()},
 		{"listen", c.Listen.keys(home)},
 		{"watch", c.Watch.keys()},
+		{"notify", c.Notify.keys(home)},
 	}
 }
 

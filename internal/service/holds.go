@@ -46,8 +46,10 @@ func explain(h session.Held, now time.Time) Need {
 	case rules.AwaitsPoll:
 		say("it comes by "+until+", unless the build has passed since", "an old failure waits for %s until tundish watch has checked it", h.Name)
 	case rules.UsageLimit:
+		n.Key, n.Weight = fmt.Sprint("limit ", h.Key, " ", h.Until.Unix()), Attention
 		say("mail waits until then; to try sooner, "+prompt, "%s has hit a usage limit: limited until %s", h.Name, until)
 	case rules.Dialog:
+		n.Key = fmt.Sprint("dialog ", h.Key, " ", h.Asked)
 		n.About, n.Weight, n.Do = SessionNeed, Wrong, []string{"doctor"}
 		say("answer it in "+where, "%s waits at a dialog (%s), and reads no mail", h.Name, h.Detail)
 	case rules.Busy:

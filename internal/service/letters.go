@@ -1,7 +1,9 @@
 package service
 
 import (
+	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,15 +17,26 @@ import (
 
 // Bounds of the messages that a person sees at a glance.
 const (
-	maxLetters     = 5
-	maxLetterBytes = 160
+	maxLetters       = 5
+	maxLetterBytes   = 160
+	maxQuestionBytes = 360
 )
 
 // OpenMail returns a page of the messages that wait for a person, the most urgent first, and
-// the number of all (WEB-2).
+// the number of all. A question stays for as long as it blocks its sender, even if it was acked
+// (WEB-2).
 func (s *Service) OpenMail(ctx context.Context, o app.OpenMail) ([]app.Letter, int, error) {
 	o.Waits = s.Sessions.MayWaitFor
-	return s.Inbox.OpenMail(ctx, o)
+	page, total, err := s.Inbox.OpenMail(ctx, o)
+	if err != nil {
+		return nil, 0, err
+	}
+	acked, err := s.Blocking(ctx)
+	acked = slices.DeleteFunc(acked, func(l app.Letter) bool { return l.To != o.To || !l.Done })
+	if o.Skip == 0 && o.Limit > 0 {
+		page = slices.Concat(acked, page)
+	}
+	return page, total + len(acked), err
 }
 
 // Blocking returns the questions whose senders wait for an answer now, the oldest first.
@@ -31,32 +44,46 @@ func (s *Service) Blocking(ctx context.Context) ([]app.Letter, error) {
 	return s.Inbox.Blocking(ctx, s.Sessions.MayWaitFor)
 }
 
-// letters puts the first page of OpenMail before the other needs. Now is in the person's time
-// zone (SEE-1).
+// letters puts who is stuck, with the first page of OpenMail, before the other needs. Now is in the
+// person's time zone (SEE-1).
 func (g *Status) letters(letters []app.Letter, total int, now time.Time) {
 	if len(letters) == 0 {
 		return
 	}
 	to := letters[0].To
 	mailbox, _ := inbox.Mailbox(to) // it has one, since it got letters
-	rest := slices.DeleteFunc(g.Needs, func(n Need) bool { return n.Agent == to && slices.Contains(n.Do, mailbox) })
-	g.Needs = nil
-	for _, l := range letters {
-		id, text := strconv.FormatInt(l.ID, 10), Line(l.Text, maxLetterBytes)
-		switch reply := []string{"reply", id, "…"}; {
-		case l.From == "":
-			g.need([]string{"show", id}, "a program wrote to %s (%s): %s", to, humanize.Clock(l.At, now), text)
-		case l.Blocks:
-			g.need(reply, "%s has waited %s for %s: %s", l.From, humanize.Span(max(0, now.Unix()-l.At)), to, text)
-		default:
-			g.need(reply, "%s wrote to %s (%s): %s", l.From, to, humanize.Clock(l.At, now), text)
-		}
-		g.last().Or = []string{"ack", id}
-	}
+	stopped, rest := Stopped(slices.DeleteFunc(g.Needs, func(n Need) bool { return n.Agent == to && slices.Contains(n.Do, mailbox) }))
+	g.Needs = Stuck{letters, total, stopped}.Needs(now)
 	if more := total - len(letters); more > 0 {
 		g.need([]string{"web", "--open"}, "%s to %s", humanize.Count(int64(more), "more message"), to)
 	}
 	g.Needs = append(g.Needs, rest...)
+}
+
+func letterNeed(l app.Letter, now time.Time) Need {
+	id, text := strconv.FormatInt(l.ID, 10), Line(l.Text, maxLetterBytes)
+	n := Need{Do: []string{"reply", id, "…"}, Or: []string{"ack", id}, Letter: l, Key: fmt.Sprint("message ", l.ID, l.At)} // a new database counts from 1 again
+	switch {
+	case l.From == "":
+		n.Do, n.Text = []string{"show", id}, fmt.Sprintf("a program wrote to %s (%s): %s", l.To, humanize.Clock(l.At, now), text)
+	case l.Blocks: // which an ack would not end
+		n.Or, n.Text = nil, fmt.Sprintf("%s has waited %s for %s: %s", l.From, humanize.Span(max(0, now.Unix()-l.At)), l.To, text)
+	default:
+		n.Text = fmt.Sprintf("%s wrote to %s (%s): %s", l.From, l.To, humanize.Clock(l.At, now), text)
+	}
+	return n
+}
+
+// Gist is a message in one line: the question with which it ends, or else its beginning.
+func Gist(text string) string { return Line(cmp.Or(ClosingQuestion(text), text), maxLetterBytes) }
+
+// ClosingQuestion returns the last line of a text, if it is a short question.
+func ClosingQuestion(text string) string {
+	text = strings.TrimSpace(inbox.Strip(text))
+	if last := text[strings.LastIndexByte(text, '\n')+1:]; len(last) < maxQuestionBytes && strings.Contains(last+" ", "? ") {
+		return last
+	}
+	return ""
 }
 
 // Line returns a text as one line of at most size bytes and an ellipsis, without hidden

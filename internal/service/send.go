@@ -95,7 +95,7 @@ func (s *Service) withNotes(ctx context.Context, sent app.Sent) Sent {
 	switch {
 	case isOpen(reader) || reader.Page || s.Sessions.Shares(sent.To):
 	case len(reader.Sessions) > 0:
-		return Sent{sent, []string{"the session of " + sent.To + " is closed; the message waits for the next one"}}
+		return Sent{sent, []string{closedNote(sent.To)}}
 	case sent.Unknown:
 		agents, _ := s.Inbox.Agents(ctx) // without them the note names no other
 		return Sent{sent, unknownNote(sent, agents)}
@@ -110,5 +110,18 @@ func (s *Service) Reply(ctx context.Context, r app.Reply) (sent Sent, err error)
 	if sent.Sent, err = s.Inbox.Reply(ctx, r); sent.Asked != "" {
 		sent.Notes = []string{fmt.Sprintf("message %d was sent to %s, and the answer went out as %s", r.Message, sent.Asked, sent.From)}
 	}
+	if err == nil && s.IsClosed(sent.To) {
+		sent.Notes = append(sent.Notes, closedNote(sent.To))
+	}
 	return sent, err
+}
+
+// IsClosed reports whether an agent has had sessions, and nobody reads its mail now.
+func (s *Service) IsClosed(name string) bool {
+	reader, _ := s.Sessions.Agent(name, s.o.Now()) // without it no session is known
+	return Agent{Wake: reader}.Closed() && !reader.Page && !s.Sessions.Shares(name) && !s.Sessions.Asks(name)
+}
+
+func closedNote(name string) string {
+	return "the session of " + name + " is closed; the message waits for the next one"
 }

@@ -35,6 +35,20 @@ type Need struct {
 	Lag app.Lag
 	// Queue or Agent is set if the need is about one.
 	Queue, Agent string
+	// Key is set if it is an entry of Stuck, and stays the same for as long as it waits.
+	Key    string
+	Letter app.Letter // zero unless it is a message
+}
+
+// Notice returns the text of a notification.
+func (n Need) Notice() string {
+	switch l := n.Letter; {
+	case l.Blocks:
+		return l.From + " waits for your answer: " + Gist(l.Text)
+	case l.ID != 0:
+		return cmp.Or(l.From, "a program") + " wrote: " + Gist(l.Text)
+	}
+	return Line(n.Text, 2*maxLetterBytes)
 }
 
 // What a need can be about.
@@ -75,13 +89,9 @@ func (s *Service) Status(ctx context.Context, person string) (Status, error) {
 	}
 	now := s.o.Now().Local()
 	present, err := s.Sessions.Agents(now)
-	status := StatusOf(all, present, Holds(ctx, s.Sessions, all, now)...)
-	if err != nil {
-		return status, err
-	}
-	alerts, err := s.WatchNeeds(ctx)
-	status.Needs = append(alerts, status.Needs...)
-	if err != nil || person == "" {
+	alerts, unread := s.WatchNeeds(ctx)
+	status := StatusOf(all, present, append(Holds(ctx, s.Sessions, all, now), alerts...)...)
+	if err = cmp.Or(err, unread); err != nil || person == "" {
 		return status, err
 	}
 	letters, total, err := s.OpenMail(ctx, app.OpenMail{To: person, Limit: maxLetters})
@@ -105,6 +115,8 @@ func StatusOf(all app.Overview, woken map[string]session.Agent, holds ...Need) S
 			g.unread(sub)
 		}
 	}
+	first, holds := Stopped(holds)
+	g.Needs = append(first, g.Needs...)
 	for _, hold := range holds {
 		if hold.Weight == Passing {
 			g.Waiting = append(g.Waiting, hold)

@@ -68,7 +68,7 @@ func (s *Service) WatchNeeds(ctx context.Context) (needs []Need, err error) {
 		}
 		_, repo, _ := strings.Cut(words[0], "/")
 		a = NewWatchAlert(a.Code, session.Upstream{Repo: repo, Branch: words[1]})
-		needs = append(needs, Need{Text: a.Text, Do: a.Do})
+		needs = append(needs, Need{Text: a.Text, Do: a.Do, Key: state.Name})
 	}
 	return needs, err
 }

@@ -11,6 +11,7 @@ import (
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session/git"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
+	"github.com/tundish-go/tundish/internal/session/screen"
 )
 
 // Agent says how mail wakes the sessions of an agent.
@@ -132,7 +133,7 @@ func (r *Registry) sessions(now time.Time, closed []*Record) map[string]Agent {
 }
 
 func (r *Registry) show(s *Record, now time.Time) Session {
-	busy, dialog := activity(s)
+	busy, dialog := screen.Activity(s)
 	shown := Session{Host: s.Host, Folder: s.Folder, Branch: git.CheckedOut(s.Folder), State: Idle, Dialog: dialog}
 	if !reconcile.Moved(s) {
 		shown.Upstream = s.Upstream

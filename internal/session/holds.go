@@ -17,7 +17,7 @@ import (
 // facts observes what may keep mail from waking a session. shown is the conversation to notify.
 func (r *Registry) facts(ctx context.Context, host agent.Host, s *Record, desk *rules.Desk, w rules.Waiter, now time.Time) (f rules.Facts, shown string) {
 	f = rules.Facts{Session: s, Desk: desk, Now: now, Waiter: w}
-	f.Busy, f.Dialog = activity(s)
+	f.Busy, f.Dialog = screen.Activity(s)
 	f.Busy = f.Busy && (host.Sessions.Activity != nil || !w.Runs) // a plugin's waiter runs only while it is idle
 	if !f.Busy {
 		f.Reset = host.LimitedUntil(s.Transcript)

@@ -2,10 +2,8 @@ package session
 
 import (
 	"path/filepath"
-	"time"
 
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/agent"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session/git"
 	"github.com/tundish-go/tundish/internal/session/marks"
@@ -37,15 +35,4 @@ func Open(home, local string, server bool) *Registry {
 	database := filepath.Join(git.Resolve(filepath.Dir(absolute)), filepath.Base(absolute))
 	r := &reconcile.Reconciler{Marks: marks.Beside(local, server), Records: records.Open(home, database), Home: home, Server: server}
 	return &Registry{r, polling.For(r), rules.Check}
-}
-
-// activity reports whether a session is in a turn, and what its host asks the user. Hooks
-// alone cannot tell, because none runs when the user interrupts a turn.
-func activity(s *Record) (busy bool, dialog string) {
-	host, _ := agent.Find(s.Host)
-	ended := !s.Working && s.Key != "" && s.Worked >= s.Shown // a new conversation may begin with a turn
-	if ended || host.Sessions.Activity == nil {
-		return s.Working, ""
-	}
-	return host.Sessions.Activity(s.Trace, time.Now())
 }

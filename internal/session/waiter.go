@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/internal/session/process"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
 	"github.com/tundish-go/tundish/internal/session/records"
+	"github.com/tundish-go/tundish/internal/session/screen"
 )
 
 // Waiter waits for the mail of one session, and wakes the session. It belongs to one
@@ -110,7 +111,7 @@ type unread struct {
 }
 
 func (w *Waiter) pending(ctx context.Context) (u unread, err error) {
-	if busy, _ := activity(w.session); !busy && w.registry.metLimit(w.hook.Host, w.session) {
+	if busy, _ := screen.Activity(w.session); !busy && w.registry.metLimit(w.hook.Host, w.session) {
 		return unread{key: records.MailKey(w.session.Key, w.registry.Records.TurnMailTime(w.session).UnixMicro()), again: true}, nil
 	}
 	if u.Pending, err = w.mail.Look(ctx); u.Items > 0 {

@@ -96,8 +96,20 @@ func (s *server) act(w http.ResponseWriter, r *http.Request) {
 	if action == "ack" && f.Get("as") == s.Person && inbox.MailboxOwner(f.Get("subscription")) == s.Person {
 		values["item"] = f.Values["item"]
 	}
+	if to := s.reader(r.Context(), action, f); to != "" && s.IsClosed(to) {
+		values.Set("done", "closed")
+	}
 	back.RawQuery = values.Encode()
 	http.Redirect(w, r, back.String(), http.StatusSeeOther)
+}
+
+// reader returns to whom a form has written, or "".
+func (s *server) reader(ctx context.Context, action string, f form) string {
+	if action != "reply" {
+		return f.Get("to")
+	}
+	l, _ := s.letter(ctx, f.item) // without it the notice says less
+	return l.From
 }
 
 // ask shows a question whose answer repeats the form with one more field.
@@ -144,8 +156,20 @@ func (s *server) reply(ctx context.Context, f form) error {
 // lines undoes what browsers make of line breaks in forms.
 func lines(text string) string { return strings.ReplaceAll(text, "\r\n", "\n") }
 
+// declined is the answer to a question that is marked as done while it blocks its sender.
+const declined = "[No answer: your question was closed on the web page. This is not an approval.]"
+
 func (s *server) ack(ctx context.Context, f form) error {
-	_, err := s.Inbox.AckMany(ctx, app.AckMany{Items: f.items(), Subscriber: f.Get("as"), Subscription: f.Get("subscription")})
+	blocking, err := s.Blocking(ctx)
+	for _, q := range blocking {
+		if err == nil && q.To == s.Person && f.Get("as") == s.Person && slices.Contains(f.items(), q.ID) {
+			_, err = s.Reply(ctx, app.Reply{Message: q.ID, From: s.Person, Text: declined})
+		}
+	}
+	if err != nil {
+		return err
+	}
+	_, err = s.Inbox.AckMany(ctx, app.AckMany{Items: f.items(), Subscriber: f.Get("as"), Subscription: f.Get("subscription")})
 	return err
 }
 

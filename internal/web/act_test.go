@@ -24,7 +24,7 @@ func TestWEB3_Answer(t *testing.T) {
 	if status != http.StatusSeeOther || to != "/agent?done=reply&name=planner" {
 		t.Errorf("%d %s", status, to)
 	}
-	if text := r.get(to); !strings.Contains(text, "one<br>\ntwo") || !strings.Contains(text, "Your answer was sent.") {
+	if text := r.get(to); !strings.Contains(text, "one\ntwo") || !strings.Contains(text, "Your answer was sent.") {
 		t.Error(text)
 	}
 	if text := r.get("/"); strings.Contains(text, "first question") || !strings.Contains(text, "second question") {

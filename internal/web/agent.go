@@ -2,9 +2,12 @@ package web
 
 import (
 	"bytes"
+	"cmp"
 	"context"
+	"encoding/json"
 	"net/http"
 	"slices"
+	"strings"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
@@ -99,7 +102,29 @@ func (s *server) thread(r *http.Request, d *agentData) (err error) {
 	for i, l := range d.Letters {
 		d.Letters[i].Blocks = slices.ContainsFunc(d.Waits, func(q app.Letter) bool { return q.ID == l.ID })
 	}
-	return err
+	if err != nil {
+		return err
+	}
+	return s.addNews(r.Context(), d)
+}
+
+// addNews puts what tundish watch has said about the agent's branches among its messages, as letters
+// without sender and reader (WEB-9).
+func (s *server) addNews(ctx context.Context, d *agentData) error {
+	for _, key := range d.newsKeys() {
+		page, err := s.Inbox.Browse(ctx, app.Browse{Queue: inbox.WatchQueue, Find: key, Before: d.Before, Limit: maxBranches})
+		if err != nil {
+			return err
+		}
+		for _, item := range page.Items {
+			var news struct{ Text string }
+			if item.ID >= d.Older && item.Key != nil && strings.EqualFold(*item.Key, key) && json.Unmarshal(item.Payload, &news) == nil {
+				d.Letters = append(d.Letters, app.Letter{ID: item.ID, At: item.CreatedAt, Message: inbox.Message{Text: news.Text}})
+			}
+		}
+	}
+	slices.SortFunc(d.Letters, func(a, b app.Letter) int { return cmp.Compare(a.ID, b.ID) })
+	return nil
 }
 
 // openQuestion returns the question with which the agent waits for the person, or else its
@@ -137,7 +162,7 @@ func (s *server) fieldFor(r *http.Request, p page, agent *agentData) (_ *field, 
 		return &field{button: p.Button("send", "Write to "+agent.Name, "to", agent.Name), Key: agent.Name + " 0", To: agent.Name}, err
 	}
 	answer := p.Answer(question)
-	answer.About = gist(question.Text)
+	answer.About = service.Gist(question.Text)
 	return &answer, err
 }
 

@@ -67,7 +67,7 @@ func TestWEB11_Drafts(t *testing.T) {
 	b.see(".notice", "Your answer was sent.")
 	b.drafts("1=Yes")
 	b.until("document.querySelectorAll('.mine').length === 1")
-	if got := r.answerTo(urgent) + "," + r.answerTo(other); got != "No," {
+	if got := r.answerTo(urgent) + "," + r.answerTo(other); got != "No,"+declined {
 		t.Errorf("the agents have got %q", got)
 	}
 }
@@ -146,4 +146,6 @@ func TestWEB12_Calls(t *testing.T) {
 	b.script("dispatchEvent(new Event('pagehide'))")
 	r.send("docs", "ann", "news")
 	b.until("tabs.every(tab => tab.document.title.startsWith('(3) ')) && notes.slice(1).join() === 'docs wrote: news'")
+	r.mute()
+	b.until("tabs.every(tab => tab.document.title.startsWith('(4) ')) && notes.length === 3 && notes[2].startsWith('An agent needs you: main of me/app')")
 }

@@ -18,12 +18,18 @@ import (
 // maxRows is how many rows a table shows, the ones that need somebody most.
 const maxRows = 50
 
+// maxDead is how many dead letters get a row of their own.
+const maxDead = 20
+
 // homeData is what the first page shows.
 type homeData struct {
 	Letters    []app.Letter
-	Skip, Rest int     // open messages before and after them
-	Next       int     // Skip of the next page
-	AllDone    *button // for those that are no questions, if there are many
+	Blocking   int // how many of them come before Halted
+	Halted     []need
+	Closed     map[string]bool // by sender
+	Skip, Rest int             // open messages before and after them
+	Next       int             // Skip of the next page
+	AllDone    *button         // for those that are no questions, if there are many
 	Dead       []deadLetter
 	Prompts    []outbox.Entry
 	Needs      []need
@@ -34,8 +40,8 @@ type homeData struct {
 	Start      string // the command that connects the first agent
 }
 
-// Problems counts what needs the person besides messages.
-func (d *homeData) Problems() int { return d.Total - d.Next - d.Rest }
+// Problems counts what needs the person below the messages.
+func (d *homeData) Problems() int { return d.Total - d.Next - d.Rest - len(d.Halted) }
 
 // deadLetter is an item on which every attempt failed.
 type deadLetter struct {
@@ -75,6 +81,7 @@ func head(p *page, state *snapshot) *snapshot {
 		return &snapshot{}
 	}
 	p.Stopped = state.Stopped
+	p.Halted, _ = service.Stopped(state.Needs)
 	return state
 }
 
@@ -102,25 +109,37 @@ func (s *server) home(r *http.Request, p *page) error {
 			return err
 		}
 	}
-	shown := map[string]bool{}
-	for _, d := range data.Dead {
-		shown[d.Subscription] = true
-	}
-	data.Total += len(data.Dead) + len(data.Prompts)
-	for _, n := range state.Needs {
-		if n.Agent == s.Person || n.About == service.OutboxNeed && state.Stopped <= int64(len(data.Prompts)) || n.About == service.ParkedNeed && shown[n.Sub.Subscription] {
-			continue // it is there already
-		}
-		data.Total++
-		if len(data.Needs) < maxRows {
-			data.Needs = append(data.Needs, need{n, s.Command(n.Do...), s.Command(n.Or...)})
-		}
-	}
+	s.addNeeds(data, state)
 	blocking, err := s.Blocking(r.Context())
 	data.Agents, data.More.Agents = s.repositories(state, blocking)
 	data.Queues, data.More.Queues = state.Rows[:min(maxRows, len(state.Rows))], max(0, len(state.Rows)-maxRows)
 	p.Data = data
 	return err
+}
+
+// addNeeds adds and counts what needs the person besides messages.
+func (s *server) addNeeds(d *homeData, state *snapshot) {
+	shown := map[string]int64{}
+	for _, dead := range d.Dead {
+		shown[dead.Subscription]++
+	}
+	d.Total += len(d.Dead) + len(d.Prompts)
+	for _, n := range state.Needs {
+		count, list := int64(1), &d.Needs
+		switch {
+		case n.Key != "":
+			list = &d.Halted
+		case n.About == service.ParkedNeed:
+			count = n.Sub.Parked - shown[n.Sub.Subscription]
+		case n.About == service.OutboxNeed:
+			count = state.Stopped - int64(len(d.Prompts))
+		case n.Agent == s.Person: // their messages are there already
+			count = 0
+		}
+		if d.Total += int(max(0, count)); count > 0 && len(*list) < maxRows {
+			*list = append(*list, need{n, s.Command(n.Do...), s.Command(n.Or...)})
+		}
+	}
 }
 
 // openLetters reads a page of the messages that wait for the person (WEB-2).
@@ -131,7 +150,12 @@ func (s *server) openLetters(r *http.Request, p *page, d *homeData) (err error) 
 			break
 		}
 	}
-	d.Total = p.Open
+	d.Total, d.Blocking, d.Closed = p.Open, service.Stuck{Letters: d.Letters}.Blocking(), map[string]bool{}
+	for _, l := range d.Letters {
+		if _, known := d.Closed[l.From]; !known && !l.Blocks {
+			d.Closed[l.From] = s.IsClosed(l.From)
+		}
+	}
 	d.Next = d.Skip + len(d.Letters)
 	d.Rest = max(0, d.Total-d.Next)
 	if notes := slices.DeleteFunc(slices.Clone(d.Letters), func(l app.Letter) bool { return l.Until != 0 }); len(notes) > 2 {
@@ -140,11 +164,11 @@ func (s *server) openLetters(r *http.Request, p *page, d *homeData) (err error) 
 	return err
 }
 
-// deadLetters returns the first few dead letters of each subscription that has some.
+// deadLetters returns the first dead letters of the subscriptions that have some.
 func (s *server) deadLetters(ctx context.Context, state *snapshot) (dead []deadLetter, err error) {
 	for _, sub := range state.Subscriptions {
-		for _, lease := range sub.ParkedItems[:min(3, len(sub.ParkedItems))] {
-			if len(dead) == 10 {
+		for _, lease := range sub.ParkedItems[:min(maxDead/2, len(sub.ParkedItems))] {
+			if len(dead) == maxDead {
 				return dead, nil
 			}
 			item, err := s.Inbox.Item(ctx, lease.Item)

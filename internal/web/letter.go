@@ -1,7 +1,6 @@
 package web
 
 import (
-	"cmp"
 	"fmt"
 	"html/template"
 	"strings"
@@ -32,8 +31,8 @@ type body struct {
 func bodyOf(l app.Letter) body {
 	text := domain.Truncate(l.Text, listBytes)
 	b := body{ID: l.ID, Cut: len(text) < len(l.Text)}
-	if l.From == "" { // a payload, which has one line
-		text = "    " + text
+	if l.From == "" { // a payload or a log, and no Markdown
+		text = "    " + strings.ReplaceAll(text, "\n", "\n    ")
 	}
 	lines := 0
 	for line := range strings.Lines(l.Text) {
@@ -42,7 +41,7 @@ func bodyOf(l app.Letter) body {
 		}
 	}
 	b.HTML, b.Long = markdown.Render(text), lines > foldLines
-	if last := closingQuestion(l.Text); b.Long && last != "" {
+	if last := service.ClosingQuestion(l.Text); b.Long && last != "" {
 		b.Question = markdown.Render(last)
 	}
 	return b
@@ -81,18 +80,4 @@ func letterOf(item inbox.Item) (l app.Letter) {
 		l = app.Letter{Message: m, ID: item.ID, To: inbox.MailboxOwner(item.Queue), At: item.CreatedAt}
 	}
 	return l
-}
-
-// gist is a message in one line: the question with which it ends, or else its beginning.
-func gist(text string) string {
-	return service.Line(strings.TrimLeft(cmp.Or(closingQuestion(text), text), "# "), maxSummary)
-}
-
-// closingQuestion returns the last line of a text, if it is a short question.
-func closingQuestion(text string) string {
-	text = strings.TrimSpace(inbox.Strip(text))
-	if last := text[strings.LastIndexByte(text, '\n')+1:]; len(last) < 4*lineBytes && strings.Contains(last+" ", "? ") {
-		return last
-	}
-	return ""
 }

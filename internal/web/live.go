@@ -9,6 +9,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/service"
 )
 
 // Times of the stream of changes.
@@ -19,6 +20,7 @@ const (
 
 // events is the stream that the tabs of a browser share (WEB-5). "changed" makes them fetch
 // their pages. "mail" has what calls the person, and does not wait until a large inbox is read.
+// Without "alive", a page could not tell a quiet server from a frozen one.
 func (s *server) events(w http.ResponseWriter, r *http.Request) {
 	control := http.NewResponseController(w)
 	_ = control.SetReadDeadline(time.Time{}) // or the server would end the stream when the time for a request is over
@@ -45,7 +47,7 @@ func (s *server) events(w http.ResponseWriter, r *http.Request) {
 		}
 	})
 	told := ""
-	s.onChange(ctx, func() {
+	s.onChange(ctx, func() { send("alive", "yes") }, func() {
 		select {
 		case changes <- struct{}{}:
 		default:
@@ -57,8 +59,8 @@ func (s *server) events(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// onChange calls changed at once, and then at most once a second.
-func (s *server) onChange(ctx context.Context, changed func()) {
+// onChange calls changed at once, and then at most once a second. In other seconds it calls alive.
+func (s *server) onChange(ctx context.Context, alive, changed func()) {
 	var seen [2]any
 	var told time.Time
 	for tick := time.Tick(beat); ; {
@@ -67,6 +69,8 @@ func (s *server) onChange(ctx context.Context, changed func()) {
 		if err == nil && version != seen || time.Since(told) > stale {
 			seen, told = version, time.Now()
 			changed()
+		} else {
+			alive()
 		}
 		select {
 		case <-ctx.Done():
@@ -78,9 +82,9 @@ func (s *server) onChange(ctx context.Context, changed func()) {
 	}
 }
 
-// mail returns the number of open messages and the newest of them, as JSON (WEB-12).
+// mail returns how many are stuck on the person, the newest messages and who else is, as JSON (WEB-12).
 func (s *server) mail(ctx context.Context) (string, error) {
-	_, open, err := s.OpenMail(ctx, app.OpenMail{To: s.Person})
+	stuck, err := s.Stuck(ctx, app.OpenMail{To: s.Person})
 	if err != nil {
 		return "", err
 	}
@@ -88,8 +92,12 @@ func (s *server) mail(ctx context.Context) (string, error) {
 	letters := []map[string]any{}
 	for _, item := range newest.Items {
 		if l := letterOf(item.Item); l.ID != 0 && len(item.Acks) == 0 {
-			letters = append(letters, map[string]any{"id": l.ID, "at": l.At, "from": l.From, "asks": l.Until != 0, "text": gist(l.Text)})
+			letters = append(letters, map[string]any{"id": l.ID, "at": l.At, "from": l.From, "asks": l.Until != 0, "text": service.Gist(l.Text)})
 		}
 	}
-	return domain.JSON(map[string]any{"open": open, "letters": letters}), err
+	stopped := []map[string]any{}
+	for _, n := range stuck.Stopped {
+		stopped = append(stopped, map[string]any{"key": n.Key, "text": n.Notice()})
+	}
+	return domain.JSON(map[string]any{"open": stuck.Count(), "letters": letters, "stopped": stopped}), err
 }

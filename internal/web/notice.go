@@ -12,7 +12,8 @@ func (s *server) notice(r *http.Request, p *page) {
 	action := r.FormValue("done")
 	p.Notice = map[string]string{
 		"send": "Your message was sent.", "reply": "Your answer was sent.", "ack": "Done: it is acked.", "undo": "Open again.",
-		"nack": "Given back. Somebody else can have it now.", "unpark": "The next pull delivers it again.", "retry": "The worker sends it again.",
+		"closed": "Sent, but that session is closed. The next one of its name gets your message.",
+		"nack":   "Given back. Somebody else can have it now.", "unpark": "The next pull delivers it again.", "retry": "The worker sends it again.",
 		"dismiss": "The prompt was deleted.", "park": "The workspace is parked.", "resume": "The workspace is not parked any more.",
 	}[action]
 	items := form{Values: r.Form}.items()
@@ -29,6 +30,9 @@ func (s *server) notice(r *http.Request, p *page) {
 	case l.ID == 0:
 		p.Notice = fmt.Sprintf("Done with #%d.", items[0])
 	default:
-		p.Notice = fmt.Sprintf("Done with #%d from %s: “%s”", l.ID, l.From, service.Line(gist(l.Text), 60))
+		p.Notice = fmt.Sprintf("Done with #%d from %s: “%s”", l.ID, l.From, service.Line(service.Gist(l.Text), 60))
+		if l.Until > s.Now().Unix() {
+			p.Notice += " Its sender goes on with no answer."
+		}
 	}
 }

@@ -35,6 +35,9 @@ func (s *server) outbox(r *http.Request, p *page) error {
 	if err != nil {
 		return err
 	}
+	if state, _ := s.state.recent(r.Context(), 0); state != nil { // the title can do without it
+		head(p, state)
+	}
 	p.Stopped, p.Late = status.Entries[outbox.StatusError], s.late(status.At)
 	data := &outboxData{Status: status.Status, Start: s.Command("outbox", "accept", "WORKSPACE", "SESSION", "run the tests again"), Worker: s.Command("outbox", "run", "--deliver", "exec:PROGRAM")}
 	only := r.URL.Query().Get("status")

@@ -16,6 +16,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/web/markdown"
 )
 
@@ -25,11 +26,12 @@ type page struct {
 	Part     string // of the navigation: agents, outbox, or empty
 	Person   string
 	ReadOnly bool
-	Notice   string  // about the last action
-	Undo     *button // for that action, or nil
-	Open     int     // messages that wait for the person
-	Early    bool    // after a start, the state is still being read
-	Command  string  // that a reader may need
+	Notice   string         // about the last action
+	Undo     *button        // for that action, or nil
+	Open     int            // messages that wait for the person
+	Halted   []service.Need // who else is stuck on them
+	Early    bool           // after a start, the state is still being read
+	Command  string         // that a reader may need
 	Find     string
 	Database string
 	Version  string
@@ -40,6 +42,9 @@ type page struct {
 	Once     string // makes a form work once
 	Data     any
 }
+
+// Stuck counts who is stuck on the person.
+func (p page) Stuck() int { return service.Stuck{Open: p.Open, Stopped: p.Halted}.Count() }
 
 // wait is how long this page waits for the newest state.
 func (p page) wait() time.Duration {
@@ -185,10 +190,13 @@ func functions(now func() time.Time) template.FuncMap {
 		"summary":  summary,
 		"since":    func(at int64) string { return humanize.Span(max(0, now().Unix()-at)) },
 		"body":     bodyOf,
-		"gist":     gist,
+		"gist":     service.Gist,
 		"excerpt":  excerpt,
 		"markdown": markdown.Render,
 		"blank":    blank,
+		"news": func(key string) string {
+			return "/queue?" + url.Values{"name": {inbox.WatchQueue}, "find": {key}}.Encode()
+		},
 		"to": func(path string, pairs ...any) string {
 			values := url.Values{}
 			for i := 0; i+1 < len(pairs); i += 2 {

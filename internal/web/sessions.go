@@ -31,6 +31,7 @@ type agentRow struct {
 type sessionRow struct {
 	session.Session
 	service.BranchSummary
+	News       string // the key of the items about its branch
 	Repository string
 	Others     []branchRow // the latest that it has pushed, besides the one that is checked out
 	More       int         // how many further ones there are
@@ -38,11 +39,25 @@ type sessionRow struct {
 
 // branchRow is a branch with its checks.
 type branchRow struct {
-	Branch string
+	Branch, News string
 	service.BranchSummary
 }
 
 const maxBranches = 5
+
+func newsKey(branch session.Upstream) string { return branch.Repo + ":" + branch.Branch }
+
+// newsKeys returns the keys of the items about an agent's branches, each once.
+func (a agentRow) newsKeys() (keys []string) {
+	for _, s := range a.Sessions {
+		keys = append(keys, s.News)
+		for _, other := range s.Others {
+			keys = append(keys, other.News)
+		}
+	}
+	slices.Sort(keys)
+	return slices.DeleteFunc(slices.Compact(keys), func(key string) bool { return key == "" })
+}
 
 // readSessions returns the sessions of each agent. A repository has its name on the server if
 // one of its sessions knows that, and else the folder of its main worktree.
@@ -52,7 +67,7 @@ func (s *server) readSessions(ctx context.Context, agents []service.Agent) (_ ma
 		for _, one := range a.Wake.Sessions {
 			row := sessionRow{Session: one, Repository: git.MainWorktree(one.Folder)}
 			if one.Upstream.Repo != "" {
-				names[row.Repository] = one.Upstream.Repo
+				names[row.Repository], row.News = one.Upstream.Repo, newsKey(one.Upstream)
 				if row.BranchSummary, err = s.Branch(ctx, one.Upstream); err != nil {
 					return nil, err
 				}
@@ -64,7 +79,7 @@ func (s *server) readSessions(ctx context.Context, agents []service.Agent) (_ ma
 				if err != nil {
 					return nil, err
 				}
-				row.Others = append(row.Others, branchRow{branch.Branch, summary})
+				row.Others = append(row.Others, branchRow{branch.Branch, newsKey(branch), summary})
 			}
 			rows[a.Name] = append(rows[a.Name], row)
 		}

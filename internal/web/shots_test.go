@@ -84,7 +84,7 @@ func (r *rig) team() {
 	at(11)
 	r.send("search.codex", "ann", "The new index is ready for review.\n\n| query | before | after |\n|---|--:|--:|\n| by title | 410 ms | 12 ms |\n| by tag | 95 ms | 9 ms |")
 	at(4)
-	r.question("shop.claude", "ann", "`TestLimit` fails because an order of **exactly** 500 € passes. This fixes it:\n"+patch+"It changes what customers can order. Shall I apply it, or change the test?")
+	r.question("shop.claude", "ann", "`TestLimit` fails because an order of **exactly 500 euros** passes. This fixes it:\n"+patch+"It changes what customers can order. Shall I apply it, or change the test?")
 	at(2)
 	r.question("api.codex", "api.claude", "May I rename `Order.Sum` while you work on the migration?")
 	at(0)

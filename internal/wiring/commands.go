@@ -80,7 +80,8 @@ func adminCommands() []cli.Group {
 			{Name: "docs", New: admincmd.Docs, Plain: true},
 			{Name: "version", New: admincmd.Version, Plain: true},
 		}},
-		{Commands: []cli.Command{ // for who packages tundish
+		{Commands: []cli.Command{ // for hooks, and for who packages tundish
+			{Name: "notifier", New: agentcmd.Notifier},
 			{Name: "gen-man", New: admincmd.Man, Plain: true},
 			{Name: "gen-reference", New: admincmd.Reference, Plain: true},
 			{Name: "gen-completions", New: admincmd.Completions, Plain: true},

@@ -35,6 +35,8 @@ With PostgreSQL, it also checks the server and prints the SQL that grants others
 access. After restoring such a database, run "tundish doctor --restored" once.
 This prevents id reuse and parks prompts that may already have been sent.
 
+If notifications are on, it sends a test.
+
 Exits 1 if something is wrong. Items and positions do not change.`,
 		Example: "  tundish doctor\n  tundish doctor codex\n  tundish doctor --json",
 		Args:    cli.Operands("[HOST]"),
@@ -56,6 +58,7 @@ Exits 1 if something is wrong. Items and positions do not change.`,
 			d.inbox(cmd.Context())
 			d.sessions()
 			d.poller()
+			d.notifications(cmd.Context())
 			if err := d.hosts(cmd.Context(), hosts, len(args) > 0); err != nil {
 				return err
 			}

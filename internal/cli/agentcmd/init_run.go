@@ -56,7 +56,7 @@ func (s *setup) run(ctx context.Context, args []string) (err error) {
 	if s.namesSessions() {
 		s.tellSessions(ctx, plans[0])
 	}
-	return nil
+	return s.offerNotifications()
 }
 
 // namesSessions reports whether the call installs hooks that give each session its own name.

@@ -1,6 +1,7 @@
 package agentcmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strconv"
@@ -13,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/cli/inboxcmd"
 	"github.com/tundish-go/tundish/internal/service"
@@ -70,6 +72,7 @@ others, it exits 1 immediately and names the message to answer first.`,
 				if err != nil {
 					return err
 				}
+				notifyOf(cmd.Context(), env, request.To)
 				return printSent(env, sent...)
 			})
 		},
@@ -77,6 +80,14 @@ others, it exits 1 immediately and names the message to answer first.`,
 	cmd.Flags().StringVar(&as, "as", "", "the sender `ME`")
 	cmd.Flags().StringVar(&wait, "wait", "", "wait up to this `DURATION`, such as 10m, and print the reply")
 	return cmd
+}
+
+// notifyOf lets a script's message notify the person although no session is open. An agent's shell
+// may be a sandbox, so there it is left to hooks.
+func notifyOf(ctx context.Context, env *cli.Env, to string) {
+	if settings := env.Notifications(); settings.Command != nil && len(agent.Enclosing(env.Getenv)) == 0 && to == cmp.Or(settings.As, env.Sessions().Person()) {
+		env.StartNotifier(ctx)
+	}
 }
 
 // Reply is tundish reply.
@@ -190,6 +201,7 @@ func ask(ctx context.Context, env *cli.Env, s *service.Service, request app.Send
 	if err != nil {
 		return err
 	}
+	notifyOf(ctx, env, request.To)
 	env.Notes(question.Notes)
 	from := request.To
 	err = s.Await(ctx, question, env.Out, func(who, text string) []byte {

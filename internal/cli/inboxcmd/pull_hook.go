@@ -112,6 +112,11 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h agent.Host, request app.Pull
 		// Without a deadline the store shortens its log at the end. No mail is lost if the host kills that.
 		return env.WithInbox(cmd.Context(), func(in *app.Inbox) error { return env.Sessions().End(ctx, in, &hook) })
 	}
+	if in := hook.Input; in.Event != "" && in.Event == h.Sessions.Dialog {
+		ctx, cancel := limit.bound(cmd.Context(), env.Begun)
+		defer cancel()
+		return env.Sessions().Asked(ctx, h.Name, in.Session)
+	}
 	event, why, ok := h.EventFor(hook.Input, f.event, f.subagents)
 	if !ok {
 		if why == "" && len(f.recipes) > 0 && slices.ContainsFunc(hook.Input.Pushing, rules.HasPush) {
@@ -127,6 +132,9 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h agent.Host, request app.Pull
 		}
 		env.Note("nothing was pulled: %s", why)
 		return nil
+	}
+	if hook.Input.Typed || hook.Input.Notice || event.Name == h.Sessions.Start || h.Sessions.Start == "" && hook.Input.Session != "" {
+		defer env.StartNotifier(cmd.Context()) // once the session is recorded
 	}
 	return timely(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
 		return env.Sessions().Deliver(ctx, in, &session.Delivery{

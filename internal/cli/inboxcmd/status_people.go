@@ -27,7 +27,7 @@ func watchStatus(ctx context.Context, env *cli.Env, s *service.Service, all bool
 			return app.Rest, err
 		}
 		if env.Colours() {
-			env.Print("\x1b[H\x1b[2J") // from the top of an empty screen
+			env.ClearScreen()
 		} else if shown != "" {
 			env.Print("\n")
 		}

@@ -52,6 +52,7 @@ type Session struct {
 
 	Worked  int64 // Unix microseconds of its last hook in a turn; 0 for none
 	Shown   int64 // Unix microseconds at which its conversation was last known to be on the screen
+	Asked   int64 // Unix microseconds at which a hook last announced a dialog; 0 for never
 	Working bool  // its last hook did not end the turn
 
 	// These are not stored.

@@ -73,6 +73,15 @@ func (r *Reconciler) Edit(ctx context.Context, s *rules.Session, do func(*rules.
 	})
 }
 
+// Asked records that the host of a conversation is about to show a dialog (SEE-3).
+func (r *Reconciler) Asked(ctx context.Context, host, conversation string) error {
+	s := r.Records.ByID(host, conversation)
+	if s == nil {
+		return nil
+	}
+	return r.Edit(ctx, s, func(s *rules.Session) error { s.Asked = time.Now().UnixMicro(); return nil })
+}
+
 // Siblings returns this user's other sessions that may use the same server by another address,
 // and so have another registry.
 func (r *Reconciler) Siblings(key string) (all []rules.Neighbor) {

@@ -20,7 +20,7 @@ func fields(s *session.Session) map[string]any {
 		"headless": &s.Headless, "script": &s.Script, "app": &s.App, "remote": &s.Remote,
 		"given": &s.Roles.Terminal, "stray": &s.Roles.Server,
 		"process": &s.Process, "birth": &s.Birth, "space": &s.Space,
-		"conversation": &s.Conversation, "notified": &s.Notified, "trace": &s.Trace, "transcript": &s.Transcript, "replay": &s.Replay,
+		"conversation": &s.Conversation, "notified": &s.Notified, "trace": &s.Trace, "transcript": &s.Transcript, "replay": &s.Replay, "asked": &s.Asked,
 		"recipe": &s.Recipes, "watched": &s.Watched, "stamp": &s.Stamp, "git-error": &s.GitError, "retry": &s.Retry,
 		"has-pushes": &s.HasPushes, "has-push-news": &s.HasPushNews,
 		"pending": &s.Pending.Lines, "pending-folder": &s.Pending.Folder, "pending-since": &s.Pending.Since,

@@ -141,6 +141,11 @@ func (r *Store) replace(path string, text []byte) error {
 	return r.Failed(os.Rename(draft, path))
 }
 
+// Put writes a file that belongs to no single session.
+func (r *Store) Put(ctx context.Context, name, text string) error {
+	return r.Change(ctx, func(context.Context) error { return r.replace(r.Path(name), []byte(text)) })
+}
+
 // older returns the files in a folder that have not changed for some time.
 func (r *Store) older(folder string, age time.Duration) (names []string) {
 	entries, _ := os.ReadDir(r.path(folder, "")) // without the folder there are none

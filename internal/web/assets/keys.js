@@ -11,16 +11,35 @@ const keys = {
     const field = details?.querySelector('textarea') ?? document.querySelector('textarea')
     field?.focus()
   },
+  d: () => document.activeElement.closest('[data-row]')?.querySelector('form[action="/do/ack"]')?.requestSubmit(),
+  u: () => document.querySelector('.notice form')?.requestSubmit(),
 }
-function step(by) {
-  const rows = [...document.querySelectorAll('[data-row]:not(.gone)')].filter(r => r.offsetParent && focusable(r))
-  const at = rows.indexOf(document.activeElement.closest('[data-row]'))
-  focusable(rows[at < 0 ? 0 : Math.max(0, Math.min(rows.length - 1, at + by))] ?? document.body)?.focus()
+const rows = () => [...document.querySelectorAll('[data-row]:not(.gone)')].filter(r => r.offsetParent && focusable(r))
+const place = () => rows().indexOf(document.activeElement.closest('[data-row]'))
+function focusRow(at) {
+  const all = rows()
+  focusable(all[Math.max(0, Math.min(all.length - 1, at))] ?? document.body)?.focus()
 }
+const step = by => focusRow(place() < 0 ? 0 : place() + by)
+
+// keepFocus makes a change. If that removes what has the focus, the row in its place gets it.
+export function keepFocus(change) {
+  const at = place(), had = document.activeElement
+  change()
+  if (had !== document.body && !had.checkVisibility({ visibilityProperty: true })) focusRow(at)
+}
+
+// leave keeps the draft, and the row for the next key.
+function leave(field) {
+  const row = field.closest('[data-row]')
+  row ? focusable(row).focus() : field.blur()
+}
+
 document.addEventListener('keydown', event => {
   const typing = event.target.matches('input, textarea')
   if (typing && event.key === 'Enter' && (event.ctrlKey || event.metaKey)) event.target.form.requestSubmit()
+  if (typing && event.key === 'Escape' && !event.isComposing) leave(event.target)
   if (typing || event.ctrlKey || event.metaKey || event.altKey || !keys[event.key]) return
   event.preventDefault()
-  keys[event.key]()
+  if (!event.repeat || event.key !== 'd') keys[event.key]()
 })

@@ -1,10 +1,13 @@
 // A browser opens only six connections to a server. So one tab listens, hidden or not, and tells the others.
 import { recall, remember } from './drafts.js'
 
-// listen calls tell with 'changed', 'mail' or 'error'.
+// listen calls tell with 'changed', 'mail', 'alive' or 'error'. Silence is an error too.
 export function listen(tell) {
   const tabs = new BroadcastChannel('events')
+  let silence
   const receive = ({ type, data }) => {
+    clearTimeout(silence)
+    silence = setTimeout(tell, 6000, 'error')
     if (type === 'mail') call(JSON.parse(data))
     tell(type)
   }
@@ -12,10 +15,10 @@ export function listen(tell) {
   const lead = () => navigator.locks.request('events', () => new Promise(release => {
     const stream = new EventSource('/events')
     addEventListener('pagehide', () => { stream.close(); release() })
-    for (const type of ['changed', 'mail', 'error']) stream.addEventListener(type, ({ data }) => {
+    for (const type of ['changed', 'mail', 'alive', 'error']) stream.addEventListener(type, ({ data }) => {
       tabs.postMessage({ type, data })
       receive({ type, data })
-      if (type === 'mail') setTimeout(notify, 300, JSON.parse(data).letters) // a tab with the focus comes first
+      if (type === 'mail') setTimeout(notify, 300, JSON.parse(data)) // a tab with the focus comes first
       if (stream.readyState === EventSource.CLOSED) { release(); setTimeout(lead, 5000) }
     })
   }))
@@ -23,9 +26,18 @@ export function listen(tell) {
   addEventListener('pageshow', ({ persisted }) => persisted && lead())
 }
 
-function call({ open, letters }) {
-  document.title = (open ? `(${open}) ` : '') + document.title.replace(/^\(\d+\) /, '')
-  if (!document.hidden && document.hasFocus()) takeNew(letters)
+function call({ open, letters, stopped }) {
+  document.title = (open ? `(${open}) ` : '') + document.title.replace(/^(\(offline\) )?(\(\d+\) )?/, '')
+  if (document.hidden || !document.hasFocus()) return
+  takeNew(letters)
+  takeStopped(stopped)
+}
+
+// takeStopped is takeNew for dialogs, usage limits and builds.
+function takeStopped(stopped) {
+  const told = recall('stopped') ?? []
+  remember('stopped', stopped.map(({ key }) => key))
+  return stopped.filter(({ key }) => !told.includes(key))
 }
 
 // takeNew returns the messages of which no tab has told the person yet.
@@ -39,7 +51,11 @@ function takeNew(letters) {
 const button = document.getElementById('notify')
 const wanted = () => recall('notify') === true && window.Notification?.permission === 'granted'
 
-function notify(letters) {
+function notify({ letters, stopped }) {
+  for (const { key, text } of takeStopped(stopped).filter(wanted)) {
+    const note = new Notification('An agent needs you', { body: text, tag: key, requireInteraction: true })
+    note.onclick = () => { open('/', 'tundish')?.focus(); note.close() }
+  }
   for (const { id, from, asks, text } of takeNew(letters).reverse().filter(wanted)) {
     const note = new Notification(asks ? `${from} waits for your answer` : `${from} wrote`, { body: text, tag: id, requireInteraction: asks })
     note.onclick = () => { open(`/agent?${new URLSearchParams({ name: from, re: id })}`, 'tundish')?.focus(); note.close() }

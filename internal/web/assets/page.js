@@ -1,12 +1,12 @@
 // Scripts are optional: each page and each form works without them.
 import { draftFor, restoreDrafts, saveDraft } from './drafts.js'
-import './keys.js'
+import { keepFocus } from './keys.js'
 import { listen } from './live.js'
 import { postponed, steady, update } from './morph.js'
 
 const live = document.getElementById('live'), notices = document.getElementById('notices')
 const agent = document.getElementById('talk')?.dataset.agent
-let paused = false, outdated = false, due = false, last = Promise.resolve()
+let paused = false, outdated = false, due = false, silent = false, last = Promise.resolve()
 
 // inTurn runs requests one after the other, so that an older page never replaces a newer one.
 const inTurn = (request, failed) => last = last.then(request).catch(failed)
@@ -22,6 +22,8 @@ async function load(address, options) {
 function say(text) {
   live.textContent = outdated ? 'live: off, reload' : paused ? 'paused' : text
   live.classList.toggle('off', live.textContent !== 'live')
+  silent = text !== 'live'
+  document.title = (silent ? '(offline) ' : '') + document.title.replace(/^\(offline\) /, '')
 }
 
 function show(page) {
@@ -69,14 +71,17 @@ addEventListener('submit', event => {
     body.set('back', location.href)
     body.delete('once')
   }
+  const slow = setTimeout(complain, 2000, { message: 'Not stored yet: tundish web is slow to answer.' })
   inTurn(async () => {
-    const page = await load(form.action, { method: 'POST', body })
+    const page = await load(form.action, { method: 'POST', body }).finally(() => clearTimeout(slow))
     if (field?.value.startsWith(text)) { field.value = field.value.slice(text.length); saveDraft(field); setQuery('re') }
     form.classList.add('sent')
     // Updates don't bring the older messages of a conversation.
     document.querySelector(`article#letter-${body.get('item')}`)?.classList.toggle('settled', !form.action.endsWith('undo'))
-    notices.replaceChildren(...page.getElementById('notices').children)
-    show(page)
+    keepFocus(() => {
+      notices.replaceChildren(...page.getElementById('notices').children)
+      show(page)
+    })
     if (field) document.getElementById('scroll')?.scrollTo(0, 0)
   }, complain)
 })
@@ -123,7 +128,11 @@ complete()
 if (live) {
   live.hidden = false
   live.title = 'This page shows changes at once. Click to pause it, or to go on.'
-  listen(event => event === 'error' ? say('live: no answer') : refresh())
+  listen(event => {
+    if (event === 'error') return say('live: no answer')
+    if (event !== 'alive' || silent) refresh()
+    if (silent && (paused || document.hidden)) say('live')
+  })
   document.addEventListener('visibilitychange', refresh)
   addEventListener('pointerout', ({ target, relatedTarget }) => postponed?.contains(target) && !postponed.contains(relatedTarget) && refresh())
   refresh()

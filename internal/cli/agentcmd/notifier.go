@@ -1,0 +1,64 @@
+package agentcmd
+
+import (
+	"cmp"
+	"context"
+	"os"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/tundish-go/tundish/internal/agent"
+	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/session/notifier"
+)
+
+// Notifier is tundish notifier, which hooks start.
+func Notifier(env *cli.Env) *cobra.Command {
+	return &cobra.Command{
+		Use:    "notifier",
+		Short:  "Run the notification command while sessions are open",
+		Hidden: true,
+		Args:   cli.Operands(),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return env.WithService(cmd.Context(), service.Waker, func(s *service.Service) error {
+				_ = os.Chdir(s.Sessions.Home) // so that it keeps no worktree in use
+				return s.Notify(cmd.Context(), func() (string, []string, error) {
+					settings, err := env.NotifySettings()
+					return settings.As, settings.Command, err
+				})
+			})
+		},
+	}
+}
+
+// notifications tries the notification command (NOTIFY-5).
+func (d *diagnosis) notifications(ctx context.Context) {
+	const about, guide = "notify", `see "Get notified" in tundish docs how-to-web`
+	given, _, broken := d.env.Configuration()
+	settings, err := d.env.NotifySettings()
+	sessions := d.env.Sessions()
+	switch {
+	case broken != nil: // which was reported
+	case err != nil:
+		d.bad(about, err.Error(), "")
+	case given.Notify.Command != nil && !slices.Equal(given.Notify.Command, settings.Command):
+		d.bad(about, "notify.command does not count in the file of --config, which a sandbox might write", "move it to ~/.config/tundish/config.yml")
+	case settings.Command == nil:
+	case len(agent.Enclosing(d.env.Getenv)) > 0:
+		d.add(about, agent.Unknown, "the notification command is not tried in an agent's shell", "run tundish doctor in a terminal")
+	default:
+		if err := notifier.Run(ctx, settings.Command, sessions.Home, "tundish: this is a test by tundish doctor"); err != nil {
+			d.bad(about, err.Error(), guide)
+			return
+		}
+		d.good(about, settings.Command[0]+" has sent a test; it will tell "+cmp.Or(settings.As, sessions.Person())+" who is stuck")
+		if why := notifier.LastError(sessions.Records); why != "" {
+			d.add(about, agent.Note, "the last real notification was lost: "+why, "it runs with the variables of your agent's host")
+		}
+		if len(sessions.Living()) > 0 && !notifier.Runs(sessions.Records) {
+			d.add(about, agent.Note, "notifications begin with the next prompt in any session", "")
+		}
+	}
+}

@@ -1,0 +1,45 @@
+package config
+
+import (
+	"go.yaml.in/yaml/v3"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// Notify is the part of the file about notifications (NOTIFY-1).
+type Notify struct {
+	Command []string // the program and its arguments; nil for none
+	As      string   // whose mail counts; empty for the user whom agents are told to ask
+}
+
+func (n *Notify) keys(home func() (string, error)) keys {
+	return keys{
+		{"command", func(v value) error { return n.readCommand(v, home) }},
+		{"as", func(v value) error {
+			if err := v.read(&n.As); err != nil {
+				return err
+			}
+			if _, err := inbox.Mailbox(n.As); err != nil {
+				return v.wrong("%v", err)
+			}
+			return nil
+		}},
+	}
+}
+
+func (n *Notify) readCommand(v value, home func() (string, error)) (err error) {
+	if v.node.Kind != yaml.SequenceNode || len(v.node.Content) == 0 {
+		return v.wrong("%s is not a program with its arguments; write a list such as [curl, -d, \"@-\", ADDRESS]", v.describe())
+	}
+	for i, node := range v.node.Content {
+		if node.Kind != yaml.ScalarNode || i == 0 && node.Value == "" {
+			return v.wrong("%s is not a word of a command; put it in quotation marks", value{node: node}.describe())
+		}
+		n.Command = append(n.Command, node.Value)
+	}
+	n.Command[0], err = UnderHome(n.Command[0], home)
+	return err
+}
+
+// UserFile returns the path of the configuration that is read without --config.
+func UserFile(home func() (string, error)) (string, error) { return UnderHome(defaultFile, home) }

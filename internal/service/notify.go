@@ -1,0 +1,69 @@
+package service
+
+import (
+	"cmp"
+	"context"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/domain/notify"
+	"github.com/tundish-go/tundish/internal/session/notifier"
+)
+
+const (
+	notifyTick    = 400 * time.Millisecond
+	notifyRefresh = 5 * time.Second // a wait and the rate limit end without any change
+	notifyLetters = 50
+)
+
+// Notify runs a command for each new entry of Stuck, for as long as a session is open or a question
+// blocks its sender. It returns at once if another process does that. settings may change meanwhile;
+// without a person, it is the one whom agents are told to ask (NOTIFY-3).
+func (s *Service) Notify(ctx context.Context, settings func() (person string, command []string, err error)) error {
+	n, err := notifier.Take(s.Sessions.Records)
+	if n == nil {
+		return err
+	}
+	defer n.Close()
+	var seen [2]any
+	var looked time.Time
+	tick := time.Tick(notifyTick)
+	return s.Wait(ctx, func(ctx context.Context, _ bool) (app.Step, error) {
+		<-tick
+		stored, err := s.Inbox.Version(ctx)
+		version := [2]any{stored, s.Sessions.Version(time.Now())}
+		if err == nil && version == seen && time.Since(looked) < notifyRefresh {
+			return app.Soon, nil
+		}
+		seen, looked = version, time.Now()
+		person, command, broken := settings()
+		if !n.Holds() || broken == nil && command == nil {
+			return app.Done, nil
+		}
+		blocking := 0
+		if broken == nil { // otherwise the user is in the middle of an edit
+			blocking, err = s.tell(ctx, n, cmp.Or(person, s.Sessions.Person()), command)
+		}
+		if blocking == 0 && len(s.Sessions.Living()) == 0 {
+			return app.Done, err
+		}
+		return app.Soon, err
+	})
+}
+
+func (s *Service) tell(ctx context.Context, n *notifier.Notifier, person string, command []string) (blocking int, err error) {
+	stuck, err := s.Stuck(ctx, app.OpenMail{To: person, Limit: notifyLetters})
+	if err != nil {
+		return 0, err
+	}
+	now := s.o.Now().Local()
+	var entries []notify.Entry
+	for _, need := range stuck.Needs(now) {
+		entry := notify.Entry{Key: need.Key, Text: need.Notice()}
+		if !need.Letter.Blocks {
+			entry.Sent = need.Letter.At
+		}
+		entries = append(entries, entry)
+	}
+	return stuck.Blocking(), n.Tell(ctx, command, s.Sessions.Home, entries, now.Unix())
+}

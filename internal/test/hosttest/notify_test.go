@@ -1,0 +1,69 @@
+//go:build linux
+
+package hosttest_test
+
+import (
+	"path/filepath"
+	"runtime"
+	"strings"
+	"testing"
+	"time"
+)
+
+// TestNotifications has five sessions, no page and no --wake. A question from a sandbox and a
+// permission prompt each run the user's command once, outside the sandbox, within two seconds.
+// Rules: NOTIFY-3.1, SEE-3.2
+func TestNotifications(t *testing.T) {
+	r := newRun(t, claude{}, codex{})
+	r.writeJSON(claude{}.settings(r), claudeModes["sandbox"])
+	log := filepath.Join(r.home, "notified") // which no sandbox may write
+	r.write(filepath.Join(r.home, ".config/tundish/config.yml"), "format: 1\nnotify:\n  command: [sh, -c, 'cat >>notified']\n")
+	r.tundish("init", "--allow", "--yes")
+	r.repository("blog", branch)
+	desk := []*session{
+		r.open(claude{}, "app", "app.claude"), r.open(codex{}, "app", "app.codex"),
+		r.open(claude{}, "blog", "blog.claude"), r.open(codex{}, "blog", "blog.codex"), r.open(claude{}, "app", "app.claude-2"),
+	}
+	r.write(log, "") // doctor has sent tests
+	want := ""
+	notified := func(text string, since time.Time) {
+		t.Helper()
+		want += "tundish: " + text + "\n"
+		r.until("the command gets "+text, func() bool { return len(r.read(log)) >= len(want) })
+		took := time.Since(since)
+		t.Logf("%.2f s for %q", took.Seconds(), text)
+		if took > 2*time.Second && load() <= 2*float64(runtime.NumCPU()) {
+			t.Error("that is too slow")
+		}
+		if rest(); r.read(log) != want {
+			t.Fatalf("the command has got\n%swant\n%s", r.read(log), want)
+		}
+	}
+	for _, s := range desk[:2] {
+		asked := s.order(s.host.shell("tundish send " + person + " --wait 2m 'May " + s.name + " run $(rm -rf build/*)?'"))
+		r.until("the question is stored", func() bool { return strings.Contains(r.tundish("list", "mail:"+person), "May "+s.name) })
+		notified(s.name+" waits for your answer: May "+s.name+" run $(rm -rf build/*)?", time.Now())
+		r.tundish("reply", r.tundish("list", "mail:"+person, "--limit", "1", "--jq", ".id"), "No.")
+		r.contains(s.unattended(asked), "No.")
+		for range 2 {
+			c := s.host.shell("touch ../outside")
+			if s.host == (codex{}) {
+				c.args["sandbox_permissions"], c.args["justification"] = "require_escalated", "May I?"
+			} else {
+				c.args["dangerouslyDisableSandbox"] = true
+			}
+			id := s.order(c)
+			r.until("the host asks", s.asks)
+			notified(s.name+" waits at a dialog (permission prompt), and reads no mail", time.Now())
+			s.approved(id)
+			r.until("the dialog is over", func() bool { return !strings.Contains(r.tundish("status", "--all"), "at a dialog") })
+		}
+	}
+	if n := len(r.processes("notifier")); n != 1 {
+		t.Errorf("%d processes notify", n)
+	}
+	for _, s := range desk {
+		s.kill()
+	}
+	r.until("nothing is left to notify", func() bool { return len(r.processes("notifier")) == 0 })
+}
