@@ -23,19 +23,20 @@ const (
 // logLineBytes is how much of a line is read. Color codes can be most of it.
 const logLineBytes = 4096
 
-// ExcerptSince quotes the first error and the last lines of the failing step in a log of
-// GitHub Actions (WATCH-7). It prefers steps that began at start or later, in Unix seconds,
-// because an earlier step may have been allowed to fail.
+// ExcerptSince quotes the lines that tell most about the failing step in a log of GitHub
+// Actions, and its last lines (WATCH-7). It prefers steps that began at start or later, in
+// Unix seconds, because an earlier step may have been allowed to fail.
 //
 // The result has at most limit bytes of UTF-8, without times, color codes and hidden
 // characters. A line "[...]" marks a gap. The log is read to its end in constant memory.
 // If reading fails, the result is the excerpt so far, with the error.
 func ExcerptSince(log io.Reader, start int64, limit int) (string, error) {
-	s := logScanner{start: start, patterns: newLogPatterns()}
+	s := logScanner{start: start}
 	lines := bufio.NewReaderSize(log, logLineBytes)
 	for {
 		line, err := logReadLine(lines)
-		s.scan(logSplit(line))
+		stamp, text := logSplit(line)
+		s.scan(stamp, text, logIsRed(line))
 		if err == nil {
 			continue
 		}
@@ -82,7 +83,6 @@ func logSplit(line string) (stamp, text string) {
 // logScanner divides a log into steps, and keeps the one that most likely failed the job.
 type logScanner struct {
 	start      int64
-	patterns   logPatterns
 	step, best logStep
 	cleaningUp bool
 
@@ -93,7 +93,7 @@ type logScanner struct {
 	beforeHeader       logStep
 }
 
-func (s *logScanner) scan(stamp, text string) {
+func (s *logScanner) scan(stamp, text string, red bool) {
 	switch {
 	case strings.HasPrefix(text, logStepMark):
 		s.inHeader, s.isHeader, s.headerStamp, s.beforeHeader = true, false, stamp, s.step
@@ -108,7 +108,7 @@ func (s *logScanner) scan(stamp, text string) {
 		s.cleaningUp = true
 	case text != "" && !strings.HasPrefix(text, "##[debug]"):
 		s.isHeader = s.isHeader || strings.HasPrefix(text, "shell: ") || text == "with:" || text == "env:"
-		s.step.add(strings.TrimPrefix(text, logGroupMark), stamp != "", s.patterns)
+		s.step.add(strings.TrimPrefix(text, logGroupMark), stamp != "", red)
 		if strings.HasPrefix(text, logErrorMark+logExit) {
 			s.nextStep(stamp)
 			s.inHeader = false

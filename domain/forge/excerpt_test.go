@@ -55,7 +55,6 @@ func TestExcerptQuotesTheFailingStep(t *testing.T) {
 		"long progress":    {strings.Repeat("10%\r", 5000) + "cause\n", "cause"},
 		"long line":        {strings.Repeat("ä", 5000) + "\nnext", strings.Repeat("ä", 198) + "…\nnext"},
 		"repeated lines":   {"cause\n" + strings.Repeat("again\n\n##[debug]x\n", 100), "cause\nagain"},
-		"stack trace":      {"cause\n at node:fs:1\n" + logNoise(" at a.js:%d"), "cause\n at a.js:0\n at a.js:1\n at a.js:2\n at a.js:3"},
 	} {
 		if got, err := ExcerptSince(strings.NewReader("\ufeff"+logAt(1, c.log)), 0, 2500); got != c.want || err != nil {
 			t.Errorf("%s: got %q, %v; want %q", name, got, err, c.want)
@@ -92,13 +91,32 @@ func TestExcerptFindsTheFirstErrorInALongStep(t *testing.T) {
 		for _, cause := range causes {
 			output := before + logNoise("building part %d") + cause + "\n" + logNoise("testing part %d") +
 				strings.ReplaceAll(cause, "CAUSE", "LATER") + "\n" + logNoise("removing part %d") + logFailed
-			for _, limit := range []int{300, 2500} {
+			for _, limit := range []int{2 * minQuote, 2500} {
 				got, _ := ExcerptSince(strings.NewReader(logAt(1, logOfStep(output))), 0, limit)
-				if !strings.Contains(got, "CAUSE") || strings.Contains(got, "LATER") || !strings.Contains(got, "\n[...]\nremoving") ||
+				if !strings.Contains(got, "CAUSE") || !strings.Contains(got, "\n[...]\nremoving") ||
 					!strings.HasSuffix(got, "part 149\nProcess completed with exit code 1.") || len(got) > limit {
 					t.Errorf("%q in %d bytes:\n%s", cause, limit, got)
 				}
 			}
+		}
+	}
+}
+
+// Rules: WATCH-7.2
+func TestExcerptRanksLinesOfAStepThatIsTooLongToHold(t *testing.T) {
+	noise := strings.Repeat(logNoise("building part %d"), 20)
+	for name, output := range map[string]string{
+		"the first of many":       noise + "error: in CAUSE\n" + strings.Repeat(logNoise("error: in part %d"), 20),
+		"a rare one among many":   logNoise("ERROR retrying request %d") + "fatal: CAUSE\n" + logNoise("ERROR retrying request %d") + noise,
+		"red without such a word": noise + "\x1b[1;31mCAUSE\x1b[0m\n" + noise,
+		"what leads to an error":  noise + "CAUSE\nit has failed\n" + noise,
+		"after a repeated one":    strings.Repeat("error: the same sentence comes once more\nx\n", 9) + "CAUSE is in a line that is longer than the others, and has no sign\n" + strings.Repeat("error: the same sentence comes once more\nx\n", 30),
+		"among warnings":          logNoise("a.c:%d: warning: unused error") + "b.c:1: CAUSE\n" + noise,
+		"before a long trace":     "TypeError: CAUSE\n" + strings.Repeat(logNoise(" at run (node_modules/a.js:%d)"), 20),
+	} {
+		got, _ := ExcerptSince(strings.NewReader(logAt(1, logOfStep(output+logFailed))), 0, 600)
+		if !strings.Contains(got, "CAUSE") || !strings.HasSuffix(got, "\nProcess completed with exit code 1.") || len(got) > 600 {
+			t.Errorf("%s:\n%s", name, got)
 		}
 	}
 }
@@ -130,6 +148,7 @@ func TestExcerptNeedsConstantMemory(t *testing.T) {
 	for name, part := range map[string]string{
 		"lines":    logAt(1, logNoise("building part %d of a project with very many parts")),
 		"errors":   logAt(1, logNoise("error: part %d")),
+		"long":     logAt(1, logOfStep(strings.Repeat(logNoise("error %d "+strings.Repeat("x", 4000)), 7)+logFailed)),
 		"one line": strings.Repeat("x", 1<<16),
 	} {
 		var before, after logProbe
@@ -138,7 +157,7 @@ func TestExcerptNeedsConstantMemory(t *testing.T) {
 			parts = append(parts, strings.NewReader(part))
 		}
 		got, err := ExcerptSince(io.MultiReader(append(parts, &after, strings.NewReader("\nthe end"))...), 0, 2500)
-		if grown := after.heap - before.heap; err != nil || !strings.HasSuffix(got, "the end") || grown > 2<<20 {
+		if grown := after.heap - before.heap; err != nil || !strings.HasSuffix(got, "the end") && name != "long" || grown > 2<<20 {
 			t.Errorf("%s: the heap grew by %d bytes; got %q, %v", name, grown, got, err)
 		}
 	}

@@ -59,9 +59,9 @@ type Pull struct {
 	Mergeable      Result
 	// These are oldest first. They are needed only if [State.Follows] reports true.
 	Reviews, LineComments, Comments []Remark
-	// Dequeued differs each time that the merge queue itself takes the pull request out. It is
-	// empty before that, and once the pull request is queued again.
-	Dequeued string
+	// Dequeued is when the merge queue itself took the pull request out. It is 0 before that,
+	// and once the pull request is queued again. The first look does not need it.
+	Dequeued int64
 	// QueueChecks returns the checks of its last try in the merge queue. It may be nil, and is
 	// called only for a removal that is news.
 	QueueChecks func() []Check

@@ -13,6 +13,9 @@ type pullState struct {
 	Conflict bool     `json:"conflict,omitempty"`
 	Unread   bool     `json:"unread,omitempty"` // it was closed at the first look, so Seen is missing
 	Seen     []string `json:"seen,omitempty"`   // the IDs of remarks, sorted
+
+	Edits map[string]settling `json:"edits,omitempty"` // by the ID of a comment
+	Queue settling            `json:"queue,omitzero"`  // the removal from the merge queue
 }
 
 // Follows reports whether a look needs the remarks of a pull request.
@@ -20,6 +23,10 @@ func (s State) Follows(p Pull) bool { return !p.Closed || s.Since != 0 && !s.Pul
 
 // IsNew reports whether a remark can still become mail. Only then a look needs its body.
 func (s State) IsNew(p Pull, r Remark) bool {
+	return s.unseen(p, r) || s.Pulls[p.ID].Edits[r.ID].Since != 0
+}
+
+func (s State) unseen(p Pull, r Remark) bool {
 	known := s.Pulls[p.ID]
 	_, seen := slices.BinarySearch(known.Seen, r.ID)
 	return !seen && !r.Pending && s.Since != 0 && !(known.Unread && r.Time <= s.Since)
@@ -40,6 +47,7 @@ func (c *Change) pulls(old State, look Look, trust []string) {
 		for _, post := range posts {
 			c.Mail = append(c.Mail, post.mail(look, p, trust)...)
 		}
+		edits, queue := c.edits(was.Edits, look, p, trust), c.dequeued(was.Queue, look, p)
 		conflict := !p.Closed && (p.Mergeable == Red || p.Mergeable == Undecided && was.Conflict)
 		switch {
 		case p.Merged:
@@ -49,7 +57,7 @@ func (c *Change) pulls(old State, look Look, trust []string) {
 		case conflict && !was.Conflict:
 			c.Mail = append(c.Mail, look.pullMail("conflict", p, fmt.Sprintf("has a conflict with %s, and cannot be merged", p.Base)))
 		}
-		c.state.Pulls[p.ID] = pullState{Closed: p.Closed, Conflict: conflict, Seen: seen}
+		c.state.Pulls[p.ID] = pullState{Closed: p.Closed, Conflict: conflict, Seen: seen, Edits: edits, Queue: queue}
 	}
 }
 
@@ -70,7 +78,7 @@ func (s State) posts(p Pull) (posts []*post, seen []string) {
 			continue
 		}
 		seen, reviews[r.ID] = append(seen, r.ID), nil
-		if s.IsNew(p, r) {
+		if s.unseen(p, r) {
 			reviews[r.ID] = &post{Remark: r, kind: "review"}
 			posts = append(posts, reviews[r.ID])
 		}
@@ -80,7 +88,7 @@ func (s State) posts(p Pull) (posts []*post, seen []string) {
 		switch {
 		case !submitted && !slices.Contains(seen, r.Review):
 			continue
-		case !s.IsNew(p, r):
+		case !s.unseen(p, r):
 		case review != nil && review.Author == r.Author:
 			review.lines = append(review.lines, r)
 		default:
@@ -91,7 +99,7 @@ func (s State) posts(p Pull) (posts []*post, seen []string) {
 		seen = append(seen, r.ID)
 	}
 	for _, r := range p.Comments {
-		if seen = append(seen, r.ID); s.IsNew(p, r) {
+		if seen = append(seen, r.ID); s.unseen(p, r) {
 			posts = append(posts, &post{Remark: r, kind: "comment"})
 		}
 	}
@@ -106,12 +114,15 @@ func (p post) mail(look Look, pull Pull, trust []string) []Mail {
 	if own {
 		p.lines = slices.DeleteFunc(p.lines, func(r Remark) bool { return r.Reply })
 	}
-	if p.kind == "review" && p.Verdict == "" && strings.TrimSpace(p.Body) == "" && len(p.lines) == 0 {
+	if p.Verdict == "" && visible(p.Body) == "" && len(p.lines) == 0 {
 		return nil
 	}
-	listed := slices.ContainsFunc(trust, func(login string) bool { return strings.EqualFold(login, p.Author) })
-	trusted := p.Author != "" && (own || p.Member || listed)
+	trusted := p.Author != "" && (own || p.Member || listed(trust, p.Author))
 	m := look.mail(p.kind, p.URL, trusted && !(own && p.kind == "comment"), p.text(look, pull, trusted))
 	m.SHA, m.Pull, m.Author = pull.Head, pull.Number, p.Author
 	return []Mail{m}
+}
+
+func listed(trust []string, author string) bool {
+	return slices.ContainsFunc(trust, func(login string) bool { return strings.EqualFold(login, author) })
 }

@@ -20,7 +20,7 @@ func replay(t *testing.T, looks ...Look) string {
 	for i, look := range looks {
 		look.Time, look.User = int64(100*(i+1)), "me"
 		before := domain.JSON(state)
-		change := Next(state, look, []string{"Bot"})
+		change := Next(state, look, []string{"Bot", "app[bot]"})
 		var ids []int64
 		var words []string
 		for _, m := range change.Mail {

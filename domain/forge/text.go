@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/tundish-go/tundish/domain"
 )
@@ -26,14 +27,34 @@ func (l Look) room(text string) int { return maxText - len(l.Repo+": ") - len(te
 func (l Look) place() string { return fmt.Sprintf("on %s at %.7s", l.Branch, l.Head) }
 
 func (l Look) pullMail(kind string, p Pull, what string) Mail {
-	m := l.mail(kind, p.URL, kind == "conflict", fmt.Sprintf("pull request #%d (%s) %s. %s", p.Number, l.Branch, what, p.URL))
+	m := l.mail(kind, p.URL, kind != "closed", fmt.Sprintf("pull request #%d (%s) %s. %s", p.Number, l.Branch, what, p.URL))
 	m.SHA, m.Pull = p.Head, p.Number
 	return m
 }
 
-// failureMail names the red checks and their logs, and fills the rest with causes (WATCH-7).
+// queueMail names the checks that have failed in the merge queue, if any are known.
+func (l Look) queueMail(p Pull) Mail {
+	m := l.pullMail("dequeued", p, "was taken out of the merge queue, and is not merged")
+	var red []Check
+	if p.QueueChecks != nil {
+		red = slices.DeleteFunc(p.QueueChecks(), func(c Check) bool { return c.Result != Red })
+	}
+	if len(red) > 0 {
+		m.Text, m.Jobs = failures(m.Text+"\n", "in the queue, together with "+p.Base, red)
+	}
+	return m
+}
+
 func (l Look) failureMail(red []Check, wake bool) Mail {
-	var names, logs []string
+	m := l.mail("failed", cmp.Or(red[0].URL, l.URL), wake, "")
+	m.Text, m.Jobs = failures(m.Text, l.place(), red)
+	return m
+}
+
+// failures adds the names of the red checks and their logs to a text, and fills the rest of a
+// mail with causes (WATCH-7).
+func failures(text, place string, red []Check) (_ string, names []string) {
+	var logs []string
 	var quoted []Check
 	for _, c := range red {
 		if c.Name = cut(domain.Escape(c.Name), 200); slices.Contains(names, c.Name) {
@@ -47,14 +68,13 @@ func (l Look) failureMail(red []Check, wake bool) Mail {
 			logs = append(logs, "\nLog: "+cut(domain.Escape(log), 450))
 		}
 	}
-	text := nameList(names) + " failed " + l.place() + "." + strings.Join(logs, "")
-	quoted = quoted[:min(len(quoted), max(1, l.room(text)/(2*minQuote)))]
-	for i, c := range quoted {
-		text += c.explain(l.room(text) / (len(quoted) - i))
+	text += nameList(names) + " failed " + place + "." + strings.Join(logs, "")
+	causes := distinct(quoted, maxText-len(text))
+	causes = causes[:min(len(causes), max(1, (maxText-len(text))/(2*minQuote)))]
+	for i, c := range causes {
+		text += c.explain((maxText - len(text)) / (len(causes) - i))
 	}
-	m := l.mail("failed", cmp.Or(red[0].URL, l.URL), wake, text)
-	m.Jobs = names
-	return m
+	return cut(text, maxText), names
 }
 
 func nameList(names []string) string {
@@ -67,8 +87,57 @@ func nameList(names []string) string {
 	return strings.Join(names, ", ")
 }
 
-// explain returns a paragraph about a red check, or nothing if only its name is known.
-func (c Check) explain(room int) string {
+// cause is a red check with its explanation. Its name lists all checks that have failed alike.
+type cause struct {
+	Check
+	text string
+}
+
+// distinct returns each cause once, in the size that it can have if it is the only one (WATCH-7.3).
+func distinct(red []Check, room int) (causes []cause) {
+	for _, c := range red {
+		room -= len(c.Name + ", ")
+	}
+	for _, c := range red {
+		next := cause{Check: c}
+		next.text = next.read(room + len(c.Name+", ") - len(next.title()+":\n"))
+		same := slices.IndexFunc(causes, func(o cause) bool { return o.Step == c.Step && o.TimedOut == c.TimedOut && repeats(next.text, o.text) })
+		if same >= 0 {
+			causes[same].Name += ", " + c.Name
+		} else {
+			causes = append(causes, next)
+		}
+	}
+	return causes
+}
+
+// repeats reports whether a cause adds little to another: no failure, and at most a fifth of
+// its bytes. Numbers don't count, because times and versions differ within a matrix.
+func repeats(cause, other string) bool {
+	letters := func(text string) string {
+		return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r != '\n' && !unicode.IsLetter(r) }), "") + "\n"
+	}
+	known, news := "\n"+letters(other), 0
+	for line := range strings.SplitSeq(cause, "\n") {
+		if strings.Contains(known, "\n"+letters(line)) {
+			continue
+		}
+		if logRead(line).failure {
+			return false
+		}
+		news += len(line)
+	}
+	return cause != "" && news <= len(cause)/5
+}
+
+func (c cause) read(limit int) string {
+	if c.Cause == nil || limit <= 0 {
+		return ""
+	}
+	return tidy(c.Cause(limit))
+}
+
+func (c cause) title() string {
 	text := "\n" + c.Name + " failed"
 	if c.TimedOut {
 		text = "\n" + c.Name + " timed out"
@@ -76,61 +145,21 @@ func (c Check) explain(room int) string {
 	if c.Step != "" {
 		text += ` in the step "` + cut(domain.Escape(c.Step), 120) + `"`
 	}
-	if room -= len(text + ":\n"); c.Cause != nil && room > 0 {
-		if cause := tidy(c.Cause(room)); cause != "" {
-			return text + ":\n" + cut(cause, room)
-		}
+	return text
+}
+
+// explain returns a paragraph about a cause, or nothing if only its name is known.
+func (c cause) explain(room int) string {
+	if room -= len(c.title() + ":\n"); len(c.text) > room {
+		c.text = cmp.Or(c.read(room), c.text) // which chooses better than a cut
 	}
-	if c.Step == "" && !c.TimedOut {
+	switch {
+	case c.text != "" && room > 0:
+		return c.title() + ":\n" + cut(c.text, room)
+	case c.Step == "" && !c.TimedOut:
 		return ""
 	}
-	return text + "."
-}
-
-func (p post) text(look Look, pull Pull, trusted bool) string {
-	verb := "commented on"
-	if p.kind == "review" {
-		verb = cmp.Or(p.Verdict, "reviewed")
-	}
-	text := fmt.Sprintf("%s %s pull request #%d (%s). %s", cmp.Or(domain.Escape(p.Author), "a deleted account"), verb, pull.Number, look.Branch, p.URL)
-	if !trusted {
-		return text + " (not quoted: the author is not a collaborator, and not in watch.trust of the user's configuration)"
-	}
-	var parts []string
-	if body := tidy(p.Body); body != "" {
-		parts = append(parts, "\n"+body)
-	}
-	for _, line := range p.lines {
-		parts = append(parts, "\n"+domain.Escape(line.Place)+": "+tidy(line.Body))
-	}
-	return text + fit(parts, look.room(text))
-}
-
-// fit joins parts within room bytes. It shortens the longest first, then leaves out the last.
-func fit(parts []string, room int) string {
-	if all := strings.Join(parts, ""); len(all) <= room {
-		return all
-	}
-	const note = "\n[shortened, with %d more comments left out; the address above has everything]"
-	room -= len(note) + len("9999")
-	size := func(each int) (sum int) {
-		for _, part := range parts {
-			sum += min(len(part), each)
-		}
-		return sum
-	}
-	each := room
-	for each > minQuote && size(each) > room {
-		each -= 10
-	}
-	var text strings.Builder
-	for i, part := range parts {
-		if part = cut(part, each); text.Len()+len(part) > room {
-			return text.String() + fmt.Sprintf(note, len(parts)-i)
-		}
-		text.WriteString(part)
-	}
-	return text.String() + "\n[shortened; the address above has everything]"
+	return c.title() + "."
 }
 
 func tidy(text string) string { return strings.TrimSpace(strings.ReplaceAll(text, "\r\n", "\n")) }

@@ -76,3 +76,46 @@ func TestLongTextsKeepWhatMatters(t *testing.T) {
 		}
 	}
 }
+
+// Rules: WATCH-7.3
+func TestEqualCausesAreQuotedOnce(t *testing.T) {
+	shared := strings.Repeat("a line that all jobs print\n", 20)
+	for name, c := range map[string]struct {
+		causes [3]string
+		want   string
+	}{
+		"equal":           {[3]string{"error: x", "error: x", "error: x"}, "a, b, c"},
+		"other numbers":   {[3]string{"v20\nfailed in 3.1s", "v22\nfailed in 12s", "v24\nfailed in 9s"}, "a, b, c"},
+		"another system":  {[3]string{shared + "on linux", shared + "on macos", shared + "on windows"}, "a, b, c"},
+		"another failure": {[3]string{shared + "FAIL one", shared + "FAIL two", shared + "FAIL one"}, "a, c|b"},
+		"other words":     {[3]string{"disk full", "no network", "no network"}, "a|b, c"},
+		"no logs":         {[3]string{}, "a|b|c"},
+	} {
+		look := Look{Head: "1"}
+		for i, text := range c.causes {
+			job := string(rune('a' + i))
+			look.Checks = append(look.Checks, Check{Key: job, Name: job, Step: "Test", Result: Red, Cause: func(int) string { return text }})
+		}
+		var got []string
+		for line := range strings.Lines(Next(State{}, look, nil).Mail[0].Text) {
+			if names, _, found := strings.Cut(line, " failed in the step"); found {
+				got = append(got, names)
+			}
+		}
+		if strings.Join(got, "|") != c.want {
+			t.Errorf("%s: got %q, want %s", name, got, c.want)
+		}
+	}
+}
+
+// Rules: WATCH-7.3
+func TestDifferentCausesShareAMail(t *testing.T) {
+	look := Look{Head: "1"}
+	for _, job := range []string{"a", "b", "c"} {
+		cause := func(limit int) string { return strings.Repeat(job, limit-4) + "END" + job }
+		look.Checks = append(look.Checks, Check{Key: job, Name: job, Result: Red, Cause: cause})
+	}
+	if text := Next(State{}, look, nil).Mail[0].Text; strings.Count(text, "END") != 3 || len(text) < 2900 || len(text) > 3000 {
+		t.Errorf("%d bytes: %s", len(text), text)
+	}
+}

@@ -2,6 +2,7 @@ package poller
 
 import (
 	"fmt"
+	"net/http"
 	"strings"
 	"testing"
 	"time"
@@ -152,5 +153,91 @@ func TestBusyRepositoryKeepsNewsTimely(t *testing.T) {
 		busy()
 		r.repo.Pull(r.repo, "fix", "me").Close()
 		r.look("closed")
+	})
+}
+
+// Rules: WATCH-8.5
+func TestReviewWrittenIntoAPlaceholder(t *testing.T) {
+	simulate(t, func(r *rig) {
+		p := r.repo.Pull(r.repo, "fix", "me")
+		r.look("")
+		c := p.Comment("helper[bot]", "reading")
+		r.look("comment!", "reading")
+		for _, text := range []string{"one of two files", "the lock is never released"} {
+			c.Edit(text)
+			r.runFor(100 * time.Second)
+			r.expect("")
+		}
+		r.runFor(time.Minute)
+		r.expect("comment!", "helper[bot] edited its comment on pull request #1", "never released")
+		charged := r.hub.Counts().Charged
+		r.runFor(10 * time.Minute)
+		if r.expect(""); r.hub.Counts().Charged != charged || strings.Contains(r.states(""), "released") {
+			r.Errorf("a settled edit costs %d requests, or is stored: %s", r.hub.Counts().Charged-charged, r.states(""))
+		}
+	})
+}
+
+// Rules: WATCH-8.4
+func TestShortenedRemarksEndWithTheirCommand(t *testing.T) {
+	simulate(t, func(r *rig) {
+		p, long := r.repo.Pull(r.repo, "fix", "me"), strings.Repeat("word ", 999)
+		r.look("")
+		v := p.Review("ann")
+		line := v.Comment("a.go", 1, long)
+		v.Submit("COMMENTED", "")
+		review := fmt.Sprint("gh api repos/me/app/pulls/1/reviews/", v.ID)
+		r.look("review!", "Read all: "+review+" --jq .body; "+review+"/comments --paginate --jq '.[] | .path, .body'")
+		r.before("/pulls/1/comments", func() { line.Reply("ann", long) })
+		r.look("review!", "Read all: gh api repos/me/app/pulls/")
+		c := p.Comment("ann", long)
+		r.look("comment!", fmt.Sprintf("Read all: gh api repos/me/app/issues/comments/%d --jq .body", c.ID))
+	})
+}
+
+// Rules: WATCH-12.1
+func TestMergeQueue(t *testing.T) {
+	simulate(t, func(r *rig) {
+		p := r.repo.Pull(r.repo, "fix", "me")
+		r.repo.Push("other", "ann")
+		other := r.repo.Pull(r.repo, "other", "ann")
+		leave := func(login, want string, texts ...string) {
+			r.Helper()
+			r.look("")
+			time.Sleep(time.Minute) // on the fake clock
+			p.Dequeue(login)
+			r.runFor(2 * time.Minute)
+			r.expect(want, texts...)
+		}
+		p.Enqueue("CI", "lint", "test").Job("test").Fail("Build", "error: it broke")
+		other.Enqueue("CI", "theirs").End("failure")
+		leave(githubtest.MergeQueue, "dequeued!", "out of the merge queue", "\nCI / test failed in the queue", "Log: gh ", "error: it broke")
+		p.Enqueue("CI", "test")
+		leave("ann", "")
+		p.Enqueue("CI", "test")
+		leave(githubtest.MergeQueue, "dequeued!", "is not merged")
+		p.Enqueue("CI", "test").End("success")
+		p.Dequeue(githubtest.MergeQueue)
+		r.look("")
+		p.Merge()
+		r.runFor(2 * time.Minute)
+		r.expect("closed", "was merged")
+	})
+}
+
+// Rules: WATCH-12.1
+func TestRefusedEventsAreAskedForOnceAnHour(t *testing.T) {
+	simulate(t, func(r *rig) {
+		p, asked := r.repo.Pull(r.repo, "fix", "me"), 0
+		r.answer("/events", func(req *http.Request) (*http.Response, error) {
+			asked++
+			return respond(403, text("{}"))(req)
+		})
+		r.look("")
+		p.Comment("ann", "still heard")
+		r.runFor(90 * time.Minute)
+		if r.expect("comment!"); asked != 2 {
+			r.Errorf("asked %d times", asked)
+		}
 	})
 }

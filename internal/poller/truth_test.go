@@ -2,6 +2,7 @@ package poller
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"regexp"
 	"slices"
@@ -43,6 +44,12 @@ type truth struct {
 	conflict bool
 	flipped  bool            // conflict has changed, maybe unseen
 	owed     map[string]bool // whether each missing item wakes
+
+	placeholder *githubtest.Comment // of a trusted app
+	app         *githubtest.Comment // the same, once it was reported
+	words       string              // of its last edit
+	seen        string              // the head at the last undisturbed round
+	lasting     map[string]bool     // the items that are owed once their change has lasted
 }
 
 func (b *truth) push(how func(branch, login string) string) {
@@ -50,6 +57,7 @@ func (b *truth) push(how func(branch, login string) string) {
 		b.run.End("cancelled")
 	}
 	how(b.name, "me")
+	maps.DeleteFunc(b.lasting, func(key string, _ bool) bool { return strings.HasPrefix(key, "dequeued") })
 	b.restart()
 	b.run = b.repo.Run(b.name, "CI", b.running...)
 }
@@ -96,8 +104,13 @@ func (b *truth) change(rng *rand.Rand) {
 func (b *truth) discuss(rng *rand.Rand) {
 	if b.pull == nil {
 		b.pull, b.pending, b.conflict = b.repo.Pull(b.repo, b.name, "me"), nil, false
+		b.app, b.placeholder = nil, nil
 	}
-	switch n := rng.IntN(12); {
+	n := rng.IntN(12)
+	if n%3 == 0 {
+		b.changeSlowly(n == 0)
+	}
+	switch {
 	case n < 4:
 		login := []string{"ann", "ann", "me", "eve"}[n]
 		b.comment = b.pull.Comment(login, "words of "+login)
@@ -114,7 +127,10 @@ func (b *truth) discuss(rng *rand.Rand) {
 		b.comment.Edit("edited")
 	case b.flipped:
 	case n == 9:
+		b.pull.Enqueue("CI", "test").End("success")
+		b.pull.Dequeue(githubtest.MergeQueue)
 		b.pull.Merge()
+		clear(b.lasting)
 		b.owed[fmt.Sprint("closed ", b.pull.Number)], b.pull = false, nil
 	case n == 10:
 		b.moveBase(githubtest.Computing)
@@ -124,6 +140,23 @@ func (b *truth) discuss(rng *rand.Rand) {
 	default:
 		b.moveBase(githubtest.Conflict)
 		b.owed[fmt.Sprint("conflict ", b.pull.Number)], b.conflict, b.flipped = true, true, true
+	}
+}
+
+// changeSlowly makes a change that is mail only if it lasts.
+func (b *truth) changeSlowly(queue bool) {
+	switch {
+	case queue && b.seen == b.run.SHA:
+		b.pull.Enqueue("CI", "test").End("failure")
+		b.pull.Dequeue(githubtest.MergeQueue)
+		b.lasting[fmt.Sprint("dequeued ", b.pull.Number)] = true
+	case b.app != nil:
+		b.words += "I"
+		b.app.Edit(b.words + "<!-- state -->")
+		b.lasting[fmt.Sprint("edit ", b.app.ID)] = true
+	case b.placeholder == nil:
+		b.placeholder = b.pull.Comment("helper[bot]", "reading")
+		b.owed[fmt.Sprint("comment ", b.placeholder.ID)] = true
 	}
 }
 
@@ -161,6 +194,10 @@ func (b *truth) receive(m forge.Mail) {
 		}
 		wakes, right = b.owed[key]
 		delete(b.owed, key)
+		if m.Kind == "dequeued" || m.Kind == "edit" {
+			wakes, right = true, b.lasting[key] && (m.Kind == "dequeued" || strings.HasSuffix(m.Text, b.words))
+			delete(b.lasting, key)
+		}
 	}
 	incomplete := m.Kind == "review" && !strings.HasSuffix(m.Text, "a.go:1: first\na.go:2: second")
 	if !right || m.Wake != wakes || incomplete || strings.Contains(m.Text, "words of eve") {
@@ -197,7 +234,7 @@ func (b *truth) settle(unread []forge.Mail) {
 	for job, reported := range b.red {
 		missing = missing || !reported || !slices.Contains(waiting, job)
 	}
-	if b.flipped = false; missing {
+	if b.flipped, b.app, b.seen = false, b.placeholder, b.run.SHA; missing {
 		b.Fatalf("an item is missing: %+v", b)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"math/rand/v2"
 	"net/http"
 	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -18,7 +19,7 @@ func slow() bool { return os.Getenv("TUNDISH_SLOW") != "" }
 // Twenty branches change for a week, while the server and the watcher fail. Each item is compared
 // with the truth when it is published, and after each undisturbed round nothing may be owed. The
 // rounds between changes are left out.
-// Rules: WATCH-5.1, WATCH-5.5, WATCH-6.1, WATCH-4.2, WATCH-9.1, WATCH-10.2, WATCH-10.4
+// Rules: WATCH-5.1, WATCH-5.5, WATCH-6.1, WATCH-4.2, WATCH-9.1, WATCH-10.2, WATCH-10.4, WATCH-8.5, WATCH-12.1
 func TestSimulatedWeek(t *testing.T) {
 	seeds, pause := uint64(1), 10*time.Hour
 	if slow() {
@@ -38,8 +39,9 @@ func TestSimulatedWeek(t *testing.T) {
 					w.change()
 					w.settle()
 					w.settleRequests()
+					w.outlast()
 				}
-				if r.Logf("items %v, answers %v, requests %+v", w.kinds, w.answers, r.hub.Counts()); len(w.kinds) != 10 || len(w.answers) < 5 {
+				if r.Logf("items %v, answers %v, requests %+v", w.kinds, w.answers, r.hub.Counts()); len(w.kinds) != 12 || len(w.answers) < 5 {
 					r.Error("some kind of item never came")
 				}
 			})
@@ -61,7 +63,7 @@ func newWeek(r *rig, seed uint64) *week {
 	w := &week{rig: r, rng: rand.New(rand.NewPCG(seed, 7)), watcher: r.start(true), truths: map[string]*truth{}, kinds: map[string]int{}, answers: map[string]int{}}
 	var names []string
 	for i := range 20 {
-		b := &truth{T: r.T, name: fmt.Sprint("topic/", i), repo: r.repo, owed: map[string]bool{}, sincePass: map[string][]string{}, sinceSeen: map[string][]string{}}
+		b := &truth{T: r.T, name: fmt.Sprint("topic/", i), repo: r.repo, owed: map[string]bool{}, lasting: map[string]bool{}, sincePass: map[string][]string{}, sinceSeen: map[string][]string{}}
 		b.push(r.repo.Push)
 		b.session = r.open(fmt.Sprint("agent", i), b.name)
 		w.truths[b.name], names = b, append(names, b.name)
@@ -70,6 +72,9 @@ func newWeek(r *rig, seed uint64) *week {
 	r.hub.SetPageSize(2 + int(seed%3))
 	r.onAnswer = w.answer
 	r.onMail = func(m forge.Mail) {
+		if strings.Contains(m.Text, " edited its comment ") {
+			m.Kind = "edit"
+		}
 		if w.kinds[m.Kind]++; m.Kind == "failed" && !m.Wake {
 			w.kinds["muted"]++
 		}
@@ -156,5 +161,16 @@ func (w *week) settle() {
 	for name, b := range w.truths {
 		b.looked()
 		b.settle(unread[name])
+	}
+}
+
+// outlast waits until edits and removals from the merge queue have settled, which is then mail.
+func (w *week) outlast() {
+	time.Sleep(20 * time.Minute) // on the fake clock
+	w.settle()
+	for _, b := range w.truths {
+		if len(b.lasting) > 0 {
+			w.Fatalf("an item is missing: %+v", b)
+		}
 	}
 }

@@ -98,7 +98,9 @@ func (s *survey) follow(ctx context.Context, pullPages cache, repo string, numbe
 	if json.Unmarshal(s.old[path].Facts, &before) != nil || before.Activity != p.Activity {
 		pages.old = nil // a 304 would not link to a page that has just begun
 	}
-	err = s.findRemarks(ctx, pages, repo, &found)
+	if err = s.findRemarks(ctx, pages, repo, &found); err == nil {
+		err = s.findRemoval(ctx, repo, &found)
+	}
 	return found, err
 }
 
@@ -158,9 +160,10 @@ func (s *survey) findRemarks(ctx context.Context, pages cache, repo string, p *f
 		return err
 	}
 	nameCopilot(p)
-	if p.Comments, err = remarks(ctx, pages, under(repo, "/issues/%d/comments", p.Number), commentOf); err != nil {
+	if p.Comments, err = s.comments(ctx, pages, repo, *p); err != nil {
 		return err
 	}
+	s.addCommands(repo, p)
 	for _, all := range [][]forge.Remark{p.Reviews, p.LineComments, p.Comments} {
 		for i, r := range all {
 			if r.Member || r.Author == "" || r.Author == s.look.User || !s.state.IsNew(*p, r) {
@@ -172,6 +175,35 @@ func (s *survey) findRemarks(ctx context.Context, pages cache, repo string, p *f
 		}
 	}
 	return nil
+}
+
+// comments returns the plain comments. An edit that is settling needs its words at each look.
+func (s *survey) comments(ctx context.Context, pages cache, repo string, p forge.Pull) ([]forge.Remark, error) {
+	path := under(repo, "/issues/%d/comments", p.Number)
+	all, err := remarks(ctx, pages, path, commentOf)
+	if err == nil && slices.ContainsFunc(all, func(r forge.Remark) bool { return r.URL == "" && s.state.IsNew(p, r) }) {
+		pages.old = nil
+		return remarks(ctx, pages, path, commentOf)
+	}
+	return all, err
+}
+
+// addCommands gives each remark the command that prints it, and nothing that others wrote.
+func (s *survey) addCommands(repo string, p *forge.Pull) {
+	api := "gh api "
+	if s.host != "github.com" {
+		api += "--hostname " + s.host + " "
+	}
+	for i, r := range p.Reviews {
+		review := api + under(repo, "/pulls/%d/reviews/%s", p.Number, r.ID[1:])
+		p.Reviews[i].Command = review + " --jq .body; " + review + "/comments --paginate --jq '.[] | .path, .body'"
+	}
+	for i, r := range p.LineComments {
+		p.LineComments[i].Command = api + under(repo, "/pulls/comments/%s --jq .body", r.ID[1:])
+	}
+	for i, r := range p.Comments {
+		p.Comments[i].Command = api + under(repo, "/issues/comments/%s --jq .body", r.ID[1:])
+	}
 }
 
 // nameCopilot gives Copilot's comments on lines the login of their review, which is another one.

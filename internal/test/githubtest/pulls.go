@@ -29,6 +29,7 @@ type Pull struct {
 	created, updated, closed, merged time.Time
 	reviews                          []*Review
 	comments                         []*Comment
+	events                           []event
 }
 
 // Review is a review. It gets its id when it is begun, so a later one can be submitted first.

@@ -13,6 +13,9 @@ func (q request) routePull(r *Repo, path string) answer {
 	if len(ids) == 0 {
 		return q.unknown()
 	}
+	if form == "pulls/comments/N" || form == "issues/comments/N" {
+		return q.getComment(r, ids[0], form == "pulls/comments/N")
+	}
 	if ids[0] < 1 || ids[0] > int64(len(r.pulls)) {
 		return notFound()
 	}
@@ -21,6 +24,13 @@ func (q request) routePull(r *Repo, path string) answer {
 		return ok(q.fullPull(p))
 	case "pulls/N/reviews":
 		return paged(q, where(p.reviews, (*Review).visible), q.review, "")
+	case "pulls/N/reviews/N":
+		if found := where(p.reviews, func(v *Review) bool { return v.ID == ids[1] && v.visible() }); found != nil {
+			return ok(q.review(found[0]))
+		}
+		return notFound()
+	case "issues/N/events":
+		return ok(each(p.events, q.event)) // tests have less than a page of them
 	case "pulls/N/reviews/N/comments":
 		comments := where(p.lineComments(), func(c *Comment) bool { return c.review.ID == ids[1] })
 		return paged(q, comments, q.reviewComment, "")
@@ -39,6 +49,19 @@ func (q request) routePull(r *Repo, path string) answer {
 		return q.listComments(p.plainComments(), q.plainComment)
 	}
 	return q.unknown()
+}
+
+func (q request) getComment(r *Repo, id int64, onLine bool) answer {
+	for _, p := range r.pulls {
+		comments, render := p.plainComments(), q.plainComment
+		if onLine {
+			comments, render = p.lineComments(), q.lineComment
+		}
+		if found := where(comments, func(c *Comment) bool { return c.ID == id }); found != nil {
+			return ok(render(found[0]))
+		}
+	}
+	return notFound()
 }
 
 func (p *Pull) plainComments() []*Comment {

@@ -63,8 +63,11 @@ func newScene() *scene {
 	fork.Push("main", "stranger")
 	merged := r.Pull(fork, "main", "stranger")
 	merged.Run("CI", "test", "lint").Job("test").Fail("Run make", "no")
+	merged.note("added_to_merge_queue", Login)
+	merged.Dequeue(MergeQueue)
 	merged.Merge()
 	s.names = strings.NewReplacer("~", "repos/me/app", "SHA", sha, "RUN", fmt.Sprint(s.run.ID), "REVIEW", fmt.Sprint(review.ID),
+		"LINE", fmt.Sprint(line.ID), "EDITED", fmt.Sprint(edited.ID),
 		"SLOW", fmt.Sprint(s.run.Job("slow").ID), "JOB", fmt.Sprint(s.run.Job("test").ID))
 	return s
 }
@@ -87,7 +90,11 @@ var facts = []struct{ path, query, want string }{
 	{"~/pulls/1", ".state, .mergeable", "open false"},
 	{"~/pulls/2", ".merged, .state, .mergeable == null", "true closed true"},
 	{"~/pulls/1/reviews", ".[] | .author_association, .state", "MEMBER CHANGES_REQUESTED OWNER COMMENTED OWNER PENDING"},
-	{"~/pulls/1/reviews/REVIEW/comments", ".[].body", "why?"},
+	{"~/pulls/1/reviews/REVIEW/comments", ".[] | .path, .body", "login.go why?"},
+	{"~/pulls/1/reviews/REVIEW", ".body", "not yet"},
+	{"~/pulls/comments/LINE", ".body", "why?"},
+	{"~/issues/comments/EDITED", ".body", "done"},
+	{"~/issues/2/events", ".[] | .event, .actor.login", "added_to_merge_queue me removed_from_merge_queue " + MergeQueue},
 	{"~/pulls/1/comments", `.[] | .line, has("in_reply_to_id")`, "7 false 7 true"},
 	{"~/issues/1/comments", ".[] | .body, .user == null", "done false gone true"},
 	{"~/issues/1/comments?since=2026-01-05T09:01:00Z", ".[].user.type", "Bot"},

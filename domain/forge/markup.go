@@ -1,0 +1,84 @@
+package forge
+
+import (
+	"regexp"
+	"strings"
+)
+
+const foldMark = "[folded: "
+
+// markupPattern finds what a page does not show as it is written. It also finds code, in which
+// markup means nothing.
+const markupPattern = "(?ms)^[ >]*````.*?^[ >]*````|^[ >]*```.*?^[ >]*```|``[^\n]+?``|`[^`\n]+`" +
+	`|<!--.*?-->|^<!--.*|^\[[^\]\n]+\]: #[^\n]*` +
+	`|!\[(?P<image>[^\]\n]*)\]\([^)\n]*\)|\]\(http[^)\s]{120,}\)` + // such an address carries an app's state
+	`|<details[^>]*>(?:\s*<summary[^>]*>(?P<title>.*?)</summary>)?` +
+	`|</?(?:details|a|b|blockquote|br|code|div|em|h\d|hr|i|img|li|p|picture|source|span|strong|su[bp]|t[dhr]|table|tbody|thead|ul)(?:\s[^<>]*)?/?>`
+
+// visible returns what a person sees of a comment on its page: no hidden notes, the title of
+// each fold, and the name of each image (WATCH-8.4).
+func visible(body string) string {
+	if body = tidy(body); !strings.ContainsAny(body, "<[") {
+		return body
+	}
+	var text strings.Builder
+	markup, at, folds := regexp.MustCompile(markupPattern), 0, 0
+	for _, m := range markup.FindAllStringSubmatchIndex(body, -1) {
+		token := body[m[0]:m[1]]
+		opening, _, _ := strings.Cut(token, ">")
+		if folds == 0 {
+			text.WriteString(body[at:m[0]] + shown(token, string(markup.ExpandString(nil, "$image$title", body, m))))
+		}
+		if at = m[1]; strings.HasPrefix(token, "<details") && (folds > 0 || !strings.Contains(opening, " open")) {
+			folds++
+		} else if opening == "</details" {
+			folds = max(0, folds-1)
+		}
+	}
+	if folds == 0 {
+		text.WriteString(body[at:])
+	}
+	return regexp.MustCompile(`\n\s*\n`).ReplaceAllString(tidy(text.String()), "\n\n")
+}
+
+// shown returns what stands for a piece of markup. Name is that of an image or a fold.
+func shown(token, name string) string {
+	opening, _, _ := strings.Cut(token, ">")
+	switch {
+	case strings.HasPrefix(token, "<details") && strings.Contains(opening, " open"):
+		return visible(name)
+	case strings.HasPrefix(token, "<details"):
+		return foldMark + visible(name) + "]"
+	case token[0] == '!':
+		return "[" + name + "]"
+	case strings.HasPrefix(token, "<img"):
+		return "[image]"
+	case token[0] == ']':
+		return "]"
+	case strings.HasPrefix(token, "<br"), token == "</li>", token == "</p>", token == "</tr>":
+		return "\n"
+	case token == "</td>", token == "</th>":
+		return " "
+	case token[0] == '<', token[0] == '[':
+		return ""
+	}
+	return token
+}
+
+// headline returns the first sentence of a visible text, and the text without it. Apps put
+// labels before it, in italics or as images.
+func headline(text string) (first, rest string) {
+	for line := range strings.Lines(text) {
+		line = strings.TrimSpace(line)
+		if ends := line[:min(1, len(line))] + line[max(0, len(line)-1):]; ends == "" || ends == "__" || ends == "[]" || strings.HasPrefix(line, "```") {
+			continue
+		}
+		const least = 30 // a shorter sentence, such as "Hm.", tells too little
+		if end := strings.Index(line[min(least, len(line)):], ". "); end >= 0 {
+			line = line[:least+end+1]
+		}
+		before, after, _ := strings.Cut(text, line)
+		return line, tidy(before + tidy(after))
+	}
+	return strings.Join(strings.Fields(text), " "), ""
+}

@@ -1,0 +1,97 @@
+package forge
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"sort"
+	"strings"
+
+	"github.com/tundish-go/tundish/domain"
+)
+
+// minFinding is the size in bytes below which a finding's line is of no use.
+const minFinding = 80
+
+// text quotes a post if its author is trusted. If that leaves something out, it ends with the
+// command that prints all (WATCH-8.4).
+func (p post) text(look Look, pull Pull, trusted bool) string {
+	verb := cmp.Or(p.Verdict, "commented on")
+	if p.kind == "review" {
+		verb = cmp.Or(p.Verdict, "reviewed")
+	}
+	text := fmt.Sprintf("%s %s pull request #%d (%s). %s", cmp.Or(domain.Escape(p.Author), "a deleted account"), verb, pull.Number, look.Branch, p.URL)
+	if !trusted {
+		return text + " (not quoted: the author is not a collaborator, and not in watch.trust of the user's configuration)"
+	}
+	body, lines := visible(p.Body), slices.Clone(p.lines)
+	whole := paragraph(body)
+	for i, line := range lines {
+		lines[i].Place, lines[i].Body = domain.Escape(line.Place), visible(line.Body)
+		whole += "\n" + lines[i].Place + ": " + lines[i].Body
+	}
+	if len(whole) <= look.room(text) && !strings.Contains(whole, foldMark) {
+		return text + whole
+	}
+	ending := "\n[shortened; the address above has everything]"
+	if p.Command != "" {
+		ending = "\nShortened. Read all: " + domain.Escape(p.Command)
+	}
+	if room := look.room(text + ending); len(whole) > room {
+		whole = shorten(body, lines, room)
+	}
+	return text + whole + ending
+}
+
+func paragraph(text string) string {
+	if text == "" {
+		return ""
+	}
+	return "\n" + text
+}
+
+// shorten lists the findings by their first sentences. What is left of room goes to the body,
+// and then to the rest of each finding.
+func shorten(body string, findings []Remark, room int) string {
+	const leftOut = "\n[and %d more comments]"
+	var list, brief, details []string
+	for _, f := range findings {
+		first, rest := headline(f.Body)
+		list, brief = append(list, "\n"+f.Place+": "+first), append(brief, "\n"+path.Base(f.Place)+": "+first)
+		if rest != "" {
+			details = append(details, "\nMore on "+f.Place+": "+rest)
+		}
+	}
+	listRoom := room - min(len(paragraph(body)), minFinding)
+	if len(strings.Join(list, "")) > listRoom {
+		list = brief
+	}
+	text, left := fit(list, listRoom, minFinding)
+	if left > 0 {
+		text, left = fit(list, listRoom-len(leftOut+"9999"), minFinding)
+		text += fmt.Sprintf(leftOut, left)
+	}
+	text += cut(paragraph(body), max((room-len(text))/2, min(minFinding, room-len(text)), room-len(text+strings.Join(details, ""))))
+	more, _ := fit(details, room-len(text), minQuote)
+	return text + more
+}
+
+// fit joins parts within room bytes. It shortens the longest first, down to least bytes, and
+// then leaves out the last.
+func fit(parts []string, room, least int) (text string, left int) {
+	each := max(least, sort.Search(room+1, func(each int) bool {
+		sum := 0
+		for _, part := range parts {
+			sum += min(len(part), each)
+		}
+		return sum > room
+	})-1)
+	for i, part := range parts {
+		if part = cut(part, each); len(text)+len(part) > room {
+			return text, len(parts) - i
+		}
+		text += part
+	}
+	return text, 0
+}

@@ -1,0 +1,73 @@
+package github
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	gh "github.com/google/go-github/v93/github"
+
+	"github.com/tundish-go/tundish/domain/forge"
+)
+
+// event is an event of a pull request. Only those that concern the merge queue have facts.
+type event struct {
+	Queued  int64 `json:",omitempty"` // when it was added
+	Removal int64 `json:",omitempty"` // when it was taken out, if not by a person
+	Ended   bool  `json:",omitempty"` // it is out in another way
+}
+
+func eventOf(e *gh.IssueEvent) (event, bool) {
+	switch login := e.GetActor().GetLogin(); {
+	case e.GetEvent() == "added_to_merge_queue":
+		return event{Queued: unix(e.CreatedAt)}, true
+	case e.GetEvent() == "removed_from_merge_queue" && (login == "" || login == "github-merge-queue[bot]"):
+		return event{Removal: unix(e.CreatedAt)}, true
+	}
+	return event{Ended: e.GetEvent() == "removed_from_merge_queue"}, true
+}
+
+// findRemoval finds out whether the merge queue has taken a pull request out (WATCH-12.1).
+func (s *survey) findRemoval(ctx context.Context, repo string, p *forge.Pull) error {
+	if s.state.Since == 0 || p.Closed {
+		return nil
+	}
+	path := under(repo, "/issues/%d/events", p.Number)
+	if refusal := s.old[path]; s.within(refusal.Asked, seldom) { // which would cost a request each time
+		s.used[path] = refusal
+		return nil
+	}
+	events, err := list(ctx, s.cache, path, bare, eventOf)
+	if err != nil {
+		s.used[path] = page{Asked: s.look.Time, Facts: json.RawMessage("null")}
+		return optional(err)
+	}
+	var queued int64
+	for _, e := range events {
+		if e != (event{}) {
+			queued, p.Dequeued = max(queued, e.Queued), e.Removal
+		}
+	}
+	branch := fmt.Sprintf("gh-readonly-queue/%s/pr-%d-", p.Base, p.Number)
+	p.QueueChecks = func() []forge.Check { return s.queueChecks(ctx, repo, branch, queued) }
+	return nil
+}
+
+// queueChecks returns the checks of the newest commit that the queue has tried since a time, on
+// a branch with the prefix. The mail comes without them if they cannot be had.
+func (s *survey) queueChecks(ctx context.Context, repo, prefix string, since int64) []forge.Check {
+	try, _ := get(ctx, s.uncached(), firstPage(under(repo, "/actions/runs?event=merge_group")), func(a *gh.WorkflowRuns) (forge.Look, bool) {
+		i := slices.IndexFunc(a.WorkflowRuns, func(r *gh.WorkflowRun) bool {
+			return strings.HasPrefix(r.GetHeadBranch(), prefix) && r.GetCreatedAt().Unix() >= since
+		})
+		if i < 0 {
+			return forge.Look{}, true
+		}
+		return forge.Look{Branch: a.WorkflowRuns[i].GetHeadBranch(), Head: a.WorkflowRuns[i].GetHeadSHA(), Time: s.look.Time}, true
+	})
+	queue := survey{cache: s.uncached(), look: try, repo: repository{Name: repo}, builders: []string{repo}}
+	_ = queue.findChecks(ctx)
+	return queue.look.Checks
+}
