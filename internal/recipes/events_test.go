@@ -11,7 +11,7 @@ import (
 )
 
 // Each event is a recipe's sample after an edit. HIDDEN stands for a stranger's words.
-// Rules: REC-2.4, REC-2.5, REC-2.6, REC-2.7
+// Rules: REC-2.4, REC-2.5, REC-2.6, REC-2.7, REC-2.8
 func TestREC2_Events(t *testing.T) {
 	const (
 		status  = `{repository, sha: "abc", state: "failure", context: "jenkins", branches: [{name: ("next", "fix/login"), commit: {sha: "abc"}}]}`
@@ -43,6 +43,8 @@ func TestREC2_Events(t *testing.T) {
 		{"github-review", reply, "on a.go:3", true},
 		{"github-review", plain + ` | .issue.user = .sender`, "issues/comments/5 --jq .body | wait", false},
 		{"github-review", plain + ` | .comment.author_association = "NONE"`, "", false},
+		{"github-review", `.review.body = "<!-- a\nb -->\n![high](c) <details><details>d</details>e</details> Twice."`, "| [high] [folded] Twice.", true},
+		{"github-review", ".review.body = \"use `<details>` or `<!-- a -->`\"", "| use `<details>` or `<!-- a -->`", true},
 		{"github-review", request, "me/app#12: anna asks", true},
 		{"github-review", own + request, "", false},
 		{"github-review", `.pull_request.head.repo = null`, "needs a test", false},
