@@ -2,6 +2,7 @@ package agent
 
 import (
 	"bytes"
+	"cmp"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -93,6 +94,16 @@ func Plan(h Host, p Place, words []string) (*Change, error) {
 		c.saves, c.Backup = true, f.originalPath()
 	}
 	return c, c.keep(h)
+}
+
+// Edit plans a change of a file that belongs to no host. A new one is private.
+func Edit(path string, edit func(text []byte) ([]byte, error)) (*Change, error) {
+	f, err := readFile(path)
+	if err != nil {
+		return nil, err
+	}
+	after, err := edit(f.text)
+	return &Change{Path: path, file: f, after: after, mode: cmp.Or(f.mode, 0o600)}, err
 }
 
 // keep plans a copy of the file if the change would lose edits by hand in tundish's own

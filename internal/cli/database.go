@@ -218,6 +218,11 @@ func (env *Env) Configuration() (config.Config, string, error) {
 	return env.configuration.settings, env.configuration.database, env.configuration.err
 }
 
+// ConfigurationFile returns the path of the configuration, which need not exist.
+func (env *Env) ConfigurationFile() (string, error) {
+	return config.File(env.global.config, home.Folder)
+}
+
 func (env *Env) readConfiguration() (config.Config, string, error) {
 	settings, err := config.Load(env.global.config, home.Folder)
 	if err != nil || env.global.database == "" && settings.Database != "" {

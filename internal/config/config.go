@@ -54,11 +54,16 @@ func (c *Config) Retention(queue string) inbox.Retention {
 	return inbox.DefaultRetention()
 }
 
+// File returns the file that Load reads for a path.
+func File(path string, home func() (string, error)) (string, error) {
+	return UnderHome(cmp.Or(path, defaultFile), home)
+}
+
 // Load reads the configuration. An empty path means the default file, which need not
 // exist. Any other file must exist (CFG-2). Home is called only if a path begins with ~/
 // (CFG-1). Errors are *domain.Error values.
 func Load(path string, home func() (string, error)) (Config, error) {
-	file, err := UnderHome(cmp.Or(path, defaultFile), home)
+	file, err := File(path, home)
 	if err != nil {
 		return Config{}, err
 	}

@@ -1,6 +1,10 @@
 package config
 
 import (
+	"bytes"
+	"errors"
+	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -10,7 +14,7 @@ import (
 // Watch is the part of the file about watching branches on GitHub (WATCH-3).
 type Watch struct {
 	Every time.Duration // zero means the default
-	Trust []string      // logins
+	Trust []string      // logins; nil only if the file has no such list
 	// Hosts maps names, in lower case, to the address of their API, or to "" for the usual one.
 	Hosts map[string]string
 }
@@ -23,6 +27,7 @@ func (w *Watch) readTrust(v value) error {
 	if v.node.Kind != yaml.SequenceNode {
 		return v.wrong(`%s is not a list; write logins such as [ann, "review-app[bot]"]`, v.describe())
 	}
+	w.Trust = []string{}
 	for _, node := range v.node.Content {
 		login := strings.TrimPrefix(node.Value, "@")
 		if entry := (value{node: node}); node.Kind != yaml.ScalarNode || entry.null() || login == "" || strings.ContainsAny(login, "*/@, ") {
@@ -65,4 +70,38 @@ func badAPI(address string) string {
 		return "http would send the token to " + host + " unencrypted; use https, or 127.0.0.1"
 	}
 	return ""
+}
+
+// WithTrust returns the text of a configuration that has no watch.trust with that list added.
+// All else stays as it is written; if that cannot be done, it returns an error.
+func WithTrust(text []byte, logins []string) ([]byte, error) {
+	root, err := document("", text)
+	if err != nil {
+		return nil, err
+	}
+	lines, watch := slices.Collect(strings.Lines(string(text))), root.child("watch")
+	at, indent, added := len(lines), "  ", "watch:\n"
+	if root.node == nil {
+		added = "format: 1\nwatch:\n"
+	} else if watch.node != nil {
+		at, added = min(watch.line, at), ""
+		if len(watch.node.Content) > 0 {
+			indent = strings.Repeat(" ", watch.node.Content[0].Column-1)
+		}
+	}
+	if at > 0 && !strings.HasSuffix(lines[at-1], "\n") {
+		added = "\n" + added
+	}
+	added += indent + "trust:\n"
+	for _, login := range logins {
+		added += indent + "  - " + strconv.Quote(login) + "\n"
+	}
+	if bytes.Contains(text, []byte("\r\n")) {
+		added = strings.ReplaceAll(added, "\n", "\r\n")
+	}
+	text = []byte(strings.Join(slices.Insert(lines, at, added), ""))
+	if c, err := parse("", text, 0o600, func() (string, error) { return "/", nil }); err != nil || !slices.Equal(c.Watch.Trust, logins) {
+		return nil, errors.New("the form of the file allows no lines to be added")
+	}
+	return text, nil
 }

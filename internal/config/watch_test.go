@@ -42,3 +42,23 @@ watch:
 		}
 	}
 }
+
+// Rules: WATCH-1.4
+func TestTrustIsAddedWithoutOtherChanges(t *testing.T) {
+	const list = "  trust:\n    - \"a[bot]\"\n"
+	for text, want := range map[string]string{
+		"":                                      "format: 1\nwatch:\n" + list,
+		"# mine":                                "# mine\nformat: 1\nwatch:\n" + list,
+		"format: 1 # one\n":                     "format: 1 # one\nwatch:\n" + list,
+		"watch:\nformat: 1\n":                   "watch:\n" + list + "format: 1\n",
+		"format: 1\nwatch: # w\n  every: 1m":    "format: 1\nwatch: # w\n" + list + "  every: 1m",
+		"format: 1\r\nwatch:\r\n every: 1m\r\n": "format: 1\r\nwatch:\r\n trust:\r\n   - \"a[bot]\"\r\n every: 1m\r\n",
+		"format: 1\nwatch: {every: 1m}\n":       "",
+		"{format: 1}\n":                         "",
+		"format: 1\nwatch:\n  trust:\n":         "",
+	} {
+		if got, err := WithTrust([]byte(text), []string{"a[bot]"}); string(got) != want || (err != nil) != (want == "") {
+			t.Errorf("%q: got %q, %v; want %q", text, got, err, want)
+		}
+	}
+}

@@ -3,12 +3,15 @@ package agentcmd
 import (
 	"cmp"
 	"context"
+	"io"
 	"os/exec"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/internal/recipes"
 )
 
@@ -33,6 +36,44 @@ func tellGitHub(ctx context.Context, env *cli.Env) {
 	if !hasGitHubLogin(ctx, env) {
 		env.Print("  to do: run gh auth login, or set GH_TOKEN (no login for GitHub was found)\n")
 	}
+}
+
+// reviewApps returns the logins of well-known apps that review pull requests.
+func reviewApps() []string {
+	return []string{
+		"chatgpt-codex-connector[bot]", "claude[bot]", "coderabbitai[bot]", "copilot-pull-request-reviewer[bot]",
+		"cursor[bot]", "devin-ai-integration[bot]", "gemini-code-assist[bot]", "greptile-apps[bot]",
+	}
+}
+
+// offerTrust asks on a terminal whether to trust the review apps, when a user first turns
+// --github on. With --print, it shows what a yes would change (WATCH-1.4).
+func (s *setup) offerTrust(plans []*hostPlan) {
+	settings, _, err := s.env.Configuration()
+	if err != nil || !s.github || s.yes || !s.env.CanAsk() || settings.Watch.Trust != nil || s.watchedBefore() {
+		return
+	}
+	apps := strings.Join(reviewApps(), ", ")
+	path, _ := s.env.ConfigurationFile() // it was just read
+	change, err := agent.Edit(path, func(text []byte) ([]byte, error) { return config.WithTrust(text, reviewApps()) })
+	switch {
+	case err != nil || change.Writable() != nil:
+		plans[0].note("init cannot change " + path + "; to hear review apps, list them there in watch.trust: " + apps)
+	case s.print:
+		_, _ = io.WriteString(s.env.Stderr, "init would ask whether to trust review apps, with this change:\n"+change.Diff())
+	case s.env.Confirm(false, "Should agents hear these review apps: %s (watch.trust: an app can repeat what strangers wrote)?", apps) == nil:
+		plans[0].changes = append(plans[0].changes, change)
+	}
+}
+
+// watchedBefore reports whether a hook of the user or the project has --github already.
+func (s *setup) watchedBefore() bool {
+	user := s.place
+	user.Project = false
+	return slices.ContainsFunc(agent.Configurable(), func(name string) bool {
+		host, _ := agent.Find(name)
+		return slices.Contains(append(agent.Check(host, user, "").Recipes, agent.Check(host, s.place, "").Recipes...), recipes.Watch)
+	})
 }
 
 // unwatch stops the polling for a host's open sessions if its hook has lost --github. They may

@@ -67,6 +67,9 @@ func (s *setup) plan(ctx context.Context, hosts []agent.Host) (plans []*hostPlan
 		}
 		err = cmp.Or(err, s.checkChanges(p))
 	}
+	if err == nil {
+		s.offerTrust(plans)
+	}
 	return plans, err
 }
 
