@@ -83,12 +83,14 @@ func (in *Inbox) insertPart(tx storage.Writer, bytes int, part insertion, v *fil
 		return retained{}, err
 	}
 	last, running := in.lately.of(part.queue, now)
-	done := retained{queue: part.queue, now: now, limits: t.limits, held: t.held, left: last.left}
+	done := retained{queue: part.queue, now: now, limits: t.limits, held: t.held, step: last.step}
 	waits := part.steps && running && t.limits.inSteps && len(t.held)+len(last.held) == 0
-	if waits && len(t.gone) == 0 && t.count <= retention.Ceiling(last.left) {
+	if !waits {
+		done.step = step{}
+	} else if len(t.gone) == 0 && t.count <= retention.Ceiling(last.left) {
 		return done, nil
 	}
-	done.loss, done.left, err = in.retain(tx, t, v)
+	done.loss, done.step, err = in.retain(tx, t, done.through, v)
 	return done, err
 }
 
@@ -114,27 +116,30 @@ func (in *Inbox) newTrim(tx storage.Writer, queue string, now int64, released []
 	return t, err
 }
 
-// retain removes items. Left is as in [retained].
-func (in *Inbox) retain(tx storage.Writer, t trim, v *filterResults) (_ loss, left int64, _ error) {
-	excess, err := t.excess(tx, retention.Spared{})
+// retain removes items. The queue is known to have none up to the id after.
+func (in *Inbox) retain(tx storage.Writer, t trim, after int64, v *filterResults) (_ loss, s step, _ error) {
+	from := retention.Spared{Through: after}
+	excess, err := t.excess(tx, from)
 	if err != nil || len(t.gone) == 0 && excess == 0 {
-		return loss{}, t.count, err
+		return loss{}, step{t.count, after}, err
 	}
 	readers, err := parkAll(tx, t.queue, t.now)
 	if err != nil {
-		return loss{}, 0, err
+		return loss{}, s, err
 	}
-	r, err := t.choose(tx, retention.Spared{}, excess, readers)
-	if err == nil && len(t.deadLetters(r)) > 0 {
+	r, err := t.choose(tx, from, excess, readers)
+	if s.through = after; err == nil && len(t.deadLetters(r)) > 0 {
 		r, err = t.chooseAroundDeadLetters(tx, readers)
+	} else if len(t.gone) == 0 && len(r.items) > 0 {
+		s.through = r.items[len(r.items)-1]
 	}
 	if !r.full {
-		left = t.count + int64(len(t.gone)-len(r.items))
+		s.left = t.count + int64(len(t.gone)-len(r.items))
 	}
 	if err != nil || len(r.items) == 0 {
-		return loss{}, left, err
+		return loss{}, s, err
 	}
-	return t.loss(r, readers), left, in.remove(tx, t.queue, t.now, r, readers, v)
+	return t.loss(r, readers), s, in.remove(tx, t.queue, t.now, r, readers, v)
 }
 
 // aged returns at most so many ids of items that are too old, ascending.

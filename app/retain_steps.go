@@ -15,7 +15,13 @@ type retained struct {
 	limits queueLimits
 	held   inbox.HeldLimits // of all owners
 	loss   loss
-	left   int64 // items after the last removal; 0 if it has not removed all that it could
+	step
+}
+
+// step is what the last removal has left. Its zero value says nothing.
+type step struct {
+	left    int64 // items; 0 if it has not removed all that it could
+	through int64 // no item up to this id is left, so the next need not pass a server's dead rows
 }
 
 // lately remembers what retention has found in the current second. It is forgotten so soon because

@@ -176,3 +176,33 @@ func TestPreparedStatementsStillReadFewRowsOfGrownTables(t *testing.T) {
 		t.Errorf("21 publishes and their acks read %d rows", n)
 	}
 }
+
+// A worker keeps up, so a vacuum finds no lease. Then acks leave many dead ones.
+// Rules: PG-6.2
+func TestLeasesAreFoundByItemAfterAVacuumFoundNone(t *testing.T) {
+	p := direct(t).(place)
+	store, table := p.Open(t), p.schema+".lease"
+	if err := insert(t, store); err != nil {
+		t.Fatal(err)
+	}
+	churn := func() {
+		p.server.Query(t, "INSERT INTO "+table+" SELECT 's', n, 'w', 1, 2, 1, false FROM generate_series(1, 5000) AS n")
+		p.server.Query(t, "DELETE FROM "+table)
+	}
+	churn()
+	p.server.Query(t, "VACUUM ANALYZE "+table)
+	churn()
+	err := store.Update(t.Context(), func(w storage.Writer) error {
+		_, err := w.LeasesOn([]int64{1, 2})
+		acks := []inbox.Ack{{Subscription: "s", Item: 1}, {Subscription: "s", Item: 2}}
+		return errors.Join(err, w.(storage.BulkWriter).PutAcks(acks), w.Remove("q", []int64{1}))
+	})
+	if err := errors.Join(err, store.Close()); err != nil {
+		t.Fatal(err)
+	}
+	for len(p.Left(t)) > 0 {
+	}
+	if n := p.server.Query(t, "SELECT idx_scan FROM pg_stat_all_indexes WHERE schemaname = $1 AND indexrelname = 'lease_pkey'", p.schema); n != "0" {
+		t.Errorf("the primary key was read %s times", n)
+	}
+}

@@ -47,7 +47,7 @@ ORDER BY id` + hiddenLimit("$2"), Args: []any{subscription, n},
 			}
 		},
 	}, db.Question{
-		SQL: "SELECT * FROM lease WHERE item = ANY($1) ORDER BY item, subscription", Args: []any{leased},
+		SQL: leasesOn, Args: []any{leased},
 		Dest: leaseDest(&lease), Next: func() { u.Leases = append(u.Leases, lease) },
 	})
 	return u, err
@@ -63,10 +63,11 @@ ON CONFLICT (subscription, item) DO UPDATE SET owner = excluded.owner,
 }
 
 // PutAcks implements [storage.BulkWriter]. IS TRUE keeps the server from planning a join, which
-// might scan the subscription.
+// might scan the subscription. For the order, see [leasesOn].
 func (w Writer) PutAcks(acks []inbox.Ack) error {
 	return w.t.Later(`
-WITH l AS (DELETE FROM lease WHERE item = ANY($2::bigint[]) AND ((subscription, item) IN (SELECT * FROM unnest($1::text[], $2))) IS TRUE),
+WITH l AS (DELETE FROM lease WHERE ctid = ANY(ARRAY(
+    SELECT ctid FROM lease WHERE item = ANY($2::bigint[]) AND ((subscription, item) IN (SELECT * FROM unnest($1::text[], $2))) IS TRUE ORDER BY item))),
   s AS (DELETE FROM shown WHERE item = ANY($2) AND ((subscription, item) IN (SELECT * FROM unnest($1, $2))) IS TRUE)
 INSERT INTO ack (subscription, item, owner, at, note) SELECT * FROM unnest($1, $2, $3::text[], $4::bigint[], $5::text[])`, columns(acks, ackDest)...)
 }

@@ -62,7 +62,7 @@ func (w Writer) Remove(queue string, ids []int64) error {
 	return w.t.Later(`
 WITH i AS (DELETE FROM item WHERE id = ANY($2) AND (queue = $1) IS TRUE RETURNING id),
   a AS (DELETE FROM ack WHERE item = ANY(ARRAY(SELECT id FROM i))),
-  l AS (DELETE FROM lease WHERE item = ANY(ARRAY(SELECT id FROM i))),
+  l AS (DELETE FROM lease WHERE ctid = ANY(ARRAY(SELECT ctid FROM lease WHERE item = ANY(ARRAY(SELECT id FROM i)) ORDER BY item))),
   s AS (DELETE FROM shown WHERE item = ANY(ARRAY(SELECT id FROM i)))
 UPDATE queue SET kept = kept - (SELECT count(*) FROM i),
   newest = COALESCE((SELECT id FROM item WHERE queue = $1 AND id <> ALL($2) ORDER BY id DESC LIMIT 1), 0)

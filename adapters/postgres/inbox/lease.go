@@ -85,9 +85,13 @@ func (r Reader) CountLeases(subscription string, query storage.LeaseQuery) (int6
 	return r.number("SELECT count(*) FROM lease"+c.String(), c.args...)
 }
 
+// leasesOn reads the leases on the items $1. The inner order leads the server to the index on item. If a
+// vacuum has found no lease, it thinks the primary key as cheap, and would read all of it for each item.
+const leasesOn = "SELECT * FROM (SELECT * FROM lease WHERE item = ANY($1) ORDER BY item) AS l ORDER BY item, subscription"
+
 // LeasesOn implements [storage.LeaseReader].
 func (r Reader) LeasesOn(items []int64) ([]inbox.Lease, error) {
-	return r.leases(" WHERE item = ANY($1) ORDER BY item, subscription", items)
+	return db.Collect(r.t, leaseDest, leasesOn, items)
 }
 
 // PutLease implements [storage.LeaseWriter].
