@@ -182,17 +182,34 @@ check-vet:
 	CGO_ENABLED=0 $(GO) vet ./...
 	@[ -z "$(HAVE_CC)" ] || { set -x; CGO_ENABLED=1 $(GO) vet ./...; }
 
-# Nothing runs this build, so it is not optimized.
+# Nothing runs these builds, so they are not optimized.
+VET_FOR = CGO_ENABLED=0 GOOS=$(1) GOARCH=$(2) $(GO) vet -tags=$(or $(TAGS_$(1)),$(TAGS_other)) -gcflags='all=-N -l -dwarf=false' ./...
+
 .PHONY: check-macos
 check-macos: export GOGC = 400
 check-macos:
-	CGO_ENABLED=0 GOOS=darwin GOARCH=arm64 $(GO) vet -tags=$(TAGS_darwin) -gcflags='all=-N -l -dwarf=false' ./...
+	$(call VET_FOR,darwin,arm64)
+
+# These packages have no tests that need the tools of Unix.
+PORTABLE := ./domain/... ./app/... ./internal/domain/... ./adapters/jq ./adapters/memory/... ./adapters/sqlite_wasm \
+	./internal/session/process
+WINE ?= wine
+
+.PHONY: test-windows
+test-windows: ## test the store and the rules as programs for Windows; on Linux with WINE (wine), version 10
+	GOOS=windows CGO_ENABLED=0 $(TEST) -exec '$(WINE)' $(PORTABLE)
+	GOOS=windows CGO_ENABLED=0 $(TEST) -exec '$(WINE)' -run '^TestWindows' ./internal/agent ./internal/lib/stdio
+
+.PHONY: test-386
+test-386: export TMPDIR ?= $(MEMORY)
+test-386: ## test the store and the rules with 32 bits, on Linux for amd64
+	GOARCH=386 CGO_ENABLED=0 $(TEST) $(PORTABLE)
 
 # The race detector needs cgo, and compiles everything again. So it runs only the packages
 # in which goroutines of ours share memory, and not their long tests with one goroutine.
 # The driver without cgo runs the same tests as the one with it. SQLite in C is not checked
 # for races, and is compiled quickly there.
-RACE := /(adapters/(deliver_.*|internal/(httpsend|sqlstore)|jq|memory|postgres.*|sqlite_cgo)|app.*|internal/(cli|cli/outboxcmd|lib/(loopback|stdio|watch)|mcpserver|service|session|web|webhooks))$$
+RACE := /(adapters/(deliver_.*|internal/(httpsend|sqlstore)|jq|memory|postgres.*|sqlite_cgo)|app.*|internal/(cli|cli/outboxcmd|lib/(loopback|stdio|watch)|mcpserver|service|session|session/process|web|webhooks))$$
 LONG := TestSTO4_STO5_Faults|TestPULL15_EveryEvaluationEnds|TestPULL15_HostileOutcomes
 
 # Tests keep their files in memory, if programs run there and 3 GB are free: a disk takes a
@@ -381,6 +398,20 @@ $(HOSTS)/%/node_modules:
 $(HOSTS)/gaff/bin/gaff:
 	python3 -m venv $(HOSTS)/gaff
 	$(HOSTS)/gaff/bin/pip install --quiet $(HOST_gaff)
+
+# Claude Code, Git Bash and PowerShell for Windows, under WINE.
+.PHONY: hosts-wine
+hosts-wine: $(HOSTS)/claude-windows/node_modules $(HOSTS)/windows-tools ## run Claude Code for Windows under WINE (wine), version 10
+	GOOS=windows CGO_ENABLED=0 $(GO) build -o $(BIN)/windows/ ./cmd/... ./internal/test/hosttest/testdata/git
+	TUNDISH_HOSTS=$(HOSTS) TUNDISH_WINE=$(WINE) TUNDISH_PROGRAM=$(abspath $(BIN))/windows \
+		$(TEST) -count=1 -timeout 1h -v -run TestWine ./internal/test/hosttest
+
+$(HOSTS)/claude-windows/node_modules:
+	npm install --prefix $(@D) --no-fund --no-audit --ignore-scripts --force $(subst code@,code-win32-x64@,$(HOST_claude-code))
+
+$(HOSTS)/windows-tools:
+	micromamba create -y -p $@ --platform win-64 -c conda-forge m2-bash powershell
+	mkdir -p $@/Library/tmp
 
 .PHONY: bench
 bench: ## measure whole processes (docs/performance.md)

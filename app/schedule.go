@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"math"
 	"strconv"
 
 	"github.com/tundish-go/tundish/domain"
@@ -17,7 +18,7 @@ func (in *Inbox) ListScheduled(ctx context.Context, queue string, limit int64) (
 	if limit == 0 {
 		return nil, nil
 	}
-	query := storage.ScheduleQuery{Queue: queue, Limit: int(max(0, limit))}
+	query := storage.ScheduleQuery{Queue: queue, Limit: int(min(max(0, limit), math.MaxInt))}
 	err = in.store.View(ctx, func(r storage.Reader) error {
 		waiting = nil
 		return r.Scheduled(query, func(s inbox.Scheduled) (bool, error) {

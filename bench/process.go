@@ -34,7 +34,7 @@ func (o outcome) memory() int64 {
 	if !ok {
 		return 0
 	}
-	return usage.Maxrss << 10
+	return int64(usage.Maxrss) << 10 //nolint:unconvert // it may have 32 bits
 }
 
 // run runs a process without the pipes and goroutines of os/exec.

@@ -10,6 +10,8 @@ import (
 	"runtime"
 	"sync"
 	"time"
+
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // limits has the times to wait for a program.
@@ -30,6 +32,7 @@ type process struct {
 	readers []io.Closer
 	work    sync.WaitGroup // goroutines that write and read the pipes
 	cut     bool           // its time was over before it ended
+	ungroup func(kill bool)
 }
 
 // ending says how a program has ended.
@@ -84,6 +87,7 @@ func start(ctx context.Context, words command, env []string, stdout io.Writer, l
 		p.drain(0)
 		return nil, fmt.Errorf("%s cannot be started: %w", words.name(), err)
 	}
+	p.ungroup = win.Group(cmd.Process.Pid)
 	return p, nil
 }
 
@@ -138,6 +142,7 @@ func (p *process) wait() ending {
 	if p.cut {
 		kill(p.cmd.Process) // the rest of the group
 	}
+	p.ungroup(p.cut)
 	if err == nil && p.cmd.Stdout == nil {
 		p.drain(0)
 	} else {
@@ -150,6 +155,8 @@ func (p *process) wait() ending {
 // abandon kills the group and waits for its leader.
 func (p *process) abandon() {
 	kill(p.cmd.Process)
+	p.ungroup(true)
+	p.ungroup = func(bool) {}
 	p.wait()
 }
 

@@ -20,15 +20,15 @@ func guards() map[string]func(m *meter, v, arg any) int {
 			return m.size(s)
 		},
 		"walk":  func(m *meter, v, arg any) int { return m.weight(v) + m.weight(arg) },
-		"print": func(m *meter, v, arg any) int { return 4 * (m.weight(v) + m.weight(arg)) },  // a control character becomes six characters
-		"read":  func(m *meter, v, arg any) int { return 16 * (m.weight(v) + m.weight(arg)) }, // to parse numbers and JSON
-		"sort":  func(m *meter, v, _ any) int { return 16 * m.weight(v) },
-		"clock": func(m *meter, v, arg any) int { return 512 + 32*m.weight(v) + 512*m.size(arg) },
+		"print": func(m *meter, v, arg any) int { return product(4, m.weight(v)+m.weight(arg)) },  // a control character becomes six characters
+		"read":  func(m *meter, v, arg any) int { return product(16, m.weight(v)+m.weight(arg)) }, // to parse numbers and JSON
+		"sort":  func(m *meter, v, _ any) int { return product(16, m.weight(v)) },
+		"clock": func(m *meter, v, arg any) int { return 512 + product(32, m.weight(v)) + product(512, m.size(arg)) },
 		"pairs": pairs,
 		"places": func(m *meter, v, arg any) int { // the engine compares character by character
 			s, _ := v.(string)
 			needle, _ := arg.(string)
-			return pairs(m, v, arg) + 4*len(s)*(1+len(needle))
+			return pairs(m, v, arg) + product(4*len(s), 1+len(needle))
 		},
 		"rounds": func(_ *meter, _, arg any) int { // as many as the argument says
 			n, _ := gojq.ToFloat64(arg)
@@ -45,7 +45,7 @@ func guards() map[string]func(m *meter, v, arg any) int {
 
 // pairs returns the cost of comparing each value in v with each in arg.
 func pairs(m *meter, v, arg any) int {
-	return m.weight(v) / elementWork * (1 + m.weight(arg)/elementWork) * 8
+	return product(m.weight(v)/elementWork*8, 1+m.weight(arg)/elementWork)
 }
 
 // times returns the cost of a product. It can repeat a text, or merge objects at every
@@ -75,7 +75,7 @@ func copying(m *meter, v, paths any) int {
 				n += m.size(inner)
 			}
 			same = same && i < len(last) && gojq.Compare(last[i], step) == 0
-			n += elementWork + index(m, step, nil)
+			n = min(n+elementWork+index(m, step, nil), tooMuch)
 			inner = child(inner, step)
 		}
 		last = path
@@ -93,7 +93,7 @@ func reaching(m *meter, v, path any) int {
 		if _, isText := v.(string); isText {
 			n += size
 		}
-		n += elementWork + index(m, step, nil)
+		n = min(n+elementWork+index(m, step, nil), tooMuch)
 		v = child(v, step)
 	}
 	return n
@@ -122,7 +122,7 @@ func index(m *meter, v, arg any) int {
 		_ = m.fail("an array index is larger than 1000000")
 	}
 	if _, ok := v.([]any); ok {
-		return m.weight(v) << 16
+		return product(m.weight(v), 1<<16)
 	}
 	return m.size(v)
 }
@@ -167,7 +167,7 @@ func guardOf(signature string) (guard string, valued bool) {
 // m.
 func natives(m *meter) []gojq.CompilerOption {
 	options := []gojq.CompilerOption{
-		gojq.WithFunction("__now", 0, 0, func(any, []any) any { return int(m.now) }),
+		gojq.WithFunction("__now", 0, 0, func(any, []any) any { return integer(m.now) }),
 		gojq.WithFunction("__decode", 0, 0, func(v any, _ []any) any {
 			decoded, err := m.decode([]byte(v.(string)))
 			return cmp.Or[any](err, decoded)

@@ -104,7 +104,7 @@ func (m *meter) pattern(re, flags any) (*pattern, error) {
 		return nil, err
 	}
 	m.patterns[key], p.run = p, m.run
-	return p, m.spend(500 * p.work)
+	return p, m.spend(product(500, p.work))
 }
 
 // subject is a searched text. It counts what the regexp package reads, so that repeated

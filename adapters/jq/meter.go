@@ -21,7 +21,13 @@ const (
 	maxNumber = 1024 // bytes, because to parse decimal digits takes more than linear time
 
 	elementWork = 16 // for each element of an array
+
+	// tooMuch bounds each part of a cost. It is far above maxWork, and a sum of a few fits 32 bits.
+	tooMuch = 1 << 28
 )
+
+// product multiplies two costs, up to tooMuch.
+func product(a, b int) int { return int(min(int64(a)*int64(b), tooMuch)) }
 
 // meter limits one evaluation at a time. The engine calls Done of its context once per
 // instruction, and so the steps are counted. Before everything that can take long, the
@@ -97,7 +103,7 @@ func (m *meter) size(v any) int {
 	case json.Number:
 		return 8 * len(v)
 	case *big.Int:
-		return v.BitLen() * v.BitLen() / 64 // the cost of writing its digits
+		return int(min(int64(v.BitLen())*int64(v.BitLen())/64, tooMuch)) // the cost of writing its digits
 	}
 	return 1
 }
@@ -114,7 +120,7 @@ func (m *meter) built(n int) int {
 // is reached. If v is too large or too deep, the evaluation ends.
 func (m *meter) weight(v any) int {
 	m.nodes = 0
-	return min(m.add(v, 0), 1<<30)
+	return min(m.add(v, 0), tooMuch)
 }
 
 func (m *meter) add(v any, depth int) int {
@@ -130,11 +136,11 @@ func (m *meter) add(v any, depth int) int {
 		work += m.size(v)
 	}
 	for _, e := range array {
-		work += m.add(e, depth+1)
+		work = min(work+m.add(e, depth+1), tooMuch)
 	}
 	if object, ok := v.(map[string]any); ok {
 		for k, e := range object {
-			work += len(k) + m.add(e, depth+1)
+			work = min(work+len(k)+m.add(e, depth+1), tooMuch)
 		}
 	}
 	return work
@@ -145,7 +151,7 @@ func (m *meter) print(v any) (string, error) {
 	if text, ok := v.(string); ok {
 		return strings.ToValidUTF8(text, "\ufffd"), nil
 	}
-	if err := m.spend(4 * m.weight(v)); err != nil {
+	if err := m.spend(product(4, m.weight(v))); err != nil {
 		return "", err
 	}
 	text, err := gojq.Marshal(v)

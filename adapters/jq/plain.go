@@ -199,9 +199,9 @@ func (s *source) get(doc *ports.Document, found [][]byte) (v any, ok bool) {
 	case "":
 		return s.text, true
 	case "id":
-		return int(doc.ID), true
+		return integer(doc.ID), true
 	case "created_at":
-		return int(doc.CreatedAt), true
+		return integer(doc.CreatedAt), true
 	case "queue":
 		return doc.Queue, true
 	case "key":

@@ -189,3 +189,11 @@ func number(text string) any {
 	n, _ := new(big.Int).SetString(text, 10)
 	return n
 }
+
+// integer returns n for the engine, whose int may have 32 bits.
+func integer(n int64) any {
+	if int64(int(n)) == n {
+		return int(n)
+	}
+	return big.NewInt(n)
+}

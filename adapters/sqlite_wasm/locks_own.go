@@ -1,4 +1,4 @@
-//go:build !(linux || darwin || windows) || sqlite3_flock || sqlite3_dotlk
+//go:build !(linux || darwin || windows || freebsd || netbsd || openbsd || dragonfly) || sqlite3_flock || sqlite3_dotlk
 
 package sqlitewasm
 

@@ -1,8 +1,9 @@
-//go:build (linux || darwin || windows) && !sqlite3_flock && !sqlite3_dotlk
+//go:build (linux || darwin || windows || freebsd || netbsd || openbsd || dragonfly) && !sqlite3_flock && !sqlite3_dotlk
 
 package sqlitewasm
 
 // sharesLocks reports whether the driver uses the same file locks as other SQLite
-// programs on this platform. On the BSDs and illumos it does not, and neither with the
-// driver's build tags for other locks.
+// programs on this platform. On the BSDs it locks the database with flock, which excludes
+// SQLite's fcntl locks there, and the log's index with fcntl, as SQLite does. Its build tags
+// choose other locks.
 const sharesLocks = true

@@ -1,6 +1,7 @@
 package forge
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -103,7 +104,7 @@ func (s State) posts(p Pull) (posts []*post, seen []string) {
 			posts = append(posts, &post{Remark: r, kind: "comment"})
 		}
 	}
-	slices.SortStableFunc(posts, func(a, b *post) int { return int(a.Time - b.Time) })
+	slices.SortStableFunc(posts, func(a, b *post) int { return cmp.Compare(a.Time, b.Time) })
 	slices.Sort(seen)
 	return posts, slices.Compact(seen)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/agent/edit"
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // Change is a planned change of one host's file. Apply makes it.
@@ -118,7 +119,7 @@ func (c *Change) keep(h Host) (err error) {
 // mode returns the permissions that a host's file should have.
 func (h Host) mode(p Place, f file) fs.FileMode {
 	switch {
-	case f.exists && !h.private:
+	case f.exists && (!h.private || win.Is):
 		return f.mode
 	case p.Project:
 		return 0o644 // to be shared with the project

@@ -180,6 +180,10 @@ func (r *Report) subscriber(h Host, found []hook, who, again string) {
 
 func (r *Report) binary(found []hook, again string) {
 	for _, at := range found {
+		if at.misread {
+			r.Add(bad(r.at(at)+" is spelled so that the host's shell does not find "+binaryOf(at.words), again))
+			return
+		}
 		if why := unusable(at.program()); why != "" {
 			r.Add(bad(r.at(at)+" runs "+binaryOf(at.words)+", "+why, again))
 			return

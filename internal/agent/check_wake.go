@@ -8,6 +8,10 @@ import (
 // waking checks the hooks that wake idle sessions, if there are some. They need the
 // subscriber and the database of the hooks that pull.
 func (r *Report) waking(h Host, p Place, found []hook, again string) {
+	if why := h.NotHere(); why != "" {
+		r.Add(Finding{Note, why, ""})
+		return
+	}
 	again += " --wake"
 	if len(h.wakeFiles) > 0 {
 		r.besideWaking(h, p, again)

@@ -1,6 +1,10 @@
 package agent
 
-import "path/filepath"
+import (
+	"path/filepath"
+
+	"github.com/tundish-go/tundish/internal/lib/win"
+)
 
 // claudeCode is Claude Code: settings.json, with comments it does not read.
 //
@@ -36,7 +40,7 @@ func claudeCode() Host {
 			watch: func(p Place, _ string) []Finding { return claudeHooksOff(p) },
 		},
 		woken: `when mail wakes a session, the screen only says "Stop hook feedback"; the agent reads the mail`,
-	}.withHooks(jsonHooks{groups: true, typed: true, rewake: true})
+	}.withHooks(jsonHooks{groups: true, typed: true, rewake: true, direct: win.Is})
 }
 
 // claudeFiles returns the user's, the project's and the local settings. Later ones win.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/internal/agent/edit"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 func claudeAccess() access {
@@ -34,7 +35,9 @@ func claudeGrants(p Place, in Inbox) (grants []grant) {
 			grants = append(grants, element(before+name+after, "permissions", "allow"))
 		}
 	}
-	allow("Bash(", in.commands(), ":*)")
+	for _, shell := range claudeShells() {
+		allow(shell+"(", in.commands(), ":*)")
+	}
 	if claudePlugin(p) != "" {
 		allow("mcp__plugin_tundish_tundish__", Verbs(), "")
 	}
@@ -45,15 +48,33 @@ func claudeGrants(p Place, in Inbox) (grants []grant) {
 	return append(grants, grant{Addition: edit.Addition{Key: []string{"mcpServers", "tundish"}, Table: in.server("claude-code")}})
 }
 
+// claudeShells returns the tools that run commands.
+func claudeShells() []string {
+	if win.Is {
+		return []string{"Bash", "PowerShell"}
+	}
+	return []string{"Bash"}
+}
+
+// claudeCalls returns each command for each of those tools, as in Bash(tundish send.
+func claudeCalls(in Inbox) (calls []string) {
+	for _, shell := range claudeShells() {
+		for _, command := range in.commands() {
+			calls = append(calls, shell+"("+command)
+		}
+	}
+	return calls
+}
+
 func claudeObstacles(p Place, in Inbox) (found []Finding) {
-	files, asked := claudeFiles(p), in.commands()
+	files, asked := claudeFiles(p), claudeCalls(in)
 	for _, file := range slices.Compact(slices.Clone(files)) {
 		for _, rule := range listIn(file, "permissions", "allow") {
 			asked = slices.DeleteFunc(asked, claudeRule(rule))
 		}
 		for _, list := range []string{"deny", "ask"} {
 			for _, rule := range listIn(file, "permissions", list) {
-				if slices.ContainsFunc(in.commands(), claudeRule(rule)) {
+				if slices.ContainsFunc(claudeCalls(in), claudeRule(rule)) {
 					found = append(found, bad(rule+" in permissions."+list+" of "+file+" stops an agent's answer", "remove the rule, or narrow it"))
 				}
 			}
@@ -63,7 +84,8 @@ func claudeObstacles(p Place, in Inbox) (found []Finding) {
 	case mode == `"plan"`:
 		found = append(found, Finding{Note, "permissions.defaultMode in " + file + " is plan, in which an agent may not answer", "leave that mode before you leave the session"})
 	case mode != `"bypassPermissions"` && len(asked) > 0:
-		found = append(found, bad("an agent's answer waits at a dialog: permissions.allow has no rule for "+asked[0], ""))
+		command := strings.Replace(strings.TrimPrefix(asked[0], "Bash("), "PowerShell(", "PowerShell's ", 1)
+		found = append(found, bad("an agent's answer waits at a dialog: permissions.allow has no rule for "+command, ""))
 	}
 	if on, file := lastSetting(files, "sandbox", "enabled"); on == "true" {
 		found = append(found, claudeSandbox(p, in, "the sandbox, which "+file+" turns on,")...)
@@ -104,15 +126,16 @@ func (p Place) covers(roots []string, folder string) bool {
 	})
 }
 
-// claudeRule returns a test whether a permission rule matches a command with any arguments.
-func claudeRule(rule string) func(command string) bool {
-	pattern, ok := strings.CutPrefix(strings.TrimSuffix(rule, ")"), "Bash(")
+// claudeRule returns a test whether a permission rule matches one of claudeCalls with any arguments.
+func claudeRule(rule string) func(call string) bool {
+	tool, pattern, ok := strings.Cut(strings.TrimSuffix(rule, ")"), "(")
 	if prefix, ok := strings.CutSuffix(pattern, ":*"); ok {
 		pattern = prefix + " *"
 	}
 	pattern = "^" + strings.ReplaceAll(regexp.QuoteMeta(pattern), `\*`, ".*") + "$"
-	return func(command string) bool {
+	return func(call string) bool {
+		command, sameTool := strings.CutPrefix(call, tool+"(")
 		matches, _ := regexp.MatchString(pattern, command+" …") // a rule that is not UTF-8 matches nothing
-		return rule == "Bash" || ok && matches
+		return sameTool && (!ok || matches)
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // gaff is gaff, which runs handlers inside the hooks of other hosts. It reads the
@@ -51,7 +53,7 @@ func gaffEvents() []string { return append(gaffWork(), gaffStop) }
 // user can read, consent for the folder, and gaff's own hooks in the agent's settings.
 func watchGaff(p Place, path string, found []hook) []Finding {
 	findings := gaffMixed(p, path, found)
-	if info, err := os.Stat(path); err == nil && info.Mode().Perm()&0o077 != 0 {
+	if info, err := os.Stat(path); err == nil && win.Shared(info.Mode()) {
 		findings = append(findings, bad(path+" may be read or written by others, and gaff refuses it then", "chmod 600 "+ShellWord(path)))
 	}
 	trusted := filepath.Join(gaffFolder(p), "trusted")

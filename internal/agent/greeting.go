@@ -3,6 +3,8 @@ package agent
 import (
 	"slices"
 	"strings"
+
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // maxGreeting is the size of the longest greeting (SES-5).
@@ -32,7 +34,9 @@ func (h Host) Greet(g Greeting) string {
 		send = "To write: " + g.Program + " send --as " + g.Name + " NAME '…'. " // its shell does not say who runs it
 	}
 	quoting := `In '…' write an apostrophe as '\''. `
-	if h.Sessions.HereDocuments {
+	if win.Is {
+		quoting = WindowsQuoting + " "
+	} else if h.Sessions.HereDocuments {
 		quoting += "For several lines, use <<'EOF' in place of '…'. "
 	}
 	if len(text+send+quoting) > maxGreeting {

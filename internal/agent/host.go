@@ -11,6 +11,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/agent/edit"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // Host is a program that runs hooks.
@@ -219,6 +220,9 @@ func (h Host) After(p Place) (lines []string) {
 func (h Host) StartAs(role string) string {
 	if runtime.GOOS == "linux" { // there, hooks can read the terminal's environment
 		h.alone = ""
+	}
+	if win.Is {
+		return strings.TrimSpace("$env:" + NameVariable + "='" + role + "'; " + h.Start + " " + h.alone)
 	}
 	return strings.TrimSpace(NameVariable + "=" + role + " " + h.Start + " " + h.alone)
 }

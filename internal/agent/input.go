@@ -5,7 +5,10 @@ import (
 	"bytes"
 	"encoding/json"
 	"io"
+	"regexp"
 	"strings"
+
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // Input is what a host tells a hook. The zero value is for a host that tells nothing.
@@ -104,6 +107,9 @@ func decodePushing(value json.RawMessage, into any) {
 
 func (in *Input) ran(call toolCall) {
 	if shell := call.Name == "Bash" || call.Name == "PowerShell" || call.Name == "run_shell_command"; shell && strings.Contains(call.Input.Command, "push") {
+		if win.Is || call.Name == "PowerShell" { // a backslash before a name is part of a path
+			call.Input.Command = regexp.MustCompile(`\\([\pL\d._])`).ReplaceAllString(call.Input.Command, "/$1")
+		}
 		in.Pushing, in.Background = append(in.Pushing, call.Input.Command), in.Background || call.Input.Background
 	}
 }

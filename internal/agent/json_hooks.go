@@ -1,14 +1,10 @@
 package agent
 
 import (
-	"bytes"
 	"cmp"
-	"fmt"
-	"path/filepath"
 	"slices"
 	"strconv"
 
-	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/agent/edit"
 )
 
@@ -25,6 +21,7 @@ type jsonHooks struct {
 	version      bool     // the file has "version": 1
 	milliseconds bool     // the time limit is in these, not in seconds
 	rewake       bool     // a hook that wakes runs in the background, until wakeLimit
+	direct       bool     // a hook has command and args, which the host runs without a shell
 	command      []string // members that may hold the command, by default command; the first is written
 	timeout      string   // member with the time limit, by default timeout
 }
@@ -62,57 +59,12 @@ type hook struct {
 	// In JSON only.
 	command  string      // the line that words are of
 	bare     bool        // it has no guard, though it should
+	misread  bool        // the host's shell cannot run it
 	text     *edit.Value // it, in handler
 	handler  *edit.Value
 	array    *edit.Value // of the event; i is the place in it
 	handlers *edit.Value // of the group, nil without groups; j is the place in it
 	i, j     int
-}
-
-// called is what the command for an event runs.
-func (h jsonHooks) called(words []string, event string) []string {
-	if h.event {
-		words = append(append([]string{}, words...), "--event", event)
-	}
-	return words
-}
-
-// line is the command for an event, as a host's shell takes it.
-func (h jsonHooks) line(words []string, event string) string {
-	before := guard()
-	if h.rewake && wakes(words) {
-		before = wakeGuard()
-	}
-	if auto(words) && filepath.IsAbs(words[0]) {
-		return lineAt(h.home, append(withFallback(before), h.called(words, event)...))
-	}
-	return CommandLine(append(before, h.called(words, event)...)...)
-}
-
-// handler is a hook as JSON.
-func (h jsonHooks) handler(line string) string {
-	var b bytes.Buffer
-	b.WriteByte('{')
-	if h.typed {
-		b.WriteString(`"type":"command",`)
-	}
-	if h.named {
-		b.WriteString(`"name":"tundish",`)
-	}
-	fmt.Fprintf(&b, `%s:%s,%s:%d`, domain.JSON(h.command[0]), domain.JSON(line), domain.JSON(h.timeout), h.limitOf(line))
-	if words, _ := split(line); h.rewake && wakes(words) {
-		b.WriteString(`,"asyncRewake":true`)
-	}
-	b.WriteByte('}')
-	return b.String()
-}
-
-// entry is an element of an event's array.
-func (h jsonHooks) entry(line string) string {
-	if h.groups {
-		return `{"hooks":[` + h.handler(line) + `]}`
-	}
-	return h.handler(line)
 }
 
 func (h jsonHooks) find(text []byte) ([]hook, error) {
@@ -170,11 +122,11 @@ func (h jsonHooks) list(d *edit.JSON) ([]hook, error) {
 func (h jsonHooks) add(d *edit.JSON, found []hook, at hook) []hook {
 	for _, name := range h.command {
 		text := edit.Member(at.handler, name)
-		line := edit.Scalar(text)
+		line := h.lineOf(at.handler, text)
 		if words, compound := splitAt(h.home, line); ours(words, h.host.Name) && !compound {
 			words, ok := guarded(words)
 			at.text, at.words, at.command, at.bare, at.line = text, words, line, !ok, d.Line(text)
-			at.timeout = edit.Raw(edit.Member(at.handler, h.timeout))
+			at.timeout, at.misread = edit.Raw(edit.Member(at.handler, h.timeout)), h.misread(at)
 			return append(found, at)
 		}
 	}
@@ -242,7 +194,7 @@ func (h jsonHooks) set(text []byte, words []string) ([]byte, error) {
 	}
 	if flags := h.host.wakeFlags(found); flags != nil && !h.host.wakeOff {
 		for _, event := range h.host.WakeEvents {
-			h.setEvent(d, event, h.host.wakeCommand(words, flags))
+			h.setEvent(d, event, h.edited().wakeCommand(words, flags))
 		}
 	}
 	return d.Text(), nil
@@ -260,8 +212,8 @@ func (h jsonHooks) setEvent(d *edit.JSON, event string, words []string) {
 	case i < 0:
 		d.Insert(array, "", h.entry(line))
 	default:
-		if !h.same(found[i].command, line) {
-			d.SetString(found[i].text, line)
+		if found[i].misread || !h.same(found[i].command, line) {
+			h.setCommand(d, found[i], line)
 		}
 		if found[i].timeout == "" {
 			d.Insert(found[i].handler, h.timeout, strconv.Itoa(h.limitOf(line)))

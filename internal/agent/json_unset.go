@@ -107,7 +107,7 @@ func (h jsonHooks) loses(before, after []byte) bool {
 // subscriber. The first release wrote it without a guard.
 func (h jsonHooks) usual(at hook) bool {
 	words := h.host.general(at.words)
-	return h.host.usual(words) && (earlier(at.command) == earlier(h.line(words, at.event)) || at.command == CommandLine(h.called(words, at.event)...))
+	return h.edited().usual(words) && (earlier(at.command) == earlier(h.line(words, at.event)) || at.command == CommandLine(h.called(words, at.event)...))
 }
 
 // plain reports whether a hook, with its group if that goes with it, is as init

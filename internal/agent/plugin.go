@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/internal/agent/edit"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // plugins says how a host has plugins. That of tundish brings the hooks that init --wake
@@ -50,6 +51,13 @@ func (r *Report) plugged(h Host, p Place, who string) bool {
 		r.Add(bad("the plugin finds no program tundish on the PATH", "install it there"))
 	} else {
 		r.Add(good(r.Binary + " is there and can be run"))
+	}
+	if win.Is {
+		state := Bad
+		if h.Name == "claude-code" { // it uses Git Bash if that is installed
+			state = Note
+		}
+		r.Add(Finding{state, "the plugin's hooks need /bin/sh, and do not run in PowerShell", "run " + h.Init(p, "", nil)})
 	}
 	r.Add(h.plugins.watch(p, plugin.ID)...)
 	return true

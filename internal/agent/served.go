@@ -48,7 +48,7 @@ func (h Host) reader(words []string) string {
 
 // delivers reports whether a hook runs and pulls somebody's mail.
 func (h Host) delivers(p Place, at hook) bool {
-	return h.reader(at.words) != "" && !wakes(at.words) && unusable(at.program()) == "" && h.runs(p, at)
+	return h.reader(at.words) != "" && !wakes(at.words) && !at.misread && unusable(at.program()) == "" && h.runs(p, at)
 }
 
 // Overridden reports whether the hook that runs with args is the user's, and a working hook

@@ -1,12 +1,12 @@
 package agent
 
 import (
-	"runtime"
 	"slices"
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/address"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // split splits a command line into words. It knows quotation marks, but no variables.
@@ -16,6 +16,9 @@ func split(line string) (words []string, compound bool) { return splitAt("", lin
 
 // splitAt is split for a line in which $HOME/ and ~/ stand for a home folder.
 func splitAt(home, line string) (words []string, compound bool) {
+	if win.Is {
+		line = strings.TrimPrefix(line, callOperator)
+	}
 	var word strings.Builder
 	var quoting byte
 	begun := false
@@ -35,6 +38,10 @@ func splitAt(home, line string) (words []string, compound bool) {
 		case n > 0 && home != "" && quoting != '\'':
 			word.WriteString(home)
 			i, begun = i+n-1, true
+		case win.Is && quoting == '\'' && doubledQuote(line[i:]) != "":
+			quote := doubledQuote(line[i:])
+			word.WriteString(quote)
+			i += 2*len(quote) - 1
 		case quoting != 0 && c == quoting:
 			quoting = 0
 		case quoting == 0 && (c == '"' || c == '\''):
@@ -42,7 +49,7 @@ func splitAt(home, line string) (words []string, compound bool) {
 		case quoting == 0 && strings.IndexByte(" \t\n", c) >= 0:
 			end()
 		default:
-			if c == '\\' && quoting != '\'' && i+1 < len(line) && runtime.GOOS != "windows" {
+			if c == '\\' && quoting != '\'' && i+1 < len(line) && !win.Is {
 				i++
 			}
 			word.WriteByte(line[i])
@@ -112,14 +119,14 @@ func nameLast(words []string) []string {
 // ShellWord quotes a word for a shell if it needs that.
 func ShellWord(word string) string {
 	plain := func(r rune) bool {
-		return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("/._:-+@%,=", r) ||
-			runtime.GOOS == "windows" && r == '\\'
+		return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("/._:-+=", r) ||
+			!win.Is && strings.ContainsRune("@%,", r)
 	}
 	switch {
 	case word != "" && strings.IndexFunc(word, func(r rune) bool { return !plain(r) }) < 0:
 		return word
-	case runtime.GOOS == "windows":
-		return `"` + word + `"`
+	case win.Is:
+		return windowsWord(word)
 	}
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }

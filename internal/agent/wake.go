@@ -9,6 +9,9 @@ import (
 // WokeMail is the exit code of tundish wake if it has printed mail.
 const WokeMail = 10
 
+// DirectFlag makes tundish wake do the work of wakeGuard, for a host that runs it without a shell.
+const DirectFlag = "--direct"
+
 // wakeLimit is how long a hook may wait for mail, in seconds: 20 days. That outlasts a weekly
 // usage limit, and fits the timers of Node.js, which end at 24.8 days.
 const wakeLimit = 20 * 86_400
@@ -52,7 +55,15 @@ func (h Host) withOptions() Host {
 
 // CanWake reports whether tundish can wake an idle session of the host.
 func (h Host) CanWake() bool {
-	return runtime.GOOS != "windows" && len(h.WakeEvents)+len(h.wakeFiles) > 0
+	return len(h.WakeEvents)+len(h.wakeFiles) > 0 && h.NotHere() == ""
+}
+
+// NotHere says why this system, unlike others, cannot wake the host's sessions, or returns "".
+func (h Host) NotHere() string {
+	if h.Sessions.Notify == nil || runtime.GOOS == "linux" || runtime.GOOS == "darwin" {
+		return ""
+	}
+	return "mail cannot wake " + h.Title + " on " + runtime.GOOS + ", which does not tell what a terminal shows; it comes with the next prompt"
 }
 
 // CanWakeAt is CanWake for the files of one place. Some hosts have what wakes them only in
@@ -82,6 +93,9 @@ func wakes(words []string) bool {
 // wakeCommand returns the command that waits for mail, with the subscriber and the
 // database of the command that pulls.
 func (h Host) wakeCommand(pull, flags []string) []string {
+	if e, ok := h.editor.(jsonHooks); ok && e.direct {
+		flags = append([]string{DirectFlag}, flags...)
+	}
 	return slices.Concat([]string{binaryOf(pull), "wake", h.Name}, naming(Subscriber(pull)), flags, globalFlags(pull))
 }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/home"
+	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -203,7 +204,7 @@ func (env *Env) openFile(ctx context.Context, path string, warn func(string)) (S
 	}
 	_ = store.Close() // it has opened nothing yet
 	return nil, &domain.Error{
-		Code: domain.IO, Text: fmt.Sprintf("%q is a link to %q, where there is no database", Label(path), file.Path()),
+		Code: domain.IO, Text: fmt.Sprintf("%s is a link to %s, where there is no database", win.Quote(Label(path)), win.Quote(file.Path())),
 		Remedy: "an agent may have made it: remove the link, or create the database by naming its target with --db",
 	}
 }

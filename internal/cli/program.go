@@ -20,6 +20,7 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
+	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/internal/netprogram"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/ports"
@@ -165,7 +166,7 @@ func Silent(err error) error { return silentError{err} }
 // report prints an error. A command that only reads prints nothing if its reader has
 // gone, such as head.
 func (env *Env) report(err error) {
-	if err == nil || errors.As(err, &silentError{}) || !env.Changes && errors.Is(err, syscall.EPIPE) {
+	if err == nil || errors.As(err, &silentError{}) || !env.Changes && win.Errno(err) == syscall.EPIPE {
 		return
 	}
 	env.Note("%v", env.Sandboxed(err))

@@ -4,6 +4,7 @@ import (
 	"io/fs"
 
 	"github.com/tundish-go/tundish/internal/lib/address"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // readDatabase reads a path or an address. It takes the password out of an address at once,
@@ -20,7 +21,7 @@ func (c *Config) readDatabase(v value, home func() (string, error)) error {
 
 // checkPrivate refuses a password in a file that is open to others.
 func (c *Config) checkPrivate(root value, mode fs.FileMode) error {
-	if c.Password == "" || mode.Perm()&0o077 == 0 {
+	if c.Password == "" || !win.Shared(mode) {
 		return nil
 	}
 	return root.child("database").wrong(

@@ -119,7 +119,7 @@ func TestMCP5_LeftOut(t *testing.T) {
 			t.Error(got)
 		}
 	}
-	h.bad("show", args{"id": math.MaxInt64}, "there is no item 9223372036854775807;")
+	h.bad("show", args{"id": int64(math.MaxInt64)}, "there is no item 9223372036854775807;")
 	h.good("list", json.RawMessage(`{"queue":null,"limit":null,"unacked":null}`))
 }
 

@@ -8,14 +8,15 @@ import (
 	"os/exec"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // replace runs another program with this one's files, and returns its exit code.
-// Both get what a console sends to end them.
+// The program ends with this one.
 func replace(path string, args, env []string) (code int, err error) {
 	cmd := exec.Command(path, args...)
 	cmd.Env, cmd.Stdin, cmd.Stdout, cmd.Stderr = env, os.Stdin, os.Stdout, os.Stderr
-	err = cmd.Run()
+	err = win.RunTied(cmd)
 	if ended, ok := errors.AsType[*exec.ExitError](err); ok {
 		return ended.ExitCode(), nil
 	}

@@ -21,6 +21,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // cookieLife is how long a browser stays signed in.
@@ -57,7 +58,7 @@ func secretIn(path string) ([]byte, error) {
 	if err != nil {
 		return nil, fail(err)
 	}
-	if len(key) < 52 || info.Mode().Perm()&0o077 != 0 && os.PathSeparator == '/' {
+	if len(key) < 52 || win.Shared(info.Mode()) {
 		return nil, &domain.Error{Code: domain.IO, Text: "the secret of this server in " + path + " is incomplete, or others can read it", Remedy: "delete the file"}
 	}
 	return key, nil

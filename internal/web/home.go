@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"net/http"
 	"slices"
 	"time"
@@ -144,7 +145,7 @@ func (s *server) addNeeds(d *homeData, state *snapshot) {
 
 // openLetters reads a page of the messages that wait for the person (WEB-2).
 func (s *server) openLetters(r *http.Request, p *page, d *homeData) (err error) {
-	for _, d.Skip = range []int{int(integer(r, "skip")), 0} { // the messages of a later page may all be done
+	for _, d.Skip = range []int{int(min(integer(r, "skip"), math.MaxInt)), 0} { // the messages of a later page may all be done
 		d.Letters, p.Open, err = s.OpenMail(r.Context(), app.OpenMail{To: s.Person, Skip: d.Skip, Limit: pageLetters})
 		if err != nil || d.Skip == 0 || len(d.Letters) > 0 {
 			break

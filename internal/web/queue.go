@@ -150,7 +150,7 @@ func (s *server) item(r *http.Request, p *page) error {
 		begin = event{At: story.CreatedAt, Text: "written by", Who: data.Letter.From}
 	}
 	data.Happened = append(happened(story, s.Now()), begin)
-	slices.SortStableFunc(data.Happened, func(a, b event) int { return int(a.At - b.At) })
+	slices.SortStableFunc(data.Happened, func(a, b event) int { return cmp.Compare(a.At, b.At) })
 	p.Data = data
 	return nil
 }

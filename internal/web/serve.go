@@ -6,7 +6,6 @@ package web
 import (
 	"context"
 	"embed"
-	"errors"
 	"html/template"
 	"io"
 	"net/http"
@@ -17,6 +16,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/lib/loopback"
+	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/internal/netprogram"
 )
 
@@ -51,7 +51,7 @@ func Serve(ctx context.Context, deps netprogram.WebDeps) error {
 		return err
 	}
 	listener, err := loopback.Listen(ctx, deps.Listen)
-	if errors.Is(err, syscall.EADDRINUSE) {
+	if win.Errno(err) == syscall.EADDRINUSE {
 		return s.join(ctx, err)
 	}
 	if err != nil {

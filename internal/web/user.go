@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/internal/lib/xnu"
 )
 
@@ -20,7 +21,7 @@ import (
 func ownUser(r *http.Request) bool {
 	here, ok := r.Context().Value(http.LocalAddrContextKey).(*net.TCPAddr)
 	there, err := netip.ParseAddrPort(r.RemoteAddr)
-	if !ok || err != nil {
+	if !ok || err != nil || win.Is {
 		return true
 	}
 	if users := xnu.SocketUsers(int(there.Port()), here.Port); len(users) > 0 {

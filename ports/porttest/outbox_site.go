@@ -2,6 +2,7 @@ package porttest
 
 import (
 	"context"
+	"math"
 	"slices"
 	"testing"
 	"time"
@@ -185,7 +186,7 @@ func everything(lane outbox.Lane, id string) outbox.Entry {
 		ID: id, WorkspaceID: lane.Workspace, SessionID: lane.Session, ClientMessageID: "ü 'd'", UserID: "user \"1\"",
 		Text: "line one\nline two — ü 👋\t\"quoted\" \\ %s", Model: []byte(`{"name":"<m>","n":12345678901234567890.10}`),
 		AcceptedAt: moment(2), Status: outbox.StatusParked, Reason: "a reason; 'why'", LastError: "failed — ü", Unknown: true,
-		Attempts: 3, AttemptNo: 1 << 40, FailedNo: 1<<40 - 1, LastAttemptAt: moment(4), VerifyAttempts: 5, TransientFails: 6,
+		Attempts: 3, AttemptNo: min(1<<40, math.MaxInt), FailedNo: min(1<<40, math.MaxInt) - 1, LastAttemptAt: moment(4), VerifyAttempts: 5, TransientFails: 6,
 		NextAttemptAt: moment(7), PriorSince: moment(8), Deliverer: "exec", PeerID: "msg_9",
 		ParkedFrom: outbox.StatusVerifying, ParkedError: "before it was parked", SendToken: "token of a send",
 	}

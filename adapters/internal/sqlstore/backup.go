@@ -12,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/platform"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
+	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -60,29 +61,29 @@ func (s *Store) Backup(ctx context.Context, path string, replace bool) (storage.
 // existing returns the error for a file that exists.
 func existing(path string) error {
 	return &domain.Error{
-		Code: domain.Invalid, Text: fmt.Sprintf("%q exists", path), Remedy: "name another file, or replace it with --force",
+		Code: domain.Invalid, Text: fmt.Sprintf("%s exists", win.Quote(path)), Remedy: "name another file, or replace it with --force",
 	}
 }
 
 // replaceable returns an error if target must not be overwritten.
 func (s *Store) replaceable(target string, replace bool) error {
 	refuse := func(remedy, format string) error {
-		return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf(format, target), Remedy: remedy}
+		return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf(format, win.Quote(target)), Remedy: remedy}
 	}
 	info, err := os.Stat(target)
 	switch {
 	case s.isReserved(target):
-		return refuse("name another file", "%q is a name that the database uses itself")
+		return refuse("name another file", "%s is a name that the database uses itself")
 	case errors.Is(err, fs.ErrNotExist):
 		if _, err := os.Lstat(target); err == nil {
-			return refuse("name another file", "%q is a link to a file that does not exist")
+			return refuse("name another file", "%s is a link to a file that does not exist")
 		}
 	case err != nil:
 		return fileError("write", target, err)
 	case !info.Mode().IsRegular():
-		return refuse("name a file", "%q is not a regular file")
+		return refuse("name a file", "%s is not a regular file")
 	case s.isPart(info):
-		return refuse("name another file", "%q belongs to the database itself")
+		return refuse("name another file", "%s belongs to the database itself")
 	case !replace:
 		return existing(target)
 	}
@@ -94,7 +95,7 @@ func (s *Store) replaceable(target string, replace bool) error {
 	}
 	for _, beside := range []string{"-wal", "-journal"} {
 		if info, err := os.Stat(target + beside); err == nil && info.Size() > 0 {
-			return refuse("name another file", "%q has the log of a database beside it, which would spoil a new one there")
+			return refuse("name another file", "%s has the log of a database beside it, which would spoil a new one there")
 		}
 	}
 	return nil
@@ -174,7 +175,7 @@ func (s *Store) copyError(target string, err error) error {
 	switch code {
 	case domain.Full, domain.IO, domain.ReadOnly, domain.Denied:
 		return &domain.Error{
-			Code: code, Text: fmt.Sprintf("cannot write the copy %q", target), Err: err,
+			Code: code, Text: fmt.Sprintf("cannot write the copy %s", win.Quote(target)), Err: err,
 			Remedy: "free space on its disk, or name another file",
 		}
 	}
@@ -203,5 +204,5 @@ func fileError(op, path string, err error) error {
 	if code == domain.Internal {
 		code = domain.IO
 	}
-	return &domain.Error{Code: code, Text: fmt.Sprintf("cannot %s %q", op, path), Remedy: "name another file", Err: systemCause(err)}
+	return &domain.Error{Code: code, Text: fmt.Sprintf("cannot %s %s", op, win.Quote(path)), Remedy: "name another file", Err: systemCause(err)}
 }

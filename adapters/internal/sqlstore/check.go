@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/outbox"
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/platform"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // Check implements [storage.Store]. If others can read the folder or a file, that is
@@ -74,11 +75,11 @@ func (s *Store) checkModes() {
 	folder := filepath.Dir(s.path)
 	s.checkFolder(folder)
 	if kind := platform.FileSystem(folder); s.opts.ContainerOnly && classifyFS(kind) == unlocked {
-		text := fmt.Sprintf("%q is on a file system of Docker Desktop (%s), and container_only is set", s.path, kind)
+		text := fmt.Sprintf("%s is on a file system of Docker Desktop (%s), and container_only is set", win.Quote(s.path), kind)
 		s.opts.warn(warning{Shared: true, Text: text, Remedy: "use it from the container only"})
 	}
 	if platform.DiskFull(folder) {
-		s.opts.warn(warning{DiskFull: true, Text: fmt.Sprintf("the disk of %q is full", s.path), Remedy: "free some space"})
+		s.opts.warn(warning{DiskFull: true, Text: fmt.Sprintf("the disk of %s is full", win.Quote(s.path)), Remedy: "free some space"})
 	}
 	private := fileMode
 	if info, err := os.Stat(folder); err == nil && info.Mode()&fs.ModeSetgid != 0 {
@@ -86,8 +87,8 @@ func (s *Store) checkModes() {
 	}
 	for _, path := range []string{s.path, s.path + "-wal", s.path + "-shm"} {
 		info, err := os.Stat(path)
-		if err == nil && info.Mode().Perm()&0o077&^private != 0 {
-			text := fmt.Sprintf("the file %q has mode %04o, which lets others at your items", path, info.Mode().Perm())
+		if err == nil && win.Shared(info.Mode()&^private) {
+			text := fmt.Sprintf("the file %s has mode %04o, which lets others at your items", win.Quote(path), info.Mode().Perm())
 			chmod := fmt.Sprintf("chmod %04o", private)
 			s.opts.warn(warning{Mode: info.Mode(), Text: text, Remedy: chmod + " makes it private", Fix: chmod, Path: path})
 			return // the other files get their mode from the database
@@ -105,14 +106,14 @@ func (s *Store) checkFolder(path string) {
 	if err == nil && info.Mode()&fs.ModeSetgid != 0 {
 		others = 0o007
 	}
-	if err != nil || info.Mode()&fs.ModeSticky != 0 || info.Mode().Perm()&others == 0 {
+	if err != nil || info.Mode()&fs.ModeSticky != 0 || !win.Shared(info.Mode()&others) {
 		return
 	}
 	danger := "others can see that there is a database"
 	if info.Mode().Perm()&others&write != 0 {
 		danger = "others could replace the database by a file of theirs"
 	}
-	text := fmt.Sprintf("the folder %q has mode %04o: %s", path, info.Mode().Perm(), danger)
+	text := fmt.Sprintf("the folder %s has mode %04o: %s", win.Quote(path), info.Mode().Perm(), danger)
 	s.opts.warn(warning{Mode: info.Mode(), Text: text, Remedy: fmt.Sprintf("a folder of its own with mode %04o is private", folderMode)})
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/platform"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // classify returns the code of an error of the store or the driver.
@@ -47,8 +48,8 @@ func (s *Store) fail(ctx context.Context, op string, err error) error {
 		return s.busy(op, err)
 	case domain.Foreign:
 		return &domain.Error{
-			Code: code, Text: fmt.Sprintf("%q is no SQLite database", s.path),
-			Remedy: fmt.Sprintf("name another file, or restore a backup if this was your database: tundish --db %q restore FILE", s.path),
+			Code: code, Text: fmt.Sprintf("%s is no SQLite database", win.Quote(s.path)),
+			Remedy: fmt.Sprintf("name another file, or restore a backup if this was your database: tundish --db %s restore FILE", win.Quote(s.path)),
 		}
 	case domain.IO, domain.ReadOnly:
 		if better := s.diagnose(code); better != domain.Internal {
@@ -74,14 +75,14 @@ func (s *Store) busy(op string, err error) error {
 // foreign says that the file does not belong to tundish. What completes the sentence.
 func (s *Store) foreign(what string) error {
 	return &domain.Error{
-		Code: domain.Foreign, Text: fmt.Sprintf("%q %s", s.path, what), Remedy: remedy(domain.Foreign, s.path),
+		Code: domain.Foreign, Text: fmt.Sprintf("%s %s", win.Quote(s.path), what), Remedy: remedy(domain.Foreign, s.path),
 	}
 }
 
 func (s *Store) newer(version int64) error {
 	return &domain.Error{
 		Code: domain.Newer, Remedy: remedy(domain.Newer, s.path),
-		Text: fmt.Sprintf("%q has schema %d, and this tundish knows none above %d", s.path, version, schemaVersion),
+		Text: fmt.Sprintf("%s has schema %d, and this tundish knows none above %d", win.Quote(s.path), version, schemaVersion),
 	}
 }
 
@@ -127,15 +128,17 @@ func placeError(op, path string, err error) error {
 	return &domain.Error{Code: code, Text: cannot(op, path), Remedy: remedy(code, path), Err: systemCause(err)}
 }
 
-func cannot(op, path string) string { return fmt.Sprintf("cannot %s the database %q", op, path) }
+func cannot(op, path string) string {
+	return fmt.Sprintf("cannot %s the database %s", op, win.Quote(path))
+}
 
 // systemCode returns the code of an error of the operating system, or Internal.
 func systemCode(err error) domain.Code {
-	var errno syscall.Errno
-	if !errors.As(err, &errno) {
-		return domain.Internal
-	}
-	switch errno {
+	switch win.Errno(err) {
+	case syscall.EBUSY:
+		if win.Is {
+			return domain.Busy
+		}
 	case syscall.ENOSPC, syscall.EDQUOT:
 		return domain.Full
 	case syscall.EROFS:
@@ -171,7 +174,7 @@ func remedy(code domain.Code, path string) string {
 	case domain.Newer:
 		return "install a newer tundish"
 	case domain.Corrupt:
-		return fmt.Sprintf("restore a backup, which keeps the damaged file: tundish --db %q restore FILE", path)
+		return fmt.Sprintf("restore a backup, which keeps the damaged file: tundish --db %s restore FILE", win.Quote(path))
 	case domain.Unsupported:
 		return "name a database on a local disk"
 	case domain.IO:

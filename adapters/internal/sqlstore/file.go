@@ -12,6 +12,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/platform"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // dbFile is the database file that the store has found at its path. Another file may
@@ -30,7 +31,7 @@ func (s *Store) current() *dbFile {
 	info, err := os.Stat(s.path)
 	gone := errors.Is(err, fs.ErrNotExist) && s.served.Load()
 	if !s.missing.Swap(gone) && gone {
-		s.opts.warn(warning{Text: fmt.Sprintf("the database %q is gone", s.path), Remedy: "put it back, or restore a backup"})
+		s.opts.warn(warning{Text: fmt.Sprintf("the database %s is gone", win.Quote(s.path)), Remedy: "put it back, or restore a backup"})
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -62,7 +63,7 @@ func (s *Store) awaitFile(ctx context.Context) (there bool, err error) {
 			return false, ended(ctx, "find", s.path)
 		case <-enough.C:
 			return false, &domain.Error{
-				Code: domain.NotFound, Text: fmt.Sprintf("the database %q was there and is gone", s.path),
+				Code: domain.NotFound, Text: fmt.Sprintf("the database %s was there and is gone", win.Quote(s.path)),
 				Remedy: "put it back, restore a backup, or start this program again to make a new one",
 			}
 		}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/platform"
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // MakeBeside creates the missing files that SQLite will use next to a database, such as
@@ -17,6 +18,9 @@ import (
 // It is for a driver that would create them with its own owner and with the mode of the
 // umask.
 func MakeBeside(database string, suffixes ...string) {
+	if win.Is { // files inherit their rights from the folder
+		return
+	}
 	for _, suffix := range suffixes {
 		path := database + suffix
 		if _, err := os.Lstat(path); !errors.Is(err, fs.ErrNotExist) {

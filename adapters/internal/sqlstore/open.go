@@ -15,6 +15,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
+	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -102,7 +103,7 @@ func checkLength(path string) error {
 		return nil
 	}
 	return &domain.Error{
-		Code: domain.Invalid, Text: fmt.Sprintf("the path %q has %d bytes, and that of a database has at most %d", domain.Shorten(path), len(path), maxPath),
+		Code: domain.Invalid, Text: fmt.Sprintf("the path %s has %d bytes, and that of a database has at most %d", win.Quote(domain.Shorten(path)), len(path), maxPath),
 		Remedy: "name a file with a shorter path",
 	}
 }
@@ -115,13 +116,10 @@ func (s *Store) Path() string { return s.path }
 // [storage.ErrClosed].
 func (s *Store) Close() error {
 	s.closeReplaced(context.Background(), s.current())
+	s.closed.Store(true)
+	s.closeIdle()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.closed.Store(true)
-	for _, sess := range s.idle {
-		sess.close()
-	}
-	s.idle = nil
 	if s.pool == nil {
 		return nil
 	}
@@ -131,6 +129,16 @@ func (s *Store) Close() error {
 		return s.fail(context.Background(), "close", err)
 	}
 	return nil
+}
+
+// closeIdle closes the connections that are not in use.
+func (s *Store) closeIdle() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, sess := range s.idle {
+		sess.close()
+	}
+	s.idle = nil
 }
 
 // connect opens a new connection. The pool keeps none itself.

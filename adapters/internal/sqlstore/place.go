@@ -11,6 +11,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/platform"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // The modes of new files and folders. Payloads are private (STO-2).
@@ -54,11 +55,11 @@ func (s *Store) suitable() error {
 	case refused:
 		return &domain.Error{
 			Code: domain.Unsupported, Remedy: remedy(domain.Unsupported, s.path),
-			Text: fmt.Sprintf("%q is on a network file system (%s), which cannot hold the database", s.path, kind),
+			Text: fmt.Sprintf("%s is on a network file system (%s), which cannot hold the database", win.Quote(s.path), kind),
 		}
 	case doubtful:
 		if !s.warned.Swap(true) {
-			text := fmt.Sprintf("%q is on a shared file system (%s)", s.path, kind)
+			text := fmt.Sprintf("%s is on a shared file system (%s)", win.Quote(s.path), kind)
 			s.opts.warn(warning{Shared: true, Text: text, Remedy: "use the database from one machine only, and count a container and its host as two"})
 		}
 	case unlocked:

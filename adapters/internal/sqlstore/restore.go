@@ -12,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/inbox"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -39,6 +40,7 @@ func (s *Store) Restore(ctx context.Context, path string, hold outbox.Hold) (don
 	}
 	switch {
 	case err != nil && s.isDamage(err):
+		staged.part.Release()
 		return s.replaceFile(ctx, staged.path, hold)
 	case domain.CodeOf(err) == domain.Foreign:
 		return done, s.foreign("never was a database of tundish")
@@ -77,7 +79,7 @@ func (s *Store) stage(ctx context.Context, path string) (staged *Store, err erro
 	}
 	defer func() { err = errors.Join(err, source.Close()) }()
 	if info, err := os.Stat(source.path); err == nil && s.isPart(info) {
-		return nil, &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("%q is the database itself", path), Remedy: "name a backup"}
+		return nil, &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("%s is the database itself", win.Quote(path)), Remedy: "name a backup"}
 	}
 	if err := source.readable(ctx); err != nil {
 		return nil, err
@@ -140,7 +142,7 @@ func (s *Store) inspectBackup(ctx context.Context) error {
 		return err
 	}
 	if !there {
-		return &domain.Error{Code: domain.NotFound, Text: fmt.Sprintf("there is no backup at %q", s.path), Remedy: madeByBackup}
+		return &domain.Error{Code: domain.NotFound, Text: fmt.Sprintf("there is no backup at %s", win.Quote(s.path)), Remedy: madeByBackup}
 	}
 	sess, err := s.dedicatedSession(ctx, "read")
 	if err != nil {
@@ -187,7 +189,7 @@ func (s *Store) verifyStaged(ctx context.Context, name string) error {
 		return nil
 	}
 	return &domain.Error{
-		Code: domain.CodeOf(err), Text: fmt.Sprintf("the backup %q cannot be used", name), Err: err,
+		Code: domain.CodeOf(err), Text: fmt.Sprintf("the backup %s cannot be used", win.Quote(name)), Err: err,
 		Remedy: anotherBackup,
 	}
 }
@@ -199,18 +201,22 @@ func (s *Store) discard() error {
 		os.Remove(s.path + suffix)
 	}
 	s.part.Discard()
-	// A conversion has left a copy of the copy there.
-	if kept, globErr := filepath.Glob(escapeGlob(s.path) + ".old-0.1.2*"); globErr == nil {
-		for _, name := range kept {
-			os.Remove(name)
-		}
+	for _, name := range beginningWith(s.path + ".old-0.1.2") { // a conversion has left a copy of the copy
+		os.Remove(name)
 	}
 	return err
 }
 
-// escapeGlob returns a pattern that matches only this path.
-func escapeGlob(path string) string {
-	return strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`).Replace(path)
+// beginningWith returns the files whose paths begin with a text.
+func beginningWith(prefix string) (paths []string) {
+	folder, start := filepath.Split(prefix)
+	entries, _ := os.ReadDir(folder) // without the folder there are none
+	for _, entry := range entries {
+		if strings.HasPrefix(entry.Name(), start) {
+			paths = append(paths, folder+entry.Name())
+		}
+	}
+	return paths
 }
 
 // matchSchemas migrates both databases to the later one of their schemas. It creates

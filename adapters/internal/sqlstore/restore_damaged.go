@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
+	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -130,7 +131,7 @@ func alike(path, other string) error {
 	if err != nil {
 		return err
 	}
-	file, err := os.Open(path)
+	file, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
 		return err
 	}
@@ -147,17 +148,15 @@ func alike(path, other string) error {
 // last, because SQLite would apply an old log to it. If the process is killed before
 // that, the damaged database is still there, perhaps without its log.
 func (s *Store) moveAside(path string) (kept string, err error) {
-	allow, err := platform.RefuseOpening(s.path)
-	if err != nil && domain.CodeOf(err) != domain.Busy {
-		err = placeError("lock", s.path, err)
-	}
+	allow, err := platform.RefuseOpening(s.path, s.closeIdle)
 	if err != nil {
-		return "", err
+		return "", s.moveError("lock", err)
 	}
 	defer allow()
 	kept = s.freeName(".damaged")
 	moves := [][2]string{{path, s.path}}
-	if err := os.Link(s.path, kept); err != nil { // the file system has no hard links
+	linked := !win.Is && os.Link(s.path, kept) == nil // Windows could not remove the link of an open file
+	if !linked {
 		moves = append(moves, [2]string{s.path, kept})
 	}
 	for _, suffix := range []string{"-shm", "-wal", "-journal"} {
@@ -171,18 +170,28 @@ func (s *Store) moveAside(path string) (kept string, err error) {
 		for _, move := range moves[i+1:] {
 			_ = os.Rename(move[1], move[0])
 		}
-		_ = os.Remove(kept)
-		return "", placeError("restore", s.path, err)
+		if linked {
+			_ = os.Remove(kept)
+		}
+		return "", s.moveError("restore", err)
 	}
 	atomicfile.SyncFolder(filepath.Dir(s.path))
 	return kept, nil
+}
+
+// moveError is placeError, but leaves a lock's error to those who try again.
+func (s *Store) moveError(op string, err error) error {
+	if s.classify(err) == domain.Busy {
+		return err
+	}
+	return placeError(op, s.path, err)
 }
 
 // freeName returns a name next to the database that no file has, and that also leaves
 // its -wal and other names free.
 func (s *Store) freeName(label string) string {
 	for name := range s.copyNames(label) {
-		if taken, err := filepath.Glob(escapeGlob(name) + "*"); err != nil || len(taken) == 0 {
+		if len(beginningWith(name)) == 0 {
 			return name
 		}
 	}

@@ -114,6 +114,7 @@ func (s *Store) copySelf(ctx context.Context) (*atomicfile.File, error) {
 
 // nameCopy renames a copy to a free name, which is that of the database and a label.
 func (s *Store) nameCopy(part *atomicfile.File, label string) (string, error) {
+	part.Release()
 	for name := range s.copyNames(label) {
 		err := atomicfile.Rename(part.Name(), name, false)
 		if errors.Is(err, fs.ErrExist) {

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // writable refuses changes where the host's programs do not see our locks, since each side
@@ -17,7 +18,7 @@ func (s *Store) writable() error {
 	}
 	return &domain.Error{
 		Code:   domain.Unsupported,
-		Text:   fmt.Sprintf("%q is on a file system of Docker Desktop (%s), which shares no locks with the host, so writing could lose mail", s.path, *kind),
+		Text:   fmt.Sprintf("%s is on a file system of Docker Desktop (%s), which shares no locks with the host, so writing could lose mail", win.Quote(s.path), *kind),
 		Remedy: "use a named volume or PostgreSQL, or set container_only: true in the configuration if the host never opens this database",
 	}
 }

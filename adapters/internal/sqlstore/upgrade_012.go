@@ -6,6 +6,7 @@ import (
 	"os"
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/inbox"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // oldVersion is the schema version of the old program, which has no application id.
@@ -49,7 +50,7 @@ func (s *Store) upgrade012(ctx context.Context, wait *lockWait, sess *session) e
 		}
 		return s.fail(ctx, op, err)
 	}
-	s.opts.warn(warning{Text: fmt.Sprintf("took over the database of tundish 0.1.2 in %q", s.path), Remedy: fmt.Sprintf("the old one is kept in %q", copied)})
+	s.opts.warn(warning{Text: fmt.Sprintf("took over the database of tundish 0.1.2 in %s", win.Quote(s.path)), Remedy: fmt.Sprintf("the old one is kept in %s", win.Quote(copied))})
 	return nil
 }
 

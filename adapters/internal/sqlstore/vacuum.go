@@ -6,6 +6,7 @@ import (
 	"os"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -57,7 +58,7 @@ func (s *Store) requireDatabase(ctx context.Context, p purpose) error {
 	}
 	if t == nil {
 		return &domain.Error{
-			Code: domain.NotFound, Text: fmt.Sprintf("there is no database at %q", s.path), Remedy: "name another one with --db",
+			Code: domain.NotFound, Text: fmt.Sprintf("there is no database at %s", win.Quote(s.path)), Remedy: "name another one with --db",
 		}
 	}
 	t.release()
@@ -95,7 +96,7 @@ func (s *Store) emptyLog(ctx context.Context, own *session) error {
 		return err
 	}
 	return &domain.Error{
-		Code: domain.Busy, Text: fmt.Sprintf("what was deleted may still be in %q, from which another program keeps reading", s.path+"-wal"),
+		Code: domain.Busy, Text: fmt.Sprintf("what was deleted may still be in %s, from which another program keeps reading", win.Quote(s.path+"-wal")),
 		Remedy: "run tundish vacuum when that program has ended",
 	}
 }

@@ -16,6 +16,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/address"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // maxSchema is the longest name in bytes. PostgreSQL cuts longer ones, so that two
@@ -84,7 +85,7 @@ func parseConfig(u url.URL, query url.Values) (*pgx.ConnConfig, error) {
 		u.RawQuery = encodeParameters(query)
 		config, err := pgx.ParseConfig(u.String())
 		if file, ok := errors.AsType[*fs.PathError](err); ok {
-			return nil, unusable(fmt.Sprintf("the address of the database cannot be used: %q: %v", file.Path, file.Err), "correct that path in the address or in the PG… variable")
+			return nil, unusable(fmt.Sprintf("the address of the database cannot be used: %s: %v", win.Quote(file.Path), file.Err), "correct that path in the address or in the PG… variable")
 		}
 		if err != nil { // its text may have the user's name
 			return nil, unusable("the address of the database cannot be used", "check its host, its port, its parameters, and the files that it and the PG… variables name")

@@ -70,7 +70,7 @@ func (r Reader) Lease(subscription string, item int64) (inbox.Lease, bool, error
 // Leases implements [storage.LeaseReader].
 func (r Reader) Leases(subscription string, query storage.LeaseQuery) ([]inbox.Lease, error) {
 	if found, known := r.knownLeases(subscription, query); known {
-		return found[:min(len(found), int(bound(query.Limit)))], nil
+		return found[:min(int64(len(found)), bound(query.Limit))], nil
 	}
 	c := selected(subscription, query)
 	return r.leases(fmt.Sprintf("%s ORDER BY item LIMIT %d", c, bound(query.Limit)), c.args...)

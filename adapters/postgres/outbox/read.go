@@ -40,7 +40,7 @@ const minPage = 256
 
 // Entries implements [storage.OutboxReader].
 func (r reader) Entries(query storage.EntryQuery) (found []outbox.Entry, err error) {
-	columns, limit := entryColumns, math.MaxInt64
+	columns, limit := entryColumns, math.MaxInt
 	if query.HeadsOnly {
 		columns = headColumns
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // writeFile creates a file that only its owner can read, and calls write to fill it. The
@@ -40,7 +41,7 @@ func writeFile(env *cli.Env, path string, replace bool, write func(io.Writer) er
 // writable returns an error if a file must not be replaced.
 func writable(env *cli.Env, path string, replace bool) error {
 	if reserved(env, path) {
-		return cli.Usage("name another file", "%q is a name that the database uses itself", path)
+		return cli.Usage("name another file", "%s is a name that the database uses itself", win.Quote(path))
 	}
 	info, err := os.Stat(path)
 	if err != nil {
@@ -48,12 +49,12 @@ func writable(env *cli.Env, path string, replace bool) error {
 	}
 	for _, suffix := range []string{"", "-wal", "-shm"} {
 		if own, err := os.Stat(env.Database + suffix); err == nil && os.SameFile(own, info) {
-			return cli.Usage("name another file", "%q belongs to the database itself", path)
+			return cli.Usage("name another file", "%s belongs to the database itself", win.Quote(path))
 		}
 	}
 	switch {
 	case !info.Mode().IsRegular():
-		return cli.Usage("name a file", "%q is not a regular file", path)
+		return cli.Usage("name a file", "%s is not a regular file", win.Quote(path))
 	case !replace:
 		return existing(path)
 	}
@@ -61,7 +62,7 @@ func writable(env *cli.Env, path string, replace bool) error {
 }
 
 func existing(path string) error {
-	return cli.Usage("name another file, or replace it with --force", "%q exists", path)
+	return cli.Usage("name another file, or replace it with --force", "%s exists", win.Quote(path))
 }
 
 // reserved reports whether SQLite uses a path for a file next to the database. It would
@@ -92,5 +93,5 @@ func fileError(done, path string, err error) error {
 		}
 		err = inner
 	}
-	return &domain.Error{Code: code, Text: fmt.Sprintf("the file %q cannot be %s", path, done), Remedy: "check its folder and disk, or name another file", Err: err}
+	return &domain.Error{Code: code, Text: fmt.Sprintf("the file %s cannot be %s", win.Quote(path), done), Remedy: "check its folder and disk, or name another file", Err: err}
 }

@@ -118,7 +118,7 @@ func (s *setup) planHook(p *hostPlan) error {
 	wake := s.wake || p.before.Plugin != "" && !s.given("wake") // the plugin wakes sessions too
 	p.host, p.wakes = s.waking(p.host, wake), wake && p.host.CanWakeAt(s.place)
 	if wake && !p.wakes {
-		p.note("mail cannot wake its idle sessions, and comes with the next prompt")
+		p.note(cmp.Or(p.host.NotHere(), "mail cannot wake its idle sessions, and comes with the next prompt"))
 	}
 	command := p.host.Command(binary, p.role, append(s.hookRecipes(p), s.env.GlobalFlags()...)...)
 	if p.changes, err = agent.Plans(p.host, s.place, command); err != nil {

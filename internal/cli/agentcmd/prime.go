@@ -11,7 +11,9 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/service"
 )
@@ -113,14 +115,18 @@ func primeAgent(ctx context.Context, env *cli.Env, who string, room int) error {
 
 // introduction says how an agent writes to others. person may be empty.
 func introduction(program, as, who, person string) string {
+	quoting := `In single quotes, write an apostrophe as '\''. In Claude Code, give a text of several
+lines as a here-document: <<'EOF' in place of '<text>'.`
+	if win.Is {
+		quoting = agent.WindowsQuoting
+	}
 	text := fmt.Sprintf(`
 You are the agent %s. Other agents can send you messages, and you can write to them:
   %s send <agent> '<text>'%s
   %s send <agent> --wait 10m '<question>'%s   (prints the answer)
   %s reply <id> '<text>'%s
-In single quotes, write an apostrophe as '\''. In Claude Code, give a text of several
-lines as a here-document: <<'EOF' in place of '<text>'.
-`, who, program, as, program, as, program, as)
+%s
+`, who, program, as, program, as, program, as, quoting)
 	if person != "" {
 		text += fmt.Sprintf(`%s is a person, your user. To ask:
   %s send %s --wait 10m '<question>'%s

@@ -2,13 +2,20 @@ package inboxcmd
 
 import (
 	"cmp"
+	"context"
+	"errors"
+	"os"
+	"os/exec"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/internal/session"
 )
 
@@ -16,6 +23,7 @@ type wakeFlags struct {
 	as, every string
 	only      []string
 	auto      bool
+	direct    bool
 
 	// For the plugins that init writes, and for Codex.
 	process             int
@@ -49,6 +57,9 @@ session, or when the session is not interactive, as with "claude -p".`,
 			if !ok || !host.CanWake() {
 				return cli.Usage("use one of "+strings.Join(agent.Wakeable(), ", "), "tundish cannot wake a session of %q", args[0])
 			}
+			if flags.direct {
+				return guardWake(cmd.Context(), env)
+			}
 			every, err := cli.DurationFlag("every", flags.every)
 			if err != nil {
 				return err
@@ -69,7 +80,8 @@ session, or when the session is not interactive, as with "claude -p".`,
 	cmd.Flags().StringVar(&flags.session, "session", "", "the host's `ID` of the session")
 	cmd.Flags().StringVar(&flags.transcript, "transcript", "", "the `FILE` in which Codex logs the session")
 	cmd.Flags().BoolVar(&flags.plugin, "plugin", false, "leave the mail to a hook that init has installed")
-	for _, name := range []string{"process", "session", "transcript", "plugin"} {
+	cmd.Flags().BoolVar(&flags.direct, "direct", false, "exit 2 for mail and 1 for any failure, as Claude Code expects")
+	for _, name := range []string{"direct", "process", "session", "transcript", "plugin"} {
 		cmd.Flags().Lookup(name).Hidden = true
 	}
 	return cmd
@@ -84,4 +96,23 @@ func (f *wakeFlags) waking(env *cli.Env, host agent.Host) *session.Waking {
 	return &session.Waking{
 		Hook: hook, Only: f.only, Program: shownProgram(env, host.MaxBytes-hook.LeadBytes()), Args: env.Args, Now: env.Clock.Now, Out: env.Out,
 	}
+}
+
+// guardWake waits in a second process, and exits with 2 only if that has printed mail. A Go program
+// that crashes exits with 2 too, which would wake the session again and again (WAKE-3).
+func guardWake(ctx context.Context, env *cli.Env) error {
+	self, err := os.Executable()
+	if err != nil {
+		return &domain.Error{Code: domain.IO, Text: "the path of this program is not known", Err: err}
+	}
+	waiter := exec.CommandContext(ctx, self, slices.DeleteFunc(slices.Clone(env.Args), func(arg string) bool { return strings.HasPrefix(arg, agent.DirectFlag) })...)
+	waiter.Stdin, waiter.Stdout, waiter.Stderr = env.Stdin, env.Stdout, env.Stderr
+	err = win.RunTied(waiter)
+	switch ended, ok := errors.AsType[*exec.ExitError](err); {
+	case ok && ended.ExitCode() == agent.WokeMail:
+		return cli.Exit(2)
+	case ok:
+		return cli.Exit(1)
+	}
+	return err
 }

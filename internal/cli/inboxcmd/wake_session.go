@@ -11,6 +11,7 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/session/process"
 )
 
 // wakeSession waits for mail, and wakes the session with it. It returns at once where
@@ -60,6 +61,8 @@ func waitToWake(ctx context.Context, env *cli.Env, host agent.Host, waiter *sess
 	if host.Sessions.TimesOut { // its next hook ends this one, but not between the commit and the exit code
 		var stop func()
 		until, stop = cli.UntilSignal(ctx)
+		defer stop()
+		until, stop = process.UntilEnd(until)
 		defer stop()
 	}
 	err := env.WithService(ctx, service.Waker, func(s *service.Service) error {

@@ -41,7 +41,7 @@ func PushCommands(line string) (pushes []PushCommand) {
 			folders = append(folders, *folder)
 		case words[0] == ")":
 			folders = folders[:max(1, len(folders)-1)]
-		case (words[0] == "cd" || words[0] == "pushd") && len(words) > 1:
+		case slices.Contains([]string{"cd", "pushd", "Set-Location", "Push-Location"}, words[0]) && len(words) > 1:
 			*folder, wanders = enter(*folder, words[len(words)-1]), true
 		default:
 			for _, push := range pushesOf(words, loops) {
@@ -57,7 +57,7 @@ func PushCommands(line string) (pushes []PushCommand) {
 }
 
 func enter(folder, next string) string {
-	if strings.IndexAny(next, "/~$") == 0 {
+	if strings.IndexAny(next, "/~$") == 0 || strings.Index(next, ":/") == 1 { // as in C:/src
 		return next
 	}
 	return path.Join(folder, next)
@@ -74,7 +74,7 @@ func unwrap(words []string) []string {
 
 func pushesOf(words []string, loops bool) []PushCommand {
 	var push PushCommand
-	program, args := path.Base(words[0]), words[1:]
+	program, args := strings.TrimSuffix(path.Base(words[0]), ".exe"), words[1:]
 	if slices.Contains([]string{"sh", "bash", "zsh"}, program) && len(args) > 1 && strings.HasSuffix(args[0], "c") {
 		return PushCommands(args[1])
 	}

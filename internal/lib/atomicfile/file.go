@@ -87,11 +87,7 @@ func (f *File) Commit() error {
 	if err := f.Sync(); err != nil {
 		return err
 	}
-	if runtime.GOOS == "windows" { // which renames no open file
-		if err := f.Close(); err != nil {
-			return err
-		}
-	}
+	f.Release()
 	if err := Rename(f.Name(), f.target, f.replace); err != nil {
 		return err
 	}
@@ -99,8 +95,16 @@ func (f *File) Commit() error {
 	return nil
 }
 
+// Release lets a synced file be renamed. Windows renames and removes no open file.
+func (f *File) Release() {
+	if runtime.GOOS == "windows" {
+		_ = f.Close()
+	}
+}
+
 // Discard frees the file, and removes it unless it has its name.
 func (f *File) Discard() {
+	f.Release()
 	_ = os.Remove(f.Name())
 	if f.noted != "" {
 		_ = os.Remove(f.noted)
@@ -113,11 +117,11 @@ func (f *File) Discard() {
 // first.
 func Rename(from, to string, replace bool) error {
 	if replace {
-		return os.Rename(from, to)
+		return Retry(func() error { return os.Rename(from, to) })
 	}
 	err := os.Link(from, to)
 	if err == nil {
-		return os.Remove(from)
+		return Retry(func() error { return os.Remove(from) })
 	}
 	if errors.Is(err, fs.ErrExist) {
 		return err

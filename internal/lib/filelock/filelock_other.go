@@ -1,13 +1,14 @@
-//go:build !linux && !darwin
+//go:build !(linux || darwin || freebsd || netbsd || openbsd || dragonfly || windows)
 
-// Package filelock has no locks on this system, so mail wakes no sessions.
 package filelock
 
 import (
-	"context"
 	"errors"
 	"os"
+	"syscall"
 )
+
+// This system has no locks, so mail wakes no sessions.
 
 func Lock(*os.File) (bool, error) { return false, errors.ErrUnsupported }
 
@@ -15,8 +16,8 @@ func Holder(*os.File) int { return 0 }
 
 func Share(*os.File) {}
 
-func Shared(*os.File) bool { return true }
+func exclude(*os.File) error { return errors.ErrUnsupported }
 
-func Await(context.Context, *os.File) bool { return true }
+const errTaken = syscall.EBUSY
 
 func Writable(string) bool { return true }

@@ -1,15 +1,12 @@
-//go:build linux || darwin
+//go:build linux || darwin || freebsd || netbsd || openbsd || dragonfly
 
-// Package filelock locks files between processes, also across containers.
 package filelock
 
 import (
-	"context"
 	"errors"
 	"io"
 	"os"
 	"syscall"
-	"time"
 
 	"golang.org/x/sys/unix"
 )
@@ -41,23 +38,12 @@ func Holder(file *os.File) int {
 // Share locks a file together with others, until it is closed.
 func Share(file *os.File) { _ = syscall.Flock(int(file.Fd()), syscall.LOCK_SH) }
 
-// Shared reports whether a process has locked a file with Share.
-func Shared(file *os.File) bool {
-	return syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB) != nil
+// exclude takes the lock of Await at once. It fails with errTaken while another process has a lock.
+func exclude(file *os.File) error {
+	return syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
 }
 
-// Await locks a file until it is closed, and reports false if ctx ends first. A file system
-// without locks must do without.
-func Await(ctx context.Context, file *os.File) bool {
-	for errors.Is(syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB), syscall.EWOULDBLOCK) {
-		select {
-		case <-ctx.Done():
-			return false
-		case <-time.After(2 * time.Millisecond): // the system cannot wait for a lock with a deadline
-		}
-	}
-	return true
-}
+const errTaken = syscall.EWOULDBLOCK
 
 // Writable reports whether this process may create files in a folder.
 func Writable(folder string) bool { return unix.Access(folder, unix.W_OK) == nil }

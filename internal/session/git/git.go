@@ -212,7 +212,7 @@ func repositoryOf(address string) string {
 	_, path, remote := strings.Cut(address, "://")
 	if remote {
 		_, path, remote = strings.Cut(path, "/")
-	} else if host, rest, ok := strings.Cut(address, ":"); ok && !strings.Contains(host, "/") {
+	} else if host, rest, ok := strings.Cut(address, ":"); ok && !strings.Contains(host, "/") && filepath.VolumeName(address) == "" {
 		path, remote = rest, true
 	}
 	path = strings.TrimSuffix(strings.Trim(path, "/"), ".git")

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 const remoteLogs = "logs/refs/remotes"
@@ -68,6 +69,9 @@ func find(path, home string, folders ...string) string {
 		if rest, ok := strings.CutPrefix(path, prefix); ok {
 			path = home + rest
 		}
+	}
+	if win.Is && len(path) > 2 && path[0] == '/' && path[2] == '/' { // Git Bash has /c/src for C:/src
+		path = path[1:2] + ":" + path[2:]
 	}
 	for _, path := range []string{path, ""} {
 		for _, folder := range folders {

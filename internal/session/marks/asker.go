@@ -11,6 +11,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/lib/filelock"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // Marks are those of one database.
@@ -96,5 +97,5 @@ func openMark(folder, name string, flag int) (*os.File, error) {
 		return nil, err
 	}
 	defer func() { _ = root.Close() }()
-	return root.OpenFile(filepath.Join(filepath.Base(folder), name), flag|os.O_RDONLY|syscall.O_NONBLOCK, 0o600)
+	return root.OpenFile(filepath.Join(filepath.Base(folder), win.FileName(name)), flag|os.O_RDONLY|syscall.O_NONBLOCK, 0o600)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/lib/filelock"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // A session's mark tells other containers that its name is in use. Hooks renew its time. A waiter
@@ -59,7 +60,7 @@ func (m Marks) change(name string, do func(root *os.Root, path string) error) er
 		return err
 	}
 	defer root.Close()
-	return do(root, filepath.Join(filepath.Base(m.folder), name))
+	return do(root, filepath.Join(filepath.Base(m.folder), win.FileName(name)))
 }
 
 // Listen shows that this process waits for the mail of a session, until release is called. A

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -104,15 +104,22 @@ func (p Supervisor) StartPoller(ctx context.Context, command func() []string, s 
 	if info, err := os.Stat(path); err == nil && time.Since(info.ModTime()).Abs() < pollerRetry {
 		return
 	}
-	log, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	log, err := createRemovable(path)
 	if err != nil {
 		return
 	}
 	defer log.Close()
-	// The shell ends at once. So the poller is no child of a waiter, which would have to reap it.
-	cmd := exec.CommandContext(ctx, "/bin/sh", append([]string{"-c", `"$0" "$@" &`}, command()...)...)
-	cmd.Dir, cmd.Stderr, cmd.SysProcAttr = p.sessions.Home, log, process.Detached()
-	_ = cmd.Run() // doctor says if none runs
+	_ = process.Spawn(ctx, command(), p.sessions.Home, log) // doctor says if none runs
+}
+
+// createRemovable creates a file that can be removed while it is open. On Windows, that takes a Root.
+func createRemovable(path string) (*os.File, error) {
+	root, err := os.OpenRoot(filepath.Dir(path))
+	if err != nil {
+		return nil, err
+	}
+	defer root.Close()
+	return root.OpenFile(filepath.Base(path), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 }
 
 // endOutdated ends a poller of an earlier release, which answers no requests and leaves at most

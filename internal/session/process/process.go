@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/internal/agent"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // Process is a process of this machine.
@@ -34,17 +35,24 @@ func OfHost(host agent.Host, told int) Process {
 		if p.Is(host) {
 			return p
 		}
-		if first.Args == nil && !p.runs("gaff") && !slices.Contains(p.Args, "-c") {
+		if first.Args == nil && !p.passesOn() {
 			first = p
 		}
 	}
 	return first
 }
 
+// passesOn reports whether a process only runs a hook for its host. On Windows, tundish stays
+// the parent of tundish-net.
+func (p Process) passesOn() bool {
+	between := []string{"powershell", "pwsh", "cmd.exe", "bash.exe", "tundish.exe"}
+	return p.runs("gaff") || slices.Contains(p.Args, "-c") || win.Is && slices.ContainsFunc(between, p.runs)
+}
+
 // runs reports whether a process is a program of that name, or node with such a script.
 func (p Process) runs(program string) bool {
 	for _, arg := range p.Args {
-		if name := filepath.Base(arg); name != "node" && !strings.HasPrefix(arg, "-") {
+		if name := filepath.Base(arg); name != "node" && name != "node.exe" && !strings.HasPrefix(arg, "-") {
 			return program != "" && strings.HasPrefix(name, program)
 		}
 	}

@@ -1,4 +1,4 @@
-//go:build linux || darwin
+//go:build unix
 
 package process
 
@@ -38,12 +38,20 @@ func Detach(ctx context.Context, args []string) error {
 		return err
 	}
 	cmd := exec.CommandContext(context.WithoutCancel(ctx), self, args...)
-	cmd.SysProcAttr = Detached()
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
 	return cmd.Start()
 }
 
-// Detached returns the attributes of a process that outlives its group and its terminal.
-func Detached() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setsid: true} }
+// Spawn starts a command that outlives this process, its group and its terminal. A shell starts
+// it and ends at once, so that this process need not reap it.
+func Spawn(ctx context.Context, command []string, folder string, log *os.File) error {
+	cmd := exec.CommandContext(ctx, "/bin/sh", append([]string{"-c", `"$0" "$@" &`}, command...)...)
+	cmd.Dir, cmd.Stderr, cmd.SysProcAttr = folder, log, &syscall.SysProcAttr{Setsid: true}
+	return cmd.Run()
+}
+
+// UntilEnd returns ctx, because End sends a signal.
+func UntilEnd(ctx context.Context) (until context.Context, stop func()) { return ctx, func() {} }
 
 // LastInput returns when a terminal last had input, or the zero time.
 func LastInput(terminal string) time.Time {

@@ -63,7 +63,7 @@ func Of(id int) (p Process, ok bool) {
 		p.Terminal = cmp.Or(input, folder+"/fd/0")
 	}
 	var up unix.Timespec
-	if ticks, err := strconv.Atoi(fields[statStart]); err == nil && unix.ClockGettime(unix.CLOCK_BOOTTIME, &up) == nil {
+	if ticks, err := strconv.ParseInt(fields[statStart], 10, 64); err == nil && unix.ClockGettime(unix.CLOCK_BOOTTIME, &up) == nil {
 		p.Started = time.Now().Add(time.Duration(ticks)*10*time.Millisecond - time.Duration(up.Nano()))
 	}
 	return p, true

@@ -23,9 +23,9 @@ func (r *Store) Claim(ctx context.Context, s *session.Session, mail string) (rel
 		for _, name := range r.older(claimsFolder, claimTime) {
 			_ = os.Remove(r.path(claimsFolder, name)) // or else next time
 		}
-		return os.Symlink(s.Key, path)
+		return link(s.Key, path)
 	})
-	return func() { _ = os.Remove(path) }, !r.ClaimedByOther(s, mail)
+	return func() { _ = remove(path) }, !r.ClaimedByOther(s, mail)
 }
 
 // ClaimedByOther reports whether another open session is being woken for some mail.
@@ -34,6 +34,6 @@ func (r *Store) ClaimedByOther(s *session.Session, mail string) bool {
 	if info, err := os.Lstat(path); err != nil || time.Since(info.ModTime()) > claimTime {
 		return false
 	}
-	owner, _ := os.Readlink(path)
+	owner := linkText(path)
 	return owner != s.Key && r.ByKey(owner) != nil
 }

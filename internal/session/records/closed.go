@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 )
 
 // Close removes the record of an open session. Unless it was headless, it is kept for its name
@@ -18,9 +19,9 @@ func (r *Store) Close(s *session.Session) error {
 		return err
 	}
 	for _, folder := range []string{pushesFolder, replayFolder} {
-		_ = os.Remove(r.path(folder, s.Key)) // few sessions have them
+		_ = remove(r.path(folder, s.Key)) // few sessions have them
 	}
-	return r.Failed(os.RemoveAll(r.path(openFolder, s.Key)))
+	return r.Failed(atomicfile.Retry(func() error { return os.RemoveAll(r.path(openFolder, s.Key)) }))
 }
 
 // Closed returns the last record of each name that was closed.
@@ -73,7 +74,7 @@ func (r *Store) Tidy() (old []*session.Session, ran bool) {
 		return nil, false
 	}
 	for _, id := range r.older(idFolder, session.Week) {
-		if !exists(r.path(idFolder, id)) {
+		if !exists(through(r.path(idFolder, id))) {
 			_ = os.Remove(r.path(idFolder, id)) // or else tomorrow
 		}
 	}

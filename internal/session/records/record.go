@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 )
 
 // keyPart precedes each part of a key that tells apart sessions with one process id.
@@ -34,8 +35,13 @@ func KeyIn(key, scope string) string {
 // ID tells a session from all others, also from later ones with its key.
 func ID(s *session.Session) string { return hash(s.Key + " " + s.Birth + " " + s.Space) }
 
+// readText returns "" for a file that is missing.
 func readText(path string) string {
-	text, _ := os.ReadFile(path) // what is missing is empty
+	var text []byte
+	_ = atomicfile.Retry(func() (err error) {
+		text, err = os.ReadFile(path)
+		return err
+	})
 	return string(text)
 }
 
@@ -75,15 +81,14 @@ func (r *Store) ByID(host, id string) *session.Session {
 	if id == "" {
 		return nil
 	}
-	return readRecord(r.path(idFolder, conversationFile(host, id)))
+	return readRecord(through(r.path(idFolder, conversationFile(host, id))))
 }
 
-// Link lets ByID find a session by its conversation. On a system without symbolic links,
-// hooks find it by its process.
+// Link lets ByID find a session by its conversation. If that fails, hooks find it by its process.
 func (r *Store) Link(s *session.Session) {
 	path := r.path(idFolder, conversationFile(s.Host, s.Conversation))
-	_ = os.Remove(path)
-	_ = os.Symlink(filepath.Join("..", openFolder, s.Key), path)
+	_ = remove(path)
+	_ = link(filepath.Join("..", openFolder, s.Key), path)
 }
 
 // Seen returns when a session last began to show a conversation, or the zero time.
@@ -122,7 +127,7 @@ func (r *Store) SavePushes(s *session.Session) error {
 	case readText(path) == string(text):
 		return nil
 	case len(text) == 0:
-		return r.Failed(os.Remove(path))
+		return r.Failed(remove(path))
 	}
 	return r.replace(path, text)
 }
@@ -138,7 +143,7 @@ func (r *Store) Save(s *session.Session) error {
 	if first = append(first, '\n'); !found {
 		first = head(s)
 	}
-	defer os.Remove(r.Path(sweptFile))
+	defer func() { _ = remove(r.Path(sweptFile)) }()
 	return r.replace(path, append(first, rest...))
 }
 

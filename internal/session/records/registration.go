@@ -15,6 +15,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/lib/filelock"
+	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/internal/session/process"
 )
 
@@ -64,7 +65,7 @@ const ending = ".json"
 // name returns the name of the session's file. Two agents may share a process of a host.
 func (s Wakeable) name() string {
 	_, parts, _ := strings.Cut(s.Key, keyPart)
-	return fmt.Sprintf("%d-%s%s%s", s.Process, s.Subscriber, parts, ending)
+	return fmt.Sprintf("%d-%s%s%s", s.Process, win.FileName(s.Subscriber), parts, ending)
 }
 
 // Wakeable returns the last registration for a session, or the zero value.

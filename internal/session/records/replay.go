@@ -94,6 +94,6 @@ func (r *Store) TurnMailTime(s *session.Session) time.Time { return changed(r.tu
 // DropTurnMail forgets them.
 func (r *Store) DropTurnMail(s *session.Session) {
 	if !r.TurnMailTime(s).IsZero() { // one call of the system, where removing takes two
-		_ = os.Remove(r.turnPath(s))
+		_ = remove(r.turnPath(s))
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 	"github.com/tundish-go/tundish/internal/lib/filelock"
 )
 
@@ -138,13 +139,15 @@ func (r *Store) replace(path string, text []byte) error {
 	if err := os.WriteFile(draft, text, 0o600); err != nil {
 		return r.Failed(err)
 	}
-	return r.Failed(os.Rename(draft, path))
+	return r.Failed(atomicfile.Retry(func() error { return os.Rename(draft, path) }))
 }
 
 // Put writes a file that belongs to no single session.
 func (r *Store) Put(ctx context.Context, name, text string) error {
 	return r.Change(ctx, func(context.Context) error { return r.replace(r.Path(name), []byte(text)) })
 }
+
+func remove(path string) error { return atomicfile.Retry(func() error { return os.Remove(path) }) }
 
 // older returns the files in a folder that have not changed for some time.
 func (r *Store) older(folder string, age time.Duration) (names []string) {

@@ -102,9 +102,9 @@ func resident(cmd *exec.Cmd) int64 {
 		return 0
 	}
 	if runtime.GOOS == "darwin" {
-		return usage.Maxrss
+		return int64(usage.Maxrss) //nolint:unconvert // it may have 32 bits
 	}
-	return usage.Maxrss << 10
+	return int64(usage.Maxrss) << 10 //nolint:unconvert // it may have 32 bits
 }
 
 // forgetPeak makes the most memory that this process had what it has now. Linux takes

@@ -41,7 +41,7 @@ func execAll(t Tx, script string) error {
 // oldTime returns the SQL that converts a column of the old schema from seconds to
 // milliseconds, with the same limits as toMS.
 func oldTime(column string) string {
-	return fmt.Sprintf("MAX(%d, MIN(CAST(%s AS INTEGER), %d)) * 1000", -maxSeconds, column, maxSeconds)
+	return fmt.Sprintf("MAX(%d, MIN(CAST(%s AS INTEGER), %d)) * 1000", int64(-maxSeconds), column, int64(maxSeconds))
 }
 
 // fillSQL fills the new tables from the old ones, except what depends on rules. The old

@@ -4,9 +4,6 @@ package platform
 
 import "syscall"
 
-// minFreeSpace is the free space, in bytes, below which a disk counts as full.
-const minFreeSpace = 1 << 20
-
 // DiskFull reports whether the disk of a folder is nearly full.
 func DiskFull(folder string) bool {
 	var stat syscall.Statfs_t

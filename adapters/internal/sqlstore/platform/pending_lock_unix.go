@@ -6,18 +6,16 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"runtime"
 	"syscall"
 
 	"github.com/tundish-go/tundish/domain"
 )
 
-// pendingByte is the byte that SQLite locks to keep others from opening a database.
-const pendingByte = 0x40000000
-
 // RefuseOpening keeps other processes from opening the database until allow is called
 // or this process ends. Processes that have it open can continue. If another process has
-// the lock, the error has code Busy.
-func RefuseOpening(path string) (allow func(), err error) {
+// the lock, the error has code Busy. closeOwn closes this process's connections, if they are in the way.
+func RefuseOpening(path string, closeOwn func()) (allow func(), err error) {
 	file, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
 		return nil, err
@@ -25,6 +23,9 @@ func RefuseOpening(path string) (allow func(), err error) {
 	lock := syscall.Flock_t{Type: syscall.F_WRLCK, Whence: io.SeekStart, Start: pendingByte, Len: 1}
 	if err := syscall.FcntlFlock(file.Fd(), syscall.F_SETLK, &lock); err != nil {
 		_ = file.Close()
+		if runtime.GOOS != "linux" && runtime.GOOS != "darwin" { // there, the Go driver locks the whole file
+			closeOwn()
+		}
 		return nil, &domain.Error{Code: domain.Busy, Text: fmt.Sprintf("cannot lock the database %q", path), Err: err}
 	}
 	return func() { _ = file.Close() }, nil

@@ -10,3 +10,6 @@ const (
 	Maintenance Work = 1<<40 + iota // others cannot write meanwhile
 	LongRead                        // maintenance cannot empty the log meanwhile
 )
+
+// pendingByte is the byte that SQLite locks to keep others from opening a database.
+const pendingByte = 0x40000000

@@ -14,6 +14,7 @@ import (
 
 // Rules: STO-5.4
 func testDenied(t *testing.T, opener Opener) {
+	needs(t, "file modes")
 	for _, c := range []struct {
 		name         string
 		file, folder fs.FileMode

@@ -48,7 +48,7 @@ func testBackup(t *testing.T, opener Opener) {
 	}))
 	info, err := os.Stat(p.beside("b.db"))
 	must(t, err)
-	if copied.Items != 3 || copied.Bytes != info.Size() || info.Mode().Perm() != 0o600 {
+	if copied.Items != 3 || copied.Bytes != info.Size() || !hasMode(t, p.beside("b.db"), 0o600) {
 		t.Errorf("%+v, and the file has %d bytes and mode %v", copied, info.Size(), info.Mode())
 	}
 	backup := p.another("b.db")
@@ -96,19 +96,28 @@ func testBackupRefused(t *testing.T, opener Opener) {
 	refuse(t, "vacuum of nothing", err, domain.NotFound, p.path)
 	publishN(t, store, 1)
 	must(t, os.Link(p.path, p.beside("hard")))
-	must(t, os.Symlink(p.path, p.beside("soft")))
-	must(t, os.Symlink(p.beside("absent"), p.beside("loose")))
-	must(t, os.Symlink(filepath.Dir(p.path), p.beside("door")))
 	must(t, os.WriteFile(p.beside("used"), nil, 0o600))
 	must(t, os.WriteFile(p.beside("used-wal"), []byte("x"), 0o600))
 	for path, code := range map[string]domain.Code{
-		p.path: domain.Invalid, p.path + "-wal": domain.Invalid, p.beside("hard"): domain.Invalid, p.beside("soft"): domain.Invalid,
-		p.beside("loose"): domain.Invalid, p.beside("used"): domain.Invalid, filepath.Dir(p.path): domain.Invalid, os.DevNull: domain.Invalid,
-		p.beside("no/folder"): domain.IO, p.path + "-journal": domain.Invalid, filepath.Join(p.beside("door"), filepath.Base(p.path)) + "-journal": domain.Invalid,
+		p.path: domain.Invalid, p.path + "-wal": domain.Invalid, p.beside("hard"): domain.Invalid,
+		p.beside("used"): domain.Invalid, filepath.Dir(p.path): domain.Invalid, os.DevNull: domain.Invalid,
+		p.beside("no/folder"): domain.IO, p.path + "-journal": domain.Invalid,
 	} {
 		_, err := store.Backup(t.Context(), path, true)
 		refuse(t, path, err, code, path)
 	}
+	files := []string{"hard", "state", "used", "used-wal"}
+	t.Run("links", func(t *testing.T) {
+		needsLinks(t)
+		must(t, os.Symlink(p.path, p.beside("soft")))
+		must(t, os.Symlink(p.beside("absent"), p.beside("loose")))
+		must(t, os.Symlink(filepath.Dir(p.path), p.beside("door")))
+		files = []string{"door", "hard", "loose", "soft", "state", "used", "used-wal"}
+		for _, path := range []string{p.beside("soft"), p.beside("loose"), filepath.Join(p.beside("door"), filepath.Base(p.path)) + "-journal"} {
+			_, err := store.Backup(t.Context(), path, true)
+			refuse(t, path, err, domain.Invalid, path)
+		}
+	})
 	ctx, cancel := context.WithCancelCause(t.Context())
 	cause := errors.New("enough")
 	cancel(cause)
@@ -119,7 +128,7 @@ func testBackupRefused(t *testing.T, opener Opener) {
 		t.Errorf("afterwards: %d, %v", n, err)
 	}
 	must(t, store.Close())
-	p.onlyFiles(t, "door", "hard", "loose", "soft", "state", "used", "used-wal")
+	p.onlyFiles(t, files...)
 }
 
 // testVacuumWaits keeps a snapshot open while the file is rewritten.

@@ -16,6 +16,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/internal/faultdrv"
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // Faulty is a driver that can be made to fail.
@@ -73,7 +74,7 @@ func (f Faulty) faultCases() []faultCase {
 // with TUNDISH_LONG a larger one, and with TUNDISH_FAULTS=all every fault. The name
 // of a subtest that failed, given to -run together with TUNDISH_FAULTS=all, repeats it.
 func RunFaults(t *testing.T, f Faulty) {
-	if _, err := os.Stat("/dev/shm"); err == nil {
+	if _, err := os.Stat("/dev/shm"); err == nil && !win.Is {
 		t.Setenv("GOTMPDIR", "/dev/shm") // a disk would take most of the time, and is not asked here
 	}
 	sweep := &sweep{faulty: f, sample: 5}

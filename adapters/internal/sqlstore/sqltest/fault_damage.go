@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -112,7 +113,7 @@ func damagePlace(t *testing.T, opener Opener) Place {
 func spoil(t *testing.T, opener Opener, content []byte, words ...string) {
 	t.Helper()
 	p := NewPlace(t, opener)
-	p.path = t.TempDir() + "/t.db"
+	p.path = filepath.Join(t.TempDir(), "t.db")
 	must(t, os.WriteFile(p.path, content, 0o600))
 	store := p.store(t, sqlstore.Options{Warn: func(string) {}})
 	findings, err := store.Check(t.Context())

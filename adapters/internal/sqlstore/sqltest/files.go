@@ -57,6 +57,7 @@ func refuse(t *testing.T, what string, err error, code domain.Code, words ...str
 
 // Rules: STO-2.1
 func testModes(t *testing.T, opener Opener) {
+	needs(t, "file modes")
 	p := NewPlace(t, opener)
 	store := p.store(t, sqlstore.Options{})
 	must(t, publish(t.Context(), store))
@@ -70,15 +71,9 @@ func testModes(t *testing.T, opener Opener) {
 	must(t, store.Close())
 }
 
-func mode(t *testing.T, path string) fs.FileMode {
-	t.Helper()
-	info, err := os.Stat(path)
-	must(t, err)
-	return info.Mode()
-}
-
 // Rules: STO-2.2
 func testWiderModes(t *testing.T, opener Opener) {
+	needs(t, "file modes")
 	p := NewPlace(t, opener)
 	store := p.store(t, sqlstore.Options{})
 	must(t, publish(t.Context(), store))
@@ -141,7 +136,10 @@ func testRefusedPaths(t *testing.T, opener Opener) {
 	both(t, opener, folder, domain.Foreign, "folder")
 	file := filepath.Join(folder, "file")
 	must(t, os.WriteFile(file, []byte("x"), 0o600))
-	both(t, opener, filepath.Join(file, "x.db"), domain.IO, "not a directory")
+	t.Run("below a file", func(t *testing.T) {
+		needs(t, "other error for this than for a missing folder")
+		both(t, opener, filepath.Join(file, "x.db"), domain.IO, "not a directory")
+	})
 }
 
 // both demands that reading and writing fail with a code, and change nothing.
@@ -236,7 +234,7 @@ func testEmptyFile(t *testing.T, opener Opener) {
 	}
 	must(t, publish(t.Context(), store))
 	must(t, store.Close())
-	if n := p.ask(t, "SELECT COUNT(*) FROM item"); n != "1" || mode(t, p.path) != 0o640 {
+	if n := p.ask(t, "SELECT COUNT(*) FROM item"); n != "1" || !hasMode(t, p.path, 0o640) {
 		t.Errorf("%s items, mode %v", n, mode(t, p.path))
 	}
 }
@@ -264,6 +262,7 @@ func testReadingMakesNothing(t *testing.T, opener Opener) {
 // testLinks reaches one database by its name and by links, one of which was made
 // before it.
 func testLinks(t *testing.T, opener Opener) {
+	needs(t, "file names with a question mark")
 	dir := t.TempDir()
 	must(t, os.Mkdir(filepath.Join(dir, "links"), 0o700))
 	link := filepath.Join(dir, "links", "link.db")

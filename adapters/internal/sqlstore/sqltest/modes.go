@@ -13,6 +13,7 @@ import (
 // A folder that others get into counts, unless it is shared on purpose; a file
 // that others may only read counts always.
 func testToldModes(t *testing.T, opener Opener) {
+	needs(t, "file modes")
 	for _, c := range []struct {
 		folder, file fs.FileMode
 		told         string // what the one notice begins with; empty for none

@@ -28,6 +28,7 @@ func (p Place) spare(t *testing.T, name string, items int) string {
 // counts only if it is in the file that is there.
 // Rules: STO-10.1, STO-10.2, STO-10.3
 func testReplaced(t *testing.T, opener Opener) {
+	needs(t, "way to replace an open file")
 	p := NewPlace(t, opener)
 	var told []string
 	store := p.store(t, sqlstore.Options{Warn: func(line string) { told = append(told, line) }})

@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -177,6 +178,12 @@ func testRestoreDamaged(t *testing.T, opener Opener) {
 	must(t, err)
 	copy(content[4096:8192], strings.Repeat("garbage!", 512))
 	must(t, os.WriteFile(p.path, content, 0o600))
+	if win.Is { // which renames no open file
+		_, err := store.Restore(t.Context(), p.beside("b.db"), held())
+		refuse(t, "while it is open", err, domain.Busy, "another program")
+		must(t, other.Close())
+		other = p.store(t, sqlstore.Options{})
+	}
 	done, err := store.Restore(t.Context(), p.beside("b.db"), held())
 	must(t, err)
 	if want := strings.TrimSuffix(p.path, ".db") + ".damaged.db"; done.Items != 2 || done.Kept != want || !done.Damaged {

@@ -67,8 +67,8 @@ func testUpgrade012(t *testing.T, opener Opener) {
 		return err
 	}))
 	must(t, store.Close())
-	if got := mode(t, p.copyPath()); got != 0o600 {
-		t.Errorf("the copy has mode %v", got)
+	if !hasMode(t, p.copyPath(), 0o600) {
+		t.Errorf("the copy has mode %v", mode(t, p.copyPath()))
 	}
 	if diff := cmp.Diff(before, dumpOld(t, p.copyPath())); diff != "" {
 		t.Errorf("the copy differs:\n%s", diff)

@@ -1,0 +1,25 @@
+// Package filelock locks files between processes, also across containers.
+package filelock
+
+import (
+	"context"
+	"errors"
+	"os"
+	"time"
+)
+
+// Shared reports whether a process has locked a file with Share.
+func Shared(file *os.File) bool { return exclude(file) != nil }
+
+// Await locks a file until it is closed, and reports false if ctx ends first. A file system
+// without locks must do without.
+func Await(ctx context.Context, file *os.File) bool {
+	for errors.Is(exclude(file), errTaken) {
+		select {
+		case <-ctx.Done():
+			return false
+		case <-time.After(2 * time.Millisecond): // the system cannot wait for a lock with a deadline
+		}
+	}
+	return true
+}

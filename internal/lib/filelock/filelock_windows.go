@@ -1,0 +1,63 @@
+package filelock
+
+import (
+	"errors"
+	"os"
+
+	"golang.org/x/sys/windows"
+)
+
+// The bytes that are locked. Windows does not tell who has a lock, so the holder of ownByte also
+// locks the byte at holders plus its process id.
+const (
+	ownByte   = 1 << 40
+	shareByte = ownByte + 1
+	holders   = 1 << 41
+)
+
+const errTaken = windows.ERROR_LOCK_VIOLATION
+
+// Lock locks a file until this process closes it or ends. Ok is false if another process
+// has the lock.
+func Lock(file *os.File) (ok bool, err error) {
+	switch err = LockBytes(file, ownByte, 1, Exclusive|AtOnce); {
+	case errors.Is(err, errTaken):
+		return false, nil
+	case err == nil:
+		err = LockBytes(file, holders+uint64(os.Getpid()), 1, Exclusive) // waits only for a call of Holder
+	}
+	return err == nil, err
+}
+
+// Holder returns the process that has the lock of a file, or 0 for none.
+func Holder(file *os.File) int {
+	var id uint64
+	if !BytesLocked(file, holders, 1<<32) {
+		return 0
+	}
+	for half := uint64(1 << 31); half > 0; half /= 2 {
+		if !BytesLocked(file, holders+id, half) {
+			id += half
+		}
+	}
+	if !BytesLocked(file, holders+id, 1) { // it has ended during the search
+		return 0
+	}
+	return int(id)
+}
+
+// Share locks a file together with others, until it is closed.
+func Share(file *os.File) { _ = LockBytes(file, shareByte, 1, 0) }
+
+// exclude takes the lock of Await at once. It fails with errTaken while another process has a lock.
+func exclude(file *os.File) error { return LockBytes(file, shareByte, 1, Exclusive|AtOnce) }
+
+// Writable reports whether this process may create files in a folder. Only trying shows that.
+func Writable(folder string) bool {
+	probe, err := os.CreateTemp(folder, ".tundish-*")
+	if err == nil {
+		_ = probe.Close()
+		_ = os.Remove(probe.Name())
+	}
+	return err == nil
+}

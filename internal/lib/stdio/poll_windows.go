@@ -1,0 +1,53 @@
+package stdio
+
+import (
+	"errors"
+	"os"
+	"syscall"
+	"time"
+	"unsafe"
+
+	"golang.org/x/sys/windows"
+)
+
+// WriteUntil writes p, and cancels the write if it still blocks at the deadline (PULL-12).
+func WriteUntil(file *os.File, p []byte, deadline time.Time) (int, error) {
+	handle := windows.Handle(file.Fd())
+	late := time.AfterFunc(max(time.Until(deadline), 10*time.Millisecond), func() { _ = windows.CancelIoEx(handle, nil) })
+	defer late.Stop()
+	n, err := file.Write(p)
+	if errors.Is(err, windows.ERROR_OPERATION_ABORTED) {
+		err = os.ErrDeadlineExceeded
+	}
+	return n, err
+}
+
+// pipeState returns how many bytes can be read from a pipe, and whether its other end is open.
+// Ok is false for other files.
+func pipeState(file *os.File) (readable uint32, open, ok bool) {
+	const pipeLocalInformation, connected = 24, 3
+	var info [10]uint32
+	err := windows.NtQueryInformationFile(windows.Handle(file.Fd()), new(windows.IO_STATUS_BLOCK), (*byte)(unsafe.Pointer(&info)), uint32(unsafe.Sizeof(info)), pipeLocalInformation)
+	return info[5], info[8] == connected, err == nil
+}
+
+// WaitOutput fails if the reader of a pipe has gone. It does not wait: the next write does.
+func WaitOutput(file *os.File, _ time.Duration) error {
+	if _, open, ok := pipeState(file); ok && !open {
+		return syscall.EPIPE
+	}
+	return nil
+}
+
+// WaitInput waits until a pipe has input or has ended, but no longer than left. Other files have
+// input as long as there is time.
+func WaitInput(file *os.File, left time.Duration) error {
+	for end := time.Now().Add(left); ; time.Sleep(time.Millisecond) { // no event tells it
+		switch readable, open, ok := pipeState(file); {
+		case ok && (readable > 0 || !open), !ok && left > 0:
+			return nil
+		case !time.Now().Before(end):
+			return os.ErrDeadlineExceeded
+		}
+	}
+}

@@ -1,0 +1,76 @@
+package process
+
+import (
+	"context"
+	"os"
+	"os/exec"
+	"strconv"
+	"sync"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/windows"
+)
+
+// endEvent names the event that stands for SIGTERM.
+func endEvent(process int) *uint16 {
+	return windows.StringToUTF16Ptr(`Local\tundish-end-` + strconv.Itoa(process))
+}
+
+// End asks a process to end. If that has not called UntilEnd, it is killed.
+func End(process int) {
+	if event, err := windows.OpenEvent(windows.EVENT_MODIFY_STATE, false, endEvent(process)); err == nil {
+		_ = windows.SetEvent(event)
+		_ = windows.CloseHandle(event)
+	} else if p, err := os.FindProcess(process); err == nil {
+		_ = p.Kill()
+		_ = p.Release()
+	}
+}
+
+// UntilEnd returns a context that ends when End is called for this process. Call it only once.
+// The event stays open after stop, so that End does not kill a process that is about to exit.
+func UntilEnd(ctx context.Context) (until context.Context, stop func()) {
+	event, err := windows.CreateEvent(nil, 1, 0, endEvent(os.Getpid()))
+	if err != nil {
+		return ctx, func() {}
+	}
+	until, cancel := context.WithCancel(ctx)
+	var waiting sync.WaitGroup
+	waiting.Go(func() {
+		_, _ = windows.WaitForSingleObject(event, windows.INFINITE)
+		cancel()
+	})
+	return until, func() {
+		_ = windows.SetEvent(event)
+		waiting.Wait()
+	}
+}
+
+// Detach starts this program with other arguments, as Spawn does.
+func Detach(ctx context.Context, args []string) error {
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	return Spawn(ctx, append([]string{self}, args...), "", nil)
+}
+
+// Spawn starts a command that outlives this process and its console, and its job if that allows
+// it. The command gets a hidden console: without any, each git that it runs would open a window.
+func Spawn(ctx context.Context, command []string, folder string, log *os.File) (err error) {
+	for _, leave := range []uint32{windows.CREATE_BREAKAWAY_FROM_JOB, 0} {
+		cmd := exec.CommandContext(context.WithoutCancel(ctx), command[0], command[1:]...)
+		cmd.Dir, cmd.SysProcAttr = folder, &syscall.SysProcAttr{CreationFlags: windows.CREATE_NO_WINDOW | windows.CREATE_NEW_PROCESS_GROUP | leave}
+		if log != nil {
+			cmd.Stderr = log
+		}
+		if err = cmd.Start(); err == nil {
+			return cmd.Process.Release()
+		}
+	}
+	return err
+}
+
+// LastInput returns the zero time: a console does not tell.
+func LastInput(string) time.Time { return time.Time{} }

@@ -1,0 +1,11 @@
+//go:build !linux && !darwin
+
+package process
+
+// This system does not tell which terminal shows which conversation, so Codex cannot be woken.
+
+func All() []Process { return nil }
+
+func OpenFiles(int) []string { return nil }
+
+func Namespace() string { return "" }

@@ -1,0 +1,82 @@
+package process
+
+import (
+	"errors"
+	"strconv"
+	"time"
+	"unsafe"
+
+	"golang.org/x/sys/windows"
+)
+
+func open(id int) (windows.Handle, error) {
+	return windows.OpenProcess(windows.PROCESS_QUERY_LIMITED_INFORMATION|windows.SYNCHRONIZE, false, uint32(id))
+}
+
+// Runs reports whether a process is running. One that this user may not look at counts.
+func Runs(id int) bool {
+	process, err := open(id)
+	if err != nil {
+		return id > 0 && errors.Is(err, windows.ERROR_ACCESS_DENIED)
+	}
+	defer windows.CloseHandle(process)
+	state, _ := windows.WaitForSingleObject(process, 0)
+	return state != windows.WAIT_OBJECT_0
+}
+
+// Exists is Runs.
+func Exists(id int) bool { return Runs(id) }
+
+// started returns when a process began, in Unix nanoseconds, or 0 if that is unknown.
+func started(id int) int64 {
+	process, err := open(id)
+	if err != nil {
+		return 0
+	}
+	defer windows.CloseHandle(process)
+	var created, other windows.Filetime
+	if windows.GetProcessTimes(process, &created, &other, &other, &other) != nil {
+		return 0
+	}
+	return created.Nanoseconds()
+}
+
+// Birth returns the start time of a process, or "" if it is unknown. It detects a reused id.
+func Birth(id int) string {
+	if at := started(id); at != 0 {
+		return strconv.FormatInt(at, 10)
+	}
+	return ""
+}
+
+// Of returns the process with an id. Ok is false if there is none. Windows does not tell its folder,
+// nor whether it reads a console. So each has a Terminal, and only its arguments make it a batch run.
+func Of(id int) (p Process, ok bool) {
+	process, err := open(id)
+	if err != nil {
+		return p, false
+	}
+	defer windows.CloseHandle(process)
+	p = Process{ID: id, Args: arguments(process), Terminal: "CON", Started: time.Unix(0, started(id))}
+	var basic windows.PROCESS_BASIC_INFORMATION
+	err = windows.NtQueryInformationProcess(process, windows.ProcessBasicInformation, unsafe.Pointer(&basic), uint32(unsafe.Sizeof(basic)), nil)
+	if parent := int(basic.InheritedFromUniqueProcessId); err == nil && started(parent) <= p.Started.UnixNano() {
+		p.Parent = parent // or else it has ended, and a later process has its id
+	}
+	return p, true
+}
+
+// arguments returns the command line of a process, or else only its program, as under Wine.
+func arguments(process windows.Handle) []string {
+	answer := new(struct {
+		line windows.NTUnicodeString
+		text [1 << 15]uint16
+	})
+	if windows.NtQueryInformationProcess(process, windows.ProcessCommandLineInformation, unsafe.Pointer(answer), uint32(unsafe.Sizeof(*answer)), nil) == nil {
+		args, _ := windows.DecomposeCommandLine(answer.line.String())
+		return args
+	}
+	size := uint32(len(answer.text))
+	_ = windows.QueryFullProcessImageName(process, 0, &answer.text[0], &size)
+	return []string{windows.UTF16ToString(answer.text[:])}
+}

@@ -1,0 +1,44 @@
+package records
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+
+	"github.com/tundish-go/tundish/internal/lib/win"
+)
+
+// A symbolic link takes a privilege on Windows, so there a link is a file with the same text.
+
+// link creates a link, unless path exists.
+func link(text, path string) error {
+	if !win.Is {
+		return os.Symlink(text, path)
+	}
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
+	if err != nil {
+		return err
+	}
+	_, err = file.WriteString(text)
+	return errors.Join(err, file.Close())
+}
+
+// linkText returns the text of a link, or "".
+func linkText(path string) string {
+	if win.Is {
+		return readText(path)
+	}
+	text, _ := os.Readlink(path)
+	return text
+}
+
+// through returns a path that opens the file behind a link.
+func through(path string) string {
+	if !win.Is {
+		return path
+	}
+	if text := linkText(path); text != "" {
+		return filepath.Join(filepath.Dir(path), text)
+	}
+	return ""
+}
