@@ -127,16 +127,31 @@ demo: build-wasm ## show how a failed build wakes an agent, and how two agents t
 
 # ---- check
 
-# Tests run through SKIPS, which notes in SKIPPED what did not run, and why.
+# Tests run through SKIPS, which prints their progress, and notes in SKIPPED what did not run.
 SKIPS     := $(BIN)/tools/skips
 SKIPPED   := $(BIN)/skipped
 NOTE_TEST  = $(SKIPS) record $(SKIPPED) $(TEST) -json
 LEFT_OUT   = printf 'make\t%s\t%s\n' >>$(SKIPPED) $@
+COMMA     := ,
+CGO        = $(if $(HAVE_CC),1,0)
 
 .PHONY: test
-test: check-format check-modules check-vet check-macos check-builds check-tests check-python ## format, modules, vet, laws, all tests on both builds, and those of Python
+test: PARTS := check-tests check-python check-modules
+test: check-format check-vet check-parts ## format, modules, vet, and the tests of Go and Python without the long loops
 	@$(SKIPS) list $(SKIPPED) .ci/skips
+	@echo "Left to make test-all: the race detector, other systems, $(if $(HAVE_CC),TestScript/wasm$(COMMA) )and the $(words $(LOOPS)) long tests in .ci/long"
 	@echo "make test: passed"
+
+.PHONY: test-all
+test-all: PARTS := check-all-tests check-python check-modules check-vet-wasm check-macos
+test-all: check-format check-vet check-parts ## the same with the long loops, the race detector and the types for other systems
+	@$(SKIPS) list $(SKIPPED) .ci/skips
+	@echo "make test-all: passed"
+
+# The Go tests take longest. The other parts run beside them, one after the other.
+.PHONY: check-parts
+check-parts: check-builds skip-log
+	@$(MAKE) --no-print-directory -j2 $(PARTS)
 
 .PHONY: quick
 quick: export TMPDIR ?= $(MEMORY)
@@ -145,7 +160,7 @@ quick: ## test only the pure packages, app and service, in under a minute
 
 .PHONY: test-root
 test-root: SKIPPED := $(SKIPPED)-root
-test-root: skip-log ## as root: run the tests that the last make test skipped for lack of root
+test-root: skip-log ## as root: run the tests that the last make test or test-all skipped for lack of root
 	@[ "$$(id -u)" = 0 ] || { echo "make test-root needs root"; exit 1; }
 	tests=$$($(SKIPS) root $(BIN)/skipped) && $(NOTE_TEST) $$tests
 	@$(SKIPS) list $(SKIPPED) .ci/skips
@@ -156,31 +171,36 @@ skip-log:
 	@: >$(SKIPPED)
 
 .PHONY: test-slow
-test-slow: ## the same with the long loops and the slow scripts
-	TUNDISH_SLOW=1 TUNDISH_LONG=1 $(MAKE) --no-print-directory TIMEOUT=3h MEMORY= test
+test-slow: ## make test-all with many more rounds, and the slow scripts
+	TUNDISH_SLOW=1 TUNDISH_LONG=1 $(MAKE) --no-print-directory TIMEOUT=3h MEMORY= test-all
 
 .PHONY: check-format
 check-format:
 	@bad=$$(find . -name '*.go' ! -path './$(BIN)/*' -exec "$$($(GO) env GOROOT)/bin/gofmt" -l {} +); \
 	if [ -n "$$bad" ]; then echo "make fmt would change:"; echo "$$bad"; exit 1; fi
 
+# The tests expect programs that are not stamped with a commit.
 .PHONY: check-builds
-check-builds: build-wasm
-	@[ -z "$(HAVE_CC)" ] || $(MAKE) --no-print-directory build-cgo
+check-builds:
+	@$(MAKE) --no-print-directory COMMIT= build $(if $(HAVE_CC),build-wasm)
 
 .PHONY: check-modules
 check-modules:
 	$(GO) mod tidy -diff
 	$(GO) mod verify
 
-# The second run looks only at what differs with cgo; all else is in the cache. With the
-# tag tundish_wasm, the programs have the same files as without cgo. Most packages are
-# compiled here first. With less garbage collection, that takes a tenth less.
+# Most packages are compiled here first. With less garbage collection, that takes a tenth less.
 .PHONY: check-vet
 check-vet: export GOGC = 400
-check-vet:
+check-vet: skip-log
+	@echo "go vet ./... (the first run compiles everything, which takes minutes)"
+	@CGO_ENABLED=$(CGO) $(SKIPS) record $(SKIPPED) $(GO) vet ./...
+
+# This looks only at what differs without cgo; all else is in the cache. With the tag
+# tundish_wasm, the programs have the same files as without cgo.
+.PHONY: check-vet-wasm
+check-vet-wasm:
 	CGO_ENABLED=0 $(GO) vet ./...
-	@[ -z "$(HAVE_CC)" ] || { set -x; CGO_ENABLED=1 $(GO) vet ./...; }
 
 # Nothing runs these builds, so they are not optimized.
 VET_FOR = CGO_ENABLED=0 GOOS=$(1) GOARCH=$(2) $(GO) vet -tags=$(or $(TAGS_$(1)),$(TAGS_other)) -gcflags='all=-N -l -dwarf=false' ./...
@@ -209,7 +229,7 @@ test-386: ## test the store and the rules with 32 bits, on Linux for amd64
 # in which goroutines of ours share memory, and not their long tests with one goroutine.
 # The driver without cgo runs the same tests as the one with it. SQLite in C is not checked
 # for races, and is compiled quickly there.
-RACE := /(adapters/(deliver_.*|internal/(httpsend|sqlstore)|jq|memory|postgres.*|sqlite_cgo)|app.*|internal/(cli|cli/outboxcmd|lib/(loopback|stdio|watch)|mcpserver|service|session|session/process|web|webhooks))$$
+RACE := /(adapters/(deliver_.*|internal/(httpsend|sqlstore)|jq|memory|postgres.*|sqlite_cgo)|app.*|internal/(cli|cli/outboxcmd|lib/(loopback|stdio|watch)|mcpserver|service|session|session/process|test/skips|web|webhooks))$$
 LONG := TestSTO4_STO5_Faults|TestPULL15_EveryEvaluationEnds|TestPULL15_HostileOutcomes
 
 # Tests keep their files in memory, if programs run there and 3 GB are free: a disk takes a
@@ -222,19 +242,40 @@ ifeq ($(shell uname),Darwin)
 export TMPDIR := /private/tmp
 endif
 
-.PHONY: check-tests
-check-tests: export TMPDIR ?= $(MEMORY)
-check-tests: skip-log
-	@if [ -n "$(HAVE_CC)" ]; then \
-		all=$$($(GO) list -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...) || exit; \
-		export CGO_ENABLED=1; status=0; \
-		$(NOTE_TEST) $$(echo "$$all" | grep -vE '$(RACE)') || status=1; \
-		$(NOTE_TEST) -run '$(LONG)' ./adapters/jq ./adapters/sqlite_cgo || status=1; \
+# make test leaves out the long loops. It runs the recorded scripts on both builds, and the
+# other scripts on one.
+LOOPS     = $(shell grep '^Test' .ci/long)
+NOT_QUICK = ^($(shell echo $(LOOPS) | tr ' ' '|'))$$$(if $(HAVE_CC),|^TestScript$$/^wasm$$)
+
+# The packages with tests. Those that take longest start first.
+SLOWEST   := ./cmd/tundish ./internal/test/interop ./adapters/postgres ./internal/web ./adapters/sqlite_wasm
+WITH_TESTS = $(SLOWEST) $(filter-out $(SLOWEST),$(patsubst $(shell $(GO) list -m)%,.%,$(shell \
+	CGO_ENABLED=$(CGO) $(GO) list -e -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...)))
+
+# Many tests wait for processes, servers and leases, so more of them run than there are cores.
+# They take the programs from check-builds (internal/test/programs).
+JOBS     ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
+RUN_TESTS = MAKEFLAGS= CGO_ENABLED=$(CGO) TUNDISH_BUILDS="$(abspath $(BIN))" $(NOTE_TEST) -p $(JOBS) -parallel $(JOBS)
+NO_CC     = $(LEFT_OUT) "no C compiler: the cgo driver, the scripts on its build and the race detector did not run"
+
+# These two and check-python run through check-parts, which builds what they need.
+.PHONY: check-tests check-all-tests
+check-tests check-all-tests: export TMPDIR ?= $(MEMORY)
+check-tests:
+	@[ -n "$(HAVE_CC)" ] || $(NO_CC)
+	@$(RUN_TESTS) -skip '$(NOT_QUICK)' $(WITH_TESTS)
+
+check-all-tests:
+	@all=$$(printf '%s\n' $(WITH_TESTS)); \
+	if [ -n "$(HAVE_CC)" ]; then \
+		status=0; \
+		$(RUN_TESTS) $$(echo "$$all" | grep -vE '$(RACE)') || status=1; \
+		$(RUN_TESTS) -run '$(LONG)' ./adapters/jq ./adapters/sqlite_cgo || status=1; \
 		echo "with the race detector:"; \
-		CGO_CFLAGS="$$CGO_CFLAGS -O0" $(NOTE_TEST) -race -skip '$(LONG)' $$(echo "$$all" | grep -E '$(RACE)') && exit $$status; \
+		CGO_CFLAGS="$$CGO_CFLAGS -O0" $(RUN_TESTS) -race -skip '$(LONG)' $$(echo "$$all" | grep -E '$(RACE)') && exit $$status; \
 	else \
-		$(LEFT_OUT) "no C compiler: the cgo driver, the scripts on its build and the race detector did not run"; \
-		CGO_ENABLED=0 $(NOTE_TEST) ./...; \
+		$(NO_CC); \
+		$(RUN_TESTS) $$all; \
 	fi
 
 VENV   := $(BIN)/python
@@ -252,7 +293,7 @@ PYTEST = TUNDISH_CLIENT_ONLY=1 $(PIP) --no-index --no-build-isolation --force-re
 	$(VENV)/bin/python -B -X dev -m pytest -q -rfEs -p no:cacheprovider python/tests
 
 .PHONY: check-python
-check-python: build skip-log
+check-python:
 	@if ! $(PYTHON) -c 'import ensurepip, sys; sys.exit(sys.version_info < (3, 10))' 2>/dev/null; then \
 		$(LEFT_OUT) "no Python 3.10 or newer with venv: pytest did not run"; \
 	elif ! $(MAKE) --no-print-directory $(VENV)/installed; then \

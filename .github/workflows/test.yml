@@ -39,4 +39,4 @@ jobs:
           echo "$(brew --prefix postgresql@17)/bin" >>"$GITHUB_PATH"
           echo LC_ALL=en_US.UTF-8 >>"$GITHUB_ENV"
       # With CI=true, only the skips in .ci/skips pass, which are those of Debian.
-      - run: CI=false make --keep-going test TIMEOUT=30m
+      - run: CI=false make --keep-going test-all TIMEOUT=30m

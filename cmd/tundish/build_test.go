@@ -5,10 +5,11 @@ package main_test
 import (
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/programs"
 )
 
 // build is one build of the real program.
@@ -41,60 +42,28 @@ func TestMain(m *testing.M) {
 }
 
 func makeBuilds(dir string) ([]build, error) {
-	patched := filepath.Join(dir, "patched")
-	if out, err := exec.Command("go", "run", "-trimpath", "../../patches", patched).CombinedOutput(); err != nil {
-		return nil, fmt.Errorf("patches: %w\n%s", err, out)
-	}
-	modfile := "-modfile=" + filepath.Join(patched, "go.mod")
 	wasm := build{driver: "wasm", path: filepath.Join(dir, "wasm", "tundish")}
-	if err := compileAll(wasm.path, "0", modfile); err != nil {
+	if err := programs.Put(wasm.path, "wasm"); err != nil {
 		return nil, err
 	}
-	if compiler, ok := compiler(); !ok {
-		fmt.Fprintf(os.Stderr, "NOTE: no C compiler (%s): the cgo half of the command tests does not run\n", compiler)
+	if why := programs.NoCompiler(); why != "" {
+		fmt.Fprintf(os.Stderr, "NOTE: no C compiler (%s): the cgo half of the command tests does not run\n", why)
 		return []build{wasm}, nil
 	}
 	cgo := build{driver: "cgo", path: filepath.Join(dir, "cgo", "tundish")}
-	if err := compileAll(cgo.path, "1", modfile); err != nil {
+	if err := programs.Put(cgo.path, "cgo"); err != nil {
 		return nil, err
 	}
 	turns := build{driver: "turns", path: filepath.Join(dir, "turns", "tundish")}
 	turns.env = []string{"TURNS_BUILDS=" + strings.Join([]string{cgo.path, wasm.path}, string(filepath.ListSeparator))}
-	if err := compile(turns.path, "./testdata/turns", "0"); err != nil {
+	if err := compile(turns.path, "./testdata/turns"); err != nil {
 		return nil, err
 	}
 	return []build{cgo, wasm, turns}, nil
 }
 
-// compileAll builds tundish, and tundish-net beside it.
-func compileAll(path, cgo string, flags ...string) error {
-	if err := compile(path, ".", cgo, flags...); err != nil {
-		return err
-	}
-	return compile(path+"-net", "../tundish-net", cgo, flags...)
-}
-
-// compile builds pkg as the Makefile does, so that both use the same cache.
-func compile(path, pkg, cgo string, flags ...string) error {
-	args := append([]string{"build", "-trimpath", "-buildvcs=false", "-ldflags", "-s -w", "-o", path}, flags...)
-	cmd := exec.Command("go", append(args, pkg)...)
-	cmd.Env = append(os.Environ(), "CGO_ENABLED="+cgo)
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("building %s with CGO_ENABLED=%s: %w\n%s", pkg, cgo, err, out)
-	}
-	return nil
-}
-
-// compiler finds the C compiler that the go command would run.
-func compiler() (name string, found bool) {
-	out, err := exec.Command("go", "env", "CC").Output()
-	words := strings.Fields(string(out))
-	if err != nil || len(words) == 0 {
-		return "unknown", false
-	}
-	_, err = exec.LookPath(words[0])
-	return words[0], err == nil
-}
+// compile builds a tool of the tests, without cgo.
+func compile(path, pkg string) error { return programs.Compile(path, pkg, "wasm") }
 
 // each runs a test with every build, the mixed one too.
 func each(t *testing.T, run func(t *testing.T, b build)) {

@@ -21,7 +21,7 @@ import (
 func TestServer(t *testing.T) {
 	server := pgtest.Start(t, pgtest.Settings{Pooled: true})
 	standIn := filepath.Join(t.TempDir(), "tundish")
-	if err := errors.Join(compile(standIn, "./testdata/onserver", "0"), os.Symlink(standIn, standIn+"-net")); err != nil {
+	if err := errors.Join(compile(standIn, "./testdata/onserver"), os.Symlink(standIn, standIn+"-net")); err != nil {
 		t.Fatal(err)
 	}
 	files := slices.Concat(scripts(t, "reference"), scripts(t, "script"))

@@ -99,7 +99,7 @@ func TestUpgrade_Server(t *testing.T) {
 
 func TestUpgrade_Programs(t *testing.T) {
 	eachFixture(t, "main.go", func(t *testing.T, f fixture) {
-		if err := compile(filepath.Join(f.dir, "program"), f.path, "0"); err != nil {
+		if err := compile(filepath.Join(f.dir, "program"), f.path); err != nil {
 			t.Fatal(err)
 		}
 		f.answers(t, builds[0], "./program")

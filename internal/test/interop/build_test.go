@@ -3,14 +3,13 @@
 package interop_test
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
+
+	"github.com/tundish-go/tundish/internal/test/programs"
 )
 
 // binary is one build of the program.
@@ -37,71 +36,31 @@ func buildAndRun(m *testing.M) (int, error) {
 	if err := os.Chmod(dir, 0o755); err != nil { // the monkey runs the programs as other users
 		return 0, err
 	}
-	patched := filepath.Join(dir, "patched")
-	if out, err := exec.Command("go", "run", "-trimpath", "../../../patches", patched).CombinedOutput(); err != nil {
-		return 0, fmt.Errorf("patches: %w\n%s", err, out)
-	}
-	modfile := "-modfile=" + filepath.Join(patched, "go.mod")
-	if err := build(dir, "wasm", "CGO_ENABLED=0", modfile); err != nil {
+	if err := programs.Compile(filepath.Join(dir, "receiver"), "./receiver", "wasm"); err != nil {
 		return 0, err
 	}
-	if why := noCompiler(); why != "" {
+	if err := build(dir, "wasm"); err != nil {
+		return 0, err
+	}
+	if why := programs.NoCompiler(); why != "" {
 		fmt.Fprintf(os.Stderr, "interop: NO C COMPILER (%s): the cgo build is left out\n", why)
-	} else if err := build(dir, "cgo", "CGO_ENABLED=1", modfile); err != nil {
+	} else if err := build(dir, "cgo"); err != nil {
 		return 0, err
 	}
 	return m.Run(), nil
 }
 
-// build compiles both programs and the tools of one build as the Makefile
-// does, so that both share a cache.
-func build(dir, name, env string, flags ...string) error {
-	path := filepath.Join(dir, "tundish-"+name)
-	for _, p := range []struct{ path, source string }{
-		{path, "../../../cmd/tundish"}, {path + "-net", "../../../cmd/tundish-net"},
-		{filepath.Join(dir, "hooked-"+name), "./hooked"}, {filepath.Join(dir, "receiver"), "./receiver"},
-	} {
-		args := append([]string{"build", "-trimpath", "-buildvcs=false", "-o", p.path}, flags...)
-		cmd := exec.Command("go", append(args, p.source)...)
-		cmd.Env = append(os.Environ(), env)
-		if out, err := cmd.CombinedOutput(); err != nil {
-			return fmt.Errorf("the %s build of %s: %w\n%s", name, p.source, err, out)
-		}
-	}
-	binaries = append(binaries, binary{name, path})
-	return nil
+// build puts both programs and the tool of one build into dir.
+func build(dir, driver string) error {
+	path := filepath.Join(dir, "tundish-"+driver)
+	binaries = append(binaries, binary{driver, path})
+	return errors.Join(programs.Put(path, driver), programs.Compile(filepath.Join(dir, "hooked-"+driver), "./hooked", driver))
 }
 
 // tool is the path of a program in the folder of the builds.
 func tool(t *testing.T, name string) string {
 	t.Helper()
 	return filepath.Join(filepath.Dir(binaries[0].path), name)
-}
-
-// noCompiler says why the build with cgo cannot be made; empty when it can.
-func noCompiler() string {
-	out, err := exec.Command("go", "env", "CGO_ENABLED", "CC").Output()
-	lines := strings.Split(string(out), "\n")
-	switch {
-	case err != nil || len(lines) < 2:
-		return fmt.Sprintf("go env: %v", err)
-	case lines[0] != "1":
-		return "CGO_ENABLED=" + lines[0]
-	}
-	words := strings.Fields(lines[1])
-	if len(words) == 0 {
-		return "CC is empty"
-	}
-	cmd := exec.Command(words[0], append(words[1:], "-x", "c", "-o", os.DevNull, "-")...)
-	cmd.Stdin = bytes.NewBufferString("#include <stdlib.h>\nint main(void) { return 0; }\n")
-	if err := cmd.Run(); err != nil {
-		var missing *exec.Error
-		if errors.As(err, &missing) {
-			return missing.Error()
-		}
-		return fmt.Sprintf("%s: %v", lines[1], err)
-	}
-	return ""
 }
 
 // mixed gives the build for the i-th of many processes, in turn.

@@ -48,12 +48,19 @@ type run struct {
 // fails is made smaller and then printed, with how to run it again.
 // Rules: STO-7.3, STO-9.1
 func TestSTO7_STO9_ProgramsOnAllStores(t *testing.T) {
-	r := &run{dir: folder(t), counts: counts{}, log: t.Log}
-	r.crews = crews(t)
 	span := 20 * time.Second
 	if os.Getenv("TUNDISH_LONG") != "" {
 		span = 10 * time.Minute
 	}
+	compareFor(t, span)
+}
+
+// TestAFewProgramsOnAllStores is the sample that make test runs.
+func TestAFewProgramsOnAllStores(t *testing.T) { compareFor(t, 2*time.Second) }
+
+func compareFor(t *testing.T, span time.Duration) {
+	r := &run{dir: folder(t), counts: counts{}, log: t.Log}
+	r.crews = crews(t)
 	r.until = time.Now().Add(span)
 	if deadline, ok := t.Deadline(); ok && deadline.Add(-shrinking).Before(r.until) {
 		r.until = deadline.Add(-shrinking)

@@ -12,6 +12,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 )
 
 var (
@@ -29,11 +30,12 @@ type event struct {
 type recorder struct {
 	held    map[string][]event // the output of each package that is still running
 	skipped []skip
+	progress
 }
 
-// record runs a command, prints its results, and appends its skips to the log. It fails if
-// the command does.
-func record(out io.Writer, log string, cmd *exec.Cmd) error {
+// record runs a command, prints its results, and appends its skips to the log. After each
+// interval, it says how far the command is. It fails if the command does.
+func record(out io.Writer, log string, cmd *exec.Cmd, interval time.Duration) error {
 	cmd.Stderr = os.Stderr
 	pipe, err := cmd.StdoutPipe()
 	if err != nil {
@@ -42,13 +44,35 @@ func record(out io.Writer, log string, cmd *exec.Cmd) error {
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	r := recorder{held: map[string][]event{}}
-	for lines := bufio.NewReader(pipe); err == nil; {
-		var line string
-		line, err = lines.ReadString('\n')
-		_, _ = io.WriteString(out, r.take(line)) // the exit status tells the result too
+	r := recorder{held: map[string][]event{}, progress: progress{passed: map[string]int{}}}
+	start, ticks, lines := time.Now(), time.Tick(interval), linesOf(pipe)
+	for {
+		select { // errors of out are ignored: the exit status tells the result too
+		case <-ticks:
+			_, _ = io.WriteString(out, r.report(time.Since(start)))
+		case line, more := <-lines:
+			if !more {
+				return errors.Join(cmd.Wait(), appendLog(log, r.skipped))
+			}
+			_, _ = io.WriteString(out, r.take(line))
+		}
 	}
-	return errors.Join(cmd.Wait(), appendLog(log, r.skipped))
+}
+
+// linesOf sends the lines of a pipe, however long they are, until its end.
+func linesOf(pipe io.Reader) <-chan string {
+	lines := make(chan string)
+	go func() {
+		defer close(lines)
+		for reader := bufio.NewReader(pipe); ; {
+			line, err := reader.ReadString('\n')
+			lines <- line
+			if err != nil {
+				return
+			}
+		}
+	}()
+	return lines
 }
 
 // take reads a line of the command's output, and returns what to print now.
@@ -60,6 +84,7 @@ func (r *recorder) take(line string) string {
 		}
 		return line
 	}
+	r.count(e)
 	switch {
 	case e.Action == "build-output":
 		return e.Output

@@ -1,10 +1,13 @@
 package main
 
 import (
+	"context"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 )
 
 func skips(t *testing.T, args ...string) (string, error) {
@@ -67,5 +70,43 @@ func TestReasonOfScript(t *testing.T) {
 		if got := reason(output); got != want {
 			t.Errorf("%s: %q, want %q", command, got, want)
 		}
+	}
+}
+
+func TestProgressNamesThePackagesThatStillRun(t *testing.T) {
+	p := progress{passed: map[string]int{}}
+	if got, want := p.report(15*time.Second), "... 15s: working\n"; got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+	for _, e := range []event{
+		{Action: "start", Package: module + "app"}, {Action: "start", Package: module + "demo"},
+		{Action: "start", Package: module + "domain"}, {Action: "pass", Package: module + "app", Test: "TestA"},
+		{Action: "fail", Package: module + "app", Test: "TestB"}, {Action: "fail", Package: module + "domain"},
+	} {
+		p.count(e)
+	}
+	want := "... 1m15s: packages done: 1; tests passed so far: app 1, demo 0\n"
+	if got := p.report(75*time.Second + time.Millisecond); got != want {
+		t.Errorf("%q, want %q", got, want)
+	}
+}
+
+// endsInput ends a command's input when something is printed.
+type endsInput struct{ input *os.File }
+
+func (e endsInput) Write(text []byte) (int, error) { return len(text), e.input.Close() }
+
+func TestASilentCommandShowsProgress(t *testing.T) {
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	read, write, err := os.Pipe()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer read.Close()
+	cat := exec.CommandContext(ctx, "cat")
+	cat.Stdin = read
+	if err := record(endsInput{write}, file(t, ""), cat, time.Millisecond); err != nil {
+		t.Errorf("nothing was printed while the command ran: %v", err)
 	}
 }

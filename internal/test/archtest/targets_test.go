@@ -1,0 +1,121 @@
+package archtest
+
+import (
+	"os"
+	"os/exec"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// goTest is a command of the Makefile that runs tests.
+type goTest struct {
+	folders   []string
+	run, skip *regexp.Regexp
+}
+
+// goTests asks make which commands a target runs.
+func goTests(t *testing.T, target, haveCC string) []goTest {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), "make", "-s", target, "NOTE_TEST=echo go test", "SKIPPED="+os.DevNull, "HAVE_CC="+haveCC)
+	cmd.Dir, cmd.Env = root(t), append(os.Environ(), "MAKEFLAGS=")
+	out, err := cmd.CombinedOutput()
+	if err != nil {
+		t.Fatalf("make %s: %v\n%s", target, err, out)
+	}
+	var all []goTest
+	for _, line := range regexp.MustCompile(`(?m)^go test .*`).FindAllString(string(out), -1) {
+		g := goTest{run: regexp.MustCompile(""), skip: regexp.MustCompile("^$")}
+		words := strings.Fields(line)
+		for i, word := range words {
+			switch {
+			case word == "-run":
+				g.run = regexp.MustCompile(words[i+1])
+			case word == "-skip":
+				g.skip = regexp.MustCompile(words[i+1])
+			case word[0] == '.':
+				g.folders = append(g.folders, path.Clean(word))
+			}
+		}
+		all = append(all, g)
+	}
+	return all
+}
+
+// runs counts the commands that run a test.
+func runs(commands []goTest, folder, test string) (n int) {
+	for _, g := range commands {
+		if slices.Contains(g.folders, folder) && g.run.MatchString(test) && !g.skip.MatchString(test) {
+			n++
+		}
+	}
+	return n
+}
+
+// testsOf lists the names of a build's tests by their folder.
+func testsOf(t *testing.T, b build) map[string][]string {
+	t.Helper()
+	texts := map[string]string{}
+	for _, s := range sources(t) {
+		texts[s.path] = s.text
+	}
+	function := regexp.MustCompile(`(?m)^func ((?:Test|Fuzz|Example)\w*)\((?:\w+ \*testing\.[TF])?\)`)
+	tests := map[string][]string{}
+	for _, p := range list(t, b, "./...") {
+		folder := path.Clean("." + strings.TrimPrefix(p.ImportPath, module))
+		for _, file := range slices.Concat(p.TestGoFiles, p.XTestGoFiles) {
+			for _, found := range function.FindAllStringSubmatch(texts[path.Join(folder, file)], -1) {
+				tests[folder] = append(tests[folder], found[1])
+			}
+		}
+	}
+	if len(tests) < 50 {
+		t.Fatalf("found tests in %d packages", len(tests))
+	}
+	return tests
+}
+
+func TestMakeTestAllRunsEachTestOnce(t *testing.T) {
+	for haveCC, cgo := range map[string]string{"yes": "CGO_ENABLED=1", "": "CGO_ENABLED=0"} {
+		commands := goTests(t, "check-all-tests", haveCC)
+		for folder, tests := range testsOf(t, build{env: []string{cgo}}) {
+			for _, test := range tests {
+				if n := runs(commands, folder, test); n != 1 {
+					t.Errorf("with %s, make test-all runs %s of %s %d times", cgo, test, folder, n)
+				}
+			}
+		}
+	}
+}
+
+func TestMakeTestLeavesOutOnlyTheLongLoops(t *testing.T) {
+	text, err := os.ReadFile(root(t) + "/.ci/long")
+	if err != nil {
+		t.Fatal(err)
+	}
+	long := regexp.MustCompile(`(?m)^Test.*`).FindAllString(string(text), -1)
+	commands := goTests(t, "check-tests", "yes")
+	for folder, tests := range testsOf(t, build{env: []string{"CGO_ENABLED=1"}}) {
+		ran := 0
+		for _, test := range tests {
+			n := runs(commands, folder, test)
+			if ran += n; (n == 0) != slices.Contains(long, test) {
+				t.Errorf("make test runs %s of %s %d times, against .ci/long", test, folder, n)
+			}
+		}
+		if ran == 0 {
+			t.Errorf("make test runs no test of %s", folder)
+		}
+	}
+	files := sources(t) // of all systems
+	for _, test := range long {
+		if !slices.ContainsFunc(files, func(s source) bool { return strings.Contains(s.text, "\nfunc "+test+"(") }) {
+			t.Errorf(".ci/long names %s, which is no test", test)
+		}
+		if slices.Contains([]string{"TestStorage", "TestOutbox", "TestReference"}, test) {
+			t.Errorf(".ci/long names %s, but make test must run the conformance suites and the recorded scripts", test)
+		}
+	}
+}

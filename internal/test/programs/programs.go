@@ -1,0 +1,92 @@
+// Package programs gives tests the real programs, as the Makefile builds them.
+//
+// make test links each program once, and names their folder in TUNDISH_BUILDS. Without
+// that variable, they are built here.
+package programs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+)
+
+const module = "github.com/tundish-go/tundish"
+
+// Put writes tundish to path, and tundish-net beside it. The driver is cgo or wasm.
+func Put(path, driver string) error {
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return err
+	}
+	if folder := os.Getenv("TUNDISH_BUILDS"); folder != "" {
+		built := filepath.Join(folder, "tundish-"+driver)
+		return errors.Join(duplicate(built, path), duplicate(built+"-net", path+"-net"))
+	}
+	patched, err := os.MkdirTemp("", "tundish-patched-")
+	if err != nil {
+		return err
+	}
+	defer func() { _ = os.RemoveAll(patched) }()
+	if out, err := exec.CommandContext(context.Background(), "go", "run", "-trimpath", module+"/patches", patched).CombinedOutput(); err != nil {
+		return fmt.Errorf("patches: %w\n%s", err, out)
+	}
+	modfile := "-modfile=" + filepath.Join(patched, "go.mod")
+	if err := Compile(path, module+"/cmd/tundish", driver, modfile); err != nil {
+		return err
+	}
+	return Compile(path+"-net", module+"/cmd/tundish-net", driver, modfile)
+}
+
+// Compile builds a package with the flags of the Makefile, so that both use the same cache.
+func Compile(path, pkg, driver string, flags ...string) error {
+	cgo := "CGO_ENABLED=0"
+	if driver == "cgo" {
+		cgo = "CGO_ENABLED=1"
+	}
+	args := append([]string{"build", "-trimpath", "-buildvcs=false", "-ldflags=-s", "-o", path}, flags...)
+	cmd := exec.CommandContext(context.Background(), "go", append(args, pkg)...)
+	cmd.Env = append(os.Environ(), cgo)
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("building %s with %s: %w\n%s", pkg, cgo, err, out)
+	}
+	return nil
+}
+
+// duplicate copies a program. A link would not do: tests make hard links to it in their
+// own folders, and run it as other users.
+func duplicate(from, to string) error {
+	program, err := os.ReadFile(from)
+	if err != nil {
+		return fmt.Errorf("%w; unset TUNDISH_BUILDS, or run make test", err)
+	}
+	return os.WriteFile(to, program, 0o755)
+}
+
+// NoCompiler says why the build with cgo cannot be made; empty when it can.
+func NoCompiler() string {
+	out, err := exec.CommandContext(context.Background(), "go", "env", "CGO_ENABLED", "CC").Output()
+	lines := strings.Split(string(out), "\n")
+	switch {
+	case err != nil || len(lines) < 2:
+		return fmt.Sprintf("go env: %v", err)
+	case lines[0] != "1":
+		return "CGO_ENABLED=" + lines[0]
+	}
+	words := strings.Fields(lines[1])
+	if len(words) == 0 {
+		return "CC is empty"
+	}
+	cmd := exec.CommandContext(context.Background(), words[0], append(words[1:], "-x", "c", "-o", os.DevNull, "-")...)
+	cmd.Stdin = strings.NewReader("#include <stdlib.h>\nint main(void) { return 0; }\n")
+	if err := cmd.Run(); err != nil {
+		var missing *exec.Error
+		if errors.As(err, &missing) {
+			return missing.Error()
+		}
+		return fmt.Sprintf("%s: %v", lines[1], err)
+	}
+	return ""
+}
