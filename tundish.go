@@ -13,7 +13,15 @@
 //		return report(ctx, d.Payload)
 //	})
 //
-// [Inbox.Outbox] sends prompts to the sessions of agents, from the same database.
+// Most programs need only these ten methods:
+//
+//   - [Inbox.Publish] stores an item, and [Inbox.PublishTx] does so in your PostgreSQL transaction.
+//   - [Inbox.Consume] runs a worker, with retries and dead letters.
+//   - [app.Inbox.List] shows items and dead letters, and [app.Inbox.Unpark] retries those.
+//   - [app.Inbox.Subscribe] gives an agent the items of a queue.
+//   - [app.Inbox.Send] writes to an agent or a person, and [app.Inbox.Reply] answers a message.
+//   - [Inbox.Outbox] sends prompts to the sessions of agents, from the same database.
+//   - [Inbox.Close] closes the database.
 //
 // The package links one SQLite driver: mattn/go-sqlite3 with cgo, and ncruces/go-sqlite3 without
 // cgo or with the build tag tundish_wasm.

@@ -5,7 +5,8 @@
 //
 // # A service
 //
-// Create one [Service] with [New]. Call Accept in your handlers, and call [Service.Run]
+// Create one [Service] with [New], or with Inbox.Outbox of the package tundish.
+// Call Accept in your handlers, and call [Service.Run]
 // in one goroutine with a [Deliverer], which sends one entry to its session. The
 // example "Service" is a whole program.
 //

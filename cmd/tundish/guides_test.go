@@ -19,7 +19,7 @@ import (
 // TestGuides runs what the guides show, page by page, in the order of the page:
 // every block of sh has to succeed, and to print what a block of text right behind
 // it says; a console has to print what it shows. Times and ids that are made up do
-// not count. Programs in Python and Go have to run too. What needs a host or a
+// not count, and a last line "…" stands for the rest. Programs in Python and Go have to run too. What needs a host or a
 // server, and pieces of programs, are in blocks of other kinds.
 func TestGuides(t *testing.T) {
 	pages, err := filepath.Glob("../../docs/guides/*.md")
@@ -143,7 +143,7 @@ func newGuide(t *testing.T, b build) guide {
 	wrapper := filepath.Join(g.folder, "wrapper")
 	script := "#!/bin/sh\nexec '" + bin + "/tundish' --config '" + g.folder + "/c.yml' \"$@\"\n"
 	for path, text := range map[string]string{
-		filepath.Join(wrapper, "tundish"): script, filepath.Join(g.folder, "c.yml"): "format: 1\ndatabase: t.db\n",
+		filepath.Join(wrapper, "tundish"): script, filepath.Join(g.folder, "c.yml"): "format: 1\ndatabase: mail/t.db\n",
 	} {
 		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 			t.Fatal(err)
@@ -172,6 +172,9 @@ func (g guide) run(t *testing.T, block fence) {
 	switch block.kind {
 	case "sh":
 		out := g.must(t, "sh", "-euc", ". \"$BEFORE\"\n"+block.body)
+		if start, cut := strings.CutSuffix(block.output, "\n…\n"); cut && strings.HasPrefix(out, start+"\n") {
+			out = block.output
+		}
 		if got, want := timeless(out), timeless(block.output); block.output != "" && got != want {
 			t.Errorf("%s\nprints\n%s\nand not\n%s", block.body, got, want)
 		}
@@ -223,7 +226,8 @@ func (g guide) must(t *testing.T, name string, args ...string) string {
 	if err := cmd.Run(); err != nil {
 		t.Fatalf("%s\n%v\n%s%s", strings.Join(slices.Concat([]string{name}, args), " "), err, &stdout, &stderr)
 	}
-	return strings.ReplaceAll(stdout.String(), " --config "+g.folder+"/c.yml", "") // the wrapper's
+	out := strings.ReplaceAll(stdout.String(), " --config "+g.folder+"/c.yml", "") // the wrapper's
+	return strings.ReplaceAll(out, g.folder+"/home/", "/home/ann/")
 }
 
 // timeless replaces points in time, and the ids of entries.

@@ -3,7 +3,7 @@ package guides
 
 import "embed"
 
-// Pages has one file, TOPIC.md, for each guide.
+// Pages has one file, TOPIC.md, for each guide. It leaves out the index, README.md.
 //
-//go:embed *.md
+//go:embed [a-z]*.md
 var Pages embed.FS

@@ -1,6 +1,8 @@
 package admincmd
 
 import (
+	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -56,7 +58,19 @@ func (g guide) text() string {
 	if err != nil {
 		panic(err) // built in, and tested
 	}
-	return string(page)
+	return offline(string(page))
+}
+
+// offline rewrites Markdown links for a terminal: a link to a guide names the command that prints it.
+func offline(page string) string {
+	link := regexp.MustCompile(`\[([^][]+)\]\(([\w./-]+)\.md(?:#[\w-]+)?\)`)
+	return link.ReplaceAllStringFunc(page, func(found string) string {
+		parts := link.FindStringSubmatch(found)
+		if strings.Contains(parts[2], "/") {
+			return parts[1] + " (" + path.Join("docs/guides", parts[2]) + ".md in the repository)"
+		}
+		return parts[1] + " (tundish docs " + parts[2] + ")"
+	})
 }
 
 // Docs is tundish docs.

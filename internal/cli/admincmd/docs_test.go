@@ -25,6 +25,19 @@ func TestDocs(t *testing.T) {
 	}
 }
 
+func TestLinksReadWellOffline(t *testing.T) {
+	for page, want := range map[string]string{
+		"read [Security](security.md) first": "read Security (tundish docs security) first",
+		"[a\nservice](maintenance.md#run)":   "a\nservice (tundish docs maintenance)",
+		"[Go](../library.md#the-outbox)":     "Go (docs/library.md in the repository)",
+		"[ci#1] (failed)":                    "[ci#1] (failed)",
+	} {
+		if got := offline(page); got != want {
+			t.Errorf("offline(%q) = %q, want %q", page, got, want)
+		}
+	}
+}
+
 func TestRoff(t *testing.T) {
 	for text, want := range map[string]string{
 		"--as WHO": `\-\-as WHO`, ".payload.x": `\&.payload.x`, "a\n'b": "a\n" + `\&'b`, `"\(.x)"`: `"\e(.x)"`,
