@@ -224,6 +224,9 @@ func repositoryOf(address string) string {
 
 // hostOf returns the server of an address for which repositoryOf finds a path.
 func hostOf(address string) string {
+	if strings.HasPrefix(address, "http://") || strings.HasPrefix(address, "https://") {
+		address = strings.ToLower(address)
+	}
 	if _, rest, ok := strings.Cut(address, "://"); ok {
 		address = rest
 	}
