@@ -1,5 +1,5 @@
 #!/bin/sh
-# run.sh BINARY: a build fails, and two agents deal with it. The commands and their
+# run.sh BINARY: a build fails, and two agents get it green. The commands and their
 # output are real. A test server plays GitHub, and functions the agents, in a temporary folder.
 set -eu
 
@@ -15,6 +15,8 @@ trap 'exit 1' HUP INT TERM
 CGO_ENABLED=0 "${GO:-go}" build -C "$(dirname "$0")" -o "$folder/github" ./github
 cd "$folder"
 export HOME="$folder" # sessions are recorded there
+export GH_TOKEN=made-up-token-for-tests GIT_CONFIG_NOSYSTEM=1 GIT_CONFIG_GLOBAL="$folder/gitconfig"
+export GIT_AUTHOR_DATE='2026-01-01T00:00Z' # so that the commits are the same each time
 unset TUNDISH_AS CLAUDE_PID CLAUDE_CODE_SESSION_ID
 export CLAUDE_CODE_ENTRYPOINT=cli # as in an interactive session
 bold='' plain=''
@@ -22,7 +24,7 @@ if [ -t 1 ] && [ -z "${NO_COLOR:-}" ]; then
 	bold=$(printf '\033[1m') plain=$(printf '\033[0m')
 fi
 
-tundish() { "$binary" --config config.yml "$@"; }
+tundish() { "$binary" --config "$folder/config.yml" "$@"; }
 
 # scene prints what happens. The next line after it gets the name of who reads and types.
 scene() {
@@ -47,50 +49,61 @@ types() {
 # two lines about the mail as a whole, which are left out here. So is --config in commands:
 # the function tundish adds it.
 idle() {
-	"$binary" --config config.yml wake claude-code 2>"mail-$TUNDISH_AS" &
+	"$binary" --config "$folder/config.yml" wake claude-code "$@" <"$folder/event-$TUNDISH_AS" 2>"$folder/mail-$TUNDISH_AS" &
 	wait $! || [ $? -eq 10 ]
-	out=$(sed '1,/^tundish: /d; s| --config [^ ]*/config.yml||' "mail-$TUNDISH_AS")
-}
-
-github() {
-	until tundish agents | grep -q '^fixer.*can_wake=true'; do kill -0 $$; done
-	echo 'Two agents are idle. A build fails on GitHub, and tundish watch sees it.'
-	./github "$binary" --config config.yml watch --once --repo me/app --branch fix/login >>setup
+	out=$(sed '1,/^tundish: /d; s| --config [^ ]*/config.yml||' "$folder/mail-$TUNDISH_AS")
 }
 
 reviewer() {
 	export TUNDISH_AS=reviewer
+	: >event-reviewer
 	idle
-	scene reviewer '
-The question wakes the reviewer, who answers:'
+	scene reviewer 'The question wakes the reviewer, who answers:'
 	shows "$out"
 	types "tundish reply 2 'Yes, the new page is right.'"
-	shows "$out"
+}
+
+# hook runs the fixer's hook at an event. The first one starts tundish watch.
+hook() {
+	printf '{"hook_event_name":"%s","session_id":"fixer","cwd":"%s"}' "$1" "$PWD" >"$folder/event-fixer"
+	tundish pull --due --hook claude-code --recipe github-watch <"$folder/event-fixer" >>"$folder/setup" 2>&1
 }
 
 fixer() {
-	export TUNDISH_AS=fixer
-	idle
-	wait "$github"
-	scene fixer '
-The failed build wakes the fixer, who asks the reviewer:'
+	export TUNDISH_AS=fixer CLAUDECODE=1 CLAUDE_PID=$$ CLAUDE_CODE_SESSION_ID=fixer
+	cd app
+	hook SessionStart
+	idle --recipe github-watch
+	scene fixer 'A build fails. That wakes the fixer, who asks the reviewer:'
 	shows "$out"
 	types "tundish send reviewer --wait 10m 'The test is out of date. Fix it?'"
 	wait "$reviewer"
-	scene fixer '
-The command prints the answer. The fixer takes the failed build:'
+	scene fixer 'The fixer reads the answer, pushes a fix, and asks for the result:'
 	shows "$out"
-	types 'tundish ack 1'
+	git commit -q --allow-empty -m 'Fix the test'
+	types 'git push -q && tundish ci'
 	shows "$out"
+	hook Stop
+	idle --recipe github-watch
+	scene fixer 'The pass wakes it again:'
+	shows "$out"
+	hook SessionEnd
 }
 
-printf 'format: 1\ndatabase: demo.db\n' >config.yml
-tundish subscribe --as fixer --recipe github-watch --consume on-ack >setup
+# git's command for ssh leads to the folder me/app.git.
+export GIT_COMMITTER_DATE="$GIT_AUTHOR_DATE" GIT_SSH_COMMAND="sh $folder/ssh" GIT_SSH_VARIANT=simple
+printf 'cd "%s" && eval "$2"\n' "$folder" >ssh
+printf '[user]\nname = me\nemail = me@example.com\n' >gitconfig
+git init -q --bare -b main me/app.git
+git init -q -b fix/login app
+git -C app commit -q --allow-empty -m 'Land on /start'
+git -C app remote add origin git@github.com:me/app.git
+git -C app push -qu origin HEAD >setup
+
+./github & played=$!
+until [ -s config.yml ]; do kill -0 "$played"; done
 tundish subscribe --as reviewer --recipe github-review >>setup
 reviewer & reviewer=$!
-github & github=$!
-played="$reviewer $github"
+played="$played $reviewer"
 fixer
-echo '
-The commands and their output are real. demo/run.sh plays GitHub and the agents.
-README.md says how to do this with your agents.'
+echo 'The commands and their output are real. demo/run.sh plays GitHub and the agents.'

@@ -1,45 +1,46 @@
-// Command github plays GitHub for the demo: a build of me/app has failed on fix/login. It adds
-// its address to config.yml, and serves while the command in its arguments runs.
+// Command github plays GitHub for the demo. It adds its address to config.yml, and builds what is
+// pushed to fix/login in me/app.git until it is killed. The first build fails.
 package main
 
 import (
-	"context"
 	"fmt"
 	"log"
 	"net/http/httptest"
 	"os"
-	"os/exec"
+	"strings"
+	"time"
 
 	"github.com/tundish-go/tundish/internal/test/githubtest"
 )
 
+const branch = "fix/login"
+
 func main() {
-	if len(os.Args) < 2 {
-		log.Fatal("usage: github COMMAND [ARGUMENT...]")
+	github := githubtest.New(nil)
+	repo := github.Repo("me/app")
+	build := func() *githubtest.Job {
+		for pushed() == repo.Head(branch) {
+			time.Sleep(50 * time.Millisecond)
+		}
+		repo.Reset(branch, pushed(), githubtest.Login)
+		return repo.Run(branch, "CI", "test").Job("test")
 	}
-	if err := run(os.Args[1], os.Args[2:]); err != nil {
+	build().Fail("go test", "--- FAIL: TestLogin: got /start, want /home")
+
+	config := fmt.Sprintf("format: 1\ndatabase: demo.db\nwatch: {every: 1s, hosts: {github.com: {api: %q}}}\n", httptest.NewServer(github).URL)
+	if err := os.WriteFile("config.yml", []byte(config), 0o600); err != nil {
 		log.Fatal(err)
+	}
+	for {
+		build().Pass()
 	}
 }
 
-func run(program string, args []string) error {
-	github := githubtest.New(nil)
-	repo := github.Repo("me/app")
-	repo.Push("fix/login", githubtest.Login)
-	repo.Run("fix/login", "CI", "test").Job("test").Fail("go test", "--- FAIL: TestLogin: got /start, want /home")
-	server := httptest.NewServer(github)
-	defer server.Close()
-
-	config, err := os.OpenFile("config.yml", os.O_WRONLY|os.O_APPEND, 0)
+// pushed returns the branch's commit.
+func pushed() string {
+	sha, err := os.ReadFile("me/app.git/refs/heads/" + branch)
 	if err != nil {
-		return err
+		log.Fatal(err)
 	}
-	defer config.Close()
-	if _, err := fmt.Fprintf(config, "watch: {hosts: {github.com: {api: %q}}}\n", server.URL); err != nil {
-		return err
-	}
-	cmd := exec.CommandContext(context.Background(), program, args...)
-	cmd.Env = append(os.Environ(), "GH_TOKEN="+githubtest.Token)
-	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
-	return cmd.Run()
+	return strings.TrimSpace(string(sha))
 }

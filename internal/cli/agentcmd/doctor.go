@@ -2,6 +2,7 @@ package agentcmd
 
 import (
 	"context"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -159,7 +160,9 @@ func (d *diagnosis) inbox(ctx context.Context) {
 	if !d.known || address.Is(path) {
 		return
 	}
-	d.allGood(since, "permissions", "only its owner, or the group that shares it, can use the database")
+	if runtime.GOOS != "windows" { // nothing checks the rights there
+		d.allGood(since, "permissions", "only its owner, or the group that shares it, can use the database")
+	}
 	d.allGood(since, "file system", "the file system is suitable")
 }
 

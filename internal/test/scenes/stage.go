@@ -169,7 +169,7 @@ func (s *stage) push(change string) string {
 	s.say("User", "After login, people should land on /home. Change that and push it.")
 	sha := s.run("sed -i '" + change + "' login.py; sed -i 's|/start|/home|' test_login.py; git commit -qam 'Land on /home'\n" +
 		"git push -qu origin HEAD; git rev-parse HEAD")
-	s.repo.Mirror(branch, sha, githubtest.Login)
+	s.repo.Reset(branch, sha, githubtest.Login)
 	s.say("You", "I changed login.py and its test, and pushed "+branch+".")
 	s.hook("UserPromptSubmit")
 	return sha
