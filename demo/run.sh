@@ -16,7 +16,6 @@ CGO_ENABLED=0 "${GO:-go}" build -C "$(dirname "$0")" -o "$folder/github" ./githu
 cd "$folder"
 export HOME="$folder" # sessions are recorded there
 export GH_TOKEN=made-up-token-for-tests GIT_CONFIG_NOSYSTEM=1 GIT_CONFIG_GLOBAL="$folder/gitconfig"
-export GIT_AUTHOR_DATE='2026-01-01T00:00Z' # so that the commits are the same each time
 unset TUNDISH_AS CLAUDE_PID CLAUDE_CODE_SESSION_ID
 export CLAUDE_CODE_ENTRYPOINT=cli # as in an interactive session
 bold='' plain=''
@@ -25,6 +24,11 @@ if [ -t 1 ] && [ -z "${NO_COLOR:-}" ]; then
 fi
 
 tundish() { "$binary" --config "$folder/config.yml" "$@"; }
+
+# commit makes a commit that is the same in each run.
+commit() {
+	GIT_AUTHOR_DATE=2026-01-01T00:00Z GIT_COMMITTER_DATE=2026-01-01T00:00Z git -C "$folder/app" commit -q --allow-empty -m "$1"
+}
 
 # scene prints what happens. The next line after it gets the name of who reads and types.
 scene() {
@@ -49,9 +53,9 @@ types() {
 # two lines about the mail as a whole, which are left out here. So is --config in commands:
 # the function tundish adds it.
 idle() {
-	"$binary" --config "$folder/config.yml" wake claude-code "$@" <"$folder/event-$TUNDISH_AS" 2>"$folder/mail-$TUNDISH_AS" &
+	"$binary" --config "$folder/config.yml" wake claude-code <"$folder/event-$TUNDISH_AS" 2>"$folder/mail-$TUNDISH_AS" &
 	wait $! || [ $? -eq 10 ]
-	out=$(sed '1,/^tundish: /d; s| --config [^ ]*/config.yml||' "$folder/mail-$TUNDISH_AS")
+	out=$(sed '1d; /^tundish: /d; s| --config [^ ]*/config.yml||' "$folder/mail-$TUNDISH_AS")
 }
 
 reviewer() {
@@ -73,30 +77,31 @@ fixer() {
 	export TUNDISH_AS=fixer CLAUDECODE=1 CLAUDE_PID=$$ CLAUDE_CODE_SESSION_ID=fixer
 	cd app
 	hook SessionStart
-	idle --recipe github-watch
+	idle
 	scene fixer 'A build fails. That wakes the fixer, who asks the reviewer:'
 	shows "$out"
 	types "tundish send reviewer --wait 10m 'The test is out of date. Fix it?'"
 	wait "$reviewer"
 	scene fixer 'The fixer reads the answer, pushes a fix, and asks for the result:'
 	shows "$out"
-	git commit -q --allow-empty -m 'Fix the test'
+	commit 'Fix the test'
 	types 'git push -q && tundish ci'
 	shows "$out"
 	hook Stop
-	idle --recipe github-watch
+	idle
 	scene fixer 'The pass wakes it again:'
 	shows "$out"
 	hook SessionEnd
+	sleep 2 # tundish watch ends at its next poll
 }
 
 # git's command for ssh leads to the folder me/app.git.
-export GIT_COMMITTER_DATE="$GIT_AUTHOR_DATE" GIT_SSH_COMMAND="sh $folder/ssh" GIT_SSH_VARIANT=simple
+export GIT_SSH_COMMAND="sh $folder/ssh" GIT_SSH_VARIANT=simple
 printf 'cd "%s" && eval "$2"\n' "$folder" >ssh
 printf '[user]\nname = me\nemail = me@example.com\n' >gitconfig
 git init -q --bare -b main me/app.git
 git init -q -b fix/login app
-git -C app commit -q --allow-empty -m 'Land on /start'
+commit 'Land on /start'
 git -C app remote add origin git@github.com:me/app.git
 git -C app push -qu origin HEAD >setup
 
