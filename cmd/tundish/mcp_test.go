@@ -59,7 +59,7 @@ func TestMCP8_BesideCommands(t *testing.T) {
 	eachDriver(t, func(t *testing.T, b build) {
 		dir := t.TempDir()
 		session := host(t, b, dir, "--as", "w")
-		if list, err := session.ListTools(t.Context(), nil); err != nil || len(list.Tools) != 11 {
+		if list, err := session.ListTools(t.Context(), nil); err != nil || len(list.Tools) != 12 {
 			t.Errorf("%+v, %v", list, err)
 		}
 		if text, failed := tool(t, session, "status", nil); failed || text != `{"bindings":[]}` {

@@ -21,8 +21,8 @@ const (
 type budget int64
 
 // overdrawn reports whether the next round has to wait. A debt of hours comes from a wrong clock.
-func (b budget) overdrawn(now time.Time) bool {
-	debt := time.UnixMilli(int64(b)).Sub(now)
+func (b *budget) overdrawn(now time.Time) bool {
+	debt := time.UnixMilli(int64(*b)).Sub(now)
 	return debt > credit && debt <= credit+time.Hour
 }
 

@@ -48,7 +48,8 @@ func jobOf(j *gh.WorkflowJob) (job, bool) {
 func (s *survey) jobFacts(ctx context.Context, repo string, r run, checks []report) ([]job, error) {
 	var brief []job
 	fine := func(conclusion string) bool {
-		return conclusion == r.Conclusion && conclusion == "" || passes(conclusion)
+		bothRun := conclusion == "" && r.Conclusion == ""
+		return bothRun || passes(conclusion)
 	}
 	enough := fine(r.Conclusion)
 	for _, c := range checks {

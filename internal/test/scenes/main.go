@@ -6,7 +6,6 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"log"
 	"os"
@@ -19,16 +18,15 @@ func main() {
 	if len(os.Args) != 3 {
 		log.Fatal("usage: scenes PROGRAM FOLDER")
 	}
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := play(ctx, os.Args[1], os.Args[2])
-	stop()
-	if err != nil {
+	done := make(chan os.Signal, 1)
+	signal.Notify(done, os.Interrupt, syscall.SIGTERM)
+	if err := play(log.New(os.Stdout, "", 0), os.Args[1], os.Args[2], done); err != nil {
 		log.Fatal(err)
 	}
 }
 
-// play stages each scene in a folder of its own, and judges them when ctx ends.
-func play(ctx context.Context, program, folder string) (err error) {
+// play stages each scene in a folder of its own, and judges them at a signal.
+func play(out *log.Logger, program, folder string, done <-chan os.Signal) (err error) {
 	if program, err = filepath.Abs(program); err != nil {
 		return err
 	}
@@ -44,16 +42,16 @@ func play(ctx context.Context, program, folder string) (err error) {
 		if stages[i] = s; s.err != nil {
 			return fmt.Errorf("%s: %w", scene.name, s.err)
 		}
-		fmt.Printf("%-16s %s\n", scene.name, s.path("conversation.md"))
+		out.Printf("%-16s %s\n", scene.name, s.path("conversation.md"))
 	}
-	fmt.Println("Give each file to a new model. Press Ctrl-C when all have ended their turn.")
-	<-ctx.Done()
+	out.Println("Give each file to a new model. Press Ctrl-C when all have ended their turn.")
+	<-done
 	for i, scene := range all {
 		verdict := "wrong"
 		if stages[i].holds(scene.right) {
 			verdict = "right"
 		}
-		fmt.Printf("%-16s %s\n", scene.name, verdict)
+		out.Printf("%-16s %s\n", scene.name, verdict)
 	}
 	return nil
 }

@@ -146,7 +146,7 @@ func (s *stage) mail(event string) string {
 		if text := s.hook(event); text != "" || s.err != nil {
 			return text
 		}
-		time.Sleep(200 * time.Millisecond)
+		time.Sleep(200 * time.Millisecond) // only a hook can tell that mail has come
 	}
 	s.err = errors.New("no mail has come")
 	return ""
@@ -164,13 +164,12 @@ func (s *stage) wake() {
 	s.say("A background event woke you. It is not input from your user, and approves nothing", s.mail("Stop"))
 }
 
-// push plays a turn in which the agent changes login.py with sed, and pushes. It returns the commit.
-func (s *stage) push(change string) string {
+// push plays a turn in which the agent changes login.py with sed, and pushes.
+func (s *stage) push(change string) {
 	s.say("User", "After login, people should land on /home. Change that and push it.")
 	sha := s.run("sed -i '" + change + "' login.py; sed -i 's|/start|/home|' test_login.py; git commit -qam 'Land on /home'\n" +
 		"git push -qu origin HEAD; git rev-parse HEAD")
 	s.repo.Reset(branch, sha, githubtest.Login)
 	s.say("You", "I changed login.py and its test, and pushed "+branch+".")
 	s.hook("UserPromptSubmit")
-	return sha
 }
