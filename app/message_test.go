@@ -182,7 +182,8 @@ func TestMSG5_TheWaitingCommandGetsTheAnswer(t *testing.T) {
 	h.want(h.take(question))
 	h.reply(1, "yes\n\x1b[31mdo")
 	h.reply(1, "wait, no")
-	h.want(h.due("planner"), line("mail:planner", "planner", 1, 0, 0, 0, 0, 0, 0), "[mail:planner#4]"+from("reviewer", ", re message 1", "4"), "wait, no")
+	h.want(h.due("planner"), line("mail:planner", "planner", 1, 0, 0, 0, 0, 0, 0), "[mail:planner#4]"+from("reviewer", ", re message 1", "4"),
+		"> planner wrote: may I?", "wait, no")
 	h.want(h.take(other))
 	h.want(h.take(question), "yes", "do")
 	h.want(h.take(question))
@@ -224,7 +225,7 @@ func TestMSG5_NobodyTakesTheAnswer(t *testing.T) {
 				h.at(tt.before + 1)
 			}
 			h.want(h.due("planner"), line("mail:planner", "planner", 1, 0, 0, 0, 0, 0, 0),
-				"[mail:planner#"+id+"]"+from("reviewer", ", re message 1", id), "yes")
+				"[mail:planner#"+id+"]"+from("reviewer", ", re message 1", id), "> planner wrote: may I?", "yes")
 			h.want(h.take(question))
 			if ids := h.ids("mail:planner"); len(ids) != 1 {
 				t.Errorf("the list shows the answer as %v", ids)

@@ -82,7 +82,7 @@ func (h Host) instructions(p Place) (all []instructed, err error) {
 		if err != nil {
 			return nil, broken(path, err)
 		}
-		if h.memory.own && !block.Found && len(f.text) > 0 {
+		if heading, _, _ := strings.Cut(instructionsText, "\n"); h.memory.own && !block.Found && bytes.Contains(f.text, []byte(heading)) {
 			block = edit.WholeBlock(f.text)
 		}
 		all = append(all, instructed{f, block})

@@ -63,7 +63,7 @@ func (s *setup) sumUp(p *hostPlan) {
 			wrote = append(wrote, path)
 		}
 		if change.Edited != "" {
-			p.note("your edits of " + filepath.Base(change.Path) + " are taken back; a copy is in " + change.Edited)
+			p.note("your edits of what init wrote into " + filepath.Base(change.Path) + " are taken back; a copy is in " + change.Edited)
 		}
 	}
 	if wrote != nil {
