@@ -16,7 +16,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// busy is a publisher whose connection has prepared its statements. Its clock stands at 1000.
+// busy is a publisher whose connection has prepared its statements. Its clock is fixed at 1000.
 type busy struct {
 	*app.Inbox
 	t     *testing.T

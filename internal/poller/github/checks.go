@@ -28,7 +28,7 @@ func resultOf(conclusion string) forge.Result {
 	return forge.Undecided
 }
 
-// waiting is the status of a run or job that needs approval to deploy. It stands in for a conclusion.
+// waiting is the status of a run or job that needs approval to deploy. It counts as its conclusion.
 const waiting = "waiting"
 
 func outcome(status, conclusion string) string {

@@ -29,7 +29,7 @@ func buildPublishers(t *testing.T) (now, earlier string) {
 	}
 	run(`go build -trimpath -o "$1/now" ./testdata/publisher`)
 	if exec.Command("git", "cat-file", "-e", release).Run() != nil {
-		t.Logf("the history lacks %s, so today's publisher stands in", release)
+		t.Logf("the history lacks %s, so the test uses today's publisher", release)
 		return now, now
 	}
 	run(`mkdir "$1/tree"; git -C ../../.. archive "$2" | tar -xf - -C "$1/tree"; cp -R testdata/publisher "$1/tree"

@@ -1,4 +1,4 @@
-// Command git stands in for Git under Wine, which cannot wait for a program of Linux. It has the
+// Command git replaces Git under Wine, which cannot wait for a program of Linux. It has the
 // test run the real one.
 package main
 
