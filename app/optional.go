@@ -6,6 +6,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/optimistic"
+	"github.com/tundish-go/tundish/internal/lib/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -20,7 +21,7 @@ func asServerTx(w storage.Writer) serverTx                   { return as[serverT
 func asIdentified(r storage.Reader) identified               { return as[identified](r) }
 func asOutbox(s storage.Store) storage.Outbox                { return as[storage.Outbox](s) }
 func asWatched(s storage.Store) storage.Watched              { return as[storage.Watched](s) }
-func asOptimist(s storage.Store) optimist                    { return as[optimist](s) }
+func asOptimist(s storage.Store) optimist                    { return private.Of[optimist](s) }
 
 // as returns nil if v lacks the port.
 func as[Port any](v any) Port {
@@ -92,9 +93,7 @@ type serverTx interface {
 }
 
 // optimist returns the id of the item, or 0 if it has stored nothing. Tried says that it has asked its server.
-type optimist interface {
-	PublishOptimistically(context.Context, optimistic.Publish) (id int64, tried bool, err error)
-}
+type optimist = func(context.Context, optimistic.Publish) (id int64, tried bool, err error)
 
 type finder interface {
 	storage.Reader

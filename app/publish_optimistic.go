@@ -13,8 +13,8 @@ import (
 // publishOptimistically stores a lone Publish in one round trip, if the queue still is as a
 // transaction of this second has found it. Otherwise it stores nothing (PG-6.6).
 func (in *Inbox) publishOptimistically(ctx context.Context, call *publishCall) (stored bool, err error) {
-	store, d := asOptimist(in.store), call.drafts[0]
-	if store == nil || !call.steps || d.release != (inbox.When{}) || in.lately.misses.Load() >= maxMisses {
+	publish, d := asOptimist(in.store), call.drafts[0]
+	if publish == nil || !call.steps || d.release != (inbox.When{}) || in.lately.misses.Load() >= maxMisses {
 		return false, nil
 	}
 	now := in.now()
@@ -31,7 +31,7 @@ func (in *Inbox) publishOptimistically(ctx context.Context, call *publishCall) (
 	if len(last.held) > 0 {
 		p.Limits = domain.JSON(last.held)
 	}
-	id, tried, err := store.PublishOptimistically(ctx, p)
+	id, tried, err := publish(ctx, p)
 	if id != 0 {
 		call.done = []Published{{ID: id}}
 		in.lately.misses.Store(0)

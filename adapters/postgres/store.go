@@ -10,7 +10,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/adapters/postgres/inbox"
 	"github.com/tundish-go/tundish/adapters/postgres/outbox"
-	"github.com/tundish-go/tundish/internal/domain/optimistic"
+	"github.com/tundish-go/tundish/internal/lib/private"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -18,6 +18,7 @@ import (
 // Store implements [storage.Store] and [storage.Outbox].
 type Store struct {
 	outbox.Store
+	optimist
 	db     *db.DB
 	asked  atomic.Pointer[inbox.Lookup] // by the last View; it is asked again with the next one
 	limits inbox.LimitsCache
@@ -38,7 +39,9 @@ func Open(address string) (*Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Store{Store: outbox.New(d), db: d}, nil
+	s := &Store{Store: outbox.New(d), db: d}
+	s.optimist = private.New(s.publishOptimistically)
+	return s, nil
 }
 
 // migrations returns the scripts for each version of the schema. Never change a released
@@ -90,12 +93,4 @@ func (s *Store) ViewArchive(ctx context.Context, fn func(storage.ArchiveReader) 
 // UpdateArchive implements [storage.Archive].
 func (s *Store) UpdateArchive(ctx context.Context, fn func(storage.ArchiveWriter) error) error {
 	return inbox.Update(ctx, s.db, s.asked.Load(), &s.limits, func(w inbox.Writer) error { return fn(unwrapped.Offer(ctx, w)) })
-}
-
-// PublishOptimistically is for package app, which describes a publish that needs one round trip (PG-6.6).
-func (s *Store) PublishOptimistically(ctx context.Context, p optimistic.Publish) (id int64, tried bool, err error) {
-	if p.Store != any(s) {
-		return 0, false, nil
-	}
-	return inbox.PublishOptimistically(ctx, s.db, p)
 }

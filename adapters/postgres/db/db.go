@@ -10,13 +10,16 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/tundish-go/tundish/adapters/postgres/internal/oneshot"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/private"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // DB is one schema of a database. It is safe for concurrent use.
 type DB struct {
+	shooter
 	at         *location
 	migrations []string
 	clock      *ports.ServerClock
@@ -37,7 +40,9 @@ func Open(text string, migrations []string) (*DB, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &DB{at: at, migrations: migrations, clock: ports.NewServerClock(), writers: make(chan struct{}, maxWriters)}, nil
+	db := &DB{at: at, migrations: migrations, clock: ports.NewServerClock(), writers: make(chan struct{}, maxWriters)}
+	db.shooter = private.New[oneshot.Func](db.shoot)
+	return db, nil
 }
 
 // Clock returns the clock of the server (PG-5).

@@ -8,23 +8,17 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/tundish-go/tundish/adapters/postgres/internal/oneshot"
+	"github.com/tundish-go/tundish/internal/lib/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Shot is a transaction of one statement, which travels with the opening and the commit.
-type Shot struct {
-	// SQL runs under the lock of the inbox. If it changes anything, it stores the token $1 and returns
-	// a number. $2 is the version that the schema must have, and Args follow. Its tables need the schema's name.
-	SQL  string
-	Args []any
-	// Again reads the number after a lost answer. A condition on xmin is appended.
-	Again string
-}
+type shooter = private.Offer[oneshot.Func]
 
-// Shoot runs a shot if a connection can prepare it: to plan it each time would take longer than a
-// second round trip. It returns 0 and no error if nothing was stored, or ever will be.
-func (db *DB) Shoot(ctx context.Context, op string, s Shot) (number int64, tried bool, err error) {
-	if err := db.enter(ctx, op); err != nil {
+// shoot runs a shot if a connection can prepare it: to plan it each time would take longer than a
+// second round trip.
+func (db *DB) shoot(ctx context.Context, s oneshot.Shot) (number int64, tried bool, err error) {
+	if err := db.enter(ctx, s.Op); err != nil {
 		return 0, false, err
 	}
 	defer func() { <-db.writers }()
@@ -56,7 +50,7 @@ func (db *DB) Shoot(ctx context.Context, op string, s Shot) (number int64, tried
 	case err == nil:
 		return number, true, nil
 	case hasCode(err, lockTimeout):
-		return 0, true, db.fail(ctx, op, err)
+		return 0, true, db.fail(ctx, s.Op, err)
 	case answered(err), pgconn.SafeToRetry(err): // the usual way describes the problem, if it lasts
 		return 0, true, nil
 	}
@@ -78,7 +72,7 @@ func (db *DB) takeDirect() *link {
 }
 
 // recoverShot settles a shot whose answer is missing. Its rows have the same xmin as its token.
-func (db *DB) recoverShot(ctx context.Context, s Shot, token, begun int64) (int64, error) {
+func (db *DB) recoverShot(ctx context.Context, s oneshot.Shot, token, begun int64) (int64, error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), within(ctx, connectTimeout))
 	defer cancel()
 	if err := db.settle(ctx, token, begun); errors.Is(err, storage.ErrUnknown) {

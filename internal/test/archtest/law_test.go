@@ -67,13 +67,13 @@ func layers() []layer {
 		{of("domain"), of("domain", "ports"), impure},
 		{of("internal/domain"), of("domain/..."), impure},
 		{of("ports"), of("domain/...", "ports"), sql},
-		{of("app"), and(core, "app/internal/group", "internal/domain/optimistic", "internal/domain/retention", "internal/lib/trouble"), offline},
+		{of("app"), and(core, "app/internal/group", "internal/domain/optimistic", "internal/domain/retention", "internal/lib/private", "internal/lib/trouble"), offline},
 
 		{of("adapters"), and(adapter, "adapters/memory/outbox", "adapters/memory/table", gojq, jsontext), nil},
 		{of("adapters/internal/sqlstore"), and(adapter, sqlx), nil},
 		{of("adapters/sqlite_cgo"), and(adapter, mattn), nil},
 		{of("adapters/sqlite_wasm"), and(adapter, ncruces), nil},
-		{of("adapters/postgres"), and(adapter, own, "internal/domain/optimistic", pgx), nil},
+		{of("adapters/postgres"), and(adapter, own, "internal/domain/optimistic", "internal/lib/private", pgx), nil},
 
 		{of("."), and(core, "app/...", "adapters/...", "internal/config", "internal/lib/...", "internal/receivers", "internal/routes", "internal/sqlite", pgx), nil},
 		{of("internal/sqlite"), of("ports", "adapters/sqlite_cgo", "adapters/sqlite_wasm"), sql},

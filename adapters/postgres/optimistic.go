@@ -1,4 +1,4 @@
-package inbox
+package postgres
 
 import (
 	"context"
@@ -6,13 +6,17 @@ import (
 	"fmt"
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
+	"github.com/tundish-go/tundish/adapters/postgres/internal/oneshot"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/optimistic"
+	"github.com/tundish-go/tundish/internal/lib/private"
 )
+
+type optimist = private.Offer[func(context.Context, optimistic.Publish) (id int64, tried bool, err error)]
 
 // optimisticInsert does what insert_items and finish do, if the facts are as expected. It is a
 // statement after the one that takes the lock, so it sees all earlier commits. The arguments of the
-// format are the schema, and the two parts for a dedupe id.
+// format are the schema, and the two parts for a dedupe id. States are acks whose subscription begins with a space.
 const optimisticInsert = `
 WITH c AS (
   UPDATE %[1]s.counter SET commits = commits + 1, item = item + 1
@@ -20,7 +24,7 @@ WITH c AS (
     AND ((SELECT at FROM %[1]s.scheduled ORDER BY at LIMIT 1) <= $5
       OR (SELECT made FROM %[1]s.scheduled WHERE delayed ORDER BY made DESC LIMIT 1) > $6
       OR (SELECT expires FROM %[1]s.item WHERE expires IS NOT NULL ORDER BY expires LIMIT 1) <= $5) IS NOT TRUE
-    AND COALESCE((SELECT note FROM %[1]s.ack WHERE subscription = $7), '') = $8 %[2]s
+    AND COALESCE((SELECT note FROM %[1]s.ack WHERE subscription = ' ' || $7), '') = $8 %[2]s
   RETURNING item),
 q AS (UPDATE %[1]s.queue SET kept = kept + 1, newest = c.item, next_seq = next_seq + 1 FROM c WHERE name = $3 RETURNING newest, next_seq),
 t AS (INSERT INTO %[1]s.token (id) SELECT $1 FROM c) %[3]s
@@ -36,24 +40,23 @@ const (
 // maxOptimistic is the largest payload in bytes. A larger one would travel while others wait for the lock.
 const maxOptimistic = 32 << 10
 
-// PublishOptimistically returns the id of the item, or 0 if nothing was stored. Tried says that it
-// has asked the server.
-func PublishOptimistically(ctx context.Context, d *db.DB, p optimistic.Publish) (id int64, tried bool, err error) {
-	item, schema := p.Item, d.Quoted()
-	if len(item.Payload) > maxOptimistic {
+// publishOptimistically stores an item in one round trip (PG-6.6).
+func (s *Store) publishOptimistically(ctx context.Context, p optimistic.Publish) (id int64, tried bool, err error) {
+	item, schema := p.Item, s.db.Quoted()
+	if p.Store != any(s) || len(item.Payload) > maxOptimistic {
 		return 0, false, nil
 	}
 	args := []any{
 		item.Queue, p.Room, item.CreatedAt, inbox.DueAt(item.CreatedAt).MadeAfter,
-		stateKey(inbox.LimitsPrefix + item.Queue), base64.StdEncoding.EncodeToString([]byte(p.Limits)), item.ExpiresAt, item.Key, item.Payload,
+		inbox.LimitsPrefix + item.Queue, base64.StdEncoding.EncodeToString([]byte(p.Limits)), item.ExpiresAt, item.Key, item.Payload,
 	}
 	var condition, write string
 	if p.Dedupe != "" {
 		condition, write = fmt.Sprintf(noDedupe, schema), fmt.Sprintf(newDedupe, schema)
 		args = append(args, p.Dedupe, item.CreatedAt-inbox.DedupeTTL)
 	}
-	return d.Shoot(ctx, Writing().Op, db.Shot{
-		SQL: fmt.Sprintf(optimisticInsert, schema, condition, write), Args: args,
+	return private.Of[oneshot.Func](s.db)(ctx, oneshot.Shot{
+		Op: "write to", SQL: fmt.Sprintf(optimisticInsert, schema, condition, write), Args: args,
 		Again: fmt.Sprintf("SELECT id FROM %s.item WHERE queue = %s AND created = %d", schema, db.Quote(item.Queue), item.CreatedAt),
 	})
 }
