@@ -189,12 +189,16 @@ check-modules:
 	$(GO) mod tidy -diff
 	$(GO) mod verify
 
+# With -trimpath, Go's cache sends vet to the C code of the folder that compiled it first, which may be
+# gone. A flag without effect gives each folder its own copy of the two packages with C code.
+HERE := $(foreach package,adapters/sqlite_cgo internal/wiring,-gcflags=./$(package)=-I=$$(pwd | cksum | tr -d ' '))
+
 # Most packages are compiled here first. With less garbage collection, that takes a tenth less.
 .PHONY: check-vet
 check-vet: export GOGC = 400
 check-vet: skip-log
 	@echo "go vet ./... (the first run compiles everything, which takes minutes)"
-	@CGO_ENABLED=$(CGO) $(SKIPS) record $(SKIPPED) $(GO) vet ./...
+	@CGO_ENABLED=$(CGO) $(SKIPS) record $(SKIPPED) $(GO) vet $(HERE) ./...
 
 # This looks only at what differs without cgo; all else is in the cache. With the tag
 # tundish_wasm, the programs have the same files as without cgo.
