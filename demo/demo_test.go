@@ -5,12 +5,17 @@
 package demo
 
 import (
+	"bufio"
+	"cmp"
+	"context"
+	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 	"unicode/utf8"
 )
 
@@ -43,11 +48,13 @@ func install(t *testing.T) string {
 	return filepath.Join(folder, ".local", "bin", "tundish")
 }
 
-// TestReadme runs what the README shows: installing, the demo and the commands.
+// TestReadme runs what the README shows: installing, the demo, the commands and the worker.
 func TestReadme(t *testing.T) {
 	binary := install(t)
 	t.Run("demo", func(t *testing.T) { tryDemo(t, binary) })
-	t.Run("commands", func(t *testing.T) { tryCommands(t, binary) })
+	database := filepath.Join(t.TempDir(), "tour.db")
+	t.Run("commands", func(t *testing.T) { tryCommands(t, binary, database) })
+	t.Run("worker", func(t *testing.T) { tryWorker(t, database) })
 }
 
 // tryDemo demands that the demo fits on a screen, and prints what the README shows of it.
@@ -92,8 +99,8 @@ func TestReadmeIsShort(t *testing.T) {
 }
 
 // tryCommands runs the commands of the README in turn and compares what they print.
-func tryCommands(t *testing.T, binary string) {
-	folder := t.TempDir()
+func tryCommands(t *testing.T, binary, database string) {
+	folder := filepath.Dir(database)
 	steps := tour(blocks(t, "../README.md", "```\n"))
 	if len(steps) < 3 {
 		t.Fatalf("found %d commands in the README", len(steps))
@@ -113,6 +120,48 @@ func tryCommands(t *testing.T, binary string) {
 		if got, want := string(out), s.output; got != want {
 			t.Errorf("$ %s\nprints\n%s\nand not\n%s", s.command, got, want)
 		}
+	}
+}
+
+const workerProgram = `package main
+
+import (
+	"context"
+	"fmt"
+	"log"
+
+	"github.com/tundish-go/tundish"
+)
+
+func main() { log.Fatal(work(context.Background())) }
+
+func work(ctx context.Context) error {
+%s}
+`
+
+// tryWorker runs the README's Go code, which must print the item that its commands have published.
+func tryWorker(t *testing.T, database string) {
+	code := strings.Replace(blocks(t, "../README.md", "```go\n")[0], "Options{}", fmt.Sprintf("Options{Database: %q}", database), 1)
+	source, program := filepath.Join(t.TempDir(), "main.go"), filepath.Join(t.TempDir(), "worker")
+	if err := os.WriteFile(source, fmt.Appendf(nil, workerProgram, code), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", program, source).CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+	defer stop()
+	cmd := exec.CommandContext(ctx, program)
+	cmd.Stderr = t.Output()
+	out, err := cmd.StdoutPipe()
+	if err := cmp.Or(err, cmd.Start()); err != nil {
+		t.Fatal(err)
+	}
+	got, _ := bufio.NewReader(out).ReadString('\n')
+	stop()
+	_ = cmd.Wait() // it was killed
+	if want := `{"repo":"web","ok":false}` + "\n"; got != want {
+		t.Errorf("the worker prints %q, want %q", got, want)
 	}
 }
 
