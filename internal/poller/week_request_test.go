@@ -32,6 +32,8 @@ func (w *week) answer(text string) {
 		kind, right = "approval", right && b.waits
 	case strings.Contains(text, "replaced"):
 		kind, right = "replaced", b.asked != b.run.SHA
+	case strings.Contains(text, "cannot be asked now"): // its hour has ended without a look
+		right = w.disturbed || pausing(w.watcher)
 	default:
 		right = strings.Contains(text, "is unknown") && w.disturbed
 	}

@@ -144,10 +144,26 @@ func (w *week) disturb(kind int) {
 	w.hub.SetToken(githubtest.Token)
 }
 
+// finish runs a round to its end. A watcher that has spent its share of the rate limit pauses first,
+// for a quarter of an hour at most.
 func (w *week) finish(p *poller) {
-	if err := p.run(w.Context()); err != nil {
+	err := p.run(w.Context())
+	for paused := 0; paused < 3 && pausing(p); paused++ {
+		time.Sleep(5 * time.Minute) // on the fake clock
+		err = p.run(w.Context())
+	}
+	if err != nil {
 		w.Fatal(err)
 	}
+}
+
+func pausing(p *poller) bool {
+	for _, u := range p.Branches(context.Background()) {
+		if s := p.setbacks[u]; s.err != nil && strings.Contains(s.err.Error(), "less often") {
+			return true
+		}
+	}
+	return false
 }
 
 func (w *week) settle() {
