@@ -92,7 +92,7 @@ func (f *pullFlags) run(env *cli.Env, cmd *cobra.Command, args []string) error {
 	}
 	do := pull
 	if f.peek {
-		do = peek
+		do, env.Changes = peek, false
 	}
 	return unknownName(cmd, env, request, do(env, cmd, request, limit))
 }
