@@ -59,8 +59,16 @@ func TestMCP8_BesideCommands(t *testing.T) {
 	eachDriver(t, func(t *testing.T, b build) {
 		dir := t.TempDir()
 		session := host(t, b, dir, "--as", "w")
-		if list, err := session.ListTools(t.Context(), nil); err != nil || len(list.Tools) != 12 {
-			t.Errorf("%+v, %v", list, err)
+		list, err := session.ListTools(t.Context(), nil)
+		if err != nil || len(list.Tools) != 12 {
+			t.Fatalf("%+v, %v", list, err)
+		}
+		_, help, _ := strings.Cut(run(t, b, dir, "", "mcp", "--help"), "The tools are")
+		help, _, _ = strings.Cut(help, ".")
+		for _, offered := range list.Tools {
+			if !strings.Contains(help, offered.Name) {
+				t.Errorf("the help does not name the tool %s", offered.Name)
+			}
 		}
 		if text, failed := tool(t, session, "status", nil); failed || text != `{"bindings":[]}` {
 			t.Error(text)

@@ -1,6 +1,7 @@
 package admincmd
 
 import (
+	"cmp"
 	"path"
 	"regexp"
 	"slices"
@@ -141,6 +142,7 @@ func docs(env *cli.Env, args []string, all bool) error {
 		return nil
 	}
 	name := strings.TrimSuffix(topic, ".md")
+	name = cmp.Or(map[string]string{"claims": "acknowledge", "care": "maintenance"}[name], name) // of the first release
 	for _, g := range topics() {
 		if g.topic == name || g.topic == "how-to-"+name {
 			env.Print("%s", g.text())

@@ -31,7 +31,7 @@ func MCP(env *cli.Env) *cobra.Command {
 
 The host starts this command and speaks the Model Context Protocol over standard
 input and output. The tools are publish, pull, ack, nack, list, show, subscribe,
-status, send, reply and agents.
+status, send, reply, ci and agents.
 
 With --as, the tools act only as WHO; with --auto, only as the calling session
 of HOST. With neither, a call can name any subscriber and defaults to its
