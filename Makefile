@@ -139,7 +139,7 @@ CGO        = $(if $(HAVE_CC),1,0)
 test: PARTS := check-tests check-python check-modules
 test: check-format check-vet check-parts ## format, modules, vet, and the tests of Go and Python without the long loops
 	@$(SKIPS) list $(SKIPPED) .ci/skips
-	@echo "Left to make test-all: the race detector, other systems, $(if $(HAVE_CC),TestScript/wasm$(COMMA) )and the $(words $(LOOPS)) long tests in .ci/long"
+	@echo "Left to make test-all: the race detector, other systems, TestServer/pooled, $(if $(HAVE_CC),TestScript/wasm$(COMMA) )and the $(words $(LOOPS)) long tests in .ci/long"
 	@echo "make test: passed"
 
 .PHONY: test-all
@@ -247,12 +247,12 @@ export TMPDIR := /private/tmp
 endif
 
 # make test leaves out the long loops. It runs the recorded scripts on both builds, and the
-# other scripts on one.
+# other scripts on one. It does not repeat them through pgbouncer.
 LOOPS     = $(shell grep '^Test' .ci/long)
-NOT_QUICK = ^($(shell echo $(LOOPS) | tr ' ' '|'))$$$(if $(HAVE_CC),|^TestScript$$/^wasm$$)
+NOT_QUICK = ^($(shell echo $(LOOPS) | tr ' ' '|'))$$|^TestServer$$/^pooled$$$(if $(HAVE_CC),|^TestScript$$/^wasm$$)
 
 # The packages with tests. Those that take longest start first.
-SLOWEST   := ./cmd/tundish ./internal/test/interop ./adapters/postgres ./internal/web ./adapters/sqlite_wasm
+SLOWEST   := ./cmd/tundish ./internal/test/interop ./adapters/postgres ./internal/web ./internal/test/librarytest ./adapters/sqlite_wasm
 WITH_TESTS = $(SLOWEST) $(filter-out $(SLOWEST),$(patsubst $(shell $(GO) list -m)%,.%,$(shell \
 	CGO_ENABLED=$(CGO) $(GO) list -e -f '{{if or .TestGoFiles .XTestGoFiles}}{{.ImportPath}}{{end}}' ./...)))
 

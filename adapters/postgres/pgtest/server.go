@@ -96,9 +96,9 @@ func find() (string, error) {
 }
 
 // socketRoot returns a folder with a short name, because that of a socket has at most 107
-// bytes.
+// bytes. If tests keep their files in memory, so does the server: each new schema is fifty files.
 func socketRoot() string {
-	if info, err := os.Stat("/tmp"); err == nil && info.IsDir() {
+	if info, err := os.Stat("/tmp"); err == nil && info.IsDir() && os.TempDir() != "/dev/shm" {
 		return "/tmp"
 	}
 	return os.TempDir()

@@ -44,10 +44,13 @@ type listed struct {
 	Deps         []string
 }
 
+// With these fields alone, go does not work out which packages are stale.
+const fields = "-json=ImportPath,ForTest,Name,GoFiles,CgoFiles,TestGoFiles,XTestGoFiles,Imports,Deps"
+
 // list runs `go list` in the root of the module.
 func list(t *testing.T, b build, args ...string) []listed {
 	t.Helper()
-	out := run(t, b, append([]string{"list", "-e", "-json"}, append(b.args, args...)...)...)
+	out := run(t, b, append([]string{"list", "-e", fields}, append(b.args, args...)...)...)
 	var all []listed
 	for dec := json.NewDecoder(strings.NewReader(out)); ; {
 		var l listed
