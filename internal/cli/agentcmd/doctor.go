@@ -80,6 +80,7 @@ type diagnosis struct {
 	name     string // of the agent whose session this shell is in; empty for none
 	restores bool   // --restored was given
 	roles    []string
+	stuck    []string // the sessions that mail cannot wake
 }
 
 // aboutFinding is a finding and what it is about.

@@ -46,6 +46,9 @@ func (d *diagnosis) mail(ctx context.Context, in *app.Inbox, limits func(queue s
 	status := service.StatusOf(all, nil, service.Holds(ctx, d.env.Sessions(), all, d.env.Clock.Now().Local())...)
 	for _, need := range append(status.Needs, status.Waiting...) {
 		d.need(need)
+		if need.About == service.WakeNeed && need.Weight == service.Wrong {
+			d.stuck = append(d.stuck, need.Agent)
+		}
 	}
 	d.allGood(since, "subscribers", "no subscriber is far behind")
 	for _, b := range d.bindings {

@@ -2,6 +2,7 @@ package agentcmd
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/tundish-go/tundish/internal/agent"
@@ -10,7 +11,7 @@ import (
 )
 
 // sessions reports which sessions wait for mail, and how often each was woken today
-// (WAKE-6). It leaves out those that have ended.
+// (WAKE-6). It leaves out those that have ended, and those whose fault was reported.
 func (d *diagnosis) sessions() {
 	found, err := d.env.Sessions().Records.Wakeables()
 	if err != nil {
@@ -25,7 +26,7 @@ func (d *diagnosis) sessions() {
 		times := s.Today(now)
 		waits := "waits for mail"
 		if !s.Waits {
-			if times == 0 || !process.Runs(s.Process) {
+			if times == 0 || !process.Runs(s.Process) || slices.Contains(d.stuck, s.Subscriber) {
 				continue
 			}
 			waits = "does not wait now, as during a turn"
