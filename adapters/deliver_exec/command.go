@@ -11,17 +11,31 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // command is a program and its arguments.
 type command []string
 
-// parse splits a command at its spaces. There is no shell and no quoting, so an
-// argument cannot have spaces.
+// split cuts a command at its spaces. With quotes, a word in double quotes may have spaces.
+func split(text string, quotes bool) (words command) {
+	for text = strings.TrimLeft(text, " "); text != ""; {
+		word, rest, _ := strings.Cut(text, " ")
+		if quotes && text[0] == '"' {
+			if inner, after, closed := strings.Cut(text[1:]+" ", `" `); closed {
+				word, rest = inner, after
+			}
+		}
+		words, text = append(words, word), strings.TrimLeft(rest, " ")
+	}
+	return words
+}
+
+// parse splits a command without a shell. Only Windows, whose usual folders have spaces, has quoting.
 func parse(text string) (command, error) {
-	words := command(strings.FieldsFunc(text, func(r rune) bool { return r == ' ' }))
+	words := split(text, win.Is)
 	switch {
-	case len(words) == 0:
+	case len(words) == 0 || words[0] == "":
 		return nil, &domain.Error{
 			Code: domain.Invalid, Text: fmt.Sprintf("%q names no program", text), Remedy: "write a program after exec:",
 		}
@@ -29,6 +43,11 @@ func parse(text string) (command, error) {
 		return nil, &domain.Error{
 			Code: domain.Invalid, Text: fmt.Sprintf("the command %q contains a NUL character", domain.Shorten(text)),
 			Remedy: "leave it out",
+		}
+	case win.Is && len(words) > 1 && strings.ContainsAny(words[0][:1], "\"'"):
+		return nil, &domain.Error{
+			Code: domain.Invalid, Text: "exec: splits the command at each space that is not between double quotes",
+			Remedy: `quote the whole path, as in exec:"C:\Program Files\send.exe" --now`,
 		}
 	case len(words) > 1 && strings.ContainsAny(words[0][:1], "\"'"):
 		return nil, &domain.Error{

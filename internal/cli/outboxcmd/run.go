@@ -33,8 +33,9 @@ func run(env *cli.Env) *cobra.Command {
 
 A route's SPEC is exec:PROGRAM, an http:// or https:// URL, opencode:URL or
 inbox:QUEUE. GLOB limits it to matching workspaces. PROGRAM's arguments are
-split at spaces and cannot be quoted. The first matching route wins, and
---deliver takes precedence over the configuration. Prompts without a route wait.
+split at spaces; only on Windows can double quotes join them. The first matching
+route wins, and --deliver takes precedence over the configuration. Prompts
+without a route wait.
 
 On SIGTERM or SIGINT, the worker starts no new sends, gives running ones --drain
 to finish, and then cancels them, leaving their outcome unknown. A second signal
