@@ -18,19 +18,26 @@ import (
 type browser struct {
 	*run
 	http.Client
-	base string
+	base   string
+	server child
 }
 
 // browse starts `tundish web`, and opens the address that it prints.
 func (r *run) browse() *browser {
 	r.t.Helper()
-	server := r.start([]string{"tundish", "web", "--listen", "127.0.0.1:0"}, nil, "web.txt")
+	return r.browseWith("tundish")
+}
+
+// browseWith is browse with another way to start the program.
+func (r *run) browseWith(program ...string) *browser {
+	r.t.Helper()
+	server := r.start(append(program, "web", "--listen", "127.0.0.1:0"), nil, "web.txt")
 	r.t.Cleanup(server.kill)
 	jar, err := cookiejar.New(nil)
 	if err != nil {
 		r.t.Fatal(err)
 	}
-	b := &browser{run: r, Client: http.Client{Jar: jar}}
+	b := &browser{run: r, server: server, Client: http.Client{Jar: jar}}
 	var code string
 	r.until("the page is served", func() (ok bool) {
 		b.base, code, ok = strings.Cut(strings.TrimSpace(r.read(filepath.Join(r.root, "web.txt"))), "/?")

@@ -23,7 +23,12 @@ type wineRun struct {
 	wine, drive string
 }
 
-const winePrograms = `C:\Program Files\tündish 日本`
+const (
+	winePrograms = `C:\Program Files\tündish 日本`
+	wineTundish  = winePrograms + `\tundish.exe`
+	wineUser     = "Zoë Lin"
+	wineHome     = `C:\users\` + wineUser
+)
 
 func newWineRun(t *testing.T) *wineRun {
 	t.Helper()
@@ -31,15 +36,14 @@ func newWineRun(t *testing.T) *wineRun {
 	if os.Getenv("TUNDISH_WINE") == "" {
 		t.Skip("TUNDISH_WINE names no program: run make hosts-wine")
 	}
-	const user = "Zoë Lin"
 	root := t.TempDir()
 	w := &wineRun{wine: os.Getenv("TUNDISH_WINE"), drive: filepath.Join(root, "wine/drive_c")}
-	w.run = &run{t: t, root: root, home: filepath.Join(w.drive, "users", user), work: root, bin: w.local(winePrograms), model: startModel(t)}
+	w.run = &run{t: t, root: root, home: filepath.Join(w.drive, "users", wineUser), work: root, bin: w.local(winePrograms), model: startModel(t)}
 	git := httptest.NewServer(http.HandlerFunc(w.relayGit))
 	t.Cleanup(git.Close)
 	tools := "Z:" + strings.ReplaceAll(need(t, "windows-tools"), "/", `\`)
 	w.env = []string{
-		"HOME=" + root, "PATH=" + os.Getenv("PATH"), "LANG=C.UTF-8", "USER=" + user, "OF_RUN=" + w.home,
+		"HOME=" + root, "PATH=" + os.Getenv("PATH"), "LANG=C.UTF-8", "USER=" + wineUser, "OF_RUN=" + w.home,
 		"WINEPREFIX=" + filepath.Dir(w.drive), "WINEDEBUG=-all", "WINEDLLOVERRIDES=mscoree,mshtml,winemenubuilder.exe=",
 		"WINEPATH=" + winePrograms + ";" + tools + `\powershell`, "CLAUDE_CODE_GIT_BASH_PATH=" + tools + `\Library\usr\bin\bash.exe`,
 		"CLAUDE_CODE_USE_POWERSHELL_TOOL=1", "POWERSHELL_TELEMETRY_OPTOUT=1", "GIT_RELAY=" + git.URL, "GH_TOKEN=" + githubtest.Token,
@@ -55,7 +59,7 @@ func newWineRun(t *testing.T) *wineRun {
 	w.repository("app", branch)
 	w.work = filepath.Join(w.home, "app")
 	w.writeJSON(filepath.Join(w.home, ".claude.json"), object{
-		"hasCompletedOnboarding": true, "projects": object{"C:/users/" + user + "/app": object{"hasTrustDialogAccepted": true}},
+		"hasCompletedOnboarding": true, "projects": object{"C:/users/" + wineUser + "/app": object{"hasTrustDialogAccepted": true}},
 		"hasSeenAutoDefaultNudge": true, "customApiKeyResponses": object{"approved": []string{claudeKey}},
 	})
 	return w
@@ -83,7 +87,7 @@ func (w *wineRun) relayGit(answer http.ResponseWriter, r *http.Request) {
 
 func (w *wineRun) tundish(args ...string) string {
 	w.t.Helper()
-	return w.command(w.env, append([]string{w.wine, winePrograms + `\tundish.exe`}, args...)...)
+	return w.command(w.env, append([]string{w.wine, wineTundish}, args...)...)
 }
 
 // running returns the processes whose program's name begins with a text.
@@ -94,26 +98,46 @@ func (w *wineRun) running(program string) []int {
 	})
 }
 
-// TestWine has Claude Code for Windows, and a test server in GitHub's place. It runs as in an
-// editor, because Wine lacks a function that it needs in a console.
+// withGitHub puts a test server in GitHub's place. The settings follow its own.
+func (w *wineRun) withGitHub(settings string) *githubtest.Repo {
+	github := githubtest.New(nil)
+	server := httptest.NewServer(github)
+	w.t.Cleanup(server.Close)
+	w.configure("watch:\r\n  every: 5s\r\n  hosts: {github.com: {api: '" + server.URL + "'}}\r\n" + settings)
+	return github.Repo("me/app")
+}
+
+// openClaude starts a session as an editor does, because Wine lacks a function that Claude Code
+// needs in a console.
+func (w *wineRun) openClaude() *session {
+	s := w.newSession("app.claude")
+	editor := []string{"node", absolute(w.t, "testdata/apps/stream.mjs"), w.wine, winePrograms + `\claude.exe`}
+	s.launch(w.run, claude{}, "app", process{argv: editor, env: claude{}.env(w.run)})
+	s.prompt(prompt)
+	s.reads("You are app.claude")
+	return s
+}
+
+// killClaude waits until no process of ours outlives it.
+func (w *wineRun) killClaude() {
+	w.command(w.env, "kill", "-9", strconv.Itoa(w.running("claude.exe")[0]))
+	w.until("no process of tundish is left", func() bool { return len(w.running("tundish")) == 0 })
+}
+
+func powerShell(command string) call {
+	return call{name: "PowerShell", args: object{"command": command, "description": "Run tundish"}}
+}
+
+// TestWine has Claude Code for Windows, and a test server in GitHub's place.
 // Rules: WIN-1.1, WIN-2.1, WIN-3.1
 func TestWine(t *testing.T) {
 	w := newWineRun(t)
-	github := githubtest.New(nil)
-	server := httptest.NewServer(github)
-	t.Cleanup(server.Close)
-	w.configure("watch:\r\n  every: 5s\r\n  hosts: {github.com: {api: '" + server.URL + "'}}\r\n")
+	repo := w.withGitHub("")
 	const settings = "{\r\n  \"permissions\": {\r\n    \"defaultMode\": \"default\"\r\n  }\r\n}\r\n"
 	w.write(claude{}.settings(w.run), settings)
 	t.Log(w.tundish("init", "claude-code", "--github", "--wake", "--allow", "--yes"))
 
-	s := w.newSession("app.claude")
-	editor := []string{"node", absolute(t, "testdata/apps/stream.mjs"), w.wine, winePrograms + `\claude.exe`}
-	s.launch(w.run, claude{}, "app", process{argv: editor, env: claude{}.env(w.run)})
-	s.prompt(prompt)
-	s.reads("You are app.claude")
-
-	repo := github.Repo("me/app")
+	s := w.openClaude()
 	fail := func(text string) {
 		repo.Push(branch, githubtest.Login)
 		repo.Run(branch, "CI", "test").Job("test").Fail("go test", "--- FAIL: TestLogin: "+text)
@@ -125,9 +149,9 @@ func TestWine(t *testing.T) {
 		question := "Is " + s.unique() + " fine?"
 		id := s.on(question, func(read string) call {
 			item, _, _ := strings.Cut(read[strings.LastIndex(read, "tundish reply "):], " '")
-			return call{name: "PowerShell", args: object{"command": strings.Replace(command, "REPLY", item, 1), "description": "Answer"}}
+			return powerShell(strings.Replace(command, "REPLY", item, 1))
 		})
-		asked := w.start([]string{w.wine, winePrograms + `\tundish.exe`, "send", s.name, question, "--as", "ann", "--wait", "2m"}, nil, "answer.txt")
+		asked := w.start([]string{w.wine, wineTundish, "send", s.name, question, "--as", "ann", "--wait", "2m"}, nil, "answer.txt")
 		t.Log(s.unattended(id))
 		if err := <-asked.ended; err != nil {
 			t.Error(err)
@@ -147,12 +171,11 @@ func TestWine(t *testing.T) {
 	w.until("one waiter and one poller are left, each with its parent", func() bool { return len(w.running("tundish")) == 4 })
 	t.Log(w.tundish("doctor"))
 
-	if _, asks := s.outcome(s.order(call{name: "PowerShell", args: object{"command": "tundish purge", "description": "Purge"}})); !asks {
+	if _, asks := s.outcome(s.order(powerShell("tundish purge"))); !asks {
 		t.Error("a command that init did not allow needs no dialog either")
 	}
 
-	w.command(w.env, "kill", "-9", strconv.Itoa(w.running("claude.exe")[0]))
-	w.until("no process of tundish is left", func() bool { return len(w.running("tundish")) == 0 })
+	w.killClaude()
 	w.tundish("init", "claude-code", "--remove")
 	if left := w.read(claude{}.settings(w.run)); left != settings {
 		t.Errorf("the settings are now %q", left)
