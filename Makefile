@@ -100,7 +100,7 @@ $(PATCHED): go.mod go.sum $(wildcard patches/*)
 # The version has one place. VERSION=... only makes sure that it is the expected one.
 SOURCE_VERSION = $(shell sed -n 's/^const version = "\(.*\)"/\1/p' internal/wiring/program.go)
 VERSION       ?= $(SOURCE_VERSION)
-PLATFORMS     ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64
+PLATFORMS     ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-amd64
 
 .PHONY: dist-tools
 dist-tools: ## fetch once what make dist needs
@@ -143,7 +143,7 @@ test: check-format check-vet check-parts ## format, modules, vet, and the tests 
 	@echo "make test: passed"
 
 .PHONY: test-all
-test-all: PARTS := check-all-tests check-python check-modules check-vet-wasm check-macos
+test-all: PARTS := check-all-tests check-python check-modules check-vet-wasm check-systems
 test-all: check-format check-vet check-parts ## the same with the long loops, the race detector and the types for other systems
 	@$(SKIPS) list $(SKIPPED) .ci/skips
 	@echo "make test-all: passed"
@@ -206,13 +206,16 @@ check-vet: skip-log
 check-vet-wasm:
 	CGO_ENABLED=0 $(GO) vet ./...
 
-# Nothing runs these builds, so they are not optimized.
+# Nothing runs these builds, so they are not optimized. Each system compiles everything again,
+# so FreeBSD stands for 32 bits too.
 VET_FOR = CGO_ENABLED=0 GOOS=$(1) GOARCH=$(2) $(GO) vet -tags=$(or $(TAGS_$(1)),$(TAGS_other)) -gcflags='all=-N -l -dwarf=false' ./...
 
-.PHONY: check-macos
-check-macos: export GOGC = 400
-check-macos:
+.PHONY: check-systems
+check-systems: export GOGC = 400
+check-systems: ## check the types for Windows, macOS, and FreeBSD with 32 bits
+	$(call VET_FOR,windows,amd64)
 	$(call VET_FOR,darwin,arm64)
+	$(call VET_FOR,freebsd,386)
 
 # These packages have no tests that need the tools of Unix.
 PORTABLE := ./domain/... ./app/... ./internal/domain/... ./adapters/jq ./adapters/memory/... ./adapters/sqlite_wasm \
@@ -226,8 +229,9 @@ test-windows: ## test the store and the rules as programs for Windows; on Linux 
 
 .PHONY: test-386
 test-386: export TMPDIR ?= $(MEMORY)
-test-386: ## test the store and the rules with 32 bits, on Linux for amd64
+test-386: ## test the store, the rules and the recorded scripts with 32 bits, on Linux for amd64
 	GOARCH=386 CGO_ENABLED=0 $(TEST) $(PORTABLE)
+	GOARCH=386 CGO_ENABLED=0 $(TEST) -run '^(TestReference|TestBuildsOf32And64BitsShareADatabase)$$' ./cmd/tundish
 
 # The race detector needs cgo, and compiles everything again. So it runs only the packages
 # in which goroutines of ours share memory, and not their long tests with one goroutine.

@@ -7,7 +7,6 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 )
 
@@ -26,16 +25,6 @@ type outcome struct {
 }
 
 func (o outcome) cpu() time.Duration { return o.state.UserTime() + o.state.SystemTime() }
-
-// memory is the most memory that the process had at a time, in bytes. Linux
-// counts from our own on.
-func (o outcome) memory() int64 {
-	usage, ok := o.state.SysUsage().(*syscall.Rusage)
-	if !ok {
-		return 0
-	}
-	return int64(usage.Maxrss) << 10 //nolint:unconvert // it may have 32 bits
-}
 
 // run runs a process without the pipes and goroutines of os/exec.
 func run(c command) (done outcome, err error) {

@@ -40,3 +40,29 @@ jobs:
           echo LC_ALL=en_US.UTF-8 >>"$GITHUB_ENV"
       # With CI=true, only the skips in .ci/skips pass, which are those of Debian.
       - run: CI=false make --keep-going test-all TIMEOUT=30m
+      - if: runner.os == 'Linux'
+        run: make test-386 TIMEOUT=30m
+
+  windows:
+    runs-on: windows-latest
+    timeout-minutes: 90
+    defaults:
+      run:
+        shell: bash
+    env:
+      CGO_ENABLED: 0
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: go.mod
+      - name: Install without make, and connect a host
+        run: |
+          go install ./cmd/...
+          tundish init claude-code --wake --allow --yes
+          tundish send claude-code hello --as ann
+          tundish doctor
+      - run: choco install make --no-progress
+      - run: make test-windows WINE= TIMEOUT=60m

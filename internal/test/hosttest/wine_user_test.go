@@ -20,7 +20,6 @@ func TestWineWithAnAbsentUser(t *testing.T) {
 	s := w.openClaude()
 	w.contains(s.last().text(), instructed)
 	_, user, _ := strings.Cut(s.last().text(), "Your user is ")
-	t.Logf("%.100s", user)
 	user = strings.TrimRight(strings.Fields(user)[0], ".,;:")
 
 	w.git("app", "update-ref", "-m", "update by push", "refs/remotes/origin/"+branch, "HEAD")
@@ -74,5 +73,6 @@ func TestWineWithoutAHost(t *testing.T) {
 	if left, _ := filepath.Glob(filepath.Join(w.home, ".local/state/tundish/*.part*")); left != nil {
 		t.Errorf("%q are left", left)
 	}
-	t.Log(w.tundish("doctor"))
+	w.tundish("init", "claude-code", "--yes")
+	w.contains(w.tundish("doctor"), "is sound")
 }
