@@ -5,7 +5,7 @@
 # The same commit gives the same bytes: all times are those of the commit, and the
 # entries of an archive are sorted and belong to root. It needs GNU tar.
 set -eu
-[ "$(uname)" = Linux ] || { echo "make dist needs GNU tools: run it on Linux, which builds the packages for macOS too"; exit 1; }
+[ "$(uname)" = Linux ] || { echo "make dist needs GNU tools: run it on Linux, which builds the packages for macOS and Windows too"; exit 1; }
 
 top=$PWD out=bin/dist work=bin/release nfpm=bin/tools/nfpm python=bin/tools/python/bin/python
 for tool in $nfpm $python; do
@@ -28,7 +28,7 @@ pack() {
 static() { printf 'int main(void) { return 0; }\n' | "$1" -static -x c -o /dev/null - 2>/dev/null; }
 
 # Programs for Linux have SQLite in C, because they start sooner, and run with any C library.
-# Those for macOS, and for Linux where the compiler is missing, have SQLite in Go.
+# Those for macOS and Windows, and for Linux where the compiler is missing, have SQLite in Go.
 missing=
 for platform in $PLATFORMS; do
 	os=${platform%-*} arch=${platform#*-} cgo=0 cc=$(go env CC)
@@ -59,13 +59,24 @@ for platform in $PLATFORMS; do
 	linux-arm64) tag=manylinux_2_17_aarch64.musllinux_1_1_aarch64 node=linux-arm64 ;;
 	darwin-amd64) tag=macosx_12_0_x86_64 node=darwin-x64 ;;
 	darwin-arm64) tag=macosx_12_0_arm64 node=darwin-arm64 ;;
+	windows-amd64) tag=win_amd64 node=win32-x64 ;;
 	esac
+	case $platform in windows-*) exe=.exe ;; *) exe= ;; esac
+	if [ -n "$exe" ]; then
+		mv "$work/$platform/tundish" "$work/$platform/tundish.exe"
+		mv "$work/$platform/tundish-net" "$work/$platform/tundish-net.exe"
+	fi
 
 	rm -rf "$work/archive"
 	cp -R "$work/doc" "$work/archive"
-	cp "$work/$platform/tundish" "$work/$platform/tundish-net" "$work/archive/"
-	find "$work/archive" -exec touch --date "@$SOURCE_DATE_EPOCH" {} + # for nfpm
-	pack "$work/archive" "tundish-$VERSION-$platform" "$out/tundish-$VERSION-$platform.tar.gz"
+	cp "$work/$platform/tundish$exe" "$work/$platform/tundish-net$exe" "$work/archive/"
+	find "$work/archive" -exec touch --date "@$SOURCE_DATE_EPOCH" {} + # for nfpm and zip
+	if [ -n "$exe" ]; then
+		cp -Rp "$work/archive" "$work/tundish-$VERSION-$platform"
+		TZ=UTC $python -m zipfile --create "$out/tundish-$VERSION-$platform.zip" "$work/tundish-$VERSION-$platform"
+	else
+		pack "$work/archive" "tundish-$VERSION-$platform" "$out/tundish-$VERSION-$platform.tar.gz"
+	fi
 
 	case $platform in linux-*)
 		for packager in deb rpm; do
@@ -77,7 +88,7 @@ for platform in $PLATFORMS; do
 	cp dist/tundish-go "$work/$platform/"
 	(cd "$work/python" && PROGRAMS=../$platform TAG=$tag "$top/$python" -m hatchling build -t wheel -d "$top/$out")
 
-	sed "s/VERSION/$VERSION/; s/OS/${node%-*}/; s/CPU/${node#*-}/" dist/npm/platform.json >"$work/archive/package.json"
+	sed "s/VERSION/$VERSION/; s/OS/${node%-*}/; s/CPU/${node#*-}/; s/EXE/$exe/" dist/npm/platform.json >"$work/archive/package.json"
 	pack "$work/archive" package "$out/tundish-go-$node-$VERSION.tgz"
 done
 

@@ -40,6 +40,7 @@ sum() {
 case $(uname -s) in
 Linux) os=linux ;;
 Darwin) os=darwin ;;
+MINGW* | MSYS* | CYGWIN*) fail 'on Windows, unpack the zip file into a folder on your PATH' ;;
 *) fail "there is no archive for $(uname -s); build from source" ;;
 esac
 case $(uname -m) in

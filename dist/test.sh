@@ -28,6 +28,7 @@ fail() {
 	exit 1
 }
 have() { command -v "$1" >/dev/null; }
+built() { grep -qF -- "-$1." "$dist/SHA256SUMS"; } # PLATFORMS may have left it out
 
 # refuses TEXT COMMAND... fails unless the command fails and says the text.
 refuses() {
@@ -160,7 +161,9 @@ fi
 
 # ---- other platforms
 
-if [ "$arch" = amd64 ] && have qemu-aarch64-static; then
+if ! built linux-arm64; then
+	skip 'programs for linux-arm64: they were not built'
+elif [ "$arch" = amd64 ] && have qemu-aarch64-static; then
 	mkdir "$tmp/arm64"
 	tar -xzf "$dist"/tundish-*-linux-arm64.tar.gz -C "$tmp/arm64" --strip-components 1
 	# What is started by its path needs a script, also where tundish starts tundish-net.
@@ -174,11 +177,28 @@ if [ "$arch" = amd64 ] && have qemu-aarch64-static; then
 else
 	skip 'programs for linux-arm64: qemu-aarch64-static is missing'
 fi
-if have python3; then
+if built darwin-arm64 && have python3; then
 	tar -xzf "$dist"/tundish-*-darwin-arm64.tar.gz -C "$tmp"
 	python3 dist/signed.py "$tmp"/tundish-*-darwin-arm64/tundish*
 	pass 'programs for macOS are signed'
 fi
 skip 'programs for macOS: they run on a Mac only'
+
+# The program of each package for Windows must find the second one.
+if ! built windows-amd64; then
+	skip 'packages for Windows: they were not built'
+elif have "${WINE:=wine}" && have python3; then
+	mkdir "$tmp/windows"
+	python3 -m zipfile --extract "$dist"/*-windows-amd64.zip "$tmp/windows"
+	python3 -m zipfile --extract "$dist"/*-win_amd64.whl "$tmp/windows"
+	tar -xzf "$dist"/tundish-go-win32-x64-*.tgz -C "$tmp/windows"
+	for folder in "$tmp"/windows/tundish-* "$tmp"/windows/*.data/scripts "$tmp/windows/package"; do
+		echo '{"jsonrpc":"2.0","id":1,"method":"publish","params":{"queue":"ci","payload":1}}' |
+			(cd "$folder" && "$WINE" ./tundish.exe --db t.db rpc) | grep -q '"result"' || fail "$folder/tundish.exe does not publish"
+	done
+	pass 'zip, wheel and npm package for Windows, unpacked and run under Wine'
+else
+	skip 'packages for Windows: wine or python3 is missing'
+fi
 
 echo "$passed passed, 0 failed, $skipped skipped"

@@ -42,7 +42,7 @@ def _build() -> str:
         raise SystemExit(f"{needs}, and there is no go on PATH. Install it and try again.\n{OTHER_WAYS}")
     folder = "bin/wheel"
     command = ["make", "build", f"BIN={folder}"]
-    if not shutil.which("make"):
+    if os.name == "nt" or not shutil.which("make"):
         command = ["go", "build", "-trimpath", "-ldflags=-s", "-o", f"{folder}/", "./cmd/..."]
     if subprocess.run(command, cwd=ROOT).returncode != 0:
         raise SystemExit(f"{needs} and its modules. `{' '.join(command)}` failed; fix the error above.\n{OTHER_WAYS}")
@@ -60,5 +60,7 @@ class Programs(BuildHookInterface):  # type: ignore[type-arg]
             return
         build_data["pure_python"] = False
         build_data["tag"] = "py3-none-" + tag
-        names = ("tundish", "tundish-net", "tundish-go")
+        names = ["tundish", "tundish-net", "tundish-go"]
+        if tag.startswith("win"):  # no alias: a batch file would run the & in a message as a command
+            names = ["tundish.exe", "tundish-net.exe"]
         build_data["shared_scripts"] = {os.path.join(folder, name): name for name in names}

@@ -9,7 +9,7 @@ const { constants } = require("node:os");
 const name = `tundish-go-${process.platform}-${process.arch}`;
 let program;
 try {
-  program = require.resolve(`${name}/tundish`);
+  program = require.resolve(`${name}/tundish${process.platform === "win32" ? ".exe" : ""}`);
 } catch {
   console.error(`tundish: the package ${name} is missing: npm left it out, or there is none for this machine`);
   process.exit(1);
