@@ -44,7 +44,6 @@ func newWineRun(t *testing.T) *wineRun {
 	tools := "Z:" + strings.ReplaceAll(need(t, "windows-tools"), "/", `\`)
 	w.env = []string{
 		"HOME=" + root, "PATH=" + os.Getenv("PATH"), "LANG=C.UTF-8", "USER=" + wineUser, "OF_RUN=" + w.home,
-		"WINEPREFIX=" + filepath.Dir(w.drive), "WINEDEBUG=-all", "WINEDLLOVERRIDES=mscoree,mshtml,winemenubuilder.exe=",
 		"WINEPATH=" + winePrograms + ";" + tools + `\powershell`, "CLAUDE_CODE_GIT_BASH_PATH=" + tools + `\Library\usr\bin\bash.exe`,
 		"CLAUDE_CODE_USE_POWERSHELL_TOOL=1", "POWERSHELL_TELEMETRY_OPTOUT=1", "GIT_RELAY=" + git.URL, "GH_TOKEN=" + githubtest.Token,
 	}
@@ -148,13 +147,14 @@ func TestWine(t *testing.T) {
 	for _, command := range []string{`REPLY 'It''s "fine", Zoë.'`, `REPLY "It's ""fine"", Zoë."`} {
 		question := "Is " + s.unique() + " fine?"
 		id := s.on(question, func(read string) call {
-			item, _, _ := strings.Cut(read[strings.LastIndex(read, "tundish reply "):], " '")
+			head, _, _ := strings.Cut(read, question)
+			item, _, _ := strings.Cut(head[strings.LastIndex(head, "tundish reply "):], " '")
 			return powerShell(strings.Replace(command, "REPLY", item, 1))
 		})
 		asked := w.start([]string{w.wine, wineTundish, "send", s.name, question, "--as", "ann", "--wait", "2m"}, nil, "answer.txt")
 		t.Log(s.unattended(id))
 		if err := <-asked.ended; err != nil {
-			t.Error(err)
+			t.Errorf("%v; ann's mail is\n%s", err, w.tundish("list", "mail:ann"))
 		}
 		w.contains(w.read(filepath.Join(w.root, "answer.txt")), `It's "fine", Zoë.`)
 	}
