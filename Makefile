@@ -42,7 +42,7 @@ export CGO_CFLAGS ?= -O2 -DSQLITE_DEFAULT_PCACHE_INITSZ=0 -DSQLITE_DEFAULT_LOOKA
 
 # TIMEOUT is how long the tests of one package may take.
 TIMEOUT ?= 10m
-TEST    := $(GO) test -vet=off -shuffle=on -timeout $(TIMEOUT)
+TEST     = $(GO) test -vet=off -shuffle=on -timeout $(TIMEOUT)
 
 .PHONY: help
 help: ## print this list
@@ -223,6 +223,7 @@ PORTABLE := ./domain/... ./app/... ./internal/domain/... ./adapters/jq ./adapter
 WINE ?= wine
 
 .PHONY: test-windows
+test-windows: TIMEOUT := 40m
 test-windows: ## test the store and the rules as programs for Windows; on Linux with WINE (wine), version 10
 	GOOS=windows CGO_ENABLED=0 $(TEST) -exec '$(WINE)' $(PORTABLE)
 	GOOS=windows CGO_ENABLED=0 $(TEST) -exec '$(WINE)' -run '^TestWindows' ./internal/agent ./internal/lib/stdio

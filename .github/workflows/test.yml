@@ -65,4 +65,4 @@ jobs:
           tundish send claude-code hello --as ann
           tundish doctor
       - run: choco install make --no-progress
-      - run: make test-windows WINE= TIMEOUT=60m
+      - run: make test-windows WINE=
