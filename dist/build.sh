@@ -88,7 +88,7 @@ for platform in $PLATFORMS; do
 	cp dist/tundish-go "$work/$platform/"
 	(cd "$work/python" && PROGRAMS=../$platform TAG=$tag "$top/$python" -m hatchling build -t wheel -d "$top/$out")
 
-	sed "s/VERSION/$VERSION/; s/OS/${node%-*}/; s/CPU/${node#*-}/; s/EXE/$exe/" dist/npm/platform.json >"$work/archive/package.json"
+	sed "s/VERSION/$VERSION/; s/OS/${node%-*}/; s/CPU/${node#*-}/; s/EXE/$exe/g" dist/npm/platform.json >"$work/archive/package.json"
 	pack "$work/archive" package "$out/tundish-go-$node-$VERSION.tgz"
 done
 
