@@ -112,20 +112,25 @@ func publishFor(length time.Duration, clients int, publish func(client, count in
 	return report(slices.Concat(took...), length, errors.Join(failed...))
 }
 
-// consume prints how many items were handled in a second, until the last ack was stored.
+// consume prints how many items were handled in a second. As in bench/river, the time runs from the
+// first call of a handler to the last.
 func consume(ctx context.Context, mail *app.Inbox, workers, n int) error {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	var handled atomic.Int64
-	begun := time.Now()
+	var first, last time.Time
 	err := mail.Consume(ctx, app.Consumer{Subscription: "q0", Workers: workers, Log: slog.New(slog.DiscardHandler)}, func(context.Context, app.Delivery) error {
-		if handled.Add(1) == int64(n) {
+		switch handled.Add(1) {
+		case 1:
+			first = time.Now()
+		case int64(n):
+			last = time.Now()
 			stop()
 		}
 		return nil
 	})
 	if err == nil {
-		_, err = fmt.Fprintln(os.Stdout, float64(n)/time.Since(begun).Seconds())
+		_, err = fmt.Fprintln(os.Stdout, float64(n-1)/last.Sub(first).Seconds())
 	}
 	return err
 }
