@@ -96,7 +96,7 @@ func (s *Service) withNotes(ctx context.Context, sent app.Sent) Sent {
 	case isOpen(reader) || reader.Page || s.Sessions.Shares(sent.To):
 	case len(reader.Sessions) > 0:
 		return Sent{sent, []string{closedNote(sent.To)}}
-	case sent.Unknown:
+	case sent.Unknown && sent.To != s.Sessions.Person(): // agents are told to ask that name
 		agents, _ := s.Inbox.Agents(ctx) // without them the note names no other
 		return Sent{sent, unknownNote(sent, agents)}
 	}
