@@ -12,7 +12,7 @@ import (
 // Rules: STO-2.3
 func TestSTO2_TheJournalIsPrivate(t *testing.T) {
 	if runtime.GOOS == "windows" {
-		t.Skip("files have no such modes")
+		t.Skip("Windows has no file modes")
 	}
 	path := filepath.Join(t.TempDir(), "t.db")
 	if err := os.WriteFile(path, nil, 0o600); err != nil {

@@ -162,7 +162,7 @@ func testKilledHolder(t *testing.T, f Factory) {
 func testFrozenHolder(t *testing.T, f Factory) {
 	s, process := held(t, f)
 	if !Freeze(t, process) {
-		t.Skip("processes cannot be frozen here")
+		t.Skip("Windows has no signal that stops a process")
 	}
 	s.view(func(r storage.Reader) { same(t, "items beside the frozen process", one(r.Count("q")), 1) })
 	ctx, cancel := context.WithTimeout(t.Context(), 3*time.Second)

@@ -30,7 +30,7 @@ func TestSES6_WhichProcessesAreAttended(t *testing.T) {
 // Rules: WAKE-7.1
 func TestWAKE7_Processes(t *testing.T) {
 	if runtime.GOOS != "linux" && runtime.GOOS != "darwin" {
-		t.Skip("this system does not tell the terminals of processes, so they are not listed")
+		t.Skip("Windows and the BSDs do not tell the terminals of processes, so they are not listed")
 	}
 	if !slices.ContainsFunc(All(), func(p Process) bool {
 		return p.ID == os.Getpid() && p.Parent == os.Getppid() && slices.Equal(p.Args, os.Args) && time.Since(p.Started).Abs() < 24*time.Hour

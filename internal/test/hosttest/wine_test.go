@@ -47,7 +47,6 @@ func newWineRun(t *testing.T) *wineRun {
 		"WINEPREFIX=" + filepath.Dir(w.drive), "WINEDEBUG=-all", "WINEDLLOVERRIDES=mscoree,mshtml,winemenubuilder.exe=",
 		"WINEPATH=" + winePrograms + ";" + tools + `\powershell`, "CLAUDE_CODE_GIT_BASH_PATH=" + tools + `\Library\usr\bin\bash.exe`,
 		"CLAUDE_CODE_USE_POWERSHELL_TOOL=1", "POWERSHELL_TELEMETRY_OPTOUT=1", "GIT_RELAY=" + git.URL, "GH_TOKEN=" + githubtest.Token,
-		"CLAUDE_CODE_PWSH_PARSE_TIMEOUT_MS=60000", // Wine starts PowerShell slowly, and a command that is not parsed in time gets a dialog
 	}
 	t.Cleanup(w.clean)
 	// Wine's services would keep the pipes of the first command open. This one keeps them running.

@@ -5,12 +5,15 @@ package sqltest
 import (
 	"errors"
 	"os/exec"
+	"runtime"
 	"testing"
 )
 
-func mountSmall(string) error { return errors.ErrUnsupported }
+var errNoMounts = errors.New(runtime.GOOS + " has no mount namespaces")
 
-func freeze(string) error { return errors.ErrUnsupported }
+func mountSmall(string) error { return errNoMounts }
+
+func freeze(string) error { return errNoMounts }
 
 func withMounts(*exec.Cmd) {}
 
