@@ -11,7 +11,7 @@ import (
 )
 
 // The share of a weight that reaches one line further. These and the exponents below were
-// chosen on public logs: see docs/performance.md.
+// chosen on public logs: see testdata/README.md.
 const (
 	reachAfter  = 0.93 // an error is followed by its details
 	reachBefore = 0.9
