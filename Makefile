@@ -239,7 +239,7 @@ test-386: ## test the store, the rules and the recorded scripts with 32 bits, on
 # The driver without cgo runs the same tests as the one with it. SQLite in C is not checked
 # for races, and is compiled quickly there.
 RACE := /(adapters/(deliver_.*|internal/(httpsend|sqlstore)|jq|memory|postgres.*|sqlite_cgo)|app.*|internal/(cli|cli/outboxcmd|lib/(loopback|stdio|watch)|mcpserver|service|session|session/process|test/skips|web|webhooks))$$
-LONG := TestSTO4_STO5_Faults|TestPULL15_EveryEvaluationEnds|TestPULL15_HostileOutcomes
+LONG := TestSTO4_STO5_Faults|TestPULL15_EveryEvaluationEnds|TestPULL15_HostileOutcomes|TestPG6_BacklogWithoutStatistics
 
 # Tests keep their files in memory, if programs run there and 3 GB are free: a disk takes a
 # fifth of the processor's time, and most of the waiting. The long tests use the disk.
@@ -279,7 +279,7 @@ check-all-tests:
 	if [ -n "$(HAVE_CC)" ]; then \
 		status=0; \
 		$(RUN_TESTS) $$(echo "$$all" | grep -vE '$(RACE)') || status=1; \
-		$(RUN_TESTS) -run '$(LONG)' ./adapters/jq ./adapters/sqlite_cgo || status=1; \
+		$(RUN_TESTS) -run '$(LONG)' ./adapters/jq ./adapters/postgres ./adapters/sqlite_cgo || status=1; \
 		echo "with the race detector:"; \
 		CGO_CFLAGS="$$CGO_CFLAGS -O0" $(RUN_TESTS) -race -skip '$(LONG)' $$(echo "$$all" | grep -E '$(RACE)') && exit $$status; \
 	else \
