@@ -206,3 +206,39 @@ func TestLeasesAreFoundByItemAfterAVacuumFoundNone(t *testing.T) {
 		t.Errorf("the primary key was read %s times", n)
 	}
 }
+
+// Publishers outrun a vacuum: all that it has seen is dead by then, so it reports a large table without rows.
+// Rules: PG-6.2
+func TestRetentionReadsFewRowsAfterAVacuumFoundNoItem(t *testing.T) {
+	p := direct(t).(place)
+	store := p.Open(t)
+	if err := insert(t, store); err != nil {
+		t.Fatal(err)
+	}
+	const backlog, step = 5000, 10
+	table := p.schema + ".item"
+	p.server.Query(t, "INSERT INTO "+table+" SELECT n, 'q', n, 1, NULL, NULL, repeat('x', 400)::bytea FROM generate_series(2, 30000) AS n")
+	p.server.Query(t, "ANALYZE "+table)
+	p.server.Query(t, "DELETE FROM "+table)
+	p.server.Query(t, "VACUUM (TRUNCATE false) "+table)
+	err := store.Update(t.Context(), func(w storage.Writer) error {
+		_, err := w.InsertAll(slices.Repeat([]inbox.Item{{Queue: "q", Payload: []byte("1")}}, backlog))
+		return err
+	})
+	err = errors.Join(err, store.Update(t.Context(), func(w storage.Writer) error {
+		var ids []int64
+		err := w.Scan(storage.Scan{Queue: "q", Limit: step, HeadsOnly: true}, func(item inbox.Item) (bool, error) {
+			ids = append(ids, item.ID)
+			return true, nil
+		})
+		return errors.Join(err, w.Remove("q", ids))
+	}), store.Close())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for len(p.Left(t)) > 0 {
+	}
+	if n, _ := strconv.Atoi(p.server.Query(t, "SELECT sum(idx_tup_read)::int FROM pg_stat_all_indexes WHERE relid = $1::regclass", table)); n == 0 || n > 10*step {
+		t.Errorf("removing %d items read %d rows", step, n)
+	}
+}

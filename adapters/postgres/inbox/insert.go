@@ -1,6 +1,8 @@
 package inbox
 
 import (
+	"cmp"
+
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
@@ -59,12 +61,12 @@ func (w Writer) Remove(queue string, ids []int64) error {
 		return nil
 	}
 	w.f.forget(queue)
-	return w.t.Later(`
-WITH i AS (DELETE FROM item WHERE id = ANY($2) AND (queue = $1) IS TRUE RETURNING id),
+	return cmp.Or(w.t.Later(sortsOff), w.t.Later(`
+WITH i AS (DELETE FROM item WHERE ctid = ANY(ARRAY(SELECT ctid FROM item WHERE id = ANY($2) AND (queue = $1) IS TRUE ORDER BY id)) RETURNING id),
   a AS (DELETE FROM ack WHERE item = ANY(ARRAY(SELECT id FROM i))),
   l AS (DELETE FROM lease WHERE ctid = ANY(ARRAY(SELECT ctid FROM lease WHERE item = ANY(ARRAY(SELECT id FROM i)) ORDER BY item))),
   s AS (DELETE FROM shown WHERE item = ANY(ARRAY(SELECT id FROM i)))
 UPDATE queue SET kept = kept - (SELECT count(*) FROM i),
   newest = COALESCE((SELECT id FROM item WHERE queue = $1 AND id <> ALL($2) ORDER BY id DESC LIMIT 1), 0)
-WHERE name = $1`, queue, ids)
+WHERE name = $1`, queue, ids), w.t.Later(sortsOn))
 }

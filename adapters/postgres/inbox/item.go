@@ -94,7 +94,9 @@ func (r Reader) page(scan storage.Scan, size int) (items []inbox.Item, whole boo
 	}
 	query += " ORDER BY " + order + hiddenLimit("$4")
 	if scan.HeadsOnly {
-		items, err = db.Collect(r.t, itemDest, query, args...)
+		var item inbox.Item
+		heads := db.Question{SQL: query, Args: args, Dest: itemDest(&item), Next: func() { items = append(items, item) }}
+		err = r.t.Ask(db.Question{SQL: sortsOff}, heads, db.Question{SQL: sortsOn})
 		return items, len(items) < size, err
 	}
 	items, err = db.Collect(r.t, pagedItem, paged(query, order), args...)
@@ -108,6 +110,10 @@ func (r Reader) page(scan storage.Scan, size int) (items []inbox.Item, whole boo
 // hiddenLimit returns a LIMIT whose value the planner cannot see, so that it reads an index in
 // order. If old statistics promise fewer rows than a visible limit, it reads and sorts them all.
 func hiddenLimit(parameter string) string { return " LIMIT (SELECT " + parameter + "::bigint)" }
+
+// Between these, ORDER BY decides which index is read. A vacuum that publishers outrun reports a table
+// without rows. Then all plans seem free, and the server may read and sort a whole index.
+const sortsOff, sortsOn = "SET LOCAL enable_sort = off", "SET LOCAL enable_sort TO DEFAULT"
 
 func pagedItem(i *inbox.Item) []any { return append(itemDest(i), nil) }
 
