@@ -9,7 +9,9 @@ import (
 
 	"github.com/chromedp/cdproto/cdp"
 	"github.com/chromedp/cdproto/emulation"
+	"github.com/chromedp/cdproto/input"
 	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
 )
 
 // browser is a real browser with one tab, which has signed in with a code.
@@ -95,6 +97,16 @@ func (b *browser) visit(path string) {
 func (b *browser) see(selector, text string) {
 	b.Helper()
 	b.until(fmt.Sprintf("document.querySelector(%q).innerText.includes(%q)", selector, text))
+}
+
+// shortcut presses a key as a keyboard does: the page can keep its letter from being typed.
+// chromedp.KeyEvent types the letter in any case.
+func (b *browser) shortcut(key string) {
+	b.Helper()
+	run(b, chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
+		_, err := cdp.Call(ctx, t, input.DispatchKeyEvent, input.DispatchKeyEventParams{Type: kb.KeyDown, Key: key, Text: key})
+		return err
+	}))
 }
 
 func (b *browser) script(code string) {

@@ -88,10 +88,6 @@ func TestWEB7_Keys(t *testing.T) {
 			t.Errorf("%q has the focus, not %q", got, want)
 		}
 	}
-	wipe := func() {
-		t.Helper()
-		run(b, chromedp.Evaluate[chromedp.Void]("document.activeElement.value = ''"))
-	}
 	press("j")
 	focus("fixer")
 	press("j")
@@ -99,9 +95,8 @@ func TestWEB7_Keys(t *testing.T) {
 	press("k")
 	focus("fixer")
 	press("j")
-	press("a")
+	b.shortcut("a")
 	focus("Your answer to planner")
-	wipe() // the simulated keyboard types a letter also where the page has used its key
 	press("Yes, j and k.")
 	press(kb.Tab)
 	press(kb.Enter)
@@ -110,9 +105,8 @@ func TestWEB7_Keys(t *testing.T) {
 	b.until("document.getElementById('keys').open")
 	press(kb.Escape)
 	b.until("!document.getElementById('keys').open")
-	press("/")
+	b.shortcut("/")
 	focus("find")
-	wipe()
 	press("lint" + kb.Enter)
 	b.until("location.pathname === '/queue' && document.body.innerText.includes('2 items') && !document.getElementById('live').hidden")
 	press("j")

@@ -111,9 +111,8 @@ func TestADayNeedsNoMouse(t *testing.T) {
 		b.until(fmt.Sprintf("document.activeElement.matches(%q)", selector))
 	}
 	write := func(text string) {
-		press("a")
+		b.shortcut("a")
 		at("textarea")
-		b.script("document.activeElement.value = ''") // the simulated keyboard types the a too
 		press(text)
 	}
 	press("j")
@@ -121,7 +120,7 @@ func TestADayNeedsNoMouse(t *testing.T) {
 	press(kb.Escape)
 	at("#letter-3 .who")
 	b.drafts("3=No")
-	write("Yes")
+	write(kb.Backspace + kb.Backspace + "Yes")
 	press(kb.Tab + kb.Enter)
 	at("#letter-2 .who")
 	press("d")
