@@ -13,6 +13,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -42,6 +43,10 @@ func install(t *testing.T) string {
 	cmd := exec.CommandContext(t.Context(), "sh", "-euc", fromSource)
 	cmd.Dir = folder
 	cmd.Env = append(os.Environ(), "HOME="+folder, "CGO_ENABLED=0", "GOCACHE="+caches[0], "GOMODCACHE="+caches[1])
+	// With the caller's PREFIX, this would replace a real installation.
+	cmd.Env = slices.DeleteFunc(cmd.Env, func(pair string) bool {
+		return strings.HasPrefix(pair, "PREFIX=") || strings.HasPrefix(pair, "MAKEFLAGS=")
+	})
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
@@ -50,6 +55,7 @@ func install(t *testing.T) string {
 
 // TestReadme runs what the README shows: installing, the demo, the commands and the worker.
 func TestReadme(t *testing.T) {
+	t.Setenv("PREFIX", t.TempDir()) // must be ignored
 	binary := install(t)
 	t.Run("demo", func(t *testing.T) { tryDemo(t, binary) })
 	database := filepath.Join(t.TempDir(), "tour.db")

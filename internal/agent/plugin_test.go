@@ -51,6 +51,14 @@ func TestSETUP10_ProgramIsMissing(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	tools := t.TempDir() // the system's folders may hold tundish
+	cat, err := exec.LookPath("cat")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Symlink(cat, filepath.Join(tools, "cat")); err != nil {
+		t.Fatal(err)
+	}
 	for _, host := range []string{"claude-code", "codex"} {
 		h, _ := Find(host)
 		found, err := h.editor.find([]byte(pluginHooks(t, host)))
@@ -64,7 +72,7 @@ func TestSETUP10_ProgramIsMissing(t *testing.T) {
 			}
 			for i, at := range found {
 				cmd := exec.Command("/bin/sh", "-c", strings.NewReplacer("-e /run/", "-e ", "-e /", "-e ").Replace(at.command))
-				cmd.Dir, cmd.Env = signs, []string{"PATH=/usr/bin:/bin", "CLAUDE_PLUGIN_ROOT=" + root}
+				cmd.Dir, cmd.Env = signs, []string{"PATH=" + tools, "CLAUDE_PLUGIN_ROOT=" + root}
 				if strings.Contains(sign, "=") {
 					cmd.Env = append(cmd.Env, sign)
 				}
