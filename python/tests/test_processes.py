@@ -37,8 +37,9 @@ def test_killed_child_is_started_again(path: pathlib.Path, command: Command) -> 
         stored = 2
 
         def kill() -> None:
-            for n in range(1, 11):
-                wait_until(lambda: stored >= 3 * n)  # so that no call meets two kills
+            for _ in range(10):
+                enough = stored + 3  # so that no call meets two kills, and the last child was replaced
+                wait_until(lambda: stored >= enough)
                 os.kill(child(box), signal.SIGKILL)
 
         killer = threading.Thread(target=kill)
