@@ -19,6 +19,7 @@ import (
 // The test plays GitHub, and Claude Code, which runs the hooks. Its branch has a generated name.
 // Rules: WATCH-10.1, WATCH-10.3, WATCH-10.4
 func TestAgentHearsTheResultOfItsPush(t *testing.T) {
+	t.Parallel()
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip("git is not installed")
 	}

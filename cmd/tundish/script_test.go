@@ -21,6 +21,7 @@ import (
 // replaces. They are copies and stay as they are.
 // Rules: STO-9.1
 func TestReference(t *testing.T) {
+	t.Parallel()
 	all := scripts(t, "reference")
 	if len(all) != 66 {
 		t.Fatalf("there are %d recorded scripts", len(all))
@@ -39,6 +40,7 @@ func TestReference(t *testing.T) {
 // The scripts in testdata/script cover every command, exit code and kind of bad
 // input beyond the recorded ones.
 func TestScript(t *testing.T) {
+	t.Parallel()
 	all := scripts(t, "script")
 	eachDriver(t, func(t *testing.T, b build) { runScripts(t, b, all) })
 }

@@ -3,12 +3,14 @@ package archtest
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 )
 
@@ -65,9 +67,16 @@ func list(t *testing.T, b build, args ...string) []listed {
 	}
 }
 
+// answers keeps what go has printed: many tests ask the same.
+var answers sync.Map
+
 // run runs the go command in the root of the module and returns what it prints.
 func run(t *testing.T, b build, args ...string) string {
 	t.Helper()
+	question := fmt.Sprintf("%q %q", b.env, args)
+	if answer, ok := answers.Load(question); ok {
+		return answer.(string)
+	}
 	cmd := exec.CommandContext(t.Context(), "go", args...)
 	cmd.Dir = root(t)
 	cmd.Env = append(os.Environ(), b.env...)
@@ -77,6 +86,7 @@ func run(t *testing.T, b build, args ...string) string {
 	if err != nil {
 		t.Fatalf("go %s: %v\n%s", strings.Join(args, " "), err, stderr.String())
 	}
+	answers.Store(question, string(out))
 	return string(out)
 }
 

@@ -5,13 +5,12 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"runtime"
-	"strings"
 	"testing"
 
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
+	"github.com/tundish-go/tundish/internal/test/programs"
 )
 
 // builds are the paths of the workers that this machine can make, by the driver
@@ -33,12 +32,12 @@ func buildAndRun(m *testing.M) (int, error) {
 		return 0, err
 	}
 	defer os.RemoveAll(dir)
-	if err := build(dir, "wasm", "CGO_ENABLED=0"); err != nil {
+	if err := build(dir, "wasm"); err != nil {
 		return 0, err
 	}
-	if !compiles() {
+	if programs.NoCompiler() != "" {
 		fmt.Fprintln(os.Stderr, "metamorphic: NO C COMPILER: the cgo half is left out")
-	} else if err := build(dir, "cgo", "CGO_ENABLED=1"); err != nil {
+	} else if err := build(dir, "cgo"); err != nil {
 		return 0, err
 	}
 	// Longer programs meet more, and take longer to shrink. The command line is
@@ -49,30 +48,12 @@ func buildAndRun(m *testing.M) (int, error) {
 	return pgtest.Main(m), nil
 }
 
-// build compiles the worker as the Makefile does the program, so that both share
-// a cache.
-func build(dir, driver, env string) error {
+// build compiles the worker.
+func build(dir, driver string) error {
 	path := filepath.Join(dir, "worker-"+driver)
 	if runtime.GOOS == "windows" {
 		path += ".exe"
 	}
-	cmd := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-o", path, "./worker")
-	cmd.Env = append(os.Environ(), env)
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("the %s build: %w\n%s", driver, err, out)
-	}
 	builds[driver] = path
-	return nil
-}
-
-// compiles reports whether cgo is on and the C compiler works.
-func compiles() bool {
-	out, err := exec.Command("go", "env", "CGO_ENABLED", "CC").Output()
-	words := strings.Fields(string(out))
-	if err != nil || len(words) < 2 || words[0] != "1" {
-		return false
-	}
-	cmd := exec.Command(words[1], append(words[2:], "-x", "c", "-o", os.DevNull, "-")...)
-	cmd.Stdin = strings.NewReader("#include <stdlib.h>\nint main(void) { return 0; }\n")
-	return cmd.Run() == nil
+	return programs.Compile(path, "./worker", driver)
 }

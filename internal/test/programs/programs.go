@@ -8,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -34,14 +35,28 @@ func Put(path, driver string) error {
 		return fmt.Errorf("patches: %w\n%s", err, out)
 	}
 	modfile := "-modfile=" + filepath.Join(patched, "go.mod")
-	if err := Compile(path, module+"/cmd/tundish", driver, modfile); err != nil {
+	if err := build(path, module+"/cmd/tundish", driver, modfile); err != nil {
 		return err
 	}
-	return Compile(path+"-net", module+"/cmd/tundish-net", driver, modfile)
+	return build(path+"-net", module+"/cmd/tundish-net", driver, modfile)
 }
 
-// Compile builds a package with the flags of the Makefile, so that both use the same cache.
-func Compile(path, pkg, driver string, flags ...string) error {
+// Compile builds a tool of the tests. Under make test it is kept, so that go links it only
+// after a change. No two tools may have the same pkg.
+func Compile(path, pkg, driver string) error {
+	folder := os.Getenv("TUNDISH_BUILDS")
+	if folder == "" {
+		return build(path, pkg, driver)
+	}
+	kept := filepath.Join(folder, "tools", url.PathEscape(filepath.Clean(pkg))+"-"+driver)
+	if err := errors.Join(build(kept, pkg, driver), os.MkdirAll(filepath.Dir(path), 0o755)); err != nil {
+		return err
+	}
+	return duplicate(kept, path)
+}
+
+// build uses the flags of the Makefile, so that both use the same cache.
+func build(path, pkg, driver string, flags ...string) error {
 	cgo := "CGO_ENABLED=0"
 	if driver == "cgo" {
 		cgo = "CGO_ENABLED=1"
