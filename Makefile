@@ -139,7 +139,7 @@ CGO        = $(if $(HAVE_CC),1,0)
 test: PARTS := check-tests check-python check-modules
 test: check-format check-vet check-parts ## format, modules, vet, and the tests of Go and Python without the long loops
 	@$(SKIPS) list $(SKIPPED) .ci/skips
-	@echo "Left to make test-all: the race detector, other systems, TestServer/pooled, $(if $(HAVE_CC),TestScript/wasm$(COMMA) )and the $(words $(LOOPS)) long tests in .ci/long"
+	@echo "Left to make test-all: the race detector, other systems, $(if $(HAVE_CC),repeats for each build$(COMMA) )and the long tests in .ci/long"
 	@echo "make test: passed"
 
 .PHONY: test-all
@@ -251,10 +251,10 @@ ifeq ($(shell uname),Darwin)
 export TMPDIR := /private/tmp
 endif
 
-# make test leaves out the long loops. It runs the recorded scripts on both builds, and the
-# other scripts on one. It does not repeat them through pgbouncer.
-LOOPS     = $(shell grep '^Test' .ci/long)
-NOT_QUICK = ^($(shell echo $(LOOPS) | tr ' ' '|'))$$|^TestServer$$/^pooled$$$(if $(HAVE_CC),|^TestScript$$/^wasm$$)
+# make test leaves out the long tests, and does not repeat a test for each build of the program.
+# The recorded scripts run once, with both builds taking turns.
+LOOPS     = $(shell grep '^Test' .ci/long) $(if $(HAVE_CC),TestReference/cgo Test.*/wasm)
+NOT_QUICK = ^$(shell echo '$(strip $(LOOPS))' | sed 's, ,$$|^,g; s,/,$$/^,g')$$
 
 # The packages with tests. Those that take longest start first.
 SLOWEST   := ./cmd/tundish ./internal/test/interop ./adapters/postgres ./internal/web ./internal/test/librarytest ./adapters/sqlite_wasm
@@ -267,12 +267,15 @@ JOBS     ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
 RUN_TESTS = MAKEFLAGS= CGO_ENABLED=$(CGO) TUNDISH_BUILDS="$(abspath $(BIN))" $(NOTE_TEST) -p $(JOBS) -parallel $(JOBS)
 NO_CC     = $(LEFT_OUT) "no C compiler: the cgo driver, the scripts on its build and the race detector did not run"
 
+# make test keeps the test programs, 500 MB, and links only those that have changed.
+KEEP_LINKS = sh '$(CURDIR)/internal/test/keeplinks/keep.sh' '$(abspath $(BIN))/tests'
+
 # These two and check-python run through check-parts, which builds what they need.
 .PHONY: check-tests check-all-tests
 check-tests check-all-tests: export TMPDIR ?= $(MEMORY)
 check-tests:
 	@[ -n "$(HAVE_CC)" ] || $(NO_CC)
-	@$(RUN_TESTS) -skip '$(NOT_QUICK)' $(WITH_TESTS)
+	@GOGC=400 $(RUN_TESTS) -toolexec "$(KEEP_LINKS)" -skip '$(NOT_QUICK)' $(WITH_TESTS)
 
 check-all-tests:
 	@all=$$(printf '%s\n' $(WITH_TESTS)); \

@@ -111,7 +111,8 @@ func TestMakeTestLeavesOutOnlyTheLongLoops(t *testing.T) {
 	}
 	files := sources(t) // of all systems
 	for _, test := range long {
-		if !slices.ContainsFunc(files, func(s source) bool { return strings.Contains(s.text, "\nfunc "+test+"(") }) {
+		function, _, _ := strings.Cut(test, "/")
+		if !slices.ContainsFunc(files, func(s source) bool { return strings.Contains(s.text, "\nfunc "+function+"(") }) {
 			t.Errorf(".ci/long names %s, which is no test", test)
 		}
 		if slices.Contains([]string{"TestStorage", "TestOutbox", "TestReference"}, test) {
