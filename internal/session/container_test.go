@@ -11,10 +11,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/tundish-go/tundish/adapters/jq"
+	"github.com/tundish-go/tundish/adapters/memory"
+	"github.com/tundish-go/tundish/adapters/payload"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/session/git"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
 	"github.com/tundish-go/tundish/internal/session/records"
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // container returns another home folder that has the same database in a volume.
@@ -135,5 +139,31 @@ func TestAfterARestoreOrImportFoldersGetTheirNamesAndHoldNothingBack(t *testing.
 			t.Errorf("a session that is gone still has its route, or a role is suspended: %+v", all)
 		}
 		d.has(laptop.claude(folder, "app.claude ").fire("Stop"), "letter")
+	}
+}
+
+// viewCounter counts the transactions that read.
+type viewCounter struct {
+	storage.Store
+	views int
+}
+
+func (c *viewCounter) View(ctx context.Context, fn func(storage.Reader) error) error {
+	c.views++
+	return c.Store.View(ctx, fn)
+}
+
+// Rules: SES-18.4
+func TestARestoreDoesNotReadOnceForEachRole(t *testing.T) {
+	d, store := newDesk(t), &viewCounter{Store: memory.New().Open()}
+	in, err := app.New(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()})
+	d.must(err)
+	const roles = 50
+	for n := range roles {
+		d.must(in.OpenMailbox(t.Context(), "role"+strconv.Itoa(n)))
+	}
+	store.views = 0
+	if d.must(d.Restored(t.Context(), in)); store.views >= roles {
+		t.Errorf("%d roles took %d transactions", roles, store.views)
 	}
 }

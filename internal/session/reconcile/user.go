@@ -64,8 +64,8 @@ func (r *Reconciler) Restored(ctx context.Context, in *app.Inbox) error {
 		hosts = append(hosts, cmp.Or(host.Sessions.Short, name))
 	}
 	agents = slices.DeleteFunc(agents, func(a app.Agent) bool {
-		reservation := inbox.Reservation(rules.StemOf(a.Name, hosts), "")
-		return in.List(ctx, app.List{Subscription: reservation.Name}, nil) != nil // it is a role
+		stem := rules.StemOf(a.Name, hosts)
+		return stem == "" || in.List(ctx, app.List{Subscription: inbox.Reservation(stem, "").Name}, nil) != nil // it is a role
 	})
 	if err != nil || len(agents) == 0 && !r.Records.Used() {
 		return err
