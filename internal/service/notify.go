@@ -3,6 +3,7 @@ package service
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
@@ -60,6 +61,9 @@ func (s *Service) tell(ctx context.Context, n *notifier.Notifier, person string,
 	var entries []notify.Entry
 	for _, need := range stuck.Needs(now) {
 		entry := notify.Entry{Key: need.Key, Text: need.Notice()}
+		if need.Letter.From != "" {
+			entry.Text += fmt.Sprintf(" (tundish reply %d)", need.Letter.ID)
+		}
 		if !need.Letter.Blocks {
 			entry.Sent = need.Letter.At
 		}

@@ -42,8 +42,9 @@ func TestNotifications(t *testing.T) {
 	for _, s := range desk[:2] {
 		asked := s.order(s.host.shell("tundish send " + person + " --wait 2m 'May " + s.name + " run $(rm -rf build/*)?'"))
 		r.until("the question is stored", func() bool { return strings.Contains(r.tundish("list", "mail:"+person), "May "+s.name) })
-		notified(s.name+" waits for your answer: May "+s.name+" run $(rm -rf build/*)?", time.Now())
-		r.tundish("reply", r.tundish("list", "mail:"+person, "--limit", "1", "--jq", ".id"), "No.")
+		stored, id := time.Now(), r.tundish("list", "mail:"+person, "--limit", "1", "--jq", ".id")
+		notified(s.name+" waits for your answer: May "+s.name+" run $(rm -rf build/*)? (tundish reply "+id+")", stored)
+		r.tundish("reply", id, "No.")
 		r.contains(s.unattended(asked), "No.")
 		for range 2 {
 			c := s.host.shell("touch ../outside")
