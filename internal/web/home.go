@@ -81,8 +81,7 @@ func head(p *page, state *snapshot) *snapshot {
 	if p.Early = state == nil; p.Early {
 		return &snapshot{}
 	}
-	p.Stopped = state.Stopped
-	p.Halted, _ = service.Stopped(state.Needs)
+	p.Stopped, p.Halted = state.Stopped, state.Halted
 	return state
 }
 
