@@ -137,14 +137,14 @@ CGO        = $(if $(HAVE_CC),1,0)
 
 .PHONY: test
 test: PARTS := check-tests check-python check-modules
-test: check-format check-vet check-parts ## format, modules, vet, and the tests of Go and Python without the long loops
+test: check-format check-vet check-parts ## format, modules, vet, and the tests of Go and Python, except the long ones
 	@$(SKIPS) list $(SKIPPED) .ci/skips
 	@echo "Left to make test-all: the race detector, other systems, $(if $(HAVE_CC),repeats for each build$(COMMA) )and the long tests in .ci/long"
 	@echo "make test: passed"
 
 .PHONY: test-all
 test-all: PARTS := check-all-tests check-python check-modules check-vet-wasm check-systems
-test-all: check-format check-vet check-parts ## the same with the long loops, the race detector and the types for other systems
+test-all: check-format check-vet check-parts ## the same with the long tests, the race detector and the types for other systems
 	@$(SKIPS) list $(SKIPPED) .ci/skips
 	@echo "make test-all: passed"
 
@@ -253,8 +253,8 @@ endif
 
 # make test leaves out the long tests, and does not repeat a test for each build of the program.
 # The recorded scripts run once, with both builds taking turns.
-LOOPS     = $(shell grep '^Test' .ci/long) $(if $(HAVE_CC),TestReference/cgo Test.*/wasm)
-NOT_QUICK = ^$(shell echo '$(strip $(LOOPS))' | sed 's, ,$$|^,g; s,/,$$/^,g')$$
+POSTPONED = $(shell grep '^Test' .ci/long) $(if $(HAVE_CC),TestReference/cgo Test.*/wasm)
+NOT_QUICK = ^$(shell echo '$(strip $(POSTPONED))' | sed 's, ,$$|^,g; s,/,$$/^,g')$$
 
 # The packages with tests. Those that take longest start first.
 SLOWEST   := ./cmd/tundish ./internal/test/interop ./adapters/postgres ./internal/web ./internal/test/librarytest ./adapters/sqlite_wasm
@@ -267,7 +267,7 @@ JOBS     ?= $(shell echo $$(($$(getconf _NPROCESSORS_ONLN) + 2)))
 RUN_TESTS = MAKEFLAGS= CGO_ENABLED=$(CGO) TUNDISH_BUILDS="$(abspath $(BIN))" $(NOTE_TEST) -p $(JOBS) -parallel $(JOBS)
 NO_CC     = $(LEFT_OUT) "no C compiler: the cgo driver, the scripts on its build and the race detector did not run"
 
-# make test keeps the test programs, 500 MB, and links only those that have changed.
+# make test keeps the test programs, and links only those that have changed.
 KEEP_LINKS = sh '$(CURDIR)/internal/test/keeplinks/keep.sh' '$(abspath $(BIN))/tests'
 
 # These two and check-python run through check-parts, which builds what they need.

@@ -118,7 +118,7 @@ func (t *ledger) deliveries(m *meter, where, dir string) {
 // ticks takes those of one outbox, in the order in which the embedded program prints
 // them.
 func (t *ledger) ticks(m *meter) {
-	const name = "tick of a wrapped store, 10000 lanes, 100000 entries, nothing due, ms"
+	const name = "tick, 10000 lanes, 100000 entries, nothing due, ms"
 	if !t.wants(m, name) {
 		return
 	}
@@ -146,7 +146,7 @@ func (t *ledger) ticks(m *meter) {
 		return
 	}
 	show := func(d time.Duration) string { return fmt.Sprintf("%.2f", ms(d)) }
-	t.add(m, name+", median", show(took[1]), "", "", "")
+	t.add(m, name+", median", show(took[1]), "", "", "5 ms")
 	t.add(m, name+", most of "+strconv.Itoa(idleTicks), show(took[2]), "", "", "")
 	t.add(m, "opening and the first tick there, ms", show(took[0]), "", "", "")
 	t.add(m, "status there, ms", show(took[3]), "", "", "")

@@ -25,7 +25,7 @@ type busy struct {
 }
 
 func newBusy(t *testing.T, address string, o app.Options) *busy {
-	store, err := postgres.OpenWithPassword(address, func() string { return "" }) // as tundish.Open does
+	store, err := postgres.OpenWithPassword(address, func() string { return "" }) // which goes through Open
 	if err != nil {
 		t.Fatal(err)
 	}

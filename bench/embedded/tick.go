@@ -120,10 +120,11 @@ func (w *witness) UpdateLane(context.Context, rules.Lane, func(storage.LaneWrite
 
 func (w *witness) Forget(context.Context, time.Time, int) (int, error) { return 0, w.act() }
 
-// Count stores nothing of the mark that a worker leaves after its first tick.
-func (w *witness) Count(context.Context, map[string]int64, map[string]int64) error {
+// Count allows the mark that a worker leaves after its first tick. With it, SQLite gets the
+// indexes for ticks.
+func (w *witness) Count(ctx context.Context, add, marks map[string]int64) error {
 	if len(w.looks) == 1 {
-		return nil
+		return w.Outbox.Count(ctx, add, marks)
 	}
 	return w.act()
 }
