@@ -24,7 +24,8 @@ type waiting struct {
 	*Service
 	looked    bool
 	mayAppear bool // the database is new, so a missing subscription may still be created
-	failures  int  // number of failed looks in a row
+	outage    bool // a note has said that the server is away
+	failures  int  // number of failed looks in a row, except those that found the server away
 }
 
 // Wait calls look until that returns app.Done, or an error that does not pass. If ctx ends
@@ -56,7 +57,7 @@ func (w *waiting) turn(ctx context.Context, look Look) (app.Step, error) {
 	}
 	step, err := look(ctx, !w.looked)
 	if w.looked = true; err == nil {
-		w.mayAppear, w.failures = false, 0
+		w.mayAppear, w.outage, w.failures = false, false, 0
 		w.reached.Store(true)
 	}
 	return step, err
@@ -93,9 +94,10 @@ func (w *waiting) outlast(ctx context.Context, err error) (app.Step, error) {
 	case w.o.Mode == Waker && passes:
 		return app.Rest, nil
 	case w.away(err) && (w.o.Mode == Waker || w.reached.Load()):
-		if w.failures++; w.failures == 1 {
+		if !w.outage {
 			w.o.Note("%v; tundish goes on when the server is back", err)
 		}
+		w.outage = true
 		return app.Rest, nil
 	}
 	if w.failures++; !w.reached.Load() || !passes || w.failures > maxFailures {
