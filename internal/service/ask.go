@@ -2,18 +2,22 @@ package service
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
+	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // Question is a message whose sender waits for the answer. Await must follow.
 type Question struct {
 	Sent
+	Caller  session.Caller // in whose shell the command runs, if any
 	release func(answered bool)
 }
 
@@ -34,7 +38,7 @@ func (s *Service) Ask(ctx context.Context, m app.Send) (Question, error) {
 	}
 	s.reached.Store(true)
 	awaited := s.Sessions.Await(sent.ID)
-	return Question{s.withNotes(ctx, sent), func(answered bool) {
+	return Question{Sent: s.withNotes(ctx, sent), release: func(answered bool) {
 		awaited(answered)
 		release()
 	}}, nil
@@ -64,23 +68,45 @@ func (s *Service) ringText(sent app.Sent, ring []inbox.Question) string {
 // AnswerWriter is where Await writes an answer.
 type AnswerWriter interface {
 	io.Writer
+	SetWriteDeadline(time.Time) error
 	// HasReader reports whether somebody may still read the answer.
 	HasReader() bool
 }
 
+// answerOutput fails after it has written an answer that the agent overlooks. That answer does not
+// count as delivered.
+type answerOutput struct {
+	AnswerWriter
+	overlooked func() bool
+}
+
+var errOverlooked = errors.New("the agent does not read the answer")
+
+func (o answerOutput) Flush() error {
+	if o.overlooked() {
+		return errOverlooked
+	}
+	return nil
+}
+
 // Await waits for the answer and writes it to w, at most once, as form returns it. If ctx
-// ends first, the error is its cause, and the answer will be ordinary mail.
+// ends first, the error is its cause, and the answer will be ordinary mail. An answer that the
+// agent would overlook is written for the sake of scripts, and becomes mail too.
 func (s *Service) Await(ctx context.Context, q Question, w AnswerWriter, form func(from, text string) []byte) (err error) {
 	defer func() { q.release(err == nil) }()
+	out := answerOutput{w, func() bool { return q.Caller.Name == q.From && s.Sessions.Overlooks(q.Caller) }}
 	return s.Wait(ctx, func(ctx context.Context, _ bool) (app.Step, error) {
 		if !w.HasReader() { // such as when a host has killed the shell, but not the command
 			return app.Done, &domain.Error{Code: domain.Output, Text: "nobody reads the answer any more", Remedy: "it will be delivered like other mail"}
 		}
 		step := app.Rest
-		_, err := s.Inbox.TakeAnswer(context.WithoutCancel(ctx), q.Sent.Sent, w, func(from, text string) []byte {
+		_, err := s.Inbox.TakeAnswer(context.WithoutCancel(ctx), q.Sent.Sent, out, func(from, text string) []byte {
 			step = app.Done
 			return form(from, text)
 		})
+		if errors.Is(err, errOverlooked) {
+			return app.Done, nil
+		}
 		return step, err
 	})
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/tundish-go/tundish/internal/agent"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session/process"
+	"github.com/tundish-go/tundish/internal/session/screen"
 )
 
 // Call says where a command or a call of a tool comes from.
@@ -92,6 +93,19 @@ func (r *Registry) calling(host agent.Host, c Call) *Record {
 		return nil
 	}
 	return shown
+}
+
+// Overlooks reports whether the agent behind a command would miss what that prints now (MSG-5).
+func (r *Registry) Overlooks(c Caller) bool {
+	if host, _ := agent.Find(c.Host); !host.Sessions.Overlooks || c.Key == "" {
+		return false
+	}
+	s := r.Records.ByKey(c.Key)
+	if s == nil {
+		return true
+	}
+	busy, _ := screen.Activity(s)
+	return !busy
 }
 
 // Unnamed returns an error if the caller is an agent that gets no mail (SES-6).

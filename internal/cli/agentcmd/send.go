@@ -203,6 +203,7 @@ func ask(ctx context.Context, env *cli.Env, s *service.Service, request app.Send
 	}
 	notifyOf(ctx, env, request.To)
 	env.Notes(question.Notes)
+	question.Caller = env.Caller()
 	from := request.To
 	err = s.Await(ctx, question, env.Out, func(who, text string) []byte {
 		from = who

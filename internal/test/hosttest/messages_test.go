@@ -87,6 +87,22 @@ func TestDialogue(t *testing.T) {
 	}
 }
 
+// Codex lets a command that waits go on after the turn, and does not look at it again.
+// Rules: MSG-5.10
+func TestAnAnswerAfterTheTurnWakesCodex(t *testing.T) {
+	t.Parallel()
+	r := newRun(t, codex{}).setUp()
+	s := r.open(codex{}, "app", "app.codex")
+	ask := s.host.shell("tundish send " + person + " --wait 10m 'Ship it?' >answer")
+	ask.args["yield_time_ms"] = 1000
+	r.contains(s.unattended(s.order(ask)), "Process running")
+	r.until("the question has come", func() bool { return strings.Contains(r.tundish("list", "mail:"+person), "Ship it?") })
+	rest() // for the end of the turn
+	r.tundish("reply", strings.TrimSpace(r.tundish("list", "mail:"+person, "--jq", ".id")), "MAIL-yes")
+	s.reads("MAIL-yes")
+	r.contains(r.read(filepath.Join(r.work, "answer")), "MAIL-yes")
+}
+
 // confined checks that a command asks or fails if it would write outside of the project
 // and the database.
 func (s *session) confined() {
