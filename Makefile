@@ -122,8 +122,8 @@ dist-test: ## install each package of bin/dist from its file, and use it
 # ---- try
 
 .PHONY: demo
-demo: build-wasm ## show how a failed build wakes an agent, and how two agents talk
-	@sh demo/run.sh $(BIN)/tundish-wasm
+demo: build ## show how a failed build wakes an agent, and how two agents talk
+	@sh demo/run.sh $(BIN)/tundish
 
 # ---- check
 
