@@ -13,11 +13,8 @@ import (
 // Rules: PG-12.1, PG-12.2
 func TestPG12_Schemas(t *testing.T) {
 	p := direct(t).(place)
-	for i, name := range []string{`a b`, `A B`, `"; DROP SCHEMA public; --`, `o'clock\`, `größe`, `select`, strings.Repeat("n", 63)} {
-		schema := name
-		if i < 6 {
-			schema += p.schema // the server is shared
-		}
+	for _, name := range []string{`a b`, `A B`, `"; DROP SCHEMA public; --`, `o'clock\`, `größe`, `select`, strings.Repeat("n", 63-len(p.schema))} {
+		schema := name + p.schema // the server is shared
 		store, err := open(other(p.address, schema))
 		if err != nil {
 			t.Fatal(err)
