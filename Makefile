@@ -389,11 +389,11 @@ monkey: ## use one database in every way at random, with kills and full disks, f
 	TUNDISH_MONKEY=$(MONKEYTIME) TUNDISH_MONKEY_SEED=$(SEED) TUNDISH_MONKEY_STEPS='$(STEPS)' \
 		$(TEST) -count=1 -timeout 24h -v -run 'TestMonkey$$/$(ONLY)' ./internal/test/interop
 
-PEERS ?= $(CURDIR)/$(BIN)/peers
+PEERS ?= $(BIN)/peers
 
 .PHONY: peers
 peers: $(PEERS)/node_modules/opencode-ai $(PEERS)/opencode2/node_modules ## deliver to real servers of opencode 1 and 2, which npm installs into bin/peers
-	TUNDISH_PEERS=$(PEERS) $(TEST) -count=1 -timeout 20m -v ./internal/test/opencodetest
+	TUNDISH_PEERS="$(abspath $(PEERS))" $(TEST) -count=1 -timeout 20m -v ./internal/test/opencodetest
 
 $(PEERS)/node_modules/opencode-ai:
 	npm install --prefix $(PEERS) --no-fund --no-audit --ignore-scripts $(HOST_opencode) $(HOST_opencode-plugin)
@@ -403,7 +403,7 @@ $(PEERS)/opencode2/node_modules:
 
 .PHONY: axe
 axe: $(PEERS)/node_modules/axe-core ## check the web page's accessibility, with rules that npm installs into bin/peers
-	AXE=$(PEERS)/node_modules/axe-core/axe.min.js $(TEST) -count=1 -run TestWEB7_Everywhere ./internal/web
+	AXE="$(abspath $(PEERS))/node_modules/axe-core/axe.min.js" $(TEST) -count=1 -run TestWEB7_Everywhere ./internal/web
 
 $(PEERS)/node_modules/axe-core:
 	npm install --prefix $(PEERS) --no-fund --no-audit --ignore-scripts axe-core@4.14.1
@@ -418,7 +418,7 @@ github: $(OPENAPI) ## check the test server for GitHub and the poller against Gi
 	@command -v "$(GH)" >/dev/null || { echo "$(GH) was not found; install GitHub's gh, or set GH to its path"; exit 1; }
 	rm -rf $(BIN)/github && mkdir -p $(BIN)/github
 	TUNDISH_GH="$(GH)" $(TEST) -count=1 ./internal/test/githubtest ./internal/poller/...
-	TUNDISH_GITHUB_OPENAPI=$(OPENAPI)/generated/api.github.com.json $(TEST) -count=1 -v -run TestOpenAPI ./internal/test/githubtest
+	TUNDISH_GITHUB_OPENAPI="$(abspath $(OPENAPI))/generated/api.github.com.json" $(TEST) -count=1 -v -run TestOpenAPI ./internal/test/githubtest
 
 $(OPENAPI):
 	npm install --prefix $(PEERS) --no-fund --no-audit --ignore-scripts @octokit/openapi@24.0.0
@@ -426,7 +426,7 @@ $(OPENAPI):
 # Real hosts of agents. HOSTS may name a folder that holds them already, ONLY a test such
 # as TestPage or a part of the table such as codex or claude-code/Stop. With RECORD=1,
 # what the hooks are told becomes the fixtures of their tests.
-HOSTS ?= $(CURDIR)/$(BIN)/hosts
+HOSTS ?= $(BIN)/hosts
 ONLY  ?= .
 
 HOST_TESTS = $(if $(filter . Test%,$(ONLY)),,TestHosts/)$(ONLY)
@@ -442,7 +442,7 @@ HOST_gaff            := gaffr==0.1.4
 
 .PHONY: hosts
 hosts: build $(addprefix $(HOSTS)/,$(addsuffix /node_modules,claude-code claude-sdk codex gemini copilot opencode opencode-plugin) gaff/bin/gaff) ## run agents in real hosts, which npm and pip install into bin/hosts, and print where mail reached the model
-	TUNDISH_HOSTS=$(HOSTS) TUNDISH_HOSTS_RECORD=$(RECORD) TUNDISH_PROGRAM=$(CURDIR)/$(BIN)/tundish \
+	TUNDISH_HOSTS="$(abspath $(HOSTS))" TUNDISH_HOSTS_RECORD=$(RECORD) TUNDISH_PROGRAM="$(abspath $(BIN))/tundish" \
 		$(TEST) -count=1 -timeout 2h -parallel 4 -v -run '$(HOST_TESTS)' ./internal/test/hosttest
 
 $(HOSTS)/%/node_modules:
@@ -456,14 +456,14 @@ $(HOSTS)/gaff/bin/gaff:
 .PHONY: hosts-wine
 hosts-wine: $(HOSTS)/claude-windows/node_modules $(HOSTS)/windows-tools ## run Claude Code for Windows under WINE (wine), version 10
 	GOOS=windows CGO_ENABLED=0 $(GO) build -o $(BIN)/windows/ ./cmd/... ./internal/test/hosttest/testdata/git
-	TUNDISH_HOSTS=$(HOSTS) TUNDISH_WINE=$(WINE) TUNDISH_PROGRAM=$(abspath $(BIN))/windows \
+	TUNDISH_HOSTS="$(abspath $(HOSTS))" TUNDISH_WINE=$(WINE) TUNDISH_PROGRAM="$(abspath $(BIN))/windows" \
 		$(TEST) -count=1 -timeout 1h -v -run TestWine ./internal/test/hosttest
 
 $(HOSTS)/claude-windows/node_modules:
 	npm install --prefix $(@D) --no-fund --no-audit --ignore-scripts --force $(subst code@,code-win32-x64@,$(HOST_claude-code))
 
 $(HOSTS)/windows-tools:
-	micromamba create -y -p $@ --platform win-64 -c conda-forge m2-bash powershell
+	micromamba create -y -p "$(abspath $@)" --platform win-64 -c conda-forge m2-bash powershell
 	mkdir -p $@/Library/tmp
 
 .PHONY: bench
