@@ -50,8 +50,8 @@ type Sessions struct {
 	// Notify sends WakeNotice to a conversation, whose prompt hook then adds the mail. It is for
 	// a host that waits for its hooks, so that they cannot wait for mail.
 	Notify func(ctx context.Context, id, trace string) error
-	// Overlooks says that a command which outlasts its turn starts no new one when it ends.
-	Overlooks bool
+	// IgnoresLateOutput says that the host starts no turn when a command in the background ends.
+	IgnoresLateOutput bool
 	// TimesOut says that the host ends a hook that has waited for long.
 	TimesOut bool
 	// HereDocuments says that what --allow writes covers a command with a here-document.

@@ -21,7 +21,7 @@ const codexDialog = "PermissionRequest"
 
 func codexSessions() Sessions {
 	return Sessions{
-		Short: "codex", ID: "CODEX_THREAD_ID", Start: "SessionStart", Detached: true, Overlooks: true,
+		Short: "codex", ID: "CODEX_THREAD_ID", Start: "SessionStart", Detached: true, IgnoresLateOutput: true,
 		Batch:  []string{"exec", "e", "review", "mcp-server", "mcp", "queue", "sandbox", "cloud", "login", "debug"},
 		Server: []string{"app-server"},
 		Shared: []string{"--managed-daemon", "unix://"},

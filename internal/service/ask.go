@@ -73,28 +73,28 @@ type AnswerWriter interface {
 	HasReader() bool
 }
 
-// answerOutput fails after it has written an answer that the agent overlooks. That answer does not
+// answerOutput fails after it has written an answer that the agent misses. That answer does not
 // count as delivered.
 type answerOutput struct {
 	AnswerWriter
-	overlooked func() bool
+	missed func() bool
 }
 
-var errOverlooked = errors.New("the agent does not read the answer")
+var errMissed = errors.New("the agent does not read the answer")
 
 func (o answerOutput) Flush() error {
-	if o.overlooked() {
-		return errOverlooked
+	if o.missed() {
+		return errMissed
 	}
 	return nil
 }
 
 // Await waits for the answer and writes it to w, at most once, as form returns it. If ctx
 // ends first, the error is its cause, and the answer will be ordinary mail. An answer that the
-// agent would overlook is written for the sake of scripts, and becomes mail too.
+// agent would miss is written for the sake of scripts, and becomes mail too.
 func (s *Service) Await(ctx context.Context, q Question, w AnswerWriter, form func(from, text string) []byte) (err error) {
 	defer func() { q.release(err == nil) }()
-	out := answerOutput{w, func() bool { return q.Caller.Name == q.From && s.Sessions.Overlooks(q.Caller) }}
+	out := answerOutput{w, func() bool { return q.Caller.Name == q.From && s.Sessions.MissesOutput(q.Caller) }}
 	return s.Wait(ctx, func(ctx context.Context, _ bool) (app.Step, error) {
 		if !w.HasReader() { // such as when a host has killed the shell, but not the command
 			return app.Done, &domain.Error{Code: domain.Output, Text: "nobody reads the answer any more", Remedy: "it will be delivered like other mail"}
@@ -104,7 +104,7 @@ func (s *Service) Await(ctx context.Context, q Question, w AnswerWriter, form fu
 			step = app.Done
 			return form(from, text)
 		})
-		if errors.Is(err, errOverlooked) {
+		if errors.Is(err, errMissed) {
 			return app.Done, nil
 		}
 		return step, err

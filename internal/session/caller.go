@@ -95,9 +95,9 @@ func (r *Registry) calling(host agent.Host, c Call) *Record {
 	return shown
 }
 
-// Overlooks reports whether the agent behind a command would miss what that prints now (MSG-5).
-func (r *Registry) Overlooks(c Caller) bool {
-	if host, _ := agent.Find(c.Host); !host.Sessions.Overlooks || c.Key == "" {
+// MissesOutput reports whether the agent that started a command would miss its output now (MSG-5).
+func (r *Registry) MissesOutput(c Caller) bool {
+	if host, _ := agent.Find(c.Host); !host.Sessions.IgnoresLateOutput || c.Key == "" {
 		return false
 	}
 	s := r.Records.ByKey(c.Key)
