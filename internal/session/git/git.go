@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -147,11 +146,6 @@ func onRemote(ctx context.Context, folder, remote, branch string) (_ session.Ups
 // ErrNoServer says that a remote is missing, or is a local folder.
 var ErrNoServer = errors.New("no server is set")
 
-func exited(err error, code int) bool {
-	failed, ok := errors.AsType[*exec.ExitError](err)
-	return ok && failed.ExitCode() == code
-}
-
 const heads = "refs/heads/"
 
 // pushedTo applies the rules of git push to its settings. A branch that tracks one of another
@@ -189,21 +183,6 @@ func HalfTime(ctx context.Context) (context.Context, context.CancelFunc) {
 		return context.WithTimeout(ctx, time.Until(deadline)/2)
 	}
 	return ctx, func() {}
-}
-
-// run runs a command of git that only reads references or settings. These start no program
-// that the repository names.
-func run(ctx context.Context, folder string, args ...string) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, time.Minute)
-	defer cancel()
-	cmd := exec.CommandContext(ctx, "git", append([]string{"-C", folder}, args...)...)
-	cmd.WaitDelay = 200 * time.Millisecond // the child of a wrapper may keep the pipes
-	out, err := cmd.Output()
-	if failed, ok := errors.AsType[*exec.ExitError](err); ok && len(failed.Stderr) > 0 {
-		first, _, _ := strings.Cut(string(failed.Stderr), "\n")
-		err = fmt.Errorf("%s (%w)", strings.TrimPrefix(first, "fatal: "), err)
-	}
-	return strings.TrimSpace(string(out)), err
 }
 
 // repositoryOf is the path of a remote on its server, such as me/app of

@@ -160,11 +160,11 @@ func unlogged(ctx context.Context, worktree string, c session.PushCommand) (all 
 		branches = append(branches, session.Refspec{Branch: strings.TrimPrefix(head, heads)})
 	}
 	for _, b := range branches {
-		check := []string{"check-ref-format", heads + b.Branch}
-		if b.OrTag {
-			check = []string{"show-ref", "--verify", heads + b.Branch}
+		_, err := run(ctx, worktree, "check-ref-format", heads+b.Branch)
+		if err == nil && b.OrTag { // unlike show-ref, rev-parse does not read the commit
+			_, err = run(ctx, worktree, "rev-parse", "--verify", heads+b.Branch)
 		}
-		if _, err := run(ctx, worktree, check...); err == nil && !strings.Contains(fetched, heads+b.Branch+":") {
+		if err == nil && !strings.Contains(fetched, heads+b.Branch+":") {
 			all = append(all, session.Logged{Remote: remote, Branch: b.Branch})
 		}
 	}

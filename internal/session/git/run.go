@@ -1,0 +1,38 @@
+package git
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"strings"
+	"time"
+)
+
+// run starts git in a folder and returns its output. No other function of tundish starts git.
+//
+// A sandbox may have written the repository, and its configuration can name programs for git to
+// start. So callers ask only what references, their logs and the configuration can answer.
+func run(ctx context.Context, folder string, args ...string) (string, error) {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, "git", append([]string{"--no-pager", "-C", folder}, args...)...)
+	cmd.Env = append(os.Environ(),
+		"GIT_NO_LAZY_FETCH=1", // a partial clone fetches the objects that it lacks
+		"GIT_ALLOW_PROTOCOL=", // older versions ignore that variable, but then find no transport allowed
+	)
+	cmd.WaitDelay = 200 * time.Millisecond // the child of a wrapper may keep the pipes
+	out, err := cmd.Output()
+	if failed, ok := errors.AsType[*exec.ExitError](err); ok && len(failed.Stderr) > 0 {
+		first, _, _ := strings.Cut(string(failed.Stderr), "\n")
+		err = fmt.Errorf("%s (%w)", strings.TrimPrefix(first, "fatal: "), err)
+	}
+	return strings.TrimSpace(string(out)), err
+}
+
+// exited reports whether an error of run says that git ended with an exit code.
+func exited(err error, code int) bool {
+	failed, ok := errors.AsType[*exec.ExitError](err)
+	return ok && failed.ExitCode() == code
+}
