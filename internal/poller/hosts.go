@@ -11,8 +11,8 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// byHost groups the branches, in an order that keeps each at its place in the round. A remote
-// can name any host, so only those that the user has named get a token (WATCH-3).
+// byHost groups the branches. A remote can name any host, so only those that the user has named
+// get a token (WATCH-3).
 func (p *poller) byHost(ctx context.Context, all []session.Upstream) (hosts [][]session.Upstream, unknown []string) {
 	var watched []session.Upstream
 	for _, u := range all {

@@ -38,6 +38,8 @@ type source interface {
 	Look(ctx context.Context, repo, branch string, old forge.State, memory []byte) (forge.Look, []byte, error)
 	// Moved reports whether a look's branch is known to have another head by now.
 	Moved(ctx context.Context, look forge.Look, memory []byte) bool
+	// HasSpareRequests reports whether the rate limit leaves room for polls that can wait.
+	HasSpareRequests() bool
 }
 
 type poller struct {
@@ -49,6 +51,8 @@ type poller struct {
 	aliases  map[string]string
 	found    map[string]ci.Facts // in this round, by service.WatchName
 	noted    []string            // the problems of the last round
+
+	histories map[string]*pollHistory // by host
 }
 
 // setback slows down the looks at a branch that keep failing.
@@ -64,7 +68,8 @@ func newPoller(deps netprogram.WatchDeps) *poller {
 	return &poller{
 		WatchDeps: deps, WatchSettings: deps.Settings(),
 		sources: map[string]source{}, setbacks: map[session.Upstream]setback{}, aliases: map[string]string{},
-		options: github.Options{Version: deps.Version, Getenv: deps.Getenv, Now: deps.Now, Note: deps.Note},
+		histories: map[string]*pollHistory{},
+		options:   github.Options{Version: deps.Version, Getenv: deps.Getenv, Now: deps.Now, Note: deps.Note},
 	}
 }
 
@@ -117,7 +122,7 @@ func (p *poller) note(problems []string) {
 	p.noted = problems
 }
 
-// round looks at each branch once. It returns why some could not be seen, or an error of the
+// round polls the branches whose turn it is. It returns why some could not be seen, or an error of the
 // database.
 func (p *poller) round(ctx context.Context) (problems []string, err error) {
 	all := p.Branches(ctx)
@@ -164,7 +169,7 @@ func (p *poller) visitHost(ctx context.Context, branches []session.Upstream) err
 		return err
 	}
 	src.Begin(memory.value)
-	for _, u := range branches {
+	for u := range p.inPollOrder(ctx, src, branches) {
 		if s := p.setbacks[u]; s.rest > 0 {
 			s.rest--
 			p.setbacks[u] = s

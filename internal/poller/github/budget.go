@@ -26,6 +26,12 @@ func (b *budget) overdrawn(now time.Time) bool {
 	return debt > credit && debt <= credit+time.Hour
 }
 
+// HasSpareRequests reports whether half of the credit is left. Polls that can wait stop there, so
+// that they never cause a round to be left out.
+func (c *Client) HasSpareRequests() bool {
+	return !c.kept.Budget.overdrawn(c.Now().Add(-credit / 2))
+}
+
 // charge pays for an answer. The price rises as the remainder falls: requests go at half the rate
 // that would use it up before the limit is renewed.
 func (b *budget) charge(resp *http.Response, now time.Time) {

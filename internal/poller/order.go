@@ -1,0 +1,120 @@
+package poller
+
+import (
+	"context"
+	"iter"
+	"maps"
+	"slices"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/forge"
+	"github.com/tundish-go/tundish/internal/domain/polls"
+	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/session"
+)
+
+// pollHistory is what this process remembers of one host's branches, to order their polls.
+type pollHistory struct {
+	round    int
+	branches map[string]polledBranch // by service.WatchName
+}
+
+type polledBranch struct {
+	polls.Branch
+	head string // at its last poll
+}
+
+// inPollOrder yields those branches of one host that this round polls. After the first quiet
+// branch, it stops at half of the interval, or when the rate limit has little to spare. So the next
+// round starts on time, and can pay for a fresh push (WATCH-2).
+func (p *poller) inPollOrder(ctx context.Context, src source, branches []session.Upstream) iter.Seq[session.Upstream] {
+	return func(yield func(session.Upstream) bool) {
+		byName := map[string]session.Upstream{}
+		for _, branch := range branches {
+			byName[service.WatchName(branch)] = branch
+		}
+		history := p.startRound(ctx, branches[0].Host, byName)
+
+		deadline := p.Now().Add(p.Every / 2)
+		active, quiet := polls.Order(history.facts(), p.Now().Unix())
+		for i, next := range slices.Concat(active, quiet) {
+			canWait := i > len(active) && !p.Once
+			if canWait && (p.Now().After(deadline) || !src.HasSpareRequests()) {
+				return
+			}
+			branch := byName[next.Name]
+			if !yield(branch) {
+				return
+			}
+			if domain.CodeOf(p.setbacks[branch].err) != domain.Busy { // at a rate limit, it keeps its turn
+				history.recordPoll(next.Name, p.found[next.Name].Look)
+			}
+		}
+	}
+}
+
+// startRound returns the history of a host, with exactly the branches that are watched now.
+func (p *poller) startRound(ctx context.Context, host string, watched map[string]session.Upstream) *pollHistory {
+	history := p.histories[host]
+	if history == nil {
+		history = new(pollHistory)
+		p.histories[host] = history
+	}
+	history.round++
+
+	usage, before := p.usageOfBranches(ctx), history.branches
+	history.branches = map[string]polledBranch{}
+	for name := range watched {
+		branch := before[name]
+		used, bySession := usage[name]
+		branch.Name, branch.Pushed = name, max(branch.Pushed, used.Pushed)
+		branch.CheckedOut = used.CheckedOut || !bySession // the user has named it, or works on it
+		history.branches[name] = branch
+	}
+	return history
+}
+
+// usageOfBranches returns, by service.WatchName, when open sessions have last pushed each branch,
+// and whether one has it checked out.
+func (p *poller) usageOfBranches(ctx context.Context) map[string]polls.Branch {
+	usage := map[string]polls.Branch{}
+	note := func(branch session.Upstream, pushed int64, checkedOut bool) {
+		branch.Host = p.resolve(ctx, branch.Host)
+		name := service.WatchName(branch)
+		usage[name] = polls.Branch{Pushed: max(usage[name].Pushed, pushed), CheckedOut: usage[name].CheckedOut || checkedOut}
+	}
+	for _, s := range p.Sessions() {
+		if !s.Polled() {
+			continue
+		}
+		if s.Upstream.Repo != "" {
+			note(s.Upstream, 0, true)
+		}
+		for _, push := range s.Pushes.Branches {
+			note(push.Upstream, push.At, false)
+		}
+	}
+	return usage
+}
+
+func (h *pollHistory) facts() []polls.Branch {
+	var all []polls.Branch
+	for _, name := range slices.Sorted(maps.Keys(h.branches)) {
+		all = append(all, h.branches[name].Branch)
+	}
+	return all
+}
+
+// recordPoll notes that a branch has had its turn. look is nil if the poll has failed.
+func (h *pollHistory) recordPoll(name string, look *forge.Look) {
+	branch := h.branches[name]
+	branch.LastRound = h.round
+	if look != nil {
+		if branch.head != "" && look.Head != branch.head { // also if it was pushed from another machine
+			branch.Pushed = max(branch.Pushed, look.Time)
+		}
+		branch.head = look.Head
+		branch.Building = slices.ContainsFunc(look.Checks, func(c forge.Check) bool { return c.Result == forge.Undecided && !c.Stopped })
+	}
+	h.branches[name] = branch
+}
