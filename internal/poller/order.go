@@ -28,6 +28,9 @@ type polledBranch struct {
 // branch, it stops at half of the interval, or when the rate limit has little to spare. So the next
 // round starts on time, and can pay for a fresh push (WATCH-2).
 func (p *poller) inPollOrder(ctx context.Context, src source, branches []session.Upstream) iter.Seq[session.Upstream] {
+	if p.Once {
+		return slices.Values(branches)
+	}
 	return func(yield func(session.Upstream) bool) {
 		byName := map[string]session.Upstream{}
 		for _, branch := range branches {
@@ -38,7 +41,7 @@ func (p *poller) inPollOrder(ctx context.Context, src source, branches []session
 		deadline := p.Now().Add(p.Every / 2)
 		active, quiet := polls.Order(history.facts(), p.Now().Unix())
 		for i, next := range slices.Concat(active, quiet) {
-			canWait := i > len(active) && !p.Once
+			canWait := i > len(active)
 			if canWait && (p.Now().After(deadline) || !src.HasSpareRequests()) {
 				return
 			}
