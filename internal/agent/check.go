@@ -151,8 +151,13 @@ func (r *Report) events(h Host, found []hook, again string) {
 	if r.InPlace {
 		r.Add(good("hooks at " + strings.Join(hooked, ", ") + " in " + r.File))
 	}
-	if event := h.Sessions.Dialog; r.InPlace && event != "" && !slices.Contains(r.Events, event) {
-		r.Add(Finding{Note, "no hook of tundish at " + event + " in " + r.File + ", so nothing tells you of a permission prompt", again})
+	if !r.InPlace || !h.Sessions.Detached {
+		return
+	}
+	for _, event := range []string{h.Sessions.Dialog, h.end} {
+		if !slices.Contains(r.Events, event) {
+			r.Add(Finding{Note, "no hook of tundish at " + event + " in " + r.File + ", so " + lossWithout(event), again})
+		}
 	}
 }
 

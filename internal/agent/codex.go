@@ -36,6 +36,7 @@ func codex() Host {
 			{Name: "Stop", Form: Block, Continues: true, Hooked: true},
 		},
 		WakeEvents: []string{"SessionStart"},
+		end:        EndEvent,
 		alone:      "--no-daemon",
 		moved:      "Codex trusts a hook by its position, and your other hooks have moved: start codex and type /hooks to trust them again",
 		access:     codexAccess(),
@@ -56,8 +57,11 @@ func codex() Host {
 			}
 			return left
 		},
-	}.withHooks(jsonHooks{groups: true, typed: true, strict: true})
+	}.withHooks(jsonHooks{groups: true, typed: true, strict: true, endLimit: codexEndLimit})
 }
+
+// codexEndLimit is the most seconds that Codex gives a hook at EndEvent. It warns of a longer limit.
+const codexEndLimit = 3
 
 func codexHome(p Place) string { return p.folder("CODEX_HOME", ".codex") }
 
@@ -168,9 +172,10 @@ func codexDistrusts(path string, config codexConfig, found []hook) (findings []F
 			trusted = cmp.Or(state.Hash, trusted)
 			enabled = enabled && (state.Enabled == nil || *state.Enabled)
 		}
+		skipped, loss := !enabled || trusted == "" || trusted != codexHash(h), lossWithout(h.event)
 		switch {
-		case h.event == codexDialog && (!enabled || trusted == "" || trusted != codexHash(h)): // mail does not depend on it
-			findings = append(findings, Finding{Note, "Codex skips the hook at " + h.event + ", so nothing tells you of a permission prompt", "start codex and type /hooks"})
+		case skipped && loss != "": // mail does not depend on it
+			findings = append(findings, Finding{Note, "Codex skips the hook at " + h.event + ", so " + loss, "start codex and type /hooks"})
 		case !enabled:
 			events[off] = append(events[off], h.event)
 		case trusted == "":
@@ -185,6 +190,18 @@ func codexDistrusts(path string, config codexConfig, found []hook) (findings []F
 		}
 	}
 	return findings
+}
+
+// lossWithout says what the user loses without a hook that delivers no mail. It returns "" for
+// the other events.
+func lossWithout(event string) string {
+	switch event {
+	case codexDialog:
+		return "nothing tells you of a permission prompt"
+	case EndEvent:
+		return "a conversation that you archive in an app stays open until the app quits"
+	}
+	return ""
 }
 
 // spellings returns a path as it is, and without symbolic links.
@@ -204,15 +221,12 @@ func snake(event string) string {
 // event, the matcher and the hook as JSON with sorted names and defaults.
 func codexHash(h hook) string {
 	handler := map[string]any{
-		"type": "command", "command": h.command, "async": edit.Raw(edit.Member(h.handler, "async")) == "true", "timeout": int64(600),
-	}
-	if n, err := strconv.ParseInt(h.timeout, 10, 64); err == nil {
-		handler["timeout"] = max(1, n)
+		"type": "command", "command": h.command, "async": edit.Raw(edit.Member(h.handler, "async")) == "true", "timeout": codexTimeout(h),
 	}
 	if message := edit.Member(h.handler, "statusMessage"); message != nil {
 		handler["statusMessage"] = edit.Scalar(message)
 	}
-	silent := strings.HasSuffix(h.event, "Stop") // takes no context, so no limit of it
+	silent := strings.HasSuffix(h.event, "Stop") || h.event == EndEvent // takes no context, so no limit of it
 	if n, err := strconv.ParseInt(edit.Raw(edit.Member(h.handler, "additionalContextLimit")), 10, 64); err == nil && !silent {
 		handler["additionalContextLimit"] = n
 	}
@@ -222,4 +236,16 @@ func codexHash(h hook) string {
 		identity["matcher"] = edit.Scalar(matcher)
 	}
 	return fmt.Sprintf("sha256:%x", sha256.Sum256([]byte(domain.JSON(identity))))
+}
+
+// codexTimeout returns the seconds that Codex gives a hook, whatever its file says.
+func codexTimeout(h hook) int64 {
+	seconds, err := strconv.ParseInt(h.timeout, 10, 64)
+	switch {
+	case h.event == EndEvent:
+		return min(max(1, seconds), codexEndLimit)
+	case err != nil:
+		return 600
+	}
+	return max(1, seconds)
 }

@@ -164,7 +164,7 @@ func (d desk) inPlace(t testing.TB, who string) {
 // installed returns the events at which init hooks a role.
 func (h Host) installed() []string {
 	if h.Name == "codex" {
-		return append(h.HookEvents(), "PermissionRequest")
+		return append(h.HookEvents(), "PermissionRequest", "SessionEnd")
 	}
 	return h.HookEvents()
 }

@@ -50,7 +50,7 @@ type Host struct {
 
 	rearm   []string // those of WakeEvents that only matter after a turn that failed or was interrupted
 	moved   string   // what to do after other hooks have moved up in the file; empty for nothing
-	end     string   // the event at which a hook with --auto closes the session; empty for none
+	end     string   // the event at which a hook closes the session, see HooksEnd; empty for none
 	alone   string   // a flag of Start without which hooks do not get the session's variables
 	project string   // the variable that names the project's folder, in hooks but not in the agent's shell
 	access  access   // zero if init cannot let agents answer unattended

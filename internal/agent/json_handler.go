@@ -37,7 +37,7 @@ func (h jsonHooks) line(words []string, event string) string {
 }
 
 // handler is a hook as JSON.
-func (h jsonHooks) handler(line string) string {
+func (h jsonHooks) handler(event, line string) string {
 	var b bytes.Buffer
 	b.WriteByte('{')
 	if h.typed {
@@ -51,7 +51,7 @@ func (h jsonHooks) handler(line string) string {
 	if h.direct {
 		command = domain.JSON(words[0]) + `,"args":` + domain.JSON(words[1:])
 	}
-	fmt.Fprintf(&b, `%s:%s,%s:%d`, domain.JSON(h.command[0]), command, domain.JSON(h.timeout), h.limitOf(line))
+	fmt.Fprintf(&b, `%s:%s,%s:%d`, domain.JSON(h.command[0]), command, domain.JSON(h.timeout), h.limitOf(event, line))
 	if h.rewake && wakes(words) {
 		b.WriteString(`,"asyncRewake":true`)
 	}
@@ -60,11 +60,11 @@ func (h jsonHooks) handler(line string) string {
 }
 
 // entry is an element of an event's array.
-func (h jsonHooks) entry(line string) string {
+func (h jsonHooks) entry(event, line string) string {
 	if h.groups {
-		return `{"hooks":[` + h.handler(line) + `]}`
+		return `{"hooks":[` + h.handler(event, line) + `]}`
 	}
-	return h.handler(line)
+	return h.handler(event, line)
 }
 
 // setCommand changes the command of a hook.

@@ -24,6 +24,7 @@ type jsonHooks struct {
 	direct       bool     // a hook has command and args, which the host runs without a shell
 	command      []string // members that may hold the command, by default command; the first is written
 	timeout      string   // member with the time limit, by default timeout
+	endLimit     int      // the time limit at the host's end event, if it allows less there
 }
 
 // withHooks gives a host its editor, with a limit of five seconds.
@@ -143,14 +144,17 @@ func (h jsonHooks) pullEvents(auto bool) []string {
 	if dialog := h.host.Sessions.Dialog; dialog != "" {
 		events = append(events, dialog)
 	}
-	if auto && h.host.end != "" {
+	if h.host.HooksEnd(auto) {
 		events = append(events, h.host.end)
 	}
 	return events
 }
 
-// limitOf is the time limit that init writes for a command.
-func (h jsonHooks) limitOf(line string) int {
+// limitOf is the time limit that init writes for a command at an event.
+func (h jsonHooks) limitOf(event, line string) int {
+	if event == h.host.end && h.endLimit != 0 {
+		return h.endLimit
+	}
 	if words, _ := split(line); h.rewake && wakes(words) {
 		return wakeLimit
 	}
@@ -176,7 +180,7 @@ func (h jsonHooks) set(text []byte, words []string) ([]byte, error) {
 		return nil, err
 	}
 	for i, at := range slices.Backward(found) { // so that the places of the others stay
-		needless := at.event == h.host.end && auto(at.words) && !auto(words) || h.host.wakeOff && wakes(at.words)
+		needless := at.event == h.host.end && auto(at.words) && !h.host.HooksEnd(auto(words)) || h.host.wakeOff && wakes(at.words)
 		if needless || slices.IndexFunc(found, func(other hook) bool { return other.samePurpose(at.event, at.words) }) < i {
 			h.drop(d, at)
 			prune(d, edit.Member(d.Root, "hooks"), at.event, nil)
@@ -208,17 +212,17 @@ func (h jsonHooks) setEvent(d *edit.JSON, event string, words []string) {
 	i := slices.IndexFunc(found, func(at hook) bool { return at.samePurpose(event, words) })
 	switch {
 	case array == nil:
-		d.Insert(all, event, "["+h.entry(line)+"]")
+		d.Insert(all, event, "["+h.entry(event, line)+"]")
 	case i < 0:
-		d.Insert(array, "", h.entry(line))
+		d.Insert(array, "", h.entry(event, line))
 	default:
 		if found[i].misread || !h.same(found[i].command, line) {
 			h.setCommand(d, found[i], line)
 		}
 		if found[i].timeout == "" {
-			d.Insert(found[i].handler, h.timeout, strconv.Itoa(h.limitOf(line)))
+			d.Insert(found[i].handler, h.timeout, strconv.Itoa(h.limitOf(event, line)))
 		} else if found[i].waitsADay() {
-			d.SetNumber(edit.Member(found[i].handler, h.timeout), h.limitOf(line))
+			d.SetNumber(edit.Member(found[i].handler, h.timeout), h.limitOf(event, line))
 		}
 	}
 }

@@ -35,7 +35,7 @@ func inserted(name, value string, where func(d *edit.JSON, at hook) *edit.Value)
 			return nil
 		}
 		command := strings.Replace(at.command, "--as ann", value, 1)
-		d.Insert(c, name, map[bool]string{true: h.entry(command), false: value}[strings.HasPrefix(value, "--as")])
+		d.Insert(c, name, map[bool]string{true: h.entry(at.event, command), false: value}[strings.HasPrefix(value, "--as")])
 		return d.Text()
 	}
 }
@@ -79,7 +79,7 @@ func handEdits() []handEdit {
 			return edit.Items(at.array)[at.i].Value
 		})},
 		{"another event", false, func(h jsonHooks, d *edit.JSON, at hook) []byte {
-			d.Insert(edit.Member(d.Root, "hooks"), "Mine", "["+h.entry(at.command)+"]")
+			d.Insert(edit.Member(d.Root, "hooks"), "Mine", "["+h.entry("Mine", at.command)+"]")
 			return d.Text()
 		}},
 	}
@@ -300,9 +300,9 @@ func TestSETUP6_TwoSubscribers(t *testing.T) {
 	}
 	all := edit.Member(doc.Root, "hooks")
 	for _, event := range h.host.HookEvents() {
-		doc.Insert(edit.Member(all, event), "", h.entry(h.line(d.host.Command(binary, "eve"), event)))
+		doc.Insert(edit.Member(all, event), "", h.entry(event, h.line(d.host.Command(binary, "eve"), event)))
 	}
-	doc.Insert(all, "Mine", "["+h.entry(h.line(d.host.Command(binary, "zoe"), "Mine"))+"]")
+	doc.Insert(all, "Mine", "["+h.entry("Mine", h.line(d.host.Command(binary, "zoe"), "Mine"))+"]")
 	text = doc.Text()
 	d.write(t, text)
 	for _, who := range []string{"", "ann", "eve"} {

@@ -113,9 +113,9 @@ func (h jsonHooks) usual(at hook) bool {
 // plain reports whether a hook, with its group if that goes with it, is as init
 // writes it but for space.
 func (h jsonHooks) plain(at hook) bool {
-	is, want := at.handler, h.handler(at.command)
+	is, want := at.handler, h.handler(at.event, at.command)
 	if at.onlyHookInGroup() {
-		is, want = edit.Items(at.array)[at.i].Value, h.entry(at.command)
+		is, want = edit.Items(at.array)[at.i].Value, h.entry(at.event, at.command)
 	}
 	if at.waitsADay() {
 		want = strings.Replace(want, ":"+strconv.Itoa(wakeLimit), ":"+earlierWakeLimit, 1)

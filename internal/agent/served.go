@@ -32,7 +32,7 @@ func (h Host) Served(p Place) (who string) {
 
 // runs reports whether nothing is known that keeps the host from running a hook.
 func (h Host) runs(p Place, at hook) bool {
-	if at.event != "" && at.event == h.Sessions.Dialog { // it reads no mail
+	if at.event != "" && (at.event == h.Sessions.Dialog || at.event == h.end) { // it reads no mail
 		return false
 	}
 	return h.watch == nil || !slices.ContainsFunc(h.watch(p, h.Path(p), []hook{at}), func(f Finding) bool { return f.State == Bad })

@@ -97,6 +97,10 @@ func (h Host) WakesFrom() string {
 	return " once they have had a first prompt"
 }
 
+// HooksEnd reports whether a hook at EndEvent closes the host's sessions. One with a role needs no
+// such hook, unless its process can outlive it. auto says that the hooks have --auto.
+func (h Host) HooksEnd(auto bool) bool { return h.end != "" && (auto || h.Sessions.Detached) }
+
 // InHook reports whether a process has a variable that a host sets only for its hooks.
 func InHook(getenv func(string) string) bool {
 	return getenv(claudeProject) != "" || getenv(geminiProject) != ""

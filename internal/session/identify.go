@@ -215,13 +215,18 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, desk *rule
 	return s, nil
 }
 
-// End closes the session of a hook whose host is about to exit.
+// End closes the session of a hook whose host is about to exit, or whose app has unloaded it.
 func (r *Registry) End(ctx context.Context, in *app.Inbox, h *Hook) error {
 	if h.Host.ModeOf(h.Getenv) == agent.Headless && !h.Input.Switches() {
 		r.Records.EndScript(r.describe(h))
 	}
 	s := r.Records.ByID(h.Host.Name, h.Input.Session)
 	if s == nil || s.Conversation != h.Input.Session || !r.continues(h, s) || h.Input.Switches() {
+		return nil
+	}
+	// Codex also ends a conversation that a terminal has left with /clear, and gives no reason. So
+	// a terminal is closed only with its process (SES-8).
+	if h.Host.Sessions.Detached && (!s.App || process.OfHost(h.Host, h.process()).ID != s.Process) {
 		return nil
 	}
 	return r.Update(ctx, in, s, func(_ context.Context, _ *rules.Desk, s *Record) error {

@@ -162,3 +162,16 @@ func TestEachConversationOfAnAppIsASession(t *testing.T) {
 		t.Errorf("after the end of one, %+v are open", left)
 	}
 }
+
+// Rules: SES-8.6
+func TestTheEndOfAConversationClosesNoTerminalOfCodex(t *testing.T) {
+	d := newDesk(t)
+	terminal := d.start("codex", d.clone("app", "me/app", "main"))
+	d.has(terminal.fire("SessionStart"), "You are app.codex ")
+
+	d.must(d.End(t.Context(), d.inbox, &terminal.hook)) // a minute after /clear, and before the next prompt
+
+	if open := d.Living(); len(open) != 1 {
+		t.Errorf("%d sessions are open, want the terminal", len(open))
+	}
+}

@@ -106,7 +106,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h agent.Host, request app.Pull
 		return cli.Usage(fmt.Sprintf("use %d or more: the first line is part of it", least), "--max-bytes is too small for a hook")
 	}
 	request.Program = shownProgram(env, request.MaxBytes-hook.LeadBytes())
-	if hook.Input = hookInput(env, h, env.Begun.Add(limit.usable())); hook.Input.Event == agent.EndEvent && f.auto {
+	if hook.Input = hookInput(env, h, env.Begun.Add(limit.usable())); hook.Input.Event == agent.EndEvent && (f.auto || h.HooksEnd(false)) {
 		ctx, cancel := limit.bound(cmd.Context(), env.Begun)
 		defer cancel()
 		// Without a deadline the store shortens its log at the end. No mail is lost if the host kills that.

@@ -1,5 +1,6 @@
 // An app with a `codex app-server` of its own. Each line of its input is a prompt, whose first
-// word names the conversation. One that an earlier start has begun is resumed.
+// word names the conversation. One that an earlier start has begun is resumed. The prompt
+// /archive archives it.
 import { spawn } from "node:child_process";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { createInterface } from "node:readline";
@@ -34,6 +35,7 @@ for await (const text of createInterface({ input: process.stdin, terminal: false
   if (!text) continue;
   const [name] = text.split(" ");
   threads[name] ??= await load(name);
-  await call("turn/start", { threadId: threads[name], input: [{ type: "text", text }] });
+  if (text.endsWith(" /archive")) await call("thread/archive", { threadId: threads[name] });
+  else await call("turn/start", { threadId: threads[name], input: [{ type: "text", text }] });
 }
 server.stdin.end();
