@@ -3,6 +3,7 @@ package service
 import (
 	"context"
 	"errors"
+	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
@@ -91,6 +92,8 @@ func (w *waiting) outlast(ctx context.Context, err error) (app.Step, error) {
 		w.mayAppear = true
 		w.reached.Store(true)
 		return app.Rest, nil
+	case w.o.Mode == Waker && code == domain.Full:
+		return retryAfterFullDisk(ctx)
 	case w.o.Mode == Waker && passes:
 		return app.Rest, nil
 	case w.away(err) && (w.o.Mode == Waker || w.reached.Load()):
@@ -104,6 +107,20 @@ func (w *waiting) outlast(ctx context.Context, err error) (app.Step, error) {
 		return app.Done, err
 	}
 	return app.Soon, nil
+}
+
+// fullDiskPause is the time between two tries on a full disk.
+const fullDiskPause = time.Second
+
+// retryAfterFullDisk pauses, and asks for another look. Nothing tells a waiter that there is room
+// again, and no other would take its place before the session's next turn (WAKE-2).
+func retryAfterFullDisk(ctx context.Context) (app.Step, error) {
+	select {
+	case <-ctx.Done():
+		return app.Done, context.Cause(ctx)
+	case <-time.After(fullDiskPause):
+		return app.Soon, nil
+	}
 }
 
 // away reports whether an error passes when the server is back: after a restart, a time in

@@ -24,12 +24,13 @@ type quietServer struct {
 func (quietServer) Commits(context.Context) (int64, error) { return 0, nil }
 
 // waitThrough runs a wait whose looks have the given results. It returns the notes and the error.
-func waitThrough(t *testing.T, results []error) (notes []string, err error) {
+func waitThrough(t *testing.T, mode Mode, results []error) (notes []string, err error) {
 	t.Helper()
 	s, err := Open(t.Context(), Options{
-		Mode: Server, Database: "postgres://db/mail",
-		Open: func(context.Context) (Store, error) { return quietServer{}, nil },
-		Note: func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) },
+		Mode: mode, Database: "postgres://db/mail",
+		Open:   func(context.Context) (Store, error) { return quietServer{}, nil },
+		Exists: func(context.Context) (bool, error) { return true, nil },
+		Note:   func(format string, args ...any) { notes = append(notes, fmt.Sprintf(format, args...)) },
 		Inbox: func(store storage.Store) (*app.Inbox, error) {
 			return app.New(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()})
 		},
@@ -68,7 +69,7 @@ func TestAWaitReportsEachOutageOnceAndOutlastsIt(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				notes, err := waitThrough(t, c.results)
+				notes, err := waitThrough(t, Server, c.results)
 				if want := slices.Repeat([]string{"down; tundish goes on when the server is back"}, c.outages); !slices.Equal(notes, want) {
 					t.Errorf("the notes are %q, want %q", notes, want)
 				}
@@ -76,6 +77,18 @@ func TestAWaitReportsEachOutageOnceAndOutlastsIt(t *testing.T) {
 					t.Errorf("the wait ended with %v, want %v", err, c.ends)
 				}
 			})
+		})
+	}
+}
+
+// Rules: WAKE-2.9
+func TestOnlyAWakerOutlastsAFullDisk(t *testing.T) {
+	var full error = &domain.Error{Code: domain.Full, Text: "the disk is full"}
+	for mode, want := range map[Mode]error{Waker: nil, Server: full} {
+		synctest.Test(t, func(t *testing.T) {
+			if _, err := waitThrough(t, mode, slices.Repeat([]error{full}, 100)); !errors.Is(err, want) {
+				t.Errorf("in mode %v the wait ended with %v, want %v", mode, err, want)
+			}
 		})
 	}
 }

@@ -29,6 +29,7 @@ type Waiter struct {
 	session  *Record
 	release  func(done bool)
 	sleep    func(time.Duration)
+	written  writtenItems
 
 	desk        *rules.Desk
 	mail, ready *app.Watcher // what is for this session, and what of that wakes it now
@@ -57,6 +58,7 @@ func (w *Waiter) Look(ctx context.Context, in *app.Inbox, reopened bool) (step a
 		return app.Done, nil
 	}
 	if reopened {
+		w.written = nil // the ids are those of another database
 		if err := w.watch(in); err != nil {
 			return app.Rest, err
 		}

@@ -115,6 +115,9 @@ func (w *Waiter) print(ctx context.Context, in *app.Inbox) (bool, error) {
 	p.MaxBytes, p.Program, p.Whole = host.MaxBytes-mail.leadBytes(), w.hook.Program, mail.note
 	p.Form = func(plan inbox.Plan) ([]byte, error) {
 		text = mail.text(plan)
+		if anyNew := w.written.add(plan); !anyNew {
+			return nil, nil
+		}
 		return []byte(text), nil
 	}
 	pulled, err := in.Pull(ctx, p, w.hook.Out)

@@ -158,7 +158,8 @@ func (r *Store) Register(s Wakeable, timesOut bool) (_ *Registration, ok bool, e
 		if locked && IsAt(file, path) {
 			s.Woken = before.Woken
 			own := &Registration{Wakeable: s, file: file}
-			return own, true, own.write()
+			_ = own.write() // the lock makes it the waiter, also on a full disk; only status reads the text
+			return own, true, nil
 		}
 		other := filelock.Holder(file)
 		_ = file.Close()
