@@ -30,8 +30,8 @@ type database struct {
 	remote bool
 	file   fs.FileInfo // for which Store was opened; nil for none
 
-	lent     atomic.Bool // a wait uses notified
-	notified *watch.Watch
+	lent     atomic.Bool   // a wait uses notified
+	notified storage.Watch // the one watch that gets notifications of the system; nil before the first wait
 }
 
 // open opens the store, unless it is open for the file that is at the path now. An open
@@ -60,22 +60,31 @@ func (d *database) Watch() storage.Watch {
 	if server, ok := d.Store.(storage.Operated); ok {
 		return watch.NewCount(server.Commits)
 	}
-	if d.o.Mode == Waker || d.lent.Swap(true) {
+	if d.lent.Swap(true) {
 		return watch.NewPoll(d.o.Database)
 	}
-	if d.notified == nil {
-		d.notified = watch.New(d.o.Database, func(err error) {
-			d.o.Note("the system does not report changes of files, so tundish looks twice a second: %v", err)
-		})
+	switch notified := d.notified.(type) {
+	case nil:
+		d.notified = d.newWatch()
+	case *watch.Watch:
+		notified.Restart()
 	}
-	d.notified.Restart()
 	return loan{d.notified, &d.lent}
+}
+
+func (d *database) newWatch() storage.Watch {
+	if d.o.Mode == Waker {
+		return watch.NewSleepingPoll(d.o.Database)
+	}
+	return watch.New(d.o.Database, func(err error) {
+		d.o.Note("the system does not report changes of files, so tundish looks twice a second: %v", err)
+	})
 }
 
 // loan is a watch that stays open after its wait. On macOS it holds the files of the
 // database, and closing them would release the store's locks.
 type loan struct {
-	*watch.Watch
+	storage.Watch
 	lent *atomic.Bool
 }
 

@@ -23,9 +23,9 @@ const (
 	// Command does one thing at a time. When it waits, the database need not exist yet, and
 	// may be deleted and created again (WAIT-2).
 	Command Mode = iota
-	// Waker is a Command that waits for one session. It polls the files, so that a write
-	// does not wake many processes. It outlasts all errors that can pass, because nobody
-	// starts it again while the session is idle.
+	// Waker is a Command that waits for one session. There may be many, so it sleeps only until
+	// the first write, and polls a busy database. It outlasts all errors that can pass, because
+	// nobody starts it again while the session is idle.
 	Waker
 	// Server answers concurrent calls. Its notes name arguments, and not flags.
 	Server

@@ -35,12 +35,8 @@ func (c *Count) Next(ctx context.Context, soon bool) error {
 		c.pause = quick
 	}
 	for waited := time.Duration(0); waited < slow; {
-		timer := time.NewTimer(c.pause)
-		select {
-		case <-ctx.Done():
-			timer.Stop()
-			return context.Cause(ctx)
-		case <-timer.C:
+		if err := pause(ctx, c.pause); err != nil {
+			return err
 		}
 		waited += c.pause
 		c.pause = min(c.pause+c.pause/4, idle)

@@ -84,10 +84,7 @@ func (w *Watch) Next(ctx context.Context, soon bool) error {
 			w.pause = min(w.pause, w.longest())
 			return nil
 		case event := <-w.events():
-			if event.Name == w.folder && event.Has(fsnotify.Remove|fsnotify.Rename) {
-				w.known = nil // a new folder in its place may have the same inode
-			}
-			if !told && w.concerns(event) {
+			if w.receive(event) && !told {
 				told = true
 				timer.Reset(burst)
 			}
@@ -172,6 +169,14 @@ func lowestExisting(file string) (folder, next string) {
 		}
 		folder, next = above, filepath.Base(folder)
 	}
+}
+
+// receive notes the end of the watched folder, and reports whether an event is about the database.
+func (w *Watch) receive(event fsnotify.Event) bool {
+	if event.Name == w.folder && event.Has(fsnotify.Remove|fsnotify.Rename) {
+		w.known = nil // a new folder in its place may have the same inode
+	}
+	return w.concerns(event)
 }
 
 // concerns reports whether an event is about the database. The file of its locks does not

@@ -1,0 +1,5 @@
+//go:build !linux
+
+package watch
+
+func newAlarm(path string) alarm { return newWatchAlarm(path) }
