@@ -12,7 +12,6 @@ import (
 )
 
 const (
-	notifyTick    = 400 * time.Millisecond
 	notifyRefresh = 5 * time.Second // a wait and the rate limit end without any change
 	notifyLetters = 50
 )
@@ -28,13 +27,16 @@ func (s *Service) Notify(ctx context.Context, settings func() (person string, co
 	defer n.Close()
 	var seen [2]any
 	var looked time.Time
-	tick := time.Tick(notifyTick)
 	return s.Wait(ctx, func(ctx context.Context, _ bool) (app.Step, error) {
-		<-tick
 		stored, err := s.Inbox.Version(ctx)
-		version := [2]any{stored, s.Sessions.Version(time.Now())}
+		sessions, working := s.Sessions.Stops()
+		next := app.Rest
+		if working { // no hook and no write tells of a dialog
+			next = app.Soon
+		}
+		version := [2]any{stored, sessions}
 		if err == nil && version == seen && time.Since(looked) < notifyRefresh {
-			return app.Soon, nil
+			return next, nil
 		}
 		seen, looked = version, time.Now()
 		person, command, broken := settings()
@@ -48,7 +50,7 @@ func (s *Service) Notify(ctx context.Context, settings func() (person string, co
 		if blocking == 0 && len(s.Sessions.Living()) == 0 {
 			return app.Done, err
 		}
-		return app.Soon, err
+		return next, err
 	})
 }
 

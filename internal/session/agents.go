@@ -11,7 +11,6 @@ import (
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session/git"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
-	"github.com/tundish-go/tundish/internal/session/screen"
 )
 
 // Agent says how mail wakes the sessions of an agent.
@@ -133,7 +132,7 @@ func (r *Registry) sessions(now time.Time, closed []*Record) map[string]Agent {
 }
 
 func (r *Registry) show(s *Record, now time.Time) Session {
-	busy, dialog := screen.Activity(s)
+	busy, dialog := r.traces.Activity(s)
 	shown := Session{Host: s.Host, Folder: s.Folder, Branch: git.CheckedOut(s.Folder), State: Idle, Dialog: dialog}
 	if !reconcile.Moved(s) {
 		shown.Upstream = s.Upstream
@@ -142,7 +141,7 @@ func (r *Registry) show(s *Record, now time.Time) Session {
 		shown.Pushed = append(shown.Pushed, push.Upstream)
 	}
 	if host, _ := agent.Find(s.Host); !busy && (s.Working || s.Worked < s.Shown) { // no hook has ended its last turn
-		if reset := host.LimitedUntil(s.Transcript); rules.Limited(reset, now) {
+		if reset := r.traces.LimitedUntil(host, s); rules.Limited(reset, now) {
 			shown.LimitedUntil = reset
 		}
 	}

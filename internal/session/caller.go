@@ -9,7 +9,6 @@ import (
 	"github.com/tundish-go/tundish/internal/agent"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session/process"
-	"github.com/tundish-go/tundish/internal/session/screen"
 )
 
 // Call says where a command or a call of a tool comes from.
@@ -104,7 +103,7 @@ func (r *Registry) MissesOutput(c Caller) bool {
 	if s == nil {
 		return true
 	}
-	busy, _ := screen.Activity(s)
+	busy, _ := r.traces.Activity(s)
 	return !busy
 }
 

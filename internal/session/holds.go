@@ -2,6 +2,7 @@ package session
 
 import (
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -14,19 +15,26 @@ import (
 	"github.com/tundish-go/tundish/internal/session/screen"
 )
 
-// facts observes what may keep mail from waking a session. shown is the conversation to notify.
-func (r *Registry) facts(ctx context.Context, host agent.Host, s *Record, desk *rules.Desk, w rules.Waiter, now time.Time) (f rules.Facts, shown string) {
-	f = rules.Facts{Session: s, Desk: desk, Now: now, Waiter: w}
-	f.Busy, f.Dialog = screen.Activity(s)
+// facts observes what may keep mail from waking a session, apart from its screen.
+func (r *Registry) facts(host agent.Host, s *Record, desk *rules.Desk, w rules.Waiter, now time.Time) rules.Facts {
+	f := rules.Facts{Session: s, Desk: desk, Now: now, Waiter: w}
+	f.Busy, f.Dialog = r.traces.Activity(s)
 	f.Busy = f.Busy && (host.Sessions.Activity != nil || !w.Runs) // a plugin's waiter runs only while it is idle
 	if !f.Busy {
-		f.Reset = host.LimitedUntil(s.Transcript)
+		f.Reset = r.traces.LimitedUntil(host, s)
 	}
-	if shown = s.Conversation; host.Sessions.Detached && w.Runs && !f.Busy {
-		shown = screen.Showing(ctx, r.Records, host, s)
-		f.ScreenUnknown = shown == ""
+	return f
+}
+
+// observeScreen completes the facts of a session that has mail, and returns the conversation to
+// notify. It may have to list all processes.
+func (r *Registry) observeScreen(ctx context.Context, host agent.Host, f *rules.Facts) (shown string) {
+	if !host.Sessions.Detached || !f.Waiter.Runs || f.Busy {
+		return f.Session.Conversation
 	}
-	return f, shown
+	shown = screen.Showing(ctx, r.Records, host, f.Session)
+	f.ScreenUnknown = shown == ""
+	return shown
 }
 
 func mailboxOf(s *Record) inbox.Subscription {
@@ -64,19 +72,35 @@ func (r *Registry) Holds(ctx context.Context, overview app.Overview, now time.Ti
 	return all
 }
 
+// Stops returns a text that changes when a session opens or closes, begins or ends a turn, or
+// shows a dialog. Working reports whether one is in a turn, and so may stop at any moment. Unlike
+// Holds, it reads no unchanged file and asks for no process of an idle session.
+func (r *Registry) Stops() (fingerprint string, working bool) {
+	var text []byte
+	for _, s := range r.Records.Sessions() {
+		busy, dialog := r.traces.Activity(s)
+		text = fmt.Appendln(text, s.Key, s.Asked, busy, dialog)
+		working = working || busy && dialog == "" && r.Alive(s)
+	}
+	return string(text), working
+}
+
 // holdsOf returns each reason of an open session once.
 func (r *Registry) holdsOf(ctx context.Context, s *Record, desk *rules.Desk, unread map[string][]inbox.Subscription, now time.Time) (holds []rules.Hold) {
 	host, _ := agent.Find(s.Host)
 	waiter := r.Records.Wakeable(s).Waiter()
 	signs, _ := r.Signs(s.Name, reconcile.MarkID(s))
 	waiter.Killed = signs.Killed && !waiter.Runs
-	f, _ := r.facts(ctx, host, s, desk, waiter, now)
+	f, mail := r.facts(host, s, desk, waiter, now), slices.Concat(unread[s.Name], unread[s.Role])
+	if len(mail) > 0 {
+		r.observeScreen(ctx, host, &f)
+	}
 	add := func(hold rules.Hold) {
 		if hold.Reason != "" && !slices.ContainsFunc(holds, func(h rules.Hold) bool { return h.Reason == hold.Reason }) {
 			holds = append(holds, hold)
 		}
 	}
-	for _, sub := range slices.Concat(unread[s.Name], unread[s.Role]) {
+	for _, sub := range mail {
 		if reads(s, sub, nil) {
 			add(r.check(f, sub))
 		}

@@ -64,7 +64,7 @@ func (r *Registry) metLimit(host agent.Host, s *Record) bool {
 		return false
 	}
 	delivered := r.Records.TurnMailTime(s)
-	return !delivered.IsZero() && rules.MetLimit(delivered, host.LimitedUntil(s.Transcript))
+	return !delivered.IsZero() && rules.MetLimit(delivered, r.traces.LimitedUntil(host, s))
 }
 
 // repeat writes that mail for the second and last time.

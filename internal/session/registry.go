@@ -10,6 +10,7 @@ import (
 	"github.com/tundish-go/tundish/internal/session/polling"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
 	"github.com/tundish-go/tundish/internal/session/records"
+	"github.com/tundish-go/tundish/internal/session/screen"
 )
 
 type (
@@ -20,12 +21,13 @@ type (
 )
 
 // Registry knows one user's sessions on this machine that use one database. It keeps
-// no state in memory, and is safe for concurrent use.
+// in memory only what unchanged files have told, and is safe for concurrent use.
 type Registry struct {
 	*reconcile.Reconciler
 	polling.Supervisor
 
-	check func(rules.Facts, inbox.Subscription) rules.Hold // rules.Check, for both the waiter and status
+	check  func(rules.Facts, inbox.Subscription) rules.Hold // rules.Check, for both the waiter and status
+	traces screen.Traces
 }
 
 // Open returns the registry of a database. It creates no file. local is the path next to
@@ -34,5 +36,5 @@ func Open(home, local string, server bool) *Registry {
 	absolute, _ := filepath.Abs(local) // without a working directory, the database cannot be opened either
 	database := filepath.Join(git.Resolve(filepath.Dir(absolute)), filepath.Base(absolute))
 	r := &reconcile.Reconciler{Marks: marks.Beside(local, server), Records: records.Open(home, database), Home: home, Server: server}
-	return &Registry{r, polling.For(r), rules.Check}
+	return &Registry{Reconciler: r, Supervisor: polling.For(r), check: rules.Check}
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/tundish-go/tundish/internal/session/process"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
 	"github.com/tundish-go/tundish/internal/session/records"
-	"github.com/tundish-go/tundish/internal/session/screen"
 )
 
 // Waiter waits for the mail of one session, and wakes the session. It belongs to one
@@ -31,7 +30,8 @@ type Waiter struct {
 	sleep    func(time.Duration)
 	written  writtenItems
 
-	desk        *rules.Desk
+	follower    reconcile.Follower
+	desk        *rules.Desk  // who shares its routes; empty while there is no mail
 	mail, ready *app.Watcher // what is for this session, and what of that wakes it now
 	facts       rules.Facts  // for ready
 	next        rules.Hold   // of what ready has left out, the hold that ends first
@@ -59,14 +59,15 @@ func (w *Waiter) Look(ctx context.Context, in *app.Inbox, reopened bool) (step a
 	}
 	if reopened {
 		w.written = nil // the ids are those of another database
+		w.follower = reconcile.Follower{}
 		if err := w.watch(in); err != nil {
 			return app.Rest, err
 		}
 	}
 	if s := w.session; reconcile.Moved(s) {
-		return app.Soon, w.registry.Route(ctx, in, s, s.Recipes)
+		return app.Soon, w.registry.Reroute(ctx, in, s)
 	}
-	if err := w.registry.Follow(ctx, in, w.session); err != nil {
+	if err := w.follower.Follow(ctx, w.registry.Reconciler, in, w.session); err != nil {
 		return app.Rest, err
 	}
 	w.registry.StartPoller(ctx, w.hook.Poll, w.session)
@@ -81,7 +82,8 @@ func (w *Waiter) Look(ctx context.Context, in *app.Inbox, reopened bool) (step a
 	case pending.key != "":
 		return w.wakeInTime(ctx, in, pending)
 	}
-	if w.announced = ""; time.Since(w.skimmed) > skimTime {
+	// All waiters skim at about the same time, since each one's write wakes the others.
+	if w.announced = ""; !w.skimmed.Truncate(skimTime).Equal(time.Now().Truncate(skimTime)) {
 		err = w.skim(ctx, in)
 	}
 	return app.Rest, err
@@ -99,9 +101,7 @@ func (w *Waiter) reload() bool {
 		}
 		w.registry.Records.Renew(s)
 	}
-	if w.desk = new(rules.Desk); len(w.session.Routes) > 0 {
-		w.desk = w.registry.Observe()
-	}
+	w.desk = new(rules.Desk)
 	return process.Runs(w.Process) && (w.hook.Host.Sessions.Notify != nil || w.hook.Out.HasReader())
 }
 
@@ -113,10 +113,15 @@ type unread struct {
 }
 
 func (w *Waiter) pending(ctx context.Context) (u unread, err error) {
-	if busy, _ := screen.Activity(w.session); !busy && w.registry.metLimit(w.hook.Host, w.session) {
+	if busy, _ := w.registry.traces.Activity(w.session); !busy && w.registry.metLimit(w.hook.Host, w.session) {
 		return unread{key: records.MailKey(w.session.Key, w.registry.Records.TurnMailTime(w.session).UnixMicro()), again: true}, nil
 	}
-	if u.Pending, err = w.mail.Look(ctx); u.Items > 0 {
+	u.Pending, err = w.mail.Look(ctx)
+	if u.Items > 0 && len(w.session.Routes) > 0 { // only now does it matter who else is on those routes
+		w.desk = w.registry.ObserveSharers(w.session)
+		u.Pending, err = w.mail.Look(ctx)
+	}
+	if u.Items > 0 {
 		u.key = records.MailKey(u.Subscriber, u.First)
 	}
 	return u, err
@@ -178,7 +183,8 @@ func (w *Waiter) skim(ctx context.Context, in *app.Inbox) error {
 func (w *Waiter) wakeInTime(ctx context.Context, in *app.Inbox, mail unread) (app.Step, error) {
 	waiter := w.Waiter()
 	waiter.Runs, w.next = true, rules.Hold{}
-	w.facts, w.shown = w.registry.facts(ctx, w.hook.Host, w.session, w.desk, waiter, w.hook.Now())
+	w.facts = w.registry.facts(w.hook.Host, w.session, w.desk, waiter, w.hook.Now())
+	w.shown = w.registry.observeScreen(ctx, w.hook.Host, &w.facts)
 	if mail.again {
 		w.facts.Waiter.Only = nil
 		if w.wakes(mailboxOf(w.session)) {

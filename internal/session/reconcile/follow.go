@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -13,20 +14,80 @@ import (
 
 // Follow binds a session to those of its pushed branches that have news, and lets go of the others.
 func (r *Reconciler) Follow(ctx context.Context, in *app.Inbox, s *rules.Session) error {
-	if len(s.Pushes.Branches) == 0 || len(s.Recipes) == 0 {
-		return nil
-	}
-	before := s.Pushes
-	next, bound, err := r.readNews(ctx, in, s)                    // without the lock, as mostly nothing changes
-	if err != nil || bound && s.HasPushes && next.Equal(before) { // an earlier release drops HasPushes
+	next, err := r.follow(ctx, in, s, s.Pushes)
+	if err != nil {
 		return err
 	}
-	return r.Update(ctx, in, s, func(ctx context.Context, _ *rules.Desk, s *rules.Session) (err error) {
+	return r.saveProgress(ctx, s, next)
+}
+
+// maxUnsaved is how long a Follower keeps its progress to itself. The next process looks at the
+// items of that time again.
+const maxUnsaved = 5 * time.Minute
+
+// Follower follows the pushes of one session in a process that waits. All waiters see each item at
+// the same moment, and most items are about other branches. So it notes those in memory, and
+// takes no lock for them (WAKE-2.8). Its zero value is ready.
+type Follower struct {
+	stored, ahead rules.Pushes // as the record has them, and with the progress since
+	saved         time.Time    // when the two were last equal
+}
+
+// Follow is [Reconciler.Follow].
+func (f *Follower) Follow(ctx context.Context, r *Reconciler, in *app.Inbox, s *rules.Session) error {
+	if !s.Pushes.Equal(f.stored) {
+		f.ahead = s.Pushes
+	}
+	if s.Pushes.Equal(f.ahead) {
+		f.saved = time.Now()
+	}
+	next, err := r.follow(ctx, in, s, f.ahead)
+	if err != nil {
+		return err
+	}
+	if time.Since(f.saved) > maxUnsaved {
+		err = r.saveProgress(ctx, s, next)
+	}
+	f.stored, f.ahead = s.Pushes, next
+	return err
+}
+
+// follow looks at the items after those that from has seen. If they change a branch of the session,
+// it stores and binds that. It returns the session's pushes with the progress, which may be unsaved.
+func (r *Reconciler) follow(ctx context.Context, in *app.Inbox, s *rules.Session, from rules.Pushes) (rules.Pushes, error) {
+	if len(s.Pushes.Branches) == 0 || len(s.Recipes) == 0 {
+		return s.Pushes, nil
+	}
+	before, ahead := s.Pushes, *s
+	ahead.Pushes = from
+	next, bound, err := r.readNews(ctx, in, &ahead) // without the lock, as mostly nothing changes
+	bindingsHold := bound && s.HasPushes            // an earlier release drops HasPushes
+	if err != nil || bindingsHold && slices.Equal(next.Branches, before.Branches) {
+		return next, err
+	}
+
+	err = r.Update(ctx, in, s, func(ctx context.Context, _ *rules.Desk, s *rules.Session) (err error) {
 		if !s.Pushes.Equal(before) {
 			next, _, err = r.readNews(ctx, in, s)
 		}
 		s.Pushes = next
 		return err
+	})
+	return s.Pushes, err
+}
+
+// saveProgress stores which items a session has looked at, unless another process has changed its
+// pushes meanwhile. No binding depends on that, so it observes no other session.
+func (r *Reconciler) saveProgress(ctx context.Context, s *rules.Session, next rules.Pushes) error {
+	if next.Equal(s.Pushes) {
+		return nil
+	}
+	return r.Records.Change(ctx, func(context.Context) error {
+		if stored := r.Records.Pushes(s); !stored.Equal(s.Pushes) {
+			return nil
+		}
+		s.Pushes = next
+		return r.Records.SavePushes(s)
 	})
 }
 

@@ -22,8 +22,18 @@ type Reconciler struct {
 }
 
 // Observe observes the recorded sessions.
-func (r *Reconciler) Observe() *rules.Desk {
-	open := r.Records.Sessions()
+func (r *Reconciler) Observe() *rules.Desk { return r.observe(r.Records.Sessions()) }
+
+// ObserveSharers observes the sessions that are on a route of s, which is all that
+// [rules.Desk.Leader] needs. s is among them.
+func (r *Reconciler) ObserveSharers(s *rules.Session) *rules.Desk {
+	shared := func(route string) bool { return slices.Contains(s.Routes, route) }
+	return r.observe(slices.DeleteFunc(r.Records.Sessions(), func(other *rules.Session) bool {
+		return other.Key != s.Key && !slices.ContainsFunc(other.Routes, shared)
+	}))
+}
+
+func (r *Reconciler) observe(open []*rules.Session) *rules.Desk {
 	for _, s := range open {
 		s.Ended, s.Moved = !r.Alive(s), Moved(s)
 	}
@@ -90,7 +100,7 @@ func (r *Reconciler) Siblings(key string) (all []rules.Neighbor) {
 	}
 	for _, store := range r.Records.All() {
 		for _, s := range (&Reconciler{Marks: r.Marks, Records: store}).Living() {
-			if s.Remote && s.Key != key && *store != *r.Records {
+			if s.Remote && s.Key != key && store.Path("") != r.Records.Path("") {
 				all = append(all, rules.Neighbor{Name: s.Name, Signs: rules.Signs{Listens: true}})
 			}
 		}

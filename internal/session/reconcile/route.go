@@ -46,6 +46,25 @@ func (r *Reconciler) Route(ctx context.Context, in *app.Inbox, s *rules.Session,
 	})
 }
 
+// Reroute is Route for a waiter whose session has Moved. A change of git's settings moves all
+// sessions of a repository at once, and mostly leaves each on its branch. Then only the record changes.
+func (r *Reconciler) Reroute(ctx context.Context, in *app.Inbox, s *rules.Session) error {
+	c := r.Checkout(ctx, s.Folder)
+	sharesFolder := func(other *rules.Session) bool { return other.Key != s.Key && other.Folder == s.Folder }
+	if c.Upstream != s.Upstream || c.GitError != s.GitError || slices.ContainsFunc(r.Records.Sessions(), sharesFolder) {
+		return r.Update(ctx, in, s, func(_ context.Context, desk *rules.Desk, s *rules.Session) error {
+			desk.CheckOut(s, s.Recipes, c)
+			return nil
+		})
+	}
+	return r.Edit(ctx, s, func(stored *rules.Session) error {
+		if stored.Upstream == c.Upstream { // or else a hook has routed it meanwhile
+			stored.Checkout = c
+		}
+		return nil
+	})
+}
+
 // Rebind binds a session again, after the database was deleted or replaced.
 func (r *Reconciler) Rebind(ctx context.Context, in *app.Inbox, s *rules.Session) error {
 	return r.Update(ctx, in, s, func(ctx context.Context, _ *rules.Desk, s *rules.Session) error {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
+	"github.com/tundish-go/tundish/internal/lib/filecache"
 )
 
 // keyPart precedes each part of a key that tells apart sessions with one process id.
@@ -47,8 +48,18 @@ func readText(path string) string {
 
 func readRecord(path string) *session.Session { return parse(readText(path)) }
 
+// cachedText is readText for the files of open sessions. It reads none again that has not changed.
+func (r *Store) cachedText(path string) string {
+	return r.texts.Get(filecache.Key{Path: path}, func() (string, time.Duration) {
+		if text := readText(path); text != "" {
+			return text, filecache.Forever
+		}
+		return "", 0
+	})
+}
+
 func (r *Store) readOpen(path string) *session.Session {
-	s := readRecord(path)
+	s := parse(r.cachedText(path))
 	if s != nil {
 		s.Pushes = r.Pushes(s)
 	}
@@ -57,7 +68,7 @@ func (r *Store) readOpen(path string) *session.Session {
 
 // Pushes returns what an open session has pushed.
 func (r *Store) Pushes(s *session.Session) session.Pushes {
-	return parsePushes(readText(r.path(pushesFolder, s.Key)))
+	return parsePushes(r.cachedText(r.path(pushesFolder, s.Key)))
 }
 
 // ByKey returns an open session, or nil.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
+	"github.com/tundish-go/tundish/internal/lib/filecache"
 	"github.com/tundish-go/tundish/internal/lib/filelock"
 )
 
@@ -32,18 +33,23 @@ const (
 	claimsFolder  = "claims"        // items for which a session is being woken
 )
 
-// Store keeps no state in memory, and is safe for concurrent use.
-type Store struct{ folder string }
+// Store is safe for concurrent use.
+type Store struct {
+	folder string
+	texts  filecache.Cache[string] // of the open sessions' files, which waiting processes ask for again and again
+}
 
 // Open returns the store for a database, whose path has no links. It creates no file.
-func Open(home, database string) *Store { return &Store{filepath.Join(home, Root, hash(database))} }
+func Open(home, database string) *Store {
+	return &Store{folder: filepath.Join(home, Root, hash(database))}
+}
 
 // All returns this store and those of the user's other databases.
 func (r *Store) All() (all []*Store) {
 	root := filepath.Dir(r.folder)
 	entries, _ := os.ReadDir(root) // without it there are none
 	for _, entry := range entries {
-		all = append(all, &Store{filepath.Join(root, entry.Name())})
+		all = append(all, &Store{folder: filepath.Join(root, entry.Name())})
 	}
 	return all
 }
@@ -100,6 +106,7 @@ func (r *Store) Change(ctx context.Context, do func(context.Context) error) erro
 	if !filelock.Await(ctx, file) {
 		return &domain.Error{Code: domain.Busy, Text: "another process keeps " + file.Name() + " locked", Remedy: "the next hook tries again"}
 	}
+	r.texts.Clear() // a shared folder may report old times, and a change must start from the latest text
 	return do(ctx)
 }
 

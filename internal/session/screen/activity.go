@@ -1,22 +1,65 @@
 package screen
 
 import (
+	"strconv"
 	"time"
 
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/lib/filecache"
 )
+
+// busyLifetime is how long an unchanged file shows that a turn is under way. A host may count a
+// turn as ended after a long silence.
+const busyLifetime = time.Minute
+
+// Traces reads the files in which hosts tell what their sessions do. It reads none again that
+// has not changed (WAKE-2.7). Its zero value is ready, and it is safe for concurrent use.
+type Traces struct {
+	activities filecache.Cache[activity]
+	prompts    filecache.Cache[bool]
+	limits     filecache.Cache[time.Time]
+}
+
+type activity struct {
+	busy   bool
+	dialog string
+}
 
 // Activity reports whether a session is in a turn, and what its host asks the user. Hooks
 // alone cannot tell, because none runs when the user interrupts a turn or answers a dialog.
-func Activity(s *session.Session) (busy bool, dialog string) {
+func (t *Traces) Activity(s *session.Session) (busy bool, dialog string) {
 	host, _ := agent.Find(s.Host)
-	if asks := host.Sessions.StillAsks; asks != nil && s.Asked > s.Worked && asks(s.Trace, time.UnixMicro(s.Asked)) {
+	if t.stillAsks(host, s) {
 		return true, "permission prompt"
 	}
 	ended := !s.Working && s.Key != "" && s.Worked >= s.Shown // a new conversation may begin with a turn
 	if ended || host.Sessions.Activity == nil {
 		return s.Working, ""
 	}
-	return host.Sessions.Activity(s.Trace, time.Now())
+
+	now := t.activities.Get(filecache.Key{Path: s.Trace}, func() (activity, time.Duration) {
+		if busy, dialog := host.Sessions.Activity(s.Trace, time.Now()); busy {
+			return activity{busy, dialog}, busyLifetime
+		}
+		return activity{}, filecache.Forever
+	})
+	return now.busy, now.dialog
+}
+
+// stillAsks reports whether a permission prompt that a hook has announced is unanswered.
+func (t *Traces) stillAsks(host agent.Host, s *session.Session) bool {
+	if host.Sessions.StillAsks == nil || s.Asked <= s.Worked {
+		return false
+	}
+	return t.prompts.Get(filecache.Key{Path: s.Trace, Question: strconv.FormatInt(s.Asked, 10)}, func() (bool, time.Duration) {
+		return host.Sessions.StillAsks(s.Trace, time.UnixMicro(s.Asked)), filecache.Forever
+	})
+}
+
+// LimitedUntil is [agent.Host.LimitedUntil] for the transcript of a session.
+func (t *Traces) LimitedUntil(host agent.Host, s *session.Session) time.Time {
+	return t.limits.Get(filecache.Key{Path: s.Transcript}, func() (time.Time, time.Duration) {
+		return host.LimitedUntil(s.Transcript), filecache.Forever
+	})
 }

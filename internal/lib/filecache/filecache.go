@@ -1,0 +1,80 @@
+// Package filecache remembers what was read from files, so that a process that runs for days
+// reads a file again only after it has changed.
+package filecache
+
+import (
+	"io/fs"
+	"math"
+	"os"
+	"sync"
+	"time"
+)
+
+// Forever is the lifetime of a value that depends only on its file.
+const Forever = time.Duration(math.MaxInt64)
+
+const (
+	// coarsestTime is the longest time in which two writes can give a file the same time. What
+	// was read from a younger file is not remembered.
+	coarsestTime = 2 * time.Second
+	// maxEntries bounds the memory for files that nobody asks for any more.
+	maxEntries = 4096
+)
+
+// Key names a value.
+type Key struct {
+	Path     string
+	Question string // tells apart the values that come from one file
+}
+
+// Cache holds values of files. Its zero value is empty, and it is safe for concurrent use.
+type Cache[V any] struct {
+	mu      sync.Mutex
+	entries map[Key]entry[V]
+}
+
+type entry[V any] struct {
+	value    V
+	file     fs.FileInfo
+	readAt   time.Time
+	lifetime time.Duration
+}
+
+// Get returns the value that read has returned before, if the file has kept its identity, size
+// and time since. Otherwise it calls read, which also says for how long its value holds. That
+// should be zero after an error.
+func (c *Cache[V]) Get(key Key, read func() (value V, lifetime time.Duration)) V {
+	now := time.Now()
+	file, err := os.Stat(key.Path) // before read, so that a write meanwhile is noticed next time
+	if err != nil || now.Sub(file.ModTime()) < coarsestTime {
+		value, _ := read()
+		return value
+	}
+
+	c.mu.Lock()
+	known := c.entries[key]
+	c.mu.Unlock()
+	if unchanged(known.file, file) && now.Sub(known.readAt) < known.lifetime {
+		return known.value
+	}
+
+	value, lifetime := read()
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.entries == nil || len(c.entries) >= maxEntries {
+		c.entries = map[Key]entry[V]{}
+	}
+	c.entries[key] = entry[V]{value, file, now, lifetime}
+	return value
+}
+
+// Clear forgets all values.
+func (c *Cache[V]) Clear() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.entries = nil
+}
+
+func unchanged(before, now fs.FileInfo) bool {
+	return before != nil && before.Size() == now.Size() && before.ModTime().Equal(now.ModTime()) && os.SameFile(before, now)
+}

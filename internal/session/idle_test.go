@@ -1,0 +1,167 @@
+package session
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/session/reconcile"
+)
+
+// disguise replaces text in a file, and keeps its size and time. Only a process that reads the
+// file again can notice that.
+func (d desk) disguise(path, old, replacement string) {
+	d.Helper()
+	info, err := os.Stat(path)
+	d.must(err)
+	text, err := os.ReadFile(path)
+	d.must(err)
+	d.has(string(text), old)
+	d.write(path, strings.Replace(string(text), old, replacement, 1))
+	d.must(os.Chtimes(path, info.ModTime(), info.ModTime()))
+}
+
+// age sets the time of a file some minutes back.
+func (d desk) age(path string, minutes time.Duration) {
+	d.Helper()
+	d.must(os.Chtimes(path, time.Time{}, time.Now().Add(-minutes*time.Minute)))
+}
+
+func (w *window) record() *Record {
+	return w.Records.ByKey(w.Records.ByID(w.hook.Host.Name, w.hook.Input.Session).Key)
+}
+
+// Rules: WAKE-2.7
+func TestAnUnchangedTranscriptIsNotReadAgain(t *testing.T) {
+	d := newDesk(t)
+	w := d.transcribed("claude-code")
+	w.limit(d.clock.Now().Add(time.Hour))
+	d.age(w.hook.Input.Transcript, 2)
+	d.is(d.reasons(), "app.claude: usage limit")
+	d.disguise(w.hook.Input.Transcript, "rate_limit", "overloaded")
+	d.is(d.reasons(), "app.claude: usage limit")
+	d.age(w.hook.Input.Transcript, 1)
+	d.is(d.reasons(), "")
+}
+
+// Rules: WAKE-2.7
+func TestAnUnchangedRecordIsReadAgainOnlyUnderTheLock(t *testing.T) {
+	d := newDesk(t)
+	key := d.claude(d.clone("app", "me/app", "main"), "app.claude ").record().Key
+	path := d.Records.Path(filepath.Join("open", key))
+	d.age(path, 1)
+	d.is(d.Records.ByKey(key).Name, "app.claude")
+	d.disguise(path, `name "app.claude"`, `name "new.claude"`)
+	d.is(d.Records.ByKey(key).Name, "app.claude")
+	d.must(d.Records.Change(t.Context(), func(context.Context) error {
+		d.is(d.Records.ByKey(key).Name, "new.claude")
+		return nil
+	}))
+}
+
+// Rules: WAKE-2.8
+func TestAWaiterObservesOnlyThoseWhoShareItsMail(t *testing.T) {
+	d := newDesk(t)
+	folder := d.clone("app", "me/app", "main")
+	first, second := d.claude(folder, "app.claude "), d.claude(folder, "app.claude-2 ")
+	d.claude(d.clone("blog", "me/blog", "main"), "blog.claude ")
+	first.fire("Stop")
+	second.fire("Stop")
+	observed := func() string {
+		d.has(first.woken(), "")
+		var names []string
+		for _, s := range first.waiter.desk.Open {
+			names = append(names, s.Name)
+		}
+		return strings.Join(names, " ")
+	}
+	d.is(observed(), "")
+	d.fail("main")
+	d.is(observed(), "app.claude-2 app.claude")
+	d.has(second.woken(), "failed on main")
+	d.is(observed(), "")
+}
+
+// Rules: WAKE-2.8
+func TestNewsOfAnotherBranchNeedsNoLockAndIsSavedByAHook(t *testing.T) {
+	d := newDesk(t)
+	w := d.listening(d.served("app"))
+	w.run(pushing("pay") + " && git switch main")
+	d.has(w.woken(), "")
+	d.news("other", "other has failed", true)
+	d.must(d.Records.Change(t.Context(), func(context.Context) error {
+		d.has(w.woken(), "")
+		return nil
+	}))
+	if seen := w.record().Pushes.Seen[inbox.WatchQueue]; seen != 0 {
+		t.Errorf("the waiter has saved that it saw the item %d", seen)
+	}
+	w.fire("Stop")
+	if seen := w.record().Pushes.Seen[inbox.WatchQueue]; seen == 0 {
+		t.Error("the hook has not saved what it saw")
+	}
+	d.news("pay", "pay has failed", true)
+	d.has(w.woken(), "pay has failed")
+}
+
+// Rules: SES-9.10
+func TestAFollowerBindsItsBranchAfterUnsavedProgress(t *testing.T) {
+	d := newDesk(t)
+	w := d.listening(d.served("app"))
+	w.run(pushing("pay") + " && git switch main")
+	var follower reconcile.Follower
+	unreadAfter := func(branch string) bool {
+		d.news(branch, "it has failed", true)
+		d.must(follower.Follow(t.Context(), d.Reconciler, d.inbox, w.record()))
+		return w.record().HasPushNews
+	}
+	if unreadAfter("other") || unreadAfter("third") || !unreadAfter("pay") {
+		t.Errorf("the pushes are %+v", w.record().Pushes)
+	}
+}
+
+// Reconciling would close the session whose host was killed.
+// Rules: WAKE-2.8
+func TestAChangeOfGitsSettingsReconcilesOnlyIfTheBranchChanges(t *testing.T) {
+	d := newDesk(t)
+	folder := d.clone("app", "me/app", "main")
+	w := d.claude(folder, "app.claude ")
+	d.claude(d.clone("blog", "me/blog", "main"), "blog.claude ").kill()
+	d.git(folder, "config branch.other.remote origin")
+	d.has(w.woken(), "")
+	if open := len(d.Records.Sessions()); open != 2 || reconcile.Moved(w.record()) {
+		t.Errorf("%d sessions are open, and the record is %+v", open, w.record())
+	}
+	d.git(folder, "switch -c pay")
+	d.fail("pay")
+	d.has(w.woken(), "failed on pay")
+}
+
+// Rules: NOTIFY-3.2
+func TestStopsTellsWhetherASessionIsInATurn(t *testing.T) {
+	d := newDesk(t)
+	w := d.claude(d.clone("app", "me/app", "main"), "app.claude ")
+	last := ""
+	for _, step := range []struct {
+		name    string
+		do      func()
+		working bool
+	}{
+		{"the start", func() {}, false},
+		{"a prompt", func() { w.fire("UserPromptSubmit"); w.status(`{"status":"busy"}`) }, true},
+		{"a dialog", func() { w.status(`{"status":"waiting","waitingFor":"permission prompt"}`) }, false},
+		{"its answer", func() { w.status(`{"status":"busy"}`) }, true},
+		{"Esc", func() { w.status(`{"status":"idle"}`) }, false},
+	} {
+		step.do()
+		fingerprint, working := d.Stops()
+		if again, _ := d.Stops(); fingerprint == last || again != fingerprint || working != step.working {
+			t.Errorf("after %s: %q became %q and %q; working is %t", step.name, last, fingerprint, again, working)
+		}
+		last = fingerprint
+	}
+}
