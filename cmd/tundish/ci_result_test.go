@@ -80,8 +80,8 @@ func TestAgentHearsTheResultOfItsPush(t *testing.T) {
 		wakes("--- FAIL: TestLogin")
 		build().Pass()
 		wakes("have finished and passed: CI / test.")
-		// A poller of the last release has only its process id in its lock, and would not answer.
-		if err := os.Truncate(sessions.Records.Path("poller"), int64(len(strconv.Itoa(poller)+"\n"))); err != nil {
+		// A poller of the last release does not name its program.
+		if err := os.Remove(sessions.Records.Path("poller.program")); err != nil {
 			t.Fatal(err)
 		}
 		says(commit+" && tundish ci", "Git has logged no push of that commit")

@@ -37,9 +37,10 @@ func (env *Env) Notifications() config.Notify {
 }
 
 // StartNotifier starts the process that runs the notification command, if there is such a command
-// and no such process. The caller must be outside any sandbox. It does not wait (NOTIFY-3).
+// and no such process, or one of an older program. The caller must be outside any sandbox. It does
+// not wait (NOTIFY-3).
 func (env *Env) StartNotifier(ctx context.Context) {
-	if env.Notifications().Command != nil && !notifier.Runs(env.Sessions().Records) {
+	if env.Notifications().Command != nil && notifier.NeedsStart(env.Sessions().Records, env.Version) {
 		_ = process.Detach(ctx, append([]string{"notifier"}, env.GlobalFlags()...)) // doctor says if none runs
 	}
 }

@@ -42,7 +42,9 @@ func (env *Env) Sessions() *session.Registry {
 		_, database, _ = env.Configuration() // the command reports that error when it opens the database
 	}
 	folder, _ := env.hostsHome() // without one, no session is recorded
-	return session.Open(folder, env.Local(database), address.Is(database))
+	sessions := session.Open(folder, env.Local(database), address.Is(database))
+	sessions.Release = env.Version
+	return sessions
 }
 
 // Served returns for whom a hook that init has installed reads the mail of this folder's

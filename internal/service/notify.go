@@ -20,7 +20,7 @@ const (
 // blocks its sender. It returns at once if another process does that. settings may change meanwhile;
 // without a person, it is the one whom agents are told to ask (NOTIFY-3).
 func (s *Service) Notify(ctx context.Context, settings func() (person string, command []string, err error)) error {
-	n, err := notifier.Take(s.Sessions.Records)
+	n, err := notifier.Take(ctx, s.Sessions.Records, s.Sessions.Release)
 	if n == nil {
 		return err
 	}

@@ -15,8 +15,8 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/domain/notify"
-	"github.com/tundish-go/tundish/internal/lib/filelock"
 	"github.com/tundish-go/tundish/internal/session/records"
+	"github.com/tundish-go/tundish/internal/session/singleton"
 )
 
 const (
@@ -30,20 +30,20 @@ const (
 // Notifier is the place of the one that notifies. It belongs to one goroutine.
 type Notifier struct {
 	store    *records.Store
-	lock     *os.File
+	lock     *singleton.Lock
 	memory   notify.Memory
 	commands sync.WaitGroup
 }
 
-// Runs reports whether a process has that place. That process must not call it.
-func Runs(store *records.Store) bool {
-	file, err := os.Open(store.Path(lockFile))
-	if err != nil {
-		return false
-	}
-	defer file.Close()
-	return filelock.Holder(file) != 0
+func place(store *records.Store, release string) singleton.Singleton {
+	return singleton.Singleton{Store: store, Name: lockFile, Release: release}
 }
+
+// Runs reports whether a process has that place. That process must not call it.
+func Runs(store *records.Store) bool { return place(store, "").Holder() != 0 }
+
+// NeedsStart reports whether the place is free, or an older program than this one has it.
+func NeedsStart(store *records.Store, release string) bool { return place(store, release).NeedsStart() }
 
 // LastError returns why the last command failed, or "".
 func LastError(store *records.Store) string {
@@ -51,31 +51,24 @@ func LastError(store *records.Store) string {
 	return string(text)
 }
 
-// Take takes the place until Close. It returns nil if another process has it.
-func Take(store *records.Store) (*Notifier, error) {
-	if err := os.MkdirAll(store.Path(""), 0o700); err != nil {
-		return nil, store.Failed(err)
+// Take takes the place until Close. It returns nil if a program that is not older has it.
+func Take(ctx context.Context, store *records.Store, release string) (*Notifier, error) {
+	lock, err := place(store, release).Take(ctx, "")
+	if lock == nil {
+		return nil, err
 	}
-	file, err := os.OpenFile(store.Path(lockFile), os.O_RDWR|os.O_CREATE, 0o600)
-	if err != nil {
-		return nil, store.Failed(err)
-	}
-	if ok, err := filelock.Lock(file); !ok {
-		_ = file.Close()
-		return nil, store.Failed(err)
-	}
-	n := &Notifier{store: store, lock: file}
+	n := &Notifier{store: store, lock: lock}
 	text, _ := os.ReadFile(store.Path(memoryFile))
 	_ = json.Unmarshal(text, &n.memory) // without it, all that waits is new
 	return n, nil
 }
 
-// Holds reports whether the place is still this one's. It is not if its file was deleted.
-func (n *Notifier) Holds() bool { return records.IsAt(n.lock, n.lock.Name()) }
+// Holds reports whether the place is still this one's. A newer program may have taken it.
+func (n *Notifier) Holds() bool { return n.lock.Holds() }
 
 // Close gives up the place, and waits for the commands.
 func (n *Notifier) Close() {
-	_ = n.lock.Close()
+	n.lock.Close()
 	n.commands.Wait()
 }
 

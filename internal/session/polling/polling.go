@@ -13,11 +13,10 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
-	"github.com/tundish-go/tundish/internal/lib/filelock"
 	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/session/process"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
-	"github.com/tundish-go/tundish/internal/session/records"
+	"github.com/tundish-go/tundish/internal/session/singleton"
 )
 
 // While sessions get the news of tundish watch, one such process runs for all of them: the
@@ -25,7 +24,7 @@ import (
 const (
 	pollerLock = "poller"
 	pollerLog  = "poller.log"
-	pollerMark = "\nanswers requests\n" // follows the process id in the lock
+	pollerMark = "\nanswers requests\n" // follows the process id in the lock, or the last release would end the poller
 
 	pollerRetry = 10 * time.Second // between two starts
 	pollerCheck = 2 * time.Second  // how often it looks whether it is still needed
@@ -77,12 +76,11 @@ func (p Supervisor) Unwatch(ctx context.Context, host string) (err error) {
 // Poller returns the poller's process id, -1 if it is in another container, or 0 if none runs.
 // The poller itself must not call it: closing the file would release its lock.
 func (p Supervisor) Poller() int {
-	file, err := os.Open(p.sessions.Records.Path(pollerLock))
-	if err != nil {
-		return 0
-	}
-	defer file.Close()
-	return filelock.Holder(file)
+	return p.singleton().Holder()
+}
+
+func (p Supervisor) singleton() singleton.Singleton {
+	return singleton.Singleton{Store: p.sessions.Records, Name: pollerLock, Release: p.sessions.Release}
 }
 
 // PollerError returns why the last poller has ended, or "" if it did not say.
@@ -92,12 +90,10 @@ func (p Supervisor) PollerError() string {
 	return strings.TrimPrefix(line, "tundish: ")
 }
 
-// StartPoller starts the poller if a session needs one and none runs. It does not wait for it.
+// StartPoller starts the poller if a session needs one, and none runs or an older program does. It
+// does not wait for it.
 func (p Supervisor) StartPoller(ctx context.Context, command func() []string, s *rules.Session) {
-	if command == nil || !s.Polled() {
-		return
-	}
-	if p.Poller() != 0 && (!s.HasPushes || !p.endOutdated()) {
+	if command == nil || !s.Polled() || !p.singleton().NeedsStart() {
 		return
 	}
 	path := p.sessions.Records.Path(pollerLog)
@@ -122,29 +118,14 @@ func createRemovable(path string) (*os.File, error) {
 	return root.OpenFile(filepath.Base(path), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 }
 
-// endOutdated ends a poller of an earlier release, which answers no requests and leaves at most
-// its process id in its lock. A poller ends when that file is gone.
-func (p Supervisor) endOutdated() bool {
-	path := p.sessions.Records.Path(pollerLock)
-	info, err := os.Stat(path)
-	return err == nil && info.Size() < int64(len(pollerMark)) && os.Remove(path) == nil
-}
-
 // Poll makes this process the poller, and calls run with a context that ends when no session
-// needs it any more. It returns at once if there is a poller already.
+// needs it any more. It returns at once if there is a poller already that is not older.
 func (p Supervisor) Poll(ctx context.Context, run func(context.Context) error) error {
-	file, err := os.OpenFile(p.sessions.Records.Path(pollerLock), os.O_RDWR|os.O_CREATE, 0o600)
-	if err != nil {
-		return p.sessions.Records.Failed(err)
+	lock, err := p.singleton().Take(ctx, fmt.Sprint(os.Getpid(), pollerMark))
+	if lock == nil {
+		return err
 	}
-	defer file.Close()
-	if ok, err := filelock.Lock(file); !ok {
-		return p.sessions.Records.Failed(err)
-	}
-	if _, err := fmt.Fprint(file, os.Getpid(), pollerMark); err != nil {
-		return p.sessions.Records.Failed(err)
-	}
-	defer func() { _ = file.Truncate(0) }()
+	defer lock.Close()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	ended := make(chan struct{})
@@ -152,7 +133,7 @@ func (p Supervisor) Poll(ctx context.Context, run func(context.Context) error) e
 		defer close(ended)
 		err = run(ctx)
 	}()
-	for check := time.Tick(pollerCheck); len(p.Upstreams()) > 0 && records.IsAt(file, file.Name()); {
+	for check := time.Tick(pollerCheck); len(p.Upstreams()) > 0 && lock.Holds(); {
 		select {
 		case <-ended:
 			return err
@@ -161,5 +142,8 @@ func (p Supervisor) Poll(ctx context.Context, run func(context.Context) error) e
 	}
 	cancel()
 	<-ended
+	if !lock.Holds() { // the log is that of a newer poller
+		return nil
+	}
 	return p.sessions.Records.Failed(os.RemoveAll(p.sessions.Records.Path(pollerLog))) // the next session starts one at once
 }

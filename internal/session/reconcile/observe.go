@@ -18,7 +18,8 @@ type Reconciler struct {
 	marks.Marks
 	Records *records.Store
 	Home    string
-	Server  bool // other machines use the database too
+	Server  bool   // other machines use the database too
+	Release string // of this program, such as 0.3.0
 }
 
 // Observe observes the recorded sessions.

@@ -1,0 +1,131 @@
+// Package singleton keeps one process of a kind running for all sessions of an inbox: the poller,
+// or the notifier. After an upgrade, that process gives way to the newer program (SES-20).
+//
+// The process holds the lock of a file, and ends when that file is gone. Every release does so.
+// It also holds the lock of a second file, which says what program it is. Earlier releases don't
+// know that file, so its text counts only while it is locked.
+package singleton
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"time"
+
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/lib/filelock"
+	"github.com/tundish-go/tundish/internal/session/process"
+	"github.com/tundish-go/tundish/internal/session/records"
+)
+
+// Singleton is a kind of process, as one program sees it. The process that holds its Lock must not
+// call its methods: closing a file would release the lock.
+type Singleton struct {
+	Store   *records.Store
+	Name    string // of the lock file
+	Release string // of this program
+}
+
+func (s Singleton) lockPath() string    { return s.Store.Path(s.Name) }
+func (s Singleton) programPath() string { return s.Store.Path(s.Name + ".program") }
+
+// Holder returns the id of the process, -1 if it is in another container, or 0 if none runs.
+func (s Singleton) Holder() int {
+	file, err := os.Open(s.lockPath())
+	if err != nil {
+		return 0
+	}
+	defer file.Close()
+	return filelock.Holder(file)
+}
+
+// NeedsStart reports whether no process runs, or one of an older program.
+func (s Singleton) NeedsStart() bool {
+	return s.Holder() == 0 || thisProgram(s.Release).Replaces(s.runningProgram())
+}
+
+// runningProgram returns the zero value for an earlier release.
+func (s Singleton) runningProgram() (program rules.Program) {
+	file, err := os.Open(s.programPath())
+	if err != nil {
+		return program
+	}
+	defer file.Close()
+	if filelock.Holder(file) != 0 {
+		_, _ = fmt.Fscan(file, &program.Committed, &program.Release) // what is missing is unknown
+	}
+	return program
+}
+
+// Lock makes this process the one of its kind, until Close.
+type Lock struct{ file, program *os.File }
+
+// Take returns the lock, and writes a text into its file. It returns nil if a program that is not
+// older than this one has it.
+func (s Singleton) Take(ctx context.Context, text string) (lock *Lock, err error) {
+	// Under the store's lock, no other taker sees a process that has not named its program yet.
+	err = s.Store.Change(ctx, func(ctx context.Context) error {
+		if !s.NeedsStart() {
+			return nil
+		}
+		s.evict(ctx)
+		file, err := lockWithText(s.lockPath(), text)
+		if file == nil {
+			return s.Store.Failed(err)
+		}
+		own := thisProgram(s.Release)
+		_ = os.Remove(s.programPath()) // the last process may not have closed it yet
+		program, err := lockWithText(s.programPath(), fmt.Sprintln(own.Committed, own.Release))
+		if program == nil {
+			_ = file.Close()
+			return s.Store.Failed(err)
+		}
+		lock = &Lock{file, program}
+		return nil
+	})
+	return lock, err
+}
+
+// evict makes the running process end, if there is one. Windows removes no file that is open, so
+// there the process is ended directly.
+func (s Singleton) evict(ctx context.Context) {
+	holder := s.Holder()
+	if holder == 0 || os.Remove(s.lockPath()) == nil {
+		return
+	}
+	process.End(holder)
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	for process.Runs(holder) && ctx.Err() == nil {
+		time.Sleep(10 * time.Millisecond) // nothing reports the end of another's child
+	}
+}
+
+// lockWithText returns nil if that fails, or another process has the lock.
+func lockWithText(path, text string) (*os.File, error) {
+	file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
+	if err != nil {
+		return nil, err
+	}
+	locked, err := filelock.Lock(file)
+	if locked {
+		if _, err = file.WriteString(text); err == nil {
+			err = file.Truncate(int64(len(text)))
+		}
+	}
+	if !locked || err != nil {
+		_ = file.Close()
+		return nil, err
+	}
+	return file, nil
+}
+
+// Holds reports whether the lock is still this process's. If not, the process must end.
+func (l *Lock) Holds() bool { return records.IsAt(l.file, l.file.Name()) }
+
+// Close releases the lock.
+func (l *Lock) Close() {
+	_ = l.file.Truncate(0) // or else a poller of an earlier release inherits the text
+	_ = l.program.Close()
+	_ = l.file.Close()
+}
