@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/quote"
 )
 
 // startTime is how many seconds a workflow may take to appear after a push.
@@ -84,7 +84,7 @@ func (c *Change) hold(look Look, pushed, quiet bool) {
 	news := false
 	for _, check := range look.Checks {
 		if check.Held {
-			ids, names, url = append(ids, check.id()), append(names, cut(domain.Escape(check.Name), 200)), check.URL
+			ids, names, url = append(ids, check.id()), append(names, quote.Name(check.Name)), check.URL
 			news = news || pushed || !slices.Contains(held.Checks, check.id())
 		}
 	}
@@ -95,7 +95,7 @@ func (c *Change) hold(look Look, pushed, quiet bool) {
 		c.Withdraw = append(c.Withdraw, held.Item)
 	}
 	if *held = (failure{Checks: ids}); news && !quiet {
-		text := "a person must approve " + nameList(slices.Compact(names)) + " " + look.place() + ". " + domain.Escape(url)
+		text := "a person must approve " + nameList(slices.Compact(names)) + " " + look.place() + ". " + quote.Address(url)
 		c.Mail = append(c.Mail, look.mail("approval", cmp.Or(url, look.URL), false, strings.TrimSpace(text)))
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/quote"
 )
 
 // The share of a weight that reaches one line further. These and the exponents below were
@@ -48,24 +49,41 @@ func (s *logStep) ranked() []logLine {
 	return lines
 }
 
-// quote returns the best lines that fit into limit bytes, in their order. A sentence is
-// repeated only if room is left after all others.
+// quote returns the best lines that fit into limit bytes, in their order. It leaves room for the
+// marks that a mail puts between them. A repeated line waits until all others have had their turn,
+// unless it is short and continues a passage.
 func (s *logStep) quote(limit int) string {
-	const sentence = 30 // bytes; shorter lines, such as brackets, give form to others
-	taken, said, room := map[int]string{0: ""}, map[string]bool{}, limit+1
-	ranked := s.ranked()
+	const (
+		lineCost = len("\n" + quote.Mark)
+		gapCost  = lineCost + len(excerptGap)
+		short    = 15 // bytes; such lines, like brackets, give form to others
+	)
+	taken, said, room := map[int]string{0: ""}, map[string]bool{}, limit+lineCost
+	ranked, wholeSize := s.ranked(), 0
+	for _, line := range ranked {
+		wholeSize += lineCost + len(line.text)
+	}
+
 	for i, line := range slices.Concat(ranked, ranked) {
-		text := cut(line.text, limit*2/5)
-		size := len(text + "\n" + excerptGap + "\n")
+		text := line.text
+		if wholeSize > limit {
+			text = shortenPadding(text)
+		}
+		text = cut(text, limit*2/5)
+
+		size, joinsPassage := lineCost+len(text)+gapCost, false
 		for _, neighbour := range []int{line.number - 1, line.number + 1} {
 			if _, joins := taken[neighbour]; joins {
-				size -= len(excerptGap + "\n")
+				size, joinsPassage = size-gapCost, true
 			}
 		}
-		if _, again := taken[line.number]; !again && size <= room && (!said[text] || i >= len(ranked)) {
-			taken[line.number], said[text], room = text, len(text) > sentence, room-size
+		_, isTaken := taken[line.number]
+		mustWait := i < len(ranked) && said[text] && (len(text) > short || !joinsPassage)
+		if !isTaken && !mustWait && size <= room {
+			taken[line.number], said[text], room = text, true, room-size
 		}
 	}
+
 	var lines []string
 	for _, number := range slices.Sorted(maps.Keys(taken))[1:] {
 		if _, follows := taken[number-1]; !follows {
@@ -74,4 +92,26 @@ func (s *logStep) quote(limit int) string {
 		lines = append(lines, taken[number])
 	}
 	return domain.Truncate(strings.Join(lines, "\n"), max(0, limit))
+}
+
+// shortenPadding shortens the runs of spaces and dashes with which programs align columns and draw
+// rules. Indentation stays, and so does a line with which a compiler may point at a column.
+func shortenPadding(line string) string {
+	const longestRun, padding = 8, " =-_*#."
+	if strings.ContainsAny(line, "^|") {
+		return line
+	}
+	code := strings.TrimLeft(strings.TrimPrefix(line, "-"), "+0123456789 ") // also in a diff or a numbered listing
+	indent := len(line) - len(code)
+	kept, run := []byte(line[:indent]), 0
+	for i := indent; i < len(line); i++ {
+		if i == indent || line[i] != line[i-1] {
+			run = 0
+		}
+		run++
+		if run <= longestRun || strings.IndexByte(padding, line[i]) < 0 {
+			kept = append(kept, line[i])
+		}
+	}
+	return string(kept)
 }

@@ -56,8 +56,12 @@ func (s *logStep) add(text string, timed, red bool) {
 	if text = cut(text, excerptLineBytes); text == "" || s.count > 0 && text == s.lines[len(s.lines)-1].text {
 		return
 	}
+	followsHunkHeader := s.count > 0 && strings.HasPrefix(s.lines[len(s.lines)-1].text, "@@ ")
 	s.count++
 	line, signs := logLine{number: s.count, text: strings.Clone(text)}, logRead(text)
+	if followsHunkHeader && (text[0] == '-' || text[0] == '+') {
+		signs.doubt = true // the header of a diff tells nothing without its change
+	}
 	if weight := signs.weight(marked, red); weight > 0 && !strings.HasPrefix(text, logExit) {
 		line.kind = signs.kind % excerptKinds
 		s.kinds[line.kind]++

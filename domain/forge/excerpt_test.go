@@ -121,6 +121,18 @@ func TestExcerptRanksLinesOfAStepThatIsTooLongToHold(t *testing.T) {
 	}
 }
 
+// Rules: WATCH-7.2
+func TestExcerptShortensPaddingOnlyForLackOfRoom(t *testing.T) {
+	const padded = "=============== FAILURES\n-           got:            1\n  |            ^ here\n"
+	const shortened = "======== FAILURES\n-           got:        1\n  |            ^ here\n"
+	for before, want := range map[string]string{"": padded, logNoise("building part %d"): shortened} {
+		got, _ := ExcerptSince(strings.NewReader(logAt(1, logOfStep(before+padded+logFailed))), 0, 600)
+		if !strings.Contains(got, want) {
+			t.Errorf("got\n%s\nwant in it\n%s", got, want)
+		}
+	}
+}
+
 func TestExcerptOfABrokenDownload(t *testing.T) {
 	got, err := ExcerptSince(io.MultiReader(strings.NewReader("error: cause"), iotest.ErrReader(io.ErrUnexpectedEOF)), 0, 500)
 	if got != "error: cause" || !errors.Is(err, io.ErrUnexpectedEOF) {

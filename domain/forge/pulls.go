@@ -6,6 +6,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/tundish-go/tundish/internal/domain/quote"
 )
 
 // pullState is what has been reported about a pull request.
@@ -52,11 +54,11 @@ func (c *Change) pulls(old State, look Look, trust []string) {
 		conflict := !p.Closed && (p.Mergeable == Red || p.Mergeable == Undecided && was.Conflict)
 		switch {
 		case p.Merged:
-			c.Mail = append(c.Mail, look.pullMail("closed", p, "was merged into "+p.Base))
+			c.Mail = append(c.Mail, look.pullMail("closed", p, "was merged into "+quote.Name(p.Base)))
 		case p.Closed:
 			c.Mail = append(c.Mail, look.pullMail("closed", p, "was closed without a merge"))
 		case conflict && !was.Conflict:
-			c.Mail = append(c.Mail, look.pullMail("conflict", p, fmt.Sprintf("has a conflict with %s, and cannot be merged", p.Base)))
+			c.Mail = append(c.Mail, look.pullMail("conflict", p, fmt.Sprintf("has a conflict with %s, and cannot be merged", quote.Name(p.Base))))
 		}
 		c.state.Pulls[p.ID] = pullState{Closed: p.Closed, Conflict: conflict, Seen: seen, Edits: edits, Queue: queue}
 	}

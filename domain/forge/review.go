@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/quote"
 )
 
 // minFinding is the size in bytes below which a finding's line is of no use.
@@ -21,15 +22,15 @@ func (p post) text(look Look, pull Pull, trusted bool) string {
 	if p.kind == "review" {
 		verb = cmp.Or(p.Verdict, "reviewed")
 	}
-	text := fmt.Sprintf("%s %s pull request #%d (%s). %s", cmp.Or(domain.Escape(p.Author), "a deleted account"), verb, pull.Number, look.Branch, p.URL)
+	text := fmt.Sprintf("%s %s pull request #%d (%s). %s", p.shownAuthor(), verb, pull.Number, quote.Name(look.Branch), quote.Address(p.URL))
 	if !trusted {
 		return text + " (not quoted: the author is not a collaborator, and not in watch.trust of the user's configuration)"
 	}
 	body, lines := visible(p.Body), slices.Clone(p.lines)
-	whole := paragraph(body)
+	whole := quote.Lines(body)
 	for i, line := range lines {
 		lines[i].Place, lines[i].Body = domain.Escape(line.Place), visible(line.Body)
-		whole += "\n" + lines[i].Place + ": " + lines[i].Body
+		whole += quote.Lines(lines[i].Place + ": " + lines[i].Body)
 	}
 	if len(whole) <= look.room(text) && !strings.Contains(whole, foldMark) {
 		return text + whole
@@ -44,11 +45,16 @@ func (p post) text(look Look, pull Pull, trusted bool) string {
 	return text + whole + ending
 }
 
-func paragraph(text string) string {
-	if text == "" {
-		return ""
+// shownAuthor returns the author's login. GitHub itself adds the suffix of an app.
+func (r Remark) shownAuthor() string {
+	login, isApp := strings.CutSuffix(r.Author, "[bot]")
+	switch {
+	case isApp:
+		return quote.Name(login) + "[bot]"
+	case login == "":
+		return "a deleted account"
 	}
-	return "\n" + text
+	return quote.Name(login)
 }
 
 // shorten lists the findings by their first sentences. What is left of room goes to the body,
@@ -58,12 +64,13 @@ func shorten(body string, findings []Remark, room int) string {
 	var list, brief, details []string
 	for _, f := range findings {
 		first, rest := headline(f.Body)
-		list, brief = append(list, "\n"+f.Place+": "+first), append(brief, "\n"+path.Base(f.Place)+": "+first)
+		list = append(list, quote.Lines(f.Place+": "+first))
+		brief = append(brief, quote.Lines(path.Base(f.Place)+": "+first))
 		if rest != "" {
-			details = append(details, "\nMore on "+f.Place+": "+rest)
+			details = append(details, quote.Lines("More on "+f.Place+": "+rest))
 		}
 	}
-	listRoom := room - min(len(paragraph(body)), minFinding)
+	listRoom := room - min(len(quote.Lines(body)), minFinding)
 	if len(strings.Join(list, "")) > listRoom {
 		list = brief
 	}
@@ -72,7 +79,7 @@ func shorten(body string, findings []Remark, room int) string {
 		text, left = fit(list, listRoom-len(leftOut+"9999"), minFinding)
 		text += fmt.Sprintf(leftOut, left)
 	}
-	text += cut(paragraph(body), max((room-len(text))/2, min(minFinding, room-len(text)), room-len(text+strings.Join(details, ""))))
+	text += cut(quote.Lines(body), max((room-len(text))/2, min(minFinding, room-len(text)), room-len(text+strings.Join(details, ""))))
 	more, _ := fit(details, room-len(text), minQuote)
 	return text + more
 }

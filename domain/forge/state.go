@@ -1,6 +1,11 @@
 package forge
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/quote"
+)
 
 // State is what has been reported about a branch. It is stored as JSON. The zero value
 // stands before the first look.
@@ -64,6 +69,6 @@ func (o Outage) Fail(look Look, refused bool, reason string) (Outage, []Mail) {
 		return o, nil
 	}
 	o.Reported = true
-	text := "tundish cannot see builds and reviews of " + look.Branch + ", and keeps trying: " + reason
+	text := "tundish cannot see builds and reviews of " + quote.Name(look.Branch) + ", and keeps trying: " + domain.Escape(reason)
 	return o, []Mail{look.mail("unreachable", look.URL, false, text)}
 }

@@ -8,11 +8,13 @@ import (
 	"unicode"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/quote"
 )
 
 const (
 	maxText   = 3000 // bytes of a mail's text (WATCH-7)
 	maxNames  = 1500 // bytes of it for the names of red checks
+	maxName   = 200  // bytes of a name in Mail.Jobs
 	maxCauses = 3    // red checks whose cause is quoted
 	minQuote  = 300  // bytes below which a quotation is of no use
 )
@@ -24,10 +26,10 @@ func (l Look) mail(kind, url string, wake bool, text string) Mail {
 // room returns how many bytes a mail has left after text.
 func (l Look) room(text string) int { return maxText - len(l.Repo+": ") - len(text) }
 
-func (l Look) place() string { return fmt.Sprintf("on %s at %.7s", l.Branch, l.Head) }
+func (l Look) place() string { return fmt.Sprintf("on %s at %.7s", quote.Name(l.Branch), l.Head) }
 
 func (l Look) pullMail(kind string, p Pull, what string) Mail {
-	m := l.mail(kind, p.URL, kind != "closed", fmt.Sprintf("pull request #%d (%s) %s. %s", p.Number, l.Branch, what, p.URL))
+	m := l.mail(kind, p.URL, kind != "closed", fmt.Sprintf("pull request #%d (%s) %s. %s", p.Number, quote.Name(l.Branch), what, quote.Address(p.URL)))
 	m.SHA, m.Pull = p.Head, p.Number
 	return m
 }
@@ -40,7 +42,7 @@ func (l Look) queueMail(p Pull) Mail {
 		red = slices.DeleteFunc(p.QueueChecks(), func(c Check) bool { return c.Result != Red })
 	}
 	if len(red) > 0 {
-		m.Text, m.Jobs = failures(m.Text+"\n", "in the queue, together with "+p.Base, red)
+		m.Text, m.Jobs = failures(m.Text+"\n", "in the queue, together with "+quote.Name(p.Base), red)
 	}
 	return m
 }
@@ -54,21 +56,24 @@ func (l Look) failureMail(red []Check, wake bool) Mail {
 // failures adds the names of the red checks and their logs to a text, and fills the rest of a
 // mail with causes (WATCH-7).
 func failures(text, place string, red []Check) (_ string, names []string) {
-	var logs []string
+	var shownNames, logs []string
 	var quoted []Check
 	for _, c := range red {
-		if c.Name = cut(domain.Escape(c.Name), 200); slices.Contains(names, c.Name) {
+		name := cut(domain.Escape(c.Name), maxName)
+		if slices.Contains(names, name) {
 			continue // the same job, for the push and for the pull request
 		}
-		if names = append(names, c.Name); len(quoted) == maxCauses {
+		c.Name = quote.Name(c.Name)
+		names, shownNames = append(names, name), append(shownNames, c.Name)
+		if len(quoted) == maxCauses {
 			continue
 		}
 		quoted = append(quoted, c)
-		if log := cmp.Or(c.Command, c.URL); log != "" {
-			logs = append(logs, "\nLog: "+cut(domain.Escape(log), 450))
+		if log := cmp.Or(domain.Escape(c.Command), quote.Address(c.URL)); log != "" {
+			logs = append(logs, "\nLog: "+log)
 		}
 	}
-	text += nameList(names) + " failed " + place + "." + strings.Join(logs, "")
+	text += nameList(shownNames) + " failed " + place + "." + strings.Join(logs, "")
 	causes := distinct(quoted, maxText-len(text))
 	causes = causes[:min(len(causes), max(1, (maxText-len(text))/(2*minQuote)))]
 	for i, c := range causes {
@@ -100,7 +105,7 @@ func distinct(red []Check, room int) (causes []cause) {
 	}
 	for _, c := range red {
 		next := cause{Check: c}
-		next.text = next.read(room + len(c.Name+", ") - len(next.title()+":\n"))
+		next.text = next.read(room + len(c.Name+", ") - len(next.title()+":"))
 		same := slices.IndexFunc(causes, func(o cause) bool { return o.Step == c.Step && o.TimedOut == c.TimedOut && repeats(next.text, o.text) })
 		if same >= 0 {
 			causes[same].Name += ", " + c.Name
@@ -130,7 +135,9 @@ func repeats(cause, other string) bool {
 	return cause != "" && news <= len(cause)/5
 }
 
-func (c cause) read(limit int) string {
+// read returns an explanation for room bytes of a mail.
+func (c cause) read(room int) string {
+	limit := room - len("\n"+quote.Mark)
 	if c.Cause == nil || limit <= 0 {
 		return ""
 	}
@@ -143,19 +150,21 @@ func (c cause) title() string {
 		text = "\n" + c.Name + " timed out"
 	}
 	if c.Step != "" {
-		text += ` in the step "` + cut(domain.Escape(c.Step), 120) + `"`
+		text += " in the step " + quote.Phrase(c.Step)
 	}
 	return text
 }
 
 // explain returns a paragraph about a cause, or nothing if only its name is known.
 func (c cause) explain(room int) string {
-	if room -= len(c.title() + ":\n"); len(c.text) > room {
+	heading := c.title() + ":"
+	room -= len(heading)
+	if len(quote.Lines(c.text)) > room {
 		c.text = cmp.Or(c.read(room), c.text) // which chooses better than a cut
 	}
 	switch {
-	case c.text != "" && room > 0:
-		return c.title() + ":\n" + cut(c.text, room)
+	case c.text != "" && room > len("\n"+quote.Mark+"…"):
+		return heading + cut(quote.Lines(c.text), room)
 	case c.Step == "" && !c.TimedOut:
 		return ""
 	}

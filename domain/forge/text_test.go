@@ -26,16 +26,16 @@ func TestTexts(t *testing.T) {
 			Comments:     []Remark{{ID: "c", Author: "eve", Body: "unsaid", URL: "URL"}},
 		}},
 	}
-	const want = `me/app: test, slow, two\u000alines, last failed on fix at 0123456.
+	const want = `me/app: test, slow, "two\nlines", last failed on fix at 0123456.
 Log: show 1
 Log: URL
 test failed in the step "Run":
-a
-b
+> a
+> b
 slow timed out.
 me/app: ann approved pull request #7 (fix). URL
-good
-a.go:1: typo
+> good
+> a.go:1: typo
 me/app: eve commented on pull request #7 (fix). URL (not quoted: the author is not a collaborator, and not in watch.trust of the user's configuration)
 me/app: pull request #7 (fix) was merged into main. URL
 `

@@ -98,9 +98,9 @@ func errorText(text string) string {
 	return domain.Truncate(text, maxTemplateError)
 }
 
-// guardLines puts a backslash before every line that looks like a status line, an item's
-// tag or the first line of a message, except a first line with the item's own tag
-// (PULL-16).
+// guardLines puts a backslash before every line that looks like the frame around items: the
+// first line of a hook's mail, a status line, a tag or the first line of a message. A first
+// line with the item's own tag stays (PULL-16).
 func guardLines(text, own string) string {
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
@@ -118,7 +118,7 @@ func guardLines(text, own string) string {
 // characters are ignored.
 func forged(line string) bool {
 	line = strings.TrimLeftFunc(strings.Map(visible, line), unicode.IsSpace)
-	return statusLike(line) || tagged(line) || headLike(line)
+	return statusLike(line) || tagged(line) || headLike(line) || leadLike(line)
 }
 
 func visible(r rune) rune {
@@ -132,8 +132,14 @@ func visible(r rune) rune {
 }
 
 // statusLike reports whether line looks like a status line, in any case and spacing.
-func statusLike(line string) bool {
-	for _, word := range []string{"tundish", ":", "subscription", "="} {
+func statusLike(line string) bool { return beginsWith(line, "tundish", ":", "subscription", "=") }
+
+// leadLike reports whether line looks like the line with which a hook introduces mail (HOOK-6).
+func leadLike(line string) bool { return beginsWith(line, "mail", "from", "the", "tundish", "inbox") }
+
+// beginsWith reports whether line begins with the words, in any case and spacing.
+func beginsWith(line string, words ...string) bool {
+	for _, word := range words {
 		if len(line) < len(word) || !strings.EqualFold(line[:len(word)], word) {
 			return false
 		}

@@ -48,7 +48,7 @@ func TestWhatIsRed(t *testing.T) {
 			c := r.repo.Check(r.repo.Head("fix"), "scanner", "scan")
 			c.Annotate("a.go", 7, "weak hash")
 			c.End("failure", "one finding")
-		}, "failed!", "one finding\na.go:7: weak hash"},
+		}, "failed!", "one finding\n> a.go:7: weak hash"},
 		"expired log": {func(r *rig) {
 			job := r.repo.Run("fix", "CI", "test").Job("test")
 			job.Fail("Build", "")

@@ -45,7 +45,7 @@ func TestReviews(t *testing.T) {
 		line := hers.Comment("a.go", 7, "off by one")
 		r.look("")
 		hers.Submit("CHANGES_REQUESTED", "nearly")
-		r.look("review!", "ann requested changes on pull request #1", "\nnearly\na.go:7: off by one")
+		r.look("review!", "ann requested changes on pull request #1", "\n> nearly\n> a.go:7: off by one")
 		line.Reply("me", "fixed")
 		line.Edit("off by two")
 		old.Edit("edited")
@@ -109,7 +109,7 @@ func TestCopilotHasTwoLogins(t *testing.T) {
 		v.Comment("a.go", 1, "first")
 		v.Comment("a.go", 2, "second")
 		v.Submit("COMMENTED", "two findings")
-		r.look("review!", "two findings\na.go:1: first\na.go:2: second")
+		r.look("review!", "two findings\n> a.go:1: first\n> a.go:2: second")
 	})
 }
 

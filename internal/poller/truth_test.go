@@ -199,7 +199,7 @@ func (b *truth) receive(m forge.Mail) {
 			delete(b.lasting, key)
 		}
 	}
-	incomplete := m.Kind == "review" && !strings.HasSuffix(m.Text, "a.go:1: first\na.go:2: second")
+	incomplete := m.Kind == "review" && !strings.HasSuffix(m.Text, "a.go:1: first\n> a.go:2: second")
 	if !right || m.Wake != wakes || incomplete || strings.Contains(m.Text, "words of eve") {
 		b.Fatalf("stale, repeated or wrong: %+v\nthe truth: %+v", m, b)
 	}
