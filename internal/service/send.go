@@ -110,10 +110,14 @@ func (s *Service) Reply(ctx context.Context, r app.Reply) (sent Sent, err error)
 	if sent.Sent, err = s.Inbox.Reply(ctx, r); sent.Asked != "" {
 		sent.Notes = []string{fmt.Sprintf("message %d was sent to %s, and the answer went out as %s", r.Message, sent.Asked, sent.From)}
 	}
-	if err == nil && s.IsClosed(sent.To) {
+	if err != nil {
+		return sent, err
+	}
+	s.Sessions.Answered(r.Message)
+	if s.IsClosed(sent.To) {
 		sent.Notes = append(sent.Notes, closedNote(sent.To))
 	}
-	return sent, err
+	return sent, nil
 }
 
 // IsClosed reports whether an agent has had sessions, and nobody reads its mail now.

@@ -7,9 +7,12 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"syscall"
+	"time"
 
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/lib/filelock"
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
@@ -44,22 +47,43 @@ func (m Marks) Asks(agent string) bool {
 }
 
 // Await records which question a command waits for, once that has an id. Without an answer,
-// the mark stays and says that nobody waits any more.
+// the mark stays and says that nobody waits any more, until Answered is called or it is old.
 func (m Marks) Await(question int64) (release func(answered bool)) {
-	folder := m.folder
-	unlock := hold(folder, questionMark(question))
+	m.removeOldQuestions()
+	unlock := hold(m.folder, questionMark(question))
 	return func(answered bool) {
 		unlock()
-		if root, err := os.OpenRoot(filepath.Dir(folder)); err == nil {
-			if answered {
-				_ = root.Remove(filepath.Join(filepath.Base(folder), questionMark(question))) // or else it stays
-			}
-			_ = root.Close()
+		if answered {
+			m.Answered(question)
 		}
 	}
 }
 
-func questionMark(id int64) string { return strconv.FormatInt(id, 10) + ".question" }
+// Answered removes the mark of a question, if it has one.
+func (m Marks) Answered(question int64) {
+	_ = m.change(questionMark(question), (*os.Root).Remove) // or else it goes when it is old
+}
+
+// removeOldQuestions removes the marks of questions that nobody has answered for a week, or that
+// were answered on another machine.
+func (m Marks) removeOldQuestions() {
+	entries, _ := os.ReadDir(m.folder) // without it there are none
+	for _, entry := range entries {
+		if !strings.HasSuffix(entry.Name(), questionEnding) {
+			continue
+		}
+		if info, err := entry.Info(); err != nil || time.Since(info.ModTime()) < session.Week {
+			continue
+		}
+		if locked, _ := held(m.folder, entry.Name()); !locked {
+			_ = m.change(entry.Name(), (*os.Root).Remove) // or else at the next question
+		}
+	}
+}
+
+const questionEnding = ".question"
+
+func questionMark(id int64) string { return strconv.FormatInt(id, 10) + questionEnding }
 
 // MayWaitFor reports whether a command may still wait for the answer to a question. It is false
 // if that was asked on this machine, and the command has ended.
