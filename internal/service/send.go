@@ -62,7 +62,7 @@ func (s *Service) othersOpen(me string) (names []string, err error) {
 }
 
 func isOpen(a session.Agent) bool {
-	return a.Can || len(a.Sessions) > 0 && a.Sessions[0].State != session.Closed
+	return a.Can || a.Elsewhere || len(a.Sessions) > 0 && a.Sessions[0].State != session.Closed
 }
 
 // Send stores a message for all of its Readers, or for none. Dedupe counts only with one reader.

@@ -18,6 +18,8 @@ type Agent struct {
 	Can   bool // a process waits for mail and would wake a session
 	Today int  // number of wake-ups since local midnight
 	Page  bool // it is a person who reads mail on a page now
+	// Elsewhere is set if a session in another container has the name. It is not among Sessions.
+	Elsewhere bool
 
 	// Sessions has the open sessions, the one that worked last first. If none is open, it has
 	// the one that was closed last.
@@ -25,6 +27,14 @@ type Agent struct {
 	// Gone is set if the name was made for sessions, and none was open for a week. Lists leave
 	// it out unless it has unread mail (SES-8).
 	Gone bool
+}
+
+// withNeighbor adds an open session of another container. Only its mark is in reach, which does not
+// tell its folder or its state (SES-18).
+func (a Agent) withNeighbor(other rules.Neighbor) Agent {
+	a.Can, a.Elsewhere, a.Gone = a.Can || other.Listens, true, false
+	a.Sessions = slices.DeleteFunc(a.Sessions, func(s Session) bool { return s.State == Closed })
+	return a
 }
 
 // State says what a session does.
@@ -100,6 +110,11 @@ func (r *Registry) agents(now time.Time, closed []*Record) (map[string]Agent, er
 		a.Can = a.Can || s.Waits
 		a.Today += s.Today(now)
 		agents[s.Subscriber] = a
+	}
+	for _, other := range r.Neighbors(r.Records.Sessions()) {
+		if other.Alive() {
+			agents[other.Name] = agents[other.Name].withNeighbor(other)
+		}
 	}
 	for _, person := range r.People() {
 		a := agents[person]

@@ -167,3 +167,32 @@ func TestARestoreDoesNotReadOnceForEachRole(t *testing.T) {
 		t.Errorf("%d roles took %d transactions", roles, store.views)
 	}
 }
+
+// Rules: SES-18.6
+func TestTheHostSeesWhetherAContainersSessionCanBeWoken(t *testing.T) {
+	d := newDesk(t)
+	folder := d.clone("app", "me/app", "main")
+	d.claude(folder, "app.claude ").kill() // the host has had that name before
+	d.Sweep(t.Context(), d.inbox)
+	box := d.container()
+	d.must(box.Records.Change(t.Context(), func(context.Context) error { return box.Records.SetUser(d.Records.User()) }))
+	box.claude(folder, "app.claude ")
+	d.send("app.claude", "letter")
+	expect := func(when string, canWake, closed bool) {
+		t.Helper()
+		a, err := d.Agent("app.claude", time.Now())
+		d.must(err)
+		overview, err := d.inbox.Overview(t.Context())
+		d.must(err)
+		holds := d.Holds(t.Context(), overview, time.Now())
+		if a.Can != canWake || a.Elsewhere == closed || (len(a.Sessions) > 0) != closed || (len(holds) > 0) != closed {
+			t.Errorf("%s, the host sees %+v and the holds %+v", when, a, holds)
+		}
+	}
+
+	expect("without a waiter", false, false)
+	release := box.Listen("app.claude", reconcile.MarkID(box.Records.Sessions()[0]), true)
+	expect("with a waiter", true, false)
+	release(false)
+	expect("after the container was stopped", false, true)
+}

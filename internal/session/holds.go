@@ -53,13 +53,19 @@ type Held struct {
 func (r *Registry) Holds(ctx context.Context, overview app.Overview, now time.Time) (all []Held) {
 	desk, unread := r.Observe(), unreadBy(overview)
 	sessions := slices.DeleteFunc(slices.Clone(desk.Open), func(s *Record) bool { return s.Ended || s.Headless })
+	if len(unread) > 0 {
+		desk.Elsewhere = r.Neighbors(desk.Open)
+	}
 	for _, name := range slices.Sorted(maps.Keys(unread)) {
 		has := func(s *Record) bool { return s.Name == name }
+		if slices.ContainsFunc(sessions, has) || desk.HeldElsewhere(name) {
+			continue
+		}
 		closed := r.Records.ClosedAs(name)
 		if i := slices.IndexFunc(desk.Open, has); i >= 0 { // its host has ended since the last sweep
 			closed = desk.Open[i]
 		}
-		if closed != nil && closed.Named() && !slices.ContainsFunc(sessions, has) {
+		if closed != nil && closed.Named() {
 			closed.Ended = true
 			all = append(all, Held{r.check(rules.Facts{Session: closed}, mailboxOf(closed)), *closed})
 		}

@@ -5,6 +5,7 @@ package reconcile
 import (
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	rules "github.com/tundish-go/tundish/internal/domain/session"
@@ -56,6 +57,17 @@ func (r *Reconciler) Alive(s *rules.Session) bool {
 	signs, _ := r.Signs(s.Name, MarkID(s))
 	signs.Listens, signs.Quiet = signs.Listens || r.Records.Wakeable(s).Waits, time.Since(r.Records.Touched(s))
 	return signs.Alive() || r.Records.Writable() != nil
+}
+
+// Neighbors returns the sessions that have a mark, but none of these records. One with a role is
+// left out unless its waiter runs: it holds no name, and nothing else renews its mark.
+func (r *Reconciler) Neighbors(open []*rules.Session) []rules.Neighbor {
+	own := map[string]bool{}
+	for _, s := range open {
+		own[MarkID(s)] = true
+	}
+	others := r.Marks.Sessions(func(_, id string) bool { return !own[id] })
+	return slices.DeleteFunc(others, func(n rules.Neighbor) bool { return strings.HasPrefix(n.ID, roleMark) && !n.Listens })
 }
 
 // roleMark begins the id in the mark of a session that shares its name.
