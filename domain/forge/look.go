@@ -95,4 +95,7 @@ type Mail struct {
 	Jobs   []string `json:"jobs,omitempty"`
 	Pull   int      `json:"pull,omitempty"`
 	Author string   `json:"author,omitempty"`
+	// Finished is set in mail of the kind "closed" if the work on the branch is over: no other pull
+	// request is open, and the branch was deleted or its head was merged.
+	Finished bool `json:"finished,omitempty"`
 }

@@ -54,14 +54,24 @@ func (c *Change) pulls(old State, look Look, trust []string) {
 		conflict := !p.Closed && (p.Mergeable == Red || p.Mergeable == Undecided && was.Conflict)
 		switch {
 		case p.Merged:
-			c.Mail = append(c.Mail, look.pullMail("closed", p, "was merged into "+quote.Name(p.Base)))
+			c.Mail = append(c.Mail, look.closedMail(p, "was merged into "+quote.Name(p.Base)))
 		case p.Closed:
-			c.Mail = append(c.Mail, look.pullMail("closed", p, "was closed without a merge"))
+			c.Mail = append(c.Mail, look.closedMail(p, "was closed without a merge"))
 		case conflict && !was.Conflict:
 			c.Mail = append(c.Mail, look.pullMail("conflict", p, fmt.Sprintf("has a conflict with %s, and cannot be merged", quote.Name(p.Base))))
 		}
 		c.state.Pulls[p.ID] = pullState{Closed: p.Closed, Conflict: conflict, Seen: seen, Edits: edits, Queue: queue}
 	}
+}
+
+// closedMail tells the end of a pull request, and whether the work on its branch can go on.
+func (l Look) closedMail(p Pull, how string) Mail {
+	anotherIsOpen := slices.ContainsFunc(l.Pulls, func(other Pull) bool { return !other.Closed })
+	deleted, headMerged := l.Head == "", p.Merged && p.Head == l.Head
+
+	mail := l.pullMail("closed", p, how)
+	mail.Finished = !anotherIsOpen && (deleted || headMerged)
+	return mail
 }
 
 // post is a plain comment, or a review with its comments on lines.

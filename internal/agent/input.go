@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"io"
 	"regexp"
-	"strings"
 
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
@@ -26,9 +25,9 @@ type Input struct {
 	Typed      bool   // the event is a prompt, and not one that announces mail or a finished task
 	Notice     bool   // the event is the prompt that WakeNotice makes
 
-	// Pushing has the shell commands that have just run, if they may push.
-	Pushing    []string
-	Background bool // one of them has only been started
+	// GitCommands has the shell commands that have just run, if they may have pushed or committed.
+	// They can hold secrets, and must not be stored.
+	GitCommands []string
 }
 
 // EndEvent is the event at which a conversation ends.
@@ -36,6 +35,9 @@ const EndEvent = "SessionEnd"
 
 // Switches reports whether a conversation ends only because its session shows another one.
 func (in *Input) Switches() bool { return in.Source == "clear" || in.Source == "resume" }
+
+// IsPrompt reports whether the event has a prompt, whoever has written it.
+func (in *Input) IsPrompt() bool { return in.Typed || in.Notice || in.Event == "UserPromptSubmit" }
 
 // cursorTurns is how often a hook of Cursor may continue a turn by default.
 const cursorTurns = 5
@@ -91,27 +93,31 @@ func readObject(r io.Reader) Input {
 }
 
 type toolCall struct {
-	Name  string `json:"tool_name"`
-	Input struct {
-		Command    string
-		Background bool `json:"run_in_background"`
-	} `json:"tool_input"`
+	Name  string                   `json:"tool_name"`
+	Input struct{ Command string } `json:"tool_input"`
 }
 
-// decodePushing spends no time on calls that cannot push.
-func decodePushing(value json.RawMessage, into any) {
-	if bytes.Contains(value, []byte("push")) {
+// aboutGit reports whether a text may be, or contain, a command that pushes or commits.
+func aboutGit(text []byte) bool {
+	return bytes.Contains(text, []byte("push")) || bytes.Contains(text, []byte("commit"))
+}
+
+// decodeIfAboutGit spends no time on other calls.
+func decodeIfAboutGit(value json.RawMessage, into any) {
+	if aboutGit(value) {
 		_ = json.Unmarshal(value, into) // other tools have other inputs
 	}
 }
 
 func (in *Input) ran(call toolCall) {
-	if shell := call.Name == "Bash" || call.Name == "PowerShell" || call.Name == "run_shell_command"; shell && strings.Contains(call.Input.Command, "push") {
-		if win.Is || call.Name == "PowerShell" { // a backslash before a name is part of a path
-			call.Input.Command = regexp.MustCompile(`\\([\pL\d._])`).ReplaceAllString(call.Input.Command, "/$1")
-		}
-		in.Pushing, in.Background = append(in.Pushing, call.Input.Command), in.Background || call.Input.Background
+	isShell := call.Name == "Bash" || call.Name == "PowerShell" || call.Name == "run_shell_command"
+	if !isShell || !aboutGit([]byte(call.Input.Command)) {
+		return
 	}
+	if win.Is || call.Name == "PowerShell" { // a backslash before a name is part of a path
+		call.Input.Command = regexp.MustCompile(`\\([\pL\d._])`).ReplaceAllString(call.Input.Command, "/$1")
+	}
+	in.GitCommands = append(in.GitCommands, call.Input.Command)
 }
 
 // member reads one member of the object.
@@ -133,10 +139,10 @@ func (in *Input) member(name json.Token, value json.RawMessage, call *toolCall) 
 	case "tool_name":
 		call.Name = text(value)
 	case "tool_input":
-		decodePushing(value, &call.Input)
+		decodeIfAboutGit(value, &call.Input)
 	case "tool_calls":
 		var calls []toolCall
-		decodePushing(value, &calls)
+		decodeIfAboutGit(value, &calls)
 		for _, call := range calls {
 			in.ran(call)
 		}

@@ -82,7 +82,7 @@ func TestInputHasOnlyShellCommandsThatHaveRunAndMayPush(t *testing.T) {
 		`{"tool_calls":[{"tool_name":"Read","tool_input":"push"},{"tool_name":"Bash","tool_input":{"command":"ls"}},{` + push + `}]}`: {"git push"},
 		`{"hook_event_name":"PostToolUse","tool_name":"apply_patch","tool_input":{"command":" git push"}}`:                            nil,
 	} {
-		if got := agent.Read(strings.NewReader(text)).Pushing; !reflect.DeepEqual(got, want) {
+		if got := agent.Read(strings.NewReader(text)).GitCommands; !reflect.DeepEqual(got, want) {
 			t.Errorf("%s has %q, want %q", text, got, want)
 		}
 	}

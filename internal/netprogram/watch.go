@@ -6,6 +6,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/session/pushes"
 )
 
 // WatchSettings is the configuration of the watcher.
@@ -28,6 +29,8 @@ type WatchDeps struct {
 	Now      func() time.Time
 	// Sessions returns this user's open sessions, whose requests are answered.
 	Sessions func() []*session.Record
+	// FindPushes gives open sessions their new pushes, before each call of Branches. It may be nil.
+	FindPushes func(context.Context, pushes.AskServer)
 	// Looked gets the result of Branches at the end of its round.
 	Looked func(context.Context, []session.Upstream)
 	// Published is called for each item after it is stored.

@@ -36,6 +36,8 @@ type source interface {
 	// Look returns an error with code Denied if access is refused, and Busy at a rate limit.
 	// Even then, the look has its names, time and address.
 	Look(ctx context.Context, repo, branch string, old forge.State, memory []byte) (forge.Look, []byte, error)
+	// Head returns the commit at the head of a branch, or "" if there is none.
+	Head(ctx context.Context, repo, branch string) (string, error)
 	// Moved reports whether a look's branch is known to have another head by now.
 	Moved(ctx context.Context, look forge.Look, memory []byte) bool
 	// HasSpareRequests reports whether the rate limit leaves room for polls that can wait.
@@ -125,6 +127,9 @@ func (p *poller) note(problems []string) {
 // round polls the branches whose turn it is. It returns why some could not be seen, or an error of the
 // database.
 func (p *poller) round(ctx context.Context) (problems []string, err error) {
+	if p.FindPushes != nil {
+		p.FindPushes(ctx, p.askForHead)
+	}
 	all := p.Branches(ctx)
 	defer p.Looked(ctx, all)
 	p.found = map[string]ci.Facts{}
@@ -155,7 +160,21 @@ func (p *poller) round(ctx context.Context) (problems []string, err error) {
 }
 
 func (p *poller) visitHost(ctx context.Context, branches []session.Upstream) error {
-	host := branches[0].Host
+	return p.withSource(ctx, branches[0].Host, func(src source) error {
+		for u := range p.inPollOrder(ctx, src, branches) {
+			if s := p.setbacks[u]; s.rest > 0 {
+				s.rest--
+				p.setbacks[u] = s
+			} else if err := p.visit(ctx, src, u); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// withSource calls use with the source of a host, and then stores what the source must remember.
+func (p *poller) withSource(ctx context.Context, host string, use func(source) error) error {
 	if p.sources[host] == nil {
 		client, err := github.New(host, p.Hosts[host], p.options)
 		if err != nil {
@@ -169,14 +188,7 @@ func (p *poller) visitHost(ctx context.Context, branches []session.Upstream) err
 		return err
 	}
 	src.Begin(memory.value)
-	for u := range p.inPollOrder(ctx, src, branches) {
-		if s := p.setbacks[u]; s.rest > 0 {
-			s.rest--
-			p.setbacks[u] = s
-		} else if err = p.visit(ctx, src, u); err != nil {
-			break
-		}
-	}
+	err = use(src)
 	// An announced wait must reach the next process, also after a signal.
 	ctx = context.WithoutCancel(ctx)
 	for {

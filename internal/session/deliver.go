@@ -40,7 +40,8 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 	case err != nil:
 		return pulled, err
 	case s.Name == "":
-		return pulled, r.pushed(ctx, in, &d.Hook, s)
+		_, err = r.recordWork(ctx, &d.Hook, s, !d.Event.Continues)
+		return pulled, err
 	case r.offScreen(ctx, d, s):
 		return pulled, nil
 	}
@@ -107,11 +108,14 @@ func (r *Registry) prepare(ctx context.Context, in *app.Inbox, d *Delivery, s *R
 	if told := d.Input.Transcript; told != "" && told != s.Transcript && s.Key != "" && !d.Input.Subagent {
 		err = errors.Join(err, r.Edit(ctx, s, func(s *Record) error { s.Transcript = told; return nil }))
 	}
+	if s.HasCommandLine {
+		err = errors.Join(err, r.Edit(ctx, s, func(s *Record) error { s.HasCommandLine = false; return nil }))
+	}
 	if routed := s.Routed(d.Recipes); reconcile.Moved(s) || !slices.Equal(s.Recipes, routed) {
 		err = errors.Join(err, r.Route(ctx, in, s, routed))
 	}
-	err = errors.Join(err, r.followPushes(ctx, in, &d.Hook, s))
-	if d.Host.Sessions.Notify != nil && s.Key != "" && (d.Input.Typed || len(d.Input.Pushing) > 0) { // only its first hook starts a waiter
+	err = errors.Join(err, r.followPushes(ctx, in, d, s))
+	if d.Host.Sessions.Notify != nil && s.Key != "" && (d.Input.Typed || len(d.Input.GitCommands) > 0) { // only its first hook starts a waiter
 		if signs, _ := r.Signs(s.Name, reconcile.MarkID(s)); !signs.Listens {
 			err = errors.Join(err, r.Records.Restart(ctx, s, signs.Killed))
 		}

@@ -3,6 +3,7 @@ package session
 import (
 	"cmp"
 	"context"
+	"errors"
 	"path/filepath"
 	"slices"
 	"time"
@@ -207,7 +208,7 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, desk *rule
 			s.Replay = r.Records.KeepUnseen(s, h.Host.Sessions.Loaded(s.Trace)[s.Conversation])
 		}
 		left.Pushes = rules.Pushes{} // they stay with the session
-		return s, r.Records.SavePast(&left)
+		return s, errors.Join(r.Records.SavePast(&left), r.Records.CarryWork(&left, s))
 	}
 	if last := r.Records.ClosedAs(s.Name); s != known && s.Named() && s.Recipes == nil && last != nil {
 		s.Recipes = last.Recipes // for a waiter that starts long before the first hook

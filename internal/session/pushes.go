@@ -9,87 +9,115 @@ import (
 	"github.com/tundish-go/tundish/app"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session/git"
+	"github.com/tundish-go/tundish/internal/session/pushes"
 )
 
-// How far from its hook a push may be. Calls run side by side. A subagent's hooks leave no time in
-// the record, and a command in the background has only begun.
-const (
-	nearPush = 2 * time.Minute
-	farPush  = 30 * time.Minute
-)
-
-// Pushed gives the branches that a subagent has just pushed to its parent's session.
-func (r *Registry) Pushed(ctx context.Context, in *app.Inbox, h *Hook) error {
+// Worked records the work of a subagent, which gets no mail, for its parent's session. It opens the
+// inbox only if the subagent may have pushed.
+func (r *Registry) Worked(ctx context.Context, h *Hook) error {
 	s := r.Records.ByID(h.Host.Name, h.Input.Session)
 	if s == nil || !r.continues(h, s) {
 		s = r.describe(h)
 	}
-	err := r.pushed(ctx, in, h, s)
+	call, err := r.recordWork(ctx, h, s, true)
+	if call == nil {
+		return err
+	}
+	err = errors.Join(err, h.Inbox(ctx, func(in *app.Inbox) error { return pushes.NewFinder(r.Reconciler).AfterCall(ctx, in, s, *call) }))
 	r.StartPoller(ctx, h.Poll, s)
 	return err
 }
 
-// followPushes records a hook's pushes, and binds those with news. It leaves time for the pull. The
-// poller binds too, so beside it a hook only lets go of what was read, unless that takes round trips.
-func (r *Registry) followPushes(ctx context.Context, in *app.Inbox, h *Hook, s *Record) error {
-	if len(h.Input.Pushing)+len(s.Pending.Lines) == 0 && !s.HasPushes {
+// recordWork adds what a hook knows to the work of its conversation (SES-9.8). It returns the call
+// that may have pushed, or nil.
+func (r *Registry) recordWork(ctx context.Context, h *Hook, s *Record, goesOn bool) (*pushes.Call, error) {
+	awaitsName := s.Name == "" && s.Script && len(h.Recipes) > 0 // which its second prompt brings
+	if len(s.Recipes) == 0 && !awaitsName {
+		return nil, nil
+	}
+	starts := h.Input.Event != "" && h.Input.Event == h.Host.Sessions.Start
+	step := rules.Step{
+		Now: time.Now().UnixMicro(), Worktree: s.Folder, Subagent: h.Input.Subagent,
+		Beginning: starts || h.Input.IsPrompt() && goesOn, GoesOn: goesOn && !starts,
+	}
+	if folder := h.Input.Folder; folder != "" && folder != s.Folder {
+		step.Worktree = git.Worktree(folder)
+	}
+
+	call := pushes.Call{}
+	for _, line := range h.Input.GitCommands {
+		call.Words = append(call.Words, rules.Words(line)...)
+		call.Pushes = append(call.Pushes, rules.PushOperands(line)...)
+	}
+	step.Named, step.MayPush = git.WorktreesIn(call.Words, r.Home, h.Input.Folder, s.Folder), len(call.Pushes) > 0
+	if step.MayPush {
+		if _, exists := git.RepositoryOf(step.Worktree); !exists { // the command may have removed it
+			step.Worktree = s.Folder
+		}
+	}
+
+	spans := s.SpansOf(step)
+	err := r.Records.AddWork(ctx, s, rules.Work{Spans: spans})
+	if !step.MayPush || awaitsName {
+		return nil, err
+	}
+	call.Spans = slices.DeleteFunc(spans, func(span rules.Span) bool { return !span.MayPush })
+	return &call, err
+}
+
+// followPushes records the work of a hook, finds its pushes, and binds those with news. It leaves time
+// for the pull. Beside a poller, which does the same in each round, a hook does only what can't wait.
+func (r *Registry) followPushes(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) error {
+	if len(s.Recipes) == 0 {
 		return nil
 	}
 	ctx, cancel := git.HalfTime(ctx)
 	defer cancel()
-	err := r.pushed(ctx, in, h, s)
-	if h.Poll != nil && len(s.Recipes) == 1 && s.Polled() && (r.Server || !s.HasPushNews) && r.Poller() != 0 {
+	call, err := r.recordWork(ctx, &d.Hook, s, !d.Event.Continues)
+	betweenTurns := d.Input.IsPrompt() || d.Event.Continues
+	if call == nil && !betweenTurns && !s.HasPushes {
+		return err
+	}
+
+	polled := d.Poll != nil && s.Polled() && r.Poller() != 0
+	if call != nil {
+		err = errors.Join(err, pushes.NewFinder(r.Reconciler).AfterCall(ctx, in, s, *call))
+	} else if betweenTurns && !polled {
+		err = errors.Join(err, pushes.NewFinder(r.Reconciler).Look(ctx, in, s))
+	}
+
+	// A hook lets go of the branches whose news was read, unless that takes round trips to a server.
+	pollerBinds := polled && len(s.Recipes) == 1 && (r.Server || !s.HasPushNews)
+	if !s.HasPushes || pollerBinds {
 		return err
 	}
 	s.Pushes = r.Records.Pushes(s)
 	return errors.Join(err, r.Follow(ctx, in, s))
 }
 
-// pushed gives a session the branches that the commands before a hook have pushed (SES-9).
-func (r *Registry) pushed(ctx context.Context, in *app.Inbox, h *Hook, s *Record) error {
-	unnamed := s.Name == "" && s.Script && len(h.Recipes) > 0
-	if len(h.Input.Pushing)+len(s.Pending.Lines) == 0 || len(s.Recipes) == 0 && !unnamed {
-		return nil
+// PushFinder returns the step with which each round of the poller begins. It gives the open sessions
+// their new pushes, and confirms their candidates. What fails in one round is repeated in the next.
+func (r *Registry) PushFinder(in *app.Inbox) func(context.Context, pushes.AskServer) {
+	finder := pushes.NewFinder(r.Reconciler)
+	return func(ctx context.Context, ask pushes.AskServer) {
+		open := r.Living()
+		_ = finder.Look(ctx, in, open...)
+		_ = finder.Confirm(ctx, in, ask, open...)
 	}
-	pushes, err := r.findPushes(ctx, h, s)
-	if len(pushes) == 0 {
-		return err
-	}
-	record := func(ctx context.Context, desk *rules.Desk, s *Record) error {
-		now, err := in.Now(ctx)
-		for _, push := range pushes {
-			push.At = now
-			desk.Pushed(s, push)
-		}
-		return err
-	}
-	if !unnamed {
-		return errors.Join(err, r.Update(ctx, in, s, record))
-	}
-	return r.Records.Change(ctx, func(ctx context.Context) error { // for the name that its second prompt brings
-		if past := r.Records.Past(s.Host, s.Conversation); past != nil {
-			s = past
-		}
-		return errors.Join(err, record(ctx, &rules.Desk{Open: r.Living()}, s), r.Records.SavePast(s))
-	})
 }
 
-// findPushes looks for the pushes of a hook's commands, and of one that was left in the background.
-func (r *Registry) findPushes(ctx context.Context, h *Hook, s *Record) ([]rules.Push, error) {
-	call, pending := rules.Call{Lines: h.Input.Pushing, Folder: h.Input.Folder, Since: max(time.Now().Add(-farPush).Unix(), s.Began)}, s.Pending
-	if s.Worked != 0 && !h.Input.Subagent {
-		call.Likely = time.UnixMicro(s.Worked).Unix()
-		call.Since = max(min(call.Likely, time.Now().Add(-nearPush).Unix()), s.Began)
+// searchEvery is how often a waiter looks for its session's pushes while no poller does.
+const searchEvery = 15 * time.Second
+
+// findPushes finds the pushes that no hook has seen, such as those of the user.
+func (w *Waiter) findPushes(ctx context.Context, in *app.Inbox) {
+	now := w.hook.Now()
+	if len(w.session.Recipes) == 0 || now.Sub(w.searched).Abs() < searchEvery {
+		return
 	}
-	late, _ := git.Pushes(ctx, pending, r.Home, s.Folder, true) // after an error it stays pending
-	pushes, err := git.Pushes(ctx, call, r.Home, s.Folder, false)
-	switch {
-	case h.Input.Background && slices.ContainsFunc(call.Lines, rules.HasPush):
-		pending = rules.Call{Lines: call.Lines, Folder: call.Folder, Since: time.Now().Unix()}
-	case pending.Lines != nil && (len(late) > 0 || time.Since(time.Unix(pending.Since, 0)) > farPush):
-		pending = rules.Call{}
-	default:
-		return pushes, err
+	w.searched = now
+	if w.session.Polled() && w.registry.Poller() != 0 {
+		return
 	}
-	return append(late, pushes...), errors.Join(err, r.Edit(ctx, s, func(s *Record) error { s.Pending = pending; return nil }))
+	_ = pushes.NewFinder(w.registry.Reconciler).Look(ctx, in, w.session) // or else the next look does
 }

@@ -2,7 +2,9 @@ package session
 
 import (
 	"cmp"
+	"context"
 	"fmt"
+	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -11,16 +13,20 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/session/git"
 )
+
+// lastYear makes the commands after it write an old time into git's logs.
+const lastYear = "export GIT_COMMITTER_DATE='1700000000 +0000'; "
 
 // served makes a clone of me/app whose pushes go to a folder.
 func (d desk) served(name string) string {
 	d.Helper()
 	d.git(d.Home, "init --bare -b main server/me/app.git")
 	folder := d.clone(name, "me/app", "main")
-	d.git(folder, "push -u origin main")
+	d.sh(folder, lastYear+"git commit -q --amend --allow-empty --no-edit && git push -u origin main")
 	return folder
 }
 
@@ -32,18 +38,58 @@ func (d desk) listening(folder string) *window {
 	return w
 }
 
-// run runs a command as the agent does, and ends the turn.
+// run has a turn in which the agent, or its subagent, runs a command. A round of the poller follows.
 func (w *window) run(line string) {
 	w.Helper()
+	w.begin()
+	w.call(line)
+	w.hook.Input.Subagent = false
+	w.fire("Stop")
+	w.round()
+}
+
+// begin begins a turn.
+func (w *window) begin() {
+	w.Helper()
+	input := w.hook.Input
+	w.hook.Input.Subagent = false
+	if input.Subagent {
+		w.hook.Input.Folder = w.env["CLAUDE_PROJECT_DIR"]
+	}
+	tick()
+	w.fire("UserPromptSubmit")
+	w.hook.Input = input
+	tick()
+}
+
+// call runs a command and the hook after it.
+func (w *window) call(line string) {
+	w.Helper()
 	w.sh(w.hook.Input.Folder, line)
-	w.hook.Input.Pushing = []string{line}
+	w.report(line)
+}
+
+// report runs the hook after a command.
+func (w *window) report(line string) {
+	w.Helper()
+	w.hook.Input.GitCommands = []string{line}
 	if w.hook.Input.Subagent {
-		w.must(w.Pushed(w.Context(), w.inbox, &w.hook))
+		w.must(w.Worked(w.Context(), &w.hook))
 	} else {
 		w.fire("PostToolBatch")
 	}
-	w.hook.Input.Pushing, w.hook.Input.Subagent = nil, false
-	w.fire("Stop")
+	w.hook.Input.GitCommands = nil
+}
+
+// tick lets the clock of the file system advance. Real turns are seconds apart.
+func tick() { time.Sleep(25 * time.Millisecond) }
+
+// round does what the poller does before it polls. The server is a folder.
+func (d desk) round() {
+	d.PushFinder(d.inbox)(d.Context(), func(ctx context.Context, branch Upstream) rules.Confirmation {
+		head, _ := exec.CommandContext(ctx, "git", "-C", filepath.Join(d.Home, "server", branch.Repo+".git"), "rev-parse", "-q", "--verify", "refs/heads/"+branch.Branch).Output()
+		return rules.Confirmation{Answered: true, Head: strings.TrimSpace(string(head))}
+	})
 }
 
 // pushed lists the branches that the session has pushed, as agents does.
@@ -78,26 +124,34 @@ func TestEachWayOfPushingWakesTheSessionThatPushedAndNoOther(t *testing.T) {
 		before, in, line, want string
 		subagent               bool
 	}{
-		"back to main":       {line: "git switch -c pay && " + commit + " && git push -u origin HEAD && git switch main"},
-		"a stack":            {line: "git switch -c base && " + commit + " && git push origin HEAD && " + pushing("pay"), want: "base pay"},
-		"another name":       {line: commit + " && git push origin HEAD:pay"},
-		"a detached HEAD":    {line: "git switch --detach && " + commit + " && git push origin HEAD:refs/heads/pay"},
-		"in a worktree":      {before: "git worktree add -b pay ../tree", in: "tree", line: commit + " && git push -q origin HEAD"},
-		"a subagent":         {before: "git worktree add -b pay ../tree", in: "tree", line: commit + " && git push origin pay", subagent: true},
-		"git -C":             {before: "git worktree add -b pay ../tree", line: "git -C ../tree push origin HEAD"},
-		"from its parent":    {before: "git worktree add -b pay ../tree", in: ".", line: "cd ~/tree && git push origin HEAD | tail -1"},
-		"all branches":       {before: "git branch pay && git branch old", line: "git push --all", want: "old pay"},
-		"without a log":      {before: "git config remote.origin.fetch +refs/heads/main:refs/remotes/origin/main", line: pushing("pay")},
-		"to an address":      {line: "git switch -c pay && git push git@example.com:me/app.git HEAD"},
-		"a removed worktree": {line: "git worktree add -b pay ../tree && cd ../tree && " + commit + " && git push origin HEAD && cd ../app && git worktree remove ../tree"},
-		"a variable":         {line: "git switch -c pay && " + commit + ` && git push origin "$(git branch --show-current)"`},
-		"beside a tag":       {line: "git tag v1 && git push origin v1 && " + pushing("pay")},
-		"beside a refusal":   {line: "git push origin main; git push origin nothing; " + pushing("pay")},
+		"back to main":           {line: "git switch -c pay && " + commit + " && git push -u origin HEAD && git switch main"},
+		"a stack":                {line: "git switch -c base && " + commit + " && git push origin HEAD && " + pushing("pay"), want: "base pay"},
+		"another name":           {line: commit + " && git push origin HEAD:pay"},
+		"a detached HEAD":        {line: "git switch --detach && " + commit + " && git push origin HEAD:refs/heads/pay"},
+		"in a worktree":          {before: "git worktree add -b pay ../tree", in: "tree", line: commit + " && git push -q origin HEAD"},
+		"a subagent":             {before: "git worktree add -b pay ../tree", in: "tree", line: commit + " && git push origin pay", subagent: true},
+		"git -C":                 {before: "git worktree add -b pay ../tree", line: "git -C ../tree push origin HEAD"},
+		"from its parent":        {before: "git worktree add -b pay ../tree", in: ".", line: "cd ~/tree && git push origin HEAD | tail -1"},
+		"all branches":           {before: "git branch pay && git branch old", line: "git push --all", want: "old pay"},
+		"without a log":          {before: "git config remote.origin.fetch +refs/heads/main:refs/remotes/origin/main", line: pushing("pay")},
+		"to an address":          {line: "git switch -c pay && git push git@example.com:me/app.git HEAD"},
+		"a removed worktree":     {line: "git worktree add -b pay ../tree && cd ../tree && " + commit + " && git push origin HEAD && cd ../app && git worktree remove ../tree"},
+		"a variable":             {line: "git switch -c pay && " + commit + ` && git push origin "$(git branch --show-current)"`},
+		"beside a tag":           {line: "git tag v1 && git push origin v1 && " + pushing("pay")},
+		"a script":               {before: "echo 'git push origin HEAD:pay' >../ship", line: commit + " && sh ../ship"},
+		"a script in a worktree": {before: "git worktree add -b pay ../tree && echo 'git push origin HEAD' >../ship", in: "tree", line: commit + " && sh ../ship"},
+		"a subagent's script":    {before: "git worktree add -b pay ../tree && echo 'git push origin HEAD' >../ship", in: "tree", line: commit + " && sh ../ship", subagent: true},
+		"the user's commit":      {before: "git worktree add -b pay ../tree && cd ../tree && " + commit + " && echo 'git push origin HEAD' >../ship", in: "tree", line: "sh ../ship"},
+		"an alias":               {before: "git config alias.up 'push origin HEAD:pay'", line: commit + " && git up"},
+		"a wrapper":              {line: commit + ` && out="$(env -u TOKEN nice git push origin HEAD:pay 2>&1)"`},
+		"a path with a space":    {before: "git clone -q -b main git@example.com:me/app.git '../my clone'", line: `sh -c 'cd "../my clone" && git push origin HEAD:pay'`},
+		"packed at once":         {before: "echo 'git push origin HEAD:pay' >../ship", line: commit + " && sh ../ship && git pack-refs --all"},
+		"beside a refusal":       {line: "git push origin main; git push origin nothing; " + pushing("pay")},
 	} {
 		t.Run(name, func(t *testing.T) {
 			d := newDesk(t)
 			folder := d.served("app")
-			d.sh(folder, "touch -t 200001010000 .git/logs/refs/remotes/origin/main; "+c.before)
+			d.sh(folder, lastYear+c.before)
 			w, other := d.listening(folder), d.listening(folder)
 			w.hook.Input.Folder, w.hook.Input.Subagent = filepath.Join(d.Home, cmp.Or(c.in, "app")), c.subagent
 			w.run(c.line)
@@ -173,9 +227,11 @@ func TestAPushWhoseHookIsLateGetsItsBranchBack(t *testing.T) {
 	folder := d.served("app")
 	d.git(folder, "worktree add -b pay ../tree")
 	slow, quick := d.listening(filepath.Join(d.Home, "tree")), d.listening(folder)
+	slow.begin()
+	quick.begin()
 	d.sh(slow.hook.Input.Folder, commit+" && git push origin HEAD")
-	quick.run("git push --all")
-	slow.run("git push origin HEAD")
+	quick.call("git push --all")
+	slow.report("git push origin HEAD")
 	d.is(slow.pushed(), "pay")
 }
 
@@ -195,13 +251,12 @@ func TestAPushInTheBackgroundCountsOnceItIsLogged(t *testing.T) {
 	d := newDesk(t)
 	folder := d.served("app")
 	w, line := d.listening(folder), commit+" && git push origin HEAD:pay"
-	w.hook.Input.Pushing, w.hook.Input.Background = []string{line}, true
-	w.fire("PostToolBatch")
-	w.hook.Input.Pushing, w.hook.Input.Background = nil, false
+	w.begin()
+	w.report(line)
 	w.fire("Stop")
 	d.is(w.pushed(), "")
 	d.sh(folder, line)
-	w.fire("UserPromptSubmit")
+	w.begin()
 	d.is(w.pushed(), "pay")
 }
 
@@ -221,7 +276,7 @@ func TestABranchIsDroppedAfterItsMergeWasReadOrAfterAMonth(t *testing.T) {
 	w := d.listening(d.served("app"))
 	w.run(pushing("pay") + " && " + pushing("old") + " && git switch main")
 	_, err := d.inbox.Publish(t.Context(), app.Message{
-		Queue: inbox.WatchQueue, Payload: []byte(`{"kind":"closed","repo":"Me/App","branch":"pay","text":"MERGED","wake":false}`),
+		Queue: inbox.WatchQueue, Payload: []byte(`{"kind":"closed","repo":"Me/App","branch":"pay","text":"MERGED","finished":true,"wake":false}`),
 	})
 	d.must(err)
 	d.has(w.woken(), "")

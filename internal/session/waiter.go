@@ -37,6 +37,7 @@ type Waiter struct {
 	next        rules.Hold   // of what ready has left out, the hold that ends first
 	shown       string       // the conversation on the screen
 	announced   string       // the conversation that was notified last, and the mail for it
+	searched    time.Time    // see findPushes
 	skimmed     time.Time    // see skim
 }
 
@@ -67,6 +68,7 @@ func (w *Waiter) Look(ctx context.Context, in *app.Inbox, reopened bool) (step a
 	if s := w.session; reconcile.Moved(s) {
 		return app.Soon, w.registry.Reroute(ctx, in, s)
 	}
+	w.findPushes(ctx, in)
 	if err := w.follower.Follow(ctx, w.registry.Reconciler, in, w.session); err != nil {
 		return app.Rest, err
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 	"time"
 
@@ -17,7 +16,6 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
-	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/recipes"
@@ -119,10 +117,11 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h agent.Host, request app.Pull
 	}
 	event, why, ok := h.EventFor(hook.Input, f.event, f.subagents)
 	if !ok {
-		if why == "" && len(f.recipes) > 0 && slices.ContainsFunc(hook.Input.Pushing, rules.HasPush) {
-			return timely(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
-				return app.Pulled{}, env.Sessions().Pushed(ctx, in, &hook)
-			})
+		if why == "" && len(f.recipes) > 0 && hook.Input.Subagent {
+			ctx, cancel := limit.bound(cmd.Context(), env.Begun)
+			defer cancel()
+			hook.Inbox = env.WithInbox
+			return env.Sessions().Worked(ctx, &hook)
 		}
 		if why == "" {
 			return nil

@@ -27,10 +27,10 @@ func Watch(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "watch [--once] [--repo OWNER/NAME --branch BRANCH]",
 		Short: "Publish failed builds, reviews and conflicts from GitHub",
-		Long: `Poll GitHub every 30 seconds for the current branch and the branches of your
-open sessions. Failed builds, reviews, comments, conflicts and merges are
-published to the queue github-watch, and the id and first line of each are
-printed.
+		Long: `Poll GitHub every 30 seconds for the current branch, the branches pushed from
+this folder since yesterday, and the branches of your open sessions. Failed
+builds, reviews, comments, conflicts and merges are published to the queue
+github-watch, and the id and first line of each are printed.
 
 Access is read-only, using GH_TOKEN or your gh login. After
 "tundish init --github", sessions run this in the background for you. See
@@ -71,7 +71,8 @@ func (f *watchFlags) run(ctx context.Context, env *cli.Env, branches branchList)
 		deps := netprogram.WatchDeps{
 			Version: env.Version, Inbox: s.Inbox, Branches: branches, Settings: watchSettings(env), Once: f.once,
 			User: cli.Person(""), Getenv: env.Getenv, Now: env.Clock.Now, Note: env.Note, Sessions: s.Sessions.Living,
-			Looked: func(ctx context.Context, branches []session.Upstream) { s.Sessions.Looked(ctx, s.Inbox, branches) },
+			Looked:     func(ctx context.Context, branches []session.Upstream) { s.Sessions.Looked(ctx, s.Inbox, branches) },
+			FindPushes: s.Sessions.PushFinder(s.Inbox),
 			Published: func(id int64, text string) {
 				line, _, _ := strings.Cut(text, "\n")
 				env.Print("%d %s\n", id, domain.Escape(line))
@@ -103,6 +104,7 @@ func (f *watchFlags) branches(cmd *cobra.Command, env *cli.Env) (branchList, err
 		only, err := f.named()
 		return func(context.Context) []session.Upstream { return []session.Upstream{only} }, err
 	}
+	pushedSince := time.Now().Add(-24 * time.Hour)
 	return func(ctx context.Context) []session.Upstream {
 		all := env.Sessions().Upstreams()
 		if f.sessions {
@@ -111,7 +113,7 @@ func (f *watchFlags) branches(cmd *cobra.Command, env *cli.Env) (branchList, err
 		if here, err := git.UpstreamOf(ctx, "."); err == nil {
 			all = append(all, here)
 		}
-		return all
+		return append(all, git.PushedFrom(ctx, ".", pushedSince)...)
 	}, nil
 }
 

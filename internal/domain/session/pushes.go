@@ -17,23 +17,28 @@ import (
 // pushed branch is bound only while it may have unread news. For the rest, the session looks at
 // the new items of its recipes' queues.
 type Pushes struct {
-	Branches []Push           // the one with the latest push or news last
-	Since    int64            // Unix second from which items may be new
-	Seen     map[string]int64 // by queue: the last item that was looked at
+	Branches   []Push           // the one with the latest push or news last
+	Candidates []Candidate      // pushes that the server has not confirmed yet
+	Finished   []Push           // the last ones whose work is over, so that no look takes them up again
+	Since      int64            // Unix second from which items may be new
+	Seen       map[string]int64 // by queue: the last item that was looked at
 }
 
 // Push is a branch that a session has pushed.
 type Push struct {
 	Upstream
-	Commit   string // empty if git has not logged it
-	Evidence int64  // see PushCommand.Evidence
-	At       int64  // Unix second, by the inbox's clock
-	Unread   bool   // it may have unread news
-	Closed   bool   // its pull request was merged or closed
+	Commit   string // empty in some pushes that an earlier release has recorded
+	Evidence Evidence
+	LoggedAt int64 // Unix microseconds, by this machine's clock; 0 if an earlier release has recorded it
+	At       int64 // Unix second, by the inbox's clock
+	Unread   bool  // it may have unread news
+	Closed   bool  // the work on it is over
 }
 
 // lookBack is how many seconds an item may be older than its commit.
 const lookBack = 60
+
+const maxFinished = 16
 
 func (p *Pushes) find(branch Upstream) *Push {
 	if i := slices.IndexFunc(p.Branches, func(push Push) bool { return push.Same(branch) }); i >= 0 {
@@ -53,15 +58,26 @@ func (p *Pushes) add(push Push) {
 }
 
 func (p *Pushes) put(push Push) {
-	p.Branches = append(slices.DeleteFunc(p.Branches, func(old Push) bool { return old.Same(push.Upstream) }), push)
+	p.remove(push.Upstream)
+	p.Branches = append(p.Branches, push)
 }
 
+func (p *Pushes) remove(branch Upstream) {
+	p.Branches = slices.DeleteFunc(p.Branches, func(push Push) bool { return push.Same(branch) })
+}
+
+// Any reports whether there is a pushed branch, or a candidate for one.
+func (p *Pushes) Any() bool { return len(p.Branches)+len(p.Candidates) > 0 }
+
 // Clone returns a copy that shares no memory.
-func (p *Pushes) Clone() Pushes { return Pushes{slices.Clone(p.Branches), p.Since, maps.Clone(p.Seen)} }
+func (p *Pushes) Clone() Pushes {
+	return Pushes{slices.Clone(p.Branches), slices.Clone(p.Candidates), slices.Clone(p.Finished), p.Since, maps.Clone(p.Seen)}
+}
 
 // Equal reports whether nothing has changed.
 func (p *Pushes) Equal(other Pushes) bool {
-	return p.Since == other.Since && slices.Equal(p.Branches, other.Branches) && maps.Equal(p.Seen, other.Seen)
+	sameBranches := slices.Equal(p.Branches, other.Branches) && slices.Equal(p.Candidates, other.Candidates)
+	return sameBranches && slices.Equal(p.Finished, other.Finished) && p.Since == other.Since && maps.Equal(p.Seen, other.Seen)
 }
 
 // resumePushes takes over what a conversation had pushed before it was closed.
@@ -70,6 +86,7 @@ func (s *Session) resumePushes(last *Session) {
 		for _, push := range last.Pushes.Branches {
 			s.Pushes.add(push)
 		}
+		s.Pushes.Candidates = slices.Concat(s.Pushes.Candidates, last.Pushes.Candidates)
 	}
 }
 
@@ -85,7 +102,8 @@ func (p *Pushes) Reset(now int64) {
 // so a commit that another session has reported stays with that one, unless there is better evidence.
 func (d *Desk) Pushed(s *Session, push Push) {
 	if pusher, known := d.pusher(push.Upstream); pusher != nil {
-		if push.Commit != "" && push.Commit == known.Commit && push.Evidence <= known.Evidence {
+		sameCommit := push.Commit == known.Commit
+		if sameCommit && !push.Evidence.outweighs(known.Evidence) || !sameCommit && push.LoggedAt < known.LoggedAt {
 			return
 		}
 		if push.At = max(push.At, known.At); pusher != s {
@@ -127,6 +145,9 @@ func (p *Pushes) Read(branches []Upstream, now int64) {
 	}
 	for i, push := range p.Branches {
 		p.Branches[i].Unread = push.Unread && !slices.ContainsFunc(branches, push.Same)
+		if push.Closed && !p.Branches[i].Unread {
+			p.Finished = append(p.Finished[max(0, len(p.Finished)-maxFinished+1):], push)
+		}
 	}
 	p.Branches = slices.DeleteFunc(p.Branches, func(push Push) bool {
 		return !push.Unread && (push.Closed || now-push.At > int64(Memory/time.Second))
@@ -148,7 +169,7 @@ func (p *Pushes) See(item inbox.Item, now int64) {
 	news := newsOf(item)
 	for _, push := range slices.Clone(p.Branches) {
 		if push.Same(news.Upstream) || news.Branch == "" && bytes.Contains(item.Payload, []byte(domain.JSON(push.Branch))) {
-			push.Unread, push.Closed = true, push.Closed || news.Kind == "closed" && item.CreatedAt >= push.At
+			push.Unread, push.Closed = true, push.Closed || news.Finished && item.CreatedAt >= push.At
 			p.put(push)
 		}
 	}
@@ -156,7 +177,8 @@ func (p *Pushes) See(item inbox.Item, now int64) {
 
 type news struct {
 	Upstream
-	Kind string
+	Kind     string
+	Finished bool
 }
 
 // newsOf returns the zero value for an item that is not from tundish watch.

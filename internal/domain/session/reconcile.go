@@ -70,7 +70,7 @@ func (d *Desk) Reconcile(user string) Plan {
 		if !slices.Equal(names, s.Routes) || s.Rebind && (s.Named() || len(names) > 0) {
 			changed = append(changed, s.Name)
 		}
-		s.Routes, s.Rebind, s.HasPushes, s.HasPushNews = names, false, len(s.Pushes.Branches) > 0, s.Pushes.HasUnread()
+		s.Routes, s.Rebind, s.HasPushes, s.HasPushNews = names, false, s.Pushes.Any(), s.Pushes.HasUnread()
 	}
 	slices.Sort(changed)
 	for _, name := range slices.Compact(changed) {

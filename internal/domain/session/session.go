@@ -44,7 +44,6 @@ type Session struct {
 
 	Recipes []string // whose news it gets
 	Checkout
-	Pending                Call // a push that runs in the background, and is not in git's log yet
 	Pushes                 Pushes
 	HasPushes, HasPushNews bool     // what an idle hook must know of Pushes, which it does not read
 	Routes                 []string // the names of the routes that it is bound to
@@ -59,14 +58,8 @@ type Session struct {
 	Ended  bool // it is to be closed
 	Moved  bool // its worktree may be on another branch than Upstream
 	Rebind bool // the inbox may lack its bindings
-}
 
-// Call has shell commands of an agent that may push.
-type Call struct {
-	Lines  []string
-	Folder string
-	Since  int64 // Unix second after which they began
-	Likely int64 // a later one, after which they most likely did; else 0
+	HasCommandLine bool // its file has one that an earlier release has stored, and saving the record removes that
 }
 
 // Checkout says which branch a worktree is on.

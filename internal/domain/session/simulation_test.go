@@ -12,9 +12,9 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// A thousand months of sessions that start, resume, clear, switch, push and are killed, with
-// waiters that time out, usage limits, restores and holidays.
-// Rules: SES-4.1, SES-4.2, SES-4.5, SES-8.3, SES-8.4, SES-9.1, SES-9.9, WAKE-4.1, WAKE-10.1
+// A thousand months of sessions that start, resume, clear, switch, commit and are killed, with
+// pushes by sessions, scripts and the user, waiters that time out, usage limits, restores and holidays.
+// Rules: SES-4.1, SES-4.2, SES-4.5, SES-8.3, SES-8.4, SES-9.1, SES-9.8, SES-9.9, WAKE-4.1, WAKE-10.1
 func TestAThousandMonthsKeepAllPromises(t *testing.T) {
 	var halves sync.WaitGroup
 	for half := range uint64(2) {
@@ -37,7 +37,13 @@ func TestTheSimulationFindsFaultyRules(t *testing.T) {
 	}
 	oldestStays.stays = func(r Rival) bool { return r.SameConversation }
 	forgetful.forgets = func(_ *Desk, _ string, a Absence) bool { return a.For > Week }
-	for want, faulty := range map[string]rules{"is free": firstFree, "has no waiter": oldestStays, "has lost its subscription": forgetful} {
+	onlyCalls := realRules()
+	onlyCalls.evidence = func(work *Work, pushed Moment, _ map[string]Sighting) Evidence {
+		return work.EvidenceFor(pushed, map[string]Sighting{"app": {}, "tree": {}})
+	}
+	for want, faulty := range map[string]rules{
+		"is free": firstFree, "has no waiter": oldestStays, "has lost its subscription": forgetful, "belongs to": onlyCalls,
+	} {
 		var err error
 		for seed := uint64(0); seed < 50 && err == nil; seed++ {
 			err = newWorld(faulty, seed).month()
@@ -134,11 +140,7 @@ func (w *world) work(h *host) {
 		w.desk.CheckOut(h.Session, h.Recipes, Checkout{Upstream: w.branches[h.Folder]})
 		w.turn(h)
 	case 5, 6, 7:
-		b := branch(w.random.IntN(4))
-		w.serial++
-		w.desk.Pushed(h.Session, Push{Upstream: b, Commit: fmt.Sprint(w.serial), At: w.now.Unix()})
-		w.pushed[b] = h
-		w.turn(h)
+		w.commitAndPush(h, branch(w.random.IntN(4)))
 	case 8:
 		w.turn(h)
 		h.reset = w.now.Add(5 * time.Hour)

@@ -15,12 +15,15 @@ const hookLimit = 24 * time.Hour
 
 // rules are those that a test may replace by a faulty one.
 type rules struct {
-	enter   func(*Desk, Arrival) *Session
-	stays   func(Rival) bool
-	forgets func(*Desk, string, Absence) bool
+	enter    func(*Desk, Arrival) *Session
+	stays    func(Rival) bool
+	forgets  func(*Desk, string, Absence) bool
+	evidence func(*Work, Moment, map[string]Sighting) Evidence
 }
 
-func realRules() rules { return rules{(*Desk).Enter, Rival.Stays, (*Desk).Forgets} }
+func realRules() rules {
+	return rules{(*Desk).Enter, Rival.Stays, (*Desk).Forgets, (*Work).EvidenceFor}
+}
 
 // host is a process that shows a session, with what really happens to it.
 type host struct {
@@ -29,6 +32,7 @@ type host struct {
 	lastHook time.Time
 	reset    time.Time // of its usage limit
 	woken    []int64
+	work     Work
 }
 
 // store is what the inbox holds for sessions.

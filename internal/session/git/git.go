@@ -36,7 +36,7 @@ func Worktree(folder string) string { return ProjectRoot(Resolve(folder)) }
 // .git, as sandboxes leave behind, makes no worktree.
 func ProjectRoot(folder string) string {
 	for at := folder; ; at = filepath.Dir(at) {
-		if _, err := os.Stat(filepath.Join(gitFolder(at), "HEAD")); err == nil {
+		if isWorktree(at) {
 			return at
 		}
 		if at == filepath.Dir(at) {
@@ -45,13 +45,15 @@ func ProjectRoot(folder string) string {
 	}
 }
 
+func isWorktree(folder string) bool {
+	_, err := os.Stat(filepath.Join(gitFolder(folder), "HEAD"))
+	return err == nil
+}
+
 // firstLine returns the first line of one of git's small files, or "".
 func firstLine(path string) string {
-	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() || info.Size() > 8<<10 {
-		return ""
-	}
-	text, _ := os.ReadFile(path)
-	line, _, _ := strings.Cut(string(text), "\n")
+	text, _ := readTail(path, 8<<10)
+	line, _, _ := strings.Cut(text, "\n")
 	return strings.TrimSpace(line)
 }
 
@@ -113,18 +115,28 @@ func UpstreamOf(ctx context.Context, folder string) (session.Upstream, error) {
 	if err != nil {
 		return session.Upstream{}, &domain.Error{Text: "--here finds no branch", Err: err, Remedy: "run it in the working folder of a repository, with a branch checked out"}
 	}
-	settings := map[string][]string{}
-	listed, err := run(ctx, folder, "config", "--get-regexp", `^(branch\..*\.(remote|pushremote|merge)|push\.default|remote\.(pushdefault|.*\.push))$`)
-	if err != nil && !exited(err, 1) { // 1: there are none
+	settings, err := readSettings(ctx, folder)
+	if err != nil {
 		return session.Upstream{}, &domain.Error{Text: "--here cannot read the settings of git", Err: err}
-	}
-	for line := range strings.Lines(listed) {
-		key, value, _ := strings.Cut(strings.TrimSpace(line), " ")
-		settings[key] = append(settings[key], value)
 	}
 	local := strings.TrimPrefix(head, heads)
 	remote, branch := pushedTo(local, settings, func(remote, branch string) bool { return pushedFrom(folder, local, remote+"/"+branch) })
 	return onRemote(ctx, folder, remote, branch)
+}
+
+// readSettings returns the values of those settings that decide where a push goes, by their keys.
+func readSettings(ctx context.Context, folder string) (map[string][]string, error) {
+	const keys = `^(branch\..*\.(remote|pushremote|merge)|push\.default|remote\.(pushdefault|.*\.(push|fetch|url)))$`
+	listed, err := run(ctx, folder, "config", "--get-regexp", keys)
+	if err != nil && !exited(err, 1) { // 1: there are none
+		return nil, err
+	}
+	settings := map[string][]string{}
+	for line := range strings.Lines(listed) {
+		key, value, _ := strings.Cut(strings.TrimSpace(line), " ")
+		settings[key] = append(settings[key], value)
+	}
+	return settings, nil
 }
 
 // onRemote returns a branch of a remote, which is a name or an address.
@@ -136,7 +148,7 @@ func onRemote(ctx context.Context, folder, remote, branch string) (_ session.Ups
 	repository := repositoryOf(address)
 	if repository == "" {
 		if err == nil || exited(err, 2) { // 2: there is no such remote
-			err = fmt.Errorf("%w as the remote %s", ErrNoServer, remote)
+			err = fmt.Errorf("%w as the remote %s", ErrNoServer, remote[strings.LastIndexByte(remote, '@')+1:]) // an address may begin with a token
 		}
 		return session.Upstream{}, &domain.Error{Text: "--here finds no repository on a server", Err: err, Remedy: "add a remote named origin"}
 	}
@@ -196,6 +208,9 @@ func repositoryOf(address string) string {
 	}
 	path = strings.TrimSuffix(strings.Trim(path, "/"), ".git")
 	if !remote || !strings.Contains(path, "/") || strings.HasPrefix(address, "file:") {
+		return ""
+	}
+	if strings.ContainsAny(path, "@?#") || hasControl(address) { // it may have a part of a password, or break a line of a record
 		return ""
 	}
 	return path

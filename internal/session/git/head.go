@@ -1,9 +1,11 @@
 package git
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
@@ -17,11 +19,12 @@ func PushOfHead(ctx context.Context, folder string) (push session.Push, wasLogge
 	if push.Commit, err = run(ctx, folder, "rev-parse", "--verify", "HEAD"); err != nil {
 		return push, false, &domain.Error{Code: domain.NotFound, Text: "there is no commit in " + folder, Err: err, Remedy: "run this in the folder that you have pushed from"}
 	}
-	for _, made := range logged(Worktree(folder), time.Now().Add(-24*time.Hour)) {
-		if made.Commit != push.Commit {
+	worktree := Worktree(folder)
+	for _, logged := range recentPushes(HistoryOf(worktree), time.Now().Add(-24*time.Hour)) {
+		if logged.Commit != push.Commit {
 			continue
 		}
-		if push.Upstream, err = onRemote(ctx, folder, made.Remote, made.Branch); err == nil {
+		if push.Upstream, err = onRemote(ctx, folder, logged.Remote, logged.Branch); err == nil {
 			return push, true, nil
 		}
 	}
@@ -29,4 +32,45 @@ func PushOfHead(ctx context.Context, folder string) (push session.Push, wasLogge
 		err = &domain.Error{Code: domain.NotFound, Text: "the commit in " + folder + " is on no branch of a server", Err: errors.Unwrap(err), Remedy: "push it to GitHub first"}
 	}
 	return push, false, err
+}
+
+// PushedFrom returns the branches to which a commit of a folder has been pushed since some time.
+func PushedFrom(ctx context.Context, folder string, since time.Time) (branches []session.Upstream) {
+	folder, _ = filepath.Abs(folder) // without a working folder there are none
+	history, remotes := HistoryOf(Worktree(folder)), Remotes{}
+	for _, push := range recentPushes(history, since) {
+		if !history.Sighting(push.Commit).Had {
+			continue
+		}
+		if branch, _ := remotes.Upstream(ctx, folder, push); branch.Repo != "" { // after an error, the next call asks again
+			branches = append(branches, branch)
+		}
+	}
+	return branches
+}
+
+// recentPushes returns the pushes in the repository of a worktree, the newest first.
+func recentPushes(history History, since time.Time) []Push {
+	pushes := Repository(commonFolder(history.worktree)).Pushes(since, history.Branches)
+	slices.SortFunc(pushes, func(a, b Push) int { return cmp.Compare(b.At.Earliest, a.At.Earliest) })
+	return pushes
+}
+
+// Remotes remembers where the remotes of one repository are, so that git is asked once for each.
+type Remotes map[string]session.Upstream
+
+// Upstream returns the branch on a server that a push has written. It is zero for a local remote.
+func (r Remotes) Upstream(ctx context.Context, worktree string, push Push) (session.Upstream, error) {
+	branch, known := r[push.Remote]
+	if !known {
+		var err error
+		if branch, err = onRemote(ctx, worktree, push.Remote, ""); err != nil && !errors.Is(err, ErrNoServer) {
+			return branch, errors.Unwrap(err)
+		}
+		r[push.Remote] = branch
+	}
+	if branch.Repo != "" {
+		branch.Branch = push.Branch
+	}
+	return branch, nil
 }

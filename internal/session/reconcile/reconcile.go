@@ -126,6 +126,7 @@ func (r *Reconciler) save(s *rules.Session, entered bool) error {
 
 // tidy forgets the names whose folders are gone.
 func (r *Reconciler) tidy(ctx context.Context, in *app.Inbox, desk *rules.Desk) error {
+	r.Records.Scrub()
 	old, ran := r.Records.Tidy()
 	if !ran || !slices.ContainsFunc(r.Records.Closed(), (*rules.Session).Named) {
 		return nil

@@ -83,7 +83,7 @@ func (r *Store) Tidy() (old []*session.Session, ran bool) {
 			_ = os.Remove(r.path(pushesFolder, key))
 		}
 	}
-	for folder, age := range map[string]time.Duration{pastFolder: session.Memory, turnFolder: session.Memory, scriptsFolder: session.Week} {
+	for folder, age := range map[string]time.Duration{pastFolder: session.Memory, workFolder: session.Memory, turnFolder: session.Memory, scriptsFolder: session.Week} {
 		for _, file := range r.older(folder, age) {
 			_ = os.Remove(r.path(folder, file))
 		}

@@ -23,7 +23,6 @@ func fields(s *session.Session) map[string]any {
 		"conversation": &s.Conversation, "notified": &s.Notified, "trace": &s.Trace, "transcript": &s.Transcript, "replay": &s.Replay, "asked": &s.Asked,
 		"recipe": &s.Recipes, "watched": &s.Watched, "stamp": &s.Stamp, "git-error": &s.GitError, "retry": &s.Retry,
 		"has-pushes": &s.HasPushes, "has-push-news": &s.HasPushNews,
-		"pending": &s.Pending.Lines, "pending-folder": &s.Pending.Folder, "pending-since": &s.Pending.Since,
 		"forge": &s.Upstream.Host, "repo": &s.Upstream.Repo, "pushed": &s.Upstream.Branch, "route": &s.Routes, "doubt": &s.PollBy,
 	}
 }
@@ -65,6 +64,7 @@ func parse(text string) *session.Session {
 		return nil
 	}
 	s := &session.Session{Worked: number(head[0]), Working: head[1] == "true", Shown: number(head[2]), Greeted: head[3] == "true"}
+	s.HasCommandLine = strings.Contains(text, "\n"+commandLineField)
 	all := fields(s)
 	for line := range strings.SplitSeq(rest, "\n") {
 		name, quoted, _ := strings.Cut(line, " ")
@@ -90,44 +90,4 @@ func parse(text string) *session.Session {
 func number(text string) int64 {
 	n, _ := strconv.ParseInt(text, 10, 64)
 	return n
-}
-
-// pushesText returns lines of values with tabs between them. It is empty without branches.
-func pushesText(p session.Pushes) (text []byte) {
-	if len(p.Branches) == 0 {
-		return nil
-	}
-	text = fmt.Appendf(text, "since\t%d\n", p.Since)
-	for _, queue := range slices.Sorted(maps.Keys(p.Seen)) {
-		text = fmt.Appendf(text, "seen\t%s\t%d\n", queue, p.Seen[queue])
-	}
-	for _, b := range p.Branches {
-		text = fmt.Appendf(text, "push\t%s\t%s\t%s\t%s\t%d\t%t\t%t\t%d\n", b.Host, b.Repo, b.Branch, b.Commit, b.At, b.Unread, b.Closed, b.Evidence)
-	}
-	return text
-}
-
-func parsePushes(text string) (p session.Pushes) {
-	if text == "" {
-		return p
-	}
-	p.Seen, p.Branches = map[string]int64{}, make([]session.Push, 0, strings.Count(text, "\npush\t"))
-	for line := range strings.SplitSeq(text, "\n") {
-		var v [9]string
-		for i := range v {
-			v[i], line, _ = strings.Cut(line, "\t")
-		}
-		switch v[0] {
-		case "since":
-			p.Since = number(v[1])
-		case "seen":
-			p.Seen[v[1]] = number(v[2])
-		case "push":
-			p.Branches = append(p.Branches, session.Push{
-				Upstream: session.Upstream{Host: v[1], Repo: v[2], Branch: v[3]},
-				Commit:   v[4], At: number(v[5]), Unread: v[6] == "true", Closed: v[7] == "true", Evidence: number(v[8]),
-			})
-		}
-	}
-	return p
 }

@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -66,6 +67,17 @@ func ways() []way {
 		{name: "removed-worktree", push: shell("git worktree add -b " + pushed + " ../gone && cd ../gone && " + commit +
 			"git push -u origin HEAD && cd ../app && git worktree remove ../gone")},
 		{name: "in-the-background", seats: []seat{claudeTerminal}, push: pushesInBackground},
+		{name: "script", push: func(s *session) {
+			s.run.write(filepath.Join(s.run.root, "ship"), "git push origin HEAD:"+pushed+"\n")
+			s.runs("", commit+"sh ../ship")
+		}},
+		{name: "user-in-a-terminal", push: func(s *session) {
+			s.runs("", commit+"true")
+			s.run.git("app", "push", "origin", "HEAD:"+pushed)
+		}},
+		{name: "user-in-the-host", push: userPushesInTheHost},
+		{name: "slow-pre-push-hook", push: outlastsItsCall},
+		{name: "Esc", push: interruptedAfterThePush},
 	}
 }
 
@@ -215,12 +227,63 @@ func pushesInBackground(s *session) {
 	s.reads("<status>completed</status>")
 }
 
+// hasPush reports whether the server has the branch.
+func (r *run) hasPush() bool {
+	_, err := os.Stat(filepath.Join(r.root, "me/app.git/refs/heads", pushed))
+	return err == nil
+}
+
+// userPushesInTheHost has the agent commit, and the user type the push behind an exclamation mark.
+func userPushesInTheHost(s *session) {
+	s.runs("", commit+"true")
+	s.press("!")
+	s.say("git push origin HEAD:"+pushed, s.run.hasPush)
+}
+
+// outlastsItsCall has a pre-push hook that takes longer than the host waits for the command. The push
+// arrives after the turn.
+func outlastsItsCall(s *session) {
+	gate, hook := filepath.Join(s.run.root, "gate"), filepath.Join(s.run.root, "app/.git/hooks/pre-push")
+	s.run.write(hook, "#!/bin/sh\nuntil [ -e "+gate+" ]; do sleep 1; done\n")
+	if err := os.Chmod(hook, 0o700); err != nil {
+		s.run.t.Fatal(err)
+	}
+	c := gitCall(s.host, "", commit+"git push origin HEAD:"+pushed)
+	if s.host == (claude{}) {
+		c.args["timeout"] = 3000
+	}
+	s.approved(s.order(c))
+	rest()
+	s.run.write(gate, "")
+	s.run.until("the push has arrived", s.run.hasPush)
+	if s.host == (claude{}) {
+		s.reads("<status>completed</status>")
+	}
+}
+
+// interruptedAfterThePush has a command that goes on after its push, until the user presses Esc.
+func interruptedAfterThePush(s *session) {
+	c := gitCall(s.host, "", commit+"git push origin HEAD:"+pushed+" && tail -f /dev/null")
+	if s.host == (codex{}) {
+		c.args["yield_time_ms"] = 30000
+	}
+	s.order(c)
+	s.run.until("the push has arrived", func() bool {
+		if s.asks() {
+			s.agree()
+		}
+		return s.run.hasPush()
+	})
+	s.press("Escape")
+	s.await("(?i)interrupted")
+}
+
 // hearsOf fails a build of a branch that was pushed. That costs this session one request, and
 // the others none. They do not get the mail with their next prompt either.
 func (s *session) hearsOf(repo *githubtest.Repo, branch string, others ...*session) {
 	r := s.run
 	r.t.Helper()
-	r.git("../me/app.git", "rev-parse", "--verify", "refs/heads/"+branch)
+	head := strings.TrimSpace(r.command(r.env, "git", "-C", filepath.Join(r.root, "me/app.git"), "rev-parse", "--verify", "refs/heads/"+branch))
 	rest() // for the end of the last turn
 	desk, mail := append([]*session{s}, others...), fmt.Sprint("no page ", time.Now().UnixMilli())
 	requests := func() (counts []int) {
@@ -230,7 +293,7 @@ func (s *session) hearsOf(repo *githubtest.Repo, branch string, others ...*sessi
 		return counts
 	}
 	woken, took := r.wakes(desk, func() string {
-		repo.Push(branch, githubtest.Login)
+		repo.Reset(branch, head, githubtest.Login)
 		repo.Run(branch, "CI", "test").Job("test").Fail("go test", "--- FAIL: TestLogin\n    login_test.go:12: "+mail+"\nFAIL")
 		return mail
 	})

@@ -1,0 +1,115 @@
+package session
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// Candidate is a push that counts only once the server confirms it (WATCH-3.6).
+//
+// The poller reads a pushed branch with the user's token, and mails what it finds to the agent. A
+// sandbox can write any command and any repository, so neither may decide which branch that is. But
+// to name the commit at the head of a branch, one must have been able to read or write it.
+type Candidate struct {
+	Push
+	Worktree string // from which it was pushed
+}
+
+const (
+	// maxCandidates bounds the requests that one session can cause. The newest candidates stay.
+	maxCandidates = 16
+	// candidateTime is how long a push may take to reach the server.
+	candidateTime = time.Duration(longestPush) * time.Microsecond
+	// unansweredTime is how long a candidate is kept while the server cannot be asked.
+	unansweredTime = 24 * time.Hour
+)
+
+// Claim is a push that a look at git's logs, or at a command, has found for a session.
+type Claim struct {
+	Candidate
+	Logged bool // git has logged it, which it does not for a refused push
+}
+
+// Claimed gives a session a push for which there is evidence, or keeps it as a candidate. A push
+// without evidence is somebody else's.
+func (d *Desk) Claimed(s *Session, c Claim) {
+	switch {
+	case c.Evidence == Evidence{}:
+		d.pushedByAnother(s, c.Push)
+	case s.needsConfirmation(c):
+		s.Pushes.Candidates = slices.DeleteFunc(slices.Clone(s.Pushes.Candidates), func(old Candidate) bool { return old.Same(c.Upstream) })
+		s.Pushes.Candidates = append(s.Pushes.Candidates[max(0, len(s.Pushes.Candidates)-maxCandidates+1):], c.Candidate)
+	default:
+		d.Pushed(s, c.Push)
+	}
+}
+
+// Knows reports whether Claimed would have nothing to do for a push of a branch with this name. The
+// caller then need not ask git which server the branch is on.
+func (s *Session) Knows(branch, commit string, e Evidence) bool {
+	recorded := func(p Push) bool { return p.Branch == branch && p.Commit == commit && !e.outweighs(p.Evidence) }
+	if e == (Evidence{}) {
+		return !slices.ContainsFunc(s.Pushes.Branches, func(p Push) bool { return p.Branch == branch && p.Commit != commit })
+	}
+	finished := slices.ContainsFunc(s.Pushes.Finished, func(p Push) bool { return p.Branch == branch && p.Commit == commit })
+	return finished || slices.ContainsFunc(s.Pushes.Branches, recorded) ||
+		slices.ContainsFunc(s.Pushes.Candidates, func(c Candidate) bool { return recorded(c.Push) })
+}
+
+// needsConfirmation is false without the poller, as then no token is used and nobody could ask.
+func (s *Session) needsConfirmation(c Claim) bool {
+	if !slices.Contains(s.Recipes, inbox.WatchQueue) {
+		return false
+	}
+	knownRepository := slices.ContainsFunc(s.Branches(), func(b Upstream) bool {
+		return strings.EqualFold(b.Repo, c.Repo) && strings.EqualFold(b.Host, c.Host)
+	})
+	return !c.Logged || !knownRepository
+}
+
+// pushedByAnother ends a session's hold on a branch that has moved on without it, if another session
+// has that branch checked out and it has not. Otherwise nobody has a better right to the news.
+func (d *Desk) pushedByAnother(s *Session, push Push) {
+	known := s.Pushes.find(push.Upstream)
+	if known == nil || known.Commit == push.Commit || push.LoggedAt < known.LoggedAt || s.Upstream.Same(push.Upstream) {
+		return
+	}
+	if slices.ContainsFunc(d.Open, func(other *Session) bool { return !other.Ended && other.Upstream.Same(push.Upstream) }) {
+		s.Pushes.remove(push.Upstream)
+	}
+}
+
+// Confirmation is what the server has said about the branch of a candidate.
+type Confirmation struct {
+	Unwatched  bool   // the poller sends no token to that host, so there is nothing to protect
+	Answered   bool   // false if the server could not be asked
+	Head       string // empty if there is no such branch
+	NamedThere bool   // the references or logs of the candidate's worktree name Head
+}
+
+// Confirms returns the push that a candidate has turned out to be. If there is none, pending says
+// whether to ask again later. now is a Unix second by the inbox's clock.
+func (a Confirmation) Confirms(c Candidate, now int64) (push *Push, pending bool) {
+	switch age := time.Duration(now-c.At) * time.Second; {
+	case a.Unwatched, a.Head != "" && a.Head == c.Commit:
+		return &c.Push, false
+	case a.Head != "" && a.NamedThere: // the evidence was for another commit, so it takes this one from nobody
+		c.Commit, c.Evidence = a.Head, Evidence{Signs: pushedInItsTurn}
+		return &c.Push, false
+	case a.Answered:
+		return nil, age < candidateTime
+	default:
+		return nil, age < unansweredTime
+	}
+}
+
+// Resolved removes a candidate of a session, and gives it the push that was confirmed, if any.
+func (d *Desk) Resolved(s *Session, c Candidate, confirmed *Push) {
+	s.Pushes.Candidates = slices.DeleteFunc(slices.Clone(s.Pushes.Candidates), func(other Candidate) bool { return other == c })
+	if confirmed != nil {
+		d.Pushed(s, *confirmed)
+	}
+}

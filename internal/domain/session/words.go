@@ -1,0 +1,56 @@
+package session
+
+import (
+	"slices"
+	"strings"
+)
+
+// The functions in this file look at the words of a shell command, and know no grammar of any shell.
+// What they find is only a hint of where to look. Git's logs, or the server, say what has happened.
+
+// maxWords bounds the files that a hook looks for on behalf of one command.
+const maxWords = 200
+
+// Words returns the distinct words of a command line. A text in quotes counts both as one word, for
+// a path with spaces, and as several, for a command within a command.
+func Words(line string) (words []string) {
+	var quoted []string
+	for _, quote := range []string{`"`, `'`} {
+		parts := strings.Split(line, quote)
+		for i := 1; i < len(parts); i += 2 {
+			quoted = append(quoted, parts[i])
+		}
+	}
+	for _, word := range slices.Concat(fields(line, " \t\r\n;&|()<>`'\"="), quoted) {
+		if word != "" && len(words) < maxWords && !slices.Contains(words, word) {
+			words = append(words, word)
+		}
+	}
+	return words
+}
+
+// PushOperands returns, for each word push in a command line, the words that follow it up to the end
+// of that command. Options are left out, and so are pushes that write no branch.
+func PushOperands(line string) (pushes [][]string) {
+	writesNoBranch := func(word string) bool {
+		return slices.Contains([]string{"stash", "--dry-run", "--delete", "--help"}, word)
+	}
+	for _, command := range fields(line, "\r\n;&|") {
+		words := fields(command, " \t()`'\"")
+		at := slices.Index(words, "push")
+		if at >= 0 && !slices.ContainsFunc(words, writesNoBranch) {
+			pushes = append(pushes, slices.DeleteFunc(words[at+1:], func(word string) bool { return strings.HasPrefix(word, "-") }))
+		}
+	}
+	return pushes
+}
+
+// fields splits a text at some characters. A space after a backslash splits nothing.
+func fields(text, separators string) []string {
+	const escapedSpace = "\x00"
+	words := strings.FieldsFunc(strings.ReplaceAll(text, `\ `, escapedSpace), func(r rune) bool { return strings.ContainsRune(separators, r) })
+	for i, word := range words {
+		words[i] = strings.ReplaceAll(word, escapedSpace, " ")
+	}
+	return words
+}

@@ -1,0 +1,116 @@
+package session
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// Work says where and when a conversation has worked. Git's logs show which commits were made and
+// pushed, but not by whom. Work supplies that part (SES-9.8).
+//
+// All times in this file are Unix microseconds by this machine's clock, which git's logs use too.
+type Work struct {
+	Spans    []Span // in the order in which they were added
+	LookedAt int64  // git's logs have been searched for pushes up to this time; 0 for never
+}
+
+// Span is a stretch of time in which a conversation has worked in one worktree.
+type Span struct {
+	Worktree    string
+	From, Until int64
+	GoesOn      bool // the turn had not ended at Until, and no hook has run since
+	MayPush     bool // the span is one call of a command that has the word push
+}
+
+const (
+	// longestCall is how long a turn is taken to go on without a hook. None runs after Esc.
+	longestCall = int64(10 * time.Minute / time.Microsecond)
+	// longestPush is how long a push may take that goes on in the background, with its pre-push hook.
+	longestPush = int64(30 * time.Minute / time.Microsecond)
+	// unannouncedTurn is how far back a turn is taken to reach if no hook has reported its beginning.
+	unannouncedTurn = int64(2 * time.Minute / time.Microsecond)
+
+	maxSpans     = 200
+	maxWorktrees = 32
+)
+
+// Step is what one hook knows about the work since the hook before it.
+type Step struct {
+	Now       int64
+	Worktree  string   // in which the agent is now
+	Named     []string // the worktrees that its commands name
+	MayPush   bool     // one of its commands has the word push
+	Beginning bool     // a conversation or a turn begins, so nothing has been done yet
+	GoesOn    bool     // the turn goes on after the hook
+	Subagent  bool     // the hook runs in a subagent, which may work while its parent is idle
+}
+
+// SpansOf returns the spans that a step of the session adds to its work.
+func (s *Session) SpansOf(step Step) []Span {
+	reach := longestPush
+	switch {
+	case step.Beginning:
+		reach = 0
+	case !s.Working && !step.Subagent:
+		reach = unannouncedTurn
+	}
+	from := min(step.Now, max(step.Now-reach, s.Worked, s.Shown))
+
+	var spans []Span
+	for i, worktree := range slices.Concat([]string{step.Worktree}, step.Named) {
+		spans = append(spans, Span{Worktree: worktree, From: from, Until: step.Now, GoesOn: step.GoesOn && i == 0})
+		if step.MayPush {
+			spans = append(spans, Span{Worktree: worktree, From: from, Until: step.Now, MayPush: true})
+		}
+	}
+	return spans
+}
+
+// Add adds a span. The spans of one turn in one worktree become one.
+func (w *Work) Add(next Span) {
+	for i := range w.Spans {
+		if span := &w.Spans[i]; span.GoesOn && span.Until < next.Until {
+			span.Until, span.GoesOn = min(next.Until, span.end()), false
+		}
+	}
+	for i, span := range slices.Backward(w.Spans) {
+		sameKind := span.Worktree == next.Worktree && !span.MayPush && !next.MayPush
+		if sameKind && span.Until >= next.From && span.From <= next.Until {
+			next.From, next.Until = min(span.From, next.From), max(span.Until, next.Until)
+			w.Spans = slices.Delete(w.Spans, i, i+1)
+			break
+		}
+	}
+	w.Spans = append(w.Spans[max(0, len(w.Spans)-maxSpans+1):], next)
+}
+
+// end returns the last moment that counts as part of the span.
+func (s Span) end() int64 {
+	if s.GoesOn {
+		return s.Until + longestCall
+	}
+	return s.Until
+}
+
+// Worktrees returns the worktrees in which the conversation has worked, the latest first.
+func (w *Work) Worktrees() (worktrees []string) {
+	for _, span := range slices.Backward(w.Spans) {
+		if len(worktrees) < maxWorktrees && !slices.Contains(worktrees, span.Worktree) {
+			worktrees = append(worktrees, span.Worktree)
+		}
+	}
+	return worktrees
+}
+
+// LookFrom returns the time from which git's logs may have pushes that this work has not been
+// compared with. A hook reports a span at its end, so a look in the middle of it did not know it.
+func (w *Work) LookFrom() int64 {
+	from := w.LookedAt
+	for _, span := range w.Spans {
+		if span.Until >= w.LookedAt {
+			from = min(cmp.Or(from, span.From), span.From)
+		}
+	}
+	return from
+}

@@ -1,0 +1,245 @@
+package git
+
+import (
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/domain/session"
+)
+
+const (
+	remoteRefs = "refs/remotes"
+	remoteLogs = "logs/refs/remotes"
+
+	// logTail is how many bytes are read from the end of a log: some hundred entries.
+	logTail = 64 << 10
+	// clockTick is how far the time of a file may lag behind the clock.
+	clockTick = 10 * time.Millisecond
+)
+
+// entry is a line in the log of a reference.
+type entry struct {
+	commit, message string
+	at              session.Moment
+}
+
+func (e entry) isPush() bool { return e.message == "update by push" }
+
+// createsCommit is false for the entries with which HEAD only moves to a commit that exists already.
+func (e entry) createsCommit() bool {
+	action, detail, _ := strings.Cut(e.message, ": ")
+	moves := slices.Contains([]string{"", "checkout", "reset", "clone", "Branch", "initial pull"}, action)
+	boundsRebase := strings.HasSuffix(action, "(start)") || strings.HasSuffix(action, "(finish)") || strings.HasSuffix(action, "(abort)")
+	forwards := strings.EqualFold(detail, "Fast-forward") || strings.HasPrefix(detail, "Fast-forward (")
+	return !moves && !boundsRebase && !forwards
+}
+
+// readLog returns the last entries of a log, the newest first.
+func readLog(path string) (entries []entry) {
+	tail, written := readTail(path, logTail)
+	for _, line := range slices.Backward(strings.Split(tail, "\n")) {
+		head, message, _ := strings.Cut(line, "\t")
+		fields := strings.Fields(head) // the old and the new commit, the author, the time and its zone
+		if len(fields) < 5 || !isCommit(fields[1]) {
+			continue
+		}
+		second, _ := strconv.ParseInt(fields[len(fields)-2], 10, 64)
+		at := session.Moment{Earliest: second * 1e6, Latest: second*1e6 + 999_999}
+		// The file's own time is more exact for the last entry, unless git gc has written it since.
+		if lag := written.Unix() - second; len(entries) == 0 && written.Nanosecond() != 0 && lag >= -1 && lag <= 1 {
+			at = session.Moment{Earliest: written.UnixMicro(), Latest: written.Add(clockTick).UnixMicro()}
+		}
+		entries = append(entries, entry{commit: fields[1], message: message, at: at})
+	}
+	return entries
+}
+
+// readTail returns the end of a regular file, and when it was written. It returns "" for anything
+// else. A sandbox may have put a named pipe there, so it does not wait for the file to open.
+func readTail(path string, limit int64) (text string, written time.Time) {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return "", written
+	}
+	file, err := os.OpenFile(path, os.O_RDONLY|openWithoutWaiting, 0)
+	if err != nil {
+		return "", written
+	}
+	defer file.Close()
+	info, err := file.Stat()
+	if err != nil || !info.Mode().IsRegular() {
+		return "", written
+	}
+	tail, _ := io.ReadAll(io.NewSectionReader(file, max(0, info.Size()-limit), min(limit, info.Size()))) // what was not read is missing
+	return string(tail), info.ModTime()
+}
+
+// Repository is the folder in which git keeps what all worktrees of a repository share.
+type Repository string
+
+// RepositoryOf returns the repository of a worktree. Ok is false if the folder is no worktree.
+func RepositoryOf(worktree string) (_ Repository, ok bool) {
+	if !isWorktree(worktree) {
+		return "", false
+	}
+	return Repository(commonFolder(worktree)), true
+}
+
+func (r Repository) path(parts ...string) string {
+	return filepath.Join(string(r), filepath.Join(parts...))
+}
+
+// RemotesChanged returns when a branch of a remote was last written, as by a push or a fetch. Git
+// renames a file to write a reference, so the times of the folders tell that.
+func (r Repository) RemotesChanged() (last time.Time) {
+	note := func(info fs.FileInfo, err error) {
+		if err == nil && info.ModTime().After(last) {
+			last = info.ModTime()
+		}
+	}
+	note(os.Stat(r.path("packed-refs")))
+	walk(r.path(remoteRefs), func(_ string, file fs.DirEntry) {
+		if file.IsDir() {
+			note(file.Info())
+		}
+	})
+	return last
+}
+
+// maxWalk bounds the files of one walk, since a sandbox can create any number of them.
+const maxWalk = 200_000
+
+// walk visits what is in a folder and below it. It follows no links within the folder.
+func walk(root string, visit func(name string, file fs.DirEntry)) {
+	visited := 0
+	_ = fs.WalkDir(os.DirFS(root), ".", func(name string, file fs.DirEntry, err error) error {
+		if visited++; visited > maxWalk {
+			return fs.SkipAll
+		}
+		if err == nil { // git removes folders that have become empty
+			visit(name, file)
+		}
+		return nil
+	})
+}
+
+// Push is the last push of a branch, as git's log has it.
+type Push struct {
+	Remote string // its name, or an address
+	Branch string
+	Commit string
+	At     session.Moment
+}
+
+// Pushes returns the last push of each branch since some time. A disk that ignores case may have the
+// log of fix/login as Fix/login, so such a name is replaced by the one in spellings.
+func (r Repository) Pushes(since time.Time, spellings func() []string) (pushes []Push) {
+	walk(r.path(remoteLogs), func(name string, file fs.DirEntry) {
+		if info, err := file.Info(); err != nil || file.IsDir() || info.ModTime().Before(since.Truncate(time.Second).Add(-time.Second)) {
+			return
+		}
+		remote, branch, _ := strings.Cut(name, "/")
+		if push, ok := r.lastPush(remote, branch, since); ok {
+			push.Branch = r.respell(remote, branch, spellings())
+			pushes = append(pushes, push)
+		}
+	})
+	return pushes
+}
+
+// PushesOf is Pushes for some branches only. It takes no longer in a repository with many others.
+func (r Repository) PushesOf(branches []string, since time.Time) (pushes []Push) {
+	remotes, _ := fs.ReadDir(os.DirFS(r.path(remoteLogs)), ".") // without the folder there are none
+	for _, remote := range remotes[:min(len(remotes), maxRemotes)] {
+		for _, branch := range branches {
+			if push, ok := r.lastPush(remote.Name(), branch, since); ok {
+				pushes = append(pushes, push)
+			}
+		}
+	}
+	return pushes
+}
+
+const maxRemotes = 20
+
+func (r Repository) lastPush(remote, branch string, since time.Time) (push Push, ok bool) {
+	if !isBranch(branch) {
+		return push, false
+	}
+	log := readLog(r.path(remoteLogs, remote, branch))
+	i := slices.IndexFunc(log, entry.isPush)
+	if i < 0 || log[i].at.Latest < since.UnixMicro() {
+		return push, false
+	}
+	return Push{Remote: remote, Branch: branch, Commit: log[i].commit, At: log[i].at}, true
+}
+
+// respell returns the first of some spellings that opens the same log as a branch, or else the branch.
+func (r Repository) respell(remote, branch string, spellings []string) string {
+	stored, err := os.Stat(r.path(remoteLogs, remote, branch))
+	for _, spelling := range spellings {
+		if err != nil || !strings.EqualFold(spelling, branch) {
+			continue
+		}
+		if spelled, err := os.Stat(r.path(remoteLogs, remote, spelling)); err == nil && os.SameFile(stored, spelled) {
+			return spelling
+		}
+	}
+	return branch
+}
+
+// History is the log of a worktree's HEAD.
+type History struct {
+	worktree string
+	entries  []entry
+}
+
+// HistoryOf reads the log of a worktree. It is empty where the references are in a reftable.
+func HistoryOf(worktree string) History {
+	return History{worktree, readLog(filepath.Join(gitFolder(worktree), "logs/HEAD"))}
+}
+
+// Sighting returns what the log says about a commit.
+func (h History) Sighting(commit string) (seen session.Sighting) {
+	for i, e := range h.entries {
+		if e.commit != commit {
+			continue
+		}
+		seen.Had, seen.IsHead = true, seen.IsHead || i == 0
+		if e.createsCommit() {
+			seen.Made = e.at
+		}
+	}
+	return seen
+}
+
+// Branches returns the branches that have been checked out, the latest first, as the user typed them.
+func (h History) Branches() []string {
+	branches := []string{CheckedOut(h.worktree)}
+	for _, e := range h.entries {
+		if move, ok := strings.CutPrefix(e.message, "checkout: moving from "); ok {
+			left, entered, _ := strings.Cut(move, " to ")
+			branches = append(branches, entered, left)
+		}
+	}
+	return branches
+}
+
+// pushedFrom reports whether a local branch was pushed to one such as origin/fix. It was not if it
+// has only taken its commits from there.
+func pushedFrom(folder, local, tracked string) bool {
+	repository := Repository(commonFolder(Worktree(folder)))
+	own := readLog(repository.path("logs", heads, local))
+	return slices.ContainsFunc(readLog(repository.path(remoteLogs, tracked)), func(push entry) bool {
+		return push.isPush() && slices.ContainsFunc(own, func(e entry) bool {
+			taken := strings.HasPrefix(e.message, "pull") || strings.HasPrefix(e.message, "rebase") || strings.Contains(e.message, tracked)
+			surelyBefore, maybeBefore := e.at.Latest < push.at.Earliest, e.at.Earliest <= push.at.Latest
+			return e.commit == push.commit && (surelyBefore || maybeBefore && !taken)
+		})
+	})
+}

@@ -1,0 +1,5 @@
+//go:build !unix
+
+package git
+
+const openWithoutWaiting = 0

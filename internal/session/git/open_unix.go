@@ -1,0 +1,7 @@
+//go:build unix
+
+package git
+
+import "syscall"
+
+const openWithoutWaiting = syscall.O_NONBLOCK

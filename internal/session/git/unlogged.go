@@ -1,0 +1,106 @@
+package git
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+)
+
+// maxOperands bounds how often git runs for one push.
+const maxOperands = 8
+
+// Unlogged returns what a push with some operands would write without a trace in git's logs. That
+// happens in a shallow clone, with a reftable, and in a push to an address. Nothing here can tell
+// whether the push has succeeded, or was run at all. The results have no time.
+func Unlogged(ctx context.Context, worktree string, operands []string) (pushes []Push, err error) {
+	settings, err := readSettings(ctx, worktree)
+	if err != nil {
+		return nil, err
+	}
+	operands = operands[:min(len(operands), maxOperands)]
+	remoteAt := slices.IndexFunc(operands, func(word string) bool {
+		return len(settings["remote."+word+".url"]) > 0 || isAddress(word)
+	})
+	local := currentBranch(ctx, worktree)
+	remote, branch := pushedTo(local, settings, func(string, string) bool { return false })
+	refspecs := []string{"HEAD:" + branch}
+	if remoteAt >= 0 {
+		if remote, refspecs = operands[remoteAt], operands[remoteAt+1:]; len(refspecs) == 0 {
+			refspecs = []string{"HEAD"}
+		}
+	}
+
+	keepsLogs := Stamp([]string{Repository(commonFolder(worktree)).path("logs")}) != ""
+	for _, refspec := range refspecs {
+		source, target := splitRefspec(refspec)
+		if isHead(target) {
+			target = local
+		}
+		if !isBranch(target) || strings.HasPrefix(target, "refs/") || keepsLogs && tracks(settings["remote."+remote+".fetch"], target) {
+			continue
+		}
+		commit, err := commitOf(ctx, worktree, source)
+		if err != nil {
+			return pushes, err
+		}
+		if commit != "" {
+			pushes = append(pushes, Push{Remote: remote, Branch: target, Commit: commit})
+		}
+	}
+	return pushes, nil
+}
+
+// isAddress tells git@host:me/app from a refspec such as HEAD:fix/login, which can only follow it.
+func isAddress(word string) bool {
+	return repositoryOf(word) != "" && !isHead(strings.Split(word, ":")[0])
+}
+
+// isHead also takes a variable of the shell for the current branch.
+func isHead(source string) bool {
+	return source == "@" || strings.HasPrefix(source, "HEAD") || strings.HasPrefix(source, "$")
+}
+
+// tracks reports whether a remote with some refspecs for fetching keeps a reference for a branch.
+func tracks(refspecs []string, branch string) bool {
+	return slices.ContainsFunc(refspecs, func(refspec string) bool {
+		source, _ := splitRefspec(refspec)
+		prefix, isPattern := strings.CutSuffix(source, "*")
+		return source == branch || isPattern && strings.HasPrefix(branch, prefix)
+	})
+}
+
+// currentBranch returns "" if HEAD is detached.
+func currentBranch(ctx context.Context, worktree string) string {
+	if branch := CheckedOut(worktree); branch != "" {
+		return branch
+	}
+	head, _ := run(ctx, worktree, "symbolic-ref", "HEAD") // a reftable has no file for it
+	return strings.TrimPrefix(head, heads)
+}
+
+// commitOf returns the commit of HEAD or of a local branch, or "" if there is none. Git gets only a
+// plain name of a reference, because it would read objects for one such as main~1.
+func commitOf(ctx context.Context, worktree, source string) (string, error) {
+	reference := heads + source
+	if isHead(source) {
+		reference = "HEAD"
+	} else if !isBranch(source) {
+		return "", nil
+	}
+	commit, err := run(ctx, worktree, "rev-parse", "--verify", "--quiet", reference)
+	if exited(err, 1) || err == nil && !isCommit(commit) {
+		return "", nil
+	}
+	return commit, err
+}
+
+// Names reports whether a commit is or was checked out in a worktree, or is the head of a local branch.
+func Names(ctx context.Context, worktree, branch, commit string) bool {
+	if HistoryOf(worktree).Sighting(commit).Had {
+		return true
+	}
+	head, headErr := commitOf(ctx, worktree, "HEAD")
+	tip, tipErr := commitOf(ctx, worktree, branch)
+	return errors.Join(headErr, tipErr) == nil && commit != "" && (commit == head || commit == tip)
+}

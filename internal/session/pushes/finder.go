@@ -1,0 +1,169 @@
+// Package pushes finds out which session has made which push. Hooks record where and when a session
+// works, and git's logs say what was pushed. A [Finder] reads both, lets the rules in
+// internal/domain/session weigh them, and stores the result with the session. Start at [Finder.Look].
+package pushes
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/session/git"
+	"github.com/tundish-go/tundish/internal/session/reconcile"
+)
+
+const (
+	// overlap is how much of its time a look leaves to the next one. Some disks round their times.
+	overlap = 2 * time.Second
+	// lookTime bounds the look for one session. A repository can make git wait for ever.
+	lookTime = 5 * time.Second
+)
+
+// Finder finds the pushes of sessions. It belongs to one goroutine.
+type Finder struct {
+	sessions *reconcile.Reconciler
+	nextAsk  map[rules.Candidate]int64 // the Unix second at which Confirm asks the server again
+}
+
+// NewFinder returns a Finder for some sessions.
+func NewFinder(sessions *reconcile.Reconciler) *Finder { return &Finder{sessions: sessions} }
+
+// Look gives sessions the pushes that git has logged since their last look. While no branch of a
+// remote changes, it reads no log, starts no program and writes nothing. What it could not finish is
+// left for the next look.
+func (f *Finder) Look(ctx context.Context, in *app.Inbox, sessions ...*rules.Session) (err error) {
+	began := time.Now()
+	changed := map[git.Repository]time.Time{}
+	claims := map[*rules.Session][]rules.Claim{}
+	var finished []*rules.Session
+	for _, s := range sessions {
+		if len(s.Recipes) == 0 {
+			continue
+		}
+		work := f.sessions.Records.Work(s)
+		since := time.UnixMicro(work.LookFrom())
+
+		repositories := slices.DeleteFunc(repositoriesOf(work), func(r *repository) bool {
+			if _, known := changed[r.Repository]; !known {
+				changed[r.Repository] = r.RemotesChanged()
+			}
+			return changed[r.Repository].Before(since.Add(-overlap))
+		})
+		if len(repositories) == 0 {
+			continue
+		}
+		var failed error
+		if claims[s], failed = f.search(ctx, s, work, repositories); failed == nil {
+			finished = append(finished, s)
+		}
+		err = errors.Join(err, failed)
+	}
+
+	if failed := f.store(ctx, in, claims); failed != nil {
+		return errors.Join(err, failed)
+	}
+	for _, s := range finished {
+		err = errors.Join(err, f.sessions.Records.AddWork(ctx, s, rules.Work{LookedAt: began.Add(-overlap).UnixMicro()}))
+	}
+	return err
+}
+
+// search returns the claims of a session to the recent pushes in some of its repositories.
+func (f *Finder) search(ctx context.Context, s *rules.Session, work rules.Work, repositories []*repository) (claims []rules.Claim, err error) {
+	ctx, cancel := context.WithTimeout(ctx, lookTime)
+	defer cancel()
+	s.Pushes = f.sessions.Records.Pushes(s)
+	for _, r := range repositories {
+		spellings := func() []string { return r.spellings(s) }
+		found, failed := r.claims(ctx, s, work, r.Pushes(time.UnixMicro(work.LookFrom()), spellings))
+		claims, err = append(claims, found...), errors.Join(err, failed)
+	}
+	return claims, err
+}
+
+// Call describes the commands with the word push that a session has just run.
+type Call struct {
+	Spans  []rules.Span // one for each worktree in which they may have run
+	Words  []string
+	Pushes [][]string // the operands of each push
+}
+
+// AfterCall gives a session the pushes of a call at once. It first tries the branches that the call
+// names or has checked out, which is quick in a repository of any size. If one of them was pushed, it
+// leaves the others to the next Look. It also notes the pushes that git does not log.
+func (f *Finder) AfterCall(ctx context.Context, in *app.Inbox, s *rules.Session, call Call) (err error) {
+	s.Pushes = f.sessions.Records.Pushes(s)
+	work, during := f.sessions.Records.Work(s), rules.Moment{Earliest: call.Spans[0].From, Latest: call.Spans[0].Until}
+	var claims []rules.Claim
+	anyLogged := false
+	for _, r := range repositoriesOf(work) {
+		worktrees := r.among(call.Spans)
+		if len(worktrees) == 0 {
+			continue
+		}
+		names := slices.Concat(call.Pushes...)
+		for _, worktree := range worktrees {
+			names = append(names, git.CheckedOut(worktree))
+		}
+		logged := r.PushesOf(git.BranchesIn(slices.Concat(names, call.Words)), time.UnixMicro(during.Earliest))
+		found, failed := r.claims(ctx, s, work, logged)
+		claims, err = append(claims, found...), errors.Join(err, failed)
+		anyLogged = anyLogged || len(logged) > 0
+	}
+	if !anyLogged {
+		found, failed := unloggedClaims(ctx, work, call, during)
+		claims, err = append(claims, found...), errors.Join(err, failed)
+	}
+	err = errors.Join(err, f.store(ctx, in, map[*rules.Session][]rules.Claim{s: claims}))
+	if !anyLogged {
+		err = errors.Join(err, f.Look(ctx, in, s))
+	}
+	return err
+}
+
+// store lets the rules decide on the claims of some sessions, and renews those sessions.
+func (f *Finder) store(ctx context.Context, in *app.Inbox, claims map[*rules.Session][]rules.Claim) error {
+	changes := map[*rules.Session]func(*rules.Desk, *rules.Session, int64){}
+	for s, its := range claims {
+		if len(its) == 0 {
+			continue
+		}
+		changes[s] = func(desk *rules.Desk, stored *rules.Session, now int64) {
+			for _, claim := range its {
+				claim.At = now - max(0, int64(time.Since(time.UnixMicro(claim.LoggedAt)).Seconds()))
+				desk.Claimed(stored, claim)
+			}
+		}
+	}
+	return f.update(ctx, in, changes)
+}
+
+// update changes the records of some sessions in one step. Each change gets the inbox's time.
+func (f *Finder) update(ctx context.Context, in *app.Inbox, changes map[*rules.Session]func(*rules.Desk, *rules.Session, int64)) error {
+	if len(changes) == 0 {
+		return nil
+	}
+	renewed := map[*rules.Session]*rules.Session{}
+	err := f.sessions.Run(ctx, in, func(ctx context.Context, desk *rules.Desk) (*rules.Session, error) {
+		now, err := in.Now(ctx)
+		for _, stored := range desk.Open {
+			for s, change := range changes {
+				if err == nil && s.Key == stored.Key && !stored.Ended {
+					change(desk, stored, now)
+					renewed[s] = stored
+				}
+			}
+		}
+		return nil, err
+	})
+	if err != nil {
+		return err
+	}
+	for s, stored := range renewed {
+		*s = *stored
+	}
+	return nil
+}

@@ -1,0 +1,128 @@
+package pushes
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/session/git"
+)
+
+// repository is a repository in which a session has worked, for the time of one look.
+type repository struct {
+	git.Repository
+	worktrees []string // in which the session has worked, the latest first
+	histories map[string]git.History
+	remotes   git.Remotes
+}
+
+// repositoriesOf groups the worktrees of some work. It leaves out those that are gone.
+func repositoriesOf(work rules.Work) (all []*repository) {
+	for _, worktree := range work.Worktrees() {
+		folder, ok := git.RepositoryOf(worktree)
+		if !ok {
+			continue
+		}
+		i := slices.IndexFunc(all, func(r *repository) bool { return r.Repository == folder })
+		if i < 0 {
+			i, all = len(all), append(all, &repository{Repository: folder, histories: map[string]git.History{}, remotes: git.Remotes{}})
+		}
+		all[i].worktrees = append(all[i].worktrees, worktree)
+	}
+	return all
+}
+
+// among returns the repository's worktrees that some spans are in.
+func (r *repository) among(spans []rules.Span) []string {
+	return slices.DeleteFunc(slices.Clone(r.worktrees), func(worktree string) bool {
+		return !slices.ContainsFunc(spans, func(span rules.Span) bool { return span.Worktree == worktree })
+	})
+}
+
+func (r *repository) history(worktree string) git.History {
+	if _, read := r.histories[worktree]; !read {
+		r.histories[worktree] = git.HistoryOf(worktree)
+	}
+	return r.histories[worktree]
+}
+
+// spellings returns the names of branches as the session's commands and worktrees have spelled them.
+func (r *repository) spellings(s *rules.Session) (names []string) {
+	for _, push := range s.Pushes.Branches {
+		names = append(names, push.Branch)
+	}
+	for _, candidate := range s.Pushes.Candidates {
+		names = append(names, candidate.Branch)
+	}
+	for _, worktree := range r.worktrees {
+		names = append(names, r.history(worktree).Branches()...)
+	}
+	return names
+}
+
+// claims weighs some logged pushes against the work of a session. It leaves out those that would
+// change nothing.
+func (r *repository) claims(ctx context.Context, s *rules.Session, work rules.Work, pushes []git.Push) (claims []rules.Claim, err error) {
+	for _, push := range pushes {
+		evidence, from := r.weigh(work, push)
+		if s.Knows(push.Branch, push.Commit, evidence) {
+			continue
+		}
+		claim, err := r.claim(ctx, from, push, evidence)
+		if err != nil {
+			return claims, err
+		}
+		if claim.Logged = true; claim.Repo != "" {
+			claims = append(claims, claim)
+		}
+	}
+	return claims, nil
+}
+
+// weigh returns the evidence for a push, and the worktree from which it has most likely come.
+func (r *repository) weigh(work rules.Work, push git.Push) (_ rules.Evidence, from string) {
+	sightings := map[string]rules.Sighting{}
+	from = r.worktrees[0]
+	for _, worktree := range slices.Backward(r.worktrees) {
+		sightings[worktree] = r.history(worktree).Sighting(push.Commit)
+		if sightings[worktree].Had {
+			from = worktree
+		}
+	}
+	return work.EvidenceFor(push.At, sightings), from
+}
+
+// claim asks git for the server of a push. The claim has no repository if there is none.
+func (r *repository) claim(ctx context.Context, worktree string, push git.Push, evidence rules.Evidence) (claim rules.Claim, err error) {
+	claim.Worktree, claim.Commit, claim.Evidence, claim.LoggedAt = worktree, push.Commit, evidence, push.At.Latest
+	claim.Upstream, err = r.remotes.Upstream(ctx, worktree, push)
+	return claim, err
+}
+
+// maxUnlogged bounds the pushes of one call for which git is asked.
+const maxUnlogged = 4
+
+// unloggedClaims returns the claims to the pushes of a call that git would not have logged. The call
+// is taken to have run in the last worktree that it names, or else where the agent is.
+func unloggedClaims(ctx context.Context, work rules.Work, call Call, during rules.Moment) (claims []rules.Claim, err error) {
+	worktree := call.Spans[len(call.Spans)-1].Worktree
+	repositories := repositoriesOf(work)
+	i := slices.IndexFunc(repositories, func(r *repository) bool { return slices.Contains(r.worktrees, worktree) })
+	if i < 0 {
+		return nil, nil
+	}
+	for _, operands := range call.Pushes[max(0, len(call.Pushes)-maxUnlogged):] {
+		pushes, failed := git.Unlogged(ctx, worktree, operands)
+		err = errors.Join(err, failed)
+		for _, push := range pushes {
+			push.At = during
+			evidence, _ := repositories[i].weigh(work, push)
+			claim, failed := repositories[i].claim(ctx, worktree, push, evidence)
+			if err = errors.Join(err, failed); claim.Repo != "" {
+				claims = append(claims, claim)
+			}
+		}
+	}
+	return claims, err
+}

@@ -1,0 +1,51 @@
+package records
+
+import (
+	"os"
+	"slices"
+	"strings"
+	"time"
+)
+
+// Release 1d0d1505 stored the whole command line of a push that ran in the background, and a command
+// line can hold a token. Its waiters may go on writing such records after an upgrade.
+
+// commandLineField begins the lines of a record that hold a command line.
+const commandLineField = "pending "
+
+// scrubbedFile is as old as the last call of scrub.
+const scrubbedFile = "scrubbed"
+
+// Scrub removes command lines from the records of closed sessions and past conversations. It reads
+// only those that were written since it last ran. The caller must be within Change.
+func (r *Store) Scrub() {
+	since, began := changed(r.Path(scrubbedFile)), time.Now()
+	for _, folder := range []string{closedFolder, pastFolder} {
+		if changed(r.path(folder, "")).Before(since) {
+			continue
+		}
+		entries, _ := os.ReadDir(r.path(folder, "")) // without the folder there are none
+		for _, entry := range entries {
+			path := r.path(folder, entry.Name())
+			if written := changed(path); !written.Before(since) && r.scrubFile(path, written) != nil {
+				return // the next call tries again
+			}
+		}
+	}
+	if r.replace(r.Path(scrubbedFile), nil) == nil {
+		_ = os.Chtimes(r.Path(scrubbedFile), time.Time{}, began.Add(-2*time.Second)) // some disks round their times
+	}
+}
+
+// scrubFile keeps the time of the file, from which its age is counted.
+func (r *Store) scrubFile(path string, written time.Time) error {
+	text := readText(path)
+	if !strings.Contains(text, "\n"+commandLineField) {
+		return nil
+	}
+	lines := slices.DeleteFunc(strings.SplitAfter(text, "\n"), func(line string) bool { return strings.HasPrefix(line, commandLineField) })
+	if err := r.replace(path, []byte(strings.Join(lines, ""))); err != nil {
+		return err
+	}
+	return os.Chtimes(path, time.Time{}, written)
+}

@@ -1,0 +1,99 @@
+package records
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+
+	"github.com/tundish-go/tundish/internal/domain/session"
+)
+
+// The work of a conversation is a journal, to which each hook appends without a lock and without
+// reading it. It is apart from the record, because earlier releases drop what they don't know there.
+// Its lines have values with tabs between them:
+//
+//	span	FROM	UNTIL	GOES-ON	MAY-PUSH	"WORKTREE"
+//	looked	TIME
+
+// compactAbove is the size in bytes at which the spans of each turn in a journal are joined.
+const compactAbove = 64 << 10
+
+// WorkFile returns the path of the journal of a session's conversation.
+func (r *Store) WorkFile(s *session.Session) string {
+	if s.Conversation == "" {
+		return r.path(workFolder, ID(s))
+	}
+	return r.path(workFolder, conversationFile(s.Host, s.Conversation))
+}
+
+// Work returns where and when the conversation of a session has worked.
+func (r *Store) Work(s *session.Session) (work session.Work) {
+	for line := range strings.SplitSeq(r.cachedText(r.WorkFile(s)), "\n") {
+		switch values := strings.Split(line, "\t"); {
+		case values[0] == "looked" && len(values) == 2:
+			work.LookedAt = number(values[1])
+		case values[0] == "span" && len(values) == 6:
+			if worktree, err := strconv.Unquote(values[5]); err == nil { // a full disk can cut a line off
+				work.Add(session.Span{From: number(values[1]), Until: number(values[2]), GoesOn: values[3] == "true", MayPush: values[4] == "true", Worktree: worktree})
+			}
+		}
+	}
+	return work
+}
+
+// AddWork appends spans to the journal of a session's conversation. It also stores LookedAt, unless
+// that is zero. The caller must not be within Change.
+func (r *Store) AddWork(ctx context.Context, s *session.Session, work session.Work) error {
+	size, err := appendTo(r.WorkFile(s), workText(work))
+	if err != nil || size <= compactAbove {
+		return r.Failed(err)
+	}
+	return r.Change(ctx, func(context.Context) error { return r.replace(r.WorkFile(s), workText(r.Work(s))) })
+}
+
+// CarryWork lets the new conversation of a session inherit the work of the one that it has left. The
+// caller must be within Change.
+func (r *Store) CarryWork(left, s *session.Session) error {
+	work := r.Work(s)
+	carried := r.Work(left)
+	if len(carried.Spans) == 0 {
+		return nil
+	}
+	for _, span := range carried.Spans {
+		work.Add(span)
+	}
+	work.LookedAt = min(work.LookFrom(), carried.LookFrom())
+	return r.replace(r.WorkFile(s), workText(work))
+}
+
+func workText(work session.Work) (text []byte) {
+	for _, s := range work.Spans {
+		text = fmt.Appendf(text, "span\t%d\t%d\t%t\t%t\t%q\n", s.From, s.Until, s.GoesOn, s.MayPush, s.Worktree)
+	}
+	if work.LookedAt != 0 {
+		text = fmt.Appendf(text, "looked\t%d\n", work.LookedAt)
+	}
+	return text
+}
+
+// appendTo appends a text with one write, and returns the new size of the file.
+func appendTo(path string, text []byte) (size int64, err error) {
+	const flags = os.O_WRONLY | os.O_CREATE | os.O_APPEND
+	file, err := os.OpenFile(path, flags, 0o600)
+	if errors.Is(err, fs.ErrNotExist) && os.MkdirAll(filepath.Dir(path), 0o700) == nil {
+		file, err = os.OpenFile(path, flags, 0o600)
+	}
+	if err != nil {
+		return 0, err
+	}
+	if _, err = file.Write(text); err == nil {
+		size, err = file.Seek(0, io.SeekCurrent)
+	}
+	return size, errors.Join(err, file.Close())
+}
