@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -203,13 +202,12 @@ func pruneUnused(tx storage.Writer, forgotten []string, now int64) error {
 	if err != nil {
 		return err
 	}
-	stem := func(name string) string { return name[:max(0, strings.LastIndexByte(name, '.'))] }
 	free := map[string]bool{}
 	for _, name := range forgotten {
-		free[stem(name)] = true
+		free[stemOf(name)] = true
 	}
 	for _, sub := range subs {
-		delete(free, stem(inbox.MailboxOwner(sub.Name)))
+		delete(free, stemOf(inbox.MailboxOwner(sub.Name)))
 	}
 	for _, sub := range subs {
 		if sub.IsRoute() {

@@ -50,6 +50,13 @@ func explain(h session.Held, now time.Time) Need {
 	switch h.Reason {
 	case rules.Closed:
 		say("start "+h.Host+" in "+h.NameFolder()+" or resume the conversation "+h.Conversation+", and type a prompt", "mail for %s waits, because its session is closed", h.Name)
+	case rules.FolderGone:
+		mailbox, _ := inbox.Mailbox(h.Name) // a session's name has one
+		if n.Do = []string{"list", mailbox}; h.Until.Sub(now) <= rules.Week {
+			n.Weight = Attention
+		}
+		say("read it with tundish list "+mailbox+"; to keep it, bring the folder back",
+			"unread mail for %s will be removed from %s on, because its folder %s is gone", h.Name, h.Until.In(now.Location()).Format(time.DateOnly), h.Folder)
 	case rules.GitFailed:
 		say("make git work in "+h.Folder+"; tundish tries again by itself", "%s gets no news of its branch, because git failed: %s", h.Name, h.Detail)
 	case rules.OtherLeads:

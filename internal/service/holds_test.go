@@ -19,7 +19,7 @@ func TestEachReasonHasItsWordsItsRemedyAndItsWeight(t *testing.T) {
 		rules.Closed: {"closed", Passing}, rules.OtherLeads: {"DETAIL has worked", Passing}, rules.AwaitsPoll: {"tundish watch", Passing},
 		rules.UsageLimit: {"limited until 03:00", Attention}, rules.Busy: {"busy", Passing}, rules.NoWaiter: {"no waiter", Passing},
 		rules.NotInOnly: {"--only", Passing}, rules.Batched: {"a moment ago", Passing}, rules.ScreenUnknown: {"which conversation", Passing},
-		rules.RateLimit: {"60 times", Attention},
+		rules.FolderGone: {"removed from 2026-12-16 on", Attention}, rules.RateLimit: {"60 times", Attention},
 		rules.GitFailed: {"git failed: DETAIL", Wrong}, rules.Dialog: {"dialog (DETAIL)", Wrong},
 		rules.WaiterKilled: {"killed", Wrong}, rules.NoticeFailed: {"notice failed: DETAIL", Wrong},
 	} {

@@ -61,13 +61,8 @@ func (r *Registry) Holds(ctx context.Context, overview app.Overview, now time.Ti
 		if slices.ContainsFunc(sessions, has) || desk.HeldElsewhere(name) {
 			continue
 		}
-		closed := r.Records.ClosedAs(name)
-		if i := slices.IndexFunc(desk.Open, has); i >= 0 { // its host has ended since the last sweep
-			closed = desk.Open[i]
-		}
-		if closed != nil && closed.Named() {
-			closed.Ended = true
-			all = append(all, Held{r.check(rules.Facts{Session: closed}, mailboxOf(closed)), *closed})
+		if held, ok := r.holdOfClosed(name, desk, overview, now); ok {
+			all = append(all, held)
 		}
 	}
 	for _, s := range sessions {
@@ -76,6 +71,37 @@ func (r *Registry) Holds(ctx context.Context, overview app.Overview, now time.Ti
 		}
 	}
 	return all
+}
+
+// holdOfClosed says why the mail of a name without an open session waits. Ok is false for a role.
+func (r *Registry) holdOfClosed(name string, desk *rules.Desk, overview app.Overview, now time.Time) (_ Held, ok bool) {
+	var closed *Record
+	if i := slices.IndexFunc(desk.Open, func(s *Record) bool { return s.Name == name }); i >= 0 {
+		closed = desk.Open[i] // its host has ended since the last sweep
+	} else if gone, since := r.Gone(name); gone != nil {
+		removal := rules.RemovalTime(since, now.Add(-oldestMessageAge(overview, name)))
+		return Held{rules.Hold{Reason: rules.FolderGone, Until: removal}, *gone}, true
+	} else {
+		closed = r.Records.ClosedAs(name)
+	}
+	if closed == nil || !closed.Named() {
+		return Held{}, false
+	}
+	closed.Ended = true
+	return Held{r.check(rules.Facts{Session: closed}, mailboxOf(closed)), *closed}, true
+}
+
+// oldestMessageAge returns how long the first unread message to an agent has waited.
+func oldestMessageAge(overview app.Overview, name string) time.Duration {
+	for _, sub := range overview.Subscriptions {
+		if inbox.MailboxOwner(sub.Subscription) != name {
+			continue
+		}
+		if i := slices.IndexFunc(sub.Subscribers, func(lag app.Lag) bool { return lag.Subscriber == name }); i >= 0 {
+			return time.Duration(sub.Subscribers[i].Age) * time.Second
+		}
+	}
+	return 0
 }
 
 // Stops returns a text that changes when a session opens or closes, begins or ends a turn, or

@@ -160,6 +160,7 @@ func (r *Registry) last(h *Hook, s *Record) *Record {
 func (r *Registry) record(ctx context.Context, h *Hook, s *Record, fresh bool) (entered *Record, err error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
+	reconcile.Locate(s)
 	a := rules.Arrival{Session: *s, Short: cmp.Or(h.Host.Sessions.Short, h.Host.Name), Subagent: h.Input.Subagent, Now: time.Now().UnixMicro()}
 	a.Name, a.Role = h.role(), cmp.Or(h.As, h.Host.Name)
 	if fresh && a.Name == "" && len(h.Recipes) > 0 {

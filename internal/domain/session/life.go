@@ -19,7 +19,8 @@ const (
 
 	// Week is how long lists show a closed session (SES-8).
 	Week = 7 * 24 * time.Hour
-	// Memory is how long a conversation keeps its name, and a session the branches that it pushed.
+	// Memory is how long a conversation keeps its name, a session the branches that it pushed, and
+	// a session without a folder its mail.
 	Memory = 30 * 24 * time.Hour
 )
 
@@ -36,19 +37,6 @@ type Neighbor struct {
 
 // gone reports whether a neighbor may be closed. One without a waiter may only be idle.
 func (n Neighbor) gone() bool { return !n.Listens && (n.Killed || n.Quiet > Week) }
-
-// Absence describes a name that was closed.
-type Absence struct {
-	For          time.Duration
-	FolderExists bool
-	Foreign      bool // it was closed in another container, whose folders may not be visible
-}
-
-// Forgets reports whether a name loses its subscriptions. It keeps them while its folder exists
-// (SES-8).
-func (d *Desk) Forgets(name string, a Absence) bool {
-	return !d.taken(name) && !a.FolderExists && (a.For > Week && !a.Foreign || a.For > Memory)
-}
 
 // StemOf returns the first part of an automatic name, such as app of app.claude-2. It returns ""
 // for a name that ends in none of the hosts' short names.

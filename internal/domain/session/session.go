@@ -22,6 +22,8 @@ type Session struct {
 	Role       string // that it shares with others besides its own name; empty if Name is a role
 	Folder     string // the root of its worktree
 	NamedAfter string // the folder that gave it its name; empty for Folder
+	Mount      string // the mount point that Folder was on; empty if that is unknown
+	Machine    string // the host name of the machine that has Folder; empty if that is unknown
 	Branch     string // on which it was closed
 	Began      int64  // Unix second, by the inbox's clock; 0 if it is unknown
 

@@ -13,6 +13,7 @@ type Reason string
 // The values of Reason, which is empty if mail wakes the session.
 const (
 	Closed        Reason = "closed"
+	FolderGone    Reason = "folder gone" // it is closed, and is removed at Hold.Until
 	GitFailed     Reason = "git failed"
 	OtherLeads    Reason = "another session leads"
 	AwaitsPoll    Reason = "poller"

@@ -59,7 +59,6 @@ func TestANameIsForgottenOnlyWithoutItsFolder(t *testing.T) {
 	desk := Desk{Open: []*Session{{Name: "open"}}}
 	for absence, want := range map[Absence]bool{
 		{For: 400 * Week, FolderExists: true}: false, {For: Week}: false, {For: Week + 1}: true,
-		{For: Memory, Foreign: true}: false, {For: Memory + 1, Foreign: true}: true,
 	} {
 		if desk.Forgets("closed", absence) != want || desk.Forgets("open", absence) {
 			t.Errorf("%+v: want %v, and false for a name in use", absence, want)

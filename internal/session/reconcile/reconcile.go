@@ -3,7 +3,6 @@ package reconcile
 import (
 	"context"
 	"errors"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -122,28 +121,6 @@ func (r *Reconciler) save(s *rules.Session, entered bool) error {
 	r.Records.Touch(s)
 	r.Records.Link(s)
 	return nil
-}
-
-// tidy forgets the names whose folders are gone.
-func (r *Reconciler) tidy(ctx context.Context, in *app.Inbox, desk *rules.Desk) error {
-	r.Records.Scrub()
-	old, ran := r.Records.Tidy()
-	if !ran || !slices.ContainsFunc(r.Records.Closed(), (*rules.Session).Named) {
-		return nil
-	}
-	var names []string
-	for _, s := range old {
-		_, err := os.Stat(s.NameFolder())
-		absence := rules.Absence{For: time.Since(time.UnixMicro(s.Worked)), FolderExists: !errors.Is(err, os.ErrNotExist), Foreign: s.Space != process.Namespace()}
-		if desk.Forgets(s.Name, absence) {
-			names = append(names, s.Name)
-		}
-	}
-	forgotten, err := in.ForgetSessions(ctx, names) // also removes the routes that nobody needs
-	for _, name := range forgotten {
-		r.Records.Forget(name)
-	}
-	return err
 }
 
 // Sweep closes the sessions whose hosts have ended, so that they hold no retention and no

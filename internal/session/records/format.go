@@ -16,7 +16,7 @@ import (
 func fields(s *session.Session) map[string]any {
 	return map[string]any{
 		"name": &s.Name, "key": &s.Key, "host": &s.Host, "role": &s.Role, "began": &s.Began,
-		"folder": &s.Folder, "named-after": &s.NamedAfter, "branch": &s.Branch,
+		"folder": &s.Folder, "named-after": &s.NamedAfter, "mount": &s.Mount, "machine": &s.Machine, "branch": &s.Branch,
 		"headless": &s.Headless, "script": &s.Script, "app": &s.App, "remote": &s.Remote,
 		"given": &s.Roles.Terminal, "stray": &s.Roles.Server,
 		"process": &s.Process, "birth": &s.Birth, "space": &s.Space,

@@ -25,6 +25,7 @@ const (
 	pushesFolder  = "pushes"        // beside it, as a waiter of an earlier release drops fields that it does not know
 	workFolder    = "work"          // a journal for each conversation, which says where and when it has worked
 	closedFolder  = "closed"        // the last record of each name that has no open session
+	goneFolder    = "gone"          // a copy of that record, from when its folder was missed
 	idFolder      = "conversations" // a link to the record for each conversation
 	pastFolder    = "past"          // the last record of each conversation that may be resumed
 	scriptsFolder = "scripts"       // an empty file for each script that has ended a turn
@@ -94,7 +95,7 @@ func (r *Store) Change(ctx context.Context, do func(context.Context) error) erro
 	if !filepath.IsAbs(r.folder) {
 		return &domain.Error{Code: domain.IO, Text: "the session cannot be recorded without a home folder", Remedy: "set HOME"}
 	}
-	for _, folder := range []string{openFolder, pushesFolder, workFolder, closedFolder, idFolder, pastFolder, scriptsFolder, replayFolder, turnFolder, claimsFolder} {
+	for _, folder := range []string{openFolder, pushesFolder, workFolder, closedFolder, goneFolder, idFolder, pastFolder, scriptsFolder, replayFolder, turnFolder, claimsFolder} {
 		if err := os.MkdirAll(r.path(folder, ""), 0o700); err != nil {
 			return r.Failed(err)
 		}

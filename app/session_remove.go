@@ -1,0 +1,94 @@
+package app
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// RemoveSessions is [Inbox.ForgetSessions] that also removes the sessions' messages, read or not.
+// identities has for each name the identity of its folder, as given to [Inbox.ReserveFolder].
+//
+// A session stays until its oldest unread message has waited for grace. A name that another folder
+// has reserved since is left alone. It returns the names for which nothing is left to do (SES-8).
+func (in *Inbox) RemoveSessions(ctx context.Context, identities map[string]string, grace time.Duration) (done []string, err error) {
+	err = in.store.Update(ctx, func(tx storage.Writer) error {
+		var removed []string
+		for _, name := range slices.Sorted(maps.Keys(identities)) {
+			passedOn, err := reservedByOther(tx, name, identities[name])
+			if err != nil {
+				return err
+			}
+			if passedOn {
+				done = append(done, name)
+				continue
+			}
+			gone, err := removeSession(tx, name, in.now(), grace)
+			if err != nil {
+				return err
+			}
+			if gone {
+				removed = append(removed, name)
+			}
+		}
+		done = append(done, removed...)
+		return pruneUnused(tx, removed, in.now())
+	})
+	if err != nil {
+		return nil, err
+	}
+	return done, nil
+}
+
+// stemOf returns the part of a session's name that its folder has reserved.
+func stemOf(name string) string { return name[:max(0, strings.LastIndexByte(name, '.'))] }
+
+func reservedByOther(r storage.Reader, name, identity string) (bool, error) {
+	own := inbox.Reservation(stemOf(name), identity)
+	stored, reserved, err := r.Subscription(own.Name)
+	return reserved && stored.Rules.Queue != own.Rules.Queue, err
+}
+
+func removeSession(tx storage.Writer, name string, now int64, grace time.Duration) (gone bool, err error) {
+	mailbox, err := inbox.Mailbox(name)
+	if err != nil {
+		return false, err
+	}
+	sent, err := oldestUnread(tx, name)
+	if err != nil || sent > now-int64(grace/time.Second) {
+		return false, err
+	}
+	newest, err := tx.Newest(mailbox)
+	if err != nil {
+		return false, err
+	}
+	for {
+		purged, err := Purge{Queue: mailbox}.step(tx, newest, now)
+		if err != nil {
+			return false, err
+		}
+		if purged == (Purged{}) {
+			return forgetSession(tx, name)
+		}
+	}
+}
+
+// oldestUnread returns the Unix second of the first unread message to an agent, or 0 for none.
+func oldestUnread(r storage.Reader, name string) (sent int64, err error) {
+	bound, err := r.BoundBy(name)
+	own := slices.IndexFunc(bound, inbox.BoundSubscription.OwnMailbox)
+	if err != nil || own < 0 {
+		return 0, err
+	}
+	first := storage.Scan{Queue: bound[own].Subscription.Rules.Queue, After: bound[own].Position(), Limit: 1, HeadsOnly: true}
+	err = r.Scan(first, func(item inbox.Item) (bool, error) {
+		sent = item.CreatedAt
+		return false, nil
+	})
+	return sent, err
+}

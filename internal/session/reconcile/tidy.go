@@ -1,0 +1,127 @@
+package reconcile
+
+import (
+	"context"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+)
+
+const (
+	// tidyStep bounds each search among old sessions, because a hook waits for it. What is left
+	// has its turn on another day.
+	tidyStep = 250 * time.Millisecond
+	// removalBatch is how many sessions are removed in one transaction.
+	removalBatch = 25
+)
+
+// tidy lets go of the sessions whose folders were deleted, at most once a day. After a week their
+// names are free, unless they have unread messages. After 30 days their mail goes too (SES-8).
+func (r *Reconciler) tidy(ctx context.Context, in *app.Inbox, desk *rules.Desk) error {
+	r.Records.Scrub()
+	old, ran := r.Records.Tidy()
+	if !ran {
+		return nil
+	}
+	if anyNamed := r.noticeDeletedFolders(); anyNamed {
+		if err := r.freeNames(ctx, in, desk, old); err != nil {
+			return err
+		}
+	}
+	return r.removeGone(ctx, in, desk)
+}
+
+// noticeDeletedFolders reports whether any closed session has a name of its own.
+func (r *Reconciler) noticeDeletedFolders() (anyNamed bool) {
+	closed := r.Records.SomeClosed()
+	deadline := time.Now().Add(tidyStep)
+	for s := range closed {
+		if s.Named() {
+			r.noticeFolder(s)
+			anyNamed = true
+		}
+		if time.Now().After(deadline) {
+			break
+		}
+	}
+	return anyNamed
+}
+
+// noticeFolder begins to count the days if a closed session's folder is deleted, and stops if it is
+// back. It reports whether the folder is deleted.
+func (r *Reconciler) noticeFolder(s *rules.Session) (deleted bool) {
+	if !r.FolderDeleted(s) {
+		r.Records.UnmarkGone(s.Name)
+		return false
+	}
+	if known, _ := r.Records.Gone(s.Name); known == nil || s.Supersedes(known) {
+		return r.Records.MarkGone(s) == nil // or else tomorrow
+	}
+	return true
+}
+
+func (r *Reconciler) freeNames(ctx context.Context, in *app.Inbox, desk *rules.Desk, old []*rules.Session) error {
+	var names []string
+	for _, s := range old {
+		deleted := r.noticeFolder(s)
+		if desk.Forgets(s.Name, rules.Absence{For: time.Since(time.UnixMicro(s.Worked)), FolderExists: !deleted}) {
+			names = append(names, s.Name)
+		}
+	}
+	forgotten, err := in.ForgetSessions(ctx, names) // also removes the routes that nobody needs
+	for _, name := range forgotten {
+		r.Records.Forget(name)
+	}
+	return err
+}
+
+// removeGone removes the sessions whose folders have been gone for long, with their mail.
+func (r *Reconciler) removeGone(ctx context.Context, in *app.Inbox, desk *rules.Desk) error {
+	gone, user, batch := r.Records.GoneFor(rules.Memory), r.Records.User(), map[string]string{}
+	deadline := time.Now().Add(tidyStep)
+	for s := range gone {
+		if desk.InUse(s.Name) || !r.stillGone(s) {
+			r.Records.UnmarkGone(s.Name)
+			continue
+		}
+		if batch[s.Name] = user + s.NameFolder(); len(batch) < removalBatch {
+			continue
+		}
+		if err := r.remove(ctx, in, batch); err != nil || time.Now().After(deadline) {
+			return err
+		}
+		clear(batch)
+	}
+	return r.remove(ctx, in, batch)
+}
+
+func (r *Reconciler) remove(ctx context.Context, in *app.Inbox, identities map[string]string) error {
+	if len(identities) == 0 {
+		return nil
+	}
+	done, err := in.RemoveSessions(ctx, identities, rules.Week)
+	for _, name := range done {
+		r.Records.Forget(name)
+		r.Records.UnmarkGone(name)
+	}
+	return err
+}
+
+// stillGone reports whether a folder that was missed is not back, and no later session has had the name.
+func (r *Reconciler) stillGone(gone *rules.Session) bool {
+	last := r.Records.ClosedAs(gone.Name)
+	return (last == nil || !last.Supersedes(gone)) && r.FolderDeleted(gone)
+}
+
+// Gone returns the last session of a name if its folder is deleted, and since when that is known.
+// Otherwise it returns nil.
+func (r *Reconciler) Gone(name string) (s *rules.Session, since time.Time) {
+	if s, since = r.Records.Gone(name); s != nil && r.stillGone(s) {
+		return s, since
+	}
+	if s = r.Records.ClosedAs(name); s != nil && s.Named() && r.FolderDeleted(s) {
+		return s, time.Now() // the next tidy notices it
+	}
+	return nil, time.Time{}
+}
