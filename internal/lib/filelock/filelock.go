@@ -11,10 +11,13 @@ import (
 // Shared reports whether a process has locked a file with Share.
 func Shared(file *os.File) bool { return exclude(file) != nil }
 
+// Try takes the lock of Await, and reports false if another process has it.
+func Try(file *os.File) bool { return !errors.Is(exclude(file), errTaken) }
+
 // Await locks a file until it is closed, and reports false if ctx ends first. A file system
 // without locks must do without.
 func Await(ctx context.Context, file *os.File) bool {
-	for errors.Is(exclude(file), errTaken) {
+	for !Try(file) {
 		select {
 		case <-ctx.Done():
 			return false

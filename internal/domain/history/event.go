@@ -1,0 +1,54 @@
+// Package history describes what has happened to sessions and their mail, and puts it into words for
+// tundish log and the web page. Like the packages below domain, it reads no file, process or clock.
+package history
+
+import (
+	"slices"
+	"time"
+)
+
+// Kind says what an event is about. The values are stored, and tundish log --json prints them.
+type Kind string
+
+// The kinds of events that the file of events stores.
+const (
+	Started    Kind = "started"     // a session has opened in Folder
+	Closed     Kind = "closed"      // a session has ended
+	Pushed     Kind = "pushed"      // a session has pushed Commit to Branch
+	Woken      Kind = "woken"       // the mail in Items has woken a session
+	Held       Kind = "held"        // mail waits for Reason, perhaps with Detail and Until
+	TurnFailed Kind = "turn_failed" // the error in Reason has ended a turn, perhaps with Detail and Until
+	Paused     Kind = "paused"      // the user has stopped wake-ups, of all sessions if Agent is empty
+	Unpaused   Kind = "unpaused"    // the user has lifted the pause
+	Notified   Kind = "notified"    // the user was notified of Reason
+	Failed     Kind = "error"       // the part of tundish in Reason has failed with Detail
+)
+
+// Event is one line of the history. Fields that do not apply to its kind are empty. A stored event
+// has no text of mail and no command line (LOG-2).
+type Event struct {
+	At    time.Time `json:"-"`
+	Kind  Kind      `json:"kind"`
+	Agent string    `json:"agent,omitempty"` // the name of the session; empty if the event concerns none, or all
+
+	Host   string `json:"host,omitempty"` // as in pull --hook
+	Folder string `json:"folder,omitempty"`
+	Repo   string `json:"repo,omitempty"`
+	Branch string `json:"branch,omitempty"`
+	Commit string `json:"commit,omitempty"`
+
+	Items  []int64   `json:"items,omitempty"`  // the ids of the mail that it is about
+	Reason string    `json:"reason,omitempty"` // a few fixed words, such as "usage limit"
+	Detail string    `json:"detail,omitempty"` // an error or a name, which others may have written
+	Until  time.Time `json:"until,omitzero"`   // when a pause or a hold ends by itself
+}
+
+// IsState reports whether events of this kind describe a condition that lasts, and that several
+// processes may find one after the other.
+func (k Kind) IsState() bool { return k == Held || k == TurnFailed || k == Failed }
+
+// Repeats reports whether an event only finds the condition that an earlier one has told (LOG-3).
+func (e Event) Repeats(earlier Event) bool {
+	sameCondition := e.Kind == earlier.Kind && e.Agent == earlier.Agent && e.Reason == earlier.Reason && e.Detail == earlier.Detail
+	return e.Kind.IsState() && sameCondition && e.Until.Unix() == earlier.Until.Unix() && slices.Equal(e.Items, earlier.Items)
+}

@@ -1,0 +1,132 @@
+package records
+
+import (
+	"bytes"
+	"encoding/json"
+	"io"
+	"iter"
+	"os"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/domain/history"
+	"github.com/tundish-go/tundish/internal/lib/filelock"
+)
+
+// The history is a file to which processes append without a lock. Each event is a newline, its time
+// in Unix milliseconds, a space and a JSON object. The newline comes first, so that an event which a
+// full disk has cut off does not spoil the next one. Readers begin at the end.
+const (
+	eventsFile    = "events"
+	oldEventsFile = "events.old" // what eventsFile was when it last reached maxEventsBytes
+
+	maxEventsBytes = 8 << 20
+	maxDetailBytes = 300
+	repeatWindow   = 200 // how many of the latest events Record compares a state with
+)
+
+// Record adds an event to the history, with the current time unless it has one. It leaves out a
+// state that is still the last thing known of its agent. It never waits and never fails, because a
+// history that cannot be written must stop no mail (LOG-3). It may be called within Change.
+func (r *Store) Record(event history.Event) {
+	if event.At.IsZero() {
+		event.At = time.Now()
+	}
+	if len(event.Detail) > maxDetailBytes {
+		event.Detail = strings.ToValidUTF8(event.Detail[:maxDetailBytes], "") + "…"
+	}
+	if !filepath.IsAbs(r.folder) || event.Kind.IsState() && r.hasTold(event) {
+		return
+	}
+	object, err := json.Marshal(event)
+	if err != nil {
+		return
+	}
+	line := "\n" + strconv.FormatInt(event.At.UnixMilli(), 10) + " " + string(object)
+	if size, err := appendTo(r.Path(eventsFile), []byte(line)); err == nil && size > maxEventsBytes {
+		r.rotateEvents()
+	}
+}
+
+// hasTold reports whether the history has a state already, and nothing else has happened to its agent since.
+func (r *Store) hasTold(state history.Event) bool {
+	compared := 0
+	for earlier := range r.Events() {
+		if state.Repeats(earlier) {
+			return true
+		}
+		if compared++; compared == repeatWindow || earlier.Agent == state.Agent && !earlier.Kind.IsState() {
+			break
+		}
+	}
+	return false
+}
+
+// rotateEvents replaces the old file with the full one. The lock keeps a second process from doing
+// the same with the new file, which would lose nearly all of the history.
+func (r *Store) rotateEvents() {
+	lock, err := os.OpenFile(r.Path(eventsFile+".lock"), os.O_RDWR|os.O_CREATE, 0o600)
+	if err != nil {
+		return
+	}
+	defer lock.Close()
+	if !filelock.Try(lock) {
+		return
+	}
+	if info, err := os.Stat(r.Path(eventsFile)); err == nil && info.Size() > maxEventsBytes {
+		_ = os.Rename(r.Path(eventsFile), r.Path(oldEventsFile)) // or else the next event tries again
+	}
+}
+
+// Events returns the stored events, the last one first. It reads only as far as the caller goes.
+func (r *Store) Events() iter.Seq[history.Event] {
+	return func(yield func(history.Event) bool) {
+		for _, name := range []string{eventsFile, oldEventsFile} {
+			for line := range linesBackward(r.Path(name)) {
+				if event, ok := parseEvent(line); ok && !yield(event) {
+					return
+				}
+			}
+		}
+	}
+}
+
+func parseEvent(line []byte) (event history.Event, ok bool) {
+	stamp, object, _ := bytes.Cut(line, []byte(" "))
+	milliseconds, err := strconv.ParseInt(string(stamp), 10, 64)
+	if err != nil || json.Unmarshal(object, &event) != nil {
+		return event, false
+	}
+	event.At = time.UnixMilli(milliseconds)
+	return event, true
+}
+
+// linesBackward returns the lines of a file from the last to the first.
+func linesBackward(path string) iter.Seq[[]byte] {
+	const blockBytes = 32 << 10
+	return func(yield func([]byte) bool) {
+		file, err := os.Open(path)
+		if err != nil {
+			return
+		}
+		defer file.Close()
+		end, _ := file.Seek(0, io.SeekEnd)
+		var rest []byte // the end of a line that begins in an earlier block
+		for end > 0 {
+			block := make([]byte, min(end, blockBytes))
+			end -= int64(len(block))
+			if _, err := file.ReadAt(block, end); err != nil {
+				return
+			}
+			rest = append(block, rest...)
+			for i := bytes.LastIndexByte(rest, '\n'); i >= 0; i = bytes.LastIndexByte(rest, '\n') {
+				if !yield(rest[i+1:]) {
+					return
+				}
+				rest = rest[:i]
+			}
+		}
+	}
+}
