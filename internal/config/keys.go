@@ -90,7 +90,7 @@ func (o *Outbox) keys() keys {
 	}
 	return append(all, key{"drain", &o.Drain}, key{"routes", func(v value) error {
 		if v.node.Kind != yaml.SequenceNode || v.node.ShortTag() != "!!seq" {
-			return v.wrong("%s is not a list of routes", v.describe())
+			return v.wrong("%s is not a list of routes", v.kind())
 		}
 		for i, node := range v.node.Content {
 			r := Route{value: value{node, v.file, node.Line, v.key + "[" + strconv.Itoa(i) + "]"}}

@@ -31,7 +31,7 @@ type Webhook struct {
 func (l *Listen) keys(home func() (string, error)) keys {
 	all := keys{{"hosts", func(v value) error {
 		if v.node.Kind != yaml.SequenceNode {
-			return v.wrong("%s is not a list; write names such as [hooks.example.com]", v.describe())
+			return v.wrong("%s is not a list; write names such as [hooks.example.com]", v.kind())
 		}
 		for _, node := range v.node.Content {
 			if node.Kind != yaml.ScalarNode || node.Value == "" || strings.ContainsAny(node.Value, ":/* ") {

@@ -1,6 +1,8 @@
 package config
 
 import (
+	"strings"
+
 	"go.yaml.in/yaml/v3"
 
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -29,13 +31,16 @@ func (n *Notify) keys(home func() (string, error)) keys {
 
 func (n *Notify) readCommand(v value, home func() (string, error)) (err error) {
 	if v.node.Kind != yaml.SequenceNode || len(v.node.Content) == 0 {
-		return v.wrong("%s is not a program with its arguments; write a list such as [curl, -d, \"@-\", ADDRESS]", v.describe())
+		return v.wrong("%s is not a program with its arguments; write a list such as [curl, -d, \"@-\", ADDRESS]", v.kind())
 	}
 	for i, node := range v.node.Content {
 		if node.Kind != yaml.ScalarNode || i == 0 && node.Value == "" {
 			return v.wrong("%s is not a word of a command; put it in quotation marks", value{node: node}.describe())
 		}
 		n.Command = append(n.Command, node.Value)
+	}
+	if strings.Contains(n.Command[0], "://") { // the error of each run would repeat the address
+		return v.wrong("the first word is not a program; put commas between the words, as in [curl, -d, \"@-\", ADDRESS]")
 	}
 	n.Command[0], err = UnderHome(n.Command[0], home)
 	return err

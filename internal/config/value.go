@@ -70,7 +70,7 @@ func (v value) wrong(format string, args ...any) error {
 		place += ":" + strconv.Itoa(v.line)
 	}
 	if v.key != "" {
-		place += ": " + address.Hide(v.key)
+		place += ": " + hideSecrets(v.key)
 	}
 	return &domain.Error{
 		Code: domain.Invalid, Text: "the configuration cannot be used: " + place, Err: fmt.Errorf(format, args...),
@@ -105,7 +105,7 @@ func (v value) dotted(key string) string {
 // each calls do with the names and values of a mapping.
 func (v value) each(do func(name string, at value) error) error {
 	if v.node.Kind != yaml.MappingNode || v.node.ShortTag() != "!!map" {
-		return v.wrong("%s is not a mapping; write names with values, such as format: 1", v.describe())
+		return v.wrong("%s is not a mapping; write names with values, such as format: 1", v.kind())
 	}
 	lines := make(map[string]int, len(v.node.Content)/2)
 	for i := 0; i+1 < len(v.node.Content); i += 2 {
@@ -190,6 +190,33 @@ func (v value) null() bool {
 	return v.node == nil || v.node.Kind == yaml.ScalarNode && v.node.ShortTag() == "!!null"
 }
 
+// kind is describe for a value that stands in place of a list or a mapping. Such a text may be a
+// whole command or a token. So only a short one is repeated, and none where a password is likely
+// (CFG-2.10).
+func (v value) kind() string {
+	const short = 8 // bytes
+	isText := !v.null() && v.node.Kind == yaml.ScalarNode
+	nearSecrets := strings.HasPrefix(v.key, "listen") || strings.HasPrefix(v.key, "watch.hosts")
+	if isText && (nearSecrets || len(v.node.Value) > short) {
+		return "a single value"
+	}
+	return v.describe()
+}
+
+// hideSecrets cuts a text after the host of its first address, or before a user.
+// The path of a chat's webhook is a secret.
+func hideSecrets(text string) string {
+	if before, rest, isAddress := strings.Cut(text, "://"); isAddress {
+		if strings.Contains(rest, "@") {
+			return address.Hide(before) + "://…" // a password may hold any character
+		}
+		if end := strings.IndexAny(rest, "/?# "); end >= 0 {
+			text = before + "://" + rest[:end] + "…"
+		}
+	}
+	return address.Hide(text)
+}
+
 // describe returns the value as messages show it.
 func (v value) describe() string {
 	switch {
@@ -200,7 +227,7 @@ func (v value) describe() string {
 	case v.node.Kind == yaml.SequenceNode:
 		return "a list"
 	case v.node.ShortTag() == "!!str":
-		return "the text " + strconv.Quote(address.Hide(v.node.Value))
+		return "the text " + strconv.Quote(hideSecrets(v.node.Value))
 	}
-	return v.node.Value
+	return hideSecrets(v.node.Value)
 }

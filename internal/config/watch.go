@@ -25,7 +25,7 @@ func (w *Watch) keys() keys {
 
 func (w *Watch) readTrust(v value) error {
 	if v.node.Kind != yaml.SequenceNode {
-		return v.wrong(`%s is not a list; write logins such as [ann, "review-app[bot]"]`, v.describe())
+		return v.wrong(`%s is not a list; write logins such as [ann, "review-app[bot]"]`, v.kind())
 	}
 	w.Trust = []string{}
 	for _, node := range v.node.Content {
