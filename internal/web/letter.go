@@ -41,8 +41,9 @@ func bodyOf(l app.Letter) body {
 		}
 	}
 	b.HTML, b.Long = markdown.Render(text), lines > foldLines
-	if last := service.ClosingQuestion(l.Text); b.Long && last != "" {
-		b.Question = markdown.Render(last)
+	if b.Long && service.ClosingQuestion(l.Text) != "" {
+		written := strings.TrimSpace(l.Text) // ClosingQuestion drops the hidden characters of code
+		b.Question = markdown.Render(written[strings.LastIndexByte(written, '\n')+1:])
 	}
 	return b
 }

@@ -82,6 +82,25 @@ func TestWEB7_Empty(t *testing.T) {
 	}
 }
 
+// Rules: WEB-10.4
+func TestPagesShowHiddenCharactersOfWhatAPersonApproves(t *testing.T) {
+	const code, shown = "left\u202eright", `left<mark>\u202e</mark>right`
+	r := newRig(t)
+	payload := r.publish("plain", "key", `"`+code+`"`)
+	r.send("eve", "ann", strings.Repeat("A long message.\n", 20)+"May I run `"+code+"`?")
+	r.stopped("app", "session", code)
+	for path, times := range map[string]int{
+		fmt.Sprint("/item?id=", payload):   1,
+		fmt.Sprint("/item?id=", payload+1): 2, // as Markdown, and as it was written
+		"/agent?name=eve":                  2, // in the text, and below the fold
+		"/outbox":                          1,
+	} {
+		if _, page, _ := r.ask(http.MethodGet, path, ""); strings.Count(page, shown) != times {
+			t.Errorf("%s does not show the escape %d times:\n%s", path, times, page)
+		}
+	}
+}
+
 // What publishers and hosts write is text on every page.
 // Rules: SEC-5.1
 func TestSEC5_HostileText(t *testing.T) {

@@ -189,13 +189,13 @@ func happened(story app.Story, now time.Time) (all []event) {
 // readable returns a payload with line breaks, and whether that is only its beginning.
 func readable(payload []byte) (text string, cut bool) {
 	if len(payload) > maxPayload {
-		return inbox.Strip(strings.ToValidUTF8(string(payload[:maxPayload]), "")), true
+		return strings.ToValidUTF8(string(payload[:maxPayload]), ""), true
 	}
 	var b bytes.Buffer
 	if !json.Valid(payload) || humanize.WriteJSON(&b, payload) != nil || b.Len() > 16*maxPayload { // deep nesting makes it very long
-		return inbox.Strip(string(payload)), false
+		return strings.ToValidUTF8(string(payload), "\uFFFD"), false
 	}
-	return inbox.Strip(b.String()), false
+	return b.String(), false
 }
 
 // payload lets the browser store a whole payload.

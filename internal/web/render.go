@@ -193,6 +193,7 @@ func functions(now func() time.Time) template.FuncMap {
 		"gist":     service.Gist,
 		"excerpt":  excerpt,
 		"markdown": markdown.Render,
+		"verbatim": markdown.Verbatim,
 		"blank":    blank,
 		"news": func(key string) string {
 			return "/queue?" + url.Values{"name": {inbox.WatchQueue}, "find": {key}}.Encode()

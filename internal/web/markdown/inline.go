@@ -7,13 +7,15 @@ import (
 )
 
 // marks finds what is shown specially within a line.
-type marks struct{ span, heading *regexp.Regexp }
+type marks struct{ span, code, heading *regexp.Regexp }
 
 func newMarks() marks {
 	const address = `https?://[\pL\pN][^\s<>()"'` + "`]*"
+	const code = "``[^`]+``|`[^`]+`"
 	return marks{
+		code:    regexp.MustCompile(code),
 		heading: regexp.MustCompile(`^#{1,6} `),
-		span: regexp.MustCompile("``[^`]+``|`[^`]+`|" + address + `|(?:^| )(?:!?\[[^\[\]]+\]\(` + address + `\)` +
+		span: regexp.MustCompile(code + "|" + address + `|(?:^| )(?:!?\[[^\[\]]+\]\(` + address + `\)` +
 			`|\*\*\pL[^*/\\]*[^\s*/\\]\*\*)|^\*\*\pL\*\*`),
 	}
 }
@@ -22,6 +24,7 @@ func newMarks() marks {
 func (m marks) inline(text string) string {
 	lines := strings.Split(strings.TrimRight(text, " \t\n"), "\n")
 	for i, line := range lines {
+		line = m.cleanAroundCode(line)
 		if hashes := m.heading.FindString(line); hashes != "" { // or a comment in a script
 			lines[i] = `<strong class="heading">` + soft(hashes) + m.spans(line[len(hashes):]) + "</strong>"
 		} else {
@@ -31,17 +34,28 @@ func (m marks) inline(text string) string {
 	return strings.Join(lines, "\n")
 }
 
+// cleanAroundCode applies cleanProse to the parts of a line that are not code.
+func (m marks) cleanAroundCode(line string) string {
+	var b strings.Builder
+	done := 0
+	for _, at := range m.code.FindAllStringIndex(line, -1) {
+		b.WriteString(cleanProse(line[done:at[0]]) + line[at[0]:at[1]])
+		done = at[1]
+	}
+	return b.String() + cleanProse(line[done:])
+}
+
 func (m marks) spans(line string) string {
 	var b strings.Builder
 	done := 0
 	for _, at := range m.span.FindAllStringIndex(line, -1) {
 		span := strings.TrimPrefix(line[at[0]:at[1]], " ")
-		b.WriteString(html.EscapeString(line[done : at[1]-len(span)]))
+		b.WriteString(verbatim(line[done : at[1]-len(span)]))
 		switch done = at[1]; span[0] {
 		case '`': // the shell gives them a meaning too
 			code := strings.Trim(span, "`")
 			ticks := soft(span[:(len(span)-len(code))/2])
-			b.WriteString("<code>" + ticks + html.EscapeString(code) + ticks + "</code>")
+			b.WriteString("<code>" + ticks + verbatim(code) + ticks + "</code>")
 		case '*':
 			b.WriteString(m.bold(span, at[0] == 0, line[done:]))
 		case '!', '[':
@@ -52,7 +66,7 @@ func (m marks) spans(line string) string {
 			b.WriteString(link(address, address) + span[len(address):])
 		}
 	}
-	return b.String() + html.EscapeString(line[done:])
+	return b.String() + verbatim(line[done:])
 }
 
 // bold drops its stars only where they cannot be a pattern for files: at the start of a line or
@@ -67,8 +81,8 @@ func (m marks) bold(span string, first bool, rest string) string {
 }
 
 func link(address, label string) string {
-	return `<a href="` + html.EscapeString(address) + `" target="_blank" rel="noreferrer">` + html.EscapeString(label) + "</a>"
+	return `<a href="` + html.EscapeString(address) + `" target="_blank" rel="noreferrer">` + verbatim(label) + "</a>"
 }
 
 // soft shows a mark in a quiet colour.
-func soft(text string) string { return "<i>" + html.EscapeString(text) + "</i>" }
+func soft(text string) string { return "<i>" + verbatim(text) + "</i>" }

@@ -13,17 +13,15 @@ import (
 	"github.com/yuin/goldmark/renderer/html"
 	"github.com/yuin/goldmark/text"
 	"github.com/yuin/goldmark/util"
-
-	"github.com/tundish-go/tundish/domain/inbox"
 )
 
 // Render returns a message as HTML. What exceeds a limit is shown as it was written.
 func Render(message string) template.HTML {
-	message = inbox.Strip(message)
+	message = normalize(message)
 	source := []byte(message)
 	var out strings.Builder
 	if tooComplex(message) || newRenderer().Render(&out, source, newParser().Parse(text.NewReader(source))) != nil {
-		return template.HTML("<pre>" + template.HTMLEscapeString(message) + "</pre>")
+		return template.HTML("<pre>" + verbatim(message) + "</pre>")
 	}
 	return template.HTML(out.String())
 }

@@ -2,7 +2,6 @@ package markdown
 
 import (
 	"fmt"
-	"html"
 	"strings"
 
 	"github.com/yuin/goldmark/ast"
@@ -15,7 +14,7 @@ import (
 type nodes struct{ marks }
 
 func (n nodes) RegisterFuncs(r renderer.NodeRendererFuncRegisterer) {
-	for _, kind := range []ast.NodeKind{ast.KindText, ast.KindTextBlock, ast.KindListItem, ast.KindFencedCodeBlock, tables.KindTable} {
+	for _, kind := range []ast.NodeKind{ast.KindText, ast.KindTextBlock, ast.KindListItem, ast.KindCodeBlock, ast.KindFencedCodeBlock, tables.KindTable} {
 		r.Register(kind, func(w util.BufWriter, source []byte, node ast.Node, entering bool) (ast.WalkStatus, error) {
 			_, err := w.WriteString(n.html(node, source, entering))
 			return ast.WalkContinue, err
@@ -40,6 +39,10 @@ func (n nodes) html(node ast.Node, source []byte, before bool) string {
 			return fmt.Sprintf(`<li><span class="marker">%s </span>`, marker)
 		}
 		return "</li>\n"
+	case *ast.CodeBlock:
+		if before {
+			return "<pre><code>" + verbatim(string(node.Lines().Value(source))) + "</code></pre>\n"
+		}
 	case *ast.FencedCodeBlock:
 		if before {
 			return "<pre><code>" + info(node, source) + code(node, source) + "</code></pre>\n"
@@ -66,10 +69,10 @@ func code(block *ast.FencedCodeBlock, source []byte) string {
 	text, language := string(block.Lines().Value(source)), string(block.Language(source))
 	_, diff := block.AttributeString("diff")
 	if !diff && language != "diff" && language != "patch" && !strings.HasPrefix(text, "diff -") && !strings.Contains("\n"+text, "\n@@ -") {
-		return html.EscapeString(text)
+		return verbatim(text)
 	}
 	var b strings.Builder
-	for line := range strings.Lines(html.EscapeString(text)) {
+	for line := range strings.Lines(verbatim(text)) {
 		switch {
 		case strings.HasPrefix(line, "@@"), strings.HasPrefix(line, "+++ "), strings.HasPrefix(line, "--- "):
 			line = `<span class="soft">` + line + "</span>"
