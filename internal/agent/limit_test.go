@@ -111,15 +111,20 @@ func TestLimitedUntil_Codex(t *testing.T) {
 	checkLimit(t, "codex", "interrupted", limit+strings.Replace(p["end"], "task_complete", "turn_aborted", 1), 0)
 }
 
+// A FIFO or a device has the size 0, so it shows no limit even if it is read. That is why the test
+// also asks the function that reads.
 func TestLimitedUntil_ReadsOnlyRegularFiles(t *testing.T) {
 	folder := t.TempDir()
 	fifo := filepath.Join(folder, "fifo")
 	if err := syscall.Mkfifo(fifo, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for _, path := range []string{"", folder, fifo, filepath.Join(folder, "missing")} {
+	for _, path := range []string{"", folder, fifo, os.DevNull, filepath.Join(folder, "missing")} {
 		if got := (Host{Name: "codex"}).LimitedUntil(path); !got.IsZero() {
 			t.Errorf("%q: limited until %v", path, got)
+		}
+		if text, changed := transcriptTail(path, limitTail); text != nil || !changed.IsZero() {
+			t.Errorf("%q was read as a transcript of %d bytes that changed at %v", path, len(text), changed)
 		}
 	}
 }

@@ -31,6 +31,8 @@ const (
 // shrinking is time that is kept for the report of a failure.
 const shrinking = 2 * time.Minute
 
+const leftOut = "programs left out, since real time ran out"
+
 // run is the state of a whole test.
 type run struct {
 	crews  []*crew // after a failure only the one that failed, so that shrinking goes fast
@@ -70,10 +72,21 @@ func compareFor(t *testing.T, span time.Duration) {
 		rapid.Check(t, r.check)
 		return
 	}
-	for time.Now().Before(r.until) {
+	for !r.isOver() && !t.Failed() {
 		rapid.Check(t, r.check)
 	}
+	if r.counts["programs"] == 0 {
+		t.Error("no program was compared")
+	}
 	r.counts.report(t)
+}
+
+// isOver reports whether the time has run out. On a busy machine that may happen before the first
+// program has been compared, and then the run gets a few more tries.
+func (r *run) isOver() bool {
+	const tries = 20
+	hasTried := r.counts["programs"] > 0 || r.counts[leftOut] >= tries
+	return hasTried && time.Now().After(r.until)
 }
 
 // folder is one for databases: in memory where the system has such a place, since
@@ -101,7 +114,7 @@ func given(name string) bool {
 // check is the property. When the time is over it holds, except for a program
 // that is being shrunk.
 func (r *run) check(t *rapid.T) {
-	if !r.failed && time.Now().After(r.until) {
+	if !r.failed && r.isOver() {
 		return
 	}
 	steps := anySteps(t)
@@ -114,7 +127,7 @@ func (r *run) check(t *rapid.T) {
 		program, want, got, errs = r.play(t, steps)
 	}
 	if late(want) || slices.ContainsFunc(got, late) {
-		r.counts["programs left out, since real time ran out"]++
+		r.counts[leftOut]++
 		return
 	}
 	if fault := r.fault("memory", program, want); fault != "" {
