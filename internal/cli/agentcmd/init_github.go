@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"io"
+	"maps"
 	"os/exec"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/config"
@@ -36,6 +38,23 @@ func tellGitHub(ctx context.Context, env *cli.Env) {
 	if !hasGitHubLogin(ctx, env) {
 		env.Print("  to do: run gh auth login, or set GH_TOKEN (no login for GitHub was found)\n")
 	}
+}
+
+// approveHosts accepts the watch.hosts of a configuration in a project as they are now, and shows
+// them (WATCH-3.7).
+func (s *setup) approveHosts(ctx context.Context) error {
+	hosts := s.env.HostsOfProject()
+	if hosts == nil || s.remove {
+		return nil
+	}
+	var servers []string
+	for _, name := range slices.Sorted(maps.Keys(hosts)) {
+		servers = append(servers, domain.Escape(cmp.Or(hosts[name], name)))
+	}
+	file, _ := s.env.ConfigurationFile() // it was read
+	s.env.Note("a sandbox can write %s, so sessions use its watch.hosts only as they are now; your GitHub token may go to %s",
+		cli.Label(file), strings.Join(servers, ", "))
+	return s.env.ApproveHosts(ctx, hosts)
 }
 
 // reviewApps returns the logins of well-known apps that review pull requests.

@@ -47,6 +47,9 @@ func (s *setup) run(ctx context.Context, args []string) (err error) {
 	if err := s.confirm(plans, len(args) > 0); err != nil {
 		return err
 	}
+	if err := s.approveHosts(ctx); err != nil {
+		return err
+	}
 	for _, p := range plans {
 		if err := s.apply(ctx, p); err != nil {
 			return err

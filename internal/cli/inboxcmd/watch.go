@@ -50,6 +50,9 @@ Access is read-only, using GH_TOKEN or your gh login. After
 			defer stop()
 			run := func(ctx context.Context) error { return f.run(ctx, env, branches) }
 			if f.sessions {
+				if err := env.CheckHostsApproved(); err != nil {
+					return err
+				}
 				return env.Sessions().Poll(ctx, run)
 			}
 			return cli.ExitBySignal(run(ctx))

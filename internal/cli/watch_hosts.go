@@ -1,0 +1,84 @@
+package cli
+
+import (
+	"context"
+	"os"
+	"path/filepath"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/agent"
+	"github.com/tundish-go/tundish/internal/session/git"
+)
+
+// approvedHostsFile holds the watch.hosts that init has seen. It is among the records of sessions,
+// which no sandbox can write.
+const approvedHostsFile = "hosts"
+
+// CheckHostsApproved returns an error if a sandbox may have chosen the servers that would get the
+// user's token: they come from a file in a project, and init has not seen them (WATCH-3.7).
+func (env *Env) CheckHostsApproved() error {
+	hosts := env.HostsOfProject()
+	if hosts == nil {
+		return nil
+	}
+	approved, _ := os.ReadFile(env.Sessions().Records.Path(approvedHostsFile)) // without the file, none are
+	if string(approved) == domain.JSON(hosts) {
+		return nil
+	}
+	file, _ := env.ConfigurationFile() // it was read
+	return &domain.Error{
+		Code:   domain.Invalid,
+		Text:   "watch.hosts in " + Label(file) + " is not what init has seen, and a sandbox can write that file",
+		Remedy: "the user must check that these servers may get the GitHub token, and run the init command again",
+	}
+}
+
+// ApproveHosts lets the poller of the sessions use these watch.hosts.
+func (env *Env) ApproveHosts(ctx context.Context, hosts map[string]string) error {
+	return env.Sessions().Records.Put(ctx, approvedHostsFile, domain.JSON(hosts))
+}
+
+// HostsOfProject returns watch.hosts if the configuration has some and lies in a project, and else nil.
+func (env *Env) HostsOfProject() map[string]string {
+	settings, _, _ := env.Configuration() // the command reports its error
+	if len(settings.Watch.Hosts) == 0 || !env.configurationInProject() {
+		return nil
+	}
+	return settings.Watch.Hosts
+}
+
+// configurationInProject reports whether the file of --config lies in a worktree or in the folder
+// of an open session, by its path or by the target of a link. The home folder is no project, even
+// if it is under version control.
+func (env *Env) configurationInProject() bool {
+	if env.global.config == "" {
+		return false
+	}
+	file, _ := env.ConfigurationFile() // it was read
+	file, _ = filepath.Abs(file)
+	if own, _ := env.UserFile(); file == own {
+		return false
+	}
+
+	sessions := env.Sessions()
+	var projects []string
+	for _, s := range sessions.Living() {
+		projects = append(projects, s.Folder)
+	}
+	paths := []string{file, filepath.Join(git.Resolve(filepath.Dir(file)), filepath.Base(file)), git.Resolve(file)}
+	for _, path := range paths {
+		projects = append(projects, git.ProjectRoot(path)) // which is the path itself outside a worktree
+	}
+
+	for _, project := range projects {
+		if project == "" || agent.Within(sessions.Home, project) {
+			continue
+		}
+		for _, path := range paths {
+			if path != project && agent.Within(path, project) {
+				return true
+			}
+		}
+	}
+	return false
+}
