@@ -222,7 +222,7 @@ check-systems: ## check the types for Windows, macOS, and FreeBSD with 32 bits
 
 # These packages have no tests that need the tools of Unix.
 PORTABLE := ./domain/... ./app/... ./internal/domain/... ./adapters/jq ./adapters/memory/... ./adapters/sqlite_wasm \
-	./internal/session/process
+	./internal/session/process ./internal/session/singleton
 WINE ?= wine
 
 .PHONY: test-windows

@@ -11,6 +11,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/sys/windows"
+
 	"github.com/tundish-go/tundish/internal/lib/filelock"
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
@@ -86,6 +88,32 @@ func TestAProcessIsSeenUntilItEnds(t *testing.T) {
 	}
 	End(id)
 	eventually(t, "it has ended, though its handle is open", func() bool { return !Runs(id) })
+}
+
+// Rules: WIN-3.2
+func TestAProcessThatCannotBeOpenedHasABirth(t *testing.T) {
+	_, id := start(t, "idle")
+	birth := Birth(id)
+	process, err := windows.OpenProcess(windows.WRITE_DAC|windows.READ_CONTROL, false, uint32(id))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer windows.CloseHandle(process)
+	nobody, err := windows.SecurityDescriptorFromString("D:(D;;GA;;;WD)") // denies everything to everybody, as a service does
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := windows.SetKernelObjectSecurity(process, windows.DACL_SECURITY_INFORMATION, nobody); err != nil {
+		t.Fatal(err)
+	}
+	if opened, err := open(id); err == nil { // an administrator opens any process
+		_ = windows.CloseHandle(opened)
+		t.Log("the process can still be opened")
+	}
+
+	if listed := strconv.FormatInt(listedStart(id), 10); !Runs(id) || Birth(id) != birth || listed != birth {
+		t.Errorf("it was born at %s, but Birth says %q and the list %s", birth, Birth(id), listed)
+	}
 }
 
 // Rules: WIN-3.1

@@ -30,7 +30,9 @@ func Exists(id int) bool { return Runs(id) }
 // started returns when a process began, in Unix nanoseconds, or 0 if that is unknown.
 func started(id int) int64 {
 	process, err := open(id)
-	if err != nil {
+	if errors.Is(err, windows.ERROR_ACCESS_DENIED) {
+		return listedStart(id)
+	} else if err != nil {
 		return 0
 	}
 	defer windows.CloseHandle(process)
@@ -39,6 +41,39 @@ func started(id int) int64 {
 		return 0
 	}
 	return created.Nanoseconds()
+}
+
+// listedStart is started for a process that this user may not open, such as a service that has got
+// the id of a host after a restart. The list of all processes needs no rights (WIN-3).
+func listedStart(id int) int64 {
+	list := listProcesses()
+	for len(list) > 0 {
+		entry := (*windows.SYSTEM_PROCESS_INFORMATION)(unsafe.Pointer(&list[0]))
+		if entry.UniqueProcessID == uintptr(id) {
+			created := windows.Filetime{LowDateTime: uint32(entry.CreateTime), HighDateTime: uint32(entry.CreateTime >> 32)}
+			return created.Nanoseconds()
+		}
+		if entry.NextEntryOffset == 0 {
+			break
+		}
+		list = list[entry.NextEntryOffset:]
+	}
+	return 0
+}
+
+// listProcesses returns a chain of SYSTEM_PROCESS_INFORMATION, or nil if that fails.
+func listProcesses() []byte {
+	for size := uint32(1 << 20); size <= 1<<26; size *= 2 {
+		list := make([]byte, size)
+		err := windows.NtQuerySystemInformation(windows.SystemProcessInformation, unsafe.Pointer(&list[0]), size, nil)
+		if err == nil {
+			return list
+		}
+		if !errors.Is(err, windows.STATUS_INFO_LENGTH_MISMATCH) {
+			break
+		}
+	}
+	return nil
 }
 
 // Birth returns the start time of a process, or "" if it is unknown. It detects a reused id.
