@@ -18,6 +18,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
 	"github.com/tundish-go/tundish/internal/lib/win"
@@ -99,6 +100,7 @@ func (p Program) Run() (code int) {
 	// (PULL-12), and not the silent end of the process.
 	signal.Ignore(syscall.SIGPIPE)
 	cobra.EnableCommandSorting = false // Commands has the order of the help
+	home.CorrectWorkingFolder()
 	env := NewEnv(p)
 	env.refuseLinks()
 	if hooked(p.Args) {

@@ -12,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/session/git"
 	"github.com/tundish-go/tundish/internal/session/process"
@@ -91,7 +92,8 @@ func reads(s *Record, sub inbox.Subscription, others func() []string) bool {
 		return slices.Contains(s.Routes, sub.Name)
 	}
 	worktree := recipes.WorktreeOf(sub.Rules.Filter)
-	return worktree == "" || worktree == s.Folder || others != nil && slices.Contains(others(), worktree)
+	isThere := func(folder string) bool { return home.SameFolder(folder, worktree) }
+	return worktree == "" || isThere(s.Folder) || others != nil && slices.ContainsFunc(others(), isThere)
 }
 
 // worktrees returns where a hook runs.

@@ -15,6 +15,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/session/git"
 )
@@ -189,7 +190,7 @@ func (n *named) freeName(ctx context.Context, in *app.Inbox) (string, error) {
 	}
 	taken := map[string]bool{}
 	for _, sub := range all.Subscriptions {
-		elsewhere := cmp.Or(recipes.WorktreeOf(sub.Rules.Filter), n.worktree) != n.worktree
+		elsewhere := !home.SameFolder(cmp.Or(recipes.WorktreeOf(sub.Rules.Filter), n.worktree), n.worktree)
 		taken[sub.Subscription] = elsewhere || !recipes.IsAbout(sub.Rules.Filter, n.repository, n.branch)
 	}
 	recipe, _, _ := strings.Cut(n.name, ":")

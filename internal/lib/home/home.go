@@ -1,4 +1,5 @@
 // Package home finds the user's home folder and login name, from the user database if it can.
+// It also knows how a disk spells the working folder.
 package home
 
 import (

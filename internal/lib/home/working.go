@@ -1,0 +1,37 @@
+package home
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"syscall"
+)
+
+// CorrectWorkingFolder gives PWD the case that the disk has. After cd App for the folder app on a
+// Mac, the shell keeps what was typed, and os.Getwd and filepath.Abs return that. Hosts tell their
+// hooks the name on the disk, so the two would count as different folders (SES-10). A path through a
+// symbolic link stays as it is.
+func CorrectWorkingFolder() {
+	typed := os.Getenv("PWD")
+	onDisk, err := syscall.Getwd()
+	if err != nil || typed == "" || typed == onDisk {
+		return
+	}
+	if target, err := filepath.EvalSymlinks(typed); err == nil && target != onDisk && strings.EqualFold(target, onDisk) {
+		_ = os.Setenv("PWD", onDisk) // a path is a valid value
+	}
+}
+
+// SameFolder reports whether two paths without links are equal, or differ only in a case that
+// their disk ignores.
+func SameFolder(a, b string) bool {
+	if a == b || !strings.EqualFold(a, b) {
+		return a == b
+	}
+	first, err := os.Stat(a)
+	if err != nil {
+		return false
+	}
+	second, err := os.Stat(b)
+	return err == nil && os.SameFile(first, second)
+}
