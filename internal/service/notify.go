@@ -8,6 +8,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/domain/notify"
+	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/session/notifier"
 )
 
@@ -29,7 +30,7 @@ func (s *Service) Notify(ctx context.Context, settings func() (person string, co
 	var looked time.Time
 	return s.Wait(ctx, func(ctx context.Context, _ bool) (app.Step, error) {
 		stored, err := s.Inbox.Version(ctx)
-		sessions, working := s.Sessions.Stops()
+		sessions, working := s.Sessions.Turns()
 		next := app.Rest
 		if working { // no hook and no write tells of a dialog
 			next = app.Soon
@@ -47,7 +48,7 @@ func (s *Service) Notify(ctx context.Context, settings func() (person string, co
 		if broken == nil { // otherwise the user is in the middle of an edit
 			blocking, err = s.tell(ctx, n, cmp.Or(person, s.Sessions.Person()), command)
 		}
-		if blocking == 0 && len(s.Sessions.Living()) == 0 {
+		if blocking == 0 && !s.Sessions.AnyLiving(func(*session.Record) bool { return true }) {
 			return app.Done, err
 		}
 		return next, err

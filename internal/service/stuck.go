@@ -22,7 +22,11 @@ func (s *Service) Stuck(ctx context.Context, o app.OpenMail) (stuck Stuck, err e
 	if err != nil {
 		return stuck, err
 	}
-	stuck.Stopped, _ = Stopped(append(Holds(ctx, s.Sessions, app.Overview{}, s.o.Now().Local()), alerts...))
+	now := s.o.Now().Local()
+	for _, held := range s.Sessions.Stopped(now) {
+		stuck.Stopped = append(stuck.Stopped, explain(held, now))
+	}
+	stuck.Stopped = append(stuck.Stopped, alerts...)
 	stuck.Letters, stuck.Open, err = s.OpenMail(ctx, o)
 	return stuck, err
 }

@@ -2,7 +2,6 @@ package session
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -102,19 +101,6 @@ func oldestMessageAge(overview app.Overview, name string) time.Duration {
 		}
 	}
 	return 0
-}
-
-// Stops returns a text that changes when a session opens or closes, begins or ends a turn, or
-// shows a dialog. Working reports whether one is in a turn, and so may stop at any moment. Unlike
-// Holds, it reads no unchanged file and asks for no process of an idle session.
-func (r *Registry) Stops() (fingerprint string, working bool) {
-	var text []byte
-	for _, s := range r.Records.Sessions() {
-		busy, dialog := r.traces.Activity(s)
-		text = fmt.Appendln(text, s.Key, s.Asked, busy, dialog)
-		working = working || busy && dialog == "" && r.Alive(s)
-	}
-	return string(text), working
 }
 
 // holdsOf returns each reason of an open session once.

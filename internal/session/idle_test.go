@@ -142,7 +142,7 @@ func TestAChangeOfGitsSettingsReconcilesOnlyIfTheBranchChanges(t *testing.T) {
 }
 
 // Rules: NOTIFY-3.2
-func TestStopsTellsWhetherASessionIsInATurn(t *testing.T) {
+func TestTurnsTellsWhetherASessionIsInATurn(t *testing.T) {
 	d := newDesk(t)
 	w := d.claude(d.clone("app", "me/app", "main"), "app.claude ")
 	last := ""
@@ -158,10 +158,37 @@ func TestStopsTellsWhetherASessionIsInATurn(t *testing.T) {
 		{"Esc", func() { w.status(`{"status":"idle"}`) }, false},
 	} {
 		step.do()
-		fingerprint, working := d.Stops()
-		if again, _ := d.Stops(); fingerprint == last || again != fingerprint || working != step.working {
+		fingerprint, working := d.Turns()
+		if again, _ := d.Turns(); fingerprint == last || again != fingerprint || working != step.working {
 			t.Errorf("after %s: %q became %q and %q; working is %t", step.name, last, fingerprint, again, working)
 		}
 		last = fingerprint
 	}
+}
+
+// Rules: SEE-3.1
+func TestStoppedHasTheDialogsAndLimitsOfLivingSessions(t *testing.T) {
+	d := newDesk(t)
+	w := d.transcribed("claude-code")
+	expect := func(want string) {
+		t.Helper()
+		var reasons []string
+		for _, held := range d.Stopped(d.clock.Now()) {
+			reasons = append(reasons, held.Name+": "+string(held.Reason))
+		}
+		d.is(strings.Join(reasons, ", "), want)
+		if want != "" {
+			d.is(d.reasons(), want)
+		}
+	}
+	w.fire("UserPromptSubmit")
+	w.status(`{"status":"busy"}`)
+	expect("")
+	w.status(`{"status":"waiting","waitingFor":"permission prompt"}`)
+	expect("app.claude: dialog")
+	w.status(`{"status":"idle"}`)
+	w.limit(d.clock.Now().Add(time.Hour))
+	expect("app.claude: usage limit")
+	w.kill()
+	expect("")
 }

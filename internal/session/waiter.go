@@ -72,7 +72,9 @@ func (w *Waiter) Look(ctx context.Context, in *app.Inbox, reopened bool) (step a
 	if err := w.follower.Follow(ctx, w.registry.Reconciler, in, w.session); err != nil {
 		return app.Rest, err
 	}
-	w.registry.StartPoller(ctx, w.hook.Poll, w.session)
+	if reopened || w.registry.Poller() == 0 { // which program runs it is asked once, and by hooks
+		w.registry.StartPoller(ctx, w.hook.Poll, w.session)
+	}
 	pending, err := w.pending(ctx)
 	switch {
 	case domain.CodeOf(err) == domain.NotFound: // there is no subscription yet

@@ -5,11 +5,14 @@ import (
 	"context"
 	"os"
 	"slices"
+	"time"
 
 	"github.com/spf13/cobra"
 
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/lib/filecache"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session/notifier"
 )
@@ -24,12 +27,24 @@ func Notifier(env *cli.Env) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return env.WithService(cmd.Context(), service.Waker, func(s *service.Service) error {
 				_ = os.Chdir(s.Sessions.Home) // so that it keeps no worktree in use
-				return s.Notify(cmd.Context(), func() (string, []string, error) {
-					settings, err := env.NotifySettings()
-					return settings.As, settings.Command, err
-				})
+				return s.Notify(cmd.Context(), notifySettings(env))
 			})
 		},
+	}
+}
+
+// notifySettings returns the current settings at each call. It reads their file only after a change.
+func notifySettings(env *cli.Env) func() (person string, command []string, err error) {
+	var cache filecache.Cache[config.Notify]
+	path, _ := env.UserFile() // without it nothing is cached, and NotifySettings has the error
+	return func() (_ string, _ []string, err error) {
+		settings := cache.Get(filecache.Key{Path: path}, func() (settings config.Notify, lifetime time.Duration) {
+			if settings, err = env.NotifySettings(); err != nil {
+				return settings, 0
+			}
+			return settings, filecache.Forever
+		})
+		return settings.As, settings.Command, err
 	}
 }
 

@@ -133,7 +133,7 @@ func (p Supervisor) Poll(ctx context.Context, run func(context.Context) error) e
 		defer close(ended)
 		err = run(ctx)
 	}()
-	for check := time.Tick(pollerCheck); slices.ContainsFunc(p.sessions.Living(), (*rules.Session).Polled) && lock.Holds(); {
+	for check := time.Tick(pollerCheck); p.sessions.AnyLiving((*rules.Session).Polled) && lock.Holds(); {
 		select {
 		case <-ended:
 			return err

@@ -42,6 +42,12 @@ func (r *Reconciler) observe(open []*rules.Session) *rules.Desk {
 	return &rules.Desk{Open: open}
 }
 
+// AnyLiving reports whether the host of a wanted session still runs. It stops at the first one, so
+// a process that only waits for the last session to end asks for one process and not for all.
+func (r *Reconciler) AnyLiving(wanted func(*rules.Session) bool) bool {
+	return slices.ContainsFunc(r.Records.Sessions(), func(s *rules.Session) bool { return wanted(s) && r.Alive(s) })
+}
+
 // Living returns the records of the sessions whose hosts still run.
 func (r *Reconciler) Living() []*rules.Session {
 	return slices.DeleteFunc(r.Records.Sessions(), func(s *rules.Session) bool { return !r.Alive(s) })

@@ -7,6 +7,7 @@
 package singleton
 
 import (
+	"bufio"
 	"context"
 	"fmt"
 	"os"
@@ -52,7 +53,7 @@ func (s Singleton) runningProgram() (program rules.Program) {
 	}
 	defer file.Close()
 	if filelock.Holder(file) != 0 {
-		_, _ = fmt.Fscan(file, &program.Committed, &program.Release) // what is missing is unknown
+		_, _ = fmt.Fscan(bufio.NewReader(file), &program.Committed, &program.Release) // what is missing is unknown
 	}
 	return program
 }
