@@ -68,7 +68,7 @@ func ways() []way {
 			"git push -u origin HEAD && cd ../app && git worktree remove ../gone")},
 		{name: "in-the-background", seats: []seat{claudeTerminal}, push: pushesInBackground},
 		{name: "script", push: func(s *session) {
-			s.run.write(filepath.Join(s.run.root, "ship"), "git push origin HEAD:"+pushed+"\n")
+			s.run.write(filepath.Join(s.run.home, "ship"), "git push origin HEAD:"+pushed+"\n")
 			s.runs("", commit+"sh ../ship")
 		}},
 		{name: "user-in-a-terminal", push: func(s *session) {
@@ -243,7 +243,7 @@ func userPushesInTheHost(s *session) {
 // outlastsItsCall has a pre-push hook that takes longer than the host waits for the command. The push
 // arrives after the turn.
 func outlastsItsCall(s *session) {
-	gate, hook := filepath.Join(s.run.root, "gate"), filepath.Join(s.run.root, "app/.git/hooks/pre-push")
+	gate, hook := filepath.Join(s.run.root, "gate"), filepath.Join(s.run.home, "app/.git/hooks/pre-push")
 	s.run.write(hook, "#!/bin/sh\nuntil [ -e "+gate+" ]; do sleep 1; done\n")
 	if err := os.Chmod(hook, 0o700); err != nil {
 		s.run.t.Fatal(err)
@@ -253,7 +253,9 @@ func outlastsItsCall(s *session) {
 		c.args["timeout"] = 3000
 	}
 	s.approved(s.order(c))
-	rest()
+	if rest(); s.run.hasPush() {
+		s.run.t.Fatal("the push has not waited for its hook")
+	}
 	s.run.write(gate, "")
 	s.run.until("the push has arrived", s.run.hasPush)
 	if s.host == (claude{}) {
