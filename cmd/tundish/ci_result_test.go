@@ -79,7 +79,7 @@ func TestAgentHearsTheResultOfItsPush(t *testing.T) {
 		build().Fail("Run tests", "--- FAIL: TestLogin")
 		wakes("--- FAIL: TestLogin")
 		build().Pass()
-		wakes("have finished and passed: CI / test.")
+		wakes("] me/app: all checks on fix at " + repo.Head("fix")[:7] + " have finished and passed: CI / test.\n")
 		// A poller of the last release does not name its program.
 		if err := os.Remove(sessions.Records.Path("poller.program")); err != nil {
 			t.Fatal(err)

@@ -9,9 +9,6 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/quote"
 )
 
-// startTime is how many seconds a workflow may take to appear after a push.
-const startTime = 5 * 60
-
 // builds is the state of a branch's checks.
 type builds struct {
 	Pushed   int64             `json:"pushed,omitempty"`   // when the head was first seen
@@ -23,6 +20,8 @@ type builds struct {
 	// knows only Wakes, which is the longest streak.
 	Streaks map[string]streak `json:"streaks,omitzero"`
 	Wakes   int               `json:"wakes,omitempty"`
+
+	Shared map[string]sharedFailure `json:"shared,omitempty"` // by check
 }
 
 // failure is an item that has not been withdrawn.
@@ -56,16 +55,20 @@ func (c *Change) builds(old State, look Look) {
 		}
 	}
 	b.Streaks = unbroken(old, look)
-	switch {
-	case look.Head == "": // a later branch of this name starts afresh
+	b.Shared = stillShared(old.Builds.Shared, look)
+	if untold := b.attribute(look, news); len(untold) > 0 {
+		c.fail(look, untold)
+	}
+	c.Verdict = b.judge(look, old.Pulls)
+
+	recovery, hasRecovered := look.recoveryMail(c.Verdict)
+	hasRecovered = hasRecovered && len(b.Broken) > 0
+	if hasRecovered {
+		c.Mail = append(c.Mail, recovery)
+	}
+	if hasRecovered || look.Head == "" { // a later branch of this name starts afresh
 		b.Broken = nil
 		clear(b.Streaks)
-	case len(news) > 0:
-		c.fail(look, news)
-	case len(b.Broken) > 0 && b.green(look):
-		b.Broken = nil
-		clear(b.Streaks)
-		c.Mail = append(c.Mail, look.mail("passed", look.URL, false, "all checks passed "+look.place()+"."))
 	}
 	b.Wakes = longest(b.Streaks)
 	c.hold(look, look.Head != old.Head, forgotten)
@@ -116,7 +119,7 @@ func stillRed(reported map[string]string, checks []Check) map[string]string {
 	return still
 }
 
-func (c *Change) fail(look Look, news []Check) {
+func (c *Change) fail(look Look, news []redCheck) {
 	b, wake := &c.state.Builds, false
 	for _, check := range news {
 		c.failed = append(c.failed, check.id())
@@ -129,21 +132,6 @@ func (c *Change) fail(look Look, news []Check) {
 		}
 	}
 	c.Mail = append(c.Mail, look.failureMail(news, wake))
-}
-
-// green reports whether all checks have passed. A quick one can pass before the broken one
-// has appeared, so that gets time to start. During a conflict it may never start.
-func (b *builds) green(look Look) bool {
-	passed, listed := false, map[string]bool{}
-	for _, check := range look.Checks {
-		if check.Result == Undecided {
-			return false
-		}
-		passed, listed[check.Group] = passed || check.Result == Green, true
-	}
-	missing := slices.ContainsFunc(b.Broken, func(group string) bool { return !listed[group] })
-	blocked := slices.ContainsFunc(look.Pulls, func(p Pull) bool { return !p.Closed && p.Mergeable != Green })
-	return passed && len(b.Reported) == 0 && (!missing || !blocked && look.Time-b.Pushed >= startTime)
 }
 
 func (l Look) isUser(login string) bool { return login != "" && strings.EqualFold(login, l.User) }

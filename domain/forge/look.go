@@ -2,6 +2,8 @@
 // [Next] compares a [Look] with the [State] that the last one left. Times are Unix seconds.
 package forge
 
+import "github.com/tundish-go/tundish/internal/domain/verdict"
+
 // Look is a branch as the forge shows it at one moment.
 type Look struct {
 	Repo, Branch string
@@ -13,6 +15,9 @@ type Look struct {
 	Pusher       string // of Head; empty if it is unknown
 	Checks       []Check
 	Pulls        []Pull
+	// Details is what tundish's own poller knows besides. Other programs leave it empty, as its type
+	// may change.
+	Details verdict.Details `json:"-"`
 }
 
 // Result is the outcome of a check, or of a trial merge.
@@ -36,18 +41,24 @@ type Check struct {
 	Unprompted bool   // started by something other than a push, such as a schedule
 	Result     Result
 	TimedOut   bool
-	Stopped    bool // it is Undecided, and does not go on by itself: it was cancelled, or is Held
-	Held       bool // it waits for a person's approval
+	// Stopped says that it is Undecided, and does not go on by itself: it was cancelled, or is Held.
+	// Only tundish's own poller needs it. It stays because it was released.
+	Stopped bool
+	// Held says that it waits for a person's approval. Only tundish's own poller needs it. It stays
+	// because it was released.
+	Held bool
 
 	Name, Step string // for the reader; Step is the one that failed
 	URL        string
 	Command    string // prints the whole log
 	// Cause returns about limit bytes that explain a red result, or none. It may be nil, and
-	// is called only for a failure that is news, at most twice.
+	// is called only for a failure that is news, at most twice unless [Look.Details] is set.
 	Cause func(limit int) string
 }
 
 func (c Check) id() string { return c.Group + "\n" + c.Key }
+
+func (c Check) detailsID() verdict.CheckID { return verdict.CheckID{Group: c.Group, Key: c.Key} }
 
 // Pull is a pull request from the branch.
 type Pull struct {
@@ -61,21 +72,25 @@ type Pull struct {
 	Reviews, LineComments, Comments []Remark
 	// Dequeued is when the merge queue itself took the pull request out. It is 0 before that,
 	// and once the pull request is queued again. The first look does not need it.
+	// Only tundish's own poller needs this field. It stays because it was released.
 	Dequeued int64
 	// QueueChecks returns the checks of its last try in the merge queue. It may be nil, and is
 	// called only for a removal that is news.
+	// Only tundish's own poller needs this field. It stays because it was released.
 	QueueChecks func() []Check
 }
 
 // Remark is a review or a comment.
 type Remark struct {
-	ID      string // unique within the pull request
-	Author  string // empty for a deleted account
-	Member  bool   // the author is an owner, member or collaborator
-	Time    int64
-	URL     string
-	Body    string
-	Command string // prints all of it; for a review, also its comments on lines
+	ID     string // unique within the pull request
+	Author string // empty for a deleted account
+	Member bool   // the author is an owner, member or collaborator
+	Time   int64
+	URL    string
+	Body   string
+	// Command prints all of it; for a review, also its comments on lines. Only tundish's own poller
+	// needs it. It stays because it was released.
+	Command string
 	Verdict string // of a review, such as "approved"; empty if it only comments
 	Pending bool   // a review that is not submitted yet
 	Review  string // the ID of a line comment's review, if it has one

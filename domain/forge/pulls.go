@@ -51,7 +51,7 @@ func (c *Change) pulls(old State, look Look, trust []string) {
 			c.Mail = append(c.Mail, post.mail(look, p, trust)...)
 		}
 		edits, queue := c.edits(was.Edits, look, p, trust), c.dequeued(was.Queue, look, p)
-		conflict := !p.Closed && (p.Mergeable == Red || p.Mergeable == Undecided && was.Conflict)
+		conflict := p.hasConflict(was)
 		switch {
 		case p.Merged:
 			c.Mail = append(c.Mail, look.closedMail(p, "was merged into "+quote.Name(p.Base)))
@@ -72,6 +72,11 @@ func (l Look) closedMail(p Pull, how string) Mail {
 	mail := l.pullMail("closed", p, how)
 	mail.Finished = !anotherIsOpen && (deleted || headMerged)
 	return mail
+}
+
+// hasConflict keeps a known conflict while the forge tries the merge again.
+func (p Pull) hasConflict(was pullState) bool {
+	return !p.Closed && (p.Mergeable == Red || p.Mergeable == Undecided && was.Conflict)
 }
 
 // post is a plain comment, or a review with its comments on lines.

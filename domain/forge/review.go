@@ -22,7 +22,8 @@ func (p post) text(look Look, pull Pull, trusted bool) string {
 	if p.kind == "review" {
 		verb = cmp.Or(p.Verdict, "reviewed")
 	}
-	text := fmt.Sprintf("%s %s pull request #%d (%s). %s", p.shownAuthor(), verb, pull.Number, quote.Name(look.Branch), quote.Address(p.URL))
+	text := fmt.Sprintf("%s %s pull request #%d (%s)%s. %s",
+		p.shownAuthor(), verb, pull.Number, quote.Name(look.Branch), reviewedCommit(look.Details.Reviewed[p.ID], pull), quote.Address(p.URL))
 	if !trusted {
 		return text + " (not quoted: the author is not a collaborator, and not in watch.trust of the user's configuration)"
 	}
@@ -43,6 +44,17 @@ func (p post) text(look Look, pull Pull, trusted bool) string {
 		whole = shorten(body, lines, room)
 	}
 	return text + whole + ending
+}
+
+// reviewedCommit names the commit that a review is about, if that is known (WATCH-8.6).
+func reviewedCommit(commit string, pull Pull) string {
+	switch commit {
+	case "":
+		return ""
+	case pull.Head:
+		return fmt.Sprintf(" at %.7s", commit)
+	}
+	return fmt.Sprintf(" at %.7s, which a push has replaced with %.7s", commit, pull.Head)
 }
 
 // shownAuthor returns the author's login. GitHub itself adds the suffix of an app.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/domain/quote"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
 // State is what has been reported about a branch. It is stored as JSON. The zero value
@@ -20,6 +21,8 @@ type State struct {
 type Change struct {
 	Mail     []Mail
 	Withdraw []int64 // the items of failures that are over (WATCH-6)
+	// Verdict is the judgement of the head. Only tundish's own programs need it, and its type may change.
+	Verdict verdict.Verdict `json:"-"`
 
 	state  State
 	failed []string // the checks in Mail[0], if that is a failure

@@ -1,6 +1,8 @@
 package inbox
 
 import (
+	"bytes"
+	"encoding/json"
 	"strconv"
 	"strings"
 	"unicode"
@@ -29,16 +31,27 @@ func Tag(queue string, id int64) string {
 }
 
 // defaultText returns the text of an item without a template: tag, key, payload (PULL-8).
-// For a message it is the sender, how to answer, and the text (MSG-3).
+// For a message it is the sender, how to answer, and the text (MSG-3). A JSON string in a mailbox,
+// such as the answer to tundish ci, is shown without its quotes, on one line (WATCH-10.3).
 func defaultText(item Item, limit int, program string, now int64) string {
 	if message, ok := ParseMessage(item.Queue, item.Payload); ok {
 		return messageText(item, message, program, now)
 	}
-	tag, payload := Tag(item.Queue, item.ID), domain.Escape(string(beginning(item.Payload, limit)))
+	tag, payload := Tag(item.Queue, item.ID), domain.Escape(string(beginning(shownPayload(item), limit)))
 	if item.Key == nil {
 		return tag + " " + payload
 	}
 	return tag + " " + domain.Escape(*item.Key) + " " + payload
+}
+
+// shownPayload returns the text of a string in a mailbox, and any other payload as it is.
+func shownPayload(item Item) []byte {
+	var text string
+	isString := bytes.HasPrefix(item.Payload, []byte(`"`)) && len(item.Payload) <= maxMessagePayload
+	if isString && MailboxOwner(item.Queue) != "" && json.Unmarshal(item.Payload, &text) == nil && text != "" {
+		return []byte(text)
+	}
+	return item.Payload
 }
 
 // beginning returns at least the first size+1 bytes of payload, up to the end of a

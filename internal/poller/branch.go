@@ -58,6 +58,8 @@ func (p *poller) look(ctx context.Context, src source, u session.Upstream) error
 	} else if err != nil {
 		return p.failed(ctx, u, look, alerted, err)
 	}
+	history := old.value.History.After(look)
+	look.Details.Earlier, look.Details.StartSeconds = history.Earlier(), ci.AwaitChecks*p.quietSeconds()
 	change := forge.Next(old.value.State, look, p.Trust)
 	if len(change.Mail) > 0 && src.Moved(ctx, look, memory) { // logs take a while
 		return errMoved
@@ -65,11 +67,15 @@ func (p *poller) look(ctx context.Context, src source, u session.Upstream) error
 	if ctx.Err() != nil { // the mail may lack its excerpt
 		return ctx.Err()
 	}
+	if change.Mail, err = p.withoutRepeatedPass(ctx, u, change.Mail); err != nil {
+		return err
+	}
+
 	var state forge.State
-	history := old.value.History.After(look, change.Mail)
+	history = history.AfterMail(look, change.Mail)
 	err = old.commit(ctx, change.Mail, change.Withdraw, func(ids []int64) branch {
 		state = change.State(ids)
-		return branch{summarize(look), state, memory, history}
+		return branch{summarize(look, change.Verdict), state, memory, history}
 	})
 	if code := domain.CodeOf(err); code == domain.Invalid || code == domain.Payload { // too large; other branches go on
 		return p.failed(ctx, u, look, alerted, err)
@@ -77,7 +83,7 @@ func (p *poller) look(ctx context.Context, src source, u session.Upstream) error
 		return err
 	}
 	delete(p.setbacks, u)
-	p.found[service.WatchName(u)] = ci.Facts{Look: &look, History: history, Muted: state.Muted()}
+	p.found[service.WatchName(u)] = ci.Facts{Look: &look, Verdict: change.Verdict, History: history, Muted: state.Muted()}
 	if !state.Muted() {
 		return alerted.delete(ctx)
 	}
@@ -107,7 +113,7 @@ func (p *poller) failed(ctx context.Context, u session.Upstream, look forge.Look
 	}
 	if a.Outage, mail = a.Outage.Fail(look, code == service.WatchRefused, cause.Error()); a.Outage.Reported {
 		a.WatchAlert = service.NewWatchAlert(code, u)
-		p.found[service.WatchName(u)] = ci.Facts{Trouble: cause.Error()}
+		p.found[service.WatchName(u)] = ci.Facts{Outage: cause.Error()}
 	}
 	return p.raise(ctx, alerted, mail, a)
 }

@@ -51,8 +51,9 @@ type poller struct {
 	sources  map[string]source
 	setbacks map[session.Upstream]setback
 	aliases  map[string]string
-	found    map[string]ci.Facts // in this round, by service.WatchName
-	noted    []string            // the problems of the last round
+	found    map[string]ci.Facts   // in this round, by service.WatchName
+	served   map[string]ci.Request // as the last round has left them, by the names of their states
+	noted    []string              // the problems of the last round
 
 	histories map[string]*pollHistory // by host
 }

@@ -2,7 +2,6 @@ package poller
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"slices"
 	"strings"
@@ -18,74 +17,200 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// answerRequests serves the requests of this user's open sessions with what the round has found. It
-// asks the forge nothing, so a forged request cannot make it read another repository (WATCH-10).
-func (p *poller) answerRequests(ctx context.Context) error {
+// request is a stored request of tundish ci, with the open session that has made it.
+type request struct {
+	ci.Request
+	stored inbox.State
+	asker  *session.Record
+	desk   *rules.Desk
+}
+
+func (r request) upstream() session.Upstream { return session.Upstream(r.Branch) }
+
+// loadRequests returns the requests of this user's open sessions. Others expire.
+func (p *poller) loadRequests(ctx context.Context) (requests []request, err error) {
 	states, err := p.Inbox.States(ctx, service.WatchRequests)
 	if len(states) == 0 {
-		return err
+		return nil, err
 	}
 	desk := &rules.Desk{Open: p.Sessions()}
 	for _, state := range states {
-		row := record[ci.Request]{stored: state, p: p}
-		if json.Unmarshal(state.Data, &row.value) != nil {
-			continue // it expires
-		}
+		decoded, ok := ci.Decode(state.Data)
 		i := slices.IndexFunc(desk.Open, func(s *session.Record) bool {
-			return state.Name == service.RequestName(s, session.Upstream(row.value.Branch))
+			return state.Name == service.RequestName(s, session.Upstream(decoded.Branch))
 		})
-		if i < 0 {
-			continue
+		if ok && i >= 0 {
+			requests = append(requests, request{decoded, state, desk.Open[i], desk})
 		}
-		next, answer := row.value.Next(p.factsFor(ctx, row.value, desk, desk.Open[i]))
-		if answer != nil {
-			err = p.deliver(ctx, row, *answer, desk, desk.Open[i])
-		} else {
-			err = row.commit(ctx, nil, nil, func([]int64) ci.Request { return next })
-		}
-		if code := domain.CodeOf(err); code == domain.Invalid || code == domain.Payload { // a forged one must not end the poller
-			p.Note("a request of %s cannot be answered: %v", desk.Open[i].Name, err)
-		} else if err != nil && !errors.Is(err, app.ErrStateChanged) {
+	}
+	return requests, nil
+}
+
+// answerRequests serves the requests with what the round has found. It asks the forge nothing, so
+// a forged request cannot make it read another repository (WATCH-10).
+func (p *poller) answerRequests(ctx context.Context) error {
+	requests, err := p.loadRequests(ctx)
+	if err != nil {
+		return err
+	}
+	served := map[string]ci.Request{}
+	for _, r := range requests {
+		r.Request = r.Restore(p.served[r.stored.Name])
+		err := p.serve(ctx, &r)
+		switch code := domain.CodeOf(err); {
+		case err == nil:
+			served[r.stored.Name] = r.Request
+		case code == domain.Invalid || code == domain.Payload: // a forged one must not end the poller
+			p.Note("a request of %s cannot be answered: %v", r.asker.Name, err)
+		case !errors.Is(err, app.ErrStateChanged):
 			return err
 		}
 	}
+	p.served = served
 	return nil
 }
 
-func (p *poller) factsFor(ctx context.Context, r ci.Request, desk *rules.Desk, asker *session.Record) (f ci.Facts) {
-	u, watched := desk.Watched(session.Upstream(r.Branch))
-	if watched {
-		u.Host = p.resolve(ctx, u.Host)
-		f = p.found[service.WatchName(u)]
+// serve takes a request one step further, and stores it together with its answer.
+func (p *poller) serve(ctx context.Context, r *request) error {
+	facts := p.factsFor(ctx, *r)
+	if r.IsOutdated(facts) {
+		if goesOn, err := p.renew(ctx, r, facts); err != nil || !goesOn {
+			return err
+		}
 	}
-	f.Now, f.Quiet, f.Leads = p.Now().Unix(), int64(min(time.Minute, 6*p.Every)/time.Second), desk.Hearer(u) == asker
-	switch {
-	case watched && !p.named(u.Host):
-		f.Trouble = notWatched(u.Host)
-	case !watched && f.Now-r.Asked > 2*f.Quiet: // a hook records the push only after the command
-		f.Trouble = "no open session has pushed that branch or has it checked out, so it is not watched"
-	}
-	return f
-}
 
-// deliver ends a request. The answer goes to the mailbox, which wakes only its session. Sessions with
-// one role share that, so they get it with the branch's news.
-func (p *poller) deliver(ctx context.Context, row record[ci.Request], a ci.Answer, desk *rules.Desk, asker *session.Record) error {
-	u, change := session.Upstream(row.value.Branch), app.StateChange{Name: row.stored.Name, Version: row.stored.Version}
-	shared := slices.ContainsFunc(desk.Open, func(s *session.Record) bool { return s != asker && s.Name == asker.Name })
-	mailbox, none := inbox.Mailbox(asker.Name)
-	switch {
-	case a.Text == "":
-	case a.Wake && none == nil && (!shared || desk.Hearer(u) != asker):
-		change.Queue, change.Publish = mailbox, []app.Message{{Payload: []byte(domain.JSON(a.Text))}}
-	default:
-		url := "https://" + strings.ToLower(p.resolve(ctx, u.Host)) + "/" + u.Repo + "/commit/" + row.value.Commit
-		mail := forge.Mail{Kind: "answer", Repo: u.Repo, Branch: u.Branch, SHA: row.value.Commit, URL: url, Wake: a.Wake, Text: a.Text}
-		change.Queue, change.Publish = queue, []app.Message{messageOf(mail)}
+	next, answer := r.Next(facts)
+	if answer != nil && r.Sent.Item != 0 || next.Sent != r.Sent {
+		if _, err := p.withdrawAnswer(ctx, r, r.Request); err != nil {
+			return err
+		}
 	}
-	done, err := p.Inbox.CommitState(ctx, change)
+	if answer == nil {
+		_, err := p.saveRequest(ctx, r, app.StateChange{}, func([]int64) ci.Request { return next })
+		return err
+	}
+	change := p.addressAnswer(ctx, *r, *answer)
+	done, err := p.saveRequest(ctx, r, change, func(ids []int64) ci.Request {
+		next.Sent = ci.Sent{Item: ids[0], InMailbox: change.Queue != queue}
+		return next
+	})
 	for _, id := range done.IDs {
-		p.Published(id, a.Text)
+		p.Published(id, answer.Text)
 	}
 	return err
+}
+
+// renew withdraws the last answer to an outdated request. Only that shows whether the session has
+// read it. Until then the request is stored as open, so a crash in between loses no answer.
+func (p *poller) renew(ctx context.Context, r *request, facts ci.Facts) (goesOn bool, err error) {
+	outdated := r.Request
+	open, _ := outdated.Renew(facts, false)
+	if wasUnread, err := p.withdrawAnswer(ctx, r, open); err != nil || wasUnread {
+		return true, err
+	}
+
+	if r.Request, goesOn = outdated.Renew(facts, true); !goesOn {
+		_, err = p.Inbox.CommitState(ctx, app.StateChange{Name: r.stored.Name, Version: r.stored.Version})
+	}
+	return goesOn, err
+}
+
+// withdrawAnswer takes back the last answer to a request, and stores next in the request's place.
+func (p *poller) withdrawAnswer(ctx context.Context, r *request, next ci.Request) (wasUnread bool, err error) {
+	var change app.StateChange
+	change.Queue, change.Withdraw = service.SentAnswer(r.asker, r.Sent)
+	next.Sent = ci.Sent{}
+	done, err := p.saveRequest(ctx, r, change, func([]int64) ci.Request { return next })
+	return len(done.Withdrawn) > 0, err
+}
+
+// saveRequest commits a change with the next state of a request, unless both are nothing new.
+func (p *poller) saveRequest(ctx context.Context, r *request, change app.StateChange, next func(ids []int64) ci.Request) (app.StateCommitted, error) {
+	if len(change.Publish)+len(change.Withdraw) == 0 && slices.Equal(next(nil).Encode(), r.stored.Data) {
+		r.Request = next(nil)
+		return app.StateCommitted{}, nil
+	}
+	change.Name, change.Version, change.Keep = r.stored.Name, r.stored.Version, ci.Lifetime
+	change.Data = func(ids []int64) ([]byte, error) { return next(ids).Encode(), nil }
+	done, err := p.Inbox.CommitState(ctx, change)
+	if err == nil {
+		r.Request, r.stored = next(done.IDs), done.State
+	}
+	return done, err
+}
+
+// quietSeconds is how long the checks must stay as they are before they count as complete.
+func (p *poller) quietSeconds() int64 { return int64(min(time.Minute, 6*p.Every) / time.Second) }
+
+// watchName returns the name under which the branch of a request is polled, and whether it is.
+func (p *poller) watchName(ctx context.Context, r request) (name, host string, watched bool) {
+	u, watched := r.desk.Watched(r.upstream())
+	if !watched {
+		return "", "", false
+	}
+	u.Host = p.resolve(ctx, u.Host)
+	return service.WatchName(u), u.Host, true
+}
+
+func (p *poller) factsFor(ctx context.Context, r request) ci.Facts {
+	name, host, watched := p.watchName(ctx, r)
+	facts := p.found[name]
+	facts.Quiet, facts.Leads = p.quietSeconds(), r.desk.Hearer(r.upstream()) == r.asker
+	for _, push := range r.asker.Pushes.Branches {
+		if push.Same(r.upstream()) {
+			facts.Pushed, facts.PushedAt = push.Commit, push.At
+		}
+	}
+
+	switch {
+	case watched && !p.named(host):
+		facts.Unwatched = notWatched(host)
+	case !watched && p.Now().Unix()-r.Asked > 2*facts.Quiet: // a push is recorded only after the command
+		facts.Unwatched = "no open session has pushed that branch or has it checked out, so it is not watched"
+	}
+	return facts
+}
+
+// addressAnswer returns the change that publishes an answer. It goes to the mailbox, which wakes
+// only its session. It comes with the branch's news if it is to wake nobody, or if sessions with
+// one role share the mailbox.
+func (p *poller) addressAnswer(ctx context.Context, r request, answer ci.Answer) app.StateChange {
+	u := r.upstream()
+	isShared := slices.ContainsFunc(r.desk.Open, func(s *session.Record) bool { return s != r.asker && s.Name == r.asker.Name })
+	mailbox, err := inbox.Mailbox(r.asker.Name)
+	if answer.Wake && err == nil && (!isShared || r.desk.Hearer(u) != r.asker) {
+		return app.StateChange{Queue: mailbox, Publish: []app.Message{{Payload: []byte(domain.JSON(answer.Text))}}}
+	}
+
+	url := "https://" + strings.ToLower(p.resolve(ctx, u.Host)) + "/" + u.Repo + "/commit/" + r.Commit
+	mail := forge.Mail{Kind: "answer", Repo: u.Repo, Branch: u.Branch, SHA: r.Commit, URL: url, Wake: answer.Wake, Text: answer.Text}
+	return app.StateChange{Queue: queue, Publish: []app.Message{messageOf(mail)}}
+}
+
+// withoutRepeatedPass drops the item about a recovery if its only reader has asked for the verdict
+// of that commit, which will say the same (WATCH-10.6). Subscribers other than sessions keep it.
+func (p *poller) withoutRepeatedPass(ctx context.Context, u session.Upstream, mail []forge.Mail) ([]forge.Mail, error) {
+	i := slices.IndexFunc(mail, func(m forge.Mail) bool { return m.Kind == "passed" || m.Kind == "unconfirmed" })
+	if i < 0 {
+		return mail, nil
+	}
+	requests, err := p.loadRequests(ctx)
+	isAwaited := slices.ContainsFunc(requests, func(r request) bool {
+		name, _, _ := p.watchName(ctx, r)
+		facts := p.factsFor(ctx, r)
+		return name == service.WatchName(u) && facts.Leads && r.Awaits(mail[i].SHA, facts)
+	})
+	if !isAwaited {
+		return mail, err
+	}
+
+	bindings, err := p.Inbox.Status(ctx)
+	hasOtherReader := slices.ContainsFunc(bindings, func(b app.BindingStatus) bool {
+		route := inbox.Subscription{Name: b.Subscription, Rules: inbox.Rules{Queue: queue, Share: inbox.One, Consume: inbox.OnRead}}
+		return b.Queue == queue && !route.IsRoute()
+	})
+	if err != nil || hasOtherReader {
+		return mail, err
+	}
+	return slices.Delete(mail, i, i+1), nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/domain/ci"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
@@ -25,7 +26,23 @@ func (r *rig) open(name, branch string) *session.Record {
 
 // ask stores a request, as tundish ci does.
 func (r *rig) ask(s *session.Record, u session.Upstream, commit string) {
-	r.put(service.RequestName(s, u), domain.JSON(ci.Request{Branch: ci.Branch(u), Commit: commit, Asked: time.Now().Unix()}))
+	r.put(service.RequestName(s, u), string(ci.Request{Branch: ci.Branch(u), Commit: commit, Asked: time.Now().Unix()}.Encode()))
+}
+
+// push pushes a session's branch, and records that as its hooks do.
+func (r *rig) push(s *session.Record) string {
+	commit := r.repo.Push(s.Upstream.Branch, "me")
+	s.Pushes.Branches = []rules.Push{{Upstream: s.Upstream, Commit: commit, At: time.Now().Unix()}}
+	return commit
+}
+
+// requestOf returns the request of a session for its branch, and whether there is one.
+func (r *rig) requestOf(s *session.Record) (ci.Request, bool) {
+	state, err := r.service.Inbox.State(r.Context(), service.RequestName(s, s.Upstream))
+	if err != nil {
+		r.Fatal(err)
+	}
+	return ci.Decode(state.Data)
 }
 
 // put writes a state, as any sandbox can.
@@ -70,7 +87,7 @@ func TestRequestGetsOneAnswerInTime(t *testing.T) {
 		"a status is pending": {func(r *rig) {
 			run(r).End("success")
 			r.repo.Status(r.repo.Head("fix"), "other", "pending", "")
-		}, time.Hour, "not finished within an hour. Running: other. Passed", ""},
+		}, time.Hour, "not finished within an hour. Running: other. Succeeded", ""},
 		"no checks":   {func(*rig) {}, 5 * time.Minute, "no check has run on fix", ""},
 		"all skipped": {func(r *rig) { r.repo.Run("fix", "CI").End("skipped") }, 5 * time.Minute, "no check has run", ""},
 		"a conflict": {func(r *rig) {
@@ -78,11 +95,47 @@ func TestRequestGetsOneAnswerInTime(t *testing.T) {
 		}, 5 * time.Minute, "has a conflict", "conflict!"},
 		"approval":     {func(r *rig) { r.repo.Run("fix", "CI").End("action_required") }, time.Minute, "Waiting for a person's approval: CI.", "approval"},
 		"cancelled":    {func(r *rig) { run(r).End("cancelled") }, time.Minute, "without a result. Cancelled: CI / test, CI / lint.", ""},
-		"never ends":   {func(r *rig) { run(r) }, time.Hour, "Running: CI / test, CI / lint. To hear the result, run tundish ci again", ""},
+		"never ends":   {func(r *rig) { run(r) }, time.Hour, "Running: CI / test, CI / lint. You will get mail when there is a result", ""},
 		"replaced":     {func(r *rig) { r.repo.Push("fix", "ann") }, 2 * time.Minute, "not pushed or a newer push has replaced it", ""},
 		"never pushed": {func(r *rig) { r.repo.DeleteBranch("fix") }, 2 * time.Minute, "GitHub has no such branch", ""},
 		"refused":      {func(r *rig) { r.hub.SetToken("another") }, 0, "refuses the token", "unreachable"},
-		"rate limit":   {func(r *rig) { r.hub.Throttle(3 * time.Hour) }, time.Hour, "GitHub cannot be asked now", ""},
+		"rate limit": {func(r *rig) {
+			r.hub.Throttle(3 * time.Hour)
+			run(r).End("success")
+		}, 3*time.Hour + time.Minute, "have finished and passed", ""},
+		"merged at once": {func(r *rig) {
+			pull := r.repo.Pull(r.repo, "fix", "me")
+			run(r).End("success")
+			later(0, func() {
+				pull.Merge()
+				r.repo.DeleteBranch("fix")
+			})
+		}, every, "was merged into main with pull request #1. The checks that ran had passed.", "closed"},
+		"merged while checks run": {func(r *rig) {
+			pull := r.repo.Pull(r.repo, "fix", "me")
+			run(r)
+			later(0, func() {
+				pull.Merge()
+				r.repo.DeleteBranch("fix")
+			})
+		}, every, "That was before tundish saw a complete result", "closed"},
+		"merged, and the branch stays": {func(r *rig) {
+			run(r).End("success")
+			later(0, r.repo.Pull(r.repo, "fix", "me").Merge)
+		}, every, "passed: CI / test, CI / lint. Pull request #1 was merged into main.", "closed"},
+		"a required check comes late": {func(r *rig) {
+			r.repo.Protect("coverage")
+			r.repo.Pull(r.repo, "fix", "me").Run("CI", "test").End("success")
+			later(3*time.Minute, func() { r.repo.Status(r.repo.Head("fix"), "coverage", "success", "") })
+		}, 270 * time.Second, "all checks on fix", ""},
+		"a required check never comes": {func(r *rig) {
+			r.repo.Protect("coverage")
+			r.repo.Pull(r.repo, "fix", "me").Run("CI", "test").End("success")
+		}, 5 * time.Minute, "Required, but not reported: coverage.", ""},
+		"a schedule still runs": {func(r *rig) {
+			run(r).End("success")
+			r.repo.RunFor("schedule", "fix", "Nightly", "soak")
+		}, time.Minute, "not started by the push: Nightly / soak.", ""},
 		"not watched": {func(r *rig) {
 			r.watch("me/app")
 			r.sessions[0].Upstream.Branch, r.sessions[1].Upstream.Branch = "a", "b"
@@ -101,8 +154,8 @@ func TestRequestGetsOneAnswerInTime(t *testing.T) {
 				}
 				r.runFor(c.after + 6*time.Minute)
 				r.expect(c.news)
-				if got := r.mailbox("asker"); len(got) != 1 || !strings.Contains(got[0], c.says) || len(r.mailbox("other")) > 0 || r.states("request") != "" {
-					r.Errorf("got %q, want %q; left: %s", got, c.says, r.states("request"))
+				if got := r.mailbox("asker"); len(got) != 1 || !strings.Contains(got[0], c.says) || len(r.mailbox("other")) > 0 {
+					r.Errorf("got %q, want %q", got, c.says)
 				}
 			})
 		})
@@ -120,45 +173,7 @@ func TestAnswerWaitsForTheWorkflowsOfTheCommitBefore(t *testing.T) {
 			r.Fatalf("too early: %q", r.mailbox("asker"))
 		}
 		r.runFor(2 * time.Minute)
-		r.contains(strings.Join(r.mailbox("asker"), ""), "passed: Quick / lint.")
-	})
-}
-
-// Rules: WATCH-10.4
-func TestFailureWakesTheAskerOnce(t *testing.T) {
-	simulate(t, func(r *rig) {
-		asker, other := r.open("asker", "fix"), r.open("other", "fix")
-		fail := func(jobs ...string) *githubtest.Run {
-			r.ask(asker, r.branches[0], r.repo.Push("fix", "me"))
-			run := r.repo.Run("fix", "CI", jobs...)
-			run.Job("test").Fail("Test", "it broke")
-			return run
-		}
-		answers := func(news string, s *session.Record, count int, says string) {
-			r.Helper()
-			r.runFor(3 * time.Minute)
-			if r.expect(news); len(r.mailbox(s.Name)) != count {
-				r.Fatalf("%s has got %q", s.Name, r.mailbox(s.Name))
-			}
-			r.contains(strings.Join(r.mailbox(s.Name), ""), says)
-		}
-		fail("test")
-		r.ask(other, r.branches[0], r.repo.Head("fix"))
-		answers("failed!", asker, 0, "")
-		answers("", other, 1, "have failed. Failed: CI / test.")
-
-		run := fail("test", "lint")
-		answers("failed! answer", asker, 0, "")
-		r.ask(asker, r.branches[0], run.SHA)
-		run.End("success")
-		answers("", asker, 1, "Failed: CI / test. Passed: CI / lint.")
-
-		for range 3 {
-			fail("test")
-			answers("failed!", asker, 1, "")
-		}
-		fail("test")
-		answers("failed", asker, 2, "tell your user before you try again")
+		r.contains(strings.Join(r.mailbox("asker"), ""), "passed: Quick / lint. Not started, unlike on an earlier commit: Slow.")
 	})
 }
 

@@ -1,28 +1,14 @@
 package poller
 
 import (
-	"slices"
-
 	"github.com/tundish-go/tundish/domain/forge"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
 	"github.com/tundish-go/tundish/internal/service"
 )
 
 // summarize returns what a person sees of a look.
-func summarize(look forge.Look) (s service.BranchSummary) {
-	found := map[forge.Result]bool{}
-	for _, c := range look.Checks {
-		if found[c.Result] = true; c.Result == forge.Red && !slices.Contains(s.Failed, c.Name) {
-			s.Failed = append(s.Failed, c.Name)
-		}
-	}
-	switch {
-	case found[forge.Red]:
-		s.Checks = "failed"
-	case found[forge.Undecided]:
-		s.Checks = "pending"
-	case found[forge.Green]:
-		s.Checks = "passed"
-	}
+func summarize(look forge.Look, v verdict.Verdict) service.BranchSummary {
+	s := service.BranchSummary{Checks: string(v.State), Failed: v.AllFailed(), Verdict: v}
 	for _, p := range look.Pulls {
 		switch {
 		case !p.Closed:

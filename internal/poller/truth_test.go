@@ -8,8 +8,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/tundish-go/tundish/domain/forge"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/test/githubtest"
 )
@@ -32,11 +34,14 @@ type truth struct {
 	sincePass, sinceSeen map[string][]string
 	passed               []string // the jobs of this attempt that have
 	waits                bool     // the run waits for approval
-	told                 bool     // and that was reported
+	approvalTold         bool     // and that was reported
 
 	session *session.Record
-	asked   string // the commit of its open request
-	woken   bool   // by a failure of that commit, since it asked
+	requestTruth
+	ends, endsAtWake int  // how often jobs have started or ended, by now and by the last wake-up
+	mayOmitPass      bool // the pass may have been left out for a verdict
+	audit            auditTruth
+	pushes           int
 
 	pull     *githubtest.Pull
 	pending  *githubtest.Review
@@ -60,14 +65,31 @@ func (b *truth) push(how func(branch, login string) string) {
 	maps.DeleteFunc(b.lasting, func(key string, _ bool) bool { return strings.HasPrefix(key, "dequeued") })
 	b.restart()
 	b.run = b.repo.Run(b.name, "CI", b.running...)
+	b.restartAudit()
+
+	b.woken = false
+	if b.pushes++; b.pushes%3 != 0 { // the others are a colleague's
+		b.session.Pushes.Branches = []rules.Push{{Upstream: b.session.Upstream, Commit: b.run.SHA, At: time.Now().Unix()}}
+		if b.asked != "" {
+			b.asked = b.run.SHA
+		}
+	}
 }
 
 func (b *truth) restart() {
-	b.running, b.red, b.passed, b.waits, b.told = []string{"lint", "test", "docs"}, map[string]bool{}, nil, false, false
+	b.running, b.red, b.passed, b.waits, b.approvalTold = []string{"lint", "test", "docs"}, map[string]bool{}, nil, false, false
 }
 
 func (b *truth) change(rng *rand.Rand) {
-	switch n := rng.IntN(20); {
+	b.changed, b.mayOmitPass = true, b.mayOmitPass || b.owesPass() && b.asked == b.run.SHA
+	n := rng.IntN(20)
+	if n < 12 {
+		b.endedSince = true
+		if togglesWait := n > 0 && (b.waits || n == 1 && len(b.running) == 3 && !b.approvalTold); !togglesWait {
+			b.ends++
+		}
+	}
+	switch {
 	case n == 0:
 		b.push(b.repo.ForcePush)
 	case n >= 12:
@@ -80,7 +102,7 @@ func (b *truth) change(rng *rand.Rand) {
 	case b.waits:
 		b.run.Wait(false)
 		b.waits = false
-	case n == 1 && len(b.running) == 3 && !b.told:
+	case n == 1 && len(b.running) == 3 && !b.approvalTold:
 		b.run.Wait(true)
 		b.waits = true
 	case n < 5 && b.name != stubborn:
@@ -130,6 +152,7 @@ func (b *truth) discuss(rng *rand.Rand) {
 		b.pull.Enqueue("CI", "test").End("success")
 		b.pull.Dequeue(githubtest.MergeQueue)
 		b.pull.Merge()
+		failAudit(b.repo, "main", oldFlaw)
 		clear(b.lasting)
 		b.owed[fmt.Sprint("closed ", b.pull.Number)], b.pull = false, nil
 	case n == 10:
@@ -162,30 +185,36 @@ func (b *truth) changeSlowly(queue bool) {
 
 func (b *truth) moveBase(result githubtest.Mergeable) {
 	b.repo.Push("main", "ann")
+	failAudit(b.repo, "main", oldFlaw)
 	b.pull.SetMergeable(result)
 }
 
 var lastNumber = regexp.MustCompile(`\d*$`)
 
 // receive checks that an item is true now, and that it is news.
-func (b *truth) receive(m forge.Mail) {
+func (b *truth) receive(m forge.Mail, disturbed bool) {
 	var right, wakes bool
 	switch m.Kind {
 	case "failed":
 		right, wakes = m.SHA == b.run.SHA && len(m.Jobs) > 0, false
 		for _, job := range m.Jobs {
-			reported, red := b.red[job]
-			right, b.red[job] = right && red && !reported, true
+			if reported, red := b.red[job]; job == auditJob {
+				right = b.audit.receive(m, disturbed) && right
+			} else {
+				right, b.red[job] = right && red && !reported, true
+			}
 			may, must := b.countFailure(b.sincePass, job), b.countFailure(b.sinceSeen, job)
 			wakes = wakes || must || may && m.Wake
 		}
-		b.broken, b.woken = true, b.woken || m.Wake && m.SHA == b.asked
-	case "answer":
-		right = m.SHA == b.asked && b.woken && len(b.running) > 0
+		b.broken, b.mayOmitPass = true, false
+		if m.Wake {
+			b.woken, b.endedSince, b.endsAtWake = true, false, b.ends
+		}
 	case "approval":
-		right, b.told = m.SHA == b.run.SHA && b.waits && !b.told, true
+		right, b.approvalTold = m.SHA == b.run.SHA && b.waits && !b.approvalTold, true
 	case "passed":
-		right = m.SHA == b.run.SHA && b.owesPass()
+		comesAsVerdict := b.asked == m.SHA && !b.wasDone
+		right = m.SHA == b.run.SHA && b.owesPass() && !comesAsVerdict
 		b.broken = false
 	default:
 		key := m.Kind
@@ -219,18 +248,23 @@ func (b *truth) looked() {
 	}
 }
 
-func (b *truth) owesPass() bool { return b.broken && len(b.running)+len(b.red) == 0 }
+func (b *truth) inConflict() bool { return b.pull != nil && b.conflict }
+
+func (b *truth) owesPass() bool { return b.broken && b.kind() == "green" }
 
 // settle checks that nothing is missing, and that the queue has just the failures that still hold.
 func (b *truth) settle(unread []forge.Mail) {
 	var waiting []string
 	for _, m := range unread {
-		if m.SHA != b.run.SHA || !slices.ContainsFunc(m.Jobs, func(job string) bool { return b.red[job] }) {
+		if m.SHA != b.run.SHA || !slices.ContainsFunc(m.Jobs, func(job string) bool { return b.red[job] || job == auditJob }) {
 			b.Fatalf("not withdrawn: %+v\nthe truth: %+v", m, b)
 		}
 		waiting = append(waiting, m.Jobs...)
 	}
-	missing := len(b.owed) > 0 || b.owesPass() || b.waits && !b.told
+	if b.owesPass() && (b.mayOmitPass || b.asked == b.run.SHA) {
+		b.broken = false
+	}
+	missing := len(b.owed) > 0 || b.owesPass() || b.waits && !b.approvalTold || b.audit.isOwed()
 	for job, reported := range b.red {
 		missing = missing || !reported || !slices.Contains(waiting, job)
 	}

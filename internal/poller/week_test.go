@@ -19,11 +19,11 @@ func slow() bool { return os.Getenv("TUNDISH_SLOW") != "" }
 // Twenty branches change for a week, while the server and the watcher fail. Each item is compared
 // with the truth when it is published, and after each undisturbed round nothing may be owed. The
 // rounds between changes are left out.
-// Rules: WATCH-5.1, WATCH-5.5, WATCH-6.1, WATCH-4.2, WATCH-9.1, WATCH-10.2, WATCH-10.4, WATCH-8.5, WATCH-12.1
+// Rules: WATCH-5.1, WATCH-5.5, WATCH-6.1, WATCH-4.2, WATCH-9.1, WATCH-9.2, WATCH-10.2, WATCH-10.4, WATCH-10.6, WATCH-10.7, WATCH-13.1, WATCH-8.5, WATCH-12.1
 func TestSimulatedWeek(t *testing.T) {
 	seeds, pause := uint64(1), 10*time.Hour
 	if slow() {
-		seeds, pause = 4, 2*time.Hour
+		seeds, pause = 20, 2*time.Hour
 	}
 	for seed := range seeds {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
@@ -41,7 +41,7 @@ func TestSimulatedWeek(t *testing.T) {
 					w.settleRequests()
 					w.outlast()
 				}
-				if r.Logf("items %v, answers %v, requests %+v", w.kinds, w.answers, r.hub.Counts()); len(w.kinds) != 12 || len(w.answers) < 5 {
+				if r.Logf("items %v, answers %v, requests %+v", w.kinds, w.answers, r.hub.Counts()); len(w.kinds) != 12 || len(w.answers) < 7 {
 					r.Error("some kind of item never came")
 				}
 			})
@@ -61,25 +61,18 @@ type week struct {
 
 func newWeek(r *rig, seed uint64) *week {
 	w := &week{rig: r, rng: rand.New(rand.NewPCG(seed, 7)), watcher: r.start(true), truths: map[string]*truth{}, kinds: map[string]int{}, answers: map[string]int{}}
+	failAudit(r.repo, "main", oldFlaw)
 	var names []string
 	for i := range 20 {
 		b := &truth{T: r.T, name: fmt.Sprint("topic/", i), repo: r.repo, owed: map[string]bool{}, lasting: map[string]bool{}, sincePass: map[string][]string{}, sinceSeen: map[string][]string{}}
+		b.session, b.audit.exists = r.open(fmt.Sprint("agent", i), b.name), i%5 == 2
+		r.subscribe(b.session.Name, "mail:"+b.session.Name)
 		b.push(r.repo.Push)
-		b.session = r.open(fmt.Sprint("agent", i), b.name)
 		w.truths[b.name], names = b, append(names, b.name)
 	}
 	r.watch("me/app", names...)
 	r.hub.SetPageSize(2 + int(seed%3))
-	r.onAnswer = w.answer
-	r.onMail = func(m forge.Mail) {
-		if strings.Contains(m.Text, " edited its comment ") {
-			m.Kind = "edit"
-		}
-		if w.kinds[m.Kind]++; m.Kind == "failed" && !m.Wake {
-			w.kinds["muted"]++
-		}
-		w.truths[m.Branch].receive(m)
-	}
+	r.onAnswer, r.onMail = func(text string) { w.answer(text, true) }, w.receiveNews
 	w.settle()
 	return w
 }
@@ -89,7 +82,7 @@ func (w *week) change() {
 		time.Sleep(time.Second) // on the fake clock
 		busy := min(w.rng.IntN(20), w.rng.IntN(20))
 		b := w.truths[w.branches[busy].Branch]
-		if b.change(w.rng); w.rng.IntN(6) == 0 && b.asked == "" {
+		if b.change(w.rng); busy%3 != 1 && w.rng.IntN(8) == 0 { // some sessions never ask
 			w.ask(b)
 		}
 	}
@@ -177,6 +170,7 @@ func (w *week) settle() {
 	for name, b := range w.truths {
 		b.looked()
 		b.settle(unread[name])
+		w.checkSummary(b)
 	}
 }
 

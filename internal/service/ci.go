@@ -2,14 +2,19 @@ package service
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/ci"
+	"github.com/tundish-go/tundish/internal/domain/quote"
+	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/session/git"
@@ -41,24 +46,90 @@ func (s *Service) AskCI(ctx context.Context, caller session.Caller, folder strin
 	if err != nil {
 		return "", err
 	}
-	request := domain.JSON(ci.Request{Branch: ci.Branch(push.Upstream), Commit: push.Commit, Asked: s.o.Now().Unix()})
-	for err = app.ErrStateChanged; errors.Is(err, app.ErrStateChanged); {
-		old, failed := s.Inbox.State(ctx, RequestName(asker, push.Upstream))
-		if failed != nil {
-			return "", failed
-		}
-		_, err = s.Inbox.CommitState(ctx, app.StateChange{
-			Name: old.Name, Version: old.Version, Keep: 7 * 24 * time.Hour, Data: func([]int64) ([]byte, error) { return []byte(request), nil },
-		})
-	}
+	outage, err := s.knownOutage(ctx, push.Upstream)
 	if err != nil {
 		return "", err
 	}
-	text := fmt.Sprintf("You will get mail when the checks on %s at %.7s have finished. ", domain.Escape(push.Branch), push.Commit)
+	request := ci.Request{Branch: ci.Branch(push.Upstream), Commit: push.Commit, Asked: s.o.Now().Unix(), KnowsOutage: outage != ""}
+	if err := s.storeRequest(ctx, asker, request); err != nil {
+		return "", err
+	}
+
+	text := outage + fmt.Sprintf("You will get mail when the checks on %s at %.7s have finished. ", quote.Name(push.Branch), push.Commit)
 	if !logged {
 		return text + "Git has logged no push of that commit: push it if you have not, then end your turn.", nil
 	}
 	return text + "End your turn now, and do not poll.", nil
+}
+
+// storeRequest replaces a session's request for a branch. It withdraws an unread answer to the
+// earlier one, which the hook after this command would otherwise deliver (WATCH-10.4).
+func (s *Service) storeRequest(ctx context.Context, asker *session.Record, request ci.Request) error {
+	for {
+		old, err := s.Inbox.State(ctx, RequestName(asker, session.Upstream(request.Branch)))
+		if err != nil {
+			return err
+		}
+		change := app.StateChange{
+			Name: old.Name, Version: old.Version, Keep: ci.Lifetime,
+			Data: func([]int64) ([]byte, error) { return request.Encode(), nil },
+		}
+		if earlier, ok := ci.Decode(old.Data); ok {
+			change.Queue, change.Withdraw = SentAnswer(asker, earlier.Sent)
+		}
+		if _, err := s.Inbox.CommitState(ctx, change); !errors.Is(err, app.ErrStateChanged) {
+			return err
+		}
+	}
+}
+
+// SentAnswer returns the queue and the item of an answer to a session, or nothing if none was sent.
+func SentAnswer(asker *session.Record, sent ci.Sent) (queue string, items []int64) {
+	mailbox, err := inbox.Mailbox(asker.Name)
+	switch {
+	case sent.Item == 0:
+		return "", nil
+	case sent.InMailbox && err == nil:
+		return mailbox, []int64{sent.Item}
+	}
+	return inbox.WatchQueue, []int64{sent.Item}
+}
+
+// knownOutage returns the sentences that say that the poller cannot see a branch, or "" if its
+// last poll has worked. For a branch that it has not polled yet, the others of the repository
+// count. Any sandbox can write an alert, so none of its text is used (WATCH-10.7, WATCH-11).
+func (s *Service) knownOutage(ctx context.Context, u session.Upstream) (string, error) {
+	alerts, err := s.Inbox.States(ctx, WatchAlerts)
+	if len(alerts) == 0 {
+		return "", err
+	}
+	polled, err := s.Inbox.State(ctx, WatchBranches+WatchName(u))
+	if err != nil {
+		return "", err
+	}
+
+	user := inbox.FitName(home.Login(), inbox.MaxMailboxOwnerBytes)
+	for _, state := range alerts {
+		var alert struct {
+			WatchAlert
+			Outage struct{ Since int64 }
+		}
+		words := strings.SplitN(strings.TrimPrefix(state.Name, WatchAlerts), " ", 3) // HOST/REPO BRANCH USER
+		if len(words) < 3 || json.Unmarshal(state.Data, &alert) != nil {
+			continue
+		}
+		_, repo, _ := strings.Cut(words[0], "/") // the host may be an alias of ssh
+		concernsBranch := strings.EqualFold(repo, u.Repo) && (words[1] == u.Branch || polled.Version == 0)
+		isCurrent := alert.Outage.Since != 0 && s.o.Now().Sub(time.Unix(alert.Confirmed, 0)) < WatchAlertAge/2
+		switch {
+		case !concernsBranch || !isCurrent || words[2] != user:
+		case alert.Code == WatchRefused:
+			return "GitHub refuses access now, so tell your user to run " + s.o.Program + " watch --once, which says why. The request is kept. ", nil
+		default:
+			return "GitHub is unreachable now. The request is kept until it answers again. ", nil
+		}
+	}
+	return "", nil
 }
 
 // asker returns the session of a caller, unless no answer would reach it.

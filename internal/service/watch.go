@@ -10,6 +10,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
 	"github.com/tundish-go/tundish/internal/session"
 )
 
@@ -75,11 +76,13 @@ func (s *Service) WatchNeeds(ctx context.Context) (needs []Need, err error) {
 
 // BranchSummary is what the watcher last saw of a branch. Its texts are not escaped.
 type BranchSummary struct {
-	Checks    string   `json:"checks,omitempty"` // failed, pending or passed; empty without checks
+	Checks    string   `json:"checks,omitempty"` // the state of Verdict
 	Failed    []string `json:"failed,omitempty"` // the names of red checks
 	Pull      int      `json:"pull,omitempty"`
 	PullURL   string   `json:"pull_url,omitempty"`
 	PullState string   `json:"pull_state,omitempty"` // open, conflict, merged or closed
+	// Verdict is that of the head. It is empty if an earlier release has stored the summary.
+	Verdict verdict.Verdict `json:"verdict,omitzero"`
 }
 
 // WatchName identifies a branch in the names of states. The name of a repository has no case.

@@ -13,6 +13,7 @@ import (
 type letter struct {
 	session   *Record
 	inherited int64 // the last message that was sent before the session began
+	hasData   bool  // an item is no message, such as the answer to tundish ci
 }
 
 func (l *letter) leadBytes() int {
@@ -24,6 +25,10 @@ func (l *letter) leadBytes() int {
 
 // note is app.Pull.Whole.
 func (l *letter) note(item inbox.Item) {
+	if !l.hasData {
+		_, isMessage := inbox.ParseMessage(item.Queue, item.Payload)
+		l.hasData = !isMessage
+	}
 	if l.session.Inherits(item) {
 		l.inherited = max(l.inherited, item.ID)
 	}
@@ -42,7 +47,7 @@ func (l *letter) text(plan inbox.Plan) string {
 		}
 	}
 	lead := agent.MessageLead(l.session.Name)
-	if slices.ContainsFunc(queues, func(queue string) bool { return inbox.MailboxOwner(queue) == "" }) {
+	if l.hasData || slices.ContainsFunc(queues, func(queue string) bool { return inbox.MailboxOwner(queue) == "" }) {
 		lead = agent.Lead(l.session.Name, queues)
 	}
 	if l.inherited != 0 {

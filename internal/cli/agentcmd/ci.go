@@ -14,8 +14,10 @@ func CI(env *cli.Env) *cobra.Command {
 		Short: "Ask to be woken when the checks of your push have finished",
 		Long: `Ask for the result of GitHub's checks of the current commit, and return at once.
 Run it in an agent's session after a push, then end the turn. Mail wakes the
-session once: at the first failure, or when all checks have finished. It also
-says if there are no checks, if they need approval, or if they take over an hour.
+session at the first failure, and with the verdict when all checks have finished.
+The verdict names what failed, was skipped, waits for approval or cannot be seen.
+Until a pass, the request follows reruns and the session's next push of the branch.
+It also outlasts a sleep, and a time in which GitHub is unreachable.
 
 This needs "tundish init --github --wake". See "tundish docs how-to-ci".`,
 		Example: `  git push && tundish ci`,

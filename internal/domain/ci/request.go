@@ -3,125 +3,76 @@
 package ci
 
 import (
-	"fmt"
-	"hash/fnv"
-	"slices"
+	"encoding/json"
+	"time"
 
-	"github.com/tundish-go/tundish/domain/forge"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
-// Deadline is how many seconds a request waits at most.
-const Deadline = 3600
-
-// A forge does not say that no further check will start. So the checks must stay as they are for
-// one Facts.Quiet, and for this many if something is missing.
-const (
-	awaitPush   = 2
-	awaitChecks = 5
-)
+// Lifetime is how long a request lasts after its last change.
+const Lifetime = 7 * 24 * time.Hour
 
 // Branch is a branch on a server, as a session knows it.
 type Branch struct{ Host, Repo, Branch string }
 
 // Request is stored where any sandbox can write. So its branch only selects among those that are
 // watched anyway.
+//
+// It is open until it has its closing answer. After that it is kept, to withdraw the answer once
+// that is outdated, and to open again for a rerun or the session's next push.
 type Request struct {
 	Branch Branch `json:"branch"`
 	Commit string `json:"commit"`
 	Asked  int64  `json:"asked"`
-	Signs  string `json:"signs,omitempty"` // of what the last look found
-	Since  int64  `json:"since,omitempty"` // when a look first found that
+
+	Fingerprint string `json:"signs,omitempty"` // of what the last look found
+	Since       int64  `json:"since,omitempty"` // when a look first found that
+
+	// The poller of an earlier release drops the fields below.
+
+	Started   int64         `json:"started,omitempty"`    // the first look for Commit
+	LastState verdict.State `json:"last_state,omitempty"` // of Commit, when it was last the head
+
+	KnowsOutage  bool `json:"knows_outage,omitempty"`  // the session was told that the forge is unreachable
+	KnowsOverdue bool `json:"knows_overdue,omitempty"` // and that the checks take long
+
+	Told string `json:"told,omitempty"` // the gist of the closing answer; empty while the request is open
+	Done bool   `json:"done,omitempty"` // that answer has left nothing to wait for
+	Sent Sent   `json:"sent,omitzero"`
 }
 
-// History is what earlier looks at a branch tell about its head.
-type History struct {
-	Head   string   `json:"head,omitempty"`
-	Groups []string `json:"groups,omitempty"` // of its checks
-	Before []string `json:"before,omitempty"` // those of the last commit before it that had any
-	Woke   int64    `json:"woke,omitempty"`   // when a failure last woke a session
+// Sent is the item with the last answer to a request. The zero value means none.
+type Sent struct {
+	Item      int64 `json:"item"`
+	InMailbox bool  `json:"in_mailbox,omitempty"` // and not among the branch's news
 }
 
-// After returns the history after a look that gave some mail.
-func (h History) After(look forge.Look, mail []forge.Mail) History {
-	if look.Head != h.Head {
-		if h.Head, h.Woke = look.Head, 0; len(h.Groups) > 0 {
-			h.Before = h.Groups
-		}
-	}
-	h.Groups = nil
-	for _, c := range look.Checks {
-		if !c.Unprompted && !slices.Contains(h.Groups, c.Group) {
-			h.Groups = append(h.Groups, c.Group)
-		}
-	}
-	if slices.ContainsFunc(mail, func(m forge.Mail) bool { return m.Kind == "failed" && m.Wake && m.SHA == look.Head }) {
-		h.Woke = look.Time
-	}
-	return h
+// answered is the stored form of a request that is not open. The poller of an earlier release
+// finds no branch in it, and so gives no second answer.
+type answered struct {
+	Request *Request `json:"answered"`
 }
 
-// Facts are what a round of the poller knows about the branch of a request.
-type Facts struct {
-	Now, Quiet int64
-	Trouble    string      // why the branch will not be seen soon
-	Look       *forge.Look // nil if there was none in this round
-	History    History
-	Muted      bool // a check has failed too often to wake
-	Leads      bool // the news of the branch goes to the session that has asked
+// Encode returns the request as it is stored.
+func (r Request) Encode() []byte {
+	if r.Told == "" {
+		return []byte(domain.JSON(r))
+	}
+	return []byte(domain.JSON(answered{&r}))
 }
 
-// Answer ends a request. One that does not wake comes with the branch's news.
-type Answer struct {
-	Text string // empty if the session has heard all there is
-	Wake bool
+// Decode reads a stored request, and reports whether it is valid JSON.
+func Decode(data []byte) (r Request, ok bool) {
+	ok = json.Unmarshal(data, &r) == nil && json.Unmarshal(data, &answered{&r}) == nil
+	return r, ok
 }
 
-// Next returns the answer to a request. If that is nil, the request goes on as it is returned.
-func (r Request) Next(f Facts) (Request, *Answer) {
-	late := f.Now-r.Asked >= Deadline || r.Asked-f.Now >= Deadline
-	switch {
-	case f.Trouble != "":
-		return r, r.unknown(f.Trouble)
-	case f.Look == nil && late:
-		return r, r.unknown("GitHub cannot be asked now")
-	case f.Look == nil:
-		return r, nil
+// Restore returns a request with the progress that the poller of an earlier release has dropped
+// from it. last is what this process has last made of it.
+func (r Request) Restore(last Request) Request {
+	if r.Started == 0 && last.Told == "" && last.Asked == r.Asked && last.Commit == r.Commit {
+		return last
 	}
-	found, signs := tallyOf(f.Look.Checks), "another head"
-	if f.Look.Head == r.Commit {
-		signs = signsOf(f.Look.Checks)
-	}
-	if signs != r.Signs || r.Since > f.Look.Time {
-		r.Signs, r.Since = signs, f.Look.Time
-	}
-	quiet := (f.Look.Time - r.Since) / max(1, f.Quiet)
-	missing := slices.ContainsFunc(f.History.Before, func(group string) bool { return !slices.Contains(f.History.Groups, group) })
-	switch {
-	case f.Look.Head != r.Commit:
-		if quiet >= awaitPush {
-			return r, r.elsewhere(f.Look.Head)
-		}
-	case f.Leads && f.History.Woke >= r.Asked:
-		return r, r.told(found)
-	case len(found.running) > 0:
-		if late {
-			return r, r.unfinished(found)
-		}
-	case quiet >= awaitChecks, quiet >= 1 && !missing && !found.empty():
-		return r, r.finished(found, f)
-	}
-	return r, nil
-}
-
-// signsOf returns a text that changes when a check starts or ends.
-func signsOf(checks []forge.Check) string {
-	var sum uint64
-	for _, c := range checks {
-		if !c.Unprompted {
-			one := fnv.New64a()
-			_, _ = fmt.Fprintln(one, c.Group, c.Key, c.Attempt, c.Result, c.Stopped) // it never fails
-			sum += one.Sum64()
-		}
-	}
-	return fmt.Sprintf("%x", sum)
+	return r
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/url"
 	"slices"
@@ -32,30 +33,85 @@ func runOf(r *gh.WorkflowRun) (run, bool) {
 	}, r.ID != nil
 }
 
-func (r run) group() string { return fmt.Sprint("workflow ", r.Workflow, " ", r.Event) }
+// workflowGroup begins the group of a run and its jobs.
+const workflowGroup = "workflow "
 
-// runs returns the newest run of each workflow and event. Other branches and forks can have
-// runs of the same commit.
+// dynamic is the event of the runs that GitHub starts without a file, such as CodeQL's default setup.
+const dynamic = "dynamic"
+
+func (r run) group() string { return fmt.Sprint(workflowGroup, r.Workflow, " ", r.Event) }
+
+// runs returns the runs of the head. Other branches and forks can have runs of the same commit.
 func (s *survey) runs(ctx context.Context, repo string) ([]run, error) {
 	runs, err := list(ctx, s.cache, under(repo, "/actions/runs?head_sha=%s", url.QueryEscape(s.look.Head)), func(a *gh.WorkflowRuns) []*gh.WorkflowRun { return a.WorkflowRuns }, runOf)
 	if err != nil && !hasStatus(err, http.StatusNotFound) { // a server can be without Actions
 		return nil, err
 	}
-	runs = slices.DeleteFunc(runs, func(r run) bool { return !s.repo.is(r.From) || r.Branch != "" && r.Branch != s.look.Branch })
-	return newest(runs, run.group, func(r run) int64 { return r.ID }), nil
+	return slices.DeleteFunc(runs, func(r run) bool {
+		isOnBranch := s.repo.is(r.From) && (r.Branch == "" || r.Branch == s.look.Branch)
+		return !isOnBranch && !s.isOnPull(repo, r)
+	}), nil
+}
+
+// isOnPull reports whether a run names one of the branch's pull requests in place of the branch.
+func (s *survey) isOnPull(repo string, r run) bool {
+	return slices.ContainsFunc(s.pullNumbers[repo], func(number int) bool {
+		return strings.HasPrefix(r.Branch, fmt.Sprintf("refs/pull/%d/", number))
+	})
+}
+
+// currentRuns returns the run that counts for each workflow and event, in the order of their ids.
+// That is the newest, unless it has skipped what an older one did (WATCH-5.2).
+func currentRuns(runs []run, checks []report) []run {
+	current := map[string]run{}
+	for _, r := range slices.SortedFunc(slices.Values(runs), compareRuns) {
+		if older, found := current[r.group()]; !found || replaces(r, older, checks) {
+			current[r.group()] = r
+		}
+	}
+	return slices.SortedFunc(maps.Values(current), compareRuns)
+}
+
+func compareRuns(a, b run) int { return cmp.Compare(a.ID, b.ID) }
+
+// replaces reports whether a run takes the place of an older one. A label or an edit can start a
+// run that skips the tests, and that must not hide how they went.
+func replaces(newer, older run, checks []report) bool {
+	if !passes(newer.Conclusion) {
+		return true
+	}
+	if resultOf(newer.Conclusion) == forge.Skipped {
+		return false
+	}
+	for _, skipped := range checks {
+		if skipped.Suite == 0 || skipped.Suite != newer.Suite || skipped.Conclusion != "skipped" {
+			continue
+		}
+		name, _, _ := strings.Cut(skipped.Name, " (") // a skipped matrix is one job, without values
+		hidesResult := slices.ContainsFunc(checks, func(job report) bool {
+			isSameJob := job.Name == name || strings.HasPrefix(job.Name, name+" (")
+			return job.Suite == older.Suite && isSameJob && !passes(job.Conclusion)
+		})
+		if hidesResult {
+			return false
+		}
+	}
+	return true
 }
 
 // addRuns adds runs and their jobs to the look. checks has the check runs of the commit.
 func (s *survey) addRuns(ctx context.Context, repo string, runs []run, checks []report) error {
-	for _, r := range runs {
+	for _, r := range currentRuns(runs, checks) {
+		s.runOfGroup[r.group()] = runOfGroup{r, repo}
+		isPrompted := slices.Contains([]string{"push", "pull_request", "pull_request_target", "workflow_run"}, r.Event) || s.isOnPull(repo, r)
 		if r.Event == "push" {
 			s.look.Pusher = cmp.Or(r.Actor, s.look.Pusher)
 		}
 		whole := forge.Check{
-			Group: r.group(), Attempt: fmt.Sprint(r.ID, r.Attempt), Unprompted: !slices.Contains([]string{"push", "pull_request", "pull_request_target", "workflow_run"}, r.Event),
+			Group: r.group(), Attempt: fmt.Sprint(r.ID, r.Attempt), Unprompted: !isPrompted,
 			Result: resultOf(r.Conclusion), TimedOut: r.Conclusion == "timed_out", Name: r.Name, URL: r.URL,
 			Stopped: stopped(r.Conclusion), Held: held(r.Conclusion),
-			Command: fmt.Sprintf("gh run view %d --repo %s", r.ID, strings.TrimPrefix(s.host+"/"+repo, "github.com/")),
+			Command: fmt.Sprintf("gh run view %d %s", r.ID, s.repoFlag(repo)),
 		}
 		jobs, err := s.jobs(ctx, repo, r, whole, checks)
 		if err != nil {

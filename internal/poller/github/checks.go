@@ -7,6 +7,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 
 	gh "github.com/google/go-github/v93/github"
@@ -57,8 +58,10 @@ type report struct {
 }
 
 // checkRunOf gives a job of Actions its suite, and no app. So earlier releases pass over it.
+// A step can post a check of its own, such as a report of tests. That counts like one of an app.
 func checkRunOf(c *gh.CheckRun) (report, bool) {
-	if c.GetApp().GetSlug() == "github-actions" {
+	isPosted := c.GetDetailsURL() != "" && !strings.Contains(c.GetDetailsURL(), "/job")
+	if c.GetApp().GetSlug() == "github-actions" && !isPosted {
 		return report{ID: c.GetID(), Suite: c.GetCheckSuite().GetID(), Name: c.GetName(), Conclusion: outcome(c.GetStatus(), c.GetConclusion())}, true
 	}
 	r := report{ID: c.GetID(), Started: unix(c.StartedAt), App: cmp.Or(c.GetApp().GetSlug(), "app"), Name: c.GetName(), Conclusion: c.GetConclusion()}
@@ -76,6 +79,7 @@ func (s *survey) findChecks(ctx context.Context) error {
 	if s.look.Head == "" {
 		return nil
 	}
+	s.runOfGroup, s.checkRunNames = map[string]runOfGroup{}, map[string]bool{}
 	for i, repo := range s.builders {
 		runs, err := s.runs(ctx, repo) // first, so that the jobs of one that has ended are final
 		if err != nil {
@@ -88,7 +92,11 @@ func (s *survey) findChecks(ctx context.Context) error {
 		if err := s.addRuns(ctx, repo, runs, checks); err != nil {
 			return err
 		}
-		checks = slices.DeleteFunc(checks, func(r report) bool { return r.App == "" })
+		for _, r := range checks {
+			s.checkRunNames[r.Name] = true
+		}
+		s.look.Details.Hidden = s.look.Details.Hidden || s.checksRefused(repo)
+		checks = slices.DeleteFunc(checks, s.isJob)
 		statuses, err := list(ctx, s.cache, under(repo, "/commits/%s/status", escape(s.look.Head)), func(a *gh.CombinedStatus) []*gh.RepoStatus { return a.Statuses }, statusOf)
 		if err != nil {
 			return err
@@ -102,6 +110,12 @@ func (s *survey) findChecks(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// isJob reports whether a check run is a job, which its run speaks for.
+func (s *survey) isJob(r report) bool {
+	id := strconv.FormatInt(r.ID, 10)
+	return r.App == "" || slices.ContainsFunc(s.look.Checks, func(c forge.Check) bool { return c.Key != "" && c.Attempt == id })
 }
 
 // checkRuns returns the check runs of the head. A fine-grained token cannot read them.

@@ -51,10 +51,13 @@ type Client struct {
 	kept  hostMemory
 	// noSigns has the repositories that refuse what pullPages asks.
 	noSigns map[string]bool
+	// basePages has the checks of base branches. They are not stored, as few polls need them.
+	basePages map[string]page
 
 	// These last for one round.
-	user *string
-	down error // what all further requests would fail with
+	user     *string
+	required map[target][]string // the checks that a merge needs
+	down     error               // what all further requests would fail with
 }
 
 // hostMemory is what outlives the process.
@@ -72,12 +75,15 @@ func New(host, address string, o Options) (*Client, error) {
 		address = cmp.Or(address, "https://api."+host)
 	}
 	address = strings.TrimRight(cmp.Or(address, "https://"+host+"/api/v3"), "/") + "/"
+	if o.Transport == nil {
+		o.Transport = newTransport()
+	}
 	// No redirect is followed here: send decides where the token goes.
 	plain := &http.Client{Transport: o.Transport, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	if _, err := url.Parse(address); err != nil {
 		return nil, &domain.Error{Code: domain.Invalid, Text: "the API of " + host + " has no valid address", Err: err, Remedy: "correct watch.hosts in the configuration"}
 	}
-	return &Client{Options: o, host: host, api: address, web: plain, noSigns: map[string]bool{}}, nil
+	return &Client{Options: o, host: host, api: address, web: plain, noSigns: map[string]bool{}, basePages: map[string]page{}}, nil
 }
 
 func inCloud(host string) bool { return host == "github.com" || strings.HasSuffix(host, ".ghe.com") }
@@ -95,6 +101,7 @@ func (c *Client) Begin(memory []byte) {
 	if kept.Limit.Until < c.kept.Limit.Until {
 		kept.Limit = c.kept.Limit
 	}
+	c.required = map[target][]string{}
 	kept.Budget = max(kept.Budget, c.kept.Budget)
 	maps.DeleteFunc(kept.Pages, func(_ string, p page) bool { return !c.within(p.Asked, unused) })
 	maps.DeleteFunc(kept.NoChecks, func(_ string, asked int64) bool { return !c.within(asked, unused) })

@@ -120,7 +120,7 @@ func (s *survey) jobs(ctx context.Context, repo string, r run, whole forge.Check
 // run has ended.
 func (s *survey) logCommand(repo string, r run, j job) string {
 	if r.Conclusion != "" && r.Conclusion != waiting {
-		return fmt.Sprintf("gh run view --job %d --repo %s --log", j.ID, strings.TrimPrefix(s.host+"/"+repo, "github.com/"))
+		return fmt.Sprintf("gh run view --job %d %s --log", j.ID, s.repoFlag(repo))
 	}
 	command := "gh api " + under(repo, "/actions/jobs/%d/logs", j.ID)
 	if s.host != "github.com" {

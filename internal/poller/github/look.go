@@ -14,6 +14,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/forge"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
 // seldom is how often to ask for what hardly changes, but costs a request each time.
@@ -46,18 +47,28 @@ type survey struct {
 	builders  []string
 	pushers   map[string]bool // the answers of mayPush
 	logsUntil time.Time       // set at the first log
+
+	pullNumbers   map[string][]int      // of the branch's pull requests, by repository
+	targets       []target              // of those that are open
+	runOfGroup    map[string]runOfGroup // of the head
+	checkRunNames map[string]bool       // of the head, also those of runs that do not count
 }
 
 // Look returns a branch as it is now, and the memory for the next look. The memory must be
 // stored together with the state that follows from the look. An error has the code Denied if
 // access is refused, and Busy at a rate limit.
 func (c *Client) Look(ctx context.Context, repo, branch string, old forge.State, memory []byte) (forge.Look, []byte, error) {
-	s := survey{cache: c.recall(memory), state: old, pushers: map[string]bool{}}
+	s := survey{cache: c.recall(memory), state: old, pushers: map[string]bool{}, pullNumbers: map[string][]int{}}
 	s.look = forge.Look{Repo: repo, Branch: branch, Time: c.Now().Unix(), Head: old.Head, URL: "https://" + c.host + "/" + escape(repo)}
-	for _, step := range []func(context.Context) error{s.findUser, s.findHead, s.findPulls, s.findChecks} {
+	s.look.Details = verdict.Details{Rerun: s.rerunCommand, Reviewed: map[string]string{}}
+	for _, step := range []func(context.Context) error{s.findUser, s.findHead, s.findPulls, s.findChecks, s.findUnreported} {
 		if err := step(ctx); err != nil {
 			return s.look, nil, err
 		}
+	}
+	if base, exists := s.base(); exists {
+		reader := baseReader{poll: &s, base: base, checks: map[string][]forge.Check{}}
+		s.look.Details.OnBase = func(id verdict.CheckID) *verdict.BaseFailure { return reader.failure(ctx, id) }
 	}
 	if memory = []byte(domain.JSON(s.used)); len(memory) > maxMemory {
 		return s.look, nil, c.unusable("the branch "+branch, fmt.Sprintf("has more than %d KiB of jobs and comments", maxMemory>>10))

@@ -82,6 +82,10 @@ func (s *survey) pullsIn(ctx context.Context, repo string) error {
 			}
 		}
 		s.look.Pulls = append(s.look.Pulls, found)
+		s.pullNumbers[repo] = append(s.pullNumbers[repo], found.Number)
+		if !found.Closed {
+			s.targets = append(s.targets, target{repo, found.Base})
+		}
 	}
 	return nil
 }
@@ -111,6 +115,7 @@ type remark struct {
 	Review  string `json:",omitempty"`
 	Pending bool   `json:",omitempty"`
 	whole   forge.Remark
+	commit  string // that a review or a comment on a line is about
 }
 
 func remarkOf(id string, user *gh.User, association, url, body string, at gh.Timestamp) remark {
@@ -120,6 +125,7 @@ func remarkOf(id string, user *gh.User, association, url, body string, at gh.Tim
 
 func reviewOf(v *gh.PullRequestReview) (remark, bool) {
 	r := remarkOf(fmt.Sprint("r", v.GetID()), v.User, v.GetAuthorAssociation(), v.GetHTMLURL(), v.GetBody(), v.GetSubmittedAt())
+	r.commit = v.GetCommitID()
 	switch v.GetState() {
 	case "PENDING":
 		r.Pending = true
@@ -133,6 +139,7 @@ func reviewOf(v *gh.PullRequestReview) (remark, bool) {
 
 func lineCommentOf(c *gh.PullRequestComment) (remark, bool) {
 	r := remarkOf(fmt.Sprint("l", c.GetID()), c.User, c.GetAuthorAssociation(), c.GetHTMLURL(), c.GetBody(), c.GetCreatedAt())
+	r.commit = c.GetOriginalCommitID()
 	r.whole.Place, r.whole.Reply = c.GetPath(), c.GetInReplyTo() != 0
 	if line := cmp.Or(c.GetLine(), c.GetOriginalLine()); line != 0 {
 		r.whole.Place += fmt.Sprint(":", line)
@@ -149,14 +156,14 @@ func commentOf(c *gh.IssueComment) (remark, bool) {
 
 // findRemarks asks for the reviews before their comments, so that each review is complete.
 func (s *survey) findRemarks(ctx context.Context, pages cache, repo string, p *forge.Pull) (err error) {
-	if p.Reviews, err = remarks(ctx, pages, under(repo, "/pulls/%d/reviews", p.Number), reviewOf); err != nil {
+	if p.Reviews, err = remarks(ctx, s, pages, under(repo, "/pulls/%d/reviews", p.Number), reviewOf); err != nil {
 		return err
 	}
 	lines := pages
 	if slices.ContainsFunc(p.Reviews, func(r forge.Remark) bool { return s.state.IsNew(*p, r) }) {
 		lines.old = nil // its comments may have been listed before, and now their words are needed
 	}
-	if p.LineComments, err = remarks(ctx, lines, under(repo, "/pulls/%d/comments", p.Number), lineCommentOf); err != nil {
+	if p.LineComments, err = remarks(ctx, s, lines, under(repo, "/pulls/%d/comments", p.Number), lineCommentOf); err != nil {
 		return err
 	}
 	nameCopilot(p)
@@ -180,10 +187,10 @@ func (s *survey) findRemarks(ctx context.Context, pages cache, repo string, p *f
 // comments returns the plain comments. An edit that is settling needs its words at each look.
 func (s *survey) comments(ctx context.Context, pages cache, repo string, p forge.Pull) ([]forge.Remark, error) {
 	path := under(repo, "/issues/%d/comments", p.Number)
-	all, err := remarks(ctx, pages, path, commentOf)
+	all, err := remarks(ctx, s, pages, path, commentOf)
 	if err == nil && slices.ContainsFunc(all, func(r forge.Remark) bool { return r.URL == "" && s.state.IsNew(p, r) }) {
 		pages.old = nil
-		return remarks(ctx, pages, path, commentOf)
+		return remarks(ctx, s, pages, path, commentOf)
 	}
 	return all, err
 }
@@ -220,10 +227,12 @@ func nameCopilot(p *forge.Pull) {
 	}
 }
 
-func remarks[E any](ctx context.Context, c cache, path string, extract func(*E) (remark, bool)) (all []forge.Remark, err error) {
+// remarks lists remarks, and notes the commits that they are about.
+func remarks[E any](ctx context.Context, s *survey, c cache, path string, extract func(*E) (remark, bool)) (all []forge.Remark, err error) {
 	found, err := list(ctx, c, path, bare, extract)
 	listed := map[string]bool{} // pages can shift between two requests
 	for _, r := range found {
+		s.look.Details.Reviewed[r.ID] = r.commit
 		if r.whole.ID, r.whole.Review, r.whole.Pending = r.ID, r.Review, r.Pending; !listed[r.ID] {
 			all, listed[r.ID] = append(all, r.whole), true
 		}

@@ -65,8 +65,8 @@ func layers() []layer {
 	)
 	return []layer{
 		{of("domain"), of("domain", "ports"), impure},
-		{of("domain/forge"), of("domain", "internal/domain/quote"), impure},
-		{of("internal/domain"), of("domain/...", "internal/domain/quote"), impure},
+		{of("domain/forge"), of("domain", "internal/domain/quote", "internal/domain/verdict"), impure},
+		{of("internal/domain"), of("domain/...", "internal/domain/quote", "internal/domain/verdict"), impure},
 		{of("ports"), of("domain/...", "ports"), sql},
 		{of("app"), and(core, "app/internal/group", "internal/domain/optimistic", "internal/domain/retention", "internal/lib/private", "internal/lib/trouble"), offline},
 

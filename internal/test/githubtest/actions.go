@@ -45,6 +45,19 @@ func (r *Repo) Run(branch, workflow string, jobs ...string) *Run {
 	return r.newRun("push", r, r.mustHead(branch), workflow, jobs)
 }
 
+// RunFor is like Run for another event than a push, such as "schedule".
+func (r *Repo) RunFor(event, branch, workflow string, jobs ...string) *Run {
+	defer r.s.change()()
+	return r.newRun(event, r, r.mustHead(branch), workflow, jobs)
+}
+
+// Post starts a check run that a step creates with the workflow's token, such as a report of tests.
+// It is in the run's suite, but is none of its jobs.
+func (r *Run) Post(name string) *Check {
+	defer r.repo.s.change()()
+	return r.repo.newCheck(r.suite, r.SHA, "github-actions", name)
+}
+
 func (r *Repo) newRun(event string, from *Repo, head push, workflow string, jobs []string) *Run {
 	run := &Run{
 		ID: r.s.newID(), SHA: head.after, repo: r, from: from, head: head,

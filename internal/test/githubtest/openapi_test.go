@@ -188,7 +188,7 @@ func TestOpenAPI(t *testing.T) {
 		must(t, err)
 		var e exchange
 		must(t, json.Unmarshal(text, &e))
-		if e.Path == "/graphql" && strings.HasPrefix(e.Client, "GitHub CLI") { // gh run view does without
+		if e.Path == "/graphql" && strings.HasPrefix(e.Client, "GitHub CLI") { // which is no part of the description
 			continue
 		}
 		route, err := d.check(e)

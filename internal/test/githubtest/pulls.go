@@ -1,6 +1,9 @@
 package githubtest
 
-import "time"
+import (
+	"fmt"
+	"time"
+)
 
 // Mergeable says whether a pull request can be merged. Its values are those of mergeable_state.
 type Mergeable string
@@ -75,6 +78,14 @@ func (p *Pull) update() (unlock func()) {
 func (p *Pull) Run(workflow string, jobs ...string) *Run {
 	defer p.repo.s.change()()
 	return p.repo.newRun("pull_request", p.from, p.head, workflow, jobs)
+}
+
+// Scan starts the run of CodeQL's default setup, which names the pull request in place of its branch.
+func (p *Pull) Scan(jobs ...string) *Run {
+	defer p.repo.s.change()()
+	head := p.head
+	head.branch = fmt.Sprintf("refs/pull/%d/head", p.Number)
+	return p.repo.newRun("dynamic", p.repo, head, "CodeQL", jobs)
 }
 
 // SetMergeable changes mergeable. Neither updated_at nor the list of pull requests shows that.

@@ -13,14 +13,16 @@ const defaultBranch = "main"
 
 // Repo is a repository. Its default branch is main.
 type Repo struct {
-	s             *Server
-	id            int64
-	name          string
-	parent        *Repo
-	hidden        bool
-	refusesChecks bool
-	associations  map[string]string
-	permissions   map[string]string
+	s                *Server
+	id               int64
+	name             string
+	parent           *Repo
+	hidden           bool
+	refusesChecks    bool
+	refusesRules     bool
+	protected, ruled []string // the checks that main requires, in each of the two ways
+	associations     map[string]string
+	permissions      map[string]string
 
 	commits  map[string]commit // shared with forks
 	heads    map[string]push

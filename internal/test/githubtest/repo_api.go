@@ -85,10 +85,10 @@ func (q request) getBranch(r *Repo, branch string) answer {
 	if !exists {
 		return refuse(http.StatusNotFound, "Branch not found")
 	}
-	self := q.url(r, "/branches/", branch)
+	self, protection := q.url(r, "/branches/", branch), r.protection(branch)
 	return ok(object{
 		"name": branch, "commit": q.commit(r, r.commits[head.after]), "_links": object{"self": self, "html": r.page("/tree/", branch)},
-		"protected": false, "protection": object{"enabled": false}, "protection_url": self + "/protection",
+		"protected": protection["enabled"], "protection": protection, "protection_url": self + "/protection",
 	})
 }
 

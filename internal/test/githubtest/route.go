@@ -79,6 +79,8 @@ func (q request) routeInRepo(r *Repo, path string) answer {
 		return q.getBranch(r, rest)
 	case strings.HasPrefix(path, "git/matching-refs/heads/"):
 		return q.listRefs(r, strings.TrimPrefix(path, "git/matching-refs/heads/"))
+	case strings.HasPrefix(path, "rules/branches/"):
+		return q.listRules(r, strings.TrimPrefix(path, "rules/branches/"))
 	case first == "collaborators" && strings.HasSuffix(rest, "/permission"):
 		return q.getPermission(r, strings.TrimSuffix(rest, "/permission"))
 	case first == "commits" && rest != "":

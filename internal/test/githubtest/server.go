@@ -201,7 +201,9 @@ func (s *Server) answer(r *http.Request) answer {
 // conditional answers with 304 if the client has the body already. The ETag covers only
 // the token and the body: a full page keeps it when a next page appears.
 func (s *Server) conditional(q request) answer {
-	if q.Method != http.MethodGet {
+	if q.Method == http.MethodPost && q.path == "/graphql" {
+		return q.graphQL()
+	} else if q.Method != http.MethodGet {
 		return q.unknown()
 	}
 	address := q.api + q.path + "?" + q.URL.RawQuery + " " + q.Header.Get("Accept") + " " + s.gate.token

@@ -31,6 +31,8 @@ func newScene() *scene {
 	r.Rename("me/app")
 	r.Associate("reviewer", "MEMBER")
 	r.Permit("reviewer", "write")
+	r.Protect("test")
+	r.RequireByRule("lint")
 	r.Push("fix/login", Login)
 	s.repo, s.pull = r, r.Pull(r, "fix/login", Login)
 	sha := r.ForcePush("fix/login", Login)
@@ -80,6 +82,8 @@ var facts = []struct{ path, query, want string }{
 	{"repos/me/old", ".full_name", "me/app"},
 	{"repos/Stranger/app", ".parent.full_name", "me/app"},
 	{"~/branches/fix/login", ".commit.sha", "SHA"},
+	{"~/branches/main", ".protection.required_status_checks.contexts[]", "test"},
+	{"~/rules/branches/main", ".[].parameters.required_status_checks[]?.context", "lint"},
 	{"~/git/matching-refs/heads/fix", ".[].ref", "refs/heads/fix/login"},
 	{"~/git/matching-refs/heads/unpushed", "length", "0"},
 	{"~/commits/heads/fix/login", ".sha, .author.login", "SHA me"},

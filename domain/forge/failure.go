@@ -1,0 +1,216 @@
+package forge
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/quote"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
+)
+
+const (
+	maxCauses = 3  // that a mail quotes
+	maxLogs   = 30 // that are read to find them; each costs a request
+)
+
+func (l Look) failureMail(red []redCheck, wake bool) Mail {
+	m := l.mail("failed", cmp.Or(red[0].URL, l.URL), wake, "")
+	m.Text, m.Jobs = failures(m.Text, l.place(), red, l.Details.Rerun)
+	return m
+}
+
+// rerunFunc is verdict.Details.Rerun.
+type rerunFunc = func([]verdict.CheckID) string
+
+// failures adds the names of the red checks and their commands to a text, and fills the rest of a
+// mail with causes (WATCH-7). rerun may be nil.
+func failures(text, place string, all []redCheck, rerun rerunFunc) (_ string, names []string) {
+	var red []redCheck
+	var shownNames []string
+	for _, c := range all {
+		if name := cut(domain.Escape(c.Name), maxName); !slices.Contains(names, name) { // a job can run for the push and for the pull request
+			red, names, shownNames = append(red, c), append(names, name), append(shownNames, quote.Name(c.Name))
+		}
+	}
+	text += nameList(shownNames) + " failed " + place + "." + baseNotes(red)
+
+	found := distinct(worthReading(red), maxText-len(text), rerun)
+	causes := mostTelling(found, maxCauses)
+	for _, c := range causes {
+		text += c.commands(rerun, len(red) > len(c))
+	}
+	causes = mostTelling(causes, max(1, (maxText-len(text))/(2*minQuote)))
+	for i, c := range causes {
+		text += c.explain((maxText - len(text)) / (len(causes) - i))
+	}
+	return cut(text, maxText), names
+}
+
+// worthReading returns the checks whose logs are read. Of too many, it prefers those that have
+// failed in an unusual step.
+func worthReading(red []redCheck) []redCheck {
+	if len(red) <= maxLogs {
+		return red
+	}
+	inStep := map[string]int{}
+	for _, c := range red {
+		inStep[c.Step]++
+	}
+	return slices.SortedStableFunc(slices.Values(red), func(a, b redCheck) int { return inStep[a.Step] - inStep[b.Step] })[:maxLogs]
+}
+
+// explained is a red check with what its log says.
+type explained struct {
+	redCheck
+	text string
+}
+
+// cause has the checks that have failed alike. The first one speaks for all.
+type cause []explained
+
+func (c cause) checks() (all []redCheck) {
+	for _, one := range c {
+		all = append(all, one.redCheck)
+	}
+	return all
+}
+
+// distinct returns each cause once, in the size that it can have if it is the only one (WATCH-7.3).
+func distinct(red []redCheck, room int, rerun rerunFunc) (causes []cause) {
+	for _, check := range red {
+		alone := cause{{redCheck: check}}
+		frame := alone.commands(rerun, false) + check.title(shortNameList(red)) + ":"
+		alone[0].text = check.read(room - len(frame))
+
+		same := slices.IndexFunc(causes, func(other cause) bool {
+			first := other[0]
+			return first.Step == check.Step && first.TimedOut == check.TimedOut && repeats(alone[0].text, first.text)
+		})
+		if same >= 0 {
+			causes[same] = append(causes[same], alone[0])
+		} else {
+			causes = append(causes, alone)
+		}
+	}
+	return causes
+}
+
+// repeats reports whether a cause adds little to another: no failure, and at most a fifth of
+// its bytes. Numbers don't count, because times and versions differ within a matrix.
+func repeats(cause, other string) bool {
+	letters := func(text string) string {
+		return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r != '\n' && !unicode.IsLetter(r) }), "") + "\n"
+	}
+	known, news := "\n"+letters(other), 0
+	for line := range strings.SplitSeq(cause, "\n") {
+		if strings.Contains(known, "\n"+letters(line)) {
+			continue
+		}
+		if logRead(line).failure {
+			return false
+		}
+		news += len(line)
+	}
+	return cause != "" && news <= len(cause)/5
+}
+
+// mostTelling returns up to count causes, in their order. It takes the most common one, and then
+// the rarest. Those of the base branch, and those without a log, come last.
+func mostTelling(causes []cause, count int) (chosen []cause) {
+	interest := func(c cause) int {
+		switch {
+		case c[0].likeness == sameCause:
+			return 0
+		case c[0].text == "":
+			return 1
+		}
+		return 2
+	}
+	ranked := slices.SortedStableFunc(slices.Values(causes), func(a, b cause) int { return cmp.Or(interest(b)-interest(a), len(b)-len(a)) })
+	slices.SortStableFunc(ranked[1:], func(a, b cause) int { return cmp.Or(interest(b)-interest(a), len(a)-len(b)) })
+	for _, c := range causes {
+		if slices.ContainsFunc(ranked[:min(count, len(ranked))], func(other cause) bool { return other[0].id() == c[0].id() }) {
+			chosen = append(chosen, c)
+		}
+	}
+	return chosen
+}
+
+// commands returns the lines that say how to read a cause's log, and how to run its checks again.
+// hasOthers says that the mail names further checks. A rerun cannot mend what the base shares.
+func (c cause) commands(rerun rerunFunc, hasOthers bool) (text string) {
+	if log := cmp.Or(domain.Escape(c[0].Command), quote.Address(c[0].URL)); log != "" {
+		text = "\nLog: " + log
+	}
+	if rerun == nil || c[0].likeness == sameCause {
+		return text
+	}
+
+	var ids []verdict.CheckID
+	for _, check := range c {
+		ids = append(ids, check.detailsID())
+	}
+	switch command := domain.Escape(rerun(ids)); {
+	case command == "":
+		return text
+	case hasOthers:
+		return text + "\nRerun " + quote.Name(c[0].Name) + ": " + command
+	default:
+		return text + "\nRerun: " + command
+	}
+}
+
+// explain returns a paragraph about a cause, or nothing if only its name is known.
+func (c cause) explain(room int) string {
+	first := c[0]
+	title := first.title(shortNameList(c.checks()))
+	room -= len(title + ":")
+	if len(quote.Lines(first.text)) > room {
+		first.text = cmp.Or(first.read(room), first.text) // which chooses better than a cut
+	}
+	switch {
+	case first.text != "" && room > len("\n"+quote.Mark+"…"):
+		return title + ":" + cut(quote.Lines(first.text), room)
+	case first.Step == "" && !first.TimedOut:
+		return ""
+	}
+	return title + "."
+}
+
+// read returns an explanation for room bytes of a mail.
+func (c Check) read(room int) string {
+	limit := room - len("\n"+quote.Mark)
+	if c.Cause == nil || limit <= 0 {
+		return ""
+	}
+	return tidy(c.Cause(limit))
+}
+
+// title says how a check has failed. names are those of all that have failed alike.
+func (c Check) title(names string) string {
+	text := "\n" + names + " failed"
+	if c.TimedOut {
+		text = "\n" + names + " timed out"
+	}
+	if c.Step != "" {
+		text += " in the step " + quote.Phrase(c.Step)
+	}
+	return text
+}
+
+// shortNameList names the first three checks, and counts the others.
+func shortNameList(red []redCheck) string {
+	const named = 3
+	var names []string
+	for _, c := range red[:min(len(red), named)] {
+		names = append(names, quote.Name(c.Name))
+	}
+	if len(red) > named {
+		return fmt.Sprintf("%s and %d more", strings.Join(names, ", "), len(red)-named)
+	}
+	return strings.Join(names, ", ")
+}

@@ -1,0 +1,95 @@
+package forge
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/tundish-go/tundish/internal/domain/verdict"
+)
+
+// startTime is how many seconds a workflow may take to appear after a push.
+const startTime = 5 * 60
+
+// judge returns the verdict of a look's head. b already has the look's failures.
+func (b *builds) judge(look Look, pulls map[int64]pullState) verdict.Verdict {
+	if look.Head == "" {
+		return verdict.Verdict{}
+	}
+	facts := verdict.Facts{Hidden: look.Details.Hidden, Unreported: look.Details.Unreported}
+	for _, p := range look.Pulls {
+		conflict := p.hasConflict(pulls[p.ID])
+		facts.Conflict = facts.Conflict || conflict
+		facts.MergeUnknown = facts.MergeUnknown || !p.Closed && p.Mergeable == Undecided && !conflict
+	}
+
+	listed := map[string]bool{}
+	for _, check := range look.Checks {
+		listed[check.Group] = true
+		shared := b.Shared[check.id()]
+		if shared.Holds && check.Result == Red {
+			facts.Base = shared.Base
+		}
+		facts.Checks = append(facts.Checks, verdict.Check{
+			Group: check.Group, IsJob: check.Key != "", Name: check.Name,
+			Outcome: check.outcome(), Unprompted: check.Unprompted, OnBase: shared.Holds,
+		})
+	}
+	for _, id := range slices.Sorted(maps.Keys(b.Reported)) {
+		if group, _, _ := strings.Cut(id, "\n"); !listed[group] { // one answer can lack it; see stillRed
+			listed[group] = true
+			facts.Checks = append(facts.Checks, verdict.Check{Group: group, Name: "a check that is no longer listed", Outcome: verdict.HasFailed})
+		}
+	}
+
+	facts.Absent = b.absent(look, listed)
+	facts.AbsentMayStart = facts.MergeUnknown || look.Time-b.Pushed < cmp.Or(look.Details.StartSeconds, startTime)
+	return verdict.Of(facts)
+}
+
+// absent names the checks that the head could be expected to have, and has not. A quick check can
+// pass before the slow or the broken one has appeared.
+func (b *builds) absent(look Look, listed map[string]bool) (names []string) {
+	expected := slices.Collect(maps.Keys(look.Details.Earlier))
+	if len(b.Reported) == 0 { // beside a check that is always red, Broken is never cleared
+		expected = append(expected, b.Broken...)
+	}
+	for _, group := range expected {
+		if !listed[group] {
+			names = append(names, cmp.Or(look.Details.Earlier[group], "a check whose name is not known"))
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+func (c Check) outcome() verdict.Outcome {
+	switch {
+	case c.Result == Red:
+		return verdict.HasFailed
+	case c.Result == Green:
+		return verdict.Succeeded
+	case c.Result == Skipped:
+		return verdict.WasSkipped
+	case c.Held:
+		return verdict.AwaitsApproval
+	case c.Stopped:
+		return verdict.WasCancelled
+	}
+	return verdict.Runs
+}
+
+// recoveryMail returns the mail that a failure is over, and whether the verdict allows one. If the
+// token hides checks, that is no pass, and so it has a kind of its own.
+func (l Look) recoveryMail(v verdict.Verdict) (Mail, bool) {
+	switch {
+	case v.State == verdict.Passed && v.Doubts() == "":
+		return l.mail("passed", l.URL, false, "all checks passed "+l.place()+"."), true
+	case v.State == verdict.Passed:
+		return l.mail("passed", l.URL, false, v.Text(l.place())), true
+	case v.LooksClean() && len(v.Background) == 0:
+		return l.mail("unconfirmed", l.URL, false, v.Text(l.place())), true
+	}
+	return Mail{}, false
+}

@@ -1,0 +1,94 @@
+package github
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"strings"
+
+	"github.com/tundish-go/tundish/domain/forge"
+)
+
+// rule is a rule of a ruleset. The library's type for a list of them cannot be read page by page.
+type rule struct {
+	Parameters struct {
+		Checks []struct{ Context string } `json:"required_status_checks"`
+	}
+}
+
+func requiredBy(r *rule) (names []string, valid bool) {
+	for _, check := range r.Parameters.Checks {
+		names = append(names, check.Context)
+	}
+	return names, true
+}
+
+// findUnreported finds the checks that an open pull request needs for its merge, and that have
+// not reported. GitHub lists nothing for a workflow that a filter of paths has left out, so such a
+// commit would look green (WATCH-13.2).
+func (s *survey) findUnreported(ctx context.Context) error {
+	stillRuns := slices.ContainsFunc(s.look.Checks, func(c forge.Check) bool {
+		return c.Result == forge.Undecided && !c.Stopped && !c.Unprompted
+	})
+	if s.look.Head == "" || stillRuns {
+		return nil
+	}
+	for _, t := range s.targets {
+		required, err := s.requiredChecks(ctx, t)
+		if err != nil {
+			return err
+		}
+		s.look.Details.Unreported = append(s.look.Details.Unreported, slices.DeleteFunc(slices.Clone(required), s.hasReported)...)
+	}
+	slices.Sort(s.look.Details.Unreported)
+	s.look.Details.Unreported = slices.Compact(s.look.Details.Unreported)
+	return nil
+}
+
+// requiredChecks reads both ways to require a check, once a round: a branch's protection, and
+// rulesets. A private repository on the free plan refuses the second, and can have neither.
+func (s *survey) requiredChecks(ctx context.Context, t target) ([]string, error) {
+	required, isKnown := s.required[t]
+	if isKnown {
+		return required, nil
+	}
+	err := s.unlessRefused("protection of "+t.repo+" "+t.branch, func() error {
+		facts, err := s.readTarget(ctx, t)
+		required = facts.Required
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	err = s.unlessRefused("rules of "+t.repo+" "+t.branch, func() error {
+		lists, err := list(ctx, s.shared(), under(t.repo, "/rules/branches/%s", escape(t.branch)), bare, requiredBy)
+		required = append(required, slices.Concat(lists...)...)
+		return err
+	})
+	if err == nil {
+		s.required[t] = required
+	}
+	return required, err
+}
+
+// unlessRefused calls ask, unless GitHub has refused it within the hour. Each refusal costs a request.
+func (s *survey) unlessRefused(key string, ask func() error) error {
+	if s.within(s.kept.Pages[key].Asked, seldom) {
+		return nil
+	}
+	err := ask()
+	if err != nil && optional(err) == nil {
+		s.kept.Pages[key] = page{Asked: s.look.Time, Facts: json.RawMessage("null")}
+	}
+	return optional(err)
+}
+
+// hasReported reports whether the head has a check of a name. Rules name a job without its workflow.
+func (s *survey) hasReported(name string) bool {
+	return s.checkRunNames[name] || slices.ContainsFunc(s.look.Checks, func(c forge.Check) bool {
+		if _, job, isJob := strings.Cut(c.Key, " "); isJob {
+			return job == name
+		}
+		return c.Name == name && !strings.HasPrefix(c.Group, workflowGroup)
+	})
+}

@@ -1,0 +1,54 @@
+package github
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tundish-go/tundish/domain/forge"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
+)
+
+// runOfGroup is the run behind a group of checks, with the repository that has it.
+type runOfGroup struct {
+	run
+	repo string
+}
+
+// repoFlag names a repository for gh.
+func (s *survey) repoFlag(repo string) string {
+	return "--repo " + strings.TrimPrefix(s.host+"/"+repo, "github.com/")
+}
+
+// rerunCommand is verdict.Details.Rerun. It covers no job but the given ones and those that need
+// them, because another red job of the run may be a deployment.
+func (s *survey) rerunCommand(ids []verdict.CheckID) string {
+	r, isRun := s.runOfGroup[ids[0].Group]
+	if !isRun || r.Conclusion == "startup_failure" || r.Event == dynamic { // GitHub runs neither again
+		return ""
+	}
+
+	var firstJob string
+	coversAll := true
+	for _, c := range s.look.Checks {
+		id := verdict.CheckID{Group: c.Group, Key: c.Key}
+		if id == ids[0] {
+			firstJob = c.Attempt
+		}
+		if c.Group == ids[0].Group && c.Key != "" && (c.Result == forge.Red || c.Stopped) {
+			coversAll = coversAll && slices.Contains(ids, id)
+		}
+	}
+
+	command := fmt.Sprintf("gh run rerun --job %s %s", firstJob, s.repoFlag(r.repo))
+	switch {
+	case ids[0].Key == "":
+		command = fmt.Sprintf("gh run rerun %d %s", r.ID, s.repoFlag(r.repo))
+	case coversAll && len(ids) > 1:
+		command = fmt.Sprintf("gh run rerun %d --failed %s", r.ID, s.repoFlag(r.repo))
+	}
+	if r.Conclusion == "" || r.Conclusion == waiting {
+		command += " # once the run has ended"
+	}
+	return command
+}

@@ -1,0 +1,22 @@
+package github
+
+import (
+	"net/http"
+	"time"
+)
+
+// A connection that has been silent for pingAfter gets a ping, and is closed unless that is
+// answered within pingTimeout.
+const (
+	pingAfter   = 15 * time.Second
+	pingTimeout = 10 * time.Second
+)
+
+// newTransport returns the default transport with a check of its connections. Without one, HTTP/2
+// keeps using a connection that a sleep or a VPN has left silent, until the system drops it a
+// quarter of an hour later (WATCH-5.6).
+func newTransport() *http.Transport {
+	transport := http.DefaultTransport.(*http.Transport).Clone()
+	transport.HTTP2 = &http.HTTP2Config{SendPingTimeout: pingAfter, PingTimeout: pingTimeout}
+	return transport
+}
