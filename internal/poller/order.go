@@ -39,7 +39,7 @@ func (p *poller) inPollOrder(ctx context.Context, src source, branches []session
 		history := p.startRound(ctx, branches[0].Host, byName)
 
 		deadline := p.Now().Add(p.Every / 2)
-		active, quiet := polls.Order(history.facts(), p.Now().Unix())
+		active, quiet := polls.Order(history.facts(), p.Now().Unix(), p.Every)
 		for i, next := range slices.Concat(active, quiet) {
 			canWait := i > len(active)
 			if canWait && (p.Now().After(deadline) || !src.HasSpareRequests()) {

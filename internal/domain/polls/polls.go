@@ -5,15 +5,15 @@ package polls
 import (
 	"cmp"
 	"slices"
+	"time"
 )
 
-const (
-	// freshFor is how many seconds a push keeps its branch active. Its checks may start late.
-	freshFor = 3600
-	// maxActive is how many branches are polled in every round. At about five requests each, they
-	// take a third of what the poller allows itself in the default interval.
-	maxActive = 20
-)
+// freshFor is how many seconds a push keeps its branch active. Its checks may start late.
+const freshFor = 3600
+
+// maxActive returns how many branches are polled in every round: 20 with the default interval. At
+// about five requests each, they take a third of the ten a second that the poller allows itself.
+func maxActive(interval time.Duration) int { return max(2, int(interval/(1500*time.Millisecond))) }
 
 // Branch is what the order depends on.
 type Branch struct {
@@ -30,12 +30,12 @@ func (b Branch) isActive(now int64) bool {
 
 // Order divides the branches of a round. The active ones are all polled, the latest push first.
 // The quiet ones take turns in the time that is left, the one that has waited longest first.
-func Order(branches []Branch, now int64) (active, quiet []Branch) {
+func Order(branches []Branch, now int64, interval time.Duration) (active, quiet []Branch) {
 	byPush := slices.SortedStableFunc(slices.Values(branches), func(a, b Branch) int {
 		return cmp.Compare(b.Pushed, a.Pushed)
 	})
 	for _, branch := range byPush {
-		if branch.isActive(now) && len(active) < maxActive {
+		if branch.isActive(now) && len(active) < maxActive(interval) {
 			active = append(active, branch)
 		} else {
 			quiet = append(quiet, branch)

@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 )
 
 const (
@@ -30,7 +31,7 @@ func TestOrderPutsActiveBranchesFirst(t *testing.T) {
 		{Name: "never-polled", Pushed: now - freshFor},
 		{Name: "recent", Pushed: now - freshFor + 1, LastRound: 9},
 		{Name: "fresh", Pushed: now - 5, LastRound: 9},
-	}, now)
+	}, now, 30*time.Second)
 
 	if got, want := names(active), "fresh recent building checked-out"; got != want {
 		t.Errorf("the active branches are %q, want %q", got, want)
@@ -44,6 +45,7 @@ func TestOrderPutsActiveBranchesFirst(t *testing.T) {
 func TestFreshPushLeadsAndNoBranchStarves(t *testing.T) {
 	for seed := range uint64(20) {
 		random := rand.New(rand.NewPCG(seed, 0))
+		interval := time.Duration(1+random.IntN(60)) * time.Second
 		branches := []Branch{{Name: "0", Pushed: now}}
 		for n := range random.IntN(100) {
 			branches = append(branches, Branch{
@@ -54,8 +56,8 @@ func TestFreshPushLeadsAndNoBranchStarves(t *testing.T) {
 
 		// In the worst case, each round has time for only one quiet branch.
 		for round := 1; round <= len(branches); round++ {
-			active, quiet := Order(branches, now)
-			if active[0].Name != "0" || len(active) > maxActive || len(active)+len(quiet) != len(branches) {
+			active, quiet := Order(branches, now, interval)
+			if active[0].Name != "0" || len(active) > maxActive(interval) || len(active)+len(quiet) != len(branches) {
 				t.Fatalf("seed %d: %q are active and %q are quiet", seed, names(active), names(quiet))
 			}
 			for _, polled := range append(active, quiet[:min(1, len(quiet))]...) {
