@@ -156,6 +156,7 @@ func TestTurnsTellsWhetherASessionIsInATurn(t *testing.T) {
 		{"a dialog", func() { w.status(`{"status":"waiting","waitingFor":"permission prompt"}`) }, false},
 		{"its answer", func() { w.status(`{"status":"busy"}`) }, true},
 		{"Esc", func() { w.status(`{"status":"idle"}`) }, false},
+		{"a whole turn", func() { w.fire("UserPromptSubmit"); w.fire("Stop") }, false},
 	} {
 		step.do()
 		fingerprint, working := d.Turns()

@@ -30,6 +30,9 @@ func (r *Registry) Turns() (fingerprint string, working bool) {
 	for _, s := range r.Records.Sessions() {
 		busy, dialog := r.traces.Activity(s)
 		text = fmt.Appendln(text, s.Key, s.Asked, busy, dialog)
+		if !busy { // a whole turn may have passed since the last call
+			text = fmt.Appendln(text, s.Worked)
+		}
 		working = working || busy && dialog == "" && r.Alive(s)
 	}
 	return string(text), working

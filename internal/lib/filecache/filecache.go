@@ -13,13 +13,8 @@ import (
 // Forever is the lifetime of a value that depends only on its file.
 const Forever = time.Duration(math.MaxInt64)
 
-const (
-	// coarsestTime is the longest time in which two writes can give a file the same time. What
-	// was read from a younger file is not remembered.
-	coarsestTime = 2 * time.Second
-	// maxEntries bounds the memory for files that nobody asks for any more.
-	maxEntries = 4096
-)
+// maxEntries bounds the memory for files that nobody asks for any more.
+const maxEntries = 4096
 
 // Key names a value.
 type Key struct {
@@ -46,7 +41,7 @@ type entry[V any] struct {
 func (c *Cache[V]) Get(key Key, read func() (value V, lifetime time.Duration)) V {
 	now := time.Now()
 	file, err := os.Stat(key.Path) // before read, so that a write meanwhile is noticed next time
-	if err != nil || now.Sub(file.ModTime()) < coarsestTime {
+	if err != nil || now.Sub(file.ModTime()) < resolution(file.ModTime()) {
 		value, _ := read()
 		return value
 	}
@@ -77,4 +72,13 @@ func (c *Cache[V]) Clear() {
 
 func unchanged(before, now fs.FileInfo) bool {
 	return before != nil && before.Size() == now.Size() && before.ModTime().Equal(now.ModTime()) && os.SameFile(before, now)
+}
+
+// resolution returns how long after a write another one may give a file the same time. What was
+// read from a younger file is not remembered.
+func resolution(written time.Time) time.Duration {
+	if written.Nanosecond() == 0 { // FAT counts in steps of two seconds
+		return 2 * time.Second
+	}
+	return 50 * time.Millisecond // some ticks of the kernel's clock
 }

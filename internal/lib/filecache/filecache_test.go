@@ -71,14 +71,19 @@ func TestAFileIsReadOnceAfterEachChange(t *testing.T) {
 }
 
 func TestTwoWritesAtOneTimeAreBothSeen(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		c := newCounted(t)
-		c.write(c.path, "busy", time.Now())
-		c.expect("after the first write", "busy", 2)
-		c.write(c.path, "idle", time.Now())
-		time.Sleep(coarsestTime)
-		c.expect("after the second write", "idle", 1)
-	})
+	for _, step := range []time.Duration{10 * time.Millisecond, 2 * time.Second} { // of the file system's clock
+		synctest.Test(t, func(t *testing.T) {
+			c := newCounted(t)
+			time.Sleep(step)
+			stamp := time.Now()
+			c.write(c.path, "busy", stamp)
+			time.Sleep(step - time.Millisecond)
+			c.expect("after the first write", "busy", 2)
+			c.write(c.path, "idle", stamp)
+			time.Sleep(5 * step)
+			c.expect("after the second write", "idle", 1)
+		})
+	}
 }
 
 func TestAValueEndsWithItsLifetime(t *testing.T) {
