@@ -16,6 +16,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/internal/unwrapped"
 	"github.com/tundish-go/tundish/adapters/memory/outbox"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -40,6 +41,7 @@ func New() *Database {
 func (p *Database) Open() *Store {
 	s := &Store{db: p}
 	s.outboxStore = outbox.New(outboxDB{s})
+	s.identity = private.NewSelf(s)
 	return s
 }
 
@@ -108,6 +110,7 @@ func misuse(format string, args ...any) error {
 // [storage.Outbox].
 type Store struct {
 	outboxStore
+	identity
 	db     *Database
 	closed atomic.Bool
 }

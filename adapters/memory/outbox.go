@@ -4,10 +4,14 @@ import (
 	"context"
 
 	"github.com/tundish-go/tundish/adapters/memory/outbox"
+	"github.com/tundish-go/tundish/internal/lib/private"
 )
 
 // outboxStore has the methods of the outbox.
 type outboxStore = outbox.Store
+
+// identity keeps shared accepts from bypassing a type that embeds the store (OUT-1.9).
+type identity = private.Self
 
 // outboxDB provides its transactions.
 type outboxDB struct{ s *Store }

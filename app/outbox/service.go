@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/app/internal/group"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/outbox"
+	"github.com/tundish-go/tundish/internal/lib/private"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/delivery"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -120,7 +121,8 @@ func New(o Options) (*Service, error) {
 		observations: map[outbox.Lane]outbox.Observation{}, reached: map[string]bool{}, unanswered: map[string]string{},
 		hooked: map[string]bool{}, workers: map[*worker]struct{}{}, abandoned: map[*call]struct{}{},
 	}
-	if store, ok := o.Store.(storage.OutboxBatcher); ok {
+	// A type that embeds one of our stores inherits UpdateLanes, but expects its own UpdateLane to see each prompt.
+	if store, ok := o.Store.(storage.OutboxBatcher); ok && !private.Wraps(store) {
 		s.accepts = s.sharedAccepts(store)
 	}
 	return s, nil

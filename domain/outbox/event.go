@@ -32,8 +32,10 @@ type (
 		Verdict    Verdict
 		Err        string
 		NoVerifier bool // there is no verifier, and Verdict has no meaning
-		Moved      bool // the last send went to another receiver, so VerdictAbsent proves nothing
-		Ledger     *Ledger
+		// Moved says that the last send went to another receiver, so VerdictAbsent proves nothing.
+		// Only the worker of package app/outbox needs it. It stays exported because it was released.
+		Moved  bool
+		Ledger *Ledger
 	}
 	// Retried says that a person wants an entry in error to be sent.
 	Retried struct {

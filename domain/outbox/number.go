@@ -22,6 +22,8 @@ func (e Entry) numbered() Entry {
 //
 // It returns the first answer that speaks against another send, and what that means for
 // one: Delivered, PriorPending, or TransientOutcome if the ledger could not be asked.
+//
+// Only the worker of package app/outbox needs it. It stays exported because it was released.
 // Definitive means that there is no such answer.
 func (e Entry) Earlier(ask func(attempt int) Answer) (Answer, Outcome) {
 	if e.TransientFails == 0 || max(e.FailedNo, e.AttemptNo-1) <= e.Attempts {

@@ -9,7 +9,10 @@ import (
 
 // OutboxBatcher is an [Outbox] that can change several lanes in one transaction. It is
 // optional, and helps a store that has one writer at a time: concurrent accepts then share
-// a commit (OUT-1.9).
+// a commit (OUT-1.9). A type that embeds a store of this module gets each accept through its
+// UpdateLane, although it inherits this port.
+//
+// Only this module's own stores and workers need it. It stays exported because it was released.
 type OutboxBatcher interface {
 	// UpdateLanes is UpdateLane for all lanes that fn opens. A lane can be opened several
 	// times, and each writer sees the changes of the earlier ones.
@@ -18,6 +21,8 @@ type OutboxBatcher interface {
 
 // OutboxWatched is an [Outbox] that can tell cheaply whether a prompt has arrived. It is
 // optional: without it, a worker finds other processes' prompts at its next tick (OUT-3.7).
+//
+// Only this module's own stores and workers need it. It stays exported because it was released.
 type OutboxWatched interface {
 	// LastSeq returns a number that changes when an entry is inserted. It may also change
 	// at other times, and may miss an insert that a later one has overtaken. It creates
@@ -27,6 +32,8 @@ type OutboxWatched interface {
 
 // DueFilter is an [OutboxReader] that can pass over whole workspaces. It is optional:
 // without it, each tick reads the due lanes for which the worker has no route (OUT-3.8).
+//
+// Only this module's own stores and workers need it. It stays exported because it was released.
 type DueFilter interface {
 	// DueLanesOf is DueLanes for the workspaces that are wanted, in the same order.
 	DueLanesOf(wanted func(workspace string) bool, now, beyond time.Time, yield func(DueLane) bool) error

@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/outbox"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
+	"github.com/tundish-go/tundish/internal/lib/private"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
 	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -22,6 +23,7 @@ import (
 // Store implements [storage.Store] in an SQLite file.
 type Store struct {
 	outboxStore
+	identity
 	driver Driver
 	opts   Options
 	path   string           // absolute, with links resolved
@@ -80,6 +82,7 @@ func Open(ctx context.Context, driver Driver, path string, opts Options) (*Store
 func newStore(driver Driver, opts Options, path string) *Store {
 	s := &Store{driver: driver, opts: opts, path: path, writer: make(chan struct{}, 1)}
 	s.outboxStore = outbox.New(outboxDB{s})
+	s.identity = private.NewSelf(s)
 	return s
 }
 

@@ -5,10 +5,14 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/outbox"
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/sqltx"
+	"github.com/tundish-go/tundish/internal/lib/private"
 )
 
 // outboxStore has the methods of the outbox.
 type outboxStore = outbox.Store
+
+// identity keeps shared accepts from bypassing a type that embeds the store (OUT-1.9).
+type identity = private.Self
 
 // outboxDB provides its transactions.
 type outboxDB struct{ s *Store }

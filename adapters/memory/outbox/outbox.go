@@ -80,6 +80,8 @@ func (s Store) UpdateLane(ctx context.Context, lane outbox.Lane, fn func(storage
 }
 
 // UpdateLanes implements [storage.OutboxBatcher].
+//
+// Only package app/outbox needs it. It stays exported because it was released.
 func (s Store) UpdateLanes(ctx context.Context, fn func(func(outbox.Lane) storage.LaneWriter) error) error {
 	return s.db.Update(ctx, func(p *State) error {
 		return fn(func(lane outbox.Lane) storage.LaneWriter { return laneWriter{p, lane} })
@@ -87,6 +89,8 @@ func (s Store) UpdateLanes(ctx context.Context, fn func(func(outbox.Lane) storag
 }
 
 // LastSeq implements [storage.OutboxWatched].
+//
+// Only package app/outbox needs it. It stays exported because it was released.
 func (s Store) LastSeq(ctx context.Context) (seq int64, err error) {
 	err = s.db.View(ctx, func(p *State) error {
 		seq = p.lastSeq

@@ -30,6 +30,8 @@ func (s Store) UpdateLane(ctx context.Context, lane outbox.Lane, fn func(storage
 }
 
 // LastSeq implements [storage.OutboxWatched].
+//
+// Only package app/outbox needs it. It stays exported because it was released.
 func (s Store) LastSeq(ctx context.Context) (int64, error) {
 	return s.db.Number(ctx, "SELECT coalesce(max(seq), 0) FROM SCHEMA.outbox_entry")
 }
