@@ -82,12 +82,20 @@ func (in *Inbox) ackAll(ctx context.Context, who claimant, a AckMany) (done []Ac
 			return err
 		}
 		now := in.now()
+		overtaken := map[string]inbox.BoundSubscription{} // positions that may pass acked items now
 		for _, item := range distinct(a.Items) {
-			one, err := ackOne(tx, who, item, a.Note, now)
+			one, bound, err := storeAck(tx, who, item, a.Note, now)
 			if err != nil {
 				return err
 			}
-			done = append(done, one)
+			if done = append(done, one); one.NeverPulled {
+				overtaken[one.Subscription] = bound
+			}
+		}
+		for _, bound := range overtaken {
+			if err := passAnswered(tx, bound); err != nil {
+				return err
+			}
 		}
 		return nil
 	})
@@ -116,6 +124,10 @@ func (in *Inbox) ackThrough(ctx context.Context, who claimant, a AckMany) (done 
 	for step := range slices.Chunk(items, throughStep) {
 		acked := make([]Acked, 0, len(step))
 		err := in.store.Update(ctx, func(tx storage.Writer) error {
+			tx, err := withClaims(tx, step)
+			if err != nil {
+				return err
+			}
 			now := in.now()
 			for _, item := range step {
 				one, err := ackOne(tx, who, item, a.Note, now)
@@ -169,30 +181,36 @@ func putAck(tx storage.Writer, ack inbox.Ack, lease *inbox.Lease) error {
 }
 
 func ackOne(tx storage.Writer, who claimant, item int64, note string, now int64) (Acked, error) {
+	done, bound, err := storeAck(tx, who, item, note, now)
+	if err == nil && done.NeverPulled {
+		err = passAnswered(tx, bound)
+	}
+	return done, err
+}
+
+// storeAck is ackOne without moving the position. It also returns the binding of the ack.
+func storeAck(tx storage.Writer, who claimant, item int64, note string, now int64) (Acked, inbox.BoundSubscription, error) {
 	facts, err := who.facts(tx, item)
 	if err != nil {
-		return Acked{}, err
+		return Acked{}, facts.Bound, err
 	}
 	sub := facts.Bound.Subscription
 	decision, err := inbox.DecideAck(facts, note, now)
 	if err != nil {
-		return Acked{}, err
+		return Acked{}, facts.Bound, err
 	}
 	done := Acked{
 		Item: item, Subscription: sub.Name, Repeat: decision.Record == nil,
 		WasParked: decision.WasParked, NeverPulled: decision.NeverPulled, NoteLost: decision.NoteLost,
 	}
 	if decision.Record == nil {
-		return done, nil
+		return done, facts.Bound, nil
 	}
 	if _, err := park(tx, sub, now); err != nil {
-		return Acked{}, err
+		return Acked{}, facts.Bound, err
 	}
 	if err := putAck(tx, *decision.Record, facts.Lease); err != nil {
-		return Acked{}, err
+		return Acked{}, facts.Bound, err
 	}
-	if done.NeverPulled {
-		err = passAnswered(tx, facts.Bound)
-	}
-	return done, err
+	return done, facts.Bound, nil
 }

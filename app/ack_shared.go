@@ -59,8 +59,8 @@ func storeAcks(tx storage.Writer, calls []*ackCall, now int64) error {
 	return nil
 }
 
-// claimCache answers the questions of ackOne about some items from a few reads, where each ack
-// would need five round trips. It serves nothing else, and only one value of now.
+// claimCache answers the queries of acks, nacks and unparks about some items from a few reads, where
+// each item would need five round trips. It serves nothing else, and only one value of now.
 type claimCache struct {
 	serverTx
 	heads  map[int64]inbox.Item
@@ -75,7 +75,7 @@ type claimKey struct {
 	item         int64
 }
 
-// withClaims returns a transaction for acks of the items.
+// withClaims returns a transaction for changes of the claims on the items.
 func withClaims(tx storage.Writer, items []int64) (storage.Writer, error) {
 	bulk := asServerTx(tx)
 	if bulk == nil || len(items) < 2 {
@@ -157,7 +157,13 @@ func (c *claimCache) PutAck(a inbox.Ack) error {
 }
 
 func (c *claimCache) PutProgress(sub inbox.Subscription) error {
-	clear(c.bound)
+	for _, all := range c.bound {
+		for i := range all {
+			if all[i].Subscription.Name == sub.Name {
+				all[i].Subscription = sub
+			}
+		}
+	}
 	return c.serverTx.PutProgress(sub)
 }
 

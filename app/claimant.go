@@ -124,12 +124,16 @@ func otherQueue(sub inbox.Subscription, item inbox.Item) error {
 func requireItem(r storage.Reader, id int64) (inbox.Item, error) {
 	item, ok, err := r.Item(id)
 	if err == nil && !ok {
-		err = &domain.Error{
-			Code: domain.NotFound, Text: fmt.Sprintf("there is no item %d", id),
-			Remedy: "it was never published, or retention has removed it; tundish list QUEUE shows what is kept",
-		}
+		err = noItem(id)
 	}
 	return item, err
+}
+
+func noItem(id int64) error {
+	return &domain.Error{
+		Code: domain.NotFound, Text: fmt.Sprintf("there is no item %d", id),
+		Remedy: "it was never published, or retention has removed it; tundish list QUEUE shows what is kept",
+	}
 }
 
 // distinct removes repeated ids.

@@ -3,6 +3,7 @@ package app
 import (
 	"context"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -20,10 +21,10 @@ const (
 // lookahead has items that a consumer has read and filtered, but not leased. It is a pull that is
 // planned once on a snapshot, and then many times under the lock. Its texts are the payloads.
 type lookahead struct {
-	pull    *pulling
-	heads   map[int64]inbox.Item
-	made    time.Time
-	retries bool // some leases had ended
+	pull  *pulling
+	heads map[int64]inbox.Item
+	made  time.Time
+	stale int // due items that the last turn found taken by others, or gone
 }
 
 func (a *lookahead) fresh() bool { return a != nil && time.Since(a.made) < aheadTime }
@@ -37,6 +38,7 @@ func (c *consuming) look(ctx context.Context) error {
 		return err
 	}
 	heads := map[int64]inbox.Item{}
+	p.fair = &fairness{}
 	p.watch = newWatch(context.WithoutCancel(ctx), c.in.clock)
 	p.render = func(item inbox.Item) string {
 		payload := string(item.Payload)
@@ -54,28 +56,55 @@ func (c *consuming) look(ctx context.Context) error {
 		}
 	}
 	if c.pending = !plan.Empty(); c.pending {
-		b := plan.Batches[0]
-		c.ahead = &lookahead{p, heads, time.Now(), b.Park || len(b.ExpiredRetries)+len(p.evaluators[c.Subscription].texts) > 0}
+		c.ahead = &lookahead{pull: p, heads: heads, made: time.Now()}
 	}
 	return nil
 }
 
-// lease stores leases on at most n of the items that are still free.
-func (a *lookahead) lease(ctx context.Context, tx storage.Writer, known *storage.Upcoming, n int, now int64) (inbox.Batch, error) {
+// nextDue returns the due items whose leases a turn for n free workers should read. It reads more
+// while other consumers are ahead of this one, so that it catches up with them.
+func (a *lookahead) nextDue(n int) []int64 {
+	due := a.pull.fair.due
+	return due[:min(n+2*a.stale, len(due))]
+}
+
+// lease stores leases for a turn's free workers, on items that are still free.
+func (a *lookahead) lease(ctx context.Context, tx storage.Writer, known *storage.Upcoming, t *turn, newFirst bool) (inbox.Batch, error) {
 	p := a.pull
-	p.now, p.pull.Limit, p.pull.MaxBytes = now, int64(n), math.MaxInt32 // no payload may be cut
+	p.now, p.pull.Limit, p.pull.MaxBytes = t.now, int64(t.wanted), math.MaxInt32 // no payload may be cut
 	if err := p.forget(tx); err != nil {
 		return inbox.Batch{}, err
 	}
 	if p.claimed = (claimedItems{}); len(known.Heads) > 0 {
 		p.claimed = claimedItems{through: known.Heads[len(known.Heads)-1].ID, size: 1, items: known.Claimed}
 	}
-	plan, err := p.plan(ctx, turnReader{tx, known, a.retries}, false)
+	p.fair.leases, p.fair.newFirst = t.retryable, newFirst
+	plan, err := p.plan(ctx, turnReader{tx, known}, false)
 	if err != nil {
 		return inbox.Batch{}, err
 	}
 	return plan.Batches[0], p.apply(tx, plan)
 }
+
+// passDue removes the due items that a committed turn has taken or dropped, and those that were
+// no longer due. It returns how many it has taken.
+func (a *lookahead) passDue(t *turn) (retries int) {
+	var waiting []int64
+	for _, lease := range t.retryable {
+		switch {
+		case slices.Contains(t.taken.Items, lease.Item):
+			retries++
+		case !slices.Contains(t.taken.ExpiredRetries, lease.Item):
+			waiting = append(waiting, lease.Item)
+		}
+	}
+	a.stale = len(t.due) - len(t.retryable)
+	a.pull.fair.due = append(waiting, a.pull.fair.due[len(t.due):]...)
+	return retries
+}
+
+// catchesUp reports whether the last turn has passed due items that others took, and more are left.
+func (a *lookahead) catchesUp() bool { return a.stale > 0 && len(a.pull.fair.due) > 0 }
 
 func (a *lookahead) delivery(lease inbox.Lease, payload string) Delivery {
 	head := a.heads[lease.Item]
@@ -92,20 +121,11 @@ func (a *lookahead) delivery(lease inbox.Lease, payload string) Delivery {
 // turnReader answers the questions of a lookahead's plan from what the transaction has read already.
 type turnReader struct {
 	storage.Reader
-	known   *storage.Upcoming
-	retries bool
+	known *storage.Upcoming
 }
 
 func (r turnReader) Bound(_, _ string) (inbox.BoundSubscription, bool, error) {
 	return r.known.Bound, true, nil
-}
-
-// Leases is asked for those that have ended. If the snapshot had none, they wait for the next one.
-func (r turnReader) Leases(subscription string, query storage.LeaseQuery) ([]inbox.Lease, error) {
-	if !r.retries {
-		return nil, nil
-	}
-	return r.Reader.Leases(subscription, query)
 }
 
 // Scan is asked for heads after the position, in ascending order.

@@ -27,6 +27,7 @@ type consuming struct {
 	renewAt  time.Time  // of all running jobs
 	pending  bool       // items may be waiting
 	ahead    *lookahead // nil if none are known
+	newFirst bool       // a single free worker gets a new item rather than a retry
 }
 
 // run takes items until ctx ends. The context of handlers, work, ends Drain later.

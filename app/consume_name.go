@@ -2,10 +2,10 @@ package app
 
 import (
 	"fmt"
-	"hash/fnv"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/worker"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -16,7 +16,7 @@ func subscriptionFor(r storage.Reader, name, queue string) (string, error) {
 	if queue == "" {
 		return name, nil
 	}
-	own, exists, err := r.Subscription(ownSubscription(name, queue))
+	own, exists, err := r.Subscription(worker.OwnSubscription(name, queue))
 	if err != nil {
 		return name, err
 	}
@@ -25,18 +25,25 @@ func subscriptionFor(r storage.Reader, name, queue string) (string, error) {
 	}
 	named, exists, err := r.Subscription(name)
 	if exists && named.Rules.Queue != queue {
-		return ownSubscription(name, queue), err
+		return worker.OwnSubscription(name, queue), err
 	}
 	return name, err
 }
 
-// ownSubscription returns a name such as billing.refunds-1a2b3c4d. The hash keeps it apart from
-// names that people choose, and from those of queues that look the same once they are cut.
-func ownSubscription(name, queue string) string {
-	sum := fnv.New32a()
-	_, _ = sum.Write([]byte(name + " " + queue)) // it never fails
-	suffix := fmt.Sprintf("-%08x", sum.Sum32())
-	return inbox.FitName(name+"."+queue, inbox.MaxNameBytes-len(suffix)) + suffix
+// readerOf returns the subscription in which the consumers with a name have their leases on the items
+// of a queue: the named one, or the one that was made for that queue (LIB-2.10). If there is neither,
+// it returns the named one, which then reads another queue.
+func readerOf(r storage.Reader, name, queue string) (inbox.Subscription, error) {
+	own, exists, err := r.Subscription(worker.OwnSubscription(name, queue))
+	if err != nil {
+		return own, err
+	}
+	named, err := requireSubscription(r, name)
+	namedFits := err == nil && named.Rules.Queue == queue
+	if !namedFits && exists && own.Rules.Queue == queue {
+		return own, nil
+	}
+	return named, err
 }
 
 // movedFrom returns an error if a consumer has named a queue, and the subscription reads another.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/worker"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
 )
 
@@ -24,9 +25,9 @@ type parkError struct{ error }
 
 func (e parkError) Unwrap() error { return e.error }
 
-// RetryAfter returns an error with which a [Handler] asks for its item again after d, which is kept
-// to the second and is at least one. The attempt does not count, so this can go on for ever. The
-// result may be wrapped (LIB-7).
+// RetryAfter returns an error with which a [Handler] asks for its item again after d and never
+// sooner. The end is rounded up to a whole second, and is at least a second away. The attempt does not
+// count, so this can go on for ever. The result may be wrapped (LIB-7).
 func RetryAfter(d time.Duration) error { return retryError{max(1, wholeSeconds(d))} }
 
 type retryError struct{ seconds int64 }
@@ -70,15 +71,15 @@ func resultOf(err, cause error) result {
 }
 
 // release returns the lease that remains of a held one whose item was not handled.
-func (r result) release(f inbox.ClaimFacts, now int64) (inbox.Lease, error) {
-	l := *f.Lease
+func (r result) release(f inbox.ClaimFacts, at time.Time) (inbox.Lease, error) {
+	l, now, delay := *f.Lease, at.Unix(), worker.WholeDelay(r.delay, at)
 	switch r.verdict {
 	case hopeless:
 		l.Until, l.Parked = now, true
 	case deferred:
-		l.Owner, l.Granted, l.Until, l.Attempts = "", now, now+r.delay, l.Attempts-1
+		l.Owner, l.Granted, l.Until, l.Attempts = "", now, now+delay, l.Attempts-1
 	case handled, failed:
-		return inbox.DecideNack(f, r.delay, now)
+		return inbox.DecideNack(f, delay, now)
 	}
 	return l, nil
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/worker"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -24,13 +25,17 @@ type job struct {
 // turn is one transaction of a consumer. It stores results, renews leases and takes new items.
 type turn struct {
 	bound  inbox.BoundSubscription
-	now    int64
+	began  time.Time
+	now    int64 // its Unix second
 	renews bool
 	jobs   []*job               // that have finished or are renewed
 	stored map[*job]inbox.Lease // without the jobs that have lost their lease
 	acks   []inbox.Ack
-	wanted int
-	taken  inbox.Batch
+
+	wanted    int           // free workers
+	due       []int64       // items that the lookahead has found due
+	retryable []inbox.Lease // of those that still are
+	taken     inbox.Batch
 }
 
 func (c *consuming) commit(ctx, work context.Context) error {
@@ -38,9 +43,11 @@ func (c *consuming) commit(ctx, work context.Context) error {
 	storing := context.WithoutCancel(ctx)
 	err := c.in.store.Update(storing, func(tx storage.Writer) error {
 		c.collect()
-		t.now, t.renews = c.in.now(), c.renewalDue()
+		t.began, t.renews = c.in.clock.Now(), c.renewalDue()
+		t.now = t.began.Unix()
 		if c.ahead != nil && c.wantsItems(ctx) {
 			t.wanted = c.Workers - c.running
+			t.due = c.ahead.nextDue(t.wanted)
 		}
 		return c.store(storing, tx, t)
 	})
@@ -59,7 +66,7 @@ func (c *consuming) store(ctx context.Context, tx storage.Writer, t *turn) error
 			t.jobs, items = append(t.jobs, j), append(items, j.lease.Item)
 		}
 	}
-	known, err := upcomingOf(tx, &c.Consumer, min(t.wanted, maxAhead)+1, items)
+	known, err := upcomingOf(tx, &c.Consumer, min(t.wanted, maxAhead)+1, slices.Concat(items, t.due))
 	if err != nil {
 		return err
 	}
@@ -69,15 +76,22 @@ func (c *consuming) store(ctx context.Context, tx storage.Writer, t *turn) error
 	}
 	leases := map[int64]inbox.Lease{}
 	for _, lease := range known.Leases {
-		if lease.Subscription != c.Subscription {
-			continue
+		if lease.Subscription == c.Subscription {
+			leases[lease.Item] = lease
 		}
-		if leases[lease.Item] = lease; !lease.Live(t.now) {
+	}
+	for _, item := range items {
+		if lease, ok := leases[item]; ok && !lease.Live(t.now) {
 			t.wanted = 0 // a late ack must be stored before its item is taken again
 		}
 	}
 	if t.wanted > 0 {
-		if t.taken, err = c.ahead.lease(ctx, tx, &known, t.wanted, t.now); err != nil {
+		for _, item := range t.due {
+			if lease, ok := leases[item]; ok && lease.Retryable(t.bound.Subscription.Rules, t.now) {
+				t.retryable = append(t.retryable, lease)
+			}
+		}
+		if t.taken, err = c.ahead.lease(ctx, tx, &known, t, c.newFirst); err != nil {
 			return err
 		}
 	}
@@ -117,7 +131,7 @@ func (t *turn) storeJob(tx storage.Writer, j *job, lease inbox.Lease) error {
 	case !j.finished:
 		t.stored[j], err = renewed(facts, t.now)
 	default:
-		if t.stored[j], err = j.release(facts, t.now); err == nil && j.verdict != deferred {
+		if t.stored[j], err = j.release(facts, t.began); err == nil && j.verdict != deferred {
 			err = putFailure(tx, lease.Failure(j.reason, t.now))
 		}
 		if j.verdict != failed {
@@ -197,7 +211,12 @@ func (c *consuming) startAll(work context.Context, t *turn) {
 		c.running++
 		go c.call(ctx, j, c.ahead.delivery(lease, t.taken.Texts[i]))
 	}
-	if len(t.taken.Leases) < t.wanted {
+	if t.wanted == 0 {
+		return
+	}
+	retries := c.ahead.passDue(t)
+	c.newFirst = worker.NewFirst(c.newFirst, retries, len(t.taken.Leases)-retries)
+	if len(t.taken.Leases) < t.wanted && !c.ahead.catchesUp() {
 		c.ahead = nil
 	}
 }

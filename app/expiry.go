@@ -29,17 +29,13 @@ func (w *windowBuilder) expire(item inbox.Item, entry *inbox.ScannedItem) error 
 // lapsedRetries removes the leases whose items have expired, and adds those items to
 // the window.
 func (w *windowBuilder) lapsedRetries(leases []inbox.Lease) ([]inbox.Lease, error) {
-	items := make([]int64, 0, len(leases))
-	for _, lease := range leases {
-		items = append(items, lease.Item)
-	}
-	expiries, err := w.reader.Expiries(items)
+	expiries, err := w.reader.Expiries(itemsOf(leases))
 	if err != nil || len(expiries) == 0 {
 		return leases, err
 	}
 	return slices.DeleteFunc(leases, func(lease inbox.Lease) bool {
 		item := inbox.Item{ExpiresAt: expiries[lease.Item]}
-		lapsed := item.Expired(w.evaluator.now) && lease.Retryable(*w.rules(), w.evaluator.now)
+		lapsed := item.Expired(w.evaluator.now)
 		if lapsed {
 			w.window.ExpiredRetries = append(w.window.ExpiredRetries, lease.Item)
 		}

@@ -32,17 +32,31 @@ func (x *exporting) readStates(r storage.Reader, now int64) (err error) {
 		if err != nil {
 			return err
 		}
-		for _, lease := range parked {
-			failures, err := failuresOf(r, []inbox.Lease{lease})
-			if x.unlessDamaged(err) != nil {
+		for step := range slices.Chunk(parked, stepItems) {
+			if err := x.readFailures(r, step); err != nil {
 				return err
-			}
-			if len(failures) > 0 {
-				x.failures[lease.Item] = append(x.failures[lease.Item], failures...)
 			}
 		}
 	}
 	return err
+}
+
+// readFailures reads the failures of leases together. If one is damaged, it reads them one by one,
+// so that only this one is left out.
+func (x *exporting) readFailures(r storage.Reader, leases []inbox.Lease) error {
+	failures, err := failuresOf(r, leases)
+	if domain.CodeOf(err) == domain.Corrupt && len(leases) > 1 {
+		for single := range slices.Chunk(leases, 1) {
+			if err := x.readFailures(r, single); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	for _, f := range failures {
+		x.failures[f.Item] = append(x.failures[f.Item], f)
+	}
+	return x.unlessDamaged(err)
 }
 
 // unlessDamaged notes a state that cannot be read, and returns any other error (STO-5).

@@ -26,17 +26,24 @@ func putFailure(tx storage.Writer, f inbox.Failure) error {
 	return states.PutState(inbox.State{Name: failureName(f.Subscription, f.Item), Version: 1, Data: []byte(domain.JSON(f))})
 }
 
+// failureNames returns the names of the states that may hold the failures of leases.
+func failureNames(leases []inbox.Lease) (names []string) {
+	for _, l := range leases {
+		if l.MayHaveFailed() {
+			names = append(names, failureName(l.Subscription, l.Item))
+		}
+	}
+	return names
+}
+
 // failuresOf returns the failures of those leases that have one, in their order.
 func failuresOf(r storage.Reader, leases []inbox.Lease) (failures []inbox.Failure, err error) {
-	states := asStateReader(r)
+	stored, err := statesNamed(r, failureNames(leases))
+	if err != nil || len(stored) == 0 {
+		return nil, err
+	}
 	for _, l := range leases {
-		if states == nil || !l.MayHaveFailed() {
-			continue
-		}
-		state, err := states.State(failureName(l.Subscription, l.Item))
-		if err != nil {
-			return nil, err
-		}
+		state := stored[failureName(l.Subscription, l.Item)]
 		if state.Version == 0 {
 			continue
 		}
@@ -49,6 +56,28 @@ func failuresOf(r storage.Reader, leases []inbox.Lease) (failures []inbox.Failur
 		failures = append(failures, f)
 	}
 	return failures, nil
+}
+
+// statesNamed returns states by their names. A server sends them in one round trip.
+func statesNamed(r storage.Reader, names []string) (_ map[string]inbox.State, err error) {
+	states := asStateReader(r)
+	if states == nil || len(names) == 0 {
+		return nil, nil
+	}
+	byName := make(map[string]inbox.State, len(names))
+	if server := asBulkTx(r); server != nil {
+		found, err := server.StatesNamed(names)
+		for _, state := range found {
+			byName[state.Name] = state
+		}
+		return byName, err
+	}
+	for _, name := range names {
+		if byName[name], err = states.State(name); err != nil {
+			return nil, err
+		}
+	}
+	return byName, nil
 }
 
 // failuresOn returns the failures of items, by item.
@@ -67,12 +96,15 @@ func failuresOn(r storage.Reader, items ...int64) (map[int64][]inbox.Failure, er
 
 // forgetFailures deletes the failures of leases that are removed or reset.
 func forgetFailures(tx storage.Writer, leases ...inbox.Lease) error {
-	states := asStateWriter(tx)
-	for _, l := range leases {
-		if states == nil || !l.MayHaveFailed() {
-			continue
-		}
-		if err := states.RemoveState(failureName(l.Subscription, l.Item)); err != nil {
+	states, names := asStateWriter(tx), failureNames(leases)
+	if states == nil {
+		return nil
+	}
+	if server := asBulkTx(tx); server != nil && len(names) > 1 {
+		return server.RemoveStates(names)
+	}
+	for _, name := range names {
+		if err := states.RemoveState(name); err != nil {
 			return err
 		}
 	}
@@ -85,6 +117,9 @@ func forgetAllFailures(tx storage.Writer, subscription string) error {
 	states := asStateWriter(tx)
 	if states == nil {
 		return nil
+	}
+	if server := asBulkTx(tx); server != nil {
+		return server.RemoveStatesUnder(failuresIn(subscription))
 	}
 	all, err := states.States(failuresIn(subscription))
 	for i := 0; i < len(all) && err == nil; i++ {

@@ -23,7 +23,7 @@ type Options struct {
 	Retention func(queue string) inbox.Retention
 	// Configured reports whether somebody has chosen a queue's limits. Such a limit is exact, also if
 	// it equals the default. If it is nil and Retention is not, a limit that equals the default spares
-	// dead letters (RET-6), but is not applied in steps (RET-7).
+	// dead letters and jobs that wait (RET-6), but is not applied in steps (RET-7).
 	Configured func(queue string) bool
 	// Owner names where Retention comes from. The store remembers limits that keep more than
 	// the default under this name, and other publishers respect them (RET-5). The default is

@@ -81,23 +81,21 @@ func messageDone(tx storage.Writer, message inbox.Item, reader string, now int64
 // passAnswered moves the position as a pull would, up to the first message that is still to
 // be delivered. Otherwise, people who never pull would hold back retention (MSG-8).
 func passAnswered(tx storage.Writer, b inbox.BoundSubscription) error {
-	box, position := b.Subscription.Name, b.Binding.Position
 	if !b.OwnMailbox() || b.Subscription.Rules.Share == inbox.One {
 		return nil
 	}
-	for {
-		next, err := tx.NextAfter(box, position)
+	position := b.Binding.Position
+	for size := fewMessages; ; size = stepItems {
+		done, err := answeredRun(tx, b, position, size)
 		if err != nil {
 			return err
 		}
-		ack, found, err := tx.Ack(box, next)
-		if err != nil {
-			return err
+		if len(done) > 0 {
+			position = done[len(done)-1]
 		}
-		if !found || ack.Owner != b.Binding.Subscriber {
+		if len(done) < size {
 			break
 		}
-		position = next
 	}
 	if position == b.Binding.Position {
 		return nil
@@ -156,4 +154,24 @@ func markLetters(r storage.Reader, letters []Letter) error {
 		}
 	}
 	return err
+}
+
+// fewMessages is more than most readers answer before a pull has delivered them.
+const fewMessages = 8
+
+// answeredRun returns the next messages after a position, at most n, up to the first one that the reader has not acked.
+func answeredRun(r storage.Reader, b inbox.BoundSubscription, position int64, n int) (ids []int64, _ error) {
+	err := r.Scan(storage.Scan{Queue: b.Subscription.Name, After: position, Limit: n, HeadsOnly: true}, func(item inbox.Item) (bool, error) {
+		ids = append(ids, item.ID)
+		return true, nil
+	})
+	if err != nil || len(ids) == 0 {
+		return nil, err
+	}
+	acks, err := r.Acks(ids)
+	done := b.Answered(acks)
+	if open := slices.IndexFunc(ids, func(id int64) bool { return !slices.Contains(done, id) }); open >= 0 {
+		ids = ids[:open]
+	}
+	return ids, err
 }

@@ -26,8 +26,9 @@ type List struct {
 // List calls yield for the selected items, the oldest first. It reads page by page,
 // each from its own snapshot. So a slow yield blocks nobody (VIEW-12). Items that are
 // published after the start are left out. If the subscription is unknown, or Parked is
-// set and it reads another queue, the code is domain.NotFound (CMD-4). List reads no
-// more old items than Limit needs.
+// set and it reads another queue, the code is domain.NotFound (CMD-4). But with Parked, the
+// name of consumers also finds the subscription that was made for their second queue (LIB-2).
+// List reads no more old items than Limit needs.
 func (in *Inbox) List(ctx context.Context, l List, yield func(ItemView) error) error {
 	run := &listing{List: l}
 	for more, begun := true, false; more; {
@@ -66,15 +67,16 @@ func (l *listing) begin() (some bool, err error) {
 			Code: domain.NotFound, Text: "--subscription NAME is missing", Remedy: cmp.Or(remedy, "nobody subscribes to the queue "+domain.Shorten(l.Queue)),
 		}
 	}
-	if l.Subscription != "" {
-		if l.sub, err = requireSubscription(l.r, l.Subscription); err != nil {
-			return false, err
+	switch {
+	case l.Parked:
+		if l.sub, err = readerOf(l.r, l.Subscription, l.Queue); err == nil {
+			l.Subscription, err = l.sub.Name, readsQueue(l.sub, l.Queue)
 		}
+	case l.Subscription != "":
+		l.sub, err = requireSubscription(l.r, l.Subscription)
 	}
-	if l.Parked {
-		if err := readsQueue(l.sub, l.Queue); err != nil {
-			return false, err
-		}
+	if err != nil {
+		return false, err
 	}
 	if l.Limit == 0 {
 		return false, nil

@@ -6,22 +6,26 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/optimistic"
+	"github.com/tundish-go/tundish/internal/lib/bulk"
 	"github.com/tundish-go/tundish/internal/lib/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // This file has all probes for optional ports. [storage.Store] lists them for wrappers.
 
-func asStateReader(r storage.Reader) storage.StateReader     { return as[storage.StateReader](r) }
-func asStateWriter(w storage.Writer) storage.StateWriter     { return as[storage.StateWriter](w) }
-func asBulkReader(r storage.Reader) storage.BulkReader       { return as[storage.BulkReader](r) }
-func asSubscribed(r storage.Reader) storage.SubscribedReader { return as[storage.SubscribedReader](r) }
-func asAckRemover(w storage.Writer) storage.AckRemover       { return as[storage.AckRemover](w) }
-func asServerTx(w storage.Writer) serverTx                   { return as[serverTx](w) }
-func asIdentified(r storage.Reader) identified               { return as[identified](r) }
-func asOutbox(s storage.Store) storage.Outbox                { return as[storage.Outbox](s) }
-func asWatched(s storage.Store) storage.Watched              { return as[storage.Watched](s) }
-func asOptimist(s storage.Store) optimist                    { return private.Of[optimist](s) }
+func asStateReader(r storage.Reader) storage.StateReader      { return as[storage.StateReader](r) }
+func asStateWriter(w storage.Writer) storage.StateWriter      { return as[storage.StateWriter](w) }
+func asBulkReader(r storage.Reader) storage.BulkReader        { return as[storage.BulkReader](r) }
+func asSubscribed(r storage.Reader) storage.SubscribedReader  { return as[storage.SubscribedReader](r) }
+func asAckRemover(w storage.Writer) storage.AckRemover        { return as[storage.AckRemover](w) }
+func asServerTx(w storage.Writer) serverTx                    { return as[serverTx](w) }
+func asIdentified(r storage.Reader) identified                { return as[identified](r) }
+func asOutbox(s storage.Store) storage.Outbox                 { return as[storage.Outbox](s) }
+func asWatched(s storage.Store) storage.Watched               { return as[storage.Watched](s) }
+func asOptimist(s storage.Store) optimist                     { return private.Of[optimist](s) }
+func asFinder(r storage.Reader) storage.Finder                { return as[storage.Finder](r) }
+func asEndedLeases(r storage.Reader) storage.EndedLeaseReader { return as[storage.EndedLeaseReader](r) }
+func asBulkTx(r storage.Reader) bulk.Tx                       { return private.Of[bulk.Tx](r) }
 
 // as returns nil if v lacks the port.
 func as[Port any](v any) Port {
@@ -140,8 +144,8 @@ const minBulk = 6
 
 // putAll stores records in bulk if the store can, and else one by one.
 func putAll[T any](tx storage.Writer, records []T, one func(T) error, all func(storage.BulkWriter, []T) error) error {
-	if bulk, ok := tx.(storage.BulkWriter); ok && len(records) >= minBulk {
-		return all(bulk, records)
+	if server, ok := tx.(storage.BulkWriter); ok && len(records) >= minBulk {
+		return all(server, records)
 	}
 	for _, record := range records {
 		if err := one(record); err != nil {
@@ -153,8 +157,8 @@ func putAll[T any](tx storage.Writer, records []T, one func(T) error, all func(s
 
 // upcomingOf reads the facts of a consumer's transaction. Only a server sends the next n items too.
 func upcomingOf(r storage.Reader, c *Consumer, n int, leased []int64) (u storage.Upcoming, err error) {
-	if bulk, ok := r.(storage.BulkReader); ok {
-		u, err = bulk.Upcoming(c.Subscription, c.Subscriber, n, leased)
+	if server, ok := r.(storage.BulkReader); ok {
+		u, err = server.Upcoming(c.Subscription, c.Subscriber, n, leased)
 	} else {
 		u.Leases, err = r.LeasesOn(leased)
 	}
@@ -165,8 +169,8 @@ func upcomingOf(r storage.Reader, c *Consumer, n int, leased []int64) (u storage
 }
 
 func dedupesOf(r storage.Reader, queue string, ids []string) (records []inbox.Dedupe, err error) {
-	if bulk, ok := r.(storage.BulkReader); ok && len(ids) > 1 {
-		return bulk.DedupesOf(queue, ids)
+	if server, ok := r.(storage.BulkReader); ok && len(ids) > 1 {
+		return server.DedupesOf(queue, ids)
 	}
 	for _, id := range ids {
 		record, found, err := r.Dedupe(queue, id)

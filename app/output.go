@@ -38,8 +38,12 @@ func (p *pulling) passItems(r storage.Reader, plan inbox.Plan) error {
 		return nil
 	}
 	for _, batch := range plan.Batches {
-		for _, id := range batch.Items {
-			item, err := requireItem(r, id)
+		items := itemBatch{reader: r}
+		for i, id := range batch.Items {
+			item, found, err := items.first(batch.Items[i:])
+			if err == nil && !found {
+				err = noItem(id)
+			}
 			if err != nil {
 				return err
 			}

@@ -3,6 +3,7 @@ package app
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/tundish-go/tundish/domain"
@@ -73,4 +74,56 @@ func readsQueue(sub inbox.Subscription, queue string) error {
 		Code: domain.NotFound, Text: fmt.Sprintf("the subscription %q reads the queue %q, and not %q", sub.Name, sub.Rules.Queue, domain.Shorten(queue)),
 		Remedy: "name its queue",
 	}
+}
+
+// park stores the items whose last lease has ended as parked (PULL-6).
+func park(tx storage.Writer, sub inbox.Subscription, now int64) (inbox.Subscription, error) {
+	if !parks(sub) {
+		return sub, nil
+	}
+	n, err := tx.Park(sub.Name, parking(sub.Rules, now))
+	if err != nil || n == 0 {
+		return sub, err
+	}
+	sub.Unreported.Parked += n
+	return sub, tx.PutProgress(sub)
+}
+
+// parks reports whether time can park an item in a subscription.
+func parks(sub inbox.Subscription) bool { return sub.Broken == "" && sub.Rules.Share == inbox.One }
+
+// parkAll is park for the subscriptions of a queue. It returns them with their bindings.
+func parkAll(tx storage.Writer, queue string, now int64) ([]inbox.QueueReader, error) {
+	readers, err := readersOf(tx, queue)
+	if err != nil {
+		return nil, err
+	}
+	exhausted, err := mayBeExhausted(tx, readers, now)
+	for i := 0; i < len(readers) && err == nil; i++ {
+		if sub := &readers[i].Subscription; exhausted[sub.Name] {
+			*sub, err = park(tx, *sub, now)
+		}
+	}
+	return readers, err
+}
+
+// mayBeExhausted returns the subscriptions that may have items to park. A server tells in one round
+// trip which of them have.
+func mayBeExhausted(r storage.Reader, readers []inbox.QueueReader, now int64) (_ map[string]bool, err error) {
+	var ended inbox.LeaseExpiry
+	attempts := map[string]int64{}
+	for _, reader := range readers {
+		if sub := reader.Subscription; parks(sub) {
+			ended, attempts[sub.Name] = inbox.ParkLimits(sub.Rules, now)
+		}
+	}
+	names := slices.Collect(maps.Keys(attempts))
+	if server := asBulkTx(r); server != nil && len(names) > 0 {
+		names, err = server.Exhausted(attempts, ended)
+	}
+	found := make(map[string]bool, len(names))
+	for _, name := range names {
+		found[name] = true
+	}
+	return found, err
 }

@@ -42,11 +42,7 @@ func storeCalls(tx storage.Writer, calls []*publishCall, now int64) (stored int,
 	for _, call := range calls[1:] {
 		drafts = append(drafts, call.drafts...)
 	}
-	store := storeTogether
-	if len(drafts) == 1 {
-		store = storeEach
-	}
-	done, err := store(tx, drafts, now)
+	done, err := storeDrafts(tx, drafts, now)
 	if err != nil {
 		return 0, err
 	}
@@ -60,6 +56,14 @@ func storeCalls(tx storage.Writer, calls []*publishCall, now int64) (stored int,
 		call.done, done = done[:n:n], done[n:]
 	}
 	return stored, nil
+}
+
+// storeDrafts stores drafts of one queue.
+func storeDrafts(tx storage.Writer, drafts []Draft, now int64) ([]Published, error) {
+	if len(drafts) < 2 {
+		return storeEach(tx, drafts, now)
+	}
+	return storeTogether(tx, drafts, now)
 }
 
 // storeTogether does what storeEach does, with one lookup of dedupe ids and one insert.

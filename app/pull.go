@@ -143,6 +143,7 @@ type pulling struct {
 
 	render  func(inbox.Item) string // replaces templates and the default form; optional
 	claimed claimedItems            // what is known before the scan of the only subscription; optional
+	fair    *fairness               // replaces the order of PULL-1.4; optional
 
 	releases  bool     // due messages become items; otherwise they are ignored
 	notice    bool     // check for due messages first
@@ -240,8 +241,8 @@ func (p *pulling) plan(ctx context.Context, r storage.Reader, evaluate bool) (in
 func (p *pulling) window(ctx context.Context, r storage.Reader, b inbox.BoundSubscription, waiting, all int, evaluate bool) (inbox.Window, error) {
 	w := &windowBuilder{
 		reader: r, evaluator: p.evaluatorFor(b.Subscription), watch: p.watch, budget: p.pull.MaxBytes, evaluate: evaluate,
-		claimed: p.claimed,
-		window:  inbox.Window{Bound: b, Limit: p.pull.Limit, Program: p.pull.program(b.Subscription)},
+		claimed: p.claimed, fair: p.fair,
+		window: inbox.Window{Bound: b, Limit: p.pull.Limit, Program: p.pull.program(b.Subscription)},
 	}
 	var stop func()
 	w.ctx, w.renew, stop = p.watch.share(ctx, waiting, all)

@@ -127,11 +127,11 @@ func (p Purge) scheduled(tx storage.Writer, now int64) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
+	if err := forgetDedupes(tx, waiting, now); err != nil {
+		return 0, err
+	}
 	numbers := make([]int64, 0, len(waiting))
 	for _, s := range waiting {
-		if err := forgetDedupe(tx, s, now); err != nil {
-			return 0, err
-		}
 		numbers = append(numbers, s.Number)
 	}
 	return int64(len(numbers)), tx.Unschedule(numbers)

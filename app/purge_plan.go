@@ -71,7 +71,11 @@ func (p Purge) plan(r storage.Reader, now int64) (plan PurgePlan, err error) {
 	return plan, err
 }
 
+// readersOf returns the subscriptions of a queue with their bindings.
 func readersOf(r storage.Reader, queue string) (readers []inbox.QueueReader, err error) {
+	if server := asBulkTx(r); server != nil {
+		return server.Readers(queue)
+	}
 	subs, err := r.SubscriptionsOn(queue)
 	if err != nil {
 		return nil, err

@@ -21,9 +21,20 @@ func releaseScheduled(tx storage.Writer, queue string, bytes int, now int64) ([]
 	if err != nil {
 		return nil, err
 	}
+	records, err := dedupesOfScheduled(tx, due)
+	if err != nil {
+		return nil, err
+	}
 	var numbers, ids []int64
 	for _, s := range due {
-		id, err := releaseOne(tx, s, now)
+		if err := releasedAnswer(tx, s); err != nil {
+			return nil, err
+		}
+		id, err := tx.Insert(s.Released(now))
+		if record, ok := records[s.Number]; ok && err == nil { // a repeated publish returns the item's id from now on (TIME-5)
+			record.Item, record.Scheduled = id, 0
+			err = tx.PutDedupe(record)
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -57,24 +68,6 @@ func scheduledAs(r storage.Reader, number int64) (message inbox.Scheduled, err e
 		return false, nil
 	})
 	return message, err
-}
-
-// releaseOne stores the item of a message. A repeated publish returns the item's id
-// from now on (TIME-5).
-func releaseOne(tx storage.Writer, s inbox.Scheduled, now int64) (id int64, err error) {
-	if err := releasedAnswer(tx, s); err != nil {
-		return 0, err
-	}
-	id, err = tx.Insert(s.Released(now))
-	if err != nil || s.Dedupe == "" {
-		return id, err
-	}
-	record, ok, err := tx.Dedupe(s.Queue, s.Dedupe)
-	if err != nil || !ok || record.Scheduled != s.Number {
-		return id, err
-	}
-	record.Item, record.Scheduled = id, 0
-	return id, tx.PutDedupe(record)
 }
 
 // release turns the due messages that the last plan has found into items. Each queue

@@ -3,6 +3,7 @@ package app
 import (
 	"context"
 	"errors"
+	"maps"
 	"slices"
 
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -90,7 +91,7 @@ func (in *Inbox) insertPart(tx storage.Writer, bytes int, part insertion, v *fil
 	} else if len(t.gone) == 0 && t.count <= retention.Ceiling(last.left) {
 		return done, nil
 	}
-	done.loss, done.step, err = in.retain(tx, t, done.through, v)
+	done.loss, done.step, err = in.retain(tx, t, done.step, v)
 	return done, err
 }
 
@@ -116,30 +117,44 @@ func (in *Inbox) newTrim(tx storage.Writer, queue string, now int64, released []
 	return t, err
 }
 
-// retain removes items. The queue is known to have none up to the id after.
-func (in *Inbox) retain(tx storage.Writer, t trim, after int64, v *filterResults) (_ loss, s step, _ error) {
-	from := retention.Spared{Through: after}
-	excess, err := t.excess(tx, from)
+// retain removes items. Last is the step before it in this second.
+func (in *Inbox) retain(tx storage.Writer, t trim, last step, v *filterResults) (_ loss, next step, _ error) {
+	excess, err := t.excess(tx, retention.Spared{})
 	if err != nil || len(t.gone) == 0 && excess == 0 {
-		return loss{}, step{t.count, after}, err
+		last.left = t.count
+		return loss{}, last, err
 	}
 	readers, err := parkAll(tx, t.queue, t.now)
 	if err != nil {
-		return loss{}, s, err
+		return loss{}, next, err
 	}
-	r, err := t.choose(tx, from, excess, readers)
-	if s.through = after; err == nil && len(t.deadLetters(r)) > 0 {
-		r, err = t.chooseAroundDeadLetters(tx, readers)
-	} else if len(t.gone) == 0 && len(r.items) > 0 {
-		s.through = r.items[len(r.items)-1]
+	var spared retention.Spared
+	if t.limits.sparing && excess > 0 && len(readers) > 0 {
+		if spared, err = loadSpared(tx, t.queue, t.now); err == nil && spared.Count > 0 {
+			excess, err = t.excess(tx, spared)
+		}
+		if err != nil {
+			return loss{}, next, err
+		}
 	}
+
+	after := spared.Through
+	if last.spared == spared.Through {
+		after = max(after, last.through)
+	}
+	r, err := t.choose(tx, after, excess, readers)
+	if err == nil && len(r.spared) > 0 {
+		spared = spared.With(r.spared, r.sparedLeases, t.now)
+		err = storeSpared(tx, t.queue, spared)
+	}
+	next = step{through: max(after, r.passed), spared: spared.Through}
 	if !r.full {
-		s.left = t.count + int64(len(t.gone)-len(r.items))
+		next.left = t.count + int64(len(t.gone)-len(r.items))
 	}
 	if err != nil || len(r.items) == 0 {
-		return loss{}, s, err
+		return loss{}, next, err
 	}
-	return t.loss(r, readers), s, in.remove(tx, t.queue, t.now, r, readers, v)
+	return t.loss(r, readers), next, in.remove(tx, t.queue, t.now, r, readers, v)
 }
 
 // aged returns at most so many ids of items that are too old, ascending.
@@ -149,49 +164,6 @@ func aged(tx storage.Reader, queue string, limits inbox.Retention, now int64, mo
 		return nil, nil
 	}
 	return tx.Older(queue, before, most)
-}
-
-// parkAll stores which items are parked by now in the subscriptions of a queue, and
-// returns the facts that retention needs (PULL-6).
-func parkAll(tx storage.Writer, queue string, now int64) ([]inbox.QueueReader, error) {
-	subs, err := tx.SubscriptionsOn(queue)
-	if err != nil {
-		return nil, err
-	}
-	readers := make([]inbox.QueueReader, 0, len(subs))
-	for _, sub := range subs {
-		r := inbox.QueueReader{Subscription: sub}
-		if r.Bindings, err = tx.Bindings(sub.Name); err != nil {
-			return nil, err
-		}
-		if sub.Rules.Share == inbox.One {
-			if r.Subscription, err = park(tx, sub, now); err != nil {
-				return nil, err
-			}
-			open, err := tx.Leases(sub.Name, storage.LeaseQuery{State: storage.OpenLease, Limit: 1})
-			if err != nil {
-				return nil, err
-			}
-			if len(open) > 0 {
-				r.LowestOpen = open[0].Item
-			}
-		}
-		readers = append(readers, r)
-	}
-	return readers, nil
-}
-
-// park stores the items whose last lease has ended as parked (PULL-6).
-func park(tx storage.Writer, sub inbox.Subscription, now int64) (inbox.Subscription, error) {
-	if sub.Broken != "" || sub.Rules.Share != inbox.One {
-		return sub, nil
-	}
-	n, err := tx.Park(sub.Name, parking(sub.Rules, now))
-	if err != nil || n == 0 {
-		return sub, err
-	}
-	sub.Unreported.Parked += n
-	return sub, tx.PutProgress(sub)
 }
 
 // remove counts the losses, deletes the items, and moves the positions.
@@ -229,39 +201,47 @@ func snapshot(readers []inbox.QueueReader) []inbox.QueueReader {
 
 // advance moves the positions that are before a removed item (RET-2).
 func advance(tx storage.Reader, queue string, removed []int64, readers []inbox.QueueReader) error {
-	memo := map[int64]int64{}
-	move := func(position *int64) error {
-		if *position >= removed[len(removed)-1] {
-			return nil
-		}
-		to, known := memo[*position]
-		if !known {
-			next, err := tx.NextAfter(queue, *position)
-			if err != nil {
-				return err
-			}
-			to = inbox.Advance(*position, removed, next)
-			memo[*position] = to
-		}
-		*position = to
-		return nil
+	moved, err := advanced(tx, queue, removed, readers)
+	if err != nil {
+		return err
 	}
 	for i := range readers {
-		if err := move(&readers[i].Subscription.Scan); err != nil {
-			return err
-		}
+		readers[i].Subscription.Scan = moved[readers[i].Subscription.Scan]
 		for j := range readers[i].Bindings {
 			b := &readers[i].Bindings[j]
 			from := b.Position
-			if err := move(&b.Position); err != nil {
-				return err
-			}
+			b.Position = moved[from]
 			if b.Position != from && readers[i].Subscription.Rules.Select == inbox.LatestPerKey {
 				b.Judged = inbox.Span{} // it was about the item that is gone
 			}
 		}
 	}
 	return nil
+}
+
+// advanced returns the new value for each position of the readers. All positions before the same
+// kept item need one query.
+func advanced(tx storage.Reader, queue string, removed []int64, readers []inbox.QueueReader) (_ map[int64]int64, err error) {
+	moved := map[int64]int64{}
+	for _, r := range readers {
+		moved[r.Subscription.Scan] = r.Subscription.Scan
+		for _, b := range r.Bindings {
+			moved[b.Position] = b.Position
+		}
+	}
+	next := int64(-1) // the first kept item after the position; 0 if there is none
+	for _, position := range slices.Sorted(maps.Keys(moved)) {
+		if position >= removed[len(removed)-1] {
+			break
+		}
+		if next != 0 && position >= next {
+			if next, err = tx.NextAfter(queue, position); err != nil {
+				return nil, err
+			}
+		}
+		moved[position] = inbox.Advance(position, removed, next)
+	}
+	return moved, nil
 }
 
 func putChanged(tx storage.Writer, before, after []inbox.QueueReader) error {

@@ -23,9 +23,12 @@ type trim struct {
 
 // removal has items to remove, ascending, and the leases on them.
 type removal struct {
-	items  []int64
-	leases []inbox.Lease
-	full   bool // it has looked at as many items as a publish may remove
+	items        []int64
+	leases       []inbox.Lease
+	spared       []int64       // items over the limit that stay, ascending (RET-6)
+	sparedLeases []inbox.Lease // on these
+	passed       int64         // the last item that the count limit has removed or spared; 0 for none
+	full         bool          // it has looked at as many items as a publish may remove
 }
 
 // excess returns how many items after the spared ones are over the limits of all owners.
@@ -35,72 +38,55 @@ func (t trim) excess(r storage.Reader, s retention.Spared) (int64, error) {
 	return unheld(r, t.queue, t.held.Over(t.limits.Retention), t.gone, s.Through, count, excess, t.now)
 }
 
-// choose returns the items that are gone, and at most excess of the oldest after the spared ones
-// that no subscriber holds back.
-func (t trim) choose(r storage.Reader, s retention.Spared, excess int64, readers []inbox.QueueReader) (chosen removal, err error) {
-	chosen.items = slices.Clone(t.gone)
-	var newest int64
-	if excess > 0 {
-		if newest, err = r.Newest(t.queue); err != nil {
-			return chosen, err
-		}
-	}
-	if hold := inbox.Hold(readers, newest); hold > s.Through {
-		scan := storage.Scan{Queue: t.queue, After: s.Through, Through: hold, Limit: int(excess) + len(t.gone), HeadsOnly: true}
-		err = r.Scan(scan, func(item inbox.Item) (bool, error) {
-			if _, found := slices.BinarySearch(t.gone, item.ID); !found {
-				chosen.items = append(chosen.items, item.ID)
-				excess--
-			}
-			return excess > 0, nil
-		})
-	}
-	if err != nil || len(chosen.items) == 0 {
+// choose returns the items that are gone, and what the count limit makes of the excess oldest ones after an id.
+func (t trim) choose(r storage.Reader, after, excess int64, readers []inbox.QueueReader) (chosen removal, err error) {
+	oldest, err := t.oldest(r, after, excess, readers)
+	if err != nil || len(t.gone)+len(oldest) == 0 {
 		return chosen, err
 	}
+	leases, err := r.LeasesOn(slices.Concat(t.gone, oldest))
+	if err != nil {
+		return chosen, err
+	}
+	removed, spared := retention.Sift(oldest, leases, readers, t.limits.sparing, t.now)
+	sifted := len(removed) + len(spared)
+	chosen = removal{items: slices.Concat(t.gone, removed), spared: spared, full: len(t.gone)+sifted >= t.most}
 	slices.Sort(chosen.items)
-	chosen.full = len(chosen.items) >= t.most
-	chosen.leases, err = r.LeasesOn(chosen.items)
-	return chosen, err
+	if sifted > 0 {
+		chosen.passed = oldest[sifted-1]
+	}
+	chosen.leases, chosen.sparedLeases = leasesAmong(leases, chosen.items), leasesAmong(leases, spared)
+	return chosen, nil
 }
 
-// deadLetters returns those of the chosen items that the limit spares.
-func (t trim) deadLetters(chosen removal) map[int64]bool {
-	return t.parked(chosen, func(l inbox.Lease) bool { return t.limits.byDefault && retention.Spares(l, t.now) })
-}
-
-// parked returns the items that the count limit has chosen, and that have such a parked lease.
-func (t trim) parked(chosen removal, such func(inbox.Lease) bool) map[int64]bool {
-	dead := map[int64]bool{}
-	for _, l := range chosen.leases {
-		if _, gone := slices.BinarySearch(t.gone, l.Item); !gone && l.Parked && such(l) {
-			dead[l.Item] = true
+// leasesAmong returns those of the leases that are on the items, which are ascending.
+func leasesAmong(leases []inbox.Lease, items []int64) (among []inbox.Lease) {
+	for _, l := range leases {
+		if _, found := slices.BinarySearch(items, l.Item); found {
+			among = append(among, l)
 		}
 	}
-	return dead
+	return among
 }
 
-// chooseAroundDeadLetters is choose for a queue whose oldest items include dead letters (RET-6).
-func (t trim) chooseAroundDeadLetters(tx storage.Writer, readers []inbox.QueueReader) (removal, error) {
-	s, err := loadSpared(tx, t.queue, t.now)
-	if err != nil {
-		return removal{}, err
+// oldest returns at most n items after an id that all subscribers have passed, and that are not gone.
+func (t trim) oldest(r storage.Reader, after, n int64, readers []inbox.QueueReader) (items []int64, err error) {
+	if n == 0 {
+		return nil, nil
 	}
-	excess, err := t.excess(tx, s)
-	if err != nil {
-		return removal{}, err
+	newest, err := r.Newest(t.queue)
+	floor := inbox.Hold(readers, newest)
+	if err != nil || floor <= after {
+		return nil, err
 	}
-	chosen, err := t.choose(tx, s, excess, readers)
-	dead := t.deadLetters(chosen)
-	if err != nil || len(dead) == 0 {
-		return chosen, err
-	}
-	for item := range dead {
-		s.Through, s.Count = max(s.Through, item), s.Count+1
-	}
-	chosen.items = slices.DeleteFunc(chosen.items, func(item int64) bool { return dead[item] })
-	chosen.leases = slices.DeleteFunc(chosen.leases, func(l inbox.Lease) bool { return dead[l.Item] })
-	return chosen, storeSpared(tx, t.queue, s)
+	scan := storage.Scan{Queue: t.queue, After: after, Through: floor, Limit: int(n) + len(t.gone), HeadsOnly: true}
+	err = r.Scan(scan, func(item inbox.Item) (bool, error) {
+		if _, gone := slices.BinarySearch(t.gone, item.ID); !gone {
+			items = append(items, item.ID)
+		}
+		return int64(len(items)) < n, nil
+	})
+	return items, err
 }
 
 // sparedName cannot be the name of a failure, because no subscription's name has a slash.
@@ -109,11 +95,11 @@ func sparedName(queue string) string { return inbox.FailurePrefix + "spared/" + 
 func loadSpared(r storage.Reader, queue string, now int64) (s retention.Spared, _ error) {
 	states := asStateReader(r)
 	if states == nil {
-		return retention.Spared{Since: now}, nil
+		return retention.NewSpared(now), nil
 	}
 	state, err := states.State(sparedName(queue))
 	if json.Unmarshal(state.Data, &s) != nil {
-		return retention.Spared{Since: now}, err
+		return retention.NewSpared(now), err
 	}
 	return s.At(now), err
 }

@@ -21,7 +21,8 @@ type retained struct {
 // step is what the last removal has left. Its zero value says nothing.
 type step struct {
 	left    int64 // items; 0 if it has not removed all that it could
-	through int64 // no item up to this id is left, so the next need not pass a server's dead rows
+	through int64 // only spared items are left up to this id, so the next need not pass a server's dead rows
+	spared  int64 // the last spared item; through holds only while the stored record ends there
 }
 
 // lately remembers what retention has found in the current second. It is forgotten so soon because
@@ -62,11 +63,13 @@ type queueLimits struct {
 	inbox.Retention
 	byDefault bool // nobody is known to have chosen them (RET-6)
 	inSteps   bool // it is certain that nobody has (RET-7)
+	sparing   bool // they are the default or higher, and so remove items around dead letters and waiting jobs (RET-6)
 }
 
 func (in *Inbox) limitsOf(queue string) queueLimits {
 	l := queueLimits{Retention: in.retention(queue)}
 	l.byDefault = l.Retention == inbox.DefaultRetention() && (in.configured == nil || !in.configured(queue))
 	l.inSteps = l.byDefault && in.configured != nil
+	l.sparing = l.byDefault || l.KeepsMore()
 	return l
 }

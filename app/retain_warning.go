@@ -4,25 +4,30 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"maps"
 	"slices"
 
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/lib/trouble"
 )
 
-// loss is a removal that no pull will report, by a limit that nobody chose (RET-6).
+// loss is a removal that no pull will report, and that nobody may expect (RET-6).
 type loss struct {
 	unsubscribed bool
 	deadLetters  []int64 // ascending
 }
 
-func (t trim) loss(r removal, readers []inbox.QueueReader) loss {
-	if !t.limits.byDefault || len(t.held) > 0 || len(r.items) == len(t.gone) {
-		return loss{}
+func (t trim) loss(r removal, readers []inbox.QueueReader) (l loss) {
+	if !t.limits.sparing || len(r.items) == len(t.gone) {
+		return l
 	}
-	dead := t.parked(r, func(inbox.Lease) bool { return true })
-	return loss{len(readers) == 0, slices.Sorted(maps.Keys(dead))}
+	l.unsubscribed = len(readers) == 0 && t.limits.byDefault && len(t.held) == 0
+	for _, lease := range r.leases {
+		if _, gone := slices.BinarySearch(t.gone, lease.Item); lease.Parked && !gone {
+			l.deadLetters = append(l.deadLetters, lease.Item)
+		}
+	}
+	l.deadLetters = slices.Compact(l.deadLetters)
+	return l
 }
 
 // warnOf reports committed losses. A queue without a subscription is named only once.
@@ -30,7 +35,7 @@ func (in *Inbox) warnOf(ctx context.Context, all []retained) {
 	for _, r := range all {
 		l := r.loss
 		if n := len(l.deadLetters); n > 0 {
-			warn(ctx, "the default limit removed dead letters older than a week from the queue %q: %d of the items %d to %d; unpark them sooner, or set max_items",
+			warn(ctx, "the count limit removed dead letters older than a week from the queue %q: %d of the items %d to %d; unpark them sooner, or raise max_items",
 				r.queue, n, l.deadLetters[0], l.deadLetters[n-1])
 		}
 		if !l.unsubscribed {

@@ -72,23 +72,46 @@ func (in *Inbox) Unschedule(ctx context.Context, number int64) error {
 		if !found {
 			return missing
 		}
-		if err := forgetDedupe(tx, message, in.now()); err != nil {
+		if err := forgetDedupes(tx, []inbox.Scheduled{message}, in.now()); err != nil {
 			return err
 		}
 		return tx.Unschedule([]int64{number})
 	})
 }
 
-// forgetDedupe frees the dedupe id of a message. Its record gets an old time, so it has
-// no effect and is deleted with the next old ones.
-func forgetDedupe(tx storage.Writer, s inbox.Scheduled, now int64) error {
-	if s.Dedupe == "" {
-		return nil
-	}
-	record, ok, err := tx.Dedupe(s.Queue, s.Dedupe)
-	if err != nil || !ok || record.Scheduled != s.Number {
+// forgetDedupes frees the dedupe ids of messages of one queue. Their records get an old time, so
+// they have no effect and are deleted with the next old ones.
+func forgetDedupes(tx storage.Writer, messages []inbox.Scheduled, now int64) error {
+	records, err := dedupesOfScheduled(tx, messages)
+	if err != nil {
 		return err
 	}
-	record.At = now - inbox.DedupeTTL
-	return tx.PutDedupe(record)
+	freed := make([]inbox.Dedupe, 0, len(records))
+	for _, record := range records {
+		record.At = now - inbox.DedupeTTL
+		freed = append(freed, record)
+	}
+	return putAll(tx, freed, tx.PutDedupe, storage.BulkWriter.PutDedupes)
+}
+
+// dedupesOfScheduled returns the records that still name messages of one queue, by their numbers.
+func dedupesOfScheduled(r storage.Reader, messages []inbox.Scheduled) (map[int64]inbox.Dedupe, error) {
+	var ids []string
+	idOf := map[int64]string{}
+	for _, s := range messages {
+		if s.Dedupe != "" {
+			ids, idOf[s.Number] = append(ids, s.Dedupe), s.Dedupe
+		}
+	}
+	if len(ids) == 0 {
+		return nil, nil
+	}
+	records, err := dedupesOf(r, messages[0].Queue, ids)
+	byNumber := make(map[int64]inbox.Dedupe, len(records))
+	for _, record := range records {
+		if idOf[record.Scheduled] == record.ID {
+			byNumber[record.Scheduled] = record
+		}
+	}
+	return byNumber, err
 }

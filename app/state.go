@@ -144,7 +144,7 @@ func (c StateChange) commit(tx storage.Writer, drafts []Draft, outdated withdraw
 	if done.Withdrawn, err = outdated.apply(tx, now); err != nil {
 		return done, err
 	}
-	published, err := storeEach(tx, drafts, now)
+	published, err := storeDrafts(tx, drafts, now)
 	if err != nil {
 		return done, err
 	}

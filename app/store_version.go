@@ -15,7 +15,9 @@ func (p *pulling) forget(r storage.Reader) error {
 	}
 	content, err := named.Content()
 	if err == nil && content != p.content {
-		clear(p.evaluators)
+		if p.content != nil { // a wrapper may have hidden it from the snapshot
+			clear(p.evaluators)
+		}
 		p.content = content
 	}
 	return err

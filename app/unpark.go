@@ -1,6 +1,7 @@
 package app
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -9,7 +10,9 @@ import (
 
 // Unpark makes parked items deliverable again, all or none (ACK-3).
 type Unpark struct {
-	Items        []int64 // repeated ids count once
+	Items []int64 // repeated ids count once
+	// Subscription may be the name of consumers that read several queues. Each item is then unparked
+	// in the subscription that was made for its queue (LIB-2).
 	Subscription string
 }
 
@@ -24,53 +27,72 @@ func (in *Inbox) Unpark(ctx context.Context, u Unpark) ([]int64, error) {
 		return nil, err
 	}
 	items := distinct(u.Items)
-	err := in.store.Update(ctx, func(tx storage.Writer) error {
-		sub, err := requireSubscription(tx, u.Subscription)
-		if err != nil {
-			return err
-		}
-		if err := usable(sub); err != nil {
-			return err
-		}
-		now := in.now()
-		if sub, err = park(tx, sub, now); err != nil {
-			return err
-		}
-		for _, id := range items {
-			if err := unparkOne(tx, sub, id, now); err != nil {
-				return err
-			}
-		}
-		return nil
-	})
+	err := in.store.Update(ctx, func(tx storage.Writer) error { return unpark(tx, u.Subscription, items, in.now()) })
 	if err != nil {
 		return nil, err
 	}
 	return items, nil
 }
 
-func unparkOne(tx storage.Writer, sub inbox.Subscription, id, now int64) error {
-	item, err := requireItem(tx, id)
+// unpark reads and writes all items together, which saves round trips under the lock.
+func unpark(tx storage.Writer, name string, items []int64, now int64) error {
+	claims, err := withClaims(tx, items)
 	if err != nil {
 		return err
 	}
+	readers := map[string]inbox.Subscription{} // by queue
+	var parked, freed []inbox.Lease
+	for _, id := range items {
+		item, err := requireItem(claims, id)
+		if err != nil {
+			_, noReader := usableReader(tx, name, "", now)
+			return cmp.Or(noReader, err)
+		}
+		sub, known := readers[item.Queue]
+		if !known {
+			if sub, err = usableReader(tx, name, item.Queue, now); err != nil {
+				return err
+			}
+			readers[item.Queue] = sub
+		}
+		lease, free, err := unparkedLease(claims, sub, item, now)
+		if err != nil {
+			return err
+		}
+		parked, freed = append(parked, lease), append(freed, free)
+	}
+	if err := forgetFailures(tx, parked...); err != nil {
+		return err
+	}
+	return putAll(tx, freed, tx.PutLease, storage.BulkWriter.PutLeases)
+}
+
+// usableReader is readerOf for a change of leases. It first stores what is parked by now (PULL-6).
+func usableReader(tx storage.Writer, name, queue string, now int64) (inbox.Subscription, error) {
+	sub, err := readerOf(tx, name, queue)
+	if err != nil {
+		return sub, err
+	}
+	if err := usable(sub); err != nil {
+		return sub, err
+	}
+	return park(tx, sub, now)
+}
+
+// unparkedLease returns the lease of a parked item, and the one that replaces it.
+func unparkedLease(r storage.Reader, sub inbox.Subscription, item inbox.Item, now int64) (parked, free inbox.Lease, err error) {
 	if item.Queue != sub.Rules.Queue {
-		return otherQueue(sub, item)
+		return parked, free, otherQueue(sub, item)
+	}
+	parked, found, err := r.Lease(sub.Name, item.ID)
+	if err != nil {
+		return parked, free, err
 	}
 	var known *inbox.Lease
-	lease, ok, err := tx.Lease(sub.Name, id)
-	if err != nil {
-		return err
+	if found {
+		known = &parked
 	}
-	if ok {
-		known = &lease
-	}
-	free, err := inbox.DecideUnpark(sub, id, known, now)
-	if err != nil {
-		return err
-	}
-	if err := forgetFailures(tx, lease); err != nil {
-		return err
-	}
-	return tx.PutLease(free)
+	free, err = inbox.DecideUnpark(sub, item.ID, known, now)
+	parked.Parked = true // also if it was read before that was stored
+	return parked, free, err
 }

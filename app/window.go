@@ -22,6 +22,7 @@ type windowBuilder struct {
 	watch     watch
 	budget    int // bytes of the whole output
 	evaluate  bool
+	fair      *fairness // nil unless the window is a consumer's
 
 	window   inbox.Window
 	only     *string      // the key of the items to look at; nil for all
@@ -39,7 +40,11 @@ func (w *windowBuilder) name() string        { return w.window.Bound.Subscriptio
 // build fills the window.
 func (w *windowBuilder) build() (inbox.Window, error) {
 	w.window.Through = w.window.Bound.Position()
-	if err := w.retries(); err != nil {
+	addRetries := w.lowestRetries
+	if w.fair != nil {
+		addRetries = w.longestDueRetries
+	}
+	if err := addRetries(); err != nil {
 		return w.window, err
 	}
 	if !w.done && w.window.Bound.Newest > w.window.Bound.Position() {
@@ -47,71 +52,10 @@ func (w *windowBuilder) build() (inbox.Window, error) {
 			return w.window, err
 		}
 	}
+	if w.fair != nil {
+		w.shareSlots()
+	}
 	return w.window, w.unacked()
-}
-
-// retries adds items with ended leases, and counts those to be parked (PULL-1, PULL-6).
-func (w *windowBuilder) retries() error {
-	if w.rules().Share != inbox.One || w.window.Bound.Subscription.IsRoute() { // a route grants no leases
-		return nil
-	}
-	expiry := inbox.LeaseExpiryAt(w.evaluator.now)
-	ended := storage.LeaseQuery{State: storage.OpenLease, Ended: &expiry, Limit: stepItems + 1}
-	leases, err := w.reader.Leases(w.name(), ended)
-	if err != nil || len(leases) == 0 {
-		return err
-	}
-	if w.window.Parked, err = w.reader.CountLeases(w.name(), parking(*w.rules(), w.evaluator.now)); err != nil {
-		return err
-	}
-	if w.window.Parked > 0 && len(leases) > stepItems {
-		ended.BelowAttempts = w.rules().MaxAttempts // items to be parked must not use up the limit
-		if leases, err = w.reader.Leases(w.name(), ended); err != nil {
-			return err
-		}
-	}
-	if leases, err = w.lapsedRetries(leases); err != nil {
-		return err
-	}
-	for _, lease := range leases {
-		if !lease.Retryable(*w.rules(), w.evaluator.now) {
-			continue
-		}
-		text, ok, err := w.retryText(lease.Item)
-		if err != nil {
-			return err
-		}
-		if !ok {
-			w.window.More, w.done = true, true
-			return nil
-		}
-		w.window.Retries = append(w.window.Retries, inbox.Retry{Item: lease.Item, Attempts: lease.Attempts, Text: text})
-		if w.full(text) {
-			return nil
-		}
-	}
-	return nil
-}
-
-func (w *windowBuilder) retryText(id int64) (text string, ok bool, err error) {
-	if text, ok = w.evaluator.texts[id]; ok || !w.evaluate {
-		return text, ok, nil
-	}
-	item, found, err := w.reader.Item(id)
-	if err != nil || !found {
-		return "", false, err
-	}
-	if err := w.evaluator.compile(); err != nil {
-		return "", false, err
-	}
-	ok = w.timed(func(final bool) (ok bool) {
-		text, ok = w.evaluator.text(w.ctx, item, final)
-		return ok
-	})
-	if ok {
-		w.evaluator.texts[id] = text
-	}
-	return text, ok, nil
 }
 
 // full counts a text and reports whether the window has enough for any plan: one item

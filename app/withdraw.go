@@ -49,17 +49,8 @@ func (w withdrawal) apply(tx storage.Writer, now int64) (removed []int64, err er
 	if err != nil {
 		return nil, err
 	}
-	for _, id := range w.items {
-		unread, err := w.unread(tx, id, readers, now)
-		if err != nil {
-			return nil, err
-		}
-		if unread {
-			removed = append(removed, id)
-		}
-	}
-	if len(removed) == 0 {
-		return nil, nil
+	if removed, err = w.unread(tx, readers, now); err != nil || len(removed) == 0 {
+		return nil, err
 	}
 	before := snapshot(readers)
 	if err := removeItems(tx, w.queue, removed); err != nil {
@@ -71,20 +62,36 @@ func (w withdrawal) apply(tx storage.Writer, now int64) (removed []int64, err er
 	return removed, putChanged(tx, before, readers)
 }
 
-func (w withdrawal) unread(r storage.Reader, id int64, readers []inbox.QueueReader, now int64) (bool, error) {
-	item, found, err := r.Item(id)
-	if err != nil || !found || item.Queue != w.queue {
-		return false, err
-	}
-	acks, err := r.Acks([]int64{id})
+// unread returns those of the items that can still be withdrawn.
+func (w withdrawal) unread(r storage.Reader, readers []inbox.QueueReader, now int64) (unread []int64, _ error) {
+	allAcks, err := r.Acks(w.items)
 	if err != nil {
-		return false, err
+		return nil, err
 	}
-	leases, err := r.LeasesOn([]int64{id})
-	readers = slices.DeleteFunc(slices.Clone(readers), func(reader inbox.QueueReader) bool {
+	allLeases, err := r.LeasesOn(w.items)
+	if err != nil {
+		return nil, err
+	}
+	items := itemBatch{reader: r}
+	for i, id := range w.items {
+		item, found, err := items.first(w.items[i:])
+		if err != nil {
+			return nil, err
+		}
+		acks := slices.DeleteFunc(slices.Clone(allAcks), func(a inbox.Ack) bool { return a.Item != id })
+		leases := slices.DeleteFunc(slices.Clone(allLeases), func(l inbox.Lease) bool { return l.Item != id })
+		if found && item.Queue == w.queue && inbox.Withdrawn(id, w.matching(id, readers), acks, leases, now) {
+			unread = append(unread, id)
+		}
+	}
+	return unread, nil
+}
+
+// matching returns the readers whose filters may match an item.
+func (w withdrawal) matching(id int64, readers []inbox.QueueReader) []inbox.QueueReader {
+	return slices.DeleteFunc(slices.Clone(readers), func(reader inbox.QueueReader) bool {
 		sub := reader.Subscription
 		e := w.filters.evaluators[sub.Name]
 		return e != nil && e.rules.Filter == sub.Rules.Filter && !w.filters.matches(sub.Name, id)
 	})
-	return inbox.Withdrawn(id, readers, acks, leases, now), err
 }

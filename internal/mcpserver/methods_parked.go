@@ -24,16 +24,11 @@ type deadLetterRow struct {
 func (s *methodServer) deadLetters(ctx context.Context, input deadLettersInput) ([]deadLetterRow, error) {
 	rows := []deadLetterRow{}
 	err := s.work(ctx, func(svc *service.Service) error {
-		return service.DeadLetters(ctx, svc.Inbox, input.Subscription, cmp.Or(input.Limit, mostRows), func(v app.ItemView) error {
-			row := deadLetterRow{Item: v.ID, Queue: v.Queue, Key: v.Key, Payload: v.Payload}
-			for _, f := range v.Failures {
-				if f.Subscription == input.Subscription {
-					row.Error = f.Error
-				}
-			}
-			rows = append(rows, row)
-			return nil
-		})
+		letters, err := service.DeadLetters(ctx, svc.Inbox, input.Subscription, cmp.Or(input.Limit, mostRows))
+		for _, letter := range letters {
+			rows = append(rows, deadLetterRow{Item: letter.ID, Queue: letter.Queue, Key: letter.Key, Payload: letter.Payload, Error: letter.Error})
+		}
+		return err
 	})
 	return rows, err
 }

@@ -1,6 +1,7 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -8,41 +9,88 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/worker"
 )
 
-// DeadLetters calls yield for the newest items that are parked in a subscription, the oldest first.
-// A negative limit means all (VIEW-10).
-func DeadLetters(ctx context.Context, in *app.Inbox, subscription string, limit int64, yield func(app.ItemView) error) error {
-	if err := inbox.CheckSubscription(subscription); err != nil {
-		return err
+// DeadLetter is a parked item, with its last error if one was stored.
+type DeadLetter struct {
+	inbox.Item
+	Error string
+}
+
+// DeadLetters returns the newest items that are parked under a name, the oldest first. A negative limit
+// means all (VIEW-10).
+func DeadLetters(ctx context.Context, in *app.Inbox, name string, limit int64) (letters []DeadLetter, _ error) {
+	subs, err := subscriptionsFor(ctx, in, name)
+	if err != nil {
+		return nil, err
+	}
+	for _, sub := range subs {
+		err := listParked(ctx, in, sub, limit, func(v app.ItemView) {
+			letter := DeadLetter{Item: v.Item}
+			for _, f := range v.Failures {
+				if f.Subscription == sub.Subscription {
+					letter.Error = f.Error
+				}
+			}
+			letters = append(letters, letter)
+		})
+		if err != nil {
+			return nil, err
+		}
+	}
+	slices.SortFunc(letters, func(a, b DeadLetter) int { return cmp.Compare(a.ID, b.ID) })
+	if surplus := int64(len(letters)) - limit; limit >= 0 && surplus > 0 {
+		letters = letters[surplus:]
+	}
+	return letters, nil
+}
+
+// subscriptionsFor returns the subscription with a name, and those that consumers with this name got
+// for other queues (LIB-2.10).
+func subscriptionsFor(ctx context.Context, in *app.Inbox, name string) ([]app.SubscriptionStatus, error) {
+	if err := inbox.CheckSubscription(name); err != nil {
+		return nil, err
 	}
 	all, err := in.Overview(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	for _, sub := range all.Subscriptions {
-		if sub.Subscription == subscription {
-			return in.List(ctx, app.List{Queue: sub.Queue, Parked: true, Subscription: subscription, Limit: limit}, yield)
-		}
+	subs := slices.DeleteFunc(all.Subscriptions, func(sub app.SubscriptionStatus) bool { return !worker.MadeFor(name, sub.Subscription, sub.Queue) })
+	if len(subs) == 0 {
+		return nil, &domain.Error{Code: domain.NotFound, Text: fmt.Sprintf("there is no subscription %q", name), Remedy: "tundish status --all lists them"}
 	}
-	return &domain.Error{Code: domain.NotFound, Text: fmt.Sprintf("there is no subscription %q", subscription), Remedy: "tundish status --all lists them"}
+	return subs, nil
+}
+
+func listParked(ctx context.Context, in *app.Inbox, sub app.SubscriptionStatus, limit int64, yield func(app.ItemView)) error {
+	return in.List(ctx, app.List{Queue: sub.Queue, Parked: true, Subscription: sub.Subscription, Limit: limit}, func(v app.ItemView) error {
+		yield(v)
+		return nil
+	})
 }
 
 // unparkBatch keeps a transaction short enough for other writers to wait for it.
 const unparkBatch = 100
 
-// UnparkAll unparks the items that are parked in a subscription now. It returns those that it has
+// UnparkAll unparks the items that are parked under a name now. It returns those that it has
 // unparked, also with an error (ACK-3).
-func UnparkAll(ctx context.Context, in *app.Inbox, subscription string) (done []int64, err error) {
-	var parked []int64
-	err = DeadLetters(ctx, in, subscription, -1, func(v app.ItemView) error {
-		parked = append(parked, v.ID)
-		return nil
-	})
+func UnparkAll(ctx context.Context, in *app.Inbox, name string) (done []int64, _ error) {
+	subs, err := subscriptionsFor(ctx, in, name)
 	if err != nil {
 		return nil, err
 	}
-	return unparkInBatches(ctx, in, subscription, parked, unparkBatch)
+	for _, sub := range subs {
+		var parked []int64
+		if err := listParked(ctx, in, sub, -1, func(v app.ItemView) { parked = append(parked, v.ID) }); err != nil {
+			return done, err
+		}
+		unparked, err := unparkInBatches(ctx, in, sub.Subscription, parked, unparkBatch)
+		if done = append(done, unparked...); err != nil {
+			return done, err
+		}
+	}
+	return done, nil
 }
 
 // unparkInBatches passes over items that were acked, unparked or removed meanwhile.

@@ -1,6 +1,7 @@
 package porttest
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"testing"
@@ -14,6 +15,7 @@ func leaseTopics() []topic {
 		{"OBJ-4 lease", testLease},
 		{"PULL-6 lease queries", testLeaseQueries},
 		{"PULL-6 park", testPark},
+		{"LIB-2 the leases that ended first", testEndedLeasesIncludeTheFirstOnes},
 		{"SUB-2 remove leases", testRemoveLeases},
 	}
 }
@@ -192,4 +194,42 @@ func testRemoveLeases(t *testing.T, f Factory) {
 		done(w.RemoveLeases("s", storage.LeaseQuery{}))
 	})
 	s.view(func(r storage.Reader) { same(t, "removed", one(r.CountLeases("s", storage.LeaseQuery{})), 0) })
+}
+
+// Rules: LIB-2.9
+func testEndedLeasesIncludeTheFirstOnes(t *testing.T, f Factory) {
+	s, expiry := newSite(t, f), inbox.LeaseExpiryAt(noon)
+	var due, wrongClock []inbox.Lease
+	s.update(func(w storage.Writer) {
+		fill(w, "q", len(manyLeases()))
+		join(w, "s", "q", "w")
+		for _, l := range manyLeases() {
+			done(w.PutLease(l))
+			switch {
+			case l.Parked || !expiry.Ended(l):
+			case l.Until <= noon:
+				due = append(due, l)
+			default:
+				wrongClock = append(wrongClock, l)
+			}
+		}
+	})
+	slices.SortFunc(due, func(a, b inbox.Lease) int { return cmp.Or(cmp.Compare(a.Until, b.Until), cmp.Compare(a.Item, b.Item)) })
+	s.view(func(r storage.Reader) {
+		ended, ok := r.(storage.EndedLeaseReader)
+		if !ok {
+			return
+		}
+		same(t, "in an absent subscription", len(one(ended.EndedLeases("absent", expiry, 5))), 0)
+		for _, limit := range []int{1, 3, 15, 100} {
+			got := one(ended.EndedLeases("s", expiry, limit))
+			among := func(leases []inbox.Lease) int {
+				return len(slices.DeleteFunc(slices.Clone(leases), func(l inbox.Lease) bool { return !slices.Contains(got, l) }))
+			}
+			first := due[:min(limit, len(due))]
+			same(t, fmt.Sprint("the first ", limit), among(first), len(first))
+			same(t, fmt.Sprint(limit, " of a wrong clock"), among(wrongClock) >= min(limit, len(wrongClock)), true)
+			same(t, "only ended ones, each once", among(due)+among(wrongClock), len(got))
+		}
+	})
 }

@@ -83,6 +83,15 @@ type LeaseReader interface {
 	LeasesOn(items []int64) ([]inbox.Lease, error)
 }
 
+// EndedLeaseReader is a [Reader] that finds the leases that ended first, however many others there
+// are. It is optional. Without it, a consumer reads all ended leases whenever it looks for work.
+type EndedLeaseReader interface {
+	// EndedLeases returns open leases that have ended, each once and in any order. Of those whose
+	// Until has come, it returns at least the first limit, by Until and then by item. Of those that
+	// a wrong clock has granted, it returns at least limit too. Limit is positive.
+	EndedLeases(subscription string, ended inbox.LeaseExpiry, limit int) ([]inbox.Lease, error)
+}
+
 // LeaseWriter changes leases.
 type LeaseWriter interface {
 	// PutLease stores a lease. It replaces an existing one on that item.

@@ -29,8 +29,8 @@ var ErrClosed error = &domain.Error{Text: "the store is closed"}
 //     passes on its context or one derived from it;
 //   - [Finder] and [AckRemover], or else their use cases return code Unsupported;
 //   - Content() (any, error), or else a pull does not notice a restore while it runs;
-//   - for speed: [BulkReader], [BulkWriter], [BindingPairReader], [SubscribedReader], and
-//     Version() (any, error), without which app.Inbox.Version returns nil.
+//   - for speed: [BulkReader], [BulkWriter], [BindingPairReader], [EndedLeaseReader],
+//     [SubscribedReader], and Version() (any, error), without which app.Inbox.Version returns nil.
 type Store interface {
 	// View runs fn on a consistent snapshot. If there is no database yet, fn sees an
 	// empty one, and nothing is created (CMD-5).

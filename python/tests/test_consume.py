@@ -190,6 +190,23 @@ def test_handler_parks_and_postpones(path: pathlib.Path) -> None:
     asyncio.run(unpark_the_rest())
 
 
+# Rules: LIB-2.10
+def test_dead_letters_of_a_second_queue_are_found_under_the_workers_name(path: pathlib.Path) -> None:
+    for queue in ["invoices", "refunds"]:
+        with tundish.open(path) as box:
+
+            def park(job: tundish.Delivery, box: tundish.Box = box) -> None:
+                box.close()
+                raise tundish.Park(job.queue)
+
+            box.publish(queue, {})
+            box.consume("billing", park, queue=queue)
+    with tundish.open(path) as box:
+        errors = [dead.error for dead in box.dead_letters("billing")]
+        assert errors == ["tundish.Park: invoices", "tundish.Park: refunds"]
+        assert (box.unpark("billing", [2]), box.unpark("billing")) == ([2], [1])
+
+
 # Rules: LIB-2.4
 def test_job_that_kills_its_worker_uses_an_attempt(path: pathlib.Path, command: Command) -> None:
     kill = "lambda _: os.kill(os.getpid(), signal.SIGKILL)"

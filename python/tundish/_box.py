@@ -110,7 +110,10 @@ class Box:
             _run(self._core, lambda _: consumer.run(threads))
 
     def dead_letters(self, subscription: str, *, limit: int | None = 100) -> list[DeadLetter]:
-        """Return the newest items that are parked in a subscription, by id. A limit of None means all."""
+        """Return the newest items that are parked in a subscription, by id. A limit of None means all.
+
+        If consume has used the name for several queues, the items of all of them are included.
+        """
         return _run(self._core, lambda core: core.dead_letters(subscription, limit))
 
     def unpark(self, subscription: str, ids: Iterable[int] | None = None) -> list[int]:

@@ -51,7 +51,7 @@ class Park(Exception):
 
 
 class RetryAfter(Exception):
-    """A handler raises this to get its item again after delay, at least a second. The attempt does not count."""
+    """A handler raises this to get its item again after delay, never sooner. The attempt does not count."""
 
     def __init__(self, delay: float | timedelta) -> None:
         super().__init__(delay)

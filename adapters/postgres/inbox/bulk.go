@@ -55,6 +55,7 @@ ORDER BY id` + hiddenLimit("$2"), Args: []any{subscription, n},
 
 // PutLeases implements [storage.BulkWriter].
 func (w Writer) PutLeases(leases []inbox.Lease) error {
+	w.f.wantsLeaseIndexes = true
 	return w.t.Later(`
 INSERT INTO lease (subscription, item, owner, granted, until, attempts, parked)
 SELECT * FROM unnest($1::text[], $2::bigint[], $3::text[], $4::bigint[], $5::bigint[], $6::bigint[], $7::boolean[])

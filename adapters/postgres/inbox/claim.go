@@ -12,7 +12,31 @@ func (r Reader) Ack(subscription string, item int64) (inbox.Ack, bool, error) {
 	if ack, found, known := r.knownAck(subscription, item); known {
 		return ack, found, nil
 	}
+	if err := r.prefetchAcks(subscription, item); err != nil {
+		return inbox.Ack{}, false, err
+	}
+	if ack, found, known := r.knownAck(subscription, item); known {
+		return ack, found, nil
+	}
 	return first(r.acks("WHERE subscription = $1 AND item = $2", subscription, item))
+}
+
+// laterAcks is how many acks come at once when a pull has passed those that came with its binding.
+const laterAcks = 500
+
+// prefetchAcks replaces the acks that came with a binding by those from an item on, if it lies after
+// them. A pull asks about each item that it delivers, and may have the write lock.
+func (r Reader) prefetchAcks(subscription string, item int64) error {
+	known := r.knownOf(subscription).acks
+	if earlier, ok := known[subscription]; !ok || item <= earlier.through {
+		return nil
+	}
+	var ack inbox.Ack
+	next := stretch[inbox.Ack]{after: item - 1, through: math.MaxInt64}
+	err := r.t.Rows(ackDest(&ack), func() { next.add(ack.Item, ack, len(next.rows) < laterAcks) },
+		"SELECT * FROM ack WHERE subscription = $1 AND item >= $2 ORDER BY item"+hiddenLimit("$3"), subscription, item, laterAcks+1)
+	known[subscription] = next
+	return err
 }
 
 // Acks implements [storage.AckReader].

@@ -23,6 +23,8 @@ type facts struct {
 
 	limits map[string]inbox.State // the held limits of queues; nil if they are not known
 
+	wantsLeaseIndexes bool // the transaction has stored a lease, or a subscription that grants them
+
 	asked    *Lookup     // the last one
 	bindings *bindings   // the last ones that were asked for
 	item     int64       // the one that an ack or the like has asked for; 0 in a pull

@@ -5,12 +5,16 @@ import (
 	"context"
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
+	"github.com/tundish-go/tundish/adapters/postgres/internal/indexes"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/bulk"
+	"github.com/tundish-go/tundish/internal/lib/private"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // Reader reads in one transaction.
 type Reader struct {
+	bulkOffer
 	t     *db.Tx
 	f     *facts
 	names *names
@@ -65,6 +69,9 @@ func Update(ctx context.Context, d *db.DB, before *Lookup, cache *LimitsCache, f
 		w := Writer{a.reader(t)}
 		next = cached.supply(w.f)
 		err := fn(w)
+		if err == nil && w.f.wantsLeaseIndexes && cache.indexesDue() {
+			err = t.Later(indexes.CreateIfPossible)
+		}
 		if t.Changed() { // otherwise the commit is not counted
 			next.limits = w.f.limits
 		}
@@ -87,7 +94,11 @@ func Writing() db.Purpose {
 const Commits = "SELECT commits FROM SCHEMA.counter"
 
 // NewReader returns a reader for a transaction.
-func NewReader(t *db.Tx) Reader { return Reader{t: t, f: newFacts(t.Facts())} }
+func NewReader(t *db.Tx) Reader {
+	r := Reader{t: t, f: newFacts(t.Facts())}
+	r.bulkOffer = private.New[bulk.Tx](bulkTx{r})
+	return r
+}
 
 // NewWriter returns a writer for a transaction. Call Finish before the commit.
 func NewWriter(t *db.Tx) Writer { return Writer{NewReader(t)} }

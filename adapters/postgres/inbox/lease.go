@@ -30,8 +30,19 @@ func (c *conditions) add(condition string, values ...any) {
 	fmt.Fprintf(&c.Builder, condition, numbers...)
 }
 
+// exhausted finds the open leases of a subscription that have so many attempts and have ended. Few are
+// at their last attempt, while very many may have ended. So IS TRUE and the order lead the server to
+// the index on attempts, whatever its statistics say.
+const exhausted = `SELECT ctid FROM lease WHERE subscription = %s AND NOT parked AND attempts > 0 AND attempts >= %s
+  AND (until <= %s OR granted > %s) IS TRUE ORDER BY attempts`
+
 func selected(subscription string, q storage.LeaseQuery) *conditions {
 	c := &conditions{}
+	if q.State == storage.OpenLease && q.Ended != nil && q.MinAttempts > 0 && q.Item == 0 && q.BelowAttempts == 0 {
+		c.add("ctid = ANY(ARRAY("+fmt.Sprintf(exhausted, "$%d", "$%d", "$%d", "$%d")+"))",
+			subscription, q.MinAttempts, q.Ended.UntilAtMost, q.Ended.GrantedAfter)
+		return c
+	}
 	c.add("subscription = $%d", subscription)
 	if q.Item != 0 {
 		c.add("item = $%d", q.Item)
@@ -73,7 +84,22 @@ func (r Reader) Leases(subscription string, query storage.LeaseQuery) ([]inbox.L
 		return found[:min(int64(len(found)), bound(query.Limit))], nil
 	}
 	c := selected(subscription, query)
-	return r.leases(fmt.Sprintf("%s ORDER BY item LIMIT %d", c, bound(query.Limit)), c.args...)
+	limit := hiddenLimit(fmt.Sprintf("$%d", len(c.args)+1))
+	return r.leases(c.String()+" ORDER BY item"+limit, append(c.args, bound(query.Limit))...)
+}
+
+var _ storage.EndedLeaseReader = Reader{}
+
+// EndedLeases implements [storage.EndedLeaseReader]. Each half reads its index up to the limit.
+func (r Reader) EndedLeases(subscription string, ended inbox.LeaseExpiry, limit int) ([]inbox.Lease, error) {
+	if found, known := r.knownLeases(subscription, storage.LeaseQuery{State: storage.OpenLease, Ended: &ended}); known {
+		return found, nil
+	}
+	return db.Collect(r.t, leaseDest, `
+(SELECT * FROM lease WHERE subscription = $1 AND NOT parked AND until <= $2 ORDER BY until, item`+hiddenLimit("$4")+`)
+UNION ALL
+(SELECT * FROM lease WHERE subscription = $1 AND NOT parked AND granted > $3 AND (until > $2) IS TRUE ORDER BY granted`+hiddenLimit("$4")+")",
+		subscription, ended.UntilAtMost, ended.GrantedAfter, limit)
 }
 
 // CountLeases implements [storage.LeaseReader].
@@ -96,6 +122,7 @@ func (r Reader) LeasesOn(items []int64) ([]inbox.Lease, error) {
 
 // PutLease implements [storage.LeaseWriter].
 func (w Writer) PutLease(l inbox.Lease) error {
+	w.f.wantsLeaseIndexes = true
 	return w.t.Call("put_lease",
 		l.Subscription, l.Item, l.Owner, l.Granted, l.Until, l.Attempts, l.Parked)
 }

@@ -9,7 +9,16 @@ import (
 
 // LimitsCache keeps the held limits from one transaction to the next, which saves a process a query
 // for each commit while it is the only writer. The zero value is ready for use.
-type LimitsCache struct{ last atomic.Pointer[cachedLimits] }
+type LimitsCache struct {
+	last         atomic.Pointer[cachedLimits]
+	indexesTried atomic.Int64 // the Unix minute in which the process last asked for the indexes of leases
+}
+
+// indexesDue reports whether it is time to ask for the indexes of leases again.
+func (c *LimitsCache) indexesDue() bool {
+	minute := time.Now().Unix() / 60
+	return c.indexesTried.Swap(minute) != minute
+}
 
 type cachedLimits struct {
 	limits  map[string]inbox.State // nil if they are not known

@@ -45,11 +45,18 @@ func (r Reader) State(name string) (inbox.State, error) {
 
 // States implements [storage.StateReader].
 func (r Reader) States(prefix string) ([]inbox.State, error) {
-	// A prepared statement needs a range to use the index. Raising an ASCII character gives an end that is valid text.
+	return db.Collect(r.t, stateDest, stateQuery+statesUnder+" ORDER BY subscription", stateRange(prefix)...)
+}
+
+// statesUnder selects the states with a prefix. Its arguments come from stateRange.
+const statesUnder = "subscription >= $1 AND subscription < $2 AND starts_with(subscription, $1)"
+
+// stateRange returns the first key with a prefix, and one after the last. A prepared statement needs
+// a range to use the index. Raising an ASCII character gives an end that is valid text.
+func stateRange(prefix string) []any {
 	from := stateKey(prefix)
 	last := strings.LastIndexFunc(from, func(c rune) bool { return c < unicode.MaxASCII })
-	return db.Collect(r.t, stateDest, stateQuery+"subscription >= $1 AND subscription < $2 AND starts_with(subscription, $1) ORDER BY subscription",
-		from, from[:last]+string(from[last]+1))
+	return []any{from, from[:last] + string(from[last]+1)}
 }
 
 // PutState implements [storage.StateWriter].

@@ -69,6 +69,9 @@ func (w Writer) PutSubscription(sub inbox.Subscription) error {
 		return &domain.Error{Code: domain.Internal, Text: fmt.Sprintf("subscription %s has no rules to store", sub.Name)}
 	}
 	w.names.add(sub.Name)
+	if sub.Rules.Share == inbox.One && sub.Rules.Consume == inbox.OnAck {
+		w.f.wantsLeaseIndexes = true
+	}
 	return w.t.Later(`
 INSERT INTO subscription (name, queue, rules, scan, dropped, errors, parked, last_error) VALUES ($1, $2, $3, $4, $5, $6, $7, $8)
 ON CONFLICT (name) DO UPDATE SET queue = excluded.queue, rules = excluded.rules, scan = excluded.scan,

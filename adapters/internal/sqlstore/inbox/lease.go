@@ -18,6 +18,19 @@ func (r Reader) Leases(subscription string, query storage.LeaseQuery) ([]inbox.L
 	return r.leases(where+" ORDER BY l.item_id LIMIT ? + 0", append(args, bound(query.Limit))...)
 }
 
+var _ storage.EndedLeaseReader = Reader{}
+
+// EndedLeases implements [storage.EndedLeaseReader]. Each half reads its index up to the limit.
+func (r Reader) EndedLeases(subscription string, ended inbox.LeaseExpiry, limit int) ([]inbox.Lease, error) {
+	return r.leases(`WHERE s.name = +?1 AND l.item_id IN (
+  SELECT * FROM (SELECT item_id FROM lease WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?1)
+    AND parked = 0 AND until_ms <= ?2 ORDER BY until_ms, item_id LIMIT ?4 + 0)
+  UNION ALL
+  SELECT * FROM (SELECT item_id FROM lease WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?1)
+    AND parked = 0 AND granted_ms > ?3 AND +until_ms > ?2 ORDER BY granted_ms LIMIT ?4 + 0))`,
+		subscription, toMS(ended.UntilAtMost), toMS(ended.GrantedAfter), limit)
+}
+
 // CountLeases implements [storage.LeaseReader].
 func (r Reader) CountLeases(subscription string, query storage.LeaseQuery) (n int64, err error) {
 	where, args := selection(subscription, query)
@@ -50,6 +63,19 @@ const openEnded = ` AND l.item_id IN (
   SELECT item_id FROM lease
   WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?) AND parked = 0 AND granted_ms > ?)`
 
+// openAttempted finds the items whose open leases have at least so many attempts. Few leases are at
+// their last attempt, while very many may have ended.
+const openAttempted = ` AND l.item_id IN (
+  SELECT item_id FROM lease
+  WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?) AND parked = 0 AND attempts > 0 AND attempts >= ?)`
+
+// indexAttempts creates the index for openAttempted. It belongs to no schema version: every release
+// keeps it up to date without knowing it, and the query works without it (decision 20).
+func (w Writer) indexAttempts() error {
+	_, err := w.t.Exec("CREATE INDEX IF NOT EXISTS lease_attempts ON lease (subscription_id, attempts) WHERE parked = 0 AND attempts > 0")
+	return err
+}
+
 // selection returns a query as an SQL condition on l.
 func selection(subscription string, query storage.LeaseQuery) (string, []any) {
 	var b strings.Builder
@@ -65,17 +91,21 @@ func selection(subscription string, query storage.LeaseQuery) (string, []any) {
 	case storage.ParkedLease:
 		b.WriteString(" AND l.parked = 1")
 	}
+	byAttempts := query.State == storage.OpenLease && query.MinAttempts > 0
 	if ended := query.Ended; ended != nil {
 		until, granted := toMS(ended.UntilAtMost), toMS(ended.GrantedAfter)
-		if query.State == storage.OpenLease {
+		if query.State == storage.OpenLease && !byAttempts {
 			b.WriteString(openEnded)
 			args = append(args, subscription, until, subscription, granted)
 		} else {
-			b.WriteString(" AND (l.until_ms <= ? OR l.granted_ms > ?)")
+			b.WriteString(" AND (+l.until_ms <= ? OR +l.granted_ms > ?)")
 			args = append(args, until, granted)
 		}
 	}
-	if query.MinAttempts > 0 {
+	if byAttempts {
+		b.WriteString(openAttempted)
+		args = append(args, subscription, query.MinAttempts)
+	} else if query.MinAttempts > 0 {
 		b.WriteString(" AND l.attempts >= ?")
 		args = append(args, query.MinAttempts)
 	}
@@ -88,6 +118,11 @@ func selection(subscription string, query storage.LeaseQuery) (string, []any) {
 
 // PutLease implements [storage.LeaseWriter].
 func (w Writer) PutLease(lease inbox.Lease) error {
+	if lease.MayHaveFailed() { // first attempts that succeed leave no pile
+		if err := w.indexAttempts(); err != nil {
+			return err
+		}
+	}
 	n, err := w.t.Exec(`
 INSERT INTO lease (subscription_id, item_id, owner, granted_ms, until_ms, attempts, parked)
 SELECT id, ?, ?, ?, ?, ?, ? FROM subscription WHERE name = ?
@@ -100,6 +135,9 @@ ON CONFLICT (subscription_id, item_id) DO UPDATE SET owner = excluded.owner,
 
 // Park implements [storage.LeaseWriter].
 func (w Writer) Park(subscription string, query storage.LeaseQuery) (int64, error) {
+	if err := w.indexAttempts(); err != nil {
+		return 0, err
+	}
 	where, args := selection(subscription, query)
 	n, err := w.t.Exec("UPDATE lease AS l SET parked = 1 "+where, args...)
 	return n, err

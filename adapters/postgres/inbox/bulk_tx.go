@@ -1,0 +1,70 @@
+package inbox
+
+import (
+	"fmt"
+
+	"github.com/tundish-go/tundish/adapters/postgres/db"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/bulk"
+	"github.com/tundish-go/tundish/internal/lib/private"
+)
+
+type bulkOffer = private.Offer[bulk.Tx]
+
+// bulkTx implements [bulk.Tx].
+type bulkTx struct{ r Reader }
+
+func stateKeys(names []string) []string {
+	keys := make([]string, len(names))
+	for i, name := range names {
+		keys[i] = stateKey(name)
+	}
+	return keys
+}
+
+// StatesNamed implements [bulk.Tx].
+func (b bulkTx) StatesNamed(names []string) ([]inbox.State, error) {
+	return db.Collect(b.r.t, stateDest, stateQuery+"subscription = ANY($1)", stateKeys(names))
+}
+
+// RemoveStates implements [bulk.Tx].
+func (b bulkTx) RemoveStates(names []string) error {
+	return Writer{b.r}.changeStates("DELETE FROM ack WHERE subscription = ANY($1)", stateKeys(names))
+}
+
+// RemoveStatesUnder implements [bulk.Tx].
+func (b bulkTx) RemoveStatesUnder(prefix string) error {
+	return Writer{b.r}.changeStates("DELETE FROM ack WHERE "+statesUnder, stateRange(prefix)...)
+}
+
+// Readers implements [bulk.Tx].
+func (b bulkTx) Readers(queue string) (readers []inbox.QueueReader, err error) {
+	var sub subscriptionRow
+	var bound boundRow
+	bindings := map[string][]inbox.Binding{}
+	err = b.r.t.Ask(db.Question{
+		SQL: allBindings + " WHERE s.queue = $1 ORDER BY b.subscriber", Args: []any{queue}, Dest: bound.dest(),
+		Next: func() {
+			binding := bound.read().Binding
+			bindings[binding.Subscription] = append(bindings[binding.Subscription], binding)
+		},
+	}, db.Question{
+		SQL: "SELECT " + subscriptionColumns + " FROM subscription AS s WHERE s.queue = $1 ORDER BY s.name", Args: []any{queue}, Dest: sub.dest(),
+		Next: func() {
+			readers = append(readers, inbox.QueueReader{Subscription: sub.read(), Bindings: bindings[sub.Name]})
+		},
+	})
+	return readers, err
+}
+
+// Exhausted implements [bulk.Tx].
+func (b bulkTx) Exhausted(attempts map[string]int64, ended inbox.LeaseExpiry) ([]string, error) {
+	var names []string
+	var numbers []int64
+	for name, number := range attempts {
+		names, numbers = append(names, name), append(numbers, number)
+	}
+	query := "SELECT s.name FROM unnest($1::text[], $2::bigint[]) AS s (name, most), LATERAL (" +
+		fmt.Sprintf(exhausted, "s.name", "s.most", "$3", "$4") + " LIMIT 1) AS l"
+	return db.Collect(b.r.t, func(name *string) []any { return []any{name} }, query, names, numbers, ended.UntilAtMost, ended.GrantedAfter)
+}

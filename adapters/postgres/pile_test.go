@@ -1,0 +1,114 @@
+package postgres_test
+
+import (
+	"context"
+	"errors"
+	"io"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/tundish-go/tundish/adapters/jq"
+	"github.com/tundish-go/tundish/adapters/payload"
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// withInbox runs fn in a process of its own, as it were, and waits until the server has counted its rows.
+func (p place) withInbox(t *testing.T, fn func(*app.Inbox, storage.Store) error) {
+	t.Helper()
+	store := p.Open(t)
+	in, err := app.New(app.Options{Store: store, Clock: still{storage.ClockOf(store)}, Expressions: jq.New(), Payloads: payload.New()})
+	if err == nil {
+		err = fn(in, store)
+	}
+	if err := errors.Join(err, store.Close()); err != nil {
+		t.Fatal(err)
+	}
+	for len(p.Left(t)) > 0 {
+	}
+}
+
+func (p place) subscribeWorker(t *testing.T) {
+	t.Helper()
+	p.withInbox(t, func(in *app.Inbox, _ storage.Store) error {
+		rules := leasing("q", 10)
+		return onlyError(in.Subscribe(t.Context(), app.Subscribe{Name: "s", Subscriber: "worker", Rules: &rules}))
+	})
+}
+
+// publishPullAndHandle publishes two jobs. A pull takes one job, and a worker takes another.
+func publishPullAndHandle(ctx context.Context, in *app.Inbox) error {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	var pulled int64
+	job := app.Message{Queue: "q", Payload: []byte("1")}
+	pull := app.Pull{Subscription: "s", Subscriber: "worker", Limit: 1, Whole: func(item inbox.Item) { pulled = item.ID }}
+	return errors.Join(
+		onlyError(in.Publish(ctx, job)), onlyError(in.Publish(ctx, job)), onlyError(in.Pull(ctx, pull, io.Discard)),
+		onlyError(in.Ack(ctx, app.Ack{Item: pulled, Subscriber: "worker"})),
+		in.Consume(ctx, app.Consumer{Subscription: "s"}, func(context.Context, app.Delivery) error { stop(); return nil }),
+	)
+}
+
+// The statistics are from before the pile, or know it.
+// Rules: PG-6.8
+func TestAJobReadsFewRowsOfAPileOfLeases(t *testing.T) {
+	const pile = 12_000
+	for name, lease := range map[string]string{
+		"dead letters": "'worker', 900, 950, 10, true", "postponed jobs": "'', 900, 9000, 1, false", "ended leases": "'', 900, 950, 1, false",
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := direct(t).(place)
+			p.subscribeWorker(t)
+			for _, statement := range []string{
+				"ALTER TABLE S.lease SET (autovacuum_enabled = off)", "VACUUM ANALYZE S.lease",
+				"INSERT INTO S.item SELECT n, 'q', n, 900, NULL, NULL, '1' FROM generate_series(1, PILE) AS n",
+				"INSERT INTO S.lease SELECT 's', n, " + lease + " FROM generate_series(1, PILE) AS n",
+				"INSERT INTO S.queue VALUES ('q', PILE, PILE, PILE)", "UPDATE S.counter SET item = PILE", "UPDATE S.subscription SET scan = PILE",
+			} {
+				p.server.Query(t, strings.NewReplacer("S.", p.schema+".", "PILE", strconv.Itoa(pile)).Replace(statement))
+			}
+			for _, statistics := range []string{"old", "new"} {
+				before := p.rowsRead(t)
+				p.withInbox(t, func(in *app.Inbox, _ storage.Store) error { return publishPullAndHandle(t.Context(), in) })
+				if rows := p.rowsRead(t) - before; rows > pile/3 { // each publish spares 251 items
+					t.Errorf("with %s statistics, the server read %d rows", statistics, rows)
+				}
+				p.server.Query(t, "ANALYZE "+p.schema+".lease")
+			}
+		})
+	}
+}
+
+// Rules: PG-6.8
+func TestOnlyTheOwnerAddsTheIndexesOfLeasesToAnEarlierSchema(t *testing.T) {
+	owner := direct(t).(place)
+	owner.subscribeWorker(t)
+	role := "member_" + owner.schema
+	for _, statement := range []string{
+		"DROP INDEX S.open_lease_until, S.open_lease_granted, S.open_lease_attempts", "CREATE ROLE " + role + " LOGIN",
+		"GRANT USAGE ON SCHEMA " + owner.schema + " TO " + role, "GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA " + owner.schema + " TO " + role,
+	} {
+		owner.server.Query(t, strings.ReplaceAll(statement, "S.", owner.schema+"."))
+	}
+	member := owner
+	member.address += "&user=" + role
+	for _, c := range []struct {
+		who  place
+		want string
+	}{{member, "0"}, {owner, "3"}} {
+		c.who.withInbox(t, func(in *app.Inbox, store storage.Store) error {
+			findings, err := store.Check(t.Context())
+			if len(findings) > 0 {
+				t.Errorf("the check found %q", findings)
+			}
+			return errors.Join(err, publishPullAndHandle(t.Context(), in))
+		})
+		got := owner.server.Query(t, "SELECT count(*) FROM pg_indexes WHERE schemaname = $1 AND indexname LIKE 'open_lease_%'", owner.schema)
+		if got != c.want {
+			t.Errorf("after a job at %s there are %s indexes, want %s", c.who.address, got, c.want)
+		}
+	}
+}

@@ -1,0 +1,187 @@
+package app
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/worker"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// fewLeases is enough for most pulls, and costs little to read.
+const fewLeases = 64
+
+// lowestRetries adds the items with ended leases, the lowest first, and counts those to be parked
+// (PULL-1, PULL-6). No index has ended leases in this order, so it tries the cheap ways first: few
+// have ended, or the first leases of the subscription fill the window. Only then does the store
+// sort all that have ended.
+func (w *windowBuilder) lowestRetries() error {
+	if w.rules().Share != inbox.One || w.window.Bound.Subscription.IsRoute() { // a route grants no leases
+		return nil
+	}
+	ended, err := w.endedLeases(fewLeases + 1)
+	if err != nil || len(ended) == 0 {
+		return err
+	}
+	if err := w.countExhausted(); err != nil {
+		return err
+	}
+	if len(ended) <= fewLeases {
+		slices.SortFunc(ended, func(a, b inbox.Lease) int { return cmp.Compare(a.Item, b.Item) })
+		return w.setRetries(ended)
+	}
+
+	expiry := inbox.LeaseExpiryAt(w.evaluator.now)
+	for _, query := range []storage.LeaseQuery{
+		{Limit: fewLeases},
+		{Limit: stepItems + 1},
+		{Limit: stepItems + 1, State: storage.OpenLease, Ended: &expiry, BelowAttempts: w.rules().MaxAttempts},
+	} {
+		leases, err := w.reader.Leases(w.name(), query)
+		if err != nil {
+			return err
+		}
+		if err := w.setRetries(leases); err != nil || w.done || len(leases) < query.Limit {
+			return err
+		}
+	}
+	return nil
+}
+
+// fairness lets a consumer take turns between retries and new items (LIB-2.9).
+type fairness struct {
+	// A plan on a snapshot sets these.
+	due       []int64 // items with ended leases, the longest due first
+	exhausted bool    // the last leases of some items have ended
+
+	// A plan under the lock reads these.
+	leases   []inbox.Lease // on the first of the due items, as they are now
+	newFirst bool          // see [worker.RetrySlots]
+}
+
+// longestDueRetries adds the retries of a consumer. They leave all the room for new items, until
+// shareSlots divides it.
+func (w *windowBuilder) longestDueRetries() (err error) {
+	leases, mayBeExhausted := w.fair.leases, w.fair.exhausted
+	if w.evaluate {
+		limit := int(w.window.MostItems())
+		if leases, err = w.endedLeases(limit); err != nil {
+			return err
+		}
+		worker.SortLongestDueFirst(leases, w.evaluator.now)
+		leases, mayBeExhausted = leases[:min(limit, len(leases))], len(leases) > 0
+	}
+	if mayBeExhausted {
+		if err := w.countExhausted(); err != nil {
+			return err
+		}
+	}
+	if err := w.setRetries(leases); err != nil {
+		return err
+	}
+	w.fair.exhausted = w.window.Parked > 0
+	if w.evaluate {
+		w.fair.due = slices.Clone(w.window.ExpiredRetries)
+		for _, retry := range w.window.Retries {
+			w.fair.due = append(w.fair.due, retry.Item)
+		}
+	}
+	w.ready, w.bytes, w.done = 0, 0, false
+	return nil
+}
+
+// shareSlots leaves a consumer's window with no more retries than is their share.
+func (w *windowBuilder) shareSlots() {
+	slots := worker.RetrySlots(int(w.window.MostItems()), len(w.window.Retries), int(w.ready), w.fair.newFirst)
+	w.window.Retries = w.window.Retries[:slots]
+}
+
+// endedLeases is [storage.EndedLeaseReader.EndedLeases] for any store. A pull only needs to know
+// whether there are more than limit, but a consumer needs all to find the longest due.
+func (w *windowBuilder) endedLeases(limit int) ([]inbox.Lease, error) {
+	expiry := inbox.LeaseExpiryAt(w.evaluator.now)
+	if store := asEndedLeases(w.reader); store != nil {
+		return store.EndedLeases(w.name(), expiry, limit)
+	}
+	if w.fair != nil {
+		limit = 0
+	}
+	return w.reader.Leases(w.name(), storage.LeaseQuery{State: storage.OpenLease, Ended: &expiry, Limit: limit})
+}
+
+// countExhausted counts the items whose last lease has ended.
+func (w *windowBuilder) countExhausted() (err error) {
+	w.window.Parked, err = w.reader.CountLeases(w.name(), parking(*w.rules(), w.evaluator.now))
+	return err
+}
+
+// setRetries fills the window anew with the items of those leases that can be retried, in their order.
+func (w *windowBuilder) setRetries(leases []inbox.Lease) error {
+	w.window.Retries, w.window.ExpiredRetries, w.ready, w.bytes = nil, nil, 0, 0
+	leases = slices.DeleteFunc(slices.Clone(leases), func(l inbox.Lease) bool { return !l.Retryable(*w.rules(), w.evaluator.now) })
+	if len(leases) == 0 {
+		return nil
+	}
+	leases, err := w.lapsedRetries(leases)
+	if err != nil {
+		return err
+	}
+	ids := itemsOf(leases)
+	items := &itemBatch{reader: w.reader, size: w.retryBatchSize()}
+	for i, lease := range leases {
+		text, ok, err := w.retryText(items, ids[i:])
+		if err != nil {
+			return err
+		}
+		if !ok {
+			w.window.More, w.done = true, true
+			return nil
+		}
+		w.window.Retries = append(w.window.Retries, inbox.Retry{Item: lease.Item, Attempts: lease.Attempts, Text: text})
+		if w.full(text) {
+			return nil
+		}
+	}
+	return nil
+}
+
+// retryBatchSize guesses how many retries fill the window.
+func (w *windowBuilder) retryBatchSize() int {
+	const usualText = 128 // bytes
+	size := min(w.budget/usualText, batchItems)
+	if most := w.window.MostItems(); most > 0 && most < int64(size) {
+		return int(most) + 1
+	}
+	return size
+}
+
+// retryText returns the text of the first of the items. Ok is false if there was no time for it.
+func (w *windowBuilder) retryText(items *itemBatch, ids []int64) (text string, ok bool, err error) {
+	if text, ok = w.evaluator.texts[ids[0]]; ok || !w.evaluate {
+		return text, ok, nil
+	}
+	item, found, err := items.first(ids)
+	if err != nil || !found {
+		return "", false, err
+	}
+	if err := w.evaluator.compile(); err != nil {
+		return "", false, err
+	}
+	ok = w.timed(func(final bool) (ok bool) {
+		text, ok = w.evaluator.text(w.ctx, item, final)
+		return ok
+	})
+	if ok {
+		w.evaluator.texts[item.ID] = text
+	}
+	return text, ok, nil
+}
+
+func itemsOf(leases []inbox.Lease) []int64 {
+	items := make([]int64, len(leases))
+	for i, lease := range leases {
+		items[i] = lease.Item
+	}
+	return items
+}

@@ -1,0 +1,144 @@
+package librarytest
+
+import (
+	"context"
+	"errors"
+	"io"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/ports"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// withLeases publishes items to q, and gives the first ones leases in the subscription s, which has
+// scanned so many items.
+func withLeases(t *testing.T, store storage.Store, in *app.Inbox, items int, scan int64, leases []inbox.Lease) {
+	rules := inbox.DefaultRules("q")
+	rules.Share, rules.Consume = inbox.One, inbox.OnAck
+	must(in.Subscribe(t.Context(), app.Subscribe{Name: "s", Subscriber: "worker", Rules: &rules}))
+	fill(t.Context(), in, items)
+	check(store.Update(t.Context(), func(tx storage.Writer) error {
+		sub, _, err := tx.Subscription("s")
+		sub.Scan = scan
+		for i, lease := range leases {
+			lease.Subscription, lease.Item = "s", int64(i+1)
+			err = errors.Join(err, tx.PutLease(lease))
+		}
+		return errors.Join(err, tx.PutProgress(sub))
+	}))
+}
+
+// consumeSome runs one worker until it has had n items, and returns them in order.
+func consumeSome(t *testing.T, in *app.Inbox, c app.Consumer, n int, result error) (got []int64) {
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	c.Log = workers.Log
+	check(in.Consume(ctx, c, func(_ context.Context, d app.Delivery) error {
+		if got = append(got, d.ID); len(got) == n {
+			stop()
+		}
+		return result
+	}))
+	return got
+}
+
+// hiding wraps a store's snapshots as a user would, and so hides their optional ports.
+type hiding struct{ storage.Store }
+
+func (s hiding) View(ctx context.Context, fn func(storage.Reader) error) error {
+	return s.Store.View(ctx, func(r storage.Reader) error { return fn(struct{ storage.Reader }{r}) })
+}
+
+// Rules: LIB-2.9
+func TestWorkerAlternatesBetweenTheLongestDueRetryAndANewItem(t *testing.T) {
+	onAllStores(t, func(t *testing.T, store storage.Store) {
+		now := time.Now().Unix()
+		leases := make([]inbox.Lease, 100) // more than a worker reads ahead
+		for i := range leases {
+			leases[i] = inbox.Lease{Granted: now - 500, Until: now - 100 - int64(i)}
+		}
+		in := inboxOn(store, app.Options{})
+		withLeases(t, store, in, 105, 100, leases)
+		c := app.Consumer{Subscription: "s"}
+		equal(t, "the order", consumeSome(t, in, c, 6, nil), []int64{100, 101, 99, 102, 98, 103})
+		equal(t, "through a wrapper", consumeSome(t, inboxOn(hiding{store}, app.Options{}), c, 6, nil), []int64{97, 104, 96, 105, 95, 94})
+	})
+}
+
+// Rules: PULL-1.4
+func TestPullTakesTheLowestRetriesBehindAnyNumberOfOtherLeases(t *testing.T) {
+	for name, c := range map[string]struct{ others, ended int }{
+		"few ended": {1200, 5}, "many ended, first": {0, 200}, "many ended, across a page": {62, 200}, "many ended, far behind": {1200, 200},
+	} {
+		t.Run(name, func(t *testing.T) {
+			onAllStores(t, func(t *testing.T, store storage.Store) {
+				const now = 10_000
+				var leases []inbox.Lease
+				for i := range c.others {
+					leases = append(leases, inbox.Lease{Granted: now, Until: now + 60, Attempts: 1, Parked: i%2 == 0})
+				}
+				for i := range c.ended {
+					leases = append(leases, inbox.Lease{Granted: 1, Until: now - int64(i), Attempts: 1})
+				}
+				in := inboxOn(store, app.Options{Clock: &stillClock{ports.SystemClock(), now}})
+				withLeases(t, store, in, len(leases)+1, int64(len(leases)), leases)
+				var got []int64
+				whole := func(item inbox.Item) { got = append(got, item.ID-int64(c.others)) }
+				must(in.Pull(t.Context(), app.Pull{Subscription: "s", Subscriber: "worker", Limit: 4, Whole: whole}, io.Discard))
+				equal(t, "the retries", got, []int64{1, 2, 3, 4})
+			})
+		})
+	}
+}
+
+// Rules: RET-6.1, RET-6.3
+func TestDefaultAndHigherLimitsRemoveFinishedItemsAroundJobsThatWait(t *testing.T) {
+	for name, limit := range map[string]int64{"default": 10_000, "higher": 10_100} {
+		t.Run(name, func(t *testing.T) {
+			onAllStores(t, func(t *testing.T, store storage.Store) {
+				const now = 10_000
+				in := inboxOn(store, app.Options{
+					Clock: &stillClock{ports.SystemClock(), now}, Retention: func(string) inbox.Retention { return inbox.Retention{MaxItems: limit} },
+				})
+				postponed, due := inbox.Lease{Granted: now, Until: now + 86400}, inbox.Lease{Granted: 1, Until: 2}
+				withLeases(t, store, in, int(limit), limit, []inbox.Lease{postponed, due, {Until: now, Attempts: 3, Parked: true}})
+				fill(t.Context(), in, 600)
+				equal(t, "items", count(t, in), limit+3)
+				for id := range int64(3) {
+					must(in.Item(t.Context(), id+1))
+				}
+			})
+		})
+	}
+}
+
+// Rules: LIB-2.10
+func TestDeadLettersOfASecondQueueAreFoundUnderTheConsumersName(t *testing.T) {
+	onAllStores(t, func(t *testing.T, store storage.Store) {
+		ctx, in := t.Context(), inboxOn(store, app.Options{})
+		for _, queue := range []string{"invoices", "refunds", "invoices", "refunds"} {
+			must(in.Publish(ctx, message(queue, "0")))
+			consumeSome(t, in, app.Consumer{Subscription: "billing", Queue: queue}, 1, app.Park(errors.New(queue)))
+		}
+		listed := func(limit int64) (errs []string) {
+			for _, letter := range must(service.DeadLetters(ctx, in, "billing", limit)) {
+				errs = append(errs, letter.Error)
+			}
+			return errs
+		}
+		equal(t, "the newest", listed(3), []string{"refunds", "invoices", "refunds"})
+		var refunds []int64
+		check(in.List(ctx, app.List{Queue: "refunds", Subscription: "billing", Parked: true, Limit: -1}, func(v app.ItemView) error {
+			refunds = append(refunds, v.ID)
+			return nil
+		}))
+		equal(t, "those of the second queue", refunds, []int64{2, 4})
+		equal(t, "unparked by id", must(in.Unpark(ctx, app.Unpark{Subscription: "billing", Items: []int64{1, 2}})), []int64{1, 2})
+		equal(t, "the rest", must(service.UnparkAll(ctx, in, "billing")), []int64{3, 4})
+		equal(t, "left", listed(-1), nil)
+	})
+}
