@@ -41,18 +41,23 @@ func loadRows() []loadRow {
 // Files are not compared with River, so they need fewer rounds.
 const loadRounds, fileRounds = 5, 3
 
+// loadPrograms are the paths of both builds of bench/embedded, and of bench/river.
+type loadPrograms struct{ cgo, wasm, river string }
+
 // underLoad makes the table of a service under load, beside River.
-func underLoad(ctx context.Context, dir string, o options) error {
-	for _, p := range built(dir) {
-		if err := buildGo(ctx, p.name == "cgo", p.path, "./bench/embedded"); err != nil {
-			return err
-		}
+func underLoad(ctx context.Context, dir string, o options) (err error) {
+	var programs loadPrograms
+	if programs.cgo, err = embeddedProgram(ctx, dir, "cgo", o); err != nil {
+		return err
+	}
+	if programs.river, err = riverProgram(ctx, dir, o); err != nil {
+		return err
 	}
 	if o.soak > 0 {
-		return soak(ctx, dir, o)
+		return soak(ctx, dir, programs, o)
 	}
-	if out, err := exec.CommandContext(ctx, "go", "build", "-C", "bench/river", "-o", filepath.Join(dir, "river")).CombinedOutput(); err != nil {
-		return fmt.Errorf("building River: %w\n%s", err, out)
+	if programs.wasm, err = embeddedProgram(ctx, dir, "wasm", o); err != nil {
+		return err
 	}
 	const head = "| per second | SQLite | PostgreSQL | pgbouncer | River | PostgreSQL ÷ River | pgbouncer ÷ River |\n|---|---:|---:|---:|---:|---:|---:|\n"
 	if _, err := fmt.Fprintf(os.Stdout, "%s, medians of %d rounds in turn (%d for files)\n\n"+head, machine(), loadRounds, fileRounds); err != nil {
@@ -62,7 +67,7 @@ func underLoad(ctx context.Context, dir string, o options) error {
 		if !strings.Contains(row.name, o.only) {
 			continue
 		}
-		if err := row.measure(ctx, dir, o.server, fmt.Sprint(filepath.Base(dir), "-", i)); err != nil {
+		if err := row.measure(ctx, programs, dir, o.server, fmt.Sprint(filepath.Base(dir), "-", i)); err != nil {
 			return fmt.Errorf("%s: %w", row.name, err)
 		}
 	}
@@ -70,17 +75,17 @@ func underLoad(ctx context.Context, dir string, o options) error {
 }
 
 // measure prints the row, and the ratios of its rounds on standard error. Each round has new databases.
-func (r loadRow) measure(ctx context.Context, dir, server, prefix string) error {
+func (r loadRow) measure(ctx context.Context, programs loadPrograms, dir, server, prefix string) error {
 	const direct, river, pooled = 2, 3, 4
 	var rates, ratios [5][]float64
-	cgo, wasm, what := built(dir)[0].path, built(dir)[1].path, r.ours+":"+r.goroutines
+	cgo, wasm, what := programs.cgo, programs.wasm, r.ours+":"+r.goroutines
 	for round := range loadRounds {
 		name := fmt.Sprint(prefix, "-", round)
 		for i, command := range [][]string{
 			{cgo, "shared", what, filepath.Join(dir, name+"c.db"), r.n},
 			{wasm, "shared", what, filepath.Join(dir, name+"w.db"), r.n},
 			direct: {cgo, "shared", what, server + "&schema=" + name, r.n},
-			river:  {filepath.Join(dir, "river"), server, r.river, r.goroutines, r.n},
+			river:  {programs.river, server, r.river, r.goroutines, r.n},
 			pooled: {cgo, "shared", what, server + "&port=6432&schema=p" + name, r.n},
 		} {
 			if i < direct && round >= fileRounds || i == river && r.river == "" {
@@ -115,18 +120,26 @@ func rounded(rates []float64) string {
 	return fmt.Sprintf("%.0f", rate)
 }
 
-// soak prints the rate on the server in each tenth of a long run.
-func soak(ctx context.Context, dir string, o options) error {
-	for i, row := range [][2]string{{"publishes, 64 goroutines", "soak:64"}, {"published and handled, 16 of each", "soak-workers:16"}} {
-		if !strings.Contains(row[0], o.only) {
+// soak prints the rate on the server in each tenth of a long run, ours and then River's.
+func soak(ctx context.Context, dir string, programs loadPrograms, o options) error {
+	length, schema := fmt.Sprint(o.soak.Milliseconds()), o.server+"&schema="+filepath.Base(dir)
+	for _, row := range []struct {
+		name    string
+		command []string
+	}{
+		{"tundish: publishes, 64 goroutines", []string{programs.cgo, "shared", "soak:64", schema + "-0", length}},
+		{"River: publishes, 64 goroutines", []string{programs.river, o.server, "soak", "64", length}},
+		{"tundish: published and handled, 16 of each", []string{programs.cgo, "shared", "soak-workers:16", schema + "-1", length}},
+		{"River: published and handled, 16 of each", []string{programs.river, o.server, "soak-workers", "16", length}},
+	} {
+		if !strings.Contains(row.name, o.only) {
 			continue
 		}
-		address := fmt.Sprint(o.server, "&schema=", filepath.Base(dir), "-", i)
-		out, err := exec.CommandContext(ctx, built(dir)[0].path, "shared", row[1], address, fmt.Sprint(o.soak.Milliseconds())).Output()
+		out, err := exec.CommandContext(ctx, row.command[0], row.command[1:]...).Output()
 		if err != nil {
 			return errors.Join(err, stderr(err))
 		}
-		if _, err := fmt.Fprintf(os.Stdout, "| %s |%s\n", row[0], out); err != nil {
+		if _, err := fmt.Fprintf(os.Stdout, "| %s |%s\n", row.name, out); err != nil {
 			return err
 		}
 	}

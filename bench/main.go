@@ -23,6 +23,7 @@ type options struct {
 	runs       int
 	only       string
 	scale      string
+	piles      string
 	throughput int
 	outbox     int
 	server     string
@@ -42,18 +43,19 @@ func main() {
 	flag.IntVar(&o.runs, "n", 100, "timed runs of each command")
 	flag.StringVar(&o.only, "only", "", "measure the cases whose name holds this text")
 	flag.StringVar(&o.scale, "scale", "", "compare databases of so many items, as in 1000,1000000")
+	flag.StringVar(&o.piles, "piles", "", "compare queues with so many dead letters, postponed jobs or ended leases, as in 15000,150000; also with -server")
 	flag.IntVar(&o.throughput, "throughput", 0, "store and read so many items, beside the bare driver")
 	flag.IntVar(&o.outbox, "outbox", 0, "accept so many prompts, beside the bare driver, and time ticks and deliveries")
 	flag.StringVar(&o.prompts, "prompts", "", "time accepts, a burst, the wait for a send and idle ticks, beside the outbox of this commit")
 	flag.StringVar(&o.server, "server", "", "compare this PostgreSQL server, its pgbouncer, a file and River; bench/server.sh gives it")
 	flag.BoolVar(&o.load, "load", false, "with -server: many goroutines publish and consume, beside River")
-	flag.DurationVar(&o.soak, "soak", 0, "with -load: publish for so long, without and then with workers, and print the rate of each tenth")
+	flag.DurationVar(&o.soak, "soak", 0, "with -load: publish for so long, without and then with workers, then let River do the same, and print the rate of each tenth")
 	flag.StringVar(&o.web, "web", "", "time the pages of tundish web on this large database, which is made if it is not there; with -server, on this schema")
 	flag.StringVar(&o.hooks, "hooks", "", "time an idle hook and a publish beside the builds of an earlier release in this folder; also with -server")
 	flag.BoolVar(&o.contention, "contention", false, "time publishes among 24 busy processes")
 	flag.StringVar(&o.peer, "peer", "", "also time this program of tundish 0.1.2, for single commands and -contention")
 	flag.StringVar(&o.dir, "dir", "", "where the temporary folder is made")
-	flag.StringVar(&o.bin, "bin", "", "measure tundish-cgo and tundish-wasm of this folder instead of building them")
+	flag.StringVar(&o.bin, "bin", "", "measure tundish-cgo and tundish-wasm of this folder instead of building them; -load and -piles also take embedded-cgo, embedded-wasm and river from it")
 	flag.Parse()
 	// The folder of the databases may be large, and in memory: it must go.
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
@@ -90,6 +92,8 @@ func bench(ctx context.Context, o options) (err error) {
 		return hooks(ctx, dir, programs, o)
 	case o.web != "":
 		return web(ctx, dir, programs, o)
+	case o.piles != "":
+		return piles(ctx, dir, programs, o)
 	case o.scale != "":
 		small, large, err := sizes(o.scale)
 		if err != nil {
@@ -119,7 +123,7 @@ func sizes(text string) (small, large int, err error) {
 		large, err = strconv.Atoi(second)
 	}
 	if err != nil || small < 1000 || large < small {
-		return 0, 0, fmt.Errorf("-scale %q is not two sizes from 1000 on, the smaller one first", text)
+		return 0, 0, fmt.Errorf("%q is not two sizes from 1000 on, the smaller one first", text)
 	}
 	return small, large, nil
 }
@@ -149,6 +153,33 @@ func build(ctx context.Context, dir string) ([]program, error) {
 		programs = append(programs, program{name, filepath.Join(dir, "tundish-"+name)})
 	}
 	return programs, nil
+}
+
+// embeddedProgram returns the path of bench/embedded in a build. It builds it unless -bin has it.
+func embeddedProgram(ctx context.Context, dir, build string, o options) (string, error) {
+	if path, found := o.prebuilt("embedded-" + build); found {
+		return path, nil
+	}
+	path := filepath.Join(dir, "embedded-"+build)
+	return path, buildGo(ctx, build == "cgo", path, "./bench/embedded")
+}
+
+// riverProgram is embeddedProgram for bench/river.
+func riverProgram(ctx context.Context, dir string, o options) (string, error) {
+	if path, found := o.prebuilt("river"); found {
+		return path, nil
+	}
+	path := filepath.Join(dir, "river")
+	if out, err := exec.CommandContext(ctx, "go", "build", "-C", "bench/river", "-o", path).CombinedOutput(); err != nil {
+		return "", fmt.Errorf("building River: %w\n%s", err, out)
+	}
+	return path, nil
+}
+
+func (o options) prebuilt(name string) (path string, found bool) {
+	path = filepath.Join(o.bin, name)
+	_, err := os.Stat(path)
+	return path, o.bin != "" && err == nil
 }
 
 // buildGo builds one of our own programs without cgo, or with it.

@@ -1,6 +1,7 @@
 #!/bin/sh
 # Starts a PostgreSQL server and a pgbouncer with their usual settings in a temporary folder,
 # and measures tundish on them. Arguments go to the program: sh bench/server.sh -n 200
+# BENCH names that program, if it is built already.
 set -eu
 cd "$(dirname "$0")/.."
 bin=$(dirname "$(command -v initdb || ls /usr/lib/postgresql/*/bin/initdb | tail -n 1)")
@@ -34,4 +35,4 @@ pool_mode = transaction
 default_pool_size = 80
 END
 as "$(command -v pgbouncer || echo /usr/sbin/pgbouncer)" -d "$dir/pooler.ini"
-go run ./bench -server "postgres://tundish@/postgres?host=$dir" "$@"
+${BENCH:-go run ./bench} -server "postgres://tundish@/postgres?host=$dir" "$@"

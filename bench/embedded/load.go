@@ -54,7 +54,7 @@ func load(ctx context.Context, what, number, path string, n int) error {
 		_, err := mail.Publish(ctx, m)
 		return err
 	}
-	for i := 0; i < warmUp && err == nil; i++ {
+	for i := 0; i < warmUp && err == nil && what != "work"; i++ {
 		err = publish(i, i)
 	}
 	if err != nil {
@@ -63,7 +63,7 @@ func load(ctx context.Context, what, number, path string, n int) error {
 	fmt.Fprintln(os.Stderr, "ready")
 	_, _ = io.Copy(io.Discard, os.Stdin)
 	switch length := time.Duration(n) * time.Millisecond; what {
-	case "consume":
+	case "consume", "work": // the second publishes nothing first
 		return consume(ctx, mail, clients, n)
 	case "soak", "soak-workers":
 		return soak(ctx, mail, length, clients, what == "soak-workers", publish)

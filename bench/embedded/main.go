@@ -60,6 +60,9 @@ func work(ctx context.Context, args []string) (err error) {
 		return outbox(ctx, args[0], args[1], args[2], n)
 	}
 	if what, clients, ok := strings.Cut(args[1], ":"); ok {
+		if what == "pile" {
+			return makePile(ctx, clients, args[2], n)
+		}
 		if args[0] == "shared" {
 			return load(ctx, what, clients, args[2], n)
 		}

@@ -1,9 +1,10 @@
 // Command river does with the job queue River what bench/embedded does with tundish on a
 // PostgreSQL server. It is a module of its own, so that tundish does not depend on River.
 //
-// Its arguments are the address of a server, "publish", "queues", "deliver" or "lease", the number of
-// clients, and for how many milliseconds they publish or how many jobs are there. It prints how
-// many were done in a second, and the median and the 99th percentile in milliseconds.
+// Its arguments are the address of a server, "publish", "queues", "deliver", "lease", "soak" or
+// "soak-workers", the number of clients, and for how many milliseconds they publish or how many jobs
+// are there. It prints how many were done in a second, and the median and the 99th percentile in
+// milliseconds. A soak prints the rate of each tenth instead.
 package main
 
 import (
@@ -45,7 +46,7 @@ func main() {
 
 func run(ctx context.Context, args []string) error {
 	if len(args) != 4 {
-		return errors.New("give an address, publish, deliver or lease, the number of clients, and the milliseconds or jobs")
+		return errors.New("give an address, what to do, the number of clients, and the milliseconds or jobs")
 	}
 	clients, err := strconv.Atoi(args[2])
 	if err != nil {
@@ -60,6 +61,9 @@ func run(ctx context.Context, args []string) error {
 		return err
 	}
 	config.MaxConns = int32(clients + 4)
+	if args[1] == "soak-workers" {
+		config.MaxConns += int32(clients)
+	}
 	pool, err := pgxpool.NewWithConfig(ctx, config)
 	if err != nil {
 		return err
@@ -77,6 +81,9 @@ func run(ctx context.Context, args []string) error {
 	}
 	if queues := map[string]int{"publish": 1, "queues": 8}[args[1]]; queues > 0 {
 		return publish(ctx, pool, clients, queues, time.Duration(n)*time.Millisecond)
+	}
+	if strings.HasPrefix(args[1], "soak") {
+		return soak(ctx, pool, clients, time.Duration(n)*time.Millisecond, args[1] == "soak-workers")
 	}
 	return deliver(ctx, pool, clients, n, args[1] == "lease")
 }
@@ -139,21 +146,8 @@ func deliver(ctx context.Context, pool *pgxpool.Pool, clients, jobs int, complet
 		worked <- time.Now()
 		return err
 	}))
-	client, err := river.NewClient(riverpgxv5.New(pool), &river.Config{
-		Logger: quiet(), Workers: workers, Queues: map[string]river.QueueConfig{"bench": {MaxWorkers: clients}},
-		FetchCooldown: river.FetchCooldownMin, FetchPollInterval: river.FetchPollIntervalMin,
-	})
+	client, err := clientWithJobs(ctx, pool, workers, clients, jobs)
 	if err != nil {
-		return err
-	}
-	params := make([]river.InsertManyParams, jobs)
-	for i := range params {
-		params[i] = river.InsertManyParams{Args: small, InsertOpts: &river.InsertOpts{Queue: "bench"}}
-	}
-	if _, err := client.InsertMany(ctx, params); err != nil {
-		return err
-	}
-	if _, err := pool.Exec(ctx, "ANALYZE river_job"); err != nil {
 		return err
 	}
 	awaitStart()
@@ -169,6 +163,26 @@ func deliver(ctx context.Context, pool *pgxpool.Pool, clients, jobs int, complet
 		last = next
 	}
 	return errors.Join(report(took, last.Sub(first), nil), client.Stop(ctx))
+}
+
+// clientWithJobs returns a client that fetches at its shortest interval, and has so many jobs waiting.
+func clientWithJobs(ctx context.Context, pool *pgxpool.Pool, workers *river.Workers, clients, jobs int) (*river.Client[pgx.Tx], error) {
+	client, err := river.NewClient(riverpgxv5.New(pool), &river.Config{
+		Logger: quiet(), Workers: workers, Queues: map[string]river.QueueConfig{"bench": {MaxWorkers: clients}},
+		FetchCooldown: river.FetchCooldownMin, FetchPollInterval: river.FetchPollIntervalMin,
+	})
+	if err != nil {
+		return nil, err
+	}
+	params := make([]river.InsertManyParams, jobs)
+	for i := range params {
+		params[i] = river.InsertManyParams{Args: small, InsertOpts: &river.InsertOpts{Queue: "bench"}}
+	}
+	if _, err := client.InsertMany(ctx, params); err != nil {
+		return nil, err
+	}
+	_, err = pool.Exec(ctx, "ANALYZE river_job")
+	return client, err
 }
 
 func report(took []time.Duration, length time.Duration, err error) error {
