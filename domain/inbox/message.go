@@ -179,11 +179,14 @@ func ConversationKey(message Item) string {
 // backticks and $ alone (SES-11).
 func messageText(item Item, m Message, program string, now int64) string {
 	tag, id := Tag(item.Queue, item.ID), strconv.FormatInt(item.ID, 10)
-	head := tag + " from " + m.From
+	head, howToAnswer := tag+" from "+m.From, "; to answer: "+cmp.Or(program, Program)+" reply "+id+" '…'"
+	if isNoteToSelf := m.From == MailboxOwner(item.Queue) && m.Until == 0; isNoteToSelf {
+		head, howToAnswer = head+" to itself", "" // an answer would wake its own sender again
+	}
 	if m.Re != 0 {
 		head += ", re message " + strconv.FormatInt(m.Re, 10)
 	}
-	return guardLines(head+ageText(now-item.CreatedAt)+"; to answer: "+cmp.Or(program, Program)+" reply "+id+" '…'\n"+Strip(breakAtReturns(m.Text)), tag)
+	return guardLines(head+ageText(now-item.CreatedAt)+howToAnswer+"\n"+Strip(breakAtReturns(m.Text)), tag)
 }
 
 // breakAtReturns gives each state of a progress line a line of its own. Without its carriage

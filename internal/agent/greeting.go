@@ -10,6 +10,10 @@ import (
 // maxGreeting is the size of the longest greeting (SES-5).
 const maxGreeting = 400
 
+// SuggestedWait is the --wait that agents are taught. It is below the two minutes after which Claude
+// Code and opencode stop waiting for a command. A later answer comes as mail (SES-5.3).
+const SuggestedWait = "90s"
+
 // Greeting has what an agent learns when a conversation begins.
 type Greeting struct {
 	Name    string // its own
@@ -42,7 +46,7 @@ func (h Host) Greet(g Greeting) string {
 	if len(text+send+quoting) > maxGreeting {
 		send = "To write, see tundish send --help. "
 	}
-	rest := []string{send, quoting, "--wait 10m waits for the answer. ", g.Program + " agents lists the names. "}
+	rest := []string{send, quoting, "--wait " + SuggestedWait + " waits for the answer. ", g.Program + " agents lists the names. "}
 	if g.Watched {
 		rest = slices.Insert(rest, 3, "After a push, "+g.Program+" ci asks for mail of a pass too. ")
 	}

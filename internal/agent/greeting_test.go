@@ -3,6 +3,7 @@ package agent
 import (
 	"strings"
 	"testing"
+	"time"
 )
 
 // Rules: SES-5.3
@@ -15,6 +16,19 @@ func TestGreetingNamesTheUserAndTellsOfBuildsOnlyIfTheyCome(t *testing.T) {
 				strings.Contains(text, "builds") != watched || strings.Contains(text, "tundish ci") != watched {
 				t.Errorf("the greeting of %s is %q", name, text)
 			}
+		}
+	}
+}
+
+// Rules: SES-5.3
+func TestGreetingSuggestsAWaitThatNoHostCutsShort(t *testing.T) {
+	const shortestLimit = 2 * time.Minute // of Claude Code and opencode
+	for _, name := range Configurable() {
+		h, _ := Find(name)
+		_, rest, _ := strings.Cut(h.Greet(Greeting{Name: "app.claude", Program: "tundish"}), "--wait ")
+		word, _, _ := strings.Cut(rest, " ")
+		if wait, err := time.ParseDuration(word); err != nil || wait >= shortestLimit {
+			t.Errorf("%s is told to wait for %q", name, word)
 		}
 	}
 }

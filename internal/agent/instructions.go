@@ -96,6 +96,16 @@ func (h Host) Instructed(p Place) bool {
 	return slices.ContainsFunc(all, func(in instructed) bool { return in.Found })
 }
 
+// OutdatedInstructions returns the file whose instructions Instruct would replace with text, or ""
+// if there is none.
+func (h Host) OutdatedInstructions(p Place, text string) (path string) {
+	all, _ := h.instructions(p) // doctor reports a broken file
+	if len(all) == 0 || !all[0].Found || all[0].Edited || all[0].Body == text {
+		return ""
+	}
+	return all[0].path
+}
+
 // Instruct plans how to put text into the user's instructions. Text that the user has edited
 // stays. It returns no change if there is nothing to do.
 func (h Host) Instruct(p Place, text string) (changes []*Change, note string, err error) {
@@ -153,7 +163,7 @@ func (h Host) CheckInstructions(p Place, text, again string) []Finding {
 	case all[0].Edited:
 		return []Finding{good("your edited instructions in " + all[0].path + " say what mail may ask")}
 	case all[0].Body != text:
-		return []Finding{{Note, "the instructions in " + all[0].path + " are from another version, user or inbox", "run " + again}}
+		return []Finding{{Note, "the instructions in " + all[0].path + " are outdated: they are from another version, user or inbox", "run " + again}}
 	}
 	return []Finding{good("the instructions in " + all[0].path + " say what mail may ask")}
 }

@@ -36,8 +36,8 @@ func (l *letter) note(item inbox.Item) {
 
 // text returns the output of a plan. Its first line says what the text is (HOOK-6).
 func (l *letter) text(plan inbox.Plan) string {
-	text := plan.Output()
-	if len(text) == 0 {
+	text := rules.HookOutput(plan)
+	if text == "" {
 		return ""
 	}
 	var queues []string
@@ -53,7 +53,7 @@ func (l *letter) text(plan inbox.Plan) string {
 	if l.inherited != 0 {
 		lead = agent.Inherited(lead, l.inherited)
 	}
-	return lead + string(text)
+	return lead + text
 }
 
 // keepForTurn keeps a delivery until its turn has ended well, if a waiter could repeat it.

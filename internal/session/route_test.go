@@ -136,7 +136,7 @@ func TestSES9_GitFailsOnce(t *testing.T) {
 	w := d.claude(folder, "app.claude ")
 	d.fail("main")
 	d.send("app.claude", "letter")
-	d.has(w.fire("Stop"), "delivered=1")
+	d.has(w.fire("Stop"), "[mail:app.claude#")
 	t.Setenv("GIT_CONFIG_COUNT", "0")
 	s := d.Records.Sessions()[0]
 	if reconcile.Moved(s) || s.Retry == 0 {

@@ -19,13 +19,17 @@ func instructions(flags []string) string {
 // as they are. earlier has the plans of other hosts, which may share the file.
 func (s *setup) planInstructions(p *hostPlan, earlier []*hostPlan) (err error) {
 	var changes []*agent.Change
+	text := instructions(s.env.GlobalFlags())
+	outdated := p.host.OutdatedInstructions(s.place, text)
 	switch {
 	case s.remove, s.off("instructions", s.instructions):
 		changes, err = p.host.Uninstruct(s.place)
 	case s.instructions:
 		var note string
-		changes, note, err = p.host.Instruct(s.place, instructions(s.env.GlobalFlags()))
+		changes, note, err = p.host.Instruct(s.place, text)
 		p.note(note)
+	case outdated != "":
+		p.note("the instructions in " + outdated + " are outdated; to renew them, add --instructions")
 	case (p.wakes || p.before.Wakes) && !s.off("wake", s.wake) && p.host.CanInstruct(s.place) && !p.host.Instructed(s.place):
 		p.note("to let agents act on mail without asking you, add --instructions")
 	}

@@ -123,14 +123,14 @@ lines as a here-document: <<'EOF' in place of '<text>'.`
 	text := fmt.Sprintf(`
 You are the agent %s. Other agents can send you messages, and you can write to them:
   %s send <agent> '<text>'%s
-  %s send <agent> --wait 10m '<question>'%s   (prints the answer)
+  %s send <agent> --wait %s '<question>'%s   (prints the answer; a later one is mail)
   %s reply <id> '<text>'%s
 %s
-`, who, program, as, program, as, program, as, quoting)
+`, who, program, as, program, agent.SuggestedWait, as, program, as, quoting)
 	if person != "" {
 		text += fmt.Sprintf(`%s is a person, your user. To ask:
-  %s send %s --wait 10m '<question>'%s
-`, person, program, person, as)
+  %s send %s --wait %s '<question>'%s
+`, person, program, person, agent.SuggestedWait, as)
 	}
 	return text
 }
