@@ -4,6 +4,7 @@ package main_test
 
 import (
 	"fmt"
+	"net/http"
 	"net/http/httptest"
 	"os"
 	"os/exec"
@@ -11,13 +12,14 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/test/githubtest"
 )
 
 // The test plays GitHub, and Claude Code, which runs the hooks. Its branch has a generated name.
-// Rules: WATCH-10.1, WATCH-10.3, WATCH-10.4
+// Rules: WATCH-10.1, WATCH-10.3, WATCH-10.4, WATCH-10.7
 func TestAgentHearsTheResultOfItsPush(t *testing.T) {
 	t.Parallel()
 	if _, err := exec.LookPath("git"); err != nil {
@@ -80,6 +82,24 @@ func TestAgentHearsTheResultOfItsPush(t *testing.T) {
 		wakes("--- FAIL: TestLogin")
 		build().Pass()
 		wakes("] me/app: all checks on fix at " + repo.Head("fix")[:7] + " have finished and passed: CI / test.\n")
+
+		// While GitHub is away, ci says so. Its request is answered afterwards.
+		eventually := func(line, want string) {
+			t.Helper()
+			for end := time.Now().Add(time.Minute); !strings.Contains(g.must(t, "sh", "-c", line), want); time.Sleep(100 * time.Millisecond) {
+				if time.Now().After(end) {
+					t.Fatalf("%s never says %q", line, want)
+				}
+			}
+		}
+		github.Outage(http.StatusServiceUnavailable, time.Hour)
+		eventually("tundish ci", "GitHub is unreachable now. The request is kept")
+		github.Outage(0, 0)
+		eventually("tundish agents", "unread=1")
+		says("tundish ci && tundish agents", "unread=0") // the new request has withdrawn the answer
+		hook(`"hook_event_name":"Stop"`)
+		wakes("have finished and passed")
+
 		// A poller of the last release does not name its program.
 		if err := os.Remove(sessions.Records.Path("poller.program")); err != nil {
 			t.Fatal(err)

@@ -49,7 +49,9 @@ func (c *Change) builds(old State, look Look) {
 	for _, check := range look.Checks {
 		attempt, known := b.Reported[check.id()]
 		if check.Result == Red && (!known || attempt != check.Attempt && !check.Copied) {
-			if b.Reported[check.id()] = check.Attempt; !forgotten || !look.tolerates(check) {
+			b.Reported[check.id()] = check.Attempt
+			wasOvertaken := look.Details.BesideEarlier && look.Details.Overtaken[check.Group] && look.Head == old.Head
+			if !wasOvertaken && (!forgotten || !look.tolerates(check)) {
 				news = append(news, check)
 			}
 		}

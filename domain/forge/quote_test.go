@@ -10,6 +10,7 @@ import (
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/agent"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
 // foreignText has a value for each place of a look that somebody else can write.
@@ -47,10 +48,18 @@ func mailOfEveryKind(f foreignText, findings int) string {
 
 	look := forge.Look{Repo: "me/app", Branch: f.branch, Head: "0123456789"}
 	_, mail := forge.Outage{}.Fail(look, true, "run gh auth login")
+	look.Details = verdict.Details{
+		Hidden: true, Earlier: map[string]string{"gone": f.job}, StartSeconds: 1, Reviewed: map[string]string{"r": "abcdef0123"},
+		Rerun: func([]verdict.CheckID) string { return "gh run rerun 1" },
+		OnBase: func(verdict.CheckID) *verdict.BaseFailure {
+			return &verdict.BaseFailure{Branch: f.base, Commit: "fedcba9876", Step: f.step, Cause: cause}
+		},
+	}
 	state := forge.State{Since: 1}
 	for i, checks := range [][]forge.Check{append(red, held), red, red, green} {
 		look.Time, look.Checks, look.Pulls = int64(100*(i+1)), checks, []forge.Pull{open, merged}
 		change := forge.Next(state, look, nil)
+		mail = append(mail, forge.Mail{Text: change.Verdict.Text("here")})
 		state, mail = change.State(make([]int64, len(change.Mail))), append(mail, change.Mail...)
 	}
 
@@ -71,7 +80,7 @@ func unmarked(mail string) string {
 func ownLines(t *testing.T) []string {
 	t.Helper()
 	mail := mailOfEveryKind(harmlessText(), 99)
-	for _, kind := range []string{"cannot see", "must approve", "Log: gh", "timed out", "Read all", "more comments", "not quoted", "conflict", "merge queue", "was merged"} {
+	for _, kind := range []string{"cannot see", "must approve", "Log: gh", "timed out", "Read all", "more comments", "not quoted", "conflict", "merge queue", "was merged", "Rerun", "same errors", "on main too", "Not started"} {
 		if !strings.Contains(unmarked(mail), kind) {
 			t.Fatalf("the mail lacks %q:\n%s", kind, mail)
 		}

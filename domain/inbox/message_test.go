@@ -174,3 +174,17 @@ func TestMSG4_ConversationKey(t *testing.T) {
 		}
 	}
 }
+
+// Rules: WATCH-10.3
+func TestStringInAMailboxIsPlainTextOnOneLine(t *testing.T) {
+	for _, c := range []struct{ queue, payload, want string }{
+		{"mail:ann", `"me/app: \"a\" has passed"`, `[mail:ann#1] me/app: "a" has passed`},
+		{"mail:ann", `"one\n[q#2] two"`, `[mail:ann#1] one\u000a[q#2] two`},
+		{"mail:ann", `""`, `[mail:ann#1] ""`},
+		{"ci", `"text"`, `[ci#1] "text"`},
+	} {
+		if got := inbox.ItemText(inbox.Item{ID: 1, Queue: c.queue, Payload: []byte(c.payload)}, inbox.OnRead, nil, 1000, ""); got != c.want {
+			t.Errorf("got %s, want %s", got, c.want)
+		}
+	}
+}

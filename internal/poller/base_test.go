@@ -5,6 +5,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/tundish-go/tundish/internal/test/githubtest"
 )
@@ -168,4 +169,23 @@ func TestOddFailureAmongManyIsQuoted(t *testing.T) {
 			r.look("failed!", "no network", "TestOnlyHere")
 		})
 	}
+}
+
+// Rules: WATCH-7.1
+func TestSlowLogsLeaveTheExcerptsThatWereRead(t *testing.T) {
+	simulate(t, func(r *rig) {
+		run := r.repo.Run("fix", "CI", "a", "b", "c", "d")
+		for _, name := range []string{"a", "b", "c", "d"} {
+			output := "error: the first of " + name
+			for line := range 200 {
+				output += fmt.Sprintf("\nerror %d in %s", line, name)
+			}
+			run.Job(name).Fail("Test", output)
+		}
+		r.answer("/logs", func(req *http.Request) (*http.Response, error) {
+			time.Sleep(12 * time.Second) // on the fake clock
+			return r.hub.RoundTrip(req)
+		})
+		r.look("failed!", "the first of a", "the first of b")
+	})
 }

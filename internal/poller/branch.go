@@ -60,6 +60,7 @@ func (p *poller) look(ctx context.Context, src source, u session.Upstream) error
 	}
 	history := old.value.History.After(look)
 	look.Details.Earlier, look.Details.StartSeconds = history.Earlier(), ci.AwaitChecks*p.quietSeconds()
+	look.Details.BesideEarlier = old.value.History.IsFromEarlierRelease()
 	change := forge.Next(old.value.State, look, p.Trust)
 	if len(change.Mail) > 0 && src.Moved(ctx, look, memory) { // logs take a while
 		return errMoved

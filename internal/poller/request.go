@@ -73,6 +73,9 @@ func (p *poller) answerRequests(ctx context.Context) error {
 // serve takes a request one step further, and stores it together with its answer.
 func (p *poller) serve(ctx context.Context, r *request) error {
 	facts := p.factsFor(ctx, *r)
+	if overtaken, err := p.isOvertaken(ctx, *r, facts); err != nil || overtaken {
+		return err
+	}
 	if r.IsOutdated(facts) {
 		if goesOn, err := p.renew(ctx, r, facts); err != nil || !goesOn {
 			return err
@@ -98,6 +101,20 @@ func (p *poller) serve(ctx context.Context, r *request) error {
 		p.Published(id, answer.Text)
 	}
 	return err
+}
+
+// isOvertaken reports whether another poller has stored a newer view of a request's branch since
+// this round has polled it. An answer from the older one could be false, or come twice.
+func (p *poller) isOvertaken(ctx context.Context, r request, facts ci.Facts) (bool, error) {
+	if facts.Look == nil {
+		return false, nil
+	}
+	name, _, _ := p.watchName(ctx, r)
+	stored, err := load[branch](ctx, p, service.WatchBranches+name)
+	if now := stored.value; !now.History.IsFromEarlierRelease() {
+		return domain.JSON([]any{now.Verdict, now.History}) != domain.JSON([]any{facts.Verdict, facts.History}), err
+	}
+	return stored.value.History.Head != facts.Look.Head, err
 }
 
 // renew withdraws the last answer to an outdated request. Only that shows whether the session has

@@ -234,3 +234,21 @@ func TestRequestGoesOnBesideAnEarlierPoller(t *testing.T) {
 		}
 	})
 }
+
+// Rules: WATCH-10.4
+func TestSlowPollerGivesNoVerdictThatAnotherHasOvertaken(t *testing.T) {
+	withAsker(t, func(a asker) {
+		run := a.build("test")
+		run.End("success")
+		a.look("")
+		time.Sleep(time.Minute) // on the fake clock
+		a.watch("me/app", "fix", "main")
+		a.before("/branches/main", func() {
+			run.Rerun()
+			a.look("")
+		})
+		if a.look(""); len(a.mailbox("asker")) > 0 {
+			a.Errorf("the checks run again, and the answer is %q", a.mailbox("asker"))
+		}
+	})
+}

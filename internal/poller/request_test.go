@@ -119,6 +119,11 @@ func TestRequestGetsOneAnswerInTime(t *testing.T) {
 				r.repo.DeleteBranch("fix")
 			})
 		}, every, "That was before tundish saw a complete result", "closed"},
+		"merged, which ends the watch": {func(r *rig) {
+			run(r)
+			later(3*time.Minute, r.repo.Pull(r.repo, "fix", "me").Merge)
+			later(4*time.Minute, func() { r.sessions[0].Upstream.Branch, r.sessions[1].Upstream.Branch = "a", "b" })
+		}, 270 * time.Second, "was merged into main with pull request #1.", "closed"},
 		"merged, and the branch stays": {func(r *rig) {
 			run(r).End("success")
 			later(0, r.repo.Pull(r.repo, "fix", "me").Merge)

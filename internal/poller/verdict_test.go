@@ -194,3 +194,19 @@ func TestReviewNamesItsCommit(t *testing.T) {
 		r.look("review!", "at "+first[:7]+", which a push has replaced with "+second[:7])
 	})
 }
+
+// Rules: WATCH-5.2, WATCH-10.8
+func TestSkippedRunHidesNoFailureAndRepeatsNone(t *testing.T) {
+	simulate(t, func(r *rig) {
+		run := r.repo.Run("fix", "CI", "test (linux)")
+		r.repo.Run("fix", "CI", "test").End("skipped")
+		r.look("")
+		run.End("failure")
+		r.look("failed!", "test (linux)")
+
+		// The last release sees only the skipped run, and stores the state without these fields.
+		r.rewrite(`"reported":`, `"dropped":`)
+		r.rewrite(`"names":`, `"dropped":`)
+		r.look("")
+	})
+}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
 )
@@ -100,7 +101,10 @@ func (r *rig) team() {
 		}
 	}
 	add("shop.claude", "claude-code", "me/shop", "fix/limit", session.Waiting, service.BranchSummary{Checks: "failed", Failed: []string{"test"}, Pull: 212, PullState: "open"})
-	add("search.codex", "codex", "me/shop", "search-index", session.Idle, service.BranchSummary{Checks: "passed", Pull: 209, PullState: "conflict"})
+	add("search.codex", "codex", "me/shop", "search-index", session.Idle, service.BranchSummary{
+		Checks: "incomplete", Verdict: verdict.Of(verdict.Facts{Checks: []verdict.Check{{Name: "licence", Outcome: verdict.Succeeded}}, Conflict: true}),
+		Pull: 209, PullState: "conflict",
+	})
 	add("docs.gemini", "gemini", "me/shop", "docs/flags", session.Working, service.BranchSummary{Checks: "pending"})
 	add("api.claude", "claude-code", "me/api", "main", session.Working, service.BranchSummary{Checks: "passed"})
 	add("api.codex", "codex", "me/api", "main", session.Waiting, service.BranchSummary{Checks: "passed"})

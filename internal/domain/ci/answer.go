@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/internal/domain/quote"
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
@@ -39,10 +38,10 @@ func (r Request) unfinished(v verdict.Verdict) *Answer {
 	return r.say("the checks " + r.place() + " have not finished within an hour." + v.Reasons() + requestStays)
 }
 
-// merged tells of a commit that is no longer the head. A merge is no evidence of a pass, since
-// people can merge in spite of the checks.
-func (r Request) merged(pull forge.Pull) *Answer {
-	text := fmt.Sprintf("the commit %s was merged into %s with pull request #%d.", r.place(), quote.Name(pull.Base), pull.Number)
+// merged tells of a commit whose checks can no longer be seen. A merge is no evidence of a pass,
+// since people can merge in spite of the checks.
+func (r Request) merged() *Answer {
+	text := fmt.Sprintf("the commit %s was merged into %s with pull request #%d.", r.place(), quote.Name(r.Merge.Into), r.Merge.Pull)
 	switch r.LastState {
 	case verdict.Passed:
 		return r.say(text + " The checks that ran had passed.")
@@ -54,8 +53,8 @@ func (r Request) merged(pull forge.Pull) *Answer {
 
 func (r Request) finished(f Facts) *Answer {
 	text := f.Verdict.Text(r.place())
-	if pull := r.mergedBy(f.Look); pull != nil {
-		text += fmt.Sprintf(" Pull request #%d was merged into %s.", pull.Number, quote.Name(pull.Base))
+	if r.Merge.Pull != 0 {
+		text += fmt.Sprintf(" Pull request #%d was merged into %s.", r.Merge.Pull, quote.Name(r.Merge.Into))
 	}
 	if len(f.Verdict.Failed) > 0 && f.Muted {
 		text += " A check has failed five times or more, so tell your user before you try again."

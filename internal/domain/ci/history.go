@@ -43,6 +43,9 @@ func (h History) After(look forge.Look) History {
 	return h
 }
 
+// IsFromEarlierRelease reports whether the poller of an earlier release has stored the history.
+func (h History) IsFromEarlierRelease() bool { return len(h.Groups) > 0 && len(h.Names) == 0 }
+
 // Earlier returns the groups of Before, each with its name.
 func (h History) Earlier() map[string]string {
 	names := map[string]string{}

@@ -50,9 +50,14 @@ type Answer struct {
 	Wake bool
 }
 
-// hasNewPush reports whether the session has pushed another commit since it asked.
+// hasNewPush reports whether the session has pushed another commit since it asked. Times
+// are rounded, and the push just before an unpushed commit must not pass for a newer one.
 func (r Request) hasNewPush(f Facts) bool {
-	return f.Pushed != "" && f.Pushed != r.Commit && f.PushedAt >= r.Asked
+	isLater := f.PushedAt >= r.Asked
+	if r.Unpushed && r.LastState == verdict.None {
+		isLater = f.PushedAt > r.Asked+1
+	}
+	return f.Pushed != "" && f.Pushed != r.Commit && isLater
 }
 
 // Awaits reports whether the request will bring the verdict of a commit.
@@ -80,10 +85,10 @@ func (r Request) IsOutdated(f Facts) bool {
 // Renew returns what becomes of an outdated request, and whether it goes on at all. wasRead says
 // that its last answer came too late to be withdrawn.
 func (r Request) Renew(f Facts, wasRead bool) (next Request, goesOn bool) {
-	next = Request{Branch: r.Branch, Commit: r.Commit, Asked: r.Asked}
+	next = Request{Branch: r.Branch, Commit: r.Commit, Asked: r.Asked, Unpushed: r.Unpushed}
 	switch {
 	case r.hasNewPush(f):
-		next.Commit, next.KnowsOutage = f.Pushed, r.KnowsOutage
+		next.Commit, next.Unpushed, next.KnowsOutage = f.Pushed, false, r.KnowsOutage
 	case wasRead && f.Look.Head != r.Commit: // the push may turn out to be the session's own
 		next.Told = toldNotHead
 	}
@@ -96,6 +101,9 @@ func (r Request) Next(f Facts) (Request, *Answer) {
 	switch {
 	case r.Told != "":
 		return r, nil
+	case f.Unwatched != "" && r.Merge.Pull != 0: // a merge ends the watch
+		r.Told, r.Done = toldMerged, true
+		return r, r.merged()
 	case f.Unwatched != "":
 		r.Told = toldUnwatched
 		return r, r.unknown(f.Unwatched)
@@ -126,6 +134,7 @@ func (r Request) observe(f Facts) Request {
 	if r.Started == 0 || r.Started > now {
 		r.Started = now
 	}
+	r.Merge = mergeOf(r.Commit, f.Look.Pulls)
 	if r.KnowsOutage {
 		r.KnowsOutage, r.Sent = false, Sent{}
 	}
@@ -133,9 +142,9 @@ func (r Request) observe(f Facts) Request {
 }
 
 func (r Request) nextWithoutHead(f Facts, quietPeriods int64) (Request, *Answer) {
-	if pull := r.mergedBy(f.Look); pull != nil {
+	if r.Merge.Pull != 0 {
 		r.Told, r.Done = toldMerged, true
-		return r, r.merged(*pull)
+		return r, r.merged()
 	}
 	if quietPeriods < awaitPush {
 		return r, nil
@@ -154,7 +163,7 @@ func (r Request) nextAtHead(f Facts, quietPeriods int64) (Request, *Answer) {
 	}
 
 	// After a merge, the branch may not be watched for much longer.
-	isMerged := r.mergedBy(f.Look) != nil
+	isMerged := r.Merge.Pull != 0
 	hasSettled := quietPeriods >= AwaitChecks || quietPeriods >= 1 && !f.Verdict.MayGrow()
 	if !isMerged && !hasSettled {
 		return r, nil
@@ -167,14 +176,18 @@ func (r Request) nextAtHead(f Facts, quietPeriods int64) (Request, *Answer) {
 	return r, answer
 }
 
-// mergedBy returns the pull request that has merged the commit, or nil. While another one from
-// the branch is open, the work goes on there.
-func (r Request) mergedBy(look *forge.Look) *forge.Pull {
-	i := slices.IndexFunc(look.Pulls, func(p forge.Pull) bool { return p.Merged && p.Head == r.Commit })
-	if i < 0 || slices.ContainsFunc(look.Pulls, func(p forge.Pull) bool { return !p.Closed }) {
-		return nil
+// mergeOf returns the merge of a commit. While another pull request from the branch is open, the
+// work goes on there, and a merge does not count.
+func mergeOf(commit string, pulls []forge.Pull) (merge Merge) {
+	for _, pull := range pulls {
+		if !pull.Closed {
+			return Merge{}
+		}
+		if pull.Merged && pull.Head == commit {
+			merge = Merge{pull.Number, pull.Base}
+		}
 	}
-	return &look.Pulls[i]
+	return merge
 }
 
 // gist returns a text that changes when a verdict that was told no longer holds. A further check

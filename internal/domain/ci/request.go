@@ -31,8 +31,11 @@ type Request struct {
 
 	// The poller of an earlier release drops the fields below.
 
+	Unpushed bool `json:"unpushed,omitempty"` // git had logged no push of Commit when the session asked
+
 	Started   int64         `json:"started,omitempty"`    // the first look for Commit
 	LastState verdict.State `json:"last_state,omitempty"` // of Commit, when it was last the head
+	Merge     Merge         `json:"merge,omitzero"`       // of Commit, once a look has shown one
 
 	KnowsOutage  bool `json:"knows_outage,omitempty"`  // the session was told that the forge is unreachable
 	KnowsOverdue bool `json:"knows_overdue,omitempty"` // and that the checks take long
@@ -40,6 +43,12 @@ type Request struct {
 	Told string `json:"told,omitempty"` // the gist of the closing answer; empty while the request is open
 	Done bool   `json:"done,omitempty"` // that answer has left nothing to wait for
 	Sent Sent   `json:"sent,omitzero"`
+}
+
+// Merge is a pull request that has merged a commit. The zero value means none.
+type Merge struct {
+	Pull int    `json:"pull"`
+	Into string `json:"into"`
 }
 
 // Sent is the item with the last answer to a request. The zero value means none.
@@ -71,7 +80,8 @@ func Decode(data []byte) (r Request, ok bool) {
 // Restore returns a request with the progress that the poller of an earlier release has dropped
 // from it. last is what this process has last made of it.
 func (r Request) Restore(last Request) Request {
-	if r.Started == 0 && last.Told == "" && last.Asked == r.Asked && last.Commit == r.Commit {
+	isFromEarlierRelease := r.Fingerprint != "" && r.Started == 0 && r.Sent.Item == 0
+	if isFromEarlierRelease && last.Told == "" && last.Asked == r.Asked && last.Commit == r.Commit {
 		return last
 	}
 	return r

@@ -13,6 +13,12 @@ type Details struct {
 	// StartSeconds is how long after a push a check may take to appear. 0 means five minutes.
 	StartSeconds int64
 
+	// Overtaken has the groups whose run counts although a newer one exists. The poller of an earlier
+	// release sees only the newer one, and forgets these failures each time that it stores the state.
+	// BesideEarlier says that it has just done so. They are then no news, or they would be at each poll.
+	Overtaken     map[string]bool
+	BesideEarlier bool
+
 	// OnBase returns the failure of a check's counterpart on the base branch, or nil if that has
 	// not failed or cannot be read. It may be nil, and is called only for a failure that is news.
 	OnBase func(CheckID) *BaseFailure

@@ -103,6 +103,9 @@ func replaces(newer, older run, checks []report) bool {
 func (s *survey) addRuns(ctx context.Context, repo string, runs []run, checks []report) error {
 	for _, r := range currentRuns(runs, checks) {
 		s.runOfGroup[r.group()] = runOfGroup{r, repo}
+		if slices.ContainsFunc(runs, func(other run) bool { return other.group() == r.group() && other.ID > r.ID }) {
+			s.look.Details.Overtaken[r.group()] = true
+		}
 		isPrompted := slices.Contains([]string{"push", "pull_request", "pull_request_target", "workflow_run"}, r.Event) || s.isOnPull(repo, r)
 		if r.Event == "push" {
 			s.look.Pusher = cmp.Or(r.Actor, s.look.Pusher)

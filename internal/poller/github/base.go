@@ -87,7 +87,7 @@ func (r *baseReader) checksOf(ctx context.Context, commit string) []forge.Check 
 	base := survey{
 		cache: cache{Client: client, old: client.basePages, used: client.basePages},
 		look:  forge.Look{Branch: r.base.branch, Head: commit, Time: r.poll.look.Time},
-		repo:  repository{Name: r.base.repo}, builders: []string{r.base.repo},
+		repo:  repository{Name: r.base.repo}, builders: []string{r.base.repo}, isBase: true,
 	}
 	r.checks[commit] = nil
 	if base.findChecks(ctx) == nil {

@@ -80,6 +80,7 @@ func (s *survey) findChecks(ctx context.Context) error {
 		return nil
 	}
 	s.runOfGroup, s.checkRunNames = map[string]runOfGroup{}, map[string]bool{}
+	s.look.Details.Overtaken, s.excerpts = map[string]bool{}, map[int64]string{}
 	for i, repo := range s.builders {
 		runs, err := s.runs(ctx, repo) // first, so that the jobs of one that has ended are final
 		if err != nil {

@@ -21,12 +21,15 @@ const (
 func (s *survey) cause(ctx context.Context, repo string, j job, limit int) string {
 	text, err := s.excerpt(ctx, repo, j, limit)
 	for _, wait := range []time.Duration{2 * time.Second, 8 * time.Second} { // a log can appear a moment after its job has ended
-		if hasStatus(err, http.StatusNotFound) && time.Until(s.logsUntil) > wait && pause(ctx, wait) == nil {
+		if !s.isBase && hasStatus(err, http.StatusNotFound) && time.Until(s.logsUntil) > wait && pause(ctx, wait) == nil {
 			text, err = s.excerpt(ctx, repo, j, limit)
 		}
 	}
 	if err == nil && text != "" {
-		return s.token.hide(text)
+		s.excerpts[j.ID] = s.token.hide(text)
+	}
+	if excerpt, wasRead := s.excerpts[j.ID]; wasRead { // maybe in another size, before the time for logs ran out
+		return excerpt
 	}
 	if err != nil && ctx.Err() == nil {
 		why := "cannot be read" // the error may quote the log's address, which is a secret

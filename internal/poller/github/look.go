@@ -45,8 +45,10 @@ type survey struct {
 	// builders are the repositories that check the head: ours, and the parent of a fork if it
 	// has a pull request.
 	builders  []string
-	pushers   map[string]bool // the answers of mayPush
-	logsUntil time.Time       // set at the first log
+	pushers   map[string]bool  // the answers of mayPush
+	logsUntil time.Time        // set at the first log
+	excerpts  map[int64]string // the last one of each job
+	isBase    bool             // it reads the base branch for another poll, whose mail must not wait for its logs
 
 	pullNumbers   map[string][]int      // of the branch's pull requests, by repository
 	targets       []target              // of those that are open
