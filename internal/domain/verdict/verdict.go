@@ -87,7 +87,7 @@ func Of(facts Facts) Verdict {
 		Hidden: facts.Hidden, Conflict: facts.Conflict, MergeUnknown: facts.MergeUnknown,
 	}
 	for _, check := range facts.Checks {
-		list := v.listFor(check)
+		list := listFor(&v, check)
 		if list != nil && !isRedundant(check, facts.Checks) && !slices.Contains(*list, check.Name) {
 			*list = append(*list, check.Name)
 		}
@@ -105,8 +105,8 @@ func Of(facts Facts) Verdict {
 	return v
 }
 
-// listFor returns the list that names a check, or nil if the check says nothing about the commit.
-func (v *Verdict) listFor(check Check) *[]string {
+// listFor returns the list of v that names a check, or nil if the check says nothing about the commit.
+func listFor(v *Verdict, check Check) *[]string {
 	switch {
 	case check.Outcome == HasFailed && check.OnBase:
 		return &v.FailedOnBase
@@ -144,7 +144,7 @@ func isRedundant(check Check, all []Check) bool {
 	})
 }
 
-func (v *Verdict) state(expectsMore bool) State {
+func (v Verdict) state(expectsMore bool) State {
 	isBlocked := len(v.Waiting)+len(v.Cancelled)+len(v.Unreported) > 0
 	switch {
 	case len(v.AllFailed()) > 0:
