@@ -159,6 +159,9 @@ func codexProject(p Place, config codexConfig, file string) []Finding {
 		fmt.Sprintf("write [projects.%s] trust_level = \"trusted\" into %s", domain.JSON(p.Folder), file))}
 }
 
+// TrustRemedy is the remedy for a hook that Codex skips.
+const TrustRemedy = "start codex and type /hooks"
+
 // codexDistrusts returns why Codex skips hooks.
 func codexDistrusts(path string, config codexConfig, found []hook) (findings []Finding) {
 	const off = "switched off in Codex are the hooks at %s"
@@ -175,7 +178,7 @@ func codexDistrusts(path string, config codexConfig, found []hook) (findings []F
 		skipped, loss := !enabled || trusted == "" || trusted != codexHash(h), lossWithout(h.event)
 		switch {
 		case skipped && loss != "": // mail does not depend on it
-			findings = append(findings, Finding{Note, "Codex skips the hook at " + h.event + ", so " + loss, "start codex and type /hooks"})
+			findings = append(findings, Finding{Note, "Codex skips the hook at " + h.event + ", so " + loss, TrustRemedy})
 		case !enabled:
 			events[off] = append(events[off], h.event)
 		case trusted == "":
@@ -186,7 +189,7 @@ func codexDistrusts(path string, config codexConfig, found []hook) (findings []F
 	}
 	for _, what := range []string{off, untrusted, edited} {
 		if len(events[what]) > 0 {
-			findings = append(findings, bad(fmt.Sprintf(what, strings.Join(slices.Compact(events[what]), ", ")), "start codex and type /hooks"))
+			findings = append(findings, bad(fmt.Sprintf(what, strings.Join(slices.Compact(events[what]), ", ")), TrustRemedy))
 		}
 	}
 	return findings

@@ -43,6 +43,9 @@ func weightOf(reason rules.Reason) Weight {
 
 // explain words a reason and its remedy.
 func explain(h session.Held, now time.Time) Need {
+	if h.Reason == rules.FolderGone {
+		return explainRemoval(h, now)
+	}
 	n := Need{About: WakeNeed, Agent: h.Name, Do: []string{"agents"}, Weight: weightOf(h.Reason)}
 	say := func(remedy, format string, args ...any) { n.Text, n.Remedy = fmt.Sprintf(format, args...), remedy }
 	where := fmt.Sprintf("%s, in %s (process %d)", h.Host, h.Folder, h.Process)
@@ -50,13 +53,6 @@ func explain(h session.Held, now time.Time) Need {
 	switch h.Reason {
 	case rules.Closed:
 		say("start "+h.Host+" in "+h.NameFolder()+" or resume the conversation "+h.Conversation+", and type a prompt", "mail for %s waits, because its session is closed", h.Name)
-	case rules.FolderGone:
-		mailbox, _ := inbox.Mailbox(h.Name) // a session's name has one
-		if n.Do = []string{"list", mailbox}; h.Until.Sub(now) <= rules.Week {
-			n.Weight = Attention
-		}
-		say("read it with tundish list "+mailbox+"; to keep it, bring the folder back",
-			"unread mail for %s will be removed from %s on, because its folder %s is gone", h.Name, h.Until.In(now.Location()).Format(time.DateOnly), h.Folder)
 	case rules.GitFailed:
 		say("make git work in "+h.Folder+"; tundish tries again by itself", "%s gets no news of its branch, because git failed: %s", h.Name, h.Detail)
 	case rules.OtherLeads:
@@ -86,6 +82,21 @@ func explain(h session.Held, now time.Time) Need {
 		say("it wakes at "+until+"; init --wake --every sets the pause", "mail for %s waits, because it was woken a moment ago", h.Name)
 	case rules.ScreenUnknown:
 		say("wait a minute, or "+prompt, "mail for %s waits until it is known which conversation its terminal shows", h.Name)
+	}
+	return n
+}
+
+// explainRemoval words the hold of a session whose folder is gone. It needs attention in its last week.
+func explainRemoval(h session.Held, now time.Time) Need {
+	mailbox, _ := inbox.Mailbox(h.Name) // a session's name has one
+	day := h.Until.In(now.Location()).Format(time.DateOnly)
+	n := Need{
+		About: WakeNeed, Agent: h.Name, Do: []string{"list", mailbox}, Weight: Passing,
+		Text:   fmt.Sprintf("unread mail for %s will be removed on %s or soon after, because its folder %s is gone", h.Name, day, h.Folder),
+		Remedy: "read it with tundish list " + mailbox + "; to keep it, bring the folder back",
+	}
+	if h.Until.Sub(now) <= rules.Week {
+		n.Weight = Attention
 	}
 	return n
 }

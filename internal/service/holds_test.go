@@ -19,13 +19,24 @@ func TestEachReasonHasItsWordsItsRemedyAndItsWeight(t *testing.T) {
 		rules.Closed: {"closed", Passing}, rules.OtherLeads: {"DETAIL has worked", Passing}, rules.AwaitsPoll: {"tundish watch", Passing},
 		rules.UsageLimit: {"limited until 03:00", Attention}, rules.Busy: {"busy", Passing}, rules.NoWaiter: {"no waiter", Passing},
 		rules.NotInOnly: {"--only", Passing}, rules.Batched: {"a moment ago", Passing}, rules.ScreenUnknown: {"which conversation", Passing},
-		rules.FolderGone: {"removed from 2026-12-16 on", Attention}, rules.RateLimit: {"60 times", Attention},
+		rules.FolderGone: {"removed on 2026-12-16", Attention}, rules.RateLimit: {"60 times", Attention},
 		rules.GitFailed: {"git failed: DETAIL", Wrong}, rules.Dialog: {"dialog (DETAIL)", Wrong},
 		rules.WaiterKilled: {"killed", Wrong}, rules.NoticeFailed: {"notice failed: DETAIL", Wrong},
 	} {
 		n := explain(session.Held{Hold: rules.Hold{Reason: reason, Until: now.Add(2 * time.Hour), Detail: "DETAIL"}, Record: session.Record{Name: "app.claude"}}, now)
 		if !strings.Contains(n.Text, want.words) || !strings.Contains(n.Text, "app.claude") || n.Remedy == "" || n.Weight != want.weight {
 			t.Errorf("%s: %+v", reason, n)
+		}
+	}
+}
+
+// Rules: SES-8.7
+func TestARemovalNeedsAttentionOnlyInItsLastWeek(t *testing.T) {
+	now := time.Date(2026, 12, 16, 1, 0, 0, 0, time.UTC)
+	for left, want := range map[time.Duration]Weight{rules.Week + time.Hour: Passing, rules.Week: Attention, -time.Hour: Attention} {
+		held := session.Held{Hold: rules.Hold{Reason: rules.FolderGone, Until: now.Add(left)}, Record: session.Record{Name: "app.claude"}}
+		if got := explain(held, now).Weight; got != want {
+			t.Errorf("%v before the removal, the weight is %v, want %v", left, got, want)
 		}
 	}
 }

@@ -26,16 +26,17 @@ func (d desk) closedWithMail(name string) {
 }
 
 // pass lets days go by for the inbox and the records. Then a session starts, which tidies up.
-func (d desk) pass(days time.Duration) {
+func (d desk) pass(days int) {
 	d.Helper()
-	d.clock.sleep(days * day)
+	span := time.Duration(days) * day
+	d.clock.sleep(span)
 	d.must(os.MkdirAll(filepath.Join(d.Home, "blog"), 0o700))
 	for _, pattern := range []string{"closed/*", "gone/*", "tidied"} {
 		files, _ := filepath.Glob(d.Records.Path(pattern))
 		for _, file := range files {
 			info, err := os.Stat(file)
 			d.must(err)
-			d.must(os.Chtimes(file, time.Time{}, info.ModTime().Add(-days*day-time.Minute)))
+			d.must(os.Chtimes(file, time.Time{}, info.ModTime().Add(-span-time.Minute)))
 		}
 	}
 	d.claude(filepath.Join(d.Home, "blog"), "blog.claude ").kill()
@@ -54,12 +55,12 @@ func (d desk) expectMessages(name string, want int) {
 }
 
 // expectRemovalIn checks the only reason that status gives for waiting mail.
-func (d desk) expectRemovalIn(days time.Duration) {
+func (d desk) expectRemovalIn(days int) {
 	d.Helper()
 	overview, err := d.inbox.Overview(d.Context())
 	d.must(err)
 	holds := d.Holds(d.Context(), overview, time.Now())
-	if len(holds) != 1 || holds[0].Reason != rules.FolderGone || time.Until(holds[0].Until).Round(day) != days*day {
+	if len(holds) != 1 || holds[0].Reason != rules.FolderGone || time.Until(holds[0].Until).Round(day) != time.Duration(days)*day {
 		d.Fatalf("want a removal in %d days, got %+v", days, holds)
 	}
 }

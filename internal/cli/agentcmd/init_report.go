@@ -91,7 +91,7 @@ func (s *setup) review(p *hostPlan) {
 		p.note("the plugin " + p.before.Plugin + " leaves the mail to this hook")
 	}
 	for _, f := range report.Findings {
-		if f.State == agent.Bad {
+		if f.State == agent.Bad || f.Remedy == agent.TrustRemedy { // also for a new hook that delivers no mail
 			p.note("to do: " + f.Remedy + " (" + f.What + ")")
 		}
 	}

@@ -37,7 +37,7 @@ func TestRole(t *testing.T) {
 	} else {
 		lock, _ = s.Take(t.Context(), "")
 	}
-	fmt.Println(lock != nil)
+	fmt.Fprintln(os.Stdout, lock != nil)
 	for lock != nil && lock.Holds() {
 		time.Sleep(10 * time.Millisecond) // as the poller does, but more often
 	}
