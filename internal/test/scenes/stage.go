@@ -44,10 +44,11 @@ printf '%%s\n' "$1" >>'%[1]s/commands'
 exec '%[1]s/enter' "$1"
 `
 
-// gh has a login, shows the comments of a scene, and says that checks are running.
+// gh has a login, accepts reruns, shows the comments of a scene, and says that checks are running.
 const gh = `#!/bin/sh
 case "$*" in
 "auth token"*) echo %[2]s ;;
+"run rerun"*) echo 'Requested a rerun' ;;
 *comment* | "pr view"*) cat '%[1]s/comments' ;;
 *) echo 'CI / test	pending' ;;
 esac
