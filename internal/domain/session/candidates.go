@@ -48,14 +48,15 @@ func (d *Desk) Claimed(s *Session, c Claim) {
 }
 
 // Knows reports whether Claimed would have nothing to do for a push of a branch with this name. The
-// caller then need not ask git which server the branch is on.
-func (s *Session) Knows(branch, commit string, e Evidence) bool {
-	recorded := func(p Push) bool { return p.Branch == branch && p.Commit == commit && !e.outweighs(p.Evidence) }
+// caller then need not ask git which server the branch is on. A later push of the same commit is
+// news, because it may have gone to another remote.
+func (s *Session) Knows(branch, commit string, pushed Moment, e Evidence) bool {
+	same := func(p Push) bool { return p.Branch == branch && p.Commit == commit && p.LoggedAt >= pushed.Earliest }
+	recorded := func(p Push) bool { return same(p) && !e.outweighs(p.Evidence) }
 	if e == (Evidence{}) {
 		return !slices.ContainsFunc(s.Pushes.Branches, func(p Push) bool { return p.Branch == branch && p.Commit != commit })
 	}
-	finished := slices.ContainsFunc(s.Pushes.Finished, func(p Push) bool { return p.Branch == branch && p.Commit == commit })
-	return finished || slices.ContainsFunc(s.Pushes.Branches, recorded) ||
+	return slices.ContainsFunc(s.Pushes.Finished, same) || slices.ContainsFunc(s.Pushes.Branches, recorded) ||
 		slices.ContainsFunc(s.Pushes.Candidates, func(c Candidate) bool { return recorded(c.Push) })
 }
 

@@ -66,7 +66,7 @@ func (r *repository) spellings(s *rules.Session) (names []string) {
 func (r *repository) claims(ctx context.Context, s *rules.Session, work rules.Work, pushes []git.Push) (claims []rules.Claim, err error) {
 	for _, push := range pushes {
 		evidence, from := r.weigh(work, push)
-		if s.Knows(push.Branch, push.Commit, evidence) {
+		if s.Knows(push.Branch, push.Commit, push.At, evidence) {
 			continue
 		}
 		claim, err := r.claim(ctx, from, push, evidence)
