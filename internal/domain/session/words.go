@@ -8,8 +8,9 @@ import (
 // The functions in this file look at the words of a shell command, and know no grammar of any shell.
 // What they find is only a hint of where to look. Git's logs, or the server, say what has happened.
 
-// maxWords bounds the files that a hook looks for on behalf of one command.
-const maxWords = 200
+// maxWords bounds the files that a hook looks for on behalf of one command. It leaves room for the
+// text of a commit or a pull request.
+const maxWords = 2000
 
 // Words returns the distinct words of a command line. A text in quotes counts both as one word, for
 // a path with spaces, and as several, for a command within a command.
@@ -21,9 +22,10 @@ func Words(line string) (words []string) {
 			quoted = append(quoted, parts[i])
 		}
 	}
+	seen := map[string]bool{"": true}
 	for _, word := range slices.Concat(fields(line, " \t\r\n;&|()<>`'\"="), quoted) {
-		if word != "" && len(words) < maxWords && !slices.Contains(words, word) {
-			words = append(words, word)
+		if !seen[word] && len(words) < maxWords {
+			words, seen[word] = append(words, word), true
 		}
 	}
 	return words

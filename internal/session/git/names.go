@@ -54,7 +54,7 @@ func splitRefspec(word string) (source, branch string) {
 	return strings.TrimPrefix(source, heads), strings.TrimPrefix(branch, heads)
 }
 
-// maxNamed bounds the folders that one command can name.
+// maxNamed bounds the worktrees that one command can name, and the folders at which its paths may begin.
 const maxNamed = 8
 
 // WorktreesIn returns the worktrees in which the words of a command name a folder. A relative path
@@ -64,10 +64,12 @@ func WorktreesIn(words []string, home string, starts ...string) (worktrees []str
 	for _, word := range words {
 		for _, start := range starts {
 			folder := from(start, expand(word, home))
-			if len(starts) > maxNamed || slices.Contains(starts, folder) || !isFolder(folder) {
+			if len(worktrees) == maxNamed || slices.Contains(starts, folder) || !isFolder(folder) {
 				continue
 			}
-			starts = append(starts, folder)
+			if len(starts) < maxNamed {
+				starts = append(starts, folder)
+			}
 			if worktree := Worktree(folder); isWorktree(worktree) && !slices.Contains(worktrees, worktree) {
 				worktrees = append(worktrees, worktree)
 			}
