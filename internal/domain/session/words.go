@@ -31,8 +31,8 @@ func Words(line string) (words []string) {
 	return words
 }
 
-// PushOperands returns, for each word push in a command line, the words that follow it up to the end
-// of that command. Options are left out, and so are pushes that write no branch.
+// PushOperands returns, for each command with the words git and push, the words that follow push.
+// Options are left out, and so are pushes that write no branch.
 func PushOperands(line string) (pushes [][]string) {
 	writesNoBranch := func(word string) bool {
 		return slices.Contains([]string{"stash", "--dry-run", "--delete", "--help"}, word)
@@ -40,11 +40,16 @@ func PushOperands(line string) (pushes [][]string) {
 	for _, command := range fields(line, "\r\n;&|") {
 		words := fields(command, " \t()`'\"")
 		at := slices.Index(words, "push")
-		if at >= 0 && !slices.ContainsFunc(words, writesNoBranch) {
+		if at >= 0 && slices.ContainsFunc(words[:at], isGit) && !slices.ContainsFunc(words, writesNoBranch) {
 			pushes = append(pushes, slices.DeleteFunc(words[at+1:], func(word string) bool { return strings.HasPrefix(word, "-") }))
 		}
 	}
 	return pushes
+}
+
+// isGit also accepts a path of the program, and a variable such as $GIT.
+func isGit(word string) bool {
+	return strings.HasSuffix(strings.TrimSuffix(strings.ToLower(word), ".exe"), "git")
 }
 
 // fields splits a text at some characters. A space after a backslash splits nothing.

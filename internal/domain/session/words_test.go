@@ -15,6 +15,8 @@ func TestPushOperandsAreTheWordsAfterEachPush(t *testing.T) {
 		`out="$(git push origin a)"; sh -c 'git push fork b'`: "[[origin a] [fork b]]",
 		"git stash push -m x && git push --dry-run":           "[]",
 		"git push origin --delete old":                        "[]",
+		"git add . && docker push host:5000/me/app":           "[]",
+		"/bin/git.exe push origin a; jj git push":             "[[origin a] []]",
 		"./pushd.sh && grep pushes":                           "[]",
 	} {
 		if got := fmt.Sprint(PushOperands(line)); got != want {
