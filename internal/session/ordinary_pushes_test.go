@@ -34,3 +34,24 @@ func TestAFolderIsFoundAtTheEndOfALongCommand(t *testing.T) {
 		d.is(w.pushed(), "pay")
 	}
 }
+
+// Rules: SES-9.8
+func TestThePushOfAnotherWorktreeIsTakenOnlyByACallThatNamesItsBranch(t *testing.T) {
+	for _, subagent := range []bool{false, true} {
+		d := newDesk(t)
+		folder := d.served("app")
+		d.sh(folder, lastYear+"git worktree add -b mine ../mine")
+		w := d.listening(folder)
+		w.hook.Input.Subagent = subagent
+		w.begin()
+		d.sh(folder, "cd ../mine && "+commit+" -m user && git push origin mine")
+		w.call(pushing("pay"))
+		d.round()
+		d.is(w.pushed(), "pay")
+
+		d.sh(folder, "cd ../mine && "+commit)
+		w.call("git push origin mine")
+		d.round()
+		d.is(w.pushed(), "mine pay")
+	}
+}

@@ -81,8 +81,11 @@ func commonFolder(worktree string) string {
 }
 
 // CheckedOut returns the branch of a worktree without asking git, or "" if HEAD names none.
-func CheckedOut(worktree string) string {
-	branch, ok := strings.CutPrefix(firstLine(filepath.Join(gitFolder(worktree), "HEAD")), "ref: refs/heads/")
+func CheckedOut(worktree string) string { return branchOf(gitFolder(worktree)) }
+
+// branchOf is CheckedOut for the folder in which git keeps a worktree's HEAD.
+func branchOf(folder string) string {
+	branch, ok := strings.CutPrefix(firstLine(filepath.Join(folder, "HEAD")), "ref: refs/heads/")
 	if !ok || branch == ".invalid" { // the references are in a reftable
 		return ""
 	}

@@ -1,6 +1,10 @@
 package git
 
-import "path/filepath"
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+)
 
 // MainWorktree returns the folder that all worktrees of a repository share. Outside of a
 // repository, it returns the folder itself.
@@ -15,3 +19,16 @@ func MainWorktree(worktree string) string {
 	}
 	return common // a bare repository
 }
+
+// CheckedOut returns the branches that the worktrees of a repository have checked out.
+func (r Repository) CheckedOut() []string {
+	branches := []string{branchOf(string(r))}
+	linked, _ := fs.ReadDir(os.DirFS(r.path("worktrees")), ".") // without the folder there are none
+	for _, worktree := range linked[:min(len(linked), maxLinked)] {
+		branches = append(branches, branchOf(r.path("worktrees", worktree.Name())))
+	}
+	return branches
+}
+
+// maxLinked bounds the worktrees that are read, since a sandbox can create any number of them.
+const maxLinked = 500

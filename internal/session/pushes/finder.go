@@ -78,7 +78,7 @@ func (f *Finder) search(ctx context.Context, s *rules.Session, work rules.Work, 
 	s.Pushes = f.sessions.Records.Pushes(s)
 	for _, r := range repositories {
 		spellings := func() []string { return r.spellings(s) }
-		found, failed := r.claims(ctx, s, work, r.Pushes(time.UnixMicro(work.LookFrom()), spellings))
+		found, failed := r.claims(ctx, s, work, r.Pushes(time.UnixMicro(work.LookFrom()), spellings), nil)
 		claims, err = append(claims, found...), errors.Join(err, failed)
 	}
 	return claims, err
@@ -109,7 +109,7 @@ func (f *Finder) AfterCall(ctx context.Context, in *app.Inbox, s *rules.Session,
 			names = append(names, git.CheckedOut(worktree))
 		}
 		logged := r.PushesOf(git.BranchesIn(slices.Concat(names, call.Words)), time.UnixMicro(during.Earliest))
-		found, failed := r.claims(ctx, s, work, logged)
+		found, failed := r.claims(ctx, s, work, logged, git.BranchesIn(names))
 		claims, err = append(claims, found...), errors.Join(err, failed)
 		anyLogged = anyLogged || len(logged) > 0
 	}

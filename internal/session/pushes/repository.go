@@ -62,10 +62,13 @@ func (r *repository) spellings(s *rules.Session) (names []string) {
 }
 
 // claims weighs some logged pushes against the work of a session. It leaves out those that would
-// change nothing.
-func (r *repository) claims(ctx context.Context, s *rules.Session, work rules.Work, pushes []git.Push) (claims []rules.Claim, err error) {
+// change nothing. named has the branches that a call of the session has just told git to push.
+func (r *repository) claims(ctx context.Context, s *rules.Session, work rules.Work, pushes []git.Push, named []string) (claims []rules.Claim, err error) {
 	for _, push := range pushes {
 		evidence, from := r.weigh(work, push)
+		if evidence != (rules.Evidence{}) && !slices.Contains(named, push.Branch) && r.belongsElsewhere(push) {
+			evidence = rules.Evidence{}
+		}
 		if s.Knows(push.Branch, push.Commit, push.At, evidence) {
 			continue
 		}
@@ -78,6 +81,15 @@ func (r *repository) claims(ctx context.Context, s *rules.Session, work rules.Wo
 		}
 	}
 	return claims, nil
+}
+
+// belongsElsewhere reports whether a push is of a branch that another worktree has checked out, and of
+// a commit that the session's own have never had. Its time alone does not make it the session's.
+func (r *repository) belongsElsewhere(push git.Push) bool {
+	isOwn := slices.ContainsFunc(r.worktrees, func(worktree string) bool {
+		return r.history(worktree).Sighting(push.Commit).Had || git.CheckedOut(worktree) == push.Branch
+	})
+	return !isOwn && slices.Contains(r.CheckedOut(), push.Branch)
 }
 
 // weigh returns the evidence for a push, and the worktree from which it has most likely come.
