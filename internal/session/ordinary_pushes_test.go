@@ -13,8 +13,11 @@ func TestTheSameCommitCountsOnEachRemoteToWhichItIsPushed(t *testing.T) {
 	d.sh(folder, "git init -q --bare ../server/me/fork.git && git remote add fork git@example.com:me/fork.git")
 	w := d.listening(folder)
 	w.run(pushing("base"))
-	w.run(pushing("pay"))
-	w.run("git push fork pay")
+	w.begin()
+	w.call(pushing("pay"))
+	tick()
+	w.call("git push fork pay")
+	d.round()
 	if !slices.Contains(d.Upstreams(), Upstream{Host: "example.com", Repo: "me/fork", Branch: "pay"}) {
 		t.Errorf("the poller watches %v", d.Upstreams())
 	}
