@@ -18,8 +18,8 @@ type Sighting struct {
 // The signs that a push is the work of a session. Each outweighs all those before it together.
 const (
 	pushedInItsTurn     = 1 << iota // its commit was checked out where the session was working
-	pushedAfterItsCall              // soon after a command with git and push, and from the same worktree
-	pushedDuringItsCall             // while a command with git and push was running
+	pushedAfterItsCall              // soon after a git push, and from the same worktree
+	pushedDuringItsCall             // while a git push was running
 	madeInItsTurn                   // its commit was created where the session was working
 )
 

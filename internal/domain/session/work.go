@@ -20,7 +20,7 @@ type Span struct {
 	Worktree    string
 	From, Until int64
 	GoesOn      bool // the turn had not ended at Until, and no hook has run since
-	MayPush     bool // the span is one call of a command that has git and push
+	MayPush     bool // the span is one call of git push
 }
 
 const (
@@ -40,7 +40,7 @@ type Step struct {
 	Now       int64
 	Worktree  string   // in which the agent is now
 	Named     []string // the worktrees that its commands name
-	MayPush   bool     // one of its commands has git and push
+	MayPush   bool     // one of its commands is a git push
 	Beginning bool     // a conversation or a turn begins, so nothing has been done yet
 	GoesOn    bool     // the turn goes on after the hook
 	Subagent  bool     // the hook runs in a subagent, which may work while its parent is idle

@@ -35,7 +35,7 @@ func (w *world) commitAndPush(h *host, b Upstream) {
 	}
 
 	switch pusher := w.random.IntN(4); pusher {
-	case 0, 1: // a command with git and push, or a script
+	case 0, 1: // a git push, or a script
 		pushed = w.moment()
 		w.hook(h, Step{MayPush: pusher == 0, GoesOn: true})
 		w.hook(h, Step{})

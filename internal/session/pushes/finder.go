@@ -84,7 +84,7 @@ func (f *Finder) search(ctx context.Context, s *rules.Session, work rules.Work, 
 	return claims, err
 }
 
-// Call describes the commands with git and push that a session has just run.
+// Call describes the git pushes that a session has just run.
 type Call struct {
 	Spans  []rules.Span // one for each worktree in which they may have run
 	Words  []string
