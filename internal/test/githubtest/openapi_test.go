@@ -68,8 +68,10 @@ func (d *description) convert(value any) object {
 			to[key] = value
 		case "items":
 			to[key] = d.convert(value)
-		case "oneOf", "anyOf", "allOf":
+		case "oneOf", "anyOf":
 			to[key] = each(value.([]any), d.convert)
+		case "allOf":
+			to[key] = shareFields(each(value.([]any), d.convert))
 		case "properties":
 			properties := object{}
 			for name, property := range value.(map[string]any) {
@@ -88,6 +90,21 @@ func (d *description) convert(value any) object {
 		return object{"if": object{"type": "null"}, "else": to}
 	}
 	return to
+}
+
+// shareFields lets each part of an allOf allow the fields that the others describe.
+func shareFields(parts []object) []object {
+	described := object{}
+	for _, part := range parts {
+		properties, _ := part["properties"].(object)
+		described.fill(true, strings.Join(slices.Collect(maps.Keys(properties)), " "))
+	}
+	for _, part := range parts {
+		if properties, found := part["properties"].(object); found {
+			part["properties"] = object{}.and(described, properties)
+		}
+	}
+	return parts
 }
 
 func (d *description) validate(name string, schema any, text string) error {
