@@ -3,9 +3,12 @@ package postgres_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/tundish-go/tundish/adapters/jq"
@@ -52,6 +55,27 @@ func publishPullAndHandle(ctx context.Context, in *app.Inbox) error {
 	)
 }
 
+// handleMany has jobs for several turns that lease and ack in bulk. It fails unless all are acked.
+func handleMany(ctx context.Context, in *app.Inbox) error {
+	const jobs, workers = 32, 8
+	draft, err := in.Prepare(ctx, app.Message{Queue: "q", Payload: []byte("1")})
+	if err := errors.Join(err, onlyError(in.PublishAll(ctx, "q", slices.Repeat([]app.Draft{draft}, jobs)))); err != nil {
+		return err
+	}
+	working, stop := context.WithCancel(ctx)
+	defer stop()
+	var handled atomic.Int64
+	err = in.Consume(working, app.Consumer{Subscription: "s", Workers: workers}, func(context.Context, app.Delivery) error {
+		if handled.Add(1) == jobs {
+			stop()
+		}
+		return nil
+	})
+	return errors.Join(err, in.List(ctx, app.List{Queue: "q", Unacked: true, Limit: 1}, func(v app.ItemView) error {
+		return fmt.Errorf("item %d is not acked", v.ID)
+	}))
+}
+
 // The statistics are from before the pile, or know it.
 // Rules: PG-6.8
 func TestAJobReadsFewRowsOfAPileOfLeases(t *testing.T) {
@@ -83,12 +107,13 @@ func TestAJobReadsFewRowsOfAPileOfLeases(t *testing.T) {
 }
 
 // Rules: PG-6.8
-func TestOnlyTheOwnerAddsTheIndexesOfLeasesToAnEarlierSchema(t *testing.T) {
+func TestOnlyTheOwnerAddsIndexesAndFunctionsToAnEarlierSchema(t *testing.T) {
 	owner := direct(t).(place)
 	owner.subscribeWorker(t)
 	role := "member_" + owner.schema
 	for _, statement := range []string{
-		"DROP INDEX S.open_lease_until, S.open_lease_granted, S.open_lease_attempts", "CREATE ROLE " + role + " LOGIN",
+		"DROP INDEX S.open_lease_until, S.open_lease_granted, S.open_lease_attempts",
+		"DROP FUNCTION S.next_heads, S.leases_on, S.put_leases, S.put_acks", "CREATE ROLE " + role + " LOGIN",
 		"GRANT USAGE ON SCHEMA " + owner.schema + " TO " + role, "GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA " + owner.schema + " TO " + role,
 	} {
 		owner.server.Query(t, strings.ReplaceAll(statement, "S.", owner.schema+"."))
@@ -98,17 +123,19 @@ func TestOnlyTheOwnerAddsTheIndexesOfLeasesToAnEarlierSchema(t *testing.T) {
 	for _, c := range []struct {
 		who  place
 		want string
-	}{{member, "0"}, {owner, "3"}} {
+	}{{member, "0"}, {owner, "7"}} {
 		c.who.withInbox(t, func(in *app.Inbox, store storage.Store) error {
 			findings, err := store.Check(t.Context())
 			if len(findings) > 0 {
 				t.Errorf("the check found %q", findings)
 			}
-			return errors.Join(err, publishPullAndHandle(t.Context(), in))
+			return errors.Join(err, handleMany(t.Context(), in))
 		})
-		got := owner.server.Query(t, "SELECT count(*) FROM pg_indexes WHERE schemaname = $1 AND indexname LIKE 'open_lease_%'", owner.schema)
+		got := owner.server.Query(t, `
+SELECT (SELECT count(*) FROM pg_indexes WHERE schemaname = $1 AND indexname LIKE 'open_lease_%')
+  + (SELECT count(*) FROM pg_proc WHERE pronamespace::regnamespace::text = $1 AND proname IN ('next_heads', 'leases_on', 'put_leases', 'put_acks'))`, owner.schema)
 		if got != c.want {
-			t.Errorf("after a job at %s there are %s indexes, want %s", c.who.address, got, c.want)
+			t.Errorf("after a job at %s there are %s indexes and functions, want %s", c.who.address, got, c.want)
 		}
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/internal/unwrapped"
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/adapters/postgres/inbox"
-	"github.com/tundish-go/tundish/adapters/postgres/internal/indexes"
+	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/adapters/postgres/outbox"
 	"github.com/tundish-go/tundish/internal/lib/private"
 	"github.com/tundish-go/tundish/ports"
@@ -46,8 +46,8 @@ func Open(address string) (*Store, error) {
 }
 
 // migrations returns the scripts for each version of the schema. Never change a released
-// one, except for the indexes that belong to no version.
-func migrations() []string { return []string{inbox.Schema + outbox.Schema + indexes.Create} }
+// one, except for what belongs to no version.
+func migrations() []string { return []string{inbox.Schema + outbox.Schema + unversioned.Create} }
 
 // Clock returns the time of the server (PG-5). It is known after the first transaction.
 func (s *Store) Clock() ports.Clock { return s.db.Clock() }

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/tundish-go/tundish/adapters/postgres/internal/indexes"
+	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/address"
 )
@@ -97,9 +97,9 @@ func (t *Tx) CheckIndexes() error {
 		for _, index := range []string{"PRIMARY KEY", "CREATE INDEX", "CREATE UNIQUE INDEX"} {
 			want += strings.Count(script, index)
 		}
-		want -= strings.Count(script, indexes.Prefix) // a schema is whole without these
+		want -= strings.Count(script, unversioned.IndexPrefix) // a schema is whole without these
 	}
-	_, err := t.Row([]any{&found}, "SELECT count(*) FROM pg_indexes WHERE schemaname = $1 AND NOT starts_with(indexname, $2)", t.db.at.schema, indexes.Prefix)
+	_, err := t.Row([]any{&found}, "SELECT count(*) FROM pg_indexes WHERE schemaname = $1 AND NOT starts_with(indexname, $2)", t.db.at.schema, unversioned.IndexPrefix)
 	if err != nil || found >= want {
 		return err
 	}

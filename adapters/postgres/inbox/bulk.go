@@ -2,6 +2,7 @@ package inbox
 
 import (
 	"github.com/tundish-go/tundish/adapters/postgres/db"
+	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -24,53 +25,55 @@ func (r Reader) DedupesOf(queue string, ids []string) ([]inbox.Dedupe, error) {
 SELECT DISTINCT d.* FROM unnest($2::text[]) AS wanted, LATERAL (`+dedupeQuery+`WHERE queue = $1 AND id = wanted LIMIT 1) AS d ORDER BY d.id`, queue, ids)
 }
 
-// Upcoming implements [storage.BulkReader]. It looks leases up by item: a scan would also pass
-// those that acks have deleted since the last vacuum.
+// Upcoming implements [storage.BulkReader]. It also finds out whether later turns can use functions.
 func (r Reader) Upcoming(subscription, subscriber string, n int, leased []int64) (storage.Upcoming, error) {
 	u := storage.Upcoming{Claimed: map[int64]bool{}}
 	var bound boundRow
 	var head inbox.Item
 	var claimed bool
 	var lease inbox.Lease
-	err := r.t.Ask(db.Question{
+	binding := db.Question{
 		SQL: "SELECT * FROM bindings($1, $2)", Args: []any{subscription, subscriber},
 		Dest: bound.dest(), Next: func() { u.Bound = bound.read() },
-	}, db.Question{
-		SQL: `
-SELECT id, queue, created, COALESCE(expires, 0),
-  $1 = ANY(ARRAY(SELECT subscription FROM ack WHERE item = i.id) || ARRAY(SELECT subscription FROM lease WHERE item = i.id))
-FROM item AS i WHERE queue = (SELECT queue FROM subscription WHERE name = $1) AND id > (SELECT scan FROM subscription WHERE name = $1)
-ORDER BY id` + hiddenLimit("$2"), Args: []any{subscription, n},
+	}
+	heads := db.Question{
+		SQL: "SELECT * FROM next_heads($1, $2)", Args: []any{subscription, n},
 		Dest: []any{&head.ID, &head.Queue, &head.CreatedAt, &head.ExpiresAt, &claimed}, Next: func() {
 			if u.Heads = append(u.Heads, head); claimed {
 				u.Claimed[head.ID] = true
 			}
 		},
-	}, db.Question{
-		SQL: leasesOn, Args: []any{leased},
+	}
+	leases := db.Question{
+		SQL: "SELECT * FROM leases_on($1)", Args: []any{leased},
 		Dest: leaseDest(&lease), Next: func() { u.Leases = append(u.Leases, lease) },
-	})
+	}
+	questions := []db.Question{binding, heads, leases}
+	if !r.f.hasFunctions {
+		heads.SQL, leases.SQL = unversioned.NextHeads, unversioned.LeasesOn
+		questions = []db.Question{binding, heads, leases, {SQL: unversioned.HasFunctions, Dest: []any{&r.f.hasFunctions}, Next: func() {}}}
+	}
+	err := r.t.Ask(questions...)
 	return u, err
 }
 
 // PutLeases implements [storage.BulkWriter].
 func (w Writer) PutLeases(leases []inbox.Lease) error {
-	w.f.wantsLeaseIndexes = true
-	return w.t.Later(`
-INSERT INTO lease (subscription, item, owner, granted, until, attempts, parked)
-SELECT * FROM unnest($1::text[], $2::bigint[], $3::text[], $4::bigint[], $5::bigint[], $6::bigint[], $7::boolean[])
-ON CONFLICT (subscription, item) DO UPDATE SET owner = excluded.owner,
-  granted = excluded.granted, until = excluded.until, attempts = excluded.attempts, parked = excluded.parked`, columns(leases, leaseDest)...)
+	w.f.servesWorkers = true
+	return w.callOrRun("put_leases", unversioned.PutLeases, columns(leases, leaseDest))
 }
 
-// PutAcks implements [storage.BulkWriter]. IS TRUE keeps the server from planning a join, which
-// might scan the subscription. For the order, see [leasesOn].
+// PutAcks implements [storage.BulkWriter].
 func (w Writer) PutAcks(acks []inbox.Ack) error {
-	return w.t.Later(`
-WITH l AS (DELETE FROM lease WHERE ctid = ANY(ARRAY(
-    SELECT ctid FROM lease WHERE item = ANY($2::bigint[]) AND ((subscription, item) IN (SELECT * FROM unnest($1::text[], $2))) IS TRUE ORDER BY item))),
-  s AS (DELETE FROM shown WHERE item = ANY($2) AND ((subscription, item) IN (SELECT * FROM unnest($1, $2))) IS TRUE)
-INSERT INTO ack (subscription, item, owner, at, note) SELECT * FROM unnest($1, $2, $3::text[], $4::bigint[], $5::text[])`, columns(acks, ackDest)...)
+	return w.callOrRun("put_acks", unversioned.PutAcks, columns(acks, ackDest))
+}
+
+// callOrRun queues a call of a function of package unversioned, or its statement if it may be missing.
+func (w Writer) callOrRun(function, statement string, args []any) error {
+	if w.f.hasFunctions {
+		return w.t.Call(function, args...)
+	}
+	return w.t.Later(statement, args...)
 }
 
 // PutDedupes implements [storage.BulkWriter].

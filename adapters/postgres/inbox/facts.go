@@ -23,7 +23,8 @@ type facts struct {
 
 	limits map[string]inbox.State // the held limits of queues; nil if they are not known
 
-	wantsLeaseIndexes bool // the transaction has stored a lease, or a subscription that grants them
+	servesWorkers bool // the transaction has stored a lease, or a subscription that grants them
+	hasFunctions  bool // those of package unversioned are known to exist
 
 	asked    *Lookup     // the last one
 	bindings *bindings   // the last ones that were asked for

@@ -5,7 +5,7 @@ import (
 	"context"
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
-	"github.com/tundish-go/tundish/adapters/postgres/internal/indexes"
+	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/lib/bulk"
 	"github.com/tundish-go/tundish/internal/lib/private"
@@ -65,12 +65,15 @@ func Update(ctx context.Context, d *db.DB, before *Lookup, cache *LimitsCache, f
 		return append(a.repeat(before), a.names.question(), askLimits(a.limits))
 	}
 	var next *cachedLimits
+	var hasFunctions bool
 	err := d.Update(ctx, p, func(t *db.Tx) error {
 		w := Writer{a.reader(t)}
 		next = cached.supply(w.f)
+		w.f.hasFunctions = cache.hasFunctions.Load()
 		err := fn(w)
-		if err == nil && w.f.wantsLeaseIndexes && cache.indexesDue() {
-			err = t.Later(indexes.CreateIfPossible)
+		hasFunctions = w.f.hasFunctions
+		if err == nil && w.f.servesWorkers && cache.creationDue() {
+			err = t.Later(unversioned.CreateIfPossible)
 		}
 		if t.Changed() { // otherwise the commit is not counted
 			next.limits = w.f.limits
@@ -81,6 +84,7 @@ func Update(ctx context.Context, d *db.DB, before *Lookup, cache *LimitsCache, f
 	if err == nil {
 		cache.last.Store(next)
 	}
+	cache.hasFunctions.Store(hasFunctions && err == nil) // after a failure, the schema may be a restored one
 	return err
 }
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
+	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -111,18 +112,14 @@ func (r Reader) CountLeases(subscription string, query storage.LeaseQuery) (int6
 	return r.number("SELECT count(*) FROM lease"+c.String(), c.args...)
 }
 
-// leasesOn reads the leases on the items $1. The inner order leads the server to the index on item. If a
-// vacuum has found no lease, it thinks the primary key as cheap, and would read all of it for each item.
-const leasesOn = "SELECT * FROM (SELECT * FROM lease WHERE item = ANY($1) ORDER BY item) AS l ORDER BY item, subscription"
-
 // LeasesOn implements [storage.LeaseReader].
 func (r Reader) LeasesOn(items []int64) ([]inbox.Lease, error) {
-	return db.Collect(r.t, leaseDest, leasesOn, items)
+	return db.Collect(r.t, leaseDest, unversioned.LeasesOn, items)
 }
 
 // PutLease implements [storage.LeaseWriter].
 func (w Writer) PutLease(l inbox.Lease) error {
-	w.f.wantsLeaseIndexes = true
+	w.f.servesWorkers = true
 	return w.t.Call("put_lease",
 		l.Subscription, l.Item, l.Owner, l.Granted, l.Until, l.Attempts, l.Parked)
 }

@@ -10,14 +10,17 @@ import (
 // LimitsCache keeps the held limits from one transaction to the next, which saves a process a query
 // for each commit while it is the only writer. The zero value is ready for use.
 type LimitsCache struct {
-	last         atomic.Pointer[cachedLimits]
-	indexesTried atomic.Int64 // the Unix minute in which the process last asked for the indexes of leases
+	last atomic.Pointer[cachedLimits]
+
+	// These are about package unversioned. They are here because [Update] gets nothing else that lasts.
+	creationTried atomic.Int64 // the Unix minute of the last attempt
+	hasFunctions  atomic.Bool
 }
 
-// indexesDue reports whether it is time to ask for the indexes of leases again.
-func (c *LimitsCache) indexesDue() bool {
+// creationDue reports whether it is time to try again to create what belongs to no version.
+func (c *LimitsCache) creationDue() bool {
 	minute := time.Now().Unix() / 60
-	return c.indexesTried.Swap(minute) != minute
+	return c.creationTried.Swap(minute) != minute
 }
 
 type cachedLimits struct {
