@@ -64,8 +64,8 @@ const inheritedEnd = " were sent before this session began, and may be meant for
 // InheritedBytes is what Inherited may add.
 const InheritedBytes = 36 + len(inheritedEnd)
 
-// Again precedes mail that is repeated after a usage limit (WAKE-10).
-const Again = "A usage limit ended the turn that had this mail, so here it is again.\n"
+// Again precedes mail that is repeated after a failed turn (WAKE-10).
+const Again = "An error ended the turn that had this mail, so here it is again.\n"
 
 // LeadBytes returns the size of the longest first line.
 func LeadBytes(subscriber string) int {

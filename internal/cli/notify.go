@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"os"
 
 	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/internal/lib/home"
@@ -36,11 +37,20 @@ func (env *Env) Notifications() config.Notify {
 	return settings.Notify
 }
 
-// StartNotifier starts the process that runs the notification command, if there is such a command
-// and no such process, or one of an older program. The caller must be outside any sandbox. It does
-// not wait (NOTIFY-3).
-func (env *Env) StartNotifier(ctx context.Context) {
-	if env.Notifications().Command != nil && notifier.NeedsStart(env.Sessions().Records, env.Version) {
-		_ = process.Detach(ctx, append([]string{"notifier"}, env.GlobalFlags()...)) // doctor says if none runs
+// StartNotifier starts the process that runs the notification command, if there is such a command and
+// no such process, or one that should be replaced. starter returns the key of the session that calls,
+// and may be nil. The caller must be outside any sandbox. It does not wait (NOTIFY-3).
+func (env *Env) StartNotifier(ctx context.Context, starter func() string) {
+	if env.Notifications().Command == nil || !notifier.NeedsStart(env.Sessions().Records, env.Version) {
+		return
 	}
+	self, err := os.Executable()
+	if err != nil {
+		return
+	}
+	command := append([]string{self, "notifier"}, env.GlobalFlags()...)
+	if starter != nil {
+		command = append(command, "--session="+starter())
+	}
+	_ = process.Spawn(ctx, command, "", nil) // doctor says if none runs
 }

@@ -48,12 +48,13 @@ func (s *Service) withSessions(subscribers []app.Agent) ([]Agent, error) {
 func join(subscribers []app.Agent, present map[string]session.Agent) (agents []Agent) {
 	rest := maps.Clone(present)
 	for _, a := range subscribers {
+		a.Unread += present[a.Name].Unread
 		agents = append(agents, Agent{a, present[a.Name]})
 		delete(rest, a.Name)
 	}
 	for name, a := range rest {
 		if len(a.Sessions) > 0 {
-			agents = append(agents, Agent{app.Agent{Name: name}, a})
+			agents = append(agents, Agent{app.Agent{Name: name, Unread: a.Unread}, a})
 		}
 	}
 	slices.SortFunc(agents, func(a, b Agent) int { return cmp.Compare(a.Name, b.Name) })
@@ -91,6 +92,8 @@ type Place struct {
 
 	Pushed       []string `json:"pushed,omitempty" jsonschema:"branches that it has pushed and hears of, the latest first"`
 	LimitedUntil string   `json:"limited_until,omitempty" jsonschema:"when its usage limit resets; mail waits until then"`
+	PausedUntil  string   `json:"paused_until,omitempty" jsonschema:"until when mail does not wake it"`
+	StoppedBy    string   `json:"stopped_by,omitempty" jsonschema:"the error after which it needs its user"`
 }
 
 // Presence has the JSON fields that sessions add to an agent, in each front end.
@@ -101,12 +104,15 @@ type Presence struct {
 
 // PlaceOf describes a session.
 func PlaceOf(s session.Session) Place {
-	place := Place{Host: s.Host, Folder: s.Folder, Branch: s.Branch, State: string(s.State)}
+	place := Place{Host: s.Host, Folder: s.Folder, Branch: s.Branch, State: string(s.State), StoppedBy: string(s.StoppedBy)}
 	for _, branch := range s.Pushed {
 		place.Pushed = append(place.Pushed, branch.Branch)
 	}
 	if !s.LimitedUntil.IsZero() {
 		place.LimitedUntil = s.LimitedUntil.UTC().Format(time.RFC3339)
+	}
+	if !s.PausedUntil.IsZero() {
+		place.PausedUntil = s.PausedUntil.UTC().Format(time.RFC3339)
 	}
 	return place
 }

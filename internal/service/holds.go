@@ -1,13 +1,16 @@
 package service
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/quote"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/session"
@@ -17,6 +20,9 @@ import (
 func Holds(ctx context.Context, sessions *session.Registry, all app.Overview, now time.Time) (needs []Need) {
 	for _, held := range sessions.Holds(ctx, all, now) {
 		needs = append(needs, explain(held, now))
+	}
+	for _, pause := range sessions.Pauses(now) {
+		needs = append(needs, explainPause(pause, now))
 	}
 	return needs
 }
@@ -33,7 +39,8 @@ func (s *Service) Holds(ctx context.Context) ([]Need, error) {
 // weightOf says how much a reason matters.
 func weightOf(reason rules.Reason) Weight {
 	switch {
-	case slices.Contains([]rules.Reason{rules.GitFailed, rules.Dialog, rules.WaiterKilled, rules.NoticeFailed}, reason):
+	case slices.Contains([]rules.Reason{rules.GitFailed, rules.Dialog, rules.WaiterKilled, rules.NoticeFailed}, reason),
+		slices.Contains([]rules.Reason{rules.LoginRefused, rules.NoCredit, rules.APIError}, reason):
 		return Wrong
 	case reason == rules.UsageLimit, reason == rules.RateLimit:
 		return Attention
@@ -46,7 +53,7 @@ func explain(h session.Held, now time.Time) Need {
 	if h.Reason == rules.FolderGone {
 		return explainRemoval(h, now)
 	}
-	n := Need{About: WakeNeed, Agent: h.Name, Do: []string{"agents"}, Weight: weightOf(h.Reason)}
+	n := Need{About: WakeNeed, Agent: h.Name, Do: []string{"agents"}, Weight: weightOf(h.Reason), Topic: string(h.Reason)}
 	say := func(remedy, format string, args ...any) { n.Text, n.Remedy = fmt.Sprintf(format, args...), remedy }
 	where := fmt.Sprintf("%s, in %s (process %d)", h.Host, h.Folder, h.Process)
 	until, prompt := humanize.Clock(h.Until.Unix(), now), "type a prompt in "+where
@@ -62,6 +69,17 @@ func explain(h session.Held, now time.Time) Need {
 	case rules.UsageLimit:
 		n.Key = fmt.Sprint("limit ", h.Key, " ", h.Until.Unix())
 		say("mail waits until then; to try sooner, "+prompt, "%s has hit a usage limit: limited until %s", h.Name, until)
+	case rules.LoginRefused, rules.NoCredit, rules.APIError:
+		n.Key = fmt.Sprint(h.Reason, " ", h.Key)
+		n.About, n.Do = SessionNeed, []string{"doctor"}
+		cause, remedy := explainFailure(h)
+		say(remedy+", then "+prompt+"; its mail comes with that", "%s has stopped, because %s", h.Name, cause)
+	case rules.AwaitsRepeat:
+		say("it comes again at "+until+"; to try sooner, "+prompt, "mail for %s waits, because an error of its model's API has ended its turn", h.Name)
+	case rules.Paused:
+		say("it wakes at "+until+", or comes with the next prompt", "mail for %s waits, because its wake-ups are paused", h.Name)
+	case rules.WakingOff:
+		say(prompt+"; tundish init --wake lets mail wake it again", "mail for %s waits for its next prompt, because waking is off", h.Name)
 	case rules.Dialog:
 		n.Key = fmt.Sprint("dialog ", h.Key, " ", h.Asked)
 		n.About, n.Do = SessionNeed, []string{"doctor"}
@@ -99,4 +117,31 @@ func explainRemoval(h session.Held, now time.Time) Need {
 		n.Weight = Attention
 	}
 	return n
+}
+
+// explainFailure says which error has stopped a session, and what its user must do first.
+func explainFailure(h session.Held) (cause, remedy string) {
+	switch {
+	case h.Reason == rules.LoginRefused && h.Host == "codex":
+		return "its login has expired or was refused", "run codex login or renew its API key"
+	case h.Reason == rules.LoginRefused:
+		return "its login has expired or was refused", "log in with /login or renew its API key"
+	case h.Reason == rules.NoCredit:
+		return "it has hit a usage limit that names no reset", "add credit or raise the limit"
+	case h.Detail == "" || h.Detail == "other" || h.Detail == "unknown":
+		return "its model's API has failed", "read the error on its screen"
+	}
+	return "its model's API has failed (" + quote.Name(h.Detail) + ")", "read the error on its screen"
+}
+
+// explainPause words a pause, which is meant but easy to forget (WAKE-11).
+func explainPause(p rules.Pause, now time.Time) Need {
+	n := Need{About: WakeNeed, Agent: p.Agent, Do: strings.Fields("pause --lift " + p.Agent), Weight: Attention}
+	n.Text, n.Remedy = PauseText(p, now), "to lift the pause, run tundish "+strings.Join(n.Do, " ")
+	return n
+}
+
+// PauseText describes a pause. Now is in the person's time zone.
+func PauseText(p rules.Pause, now time.Time) string {
+	return fmt.Sprintf("wake-ups of %s are paused until %s", cmp.Or(p.Agent, "all sessions"), humanize.Clock(p.Until.Unix(), now))
 }

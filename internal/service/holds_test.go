@@ -20,6 +20,8 @@ func TestEachReasonHasItsWordsItsRemedyAndItsWeight(t *testing.T) {
 		rules.UsageLimit: {"limited until 03:00", Attention}, rules.Busy: {"busy", Passing}, rules.NoWaiter: {"no waiter", Passing},
 		rules.NotInOnly: {"--only", Passing}, rules.Batched: {"a moment ago", Passing}, rules.ScreenUnknown: {"which conversation", Passing},
 		rules.FolderGone: {"removed on 2026-12-16", Attention}, rules.RateLimit: {"60 times", Attention},
+		rules.LoginRefused: {"login has expired", Wrong}, rules.NoCredit: {"names no reset", Wrong}, rules.APIError: {"failed (DETAIL)", Wrong},
+		rules.AwaitsRepeat: {"has ended its turn", Passing}, rules.Paused: {"paused", Passing}, rules.WakingOff: {"waking is off", Passing},
 		rules.GitFailed: {"git failed: DETAIL", Wrong}, rules.Dialog: {"dialog (DETAIL)", Wrong},
 		rules.WaiterKilled: {"killed", Wrong}, rules.NoticeFailed: {"notice failed: DETAIL", Wrong},
 	} {

@@ -17,25 +17,27 @@ const (
 	notifyLetters = 50
 )
 
-// Notify runs a command for each new entry of Stuck, for as long as a session is open or a question
-// blocks its sender. It returns at once if another process does that. settings may change meanwhile;
-// without a person, it is the one whom agents are told to ask (NOTIFY-3).
-func (s *Service) Notify(ctx context.Context, settings func() (person string, command []string, err error)) error {
+// Notify runs a command for each new entry of Stuck, for as long as a session is open, a question
+// blocks its sender or a notification is unfinished. It returns at once if another process does that.
+// starter is the key of the session whose variables this process has, if any. settings may change
+// meanwhile; without a person, it is the one whom agents are told to ask (NOTIFY-3).
+func (s *Service) Notify(ctx context.Context, starter string, settings func() (person string, command []string, err error)) error {
 	n, err := notifier.Take(ctx, s.Sessions.Records, s.Sessions.Release)
 	if n == nil {
 		return err
 	}
 	defer n.Close()
-	var seen [2]any
+	var seen [3]any
 	var looked time.Time
 	return s.Wait(ctx, func(ctx context.Context, _ bool) (app.Step, error) {
 		stored, err := s.Inbox.Version(ctx)
 		sessions, working := s.Sessions.Turns()
 		next := app.Rest
-		if working { // no hook and no write tells of a dialog
+		commands := n.Running()
+		if working || commands > 0 { // no hook and no write tells of a dialog, or of a command's end
 			next = app.Soon
 		}
-		version := [2]any{stored, sessions}
+		version := [3]any{stored, sessions, commands}
 		if err == nil && version == seen && time.Since(looked) < notifyRefresh {
 			return next, nil
 		}
@@ -44,13 +46,19 @@ func (s *Service) Notify(ctx context.Context, settings func() (person string, co
 		if !n.Holds() || broken == nil && command == nil {
 			return app.Done, nil
 		}
+		s.Sessions.RecordFailures(ctx)
 		blocking := 0
 		if broken == nil { // otherwise the user is in the middle of an edit
 			blocking, err = s.tell(ctx, n, cmp.Or(person, s.Sessions.Person()), command)
 		}
-		if blocking == 0 && !s.Sessions.AnyLiving(func(*session.Record) bool { return true }) {
+		if s.Sessions.AnyLiving(func(open *session.Record) bool { return open.Key == starter }) {
+			return next, err
+		}
+		unfinished := broken == nil && n.Unfinished()
+		if blocking == 0 && !unfinished && !s.Sessions.AnyLiving(func(*session.Record) bool { return true }) {
 			return app.Done, err
 		}
+		n.Retire(ctx)
 		return next, err
 	})
 }
@@ -63,7 +71,7 @@ func (s *Service) tell(ctx context.Context, n *notifier.Notifier, person string,
 	now := s.o.Now().Local()
 	var entries []notify.Entry
 	for _, need := range stuck.Needs(now) {
-		entry := notify.Entry{Key: need.Key, Text: need.Notice()}
+		entry := notify.Entry{Key: need.Key, Text: need.Notice(), Agent: cmp.Or(need.Agent, need.Letter.From), Topic: need.topic()}
 		if need.Letter.From != "" {
 			entry.Text += fmt.Sprintf(" (tundish reply %d)", need.Letter.ID)
 		}
@@ -72,5 +80,16 @@ func (s *Service) tell(ctx context.Context, n *notifier.Notifier, person string,
 		}
 		entries = append(entries, entry)
 	}
-	return stuck.Blocking(), n.Tell(ctx, command, s.Sessions.Home, entries, now.Unix())
+	return stuck.Blocking(), n.Tell(ctx, command, s.Sessions.Home, entries, s.o.Now)
+}
+
+// topic says in a few words what an entry of Stuck is about.
+func (n Need) topic() string {
+	switch {
+	case n.Letter.Blocks:
+		return "question"
+	case n.Letter.ID != 0:
+		return "message"
+	}
+	return cmp.Or(n.Topic, "alert")
 }

@@ -37,6 +37,7 @@ type Need struct {
 	Queue, Agent string
 	// Key is set if it is an entry of Stuck, and stays the same for as long as it waits.
 	Key    string
+	Topic  string     // a few fixed words for the history, if it has a Key
 	Letter app.Letter // zero unless it is a message
 }
 

@@ -13,7 +13,7 @@ import (
 type Stuck struct {
 	Letters []app.Letter // a page of OpenMail
 	Open    int          // the number of all open messages
-	Stopped []Need       // dialogs, usage limits, and builds that wake nobody
+	Stopped []Need       // dialogs, usage limits, errors, and builds that wake nobody
 }
 
 // Stuck finds who is stuck on a person. Unlike Status, it does not read the whole inbox.

@@ -17,7 +17,9 @@ import (
 type Agent struct {
 	Can   bool // a process waits for mail and would wake a session
 	Today int  // number of wake-ups since local midnight
-	Page  bool // it is a person who reads mail on a page now
+	// Unread counts the items that went into failed turns. The inbox takes them for read.
+	Unread int64
+	Page   bool // it is a person who reads mail on a page now
 	// Elsewhere is set if a session in another container has the name. It is not among Sessions.
 	Elsewhere bool
 
@@ -52,10 +54,12 @@ const (
 type Session struct {
 	Host, Folder, Branch string
 	State                State
-	Dialog               string     // what the host asks its user; empty if nothing, or unknown
-	Upstream             Upstream   // the branch whose news it gets; zero if none
-	Pushed               []Upstream // the branches that it has pushed, the latest first
-	LimitedUntil         time.Time  // when its usage limit resets; zero if it has none
+	Dialog               string       // what the host asks its user; empty if nothing, or unknown
+	Upstream             Upstream     // the branch whose news it gets; zero if none
+	Pushed               []Upstream   // the branches that it has pushed, the latest first
+	LimitedUntil         time.Time    // when its usage limit resets; zero if it has none
+	PausedUntil          time.Time    // zero if it is not paused
+	StoppedBy            rules.Reason // the error after which it needs its user; else empty
 }
 
 // Agents returns by name what is known about agents. Those without sessions are missing,
@@ -97,7 +101,9 @@ func (r *Registry) SoleReaders() map[string]string {
 
 // Version changes when a session opens, closes, or changes its state or branches. None of that
 // need change the database, and a page shows it all the same.
-func (r *Registry) Version(now time.Time) string { return fmt.Sprint(r.sessions(now, nil)) }
+func (r *Registry) Version(now time.Time) string {
+	return fmt.Sprint(r.sessions(now, nil), r.Pauses(now))
+}
 
 func (r *Registry) agents(now time.Time, closed []*Record) (map[string]Agent, error) {
 	waiters, err := r.Records.Wakeables()
@@ -107,7 +113,7 @@ func (r *Registry) agents(now time.Time, closed []*Record) (map[string]Agent, er
 	agents := r.sessions(now, closed)
 	for _, s := range waiters {
 		a := agents[s.Subscriber]
-		a.Can = a.Can || s.Waits
+		a.Can = a.Can || s.Waits && !r.isSwitchedOff(s, now)
 		a.Today += s.Today(now)
 		agents[s.Subscriber] = a
 	}
@@ -129,7 +135,8 @@ func (r *Registry) sessions(now time.Time, closed []*Record) map[string]Agent {
 	var ended []*Record
 	for _, s := range r.Records.Sessions() {
 		if r.Alive(s) {
-			agents[s.Name] = Agent{Sessions: append(agents[s.Name].Sessions, r.show(s, now))}
+			a := agents[s.Name]
+			agents[s.Name] = Agent{Sessions: append(a.Sessions, r.show(s, now)), Unread: a.Unread + r.failedItems(s)}
 		} else if !s.Headless {
 			s.Worked, s.Branch = r.Records.Touched(s).UnixMicro(), git.CheckedOut(s.Folder)
 			ended = append(ended, s)
@@ -139,6 +146,7 @@ func (r *Registry) sessions(now time.Time, closed []*Record) map[string]Agent {
 		if _, known := agents[s.Name]; !known {
 			agents[s.Name] = Agent{
 				Sessions: []Session{{Host: s.Host, Folder: s.Folder, Branch: s.Branch, State: Closed}},
+				Unread:   r.failedItems(s),
 				Gone:     s.Named() && now.Sub(time.UnixMicro(s.Worked)) > rules.Week,
 			}
 		}
@@ -155,11 +163,15 @@ func (r *Registry) show(s *Record, now time.Time) Session {
 	for _, push := range slices.Backward(s.Pushes.Branches) {
 		shown.Pushed = append(shown.Pushed, push.Upstream)
 	}
-	if host, _ := agent.Find(s.Host); !busy && (s.Working || s.Worked < s.Shown) { // no hook has ended its last turn
-		if reset := r.traces.LimitedUntil(host, s); rules.Limited(reset, now) {
-			shown.LimitedUntil = reset
+	if !busy && !s.EndedByHook() {
+		host, _ := agent.Find(s.Host)
+		if stop := rules.Stoppage(r.facts(host, s, nil, rules.Waiter{}, now)); stop.Reason == rules.UsageLimit {
+			shown.LimitedUntil = stop.Until
+		} else {
+			shown.StoppedBy = stop.Reason
 		}
 	}
+	shown.PausedUntil = r.pausedUntil(s, now)
 	switch {
 	case dialog != "" || r.Asks(s.Name):
 		shown.State = Waiting

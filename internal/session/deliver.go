@@ -79,8 +79,8 @@ func (r *Registry) print(ctx context.Context, in *app.Inbox, d *Delivery, s *Rec
 		return none, r.Edit(ctx, s, func(s *Record) error {
 			return r.Records.Replay(s, d.Pull.MaxBytes, func(text string) error { return d.write(d.Event.Wrap(greeting + text)) })
 		})
-	case d.Input.Notice && r.metLimit(d.Host, s):
-		return none, r.repeat(s, func(text string) error { return d.write(d.Event.Wrap(greeting + text)) })
+	case (d.Input.Notice || d.Input.Typed) && r.hasFailedMail(s):
+		return r.pullAfterFailure(ctx, in, d, s, greeting)
 	}
 	return r.pull(ctx, in, d, s, greeting)
 }
@@ -176,6 +176,9 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 		if !wakes && plan.Delivered() > 0 && !slices.ContainsFunc(plan.Batches, func(b inbox.Batch) bool { return b.Status.More }) {
 			return nil, errQuiet
 		}
+		if d.Event.Continues && !r.pausedUntil(s, time.Now()).IsZero() {
+			return nil, errQuiet
+		}
 		if r.claimedByOther(s, plan) {
 			return nil, errClaimed
 		}
@@ -201,7 +204,7 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 	case d.keeps(s) && !d.Input.Typed:
 		_ = r.Records.Keep(ctx, s, text) // the mail is delivered, and the host would drop it after an error
 	}
-	r.keepForTurn(d.Host, s, text)
+	r.keepForTurn(d.Host, s, text, int64(pulled.Delivered))
 	return pulled, nil
 }
 

@@ -14,13 +14,16 @@ import (
 	"github.com/tundish-go/tundish/internal/session/screen"
 )
 
-// facts observes what may keep mail from waking a session, apart from its screen.
+// facts observes what may keep mail from waking a session, apart from its screen and pauses.
 func (r *Registry) facts(host agent.Host, s *Record, desk *rules.Desk, w rules.Waiter, now time.Time) rules.Facts {
-	f := rules.Facts{Session: s, Desk: desk, Now: now, Waiter: w}
+	f := rules.Facts{Session: s, Desk: desk, Now: now, Waiter: w, WakingOff: s.WakingOff}
 	f.Busy, f.Dialog = r.traces.Activity(s)
 	f.Busy = f.Busy && (host.Sessions.Activity != nil || !w.Runs) // a plugin's waiter runs only while it is idle
 	if !f.Busy {
-		f.Reset = r.traces.LimitedUntil(host, s)
+		f.Failure = r.traces.LastFailure(s)
+	}
+	if !f.Failure.At.IsZero() {
+		f.TurnMail = r.Records.TurnMail(s)
 	}
 	return f
 }
@@ -110,6 +113,9 @@ func (r *Registry) holdsOf(ctx context.Context, s *Record, desk *rules.Desk, unr
 	signs, _ := r.Signs(s.Name, reconcile.MarkID(s))
 	waiter.Killed = signs.Killed && !waiter.Runs
 	f, mail := r.facts(host, s, desk, waiter, now), slices.Concat(unread[s.Name], unread[s.Role])
+	if f.PausedUntil = r.pausedUntil(s, now); !f.Busy && r.hasFailedMail(s) {
+		mail = append(mail, mailboxOf(s))
+	}
 	if len(mail) > 0 {
 		r.observeScreen(ctx, host, &f)
 	}
@@ -118,6 +124,7 @@ func (r *Registry) holdsOf(ctx context.Context, s *Record, desk *rules.Desk, unr
 			holds = append(holds, hold)
 		}
 	}
+	add(rules.Stoppage(f))
 	for _, sub := range mail {
 		if reads(s, sub, nil) {
 			add(r.check(f, sub))

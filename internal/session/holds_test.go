@@ -14,8 +14,12 @@ import (
 )
 
 // limit writes a transcript of Claude Code whose last turn has met a usage limit.
-func (w *window) limit(reset time.Time) {
-	w.write(w.hook.Input.Transcript, fmt.Sprintf(`{"type":"assistant","error":"rate_limit","quotaLimits":{"resetsAt":%d}}`+"\n", reset.Unix()))
+func (w *window) limit(reset time.Time) { w.failTurn("rate_limit", reset.Unix()) }
+
+// failTurn writes one whose last turn has just ended with an error.
+func (w *window) failTurn(code string, reset int64) {
+	w.write(w.hook.Input.Transcript, fmt.Sprintf(`{"type":"assistant","timestamp":%q,"error":%q,"quotaLimits":{"resetsAt":%d}}`+"\n",
+		time.Now().Format(time.RFC3339Nano), code, reset))
 }
 
 // transcribed begins a session with a transcript. The inbox has the time of the machine.
@@ -61,7 +65,7 @@ func TestMailWaitsOutAUsageLimit(t *testing.T) {
 }
 
 // Rules: WAKE-10.2
-func TestAWakeUpThatMetTheLimitIsRepeatedOnce(t *testing.T) {
+func TestAWakeUpThatMetTheLimitIsRepeatedAfterAResume(t *testing.T) {
 	d := newDesk(t)
 	w := d.transcribed("claude-code")
 	d.send("app.claude", "answered")
@@ -80,7 +84,7 @@ func TestAWakeUpThatMetTheLimitIsRepeatedOnce(t *testing.T) {
 	again := w.woken()
 	d.has(again, "letter")
 	d.has(again, "[mail:")
-	w.limit(d.clock.Now().Add(time.Hour))
+	w.fire("Stop")
 	d.clock.sleep(2 * time.Hour)
 	d.has(w.woken(), "")
 }

@@ -204,6 +204,7 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, desk *rule
 		}
 	}
 	s := desk.Enter(a)
+	r.carryFailedMail(desk, &left, s)
 	if s == known && s.Conversation != left.Conversation {
 		if h.Host.Sessions.Detached {
 			s.Replay = r.Records.KeepUnseen(s, h.Host.Sessions.Loaded(s.Trace)[s.Conversation])

@@ -45,7 +45,7 @@ func TestAnUnchangedTranscriptIsNotReadAgain(t *testing.T) {
 	d.disguise(w.hook.Input.Transcript, "rate_limit", "overloaded")
 	d.is(d.reasons(), "app.claude: usage limit")
 	d.age(w.hook.Input.Transcript, 1)
-	d.is(d.reasons(), "")
+	d.is(d.reasons(), "app.claude: API error")
 }
 
 // Rules: WAKE-2.7

@@ -55,28 +55,3 @@ func (l *letter) text(plan inbox.Plan) string {
 	}
 	return lead + text
 }
-
-// keepForTurn keeps a delivery until its turn has ended well, if a waiter could repeat it.
-func (r *Registry) keepForTurn(host agent.Host, s *Record, text string) {
-	if host.Sessions.Activity != nil && s.Key != "" && !s.Headless {
-		r.Records.AddTurnMail(s, text, host.MaxBytes-len(agent.Again))
-	}
-}
-
-// metLimit reports whether a session's last mail went into a turn that a usage limit ended (WAKE-10).
-func (r *Registry) metLimit(host agent.Host, s *Record) bool {
-	if s.Key == "" {
-		return false
-	}
-	delivered := r.Records.TurnMailTime(s)
-	return !delivered.IsZero() && rules.MetLimit(delivered, r.traces.LimitedUntil(host, s))
-}
-
-// repeat writes that mail for the second and last time.
-func (r *Registry) repeat(s *Record, write func(text string) error) error {
-	err := write(agent.Again + r.Records.TurnMail(s))
-	if err == nil {
-		r.Records.DropTurnMail(s)
-	}
-	return err
-}

@@ -1,22 +1,22 @@
 package session
 
 import (
+	"context"
 	"fmt"
 	"time"
 
 	"github.com/tundish-go/tundish/internal/agent"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/session/notifier"
 )
 
-// Stopped returns those of Holds that wait for a person: dialogs and usage limits (SEE-3). The
+// Stopped returns those of Holds that wait for a person: dialogs, limits and errors (SEE-3). The
 // notifier asks every few seconds, so for other sessions it opens no file that has not changed.
 func (r *Registry) Stopped(now time.Time) (stopped []Held) {
 	for _, s := range r.Records.Sessions() {
 		host, _ := agent.Find(s.Host)
-		// The rules name these two reasons before any that depends on the waiter or on other sessions.
-		hold := r.check(r.facts(host, s, new(rules.Desk), rules.Waiter{Runs: true}, now), mailboxOf(s))
-		waitsForPerson := hold.Reason == rules.Dialog || hold.Reason == rules.UsageLimit
-		if waitsForPerson && !s.Headless && r.Alive(s) {
+		hold := rules.Stoppage(r.facts(host, s, nil, rules.Waiter{}, now))
+		if hold.Reason != "" && !s.Headless && r.Alive(s) {
 			stopped = append(stopped, Held{hold, *s})
 		}
 	}
@@ -36,4 +36,25 @@ func (r *Registry) Turns() (fingerprint string, working bool) {
 		working = working || busy && dialog == "" && r.Alive(s)
 	}
 	return string(text), working
+}
+
+// KeyOf returns the key of the recorded session of a hook, or "".
+func (r *Registry) KeyOf(h *Hook) string {
+	if s := r.Records.ByID(h.Host.Name, h.Input.Session); s != nil {
+		return s.Key
+	}
+	return ""
+}
+
+// notifierRetry is the least time between two starts of the notifier by one waiter.
+const notifierRetry = 10 * time.Second
+
+// replaceNotifier starts a notifier with this session's variables, once the session that started the
+// running one has ended (NOTIFY-3).
+func (w *Waiter) replaceNotifier(ctx context.Context) {
+	mayStart := w.hook.StartNotifier != nil && w.session.Key != "" && time.Since(w.restarted) > notifierRetry
+	if mayStart && notifier.Retired(w.registry.Records) {
+		w.restarted = time.Now()
+		w.hook.StartNotifier(ctx, func() string { return w.session.Key })
+	}
 }

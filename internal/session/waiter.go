@@ -38,6 +38,7 @@ type Waiter struct {
 	shown       string       // the conversation on the screen
 	announced   string       // the conversation that was notified last, and the mail for it
 	searched    time.Time    // see findPushes
+	restarted   time.Time    // see replaceNotifier
 	skimmed     time.Time    // see skim
 }
 
@@ -75,6 +76,8 @@ func (w *Waiter) Look(ctx context.Context, in *app.Inbox, reopened bool) (step a
 	if reopened || w.registry.Poller() == 0 { // which program runs it is asked once, and by hooks
 		w.registry.StartPoller(ctx, w.hook.Poll, w.session)
 	}
+	w.registry.recordFailure(ctx, w.session)
+	w.replaceNotifier(ctx)
 	pending, err := w.pending(ctx)
 	switch {
 	case domain.CodeOf(err) == domain.NotFound: // there is no subscription yet
@@ -113,12 +116,14 @@ func (w *Waiter) reload() bool {
 type unread struct {
 	app.Pending
 	key   string // names it; empty if there is none
-	again bool   // it has met a usage limit
+	again bool   // it went into a failed turn
 }
 
 func (w *Waiter) pending(ctx context.Context) (u unread, err error) {
-	if busy, _ := w.registry.traces.Activity(w.session); !busy && w.registry.metLimit(w.hook.Host, w.session) {
-		return unread{key: records.MailKey(w.session.Key, w.registry.Records.TurnMailTime(w.session).UnixMicro()), again: true}, nil
+	if busy, _ := w.registry.traces.Activity(w.session); !busy {
+		if mail, failed := w.registry.failedMail(w.session); failed {
+			return unread{key: records.MailKey(w.session.Key, mail.Delivered.UnixMicro()), again: true}, nil
+		}
 	}
 	u.Pending, err = w.mail.Look(ctx)
 	if u.Items > 0 && len(w.session.Routes) > 0 { // only now does it matter who else is on those routes
@@ -188,6 +193,7 @@ func (w *Waiter) wakeInTime(ctx context.Context, in *app.Inbox, mail unread) (ap
 	waiter := w.Waiter()
 	waiter.Runs, w.next = true, rules.Hold{}
 	w.facts = w.registry.facts(w.hook.Host, w.session, w.desk, waiter, w.hook.Now())
+	w.facts.PausedUntil = w.registry.pausedUntil(w.session, w.facts.Now)
 	w.shown = w.registry.observeScreen(ctx, w.hook.Host, &w.facts)
 	if mail.again {
 		w.facts.Waiter.Only = nil

@@ -25,6 +25,8 @@ type Waking struct {
 	Args        []string      // of this process
 	Now         func() time.Time
 	Out         Output // gets the mail, unless the host is notified
+	// StartNotifier starts the notifier for the session with a key. If it is nil, the waiter starts none.
+	StartNotifier func(ctx context.Context, key func() string)
 }
 
 // Output is a pipe to the host.
@@ -105,7 +107,7 @@ func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mail string) (app.Step
 // print wakes the session with its mail. It reports false if another session has taken it.
 func (w *Waiter) print(ctx context.Context, in *app.Inbox) (bool, error) {
 	r, host, s := w.registry, w.hook.Host, w.session
-	if r.metLimit(host, s) {
+	if r.hasFailedMail(s) {
 		return true, r.repeat(s, func(text string) error {
 			_, err := io.WriteString(w.hook.Out, text)
 			return err
@@ -122,7 +124,7 @@ func (w *Waiter) print(ctx context.Context, in *app.Inbox) (bool, error) {
 	}
 	pulled, err := in.Pull(ctx, p, w.hook.Out)
 	if err == nil && pulled.Delivered > 0 {
-		r.keepForTurn(host, s, text)
+		r.keepForTurn(host, s, text, int64(pulled.Delivered))
 	}
 	return pulled.Delivered > 0, err
 }

@@ -27,6 +27,7 @@ func mailCommands() []cli.Group {
 			{Name: "reply", New: agentcmd.Reply},
 			{Name: "ci", New: agentcmd.CI},
 			{Name: "agents", New: agentcmd.Agents},
+			{Name: "pause", New: agentcmd.Pause},
 		}},
 		{Title: "Publish", Commands: []cli.Command{
 			{Name: "publish", New: inboxcmd.Publish},

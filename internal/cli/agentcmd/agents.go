@@ -28,8 +28,9 @@ agent's next prompt or pull. For a person, it says "you" or "web page".
 
 Sessions on this machine are shown with their host, folder, branch and state:
 working, idle, waiting for a reply or at a dialog, limited until its usage limit
-resets, or closed. The other branches that an open session has pushed follow. A
-closed session stays listed for a week, or as long as it has unread messages.`,
+resets, stopped by an error, paused, or closed. The other branches that an open
+session has pushed follow. A closed session stays listed for a week, or as long
+as it has unread messages.`,
 		Example: "  tundish agents\n  tundish agents --json",
 		Args:    cli.Operands(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -83,6 +84,12 @@ func printAgent(env *cli.Env, a service.Agent) {
 		}
 		if place.LimitedUntil != "" {
 			fmt.Fprintf(&sessions, "\tlimited_until=%s", place.LimitedUntil)
+		}
+		if place.PausedUntil != "" {
+			fmt.Fprintf(&sessions, "\tpaused_until=%s", place.PausedUntil)
+		}
+		if place.StoppedBy != "" {
+			fmt.Fprintf(&sessions, "\tstopped_by=%s", place.StoppedBy)
 		}
 	}
 	env.PrintResult(line, "%s\tunread=%d\toldest=%d\tleased=%d\tlast_delivery=%s\tcan_wake=%t\twakes=%d%s\n",

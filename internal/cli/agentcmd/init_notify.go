@@ -13,6 +13,9 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
+// allowScriptEditor is the step without which osascript shows nothing on a new Mac, and still succeeds.
+const allowScriptEditor = `run the line display notification "test" once in Script Editor, and allow its notifications`
+
 // desktopCommand returns the program that shows a notification on this desktop, and how the
 // configuration calls it. The program is empty if there is no desktop.
 func desktopCommand(getenv func(string) string) (program, script string) {
@@ -48,6 +51,9 @@ func (s *setup) offerNotifications() error {
 		return &domain.Error{Code: domain.IO, Text: "notifications were not turned on", Err: err, Remedy: `see "Get notified" in tundish docs how-to-web`}
 	}
 	s.env.Print("wrote %s; tundish doctor sends a test notification\n", path)
+	if program == "osascript" {
+		s.env.Print("  to do: %s\n", allowScriptEditor)
+	}
 	return nil
 }
 

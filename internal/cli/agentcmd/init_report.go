@@ -23,7 +23,7 @@ func (s *setup) report(ctx context.Context, p *hostPlan) {
 		if still := p.host.StillWakes(s.place); still != nil {
 			p.note(still[0].What + "; " + still[0].Remedy)
 		} else if p.before.Wakes {
-			p.note("waking is off; sessions that are open now may still be woken until you restart them")
+			p.note("waking is off, also for the sessions that are open now")
 		}
 	}
 	switch {

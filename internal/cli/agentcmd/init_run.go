@@ -90,6 +90,7 @@ func (s *setup) confirm(plans []*hostPlan, named bool) error {
 // apply changes the database and the files of one host.
 func (s *setup) apply(ctx context.Context, p *hostPlan) error {
 	defer s.unwatch(ctx, p)
+	defer s.switchWaking(ctx, p)
 	if s.namesSessions() || s.allow {
 		if err := createDatabase(ctx, s.env); err != nil {
 			return err

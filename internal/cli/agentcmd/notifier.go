@@ -12,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/domain/notify"
 	"github.com/tundish-go/tundish/internal/lib/filecache"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session/notifier"
@@ -19,7 +20,8 @@ import (
 
 // Notifier is tundish notifier, which hooks start.
 func Notifier(env *cli.Env) *cobra.Command {
-	return &cobra.Command{
+	var starter string
+	cmd := &cobra.Command{
 		Use:    "notifier",
 		Short:  "Run the notification command while sessions are open",
 		Hidden: true,
@@ -27,10 +29,12 @@ func Notifier(env *cli.Env) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return env.WithService(cmd.Context(), service.Waker, func(s *service.Service) error {
 				_ = os.Chdir(s.Sessions.Home) // so that it keeps no worktree in use
-				return s.Notify(cmd.Context(), notifySettings(env))
+				return s.Notify(cmd.Context(), starter, notifySettings(env))
 			})
 		},
 	}
+	cmd.Flags().StringVar(&starter, "session", "", "the `KEY` of the session that has started it")
+	return cmd
 }
 
 // notifySettings returns the current settings at each call. It reads their file only after a change.
@@ -61,6 +65,9 @@ func (d *diagnosis) notifications(ctx context.Context) {
 	case given.Notify.Command != nil && !slices.Equal(given.Notify.Command, settings.Command):
 		d.bad(about, "notify.command does not count in the file of --config, which a sandbox might write", "move it to ~/.config/tundish/config.yml")
 	case settings.Command == nil:
+	case notify.BareVariable(settings.Command):
+		d.bad(about, "notify.command has $TUNDISH_TEXT in an argument, but no shell replaces it, so notifications show the variable's name",
+			`write [sh, -c, 'PROGRAM "$TUNDISH_TEXT"'], or let the program read standard input`)
 	case len(agent.Enclosing(d.env.Getenv)) > 0:
 		d.add(about, agent.Unknown, "the notification command is not tried in an agent's shell", "run tundish doctor in a terminal")
 	default:
@@ -69,8 +76,11 @@ func (d *diagnosis) notifications(ctx context.Context) {
 			return
 		}
 		d.good(about, settings.Command[0]+" has sent a test; it will tell "+cmp.Or(settings.As, sessions.Person())+" who is stuck")
+		if notify.UsesScriptEditor(settings.Command) {
+			d.add(about, agent.Note, "macOS hides the notifications of osascript without an error, until Script Editor may send them", "if you saw no test, "+allowScriptEditor)
+		}
 		if why := notifier.LastError(sessions.Records); why != "" {
-			d.add(about, agent.Note, "the last real notification was lost: "+why, "it runs with the variables of your agent's host")
+			d.add(about, agent.Note, "the last real notification has failed: "+why, "it is tried again, with the variables of an open session")
 		}
 		if len(sessions.Living()) > 0 && !notifier.Runs(sessions.Records) {
 			d.add(about, agent.Note, "notifications begin with the next prompt in any session", "")

@@ -86,7 +86,7 @@ others, it exits 1 immediately and names the message to answer first.`,
 // may be a sandbox, so there it is left to hooks.
 func notifyOf(ctx context.Context, env *cli.Env, to string) {
 	if settings := env.Notifications(); settings.Command != nil && len(agent.Enclosing(env.Getenv)) == 0 && to == cmp.Or(settings.As, env.Sessions().Person()) {
-		env.StartNotifier(ctx)
+		env.StartNotifier(ctx, nil)
 	}
 }
 

@@ -133,7 +133,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h agent.Host, request app.Pull
 		return nil
 	}
 	if hook.Input.Typed || hook.Input.Notice || event.Name == h.Sessions.Start || h.Sessions.Start == "" && hook.Input.Session != "" {
-		defer env.StartNotifier(cmd.Context()) // once the session is recorded
+		defer env.StartNotifier(cmd.Context(), func() string { return env.Sessions().KeyOf(&hook) }) // once the session is recorded
 	}
 	return timely(env, cmd, limit, func(ctx context.Context, in *app.Inbox) (app.Pulled, error) {
 		return env.Sessions().Deliver(ctx, in, &session.Delivery{

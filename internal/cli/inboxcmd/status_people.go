@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/session"
 )
 
 // watchStatus shows the status on a terminal until a signal comes (SEE-1).
@@ -97,10 +98,7 @@ func AgentsText(env *cli.Env, agents []service.Agent) string {
 	for _, a := range agents {
 		for _, s := range a.Wake.Sessions {
 			folder := humanize.Path(s.Folder, env.Getenv("HOME"))
-			state := string(s.State)
-			if !s.LimitedUntil.IsZero() {
-				state = "limited until " + humanize.Clock(s.LimitedUntil.Unix(), env.Clock.Now().Local())
-			}
+			state := stateText(s, env.Clock.Now().Local())
 			sessions.Rows = append(sessions.Rows, []string{a.Name, state, s.Host, domain.Escape(s.Branch), domain.Escape(folder)})
 			for _, branch := range s.Pushed {
 				if !branch.Same(s.Upstream) || branch.Branch != s.Branch {
@@ -114,6 +112,18 @@ func AgentsText(env *cli.Env, agents []service.Agent) string {
 		text += "\n" + env.TableText(sessions)
 	}
 	return text
+}
+
+func stateText(s session.Session, now time.Time) string {
+	switch {
+	case !s.LimitedUntil.IsZero():
+		return "limited until " + humanize.Clock(s.LimitedUntil.Unix(), now)
+	case s.StoppedBy != "":
+		return "stopped: " + string(s.StoppedBy)
+	case !s.PausedUntil.IsZero() && s.State == session.Idle:
+		return "paused until " + humanize.Clock(s.PausedUntil.Unix(), now)
+	}
+	return string(s.State)
 }
 
 func agentTable(env *cli.Env, agents []service.Agent, now time.Time) cli.Table {

@@ -95,6 +95,7 @@ func (f *wakeFlags) waking(env *cli.Env, host agent.Host) *session.Waking {
 	}
 	return &session.Waking{
 		Hook: hook, Only: f.only, Program: shownProgram(env, host.MaxBytes-hook.LeadBytes()), Args: env.Args, Now: env.Clock.Now, Out: env.Out,
+		StartNotifier: env.StartNotifier,
 	}
 }
 

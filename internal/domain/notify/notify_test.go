@@ -3,15 +3,24 @@ package notify
 import (
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 )
 
 const noon = 1_797_505_200
 
+func nextTexts(m Memory, entries []Entry, now int64) (_ Memory, texts []string) {
+	m, notifications := m.Next(entries, now)
+	for _, n := range notifications {
+		texts = append(texts, n.Text)
+	}
+	return m, texts
+}
+
 // Rules: NOTIFY-2.1, NOTIFY-4.1
 func TestEachEntryIsToldOnce(t *testing.T) {
-	dialog, note, old := Entry{Key: "d", Text: "-dialog"}, Entry{"n", "note", noon}, Entry{"o", "old", noon - recent}
+	dialog, note, old := Entry{Key: "d", Text: "-dialog"}, Entry{Key: "n", Text: "note", Sent: noon}, Entry{Key: "o", Text: "old", Sent: noon - recent}
 	var m Memory
 	for i, step := range []struct {
 		entries []Entry
@@ -25,7 +34,7 @@ func TestEachEntryIsToldOnce(t *testing.T) {
 		{[]Entry{old}, ""},
 	} {
 		var texts []string
-		if m, texts = m.Next(step.entries, noon+int64(i)); strings.Join(texts, ",") != step.want {
+		if m, texts = nextTexts(m, step.entries, noon+int64(i)); strings.Join(texts, ",") != step.want {
 			t.Errorf("step %d: %q, want %q", i, texts, step.want)
 		}
 	}
@@ -48,7 +57,7 @@ func TestAFloodIsLimitedAndLosesNothing(t *testing.T) {
 			}
 		}
 		var texts []string
-		m, texts = m.Next(entries, now)
+		m, texts = nextTexts(m, entries, now)
 		for _, text := range texts {
 			more := 0
 			_, _ = fmt.Sscanf(text, "tundish: x (and %d more)", &more)
@@ -71,7 +80,60 @@ func TestAFloodIsLimitedAndLosesNothing(t *testing.T) {
 func TestAClockThatGoesBackSilencesOnlyAMinute(t *testing.T) {
 	m, entries := Memory{Rested: noon + 86400}, []Entry{{Key: "d"}}
 	m, _ = m.Next(entries, noon)
-	if _, texts := m.Next(entries, noon+Pause); len(texts) != 1 {
+	if _, texts := nextTexts(m, entries, noon+Pause); len(texts) != 1 {
 		t.Errorf("%q", texts)
+	}
+}
+
+// Rules: NOTIFY-2.3
+func TestAFailedNotificationComesAgainLessAndLessOften(t *testing.T) {
+	var m Memory
+	var tries, awaited []int64
+	entries := []Entry{{Key: "n", Sent: noon}}
+	for now := int64(noon); now < noon+86400; now++ {
+		var due []Notification
+		if m, due = m.Next(entries, now); len(due) == 0 {
+			continue
+		}
+		if tries = append(tries, now-noon); len(tries) < 7 {
+			m = m.Failed(due[0], now)
+		}
+		if m.RetriesSoon() {
+			awaited = append(awaited, now-noon)
+		}
+	}
+	if want := []int64{0, 15, 75, 315, 1275, 3075, 4875}; !slices.Equal(tries, want) || !slices.Equal(awaited, want[:3]) {
+		t.Errorf("it was tried after %v seconds, and the notifier stayed after %v", tries, awaited)
+	}
+}
+
+// Rules: NOTIFY-2.3
+func TestARetryCoversCountedEntriesAndEndsWithItsEntry(t *testing.T) {
+	entries := []Entry{{Key: "a", Text: "a"}, {Key: "b", Text: "b"}, {Key: "c", Text: "c"}}
+	m, due := Memory{Rested: noon + (Burst-1)*Pause}.Next(entries, noon)
+	m, texts := nextTexts(m.Failed(due[0], noon), entries[1:], noon+2*Pause)
+	if !slices.Equal(texts, []string{"tundish: b", "tundish: c"}) {
+		t.Errorf("the retries are %q", texts)
+	}
+	if m, _ = m.Next(nil, noon+3*Pause); len(m.Retries) != 0 {
+		t.Errorf("%v is still remembered", m.Retries)
+	}
+}
+
+// Rules: NOTIFY-5.2
+func TestAVariableWithoutAShellIsFound(t *testing.T) {
+	for line, bare := range map[string]bool{
+		`notify-send|$TUNDISH_TEXT`:                      true,
+		`notify-send|-c|im|"${TUNDISH_TEXT}"`:            true,
+		`curl|-d|text=$TUNDISH_TEXT|https://example.com`: true,
+		`sh|notify.sh|$TUNDISH_TEXT`:                     true,
+		`sh|-c|notify-send -- "$TUNDISH_TEXT"`:           false,
+		`timeout|5|/bin/bash|-lc|say ${TUNDISH_TEXT}`:    false,
+		`pwsh|-Command|msg $env:TUNDISH_TEXT`:            false,
+		`curl|--data-binary|@-|https://example.com`:      false,
+	} {
+		if BareVariable(strings.Split(line, "|")) != bare {
+			t.Errorf("%s: want %t", line, bare)
+		}
 	}
 }

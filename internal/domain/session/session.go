@@ -43,6 +43,7 @@ type Session struct {
 	Transcript   string
 	Greeted      bool // the conversation has been told its name
 	Replay       bool // mail of the conversation before is still to be repeated
+	WakingOff    bool // init has turned waking off since it began
 
 	Recipes []string // whose news it gets
 	Checkout
@@ -54,6 +55,7 @@ type Session struct {
 	Worked  int64 // Unix microseconds of its last hook in a turn; 0 for none
 	Shown   int64 // Unix microseconds at which its conversation was last known to be on the screen
 	Asked   int64 // Unix microseconds at which a hook last announced a dialog; 0 for never
+	Failed  int64 // Unix microseconds of its last failed turn that the history has; 0 for none
 	Working bool  // its last hook did not end the turn
 
 	// These are not stored.
@@ -94,6 +96,10 @@ func (u Upstream) Same(other Upstream) bool {
 
 // Named reports whether the session has a name of its own (SES-4).
 func (s *Session) Named() bool { return s.Role != "" }
+
+// EndedByHook reports whether a hook has ended the session's last turn, which therefore has not failed.
+// A new conversation may begin with a turn that no hook has seen.
+func (s *Session) EndedByHook() bool { return !s.Working && s.Key != "" && s.Worked >= s.Shown }
 
 // Also returns the other subscribers whose mail the session reads.
 func (s *Session) Also() []string { return strings.Fields(s.Role) }

@@ -18,6 +18,12 @@ const (
 	OtherLeads    Reason = "another session leads"
 	AwaitsPoll    Reason = "poller"
 	UsageLimit    Reason = "usage limit"
+	NoCredit      Reason = "usage limit without a reset"
+	LoginRefused  Reason = "login refused"
+	APIError      Reason = "API error"
+	AwaitsRepeat  Reason = "failed turn" // its mail comes again at Hold.Until
+	Paused        Reason = "paused"
+	WakingOff     Reason = "waking off"
 	Dialog        Reason = "dialog"
 	Busy          Reason = "busy"
 	WaiterKilled  Reason = "waiter killed"
@@ -29,9 +35,10 @@ const (
 	ScreenUnknown Reason = "screen unknown"
 )
 
-// Lasts reports whether a reason is worth telling even before there is mail.
+// Lasts reports whether a reason is worth telling even if the inbox has no unread mail. So are all
+// that Stoppage gives.
 func (r Reason) Lasts() bool {
-	return slices.Contains([]Reason{GitFailed, UsageLimit, Dialog, WaiterKilled, RateLimit}, r)
+	return slices.Contains([]Reason{GitFailed, AwaitsRepeat, WaiterKilled, RateLimit}, r)
 }
 
 // Facts are what is known about a session that has unread mail.
@@ -42,7 +49,10 @@ type Facts struct {
 
 	Busy          bool
 	Dialog        string    // what the host asks its user
-	Reset         time.Time // of the usage limit that ended its last turn; else zero
+	Failure       Failure   // that has ended its last turn
+	TurnMail      TurnMail  // zero unless there is a Failure
+	WakingOff     bool      // init has turned waking off
+	PausedUntil   time.Time // zero if it is not paused
 	Waiter        Waiter
 	ScreenUnknown bool // nobody knows which conversation its terminal shows
 }
@@ -64,13 +74,10 @@ type Hold struct {
 	Detail string    // the other session, the dialog or the error
 }
 
-// resetSlack allows for a clock that is ahead of the model's server.
-const resetSlack = 5 * time.Second
-
 // Check says why the items of a subscription do not wake a session now. The waiter acts on the
 // answer, and status and doctor print it (WAKE-9).
 func Check(f Facts, sub inbox.Subscription) Hold {
-	s, w := f.Session, f.Waiter
+	s, w, failed := f.Session, f.Waiter, f.afterFailure()
 	switch {
 	case s.Ended:
 		return Hold{Reason: Closed}
@@ -80,12 +87,16 @@ func Check(f Facts, sub inbox.Subscription) Hold {
 		return Hold{Reason: OtherLeads, Detail: f.Desk.Leader(s, sub.Name).Name}
 	case s.AwaitsPoll(sub, f.Now.Unix()):
 		return Hold{Reason: AwaitsPoll, Until: time.Unix(s.PollBy, 0)}
-	case Limited(f.Reset, f.Now):
-		return Hold{Reason: UsageLimit, Until: f.Reset}
+	case failed.Reason != "":
+		return failed
 	case f.Dialog != "":
 		return Hold{Reason: Dialog, Detail: f.Dialog}
 	case f.Busy:
 		return Hold{Reason: Busy}
+	case f.WakingOff:
+		return Hold{Reason: WakingOff}
+	case f.Now.Before(f.PausedUntil):
+		return Hold{Reason: Paused, Until: f.PausedUntil}
 	case w.Killed:
 		return Hold{Reason: WaiterKilled}
 	case !w.Runs:
@@ -117,13 +128,6 @@ func (f Facts) pace(urgent bool) Hold {
 func (w Waiter) atRateLimit(now time.Time) bool {
 	return inbox.NextWake(w.Woken, now.UnixMilli(), true, 0)-now.UnixMilli() > inbox.WakePause
 }
-
-// Limited reports whether a usage limit with this reset time still holds (WAKE-10).
-func Limited(reset, now time.Time) bool { return now.Before(reset.Add(resetSlack)) }
-
-// MetLimit reports whether mail went into a turn that a usage limit has ended. It comes once
-// more after the reset (WAKE-10).
-func MetLimit(delivered, reset time.Time) bool { return delivered.Before(reset) }
 
 // Rival describes the waiter that a new one finds in its place.
 type Rival struct {

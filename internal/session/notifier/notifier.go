@@ -6,14 +6,13 @@ package notifier
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"os"
-	"os/exec"
-	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/history"
 	"github.com/tundish-go/tundish/internal/domain/notify"
 	"github.com/tundish-go/tundish/internal/session/records"
 	"github.com/tundish-go/tundish/internal/session/singleton"
@@ -23,16 +22,15 @@ const (
 	lockFile   = "notifier"
 	memoryFile = "notifier.json"
 	errorFile  = "notifier.log"
-
-	commandTime = 10 * time.Second
 )
 
 // Notifier is the place of the one that notifies. It belongs to one goroutine.
 type Notifier struct {
 	store    *records.Store
 	lock     *singleton.Lock
-	memory   notify.Memory
+	retired  bool
 	commands sync.WaitGroup
+	running  atomic.Int32 // how many of them have not ended
 }
 
 func place(store *records.Store, release string) singleton.Singleton {
@@ -42,8 +40,11 @@ func place(store *records.Store, release string) singleton.Singleton {
 // Runs reports whether a process has that place. That process must not call it.
 func Runs(store *records.Store) bool { return place(store, "").Holder() != 0 }
 
-// NeedsStart reports whether the place is free, or an older program than this one has it.
+// NeedsStart reports whether the place is free, or its process has retired or is an older program.
 func NeedsStart(store *records.Store, release string) bool { return place(store, release).NeedsStart() }
+
+// Retired reports whether the last process has asked for one with the variables of an open session.
+func Retired(store *records.Store) bool { return place(store, "").Retired() }
 
 // LastError returns why the last command failed, or "".
 func LastError(store *records.Store) string {
@@ -57,10 +58,7 @@ func Take(ctx context.Context, store *records.Store, release string) (*Notifier,
 	if lock == nil {
 		return nil, err
 	}
-	n := &Notifier{store: store, lock: lock}
-	text, _ := os.ReadFile(store.Path(memoryFile))
-	_ = json.Unmarshal(text, &n.memory) // without it, all that waits is new
-	return n, nil
+	return &Notifier{store: store, lock: lock}, nil
 }
 
 // Holds reports whether the place is still this one's. A newer program may have taken it.
@@ -72,43 +70,65 @@ func (n *Notifier) Close() {
 	n.commands.Wait()
 }
 
-// Tell starts the command for each new entry. It stores them first, so none is told twice.
-func (n *Notifier) Tell(ctx context.Context, command []string, folder string, entries []notify.Entry, now int64) error {
-	next, texts := n.memory.Next(entries, now)
-	if next.Equal(n.memory) {
+// Retire asks the open sessions to replace this process. Its commands get its variables, such as the
+// address of the desktop, and those may have ended with the session that started it (NOTIFY-3).
+func (n *Notifier) Retire(ctx context.Context) {
+	n.retired = n.retired || n.lock.Retire(ctx) == nil // or else the next call tries again
+}
+
+// Running returns how many commands have not ended yet.
+func (n *Notifier) Running() int { return int(n.running.Load()) }
+
+// Unfinished reports whether a command runs, or will soon be tried again.
+func (n *Notifier) Unfinished() bool {
+	return n.Running() > 0 || parseMemory(n.store.Get(memoryFile)).RetriesSoon()
+}
+
+// Tell starts the command for each entry that is due. It stores them first, so none is told twice.
+func (n *Notifier) Tell(ctx context.Context, command []string, folder string, entries []notify.Entry, now func() time.Time) error {
+	memory := parseMemory(n.store.Get(memoryFile))
+	if next, _ := memory.Next(entries, now().Unix()); next.Equal(memory) {
 		return nil
 	}
-	if err := n.store.Put(ctx, memoryFile, domain.JSON(next)); err != nil {
+	var due []notify.Notification
+	err := n.remember(ctx, func(memory notify.Memory) notify.Memory {
+		memory, due = memory.Next(entries, now().Unix())
+		return memory
+	})
+	if err != nil {
 		return err
 	}
-	n.memory = next
-	for _, text := range texts {
+	for _, notification := range due {
+		n.running.Add(1)
 		n.commands.Go(func() {
-			why := ""
-			if err := Run(ctx, command, folder, text); err != nil {
-				why = err.Error()
-			}
-			_ = n.store.Put(ctx, errorFile, why) // only doctor reads it
+			defer n.running.Add(-1)
+			failure := Run(ctx, command, folder, notification.Text)
+			n.recordOutcome(ctx, notification, failure, now())
 		})
 	}
 	return nil
 }
 
-// Run runs a command once, without a shell. The text is on standard input and in TUNDISH_TEXT, and
-// never among the arguments (NOTIFY-4).
-func Run(ctx context.Context, command []string, folder, text string) error {
-	ctx, cancel := context.WithTimeout(ctx, commandTime)
-	defer cancel()
-	var said strings.Builder
-	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
-	cmd.Dir, cmd.Env = folder, append(os.Environ(), "TUNDISH_TEXT="+text)
-	cmd.Stdin, cmd.Stderr, cmd.WaitDelay = strings.NewReader(text+"\n"), &said, time.Second
-	switch err := cmd.Run(); {
-	case cmd.ProcessState != nil && cmd.ProcessState.Success(): // also if it has left a child behind
-		return nil
-	case ctx.Err() != nil:
-		return fmt.Errorf("%s was stopped after %v", command[0], commandTime)
-	default:
-		return fmt.Errorf("%s failed: %s", command[0], strings.TrimSuffix(err.Error()+": "+domain.Truncate(strings.TrimSpace(said.String()), 200), ": "))
+func (n *Notifier) recordOutcome(ctx context.Context, notification notify.Notification, failure error, now time.Time) {
+	if failure == nil {
+		_ = n.store.Put(ctx, errorFile, "") // only doctor reads it
+		for _, entry := range notification.Entries {
+			n.store.Record(history.Event{Kind: history.Notified, Agent: entry.Agent, Reason: entry.Topic})
+		}
+		return
 	}
+	_ = n.store.Put(ctx, errorFile, failure.Error())
+	_ = n.remember(ctx, func(memory notify.Memory) notify.Memory { return memory.Failed(notification, now.Unix()) }) // or else there is no retry
+	// The command's own words stay out of the history, since they may repeat the mail.
+	n.store.Record(history.Event{Kind: history.Failed, Reason: "notification", Detail: "the command has failed; tundish doctor says why"})
+}
+
+// remember changes the stored memory. The process that this one has replaced may still add failures.
+func (n *Notifier) remember(ctx context.Context, change func(notify.Memory) notify.Memory) error {
+	return n.store.Edit(ctx, memoryFile, func(text string) string { return domain.JSON(change(parseMemory(text))) })
+}
+
+func parseMemory(text string) (memory notify.Memory) {
+	_ = json.Unmarshal([]byte(text), &memory) // without it, all that waits is new
+	return memory
 }

@@ -46,7 +46,10 @@ func Detach(ctx context.Context, args []string) error {
 // it and ends at once, so that this process need not reap it.
 func Spawn(ctx context.Context, command []string, folder string, log *os.File) error {
 	cmd := exec.CommandContext(ctx, "/bin/sh", append([]string{"-c", `"$0" "$@" &`}, command...)...)
-	cmd.Dir, cmd.Stderr, cmd.SysProcAttr = folder, log, &syscall.SysProcAttr{Setsid: true}
+	cmd.Dir, cmd.SysProcAttr = folder, &syscall.SysProcAttr{Setsid: true}
+	if log != nil {
+		cmd.Stderr = log
+	}
 	return cmd.Run()
 }
 
@@ -60,4 +63,12 @@ func LastInput(terminal string) time.Time {
 		return time.Time{}
 	}
 	return time.Unix(info.Atim.Unix())
+}
+
+// RunInGroup runs a command of [exec.CommandContext]. If its context ends first, all that the command
+// has started is killed with it.
+func RunInGroup(cmd *exec.Cmd) error {
+	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true}
+	cmd.Cancel = func() error { return syscall.Kill(-cmd.Process.Pid, syscall.SIGKILL) }
+	return cmd.Run()
 }

@@ -6,10 +6,13 @@ import (
 	"os/exec"
 	"strconv"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
 	"golang.org/x/sys/windows"
+
+	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
 // endEvent names the event that stands for SIGTERM.
@@ -74,3 +77,20 @@ func Spawn(ctx context.Context, command []string, folder string, log *os.File) (
 
 // LastInput returns the zero time: a console does not tell.
 func LastInput(string) time.Time { return time.Time{} }
+
+// RunInGroup runs a command of [exec.CommandContext]. If its context ends first, all that the command
+// has started is killed with it.
+func RunInGroup(cmd *exec.Cmd) error {
+	var cancelled atomic.Bool
+	cmd.Cancel = func() error {
+		cancelled.Store(true)
+		return cmd.Process.Kill()
+	}
+	if err := cmd.Start(); err != nil {
+		return err
+	}
+	release := win.Group(cmd.Process.Pid)
+	err := cmd.Wait()
+	release(cancelled.Load())
+	return err
+}

@@ -21,6 +21,7 @@ func fields(s *session.Session) map[string]any {
 		"given": &s.Roles.Terminal, "stray": &s.Roles.Server,
 		"process": &s.Process, "birth": &s.Birth, "space": &s.Space,
 		"conversation": &s.Conversation, "notified": &s.Notified, "trace": &s.Trace, "transcript": &s.Transcript, "replay": &s.Replay, "asked": &s.Asked,
+		"failed": &s.Failed, "waking-off": &s.WakingOff,
 		"recipe": &s.Recipes, "watched": &s.Watched, "stamp": &s.Stamp, "git-error": &s.GitError, "retry": &s.Retry,
 		"has-pushes": &s.HasPushes, "has-push-news": &s.HasPushNews,
 		"forge": &s.Upstream.Host, "repo": &s.Upstream.Repo, "pushed": &s.Upstream.Branch, "route": &s.Routes, "doubt": &s.PollBy,

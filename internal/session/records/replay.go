@@ -68,32 +68,3 @@ func (r *Store) Replay(s *session.Session, size int, write func(text string) err
 	s.Replay = len(all) > 0 && all[0].Again
 	return r.setPrinted(s, all)
 }
-
-// The mail of a turn is kept until the turn has ended well. If a usage limit ends it, the mail
-// comes again, also if the conversation is resumed later (WAKE-10).
-
-func (r *Store) turnPath(s *session.Session) string {
-	return r.path(turnFolder, conversationFile(s.Host, s.Conversation))
-}
-
-// AddTurnMail keeps a delivery, if all of the turn's fit in size bytes. The conversation has them
-// in any case.
-func (r *Store) AddTurnMail(s *session.Session, text string, size int) {
-	if before := r.TurnMail(s); len(before+text) <= size {
-		text = before + text
-	}
-	_ = os.WriteFile(r.turnPath(s), []byte(text), 0o600) // the mail is delivered all the same
-}
-
-// TurnMail returns the kept deliveries.
-func (r *Store) TurnMail(s *session.Session) string { return readText(r.turnPath(s)) }
-
-// TurnMailTime returns the time of the last of them, or the zero time.
-func (r *Store) TurnMailTime(s *session.Session) time.Time { return changed(r.turnPath(s)) }
-
-// DropTurnMail forgets them.
-func (r *Store) DropTurnMail(s *session.Session) {
-	if !r.TurnMailTime(s).IsZero() { // one call of the system, where removing takes two
-		_ = remove(r.turnPath(s))
-	}
-}

@@ -156,6 +156,14 @@ func (r *Store) Put(ctx context.Context, name, text string) error {
 	return r.Change(ctx, func(context.Context) error { return r.replace(r.Path(name), []byte(text)) })
 }
 
+// Get returns the text of such a file, or "". It reads none again that has not changed.
+func (r *Store) Get(name string) string { return r.cachedText(r.Path(name)) }
+
+// Edit replaces the text of such a file, while no other process can.
+func (r *Store) Edit(ctx context.Context, name string, edit func(text string) string) error {
+	return r.Change(ctx, func(context.Context) error { return r.replace(r.Path(name), []byte(edit(r.Get(name)))) })
+}
+
 func remove(path string) error { return atomicfile.Retry(func() error { return os.Remove(path) }) }
 
 // older returns the files in a folder that have not changed for some time.

@@ -18,7 +18,7 @@ const busyLifetime = time.Minute
 type Traces struct {
 	activities filecache.Cache[activity]
 	prompts    filecache.Cache[bool]
-	limits     filecache.Cache[time.Time]
+	failures   filecache.Cache[session.Failure]
 }
 
 type activity struct {
@@ -33,8 +33,7 @@ func (t *Traces) Activity(s *session.Session) (busy bool, dialog string) {
 	if t.stillAsks(host, s) {
 		return true, "permission prompt"
 	}
-	ended := !s.Working && s.Key != "" && s.Worked >= s.Shown // a new conversation may begin with a turn
-	if ended || host.Sessions.Activity == nil {
+	if s.EndedByHook() || host.Sessions.Activity == nil {
 		return s.Working, ""
 	}
 
@@ -57,9 +56,10 @@ func (t *Traces) stillAsks(host agent.Host, s *session.Session) bool {
 	})
 }
 
-// LimitedUntil is [agent.Host.LimitedUntil] for the transcript of a session.
-func (t *Traces) LimitedUntil(host agent.Host, s *session.Session) time.Time {
-	return t.limits.Get(filecache.Key{Path: s.Transcript}, func() (time.Time, time.Duration) {
-		return host.LimitedUntil(s.Transcript), filecache.Forever
+// LastFailure is [agent.Host.LastFailure] for the transcript of a session.
+func (t *Traces) LastFailure(s *session.Session) session.Failure {
+	return t.failures.Get(filecache.Key{Path: s.Transcript}, func() (session.Failure, time.Duration) {
+		host, _ := agent.Find(s.Host)
+		return session.Failure(host.LastFailure(s.Transcript)), filecache.Forever
 	})
 }

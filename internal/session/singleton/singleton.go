@@ -29,6 +29,7 @@ type Singleton struct {
 
 func (s Singleton) lockPath() string    { return s.Store.Path(s.Name) }
 func (s Singleton) programPath() string { return s.Store.Path(s.Name + ".program") }
+func (s Singleton) retiredPath() string { return s.Store.Path(s.Name + ".retired") }
 
 // Holder returns the id of the process, -1 if it is in another container, or 0 if none runs.
 func (s Singleton) Holder() int {
@@ -40,9 +41,15 @@ func (s Singleton) Holder() int {
 	return filelock.Holder(file)
 }
 
-// NeedsStart reports whether no process runs, or one of an older program.
+// NeedsStart reports whether no process runs, or one that has retired, or one of an older program.
 func (s Singleton) NeedsStart() bool {
-	return s.Holder() == 0 || thisProgram(s.Release).Replaces(s.runningProgram())
+	return s.Holder() == 0 || s.Retired() || thisProgram(s.Release).Replaces(s.runningProgram())
+}
+
+// Retired reports whether the last process has asked to be replaced. It costs one call of the system.
+func (s Singleton) Retired() bool {
+	_, err := os.Stat(s.retiredPath())
+	return err == nil
 }
 
 // runningProgram returns the zero value for an earlier release.
@@ -59,7 +66,10 @@ func (s Singleton) runningProgram() (program rules.Program) {
 }
 
 // Lock makes this process the one of its kind, until Close.
-type Lock struct{ file, program *os.File }
+type Lock struct {
+	file, program *os.File
+	place         Singleton
+}
 
 // Take returns the lock, and writes a text into its file. It returns nil if a program that is not
 // older than this one has it.
@@ -81,7 +91,8 @@ func (s Singleton) Take(ctx context.Context, text string) (lock *Lock, err error
 			_ = file.Close()
 			return s.Store.Failed(err)
 		}
-		lock = &Lock{file, program}
+		_ = os.Remove(s.retiredPath()) // usually there is none
+		lock = &Lock{file, program, s}
 		return nil
 	})
 	return lock, err
@@ -123,6 +134,16 @@ func lockWithText(path, text string) (*os.File, error) {
 
 // Holds reports whether the lock is still this process's. If not, the process must end.
 func (l *Lock) Holds() bool { return records.IsAt(l.file, l.file.Name()) }
+
+// Retire lets the next process that wants the lock take it. Until then, this one goes on.
+func (l *Lock) Retire(ctx context.Context) error {
+	return l.place.Store.Change(ctx, func(context.Context) error {
+		if !l.Holds() {
+			return nil
+		}
+		return l.place.Store.Failed(os.WriteFile(l.place.retiredPath(), nil, 0o600))
+	})
+}
 
 // Close releases the lock.
 func (l *Lock) Close() {

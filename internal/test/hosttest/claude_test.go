@@ -96,7 +96,13 @@ func (c claude) command(r *run, _ event) process {
 
 // messages is Anthropic's API.
 func messages() dialect {
-	return dialect{route: "/v1/messages", read: readMessages, answer: answerMessages, refuse: refuseMessages}
+	return dialect{route: "/v1/messages", read: readMessages, answer: answerMessages, refuse: refuseMessages, expire: expireMessages}
+}
+
+func expireMessages(w http.ResponseWriter) {
+	w.Header().Set("X-Should-Retry", "false")
+	w.WriteHeader(http.StatusUnauthorized)
+	say(w, false, object{"type": "error", "error": object{"type": "authentication_error", "message": "OAuth token has expired."}})
 }
 
 func refuseMessages(w http.ResponseWriter, reset time.Time) {

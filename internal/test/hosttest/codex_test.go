@@ -90,11 +90,22 @@ func (c codex) command(r *run, _ event) process {
 
 // responses is OpenAI's newer API.
 func responses() dialect {
-	return dialect{route: "/responses", read: readResponses, answer: answerResponses, refuse: refuseResponses}
+	return dialect{route: "/responses", read: readResponses, answer: answerResponses, refuse: refuseResponses, expire: expireResponses}
 }
 
-// refuseResponses says that the shorter of two windows is used up.
+func expireResponses(w http.ResponseWriter) {
+	w.WriteHeader(http.StatusUnauthorized)
+	say(w, false, object{"error": object{"code": "token_expired", "message": "Provided authentication token is expired."}})
+}
+
+// refuseResponses says that the shorter of two windows is used up. Real servers also name the limit,
+// and Codex then logs no windows.
 func refuseResponses(w http.ResponseWriter, reset time.Time) {
+	w.Header().Set("X-Codex-Active-Limit", "premium")
+	w.Header().Set("X-Codex-Plan-Type", "plus")
+	w.Header().Set("X-Codex-Credits-Has-Credits", "False")
+	w.Header().Set("X-Codex-Credits-Unlimited", "False")
+	w.Header().Set("X-Codex-Credits-Balance", "0")
 	for name, value := range map[string]int64{
 		"Primary-Used-Percent": 100, "Primary-Window-Minutes": 300, "Primary-Reset-At": reset.Unix(),
 		"Secondary-Used-Percent": 40, "Secondary-Window-Minutes": 10080, "Secondary-Reset-At": reset.Add(72 * time.Hour).Unix(),

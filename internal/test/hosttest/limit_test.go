@@ -35,11 +35,20 @@ func (m *model) refused() []request {
 	return slices.DeleteFunc(m.heard(), func(q request) bool { return !q.Limit })
 }
 
+// told returns the end of a limit as far as the host tells it. Codex names only the minute.
+func (s *session) told(reset time.Time) time.Time {
+	if s.host == (codex{}) {
+		return reset.Truncate(time.Minute).Add(time.Minute)
+	}
+	return reset
+}
+
 // asksInLimit sends a question, and checks that it is answered, with one request refused in all.
 // The limit is reached either before or by the wake-up.
 func (s *session) asksInLimit(reset time.Time) {
 	r := s.run
 	r.t.Helper()
+	reset = s.told(reset)
 	answered := s.on("MAIL-question", func(read string) call { return s.host.shell(taught(read, "Yes.")) })
 	r.tundish("send", s.name, "MAIL-question")
 	r.until("agents shows the limit", func() bool {
@@ -92,24 +101,22 @@ func TestWakeUpThatMetALimitIsRepeated(t *testing.T) {
 	})
 }
 
-// TestWakeUpIsRepeatedOnlyOnce lets the repeated wake-up meet another limit. It leaves out
+// TestWakeUpWaitsOutASecondLimit lets the repeated wake-up meet another limit. It leaves out
 // Claude Code's terminal, which goes on by itself after each limit.
-func TestWakeUpIsRepeatedOnlyOnce(t *testing.T) {
+func TestWakeUpWaitsOutASecondLimit(t *testing.T) {
 	inEach(t, []seat{editor, codexTerminal, codexApp}, func(t *testing.T, at seat) {
 		r, s := subscriber(t, at)
-		before, first := s.last().Agent, s.limit(limitLasts)
+		before, first := s.last().Agent, s.told(s.limit(limitLasts))
 		r.tundish("send", s.name, "MAIL-question")
 		r.until("the wake-up meets the limit", func() bool { return len(s.refused()) > 0 })
-		second := s.limit(time.Until(first) + 2*limitLasts)
+		s.limit(time.Until(first) + limitLasts)
 		r.until("the wake-up is repeated", func() bool { return len(s.refused()) > 1 || s.last().Agent > before })
-		late := s.heard()[len(s.heard())-1].at.Sub(first)
-		if late < 0 {
+		if late := s.heard()[len(s.heard())-1].at.Sub(first); late < 0 {
 			t.Errorf("the wake-up was repeated %v before the reset", -late)
 		}
-		<-time.After(time.Until(second) + late + limitLasts/2) // a third would have come
-		if refused, taken := len(s.refused()), s.last().Agent-before; refused != 2 || taken != 0 {
-			t.Errorf("%d requests met the limits, and %d came after them", refused, taken)
+		s.reads("MAIL-question")
+		if refused := len(s.refused()); refused != 2 {
+			t.Errorf("%d requests met the limits", refused)
 		}
-		s.answers(s)
 	})
 }

@@ -38,7 +38,8 @@ type step struct {
 	calls  []call // none: it says reply
 	fails  bool   // the API answers with an error
 
-	reset time.Time // the API refuses because of a usage limit, which ends then
+	reset   time.Time // the API refuses because of a usage limit, which ends then
+	expired bool      // the API refuses the login
 
 	reached chan struct{} // closed when the request has come
 	after   chan struct{} // the model thinks until this is closed, or the host hangs up
@@ -64,6 +65,7 @@ type dialect struct {
 	read   func(body []byte) (question, error)
 	answer func(w http.ResponseWriter, q question, calls []call)
 	refuse func(w http.ResponseWriter, reset time.Time) // at a usage limit; nil: no test needs that
+	expire func(w http.ResponseWriter)                  // for an expired login; nil likewise
 }
 
 // request is one that the model got.
@@ -71,7 +73,7 @@ type request struct {
 	Path  string          `json:"path"`
 	Agent int             `json:"agent,omitempty"` // its number among those with tools of the main agent
 	Child bool            `json:"child,omitempty"`
-	Limit bool            `json:"limit,omitempty"` // it was refused because of a usage limit
+	Limit bool            `json:"limit,omitempty"` // it was refused because of a usage limit or the login
 	Body  json.RawMessage `json:"body"`
 	at    time.Time
 }
@@ -89,6 +91,7 @@ type model struct {
 	cues     []cue
 	guests   map[string]*model // they get the requests that have their key
 	reset    time.Time         // until then, the usage limit is reached
+	expired  bool              // the login has expired
 	expected int
 	acked    map[string]bool
 	calls    int
@@ -125,6 +128,10 @@ func (m *model) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		}
 		if !next.reset.IsZero() {
 			d.refuse(w, next.reset)
+			return
+		}
+		if next.expired {
+			d.expire(w)
 			return
 		}
 		if next.fails {
@@ -171,9 +178,9 @@ func (m *model) decide(path string, q question, body []byte) (next step) {
 	defer m.mu.Unlock()
 	child := strings.Contains(q.User, errand)
 	seen := request{Path: path, Child: child, Body: body, at: time.Now()}
-	if seen.Limit = q.Tools && seen.at.Before(m.reset); seen.Limit {
+	if seen.Limit = q.Tools && (m.expired || seen.at.Before(m.reset)); seen.Limit {
 		m.requests = append(m.requests, seen)
-		return step{reset: m.reset}
+		return step{reset: m.reset, expired: m.expired}
 	}
 	if q.Tools && !child {
 		m.agents++

@@ -36,29 +36,34 @@ func recordedLines(t *testing.T, host string) map[string]string {
 	return parts
 }
 
-func checkLimit(t *testing.T, host, name, transcript string, reset int64) {
+func failureIn(t *testing.T, host, transcript string) Failure {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "transcript.jsonl")
 	if err := os.WriteFile(path, []byte(transcript), 0o600); err != nil {
 		t.Fatal(err)
 	}
+	return Host{Name: host}.LastFailure(path)
+}
+
+func checkLimit(t *testing.T, host, name, transcript string, reset int64) {
+	t.Helper()
 	var want time.Time
 	if reset != 0 {
 		want = time.Unix(reset, 0)
 	}
-	if got := (Host{Name: host}).LimitedUntil(path); !got.Equal(want) {
+	if got := failureIn(t, host, transcript).Reset; !got.Equal(want) {
 		t.Errorf("%s, %s: limited until %v, not %v", host, name, got, want)
 	}
 }
 
-func TestLimitedUntil_FollowsTheLastTurn(t *testing.T) {
+func TestAUsageLimitCountsOnlyInTheLastTurn(t *testing.T) {
 	for host, reset := range map[string]int64{"claude-code": claudeReset, "codex": primaryReset} {
 		p := recordedLines(t, host)
 		answered, limited := p["prompt"]+p["answer"]+p["end"], p["prompt"]+p["limit"]
 		quoting := func(lines string) string {
 			return strings.Replace(p["prompt"], `:"limit"`, ":"+domain.JSON(lines), 1)
 		}
-		long := quoting(strings.Repeat("x", limitTail/2))
+		long := quoting(strings.Repeat("x", failureTail/2))
 		for name, c := range map[string]struct {
 			transcript string
 			reset      int64
@@ -83,7 +88,7 @@ func TestLimitedUntil_FollowsTheLastTurn(t *testing.T) {
 	}
 }
 
-func TestLimitedUntil_ClaudeCode(t *testing.T) {
+func TestClaudeCodeTellsTheResetOfItsOwnLimit(t *testing.T) {
 	p := recordedLines(t, "claude-code")
 	limit, answer := p["limit"], p["answer"]
 	ofSubagent := strings.NewReplacer(`"isSidechain":false`, `"isSidechain":true`).Replace
@@ -95,7 +100,7 @@ func TestLimitedUntil_ClaudeCode(t *testing.T) {
 	checkLimit(t, "claude-code", "no time", limit+strings.ReplaceAll(limit, "resetsAt", "other"), 0)
 }
 
-func TestLimitedUntil_Codex(t *testing.T) {
+func TestCodexTellsTheResetInItsWindows(t *testing.T) {
 	p := recordedLines(t, "codex")
 	limit := p["limit"]
 	used := func(primary, secondary string) string {
@@ -103,8 +108,11 @@ func TestLimitedUntil_Codex(t *testing.T) {
 	}
 	checkLimit(t, "codex", "the week is used up", used("12.5", "100.0"), secondaryReset)
 	checkLimit(t, "codex", "both windows are used up", used("100.0", "100.0"), secondaryReset)
-	checkLimit(t, "codex", "no window is used up", limit+used("12.5", "40.0"), 0)
-	checkLimit(t, "codex", "no usage is reported", strings.SplitAfter(limit, "\n")[1], 0)
+	day := time.Unix(1798230670, 0) // of the error, whose text says 9:31 PM
+	inText := time.Date(day.Year(), day.Month(), day.Day(), 21, 32, 0, 0, time.Local).Unix()
+	checkLimit(t, "codex", "no window is used up", limit+used("12.5", "40.0"), inText)
+	checkLimit(t, "codex", "no usage is reported", strings.SplitAfter(limit, "\n")[1], inText)
+	checkLimit(t, "codex", "the used window has reset", strings.Replace(limit, "1798234269", "1798230000", 1), inText)
 	checkLimit(t, "codex", "the model calls a tool", limit+p["call"], 0)
 	checkLimit(t, "codex", "another error", limit+p["error"], 0)
 	checkLimit(t, "codex", "an error with details", limit+strings.Replace(p["error"], `"other"`, `{"failed":{}}`, 1), 0)
@@ -113,18 +121,66 @@ func TestLimitedUntil_Codex(t *testing.T) {
 
 // A FIFO or a device has the size 0, so it shows no limit even if it is read. That is why the test
 // also asks the function that reads.
-func TestLimitedUntil_ReadsOnlyRegularFiles(t *testing.T) {
+func TestOnlyARegularFileIsReadAsATranscript(t *testing.T) {
 	folder := t.TempDir()
 	fifo := filepath.Join(folder, "fifo")
 	if err := syscall.Mkfifo(fifo, 0o600); err != nil {
 		t.Fatal(err)
 	}
 	for _, path := range []string{"", folder, fifo, os.DevNull, filepath.Join(folder, "missing")} {
-		if got := (Host{Name: "codex"}).LimitedUntil(path); !got.IsZero() {
-			t.Errorf("%q: limited until %v", path, got)
+		if got := (Host{Name: "codex"}).LastFailure(path); got != (Failure{}) {
+			t.Errorf("%q: %+v", path, got)
 		}
-		if text, changed := transcriptTail(path, limitTail); text != nil || !changed.IsZero() {
+		if text, changed := transcriptTail(path, failureTail); text != nil || !changed.IsZero() {
 			t.Errorf("%q was read as a transcript of %d bytes that changed at %v", path, len(text), changed)
+		}
+	}
+}
+
+// Rules: WAKE-10.1
+func TestTheResetIsReadFromCodexsMessage(t *testing.T) {
+	written := time.Date(2026, 12, 26, 1, 0, 0, 0, time.FixedZone("", -5*3600))
+	for message, want := range map[string]string{
+		"Upgrade to Pro or try again at 6:43 AM.":  "2026-12-26T06:44:00-05:00",
+		"Try again at 12:05 PM.":                   "2026-12-26T12:06:00-05:00",
+		"or try again at Dec 29th, 2026 8:43 PM.":  "2026-12-29T20:44:00-05:00",
+		"or try again at Jan 1st, 2027 12:59 AM.":  "2027-01-01T01:00:00-05:00",
+		"or try again later.":                      "0001-01-01T00:00:00Z",
+		"or try again at Foo 31st, 2027 99:99 AM.": "0001-01-01T00:00:00Z",
+	} {
+		if got := resetInMessage(message, written).Format(time.RFC3339); got != want {
+			t.Errorf("%q: %s, want %s", message, got, want)
+		}
+	}
+}
+
+// Rules: WAKE-10.1, WAKE-10.3
+func TestEachErrorOfAHostHasItsKind(t *testing.T) {
+	claude, codex := recordedLines(t, "claude-code"), recordedLines(t, "codex")
+	claudeSays := func(code string) string {
+		return strings.Replace(claude["error"], `"error":"unknown"`, `"error":"`+code+`"`, 1)
+	}
+	codexSays := func(info string) string { return strings.Replace(codex["error"], `"other"`, info, 1) }
+	for _, c := range []struct {
+		host, transcript string
+		want             Failure
+	}{
+		{"claude-code", claude["login"], Failure{Code: "authentication_failed", Login: true}},
+		{"claude-code", claude["error"], Failure{Code: "unknown"}},
+		{"claude-code", claudeSays("billing_error"), Failure{Code: "billing_error", Limit: true}},
+		{"claude-code", claudeSays("rate_limit"), Failure{Code: "rate_limit"}},
+		{"codex", codex["login"], Failure{Code: "http_connection_failed", Login: true}},
+		{"codex", codex["error"], Failure{Code: "other"}},
+		{"codex", codexSays(`"unauthorized"`), Failure{Code: "unauthorized", Login: true}},
+		{"codex", codexSays(`{"response_stream_disconnected":{"http_status_code":502}}`), Failure{Code: "response_stream_disconnected"}},
+		{"codex", codexSays(`"usage_limit_exceeded"`), Failure{Code: "usage_limit_exceeded", Limit: true}},
+	} {
+		got := failureIn(t, c.host, c.transcript)
+		if !strings.Contains(c.transcript, got.At.Format("2006-01-02T15:04:05.000Z")) {
+			t.Errorf("%s, %s: the time %v is not that of the line", c.host, c.want.Code, got.At)
+		}
+		if got.At = (time.Time{}); got != c.want {
+			t.Errorf("%s: %+v, want %+v", c.host, got, c.want)
 		}
 	}
 }

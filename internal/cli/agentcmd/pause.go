@@ -1,0 +1,100 @@
+package agentcmd
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/cli"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/service"
+)
+
+// Pause is tundish pause.
+func Pause(env *cli.Env) *cobra.Command {
+	var lift bool
+	cmd := &cobra.Command{
+		Use:   "pause [DURATION | --lift] [NAME]",
+		Short: "Stop wake-ups for some time",
+		Long: `Stop mail from waking sessions for a DURATION such as 30m, 1h or 2d. This holds
+at once, for all your sessions on this machine, or for those with the name or
+the role NAME. It also holds for sessions that you start later.
+
+Mail still comes with prompts and tool calls, but does not keep a turn going.
+When the pause ends or is lifted, waiting mail wakes its session.
+
+Without arguments, list the pauses.`,
+		Example: "  tundish pause 1h\n  tundish pause 30m app.claude\n  tundish pause --lift",
+		Args: func(cmd *cobra.Command, args []string) error {
+			if lift {
+				return cli.Operands("[NAME]")(cmd, args)
+			}
+			return cli.Operands("[DURATION]", "[NAME]")(cmd, args)
+		},
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if _, _, err := env.Configuration(); err != nil {
+				return err
+			}
+			operands := append(args, "", "") //nolint:gocritic // a missing operand is empty
+			switch {
+			case len(args) > 0 && args[len(args)-1] == "":
+				return cli.Usage("leave it out, or give a value", "an argument is empty")
+			case lift:
+				return liftPause(cmd.Context(), env, operands[0])
+			case len(args) > 0:
+				return beginPause(cmd.Context(), env, operands[0], operands[1])
+			}
+			pauses := env.Sessions().Pauses(time.Now())
+			if len(pauses) == 0 {
+				env.Note("nothing is paused; to stop wake-ups for an hour, run %s", env.CommandLine("pause", "1h"))
+			}
+			printPauses(env, pauses)
+			return nil
+		},
+	}
+	cmd.Flags().BoolVar(&lift, "lift", false, "end the pause of NAME, or every pause")
+	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object for each pause")
+	return cmd
+}
+
+func beginPause(ctx context.Context, env *cli.Env, duration, name string) error {
+	seconds, err := inbox.ParseDuration(duration)
+	if err != nil {
+		return fmt.Errorf("the length of the pause: %w", err)
+	}
+	pause, err := service.Pause(ctx, env.Sessions(), name, time.Duration(seconds)*time.Second, time.Now())
+	if err == nil {
+		printPauses(env, rules.Pauses{pause})
+	}
+	return err
+}
+
+// liftPause prints the pauses that remain, since one of them may still hold for the name.
+func liftPause(ctx context.Context, env *cli.Env, name string) error {
+	lifted, err := env.Sessions().Lift(ctx, name, time.Now())
+	if err != nil {
+		return err
+	}
+	for _, pause := range lifted {
+		env.Note("the pause of %s is lifted", cmp.Or(pause.Agent, "all sessions"))
+	}
+	switch {
+	case len(lifted) > 0:
+	case name == "":
+		env.Note("nothing is paused")
+	default:
+		env.Note("%q has no pause of its own", name)
+	}
+	printPauses(env, env.Sessions().Pauses(time.Now()))
+	return nil
+}
+
+func printPauses(env *cli.Env, pauses rules.Pauses) {
+	for _, pause := range pauses {
+		env.PrintResult(pause, "%s\n", service.PauseText(pause, time.Now()))
+	}
+}

@@ -1,0 +1,41 @@
+package session
+
+import (
+	"slices"
+	"time"
+)
+
+// Pause stops wake-ups for some time (WAKE-11).
+type Pause struct {
+	Agent string    `json:"agent,omitempty"` // the name or the role of the sessions; empty for all
+	Until time.Time `json:"until"`
+}
+
+// Pauses has at most one Pause for each agent, and one for all.
+type Pauses []Pause
+
+// At returns the pauses that have not ended.
+func (all Pauses) At(now time.Time) Pauses {
+	return slices.DeleteFunc(slices.Clone(all), func(p Pause) bool { return !now.Before(p.Until) })
+}
+
+// With adds a pause. It replaces the one with the same Agent, even if that is longer.
+func (all Pauses) With(pause Pause) Pauses {
+	return append(slices.DeleteFunc(slices.Clone(all), func(p Pause) bool { return p.Agent == pause.Agent }), pause)
+}
+
+// Without lifts the pause of an agent, or every pause if agent is empty.
+func (all Pauses) Without(agent string) Pauses {
+	return slices.DeleteFunc(slices.Clone(all), func(p Pause) bool { return agent == "" || p.Agent == agent })
+}
+
+// EndFor returns when the last pause of a session ends. It returns zero if the session is not paused.
+func (all Pauses) EndFor(s *Session, now time.Time) (end time.Time) {
+	for _, p := range all.At(now) {
+		applies := p.Agent == "" || p.Agent == s.Name || p.Agent == s.Role
+		if applies && p.Until.After(end) {
+			end = p.Until
+		}
+	}
+	return end
+}

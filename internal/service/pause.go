@@ -1,0 +1,52 @@
+package service
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/domain"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/session"
+)
+
+// Pause stops the wake-ups of an agent for some time, or those of all sessions if agent is empty. It
+// needs no database, so it also works while a server is away (WAKE-11).
+func Pause(ctx context.Context, sessions *session.Registry, agent string, length time.Duration, now time.Time) (rules.Pause, error) {
+	pause := rules.Pause{Agent: agent, Until: now.Add(length).Round(time.Second).UTC()}
+	if err := checkPausable(sessions, agent); err != nil {
+		return pause, err
+	}
+	return pause, sessions.Pause(ctx, pause, now)
+}
+
+// checkPausable refuses a name that no session of this machine has had. The pause would stop nothing.
+func checkPausable(sessions *session.Registry, agent string) error {
+	if agent == "" || sessions.Records.ClosedAs(agent) != nil {
+		return nil
+	}
+	open := map[string]bool{}
+	for _, s := range sessions.Records.Sessions() {
+		if s.Name == agent || s.Role == agent {
+			return nil
+		}
+		open[s.Name] = true
+	}
+	waiters, err := sessions.Records.Wakeables() // some have no record of a session
+	for _, waiter := range waiters {
+		if waiter.Subscriber == agent {
+			return nil
+		}
+	}
+	if err != nil {
+		return err
+	}
+	remedy := "leave the name out to pause all sessions"
+	if len(open) > 0 {
+		remedy = "use one of " + strings.Join(slices.Sorted(maps.Keys(open)), ", ") + ", or " + remedy
+	}
+	return &domain.Error{Code: domain.NotFound, Text: fmt.Sprintf("no session on this machine is called %q", domain.Shorten(agent)), Remedy: remedy}
+}

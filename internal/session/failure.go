@@ -1,0 +1,127 @@
+package session
+
+import (
+	"context"
+	"slices"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/agent"
+	"github.com/tundish-go/tundish/internal/domain/history"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+)
+
+// keepForTurn keeps a delivery until a turn has ended well, if the host tells of failed turns. Earlier
+// deliveries stay if one hook can print all together. The conversation has them in any case.
+func (r *Registry) keepForTurn(host agent.Host, s *Record, text string, items int64) {
+	if host.Sessions.Activity == nil || s.Key == "" || s.Headless {
+		return
+	}
+	mail := r.Records.TurnMail(s)
+	if all := r.Records.TurnText(s) + text; len(agent.Again+all) <= host.MaxBytes {
+		text, items = all, items+mail.Items
+	}
+	mail.Items = items
+	r.Records.SetTurnMail(s, mail, text)
+}
+
+// failedMail returns the mail that went into a failed turn, and has not come again since (WAKE-10).
+func (r *Registry) failedMail(s *Record) (mail rules.TurnMail, failed bool) {
+	if s.Key == "" {
+		return mail, false
+	}
+	if mail = r.Records.TurnMail(s); mail.Delivered.IsZero() {
+		return mail, false
+	}
+	return mail, mail.FailedWith(r.traces.LastFailure(s))
+}
+
+func (r *Registry) hasFailedMail(s *Record) bool {
+	_, failed := r.failedMail(s)
+	return failed
+}
+
+// failedItems counts the items of that mail.
+func (r *Registry) failedItems(s *Record) int64 {
+	if mail, failed := r.failedMail(s); failed {
+		return max(mail.Items, 1) // an earlier release has stored no count
+	}
+	return 0
+}
+
+// repeat writes that mail again.
+func (r *Registry) repeat(s *Record, write func(text string) error) error {
+	err := write(agent.Again + r.Records.TurnText(s))
+	if err == nil {
+		r.countRepeat(s)
+	}
+	return err
+}
+
+// countRepeat notes that the mail has come again. It stays kept, since the next turn may fail too.
+func (r *Registry) countRepeat(s *Record) {
+	mail := r.Records.TurnMail(s)
+	r.Records.SetTurnMail(s, rules.TurnMail{Items: mail.Items, Repeats: mail.Repeats + 1}, r.Records.TurnText(s))
+}
+
+// pullAfterFailure adds that mail to a prompt. New mail follows it if there is room, and else comes with
+// the next hook.
+func (r *Registry) pullAfterFailure(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, greeting string) (pulled app.Pulled, err error) {
+	first := greeting + agent.Again + r.Records.TurnText(s)
+	if len(first) > d.Pull.MaxBytes/2 {
+		return pulled, r.repeat(s, func(text string) error { return d.write(d.Event.Wrap(greeting + text)) })
+	}
+	if pulled, err = r.pull(ctx, in, d, s, first); err == nil {
+		r.countRepeat(s)
+	}
+	return pulled, err
+}
+
+// carryFailedMail passes the mail of a failed turn on to the next conversation under the same name.
+// A user whose login has expired may well begin a new one. left is the record that s had before.
+func (r *Registry) carryFailedMail(desk *rules.Desk, left, s *Record) {
+	if s.Key == "" || s.Headless {
+		return
+	}
+	previous := left
+	if i := slices.IndexFunc(desk.Open, func(other *Record) bool { return other.Ended && other.Name == s.Name }); i >= 0 {
+		previous = desk.Open[i] // its host was killed
+	} else if left.Name != s.Name {
+		previous = r.Records.ClosedAs(s.Name)
+	}
+	if previous == nil || previous.Conversation == s.Conversation || previous.Host != s.Host {
+		return
+	}
+	if mail, failed := r.failedMail(previous); failed && !r.hasFailedMail(s) {
+		r.Records.SetTurnMail(s, rules.TurnMail{Items: mail.Items, Carried: true}, r.Records.TurnText(previous))
+		r.Records.DropTurnMail(previous)
+	}
+}
+
+// recordFailure adds the error that has ended a session's turn to the history. Codex runs no hook
+// then, so the waiter and the notifier look for it. The session's record says which one was added last.
+func (r *Registry) recordFailure(ctx context.Context, s *Record) {
+	if busy, _ := r.traces.Activity(s); busy || s.Key == "" || s.EndedByHook() {
+		return
+	}
+	failure := r.traces.LastFailure(s)
+	isNew := func(s *Record) bool { return failure.At.UnixMicro() > max(s.Failed, s.Shown) }
+	if !isNew(s) {
+		return
+	}
+	_ = r.Edit(ctx, s, func(s *Record) error { // or else the next look tries again
+		if isNew(s) {
+			s.Failed = failure.At.UnixMicro()
+			r.Records.Record(history.Event{
+				At: failure.At, Kind: history.TurnFailed, Agent: s.Name, Reason: string(failure.Reason()), Detail: failure.Code, Until: failure.Reset,
+			})
+		}
+		return nil
+	})
+}
+
+// RecordFailures is recordFailure for all open sessions.
+func (r *Registry) RecordFailures(ctx context.Context) {
+	for _, s := range r.Records.Sessions() {
+		r.recordFailure(ctx, s)
+	}
+}

@@ -1,0 +1,24 @@
+package records
+
+import (
+	"context"
+	"encoding/json"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/session"
+)
+
+const pausesFile = "pauses"
+
+// Pauses returns the stored pauses, of which some may have ended.
+func (r *Store) Pauses() session.Pauses { return parsePauses(r.Get(pausesFile)) }
+
+// EditPauses replaces them with what edit returns.
+func (r *Store) EditPauses(ctx context.Context, edit func(session.Pauses) session.Pauses) error {
+	return r.Edit(ctx, pausesFile, func(text string) string { return domain.JSON(edit(parsePauses(text))) })
+}
+
+func parsePauses(text string) (all session.Pauses) {
+	_ = json.Unmarshal([]byte(text), &all) // without the file there are none
+	return all
+}
