@@ -115,27 +115,43 @@ func (d desk) fire(folder string, events ...event) error {
 // hook returns the command that Claude Code runs at an event. It is valid until the next call.
 // Without a hook for the event, it does nothing.
 func (d desk) hook(folder string, e event) (command, error) {
-	var settings struct {
-		Hooks map[string][]struct{ Hooks []struct{ Command string } }
-	}
-	text, err := os.ReadFile(filepath.Join(d.home, ".claude/settings.json"))
-	if err == nil {
-		err = json.Unmarshal(text, &settings)
-	}
+	hooks, err := d.installedHooks(e.Name)
 	if err != nil {
 		return command{}, err
 	}
 	path, line := filepath.Join(d.home, folder), ":"
-	if groups := settings.Hooks[e.Name]; len(groups) > 0 {
-		line = groups[0].Hooks[0].Command
+	if len(hooks) > 0 {
+		line = hooks[0].Command
 	}
 	hook := command{
 		args: []string{"/bin/sh", "-c", line}, stdin: filepath.Join(d.home, "input.json"),
 		env: append(d.env(), "CLAUDE_PROJECT_DIR="+path, "CLAUDE_CODE_ENTRYPOINT=cli", "CLAUDE_PID="+strconv.Itoa(os.Getpid())),
 	}
 	e.Session, e.Transcript, e.Folder = folder, path+".jsonl", path
-	if text, err = json.Marshal(e); err == nil {
+	text, err := json.Marshal(e)
+	if err == nil {
 		err = os.WriteFile(hook.stdin, text, 0o600)
 	}
 	return hook, err
+}
+
+// installedHook is a hook in the settings of Claude Code.
+type installedHook struct {
+	Command     string
+	AsyncRewake bool // it waits for mail
+}
+
+// installedHooks returns the hooks that init has written for an event.
+func (d desk) installedHooks(event string) (hooks []installedHook, err error) {
+	var settings struct {
+		Hooks map[string][]struct{ Hooks []installedHook }
+	}
+	text, err := os.ReadFile(filepath.Join(d.home, ".claude/settings.json"))
+	if err == nil {
+		err = json.Unmarshal(text, &settings)
+	}
+	for _, group := range settings.Hooks[event] {
+		hooks = append(hooks, group.Hooks...)
+	}
+	return hooks, err
 }

@@ -31,6 +31,7 @@ type options struct {
 	soak       time.Duration
 	web        string
 	hooks      string
+	idle       string
 	prompts    string
 	peer       string
 	contention bool
@@ -52,6 +53,7 @@ func main() {
 	flag.DurationVar(&o.soak, "soak", 0, "with -load: publish for so long, without and then with workers, then let River do the same, and print the rate of each tenth")
 	flag.StringVar(&o.web, "web", "", "time the pages of tundish web on this large database, which is made if it is not there; with -server, on this schema")
 	flag.StringVar(&o.hooks, "hooks", "", "time an idle hook and a publish beside the builds of an earlier release in this folder; also with -server")
+	flag.StringVar(&o.idle, "idle", "", "measure 1, 10 and 50 idle sessions beside the builds of an earlier release in this folder; also with -server")
 	flag.BoolVar(&o.contention, "contention", false, "time publishes among 24 busy processes")
 	flag.StringVar(&o.peer, "peer", "", "also time this program of tundish 0.1.2, for single commands and -contention")
 	flag.StringVar(&o.dir, "dir", "", "where the temporary folder is made")
@@ -90,6 +92,8 @@ func bench(ctx context.Context, o options) (err error) {
 	switch {
 	case o.hooks != "":
 		return hooks(ctx, dir, programs, o)
+	case o.idle != "":
+		return idle(ctx, dir, programs, o)
 	case o.web != "":
 		return web(ctx, dir, programs, o)
 	case o.piles != "":
