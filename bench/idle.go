@@ -25,9 +25,9 @@ func idle(ctx context.Context, dir string, programs []program, o options) error 
 	if _, err := os.Stat("/proc/self/io"); err != nil {
 		return fmt.Errorf("-idle needs the counters of Linux: %w", err)
 	}
-	fmt.Println("| build | sessions | for each: processor, ms a minute | wake-ups a second | reads a second | KB read a minute | for all: inotify instances |" +
-		" from a message to the wake-up, ms | extra processor for one item of news, ms |")
-	fmt.Println("| --- |" + strings.Repeat(" ---: |", 8))
+	table := []byte("| build | sessions | for each: processor, ms a minute | wake-ups a second | reads a second | KB read a minute | for all: inotify instances |" +
+		" from a message to the wake-up, ms | extra processor for one item of news, ms |\n" +
+		"| --- |" + strings.Repeat(" ---: |", 8) + "\n")
 	for _, p := range programs {
 		if !strings.Contains(p.name, o.only) {
 			continue
@@ -41,12 +41,14 @@ func idle(ctx context.Context, dir string, programs []program, o options) error 
 			}
 			desks[i] = &idleDesk{desk: d}
 		}
-		err := compareIdle(ctx, p.name, desks)
+		rows, err := compareIdle(ctx, p.name, desks)
 		if err = errors.Join(err, desks[0].close(), desks[1].close()); err != nil {
 			return fmt.Errorf("%s: %w", p.name, err)
 		}
+		table = append(table, rows...)
 	}
-	return nil
+	_, err := os.Stdout.Write(table)
+	return err
 }
 
 // idleFigures are those of one whole desk at one size.
@@ -57,17 +59,17 @@ type idleFigures struct {
 	news    float64 // milliseconds of the processor for one item; only for the largest desk
 }
 
-// compareIdle prints a row for each size. Each cell has the earlier release first.
-func compareIdle(ctx context.Context, build string, desks [2]*idleDesk) error {
+// compareIdle returns a row for each size. Each cell has the earlier release first.
+func compareIdle(ctx context.Context, build string, desks [2]*idleDesk) (rows []byte, err error) {
 	for _, d := range desks {
 		if err := d.install(ctx); err != nil {
-			return err
+			return nil, err
 		}
 	}
 	for _, size := range []int{1, 10, largestDesk} {
 		figures, err := measureIdle(ctx, desks, size)
 		if err != nil {
-			return fmt.Errorf("%d sessions: %w", size, err)
+			return nil, fmt.Errorf("%d sessions: %w", size, err)
 		}
 		cell := func(format string, of func(idleFigures) float64) string {
 			return fmt.Sprintf(format+" → "+format, of(figures[0]), of(figures[1]))
@@ -76,7 +78,7 @@ func compareIdle(ctx context.Context, build string, desks [2]*idleDesk) error {
 		if size == largestDesk {
 			news = cell("%.0f", func(f idleFigures) float64 { return f.news })
 		}
-		fmt.Printf("| %s | %d | %s |\n", build, size, strings.Join([]string{
+		row := fmt.Sprintf("| %s | %d | %s |\n", build, size, strings.Join([]string{
 			cell("%.0f", func(f idleFigures) float64 { return f.cost.milliseconds * 60 * perSession }),
 			cell("%.1f", func(f idleFigures) float64 { return f.cost.wakeUps * perSession }),
 			cell("%.1f", func(f idleFigures) float64 { return f.cost.reads * perSession }),
@@ -85,8 +87,10 @@ func compareIdle(ctx context.Context, build string, desks [2]*idleDesk) error {
 			cell("%.0f", func(f idleFigures) float64 { return ms(f.wake) }),
 			news,
 		}, " | "))
+		fmt.Fprint(os.Stderr, "bench: ", row)
+		rows = append(rows, row...)
 	}
-	return nil
+	return rows, nil
 }
 
 func measureIdle(ctx context.Context, desks [2]*idleDesk, size int) (figures [2]idleFigures, err error) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/filelock"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
 )
 
@@ -25,10 +26,10 @@ func (d desk) disguise(path, old, replacement string) {
 	d.must(os.Chtimes(path, info.ModTime(), info.ModTime()))
 }
 
-// age sets the time of a file some minutes back.
-func (d desk) age(path string, minutes time.Duration) {
+// age sets the time of a file back.
+func (d desk) age(path string, by time.Duration) {
 	d.Helper()
-	d.must(os.Chtimes(path, time.Time{}, time.Now().Add(-minutes*time.Minute)))
+	d.must(os.Chtimes(path, time.Time{}, time.Now().Add(-by)))
 }
 
 func (w *window) record() *Record {
@@ -40,11 +41,11 @@ func TestAnUnchangedTranscriptIsNotReadAgain(t *testing.T) {
 	d := newDesk(t)
 	w := d.transcribed("claude-code")
 	w.limit(d.clock.Now().Add(time.Hour))
-	d.age(w.hook.Input.Transcript, 2)
+	d.age(w.hook.Input.Transcript, time.Hour)
 	d.is(d.reasons(), "app.claude: usage limit")
 	d.disguise(w.hook.Input.Transcript, "rate_limit", "overloaded")
 	d.is(d.reasons(), "app.claude: usage limit")
-	d.age(w.hook.Input.Transcript, 1)
+	d.age(w.hook.Input.Transcript, time.Minute)
 	d.is(d.reasons(), "app.claude: API error")
 }
 
@@ -53,7 +54,7 @@ func TestAnUnchangedRecordIsReadAgainOnlyUnderTheLock(t *testing.T) {
 	d := newDesk(t)
 	key := d.claude(d.clone("app", "me/app", "main"), "app.claude ").record().Key
 	path := d.Records.Path(filepath.Join("open", key))
-	d.age(path, 1)
+	d.age(path, time.Minute)
 	d.is(d.Records.ByKey(key).Name, "app.claude")
 	d.disguise(path, `name "app.claude"`, `name "new.claude"`)
 	d.is(d.Records.ByKey(key).Name, "app.claude")
@@ -93,10 +94,12 @@ func TestNewsOfAnotherBranchNeedsNoLockAndIsSavedByAHook(t *testing.T) {
 	w.run(pushing("pay") + " && git switch main")
 	d.has(w.woken(), "")
 	d.news("other", "other has failed", true)
-	d.must(d.Records.Change(t.Context(), func(context.Context) error {
-		d.has(w.woken(), "")
-		return nil
-	}))
+	lock, err := os.Open(d.Records.Path("lock"))
+	if d.must(err); !filelock.Try(lock) {
+		t.Fatal("the records are locked")
+	}
+	d.has(w.woken(), "")
+	d.must(lock.Close())
 	if seen := w.record().Pushes.Seen[inbox.WatchQueue]; seen != 0 {
 		t.Errorf("the waiter has saved that it saw the item %d", seen)
 	}

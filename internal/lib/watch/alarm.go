@@ -46,8 +46,8 @@ func (a watchAlarm) wait(ctx context.Context, limit time.Duration) bool {
 			return false
 		case <-timer.C:
 			return false
-		case <-a.watch.errors(): // such as that some notifications were lost
-			return true
+		case err := <-a.watch.errors(): // such as that some notifications were lost
+			return err != nil
 		case event := <-a.watch.events():
 			if a.watch.receive(event) {
 				return true
