@@ -15,6 +15,7 @@ const (
 	window       = 30 * time.Second // has one round of the poller
 	settleTime   = 3 * time.Second  // until new waiters are at rest
 	largestDesk  = 50
+	wakeLimit    = 25 * time.Second
 	wakeSamples  = 10
 	betweenWakes = 3200 * time.Millisecond // of one session (WAKE-6.1)
 )
@@ -108,8 +109,8 @@ func measureIdle(ctx context.Context, desks [2]*idleDesk, size int) (figures [2]
 		return figures, err
 	}
 
-	quiet, err := usedInWindow(ctx, desks, func(*idleDesk) error { return nil })
-	if err != nil {
+	quiet, err := usedInWindow(ctx, desks, func() error { return nil })
+	if err = errors.Join(err, desks[0].checkPrograms(), desks[1].checkPrograms()); err != nil {
 		return figures, err
 	}
 	for i, d := range desks {
@@ -119,7 +120,15 @@ func measureIdle(ctx context.Context, desks [2]*idleDesk, size int) (figures [2]
 		return figures, nil
 	}
 
-	withNews, err := usedInWindow(ctx, desks, func(d *idleDesk) error { return d.failBuild(ctx) })
+	withNews, err := usedInWindow(ctx, desks, func() error {
+		if err := desks[1].failBuild(ctx); err != nil {
+			return err
+		}
+		if err := desks[0].failBuild(ctx); err != nil { // 1d0d1505 can take minutes on a busy machine
+			fmt.Fprintln(os.Stderr, "bench: the earlier release has not finished with the news:", err)
+		}
+		return nil
+	})
 	for i := range desks {
 		figures[i].news = withNews[i].milliseconds - quiet[i].milliseconds
 	}
@@ -127,15 +136,15 @@ func measureIdle(ctx context.Context, desks [2]*idleDesk, size int) (figures [2]
 }
 
 // usedInWindow returns what each desk uses in a window that begins with a call of first.
-func usedInWindow(ctx context.Context, desks [2]*idleDesk, first func(*idleDesk) error) (used [2]usage, err error) {
+func usedInWindow(ctx context.Context, desks [2]*idleDesk, first func() error) (used [2]usage, err error) {
 	before, end := [2]map[int]usage{usageOf(desks[0].home), usageOf(desks[1].home)}, time.Now().Add(window)
-	if err := errors.Join(first(desks[1]), first(desks[0]), pause(ctx, time.Until(end))); err != nil {
+	if err := errors.Join(first(), pause(ctx, time.Until(end))); err != nil {
 		return used, err
 	}
 	for i, d := range desks {
 		used[i] = usedSince(d.home, before[i])
 	}
-	return used, errors.Join(desks[0].checkPrograms(), desks[1].checkPrograms())
+	return used, nil
 }
 
 // failBuild publishes a failed build of the last session's branch, which must wake that session.

@@ -157,8 +157,8 @@ func (d *idleDesk) wake(ctx context.Context, s *idleSession, text string, args .
 			return 0, fmt.Errorf("%s was woken with %q, not with %q", s.folder, mail, text)
 		}
 		return s.woken.Sub(begun), nil
-	case <-time.After(time.Minute):
-		return 0, fmt.Errorf("%q did not wake %s within a minute", text, filepath.Join(d.home, s.folder))
+	case <-time.After(wakeLimit):
+		return 0, fmt.Errorf("%q did not wake %s within %v", text, filepath.Join(d.home, s.folder), wakeLimit)
 	case <-ctx.Done():
 		return 0, context.Cause(ctx)
 	}
