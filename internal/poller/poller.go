@@ -70,6 +70,7 @@ func Watch(ctx context.Context, deps netprogram.WatchDeps) error { return newPol
 func newPoller(deps netprogram.WatchDeps) *poller {
 	return &poller{
 		WatchDeps: deps, WatchSettings: deps.Settings(),
+		found:   map[string]ci.Facts{},
 		sources: map[string]source{}, setbacks: map[session.Upstream]setback{}, aliases: map[string]string{},
 		histories: map[string]*pollHistory{},
 		options:   github.Options{Version: deps.Version, Getenv: deps.Getenv, Now: deps.Now, Note: deps.Note},
