@@ -30,6 +30,7 @@ type options struct {
 	load       bool
 	soak       time.Duration
 	web        string
+	history    string
 	hooks      string
 	idle       string
 	prompts    string
@@ -52,6 +53,7 @@ func main() {
 	flag.BoolVar(&o.load, "load", false, "with -server: many goroutines publish and consume, beside River")
 	flag.DurationVar(&o.soak, "soak", 0, "with -load: publish for so long, without and then with workers, then let River do the same, and print the rate of each tenth")
 	flag.StringVar(&o.web, "web", "", "time the pages of tundish web on this large database, which is made if it is not there; with -server, on this schema")
+	flag.StringVar(&o.history, "history", "", "time tundish log and the first page with so many events, as in 1000,100000")
 	flag.StringVar(&o.hooks, "hooks", "", "time an idle hook and a publish beside the builds of an earlier release in this folder; also with -server")
 	flag.StringVar(&o.idle, "idle", "", "measure 1, 10 and 50 idle sessions beside the builds of an earlier release in this folder; also with -server")
 	flag.BoolVar(&o.contention, "contention", false, "time publishes among 24 busy processes")
@@ -94,6 +96,8 @@ func bench(ctx context.Context, o options) (err error) {
 		return hooks(ctx, dir, programs, o)
 	case o.idle != "":
 		return idle(ctx, dir, programs, o)
+	case o.history != "":
+		return compareHistories(ctx, dir, programs, o)
 	case o.web != "":
 		return web(ctx, dir, programs, o)
 	case o.piles != "":

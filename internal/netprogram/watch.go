@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/internal/domain/history"
 	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/session/pushes"
 )
@@ -35,6 +36,8 @@ type WatchDeps struct {
 	Looked func(context.Context, []session.Upstream)
 	// Published is called for each item after it is stored.
 	Published func(id int64, text string)
+	// Record adds an event about a branch to the history. It may be nil.
+	Record func(session.Upstream, history.Event)
 	// Note tells a person one line.
 	Note func(format string, args ...any)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/internal/domain/ci"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
 )
@@ -83,6 +84,7 @@ func (p *poller) look(ctx context.Context, src source, u session.Upstream) error
 	} else if err != nil {
 		return err
 	}
+	p.recordVerdict(u, judged{old.value.State.Head, verdict.State(old.value.Checks)}, look.Head, change)
 	delete(p.setbacks, u)
 	p.found[service.WatchName(u)] = ci.Facts{Look: &look, Verdict: change.Verdict, History: history, Muted: state.Muted()}
 	if !state.Muted() {

@@ -55,7 +55,8 @@ type poller struct {
 	served   map[string]ci.Request // as the last round has left them, by the names of their states
 	noted    []string              // the problems of the last round
 
-	histories map[string]*pollHistory // by host
+	histories map[string]*pollHistory     // by host
+	verdicts  map[session.Upstream]judged // of this process's last poll
 }
 
 // setback slows down the looks at a branch that keep failing.
@@ -72,8 +73,8 @@ func newPoller(deps netprogram.WatchDeps) *poller {
 		WatchDeps: deps, WatchSettings: deps.Settings(),
 		found:   map[string]ci.Facts{},
 		sources: map[string]source{}, setbacks: map[session.Upstream]setback{}, aliases: map[string]string{},
-		histories: map[string]*pollHistory{},
-		options:   github.Options{Version: deps.Version, Getenv: deps.Getenv, Now: deps.Now, Note: deps.Note},
+		histories: map[string]*pollHistory{}, verdicts: map[session.Upstream]judged{},
+		options: github.Options{Version: deps.Version, Getenv: deps.Getenv, Now: deps.Now, Note: deps.Note},
 	}
 }
 

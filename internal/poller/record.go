@@ -46,12 +46,14 @@ func (r record[T]) commit(ctx context.Context, mail []forge.Mail, withdraw []int
 	for _, m := range mail {
 		change.Publish = append(change.Publish, messageOf(m))
 	}
+	began := time.Now() // a waiter may record its wake-up before CommitState has returned
 	done, err := r.p.Inbox.CommitState(ctx, change)
 	if err != nil {
 		return err
 	}
 	for i, id := range done.IDs {
 		r.p.Published(id, mail[i].Text)
+		r.p.recordMail(began, id, mail[i])
 	}
 	return nil
 }

@@ -11,6 +11,8 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/history"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session"
 )
 
@@ -94,7 +96,11 @@ func (s *Service) withNotes(ctx context.Context, sent app.Sent) Sent {
 	reader, _ := s.Sessions.Agent(sent.To, s.o.Now()) // without it no session is known
 	switch {
 	case isOpen(reader) || reader.Page || s.Sessions.Shares(sent.To):
+		if len(reader.Sessions) > 0 && reader.Sessions[0].State == session.Idle && !reader.Can {
+			s.recordHold(sent, rules.NoWaiter)
+		}
 	case len(reader.Sessions) > 0:
+		s.recordHold(sent, rules.Closed)
 		return Sent{sent, []string{closedNote(sent.To)}}
 	case sent.Unknown && sent.To != s.Sessions.Person(): // agents are told to ask that name
 		agents, _ := s.Inbox.Agents(ctx) // without them the note names no other
@@ -116,8 +122,14 @@ func (s *Service) Reply(ctx context.Context, r app.Reply) (sent Sent, err error)
 	s.Sessions.Answered(r.Message)
 	if s.IsClosed(sent.To) {
 		sent.Notes = append(sent.Notes, closedNote(sent.To))
+		s.recordHold(sent.Sent, rules.Closed)
 	}
 	return sent, nil
+}
+
+// recordHold records why a message wakes nobody, where no waiter runs that could do so (LOG-1).
+func (s *Service) recordHold(sent app.Sent, reason rules.Reason) {
+	s.Sessions.Records.Record(history.Event{Kind: history.Held, Agent: sent.To, Items: []int64{sent.ID}, Reason: string(reason)})
 }
 
 // IsClosed reports whether an agent has had sessions, and nobody reads its mail now.

@@ -99,10 +99,10 @@ func (r *Registry) SoleReaders() map[string]string {
 	return sole
 }
 
-// Version changes when a session opens, closes, or changes its state or branches. None of that
-// need change the database, and a page shows it all the same.
+// Version changes when a session opens, closes, or changes its state or branches, and when the
+// history grows. None of that need change the database, and a page shows it all the same.
 func (r *Registry) Version(now time.Time) string {
-	return fmt.Sprint(r.sessions(now, nil), r.Pauses(now))
+	return fmt.Sprint(r.sessions(now, nil), r.Pauses(now), r.Records.EventsVersion())
 }
 
 func (r *Registry) agents(now time.Time, closed []*Record) (map[string]Agent, error) {
@@ -114,8 +114,12 @@ func (r *Registry) agents(now time.Time, closed []*Record) (map[string]Agent, er
 	for _, s := range waiters {
 		a := agents[s.Subscriber]
 		a.Can = a.Can || s.Waits && !r.isSwitchedOff(s, now)
-		a.Today += s.Today(now)
 		agents[s.Subscriber] = a
+	}
+	for name, count := range r.WakeUpsToday(now) {
+		a := agents[name]
+		a.Today = count
+		agents[name] = a
 	}
 	for _, other := range r.Neighbors(r.Records.Sessions()) {
 		if other.Alive() {

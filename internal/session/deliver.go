@@ -123,6 +123,7 @@ func (r *Registry) prepare(ctx context.Context, in *app.Inbox, d *Delivery, s *R
 	r.StartPoller(ctx, d.Poll, s)
 	if err != nil {
 		d.Note("%v", err)
+		r.Records.Record(failureOf(s.Name, "hook", err))
 	}
 }
 
@@ -159,7 +160,7 @@ var (
 func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, greeting string) (app.Pulled, error) {
 	p, text, bound := d.Pull, "", map[string]bool{}
 	p.Subscriber, p.Also, p.ItemsOnly = s.Name, s.Also(), d.Event.Continues
-	mail := letter{session: s}
+	mail, items := letter{session: s}, writtenItems{}
 	p.MaxBytes = max(inbox.MinMaxBytes, p.MaxBytes-mail.leadBytes()-len(greeting))
 	p.Wants = func(sub inbox.Subscription) bool {
 		bound[sub.Name] = true
@@ -185,6 +186,8 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 		if text = mail.text(plan); text == "" {
 			return nil, nil
 		}
+		items = nil // a pull may plan twice
+		items.add(plan)
 		return d.Event.Wrap(greeting + text), nil
 	}
 	pulled, err := in.Pull(ctx, p, d.Out)
@@ -205,6 +208,7 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 		_ = r.Records.Keep(ctx, s, text) // the mail is delivered, and the host would drop it after an error
 	}
 	r.keepForTurn(d.Host, s, text, int64(pulled.Delivered))
+	r.recordDelivery(d, s, items)
 	return pulled, nil
 }
 

@@ -10,6 +10,7 @@ import (
 
 	"github.com/tundish-go/tundish/internal/domain/history"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/session/records"
 )
 
 // typed runs the hook of a prompt that the user has typed, and returns its output.
@@ -30,7 +31,7 @@ func (d desk) stopped() string {
 
 // reasonsIn lists the reasons of the events of one kind, the last one first.
 func (d desk) reasonsIn(kind history.Kind) (reasons []string) {
-	for event := range d.Records.Events() {
+	for event := range d.Records.Events(records.EventQuery{}) {
 		if event.Kind == kind {
 			reasons = append(reasons, event.Reason)
 		}
@@ -142,7 +143,7 @@ func TestAPauseOfOneSessionSparesOthersAndCanBeLifted(t *testing.T) {
 	d.must(err)
 	d.has(first.woken(), "letter")
 	if len(d.reasonsIn(history.Paused)) != 1 || len(d.reasonsIn(history.Unpaused)) != 1 {
-		t.Errorf("the history is %+v", slices.Collect(d.Records.Events()))
+		t.Errorf("the history is %+v", slices.Collect(d.Records.Events(records.EventQuery{})))
 	}
 }
 

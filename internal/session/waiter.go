@@ -10,6 +10,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/history"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session/process"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
@@ -40,6 +41,8 @@ type Waiter struct {
 	searched    time.Time    // see findPushes
 	restarted   time.Time    // see replaceNotifier
 	skimmed     time.Time    // see skim
+
+	recorded history.Event // see recordState
 }
 
 const (
@@ -54,6 +57,7 @@ func (w *Waiter) Look(ctx context.Context, in *app.Inbox, reopened bool) (step a
 		if step == app.Done {
 			w.release(true)
 		}
+		w.recordFailure(err)
 	}()
 	if !w.reload() {
 		w.registry.Sweep(ctx, in)
@@ -198,17 +202,18 @@ func (w *Waiter) wakeInTime(ctx context.Context, in *app.Inbox, mail unread) (ap
 	if mail.again {
 		w.facts.Waiter.Only = nil
 		if w.wakes(mailboxOf(w.session)) {
-			return w.wake(ctx, in, mail.key)
+			return w.wake(ctx, in, mail.key, nil)
 		}
 	} else if ready, err := w.ready.Look(ctx); err != nil {
 		return app.Rest, err
 	} else if ready.Items > 0 {
-		return w.wake(ctx, in, mail.key)
+		return w.wake(ctx, in, mail.key, []int64{ready.First})
 	}
 	if wait := w.next.Until.Sub(w.facts.Now); wait > 0 && wait <= nap {
 		w.sleep(wait)
 		return app.Soon, nil
 	}
+	w.recordHold(mail)
 	if w.facts.Busy {
 		return app.Soon, nil
 	}

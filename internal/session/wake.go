@@ -74,7 +74,8 @@ func detach(ctx context.Context, w *Waking, s *Record) error {
 }
 
 // wake notifies the conversation on the screen, or prints the mail if the host takes no notice.
-func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mail string) (app.Step, error) {
+// The cause of a notice is the first item that is due, or nothing for mail that comes again.
+func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mail string, cause []int64) (app.Step, error) {
 	notifies := w.hook.Host.Sessions.Notify != nil
 	if notifies && w.shown+mail == w.announced {
 		return app.Rest, nil
@@ -92,6 +93,8 @@ func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mail string) (app.Step
 		if w.announced = w.shown + mail; w.notify(ctx) != nil {
 			w.announced = ""
 			release()
+		} else {
+			w.recordWakeUp(cause)
 		}
 		return app.Rest, err
 	}
@@ -100,6 +103,7 @@ func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mail string) (app.Step
 		return app.Rest, err
 	}
 	_ = w.Remember(w.hook.Now()) // the mail was delivered and must reach the host, even if this fails
+	w.recordWakeUp(w.written)
 	w.Printed = true
 	return app.Done, nil
 }
@@ -137,5 +141,6 @@ func (w *Waiter) notify(ctx context.Context) error {
 	}
 	err := w.hook.Host.Sessions.Notify(ctx, w.shown, w.session.Trace)
 	_ = w.Report(err) // only status reads it
+	w.recordFailure(err)
 	return err
 }

@@ -26,6 +26,7 @@ type agentData struct {
 	Subscriptions []agentQueue
 	Held          []inbox.Lease
 	Others        []repository
+	History       historyData
 	Next          string // what the agent reads next, if somebody asked for it
 	Asked         bool
 }
@@ -54,6 +55,9 @@ func (s *server) agent(r *http.Request, p *page) error {
 	p.Data = data
 	data.describe(name, state, blocking)
 	data.Others, _ = s.repositories(state, blocking)
+	if data.History, err = s.readHistory(r.Context(), service.HistoryQuery{Agent: name, Limit: recentEvents}); err != nil {
+		return err
+	}
 	if err := s.thread(r, data); err != nil {
 		return err
 	}
@@ -109,9 +113,9 @@ func (s *server) thread(r *http.Request, d *agentData) (err error) {
 }
 
 // addNews puts what tundish watch has said about the agent's branches among its messages, as letters
-// without sender and reader (WEB-9).
+// without sender and reader. The branches of a closed session are known from its history (WEB-9).
 func (s *server) addNews(ctx context.Context, d *agentData) error {
-	for _, key := range d.newsKeys() {
+	for _, key := range d.newsKeys(d.History.branches()) {
 		page, err := s.Inbox.Browse(ctx, app.Browse{Queue: inbox.WatchQueue, Find: key, Before: d.Before, Limit: maxBranches})
 		if err != nil {
 			return err

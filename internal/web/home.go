@@ -38,6 +38,7 @@ type homeData struct {
 	Agents     []repository
 	Queues     []queueRow
 	More       struct{ Agents, Queues int }
+	History    historyData
 	Start      string // the command that connects the first agent
 }
 
@@ -109,6 +110,9 @@ func (s *server) home(r *http.Request, p *page) error {
 			return err
 		}
 	}
+	if data.History, err = s.readHistory(r.Context(), service.HistoryQuery{Limit: recentEvents}); err != nil {
+		return err
+	}
 	s.addNeeds(data, state)
 	blocking, err := s.Blocking(r.Context())
 	data.Agents, data.More.Agents = s.repositories(state, blocking)
@@ -178,7 +182,7 @@ func (s *server) deadLetters(ctx context.Context, state *snapshot) (dead []deadL
 			if err != nil {
 				return nil, err
 			}
-			dead = append(dead, deadLetter{Lease: lease, Queue: sub.Queue, About: summary(item.Payload), Error: lastError(item, lease)})
+			dead = append(dead, deadLetter{Lease: lease, Queue: sub.Queue, About: service.Summary(item.Payload), Error: lastError(item, lease)})
 		}
 	}
 	return dead, nil

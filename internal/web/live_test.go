@@ -22,7 +22,7 @@ func TestWEB5_Live(t *testing.T) {
 	run(b, chromedp.SendKeys(".letter textarea", "half an ans"))
 	run(b, chromedp.Evaluate[chromedp.Void]("window.before = document.activeElement; scrollTo(0, 200)"))
 	r.send("reviewer", "ann", "a new question")
-	b.until("document.body.innerText.includes('a new question')")
+	b.until("document.getElementById('needs').innerText.includes('a new question')")
 	kept := run(b, chromedp.Evaluate[string](`[before === document.activeElement, before.isConnected, before.value, before.closest('details').open, scrollY > 0].join()`))
 	if kept != "true,true,half an ans,true,true" {
 		t.Error(kept)
@@ -30,7 +30,7 @@ func TestWEB5_Live(t *testing.T) {
 	run(b, chromedp.SendKeys(":focus", "wer"))
 	run(b, chromedp.Click(".letter details[open] button"))
 	b.until("document.querySelector('.notice')")
-	b.until("!document.body.innerText.includes('Which one?')")
+	b.until("!document.getElementById('needs').innerText.includes('Which one?')")
 	letters, err := r.inbox.Letters(t.Context(), "fixer", "ann")
 	r.must(err)
 	if last := letters[len(letters)-1]; last.Text != "half an answer" || last.From != "ann" {
@@ -122,12 +122,13 @@ func TestWEB7_Everywhere(t *testing.T) {
 	r.village()
 	r.reports(1)
 	r.team()
+	r.week()
 	b := r.open()
 	axe, err := os.ReadFile(os.Getenv("AXE"))
 	if err != nil {
 		t.Log("without the rules of axe-core: run make axe")
 	}
-	for _, path := range []string{"/?done=ack&item=45", "/agent?name=shop.claude", "/agent?name=reviewer&next=1", "/queue?name=github", "/queue?find=lint", "/item?id=40", "/item?id=49", "/outbox", "/item?id=x", "/agent?name=nobody"} {
+	for _, path := range []string{"/?done=ack&item=45", "/agent?name=shop.claude", "/agent?name=reviewer&next=1", "/queue?name=github", "/queue?find=lint", "/item?id=40", "/item?id=49", "/outbox", "/history", "/history?name=nobody", "/item?id=x", "/agent?name=nobody"} {
 		grounds := map[string]bool{}
 		for _, scheme := range []string{"light", "dark"} {
 			b.screen(380, scheme)

@@ -7,7 +7,8 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// notice says what the last action did. "Done" names its message and can be undone (WEB-3).
+// notice says what the last action did. "Done" names its message and can be undone. It stays, as a
+// warning does, and other notices go away by themselves (WEB-3).
 func (s *server) notice(r *http.Request, p *page) {
 	action := r.FormValue("done")
 	p.Notice = map[string]string{
@@ -18,6 +19,7 @@ func (s *server) notice(r *http.Request, p *page) {
 	}[action]
 	items := form{Values: r.Form}.items()
 	if action != "ack" || len(items) == 0 {
+		p.Passing = action != "closed"
 		return
 	}
 	p.Undo = new(p.Button("undo", "Undo"))

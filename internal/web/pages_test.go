@@ -14,6 +14,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/netprogram"
+	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
 )
 
@@ -28,7 +29,7 @@ func TestWEB1_Pages(t *testing.T) {
 		"home": "/", "agent": "/agent?name=reviewer&next=1", "queue": "/queue?name=jobs", "item": "/item?id=40", "message": "/item?id=42",
 		"outbox": "/outbox", "find": "/queue?find=lint",
 	} {
-		got, file := r.get(path), filepath.Join("testdata", name+".html")
+		got, file := r.getWhole(path), filepath.Join("testdata", name+".html")
 		for _, group := range []string{"\n\n\n", "\n\n"} {
 			got = strings.ReplaceAll(got, group, "\n")
 		}
@@ -57,7 +58,7 @@ func TestWEB1_Summary(t *testing.T) {
 		`{"object_kind":"merge_request","object_attributes":{"title":"Draft"}}`:                                 "merge request: Draft",
 		strings.Repeat("ü", 100): strings.Repeat("ü", 80) + "…",
 	} {
-		if got := summary([]byte(payload)); got != want {
+		if got := service.Summary([]byte(payload)); got != want {
 			t.Errorf("%s: %q", payload, got)
 		}
 	}

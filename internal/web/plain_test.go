@@ -48,7 +48,7 @@ func TestWEB3_WithoutScript(t *testing.T) {
 	run(b, chromedp.Evaluate[chromedp.Void]("history.back()"))
 	b.until("!location.search.includes('done')")
 	visit("/agent?name=fixer")
-	if n := run(b, chromedp.Evaluate[int]("document.body.innerText.split('And the docs?').length - 1")); n != 1 {
+	if n := run(b, chromedp.Evaluate[int]("document.getElementById('thread').innerText.split('And the docs?').length - 1")); n != 1 {
 		t.Errorf("the message is there %d times", n)
 	}
 	press("nack", "Given back.")

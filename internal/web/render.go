@@ -27,6 +27,7 @@ type page struct {
 	Person   string
 	ReadOnly bool
 	Notice   string         // about the last action
+	Passing  bool           // the notice only confirms the action, so it goes away by itself
 	Undo     *button        // for that action, or nil
 	Open     int            // messages that wait for the person
 	Halted   []service.Need // who else is stuck on them
@@ -187,7 +188,7 @@ func functions(now func() time.Time) template.FuncMap {
 		"ago":      func(at int64) string { return humanize.Distance(at, now().Unix()) },
 		"exact":    func(at int64) string { return time.Unix(at, 0).In(now().Location()).Format("2006-01-02 15:04:05 MST") },
 		"clean":    inbox.Strip,
-		"summary":  summary,
+		"summary":  service.Summary,
 		"since":    func(at int64) string { return humanize.Span(max(0, now().Unix()-at)) },
 		"body":     bodyOf,
 		"gist":     service.Gist,

@@ -111,8 +111,14 @@ func (r *rig) ask(method, path, body string, change ...func(*http.Request)) (int
 	return answer.StatusCode, string(text), answer.Header
 }
 
-// get returns a page that must be there, without the tokens of its forms.
+// get is getWhole without the history, which still tells of what the other parts no longer show.
 func (r *rig) get(path string) string {
+	r.Helper()
+	return regexp.MustCompile(`(?s)(<section id="history">).*?(</section>)`).ReplaceAllString(r.getWhole(path), "$1$2")
+}
+
+// getWhole returns a page that must be there, without the tokens of its forms.
+func (r *rig) getWhole(path string) string {
 	r.Helper()
 	status, text, _ := r.ask(http.MethodGet, path, "")
 	if status != http.StatusOK {

@@ -88,6 +88,7 @@ func (s *server) handler() http.Handler {
 	private := http.NewServeMux()
 	for path, show := range map[string]func(*http.Request, *page) error{
 		"GET /{$}": s.home, "GET /agent": s.agent, "GET /queue": s.queue, "GET /item": s.item, "GET /outbox": s.outbox,
+		"GET /history": s.history,
 	} {
 		private.HandleFunc(path, func(w http.ResponseWriter, r *http.Request) { s.show(w, r, show) })
 	}

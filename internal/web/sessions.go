@@ -47,8 +47,11 @@ const maxBranches = 5
 
 func newsKey(branch session.Upstream) string { return branch.Repo + ":" + branch.Branch }
 
-// newsKeys returns the keys of the items about an agent's branches, each once.
-func (a agentRow) newsKeys() (keys []string) {
+// newsKeys returns the keys of the items about an agent's branches and some earlier ones, each once.
+func (a agentRow) newsKeys(earlier []session.Upstream) (keys []string) {
+	for _, branch := range earlier {
+		keys = append(keys, newsKey(branch))
+	}
 	for _, s := range a.Sessions {
 		keys = append(keys, s.News)
 		for _, other := range s.Others {

@@ -20,22 +20,27 @@ import (
 )
 
 // TestShots stores pictures of all pages in the folder SHOTS, for somebody who changes them.
-// ONLY is a pattern for their names. With BUSY=1 there are 500 more messages, and with SHARP=1
-// twice as many pixels: docs/web.png is home-light-1280.
+// ONLY is a pattern for their names. With WEEK=1 there is a week of history, with BUSY=1 500 more messages,
+// with EMPTY=1 no agents, and with SHARP=1 twice as many pixels: docs/web.png is home-light-1280.
 func TestShots(t *testing.T) {
 	folder := os.Getenv("SHOTS")
 	if folder == "" {
 		t.Skip("SHOTS names no folder")
 	}
 	r := newRig(t)
+	if os.Getenv("WEEK") != "" {
+		r.week()
+	}
 	if os.Getenv("BUSY") != "" {
 		r.village()
 		r.reports(500)
 	}
-	r.team()
+	if os.Getenv("EMPTY") == "" {
+		r.team()
+	}
 	b := r.open()
 	for name, path := range map[string]string{
-		"home": "/", "agent": "/agent?name=shop.claude", "everybody": "/agent?name=api.codex&with=all&next=1", "queue": "/queue?name=github",
+		"home": "/", "history": "/history", "agent": "/agent?name=shop.claude", "everybody": "/agent?name=api.codex&with=all&next=1", "queue": "/queue?name=github",
 		"item": "/item?id=40", "message": "/item?id=49", "outbox": "/outbox", "find": "/queue?find=retry", "done": "/?done=ack&item=49",
 	} {
 		for _, width := range []int64{380, 1280} {

@@ -20,6 +20,7 @@ func mailCommands() []cli.Group {
 			{Name: "init", New: agentcmd.Init},
 			{Name: "send", New: agentcmd.Send},
 			{Name: "status", New: inboxcmd.Status},
+			{Name: "log", New: agentcmd.Log},
 			{Name: "web", New: agentcmd.Web, Net: true},
 			{Name: "doctor", New: agentcmd.Doctor},
 		}},

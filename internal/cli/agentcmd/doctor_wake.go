@@ -22,8 +22,9 @@ func (d *diagnosis) sessions() {
 	if now.IsZero() { // a server that could not be asked
 		now = time.Now()
 	}
+	wakeUps := d.env.Sessions().WakeUpsToday(now.Local())
 	for _, s := range found {
-		times := s.Today(now)
+		times := wakeUps[s.Subscriber]
 		waits := "waits for mail"
 		if !s.Waits {
 			if times == 0 || !process.Runs(s.Process) || slices.Contains(d.stuck, s.Subscriber) {

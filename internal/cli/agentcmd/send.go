@@ -32,7 +32,7 @@ leaves backticks and $ alone.
 
 WHO can be a comma-separated list, or @all for every other open session. Either
 all recipients get the message or none does, and each id is printed on its own
-line.
+line. On a terminal, the line also says who got the message.
 
 Replies go to ME, which defaults to TUNDISH_AS, then the calling session, then
 your login name.
@@ -97,7 +97,7 @@ func Reply(env *cli.Env) *cobra.Command {
 		Use:   "reply ID [TEXT] [--as ME]",
 		Short: "Reply to a message",
 		Long: `Reply to the sender of message ID and print the reply's id. Without TEXT, or
-with -, read it from standard input.
+with -, read it from standard input. On a terminal, it also says who got it.
 
 ME defaults to TUNDISH_AS, then the calling session, then the message's
 recipient.`,
@@ -180,7 +180,11 @@ func printSent(env *cli.Env, all ...service.Sent) error {
 	for i, sent := range all {
 		ids[i] = strconv.FormatInt(sent.ID, 10)
 		env.Notes(sent.Notes)
-		env.Print("%d\n", sent.ID)
+		if env.Tabular() {
+			env.Print("sent to %s as #%d\n", sent.To, sent.ID)
+		} else {
+			env.Print("%d\n", sent.ID)
+		}
 	}
 	return env.FlushStored("the message is sent as "+strings.Join(ids, ", "), "send")
 }

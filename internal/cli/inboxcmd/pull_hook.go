@@ -87,7 +87,7 @@ func (f *hookFlags) find(flags *pflag.FlagSet) (h agent.Host, ok bool, err error
 // event, or in a subagent, nothing is printed or taken, and only a push opens the database. If the
 // host has ended the shell of the hook, nobody reads the output, and the write fails
 // (HOOK-2).
-func pullInHook(env *cli.Env, cmd *cobra.Command, h agent.Host, request app.Pull, limit timeLimit, f hookFlags) error {
+func pullInHook(env *cli.Env, cmd *cobra.Command, h agent.Host, request app.Pull, limit timeLimit, f hookFlags) (err error) {
 	if env.Yields(h, f.plugin) {
 		return nil
 	}
@@ -99,6 +99,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h agent.Host, request app.Pull
 		}
 	}
 	hook := session.Hook{Host: h, Getenv: env.Getenv, As: request.Subscriber, Auto: f.auto, Recipes: f.recipes, Poll: env.PollCommand}
+	defer func() { recordFailure(env, &hook, "hook", err) }()
 	request.MaxBytes = hookBudget(h, request.MaxBytes, cmd.Flags().Changed("max-bytes"))
 	if least := inbox.MinMaxBytes + hook.LeadBytes(); request.MaxBytes < least {
 		return cli.Usage(fmt.Sprintf("use %d or more: the first line is part of it", least), "--max-bytes is too small for a hook")
@@ -140,6 +141,14 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h agent.Host, request app.Pull
 			Hook: hook, Event: event, Pull: request, Plugin: f.plugin, Out: env.Out, Note: env.Note,
 		})
 	})
+}
+
+// recordFailure adds the error of a hook or a waiter to the history, since hosts hide it or show it
+// only for a moment (LOG-1).
+func recordFailure(env *cli.Env, hook *session.Hook, part string, err error) {
+	if _, isFailure := errors.AsType[*domain.Error](err); isFailure { // others only set the exit code
+		env.Sessions().RecordFailure(hook, part, err)
+	}
 }
 
 // shownProgram returns how commands begin in the text of a hook. The agent's shell does

@@ -69,7 +69,9 @@ session, or when the session is not interactive, as with "claude -p".`,
 				return nil
 			}
 			waking.Every, waking.EagerRoutes = every, !cmd.Flags().Changed("every")
-			return wakeSession(cmd.Context(), env, waking)
+			err = wakeSession(cmd.Context(), env, waking)
+			recordFailure(env, &waking.Hook, "waiter", err)
+			return err
 		},
 	}
 	cmd.Flags().StringVar(&flags.as, "as", "", "the subscriber `WHO` of sessions that have no name of their own")

@@ -76,6 +76,7 @@ func (f *watchFlags) run(ctx context.Context, env *cli.Env, branches branchList)
 			User: cli.Person(""), Getenv: env.Getenv, Now: env.Clock.Now, Note: env.Note, Sessions: s.Sessions.Living,
 			Looked:     func(ctx context.Context, branches []session.Upstream) { s.Sessions.Looked(ctx, s.Inbox, branches) },
 			FindPushes: s.Sessions.PushFinder(s.Inbox),
+			Record:     s.Sessions.RecordNews,
 			Published: func(id int64, text string) {
 				line, _, _ := strings.Cut(text, "\n")
 				env.Print("%d %s\n", id, domain.Escape(line))

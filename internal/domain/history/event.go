@@ -15,7 +15,11 @@ const (
 	Started    Kind = "started"     // a session has opened in Folder
 	Closed     Kind = "closed"      // a session has ended
 	Pushed     Kind = "pushed"      // a session has pushed Commit to Branch
+	Checks     Kind = "checks"      // the checks of Commit have the verdict in Reason; Detail names the red ones
+	Review     Kind = "review"      // somebody has written the review or comment in Items
+	News       Kind = "news"        // the poller has published Items, whose kind is Reason, such as "conflict"
 	Woken      Kind = "woken"       // the mail in Items has woken a session
+	Delivered  Kind = "delivered"   // a hook has given Items to a session, at the occasion in Reason
 	Held       Kind = "held"        // mail waits for Reason, perhaps with Detail and Until
 	TurnFailed Kind = "turn_failed" // the error in Reason has ended a turn, perhaps with Detail and Until
 	Paused     Kind = "paused"      // the user has stopped wake-ups, of all sessions if Agent is empty
@@ -23,6 +27,20 @@ const (
 	Notified   Kind = "notified"    // the user was notified of Reason
 	Failed     Kind = "error"       // the part of tundish in Reason has failed with Detail
 )
+
+// Message is the one kind that only the inbox holds. Its Agent is the sender.
+const Message Kind = "message"
+
+// The reasons of Delivered.
+const (
+	AtStart    = "start"
+	WithPrompt = "prompt"
+	InTurn     = "turn"
+	AtTurnEnd  = "end of turn" // which makes the turn go on
+)
+
+// FoundClosed is the reason of a session that has ended without a word, at some time before its event.
+const FoundClosed = "found closed"
 
 // Event is one line of the history. Fields that do not apply to its kind are empty. A stored event
 // has no text of mail and no command line (LOG-2).
@@ -36,6 +54,7 @@ type Event struct {
 	Repo   string `json:"repo,omitempty"`
 	Branch string `json:"branch,omitempty"`
 	Commit string `json:"commit,omitempty"`
+	Pull   int    `json:"pull,omitempty"`
 
 	Items  []int64   `json:"items,omitempty"`  // the ids of the mail that it is about
 	Reason string    `json:"reason,omitempty"` // a few fixed words, such as "usage limit"
@@ -43,9 +62,17 @@ type Event struct {
 	Until  time.Time `json:"until,omitzero"`   // when a pause or a hold ends by itself
 }
 
+// IsAboutBranch reports whether the poller records events of this kind.
+func (k Kind) IsAboutBranch() bool { return k == Checks || k == Review || k == News }
+
 // IsState reports whether events of this kind describe a condition that lasts, and that several
 // processes may find one after the other.
 func (k Kind) IsState() bool { return k == Held || k == TurnFailed || k == Failed }
+
+// IsTrouble reports whether an event tells of something that has gone wrong.
+func (e Event) IsTrouble() bool {
+	return e.Kind == Failed || e.Kind == TurnFailed || e.Kind == Checks && e.Reason == checksFailed
+}
 
 // Repeats reports whether an event only finds the condition that an earlier one has told (LOG-3).
 func (e Event) Repeats(earlier Event) bool {

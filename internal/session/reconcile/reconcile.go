@@ -29,6 +29,7 @@ func (r *Reconciler) Run(ctx context.Context, in *app.Inbox, change func(context
 				watched[s] = s.Branches()
 			}
 		}
+		before := snapshotOf(desk)
 		entered, err := change(ctx, desk)
 		user := ""
 		if err == nil && slices.ContainsFunc(desk.Open, func(s *rules.Session) bool { return len(s.Recipes) > 0 }) {
@@ -48,6 +49,7 @@ func (r *Reconciler) Run(ctx context.Context, in *app.Inbox, change func(context
 				awaitPoll(ctx, in, s, watched[s])
 				err = r.save(s, s == entered)
 			}
+			r.recordChanges(before, s, err == nil)
 		}
 		if err != nil || len(plan.Bind) == 0 {
 			return err
@@ -102,11 +104,13 @@ func (r *Reconciler) close(plan rules.Plan) error {
 		r.Remove(n.Name, n.ID)
 	}
 	for _, s := range plan.Close {
+		hadEnded := !r.Alive(s)
 		r.Remove(s.Name, MarkID(s))
 		s.Worked, s.Working, s.Branch = time.Now().UnixMicro(), false, git.CheckedOut(s.Folder)
 		if err := r.Records.Close(s); err != nil {
 			return err
 		}
+		r.recordClosed(s, hadEnded)
 	}
 	return nil
 }

@@ -25,11 +25,16 @@ const (
 	maxEventsBytes = 8 << 20
 	maxDetailBytes = 300
 	repeatWindow   = 200 // how many of the latest events Record compares a state with
+
+	// MaxDisorder is how far the file's order may differ from that of the times, in events. A push is
+	// stored when it is found, and a clock can be set back.
+	MaxDisorder = 50
 )
 
 // Record adds an event to the history, with the current time unless it has one. It leaves out a
 // state that is still the last thing known of its agent. It never waits and never fails, because a
-// history that cannot be written must stop no mail (LOG-3). It may be called within Change.
+// history that cannot be written must stop no mail (LOG-3). It stores nothing for a database that no
+// session has used. It may be called within Change.
 func (r *Store) Record(event history.Event) {
 	if event.At.IsZero() {
 		event.At = time.Now()
@@ -37,7 +42,7 @@ func (r *Store) Record(event history.Event) {
 	if len(event.Detail) > maxDetailBytes {
 		event.Detail = strings.ToValidUTF8(event.Detail[:maxDetailBytes], "") + "…"
 	}
-	if !filepath.IsAbs(r.folder) || event.Kind.IsState() && r.hasTold(event) {
+	if !filepath.IsAbs(r.folder) || !r.Used() || event.Kind.IsState() && r.hasTold(event) {
 		return
 	}
 	object, err := json.Marshal(event)
@@ -53,7 +58,7 @@ func (r *Store) Record(event history.Event) {
 // hasTold reports whether the history has a state already, and nothing else has happened to its agent since.
 func (r *Store) hasTold(state history.Event) bool {
 	compared := 0
-	for earlier := range r.Events() {
+	for earlier := range r.Events(EventQuery{}) {
 		if state.Repeats(earlier) {
 			return true
 		}
@@ -80,12 +85,37 @@ func (r *Store) rotateEvents() {
 	}
 }
 
-// Events returns the stored events, the last one first. It reads only as far as the caller goes.
-func (r *Store) Events() iter.Seq[history.Event] {
+// EventQuery selects the events that match all of its fields. The zero value selects all.
+type EventQuery struct {
+	Since, Before time.Time
+	Kind          history.Kind
+	Agent         string // this also selects the pauses of all sessions
+}
+
+// Events returns stored events, the last one first. It reads only as far as the caller goes, and
+// as Since requires. It decodes only the lines that may match, so that a search is quick (LOG-5).
+func (r *Store) Events(q EventQuery) iter.Seq[history.Event] {
 	return func(yield func(history.Event) bool) {
+		mayMatch, olderInARow := q.lineFilter(), 0
 		for _, name := range []string{eventsFile, oldEventsFile} {
 			for line := range linesBackward(r.Path(name)) {
-				if event, ok := parseEvent(line); ok && !yield(event) {
+				stamp, object, _ := bytes.Cut(line, []byte(" "))
+				milliseconds, err := strconv.ParseInt(string(stamp), 10, 64)
+				if err != nil {
+					continue
+				}
+
+				event := history.Event{At: time.UnixMilli(milliseconds)}
+				if event.At.Before(q.Since) {
+					if olderInARow++; olderInARow > MaxDisorder {
+						return
+					}
+					continue
+				}
+				olderInARow = 0
+
+				isInTime := q.Before.IsZero() || event.At.Before(q.Before)
+				if isInTime && mayMatch(object) && json.Unmarshal(object, &event) == nil && !yield(event) {
 					return
 				}
 			}
@@ -93,14 +123,31 @@ func (r *Store) Events() iter.Seq[history.Event] {
 	}
 }
 
-func parseEvent(line []byte) (event history.Event, ok bool) {
-	stamp, object, _ := bytes.Cut(line, []byte(" "))
-	milliseconds, err := strconv.ParseInt(string(stamp), 10, 64)
-	if err != nil || json.Unmarshal(object, &event) != nil {
-		return event, false
+// lineFilter tests Kind and Agent on the JSON of an event. No value can pass for a field there,
+// because its quotes are escaped.
+func (q EventQuery) lineFilter() func(object []byte) bool {
+	field := func(name, value string) []byte {
+		text, _ := json.Marshal(value) // a string cannot fail
+		return append([]byte(`"`+name+`":`), text...)
 	}
-	event.At = time.UnixMilli(milliseconds)
-	return event, true
+	kind, agent := field("kind", string(q.Kind)), field("agent", q.Agent)
+	paused, unpaused := field("kind", string(history.Paused)), field("kind", string(history.Unpaused))
+	return func(object []byte) bool {
+		has := func(text []byte) bool { return bytes.Contains(object, text) }
+		if q.Kind != "" && !has(kind) {
+			return false
+		}
+		return q.Agent == "" || has(agent) || !has([]byte(`"agent":`)) && (has(paused) || has(unpaused))
+	}
+}
+
+// EventsVersion changes when an event is stored.
+func (r *Store) EventsVersion() int64 {
+	info, err := os.Stat(r.Path(eventsFile))
+	if err != nil {
+		return 0
+	}
+	return info.Size()
 }
 
 // linesBackward returns the lines of a file from the last to the first.

@@ -49,17 +49,6 @@ func (s Wakeable) Waiter() session.Waiter {
 	return session.Waiter{Runs: s.Waits, Woken: s.Woken, Every: s.Every, EagerRoutes: s.EagerRoutes, Only: s.Only, Error: s.Error}
 }
 
-// Today counts the wake-ups since local midnight.
-func (s Wakeable) Today(now time.Time) (n int) {
-	midnight := time.Date(now.Year(), now.Month(), now.Day(), 0, 0, 0, 0, now.Location())
-	for _, at := range s.Woken {
-		if at >= midnight.UnixMilli() {
-			n++
-		}
-	}
-	return n
-}
-
 const ending = ".json"
 
 // name returns the name of the session's file. Two agents may share a process of a host.

@@ -38,6 +38,12 @@ function complete() {
   for (const button of document.querySelectorAll('[data-copy]')) button.hidden = !navigator.clipboard
 }
 
+// expireNotice removes a mere confirmation once there was time to read it.
+function expireNotice() {
+  const notice = notices.querySelector('[data-passing]')
+  if (notice) setTimeout(() => notice.remove(), 6000)
+}
+
 function complain({ message }) {
   notices.innerHTML = '<div class="notice"><b class="state"></b><a class="close" href="" aria-label="Close"></a></div>'
   notices.querySelector('b').textContent = message
@@ -82,6 +88,7 @@ addEventListener('submit', event => {
       notices.replaceChildren(...page.getElementById('notices').children)
       show(page)
     })
+    expireNotice()
     if (field) document.getElementById('scroll')?.scrollTo(0, 0)
   }, complain)
 })
@@ -125,6 +132,7 @@ addEventListener('click', event => {
 setQuery('done') // so that a reload does not say it again
 setQuery('item')
 complete()
+expireNotice()
 if (live) {
   live.hidden = false
   live.title = 'This page shows changes at once. Click to pause it, or to go on.'

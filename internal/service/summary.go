@@ -1,16 +1,13 @@
-package web
+package service
 
 import (
 	"cmp"
 	"encoding/json"
 	"strings"
-
-	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/service"
 )
 
-// maxSummary is the length of a summary in bytes.
-const maxSummary = 160
+// MaxSummary is the length of a summary in bytes.
+const MaxSummary = 160
 
 // subject is what a payload, or a part of it, is about. A field of another type is left out.
 type subject struct {
@@ -36,9 +33,9 @@ func parts() []string {
 	}
 }
 
-// summary says in one line what a payload is about: its title or text, what happened to which
+// Summary says in one line what a payload is about: its title or text, what happened to which
 // part of it, or else how it begins.
-func summary(payload []byte) string {
+func Summary(payload []byte) string {
 	line := ""
 	if len(payload) < 64<<10 {
 		var whole subject
@@ -47,9 +44,9 @@ func summary(payload []byte) string {
 		}
 	}
 	if line == "" {
-		line = string(payload[:min(len(payload), 2*maxSummary)])
+		line = string(payload[:min(len(payload), 2*MaxSummary)])
 	}
-	return service.Line(line, maxSummary)
+	return Line(line, MaxSummary)
 }
 
 // happening describes the event of a webhook, such as "issue opened: Spelling error".
@@ -74,19 +71,4 @@ func happening(payload []byte) string {
 		}
 	}
 	return cmp.Or(about, ref)
-}
-
-// excerpt is the summary of an item in a list. For a message, it has the sender and the place
-// where a text was found.
-func excerpt(item inbox.Item, find string) string {
-	l := letterOf(item)
-	if l.ID == 0 {
-		return summary(item.Payload)
-	}
-	at := min(strings.Index(strings.ToLower(l.Text), strings.ToLower(find)), len(l.Text)) // a few letters grow in lower case
-	if at > maxSummary/2 {
-		lead := l.Text[at-maxSummary/3 : at]
-		l.Text = "…" + strings.ToValidUTF8(lead[strings.IndexByte(lead, ' ')+1:]+l.Text[at:], "")
-	}
-	return l.From + ": " + service.Line(l.Text, maxSummary)
 }

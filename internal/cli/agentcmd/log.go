@@ -1,0 +1,127 @@
+package agentcmd
+
+import (
+	"cmp"
+	"time"
+	"unicode/utf8"
+
+	"github.com/spf13/cobra"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/domain/history"
+	"github.com/tundish-go/tundish/internal/service"
+)
+
+// defaultLogEvents is how many events log shows without --since.
+const defaultLogEvents = 50
+
+// Log is tundish log.
+func Log(env *cli.Env) *cobra.Command {
+	var since string
+	cmd := cli.ReadOnly(&cobra.Command{
+		Use:   "log [WHO] [--since DURATION]",
+		Short: "Show what has happened to your agents",
+		Long: `Show what has happened, one line for each event and the oldest first: sessions,
+pushes, results of checks, reviews, messages, each wake-up with its cause, mail
+that had to wait and why, and errors of hooks and waiters.
+
+WHO selects one agent, also if its session is closed. Without --since, the last
+50 events are shown. "tundish show ID" prints all of the mail that a line calls
+#ID. When piped, a line has the time, the agent and the text, separated by tabs.`,
+		Example: `  tundish log --since 12h
+  tundish log app.claude
+  tundish log --since 7d --jq 'select(.kind == "woken") | .agent'`,
+		Args: cli.Operands("[WHO]"),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			query := service.HistoryQuery{Limit: defaultLogEvents}
+			if len(args) > 0 {
+				query.Agent = args[0]
+				if err := inbox.CheckSubscriber(query.Agent); err != nil {
+					return err
+				}
+			}
+			if cmd.Flags().Changed("since") {
+				first, err := inbox.ParsePastIn(since, env.Clock.Now().Unix(), time.Local)
+				if err != nil {
+					return &domain.Error{Code: domain.Invalid, Text: "--since", Err: err}
+				}
+				query.Since, query.Limit = time.Unix(first, 0), 0
+			}
+			return env.WithService(cmd.Context(), service.Command, func(s *service.Service) error {
+				if err := env.NoteAbsent(cmd.Context()); err != nil {
+					return err
+				}
+				part, err := s.History(cmd.Context(), query)
+				if err != nil {
+					return err
+				}
+				printHistory(env, query, part)
+				return nil
+			})
+		},
+	})
+	cmd.Flags().StringVar(&since, "since", "", "show all events from the last `DURATION`, such as 12h, or since a time")
+	cmd.Flags().BoolVar(&env.JSON, "json", false, "print one JSON object per line")
+	return cmd
+}
+
+// eventJSON is a line of log --json (LOG-7).
+type eventJSON struct {
+	Time time.Time `json:"time"`
+	history.Event
+	To   string `json:"to,omitempty"` // of a message
+	Text string `json:"text"`
+}
+
+func printHistory(env *cli.Env, query service.HistoryQuery, part service.History) {
+	switch {
+	case env.JSON:
+	case len(part.Entries) == 0:
+		env.Note("%s", noHistory(query))
+	case !part.Older.IsZero():
+		env.Note("there are older events; --since 7d shows a week")
+	}
+
+	isForPerson, nameWidth := env.Tabular(), 0
+	for _, entry := range part.Entries {
+		nameWidth = max(nameWidth, utf8.RuneCountInString(agentOf(entry)))
+	}
+	for _, entry := range part.Entries {
+		entry.At = entry.At.Local()
+		switch {
+		case env.JSON:
+			env.PrintJSON(eventJSONOf(entry))
+		case isForPerson:
+			env.Print("%s  %-*s  %s\n", entry.At.Format("Jan _2 15:04:05"), nameWidth, agentOf(entry), entry.Sentence())
+		default:
+			env.Print("%s\t%s\t%s\n", entry.At.Format(time.RFC3339), agentOf(entry), entry.Sentence())
+		}
+	}
+}
+
+func agentOf(entry history.Entry) string { return domain.Escape(cmp.Or(entry.Agent, "-")) }
+
+func eventJSONOf(entry history.Entry) eventJSON {
+	line := eventJSON{Time: entry.At.UTC().Truncate(time.Second), Event: entry.Event, Text: entry.Sentence()}
+	line.Until = entry.Until.UTC().Truncate(time.Second)
+	if entry.Kind == history.Message {
+		line.To = entry.Mail[0].To
+	}
+	return line
+}
+
+func noHistory(query service.HistoryQuery) string {
+	text := "nothing has happened"
+	if query.Agent != "" {
+		text += " to " + query.Agent
+	}
+	if !query.Since.IsZero() {
+		text += " since " + query.Since.Format("Jan 2 15:04")
+	}
+	if query.Agent != "" {
+		text += "; tundish agents lists the names"
+	}
+	return text
+}

@@ -1,0 +1,70 @@
+package history
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/domain"
+)
+
+func at(milliseconds int64) time.Time { return time.UnixMilli(milliseconds).UTC() }
+
+// Rules: LOG-1.2
+func TestSentencesSayWhatHasHappenedAndWhy(t *testing.T) {
+	failure := Mail{ID: 7, Queue: "github-watch", NewsKind: "failed", Branch: "pay", Text: "me/app: test failed on pay.\nIts log:\n> FAIL:\n> TestPay"}
+	message := Mail{ID: 8, Queue: "mail:fixer", From: "ann", To: "fixer", Text: "Why?", Asks: true, Unread: true}
+	red := Event{Kind: Checks, Repo: "me/app", Branch: "pay", Commit: "0123456789", Reason: "failed", Detail: "test", Items: []int64{7}}
+	for want, entry := range map[string]Entry{
+		`me/app: test failed on pay (#7): "FAIL: TestPay"`:                               {red, []Mail{failure}},
+		"me/app: checks failed on pay at 0123456: test (#7, since withdrawn or removed)": {red, []Mail{{ID: 7}}},
+		`asked fixer (#8, still unread): "Why?"`:                                         {Event{Kind: Message}, []Mail{message}},
+		"was woken by the failed checks of pay (#7), a message from ann (#8), mail that is no longer stored (#9) and 2 more": {
+			Event{Kind: Woken, Items: []int64{7, 8, 9, 10, 11}}, []Mail{failure, message, {ID: 9}},
+		},
+		"was not yet woken by a message from ann (#8), because it had hit a usage limit; the mail waits until Jan 2 03:00": {
+			Event{At: at(0), Kind: Held, Reason: "usage limit", Items: []int64{8}, Until: at(27 * 3600_000)}, []Mail{message},
+		},
+		"wake-ups were paused for all sessions until 01:00": {Event{At: at(0), Kind: Paused, Until: at(3600_000)}, nil},
+	} {
+		if got := entry.Sentence(); got != want {
+			t.Errorf("got  %s\nwant %s", got, want)
+		}
+	}
+}
+
+// Rules: LOG-6.1
+func TestNoTextOfOthersBreaksALineOrSteersATerminal(t *testing.T) {
+	const wild = "a\x1b[1m\x1b]0;x\a\r\n\t\u202e\u0085b"
+	event := Event{Host: wild, Folder: wild, Repo: wild, Branch: wild, Commit: wild, Reason: wild, Detail: wild, Items: []int64{1}}
+	for _, event.Kind = range []Kind{Started, Pushed, Checks, Review, News, Message, Woken, Delivered, Held, TurnFailed, Notified, Failed, wild} {
+		for _, mail := range []Mail{{}, {Queue: wild, Text: wild}, {Queue: wild, From: wild, To: wild, Text: wild}, {Queue: wild, NewsKind: wild, Branch: wild}} {
+			got := Entry{event, []Mail{mail}}.Sentence()
+			if strings.ContainsFunc(got, domain.Hidden) || strings.ContainsAny(got, "\n\t") {
+				t.Errorf("%q", got)
+			}
+		}
+	}
+}
+
+// Rules: LOG-5.2
+func TestWithinASecondACauseComesBeforeItsEffect(t *testing.T) {
+	entry := func(milliseconds int64, kind Kind, items ...int64) Entry {
+		return Entry{Event: Event{At: at(milliseconds), Kind: kind, Items: items}}
+	}
+	merged := Merge(
+		[]Entry{entry(500, Pushed), entry(1100, Started), entry(1500, Woken, 1), entry(1900, Closed)},
+		[]Entry{entry(2000, Message, 3), entry(1000, Message, 2), entry(1000, Message, 1)},
+	)
+	got := ""
+	for _, e := range merged {
+		got += fmt.Sprint(e.Kind, e.Items, " ")
+	}
+	if want := "pushed[] started[] message[1] woken[1] message[2] closed[] message[3] "; strings.ReplaceAll(got, " [", "[") != want {
+		t.Errorf("the order is %s", got)
+	}
+	if newest := Newest(merged, 2); len(newest) != 6 {
+		t.Errorf("a limit has cut a second: %d entries", len(newest))
+	}
+}

@@ -1,0 +1,46 @@
+package poller
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/domain/forge"
+	"github.com/tundish-go/tundish/internal/domain/history"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
+	"github.com/tundish-go/tundish/internal/session"
+)
+
+// judged is a commit with the state of its verdict.
+type judged struct {
+	commit string
+	state  verdict.State
+}
+
+// recordMail adds a published item to the history. The inbox knows neither whom the item concerned,
+// nor anything about it once it is withdrawn (LOG-1).
+func (p *poller) recordMail(at time.Time, id int64, mail forge.Mail) {
+	if p.Record == nil {
+		return
+	}
+	event := history.OfNews(id, mail.Kind)
+	event.At, event.Commit, event.Pull, event.Detail = at, mail.SHA, mail.Pull, strings.Join(mail.Jobs, ", ")
+	p.Record(session.Upstream{Repo: mail.Repo, Branch: mail.Branch}, event)
+}
+
+// recordVerdict adds a new verdict to the history if no mail tells of it, as with a pass at the first
+// try. Another user's poller may have stored it first, so stored counts only in the first poll.
+func (p *poller) recordVerdict(u session.Upstream, stored judged, head string, change forge.Change) {
+	last, wasPolled := p.verdicts[u]
+	if !wasPolled {
+		last = stored
+	}
+	current := judged{head, change.Verdict.State}
+	p.verdicts[u] = current
+
+	hasResult := current.state != verdict.None && current.state != verdict.Pending
+	isTold := slices.ContainsFunc(change.Mail, func(m forge.Mail) bool { return history.OfNews(0, m.Kind).Kind == history.Checks })
+	if p.Record != nil && current != last && hasResult && !isTold {
+		p.Record(u, history.Event{Kind: history.Checks, Commit: head, Reason: string(current.state), Detail: strings.Join(change.Verdict.AllFailed(), ", ")})
+	}
+}

@@ -1,0 +1,30 @@
+package poller
+
+import (
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/domain/forge"
+	"github.com/tundish-go/tundish/internal/domain/history"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
+	"github.com/tundish-go/tundish/internal/session"
+)
+
+// Rules: LOG-1.3
+func TestEachVerdictIsRecordedOnceWithOrWithoutMail(t *testing.T) {
+	p, branch, got := newRig(t).start(true), session.Upstream{Repo: "me/app", Branch: "pay"}, ""
+	p.Record = func(_ session.Upstream, event history.Event) { got += event.Commit + ":" + event.Reason + " " }
+	for _, poll := range []judged{
+		{"a", verdict.Passed}, {"b", verdict.Pending}, {"b", verdict.Passed}, {"b", verdict.Passed}, {"c", verdict.Failed}, {"d", verdict.Incomplete},
+	} {
+		change := forge.Change{Verdict: verdict.Verdict{State: poll.state}}
+		if poll.state == verdict.Failed {
+			change.Mail = []forge.Mail{{Kind: "failed", SHA: poll.commit}}
+			p.recordMail(time.Now(), 1, change.Mail[0])
+		}
+		p.recordVerdict(branch, judged{"a", verdict.Passed}, poll.commit, change)
+	}
+	if got != "b:passed c:failed d:incomplete " {
+		t.Errorf("the verdicts are %q", got)
+	}
+}

@@ -1,0 +1,113 @@
+package session
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/history"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/session/records"
+)
+
+// WakeUpsToday counts by name the wake-ups since midnight in now's time zone. Every count that is
+// displayed comes from here (LOG-4).
+func (r *Registry) WakeUpsToday(now time.Time) map[string]int {
+	midnight := time.Date(now.Year(), now.Month(), now.Day(), 0, 0, 0, 0, now.Location())
+	counts := map[string]int{}
+	for event := range r.Records.Events(records.EventQuery{Since: midnight, Kind: history.Woken}) {
+		counts[event.Agent]++
+	}
+	return counts
+}
+
+// RecordNews adds what the poller has found out about a branch to the history. It is filed under the
+// session that hears of the branch, or else under the last one that has pushed it within a week.
+func (r *Registry) RecordNews(branch Upstream, event history.Event) {
+	event.Repo, event.Branch = branch.Repo, branch.Branch
+	if hearer := (&rules.Desk{Open: r.Living()}).Hearer(branch); hearer != nil {
+		event.Agent = hearer.Name
+	} else {
+		event.Agent = r.lastPusher(branch)
+	}
+	r.Records.Record(event)
+}
+
+func (r *Registry) lastPusher(branch Upstream) string {
+	for push := range r.Records.Events(records.EventQuery{Since: time.Now().Add(-rules.Week), Kind: history.Pushed}) {
+		if branch.Same(Upstream{Repo: push.Repo, Branch: push.Branch}) {
+			return push.Agent
+		}
+	}
+	return ""
+}
+
+// RecordFailure adds an error to the history of a hook's session. Part is "hook" or "waiter".
+func (r *Registry) RecordFailure(h *Hook, part string, err error) {
+	name := h.role()
+	if s := r.Records.ByID(h.Host.Name, h.Input.Session); s != nil {
+		name = s.Name
+	}
+	r.Records.Record(failureOf(name, part, err))
+}
+
+func failureOf(name, part string, err error) history.Event {
+	return history.Event{Kind: history.Failed, Agent: name, Reason: part, Detail: err.Error()}
+}
+
+// recordDelivery records the items that a hook has printed. After a notice, it leaves out the one
+// that the wake-up has named.
+func (r *Registry) recordDelivery(d *Delivery, s *Record, items []int64) {
+	occasion := history.InTurn
+	switch {
+	case d.Input.Notice:
+		for woken := range r.Records.Events(records.EventQuery{Since: time.Now().Add(-time.Hour), Kind: history.Woken, Agent: s.Name}) {
+			items = slices.DeleteFunc(items, func(id int64) bool { return slices.Contains(woken.Items, id) })
+			break
+		}
+	case d.starts():
+		occasion = history.AtStart
+	case d.Input.Typed:
+		occasion = history.WithPrompt
+	case d.Event.Continues:
+		occasion = history.AtTurnEnd
+	}
+	if len(items) > 0 {
+		r.Records.Record(history.Event{Kind: history.Delivered, Agent: s.Name, Items: items, Reason: occasion})
+	}
+}
+
+func (w *Waiter) recordWakeUp(cause []int64) {
+	w.recorded = history.Event{}
+	w.registry.Records.Record(history.Event{Kind: history.Woken, Agent: w.session.Name, Items: cause})
+}
+
+// recordHold records why the mail that the waiter has found does not wake the session.
+func (w *Waiter) recordHold(mail unread) {
+	if w.next.Reason == "" {
+		return
+	}
+	event := history.Event{Kind: history.Held, Agent: w.session.Name, Reason: string(w.next.Reason), Detail: w.next.Detail, Until: w.next.Until}
+	if mail.First != 0 {
+		event.Items = []int64{mail.First}
+	}
+	w.recordState(event)
+}
+
+// recordFailure records an error that the waiter may outlast. A subscription that is still missing
+// is none, and neither is the end of the wait.
+func (w *Waiter) recordFailure(err error) {
+	if err != nil && domain.CodeOf(err) != domain.NotFound && !errors.Is(err, context.Canceled) {
+		w.recordState(failureOf(w.session.Name, "waiter", err))
+	}
+}
+
+// recordState touches no file while each look finds what the one before has found.
+func (w *Waiter) recordState(event history.Event) {
+	if !event.Repeats(w.recorded) {
+		w.recorded = event
+		w.registry.Records.Record(event)
+	}
+}

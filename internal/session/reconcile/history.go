@@ -1,0 +1,61 @@
+package reconcile
+
+import (
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/domain/history"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/session/git"
+)
+
+// snapshot has the pushes of the attended sessions before a change. What differs afterward goes into
+// the history (LOG-1).
+type snapshot map[*rules.Session][]rules.Push
+
+func snapshotOf(desk *rules.Desk) snapshot {
+	before := snapshot{}
+	for _, s := range desk.Open {
+		if !s.Headless {
+			before[s] = slices.Clone(s.Pushes.Branches)
+		}
+	}
+	return before
+}
+
+// recordChanges records that a session is new, or else its new pushes. Those that a resumed
+// conversation brings along are not new. Pushes are stored even if the record could not be saved.
+func (r *Reconciler) recordChanges(before snapshot, s *rules.Session, isSaved bool) {
+	known, wasOpen := before[s]
+	if !wasOpen {
+		if isSaved && !s.Headless {
+			r.Records.Record(history.Event{Kind: history.Started, Agent: s.Name, Host: s.Host, Folder: s.Folder, Repo: s.Upstream.Repo, Branch: git.CheckedOut(s.Folder)})
+		}
+		return
+	}
+	for _, push := range s.Pushes.Branches {
+		if !slices.ContainsFunc(known, func(old rules.Push) bool { return old.Same(push.Upstream) && old.Commit == push.Commit }) {
+			r.Records.Record(history.Event{At: timeOf(push), Kind: history.Pushed, Agent: s.Name, Repo: push.Repo, Branch: push.Branch, Commit: push.Commit})
+		}
+	}
+}
+
+// timeOf returns the latest time at which a push can have ended. Git logs whole seconds.
+func timeOf(push rules.Push) time.Time {
+	if latest := time.UnixMicro(push.LoggedAt).Add(time.Second); push.LoggedAt != 0 && latest.Before(time.Now()) {
+		return latest
+	}
+	return time.Now()
+}
+
+// recordClosed records the end of a session. If its host had ended already, nobody knows when.
+func (r *Reconciler) recordClosed(s *rules.Session, hostHadEnded bool) {
+	if s.Headless {
+		return
+	}
+	event := history.Event{Kind: history.Closed, Agent: s.Name}
+	if hostHadEnded {
+		event.Reason = history.FoundClosed
+	}
+	r.Records.Record(event)
+}

@@ -1,0 +1,23 @@
+package web
+
+import (
+	"strings"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/service"
+)
+
+// excerpt is the summary of an item in a list. For a message, it has the sender and the place
+// where a text was found.
+func excerpt(item inbox.Item, find string) string {
+	l := letterOf(item)
+	if l.ID == 0 {
+		return service.Summary(item.Payload)
+	}
+	at := min(strings.Index(strings.ToLower(l.Text), strings.ToLower(find)), len(l.Text)) // a few letters grow in lower case
+	if at > service.MaxSummary/2 {
+		lead := l.Text[at-service.MaxSummary/3 : at]
+		l.Text = "…" + strings.ToValidUTF8(lead[strings.IndexByte(lead, ' ')+1:]+l.Text[at:], "")
+	}
+	return l.From + ": " + service.Line(l.Text, service.MaxSummary)
+}
