@@ -65,6 +65,9 @@ func TestWATCH1_SessionsRunThePoller(t *testing.T) {
 		if hook.end(t, 2); !strings.Contains(hook.text.String(), "--- FAIL: TestLogin") {
 			t.Errorf("the agent reads %q", hook.text.String())
 		}
+		if !sessions.PollerIsHere() {
+			t.Error("the poller seems to be in another container, so each session would look for its own pushes")
+		}
 
 		web := exec.CommandContext(t.Context(), "sh", "-c", "exec tundish web --as ann --listen 127.0.0.1:0")
 		web.Dir, web.Env = g.folder, g.env

@@ -9,6 +9,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session/git"
+	"github.com/tundish-go/tundish/internal/session/process"
 	"github.com/tundish-go/tundish/internal/session/pushes"
 )
 
@@ -82,7 +83,7 @@ func (r *Registry) followPushes(ctx context.Context, in *app.Inbox, d *Delivery,
 	polled := d.Poll != nil && s.Polled() && r.Poller() != 0
 	if call != nil {
 		err = errors.Join(err, pushes.NewFinder(r.Reconciler).AfterCall(ctx, in, s, *call))
-	} else if betweenTurns && !polled {
+	} else if pollerLooks := polled && r.PollerIsHere(); betweenTurns && !pollerLooks {
 		err = errors.Join(err, pushes.NewFinder(r.Reconciler).Look(ctx, in, s))
 	}
 
@@ -101,9 +102,16 @@ func (r *Registry) PushFinder(in *app.Inbox) func(context.Context, pushes.AskSer
 	finder := pushes.NewFinder(r.Reconciler)
 	return func(ctx context.Context, ask pushes.AskServer) {
 		open := r.Living()
-		_ = finder.Look(ctx, in, open...)
+		_ = finder.Look(ctx, in, inThisContainer(open)...)
 		_ = finder.Confirm(ctx, in, ask, open...)
 	}
+}
+
+// inThisContainer leaves out the sessions whose paths may lead to other folders here, or to none. They
+// look for their pushes themselves (SES-18.7).
+func inThisContainer(sessions []*Record) []*Record {
+	here := process.Namespace()
+	return slices.DeleteFunc(slices.Clone(sessions), func(s *Record) bool { return s.Space != here })
 }
 
 // searchEvery is how often a waiter looks for its session's pushes while no poller does.
@@ -116,7 +124,7 @@ func (w *Waiter) findPushes(ctx context.Context, in *app.Inbox) {
 		return
 	}
 	w.searched = now
-	if w.session.Polled() && w.registry.Poller() != 0 {
+	if w.session.Polled() && w.registry.PollerIsHere() {
 		return
 	}
 	_ = pushes.NewFinder(w.registry.Reconciler).Look(ctx, in, w.session) // or else the next look does

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -77,6 +78,15 @@ func (p Supervisor) Unwatch(ctx context.Context, host string) (err error) {
 // The poller itself must not call it: closing the file would release its lock.
 func (p Supervisor) Poller() int {
 	return p.singleton().Holder()
+}
+
+// PollerIsHere reports whether the poller runs in this container, or like this process in none. Only
+// then does it see the same folders. Its lock has the id by which it knows itself, and the system
+// gives it another one everywhere else. The poller itself must not call it.
+func (p Supervisor) PollerIsHere() bool {
+	text, _ := os.ReadFile(p.sessions.Records.Path(pollerLock)) // without the file none runs
+	ownID, _, _ := strings.Cut(string(text), "\n")
+	return ownID == strconv.Itoa(p.Poller())
 }
 
 func (p Supervisor) singleton() singleton.Singleton {
