@@ -210,3 +210,20 @@ func TestSkippedRunHidesNoFailureAndRepeatsNone(t *testing.T) {
 		r.look("")
 	})
 }
+
+// Rules: WATCH-13.1
+func TestPostedCheckCountsWhateverTheRepositoryIsCalled(t *testing.T) {
+	for _, name := range []string{"me/job-runner", "jobs/app", "me/job"} {
+		t.Run(name, func(t *testing.T) {
+			simulate(t, func(r *rig) {
+				repo := r.hub.Repo(name)
+				repo.Push("fix", "me")
+				run := repo.Run("fix", "CI", "test")
+				run.Post("Test report").End("failure", "3 tests failed")
+				run.End("success")
+				r.watch(name, "fix")
+				r.contains(r.storedVerdict().Text("here"), "Failed: Test report. Succeeded: CI / test.")
+			})
+		})
+	}
+}

@@ -60,7 +60,7 @@ type report struct {
 // checkRunOf gives a job of Actions its suite, and no app. So earlier releases pass over it.
 // A step can post a check of its own, such as a report of tests. That counts like one of an app.
 func checkRunOf(c *gh.CheckRun) (report, bool) {
-	isPosted := c.GetDetailsURL() != "" && !strings.Contains(c.GetDetailsURL(), "/job")
+	isPosted := c.GetDetailsURL() != "" && !isPageOfJob(c.GetDetailsURL())
 	if c.GetApp().GetSlug() == "github-actions" && !isPosted {
 		return report{ID: c.GetID(), Suite: c.GetCheckSuite().GetID(), Name: c.GetName(), Conclusion: outcome(c.GetStatus(), c.GetConclusion())}, true
 	}
@@ -69,6 +69,13 @@ func checkRunOf(c *gh.CheckRun) (report, bool) {
 		r.URL, r.Summary = cmp.Or(c.GetHTMLURL(), c.GetDetailsURL()), domain.Truncate(lines(out.GetTitle(), out.GetSummary(), out.GetText()), 3000)
 	}
 	return r, c.ID != nil
+}
+
+// isPageOfJob reports whether an address has the form …/actions/runs/RUN/job/JOB. GitHub gives a
+// posted check the address …/runs/CHECK, whichever one the step has asked for.
+func isPageOfJob(address string) bool {
+	_, inRun, _ := strings.Cut(address, "/actions/runs/")
+	return strings.Contains(inRun, "/job")
 }
 
 func statusOf(s *gh.RepoStatus) (report, bool) {
