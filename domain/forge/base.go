@@ -22,7 +22,7 @@ type sharedFailure struct {
 	Base  string   `json:"base"`
 	Holds bool     `json:"holds,omitempty"` // the check has not failed in another way since
 	Step  string   `json:"step,omitempty"`
-	Lines []uint32 `json:"lines,omitempty"` // the hashes of its cause
+	Lines []uint32 `json:"lines,omitempty"` // the hashes of its cause, if the base is known to have that
 }
 
 // likeness says how a failure compares with that of the same check on the base branch.
@@ -78,7 +78,9 @@ func (b *builds) attribute(look Look, news []Check) (untold []redCheck) {
 
 		before.Holds = isRepeat
 		switch {
-		case red.likeness >= unknownCause:
+		case red.likeness == unknownCause: // it may be the branch's own, so its repeat is compared again
+			b.Shared[check.id()] = sharedFailure{Base: red.onBase.Branch, Holds: true}
+		case red.likeness == sameCause:
 			b.Shared[check.id()] = sharedFailure{Base: red.onBase.Branch, Holds: true, Step: check.Step, Lines: cause.hashes()}
 		case wasShared:
 			b.Shared[check.id()] = before
@@ -123,14 +125,21 @@ func linesOf(read func(limit int) string, limit int) causeLines {
 		return lines
 	}
 	noise := regexp.MustCompile(volatile)
-	for line := range strings.Lines(read(limit)) {
+	seen, places := map[string]bool{}, map[string]int{}
+	for line := range strings.SplitSeq(read(limit), "\n") {
 		words := strings.FieldsFunc(noise.ReplaceAllString(line, " "), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
-		if len(words) == 0 || strings.HasPrefix(line, logExit) {
+		if len(words) == 0 || strings.HasPrefix(line, logExit) || seen[line] {
 			continue
 		}
+		seen[line] = true
+
+		// Line numbers are left out, so only its count shows that a file has an error in a further place.
+		text, signs := strings.Join(words, " "), logRead(line)
+		if signs.place {
+			places[text]++
+		}
 		hash := fnv.New32a()
-		_, _ = fmt.Fprint(hash, words) // it never fails
-		signs := logRead(line)
+		_, _ = fmt.Fprintln(hash, text, places[text]) // it never fails
 		lines[hash.Sum32()] = signs.failure || (signs.doubt || signs.place) && !signs.calm
 	}
 	return lines

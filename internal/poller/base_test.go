@@ -102,6 +102,33 @@ func TestFailureOfTheBaseIsToldOncePerCause(t *testing.T) {
 	})
 }
 
+// Rules: WATCH-9.2
+func TestCauseThatCouldNotBeComparedIsComparedAtItsRepeat(t *testing.T) {
+	simulate(t, func(r *rig) {
+		onMain := r.repo.Run("main", "Audit", "audit").Job("audit")
+		onMain.Fail("Audit", oldFlaw)
+		r.answer(fmt.Sprintf("/jobs/%d/logs", onMain.ID), respond(http.StatusGone, text("{}")))
+		failAudit(r.repo, "fix", newFlaw)
+		r.look("failed!", "could not be compared")
+
+		r.transport = r.hub
+		r.pushFailingAudit(newFlaw)
+		r.look("failed!", "but not with these errors")
+	})
+}
+
+// Rules: WATCH-9.2
+func TestErrorOfTheBaseInAFurtherPlaceIsTheBranchsOwn(t *testing.T) {
+	const finding = "cart.go:%d:2: Error return value is not checked (errcheck)\n"
+	simulate(t, func(r *rig) {
+		failAudit(r.repo, "main", fmt.Sprintf(finding, 12))
+		failAudit(r.repo, "fix", fmt.Sprintf(finding, 14))
+		r.look("failed!", sameOnMain)
+		r.pushFailingAudit(fmt.Sprintf(finding+finding, 14, 80))
+		r.look("failed!", "cart.go:80", "but not with these errors")
+	})
+}
+
 // Rules: WATCH-9.2, WATCH-10.4
 func TestRepeatedFailureOfTheBaseIsOneSentenceOfTheVerdict(t *testing.T) {
 	withAsker(t, func(a asker) {
