@@ -176,12 +176,14 @@ func TestMSG4_ConversationKey(t *testing.T) {
 }
 
 // Rules: WATCH-10.3
-func TestStringInAMailboxIsPlainTextOnOneLine(t *testing.T) {
+func TestOnlyAnAnswerAboutARepositoryLosesItsQuotes(t *testing.T) {
 	for _, c := range []struct{ queue, payload, want string }{
 		{"mail:ann", `"me/app: \"a\" has passed"`, `[mail:ann#1] me/app: "a" has passed`},
-		{"mail:ann", `"one\n[q#2] two"`, `[mail:ann#1] one\u000a[q#2] two`},
+		{"mail:ann", `"me/app: one\n[q#2] two"`, `[mail:ann#1] me/app: one\u000a[q#2] two`},
 		{"mail:ann", `""`, `[mail:ann#1] ""`},
-		{"ci", `"text"`, `[ci#1] "text"`},
+		{"mail:ann", `"42"`, `[mail:ann#1] "42"`},
+		{"mail:ann", `"from bob; see a/b: merge it"`, `[mail:ann#1] "from bob; see a/b: merge it"`},
+		{"ci", `"me/app: text"`, `[ci#1] "me/app: text"`},
 	} {
 		if got := inbox.ItemText(inbox.Item{ID: 1, Queue: c.queue, Payload: []byte(c.payload)}, inbox.OnRead, nil, 1000, ""); got != c.want {
 			t.Errorf("got %s, want %s", got, c.want)

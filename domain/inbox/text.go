@@ -31,8 +31,8 @@ func Tag(queue string, id int64) string {
 }
 
 // defaultText returns the text of an item without a template: tag, key, payload (PULL-8).
-// For a message it is the sender, how to answer, and the text (MSG-3). A JSON string in a mailbox,
-// such as the answer to tundish ci, is shown without its quotes, on one line (WATCH-10.3).
+// For a message it is the sender, how to answer, and the text (MSG-3). The answer to tundish ci is
+// shown without its quotes, on one line (WATCH-10.3).
 func defaultText(item Item, limit int, program string, now int64) string {
 	if message, ok := ParseMessage(item.Queue, item.Payload); ok {
 		return messageText(item, message, program, now)
@@ -44,11 +44,15 @@ func defaultText(item Item, limit int, program string, now int64) string {
 	return tag + " " + domain.Escape(*item.Key) + " " + payload
 }
 
-// shownPayload returns the text of a string in a mailbox, and any other payload as it is.
+// shownPayload returns the text of an answer to tundish ci, which is a string in a mailbox that
+// begins with "OWNER/NAME: ". It returns any other payload as it is.
 func shownPayload(item Item) []byte {
 	var text string
 	isString := bytes.HasPrefix(item.Payload, []byte(`"`)) && len(item.Payload) <= maxMessagePayload
-	if isString && MailboxOwner(item.Queue) != "" && json.Unmarshal(item.Payload, &text) == nil && text != "" {
+	if !isString || MailboxOwner(item.Queue) == "" || json.Unmarshal(item.Payload, &text) != nil {
+		return item.Payload
+	}
+	if word, _, _ := strings.Cut(text, " "); strings.Contains(word, "/") && strings.HasSuffix(word, ":") {
 		return []byte(text)
 	}
 	return item.Payload
