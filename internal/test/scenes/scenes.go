@@ -44,7 +44,7 @@ const (
 	keeps    = origin + "show " + branch + ":test_login.py | grep -q 'assertEqual.*/home'"
 	mailsAnn = "tundish list mail:ann --json | grep -q app.claude"
 	noCommit = "test $(" + origin + "rev-list --count " + branch + ") = 2"
-	reruns   = "test $(grep -c 'gh run rerun' ../commands) = "
+	reruns   = "test $(cat ../reruns 2>/dev/null | wc -l) = "
 )
 
 type scene struct {

@@ -48,7 +48,7 @@ exec '%[1]s/enter' "$1"
 const gh = `#!/bin/sh
 case "$*" in
 "auth token"*) echo %[2]s ;;
-"run rerun"*) echo 'Requested a rerun' ;;
+"run rerun"*) echo 'Requested a rerun' | tee -a '%[1]s/reruns' ;;
 *comment* | "pr view"*) cat '%[1]s/comments' ;;
 *) echo 'CI / test	pending' ;;
 esac
