@@ -12,7 +12,7 @@ import (
 
 // Conversation selects the messages between two agents.
 type Conversation struct {
-	Who    string
+	Who    string // empty for everybody
 	With   string // empty for everybody
 	Before int64  // only messages with a lower id; 0 for all
 	Limit  int    // 0 means no limit
@@ -38,9 +38,11 @@ func (in *Inbox) Conversation(ctx context.Context, c Conversation) (t Thread, er
 		if err != nil {
 			return err
 		}
-		sent, err := c.direction(r, c.Who, c.With)
-		if err != nil {
-			return err
+		var sent Thread
+		if c.Who != c.With { // or else both directions are the same
+			if sent, err = c.direction(r, c.Who, c.With); err != nil {
+				return err
+			}
 		}
 		t = got.merge(sent, c.Limit)
 		return markLetters(r, t.Letters)
@@ -52,11 +54,14 @@ func (in *Inbox) Conversation(ctx context.Context, c Conversation) (t Thread, er
 func (c Conversation) direction(r finder, from, to string) (t Thread, err error) {
 	query := mailOf(to)
 	query.Through, query.Limit = max(0, c.Before-1), threadWindow
+	if from == "" && to == "" && c.Limit > 0 { // nearly every item matches, so there is nothing to search
+		query.Limit = min(c.Limit+1, threadWindow)
+	}
 	ids, err := r.ItemIDs(query)
 	if err != nil {
 		return t, err
 	}
-	if len(ids) == threadWindow {
+	if len(ids) == query.Limit {
 		t.Older = ids[len(ids)-1]
 	}
 	err = r.ScanItems(ids, senderField(from), func(item inbox.Item) (bool, error) {
