@@ -26,9 +26,13 @@ const eventGap = 2 * time.Minute
 type pastInbox struct {
 	program program
 	home    string
+
+	client      *http.Client
+	address     string // of its first page
+	logs, pages []time.Duration
 }
 
-func (p pastInbox) command(ctx context.Context, args ...string) *exec.Cmd {
+func (p *pastInbox) command(ctx context.Context, args ...string) *exec.Cmd {
 	cmd := exec.CommandContext(ctx, p.program.path, append([]string{"--db", filepath.Join(p.home, "t.db")}, args...)...)
 	cmd.Env = []string{"HOME=" + p.home, "USER=ann"}
 	return cmd
@@ -42,17 +46,11 @@ func compareHistories(ctx context.Context, dir string, programs []program, o opt
 	}
 	table := fmt.Sprintf("%s, load %s, %d runs: median in ms\n\n| build | events | log --since 12h | first page |\n|---|---:|---:|---:|\n", machine(), load(), o.runs)
 	for _, p := range programs {
-		for _, count := range []int{small, large} {
-			past := pastInbox{p, filepath.Join(dir, p.name+strconv.Itoa(count))}
-			if err := past.fill(ctx, count); err != nil {
-				return err
-			}
-			log, page, err := past.measure(ctx, o.runs)
-			if err != nil {
-				return err
-			}
-			table += fmt.Sprintf("| %s | %d | %.1f | %.1f |\n", p.name, count, ms(log), ms(page))
+		rows, err := historyRows(ctx, dir, p, []int{small, large}, o.runs)
+		if err != nil {
+			return err
 		}
+		table += rows
 	}
 	_, err = os.Stdout.WriteString(table)
 	return err
@@ -60,7 +58,7 @@ func compareHistories(ctx context.Context, dir string, programs []program, o opt
 
 // fill stores a history that ends now. A tenth of its events are messages to five agents, and each of
 // these wakes its reader. The others are pushes and verdicts.
-func (p pastInbox) fill(ctx context.Context, count int) error {
+func (p *pastInbox) fill(ctx context.Context, count int) error {
 	if err := os.Mkdir(p.home, 0o700); err != nil {
 		return err
 	}
@@ -93,41 +91,69 @@ func (p pastInbox) fill(ctx context.Context, count int) error {
 	return nil
 }
 
-// measure returns the median times of the command and of the page.
-func (p pastInbox) measure(ctx context.Context, runs int) (log, page time.Duration, err error) {
+// historyRows measures the histories in turn, so that a change of the machine's load affects all alike.
+func historyRows(ctx context.Context, dir string, p program, counts []int, runs int) (rows string, err error) {
+	var inboxes []*pastInbox
+	for _, count := range counts {
+		past := &pastInbox{program: p, home: filepath.Join(dir, p.name+strconv.Itoa(count))}
+		if err := past.fill(ctx, count); err != nil {
+			return "", err
+		}
+		stop, err := past.serve(ctx)
+		if err != nil {
+			return "", err
+		}
+		defer stop()
+		inboxes = append(inboxes, past)
+	}
+	for range runs {
+		for _, past := range inboxes {
+			if err := past.measure(ctx); err != nil {
+				return "", err
+			}
+		}
+	}
+	for i, past := range inboxes {
+		rows += fmt.Sprintf("| %s | %d | %.1f | %.1f |\n", p.name, counts[i], ms(median(past.logs)), ms(median(past.pages)))
+	}
+	return rows, nil
+}
+
+// serve starts the web page, and signs in.
+func (p *pastInbox) serve(ctx context.Context) (stop func(), err error) {
 	server := p.command(ctx, "web", "--listen", "127.0.0.1:0")
 	out, err := server.StdoutPipe()
 	if err != nil {
-		return 0, 0, err
+		return nil, err
 	}
 	if err := server.Start(); err != nil {
-		return 0, 0, err
+		return nil, err
 	}
-	defer func() { err = errors.Join(err, server.Process.Signal(syscall.SIGTERM), server.Wait()) }()
-	entry, err := bufio.NewReader(out).ReadString('\n')
-	if err != nil {
-		return 0, 0, err
-	}
-	jar, _ := cookiejar.New(nil) // it fails only with options
-	client := &http.Client{Jar: jar}
-	if _, err := fetch(ctx, client, strings.TrimSpace(entry)); err != nil {
-		return 0, 0, err
-	}
-	address, _, _ := strings.Cut(entry, "?")
+	stop = func() { _, _ = server.Process.Signal(syscall.SIGTERM), server.Wait() }
 
-	var logs, pages []time.Duration
-	for range runs {
-		begun := time.Now()
-		text, err := p.command(ctx, "log", "--since", "12h").Output()
-		logs = append(logs, time.Since(begun))
-		if err != nil || !strings.Contains(string(text), "was woken by a message from ann") {
-			return 0, 0, errors.Join(err, errors.New("the log tells of no wake-up"))
-		}
-		took, err := fetch(ctx, client, address)
-		if err != nil {
-			return 0, 0, err
-		}
-		pages = append(pages, took)
+	jar, _ := cookiejar.New(nil) // it fails only with options
+	p.client = &http.Client{Jar: jar}
+	entry, err := bufio.NewReader(out).ReadString('\n')
+	if err == nil {
+		_, err = fetch(ctx, p.client, strings.TrimSpace(entry))
 	}
-	return median(logs), median(pages), nil
+	if err != nil {
+		stop()
+		return nil, err
+	}
+	p.address, _, _ = strings.Cut(entry, "?")
+	return stop, nil
+}
+
+// measure times the command and the page once.
+func (p *pastInbox) measure(ctx context.Context) error {
+	begun := time.Now()
+	text, err := p.command(ctx, "log", "--since", "12h").Output()
+	p.logs = append(p.logs, time.Since(begun))
+	if err != nil || !strings.Contains(string(text), "was woken by a message from ann") {
+		return errors.Join(err, errors.New("the log tells of no wake-up"))
+	}
+	took, err := fetch(ctx, p.client, p.address)
+	p.pages = append(p.pages, took)
+	return err
 }

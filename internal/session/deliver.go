@@ -160,7 +160,7 @@ var (
 func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, greeting string) (app.Pulled, error) {
 	p, text, bound := d.Pull, "", map[string]bool{}
 	p.Subscriber, p.Also, p.ItemsOnly = s.Name, s.Also(), d.Event.Continues
-	mail, items := letter{session: s}, writtenItems{}
+	mail, items := letter{session: s}, []int64(nil)
 	p.MaxBytes = max(inbox.MinMaxBytes, p.MaxBytes-mail.leadBytes()-len(greeting))
 	p.Wants = func(sub inbox.Subscription) bool {
 		bound[sub.Name] = true
@@ -186,8 +186,7 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 		if text = mail.text(plan); text == "" {
 			return nil, nil
 		}
-		items = nil // a pull may plan twice
-		items.add(plan)
+		items = itemsOf(plan)
 		return d.Event.Wrap(greeting + text), nil
 	}
 	pulled, err := in.Pull(ctx, p, d.Out)

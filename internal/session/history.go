@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/history"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session/records"
@@ -110,4 +111,10 @@ func (w *Waiter) recordState(event history.Event) {
 		w.recorded = event
 		w.registry.Records.Record(event)
 	}
+}
+
+func itemsOf(plan inbox.Plan) []int64 {
+	var items writtenItems
+	items.add(plan)
+	return items
 }

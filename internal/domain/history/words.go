@@ -71,7 +71,7 @@ func (e Entry) holdWords() string {
 		"busy":                        "it was in a turn",
 		"dialog":                      "it was waiting at a dialog",
 		"usage limit":                 "it had hit a usage limit",
-		"rate limit":                  "it had had the most wake-ups that an hour allows",
+		"rate limit":                  "it had reached the limit of wake-ups in an hour",
 		"batched":                     "it had just been woken",
 		"notice failed":               "the notice to its host had failed",
 		"screen unknown":              "it was not known which conversation its terminal shows",

@@ -7,6 +7,7 @@ import (
 	"iter"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -127,7 +128,10 @@ func (r *Store) Events(q EventQuery) iter.Seq[history.Event] {
 // because its quotes are escaped.
 func (q EventQuery) lineFilter() func(object []byte) bool {
 	field := func(name, value string) []byte {
-		text, _ := json.Marshal(value) // a string cannot fail
+		text, err := json.Marshal(value)
+		if err != nil {
+			panic(err) // a string cannot fail
+		}
 		return append([]byte(`"`+name+`":`), text...)
 	}
 	kind, agent := field("kind", string(q.Kind)), field("agent", q.Agent)
@@ -167,7 +171,7 @@ func linesBackward(path string) iter.Seq[[]byte] {
 			if _, err := file.ReadAt(block, end); err != nil {
 				return
 			}
-			rest = append(block, rest...)
+			rest = slices.Concat(block, rest)
 			for i := bytes.LastIndexByte(rest, '\n'); i >= 0; i = bytes.LastIndexByte(rest, '\n') {
 				if !yield(rest[i+1:]) {
 					return
