@@ -55,8 +55,7 @@ func explain(h session.Held, now time.Time) Need {
 	}
 	n := Need{About: WakeNeed, Agent: h.Name, Do: []string{"agents"}, Weight: weightOf(h.Reason), Topic: string(h.Reason)}
 	say := func(remedy, format string, args ...any) { n.Text, n.Remedy = fmt.Sprintf(format, args...), remedy }
-	where := fmt.Sprintf("%s, in %s (process %d)", h.Host, h.Folder, h.Process)
-	until, prompt := humanize.Clock(h.Until.Unix(), now), "type a prompt in "+where
+	until, prompt := humanize.Clock(h.Until.Unix(), now), "type a prompt in "+whereIs(h)
 	switch h.Reason {
 	case rules.Closed:
 		say("start "+h.Host+" in "+h.NameFolder()+" or resume the conversation "+h.Conversation+", and type a prompt", "mail for %s waits, because its session is closed", h.Name)
@@ -66,24 +65,14 @@ func explain(h session.Held, now time.Time) Need {
 		say("to get it here instead, "+prompt, "news does not wake %s, because %s has worked on that branch since", h.Name, h.Detail)
 	case rules.AwaitsPoll:
 		say("it comes by "+until+", unless the build has passed since", "an old failure waits for %s until tundish watch has checked it", h.Name)
-	case rules.UsageLimit:
-		n.Key = fmt.Sprint("limit ", h.Key, " ", h.Until.Unix())
-		say("mail waits until then; to try sooner, "+prompt, "%s has hit a usage limit: limited until %s", h.Name, until)
-	case rules.LoginRefused, rules.NoCredit, rules.APIError:
-		n.Key = fmt.Sprint(h.Reason, " ", h.Key)
-		n.About, n.Do = SessionNeed, []string{"doctor"}
-		cause, remedy := explainFailure(h)
-		say(remedy+", then "+prompt+"; its mail comes with that", "%s has stopped, because %s", h.Name, cause)
+	case rules.UsageLimit, rules.LoginRefused, rules.NoCredit, rules.APIError, rules.Dialog:
+		explainStoppage(&n, h, until)
 	case rules.AwaitsRepeat:
 		say("it comes again at "+until+"; to try sooner, "+prompt, "mail for %s waits, because an error of its model's API has ended its turn", h.Name)
 	case rules.Paused:
 		say("it wakes at "+until+", or comes with the next prompt", "mail for %s waits, because its wake-ups are paused", h.Name)
 	case rules.WakingOff:
 		say(prompt+"; tundish init --wake lets mail wake it again", "mail for %s waits for its next prompt, because waking is off", h.Name)
-	case rules.Dialog:
-		n.Key = fmt.Sprint("dialog ", h.Key, " ", h.Asked)
-		n.About, n.Do = SessionNeed, []string{"doctor"}
-		say("answer it in "+where, "%s waits at a dialog (%s), and reads no mail", h.Name, h.Detail)
 	case rules.Busy:
 		say("it gets the mail after its next tool call, or when the turn ends", "mail for %s waits, because it is busy", h.Name)
 	case rules.WaiterKilled:
@@ -102,6 +91,35 @@ func explain(h session.Held, now time.Time) Need {
 		say("wait a minute, or "+prompt, "mail for %s waits until it is known which conversation its terminal shows", h.Name)
 	}
 	return n
+}
+
+// whereIs tells a person how to find the terminal of a session.
+func whereIs(h session.Held) string {
+	return fmt.Sprintf("%s, in %s (process %d)", h.Host, h.Folder, h.Process)
+}
+
+// explainStoppage words a reason for which a session has stopped. Such an entry gets a key, so that
+// it is notified once. until is the time at which a usage limit ends.
+func explainStoppage(n *Need, h session.Held, until string) {
+	if h.Reason == rules.UsageLimit {
+		n.Key = fmt.Sprint("limit ", h.Key, " ", h.Until.Unix())
+		n.Text = fmt.Sprintf("%s has hit a usage limit: limited until %s", h.Name, until)
+		n.Remedy = "mail waits until then; to try sooner, type a prompt in " + whereIs(h)
+		return
+	}
+
+	n.About, n.Do = SessionNeed, []string{"doctor"}
+	if h.Reason == rules.Dialog {
+		n.Key = fmt.Sprint("dialog ", h.Key, " ", h.Asked)
+		n.Text = fmt.Sprintf("%s waits at a dialog (%s), and reads no mail", h.Name, h.Detail)
+		n.Remedy = "answer it in " + whereIs(h)
+		return
+	}
+
+	cause, remedy := explainFailure(h)
+	n.Key = fmt.Sprint(h.Reason, " ", h.Key)
+	n.Text = fmt.Sprintf("%s has stopped, because %s", h.Name, cause)
+	n.Remedy = remedy + ", then type a prompt in " + whereIs(h) + "; its mail comes with that"
 }
 
 // explainRemoval words the hold of a session whose folder is gone. It needs attention in its last week.

@@ -206,7 +206,7 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 	case d.keeps(s) && !d.Input.Typed:
 		_ = r.Records.Keep(ctx, s, text) // the mail is delivered, and the host would drop it after an error
 	}
-	r.keepForTurn(d.Host, s, text, int64(pulled.Delivered))
+	r.keepForTurn(d.Host, s, text, pulled.Delivered)
 	r.recordDelivery(d, s, items)
 	return pulled, nil
 }

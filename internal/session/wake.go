@@ -128,7 +128,7 @@ func (w *Waiter) print(ctx context.Context, in *app.Inbox) (bool, error) {
 	}
 	pulled, err := in.Pull(ctx, p, w.hook.Out)
 	if err == nil && pulled.Delivered > 0 {
-		r.keepForTurn(host, s, text, int64(pulled.Delivered))
+		r.keepForTurn(host, s, text, pulled.Delivered)
 	}
 	return pulled.Delivered > 0, err
 }

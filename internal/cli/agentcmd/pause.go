@@ -39,7 +39,7 @@ Without arguments, list the pauses.`,
 			if _, _, err := env.Configuration(); err != nil {
 				return err
 			}
-			operands := append(args, "", "") //nolint:gocritic // a missing operand is empty
+			operands := append(args, "", "") // a missing operand is empty
 			switch {
 			case len(args) > 0 && args[len(args)-1] == "":
 				return cli.Usage("leave it out, or give a value", "an argument is empty")

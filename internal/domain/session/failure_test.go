@@ -77,7 +77,7 @@ func TestFailuresInARowCostFewTurnsAndEndWithTheUser(t *testing.T) {
 // Rules: WAKE-11.1
 func TestTheLongestPauseOfASessionHolds(t *testing.T) {
 	now := time.Unix(1_800_000_000, 0)
-	in := func(hours time.Duration) time.Time { return now.Add(hours * time.Hour) }
+	in := func(hours int) time.Time { return now.Add(time.Duration(hours) * time.Hour) }
 	s := &Session{Name: "app.claude", Role: "claude-code"}
 	all := Pauses{{"", in(1)}, {"claude-code", in(2)}, {"app.claude", in(3)}, {"blog.claude", in(4)}}
 	for name, c := range map[string]struct {
