@@ -129,7 +129,7 @@ func (in *Inbox) retain(tx storage.Writer, t trim, last step, v *filterResults) 
 		return loss{}, next, err
 	}
 	var spared retention.Spared
-	if t.limits.sparing && excess > 0 && len(readers) > 0 {
+	if t.sparing() && excess > 0 && len(readers) > 0 {
 		if spared, err = loadSpared(tx, t.queue, t.now); err == nil && spared.Count > 0 {
 			excess, err = t.excess(tx, spared)
 		}

@@ -31,6 +31,12 @@ type removal struct {
 	full         bool          // it has looked at as many items as a publish may remove
 }
 
+// sparing reports whether the count limit removes items around dead letters and waiting jobs. It also
+// does while another owner's higher limit applies in place of the publisher's own (RET-5.2, RET-6).
+func (t trim) sparing() bool {
+	return t.limits.sparing || len(t.held.Over(t.limits.Retention)) > 0
+}
+
 // excess returns how many items after the spared ones are over the limits of all owners.
 func (t trim) excess(r storage.Reader, s retention.Spared) (int64, error) {
 	count := t.count - s.Count
@@ -48,7 +54,7 @@ func (t trim) choose(r storage.Reader, after, excess int64, readers []inbox.Queu
 	if err != nil {
 		return chosen, err
 	}
-	removed, spared := retention.Sift(oldest, leases, readers, t.limits.sparing, t.now)
+	removed, spared := retention.Sift(oldest, leases, readers, t.sparing(), t.now)
 	sifted := len(removed) + len(spared)
 	chosen = removal{items: slices.Concat(t.gone, removed), spared: spared, full: len(t.gone)+sifted >= t.most}
 	slices.Sort(chosen.items)

@@ -17,7 +17,7 @@ type loss struct {
 }
 
 func (t trim) loss(r removal, readers []inbox.QueueReader) (l loss) {
-	if !t.limits.sparing || len(r.items) == len(t.gone) {
+	if !t.sparing() || len(r.items) == len(t.gone) {
 		return l
 	}
 	l.unsubscribed = len(readers) == 0 && t.limits.byDefault && len(t.held) == 0

@@ -116,6 +116,25 @@ func TestDefaultAndHigherLimitsRemoveFinishedItemsAroundJobsThatWait(t *testing.
 	}
 }
 
+// Rules: RET-5.2, RET-6.1
+func TestARaisedLimitKeepsDeadLettersFromAPublisherThatStillHasTheOldOne(t *testing.T) {
+	onAllStores(t, func(t *testing.T, store storage.Store) {
+		const now, oldLimit, raisedLimit = 10_000, 10_000, 10_100
+		publisher := func(owner string, limit int64) *app.Inbox {
+			return inboxOn(store, app.Options{
+				Clock: &stillClock{ports.SystemClock(), now}, Owner: func() string { return owner },
+				Configured: func(string) bool { return true },
+				Retention:  func(string) inbox.Retention { return inbox.Retention{MaxItems: limit} },
+			})
+		}
+		raised, old := publisher("raised", raisedLimit), publisher("old", oldLimit)
+		withLeases(t, store, raised, raisedLimit, raisedLimit, []inbox.Lease{{Until: now, Attempts: 3, Parked: true}})
+		fill(t.Context(), old, 10)
+		equal(t, "dead letters", must(old.Overview(t.Context())).Subscriptions[0].Parked, 1)
+		equal(t, "items", count(t, old), raisedLimit+1)
+	})
+}
+
 // Rules: LIB-2.10
 func TestDeadLettersOfASecondQueueAreFoundUnderTheConsumersName(t *testing.T) {
 	onAllStores(t, func(t *testing.T, store storage.Store) {
