@@ -156,7 +156,7 @@ func TestTurnsTellsWhetherASessionIsInATurn(t *testing.T) {
 	}{
 		{"the start", func() {}, false},
 		{"a prompt", func() { w.fire("UserPromptSubmit"); w.status(`{"status":"busy"}`) }, true},
-		{"a dialog", func() { w.status(`{"status":"waiting","waitingFor":"permission prompt"}`) }, false},
+		{"a dialog", func() { w.status(`{"status":"waiting","waitingFor":"permission prompt"}`) }, true},
 		{"its answer", func() { w.status(`{"status":"busy"}`) }, true},
 		{"Esc", func() { w.status(`{"status":"idle"}`) }, false},
 		{"a whole turn", func() { w.fire("UserPromptSubmit"); w.fire("Stop") }, false},

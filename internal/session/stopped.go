@@ -24,7 +24,8 @@ func (r *Registry) Stopped(now time.Time) (stopped []Held) {
 }
 
 // Turns returns a text that changes when a session opens or closes, begins or ends a turn, or
-// shows a dialog. Working reports whether one is in a turn, and so may stop at any moment.
+// shows a dialog. Working reports whether one is in a turn, and so may stop at any moment. That
+// includes a turn that waits at a dialog: only the moment between two dialogs tells them apart.
 func (r *Registry) Turns() (fingerprint string, working bool) {
 	var text []byte
 	for _, s := range r.Records.Sessions() {
@@ -33,7 +34,7 @@ func (r *Registry) Turns() (fingerprint string, working bool) {
 		if !busy { // a whole turn may have passed since the last call
 			text = fmt.Appendln(text, s.Worked)
 		}
-		working = working || busy && dialog == "" && r.Alive(s)
+		working = working || busy && r.Alive(s)
 	}
 	return string(text), working
 }
