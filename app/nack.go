@@ -3,11 +3,9 @@ package app
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/worker"
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
@@ -39,9 +37,9 @@ func (in *Inbox) Nack(ctx context.Context, n Nack) ([]Nacked, error) {
 		return nil, err
 	}
 	return replaceLeases(ctx, in, claimant{subscriber: n.Subscriber, subscription: n.Subscription}, n.Items, n.Reason,
-		func(f inbox.ClaimFacts, now time.Time) (inbox.Lease, error) {
+		func(f inbox.ClaimFacts, now int64) (inbox.Lease, error) {
 			f.Attempt = n.Attempt
-			return inbox.DecideNack(f, worker.WholeDelay(n.Delay, now), now.Unix())
+			return inbox.DecideNack(f, n.Delay, now)
 		},
 		func(l inbox.Lease) Nacked {
 			if l.Parked {
@@ -64,7 +62,7 @@ func (n Nack) check() error {
 // replaceLeases stores a new lease on each item, or none, and returns the results.
 func replaceLeases[T any](
 	ctx context.Context, in *Inbox, who claimant, items []int64, reason string,
-	decide func(f inbox.ClaimFacts, now time.Time) (inbox.Lease, error), result func(inbox.Lease) T,
+	decide func(f inbox.ClaimFacts, now int64) (inbox.Lease, error), result func(inbox.Lease) T,
 ) ([]T, error) {
 	return whereTaken(ctx, in, who, items, func(who claimant) (done []T, err error) {
 		err = in.store.Update(ctx, func(tx storage.Writer) error {
@@ -72,13 +70,13 @@ func replaceLeases[T any](
 			if err != nil {
 				return err
 			}
-			now := in.clock.Now()
+			now := in.now()
 			for _, item := range distinct(items) {
 				lease, err := replaceLease(tx, who, item, now, decide)
 				if err != nil {
 					return err
 				}
-				if err := putFailure(tx, lease.Failure(reason, now.Unix())); err != nil {
+				if err := putFailure(tx, lease.Failure(reason, now)); err != nil {
 					return err
 				}
 				done = append(done, result(lease))
@@ -94,7 +92,7 @@ func replaceLeases[T any](
 
 // replaceLease stores a new lease on an item. If this parks the item, it counts like
 // one that was parked because its lease has ended (PULL-6).
-func replaceLease(tx storage.Writer, who claimant, item int64, now time.Time, decide func(inbox.ClaimFacts, time.Time) (inbox.Lease, error)) (inbox.Lease, error) {
+func replaceLease(tx storage.Writer, who claimant, item, now int64, decide func(inbox.ClaimFacts, int64) (inbox.Lease, error)) (inbox.Lease, error) {
 	facts, err := who.facts(tx, item)
 	if err != nil {
 		return inbox.Lease{}, err
@@ -106,7 +104,7 @@ func replaceLease(tx storage.Writer, who claimant, item int64, now time.Time, de
 	if err != nil {
 		return inbox.Lease{}, err
 	}
-	sub, err := park(tx, facts.Bound.Subscription, now.Unix())
+	sub, err := park(tx, facts.Bound.Subscription, now)
 	if err != nil {
 		return inbox.Lease{}, err
 	}
@@ -141,9 +139,9 @@ func (in *Inbox) Extend(ctx context.Context, e Extend) ([]Extended, error) {
 		return nil, err
 	}
 	return replaceLeases(ctx, in, claimant{subscriber: e.Subscriber, subscription: e.Subscription}, e.Items, "",
-		func(f inbox.ClaimFacts, now time.Time) (inbox.Lease, error) {
+		func(f inbox.ClaimFacts, now int64) (inbox.Lease, error) {
 			f.Attempt = e.Attempt
-			return inbox.DecideExtend(f, e.Lease, now.Unix())
+			return inbox.DecideExtend(f, e.Lease, now)
 		},
 		func(l inbox.Lease) Extended {
 			return Extended{Item: l.Item, Subscription: l.Subscription, Until: l.Until}

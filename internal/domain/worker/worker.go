@@ -46,7 +46,7 @@ func SortLongestDueFirst(leases []inbox.Lease, now int64) {
 }
 
 // WholeDelay returns the seconds to add to now.Unix() so that at least delay seconds pass. The
-// Unix second began up to a second before now (LIB-7.1, ACK-3.9).
+// Unix second began up to a second before now (LIB-7.1).
 func WholeDelay(delay int64, now time.Time) int64 {
 	if delay > 0 && now.Nanosecond() > 0 {
 		return delay + 1
