@@ -138,4 +138,8 @@ SELECT (SELECT count(*) FROM pg_indexes WHERE schemaname = $1 AND indexname LIKE
 			t.Errorf("after a job at %s there are %s indexes and functions, want %s", c.who.address, got, c.want)
 		}
 	}
+
+	// Some servers let only the owner call a new function.
+	owner.server.Query(t, "REVOKE EXECUTE ON FUNCTION "+strings.ReplaceAll("S.next_heads, S.leases_on, S.put_leases, S.put_acks", "S.", owner.schema+".")+" FROM PUBLIC")
+	member.withInbox(t, func(in *app.Inbox, _ storage.Store) error { return handleMany(t.Context(), in) })
 }

@@ -65,14 +65,15 @@ const plannedOnce = " LANGUAGE plpgsql SET plan_cache_mode = force_generic_plan 
 // Create adds the indexes and functions to the tables.
 const Create = indexes + functions
 
-// HasFunctions asks whether the functions exist. They are created together.
-const HasFunctions = "SELECT to_regproc('put_acks') IS NOT NULL"
+// HasFunctions asks whether the functions exist and this role may call them. They are created together.
+// Some servers give that right to nobody but the owner.
+const HasFunctions = "SELECT coalesce(has_function_privilege(to_regproc('put_acks')::oid, 'EXECUTE'), false)"
 
 // CreateIfPossible is Create for a schema of an earlier release. It does nothing if the role does not
 // own the tables, or if it would have to wait for a vacuum, since its caller has the write lock.
 const CreateIfPossible = `
 DO $create$ BEGIN
-  IF to_regclass('open_lease_attempts') IS NULL OR NOT (` + HasFunctions + `) THEN
+  IF to_regclass('open_lease_attempts') IS NULL OR to_regproc('put_acks') IS NULL THEN
     LOCK TABLE lease IN SHARE MODE NOWAIT;` + Create + `
   END IF;
 EXCEPTION WHEN insufficient_privilege OR lock_not_available THEN NULL;
