@@ -40,7 +40,7 @@ func guide(t *testing.T, topic string) string {
 // Rules: CMD-4.7
 func TestCMD4_CommandsThatOnlyRead(t *testing.T) {
 	want := []string{
-		"agents", "check", "docs", "doctor", "export", "gen-completions", "help", "list", "outbox", "outbox list", "outbox status",
+		"agents", "check", "docs", "doctor", "export", "gen-completions", "help", "list", "log", "outbox", "outbox list", "outbox status",
 		"prime", "recipes", "show", "status", "tundish", "version", "wait",
 	}
 	root := tree("nothing")
