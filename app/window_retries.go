@@ -116,7 +116,7 @@ func (w *windowBuilder) countExhausted() (err error) {
 	return err
 }
 
-// setRetries fills the window anew with the items of those leases that can be retried, in their order.
+// setRetries refills the window with the items of those leases that can be retried, in their order.
 func (w *windowBuilder) setRetries(leases []inbox.Lease) error {
 	w.window.Retries, w.window.ExpiredRetries, w.ready, w.bytes = nil, nil, 0, 0
 	leases = slices.DeleteFunc(slices.Clone(leases), func(l inbox.Lease) bool { return !l.Retryable(*w.rules(), w.evaluator.now) })

@@ -141,7 +141,7 @@ func mostTelling(causes []cause, count int) (chosen []cause) {
 }
 
 // commands returns the lines that say how to read a cause's log, and how to run its checks again.
-// hasOthers says that the mail names further checks. A rerun cannot mend what the base shares.
+// hasOthers says that the mail names further checks. A rerun cannot fix a failure of the base branch.
 func (c cause) commands(rerun rerunFunc, hasOthers bool) (text string) {
 	if log := cmp.Or(domain.Escape(c[0].Command), quote.Address(c[0].URL)); log != "" {
 		text = "\nLog: " + log

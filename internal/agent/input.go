@@ -36,7 +36,7 @@ const EndEvent = "SessionEnd"
 // Switches reports whether a conversation ends only because its session shows another one.
 func (in *Input) Switches() bool { return in.Source == "clear" || in.Source == "resume" }
 
-// IsPrompt reports whether the event has a prompt, whoever has written it.
+// IsPrompt reports whether the event is a prompt, from the user or from the host.
 func (in *Input) IsPrompt() bool { return in.Typed || in.Notice || in.Event == "UserPromptSubmit" }
 
 // cursorTurns is how often a hook of Cursor may continue a turn by default.

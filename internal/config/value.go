@@ -190,7 +190,7 @@ func (v value) null() bool {
 	return v.node == nil || v.node.Kind == yaml.ScalarNode && v.node.ShortTag() == "!!null"
 }
 
-// kind is describe for a value that stands in place of a list or a mapping. Such a text may be a
+// kind is describe for a value that was given instead of a list or a mapping. Such a text may be a
 // whole command or a token. So only a short one is repeated, and none where a password is likely
 // (CFG-2.10).
 func (v value) kind() string {

@@ -40,7 +40,7 @@ func TestFailureSaysWhetherTheBaseHasItToo(t *testing.T) {
 			r.repo.Push("main", "ann")
 			main(r)
 		}, "too, with the same errors", true},
-		"its head has mended it": {func(r *rig) {
+		"its head has fixed it": {func(r *rig) {
 			main(r).Fail("Audit", oldFlaw)
 			r.repo.Push("main", "ann")
 			main(r).Pass()

@@ -60,7 +60,7 @@ func (f Failure) repeatTime(repeats int) time.Time {
 }
 
 // unattendedFailure reports whether a turn has failed, and the user has neither typed a prompt nor
-// resumed the conversation since. They may have mended the cause before doing so.
+// resumed the conversation since. They may have fixed the cause before doing so.
 func (f Facts) unattendedFailure() bool {
 	at := f.Failure.At.UnixMicro()
 	endedWellSince := f.Session.EndedByHook() && f.Session.Worked > at // the transcript may not have the answer yet
