@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strconv"
 	"strings"
 	"testing"
@@ -117,6 +118,7 @@ func (d desk) start(host, folder string, args ...string) *window {
 	}
 	d.must(w.process.Start())
 	d.Cleanup(w.kill)
+	awaitArguments(w.process.Process.Pid)
 	w.hook = Hook{
 		Auto: true, Recipes: []string{"github-ci"}, Process: w.process.Process.Pid, Input: agent.Input{Folder: folder}, Getenv: func(name string) string { return w.env[name] },
 		Inbox: func(_ context.Context, do func(*app.Inbox) error) error { return do(d.inbox) },
@@ -124,6 +126,16 @@ func (d desk) start(host, folder string, args ...string) *window {
 	w.hook.Host, _ = agent.Find(host)
 	w.show(rand.Text())
 	return w
+}
+
+// awaitArguments waits until Linux shows the arguments of a new process, by which a hook knows its
+// host. For a moment after the start it shows none.
+func awaitArguments(id int) {
+	for end := time.Now().Add(10 * time.Second); time.Now().Before(end); runtime.Gosched() {
+		if arguments, err := os.ReadFile("/proc/" + strconv.Itoa(id) + "/cmdline"); err != nil || len(arguments) > 0 {
+			return
+		}
+	}
 }
 
 // claude begins a session of Claude Code, and demands its name.
