@@ -9,8 +9,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// skipped is how many numbers a restore skips: more than were given since the backup.
-const skipped = 1_000_000
+// numbersSkippedAfterRestore is how many numbers a restore skips: more than were given since the backup.
+const numbersSkippedAfterRestore = 1_000_000
 
 // Inspect implements [storage.Operated].
 func (s *Store) Inspect(ctx context.Context) (storage.Server, error) { return s.db.Inspect(ctx) }
@@ -27,7 +27,7 @@ func (s *Store) AfterRestore(ctx context.Context, hold outbox.Hold) (held int64,
 		if err := t.Later("LOCK TABLE outbox_hold"); err != nil {
 			return err
 		}
-		err := t.Later("UPDATE counter SET commits = commits + $1, item = item + $1, pull = pull + $1, scheduled = scheduled + $1", skipped)
+		err := t.Later("UPDATE counter SET commits = commits + $1, item = item + $1, pull = pull + $1, scheduled = scheduled + $1", numbersSkippedAfterRestore)
 		if err != nil {
 			return err
 		}

@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/private"
 )
 
-type optimist = private.Offer[func(context.Context, optimistic.Publish) (id int64, tried bool, err error)]
+type optimisticOffer = private.Offer[func(context.Context, optimistic.Publish) (id int64, tried bool, err error)]
 
 // optimisticInsert does what insert_items and finish do, if the facts are as expected. It is a
 // statement after the one that takes the lock, so it sees all earlier commits. The arguments of the
@@ -32,18 +32,18 @@ INSERT INTO %[1]s.item (id, queue, seq, created, expires, key, payload)
 SELECT newest, $3, next_seq, $5, NULLIF($9::bigint, 0), $10, $11 FROM q RETURNING id`
 
 const (
-	noDedupe = `AND NOT EXISTS (SELECT FROM %[1]s.dedupe WHERE queue = $3 AND id = $12)
+	dedupeCondition = `AND NOT EXISTS (SELECT FROM %[1]s.dedupe WHERE queue = $3 AND id = $12)
     AND ((SELECT at FROM %[1]s.dedupe ORDER BY at LIMIT 1) < $13) IS NOT TRUE`
-	newDedupe = ", d AS (INSERT INTO %s.dedupe (queue, id, item, scheduled, at) SELECT $3, $12, item, 0, $5 FROM c)"
+	dedupeInsert = ", d AS (INSERT INTO %s.dedupe (queue, id, item, scheduled, at) SELECT $3, $12, item, 0, $5 FROM c)"
 )
 
-// maxOptimistic is the largest payload in bytes. A larger one would travel while others wait for the lock.
-const maxOptimistic = 32 << 10
+// maxOptimisticBytes is the largest payload in bytes. A larger one would travel while others wait for the lock.
+const maxOptimisticBytes = 32 << 10
 
 // publishOptimistically stores an item in one round trip (PG-6.6).
 func (s *Store) publishOptimistically(ctx context.Context, p optimistic.Publish) (id int64, tried bool, err error) {
 	item, schema := p.Item, s.db.Quoted()
-	if p.Store != any(s) || len(item.Payload) > maxOptimistic {
+	if p.Store != any(s) || len(item.Payload) > maxOptimisticBytes {
 		return 0, false, nil
 	}
 	args := []any{
@@ -52,11 +52,11 @@ func (s *Store) publishOptimistically(ctx context.Context, p optimistic.Publish)
 	}
 	var condition, write string
 	if p.Dedupe != "" {
-		condition, write = fmt.Sprintf(noDedupe, schema), fmt.Sprintf(newDedupe, schema)
+		condition, write = fmt.Sprintf(dedupeCondition, schema), fmt.Sprintf(dedupeInsert, schema)
 		args = append(args, p.Dedupe, item.CreatedAt-inbox.DedupeTTL)
 	}
-	return private.Of[oneshot.Func](s.db)(ctx, oneshot.Shot{
+	return private.Of[oneshot.Func](s.db)(ctx, oneshot.Statement{
 		Op: "write to", SQL: fmt.Sprintf(optimisticInsert, schema, condition, write), Args: args,
-		Again: fmt.Sprintf("SELECT id FROM %s.item WHERE queue = %s AND created = %d", schema, db.Quote(item.Queue), item.CreatedAt),
+		RecoverySQL: fmt.Sprintf("SELECT id FROM %s.item WHERE queue = %s AND created = %d", schema, db.Quote(item.Queue), item.CreatedAt),
 	})
 }

@@ -15,12 +15,12 @@ import (
 // lock of the inbox. It is made of the transaction's id and a count, far above the counter and still
 // exact in JSON. So open transactions never wait for each other.
 const (
-	firstForeign = 1 << 52
-	perForeign   = 1 << 20
-	nextForeign  = `
+	firstCallerNumber   = 1 << 52
+	numbersPerCallerTx  = 1 << 20
+	nextCallerNumberSQL = `
 SELECT floor(extract(epoch FROM clock_timestamp()))::bigint, txid_current() & 4294967295,
   set_config('tundish.messages', (COALESCE(NULLIF(current_setting('tundish.messages', true), ''), '0')::bigint + 1)::text, true)::bigint`
-	insertForeign = `
+	insertInCallerTxSQL = `
 WITH s AS (
   INSERT INTO %s.scheduled (number, queue, at, made, delayed, expires, dedupe, key, payload)
   VALUES ($1, $2, $3, $4, $5, $6, '', $7, $8) ON CONFLICT DO NOTHING RETURNING 1)
@@ -43,17 +43,17 @@ func (s *Store) ScheduleIn(
 	}
 	for { // a restored message may have the number
 		var now, transaction, count int64
-		if err := queryRow(ctx, nextForeign).Scan(&now, &transaction, &count); err != nil {
-			return 0, s.notScheduled(err)
+		if err := queryRow(ctx, nextCallerNumberSQL).Scan(&now, &transaction, &count); err != nil {
+			return 0, s.scheduleError(err)
 		}
 		m := message(now)
-		if err := checkForeign(m, count); err != nil {
+		if err := checkCallerMessage(m, count); err != nil {
 			return 0, err
 		}
-		number, stored := firstForeign+transaction*perForeign+count, false
-		row := queryRow(ctx, fmt.Sprintf(insertForeign, s.db.Quoted()), number, m.Queue, m.At, m.MadeAt, m.Delayed, m.ExpiresAt, m.Key, m.Payload)
+		number, stored := firstCallerNumber+transaction*numbersPerCallerTx+count, false
+		row := queryRow(ctx, fmt.Sprintf(insertInCallerTxSQL, s.db.Quoted()), number, m.Queue, m.At, m.MadeAt, m.Delayed, m.ExpiresAt, m.Key, m.Payload)
 		if err := row.Scan(&stored); err != nil {
-			return 0, s.notScheduled(err)
+			return 0, s.scheduleError(err)
 		}
 		if stored {
 			return number, nil
@@ -61,20 +61,20 @@ func (s *Store) ScheduleIn(
 	}
 }
 
-func checkForeign(m inbox.Scheduled, count int64) error {
+func checkCallerMessage(m inbox.Scheduled, count int64) error {
 	switch {
 	case m.Dedupe != "":
 		return &domain.Error{
 			Code: domain.Invalid, Text: fmt.Sprintf("the dedupe id %q cannot be used in your transaction, because other publishers would wait for it", m.Dedupe),
 			Remedy: "use a unique key in your own table",
 		}
-	case count >= perForeign:
-		return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("a transaction can publish at most %d messages", perForeign-1), Remedy: "split it"}
+	case count >= numbersPerCallerTx:
+		return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("a transaction can publish at most %d messages", numbersPerCallerTx-1), Remedy: "split it"}
 	}
 	return nil
 }
 
-func (s *Store) notScheduled(err error) error {
+func (s *Store) scheduleError(err error) error {
 	return &domain.Error{
 		Code: domain.IO, Text: "cannot publish in your transaction", Err: err,
 		Remedy: "it must be open, in the inbox's database, and allowed to write to the schema " + s.db.Quoted(),

@@ -19,10 +19,10 @@ import (
 // Store implements [storage.Store] and [storage.Outbox].
 type Store struct {
 	outbox.Store
-	optimist
-	db     *db.DB
-	asked  atomic.Pointer[inbox.Lookup] // by the last View; it is asked again with the next one
-	limits inbox.LimitsCache
+	optimisticOffer
+	db         *db.DB
+	lastLookup atomic.Pointer[inbox.Lookup] // by the last View; it is asked again with the next one
+	limits     inbox.LimitsCache
 
 	created atomic.Bool // ScheduleIn has made sure that the tables exist
 }
@@ -41,7 +41,7 @@ func Open(address string) (*Store, error) {
 		return nil, err
 	}
 	s := &Store{Store: outbox.New(d), db: d}
-	s.optimist = private.New(s.publishOptimistically)
+	s.optimisticOffer = private.New(s.publishOptimistically)
 	return s, nil
 }
 
@@ -86,12 +86,12 @@ func (s *Store) Update(ctx context.Context, fn func(storage.Writer) error) error
 
 // ViewArchive implements [storage.Archive].
 func (s *Store) ViewArchive(ctx context.Context, fn func(storage.ArchiveReader) error) error {
-	asked, err := inbox.View(ctx, s.db, s.asked.Load(), func(r inbox.Reader) error { return fn(r) })
-	s.asked.Store(asked)
+	lookup, err := inbox.View(ctx, s.db, s.lastLookup.Load(), func(r inbox.Reader) error { return fn(r) })
+	s.lastLookup.Store(lookup)
 	return err
 }
 
 // UpdateArchive implements [storage.Archive].
 func (s *Store) UpdateArchive(ctx context.Context, fn func(storage.ArchiveWriter) error) error {
-	return inbox.Update(ctx, s.db, s.asked.Load(), &s.limits, func(w inbox.Writer) error { return fn(unwrapped.Offer(ctx, w)) })
+	return inbox.Update(ctx, s.db, s.lastLookup.Load(), &s.limits, func(w inbox.Writer) error { return fn(unwrapped.Offer(ctx, w)) })
 }

@@ -19,9 +19,9 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// maxSchema is the longest name in bytes. PostgreSQL cuts longer ones, so that two
+// maxSchemaBytes is the longest name in bytes. PostgreSQL cuts longer ones, so that two
 // inboxes could meet in one schema (PG-12).
-const maxSchema = 63
+const maxSchemaBytes = 63
 
 // connectTimeout is how long a server may take to accept a connection (PG-4).
 const connectTimeout = 10 * time.Second
@@ -32,15 +32,15 @@ type location struct {
 	schema string
 	label  string // for messages: without user and password (PG-13)
 
-	text     string
-	passfile passfile
-	password func() string // goes before libpq's places; optional
-	named    bool          // somebody has chosen the user
+	address    string
+	passfile   passfile
+	password   func() string // goes before libpq's places; optional
+	userChosen bool          // somebody has chosen the user
 }
 
-// parse reads an address such as postgres://host/database?schema=team. Everything else in
+// parseAddress reads an address such as postgres://host/database?schema=team. Everything else in
 // it, in the environment, in service files and in password files is as in libpq.
-func parse(text string) (*location, error) {
+func parseAddress(text string) (*location, error) {
 	if err := address.Check(text); err != nil {
 		return nil, err
 	}
@@ -50,31 +50,31 @@ func parse(text string) (*location, error) {
 	}
 	u, err := url.Parse(rest)
 	if err != nil {
-		return nil, unusable("the address of the database cannot be read", "write postgres://HOST/DATABASE?schema=NAME")
+		return nil, invalidAddress("the address of the database cannot be read", "write postgres://HOST/DATABASE?schema=NAME")
 	}
 	query, err := readParameters(u.RawQuery)
 	if err != nil {
 		return nil, err
 	}
-	at := &location{schema: schema, label: address.Label(text), text: text, passfile: findPassfile(query)}
-	at.named = u.User != nil || query.Has("user") || query.Has("service") || os.Getenv("PGUSER")+os.Getenv("PGSERVICE") != ""
-	at.passfile.choose(query)
-	at.config, err = parseConfig(*u, query)
-	return at, err
+	loc := &location{schema: schema, label: address.Label(text), address: text, passfile: findPassfile(query)}
+	loc.userChosen = u.User != nil || query.Has("user") || query.Has("service") || os.Getenv("PGUSER")+os.Getenv("PGSERVICE") != ""
+	loc.passfile.addToQuery(query)
+	loc.config, err = parseConfig(*u, query)
+	return loc, err
 }
 
 func checkSchema(name string) error {
 	const remedy = "name another one with ?schema=NAME"
 	switch {
-	case len(name) > maxSchema:
-		return unusable(fmt.Sprintf("the name of the schema %q has %d bytes, and PostgreSQL keeps %d", domain.Shorten(name), len(name), maxSchema), remedy)
+	case len(name) > maxSchemaBytes:
+		return invalidAddress(fmt.Sprintf("the name of the schema %q has %d bytes, and PostgreSQL keeps %d", domain.Shorten(name), len(name), maxSchemaBytes), remedy)
 	case strings.ContainsRune(name, 0), strings.HasPrefix(name, "pg_"), name == "information_schema":
-		return unusable(fmt.Sprintf("the schema %q belongs to PostgreSQL", name), remedy)
+		return invalidAddress(fmt.Sprintf("the schema %q belongs to PostgreSQL", name), remedy)
 	}
 	return nil
 }
 
-func unusable(text, remedy string) error {
+func invalidAddress(text, remedy string) error {
 	return &domain.Error{Code: domain.Invalid, Text: text, Remedy: remedy}
 }
 
@@ -85,19 +85,19 @@ func parseConfig(u url.URL, query url.Values) (*pgx.ConnConfig, error) {
 		u.RawQuery = encodeParameters(query)
 		config, err := pgx.ParseConfig(u.String())
 		if file, ok := errors.AsType[*fs.PathError](err); ok {
-			return nil, unusable(fmt.Sprintf("the address of the database cannot be used: %s: %v", win.Quote(file.Path), file.Err), "correct that path in the address or in the PG… variable")
+			return nil, invalidAddress(fmt.Sprintf("the address of the database cannot be used: %s: %v", win.Quote(file.Path), file.Err), "correct that path in the address or in the PG… variable")
 		}
 		if err != nil { // its text may have the user's name
-			return nil, unusable("the address of the database cannot be used", "check its host, its port, its parameters, and the files that it and the PG… variables name")
+			return nil, invalidAddress("the address of the database cannot be used", "check its host, its port, its parameters, and the files that it and the PG… variables name")
 		}
-		return config, applyRest(config)
+		return config, applyRemainingParameters(config)
 	}
 	config, err := read()
 	if err != nil {
 		return nil, err
 	}
-	chosen := query.Has("sslmode") || os.Getenv("PGSSLMODE") != ""
-	if !chosen && prefers(config) {
+	modeChosen := query.Has("sslmode") || os.Getenv("PGSSLMODE") != ""
+	if !modeChosen && prefersTLSToRemoteHost(config) {
 		query.Set("sslmode", "verify-full")
 		if config, err = read(); err != nil {
 			return nil, err
@@ -115,21 +115,21 @@ func parseConfig(u url.URL, query url.Values) (*pgx.ConnConfig, error) {
 	return config, nil
 }
 
-// prefers reports whether a configuration has libpq's default for a server on another
+// prefersTLSToRemoteHost reports whether a configuration has libpq's default for a server on another
 // machine: TLS if the server offers it, without a look at its certificate.
-func prefers(config *pgx.ConnConfig) bool {
-	before := pgconn.FallbackConfig{Host: config.Host, Port: config.Port, TLSConfig: config.TLSConfig}
+func prefersTLSToRemoteHost(config *pgx.ConnConfig) bool {
+	previous := pgconn.FallbackConfig{Host: config.Host, Port: config.Port, TLSConfig: config.TLSConfig}
 	for _, next := range config.Fallbacks {
-		again := next.Host == before.Host && next.Port == before.Port
-		if again && before.TLSConfig != nil && next.TLSConfig == nil && !local(next.Host) {
+		sameServer := next.Host == previous.Host && next.Port == previous.Port
+		if sameServer && previous.TLSConfig != nil && next.TLSConfig == nil && !isLocalHost(next.Host) {
 			return true
 		}
-		before = *next
+		previous = *next
 	}
 	return false
 }
 
-func local(host string) bool {
+func isLocalHost(host string) bool {
 	ip, err := netip.ParseAddr(host)
 	return filepath.IsAbs(host) || host == "localhost" || err == nil && ip.IsLoopback()
 }

@@ -18,7 +18,7 @@ func TestPG13_TLS(t *testing.T) {
 		"postgres://localhost,127.0.0.1/mail":                     {true, false, true},
 		"postgres://db.example/mail?host=db.example&schema=a%20b": {true, true, false},
 	} {
-		at, err := parse(text)
+		at, err := parseAddress(text)
 		if err != nil {
 			t.Errorf("%s: %v", text, err)
 			continue
@@ -39,7 +39,7 @@ func TestPG13_TLS(t *testing.T) {
 // Rules: PG-13.3
 func TestPG13_TLSOfLaterHosts(t *testing.T) {
 	for _, text := range []string{"postgres://localhost,db.example/mail", "postgres:///mail?host=/run/postgresql,db.example"} {
-		at, err := parse(text)
+		at, err := parseAddress(text)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -19,29 +19,29 @@ import (
 
 // DB is one schema of a database. It is safe for concurrent use.
 type DB struct {
-	shooter
-	at         *location
-	migrations []string
-	clock      *ports.ServerClock
-	trips      atomic.Int64
-	distant    atomic.Bool
-	pooled     atomic.Bool   // a pooler was found, so nothing is prepared
-	writers    chan struct{} // has one token for each transaction that writes
+	oneShotOffer
+	location     *location
+	migrations   []string
+	clock        *ports.ServerClock
+	trips        atomic.Int64
+	distant      atomic.Bool
+	behindPooler atomic.Bool   // a pooler was found, so nothing is prepared
+	writerSlots  chan struct{} // has one token for each transaction that writes
 
 	mu     sync.Mutex
-	idle   []*link
+	idle   []*connection
 	closed bool
 }
 
 // Open prepares a schema. It connects to nothing yet. Each migration is a script that makes
 // the next version of the tables, the first one from an empty schema.
 func Open(text string, migrations []string) (*DB, error) {
-	at, err := parse(text)
+	loc, err := parseAddress(text)
 	if err != nil {
 		return nil, err
 	}
-	db := &DB{at: at, migrations: migrations, clock: ports.NewServerClock(), writers: make(chan struct{}, maxWriters)}
-	db.shooter = private.New[oneshot.Func](db.shoot)
+	db := &DB{location: loc, migrations: migrations, clock: ports.NewServerClock(), writerSlots: make(chan struct{}, maxWriters)}
+	db.oneShotOffer = private.New[oneshot.Func](db.execOneShot)
 	return db, nil
 }
 
@@ -59,8 +59,8 @@ func (db *DB) Close() error {
 		return storage.ErrClosed
 	}
 	db.closed = true
-	for _, l := range db.idle {
-		l.close()
+	for _, conn := range db.idle {
+		conn.close()
 	}
 	db.idle = nil
 	return nil
@@ -95,41 +95,41 @@ func (db *DB) View(ctx context.Context, p Purpose, fn func(*Tx) error) error {
 	if err := fn(t); err != nil {
 		return err
 	}
-	return t.failed()
+	return t.failure()
 }
 
 // maxWriters is how many transactions of a store write at the same time. Each has a
 // connection, and a server has about a hundred for all.
 const maxWriters = 10
 
-// enter waits until one more transaction may write, as long as for a lock.
-func (db *DB) enter(ctx context.Context, op string) error {
-	late := time.NewTimer(lockWait)
-	defer late.Stop()
+// acquireWriterSlot waits until one more transaction may write, as long as for a lock.
+func (db *DB) acquireWriterSlot(ctx context.Context, op string) error {
+	timeout := time.NewTimer(lockWait)
+	defer timeout.Stop()
 	select {
-	case db.writers <- struct{}{}:
+	case db.writerSlots <- struct{}{}:
 		return nil
 	case <-ctx.Done():
-		return db.ended(ctx, op)
-	case <-late.C:
-		return db.fail(ctx, op, &pgconn.PgError{Code: lockTimeout})
+		return db.deadlineError(ctx, op)
+	case <-timeout.C:
+		return db.describeError(ctx, op, &pgconn.PgError{Code: codeLockTimeout})
 	}
 }
 
 // Update runs fn exactly once, with the locks of the purpose, and commits if fn returns nil
 // (PG-2). It creates the schema if it is missing.
 func (db *DB) Update(ctx context.Context, p Purpose, fn func(*Tx) error) error {
-	if err := db.enter(ctx, p.Op); err != nil {
+	if err := db.acquireWriterSlot(ctx, p.Op); err != nil {
 		return err
 	}
-	defer func() { <-db.writers }()
+	defer func() { <-db.writerSlots }()
 	t, err := db.begin(ctx, p)
 	if err == nil && t == nil && !p.Keeps {
 		if err = db.migrate(ctx); err == nil {
 			t, err = db.begin(ctx, p)
 		}
 		if err == nil && t == nil {
-			err = &domain.Error{Code: domain.IO, Text: "the inbox at " + db.at.label + " was removed meanwhile, and nothing was stored", Remedy: "try again"}
+			err = &domain.Error{Code: domain.IO, Text: "the inbox at " + db.location.label + " was removed meanwhile, and nothing was stored", Remedy: "try again"}
 		}
 	}
 	if err != nil || t == nil {

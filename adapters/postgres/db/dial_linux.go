@@ -16,7 +16,7 @@ func limitRetransmission(network, _ string, conn syscall.RawConn) error {
 	}
 	var err error
 	if failed := conn.Control(func(fd uintptr) {
-		err = syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, tcpUserTimeout, int(silence.Milliseconds()))
+		err = syscall.SetsockoptInt(int(fd), syscall.IPPROTO_TCP, tcpUserTimeout, int(responseTimeout.Milliseconds()))
 	}); failed != nil {
 		return failed
 	}

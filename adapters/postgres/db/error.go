@@ -17,24 +17,24 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// over reports whether ctx has ended by the clock. Timers may fire a little later, and
+// contextDone reports whether ctx has ended by the clock. Timers may fire a little later, and
 // another one with the same end earlier.
-func over(ctx context.Context) bool {
+func contextDone(ctx context.Context) bool {
 	if end, ok := ctx.Deadline(); ok && !time.Now().Before(end) {
 		<-ctx.Done()
 	}
 	return ctx.Err() != nil
 }
 
-// ended returns the error of a transaction whose context has ended.
-func (db *DB) ended(ctx context.Context, op string) error {
+// deadlineError returns the error of a transaction whose context has ended.
+func (db *DB) deadlineError(ctx context.Context, op string) error {
 	return &domain.Error{
-		Code: domain.Deadline, Text: fmt.Sprintf("cannot %s the inbox at %s in the time given", op, db.at.label), Err: context.Cause(ctx),
+		Code: domain.Deadline, Text: fmt.Sprintf("cannot %s the inbox at %s in the time given", op, db.location.label), Err: context.Cause(ctx),
 	}
 }
 
-// lockTimeout is the code of a wait for a lock that took too long.
-const lockTimeout = "55P03"
+// codeLockTimeout is the code of a wait for a lock that took too long.
+const codeLockTimeout = "55P03"
 
 // hasCode reports whether an error is from the server and has one of these codes.
 func hasCode(err error, codes ...string) bool {
@@ -42,53 +42,53 @@ func hasCode(err error, codes ...string) bool {
 	return errors.As(err, &e) && slices.Contains(codes, e.Code)
 }
 
-// answered reports whether the server has refused a statement, and goes on with the
+// isStatementError reports whether the server has refused a statement, and goes on with the
 // connection.
-func answered(err error) bool {
+func isStatementError(err error) bool {
 	var e *pgconn.PgError
 	return errors.As(err, &e) && e.SeverityUnlocalized == "ERROR"
 }
 
-// acceptsSoon reports whether a server will soon take a connection that it has refused.
-func acceptsSoon(err error) bool { return hasCode(err, "57P03", "53300") }
+// isTemporaryRefusal reports whether a server will soon take a connection that it has refused.
+func isTemporaryRefusal(err error) bool { return hasCode(err, "57P03", "53300") }
 
-// missing reports whether a statement has found no table or no function.
-func missing(err error) bool { return hasCode(err, "42P01", "42883", "3F000") }
+// isMissingObject reports whether a statement has found no table or no function.
+func isMissingObject(err error) bool { return hasCode(err, "42P01", "42883", "3F000") }
 
-// idleTimeout reports whether the server has ended an idle transaction. It has not seen
+// isIdleTimeout reports whether the server has ended an idle transaction. It has not seen
 // what was sent later.
-func idleTimeout(err error) bool { return hasCode(err, "25P03") }
+func isIdleTimeout(err error) bool { return hasCode(err, "25P03") }
 
 // problem describes an error: its code, what is wrong, and what to do.
 type problem struct {
-	code         domain.Code
-	what, remedy string
+	code          domain.Code
+	cause, remedy string
 }
 
-// fail describes an error of the server or of the connection in one line. It never has the
+// describeError describes an error of the server or of the connection in one line. It never has the
 // name or the password of the user (PG-13), which the texts of pgx have. If the context has
 // ended, that is the reason.
-func (db *DB) fail(ctx context.Context, op string, err error) error {
+func (db *DB) describeError(ctx context.Context, op string, err error) error {
 	var known *domain.Error
 	if err == nil || errors.As(err, &known) {
 		return err
 	}
-	var e *pgconn.PgError
-	isServer := errors.As(err, &e)
-	if over(ctx) || isServer && e.Code == lockTimeout && endsSoon(ctx) {
-		return db.ended(ctx, op)
+	var serverErr *pgconn.PgError
+	fromServer := errors.As(err, &serverErr)
+	if contextDone(ctx) || fromServer && serverErr.Code == codeLockTimeout && awaitImminentDeadline(ctx) {
+		return db.deadlineError(ctx, op)
 	}
 	p := connectionProblem(err)
-	if isServer {
-		p = db.serverProblem(e)
+	if fromServer {
+		p = db.serverProblem(serverErr)
 	}
-	return &domain.Error{Code: p.code, Text: fmt.Sprintf("cannot %s the inbox at %s: %s", op, db.at.label, p.what), Remedy: p.remedy}
+	return &domain.Error{Code: p.code, Text: fmt.Sprintf("cannot %s the inbox at %s: %s", op, db.location.label, p.cause), Remedy: p.remedy}
 }
 
-// endsSoon reports whether the server gave up a lock because the context ends, and waits
+// awaitImminentDeadline reports whether the server gave up a lock because the context ends, and waits
 // for that.
-func endsSoon(ctx context.Context) bool {
-	if _, ok := ctx.Deadline(); !ok || lockTimeoutFor(ctx) > early {
+func awaitImminentDeadline(ctx context.Context) bool {
+	if _, ok := ctx.Deadline(); !ok || lockTimeoutFor(ctx) > lockWaitMargin {
 		return false
 	}
 	<-ctx.Done()
@@ -98,10 +98,10 @@ func endsSoon(ctx context.Context) bool {
 func (db *DB) serverProblem(e *pgconn.PgError) problem {
 	switch e.Code {
 	case "28P01":
-		return db.at.passwordProblem()
+		return db.location.passwordProblem()
 	case "28000":
 		return problem{domain.Denied, "the server does not accept the user or the password", "name the user in the address, and put the password into the file that PGPASSFILE names"}
-	case badOptions:
+	case codeBadOptions:
 		return problem{domain.Invalid, "the server refuses a setting: " + db.redact(e.Message), "correct or remove options in the address, or PGOPTIONS"}
 	case "XX001", "XX002":
 		return problem{domain.Corrupt, db.redact(e.Message), "look at the server's log"}
@@ -113,9 +113,9 @@ func (db *DB) serverProblem(e *pgconn.PgError) problem {
 		return problem{domain.ReadOnly, "the server is read-only", "name the primary server, or wait until it is one"}
 	case "53100":
 		return problem{domain.Full, "the server's disk is full", "free space on it"}
-	case lockTimeout, "40P01":
+	case codeLockTimeout, "40P01":
 		return problem{domain.Busy, "others kept it locked", "try again"}
-	case noStatement, sameStatement:
+	case codeMissingStatement, codeDuplicateStatement:
 		return problem{domain.IO, "a pooler has mixed up prepared statements, so no more are used", "try again"}
 	case "22012":
 		return problem{domain.NotFound, "what the change belongs to does not exist", ""}
@@ -140,7 +140,7 @@ func (db *DB) serverProblem(e *pgconn.PgError) problem {
 
 // redact removes the user's name from a text of the server, which has it in quotes.
 func (db *DB) redact(text string) string {
-	return strings.ReplaceAll(text, `"`+db.at.config.User+`"`, "…")
+	return strings.ReplaceAll(text, `"`+db.location.config.User+`"`, "…")
 }
 
 func connectionProblem(err error) problem {

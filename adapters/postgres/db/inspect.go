@@ -22,8 +22,8 @@ SELECT current_setting('server_version'), (extract(epoch FROM clock_timestamp())
   (SELECT count(*) FROM pg_stat_activity WHERE %[2]s), coalesce((SELECT max(extract(epoch FROM clock_timestamp() - xact_start))::bigint FROM pg_stat_activity WHERE %[2]s), 0),
   (NOT pg_has_role('pg_read_all_stats', 'USAGE'))::int`
 
-// old selects the transactions of others whose snapshot is older than five seconds.
-const old = `backend_xmin IS NOT NULL AND pid <> pg_backend_pid() AND xact_start < clock_timestamp() - interval '5 seconds'`
+// oldSnapshots selects the transactions of others whose snapshot is older than five seconds.
+const oldSnapshots = `backend_xmin IS NOT NULL AND pid <> pg_backend_pid() AND xact_start < clock_timestamp() - interval '5 seconds'`
 
 const inspectTables = `
 SELECT relname, pg_total_relation_size(relid), n_live_tup, n_dead_tup FROM pg_stat_all_tables
@@ -31,25 +31,25 @@ WHERE schemaname = %s ORDER BY 2 DESC, 1`
 
 // Inspect implements [storage.Operated].
 func (db *DB) Inspect(ctx context.Context) (s storage.Server, err error) {
-	schema := Quote(db.at.schema)
-	l, _, err := db.start(ctx, "SELECT") // so that the answer tells the time
-	if l != nil {
-		defer db.end(l)
+	schema := Quote(db.location.schema)
+	conn, _, err := db.start(ctx, "SELECT") // so that the answer tells the time
+	if conn != nil {
+		defer db.rollbackAndRelease(conn)
 	}
 	if err != nil {
-		return s, db.fail(ctx, "inspect", err)
+		return s, db.describeError(ctx, "inspect", err)
 	}
 	begun := time.Now()
-	results, err := db.run(ctx, l, silence, fmt.Sprintf(inspectServer, schema, old)+";"+fmt.Sprintf(inspectTables, schema))
+	results, err := db.run(ctx, conn, responseTimeout, fmt.Sprintf(inspectServer, schema, oldSnapshots)+";"+fmt.Sprintf(inspectTables, schema))
 	if err != nil {
-		return s, db.fail(ctx, "inspect", err)
+		return s, db.describeError(ctx, "inspect", err)
 	}
 	middle := begun.Add(time.Since(begun) / 2)
 	row := results[0][0]
-	_, encrypted := l.PgConn().Conn().(*tls.Conn)
+	_, encrypted := conn.PgConn().Conn().(*tls.Conn)
 	s = storage.Server{
-		Version: row.Text(0), Ahead: time.UnixMicro(row.Int(1)).Sub(middle), Private: encrypted || local(db.at.config.Host), Usable: row.Int(2) == 1,
-		Readers: row.Int(3), Oldest: time.Duration(row.Int(4)) * time.Second, Hidden: row.Int(5) == 1, Roles: db.roles(),
+		Version: row.Text(0), Ahead: time.UnixMicro(row.Int(1)).Sub(middle), Private: encrypted || isLocalHost(db.location.config.Host), Usable: row.Int(2) == 1,
+		Readers: row.Int(3), Oldest: time.Duration(row.Int(4)) * time.Second, Hidden: row.Int(5) == 1, Roles: db.roleStatements(),
 	}
 	for _, row := range results[1] {
 		s.Tables = append(s.Tables, storage.Table{Name: row.Text(0), Bytes: row.Int(1), Rows: row.Int(2), Dead: row.Int(3)})
@@ -57,11 +57,11 @@ func (db *DB) Inspect(ctx context.Context) (s storage.Server, err error) {
 	return s, nil
 }
 
-// roles returns the SQL for the two roles of a schema. If its name is too long, they get that
+// roleStatements returns the SQL for the two roles of a schema. If its name is too long, they get that
 // of the default schema.
-func (db *DB) roles() []string {
-	name := db.at.schema
-	if len(name) > maxSchema-len("_member") {
+func (db *DB) roleStatements() []string {
+	name := db.location.schema
+	if len(name) > maxSchemaBytes-len("_member") {
 		name = "tundish"
 	}
 	owner, member := pgx.Identifier{name + "_owner"}.Sanitize(), pgx.Identifier{name + "_member"}.Sanitize()

@@ -12,37 +12,37 @@ import (
 // commit, which then returns its error (PG-6). It copies slices of bytes and of ids, because
 // callers may use them again.
 func (t *Tx) Later(query string, args ...any) error {
-	return t.queue(args, func() { t.later.Queue(query, args...) })
+	return t.queue(args, func() { t.queued.Queue(query, args...) })
 }
 
 // Call is Later for a function of the schema.
 func (t *Tx) Call(function string, args ...any) error {
-	return t.queue(args, func() { t.call(function, args) })
+	return t.queue(args, func() { t.queueCall(function, args) })
 }
 
 // queue adds to the queue, after it has copied what callers may use again.
 func (t *Tx) queue(args []any, add func()) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if err := t.ready(); err != nil {
+	if err := t.failureLocked(); err != nil {
 		return err
 	}
 	for i, arg := range args {
 		switch b := arg.(type) {
 		case []byte:
 			args[i] = bytes.Clone(b)
-			t.size += len(b)
+			t.queuedBytes += len(b)
 		case []int64:
 			args[i] = slices.Clone(b)
 		case [][]byte:
 			for _, one := range b {
-				t.size += len(one)
+				t.queuedBytes += len(one)
 			}
 		}
 	}
 	add()
 	t.changed = true
-	if t.size += perWrite; t.later.Len() >= maxLater {
+	if t.queuedBytes += bytesPerStatement; t.queued.Len() >= maxQueuedStatements {
 		return t.flush()
 	}
 	return nil
@@ -51,16 +51,16 @@ func (t *Tx) queue(args []any, add func()) error {
 // An import makes many writes. So many of them wait at most, and each counts like so many
 // bytes of payload.
 const (
-	maxLater = 1000
-	perWrite = 4 << 10
+	maxQueuedStatements = 1000
+	bytesPerStatement   = 4 << 10
 )
 
 // flush sends the queue, or says that this process lives if there is none.
 func (t *Tx) flush() error {
-	t.later.Queue("SELECT")
-	err := t.send(t.ctx, silence, 1, func(results pgx.BatchResults) error { _, err := results.Exec(); return err })
+	t.queued.Queue("SELECT")
+	err := t.send(t.ctx, responseTimeout, 1, func(results pgx.BatchResults) error { _, err := results.Exec(); return err })
 	if err != nil {
-		t.err = t.db.fail(t.ctx, t.op, err)
+		t.err = t.db.describeError(t.ctx, t.op, err)
 	}
 	return t.err
 }
@@ -68,30 +68,30 @@ func (t *Tx) flush() error {
 // Finally says which function stores the token of the commit, its first argument. It makes the
 // transaction one that changes something.
 func (t *Tx) Finally(function string, args ...any) {
-	t.final = func(token int64) { t.call(function, append([]any{token}, args...)) }
+	t.storeToken = func(token int64) { t.queueCall(function, append([]any{token}, args...)) }
 	t.changed = true
 }
 
-// maxArgs is how many arguments a statement has before the next call gets one of its own.
-const maxArgs = 100
+// maxCallArgs is how many arguments a statement has before the next call gets one of its own.
+const maxCallArgs = 100
 
-// call queues a call. Neighbours share a statement, which runs them in their order, because
+// queueCall queues a call. Neighbours share a statement, which runs them in their order, because
 // each statement costs the server more than a call.
-func (t *Tx) call(function string, args []any) {
-	last := len(t.later.QueuedQueries) - 1
-	if last < 0 || t.later.QueuedQueries[last] != t.calls || len(t.calls.Arguments) > maxArgs {
-		t.calls = t.later.Queue("SELECT " + function + "(")
+func (t *Tx) queueCall(function string, args []any) {
+	last := len(t.queued.QueuedQueries) - 1
+	if last < 0 || t.queued.QueuedQueries[last] != t.lastCall || len(t.lastCall.Arguments) > maxCallArgs {
+		t.lastCall = t.queued.Queue("SELECT " + function + "(")
 	} else {
-		t.calls.SQL += ", " + function + "("
+		t.lastCall.SQL += ", " + function + "("
 	}
 	for i, arg := range args {
 		if i > 0 {
-			t.calls.SQL += ", "
+			t.lastCall.SQL += ", "
 		}
-		t.calls.Arguments = append(t.calls.Arguments, arg)
-		t.calls.SQL += fmt.Sprintf("$%d", len(t.calls.Arguments))
+		t.lastCall.Arguments = append(t.lastCall.Arguments, arg)
+		t.lastCall.SQL += fmt.Sprintf("$%d", len(t.lastCall.Arguments))
 	}
-	t.calls.SQL += ")"
+	t.lastCall.SQL += ")"
 }
 
 // FailIfNone turns a write into one that fails if it has found no row, so that it can be sent

@@ -13,8 +13,8 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// applied are the parameters of libpq that have their usual effect.
-func applied() []string {
+// appliedParameters are the parameters of libpq that have their usual effect.
+func appliedParameters() []string {
 	return []string{
 		"host", "port", "user", "dbname", "passfile", "service", "servicefile", "connect_timeout", "application_name", "options",
 		"ssl", "sslmode", "sslrootcert", "sslcert", "sslcertmode", "sslkey", "sslsni", "sslnegotiation", minTLS, maxTLS, "gssencmode",
@@ -22,9 +22,9 @@ func applied() []string {
 	}
 }
 
-// ignored are the parameters of libpq for what the store decides by itself. None of them makes
+// ignoredParameters are the parameters of libpq for what the store decides by itself. None of them makes
 // a connection safer.
-func ignored() []string {
+func ignoredParameters() []string {
 	return []string{
 		"keepalives", "keepalives_idle", "keepalives_interval", "keepalives_count", "tcp_user_timeout",
 		"client_encoding", "fallback_application_name", "load_balance_hosts", "sslcompression",
@@ -38,11 +38,11 @@ const minTLS, maxTLS = "ssl_min_protocol_version", "ssl_max_protocol_version"
 func readParameters(raw string) (url.Values, error) {
 	query, err := url.ParseQuery(strings.NewReplacer("+", "%2B", ";", "%3B").Replace(raw))
 	if err != nil {
-		return nil, unusable("the parameters in the address of the database cannot be read", "write %25 for a percent sign")
+		return nil, invalidAddress("the parameters in the address of the database cannot be read", "write %25 for a percent sign")
 	}
 	for _, name := range slices.Sorted(maps.Keys(query)) {
-		if !slices.Contains(applied(), name) && !slices.Contains(ignored(), name) {
-			return nil, unusable(fmt.Sprintf("the address of the database has the unknown parameter %q", domain.Shorten(name)),
+		if !slices.Contains(appliedParameters(), name) && !slices.Contains(ignoredParameters(), name) {
+			return nil, invalidAddress(fmt.Sprintf("the address of the database has the unknown parameter %q", domain.Shorten(name)),
 				"correct it or take it out; tundish docs how-to-team lists those that tundish supports")
 		}
 	}
@@ -53,22 +53,22 @@ func encodeParameters(query url.Values) string {
 	return strings.ReplaceAll(query.Encode(), "+", "%20")
 }
 
-// applyRest deals with the parameters that pgx does not know and would send to the server.
+// applyRemainingParameters deals with the parameters that pgx does not know and would send to the server.
 // They may also come from a service file.
-func applyRest(config *pgx.ConnConfig) error {
+func applyRemainingParameters(config *pgx.ConnConfig) error {
 	rest := config.RuntimeParams
 	if mode := rest["gssencmode"]; mode != "" && mode != "disable" && mode != "prefer" {
-		return unusable(fmt.Sprintf("gssencmode is %q, and tundish cannot encrypt with GSSAPI", domain.Shorten(mode)), "take it out, and use TLS")
+		return invalidAddress(fmt.Sprintf("gssencmode is %q, and tundish cannot encrypt with GSSAPI", domain.Shorten(mode)), "take it out, and use TLS")
 	}
 	if value, ok := rest["ssl"]; ok { // pgx has taken ssl=true
-		return unusable(fmt.Sprintf("ssl is %q, and can only be true", domain.Shorten(value)), "use sslmode instead")
+		return invalidAddress(fmt.Sprintf("ssl is %q, and can only be true", domain.Shorten(value)), "use sslmode instead")
 	}
 	versions := map[string]uint16{"": 0, "tlsv1": tls.VersionTLS10, "tlsv1.1": tls.VersionTLS11, "tlsv1.2": tls.VersionTLS12, "tlsv1.3": tls.VersionTLS13}
 	lowest, knownLowest := versions[strings.ToLower(rest[minTLS])]
 	highest, knownHighest := versions[strings.ToLower(rest[maxTLS])]
 	lowest = max(lowest, tls.VersionTLS12)
 	if !knownLowest || !knownHighest || highest != 0 && highest < lowest {
-		return unusable(fmt.Sprintf("%s %q and %s %q allow no version of TLS", minTLS, domain.Shorten(rest[minTLS]), maxTLS, domain.Shorten(rest[maxTLS])),
+		return invalidAddress(fmt.Sprintf("%s %q and %s %q allow no version of TLS", minTLS, domain.Shorten(rest[minTLS]), maxTLS, domain.Shorten(rest[maxTLS])),
 			"use TLSv1.2 or TLSv1.3")
 	}
 	limit := func(c *tls.Config) {
@@ -80,7 +80,7 @@ func applyRest(config *pgx.ConnConfig) error {
 	for _, host := range config.Fallbacks {
 		limit(host.TLSConfig)
 	}
-	for _, name := range append(ignored(), "gssencmode", minTLS, maxTLS) {
+	for _, name := range append(ignoredParameters(), "gssencmode", minTLS, maxTLS) {
 		delete(rest, name)
 	}
 	return nil

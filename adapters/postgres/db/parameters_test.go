@@ -21,7 +21,7 @@ func TestPG13_Parameters(t *testing.T) {
 	const server = "postgres://db.example,other.example/mail?ssl_min_protocol_version=TLSv1.3"
 	encoded := strings.ReplaceAll(file, " ", "%20")
 	for _, text := range []string{server, server + "&passfile=" + encoded} {
-		at, err := parse(text)
+		at, err := parseAddress(text)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -29,7 +29,7 @@ func TestPG13_Parameters(t *testing.T) {
 			t.Errorf("%s gives %+v", text, c)
 		}
 	}
-	if _, err := parse(server + "&sslrootcert=" + encoded + ".crt"); err == nil || !strings.Contains(err.Error(), file+".crt") {
+	if _, err := parseAddress(server + "&sslrootcert=" + encoded + ".crt"); err == nil || !strings.Contains(err.Error(), file+".crt") {
 		t.Errorf("a missing certificate: %v", err)
 	}
 }

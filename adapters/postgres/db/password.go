@@ -44,8 +44,8 @@ func findPassfile(query url.Values) passfile {
 	return f
 }
 
-// choose lets pgx read the file, or none.
-func (f passfile) choose(query url.Values) {
+// addToQuery lets pgx read the file, or none.
+func (f passfile) addToQuery(query url.Values) {
 	if f.exposed {
 		query.Set("passfile", os.DevNull)
 	} else if f.path != "" {
@@ -54,37 +54,37 @@ func (f passfile) choose(query url.Values) {
 }
 
 // UsePassword sets what is asked for the password of each connection. Call it before all else.
-func (db *DB) UsePassword(password func() string) { db.at.password = password }
+func (db *DB) UsePassword(password func() string) { db.location.password = password }
 
-func (at *location) givenPassword() string {
-	if at.password == nil {
+func (loc *location) passwordFromCallback() string {
+	if loc.password == nil {
 		return ""
 	}
-	return at.password()
+	return loc.password()
 }
 
 // passwordProblem says what is known when the server does not accept the password.
-func (at *location) passwordProblem() problem {
-	host := at.config.Host
-	if network, _ := pgconn.NetworkAddress(host, at.config.Port); network == "unix" {
+func (loc *location) passwordProblem() problem {
+	host := loc.config.Host
+	if network, _ := pgconn.NetworkAddress(host, loc.config.Port); network == "unix" {
 		host = "localhost"
 	}
-	place, file := fmt.Sprintf("%s:%d:%s", host, at.config.Port, at.config.Database), at.passfile
-	what, remedy := "there is no line for "+place+" and the user in "+file.name, "add it, or correct the address"
+	place, file := fmt.Sprintf("%s:%d:%s", host, loc.config.Port, loc.config.Database), loc.passfile
+	cause, remedy := "there is no line for "+place+" and the user in "+file.name, "add it, or correct the address"
 	switch {
-	case at.givenPassword() != "":
-		what, remedy = "the server does not accept the user with the password in the configuration", "correct one of them"
-	case at.config.Password != "" && os.Getenv("PGPASSWORD") != "":
-		what, remedy = "the server does not accept the user with the password in PGPASSWORD", "correct one of them"
-	case at.config.Password != "":
-		what, remedy = "the server does not accept the user with the password for "+place+" in "+file.name, "correct one of them"
+	case loc.passwordFromCallback() != "":
+		cause, remedy = "the server does not accept the user with the password in the configuration", "correct one of them"
+	case loc.config.Password != "" && os.Getenv("PGPASSWORD") != "":
+		cause, remedy = "the server does not accept the user with the password in PGPASSWORD", "correct one of them"
+	case loc.config.Password != "":
+		cause, remedy = "the server does not accept the user with the password for "+place+" in "+file.name, "correct one of them"
 	case file.exposed:
-		what, remedy = "others may read "+file.name+", so its passwords are not used", "run chmod 600 on it"
+		cause, remedy = "others may read "+file.name+", so its passwords are not used", "run chmod 600 on it"
 	case file.missing:
-		what, remedy = "the server wants a password, and "+file.name+" does not exist", "write HOST:PORT:DATABASE:USER:PASSWORD into it, and run chmod 600 on it"
+		cause, remedy = "the server wants a password, and "+file.name+" does not exist", "write HOST:PORT:DATABASE:USER:PASSWORD into it, and run chmod 600 on it"
 	}
-	if !at.named {
+	if !loc.userChosen {
 		remedy = "name the user in the address, as in postgres://USER@HOST/DATABASE; then " + remedy
 	}
-	return problem{domain.Denied, what, remedy}
+	return problem{domain.Denied, cause, remedy}
 }

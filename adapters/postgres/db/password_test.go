@@ -19,7 +19,7 @@ func TestPG13_PasswordFile(t *testing.T) {
 	}
 	check := func(text, want string) {
 		t.Helper()
-		at, err := parse(text)
+		at, err := parseAddress(text)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -10,68 +10,68 @@ import (
 // A statement is prepared when a connection has used it so often within planLife (PG-6.5). Then all
 // are dropped, since their plans suit the tables as they were.
 const (
-	busyUses = 16
-	planLife = 10 * time.Second
+	usesBeforePrepare = 16
+	planLifetime      = 10 * time.Second
 )
 
-// statements counts what a connection sends.
-type statements struct {
+// statementUsage counts what a connection sends.
+type statementUsage struct {
 	since    time.Time
 	uses     map[string]int
 	prepared bool // at least one is
 	direct   bool // it is certain that no pooler stands between
 }
 
-// prepare has the server keep the busy statements of a batch, which pgx then sends by name. It runs
+// prepareFrequent has the server keep the busy statements of a batch, which pgx then sends by name. It runs
 // in their transaction, because that has the search path.
-func (db *DB) prepare(ctx context.Context, l *link, batch *pgx.Batch) error {
-	if db.pooled.Load() {
+func (db *DB) prepareFrequent(ctx context.Context, conn *connection, batch *pgx.Batch) error {
+	if db.behindPooler.Load() {
 		return nil
 	}
-	if time.Since(l.since) > planLife {
-		if l.prepared {
+	if time.Since(conn.since) > planLifetime {
+		if conn.prepared {
 			db.trips.Add(1)
-			if err := l.DeallocateAll(ctx); err != nil {
+			if err := conn.DeallocateAll(ctx); err != nil {
 				return err
 			}
 		}
-		l.statements = statements{since: time.Now(), uses: map[string]int{}, direct: l.direct}
+		conn.statementUsage = statementUsage{since: time.Now(), uses: map[string]int{}, direct: conn.direct}
 	}
 	for _, q := range batch.QueuedQueries {
 		if len(q.Arguments) == 0 {
 			continue
 		}
-		if l.uses[q.SQL]++; l.uses[q.SQL] != busyUses {
+		if conn.uses[q.SQL]++; conn.uses[q.SQL] != usesBeforePrepare {
 			continue
 		}
-		if err := db.findPooler(ctx, l); err != nil || !l.direct {
+		if err := db.detectPooler(ctx, conn); err != nil || !conn.direct {
 			return err
 		}
 		db.trips.Add(1)
-		if _, err := l.Prepare(ctx, q.SQL, q.SQL); err != nil {
+		if _, err := conn.Prepare(ctx, q.SQL, q.SQL); err != nil {
 			return err
 		}
-		l.prepared = true
+		conn.prepared = true
 	}
 	return nil
 }
 
-// findPooler compares the server's process with the one that was announced at the start. A pooler
+// detectPooler compares the server's process with the one that was announced at the start. A pooler
 // invents that number, because it has to route cancel requests (PG-9).
-func (db *DB) findPooler(ctx context.Context, l *link) error {
-	if l.direct {
+func (db *DB) detectPooler(ctx context.Context, conn *connection) error {
+	if conn.direct {
 		return nil
 	}
 	db.trips.Add(1)
-	var process int64
-	if err := l.QueryRow(ctx, "SELECT pg_backend_pid()").Scan(&process); err != nil {
+	var backendPID int64
+	if err := conn.QueryRow(ctx, "SELECT pg_backend_pid()").Scan(&backendPID); err != nil {
 		return err
 	}
-	if l.direct = process == int64(l.PgConn().PID()); !l.direct {
-		db.pooled.Store(true)
+	if conn.direct = backendPID == int64(conn.PgConn().PID()); !conn.direct {
+		db.behindPooler.Store(true)
 	}
 	return nil
 }
 
 // The server lacks a prepared statement, or has it twice. So there is a pooler after all.
-const noStatement, sameStatement = "26000", "42P05"
+const codeMissingStatement, codeDuplicateStatement = "26000", "42P05"

@@ -28,24 +28,24 @@ func (r Row) Int(column int) int64 {
 
 // run sends several statements in one round trip, and returns the rows of each. The last ones
 // may be questions, which read their rows themselves.
-func (db *DB) run(ctx context.Context, l *link, limit time.Duration, sql string, ahead ...Question) (results [][]Row, err error) {
+func (db *DB) run(ctx context.Context, conn *connection, limit time.Duration, sql string, ahead ...Question) (results [][]Row, err error) {
 	db.trips.Add(1)
-	owed := l.takeRollback()
+	owed := conn.takeRollback()
 	if owed {
 		sql = "ROLLBACK; " + sql
 	}
-	err = l.exchange(ctx, limit, func(ctx context.Context) error {
-		answers := l.PgConn().Exec(ctx, sql)
+	err = conn.roundTrip(ctx, limit, func(ctx context.Context) error {
+		responses := conn.PgConn().Exec(ctx, sql)
 		var failed error
-		if owed && answers.NextResult() {
-			_, failed = answers.ResultReader().Close()
+		if owed && responses.NextResult() {
+			_, failed = responses.ResultReader().Close()
 		}
-		for n := 0; answers.NextResult(); n++ {
+		for n := 0; responses.NextResult(); n++ {
 			if i := n - openingStatements; i >= 0 && i < len(ahead) {
-				failed = errors.Join(failed, ahead[i].read(pgx.RowsFromResultReader(l.TypeMap(), answers.ResultReader())))
+				failed = errors.Join(failed, ahead[i].read(pgx.RowsFromResultReader(conn.TypeMap(), responses.ResultReader())))
 				continue
 			}
-			read := answers.ResultReader().Read()
+			read := responses.ResultReader().Read()
 			failed = errors.Join(failed, read.Err)
 			rows := make([]Row, len(read.Rows))
 			for i, row := range read.Rows {
@@ -53,7 +53,7 @@ func (db *DB) run(ctx context.Context, l *link, limit time.Duration, sql string,
 			}
 			results = append(results, rows)
 		}
-		return errors.Join(failed, answers.Close())
+		return errors.Join(failed, responses.Close())
 	})
 	return results, err
 }
@@ -61,31 +61,31 @@ func (db *DB) run(ctx context.Context, l *link, limit time.Duration, sql string,
 // start runs the first statements on a connection. If the server has ended that connection
 // meanwhile, none of them has run, and start takes another one. It returns no connection if
 // it got none.
-func (db *DB) start(ctx context.Context, sql string) (l *link, results [][]Row, err error) {
-	return db.startWith(ctx, func(*link) (string, []Question) { return sql, nil })
+func (db *DB) start(ctx context.Context, sql string) (conn *connection, results [][]Row, err error) {
+	return db.startWith(ctx, func(*connection) (string, []Question) { return sql, nil })
 }
 
 // startWith is start for statements that depend on the connection.
-func (db *DB) startWith(ctx context.Context, say func(*link) (string, []Question)) (l *link, results [][]Row, err error) {
+func (db *DB) startWith(ctx context.Context, build func(*connection) (string, []Question)) (conn *connection, results [][]Row, err error) {
 	for {
-		if l, err = db.take(ctx); err != nil {
+		if conn, err = db.acquire(ctx); err != nil {
 			return nil, nil, err
 		}
-		sql, ahead := say(l)
-		results, err = db.run(ctx, l, lockWait+silence, sql, ahead...)
-		if err == nil || answered(err) || !l.used || over(ctx) {
-			return l, results, err
+		sql, ahead := build(conn)
+		results, err = db.run(ctx, conn, lockWait+responseTimeout, sql, ahead...)
+		if err == nil || isStatementError(err) || !conn.used || contextDone(ctx) {
+			return conn, results, err
 		}
-		db.end(l)
+		db.rollbackAndRelease(conn)
 	}
 }
 
 // runAlone runs statements that may run twice outside of a [Tx], and returns the rows of the
 // one at an index.
 func (db *DB) runAlone(ctx context.Context, sql string, index int) ([]Row, error) {
-	l, results, err := db.start(ctx, sql)
-	if l != nil {
-		defer db.end(l)
+	conn, results, err := db.start(ctx, sql)
+	if conn != nil {
+		defer db.rollbackAndRelease(conn)
 	}
 	if err != nil {
 		return nil, err
@@ -97,22 +97,22 @@ func (db *DB) runAlone(ctx context.Context, sql string, index int) ([]Row, error
 // query becomes the quoted name.
 func (db *DB) Number(ctx context.Context, query string) (int64, error) {
 	rows, err := db.runAlone(ctx, strings.ReplaceAll(query, "SCHEMA", db.Quoted()), 0)
-	if missing(err) {
+	if isMissingObject(err) {
 		return 0, nil
 	}
 	if err != nil || len(rows) == 0 {
-		return 0, db.fail(ctx, "read", err)
+		return 0, db.describeError(ctx, "read", err)
 	}
 	return rows[0].Int(0), nil
 }
 
-// end rolls back, if there is a transaction, and gives the connection back. Without a
+// rollbackAndRelease rolls back, if there is a transaction, and gives the connection back. Without a
 // rollback, pgbouncer would close its own connection to the server (PG-9). Who uses or closes
 // the connection next reads the answer, which has come by then.
-func (db *DB) end(l *link) {
-	l.owesRollback = !l.broken && !l.IsClosed() && l.PgConn().TxStatus() != 'I'
-	if !l.distant() {
-		l.sendRollback()
+func (db *DB) rollbackAndRelease(conn *connection) {
+	conn.owesRollback = !conn.broken && !conn.IsClosed() && conn.PgConn().TxStatus() != 'I'
+	if !conn.distant() {
+		conn.sendRollback()
 	}
-	db.put(l)
+	db.putBack(conn)
 }

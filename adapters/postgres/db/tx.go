@@ -13,8 +13,8 @@ import (
 // How long a transaction may be idle before the server ends it (PG-4). A process that lives
 // says so in time.
 const (
-	writerIdle = time.Second
-	readerIdle = silence
+	writerIdleTimeout = time.Second
+	readerIdleTimeout = responseTimeout
 )
 
 // Tx is a transaction. After its first failure, it runs nothing. If there is no schema yet,
@@ -23,22 +23,22 @@ const (
 type Tx struct {
 	ctx   context.Context
 	db    *DB
-	link  *link // nil where there is no schema
+	conn  *connection // nil where there is no schema
 	op    string
 	facts []Row
 	plain bool
 	begun int64 // the server's time in microseconds
 
-	mu      sync.Mutex        // the link, and what follows; heartbeat uses them too
-	later   pgx.Batch         // writes that go with the next question, or with the commit
-	size    int               // of the payloads in later
-	calls   *pgx.QueuedQuery  // the last statement that calls functions
-	final   func(token int64) // calls the function that stores the token of the commit
-	timer   *time.Timer
-	last    time.Time // of the last answer
-	changed bool      // there is something to commit
-	over    bool
-	err     error
+	mu             sync.Mutex        // the link, and what follows; heartbeat uses them too
+	queued         pgx.Batch         // writes that go with the next question, or with the commit
+	queuedBytes    int               // of the payloads in later
+	lastCall       *pgx.QueuedQuery  // the last statement that calls functions
+	storeToken     func(token int64) // calls the function that stores the token of the commit
+	heartbeatTimer *time.Timer
+	lastResponse   time.Time // of the last answer
+	changed        bool      // there is something to commit
+	released       bool
+	err            error
 }
 
 // Facts returns the rows that the opening has read, or nil if there is no schema.
@@ -50,16 +50,16 @@ func (t *Tx) Plain() bool { return t.plain }
 // Changed reports whether there is something to commit.
 func (t *Tx) Changed() bool { return t.changed }
 
-// failed returns the first error, or that of the ended context.
-func (t *Tx) failed() error {
+// failure returns the first error, or that of the ended context.
+func (t *Tx) failure() error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.ready()
+	return t.failureLocked()
 }
 
-func (t *Tx) ready() error {
-	if t.err == nil && over(t.ctx) {
-		t.err = t.db.ended(t.ctx, t.op)
+func (t *Tx) failureLocked() error {
+	if t.err == nil && contextDone(t.ctx) {
+		t.err = t.db.deadlineError(t.ctx, t.op)
 	}
 	return t.err
 }
@@ -67,7 +67,7 @@ func (t *Tx) ready() error {
 // Exec runs a write at once, and returns the number of changed rows.
 func (t *Tx) Exec(query string, args ...any) (changed int64, err error) {
 	t.changed = true
-	err = t.ask([]Question{{SQL: query, Args: args}}, func(results pgx.BatchResults) error {
+	err = t.query([]Question{{SQL: query, Args: args}}, func(results pgx.BatchResults) error {
 		tag, err := results.Exec()
 		changed = tag.RowsAffected()
 		return err
@@ -103,7 +103,7 @@ type Question struct {
 
 // Ask asks several questions in one round trip.
 func (t *Tx) Ask(questions ...Question) error {
-	return t.ask(questions, func(results pgx.BatchResults) error {
+	return t.query(questions, func(results pgx.BatchResults) error {
 		for _, q := range questions {
 			if err := q.readNext(results); err != nil {
 				return err
@@ -132,98 +132,98 @@ func (q Question) read(rows pgx.Rows) error {
 	return rows.Err()
 }
 
-// ask sends the queued writes and questions in one round trip.
-func (t *Tx) ask(questions []Question, read func(pgx.BatchResults) error) error {
-	if t.link == nil {
+// query sends the queued writes and questions in one round trip.
+func (t *Tx) query(questions []Question, read func(pgx.BatchResults) error) error {
+	if t.conn == nil {
 		return nil
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if err := t.ready(); err != nil {
+	if err := t.failureLocked(); err != nil {
 		return err
 	}
 	for _, q := range questions {
-		t.later.Queue(q.SQL, q.Args...)
+		t.queued.Queue(q.SQL, q.Args...)
 	}
-	if err := t.send(t.ctx, silence, len(questions), read); err != nil {
-		t.err = t.db.fail(t.ctx, t.op, err)
+	if err := t.send(t.ctx, responseTimeout, len(questions), read); err != nil {
+		t.err = t.db.describeError(t.ctx, t.op, err)
 	}
 	return t.err
 }
 
-// large is the size of writes that may take longer to prepare and to send than a transaction
+// largeBatchBytes is the size of writes that may take longer to prepare and to send than a transaction
 // may be idle.
-const large = 1 << 20
+const largeBatchBytes = 1 << 20
 
 // send sends the queue. Limit is how long the server may be silent. Read gets the results of
 // so many last statements.
-func (t *Tx) send(ctx context.Context, limit time.Duration, last int, read func(pgx.BatchResults) error) error {
-	batch := t.later
-	if t.size > large {
-		if _, err := t.db.run(ctx, t.link, silence, limitIdle(silence)); err != nil {
+func (t *Tx) send(ctx context.Context, limit time.Duration, resultCount int, read func(pgx.BatchResults) error) error {
+	batch := t.queued
+	if t.queuedBytes > largeBatchBytes {
+		if _, err := t.db.run(ctx, t.conn, responseTimeout, idleTimeoutSQL(responseTimeout)); err != nil {
 			return err
 		}
-		first := &pgx.QueuedQuery{SQL: limitIdle(writerIdle)}
+		first := &pgx.QueuedQuery{SQL: idleTimeoutSQL(writerIdleTimeout)}
 		batch.QueuedQueries = append([]*pgx.QueuedQuery{first}, batch.QueuedQueries...)
 	}
-	t.later, t.size = pgx.Batch{}, 0
+	t.queued, t.queuedBytes = pgx.Batch{}, 0
 	t.db.trips.Add(1)
-	defer func() { t.last = time.Now() }()
-	err := t.link.exchange(ctx, limit, func(ctx context.Context) error {
-		if err := t.db.prepare(ctx, t.link, &batch); err != nil {
+	defer func() { t.lastResponse = time.Now() }()
+	err := t.conn.roundTrip(ctx, limit, func(ctx context.Context) error {
+		if err := t.db.prepareFrequent(ctx, t.conn, &batch); err != nil {
 			return err
 		}
-		results := t.link.SendBatch(ctx, &batch)
-		for range batch.Len() - last {
+		results := t.conn.SendBatch(ctx, &batch)
+		for range batch.Len() - resultCount {
 			if _, err := results.Exec(); err != nil {
 				return errors.Join(err, results.Close())
 			}
 		}
 		return errors.Join(read(results), results.Close())
 	})
-	if hasCode(err, noStatement, sameStatement) {
-		t.db.pooled.Store(true)
-		t.link.broken = true
+	if hasCode(err, codeMissingStatement, codeDuplicateStatement) {
+		t.db.behindPooler.Store(true)
+		t.conn.broken = true
 	}
 	return err
 }
 
-// limitIdle returns the statement that limits how long the transaction may be idle.
-func limitIdle(limit time.Duration) string {
+// idleTimeoutSQL returns the statement that limits how long the transaction may be idle.
+func idleTimeoutSQL(limit time.Duration) string {
 	return fmt.Sprintf("SET LOCAL idle_in_transaction_session_timeout = %d", limit.Milliseconds())
 }
 
-// sayAlive gives a suspect process the time of others.
-func (t *Tx) sayAlive() error {
+// restoreIdleTimeout gives a suspect process the time of others.
+func (t *Tx) restoreIdleTimeout() error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	_, err := t.db.run(t.ctx, t.link, silence, limitIdle(writerIdle))
+	_, err := t.db.run(t.ctx, t.conn, responseTimeout, idleTimeoutSQL(writerIdleTimeout))
 	return err
 }
 
-// pulse is how long a process that lives is silent.
-const pulse = writerIdle / 4
+// heartbeatInterval is how long a process that lives is silent.
+const heartbeatInterval = writerIdleTimeout / 4
 
 // heartbeat tells the server that this process lives, while fn does something else.
 func (t *Tx) heartbeat() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.over || t.ready() != nil {
+	if t.released || t.failureLocked() != nil {
 		return
 	}
-	if time.Since(t.last) > pulse && t.flush() != nil {
+	if time.Since(t.lastResponse) > heartbeatInterval && t.flush() != nil {
 		return
 	}
-	t.timer.Reset(pulse)
+	t.heartbeatTimer.Reset(heartbeatInterval)
 }
 
 // release rolls back if there was no commit, and gives the connection back.
 func (t *Tx) release() {
-	t.timer.Stop()
+	t.heartbeatTimer.Stop()
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	t.over = true
-	t.db.end(t.link)
+	t.released = true
+	t.db.rollbackAndRelease(t.conn)
 }
 
 // Collect returns all rows of a query. Dest returns where the columns of one row go.

@@ -9,41 +9,41 @@ import (
 	"time"
 )
 
-// wire is a connection on which the other side may not be silent for too long. What is sent
+// timedConn is a connection on which the other side may not be silent for too long. What is sent
 // or received may be long.
-type wire struct {
+type timedConn struct {
 	net.Conn
-	opened time.Time
-	heard  atomic.Int64 // nanoseconds from then until the first answer; 0 before it
+	opened        time.Time
+	firstResponse atomic.Int64 // nanoseconds from then until the first answer; 0 before it
 
-	mu    sync.Mutex
-	limit time.Duration // 0 while pgx connects, which has limits of its own
-	ended bool          // nobody waits any more
+	mu          sync.Mutex
+	timeout     time.Duration // 0 while pgx connects, which has limits of its own
+	interrupted bool          // nobody waits any more
 }
 
-// piece is how many bytes must get through within the limit.
-const piece = 1 << 16
+// writeChunkBytes is how many bytes must get through within the limit.
+const writeChunkBytes = 1 << 16
 
-// allow sets the limit for the next exchange.
-func (w *wire) allow(limit time.Duration) {
+// setTimeout sets the limit for the next exchange.
+func (w *timedConn) setTimeout(limit time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.limit, w.ended = limit, false
+	w.timeout, w.interrupted = limit, false
 }
 
-// cut ends the exchange, unless it is over in a moment.
-func (w *wire) cut() {
+// interrupt ends the exchange, unless it is over in a moment.
+func (w *timedConn) interrupt() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.ended = true
-	_ = w.SetDeadline(time.Now().Add(grace))
+	w.interrupted = true
+	_ = w.SetDeadline(time.Now().Add(cancelGrace))
 }
 
-func (w *wire) extend() {
+func (w *timedConn) extendDeadline() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.limit > 0 && !w.ended {
-		_ = w.SetDeadline(time.Now().Add(w.limit))
+	if w.timeout > 0 && !w.interrupted {
+		_ = w.SetDeadline(time.Now().Add(w.timeout))
 	}
 }
 
@@ -51,35 +51,35 @@ func (w *wire) extend() {
 // of the protocol, or a record of TLS.
 const firstBytes = "SNREv\x15\x16"
 
-// foreign reports whether a first answer cannot be PostgreSQL's. A greeting such as SSH-2.0 begins
+// isOtherProtocol reports whether a first answer cannot be PostgreSQL's. A greeting such as SSH-2.0 begins
 // with a fitting letter, but that would stand alone, or before a small length.
-func foreign(answer []byte) bool {
-	if len(answer) > 1 && strings.IndexByte("SNRv", answer[0]) >= 0 {
-		return answer[1] != 0
+func isOtherProtocol(response []byte) bool {
+	if len(response) > 1 && strings.IndexByte("SNRv", response[0]) >= 0 {
+		return response[1] != 0
 	}
-	return strings.IndexByte(firstBytes, answer[0]) < 0
+	return strings.IndexByte(firstBytes, response[0]) < 0
 }
 
 var errOtherProtocol = errors.New("the answer is in another protocol")
 
-// trip returns how long the first round trip took.
-func (w *wire) trip() time.Duration { return time.Duration(w.heard.Load()) }
+// roundTripTime returns how long the first round trip took.
+func (w *timedConn) roundTripTime() time.Duration { return time.Duration(w.firstResponse.Load()) }
 
 // Read implements [net.Conn].
-func (w *wire) Read(b []byte) (int, error) {
-	w.extend()
+func (w *timedConn) Read(b []byte) (int, error) {
+	w.extendDeadline()
 	n, err := w.Conn.Read(b)
-	if n > 0 && w.heard.CompareAndSwap(0, int64(max(1, time.Since(w.opened)))) && foreign(b[:n]) {
+	if n > 0 && w.firstResponse.CompareAndSwap(0, int64(max(1, time.Since(w.opened)))) && isOtherProtocol(b[:n]) {
 		return 0, errOtherProtocol
 	}
 	return n, err
 }
 
 // Write implements [net.Conn].
-func (w *wire) Write(b []byte) (sent int, err error) {
+func (w *timedConn) Write(b []byte) (sent int, err error) {
 	for {
-		w.extend()
-		n, err := w.Conn.Write(b[sent:min(len(b), sent+piece)])
+		w.extendDeadline()
+		n, err := w.Conn.Write(b[sent:min(len(b), sent+writeChunkBytes)])
 		if sent += n; err != nil || sent == len(b) {
 			return sent, err
 		}

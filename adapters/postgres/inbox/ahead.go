@@ -7,52 +7,54 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// ahead is what comes with the opening of a transaction, because it will probably be asked.
-type ahead struct {
-	bindings *bindings
-	names    *names
+// openingPrefetch is what comes with the opening of a transaction, because it will probably be asked.
+type openingPrefetch struct {
+	bindings *prefetchedBindings
+	names    *subscriptionNames
 	limits   map[string]inbox.State
 }
 
-// repeat returns the questions for the lookups of an earlier transaction, which may be nil.
-func (a *ahead) repeat(before *Lookup) (questions []db.Question) {
-	if before == nil {
+// repeatLookup returns the questions for the lookups of an earlier transaction, which may be nil.
+func (a *openingPrefetch) repeatLookup(previous *Lookup) (questions []db.Question) {
+	if previous == nil {
 		return nil
 	}
-	a.bindings = &bindings{lookup: *before}
-	if a.bindings.lookup.earlier = ""; before.earlier != "" {
-		a.bindings.earlier = &bindings{lookup: Lookup{all: true, subscriber: before.earlier}}
-		questions = a.bindings.earlier.questions(true)
+	a.bindings = &prefetchedBindings{lookup: *previous}
+	if a.bindings.lookup.earlier = ""; previous.earlier != "" {
+		a.bindings.earlier = &prefetchedBindings{lookup: Lookup{all: true, subscriber: previous.earlier}}
+		questions = a.bindings.earlier.queries(true)
 	}
-	return append(questions, a.bindings.questions(true)...)
+	return append(questions, a.bindings.queries(true)...)
 }
 
 // reader returns a reader that knows the answers.
-func (a *ahead) reader(t *db.Tx) Reader {
+func (a *openingPrefetch) reader(t *db.Tx) Reader {
 	r := NewReader(t)
 	if t.Facts() != nil && !t.Plain() { // a new connection was not asked, only the lost one before it
-		r.f.bindings, r.names, r.f.limits = a.bindings, a.names, a.limits
+		r.facts.prefetched, r.names, r.facts.limits = a.bindings, a.names, a.limits
 	}
 	return r
 }
 
-// names has the names of all subscriptions, if they are few, and maybe of some removed ones. A
+// subscriptionNames has the names of all subscriptions, if they are few, and maybe of some removed ones. A
 // new session asks for several that do not exist. Nil knows nothing.
-type names struct{ found map[string]bool }
+type subscriptionNames struct{ found map[string]bool }
 
 const maxNames = 300
 
-func (n *names) question() db.Question {
+func (n *subscriptionNames) query() db.Question {
 	var name string
 	n.found = map[string]bool{}
 	return db.Question{SQL: fmt.Sprintf("SELECT name FROM subscription LIMIT %d", maxNames), Dest: []any{&name}, Next: func() { n.add(name) }}
 }
 
-func (n *names) add(name string) {
+func (n *subscriptionNames) add(name string) {
 	if n != nil {
 		n.found[name] = true
 	}
 }
 
-// lacks reports whether it is certain that there is no such subscription.
-func (n *names) lacks(name string) bool { return n != nil && len(n.found) < maxNames && !n.found[name] }
+// knownAbsent reports whether it is certain that there is no such subscription.
+func (n *subscriptionNames) knownAbsent(name string) bool {
+	return n != nil && len(n.found) < maxNames && !n.found[name]
+}

@@ -19,32 +19,32 @@ func bindingDest(b *inbox.Binding) []any {
 
 // Bound implements [storage.BindingReader].
 func (r Reader) Bound(subscription, subscriber string) (inbox.BoundSubscription, bool, error) {
-	return first(r.readers(Lookup{subscription: subscription, subscriber: subscriber}))
+	return firstRow(r.lookUpBindings(Lookup{subscription: subscription, subscriber: subscriber}))
 }
 
 // BoundBy implements [storage.BindingReader].
 func (r Reader) BoundBy(subscriber string) ([]inbox.BoundSubscription, error) {
-	return r.readers(Lookup{all: true, subscriber: subscriber})
+	return r.lookUpBindings(Lookup{all: true, subscriber: subscriber})
 }
 
 // BoundByBoth implements [storage.BindingPairReader], in at most one round trip.
 func (r Reader) BoundByBoth(first, second string) ([]inbox.BoundSubscription, error) {
-	r.f.asked = &Lookup{all: true, subscriber: second, earlier: first}
-	one := &bindings{lookup: Lookup{all: true, subscriber: first}}
-	two := &bindings{lookup: Lookup{all: true, subscriber: second}, earlier: one}
-	if b := r.f.bindings; b != nil && !r.t.Changed() && b.lookup == two.lookup && b.earlier != nil && b.earlier.lookup == one.lookup {
+	r.facts.lastLookup = &Lookup{all: true, subscriber: second, earlier: first}
+	one := &prefetchedBindings{lookup: Lookup{all: true, subscriber: first}}
+	two := &prefetchedBindings{lookup: Lookup{all: true, subscriber: second}, earlier: one}
+	if b := r.facts.prefetched; b != nil && !r.tx.Changed() && b.lookup == two.lookup && b.earlier != nil && b.earlier.lookup == one.lookup {
 		return slices.Concat(b.earlier.found, b.found), nil
 	}
-	if r.t.Plain() {
+	if r.tx.Plain() {
 		var row boundRow
 		var found []inbox.BoundSubscription
-		err := r.t.Rows(row.dest(), func() { found = append(found, row.read()) }, allBindings+" WHERE b.subscriber IN ($1, $2)", first, second)
+		err := r.tx.Rows(row.dest(), func() { found = append(found, row.parse()) }, allBindings+" WHERE b.subscriber IN ($1, $2)", first, second)
 		return found, err
 	}
-	if err := r.t.Ask(append(one.questions(true), two.questions(true)...)...); err != nil {
+	if err := r.tx.Ask(append(one.queries(true), two.queries(true)...)...); err != nil {
 		return nil, err
 	}
-	r.f.bindings = two
+	r.facts.prefetched = two
 	return slices.Concat(one.found, two.found), nil
 }
 
@@ -58,41 +58,41 @@ func (row *boundRow) dest() []any {
 	return append(append(row.sub.dest(), bindingDest(&row.Binding)...), &row.Newest)
 }
 
-func (row *boundRow) read() inbox.BoundSubscription {
-	row.Subscription = row.sub.read()
+func (row *boundRow) parse() inbox.BoundSubscription {
+	row.Subscription = row.sub.parse()
 	return row.BoundSubscription
 }
 
 // Bindings implements [storage.BindingReader].
 func (r Reader) Bindings(subscription string) ([]inbox.Binding, error) {
-	if r.names.lacks(subscription) {
+	if r.names.knownAbsent(subscription) {
 		return nil, nil
 	}
-	return db.Collect(r.t, bindingDest, "SELECT "+bindingColumns+" FROM binding AS b WHERE b.subscription = $1 ORDER BY b.subscriber", subscription)
+	return db.Collect(r.tx, bindingDest, "SELECT "+bindingColumns+" FROM binding AS b WHERE b.subscription = $1 ORDER BY b.subscriber", subscription)
 }
 
 // PutBinding implements [storage.BindingWriter].
 func (w Writer) PutBinding(b inbox.Binding) error {
-	return w.t.Call("put_binding",
+	return w.tx.Call("put_binding",
 		b.Subscription, b.Subscriber, b.Position, b.NextAt, b.LastPull,
 		b.Unreported.Dropped, b.Unreported.Errors, b.Unreported.Parked, db.Storable(b.LastError), b.Judged.After, b.Judged.Through)
 }
 
 // RemoveBinding implements [storage.BindingWriter].
 func (w Writer) RemoveBinding(subscription, subscriber string) error {
-	return w.t.Later(`
+	return w.tx.Later(`
 WITH s AS (DELETE FROM shown WHERE subscription = $1 AND subscriber = $2)
 DELETE FROM binding WHERE subscription = $1 AND subscriber = $2`, subscription, subscriber)
 }
 
 // LastDelivery implements [storage.BindingReader].
 func (r Reader) LastDelivery(subscriber string) (int64, error) {
-	return r.number("SELECT at FROM delivery WHERE subscriber = $1", subscriber)
+	return r.queryNumber("SELECT at FROM delivery WHERE subscriber = $1", subscriber)
 }
 
 // NextPull implements [storage.BindingWriter].
 func (w Writer) NextPull(subscriber string, at int64) (int64, error) {
-	w.f.last.Pull++
-	w.f.counted = true
-	return w.f.last.Pull, w.t.Call("next_pull", subscriber, at)
+	w.facts.last.Pull++
+	w.facts.countersChanged = true
+	return w.facts.last.Pull, w.tx.Call("next_pull", subscriber, at)
 }

@@ -14,14 +14,14 @@ var (
 
 // Heads implements [storage.BulkReader].
 func (r Reader) Heads(items []int64) ([]inbox.Item, error) {
-	return db.Collect(r.t, itemDest,
+	return db.Collect(r.tx, itemDest,
 		"SELECT id, queue, created, COALESCE(expires, 0), NULL::text, NULL::bytea FROM item WHERE id = ANY($1) ORDER BY id", items)
 }
 
 // DedupesOf implements [storage.BulkReader]. With ANY and old statistics, the server may read all
 // records of the queue.
 func (r Reader) DedupesOf(queue string, ids []string) ([]inbox.Dedupe, error) {
-	return db.Collect(r.t, dedupeDest, `
+	return db.Collect(r.tx, dedupeDest, `
 SELECT DISTINCT d.* FROM unnest($2::text[]) AS wanted, LATERAL (`+dedupeQuery+`WHERE queue = $1 AND id = wanted LIMIT 1) AS d ORDER BY d.id`, queue, ids)
 }
 
@@ -34,7 +34,7 @@ func (r Reader) Upcoming(subscription, subscriber string, n int, leased []int64)
 	var lease inbox.Lease
 	binding := db.Question{
 		SQL: "SELECT * FROM bindings($1, $2)", Args: []any{subscription, subscriber},
-		Dest: bound.dest(), Next: func() { u.Bound = bound.read() },
+		Dest: bound.dest(), Next: func() { u.Bound = bound.parse() },
 	}
 	heads := db.Question{
 		SQL: "SELECT * FROM next_heads($1, $2)", Args: []any{subscription, n},
@@ -49,42 +49,42 @@ func (r Reader) Upcoming(subscription, subscriber string, n int, leased []int64)
 		Dest: leaseDest(&lease), Next: func() { u.Leases = append(u.Leases, lease) },
 	}
 	questions := []db.Question{binding, heads, leases}
-	if !r.f.hasFunctions {
+	if !r.facts.hasFunctions {
 		heads.SQL, leases.SQL = unversioned.NextHeads, unversioned.LeasesOn
-		questions = []db.Question{binding, heads, leases, {SQL: unversioned.HasFunctions, Dest: []any{&r.f.hasFunctions}, Next: func() {}}}
+		questions = []db.Question{binding, heads, leases, {SQL: unversioned.HasFunctions, Dest: []any{&r.facts.hasFunctions}, Next: func() {}}}
 	}
-	err := r.t.Ask(questions...)
+	err := r.tx.Ask(questions...)
 	return u, err
 }
 
 // PutLeases implements [storage.BulkWriter].
 func (w Writer) PutLeases(leases []inbox.Lease) error {
-	w.f.servesWorkers = true
-	return w.callOrRun("put_leases", unversioned.PutLeases, columns(leases, leaseDest))
+	w.facts.servesWorkers = true
+	return w.queueCallOrStatement("put_leases", unversioned.PutLeases, transpose(leases, leaseDest))
 }
 
 // PutAcks implements [storage.BulkWriter].
 func (w Writer) PutAcks(acks []inbox.Ack) error {
-	return w.callOrRun("put_acks", unversioned.PutAcks, columns(acks, ackDest))
+	return w.queueCallOrStatement("put_acks", unversioned.PutAcks, transpose(acks, ackDest))
 }
 
-// callOrRun queues a call of a function of package unversioned, or its statement if it may be missing.
-func (w Writer) callOrRun(function, statement string, args []any) error {
-	if w.f.hasFunctions {
-		return w.t.Call(function, args...)
+// queueCallOrStatement queues a call of a function of package unversioned, or its statement if it may be missing.
+func (w Writer) queueCallOrStatement(function, statement string, args []any) error {
+	if w.facts.hasFunctions {
+		return w.tx.Call(function, args...)
 	}
-	return w.t.Later(statement, args...)
+	return w.tx.Later(statement, args...)
 }
 
 // PutDedupes implements [storage.BulkWriter].
 func (w Writer) PutDedupes(records []inbox.Dedupe) error {
-	return w.t.Later(`
+	return w.tx.Later(`
 INSERT INTO dedupe (queue, id, item, scheduled, at) SELECT * FROM unnest($1::text[], $2::text[], $3::bigint[], $4::bigint[], $5::bigint[])
-ON CONFLICT (queue, id) DO UPDATE SET item = excluded.item, scheduled = excluded.scheduled, at = excluded.at`, columns(records, dedupeDest)...)
+ON CONFLICT (queue, id) DO UPDATE SET item = excluded.item, scheduled = excluded.scheduled, at = excluded.at`, transpose(records, dedupeDest)...)
 }
 
-// columns turns rows into one slice for each of their fields.
-func columns[T any](rows []T, fields func(*T) []any) []any {
+// transpose turns rows into one slice for each of their fields.
+func transpose[T any](rows []T, fields func(*T) []any) []any {
 	all := make([]any, len(fields(new(T))))
 	for i := range rows {
 		for j, field := range fields(&rows[i]) {

@@ -24,7 +24,7 @@ func stateKeys(names []string) []string {
 
 // StatesNamed implements [bulk.Tx].
 func (b bulkTx) StatesNamed(names []string) ([]inbox.State, error) {
-	return db.Collect(b.r.t, stateDest, stateQuery+"subscription = ANY($1)", stateKeys(names))
+	return db.Collect(b.r.tx, stateDest, stateQuery+"subscription = ANY($1)", stateKeys(names))
 }
 
 // RemoveStates implements [bulk.Tx].
@@ -42,16 +42,16 @@ func (b bulkTx) Readers(queue string) (readers []inbox.QueueReader, err error) {
 	var sub subscriptionRow
 	var bound boundRow
 	bindings := map[string][]inbox.Binding{}
-	err = b.r.t.Ask(db.Question{
+	err = b.r.tx.Ask(db.Question{
 		SQL: allBindings + " WHERE s.queue = $1 ORDER BY b.subscriber", Args: []any{queue}, Dest: bound.dest(),
 		Next: func() {
-			binding := bound.read().Binding
+			binding := bound.parse().Binding
 			bindings[binding.Subscription] = append(bindings[binding.Subscription], binding)
 		},
 	}, db.Question{
 		SQL: "SELECT " + subscriptionColumns + " FROM subscription AS s WHERE s.queue = $1 ORDER BY s.name", Args: []any{queue}, Dest: sub.dest(),
 		Next: func() {
-			readers = append(readers, inbox.QueueReader{Subscription: sub.read(), Bindings: bindings[sub.Name]})
+			readers = append(readers, inbox.QueueReader{Subscription: sub.parse(), Bindings: bindings[sub.Name]})
 		},
 	})
 	return readers, err
@@ -65,6 +65,6 @@ func (b bulkTx) Exhausted(attempts map[string]int64, ended inbox.LeaseExpiry) ([
 		names, numbers = append(names, name), append(numbers, number)
 	}
 	query := "SELECT s.name FROM unnest($1::text[], $2::bigint[]) AS s (name, most), LATERAL (" +
-		fmt.Sprintf(exhausted, "s.name", "s.most", "$3", "$4") + " LIMIT 1) AS l"
-	return db.Collect(b.r.t, func(name *string) []any { return []any{name} }, query, names, numbers, ended.UntilAtMost, ended.GrantedAfter)
+		fmt.Sprintf(exhaustedLeasesSQL, "s.name", "s.most", "$3", "$4") + " LIMIT 1) AS l"
+	return db.Collect(b.r.tx, func(name *string) []any { return []any{name} }, query, names, numbers, ended.UntilAtMost, ended.GrantedAfter)
 }

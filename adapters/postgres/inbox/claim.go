@@ -9,32 +9,32 @@ import (
 
 // Ack implements [storage.AckReader].
 func (r Reader) Ack(subscription string, item int64) (inbox.Ack, bool, error) {
-	if ack, found, known := r.knownAck(subscription, item); known {
+	if ack, found, known := r.prefetchedAck(subscription, item); known {
 		return ack, found, nil
 	}
 	if err := r.prefetchAcks(subscription, item); err != nil {
 		return inbox.Ack{}, false, err
 	}
-	if ack, found, known := r.knownAck(subscription, item); known {
+	if ack, found, known := r.prefetchedAck(subscription, item); known {
 		return ack, found, nil
 	}
-	return first(r.acks("WHERE subscription = $1 AND item = $2", subscription, item))
+	return firstRow(r.acks("WHERE subscription = $1 AND item = $2", subscription, item))
 }
 
-// laterAcks is how many acks come at once when a pull has passed those that came with its binding.
-const laterAcks = 500
+// acksPerRefill is how many acks come at once when a pull has passed those that came with its binding.
+const acksPerRefill = 500
 
 // prefetchAcks replaces the acks that came with a binding by those from an item on, if it lies after
 // them. A pull asks about each item that it delivers, and may have the write lock.
 func (r Reader) prefetchAcks(subscription string, item int64) error {
-	known := r.knownOf(subscription).acks
+	known := r.prefetchedFor(subscription).acks
 	if earlier, ok := known[subscription]; !ok || item <= earlier.through {
 		return nil
 	}
 	var ack inbox.Ack
-	next := stretch[inbox.Ack]{after: item - 1, through: math.MaxInt64}
-	err := r.t.Rows(ackDest(&ack), func() { next.add(ack.Item, ack, len(next.rows) < laterAcks) },
-		"SELECT * FROM ack WHERE subscription = $1 AND item >= $2 ORDER BY item"+hiddenLimit("$3"), subscription, item, laterAcks+1)
+	next := rowRange[inbox.Ack]{after: item - 1, through: math.MaxInt64}
+	err := r.tx.Rows(ackDest(&ack), func() { next.add(ack.Item, ack, len(next.rows) < acksPerRefill) },
+		"SELECT * FROM ack WHERE subscription = $1 AND item >= $2 ORDER BY item"+hiddenLimit("$3"), subscription, item, acksPerRefill+1)
 	known[subscription] = next
 	return err
 }
@@ -47,7 +47,7 @@ func (r Reader) Acks(items []int64) ([]inbox.Ack, error) {
 func ackDest(a *inbox.Ack) []any { return []any{&a.Subscription, &a.Item, &a.Owner, &a.At, &a.Note} }
 
 func (r Reader) acks(where string, args ...any) ([]inbox.Ack, error) {
-	return db.Collect(r.t, ackDest, "SELECT subscription, item, owner, at, note FROM ack "+where+" ORDER BY item, subscription", args...)
+	return db.Collect(r.tx, ackDest, "SELECT subscription, item, owner, at, note FROM ack "+where+" ORDER BY item, subscription", args...)
 }
 
 // Claimed implements [storage.AckReader].
@@ -55,28 +55,28 @@ func (r Reader) Claimed(subscription string, after, through int64) ([]int64, err
 	if through == 0 {
 		through = math.MaxInt64
 	}
-	if ids, known := r.knownClaims(subscription, after, through); known {
+	if ids, known := r.prefetchedClaims(subscription, after, through); known {
 		return ids, nil
 	}
-	return r.ids(`
+	return r.queryIDs(`
 SELECT item FROM ack WHERE subscription = $1 AND item > $2 AND item <= $3
 UNION SELECT item FROM lease WHERE subscription = $1 AND item > $2 AND item <= $3 ORDER BY item`, subscription, after, through)
 }
 
 // CountShown implements [storage.AckReader].
 func (r Reader) CountShown(subscription, subscriber string) (int64, error) {
-	return r.number("SELECT count(*) FROM shown WHERE subscription = $1 AND subscriber = $2", subscription, subscriber)
+	return r.queryNumber("SELECT count(*) FROM shown WHERE subscription = $1 AND subscriber = $2", subscription, subscriber)
 }
 
 // ShownTo implements [storage.AckReader].
 func (r Reader) ShownTo(subscription, subscriber string, through int64) ([]int64, error) {
-	return r.ids("SELECT item FROM shown WHERE subscription = $1 AND subscriber = $2 AND item <= $3 ORDER BY item",
+	return r.queryIDs("SELECT item FROM shown WHERE subscription = $1 AND subscriber = $2 AND item <= $3 ORDER BY item",
 		subscription, subscriber, through)
 }
 
 // PutAck implements [storage.ClaimWriter].
 func (w Writer) PutAck(a inbox.Ack) error {
-	return w.t.Call("put_ack", a.Subscription, a.Item, a.Owner, a.At, a.Note)
+	return w.tx.Call("put_ack", a.Subscription, a.Item, a.Owner, a.At, a.Note)
 }
 
 // MarkShown implements [storage.ClaimWriter].
@@ -84,11 +84,11 @@ func (w Writer) MarkShown(subscription, subscriber string, items []int64) error 
 	if len(items) == 0 {
 		return nil
 	}
-	return w.t.Call("mark_shown",
+	return w.tx.Call("mark_shown",
 		subscription, subscriber, items)
 }
 
 // Unmark implements [storage.ClaimWriter].
 func (w Writer) Unmark(subscription, subscriber string, after int64) error {
-	return w.t.Later("DELETE FROM shown WHERE subscription = $1 AND subscriber = $2 AND item > $3", subscription, subscriber, after)
+	return w.tx.Later("DELETE FROM shown WHERE subscription = $1 AND subscriber = $2 AND item > $3", subscription, subscriber, after)
 }

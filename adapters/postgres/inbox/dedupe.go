@@ -11,12 +11,12 @@ func dedupeDest(d *inbox.Dedupe) []any { return []any{&d.Queue, &d.ID, &d.Item, 
 
 // Dedupe implements [storage.DedupeReader].
 func (r Reader) Dedupe(queue, id string) (inbox.Dedupe, bool, error) {
-	return first(db.Collect(r.t, dedupeDest, dedupeQuery+"WHERE queue = $1 AND id = $2", queue, id))
+	return firstRow(db.Collect(r.tx, dedupeDest, dedupeQuery+"WHERE queue = $1 AND id = $2", queue, id))
 }
 
 // PutDedupe implements [storage.DedupeWriter].
 func (w Writer) PutDedupe(d inbox.Dedupe) error {
-	return w.t.Later(`
+	return w.tx.Later(`
 INSERT INTO dedupe (queue, id, item, scheduled, at) VALUES ($1, $2, $3, $4, $5)
 ON CONFLICT (queue, id) DO UPDATE SET item = excluded.item, scheduled = excluded.scheduled, at = excluded.at`,
 		d.Queue, d.ID, d.Item, d.Scheduled, d.At)
@@ -24,5 +24,5 @@ ON CONFLICT (queue, id) DO UPDATE SET item = excluded.item, scheduled = excluded
 
 // ForgetDedupes implements [storage.DedupeWriter].
 func (w Writer) ForgetDedupes(before int64, limit int) error {
-	return w.t.Later("DELETE FROM dedupe WHERE ctid = ANY(ARRAY(SELECT ctid FROM dedupe WHERE at < $1 ORDER BY at LIMIT $2))", before, limit)
+	return w.tx.Later("DELETE FROM dedupe WHERE ctid = ANY(ARRAY(SELECT ctid FROM dedupe WHERE at < $1 ORDER BY at LIMIT $2))", before, limit)
 }

@@ -14,22 +14,22 @@ import (
 func (r Reader) ItemIDs(q storage.ItemQuery) ([]int64, error) {
 	const selected = `SELECT id FROM item WHERE id <= $1
   AND ($3 = '' OR $3 IS DISTINCT FROM (SELECT owner FROM ack WHERE subscription = $2 AND item = id))`
-	args := []any{cmp.Or(q.Through, math.MaxInt64), q.Subscription, q.UnackedBy, bound(q.Limit)}
+	args := []any{cmp.Or(q.Through, math.MaxInt64), q.Subscription, q.UnackedBy, sqlLimit(q.Limit)}
 	if q.LastQueue == "" {
-		return r.ids(selected+" ORDER BY id DESC LIMIT $4", args...)
+		return r.queryIDs(selected+" ORDER BY id DESC LIMIT $4", args...)
 	}
 	// With queue = name, the server may walk back through the items of all queues.
-	return r.ids(`
+	return r.queryIDs(`
 SELECT id FROM queue AS q CROSS JOIN LATERAL (`+selected+` AND queue BETWEEN q.name AND q.name ORDER BY queue DESC, id DESC LIMIT $4) AS i
 WHERE q.name BETWEEN $5 AND $6 ORDER BY id DESC LIMIT $4`, append(args, q.FirstQueue, q.LastQueue)...)
 }
 
 // ScanItems implements [storage.Finder]. Like Scan, it reads page by page.
 func (r Reader) ScanItems(ids []int64, text string, yield func(inbox.Item) (bool, error)) error {
-	query := paged("SELECT "+itemColumns+" FROM item WHERE id = ANY($1) AND ($2::bytea = '' OR position($2 IN payload) > 0)", "id DESC")
+	query := limitPageBytes("SELECT "+itemColumns+" FROM item WHERE id = ANY($1) AND ($2::bytea = '' OR position($2 IN payload) > 0)", "id DESC")
 	for size := 4 * firstPage; len(ids) > 0; size = largePage {
 		passed := min(size, len(ids))
-		page, err := db.Collect(r.t, pagedItem, query, ids[:passed], []byte(text))
+		page, err := db.Collect(r.tx, pagedItemDest, query, ids[:passed], []byte(text))
 		if err != nil {
 			return err
 		}
@@ -49,5 +49,5 @@ func (r Reader) ScanItems(ids []int64, text string, yield func(inbox.Item) (bool
 
 // RemoveAck implements [storage.AckRemover].
 func (w Writer) RemoveAck(subscription string, item int64) error {
-	return w.t.Later("DELETE FROM ack WHERE subscription = $1 AND item = $2", subscription, item)
+	return w.tx.Later("DELETE FROM ack WHERE subscription = $1 AND item = $2", subscription, item)
 }

@@ -15,9 +15,9 @@ import (
 // Reader reads in one transaction.
 type Reader struct {
 	bulkOffer
-	t     *db.Tx
-	f     *facts
-	names *names
+	tx    *db.Tx
+	facts *facts
+	names *subscriptionNames
 }
 
 // Writer is a reader that can also write.
@@ -36,14 +36,14 @@ func Reading() db.Purpose {
 
 // View runs fn on a snapshot. A process that stays often asks the same as before, so that comes
 // with the opening. View returns what it has asked for this time.
-func View(ctx context.Context, d *db.DB, before *Lookup, fn func(Reader) error) (asked *Lookup, err error) {
+func View(ctx context.Context, d *db.DB, previous *Lookup, fn func(Reader) error) (asked *Lookup, err error) {
 	p := Reading()
-	var a ahead
-	p.Ahead = func() []db.Question { return a.repeat(before) }
+	var prefetch openingPrefetch
+	p.Ahead = func() []db.Question { return prefetch.repeatLookup(previous) }
 	err = d.View(ctx, p, func(t *db.Tx) error {
-		r := a.reader(t)
+		r := prefetch.reader(t)
 		err := fn(r)
-		asked = r.f.asked
+		asked = r.facts.lastLookup
 		return err
 	})
 	return asked, err
@@ -51,32 +51,32 @@ func View(ctx context.Context, d *db.DB, before *Lookup, fn func(Reader) error) 
 
 // Update runs fn in a transaction that writes. A distant server sends with the opening what the
 // last [View] has asked for, as a pull asks it again.
-func Update(ctx context.Context, d *db.DB, before *Lookup, cache *LimitsCache, fn func(Writer) error) error {
+func Update(ctx context.Context, d *db.DB, previous *Lookup, cache *LimitsCache, fn func(Writer) error) error {
 	p, cached := Writing(), cache.last.Load()
-	var a ahead
+	var prefetch openingPrefetch
 	p.Ahead = func() []db.Question {
-		if a = (ahead{}); !d.Distant() && cached.likely() {
+		if prefetch = (openingPrefetch{}); !d.Distant() && cached.likelyValid() {
 			return nil
 		}
-		if a = (ahead{limits: map[string]inbox.State{}}); !d.Distant() {
-			return []db.Question{askLimits(a.limits)}
+		if prefetch = (openingPrefetch{limits: map[string]inbox.State{}}); !d.Distant() {
+			return []db.Question{limitsQuery(prefetch.limits)}
 		}
-		a.names = new(names)
-		return append(a.repeat(before), a.names.question(), askLimits(a.limits))
+		prefetch.names = new(subscriptionNames)
+		return append(prefetch.repeatLookup(previous), prefetch.names.query(), limitsQuery(prefetch.limits))
 	}
 	var next *cachedLimits
 	var hasFunctions bool
 	err := d.Update(ctx, p, func(t *db.Tx) error {
-		w := Writer{a.reader(t)}
-		next = cached.supply(w.f)
-		w.f.hasFunctions = cache.hasFunctions.Load()
+		w := Writer{prefetch.reader(t)}
+		next = cached.applyTo(w.facts)
+		w.facts.hasFunctions = cache.hasFunctions.Load()
 		err := fn(w)
-		hasFunctions = w.f.hasFunctions
-		if err == nil && w.f.servesWorkers && cache.creationDue() {
+		hasFunctions = w.facts.hasFunctions
+		if err == nil && w.facts.servesWorkers && cache.creationDue() {
 			err = t.Later(unversioned.CreateIfPossible)
 		}
 		if t.Changed() { // otherwise the commit is not counted
-			next.limits = w.f.limits
+			next.limits = w.facts.limits
 		}
 		w.Finish()
 		return err
@@ -99,7 +99,7 @@ const Commits = "SELECT commits FROM SCHEMA.counter"
 
 // NewReader returns a reader for a transaction.
 func NewReader(t *db.Tx) Reader {
-	r := Reader{t: t, f: newFacts(t.Facts())}
+	r := Reader{tx: t, facts: newFacts(t.Facts())}
 	r.bulkOffer = private.New[bulk.Tx](bulkTx{r})
 	return r
 }
@@ -109,16 +109,16 @@ func NewWriter(t *db.Tx) Writer { return Writer{NewReader(t)} }
 
 // Finish stores the counters with the commit, if something has changed.
 func (w Writer) Finish() {
-	if w.t.Changed() || w.f.counted {
-		w.t.Finally("finish", w.f.last.Item, w.f.last.Pull, w.f.last.Scheduled)
+	if w.tx.Changed() || w.facts.countersChanged {
+		w.tx.Finally("finish", w.facts.last.Item, w.facts.last.Pull, w.facts.last.Scheduled)
 	}
 }
 
 // Version returns a value for the content of the database. If two values are equal, nothing
 // was committed between them.
 func (r Reader) Version() (any, error) {
-	if r.t.Facts() == nil {
+	if r.tx.Facts() == nil {
 		return nil, nil
 	}
-	return r.f.commits, nil
+	return r.facts.commits, nil
 }

@@ -22,7 +22,7 @@ func (w Writer) InsertAll(items []inbox.Item) ([]int64, error) {
 	}
 	ids := make([]int64, len(items))
 	for i := range items {
-		ids[i] = w.f.last.Item + int64(i) + 1
+		ids[i] = w.facts.last.Item + int64(i) + 1
 	}
 	return ids, w.insert(ids, items)
 }
@@ -46,12 +46,12 @@ func (w Writer) insert(ids []int64, items []inbox.Item) error {
 		payloads[i] = append([]byte{}, item.Payload...) // it is sent later, and the caller may use the buffer again
 		if item.ExpiresAt != 0 {
 			expires[i] = &item.ExpiresAt
-			w.f.expiresAt = min(w.f.expiresAt, item.ExpiresAt)
+			w.facts.expiresAt = min(w.facts.expiresAt, item.ExpiresAt)
 		}
 	}
-	w.f.last.Item, w.f.counted = max(w.f.last.Item, ids[n-1]), true // an import has raised it before
-	w.f.added(queue, int64(n), ids[n-1])
-	return w.t.Call("insert_items", queue, ids[n-1], ids, created, expires, keys, payloads)
+	w.facts.last.Item, w.facts.countersChanged = max(w.facts.last.Item, ids[n-1]), true // an import has raised it before
+	w.facts.recordInserts(queue, int64(n), ids[n-1])
+	return w.tx.Call("insert_items", queue, ids[n-1], ids, created, expires, keys, payloads)
 }
 
 // Remove implements [storage.ItemWriter]. Its conditions leave the server one index each: a join that
@@ -60,13 +60,13 @@ func (w Writer) Remove(queue string, ids []int64) error {
 	if len(ids) == 0 {
 		return nil
 	}
-	w.f.forget(queue)
-	return cmp.Or(w.t.Later(sortsOff), w.t.Later(`
+	w.facts.invalidateQueue(queue)
+	return cmp.Or(w.tx.Later(sortsOff), w.tx.Later(`
 WITH i AS (DELETE FROM item WHERE ctid = ANY(ARRAY(SELECT ctid FROM item WHERE id = ANY($2) AND (queue = $1) IS TRUE ORDER BY id)) RETURNING id),
   a AS (DELETE FROM ack WHERE item = ANY(ARRAY(SELECT id FROM i))),
   l AS (DELETE FROM lease WHERE ctid = ANY(ARRAY(SELECT ctid FROM lease WHERE item = ANY(ARRAY(SELECT id FROM i)) ORDER BY item))),
   s AS (DELETE FROM shown WHERE item = ANY(ARRAY(SELECT id FROM i)))
 UPDATE queue SET kept = kept - (SELECT count(*) FROM i),
   newest = COALESCE((SELECT id FROM item WHERE queue = $1 AND id <> ALL($2) ORDER BY id DESC LIMIT 1), 0)
-WHERE name = $1`, queue, ids), w.t.Later(sortsOn))
+WHERE name = $1`, queue, ids), w.tx.Later(sortsOn))
 }

@@ -17,7 +17,7 @@ func itemDest(i *inbox.Item) []any {
 
 // Item implements [storage.ItemReader].
 func (r Reader) Item(id int64) (inbox.Item, bool, error) {
-	return first(db.Collect(r.t, itemDest, "SELECT "+itemColumns+" FROM item WHERE id = $1", id))
+	return firstRow(db.Collect(r.tx, itemDest, "SELECT "+itemColumns+" FROM item WHERE id = $1", id))
 }
 
 // Pages of items have at most so many rows, and about so many bytes of payload.
@@ -28,9 +28,9 @@ const (
 	pageBytes = 1 << 20
 )
 
-// paged returns the SQL for a page. Rows are a query that has its order and its limit, and
+// limitPageBytes returns the SQL for a page. Rows are a query that has its order and its limit, and
 // the page ends after the row with which its payloads become too long.
-func paged(rows, order string) string {
+func limitPageBytes(rows, order string) string {
 	return fmt.Sprintf(`
 SELECT * FROM (SELECT *, sum(octet_length(payload)) OVER (ORDER BY %s) - octet_length(payload) AS before FROM (%s) AS r) AS p
 WHERE before < %d ORDER BY %[1]s`, order, rows, pageBytes)
@@ -42,7 +42,7 @@ func (r Reader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) er
 	if scan.Through == 0 {
 		scan.Through = math.MaxInt64
 	}
-	if ended, err := r.scanKnown(&scan, yield); ended || err != nil {
+	if ended, err := r.scanPrefetched(&scan, yield); ended || err != nil {
 		return err
 	}
 	size, left := firstPage, scan.Limit
@@ -50,13 +50,13 @@ func (r Reader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) er
 		size = headsPage
 	}
 	for {
-		if q, known := r.f.queue(scan.Queue); known && q.newest <= scan.After {
+		if q, known := r.facts.queue(scan.Queue); known && q.newest <= scan.After {
 			return nil
 		}
 		if scan.Limit > 0 {
 			size = min(size, left)
 		}
-		page, whole, err := r.page(scan, size)
+		page, lastPage, err := r.readPage(scan, size)
 		if err != nil {
 			return err
 		}
@@ -66,7 +66,7 @@ func (r Reader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) er
 			}
 		}
 		left -= len(page)
-		if len(page) == 0 || whole || scan.Limit > 0 && left == 0 {
+		if len(page) == 0 || lastPage || scan.Limit > 0 && left == 0 {
 			return nil
 		}
 		if last := page[len(page)-1].ID; scan.Descending {
@@ -78,8 +78,8 @@ func (r Reader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) er
 	}
 }
 
-// page returns the next items of a scan. Whole says that there are no more.
-func (r Reader) page(scan storage.Scan, size int) (items []inbox.Item, whole bool, err error) {
+// readPage returns the next items of a scan. Whole says that there are no more.
+func (r Reader) readPage(scan storage.Scan, size int) (items []inbox.Item, lastPage bool, err error) {
 	columns, order := itemColumns, "id"
 	if scan.Descending {
 		order = "id DESC"
@@ -96,10 +96,10 @@ func (r Reader) page(scan storage.Scan, size int) (items []inbox.Item, whole boo
 	if scan.HeadsOnly {
 		var item inbox.Item
 		heads := db.Question{SQL: query, Args: args, Dest: itemDest(&item), Next: func() { items = append(items, item) }}
-		err = r.t.Ask(db.Question{SQL: sortsOff}, heads, db.Question{SQL: sortsOn})
+		err = r.tx.Ask(db.Question{SQL: sortsOff}, heads, db.Question{SQL: sortsOn})
 		return items, len(items) < size, err
 	}
-	items, err = db.Collect(r.t, pagedItem, paged(query, order), args...)
+	items, err = db.Collect(r.tx, pagedItemDest, limitPageBytes(query, order), args...)
 	bytes := 0
 	for _, item := range items {
 		bytes += len(item.Payload)
@@ -115,71 +115,71 @@ func hiddenLimit(parameter string) string { return " LIMIT (SELECT " + parameter
 // without rows. Then all plans seem free, and the server may read and sort a whole index.
 const sortsOff, sortsOn = "SET LOCAL enable_sort = off", "SET LOCAL enable_sort TO DEFAULT"
 
-func pagedItem(i *inbox.Item) []any { return append(itemDest(i), nil) }
+func pagedItemDest(i *inbox.Item) []any { return append(itemDest(i), nil) }
 
 // Older implements [storage.ItemReader].
 func (r Reader) Older(queue string, before int64, limit int) ([]int64, error) {
-	return r.ids(`
+	return r.queryIDs(`
 SELECT id FROM (SELECT id FROM item WHERE queue = $1 AND created < $2 ORDER BY created, id LIMIT $3) AS o
-ORDER BY id`, queue, before, bound(limit))
+ORDER BY id`, queue, before, sqlLimit(limit))
 }
 
 // FirstSince implements [storage.ItemReader]. Without the addition, PostgreSQL might read
 // every item from the oldest on.
 func (r Reader) FirstSince(queue string, since int64) (int64, error) {
-	return r.number("SELECT COALESCE(min(id + 0), 0) FROM item WHERE queue = $1 AND created >= $2", queue, since)
+	return r.queryNumber("SELECT COALESCE(min(id + 0), 0) FROM item WHERE queue = $1 AND created >= $2", queue, since)
 }
 
 // Expired implements [storage.ItemReader].
 func (r Reader) Expired(queue string, at int64, limit int) ([]int64, error) {
-	if r.f.expiresAt > at {
+	if r.facts.expiresAt > at {
 		return nil, nil
 	}
-	return r.ids(`
+	return r.queryIDs(`
 SELECT id FROM (SELECT id FROM item WHERE queue = $1 AND expires <= $2 ORDER BY expires, id LIMIT $3) AS e ORDER BY id`,
-		queue, at, bound(limit))
+		queue, at, sqlLimit(limit))
 }
 
 // Expiries implements [storage.ItemReader].
 func (r Reader) Expiries(items []int64) (map[int64]int64, error) {
-	if r.f.expiresAt == math.MaxInt64 || len(items) == 0 {
+	if r.facts.expiresAt == math.MaxInt64 || len(items) == 0 {
 		return nil, nil
 	}
 	found := map[int64]int64{}
 	var id, until int64
-	err := r.t.Rows([]any{&id, &until}, func() { found[id] = until },
+	err := r.tx.Rows([]any{&id, &until}, func() { found[id] = until },
 		"SELECT id, expires FROM item WHERE id = ANY($1) AND expires IS NOT NULL", items)
 	return found, err
 }
 
 // NextAfter implements [storage.ItemReader].
 func (r Reader) NextAfter(queue string, id int64) (int64, error) {
-	if q, known := r.f.queue(queue); known && q.newest <= id {
+	if q, known := r.facts.queue(queue); known && q.newest <= id {
 		return 0, nil
 	}
-	return r.number("SELECT id FROM item WHERE queue = $1 AND id > $2 ORDER BY id LIMIT 1", queue, id)
+	return r.queryNumber("SELECT id FROM item WHERE queue = $1 AND id > $2 ORDER BY id LIMIT 1", queue, id)
 }
 
-// number returns the first column of the first row, or 0.
-func (r Reader) number(query string, args ...any) (n int64, err error) {
-	_, err = r.t.Row([]any{&n}, query, args...)
+// queryNumber returns the first column of the first row, or 0.
+func (r Reader) queryNumber(query string, args ...any) (n int64, err error) {
+	_, err = r.tx.Row([]any{&n}, query, args...)
 	return n, err
 }
 
-func (r Reader) ids(query string, args ...any) ([]int64, error) {
-	return db.Collect(r.t, func(id *int64) []any { return []any{id} }, query, args...)
+func (r Reader) queryIDs(query string, args ...any) ([]int64, error) {
+	return db.Collect(r.tx, func(id *int64) []any { return []any{id} }, query, args...)
 }
 
-// bound returns a limit for SQL.
-func bound(limit int) int64 {
+// sqlLimit returns a limit for SQL.
+func sqlLimit(limit int) int64 {
 	if limit == 0 {
 		return math.MaxInt64
 	}
 	return int64(limit)
 }
 
-// first returns the first row of a query; ok is false if there is none.
-func first[T any](found []T, err error) (one T, ok bool, _ error) {
+// firstRow returns the first row of a query; ok is false if there is none.
+func firstRow[T any](found []T, err error) (one T, ok bool, _ error) {
 	if err != nil || len(found) == 0 {
 		return one, false, err
 	}

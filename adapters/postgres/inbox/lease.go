@@ -31,16 +31,16 @@ func (c *conditions) add(condition string, values ...any) {
 	fmt.Fprintf(&c.Builder, condition, numbers...)
 }
 
-// exhausted finds the open leases of a subscription that have so many attempts and have ended. Few are
+// exhaustedLeasesSQL finds the open leases of a subscription that have so many attempts and have ended. Few are
 // at their last attempt, while very many may have ended. So IS TRUE and the order lead the server to
 // the index on attempts, whatever its statistics say.
-const exhausted = `SELECT ctid FROM lease WHERE subscription = %s AND NOT parked AND attempts > 0 AND attempts >= %s
+const exhaustedLeasesSQL = `SELECT ctid FROM lease WHERE subscription = %s AND NOT parked AND attempts > 0 AND attempts >= %s
   AND (until <= %s OR granted > %s) IS TRUE ORDER BY attempts`
 
-func selected(subscription string, q storage.LeaseQuery) *conditions {
+func leaseConditions(subscription string, q storage.LeaseQuery) *conditions {
 	c := &conditions{}
 	if q.State == storage.OpenLease && q.Ended != nil && q.MinAttempts > 0 && q.Item == 0 && q.BelowAttempts == 0 {
-		c.add("ctid = ANY(ARRAY("+fmt.Sprintf(exhausted, "$%d", "$%d", "$%d", "$%d")+"))",
+		c.add("ctid = ANY(ARRAY("+fmt.Sprintf(exhaustedLeasesSQL, "$%d", "$%d", "$%d", "$%d")+"))",
 			subscription, q.MinAttempts, q.Ended.UntilAtMost, q.Ended.GrantedAfter)
 		return c
 	}
@@ -70,33 +70,33 @@ func leaseDest(l *inbox.Lease) []any {
 	return []any{&l.Subscription, &l.Item, &l.Owner, &l.Granted, &l.Until, &l.Attempts, &l.Parked}
 }
 
-func (r Reader) leases(rest string, args ...any) ([]inbox.Lease, error) {
-	return db.Collect(r.t, leaseDest, "SELECT subscription, item, owner, granted, until, attempts, parked FROM lease"+rest, args...)
+func (r Reader) queryLeases(rest string, args ...any) ([]inbox.Lease, error) {
+	return db.Collect(r.tx, leaseDest, "SELECT subscription, item, owner, granted, until, attempts, parked FROM lease"+rest, args...)
 }
 
 // Lease implements [storage.LeaseReader].
 func (r Reader) Lease(subscription string, item int64) (inbox.Lease, bool, error) {
-	return first(r.Leases(subscription, storage.LeaseQuery{Item: item}))
+	return firstRow(r.Leases(subscription, storage.LeaseQuery{Item: item}))
 }
 
 // Leases implements [storage.LeaseReader].
 func (r Reader) Leases(subscription string, query storage.LeaseQuery) ([]inbox.Lease, error) {
-	if found, known := r.knownLeases(subscription, query); known {
-		return found[:min(int64(len(found)), bound(query.Limit))], nil
+	if found, known := r.prefetchedLeases(subscription, query); known {
+		return found[:min(int64(len(found)), sqlLimit(query.Limit))], nil
 	}
-	c := selected(subscription, query)
+	c := leaseConditions(subscription, query)
 	limit := hiddenLimit(fmt.Sprintf("$%d", len(c.args)+1))
-	return r.leases(c.String()+" ORDER BY item"+limit, append(c.args, bound(query.Limit))...)
+	return r.queryLeases(c.String()+" ORDER BY item"+limit, append(c.args, sqlLimit(query.Limit))...)
 }
 
 var _ storage.EndedLeaseReader = Reader{}
 
 // EndedLeases implements [storage.EndedLeaseReader]. Each half reads its index up to the limit.
 func (r Reader) EndedLeases(subscription string, ended inbox.LeaseExpiry, limit int) ([]inbox.Lease, error) {
-	if found, known := r.knownLeases(subscription, storage.LeaseQuery{State: storage.OpenLease, Ended: &ended}); known {
+	if found, known := r.prefetchedLeases(subscription, storage.LeaseQuery{State: storage.OpenLease, Ended: &ended}); known {
 		return found, nil
 	}
-	return db.Collect(r.t, leaseDest, `
+	return db.Collect(r.tx, leaseDest, `
 (SELECT * FROM lease WHERE subscription = $1 AND NOT parked AND until <= $2 ORDER BY until, item`+hiddenLimit("$4")+`)
 UNION ALL
 (SELECT * FROM lease WHERE subscription = $1 AND NOT parked AND granted > $3 AND (until > $2) IS TRUE ORDER BY granted`+hiddenLimit("$4")+")",
@@ -105,36 +105,36 @@ UNION ALL
 
 // CountLeases implements [storage.LeaseReader].
 func (r Reader) CountLeases(subscription string, query storage.LeaseQuery) (int64, error) {
-	if found, known := r.knownLeases(subscription, query); known {
+	if found, known := r.prefetchedLeases(subscription, query); known {
 		return int64(len(found)), nil
 	}
-	c := selected(subscription, query)
-	return r.number("SELECT count(*) FROM lease"+c.String(), c.args...)
+	c := leaseConditions(subscription, query)
+	return r.queryNumber("SELECT count(*) FROM lease"+c.String(), c.args...)
 }
 
 // LeasesOn implements [storage.LeaseReader].
 func (r Reader) LeasesOn(items []int64) ([]inbox.Lease, error) {
-	return db.Collect(r.t, leaseDest, unversioned.LeasesOn, items)
+	return db.Collect(r.tx, leaseDest, unversioned.LeasesOn, items)
 }
 
 // PutLease implements [storage.LeaseWriter].
 func (w Writer) PutLease(l inbox.Lease) error {
-	w.f.servesWorkers = true
-	return w.t.Call("put_lease",
+	w.facts.servesWorkers = true
+	return w.tx.Call("put_lease",
 		l.Subscription, l.Item, l.Owner, l.Granted, l.Until, l.Attempts, l.Parked)
 }
 
 // Park implements [storage.LeaseWriter].
 func (w Writer) Park(subscription string, query storage.LeaseQuery) (int64, error) {
-	if found, known := w.knownLeases(subscription, query); known && len(found) == 0 {
+	if found, known := w.prefetchedLeases(subscription, query); known && len(found) == 0 {
 		return 0, nil
 	}
-	c := selected(subscription, query)
-	return w.t.Exec("UPDATE lease SET parked = true"+c.String(), c.args...)
+	c := leaseConditions(subscription, query)
+	return w.tx.Exec("UPDATE lease SET parked = true"+c.String(), c.args...)
 }
 
 // RemoveLeases implements [storage.LeaseWriter].
 func (w Writer) RemoveLeases(subscription string, query storage.LeaseQuery) error {
-	c := selected(subscription, query)
-	return w.t.Later("DELETE FROM lease"+c.String(), c.args...)
+	c := leaseConditions(subscription, query)
+	return w.tx.Later("DELETE FROM lease"+c.String(), c.args...)
 }

@@ -24,24 +24,24 @@ func (c *LimitsCache) creationDue() bool {
 }
 
 type cachedLimits struct {
-	limits  map[string]inbox.State // nil if they are not known
-	read    time.Time
-	commits int64 // they hold while the inbox has this many
-	alone   bool  // nobody else wrote before the last transaction
+	limits     map[string]inbox.State // nil if they are not known
+	readAt     time.Time
+	commits    int64 // they hold while the inbox has this many
+	soleWriter bool  // nobody else wrote before the last transaction
 }
 
-// likely reports whether the limits will probably hold in the next transaction. They are read again
+// likelyValid reports whether the limits will probably hold in the next transaction. They are read again
 // each second, since a restore can repeat a number of commits.
-func (c *cachedLimits) likely() bool {
-	return c != nil && c.alone && c.limits != nil && time.Since(c.read) < time.Second
+func (c *cachedLimits) likelyValid() bool {
+	return c != nil && c.soleWriter && c.limits != nil && time.Since(c.readAt) < time.Second
 }
 
-// supply gives a new transaction the limits if they still hold. It returns the entry for after its
+// applyTo gives a new transaction the limits if they still hold. It returns the entry for after its
 // commit, still without limits.
-func (c *cachedLimits) supply(f *facts) *cachedLimits {
-	next := &cachedLimits{read: time.Now(), commits: f.commits + 1, alone: c != nil && c.commits == f.commits}
-	if f.limits == nil && next.alone && c.likely() {
-		f.limits, next.read = c.limits, c.read
+func (c *cachedLimits) applyTo(f *facts) *cachedLimits {
+	next := &cachedLimits{readAt: time.Now(), commits: f.commits + 1, soleWriter: c != nil && c.commits == f.commits}
+	if f.limits == nil && next.soleWriter && c.likelyValid() {
+		f.limits, next.readAt = c.limits, c.readAt
 	}
 	return next
 }

@@ -9,34 +9,34 @@ import (
 
 // Queues implements [storage.QueueCounter].
 func (r Reader) Queues() ([]inbox.QueueCount, error) {
-	return r.counts("SELECT name, kept FROM queue WHERE kept > 0 ORDER BY name")
+	return r.queryCounts("SELECT name, kept FROM queue WHERE kept > 0 ORDER BY name")
 }
 
-func (r Reader) counts(query string) ([]inbox.QueueCount, error) {
-	return db.Collect(r.t, func(c *inbox.QueueCount) []any { return []any{&c.Queue, &c.Count} }, query)
+func (r Reader) queryCounts(query string) ([]inbox.QueueCount, error) {
+	return db.Collect(r.tx, func(c *inbox.QueueCount) []any { return []any{&c.Queue, &c.Count} }, query)
 }
 
 // Count implements [storage.QueueCounter].
 func (r Reader) Count(queue string) (int64, error) {
-	if q, known := r.f.queue(queue); known {
+	if q, known := r.facts.queue(queue); known {
 		return q.kept, nil
 	}
-	return r.number("SELECT kept FROM queue WHERE name = $1", queue)
+	return r.queryNumber("SELECT kept FROM queue WHERE name = $1", queue)
 }
 
 // Newest implements [storage.QueueCounter].
 func (r Reader) Newest(queue string) (int64, error) {
-	if q, known := r.f.queue(queue); known {
+	if q, known := r.facts.queue(queue); known {
 		return q.newest, nil
 	}
-	return r.number("SELECT newest FROM queue WHERE name = $1", queue)
+	return r.queryNumber("SELECT newest FROM queue WHERE name = $1", queue)
 }
 
 // Miscounts describes the queues with wrong counts.
 func (r Reader) Miscounts() (findings []string, err error) {
 	var name string
 	var kept, newest, items, last int64
-	err = r.t.Rows([]any{&name, &kept, &newest, &items, &last}, func() {
+	err = r.tx.Rows([]any{&name, &kept, &newest, &items, &last}, func() {
 		findings = append(findings, fmt.Sprintf("the counters of queue %q say %d items up to id %d, but it has %d up to id %d", name, kept, newest, items, last))
 	}, `
 SELECT q.name, q.kept, q.newest, count(i.id), COALESCE(max(i.id), 0) FROM queue AS q LEFT JOIN item AS i ON i.queue = q.name

@@ -13,12 +13,12 @@ import (
 // be large.
 func (r Reader) Scheduled(query storage.ScheduleQuery, yield func(inbox.Scheduled) (bool, error)) error {
 	query.DueBy = cmp.Or(query.DueBy, query.Ripe) //nolint:staticcheck // older programs set it
-	if query.DueBy != nil && r.f.noneDue(*query.DueBy) {
+	if query.DueBy != nil && r.facts.noneDue(*query.DueBy) {
 		return nil
 	}
 	var last *inbox.Scheduled
 	for left := query.Limit; ; {
-		page, err := r.scheduled(query, last, left)
+		page, err := r.scheduledPage(query, last, left)
 		if err != nil || len(page) == 0 {
 			return err
 		}
@@ -34,8 +34,8 @@ func (r Reader) Scheduled(query storage.ScheduleQuery, yield func(inbox.Schedule
 	}
 }
 
-// scheduled returns the next messages after last, at most limit if that is positive.
-func (r Reader) scheduled(query storage.ScheduleQuery, last *inbox.Scheduled, limit int) ([]inbox.Scheduled, error) {
+// scheduledPage returns the next messages after last, at most limit if that is positive.
+func (r Reader) scheduledPage(query storage.ScheduleQuery, last *inbox.Scheduled, limit int) ([]inbox.Scheduled, error) {
 	c := &conditions{}
 	if query.Queue != "" {
 		c.add("queue = $%d", query.Queue)
@@ -62,30 +62,30 @@ func (r Reader) scheduled(query storage.ScheduleQuery, last *inbox.Scheduled, li
 		return []any{&s.Number, &s.Queue, &s.Key, &s.Payload, &s.Dedupe, &s.At, &s.MadeAt, &s.Delayed, &s.ExpiresAt}
 	}
 	if query.HeadsOnly {
-		return db.Collect(r.t, dest, rows, c.args...)
+		return db.Collect(r.tx, dest, rows, c.args...)
 	}
-	return db.Collect(r.t, func(s *inbox.Scheduled) []any { return append(dest(s), nil) }, paged(rows, "at, number"), c.args...)
+	return db.Collect(r.tx, func(s *inbox.Scheduled) []any { return append(dest(s), nil) }, limitPageBytes(rows, "at, number"), c.args...)
 }
 
 // ScheduledCounts implements [storage.ScheduleReader].
 func (r Reader) ScheduledCounts() ([]inbox.QueueCount, error) {
-	return r.counts("SELECT queue, count(*) FROM scheduled GROUP BY queue ORDER BY queue")
+	return r.queryCounts("SELECT queue, count(*) FROM scheduled GROUP BY queue ORDER BY queue")
 }
 
 // Schedule implements [storage.ScheduleWriter].
 func (w Writer) Schedule(s inbox.Scheduled) (int64, error) {
-	s.Number = w.f.last.Scheduled + 1
+	s.Number = w.facts.last.Scheduled + 1
 	return s.Number, w.Reschedule(s)
 }
 
 // Reschedule implements [storage.ArchiveWriter].
 func (w Writer) Reschedule(s inbox.Scheduled) error {
-	w.f.last.Scheduled, w.f.counted = max(w.f.last.Scheduled, s.Number), true
-	w.f.dueAt = min(w.f.dueAt, s.At)
+	w.facts.last.Scheduled, w.facts.countersChanged = max(w.facts.last.Scheduled, s.Number), true
+	w.facts.dueAt = min(w.facts.dueAt, s.At)
 	if s.Delayed {
-		w.f.madeAt = max(w.f.madeAt, s.MadeAt)
+		w.facts.madeAt = max(w.facts.madeAt, s.MadeAt)
 	}
-	return w.t.Later(`
+	return w.tx.Later(`
 INSERT INTO scheduled (number, queue, at, made, delayed, expires, dedupe, key, payload)
 VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)`,
 		s.Number, s.Queue, s.At, s.MadeAt, s.Delayed, s.ExpiresAt, s.Dedupe, s.Key, append([]byte{}, s.Payload...))
@@ -96,5 +96,5 @@ func (w Writer) Unschedule(numbers []int64) error {
 	if len(numbers) == 0 {
 		return nil
 	}
-	return w.t.Later("DELETE FROM scheduled WHERE number = ANY($1)", numbers)
+	return w.tx.Later("DELETE FROM scheduled WHERE number = ANY($1)", numbers)
 }

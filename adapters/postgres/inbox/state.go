@@ -26,8 +26,8 @@ func stateDest(s *inbox.State) []any { return []any{&s.Name, &s.Version, &s.Data
 // maxLimits is the number of queues whose held limits come with the opening.
 const maxLimits = 100
 
-// askLimits returns what reads the held limits, so that a publish needs no round trip for them.
-func askLimits(limits map[string]inbox.State) db.Question {
+// limitsQuery returns what reads the held limits, so that a publish needs no round trip for them.
+func limitsQuery(limits map[string]inbox.State) db.Question {
 	var s inbox.State
 	query := fmt.Sprintf("%s subscription LIKE '%s%%' LIMIT %d", stateQuery, stateKey(inbox.LimitsPrefix), maxLimits)
 	return db.Question{SQL: query, Dest: stateDest(&s), Next: func() { limits[s.Name] = s }}
@@ -35,17 +35,17 @@ func askLimits(limits map[string]inbox.State) db.Question {
 
 // State implements [storage.StateReader].
 func (r Reader) State(name string) (inbox.State, error) {
-	complete := r.f.limits != nil && len(r.f.limits) < maxLimits
-	if s, known := r.f.limits[name]; known || complete && strings.HasPrefix(name, inbox.LimitsPrefix) {
+	complete := r.facts.limits != nil && len(r.facts.limits) < maxLimits
+	if s, known := r.facts.limits[name]; known || complete && strings.HasPrefix(name, inbox.LimitsPrefix) {
 		return s, nil
 	}
-	s, _, err := first(db.Collect(r.t, stateDest, stateQuery+"subscription = $1", stateKey(name)))
+	s, _, err := firstRow(db.Collect(r.tx, stateDest, stateQuery+"subscription = $1", stateKey(name)))
 	return s, err
 }
 
 // States implements [storage.StateReader].
 func (r Reader) States(prefix string) ([]inbox.State, error) {
-	return db.Collect(r.t, stateDest, stateQuery+statesUnder+" ORDER BY subscription", stateRange(prefix)...)
+	return db.Collect(r.tx, stateDest, stateQuery+statesUnder+" ORDER BY subscription", stateRange(prefix)...)
 }
 
 // statesUnder selects the states with a prefix. Its arguments come from stateRange.
@@ -78,6 +78,6 @@ func (w Writer) ForgetStates(at int64) error {
 }
 
 func (w Writer) changeStates(query string, args ...any) error {
-	w.f.limits = nil
-	return w.t.Later(query, args...)
+	w.facts.limits = nil
+	return w.tx.Later(query, args...)
 }

@@ -24,8 +24,8 @@ func (row *subscriptionRow) dest() []any {
 	}
 }
 
-// read parses the rules. Broken says why they cannot be used (PULL-10).
-func (row *subscriptionRow) read() inbox.Subscription {
+// parse parses the rules. Broken says why they cannot be used (PULL-10).
+func (row *subscriptionRow) parse() inbox.Subscription {
 	sub := row.Subscription
 	parsed, err := inbox.ParseRules(row.rules)
 	sub.Rules, sub.Broken = inbox.RulesFor(row.queue, parsed, err)
@@ -34,10 +34,10 @@ func (row *subscriptionRow) read() inbox.Subscription {
 
 // Subscription implements [storage.SubscriptionReader].
 func (r Reader) Subscription(name string) (inbox.Subscription, bool, error) {
-	if r.names.lacks(name) {
+	if r.names.knownAbsent(name) {
 		return inbox.Subscription{}, false, nil
 	}
-	return first(r.subscriptions("WHERE s.name = $1", name))
+	return firstRow(r.subscriptions("WHERE s.name = $1", name))
 }
 
 // Subscriptions implements [storage.SubscriptionReader].
@@ -51,14 +51,14 @@ func (r Reader) SubscriptionsOn(queue string) ([]inbox.Subscription, error) {
 // SubscribedInstead implements [storage.SubscribedReader].
 func (r Reader) SubscribedInstead(queue string) (queues []string, err error) {
 	var other string
-	err = r.t.Rows([]any{&other}, func() { queues = append(queues, other) },
+	err = r.tx.Rows([]any{&other}, func() { queues = append(queues, other) },
 		"SELECT DISTINCT queue FROM subscription WHERE NOT EXISTS (SELECT FROM subscription WHERE queue = $1)", queue)
 	return queues, err
 }
 
 func (r Reader) subscriptions(where string, args ...any) (subs []inbox.Subscription, err error) {
 	var row subscriptionRow
-	err = r.t.Rows(row.dest(), func() { subs = append(subs, row.read()) },
+	err = r.tx.Rows(row.dest(), func() { subs = append(subs, row.parse()) },
 		"SELECT "+subscriptionColumns+" FROM subscription AS s "+where+" ORDER BY s.name", args...)
 	return subs, err
 }
@@ -70,9 +70,9 @@ func (w Writer) PutSubscription(sub inbox.Subscription) error {
 	}
 	w.names.add(sub.Name)
 	if sub.Rules.Share == inbox.One && sub.Rules.Consume == inbox.OnAck {
-		w.f.servesWorkers = true
+		w.facts.servesWorkers = true
 	}
-	return w.t.Later(`
+	return w.tx.Later(`
 INSERT INTO subscription (name, queue, rules, scan, dropped, errors, parked, last_error) VALUES ($1, $2, $3, $4, $5, $6, $7, $8)
 ON CONFLICT (name) DO UPDATE SET queue = excluded.queue, rules = excluded.rules, scan = excluded.scan,
   dropped = excluded.dropped, errors = excluded.errors, parked = excluded.parked, last_error = excluded.last_error`,
@@ -82,13 +82,13 @@ ON CONFLICT (name) DO UPDATE SET queue = excluded.queue, rules = excluded.rules,
 
 // PutProgress implements [storage.SubscriptionWriter].
 func (w Writer) PutProgress(sub inbox.Subscription) error {
-	return w.t.Call("put_progress",
+	return w.tx.Call("put_progress",
 		sub.Name, sub.Scan, sub.Unreported.Dropped, sub.Unreported.Errors, sub.Unreported.Parked, db.Storable(sub.LastError))
 }
 
 // ResetClaims implements [storage.SubscriptionWriter].
 func (w Writer) ResetClaims(subscription string) error {
-	return w.t.Later(`
+	return w.tx.Later(`
 WITH a AS (DELETE FROM ack WHERE subscription = $1), l AS (DELETE FROM lease WHERE subscription = $1)
 DELETE FROM shown WHERE subscription = $1`, subscription)
 }
@@ -96,7 +96,7 @@ DELETE FROM shown WHERE subscription = $1`, subscription)
 // RemoveSubscription implements [storage.SubscriptionWriter].
 func (w Writer) RemoveSubscription(name string) (size storage.SubscriptionSize, err error) {
 	counts := []any{&size.Acks, &size.Leases, &size.Shown, &size.Bindings} //nolint:staticcheck // older programs read Bindings
-	_, err = w.t.Returning(counts, `
+	_, err = w.tx.Returning(counts, `
 WITH b AS (DELETE FROM binding WHERE subscription = $1 RETURNING 1), a AS (DELETE FROM ack WHERE subscription = $1 RETURNING 1),
   l AS (DELETE FROM lease WHERE subscription = $1 RETURNING 1), m AS (DELETE FROM shown WHERE subscription = $1 RETURNING 1),
   s AS (DELETE FROM subscription WHERE name = $1)

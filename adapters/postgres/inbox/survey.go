@@ -8,7 +8,7 @@ import (
 
 // AllBindings implements [storage.SurveyReader].
 func (r Reader) AllBindings() ([]inbox.Binding, error) {
-	return db.Collect(r.t, bindingDest, "SELECT "+bindingColumns+" FROM binding AS b ORDER BY b.subscription, b.subscriber")
+	return db.Collect(r.tx, bindingDest, "SELECT "+bindingColumns+" FROM binding AS b ORDER BY b.subscription, b.subscriber")
 }
 
 // LastDeliveries implements [storage.SurveyReader].
@@ -16,7 +16,7 @@ func (r Reader) LastDeliveries() (map[string]int64, error) {
 	all := map[string]int64{}
 	var name string
 	var at int64
-	err := r.t.Rows([]any{&name, &at}, func() { all[name] = at }, "SELECT subscriber, at FROM delivery")
+	err := r.tx.Rows([]any{&name, &at}, func() { all[name] = at }, "SELECT subscriber, at FROM delivery")
 	return all, err
 }
 
@@ -25,7 +25,7 @@ func (r Reader) Claims() (map[string]storage.Claims, error) {
 	all := map[string]storage.Claims{}
 	var name string
 	var acked, leased int64
-	err := r.t.Rows([]any{&name, &acked, &leased}, func() {
+	err := r.tx.Rows([]any{&name, &acked, &leased}, func() {
 		all[name] = storage.Claims{Leased: leased > 0, Last: max(acked, leased)}
 	}, `
 SELECT name, COALESCE(acked, 0), COALESCE(leased, 0) FROM (
@@ -46,7 +46,7 @@ func (r Reader) Backlogs(positions []storage.QueuePosition) ([]storage.Backlog, 
 	}
 	var at int
 	var one storage.Backlog
-	err := r.t.Rows([]any{&at, &one.Count, &one.First, &one.CreatedAt}, func() { backlogs[at-1] = one }, `
+	err := r.tx.Rows([]any{&at, &one.Count, &one.First, &one.CreatedAt}, func() { backlogs[at-1] = one }, `
 SELECT p.at, CASE WHEN q.kept = q.last - q.first + 1 THEN q.last - n.seq + 1
   ELSE (SELECT count(*) FROM item WHERE queue = p.queue AND id > p.after) END, n.id, n.created
 FROM unnest($1::text[], $2::bigint[]) WITH ORDINALITY AS p (queue, after, at)

@@ -12,16 +12,16 @@ import (
 // laneWriter reads and changes one lane. Its lease, its hold and the number of its entries
 // have come with the opening.
 type laneWriter struct {
-	t     *db.Tx
-	lane  outbox.Lane
-	lease *outbox.Lease
-	hold  *outbox.Hold
-	held  int
+	tx         *db.Tx
+	lane       outbox.Lane
+	lease      *outbox.Lease
+	hold       *outbox.Hold
+	entryCount int
 }
 
 var _ storage.LaneWriter = (*laneWriter)(nil)
 
-func laneFacts(lane outbox.Lane) string {
+func laneFactsSQL(lane outbox.Lane) string {
 	in := fmt.Sprintf("workspace = %s AND session = %s", db.Quote(lane.Workspace), db.Quote(lane.Session))
 	return "SELECT " + leaseColumns + ", h.reason, h.since_ms, (SELECT count(*) FROM outbox_entry WHERE " + in + `)
 FROM (SELECT) AS one LEFT JOIN outbox_lease AS l ON ` + in + `
@@ -29,7 +29,7 @@ LEFT JOIN outbox_hold AS h ON h.workspace = ` + db.Quote(lane.Workspace)
 }
 
 func newLaneWriter(t *db.Tx, lane outbox.Lane) *laneWriter {
-	w, row := &laneWriter{t: t, lane: lane}, t.Facts()[0]
+	w, row := &laneWriter{tx: t, lane: lane}, t.Facts()[0]
 	if row[0] != nil {
 		lease := leaseFrom(row).Lease
 		w.lease = &lease
@@ -37,7 +37,7 @@ func newLaneWriter(t *db.Tx, lane outbox.Lane) *laneWriter {
 	if row[9] != nil {
 		w.hold = &outbox.Hold{Reason: row.Text(9), Since: fromMS(row.Int(10))}
 	}
-	w.held = int(row.Int(11))
+	w.entryCount = int(row.Int(11))
 	return w
 }
 
@@ -58,18 +58,18 @@ func (w *laneWriter) WorkspaceHold() (hold outbox.Hold, ok bool, err error) {
 }
 
 // Held implements [storage.LaneReader].
-func (w *laneWriter) Held() (int, error) { return w.held, nil }
+func (w *laneWriter) Held() (int, error) { return w.entryCount, nil }
 
 // Heads implements [storage.LaneReader].
 func (w *laneWriter) Heads() ([]outbox.Entry, error) {
-	return entries(w.t, headColumns, "WHERE workspace = $1 AND session = $2 ORDER BY seq", w.lane.Workspace, w.lane.Session)
+	return queryEntries(w.tx, headColumns, "WHERE workspace = $1 AND session = $2 ORDER BY seq", w.lane.Workspace, w.lane.Session)
 }
 
 const ofLane = "WHERE id = $1 AND workspace = $2 AND session = $3"
 
 // Entry implements [storage.LaneReader].
 func (w *laneWriter) Entry(id string) (entry outbox.Entry, ok bool, err error) {
-	found, err := entries(w.t, entryColumns, ofLane, id, w.lane.Workspace, w.lane.Session)
+	found, err := queryEntries(w.tx, entryColumns, ofLane, id, w.lane.Workspace, w.lane.Session)
 	if err != nil || len(found) == 0 {
 		return entry, false, err
 	}
@@ -79,7 +79,7 @@ func (w *laneWriter) Entry(id string) (entry outbox.Entry, ok bool, err error) {
 // Dedupe implements [storage.LaneReader].
 func (w *laneWriter) Dedupe(clientMessageID string) (record outbox.Dedupe, ok bool, err error) {
 	record = outbox.Dedupe{Lane: w.lane, ClientMessageID: clientMessageID}
-	ok, err = w.t.Row([]any{&record.EntryID, &record.Digest, instant{&record.AcceptedAt}, &record.Final}, `
+	ok, err = w.tx.Row([]any{&record.EntryID, &record.Digest, millisColumn{&record.AcceptedAt}, &record.Final}, `
 SELECT entry_id, digest, accepted_ms, final FROM outbox_dedupe
 WHERE workspace = $1 AND session = $2 AND client_message_id = $3`, w.lane.Workspace, w.lane.Session, clientMessageID)
 	if err != nil || !ok {
@@ -91,7 +91,7 @@ WHERE workspace = $1 AND session = $2 AND client_message_id = $3`, w.lane.Worksp
 // PutLease implements [storage.LaneTurn].
 func (w *laneWriter) PutLease(l outbox.Lease) error {
 	w.lease = &l
-	return w.t.Later(`
+	return w.tx.Later(`
 INSERT INTO outbox_lease (workspace, session, token, owner, acquired_ms, until_ms, length_ms, renewals, entry_id)
 VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)
 ON CONFLICT (workspace, session) DO UPDATE SET token = excluded.token, owner = excluded.owner, acquired_ms = excluded.acquired_ms,
@@ -105,45 +105,45 @@ func (w *laneWriter) DropLease() error {
 		return nil
 	}
 	w.lease = nil
-	return w.t.Later("DELETE FROM outbox_lease WHERE workspace = $1 AND session = $2", w.lane.Workspace, w.lane.Session)
+	return w.tx.Later("DELETE FROM outbox_lease WHERE workspace = $1 AND session = $2", w.lane.Workspace, w.lane.Session)
 }
 
 // Insert implements [storage.LaneWriter].
 func (w *laneWriter) Insert(e outbox.Entry) error {
-	if err := w.check(e); err != nil {
+	if err := w.checkEntry(e); err != nil {
 		return err
 	}
-	w.held++
-	values := append(state(&e), since(e), []byte(e.Text), []byte(e.Model))
-	return w.t.Later("INSERT INTO outbox_entry ("+stateColumns+", since_ms, prompt, model) VALUES ("+placeholders(len(values))+")", values...)
+	w.entryCount++
+	values := append(stateFields(&e), waitingSince(e), []byte(e.Text), []byte(e.Model))
+	return w.tx.Later("INSERT INTO outbox_entry ("+stateColumns+", since_ms, prompt, model) VALUES ("+placeholders(len(values))+")", values...)
 }
 
 // Put implements [storage.LaneWriter].
 func (w *laneWriter) Put(e outbox.Entry) error {
-	if err := w.check(e); err != nil {
+	if err := w.checkEntry(e); err != nil {
 		return err
 	}
-	values := append(state(&e), since(e))
-	return w.t.Later(db.FailIfNone("UPDATE outbox_entry SET version = version + 1, ("+stateColumns+", since_ms) = ("+placeholders(len(values))+") "+ofLane), values...)
+	values := append(stateFields(&e), waitingSince(e))
+	return w.tx.Later(db.FailIfNone("UPDATE outbox_entry SET version = version + 1, ("+stateColumns+", since_ms) = ("+placeholders(len(values))+") "+ofLane), values...)
 }
 
 // Remove implements [storage.LaneWriter].
 func (w *laneWriter) Remove(entryID, final string) error {
-	w.held--
-	err := w.t.Later("UPDATE outbox_dedupe SET final = $4 WHERE final = '' AND entry_id = $1 AND workspace = $2 AND session = $3",
+	w.entryCount--
+	err := w.tx.Later("UPDATE outbox_dedupe SET final = $4 WHERE final = '' AND entry_id = $1 AND workspace = $2 AND session = $3",
 		entryID, w.lane.Workspace, w.lane.Session, final)
 	if err != nil {
 		return err
 	}
-	return w.t.Later(db.FailIfNone("DELETE FROM outbox_entry "+ofLane), entryID, w.lane.Workspace, w.lane.Session)
+	return w.tx.Later(db.FailIfNone("DELETE FROM outbox_entry "+ofLane), entryID, w.lane.Workspace, w.lane.Session)
 }
 
 // PutDedupe implements [storage.LaneWriter].
 func (w *laneWriter) PutDedupe(d outbox.Dedupe) error {
 	if d.Lane != w.lane || d.ClientMessageID == "" {
-		return misused("the dedupe record %q is not of this lane", d.ClientMessageID)
+		return misuseError("the dedupe record %q is not of this lane", d.ClientMessageID)
 	}
-	return w.t.Later(`
+	return w.tx.Later(`
 INSERT INTO outbox_dedupe (workspace, session, client_message_id, entry_id, digest, accepted_ms, final) VALUES ($1, $2, $3, $4, $5, $6, $7)
 ON CONFLICT (workspace, session, client_message_id) DO UPDATE SET entry_id = excluded.entry_id, digest = excluded.digest,
   accepted_ms = excluded.accepted_ms, final = excluded.final`,
@@ -153,29 +153,29 @@ ON CONFLICT (workspace, session, client_message_id) DO UPDATE SET entry_id = exc
 // PutDelivered implements [storage.LaneWriter].
 func (w *laneWriter) PutDelivered(record storage.DeliveredRecord) error {
 	e := record.Entry
-	if err := w.check(e); err != nil {
+	if err := w.checkEntry(e); err != nil {
 		return err
 	}
 	if record.HookDone {
 		e.Text, e.Model = "", nil
 	}
-	values := append(state(&e), e.Seq, e.Version, []byte(e.Text), []byte(e.Model),
+	values := append(stateFields(&e), e.Seq, e.Version, []byte(e.Text), []byte(e.Model),
 		toMS(record.At), record.HookDone, record.HookOwner, toMS(record.HookUntil), record.HookRuns)
-	return w.t.Later("INSERT INTO outbox_delivered ("+deliveredColumns+") VALUES ("+placeholders(len(values))+")", values...)
+	return w.tx.Later("INSERT INTO outbox_delivered ("+deliveredColumns+") VALUES ("+placeholders(len(values))+")", values...)
 }
 
-// check returns an error if the entry is not valid in this lane.
-func (w *laneWriter) check(e outbox.Entry) error {
+// checkEntry returns an error if the entry is not valid in this lane.
+func (w *laneWriter) checkEntry(e outbox.Entry) error {
 	if e.Lane() != w.lane {
-		return misused("the entry %q is of another lane", e.ID)
+		return misuseError("the entry %q is of another lane", e.ID)
 	}
 	if err := e.Check(); err != nil {
-		return misused("the entry %q is not valid: %v", e.ID, err)
+		return misuseError("the entry %q is not valid: %v", e.ID, err)
 	}
 	return nil
 }
 
-// misused returns the error for a caller that breaks a condition of the interface.
-func misused(format string, args ...any) error {
+// misuseError returns the error for a caller that breaks a condition of the interface.
+func misuseError(format string, args ...any) error {
 	return &domain.Error{Code: domain.Internal, Text: fmt.Sprintf(format, args...)}
 }

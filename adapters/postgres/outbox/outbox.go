@@ -26,7 +26,7 @@ func (s Store) ViewOutbox(ctx context.Context, fn func(storage.OutboxReader) err
 
 // UpdateLane implements [storage.OutboxUnits]. Other lanes change at the same time (PG-8).
 func (s Store) UpdateLane(ctx context.Context, lane outbox.Lane, fn func(storage.LaneWriter) error) error {
-	return s.lane(ctx, lane, false, func(w *laneWriter) error { return fn(w) })
+	return s.withLane(ctx, lane, false, func(w *laneWriter) error { return fn(w) })
 }
 
 // LastSeq implements [storage.OutboxWatched].
@@ -36,10 +36,10 @@ func (s Store) LastSeq(ctx context.Context) (int64, error) {
 	return s.db.Number(ctx, "SELECT coalesce(max(seq), 0) FROM SCHEMA.outbox_entry")
 }
 
-// lane runs fn with a lane locked. If keeps, and there is no schema, fn does not run.
-func (s Store) lane(ctx context.Context, lane outbox.Lane, keeps bool, fn func(*laneWriter) error) error {
+// withLane runs fn with a lane locked. If keeps, and there is no schema, fn does not run.
+func (s Store) withLane(ctx context.Context, lane outbox.Lane, skipIfNoSchema bool, fn func(*laneWriter) error) error {
 	p := db.Purpose{
-		Op: "write to", Writes: true, Keeps: keeps, Facts: laneFacts(lane),
+		Op: "write to", Writes: true, Keeps: skipIfNoSchema, Facts: laneFactsSQL(lane),
 		Shared: workspaceLock(lane.Workspace), Lock: "lane " + lane.Workspace + " " + lane.Session,
 	}
 	return s.db.Update(ctx, p, func(t *db.Tx) error { return fn(newLaneWriter(t, lane)) })
@@ -48,14 +48,14 @@ func (s Store) lane(ctx context.Context, lane outbox.Lane, keeps bool, fn func(*
 // workspaceLock is shared by the lanes of a workspace.
 func workspaceLock(workspace string) string { return "workspace " + workspace }
 
-// workspace runs fn while no lane of a workspace changes.
-func (s Store) workspace(ctx context.Context, workspace string, keeps bool, fn func(*db.Tx) error) error {
-	return s.db.Update(ctx, db.Purpose{Op: "write to", Writes: true, Keeps: keeps, Lock: workspaceLock(workspace)}, fn)
+// withWorkspace runs fn while no lane of a workspace changes.
+func (s Store) withWorkspace(ctx context.Context, workspace string, skipIfNoSchema bool, fn func(*db.Tx) error) error {
+	return s.db.Update(ctx, db.Purpose{Op: "write to", Writes: true, Keeps: skipIfNoSchema, Lock: workspaceLock(workspace)}, fn)
 }
 
 // Hold implements [storage.OutboxWorkspaces].
 func (s Store) Hold(ctx context.Context, workspace string, hold outbox.Hold) error {
-	return s.workspace(ctx, workspace, false, func(t *db.Tx) error {
+	return s.withWorkspace(ctx, workspace, false, func(t *db.Tx) error {
 		return t.Later(`
 INSERT INTO outbox_hold (workspace, reason, since_ms) VALUES ($1, $2, $3)
 ON CONFLICT (workspace) DO UPDATE SET reason = excluded.reason, since_ms = excluded.since_ms`, workspace, hold.Reason, toMS(hold.Since))
@@ -64,14 +64,14 @@ ON CONFLICT (workspace) DO UPDATE SET reason = excluded.reason, since_ms = exclu
 
 // Release implements [storage.OutboxWorkspaces].
 func (s Store) Release(ctx context.Context, workspace string) error {
-	return s.workspace(ctx, workspace, true, func(t *db.Tx) error {
+	return s.withWorkspace(ctx, workspace, true, func(t *db.Tx) error {
 		return t.Later("DELETE FROM outbox_hold WHERE workspace = $1", workspace)
 	})
 }
 
 // Clean implements [storage.OutboxWorkspaces].
 func (s Store) Clean(ctx context.Context, workspace string, now time.Time) (rows int, err error) {
-	err = s.workspace(ctx, workspace, true, func(t *db.Tx) error {
+	err = s.withWorkspace(ctx, workspace, true, func(t *db.Tx) error {
 		_, err := t.Returning([]any{&rows}, `
 WITH e AS (DELETE FROM outbox_entry WHERE workspace = $1 RETURNING 1),
   d AS (DELETE FROM outbox_dedupe WHERE workspace = $1 RETURNING 1),

@@ -12,12 +12,12 @@ import (
 )
 
 // reader reads a snapshot. The leases have come with its opening.
-type reader struct{ t *db.Tx }
+type reader struct{ tx *db.Tx }
 
 var _ storage.OutboxReader = reader{}
 
-// entries returns the readable form of some entries.
-func entries(t *db.Tx, columns, rest string, args ...any) ([]outbox.Entry, error) {
+// queryEntries returns the readable form of some entries.
+func queryEntries(t *db.Tx, columns, rest string, args ...any) ([]outbox.Entry, error) {
 	rows, err := db.Collect(t, entryDest, "SELECT "+columns+" FROM outbox_entry "+rest, args...)
 	var found []outbox.Entry
 	for _, row := range rows {
@@ -28,7 +28,7 @@ func entries(t *db.Tx, columns, rest string, args ...any) ([]outbox.Entry, error
 
 // Leases implements [storage.OutboxReader].
 func (r reader) Leases() (leases []storage.LaneLease, err error) {
-	for _, row := range r.t.Facts() {
+	for _, row := range r.tx.Facts() {
 		leases = append(leases, leaseFrom(row))
 	}
 	return leases, nil
@@ -60,7 +60,7 @@ func (r reader) Entries(query storage.EntryQuery) (found []outbox.Entry, err err
 		}
 	}
 	for size := limit; ; size = max(size, minPage) {
-		page, err := entries(r.t, columns, fmt.Sprintf("%s ORDER BY seq LIMIT %d", where, size), args...)
+		page, err := queryEntries(r.tx, columns, fmt.Sprintf("%s ORDER BY seq LIMIT %d", where, size), args...)
 		if err != nil {
 			return nil, err
 		}
@@ -93,7 +93,7 @@ func (r reader) DueLanesOf(wanted func(string) bool, now, beyond time.Time, yiel
 	unwanted := []string{} // nil would be NULL
 	last := dueRow{since: math.MinInt64}
 	for size := 64; ; size *= 2 {
-		page, err := db.Collect(r.t, dest, "SELECT "+headColumns+`, since_ms FROM outbox_entry AS e
+		page, err := db.Collect(r.tx, dest, "SELECT "+headColumns+`, since_ms FROM outbox_entry AS e
 WHERE since_ms IS NOT NULL AND (send_token <> '' OR next_attempt_ms <= $1 OR next_attempt_ms > $2) AND (since_ms, seq) > ($3, $4)
   AND workspace <> ALL ($6::text[])
   AND NOT EXISTS (SELECT FROM outbox_lease AS l WHERE l.workspace = e.workspace AND l.session = e.session)
@@ -122,8 +122,8 @@ ORDER BY since_ms, seq LIMIT $5`, toMS(now), toMS(beyond), last.since, last.Seq,
 
 // Holds implements [storage.OutboxReader].
 func (r reader) Holds() ([]storage.WorkspaceHold, error) {
-	dest := func(h *storage.WorkspaceHold) []any { return []any{&h.Workspace, &h.Reason, instant{&h.Since}} }
-	return db.Collect(r.t, dest, "SELECT workspace, reason, since_ms FROM outbox_hold ORDER BY workspace")
+	dest := func(h *storage.WorkspaceHold) []any { return []any{&h.Workspace, &h.Reason, millisColumn{&h.Since}} }
+	return db.Collect(r.tx, dest, "SELECT workspace, reason, since_ms FROM outbox_hold ORDER BY workspace")
 }
 
 // Figures implements [storage.OutboxReader].
@@ -131,12 +131,12 @@ func (r reader) Figures() (map[string]int64, error) {
 	figures := map[string]int64{}
 	var name string
 	var value int64
-	err := r.t.Rows([]any{&name, &value}, func() { figures[name] = value }, "SELECT name, value FROM outbox_figure")
+	err := r.tx.Rows([]any{&name, &value}, func() { figures[name] = value }, "SELECT name, value FROM outbox_figure")
 	if err != nil {
 		return nil, err
 	}
 	var row entryRow
-	err = r.t.Rows([]any{&row.Status, &row.ParkedFrom, &row.Attempts, &value}, func() { figures["entries."+row.entry().Readable().Status] += value }, `
+	err = r.tx.Rows([]any{&row.Status, &row.ParkedFrom, &row.Attempts, &value}, func() { figures["entries."+row.entry().Readable().Status] += value }, `
 SELECT status, parked_from, least(0, attempts, verify_attempts, transient_fails, failed_no, attempt_no - failed_no), count(*)
 FROM outbox_entry GROUP BY 1, 2, 3`)
 	return figures, err

@@ -15,11 +15,11 @@ func toMS(t time.Time) int64 { return t.UnixMilli() }
 
 func fromMS(ms int64) time.Time { return time.UnixMilli(ms).UTC() }
 
-// instant is a time in a column.
-type instant struct{ *time.Time }
+// millisColumn is a time in a column.
+type millisColumn struct{ *time.Time }
 
 // Scan implements [sql.Scanner].
-func (i instant) Scan(ms any) error {
+func (i millisColumn) Scan(ms any) error {
 	n, ok := ms.(int64)
 	if !ok {
 		return fmt.Errorf("%v is not a time", ms)
@@ -29,7 +29,7 @@ func (i instant) Scan(ms any) error {
 }
 
 // Value implements [driver.Valuer].
-func (i instant) Value() (driver.Value, error) { return toMS(*i.Time), nil }
+func (i millisColumn) Value() (driver.Value, error) { return toMS(*i.Time), nil }
 
 // stateColumns are the columns of an entry without those that the database sets, and without
 // the long ones.
@@ -37,11 +37,11 @@ const stateColumns = `id, workspace, session, client_message_id, user_id, accept
   attempts, attempt_no, failed_no, last_attempt_ms, verify_attempts, transient_fails, next_attempt_ms, prior_since_ms,
   deliverer, peer_id, parked_from, parked_error, send_token`
 
-// state returns where these columns go, or the values for them.
-func state(e *outbox.Entry) []any {
+// stateFields returns where these columns go, or the values for them.
+func stateFields(e *outbox.Entry) []any {
 	return []any{
-		&e.ID, &e.WorkspaceID, &e.SessionID, &e.ClientMessageID, &e.UserID, instant{&e.AcceptedAt}, &e.Status, &e.Reason, &e.LastError, &e.Unknown,
-		&e.Attempts, &e.AttemptNo, &e.FailedNo, instant{&e.LastAttemptAt}, &e.VerifyAttempts, &e.TransientFails, instant{&e.NextAttemptAt}, instant{&e.PriorSince},
+		&e.ID, &e.WorkspaceID, &e.SessionID, &e.ClientMessageID, &e.UserID, millisColumn{&e.AcceptedAt}, &e.Status, &e.Reason, &e.LastError, &e.Unknown,
+		&e.Attempts, &e.AttemptNo, &e.FailedNo, millisColumn{&e.LastAttemptAt}, &e.VerifyAttempts, &e.TransientFails, millisColumn{&e.NextAttemptAt}, millisColumn{&e.PriorSince},
 		&e.Deliverer, &e.PeerID, &e.ParkedFrom, &e.ParkedError, &e.SendToken,
 	}
 }
@@ -58,7 +58,7 @@ const (
 )
 
 func entryDest(r *entryRow) []any {
-	return append(state(&r.Entry), &r.Seq, &r.Version, &r.prompt, &r.model)
+	return append(stateFields(&r.Entry), &r.Seq, &r.Version, &r.prompt, &r.model)
 }
 
 // entry returns the entry as it was stored.
@@ -68,8 +68,8 @@ func (r entryRow) entry() outbox.Entry {
 	return e
 }
 
-// since returns since_ms of an entry: its place among all entries that wait.
-func since(e outbox.Entry) any {
+// waitingSince returns since_ms of an entry: its place among all entries that wait.
+func waitingSince(e outbox.Entry) any {
 	switch {
 	case e.Interrupted(), e.Waits() && e.NextAttemptAt.IsZero():
 		return toMS(e.AcceptedAt)
@@ -107,7 +107,7 @@ type deliveredRow struct {
 }
 
 func deliveredDest(r *deliveredRow) []any {
-	return append(entryDest(&r.entryRow), instant{&r.At}, &r.HookDone, &r.HookOwner, instant{&r.HookUntil}, &r.HookRuns)
+	return append(entryDest(&r.entryRow), millisColumn{&r.At}, &r.HookDone, &r.HookOwner, millisColumn{&r.HookUntil}, &r.HookRuns)
 }
 
 func (r deliveredRow) record() storage.DeliveredRecord {

@@ -12,7 +12,7 @@ import (
 
 // Renew implements [storage.OutboxUpkeep].
 func (s Store) Renew(ctx context.Context, lease storage.LaneLease, until time.Time) (kept bool, err error) {
-	err = s.lane(ctx, lease.Lane, true, func(w *laneWriter) error {
+	err = s.withLane(ctx, lease.Lane, true, func(w *laneWriter) error {
 		kept = w.lease != nil && w.lease.Token == lease.Token
 		if !kept {
 			return nil
@@ -24,9 +24,9 @@ func (s Store) Renew(ctx context.Context, lease storage.LaneLease, until time.Ti
 	return kept && err == nil, err
 }
 
-// change runs a change outside of a lane. Its statements lock the rows that they change.
-func (s Store) change(ctx context.Context, keeps bool, fn func(*db.Tx) error) error {
-	return s.db.Update(ctx, db.Purpose{Op: "write to", Writes: true, Keeps: keeps}, fn)
+// update runs a change outside of a lane. Its statements lock the rows that they change.
+func (s Store) update(ctx context.Context, skipIfNoSchema bool, fn func(*db.Tx) error) error {
+	return s.db.Update(ctx, db.Purpose{Op: "write to", Writes: true, Keeps: skipIfNoSchema}, fn)
 }
 
 // ClaimHook implements [storage.OutboxUpkeep].
@@ -34,7 +34,7 @@ func (s Store) ClaimHook(
 	ctx context.Context, seen storage.DeliveredRecord, owner string, until time.Time,
 ) (record storage.DeliveredRecord, ok bool, err error) {
 	var row deliveredRow
-	err = s.change(ctx, true, func(t *db.Tx) (err error) {
+	err = s.update(ctx, true, func(t *db.Tx) (err error) {
 		ok, err = t.Returning(deliveredDest(&row), `
 UPDATE outbox_delivered SET hook_owner = $2, hook_until_ms = $3, hook_runs = hook_runs + (hook_owner <> $2)::int
 WHERE id = $1 AND NOT hook_done AND (hook_owner = $2 OR hook_owner = $4 AND hook_until_ms = $5)
@@ -53,7 +53,7 @@ func (s Store) SettleHook(ctx context.Context, entryID, owner string, done bool,
 	if done {
 		set, again = "hook_until_ms = $3, hook_done = true, prompt = '', model = NULL", time.Time{}
 	}
-	return s.change(ctx, true, func(t *db.Tx) error {
+	return s.update(ctx, true, func(t *db.Tx) error {
 		return t.Later("UPDATE outbox_delivered SET hook_owner = '', "+set+" WHERE id = $1 AND NOT hook_done AND hook_owner = $2",
 			entryID, owner, toMS(again))
 	})
@@ -61,7 +61,7 @@ func (s Store) SettleHook(ctx context.Context, entryID, owner string, done bool,
 
 // DueHooks implements [storage.OutboxReader].
 func (r reader) DueHooks(now, beyond time.Time, limit int) (records []storage.DeliveredRecord, err error) {
-	rows, err := db.Collect(r.t, deliveredDest, "SELECT "+deliveredColumns+` FROM outbox_delivered
+	rows, err := db.Collect(r.tx, deliveredDest, "SELECT "+deliveredColumns+` FROM outbox_delivered
 WHERE NOT hook_done AND (hook_until_ms <= $1 OR hook_until_ms > $2) ORDER BY delivered_ms, id LIMIT $3`, toMS(now), toMS(beyond), limit)
 	for _, row := range rows {
 		records = append(records, row.record())
@@ -75,19 +75,19 @@ const (
 	oldDedupe    = "FROM outbox_dedupe WHERE final <> '' AND accepted_ms < $1"
 )
 
-// firstAfter returns the first millisecond that is not before t.
-func firstAfter(t time.Time) int64 { return toMS(t.Add(time.Millisecond - 1)) }
+// ceilMS returns the first millisecond that is not before t.
+func ceilMS(t time.Time) int64 { return toMS(t.Add(time.Millisecond - 1)) }
 
 // Forgettable implements [storage.OutboxReader].
 func (r reader) Forgettable(before time.Time) (some bool, err error) {
-	_, err = r.t.Row([]any{&some}, "SELECT EXISTS (SELECT "+oldDelivered+") OR EXISTS (SELECT "+oldDedupe+")", firstAfter(before))
+	_, err = r.tx.Row([]any{&some}, "SELECT EXISTS (SELECT "+oldDelivered+") OR EXISTS (SELECT "+oldDedupe+")", ceilMS(before))
 	return some, err
 }
 
 // Forget implements [storage.OutboxUpkeep]. It leaves out rows that others change now, so it
 // never waits, and never deletes a record that was renewed meanwhile.
 func (s Store) Forget(ctx context.Context, before time.Time, limit int) (forgotten int, err error) {
-	err = s.change(ctx, true, func(t *db.Tx) error {
+	err = s.update(ctx, true, func(t *db.Tx) error {
 		_, err := t.Returning([]any{&forgotten}, `
 WITH old AS (
   SELECT * FROM (SELECT delivered_ms AS at, '' AS workspace, '' AS session, id `+oldDelivered+` ORDER BY delivered_ms, id LIMIT $2 FOR UPDATE SKIP LOCKED) AS r
@@ -97,7 +97,7 @@ WITH old AS (
 r AS (DELETE FROM outbox_delivered AS r USING old WHERE old.workspace = '' AND r.id = old.id RETURNING 1),
 d AS (DELETE FROM outbox_dedupe AS d USING old
   WHERE d.workspace = old.workspace AND d.session = old.session AND d.client_message_id = old.id RETURNING 1)
-SELECT count(*) FROM (TABLE r UNION ALL TABLE d) AS gone`, firstAfter(before), max(limit, 0))
+SELECT count(*) FROM (TABLE r UNION ALL TABLE d) AS gone`, ceilMS(before), max(limit, 0))
 		return err
 	})
 	return forgotten, err
@@ -105,7 +105,7 @@ SELECT count(*) FROM (TABLE r UNION ALL TABLE d) AS gone`, firstAfter(before), m
 
 // Count implements [storage.OutboxUpkeep]. All callers lock the rows in the same order.
 func (s Store) Count(ctx context.Context, add, marks map[string]int64) error {
-	return s.change(ctx, len(add)+len(marks) == 0, func(t *db.Tx) error {
+	return s.update(ctx, len(add)+len(marks) == 0, func(t *db.Tx) error {
 		for _, change := range []struct {
 			values map[string]int64
 			set    string
