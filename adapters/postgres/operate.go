@@ -9,7 +9,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// numbersSkippedAfterRestore is how many numbers a restore skips: more than were given since the backup.
+// numbersSkippedAfterRestore is how far AfterRestore advances each counter. It is meant to exceed
+// the numbers issued since the backup, so that none is issued twice.
 const numbersSkippedAfterRestore = 1_000_000
 
 // Inspect implements [storage.Operated].
@@ -23,7 +24,8 @@ func (s *Store) AfterRestore(ctx context.Context, hold outbox.Hold) (held int64,
 		if err := t.CheckIndexes(); err != nil {
 			return err
 		}
-		// Every change of a lane reads this table first. So those that run end before, and others see the holds.
+		// Every change of a lane reads this table first. Locking it waits for the running changes,
+		// and later changes see the parked workspaces.
 		if err := t.Later("LOCK TABLE outbox_hold"); err != nil {
 			return err
 		}

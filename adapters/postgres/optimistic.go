@@ -12,11 +12,17 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/private"
 )
 
+// optimisticOffer gives package app access to publishOptimistically without an exported name.
 type optimisticOffer = private.Offer[func(context.Context, optimistic.Publish) (id int64, tried bool, err error)]
 
-// optimisticInsert does what insert_items and finish do, if the facts are as expected. It is a
-// statement after the one that takes the lock, so it sees all earlier commits. The arguments of the
-// format are the schema, and the two parts for a dedupe id. States are acks whose subscription begins with a space.
+// optimisticInsert does the work of the SQL functions insert_items and finish, provided that the
+// conditions of [optimistic.Publish] are met. It runs after the statement that takes the lock, so
+// it sees all earlier commits. The remembered limits are a state, and so a row of ack whose
+// subscription begins with a space.
+//
+// The format's arguments are the schema, dedupeCondition and dedupeInsert. The last two are empty
+// if there is no dedupe id. $1 and $2 come from [oneshot.Statement], and the other parameters from
+// publishOptimistically.
 const optimisticInsert = `
 WITH c AS (
   UPDATE %[1]s.counter SET commits = commits + 1, item = item + 1
@@ -37,10 +43,13 @@ const (
 	dedupeInsert = ", d AS (INSERT INTO %s.dedupe (queue, id, item, scheduled, at) SELECT $3, $12, item, 0, $5 FROM c)"
 )
 
-// maxOptimisticBytes is the largest payload in bytes. A larger one would travel while others wait for the lock.
+// maxOptimisticBytes is the size of the largest payload that is published optimistically. The
+// payload is transferred after the lock is taken, so a larger one would delay other writers.
 const maxOptimisticBytes = 32 << 10
 
-// publishOptimistically stores an item in one round trip (PG-6.6).
+// publishOptimistically tries to store an item in one round trip (PG-6.6). If id is 0 and err is
+// nil, nothing was stored, and the caller must publish in the normal way. tried reports whether the
+// statement was sent to the server.
 func (s *Store) publishOptimistically(ctx context.Context, p optimistic.Publish) (id int64, tried bool, err error) {
 	item, schema := p.Item, s.db.Quoted()
 	if p.Store != any(s) || len(item.Payload) > maxOptimisticBytes {

@@ -11,9 +11,10 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// The number of a message in a caller's transaction cannot come from the counter, whose row is the
-// lock of the inbox. It is made of the transaction's id and a count, far above the counter and still
-// exact in JSON. So open transactions never wait for each other.
+// A message that is scheduled in a caller's transaction cannot take its number from the table
+// counter, because updating that row locks the inbox. Instead, the number combines the
+// transaction's id with a count of its messages, so open transactions never wait for each other.
+// Such numbers are far above the counter's, and small enough to be exact in JSON.
 const (
 	firstCallerNumber   = 1 << 52
 	numbersPerCallerTx  = 1 << 20
@@ -27,11 +28,13 @@ WITH s AS (
 SELECT count(*) > 0 FROM s`
 )
 
-// ScheduleIn stores a scheduled message in a transaction of the caller, and returns its number.
-// The transaction holds no lock of the inbox afterwards (LIB-4). It must be in the store's database.
+// ScheduleIn stores a scheduled message inside the caller's transaction, and returns the message's
+// number. The transaction must be in the store's database. It holds no lock of the inbox afterward
+// (LIB-4).
 //
-// queryRow is the method of that name of a [pgx.Tx]. message gets the server's time in Unix
-// seconds; pass the method Scheduled of an app.Draft. A dedupe id is refused with code Invalid.
+// Pass the QueryRow method of a [pgx.Tx] as queryRow, and the Scheduled method of an app.Draft as
+// message. message is called with the server's time in Unix seconds. A message with a dedupe id is
+// rejected with code Invalid.
 func (s *Store) ScheduleIn(
 	ctx context.Context, queryRow func(ctx context.Context, sql string, args ...any) pgx.Row, message func(now int64) inbox.Scheduled,
 ) (int64, error) {
@@ -41,7 +44,7 @@ func (s *Store) ScheduleIn(
 		}
 		s.created.Store(true)
 	}
-	for { // a restored message may have the number
+	for { // repeat if a message from a restored backup already has the number
 		var now, transaction, count int64
 		if err := queryRow(ctx, nextCallerNumberSQL).Scan(&now, &transaction, &count); err != nil {
 			return 0, s.scheduleError(err)

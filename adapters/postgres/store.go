@@ -1,5 +1,8 @@
-// Package postgres keeps inbox and outbox in a schema of a PostgreSQL database, so that
-// several machines share them.
+// Package postgres stores the inbox and the outbox in a schema of a PostgreSQL database, so that
+// several machines can share them.
+//
+// Start reading at [Open] in store.go. The subpackage db manages connections and transactions, and
+// the subpackages inbox and outbox contain the tables and their SQL.
 package postgres
 
 import (
@@ -21,7 +24,7 @@ type Store struct {
 	outbox.Store
 	optimisticOffer
 	db         *db.DB
-	lastLookup atomic.Pointer[inbox.Lookup] // by the last View; it is asked again with the next one
+	lastLookup atomic.Pointer[inbox.Lookup] // the bindings that the last View read, which the next one prefetches
 	limits     inbox.LimitsCache
 
 	created atomic.Bool // ScheduleIn has made sure that the tables exist
@@ -33,8 +36,8 @@ var (
 	_ storage.Clocked = (*Store)(nil)
 )
 
-// Open prepares a store at an address such as postgres://host/database?schema=team. It
-// connects to nothing yet. A bad address returns code Invalid at once (PG-12, PG-13).
+// Open returns a store for an address such as postgres://host/database?schema=team. It does not
+// connect yet, but rejects a bad address immediately, with code Invalid (PG-12, PG-13).
 func Open(address string) (*Store, error) {
 	d, err := db.Open(address, migrations())
 	if err != nil {
@@ -45,33 +48,34 @@ func Open(address string) (*Store, error) {
 	return s, nil
 }
 
-// migrations returns the scripts for each version of the schema. Never change a released
-// one, except for what belongs to no version.
+// migrations returns one SQL script for each version of the schema. Never change a released script,
+// except for the part from package unversioned.
 func migrations() []string { return []string{inbox.Schema + outbox.Schema + unversioned.Create} }
 
-// Clock returns the time of the server (PG-5). It is known after the first transaction.
+// Clock returns the server's clock (PG-5). Its time is known after the first transaction.
 func (s *Store) Clock() ports.Clock { return s.db.Clock() }
 
-// Exists reports whether there is an inbox. It creates nothing.
+// Exists reports whether the inbox exists. It creates nothing.
 func (s *Store) Exists(ctx context.Context) (bool, error) { return s.db.Exists(ctx) }
 
-// Commits counts what was committed to the inbox. It is for processes that wait, and
-// costs one round trip on a connection that is kept (PG-11).
+// Commits returns the number of commits to the inbox. Waiting processes poll it to notice changes.
+// It costs one round trip on an idle connection (PG-11).
 func (s *Store) Commits(ctx context.Context) (int64, error) { return s.db.Number(ctx, inbox.Commits) }
 
-// Trips returns the number of round trips to the server so far. To connect counts as one.
+// Trips returns the number of round trips to the server so far. Opening a connection counts as one.
 func (s *Store) Trips() int64 { return s.db.Trips() }
 
 // Close implements [storage.Store].
 func (s *Store) Close() error { return s.db.Close() }
 
-// Leave is Close.
+// Leave is the same as Close. It exists to match the SQLite store.
 func (s *Store) Leave() error { return s.Close() }
 
-// TrimLog does nothing: the server looks after its log.
+// TrimLog does nothing, because the server manages its own write-ahead log.
 func (s *Store) TrimLog() {}
 
-// Maintained is false: nobody maintains the inbox from outside the server.
+// Maintained always returns false, because no process of tundish takes a PostgreSQL inbox offline
+// for maintenance.
 func (s *Store) Maintained() bool { return false }
 
 // View implements [storage.Store].

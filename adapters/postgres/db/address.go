@@ -19,27 +19,28 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// maxSchemaBytes is the longest name in bytes. PostgreSQL cuts longer ones, so that two
-// inboxes could meet in one schema (PG-12).
+// maxSchemaBytes is the length of the longest schema name. PostgreSQL truncates longer names, so
+// two inboxes could end up in one schema (PG-12).
 const maxSchemaBytes = 63
 
-// connectTimeout is how long a server may take to accept a connection (PG-4).
+// connectTimeout is the longest time that a server may take to accept a connection (PG-4).
 const connectTimeout = 10 * time.Second
 
-// location says where an inbox is.
+// location is a parsed address: the server, the schema, and the sources of the password.
 type location struct {
 	config *pgx.ConnConfig
 	schema string
-	label  string // for messages: without user and password (PG-13)
+	label  string // the address for messages, without user or password (PG-13)
 
-	address    string
+	address    string // as it was given; parsed again to pick up a changed password
 	passfile   passfile
-	password   func() string // goes before libpq's places; optional
-	userChosen bool          // somebody has chosen the user
+	password   func() string // optional; takes precedence over libpq's sources
+	userChosen bool          // the address or the environment names a user or a service
 }
 
-// parseAddress reads an address such as postgres://host/database?schema=team. Everything else in
-// it, in the environment, in service files and in password files is as in libpq.
+// parseAddress parses an address such as postgres://host/database?schema=team. The schema parameter
+// is ours. The rest of the address, the environment, service files and password files work as in
+// libpq.
 func parseAddress(text string) (*location, error) {
 	if err := address.Check(text); err != nil {
 		return nil, err
@@ -78,8 +79,8 @@ func invalidAddress(text, remedy string) error {
 	return &domain.Error{Code: domain.Invalid, Text: text, Remedy: remedy}
 }
 
-// parseConfig lets pgx read the address. Where nobody has chosen how to use TLS, the
-// server must prove its name, unless it is on this machine (PG-13).
+// parseConfig builds the pgx configuration for an address. Unless the user has chosen an sslmode, a
+// server on another machine must present a valid certificate for its name (PG-13).
 func parseConfig(u url.URL, query url.Values) (*pgx.ConnConfig, error) {
 	read := func() (*pgx.ConnConfig, error) {
 		u.RawQuery = encodeParameters(query)
@@ -87,7 +88,7 @@ func parseConfig(u url.URL, query url.Values) (*pgx.ConnConfig, error) {
 		if file, ok := errors.AsType[*fs.PathError](err); ok {
 			return nil, invalidAddress(fmt.Sprintf("the address of the database cannot be used: %s: %v", win.Quote(file.Path), file.Err), "correct that path in the address or in the PG… variable")
 		}
-		if err != nil { // its text may have the user's name
+		if err != nil { // pgx's message is dropped, because it may contain the user name
 			return nil, invalidAddress("the address of the database cannot be used", "check its host, its port, its parameters, and the files that it and the PG… variables name")
 		}
 		return config, applyRemainingParameters(config)
@@ -109,14 +110,17 @@ func parseConfig(u url.URL, query url.Values) (*pgx.ConnConfig, error) {
 	if config.RuntimeParams["application_name"] == "" {
 		config.RuntimeParams["application_name"] = "tundish"
 	}
-	// One round trip for each query, and nothing prepared behind our back, which poolers need (PG-9).
+	// Each query takes one round trip, and pgx prepares no statements on its own, because that
+	// fails behind a connection pooler (PG-9).
 	config.DefaultQueryExecMode = pgx.QueryExecModeExec
 	config.StatementCacheCapacity, config.DescriptionCacheCapacity = 0, 0
 	return config, nil
 }
 
-// prefersTLSToRemoteHost reports whether a configuration has libpq's default for a server on another
-// machine: TLS if the server offers it, without a look at its certificate.
+// prefersTLSToRemoteHost reports whether config uses sslmode=prefer for a server on another
+// machine. That is libpq's default: use TLS if the server offers it, and don't verify the
+// certificate. pgx represents the mode as two attempts on the same server, first with TLS and then
+// without.
 func prefersTLSToRemoteHost(config *pgx.ConnConfig) bool {
 	previous := pgconn.FallbackConfig{Host: config.Host, Port: config.Port, TLSConfig: config.TLSConfig}
 	for _, next := range config.Fallbacks {
@@ -129,6 +133,7 @@ func prefersTLSToRemoteHost(config *pgx.ConnConfig) bool {
 	return false
 }
 
+// isLocalHost reports whether host is a Unix socket directory, "localhost" or a loopback address.
 func isLocalHost(host string) bool {
 	ip, err := netip.ParseAddr(host)
 	return filepath.IsAbs(host) || host == "localhost" || err == nil && ip.IsLoopback()

@@ -15,21 +15,22 @@ import (
 const (
 	// lockWait is how long a transaction waits for its locks (STO-1).
 	lockWait = 5 * time.Second
-	// lockWaitMargin is how long before the end of a context the server gives up the wait, so that
-	// its answer comes in time.
+	// lockWaitMargin is how long before the context's deadline the server stops waiting for a lock,
+	// so that its response still arrives in time.
 	lockWaitMargin = 40 * time.Millisecond
-	// lockClass is the first number of all advisory locks of tundish: "tund" in hexadecimal.
+	// lockClass is the first key of all advisory locks of tundish. It is the ASCII text "tund" as a
+	// number.
 	lockClass = "1953853028"
 )
 
-// errOutdated says that the tables are those of an older version.
+// errOutdated means that the schema has an older version and must be migrated.
 var errOutdated = errors.New("the schema is outdated")
 
-// begin starts a transaction in one round trip (PG-2). It returns nil if there is no schema
-// with our tables. Those of an older version are brought up to date. If the server has taken
-// the locks away before fn could begin, it waits for them again.
+// begin starts a transaction, normally in one round trip (PG-2). It returns a nil Tx and no error
+// if the inbox does not exist. It migrates an outdated schema first. If the server ends the
+// transaction right after a long wait for the locks, begin starts over.
 func (db *DB) begin(ctx context.Context, p Purpose) (t *Tx, err error) {
-	created := false // somebody has created the tables after the first attempt
+	created := false // another process created the tables after the first attempt
 	for begun := time.Now(); ; {
 		if contextDone(ctx) {
 			return nil, db.deadlineError(ctx, p.Op)
@@ -64,8 +65,9 @@ func (db *DB) begin(ctx context.Context, p Purpose) (t *Tx, err error) {
 	}
 }
 
-// tryBegin is begin without a second attempt. Suspect says that the server has waited for
-// the locks so long that it does not trust this process to live.
+// tryBegin makes one attempt to start a transaction. waitedLong is true if the wait for the locks
+// was so long that the server has shortened the idle timeout, in case this process froze meanwhile.
+// The caller must then call restoreIdleTimeout at once.
 func (db *DB) tryBegin(ctx context.Context, p Purpose) (t *Tx, waitedLong bool, err error) {
 	var plain bool
 	conn, results, err := db.startWith(ctx, func(conn *connection) (string, []Question) {
@@ -95,11 +97,13 @@ func (db *DB) tryBegin(ctx context.Context, p Purpose) (t *Tx, waitedLong bool, 
 	return t.verifyOpening(results, p)
 }
 
-// openingStatements is how many statements [DB.opening] has, if there are facts.
+// openingStatements is the number of statements in [DB.openingSQL] when the purpose has a Facts
+// query.
 const openingStatements = 3
 
-// openingSQL returns the statements that begin a transaction. The facts are a statement of their
-// own: in the one that waits for the locks, they would be as old as the wait.
+// openingSQL returns the statements that begin a transaction. The Facts query is a separate
+// statement, because inside the statement that waits for the locks it would see the data from
+// before the wait.
 func (db *DB) openingSQL(ctx context.Context, p Purpose) string {
 	begin, idle, wait := "BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY", readerIdleTimeout, time.Duration(0)
 	if p.Writes {
@@ -109,20 +113,23 @@ func (db *DB) openingSQL(ctx context.Context, p Purpose) string {
 		Quote(db.Quoted()+", pg_temp"), idle.Milliseconds(), wait.Milliseconds(), db.lockName(p.Shared), db.lockName(p.Lock), p.Facts)
 }
 
-// plainOpeningSQL does without functions. On a new connection, the server would need longer to load
-// them than to run the statements once. Most hooks do nothing else.
+// plainOpeningSQL is openingSQL for a reader, without calls of SQL functions. On a new connection
+// the server takes longer to load the functions than to run their statements once, and most hooks
+// run only this one transaction.
 func (db *DB) plainOpeningSQL(p Purpose) string {
 	return fmt.Sprintf("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET LOCAL search_path TO %s, pg_temp; %s; SELECT %s, 0, version FROM %[1]s.tundish; %[4]s",
 		db.Quoted(), idleTimeoutSQL(readerIdleTimeout), serverTime, p.Plain)
 }
 
-// serverTime is the time in microseconds, also within a long transaction.
+// serverTime is the SQL for the server's current time in Unix microseconds. Unlike now(), it
+// advances during a transaction.
 const serverTime = "(extract(epoch FROM clock_timestamp()) * 1000000)::bigint"
 
-// setClock stores the time that the server has just told, in microseconds.
+// setClock records the time that the server has just reported, in Unix microseconds.
 func (db *DB) setClock(micros int64) { db.clock.Set(time.UnixMicro(micros)) }
 
-// lockTimeoutFor returns how long the server may wait for the locks.
+// lockTimeoutFor returns how long the server may wait for locks: lockWait, or less if ctx ends
+// sooner.
 func lockTimeoutFor(ctx context.Context) time.Duration {
 	end, ok := ctx.Deadline()
 	if !ok {
@@ -131,10 +138,10 @@ func lockTimeoutFor(ctx context.Context) time.Duration {
 	return max(time.Millisecond, min(lockWait, time.Until(end)-lockWaitMargin))
 }
 
-// Quoted returns the name of the schema for SQL.
+// Quoted returns the name of the schema as a quoted SQL identifier.
 func (db *DB) Quoted() string { return pgx.Identifier{db.location.schema}.Sanitize() }
 
-// Quote returns a text as a string of SQL.
+// Quote returns text as an SQL string literal.
 func Quote(text string) string {
 	quoted := "'" + strings.ReplaceAll(text, "'", "''") + "'"
 	if strings.Contains(text, `\`) {
@@ -143,19 +150,22 @@ func Quote(text string) string {
 	return quoted
 }
 
-// Storable returns a text of others, such as an error, without what PostgreSQL refuses.
+// Storable removes NUL bytes and invalid UTF-8 from text, because PostgreSQL rejects them. Use it
+// for text from outside, such as an error message.
 func Storable(text string) string {
 	return strings.ToValidUTF8(strings.ReplaceAll(text, "\x00", ""), "")
 }
 
-// verifyOpening looks at what the opening has read: the version, the time and the facts.
+// verifyOpening takes the server's time and the facts from the results of the opening, and starts
+// the heartbeat. If the schema has another version than this program, it releases the connection
+// and returns an error. For waitedLong, see tryBegin.
 func (t *Tx) verifyOpening(results [][]Row, p Purpose) (_ *Tx, waitedLong bool, _ error) {
 	last := len(results) - 1
 	if p.Facts != "" {
 		t.facts = results[last]
 		last--
 	}
-	if len(results[last]) == 0 || results[last][0][2] == nil { // the snapshot may be older than the tables
+	if len(results[last]) == 0 || results[last][0][2] == nil { // a snapshot from before the tables were created has no version
 		t.db.rollbackAndRelease(t.conn)
 		return nil, false, errOutdated
 	}
@@ -165,7 +175,7 @@ func (t *Tx) verifyOpening(results [][]Row, p Purpose) (_ *Tx, waitedLong bool, 
 	t.db.setClock(t.begun)
 	supported := int64(len(t.db.migrations))
 	if version == supported {
-		t.mu.Lock() // heartbeat uses the timer
+		t.mu.Lock() // heartbeat may run before the assignment is done
 		defer t.mu.Unlock()
 		t.heartbeatTimer = time.AfterFunc(heartbeatInterval, t.heartbeat)
 		return t, row.Int(1) > 0, nil

@@ -13,25 +13,27 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// A token proves that its transaction was committed (PG-3). Its number begins with the
-// server's time in milliseconds, so that new rows lie together and old ones are found. The
-// other bits are random.
+// Each commit inserts a random token into the table token. If the response to the commit is lost,
+// the token shows whether the transaction happened (PG-3). The high bits of a token are the
+// server's time in milliseconds, so new rows are adjacent in the index and old rows can be deleted
+// by range.
 const (
 	tokenRandomBits   = 22
 	tokenLifetime     = time.Hour
-	commitsPerCleanup = 1024             // transactions, on average
-	tokenMargin       = 10 * time.Minute // within which a missing token proves nothing any more
+	commitsPerCleanup = 1024             // on average, one commit in this many deletes old tokens
+	tokenMargin       = 10 * time.Minute // this close to its deletion, a missing token proves nothing
 )
 
+// newToken returns a token for a transaction that began at the given Unix microsecond.
 func newToken(begun int64) int64 {
 	return begun/1000<<tokenRandomBits | rand.Int64N(1<<tokenRandomBits)
 }
 
-// lowestTokenAt returns the lowest token of a time in microseconds.
+// lowestTokenAt returns the lowest token that newToken can return for the given Unix microsecond.
 func lowestTokenAt(micros int64) int64 { return micros / 1000 << tokenRandomBits }
 
-// commit sends what is left and the commit in one round trip. The end of the context has no
-// effect after that.
+// commit sends the queued statements and COMMIT in one round trip. Once they are sent, canceling
+// the context has no effect. A transaction without changes sends nothing.
 func (t *Tx) commit() error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -55,7 +57,7 @@ func (t *Tx) commit() error {
 	switch {
 	case err == nil && commandTag == "COMMIT":
 		return nil
-	case err == nil: // a failed transaction ends like this, without an error
+	case err == nil: // COMMIT of a failed transaction responds with ROLLBACK, not with an error
 		err = errors.New("the server rolled back")
 	case !isStatementError(err) && !isIdleTimeout(err):
 		ctx, cancel := context.WithTimeout(ctx, capToDeadline(t.ctx, connectTimeout))
@@ -65,7 +67,7 @@ func (t *Tx) commit() error {
 	return t.db.describeError(ctx, "commit to", err)
 }
 
-// queueCommit ends the queue. Now and then, it removes old tokens first.
+// queueCommit queues COMMIT. Occasionally it first queues the deletion of expired tokens.
 func (t *Tx) queueCommit(token int64) {
 	if token%commitsPerCleanup == 0 {
 		t.queued.Queue("DELETE FROM "+t.db.Quoted()+".token WHERE id < $1", lowestTokenAt(t.begun-tokenLifetime.Microseconds()))
@@ -73,7 +75,8 @@ func (t *Tx) queueCommit(token int64) {
 	t.queued.Queue("COMMIT")
 }
 
-// capToDeadline shortens a limit, so that a process ends soon after its time is over.
+// capToDeadline shortens limit so that it ends at most one second after the deadline of ctx, or one
+// second from now if that deadline has passed.
 func capToDeadline(ctx context.Context, limit time.Duration) time.Duration {
 	if end, ok := ctx.Deadline(); ok {
 		return min(limit, max(0, time.Until(end))+time.Second)
@@ -81,9 +84,13 @@ func capToDeadline(ctx context.Context, limit time.Duration) time.Duration {
 	return limit
 }
 
-// resolveCommit finds out whether a transaction was committed whose answer was lost. It stores the
-// same token. If that succeeds, the transaction has not happened, and never will: a commit
-// that is still on its way fails, because the token is there.
+// resolveCommit finds out whether a transaction was committed after the response to its commit was
+// lost. It returns nil if so, an error that wraps [storage.ErrUnknown] if it cannot tell before ctx
+// ends, and another error if nothing was stored.
+//
+// It tries to insert the same token, marked as lost. If that succeeds, the transaction has not been
+// committed and never will be, because a commit that is still in flight now fails on the duplicate
+// token.
 func (db *DB) resolveCommit(ctx context.Context, token, begun int64) error {
 	sql := fmt.Sprintf(`BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL synchronous_commit = on; SET LOCAL lock_timeout = %d;
 INSERT INTO %[2]s.token (id, lost) VALUES (%[3]d, true) ON CONFLICT (id) DO NOTHING;
@@ -92,10 +99,10 @@ SELECT lost::int, %[4]s FROM %[2]s.token WHERE id = %[3]d; COMMIT`,
 	for delay := 50 * time.Millisecond; ; delay = min(2*delay, time.Second) {
 		rows, err := db.runAlone(ctx, sql, 4)
 		switch {
-		case err != nil || len(rows) == 0:
+		case err != nil || len(rows) == 0: // try again
 		case rows[0].Int(1)-begun > (tokenLifetime - tokenMargin).Microseconds():
 			return db.unknownCommitError()
-		case rows[0].Int(0) == 0:
+		case rows[0].Int(0) == 0: // the row is the transaction's own
 			return nil
 		default:
 			return &domain.Error{

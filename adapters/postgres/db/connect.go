@@ -18,36 +18,39 @@ import (
 )
 
 const (
-	// maxIdle is how many connections a store keeps open. Servers have few hundreds.
+	// maxIdle is the number of idle connections that a store keeps open. It is small because a
+	// server allows only a few hundred.
 	maxIdle = 4
-	// responseTimeout is how long a server may take to answer one question. The wait for a lock
-	// comes on top of it.
+	// responseTimeout is how long the server may stay silent after a query. A wait for a lock is
+	// added to it.
 	responseTimeout = 10 * time.Second
-	// cancelGrace is how long an answer is still awaited when the context has ended. Most come
-	// in time, and the connection stays usable.
+	// cancelGrace is how long a response may still arrive after the context has ended. Most do, and
+	// then the connection remains usable.
 	cancelGrace = 20 * time.Millisecond
-	// minServerVersion is the first version of PostgreSQL that works.
+	// minServerVersion is the oldest supported major version of PostgreSQL.
 	minServerVersion = 15
 )
 
-// connection is a connection. One goroutine uses it at a time.
+// connection is a connection to the server, with the state that outlasts a transaction. One
+// goroutine uses it at a time. While it is in DB.idle, DB.mu guards it.
 type connection struct {
 	*pgx.Conn
 	statementUsage
 	socket *timedConn
-	used   bool // it has worked before, so the server may have ended it meanwhile
-	broken bool // an answer is missing, or others cannot use it
+	used   bool // it has been idle, so the server may have closed it meanwhile
+	broken bool // it must not be reused, for example because a response is missing
 
-	pendingRollback *pgconn.MultiResultReader // its answer is not read yet
-	owesRollback    bool                      // it is not even sent
-	rollbackTimer   *time.Timer               // sends it
+	pendingRollback *pgconn.MultiResultReader // a ROLLBACK was sent, and its response is still unread
+	owesRollback    bool                      // a ROLLBACK is needed, and has not been sent yet
+	rollbackTimer   *time.Timer               // sends the owed ROLLBACK; see deferRollback
 }
 
-// errCancelRefused refuses the connections on which pgx wants to send cancel requests. They can
-// end pgbouncer 1.18 for all its users, and our statements end by themselves (PG-9).
+// errCancelRefused keeps pgx from opening a second connection to send a cancel request. Such a
+// request can crash pgbouncer 1.18 for all its users, and our statements time out on their own
+// (PG-9).
 var errCancelRefused = errors.New("no cancel requests")
 
-// acquire returns a free connection, an old one if possible.
+// acquire returns the most recently used idle connection, or opens a new one.
 func (db *DB) acquire(ctx context.Context) (*connection, error) {
 	db.mu.Lock()
 	if db.closed {
@@ -64,7 +67,7 @@ func (db *DB) acquire(ctx context.Context) (*connection, error) {
 	return db.connect(ctx)
 }
 
-// connect opens a connection. It waits for a server that is just starting, or that has too
+// connect opens a connection. It retries for up to lockWait while the server is starting or has too
 // many clients.
 func (db *DB) connect(ctx context.Context) (*connection, error) {
 	for begun, delay := time.Now(), 10*time.Millisecond; ; delay *= 2 {
@@ -88,8 +91,9 @@ func (db *DB) connect(ctx context.Context) (*connection, error) {
 	}
 }
 
-// connectError describes why there is no connection. If the server has accepted this process
-// before, it may do so again, as after a restart: passwords and certificates are renewed.
+// connectError describes a failed attempt to connect. If the server has accepted this process
+// before, a denial is reported as the temporary code IO: passwords and certificates get renewed,
+// for example during a restart.
 func (db *DB) connectError(ctx context.Context, err error) error {
 	err = db.describeError(ctx, "open", err)
 	var known *domain.Error
@@ -99,11 +103,11 @@ func (db *DB) connectError(ctx context.Context, err error) error {
 	return err
 }
 
-// serverHasResponded reports whether the server has answered this process before.
+// serverHasResponded reports whether this DB has ever read the server's time.
 func (db *DB) serverHasResponded() bool { return !db.clock.Now().IsZero() }
 
-// connConfig returns how to connect. A process that stays reads the password again, which may
-// be a new one.
+// connConfig returns the configuration for a new connection. After the first contact with the
+// server it parses the address again, so that a long-running process picks up a changed password.
 func (db *DB) connConfig() *pgx.ConnConfig {
 	if db.serverHasResponded() {
 		if reparsed, err := parseAddress(db.location.address); err == nil {
@@ -113,6 +117,7 @@ func (db *DB) connConfig() *pgx.ConnConfig {
 	return db.location.config.Copy()
 }
 
+// dial makes one attempt to connect to each of the configured servers, until one accepts.
 func (db *DB) dial(ctx context.Context) (*connection, error) {
 	conn := &connection{}
 	var connected atomic.Bool
@@ -120,9 +125,9 @@ func (db *DB) dial(ctx context.Context) (*connection, error) {
 	config.Password = cmp.Or(db.location.passwordFromCallback(), config.Password)
 	ctx, cancel := context.WithTimeout(ctx, config.ConnectTimeout)
 	defer cancel()
-	config.ConnectTimeout /= time.Duration(countHosts(config)) // pgx gives it to each of them
+	config.ConnectTimeout /= time.Duration(countHosts(config)) // pgx applies the timeout to each host
 	dialer := net.Dialer{
-		Timeout:         config.ConnectTimeout / 2, // a host may have a second address
+		Timeout:         config.ConnectTimeout / 2, // leave time for a host's second IP address
 		KeepAliveConfig: net.KeepAliveConfig{Enable: true, Idle: 3 * time.Second, Interval: 2 * time.Second, Count: 3},
 		Control:         limitRetransmission,
 	}
@@ -142,7 +147,7 @@ func (db *DB) dial(ctx context.Context) (*connection, error) {
 	return conn, err
 }
 
-// countHosts returns the number of servers that a configuration names.
+// countHosts returns the number of distinct servers in config.
 func countHosts(config *pgx.ConnConfig) int {
 	type host struct {
 		name string
@@ -155,8 +160,9 @@ func countHosts(config *pgx.ConnConfig) int {
 	return len(all)
 }
 
-// checkServer refuses servers that are too old, and those that only speak the protocol of
-// PostgreSQL. They lack advisory locks, or repeat whole transactions, and ours print.
+// checkServer rejects PostgreSQL versions that are too old, and CockroachDB and YugabyteDB, which
+// only speak its protocol. Those lack advisory locks or need whole transactions to be retried, and
+// ours cannot be, because they print output.
 func (db *DB) checkServer(conn *connection) error {
 	pgConn := conn.PgConn()
 	version := pgConn.ParameterStatus("server_version")
@@ -172,7 +178,8 @@ func (db *DB) checkServer(conn *connection) error {
 	return nil
 }
 
-// putBack takes back a connection.
+// putBack returns a connection to the idle pool. It closes the connection instead if that cannot be
+// reused or the pool is full.
 func (db *DB) putBack(conn *connection) {
 	conn.used = true
 	db.mu.Lock()
@@ -189,7 +196,8 @@ func (db *DB) putBack(conn *connection) {
 	}
 }
 
-// close ends a connection. If an answer is missing, it says no goodbye.
+// close closes the connection. If a response is missing, it closes the socket without the
+// protocol's goodbye.
 func (conn *connection) close() {
 	conn.sendRollback()
 	conn.socket.setTimeout(responseTimeout)
@@ -200,7 +208,7 @@ func (conn *connection) close() {
 	<-conn.PgConn().CleanupDone()
 }
 
-// awaitRollback reads the answer to a rollback, if one is missing.
+// awaitRollback reads the response to an earlier ROLLBACK, if it is still unread.
 func (conn *connection) awaitRollback() error {
 	response := conn.pendingRollback
 	if response == nil {
@@ -210,8 +218,9 @@ func (conn *connection) awaitRollback() error {
 	return response.Close()
 }
 
-// roundTrip runs one round trip. Limit is how long the server may be silent. Pgx gets a
-// context that never ends, because it would send a cancel request then.
+// roundTrip runs do, which makes one round trip. The server may be silent for at most limit. When
+// ctx ends, the socket is interrupted. do gets a context that never ends, because pgx would
+// otherwise send a cancel request.
 func (conn *connection) roundTrip(ctx context.Context, limit time.Duration, do func(context.Context) error) error {
 	conn.socket.setTimeout(limit)
 	interrupted := make(chan struct{})

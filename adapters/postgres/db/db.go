@@ -1,5 +1,11 @@
-// Package db has the connections to a PostgreSQL server, the transactions and the schema.
-// The packages inbox and outbox have the tables and their SQL.
+// Package db manages the connections to a PostgreSQL server, runs transactions on them, and creates
+// and migrates the schema. The tables and their SQL are in the sibling packages inbox and outbox.
+// Start reading at [DB.View] and [DB.Update] in db.go, then begin.go, tx.go and commit.go.
+//
+// The design minimizes round trips. The first round trip of a transaction is called its opening. It
+// sends BEGIN, takes the locks, reads the server's time and the schema version, and runs a query of
+// the caller, whose rows are called the facts. Writes are queued, and are sent with the next query
+// or with the commit.
 package db
 
 import (
@@ -23,18 +29,19 @@ type DB struct {
 	location     *location
 	migrations   []string
 	clock        *ports.ServerClock
-	trips        atomic.Int64
-	distant      atomic.Bool
-	behindPooler atomic.Bool   // a pooler was found, so nothing is prepared
-	writerSlots  chan struct{} // has one token for each transaction that writes
+	trips        atomic.Int64  // round trips so far
+	distant      atomic.Bool   // the newest connection has a slow round trip; see distantRoundTrip
+	behindPooler atomic.Bool   // a connection pooler was detected, so no statements are prepared
+	writerSlots  chan struct{} // a semaphore with one element for each open write transaction
 
-	mu     sync.Mutex
+	mu     sync.Mutex // guards idle and closed
 	idle   []*connection
 	closed bool
 }
 
-// Open prepares a schema. It connects to nothing yet. Each migration is a script that makes
-// the next version of the tables, the first one from an empty schema.
+// Open returns a DB for the schema at the address text. It does not connect yet. Each migration is
+// an SQL script that produces the next version of the tables; the first one starts from an empty
+// schema.
 func Open(text string, migrations []string) (*DB, error) {
 	loc, err := parseAddress(text)
 	if err != nil {
@@ -48,10 +55,10 @@ func Open(text string, migrations []string) (*DB, error) {
 // Clock returns the clock of the server (PG-5).
 func (db *DB) Clock() *ports.ServerClock { return db.clock }
 
-// Trips returns the number of round trips so far. To connect counts as one.
+// Trips returns the number of round trips so far. Opening a connection counts as one.
 func (db *DB) Trips() int64 { return db.trips.Load() }
 
-// Close ends the connections that are kept. Later calls return [storage.ErrClosed].
+// Close closes the idle connections. Later calls return [storage.ErrClosed].
 func (db *DB) Close() error {
 	db.mu.Lock()
 	defer db.mu.Unlock()
@@ -66,19 +73,21 @@ func (db *DB) Close() error {
 	return nil
 }
 
-// Purpose says what a transaction is for.
+// Purpose describes a transaction: whether it writes, which locks it takes, and what it reads with
+// its opening.
 type Purpose struct {
-	Op     string // for errors, such as "read"
-	Writes bool   // otherwise it reads a snapshot
-	Shared string // an advisory lock of the schema that others may share, taken first
-	Lock   string // one that nobody shares; both are optional
-	Facts  string // a query for [Tx.Facts], which runs after the locks
-	Keeps  bool   // do not create the schema; if there is none, fn does not run
+	Op     string // the verb for error messages, such as "read"
+	Writes bool   // if false, the transaction reads a snapshot
+	Shared string // optional: the name of an advisory lock that is taken first, in shared mode
+	Lock   string // optional: the name of an advisory lock that is taken exclusively
+	Facts  string // the query for [Tx.Facts], which runs once the locks are taken
+	Keeps  bool   // if the inbox does not exist, Update neither creates it nor calls fn
 
-	// Plain is Facts without functions, for a reader on a new connection nearby. It is optional.
+	// Plain is an optional form of Facts that calls no SQL functions. It is used on a new
+	// connection to a nearby server, where it is faster.
 	Plain string
-	// Ahead returns questions without arguments that are asked with the opening, after the
-	// facts. It is called again if the transaction has to begin again. It is optional.
+	// Ahead optionally returns queries without arguments, which are sent with the opening, after
+	// Facts. It is called again for each new attempt to begin the transaction.
 	Ahead func() []Question
 }
 
@@ -98,11 +107,12 @@ func (db *DB) View(ctx context.Context, p Purpose, fn func(*Tx) error) error {
 	return t.failure()
 }
 
-// maxWriters is how many transactions of a store write at the same time. Each has a
-// connection, and a server has about a hundred for all.
+// maxWriters limits the concurrent write transactions of a store. Each needs a connection, and by
+// default a server allows about a hundred for all its clients.
 const maxWriters = 10
 
-// acquireWriterSlot waits until one more transaction may write, as long as for a lock.
+// acquireWriterSlot waits until fewer than maxWriters transactions write, for at most lockWait. The
+// caller frees the slot by receiving from db.writerSlots.
 func (db *DB) acquireWriterSlot(ctx context.Context, op string) error {
 	timeout := time.NewTimer(lockWait)
 	defer timeout.Stop()
@@ -116,8 +126,8 @@ func (db *DB) acquireWriterSlot(ctx context.Context, op string) error {
 	}
 }
 
-// Update runs fn exactly once, with the locks of the purpose, and commits if fn returns nil
-// (PG-2). It creates the schema if it is missing.
+// Update takes the locks that p names, runs fn exactly once, and commits if fn returns nil (PG-2).
+// It creates a missing schema, unless p.Keeps is set.
 func (db *DB) Update(ctx context.Context, p Purpose, fn func(*Tx) error) error {
 	if err := db.acquireWriterSlot(ctx, p.Op); err != nil {
 		return err

@@ -5,11 +5,11 @@ import (
 	"syscall"
 )
 
-// tcpUserTimeout is TCP_USER_TIMEOUT, which the package syscall does not have.
+// tcpUserTimeout is TCP_USER_TIMEOUT, which package syscall does not define.
 const tcpUserTimeout = 0x12
 
-// limitRetransmission ends a connection whose data nobody acknowledges for ten seconds.
-// Linux would go on for a quarter of an hour.
+// limitRetransmission makes the kernel close a connection when sent data stays unacknowledged for
+// responseTimeout. By default, Linux retransmits for a quarter of an hour.
 func limitRetransmission(network, _ string, conn syscall.RawConn) error {
 	if !strings.HasPrefix(network, "tcp") {
 		return nil

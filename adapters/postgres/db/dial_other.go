@@ -4,5 +4,5 @@ package db
 
 import "syscall"
 
-// limitRetransmission does nothing: each round trip has a limit of its own.
+// limitRetransmission does nothing on this system. The timeout of each round trip still applies.
 func limitRetransmission(string, string, syscall.RawConn) error { return nil }

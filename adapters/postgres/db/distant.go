@@ -6,19 +6,21 @@ import (
 	"time"
 )
 
-// distantRoundTrip is the round trip from which it costs more to ask twice than to ask too much (PG-6).
+// distantRoundTrip is the round-trip time from which a server counts as distant. With a distant
+// server, a second round trip costs more than prefetching rows that may not be needed (PG-6).
 const distantRoundTrip = 10 * time.Millisecond
 
-// Distant reports whether the newest connection is to a server that is far away.
+// Distant reports whether the first round trip of the newest connection took 10 ms or more.
 func (db *DB) Distant() bool { return db.distant.Load() }
 
 func (conn *connection) distant() bool {
 	return conn.socket.LocalAddr().Network() == "tcp" && conn.socket.roundTripTime() >= distantRoundTrip
 }
 
-// deferRollback waits a moment with the rollback of a free connection. If a transaction follows at
-// once, as in a hook, the rollback goes with its opening and needs no round trip. To send both
-// without waiting would confuse poolers. The caller holds db.mu.
+// deferRollback sends the ROLLBACK of an idle connection after a short delay. If another
+// transaction begins first, as in a hook, the ROLLBACK is sent with its opening and needs no round
+// trip of its own. Sending the ROLLBACK now and the opening before its response would confuse
+// connection poolers. The caller holds db.mu.
 func (db *DB) deferRollback(conn *connection) {
 	conn.rollbackTimer = time.AfterFunc(min(conn.socket.roundTripTime()/4, 50*time.Millisecond), func() {
 		db.mu.Lock()
@@ -29,7 +31,7 @@ func (db *DB) deferRollback(conn *connection) {
 	})
 }
 
-// takeRollback reports whether a rollback is owed, which the caller must then send.
+// takeRollback reports whether a ROLLBACK is owed. If so, the caller must send it.
 func (conn *connection) takeRollback() (owed bool) {
 	if conn.rollbackTimer != nil {
 		conn.rollbackTimer.Stop()
@@ -38,7 +40,7 @@ func (conn *connection) takeRollback() (owed bool) {
 	return owed
 }
 
-// sendRollback sends the rollback that is owed, if any, and does not wait for the answer.
+// sendRollback sends the owed ROLLBACK, if there is one, without waiting for the response.
 func (conn *connection) sendRollback() {
 	if conn.takeRollback() {
 		conn.socket.setTimeout(responseTimeout)

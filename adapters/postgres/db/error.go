@@ -17,8 +17,9 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// contextDone reports whether ctx has ended by the clock. Timers may fire a little later, and
-// another one with the same end earlier.
+// contextDone reports whether ctx has ended. If its deadline has passed but its timer has not fired
+// yet, contextDone waits for that. Otherwise a socket timeout with the same deadline could be
+// mistaken for a failure of the network.
 func contextDone(ctx context.Context) bool {
 	if end, ok := ctx.Deadline(); ok && !time.Now().Before(end) {
 		<-ctx.Done()
@@ -26,48 +27,51 @@ func contextDone(ctx context.Context) bool {
 	return ctx.Err() != nil
 }
 
-// deadlineError returns the error of a transaction whose context has ended.
+// deadlineError returns the error for an operation whose context has ended.
 func (db *DB) deadlineError(ctx context.Context, op string) error {
 	return &domain.Error{
 		Code: domain.Deadline, Text: fmt.Sprintf("cannot %s the inbox at %s in the time given", op, db.location.label), Err: context.Cause(ctx),
 	}
 }
 
-// codeLockTimeout is the code of a wait for a lock that took too long.
+// codeLockTimeout is the SQLSTATE lock_not_available, which the server returns when lock_timeout
+// expires.
 const codeLockTimeout = "55P03"
 
-// hasCode reports whether an error is from the server and has one of these codes.
+// hasCode reports whether err comes from the server and has one of the given SQLSTATE codes.
 func hasCode(err error, codes ...string) bool {
 	var e *pgconn.PgError
 	return errors.As(err, &e) && slices.Contains(codes, e.Code)
 }
 
-// isStatementError reports whether the server has refused a statement, and goes on with the
-// connection.
+// isStatementError reports whether the server has rejected a statement and keeps the connection
+// open.
 func isStatementError(err error) bool {
 	var e *pgconn.PgError
 	return errors.As(err, &e) && e.SeverityUnlocalized == "ERROR"
 }
 
-// isTemporaryRefusal reports whether a server will soon take a connection that it has refused.
+// isTemporaryRefusal reports whether the server refused a connection because it is starting (57P03)
+// or has too many clients (53300).
 func isTemporaryRefusal(err error) bool { return hasCode(err, "57P03", "53300") }
 
-// isMissingObject reports whether a statement has found no table or no function.
+// isMissingObject reports whether a statement named a table (42P01), function (42883) or schema
+// (3F000) that does not exist.
 func isMissingObject(err error) bool { return hasCode(err, "42P01", "42883", "3F000") }
 
-// isIdleTimeout reports whether the server has ended an idle transaction. It has not seen
-// what was sent later.
+// isIdleTimeout reports whether the server ended the transaction because it was idle for too long.
+// The server has then not run anything that was sent afterward.
 func isIdleTimeout(err error) bool { return hasCode(err, "25P03") }
 
-// problem describes an error: its code, what is wrong, and what to do.
+// problem holds the parts of an error message: the code, what is wrong, and what the user can do.
 type problem struct {
 	code          domain.Code
 	cause, remedy string
 }
 
-// describeError describes an error of the server or of the connection in one line. It never has the
-// name or the password of the user (PG-13), which the texts of pgx have. If the context has
-// ended, that is the reason.
+// describeError turns an error of the server or the connection into a one-line [domain.Error].
+// Unlike pgx's messages, the result never contains the user name or the password (PG-13). If ctx
+// has ended, that is reported as the cause. A nil error or a domain.Error is returned unchanged.
 func (db *DB) describeError(ctx context.Context, op string, err error) error {
 	var known *domain.Error
 	if err == nil || errors.As(err, &known) {
@@ -85,8 +89,8 @@ func (db *DB) describeError(ctx context.Context, op string, err error) error {
 	return &domain.Error{Code: p.code, Text: fmt.Sprintf("cannot %s the inbox at %s: %s", op, db.location.label, p.cause), Remedy: p.remedy}
 }
 
-// awaitImminentDeadline reports whether the server gave up a lock because the context ends, and waits
-// for that.
+// awaitImminentDeadline reports whether the deadline of ctx is so close that it must be what cut a
+// lock wait short. If so, it first waits until ctx has ended.
 func awaitImminentDeadline(ctx context.Context) bool {
 	if _, ok := ctx.Deadline(); !ok || lockTimeoutFor(ctx) > lockWaitMargin {
 		return false
@@ -95,54 +99,56 @@ func awaitImminentDeadline(ctx context.Context) bool {
 	return true
 }
 
+// serverProblem explains an error of the server by its SQLSTATE code, or else by the code's class.
 func (db *DB) serverProblem(e *pgconn.PgError) problem {
 	switch e.Code {
-	case "28P01":
+	case "28P01": // invalid_password
 		return db.location.passwordProblem()
-	case "28000":
+	case "28000": // invalid_authorization_specification
 		return problem{domain.Denied, "the server does not accept the user or the password", "name the user in the address, and put the password into the file that PGPASSFILE names"}
 	case codeBadOptions:
 		return problem{domain.Invalid, "the server refuses a setting: " + db.redact(e.Message), "correct or remove options in the address, or PGOPTIONS"}
-	case "XX001", "XX002":
+	case "XX001", "XX002": // data_corrupted, index_corrupted
 		return problem{domain.Corrupt, db.redact(e.Message), "look at the server's log"}
-	case "42501":
+	case "42501": // insufficient_privilege
 		return problem{domain.Denied, "the role lacks a right", "run the SQL that `tundish doctor` prints, as the owner of the database"}
-	case "3D000":
+	case "3D000": // invalid_catalog_name
 		return problem{domain.IO, "the server has no such database", "create it, or name another one"}
-	case "25006":
+	case "25006": // read_only_sql_transaction
 		return problem{domain.ReadOnly, "the server is read-only", "name the primary server, or wait until it is one"}
-	case "53100":
+	case "53100": // disk_full
 		return problem{domain.Full, "the server's disk is full", "free space on it"}
-	case codeLockTimeout, "40P01":
+	case codeLockTimeout, "40P01": // the second is deadlock_detected
 		return problem{domain.Busy, "others kept it locked", "try again"}
 	case codeMissingStatement, codeDuplicateStatement:
 		return problem{domain.IO, "a pooler has mixed up prepared statements, so no more are used", "try again"}
-	case "22012":
+	case "22012": // division_by_zero, which our SQL raises for a missing row; see FailIfNone
 		return problem{domain.NotFound, "what the change belongs to does not exist", ""}
-	case "25P03":
+	case "25P03": // idle_in_transaction_session_timeout
 		return problem{domain.Busy, "the server heard nothing from this process for too long and gave its lock to others", "try again"}
-	case "42703", "42P01", "42804", "42883":
+	case "42703", "42P01", "42804", "42883": // a column, table or function is missing, or a type is wrong
 		return problem{domain.Foreign, "its tables are not those of tundish", "name another schema with ?schema=NAME"}
 	}
 	text := db.redact(e.Message)
 	switch e.Code[:min(2, len(e.Code))] {
-	case "53":
+	case "53": // insufficient resources
 		return problem{domain.Busy, text, "try again, or let the server accept more connections"}
-	case "57", "08":
+	case "57", "08": // operator intervention, connection exception
 		return problem{domain.IO, text, "try again when the server is up"}
-	case "XX":
+	case "XX": // internal error
 		return problem{domain.IO, text, "try again, or look at the log of the server or its pooler"}
-	case "0A", "42":
+	case "0A", "42": // feature not supported, syntax error
 		return problem{domain.Unsupported, text, "use PostgreSQL 15 or newer"}
 	}
 	return problem{domain.Internal, text + " (" + e.Code + ")", "look at the server's log"}
 }
 
-// redact removes the user's name from a text of the server, which has it in quotes.
+// redact removes the user name from a message of the server, where it appears in double quotes.
 func (db *DB) redact(text string) string {
 	return strings.ReplaceAll(text, `"`+db.location.config.User+`"`, "…")
 }
 
+// connectionProblem explains an error of the network, of TLS or of the authentication handshake.
 func connectionProblem(err error) problem {
 	const network = "look at the address, the server and the network"
 	var expired x509.CertificateInvalidError

@@ -11,8 +11,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// inspectServer asks for the version, the time, the rights of the own role, and what holds
-// back vacuum. Everybody may read that.
+// inspectServer reads the server's version and time, whether the current role may use the schema,
+// the number and age of the old snapshots that hold back vacuum, and whether the activity of other
+// roles is hidden. It needs no privileges.
 const inspectServer = `
 SELECT current_setting('server_version'), (extract(epoch FROM clock_timestamp()) * 1000000)::bigint,
   coalesce((SELECT has_schema_privilege(n.oid, 'USAGE') AND coalesce((SELECT bool_and(
@@ -22,7 +23,8 @@ SELECT current_setting('server_version'), (extract(epoch FROM clock_timestamp())
   (SELECT count(*) FROM pg_stat_activity WHERE %[2]s), coalesce((SELECT max(extract(epoch FROM clock_timestamp() - xact_start))::bigint FROM pg_stat_activity WHERE %[2]s), 0),
   (NOT pg_has_role('pg_read_all_stats', 'USAGE'))::int`
 
-// oldSnapshots selects the transactions of others whose snapshot is older than five seconds.
+// oldSnapshots selects other sessions' transactions that have a snapshot and began more than five
+// seconds ago.
 const oldSnapshots = `backend_xmin IS NOT NULL AND pid <> pg_backend_pid() AND xact_start < clock_timestamp() - interval '5 seconds'`
 
 const inspectTables = `
@@ -32,7 +34,7 @@ WHERE schemaname = %s ORDER BY 2 DESC, 1`
 // Inspect implements [storage.Operated].
 func (db *DB) Inspect(ctx context.Context) (s storage.Server, err error) {
 	schema := Quote(db.location.schema)
-	conn, _, err := db.start(ctx, "SELECT") // so that the answer tells the time
+	conn, _, err := db.start(ctx, "SELECT") // connect first, so that only the next round trip is timed
 	if conn != nil {
 		defer db.rollbackAndRelease(conn)
 	}
@@ -57,8 +59,8 @@ func (db *DB) Inspect(ctx context.Context) (s storage.Server, err error) {
 	return s, nil
 }
 
-// roleStatements returns the SQL for the two roles of a schema. If its name is too long, they get that
-// of the default schema.
+// roleStatements returns the SQL that creates an owner role and a member role for the schema. The
+// roles are named after the schema, or after the default schema if their names would get too long.
 func (db *DB) roleStatements() []string {
 	name := db.location.schema
 	if len(name) > maxSchemaBytes-len("_member") {
@@ -74,6 +76,6 @@ func (db *DB) roleStatements() []string {
 		"GRANT USAGE ON SCHEMA " + schema + " TO " + member,
 		"GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA " + schema + " TO " + member,
 		"ALTER DEFAULT PRIVILEGES FOR ROLE " + owner + " IN SCHEMA " + schema + " GRANT SELECT, INSERT, UPDATE, DELETE ON TABLES TO " + member,
-		"GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA " + schema + " TO " + member, // which is so unless somebody revoked it
+		"GRANT EXECUTE ON ALL FUNCTIONS IN SCHEMA " + schema + " TO " + member, // the default, unless it was revoked
 	}
 }

@@ -8,19 +8,20 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Later queues a write that answers nothing. It travels with the next question or with the
-// commit, which then returns its error (PG-6). It copies slices of bytes and of ids, because
-// callers may use them again.
+// Later queues a statement that returns no rows. To save a round trip, it is sent with the next
+// query or the commit. If it fails, that call returns the error (PG-6). Arguments of type []byte
+// and []int64 are copied, so the caller may reuse them.
 func (t *Tx) Later(query string, args ...any) error {
 	return t.queue(args, func() { t.queued.Queue(query, args...) })
 }
 
-// Call is Later for a function of the schema.
+// Call queues a call of one of the schema's SQL functions, like [Tx.Later].
 func (t *Tx) Call(function string, args ...any) error {
 	return t.queue(args, func() { t.queueCall(function, args) })
 }
 
-// queue adds to the queue, after it has copied what callers may use again.
+// queue copies the reusable slices in args, and then calls add to queue a statement. It sends the
+// queue when that is full.
 func (t *Tx) queue(args []any, add func()) error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -48,14 +49,15 @@ func (t *Tx) queue(args []any, add func()) error {
 	return nil
 }
 
-// An import makes many writes. So many of them wait at most, and each counts like so many
-// bytes of payload.
+// An import makes many writes. The queue is sent when it has maxQueuedStatements statements, and
+// each statement adds bytesPerStatement to its estimated size.
 const (
 	maxQueuedStatements = 1000
 	bytesPerStatement   = 4 << 10
 )
 
-// flush sends the queue, or says that this process lives if there is none.
+// flush sends the queued statements, followed by an empty SELECT. With an empty queue it only
+// resets the server's idle timer. The caller holds t.mu.
 func (t *Tx) flush() error {
 	t.queued.Queue("SELECT")
 	err := t.send(t.ctx, responseTimeout, 1, func(results pgx.BatchResults) error { _, err := results.Exec(); return err })
@@ -65,18 +67,19 @@ func (t *Tx) flush() error {
 	return t.err
 }
 
-// Finally says which function stores the token of the commit, its first argument. It makes the
-// transaction one that changes something.
+// Finally sets an SQL function to call just before the commit. The function gets the commit token,
+// followed by args, and must insert the token. Finally marks the transaction as changed.
 func (t *Tx) Finally(function string, args ...any) {
 	t.storeToken = func(token int64) { t.queueCall(function, append([]any{token}, args...)) }
 	t.changed = true
 }
 
-// maxCallArgs is how many arguments a statement has before the next call gets one of its own.
+// maxCallArgs is the number of arguments beyond which the next function call starts a new
+// statement.
 const maxCallArgs = 100
 
-// queueCall queues a call. Neighbours share a statement, which runs them in their order, because
-// each statement costs the server more than a call.
+// queueCall queues a call of an SQL function. Consecutive calls share one SELECT, which runs them
+// in order, because a statement costs the server more than a call.
 func (t *Tx) queueCall(function string, args []any) {
 	last := len(t.queued.QueuedQueries) - 1
 	if last < 0 || t.queued.QueuedQueries[last] != t.lastCall || len(t.lastCall.Arguments) > maxCallArgs {
@@ -94,8 +97,8 @@ func (t *Tx) queueCall(function string, args []any) {
 	t.lastCall.SQL += ")"
 }
 
-// FailIfNone turns a write into one that fails if it has found no row, so that it can be sent
-// without waiting for its result. The failure is a division by zero.
+// FailIfNone wraps an UPDATE or DELETE so that it fails, with a division by zero, if it matches no
+// row. The statement can then be queued, since nobody has to wait for its row count.
 func FailIfNone(write string) string {
 	return "WITH w AS (" + write + " RETURNING 1) SELECT 1 / count(*) FROM w"
 }

@@ -13,10 +13,12 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
+// oneShotOffer gives package postgres access to execOneShot without an exported name.
 type oneShotOffer = private.Offer[oneshot.Func]
 
-// execOneShot runs a shot if a connection can prepare it: to plan it each time would take longer than a
-// second round trip.
+// execOneShot implements [oneshot.Func]. It declines unless an idle connection is known to bypass
+// any pooler. Only there can the statement be prepared, and planning it each time takes longer than
+// a second round trip.
 func (db *DB) execOneShot(ctx context.Context, s oneshot.Statement) (number int64, tried bool, err error) {
 	if err := db.acquireWriterSlot(ctx, s.Op); err != nil {
 		return 0, false, err
@@ -51,14 +53,15 @@ func (db *DB) execOneShot(ctx context.Context, s oneshot.Statement) (number int6
 		return number, true, nil
 	case hasCode(err, codeLockTimeout):
 		return 0, true, db.describeError(ctx, s.Op, err)
-	case isStatementError(err), pgconn.SafeToRetry(err): // the usual way describes the problem, if it lasts
+	case isStatementError(err), pgconn.SafeToRetry(err): // nothing was stored; the normal path reports a lasting problem
 		return 0, true, nil
 	}
 	number, err = db.resolveOneShot(ctx, s, token, begun)
 	return number, true, err
 }
 
-// acquireDirect returns the newest free connection, if no pooler stands between.
+// acquireDirect returns the most recently used idle connection if that is known to bypass any
+// pooler, and otherwise nil.
 func (db *DB) acquireDirect() *connection {
 	db.mu.Lock()
 	defer db.mu.Unlock()
@@ -71,7 +74,8 @@ func (db *DB) acquireDirect() *connection {
 	return conn
 }
 
-// resolveOneShot settles a shot whose answer is missing. Its rows have the same xmin as its token.
+// resolveOneShot finds the result of a one-shot statement whose response was lost. It returns 0 if
+// nothing was stored. The rows that the statement wrote are those with the same xmin as its token.
 func (db *DB) resolveOneShot(ctx context.Context, s oneshot.Statement, token, begun int64) (int64, error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), capToDeadline(ctx, connectTimeout))
 	defer cancel()

@@ -13,7 +13,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// appliedParameters are the parameters of libpq that have their usual effect.
+// appliedParameters returns the libpq parameters that have their usual effect.
 func appliedParameters() []string {
 	return []string{
 		"host", "port", "user", "dbname", "passfile", "service", "servicefile", "connect_timeout", "application_name", "options",
@@ -22,8 +22,8 @@ func appliedParameters() []string {
 	}
 }
 
-// ignoredParameters are the parameters of libpq for what the store decides by itself. None of them makes
-// a connection safer.
+// ignoredParameters returns the libpq parameters that are accepted but have no effect, because the
+// store chooses these settings itself. None of them makes a connection more secure.
 func ignoredParameters() []string {
 	return []string{
 		"keepalives", "keepalives_idle", "keepalives_interval", "keepalives_count", "tcp_user_timeout",
@@ -33,8 +33,9 @@ func ignoredParameters() []string {
 
 const minTLS, maxTLS = "ssl_min_protocol_version", "ssl_max_protocol_version"
 
-// readParameters decodes a query as libpq does, for which + is no space. It refuses unknown
-// names: the server would take them for settings, and a misspelled schema for none (PG-13).
+// readParameters decodes the query of an address as libpq does, where + is not a space. It rejects
+// unknown names. pgx would pass them to the server as settings, and a misspelled "schema" would
+// select the default schema (PG-13).
 func readParameters(raw string) (url.Values, error) {
 	query, err := url.ParseQuery(strings.NewReplacer("+", "%2B", ";", "%3B").Replace(raw))
 	if err != nil {
@@ -53,14 +54,15 @@ func encodeParameters(query url.Values) string {
 	return strings.ReplaceAll(query.Encode(), "+", "%20")
 }
 
-// applyRemainingParameters deals with the parameters that pgx does not know and would send to the server.
-// They may also come from a service file.
+// applyRemainingParameters handles the libpq parameters that pgx does not know, and removes them so
+// that pgx does not send them to the server as settings. They may come from the address or from a
+// service file.
 func applyRemainingParameters(config *pgx.ConnConfig) error {
 	rest := config.RuntimeParams
 	if mode := rest["gssencmode"]; mode != "" && mode != "disable" && mode != "prefer" {
 		return invalidAddress(fmt.Sprintf("gssencmode is %q, and tundish cannot encrypt with GSSAPI", domain.Shorten(mode)), "take it out, and use TLS")
 	}
-	if value, ok := rest["ssl"]; ok { // pgx has taken ssl=true
+	if value, ok := rest["ssl"]; ok { // pgx has already consumed ssl=true
 		return invalidAddress(fmt.Sprintf("ssl is %q, and can only be true", domain.Shorten(value)), "use sslmode instead")
 	}
 	versions := map[string]uint16{"": 0, "tlsv1": tls.VersionTLS10, "tlsv1.1": tls.VersionTLS11, "tlsv1.2": tls.VersionTLS12, "tlsv1.3": tls.VersionTLS13}

@@ -13,19 +13,19 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/home"
 )
 
-// passfile is the file with the passwords. Its name is for messages, and does not show whose
-// file it is.
+// passfile describes libpq's password file. The field name is for messages; unlike path, it does
+// not reveal the user's name.
 type passfile struct {
 	path, name string
 	missing    bool
-	exposed    bool // others may read it, so that it is ignored, as by psql
+	exposed    bool // other users can read the file, so it is ignored, as psql does
 }
 
-// findPassfile looks where libpq does. The environment of a hook may have no HOME. Then the
-// home folder of the account counts, where the configuration is too.
+// findPassfile locates the password file as libpq does. A hook's environment may lack HOME. In that
+// case the account's home folder is used, as it is for the configuration.
 func findPassfile(query url.Values) passfile {
 	if runtime.GOOS == "windows" || query.Has("service") || os.Getenv("PGSERVICE") != "" {
-		return passfile{name: "the password file"} // pgx knows where it is
+		return passfile{name: "the password file"} // pgx finds the file itself
 	}
 	f := passfile{path: query.Get("passfile"), name: "the passfile of the address"}
 	if f.path == "" {
@@ -44,7 +44,8 @@ func findPassfile(query url.Values) passfile {
 	return f
 }
 
-// addToQuery lets pgx read the file, or none.
+// addToQuery sets the passfile parameter so that pgx reads this file, or no file if this one is
+// exposed.
 func (f passfile) addToQuery(query url.Values) {
 	if f.exposed {
 		query.Set("passfile", os.DevNull)
@@ -53,7 +54,8 @@ func (f passfile) addToQuery(query url.Values) {
 	}
 }
 
-// UsePassword sets what is asked for the password of each connection. Call it before all else.
+// UsePassword sets a function that returns the password for each new connection. Call it before any
+// other method.
 func (db *DB) UsePassword(password func() string) { db.location.password = password }
 
 func (loc *location) passwordFromCallback() string {
@@ -63,7 +65,8 @@ func (loc *location) passwordFromCallback() string {
 	return loc.password()
 }
 
-// passwordProblem says what is known when the server does not accept the password.
+// passwordProblem explains a rejected password: where the password came from, or why there was
+// none.
 func (loc *location) passwordProblem() problem {
 	host := loc.config.Host
 	if network, _ := pgconn.NetworkAddress(host, loc.config.Port); network == "unix" {

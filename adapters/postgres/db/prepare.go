@@ -7,23 +7,25 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// A statement is prepared when a connection has used it so often within planLife (PG-6.5). Then all
-// are dropped, since their plans suit the tables as they were.
+// A connection prepares a statement once it has sent it usesBeforePrepare times within planLifetime
+// (PG-6.5). After planLifetime it drops all prepared statements, because their plans were made for
+// the table sizes of that time.
 const (
 	usesBeforePrepare = 16
 	planLifetime      = 10 * time.Second
 )
 
-// statementUsage counts what a connection sends.
+// statementUsage counts the statements that a connection has sent in the current period of
+// planLifetime.
 type statementUsage struct {
-	since    time.Time
-	uses     map[string]int
-	prepared bool // at least one is
-	direct   bool // it is certain that no pooler stands between
+	since    time.Time      // the start of the period
+	uses     map[string]int // by SQL text
+	prepared bool           // at least one statement is prepared
+	direct   bool           // the connection is known to bypass any pooler
 }
 
-// prepareFrequent has the server keep the busy statements of a batch, which pgx then sends by name. It runs
-// in their transaction, because that has the search path.
+// prepareFrequent counts the statements of batch and prepares those that have become frequent. pgx
+// then sends them by name. It must run inside their transaction, which sets the search path.
 func (db *DB) prepareFrequent(ctx context.Context, conn *connection, batch *pgx.Batch) error {
 	if db.behindPooler.Load() {
 		return nil
@@ -56,8 +58,9 @@ func (db *DB) prepareFrequent(ctx context.Context, conn *connection, batch *pgx.
 	return nil
 }
 
-// detectPooler compares the server's process with the one that was announced at the start. A pooler
-// invents that number, because it has to route cancel requests (PG-9).
+// detectPooler sets conn.direct or db.behindPooler. It compares the backend's process id with the
+// id that was announced during the handshake. A pooler makes up that id, because it has to route
+// cancel requests (PG-9).
 func (db *DB) detectPooler(ctx context.Context, conn *connection) error {
 	if conn.direct {
 		return nil
@@ -73,5 +76,6 @@ func (db *DB) detectPooler(ctx context.Context, conn *connection) error {
 	return nil
 }
 
-// The server lacks a prepared statement, or has it twice. So there is a pooler after all.
+// These SQLSTATE codes mean that a prepared statement does not exist, or exists already. Either
+// reveals a pooler that detectPooler has missed.
 const codeMissingStatement, codeDuplicateStatement = "26000", "42P05"

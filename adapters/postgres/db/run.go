@@ -11,13 +11,13 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Row has the columns of a result as text.
+// Row is one row of a result. Its columns are in PostgreSQL's text format, and nil for NULL.
 type Row [][]byte
 
-// Text returns a column. NULL is empty.
+// Text returns a column as a string, which is empty for NULL.
 func (r Row) Text(column int) string { return string(r[column]) }
 
-// Int returns the number in a column. NULL is the smallest number.
+// Int returns a column as a number, which is [math.MinInt64] for NULL.
 func (r Row) Int(column int) int64 {
 	if r[column] == nil {
 		return math.MinInt64
@@ -26,8 +26,9 @@ func (r Row) Int(column int) int64 {
 	return n
 }
 
-// run sends several statements in one round trip, and returns the rows of each. The last ones
-// may be questions, which read their rows themselves.
+// run sends the statements in sql in one round trip, after any owed ROLLBACK, and returns the rows
+// of each. The server may be silent for at most limit. If sql is an opening that ends with the
+// queries in ahead, their rows go to those queries and are not returned.
 func (db *DB) run(ctx context.Context, conn *connection, limit time.Duration, sql string, ahead ...Question) (results [][]Row, err error) {
 	db.trips.Add(1)
 	owed := conn.takeRollback()
@@ -58,14 +59,14 @@ func (db *DB) run(ctx context.Context, conn *connection, limit time.Duration, sq
 	return results, err
 }
 
-// start runs the first statements on a connection. If the server has ended that connection
-// meanwhile, none of them has run, and start takes another one. It returns no connection if
-// it got none.
+// start acquires a connection and runs sql as the first statements on it. If an idle connection
+// turns out to be closed, start tries the next one. The caller must release the returned
+// connection, even after an error; it is nil only if none could be opened.
 func (db *DB) start(ctx context.Context, sql string) (conn *connection, results [][]Row, err error) {
 	return db.startWith(ctx, func(*connection) (string, []Question) { return sql, nil })
 }
 
-// startWith is start for statements that depend on the connection.
+// startWith is like start, but calls build to get the statements for each connection that it tries.
 func (db *DB) startWith(ctx context.Context, build func(*connection) (string, []Question)) (conn *connection, results [][]Row, err error) {
 	for {
 		if conn, err = db.acquire(ctx); err != nil {
@@ -80,8 +81,8 @@ func (db *DB) startWith(ctx context.Context, build func(*connection) (string, []
 	}
 }
 
-// runAlone runs statements that may run twice outside of a [Tx], and returns the rows of the
-// one at an index.
+// runAlone runs statements outside a [Tx], and returns the rows of the statement at index. The
+// statements must be safe to run twice.
 func (db *DB) runAlone(ctx context.Context, sql string, index int) ([]Row, error) {
 	conn, results, err := db.start(ctx, sql)
 	if conn != nil {
@@ -93,8 +94,8 @@ func (db *DB) runAlone(ctx context.Context, sql string, index int) ([]Row, error
 	return results[index], nil
 }
 
-// Number returns the number that a query reads, or 0 if there is no schema. SCHEMA in the
-// query becomes the quoted name.
+// Number returns the number that query selects, or 0 if the inbox does not exist. The word SCHEMA
+// in query is replaced by the quoted name of the schema.
 func (db *DB) Number(ctx context.Context, query string) (int64, error) {
 	rows, err := db.runAlone(ctx, strings.ReplaceAll(query, "SCHEMA", db.Quoted()), 0)
 	if isMissingObject(err) {
@@ -106,9 +107,9 @@ func (db *DB) Number(ctx context.Context, query string) (int64, error) {
 	return rows[0].Int(0), nil
 }
 
-// rollbackAndRelease rolls back, if there is a transaction, and gives the connection back. Without a
-// rollback, pgbouncer would close its own connection to the server (PG-9). Who uses or closes
-// the connection next reads the answer, which has come by then.
+// rollbackAndRelease rolls back any open transaction and returns the connection to the pool.
+// Without the ROLLBACK, pgbouncer would close its own connection to the server (PG-9). It does not
+// wait for the response, which is read when the connection is next used or closed.
 func (db *DB) rollbackAndRelease(conn *connection) {
 	conn.owesRollback = !conn.broken && !conn.IsClosed() && conn.PgConn().TxStatus() != 'I'
 	if !conn.distant() {

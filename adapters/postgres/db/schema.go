@@ -15,20 +15,25 @@ import (
 // migrationTimeout is how long a migration may take.
 const migrationTimeout = 10 * time.Minute
 
-// ownTables are those of this package. Tundish can only have one row.
+// ownTables creates the tables of this package: tundish, whose only row holds the schema version,
+// and token, which holds the commit tokens.
 const ownTables = `
 CREATE TABLE tundish (version bigint NOT NULL, one boolean PRIMARY KEY DEFAULT true CHECK (one));
 INSERT INTO tundish VALUES (0);
 CREATE TABLE token (id bigint PRIMARY KEY, lost boolean NOT NULL DEFAULT false);
 ` + openingFunction
 
-// openingFunction is what each transaction runs first: one statement, because the server parses and
-// plans each statement of a client again, but those of its functions once in a connection.
-// Such a plan may be from a time when the tables were empty, so it must use the indexes.
+// openingFunction creates the SQL function that each transaction calls first. It applies the
+// settings, takes the locks, and returns the time and the schema version. It is a function because
+// the server plans a client's statements each time, but a function's statements only once per
+// connection. Such a plan may date from when the tables were empty, so sequential scans are
+// switched off.
 //
-// Somebody who has waited for the locks for half of the time that a frozen process may keep
-// them gets less time to answer, and is told so. Keep the arguments and the columns in new
-// versions: older programs learn from it that they are old.
+// A client that has waited for the locks for more than half of writerIdleTimeout may have frozen
+// meanwhile. The function shortens that client's idle timeout to 250 ms and returns suspect = 1.
+//
+// Later versions must keep the arguments and the result columns, because older programs call the
+// function to find out that the schema is newer.
 const openingFunction = `
 CREATE FUNCTION opening(path text, idle integer, patience integer, shared text, locked text, OUT micros bigint, OUT suspect integer, OUT version bigint)
 LANGUAGE plpgsql AS $$
@@ -50,14 +55,15 @@ BEGIN
 END $$;
 `
 
-// schemaContents says what a schema has.
+// schemaContents describes what the schema contains.
 type schemaContents struct {
-	exists          bool // it exists
-	relations       int64
-	hasVersionTable bool // the table tundish is there
+	exists          bool
+	relations       int64 // tables, views and the like, but not indexes
+	hasVersionTable bool  // the table tundish exists, so the schema is an inbox
 }
 
-// contentsSQL reads what is in the schema, from catalogs that everybody may read.
+// contentsSQL returns the query for parseContents, with the server's time as a fourth column. It
+// reads only catalogs that every role may read.
 func (db *DB) contentsSQL() string {
 	return fmt.Sprintf(`
 SELECT count(DISTINCT n.oid), count(c.oid), count(c.oid) FILTER (WHERE c.relname = 'tundish' AND c.relkind = 'r'), %s
@@ -69,7 +75,7 @@ func parseContents(row Row) schemaContents {
 	return schemaContents{row.Int(0) > 0, row.Int(1), row.Int(2) > 0}
 }
 
-// Exists reports whether the schema has an inbox. It creates nothing.
+// Exists reports whether the schema contains an inbox. It creates nothing.
 func (db *DB) Exists(ctx context.Context) (bool, error) {
 	rows, err := db.runAlone(ctx, db.contentsSQL(), 0)
 	if err != nil {
@@ -80,7 +86,7 @@ func (db *DB) Exists(ctx context.Context) (bool, error) {
 	return contents.hasVersionTable, db.checkNotForeign(contents)
 }
 
-// checkNotForeign returns an error if the tables belong to somebody else (PG-12).
+// checkNotForeign returns an error if the schema contains tables of another application (PG-12).
 func (db *DB) checkNotForeign(contents schemaContents) error {
 	if contents.hasVersionTable || contents.relations == 0 {
 		return nil
@@ -91,15 +97,15 @@ func (db *DB) checkNotForeign(contents schemaContents) error {
 	}
 }
 
-// CheckIndexes returns an error if some are missing. The server loads a backup that was cut off
-// without an error, and the indexes are at its end.
+// CheckIndexes returns an error if the schema lacks some of its indexes. That is how a truncated
+// backup is detected: it loads without an error, and the indexes come at its end.
 func (t *Tx) CheckIndexes() error {
 	want, found := 0, 0
 	for _, script := range slices.Concat([]string{ownTables}, t.db.migrations) {
 		for _, index := range []string{"PRIMARY KEY", "CREATE INDEX", "CREATE UNIQUE INDEX"} {
 			want += strings.Count(script, index)
 		}
-		want -= strings.Count(script, unversioned.IndexPrefix) // a schema is whole without these
+		want -= strings.Count(script, unversioned.IndexPrefix) // these indexes are optional
 	}
 	_, err := t.Row([]any{&found}, "SELECT count(*) FROM pg_indexes WHERE schemaname = $1 AND NOT starts_with(indexname, $2)", t.db.location.schema, unversioned.IndexPrefix)
 	if err != nil || found >= want {
@@ -108,7 +114,7 @@ func (t *Tx) CheckIndexes() error {
 	return t.db.truncatedBackupError()
 }
 
-// truncatedBackupError is the error for an inbox that lacks what a backup has at its end.
+// truncatedBackupError returns the error for an inbox that was restored from an incomplete backup.
 func (db *DB) truncatedBackupError() error {
 	return &domain.Error{
 		Code: domain.Corrupt, Text: fmt.Sprintf("the inbox at %s is incomplete, as after a backup that was cut off", db.location.label),
@@ -116,11 +122,12 @@ func (db *DB) truncatedBackupError() error {
 	}
 }
 
-// InboxLock is the advisory lock of the inbox. A migration takes it too.
+// InboxLock is the name of the advisory lock that writers of the inbox take. Migrations take it
+// too.
 const InboxLock = "inbox"
 
-// lockName returns the name of an advisory lock of this schema for SQL. The server grants
-// these locks in turn.
+// lockName returns the SQL literal that names an advisory lock of this schema, or NULL for an empty
+// name. The server grants advisory locks in the order of the requests.
 func (db *DB) lockName(name string) string {
 	if name == "" {
 		return "NULL"
@@ -128,21 +135,22 @@ func (db *DB) lockName(name string) string {
 	return Quote(db.location.schema + "/" + name)
 }
 
-// beginLockedSQL begins a transaction with the lock of the inbox.
+// beginLockedSQL returns statements that begin a transaction and take InboxLock. They work without
+// any of the schema's tables and functions.
 func (db *DB) beginLockedSQL(ctx context.Context) string {
 	return fmt.Sprintf(`BEGIN ISOLATION LEVEL READ COMMITTED; %s; SET LOCAL lock_timeout = %d; SET LOCAL synchronous_commit = on;
 SELECT FROM pg_advisory_xact_lock(%s, hashtext(%s))`, idleTimeoutSQL(writerIdleTimeout), lockTimeoutFor(ctx).Milliseconds(), lockClass, db.lockName(InboxLock))
 }
 
-// awaitTables waits until the creator of new tables has released its lock. Others see the
-// tables a moment before, but the server may still tell them that there are none.
+// awaitTables waits until the process that created the tables has released its lock. The tables
+// appear in the catalogs a moment earlier, but until then a statement may still fail to find them.
 func (db *DB) awaitTables(ctx context.Context) error {
 	_, err := db.runAlone(ctx, db.beginLockedSQL(ctx)+"; COMMIT", 0)
 	return db.describeError(ctx, "read", err)
 }
 
-// migrate creates the tables or brings them up to date, in one transaction. If somebody else
-// was faster, it does nothing.
+// migrate creates the tables or upgrades them to the current version, in one transaction. It does
+// nothing if another process has done so first.
 func (db *DB) migrate(ctx context.Context) error {
 	conn, results, err := db.start(ctx, db.beginLockedSQL(ctx)+"; "+db.contentsSQL())
 	if conn != nil {
@@ -186,8 +194,8 @@ func (db *DB) migrate(ctx context.Context) error {
 	return db.describeError(ctx, "create", err)
 }
 
-// notOwnerError is the answer to a role that may not create the tables. Those who only use an
-// inbox never may, also after the SQL that doctor prints.
+// notOwnerError returns the error for a role that may not create the tables. A member role never
+// may, even after the SQL that `tundish doctor` prints has been run.
 func (db *DB) notOwnerError(schemaExists bool) error {
 	remedy := "its owner must publish once: " + address.FirstPublish(db.location.label)
 	if !schemaExists {

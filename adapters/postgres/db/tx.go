@@ -10,53 +10,57 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// How long a transaction may be idle before the server ends it (PG-4). A process that lives
-// says so in time.
+// The server ends a transaction that is idle for this long, so that a frozen process cannot keep
+// its locks (PG-4). A healthy process prevents that with heartbeats.
 const (
 	writerIdleTimeout = time.Second
 	readerIdleTimeout = responseTimeout
 )
 
-// Tx is a transaction. After its first failure, it runs nothing. If there is no schema yet,
-// queries find no rows. It has its context in a field, because the methods of the ports
-// have no argument for it.
+// Tx is a transaction. After its first failure, every method returns that error. If the inbox does
+// not exist, queries find no rows. A Tx stores its context because the methods of the storage ports
+// take none.
 type Tx struct {
 	ctx   context.Context
 	db    *DB
-	conn  *connection // nil where there is no schema
-	op    string
+	conn  *connection // nil if the inbox does not exist
+	op    string      // Purpose.Op
 	facts []Row
-	plain bool
-	begun int64 // the server's time in microseconds
+	plain bool  // the opening used Purpose.Plain
+	begun int64 // the server's time at the opening, in Unix microseconds
 
-	mu             sync.Mutex        // the link, and what follows; heartbeat uses them too
-	queued         pgx.Batch         // writes that go with the next question, or with the commit
-	queuedBytes    int               // of the payloads in later
-	lastCall       *pgx.QueuedQuery  // the last statement that calls functions
-	storeToken     func(token int64) // calls the function that stores the token of the commit
+	// mu guards the use of conn and the fields below, because heartbeat runs on another goroutine.
+	// Only the transaction's own goroutine uses changed and storeToken.
+	mu             sync.Mutex
+	queued         pgx.Batch         // writes to send with the next query or the commit
+	queuedBytes    int               // the estimated size of queued
+	lastCall       *pgx.QueuedQuery  // the last statement that queueCall has started
+	storeToken     func(token int64) // queues the call that Finally has set; may be nil
 	heartbeatTimer *time.Timer
-	lastResponse   time.Time // of the last answer
-	changed        bool      // there is something to commit
-	released       bool
-	err            error
+	lastResponse   time.Time
+	changed        bool  // there is something to commit
+	released       bool  // conn has been given back
+	err            error // the first failure
 }
 
-// Facts returns the rows that the opening has read, or nil if there is no schema.
+// Facts returns the rows of the [Purpose]'s Facts query, or nil if the inbox does not exist.
 func (t *Tx) Facts() []Row { return t.facts }
 
-// Plain reports whether the transaction does better without functions (see [Purpose]).
+// Plain reports whether the transaction began with the [Purpose]'s Plain query. If so, further
+// queries are also faster without SQL functions.
 func (t *Tx) Plain() bool { return t.plain }
 
 // Changed reports whether there is something to commit.
 func (t *Tx) Changed() bool { return t.changed }
 
-// failure returns the first error, or that of the ended context.
+// failure returns the transaction's first error. The end of its context counts as an error.
 func (t *Tx) failure() error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.failureLocked()
 }
 
+// failureLocked is failure for a caller that holds t.mu.
 func (t *Tx) failureLocked() error {
 	if t.err == nil && contextDone(t.ctx) {
 		t.err = t.db.deadlineError(t.ctx, t.op)
@@ -64,7 +68,7 @@ func (t *Tx) failureLocked() error {
 	return t.err
 }
 
-// Exec runs a write at once, and returns the number of changed rows.
+// Exec runs a write immediately, and returns the number of rows that it changed.
 func (t *Tx) Exec(query string, args ...any) (changed int64, err error) {
 	t.changed = true
 	err = t.query([]Question{{SQL: query, Args: args}}, func(results pgx.BatchResults) error {
@@ -75,25 +79,27 @@ func (t *Tx) Exec(query string, args ...any) (changed int64, err error) {
 	return changed, err
 }
 
-// Row reads the first row into dest. Found is false if there is none.
+// Row runs a query and scans its row into dest. The query should return at most one row; found is
+// false if it returns none.
 func (t *Tx) Row(dest []any, query string, args ...any) (found bool, err error) {
 	err = t.Rows(dest, func() { found = true }, query, args...)
 	return found, err
 }
 
-// Returning runs a write at once, and reads the first row that it returns into dest.
+// Returning is like [Tx.Row] for a write with a RETURNING clause.
 func (t *Tx) Returning(dest []any, query string, args ...any) (found bool, err error) {
 	t.changed = true
 	return t.Row(dest, query, args...)
 }
 
-// Rows reads the rows one by one into dest, and calls next after each. Next must not use
-// the transaction.
+// Rows runs a query, scans each row into dest, and calls next after each. next must not use the
+// transaction.
 func (t *Tx) Rows(dest []any, next func(), query string, args ...any) error {
 	return t.Ask(Question{query, args, dest, next})
 }
 
-// Question is a query. Its rows go one by one into Dest, and Next is called after each.
+// Question is a query together with the destination of its rows. Each row is scanned into Dest, and
+// then Next is called.
 type Question struct {
 	SQL  string
 	Args []any
@@ -101,7 +107,7 @@ type Question struct {
 	Next func()
 }
 
-// Ask asks several questions in one round trip.
+// Ask runs several queries in one round trip.
 func (t *Tx) Ask(questions ...Question) error {
 	return t.query(questions, func(results pgx.BatchResults) error {
 		for _, q := range questions {
@@ -113,6 +119,7 @@ func (t *Tx) Ask(questions ...Question) error {
 	})
 }
 
+// readNext reads the rows of q from the next result of a batch.
 func (q Question) readNext(results pgx.BatchResults) error {
 	rows, err := results.Query()
 	if err != nil {
@@ -132,7 +139,8 @@ func (q Question) read(rows pgx.Rows) error {
 	return rows.Err()
 }
 
-// query sends the queued writes and questions in one round trip.
+// query sends the queued writes and the given queries in one round trip. read gets the results of
+// the queries.
 func (t *Tx) query(questions []Question, read func(pgx.BatchResults) error) error {
 	if t.conn == nil {
 		return nil
@@ -151,14 +159,16 @@ func (t *Tx) query(questions []Question, read func(pgx.BatchResults) error) erro
 	return t.err
 }
 
-// largeBatchBytes is the size of writes that may take longer to prepare and to send than a transaction
-// may be idle.
+// largeBatchBytes is the size above which encoding and sending a batch may take longer than
+// writerIdleTimeout.
 const largeBatchBytes = 1 << 20
 
-// send sends the queue. Limit is how long the server may be silent. Read gets the results of
-// so many last statements.
+// send sends the queued statements in one round trip, and empties the queue. The server may be
+// silent for at most limit. read gets the results of the last resultCount statements; earlier
+// results are only checked for errors.
 func (t *Tx) send(ctx context.Context, limit time.Duration, resultCount int, read func(pgx.BatchResults) error) error {
 	batch := t.queued
+	// Raise the idle timeout until the server starts to run the batch.
 	if t.queuedBytes > largeBatchBytes {
 		if _, err := t.db.run(ctx, t.conn, responseTimeout, idleTimeoutSQL(responseTimeout)); err != nil {
 			return err
@@ -188,12 +198,13 @@ func (t *Tx) send(ctx context.Context, limit time.Duration, resultCount int, rea
 	return err
 }
 
-// idleTimeoutSQL returns the statement that limits how long the transaction may be idle.
+// idleTimeoutSQL returns the statement that sets how long the current transaction may be idle.
 func idleTimeoutSQL(limit time.Duration) string {
 	return fmt.Sprintf("SET LOCAL idle_in_transaction_session_timeout = %d", limit.Milliseconds())
 }
 
-// restoreIdleTimeout gives a suspect process the time of others.
+// restoreIdleTimeout restores the normal idle timeout after the opening has shortened it. It fails
+// if the server has already ended the transaction.
 func (t *Tx) restoreIdleTimeout() error {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -201,10 +212,11 @@ func (t *Tx) restoreIdleTimeout() error {
 	return err
 }
 
-// heartbeatInterval is how long a process that lives is silent.
+// heartbeatInterval is how often an open transaction checks whether it must send a heartbeat.
 const heartbeatInterval = writerIdleTimeout / 4
 
-// heartbeat tells the server that this process lives, while fn does something else.
+// heartbeat keeps the server from ending the transaction as idle while the caller is busy with
+// something else. It runs on the timer's goroutine.
 func (t *Tx) heartbeat() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -217,7 +229,8 @@ func (t *Tx) heartbeat() {
 	t.heartbeatTimer.Reset(heartbeatInterval)
 }
 
-// release rolls back if there was no commit, and gives the connection back.
+// release rolls back the transaction unless it was committed, and returns the connection to the
+// pool.
 func (t *Tx) release() {
 	t.heartbeatTimer.Stop()
 	t.mu.Lock()
@@ -226,7 +239,8 @@ func (t *Tx) release() {
 	t.db.rollbackAndRelease(t.conn)
 }
 
-// Collect returns all rows of a query. Dest returns where the columns of one row go.
+// Collect runs a query and returns all its rows. dest returns the scan destinations for the fields
+// of one row.
 func Collect[T any](t *Tx, dest func(*T) []any, query string, args ...any) (all []T, err error) {
 	var row T
 	err = t.Rows(dest(&row), func() { all = append(all, row) }, query, args...)

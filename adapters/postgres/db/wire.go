@@ -9,29 +9,29 @@ import (
 	"time"
 )
 
-// timedConn is a connection on which the other side may not be silent for too long. What is sent
-// or received may be long.
+// timedConn is a network connection that limits how long the peer may be silent. The deadline moves
+// with each read and write, so a large transfer can take as long as it needs.
 type timedConn struct {
 	net.Conn
 	opened        time.Time
-	firstResponse atomic.Int64 // nanoseconds from then until the first answer; 0 before it
+	firstResponse atomic.Int64 // nanoseconds from opened until the first response; 0 before that
 
-	mu          sync.Mutex
-	timeout     time.Duration // 0 while pgx connects, which has limits of its own
-	interrupted bool          // nobody waits any more
+	mu          sync.Mutex    // guards timeout and interrupted
+	timeout     time.Duration // 0 during the handshake, where pgx applies its own timeouts
+	interrupted bool          // the deadline no longer moves
 }
 
-// writeChunkBytes is how many bytes must get through within the limit.
+// writeChunkBytes is how many bytes must be written within each timeout.
 const writeChunkBytes = 1 << 16
 
-// setTimeout sets the limit for the next exchange.
+// setTimeout sets how long the peer may be silent during the next round trip.
 func (w *timedConn) setTimeout(limit time.Duration) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.timeout, w.interrupted = limit, false
 }
 
-// interrupt ends the exchange, unless it is over in a moment.
+// interrupt makes the current round trip fail unless it completes within cancelGrace.
 func (w *timedConn) interrupt() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -47,12 +47,14 @@ func (w *timedConn) extendDeadline() {
 	}
 }
 
-// firstBytes can begin a server's first answer: about TLS, authentication, an error, the version
-// of the protocol, or a record of TLS.
+// firstBytes are the bytes that can begin a server's first response: S or N in reply to the TLS
+// request, R for authentication, E for an error, v for the protocol version, or the type of a TLS
+// record.
 const firstBytes = "SNREv\x15\x16"
 
-// isOtherProtocol reports whether a first answer cannot be PostgreSQL's. A greeting such as SSH-2.0 begins
-// with a fitting letter, but that would stand alone, or before a small length.
+// isOtherProtocol reports whether a server's first response cannot come from PostgreSQL. A greeting
+// such as "SSH-2.0" starts with a valid letter. But PostgreSQL sends that letter either alone or
+// before a small length, whose first byte is zero.
 func isOtherProtocol(response []byte) bool {
 	if len(response) > 1 && strings.IndexByte("SNRv", response[0]) >= 0 {
 		return response[1] != 0
@@ -62,7 +64,7 @@ func isOtherProtocol(response []byte) bool {
 
 var errOtherProtocol = errors.New("the answer is in another protocol")
 
-// roundTripTime returns how long the first round trip took.
+// roundTripTime returns how long the connection's first round trip took.
 func (w *timedConn) roundTripTime() time.Duration { return time.Duration(w.firstResponse.Load()) }
 
 // Read implements [net.Conn].

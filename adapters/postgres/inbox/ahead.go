@@ -7,14 +7,16 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// openingPrefetch is what comes with the opening of a transaction, because it will probably be asked.
+// openingPrefetch receives the rows that are read with the opening of a transaction because they
+// will probably be needed. Each field is nil if its rows were not requested.
 type openingPrefetch struct {
 	bindings *prefetchedBindings
 	names    *subscriptionNames
 	limits   map[string]inbox.State
 }
 
-// repeatLookup returns the questions for the lookups of an earlier transaction, which may be nil.
+// repeatLookup returns the queries that repeat the lookup of an earlier transaction. previous may
+// be nil.
 func (a *openingPrefetch) repeatLookup(previous *Lookup) (questions []db.Question) {
 	if previous == nil {
 		return nil
@@ -27,21 +29,23 @@ func (a *openingPrefetch) repeatLookup(previous *Lookup) (questions []db.Questio
 	return append(questions, a.bindings.queries(true)...)
 }
 
-// reader returns a reader that knows the answers.
+// reader returns a Reader for t that uses the prefetched rows.
 func (a *openingPrefetch) reader(t *db.Tx) Reader {
 	r := NewReader(t)
-	if t.Facts() != nil && !t.Plain() { // a new connection was not asked, only the lost one before it
+	if t.Facts() != nil && !t.Plain() { // a plain opening prefetches nothing; any rows are from a failed attempt
 		r.facts.prefetched, r.names, r.facts.limits = a.bindings, a.names, a.limits
 	}
 	return r
 }
 
-// subscriptionNames has the names of all subscriptions, if they are few, and maybe of some removed ones. A
-// new session asks for several that do not exist. Nil knows nothing.
+// subscriptionNames contains the names of up to maxNames subscriptions, possibly including removed
+// ones. It saves round trips when a new session looks up several subscriptions that do not exist. A
+// nil pointer means that the names were not read.
 type subscriptionNames struct{ found map[string]bool }
 
 const maxNames = 300
 
+// query resets n and returns the query that fills it.
 func (n *subscriptionNames) query() db.Question {
 	var name string
 	n.found = map[string]bool{}
@@ -54,7 +58,7 @@ func (n *subscriptionNames) add(name string) {
 	}
 }
 
-// knownAbsent reports whether it is certain that there is no such subscription.
+// knownAbsent reports whether the subscription certainly does not exist.
 func (n *subscriptionNames) knownAbsent(name string) bool {
 	return n != nil && len(n.found) < maxNames && !n.found[name]
 }

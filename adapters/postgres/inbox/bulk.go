@@ -18,14 +18,15 @@ func (r Reader) Heads(items []int64) ([]inbox.Item, error) {
 		"SELECT id, queue, created, COALESCE(expires, 0), NULL::text, NULL::bytea FROM item WHERE id = ANY($1) ORDER BY id", items)
 }
 
-// DedupesOf implements [storage.BulkReader]. With ANY and old statistics, the server may read all
-// records of the queue.
+// DedupesOf implements [storage.BulkReader]. The query uses a lateral join, because with ANY and
+// outdated statistics the server may read all records of the queue.
 func (r Reader) DedupesOf(queue string, ids []string) ([]inbox.Dedupe, error) {
 	return db.Collect(r.tx, dedupeDest, `
 SELECT DISTINCT d.* FROM unnest($2::text[]) AS wanted, LATERAL (`+dedupeQuery+`WHERE queue = $1 AND id = wanted LIMIT 1) AS d ORDER BY d.id`, queue, ids)
 }
 
-// Upcoming implements [storage.BulkReader]. It also finds out whether later turns can use functions.
+// Upcoming implements [storage.BulkReader]. It also checks whether the functions of package
+// unversioned exist, so that later statements can use them.
 func (r Reader) Upcoming(subscription, subscriber string, n int, leased []int64) (storage.Upcoming, error) {
 	u := storage.Upcoming{Claimed: map[int64]bool{}}
 	var bound boundRow
@@ -68,7 +69,8 @@ func (w Writer) PutAcks(acks []inbox.Ack) error {
 	return w.queueCallOrStatement("put_acks", unversioned.PutAcks, transpose(acks, ackDest))
 }
 
-// queueCallOrStatement queues a call of a function of package unversioned, or its statement if it may be missing.
+// queueCallOrStatement queues a call of a function of package unversioned. If the function may be
+// missing, it queues the equivalent statement instead.
 func (w Writer) queueCallOrStatement(function, statement string, args []any) error {
 	if w.facts.hasFunctions {
 		return w.tx.Call(function, args...)
@@ -83,7 +85,8 @@ INSERT INTO dedupe (queue, id, item, scheduled, at) SELECT * FROM unnest($1::tex
 ON CONFLICT (queue, id) DO UPDATE SET item = excluded.item, scheduled = excluded.scheduled, at = excluded.at`, transpose(records, dedupeDest)...)
 }
 
-// transpose turns rows into one slice for each of their fields.
+// transpose turns rows into one slice for each field, as arguments for unnest. fields returns
+// pointers to the fields of a row.
 func transpose[T any](rows []T, fields func(*T) []any) []any {
 	all := make([]any, len(fields(new(T))))
 	for i := range rows {

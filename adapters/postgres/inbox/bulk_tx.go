@@ -9,6 +9,7 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/private"
 )
 
+// bulkOffer gives package app access to [bulk.Tx] without an exported name.
 type bulkOffer = private.Offer[bulk.Tx]
 
 // bulkTx implements [bulk.Tx].

@@ -21,11 +21,12 @@ func (r Reader) Ack(subscription string, item int64) (inbox.Ack, bool, error) {
 	return firstRow(r.acks("WHERE subscription = $1 AND item = $2", subscription, item))
 }
 
-// acksPerRefill is how many acks come at once when a pull has passed those that came with its binding.
+// acksPerRefill is how many acks prefetchAcks reads at once.
 const acksPerRefill = 500
 
-// prefetchAcks replaces the acks that came with a binding by those from an item on, if it lies after
-// them. A pull asks about each item that it delivers, and may have the write lock.
+// prefetchAcks reads the next batch of acks if item lies beyond the prefetched ones, and replaces
+// those. A pull checks the ack of each item that it delivers, possibly under the write lock, so a
+// round trip for each would be too slow.
 func (r Reader) prefetchAcks(subscription string, item int64) error {
 	known := r.prefetchedFor(subscription).acks
 	if earlier, ok := known[subscription]; !ok || item <= earlier.through {
@@ -41,7 +42,7 @@ func (r Reader) prefetchAcks(subscription string, item int64) error {
 
 // Acks implements [storage.AckReader].
 func (r Reader) Acks(items []int64) ([]inbox.Ack, error) {
-	return r.acks("WHERE item = ANY($1) AND item <> 0", items) // states have item 0
+	return r.acks("WHERE item = ANY($1) AND item <> 0", items) // the rows with item 0 are states
 }
 
 func ackDest(a *inbox.Ack) []any { return []any{&a.Subscription, &a.Item, &a.Owner, &a.At, &a.Note} }

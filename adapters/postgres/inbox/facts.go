@@ -7,38 +7,41 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// facts are what a transaction reads with its opening, and then keeps up to date. They
-// answer what most publishes and pulls ask, without a round trip.
+// facts caches what a transaction has read with its opening or has prefetched since. The
+// transaction's own writes keep it up to date. It serves most reads of a publish or pull without a
+// round trip.
 type facts struct {
 	commits         int64
-	last            inbox.Last // the highest numbers that were ever given
-	countersChanged bool       // last has changed
+	last            inbox.Last // the highest item id, pull number and scheduled number ever issued
+	countersChanged bool       // last must be stored with the commit
 
-	dueAt     int64 // the earliest At of a scheduled message
-	madeAt    int64 // the latest MadeAt of a delayed one
-	expiresAt int64 // the earliest ExpiresAt of an item
+	dueAt     int64 // the earliest At of a scheduled message; MaxInt64 if there is none
+	madeAt    int64 // the latest MadeAt of a delayed message; MinInt64 if there is none
+	expiresAt int64 // the earliest ExpiresAt of an item; MaxInt64 if there is none
 
 	queues         map[string]queueCounts
-	allQueuesKnown bool // there are no other queues
+	allQueuesKnown bool // a queue that is not in queues is empty
 
-	limits map[string]inbox.State // the held limits of queues; nil if they are not known
+	limits map[string]inbox.State // the remembered limits of queues, by state name; nil if unknown
 
 	servesWorkers bool // the transaction has stored a lease, or a subscription that grants them
-	hasFunctions  bool // those of package unversioned are known to exist
+	hasFunctions  bool // the functions of package unversioned are known to exist
 
-	lastLookup     *Lookup             // the last one
-	prefetched     *prefetchedBindings // the last ones that were asked for
-	loadedItem     int64               // the one that an ack or the like has asked for; 0 in a pull
-	loadedItemAcks []inbox.Ack         // all of that item
+	lastLookup     *Lookup             // the most recent request for bindings
+	prefetched     *prefetchedBindings // the bindings that were read last
+	loadedItem     int64               // the item that Writer.Item has read, as for an ack; 0 in a pull
+	loadedItemAcks []inbox.Ack         // all acks of loadedItem
 }
 
+// queueCounts holds the number of items in a queue, and the id of the newest.
 type queueCounts struct{ kept, newest int64 }
 
-// maxQueues is the number of queues whose counts come with the opening.
+// maxQueues is the number of queues whose counts are read with the opening. factsQuery reads one
+// more, to show whether there are others.
 const maxQueues = 50
 
-// newFacts reads the result of the function facts. It has a row for each queue, or one row if
-// there is none.
+// newFacts parses the rows of factsQuery. There is a row for each queue, or a single row without a
+// queue if there is none. Without any rows, the inbox does not exist.
 func newFacts(rows []db.Row) *facts {
 	f := &facts{dueAt: math.MaxInt64, madeAt: math.MinInt64, expiresAt: math.MaxInt64, queues: map[string]queueCounts{}, allQueuesKnown: true}
 	if len(rows) == 0 {
@@ -63,24 +66,25 @@ func newFacts(rows []db.Row) *facts {
 	return f
 }
 
-// queue returns the counts of a queue, if they are known.
+// queue returns the counts of a queue. If known is false, the caller must query them.
 func (f *facts) queue(name string) (q queueCounts, known bool) {
 	q, known = f.queues[name]
 	return q, known || f.allQueuesKnown
 }
 
-// recordInserts counts new items of a queue. Newest is the id of the last one.
+// recordInserts updates the cached counts of a queue after an insert. newest is the id of the last
+// new item.
 func (f *facts) recordInserts(queue string, items, newest int64) {
 	if q, known := f.queue(queue); known {
 		f.queues[queue] = queueCounts{q.kept + items, newest}
 	}
 }
 
-// invalidateQueue says that the counts of a queue have to be read again.
+// invalidateQueue drops the cached counts of a queue, so that they are queried again.
 func (f *facts) invalidateQueue(queue string) {
 	delete(f.queues, queue)
 	f.allQueuesKnown = false
 }
 
-// noneDue reports whether no message of any queue is due.
+// noneDue reports whether it is certain that no scheduled message of any queue is due.
 func (f *facts) noneDue(by inbox.DueBy) bool { return f.dueAt > by.AtMost && f.madeAt <= by.MadeAfter }

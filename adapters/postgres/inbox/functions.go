@@ -1,7 +1,7 @@
 package inbox
 
-// These queries are also used without the functions. If you change them, the schema needs a new
-// version.
+// These queries run both inside the SQL functions and on their own. Changing one requires a new
+// schema version.
 const (
 	factsQuery = `
 SELECT c.commits, c.item, c.pull, c.scheduled,
@@ -20,9 +20,9 @@ FROM binding AS b JOIN subscription AS s ON s.name = b.subscription`
 WHERE b.subscriber = $2 AND ($1::text IS NULL OR b.subscription = $1) ORDER BY s.name`
 )
 
-// functions are the statements of most publishes and pulls. The server plans them once in a
-// connection, and not each time, which would take longer than to run them. They only store and
-// read: the rules are in domain/inbox.
+// functions creates SQL functions for the statements of most publishes and pulls. The server plans
+// a function's statements once per connection; planning them each time would take longer than
+// running them. The functions only read and store. The rules are in domain/inbox.
 const functions = `
 CREATE FUNCTION facts(lock boolean) RETURNS TABLE (commits bigint, item bigint, pull bigint, scheduled bigint,
   due_at bigint, made_at bigint, expires_at bigint, queue text, kept bigint, newest bigint)

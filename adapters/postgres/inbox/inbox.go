@@ -1,4 +1,7 @@
-// Package inbox has the tables of the inbox in PostgreSQL and their SQL.
+// Package inbox contains the PostgreSQL tables of the inbox, and implements the storage ports on
+// them. Start reading at [View] and [Update] in inbox.go; the tables are in schema.go. To save
+// round trips, many reads are served from rows that were fetched in advance: see facts.go and
+// prefetch.go.
 package inbox
 
 import (
@@ -12,15 +15,15 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Reader reads in one transaction.
+// Reader implements the reading ports of the inbox within one transaction.
 type Reader struct {
 	bulkOffer
 	tx    *db.Tx
 	facts *facts
-	names *subscriptionNames
+	names *subscriptionNames // nil unless prefetched
 }
 
-// Writer is a reader that can also write.
+// Writer is a Reader that also implements the writing ports.
 type Writer struct{ Reader }
 
 var (
@@ -29,13 +32,14 @@ var (
 	_ storage.ArchiveWriter     = Writer{}
 )
 
-// Reading is the purpose of a transaction that only reads.
+// Reading returns the purpose of a transaction that only reads the inbox.
 func Reading() db.Purpose {
 	return db.Purpose{Op: "read", Facts: "SELECT * FROM facts(false)", Plain: factsQuery}
 }
 
-// View runs fn on a snapshot. A process that stays often asks the same as before, so that comes
-// with the opening. View returns what it has asked for this time.
+// View runs fn on a snapshot, and returns the last lookup of bindings that fn made, or nil. A
+// long-running process often repeats its lookup, so pass the result as previous to the next call,
+// which prefetches those bindings with its opening.
 func View(ctx context.Context, d *db.DB, previous *Lookup, fn func(Reader) error) (asked *Lookup, err error) {
 	p := Reading()
 	var prefetch openingPrefetch
@@ -49,8 +53,9 @@ func View(ctx context.Context, d *db.DB, previous *Lookup, fn func(Reader) error
 	return asked, err
 }
 
-// Update runs fn in a transaction that writes. A distant server sends with the opening what the
-// last [View] has asked for, as a pull asks it again.
+// Update runs fn in a write transaction. previous is the result of the last [View]. If the server
+// is distant, those bindings are prefetched with the opening, because a pull reads them again under
+// the lock.
 func Update(ctx context.Context, d *db.DB, previous *Lookup, cache *LimitsCache, fn func(Writer) error) error {
 	p, cached := Writing(), cache.last.Load()
 	var prefetch openingPrefetch
@@ -75,7 +80,7 @@ func Update(ctx context.Context, d *db.DB, previous *Lookup, cache *LimitsCache,
 		if err == nil && w.facts.servesWorkers && cache.creationDue() {
 			err = t.Later(unversioned.CreateIfPossible)
 		}
-		if t.Changed() { // otherwise the commit is not counted
+		if t.Changed() { // cache.last expects one more commit, which only a change produces
 			next.limits = w.facts.limits
 		}
 		w.Finish()
@@ -88,13 +93,14 @@ func Update(ctx context.Context, d *db.DB, previous *Lookup, cache *LimitsCache,
 	return err
 }
 
-// Writing is the purpose of a transaction that writes. The advisory lock lets writers wait
-// in turn, and the row of counter is what they lock (PG-2).
+// Writing returns the purpose of a transaction that writes to the inbox. Writers exclude each other
+// by locking the row of the table counter. They take the advisory lock first, because the server
+// grants it in the order of the requests (PG-2).
 func Writing() db.Purpose {
 	return db.Purpose{Op: "write to", Writes: true, Lock: db.InboxLock, Facts: "SELECT * FROM facts(true)"}
 }
 
-// Commits is the query for the number of commits.
+// Commits is the query for the number of commits, in the form that [db.DB.Number] expects.
 const Commits = "SELECT commits FROM SCHEMA.counter"
 
 // NewReader returns a reader for a transaction.
@@ -107,15 +113,16 @@ func NewReader(t *db.Tx) Reader {
 // NewWriter returns a writer for a transaction. Call Finish before the commit.
 func NewWriter(t *db.Tx) Writer { return Writer{NewReader(t)} }
 
-// Finish stores the counters with the commit, if something has changed.
+// Finish arranges for the counters to be stored with the commit, if the transaction has changed
+// anything.
 func (w Writer) Finish() {
 	if w.tx.Changed() || w.facts.countersChanged {
 		w.tx.Finally("finish", w.facts.last.Item, w.facts.last.Pull, w.facts.last.Scheduled)
 	}
 }
 
-// Version returns a value for the content of the database. If two values are equal, nothing
-// was committed between them.
+// Version returns a value that identifies the content of the inbox. If two transactions get equal
+// values, nothing was committed between them.
 func (r Reader) Version() (any, error) {
 	if r.tx.Facts() == nil {
 		return nil, nil

@@ -36,26 +36,27 @@ func (w Writer) InsertWithIDs(items []inbox.Item) error {
 	return w.insert(ids, items)
 }
 
-// insert stores items of one queue and counts them, in one statement. The numbers seq have
-// no gaps, as long as only the oldest items are removed.
+// insert stores items of one queue and updates the queue's counts, in one statement. It numbers
+// them consecutively in the column seq, which has no gaps as long as only the oldest items are
+// removed.
 func (w Writer) insert(ids []int64, items []inbox.Item) error {
 	queue, n := items[0].Queue, len(items)
 	created, expires, keys, payloads := make([]int64, n), make([]*int64, n), make([]*string, n), make([][]byte, n)
 	for i, item := range items {
 		created[i], keys[i] = item.CreatedAt, item.Key
-		payloads[i] = append([]byte{}, item.Payload...) // it is sent later, and the caller may use the buffer again
+		payloads[i] = append([]byte{}, item.Payload...) // sent later, when the caller may have reused the buffer
 		if item.ExpiresAt != 0 {
 			expires[i] = &item.ExpiresAt
 			w.facts.expiresAt = min(w.facts.expiresAt, item.ExpiresAt)
 		}
 	}
-	w.facts.last.Item, w.facts.countersChanged = max(w.facts.last.Item, ids[n-1]), true // an import has raised it before
+	w.facts.last.Item, w.facts.countersChanged = max(w.facts.last.Item, ids[n-1]), true // an import may have raised it further
 	w.facts.recordInserts(queue, int64(n), ids[n-1])
 	return w.tx.Call("insert_items", queue, ids[n-1], ids, created, expires, keys, payloads)
 }
 
-// Remove implements [storage.ItemWriter]. Its conditions leave the server one index each: a join that
-// was planned for small tables would read all of them.
+// Remove implements [storage.ItemWriter]. Each condition is written so that only one index fits it.
+// A join that was planned while the tables were small would scan them in full.
 func (w Writer) Remove(queue string, ids []int64) error {
 	if len(ids) == 0 {
 		return nil

@@ -20,7 +20,8 @@ func (r Reader) Item(id int64) (inbox.Item, bool, error) {
 	return firstRow(db.Collect(r.tx, itemDest, "SELECT "+itemColumns+" FROM item WHERE id = $1", id))
 }
 
-// Pages of items have at most so many rows, and about so many bytes of payload.
+// Items are read in pages. These are the limits of a page: three in rows, and an approximate one in
+// bytes of payload.
 const (
 	firstPage = 32
 	largePage = 512
@@ -28,16 +29,16 @@ const (
 	pageBytes = 1 << 20
 )
 
-// limitPageBytes returns the SQL for a page. Rows are a query that has its order and its limit, and
-// the page ends after the row with which its payloads become too long.
+// limitPageBytes wraps the query rows, which has its own ORDER BY and LIMIT. The result ends with
+// the row at which the payloads reach pageBytes. It has one extra column at the end.
 func limitPageBytes(rows, order string) string {
 	return fmt.Sprintf(`
 SELECT * FROM (SELECT *, sum(octet_length(payload)) OVER (ORDER BY %s) - octet_length(payload) AS before FROM (%s) AS r) AS p
 WHERE before < %d ORDER BY %[1]s`, order, rows, pageBytes)
 }
 
-// Scan implements [storage.ItemReader]. It reads page by page, because a connection answers
-// one question at a time, and yield may ask.
+// Scan implements [storage.ItemReader]. It reads page by page, because a connection runs one query
+// at a time, and yield may run queries too.
 func (r Reader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) error {
 	if scan.Through == 0 {
 		scan.Through = math.MaxInt64
@@ -78,7 +79,8 @@ func (r Reader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) er
 	}
 }
 
-// readPage returns the next items of a scan. Whole says that there are no more.
+// readPage returns up to size items from the start of scan. lastPage is true if no more items
+// follow.
 func (r Reader) readPage(scan storage.Scan, size int) (items []inbox.Item, lastPage bool, err error) {
 	columns, order := itemColumns, "id"
 	if scan.Descending {
@@ -107,14 +109,17 @@ func (r Reader) readPage(scan storage.Scan, size int) (items []inbox.Item, lastP
 	return items, len(items) < size && bytes < pageBytes, err
 }
 
-// hiddenLimit returns a LIMIT whose value the planner cannot see, so that it reads an index in
-// order. If old statistics promise fewer rows than a visible limit, it reads and sorts them all.
+// hiddenLimit returns a LIMIT clause whose value the planner cannot see, so that it reads an index
+// in order. If outdated statistics predict fewer rows than a visible limit, the server reads and
+// sorts all rows instead.
 func hiddenLimit(parameter string) string { return " LIMIT (SELECT " + parameter + "::bigint)" }
 
-// Between these, ORDER BY decides which index is read. A vacuum that publishers outrun reports a table
-// without rows. Then all plans seem free, and the server may read and sort a whole index.
+// Between these two statements the planner avoids sorting, so ORDER BY determines which index it
+// uses. A vacuum that runs during heavy publishing can record that a table has no rows. All plans
+// then seem free, and the server may read and sort a whole index.
 const sortsOff, sortsOn = "SET LOCAL enable_sort = off", "SET LOCAL enable_sort TO DEFAULT"
 
+// pagedItemDest is itemDest for a query from limitPageBytes. It discards the extra column.
 func pagedItemDest(i *inbox.Item) []any { return append(itemDest(i), nil) }
 
 // Older implements [storage.ItemReader].
@@ -124,8 +129,8 @@ SELECT id FROM (SELECT id FROM item WHERE queue = $1 AND created < $2 ORDER BY c
 ORDER BY id`, queue, before, sqlLimit(limit))
 }
 
-// FirstSince implements [storage.ItemReader]. Without the addition, PostgreSQL might read
-// every item from the oldest on.
+// FirstSince implements [storage.ItemReader]. Without the "+ 0", PostgreSQL might find the minimum
+// by reading every item from the oldest on.
 func (r Reader) FirstSince(queue string, since int64) (int64, error) {
 	return r.queryNumber("SELECT COALESCE(min(id + 0), 0) FROM item WHERE queue = $1 AND created >= $2", queue, since)
 }
@@ -160,7 +165,7 @@ func (r Reader) NextAfter(queue string, id int64) (int64, error) {
 	return r.queryNumber("SELECT id FROM item WHERE queue = $1 AND id > $2 ORDER BY id LIMIT 1", queue, id)
 }
 
-// queryNumber returns the first column of the first row, or 0.
+// queryNumber returns the single number that query selects, or 0 if there is no row.
 func (r Reader) queryNumber(query string, args ...any) (n int64, err error) {
 	_, err = r.tx.Row([]any{&n}, query, args...)
 	return n, err
@@ -170,7 +175,7 @@ func (r Reader) queryIDs(query string, args ...any) ([]int64, error) {
 	return db.Collect(r.tx, func(id *int64) []any { return []any{id} }, query, args...)
 }
 
-// sqlLimit returns a limit for SQL.
+// sqlLimit converts a limit of the ports, where 0 means none, to a value for LIMIT.
 func sqlLimit(limit int) int64 {
 	if limit == 0 {
 		return math.MaxInt64
@@ -178,7 +183,7 @@ func sqlLimit(limit int) int64 {
 	return int64(limit)
 }
 
-// firstRow returns the first row of a query; ok is false if there is none.
+// firstRow returns the first element of a query's result. ok is false if the result is empty.
 func firstRow[T any](found []T, err error) (one T, ok bool, _ error) {
 	if err != nil || len(found) == 0 {
 		return one, false, err

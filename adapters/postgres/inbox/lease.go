@@ -16,7 +16,8 @@ type conditions struct {
 	args []any
 }
 
-// add appends a condition. Each %d in it becomes the number of the next value.
+// add appends a condition and its values. Each %d in condition is replaced by the parameter number
+// of the corresponding value.
 func (c *conditions) add(condition string, values ...any) {
 	numbers := make([]any, len(values))
 	for i, v := range values {
@@ -31,12 +32,14 @@ func (c *conditions) add(condition string, values ...any) {
 	fmt.Fprintf(&c.Builder, condition, numbers...)
 }
 
-// exhaustedLeasesSQL finds the open leases of a subscription that have so many attempts and have ended. Few are
-// at their last attempt, while very many may have ended. So IS TRUE and the order lead the server to
-// the index on attempts, whatever its statistics say.
+// exhaustedLeasesSQL selects the open leases of a subscription that have ended and have at least a
+// given number of attempts. Very many leases may have ended, but few are at their last attempt. IS
+// TRUE and the ORDER BY therefore steer the planner to the index on attempts, whatever its
+// statistics say.
 const exhaustedLeasesSQL = `SELECT ctid FROM lease WHERE subscription = %s AND NOT parked AND attempts > 0 AND attempts >= %s
   AND (until <= %s OR granted > %s) IS TRUE ORDER BY attempts`
 
+// leaseConditions returns the WHERE clause for the leases of a subscription that q selects.
 func leaseConditions(subscription string, q storage.LeaseQuery) *conditions {
 	c := &conditions{}
 	if q.State == storage.OpenLease && q.Ended != nil && q.MinAttempts > 0 && q.Item == 0 && q.BelowAttempts == 0 {
@@ -91,7 +94,8 @@ func (r Reader) Leases(subscription string, query storage.LeaseQuery) ([]inbox.L
 
 var _ storage.EndedLeaseReader = Reader{}
 
-// EndedLeases implements [storage.EndedLeaseReader]. Each half reads its index up to the limit.
+// EndedLeases implements [storage.EndedLeaseReader]. Each half of the UNION reads at most limit
+// rows from its own index.
 func (r Reader) EndedLeases(subscription string, ended inbox.LeaseExpiry, limit int) ([]inbox.Lease, error) {
 	if found, known := r.prefetchedLeases(subscription, storage.LeaseQuery{State: storage.OpenLease, Ended: &ended}); known {
 		return found, nil

@@ -7,37 +7,40 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// LimitsCache keeps the held limits from one transaction to the next, which saves a process a query
-// for each commit while it is the only writer. The zero value is ready for use.
+// LimitsCache caches the remembered limits of queues between transactions. While a process is the
+// only writer, that saves a query in each transaction. The zero value is ready for use.
 type LimitsCache struct {
 	last atomic.Pointer[cachedLimits]
 
-	// These are about package unversioned. They are here because [Update] gets nothing else that lasts.
-	creationTried atomic.Int64 // the Unix minute of the last attempt
-	hasFunctions  atomic.Bool
+	// These fields describe the objects of package unversioned. They are here because the cache is
+	// the only argument of [Update] that outlives a call.
+	creationTried atomic.Int64 // the Unix minute of the last attempt to create them
+	hasFunctions  atomic.Bool  // the last transaction found that the functions exist
 }
 
-// creationDue reports whether it is time to try again to create what belongs to no version.
+// creationDue reports whether to try again to create the objects of package unversioned. It returns
+// true once per minute.
 func (c *LimitsCache) creationDue() bool {
 	minute := time.Now().Unix() / 60
 	return c.creationTried.Swap(minute) != minute
 }
 
+// cachedLimits is a snapshot of the remembered limits. It is not modified once it is in the cache.
 type cachedLimits struct {
-	limits     map[string]inbox.State // nil if they are not known
-	readAt     time.Time
-	commits    int64 // they hold while the inbox has this many
-	soleWriter bool  // nobody else wrote before the last transaction
+	limits     map[string]inbox.State // by state name; nil if unknown
+	readAt     time.Time              // when limits was read from the server
+	commits    int64                  // limits is valid while the inbox has this number of commits
+	soleWriter bool                   // no other process committed between this process's last two transactions
 }
 
-// likelyValid reports whether the limits will probably hold in the next transaction. They are read again
-// each second, since a restore can repeat a number of commits.
+// likelyValid reports whether the limits will probably still be valid in the next transaction. They
+// are read again every second, because after a restore the same number of commits can occur again.
 func (c *cachedLimits) likelyValid() bool {
 	return c != nil && c.soleWriter && c.limits != nil && time.Since(c.readAt) < time.Second
 }
 
-// applyTo gives a new transaction the limits if they still hold. It returns the entry for after its
-// commit, still without limits.
+// applyTo gives the cached limits to a new transaction if they are still valid. It returns the
+// cache entry for after that transaction's commit, whose limits the caller fills in. c may be nil.
 func (c *cachedLimits) applyTo(f *facts) *cachedLimits {
 	next := &cachedLimits{readAt: time.Now(), commits: f.commits + 1, soleWriter: c != nil && c.commits == f.commits}
 	if f.limits == nil && next.soleWriter && c.likelyValid() {

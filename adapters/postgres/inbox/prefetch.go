@@ -10,23 +10,25 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// rowRange has all rows with after < id ≤ through.
+// rowRange holds all rows with after < id ≤ through. While through is MaxInt64, the range is
+// open-ended.
 type rowRange[T any] struct {
 	after, through int64
 	rows           []T
 }
 
-// These are the most items of a queue, and acks or leases of a subscription, that come ahead. The
-// server sends one more.
+// At most this many items are prefetched for each queue, and this many acks and leases for each
+// subscription. The SQL functions return one row more, to show whether there are others.
 const (
 	maxPrefetchedItems  = 8
 	maxPrefetchedClaims = 32
 )
 
-// add appends a row, or ends the stretch before it.
+// add appends a row if it fits, and otherwise ends the range before the row. Rows must be added in
+// the order of their ids.
 func (s *rowRange[T]) add(id int64, row T, fits bool) {
 	switch {
-	case s.through < math.MaxInt64: // it has ended
+	case s.through < math.MaxInt64: // the range has already ended
 	case fits:
 		s.rows = append(s.rows, row)
 	default:
@@ -34,32 +36,34 @@ func (s *rowRange[T]) add(id int64, row T, fits bool) {
 	}
 }
 
-// Lookup says which bindings a transaction has asked for.
+// Lookup identifies the bindings that a transaction has requested.
 type Lookup struct {
-	all                      bool // of the subscriber
+	all                      bool // all bindings of the subscriber, whatever their subscription
 	subscription, subscriber string
-	earlier                  string // the first subscriber of BoundByBoth
+	earlier                  string // the first subscriber of BoundByBoth, or ""
 }
 
-// prefetchedBindings are those of a lookup, with what a pull or an ack asks next. That comes in the same
-// round trip, and holds until the transaction changes something.
+// prefetchedBindings holds the result of a lookup, together with the rows that a pull or an ack
+// usually reads next. All are fetched in one round trip. They are valid until the transaction
+// changes something.
 type prefetchedBindings struct {
 	lookup Lookup
 	found  []inbox.BoundSubscription
-	leases map[string][]inbox.Lease // all of a subscription
-	acks   map[string]rowRange[inbox.Ack]
+	leases map[string][]inbox.Lease        // by subscription; incomplete if longer than maxPrefetchedClaims
+	acks   map[string]rowRange[inbox.Ack]  // by subscription
 	items  map[string]rowRange[inbox.Item] // by queue
 
-	earlier *prefetchedBindings // of the lookup before; it has no earlier one itself
+	earlier *prefetchedBindings // the result of the previous lookup, whose own earlier is nil
 }
 
-// leaseOwnerQueries returns what reads the binding of an item's lease.
+// leaseOwnerQueries returns the queries that fill b with the binding whose subscriber has leased
+// item.
 func (b *prefetchedBindings) leaseOwnerQueries(item int64) []db.Question {
 	return b.buildQueries(fmt.Sprintf("NULL, NULL, %d", item), false)
 }
 
-// queries returns what reads the bindings of the lookup. Without items, it leaves out what only
-// pulls need.
+// queries returns the queries that fill b for its lookup. Acks and items, which only pulls need,
+// are included if withItems is true.
 func (b *prefetchedBindings) queries(withItems bool) []db.Question {
 	name := "NULL"
 	if !b.lookup.all {
@@ -68,7 +72,7 @@ func (b *prefetchedBindings) queries(withItems bool) []db.Question {
 	return b.buildQueries(name+", "+db.Quote(b.lookup.subscriber), withItems)
 }
 
-// plainQueries returns what reads only the bindings, without functions.
+// plainQueries returns a query that fills in only the bindings, and calls no SQL function.
 func (b *prefetchedBindings) plainQueries() []db.Question {
 	var bound boundRow
 	var name *string
@@ -81,6 +85,8 @@ func (b *prefetchedBindings) plainQueries() []db.Question {
 	}}
 }
 
+// buildQueries resets b and returns the queries that fill it. args is the argument list, in SQL,
+// for each of the functions.
 func (b *prefetchedBindings) buildQueries(args string, withItems bool) []db.Question {
 	b.found, b.leases, b.acks, b.items = nil, map[string][]inbox.Lease{}, map[string]rowRange[inbox.Ack]{}, map[string]rowRange[inbox.Item]{}
 	call := func(query string, dest []any, next func()) db.Question {
@@ -110,7 +116,8 @@ func (b *prefetchedBindings) buildQueries(args string, withItems bool) []db.Ques
 		}))
 }
 
-// add appends a binding. Without items, nothing comes after its position.
+// add appends a binding. If withItems is true, it also starts the ranges of acks and items that
+// follow the binding's position.
 func (b *prefetchedBindings) add(bound inbox.BoundSubscription, withItems bool) {
 	b.found = append(b.found, bound)
 	name, queue, after := bound.Subscription.Name, bound.Subscription.Rules.Queue, max(bound.Subscription.Scan, bound.Binding.Position)
@@ -125,7 +132,8 @@ func (b *prefetchedBindings) add(bound inbox.BoundSubscription, withItems bool) 
 	b.items[queue] = rowRange[inbox.Item]{after: after, through: math.MaxInt64}
 }
 
-// lookUpBindings returns the bindings of a lookup.
+// lookUpBindings returns the bindings of a lookup. Unless they were prefetched, it reads them,
+// along with the rows that usually come next.
 func (r Reader) lookUpBindings(lookup Lookup) ([]inbox.BoundSubscription, error) {
 	r.facts.lastLookup = &lookup
 	if known := r.findPrefetched(func(b *prefetchedBindings) bool { return b.lookup == lookup }); known.lookup == lookup {
@@ -146,7 +154,8 @@ func (r Reader) lookUpBindings(lookup Lookup) ([]inbox.BoundSubscription, error)
 	return slices.Clone(b.found), nil
 }
 
-// findPrefetched returns what has come with the last lookup that fits, or nothing if it may have changed.
+// findPrefetched returns the most recent prefetched result that matches. It returns an empty result
+// if there is none, or if the transaction has changed something.
 func (r Reader) findPrefetched(matches func(*prefetchedBindings) bool) *prefetchedBindings {
 	for b := r.facts.prefetched; b != nil && !r.tx.Changed(); b = b.earlier {
 		if matches(b) {
@@ -156,12 +165,14 @@ func (r Reader) findPrefetched(matches func(*prefetchedBindings) bool) *prefetch
 	return &prefetchedBindings{}
 }
 
+// prefetchedFor returns the most recent prefetched result that covers a subscription, or an empty
+// one.
 func (r Reader) prefetchedFor(subscription string) *prefetchedBindings {
 	return r.findPrefetched(func(b *prefetchedBindings) bool { _, ok := b.leases[subscription]; return ok })
 }
 
-// Item implements [storage.ItemReader]. Whoever changes something about an item asks for its
-// acks next, and for a binding: usually that of its lease.
+// Item implements [storage.ItemReader]. A writer that reads an item usually reads its acks next,
+// and the binding of its lease, so Item prefetches those.
 func (w Writer) Item(id int64) (item inbox.Item, found bool, err error) {
 	if w.tx.Changed() {
 		return w.Reader.Item(id)
@@ -180,7 +191,8 @@ func (w Writer) Item(id int64) (item inbox.Item, found bool, err error) {
 	return item, found, err
 }
 
-// prefetchedLeases returns the leases that a query selects, if they have come with the bindings.
+// prefetchedLeases returns the leases that query selects. If known is false, they were not
+// prefetched, and the caller must query them.
 func (r Reader) prefetchedLeases(subscription string, query storage.LeaseQuery) (found []inbox.Lease, known bool) {
 	all, known := r.prefetchedFor(subscription).leases[subscription]
 	if !known || len(all) > maxPrefetchedClaims {
@@ -194,7 +206,8 @@ func (r Reader) prefetchedLeases(subscription string, query storage.LeaseQuery) 
 	return found, true
 }
 
-// prefetchedAck returns the ack of an item, if it is known whether there is one.
+// prefetchedAck returns the subscription's ack of an item, and whether there is one. If known is
+// false, the prefetched rows do not cover the item.
 func (r Reader) prefetchedAck(subscription string, item int64) (ack inbox.Ack, found, known bool) {
 	acks := r.prefetchedFor(subscription).acks[subscription]
 	switch {
@@ -210,7 +223,8 @@ func (r Reader) prefetchedAck(subscription string, item int64) (ack inbox.Ack, f
 	return acks.rows[i], true, true
 }
 
-// prefetchedClaims is Claimed, if the answer has come with the bindings.
+// prefetchedClaims computes the result of Claimed from prefetched rows. If known is false, they do
+// not cover the range.
 func (r Reader) prefetchedClaims(subscription string, after, through int64) (ids []int64, known bool) {
 	leases, known := r.prefetchedLeases(subscription, storage.LeaseQuery{})
 	acks := r.prefetchedFor(subscription).acks[subscription]
@@ -228,8 +242,8 @@ func (r Reader) prefetchedClaims(subscription string, after, through int64) (ids
 	return slices.Compact(ids), true
 }
 
-// scanPrefetched yields the items of a scan that have come with the bindings, and moves its start
-// after them.
+// scanPrefetched yields the prefetched items at the start of a scan, and advances scan past them.
+// ended is true if the scan is complete or yield has stopped it.
 func (r Reader) scanPrefetched(scan *storage.Scan, yield func(inbox.Item) (bool, error)) (ended bool, err error) {
 	items := r.findPrefetched(func(b *prefetchedBindings) bool {
 		return b.items[scan.Queue].after <= scan.After && scan.After < b.items[scan.Queue].through

@@ -32,7 +32,7 @@ func (r Reader) Newest(queue string) (int64, error) {
 	return r.queryNumber("SELECT newest FROM queue WHERE name = $1", queue)
 }
 
-// Miscounts describes the queues with wrong counts.
+// Miscounts returns a description of each queue whose stored counts differ from its items.
 func (r Reader) Miscounts() (findings []string, err error) {
 	var name string
 	var kept, newest, items, last int64

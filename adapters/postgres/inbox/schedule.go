@@ -34,7 +34,8 @@ func (r Reader) Scheduled(query storage.ScheduleQuery, yield func(inbox.Schedule
 	}
 }
 
-// scheduledPage returns the next messages after last, at most limit if that is positive.
+// scheduledPage returns the next page of messages after last, which is nil for the first page. A
+// positive limit restricts the size of the page.
 func (r Reader) scheduledPage(query storage.ScheduleQuery, last *inbox.Scheduled, limit int) ([]inbox.Scheduled, error) {
 	c := &conditions{}
 	if query.Queue != "" {

@@ -1,11 +1,11 @@
 package inbox
 
-// Schema has the tables of the inbox. Times are Unix seconds, and 0 or NULL if there is none.
+// Schema creates the tables of the inbox. Times are Unix seconds, and 0 or NULL means no time.
 //
-// The row of counter is the lock of all writers (PG-1): ids come from it, so that they are
-// committed in their order. A sequence would give them out of order, and a reader that goes
-// on from the highest id would miss items. Rows that change often leave room in their page,
-// so that PostgreSQL needs no new index entries for them.
+// Every writer locks the single row of counter (PG-1). Ids come from that row, so they are
+// committed in ascending order. A sequence could commit them out of order, and a reader that
+// continues after the highest id it has seen would miss items. Tables whose rows change often have
+// a low fillfactor, so that an update stays in its page and needs no new index entries.
 const Schema = `
 CREATE TABLE counter (
   one       boolean PRIMARY KEY DEFAULT true CHECK (one),

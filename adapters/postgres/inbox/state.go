@@ -14,19 +14,21 @@ import (
 
 var _ storage.StateWriter = Writer{}
 
-// A state is a row of ack, because the members of a team cannot create a table (decision 33). No
-// item has its id, 0, and no subscription has its name, which begins with a space. Queries go by
-// the name alone: given the item, the planner may choose its index and read all states.
+// stateQuery starts a query for states. A state is stored as a row of ack, because the member roles
+// of a team cannot create a table (decision 33). Such a row has item 0 and a subscription name that
+// begins with a space, so it cannot collide with a real ack. Queries filter by the name alone: with
+// a condition on item, the planner may choose that index and read all states.
 const stateQuery = "SELECT substr(subscription, 2), owner::bigint, decode(note, 'base64'), at FROM ack WHERE "
 
 func stateKey(name string) string { return " " + name }
 
 func stateDest(s *inbox.State) []any { return []any{&s.Name, &s.Version, &s.Data, &s.ExpiresAt} }
 
-// maxLimits is the number of queues whose held limits come with the opening.
+// maxLimits is the number of queues whose remembered limits are read with the opening.
 const maxLimits = 100
 
-// limitsQuery returns what reads the held limits, so that a publish needs no round trip for them.
+// limitsQuery returns the query that reads the remembered limits into the map limits. It is sent
+// with the opening, so that a publish needs no extra round trip.
 func limitsQuery(limits map[string]inbox.State) db.Question {
 	var s inbox.State
 	query := fmt.Sprintf("%s subscription LIKE '%s%%' LIMIT %d", stateQuery, stateKey(inbox.LimitsPrefix), maxLimits)
@@ -51,8 +53,9 @@ func (r Reader) States(prefix string) ([]inbox.State, error) {
 // statesUnder selects the states with a prefix. Its arguments come from stateRange.
 const statesUnder = "subscription >= $1 AND subscription < $2 AND starts_with(subscription, $1)"
 
-// stateRange returns the first key with a prefix, and one after the last. A prepared statement needs
-// a range to use the index. Raising an ASCII character gives an end that is valid text.
+// stateRange returns the bounds of the keys of all states with a prefix: the first key, and a key
+// after the last. A prepared statement can use the index only with such a range. The upper bound
+// increments an ASCII character, so that it remains valid UTF-8.
 func stateRange(prefix string) []any {
 	from := stateKey(prefix)
 	last := strings.LastIndexFunc(from, func(c rune) bool { return c < unicode.MaxASCII })
@@ -77,6 +80,7 @@ func (w Writer) ForgetStates(at int64) error {
 	return w.changeStates("DELETE FROM ack WHERE item = 0 AND at <> 0 AND at <= $1", at)
 }
 
+// changeStates queues a write to states. It drops the cached limits, which are states too.
 func (w Writer) changeStates(query string, args ...any) error {
 	w.facts.limits = nil
 	return w.tx.Later(query, args...)

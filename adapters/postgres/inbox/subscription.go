@@ -24,7 +24,8 @@ func (row *subscriptionRow) dest() []any {
 	}
 }
 
-// parse parses the rules. Broken says why they cannot be used (PULL-10).
+// parse returns the subscription with its rules decoded. If they cannot be used, its Broken field
+// says why (PULL-10).
 func (row *subscriptionRow) parse() inbox.Subscription {
 	sub := row.Subscription
 	parsed, err := inbox.ParseRules(row.rules)

@@ -35,9 +35,9 @@ SELECT name, COALESCE(acked, 0), COALESCE(leased, 0) FROM (
 	return all, err
 }
 
-// Backlogs implements [storage.SurveyReader]. If the items of a queue are numbered without gaps,
-// it only subtracts. Gaps come from removing items that are not the oldest. Joins with item would
-// let the server read all of that table.
+// Backlogs implements [storage.SurveyReader]. If the seq numbers of a queue have no gaps, it
+// subtracts them instead of counting rows. Gaps appear when items other than the oldest are
+// removed. The query avoids joins with item, for which the server might read that whole table.
 func (r Reader) Backlogs(positions []storage.QueuePosition) ([]storage.Backlog, error) {
 	backlogs := make([]storage.Backlog, len(positions))
 	queues, after := make([]string, len(positions)), make([]int64, len(positions))

@@ -9,18 +9,19 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// laneWriter reads and changes one lane. Its lease, its hold and the number of its entries
-// have come with the opening.
+// laneWriter reads and changes one lane. The lease, the workspace's hold and the number of entries
+// are read with the transaction's opening, and its own writes keep them up to date.
 type laneWriter struct {
 	tx         *db.Tx
 	lane       outbox.Lane
-	lease      *outbox.Lease
-	hold       *outbox.Hold
+	lease      *outbox.Lease // nil if the lane is not leased
+	hold       *outbox.Hold  // nil unless the workspace is parked
 	entryCount int
 }
 
 var _ storage.LaneWriter = (*laneWriter)(nil)
 
+// laneFactsSQL returns the query whose single row newLaneWriter parses.
 func laneFactsSQL(lane outbox.Lane) string {
 	in := fmt.Sprintf("workspace = %s AND session = %s", db.Quote(lane.Workspace), db.Quote(lane.Session))
 	return "SELECT " + leaseColumns + ", h.reason, h.since_ms, (SELECT count(*) FROM outbox_entry WHERE " + in + `)
@@ -164,7 +165,7 @@ func (w *laneWriter) PutDelivered(record storage.DeliveredRecord) error {
 	return w.tx.Later("INSERT INTO outbox_delivered ("+deliveredColumns+") VALUES ("+placeholders(len(values))+")", values...)
 }
 
-// checkEntry returns an error if the entry is not valid in this lane.
+// checkEntry returns an error if the entry is invalid or belongs to another lane.
 func (w *laneWriter) checkEntry(e outbox.Entry) error {
 	if e.Lane() != w.lane {
 		return misuseError("the entry %q is of another lane", e.ID)
@@ -175,7 +176,7 @@ func (w *laneWriter) checkEntry(e outbox.Entry) error {
 	return nil
 }
 
-// misuseError returns the error for a caller that breaks a condition of the interface.
+// misuseError returns the error for a caller that violates a precondition of the port.
 func misuseError(format string, args ...any) error {
 	return &domain.Error{Code: domain.Internal, Text: fmt.Sprintf(format, args...)}
 }

@@ -1,4 +1,6 @@
-// Package outbox has the tables of the outbox in PostgreSQL and their SQL.
+// Package outbox contains the PostgreSQL tables of the outbox, and implements [storage.Outbox] on
+// them. Start reading at outbox.go, which shows the locks that each kind of transaction takes. The
+// tables are in schema.go.
 package outbox
 
 import (
@@ -15,7 +17,7 @@ type Store struct{ db *db.DB }
 
 var _ storage.Outbox = Store{}
 
-// New returns the outbox of a schema.
+// New returns the outbox in the schema of d.
 func New(d *db.DB) Store { return Store{d} }
 
 // ViewOutbox implements [storage.OutboxUnits].
@@ -24,7 +26,7 @@ func (s Store) ViewOutbox(ctx context.Context, fn func(storage.OutboxReader) err
 	return s.db.View(ctx, p, func(t *db.Tx) error { return fn(reader{t}) })
 }
 
-// UpdateLane implements [storage.OutboxUnits]. Other lanes change at the same time (PG-8).
+// UpdateLane implements [storage.OutboxUnits]. It does not block changes to other lanes (PG-8).
 func (s Store) UpdateLane(ctx context.Context, lane outbox.Lane, fn func(storage.LaneWriter) error) error {
 	return s.withLane(ctx, lane, false, func(w *laneWriter) error { return fn(w) })
 }
@@ -36,7 +38,8 @@ func (s Store) LastSeq(ctx context.Context) (int64, error) {
 	return s.db.Number(ctx, "SELECT coalesce(max(seq), 0) FROM SCHEMA.outbox_entry")
 }
 
-// withLane runs fn with a lane locked. If keeps, and there is no schema, fn does not run.
+// withLane runs fn in a write transaction that has locked the lane. If the schema does not exist,
+// it is created, unless skipIfNoSchema is true; then fn is not called.
 func (s Store) withLane(ctx context.Context, lane outbox.Lane, skipIfNoSchema bool, fn func(*laneWriter) error) error {
 	p := db.Purpose{
 		Op: "write to", Writes: true, Keeps: skipIfNoSchema, Facts: laneFactsSQL(lane),
@@ -45,10 +48,11 @@ func (s Store) withLane(ctx context.Context, lane outbox.Lane, skipIfNoSchema bo
 	return s.db.Update(ctx, p, func(t *db.Tx) error { return fn(newLaneWriter(t, lane)) })
 }
 
-// workspaceLock is shared by the lanes of a workspace.
+// workspaceLock returns the name of a workspace's advisory lock. A change to one lane takes it in
+// shared mode, and a change to the whole workspace takes it exclusively.
 func workspaceLock(workspace string) string { return "workspace " + workspace }
 
-// withWorkspace runs fn while no lane of a workspace changes.
+// withWorkspace is like withLane, but locks all lanes of a workspace.
 func (s Store) withWorkspace(ctx context.Context, workspace string, skipIfNoSchema bool, fn func(*db.Tx) error) error {
 	return s.db.Update(ctx, db.Purpose{Op: "write to", Writes: true, Keeps: skipIfNoSchema, Lock: workspaceLock(workspace)}, fn)
 }

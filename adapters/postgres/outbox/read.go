@@ -11,12 +11,13 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// reader reads a snapshot. The leases have come with its opening.
+// reader reads a snapshot of the outbox. All leases are read with the transaction's opening.
 type reader struct{ tx *db.Tx }
 
 var _ storage.OutboxReader = reader{}
 
-// queryEntries returns the readable form of some entries.
+// queryEntries returns the entries that the clauses in rest select. An invalid entry is returned
+// with the status unreadable.
 func queryEntries(t *db.Tx, columns, rest string, args ...any) ([]outbox.Entry, error) {
 	rows, err := db.Collect(t, entryDest, "SELECT "+columns+" FROM outbox_entry "+rest, args...)
 	var found []outbox.Entry
@@ -34,8 +35,8 @@ func (r reader) Leases() (leases []storage.LaneLease, err error) {
 	return leases, nil
 }
 
-// minPage is the smallest number of rows that are read at once after a first page of which
-// only some have matched.
+// minPage is the smallest size of the second and later pages of Entries. Those pages are needed
+// when some rows of the first turn out not to match.
 const minPage = 256
 
 // Entries implements [storage.OutboxReader].
@@ -80,9 +81,9 @@ func (r reader) DueLanes(now, beyond time.Time, yield func(storage.DueLane) bool
 	return r.DueLanesOf(func(string) bool { return true }, now, beyond, yield)
 }
 
-// DueLanesOf implements [storage.DueFilter]. It reads page by page, because there may be
-// many due entries and few free places. The server leaves out the unwanted workspaces of
-// earlier pages.
+// DueLanesOf implements [storage.DueFilter]. It reads page by page, because many entries may be due
+// while the worker has few free slots. Each query excludes the unwanted workspaces that earlier
+// pages contained.
 func (r reader) DueLanesOf(wanted func(string) bool, now, beyond time.Time, yield func(storage.DueLane) bool) error {
 	type dueRow struct {
 		entryRow
@@ -90,7 +91,7 @@ func (r reader) DueLanesOf(wanted func(string) bool, now, beyond time.Time, yiel
 	}
 	dest := func(d *dueRow) []any { return append(entryDest(&d.entryRow), &d.since) }
 	seen := map[outbox.Lane]bool{}
-	unwanted := []string{} // nil would be NULL
+	unwanted := []string{} // not nil, which would be sent as NULL
 	last := dueRow{since: math.MinInt64}
 	for size := 64; ; size *= 2 {
 		page, err := db.Collect(r.tx, dest, "SELECT "+headColumns+`, since_ms FROM outbox_entry AS e

@@ -15,7 +15,7 @@ func toMS(t time.Time) int64 { return t.UnixMilli() }
 
 func fromMS(ms int64) time.Time { return time.UnixMilli(ms).UTC() }
 
-// millisColumn is a time in a column.
+// millisColumn converts between a time and a column of Unix milliseconds.
 type millisColumn struct{ *time.Time }
 
 // Scan implements [sql.Scanner].
@@ -31,13 +31,14 @@ func (i millisColumn) Scan(ms any) error {
 // Value implements [driver.Valuer].
 func (i millisColumn) Value() (driver.Value, error) { return toMS(*i.Time), nil }
 
-// stateColumns are the columns of an entry without those that the database sets, and without
-// the long ones.
+// stateColumns are the columns of an entry, except for seq, version and since_ms, and the large
+// columns prompt and model.
 const stateColumns = `id, workspace, session, client_message_id, user_id, accepted_ms, status, reason, last_error, unknown,
   attempts, attempt_no, failed_no, last_attempt_ms, verify_attempts, transient_fails, next_attempt_ms, prior_since_ms,
   deliverer, peer_id, parked_from, parked_error, send_token`
 
-// stateFields returns where these columns go, or the values for them.
+// stateFields returns pointers to the fields of e for stateColumns. They serve both as scan
+// destinations and as arguments.
 func stateFields(e *outbox.Entry) []any {
 	return []any{
 		&e.ID, &e.WorkspaceID, &e.SessionID, &e.ClientMessageID, &e.UserID, millisColumn{&e.AcceptedAt}, &e.Status, &e.Reason, &e.LastError, &e.Unknown,
@@ -68,7 +69,8 @@ func (r entryRow) entry() outbox.Entry {
 	return e
 }
 
-// waitingSince returns since_ms of an entry: its place among all entries that wait.
+// waitingSince returns the value of since_ms, which orders the entries that are waiting or being
+// sent. It is nil for all other entries.
 func waitingSince(e outbox.Entry) any {
 	switch {
 	case e.Interrupted(), e.Waits() && e.NextAttemptAt.IsZero():
@@ -88,7 +90,7 @@ func placeholders(n int) string {
 	return b.String()[2:]
 }
 
-// leaseColumns come with the opening of a transaction.
+// leaseColumns are the columns that leaseFrom parses.
 const leaseColumns = "l.workspace, l.session, l.token, l.owner, l.acquired_ms, l.until_ms, l.length_ms, l.renewals, l.entry_id"
 
 func leaseFrom(r db.Row) storage.LaneLease {

@@ -1,12 +1,12 @@
 package outbox
 
-// Schema has the tables of the outbox. Times are in milliseconds, and "no time" is Go's zero
-// time, which comes before all others.
+// Schema creates the tables of the outbox. Times are Unix milliseconds. A missing time is stored as
+// Go's zero time, which sorts before all others.
 //
-// The numbers of entries come from a sequence. Within a lane, they are in the order of
-// acceptance, because its lock is held. Among lanes, they are only good for paging: a lower
-// number can appear later. since_ms is set while an entry waits or is being sent. It orders
-// the lanes.
+// The column seq comes from a sequence. Within a lane it follows the order of acceptance, because
+// the lane is locked. Across lanes it is only good for paging, since a lower number can be
+// committed later. since_ms is set while an entry is waiting or being sent, and determines the
+// order in which lanes are served.
 const Schema = `
 CREATE TABLE outbox_entry (
   seq               bigint  GENERATED ALWAYS AS IDENTITY PRIMARY KEY,

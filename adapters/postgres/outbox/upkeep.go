@@ -24,7 +24,8 @@ func (s Store) Renew(ctx context.Context, lease storage.LaneLease, until time.Ti
 	return kept && err == nil, err
 }
 
-// update runs a change outside of a lane. Its statements lock the rows that they change.
+// update runs fn in a write transaction without advisory locks. Its statements lock only the rows
+// that they change. For skipIfNoSchema, see withLane.
 func (s Store) update(ctx context.Context, skipIfNoSchema bool, fn func(*db.Tx) error) error {
 	return s.db.Update(ctx, db.Purpose{Op: "write to", Writes: true, Keeps: skipIfNoSchema}, fn)
 }
@@ -69,13 +70,13 @@ WHERE NOT hook_done AND (hook_until_ms <= $1 OR hook_until_ms > $2) ORDER BY del
 	return records, err
 }
 
-// The rows that Forget may delete.
+// These clauses select the rows that Forget may delete.
 const (
 	oldDelivered = "FROM outbox_delivered WHERE hook_done AND delivered_ms < $1"
 	oldDedupe    = "FROM outbox_dedupe WHERE final <> '' AND accepted_ms < $1"
 )
 
-// ceilMS returns the first millisecond that is not before t.
+// ceilMS returns t in Unix milliseconds, rounded up.
 func ceilMS(t time.Time) int64 { return toMS(t.Add(time.Millisecond - 1)) }
 
 // Forgettable implements [storage.OutboxReader].
@@ -84,8 +85,8 @@ func (r reader) Forgettable(before time.Time) (some bool, err error) {
 	return some, err
 }
 
-// Forget implements [storage.OutboxUpkeep]. It leaves out rows that others change now, so it
-// never waits, and never deletes a record that was renewed meanwhile.
+// Forget implements [storage.OutboxUpkeep]. It skips rows that other transactions have locked, so
+// it never waits, and never deletes a record that has just been renewed.
 func (s Store) Forget(ctx context.Context, before time.Time, limit int) (forgotten int, err error) {
 	err = s.update(ctx, true, func(t *db.Tx) error {
 		_, err := t.Returning([]any{&forgotten}, `
@@ -103,7 +104,8 @@ SELECT count(*) FROM (TABLE r UNION ALL TABLE d) AS gone`, ceilMS(before), max(l
 	return forgotten, err
 }
 
-// Count implements [storage.OutboxUpkeep]. All callers lock the rows in the same order.
+// Count implements [storage.OutboxUpkeep]. It updates the rows in sorted order, so that concurrent
+// calls cannot deadlock.
 func (s Store) Count(ctx context.Context, add, marks map[string]int64) error {
 	return s.update(ctx, len(add)+len(marks) == 0, func(t *db.Tx) error {
 		for _, change := range []struct {

@@ -1,14 +1,16 @@
-// Package unversioned has the indexes and functions that make workers fast, and that belong to no
-// version of the schema. Earlier releases work beside them, and this one works without them, since
-// only the owner of the tables can create them (decision 20). To change one, give it a new name.
+// Package unversioned contains the indexes and SQL functions that make workers fast, and that are
+// not part of any schema version. Earlier releases work when they exist. This release also works
+// when they are missing, because only the owner of the tables can create them (decision 20). To
+// change one, give it a new name.
 package unversioned
 
-// IndexPrefix begins the names of the indexes, and no name of another index.
+// IndexPrefix starts the name of each index of this package. No other index has this prefix.
 const IndexPrefix = "open_lease_"
 
-// indexes let a worker pass over dead letters, postponed jobs and other ended leases. The second and
-// third have conditions that only their own queries imply, so that no other query chooses them. Until
-// the statistics know of a new pile, prefetch_leases would read and sort all of it in a bitmap scan.
+// indexes let a worker skip dead letters, postponed jobs and other ended leases. The second and
+// third index have conditions that only their own queries imply, so the planner chooses them for no
+// other query. Bitmap scans are switched off for prefetch_leases: until the statistics reflect a
+// sudden large number of leases, it would read and sort all of them.
 const indexes = `
 CREATE INDEX IF NOT EXISTS open_lease_until    ON lease (subscription, until, item) WHERE NOT parked;
 CREATE INDEX IF NOT EXISTS open_lease_granted  ON lease (subscription, granted)     WHERE NOT parked AND granted IS NOT NULL;
@@ -16,30 +18,34 @@ CREATE INDEX IF NOT EXISTS open_lease_attempts ON lease (subscription, attempts)
 ALTER FUNCTION prefetch_leases SET enable_bitmapscan = off;
 `
 
-// These are the statements of a consumer's turn. Each is also the body of a function.
+// A consumer runs these statements in each turn. Each is also the body of an SQL function below.
 const (
-	// NextHeads reads the first $2 items that the subscription $1 has not scanned, and whether it has
-	// claimed them. It looks claims up by item: a scan would also pass the leases that acks have deleted
-	// since the last vacuum. The planner cannot see the limit, and so reads the index in order.
+	// NextHeads reads the first $2 items after the scan position of subscription $1, and whether
+	// the subscription has acked or leased each. It looks up the claims by item, because a range
+	// scan would also visit the leases that acks have deleted since the last vacuum. The limit is
+	// hidden from the planner, so that it reads the index in order.
 	NextHeads = `
 SELECT id, queue, created, COALESCE(expires, 0),
   $1 = ANY(ARRAY(SELECT subscription FROM ack WHERE item = i.id) || ARRAY(SELECT subscription FROM lease WHERE item = i.id))
 FROM item AS i WHERE queue = (SELECT queue FROM subscription WHERE name = $1) AND id > (SELECT scan FROM subscription WHERE name = $1)
 ORDER BY id LIMIT (SELECT $2::bigint)`
 
-	// LeasesOn reads the leases on the items $1. The inner order leads the server to the index on item. If a
-	// vacuum has found no lease, it thinks the primary key as cheap, and would read all of it for each item.
+	// LeasesOn reads the leases on the items $1. The inner ORDER BY steers the planner to the index
+	// on item. After a vacuum that found no leases, the primary key seems equally cheap, and the
+	// server would read all of it for each item.
 	LeasesOn = "SELECT * FROM (SELECT * FROM lease WHERE item = ANY($1) ORDER BY item) AS l ORDER BY item, subscription"
 
-	// PutLeases stores leases from an array for each column.
+	// PutLeases inserts or replaces leases. Each parameter is an array with the values of one
+	// column.
 	PutLeases = `
 INSERT INTO lease (subscription, item, owner, granted, until, attempts, parked)
 SELECT * FROM unnest($1::text[], $2::bigint[], $3::text[], $4::bigint[], $5::bigint[], $6::bigint[], $7::boolean[])
 ON CONFLICT (subscription, item) DO UPDATE SET owner = excluded.owner,
   granted = excluded.granted, until = excluded.until, attempts = excluded.attempts, parked = excluded.parked`
 
-	// PutAcks stores acks from an array for each column. IS TRUE keeps the server from planning a join,
-	// which might scan the subscription. For the order, see LeasesOn.
+	// PutAcks inserts acks, and deletes the leases and shown rows that they replace. Each parameter
+	// is an array with the values of one column. IS TRUE keeps the planner from using a join, which
+	// might scan all rows of the subscription. LeasesOn explains the ORDER BY.
 	PutAcks = `
 WITH l AS (DELETE FROM lease WHERE ctid = ANY(ARRAY(
     SELECT ctid FROM lease WHERE item = ANY($2::bigint[]) AND ((subscription, item) IN (SELECT * FROM unnest($1::text[], $2))) IS TRUE ORDER BY item))),
@@ -47,8 +53,9 @@ WITH l AS (DELETE FROM lease WHERE ctid = ANY(ARRAY(
 INSERT INTO ack (subscription, item, owner, at, note) SELECT * FROM unnest($1, $2, $3::text[], $4::bigint[], $5::text[])`
 )
 
-// functions keep the plans of those statements, also behind a pooler, where nothing can be prepared.
-// To parse and plan them for each turn takes the server as long as to run them.
+// functions wrap those statements so that the server caches their plans, even behind a pooler,
+// where statements cannot be prepared. Parsing and planning them in each turn takes as long as
+// running them.
 const functions = `
 CREATE OR REPLACE FUNCTION next_heads(text, bigint, OUT bigint, OUT text, OUT bigint, OUT bigint, OUT boolean) RETURNS SETOF record` + plannedOnce + `
 BEGIN RETURN QUERY ` + NextHeads + `; END $$;
@@ -62,15 +69,16 @@ BEGIN ` + PutAcks + `; END $$;
 
 const plannedOnce = " LANGUAGE plpgsql SET plan_cache_mode = force_generic_plan AS $$"
 
-// Create adds the indexes and functions to the tables.
+// Create creates the indexes and functions. The tables must exist.
 const Create = indexes + functions
 
-// HasFunctions asks whether the functions exist and this role may call them. They are created together.
-// Some servers give that right to nobody but the owner.
+// HasFunctions selects whether the functions exist and the current role may call them. It tests
+// only one, since they are created together. Some servers grant EXECUTE only to the owner.
 const HasFunctions = "SELECT coalesce(has_function_privilege(to_regproc('put_acks')::oid, 'EXECUTE'), false)"
 
-// CreateIfPossible is Create for a schema of an earlier release. It does nothing if the role does not
-// own the tables, or if it would have to wait for a vacuum, since its caller has the write lock.
+// CreateIfPossible runs Create on a schema from an earlier release. It does nothing if the role
+// does not own the tables. It also does nothing if it would have to wait for a vacuum, because its
+// caller holds the write lock.
 const CreateIfPossible = `
 DO $create$ BEGIN
   IF to_regclass('open_lease_attempts') IS NULL OR to_regproc('put_acks') IS NULL THEN
