@@ -44,6 +44,7 @@ func topics() []guide {
 		{"how-to-webhooks", "Receive webhooks from GitHub, GitLab, Slack and others"},
 		{"how-to-python", "Publish and consume from Python; forward Slack events"},
 		{"acknowledge", "Share work: acks, retries, dead letters and replay"},
+		{"how-to-workers", "Run workers in production: limits, deploys and alerts"},
 		{"outbox", "Push prompts to agents' sessions reliably"},
 		{"how-to-team", "Share an inbox between machines with PostgreSQL"},
 		{"maintenance", "Back up, move or delete data; run services; uninstall"},

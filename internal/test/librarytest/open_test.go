@@ -103,12 +103,14 @@ func TestTimes(t *testing.T) {
 	equal(t, "At", []inbox.When{tundish.At(time.Time{}), tundish.At(time.Unix(7, 0)), tundish.At(time.Unix(7, 1))}, []inbox.When{{}, {At: 7}, {At: 8}})
 }
 
-// buildGuide builds the Go blocks of the guide, with pairs of old and new text. The first
-// block is a program. The others are functions, which must compile.
+// buildGuide builds the Go blocks of the library's two guides, after it has replaced pairs of old
+// and new text. The first block is a program. The others are functions, which must compile.
 func buildGuide(t *testing.T, replacements ...string) (path string) {
 	var source string
-	for _, block := range regexp.MustCompile("(?s)```go\n(.*?)```").FindAllSubmatch(must(os.ReadFile("../../../docs/library.md")), -1) {
-		source += string(block[1])
+	for _, page := range []string{"library.md", "guides/how-to-workers.md"} {
+		for _, block := range regexp.MustCompile("(?s)```go\n(.*?)```").FindAllSubmatch(must(os.ReadFile("../../../docs/"+page)), -1) {
+			source += string(block[1])
+		}
 	}
 	source = strings.Replace(source, "import (", `import ("database/sql"; "errors"; "fmt"; "time"; "github.com/jackc/pgx/v5"
 		"github.com/tundish-go/tundish/app/outbox"`, 1)
