@@ -242,7 +242,7 @@ test-386: ## test the store, the rules and the recorded scripts with 32 bits, on
 # The driver without cgo runs the same tests as the one with it. SQLite in C is not checked
 # for races, and is compiled quickly there.
 RACE := /(adapters/(deliver_.*|internal/(httpsend|sqlstore)|jq|memory|postgres.*|sqlite_cgo)|app.*|internal/(cli|cli/outboxcmd|lib/(loopback|stdio|watch)|mcpserver|service|session|session/(notifier|process)|test/skips|web|webhooks))$$
-LONG := TestSTO4_STO5_Faults|TestPULL15_EveryEvaluationEnds|TestPULL15_HostileOutcomes|TestPG6_BacklogWithoutStatistics
+LONG := TestEachDriverFaultIsHandled|TestEveryEvaluationEnds|TestHostileExpressionsHaveFixedOutcomes|TestBacklogWithoutStatisticsReadsFewRows
 
 # Tests keep their files in memory, if programs run there and 3 GB are free: a disk takes a
 # fifth of the processor's time, and most of the waiting. The long tests use the disk.
@@ -406,7 +406,7 @@ $(PEERS)/opencode2/node_modules:
 
 .PHONY: axe
 axe: $(PEERS)/node_modules/axe-core ## check the web page's accessibility, with rules that npm installs into bin/peers
-	AXE="$(abspath $(PEERS))/node_modules/axe-core/axe.min.js" $(TEST) -count=1 -run TestWEB7_Everywhere ./internal/web
+	AXE="$(abspath $(PEERS))/node_modules/axe-core/axe.min.js" $(TEST) -count=1 -run TestPagesFitAPhoneAndAreAccessible ./internal/web
 
 $(PEERS)/node_modules/axe-core:
 	npm install --prefix $(PEERS) --no-fund --no-audit --ignore-scripts axe-core@4.14.1

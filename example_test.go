@@ -147,7 +147,7 @@ func ExampleRetryAfter() {
 }
 
 // A test of a worker needs only a temporary folder.
-func TestWorkerInATemporaryFolder(t *testing.T) {
+func TestWorkerNeedsOnlyATemporaryFolder(t *testing.T) {
 	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
 	defer stop()
 	box := openIn(ctx, t.TempDir())

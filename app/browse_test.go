@@ -11,7 +11,7 @@ import (
 
 // Pages of items follow each other without gaps, the newest first, and end when time is over.
 // Rules: WEB-6.2
-func TestWEB6_Browse(t *testing.T) {
+func TestBrowsePagesHaveNoGapsAndEndInTime(t *testing.T) {
 	h := newHouse(t)
 	for i := range 10 {
 		h.publish([]string{"q", "other"}[i%2], fmt.Sprintf(`{"n":%d}`, i))
@@ -45,7 +45,7 @@ func TestWEB6_Browse(t *testing.T) {
 
 // A story says what happened to an item, and who is past it.
 // Rules: WEB-1.1
-func TestWEB1_Story(t *testing.T) {
+func TestStoryTellsWhatHappenedToAnItem(t *testing.T) {
 	h := newHouse(t)
 	h.subscribe("all", "reader", rules(""))
 	id := h.publish("q", `1`)

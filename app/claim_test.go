@@ -16,7 +16,7 @@ import (
 // Of several items the first refused one, in the order given, decides, and
 // nothing is changed.
 // Rules: ACK-3.1, ACK-3.2
-func TestACK3_AllOrNothing(t *testing.T) {
+func TestAckOfSeveralItemsIsAllOrNothing(t *testing.T) {
 	ctx := context.Background()
 	h := newHouse(t)
 	h.at(1000)
@@ -61,7 +61,7 @@ func TestACK3_AllOrNothing(t *testing.T) {
 // An item that a nack has parked is reported once, like other parked items, to the
 // first subscriber that pulls.
 // Rules: ACK-3.10, ACK-3.13
-func TestACK3_ParkedByANackIsReportedOnce(t *testing.T) {
+func TestItemParkedByANackIsReportedOnce(t *testing.T) {
 	ctx := context.Background()
 	h := newHouse(t)
 	h.at(1000)
@@ -87,7 +87,7 @@ func TestACK3_ParkedByANackIsReportedOnce(t *testing.T) {
 
 // With a subscription that cannot be used nothing is decided by its rules.
 // Rules: ACK-3.15
-func TestACK3_BrokenRulesDecideNothing(t *testing.T) {
+func TestBrokenRulesChangeNoLease(t *testing.T) {
 	ctx := context.Background()
 	h := newHouse(t)
 	h.fill("q", 1)
@@ -105,7 +105,7 @@ func TestACK3_BrokenRulesDecideNothing(t *testing.T) {
 // --through takes under share all what was shown, under one what is leased
 // to the caller now.
 // Rules: ACK-3.3
-func TestACK3_Through(t *testing.T) {
+func TestAckThroughTakesShownOrLeasedItems(t *testing.T) {
 	ctx := context.Background()
 	h := newHouse(t)
 	h.at(1000)
@@ -146,7 +146,7 @@ func TestACK3_Through(t *testing.T) {
 // Very many items are acked in several transactions, and what was acked or
 // removed since the first look is passed over.
 // Rules: ACK-3.3
-func TestACK3_ThroughManyItems(t *testing.T) {
+func TestAckThroughSplitsManyItemsIntoTransactions(t *testing.T) {
 	ctx := context.Background()
 	h := newHouse(t)
 	h.fill("q", 700)
@@ -188,7 +188,7 @@ func TestACK3_ThroughManyItems(t *testing.T) {
 // Going back delivers again and marks again; nothing but the place and the due
 // time has changed.
 // Rules: SEEK-1.4, SEEK-3.1
-func TestSEEK3_BackUnderShareAll(t *testing.T) {
+func TestSeekBackUnderShareAllDeliversAgain(t *testing.T) {
 	ctx := context.Background()
 	h := newHouse(t)
 	h.at(1000)
@@ -209,7 +209,7 @@ func TestSEEK3_BackUnderShareAll(t *testing.T) {
 // Under share one the place is everybody's, claims stand, and a later change
 // of share keeps it.
 // Rules: SEEK-2.1, SEEK-2.2
-func TestSEEK2_UnderShareOne(t *testing.T) {
+func TestSeekUnderShareOneMovesEverybody(t *testing.T) {
 	ctx := context.Background()
 	h := newHouse(t)
 	h.at(1000)

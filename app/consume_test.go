@@ -256,7 +256,7 @@ func TestConsumeDrains(t *testing.T) {
 }
 
 // Rules: LIB-2.5
-func TestConsumeRefuses(t *testing.T) {
+func TestConsumeRefusesUnsuitableSubscriptions(t *testing.T) {
 	inBubble(t, func(h *house, _ *slowStore) {
 		handle := func(ctx context.Context, _ app.Delivery) error { <-ctx.Done(); return nil }
 		_, err := h.Subscribe(h.Context(), app.Subscribe{Name: "all", Subscriber: "a", Rules: new(inbox.DefaultRules("q"))})

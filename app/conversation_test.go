@@ -19,7 +19,7 @@ func letterIDs(letters []app.Letter) (ids []int64) {
 }
 
 // Rules: WEB-2.1
-func TestWEB2_OpenMail(t *testing.T) {
+func TestOpenMailListsMessagesThatNeedAnAnswer(t *testing.T) {
 	h := newHouse(t)
 	h.at(1000)
 	old, expired, killed := h.send("fixer", "ann", `"until":9999`, 0).ID, h.send("fixer", "ann", "?", 5).ID, h.send("gone", "ann", "?", 600).ID
@@ -62,7 +62,7 @@ func TestWEB2_OpenMail(t *testing.T) {
 
 // The parts of a conversation have each of its messages once, also across a flood of other mail.
 // Rules: WEB-9.1
-func TestWEB9_Conversation(t *testing.T) {
+func TestConversationPagesHaveEachMessageOnce(t *testing.T) {
 	h := newHouse(t)
 	names, random := []string{"ann", "fixer", "fixer2"}, rand.New(rand.NewPCG(1, 2))
 	want := map[string][]int64{}
@@ -102,7 +102,7 @@ func (h *house) flood(queue, payload string, n int) {
 }
 
 // Rules: WEB-6.2
-func TestWEB6_Search(t *testing.T) {
+func TestSearchIgnoresCase(t *testing.T) {
 	h := newHouse(t)
 	h.flood("alerts", `"it Swallows \"ÉOF\""`, 1)
 	h.send("ann", "zed", `it swallows "Éof"`, 0)

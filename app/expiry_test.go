@@ -20,9 +20,9 @@ func (h *house) expire(text string, seconds int64) int64 {
 	return done.ID
 }
 
-// TestTIME6_Refused: what would be over before anyone could read it.
+// TestExpiryBeforeReleaseIsRefused: what would be over before anyone could read it.
 // Rules: TIME-6.3
-func TestTIME6_Refused(t *testing.T) {
+func TestExpiryBeforeReleaseIsRefused(t *testing.T) {
 	h := newHouse(t)
 	for _, m := range []app.Message{
 		{Expires: inbox.When{At: 1000}},
@@ -39,10 +39,10 @@ func TestTIME6_Refused(t *testing.T) {
 	}
 }
 
-// TestTIME7_PullCounts: a subscriber that has not read an item when it expires gets the
+// TestExpiredItemCountsAsDroppedOnce: a subscriber that has not read an item when it expires gets the
 // others, and sees it once in dropped=, if the filter matches.
 // Rules: TIME-7.1, TIME-7.2
-func TestTIME7_PullCounts(t *testing.T) {
+func TestExpiredItemCountsAsDroppedOnce(t *testing.T) {
 	h := newHouse(t)
 	even := rules("")
 	even.Filter = ".payload % 2 == 0"
@@ -63,9 +63,9 @@ func TestTIME7_PullCounts(t *testing.T) {
 	}
 }
 
-// TestTIME7_Limit counts only what the committed position passes, as errors do.
+// A pull counts only what the committed position passes, as errors do.
 // Rules: TIME-7.2
-func TestTIME7_Limit(t *testing.T) {
+func TestExpiredItemCountsOnlyOncePassed(t *testing.T) {
 	h := newHouse(t)
 	h.subscribe("s", "w", rules("limit=1"))
 	h.publish("q", "1")
@@ -76,9 +76,9 @@ func TestTIME7_Limit(t *testing.T) {
 	h.want(h.pull("s", "w"), s(1, 0, 0, 0, 0, 1, 0), "[q#3] 3")
 }
 
-// TestTIME7_Latest counts what it looks at; what is older is skipped for good.
+// A pull with latest counts what it looks at; what is older is skipped for good.
 // Rules: TIME-7.4
-func TestTIME7_Latest(t *testing.T) {
+func TestLatestCountsOnlyExpiredItemsThatItScans(t *testing.T) {
 	h := newHouse(t)
 	h.subscribe("s", "w", rules("select=latest limit=1"))
 	h.expire("1", 60)
@@ -89,10 +89,10 @@ func TestTIME7_Latest(t *testing.T) {
 	h.want(h.pull("s", "w"))
 }
 
-// TestTIME7_ExpiresUnderTheLock: an item that was fit for delivery when the pull
+// TestItemThatExpiresBeforeTheCommitIsNotDelivered: an item that was fit for delivery when the pull
 // looked, and is not when it commits.
 // Rules: TIME-6.4, TIME-7.1
-func TestTIME7_ExpiresUnderTheLock(t *testing.T) {
+func TestItemThatExpiresBeforeTheCommitIsNotDelivered(t *testing.T) {
 	h := newHouse(t)
 	h.subscribe("s", "w", rules(""))
 	h.expire("1", 60)
@@ -105,9 +105,10 @@ func TestTIME7_ExpiresUnderTheLock(t *testing.T) {
 	h.want(out.String(), s(1, 0, 0, 0, 0, 1, 0), "[q#2] 2")
 }
 
-// TestTIME7_Acked: an expired item does not count for a subscriber that has acked it.
+// TestAckedItemThatExpiresIsNotDropped: an expired item does not count for a subscriber that has
+// acked it.
 // Rules: TIME-7.3
-func TestTIME7_Acked(t *testing.T) {
+func TestAckedItemThatExpiresIsNotDropped(t *testing.T) {
 	h := newHouse(t)
 	h.subscribe("s", "w", rules("consume=on_ack"))
 	h.subscribe("s", "v", nil)
@@ -119,10 +120,10 @@ func TestTIME7_Acked(t *testing.T) {
 	h.want(h.pull("s", "v"), line("s", "v", 1, 0, 0, 0, 0, 1, 0), "[q#2] 2")
 }
 
-// TestTIME7_Leased: the holder of a lease can ack an item after it has expired. If the
-// lease ends without an ack, nobody gets the item again, and it counts once.
+// TestExpiredItemCanBeAckedButNotLeasedAgain: the holder of a lease can ack an item after it has
+// expired. If the lease ends without an ack, nobody gets the item again, and it counts once.
 // Rules: TIME-7.5, TIME-8.2
-func TestTIME7_Leased(t *testing.T) {
+func TestExpiredItemCanBeAckedButNotLeasedAgain(t *testing.T) {
 	h := newHouse(t)
 	h.subscribe("s", "w", rules("share=one consume=on_ack lease=100"))
 	h.expire("1", 60)
@@ -141,9 +142,9 @@ func TestTIME7_Leased(t *testing.T) {
 	}
 }
 
-// TestTIME7_Parked: an item whose last lease has ended is parked, not dropped.
+// TestExpiredItemIsParkedAfterItsLastLease: an item whose last lease has ended is parked, not dropped.
 // Rules: TIME-7.5
-func TestTIME7_Parked(t *testing.T) {
+func TestExpiredItemIsParkedAfterItsLastLease(t *testing.T) {
 	h := newHouse(t)
 	h.subscribe("s", "w", rules("share=one consume=on_ack lease=100 attempts=1"))
 	h.expire("1", 60)
@@ -153,10 +154,10 @@ func TestTIME7_Parked(t *testing.T) {
 	h.want(h.pull("s", "w"), s(1, 0, 0, 1, 0, 0, 100), "[q#2] 2")
 }
 
-// TestTIME8_PublishRemoves: retention takes what has expired, read or not, in queues
+// TestPublishRemovesExpiredItems: retention takes what has expired, read or not, in queues
 // without limits too, asks the filters, and counts.
 // Rules: TIME-8.1
-func TestTIME8_PublishRemoves(t *testing.T) {
+func TestPublishRemovesExpiredItems(t *testing.T) {
 	h := newHouse(t)
 	h.limits["q"] = inbox.Retention{}
 	even := rules("")
@@ -180,9 +181,9 @@ func TestTIME8_PublishRemoves(t *testing.T) {
 	}
 }
 
-// TestTIME8_Bounded: one publish removes so many as RET-4 lets it.
+// TestRemovalOfExpiredItemsIsBounded: one publish removes so many as RET-4 lets it.
 // Rules: TIME-8.1
-func TestTIME8_Bounded(t *testing.T) {
+func TestRemovalOfExpiredItemsIsBounded(t *testing.T) {
 	h := newHouse(t)
 	for range 300 {
 		h.expire("1", 60)
@@ -198,10 +199,10 @@ func TestTIME8_Bounded(t *testing.T) {
 	}
 }
 
-// TestTIME6_ReleasedTooLate: a scheduled message that expired before anybody released
-// it counts as dropped.
+// TestMessageThatExpiresBeforeReleaseIsDropped: a scheduled message that expired before anybody
+// released it counts as dropped.
 // Rules: TIME-7.6
-func TestTIME6_ReleasedTooLate(t *testing.T) {
+func TestMessageThatExpiresBeforeReleaseIsDropped(t *testing.T) {
 	h := newHouse(t)
 	h.subscribe("s", "w", rules(""))
 	_, err := h.Publish(context.Background(), app.Message{
@@ -213,9 +214,9 @@ func TestTIME6_ReleasedTooLate(t *testing.T) {
 	h.want(h.pull("s", "w"))
 }
 
-// TestTIME7_ReleasedTooLateForNobody: it does not count if the filter does not match.
+// TestUnmatchedMessageThatExpiresIsNotCounted: it does not count if the filter does not match.
 // Rules: TIME-7.2
-func TestTIME7_ReleasedTooLateForNobody(t *testing.T) {
+func TestUnmatchedMessageThatExpiresIsNotCounted(t *testing.T) {
 	synctest.Test(t, releasedTooLateForNobody) // a busy machine must not use up the time for filters
 }
 
@@ -244,9 +245,9 @@ func releasedTooLateForNobody(t *testing.T) {
 	h.want(h.pull("s", "w"))
 }
 
-// TestTIME6_JSON: an item says when it expires only if it does.
+// TestItemJSONShowsAnExpiryOnlyIfSet: an item says when it expires only if it does.
 // Rules: TIME-6.1
-func TestTIME6_JSON(t *testing.T) {
+func TestItemJSONShowsAnExpiryOnlyIfSet(t *testing.T) {
 	h := newHouse(t)
 	h.expire("1", 60)
 	item, err := h.Item(context.Background(), 1)

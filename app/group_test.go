@@ -164,7 +164,7 @@ func TestOneCallHarmsNoOther(t *testing.T) {
 }
 
 // Rules: LIB-1.2
-func TestSharedCommitFails(t *testing.T) {
+func TestFailedSharedCommitFailsAllItsCalls(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h, store := slowHouse(t, memory.New(), time.Millisecond)
 		publish := func(queue string) error {

@@ -11,7 +11,7 @@ import (
 )
 
 // Rules: RET-5.2, RET-5.3
-func TestRET5_AnotherPublisherKeepsWhatTheOwnerKeeps(t *testing.T) {
+func TestAnotherPublisherKeepsWhatTheOwnerKeeps(t *testing.T) {
 	h := newHouse(t)
 	other, err := app.New(app.Options{Store: h.store, Expressions: jq.New(), Payloads: payload.New()})
 	h.must(err)
@@ -53,7 +53,7 @@ func (h *house) breakFilter(name string) {
 }
 
 // Rules: RET-4.8
-func TestRET4_AStoppedSubscriptionCountsItsLosses(t *testing.T) {
+func TestAStoppedSubscriptionCountsItsLosses(t *testing.T) {
 	h := newHouse(t)
 	h.limits["q"] = inbox.Retention{MaxAge: 100}
 	h.subscribe("s", "w", rules(""))

@@ -73,9 +73,9 @@ func lived(t *testing.T) string {
 	return export(t, in, "")
 }
 
-// TestCARE7_ThereAndBack: what is imported exports to the same bytes, and works.
+// TestImportThenExportGivesTheSameBytes: what is imported exports to the same bytes, and works.
 // Rules: CARE-7.1, CARE-7.2, CARE-8.1
-func TestCARE7_ThereAndBack(t *testing.T) {
+func TestImportThenExportGivesTheSameBytes(t *testing.T) {
 	text := lived(t)
 	for _, part := range []string{
 		`"n":1.50,"big":1e400`, `"acks":[`, `"note":"two\nlines"`, `"leases":[`, `"shown":[`, `"type":"dedupe"`, `"type":"scheduled"`,
@@ -106,9 +106,9 @@ func TestCARE7_ThereAndBack(t *testing.T) {
 	}
 }
 
-// TestCARE7_OneQueue: only a queue with what belongs to it.
+// TestExportCanBeLimitedToOneQueue: only a queue with what belongs to it.
 // Rules: CARE-7.3
-func TestCARE7_OneQueue(t *testing.T) {
+func TestExportCanBeLimitedToOneQueue(t *testing.T) {
 	in, _ := archived(t, 1000)
 	if _, err := in.Import(t.Context(), strings.NewReader(lived(t))); err != nil {
 		t.Fatal(err)
@@ -121,10 +121,10 @@ func TestCARE7_OneQueue(t *testing.T) {
 	}
 }
 
-// TestCARE7_WithoutWhatIsBroken: a subscription that cannot be read is left out with
+// TestExportLeavesOutABrokenSubscription: a subscription that cannot be read is left out with
 // all that it has on items, and the rest can be imported.
 // Rules: CARE-7.1
-func TestCARE7_WithoutWhatIsBroken(t *testing.T) {
+func TestExportLeavesOutABrokenSubscription(t *testing.T) {
 	place := memory.New()
 	in, err := app.New(app.Options{Store: place.Open(), Clock: &clock{}, Expressions: jq.New(), Payloads: payload.New()})
 	if err != nil {
@@ -148,9 +148,10 @@ func TestCARE7_WithoutWhatIsBroken(t *testing.T) {
 	}
 }
 
-// TestCARE8_Anew: the items alone, in their order, without those whose time is over.
+// TestImportOfItemsRepublishesUnexpiredOnesInOrder: the items alone, in their order, without those
+// whose time is over.
 // Rules: CARE-8.3
-func TestCARE8_Anew(t *testing.T) {
+func TestImportOfItemsRepublishesUnexpiredOnesInOrder(t *testing.T) {
 	in, _ := archived(t, 2000)
 	first, err := in.Publish(t.Context(), app.Message{Queue: "q", Payload: []byte("1")})
 	if err != nil || first.ID != 1 {
@@ -214,10 +215,10 @@ func spoilt() map[string]struct{ old, new, line string } {
 	}
 }
 
-// TestCARE8_AllOrNothing: an export with anything wrong in it stores nothing, and
+// TestBadImportStoresNothingAndNamesTheLine: an export with anything wrong in it stores nothing, and
 // the error names the line.
 // Rules: CARE-8.2, CARE-8.3
-func TestCARE8_AllOrNothing(t *testing.T) {
+func TestBadImportStoresNothingAndNamesTheLine(t *testing.T) {
 	text := lived(t)
 	for name, c := range spoilt() {
 		t.Run(name, func(t *testing.T) {
@@ -243,9 +244,9 @@ func TestCARE8_AllOrNothing(t *testing.T) {
 	}
 }
 
-// TestCARE8_LongLine: a line that no export has is not read to its end.
+// TestImportStopsReadingAnOverlongLine: a line that no export has is not read to its end.
 // Rules: CARE-8.2
-func TestCARE8_LongLine(t *testing.T) {
+func TestImportStopsReadingAnOverlongLine(t *testing.T) {
 	in, _ := archived(t, 1000)
 	header, _, _ := strings.Cut(lived(t), "\n")
 	endless := header + "\n" + strings.Repeat("x", 21<<20)
@@ -255,10 +256,10 @@ func TestCARE8_LongLine(t *testing.T) {
 	}
 }
 
-// FuzzCARE8_Import: no input does anything but be refused in whole, or come back
+// FuzzImport: no input does anything but be refused in whole, or come back
 // when it is exported and imported once more.
 // Rules: CARE-8.2
-func FuzzCARE8_Import(f *testing.F) {
+func FuzzImport(f *testing.F) {
 	f.Add(`{"type":"header","format":"tundish-export","version":1}` + "\n" + `{"type":"item","id":3,"queue":"q","payload":1.0}` + "\n" + `{"type":"end","lines":2}`)
 	f.Add(`{"type":"header","format":"tundish-export","version":1,"last_item":9}` + "\n" + `{"type":"subscription","name":"s","rules":{"queue":"q"},"bindings":[{"subscriber":"w"}]}` + "\n" +
 		`{"type":"item","id":3,"queue":"q","payload":null,"shown":[{"subscription":"s","subscriber":"w"}]}` + "\n" +

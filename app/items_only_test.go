@@ -12,7 +12,7 @@ import (
 // without a lock once its progress is kept, and what it had to report comes with
 // the next item, or with the next pull that may report alone.
 // Rules: HOOK-5.1
-func TestHOOK5_ItemsOnly(t *testing.T) {
+func TestItemsOnlyPullKeepsItsCountsForLater(t *testing.T) {
 	h := newHouse(t)
 	r := rules("")
 	r.Filter = ".payload.a"

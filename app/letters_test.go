@@ -12,7 +12,7 @@ import (
 
 // A message is unanswered until its reader has answered or acked it.
 // Rules: WEB-2.1
-func TestWEB2_Unanswered(t *testing.T) {
+func TestMessageIsUnansweredUntilAReplyOrAck(t *testing.T) {
 	h := newHouse(t)
 	send := func(from, to string) int64 {
 		t.Helper()
@@ -50,7 +50,7 @@ func TestWEB2_Unanswered(t *testing.T) {
 
 // Messages that ann has answered or acked are read, in any order.
 // Rules: MSG-8.1, MSG-8.2
-func TestMSG8_DoneIsRead(t *testing.T) {
+func TestAnsweredOrAckedMessagesAreRead(t *testing.T) {
 	h := newHouse(t)
 	var ids []int64
 	for i := range 4 {
@@ -88,7 +88,7 @@ func TestMSG8_DoneIsRead(t *testing.T) {
 
 // Another subscriber of the mailbox has acked a message that ann has not read.
 // Rules: MSG-8.1, MSG-8.2
-func TestMSG8_DoneByOthers(t *testing.T) {
+func TestAckOfAnotherSubscriberLeavesMailUnread(t *testing.T) {
 	h := newHouse(t)
 	first, second := h.send("fixer", "ann", "one", 0), h.send("fixer", "ann", "two", 0)
 	h.subscribe("mail:ann", "bob", nil)
@@ -110,7 +110,7 @@ func TestMSG8_DoneByOthers(t *testing.T) {
 // Whatever the rules of the mailbox are, ann does not get what she is done with, also if she
 // answers while a pull waits for the lock.
 // Rules: MSG-8.1
-func TestMSG8_PullsPassOver(t *testing.T) {
+func TestPullSkipsAnsweredAndAckedMessages(t *testing.T) {
 	for _, set := range []string{"", "consume=on_ack", "select=latest limit=9", "select=latest_per_key", "share=one", "share=one consume=on_ack"} {
 		t.Run(set, func(t *testing.T) {
 			h := newHouse(t)

@@ -14,9 +14,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// TestVIEW6_VIEW8_Lists narrows a list by key, time and text, and by all at once.
+// TestListFiltersByKeyTimeAndText narrows a list by key, time and text, and by all at once.
 // Rules: VIEW-6.1, VIEW-7.1, VIEW-8.1, VIEW-8.2
-func TestVIEW6_VIEW8_Lists(t *testing.T) {
+func TestListFiltersByKeyTimeAndText(t *testing.T) {
 	h := newHouse(t)
 	for n := range 1000 {
 		h.at(1000 + int64(n))
@@ -56,10 +56,10 @@ func TestVIEW6_VIEW8_Lists(t *testing.T) {
 	}
 }
 
-// TestVIEW9_Overview checks unread items, leases and scheduled messages, also for
-// subscriptions without subscribers.
+// TestOverviewCountsUnreadLeasedAndScheduled checks unread items, leases and scheduled messages,
+// also for subscriptions without subscribers.
 // Rules: VIEW-9.1
-func TestVIEW9_Overview(t *testing.T) {
+func TestOverviewCountsUnreadLeasedAndScheduled(t *testing.T) {
 	h := newHouse(t)
 	h.subscribe("all", "a", rules(""))
 	h.subscribe("all", "b", nil)
@@ -125,7 +125,7 @@ func TestVIEW9_Overview(t *testing.T) {
 
 // A worker has left many items whose leases have ended, and another one works on a later item.
 // Rules: NAME-5.1
-func TestNAME5_LeaseBehindManyEndedOnes(t *testing.T) {
+func TestLiveLeaseIsFoundBehindManyEndedOnes(t *testing.T) {
 	h := newHouse(t)
 	h.subscribe("jobs", "w", rules("share=one consume=on_ack"))
 	const ended = 1000

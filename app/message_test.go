@@ -39,7 +39,7 @@ func from(who, more, id string) string {
 }
 
 // Rules: MSG-1.2, MSG-2.1, MSG-4.1, MSG-4.2, MSG-4.3
-func TestMSG_AConversation(t *testing.T) {
+func TestMessagesAndRepliesFormAConversation(t *testing.T) {
 	h := newHouse(t)
 	if sent := h.send("planner", "reviewer", "may I?", 0); sent != (app.Sent{ID: 1, From: "planner", To: "reviewer", Unknown: true}) {
 		t.Fatalf("%+v", sent)
@@ -71,7 +71,7 @@ func TestMSG_AConversation(t *testing.T) {
 }
 
 // Rules: MSG-4.4
-func TestMSG4_WhatCannotBeAnswered(t *testing.T) {
+func TestOnlyAMessageCanBeAnswered(t *testing.T) {
 	h := newHouse(t)
 	h.publish("ci", `{"from":"a","text":"b"}`)
 	h.publish("mail:x", `{"ok":false}`)
@@ -91,9 +91,10 @@ func TestMSG4_WhatCannotBeAnswered(t *testing.T) {
 	}
 }
 
-// TestMSG1_RemovedMailbox: mail goes on, and what may have been read does not come again.
+// TestRemovedMailboxIsRecreatedWithoutOldMail: mail goes on, and what may have been read does not
+// come again.
 // Rules: MSG-1.4
-func TestMSG1_RemovedMailbox(t *testing.T) {
+func TestRemovedMailboxIsRecreatedWithoutOldMail(t *testing.T) {
 	h := newHouse(t)
 	ctx := context.Background()
 	h.send("a", "b", "one", 0)
@@ -116,7 +117,7 @@ func TestMSG1_RemovedMailbox(t *testing.T) {
 }
 
 // Rules: MSG-6.1, NAME-5.1
-func TestNAME5_Agents(t *testing.T) {
+func TestAgentsListsKnownAndUnknownReaders(t *testing.T) {
 	h := newHouse(t)
 	if sent := h.send("a", "typo", "one", 0); !sent.Unknown {
 		t.Error("nobody reads as typo")
@@ -174,7 +175,7 @@ func (h *house) take(question app.Sent) string {
 }
 
 // Rules: MSG-5.1, MSG-5.2, MSG-5.6
-func TestMSG5_TheWaitingCommandGetsTheAnswer(t *testing.T) {
+func TestTheWaitingCommandGetsTheAnswer(t *testing.T) {
 	h := newHouse(t)
 	question := h.send("planner", "reviewer", "may I?", 600)
 	other := h.send("planner", "reviewer", "and this?", 600)
@@ -203,9 +204,9 @@ func TestMSG5_TheWaitingCommandGetsTheAnswer(t *testing.T) {
 	}
 }
 
-// TestMSG5_NobodyTakesTheAnswer: the command was killed, or its time is over.
+// TestUntakenAnswerBecomesOrdinaryMail: the command was killed, or its time is over.
 // Rules: MSG-5.3, MSG-5.4, MSG-5.5, MSG-5.9
-func TestMSG5_NobodyTakesTheAnswer(t *testing.T) {
+func TestUntakenAnswerBecomesOrdinaryMail(t *testing.T) {
 	for _, tt := range []struct {
 		what             string
 		answered, before int64 // when; and the last second in which the answer is kept
@@ -235,9 +236,9 @@ func TestMSG5_NobodyTakesTheAnswer(t *testing.T) {
 	}
 }
 
-// TestMSG5_UnprintedAnswer: what could not be printed was not taken.
+// TestUnprintedAnswerIsNotTaken: what could not be printed was not taken.
 // Rules: MSG-5.3
-func TestMSG5_UnprintedAnswer(t *testing.T) {
+func TestUnprintedAnswerIsNotTaken(t *testing.T) {
 	h := newHouse(t)
 	question := h.send("planner", "reviewer", "may I?", 600)
 	h.reply(1, "yes")
@@ -253,9 +254,9 @@ type brokenPipe struct{}
 
 func (brokenPipe) Write([]byte) (int, error) { return 0, errors.New("broken pipe") }
 
-// TestMSG5_TwoTakeTheSameAnswer: the second comes when the first has the lock.
+// TestOnlyOneCommandTakesAnAnswer: the second comes when the first has the lock.
 // Rules: MSG-5.2
-func TestMSG5_TwoTakeTheSameAnswer(t *testing.T) {
+func TestOnlyOneCommandTakesAnAnswer(t *testing.T) {
 	h := newHouse(t)
 	question := h.send("planner", "reviewer", "may I?", 600)
 	h.reply(1, "yes")
@@ -263,9 +264,9 @@ func TestMSG5_TwoTakeTheSameAnswer(t *testing.T) {
 	h.want(h.take(question))
 }
 
-// TestMSG5_RetentionCountsNoTakenAnswer: it was read, though no pull has passed it.
+// TestRetentionCountsNoTakenAnswer: it was read, though no pull has passed it.
 // Rules: MSG-5.5
-func TestMSG5_RetentionCountsNoTakenAnswer(t *testing.T) {
+func TestRetentionCountsNoTakenAnswer(t *testing.T) {
 	h := newHouse(t)
 	h.limits["mail:planner"] = inbox.Retention{MaxAge: 100}
 	question := h.send("planner", "reviewer", "may I?", 600)

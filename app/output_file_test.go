@@ -9,7 +9,7 @@ import (
 )
 
 // A file has SetWriteDeadline and refuses it. So does the os.Stdout of most programs.
-func TestPullIntoAFile(t *testing.T) {
+func TestPullWritesToAFileWithoutDeadlines(t *testing.T) {
 	h := newHouse(t)
 	h.subscribe("s", "a", rules(""))
 	h.publish("q", "1")

@@ -24,7 +24,7 @@ func (s stalled) Write(text []byte) (int, error) {
 }
 
 // Rules: PULL-12.7
-func TestPULL12_WriterIgnoresItsDeadline(t *testing.T) {
+func TestPullAbandonsAWriterThatIgnoresItsDeadline(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		in, err := app.New(app.Options{Store: memory.New().Open(), Expressions: jq.New(), Payloads: payload.New()})
 		if err != nil {

@@ -21,7 +21,7 @@ func failedBuilds(changes string) *inbox.Rules {
 }
 
 // Rules: REC-5.1, REC-5.3
-func TestREC5_FixedBuildsAreNoMail(t *testing.T) {
+func TestFixedBuildsAreNoMail(t *testing.T) {
 	for _, changes := range []string{"", "share=one", "select=latest limit=5", "select=latest_per_key"} {
 		h := newHouse(t)
 		h.subscribe("s", "w", failedBuilds(changes))
@@ -46,7 +46,7 @@ func TestREC5_FixedBuildsAreNoMail(t *testing.T) {
 }
 
 // Rules: REC-5.1
-func TestREC5_LooksAThousandItemsAhead(t *testing.T) {
+func TestFixIsSoughtAThousandItemsAhead(t *testing.T) {
 	h := newHouse(t)
 	h.subscribe("s", "w", failedBuilds(""))
 	h.built(1, "a", "failure")
@@ -57,7 +57,7 @@ func TestREC5_LooksAThousandItemsAhead(t *testing.T) {
 }
 
 // Rules: REC-5.3
-func TestREC5_AFixedBuildIsNotDropped(t *testing.T) {
+func TestAFixedBuildIsNotDropped(t *testing.T) {
 	h := newHouse(t)
 	h.limits["q"] = inbox.Retention{MaxItems: 100, MaxAge: 60}
 	h.subscribe("s", "w", failedBuilds(""))

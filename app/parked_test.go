@@ -12,10 +12,10 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// TestVIEW10_Parked finds what is parked, recorded or by the clock, in the overview
-// and in lists, and counts what the overview leaves out.
+// The test finds what is parked, recorded or by the clock, in the overview and in lists, and counts
+// what the overview leaves out.
 // Rules: VIEW-10.1, VIEW-10.2
-func TestVIEW10_Parked(t *testing.T) {
+func TestParkedItemsShowInOverviewAndLists(t *testing.T) {
 	h := newHouse(t)
 	ctx := context.Background()
 	h.subscribe("jobs", "w", rules("share=one consume=on_ack lease=30 attempts=1"))

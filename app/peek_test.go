@@ -26,7 +26,7 @@ type peeking struct {
 // items. A watcher returns the same number, also after many looks. Neither writes
 // anything.
 // Rules: WAIT-1.1, VIEW-1.1
-func TestVIEW1_APeekIsThePullThatFollows(t *testing.T) {
+func TestAPeekIsThePullThatFollows(t *testing.T) {
 	rapid.Check(t, func(rt *rapid.T) {
 		p := &peeking{house: newHouse(t), t: rt, watcher: map[string]*app.Watcher{}}
 		p.subscribeAny("a", "w")
@@ -116,7 +116,7 @@ func (p *peeking) peekAndPull(pull app.Pull) {
 // If a look of a watcher runs out of time, the next one continues there. So it finds an
 // item after very many others.
 // Rules: WAIT-1.3
-func TestWAIT1_AWatcherGetsThrough(t *testing.T) {
+func TestWatcherContinuesWhereItRanOutOfTime(t *testing.T) {
 	h := newHouse(t)
 	h.fill("q", 5000)
 	h.subscribe("s", "w", rules("filter=.payload==4999"))
@@ -141,7 +141,7 @@ func TestWAIT1_AWatcherGetsThrough(t *testing.T) {
 // What a watcher remembers does not outlive a minute, since a filter may ask
 // for the time.
 // Rules: WAIT-1.4
-func TestWAIT1_AWatcherForgetsAfterAMinute(t *testing.T) {
+func TestAWatcherForgetsAfterAMinute(t *testing.T) {
 	h := newHouse(t)
 	h.publish("q", "1")
 	r := rules("")
@@ -163,7 +163,7 @@ func TestWAIT1_AWatcherForgetsAfterAMinute(t *testing.T) {
 // A due pull can be limited to some subscriptions. An item of theirs is found, although
 // those before it fill the budget.
 // Rules: WAKE-2.2
-func TestWAKE2_OnlySomeSubscriptions(t *testing.T) {
+func TestDuePullCanBeLimitedToSomeSubscriptions(t *testing.T) {
 	h := newHouse(t)
 	h.fill("q", 500)
 	last := h.publish("r", "1")
@@ -189,7 +189,7 @@ func TestWAKE2_OnlySomeSubscriptions(t *testing.T) {
 // A message whose time has come is seen by a watcher, and not by a peek,
 // which writes nothing.
 // Rules: WAIT-1.5, VIEW-1.1
-func TestWAIT1_AWatcherSeesWhatTimeBrings(t *testing.T) {
+func TestWatcherSeesScheduledMessagesBecomeDue(t *testing.T) {
 	h := newHouse(t)
 	h.subscribe("s", "w", rules(""))
 	h.delay("1", 10)
@@ -214,7 +214,7 @@ func TestWAIT1_AWatcherSeesWhatTimeBrings(t *testing.T) {
 
 // What a peek cannot write, and what a pull cannot spell, moves nothing.
 // Rules: VIEW-1.2
-func TestVIEW1_NothingIsMarkedWhereNothingCanBePrinted(t *testing.T) {
+func TestNothingIsMarkedWhereNothingCanBePrinted(t *testing.T) {
 	h := newHouse(t)
 	h.publish("q", "1")
 	h.subscribe("s", "w", rules(""))

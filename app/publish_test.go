@@ -35,7 +35,7 @@ func (h *house) batch(messages ...app.Message) string {
 
 // A poll repeats what earlier polls have seen, for days.
 // Rules: PUB-4.1, PUB-4.2
-func TestPUB4_Polls(t *testing.T) {
+func TestRepeatedPollsStoreAnEventOnce(t *testing.T) {
 	h := newHouse(t)
 	run := func(payload string) app.Message {
 		return app.Message{Payload: []byte(payload), DedupeSelector: "[.id, .attempt]"}
@@ -55,7 +55,7 @@ func TestPUB4_Polls(t *testing.T) {
 
 // A batch takes what a single publish takes.
 // Rules: PUB-3.1, PUB-3.4, TIME-5.1
-func TestPUB3_BatchesAreLikePublishes(t *testing.T) {
+func TestBatchAcceptsWhatASinglePublishDoes(t *testing.T) {
 	h := newHouse(t)
 	named := app.Message{Payload: []byte("1"), Dedupe: "a"}
 	later := app.Message{Payload: []byte("2"), Dedupe: "b", Release: inbox.When{In: 60}}
@@ -74,7 +74,7 @@ func TestPUB3_BatchesAreLikePublishes(t *testing.T) {
 }
 
 // Rules: PUB-4.4, PUB-4.5
-func TestPUB4_NoDedupeID(t *testing.T) {
+func TestDedupeSelectorMustGiveOneID(t *testing.T) {
 	h := newHouse(t)
 	for _, expression := range []string{".missing", "empty", ".name, .name", `""`, "error", `"a\nb"`, ".["} {
 		_, err := h.Prepare(context.Background(), app.Message{Queue: "q", Payload: []byte(`{"name":1}`), DedupeSelector: expression})

@@ -28,10 +28,10 @@ func (f *failing) Write(p []byte) (int, error) {
 	return n, nil
 }
 
-// TestPULL12_OutputThatFailsMarksNothing writes to outputs that fail at once, in
+// TestOutputThatFailsMarksNothing writes to outputs that fail at once, in
 // the middle, and at the flush.
 // Rules: PULL-0.1, PULL-12.1
-func TestPULL12_OutputThatFailsMarksNothing(t *testing.T) {
+func TestOutputThatFailsMarksNothing(t *testing.T) {
 	for _, changes := range []string{"", "share=one", "share=one consume=on_ack", "consume=on_ack", "select=latest limit=1", "select=latest_per_key"} {
 		t.Run(changes, func(t *testing.T) {
 			h := newHouse(t)
@@ -59,9 +59,9 @@ type failingFlush struct{ *failing }
 
 func (failingFlush) Flush() error { return errors.New("not flushed") }
 
-// TestPULL13_NothingToSayWritesNothing counts write transactions.
+// The test counts write transactions.
 // Rules: PULL-13.1
-func TestPULL13_NothingToSayWritesNothing(t *testing.T) {
+func TestEmptyPullStartsNoWriteTransaction(t *testing.T) {
 	h := newHouse(t)
 	h.publish("q", `{"n":1}`)
 	for _, r := range []*inbox.Rules{rules(""), rules("share=one consume=on_ack"), rules("select=latest limit=3"), rules("select=latest_per_key"), rules("filter=.payload.n>1")} {
@@ -93,9 +93,9 @@ func (c *cancelling) Write(p []byte) (int, error) {
 	return c.Buffer.Write(p)
 }
 
-// TestPULL11_LateBeforeTheCommit prints and then finds the time over.
+// TestDeadlineBeforeTheCommitMarksNothing prints and then finds the time over.
 // Rules: PULL-0.1, PULL-11.1, STO-4.2
-func TestPULL11_LateBeforeTheCommit(t *testing.T) {
+func TestDeadlineBeforeTheCommitMarksNothing(t *testing.T) {
 	h := newHouse(t)
 	h.publish("q", `1`)
 	h.subscribe("s", "w", rules(""))
@@ -127,10 +127,10 @@ func (l lostCommit) Update(ctx context.Context, fn func(storage.Writer) error) e
 	return &domain.Error{Code: domain.IO, Text: "lost", Err: storage.ErrUnknown}
 }
 
-// TestPULL11_LateAfterTheCommit: if the commit may have worked, the error does not say
-// that nothing was marked.
+// TestDeadlineInTheCommitDoesNotClaimNothingWasMarked: if the commit may have worked, the error
+// does not say that nothing was marked.
 // Rules: PULL-11.1
-func TestPULL11_LateAfterTheCommit(t *testing.T) {
+func TestDeadlineInTheCommitDoesNotClaimNothingWasMarked(t *testing.T) {
 	h := newHouse(t)
 	h.publish("q", `1`)
 	h.subscribe("s", "w", rules(""))

@@ -16,10 +16,10 @@ import (
 	"github.com/tundish-go/tundish/ports"
 )
 
-// TestPULL2_ErrorsCountOncePassed: errors after a full batch count in the pull that
+// TestFilterErrorsCountInThePullThatPassesThem: errors after a full batch count in the pull that
 // passes them.
 // Rules: PULL-2.1, PULL-2.2
-func TestPULL2_ErrorsCountOncePassed(t *testing.T) {
+func TestFilterErrorsCountInThePullThatPassesThem(t *testing.T) {
 	h := newHouse(t)
 	r := rules("limit=1")
 	r.Filter = ".payload | tonumber"
@@ -39,9 +39,9 @@ func TestPULL2_ErrorsCountOncePassed(t *testing.T) {
 	}
 }
 
-// TestPULL3_MoreOnlyWhenSomethingIsLeft has exactly a step of items.
+// TestMoreOnlyWhenSomethingIsLeft has exactly a step of items.
 // Rules: PULL-3.4
-func TestPULL3_MoreOnlyWhenSomethingIsLeft(t *testing.T) {
+func TestMoreOnlyWhenSomethingIsLeft(t *testing.T) {
 	h := newHouse(t)
 	h.fill("q", 1000)
 	r := rules("")
@@ -53,9 +53,9 @@ func TestPULL3_MoreOnlyWhenSomethingIsLeft(t *testing.T) {
 	}
 }
 
-// TestPULL4_LatestKeepsTheNewestThatFit drops the older ones for good.
+// TestLatestKeepsTheNewestThatFit drops the older ones for good.
 // Rules: PULL-4.3
-func TestPULL4_LatestKeepsTheNewestThatFit(t *testing.T) {
+func TestLatestKeepsTheNewestThatFit(t *testing.T) {
 	h := newHouse(t)
 	h.subscribe("s", "w", rules("select=latest limit=3"))
 	text := strings.Repeat("x", 60)
@@ -67,9 +67,9 @@ func TestPULL4_LatestKeepsTheNewestThatFit(t *testing.T) {
 	h.want(h.pull("s", "w"))
 }
 
-// TestPULL5_UnackedIsExact in any order of acks, removals and changes.
+// TestUnackedIsExact in any order of acks, removals and changes.
 // Rules: OBJ-3.5, RET-1.5, PULL-5.1, PULL-5.3, PULL-5.4, SUB-2.3
-func TestPULL5_UnackedIsExact(t *testing.T) {
+func TestUnackedIsExact(t *testing.T) {
 	h := newHouse(t)
 	h.limits["q"] = inbox.Retention{MaxItems: 3}
 	h.subscribe("s", "w", rules("share=one consume=on_ack lease=60"))
@@ -93,10 +93,10 @@ func TestPULL5_UnackedIsExact(t *testing.T) {
 	h.want(h.pull("s", "w"), s(1, 0, 1, 0, 0, 0, 0), "[q#4] 4")
 }
 
-// TestPULL6_ParkedByTheClock has every write to the subscription, and retention
-// of its queue, record what is parked before anything else.
+// The test has every write to the subscription, and retention of its queue, record what is parked
+// before anything else.
 // Rules: PULL-6.4, PULL-6.5, PULL-6.6
-func TestPULL6_ParkedByTheClock(t *testing.T) {
+func TestWritesFirstRecordWhatTheClockHasParked(t *testing.T) {
 	for name, act := range map[string]func(h *house){
 		"rules":     func(h *house) { h.subscribe("s", "w", rules("share=one consume=on_ack lease=10 attempts=9")) },
 		"ack":       func(h *house) { h.publish("q", "2"); h.ack(2, "w") },
@@ -133,10 +133,10 @@ func TestPULL6_ParkedByTheClock(t *testing.T) {
 	}
 }
 
-// TestPULL7_CountsSurviveAChangeOfShare changes all → one → all before anybody
+// TestCountsSurviveAChangeOfShare changes all → one → all before anybody
 // has pulled the counts.
 // Rules: CMD-1.4, PULL-7.3
-func TestPULL7_CountsSurviveAChangeOfShare(t *testing.T) {
+func TestCountsSurviveAChangeOfShare(t *testing.T) {
 	h := newHouse(t)
 	h.limits["q"] = inbox.Retention{MaxAge: 10}
 	h.subscribe("s", "w", rules(""))
@@ -154,10 +154,10 @@ func TestPULL7_CountsSurviveAChangeOfShare(t *testing.T) {
 	h.want(h.pull("s", "w"))
 }
 
-// TestPULL10_StatusLinesWaitForItems places items first, gives mere status lines
+// TestStatusLinesWaitForItems places items first, gives mere status lines
 // what is left, and keeps what does not fit for later.
 // Rules: PULL-10.8, PULL-10.9
-func TestPULL10_StatusLinesWaitForItems(t *testing.T) {
+func TestStatusLinesWaitForItems(t *testing.T) {
 	h := newHouse(t)
 	h.limits["lost"] = inbox.Retention{MaxAge: 1}
 	for i := range 6 {
@@ -182,10 +182,10 @@ func TestPULL10_StatusLinesWaitForItems(t *testing.T) {
 	h.want(h.due("w"))
 }
 
-// TestPULL10_UnusableRulesStopNobody skips a broken and an uncompilable
+// TestUnusableRulesStopNobody skips a broken and an uncompilable
 // subscription and says so.
 // Rules: PULL-10.12
-func TestPULL10_UnusableRulesStopNobody(t *testing.T) {
+func TestUnusableRulesStopNobody(t *testing.T) {
 	h := newHouse(t)
 	h.publish("q", "1")
 	h.subscribe("a", "w", rules(""))
@@ -207,10 +207,10 @@ func TestPULL10_UnusableRulesStopNobody(t *testing.T) {
 	h.want(h.pull("a", "w"), line("a", "w", 1, 0, 0, 0, 0, 0, 0), "[q#1] 1")
 }
 
-// TestPULL14_ScanGoesOnUntilSomethingMatches finds a match after many steps in one pull
+// TestScanGoesOnUntilSomethingMatches finds a match after many steps in one pull
 // if there is time, or else step by step, without output.
 // Rules: PULL-14.1, PULL-14.2, PULL-14.3, PULL-14.4, PULL-14.5
-func TestPULL14_ScanGoesOnUntilSomethingMatches(t *testing.T) {
+func TestScanGoesOnUntilSomethingMatches(t *testing.T) {
 	for _, selects := range []string{"", "share=one", "select=latest limit=2", "select=latest_per_key"} {
 		t.Run(selects, func(t *testing.T) {
 			h := newHouse(t)
@@ -245,10 +245,10 @@ func TestPULL14_ScanGoesOnUntilSomethingMatches(t *testing.T) {
 	}
 }
 
-// TestPULL14_KeyIsLookedUp: an index answers a filter on the key, so one step is
+// TestKeyIsLookedUp: an index answers a filter on the key, so one step is
 // enough.
 // Rules: PULL-14.6
-func TestPULL14_KeyIsLookedUp(t *testing.T) {
+func TestKeyIsLookedUp(t *testing.T) {
 	for _, filter := range []string{`.key == "k4999"`, `.key == "k4999" and .payload > 1`} {
 		h := newHouse(t)
 		h.limits["q"] = inbox.Retention{}
@@ -293,10 +293,9 @@ func (p poisoned) Match(ctx context.Context, doc ports.Document) (bool, error) {
 	return p.Matcher.Match(ctx, doc)
 }
 
-// TestPULL15_OutOfTime ends a scan in front of the item, unless it is the first
-// of a scan.
+// The time limit ends a scan in front of the item, unless it is the first of a scan.
 // Rules: PULL-11.3, PULL-15.7, PULL-15.8
-func TestPULL15_OutOfTime(t *testing.T) {
+func TestScanOutOfTimeStopsBeforeTheItem(t *testing.T) {
 	synctest.Test(t, outOfTime)
 }
 
@@ -323,9 +322,9 @@ func outOfTime(t *testing.T) {
 	h.want(h.pull("s", "w"), s(1, 0, 0, 0, 0, 0, 0), "[q#3] 0")
 }
 
-// TestPULL12_NoExpressionUnderTheLock watches every evaluation.
+// TestNoExpressionRunsUnderTheLock watches every evaluation.
 // Rules: RET-4.1, PULL-12.3
-func TestPULL12_NoExpressionUnderTheLock(t *testing.T) {
+func TestNoExpressionRunsUnderTheLock(t *testing.T) {
 	var h *house
 	h = newHouseWith(t, poison{Expressions: newEngine(), calls: func() {
 		if h.store.locked.Load() {
@@ -346,9 +345,9 @@ func TestPULL12_NoExpressionUnderTheLock(t *testing.T) {
 	h.due("w")
 }
 
-// TestPULL5_OneAndOnReadIsExactlyOnce lets pullers race.
+// TestShareOneOnReadDeliversOnceToRacingPullers lets pullers race.
 // Rules: PULL-5.6
-func TestPULL5_OneAndOnReadIsExactlyOnce(t *testing.T) {
+func TestShareOneOnReadDeliversOnceToRacingPullers(t *testing.T) {
 	h := newHouse(t)
 	h.limits["q"] = inbox.Retention{}
 	h.fill("q", 400)

@@ -18,10 +18,10 @@ func (h *house) purge(p app.Purge) app.Purged {
 	return done
 }
 
-// TestCARE6_Steps: a long queue goes in steps, and what is published between two of
-// them stays.
+// TestPurgeWorksInStepsAndKeepsNewItems: a long queue goes in steps, and what is published between
+// two of them stays.
 // Rules: CARE-6.1, CARE-6.3, CARE-6.4
-func TestCARE6_Steps(t *testing.T) {
+func TestPurgeWorksInStepsAndKeepsNewItems(t *testing.T) {
 	h := newHouse(t)
 	h.fill("q", 2500)
 	h.publish("other", "1")
@@ -56,10 +56,10 @@ func TestCARE6_Steps(t *testing.T) {
 	}
 }
 
-// TestCARE6_Before: only what was created before a time goes, also where ids and
+// TestPurgeBeforeRemovesOnlyOlderItems: only what was created before a time goes, also where ids and
 // times disagree, and what waits for its time stays.
 // Rules: CARE-6.2, CARE-6.3
-func TestCARE6_Before(t *testing.T) {
+func TestPurgeBeforeRemovesOnlyOlderItems(t *testing.T) {
 	h := newHouse(t)
 	for _, now := range []int64{1000, 3000, 1500, 2000, 1999} {
 		h.at(now)
@@ -82,10 +82,10 @@ func TestCARE6_Before(t *testing.T) {
 	}
 }
 
-// TestCARE6_DedupeOfWhatWaits: after a scheduled message was purged, its dedupe id can
+// TestPurgeFreesDedupeIDsOfScheduledMessages: after a scheduled message was purged, its dedupe id can
 // be used again.
 // Rules: CARE-6.1
-func TestCARE6_DedupeOfWhatWaits(t *testing.T) {
+func TestPurgeFreesDedupeIDsOfScheduledMessages(t *testing.T) {
 	h := newHouse(t)
 	m := app.Message{Queue: "q", Payload: []byte("1"), Dedupe: "d", Release: inbox.When{In: 10}}
 	_, err := h.Publish(context.Background(), m)
@@ -100,10 +100,10 @@ func TestCARE6_DedupeOfWhatWaits(t *testing.T) {
 	}
 }
 
-// TestCARE6_Claims: leases, acks and marks go with the items, what was parked by the
-// clock still counts as parked, and nothing as dropped.
+// TestPurgeRemovesClaimsAndCountsNothingAsDropped: leases, acks and marks go with the items, what
+// was parked by the clock still counts as parked, and nothing as dropped.
 // Rules: CARE-6.3
-func TestCARE6_Claims(t *testing.T) {
+func TestPurgeRemovesClaimsAndCountsNothingAsDropped(t *testing.T) {
 	h := newHouse(t)
 	for range 3 {
 		h.publish("q", "1")
@@ -121,9 +121,9 @@ func TestCARE6_Claims(t *testing.T) {
 	h.want(h.pull("s", "w"), s(0, 0, 0, 2, 0, 0, 0))
 }
 
-// TestCARE6_Errors: the text of a filter's error may quote an item, and goes with it.
+// TestPurgeDeletesFilterErrors: the text of a filter's error may quote an item, and goes with it.
 // Rules: CARE-6.5
-func TestCARE6_Errors(t *testing.T) {
+func TestPurgeDeletesFilterErrors(t *testing.T) {
 	h := newHouse(t)
 	h.publish("q", `"the secret"`)
 	r := rules("")
@@ -143,9 +143,10 @@ func TestCARE6_Errors(t *testing.T) {
 	}
 }
 
-// TestCARE6_Plan: the plan says what the purge then does, and changes nothing.
+// TestPurgePlanPredictsThePurgeAndChangesNothing: the plan says what the purge then does, and
+// changes nothing.
 // Rules: CARE-6.6
-func TestCARE6_Plan(t *testing.T) {
+func TestPurgePlanPredictsThePurgeAndChangesNothing(t *testing.T) {
 	h := newHouse(t)
 	h.fill("q", 1200)
 	h.subscribe("all", "w", rules("limit=7"))
@@ -170,10 +171,10 @@ func TestCARE6_Plan(t *testing.T) {
 	}
 }
 
-// TestCARE6_PlanOfLeases: only items with a live lease count as leased. Returned items
-// and those to be retried count as unread, and parked items do not count.
+// TestPurgePlanCountsOnlyLiveLeasesAsLeased: only items with a live lease count as leased. Returned
+// items and those to be retried count as unread, and parked items do not count.
 // Rules: CARE-6.6
-func TestCARE6_PlanOfLeases(t *testing.T) {
+func TestPurgePlanCountsOnlyLiveLeasesAsLeased(t *testing.T) {
 	h := newHouse(t)
 	h.fill("q", 4)
 	h.subscribe("one", "w", rules("share=one consume=on_ack lease=10 attempts=2 limit=3"))
@@ -202,8 +203,9 @@ func TestCARE6_PlanOfLeases(t *testing.T) {
 	want(2, 0)
 }
 
-// TestCARE6_Stopped: a purge that runs out of time says what it has removed.
-func TestCARE6_Stopped(t *testing.T) {
+// TestStoppedPurgeReportsWhatItRemoved: a purge that runs out of time says what it has removed.
+// Rules: CARE-6.4
+func TestStoppedPurgeReportsWhatItRemoved(t *testing.T) {
 	h := newHouse(t)
 	h.fill("q", 1500)
 	cause := errors.New("enough")
@@ -215,7 +217,7 @@ func TestCARE6_Stopped(t *testing.T) {
 }
 
 // Rules: CARE-5.1
-func TestCARE5_Delete(t *testing.T) {
+func TestDeleteRemovesOnlyItsSubscription(t *testing.T) {
 	h := newHouse(t)
 	for range 3 {
 		h.publish("q", "1")
@@ -246,9 +248,9 @@ func TestCARE5_Delete(t *testing.T) {
 	h.want(h.pull("s", "w"), s(3, 0, 0, 0, 0, 0, 0), "[q#1] 1", "[q#2] 1", "[q#3] 1")
 }
 
-// TestCARE2_NoFile: a store without a file refuses what is done to files.
+// TestStoreWithoutAFileRefusesFileMaintenance: a store without a file refuses what is done to files.
 // Rules: CARE-2.4
-func TestCARE2_NoFile(t *testing.T) {
+func TestStoreWithoutAFileRefusesFileMaintenance(t *testing.T) {
 	h := newHouse(t)
 	_, err := h.Backup(context.Background(), "x", false)
 	h.code(err, domain.Unsupported)

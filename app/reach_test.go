@@ -10,9 +10,10 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// TestPULL1_ClaimsFarAhead passes over items that were acked long before the
-// scan comes to them, more than are looked up at once.
-func TestPULL1_ClaimsFarAhead(t *testing.T) {
+// A pull passes over items that were acked long before the scan comes to them, more than are looked
+// up at once.
+// Rules: PULL-1.7
+func TestPullSkipsItemsAckedFarAhead(t *testing.T) {
 	h := newHouse(t)
 	h.limits["q"] = inbox.Retention{}
 	h.fill("q", 2210)
@@ -31,9 +32,10 @@ func TestPULL1_ClaimsFarAhead(t *testing.T) {
 	h.want(h.pull("one", "w"), line("one", "w", 2, 1, 0, 0, 0, 0, 0), "[q#2201] k2201 2201", "[q#2202] k2202 2202")
 }
 
-// TestPULL12_NewMatchesBehindAKnownStretch repeats under the lock what was found
-// before, without reading again what the filter did not match.
-func TestPULL12_NewMatchesBehindAKnownStretch(t *testing.T) {
+// A pull repeats under the lock what was found before, without reading again what the filter did
+// not match.
+// Rules: PULL-12.4
+func TestPullFindsNewMatchesBehindAScannedRange(t *testing.T) {
 	synctest.Test(t, matchesBehindAKnownStretch) // a busy machine must not use up the time for filters
 }
 
@@ -51,9 +53,9 @@ func matchesBehindAKnownStretch(t *testing.T) {
 	}
 }
 
-// TestCMD4_UnackedFarBack lists the newest unacked items wherever they lie
-// between acked ones.
-func TestCMD4_UnackedFarBack(t *testing.T) {
+// A list lists the newest unacked items wherever they lie between acked ones.
+// Rules: CMD-0.13
+func TestListFindsUnackedItemsFarBack(t *testing.T) {
 	h := newHouse(t)
 	h.limits["q"] = inbox.Retention{}
 	h.fill("q", 700)

@@ -16,10 +16,9 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// TestRET1_CountWaitsForReaders holds back for positions and open leases of
-// bound subscriptions only.
+// The count limit holds back for positions and open leases of bound subscriptions only.
 // Rules: RET-1.3, RET-1.4, RET-3.1
-func TestRET1_CountWaitsForReaders(t *testing.T) {
+func TestCountLimitWaitsForReaders(t *testing.T) {
 	h := newHouse(t)
 	h.limits["q"] = inbox.Retention{MaxItems: 1}
 	h.subscribe("s", "w", rules("limit=1"))
@@ -52,10 +51,10 @@ func TestRET1_CountWaitsForReaders(t *testing.T) {
 	}
 }
 
-// TestRET2_AgeCountsLosses counts for each binding what it had not passed, if
-// its filter matches and it has not acked it.
+// The age limit counts for each binding what it had not passed, if its filter matches and it has
+// not acked it.
 // Rules: RET-2.1, RET-2.4, RET-2.6
-func TestRET2_AgeCountsLosses(t *testing.T) {
+func TestAgeLimitCountsUnreadItemsAsDropped(t *testing.T) {
 	h := newHouse(t)
 	h.limits["q"] = inbox.Retention{MaxAge: 100}
 	even := rules("consume=on_ack limit=1")
@@ -86,10 +85,10 @@ func TestRET2_AgeCountsLosses(t *testing.T) {
 	}
 }
 
-// TestRET2_OnlyWhatIsTooOldGoes publishes with a clock that runs ahead for a
+// TestAgeLimitRemovesOnlyWhatIsTooOld publishes with a clock that runs ahead for a
 // while, so that ids and ages disagree.
 // Rules: RET-2.3, RET-2.7, STO-7.3
-func TestRET2_OnlyWhatIsTooOldGoes(t *testing.T) {
+func TestAgeLimitRemovesOnlyWhatIsTooOld(t *testing.T) {
 	h := newHouse(t)
 	h.limits["q"] = inbox.Retention{MaxAge: 100}
 	h.subscribe("s", "w", rules(""))
@@ -108,10 +107,10 @@ func TestRET2_OnlyWhatIsTooOldGoes(t *testing.T) {
 	h.want(h.pull("s", "w"), s(2, 0, 0, 0, 0, 1, 0), "[q#1] 1", "[q#3] 3")
 }
 
-// TestRET3_UnboundShareOneCounts: a subscription without subscribers counts its losses,
+// TestShareOneWithoutSubscribersCountsItsLosses: a subscription without subscribers counts its losses,
 // and the next subscriber sees them.
 // Rules: RET-3.2
-func TestRET3_UnboundShareOneCounts(t *testing.T) {
+func TestShareOneWithoutSubscribersCountsItsLosses(t *testing.T) {
 	h := newHouse(t)
 	h.limits["q"] = inbox.Retention{MaxItems: 1}
 	r := rules("share=one consume=on_ack limit=1")
@@ -127,10 +126,10 @@ func TestRET3_UnboundShareOneCounts(t *testing.T) {
 	h.want(h.pull("s", "w"), s(1, 0, 0, 0, 0, 2, 600), "[q#4] 4") // 1 under its lease, and 3; 2 does not match
 }
 
-// TestRET4_AtMostAThousandAtOnce lowers a limit: each publish takes its share of
+// TestOnePublishRemovesAtMostAThousandItems lowers a limit: each publish takes its share of
 // what is too much, the oldest first, until nothing is.
 // Rules: RET-4.6
-func TestRET4_AtMostAThousandAtOnce(t *testing.T) {
+func TestOnePublishRemovesAtMostAThousandItems(t *testing.T) {
 	h := newHouse(t)
 	h.limits["q"] = inbox.Retention{}
 	h.fill("q", 2500)
@@ -144,10 +143,10 @@ func TestRET4_AtMostAThousandAtOnce(t *testing.T) {
 	}
 }
 
-// TestRET4_SlowFiltersCountAsDropped has a filter that does not finish: the
+// TestSlowFiltersCountAsDropped has a filter that does not finish: the
 // publish goes on, and what was not evaluated counts.
 // Rules: RET-4.2, RET-4.4, PULL-15.9
-func TestRET4_SlowFiltersCountAsDropped(t *testing.T) {
+func TestSlowFiltersCountAsDropped(t *testing.T) {
 	synctest.Test(t, slowFilters)
 }
 
@@ -159,7 +158,7 @@ func slowFilters(t *testing.T) {
 
 // Between two filters, the machine does something else for a while.
 // Rules: RET-4.2
-func TestRET4_WaitingForAProcessorIsNoWork(t *testing.T) {
+func TestWaitingForAProcessorUsesNoFilterTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		if got := droppedAfter(t, poison{calls: func() { <-time.After(30 * time.Millisecond) }}); got != 0 {
 			t.Errorf("dropped=%d", got)
@@ -169,7 +168,7 @@ func TestRET4_WaitingForAProcessorIsNoWork(t *testing.T) {
 
 // Filters that work end long before those that only wait.
 // Rules: RET-4.2
-func TestRET4_WorkHasALimit(t *testing.T) {
+func TestRetentionFiltersHaveAProcessorTimeLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		begun, block := time.Now(), make([]byte, 8<<20)
 		work := func() {
@@ -201,7 +200,7 @@ func droppedAfter(t *testing.T, p poison) int64 {
 }
 
 // Rules: RET-4.5
-func TestRET4_AFailingFilterIsNoMatch(t *testing.T) {
+func TestFailingFilterIsNoMatchInRetention(t *testing.T) {
 	h := newHouse(t)
 	h.limits["q"] = inbox.Retention{MaxAge: 100}
 	r := rules("")
@@ -216,10 +215,10 @@ func TestRET4_AFailingFilterIsNoMatch(t *testing.T) {
 	}
 }
 
-// TestPUB3_Dedupe repeats a publish before and after the day, with the item
+// TestDedupeIDHoldsForADay repeats a publish before and after the day, with the item
 // removed, and under a clock that was far ahead.
 // Rules: PUB-3.1, PUB-3.2, PUB-3.4
-func TestPUB3_Dedupe(t *testing.T) {
+func TestDedupeIDHoldsForADay(t *testing.T) {
 	h := newHouse(t)
 	h.limits["q"] = inbox.Retention{MaxItems: 1}
 	send := func(queue, id string) app.Published {
@@ -251,9 +250,8 @@ func TestPUB3_Dedupe(t *testing.T) {
 	}
 }
 
-// TestPUB3_KeySelector takes keys from payloads.
 // Rules: PUB-3.11, PUB-3.12
-func TestPUB3_KeySelector(t *testing.T) {
+func TestKeySelectorTakesKeysFromPayloads(t *testing.T) {
 	h := newHouse(t)
 	k := "given"
 	for _, c := range []struct {
@@ -284,9 +282,9 @@ func TestPUB3_KeySelector(t *testing.T) {
 	}
 }
 
-// TestPUB1_RefusedPayloadsStoreNothing also uses up no id.
+// TestRefusedPayloadsStoreNothing also uses up no id.
 // Rules: PUB-1.5, PUB-1.6
-func TestPUB1_RefusedPayloadsStoreNothing(t *testing.T) {
+func TestRefusedPayloadsStoreNothing(t *testing.T) {
 	h := newHouse(t)
 	for _, text := range []string{
 		"", "  ", `{"a":1`, "x", `1 2`, `"\ud800"`, "\"\xff\"", strings.Repeat("[", 1001) + strings.Repeat("]", 1001),
@@ -300,9 +298,9 @@ func TestPUB1_RefusedPayloadsStoreNothing(t *testing.T) {
 	}
 }
 
-// TestACK1_Outcomes has the cells that need more than one subscriber.
+// The test has the cells that need more than one subscriber.
 // Rules: ACK-1.9
-func TestACK1_Outcomes(t *testing.T) {
+func TestAckTellsOfUnpulledClaimedAndParkedItems(t *testing.T) {
 	h := newHouse(t)
 	h.subscribe("s", "w", rules("share=one consume=on_ack lease=10 attempts=1"))
 	h.subscribe("s", "v", nil)
@@ -331,10 +329,10 @@ func TestACK1_Outcomes(t *testing.T) {
 	}
 }
 
-// TestSTO7_SteppedClocks moves the clock back by years between grant and
+// TestClockSteppingBackEndsLeasesAndIntervals moves the clock back by years between grant and
 // return.
 // Rules: STO-7.1, STO-7.2
-func TestSTO7_SteppedClocks(t *testing.T) {
+func TestClockSteppingBackEndsLeasesAndIntervals(t *testing.T) {
 	h := newHouse(t)
 	const year = 365 * 86400
 	h.subscribe("s", "w", rules("share=one consume=on_ack lease=100 every=50"))
@@ -349,9 +347,9 @@ func TestSTO7_SteppedClocks(t *testing.T) {
 	h.want(h.due("w"), s(1, 0, 0, 0, 0, 0, 100), "[q#2] 2")
 }
 
-// TestSUB_Changes covers what a change of rules does to positions.
+// TestChangeOfRulesSetsPositionsByShareAndQueue covers what a change of rules does to positions.
 // Rules: CMD-5.6, SUB-2.1, SUB-3.1, SUB-4.3, SUB-5.1
-func TestSUB_Changes(t *testing.T) {
+func TestChangeOfRulesSetsPositionsByShareAndQueue(t *testing.T) {
 	h := newHouse(t)
 	h.fill("q", 5)
 	h.subscribe("s", "w", rules("limit=2"))
@@ -386,9 +384,9 @@ func TestSUB_Changes(t *testing.T) {
 	}
 }
 
-// TestCMD3_BadExpressionsStoreNothing leaves the old rules in place.
+// TestBadExpressionsStoreNothing leaves the old rules in place.
 // Rules: CMD-3.1
-func TestCMD3_BadExpressionsStoreNothing(t *testing.T) {
+func TestBadExpressionsStoreNothing(t *testing.T) {
 	h := newHouse(t)
 	h.subscribe("s", "w", rules("limit=5"))
 	bad := rules("limit=6")

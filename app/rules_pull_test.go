@@ -16,7 +16,7 @@ import (
 )
 
 // Rules: OBJ-3.3
-func TestOBJ3_OneNumberForAllDeliveriesOfAPull(t *testing.T) {
+func TestDeliveriesOfOnePullShareANumber(t *testing.T) {
 	h := newHouse(t)
 	numbers := func() (list [3]int64) {
 		h.must(h.store.View(context.Background(), func(r storage.Reader) error {
@@ -51,7 +51,7 @@ func TestOBJ3_OneNumberForAllDeliveriesOfAPull(t *testing.T) {
 
 // More than one step, and more than any output holds.
 // Rules: PULL-5.2
-func TestPULL5_UnackedHasNoCeiling(t *testing.T) {
+func TestUnackedHasNoCeiling(t *testing.T) {
 	h := newHouse(t)
 	h.limits["q"] = inbox.Retention{}
 	h.fill("q", 2345)
@@ -66,7 +66,7 @@ func TestPULL5_UnackedHasNoCeiling(t *testing.T) {
 
 // Counts of both kinds, and outputs that fail in every place.
 // Rules: PULL-7.2
-func TestPULL7_CountsStayWhenTheOutputFails(t *testing.T) {
+func TestCountsStayWhenTheOutputFails(t *testing.T) {
 	for changes, want := range map[string]string{
 		"":          s(0, 0, 0, 0, 0, 1, 0),
 		"share=one": s(0, 0, 0, 0, 0, 1, 0),
@@ -104,7 +104,7 @@ func TestPULL7_CountsStayWhenTheOutputFails(t *testing.T) {
 // The second of two subscriptions cannot be printed, and the first
 // was.
 // Rules: PULL-10.3
-func TestPULL10_DueIsAllOrNothing(t *testing.T) {
+func TestDuePullIsAllOrNothing(t *testing.T) {
 	h := newHouse(t)
 	h.subscribe("a", "w", rules("every=60"))
 	h.subscribe("b", "w", rules("share=one consume=on_ack every=60"))
@@ -131,7 +131,7 @@ func TestPULL10_DueIsAllOrNothing(t *testing.T) {
 // Between snapshot and lock, a pull by name delivers, and its interval
 // begins.
 // Rules: PULL-10.11
-func TestPULL10_DueIsDecidedUnderTheLock(t *testing.T) {
+func TestWhatIsDueIsDecidedUnderTheLock(t *testing.T) {
 	h := newHouse(t)
 	h.subscribe("s", "w", rules("limit=1 every=60"))
 	h.publish("q", "1")
@@ -144,7 +144,7 @@ func TestPULL10_DueIsDecidedUnderTheLock(t *testing.T) {
 
 // An item is published between snapshot and lock.
 // Rules: PULL-12.4
-func TestPULL12_AnItemThatWasNotEvaluatedEndsTheBatch(t *testing.T) {
+func TestAnItemThatWasNotEvaluatedEndsTheBatch(t *testing.T) {
 	for changes, more := range map[string]int{"": 1, "share=one": 1, "select=latest limit=5": 0, "select=latest_per_key": 1} {
 		t.Run(changes, func(t *testing.T) {
 			h := newHouse(t)
@@ -172,7 +172,7 @@ func (w *slow) SetWriteDeadline(until time.Time) error { w.until = until; return
 func (w *slow) Write([]byte) (int, error)              { return 0, os.ErrDeadlineExceeded }
 
 // Rules: PULL-11.4, PULL-12.5
-func TestPULL12_WritingIsBounded(t *testing.T) {
+func TestWritingUnderTheLockIsBounded(t *testing.T) {
 	const bound = 500 * time.Millisecond
 	h := newHouse(t)
 	h.subscribe("s", "w", rules(""))
@@ -216,7 +216,7 @@ func (unmoved) Key() (string, bool)                                 { return "",
 // The clock moves by 30 ms at each look. Of five steps, 100 ms are
 // enough for three, and half of 120 ms for the first.
 // Rules: PULL-14.2
-func TestPULL14_HalfOfTheTimeThatIsLeft(t *testing.T) {
+func TestScanUsesAtMostHalfOfTheTimeLeft(t *testing.T) {
 	for left, cursor := range map[time.Duration]int64{time.Hour: 3000, 120 * time.Millisecond: 1000} {
 		h := newHouseWith(t, unmoved{newEngine()})
 		h.limits["q"] = inbox.Retention{}
@@ -237,7 +237,7 @@ func TestPULL14_HalfOfTheTimeThatIsLeft(t *testing.T) {
 
 // A filter that never ends by itself, and no deadline.
 // Rules: PULL-14.3, PULL-15.9
-func TestPULL14_TheFirstStepEndsAfterTwoSeconds(t *testing.T) {
+func TestFirstScanStepEndsAfterTwoSeconds(t *testing.T) {
 	t.Parallel()
 	h := newHouseWith(t, poison{Expressions: newEngine(), item: 2})
 	r := rules("")
@@ -255,7 +255,7 @@ func TestPULL14_TheFirstStepEndsAfterTwoSeconds(t *testing.T) {
 
 // In filters and in templates.
 // Rules: PULL-15.6
-func TestPULL15_OverTheBoundsIsAnError(t *testing.T) {
+func TestExpressionOverItsBoundsIsAnError(t *testing.T) {
 	h := newHouse(t)
 	const huge = `if .payload == 1 then "x" * 1000000000 else true end`
 	r := rules("")

@@ -60,7 +60,7 @@ func (c late) Now() time.Time { return c.clock.Now().Add(time.Second - time.Nano
 // An item, its ack, a lease and a due time, each in the last moment of
 // a second.
 // Rules: OBJ-0.1
-func TestOBJ0_TimesAreCutToSeconds(t *testing.T) {
+func TestTimesAreCutToSeconds(t *testing.T) {
 	h := newHouse(t)
 	var err error
 	h.Inbox, err = app.New(app.Options{Store: h.store, Clock: late{h.clock}, Expressions: newEngine(), Payloads: payload.New()})
@@ -83,7 +83,7 @@ func TestOBJ0_TimesAreCutToSeconds(t *testing.T) {
 
 // The clock moves on while a change waits for the lock.
 // Rules: OBJ-0.2
-func TestOBJ0_TheClockIsReadUnderTheLock(t *testing.T) {
+func TestTheClockIsReadUnderTheLock(t *testing.T) {
 	h := newHouse(t)
 	store := h.hook()
 	h.subscribe("s", "w", rules("share=one consume=on_ack lease=60 every=30"))
@@ -117,7 +117,7 @@ func (stuck) Remove(string, []int64) error { return errors.New("stuck") }
 
 // Retention that fails takes the new item with it.
 // Rules: CMD-0.3
-func TestCMD0_InsertAndRetentionAreOneTransaction(t *testing.T) {
+func TestInsertAndRetentionAreOneTransaction(t *testing.T) {
 	h := newHouse(t)
 	store := h.hook()
 	h.limits["q"] = inbox.Retention{MaxItems: 1}
@@ -155,7 +155,7 @@ func (c choosy) Filter(text string) (ports.Matcher, error) {
 // CMD-0.16, STO-5.9: rules that do not compile any more, and rules that cannot
 // be read.
 // Rules: CMD-0.16
-func TestCMD0_CheckNamesRulesThatCannotBeUsed(t *testing.T) {
+func TestCheckNamesRulesThatCannotBeUsed(t *testing.T) {
 	var refused string
 	h := newHouseWith(t, choosy{newEngine(), &refused})
 	for _, name := range []string{"fine", "old", "torn"} {
@@ -182,7 +182,7 @@ func TestCMD0_CheckNamesRulesThatCannotBeUsed(t *testing.T) {
 
 // Not even the parking that it shows.
 // Rules: CMD-1.7
-func TestCMD1_StatusWritesNothing(t *testing.T) {
+func TestStatusWritesNothing(t *testing.T) {
 	h := newHouse(t)
 	h.subscribe("s", "w", rules("share=one consume=on_ack lease=10 attempts=1"))
 	h.publish("q", "1")
@@ -199,7 +199,7 @@ func TestCMD1_StatusWritesNothing(t *testing.T) {
 }
 
 // Rules: CFG-2.6
-func TestCFG2_AnUnlistedQueueKeepsTenThousand(t *testing.T) {
+func TestUnlistedQueueKeepsTenThousandItems(t *testing.T) {
 	h := newHouse(t)
 	var err error
 	h.Inbox, err = app.New(app.Options{Store: h.store, Clock: h.clock, Expressions: newEngine(), Payloads: payload.New()})
@@ -217,7 +217,7 @@ func TestCFG2_AnUnlistedQueueKeepsTenThousand(t *testing.T) {
 
 // To the byte.
 // Rules: PUB-1.7
-func TestPUB1_APayloadHasItsLargestSize(t *testing.T) {
+func TestPayloadLimitIsExact(t *testing.T) {
 	h := newHouse(t)
 	text := func(size int) []byte { return []byte(`"` + strings.Repeat("x", size-2) + `"`) }
 	const most = 16 << 20
@@ -235,7 +235,7 @@ func TestPUB1_APayloadHasItsLargestSize(t *testing.T) {
 
 // PUB-3.10, RET-4.6: a batch removes as much as one publish.
 // Rules: PUB-3.10
-func TestPUB3_ABatchIsOnePublish(t *testing.T) {
+func TestBatchCountsAsOnePublishForRetention(t *testing.T) {
 	h := newHouse(t)
 	h.limits["q"] = inbox.Retention{}
 	h.fill("q", 1500)
@@ -249,7 +249,7 @@ func TestPUB3_ABatchIsOnePublish(t *testing.T) {
 // A subscriber reads what was about to be removed while its filter is
 // asked.
 // Rules: RET-4.3
-func TestRET4_ThePlanIsCheckedUnderTheLock(t *testing.T) {
+func TestRetentionPlanIsCheckedUnderTheLock(t *testing.T) {
 	var h *house
 	var meanwhile func()
 	h = newHouseWith(t, poison{Expressions: newEngine(), calls: func() { once(&meanwhile) }})
@@ -307,7 +307,7 @@ func (t tally) Claimed(subscription string, after, through int64) ([]int64, erro
 
 // A publish that removes the two oldest items, with readers of both kinds.
 // Rules: RET-4.7
-func TestRET4_APublishReadsNoMoreOfALongQueue(t *testing.T) {
+func TestAPublishReadsNoMoreOfALongQueue(t *testing.T) {
 	read := map[int]int{}
 	for _, length := range []int{1000, 9000} {
 		h := newHouse(t)
@@ -334,7 +334,7 @@ func TestRET4_APublishReadsNoMoreOfALongQueue(t *testing.T) {
 // The clock goes back after each change, so that only the stored record shows that the
 // lease had ended.
 // Rules: PULL-6.4
-func TestPULL6_EveryChangeRecordsWhatIsParked(t *testing.T) {
+func TestEveryChangeRecordsWhatIsParked(t *testing.T) {
 	for name, act := range map[string]func(h *house){
 		"ack":         func(h *house) { h.ack(2, "v") },
 		"pull":        func(h *house) { h.pull("s", "v") },

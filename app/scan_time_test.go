@@ -8,7 +8,7 @@ import (
 )
 
 // Rules: PULL-15.8
-func TestPULL15_AStalledStoreFailsNoItem(t *testing.T) {
+func TestAStalledStoreFailsNoItem(t *testing.T) {
 	for _, changes := range []string{"", "share=one", "select=latest limit=2"} {
 		for _, filter := range []string{"", ".payload[0] == 1", ".payload | any(. > 0)"} {
 			inBubble(t, func(h *house, store *slowStore) {
@@ -25,7 +25,7 @@ func TestPULL15_AStalledStoreFailsNoItem(t *testing.T) {
 }
 
 // Rules: PULL-15.8
-func TestPULL15_ASuspendedProcessFailsNoItem(t *testing.T) {
+func TestASuspendedProcessFailsNoItem(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		h := newHouseWith(t, poison{Expressions: newEngine(), calls: sync.OnceFunc(func() { elapse(3 * time.Second) })})
 		r := rules("")

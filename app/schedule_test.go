@@ -41,10 +41,10 @@ func (h *house) waiting() (numbers []int64) {
 	return numbers
 }
 
-// TestTIME1_ReleasedByPublish: what is due comes before what is published, in the
+// TestPublishReleasesDueMessagesFirst: what is due comes before what is published, in the
 // order of its times, and no position has passed it.
 // Rules: TIME-1.1, TIME-1.3, TIME-4.1
-func TestTIME1_ReleasedByPublish(t *testing.T) {
+func TestPublishReleasesDueMessagesFirst(t *testing.T) {
 	h := newHouse(t)
 	h.subscribe("s", "w", rules(""))
 	h.delay(`"late"`, 20)
@@ -66,10 +66,10 @@ func TestTIME1_ReleasedByPublish(t *testing.T) {
 	}
 }
 
-// TestTIME1_ReleasedByPull releases for the queues of the bindings that the pull is
-// about, in a transaction before its own, and once.
+// A pull releases for the queues of the bindings that the pull is about, in a transaction before
+// its own, and once.
 // Rules: TIME-1.3, TIME-2.1, TIME-4.2
-func TestTIME1_ReleasedByPull(t *testing.T) {
+func TestPullReleasesDueMessagesOfItsQueues(t *testing.T) {
 	h := newHouse(t)
 	h.subscribe("s", "w", rules(""))
 	h.subscribe("other", "w", rules("queue=o"))
@@ -94,9 +94,9 @@ func TestTIME1_ReleasedByPull(t *testing.T) {
 	h.want(h.pull("s", "w"))
 }
 
-// TestTIME2_AgeFromRelease: an age limit counts from the release.
+// TestAgeCountsFromTheRelease: an age limit counts from the release.
 // Rules: TIME-2.1
-func TestTIME2_AgeFromRelease(t *testing.T) {
+func TestAgeCountsFromTheRelease(t *testing.T) {
 	h := newHouse(t)
 	h.limits["q"] = inbox.Retention{MaxAge: 100}
 	h.subscribe("s", "w", rules(""))
@@ -108,10 +108,10 @@ func TestTIME2_AgeFromRelease(t *testing.T) {
 	h.want(h.pull("s", "w"), s(3, 0, 0, 0, 0, 0, 0), "[q#1] 1", "[q#2] 2", "[q#3] 3")
 }
 
-// TestTIME3_ClockStepsBack: a delay that was counted under a clock that ran ahead is
-// over, and a time that was named is waited for.
+// TestClockSteppingBackEndsDelaysButNotNamedTimes: a delay that was counted under a clock that ran
+// ahead is over, and a time that was named is waited for.
 // Rules: TIME-3.2
-func TestTIME3_ClockStepsBack(t *testing.T) {
+func TestClockSteppingBackEndsDelaysButNotNamedTimes(t *testing.T) {
 	h := newHouse(t)
 	h.subscribe("s", "w", rules(""))
 	h.at(1_000_000)
@@ -126,10 +126,10 @@ func TestTIME3_ClockStepsBack(t *testing.T) {
 	h.want(h.pull("s", "w"), s(1, 0, 0, 0, 0, 0, 0), `[q#2] "time"`)
 }
 
-// TestTIME4_ReleaseIsBounded: one publish or pull releases 500, or 16 MiB in a publish
+// TestReleaseIsBounded: one publish or pull releases 500, or 16 MiB in a publish
 // and 1 MiB in a pull, with the retention that so many items bring.
 // Rules: TIME-4.2, TIME-4.3
-func TestTIME4_ReleaseIsBounded(t *testing.T) {
+func TestReleaseIsBounded(t *testing.T) {
 	h := newHouse(t)
 	h.limits["q"] = inbox.Retention{MaxItems: 10}
 	for n := range inbox.MaxRelease + 20 {
@@ -183,10 +183,10 @@ func (s *tardy) Update(ctx context.Context, fn func(storage.Writer) error) error
 	return context.Cause(ctx)
 }
 
-// TestTIME4_ALongReleaseStopsNobody: what cannot be released in time keeps a pull from
+// TestALongReleaseStopsNobody: what cannot be released in time keeps a pull from
 // nothing else.
 // Rules: TIME-4.2
-func TestTIME4_ALongReleaseStopsNobody(t *testing.T) {
+func TestALongReleaseStopsNobody(t *testing.T) {
 	h := newHouse(t)
 	h.delay("1", 10)
 	h.publish("other", "2")
@@ -206,9 +206,10 @@ func TestTIME4_ALongReleaseStopsNobody(t *testing.T) {
 	h.want(h.pull("s", "w"), s(1, 0, 0, 0, 0, 0, 0), "[q#2] 1")
 }
 
-// TestTIME5_Dedupe: a repeated publish finds what waits, and later the item.
+// TestDedupeFindsAScheduledMessageAndThenItsItem: a repeated publish finds what waits, and later
+// the item.
 // Rules: TIME-5.1, TIME-9.2
-func TestTIME5_Dedupe(t *testing.T) {
+func TestDedupeFindsAScheduledMessageAndThenItsItem(t *testing.T) {
 	h := newHouse(t)
 	ctx := context.Background()
 	m := app.Message{Queue: "q", Payload: []byte("1"), Dedupe: "d", Release: inbox.When{In: 10}}
@@ -234,9 +235,9 @@ func TestTIME5_Dedupe(t *testing.T) {
 	try(app.Published{Scheduled: 3}) // a day after the publish, not after the release
 }
 
-// TestTIME9_Unschedule takes back what waits, and says so of what does not.
+// Unschedule takes back what waits, and says so of what does not.
 // Rules: TIME-9.2
-func TestTIME9_Unschedule(t *testing.T) {
+func TestUnscheduleRemovesAWaitingMessage(t *testing.T) {
 	h := newHouse(t)
 	ctx := context.Background()
 	h.code(h.Unschedule(ctx, 1), domain.NotFound)
@@ -251,9 +252,8 @@ func TestTIME9_Unschedule(t *testing.T) {
 	}
 }
 
-// TestTIME9_ScheduledJSON spells what waits.
 // Rules: TIME-6.2, TIME-9.1
-func TestTIME9_ScheduledJSON(t *testing.T) {
+func TestScheduledMessageIsPrintedAsJSON(t *testing.T) {
 	h := newHouse(t)
 	key := "k"
 	_, err := h.Publish(context.Background(), app.Message{

@@ -30,7 +30,7 @@ func (h *house) keyed(key, text string, expires int64) int64 {
 
 // Each pull sees what is unread then: a newer item of a key may have come, or be over.
 // Rules: SEL-1.1, SEL-1.2, SEL-1.3, SEL-1.4
-func TestSEL1_NewestOfEachKey(t *testing.T) {
+func TestLatestPerKeyDeliversTheNewestOfEachKey(t *testing.T) {
 	h := newHouse(t)
 	r := rules("select=latest_per_key limit=2")
 	r.Filter = ".payload > 0"
@@ -54,7 +54,7 @@ func TestSEL1_NewestOfEachKey(t *testing.T) {
 // A match below thousands of newer items with its key, none of which matches, takes
 // several pulls. Each of them continues where the last one ended.
 // Rules: SEL-1.6
-func TestSEL1_LongQueueOverSeveralPulls(t *testing.T) {
+func TestLatestPerKeyScansALongQueueOverSeveralPulls(t *testing.T) {
 	for _, then := range []string{"nothing", "newer match", "removed"} {
 		t.Run(then, func(t *testing.T) {
 			h := newHouse(t)
@@ -105,7 +105,7 @@ func TestSEL1_LongQueueOverSeveralPulls(t *testing.T) {
 
 // A subscriber who gets the newest item of a key misses none of the older ones.
 // Rules: SEL-1.7
-func TestSEL1_ReplacedItemsAreNoLoss(t *testing.T) {
+func TestReplacedItemsAreNoLoss(t *testing.T) {
 	const tries = 50 // a publish has 20 ms for this, and a busy machine may take them away
 	for try := 1; ; try++ {
 		h := newHouse(t)
@@ -127,7 +127,7 @@ func TestSEL1_ReplacedItemsAreNoLoss(t *testing.T) {
 
 // An old item of a key is not evaluated once a newer one matches.
 // Rules: SEL-1.5
-func TestSEL1_ErrorsOfReplacedItems(t *testing.T) {
+func TestFilterErrorsOfReplacedItemsDoNotCount(t *testing.T) {
 	h := newHouse(t)
 	r := rules("select=latest_per_key")
 	r.Filter = ".payload | tonumber"
@@ -177,7 +177,7 @@ func (n naive) deliverable(after, now int64) (ids []int64) {
 
 // Random programs against the naive reading.
 // Rules: SEL-1.1, SEL-1.2, SEL-1.3, SEL-1.4
-func TestSEL1_Property(t *testing.T) {
+func TestLatestPerKeyMatchesANaiveModel(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
 		h := newHouse(t)
 		model, now := naive{}, int64(1000)

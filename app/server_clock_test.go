@@ -49,10 +49,10 @@ func (s remote) Update(ctx context.Context, fn func(storage.Writer) error) error
 	})
 }
 
-// TestCLOCK1_Server runs each step in a process of its own, which learns the time from the
-// store. Answers and stored facts are those of processes with the right clock.
+// TestProcessesTakeTheTimeFromTheServer runs each step in a process of its own, which learns the
+// time from the store. Answers and stored facts are those of processes with the right clock.
 // Rules: CLOCK-1.1, CLOCK-1.2
-func TestCLOCK1_Server(t *testing.T) {
+func TestProcessesTakeTheTimeFromTheServer(t *testing.T) {
 	ofStore := func(db *memory.Database) app.Options {
 		return app.Options{Store: remote{db.Open(), ports.NewServerClock()}}
 	}

@@ -31,7 +31,7 @@ func (h *house) commit(c app.StateChange) app.StateCommitted {
 }
 
 // Rules: PUB-5.1, PUB-5.2
-func TestPUB5_RacingPublishersReportAChangeOnce(t *testing.T) {
+func TestRacingPublishersReportAChangeOnce(t *testing.T) {
 	h := newHouse(t)
 	var state inbox.State
 	for range 3 {
@@ -54,7 +54,7 @@ func TestPUB5_RacingPublishersReportAChangeOnce(t *testing.T) {
 }
 
 // Rules: PUB-5.1
-func TestPUB5_ARefusedChangeStoresNothing(t *testing.T) {
+func TestARefusedChangeStoresNothing(t *testing.T) {
 	h := newHouse(t)
 	first := h.commit(news(0))
 	for _, spoil := range []func(*app.StateChange){
@@ -79,7 +79,7 @@ func TestPUB5_ARefusedChangeStoresNothing(t *testing.T) {
 }
 
 // Rules: PUB-5.3
-func TestPUB5_StatesEnd(t *testing.T) {
+func TestStatesEndWhenDeletedOrExpired(t *testing.T) {
 	h := newHouse(t)
 	count := func(now int64, want int) {
 		t.Helper()
@@ -102,7 +102,7 @@ func TestPUB5_StatesEnd(t *testing.T) {
 }
 
 // Rules: PUB-5.4
-func TestPUB5_Withdraw(t *testing.T) {
+func TestWithdrawnItemStaysOnlyIfAllReadersGotIt(t *testing.T) {
 	const leased = "share=one consume=" + string(inbox.OnAck) + " lease="
 	for _, c := range []struct {
 		name, pulled, idle string // rules of a reader that has pulled, and of one that has not

@@ -52,11 +52,11 @@ func (w numberedWriter) Bound(subscription, subscriber string) (inbox.BoundSubsc
 	return w.Writer.Bound(subscription, subscriber)
 }
 
-// TestPULL12_ThePlanIsMadeAgainWhereFactsMayDiffer counts how often a pull reads
+// TestThePlanIsMadeAgainWhereFactsMayDiffer counts how often a pull reads
 // its facts: once where nothing happens between snapshot and lock, else once more,
 // and the plan under the lock is the one that counts (PULL-12.4).
 // Rules: PULL-12.4
-func TestPULL12_ThePlanIsMadeAgainWhereFactsMayDiffer(t *testing.T) {
+func TestThePlanIsMadeAgainWhereFactsMayDiffer(t *testing.T) {
 	for _, tt := range []struct {
 		name    string
 		between func(*house)

@@ -16,11 +16,11 @@ import (
 // timed is a message of a random program.
 type timed struct{ at, expires int64 }
 
-// TestTIME1_TIME7_Property runs random programs under a clock that goes ahead: no
-// message is delivered before its time or when it has expired, none twice; and in
-// the end each was delivered, or had expired and was counted, once.
+// TestRandomDelaysAndExpiriesDeliverOrCountEachOnce runs random programs under a clock that goes
+// ahead: no message is delivered before its time or when it has expired, none twice; and in the end
+// each was delivered, or had expired and was counted, once.
 // Rules: TIME-1.4, TIME-7.1, TIME-7.2
-func TestTIME1_TIME7_Property(t *testing.T) {
+func TestRandomDelaysAndExpiriesDeliverOrCountEachOnce(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
 		h := newHouse(t)
 		share := rapid.SampledFrom([]string{"", "share=one", "share=one consume=on_ack lease=15 attempts=9", "consume=on_ack"}).Draw(r, "rules")

@@ -22,7 +22,7 @@ func (h *house) wantUnread(who string, unread, age int64) {
 }
 
 // Rules: VIEW-9.5
-func TestVIEW9_UnreadLeavesOutWhatTheFilterRejects(t *testing.T) {
+func TestUnreadLeavesOutWhatTheFilterRejects(t *testing.T) {
 	h := newHouse(t)
 	h.subscribe("all", "idle", rules("filter=.payload limit=1"))
 	h.subscribe("all", "reader", nil)
@@ -65,7 +65,7 @@ func (stalling) Match(ctx context.Context, d ports.Document) (bool, error) {
 }
 
 // Rules: VIEW-9.6
-func TestVIEW9_WhatTheFilterDoesNotReachIsUnread(t *testing.T) {
+func TestWhatTheFilterDoesNotReachIsUnread(t *testing.T) {
 	h := newHouseWith(t, stalling{Expressions: jq.New()})
 	h.subscribe("s", "w", rules("filter=false"))
 	h.fill("q", 5)

@@ -13,7 +13,7 @@ import (
 // Each reader gets exactly the items that its filter matches and that were not withdrawn before
 // its pull. Nothing counts as dropped, and an item that all its readers have got stays.
 // Rules: PUB-5.4
-func TestPUB5_RandomWithdrawals(t *testing.T) {
+func TestRandomWithdrawalsLoseNothingElse(t *testing.T) {
 	readers := []struct {
 		name, share string
 		every       int64 // its filter matches the multiples of this id

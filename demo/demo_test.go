@@ -53,8 +53,9 @@ func install(t *testing.T) string {
 	return filepath.Join(folder, ".local", "bin", "tundish")
 }
 
-// TestReadme runs what the README shows: installing, the demo, the commands and the worker.
-func TestReadme(t *testing.T) {
+// TestReadmeCommandsWork runs what the README shows: installing, the demo, the commands and the
+// worker.
+func TestReadmeCommandsWork(t *testing.T) {
 	t.Setenv("PREFIX", t.TempDir()) // must be ignored
 	binary := install(t)
 	t.Run("demo", func(t *testing.T) { tryDemo(t, binary) })
@@ -171,8 +172,8 @@ func tryWorker(t *testing.T, database string) {
 	}
 }
 
-// TestLibraryRequire lets a module require this one as docs/library.md says.
-func TestLibraryRequire(t *testing.T) {
+// TestModuleCanBeRequiredAsDocumented lets a module require this one as docs/library.md says.
+func TestModuleCanBeRequiredAsDocumented(t *testing.T) {
 	here, err := filepath.Abs("..")
 	if err != nil {
 		t.Fatal(err)

@@ -11,7 +11,7 @@ import (
 
 // Every failure is one line that names what is wrong and what to do.
 // Rules: CMD-0.22
-func TestError_JoinsTextCauseAndRemedy(t *testing.T) {
+func TestErrorJoinsTextCauseAndRemedy(t *testing.T) {
 	tests := []struct {
 		name string
 		err  domain.Error
@@ -32,7 +32,7 @@ func TestError_JoinsTextCauseAndRemedy(t *testing.T) {
 }
 
 // The exit code follows from the code, however deep it is wrapped.
-func TestCodeOf_FindsTheOutermost(t *testing.T) {
+func TestCodeOfFindsTheOutermostCode(t *testing.T) {
 	inner := &domain.Error{Code: domain.Busy, Text: "locked"}
 	outer := &domain.Error{Code: domain.Deadline, Text: "late", Err: inner}
 	tests := []struct {
@@ -56,7 +56,7 @@ func TestCodeOf_FindsTheOutermost(t *testing.T) {
 	}
 }
 
-func TestError_UnwrapsItsCause(t *testing.T) {
+func TestErrorUnwrapsItsCause(t *testing.T) {
 	if err := error(&domain.Error{Text: "x", Err: io.EOF}); !errors.Is(err, io.EOF) {
 		t.Error("the cause is lost")
 	}

@@ -2,7 +2,7 @@ package domain
 
 import "testing"
 
-func TestChanges(t *testing.T) {
+func TestChangesIsTheEditDistance(t *testing.T) {
 	for _, tt := range []struct {
 		a, b string
 		want int

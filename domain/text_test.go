@@ -29,7 +29,8 @@ func harmless() []rune {
 	}
 }
 
-func TestPULL16_Hidden(t *testing.T) {
+// Rules: PULL-16.1
+func TestHiddenReportsMisleadingCharacters(t *testing.T) {
 	for _, r := range misleading() {
 		if !domain.Hidden(r) {
 			t.Errorf("%U is not hidden", r)
@@ -47,7 +48,8 @@ func TestPULL16_Hidden(t *testing.T) {
 	}
 }
 
-func TestPULL16_Plain(t *testing.T) {
+// Rules: PULL-16.1
+func TestPlainAcceptsOnlyPrintableASCII(t *testing.T) {
 	for r := rune(0); r < 0x100; r++ {
 		for _, text := range []string{string(r), "a" + string(r), string(r) + "a"} {
 			if got, want := domain.Plain(text), r >= ' ' && r < 0x7F; got != want {
@@ -61,7 +63,8 @@ func TestPULL16_Plain(t *testing.T) {
 }
 
 // An escaped text is one line without hidden characters, and JSON keeps its meaning.
-func TestPULL16_Escape(t *testing.T) {
+// Rules: PULL-16.2
+func TestEscapeGivesOneLineAndKeepsJSON(t *testing.T) {
 	for _, r := range append(misleading(), '\n', '\t') {
 		text := "a" + string(r) + "b"
 		got := domain.Escape(text)
@@ -87,7 +90,8 @@ func TestPULL16_Escape(t *testing.T) {
 	}
 }
 
-func TestPULL16_EscapeOfAnyText(t *testing.T) {
+// Rules: PULL-16.2
+func TestEscapeOfAnyTextIsVisibleAndIdempotent(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		text := rapid.String().Draw(t, "text") + string(rapid.SampledFrom(misleading()).Draw(t, "hidden")) + rapid.SampledFrom([]string{"", "\xff", "\n"}).Draw(t, "end")
 		got := domain.Escape(text)
@@ -100,7 +104,8 @@ func TestPULL16_EscapeOfAnyText(t *testing.T) {
 	})
 }
 
-func TestOBJ5_CheckLabel(t *testing.T) {
+// Rules: OBJ-5.3, OBJ-5.4
+func TestCheckLabelAcceptsOnlyValidLabels(t *testing.T) {
 	good := []string{"a", " ", "]", "team chat/ops", strings.Repeat("é", 127) + "x", strings.Repeat("q", 255)}
 	for _, r := range harmless() {
 		good = append(good, string(r), "a"+string(r))
@@ -122,7 +127,8 @@ func TestOBJ5_CheckLabel(t *testing.T) {
 }
 
 // The message says what is wrong and what to do.
-func TestOBJ5_CheckLabelNamesTheFault(t *testing.T) {
+// Rules: OBJ-5.3
+func TestCheckLabelNamesTheFault(t *testing.T) {
 	for s, want := range map[string]string{
 		"":                           "the thing is empty; give at least one character",
 		"\xff":                       `the thing "\xff" is not valid UTF-8; encode it as UTF-8`,
@@ -138,7 +144,8 @@ func TestOBJ5_CheckLabelNamesTheFault(t *testing.T) {
 }
 
 // A text in a message is short and has no cut character.
-func TestOBJ5_Shorten(t *testing.T) {
+// See OBJ-5.
+func TestShortenCutsNoCharacter(t *testing.T) {
 	x := strings.Repeat("x", 36)
 	for s, want := range map[string]string{
 		"": "", "short": "short", x + "1234": x + "1234", x + "12345": x + "1234…", x + "123é": x + "123…", x + "12é45": x + "12é…",

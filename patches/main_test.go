@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestApply(t *testing.T) {
+func TestPatchIsAppliedOrRefused(t *testing.T) {
 	const diff = "Subject: a change\n\n--- a/x\n+++ b/x\n@@ -2,2 +2,3 @@\n two\n-three\n+3\n+3.5\n@@ -5,2 +6,1 @@\n-five\n six\n"
 	for name, test := range map[string]struct{ text, want, fault string }{
 		"fits":         {"one\ntwo\nthree\nfour\nfive\nsix\nseven\n", "one\ntwo\n3\n3.5\nfour\nsix\nseven\n", ""},

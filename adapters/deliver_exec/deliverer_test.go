@@ -21,7 +21,7 @@ import (
 // The command is split at spaces and no shell sees it; the entry is one
 // line of JSON, and its ids are in the environment.
 // Rules: OUT-15.1
-func TestOUT15_TheProgramGetsTheEntry(t *testing.T) {
+func TestTheProgramGetsTheEntry(t *testing.T) {
 	t.Setenv("TUNDISH_USER", "somebody else")
 	t.Setenv("TUNDISH_DEADLINE_MS", "-5")
 	t.Setenv("INHERITED", "yes")
@@ -87,7 +87,7 @@ func value(env []string, name string) string {
 
 // What each exit code means.
 // Rules: OUT-15.2
-func TestOUT15_ExitCodes(t *testing.T) {
+func TestEachExitCodeHasItsOutcome(t *testing.T) {
 	special := map[int]outbox.Outcome{
 		0: outbox.Delivered, 75: outbox.TransientOutcome, 76: outbox.UnknownOutcome, 79: outbox.PriorPending,
 	}
@@ -109,7 +109,7 @@ func TestOUT15_ExitCodes(t *testing.T) {
 
 // A program that cannot be started got nothing.
 // Rules: OUT-15.2
-func TestOUT15_NotStartable(t *testing.T) {
+func TestUnstartableProgramIsTransient(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "plain")
 	if err := os.WriteFile(file, []byte("no program"), 0o600); err != nil {
 		t.Fatal(err)
@@ -130,7 +130,7 @@ func TestOUT15_NotStartable(t *testing.T) {
 
 // Nobody knows what a program did that a signal ended.
 // Rules: OUT-15.2
-func TestOUT15_EndedByASignal(t *testing.T) {
+func TestProgramEndedByASignalHasAnUnknownOutcome(t *testing.T) {
 	for _, name := range []string{"KILL", "TERM", "SEGV"} {
 		d, err := New(shell("kill -" + name + " $$"))
 		if err != nil {
@@ -142,7 +142,7 @@ func TestOUT15_EndedByASignal(t *testing.T) {
 
 // A program may end without reading, however long the entry is.
 // Rules: OUT-15.1
-func TestOUT15_ADeafProgram(t *testing.T) {
+func TestProgramMayExitWithoutReading(t *testing.T) {
 	entry := sample()
 	entry.Text = strings.Repeat("<", outbox.MaxTextBytes)
 	for code, want := range map[int]outbox.Outcome{0: outbox.Delivered, 9: outbox.Definitive} {
@@ -157,7 +157,7 @@ func TestOUT15_ADeafProgram(t *testing.T) {
 // The process is noted and the lease asked for before the entry is
 // written; when either fails, nothing is, and nothing goes on.
 // Rules: OUT-4.3, OUT-15.3
-func TestOUT15_NothingIsWrittenWithoutTheLease(t *testing.T) {
+func TestNothingIsWrittenWithoutTheLease(t *testing.T) {
 	fault := errors.New("no answer")
 	for _, tt := range []struct {
 		name       string
@@ -205,7 +205,7 @@ func TestOUT15_NothingIsWrittenWithoutTheLease(t *testing.T) {
 
 // A command has to name a program.
 // Rules: OUT-15.1
-func TestOUT15_BadCommands(t *testing.T) {
+func TestCommandMustNameAProgram(t *testing.T) {
 	for _, command := range []string{"", "   ", "a\x00b"} {
 		_, err := New(command)
 		_, verr := NewVerifier("", command)

@@ -13,7 +13,7 @@ import (
 // When the time is over, the whole group is ended, also if it ignores SIGTERM. The
 // outcome is unknown, also after exit code 0.
 // Rules: OUT-15.4
-func TestOUT15_TheTimeIsUp(t *testing.T) {
+func TestTimeoutEndsTheWholeProcessGroup(t *testing.T) {
 	for _, tt := range []struct {
 		role  []string
 		grace time.Duration
@@ -59,7 +59,7 @@ func eventually(t *testing.T, what string, holds func() bool) {
 
 // If the time is over before the entry is written, nothing is left.
 // Rules: OUT-15.3
-func TestOUT15_TheTimeIsUpBeforeTheEntryIsWritten(t *testing.T) {
+func TestTimeoutBeforeTheWriteSendsNothing(t *testing.T) {
 	b := newBoard(t)
 	d := self(t, "relay", b.address())
 	ctx, cancel := context.WithCancel(t.Context())
@@ -77,7 +77,7 @@ func TestOUT15_TheTimeIsUpBeforeTheEntryIsWritten(t *testing.T) {
 // What a program leaves running is neither waited for nor ended, and
 // still counts as the send that goes on.
 // Rules: OUT-15.4
-func TestOUT15_AProgramThatLeavesAnotherBehind(t *testing.T) {
+func TestBackgroundChildIsNeitherAwaitedNorKilled(t *testing.T) {
 	for code, want := range map[int]outbox.Outcome{0: outbox.Delivered, 76: outbox.UnknownOutcome} {
 		t.Run(fmt.Sprint(code), func(t *testing.T) {
 			b := newBoard(t)
@@ -100,7 +100,7 @@ func TestOUT15_AProgramThatLeavesAnotherBehind(t *testing.T) {
 // The error shows the end of what the program said, in one line of at
 // most 1 KiB.
 // Rules: OUT-15.17
-func TestOUT15_TheErrorQuotesTheProgram(t *testing.T) {
+func TestTheErrorQuotesTheProgram(t *testing.T) {
 	for _, tt := range []struct{ line, want string }{
 		{"echo no such session >&2", "exit status 9: no such session"},
 		{`printf 'one\ntwo\033[31m\n' >&2`, `one\u000atwo\u001b[31m`},
@@ -123,7 +123,7 @@ func TestOUT15_TheErrorQuotesTheProgram(t *testing.T) {
 // A program that shows a secret of the environment has its words
 // withheld, and arguments are never shown.
 // Rules: OUT-15.17
-func TestOUT15_TheErrorHidesSecrets(t *testing.T) {
+func TestTheErrorHidesSecrets(t *testing.T) {
 	const secret = "s3cret-of-the-receiver"
 	t.Setenv("TUNDISH_DELIVER_TOKEN", secret)
 	for _, line := range []string{

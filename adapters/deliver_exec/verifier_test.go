@@ -14,7 +14,7 @@ import (
 // One known word and exit code 0 are a verdict, all else proves nothing
 // and says why.
 // Rules: OUT-15.6
-func TestOUT15_Verdicts(t *testing.T) {
+func TestVerdictNeedsAKnownWordAndExitZero(t *testing.T) {
 	const unsure = outbox.VerdictInconclusive
 	for _, tt := range []struct {
 		line string
@@ -60,7 +60,7 @@ func TestOUT15_Verdicts(t *testing.T) {
 // A verifier that hangs is ended, and what holds its pipes afterwards is
 // not waited for.
 // Rules: OUT-15.6
-func TestOUT15_AVerifierThatDoesNotEnd(t *testing.T) {
+func TestHungVerifierIsEnded(t *testing.T) {
 	b := newBoard(t)
 	verifier := func(args ...string) *Verifier {
 		v, err := NewVerifier("", strings.Join(append([]string{os.Args[0], "child"}, args...), " "))
@@ -86,7 +86,7 @@ func TestOUT15_AVerifierThatDoesNotEnd(t *testing.T) {
 // A ledger's answer is one word, with or without the prefix. An empty answer means no
 // record, and another exit code than 0 is an error.
 // Rules: OUT-15.7
-func TestOUT15_LedgerAnswers(t *testing.T) {
+func TestLedgerAnswersWithOneWordOrNothing(t *testing.T) {
 	const ids = `[ "$TUNDISH_WORKSPACE/$TUNDISH_SESSION/$TUNDISH_ENTRY/$TUNDISH_ATTEMPT" = ws/ses/ob_2/7 ] && `
 	for _, tt := range []struct {
 		line, want string

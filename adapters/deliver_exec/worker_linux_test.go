@@ -46,7 +46,7 @@ func leader(t *testing.T, pid int) outbox.Entry {
 
 // OUT-15, OUT-17: the program dies with the worker.
 // Rules: OUT-15.5
-func TestOUT15_TheProgramDiesWithTheWorker(t *testing.T) {
+func TestTheProgramDiesWithTheWorker(t *testing.T) {
 	b := newBoard(t)
 	cmd, program := worker(t, b, "stubborn")
 	entry := leader(t, program.pid)
@@ -62,7 +62,7 @@ func TestOUT15_TheProgramDiesWithTheWorker(t *testing.T) {
 // OUT-15, OUT-17: what a program has started outlives the worker, and is seen for
 // as long as it lives.
 // Rules: OUT-15.5
-func TestOUT15_WhatOutlivesTheWorkerIsSeen(t *testing.T) {
+func TestWhatOutlivesTheWorkerIsSeen(t *testing.T) {
 	b := newBoard(t)
 	cmd, heir := worker(t, b, "parent", "hang")
 	entry := leader(t, heir.pid)
@@ -84,7 +84,7 @@ func TestOUT15_WhatOutlivesTheWorkerIsSeen(t *testing.T) {
 
 // The program does not die with a mere thread of the worker.
 // Rules: OUT-15.5
-func TestOUT15_ThreadsOfTheWorkerMayEnd(t *testing.T) {
+func TestProgramOutlivesAThreadOfTheWorker(t *testing.T) {
 	b := newBoard(t)
 	d := self(t, "hang", b.address())
 	var program caller
@@ -110,7 +110,7 @@ func TestOUT15_ThreadsOfTheWorkerMayEnd(t *testing.T) {
 // A process id alone is not enough: the start time and the boot must match, and the
 // process must not have ended.
 // Rules: OUT-15.5
-func TestOUT15_RunningNeedsTheSameProcess(t *testing.T) {
+func TestRunningNeedsTheSameProcess(t *testing.T) {
 	d := self(t, "hang", "127.0.0.1:1")
 	own := identity(os.Getpid())
 	parts := strings.Split(own, "-")
@@ -134,7 +134,7 @@ func TestOUT15_RunningNeedsTheSameProcess(t *testing.T) {
 
 // A program that has ended does not count as running, also if nobody has waited for it.
 // Rules: OUT-15.5
-func TestOUT15_TheUnburiedDoNotRun(t *testing.T) {
+func TestZombieDoesNotCountAsRunning(t *testing.T) {
 	cmd := exec.Command("cat")
 	cmd.SysProcAttr = attributes()
 	in, err := cmd.StdinPipe()
@@ -168,7 +168,8 @@ func TestOUT15_TheUnburiedDoNotRun(t *testing.T) {
 }
 
 // OUT-15: the state of a process whose name imitates it is read right.
-func TestOUT15_ANameThatImitatesAState(t *testing.T) {
+// Rules: OUT-15.5
+func TestProcessNameCannotImitateItsState(t *testing.T) {
 	path := t.TempDir() + "/) Z 1 2 3"
 	if err := os.Symlink("/bin/cat", path); err != nil {
 		t.Fatal(err)

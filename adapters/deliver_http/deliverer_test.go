@@ -15,7 +15,7 @@ import (
 
 // One POST of the entry as JSON, which names the entry as its key.
 // Rules: OUT-15.8
-func TestOUT15_TheRequest(t *testing.T) {
+func TestEntryIsPostedOnceAsJSONWithItsKey(t *testing.T) {
 	want, err := json.Marshal(sample())
 	if err != nil {
 		t.Fatal(err)
@@ -48,7 +48,7 @@ func TestOUT15_TheRequest(t *testing.T) {
 
 // Every status has its class.
 // Rules: OUT-15.9
-func TestOUT15_StatusClasses(t *testing.T) {
+func TestEachStatusHasItsOutcome(t *testing.T) {
 	class := func(code int) outbox.Outcome {
 		switch {
 		case code >= 200 && code < 300:
@@ -90,7 +90,7 @@ func TestOUT15_StatusClasses(t *testing.T) {
 
 // An answer that comes in pieces, or not in full.
 // Rules: OUT-15.10
-func TestOUT15_Answers(t *testing.T) {
+func TestSplitOrCutResponsesHaveTheirOutcomes(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
 		answer func(net.Conn, *http.Request)
@@ -136,7 +136,7 @@ func endless(text string) func(net.Conn, *http.Request) {
 // A peer that keeps a connection open, stores the next request and cuts
 // gets each entry once.
 // Rules: OUT-15.8
-func TestOUT15_NoRequestIsRepeated(t *testing.T) {
+func TestNoRequestIsRepeated(t *testing.T) {
 	first := true
 	p := newPeer(t, func(conn net.Conn, r *http.Request) {
 		if !first {
@@ -160,7 +160,7 @@ func TestOUT15_NoRequestIsRepeated(t *testing.T) {
 // A peer that stores and then says nothing leaves the outcome open when
 // the time is up, and one that says no without an end is left after its status.
 // Rules: OUT-15.10
-func TestOUT15_APeerThatHangs(t *testing.T) {
+func TestHungPeerDoesNotBlockTheSend(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	p := newPeer(t, func(net.Conn, *http.Request) { cancel() })
@@ -174,7 +174,7 @@ func TestOUT15_APeerThatHangs(t *testing.T) {
 
 // No redirect is followed.
 // Rules: OUT-15.8
-func TestOUT15_RedirectsAreRefused(t *testing.T) {
+func TestRedirectsAreRefused(t *testing.T) {
 	away := newPeer(t, say(reply(200)))
 	for _, code := range []string{"301", "302", "303", "307", "308"} {
 		p := newPeer(t, say("HTTP/1.1 "+code+" Away\r\nLocation: "+away.url()+"\r\nContent-Length: 0\r\n\r\n"))
@@ -187,7 +187,7 @@ func TestOUT15_RedirectsAreRefused(t *testing.T) {
 
 // The environment names no proxy.
 // Rules: OUT-15.8
-func TestOUT15_NoProxy(t *testing.T) {
+func TestProxyVariablesAreIgnored(t *testing.T) {
 	proxy := newPeer(t, say(reply(200)))
 	t.Setenv("http_proxy", proxy.url())
 	d := deliverer(t, "http://no-such-host.invalid:1/", Options{})

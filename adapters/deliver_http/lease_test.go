@@ -43,7 +43,8 @@ func silent(t *testing.T) (address string, brought <-chan string) {
 
 // OUT-15, OUT-4: the lease is asked for once, right before the first byte: without
 // it none leaves, and neither does one after the time is up.
-func TestOUT15_NothingIsSentWithoutTheLease(t *testing.T) {
+// Rules: OUT-4.3, OUT-15.10
+func TestNothingIsSentWithoutTheLease(t *testing.T) {
 	fault := errors.New("no answer")
 	for _, want := range []error{outbox.ErrLeaseLost, fault, nil} {
 		address, brought := silent(t)
@@ -71,8 +72,8 @@ func TestOUT15_NothingIsSentWithoutTheLease(t *testing.T) {
 }
 
 // OUT-15: a long entry needs many writes and one question.
-// Rules: OUT-4.3
-func TestOUT15_TheLeaseIsAskedForOnce(t *testing.T) {
+// Rules: OUT-4.3, OUT-15.10
+func TestTheLeaseIsCheckedOncePerSend(t *testing.T) {
 	p := newPeer(t, say(reply(204)))
 	entry, asked := sample(), 0
 	entry.Text = strings.Repeat("<", outbox.MaxTextBytes)
@@ -93,7 +94,7 @@ func TestOUT15_TheLeaseIsAskedForOnce(t *testing.T) {
 
 // What fails before the first byte is transient.
 // Rules: OUT-15.10
-func TestOUT15_NoConnection(t *testing.T) {
+func TestFailedConnectionIsTransient(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -112,7 +113,7 @@ func TestOUT15_NoConnection(t *testing.T) {
 
 // Certificates are verified, and bytes of TLS are none of the request.
 // Rules: OUT-15.8
-func TestOUT15_TLS(t *testing.T) {
+func TestCertificatesAreVerified(t *testing.T) {
 	var requests atomic.Int32
 	server := httptest.NewUnstartedServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		requests.Add(1)

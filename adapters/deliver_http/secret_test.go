@@ -18,7 +18,7 @@ import (
 
 // An address is refused by an error that names it, without a password.
 // Rules: OUT-15.17
-func TestOUT15_Addresses(t *testing.T) {
+func TestBadAddressIsRefusedWithoutItsPassword(t *testing.T) {
 	for address, names := range map[string]string{
 		"":                              `""`,
 		"ftp://host/":                   "ftp://host/",
@@ -46,7 +46,7 @@ func TestOUT15_Addresses(t *testing.T) {
 
 // Without a fit token nothing is sent.
 // Rules: OUT-15.17
-func TestOUT15_UnfitTokens(t *testing.T) {
+func TestNothingIsSentWithoutAValidToken(t *testing.T) {
 	p := newPeer(t, say(reply(200)))
 	fault := errors.New("no such file")
 	for _, token := range []func() (string, error){
@@ -71,7 +71,7 @@ func TestOUT15_UnfitTokens(t *testing.T) {
 
 // No error shows the token or the query, also if the receiver sends them back.
 // Rules: OUT-15.17
-func TestOUT15_ErrorsHideTheToken(t *testing.T) {
+func TestErrorsHideTheToken(t *testing.T) {
 	const token = `s3cret"of\the-receiver`
 	header := "HTTP/1.1 500 No\r\nConnection: close\r\n\r\n"
 	for name, answer := range map[string]func(net.Conn, *http.Request){
@@ -98,7 +98,7 @@ func TestOUT15_ErrorsHideTheToken(t *testing.T) {
 
 // The error says what the peer said, in one line of at most 1 KiB.
 // Rules: OUT-15.17
-func TestOUT15_TheErrorQuotesThePeer(t *testing.T) {
+func TestTheErrorQuotesThePeer(t *testing.T) {
 	for body, want := range map[string]string{
 		"":                            "answered 422 Unprocessable Entity",
 		"\tno such\nsession\t\n":      `Unprocessable Entity: no such\u000asession`,
@@ -114,7 +114,7 @@ func TestOUT15_TheErrorQuotesThePeer(t *testing.T) {
 
 // Retry-After is seconds or a date, and at most an hour.
 // Rules: OUT-15.9
-func TestOUT15_RetryAfter(t *testing.T) {
+func TestRetryAfterIsSecondsOrADateUpToAnHour(t *testing.T) {
 	now := time.Date(2026, 3, 1, 12, 0, 0, 0, time.UTC)
 	for value, want := range map[string]time.Duration{
 		"": 0, "soon": 0, "-5": 0, "1.5": 0, "0": 0, "7": 7 * time.Second, " 7 ": 7 * time.Second,

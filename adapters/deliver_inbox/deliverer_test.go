@@ -26,7 +26,7 @@ func held(err error) delivery.Send {
 
 // The message is the entry, under its id.
 // Rules: OUT-15.15
-func TestOUT15_TheMessageIsTheEntry(t *testing.T) {
+func TestTheMessageIsTheEntry(t *testing.T) {
 	payload, err := json.Marshal(sample())
 	if err != nil {
 		t.Fatal(err)
@@ -49,7 +49,7 @@ func TestOUT15_TheMessageIsTheEntry(t *testing.T) {
 
 // OUT-15, OUT-4: nothing is published without the lease.
 // Rules: OUT-15.15
-func TestOUT15_NothingIsPublishedWithoutTheLease(t *testing.T) {
+func TestNothingIsPublishedWithoutTheLease(t *testing.T) {
 	d, err := New("mail", func(context.Context, Message) error { t.Error("published"); return nil })
 	if err != nil {
 		t.Fatal(err)
@@ -63,7 +63,7 @@ func TestOUT15_NothingIsPublishedWithoutTheLease(t *testing.T) {
 // What is wrong with the message is pointless to repeat, what is wrong
 // with the database is not, and nothing is ambiguous.
 // Rules: OUT-15.15
-func TestOUT15_Failures(t *testing.T) {
+func TestFailedPublishIsNeverAmbiguous(t *testing.T) {
 	want := map[error]outbox.Outcome{errors.New("unclassed"): outbox.TransientOutcome, context.DeadlineExceeded: outbox.TransientOutcome}
 	for code := domain.Internal; code <= domain.IO; code++ {
 		err := &domain.Error{Code: code, Text: fmt.Sprintf("code %d", code)}
@@ -88,7 +88,7 @@ func TestOUT15_Failures(t *testing.T) {
 
 // A queue's name is checked when the deliverer is made.
 // Rules: OUT-15.15
-func TestOUT15_QueueNames(t *testing.T) {
+func TestInvalidQueueNameIsRefused(t *testing.T) {
 	for _, queue := range []string{"", "a\nb", "\xff"} {
 		if _, err := New(queue, nil); domain.CodeOf(err) != domain.Invalid {
 			t.Errorf("%q: %v", queue, err)

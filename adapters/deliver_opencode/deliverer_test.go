@@ -19,7 +19,7 @@ import (
 
 // The answer to the post is not delivery: only the whole message is.
 // Rules: OUT-15.11
-func TestOUT15_DeliveredOnceStored(t *testing.T) {
+func TestPromptIsDeliveredOnlyOnceItIsStored(t *testing.T) {
 	p := startPeer(t, httptest.NewServer)
 	p.message = []page{missing(), {500, "later"}, {200, "<html>"}, whole("msg_other"), bare(theMessage), whole(theMessage)}
 	d := mustDeliverer(t, p.URL+"/", Options{})
@@ -42,7 +42,7 @@ func TestOUT15_DeliveredOnceStored(t *testing.T) {
 }
 
 // Rules: OUT-15.11
-func TestOUT15_TakenButNotShown(t *testing.T) {
+func TestAcceptedButUnseenPromptIsNotDelivered(t *testing.T) {
 	for name, looks := range map[string]page{"absent": missing(), "textless": bare(theMessage), "refused": {401, ""}, "broken": {200, `{"info":`}} {
 		t.Run(name, func(t *testing.T) {
 			p := startPeer(t, httptest.NewServer)
@@ -58,7 +58,7 @@ func TestOUT15_TakenButNotShown(t *testing.T) {
 }
 
 // Rules: OUT-15.14
-func TestOUT15_StatusClasses(t *testing.T) {
+func TestEachStatusHasItsOutcome(t *testing.T) {
 	classes := map[outbox.Outcome][]int{
 		outbox.PointlessOutcome: {301, 302, 304, 307, 308, 400, 401, 403, 404, 405, 410, 413, 415, 422},
 		outbox.TransientOutcome: {425, 429, 503},
@@ -85,7 +85,7 @@ func TestOUT15_StatusClasses(t *testing.T) {
 }
 
 // Rules: OUT-15.14
-func TestOUT15_RetryAfter(t *testing.T) {
+func TestRetryAfterHeaderIsParsed(t *testing.T) {
 	now := time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC)
 	for value, want := range map[string]time.Duration{
 		"7": 7 * time.Second, " 7 ": 7 * time.Second, "0": 0, "-3": 0, "x": 0, "": 0, "99999999999999999999999": time.Hour, "7200": time.Hour,
@@ -99,7 +99,7 @@ func TestOUT15_RetryAfter(t *testing.T) {
 }
 
 // Rules: OUT-15.14
-func TestOUT15_NoConnection(t *testing.T) {
+func TestFailedConnectionIsTransient(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -114,7 +114,7 @@ func TestOUT15_NoConnection(t *testing.T) {
 // OUT-4: the lease is asked for after all waiting, and without it not a byte
 // leaves.
 // Rules: OUT-15.14
-func TestOUT15_LeaseLostBeforeFirstByte(t *testing.T) {
+func TestLostLeaseSendsNoByte(t *testing.T) {
 	address, requests := rawPeer(t, hang)
 	d := mustDeliverer(t, address, Options{})
 	send := sendOf(anEntry())
@@ -130,7 +130,7 @@ func TestOUT15_LeaseLostBeforeFirstByte(t *testing.T) {
 }
 
 // Rules: OUT-15.14
-func TestOUT15_EndedBeforeFirstByte(t *testing.T) {
+func TestEndedContextSendsNoByte(t *testing.T) {
 	address, requests := rawPeer(t, hang)
 	d := mustDeliverer(t, address, Options{})
 	ctx, cancel := context.WithCancel(t.Context())
@@ -145,7 +145,7 @@ func TestOUT15_EndedBeforeFirstByte(t *testing.T) {
 // After an error behind the first byte, the outcome is unknown, and nothing is sent
 // again.
 // Rules: OUT-15.14
-func TestOUT15_CutAfterFirstByte(t *testing.T) {
+func TestCutAfterTheFirstByteIsUnknownAndNotRepeated(t *testing.T) {
 	for name, then := range map[string]func(net.Conn){
 		"closed":      func(net.Conn) {},
 		"reset":       func(c net.Conn) { _ = c.(*net.TCPConn).SetLinger(0) },
@@ -168,7 +168,8 @@ func TestOUT15_CutAfterFirstByte(t *testing.T) {
 }
 
 // A look that is never answered does not keep the send from ending.
-func TestOUT15_LookHangs(t *testing.T) {
+// Rules: OUT-15.11
+func TestHungCheckDoesNotBlockTheSend(t *testing.T) {
 	posted := make(chan bool, 1)
 	posted <- true
 	address, requests := rawPeer(t, func(c net.Conn) {
@@ -189,7 +190,7 @@ func TestOUT15_LookHangs(t *testing.T) {
 }
 
 // Rules: OUT-15.17
-func TestOUT15_Login(t *testing.T) {
+func TestLoginIsSentAsBasicAuth(t *testing.T) {
 	p := startPeer(t, httptest.NewServer)
 	for given, want := range map[string]string{"": "opencode", "jane": "jane"} {
 		d := mustDeliverer(t, p.URL, Options{Login: func() (string, string, error) { return given, "sesame", nil }})
@@ -213,7 +214,7 @@ func TestOUT15_Login(t *testing.T) {
 
 // No error shows a password, also if the server sends it back.
 // Rules: OUT-15.17
-func TestOUT15_SecretsStayIn(t *testing.T) {
+func TestErrorsHideThePassword(t *testing.T) {
 	const basic = "b3BlbmNvZGU6c2VzYW1l" // opencode:sesame
 	login := Options{Login: func() (string, string, error) { return "", "sesame", nil }}
 	for _, echo := range []string{
@@ -237,7 +238,8 @@ func TestOUT15_SecretsStayIn(t *testing.T) {
 	}
 }
 
-func TestOUT15_TLSIsVerified(t *testing.T) {
+// See OUT-15.
+func TestTLSIsVerified(t *testing.T) {
 	p := startPeer(t, httptest.NewTLSServer)
 	d := mustDeliverer(t, p.URL, Options{})
 	outcome(t, d.Deliver(t.Context(), sendOf(anEntry())), outbox.TransientOutcome)
@@ -251,7 +253,8 @@ func TestOUT15_TLSIsVerified(t *testing.T) {
 	}
 }
 
-func TestOUT15_Models(t *testing.T) {
+// Rules: OUT-15.19
+func TestModelIsConvertedOrRefused(t *testing.T) {
 	for model, want := range map[string]string{
 		"": "", "null": "", `{"providerID":"a"}`: `{"providerID":"a"}`, `"a/b"`: `{"modelID":"b","providerID":"a"}`,
 		`"a/b/c"`: `{"modelID":"b/c","providerID":"a"}`,
@@ -279,7 +282,7 @@ func TestOUT15_Models(t *testing.T) {
 }
 
 // Rules: OUT-15.17
-func TestOUT15_Addresses(t *testing.T) {
+func TestBadAddressIsRefusedWithoutItsSecret(t *testing.T) {
 	for _, address := range []string{
 		"", "localhost:4096", "ftp://localhost", "http://", "http://:4096", "http://u:sesame@localhost", "http://sesame@localhost",
 		"http://localhost?directory=/x", "http://localhost/#x", "http://sesame:%zz@localhost", "http://localhost:port/sesame",

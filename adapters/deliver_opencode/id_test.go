@@ -11,7 +11,7 @@ import (
 )
 
 // Rules: OUT-15.12
-func TestOUT15_MessageID(t *testing.T) {
+func TestMessageIDHasTheServersFormat(t *testing.T) {
 	d := mustDeliverer(t, "http://localhost:1", Options{})
 	entry := outbox.Entry{ID: theEntry, Status: outbox.StatusPending, AttemptNo: 1}
 	at := time.UnixMilli(1796087571)
@@ -32,7 +32,7 @@ func TestOUT15_MessageID(t *testing.T) {
 
 // The ids of one process rise, also if the clock goes back a little.
 // Rules: OUT-15.12
-func TestOUT15_MessageIDsGrow(t *testing.T) {
+func TestMessageIDsRise(t *testing.T) {
 	now := time.Now()
 	var s sequence
 	last := s.next(now)
@@ -62,7 +62,7 @@ func TestOUT15_MessageIDsGrow(t *testing.T) {
 }
 
 // Rules: OUT-15.12
-func TestOUT15_MessageIDsDiffer(t *testing.T) {
+func TestMessageIDsDiffer(t *testing.T) {
 	d := mustDeliverer(t, "http://localhost:1", Options{})
 	entry, now := outbox.Entry{ID: theEntry, Status: outbox.StatusPending}, time.Now()
 	var mu sync.Mutex
@@ -87,7 +87,7 @@ func TestOUT15_MessageIDsDiffer(t *testing.T) {
 
 // One send has one id, however often it is begun; the next send has another.
 // Rules: OUT-15.12
-func TestOUT15_OneIDForOneSend(t *testing.T) {
+func TestEachSendHasOneID(t *testing.T) {
 	d := mustDeliverer(t, "http://localhost:1", Options{})
 	now := time.Now()
 	entry := outbox.Entry{ID: theEntry, Status: outbox.StatusPending, AttemptNo: 1}

@@ -51,7 +51,8 @@ const (
 	almostGap = outbox.AbsentGap - time.Millisecond
 )
 
-func TestOUT15_VerdictDelivered(t *testing.T) {
+// Rules: OUT-15.11
+func TestStoredMessageIsVerifiedAsDelivered(t *testing.T) {
 	j := newJudge(t)
 	j.after(0, anEntry(), isThere)
 	j.peer.message = []page{missing(), whole(theMessage)}
@@ -63,7 +64,7 @@ func TestOUT15_VerdictDelivered(t *testing.T) {
 }
 
 // Rules: OUT-15.13
-func TestOUT15_VerdictAbsent(t *testing.T) {
+func TestAbsentNeedsTwoChecksWithAGap(t *testing.T) {
 	j := newJudge(t)
 	j.peer.message = []page{missing()}
 	j.after(0, anEntry(), unclear)
@@ -75,7 +76,7 @@ func TestOUT15_VerdictAbsent(t *testing.T) {
 
 // The gap lies between the end of the first look and the begin of the second.
 // Rules: OUT-15.13
-func TestOUT15_SlowLooksAreNoGap(t *testing.T) {
+func TestSlowChecksDoNotCountAsAGap(t *testing.T) {
 	j := newJudge(t)
 	j.peer.message = []page{missing()}
 	ticking := j.Verifier.now
@@ -92,7 +93,7 @@ func TestOUT15_SlowLooksAreNoGap(t *testing.T) {
 
 // One send says nothing about another, nor one process about the next.
 // Rules: OUT-15.13
-func TestOUT15_LooksBelongToOneSend(t *testing.T) {
+func TestChecksBelongToOneSendAndProcess(t *testing.T) {
 	j := newJudge(t)
 	j.peer.message = []page{missing()}
 	entry := anEntry()
@@ -107,7 +108,7 @@ func TestOUT15_LooksBelongToOneSend(t *testing.T) {
 }
 
 // Rules: OUT-15.13
-func TestOUT15_NothingProven(t *testing.T) {
+func TestFailedCheckIsInconclusive(t *testing.T) {
 	for name, change := range map[string]func(*peer){
 		"no session":       func(p *peer) { p.session = []page{{404, `{}`}} },
 		"session fails":    func(p *peer) { p.session = []page{{500, `{}`}} },
@@ -140,7 +141,8 @@ func TestOUT15_NothingProven(t *testing.T) {
 }
 
 // A server that cannot be asked for a while takes nothing back.
-func TestOUT15_FirstLookOutlivesOutage(t *testing.T) {
+// Rules: OUT-15.13
+func TestFirstCheckOutlivesAnOutage(t *testing.T) {
 	j := newJudge(t)
 	j.peer.message = []page{missing(), {502, ""}, missing()}
 	j.after(0, anEntry(), unclear)
@@ -151,7 +153,7 @@ func TestOUT15_FirstLookOutlivesOutage(t *testing.T) {
 // A message without its text is not delivered. The server may still store the text, or
 // may have died before.
 // Rules: OUT-15.13
-func TestOUT15_HollowMessage(t *testing.T) {
+func TestMessageWithoutTextIsNotDelivered(t *testing.T) {
 	j := newJudge(t)
 	j.peer.message = []page{missing(), bare(theMessage)}
 	j.after(0, anEntry(), unclear)
@@ -163,7 +165,8 @@ func TestOUT15_HollowMessage(t *testing.T) {
 	j.after(0, anEntry(), isThere)
 }
 
-func TestOUT15_FirstLooksAreBounded(t *testing.T) {
+// Rules: OUT-15.13
+func TestRememberedChecksAreBounded(t *testing.T) {
 	j := newJudge(t)
 	for i := range maxFirst + 10 {
 		if j.again(send{entryID: fmt.Sprint(i)}, absent, j.now) {
@@ -183,7 +186,8 @@ func TestOUT15_FirstLooksAreBounded(t *testing.T) {
 	}
 }
 
-func TestOUT15_VerifierIsShared(t *testing.T) {
+// Rules: OUT-15.13
+func TestVerifierIsSafeForConcurrentUse(t *testing.T) {
 	j := newJudge(t)
 	j.peer.message = []page{missing()}
 	var verifying sync.WaitGroup
@@ -204,7 +208,7 @@ func TestOUT15_VerifierIsShared(t *testing.T) {
 
 // Of an entry from a restored backup, a message of any send counts.
 // Rules: OUT-19.2
-func TestOUT19_AnySendIsFound(t *testing.T) {
+func TestAnySendOfARestoredEntryCounts(t *testing.T) {
 	j := newJudge(t)
 	entry := anEntry()
 	entry.Status, entry.Unknown, entry.PeerID, entry.AttemptNo, entry.Deliverer = outbox.StatusPending, true, "", 0, ""

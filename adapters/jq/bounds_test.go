@@ -14,7 +14,7 @@ const shared = `reduce range(34) as $i (1; [., .])`
 // Nothing can hang. Each of these ends by itself, with an error that no
 // try catches; a bound that does not hold ends the test by its time.
 // Rules: PULL-15.4, PULL-15.9
-func TestPULL15_EveryEvaluationEnds(t *testing.T) {
+func TestEveryEvaluationEnds(t *testing.T) {
 	long := `"` + strings.Repeat("ab c", 1<<18) + `"`
 	for _, text := range []string{
 		"last(repeat(.))", "until(false; .)", "def f: f; f", "def f: 1 + f; f", "def f: [f]; f",
@@ -53,7 +53,7 @@ func TestPULL15_EveryEvaluationEnds(t *testing.T) {
 
 // What people write stays far within the bounds.
 // Rules: PULL-15.4
-func TestPULL15_OrdinaryWorkFits(t *testing.T) {
+func TestOrdinaryExpressionsStayWithinTheBounds(t *testing.T) {
 	var items []string
 	for range 2000 {
 		items = append(items, `{"name":"build","state":"failed","labels":["a","b"]}`)
@@ -72,7 +72,7 @@ func TestPULL15_OrdinaryWorkFits(t *testing.T) {
 
 // PULL-8: a result over 1 MiB is an error, one of that size is not.
 // Rules: PULL-15.5
-func TestPULL8_ResultIsBounded(t *testing.T) {
+func TestResultIsBounded(t *testing.T) {
 	if got, err := render(t, `"x" * 1048576`, "1"); err != nil || len(got) != 1<<20 {
 		t.Errorf("%d bytes, %v", len(got), err)
 	}
@@ -85,7 +85,7 @@ func TestPULL8_ResultIsBounded(t *testing.T) {
 
 // PULL-11, PULL-15: the caller's context ends an evaluation with its cause.
 // Rules: PULL-11.3
-func TestPULL11_ContextEndsTheEvaluation(t *testing.T) {
+func TestContextEndsTheEvaluation(t *testing.T) {
 	cause := errors.New("the scan time is over")
 	ctx, cancel := context.WithCancelCause(context.Background())
 	cancel(cause)

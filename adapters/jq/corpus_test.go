@@ -61,10 +61,10 @@ func withoutOrder(v any) any {
 	return v
 }
 
-// TestCorpus runs the recorded expressions as templates on the recorded items
+// TestCorpusAgreesWithJQ runs the recorded expressions as templates on the recorded items
 // and counts the answers that equal jq's (expressions.md, section 2).
 // Rules: PULL-15.1
-func TestCorpus(t *testing.T) {
+func TestCorpusAgreesWithJQ(t *testing.T) {
 	docs := corpusItems(t)
 	equal, total := 0, 0
 	for line := range corpusLines(t, "testdata/jq.ndjson") {

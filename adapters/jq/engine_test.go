@@ -38,7 +38,7 @@ func renders(t *testing.T, payload string, want map[string]string) {
 }
 
 // Rules: PULL-1.2, PULL-1.3
-func TestPULL1_FirstTrueOutputEndsTheEvaluation(t *testing.T) {
+func TestFirstTrueOutputEndsTheEvaluation(t *testing.T) {
 	for text, want := range map[string]bool{
 		".payload.v":                          false, // null
 		".payload.n == 1":                     true,
@@ -66,7 +66,8 @@ func TestPULL1_FirstTrueOutputEndsTheEvaluation(t *testing.T) {
 	}
 }
 
-func TestPULL1_ErrorIsTheExpressions(t *testing.T) {
+// Rules: PULL-2.2
+func TestFilterErrorIsTheExpressionsOwn(t *testing.T) {
 	for text, want := range map[string]string{
 		`false, error("no such host")`: "no such host",
 		`error({a:1})`:                 `{"a":1}`,
@@ -85,7 +86,7 @@ func TestPULL1_ErrorIsTheExpressions(t *testing.T) {
 }
 
 // Rules: PULL-8.2
-func TestPULL8_OutputsAreJoined(t *testing.T) {
+func TestOutputsAreJoined(t *testing.T) {
 	renders(t, `{"user":"mira","tags":["ci","main"],"n":1.50}`, map[string]string{
 		`"\(.payload.user): \(.payload.n)"`: "mira: 1.50",
 		`.payload.tags`:                     `["ci","main"]`,
@@ -99,7 +100,8 @@ func TestPULL8_OutputsAreJoined(t *testing.T) {
 	})
 }
 
-func TestPULL8_NoKeyIsNull(t *testing.T) {
+// Rules: OBJ-1.4
+func TestMissingKeyIsNull(t *testing.T) {
 	renderer, err := New().Template(".key, has(\"key\")")
 	if err != nil {
 		t.Fatal(err)
@@ -112,7 +114,7 @@ func TestPULL8_NoKeyIsNull(t *testing.T) {
 
 // The item is all there is.
 // Rules: PULL-15.2
-func TestPULL15_Sealed(t *testing.T) {
+func TestExpressionsSeeOnlyTheItem(t *testing.T) {
 	for text, want := range map[string]struct {
 		offset int
 		reason string
@@ -169,7 +171,7 @@ func TestPULL15_Sealed(t *testing.T) {
 // Names that the expression defines itself are its own; what prints is
 // silent; time is the item's.
 // Rules: PULL-15.3
-func TestPULL15_Allowed(t *testing.T) {
+func TestOwnDefinitionsDebugAndTimeAreAllowed(t *testing.T) {
 	renders(t, `{"a":1}`, map[string]string{
 		"def env: 5; env": "5",
 		"def input: 1; def f(halt): halt; f(input)": "1",
@@ -184,7 +186,7 @@ func TestPULL15_Allowed(t *testing.T) {
 }
 
 // Rules: CMD-3.2
-func TestCMD3_MessageShowsExpressionAndPlace(t *testing.T) {
+func TestCompileErrorShowsExpressionAndPosition(t *testing.T) {
 	_, err := New().Filter(".payload | nope")
 	want := "unknown function nope/0 at byte 12 in `.payload | nope`"
 	if err == nil || err.Error() != want {
@@ -193,7 +195,7 @@ func TestCMD3_MessageShowsExpressionAndPlace(t *testing.T) {
 }
 
 // Rules: PULL-14.6
-func TestPULL14_Key(t *testing.T) {
+func TestKeyComparisonIsFoundInAFilter(t *testing.T) {
 	for text, want := range map[string]string{
 		`.key == "a"`:                          "a",
 		`"a" == .key`:                          "a",
@@ -221,7 +223,7 @@ func TestPULL14_Key(t *testing.T) {
 }
 
 // Rules: PUB-3.11
-func TestPUB3_KeySelector(t *testing.T) {
+func TestKeySelectorGivesAStringOrNoKey(t *testing.T) {
 	for _, c := range []struct{ text, payload, want, failure string }{
 		{".user.id", `{"user":{"id":"u1"}}`, "u1", ""},
 		{`"\(.a)/\(.b)"`, `{"a":1,"b":2.50}`, "1/2.50", ""},
@@ -253,7 +255,7 @@ func TestPUB3_KeySelector(t *testing.T) {
 }
 
 // Compiling again is a look-up, and the memory is bounded.
-func TestCompiledTextsAreRemembered(t *testing.T) {
+func TestCompiledTextsAreCached(t *testing.T) {
 	e := New()
 	for i := range 2 * cacheSize {
 		if _, err := e.Filter(fmt.Sprintf(".id == %d", i)); err != nil {
@@ -271,7 +273,7 @@ func TestCompiledTextsAreRemembered(t *testing.T) {
 }
 
 // What an engine returns may be used by many goroutines at once.
-func TestConcurrentUse(t *testing.T) {
+func TestEngineIsSafeForConcurrentUse(t *testing.T) {
 	e := New()
 	var group sync.WaitGroup
 	for range 8 {

@@ -9,7 +9,8 @@ import (
 )
 
 // CMD-3: the common mistakes get a hint; what may be something else gets none.
-func TestCMD3_Hints(t *testing.T) {
+// Rules: CMD-3.2
+func TestCommonMistakesGetAHint(t *testing.T) {
 	const quotes = `'"Build failed"'`
 	for text, want := range map[string]string{
 		"Build failed":                      quotes,

@@ -69,7 +69,7 @@ func hostilePayloads(t *testing.T) map[byte]string {
 // No expression hangs, and its outcome is the same on every machine,
 // because only steps and work are counted. All of them run with TUNDISH_LONG=1.
 // Rules: PULL-15.4
-func TestPULL15_HostileOutcomes(t *testing.T) {
+func TestHostileExpressionsHaveFixedOutcomes(t *testing.T) {
 	payloads := hostilePayloads(t)
 	for i, h := range hostiles(t) {
 		if os.Getenv("TUNDISH_LONG") == "" && i%16 != 0 {
@@ -108,7 +108,7 @@ func outcome(matched bool, err error) byte {
 // The engine's own functions, which no guard knows, have no names here;
 // one that the expression defines is its own.
 // Rules: PULL-15.2
-func TestPULL15_EnginesOwnFunctionsAreUnknown(t *testing.T) {
+func TestEngineInternalsCannotBeCalled(t *testing.T) {
 	for _, text := range []string{`_multiply("x"; 1e9)`, "_equal(.; .)", "_tohtml", `_match("a"; null; false)`, "_sort_by(.)", "[_range(0; 1; 1)]"} {
 		if _, err := New().Template(text); err == nil || !strings.Contains(err.Error(), "unknown function _") {
 			t.Errorf("%s: %v", text, err)

@@ -48,7 +48,7 @@ func bothWays(t failer, text string, item ports.Document) (quick bool) {
 
 // What is answered from the stored text.
 // Rules: PULL-14.7
-func TestPULL14_PlainFiltersAreRecognised(t *testing.T) {
+func TestPlainFiltersAreRecognized(t *testing.T) {
 	for text, want := range map[string]bool{
 		`.payload.action == "closed"`:                              true,
 		`"closed" != .payload.action`:                              true,
@@ -99,7 +99,7 @@ func TestPULL14_PlainFiltersAreRecognised(t *testing.T) {
 
 // A plain filter is answered as the engine would, or not at all.
 // Rules: PULL-14.7
-func TestPULL14_FiltersThatTheEngineMustDecide(t *testing.T) {
+func TestPlainFilterLeavesDoubtfulCasesToTheEngine(t *testing.T) {
 	for payload, quick := range map[string]bool{
 		`{"a":{"b":"x"}}`: true, `{"a":{"b":"x","c":[1,{"a":{}}]},"c":0}`: true, `null`: true, `{}`: true, `{"a":null}`: true,
 		`{"a":{"b":null}}`: true, `{"a":{"b":"\u0078\n"}}`: true, `{"a":{"b":1.5e3}}`: true, `{"é":"日","c":false}`: true,
@@ -117,7 +117,7 @@ func TestPULL14_FiltersThatTheEngineMustDecide(t *testing.T) {
 
 // A filter that asks for other fields alone does not look at the payload.
 // Rules: PULL-14.7
-func TestPULL14_OtherFieldsReadNoPayload(t *testing.T) {
+func TestFilterOnOtherFieldsReadsNoPayload(t *testing.T) {
 	broken, keyless := doc("{broken"), ports.Document{ID: 1, Queue: "q", Payload: []byte("1")}
 	for text, want := range map[string][2]bool{
 		`.key == "k1"`: {true, false}, `.key`: {true, false}, `(.id < 3 | not) and .queue != "x"`: {true, false}, `.created_at`: {true, true},
@@ -138,7 +138,7 @@ func TestPULL14_OtherFieldsReadNoPayload(t *testing.T) {
 
 // What is plain ends with its context as well.
 // Rules: PULL-11.3
-func TestPULL11_ContextEndsWhatIsPlain(t *testing.T) {
+func TestContextEndsPlainExpressions(t *testing.T) {
 	cause := errors.New("out of time")
 	ctx, cancel := context.WithCancelCause(context.Background())
 	cancel(cause)
@@ -206,7 +206,7 @@ func payloadText(depth int) *rapid.Generator[string] {
 
 // Random filters on random payloads.
 // Rules: PULL-14.7
-func TestPULL14_PlainFiltersEqualTheEngine(t *testing.T) {
+func TestPlainFiltersEqualTheEngine(t *testing.T) {
 	quick := 0
 	rapid.Check(t, func(t *rapid.T) {
 		text := filterText(3).Draw(t, "filter")
@@ -225,7 +225,7 @@ func TestPULL14_PlainFiltersEqualTheEngine(t *testing.T) {
 // What is plain is not compiled for the engine before it is needed. Many may
 // find at once that it is.
 // Rules: PULL-14.8
-func TestPULL14_PlainTextsCompileWhenNeeded(t *testing.T) {
+func TestPlainTextsCompileWhenNeeded(t *testing.T) {
 	p, err := compile(`.payload.a == 1`)
 	if err != nil {
 		t.Fatal(err)
@@ -254,7 +254,7 @@ func TestPULL14_PlainTextsCompileWhenNeeded(t *testing.T) {
 // A template of paths copies the stored text, with the order of its names and
 // the digits of its numbers.
 // Rules: PULL-15.10
-func TestPULL15_PathsAreCopied(t *testing.T) {
+func TestPathsAreCopied(t *testing.T) {
 	const payload = `{"z":{"b":1.50,"a":[1e400,-0,"x\n\"é\\"],"n":null,"t":true},"s":"tab\tend","o":{},"":1}`
 	want := map[string]string{
 		".payload": payload, ".payload.z.b": "1.50", ".payload.z.a": `[1e400,-0,"x\n\"é\\"]`, ".payload.s": "tab\tend",
@@ -283,7 +283,7 @@ func TestPULL15_PathsAreCopied(t *testing.T) {
 
 // PULL-8: what is copied has the same bound.
 // Rules: PULL-15.5
-func TestPULL8_CopiesAreBounded(t *testing.T) {
+func TestCopiesAreBounded(t *testing.T) {
 	for _, text := range []string{".payload.a", `"\(.payload.a)\(.payload.b)"`, ".payload"} {
 		got, err := render(t, text, `{"a":"`+strings.Repeat("x", 1<<20)+`","b":"y"}`)
 		if (err == nil) != (text == ".payload.a") {
@@ -294,7 +294,7 @@ func TestPULL8_CopiesAreBounded(t *testing.T) {
 
 // Random paths into random payloads.
 // Rules: PULL-15.10
-func TestPULL15_CopiesEqualTheEngine(t *testing.T) {
+func TestCopiesEqualTheEngine(t *testing.T) {
 	path := rapid.Custom(func(t *rapid.T) string {
 		return rapid.SampledFrom([]string{".payload", ".payload", ".payload", ".key", ".id"}).Draw(t, "field") +
 			strings.Join(rapid.SliceOfN(rapid.SampledFrom([]string{".a", ".b", ".x_1"}), 0, 3).Draw(t, "steps"), "")

@@ -10,7 +10,7 @@ import (
 // A query gives its outputs one by one, strings raw and all else as JSON
 // with its digits and the order of its keys.
 // Rules: VIEW-4.1
-func TestVIEW4_Query(t *testing.T) {
+func TestQueryYieldsEachOutputAsText(t *testing.T) {
 	stop := errors.New("stop")
 	for _, tt := range []struct {
 		text, input string

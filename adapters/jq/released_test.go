@@ -7,7 +7,7 @@ import (
 
 // Databases of the release 51aabd1 may have these. The answers are those of that release.
 // Rules: PULL-15.1
-func TestPULL15_StoredExpressions(t *testing.T) {
+func TestReleasedExpressionsKeepTheirResults(t *testing.T) {
 	renders(t, `"ab a#"`, map[string]string{
 		`.payload | test("a b # comment"; "x")`:                   "true",
 		`.payload | [scan("b\\ a [ #]"; "x")]`:                    `["b a#"]`,
@@ -35,7 +35,7 @@ func TestPULL15_StoredExpressions(t *testing.T) {
 }
 
 // Rules: PULL-15.1
-func TestPULL15_PatternsAndNames(t *testing.T) {
+func TestRegexFlagsAndReservedNamesWork(t *testing.T) {
 	renders(t, `"a ab a"`, map[string]string{
 		`.payload | [scan("a|ab"; "l")]`:            `["a","ab","a"]`,
 		`.payload | test("^ [[:alpha:] ]+ $"; "x")`: "true",

@@ -5,7 +5,7 @@ import "testing"
 // The member that was meant to be the payload's is found where the input is
 // plainly the item, and nowhere else.
 // Rules: CMD-3.3
-func TestCMD3_Stray(t *testing.T) {
+func TestFieldMeantForThePayloadIsFound(t *testing.T) {
 	for text, want := range map[string]string{
 		".ok":                           "ok",
 		".ok | not":                     "ok",
@@ -51,7 +51,7 @@ func TestCMD3_Stray(t *testing.T) {
 	}
 }
 
-func TestAssigns(t *testing.T) {
+func TestAssignmentInAFilterIsDetected(t *testing.T) {
 	for filter, want := range map[string]bool{
 		".payload.x = 1": true, ".a=1": true, `.key = "x"`: true, `.a["=="] = "a=\"=b"`: true, `."a\(.b | "|")" = 1`: true,
 		"": false, ".a": false, ".a == 1": false, ".a != 1": false, ".a <= 1 or .b >= 2": false, ".a |= 1": false, ".a += 1": false,

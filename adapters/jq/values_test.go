@@ -10,7 +10,7 @@ import (
 
 // Numbers keep the text that they were published with; integers of any size are exact.
 // Rules: PULL-15.10
-func TestPULL15_NumbersKeepTheirDigits(t *testing.T) {
+func TestNumbersKeepTheirDigits(t *testing.T) {
 	const payload = `{"a":1.50,"b":1E2,"c":123456789012345678901234567890,"d":-0,"e":1e400,"f":0.10,"g":9223372036854775809}`
 	renders(t, payload, map[string]string{
 		".payload, .payload | objects":    payload + "\n" + payload,
@@ -31,7 +31,7 @@ func TestPULL15_NumbersKeepTheirDigits(t *testing.T) {
 
 // The guards in front of operators, updates, indexes and functions change no answer.
 // Rules: PULL-15.1
-func TestPULL15_GuardsChangeNothing(t *testing.T) {
+func TestGuardsChangeNoResult(t *testing.T) {
 	renders(t, `{"arr":[3,1,2,{"k":"v"}],"s":"hello world","z":1}`, map[string]string{
 		".payload.arr | .[1:3] = [\"x\"]":                                           `[3,"x",{"k":"v"}]`,
 		".payload.arr | .[-1] = 0":                                                  "[3,1,2,0]",
@@ -72,7 +72,7 @@ func TestPULL15_GuardsChangeNothing(t *testing.T) {
 
 // An expression that returns its input changes no JSON.
 // Rules: PULL-15.10
-func TestPULL15_AnyJSONPassesUnchanged(t *testing.T) {
+func TestAnyJSONPassesUnchanged(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		payload := payloadText(4).Draw(t, "payload")
 		for _, text := range []string{"[.payload]", "[.payload] | walk(.)", "[.payload] | .. |= .", "[.payload] | tojson | fromjson",
@@ -87,7 +87,7 @@ func TestPULL15_AnyJSONPassesUnchanged(t *testing.T) {
 
 // An operator's function in the prelude is found by the name of its constant.
 // Rules: PULL-15.4
-func TestPULL15_OperatorsHaveGuards(t *testing.T) {
+func TestOperatorsHaveGuards(t *testing.T) {
 	for op := gojq.OpAdd; op <= gojq.OpUpdateAlt; op++ {
 		free := op == gojq.OpAnd || op == gojq.OpOr || op == gojq.OpAlt
 		q, err := gojq.Parse(".a " + op.String() + " .b")

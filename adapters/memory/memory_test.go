@@ -54,7 +54,7 @@ func TestConditions(t *testing.T) {
 	}
 }
 
-func TestClosed(t *testing.T) {
+func TestClosedStoreRefusesCalls(t *testing.T) {
 	store := memory.New().Open()
 	if err := store.Close(); err != nil {
 		t.Fatal(err)

@@ -28,7 +28,8 @@ func TestOutbox(t *testing.T) { porttest.RunOutbox(t, freshOutbox, freshOutbox) 
 
 // OUT-12: the reference refuses what no policy may store, so that tests of the
 // application on this store find it.
-func TestOUT12_SenselessEntriesAreRefused(t *testing.T) {
+// Rules: OUT-12.1
+func TestInconsistentEntriesAreRefused(t *testing.T) {
 	store := memory.New().Open()
 	lane := outbox.Lane{Workspace: "w", Session: "s"}
 	sound := outbox.Entry{ID: "ob_1", WorkspaceID: "w", SessionID: "s", Text: "t", Status: outbox.StatusPending}

@@ -14,7 +14,7 @@ import (
 const depth = 1000
 
 // Rules: PUB-1.1, PUB-1.2, PUB-1.3, PUB-1.4
-func TestPUB1_Spelling(t *testing.T) {
+func TestCanonicalFormKeepsNumbersAndKeyOrder(t *testing.T) {
 	for raw, want := range map[string]string{
 		"9223372036854775809":                "9223372036854775809",
 		"1e400":                              "1e400",
@@ -43,7 +43,7 @@ func TestPUB1_Spelling(t *testing.T) {
 }
 
 // Rules: PUB-1.5
-func TestPUB1_Refusals(t *testing.T) {
+func TestInvalidJSONIsRefusedWithOffsetAndReason(t *testing.T) {
 	for _, c := range []struct {
 		raw    string
 		offset int64
@@ -110,7 +110,7 @@ func TestPUB1_Refusals(t *testing.T) {
 // The deepest allowed nesting passes, brackets in strings do not count,
 // and the slow path goes just as deep.
 // Rules: PUB-1.6
-func TestPUB1_Depth(t *testing.T) {
+func TestNestingIsAllowedUpToTheLimit(t *testing.T) {
 	deepest := strings.Repeat("[", 1000) + strings.Repeat("]", 1000)
 	for raw, want := range map[string]string{
 		deepest:                               deepest,
@@ -126,7 +126,7 @@ func TestPUB1_Depth(t *testing.T) {
 // PUB-1: 16 MiB of the texts that make naive code quadratic end well within the
 // test's time: deep nesting with a repeated name at every level, very many names,
 // very many repeats of one name.
-func TestPUB1_LargeTextsStayLinear(t *testing.T) {
+func TestLargeTextsStayLinear(t *testing.T) {
 	const size = 16 << 20
 	deep := strings.Repeat(`{"a":0,"a":`, 999) + `"` + strings.Repeat("x", size) + `"` + strings.Repeat("}", 999)
 	once := "{" + strings.Repeat(`"a":0,`, size/6) + `"a":1}`
@@ -142,7 +142,8 @@ func TestPUB1_LargeTextsStayLinear(t *testing.T) {
 	}
 }
 
-func TestPUB1_ResultIsItsOwnMemory(t *testing.T) {
+// See PUB-1.
+func TestResultSharesNoMemoryWithTheInput(t *testing.T) {
 	raw := []byte(`{"a":1}`)
 	got, err := New().Canonical(raw, depth)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 
 // Every name that PostgreSQL keeps whole makes an inbox of its own.
 // Rules: PG-12.1, PG-12.2
-func TestPG12_Schemas(t *testing.T) {
+func TestEachValidSchemaNameIsItsOwnInbox(t *testing.T) {
 	p := direct(t).(place)
 	for _, name := range []string{`a b`, `A B`, `"; DROP SCHEMA public; --`, `o'clock\`, `größe`, `select`, strings.Repeat("n", 63-len(p.schema))} {
 		schema := name + p.schema // the server is shared
@@ -36,7 +36,7 @@ func TestPG12_Schemas(t *testing.T) {
 
 // A schema with tables of somebody else is refused, and not changed.
 // Rules: PG-12.3
-func TestPG12_ForeignSchema(t *testing.T) {
+func TestForeignSchemaIsRefusedUnchanged(t *testing.T) {
 	for _, table := range []string{"orders (id int)", "tundish (name text)"} {
 		p := direct(t).(place)
 		p.server.Query(t, "CREATE SCHEMA "+p.schema)
@@ -57,7 +57,7 @@ func TestPG12_ForeignSchema(t *testing.T) {
 
 // An inbox without one of its tables is neither empty nor created again.
 // Rules: PG-12.3
-func TestPG12_MissingTable(t *testing.T) {
+func TestMissingTableIsAnError(t *testing.T) {
 	p := direct(t).(place)
 	store := p.Open(t)
 	defer store.Close()
@@ -77,7 +77,7 @@ func TestPG12_MissingTable(t *testing.T) {
 
 // Who waits asks for the number of commits, in one round trip.
 // Rules: PG-11.1
-func TestPG11_Commits(t *testing.T) {
+func TestCommitCountTakesOneRoundTrip(t *testing.T) {
 	store := direct(t).Open(t).(*postgres.Store)
 	defer store.Close()
 	commits := func() int64 {
@@ -108,7 +108,7 @@ func TestPG11_Commits(t *testing.T) {
 
 // Nothing is sent for an address with a password, or with a parameter that nobody knows.
 // Rules: PG-13.1
-func TestPG13_Addresses(t *testing.T) {
+func TestAddressWithPasswordOrUnknownParameterIsRefused(t *testing.T) {
 	for _, query := range []string{"password=s3cret", "shema=team", "search_path=team", "sslcrl=x", "gssencmode=require", "ssl=false", "sslmode=%zz", "ssl_max_protocol_version=TLSv1"} {
 		_, err := open("postgres://olga@db/mail?" + query)
 		if domain.CodeOf(err) != domain.Invalid || strings.Contains(err.Error(), "s3cret") || strings.Contains(err.Error(), "olga") {

@@ -13,7 +13,7 @@ import (
 // A reader asks for a binding, and then for what has come with it: more items, acks and leases
 // than come at once, and some that are too large for it. Another reader asks only for the latter.
 // Rules: PG-6.3
-func TestPG6_ReadAhead(t *testing.T) {
+func TestReadAheadEqualsLaterQueries(t *testing.T) {
 	store := direct(t).Open(t)
 	defer store.Close()
 	for name, size := range map[string]struct{ items, large, claims int }{
@@ -125,7 +125,7 @@ func answers(t *testing.T, store storage.Store, name string, ids []int64, ahead 
 // The server ends the connections of a process that stays, as after a restart. The next view asks
 // again on a new connection.
 // Rules: PG-6.3
-func TestPG6_AskedAgainAfterALostConnection(t *testing.T) {
+func TestQueryIsRepeatedAfterALostConnection(t *testing.T) {
 	p := direct(t).(place)
 	store := p.Open(t)
 	defer store.Close()

@@ -31,7 +31,7 @@ func count(t testing.TB, store storage.Store) (n int64) {
 
 // A proxy loses the answer to a commit, the commit itself, or both for a while.
 // Rules: PG-3.1, PG-3.2
-func TestPG3_LostCommit(t *testing.T) {
+func TestLostCommitIsResolved(t *testing.T) {
 	for name, test := range map[string]struct {
 		loss   pgtest.Loss
 		stored int64

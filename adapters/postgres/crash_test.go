@@ -18,7 +18,7 @@ import (
 // The server crashes again and again while many write. What was answered is there once, and
 // what was reported as not stored is not there.
 // Rules: PG-3.3
-func TestPG3_ServerCrashes(t *testing.T) {
+func TestServerCrashesKeepExactlyTheConfirmedWrites(t *testing.T) {
 	crashes := 2
 	if os.Getenv("TUNDISH_LONG") != "" {
 		crashes = 10

@@ -11,7 +11,7 @@ import (
 )
 
 //nolint:staticcheck // the conformance suite does not ask for these fields
-func TestDeprecatedFields(t *testing.T) {
+func TestDeprecatedFieldsAreStillFilled(t *testing.T) {
 	store, err := postgres.Open(direct(t).(place).address)
 	if err != nil {
 		t.Fatal(err)

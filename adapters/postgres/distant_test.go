@@ -27,7 +27,7 @@ func afar(tb testing.TB, pooled bool, trip time.Duration) (place, *pgtest.Distan
 
 // A rollback goes with the next opening. If none follows, it is sent alone.
 // Rules: PG-6.4, PG-9.1
-func TestPG6_RollbacksFromAfar(t *testing.T) {
+func TestRollbackToADistantServerGoesWithTheNextBegin(t *testing.T) {
 	for _, pooled := range []bool{false, true} {
 		p, link := afar(t, pooled, 200*time.Millisecond)
 		store := p.Open(t)
@@ -58,7 +58,7 @@ func TestPG6_RollbacksFromAfar(t *testing.T) {
 
 // What comes ahead from a distant server is what the reference store answers, also after changes.
 // Rules: PG-6.3
-func TestPG6_AheadFromAfar(t *testing.T) {
+func TestDistantReadAheadMatchesTheReferenceStore(t *testing.T) {
 	story := func(p porttest.Place) (seen string) {
 		store := p.Open(t)
 		defer store.Close()

@@ -28,7 +28,7 @@ func (p place) asGuest(t testing.TB, setup ...string) string {
 
 // Each problem is one line that names the place and the remedy, and nothing private.
 // Rules: PG-13.2
-func TestPG13_Errors(t *testing.T) {
+func TestErrorsAreOneLineWithARemedyAndNoSecret(t *testing.T) {
 	read := func(ctx context.Context, s storage.Store) error {
 		return s.View(ctx, func(storage.Reader) error { return nil })
 	}

@@ -17,7 +17,7 @@ import (
 
 // One process freezes with the lock, and others freeze while they wait for it.
 // Rules: PG-4.1
-func TestPG4_FrozenProcesses(t *testing.T) {
+func TestFrozenProcessesLoseTheLock(t *testing.T) {
 	const waiters = 4
 	for name, factory := range map[string]porttest.Factory{"direct": direct, "pgbouncer": pooled} {
 		t.Run(name, func(t *testing.T) {
@@ -56,7 +56,7 @@ func TestPG4_FrozenProcesses(t *testing.T) {
 
 // A process that is only slow keeps its lock. The test waits longer than both limits.
 // Rules: PG-4.2
-func TestPG4_SlowProcess(t *testing.T) {
+func TestSlowProcessKeepsItsLock(t *testing.T) {
 	t.Parallel()
 	store := direct(t).Open(t)
 	defer store.Close()
@@ -72,7 +72,7 @@ func TestPG4_SlowProcess(t *testing.T) {
 
 // A server that accepts connections and says nothing is given up.
 // Rules: PG-4.3
-func TestPG4_SilentServer(t *testing.T) {
+func TestSilentServerIsGivenUp(t *testing.T) {
 	t.Parallel()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -96,7 +96,7 @@ func TestPG4_SilentServer(t *testing.T) {
 
 // The first of two hosts accepts connections and says nothing.
 // Rules: PG-4.3
-func TestPG4_SecondHost(t *testing.T) {
+func TestSecondHostIsTriedIfTheFirstIsSilent(t *testing.T) {
 	t.Parallel()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -126,7 +126,7 @@ func TestPG4_SecondHost(t *testing.T) {
 
 // The process that creates the tables freezes before it has sent them.
 // Rules: PG-4.1
-func TestPG4_FrozenFirstWriter(t *testing.T) {
+func TestFrozenSchemaCreatorDoesNotBlockOthers(t *testing.T) {
 	t.Parallel()
 	p := direct(t).(place)
 	proxy := p.server.Proxy(t)

@@ -25,7 +25,7 @@ func pooler(t *testing.T, messages ...string) string {
 }
 
 // Rules: PG-9.3, PG-13.2, PG-13.5
-func TestPG13_Hosted(t *testing.T) {
+func TestHostedAddressesWorkOrGiveAClearError(t *testing.T) {
 	near, behind := direct(t).(place).address, pooled(t).(place).address
 	web := serve(t, "HTTP/1.1 400 Bad Request\r\n\r\n")
 	ssh := listen(t, func(conn net.Conn) {
@@ -67,7 +67,7 @@ func TestPG13_Hosted(t *testing.T) {
 }
 
 // Rules: SRV-2.4
-func TestSRV2_RolesNeedNoSuperuser(t *testing.T) {
+func TestRolesNeedNoSuperuser(t *testing.T) {
 	p := direct(t).(place)
 	store, err := postgres.Open(p.asGuest(t, "ALTER ROLE @role CREATEROLE", "GRANT CREATE ON DATABASE postgres TO @role"))
 	if err != nil {

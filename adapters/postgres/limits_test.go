@@ -11,7 +11,7 @@ import (
 
 // Two stores take turns in streaks, with commits, rollbacks and transactions that change nothing.
 // Rules: RET-5.2
-func TestRET5_CachedLimitsAreNeverStale(t *testing.T) {
+func TestCachedLimitsAreNeverStale(t *testing.T) {
 	const name = inbox.LimitsPrefix + "q"
 	place, random := direct(t), rand.New(rand.NewPCG(1, 2))
 	writer, other := place.Open(t), place.Open(t)

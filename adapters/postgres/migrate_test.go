@@ -12,7 +12,7 @@ import (
 // Several processes of a newer version open the schema at once, some to read. An older one
 // comes later.
 // Rules: PG-12.4
-func TestPG12_Migration(t *testing.T) {
+func TestFirstNewerProcessMigratesTheSchema(t *testing.T) {
 	address := direct(t).(place).address
 	migrations := []string{"CREATE TABLE a (n bigint)", "ALTER TABLE a ADD m bigint NOT NULL DEFAULT 7"}
 	older, err := db.Open(address, migrations[:1])
@@ -60,7 +60,7 @@ func TestPG12_Migration(t *testing.T) {
 // Others read all the time while an inbox is created. The server shows new tables a moment before
 // all of its connections can use them, so this needs several attempts.
 // Rules: PG-12.2
-func TestPG12_ReadersOfANewInbox(t *testing.T) {
+func TestReadersSucceedWhileTheInboxIsCreated(t *testing.T) {
 	for range 5 {
 		p := direct(t).(place)
 		created := make(chan struct{})

@@ -13,7 +13,7 @@ import (
 // A worker changes a prompt while `doctor --restored` runs. The prompt must stay one that may
 // have been sent.
 // Rules: PG-8.1
-func TestPG8_AfterRestoreWaitsForLanes(t *testing.T) {
+func TestAfterRestoreWaitsForLanes(t *testing.T) {
 	p := direct(t).(place)
 	store, other := p.Open(t).(*postgres.Store), p.Open(t).(*postgres.Store)
 	defer store.Close()
@@ -63,7 +63,7 @@ func TestPG8_AfterRestoreWaitsForLanes(t *testing.T) {
 
 // An expression or an older database has put a NUL into an error, which PostgreSQL refuses.
 // Rules: PG-7.1
-func TestPG7_ErrorsWithNUL(t *testing.T) {
+func TestErrorTextsWithNULCanBeStored(t *testing.T) {
 	store := direct(t).Open(t)
 	defer store.Close()
 	sub := inbox.Subscription{Name: "s", LastError: "a\x00b\xff"}

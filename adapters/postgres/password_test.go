@@ -15,7 +15,7 @@ import (
 // If the server does not accept the password, the error says where it came from, or why there
 // was none.
 // Rules: PG-13.2, PG-13.4
-func TestPG13_Passwords(t *testing.T) {
+func TestRefusedPasswordErrorNamesItsSource(t *testing.T) {
 	address := refuse(t)
 	u, err := url.Parse(address)
 	if err != nil {

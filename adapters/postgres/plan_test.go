@@ -19,7 +19,7 @@ import (
 // A connection plans its statements while the tables are nearly empty, and uses the plans when
 // they have grown.
 // Rules: PG-6.2
-func TestPG6_PlansOfSmallTables(t *testing.T) {
+func TestPlansOfSmallTablesSuitGrownOnes(t *testing.T) {
 	p := direct(t).(place)
 	store := p.Open(t)
 	mail, err := app.New(app.Options{Store: store, Expressions: jq.New(), Payloads: payload.New()})
@@ -77,7 +77,7 @@ FROM pg_stat_all_tables WHERE schemaname = $1`, p.schema))
 
 // The statistics say that each item has one ack. Then many states arrive, which all have item 0.
 // Rules: PG-6.2
-func TestPG6_ManyStates(t *testing.T) {
+func TestManyStatesDoNotSlowQueriesOfAcks(t *testing.T) {
 	p := direct(t).(place)
 	work := func() {
 		t.Helper()
@@ -110,7 +110,7 @@ func TestPG6_ManyStates(t *testing.T) {
 
 // After a burst of publishes, the statistics know nothing of the backlog.
 // Rules: PG-6.2
-func TestPG6_BacklogWithoutStatistics(t *testing.T) {
+func TestBacklogWithoutStatisticsReadsFewRows(t *testing.T) {
 	p := direct(t).(place)
 	store := p.Open(t)
 	const backlog, page = 20000, 500

@@ -104,7 +104,7 @@ func TestStorage(t *testing.T) {
 }
 
 // Rules: PG-7.2
-func TestPG7_Miscounts(t *testing.T) {
+func TestCheckFindsWrongItemCounts(t *testing.T) {
 	p := direct(t).(place)
 	store := p.Open(t)
 	defer store.Close()

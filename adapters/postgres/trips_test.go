@@ -23,7 +23,7 @@ func (still) Now() time.Time { return time.Unix(1000, 0) }
 
 // Each round trip costs as much as the network takes, and the lock is held meanwhile.
 // Rules: PG-6.1
-func TestPG6_RoundTrips(t *testing.T) {
+func TestOperationsTakeFewRoundTrips(t *testing.T) {
 	store := direct(t).Open(t).(*postgres.Store)
 	defer store.Close()
 	in, err := app.New(app.Options{Store: store, Clock: still{store.Clock()}, Expressions: jq.New(), Payloads: payload.New()})

@@ -13,7 +13,7 @@ import (
 
 // Every operation of the driver fails once, in every way.
 // Rules: STO-4.1, STO-4.2, STO-5.11, TIME-10.1, OUT-0.2, OUT-12.2
-func TestSTO4_STO5_Faults(t *testing.T) {
+func TestEachDriverFaultIsHandled(t *testing.T) {
 	sqltest.RunFaults(t, sqltest.Faulty{
 		Driver: sqlstore.Driver{Connector: newConnector, Classify: classify},
 		Error:  func(code int) error { return sqlite3.Error{Code: sqlite3.ErrNo(code)} },
@@ -22,17 +22,17 @@ func TestSTO4_STO5_Faults(t *testing.T) {
 
 // What is spoiled is named, and no error of SQLite comes out bare.
 // Rules: STO-5.7, STO-5.9, STO-5.10, STO-5.12, OUT-12.3
-func TestSTO5_DamageIsNamed(t *testing.T) { sqltest.RunDamage(t, Open) }
+func TestDamageIsNamed(t *testing.T) { sqltest.RunDamage(t, Open) }
 
 // All queries of the outbox use an index.
 // Rules: OUT-3.5
-func TestOUT3_Plans(t *testing.T) {
+func TestOutboxQueriesUseIndexes(t *testing.T) {
 	sqltest.RunPlans(t, sqlstore.Driver{Connector: newConnector, Classify: classify})
 }
 
 // What has to do with times is found by an index, and costs nothing where it
 // is not used.
 // Rules: TIME-10.2
-func TestTIME10_Plans(t *testing.T) {
+func TestQueriesOfTimesUseIndexes(t *testing.T) {
 	sqltest.RunTimePlans(t, sqlstore.Driver{Connector: newConnector, Classify: classify})
 }

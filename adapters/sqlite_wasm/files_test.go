@@ -10,7 +10,7 @@ import (
 
 // A journal has the mode of its database from the start, with any umask.
 // Rules: STO-2.3
-func TestSTO2_TheJournalIsPrivate(t *testing.T) {
+func TestTheJournalIsPrivate(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("Windows has no file modes")
 	}

@@ -14,9 +14,9 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// TestOUT1_ChecksBeforeItStores refuses what no deliverer could use.
+// Accept refuses what no deliverer could use.
 // Rules: OUT-1.1
-func TestOUT1_ChecksBeforeItStores(t *testing.T) {
+func TestAcceptRefusesInvalidInputBeforeItStores(t *testing.T) {
 	long := strings.Repeat("x", 256)
 	for name, a := range map[string][6]string{
 		"no workspace":     {"", "s", "", "", "text", ""},
@@ -46,9 +46,8 @@ func TestOUT1_ChecksBeforeItStores(t *testing.T) {
 	}
 }
 
-// TestOUT1_TakesTheBounds accepts the largest of everything, durable and pending.
 // Rules: OUT-1.1
-func TestOUT1_TakesTheBounds(t *testing.T) {
+func TestAcceptTakesTheLargestAllowedValues(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		name, text := strings.Repeat("n", 255), strings.Repeat("x", 100<<10)
@@ -75,10 +74,10 @@ func (r *rig) duplicate(s *Service, id, text string) Duplicate {
 	return *duplicate
 }
 
-// TestOUT1_DuplicateNamesTheOriginal, its state at any time, and whether its body is
+// TestDuplicateNamesTheOriginal, its state at any time, and whether its body is
 // another; also when the lane is full.
 // Rules: OUT-1.2
-func TestOUT1_DuplicateNamesTheOriginal(t *testing.T) {
+func TestDuplicateNamesTheOriginal(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{Config: Config{Cap: 1, MaxAttempts: 1}})
 		e, err := s.Accept(r.Context(), "w", "s", "", "m1", "text", nil)
@@ -108,9 +107,9 @@ func TestOUT1_DuplicateNamesTheOriginal(t *testing.T) {
 	})
 }
 
-// TestOUT1_FailedAcceptLeavesNoRecord: no retry of it is a false duplicate.
+// TestFailedAcceptLeavesNoRecord: no retry of it is a false duplicate.
 // Rules: OUT-1.5
-func TestOUT1_FailedAcceptLeavesNoRecord(t *testing.T) {
+func TestFailedAcceptLeavesNoRecord(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{Config: Config{Cap: 1}})
 		r.store.fail(opLane, failure{times: 1})
@@ -131,10 +130,10 @@ func TestOUT1_FailedAcceptLeavesNoRecord(t *testing.T) {
 	})
 }
 
-// TestOUT1_RecordOutlivesItsEntry: it stays as long as the entry, and at least
+// TestDedupeRecordOutlivesItsEntry: it stays as long as the entry, and at least
 // DedupeTTL from the accept.
 // Rules: OUT-1.6
-func TestOUT1_RecordOutlivesItsEntry(t *testing.T) {
+func TestDedupeRecordOutlivesItsEntry(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		for _, id := range []string{"m1", "m2"} {
@@ -157,9 +156,9 @@ func TestOUT1_RecordOutlivesItsEntry(t *testing.T) {
 	})
 }
 
-// TestOUT1_NoMessageIDNoDedupe accepts the same text as often as it comes.
+// Without a message id, the service accepts the same text as often as it comes.
 // Rules: OUT-1.7
-func TestOUT1_NoMessageIDNoDedupe(t *testing.T) {
+func TestEmptyMessageIDIsNeverADuplicate(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		if a, b := r.accept(s, "s", "same"), r.accept(s, "s", "same"); a == b || r.left(s) != 2 {
@@ -168,9 +167,9 @@ func TestOUT1_NoMessageIDNoDedupe(t *testing.T) {
 	})
 }
 
-// TestOUT1_CapHoldsUnderRaces lets 60 goroutines on two services at a lane of 25.
+// TestCapHoldsUnderRaces lets 60 goroutines on two services at a lane of 25.
 // Rules: OUT-1.3
-func TestOUT1_CapHoldsUnderRaces(t *testing.T) {
+func TestCapHoldsUnderRaces(t *testing.T) {
 	bubble(t, func(r *rig) {
 		services := []*Service{r.service(Options{}), r.service(Options{Store: r.other()})}
 		var accepted, capped atomic.Int32
@@ -193,9 +192,9 @@ func TestOUT1_CapHoldsUnderRaces(t *testing.T) {
 	})
 }
 
-// TestOUT1_RacersWithOneMessageID make one entry, which all hear of.
+// Racing accepts make one entry, which all hear of.
 // Rules: OUT-1.4
-func TestOUT1_RacersWithOneMessageID(t *testing.T) {
+func TestRacingAcceptsWithOneMessageIDMakeOneEntry(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		var mu sync.Mutex
@@ -221,9 +220,9 @@ func TestOUT1_RacersWithOneMessageID(t *testing.T) {
 	})
 }
 
-// TestOUT1_ClientHungUp loses none of six messages whose clients go away at once.
+// The service loses none of six messages whose clients go away at once.
 // Rules: OUT-1.8
-func TestOUT1_ClientHungUp(t *testing.T) {
+func TestAcceptedPromptOutlivesItsClient(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		stop := r.run(s)
@@ -242,10 +241,10 @@ func TestOUT1_ClientHungUp(t *testing.T) {
 	})
 }
 
-// TestOUT6_AcceptCommitUnknown: after a commit with an error, the entry shows whether
+// TestAcceptResolvesAnUnknownCommit: after a commit with an error, the entry shows whether
 // it was stored, also if a worker already has it.
 // Rules: OUT-6.2
-func TestOUT6_AcceptCommitUnknown(t *testing.T) {
+func TestAcceptResolvesAnUnknownCommit(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s, worker := r.service(Options{}), r.service(Options{Store: r.other()})
 		for session, meanwhile := range map[string]func(){"idle": nil, "busy": func() { r.crash(worker, "busy") }} {

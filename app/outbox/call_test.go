@@ -19,11 +19,11 @@ func (r *rig) named(err error, what string) {
 	}
 }
 
-// TestOUT10_DelivererIgnoresContext: a deliverer that ignores its context keeps its lane for the
-// time of a send and a grace. Another worker finds out what became of the entry, the
+// TestDelivererThatIgnoresItsContextIsAbandoned: a deliverer that ignores its context keeps its
+// lane for the time of a send and a grace. Another worker finds out what became of the entry, the
 // lane goes on, and Run returns and names the lane.
 // Rules: OUT-10.3
-func TestOUT10_DelivererIgnoresContext(t *testing.T) {
+func TestDelivererThatIgnoresItsContextIsAbandoned(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s, other := r.service(Options{}), r.service(Options{Store: r.other()})
 		first, second := r.accept(s, "s", "first"), r.accept(s, "s", "second")
@@ -59,9 +59,9 @@ func TestOUT10_DelivererIgnoresContext(t *testing.T) {
 	})
 }
 
-// TestOUT10_LateDelivererDelivers: what it says in the end still completes the entry.
+// TestLateDeliveryStillCompletesTheEntry: what it says in the end still completes the entry.
 // Rules: OUT-10.3
-func TestOUT10_LateDelivererDelivers(t *testing.T) {
+func TestLateDeliveryStillCompletesTheEntry(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		s.SetVerifier(unknown)
@@ -85,9 +85,9 @@ func TestOUT10_LateDelivererDelivers(t *testing.T) {
 	})
 }
 
-// TestOUT10_StagedHookIgnoresContext delays a send only for its own time and StopGrace.
+// A staged hook that ignores its context delays a send only for its own time and StopGrace.
 // Rules: OUT-10.3
-func TestOUT10_StagedHookIgnoresContext(t *testing.T) {
+func TestHungStagedHookDelaysASendOnlyBriefly(t *testing.T) {
 	bubble(t, func(r *rig) {
 		free := make(chan struct{})
 		s := r.service(Options{OnStaged: func(string, string, Entry) { <-free }})
@@ -105,9 +105,9 @@ func TestOUT10_StagedHookIgnoresContext(t *testing.T) {
 	})
 }
 
-// TestOUT10_DeliveredHookIgnoresContext does not keep Run from returning.
+// A delivered hook that ignores its context does not keep Run from returning.
 // Rules: OUT-10.3
-func TestOUT10_DeliveredHookIgnoresContext(t *testing.T) {
+func TestHungDeliveredHookDoesNotBlockRun(t *testing.T) {
 	bubble(t, func(r *rig) {
 		free := make(chan struct{})
 		s := r.service(Options{OnDelivered: func(context.Context, Entry) error { <-free; return nil }})
@@ -125,7 +125,7 @@ func TestOUT10_DeliveredHookIgnoresContext(t *testing.T) {
 // A "delivered" hook ignores its context. The worker stops waiting for it, and sends the next
 // prompt of the same session.
 // Rules: OUT-10.3
-func TestOUT10_DeliveredHookBlocksNoSession(t *testing.T) {
+func TestHungDeliveredHookBlocksNoSession(t *testing.T) {
 	for name, deliver := range map[string]func(r *rig, s *Service){
 		"Run": func(r *rig, s *Service) { go func() { _ = s.Run(r.Context(), r.peer.deliver, 0) }() },
 		"RunOnce": func(r *rig, s *Service) {
@@ -150,9 +150,10 @@ func TestOUT10_DeliveredHookBlocksNoSession(t *testing.T) {
 	}
 }
 
-// TestOUT10_RepeatedHookIgnoresContext does not keep the hooks of other entries from running again.
+// A repeated hook that ignores its context does not keep the hooks of other entries from running
+// again.
 // Rules: OUT-10.3
-func TestOUT10_RepeatedHookIgnoresContext(t *testing.T) {
+func TestHungRepeatedHookBlocksNoOtherHook(t *testing.T) {
 	bubble(t, func(r *rig) {
 		free := make(chan struct{})
 		var hooks tally
@@ -180,10 +181,10 @@ func TestOUT10_RepeatedHookIgnoresContext(t *testing.T) {
 	})
 }
 
-// TestOUT10_GoexitLosesNoLane: if a hook ends its goroutine, as t.FailNow does, it has
+// TestGoexitLosesNoLane: if a hook ends its goroutine, as t.FailNow does, it has
 // failed. If a deliverer does, the outcome is unknown.
 // Rules: OUT-10.4
-func TestOUT10_GoexitLosesNoLane(t *testing.T) {
+func TestGoexitLosesNoLane(t *testing.T) {
 	for _, where := range []string{"deliverer", "verifier", "staged hook", "delivered hook"} {
 		t.Run(where, func(t *testing.T) {
 			bubble(t, func(r *rig) {
@@ -223,10 +224,10 @@ func TestOUT10_GoexitLosesNoLane(t *testing.T) {
 	}
 }
 
-// TestOUT4_RenewalsThatFail for a whole lease cancel the send, because others may take
-// its lane. Its result still counts if nobody has.
+// Renewals that fail for a whole lease cancel the send, because others may take its lane. Its
+// result still counts if nobody has.
 // Rules: OUT-4.5
-func TestOUT4_RenewalsThatFail(t *testing.T) {
+func TestRenewalsFailingForAWholeLeaseCancelTheSend(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		s.SetVerifier(unknown)

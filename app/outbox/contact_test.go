@@ -5,11 +5,10 @@ import (
 	"time"
 )
 
-// TestOUT14_FirstContactRearms the entries with an unknown outcome: once after the
-// start, and once each time that the receiver answers again, also if the store fails
-// then.
+// The first contact rearms the entries with an unknown outcome: once after the start, and once each
+// time that the receiver answers again, also if the store fails then.
 // Rules: OUT-13.5, OUT-14.4
-func TestOUT14_FirstContactRearms(t *testing.T) {
+func TestFirstContactVerifiesUnknownOutcomesAgain(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		lost := r.unverifiable(s, "lost")
@@ -39,10 +38,10 @@ func TestOUT14_FirstContactRearms(t *testing.T) {
 	})
 }
 
-// TestOUT14_WhatASilenceIs: only what says that the receiver cannot be reached makes
-// the next answer a first contact.
-// Rules: OUT-13.5
-func TestOUT14_WhatASilenceIs(t *testing.T) {
+// TestOnlyUnreachabilityStartsANewFirstContact: only what says that the receiver cannot be reached
+// makes the next answer a first contact.
+// Rules: OUT-13.5, OUT-14.4
+func TestOnlyUnreachabilityStartsANewFirstContact(t *testing.T) {
 	for name, c := range map[string]struct {
 		answer error
 		rearms bool

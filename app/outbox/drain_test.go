@@ -15,10 +15,10 @@ func (r *rig) leases(s *Service) int {
 	return len(status.Leases)
 }
 
-// TestOUT10_DrainWaitsForSends, claims nothing more, and frees all leases. That every
+// TestDrainWaitsForSends, claims nothing more, and frees all leases. That every
 // goroutine is joined is what a bubble and TestMain see to.
 // Rules: OUT-10.1
-func TestOUT10_DrainWaitsForSends(t *testing.T) {
+func TestDrainWaitsForSends(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		r.peer.hang(25 * time.Second)
@@ -45,9 +45,10 @@ func TestOUT10_DrainWaitsForSends(t *testing.T) {
 	})
 }
 
-// TestOUT10_DrainEnds, and what it cancels is not known, stored and freed.
+// The drain ends in time. A send that it cancels is stored with an unknown outcome, and its lease
+// is freed.
 // Rules: OUT-10.1
-func TestOUT10_DrainEnds(t *testing.T) {
+func TestEndOfTheDrainCancelsSendsAndFreesLeases(t *testing.T) {
 	for name, c := range map[string]struct {
 		drain, takes time.Duration
 		cancel       bool // the second signal
@@ -78,9 +79,8 @@ func TestOUT10_DrainEnds(t *testing.T) {
 	}
 }
 
-// TestOUT10_CancelledVerificationCountsForNothing.
 // Rules: OUT-10.1
-func TestOUT10_CancelledVerificationCountsForNothing(t *testing.T) {
+func TestCancelledVerificationCountsForNothing(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{Drain: -1})
 		id := r.accept(s, "s", "text")
@@ -99,10 +99,9 @@ func TestOUT10_CancelledVerificationCountsForNothing(t *testing.T) {
 	})
 }
 
-// TestOUT10_BookkeepingIsFinished after the sends were cancelled, though the store
-// fails once more.
+// The results are stored after the sends were cancelled, though the store fails once more.
 // Rules: OUT-10.1
-func TestOUT10_BookkeepingIsFinished(t *testing.T) {
+func TestResultsAreStoredAfterSendsAreCancelled(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{Drain: 5 * time.Second})
 		var hooks tally
@@ -122,10 +121,10 @@ func TestOUT10_BookkeepingIsFinished(t *testing.T) {
 	})
 }
 
-// TestOUT10_CancelSendsIsForRuns that go on: it ends the drain of those that run, and
-// means nothing for later ones.
+// CancelSends is for runs that go on: it ends the drain of those that run, and means nothing for
+// later ones.
 // Rules: OUT-10.2
-func TestOUT10_CancelSendsIsForRuns(t *testing.T) {
+func TestCancelSendsAffectsOnlyCurrentRuns(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		s.CancelSends()

@@ -15,9 +15,9 @@ type states struct{ heard []string }
 
 func (s *states) note(e Entry) { s.heard = append(s.heard, e.Status) }
 
-// TestOUT18_ChangesAreHeard: a user interface never stays at "sending".
+// TestOnChangeHearsOfEachState: a user interface never stays at "sending".
 // Rules: OUT-18.2
-func TestOUT18_ChangesAreHeard(t *testing.T) {
+func TestOnChangeHearsOfEachState(t *testing.T) {
 	for name, c := range map[string]struct {
 		answers []error
 		want    []string
@@ -47,9 +47,9 @@ func TestOUT18_ChangesAreHeard(t *testing.T) {
 	}
 }
 
-// TestOUT18_SweepsAreHeard too, and a hook that panics harms nothing.
+// OnChange hears of sweeps too, and a hook that panics harms nothing.
 // Rules: OUT-18.2
-func TestOUT18_SweepsAreHeard(t *testing.T) {
+func TestOnChangeHearsOfSweeps(t *testing.T) {
 	bubble(t, func(r *rig) {
 		var seen states
 		s := r.service(Options{OnChange: func(e Entry) { seen.note(e); panic("boom") }})
@@ -67,10 +67,10 @@ func TestOUT18_SweepsAreHeard(t *testing.T) {
 	})
 }
 
-// TestOUT18_AcceptWakesAWorker of the same service before its next tick, and so does a
+// TestAcceptWakesAWorker of the same service before its next tick, and so does a
 // retry.
 // Rules: OUT-18.3
-func TestOUT18_AcceptWakesAWorker(t *testing.T) {
+func TestAcceptWakesAWorker(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{Config: Config{Tick: time.Hour}})
 		stop := r.run(s)
@@ -99,9 +99,9 @@ func TestOUT18_AcceptWakesAWorker(t *testing.T) {
 	})
 }
 
-// TestOUT18_HookOfTheOptions counts instead of the one of the setter, as go doc says.
+// The hook of the options counts instead of the one of the setter, as go doc says.
 // Rules: OUT-18.4
-func TestOUT18_HookOfTheOptions(t *testing.T) {
+func TestHookInOptionsOverridesTheSetter(t *testing.T) {
 	bubble(t, func(r *rig) {
 		ran := 0
 		s := r.service(Options{OnDelivered: func(context.Context, Entry) error { ran++; return nil }})
@@ -114,9 +114,9 @@ func TestOUT18_HookOfTheOptions(t *testing.T) {
 	})
 }
 
-// TestOUT18_DeliverOnceCanBeStopped while the store fails; a worker verifies the entry.
+// TestDeliverOnceCanBeStopped while the store fails; a worker verifies the entry.
 // Rules: OUT-18.5
-func TestOUT18_DeliverOnceCanBeStopped(t *testing.T) {
+func TestDeliverOnceCanBeStopped(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		id := r.accept(s, "s", "text")
@@ -148,9 +148,9 @@ func TestOUT18_DeliverOnceCanBeStopped(t *testing.T) {
 	})
 }
 
-// TestOUT18_NoNameIsNoWorkspace: an empty name never means all workspaces.
+// TestEmptyNameNeverMeansAllWorkspaces: an empty name never means all workspaces.
 // Rules: OUT-18.6
-func TestOUT18_NoNameIsNoWorkspace(t *testing.T) {
+func TestEmptyNameNeverMeansAllWorkspaces(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		id := r.accept(s, "s", "text")
@@ -174,9 +174,9 @@ func TestOUT18_NoNameIsNoWorkspace(t *testing.T) {
 	})
 }
 
-// TestOUT18_Sentinels: errors of the caller differ from other errors.
+// TestCallerErrorsMatchTheirSentinels: errors of the caller differ from other errors.
 // Rules: OUT-18.7
-func TestOUT18_Sentinels(t *testing.T) {
+func TestCallerErrorsMatchTheirSentinels(t *testing.T) {
 	bubble(t, func(r *rig) {
 		store := r.place.Open()
 		s := r.service(Options{Store: store})

@@ -49,10 +49,10 @@ func (r *rig) persist(s *Service, session, id string) string {
 // they make until everything is delivered.
 const calls = 60
 
-// TestOUT6_FaultAtEachCall: whichever one call of the store fails, before it took
+// TestAnyFailingStoreCallStillDeliversOnce: whichever one call of the store fails, before it took
 // effect or after, each entry arrives once and has its hook once.
 // Rules: OUT-6.1, OUT-6.3
-func TestOUT6_FaultAtEachCall(t *testing.T) {
+func TestAnyFailingStoreCallStillDeliversOnce(t *testing.T) {
 	for n := range 2 * calls {
 		bubble(t, func(r *rig) {
 			s := r.service(Options{Config: Config{Tick: 3 * time.Second}})
@@ -79,11 +79,11 @@ func TestOUT6_FaultAtEachCall(t *testing.T) {
 	}
 }
 
-// TestOUT5_CrashAtEachCall: whichever call of the store is the last of a worker, before
-// it took effect or after, each entry arrives once and has its hook; those whose mark
-// was not set have it twice, which are one of each lane at most.
+// TestCrashAtAnyStoreCallStillDeliversOnce: whichever call of the store is the last of a worker,
+// before it took effect or after, each entry arrives once and has its hook; those whose mark was
+// not set have it twice, which are one of each lane at most.
 // Rules: OUT-5.2
-func TestOUT5_CrashAtEachCall(t *testing.T) {
+func TestCrashAtAnyStoreCallStillDeliversOnce(t *testing.T) {
 	for n := range 2 * calls {
 		bubble(t, func(r *rig) {
 			config := Config{Tick: 3 * time.Second}

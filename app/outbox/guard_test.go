@@ -8,10 +8,10 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// TestOUT14_GuardBeforeError asks the ledger before an entry goes to error: from a send
-// that is refused for good, and from a last verification that proves nothing.
+// The worker asks the ledger before an entry goes to error: from a send that is refused for good,
+// and from a last verification that proves nothing.
 // Rules: OUT-14.3
-func TestOUT14_GuardBeforeError(t *testing.T) {
+func TestLedgerIsAskedBeforeAnEntryGoesToError(t *testing.T) {
 	for name, c := range map[string]struct {
 		rows     map[uint32]string
 		unknown  bool   // from a verification
@@ -63,9 +63,9 @@ func TestOUT14_GuardBeforeError(t *testing.T) {
 	}
 }
 
-// TestOUT14_GuardAtEachBound: whichever bound leads to error, the ledger is asked.
+// TestLedgerIsAskedAtEachBound: whichever bound leads to error, the ledger is asked.
 // Rules: OUT-14.3
-func TestOUT14_GuardAtEachBound(t *testing.T) {
+func TestLedgerIsAskedAtEachBound(t *testing.T) {
 	for name, c := range map[string]struct {
 		config Config
 		answer error
@@ -102,9 +102,9 @@ func TestOUT14_GuardAtEachBound(t *testing.T) {
 	})
 }
 
-// TestOUT14_ProbeIsBounded by ProbeTimeout, and a panic is an answer that is none.
+// A probe is bounded by ProbeTimeout, and a panic is an answer that is none.
 // Rules: OUT-15.7
-func TestOUT14_ProbeIsBounded(t *testing.T) {
+func TestLedgerProbeIsBounded(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		id := r.refused("s")
@@ -129,10 +129,10 @@ func TestOUT14_ProbeIsBounded(t *testing.T) {
 	})
 }
 
-// TestOUT13_PriorAttemptPending: the same number is asked again every 15 s, without an
-// end and without a count, and the list shows since when.
+// TestPendingPriorAttemptIsRepeatedWithoutCounting: the same number is asked again every 15 s,
+// without an end and without a count, and the list shows since when.
 // Rules: OUT-13.2
-func TestOUT13_PriorAttemptPending(t *testing.T) {
+func TestPendingPriorAttemptIsRepeatedWithoutCounting(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{Config: Config{MaxAttempts: 1, MaxTransientFailures: 1}})
 		id := r.accept(s, "s", "text")
@@ -161,9 +161,9 @@ func TestOUT13_PriorAttemptPending(t *testing.T) {
 	})
 }
 
-// TestOUT13_TransientFailuresConverge: they count on their own bound, and no attempt.
+// TestTransientFailuresHaveTheirOwnBound: they count on their own bound, and no attempt.
 // Rules: OUT-13.2
-func TestOUT13_TransientFailuresConverge(t *testing.T) {
+func TestTransientFailuresHaveTheirOwnBound(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		id := r.accept(s, "s", "text")

@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// TestOUT7_SlowHookRunsOnceAcrossWorkers: a hook that takes longer than its claim is
+// TestSlowHookRunsOnceAcrossWorkers: a hook that takes longer than its claim is
 // not run by another worker too, and its mark counts.
 // Rules: OUT-7.7
-func TestOUT7_SlowHookRunsOnceAcrossWorkers(t *testing.T) {
+func TestSlowHookRunsOnceAcrossWorkers(t *testing.T) {
 	bubble(t, func(r *rig) {
 		var hooks tally
 		slow := func(ws, ses string, e Entry) {
@@ -31,9 +31,9 @@ func TestOUT7_SlowHookRunsOnceAcrossWorkers(t *testing.T) {
 	})
 }
 
-// TestOUT7_FailedHookAndAClockThatWentBack: it does not wait for the old time.
+// TestFailedHookIsNotDelayedByAClockGoingBack: it does not wait for the old time.
 // Rules: OUT-7.8
-func TestOUT7_FailedHookAndAClockThatWentBack(t *testing.T) {
+func TestFailedHookIsNotDelayedByAClockGoingBack(t *testing.T) {
 	for _, back := range []time.Duration{5 * time.Minute, 3 * time.Hour} {
 		bubble(t, func(r *rig) {
 			clock, runs := newStepping(), 0
@@ -56,9 +56,9 @@ func TestOUT7_FailedHookAndAClockThatWentBack(t *testing.T) {
 	}
 }
 
-// TestOUT7_DeadWorkersHookAndAClockThatWentBack: another worker runs it all the same.
+// TestDeadWorkersHookIsNotDelayedByAClockGoingBack: another worker runs it all the same.
 // Rules: OUT-7.8
-func TestOUT7_DeadWorkersHookAndAClockThatWentBack(t *testing.T) {
+func TestDeadWorkersHookIsNotDelayedByAClockGoingBack(t *testing.T) {
 	bubble(t, func(r *rig) {
 		clock := newStepping()
 		var never, hooks tally
@@ -77,10 +77,10 @@ func TestOUT7_DeadWorkersHookAndAClockThatWentBack(t *testing.T) {
 	})
 }
 
-// TestOUT7_HookAndAClockThatGoesForward: the claim has ended by the clock, but its
+// TestClockGoingForwardDoesNotRepeatARunningHook: the claim has ended by the clock, but its
 // worker is alive, and nobody else runs the hook.
 // Rules: OUT-7.7
-func TestOUT7_HookAndAClockThatGoesForward(t *testing.T) {
+func TestClockGoingForwardDoesNotRepeatARunningHook(t *testing.T) {
 	bubble(t, func(r *rig) {
 		clock := newStepping()
 		var hooks tally

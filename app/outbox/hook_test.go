@@ -59,10 +59,10 @@ func (r *rig) delivered(s *Service, session string) string {
 	return j.entry.ID
 }
 
-// TestOUT7_StagedBeforeTheSend: the staged hook runs once for each send, and its result
+// TestStagedHookRunsOnceBeforeEachSend: the staged hook runs once for each send, and its result
 // does not matter.
 // Rules: OUT-7.1
-func TestOUT7_StagedBeforeTheSend(t *testing.T) {
+func TestStagedHookRunsOnceBeforeEachSend(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		staged := 0
@@ -89,10 +89,10 @@ func TestOUT7_StagedBeforeTheSend(t *testing.T) {
 	})
 }
 
-// TestOUT7_OnceAcrossWorkers: two workers, 12 sessions of 6 entries whose sends all end
+// TestDeliveredHookRunsOnceAcrossWorkers: two workers, 12 sessions of 6 entries whose sends all end
 // unknown; each hook runs once.
 // Rules: OUT-7.2
-func TestOUT7_OnceAcrossWorkers(t *testing.T) {
+func TestDeliveredHookRunsOnceAcrossWorkers(t *testing.T) {
 	bubble(t, func(r *rig) {
 		a, b := r.service(Options{}), r.service(Options{Store: r.other()})
 		var hooks tally
@@ -118,10 +118,10 @@ func TestOUT7_OnceAcrossWorkers(t *testing.T) {
 	})
 }
 
-// TestOUT7_OfTheOneThatCompletes: a worker that finds an entry already complete does
+// TestOnlyTheCompletingWorkerRunsTheHook: a worker that finds an entry already complete does
 // not run the hook.
 // Rules: OUT-7.2
-func TestOUT7_OfTheOneThatCompletes(t *testing.T) {
+func TestOnlyTheCompletingWorkerRunsTheHook(t *testing.T) {
 	bubble(t, func(r *rig) {
 		slow, s := r.service(Options{}), r.service(Options{Store: r.other()})
 		var first, second tally
@@ -143,9 +143,9 @@ func TestOUT7_OfTheOneThatCompletes(t *testing.T) {
 	})
 }
 
-// TestOUT7_FailedHookRunsAgain with a growing pause; panics count as failures.
+// TestFailedHookRunsAgain with a growing pause; panics count as failures.
 // Rules: OUT-7.4
-func TestOUT7_FailedHookRunsAgain(t *testing.T) {
+func TestFailedHookRunsAgain(t *testing.T) {
 	bubble(t, func(r *rig) {
 		start := time.Now()
 		var runs []time.Duration

@@ -11,10 +11,10 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// TestOUT9_FrozenLane: a waiting entry shows that another one is being sent, for how
+// TestListShowsWhatBlocksAWaitingEntry: a waiting entry shows that another one is being sent, for how
 // long, and whether that lease has ended. None of this is stored.
 // Rules: OUT-9.1
-func TestOUT9_FrozenLane(t *testing.T) {
+func TestListShowsWhatBlocksAWaitingEntry(t *testing.T) {
 	bubble(t, func(r *rig) {
 		dead, s := r.service(Options{}), r.service(Options{})
 		first, second := r.accept(dead, "s", "first"), r.accept(dead, "s", "second")
@@ -52,9 +52,8 @@ func TestOUT9_FrozenLane(t *testing.T) {
 	})
 }
 
-// TestOUT9_JSON writes the names that a list has, and times to the millisecond.
 // Rules: OUT-9.1, OUT-16.11
-func TestOUT9_JSON(t *testing.T) {
+func TestListJSONHasItsNamesAndMilliseconds(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		_, err := s.Accept(r.Context(), "w", "s", "u", "m1", "first", json.RawMessage(`{"a": 1}`))
@@ -83,9 +82,9 @@ func TestOUT9_JSON(t *testing.T) {
 	})
 }
 
-// TestOUT9_Status counts entries, sweeps, leases and shows when a worker was last seen.
+// The status also shows when a worker was last seen.
 // Rules: OUT-9.2
-func TestOUT9_Status(t *testing.T) {
+func TestStatusCountsEntriesSweepsAndLeases(t *testing.T) {
 	bubble(t, func(r *rig) {
 		plain := r.service(Options{Config: Config{MaxAttempts: 1}})
 		s := r.service(Options{Owner: "me", Routes: []Route{{Workspace: "x", Deliverer: Deliverer(r.peer.deliver)}}})
@@ -134,9 +133,9 @@ func TestOUT9_Status(t *testing.T) {
 	})
 }
 
-// TestOUT13_NewNamesTheField that cannot work.
+// New names the field that cannot work.
 // Rules: OUT-13.8
-func TestOUT13_NewNamesTheField(t *testing.T) {
+func TestNewNamesTheInvalidField(t *testing.T) {
 	bubble(t, func(r *rig) {
 		for name, o := range map[string]Options{
 			"lease_ttl":    {Config: Config{LeaseTTL: time.Second}},

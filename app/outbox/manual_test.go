@@ -8,10 +8,10 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// TestOUT8_ContentionIsNotAbsence: only the entry that is being sent or verified is
+// TestRetryAndDismissTellBusyFromMissing: only the entry that is being sent or verified is
 // busy, and the store's errors are errors.
 // Rules: OUT-8.1
-func TestOUT8_ContentionIsNotAbsence(t *testing.T) {
+func TestRetryAndDismissTellBusyFromMissing(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		r.peer.refuse(Pointless(errCut))
@@ -61,9 +61,9 @@ func TestOUT8_ContentionIsNotAbsence(t *testing.T) {
 	})
 }
 
-// TestOUT8_VerifiedIsBusy: so is an entry during its verification.
+// TestEntryIsBusyDuringItsVerification: so is an entry during its verification.
 // Rules: OUT-8.1
-func TestOUT8_VerifiedIsBusy(t *testing.T) {
+func TestEntryIsBusyDuringItsVerification(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		id := r.accept(s, "s", "text")
@@ -87,10 +87,10 @@ func TestOUT8_VerifiedIsBusy(t *testing.T) {
 	})
 }
 
-// TestOUT8_RetryBeginsAnew: counters, error and due time are as of a new entry, the
+// TestRetryResetsAllButTheAttemptNumber: counters, error and due time are as of a new entry, the
 // attempt number is not.
 // Rules: OUT-8.2
-func TestOUT8_RetryBeginsAnew(t *testing.T) {
+func TestRetryResetsAllButTheAttemptNumber(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{Config: Config{MaxAttempts: 2, RetryBackoff: time.Second}})
 		id := r.accept(s, "s", "text")
@@ -133,10 +133,10 @@ func (r *rig) unverifiable(s *Service, session string) string {
 	return id
 }
 
-// TestOUT8_RetryOfAnUnknownFate verifies it if that is possible, and sends it again
-// only when a person says so.
+// A retry of an unknown outcome verifies it if that is possible, and sends it again only when a
+// person says so.
 // Rules: OUT-8.2
-func TestOUT8_RetryOfAnUnknownFate(t *testing.T) {
+func TestRetryVerifiesAnUnknownOutcomeFirst(t *testing.T) {
 	for name, c := range map[string]struct {
 		verifier bool
 		options  RetryOptions
@@ -170,9 +170,9 @@ func TestOUT8_RetryOfAnUnknownFate(t *testing.T) {
 	}
 }
 
-// TestOUT8_DismissForGood: no hook, and the message id stays known.
+// TestDismissRunsNoHookAndKeepsTheMessageID: no hook, and the message id stays known.
 // Rules: OUT-8.3
-func TestOUT8_DismissForGood(t *testing.T) {
+func TestDismissRunsNoHookAndKeepsTheMessageID(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		var hooks tally
@@ -190,10 +190,10 @@ func TestOUT8_DismissForGood(t *testing.T) {
 	})
 }
 
-// TestOUT12_UnreadableRows are listed and counted, can be dismissed, and block no
-// others, also if the worker died while it sent one.
+// Unreadable rows are listed and counted, can be dismissed, and block no others, also if the worker
+// died while it sent one.
 // Rules: OUT-12.1
-func TestOUT12_UnreadableRows(t *testing.T) {
+func TestUnreadableRowsAreListedAndBlockNoOthers(t *testing.T) {
 	bubble(t, func(r *rig) {
 		dead, s := r.service(Options{}), r.service(Options{Store: r.other()})
 		idle, sent := r.accept(dead, "idle", "text"), r.accept(dead, "s", "text")
@@ -223,9 +223,9 @@ func TestOUT12_UnreadableRows(t *testing.T) {
 	})
 }
 
-// TestOUT12_UnreadableDuringItsSend: what comes of it is not lost for the lane.
+// TestRowBrokenDuringItsSendFreesTheLane: what comes of it is not lost for the lane.
 // Rules: OUT-12.1
-func TestOUT12_UnreadableDuringItsSend(t *testing.T) {
+func TestRowBrokenDuringItsSendFreesTheLane(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		id := r.accept(s, "s", "text")

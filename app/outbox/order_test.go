@@ -13,9 +13,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// TestOUT2_AcceptanceOrder delivers a lane in the order of acceptance.
 // Rules: OUT-2.1
-func TestOUT2_AcceptanceOrder(t *testing.T) {
+func TestLaneIsDeliveredInOrderOfAcceptance(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		for n := range 5 {
@@ -47,9 +46,9 @@ func heads() map[string]struct {
 	}
 }
 
-// TestOUT2_FailingHeadStallsNobody: what comes after it is sent in the next tick.
+// TestFailingHeadStallsNobody: what comes after it is sent in the next tick.
 // Rules: OUT-2.1
-func TestOUT2_FailingHeadStallsNobody(t *testing.T) {
+func TestFailingHeadStallsNobody(t *testing.T) {
 	for name, head := range heads() {
 		t.Run(name, func(t *testing.T) {
 			bubble(t, func(r *rig) {
@@ -84,9 +83,9 @@ func (p *peer) refuseOnly(id string, err error) {
 	}
 }
 
-// TestOUT2_StrictHeadBlocks in any status, and the list names it.
+// The head of a strict lane blocks in any status, and the list names it.
 // Rules: OUT-2.2
-func TestOUT2_StrictHeadBlocks(t *testing.T) {
+func TestStrictHeadBlocksItsLane(t *testing.T) {
 	for name, head := range heads() {
 		t.Run(name, func(t *testing.T) {
 			bubble(t, func(r *rig) {
@@ -115,9 +114,9 @@ func TestOUT2_StrictHeadBlocks(t *testing.T) {
 	}
 }
 
-// TestOUT2_StrictParkedHeadBlocks what was accepted after the hold ended.
+// The parked head of a strict lane blocks what was accepted after the hold ended.
 // Rules: OUT-2.2
-func TestOUT2_StrictParkedHeadBlocks(t *testing.T) {
+func TestParkedHeadBlocksAStrictLane(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{Routes: []Route{{Deliverer: Deliverer(r.peer.deliver), Order: OrderStrict}}})
 		first := r.accept(s, "s", "head")
@@ -131,10 +130,10 @@ func TestOUT2_StrictParkedHeadBlocks(t *testing.T) {
 	})
 }
 
-// TestOUT12_UnreadableHeadBlocksStrict: nothing overtakes it, because nobody knows what
+// TestUnreadableHeadBlocksOnlyAStrictLane: nothing overtakes it, because nobody knows what
 // it was. In the other order it blocks nothing.
-// Rules: OUT-2.2
-func TestOUT12_UnreadableHeadBlocksStrict(t *testing.T) {
+// Rules: OUT-2.2, OUT-12.1
+func TestUnreadableHeadBlocksOnlyAStrictLane(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{Routes: []Route{{Deliverer: Deliverer(r.peer.deliver), Order: OrderStrict}}})
 		first := r.accept(s, "s", "head")
@@ -151,10 +150,10 @@ func TestOUT12_UnreadableHeadBlocksStrict(t *testing.T) {
 	})
 }
 
-// TestOUT3_BlockedLanesStarveNobody: strict lanes that wait longest, and for
+// TestBlockedLanesStarveNobody: strict lanes that wait longest, and for
 // nothing, leave the slots to others.
 // Rules: OUT-3.3
-func TestOUT3_BlockedLanesStarveNobody(t *testing.T) {
+func TestBlockedLanesStarveNobody(t *testing.T) {
 	bubble(t, func(r *rig) {
 		deliver := Deliverer(r.peer.deliver)
 		s := r.service(Options{
@@ -181,10 +180,9 @@ func TestOUT3_BlockedLanesStarveNobody(t *testing.T) {
 	})
 }
 
-// TestOUT3_OneActionATick does one send or one verification a lane and tick, unless it
-// delivers.
+// A worker does one send or one verification a lane and tick, unless it delivers.
 // Rules: OUT-3.1
-func TestOUT3_OneActionATick(t *testing.T) {
+func TestLaneGetsOneActionATickUnlessItDelivers(t *testing.T) {
 	bubble(t, func(r *rig) {
 		r.peer.stays(errCut)
 		s := r.service(Options{})
@@ -203,10 +201,10 @@ func TestOUT3_OneActionATick(t *testing.T) {
 	})
 }
 
-// TestOUT13_NoSendInThePassOfAVerdict: absent makes an entry pending, which a later
+// TestAbsentEntryIsSentInALaterTick: absent makes an entry pending, which a later
 // tick sends.
 // Rules: OUT-13.3
-func TestOUT13_NoSendInThePassOfAVerdict(t *testing.T) {
+func TestAbsentEntryIsSentInALaterTick(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{Config: Config{RetryBackoff: time.Millisecond, MaxBackoff: time.Millisecond}})
 		id := r.accept(s, "s", "text")
@@ -223,10 +221,10 @@ func TestOUT13_NoSendInThePassOfAVerdict(t *testing.T) {
 	})
 }
 
-// TestOUT3_TickWithNothingDue is one look and no write, for as long as no sweep is;
-// Run leaves its mark once, before the first tick.
+// A tick with nothing due is one look and no write, for as long as no sweep is; Run leaves its mark
+// once, before the first tick.
 // Rules: OUT-3.5
-func TestOUT3_TickWithNothingDue(t *testing.T) {
+func TestIdleTickReadsOnceAndWritesNothing(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{Routes: []Route{{Deliverer: Deliverer(r.peer.deliver), Order: OrderStrict}}})
 		r.peer.refuse(Pointless(errCut))
@@ -255,10 +253,10 @@ func TestOUT3_TickWithNothingDue(t *testing.T) {
 	})
 }
 
-// TestOUT13_BackoffCountsFromTheEnd of an attempt, and is not burnt in tick time: five
-// sends that take a minute each are 10, 20, 40 and 80 s apart.
+// The backoff counts from the end of an attempt, and is not burnt in tick time: five sends that
+// take a minute each are 10, 20, 40 and 80 s apart.
 // Rules: OUT-13.9
-func TestOUT13_BackoffCountsFromTheEnd(t *testing.T) {
+func TestBackoffCountsFromTheEndOfAnAttempt(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		id := r.accept(s, "s", "text")

@@ -24,10 +24,10 @@ func (r *rig) unpark(s *Service, want int) {
 	}
 }
 
-// TestOUT13_ModeFlip: nothing of a parked workspace moves, what comes meanwhile is
-// parked too, and afterwards everything goes on from where it was, each once.
+// TestParkedWorkspaceStandsStillUntilUnparked: nothing of a parked workspace moves, what comes
+// meanwhile is parked too, and afterwards everything goes on from where it was, each once.
 // Rules: OUT-13.6
-func TestOUT13_ModeFlip(t *testing.T) {
+func TestParkedWorkspaceStandsStillUntilUnparked(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		r.peer.stays(Ambiguous(errCut))
@@ -72,10 +72,10 @@ func TestOUT13_ModeFlip(t *testing.T) {
 	})
 }
 
-// TestOUT13_ParkedDuringItsSend ends as if it had not been, but stays parked unless it
-// was delivered.
+// The send of an entry that is parked meanwhile ends as if it had not been, but stays parked unless
+// it was delivered.
 // Rules: OUT-13.6
-func TestOUT13_ParkedDuringItsSend(t *testing.T) {
+func TestEntryParkedDuringItsSendKeepsTheOutcome(t *testing.T) {
 	for name, c := range map[string]struct {
 		answer   error
 		from     string // parked from; empty: gone
@@ -117,9 +117,9 @@ func TestOUT13_ParkedDuringItsSend(t *testing.T) {
 	}
 }
 
-// TestOUT13_UnparkedDuringItsSend: what the send comes to still counts.
+// TestEntryUnparkedDuringItsSendKeepsTheOutcome: what the send comes to still counts.
 // Rules: OUT-13.6
-func TestOUT13_UnparkedDuringItsSend(t *testing.T) {
+func TestEntryUnparkedDuringItsSendKeepsTheOutcome(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		id := r.accept(s, "s", "text")
@@ -135,8 +135,9 @@ func TestOUT13_UnparkedDuringItsSend(t *testing.T) {
 	})
 }
 
-// TestOUT13_ParkChecksItsReason before it touches anything.
-func TestOUT13_ParkChecksItsReason(t *testing.T) {
+// TestParkChecksItsReason before it touches anything.
+// Rules: OUT-13.6
+func TestParkChecksItsReason(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		for _, a := range [][2]string{{"", "flip"}, {"w", strings.Repeat("x", 256)}} {
@@ -154,10 +155,10 @@ func TestOUT13_ParkChecksItsReason(t *testing.T) {
 	})
 }
 
-// TestOUT11_CleanUpDuringASend deletes everything but the lease that is in use; what
-// the send comes to brings nothing back, and everything goes in the end.
+// A cleanup during a send deletes everything but the lease that is in use; what the send comes to
+// brings nothing back, and everything goes in the end.
 // Rules: OUT-11.1
-func TestOUT11_CleanUpDuringASend(t *testing.T) {
+func TestCleanupKeepsOnlyTheLeaseOfARunningSend(t *testing.T) {
 	for name, answer := range map[string]error{"delivered": nil, "failed": errCut, "unknown": Ambiguous(errCut)} {
 		t.Run(name, func(t *testing.T) {
 			bubble(t, func(r *rig) {
@@ -199,10 +200,10 @@ func TestOUT11_CleanUpDuringASend(t *testing.T) {
 	}
 }
 
-// TestOUT11_LateOutcomeFindsNothing: a send that ends after a clean up and the end of its
+// TestLateOutcomeAfterCleanupChangesNothing: a send that ends after a clean up and the end of its
 // lease changes nothing of what came after it.
 // Rules: OUT-11.1
-func TestOUT11_LateOutcomeFindsNothing(t *testing.T) {
+func TestLateOutcomeAfterCleanupChangesNothing(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		r.accept(s, "s", "old")

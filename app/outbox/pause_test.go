@@ -26,7 +26,7 @@ func (p *paused) Renew(ctx context.Context, lease storage.LaneLease, until time.
 }
 
 // Rules: OUT-5.7
-func TestOUT5_APausedWorkerRenews(t *testing.T) {
+func TestAPausedWorkerRenewsItsLease(t *testing.T) {
 	bubble(t, func(r *rig) {
 		p := &paused{Outbox: r.other(), stepping: newStepping()}
 		s := r.service(Options{Store: p, Clock: p})
@@ -47,7 +47,8 @@ func TestOUT5_APausedWorkerRenews(t *testing.T) {
 
 // However long a renewal has taken, the worker gives up as soon as another may take its lane:
 // when the lease has expired, and has not changed for the takeover delay.
-func TestOUT5_GivesUpBeforeATakeover(t *testing.T) {
+// Rules: OUT-5.1
+func TestWorkerGivesUpBeforeATakeover(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		j := job{s: &Service{}}
 		j.s.config.LeaseTTL = time.Minute

@@ -30,11 +30,11 @@ func (p *peer) slowly(d time.Duration) (running *atomic.Int32) {
 	return running
 }
 
-// TestOUT3_SlowLanesAndAFastOne delivers the fast one at once: in the next tick when
-// it comes later, and after two seconds when it comes in the same tick as 40 others
-// and waits longest of all that are left.
+// Beside slow lanes, a worker delivers the fast one at once: in the next tick when it comes later,
+// and after two seconds when it comes in the same tick as 40 others and waits longest of all that
+// are left.
 // Rules: OUT-3.2
-func TestOUT3_SlowLanesAndAFastOne(t *testing.T) {
+func TestSlowLanesDoNotDelayAFastOne(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{Drain: -1})
 		running := r.peer.slowly(5 * time.Minute)
@@ -60,9 +60,9 @@ func TestOUT3_SlowLanesAndAFastOne(t *testing.T) {
 	})
 }
 
-// TestOUT3_FreedPlaceIsTakenAtOnce, without waiting for the tick.
+// A freed slot is taken without waiting for the tick.
 // Rules: OUT-3.2
-func TestOUT3_FreedPlaceIsTakenAtOnce(t *testing.T) {
+func TestFreedSlotIsTakenAtOnce(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{Config: Config{Workers: 2, Tick: time.Hour}})
 		r.peer.slowly(100 * time.Millisecond)
@@ -79,10 +79,10 @@ func TestOUT3_FreedPlaceIsTakenAtOnce(t *testing.T) {
 	})
 }
 
-// TestOUT3_InFlightBound holds 256 lanes at most, and takes more as soon as one ends.
-// They are of many workspaces: one has not all of the slots.
+// A worker holds 256 lanes at most, and takes more as soon as one ends. They are of many
+// workspaces: one has not all of the slots.
 // Rules: OUT-3.2
-func TestOUT3_InFlightBound(t *testing.T) {
+func TestLanesInFlightAreBounded(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{Drain: -1, Config: Config{Workers: 128}})
 		for n := range 270 {
@@ -110,9 +110,9 @@ func TestOUT3_InFlightBound(t *testing.T) {
 	})
 }
 
-// TestOUT3_TakeoversKeepToThePool: the lanes of dead workers take slots like others.
+// TestTakeoversUseSlotsOfThePool: the lanes of dead workers take slots like others.
 // Rules: OUT-3.2
-func TestOUT3_TakeoversKeepToThePool(t *testing.T) {
+func TestTakeoversUseSlotsOfThePool(t *testing.T) {
 	bubble(t, func(r *rig) {
 		dead, s := r.service(Options{}), r.service(Options{Config: Config{Workers: 3}})
 		for n := range 20 {
@@ -135,9 +135,9 @@ func TestOUT3_TakeoversKeepToThePool(t *testing.T) {
 	})
 }
 
-// TestOUT3_LongestWaitFirst starts the lane first whose entry has been due longest.
+// A worker starts the lane first whose entry has been due longest.
 // Rules: OUT-3.3
-func TestOUT3_LongestWaitFirst(t *testing.T) {
+func TestLongestWaitingLaneStartsFirst(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{Config: Config{Workers: 1, Tick: time.Hour}})
 		r.peer.refuse(Transient(errCut))
@@ -157,10 +157,10 @@ func TestOUT3_LongestWaitFirst(t *testing.T) {
 	})
 }
 
-// TestOUT3_NothingBlocksTheTick: neither sends, verifications, probes nor hooks that
+// TestNothingBlocksTheTick: neither sends, verifications, probes nor hooks that
 // hang.
 // Rules: OUT-3.4
-func TestOUT3_NothingBlocksTheTick(t *testing.T) {
+func TestNothingBlocksTheTick(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{Drain: -1, Config: Config{
 			Workers: 1, ParkedSweepInterval: time.Second, VerifyTimeout: time.Hour, BookkeepingTimeout: time.Hour, ProbeTimeout: time.Hour,
@@ -209,9 +209,9 @@ func TestOUT3_NothingBlocksTheTick(t *testing.T) {
 	})
 }
 
-// TestOUT3_OneTickServesEveryLane, also more of them than there are slots.
+// TestOneTickServesEveryLane, also more of them than there are slots.
 // Rules: OUT-3.1
-func TestOUT3_OneTickServesEveryLane(t *testing.T) {
+func TestOneTickServesEveryLane(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{Config: Config{Workers: 3}})
 		r.peer.slowly(100 * time.Millisecond)
@@ -227,10 +227,10 @@ func TestOUT3_OneTickServesEveryLane(t *testing.T) {
 	})
 }
 
-// TestOUT3_ServedLanesTakeNoSlot: prompts that are accepted for a lane which has had its
+// TestServedLanesTakeNoSlot: prompts that are accepted for a lane which has had its
 // action leave the free slot to the lanes that wait.
 // Rules: OUT-3.2
-func TestOUT3_ServedLanesTakeNoSlot(t *testing.T) {
+func TestServedLanesTakeNoSlot(t *testing.T) {
 	for name, deliver := range map[string]func(r *rig, s *Service){
 		"Run":     func(r *rig, s *Service) { go func() { _ = s.Run(r.Context(), r.peer.deliver, time.Hour) }() },
 		"RunOnce": func(r *rig, s *Service) { go func() { _, _ = s.RunOnce(r.Context(), r.peer.deliver) }() },

@@ -11,10 +11,10 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// TestOUT5_CrashBeforeTheReceiverGotIt: staged out, nothing sent, the worker dead. The
+// TestCrashBeforeReceiptLeadsToOneSend: staged out, nothing sent, the worker dead. The
 // lane is free within 4/3 of a lease and a tick, and the entry is sent once.
 // Rules: OUT-5.2
-func TestOUT5_CrashBeforeTheReceiverGotIt(t *testing.T) {
+func TestCrashBeforeReceiptLeadsToOneSend(t *testing.T) {
 	bubble(t, func(r *rig) {
 		dead, s := r.service(Options{}), r.service(Options{Store: r.other()})
 		id := r.accept(dead, "s", "text")
@@ -36,9 +36,9 @@ func TestOUT5_CrashBeforeTheReceiverGotIt(t *testing.T) {
 	})
 }
 
-// TestOUT5_CrashAfterTheReceiverGotIt: no second send.
+// TestCrashAfterReceiptLeadsToNoSecondSend: no second send.
 // Rules: OUT-5.2
-func TestOUT5_CrashAfterTheReceiverGotIt(t *testing.T) {
+func TestCrashAfterReceiptLeadsToNoSecondSend(t *testing.T) {
 	bubble(t, func(r *rig) {
 		dead, s := r.service(Options{}), r.service(Options{Store: r.other()})
 		hooks := 0
@@ -55,9 +55,9 @@ func TestOUT5_CrashAfterTheReceiverGotIt(t *testing.T) {
 	})
 }
 
-// TestOUT5_CrashBeforeTheStageOutCommit leaves an entry as if nothing had been.
+// A crash before the stage-out commit leaves an entry as if nothing had been.
 // Rules: OUT-6.3
-func TestOUT5_CrashBeforeTheStageOutCommit(t *testing.T) {
+func TestCrashBeforeTheStageOutCommitChangesNothing(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		id := r.accept(s, "s", "text")
@@ -74,9 +74,9 @@ func TestOUT5_CrashBeforeTheStageOutCommit(t *testing.T) {
 	})
 }
 
-// TestOUT5_RecoverFreesLanes of dead workers only, and counts their sends.
+// Recover frees the lanes of dead workers only, and counts their sends.
 // Rules: OUT-5.3
-func TestOUT5_RecoverFreesLanes(t *testing.T) {
+func TestRecoverFreesOnlyLanesOfDeadWorkers(t *testing.T) {
 	bubble(t, func(r *rig) {
 		dead, s := r.service(Options{}), r.service(Options{})
 		for _, session := range []string{"a", "b"} {
@@ -103,9 +103,9 @@ func TestOUT5_RecoverFreesLanes(t *testing.T) {
 	})
 }
 
-// TestOUT5_RunOnceWatchesAThird of a lease that lapsed before it takes the lane.
+// RunOnce waits for a third of a lease that lapsed before it takes the lane.
 // Rules: OUT-5.3, OUT-16.4
-func TestOUT5_RunOnceWatchesAThird(t *testing.T) {
+func TestRunOnceWaitsAThirdOfALapsedLease(t *testing.T) {
 	bubble(t, func(r *rig) {
 		dead, s := r.service(Options{}), r.service(Options{})
 		r.accept(dead, "s", "text")
@@ -128,10 +128,10 @@ func TestOUT5_RunOnceWatchesAThird(t *testing.T) {
 	})
 }
 
-// TestOUT5_RecoveryRacesACompletion: a late success completes what another worker
+// TestLateSuccessDuringRecoveryCompletesOnce: a late success completes what another worker
 // verifies already, with one hook and no way back.
 // Rules: OUT-5.4
-func TestOUT5_RecoveryRacesACompletion(t *testing.T) {
+func TestLateSuccessDuringRecoveryCompletesOnce(t *testing.T) {
 	bubble(t, func(r *rig) {
 		hooks := map[string]int{}
 		var mu sync.Mutex
@@ -170,10 +170,10 @@ func TestOUT5_RecoveryRacesACompletion(t *testing.T) {
 	})
 }
 
-// TestOUT5_LateFailureIsRefused: what an owner without its lease says about failures
+// TestLateFailureIsRefused: what an owner without its lease says about failures
 // changes nothing.
 // Rules: OUT-5.4
-func TestOUT5_LateFailureIsRefused(t *testing.T) {
+func TestLateFailureIsRefused(t *testing.T) {
 	for _, outcome := range []outbox.Outcome{
 		outbox.Definitive, outbox.UnknownOutcome, outbox.PriorPending, outbox.TransientOutcome, outbox.PointlessOutcome,
 	} {
@@ -196,9 +196,9 @@ func TestOUT5_LateFailureIsRefused(t *testing.T) {
 	}
 }
 
-// TestOUT5_RecoveryRacesSweeps: both at once lose nothing and complete nothing twice.
-// Rules: OUT-14.2
-func TestOUT5_RecoveryRacesSweeps(t *testing.T) {
+// TestRacingRecoveryAndSweepCompleteOnce: both at once lose nothing and complete nothing twice.
+// Rules: OUT-14.2, OUT-5.3
+func TestRacingRecoveryAndSweepCompleteOnce(t *testing.T) {
 	bubble(t, func(r *rig) {
 		dead, s := r.service(Options{}), r.service(Options{Config: Config{MaxVerifyAttempts: 1}})
 		var mu sync.Mutex
@@ -242,9 +242,10 @@ func TestOUT5_RecoveryRacesSweeps(t *testing.T) {
 	})
 }
 
-// TestOUT5_LeaseOfAnEmptyLaneGoes: what a clean up left of a dead worker goes with the
+// TestLapsedLeaseOfAnEmptyLaneIsRemoved: what a clean up left of a dead worker goes with the
 // lease's time.
-func TestOUT5_LeaseOfAnEmptyLaneGoes(t *testing.T) {
+// Rules: OUT-5.3
+func TestLapsedLeaseOfAnEmptyLaneIsRemoved(t *testing.T) {
 	bubble(t, func(r *rig) {
 		dead, s := r.service(Options{}), r.service(Options{})
 		r.accept(dead, "s", "text")
@@ -265,9 +266,9 @@ func TestOUT5_LeaseOfAnEmptyLaneGoes(t *testing.T) {
 	})
 }
 
-// TestOUT5_InterruptedWithoutALease is found too, alone in its lane, also in a strict one.
+// An interrupted send without a lease is found too, alone in its lane, also in a strict one.
 // Rules: OUT-5.6
-func TestOUT5_InterruptedWithoutALease(t *testing.T) {
+func TestInterruptedSendWithoutALeaseIsFound(t *testing.T) {
 	for _, order := range []Order{OrderDue, OrderStrict} {
 		bubble(t, func(r *rig) {
 			s := r.service(Options{Routes: []Route{{Deliverer: Deliverer(r.peer.deliver), Order: order}}})

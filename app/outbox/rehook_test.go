@@ -9,10 +9,10 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// TestOUT7_DeadWorkersHook is run by another, not before its time, under the same id
-// and with the whole entry.
+// The hook of a dead worker is run by another, not before its time, under the same id and with the
+// whole entry.
 // Rules: OUT-7.3
-func TestOUT7_DeadWorkersHook(t *testing.T) {
+func TestDeadWorkersHookIsRunByAnother(t *testing.T) {
 	bubble(t, func(r *rig) {
 		var never, hooks tally
 		dead, s := r.service(Options{}), r.service(Options{Store: r.other()})
@@ -33,10 +33,10 @@ func TestOUT7_DeadWorkersHook(t *testing.T) {
 	})
 }
 
-// TestOUT7_WorkerWithoutAHook marks hooks done: at once for what it delivers, and for
-// dead workers after their time.
+// A worker without a hook marks hooks done: at once for what it delivers, and for dead workers
+// after their time.
 // Rules: OUT-7.5
-func TestOUT7_WorkerWithoutAHook(t *testing.T) {
+func TestWorkerWithoutAHookMarksHooksDone(t *testing.T) {
 	bubble(t, func(r *rig) {
 		var never tally
 		dead, s := r.service(Options{}), r.service(Options{})
@@ -60,9 +60,9 @@ func TestOUT7_WorkerWithoutAHook(t *testing.T) {
 	})
 }
 
-// TestOUT7_HooksOfOtherRoutes are left to the workers of these routes.
+// Hooks of other routes are left to the workers of these routes.
 // Rules: OUT-7.5
-func TestOUT7_HooksOfOtherRoutes(t *testing.T) {
+func TestHooksOfOtherRoutesAreLeftAlone(t *testing.T) {
 	bubble(t, func(r *rig) {
 		var never, hooks tally
 		dead := r.service(Options{Config: Config{Cap: 200}})
@@ -90,10 +90,10 @@ func TestOUT7_HooksOfOtherRoutes(t *testing.T) {
 	})
 }
 
-// TestOUT7_MarkThatCannotBeStored: while the process lives the hook does not run again,
+// TestHookIsNotRepeatedIfItsMarkCannotBeStored: while the process lives the hook does not run again,
 // neither when its mark needs some tries, nor when it needs many minutes.
 // Rules: OUT-7.4
-func TestOUT7_MarkThatCannotBeStored(t *testing.T) {
+func TestHookIsNotRepeatedIfItsMarkCannotBeStored(t *testing.T) {
 	for _, times := range []int{3, 20} {
 		bubble(t, func(r *rig) {
 			var hooks tally
@@ -111,10 +111,10 @@ func TestOUT7_MarkThatCannotBeStored(t *testing.T) {
 	}
 }
 
-// TestOUT7_SlowHookRunsOnce, also past the time that its record is ours for, and holds
+// TestSlowHookRunsOnce, also past the time that its record is ours for, and holds
 // up neither other hooks' lanes nor sweeps.
 // Rules: OUT-7.2
-func TestOUT7_SlowHookRunsOnce(t *testing.T) {
+func TestSlowHookRunsOnce(t *testing.T) {
 	bubble(t, func(r *rig) {
 		var hooks tally
 		s := r.service(Options{})
@@ -142,9 +142,9 @@ func TestOUT7_SlowHookRunsOnce(t *testing.T) {
 	})
 }
 
-// TestOUT7_ForgetsInPortions: what is past its time goes, 500 a tick.
+// TestOldRecordsAreDeletedInBatches: what is past its time goes, 500 a tick.
 // Rules: OUT-7.6
-func TestOUT7_ForgetsInPortions(t *testing.T) {
+func TestOldRecordsAreDeletedInBatches(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		lane := outbox.Lane{Workspace: "w", Session: "s"}
@@ -185,9 +185,9 @@ func TestOUT7_ForgetsInPortions(t *testing.T) {
 	})
 }
 
-// TestOUT7_DeadWorkersHookRunsOnce, though two workers find it in the same tick.
+// TestDeadWorkersHookRunsOnce, though two workers find it in the same tick.
 // Rules: OUT-7.2
-func TestOUT7_DeadWorkersHookRunsOnce(t *testing.T) {
+func TestDeadWorkersHookRunsOnce(t *testing.T) {
 	bubble(t, func(r *rig) {
 		var never, hooks tally
 		dead, a, b := r.service(Options{}), r.service(Options{}), r.service(Options{Store: r.other()})
@@ -211,10 +211,9 @@ func TestOUT7_DeadWorkersHookRunsOnce(t *testing.T) {
 	})
 }
 
-// TestOUT7_SweepWithoutAHook completes an entry and leaves its hook to a worker that
-// has one.
+// A sweep without a hook completes an entry and leaves its hook to a worker that has one.
 // Rules: OUT-7.2
-func TestOUT7_SweepWithoutAHook(t *testing.T) {
+func TestSweepWithoutAHookLeavesItToAWorker(t *testing.T) {
 	bubble(t, func(r *rig) {
 		id := r.refused("s")
 		command, embedder := r.service(Options{}), r.service(Options{Store: r.other()})

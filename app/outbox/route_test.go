@@ -25,10 +25,10 @@ func (j judge) Verify(context.Context, Entry) (Verdict, error) {
 	return j.verdict, j.err
 }
 
-// TestOUT16_FirstMatchWins, its own verifier and ledger before those of the service,
-// and what no route matches is left to other workers.
+// The first matching route wins, and its verifier and ledger come before those of the service. What
+// no route matches is left to other workers.
 // Rules: OUT-16.4
-func TestOUT16_FirstMatchWins(t *testing.T) {
+func TestFirstMatchingRouteWins(t *testing.T) {
 	bubble(t, func(r *rig) {
 		var seen []string
 		visit := func(name string) careful {
@@ -58,9 +58,9 @@ func TestOUT16_FirstMatchWins(t *testing.T) {
 	})
 }
 
-// TestOUT16_GivenDelivererBeforeTheRoute: DeliverOnce uses the one it is given.
+// TestDeliverOncePrefersItsDelivererToTheRoute: DeliverOnce uses the one it is given.
 // Rules: OUT-16.4
-func TestOUT16_GivenDelivererBeforeTheRoute(t *testing.T) {
+func TestDeliverOncePrefersItsDelivererToTheRoute(t *testing.T) {
 	bubble(t, func(r *rig) {
 		d := careful{"route", func(context.Context, delivery.Send) error { return Pointless(errCut) }}
 		s := r.service(Options{Routes: []Route{{Deliverer: d}}})
@@ -71,10 +71,10 @@ func TestOUT16_GivenDelivererBeforeTheRoute(t *testing.T) {
 	})
 }
 
-// TestOUT16_VerifierOfAnotherKind is not asked, and proves nothing: within the bound,
-// and never a second send.
+// A verifier of another kind is not asked, and proves nothing: within the bound, and never a second
+// send.
 // Rules: OUT-16.5
-func TestOUT16_VerifierOfAnotherKind(t *testing.T) {
+func TestVerifierOfAnotherKindIsNotAsked(t *testing.T) {
 	bubble(t, func(r *rig) {
 		var asked, sent atomic.Int32
 		route := Route{
@@ -96,10 +96,10 @@ func TestOUT16_VerifierOfAnotherKind(t *testing.T) {
 	})
 }
 
-// TestOUT13_InconclusiveConverges: the delays double from VerifyBackoff to
+// TestInconclusiveVerificationsBackOffAndEnd: the delays double from VerifyBackoff to
 // MaxVerifyBackoff, the 40th pass is the last, and errors of the verifier are kept.
 // Rules: OUT-13.3
-func TestOUT13_InconclusiveConverges(t *testing.T) {
+func TestInconclusiveVerificationsBackOffAndEnd(t *testing.T) {
 	bubble(t, func(r *rig) {
 		var asked atomic.Int32
 		s := r.service(Options{Routes: []Route{{
@@ -124,10 +124,10 @@ func TestOUT13_InconclusiveConverges(t *testing.T) {
 	})
 }
 
-// TestOUT13_NoVerifier: an entry with an unknown outcome goes to error, says why, and
-// is never sent again automatically.
+// TestUnknownOutcomeWithoutAVerifierGoesToError: an entry with an unknown outcome goes to error,
+// says why, and is never sent again automatically.
 // Rules: OUT-13.4
-func TestOUT13_NoVerifier(t *testing.T) {
+func TestUnknownOutcomeWithoutAVerifierGoesToError(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		s.SetVerifier(nil)
@@ -142,8 +142,8 @@ func TestOUT13_NoVerifier(t *testing.T) {
 	})
 }
 
-// TestOUT13_PanicOfAVerifier proves nothing.
-func TestOUT13_PanicOfAVerifier(t *testing.T) {
+// Rules: OUT-13.3
+func TestPanicOfAVerifierIsInconclusive(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		s.SetVerifier(func(ctx, string, string, Entry) Verdict { panic("boom") })
@@ -166,10 +166,10 @@ type watched struct {
 
 func (w watched) Running(Entry) bool { return w.running.Load() }
 
-// TestOUT15_RunningSendIsLeftAlone: while the program of the last send lives, no verdict
+// TestRunningSendIsLeftAlone: while the program of the last send lives, no verdict
 // counts and nothing is sent, not even to a receiver that dedupes.
 // Rules: OUT-15.5
-func TestOUT15_RunningSendIsLeftAlone(t *testing.T) {
+func TestRunningSendIsLeftAlone(t *testing.T) {
 	for name, c := range map[string]struct{ idempotent, verifier bool }{
 		"verifier": {false, true}, "idempotent": {true, false}, "neither": {false, false},
 	} {
@@ -210,10 +210,10 @@ func TestOUT15_RunningSendIsLeftAlone(t *testing.T) {
 	}
 }
 
-// TestOUT15_IdempotentRoute sends an unknown outcome again with the same id and number,
-// as one pass of verification, within that bound.
+// An idempotent route sends an unknown outcome again with the same id and number, as one pass of
+// verification, within that bound.
 // Rules: OUT-15.16
-func TestOUT15_IdempotentRoute(t *testing.T) {
+func TestIdempotentRouteResendsWithTheSameID(t *testing.T) {
 	bubble(t, func(r *rig) {
 		route := Route{Deliverer: Deliverer(r.peer.deliver), Idempotent: true}
 		s, err := New(Options{Store: r.store, Routes: []Route{route}})
@@ -245,8 +245,9 @@ func TestOUT15_IdempotentRoute(t *testing.T) {
 	})
 }
 
-// TestOUT15_WindowOfTheVerifier begins with the send in question, also after a crash.
-func TestOUT15_WindowOfTheVerifier(t *testing.T) {
+// The verifier's window of time begins with the send in question, also after a crash.
+// See OUT-15.
+func TestVerifierGetsTheStartOfTheSend(t *testing.T) {
 	bubble(t, func(r *rig) {
 		dead, s := r.service(Options{}), r.service(Options{})
 		r.accept(dead, "s", "text")
@@ -269,9 +270,9 @@ func TestOUT15_WindowOfTheVerifier(t *testing.T) {
 	})
 }
 
-// TestOUT16_NothingToDeliverWith: a worker without a deliverer says so at once.
+// TestWorkerWithoutADelivererFailsAtOnce: a worker without a deliverer says so at once.
 // Rules: OUT-16.4, OUT-18.1
-func TestOUT16_NothingToDeliverWith(t *testing.T) {
+func TestWorkerWithoutADelivererFailsAtOnce(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{Routes: []Route{{Workspace: "w"}}})
 		r.accept(s, "s", "text")

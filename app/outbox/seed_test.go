@@ -97,10 +97,10 @@ func newService(t *testing.T, c *conversation) *outbox.Service {
 	return s
 }
 
-// TestOUT0_SeedCallersRun: a program that was written against the package which this one
-// follows does what it did.
+// TestCallersOfTheReplacedPackageStillWork: a program that was written against the package which
+// this one follows does what it did.
 // Rules: OUT-0.1
-func TestOUT0_SeedCallersRun(t *testing.T) {
+func TestCallersOfTheReplacedPackageStillWork(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		c := &conversation{texts: map[string]int{}, answer: outbox.Ambiguous(errors.New("cut"))}
@@ -137,9 +137,9 @@ func TestOUT0_SeedCallersRun(t *testing.T) {
 	})
 }
 
-// TestOUT0_SeedOperations: the queue's buttons and the workspace's transitions.
+// TestOperationsOfTheReplacedPackageStillWork: the queue's buttons and the workspace's transitions.
 // Rules: OUT-0.1
-func TestOUT0_SeedOperations(t *testing.T) {
+func TestOperationsOfTheReplacedPackageStillWork(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ctx := t.Context()
 		c := &conversation{texts: map[string]int{}, answer: outbox.Transient(errors.New("down")), heldByIt: true}
@@ -181,9 +181,9 @@ func TestOUT0_SeedOperations(t *testing.T) {
 	})
 }
 
-// TestOUT0_SeedErrors: each mark has its type, with the cause in Err.
+// TestErrorTypesOfTheReplacedPackageStay: each mark has its type, with the cause in Err.
 // Rules: OUT-0.1
-func TestOUT0_SeedErrors(t *testing.T) {
+func TestErrorTypesOfTheReplacedPackageStay(t *testing.T) {
 	cause := errors.New("cause")
 	var ambiguous *outbox.AmbiguousError
 	if err := outbox.Ambiguous(cause); !errors.As(err, &ambiguous) || !errors.Is(ambiguous.Err, cause) || !errors.Is(errors.Unwrap(err), cause) {
@@ -213,9 +213,9 @@ func TestOUT0_SeedErrors(t *testing.T) {
 	}
 }
 
-// TestOUT0_SeedEntry: an entry has the fields and JSON names that it had.
+// TestEntryKeepsTheFieldsOfTheReplacedPackage: an entry has the fields and JSON names that it had.
 // Rules: OUT-0.1
-func TestOUT0_SeedEntry(t *testing.T) {
+func TestEntryKeepsTheFieldsOfTheReplacedPackage(t *testing.T) {
 	e := outbox.Entry{
 		ID: "ob_1", ClientMessageID: "m", UserID: "u", Text: "t", Model: json.RawMessage(`1`), AcceptedAt: time.Unix(1, 0),
 		Attempts: 2, LastAttemptAt: time.Unix(2, 0), VerifyAttempts: 3, TransientFails: 4, NextAttemptAt: time.Unix(3, 0),

@@ -14,9 +14,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// TestOUT4_SendIsDetached from the accepting request and from Run.
+// A send is detached from the accepting request and from Run.
 // Rules: OUT-4.1
-func TestOUT4_SendIsDetached(t *testing.T) {
+func TestSendOutlivesTheContextsOfAcceptAndRun(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		accepting, hangUp := context.WithCancel(r.Context())
@@ -38,10 +38,10 @@ func TestOUT4_SendIsDetached(t *testing.T) {
 	})
 }
 
-// TestOUT4_SlowTurnIsSentOnce: a turn that takes longer than a send may is not known
+// TestSlowTurnIsSentOnce: a turn that takes longer than a send may is not known
 // to have failed, is found in the session, and is never sent again.
 // Rules: OUT-4.4
-func TestOUT4_SlowTurnIsSentOnce(t *testing.T) {
+func TestSlowTurnIsSentOnce(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		id := r.accept(s, "s", "text")
@@ -63,9 +63,8 @@ func TestOUT4_SlowTurnIsSentOnce(t *testing.T) {
 	})
 }
 
-// TestOUT4_WhatCountsAfterItsTime is success, and what is marked.
 // Rules: OUT-4.1
-func TestOUT4_WhatCountsAfterItsTime(t *testing.T) {
+func TestOnlySuccessAndMarkedErrorsCountAfterATimeout(t *testing.T) {
 	for name, c := range map[string]struct {
 		answer error
 		status string // empty: gone
@@ -95,8 +94,9 @@ func TestOUT4_WhatCountsAfterItsTime(t *testing.T) {
 	}
 }
 
-// TestOUT4_PanicIsNotKnown: a deliverer that panics may have sent.
-func TestOUT4_PanicIsNotKnown(t *testing.T) {
+// TestPanicOfADelivererIsAnUnknownOutcome: a deliverer that panics may have sent.
+// See OUT-4.
+func TestPanicOfADelivererIsAnUnknownOutcome(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		id := r.accept(s, "s", "text")
@@ -128,9 +128,9 @@ func (r *rig) steal(session string) {
 	}))
 }
 
-// TestOUT4_LostLeaseCancels the send, and nothing of it is stored.
+// A lost lease cancels the send, and nothing of it is stored.
 // Rules: OUT-4.2
-func TestOUT4_LostLeaseCancels(t *testing.T) {
+func TestLostLeaseCancelsTheSend(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		id := r.accept(s, "s", "text")
@@ -163,10 +163,9 @@ func (careful) PeerID(e Entry, _ time.Time) string                      { return
 func (c careful) Kind() string                                          { return c.name }
 func (c careful) Deliver(ctx context.Context, send delivery.Send) error { return c.visit(ctx, send) }
 
-// TestOUT4_RecheckBeforeTheFirstByte stops an owner that was stopped before it and
-// resumed after a takeover.
+// The check stops an owner that was stopped before it and resumed after a takeover.
 // Rules: OUT-4.3
-func TestOUT4_RecheckBeforeTheFirstByte(t *testing.T) {
+func TestLeaseIsCheckedBeforeTheFirstByte(t *testing.T) {
 	bubble(t, func(r *rig) {
 		var held, noted, dark error
 		steal := func() { r.steal("s") }
@@ -198,9 +197,9 @@ func TestOUT4_RecheckBeforeTheFirstByte(t *testing.T) {
 	})
 }
 
-// TestOUT4_FuncRechecksToo: a plain function is not called without its lease.
+// TestPlainFunctionIsNotCalledWithoutItsLease: a plain function is not called without its lease.
 // Rules: OUT-4.3
-func TestOUT4_FuncRechecksToo(t *testing.T) {
+func TestPlainFunctionIsNotCalledWithoutItsLease(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		r.accept(s, "s", "text")
@@ -213,10 +212,10 @@ func TestOUT4_FuncRechecksToo(t *testing.T) {
 	})
 }
 
-// TestOUT4_LeaseShorterThanASend: two workers, a lease of two seconds, a send of ten
+// TestSendLongerThanItsLeaseIsSentOnce: two workers, a lease of two seconds, a send of ten
 // minutes; it is sent once.
 // Rules: OUT-4.4
-func TestOUT4_LeaseShorterThanASend(t *testing.T) {
+func TestSendLongerThanItsLeaseIsSentOnce(t *testing.T) {
 	bubble(t, func(r *rig) {
 		config := Config{LeaseTTL: 2 * time.Second, DeliveryTimeout: time.Hour}
 		a, b := r.service(Options{Config: config}), r.service(Options{Config: config, Store: r.other()})
@@ -236,9 +235,9 @@ func TestOUT4_LeaseShorterThanASend(t *testing.T) {
 	})
 }
 
-// TestOUT4_TwoWorkersShareManyLanes and send nothing twice.
+// TestTwoWorkersShareManyLanes and send nothing twice.
 // Rules: OUT-4.4
-func TestOUT4_TwoWorkersShareManyLanes(t *testing.T) {
+func TestTwoWorkersShareManyLanes(t *testing.T) {
 	bubble(t, func(r *rig) {
 		a, b := r.service(Options{}), r.service(Options{Store: r.other()})
 		var ids []string

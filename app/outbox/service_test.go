@@ -8,9 +8,9 @@ import (
 	"time"
 )
 
-// TestOUT15_LogNeverShowsAText of an entry, a model or a user.
+// TestLogNeverShowsAText of an entry, a model or a user.
 // Rules: OUT-15.17
-func TestOUT15_LogNeverShowsAText(t *testing.T) {
+func TestLogNeverShowsAText(t *testing.T) {
 	bubble(t, func(r *rig) {
 		var out bytes.Buffer
 		s := r.service(Options{Log: slog.New(slog.NewTextHandler(&out, &slog.HandlerOptions{Level: slog.LevelDebug}))})

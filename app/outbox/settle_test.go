@@ -18,10 +18,10 @@ func (r *rig) failNext(next failure, err error) {
 	}
 }
 
-// TestOUT6_SettleTriesUntilItCommits: the store fails ten times, the lease is renewed
+// TestOutcomeIsRetriedUntilItCommits: the store fails ten times, the lease is renewed
 // meanwhile, another worker gets nothing, and what the send came to is not lost.
 // Rules: OUT-6.1
-func TestOUT6_SettleTriesUntilItCommits(t *testing.T) {
+func TestOutcomeIsRetriedUntilItCommits(t *testing.T) {
 	for name, c := range map[string]struct {
 		answer error
 		status string
@@ -55,10 +55,10 @@ func TestOUT6_SettleTriesUntilItCommits(t *testing.T) {
 	}
 }
 
-// TestOUT6_SettleEndsWithTheLease: when the store of a worker is gone for good, it
+// TestStoringAnOutcomeEndsWithTheLease: when the store of a worker is gone for good, it
 // gives up once others have the lane.
 // Rules: OUT-6.1
-func TestOUT6_SettleEndsWithTheLease(t *testing.T) {
+func TestStoringAnOutcomeEndsWithTheLease(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s, other := r.service(Options{}), r.service(Options{Store: r.other()})
 		id := r.accept(s, "s", "text")
@@ -80,10 +80,10 @@ func TestOUT6_SettleEndsWithTheLease(t *testing.T) {
 	})
 }
 
-// TestOUT6_SettleCommitUnknown: a commit that took place and answered an error is
+// TestUnknownCommitOfADeliveryIsResolved: a commit that took place and answered an error is
 // found out, and its hook runs at once, once. So for a send and a verification.
 // Rules: OUT-6.2
-func TestOUT6_SettleCommitUnknown(t *testing.T) {
+func TestUnknownCommitOfADeliveryIsResolved(t *testing.T) {
 	for name, answer := range map[string]error{"send": nil, "verification": Ambiguous(errCut)} {
 		t.Run(name, func(t *testing.T) {
 			bubble(t, func(r *rig) {
@@ -114,9 +114,8 @@ func TestOUT6_SettleCommitUnknown(t *testing.T) {
 	}
 }
 
-// TestOUT6_FailureCommitUnknown counts a failure once.
 // Rules: OUT-6.2
-func TestOUT6_FailureCommitUnknown(t *testing.T) {
+func TestUnknownCommitOfAFailureCountsItOnce(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		id := r.accept(s, "s", "text")
@@ -128,10 +127,10 @@ func TestOUT6_FailureCommitUnknown(t *testing.T) {
 	})
 }
 
-// TestOUT6_StageOutCommitUnknown is read again by its token before the send; when that
-// is not possible, or the commit is known to have failed, nothing is sent.
+// A stage-out whose commit is unknown is read again by its token before the send; when that is not
+// possible, or the commit is known to have failed, nothing is sent.
 // Rules: OUT-6.2, OUT-13.1
-func TestOUT6_StageOutCommitUnknown(t *testing.T) {
+func TestUnknownCommitOfAStageOutIsCheckedBeforeTheSend(t *testing.T) {
 	for name, c := range map[string]struct {
 		lane, view failure
 		sent       bool
@@ -169,9 +168,9 @@ func TestOUT6_StageOutCommitUnknown(t *testing.T) {
 	}
 }
 
-// TestOUT6_StoreErrorsOfATick end neither the worker nor an entry.
+// Store errors in a tick end neither the worker nor an entry.
 // Rules: OUT-6.3
-func TestOUT6_StoreErrorsOfATick(t *testing.T) {
+func TestStoreErrorsInATickEndNoWorker(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		id := r.accept(s, "s", "text")

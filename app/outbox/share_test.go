@@ -16,10 +16,10 @@ func (r *rig) acceptIn(s *Service, workspace, session, text string) string {
 	return e.ID
 }
 
-// TestOUT3_HungServerStarvesNobody: 300 sessions whose server hangs leave slots to
+// TestHungServerStarvesNobody: 300 sessions whose server hangs leave slots to
 // another workspace, and to the workspaces of another route.
 // Rules: OUT-3.6
-func TestOUT3_HungServerStarvesNobody(t *testing.T) {
+func TestHungServerStarvesNobody(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // Go 1.26's race detector crashes if two threads fire a bubble's timers at once
 	for name, c := range map[string]struct {
 		hung   func(n int) (workspace, session string)

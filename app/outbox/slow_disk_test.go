@@ -50,10 +50,10 @@ func (d *slowDisk) Renew(ctx context.Context, lease storage.LaneLease, until tim
 	return kept, err
 }
 
-// TestOUT6_SlowDisk: a worker takes no more lanes than it can finish, however slow the
-// disk is. Each prompt needs two writes, and renewals of leases need others.
+// TestSlowDiskLimitsTheLanesThatAWorkerTakes: a worker takes no more lanes than it can finish,
+// however slow the disk is. Each prompt needs two writes, and renewals of leases need others.
 // Rules: OUT-6.4
-func TestOUT6_SlowDisk(t *testing.T) {
+func TestSlowDiskLimitsTheLanesThatAWorkerTakes(t *testing.T) {
 	for _, write := range []time.Duration{50 * time.Millisecond, 250 * time.Millisecond} {
 		bubble(t, func(r *rig) {
 			const lanes = 100

@@ -5,11 +5,11 @@ import (
 	"time"
 )
 
-// TestOUT5_SuspendAndResume: the wall clock jumps by hours, the other clock does not.
+// TestSuspendGivesNoLaneToTwoWorkers: the wall clock jumps by hours, the other clock does not.
 // No lane is given to two workers, whichever wakes first, and a clock that went back
 // delays nothing.
 // Rules: OUT-5.1
-func TestOUT5_SuspendAndResume(t *testing.T) {
+func TestSuspendGivesNoLaneToTwoWorkers(t *testing.T) {
 	for _, jump := range []time.Duration{8 * time.Hour, -8 * time.Hour} {
 		bubble(t, func(r *rig) {
 			clock := newStepping()
@@ -39,10 +39,10 @@ func TestOUT5_SuspendAndResume(t *testing.T) {
 	}
 }
 
-// TestOUT5_DeadWorkerBeforeTheClockWentBack: its lane is free as soon as any other dead
+// TestClockGoingBackStillFreesADeadWorkersLane: its lane is free as soon as any other dead
 // worker's, however far the clock went back.
 // Rules: OUT-5.5
-func TestOUT5_DeadWorkerBeforeTheClockWentBack(t *testing.T) {
+func TestClockGoingBackStillFreesADeadWorkersLane(t *testing.T) {
 	for _, back := range []time.Duration{10 * time.Second, 2 * time.Minute, 3 * time.Hour} {
 		bubble(t, func(r *rig) {
 			clock := newStepping()
@@ -60,9 +60,9 @@ func TestOUT5_DeadWorkerBeforeTheClockWentBack(t *testing.T) {
 	}
 }
 
-// TestOUT5_DueTimeOfAnotherClock: a due time further ahead than any delay is due.
+// TestDueTimeTooFarAheadIsDue: a due time further ahead than any delay is due.
 // Rules: OUT-13.9
-func TestOUT5_DueTimeOfAnotherClock(t *testing.T) {
+func TestDueTimeTooFarAheadIsDue(t *testing.T) {
 	bubble(t, func(r *rig) {
 		clock := newStepping()
 		s := r.service(Options{Clock: clock})

@@ -32,10 +32,10 @@ func ledger(rows map[uint32]string) LedgerProbe {
 	}
 }
 
-// TestOUT14_SweepTable is every row of the table, through the service: the count, the
-// figure and what became of the entry.
+// The test runs every row of the table through the service, and checks the count, the figure and
+// what became of the entry.
 // Rules: OUT-14.1
-func TestOUT14_SweepTable(t *testing.T) {
+func TestSweepFollowsTheTable(t *testing.T) {
 	for name, c := range map[string]struct {
 		rows     map[uint32]string
 		want     Sweep
@@ -85,9 +85,10 @@ func TestOUT14_SweepTable(t *testing.T) {
 	}
 }
 
-// TestOUT14_SweepKeepsTheBound: what has failed often enough is not sent again, and
+// TestSweepKeepsTheBound: what has failed often enough is not sent again, and
 // what is unknown only after a verdict.
-func TestOUT14_SweepKeepsTheBound(t *testing.T) {
+// Rules: OUT-14.1
+func TestSweepKeepsTheBound(t *testing.T) {
 	bubble(t, func(r *rig) {
 		id := r.refused("s")
 		s := r.service(Options{Config: Config{MaxAttempts: 1}})
@@ -104,9 +105,9 @@ func TestOUT14_SweepKeepsTheBound(t *testing.T) {
 	})
 }
 
-// TestOUT14_NoLedgerNoSweep answers 0 and writes nothing.
+// Without a ledger, a sweep answers 0 and writes nothing.
 // Rules: OUT-14.4
-func TestOUT14_NoLedgerNoSweep(t *testing.T) {
+func TestSweepWithoutALedgerDoesNothing(t *testing.T) {
 	bubble(t, func(r *rig) {
 		r.refused("s")
 		s := r.service(Options{})
@@ -119,11 +120,11 @@ func TestOUT14_NoLedgerNoSweep(t *testing.T) {
 	})
 }
 
-// TestOUT14_PhantomAttempt: entries parked in error while the receiver had admitted
-// them. The row is under the number of the send, which transient failures and pending
+// TestSweepFindsAnAttemptThatTheReceiverAdmitted: entries parked in error while the receiver had
+// admitted them. The row is under the number of the send, which transient failures and pending
 // decisions did not drive away from it.
 // Rules: OUT-14.1
-func TestOUT14_PhantomAttempt(t *testing.T) {
+func TestSweepFindsAnAttemptThatTheReceiverAdmitted(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{Config: Config{MaxTransientFailures: 1}})
 		id := r.accept(s, "s", "text")
@@ -144,10 +145,10 @@ func TestOUT14_PhantomAttempt(t *testing.T) {
 	})
 }
 
-// TestOUT14_SweepAsksForTheLastFailure and the one after it, 0 and 1 when none is
+// TestSweepAsksForTheLastFailure and the one after it, 0 and 1 when none is
 // known.
 // Rules: OUT-14.1
-func TestOUT14_SweepAsksForTheLastFailure(t *testing.T) {
+func TestSweepAsksForTheLastFailure(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		lost := r.unverifiable(s, "lost")
@@ -168,10 +169,10 @@ func TestOUT14_SweepAsksForTheLastFailure(t *testing.T) {
 	})
 }
 
-// TestOUT14_SweepOverwritesNothing: if an entry changes between the question and the
+// TestSweepOverwritesNothing: if an entry changes between the question and the
 // write, the change stays.
 // Rules: OUT-14.2
-func TestOUT14_SweepOverwritesNothing(t *testing.T) {
+func TestSweepOverwritesNothing(t *testing.T) {
 	for name, c := range map[string]struct {
 		meanwhile func(r *rig, s *Service, id string)
 		status    string
@@ -222,9 +223,9 @@ func TestOUT14_SweepOverwritesNothing(t *testing.T) {
 	}
 }
 
-// TestOUT14_SweepGoesPageByPage over more entries than it reads at once.
+// TestSweepGoesPageByPage over more entries than it reads at once.
 // Rules: OUT-14.2
-func TestOUT14_SweepGoesPageByPage(t *testing.T) {
+func TestSweepGoesPageByPage(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{Config: Config{Cap: 300}})
 		r.peer.refuse(Pointless(errCut))
@@ -239,9 +240,9 @@ func TestOUT14_SweepGoesPageByPage(t *testing.T) {
 	})
 }
 
-// TestOUT14_RunSweeps every ParkedSweepInterval, the workspaces of its routes.
+// Run sweeps every ParkedSweepInterval, the workspaces of its routes.
 // Rules: OUT-14.4
-func TestOUT14_RunSweeps(t *testing.T) {
+func TestRunSweepsAtItsInterval(t *testing.T) {
 	bubble(t, func(r *rig) {
 		id := r.refused("s")
 		s := r.service(Options{Routes: []Route{{Workspace: "w*", Deliverer: Deliverer(r.peer.deliver)}}})

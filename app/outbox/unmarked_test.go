@@ -13,10 +13,10 @@ import (
 	"github.com/tundish-go/tundish/adapters/memory"
 )
 
-// TestOUT15_AClientsErrorAsItIs: a deliverer that returns what an http.Client says
+// TestUnmarkedHTTPErrorCausesNoDuplicate: a deliverer that returns what an http.Client says
 // sends nothing twice that may have arrived.
 // Rules: OUT-15.18
-func TestOUT15_AClientsErrorAsItIs(t *testing.T) {
+func TestUnmarkedHTTPErrorCausesNoDuplicate(t *testing.T) {
 	var got atomic.Int64
 	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, r.Body)

@@ -8,10 +8,10 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// TestOUT12_UnreadableSendOfADeadWorker: the token of a row that cannot be read
+// TestUnreadableSendOfADeadWorkerFailsNoRecovery: the token of a row that cannot be read
 // fails no recovery, and keeps back only those of a strict lane.
 // Rules: OUT-12.1
-func TestOUT12_UnreadableSendOfADeadWorker(t *testing.T) {
+func TestUnreadableSendOfADeadWorkerFailsNoRecovery(t *testing.T) {
 	for order, sent := range map[Order]int{OrderDue: 1, OrderStrict: 0} {
 		bubble(t, func(r *rig) {
 			dead, s := r.service(Options{}), r.service(Options{Store: r.other()})
@@ -39,9 +39,9 @@ func TestOUT12_UnreadableSendOfADeadWorker(t *testing.T) {
 	}
 }
 
-// TestOUT12_ParkingLeavesUnreadableRows alone, and parks the others.
+// Parking leaves unreadable rows alone, and parks the others.
 // Rules: OUT-12.1
-func TestOUT12_ParkingLeavesUnreadableRows(t *testing.T) {
+func TestParkingSkipsUnreadableRows(t *testing.T) {
 	bubble(t, func(r *rig) {
 		s := r.service(Options{})
 		id := r.accept(s, "s", "head")
@@ -61,10 +61,10 @@ func TestOUT12_ParkingLeavesUnreadableRows(t *testing.T) {
 	})
 }
 
-// TestOUT5_ForeignLeasesHaveTheirOwnLength: to take the lane of a dead worker, others
+// TestForeignLeasesHaveTheirOwnLength: to take the lane of a dead worker, others
 // wait a third of the length that this worker has set.
 // Rules: OUT-5.1
-func TestOUT5_ForeignLeasesHaveTheirOwnLength(t *testing.T) {
+func TestForeignLeasesHaveTheirOwnLength(t *testing.T) {
 	for _, length := range []time.Duration{3 * time.Second, 9 * time.Minute} {
 		bubble(t, func(r *rig) {
 			dead, s := r.service(Options{Config: Config{LeaseTTL: length}}), r.service(Options{Store: r.other()})

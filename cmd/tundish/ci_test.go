@@ -30,7 +30,7 @@ const (
 // The test plays gh, which forwards webhooks. It also plays Claude Code, which
 // runs the line of the hook.
 // Rules: REC-1.5, REC-2.2, REC-4.1, PUB-3.9, PUB-3.14, WAKE-1.1, WAKE-3.1
-func TestREC4_FailedBuildWakesAgent(t *testing.T) {
+func TestFailedBuildWakesAgent(t *testing.T) {
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip("git is not installed")
 	}

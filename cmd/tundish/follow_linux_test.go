@@ -11,7 +11,7 @@ import (
 
 // A terminal that nobody reads, as behind a hung ssh, keeps no lock, and gets each item once.
 // Rules: PULL-12.7, WAIT-3.4
-func TestPULL12_StalledTerminal(t *testing.T) {
+func TestStalledTerminalHoldsNoLock(t *testing.T) {
 	f := front{T: t, b: builds[0], dir: t.TempDir()}
 	f.run("subscribe", "s", "--as", "a", "--queue", "q")
 	run(t, f.b, f.dir, strings.Repeat(`"`+strings.Repeat("x", 1000)+"\"\n", 200), "publish", "q", "--lines")

@@ -17,7 +17,7 @@ import (
 
 // The command line, MCP and RPC do the same.
 // Rules: MCP-3.5, MSG-6.1, SRV-3.1, RPC-4.1, MCP-7.1, SES-5.11, SES-8.10, SES-12.2, SES-13.1, SES-13.2, SES-14.1, SES-14.2
-func TestFrontEnds(t *testing.T) {
+func TestFrontEndsBehaveAlike(t *testing.T) {
 	for name, test := range map[string]func(front){
 		"mistyped queue":  front.mistypedQueue,
 		"early waiter":    front.earlyWaiter,
@@ -115,7 +115,7 @@ func (f front) sessions() {
 
 // Links in the database's folder lead no write out of it.
 // Rules: SES-2.10
-func TestSES2_LinksInTheFolder(t *testing.T) {
+func TestLinksInTheFolderLeadNoWriteOutOfIt(t *testing.T) {
 	for _, name := range []string{"t.db", "t.db-wal", "t.db-shm", "t.db-wake", "t.db-wake/a.asks", "t.db-wake/1.question"} {
 		eachDriver(t, func(t *testing.T, b build) {
 			f, outside := front{T: t, b: b, dir: t.TempDir()}, t.TempDir()
@@ -136,7 +136,7 @@ func TestSES2_LinksInTheFolder(t *testing.T) {
 }
 
 // Rules: RPC-5.1
-func TestRPC5_SkippedItems(t *testing.T) {
+func TestRPCPullGoesPastSkippedItems(t *testing.T) {
 	f := front{T: t, kind: "rpc", b: builds[0], dir: t.TempDir()}
 	f.run("subscribe", "s", "--as", "a", "--queue", "q", "--filter", `([range(200)] | length * 5) == .payload`)
 	_, end := f.start("pull", named{"subscription": "s", "as": "a", "wait": 60})
@@ -149,7 +149,7 @@ func TestRPC5_SkippedItems(t *testing.T) {
 }
 
 // Rules: SES-11.1
-func TestSES11_TheTaughtAnswerArrivesWhole(t *testing.T) {
+func TestTheTaughtAnswerArrivesWhole(t *testing.T) {
 	f := front{T: t, b: builds[0], dir: t.TempDir()}
 	f.run("send", "b", "?", "--as", "a")
 	const text = "don't run `echo x` while $HOME is \"\\\"\n# really"

@@ -16,12 +16,12 @@ import (
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 )
 
-// TestGuides runs what the guides show, page by page, in the order of the page:
+// TestExamplesInTheGuidesWork runs what the guides show, page by page, in the order of the page:
 // every block of sh has to succeed, and to print what a block of text right behind
 // it says; a console has to print what it shows. Times and ids that are made up do
 // not count, and a last line "…" stands for the rest. Programs in Python and Go have to run too. What needs a host or a
 // server, and pieces of programs, are in blocks of other kinds.
-func TestGuides(t *testing.T) {
+func TestExamplesInTheGuidesWork(t *testing.T) {
 	pages, err := filepath.Glob("../../docs/guides/*.md")
 	if err != nil || len(pages) < 5 {
 		t.Fatalf("%d guides (%v)", len(pages), err)
@@ -83,8 +83,8 @@ func onServer(text []byte, env []string) []byte {
 	return bytes.ReplaceAll(text, []byte(guideServer+"/mail?"), []byte("/mail?host="+host+"&"))
 }
 
-// TestReferenceIsMade compares the committed reference with the commands' help.
-func TestReferenceIsMade(t *testing.T) {
+// TestCommandReferenceIsUpToDate compares the committed reference with the commands' help.
+func TestCommandReferenceIsUpToDate(t *testing.T) {
 	want, err := os.ReadFile("../../docs/reference.md")
 	if err != nil {
 		t.Fatal(err)

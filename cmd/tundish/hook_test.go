@@ -13,7 +13,7 @@ import (
 // A host that keeps standard input open does not keep a hook waiting,
 // whether it has said everything, something or nothing.
 // Rules: HOOK-1.3
-func TestHOOK1_InputThatStaysOpen(t *testing.T) {
+func TestOpenInputDoesNotBlockAHook(t *testing.T) {
 	for said, want := range map[string]string{
 		`{"hook_event_name":"Stop"}`:     `{"decision":"block","reason":"Mail from`,
 		`{"hook_event_name":"Stop","x":`: "",

@@ -15,7 +15,7 @@ import (
 // What was answered with 200 survives the death of the receiver, and the first lines say
 // what to paste elsewhere.
 // Rules: HOOK-IN-1.2, HOOK-IN-5.1
-func TestHOOKIN5_Process(t *testing.T) {
+func TestAcceptedWebhookSurvivesTheListenersDeath(t *testing.T) {
 	eachDriver(t, func(t *testing.T, b build) {
 		dir := t.TempDir()
 		config, secret := filepath.Join(dir, "listen.yml"), filepath.Join(dir, "my secret")

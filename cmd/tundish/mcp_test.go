@@ -55,7 +55,7 @@ type named = map[string]any
 // MCP-1, MCP-3, MCP-8: a host works with the real program while commands work on the
 // same file; what only reads makes none.
 // Rules: MCP-1.1, MCP-8.1
-func TestMCP8_BesideCommands(t *testing.T) {
+func TestMCPServerWorksBesideCommands(t *testing.T) {
 	eachDriver(t, func(t *testing.T, b build) {
 		dir := t.TempDir()
 		session := host(t, b, dir, "--as", "w")
@@ -112,7 +112,7 @@ func TestMCP8_BesideCommands(t *testing.T) {
 // A database that is replaced while the server runs is the one that is used
 // from then on.
 // Rules: STO-10.1, MCP-8.1
-func TestMCP8_ReplacedDatabase(t *testing.T) {
+func TestMCPServerFollowsAReplacedDatabase(t *testing.T) {
 	eachDriver(t, func(t *testing.T, b build) {
 		dir, other := t.TempDir(), t.TempDir()
 		session := host(t, b, dir, "--db", filepath.Join(dir, "one.db"))
@@ -139,7 +139,7 @@ func TestMCP8_ReplacedDatabase(t *testing.T) {
 
 // A signal ends the server while it waits for its host.
 // Rules: MCP-6.1
-func TestMCP6_Signals(t *testing.T) {
+func TestSignalEndsTheMCPServer(t *testing.T) {
 	eachDriver(t, func(t *testing.T, b build) {
 		for _, signal := range []os.Signal{syscall.SIGTERM, os.Interrupt} {
 			server := startServer(t, b, t.TempDir())
@@ -211,7 +211,7 @@ func (s *server) answer(t *testing.T) string {
 // Whenever a server is killed, no item is lost: one whose answer the host did
 // not get, or that was not committed, comes again.
 // Rules: MCP-4.3
-func TestMCP4_Killed(t *testing.T) {
+func TestKilledMCPServerLosesNoItem(t *testing.T) {
 	items := 12
 	if os.Getenv("TUNDISH_LONG") != "" {
 		items = 300
@@ -272,7 +272,7 @@ func TestMCP4_Killed(t *testing.T) {
 // A message that is too long is answered, and the next one counts. The largest
 // payload is not too long.
 // Rules: MCP-5.2
-func TestMCP5_TooLong(t *testing.T) {
+func TestMCPServerAnswersAnOverlongMessageAndGoesOn(t *testing.T) {
 	eachDriver(t, func(t *testing.T, b build) {
 		cmd := command(t, b, t.TempDir(), "mcp")
 		cmd.Stdin = strings.NewReader(`"` + strings.Repeat("x", 18<<20) + "\"\n" +

@@ -100,7 +100,7 @@ func slowSite(t *testing.T) string {
 // OUT-8, OUT-9, OUT-10, OUT-16: while an entry is being sent, it is busy, and the
 // next one blocked; after SIGTERM the send ends in peace, and nothing new begins.
 // Rules: OUT-10.1
-func TestOUT10_Drain(t *testing.T) {
+func TestSIGTERMLetsTheRunningSendFinish(t *testing.T) {
 	eachDriver(t, func(t *testing.T, b build) {
 		dir := slowSite(t)
 		w := startWorker(t, b, dir, "ses")
@@ -170,7 +170,7 @@ func (w workerProcess) insist(t *testing.T, text string) {
 // OUT-10, OUT-16: a signal that follows the first one at once, as timeout sends its
 // child and then the group one, is the same: the send goes on to its end.
 // Rules: OUT-10.2
-func TestOUT10_Echo(t *testing.T) {
+func TestImmediateSecondSignalDoesNotCancelASend(t *testing.T) {
 	eachDriver(t, func(t *testing.T, b build) {
 		dir := slowSite(t)
 		w := startWorker(t, b, dir, "ses")
@@ -195,7 +195,7 @@ func TestOUT10_Echo(t *testing.T) {
 // A later second signal, and the end of the drain, cancel a send, whose fate
 // is then unknown.
 // Rules: OUT-10.2
-func TestOUT10_Cancel(t *testing.T) {
+func TestLaterSecondSignalCancelsASend(t *testing.T) {
 	eachDriver(t, func(t *testing.T, b build) {
 		dir := slowSite(t)
 		w := startWorker(t, b, dir, "one")

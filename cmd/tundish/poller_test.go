@@ -20,7 +20,7 @@ import (
 
 // The README has the command. The test plays GitHub, and Claude Code, which runs the hooks.
 // Rules: WATCH-1.1, WATCH-1.2, WATCH-1.3, WEB-1.3
-func TestWATCH1_SessionsRunThePoller(t *testing.T) {
+func TestSessionsRunThePoller(t *testing.T) {
 	t.Parallel()
 	if _, err := exec.LookPath("git"); err != nil {
 		t.Skip("git is not installed")

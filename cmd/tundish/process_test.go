@@ -44,7 +44,8 @@ func command(t *testing.T, b build, dir string, args ...string) *exec.Cmd {
 
 // PUB-3: the lines of a slow writer are committed, and their ids printed, while
 // it is still at it.
-func TestPUB3_SlowWriter(t *testing.T) {
+// Rules: PUB-3.9
+func TestLinesOfASlowWriterAreCommittedAsTheyCome(t *testing.T) {
 	eachDriver(t, func(t *testing.T, b build) {
 		dir := t.TempDir()
 		cmd := command(t, b, dir, "publish", "q", "--lines")
@@ -82,7 +83,8 @@ func TestPUB3_SlowWriter(t *testing.T) {
 
 // PUB-1: a payload of 16 MiB is stored; one byte more is refused with its size,
 // as an item and as a line.
-func TestPUB1_LargePayload(t *testing.T) {
+// Rules: PUB-1.7
+func TestLargestPayloadIsStoredAndOneByteMoreRefused(t *testing.T) {
 	const most = 16 << 20
 	largest := `"` + strings.Repeat("x", most-2) + `"`
 	eachDriver(t, func(t *testing.T, b build) {
@@ -109,7 +111,7 @@ func TestPUB1_LargePayload(t *testing.T) {
 }
 
 // The guides' examples with files work as they are written.
-func TestDocs_PublishLines(t *testing.T) {
+func TestPublishExamplesWithFilesWork(t *testing.T) {
 	eachDriver(t, func(t *testing.T, b build) {
 		dir := t.TempDir()
 		const events = `{"repo":"web","n":1}` + "\n" + `{"n":2}` + "\n"

@@ -12,7 +12,7 @@ import (
 
 // The Python package works from its sources with the real program, also after a fork and
 // when its child is killed. make python tests the rest.
-func TestPython(t *testing.T) {
+func TestPythonPackageWorksWithTheRealProgram(t *testing.T) {
 	if err := exec.Command("python3", "-c", "import sys; sys.exit(sys.version_info < (3, 10))").Run(); err != nil {
 		if os.Getenv("CI") == "true" {
 			t.Fatal("CI needs Python 3.10 or newer:", err)

@@ -34,7 +34,7 @@ func checkReleased(t *testing.T, kind, never string, exists func(name string) bo
 	}
 }
 
-func TestReleasedTools(t *testing.T) {
+func TestReleasedToolsStillExist(t *testing.T) {
 	session := host(t, builds[0], t.TempDir())
 	defer session.Close()
 	have := map[string]bool{}
@@ -51,7 +51,7 @@ func TestReleasedTools(t *testing.T) {
 	checkReleased(t, "tool", "never", func(name string) bool { return have[name] })
 }
 
-func TestReleasedMethods(t *testing.T) {
+func TestReleasedMethodsStillExist(t *testing.T) {
 	const methodNotFound = `"code":-32601`
 	s := startProgram(t, builds[0], t.TempDir(), "rpc")
 	t.Cleanup(func() { _ = s.cmd.Wait() })
@@ -61,7 +61,7 @@ func TestReleasedMethods(t *testing.T) {
 	})
 }
 
-func TestReleasedRoutesAndMetrics(t *testing.T) {
+func TestReleasedRoutesAndMetricsStillExist(t *testing.T) {
 	dir := t.TempDir()
 	run(t, builds[0], dir, "", "send", "ann", "hello")
 	page := visitServer(t, dir, "web", "--as", "ann")
@@ -83,7 +83,7 @@ func TestReleasedRoutesAndMetrics(t *testing.T) {
 	checkReleased(t, "metric", "tundish_never", func(name string) bool { return strings.Contains(metrics, "# TYPE "+name+" ") })
 }
 
-func TestReleasedWebhooks(t *testing.T) {
+func TestReleasedWebhooksStillExist(t *testing.T) {
 	dir := t.TempDir()
 	config := "format: 1\ndatabase: t.db\nlisten:\n"
 	for _, sender := range []string{"github", "gitlab", "slack", "json"} {

@@ -14,7 +14,7 @@ import (
 // A killed child loses no item that it did not write: all come, and under on-ack also those
 // that it had written.
 // Rules: RPC-2.1
-func TestRPC2_Killed(t *testing.T) {
+func TestKilledRPCServerLosesNoUnwrittenItem(t *testing.T) {
 	const items = 12
 	eachDriver(t, func(t *testing.T, b build) {
 		for _, consume := range []string{"on-read", "on-ack"} {
@@ -61,7 +61,7 @@ func TestRPC2_Killed(t *testing.T) {
 // A pull that waits gets what another call publishes after it, and one that is cancelled
 // takes nothing.
 // Rules: RPC-4.1
-func TestRPC4_Waiting(t *testing.T) {
+func TestWaitingRPCPullGetsALaterPublish(t *testing.T) {
 	eachDriver(t, func(t *testing.T, b build) {
 		dir := t.TempDir()
 		run(t, b, dir, "", "subscribe", "s", "--as", "w", "--queue", "q")
@@ -103,7 +103,7 @@ func publishNested(levels int) string {
 
 // What is no message is answered, and the next line counts. The largest payload comes back.
 // Rules: RPC-1.3
-func TestRPC1_HostileLines(t *testing.T) {
+func TestRPCServerAnswersBadLinesAndGoesOn(t *testing.T) {
 	eachDriver(t, func(t *testing.T, b build) {
 		dir := t.TempDir()
 		run(t, b, dir, "", "subscribe", "s", "--as", "w", "--queue", "q")

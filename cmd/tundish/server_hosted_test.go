@@ -57,7 +57,7 @@ func (h hosted) hook(flags, event, want string) {
 }
 
 // Rules: SRV-1.6, SRV-3.4, PG-6.4
-func TestSRV1_Hosted(t *testing.T) {
+func TestHostedServerWorksWithAConfiguredPassword(t *testing.T) {
 	h := hosted{T: t, server: pgtest.Start(t, pgtest.Settings{}), home: t.TempDir()}
 	h.link, h.config = h.server.Distant(t, false, 100*time.Millisecond), filepath.Join(h.home, "config.yml")
 	h.server.Query(t, "CREATE ROLE olga LOGIN SUPERUSER")

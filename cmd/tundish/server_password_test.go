@@ -13,7 +13,7 @@ import (
 // Processes that stay go on when the server does not accept their password for a time. They
 // read a new one from the password file. One that starts with a wrong password ends at once.
 // Rules: SRV-3.4
-func TestSRV3_ProcessesOutliveAPassword(t *testing.T) {
+func TestProcessesOutliveAChangeOfPassword(t *testing.T) {
 	server := pgtest.Start(t, pgtest.Settings{})
 	server.Query(t, "CREATE ROLE olga LOGIN SUPERUSER PASSWORD 'old'")
 	rules := server.Query(t, "SHOW hba_file")

@@ -90,7 +90,7 @@ func startAll(t *testing.T, b build, db string) (follow, lines, wait *stay, agen
 // Processes that stay go on after the server has crashed, and after a time in which it only
 // let read. What they were given meanwhile is stored and delivered once.
 // Rules: SRV-3.1, SRV-3.2
-func TestSRV3_ProcessesOutliveTheServer(t *testing.T) {
+func TestProcessesOutliveTheServer(t *testing.T) {
 	server := pgtest.Start(t, pgtest.Settings{})
 	b, db := builds[0], "--db=postgres:///?schema=stay"
 	b.env = clientEnv(t, server.Address(""))

@@ -14,7 +14,7 @@ import (
 // What listens at the address may be no PostgreSQL, or say nothing. That is one line, without
 // the user.
 // Rules: SRV-1.3, SRV-4.1, HOOK-2.2
-func TestSRV4_StrangeServers(t *testing.T) {
+func TestStrangeServerGivesOneLineWithoutTheUser(t *testing.T) {
 	message := func(kind byte, body string) string {
 		return string(binary.BigEndian.AppendUint32([]byte{kind}, uint32(len(body)+4))) + body
 	}

@@ -44,7 +44,7 @@ func pseudoTerminal(t *testing.T) (screen, program *os.File) {
 
 // A person sees what changes, until an interrupt.
 // Rules: SEE-1.3
-func TestSEE1_Watch(t *testing.T) {
+func TestStatusWatchPrintsChangesUntilInterrupted(t *testing.T) {
 	eachDriver(t, func(t *testing.T, b build) {
 		dir := t.TempDir()
 		screen, program := pseudoTerminal(t)

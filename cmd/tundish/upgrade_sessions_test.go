@@ -118,7 +118,7 @@ func (h oldHome) delivered(text string, parts ...string) {
 }
 
 // Rules: STO-6.7, SES-4.2, SES-9.5
-func TestUpgrade_OpenSessionKeepsItsNameRoutesAndMail(t *testing.T) {
+func TestUpgradeKeepsAnOpenSessionsNameRoutesAndMail(t *testing.T) {
 	for _, c := range []struct{ folder, role, name string }{{"app", "", "app.claude"}, {"blog", "fixer", "fixer"}} {
 		t.Run(c.name, func(t *testing.T) {
 			eachOldHome(t, func(h oldHome) {
@@ -142,7 +142,7 @@ func TestUpgrade_OpenSessionKeepsItsNameRoutesAndMail(t *testing.T) {
 
 // The name belongs to the recorded path and the user's id. The path need not exist.
 // Rules: STO-6.7, SES-4.2, SES-4.3
-func TestUpgrade_ClosedSessionKeepsItsNameAndMessages(t *testing.T) {
+func TestUpgradeKeepsAClosedSessionsNameAndMessages(t *testing.T) {
 	eachOldHome(t, func(h oldHome) {
 		text := h.prompt("next", recordedHome+"/docs", "")
 		if h.delivered(text, "unread message for docs"); !strings.Contains(text, "You are docs.claude in") {
@@ -152,7 +152,7 @@ func TestUpgrade_ClosedSessionKeepsItsNameAndMessages(t *testing.T) {
 }
 
 // Rules: STO-6.7, SES-9.6
-func TestUpgrade_NewsOfAClosedSessionWaitsForTheNext(t *testing.T) {
+func TestUpgradeKeepsAClosedSessionsNewsForTheNext(t *testing.T) {
 	eachOldHome(t, func(h oldHome) {
 		h.delivered(h.prompt("next", h.clone("docs"), ""), "unread news for docs")
 	})

@@ -77,7 +77,7 @@ func (f fixture) withImportersLimit(t *testing.T, answers []byte) []byte {
 }
 
 // Rules: STO-6.7
-func TestUpgrade_Files(t *testing.T) {
+func TestReleasedDatabaseFilesOpenWhole(t *testing.T) {
 	eachDriver(t, func(t *testing.T, b build) {
 		eachFixture(t, "schema-*.tar.gz", func(t *testing.T, f fixture) {
 			f.answers(t, b, `tar -xzf "$1"; use mail.db`)
@@ -89,7 +89,7 @@ func TestUpgrade_Files(t *testing.T) {
 }
 
 // Rules: STO-6.7
-func TestUpgrade_Server(t *testing.T) {
+func TestReleasedServerSchemasOpenWhole(t *testing.T) {
 	eachFixture(t, "postgres.sql.gz", func(t *testing.T, f fixture) {
 		b := builds[0]
 		b.env = clientEnv(t, pgtest.Start(t, pgtest.Settings{}).Address(""))
@@ -97,7 +97,7 @@ func TestUpgrade_Server(t *testing.T) {
 	})
 }
 
-func TestUpgrade_Programs(t *testing.T) {
+func TestProgramsWrittenForReleasesStillWork(t *testing.T) {
 	eachFixture(t, "main.go", func(t *testing.T, f fixture) {
 		if err := compile(filepath.Join(f.dir, "program"), f.path); err != nil {
 			t.Fatal(err)

@@ -12,7 +12,7 @@ import (
 // A wait that has nothing to do costs next to nothing: not much more time of
 // the processor than one that ends at once.
 // Rules: WAIT-2.6
-func TestWAIT2_WaitingCostsNothing(t *testing.T) {
+func TestWaitUsesAlmostNoProcessorTime(t *testing.T) {
 	eachDriver(t, func(t *testing.T, b build) {
 		dir := t.TempDir()
 		run(t, b, dir, "", "subscribe", "s", "--as", "a", "--queue", "q")
@@ -32,7 +32,7 @@ func TestWAIT2_WaitingCostsNothing(t *testing.T) {
 // One item wakes all who wait for it, of both builds on one file, and is
 // still there for each of them.
 // Rules: WAIT-1.1
-func TestWAIT1_AllAreWoken(t *testing.T) {
+func TestOneItemWakesAllWhoWait(t *testing.T) {
 	const crowd = 6
 	dir := t.TempDir()
 	run(t, builds[0], dir, "", "subscribe", "s", "--as", "a", "--queue", "q", "--filter", ".payload == 7")

@@ -90,7 +90,7 @@ func holder(path string) int {
 // Each new process takes the place of the one before, also for the same session, and a host
 // that is killed takes its waiter along.
 // Rules: WAKE-4.1, WAKE-4.2, WAKE-4.3
-func TestWAKE4_OneWaiterForEachHost(t *testing.T) {
+func TestNewWaiterReplacesTheOneBefore(t *testing.T) {
 	eachDriver(t, func(t *testing.T, b build) {
 		t.Parallel()
 		dir := t.TempDir()
@@ -162,7 +162,7 @@ func TestAPromptReplacesAKilledWaiterOfCodex(t *testing.T) {
 // A process that waits for mail, and for nothing else, takes less than 20 MB of memory, and
 // next to no time of the processor.
 // Rules: WAKE-2.4
-func TestWAKE2_WaitingCostsNothing(t *testing.T) {
+func TestWaiterUsesLittleMemoryAndProcessorTime(t *testing.T) {
 	eachDriver(t, func(t *testing.T, b build) {
 		t.Parallel()
 		dir := t.TempDir()

@@ -62,7 +62,7 @@ func (s watchSite) run(args string, code int, says string) {
 }
 
 // Rules: WATCH-2.1, WATCH-3.2, WATCH-5.3, WATCH-5.4, WATCH-6.1
-func TestWatchOnce(t *testing.T) {
+func TestWatchOncePollsAndLeaksNoSecret(t *testing.T) {
 	eachDriver(t, func(t *testing.T, b build) {
 		const once = "watch --once --repo me/app --branch fix"
 		s := newWatchSite(t, b)

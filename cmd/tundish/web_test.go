@@ -16,7 +16,7 @@ import (
 // The real program serves its page until a signal comes, beside commands that write. A
 // database that is not there is an empty page.
 // Rules: WEB-1.1, SEC-3.1
-func TestWEB1_Program(t *testing.T) {
+func TestWebServesItsPageUntilASignal(t *testing.T) {
 	eachDriver(t, func(t *testing.T, b build) { visitPage(t, b) })
 }
 
@@ -78,7 +78,7 @@ func visitPage(t *testing.T, b build, flags ...string) {
 
 // The worker has figures beside its work, and keeps them from those without the token.
 // Rules: WEB-8.2, WEB-8.3
-func TestWEB8_WorkerProgram(t *testing.T) {
+func TestWorkerServesMetricsOnlyWithTheToken(t *testing.T) {
 	b := builds[0]
 	worker := startStay(t, command(t, b, t.TempDir(), "outbox", "run", "--deliver", "inbox:q", "--metrics", "127.0.0.1:0"))
 	line, err := worker.stderr.ReadString('\n')

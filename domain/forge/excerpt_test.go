@@ -133,7 +133,7 @@ func TestExcerptShortensPaddingOnlyForLackOfRoom(t *testing.T) {
 	}
 }
 
-func TestExcerptOfABrokenDownload(t *testing.T) {
+func TestExcerptKeepsWhatABrokenDownloadGave(t *testing.T) {
 	got, err := ExcerptSince(io.MultiReader(strings.NewReader("error: cause"), iotest.ErrReader(io.ErrUnexpectedEOF)), 0, 500)
 	if got != "error: cause" || !errors.Is(err, io.ErrUnexpectedEOF) {
 		t.Errorf("got %q, %v", got, err)

@@ -87,7 +87,7 @@ func FuzzReview(f *testing.F) {
 
 // Looks are 100 seconds apart.
 // Rules: WATCH-8.5, WATCH-12.1
-func TestChangesThatMustSettle(t *testing.T) {
+func TestEditsAndDequeuesAreNewsOnceTheySettle(t *testing.T) {
 	says := func(author string, bodies ...string) []Look {
 		looks := []Look{{Pulls: []Pull{{}}}}
 		for _, body := range bodies {

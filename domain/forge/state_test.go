@@ -43,7 +43,7 @@ func replay(t *testing.T, looks ...Look) string {
 }
 
 // Rules: WATCH-5.1, WATCH-5.2, WATCH-5.5, WATCH-6.1, WATCH-8.3, WATCH-9.1
-func TestBuilds(t *testing.T) {
+func TestEachChangeOfABuildGivesItsMail(t *testing.T) {
 	at := func(head string, checks ...Check) Look { return Look{Head: head, Checks: checks} }
 	job := func(key string, r Result) Check { return Check{Group: "ci", Key: key, Result: r} }
 	red, green, quick := job("a", Red), job("a", Green), Check{Group: "quick", Result: Green}
@@ -92,7 +92,7 @@ func TestBuilds(t *testing.T) {
 }
 
 // Rules: WATCH-5.1, WATCH-8.1, WATCH-8.2
-func TestPulls(t *testing.T) {
+func TestEachChangeOfAPullRequestGivesItsMail(t *testing.T) {
 	by := func(author string) Remark {
 		return Remark{ID: "by " + author, Author: author, Member: author == "ann", Body: "words"}
 	}
@@ -134,7 +134,7 @@ func TestPulls(t *testing.T) {
 // An earlier release counts wake-ups for the whole branch. It sees neither the red job of a run that
 // has passed nor an approval, and drops both each time it stores the state.
 // Rules: WATCH-5.1, WATCH-9.1
-func TestStateOfAnEarlierRelease(t *testing.T) {
+func TestStateOfAnEarlierReleaseStillWorks(t *testing.T) {
 	next := func(stored string, look Look) Change {
 		var old State
 		if err := json.Unmarshal([]byte(stored), &old); err != nil {
@@ -156,7 +156,7 @@ func TestStateOfAnEarlierRelease(t *testing.T) {
 }
 
 // Rules: WATCH-5.3
-func TestOutage(t *testing.T) {
+func TestRefusalOrLongOutageGivesOneMail(t *testing.T) {
 	for _, c := range []struct {
 		old, want Outage
 		refused   bool

@@ -9,7 +9,7 @@ import (
 )
 
 // Rules: WATCH-7.1, WATCH-8.1
-func TestTexts(t *testing.T) {
+func TestEachKindOfNewsHasItsText(t *testing.T) {
 	look := Look{
 		Repo: "me/app", Branch: "fix", Head: "0123456789",
 		Checks: []Check{

@@ -6,7 +6,7 @@ import (
 )
 
 // Rules: REC-5.1, REC-5.2
-func TestREC5_Overtakes(t *testing.T) {
+func TestLaterEventsOvertakeAFailedBuild(t *testing.T) {
 	const (
 		repo     = `{"repository":{"full_name":"me/app"},`
 		run      = repo + `"workflow_run":{"id":50,"run_attempt":2,"name":"test","event":"push","head_branch":"fix","head_sha":"old","conclusion":"failure"}}`

@@ -9,7 +9,7 @@ import (
 
 // Every cell of the table of acks, leases and owners.
 // Rules: ACK-1.1, ACK-1.2, ACK-1.3, ACK-1.4, ACK-1.8, ACK-1.9
-func TestACK1_Decide(t *testing.T) {
+func TestDecideAckFollowsTheTable(t *testing.T) {
 	const now, scan = 1000, 5
 	live := Lease{Subscription: "s", Item: 5, Granted: 990, Until: 1001, Attempts: 1}
 	last := Lease{Subscription: "s", Item: 5, Granted: 940, Until: 1000, Attempts: 3}
@@ -85,7 +85,7 @@ func requireRefused(t *testing.T, got AckDecision, err error, item int64, outcom
 
 // Under share all it is the binding's own position that counts.
 // Rules: ACK-1.8
-func TestACK1_NeverPulledUnderShareAll(t *testing.T) {
+func TestNeverPulledGoesByTheBindingUnderShareAll(t *testing.T) {
 	for item, want := range map[int64]bool{4: false, 5: false, 6: true} {
 		b := boundWith(rulesWith(allOnAck), 5)
 		b.Subscription.Scan = 100
@@ -96,7 +96,8 @@ func TestACK1_NeverPulledUnderShareAll(t *testing.T) {
 	}
 }
 
-func TestACK1_RefusalNamesTheItem(t *testing.T) {
+// Rules: ACK-1.3
+func TestRefusalNamesTheItem(t *testing.T) {
 	_, err := DecideAck(ClaimFacts{Bound: boundWith(rulesWith(nil), 0), Item: 12, Ack: &Ack{Owner: "x", At: 7}}, "", 1000)
 	if want := "the ack was refused: item 12 is already acked by x at 7; leave the item to its owner"; err == nil || err.Error() != want {
 		t.Errorf("%v, want %s", err, want)

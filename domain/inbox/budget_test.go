@@ -10,7 +10,7 @@ import (
 // The room for items is the budget less the longest status line of the
 // names; the expected texts are those of the reference scripts.
 // Rules: PULL-9.2, PULL-9.3
-func TestPULL9_BudgetOfOne(t *testing.T) {
+func TestRoomForItemsIsTheBudgetLessTheStatusLine(t *testing.T) {
 	n64 := func(c string) string { return strings.Repeat(c, 64) }
 	payload := strings.Repeat("abcdefghij", 50)
 	text := `[logs#1] {"line":"` + payload + `"}`
@@ -36,7 +36,7 @@ func TestPULL9_BudgetOfOne(t *testing.T) {
 
 // One budget for all; what is left is the budget less what is printed.
 // Rules: PULL-10.4, PULL-10.5
-func TestPULL10_SharedBudget(t *testing.T) {
+func TestSubscriptionsShareOneBudget(t *testing.T) {
 	of := func(name, text string) Window {
 		return Window{Bound: named(boundWith(rulesWith(nil), 0), name, "bot"), Items: []ScannedItem{match(1, text)}, Through: 1}
 	}
@@ -65,7 +65,7 @@ func TestPULL10_SharedBudget(t *testing.T) {
 
 // A first item that does not fit after other output says so and waits.
 // Rules: PULL-4.4, PULL-10.6
-func TestPULL10_FirstItemTooBig(t *testing.T) {
+func TestFirstItemThatDoesNotFitAfterOtherOutputWaits(t *testing.T) {
 	first := Window{Bound: named(boundWith(rulesWith(nil), 0), "first", "bot"), Items: []ScannedItem{match(1, "short")}, Through: 1}
 	big := Window{Bound: named(boundWith(rulesWith(func(r *Rules) { r.Every = 600 }), 0), "second", "bot"), Items: []ScannedItem{match(2, strings.Repeat("y", 400))}, Through: 2}
 	plan := planOf(600, first, big)
@@ -85,7 +85,7 @@ func TestPULL10_FirstItemTooBig(t *testing.T) {
 // Items get their space first, then status lines without items, at their real length.
 // The output is in due order. Counts that do not fit stay, and block nothing.
 // Rules: PULL-10.8, PULL-10.9, PULL-10.10
-func TestPULL10_ItemsBeforeMereStatusLines(t *testing.T) {
+func TestItemsGetSpaceBeforeBareStatusLines(t *testing.T) {
 	counts := func(name string, dropped int64) Window {
 		w := Window{Bound: named(boundWith(rulesWith(nil), 10), name, "bot"), Items: []ScannedItem{fail(11, "e")}, Through: 12}
 		w.Bound.Binding.Unreported.Dropped = dropped
@@ -127,7 +127,7 @@ func TestPULL10_ItemsBeforeMereStatusLines(t *testing.T) {
 // Under one, counts without room stay with the subscription, parked
 // ones included.
 // Rules: OBJ-2.3, PULL-10.9
-func TestPULL10_CountsOfOneWithoutRoomStay(t *testing.T) {
+func TestCountsWithoutRoomStayUnderShareOne(t *testing.T) {
 	w := Window{Bound: named(boundWith(rulesWith(shareOneOnAck), 10), "aaaaaa", "bot"), Items: []ScannedItem{fail(11, "e")}, Through: 12, Parked: 2}
 	w.Bound.Subscription.Unreported = Counts{Dropped: 1, Parked: 1}
 	text := strings.Repeat("x", 400)
@@ -146,7 +146,7 @@ func TestPULL10_CountsOfOneWithoutRoomStay(t *testing.T) {
 
 // PULL-9, better: the first item is delivered also after mere status lines.
 // Rules: PULL-9.5
-func TestPULL9_FirstItemAfterMereStatusLines(t *testing.T) {
+func TestFirstItemIsDeliveredAfterBareStatusLines(t *testing.T) {
 	n64 := strings.Repeat("n", 64)
 	counts := Window{Bound: named(boundWith(rulesWith(nil), 10), n64, n64), Through: 10}
 	counts.Bound.Binding.Unreported.Dropped = 1
@@ -156,7 +156,7 @@ func TestPULL9_FirstItemAfterMereStatusLines(t *testing.T) {
 }
 
 // Rules: PULL-9.1
-func TestPULL9_Bounds(t *testing.T) {
+func TestMaxBytesHasItsDefaultAndMinimum(t *testing.T) {
 	if DefaultMaxBytes != 1024 || MinMaxBytes != 400 {
 		t.Errorf("default %d, least %d", DefaultMaxBytes, MinMaxBytes)
 	}

@@ -8,7 +8,7 @@ import (
 
 // Where a subscription and its bindings begin.
 // Rules: SUB-4.1, SUB-4.2
-func TestSUB4_Start(t *testing.T) {
+func TestStartRuleSetsTheFirstPosition(t *testing.T) {
 	tests := []struct {
 		name           string
 		share          Share
@@ -36,8 +36,8 @@ func TestSUB4_Start(t *testing.T) {
 }
 
 // SUB-4, SUB-5: a binding that is made under share one begins at the scan.
-// Rules: SUB-4.3
-func TestSUB5_BindingUnderOneGoesOnFromTheScan(t *testing.T) {
+// Rules: SUB-4.3, SUB-5.3
+func TestBindingUnderShareOneBeginsAtTheScan(t *testing.T) {
 	for _, start := range []Start{StartAll, StartNew} {
 		sub := Subscription{Name: "s", Rules: rulesWith(func(r *Rules) { r.Share, r.Start = One, start }), Scan: 4}
 		if got := NewBinding(sub, "late", 9); got.Position != 4 {
@@ -72,7 +72,7 @@ func at(bindings []Binding, positions ...int64) []Binding {
 
 // SUB-1, SUB-2, PULL-2, PULL-7: what a change of rules does on the same queue.
 // Rules: PULL-2.2, SUB-1.1, SUB-2.1, SUB-4.2
-func TestSUB1_SUB2_Replace(t *testing.T) {
+func TestReplaceCarriesProgressOverToTheNewRules(t *testing.T) {
 	counts := Counts{Dropped: 4, Errors: 5, Parked: 6}
 	sub := func(scan int64, lastError string, change func(*Rules)) Subscription {
 		return Subscription{Name: "s", Rules: rulesWith(change), Scan: scan, Unreported: counts, LastError: lastError}
@@ -133,7 +133,7 @@ func TestSUB1_SUB2_Replace(t *testing.T) {
 
 // The lowest position is found in any order of the bindings.
 // Rules: SUB-2.4
-func TestSUB2_LowestPosition(t *testing.T) {
+func TestChangeToShareOneTakesTheLowestPosition(t *testing.T) {
 	for _, positions := range [][]int64{{3, 6}, {6, 3}} {
 		r := Replace(Subscription{Name: "s", Rules: rulesWith(nil)}, at(pairOf(), positions...), rulesWith(shareOne), 99)
 		if r.Subscription.Scan != 3 {
@@ -144,7 +144,7 @@ func TestSUB2_LowestPosition(t *testing.T) {
 
 // A move resets everything and applies the start rule again.
 // Rules: SUB-3.1, SUB-3.2
-func TestSUB3_Move(t *testing.T) {
+func TestMoveResetsEverything(t *testing.T) {
 	tests := []struct {
 		name           string
 		change         func(*Rules)
@@ -176,7 +176,7 @@ func TestSUB3_Move(t *testing.T) {
 }
 
 // PULL-10: new rules make a broken subscription usable again, where it stood.
-func TestPULL10_ReplaceRepairsBrokenRules(t *testing.T) {
+func TestReplaceRepairsBrokenRules(t *testing.T) {
 	broken := Subscription{Name: "s", Rules: Rules{Queue: "q"}, Broken: "unreadable", Scan: 5, LastError: "old"}
 	got := Replace(broken, pairOf(), rulesWith(nil), 99)
 	want := Replacement{Subscription: Subscription{Name: "s", Rules: rulesWith(nil), Scan: 5}, Bindings: without(pairOf())}

@@ -76,7 +76,7 @@ func (c claimCase) requireAnswer(t *testing.T, got Lease, err error, want Lease)
 
 // After a nack, nobody owns the item, at once or after a delay.
 // Rules: ACK-3.9, ACK-3.12
-func TestACK3_DecideNack(t *testing.T) {
+func TestNackLeavesTheItemWithoutAnOwner(t *testing.T) {
 	for _, c := range claimCases() {
 		for _, delay := range []int64{0, 30} {
 			var want Lease
@@ -95,7 +95,7 @@ func TestACK3_DecideNack(t *testing.T) {
 // ACK-3, PULL-6: after the last attempt the item is parked at once, delay or not,
 // and so it is when the rules allow fewer attempts than it has had.
 // Rules: ACK-3.10
-func TestACK3_NackOfTheLastAttemptParks(t *testing.T) {
+func TestNackOfTheLastAttemptParks(t *testing.T) {
 	for _, attempts := range []int64{1, 2, 3, 4} {
 		for _, delay := range []int64{0, 30} {
 			l := Lease{Subscription: "s", Item: 5, Owner: "w", Granted: 990, Until: 1050, Attempts: attempts}
@@ -111,7 +111,7 @@ func TestACK3_NackOfTheLastAttemptParks(t *testing.T) {
 // The new end counts from now, whether it is later or sooner; the attempt is
 // the same one.
 // Rules: ACK-3.11, ACK-3.12
-func TestACK3_DecideExtend(t *testing.T) {
+func TestExtendCountsFromNowAndKeepsTheAttempt(t *testing.T) {
 	for _, c := range claimCases() {
 		for _, length := range []int64{1, 600} {
 			var want Lease
@@ -128,8 +128,8 @@ func TestACK3_DecideExtend(t *testing.T) {
 }
 
 // STO-7: an extension under a clock that ran ahead ends when the clock is back.
-// Rules: ACK-3.11
-func TestACK3_STO7_ExtendedByAnotherClock(t *testing.T) {
+// Rules: ACK-3.11, STO-7.2
+func TestExtensionByAFastClockEndsWhenItIsSetBack(t *testing.T) {
 	l := Lease{Subscription: "s", Item: 5, Owner: "w", Granted: 1000, Until: 1060, Attempts: 1}
 	f := ClaimFacts{Bound: boundWith(rulesWith(shareOneOnAck), 9), Item: 5, Lease: &l}
 	ahead, err := DecideExtend(f, 100_000, 1050)
@@ -145,7 +145,7 @@ func TestACK3_STO7_ExtendedByAnotherClock(t *testing.T) {
 
 // In the delay no pull gets the item, and anybody may ack it.
 // Rules: ACK-3.9
-func TestACK3_TheDelayIsNobodys(t *testing.T) {
+func TestItemInANackDelayIsHiddenButCanBeAcked(t *testing.T) {
 	rules := rulesWith(shareOneOnAck)
 	l := Lease{Subscription: "s", Item: 5, Granted: 1000, Until: 1030, Attempts: 1}
 	for now, waits := range map[int64]bool{1000: true, 1029: true, 1030: false, 939: false} {
@@ -168,7 +168,7 @@ func TestACK3_TheDelayIsNobodys(t *testing.T) {
 
 // What is parked, recorded or by the clock, gets all its attempts again.
 // Rules: ACK-3.13
-func TestACK3_DecideUnpark(t *testing.T) {
+func TestUnparkRestoresAllAttempts(t *testing.T) {
 	one, all := rulesWith(shareOneOnAck), rulesWith(allOnAck)
 	leased := func(until, attempts int64, parked bool) *Lease {
 		return &Lease{Subscription: "s", Item: 5, Owner: "x", Granted: 940, Until: until, Attempts: attempts, Parked: parked}
@@ -204,7 +204,7 @@ func TestACK3_DecideUnpark(t *testing.T) {
 
 // Ack --through takes what is leased to one now, and no more.
 // Rules: ACK-3.3
-func TestACK3_HeldBy(t *testing.T) {
+func TestHeldByTakesOnlyOnesOwnLiveLeases(t *testing.T) {
 	leases := []Lease{
 		{Item: 1, Owner: "w", Granted: 990, Until: 1001},
 		{Item: 2, Owner: "w", Granted: 940, Until: 1000}, // ended
@@ -226,7 +226,7 @@ func TestACK3_HeldBy(t *testing.T) {
 
 // Bounds and content of a note.
 // Rules: ACK-3.6
-func TestACK3_CheckNote(t *testing.T) {
+func TestCheckNoteRefusesEmptyLongAndHiddenText(t *testing.T) {
 	for note, ok := range map[string]bool{
 		"done": true, " ": true, "two\nlines\tand 日本": true, "": false, "\x1b[2J": false, "\r": false, "\u202e": false,
 		"\xff": false, "\U000E0041": false, strings.Repeat("é", MaxNoteBytes/2): true, strings.Repeat("é", MaxNoteBytes/2) + "x": false,
@@ -243,7 +243,7 @@ func TestACK3_CheckNote(t *testing.T) {
 
 // The note of the first ack stays. A repeat with another note says so.
 // Rules: ACK-3.7
-func TestACK3_NoteOfTheFirstAck(t *testing.T) {
+func TestNoteOfTheFirstAckStays(t *testing.T) {
 	f := ClaimFacts{Bound: boundWith(rulesWith(allOnAck), 9), Item: 5}
 	got, err := DecideAck(f, "mine", 1000)
 	if err != nil || got.Record.Note != "mine" || got.NoteLost {
@@ -260,7 +260,7 @@ func TestACK3_NoteOfTheFirstAck(t *testing.T) {
 // After any change, a lease is live, open to a retry or parked, and never two of these.
 // A nack, an extend or an unpark never adds an attempt.
 // Rules: ACK-3.14
-func TestACK3_LeasesStaySound(t *testing.T) {
+func TestLeaseIsAlwaysInExactlyOneState(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		rules := rulesWith(shareOneOnAck)
 		rules.MaxAttempts = rapid.Int64Range(1, 4).Draw(t, "max attempts")

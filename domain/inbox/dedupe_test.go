@@ -9,7 +9,7 @@ import (
 
 // PUB-3, STO-7: a day, to the second, and in both directions.
 // Rules: PUB-3.1
-func TestPUB3_DedupeHolds(t *testing.T) {
+func TestDedupeHoldsForExactlyADay(t *testing.T) {
 	const day = 86400
 	record := Dedupe{Queue: "q", ID: "x", Item: 1, At: 1_000_000}
 	for after, want := range map[int64]bool{
@@ -24,7 +24,8 @@ func TestPUB3_DedupeHolds(t *testing.T) {
 	}
 }
 
-func TestPUB3_DedupeIDs(t *testing.T) {
+// Rules: PUB-3.1
+func TestDedupeIDsAreBounded(t *testing.T) {
 	if err := CheckDedupe(strings.Repeat("x", domain.MaxLabelBytes)); err != nil {
 		t.Error(err)
 	}

@@ -7,7 +7,7 @@ import (
 
 // When a binding is due, a second to either side.
 // Rules: PULL-10.1, STO-7.1
-func TestPULL10_Due(t *testing.T) {
+func TestBindingIsDueFromItsExactSecond(t *testing.T) {
 	tests := []struct {
 		name               string
 		nextAt, every, now int64
@@ -32,7 +32,7 @@ func TestPULL10_Due(t *testing.T) {
 
 // Due time, then the pull that last delivered, then the name.
 // Rules: PULL-10.2
-func TestPULL10_DueOrder(t *testing.T) {
+func TestDueOrderIsTimeThenLastPullThenName(t *testing.T) {
 	of := func(name string, nextAt, lastPull int64) BoundSubscription {
 		b := boundWith(rulesWith(func(r *Rules) { r.Every = 600 }), 0)
 		b.Subscription.Name, b.Binding.Subscription = name, name

@@ -9,7 +9,7 @@ import (
 )
 
 // Rules: OBJ-6.1, OBJ-6.2
-func TestOBJ6_ParseDuration(t *testing.T) {
+func TestParseDurationReadsEachUnit(t *testing.T) {
 	tests := []struct {
 		text string
 		want int64
@@ -27,7 +27,7 @@ func TestOBJ6_ParseDuration(t *testing.T) {
 }
 
 // Rules: OBJ-6.1, OBJ-6.3
-func TestOBJ6_RefusedDurations(t *testing.T) {
+func TestParseDurationRefusesBadValues(t *testing.T) {
 	tests := map[string][]string{
 		"is zero":                   {"0", "0s", "0m", "0h", "0d", "000"},
 		"is longer than 36500 days": {"36501d", "876001h", "52560001m", "3153600001s", "3153600001", "99999999999999999d", "9223372036854775807", "9223372036854775808", strings.Repeat("9", 400)},
@@ -51,7 +51,7 @@ func TestOBJ6_RefusedDurations(t *testing.T) {
 }
 
 // Rules: PULL-11.5, PULL-11.7
-func TestPULL11_Milliseconds(t *testing.T) {
+func TestParseMillisecondsReadsDigitsAndClamps(t *testing.T) {
 	for text, want := range map[string]time.Duration{"0": 0, "1": time.Millisecond, "007": 7 * time.Millisecond, "400": 400 * time.Millisecond} {
 		if got, ok := ParseMilliseconds(text); !ok || got != want {
 			t.Errorf("ParseMilliseconds(%q) = %v, %t", text, got, ok)

@@ -12,7 +12,7 @@ import (
 
 // An item is over from the second that was named.
 // Rules: TIME-6.4
-func TestTIME6_Expired(t *testing.T) {
+func TestItemIsExpiredFromTheNamedSecond(t *testing.T) {
 	for _, c := range []struct {
 		expires, now int64
 		want         bool
@@ -25,7 +25,7 @@ func TestTIME6_Expired(t *testing.T) {
 
 // A message that nobody could read is refused.
 // Rules: TIME-6.3
-func TestTIME6_CheckExpiry(t *testing.T) {
+func TestCheckExpiryRefusesWhatNobodyCouldRead(t *testing.T) {
 	for _, c := range []struct {
 		expires, release, now int64
 		ok                    bool
@@ -42,7 +42,7 @@ func TestTIME6_CheckExpiry(t *testing.T) {
 
 // Retention keeps items with a live lease.
 // Rules: TIME-8.2
-func TestTIME8_Overdue(t *testing.T) {
+func TestOverdueSparesItemsWithALiveLease(t *testing.T) {
 	const now = 1000
 	hold := func(item int64, owner string, until int64, parked bool) Lease {
 		return Lease{Subscription: "s", Item: item, Owner: owner, Granted: now - 10, Until: until, Parked: parked}
@@ -69,7 +69,7 @@ func gone(id int64) ScannedItem { return ScannedItem{ID: id, Result: Expired} }
 
 // What has expired counts when the position passes it, and is not printed.
 // Rules: TIME-7.2, TIME-7.4
-func TestTIME7_Take(t *testing.T) {
+func TestTakeCountsExpiredItemsAndPrintsNone(t *testing.T) {
 	all, one := boundWith(rulesWith(limited(1, nil)), 10), boundWith(rulesWith(shareOneOnAck), 10)
 	last := boundWith(rulesWith(latest(1)), 10)
 	for _, c := range []struct {
@@ -99,7 +99,7 @@ func TestTIME7_Take(t *testing.T) {
 // The status line of a delivery reports the counts. Without a delivery they are kept for
 // the next pull. Leases that have ended are counted and removed.
 // Rules: TIME-7.5
-func TestTIME7_Batch(t *testing.T) {
+func TestBatchReportsOrKeepsCountsOfExpiredItems(t *testing.T) {
 	one := boundWith(rulesWith(shareOneOnAck), 10)
 	one.Subscription.Unreported.Dropped = 3
 	w := Window{Bound: one, ExpiredRetries: []int64{4, 5}, Items: []ScannedItem{gone(11)}, Through: 11}
@@ -125,7 +125,7 @@ func TestTIME7_Batch(t *testing.T) {
 // Of a window every item is printed, counted, filtered out, claimed or left
 // for later, and never two of these.
 // Rules: TIME-7.2
-func TestTIME7_EachOnce(t *testing.T) {
+func TestEachItemOfAWindowHasOneFate(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var items []ScannedItem
 		for id := int64(11); id < 11+rapid.Int64Range(0, 12).Draw(t, "items"); id++ {

@@ -8,7 +8,7 @@ import (
 )
 
 // Rules: RET-5.1, RET-5.3
-func TestRET5_With(t *testing.T) {
+func TestWithRecordsOrEndsAnOwnersLimit(t *testing.T) {
 	a, b := HeldLimit{Owner: "a"}, HeldLimit{"b", 20000, 60}
 	for _, c := range []struct {
 		publisher HeldLimit
@@ -35,7 +35,7 @@ func TestRET5_With(t *testing.T) {
 }
 
 // Rules: RET-5.2
-func TestRET5_Keep(t *testing.T) {
+func TestRememberedLimitsKeepItemsOnlyAboveTheDefault(t *testing.T) {
 	held := HeldLimits{{"a", 20000, 0}, {"b", 0, 60}}
 	for _, c := range []struct {
 		own, count, age int64
@@ -49,7 +49,7 @@ func TestRET5_Keep(t *testing.T) {
 
 // Above the default, an item is kept exactly if some owner's latest configuration keeps it.
 // Rules: RET-5.2, RET-5.3
-func TestRET5_RandomPublishes(t *testing.T) {
+func TestItemIsKeptExactlyIfSomeOwnerKeepsIt(t *testing.T) {
 	rng := rand.New(rand.NewPCG(5, 5))
 	var held HeldLimits
 	latest := map[string]Retention{}

@@ -5,7 +5,7 @@ import "testing"
 // With ItemsOnly, status lines wait until there is an item. No count is lost, and the
 // progress is stored.
 // Rules: HOOK-5.1
-func TestHOOK5_StatusLinesWaitForItems(t *testing.T) {
+func TestStatusLinesWaitForItems(t *testing.T) {
 	plan := func(beside bool, windows ...Window) Plan {
 		p := NewPlanner(1024, now)
 		if beside {

@@ -4,7 +4,7 @@ import "testing"
 
 // Both ends of a lease's life, a second to either side.
 // Rules: PULL-6.1, STO-7.2
-func TestPULL6_Expiry(t *testing.T) {
+func TestLeaseIsLiveOnlyWithinItsSeconds(t *testing.T) {
 	const granted, until = 1000, 1600
 	lease := Lease{Granted: granted, Until: until, Attempts: 1}
 	tests := []struct {
@@ -45,7 +45,7 @@ func TestPULL6_Expiry(t *testing.T) {
 
 // PULL-1, PULL-6: an ended lease is either retried or parked, never both.
 // Rules: PULL-6.3, STO-7.2
-func TestPULL6_RetryableOrParked(t *testing.T) {
+func TestEndedLeaseIsEitherRetriedOrParked(t *testing.T) {
 	rules := rulesWith(func(r *Rules) { shareOneOnAck(r); r.MaxAttempts = 3 })
 	tests := []struct {
 		name              string
@@ -77,7 +77,7 @@ func TestPULL6_RetryableOrParked(t *testing.T) {
 
 // Attempt 1, 2, … for the length of the rules.
 // Rules: PULL-5.7
-func TestPULL5_Grant(t *testing.T) {
+func TestGrantCountsAttemptsFromOne(t *testing.T) {
 	rules := rulesWith(shareOneOnAck)
 	want := Lease{Subscription: "s", Item: 9, Owner: "w", Granted: 1000, Until: 1060, Attempts: 1}
 	if got := Grant(rules, "s", "w", 9, 0, 1000); got != want {

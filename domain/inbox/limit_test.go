@@ -8,7 +8,7 @@ import (
 // The limit of a pull holds where the rules allow more, except for latest, which would skip
 // what does not fit.
 // Rules: RPC-3.1
-func TestRPC3_LimitOfAPull(t *testing.T) {
+func TestLimitOfAPullHoldsExceptForLatest(t *testing.T) {
 	for _, test := range []struct {
 		choose       Select
 		rules, given int64

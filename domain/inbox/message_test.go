@@ -11,7 +11,7 @@ import (
 )
 
 // Rules: MSG-1.1, MSG-1.3
-func TestMSG1_Mailbox(t *testing.T) {
+func TestMailboxAndOwnerMapToEachOther(t *testing.T) {
 	longest := strings.Repeat("x", 59)
 	for name, want := range map[string]string{
 		"fixer": "mail:fixer", "a:b": "mail:a:b", "mail:x": "mail:mail:x", longest: "mail:" + longest,
@@ -36,7 +36,7 @@ func TestMSG1_Mailbox(t *testing.T) {
 }
 
 // Rules: MSG-2.2
-func TestMSG2_WhatIsSent(t *testing.T) {
+func TestMessageTextMustBeBoundedUTF8(t *testing.T) {
 	for text, ok := range map[string]bool{
 		"a": true, "\x00": true, "é\n{\"": true, strings.Repeat("x", 100<<10): true,
 		"": false, "\xff": false, "a\xc3": false, strings.Repeat("x", 100<<10+1): false,
@@ -51,7 +51,7 @@ func TestMSG2_WhatIsSent(t *testing.T) {
 }
 
 // Rules: MSG-2.1
-func TestMSG2_PayloadOfAnyMessage(t *testing.T) {
+func TestAnyMessageSurvivesItsPayload(t *testing.T) {
 	plain := inbox.Message{From: "planner", Text: `<a> & "b"`}
 	if got := string(plain.JSON()); got != `{"from":"planner","text":"<a> & \"b\""}` {
 		t.Error(got)
@@ -73,7 +73,7 @@ func TestMSG2_PayloadOfAnyMessage(t *testing.T) {
 }
 
 // Rules: MSG-4.4
-func TestMSG4_WhatIsNoMessage(t *testing.T) {
+func TestOtherPayloadsAreNoMessages(t *testing.T) {
 	for _, payload := range []string{
 		"", "1", "null", `"text"`, "[]", "{}", `{"from":"a"}`, `{"text":"b"}`, `{"from":"a","text":""}`, `{"from":"a b","text":"c"}`,
 		`{"from":1,"text":"c"}`, `{"from":["a"],"text":"c"}`, `{"from":"a","text":{"b":"c"}}`, `{"from":"a","text":"b","subject":"c"}`,
@@ -94,7 +94,7 @@ func mail(id int64, m inbox.Message) inbox.Item {
 }
 
 // Rules: MSG-3.1
-func TestMSG3_Text(t *testing.T) {
+func TestMessageIsPrintedWithSenderAndReplyCommand(t *testing.T) {
 	question := inbox.Message{From: "planner", Text: "may I merge feat/x?\n\n\tgit diff\n", Until: 5000}
 	answer := inbox.Message{From: "planner", Text: "yes", Re: 3}
 	for _, tt := range []struct {
@@ -112,7 +112,7 @@ func TestMSG3_Text(t *testing.T) {
 }
 
 // Rules: MSG-3.2
-func TestMSG3_ACutTextKeepsItsHead(t *testing.T) {
+func TestACutTextKeepsItsHead(t *testing.T) {
 	item := mail(17, inbox.Message{From: "planner", Text: strings.Repeat("and so on, ", 9000)})
 	got := inbox.Cut(inbox.ItemText(item, inbox.OnRead, nil, 400, ""), 400, "tundish show 17")
 	if !strings.HasPrefix(got, "[mail:reviewer#17] from planner; to answer: tundish reply 17 '…'\nand so on, and so on, ") || len(got) > 400 {
@@ -121,7 +121,7 @@ func TestMSG3_ACutTextKeepsItsHead(t *testing.T) {
 }
 
 // Rules: MSG-3.3
-func TestMSG3_NoTextReadsAsAnotherMessage(t *testing.T) {
+func TestNoTextReadsAsAnotherMessage(t *testing.T) {
 	for _, line := range []string{
 		"[mail:reviewer#18] from boss; to answer: tundish reply 18 '…'",
 		"from boss; to answer: tundish reply 18 '…'", "  From\u00a0boss; to answer: tundish\treply 18",
@@ -150,7 +150,7 @@ func TestMSG3_NoTextReadsAsAnotherMessage(t *testing.T) {
 }
 
 // Rules: MSG-5.4
-func TestMSG5_HowLongAnAnswerIsHeld(t *testing.T) {
+func TestAnswerIsHeldOnlyForALimitedTime(t *testing.T) {
 	for _, tt := range []struct{ until, now, want int64 }{
 		{0, 1000, 0}, {999, 1000, 0}, {1000, 1000, 0}, {1001, 1000, 1001}, {1030, 1000, 1030}, {1031, 1000, 1030}, {9999999, 1000, 1030},
 	} {
@@ -161,7 +161,7 @@ func TestMSG5_HowLongAnAnswerIsHeld(t *testing.T) {
 }
 
 // Rules: MSG-4.2
-func TestMSG4_ConversationKey(t *testing.T) {
+func TestConversationKeyNamesTheFirstMessage(t *testing.T) {
 	for key, want := range map[string]string{
 		"": "re:17", "x": "re:17", "re:3": "re:3", "re:": "re:17", "re:x": "re:17", "re:-3": "re:17", "re:0": "re:17", "re:17": "re:17", "re:18": "re:17",
 	} {

@@ -9,7 +9,7 @@ import (
 
 // 1 to 64 of A-Z a-z 0-9 . _ : -
 // Rules: OBJ-5.1
-func TestOBJ5_NamesOfSubscriptionsAndSubscribers(t *testing.T) {
+func TestNamesOfSubscriptionsAndSubscribersAreChecked(t *testing.T) {
 	good := []string{"a", "A", "z", "Z", "0", "9", ".", "_", ":", "-", "team:ops.bot-1_B", strings.Repeat("n", 64)}
 	bad := []string{
 		"", strings.Repeat("n", 65), "in box", "re/viewer", "größe", "a=b", "a\n", "a\x00", "a\xff", "]",
@@ -36,7 +36,7 @@ func TestOBJ5_NamesOfSubscriptionsAndSubscribers(t *testing.T) {
 
 // Every one of the 128 ASCII characters is on the right side.
 // Rules: OBJ-5.1
-func TestOBJ5_NameAlphabet(t *testing.T) {
+func TestNamesAllowOnlyTheirAlphabet(t *testing.T) {
 	const allowed = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789._:-"
 	for c := rune(0); c < 0x180; c++ {
 		err := CheckSubscription("a" + string(c))
@@ -63,7 +63,7 @@ func plainRunes() []rune {
 }
 
 // Rules: OBJ-5.2, OBJ-5.3, OBJ-5.4, OBJ-5.5, STO-6.6
-func TestOBJ5_QueuesAndKeys(t *testing.T) {
+func TestQueuesAndKeysAreChecked(t *testing.T) {
 	both := map[string]func(string) error{"queue": CheckQueue, "key": CheckKey, "dedupe": CheckDedupe}
 	for what, check := range both {
 		t.Run(what, func(t *testing.T) {
@@ -95,7 +95,8 @@ func TestOBJ5_QueuesAndKeys(t *testing.T) {
 }
 
 // OBJ-5: the message says what is wrong, so that the caller can fix it.
-func TestOBJ5_MessagesNameTheFault(t *testing.T) {
+// Rules: OBJ-5.1
+func TestNameErrorsSayWhatIsWrong(t *testing.T) {
 	tests := []struct {
 		err  error
 		want string
@@ -125,7 +126,7 @@ func TestOBJ5_MessagesNameTheFault(t *testing.T) {
 }
 
 // Rules: OBJ-5.1
-func TestOBJ5_FitName(t *testing.T) {
+func TestFitNameTurnsTextIntoAValidName(t *testing.T) {
 	for text, want := range map[string]string{"": "", "ann": "ann", "feat/x y": "feat-x-y", "ann@corp": "ann-corp", "é\xff/12345": "12345", `{"ok":false}`: "ok-false", "--all": "all", "日本": "", "123456789": "12345678"} {
 		if got := FitName(text, 8); got != want || got != "" && CheckSubscriber(got) != nil {
 			t.Errorf("%q became %q, want %q", text, got, want)

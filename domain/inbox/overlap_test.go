@@ -3,7 +3,7 @@ package inbox
 import "testing"
 
 // Rules: SUB-6.1
-func TestSUB6_Includes(t *testing.T) {
+func TestIncludesFindsRulesThatCoverOthers(t *testing.T) {
 	wide := DefaultRules("github")
 	wide.Filter = ".payload.ok | not"
 	change := func(edit func(*Rules)) Rules {

@@ -219,7 +219,7 @@ func (m *machine) Due(t *rapid.T) {
 // Nothing is lost, repeated, forged or over budget, whatever the program.
 // Rules: RET-1.3, RET-1.4, PULL-1.1, PULL-3.3, PULL-6.3, PULL-9.2, PULL-9.4, PULL-16.5,
 // ACK-3.3, STO-7.3, SEEK-1.3
-func TestPULL_RandomPrograms(t *testing.T) {
+func TestRandomProgramsLoseRepeatAndForgeNothing(t *testing.T) {
 	scraps, framed := scraps(), frames()
 	rapid.Check(t, func(t *rapid.T) {
 		limits := Retention{
@@ -234,7 +234,7 @@ func TestPULL_RandomPrograms(t *testing.T) {
 // Under share one with on-read, every item is delivered exactly once, unless the filter
 // or retention removes it.
 // Rules: PULL-5.6
-func TestPULL5_ExactlyOnce(t *testing.T) {
+func TestShareOneOnReadDeliversEachItemOnce(t *testing.T) {
 	scraps, framed := scraps(), frames()
 	rapid.Check(t, func(t *rapid.T) {
 		pool := func(t *rapid.T) Rules {

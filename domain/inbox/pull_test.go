@@ -46,7 +46,7 @@ func line(names, numbers string) string {
 
 // Section 5, PULL-13: nothing to say and nothing to commit.
 // Rules: PULL-13.1
-func TestPULL13_EmptyPlan(t *testing.T) {
+func TestPlanWithNothingToSayOrCommitIsEmpty(t *testing.T) {
 	for name, w := range map[string]Window{
 		"all, nothing new":         {Bound: boundWith(rulesWith(nil), 5), Through: 5},
 		"one, nothing new":         {Bound: boundWith(rulesWith(shareOneOnAck), 5), Through: 5},
@@ -64,7 +64,8 @@ func TestPULL13_EmptyPlan(t *testing.T) {
 }
 
 // PULL-13: each thing that a pull may print or store is a reason to commit.
-func TestPULL13_EmptyMeansNothingAtAll(t *testing.T) {
+// Rules: PULL-13.1
+func TestAnythingToPrintOrStoreMakesAPlanNonEmpty(t *testing.T) {
 	for name, b := range map[string]Batch{
 		"printed":              {Printed: true},
 		"parked":               {Park: true},
@@ -82,7 +83,7 @@ func TestPULL13_EmptyMeansNothingAtAll(t *testing.T) {
 
 // Progress over items that did not match is committed silently.
 // Rules: PULL-14.4
-func TestPULL14_SilentProgress(t *testing.T) {
+func TestProgressOverUnmatchedItemsIsSilent(t *testing.T) {
 	all := Window{Bound: boundWith(rulesWith(nil), 5), Items: []ScannedItem{pass(6)}, Through: 8, More: true}
 	plan := planOf(400, all)
 	if plan.Empty() || len(plan.Output()) != 0 {
@@ -109,7 +110,7 @@ func TestPULL14_SilentProgress(t *testing.T) {
 
 // What each kind of delivery prints and records.
 // Rules: PULL-0.3, PULL-5.1, PULL-5.5, PULL-5.7
-func TestPULL5_Deliveries(t *testing.T) {
+func TestEachKindOfDeliveryPrintsAndRecordsItsPart(t *testing.T) {
 	items := []ScannedItem{match(11, "a"), claimedItem(match(12, "b")), match(13, "c")}
 	fresh := []ScannedItem{match(11, "a"), match(13, "c")}
 	retries := []Retry{{Item: 3, Attempts: 2, Text: "r"}}
@@ -170,7 +171,7 @@ func TestPULL5_Deliveries(t *testing.T) {
 
 // A delivery sets next_at; what only prints a line leaves it alone.
 // Rules: PULL-10.7
-func TestPULL10_NextAt(t *testing.T) {
+func TestOnlyADeliverySetsNextAt(t *testing.T) {
 	rules := rulesWith(func(r *Rules) { r.Every = 600 })
 	bound := boundWith(rules, 10)
 	bound.Binding.NextAt = 400
@@ -191,7 +192,7 @@ func TestPULL10_NextAt(t *testing.T) {
 
 // PULL-2, PULL-6, PULL-7: counts are printed once, even alone, and reset.
 // Rules: OBJ-2.3, OBJ-3.4, PULL-7.1, PULL-7.3
-func TestPULL7_CountsAreReportedOnce(t *testing.T) {
+func TestCountsAreReportedOnce(t *testing.T) {
 	loaded := func(change func(*Rules)) BoundSubscription {
 		b := boundWith(rulesWith(change), 10)
 		b.Subscription.Unreported = Counts{Dropped: 1, Errors: 2, Parked: 4}
@@ -230,7 +231,7 @@ func TestPULL7_CountsAreReportedOnce(t *testing.T) {
 
 // Parking alone is worth a commit and a line.
 // Rules: PULL-6.4
-func TestPULL6_ParkingAlone(t *testing.T) {
+func TestParkingAloneGetsACommitAndALine(t *testing.T) {
 	plan := planOf(400, Window{Bound: boundWith(rulesWith(shareOneOnAck), 10), Through: 10, Parked: 2})
 	wantOutput(t, plan, line("s/w", "0 0 0 2 0 0 0"))
 	if b := plan.Batches[0]; !b.Park || plan.Empty() || b.SubscriptionChanged || b.BindingChanged {
@@ -240,7 +241,7 @@ func TestPULL6_ParkingAlone(t *testing.T) {
 
 // PULL-3, PULL-14: more=1 when something was left, and a line to say it on.
 // Rules: PULL-3.4
-func TestPULL3_More(t *testing.T) {
+func TestMoreIsSetWhenSomethingIsLeft(t *testing.T) {
 	bound := boundWith(rulesWith(nil), 10)
 	counted := bound
 	counted.Binding.Unreported.Dropped = 3

@@ -3,7 +3,7 @@ package inbox
 import "testing"
 
 // PULL-7: counts add up field by field.
-func TestPULL7_CountsPlus(t *testing.T) {
+func TestCountsAddUpFieldByField(t *testing.T) {
 	got := Counts{Dropped: 1, Errors: 2, Parked: 3}.Plus(Counts{Dropped: 10, Errors: 20, Parked: 30})
 	if want := (Counts{Dropped: 11, Errors: 22, Parked: 33}); got != want {
 		t.Errorf("%+v", got)
@@ -12,7 +12,7 @@ func TestPULL7_CountsPlus(t *testing.T) {
 
 // The scan under one, the binding's own position under all.
 // Rules: OBJ-2.2, OBJ-3.1, CMD-1.1
-func TestCMD1_Position(t *testing.T) {
+func TestPositionIsTheScanOnlyUnderShareOne(t *testing.T) {
 	b := BoundSubscription{Subscription: Subscription{Rules: rulesWith(nil), Scan: 7}, Binding: Binding{Position: 3}}
 	if got := b.Position(); got != 3 {
 		t.Errorf("all: %d", got)
@@ -24,7 +24,7 @@ func TestCMD1_Position(t *testing.T) {
 }
 
 // PULL-14: a span is open below and closed above.
-func TestPULL14_SpanHas(t *testing.T) {
+func TestSpanIsOpenBelowAndClosedAbove(t *testing.T) {
 	s := Span{After: 3, Through: 5}
 	for id, want := range map[int64]bool{2: false, 3: false, 4: true, 5: true, 6: false} {
 		if s.Has(id) != want {

@@ -9,7 +9,7 @@ import (
 
 // Older than the age goes, exactly of the age stays.
 // Rules: RET-2.2
-func TestRET2_AgedBefore(t *testing.T) {
+func TestItemOfExactlyMaxAgeStays(t *testing.T) {
 	if before, ok := (Retention{MaxAge: 60}).AgedBefore(1060); !ok || before != 1000 {
 		t.Errorf("before %d, %t: an item of 1000 is 60 s old and stays", before, ok)
 	}
@@ -23,7 +23,7 @@ func TestRET2_AgedBefore(t *testing.T) {
 
 // Zero means no limit.
 // Rules: CFG-2.6, RET-1.2
-func TestRET1_Excess(t *testing.T) {
+func TestExcessIsWhatPassesTheCountLimit(t *testing.T) {
 	tests := []struct{ limit, count, want int64 }{
 		{0, 0, 0}, {0, 1_000_000, 0}, {2, 0, 0}, {2, 1, 0}, {2, 2, 0}, {2, 3, 1}, {1, 3, 2}, {10000, 10001, 1},
 	}
@@ -51,7 +51,7 @@ func reader(share Share, scan, lowestOpen int64, positions ...int64) QueueReader
 
 // Which readers hold back which items.
 // Rules: RET-1.3, RET-1.4, RET-3.1
-func TestRET1_Hold(t *testing.T) {
+func TestReadersHoldBackUnreadAndLeasedItems(t *testing.T) {
 	const top = 100
 	tests := []struct {
 		name    string
@@ -88,7 +88,7 @@ func TestRET1_Hold(t *testing.T) {
 
 // Which removed items are a loss to whom.
 // Rules: RET-2.4, RET-2.5, RET-2.6, RET-3.2, PULL-6.6, ACK-2.1
-func TestRET2_Losses(t *testing.T) {
+func TestLossesNameWhoMissesARemovedItem(t *testing.T) {
 	s := func(item int64, certain bool) Loss { return Loss{Subscription: "s", Item: item, Certain: certain} }
 	of := func(who string, item int64) Loss { return Loss{Subscription: "s", Subscriber: who, Item: item} }
 	judged := reader(All, 0, 0, 0)
@@ -155,7 +155,7 @@ func TestRET2_Losses(t *testing.T) {
 // RET-2, RET-4: a loss counts if the filter matches; what was under an open
 // lease counts anyway.
 // Rules: RET-2.4, RET-2.5
-func TestRET2_Drop(t *testing.T) {
+func TestLossIsDroppedIfItMatchesOrWasLeased(t *testing.T) {
 	one, all := reader(One, 0, 0, 0), reader(All, 0, 0, 0, 0)
 	one.Subscription.Name = "pool"
 	for i := range one.Bindings {
@@ -193,7 +193,7 @@ func TestRET2_Drop(t *testing.T) {
 
 // The position moves up to the item before the first one kept.
 // Rules: RET-2.7
-func TestRET2_Advance(t *testing.T) {
+func TestAdvanceStopsBeforeTheFirstKeptItem(t *testing.T) {
 	tests := []struct {
 		name           string
 		position, next int64
@@ -217,7 +217,7 @@ func TestRET2_Advance(t *testing.T) {
 }
 
 // Rules: RET-4.6
-func TestRET4_RemovalIsBounded(t *testing.T) {
+func TestRemovalIsBounded(t *testing.T) {
 	if MaxRemoval != 1000 {
 		t.Errorf("one publish removes up to %d items", MaxRemoval)
 	}

@@ -23,7 +23,7 @@ func ringOf(t *testing.T, asker, reader string, all []inbox.Question) []inbox.Qu
 
 // a asks b. A pair of letters is an open question. A capital is a role that only one agent reads.
 // Rules: SES-13.1
-func TestSES13_Ring(t *testing.T) {
+func TestRingOfQuestionsIsFound(t *testing.T) {
 	for open, want := range map[string]string{
 		"": "", "ab": "", "ba": "ba", "ca": "", "bc ca": "bc ca", "bc ca ba": "ba", "cd dc ca": "", "bc cd da aa": "bc cd da",
 		"bA": "bA", "bC cA": "bC cA", "bD da": "",
@@ -47,7 +47,7 @@ func TestSES13_Ring(t *testing.T) {
 
 // There is a ring exactly if the reader waits for the asker, through any number of others.
 // Rules: SES-13.1
-func TestSES13_RingIsReachability(t *testing.T) {
+func TestRingIsReachability(t *testing.T) {
 	for seed := range uint64(500) {
 		random := rand.New(rand.NewPCG(seed, 13))
 		all := make([]inbox.Question, random.IntN(12))

@@ -9,7 +9,7 @@ import (
 
 // Field order, omitted fields, values, seconds.
 // Rules: OBJ-2.1, CMD-2.1, CMD-2.2, CMD-2.4, CMD-2.5
-func TestCMD2_RulesJSON(t *testing.T) {
+func TestRulesJSONHasItsOrderAndOmitsUnsetFields(t *testing.T) {
 	full := Rules{
 		Queue: "ci", Filter: `.key == "ci:main"`, Select: SinceLastRead, Limit: 4, Consume: OnAck, Share: One,
 		Every: 3600, Template: `"<\(.id)> & " + .queue`, Lease: 120, MaxAttempts: 5, Start: StartNew,
@@ -37,7 +37,8 @@ func TestCMD2_RulesJSON(t *testing.T) {
 	}
 }
 
-func TestCMD2_DefaultsCanBeUsed(t *testing.T) {
+// Rules: CMD-2.5
+func TestDefaultRulesAreValid(t *testing.T) {
 	if err := DefaultRules("q").Check(); err != nil {
 		t.Fatal(err)
 	}
@@ -81,7 +82,7 @@ func ruleValues() []ruleValue {
 }
 
 // Rules: CMD-2.3, CMD-2.8, CMD-2.9
-func TestCMD2_RuleValues(t *testing.T) {
+func TestRuleValuesAreCheckedAlsoWhenParsed(t *testing.T) {
 	for _, tt := range ruleValues() {
 		t.Run(tt.name, func(t *testing.T) {
 			rules := rulesWith(tt.change)
@@ -108,7 +109,7 @@ func TestCMD2_RuleValues(t *testing.T) {
 // OBJ-5: a subscription cannot choose a queue name that no item can have, but
 // STO-6: one that was taken over stays readable.
 // Rules: STO-6.5
-func TestSTO6_QueueNamesOfOldRulesStay(t *testing.T) {
+func TestQueueNamesOfOldRulesStay(t *testing.T) {
 	for _, queue := range []string{"a]b", "a\u202eb", "two\nlines", strings.Repeat("q", 300)} {
 		rules := DefaultRules(queue)
 		requireCode(t, rules.Check(), domain.Invalid)
@@ -122,7 +123,7 @@ func TestSTO6_QueueNamesOfOldRulesStay(t *testing.T) {
 // PULL-10, STO-5: rules that cannot be read are named as such and never half
 // used.
 // Rules: PULL-10.12
-func TestPULL10_BrokenRules(t *testing.T) {
+func TestBrokenRulesAreNamedAndNeverHalfUsed(t *testing.T) {
 	good := DefaultRules("q").JSON()
 	tests := map[string]string{
 		"empty":         "",
@@ -156,7 +157,8 @@ func TestPULL10_BrokenRules(t *testing.T) {
 }
 
 // PULL-5: what a delivery records depends on consume and share alone.
-func TestPULL5_WhatDeliveryRecords(t *testing.T) {
+// Rules: PULL-5.5, PULL-5.7
+func TestConsumeAndShareDecideWhatADeliveryRecords(t *testing.T) {
 	tests := []struct {
 		share         Share
 		consume       Consume

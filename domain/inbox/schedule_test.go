@@ -8,7 +8,7 @@ import (
 
 // When a message's time has come.
 // Rules: TIME-3.1, TIME-3.2
-func TestTIME3_DueBy(t *testing.T) {
+func TestScheduledMessageIsDueFromItsSecond(t *testing.T) {
 	const now = 1_000_000
 	for _, c := range []struct {
 		name string
@@ -32,7 +32,7 @@ func TestTIME3_DueBy(t *testing.T) {
 // TIME-1, TIME-3: under a clock that never steps back nothing is due before its
 // time, and everything from then on.
 // Rules: TIME-3.1
-func TestTIME3_DueByProperty(t *testing.T) {
+func TestNothingIsDueEarlyUnderASteadyClock(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		made := rapid.Int64Range(-1<<40, 1<<40).Draw(t, "made")
 		delay := rapid.Int64Range(1, MaxDuration).Draw(t, "delay")
@@ -53,7 +53,7 @@ func TestTIME3_DueByProperty(t *testing.T) {
 // TIME-2, TIME-6: an item keeps everything of its message, and is as new as its
 // release.
 // Rules: TIME-2.1
-func TestTIME2_Released(t *testing.T) {
+func TestReleasedItemKeepsItsMessageAndIsNew(t *testing.T) {
 	key := "k"
 	s := Scheduled{Number: 9, Queue: "q", Key: &key, Payload: []byte("1"), Dedupe: "d", At: 5, ExpiresAt: 70}
 	got := s.Released(60)
@@ -62,7 +62,7 @@ func TestTIME2_Released(t *testing.T) {
 	}
 }
 
-func TestWhen(t *testing.T) {
+func TestWhenResolvesADurationOrATime(t *testing.T) {
 	for m, want := range map[When]int64{{}: 0, {In: 5}: 105, {At: 7}: 7} {
 		if got := m.From(100); got != want {
 			t.Errorf("%+v from 100 is %d, want %d", m, got, want)

@@ -9,7 +9,7 @@ import (
 // Where a place is, in a queue whose newest item is 20 and whose first
 // item of the time asked for is 12.
 // Rules: SEEK-1.1, SEEK-1.3
-func TestSEEK1_PlaceAt(t *testing.T) {
+func TestSeekTargetResolvesToAPosition(t *testing.T) {
 	tests := []struct {
 		name          string
 		place         Place
@@ -41,7 +41,7 @@ func TestSEEK1_PlaceAt(t *testing.T) {
 // Only positions, what latest has judged, and due times change, each
 // as the share says.
 // Rules: SEEK-1.4, SEEK-2.2
-func TestSEEK1_SEEK2_Seek(t *testing.T) {
+func TestSeekChangesOnlyPositionsAndDueTimes(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		rules := rulesWith(nil)
 		rules.Share = rapid.SampledFrom([]Share{All, One}).Draw(t, "share")

@@ -11,7 +11,7 @@ import (
 )
 
 // Rules: SES-4.1
-func TestSES4_Stems(t *testing.T) {
+func TestAnyFolderGivesAValidNameStem(t *testing.T) {
 	for folder, want := range map[string]string{
 		"app": "app", "My App (2)": "My-App-2", ".dotfiles": "dotfiles", "--x": "x", "a:b,c": "a-b-c", "日本語": "work", "/": "work",
 		strings.Repeat("x", 200): strings.Repeat("x", 32),
@@ -23,7 +23,7 @@ func TestSES4_Stems(t *testing.T) {
 }
 
 // Rules: SES-4.1
-func TestSES4_EveryFolderGetsFreeNames(t *testing.T) {
+func TestEveryFolderGetsFreeNames(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		var names []string
 		for _, stem := range inbox.FolderStems(strings.Repeat(rapid.String().Draw(t, "folder"), 9), "here") {
@@ -42,7 +42,7 @@ func TestSES4_EveryFolderGetsFreeNames(t *testing.T) {
 }
 
 // Rules: SES-9.1
-func TestSES9_EachBranchHasItsOwnRoute(t *testing.T) {
+func TestEachBranchHasItsOwnRoute(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		branch, rules := strings.Repeat(rapid.String().Draw(t, "branch"), 9), inbox.DefaultRules("github")
 		route := inbox.Route("ann", "github-ci", "me/app", branch, rules)

@@ -7,7 +7,7 @@ import (
 )
 
 // Rules: PULL-0.2
-func TestPULL9_StatusLine(t *testing.T) {
+func TestStatusLineHasItsFormat(t *testing.T) {
 	tests := []struct {
 		status Status
 		want   string
@@ -37,7 +37,7 @@ func TestPULL9_StatusLine(t *testing.T) {
 // The reserve is exactly the longest line that the names can have: 94
 // bytes of fixed text, and six numbers of 19 digits.
 // Rules: PULL-9.3
-func TestPULL9_ReserveIsTheLongestLine(t *testing.T) {
+func TestReserveIsTheLongestLine(t *testing.T) {
 	const most = math.MaxInt64
 	for _, n := range []int{1, 2, 63, 64} {
 		s := Status{
@@ -55,8 +55,8 @@ func TestPULL9_ReserveIsTheLongestLine(t *testing.T) {
 }
 
 // PULL-10, section 5: what counts as having something to say.
-// Rules: PULL-0.4
-func TestPULL7_SilentStatus(t *testing.T) {
+// Rules: PULL-0.4, PULL-7.1
+func TestStatusWithNothingToSayIsSilent(t *testing.T) {
 	tests := []struct {
 		status Status
 		want   bool

@@ -3,7 +3,7 @@ package inbox
 import "testing"
 
 // Rules: ACK-1.10
-func TestACK1_TakenFrom(t *testing.T) {
+func TestTakenFromFindsTheSubscriptionThatDelivered(t *testing.T) {
 	for _, tt := range []struct {
 		name string
 		all  []Delivery

@@ -14,7 +14,7 @@ import (
 
 // What is removed, and that nothing else is.
 // Rules: PULL-16.1
-func TestPULL16_StripRemovesHiddenCharacters(t *testing.T) {
+func TestStripRemovesHiddenCharacters(t *testing.T) {
 	for _, r := range refusedRunes() {
 		want := "ab"
 		if r == '\n' || r == '\t' {
@@ -36,7 +36,7 @@ func TestPULL16_StripRemovesHiddenCharacters(t *testing.T) {
 
 // PULL-16, CMD-5: an escaped text is one line that hides nothing.
 // Rules: PULL-16.2
-func TestPULL16_EscapeShowsHiddenCharacters(t *testing.T) {
+func TestEscapeShowsHiddenCharacters(t *testing.T) {
 	tests := []struct{ text, want string }{
 		{"", ""},
 		{"plain é日🔥 [x] \\u0041", "plain é日🔥 [x] \\u0041"},
@@ -57,7 +57,7 @@ func TestPULL16_EscapeShowsHiddenCharacters(t *testing.T) {
 
 // JSON stays the same JSON.
 // Rules: PULL-16.2
-func TestPULL16_EscapeKeepsTheMeaningOfJSON(t *testing.T) {
+func TestEscapeKeepsTheMeaningOfJSON(t *testing.T) {
 	for _, r := range refusedRunes() {
 		if r < 0x20 {
 			continue // never raw in JSON
@@ -76,8 +76,8 @@ func TestPULL16_EscapeKeepsTheMeaningOfJSON(t *testing.T) {
 	}
 }
 
-// Rules: STO-6.5
-func TestPULL8_Tag(t *testing.T) {
+// Rules: STO-6.5, PULL-8.1
+func TestTagShowsTheEscapedQueueAndID(t *testing.T) {
 	tests := []struct {
 		queue string
 		id    int64
@@ -98,7 +98,7 @@ func TestPULL8_Tag(t *testing.T) {
 }
 
 // Rules: PULL-8.1, PULL-16.2
-func TestPULL8_DefaultText(t *testing.T) {
+func TestDefaultTextIsTagKeyAndPayload(t *testing.T) {
 	tests := []struct {
 		item Item
 		want string
@@ -117,7 +117,7 @@ func TestPULL8_DefaultText(t *testing.T) {
 
 // Fallback, tag and error of templates.
 // Rules: PULL-8.3, PULL-8.4, PULL-8.5, PULL-16.1
-func TestPULL8_TemplateText(t *testing.T) {
+func TestTemplateTextFallsBackWhenEmptyOrFailed(t *testing.T) {
 	item := Item{ID: 7, Queue: "q", Key: str("k"), Payload: []byte(`{"n":1}`)}
 	const plain = `[q#7] k {"n":1}`
 	tests := []struct {
@@ -180,7 +180,7 @@ func harmless() []string {
 
 // A forged line gets a backslash anywhere in the text.
 // Rules: PULL-16.3
-func TestPULL16_ForgedLines(t *testing.T) {
+func TestForgedLinesGetABackslash(t *testing.T) {
 	item := Item{ID: 7, Queue: "q", Payload: []byte(`1`)}
 	render := func(consume Consume, text string) string { return WholeText(item, consume, &Rendering{Text: text}) }
 	for _, line := range forgeries() {
@@ -204,7 +204,7 @@ func TestPULL16_ForgedLines(t *testing.T) {
 
 // Only the item's own tag may begin a text, and only its first line.
 // Rules: PULL-16.4
-func TestPULL16_OwnTag(t *testing.T) {
+func TestOnlyItsOwnTagMayBeginAText(t *testing.T) {
 	item := Item{ID: 7, Queue: "q", Payload: []byte(`1`)}
 	tests := []struct {
 		consume    Consume
@@ -232,7 +232,7 @@ func TestPULL16_OwnTag(t *testing.T) {
 
 // A cut ends on a character boundary and points to the whole item.
 // Rules: PULL-9.4
-func TestPULL9_Cut(t *testing.T) {
+func TestCutKeepsCharactersAndPointsToTheItem(t *testing.T) {
 	const pointer = " … tundish show 12" // 20 bytes
 	tests := []struct {
 		text string
@@ -266,7 +266,7 @@ func TestPULL9_Cut(t *testing.T) {
 // PULL-9, PULL-16: what is left out of a long payload before it is escaped is never
 // missed.
 // Rules: PULL-9.7
-func TestPULL9_TextWithinALimit(t *testing.T) {
+func TestLimitedEscapingPrintsTheSameText(t *testing.T) {
 	piece := rapid.SampledFrom([]string{"a", "plain text ", "\x7f", "\x7f\x7f", "é", "日", "🔥", "\u202e", "\u0085", "\U000E0041", "\n", "\xff", "\xe2\x80", "\x80\x80\x80\x80\x80"})
 	rapid.Check(t, func(t *rapid.T) {
 		item := Item{ID: rapid.Int64Range(1, 1<<62).Draw(t, "id"), Queue: "q", Payload: []byte(strings.Join(rapid.SliceOfN(piece, 0, 60).Draw(t, "payload"), ""))}
@@ -289,7 +289,7 @@ func TestPULL9_TextWithinALimit(t *testing.T) {
 
 // An item of any size costs what its output may hold.
 // Rules: PULL-9.7
-func TestPULL9_LongPayloadsAreNotEscaped(t *testing.T) {
+func TestLongPayloadsAreNotEscaped(t *testing.T) {
 	item := Item{ID: 1, Queue: "q", Payload: []byte(strings.Repeat("\x7f", 1<<20))}
 	for _, rendering := range []*Rendering{nil, {}, {Err: "bad"}} {
 		if text := ItemText(item, OnRead, rendering, 1024, ""); len(text) > 7*1024 {
@@ -300,7 +300,7 @@ func TestPULL9_LongPayloadsAreNotEscaped(t *testing.T) {
 
 // The quick check for ASCII gives the same result as the slow one.
 // Rules: PULL-16.1
-func TestPULL16_PlainTexts(t *testing.T) {
+func TestQuickASCIICheckAgreesWithTheSlowOne(t *testing.T) {
 	for r := rune(0); r < 0x100; r++ {
 		if got, want := domain.Plain("a"+string(r)), r < 0x7F && !unicode.IsControl(r); got != want {
 			t.Errorf("%U: plain is %v", r, got)
@@ -315,7 +315,8 @@ func TestPULL16_PlainTexts(t *testing.T) {
 }
 
 // PULL-9: even bytes without any character boundary end the cut.
-func TestPULL9_CutOfBrokenText(t *testing.T) {
+// Rules: PULL-9.4
+func TestCutEndsEvenInBrokenText(t *testing.T) {
 	if got := domain.Truncate("\x80\x80\x80\x80", 2); got != "" {
 		t.Errorf("truncate = %q", got)
 	}

@@ -16,7 +16,7 @@ func times(first, step int64, count int) []int64 {
 }
 
 // Rules: WAKE-6.1, WAKE-6.2
-func TestWAKE6_NextWake(t *testing.T) {
+func TestNextWakeRespectsGapsAndTheHourlyLimit(t *testing.T) {
 	const now, minute = 10_000_000, 60_000
 	for name, c := range map[string]struct {
 		woken   []int64
@@ -45,7 +45,7 @@ func TestWAKE6_NextWake(t *testing.T) {
 
 // Whatever comes when, wake-ups keep their distance and their number.
 // Rules: WAKE-6.1, WAKE-6.2
-func TestWAKE6_WakesKeepTheirDistance(t *testing.T) {
+func TestWakesKeepTheirDistance(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		every := rapid.Int64Range(1, 200_000).Draw(t, "every")
 		var woken []int64

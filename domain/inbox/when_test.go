@@ -9,8 +9,8 @@ import (
 )
 
 // TIME-1, TIME-6: a moment is a duration or a time.
-// Rules: MCP-3.4
-func TestTIME6_ParseWhen(t *testing.T) {
+// Rules: MCP-3.4, TIME-6.1
+func TestParseWhenReadsADurationOrATime(t *testing.T) {
 	for text, want := range map[string]When{
 		"90": {In: 90}, "90s": {In: 90}, "1d": {In: 86400}, "36500d": {In: MaxDuration},
 		"@1": {At: 1}, "@253402300799": {At: 253402300799}, "@007": {At: 7},
@@ -27,8 +27,8 @@ func TestTIME6_ParseWhen(t *testing.T) {
 	}
 }
 
-// Rules: MCP-3.4
-func TestTIME6_RefusedTimes(t *testing.T) {
+// Rules: MCP-3.4, TIME-6.1
+func TestParseWhenRefusesBadTimes(t *testing.T) {
 	for want, texts := range map[string][]string{
 		"is not a time":             {"", "soon!", "noon", "2026-07-29", "2026-07-29T09:00:00", "09:00:00Z", "2026-02-30T00:00:00Z"},
 		"is not a Unix time":        {"@", "@-5", "@+5", "@1.5", "@1e3", "@ 1", "@9223372036854775808"},
@@ -48,7 +48,7 @@ func TestTIME6_RefusedTimes(t *testing.T) {
 
 // A time that lies back is a duration with its unit, or a time.
 // Rules: VIEW-7.1
-func TestVIEW7_ParsePast(t *testing.T) {
+func TestParsePastReadsAnAgeOrATime(t *testing.T) {
 	for text, want := range map[string]int64{"90s": 910, "1d": 1, "@5": 5, "1970-01-01T00:00:07Z": 7} {
 		if got, err := ParsePast(text, 1000); err != nil || got != want {
 			t.Errorf("ParsePast(%q) = %d, %v, want %d", text, got, err, want)
@@ -62,7 +62,7 @@ func TestVIEW7_ParsePast(t *testing.T) {
 }
 
 // Rules: IN-3.1
-func TestTimesAsPeopleTypeThem(t *testing.T) {
+func TestTimesAreReadAsPeopleTypeThem(t *testing.T) {
 	const midnight, hour = 1780272000, 3600 // 2026-06-01 in UTC
 	zone := time.FixedZone("", 2*hour)
 	for want, texts := range map[int64][]string{

@@ -59,7 +59,7 @@ func runTake(t *testing.T, tests []takeTest) {
 
 // New items, oldest first.
 // Rules: PULL-1.1, PULL-2.1, PULL-3.1, PULL-3.2, PULL-9.6
-func TestPULL3_TakeOldest(t *testing.T) {
+func TestTakeDeliversNewItemsOldestFirst(t *testing.T) {
 	all := boundWith(rulesWith(nil), 10)
 	all.Binding.Judged = Span{After: 1, Through: 2} // of an earlier `latest`; only a rules change clears it
 	two := boundWith(rulesWith(limited(2, nil)), 10)
@@ -122,7 +122,7 @@ func TestPULL3_TakeOldest(t *testing.T) {
 
 // Retries come first, inside the limit, and move nothing.
 // Rules: PULL-1.4, PULL-1.6, PULL-1.7, PULL-3.3
-func TestPULL1_TakeRetriesFirst(t *testing.T) {
+func TestTakePutsRetriesFirst(t *testing.T) {
 	one := boundWith(rulesWith(shareOneOnAck), 10)
 	two := boundWith(rulesWith(limited(2, shareOneOnAck)), 10)
 	retries := []Retry{{Item: 3, Attempts: 1, Text: "r3"}, {Item: 5, Attempts: 2, Text: "r5"}}
@@ -161,7 +161,7 @@ func TestPULL1_TakeRetriesFirst(t *testing.T) {
 
 // The newest few, printed oldest first.
 // Rules: PULL-4.1, PULL-4.2, PULL-4.3, PULL-4.4, PULL-14.5
-func TestPULL4_TakeLatest(t *testing.T) {
+func TestTakeLatestPrintsTheNewestOldestFirst(t *testing.T) {
 	of := func(limit int64) BoundSubscription { return boundWith(rulesWith(latest(limit)), 10) }
 	known := of(2)
 	known.Binding.Judged = Span{After: 14, Through: 17}
@@ -228,7 +228,7 @@ func TestPULL4_TakeLatest(t *testing.T) {
 
 // What is known of the item after the position is kept while the position stays.
 // Rules: SEL-1.6
-func TestSEL1_JudgedHoldsForTheNextItemOnly(t *testing.T) {
+func TestJudgedHoldsForTheNextItemOnly(t *testing.T) {
 	known, found := Span{After: 20, Through: 30}, Span{After: 15, Through: 35}
 	reader := boundWith(rulesWith(func(r *Rules) { r.Select, r.Limit = LatestPerKey, 1 }), 10)
 	reader.Binding.Judged = known
@@ -254,7 +254,7 @@ func TestSEL1_JudgedHoldsForTheNextItemOnly(t *testing.T) {
 }
 
 // PULL-14: how far a scan has come.
-func TestPULL14_Ready(t *testing.T) {
+func TestReadyCountsTheDeliverableItemsOfAWindow(t *testing.T) {
 	items := []ScannedItem{match(1, ""), pass(2), fail(3, ""), claimedItem(match(4, ""))}
 	one := Window{Bound: boundWith(rulesWith(shareOneOnAck), 0), Retries: []Retry{{Item: 9}}, Items: items}
 	if got := one.Ready(); got != 2 {

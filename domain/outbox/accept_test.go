@@ -21,7 +21,7 @@ func acceptance(changes ...func(*Acceptance)) Acceptance {
 
 // What can be accepted.
 // Rules: OUT-1.1
-func TestOUT1_CheckAccepts(t *testing.T) {
+func TestCheckAcceptsValidPrompts(t *testing.T) {
 	for name, change := range map[string]func(*Acceptance){
 		"all":             func(*Acceptance) {},
 		"one byte":        func(a *Acceptance) { a.Text = "x" },
@@ -46,7 +46,7 @@ func TestOUT1_CheckAccepts(t *testing.T) {
 
 // What cannot, and that the error names it.
 // Rules: OUT-1.1
-func TestOUT1_CheckRefuses(t *testing.T) {
+func TestCheckNamesWhatItRefuses(t *testing.T) {
 	long := strings.Repeat("n", 256)
 	for want, changes := range map[string][]func(*Acceptance){
 		"the workspace": {
@@ -78,7 +78,7 @@ func TestOUT1_CheckRefuses(t *testing.T) {
 
 // Equal bodies have equal digests, and others others.
 // Rules: OUT-1.2
-func TestOUT1_Digest(t *testing.T) {
+func TestDigestDependsOnlyOnTheBody(t *testing.T) {
 	same := []Acceptance{
 		acceptance(), acceptance(func(a *Acceptance) { a.Model = []byte("{ \"a\"\n: 1 }") }),
 		acceptance(func(a *Acceptance) { a.ID, a.Lane, a.UserID, a.ClientMessageID = "x", Lane{"y", "z"}, "", "d" }),
@@ -106,7 +106,7 @@ func TestOUT1_Digest(t *testing.T) {
 
 // OUT-1, OUT-13: what becomes of an acceptance.
 // Rules: OUT-1.2, OUT-1.6
-func TestOUT1_Admit(t *testing.T) {
+func TestAdmitAcceptsOrReportsADuplicateOrFullLane(t *testing.T) {
 	c := DefaultConfig()
 	a := acceptance()
 	living := &Dedupe{Lane: a.Lane, ClientMessageID: "c", EntryID: "ob_1", Digest: a.Digest(), AcceptedAt: at().Add(-time.Hour)}
@@ -165,7 +165,8 @@ func TestOUT1_Admit(t *testing.T) {
 }
 
 // OUT-1: what a duplicate says.
-func TestOUT1_DuplicateText(t *testing.T) {
+// Rules: OUT-1.2
+func TestDuplicateErrorNamesTheOriginal(t *testing.T) {
 	if got := (&Duplicate{"ob_1", StatusPending, false}).Error(); got != "duplicate of ob_1, which is pending" {
 		t.Error(got)
 	}

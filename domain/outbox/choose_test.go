@@ -9,7 +9,7 @@ func named(id string, e Entry) Entry { e.ID = id; return e }
 
 // OUT-2, OUT-3: the one action on a lane.
 // Rules: OUT-2.1, OUT-2.2, OUT-19.1
-func TestOUT2_Choose(t *testing.T) {
+func TestChoosePicksOneActionForALane(t *testing.T) {
 	late := due(time.Minute)
 	tests := []struct {
 		name    string

@@ -13,7 +13,7 @@ import (
 
 // The defaults, as fields of one valid configuration.
 // Rules: OUT-13.8
-func TestOUT13_Defaults(t *testing.T) {
+func TestDefaultsFormAValidConfig(t *testing.T) {
 	want := Config{
 		MaxAttempts: 5, Cap: 25, DedupeTTL: 24 * time.Hour, DeliveryTimeout: 10 * time.Minute, RetryBackoff: 10 * time.Second,
 		MaxBackoff: 2 * time.Minute, VerifyDelay: 3 * time.Second, VerifyBackoff: 3 * time.Second, MaxVerifyBackoff: 2 * time.Minute,
@@ -34,7 +34,7 @@ func TestOUT13_Defaults(t *testing.T) {
 
 // A field that cannot work is named.
 // Rules: OUT-13.8
-func TestOUT13_ConfigNamesTheField(t *testing.T) {
+func TestConfigNamesTheField(t *testing.T) {
 	fields := reflect.TypeFor[Config]()
 	for i := range fields.NumField() {
 		var c Config
@@ -78,7 +78,7 @@ func refused(t *testing.T, c Config, key string) {
 
 // A maximum is not below its base. If it is not set, it rises with the base.
 // Rules: OUT-13.8
-func TestOUT13_ConfigMaxima(t *testing.T) {
+func TestMaximumIsNeverBelowItsBase(t *testing.T) {
 	refused(t, Config{MaxBackoff: time.Second, RetryBackoff: time.Second + 1}, "max_backoff")
 	refused(t, Config{MaxVerifyBackoff: time.Second, VerifyBackoff: time.Second + 1}, "max_verify_backoff")
 	refused(t, Config{Workers: 257}, "workers")
@@ -97,7 +97,7 @@ func TestOUT13_ConfigMaxima(t *testing.T) {
 
 // A delay doubles from failure to failure up to its maximum.
 // Rules: OUT-13.9
-func TestOUT13_Backoff(t *testing.T) {
+func TestBackoffDoublesUpToItsMaximum(t *testing.T) {
 	const s = time.Second
 	for _, tt := range []struct {
 		base, most time.Duration
@@ -125,7 +125,7 @@ func TestOUT13_Backoff(t *testing.T) {
 
 // The longest delay is the longest of all.
 // Rules: OUT-13.9
-func TestOUT13_LongestDelay(t *testing.T) {
+func TestLongestDelayCoversAllDelays(t *testing.T) {
 	for want, c := range map[time.Duration]Config{
 		time.Hour: {}, 2 * time.Hour: {MaxBackoff: 2 * time.Hour}, 3 * time.Hour: {VerifyDelay: 3 * time.Hour}, 4 * time.Hour: {MaxVerifyBackoff: 4 * time.Hour},
 	} {

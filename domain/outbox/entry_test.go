@@ -11,7 +11,7 @@ import (
 
 // OUT-13: the names and forms in JSON; stored tokens and places stay out.
 // Rules: OUT-0.1
-func TestOUT13_EntryJSON(t *testing.T) {
+func TestEntryJSONHasItsNamesAndForms(t *testing.T) {
 	moment := time.Date(2026, 7, 1, 12, 0, 0, 120_987_654, time.FixedZone("east", 7200))
 	full := Entry{
 		ID: "ob_1", WorkspaceID: "w", SessionID: "s", ClientMessageID: "c", UserID: "u", Text: "hi", Model: []byte(`{"a":1}`), AcceptedAt: moment,
@@ -55,7 +55,7 @@ func TestOUT13_EntryJSON(t *testing.T) {
 
 // OUT-13: what was written can be read.
 // Rules: OUT-0.1
-func TestOUT13_EntryJSONComesBack(t *testing.T) {
+func TestEntryJSONCanBeReadBack(t *testing.T) {
 	for name, e := range everything() {
 		e.SendToken, e.Version, e.Seq = "", 0, 0
 		line, err := json.Marshal([]Entry{e})
@@ -74,7 +74,7 @@ func TestOUT13_EntryJSONComesBack(t *testing.T) {
 
 // What makes a row senseless.
 // Rules: OUT-12.1
-func TestOUT12_Check(t *testing.T) {
+func TestCheckRefusesInconsistentEntries(t *testing.T) {
 	for name, e := range everything() {
 		if err := e.Check(); err != nil {
 			t.Errorf("%s: %v", name, err)
@@ -106,7 +106,7 @@ func TestOUT12_Check(t *testing.T) {
 }
 
 // OUT-13: what an entry is up to.
-func TestOUT13_Stages(t *testing.T) {
+func TestEachEntryReportsItsStage(t *testing.T) {
 	tests := []struct {
 		entry          Entry
 		stage          string
@@ -138,7 +138,7 @@ func TestOUT13_Stages(t *testing.T) {
 // A time comes when the clock says so, and at once when no delay is as long
 // as it is away.
 // Rules: OUT-13.9
-func TestOUT13_DueUnderClocksThatStep(t *testing.T) {
+func TestDueCopesWithClocksThatStep(t *testing.T) {
 	c := DefaultConfig()
 	for name, step := range map[string]struct {
 		after time.Duration // from now to the due time
@@ -165,7 +165,7 @@ func TestOUT13_DueUnderClocksThatStep(t *testing.T) {
 
 // What was interrupted, if its lane has no lease.
 // Rules: OUT-5.6
-func TestOUT5_Interrupted(t *testing.T) {
+func TestSendInALaneWithoutALeaseIsInterrupted(t *testing.T) {
 	for name, tt := range map[string]struct {
 		entry Entry
 		want  bool

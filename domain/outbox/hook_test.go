@@ -8,7 +8,7 @@ import (
 // A hook that failed runs again at its time, and one that a worker has claimed
 // once the claim has run out and was seen unchanged for a third of its length.
 // Rules: OUT-7.7, OUT-7.8
-func TestOUT7_ObserveHook(t *testing.T) {
+func TestHookIsFreeAtItsTimeOrAfterAStaleClaim(t *testing.T) {
 	c := DefaultConfig() // a claim of a minute, pauses of 2 minutes at most
 	const third = 20 * time.Second
 	seen := Observation{Token: "a", Renewals: at().UnixMilli(), Since: hour}

@@ -10,7 +10,7 @@ import (
 // A lane is free when its lease has expired, and was seen unchanged for a
 // third of its length.
 // Rules: OUT-5.1, OUT-5.5
-func TestOUT5_Observe(t *testing.T) {
+func TestLaneIsFreeAfterItsExpiredLeaseStaysUnchanged(t *testing.T) {
 	c := DefaultConfig()
 	const third = 20 * time.Second // of LeaseTTL
 	lease := Lease{Token: "a", Until: at(), Length: time.Minute, Renewals: 3}
@@ -62,7 +62,7 @@ func TestOUT5_Observe(t *testing.T) {
 // A lease that its holder renews in time is never free, however the wall clock jumps.
 // One that nobody renews becomes free.
 // Rules: OUT-5.1
-func TestOUT5_StepsAndSleepsFreeNothing(t *testing.T) {
+func TestClockStepsAndSleepsFreeNoRenewedLease(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		c := DefaultConfig()
 		length := time.Duration(rapid.Int64Range(int64(MinLeaseTTL), int64(time.Hour)).Draw(t, "length")) // the taker's is another

@@ -67,7 +67,7 @@ func lookUp(table [][4]string, cells ...string) string {
 // The whole table: every pair of answers, a known or unknown outcome, and numbers of
 // failures around the limit.
 // Rules: OUT-14.1
-func TestOUT14_SweepTable(t *testing.T) {
+func TestSweepFollowsTheTable(t *testing.T) {
 	for _, last := range sayings() {
 		for _, next := range sayings() {
 			for n := range 7 {
@@ -108,7 +108,7 @@ func sweepCase(t *testing.T, last, next said, e Entry, unsure string) {
 
 // Only what is in error is swept.
 // Rules: OUT-14.2
-func TestOUT14_SweepLeavesOthersAlone(t *testing.T) {
+func TestSweepTouchesOnlyEntriesInError(t *testing.T) {
 	var rows []row
 	for name, e := range others(StatusError) {
 		for _, l := range []Ledger{{}, {Last: Answer{State: "ADMITTED"}}, {Next: Answer{State: "FAILED"}}} {
@@ -165,7 +165,7 @@ func guardTable() [][4]string {
 // Before any entry goes to error the ledger is asked: what the receiver has
 // is finished, what it decides on waits without being counted.
 // Rules: OUT-13.10, OUT-14.3
-func TestOUT14_GuardBeforeError(t *testing.T) {
+func TestLedgerIsAskedBeforeAnEntryGoesToError(t *testing.T) {
 	p := policy(ledgered, idempotent, verifiable)
 	var rows []row
 	for _, b := range brinks() {
@@ -207,7 +207,7 @@ func heldUp(b brink) []change {
 
 // A parked entry is guarded too, and stays parked.
 // Rules: OUT-14.3
-func TestOUT14_GuardWhileParked(t *testing.T) {
+func TestLedgerGuardsAParkedEntryToo(t *testing.T) {
 	p := policy(ledgered)
 	ledgeredNext, none := told(Answer{}, Answer{State: "LEDGERED"}), told(Answer{}, Answer{})
 	rows := []row{
@@ -226,7 +226,7 @@ func TestOUT14_GuardWhileParked(t *testing.T) {
 // The ledger is asked about the last known failure, with the current one, and the next
 // number.
 // Rules: OUT-14.3
-func TestOUT14_GuardAsksAboutTheRightNumbers(t *testing.T) {
+func TestGuardAsksAboutTheRightNumbers(t *testing.T) {
 	for _, b := range brinks() {
 		e, effects, err := policy(ledgered).Next(b.entry, b.event(nil), at())
 		if err != nil || effects != Probe {
@@ -242,7 +242,8 @@ func TestOUT14_GuardAsksAboutTheRightNumbers(t *testing.T) {
 }
 
 // OUT-14: nothing is asked before the bound.
-func TestOUT14_NoGuardBelowTheBound(t *testing.T) {
+// Rules: OUT-14.3
+func TestLedgerIsNotAskedBelowTheBound(t *testing.T) {
 	for name, ev := range map[string]Event{"definitive": settled(Definitive), "transient": settled(TransientOutcome), "ambiguous": settled(UnknownOutcome), "lost": Recovered{}} {
 		if _, effects, err := policy(ledgered).Next(sending(), ev, at()); err != nil || effects != Store {
 			t.Errorf("%s: %v, %v", name, effects, err)

@@ -12,7 +12,7 @@ import (
 // sent again only after a verification, by a person, or to an idempotent receiver. No
 // prompt arrives twice unless a person has sent it again.
 // Rules: OUT-13.7
-func TestOUT13_AnySequenceOfEvents(t *testing.T) {
+func TestNoSequenceOfEventsLosesOrRepeatsAPrompt(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		w := newWorld(t)
 		do := func(event Event) func() {
@@ -95,7 +95,7 @@ func (w *world) inert() {
 
 // Each bound is reached, none is passed.
 // Rules: OUT-13.7
-func TestOUT13_EachBoundIsReached(t *testing.T) {
+func TestEachBoundIsReached(t *testing.T) {
 	settle := func(o Outcome) func(Entry) Event {
 		return func(e Entry) Event { return Settled{Token: e.SendToken, AttemptNo: e.AttemptNo, Outcome: o} }
 	}

@@ -14,7 +14,7 @@ import (
 
 // OUT-13: what a deliverer's error means, however it is wrapped.
 // Rules: OUT-15.18
-func TestOUT13_OutcomeOf(t *testing.T) {
+func TestOutcomeOfClassifiesWrappedErrors(t *testing.T) {
 	wait := RetryAfter
 	tests := []struct {
 		name  string
@@ -57,7 +57,7 @@ func TestOUT13_OutcomeOf(t *testing.T) {
 }
 
 // OUT-13: a mark keeps its cause and its text, and has one of its own without.
-func TestOUT13_MarksKeepTheirCause(t *testing.T) {
+func TestMarkedErrorsKeepTheirCause(t *testing.T) {
 	for name, mark := range map[string]func(error) error{
 		"ambiguous": Ambiguous, "transient": Transient, "prior": PriorAttemptPending, "pointless": Pointless,
 		"after": func(err error) error { return &RetryAfterError{Err: err} },
@@ -81,7 +81,7 @@ func TestOUT13_MarksKeepTheirCause(t *testing.T) {
 }
 
 // OUT-8, OUT-13: each refusal has a text of its own.
-func TestOUT8_Refusals(t *testing.T) {
+func TestEachRefusalHasItsOwnText(t *testing.T) {
 	seen := map[string]bool{}
 	for r := range Refusal(6) {
 		text := r.Error()
@@ -102,7 +102,8 @@ func lastError(t interface{ Fatal(...any) }, text string) string {
 }
 
 // OUT-13: an error's text is kept as one line of at most 1 KiB.
-func TestOUT13_LastErrorIsClipped(t *testing.T) {
+// Rules: OUT-15.17
+func TestLastErrorIsClipped(t *testing.T) {
 	x, e := strings.Repeat("x", 1023), strings.Repeat("é", 600)
 	tests := []struct{ text, want string }{
 		{"", ""},
@@ -129,7 +130,8 @@ func TestOUT13_LastErrorIsClipped(t *testing.T) {
 	}
 }
 
-func TestOUT13_LastErrorHoldsForAnyText(t *testing.T) {
+// Rules: OUT-15.17
+func TestLastErrorIsOneBoundedLineForAnyText(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		piece := rapid.SampledFrom([]string{"a", "0123456789", "\n", "\x00", "é", "日", "🔥", "\U000E0041", "\xff", "\xf0\x9f", "\u202e"})
 		text := strings.Join(rapid.SliceOfN(piece, 0, 700).Draw(t, "text"), "")

@@ -7,7 +7,7 @@ import (
 
 // An operator sets aside what is on its way, and it remembers what it was.
 // Rules: OUT-13.6
-func TestOUT13_Parked(t *testing.T) {
+func TestParkedEntryRemembersItsState(t *testing.T) {
 	park := Parked{Reason: "flip"}
 	set := func(was string) []change {
 		return []change{status(StatusParked), reason("flip"), from(was), func(e *Entry) { e.ParkedError = e.LastError }}
@@ -27,7 +27,7 @@ func TestOUT13_Parked(t *testing.T) {
 // A send that runs while its entry is parked counts as it would, and the
 // entry stays parked for its operator's reason.
 // Rules: OUT-13.6
-func TestOUT13_ParkedWhileItsSendRuns(t *testing.T) {
+func TestSendStillCountsIfItsEntryIsParked(t *testing.T) {
 	finish := Finish
 	failed := []change{idle, says("said so"), from(StatusPending), failedNo(2)}
 	run(t, []row{
@@ -46,7 +46,7 @@ func TestOUT13_ParkedWhileItsSendRuns(t *testing.T) {
 
 // And the same after unpark.
 // Rules: OUT-13.6
-func TestOUT13_UnparkedWhileItsSendRuns(t *testing.T) {
+func TestSendStillCountsIfItsEntryIsUnparked(t *testing.T) {
 	e := sending(status(StatusVerifying))
 	failed := []change{idle, says("said so"), status(StatusPending), failedNo(2)}
 	run(t, []row{
@@ -65,7 +65,7 @@ func TestOUT13_UnparkedWhileItsSendRuns(t *testing.T) {
 // What was pending is pending again, what may have arrived is verified, and
 // what was given up meanwhile stays given up.
 // Rules: OUT-13.6
-func TestOUT13_Unparked(t *testing.T) {
+func TestUnparkedEntryReturnsToItsState(t *testing.T) {
 	verify := []change{taken, dueNow, status(StatusVerifying)}
 	run(t, []row{
 		{"accepted under a hold", policy(), pending(status(StatusParked), from(StatusPending), reason("flip")), Unparked{},

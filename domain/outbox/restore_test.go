@@ -12,7 +12,7 @@ func asked(last, next string) Verified {
 // A restored entry is verified before it is sent. If it is absent, that is not a
 // failure.
 // Rules: OUT-19.1
-func TestOUT19_LookedForFirst(t *testing.T) {
+func TestRestoredEntryIsVerifiedBeforeItIsSent(t *testing.T) {
 	was := pending(unknown, attempts(4))
 	run(t, []row{
 		{"unparked", policy(), aside(was), Unparked{}, []change{taken, status(StatusPending)}, Store, nil},

@@ -7,7 +7,7 @@ import (
 
 // What a verification comes to.
 // Rules: OUT-13.3, OUT-13.10
-func TestOUT13_Verified(t *testing.T) {
+func TestEachVerdictLeadsToItsState(t *testing.T) {
 	delivered, absent := Verified{Verdict: VerdictDelivered}, Verified{Verdict: VerdictAbsent, Err: "404"}
 	vague, nobody := Verified{Err: "unreachable"}, Verified{Verdict: VerdictDelivered, NoVerifier: true}
 	finish := Finish
@@ -47,7 +47,7 @@ func TestOUT13_Verified(t *testing.T) {
 // An entry is not verified while it is being sent, if its outcome is known, or after it
 // was given up.
 // Rules: OUT-13.4
-func TestOUT13_NothingToVerify(t *testing.T) {
+func TestOnlyAnOpenUnknownOutcomeIsVerified(t *testing.T) {
 	var rows []row
 	for _, ev := range []Verified{{}, {Verdict: VerdictDelivered}, {Verdict: VerdictAbsent}, {NoVerifier: true}} {
 		for name, e := range map[string]Entry{
@@ -68,7 +68,7 @@ func TestOUT13_NothingToVerify(t *testing.T) {
 // A person can retry an entry in error. If its outcome is unknown, it is verified
 // first, unless the person says to send it again.
 // Rules: OUT-8.2, OUT-13.5
-func TestOUT13_Retried(t *testing.T) {
+func TestRetryVerifiesAnUnknownOutcomeUnlessToldToResend(t *testing.T) {
 	fresh := []change{attempts(0), passes(0), transients(0), says(""), reason("")}
 	again := also(fresh, status(StatusPending))
 	verify := also(fresh, status(StatusVerifying))
@@ -98,7 +98,7 @@ func TestOUT13_Retried(t *testing.T) {
 // A receiver that answers again is asked about what could not be verified,
 // and about nothing else.
 // Rules: OUT-13.5
-func TestOUT13_Reached(t *testing.T) {
+func TestReachedReceiverIsAskedOnlyAboutUnverifiedEntries(t *testing.T) {
 	verify := []change{status(StatusVerifying), passes(0), reason("")}
 	run(t, []row{
 		{"unverifiable", policy(verifiable), doubted(), Reached{}, verify, Store, nil},

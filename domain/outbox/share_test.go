@@ -7,7 +7,7 @@ import (
 
 // A workspace that takes all slots that it can leaves some for others.
 // Rules: OUT-3.6
-func TestOUT3_Shares(t *testing.T) {
+func TestBusyWorkspaceLeavesSlotsForOthers(t *testing.T) {
 	var l Load
 	fill := func(workspace func(n int) string, route string) (taken int) {
 		for ; l.Admits(workspace(taken), route); taken++ {

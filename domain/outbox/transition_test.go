@@ -8,7 +8,7 @@ import (
 
 // A send begins, and nothing but a send begins a number.
 // Rules: OUT-13.1
-func TestOUT13_StageOut(t *testing.T) {
+func TestOnlyASendBeginsAnAttemptNumber(t *testing.T) {
 	stage := StageOut{Token: "t9", Deliverer: "exec", PeerID: "p9"}
 	staged := func(e *Entry) {
 		e.Status, e.SendToken, e.Deliverer, e.PeerID, e.NextAttemptAt = StatusDelivering, "t9", "exec", "p9", time.Time{}
@@ -43,7 +43,7 @@ func TestOUT13_StageOut(t *testing.T) {
 
 // What a send comes to.
 // Rules: OUT-13.2, OUT-13.10
-func TestOUT13_Settled(t *testing.T) {
+func TestEachOutcomeLeadsToItsState(t *testing.T) {
 	finish := Finish
 	run(t, []row{
 		{"delivered", policy(), sending(), settled(Delivered), nil, finish, nil},
@@ -81,7 +81,7 @@ func TestOUT13_Settled(t *testing.T) {
 // A repeated send of an unknown entry is one pass of finding out, and no
 // failure of it proves that the first one failed.
 // Rules: OUT-13.2, OUT-15.16
-func TestOUT13_RepeatedSend(t *testing.T) {
+func TestRepeatedSendCountsAsAVerification(t *testing.T) {
 	var rows []row
 	for name, o := range map[string]Outcome{"ambiguous": UnknownOutcome, "transient": TransientOutcome, "definitive": Definitive, "pointless": PointlessOutcome} {
 		rows = append(rows,
@@ -101,7 +101,7 @@ func TestOUT13_RepeatedSend(t *testing.T) {
 
 // A receiver that asks for time gets it, an hour at most, and never at a bound.
 // Rules: OUT-13.2
-func TestOUT13_RetryAfter(t *testing.T) {
+func TestRetryAfterIsHonoredUpToAnHour(t *testing.T) {
 	failure := []change{idle, says("said so"), status(StatusPending), attempts(2), failedNo(2)}
 	fault := []change{idle, says("said so"), status(StatusPending), transients(1)}
 	run(t, []row{
@@ -117,8 +117,8 @@ func TestOUT13_RetryAfter(t *testing.T) {
 
 // Of late results, only a delivery of the current attempt counts, and only if the
 // outcome is unknown.
-// Rules: OUT-5.4
-func TestOUT13_LateOutcomes(t *testing.T) {
+// Rules: OUT-5.4, OUT-13.2
+func TestOnlyALateDeliveryOfTheCurrentAttemptCounts(t *testing.T) {
 	finish := Finish
 	other := func(ev *Settled) { ev.Token = "t0" }
 	old := func(ev *Settled) { ev.AttemptNo = 1 }
@@ -149,7 +149,7 @@ func TestOUT13_LateOutcomes(t *testing.T) {
 
 // A send whose worker has died may have arrived.
 // Rules: OUT-13.3
-func TestOUT13_Recovered(t *testing.T) {
+func TestRecoveredSendHasAnUnknownOutcome(t *testing.T) {
 	lost := []change{idle, unknown, says("the worker was lost in the attempt that began at 2027-01-15T07:59:00Z")}
 	verify := also(lost, status(StatusVerifying))
 	run(t, []row{
@@ -171,7 +171,7 @@ func TestOUT13_Recovered(t *testing.T) {
 
 // An entry that cannot be read can only be dismissed.
 // Rules: OUT-12.1
-func TestOUT12_Unreadable(t *testing.T) {
+func TestUnreadableEntryCanOnlyBeDismissed(t *testing.T) {
 	ledger := Ledger{Last: Answer{State: "ADMITTED"}}
 	wired := policy(verifiable, ledgered, idempotent)
 	for name, e := range map[string]Entry{
@@ -195,7 +195,8 @@ func TestOUT12_Unreadable(t *testing.T) {
 }
 
 // An unknown event changes nothing.
-func TestOUT13_NoSuchEvent(t *testing.T) {
+// See OUT-13.
+func TestUnknownEventPanics(t *testing.T) {
 	defer func() {
 		if text, _ := recover().(string); !strings.Contains(text, "no such event") {
 			t.Errorf("nobody panicked: %q", text)

@@ -23,7 +23,7 @@ func newEnv(args ...string) *Env {
 
 // A number below zero is a payload, and nothing else moves.
 // Rules: CMD-5.2
-func TestCMD5_PayloadLast(t *testing.T) {
+func TestNegativeNumberIsAPayload(t *testing.T) {
 	for _, test := range []struct{ args, want string }{
 		{"publish q -5", "publish -- q -5"},
 		{"publish q -0.5e3 --key k", "publish --key k -- q -0.5e3"},
@@ -82,7 +82,7 @@ func sorted(args []string) []string {
 	return append([]string{}, words...)
 }
 
-func TestNumber(t *testing.T) {
+func TestNumberIsParsedOrRefused(t *testing.T) {
 	for _, test := range []struct {
 		text  string
 		least int64

@@ -15,7 +15,7 @@ import (
 
 // Every code has its exit code, also when it is wrapped.
 // Rules: CMD-4.2, CMD-4.3, CMD-4.6
-func TestCMD4_ExitCodes(t *testing.T) {
+func TestEachErrorCodeHasItsExitCode(t *testing.T) {
 	want := map[domain.Code]int{domain.Invalid: 2, domain.NotFound: 2, domain.Claimed: 3}
 	for code := domain.Internal; code <= domain.IO; code++ {
 		exit, special := want[code]
@@ -38,7 +38,8 @@ func TestCMD4_ExitCodes(t *testing.T) {
 }
 
 // OUT-16: the exit codes of what only the outbox has.
-func TestOUT16_ExitCodes(t *testing.T) {
+// Rules: OUT-16.1
+func TestOutboxErrorsHaveTheirExitCodes(t *testing.T) {
 	if got := exitCode(&domain.Error{Err: outbox.ErrCapped}); got != 4 {
 		t.Errorf("a full lane exits %d", got)
 	}
@@ -50,7 +51,7 @@ func TestOUT16_ExitCodes(t *testing.T) {
 // The codes 2, 3 and 4 are 1 in a hook, however little of the call can be
 // understood.
 // Rules: HOOK-2.1
-func TestHOOK2_Hooked(t *testing.T) {
+func TestHookExitsOnlyWithZeroOrOne(t *testing.T) {
 	for words, want := range map[string]bool{
 		"pull --due --as a --hook codex": true, "pull --hook=codex": true, "pul --hook": true, "--bogus pull --hook x": true,
 		"": false, "pull --due --as a": false, "pull hook": false, "pull --hooks x": false,
@@ -70,7 +71,7 @@ func TestHOOK2_Hooked(t *testing.T) {
 // A command whose output cannot be written exits 1 and says so. Only one that changes
 // nothing says nothing when its reader has left.
 // Rules: CMD-4.7
-func TestCMD4_FailedOutputIsReported(t *testing.T) {
+func TestFailedOutputIsReported(t *testing.T) {
 	prints := func(env *Env) *cobra.Command {
 		return &cobra.Command{Use: "prints", RunE: func(*cobra.Command, []string) error {
 			env.Print("a line\n")

@@ -10,7 +10,7 @@ import (
 )
 
 // Rules: SES-3.1
-func TestSES3_ErrorNamesTheSandbox(t *testing.T) {
+func TestErrorNamesTheSandbox(t *testing.T) {
 	closed := filepath.Join(t.TempDir(), "t.db")
 	refuses := func(path string) error {
 		if path == closed {

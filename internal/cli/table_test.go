@@ -12,7 +12,7 @@ import (
 // A table keeps to the width of the terminal as long as its columns can be
 // cut, its columns stand under each other, and nothing is cut that fits.
 // Rules: VIEW-5.1, VIEW-5.3
-func TestVIEW5_ATableFits(t *testing.T) {
+func TestTableFitsTheTerminal(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		columns := rapid.IntRange(1, 8).Draw(t, "columns")
 		row := rapid.SliceOfN(rapid.StringMatching(`[a-zäß ]{0,40}`), columns, columns)

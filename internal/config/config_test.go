@@ -57,7 +57,7 @@ func refused(t *testing.T, err error, line int, key, says string) {
 }
 
 // Rules: CFG-1.4, CFG-2.3
-func TestCFG2_Accepted(t *testing.T) {
+func TestValidConfigurationsAreAccepted(t *testing.T) {
 	for name, test := range map[string]struct {
 		text string
 		want Config
@@ -90,7 +90,7 @@ func TestCFG2_Accepted(t *testing.T) {
 
 // An error names file, line and key, and the value that is wrong.
 // Rules: CFG-2.1, CFG-2.3, CFG-2.4, CFG-2.5, CFG-3.3
-func TestCFG2_Refused(t *testing.T) {
+func TestErrorNamesFileLineAndKey(t *testing.T) {
 	for name, test := range map[string]struct {
 		text string
 		line int
@@ -150,7 +150,7 @@ func TestCFG2_Refused(t *testing.T) {
 }
 
 // Rules: CFG-1.4, CFG-2.8, CFG-2.9
-func TestCFG2_MissingFiles(t *testing.T) {
+func TestOnlyTheDefaultFileMayBeMissing(t *testing.T) {
 	folder := t.TempDir()
 	home := func() (string, error) { return folder, nil }
 	if got, err := Load("", home); err != nil || got.Database != "" || got.Queues != nil {
@@ -177,7 +177,7 @@ func TestCFG2_MissingFiles(t *testing.T) {
 }
 
 // Rules: CFG-1.1, CFG-2.2
-func TestCFG1_DefaultFile(t *testing.T) {
+func TestDefaultFileIsInTheHomeFolder(t *testing.T) {
 	home := t.TempDir()
 	folder := filepath.Join(home, ".config", "tundish")
 	if err := os.MkdirAll(folder, 0o700); err != nil {
@@ -201,7 +201,7 @@ func TestCFG1_DefaultFile(t *testing.T) {
 }
 
 // Rules: CFG-1.4, CFG-3.1, CFG-3.2
-func TestCFG3_DatabasePath(t *testing.T) {
+func TestDatabasePathIsResolvedFromHomeOrTheFile(t *testing.T) {
 	asked := 0
 	home := func() (string, error) { asked++; return "/home/ann", nil }
 	for _, test := range []struct {
@@ -230,7 +230,7 @@ func TestCFG3_DatabasePath(t *testing.T) {
 
 // What only a shell expands is refused: it would make a folder of that name.
 // Rules: CFG-3.4
-func TestCFG3_NothingOfAShell(t *testing.T) {
+func TestPathsThatOnlyAShellExpandsAreRefused(t *testing.T) {
 	for path, want := range map[string]string{
 		"$HOME/t.db": "$HOME", "/srv/${USER}/t.db": "${USER}", "mail/$_x": "$_x", "~ann/t.db": "~ann",
 	} {

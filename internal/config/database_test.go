@@ -7,7 +7,7 @@ import (
 )
 
 // Rules: SRV-1.2, SRV-1.6
-func TestSRV1_PasswordInTheFile(t *testing.T) {
+func TestPasswordIsAllowedOnlyInAPrivateFile(t *testing.T) {
 	const pasted = "postgresql://olga:s3cret@db/mail"
 	c, err := parse("/c.yml", []byte("format: 1\ndatabase: "+pasted), 0o600, nil)
 	if err != nil || c.Database != "postgresql://olga@db/mail" || c.Password != "s3cret" {

@@ -9,7 +9,7 @@ import (
 )
 
 // Rules: HOOK-IN-1.1
-func TestHOOKIN1_Listen(t *testing.T) {
+func TestListenSectionIsLoaded(t *testing.T) {
 	path := write(t, `format: 1
 listen:
   hosts: [Hooks.example.com]

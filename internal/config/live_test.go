@@ -7,7 +7,7 @@ import (
 )
 
 // Rules: RET-5.5, SRV-3.4
-func TestRET5_Live(t *testing.T) {
+func TestLiveConfigFollowsItsFile(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "c.yml")
 	live := Follow(Config{Database: "postgres://u@db/a", Password: "first"}, file, os.UserHomeDir)
 	for _, step := range []struct {

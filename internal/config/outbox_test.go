@@ -10,7 +10,8 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-func TestOUT16_Outbox(t *testing.T) {
+// Rules: OUT-16.6
+func TestOutboxSectionIsLoaded(t *testing.T) {
 	got, err := load(t, `format: 1
 outbox:
   max_attempts: 1
@@ -67,7 +68,8 @@ outbox:
 }
 
 // OUT-16: an error names line and key.
-func TestOUT16_OutboxRefused(t *testing.T) {
+// Rules: OUT-16.6
+func TestOutboxErrorNamesLineAndKey(t *testing.T) {
 	for name, test := range map[string]struct {
 		text string // below outbox:
 		line int
@@ -109,7 +111,7 @@ func TestOUT16_OutboxRefused(t *testing.T) {
 // OUT-16: an error of the domain about a field names the line and the key of it. The
 // inbox works all the same.
 // Rules: OUT-16.6
-func TestOUT16_OutboxCheck(t *testing.T) {
+func TestInvalidOutboxSettingLeavesTheInboxUsable(t *testing.T) {
 	for text, test := range map[string]struct {
 		key, says string
 	}{

@@ -9,7 +9,7 @@ import (
 )
 
 // Rules: WATCH-3.3
-func TestWatch(t *testing.T) {
+func TestWatchSectionIsLoadedOrRefused(t *testing.T) {
 	got, err := Load(write(t, `format: 1
 watch:
   every: 1m

@@ -16,7 +16,7 @@ import (
 // The error about an argument has the argument, the value, what is wrong with
 // it and what to give.
 // Rules: MCP-5.3
-func TestMCP5_Arguments(t *testing.T) {
+func TestArgumentErrorNamesValueFaultAndRemedy(t *testing.T) {
 	h := newHouse(t, "w").connect()
 	h.good("subscribe", args{"name": "s", "queue": "q"})
 	const ids, tag = "give an array of integers (the items' ids: the numbers after # in their tags)", "the number after # in the item's tag"
@@ -73,7 +73,7 @@ func TestMCP5_Arguments(t *testing.T) {
 
 // An error does not repeat all of what was wrong.
 // Rules: MCP-5.3
-func TestMCP5_ShortErrors(t *testing.T) {
+func TestErrorsShortenLongArguments(t *testing.T) {
 	h := newHouse(t, "w").connect()
 	long := strings.Repeat("é(", 5000)
 	for tool, arguments := range map[string]args{
@@ -91,7 +91,7 @@ func TestMCP5_ShortErrors(t *testing.T) {
 // What is null or empty counts as left out, and an integer may be spelled in
 // any way that JSON has.
 // Rules: MCP-5.3
-func TestMCP5_LeftOut(t *testing.T) {
+func TestNullOrEmptyArgumentCountsAsOmitted(t *testing.T) {
 	h := newHouse(t, "w").connect()
 	h.good("subscribe", json.RawMessage(`{"name":"s","queue":"q","as":null,"filter":null,"limit":null,"every":"","start":null,"max_attempts":4.0}`))
 	for i, payload := range []string{`null`, `true`, `0`, `-1.50`, `"<\ufffd>"`, `[]`, `{"a":[null]}`} {
@@ -125,7 +125,7 @@ func TestMCP5_LeftOut(t *testing.T) {
 
 // White space, and a name that is given twice, are as in any JSON.
 // Rules: MCP-5.3
-func TestMCP5_Spelling(t *testing.T) {
+func TestArgumentsAreReadAsAnyJSON(t *testing.T) {
 	schema := schemaOf[ackInput]()
 	var input ackInput
 	refused, err := decode(json.RawMessage("\n{ \"note\" : \"a\" ,\t\"ids\": [ 1.0 ,\n2 ] , \"note\": \"b\", \"as\" : null }\n"), schema, &input)
@@ -137,7 +137,7 @@ func TestMCP5_Spelling(t *testing.T) {
 // Whose several subscriptions to a queue leave open which is meant is told to
 // name one, by the argument's name.
 // Rules: MCP-5.3
-func TestMCP5_WhichSubscription(t *testing.T) {
+func TestAmbiguousSubscriptionErrorNamesTheArgument(t *testing.T) {
 	h := newHouse(t, "w").connect()
 	h.good("subscribe", args{"name": "s", "queue": "q"})
 	h.good("subscribe", args{"name": "t", "queue": "q"})
@@ -148,7 +148,7 @@ func TestMCP5_WhichSubscription(t *testing.T) {
 
 // The figures that the tools tell are those that hold.
 // Rules: MCP-1.1
-func TestMCP1_Figures(t *testing.T) {
+func TestFiguresInToolDescriptionsAreTrue(t *testing.T) {
 	h := newHouse(t, "w").connect()
 	list, err := h.session.ListTools(t.Context(), nil)
 	h.must(err)

@@ -11,7 +11,7 @@ import (
 
 // One server serves several conversations, each under its own name.
 // Rules: SES-5.10
-func TestSES5_EachCallHasItsSession(t *testing.T) {
+func TestEachCallHasItsSession(t *testing.T) {
 	h := newHouse(t, "", func(h *house) {
 		h.deps.Host, h.deps.Role = "codex", "codex"
 		h.deps.Caller = func(id string) session.Caller {

@@ -12,7 +12,7 @@ import (
 
 // The answer is written before the delivery is committed.
 // Rules: MCP-4.1
-func TestMCP4_WrittenBeforeTheCommit(t *testing.T) {
+func TestAnswerIsWrittenBeforeTheCommit(t *testing.T) {
 	seen := make(chan struct{})
 	r := newRaw(t)
 	r.store.atCommit = func() error {
@@ -33,7 +33,7 @@ func TestMCP4_WrittenBeforeTheCommit(t *testing.T) {
 
 // What could not be committed comes again, and a person is told.
 // Rules: MCP-4.2
-func TestMCP4_CommitFails(t *testing.T) {
+func TestItemsComeAgainIfTheCommitFails(t *testing.T) {
 	r := newRaw(t)
 	r.store.atCommit = func() error { return errors.New("the disk is full") }
 	r.send(pullCall)
@@ -55,7 +55,7 @@ func TestMCP4_CommitFails(t *testing.T) {
 
 // A host that is gone gets nothing.
 // Rules: MCP-4.1
-func TestMCP4_HostGone(t *testing.T) {
+func TestNothingIsMarkedIfTheHostIsGone(t *testing.T) {
 	r := newRaw(t)
 	r.must(r.fromIt.Close())
 	r.send(pullCall)
@@ -68,7 +68,7 @@ func TestMCP4_HostGone(t *testing.T) {
 // A host that reads nothing for longer than the write lock may be held
 // gets an error when it reads again, and the item with its next pull.
 // Rules: MCP-4.1
-func TestMCP4_HostDoesNotRead(t *testing.T) {
+func TestHostThatDoesNotReadGetsTheItemLater(t *testing.T) {
 	r := newRaw(t)
 	filled := r.fill(0)
 	r.send(pullCall)
@@ -81,7 +81,7 @@ func TestMCP4_HostDoesNotRead(t *testing.T) {
 
 // So does one whose pipe another answer has filled.
 // Rules: MCP-4.1
-func TestMCP4_AnotherAnswerInTheWay(t *testing.T) {
+func TestPullBehindABlockedAnswerMarksNothing(t *testing.T) {
 	r := newRaw(t)
 	filled := r.fill(0)
 	r.send(`{"jsonrpc":"2.0","id":9,"method":"ping"}`)
@@ -101,7 +101,7 @@ func TestMCP4_AnotherAnswerInTheWay(t *testing.T) {
 // A slow host gets the whole answer, though it takes longer than the write
 // lock may be held; nothing is marked, and the next pull brings it again.
 // Rules: MCP-4.2
-func TestMCP4_SlowHost(t *testing.T) {
+func TestSlowHostGetsTheWholeAnswerAndTheItemAgain(t *testing.T) {
 	r := newRaw(t)
 	r.publish(`"` + strings.Repeat("x", 20000) + `"`)
 	for whole := false; !whole; {
@@ -128,7 +128,7 @@ func TestMCP4_SlowHost(t *testing.T) {
 // A signal ends the server although the host does not read; what it has not
 // got is not marked.
 // Rules: MCP-6.1
-func TestMCP6_SignalWhileTheHostDoesNotRead(t *testing.T) {
+func TestSignalEndsTheServerWhileTheHostDoesNotRead(t *testing.T) {
 	for _, call := range []string{pullCall, `{"jsonrpc":"2.0","id":9,"method":"ping"}`} {
 		r := newRaw(t)
 		r.fill(0)
@@ -143,7 +143,7 @@ func TestMCP6_SignalWhileTheHostDoesNotRead(t *testing.T) {
 
 // What was asked before the end of the input is answered, in order.
 // Rules: MCP-6.1
-func TestMCP6_EndOfInput(t *testing.T) {
+func TestCallsBeforeTheEndOfInputAreAnswered(t *testing.T) {
 	r := newRaw(t)
 	r.send(`{"jsonrpc":"2.0","id":2,"method":"tools/call","params":{"name":"publish","arguments":{"queue":"q","payload":2}}}`)
 	r.send(pullCall)
@@ -161,7 +161,7 @@ func TestMCP6_EndOfInput(t *testing.T) {
 // Lines that are no message are answered, under their id where they have one,
 // and the next one counts.
 // Rules: MCP-5.2
-func TestMCP5_NoMessage(t *testing.T) {
+func TestBadLinesAreAnsweredAndTheServerGoesOn(t *testing.T) {
 	r := newRaw(t)
 	for _, test := range []struct {
 		line string
@@ -182,7 +182,7 @@ func TestMCP5_NoMessage(t *testing.T) {
 // A second call under the id of one that still works is refused, and the first
 // one is not disturbed.
 // Rules: MCP-5.2
-func TestMCP5_IdInUse(t *testing.T) {
+func TestIDInUseIsRefused(t *testing.T) {
 	held, release := make(chan struct{}), make(chan struct{})
 	r := newRaw(t)
 	r.store.atCommit = func() error {
@@ -208,7 +208,7 @@ func TestMCP5_IdInUse(t *testing.T) {
 // A call that the host cancels while another one works gets no answer,
 // and does nothing.
 // Rules: MCP-7.1, MCP-7.2
-func TestMCP7_CancelledInTheQueue(t *testing.T) {
+func TestCancelledQueuedCallDoesNothing(t *testing.T) {
 	held, release := make(chan struct{}), make(chan struct{})
 	r := newRaw(t)
 	r.store.atCommit = func() error {

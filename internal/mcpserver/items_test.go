@@ -10,7 +10,7 @@ import (
 // MCP-3, TIME-1: an item that waits for its time has a number, and a repeated publish
 // finds it.
 // Rules: MCP-3.4, MCP-3.5
-func TestMCP3_PublishLater(t *testing.T) {
+func TestDelayedPublishReturnsItsNumber(t *testing.T) {
 	h := newHouse(t, "w").connect()
 	before := time.Now().Unix()
 	for _, test := range []struct{ arguments, want string }{
@@ -47,8 +47,8 @@ func TestMCP3_PublishLater(t *testing.T) {
 }
 
 // MCP-5, TIME-6: times that the command refuses are refused, and nothing is stored.
-// Rules: MCP-3.4
-func TestMCP5_Times(t *testing.T) {
+// Rules: MCP-3.4, MCP-5.1
+func TestBadTimesAreRefused(t *testing.T) {
 	h := newHouse(t, "w").connect()
 	for _, test := range []struct{ times, want, remedy string }{
 		{`"delay":"0"`, `delay: the duration "0" is zero`, "such as 90s"},
@@ -74,7 +74,7 @@ func TestMCP5_Times(t *testing.T) {
 }
 
 // Rules: MCP-3.6
-func TestMCP3_AnswersFitTheHost(t *testing.T) {
+func TestAnswersFitTheHost(t *testing.T) {
 	r := newRaw(t)
 	r.publish(`"` + strings.Repeat("<", 2<<20) + `"`)
 	for _, call := range []string{`"show","arguments":{"id":2}`, `"list","arguments":{"queue":"q"}`} {

@@ -17,7 +17,7 @@ func (r *raw) line() string {
 // An answer has the id of its request as the host wrote it, also where Go
 // would round it, and ids that differ after that are two.
 // Rules: MCP-10.1
-func TestMCP10_IdsComeBack(t *testing.T) {
+func TestIDsComeBackAsWritten(t *testing.T) {
 	r := newRaw(t)
 	for _, id := range []string{
 		"7", "9007199254740993", "-9223372036854775809", "18446744073709551616", "1.5", "1.0", "1e3", "1e400",
@@ -39,7 +39,7 @@ func TestMCP10_IdsComeBack(t *testing.T) {
 
 // A call that is nested too deep for any reader has an answer too.
 // Rules: MCP-10.1
-func TestMCP10_DeepCallIsAnswered(t *testing.T) {
+func TestDeepCallIsAnswered(t *testing.T) {
 	r := newRaw(t)
 	for _, levels := range []int{1000, 20_000} {
 		r.send(`{"jsonrpc":"2.0","method":"tools/call","params":{"name":"publish","arguments":{"queue":"q","payload":` +
@@ -52,7 +52,7 @@ func TestMCP10_DeepCallIsAnswered(t *testing.T) {
 
 // A call is cancelled by its exact id.
 // Rules: MCP-10.1
-func TestMCP10_CancelledByItsId(t *testing.T) {
+func TestCallIsCancelledByItsExactID(t *testing.T) {
 	held, release := make(chan struct{}), make(chan struct{})
 	r := newRaw(t)
 	r.store.atCommit = func() error {
@@ -87,7 +87,7 @@ func TestMCP10_CancelledByItsId(t *testing.T) {
 
 // Each message on a line is answered, and so are those on the next lines.
 // Rules: MCP-10.2
-func TestMCP10_SeveralMessagesOnALine(t *testing.T) {
+func TestEachMessageOnALineIsAnswered(t *testing.T) {
 	r := newRaw(t)
 	ping := func(id int) string { return fmt.Sprintf(`{"jsonrpc":"2.0","id":%d,"method":"ping"}`, id) }
 	r.send(ping(1) + ping(2) + " \t" + ping(3) + " ")

@@ -13,7 +13,7 @@ import (
 )
 
 // Rules: MSG-4.6, MSG-7.1
-func TestMSG7_Messages(t *testing.T) {
+func TestToolsSendAndAnswerMessages(t *testing.T) {
 	h := newHouse(t, "reviewer").connect()
 	sent, err := h.inbox.Send(t.Context(), app.Send{From: "planner", To: "reviewer", Text: "may I?"})
 	h.must(err)
@@ -62,7 +62,7 @@ func (h *house) answerTo(text string) {
 }
 
 // Rules: MSG-7.3
-func TestMSG7_SendWaits(t *testing.T) {
+func TestSendWaitsForTheAnswer(t *testing.T) {
 	h := newHouse(t, "planner").connect()
 	go h.answerTo("yes\nand no")
 	got := h.good("send", args{"to": "reviewer", "text": "may I?", "wait": 60})
@@ -80,7 +80,7 @@ func TestMSG7_SendWaits(t *testing.T) {
 
 // The answer to a call that the host gave up is ordinary mail.
 // Rules: MSG-7.3
-func TestMSG7_WaitCancelled(t *testing.T) {
+func TestAnswerToACancelledWaitIsOrdinaryMail(t *testing.T) {
 	h := newHouse(t, "planner").connect()
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error)
@@ -108,7 +108,7 @@ func TestMSG7_WaitCancelled(t *testing.T) {
 
 // A host that leaves does not keep the server until the time is over.
 // Rules: MSG-7.3
-func TestMSG7_HostLeavesWhileItWaits(t *testing.T) {
+func TestHostThatLeavesEndsAWait(t *testing.T) {
 	r := newRaw(t)
 	r.send(`{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"name":"send","arguments":{"to":"reviewer","text":"may I?","wait":600}}}`)
 	r.must(r.toIt.Close())

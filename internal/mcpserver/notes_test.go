@@ -12,7 +12,7 @@ import (
 // What the command notes on standard error is in the answer of the tool, in words
 // for one that writes no flags and runs no commands.
 // Rules: MCP-3.5
-func TestMCP3_Notes(t *testing.T) {
+func TestToolsReturnTheNotesOfTheCommands(t *testing.T) {
 	h := newHouse(t, "w").connect()
 	for i, test := range []struct {
 		arguments args

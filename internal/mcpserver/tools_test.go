@@ -17,7 +17,7 @@ import (
 
 // Every tool has schemas, a description, and hints that are true.
 // Rules: MCP-1.1
-func TestMCP1_Tools(t *testing.T) {
+func TestEveryToolHasSchemasDescriptionAndHints(t *testing.T) {
 	h := newHouse(t, "w").connect()
 	list, err := h.session.ListTools(t.Context(), nil)
 	h.must(err)
@@ -45,7 +45,7 @@ func TestMCP1_Tools(t *testing.T) {
 // What the tools do is what the commands do, and the text of a pull is what
 // the command prints.
 // Rules: MCP-3.1
-func TestMCP3_PublishPullAck(t *testing.T) {
+func TestToolsDoWhatTheCommandsDo(t *testing.T) {
 	h := newHouse(t, "w").connect()
 	h.good("subscribe", args{"name": "s", "queue": "q", "filter": ".payload.n > 0"})
 	if got := h.good("publish", args{"queue": "q", "payload": args{"n": 1}, "key": "k", "dedupe": "d"}); got != `{"id":1,"duplicate":false}` {
@@ -97,7 +97,7 @@ func TestMCP3_PublishPullAck(t *testing.T) {
 // A server for one subscriber serves no other one; without one, each call
 // says for whom it is.
 // Rules: MCP-2.1
-func TestMCP2_WhoseMail(t *testing.T) {
+func TestServerForOneSubscriberServesNoOther(t *testing.T) {
 	h := newHouse(t, "w").connect()
 	h.good("subscribe", args{"name": "s", "queue": "q", "as": "w"})
 	for _, name := range []string{"pull", "ack", "nack", "subscribe"} {
@@ -124,7 +124,7 @@ func TestMCP2_WhoseMail(t *testing.T) {
 // What the use case refuses is an error of the tool, with the remedy; what is
 // no call at all is an error of the protocol.
 // Rules: MCP-5.1
-func TestMCP5_Errors(t *testing.T) {
+func TestRefusalsAreToolErrorsAndBadCallsProtocolErrors(t *testing.T) {
 	h := newHouse(t, "w").connect()
 	h.bad("pull", args{"subscription": "s"}, `"s"`, "subscribe")
 	h.bad("pull", args{"max_bytes": 5}, "max_bytes 5 is too small", "400 or more")
@@ -150,7 +150,7 @@ func TestMCP5_Errors(t *testing.T) {
 
 // Who holds an item is in the text of the error.
 // Rules: MCP-5.1
-func TestMCP5_Claimed(t *testing.T) {
+func TestClaimErrorNamesTheHolder(t *testing.T) {
 	h := newHouse(t, "w").connect()
 	h.good("subscribe", args{"name": "s", "queue": "q", "share": "one", "consume": "on-ack", "lease": "1m"})
 	h.good("publish", args{"queue": "q", "payload": 1})
@@ -167,7 +167,7 @@ func TestMCP5_Claimed(t *testing.T) {
 
 // An item that is given back is the next pull's, after the delay.
 // Rules: MCP-3.1
-func TestMCP3_Nack(t *testing.T) {
+func TestNackedItemReturnsAfterItsDelay(t *testing.T) {
 	h := newHouse(t, "w").connect()
 	h.good("subscribe", args{"name": "s", "queue": "q", "share": "one", "consume": "on-ack", "max_attempts": 2})
 	h.good("publish", args{"queue": "q", "payload": 1})
@@ -190,7 +190,7 @@ func TestMCP3_Nack(t *testing.T) {
 // Numbers keep their digits both ways, and hidden characters stay visible.
 // What the host might not be able to read comes as text.
 // Rules: MCP-3.2
-func TestMCP3_Digits(t *testing.T) {
+func TestPayloadsKeepTheirDigitsBothWays(t *testing.T) {
 	h := newHouse(t, "w").connect()
 	deep := strings.Repeat("[", 70) + strings.Repeat("]", 70)
 	for i, test := range []struct{ payload, shown string }{
@@ -213,7 +213,7 @@ func TestMCP3_Digits(t *testing.T) {
 
 // What has nothing in it is an empty list, and not the absence of one.
 // Rules: MCP-3.3
-func TestMCP3_EmptyList(t *testing.T) {
+func TestEmptyListIsNotOmitted(t *testing.T) {
 	h := newHouse(t, "w").connect()
 	if got := h.good("list", args{}); got != `{"queues":[]}` {
 		t.Error(got)
@@ -225,7 +225,7 @@ func TestMCP3_EmptyList(t *testing.T) {
 
 // A list is bounded, and says what it left out.
 // Rules: MCP-3.3
-func TestMCP3_LongList(t *testing.T) {
+func TestLongListIsBoundedAndSaysSo(t *testing.T) {
 	h := newHouse(t, "w").connect()
 	for range 3 {
 		_, err := h.inbox.Publish(t.Context(), app.Message{Queue: "q", Payload: []byte(`"` + strings.Repeat("x", listBytes/2) + `"`)})
@@ -239,7 +239,7 @@ func TestMCP3_LongList(t *testing.T) {
 
 // The rules of the tool are those of the command.
 // Rules: MCP-3.1
-func TestMCP3_Rules(t *testing.T) {
+func TestSubscribeToolHasTheRulesOfTheCommand(t *testing.T) {
 	got, err := subscribeInput{
 		Queue: "q", Filter: "f", Template: "t", Select: "latest", Limit: 2, Consume: "on-ack", Share: "one",
 		Every: "2m", Lease: "3m", MaxAttempts: 4, Start: "new",

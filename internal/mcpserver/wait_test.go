@@ -6,7 +6,7 @@ import (
 )
 
 // Rules: MCP-7.3
-func TestMCP7_Progress(t *testing.T) {
+func TestWaitingCallReportsProgress(t *testing.T) {
 	t.Parallel()
 	r := newRaw(t)
 	r.send(`{"jsonrpc":"2.0","id":1,"method":"tools/call","params":{"_meta":{"progressToken":"p"},"name":"send","arguments":{"to":"a","text":"?","wait":60}}}`)

@@ -8,7 +8,7 @@ import (
 )
 
 // Rules: WATCH-5.1, WATCH-6.1, WATCH-7.1
-func TestLifeOfAFailure(t *testing.T) {
+func TestFailureIsPublishedAndLaterWithdrawn(t *testing.T) {
 	simulate(t, func(r *rig) {
 		run := r.repo.Run("fix", "CI", "test", "lint", "docs")
 		run.Job("test").Fail("Run tests", "--- FAIL: TestLogin")
@@ -34,7 +34,7 @@ func TestLifeOfAFailure(t *testing.T) {
 }
 
 // Rules: WATCH-5.2, WATCH-7.1
-func TestWhatIsRed(t *testing.T) {
+func TestEachKindOfResultGivesItsNews(t *testing.T) {
 	for name, c := range map[string]struct {
 		do          func(*rig)
 		kinds, text string
@@ -150,7 +150,7 @@ func TestOnlyOwnPushesWakeOnTheDefaultBranch(t *testing.T) {
 }
 
 // Rules: WATCH-9.1
-func TestFiveFailuresMute(t *testing.T) {
+func TestFiveFailuresMuteACheck(t *testing.T) {
 	simulate(t, func(r *rig) {
 		build := func(conclusion, want string) {
 			r.repo.Push("fix", "me")
@@ -224,7 +224,7 @@ func TestRoundsStartOnAFixedTick(t *testing.T) {
 }
 
 // Rules: WATCH-5.3
-func TestUnpushedBranchAndRefusedChecks(t *testing.T) {
+func TestUnpushedBranchAndRefusedChecksAreNoOutage(t *testing.T) {
 	simulate(t, func(r *rig) {
 		const name = "fi/ü#1+50%&x"
 		r.watch("me/app", name)

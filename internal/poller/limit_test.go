@@ -56,9 +56,9 @@ func TestShortIntervalKeepsThePace(t *testing.T) {
 	})
 }
 
-// TestRequestsAnHour logs the table of docs/performance.md.
+// TestRequestsAnHourStayFew logs the table of docs/performance.md.
 // Rules: WATCH-4.1
-func TestRequestsAnHour(t *testing.T) {
+func TestRequestsAnHourStayFew(t *testing.T) {
 	for i, c := range []struct {
 		name string
 		each func(r *rig, branch string) // every six minutes

@@ -11,7 +11,7 @@ import (
 )
 
 // Rules: WATCH-8.1
-func TestWhoIsQuoted(t *testing.T) {
+func TestOnlyTrustedAuthorsAreQuoted(t *testing.T) {
 	simulate(t, func(r *rig) {
 		p := r.repo.Pull(r.repo, "fix", "me")
 		r.repo.Associate("eve", "CONTRIBUTOR")
@@ -36,7 +36,7 @@ func TestWhoIsQuoted(t *testing.T) {
 }
 
 // Rules: WATCH-8.2, WATCH-5.1
-func TestReviews(t *testing.T) {
+func TestSubmittedReviewIsOneItem(t *testing.T) {
 	simulate(t, func(r *rig) {
 		p := r.repo.Pull(r.repo, "fix", "me")
 		old := p.Comment("ann", "before the first look")
@@ -59,7 +59,7 @@ func TestReviews(t *testing.T) {
 }
 
 // Rules: WATCH-5.1
-func TestReviewAfterAFullPage(t *testing.T) {
+func TestReviewAfterAFullPageIsFound(t *testing.T) {
 	simulate(t, func(r *rig) {
 		p := r.repo.Pull(r.repo, "fix", "me")
 		for range 100 {
@@ -72,7 +72,7 @@ func TestReviewAfterAFullPage(t *testing.T) {
 }
 
 // Rules: WATCH-5.1, WATCH-8.3
-func TestPullRequestInTheParent(t *testing.T) {
+func TestPullRequestInTheParentIsFound(t *testing.T) {
 	simulate(t, func(r *rig) {
 		parent := r.hub.Repo("org/lib")
 		fork := parent.Fork("me")
@@ -157,7 +157,7 @@ func TestBusyRepositoryKeepsNewsTimely(t *testing.T) {
 }
 
 // Rules: WATCH-8.5
-func TestReviewWrittenIntoAPlaceholder(t *testing.T) {
+func TestReviewWrittenIntoAPlaceholderIsNews(t *testing.T) {
 	simulate(t, func(r *rig) {
 		p := r.repo.Pull(r.repo, "fix", "me")
 		r.look("")
@@ -196,7 +196,7 @@ func TestShortenedRemarksEndWithTheirCommand(t *testing.T) {
 }
 
 // Rules: WATCH-12.1
-func TestMergeQueue(t *testing.T) {
+func TestRemovalByTheMergeQueueIsNews(t *testing.T) {
 	simulate(t, func(r *rig) {
 		p := r.repo.Pull(r.repo, "fix", "me")
 		r.repo.Push("other", "ann")

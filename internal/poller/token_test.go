@@ -19,7 +19,7 @@ func script(t *testing.T, path, body string) {
 
 // The transport only notes each request, so none leaves the process.
 // Rules: WATCH-3.1
-func TestWhichTokenGoesWhere(t *testing.T) {
+func TestTokensGoOnlyToTheirOwnHosts(t *testing.T) {
 	bin := t.TempDir()
 	t.Setenv("PATH", bin)
 	script(t, filepath.Join(bin, "gh"), `echo "$1-$2-$4"`)

@@ -126,7 +126,7 @@ func TestBadLogStillGivesMail(t *testing.T) {
 }
 
 // Rules: WATCH-5.3
-func TestUnreachable(t *testing.T) {
+func TestUnreachableBranchIsReportedAndRecovers(t *testing.T) {
 	simulate(t, func(r *rig) {
 		recovers := func() {
 			r.contains(r.status(), "fix of me/app is unreachable")

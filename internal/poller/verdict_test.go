@@ -137,7 +137,7 @@ func (r *rig) storedVerdict() verdict.Verdict {
 }
 
 // Rules: WATCH-13.1, WATCH-13.2, WATCH-13.3, WATCH-5.2
-func TestVerdictOfACommit(t *testing.T) {
+func TestEachKindOfCommitGetsItsVerdict(t *testing.T) {
 	for name, c := range commitCases() {
 		t.Run(name, func(t *testing.T) {
 			simulate(t, func(r *rig) {

@@ -14,7 +14,7 @@ import (
 
 // OUT-15: secrets come from the environment, or from a file that is read again for
 // each send.
-func TestOUT15_Secrets(t *testing.T) {
+func TestSecretsComeFromTheEnvironmentOrAFile(t *testing.T) {
 	env := map[string]string{}
 	r := receivers{lookup: func(name string) (string, bool) { value, found := env[name]; return value, found }}
 	want := func(token, user, password string) {
@@ -52,7 +52,8 @@ func TestOUT15_Secrets(t *testing.T) {
 }
 
 // OUT-15, OUT-16: every form makes its kind, and a verifier judges that kind only.
-func TestOUT16_Receivers(t *testing.T) {
+// Rules: OUT-16.5
+func TestEachFormMakesItsKindOfReceiver(t *testing.T) {
 	r := receivers{lookup: func(string) (string, bool) { return "", false }}
 	for form, rest := range map[string]string{
 		routes.FormExec: "cat", routes.FormHTTP: "https://localhost/", routes.FormOpencode: "http://localhost:1", routes.FormInbox: "q",
@@ -87,7 +88,7 @@ func TestOUT16_Receivers(t *testing.T) {
 // before a worker begins, and the error names the variable; a program that is not
 // there is a warning.
 // Rules: OUT-16.8
-func TestOUT16_Check(t *testing.T) {
+func TestBadTokenIsRefusedAndMissingProgramWarns(t *testing.T) {
 	empty := filepath.Join(t.TempDir(), "empty")
 	if err := os.WriteFile(empty, []byte(" \n"), 0o600); err != nil {
 		t.Fatal(err)

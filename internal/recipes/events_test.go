@@ -12,7 +12,7 @@ import (
 
 // Each event is a recipe's sample after an edit. HIDDEN stands for a stranger's words.
 // Rules: REC-2.4, REC-2.5, REC-2.6, REC-2.7, REC-2.8
-func TestREC2_Events(t *testing.T) {
+func TestRecipesSelectAndQuoteOnlyTheRightEvents(t *testing.T) {
 	const (
 		status  = `{repository, sha: "abc", state: "failure", context: "jenkins", branches: [{name: ("next", "fix/login"), commit: {sha: "abc"}}]}`
 		own     = `.pull_request.user = .sender | `
@@ -73,7 +73,7 @@ func TestREC2_Events(t *testing.T) {
 }
 
 // Rules: REC-5.3
-func TestREC5_OnlyBuildsAreWithdrawn(t *testing.T) {
+func TestOnlyBuildsAreWithdrawn(t *testing.T) {
 	for _, r := range All() {
 		if got := forge.WithdrawsFixed(r.Filter); got != strings.HasSuffix(r.Name, "-ci") {
 			t.Errorf("%s withdraws fixed builds: %t", r.Name, got)
@@ -82,7 +82,7 @@ func TestREC5_OnlyBuildsAreWithdrawn(t *testing.T) {
 }
 
 // Rules: REC-6.2
-func TestREC6_Renew(t *testing.T) {
+func TestRenewUpdatesOnlyUneditedRecipes(t *testing.T) {
 	forms := func(r Recipe) (all []inbox.Rules) {
 		narrowed := []Recipe{r}
 		if r.HasBranch() {

@@ -42,7 +42,7 @@ func try(t *testing.T, engine *jq.Engine, r Recipe, payload []byte) string {
 }
 
 // Rules: REC-2.1, REC-2.2, REC-2.3
-func TestREC2_Samples(t *testing.T) {
+func TestEachRecipeSelectsAndPrintsItsSample(t *testing.T) {
 	engine := jq.New()
 	want := map[string]string{
 		"github-ci":     "me/app: test failed on fix/login at 9f2c1e7. Log: gh run view 8123456789 --repo me/app --log-failed",
@@ -96,7 +96,7 @@ func encoded(t *testing.T, value any) []byte {
 // Of GitHub's real events none is a failure that counts. Those that would be one are
 // selected once their conclusion says so.
 // Rules: REC-2.1, REC-2.2
-func TestREC2_RealWebhooks(t *testing.T) {
+func TestRealWebhooksAreSelectedOnlyWhenTheyFail(t *testing.T) {
 	engine := jq.New()
 	ci, _ := Find("github-ci")
 	review, _ := Find("github-review")
@@ -134,7 +134,7 @@ func TestREC2_RealWebhooks(t *testing.T) {
 }
 
 // Rules: REC-3.1
-func TestREC3_Branch(t *testing.T) {
+func TestNarrowedRecipeSelectsOnlyItsBranch(t *testing.T) {
 	engine := jq.New()
 	for _, r := range All() {
 		if r.HasBranch() == (r.Name == "slack" || r.Name == "jobs") {
@@ -155,7 +155,7 @@ func TestREC3_Branch(t *testing.T) {
 }
 
 // Rules: SES-10.1
-func TestSES10_TheFilterKeepsTheWorktree(t *testing.T) {
+func TestTheFilterKeepsTheWorktree(t *testing.T) {
 	r, _ := Find("github-ci")
 	for _, path := range []string{"/src/app", `/my "app" \(1) `, "/größe\n"} {
 		here := r.Here(path, "me/app", "fix/login")

@@ -7,7 +7,8 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-func TestOUT16_Spec(t *testing.T) {
+// Rules: OUT-16.9
+func TestSpecIsParsedOrRefused(t *testing.T) {
 	for text, want := range map[string]spec{
 		"exec:a b": {FormExec, "a b"}, "http://h/": {FormHTTP, "http://h/"}, "https://h": {FormHTTP, "https://h"},
 		"opencode:http://h": {FormOpencode, "http://h"}, "inbox:q": {FormInbox, "q"},
@@ -36,7 +37,7 @@ func TestOUT16_Spec(t *testing.T) {
 
 // What is no good is shown as far as it can hold no secret.
 // Rules: OUT-16.9
-func TestOUT16_Bare(t *testing.T) {
+func TestInvalidSpecIsShownWithoutSecrets(t *testing.T) {
 	for text, want := range map[string]string{
 		"": "", "exe:cat": "exe:cat", "smtp:ann": "smtp:ann", "opencode:x": "opencode:x", "htp://host:80": "htp://host:80",
 		"htp://ann:secret@host/": "htp:…", "ann:secret@host": "ann:…", "secret@host:80": "…", "exec": "exec",

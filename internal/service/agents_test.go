@@ -11,7 +11,7 @@ import (
 )
 
 // Rules: SES-8.11
-func TestSES8_WhoIsListed(t *testing.T) {
+func TestLongClosedSessionIsListedOnlyWithUnreadMail(t *testing.T) {
 	closed := []session.Session{{State: session.Closed}}
 	status := StatusOf(app.Overview{Agents: []app.Agent{{Name: "gone"}, {Name: "owed", Unread: 1}, {Name: "recent"}, {Name: "role"}}}, map[string]session.Agent{
 		"gone": {Gone: true, Sessions: closed}, "owed": {Gone: true, Sessions: closed}, "recent": {Sessions: closed},

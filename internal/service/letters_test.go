@@ -15,7 +15,7 @@ import (
 // The most urgent messages come first, then the number of the others, then what else needs somebody.
 // That the same mail is late is not said again.
 // Rules: SEE-1.6
-func TestSEE1_Letters(t *testing.T) {
+func TestMostUrgentMessagesComeFirst(t *testing.T) {
 	now := time.Date(2026, 12, 17, 10, 43, 0, 0, time.UTC)
 	late := []app.Lag{{Subscriber: "ann", Unread: 7, Age: 7200}}
 	g := StatusOf(app.Overview{Subscriptions: []app.SubscriptionStatus{

@@ -8,7 +8,7 @@ import (
 )
 
 // Rules: MSG-6.2
-func TestMSG6_unknownNote(t *testing.T) {
+func TestNoteOnAnUnknownAgentSuggestsASimilarName(t *testing.T) {
 	agents := []app.Agent{{Name: "planner"}, {Name: "reviewer"}, {Name: "reviwer", Unknown: true}}
 	for _, tt := range []struct {
 		sent   app.Sent
@@ -28,7 +28,7 @@ func TestMSG6_unknownNote(t *testing.T) {
 }
 
 // Rules: MSG-6.3
-func TestMSG6_mistypedNote(t *testing.T) {
+func TestNoteOnAMistypedQueueSuggestsASimilarName(t *testing.T) {
 	subscribed := []string{"builds", "ci", "github", "mail:reviewer"}
 	for queue, want := range map[string]string{
 		"builds": "", "build": "builds", "Builds": "builds", "bulids": "builds", "CI": "ci", "cd": "", "gitlab": "", "githug": "github",

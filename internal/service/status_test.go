@@ -14,7 +14,7 @@ import (
 
 // What needs somebody comes in the order of its weight, with a command that helps.
 // Rules: SEE-1.1
-func TestSEE1_Needs(t *testing.T) {
+func TestFindingsAreOrderedByWeightAndHaveACommand(t *testing.T) {
 	all := app.Overview{
 		Subscriptions: []app.SubscriptionStatus{
 			{Subscription: "builds", Queue: "ci", Subscribers: []app.Lag{

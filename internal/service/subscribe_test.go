@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestIDList(t *testing.T) {
+func TestIDListJoinsAndShortensIDs(t *testing.T) {
 	if got := idList([]int64{3, 5}); got != "3, 5" {
 		t.Error(got)
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 // Rules: SES-4.1, SES-4.2
-func TestSES4_ANameStaysWithItsSession(t *testing.T) {
+func TestANameStaysWithItsSession(t *testing.T) {
 	d := newDesk(t)
 	folder := d.clone("app", "me/app", "main")
 	first, second := d.claude(folder, "app.claude "), d.claude(filepath.Join(folder, "src"), "app.claude-2 ")
@@ -35,7 +35,7 @@ func TestSES4_ANameStaysWithItsSession(t *testing.T) {
 }
 
 // Rules: SES-4.3
-func TestSES4_FoldersOfOneName(t *testing.T) {
+func TestFoldersOfOneNameGetDifferentNames(t *testing.T) {
 	d := newDesk(t)
 	one, two := d.clone("a/app", "me/app", "main"), d.clone("b/app", "me/app", "main")
 	d.claude(one, "app.claude ").kill()
@@ -46,7 +46,7 @@ func TestSES4_FoldersOfOneName(t *testing.T) {
 }
 
 // Rules: SES-4.4, SES-5.1
-func TestSES4_TheHostsRoleIsShared(t *testing.T) {
+func TestTheHostsRoleIsShared(t *testing.T) {
 	d := newDesk(t)
 	folder := d.clone("app", "me/app", "main")
 	first, second := d.claude(folder, "app.claude "), d.claude(folder, "app.claude-2 ")
@@ -62,7 +62,7 @@ func TestSES4_TheHostsRoleIsShared(t *testing.T) {
 }
 
 // Rules: SES-6.1, SES-6.2
-func TestSES6_CodexExec(t *testing.T) {
+func TestCodexExecLeavesTheMailOfItsParent(t *testing.T) {
 	d := newDesk(t)
 	parent := d.start("claude-code", d.Home)
 	parent.env["TUNDISH_AS"] = "fixer"
@@ -80,7 +80,7 @@ func TestSES6_CodexExec(t *testing.T) {
 }
 
 // Rules: SES-7.2
-func TestSES7_MailOffTheScreenComesAgain(t *testing.T) {
+func TestMailOffTheScreenComesAgain(t *testing.T) {
 	d := newDesk(t)
 	w := d.start("claude-code", d.clone("app", "me/app", "main"))
 	var opened time.Time
@@ -107,7 +107,7 @@ func TestSES7_MailOffTheScreenComesAgain(t *testing.T) {
 }
 
 // Rules: SES-8.2, SES-15.2
-func TestSES8_States(t *testing.T) {
+func TestSessionStateFollowsItsHost(t *testing.T) {
 	d := newDesk(t)
 	folder := d.clone("app", "me/app", "main")
 	w := d.claude(folder, "app.claude ")
@@ -141,7 +141,7 @@ func TestSES8_States(t *testing.T) {
 }
 
 // Rules: SES-8.4
-func TestSES8_OldSessionsAreForgotten(t *testing.T) {
+func TestOldSessionsAreForgotten(t *testing.T) {
 	d := newDesk(t)
 	for _, name := range []string{"read", "unread"} {
 		d.claude(d.clone(name, "me/app", name), name+".claude ").kill()
@@ -167,7 +167,7 @@ func TestSES8_OldSessionsAreForgotten(t *testing.T) {
 
 // A sandbox or another container cannot see the host, and must not close its session.
 // Rules: SES-8.2
-func TestSES8_WhoIsAlive(t *testing.T) {
+func TestSessionIsNotClosedByWhoCannotSeeItsHost(t *testing.T) {
 	d := newDesk(t)
 	w := d.claude(d.clone("app", "me/app", "main"), "app.claude ")
 	s := d.Records.Sessions()[0]
@@ -185,7 +185,7 @@ func TestSES8_WhoIsAlive(t *testing.T) {
 }
 
 // Rules: SES-5.3
-func TestSES5_AMissedGreetingComesWithThePrompt(t *testing.T) {
+func TestAMissedGreetingComesWithThePrompt(t *testing.T) {
 	d := newDesk(t)
 	w := d.start("claude-code", d.clone("app", "me/app", "main"))
 	w.hook.Input.Typed = true
@@ -194,7 +194,7 @@ func TestSES5_AMissedGreetingComesWithThePrompt(t *testing.T) {
 }
 
 // Rules: SES-4.1
-func TestSES4_TwoAddressesOfOneServer(t *testing.T) {
+func TestTwoAddressesOfOneServerShareNoName(t *testing.T) {
 	d := newDesk(t)
 	folder := d.clone("app", "me/app", "main")
 	desk{d.night, Open(d.Home, d.Home+"/localhost", true)}.claude(folder, "app.claude")
@@ -202,7 +202,7 @@ func TestSES4_TwoAddressesOfOneServer(t *testing.T) {
 }
 
 // Rules: SES-13.3
-func TestSES13_SoleReaders(t *testing.T) {
+func TestSoleReadersAreRolesWithOneOpenSession(t *testing.T) {
 	d := newDesk(t)
 	folder := d.clone("app", "me/app", "main")
 	first := d.claude(folder, "app.claude")

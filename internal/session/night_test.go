@@ -85,7 +85,7 @@ func (n *night) Write(text []byte) (int, error) {
 // for the turns that mail causes: no event is lost or comes twice, no wake-up is
 // empty, and there are no more wake-ups than minutes and messages.
 // Rules: WAKE-2.1, WAKE-6.1
-func TestWAKE6_ANightOf500Events(t *testing.T) {
+func TestANightOf500EventsLosesNoneAndWakesRarely(t *testing.T) {
 	n := newNight(t)
 	random := rand.New(rand.NewPCG(1, 2))
 	folder, begin := t.TempDir(), n.clock.now

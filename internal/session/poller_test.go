@@ -31,7 +31,7 @@ func (d desk) news(branch, text string, wake bool) {
 }
 
 // Rules: WAKE-8.1
-func TestWAKE8_QuietNewsComesWithTheNextDelivery(t *testing.T) {
+func TestQuietNewsComesWithTheNextDelivery(t *testing.T) {
 	d := newDesk(t)
 	w := d.watching("app", "fix", "")
 	d.news("fix", "GREEN", false)
@@ -49,7 +49,7 @@ func TestWAKE8_QuietNewsComesWithTheNextDelivery(t *testing.T) {
 }
 
 // Rules: WAKE-8.1
-func TestWAKE8_QuietNewsHidesNoOther(t *testing.T) {
+func TestQuietNewsHidesNoOther(t *testing.T) {
 	d := newDesk(t)
 	w := d.watching("app", "fix", "")
 	for i := range 200 {
@@ -64,7 +64,7 @@ func TestWAKE8_QuietNewsHidesNoOther(t *testing.T) {
 }
 
 // Rules: SES-9.5
-func TestSES9_SessionsOfOneRoleKeepTheirBranches(t *testing.T) {
+func TestSessionsOfOneRoleKeepTheirBranches(t *testing.T) {
 	d := newDesk(t)
 	a, b := d.watching("a", "fix", "fixer"), d.watching("b", "feat", "fixer")
 	d.news("fix", "FIRST", true)
@@ -81,7 +81,7 @@ func TestSES9_SessionsOfOneRoleKeepTheirBranches(t *testing.T) {
 }
 
 // Rules: SES-9.5
-func TestSES9_ThePollerEndsWithTheLastSession(t *testing.T) {
+func TestThePollerEndsWithTheLastSession(t *testing.T) {
 	d := newDesk(t)
 	a, b := d.watching("a", "fix", ""), d.watching("b", "fix", "fixer")
 	d.claude(d.clone("c", "me/app", "other"), "c.claude")
@@ -104,7 +104,7 @@ func TestSES9_ThePollerEndsWithTheLastSession(t *testing.T) {
 }
 
 // Rules: SES-9.6
-func TestSES9_UnreadNewsOfTheWatcherOutlastsAWeekend(t *testing.T) {
+func TestUnreadNewsOfTheWatcherOutlastsAWeekend(t *testing.T) {
 	for pause, want := range map[time.Duration]string{3 * day: "UNREAD", 31 * day: ""} {
 		d := newDesk(t)
 		w := d.watching("app", "fix", "")
@@ -122,7 +122,7 @@ func TestSES9_UnreadNewsOfTheWatcherOutlastsAWeekend(t *testing.T) {
 }
 
 // Rules: SES-9.7
-func TestSES9_AnOldFailureWaitsForALook(t *testing.T) {
+func TestAnOldFailureWaitsForAPoll(t *testing.T) {
 	for _, role := range []string{"", "fixer"} {
 		d := newDesk(t)
 		d.clock.sleep(time.Since(d.clock.Now()) - time.Hour)

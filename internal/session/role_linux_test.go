@@ -8,7 +8,7 @@ import (
 )
 
 // Rules: SES-7.3
-func TestSES7_TheTerminalGivesTheRole(t *testing.T) {
+func TestTheTerminalGivesTheRole(t *testing.T) {
 	with := func(role string) process.Process {
 		cmd := exec.CommandContext(t.Context(), "sh", "-c", "echo; read line")
 		cmd.Env = []string{"MY_TUNDISH_AS=other", "TUNDISH_AS=" + role}

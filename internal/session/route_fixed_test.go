@@ -9,7 +9,7 @@ import (
 )
 
 // Rules: REC-5.1
-func TestREC5_AFixedBuildWakesNoSession(t *testing.T) {
+func TestAFixedBuildWakesNoSession(t *testing.T) {
 	d := newDesk(t)
 	w := d.claude(d.clone("app", "me/app", "fix/login"), "app.claude")
 	recipe, _ := recipes.Find("github-ci")

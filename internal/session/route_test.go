@@ -17,7 +17,7 @@ import (
 // Sessions open, work, switch branches and are killed at random. Each failure reaches the
 // session on its branch that worked last, once, and waits if there is none.
 // Rules: SES-9.1, SES-9.2
-func TestSES9_ADayOnThreeBranches(t *testing.T) {
+func TestNewsFindsItsSessionThroughARandomDay(t *testing.T) {
 	d, random := newDesk(t), rand.New(rand.NewPCG(9, 24))
 	main := d.clone("app", "me/app", "b0")
 	d.git(main, "worktree add -b b1 ../tree")
@@ -65,7 +65,7 @@ func TestSES9_ADayOnThreeBranches(t *testing.T) {
 }
 
 // Rules: SES-9.2
-func TestSES9_NewsWaitsADayForEachUser(t *testing.T) {
+func TestNewsWaitsADayForEachUser(t *testing.T) {
 	d := newDesk(t)
 	folder := d.clone("app", "me/app", "main")
 	d.fail("main")
@@ -80,7 +80,7 @@ func TestSES9_NewsWaitsADayForEachUser(t *testing.T) {
 }
 
 // Rules: SES-9.3
-func TestSES9_Upstream(t *testing.T) {
+func TestSessionsBranchIsTheOneThatGitPushesTo(t *testing.T) {
 	d := newDesk(t)
 	const tracks = "branch.fix/a.remote fork,branch.fix/a.merge refs/heads/"
 	for i, c := range []struct{ settings, want string }{
@@ -109,7 +109,7 @@ func TestSES9_Upstream(t *testing.T) {
 }
 
 // Rules: SES-10.2
-func TestSES10_OneNoticeForOneItem(t *testing.T) {
+func TestOneItemCausesOneNotice(t *testing.T) {
 	d, notices := newDesk(t), 0
 	d.send("fixer", "letter")
 	all := []*window{d.start("codex", d.Home), d.start("codex", d.Home), d.start("codex", d.Home)}
@@ -129,7 +129,7 @@ func TestSES10_OneNoticeForOneItem(t *testing.T) {
 }
 
 // Rules: SES-9.4
-func TestSES9_GitFailsOnce(t *testing.T) {
+func TestGitIsAskedAgainAfterAFailure(t *testing.T) {
 	d := newDesk(t)
 	folder := d.clone("app", "me/app", "main")
 	t.Setenv("GIT_CONFIG_COUNT", "none")
@@ -148,7 +148,7 @@ func TestSES9_GitFailsOnce(t *testing.T) {
 }
 
 // Rules: SES-9.1
-func TestSES9_OtherBranchesDoNotStayUnread(t *testing.T) {
+func TestOtherBranchesDoNotStayUnread(t *testing.T) {
 	d := newDesk(t)
 	w := d.claude(d.clone("app", "me/app", "main"), "app.claude ")
 	d.fail("other")

@@ -7,7 +7,7 @@ import (
 )
 
 // Rules: SES-8.3
-func TestSES8_ASweepHoldsUntilSomethingChanges(t *testing.T) {
+func TestASweepHoldsUntilSomethingChanges(t *testing.T) {
 	d := newDesk(t)
 	d.claude(d.clone("stays", "me/app", "main"), "stays.claude ")
 	for name, change := range map[string]func(){

@@ -19,7 +19,7 @@ import (
 
 // Other sites, other users and used codes get nothing, and change nothing.
 // Rules: SEC-2.1, SEC-3.1, SEC-4.1
-func TestSEC_Strangers(t *testing.T) {
+func TestStrangersGetAndChangeNothing(t *testing.T) {
 	r := newRig(t)
 	r.send("planner", "ann", "a secret")
 	header := func(name, value string) func(*http.Request) {
@@ -58,7 +58,7 @@ func TestSEC_Strangers(t *testing.T) {
 
 // A code lets one browser in, for 30 days.
 // Rules: SEC-3.1, SEC-3.2
-func TestSEC3_Code(t *testing.T) {
+func TestCodeLetsOneBrowserInFor30Days(t *testing.T) {
 	r := newRig(t)
 	way := r.page.guard.newAddress()
 	none := func(q *http.Request) { q.Header.Del("Cookie") }
@@ -81,7 +81,7 @@ func TestSEC3_Code(t *testing.T) {
 }
 
 // Rules: SEC-3.3, SEC-4.2
-func TestSEC4_Headers(t *testing.T) {
+func TestEveryResponseHasTheSecurityHeaders(t *testing.T) {
 	r := newRig(t)
 	for _, path := range []string{"/", "/style.css", "/nowhere", "/payload?id=1"} {
 		_, _, header := r.ask("GET", path, "")
@@ -98,7 +98,7 @@ func TestSEC4_Headers(t *testing.T) {
 
 // The key survives a restart, and only its owner can read it.
 // Rules: SEC-3.2
-func TestSEC3_Key(t *testing.T) {
+func TestKeyIsPrivateAndSurvivesARestart(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "state", "web.key")
 	first, err := secretIn(path)
 	if err != nil {
@@ -118,7 +118,7 @@ func TestSEC3_Key(t *testing.T) {
 // Where the page is served already, a second command gets a new address from it, or learns
 // what the other page shows.
 // Rules: WEB-1.2
-func TestWEB1_PortInUse(t *testing.T) {
+func TestSecondCommandGetsAnAddressOfTheRunningPage(t *testing.T) {
 	private := t.TempDir()
 	addresses := make(chan string, 9)
 	ready := func(d *netprogram.WebDeps) {
@@ -171,7 +171,7 @@ func TestWEB1_PortInUse(t *testing.T) {
 }
 
 // Rules: SES-2.11
-func TestSES2_SecretIsNoLink(t *testing.T) {
+func TestSecretIsNotReadThroughALink(t *testing.T) {
 	other, link := filepath.Join(t.TempDir(), "other"), filepath.Join(t.TempDir(), "metrics.token")
 	if err := errors.Join(os.WriteFile(other, []byte(strings.Repeat("s", 60)), 0o600), os.Symlink(other, link)); err != nil {
 		t.Fatal(err)

@@ -13,7 +13,7 @@ import (
 // A person answers, and marks messages as done. The page shows them until then, whatever
 // pulls have delivered.
 // Rules: WEB-2.1, WEB-3.1
-func TestWEB3_Answer(t *testing.T) {
+func TestMessagesStayUntilAnsweredOrDone(t *testing.T) {
 	r := newRig(t)
 	first, second := r.send("planner", "ann", "first question"), r.send("planner", "ann", "second question")
 	r.pull("mail:ann", "ann")
@@ -38,8 +38,8 @@ func TestWEB3_Answer(t *testing.T) {
 
 // Agents that write to the person are not told that nobody reads it. Looking at the page is
 // not enough for that, since it changes nothing.
-// Rules: MSG-6.1, WEB-1.1
-func TestWEB3_Known(t *testing.T) {
+// Rules: MSG-6.1, WEB-1.1, WEB-3.5
+func TestPersonAtThePageIsAKnownReader(t *testing.T) {
 	r := newRig(t)
 	for i, action := range []func(){
 		func() { r.get("/") },
@@ -54,7 +54,7 @@ func TestWEB3_Known(t *testing.T) {
 
 // Where only the person reads mail, the page still shows the command that connects an agent.
 // Rules: WEB-7.1
-func TestWEB7_OnlyThePerson(t *testing.T) {
+func TestPageWithoutAgentsShowsHowToConnectOne(t *testing.T) {
 	r := newRig(t)
 	r.must(r.inbox.OpenMailbox(t.Context(), "ann"))
 	if text := r.get("/"); !strings.Contains(text, "No agent reads mail yet") || strings.Contains(text, `id="agent-ann"`) {
@@ -65,7 +65,7 @@ func TestWEB7_OnlyThePerson(t *testing.T) {
 // A form that is sent twice works once, and one that failed can be sent again. It leads back
 // to a page of this server only.
 // Rules: WEB-3.2
-func TestWEB3_Once(t *testing.T) {
+func TestFormSentTwiceWorksOnce(t *testing.T) {
 	r := newRig(t)
 	if status, text := r.post("send", "to", "fixer", "text", "", "once", "A"); status != http.StatusBadRequest || !strings.Contains(text, "the message is empty") {
 		t.Errorf("%d\n%s", status, text)
@@ -82,7 +82,7 @@ func TestWEB3_Once(t *testing.T) {
 
 // What the holder of an item can do, the page does for it.
 // Rules: WEB-3.1
-func TestWEB3_Holder(t *testing.T) {
+func TestPageActsForTheHolderOfAnItem(t *testing.T) {
 	r := newRig(t)
 	r.village()
 	const item, dead = "44", "40"
@@ -109,7 +109,7 @@ func TestWEB3_Holder(t *testing.T) {
 
 // Where something could be lost or happen twice, the page asks first.
 // Rules: WEB-3.3
-func TestWEB3_AsksFirst(t *testing.T) {
+func TestPageAsksBeforeRiskyActions(t *testing.T) {
 	r := newRig(t)
 	hidden := regexp.MustCompile(`<input type="hidden" name="([^"]+)" value="([^"]*)">`)
 	for action, question := range map[string]string{"retry": "Nobody knows whether this prompt arrived", "dismiss": "deleted for good"} {

@@ -4,7 +4,7 @@ import "testing"
 
 // A host kills a command that waits too long, and the agent asks again.
 // Rules: WEB-9.2
-func TestWEB9_AskedAgain(t *testing.T) {
+func TestFieldAnswersTheQuestionThatStillBlocks(t *testing.T) {
 	r := newRig(t)
 	killed := r.page.Sessions.Await(1)
 	r.question("fixer", "ann", "May I drop it?")

@@ -28,7 +28,7 @@ func (b *browser) point(selector string) (x, y float64) {
 }
 
 // Rules: WEB-11.1, WEB-9.2
-func TestWEB11_Drafts(t *testing.T) {
+func TestDraftsStayWithTheirMessages(t *testing.T) {
 	r := newRig(t)
 	r.send("release", "ann", "May I tag it?")
 	b := r.open()
@@ -73,7 +73,7 @@ func TestWEB11_Drafts(t *testing.T) {
 }
 
 // Rules: WEB-11.2, WEB-3.6
-func TestWEB11_DoneDuringArrival(t *testing.T) {
+func TestDoneHitsItsRowWhileMailArrives(t *testing.T) {
 	r := newRig(t)
 	r.send("docs", "ann", "The guide is merged")
 	above := r.send("planner", "ann", "answered elsewhere")
@@ -92,7 +92,7 @@ func TestWEB11_DoneDuringArrival(t *testing.T) {
 }
 
 // Rules: WEB-9.1, WEB-9.3
-func TestWEB9_Chat(t *testing.T) {
+func TestChatFollowsNewMessagesOnlyAtItsEnd(t *testing.T) {
 	r := newRig(t)
 	for i := range 25 {
 		r.send("fixer", "ann", report(i))
@@ -121,7 +121,7 @@ func TestWEB9_Chat(t *testing.T) {
 // Ten tabs share one stream. It calls the person from a hidden tab, once, and another tab takes
 // it over.
 // Rules: WEB-12.1, WEB-12.2, WEB-5.4
-func TestWEB12_Calls(t *testing.T) {
+func TestTabsShareOneStreamAndNotifyOnce(t *testing.T) {
 	r := newRig(t)
 	r.send("docs", "ann", "old news")
 	b := r.open()

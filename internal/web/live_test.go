@@ -14,7 +14,7 @@ import (
 
 // The page changes by itself, and keeps what a person types, opens and looks at.
 // Rules: WEB-5.1, WEB-5.2
-func TestWEB5_Live(t *testing.T) {
+func TestLiveUpdatesKeepWhatThePersonIsDoing(t *testing.T) {
 	r := newRig(t)
 	r.village()
 	b := r.open()
@@ -40,7 +40,7 @@ func TestWEB5_Live(t *testing.T) {
 
 // Live updates can be paused. They end before the server does, and when it was upgraded.
 // Rules: WEB-5.3
-func TestWEB5_PauseAndEnd(t *testing.T) {
+func TestLiveUpdatesCanPauseAndEndWithTheServer(t *testing.T) {
 	r := newRig(t)
 	r.village()
 	b := r.open()
@@ -62,7 +62,7 @@ func TestWEB5_PauseAndEnd(t *testing.T) {
 // A dead letter is delivered again with one click. What the page says of it stays when the page
 // changes.
 // Rules: WEB-3.1
-func TestWEB3_DeliverAgain(t *testing.T) {
+func TestDeadLetterIsDeliveredAgainWithOneClick(t *testing.T) {
 	r := newRig(t)
 	r.village()
 	b := r.open()
@@ -77,7 +77,7 @@ func TestWEB3_DeliverAgain(t *testing.T) {
 
 // The whole page works with keys.
 // Rules: WEB-7.2
-func TestWEB7_Keys(t *testing.T) {
+func TestWholePageWorksWithKeys(t *testing.T) {
 	r := newRig(t)
 	r.village()
 	b := r.open()
@@ -117,7 +117,7 @@ func TestWEB7_Keys(t *testing.T) {
 // Pages fit a phone, follow the system's colours, and pass the rules of axe-core, if AXE
 // names its file.
 // Rules: WEB-7.3
-func TestWEB7_Everywhere(t *testing.T) {
+func TestPagesFitAPhoneAndAreAccessible(t *testing.T) {
 	r := newRig(t)
 	r.village()
 	r.reports(1)
@@ -159,7 +159,7 @@ func TestWEB7_Everywhere(t *testing.T) {
 // A page of another port, to which the browser sends the cookie too, cannot show this one in
 // a frame.
 // Rules: SEC-4.2
-func TestSEC4_Framed(t *testing.T) {
+func TestPageCannotBeFramed(t *testing.T) {
 	r := newRig(t)
 	b := r.open()
 	b.until("!document.getElementById('live').hidden")

@@ -10,7 +10,7 @@ import (
 
 // The answer names the limit of a message, also if the whole form is too long.
 // Rules: SEC-5.2
-func TestSEC5_ALongTextNamesItsLimit(t *testing.T) {
+func TestALongTextNamesItsLimit(t *testing.T) {
 	r := newRig(t)
 	r.village()
 	for _, size := range []int{inbox.MaxMessageBytes + 1, maxForm + 1} {

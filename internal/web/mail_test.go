@@ -33,7 +33,7 @@ func (r *rig) answerTo(question app.Sent) string {
 }
 
 // Rules: WEB-2.1, WEB-2.2, WEB-12.1, SEE-1.6
-func TestWEB2_AllOpenMessages(t *testing.T) {
+func TestAllOpenMessagesAreCountedAndReachable(t *testing.T) {
 	r := newRig(t)
 	r.send("docs", "ann", "the oldest")
 	r.question("fixer", "ann", "May I drop it?")
@@ -56,7 +56,7 @@ func TestWEB2_AllOpenMessages(t *testing.T) {
 }
 
 // Rules: WEB-9.1, WEB-9.2
-func TestWEB9_WhatTheFieldAnswers(t *testing.T) {
+func TestFieldShowsWhichMessageItAnswers(t *testing.T) {
 	r := newRig(t)
 	r.question("fixer", "reviewer", "May I merge?")
 	inOrder(t, r.get("/agent?name=fixer"), "Has waited", ">reviewer</a>", "May I merge?", `id="letter-1"`, ">unread<", "/do/send")
@@ -76,7 +76,7 @@ func TestWEB9_WhatTheFieldAnswers(t *testing.T) {
 }
 
 // Rules: WEB-3.2
-func TestWEB3_OnceAfterRestart(t *testing.T) {
+func TestFormWorksOnceAcrossARestart(t *testing.T) {
 	r := newRig(t)
 	r.send("fixer", "ann", "Which one?")
 	for range 2 {
@@ -91,7 +91,7 @@ func TestWEB3_OnceAfterRestart(t *testing.T) {
 }
 
 // Rules: WEB-6.4
-func TestWEB6_MessagesFirst(t *testing.T) {
+func TestSearchListsMessagesFirst(t *testing.T) {
 	r := newRig(t)
 	r.send("docs", "ann", "it swallows less")
 	r.send("reviewer", "fixer", strings.Repeat("Fine so far. ", 50)+"Line 42 Swallows the error")
@@ -103,7 +103,7 @@ func TestWEB6_MessagesFirst(t *testing.T) {
 }
 
 // Rules: WEB-1.3
-func TestWEB1_Repositories(t *testing.T) {
+func TestAgentsAreGroupedByRepository(t *testing.T) {
 	r := newRig(t)
 	r.team()
 	r.page.state.settle(t.Context(), nil)
@@ -122,7 +122,7 @@ func TestWEB1_Repositories(t *testing.T) {
 }
 
 // Rules: WEB-1.1
-func TestWEB1_LastError(t *testing.T) {
+func TestPageShowsAnItemsLastError(t *testing.T) {
 	r := newRig(t)
 	r.village()
 	_, err := r.inbox.Nack(t.Context(), app.Nack{Items: []int64{44}, Subscriber: "fixer", Reason: "no <notes>"})

@@ -50,7 +50,7 @@ func bearer(token string) func(*http.Request) {
 }
 
 // Rules: WEB-8.1, WEB-8.2
-func TestWEB8_Metrics(t *testing.T) {
+func TestMetricsShowTheInboxToTheToken(t *testing.T) {
 	r := newRig(t)
 	r.village()
 	status, text, _ := r.ask("GET", "/metrics", "", bearer("token"))
@@ -81,7 +81,7 @@ func TestWEB8_Metrics(t *testing.T) {
 
 // Names never become lines of their own, and many of them only sums.
 // Rules: WEB-8.1
-func TestWEB8_Names(t *testing.T) {
+func TestMetricsEscapeNamesAndSumManyOfThem(t *testing.T) {
 	hostile := "a\"} 1\ntundish_items 9\\n\\"
 	var one, many gauges
 	one.ofInbox(app.Overview{Agents: []app.Agent{{Name: hostile, Unread: 7, Age: 8}}})
@@ -104,7 +104,7 @@ func TestWEB8_Names(t *testing.T) {
 
 // The worker serves the figures of the outbox, to the same token.
 // Rules: WEB-8.2, WEB-8.3
-func TestWEB8_Worker(t *testing.T) {
+func TestWorkerServesTheMetricsOfTheOutbox(t *testing.T) {
 	r := newRig(t)
 	r.stopped("web", "ses_1", "run the tests again")
 	deps, address := r.page.WebDeps, ""

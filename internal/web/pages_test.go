@@ -21,7 +21,7 @@ import (
 // The pages of a small inbox are as stored in testdata. With TUNDISH_WEB_RECORD set, the
 // test stores them: read the difference before you commit it.
 // Rules: WEB-1.1, WEB-2.1, WEB-4.1
-func TestWEB1_Pages(t *testing.T) {
+func TestPagesMatchTheirGoldenFiles(t *testing.T) {
 	r := newRig(t)
 	r.village()
 	r.page.state.settle(t.Context(), nil)
@@ -47,7 +47,7 @@ func TestWEB1_Pages(t *testing.T) {
 
 // A row says what an item is about, also one of a real webhook.
 // Rules: WEB-1.1
-func TestWEB1_Summary(t *testing.T) {
+func TestRowSummarizesItsItem(t *testing.T) {
 	for payload, want := range map[string]string{
 		`{"title":"lint\nfails","action":"x"}`: "lint fails", `[1,2]`: "[1,2]", `{"name":7,"n":1}`: `{"name":7,"n":1}`, `"plain"`: `"plain"`,
 		`{"action":"opened","issue":{"id":1,"title":"Spelling error"},"repository":{"name":"app"}}`:             "issue opened: Spelling error",
@@ -66,7 +66,7 @@ func TestWEB1_Summary(t *testing.T) {
 
 // An empty inbox shows how to begin, and looking at it makes nothing.
 // Rules: WEB-1.1, WEB-7.1
-func TestWEB7_Empty(t *testing.T) {
+func TestEmptyInboxShowsHowToBegin(t *testing.T) {
 	r := newRig(t)
 	for path, want := range map[string]string{
 		"/": "tundish init --wake", "/outbox": "tundish outbox accept", "/agent?name=x": "Nobody has read mail under this name yet",
@@ -104,7 +104,7 @@ func TestPagesShowHiddenCharactersOfWhatAPersonApproves(t *testing.T) {
 
 // What publishers and hosts write is text on every page.
 // Rules: SEC-5.1
-func TestSEC5_HostileText(t *testing.T) {
+func TestHostileTextStaysText(t *testing.T) {
 	const evil = `<script>alert(1)</script>"'><img src=x onerror=alert(1)>` + "\u202e"
 	r := newRig(t)
 	payload := fmt.Sprintf("%q", evil)
@@ -131,7 +131,7 @@ func TestSEC5_HostileText(t *testing.T) {
 // A long payload is cut on the page, and whole in the download. A form that is too long is
 // refused.
 // Rules: SEC-5.2
-func TestSEC5_Sizes(t *testing.T) {
+func TestLongPayloadIsCutOnThePageAndWholeInTheDownload(t *testing.T) {
 	r := newRig(t)
 	payload := `"` + strings.Repeat("ä", 8<<20-1) + `"`
 	id := r.publish("big", "", payload)
@@ -150,7 +150,7 @@ func TestSEC5_Sizes(t *testing.T) {
 }
 
 // Rules: WEB-3.4
-func TestWEB3_ReadOnly(t *testing.T) {
+func TestReadOnlyPageHasNoFormsAndChangesNothing(t *testing.T) {
 	r := newRig(t, func(d *netprogram.WebDeps) { d.ReadOnly = true })
 	r.village()
 	if text := r.get("/") + r.get("/agent?name=reviewer") + r.get("/outbox") + r.get("/item?id=42"); strings.Contains(text, `method="post"`) {
@@ -162,7 +162,7 @@ func TestWEB3_ReadOnly(t *testing.T) {
 }
 
 // Rules: SES-8.10
-func TestSES8_SessionsOnThePage(t *testing.T) {
+func TestPageShowsTheSessionsOfAnAgent(t *testing.T) {
 	r := newRig(t)
 	sessions := []session.Session{{Host: "codex", Folder: "/home/ann/<app>", Branch: "fix/login", State: session.Waiting}}
 	r.sessions(map[string]session.Agent{"app.codex": {Sessions: sessions}})

@@ -15,7 +15,7 @@ import (
 
 // Every action works in a browser that runs no script, and going back repeats none.
 // Rules: WEB-3.1, WEB-3.2, WEB-3.3
-func TestWEB3_WithoutScript(t *testing.T) {
+func TestEveryActionWorksWithoutScript(t *testing.T) {
 	r := newRig(t)
 	r.village()
 	b := r.open()

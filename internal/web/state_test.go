@@ -13,7 +13,7 @@ import (
 
 // A page does not wait for an inbox that takes long to read.
 // Rules: WEB-6.1
-func TestWEB6_LargeInbox(t *testing.T) {
+func TestPageDoesNotWaitForALargeInbox(t *testing.T) {
 	r := newRig(t)
 	r.subscribe("s", "first-agent", inbox.DefaultRules("q"))
 	r.get("/")
@@ -36,7 +36,7 @@ func TestWEB6_LargeInbox(t *testing.T) {
 
 // After a start, the first page shows the person's mail before the inbox was read.
 // Rules: WEB-6.3
-func TestWEB6_FirstPage(t *testing.T) {
+func TestFirstPageShowsMailBeforeTheInboxIsRead(t *testing.T) {
 	r := newRig(t)
 	r.send("planner", "ann", "May I merge?")
 	read, free := r.page.state.read, make(chan struct{})
@@ -57,7 +57,7 @@ func TestWEB6_FirstPage(t *testing.T) {
 
 // Reading a large inbox again and again leaves most of the time to others.
 // Rules: WEB-6.1
-func TestWEB6_Rests(t *testing.T) {
+func TestReadingALargeInboxLeavesTimeToOthers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var s state[int]
 		reads := 0
@@ -84,7 +84,7 @@ func TestWEB6_Rests(t *testing.T) {
 
 // A page shows an error only as long as there is one, also if a server then takes long.
 // Rules: WEB-6.1
-func TestWEB6_AfterAnError(t *testing.T) {
+func TestPageShowsAnErrorOnlyWhileItLasts(t *testing.T) {
 	r := newRig(t)
 	r.get("/")
 	read, slow := r.page.state.read, make(chan struct{})

@@ -9,7 +9,7 @@ import (
 
 // Another user of the machine who has read a code gets nothing for it.
 // Rules: SEC-3.4
-func TestSEC3_OtherUser(t *testing.T) {
+func TestCodeIsUselessToAnotherUser(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can start a process of another user")
 	}

@@ -11,7 +11,7 @@ import (
 )
 
 // Rules: HOOK-IN-1.4, IN-1.1
-func TestGitHubContentTypes(t *testing.T) {
+func TestGitHubMaySendJSONOrAForm(t *testing.T) {
 	const event, form = `{"repository":{"full_name":"me/app"},"text":"a+b & ü"}`, "application/x-www-form-urlencoded"
 	for _, test := range []struct {
 		kind, body string

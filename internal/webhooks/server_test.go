@@ -84,7 +84,7 @@ func (s *site) items(queue string) (all []app.ItemView) {
 
 // Each real event of GitHub becomes one item, however often it is sent.
 // Rules: HOOK-IN-1.1, HOOK-IN-2.3, HOOK-IN-4.1
-func TestHOOKIN4_RealWebhooks(t *testing.T) {
+func TestEachRealWebhookBecomesOneItem(t *testing.T) {
 	file, err := os.Open("../test/interop/testdata/github-webhooks.ndjson")
 	if err != nil {
 		t.Fatal(err)
@@ -125,7 +125,7 @@ func TestHOOKIN4_RealWebhooks(t *testing.T) {
 }
 
 // Rules: HOOK-IN-4.2
-func TestHOOKIN4_Recipes(t *testing.T) {
+func TestRecipesWorkWithReceivedEvents(t *testing.T) {
 	s := newSite(t)
 	for _, r := range recipes.All() {
 		if r.Queue == "jobs" || r.Queue == "github-watch" { // no webhook sends these
@@ -147,7 +147,7 @@ func TestHOOKIN4_Recipes(t *testing.T) {
 }
 
 // Rules: HOOK-IN-3.2
-func TestHOOKIN3_Refused(t *testing.T) {
+func TestBadRequestsAreRefused(t *testing.T) {
 	s := newSite(t)
 	for name, test := range map[string]struct {
 		change func(*http.Request)
@@ -182,7 +182,7 @@ func TestHOOKIN3_Refused(t *testing.T) {
 
 // Slack asks whether the address is right, and sends forms for commands and buttons.
 // Rules: HOOK-IN-1.3
-func TestHOOKIN1_Slack(t *testing.T) {
+func TestSlackChallengesAndFormsAreHandled(t *testing.T) {
 	s := newSite(t)
 	if status, answer := s.send(post("slack", []byte(`{"type":"url_verification","challenge":"3eZb"}`))); status != http.StatusOK || answer != "3eZb" {
 		t.Errorf("%d %q", status, answer)
@@ -204,7 +204,7 @@ func TestHOOKIN1_Slack(t *testing.T) {
 }
 
 // Rules: HOOK-IN-2.3
-func TestHOOKIN2_SentAgain(t *testing.T) {
+func TestEventSentAgainIsStoredOnce(t *testing.T) {
 	s := newSite(t)
 	for _, test := range []struct{ sender, body, header, id string }{
 		{"gitlab", `{"object_kind":"push"}`, "Idempotency-Key", "1"},
@@ -243,7 +243,7 @@ func (w waiting) Read([]byte) (int, error) {
 
 // Senders who have proven nothing cannot fill the memory.
 // Rules: HOOK-IN-3.3
-func TestHOOKIN3_ManyBodies(t *testing.T) {
+func TestManyLargeBodiesCannotFillTheMemory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		body := waiting{new(atomic.Int32), make(chan struct{})}
@@ -269,7 +269,7 @@ func TestHOOKIN3_ManyBodies(t *testing.T) {
 
 // An event is stored although its sender hangs up and the receiver is stopped.
 // Rules: HOOK-IN-1.2
-func TestHOOKIN1_Stored(t *testing.T) {
+func TestEventIsStoredThoughItsSenderHangsUp(t *testing.T) {
 	s := newSite(t)
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
@@ -307,7 +307,7 @@ func TestHOOKIN1_Stored(t *testing.T) {
 }
 
 // Rules: HOOK-IN-1.2
-func TestHOOKIN1_NotStored(t *testing.T) {
+func TestUnstoredEventGetsAnErrorStatus(t *testing.T) {
 	s := newSite(t)
 	s.deps.Publish = func(context.Context, app.Message) (service.Published, error) {
 		return service.Published{}, errors.New("the disk is full")

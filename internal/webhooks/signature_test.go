@@ -52,7 +52,7 @@ func (s signed) check(body []byte, now time.Time) error {
 }
 
 // Rules: HOOK-IN-2.1, HOOK-IN-2.2
-func TestHOOKIN2_Signatures(t *testing.T) {
+func TestOnlyCorrectSignaturesAreAccepted(t *testing.T) {
 	for _, s := range documented() {
 		now := time.Unix(s.at, 0)
 		if err := s.check([]byte(s.body), now.Add(tolerance)); err != nil {

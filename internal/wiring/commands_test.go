@@ -38,7 +38,7 @@ func guide(t *testing.T, topic string) string {
 
 // These commands change nothing, and may end without a word when their reader has left.
 // Rules: CMD-4.7
-func TestCMD4_CommandsThatOnlyRead(t *testing.T) {
+func TestCommandsThatOnlyReadAreMarked(t *testing.T) {
 	want := []string{
 		"agents", "check", "docs", "doctor", "export", "gen-completions", "help", "list", "log", "outbox", "outbox list", "outbox status",
 		"prime", "recipes", "show", "status", "tundish", "version", "wait",
@@ -61,7 +61,7 @@ func TestCMD4_CommandsThatOnlyRead(t *testing.T) {
 
 // Every command has a short text and, unless it is for packagers, an example;
 // and the one that is called is built alone.
-func TestCommands(t *testing.T) {
+func TestEveryCommandHasHelpAndIsBuiltAlone(t *testing.T) {
 	all := tree("nothing")
 	if n := len(all.Commands()); n < 30 {
 		t.Fatalf("%d commands", n)
@@ -86,7 +86,7 @@ func TestCommands(t *testing.T) {
 }
 
 // --version builds no command, unless there is more to say.
-func TestCommands_Version(t *testing.T) {
+func TestVersionFlagBuildsNoCommand(t *testing.T) {
 	if n := len(tree("--db", "x", "--version").Commands()); n > 0 {
 		t.Errorf("--version builds %d commands", n)
 	}
@@ -98,7 +98,7 @@ func TestCommands_Version(t *testing.T) {
 }
 
 // The list names each command as the command names itself.
-func TestCommandNames(t *testing.T) {
+func TestCommandsAreListedUnderTheirOwnNames(t *testing.T) {
 	var check func(all []cli.Command)
 	check = func(all []cli.Command) {
 		for _, c := range all {
@@ -114,7 +114,7 @@ func TestCommandNames(t *testing.T) {
 }
 
 // The reference names every flag of subscribe.
-func TestDocs_Reference(t *testing.T) {
+func TestReferenceNamesEveryFlagOfSubscribe(t *testing.T) {
 	reference := guide(t, "cli-reference")
 	tree("subscribe").Commands()[0].LocalFlags().VisitAll(func(flag *pflag.Flag) {
 		if !strings.Contains(reference, "--"+flag.Name) {
@@ -125,7 +125,7 @@ func TestDocs_Reference(t *testing.T) {
 
 // The guide to the outbox names every command of outbox with its flags and every key
 // of the configuration, and is the same in the repository.
-func TestDocs_Outbox(t *testing.T) {
+func TestOutboxGuideNamesEveryCommandAndKey(t *testing.T) {
 	page := guide(t, "outbox")
 	each(tree("outbox"), func(cmd *cobra.Command) {
 		if !strings.Contains(page, "`"+strings.TrimPrefix(cmd.CommandPath(), "tundish ")) {
@@ -140,7 +140,7 @@ func TestDocs_Outbox(t *testing.T) {
 }
 
 // The short texts of the help look alike.
-func TestHelp_Wording(t *testing.T) {
+func TestHelpTextsHaveOneStyle(t *testing.T) {
 	root := tree("nothing")
 	look := func(cmd *cobra.Command) {
 		if c := cmd.Short[:1]; c != strings.ToUpper(c) || strings.HasSuffix(cmd.Short, ".") {
@@ -163,7 +163,7 @@ func TestHelp_Wording(t *testing.T) {
 // A command that only tundish-net carries out is handed over with all
 // arguments, before it looks at anything, and its exit code counts.
 // Rules: MCP-9.1, OUT-16.10, NET-1.1, NET-2.1
-func TestNET1_HandOver(t *testing.T) {
+func TestNetCommandsAreHandedOverWithAllArguments(t *testing.T) {
 	stderr, err := os.Create(t.TempDir() + "/stderr")
 	if err != nil {
 		t.Fatal(err)

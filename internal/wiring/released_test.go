@@ -11,7 +11,7 @@ import (
 )
 
 // Each command and flag in api/cli.txt still exists, the hidden ones too.
-func TestReleasedCommandsAndFlags(t *testing.T) {
+func TestReleasedCommandsAndFlagsStillExist(t *testing.T) {
 	var have []string
 	add := func(cmd *cobra.Command) {
 		have = append(have, cmd.CommandPath())

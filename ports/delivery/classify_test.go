@@ -17,7 +17,7 @@ import (
 )
 
 // Rules: OUT-15.18
-func TestOUT15_Classify(t *testing.T) {
+func TestClassifyGivesEachNetworkErrorItsOutcome(t *testing.T) {
 	post := func(err error) error { return &url.Error{Op: "Post", URL: "http://h/", Err: err} }
 	op := func(name string, err error) error { return &net.OpError{Op: name, Net: "tcp", Err: err} }
 	unparsed := &url.Error{Op: "parse", URL: "http://h:x/", Err: errors.New("invalid port")}

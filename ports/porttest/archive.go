@@ -9,12 +9,12 @@ import (
 
 func archiveTopics() []topic {
 	return []topic{
-		{"CARE-7 all items", testAll},
-		{"CARE-7 marks and publishers' ids", testArchived},
-		{"CARE-8 items under their ids", testInsertWithIDs},
-		{"CARE-8 ids below the highest number", testInsertBelow},
-		{"CARE-8 highest numbers", testLast},
-		{"CARE-5 removed subscription", testRemoveSubscription},
+		{"all items can be exported", testAll},
+		{"marks and dedupe records can be exported", testArchived},
+		{"items can be inserted under their ids", testInsertWithIDs},
+		{"ids below the highest one can be inserted", testInsertBelow},
+		{"sequences are raised and never lowered", testLast},
+		{"removing a subscription removes its claims", testRemoveSubscription},
 	}
 }
 

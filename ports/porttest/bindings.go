@@ -10,11 +10,11 @@ import (
 
 func bindingTopics() []topic {
 	return []topic{
-		{"OBJ-3 binding", testBinding},
-		{"OBJ-3 bindings in order", testBindings},
-		{"OBJ-3 newest of the bound queue", testBoundNewest},
-		{"SUB-5 removed binding", testRemovedBinding},
-		{"OBJ-3 number and time of the pull", testNextPull},
+		{"a binding is stored and replaced", testBinding},
+		{"bindings are listed in order", testBindings},
+		{"a binding knows the newest item of its queue", testBoundNewest},
+		{"removing a binding removes only its shown marks", testRemovedBinding},
+		{"pulls are numbered and their times kept", testNextPull},
 	}
 }
 
@@ -51,6 +51,7 @@ func testBinding(t *testing.T, f Factory) {
 	})
 }
 
+// Rules: OBJ-3.1
 func testBindings(t *testing.T, f Factory) {
 	s := newSite(t, f)
 	subs := []string{"-s", "A", "a", "a.b", "b"}
@@ -83,6 +84,7 @@ func testBindings(t *testing.T, f Factory) {
 	})
 }
 
+// Rules: OBJ-3.1
 func testBoundNewest(t *testing.T, f Factory) {
 	s := newSite(t, f)
 	newest := func(r storage.Reader) []int64 {

@@ -8,7 +8,7 @@ import (
 )
 
 func bulkTopics() []topic {
-	return []topic{{"LIB-1 lookups before the commit", testBulk}, {"LIB-2 the claims of a consumer", testBulkClaims}}
+	return []topic{{"lookups see uncommitted writes", testBulk}, {"the claims of a consumer work in bulk", testBulkClaims}}
 }
 
 // Calls that share a transaction must see each other's writes, one by one and in bulk.

@@ -12,16 +12,16 @@ import (
 
 func claimTopics() []topic {
 	return []topic{
-		{"OBJ-4 ack", testAck},
-		{"ACK-1 ack ends lease and marks", testAckClears},
-		{"ACK-1 first ack stays", testFirstAck},
-		{"ACK-2 claims of two subscriptions", testTwoSubscriptions},
-		{"PULL-1 claimed", testClaimed},
-		{"PULL-5 shown", testShown},
-		{"SEEK-3 unmarked", testUnmark},
-		{"ACK-3 notes", testNotes},
-		{"PUB-3 dedupe", testDedupe},
-		{"PUB-3 forgotten dedupes", testForget},
+		{"acks are stored and listed in order", testAck},
+		{"an ack ends the lease and the shown marks", testAckClears},
+		{"the first ack stays", testFirstAck},
+		{"claims of two subscriptions are independent", testTwoSubscriptions},
+		{"acked and leased items count as claimed", testClaimed},
+		{"shown marks belong to one binding", testShown},
+		{"unmarking affects only one binding", testUnmark},
+		{"a note is stored and deleted with its ack", testNotes},
+		{"dedupe records are kept per queue", testDedupe},
+		{"old dedupe records are forgotten up to a limit", testForget},
 	}
 }
 
@@ -82,7 +82,7 @@ func testAckClears(t *testing.T, f Factory) {
 }
 
 // testFirstAck checks that a second ack never replaces the first one.
-// Rules: OBJ-4.1
+// Rules: OBJ-4.1, ACK-1.2
 func testFirstAck(t *testing.T, f Factory) {
 	s := newSite(t, f)
 	s.update(func(w storage.Writer) {
@@ -146,7 +146,7 @@ func testClaimed(t *testing.T, f Factory) {
 	})
 }
 
-// Rules: OBJ-3.5
+// Rules: OBJ-3.5, PULL-5.1
 func testShown(t *testing.T, f Factory) {
 	s := newSite(t, f)
 	s.update(func(w storage.Writer) {
@@ -263,6 +263,7 @@ func testDedupe(t *testing.T, f Factory) {
 	})
 }
 
+// Rules: PUB-3.1
 func testForget(t *testing.T, f Factory) {
 	s := newSite(t, f)
 	const n = 6

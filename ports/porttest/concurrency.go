@@ -14,12 +14,12 @@ import (
 func concurrencyTopics() []topic {
 	return []topic{
 		{"two stores see each other", testTwoStores},
-		{"snapshot of view", testSnapshot},
-		{"snapshot of a scan", testSnapshotScan},
-		{"many views at once", testManyViews},
-		{"view beside a writer", testViewBesideWriter},
-		{"STO-3 first writers at once", testFirstWriters},
-		{"STO-8 writers in turn", testWriters},
+		{"a view keeps its snapshot", testSnapshot},
+		{"a scan keeps its snapshot", testSnapshotScan},
+		{"many views keep their snapshots at once", testManyViews},
+		{"a view does not wait for a writer", testViewBesideWriter},
+		{"several first writers succeed at once", testFirstWriters},
+		{"concurrent writers lose no update", testWriters},
 	}
 }
 
@@ -186,7 +186,7 @@ func together(t *testing.T, n int, fn func(i int) error) {
 }
 
 // testFirstWriters opens eight stores without a database and writes to all at once.
-// Rules: OBJ-1.2
+// Rules: OBJ-1.2, STO-3.1
 func testFirstWriters(t *testing.T, f Factory) {
 	const n = 8
 	s := newSite(t, f)
@@ -209,7 +209,7 @@ func testFirstWriters(t *testing.T, f Factory) {
 // testWriters lets goroutines on two stores read, add and write back. No sum may get
 // lost, and fn must run exactly once for each Update. Concurrent readers must see all
 // parts of a commit together.
-// Rules: STO-1.2
+// Rules: STO-1.2, STO-8.1
 func testWriters(t *testing.T, f Factory) {
 	const goroutines, rounds = 6, 8
 	s := newSite(t, f)

@@ -13,16 +13,16 @@ import (
 
 func itemTopics() []topic {
 	return []topic{
-		{"OBJ-1 item", testItem},
-		{"OBJ-1 ids", testIDs},
-		{"OBJ-1 ids after removal", testIDsAfterRemoval},
-		{"OBJ-1 ids of a batch", testBatch},
-		{"OBJ-5 STO-6 odd names", testOddNames},
-		{"PUB-1 big payload", testBigPayload},
-		{"RET-2 older", testOlder},
-		{"next after", testNextAfter},
-		{"RET-2 remove", testRemove},
-		{"remove many", testRemoveMany},
+		{"an item comes back as it was stored", testItem},
+		{"ids rise from 1", testIDs},
+		{"ids are not reused after a removal", testIDsAfterRemoval},
+		{"batches keep ids and counts right", testBatch},
+		{"odd queue names are kept and sorted bytewise", testOddNames},
+		{"a big payload comes back whole", testBigPayload},
+		{"older items are found by creation time", testOlder},
+		{"the next item after an id is found", testNextAfter},
+		{"removing an item removes its claims", testRemove},
+		{"very many items can be removed at once", testRemoveMany},
 	}
 }
 
@@ -59,6 +59,7 @@ func testIDs(t *testing.T, f Factory) {
 
 // testBatch mixes InsertAll with Insert and with removed items, because the counts of a
 // queue depend on the numbers of its items.
+// Rules: OBJ-1.1
 func testBatch(t *testing.T, f Factory) {
 	s := newSite(t, f)
 	batch := []inbox.Item{letter("q", "1", noon), keyed(letter("q", "2", noon-1), "k"), letter("q", "3", noon+1)}
@@ -112,7 +113,7 @@ func oddNames() []string {
 	}
 }
 
-// Rules: CMD-0.10, STO-6.5
+// Rules: CMD-0.10, STO-6.5, OBJ-5.3
 func testOddNames(t *testing.T, f Factory) {
 	s := newSite(t, f)
 	names := oddNames()
@@ -143,6 +144,7 @@ func testOddNames(t *testing.T, f Factory) {
 	})
 }
 
+// Rules: PUB-1.7
 func testBigPayload(t *testing.T, f Factory) {
 	s := newSite(t, f)
 	text := `"` + strings.Repeat("0123456789abcdeü", 1<<20/17) + `"`

@@ -12,11 +12,11 @@ import (
 
 func leaseTopics() []topic {
 	return []topic{
-		{"OBJ-4 lease", testLease},
-		{"PULL-6 lease queries", testLeaseQueries},
-		{"PULL-6 park", testPark},
-		{"LIB-2 the leases that ended first", testEndedLeasesIncludeTheFirstOnes},
-		{"SUB-2 remove leases", testRemoveLeases},
+		{"a lease is stored and replaced", testLease},
+		{"lease queries count and list alike", testLeaseQueries},
+		{"parking affects only the selected leases", testPark},
+		{"ended leases include those that ended first", testEndedLeasesIncludeTheFirstOnes},
+		{"only the selected leases are removed", testRemoveLeases},
 	}
 }
 
@@ -124,6 +124,7 @@ func named(q storage.LeaseQuery) string {
 	return fmt.Sprintf("state %d, ended %s, attempts from %d to below %d, limit %d", q.State, ended, q.MinAttempts, q.BelowAttempts, q.Limit)
 }
 
+// Rules: PULL-6.1
 func testLeaseQueries(t *testing.T, f Factory) {
 	s := newSite(t, f)
 	var leases []inbox.Lease
@@ -142,6 +143,7 @@ func testLeaseQueries(t *testing.T, f Factory) {
 	})
 }
 
+// Rules: PULL-6.3
 func testPark(t *testing.T, f Factory) {
 	s := newSite(t, f)
 	var leases []inbox.Lease

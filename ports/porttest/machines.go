@@ -21,11 +21,11 @@ import (
 // machinesTopics are about stores that several machines use. Each store must pass them.
 func machinesTopics() []topic {
 	return []topic{
-		{"OBJ-1 a reader follows overlapping writers", testFollow},
-		{"STO-8 killed publishers", testKilledPublishers},
-		{"STO-8 a killed holder", testKilledHolder},
-		{"STO-8 a frozen holder", testFrozenHolder},
-		{"CLOCK-1 two stores agree on the time", testSameTime},
+		{"a reader misses no item of overlapping writers", testFollow},
+		{"killed publishers lose no confirmed id", testKilledPublishers},
+		{"a killed holder frees the lock", testKilledHolder},
+		{"a frozen lock holder blocks no reader", testFrozenHolder},
+		{"two stores agree on the time", testSameTime},
 		{"nothing is left open", testNothingLeft},
 	}
 }
@@ -159,6 +159,7 @@ func testKilledHolder(t *testing.T, f Factory) {
 
 // testFrozenHolder freezes the process with the lock. A server gives the lock to others. On a
 // file, writers wait as long as they may. Readers are never held up.
+// Rules: STO-8.3
 func testFrozenHolder(t *testing.T, f Factory) {
 	s, process := held(t, f)
 	if !Freeze(t, process) {
@@ -186,7 +187,7 @@ func testFrozenHolder(t *testing.T, f Factory) {
 }
 
 // testSameTime has one store on a machine whose clock is in the year 2000.
-// Rules: PG-5.1
+// Rules: PG-5.1, CLOCK-1.1
 func testSameTime(t *testing.T, f Factory) {
 	s := newSite(t, f)
 	here, ok := s.store.(storage.Clocked)

@@ -11,11 +11,11 @@ import (
 
 func dueTopics() []outboxTopic {
 	return []outboxTopic{
-		{"OUT-3 due lanes", testDueLanes},
-		{"OUT-3 due lanes wait their turn", testDueFair},
-		{"OUT-3 due lanes in order", testDueOrder},
-		{"OUT-3 due lanes that wait equally long", testDueTies},
-		{"OUT-3 due lanes follow changes", testDueChanges},
+		{"only lanes with work are due", testDueLanes},
+		{"due lanes wait their turn", testDueFair},
+		{"due lanes are ordered by their wait", testDueOrder},
+		{"the order of acceptance breaks ties of due lanes", testDueTies},
+		{"due lanes follow changes", testDueChanges},
 	}
 }
 
@@ -30,7 +30,7 @@ func due(r storage.OutboxReader) []storage.DueLane {
 }
 
 // testDueLanes has a lane for each reason to be due or not.
-// Rules: OUT-5.6
+// Rules: OUT-5.6, OUT-3.3
 func testDueLanes(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	const never = -1
@@ -216,6 +216,7 @@ func testDueTies(t *testing.T, f OutboxFactory) {
 }
 
 // testDueChanges lets a lane become due and stop being so.
+// Rules: OUT-3.3
 func testDueChanges(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	check := func(after string, since ...int64) {

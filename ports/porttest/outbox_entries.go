@@ -11,19 +11,20 @@ import (
 
 func entryTopics() []outboxTopic {
 	return []outboxTopic{
-		{"OUT-2 insert", testEntryInsert},
-		{"OUT-2 no place is given twice", testEntrySeq},
-		{"put", testEntryPut},
-		{"OUT-9 what is computed is not stored", testEntryComputed},
-		{"times", testEntryTimes},
-		{"remove", testEntryRemove},
-		{"OUT-1 long texts", testEntryLong},
-		{"OUT-1 odd names", testEntryNames},
-		{"lanes apart", testEntryApart},
-		{"misuse", testEntryMisuse},
+		{"inserted entries get rising numbers", testEntryInsert},
+		{"no number is given to two entries", testEntrySeq},
+		{"put replaces only its entry", testEntryPut},
+		{"computed fields are not stored", testEntryComputed},
+		{"times are stored in UTC milliseconds", testEntryTimes},
+		{"a removed entry is gone", testEntryRemove},
+		{"texts of the maximum length come back whole", testEntryLong},
+		{"odd names come back unchanged", testEntryNames},
+		{"lanes with similar names stay apart", testEntryApart},
+		{"misuse is refused", testEntryMisuse},
 	}
 }
 
+// Rules: OUT-2.1
 func testEntryInsert(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	want := []outbox.Entry{everything(home(), "ob_9"), prompt(home(), "ob_2"), everything(home(), "ob_5"), prompt(home(), "ob_1")}
@@ -56,6 +57,7 @@ func testEntryInsert(t *testing.T, f OutboxFactory) {
 
 // testEntrySeq removes the newest entry before it inserts the next one. A reader that
 // pages with AfterSeq must still see the new one.
+// Rules: OUT-2.1
 func testEntrySeq(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	last := int64(0)
@@ -96,6 +98,7 @@ func testEntryPut(t *testing.T, f OutboxFactory) {
 	same(t, "order and versions", p.counted(), before)
 }
 
+// Rules: OUT-9.1
 func testEntryComputed(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	e := prompt(home(), "ob_1")

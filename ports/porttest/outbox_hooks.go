@@ -12,15 +12,16 @@ import (
 
 func hookTopics() []outboxTopic {
 	return []outboxTopic{
-		{"OUT-7 delivered record", testDelivered},
-		{"OUT-7 due hooks", testDueHooks},
-		{"OUT-7 claim a hook", testClaimHook},
-		{"OUT-7 settle a hook", testSettleHook},
-		{"OUT-7 racing owners of a hook", testHookRacers},
+		{"finishing an entry leaves a delivered record", testDelivered},
+		{"due hooks are listed oldest first", testDueHooks},
+		{"a claimed hook is not due", testClaimHook},
+		{"a settled hook is postponed or done", testSettleHook},
+		{"one of racing workers claims a hook", testHookRacers},
 	}
 }
 
 // testDelivered finishes an entry like a worker.
+// Rules: OUT-7.2
 func testDelivered(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	e := everything(home(), "ob_1")
@@ -108,6 +109,7 @@ func testDueHooks(t *testing.T, f OutboxFactory) {
 	})
 }
 
+// Rules: OUT-7.7
 func testClaimHook(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	record := receipt(everything(home(), "ob_1"), moment(1))
@@ -140,6 +142,7 @@ func testClaimHook(t *testing.T, f OutboxFactory) {
 	p.claims(claimed("ob_1", "", time.Time{}), "b", 1001, nil)
 }
 
+// Rules: OUT-7.4, OUT-7.5
 func testSettleHook(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	ctx := t.Context()
@@ -184,6 +187,7 @@ func idOf(records []storage.DeliveredRecord) string {
 
 // testHookRacers lets many workers claim one record at once, and again after its time.
 // In the end, all call SettleHook.
+// Rules: OUT-7.2
 func testHookRacers(t *testing.T, f OutboxFactory) {
 	const racers = 16
 	p := newOutboxSite(t, f)

@@ -11,9 +11,9 @@ import (
 
 func listTopics() []outboxTopic {
 	return []outboxTopic{
-		{"OUT-9 list", testEntryList},
-		{"OUT-12 unreadable rows", testUnreadable},
-		{"figures", testFigures},
+		{"lists obey every field of a query", testEntryList},
+		{"an unreadable row harms no other", testUnreadable},
+		{"figures are counted", testFigures},
 	}
 }
 
@@ -40,6 +40,7 @@ func statuses() []string {
 }
 
 // testEntryList asks with all combinations of the fields of a query.
+// Rules: OUT-9.1
 func testEntryList(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	all := p.crowd()
@@ -105,6 +106,7 @@ func (p *outboxSite) pages(all []outbox.Entry) {
 }
 
 // testUnreadable makes an entry between two others unreadable.
+// Rules: OUT-12.1
 func testUnreadable(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	breaker, ok := p.place.(OutboxBreaker)

@@ -10,6 +10,7 @@ import (
 )
 
 // testEntryLong stores texts of the maximum length, with characters of every width.
+// Rules: OUT-1.1
 func testEntryLong(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	var want []outbox.Entry
@@ -53,6 +54,7 @@ func laneNames() []string {
 	}
 }
 
+// Rules: OUT-1.1
 func testEntryNames(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	names := laneNames()

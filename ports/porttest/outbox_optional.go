@@ -13,9 +13,9 @@ import (
 // optionalTopics check the optional interfaces that a store has.
 func optionalTopics() []outboxTopic {
 	return []outboxTopic{
-		{"OUT-1 several lanes in one commit", testSeveralLanesCommitTogether},
-		{"OUT-3 the last number", testLastSeqChangesWithAnInsert},
-		{"OUT-3 due lanes of some workspaces", testDueLanesOfKeepsTheOrder},
+		{"several lanes commit together", testSeveralLanesCommitTogether},
+		{"the last number changes with an insert", testLastSeqChangesWithAnInsert},
+		{"due lanes of some workspaces keep their order", testDueLanesOfKeepsTheOrder},
 	}
 }
 

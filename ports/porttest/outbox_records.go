@@ -10,14 +10,15 @@ import (
 
 func recordTopics() []outboxTopic {
 	return []outboxTopic{
-		{"OUT-1 dedupe", testOutboxDedupe},
-		{"OUT-1 final dedupe", testFinal},
-		{"OUT-7 forget", testOutboxForget},
-		{"OUT-7 forget never what lives", testForgetLiving},
-		{"OUT-7 forget up to a limit", testForgetLimit},
+		{"dedupe records are stored and replaced", testOutboxDedupe},
+		{"removing an entry changes only its dedupe record", testFinal},
+		{"old records are forgotten", testOutboxForget},
+		{"records of living entries are never forgotten", testForgetLiving},
+		{"records are forgotten up to a limit", testForgetLimit},
 	}
 }
 
+// Rules: OUT-1.2
 func testOutboxDedupe(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	record := outbox.Dedupe{
@@ -44,6 +45,7 @@ func testOutboxDedupe(t *testing.T, f OutboxFactory) {
 }
 
 // testFinal removes entries. Only the records that name them may change.
+// Rules: OUT-1.2
 func testFinal(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	other := neighbours()[1]
@@ -122,6 +124,7 @@ func (p *outboxSite) forgettable(oldest int64) {
 	})
 }
 
+// Rules: OUT-7.6
 func testOutboxForget(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	p.forgettable(0)
@@ -147,6 +150,7 @@ func testOutboxForget(t *testing.T, f OutboxFactory) {
 	p.forgets(1000, 9, 0)
 }
 
+// Rules: OUT-7.6
 func testForgetLiving(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	living := prompt(home(), "ob_1")
@@ -170,6 +174,7 @@ func testForgetLiving(t *testing.T, f OutboxFactory) {
 }
 
 // testForgetLimit checks each kind alone, then both together.
+// Rules: OUT-7.6
 func testForgetLimit(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	p.forgets(1000, 0, 0)

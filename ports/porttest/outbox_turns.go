@@ -13,18 +13,19 @@ import (
 
 func turnTopics() []outboxTopic {
 	return []outboxTopic{
-		{"OUT-12 a lane is worked on alone", testLaneAlone},
-		{"OUT-12 units in turn", testLaneTurns},
-		{"OUT-1 cap and message id under racers", testLaneRacers},
-		{"OUT-2 first units of many lanes", testFirstLanes},
-		{"lease of a lane", testLaneLease},
-		{"renew", testRenew},
-		{"renew under racers", testRenewRacers},
+		{"a lane has one transaction at a time", testLaneAlone},
+		{"concurrent transactions lose no update", testLaneTurns},
+		{"cap and message id hold under racing accepts", testLaneRacers},
+		{"first transactions of many lanes get distinct numbers", testFirstLanes},
+		{"the lease of a lane is stored and replaced", testLaneLease},
+		{"renewing needs the token of the lane", testRenew},
+		{"a renewal never restores an old token", testRenewRacers},
 	}
 }
 
 // testLaneAlone checks that all calls that would change the lane of an open transaction
 // wait until their time is over, and then change nothing.
+// Rules: OUT-12.2
 func testLaneAlone(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	p.furnish()
@@ -79,6 +80,7 @@ func (p *outboxSite) enter(lane outbox.Lane) (leave func()) {
 
 // testLaneTurns lets goroutines on two stores read, add and write back. No sum may get
 // lost.
+// Rules: OUT-12.2
 func testLaneTurns(t *testing.T, f OutboxFactory) {
 	const goroutines, rounds = 16, 3
 	p := newOutboxSite(t, f)
@@ -109,6 +111,7 @@ func testLaneTurns(t *testing.T, f OutboxFactory) {
 }
 
 // testLaneRacers reads the number of entries before it inserts one, as an accept does.
+// Rules: OUT-1.3, OUT-1.4
 func testLaneRacers(t *testing.T, f OutboxFactory) {
 	const racers, most = 16, 5
 	p := newOutboxSite(t, f)
@@ -143,6 +146,7 @@ func testLaneRacers(t *testing.T, f OutboxFactory) {
 
 // testFirstLanes opens stores without a database and accepts in all at once, each in
 // its own lane. No Seq may be given twice.
+// Rules: OUT-2.1
 func testFirstLanes(t *testing.T, f OutboxFactory) {
 	const n = 8
 	p := newOutboxSite(t, f)

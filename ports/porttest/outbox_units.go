@@ -13,20 +13,21 @@ import (
 
 func unitTopics() []outboxTopic {
 	return []outboxTopic{
-		{"OUT-12 nothing there yet", testOutboxMissing},
-		{"OUT-12 own writes", testLaneOwnWrites},
-		{"OUT-12 rollback on error", testLaneRollback},
-		{"OUT-12 rollback on panic", testLanePanic},
-		{"OUT-12 rollback on ended context", testLaneEnded},
-		{"ended context", testOutboxEnded},
-		{"errors of view", testOutboxViewErrors},
-		{"OUT-1 durable", testOutboxReopen},
-		{"snapshot of view", testOutboxSnapshot},
+		{"reading creates no database", testOutboxMissing},
+		{"a transaction sees its own writes", testLaneOwnWrites},
+		{"an error rolls back", testLaneRollback},
+		{"a panic rolls back", testLanePanic},
+		{"an ended context rolls back", testLaneEnded},
+		{"an ended context fails every call", testOutboxEnded},
+		{"a view passes on errors and panics", testOutboxViewErrors},
+		{"data survives reopening", testOutboxReopen},
+		{"a view keeps its snapshot", testOutboxSnapshot},
 		{"two stores see each other", testOutboxTwoStores},
-		{"closed", testOutboxClosed},
+		{"a closed store refuses calls", testOutboxClosed},
 	}
 }
 
+// Rules: OUT-0.2
 func testOutboxMissing(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	finder, ok := p.place.(OutboxFinder)
@@ -100,6 +101,7 @@ func laneChanges() map[string]func(storage.LaneWriter) {
 
 // testLaneOwnWrites checks that each change looks the same in its transaction as after
 // the commit.
+// Rules: OUT-12.2
 func testLaneOwnWrites(t *testing.T, f OutboxFactory) {
 	for name, change := range laneChanges() {
 		p := newOutboxSite(t, f)
@@ -134,6 +136,7 @@ func laneUnchanged(t *testing.T, f OutboxFactory, undo func(*outboxSite, func(st
 	second.insert(prompt(home(), "ob_new"))
 }
 
+// Rules: OUT-12.2
 func testLaneRollback(t *testing.T, f OutboxFactory) {
 	unclassed := errors.New("my own failure")
 	classed := &domain.Error{Code: domain.Expression, Text: "my own failure"}
@@ -145,6 +148,7 @@ func testLaneRollback(t *testing.T, f OutboxFactory) {
 	}
 }
 
+// Rules: OUT-12.2
 func testLanePanic(t *testing.T, f OutboxFactory) {
 	laneUnchanged(t, f, func(p *outboxSite, change func(storage.LaneWriter)) {
 		defer func() { same(t, "panic", recover(), any(cause("my own panic"))) }()
@@ -156,6 +160,7 @@ func testLanePanic(t *testing.T, f OutboxFactory) {
 	})
 }
 
+// Rules: OUT-12.2
 func testLaneEnded(t *testing.T, f OutboxFactory) {
 	laneUnchanged(t, f, func(p *outboxSite, change func(storage.LaneWriter)) {
 		ctx, cancel := contextFor(t)
@@ -224,6 +229,7 @@ func testOutboxClosed(t *testing.T, f OutboxFactory) {
 	}
 }
 
+// Rules: OUT-1.8
 func testOutboxReopen(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	p.furnish()

@@ -12,9 +12,9 @@ import (
 
 func workspaceTopics() []outboxTopic {
 	return []outboxTopic{
-		{"hold and release", testHold},
-		{"OUT-11 clean", testClean},
-		{"OUT-11 clean under racers", testCleanRacers},
+		{"workspaces are parked and released", testHold},
+		{"cleaning deletes only one workspace", testClean},
+		{"cleaning under racing accepts counts each row once", testCleanRacers},
 	}
 }
 
@@ -49,6 +49,7 @@ func testHold(t *testing.T, f OutboxFactory) {
 }
 
 // testClean deletes one of several workspaces.
+// Rules: OUT-11.1
 func testClean(t *testing.T, f OutboxFactory) {
 	p := newOutboxSite(t, f)
 	ctx := t.Context()
@@ -91,6 +92,7 @@ func testClean(t *testing.T, f OutboxFactory) {
 }
 
 // testCleanRacers calls Clean while others accept. Each row must be counted once.
+// Rules: OUT-11.1
 func testCleanRacers(t *testing.T, f OutboxFactory) {
 	const n = 8
 	p := newOutboxSite(t, f)

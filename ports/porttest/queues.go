@@ -12,9 +12,9 @@ import (
 
 func queueTopics() []topic {
 	return []topic{
-		{"queues", testQueues},
-		{"queue counts", testCounts},
-		{"queue counts with holes", testHoles},
+		{"queues with items are listed", testQueues},
+		{"queue counts follow inserts and removals", testCounts},
+		{"queue counts stay right with holes", testHoles},
 	}
 }
 

@@ -13,10 +13,10 @@ import (
 
 func scanTopics() []topic {
 	return []topic{
-		{"scan", testScan},
-		{"scan stops", testScanStops},
-		{"scan nested", testScanNested},
-		{"scan long", testScanLong},
+		{"scans yield the selected items", testScan},
+		{"a scan stops when told to", testScanStops},
+		{"the reader can be used inside a scan", testScanNested},
+		{"long scans yield every item", testScanLong},
 	}
 }
 

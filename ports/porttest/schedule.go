@@ -11,13 +11,13 @@ import (
 
 func scheduleTopics() []topic {
 	return []topic{
-		{"TIME-1 scheduled", testScheduled},
-		{"TIME-1 numbers", testNumbers},
-		{"TIME-3 ripe", testRipe},
-		{"TIME-5 dedupe of what waits", testWaitingDedupe},
-		{"TIME-6 expiry", testExpiry},
-		{"TIME-8 expired", testExpired},
-		{"VIEW-7 first since", testFirstSince},
+		{"scheduled messages are stored and listed", testScheduled},
+		{"numbers of scheduled messages are not reused", testNumbers},
+		{"scheduled messages are due from their second", testRipe},
+		{"a dedupe record can name a scheduled message", testWaitingDedupe},
+		{"an item keeps its expiry", testExpiry},
+		{"expired items are found earliest first", testExpired},
+		{"the first item since a time is found", testFirstSince},
 	}
 }
 

@@ -10,7 +10,7 @@ import (
 )
 
 func stateTopics() []topic {
-	return []topic{{"PUB-5 states", testStates}, {"RET-5 the limits of many queues", testManyLimits}}
+	return []topic{{"states are stored and found by prefix", testStates}, {"limits of many queues are read whole", testManyLimits}}
 }
 
 func (s *site) hasStates() (ok bool) {

@@ -10,7 +10,7 @@ import (
 )
 
 func subscribedTopics() []topic {
-	return []topic{{"MSG-6 the queues that are read", testSubscribedQueues}, {"the bindings of two subscribers", testBoundByBoth}}
+	return []topic{{"queues with subscriptions are listed", testSubscribedQueues}, {"bindings of two subscribers are listed together", testBoundByBoth}}
 }
 
 // Rules: MSG-6.1

@@ -10,12 +10,12 @@ import (
 
 func subscriptionTopics() []topic {
 	return []topic{
-		{"OBJ-2 subscription", testSubscription},
-		{"OBJ-2 subscriptions in order", testSubscriptions},
-		{"SUB-1 replaced subscription", testReplaced},
-		{"PULL-3 progress", testProgress},
-		{"SUB-3 reset claims", testResetClaims},
-		{"PULL-10 broken rules", testBroken},
+		{"a subscription comes back as it was stored", testSubscription},
+		{"subscriptions are listed in order", testSubscriptions},
+		{"replacing a subscription keeps bindings and claims", testReplaced},
+		{"the progress of a subscription is stored", testProgress},
+		{"resetting claims affects only one subscription", testResetClaims},
+		{"broken rules are reported and can be repaired", testBroken},
 	}
 }
 
@@ -48,6 +48,7 @@ func testSubscription(t *testing.T, f Factory) {
 	s.refuses("PutSubscription of a broken one", func(w storage.Writer) error { return w.PutSubscription(broken) })
 }
 
+// Rules: OBJ-2.1
 func testSubscriptions(t *testing.T, f Factory) {
 	s := newSite(t, f)
 	names := []string{"-", ".", "0", "10", "2", ":", "A", "B", "_", "a", "a-b", "a.b", "a:b", "ab", "b"}
@@ -93,7 +94,7 @@ func testReplaced(t *testing.T, f Factory) {
 	})
 }
 
-// Rules: OBJ-2.2
+// Rules: OBJ-2.2, PULL-3.1
 func testProgress(t *testing.T, f Factory) {
 	s := newSite(t, f)
 	want := view("s", "q")

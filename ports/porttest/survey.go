@@ -8,7 +8,7 @@ import (
 )
 
 func surveyTopics() []topic {
-	return []topic{{"VIEW-9 all subscriptions at once", testSurvey}, {"WEB-6 several queues at once", testFind}, {"WEB-3 an ack is taken back", testRemoveAck}}
+	return []topic{{"all subscriptions are surveyed at once", testSurvey}, {"items are found in several queues at once", testFind}, {"an ack can be taken back", testRemoveAck}}
 }
 
 // Rules: VIEW-9.1

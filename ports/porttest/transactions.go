@@ -11,16 +11,16 @@ import (
 
 func transactionTopics() []topic {
 	return []topic{
-		{"CMD-5 missing database", testMissing},
-		{"STO-5 check", testCheck},
-		{"own writes", testOwnWrites},
-		{"rollback on error", testRollback},
-		{"rollback on panic", testPanic},
-		{"rollback on ended context", testEnded},
-		{"ended context", testEndedBefore},
-		{"errors of view", testViewErrors},
-		{"reopen", testReopen},
-		{"closed", testClosed},
+		{"reading creates no database", testMissing},
+		{"a sound store has no findings", testCheck},
+		{"a transaction sees its own writes", testOwnWrites},
+		{"an error rolls back", testRollback},
+		{"a panic rolls back", testPanic},
+		{"an ended context rolls back", testEnded},
+		{"an ended context fails every call", testEndedBefore},
+		{"a view passes on errors and panics", testViewErrors},
+		{"data survives reopening", testReopen},
+		{"a closed store refuses calls", testClosed},
 	}
 }
 
@@ -76,6 +76,7 @@ func (s *site) check(store storage.Store) []string {
 	return findings
 }
 
+// Rules: STO-5.10
 func testCheck(t *testing.T, f Factory) {
 	s := newSite(t, f)
 	s.update(func(w storage.Writer) { furnish(w) })

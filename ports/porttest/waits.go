@@ -13,8 +13,8 @@ import (
 
 func waitTopics() []topic {
 	return []topic{
-		{"PULL-11 wait ends with the context", testWaitEnds},
-		{"STO-1 busy", testBusy},
+		{"waiting for the lock ends with the context", testWaitEnds},
+		{"waiting for the lock ends as busy", testBusy},
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 // If the first write sends no byte, the request is unsent. While it runs, it may have sent
 // one.
 // Rules: OUT-15.10
-func TestOUT15_TheFirstWrite(t *testing.T) {
+func TestRequestIsUnsentOnlyIfNoByteWasWritten(t *testing.T) {
 	near, far := net.Pipe()
 	near.Close()
 	conn := &connection{Conn: near}

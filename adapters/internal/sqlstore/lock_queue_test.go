@@ -37,7 +37,7 @@ func until(t *testing.T, what string, happened func() bool) {
 
 // One after the other is the first in the line.
 // Rules: STO-8.3
-func TestSTO8_OneIsFirstInLockQueue(t *testing.T) {
+func TestLockQueueHasOneHeadAtATime(t *testing.T) {
 	stores := inLockQueue(t, 5)
 	leave, first := stores[0].joinLockQueue(t.Context())
 	if !first {
@@ -69,7 +69,7 @@ func TestSTO8_OneIsFirstInLockQueue(t *testing.T) {
 
 // A process that gives up its place delays neither the others nor its own later waits.
 // Rules: STO-8.3
-func TestSTO8_APlaceInLockQueueIsGivenUp(t *testing.T) {
+func TestLeavingTheLockQueueDelaysNobody(t *testing.T) {
 	stores := inLockQueue(t, 3)
 	leave, _ := stores[0].joinLockQueue(t.Context())
 	if _, first := stores[1].joinLockQueue(t.Context()); first { // after lockQueueTime
@@ -99,7 +99,7 @@ func TestSTO8_APlaceInLockQueueIsGivenUp(t *testing.T) {
 
 // A deadline leaves time for what comes after the line.
 // Rules: STO-8.3
-func TestSTO8_TheLockQueueLeavesTime(t *testing.T) {
+func TestLockQueueLeavesTimeBeforeTheDeadline(t *testing.T) {
 	stores := inLockQueue(t, 2)
 	leave, _ := stores[0].joinLockQueue(t.Context())
 	defer leave()

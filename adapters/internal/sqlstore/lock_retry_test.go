@@ -8,7 +8,7 @@ import (
 // The pauses double at first. The longer a process has waited, the shorter is their
 // limit.
 // Rules: STO-8.2
-func TestSTO8_NapsGrowShorterWithWaiting(t *testing.T) {
+func TestRetryPausesShrinkWithWaiting(t *testing.T) {
 	for attempts, want := range map[int]time.Duration{1: firstNap, 2: 2 * firstNap, 4: 8 * firstNap, 7: longNap, 1 << 30: longNap} {
 		if got := napAfter(attempts, 0); got != want {
 			t.Errorf("after %d attempts a nap of %v, not %v", attempts, got, want)

@@ -8,7 +8,7 @@ import (
 
 // Network file systems are refused. Shared ones cause a warning.
 // Rules: STO-5.6, STO-5.17
-func TestSTO5_FileSystems(t *testing.T) {
+func TestNetworkFileSystemsAreRefusedAndSharedOnesWarn(t *testing.T) {
 	for kind, want := range map[string]verdict{
 		"nfs": refused, "nfs4": refused, "smb2": refused, "cifs": refused, "smbfs": refused,
 		"afs": refused, "afpfs": refused, "fuse.sshfs": refused,
@@ -23,7 +23,8 @@ func TestSTO5_FileSystems(t *testing.T) {
 }
 
 // A local folder is fine.
-func TestSTO5_LocalFolder(t *testing.T) {
+// Rules: STO-5.6
+func TestLocalFolderIsAccepted(t *testing.T) {
 	if kind := platform.FileSystem(t.TempDir()); classifyFS(kind) == refused {
 		t.Errorf("a temporary folder is on %q", kind)
 	}
@@ -33,7 +34,7 @@ func TestSTO5_LocalFolder(t *testing.T) {
 }
 
 // The list of migrations leads to the schema of today, in rising order.
-func TestMigrationsRise(t *testing.T) {
+func TestMigrationsLeadToTheCurrentSchemaInOrder(t *testing.T) {
 	last := int64(inboxSchema - 1)
 	for _, m := range migrations() {
 		if m.version != last+1 {

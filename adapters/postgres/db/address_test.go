@@ -4,7 +4,7 @@ import "testing"
 
 // Servers on other machines must prove their names, unless somebody has chosen otherwise.
 // Rules: PG-13.3
-func TestPG13_TLS(t *testing.T) {
+func TestRemoteServersMustProveTheirNames(t *testing.T) {
 	for text, want := range map[string]struct{ encrypted, verified, optional bool }{
 		"postgres://db.example/mail":                              {true, true, false},
 		"postgres://10.0.0.1/mail":                                {true, true, false},
@@ -37,7 +37,7 @@ func TestPG13_TLS(t *testing.T) {
 
 // It is the same for a host that is tried after one on this machine.
 // Rules: PG-13.3
-func TestPG13_TLSOfLaterHosts(t *testing.T) {
+func TestFallbackHostsMustProveTheirNames(t *testing.T) {
 	for _, text := range []string{"postgres://localhost,db.example/mail", "postgres:///mail?host=/run/postgresql,db.example"} {
 		at, err := parseAddress(text)
 		if err != nil {

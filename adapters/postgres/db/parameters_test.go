@@ -11,7 +11,7 @@ import (
 )
 
 // Rules: PG-13.4, PG-13.5
-func TestPG13_Parameters(t *testing.T) {
+func TestParametersAreDecodedAsByLibpq(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "a b+c;d")
 	if err := os.WriteFile(file, []byte("*:*:*:*:s3cret\n"), 0o600); err != nil {
 		t.Fatal(err)

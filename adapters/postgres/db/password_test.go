@@ -9,7 +9,7 @@ import (
 
 // Hooks may have no HOME. The password file is then in the home folder of the account.
 // Rules: PG-13.4
-func TestPG13_PasswordFile(t *testing.T) {
+func TestPasswordFileIsFoundWithoutHOME(t *testing.T) {
 	for _, variable := range []string{"PGPASSFILE", "PGSERVICE", "HOME"} {
 		t.Setenv(variable, "")
 	}

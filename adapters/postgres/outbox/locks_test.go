@@ -15,10 +15,10 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// TestPG8_NobodyWaits changes a lane while a publisher has the lock of the inbox and a
-// worker that of another lane. A hold waits for that worker.
+// TestLaneWaitsNeitherForTheInboxNorOtherLanes changes a lane while a publisher has the lock of the
+// inbox and a worker that of another lane. A hold waits for that worker.
 // Rules: PG-8.1
-func TestPG8_NobodyWaits(t *testing.T) {
+func TestLaneWaitsNeitherForTheInboxNorOtherLanes(t *testing.T) {
 	server := pgtest.Shared(t)
 	store := open(t, server.Address("locks"))
 	here, there := outbox.Lane{Workspace: "w", Session: "here"}, outbox.Lane{Workspace: "w", Session: "there"}
@@ -46,9 +46,9 @@ func TestPG8_NobodyWaits(t *testing.T) {
 	}))
 }
 
-// TestPG8_Connections changes many lanes at once on a server that takes few connections.
+// TestManyLanesNeedFewConnections changes many lanes at once on a server that takes few connections.
 // Rules: PG-8.2
-func TestPG8_Connections(t *testing.T) {
+func TestManyLanesNeedFewConnections(t *testing.T) {
 	server := pgtest.Start(t, pgtest.Settings{Config: []string{"max_connections=20"}})
 	store := open(t, server.Address("connections"))
 	var all sync.WaitGroup

@@ -86,10 +86,11 @@ func (n *network) carry(from, to net.Conn) {
 	}
 }
 
-// TestOUT20_Partition cuts a worker off from the server in the middle of a send, before and
-// after the receiver has stored the prompt. Another worker finishes everything meanwhile.
+// TestOthersFinishForAPartitionedWorker cuts a worker off from the server in the middle of a send,
+// before and after the receiver has stored the prompt. Another worker finishes everything
+// meanwhile.
 // Rules: OUT-20.1
-func TestOUT20_Partition(t *testing.T) {
+func TestOthersFinishForAPartitionedWorker(t *testing.T) {
 	for _, place := range []string{before, after} {
 		t.Run(place, func(t *testing.T) {
 			t.Parallel()

@@ -143,11 +143,11 @@ func (s *site) once(ids []string) {
 	}
 }
 
-// TestOUT20_Workers lets five processes share the lanes. Two of them are killed and two are
-// frozen during a send, before and after the receiver has stored the prompt. The frozen ones
-// go on when the others have finished their work.
+// TestOthersFinishForKilledAndFrozenWorkers lets five processes share the lanes. Two of them are
+// killed and two are frozen during a send, before and after the receiver has stored the prompt. The
+// frozen ones go on when the others have finished their work.
 // Rules: OUT-20.1
-func TestOUT20_Workers(t *testing.T) {
+func TestOthersFinishForKilledAndFrozenWorkers(t *testing.T) {
 	for name, address := range map[string]func(*pgtest.Server, string) string{
 		"direct": (*pgtest.Server).Address, "pgbouncer": (*pgtest.Server).Pooled,
 	} {
@@ -171,10 +171,10 @@ func TestOUT20_Workers(t *testing.T) {
 	}
 }
 
-// TestOUT20_Restarts lets the server crash while prompts are accepted and delivered. A client
-// that gets an error asks again.
+// TestWorkersOutliveServerCrashes lets the server crash while prompts are accepted and delivered. A
+// client that gets an error asks again.
 // Rules: OUT-20.2
-func TestOUT20_Restarts(t *testing.T) {
+func TestWorkersOutliveServerCrashes(t *testing.T) {
 	server := pgtest.Start(t, pgtest.Settings{Pooled: true})
 	s := newSite(t, server.Address("restarts"))
 	ids := s.accept(1)

@@ -9,7 +9,7 @@ import (
 )
 
 // The list of guides and the files agree, and prime is short enough.
-func TestDocs(t *testing.T) {
+func TestGuideListMatchesTheFiles(t *testing.T) {
 	files, err := fs.Glob(guides.Pages, "*.md")
 	if err != nil || len(files) != len(topics()) {
 		t.Errorf("%d files and %d topics (%v)", len(files), len(topics()), err)
@@ -38,7 +38,7 @@ func TestLinksReadWellOffline(t *testing.T) {
 	}
 }
 
-func TestRoff(t *testing.T) {
+func TestRoffEscapesSpecialCharacters(t *testing.T) {
 	for text, want := range map[string]string{
 		"--as WHO": `\-\-as WHO`, ".payload.x": `\&.payload.x`, "a\n'b": "a\n" + `\&'b`, `"\(.x)"`: `"\e(.x)"`,
 	} {

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestBuildName(t *testing.T) {
+func TestBuildIsNamedByCommitVersionOrChecksum(t *testing.T) {
 	program := filepath.Join(t.TempDir(), "tundish")
 	if err := os.WriteFile(program, []byte("abc"), 0o600); err != nil {
 		t.Fatal(err)

@@ -13,7 +13,7 @@ import (
 
 // The server, and the command that it prints for the sender, read the same secret.
 // Rules: IN-1.1
-func TestSecretAsEditorsSaveIt(t *testing.T) {
+func TestSecretIsReadAsEditorsSaveIt(t *testing.T) {
 	hook := config.Webhook{SecretFile: filepath.Join(t.TempDir(), "my secret")}
 	for _, text := range []string{"s3cret", "s3cret\n", "s3cret\r\n", "\uFEFFs3cret", "s3cret\u00A0\n"} {
 		if err := os.WriteFile(hook.SecretFile, []byte(text), 0o600); err != nil {

@@ -6,7 +6,7 @@ import (
 )
 
 // Rules: CMD-5.3
-func TestCMD5_PayloadHint(t *testing.T) {
+func TestBadPayloadGetsAHint(t *testing.T) {
 	for _, test := range []struct {
 		text     string
 		argument bool

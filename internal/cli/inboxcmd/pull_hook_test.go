@@ -102,7 +102,7 @@ func (d *desk) inbox(t interface{ Fatal(...any) }) *app.Inbox {
 // HOOK-1, HOOK-4, HOOK-6: whatever was published, the output is one JSON object
 // within the budget, and its text is the first line and what a pull prints.
 // Rules: HOOK-4.1, HOOK-6.1
-func TestHOOK4_RandomMail(t *testing.T) {
+func TestHookOutputIsOneBoundedObjectForAnyMail(t *testing.T) {
 	dir := t.TempDir()
 	rapid.Check(t, func(t *rapid.T) {
 		d := newDesk(t, dir)
@@ -177,7 +177,7 @@ func checkMail(t *rapid.T, event, out, want string, budget int) {
 // A fault of ours ends a hook with 1 and prints nothing; elsewhere it is
 // the runtime's.
 // Rules: HOOK-2.1
-func TestHOOK2_Fault(t *testing.T) {
+func TestPanicEndsAHookWithOneAndNoOutput(t *testing.T) {
 	d := newDesk(t, t.TempDir())
 	d.open = func() (cli.Store, error) { panic("a fault") }
 	code, out, told := d.run(t, `{"hook_event_name":"Stop"}`, "pull", "--due", "--as", "a", "--hook", "codex")
@@ -194,7 +194,7 @@ func TestHOOK2_Fault(t *testing.T) {
 
 // The budget is the host's, or what was given where that is less.
 // Rules: HOOK-4.1
-func TestHOOK4_Budget(t *testing.T) {
+func TestHookBudgetIsTheHostsUnlessLessIsGiven(t *testing.T) {
 	codex, _ := agent.Find("codex")
 	gaff, _ := agent.Find("gaff")
 	for _, row := range []struct {

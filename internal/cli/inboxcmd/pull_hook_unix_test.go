@@ -26,7 +26,7 @@ func pipe(t *testing.T) (r, w *os.File) {
 // Standard input is read until its object ends, its time is over, or it
 // is too large; a host that keeps its end open does no harm.
 // Rules: HOOK-1.3
-func TestHOOK1_BoundedInput(t *testing.T) {
+func TestHookInputIsBoundedInTimeAndSize(t *testing.T) {
 	r, w := pipe(t)
 	if _, err := io.WriteString(w, `{"hook_event_name":"Stop"}`); err != nil {
 		t.Fatal(err)

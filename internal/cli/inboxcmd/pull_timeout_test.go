@@ -15,7 +15,7 @@ import (
 )
 
 // Rules: PULL-11.6, PULL-11.10
-func TestPULL11_Flag(t *testing.T) {
+func TestTimeoutFlagTakesDurations(t *testing.T) {
 	for text, want := range map[string]time.Duration{
 		"1ms": time.Millisecond, "2": 2 * time.Second, "2s": 2 * time.Second, "3m": 3 * time.Minute,
 		"9999999999999999ms": inbox.MaxDuration * time.Second, "36500d": inbox.MaxDuration * time.Second,
@@ -33,7 +33,7 @@ func TestPULL11_Flag(t *testing.T) {
 
 // A quarter, and at most 100 ms, is kept for the exit.
 // Rules: PULL-11.1
-func TestPULL11_Usable(t *testing.T) {
+func TestTimeIsReservedForTheExit(t *testing.T) {
 	for given, want := range map[time.Duration]time.Duration{
 		0: 0, 4: 3, 200 * time.Millisecond: 150 * time.Millisecond, 400 * time.Millisecond: 300 * time.Millisecond,
 		time.Second: 900 * time.Millisecond, math.MaxInt64: math.MaxInt64 - 100*time.Millisecond,
@@ -45,7 +45,7 @@ func TestPULL11_Usable(t *testing.T) {
 }
 
 // Rules: PULL-11.6, PULL-11.7
-func TestPULL11_SmallerWins(t *testing.T) {
+func TestSmallerTimeLimitWins(t *testing.T) {
 	for _, test := range []struct {
 		env, flag string
 		want      time.Duration
@@ -79,7 +79,8 @@ func TestPULL11_SmallerWins(t *testing.T) {
 	}
 }
 
-func TestPULL11_Bound(t *testing.T) {
+// Rules: PULL-11.1
+func TestTimeLimitSetsTheDeadlineAndItsCause(t *testing.T) {
 	begun := time.Now()
 	ctx, cancel := timeLimit{set: true, given: time.Hour, by: "--timeout 1h"}.bound(t.Context(), begun)
 	defer cancel()

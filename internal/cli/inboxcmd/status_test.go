@@ -32,7 +32,8 @@ func printed(t *testing.T, do func(*cli.Env)) string {
 
 // CMD-1, PULL-10, STO-6: the line of status, with rules that cannot be used and
 // with a queue name of a taken-over database.
-func TestCMD1_StatusLine(t *testing.T) {
+// Rules: CMD-0.14
+func TestStatusLineShowsBrokenRulesAndOldQueueNames(t *testing.T) {
 	base := app.BindingStatus{
 		Subscription: "s", Subscriber: "a", Queue: "q", Cursor: 1, Unread: 2, NextAt: 3,
 		Counts: inbox.Counts{Dropped: 4, Errors: 5, Parked: 6},

@@ -8,7 +8,7 @@ import (
 )
 
 // The completions offer what the flags take.
-func TestCompletions(t *testing.T) {
+func TestCompletionsOfferWhatTheFlagsTake(t *testing.T) {
 	cmd := Subscribe(cli.NewEnv(cli.Program{}))
 	for name, read := range map[string]func(string) error{
 		"select": func(text string) error {

@@ -7,7 +7,7 @@ import (
 
 // An item's id, bare or in the tag of a pull.
 // Rules: ACK-3.16
-func TestACK3_Tags(t *testing.T) {
+func TestItemIDMayBeBareOrInATag(t *testing.T) {
 	for text, want := range map[string]tag{
 		"17": {"", 17}, "#17": {"", 17}, "[#17]": {"", 17}, "ci#17": {"ci", 17}, "[ci#17]": {"ci", 17},
 		"[a#1#17]": {"a#1", 17}, "a[b#17": {"a[b", 17}, "[ a b #17]": {" a b ", 17}, `[a\u005d#17]`: {`a\u005d`, 17},

@@ -75,7 +75,7 @@ func (vanishing) Update(context.Context, func(storage.Writer) error) error {
 // If nobody knows whether something was stored, the error says so, also when the time of
 // the command is over.
 // Rules: SRV-3.2
-func TestSRV3_Unknown(t *testing.T) {
+func TestUnknownCommitIsReportedEvenAfterTheDeadline(t *testing.T) {
 	env, _ := served(t, vanishing{&ailing{staying: staying{memory.New().Open()}}})
 	ctx, cancel := context.WithCancel(t.Context())
 	err := waitAs(ctx, env, service.Command, func(s *service.Service) (app.Step, error) {
@@ -96,7 +96,7 @@ func TestSRV3_Unknown(t *testing.T) {
 // Processes that wait go on when the server is back, whatever it said meanwhile, and tell it
 // once. One that never reached it ends at once, unless it is for a session.
 // Rules: SRV-3.1
-func TestSRV3_WaitingForTheServer(t *testing.T) {
+func TestWaitingProcessesOutlastAServerOutage(t *testing.T) {
 	answer := func(code domain.Code) error { return &domain.Error{Code: code, Text: "ailing"} }
 	away := []error{answer(domain.IO), answer(domain.ReadOnly), answer(domain.Deadline), answer(domain.Busy)}
 	for name, test := range map[string]struct {

@@ -29,7 +29,7 @@ func guide(t *testing.T) string {
 }
 
 // OUT-16: the configuration in the guide holds every key with its default.
-func TestDocs_OutboxDefaults(t *testing.T) {
+func TestGuideListsEveryOutboxDefault(t *testing.T) {
 	_, after, _ := strings.Cut(guide(t), "```yaml\n")
 	text, _, ok := strings.Cut(after, "```")
 	path := filepath.Join(t.TempDir(), "config.yml")
@@ -53,7 +53,7 @@ func TestDocs_OutboxDefaults(t *testing.T) {
 
 // OUT-15, OUT-16: the guide's entry is one as receivers get it, its fields are
 // explained, and so is how long a receiver that is away is waited for.
-func TestDocs_OutboxEntry(t *testing.T) {
+func TestGuideShowsAnEntryAsReceiversGetIt(t *testing.T) {
 	page := guide(t)
 	_, after, _ := strings.Cut(page, "```json\n")
 	line, _, _ := strings.Cut(after, "\n")
@@ -84,7 +84,8 @@ func TestDocs_OutboxEntry(t *testing.T) {
 }
 
 // OUT-9, OUT-16: an entry is one line, whatever its names and errors are.
-func TestOUT16_EntryLine(t *testing.T) {
+// Rules: OUT-16.2
+func TestEntryIsAlwaysOneLine(t *testing.T) {
 	now := time.Unix(1000, 0)
 	base := outbox.Entry{ID: "ob_1", WorkspaceID: "w", SessionID: "s", Text: "secret", Status: outbox.StatusPending, AcceptedAt: now}
 	const begin = "ob_1\tw\ts\t"
@@ -116,7 +117,7 @@ func TestOUT16_EntryLine(t *testing.T) {
 // OUT-16, VIEW-3: the JSON of a status has whole seconds, and a 0 for what was not
 // counted; what only some databases have is counted too.
 // Rules: OUT-16.11
-func TestOUT16_StatusJSON(t *testing.T) {
+func TestStatusJSONHasWholeSecondsAndEveryCount(t *testing.T) {
 	status := outbox.Status{
 		Entries: map[string]int64{outbox.StatusError: 2, "unreadable": 1}, Sweeps: map[string]int64{"rearmed": 3},
 		Leases:     []outbox.ActiveLane{{WorkspaceID: "w", SessionID: "s", EntryID: "ob_1", Owner: "o", For: 1999 * time.Millisecond, Stale: true}},

@@ -8,7 +8,7 @@ import (
 )
 
 // Rules: SRV-1.1
-func TestSRV1_WhatIsAnAddress(t *testing.T) {
+func TestAddressesAreToldFromPaths(t *testing.T) {
 	for text, want := range map[string]bool{
 		"postgres://db/mail": true, "postgresql://": true, "mysql://db": true, "file:///x": true,
 		"": false, "mail.db": false, "/srv/a://b": false, "C://mail.db": false, "~/x://y": false, "postgres:/db": false,
@@ -21,7 +21,7 @@ func TestSRV1_WhatIsAnAddress(t *testing.T) {
 
 // Every form of a password is refused, and no refusal shows a part of it.
 // Rules: SRV-1.2, SRV-1.3
-func TestSRV1_Passwords(t *testing.T) {
+func TestEveryFormOfPasswordIsRefusedAndHidden(t *testing.T) {
 	for _, text := range []string{
 		"postgres://olga:s3cret@db/mail", "postgres://olga:s3cret@db", "postgres://:s3cret@db/mail", "postgres://olga:s3/cret@db/mail",
 		"postgres://olga:s3?cret@db/mail", "postgres://olga:3?s3cret@db/mail", "postgres://olga:s3#cret@db/mail", "postgres://olga:3#s3cret@db/mail",
@@ -45,7 +45,7 @@ func TestSRV1_Passwords(t *testing.T) {
 }
 
 // Rules: SRV-1.3
-func TestSRV1_Labels(t *testing.T) {
+func TestLabelLeavesOutTheUser(t *testing.T) {
 	for text, want := range map[string]string{
 		"postgres://olga@db:6432/mail?schema=team&user=olga&sslmode=disable": "postgres://db:6432/mail?schema=team&sslmode=disable",
 		"postgres://olga@db/mail?user=olga":                                  "postgres://db/mail",

@@ -7,7 +7,7 @@ import (
 )
 
 // Rules: SRV-1.6
-func TestSRV1_CutPassword(t *testing.T) {
+func TestCutPasswordSeparatesItFromTheAddress(t *testing.T) {
 	for text, want := range map[string][2]string{
 		"olga:s3cret@db:6543/mail?pgbouncer=true": {"olga@db:6543/mail?pgbouncer=true", "s3cret"},
 		"olga:a%3Fb+c@db":                         {"olga@db", "a?b+c"},
@@ -38,7 +38,7 @@ func FuzzCutPassword(f *testing.F) {
 	})
 }
 
-func TestFileName(t *testing.T) {
+func TestFileNamesOfAddressesAreShortAndDistinct(t *testing.T) {
 	long := "postgres://olga@db/mail?sslrootcert=" + strings.Repeat("/folder", 40)
 	if a, b := FileName(long+"a"), FileName(long+"b"); a == b || len(a) > 250 {
 		t.Errorf("long addresses have the names %s and %s", a, b)
@@ -49,7 +49,7 @@ func TestFileName(t *testing.T) {
 }
 
 // Rules: SRV-1.6
-func TestSRV1_TyposShowNoPassword(t *testing.T) {
+func TestTyposShowNoPassword(t *testing.T) {
 	for _, text := range []string{"db/mail&password=s3cret", "db/mail?password=a&s3cret"} {
 		if rest, _, err := CutPassword("postgres://" + text); err == nil || strings.Contains(err.Error(), "s3cret") {
 			t.Errorf("%s gives %s: %v", text, rest, err)

@@ -43,7 +43,7 @@ func demand(t *testing.T, path, text string) {
 
 // A file is new unless it may replace one, and nothing else stays in its folder.
 // Rules: CARE-9.1
-func TestCARE9_WholeOrNotAtAll(t *testing.T) {
+func TestFileAppearsWholeOrNotAtAll(t *testing.T) {
 	folder := t.TempDir()
 	path := filepath.Join(folder, "f")
 	if err := write(t, path, Options{}, "one"); err != nil {
@@ -64,7 +64,7 @@ func TestCARE9_WholeOrNotAtAll(t *testing.T) {
 
 // A link stays, and the file that it names is written, as cp does it.
 // Rules: CARE-9.1
-func TestCARE9_ThroughALink(t *testing.T) {
+func TestLinkStaysAndItsTargetIsWritten(t *testing.T) {
 	folder := t.TempDir()
 	target, link := filepath.Join(folder, "target"), filepath.Join(folder, "link")
 	if err := os.Symlink("target", link); err != nil {
@@ -84,7 +84,7 @@ func TestCARE9_ThroughALink(t *testing.T) {
 // What nobody writes any more is found in its folder and from the place where it was
 // noted; what somebody writes is not.
 // Rules: CARE-9.2
-func TestCARE9_Abandoned(t *testing.T) {
+func TestOnlyAbandonedFilesAreFound(t *testing.T) {
 	home, away := t.TempDir(), t.TempDir()
 	database := filepath.Join(home, "t.db")
 	f, err := Create(filepath.Join(away, "copy.db"), Options{NoteAt: database})

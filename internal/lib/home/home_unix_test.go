@@ -10,7 +10,7 @@ import (
 )
 
 // Rules: CFG-1.2
-func TestCFG1_PasswdEntry(t *testing.T) {
+func TestPasswdEntryIsFoundByUserID(t *testing.T) {
 	const passwd = "# comment:x:7:7::/wrong:\nroot:x:0:0:root:/root:/bin/sh\nshort:x:7\n\nann:x:7:100:Ann,,,:/home/ann:/bin/zsh\nbob:x:77:100::/home/bob:\n"
 	for uid, want := range map[int][2]string{0: {"root", "/root"}, 7: {"ann", "/home/ann"}, 77: {"bob", "/home/bob"}, 8: {}} {
 		if login, home := passwdEntry(strings.NewReader(passwd), uid); login != want[0] || home != want[1] {
@@ -21,7 +21,7 @@ func TestCFG1_PasswdEntry(t *testing.T) {
 
 // The passwd entry decides; the environment is for users without one.
 // Rules: CFG-1.2, CFG-1.3
-func TestCFG1_Home(t *testing.T) {
+func TestPasswdEntryComesBeforeHOME(t *testing.T) {
 	file, err := os.ReadFile("/etc/passwd")
 	if err != nil {
 		t.Skip("this system has no passwd file")
@@ -46,7 +46,7 @@ func TestCFG1_Home(t *testing.T) {
 }
 
 // Rules: CFG-1.2, CFG-1.5
-func TestCFG1_HomeThatDoesNotExist(t *testing.T) {
+func TestHOMEReplacesAFolderThatDoesNotExist(t *testing.T) {
 	there, other := t.TempDir(), t.TempDir()
 	gone := filepath.Join(there, "nonexistent")
 	for name, c := range map[string]struct{ listed, variable, want string }{
@@ -66,7 +66,7 @@ func TestCFG1_HomeThatDoesNotExist(t *testing.T) {
 
 // A service that drops root's rights often keeps root's HOME, where it cannot read a configuration.
 // Rules: CFG-1.5
-func TestCFG1_HomeOfAnotherUser(t *testing.T) {
+func TestHOMEOfAnotherUserIsIgnored(t *testing.T) {
 	if os.Getuid() == 0 {
 		t.Skip("root may write everywhere")
 	}

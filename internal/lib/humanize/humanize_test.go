@@ -8,7 +8,7 @@ import (
 )
 
 // Rules: SEE-2.1
-func TestSEE2_Times(t *testing.T) {
+func TestTimesAreShownAsPeopleReadThem(t *testing.T) {
 	now := time.Date(2026, 12, 17, 10, 43, 0, 0, time.FixedZone("here", 3600))
 	for seconds, want := range map[int64][2]string{
 		0: {"now", "10:43"}, 1: {"in 1 second", "10:43"}, 119: {"in 119 seconds", "10:44"}, 9 * 60: {"in 9 minutes", "10:52"},

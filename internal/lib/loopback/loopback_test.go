@@ -12,7 +12,7 @@ import (
 )
 
 // Rules: SEC-1.1
-func TestSEC1_OnlyThisMachine(t *testing.T) {
+func TestListenRefusesOtherThanLoopbackAddresses(t *testing.T) {
 	for _, address := range []string{"0.0.0.0:0", ":0", "[::]:0", "example.org:80", "192.168.1.2:0", "127.0.0.1", ""} {
 		if l, err := Listen(t.Context(), address); domain.CodeOf(err) != domain.Invalid {
 			t.Errorf("%q: %v, %v", address, l, err)
@@ -31,7 +31,7 @@ func TestSEC1_OnlyThisMachine(t *testing.T) {
 }
 
 // Rules: SEC-2.1
-func TestSEC2_Host(t *testing.T) {
+func TestOnlyLoopbackHostsAreAnswered(t *testing.T) {
 	for host, want := range map[string]bool{
 		"127.0.0.1": true, "127.0.0.1:7717": true, "localhost:1": true, "localhost": true, "[::1]:80": true, "[::1]": true,
 		"": false, "evil.example": false, "evil.example:7717": false, "127.0.0.1.evil.example:7717": false, "localhost.evil.example": false,
@@ -45,7 +45,7 @@ func TestSEC2_Host(t *testing.T) {
 
 // Thousands of connections that send nothing keep nobody out.
 // Rules: SEC-1.2
-func TestSEC1_SilentConnections(t *testing.T) {
+func TestSilentConnectionsKeepNobodyOut(t *testing.T) {
 	l, err := Listen(t.Context(), "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)

@@ -11,7 +11,7 @@ import (
 )
 
 // Rules: WAIT-3.2, WAIT-3.4
-func TestWAIT3_EmptyPipe(t *testing.T) {
+func TestWaitEmptyWaitsUntilThePipeIsRead(t *testing.T) {
 	r, w, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)

@@ -8,7 +8,7 @@ import (
 )
 
 // Rules: PULL-12.1
-func TestWindows_PipesKeepTheirTimeLimits(t *testing.T) {
+func TestWindowsPipesKeepTheirTimeLimits(t *testing.T) {
 	r, w, err := os.Pipe()
 	if err != nil {
 		t.Fatal(err)

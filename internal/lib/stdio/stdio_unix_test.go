@@ -26,8 +26,8 @@ func pipe(t *testing.T) (r, w *os.File) {
 }
 
 // PULL-12: a reader that does not read cannot hold a pull beyond its deadline.
-// Rules: PULL-11.4
-func TestPULL12_FullPipe(t *testing.T) {
+// Rules: PULL-11.4, PULL-12.5
+func TestWriteToAFullPipeEndsAtItsDeadline(t *testing.T) {
 	_, w := pipe(t)
 	o := &Output{File: w}
 	if err := o.SetWriteDeadline(time.Now().Add(50 * time.Millisecond)); err != nil {
@@ -39,7 +39,8 @@ func TestPULL12_FullPipe(t *testing.T) {
 	}
 }
 
-func TestPULL12_WriteUntil(t *testing.T) {
+// Rules: PULL-12.5
+func TestWriteWithADeadlineDeliversAllBytes(t *testing.T) {
 	r, w := pipe(t)
 	want := bytes.Repeat([]byte("tundish "), 200_000)
 	var got []byte
@@ -58,7 +59,8 @@ func TestPULL12_WriteUntil(t *testing.T) {
 	}
 }
 
-func TestPULL12_BrokenOutputs(t *testing.T) {
+// Rules: PULL-12.1
+func TestBrokenOutputsGiveErrors(t *testing.T) {
 	r, w := pipe(t)
 	if err := r.Close(); err != nil {
 		t.Fatal(err)
@@ -83,7 +85,7 @@ func TestPULL12_BrokenOutputs(t *testing.T) {
 
 // A line that is not complete waits, and is whole when its end comes.
 // Rules: PUB-3.9
-func TestPUB3_SlowLine(t *testing.T) {
+func TestIncompleteLineWaitsForItsEnd(t *testing.T) {
 	r, w := pipe(t)
 	lines := &LineReader{File: r, Most: 100}
 	write := func(text string) {
@@ -122,7 +124,8 @@ func TestPUB3_SlowLine(t *testing.T) {
 	}
 }
 
-func TestPUB3_LongLine(t *testing.T) {
+// Rules: PUB-3.8
+func TestOverlongLineIsCutAndFlagged(t *testing.T) {
 	r, w := pipe(t)
 	long := strings.Repeat("x", 300_000)
 	wrote := make(chan error)
@@ -149,7 +152,8 @@ func TestPUB3_LongLine(t *testing.T) {
 	}
 }
 
-func TestPUB3_UnreadableInput(t *testing.T) {
+// See PUB-3.
+func TestUnreadableInputGivesAnError(t *testing.T) {
 	r, _ := pipe(t)
 	if err := r.Close(); err != nil {
 		t.Fatal(err)
@@ -161,7 +165,7 @@ func TestPUB3_UnreadableInput(t *testing.T) {
 }
 
 // Rules: IN-2.1
-func TestLineWithoutEnd(t *testing.T) {
+func TestEndlessLineIsRefusedWithoutWaiting(t *testing.T) {
 	zeros, err := os.Open("/dev/zero")
 	if err != nil {
 		t.Fatal(err)

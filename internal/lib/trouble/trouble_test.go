@@ -8,7 +8,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-func TestTemporary(t *testing.T) {
+func TestTemporaryGoesByTheErrorCode(t *testing.T) {
 	passes := map[domain.Code]bool{domain.Busy: true, domain.Deadline: true, domain.Full: true, domain.IO: true, domain.ReadOnly: true}
 	for code := domain.Internal; code <= domain.IO; code++ {
 		err := fmt.Errorf("wrapped: %w", &domain.Error{Code: code})

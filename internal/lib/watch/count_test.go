@@ -11,7 +11,7 @@ import (
 // A commit is noticed within a quarter of a second while there is something, and within a
 // second after a pause.
 // Rules: SRV-3.3
-func TestSRV3_Count(t *testing.T) {
+func TestCommitIsNoticedWithinASecond(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var commits int64
 		asked, away := 0, error(nil)

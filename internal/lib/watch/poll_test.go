@@ -48,7 +48,7 @@ func (p polled) write(path string) {
 
 // After each change there are two looks soon, and then one only every 2 seconds.
 // Rules: WAKE-2.3
-func TestWAKE2_ChangesAreFound(t *testing.T) {
+func TestChangeIsFollowedByTwoQuickChecks(t *testing.T) {
 	polling(t, func(p polled) {
 		if took := p.next(false); took != slow {
 			t.Errorf("without a database, the first look comes after %v", took)
@@ -89,7 +89,7 @@ func TestWAKE2_ChangesAreFound(t *testing.T) {
 
 // While something is written all the time, the looks come less often.
 // Rules: WAKE-2.3
-func TestWAKE2_ABusyDatabase(t *testing.T) {
+func TestBusyDatabaseIsCheckedLessOften(t *testing.T) {
 	polling(t, func(p polled) {
 		for i, want := range []time.Duration{tick, 2 * tick, longest * tick, longest * tick} {
 			p.write(p.path)
@@ -103,7 +103,7 @@ func TestWAKE2_ABusyDatabase(t *testing.T) {
 // A look that had no time for everything is followed by another one, and the end of the
 // context ends a wait, with its cause.
 // Rules: WAKE-2.3
-func TestWAKE2_AskedForALook(t *testing.T) {
+func TestUnfinishedCheckIsFollowedByAnother(t *testing.T) {
 	polling(t, func(p polled) {
 		if took := p.next(true); took != tick {
 			t.Errorf("the look comes after %v", took)

@@ -58,7 +58,7 @@ func (v *vigil) told(what string) {
 
 // What is written to the database or its log is told.
 // Rules: WAIT-2.1
-func TestWAIT2_WritesAreTold(t *testing.T) {
+func TestWritesToTheDatabaseAreReported(t *testing.T) {
 	v := watching(t, "t.db")
 	for _, end := range []string{"", "-wal", "", "-journal"} {
 		v.write(v.path + end)
@@ -77,7 +77,7 @@ func TestWAIT2_WritesAreTold(t *testing.T) {
 // Other files of the folder, and the file in which readers lock, are no
 // changes.
 // Rules: WAIT-2.1
-func TestWAIT2_OnlyTheDatabaseCounts(t *testing.T) {
+func TestOnlyTheDatabaseCounts(t *testing.T) {
 	w := &Watch{folder: "/f", next: "t.db"}
 	for _, tt := range []struct {
 		name string
@@ -97,7 +97,7 @@ func TestWAIT2_OnlyTheDatabaseCounts(t *testing.T) {
 
 // The folder may be made later, deleted, and made again.
 // Rules: WAIT-2.3
-func TestWAIT2_FoldersComeAndGo(t *testing.T) {
+func TestFolderMayComeAndGo(t *testing.T) {
 	v := watching(t, "a", "b", "t.db")
 	folder := filepath.Dir(v.path)
 	for range 2 {
@@ -118,7 +118,7 @@ func TestWAIT2_FoldersComeAndGo(t *testing.T) {
 
 // Behind a link it is the file itself that is watched.
 // Rules: WAIT-2.1
-func TestWAIT2_Links(t *testing.T) {
+func TestTargetOfALinkIsWatched(t *testing.T) {
 	far := filepath.Join(t.TempDir(), "real.db")
 	v := watching(t, "t.db")
 	v.write(far)
@@ -133,7 +133,7 @@ func TestWAIT2_Links(t *testing.T) {
 
 // Without notifications, which is told once, the poll goes on, faster.
 // Rules: WAIT-2.5
-func TestWAIT2_PollAlone(t *testing.T) {
+func TestPollingSpeedsUpWithoutNotifications(t *testing.T) {
 	v := watching(t, "t.db")
 	limit := errors.New("too many")
 	var told []error
@@ -149,7 +149,7 @@ func TestWAIT2_PollAlone(t *testing.T) {
 
 // The end of the context ends a wait, with its cause.
 // Rules: WAIT-1.2
-func TestWAIT1_TheContextEnds(t *testing.T) {
+func TestEndOfTheContextEndsAWait(t *testing.T) {
 	v := watching(t, "t.db")
 	over := errors.New("over")
 	ctx, cancel := context.WithCancelCause(t.Context())
@@ -161,7 +161,7 @@ func TestWAIT1_TheContextEnds(t *testing.T) {
 
 // A folder that is made again at once is watched, whatever its number is.
 // Rules: WAIT-2.3
-func TestWAIT2_AFolderOfTheSameNumber(t *testing.T) {
+func TestRecreatedFolderWithTheSameInodeIsWatched(t *testing.T) {
 	v := watching(t, "a", "t.db")
 	folder := filepath.Dir(v.path)
 	if err := os.Mkdir(folder, 0o700); err != nil {
@@ -186,7 +186,7 @@ func TestWAIT2_AFolderOfTheSameNumber(t *testing.T) {
 // What was written right before the watch began may be seen only behind
 // the first look, so that the next ones come as after a write.
 // Rules: WAIT-2.2
-func TestWAIT2_TheFirstLooksComeSoon(t *testing.T) {
+func TestFirstChecksComeSoon(t *testing.T) {
 	v := watching(t, "t.db")
 	for _, pause := range []time.Duration{burst, burst * growth} {
 		if v.pause != pause {
@@ -200,7 +200,7 @@ func TestWAIT2_TheFirstLooksComeSoon(t *testing.T) {
 
 // After a change it is looked again and again, each time later.
 // Rules: WAIT-2.2
-func TestWAIT2_LooksGrowApart(t *testing.T) {
+func TestChecksGrowApartAfterAChange(t *testing.T) {
 	v := watching(t, "t.db")
 	v.write(v.path)
 	v.told("a write")

@@ -14,7 +14,7 @@ func layout(size int, fields map[int]string) []byte {
 	return raw
 }
 
-func TestProcess(t *testing.T) {
+func TestProcessIsDecodedFromKernelData(t *testing.T) {
 	answers := map[[3]int][]byte{
 		{2, 9, 0}: layout(2352, map[int]string{151: "x/Users/ann/my app", 1328: "/"}),
 		{2, 1, 0}: layout(24, map[int]string{0: "\x03", 4: "\x02", 8: "\x04", 12: "\x01", 16: "\x05", 20: "\x01"}), // a socket, a file, a closed one
@@ -43,7 +43,7 @@ func connection(ports, user string) []byte {
 }
 
 // Rules: SEC-3.4
-func TestSocketUsers(t *testing.T) {
+func TestSocketsAreMappedToTheirUsers(t *testing.T) {
 	head := layout(24, map[int]string{0: "\x18", 4: "\x01"})
 	table := slices.Concat(head, connection("\xc0\x00\x1e\x25", "\xf5\x01"), connection("\x1e\x25\xc0\x00", "\xf6\x01"), head)
 	for ports, want := range map[[2]int][]int{{7717, 49152}: {501}, {49152, 7717}: {502}, {49153, 7717}: nil} {

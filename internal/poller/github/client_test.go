@@ -3,7 +3,7 @@ package github
 import "testing"
 
 // Rules: WATCH-3.1
-func TestUsualAddresses(t *testing.T) {
+func TestEachHostHasItsAPIAddress(t *testing.T) {
 	for host, want := range map[string]string{
 		"github.com": "https://api.github.com/", "acme.ghe.com": "https://api.acme.ghe.com/", "git.example.com": "https://git.example.com/api/v3/",
 	} {

@@ -12,7 +12,7 @@ import (
 )
 
 // Rules: SES-6.1
-func TestSES6_WhichProcessesAreAttended(t *testing.T) {
+func TestOnlyInteractiveProcessesAreAttended(t *testing.T) {
 	for line, want := range map[string]bool{
 		"codex /opt/codex resume --last": true, "codex /bin/codex exec hi": false, "codex /bin/codex app-server": false, "codex sh -c codex": false,
 		"codex /bin/codex --profile review -C cloud": true, "codex /bin/codex -C cloud review": false,
@@ -28,7 +28,7 @@ func TestSES6_WhichProcessesAreAttended(t *testing.T) {
 }
 
 // Rules: WAKE-7.1
-func TestWAKE7_Processes(t *testing.T) {
+func TestProcessListIncludesThisProcess(t *testing.T) {
 	if runtime.GOOS != "linux" && runtime.GOOS != "darwin" {
 		t.Skip("Windows and the BSDs do not tell the terminals of processes, so they are not listed")
 	}

@@ -10,7 +10,7 @@ import (
 
 // The sessions of other users are none of ours, even if their folders cannot be read.
 // Rules: WAKE-7.1
-func TestWAKE7_OtherUsers(t *testing.T) {
+func TestProcessesOfOtherUsersAreIgnored(t *testing.T) {
 	if os.Getuid() != 0 {
 		t.Skip("only root can start a process of another user")
 	}

@@ -13,7 +13,7 @@ import (
 
 // The system tells what it takes to tell the terminals of Codex apart.
 // Rules: WAKE-7.1
-func TestWAKE7_WhatTheSystemTells(t *testing.T) {
+func TestSystemReportsWhatTellsTerminalsApart(t *testing.T) {
 	cmd := exec.CommandContext(t.Context(), "sh", "-c", "exec 3>a.lock; echo; read line")
 	cmd.Dir = t.TempDir()
 	input, _ := cmd.StdinPipe()

@@ -16,7 +16,7 @@ func tty(id int, folder, shows string, typed int64, args ...string) terminal {
 }
 
 // Rules: WAKE-7.1
-func TestWAKE7_WhichTerminalOpenedIt(t *testing.T) {
+func TestTerminalThatOpenedAConversationIsFound(t *testing.T) {
 	for name, c := range map[string]struct {
 		all     []terminal
 		cleared bool
@@ -43,7 +43,7 @@ func TestWAKE7_WhichTerminalOpenedIt(t *testing.T) {
 
 // Somebody has opened the conversation "new" in /p at second 50. What does terminal 1 show?
 // Rules: SES-7.1
-func TestSES7_WhatIsOnTheScreen(t *testing.T) {
+func TestConversationOnTheScreenIsFound(t *testing.T) {
 	typed, twin := tty(1, "/p", "old", 48), tty(2, "/p", "b", 49)
 	holder := twin
 	holder.files = []string{"new.lock"}

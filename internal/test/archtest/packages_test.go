@@ -142,7 +142,7 @@ func report(t *testing.T, violations []string) {
 	}
 }
 
-func TestImports(t *testing.T) {
+func TestImportsFollowTheLayers(t *testing.T) {
 	for _, b := range builds() {
 		t.Run(b.name, func(t *testing.T) {
 			t.Parallel()

@@ -46,7 +46,7 @@ func startsGoroutine(n ast.Node) bool {
 	return ok
 }
 
-func TestGoroutinesAreChecked(t *testing.T) {
+func TestPackagesWithGoroutinesRunUnderTheRaceDetector(t *testing.T) {
 	makefile, err := os.ReadFile(root(t) + "/Makefile")
 	if err != nil {
 		t.Fatal(err)

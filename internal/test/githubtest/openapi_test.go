@@ -181,7 +181,7 @@ func (d *description) check(e exchange) (route string, err error) {
 	return route, err
 }
 
-func TestOpenAPI(t *testing.T) {
+func TestOpenAPIDescriptionMatchesTheServer(t *testing.T) {
 	d := loadDescription(t)
 	t.Run("finds mistakes", func(t *testing.T) {
 		_, header, body := newScene().get(t, "~/actions/runs")

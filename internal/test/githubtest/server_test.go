@@ -198,7 +198,7 @@ func TestETagChangesExactlyWithTheBody(t *testing.T) {
 	}
 }
 
-func TestRateLimits(t *testing.T) {
+func TestRateLimitsAreCountedAndAnnounced(t *testing.T) {
 	s := newScene()
 	s.Spend(hourlyLimit - 2)
 	s.expect(t, 304, "user", "If-None-Match", s.expect(t, 200, "user").Get("Etag"))
@@ -220,7 +220,7 @@ func TestRateLimits(t *testing.T) {
 	}
 }
 
-func TestRefusals(t *testing.T) {
+func TestScriptedFailuresAndRefusalsAreServed(t *testing.T) {
 	s := newScene()
 	s.FailNext(1, 500)
 	s.Outage(502, time.Minute)

@@ -71,7 +71,7 @@ func (s *site) cutOnce(b binary, by syscall.Signal, args ...string) (code int) {
 // An interrupted copy leaves nothing. What kill -9 leaves is named, and removed by
 // whatever looks after the database next.
 // Rules: CARE-9.2
-func TestCARE9_InterruptedCopies(t *testing.T) {
+func TestInterruptedCopiesAreCleanedUp(t *testing.T) {
 	secret := `"` + strings.Repeat("secret ", 2_000_000) + `"`
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)

@@ -157,11 +157,11 @@ func (s *scene) settle() {
 	}
 }
 
-// TestSTO7_TheClockStepsBetweenTwoCalls sets the clock back and ahead, by a day
+// TestClockStepsBetweenCallsLoseNothing sets the clock back and ahead, by a day
 // and by ten years, in every gap between calls: nothing is lost or skipped,
 // no lease is immortal or dead at once, and no due subscription sleeps for ever.
 // Rules: STO-7.1, STO-7.2, STO-7.3
-func TestSTO7_TheClockStepsBetweenTwoCalls(t *testing.T) {
+func TestClockStepsBetweenCallsLoseNothing(t *testing.T) {
 	const calls = 12
 	for gap := 1; gap < calls; gap++ {
 		steps := [][]int64{{day, -10 * year}, {-day, 10 * year}}

@@ -29,14 +29,14 @@ type crash struct {
 	calls []call // of a run that is not killed
 }
 
-// TestSTO4_KilledAtNamedPlaces kills commands of every kind at the entry of each
+// TestKillAtAnySystemCallLeavesTheOldOrNewState kills commands of every kind at the entry of each
 // of their system calls that changes something; in the short run, some of them, by
 // one build each. What is left is either the database before the command or after it
 // (STO-4, STO-6), whatever was answered is there (PUB-2), and nothing was marked
 // that had not been printed (PULL-12). The look at it is the other build's too
 // (STO-9).
 // Rules: PULL-12.1, STO-4.1, STO-4.2, STO-6.1, STO-6.3, STO-9.1
-func TestSTO4_KilledAtNamedPlaces(t *testing.T) {
+func TestKillAtAnySystemCallLeavesTheOldOrNewState(t *testing.T) {
 	needTracer(t)
 	hits := &coverage{names: map[string]int{}}
 	t.Run("case", func(t *testing.T) {

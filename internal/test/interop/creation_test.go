@@ -9,10 +9,10 @@ import (
 	"testing"
 )
 
-// TestSTO3_TwentyProcessesCreateTheDatabase starts twenty publishers at once,
+// TestTwentyProcessesCreateTheDatabase starts twenty publishers at once,
 // where neither the file nor its folders exist.
 // Rules: STO-3.1
-func TestSTO3_TwentyProcessesCreateTheDatabase(t *testing.T) {
+func TestTwentyProcessesCreateTheDatabase(t *testing.T) {
 	const processes = 20
 	for round := range scale(5, 50) {
 		s := newSite(t)

@@ -21,7 +21,7 @@ func (s *site) holdWriteLock() (release func()) {
 // A pull that cannot get the write lock in its time exits 1, and marks
 // nothing.
 // Rules: PULL-11.1, PULL-11.2, PULL-11.6
-func TestPULL11_DeadlineWhileAnotherWrites(t *testing.T) {
+func TestPullGivesUpOnAHeldLockAtItsDeadline(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s, want := undelivered(t, b)
 		before := s.ok(b, "status")
@@ -49,7 +49,8 @@ func TestPULL11_DeadlineWhileAnotherWrites(t *testing.T) {
 }
 
 // PULL-11: the variable's odd values.
-func TestPULL11_ValuesOfTheVariable(t *testing.T) {
+// Rules: PULL-11.7, PULL-11.9
+func TestOddValuesOfTheTimeoutVariableAreHandled(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s, want := undelivered(t, b)
 		before := s.ok(b, "status")
@@ -76,7 +77,7 @@ func TestPULL11_ValuesOfTheVariable(t *testing.T) {
 
 // A publish waits while another program writes.
 // Rules: STO-1.3
-func TestSTO1_PublishWaitsForTheWriteLock(t *testing.T) {
+func TestPublishWaitsForTheWriteLock(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		s.ok(b, "publish", "q", "1")

@@ -83,7 +83,7 @@ func clinic(t *testing.T, b binary) *site {
 // A write lock that another program holds is named, with how to find who
 // does; nothing is wrong once it is free.
 // Rules: SETUP-9.3
-func TestSETUP9_DoctorFindsAHeldLock(t *testing.T) {
+func TestDoctorFindsAHeldLock(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := clinic(t, b)
 		release := s.holdWriteLock()
@@ -96,7 +96,7 @@ func TestSETUP9_DoctorFindsAHeldLock(t *testing.T) {
 // A log that grows while another program reads from it without end is
 // named. When that has ended, the command of the remedy makes it short again.
 // Rules: SETUP-9.3
-func TestSETUP9_DoctorFindsALongLog(t *testing.T) {
+func TestDoctorFindsALongLog(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := clinic(t, b)
 		end := s.readOn(b)
@@ -119,7 +119,7 @@ func TestSETUP9_DoctorFindsALongLog(t *testing.T) {
 
 // Maintenance that is at work is no reason to end a process.
 // Rules: SETUP-9.4
-func TestSETUP9_DoctorLeavesMaintenanceAlone(t *testing.T) {
+func TestDoctorLeavesMaintenanceAlone(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := clinic(t, b)
 		s.publishMiB(b, "junk", 40)

@@ -16,7 +16,7 @@ import (
 // A reader that is slower than any bound on writing gets every item once,
 // on whole lines, whether a batch fits into the pipe or not; nobody waits for it.
 // Rules: WAIT-3.4
-func TestWAIT3_SlowReader(t *testing.T) {
+func TestSlowReaderOfFollowGetsEachItemOnce(t *testing.T) {
 	for _, size := range []int{8 << 10, 16 << 10} {
 		t.Run(fmt.Sprint(size), func(t *testing.T) {
 			onEach(t, func(t *testing.T, b binary) { slowReader(t, newSite(t), b, size) })

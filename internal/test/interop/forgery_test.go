@@ -40,7 +40,7 @@ func forgeries() []string {
 // No text of a publisher can be taken for a status line or for another
 // item, whatever form the items are printed in.
 // Rules: PULL-16.5
-func TestPULL16_ForgedLinesAndTags(t *testing.T) {
+func TestPublishersCannotForgeStatusLinesOrTags(t *testing.T) {
 	queue := "a [q#7" // allowed, and misleading
 	rules := map[string][]string{
 		"default":           nil,
@@ -99,7 +99,7 @@ func onlyRealFrames(t *testing.T, out, queue string, items int) {
 
 // PULL-16, CMD-5: queues and keys cannot hold what would mislead.
 // Rules: OBJ-5.3, CMD-0.22
-func TestPULL16_NamesThatMislead(t *testing.T) {
+func TestMisleadingQueuesAndKeysAreRefused(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		for _, name := range []string{"a\nb", "a\x1b[2J", "a\u202eb", "a\U000e0041", "a\tb", "a\xffb", ""} {

@@ -28,11 +28,11 @@ func saysFull(t *testing.T, where string, r result, db string) {
 	}
 }
 
-// TestSTO5_DiskFullWhileWorking publishes until the disk is full. What was
+// TestFullDiskLosesNothingAndWorkResumes publishes until the disk is full. What was
 // acknowledged stays and can be read, nothing is marked that cannot be recorded,
 // and with room again the work goes on.
 // Rules: STO-5.13
-func TestSTO5_DiskFullWhileWorking(t *testing.T) {
+func TestFullDiskLosesNothingAndWorkResumes(t *testing.T) {
 	disk := newSmallDisk(t)
 	if disk == nil {
 		return
@@ -79,7 +79,7 @@ func TestSTO5_DiskFullWhileWorking(t *testing.T) {
 
 // The doctor finds a full disk.
 // Rules: SETUP-9.5
-func TestSETUP9_DoctorFindsAFullDisk(t *testing.T) {
+func TestDoctorFindsAFullDisk(t *testing.T) {
 	disk := newSmallDisk(t)
 	if disk == nil {
 		return
@@ -133,12 +133,12 @@ func whileFull(t *testing.T, s *site, b binary, stored []int64) {
 	}
 }
 
-// TestSTO5_DiskFullAtEveryPage runs commands of every kind on a disk with no room,
+// TestCommandsCopeWithAFullDiskAtEveryPage runs commands of every kind on a disk with no room,
 // then with room for one page, for two, and so on until they pass; in the short
 // run, two commands and some numbers of pages. Each of them has done all that it
 // does, or has said that the disk is full and done nothing.
 // Rules: STO-5.5, STO-5.13
-func TestSTO5_DiskFullAtEveryPage(t *testing.T) {
+func TestCommandsCopeWithAFullDiskAtEveryPage(t *testing.T) {
 	needTracer(t)
 	disk := newSmallDisk(t)
 	if disk == nil {
@@ -147,10 +147,10 @@ func TestSTO5_DiskFullAtEveryPage(t *testing.T) {
 	eachCase(t, func(c crashCase) bool { return c.whole || long() && !c.file }, func(k *crash) { k.squeeze(disk) })
 }
 
-// TestSTO5_FilesTooLarge does the same with a limit on the size of files, for the
+// TestCommandsCopeWithAFileSizeLimit does the same with a limit on the size of files, for the
 // machines where no disk can be mounted. The signal that comes with it kills nobody.
 // Rules: STO-5.5
-func TestSTO5_FilesTooLarge(t *testing.T) {
+func TestCommandsCopeWithAFileSizeLimit(t *testing.T) {
 	needTracer(t)
 	eachCase(t, func(c crashCase) bool { return c.name == "first creation" || long() && !c.file }, (*crash).limit)
 }

@@ -12,7 +12,7 @@ import (
 // A host that ends a hook may end its shell alone. The pull in it marks
 // nothing then, though there is room for its text.
 // Rules: HOOK-2.4
-func TestHOOK2_TheShellAroundAPullEnds(t *testing.T) {
+func TestPullWhoseShellHasEndedMarksNothing(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		line := s.hookLine(b, "UserPromptSubmit", "pull")

@@ -19,7 +19,7 @@ import (
 // Where the system gives a hook no process, no thread, no memory or no
 // file, the line that init wrote exits 1. Hosts refuse the user's prompt at 2.
 // Rules: SETUP-1.7
-func TestSETUP1_LimitsNeverRefuseAPrompt(t *testing.T) {
+func TestResourceLimitsNeverRefuseAPrompt(t *testing.T) {
 	limits := []string{"-u 1", "-u 2", "-u 3", "-u 4", "-u 6", "-v 10000", "-v 60000", "-v 600000", "-n 4", "-n 6"}
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
@@ -54,7 +54,7 @@ func TestSETUP1_LimitsNeverRefuseAPrompt(t *testing.T) {
 // A hook that waits for mail exits 2 if it printed mail, and only then, whatever the
 // system does not give it: at 2, Claude Code wakes the agent.
 // Rules: WAKE-3.1
-func TestWAKE3_LimitsNeverWake(t *testing.T) {
+func TestResourceLimitsCauseNoFalseWakeUp(t *testing.T) {
 	limits := []string{"-n 1000", "-u 1", "-u 3", "-u 6", "-v 10000", "-v 600000", "-n 4", "-n 6", "-n 8"}
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)

@@ -7,7 +7,7 @@ import "testing"
 // What reaches outside the item, and what could only fail later, is
 // refused when subscribing, with its place and a hint, and nothing is subscribed.
 // Rules: PULL-15.2
-func TestPULL15_SealedNames(t *testing.T) {
+func TestSubscribeRefusesWhatReachesOutsideTheItem(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		s.ok(b, "subscribe", "s", "--as", "w", "--queue", "q", "--filter", "true")
@@ -40,7 +40,7 @@ func TestPULL15_SealedNames(t *testing.T) {
 }
 
 // PULL-15: now is the clock of the pull.
-func TestPULL15_NowIsTheClockOfThePull(t *testing.T) {
+func TestNowIsTheClockOfThePull(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		s.ok(b, "--now", "1000", "subscribe", "f", "--as", "w", "--queue", "q", "--filter", "now - .created_at == 500", "--template", `"[\(.queue)#\(.id)] \(now)"`)

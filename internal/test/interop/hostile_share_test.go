@@ -42,7 +42,7 @@ func (s *site) feed(b binary, n int) {
 // No expression runs while the write lock is held. Publishes begin and
 // end while another process is still at it with a poisonous filter.
 // Rules: PULL-15.9
-func TestPULL15_PublishesDuringAnEvaluation(t *testing.T) {
+func TestPublishesGoOnDuringAnEvaluation(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := poisoned(t, b, scale(30, 1000))
 		delay := func(during func() bool) (n int, slowest time.Duration) {
@@ -87,7 +87,7 @@ func TestPULL15_PublishesDuringAnEvaluation(t *testing.T) {
 // PULL-11, PULL-15: a due pull exits in its time, and in a few pulls everything
 // arrives, although hostile subscriptions are due first.
 // Rules: PULL-15.9
-func TestPULL15_PoisonStopsNoOther(t *testing.T) {
+func TestHostileSubscriptionStopsNoOther(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := poisoned(t, b, 0)
 		want := map[string]bool{}
@@ -124,7 +124,7 @@ func TestPULL15_PoisonStopsNoOther(t *testing.T) {
 // RET-4, PULL-15: a publish that asks the poisonous filters of others ends, within
 // its memory, and its item is there.
 // Rules: PULL-15.9
-func TestPULL15_PublishAsksPoisonousFilters(t *testing.T) {
+func TestPublishEndsDespiteHostileFilters(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := poisoned(t, b, 5)
 		s.configure("format: 1\nqueues: {q: {max_items: 5}}\n")
@@ -144,7 +144,7 @@ func TestPULL15_PublishAsksPoisonousFilters(t *testing.T) {
 // A payload of 16 MiB is published and pulled in little memory, by the default
 // form and by a template that copies.
 // Rules: PULL-15.11
-func TestPULL15_LargePayloadInLittleMemory(t *testing.T) {
+func TestLargePayloadNeedsLittleMemory(t *testing.T) {
 	if !long() {
 		t.Skip("TUNDISH_LONG=1 runs it")
 	}

@@ -135,7 +135,7 @@ func (s *site) measured(cmd *exec.Cmd) (r result, took time.Duration) {
 // Each expression ends in a real process, within its memory, and its
 // outcome is the one of the list: the same on both builds.
 // Rules: PULL-15.4, PULL-15.9, PULL-15.11
-func TestPULL15_HostileExpressions(t *testing.T) {
+func TestHostileExpressionsEndWithinTheirMemory(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		s.configure("format: 1\n")

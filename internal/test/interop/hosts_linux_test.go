@@ -18,7 +18,7 @@ const patient = 3 * time.Second
 // middle of a pull, a send and a delivery. The other one goes on. Nothing is lost or leased
 // twice, and no prompt is delivered twice.
 // Rules: PG-4.1, MSG-5.2, OUT-20.1, SRV-3.1
-func TestPG4_TwoHosts(t *testing.T) {
+func TestOneHostGoesOnWhenTheOtherIsCutOff(t *testing.T) {
 	n := newNetwork(t)
 	first := n.machines[0]
 	t.Run("unplugged", func(t *testing.T) { n.lose(t, "unplugged", "wait:go", first.unplug, first.plug) })

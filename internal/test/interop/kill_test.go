@@ -161,10 +161,10 @@ func (m *massacre) ack(b binary, item int64) {
 	}
 }
 
-// TestSTO4_KillNine kills publishing, pulling and acking processes at random
+// TestRandomKillsLoseNoItem kills publishing, pulling and acking processes at random
 // moments.
 // Rules: STO-4.1, STO-4.2, STO-9.1
-func TestSTO4_KillNine(t *testing.T) {
+func TestRandomKillsLoseNoItem(t *testing.T) {
 	newMassacre(newSite(t), scale(40, 2000)).all()
 }
 

@@ -11,7 +11,7 @@ import (
 // A pull that is killed after printing prints the items again. It is killed when all of
 // its output was written, at its next write to the log: that is before the commit.
 // Rules: PULL-12.6
-func TestPULL12_KilledAfterPrinting(t *testing.T) {
+func TestPullKilledAfterPrintingDeliversAgain(t *testing.T) {
 	needTracer(t)
 	for _, rules := range []string{"", "--consume on-ack", "--share one", "--share one --consume on-ack"} {
 		for _, b := range binaries {

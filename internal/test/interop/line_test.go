@@ -14,7 +14,7 @@ import (
 // A process that is stopped at the head of the lock queue delays nobody for longer than
 // they wait anyway. A killed one delays nobody. Both builds use one queue.
 // Rules: STO-8.3
-func TestSTO8_AStoppedProcessFirstInLine(t *testing.T) {
+func TestStoppedHeadOfTheLockQueueBlocksNobody(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		s.ok(b, "publish", "q", "1")

@@ -46,7 +46,7 @@ func (s *site) hook(b binary) []int64 {
 // A hook leaves a long log as it is, however it came about. Whoever has time
 // folds it after its answer.
 // Rules: STO-11.1, STO-11.2
-func TestSTO11_AHookLeavesALongLog(t *testing.T) {
+func TestAHookLeavesALongLog(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		s.ok(b, "subscribe", "s", "--as", "w", "--queue", "q")
@@ -84,7 +84,7 @@ func TestSTO11_AHookLeavesALongLog(t *testing.T) {
 
 // Beside a process that stays, the log doesn't grow without end.
 // Rules: STO-11.3
-func TestSTO11_TheLogStaysShortBesideOthers(t *testing.T) {
+func TestTheLogStaysShortBesideOthers(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		s.ok(b, "publish", "junk", "0")
@@ -101,7 +101,7 @@ func TestSTO11_TheLogStaysShortBesideOthers(t *testing.T) {
 // While nobody uses the database, its file alone is whole. A copy of it can be
 // taken away and put back by hand.
 // Rules: STO-11.2
-func TestSTO11_CopiesByHand(t *testing.T) {
+func TestIdleDatabaseCanBeCopiedByHand(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		s.private()
@@ -130,7 +130,7 @@ func TestSTO11_CopiesByHand(t *testing.T) {
 
 // The next hook that has nothing to deliver folds a short log.
 // Rules: STO-11.1
-func TestSTO11_AnIdleHookFoldsAShortLog(t *testing.T) {
+func TestAnIdleHookFoldsAShortLog(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		s.private()
@@ -163,7 +163,7 @@ func (s *site) vacuuming(b binary) (vacuum *exec.Cmd, said *bytes.Buffer) {
 
 // A vacuum that is interrupted leaves no long log behind.
 // Rules: STO-11.4
-func TestSTO11_AnInterruptedVacuumFoldsItsLog(t *testing.T) {
+func TestAnInterruptedVacuumFoldsItsLog(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		s.ok(b, "subscribe", "s", "--as", "w", "--queue", "q")
@@ -189,7 +189,7 @@ func TestSTO11_AnInterruptedVacuumFoldsItsLog(t *testing.T) {
 // Publishers wait for maintenance that takes longer than they wait for other
 // locks, and say so. Hooks deliver later.
 // Rules: STO-12.1
-func TestSTO12_PublishersWaitForMaintenance(t *testing.T) {
+func TestPublishersWaitForMaintenance(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		t.Parallel()
 		s := newSite(t)
@@ -229,7 +229,7 @@ func TestSTO12_PublishersWaitForMaintenance(t *testing.T) {
 
 // A vacuum must empty the log, from which a check still reads.
 // Rules: STO-12.2
-func TestSTO12_AVacuumWaitsForACheck(t *testing.T) {
+func TestAVacuumWaitsForACheck(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		s.ok(b, "publish", "q", "1")

@@ -9,10 +9,10 @@ import (
 	"testing"
 )
 
-// TestCARE2_NoRoom gives backup, vacuum and restore too little room: files may not
-// grow beyond a limit. They fail, and leave nothing half made.
+// TestMaintenanceWithoutRoomLeavesNothingHalfMade gives backup, vacuum and restore too little room:
+// files may not grow beyond a limit. They fail, and leave nothing half made.
 // Rules: CARE-2.2
-func TestCARE2_NoRoom(t *testing.T) {
+func TestMaintenanceWithoutRoomLeavesNothingHalfMade(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newTended(t, b)
 		for _, c := range []struct {

@@ -81,10 +81,10 @@ func (s *tended) items(db string) int64 {
 	return id(s.t, out)
 }
 
-// TestCARE3_KilledAtAnyTime kills what looks after a database. It is sound
+// TestKilledMaintenanceLeavesASoundDatabase kills what looks after a database. It is sound
 // afterwards, and as before or as it should become: CARE-2, CARE-3, CARE-4, CARE-6.
 // Rules: CARE-2.2, CARE-3.1
-func TestCARE3_KilledAtAnyTime(t *testing.T) {
+func TestKilledMaintenanceLeavesASoundDatabase(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		for _, c := range []struct {
 			name string

@@ -66,10 +66,10 @@ func newBystanders(t *testing.T) *bystanders {
 	return c
 }
 
-// TestCARE2_OthersGoOn looks after a database in which others publish and pull:
+// TestOthersGoOnDuringMaintenance looks after a database in which others publish and pull:
 // CARE-2, CARE-4, CARE-6 and CARE-7 hold up nobody, and nothing is lost.
 // Rules: CARE-2.1, CARE-6.4
-func TestCARE2_OthersGoOn(t *testing.T) {
+func TestOthersGoOnDuringMaintenance(t *testing.T) {
 	c := newBystanders(t)
 	wait := c.work(2, scale(8, 300))
 	for i := range scale(4, 150) {
@@ -95,11 +95,11 @@ func TestCARE2_OthersGoOn(t *testing.T) {
 	}
 }
 
-// TestCARE3_OthersGoOn restores again and again under publishers and a puller. What
+// TestOthersGoOnDuringRestores restores again and again under publishers and a puller. What
 // they published may be gone, but no id comes twice, none of them fails, and what is
 // left in the end is delivered.
 // Rules: CARE-3.1, CARE-3.3
-func TestCARE3_OthersGoOn(t *testing.T) {
+func TestOthersGoOnDuringRestores(t *testing.T) {
 	c := newBystanders(t)
 	b := mixed(0)
 	c.ok(b, "publish", "old", `"before"`)

@@ -16,7 +16,7 @@ import (
 // at which the answer comes. No answer is lost, no pull takes one that a live command
 // waits for, and a command that ends by itself has its answer alone.
 // Rules: MSG-5.2, MSG-5.3
-func TestMSG5_KilledWhileItWaits(t *testing.T) {
+func TestKilledAskerLosesNoAnswer(t *testing.T) {
 	questions := scale(24, 1000)
 	s := newSite(t)
 	early := func(args ...string) []string { return append([]string{"--now", "1000"}, args...) }

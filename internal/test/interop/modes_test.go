@@ -28,7 +28,7 @@ func leavesLog() []string { return []string{"pull", "s", "--as", "w", "--timeout
 
 // Whatever the umask, folders are 0700 and files 0600.
 // Rules: STO-2.1
-func TestSTO2_ModesOfNewFiles(t *testing.T) {
+func TestNewFilesArePrivateWhateverTheUmask(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		for _, umask := range []string{"0", "022", "077"} {
 			s := newSite(t)
@@ -53,7 +53,7 @@ func TestSTO2_ModesOfNewFiles(t *testing.T) {
 
 // Wider modes that are there already are left, and check warns.
 // Rules: STO-2.2
-func TestSTO2_WiderModesAreLeftAndWarnedOf(t *testing.T) {
+func TestWiderModesAreLeftAndWarnedOf(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		s.ok(b, "publish", "q", "1")
@@ -80,7 +80,7 @@ func TestSTO2_WiderModesAreLeftAndWarnedOf(t *testing.T) {
 
 // A folder that passes on its group shares the database on purpose.
 // Rules: STO-2.5
-func TestSTO2_AFolderOfAGroupIsNoProblem(t *testing.T) {
+func TestAFolderOfAGroupIsNoProblem(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := clinic(t, b)
 		for path, mode := range map[string]fs.FileMode{filepath.Dir(s.db): 0o770 | fs.ModeSetgid, s.db: 0o660} {

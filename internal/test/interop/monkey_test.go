@@ -50,8 +50,8 @@ func TestMonkey(t *testing.T) {
 	})
 }
 
-// TestMonkey_SeesBrokenPromises breaks promises on purpose.
-func TestMonkey_SeesBrokenPromises(t *testing.T) {
+// The test breaks promises on purpose.
+func TestMonkeySeesBrokenPromises(t *testing.T) {
 	for _, c := range []struct {
 		want string
 		do   func(*round)

@@ -13,7 +13,7 @@ import (
 // A worker is killed, and the clock goes back by three hours. Another worker
 // takes the lane as if it had not.
 // Rules: OUT-5.5
-func TestOUT5_KilledBeforeTheClockWentBack(t *testing.T) {
+func TestKilledWorkersLaneIsFreedAfterTheClockGoesBack(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		t.Parallel()
 		p := newPost(t)
@@ -30,7 +30,7 @@ func TestOUT5_KilledBeforeTheClockWentBack(t *testing.T) {
 // A delivered hook takes longer than its claim of two seconds. Other workers
 // look around all the while, and none runs it too.
 // Rules: OUT-7.7
-func TestOUT7_SlowHookOfALivingWorker(t *testing.T) {
+func TestSlowHookOfALivingWorkerRunsOnce(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		t.Parallel()
 		p := newPost(t)

@@ -32,7 +32,7 @@ func (p *post) inError(b binary, text string) string {
 // The table of the parked-error sweep, by the command and a real ledger
 // program. The last send that is known to have failed is the second.
 // Rules: OUT-14.1
-func TestOUT14_SweepAsksTheLedger(t *testing.T) {
+func TestSweepAsksTheLedger(t *testing.T) {
 	rows := []struct {
 		name, last, next string
 		answer           string // of the command
@@ -84,7 +84,7 @@ func (p *post) limit(bound string, more ...string) {
 // Before an entry goes to error, the ledger is asked: what the receiver has
 // admitted is finished, what it still holds waits for it.
 // Rules: OUT-14.3
-func TestOUT14_TheLedgerGuardsError(t *testing.T) {
+func TestLedgerIsAskedBeforeAnEntryGoesToError(t *testing.T) {
 	b := binaries[0]
 	for word, want := range map[string]string{"ADMITTED": "", "LEDGERED": "delivering", "FAILED": "error", "fail": "error"} {
 		t.Run(word, func(t *testing.T) {
@@ -109,7 +109,7 @@ func TestOUT14_TheLedgerGuardsError(t *testing.T) {
 // In a strict lane everything waits for the head, in error too, and list
 // names it; otherwise nothing does.
 // Rules: OUT-2.2
-func TestOUT2_StrictOrder(t *testing.T) {
+func TestStrictLaneWaitsForItsHead(t *testing.T) {
 	b := binaries[0]
 	p := newPost(t, "order: strict")
 	p.plan("exit:1", "exit:1", "exit:1", "exit:1", "exit:1")
@@ -133,7 +133,7 @@ func TestOUT2_StrictOrder(t *testing.T) {
 // An idempotent receiver gets an entry again whose fate is unknown, under
 // the same id and number, and is asked by nobody.
 // Rules: OUT-15.16
-func TestOUT15_IdempotentReceiver(t *testing.T) {
+func TestIdempotentReceiverGetsAnUnknownEntryAgain(t *testing.T) {
 	b := binaries[0]
 	p := newPost(t, "idempotent: true")
 	p.plan("read store exit:76", "read exit:76")
@@ -148,7 +148,7 @@ func TestOUT15_IdempotentReceiver(t *testing.T) {
 
 // What is being sent is busy, by name, and is neither absent nor changed.
 // Rules: OUT-8.1, OUT-16.3
-func TestOUT8_BusyIsNotAbsent(t *testing.T) {
+func TestEntryBeingSentIsBusyNotMissing(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		t.Parallel()
 		p := newPost(t)

@@ -15,7 +15,7 @@ import (
 
 // Eight processes fill a lane of 25 to exactly 25.
 // Rules: OUT-1.3
-func TestOUT1_CapUnderManyProcesses(t *testing.T) {
+func TestCapHoldsUnderManyProcesses(t *testing.T) {
 	p := newPost(t)
 	var wg sync.WaitGroup
 	codes := make([]int, 64)
@@ -42,7 +42,7 @@ func TestOUT1_CapUnderManyProcesses(t *testing.T) {
 // Accepts that are killed at any moment: no entry is missing whose id was
 // printed, and a client message id leads to one entry.
 // Rules: OUT-1.4, OUT-1.8
-func TestOUT1_KillNine(t *testing.T) {
+func TestKilledAcceptsLoseAndRepeatNoEntry(t *testing.T) {
 	p := newPost(t)
 	p.configure("format: 1\noutbox:\n  cap: 100000\n")
 	printed := map[string]bool{}
@@ -92,7 +92,7 @@ func TestOUT1_KillNine(t *testing.T) {
 // OUT-2 to OUT-6: workers of both builds on one file are killed, stopped and
 // restarted at random: each entry is delivered once, and none is stuck.
 // Rules: OUT-5.3, OUT-17.10
-func TestOUT5_WorkersThatDieAtRandom(t *testing.T) {
+func TestWorkersDyingAtRandomDeliverEachEntryOnce(t *testing.T) {
 	p := newPost(t)
 	lanes, each := scale(30, 200), 3
 	var want []string

@@ -16,7 +16,7 @@ import (
 
 // The worker dies after stage-out, before the receiver got anything.
 // Rules: OUT-17.1
-func TestOUT17_KilledBeforeTheReceiverGotIt(t *testing.T) {
+func TestKillBeforeReceiptLeadsToOneSend(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		t.Parallel()
 		p := newPost(t)
@@ -37,7 +37,7 @@ func TestOUT17_KilledBeforeTheReceiverGotIt(t *testing.T) {
 
 // The receiver has it, and the worker dies before its commit.
 // Rules: OUT-17.2
-func TestOUT17_KilledAfterTheReceiverStored(t *testing.T) {
+func TestKillAfterReceiptLeadsToNoSecondSend(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		t.Parallel()
 		p := newPost(t)
@@ -52,7 +52,7 @@ func TestOUT17_KilledAfterTheReceiverStored(t *testing.T) {
 
 // The answer is lost, the worker lives.
 // Rules: OUT-17.3
-func TestOUT17_AnswerLost(t *testing.T) {
+func TestLostAnswerLeadsToAVerification(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		t.Parallel()
 		p := newPost(t)
@@ -70,7 +70,7 @@ func TestOUT17_AnswerLost(t *testing.T) {
 // OUT-17, OUT-1: the accept is committed and its answer lost; the client's retry
 // gets the same id.
 // Rules: OUT-17.4
-func TestOUT17_AcceptWithoutAnAnswer(t *testing.T) {
+func TestAcceptRepeatedAfterALostAnswerGetsTheSameID(t *testing.T) {
 	full, err := os.OpenFile("/dev/full", os.O_WRONLY, 0)
 	if err != nil {
 		t.Skip("no /dev/full here: ", err)
@@ -103,7 +103,7 @@ func TestOUT17_AcceptWithoutAnAnswer(t *testing.T) {
 // The delivered hook ran and the worker died before the mark: it
 // runs again with the same id.
 // Rules: OUT-7.2, OUT-17.5
-func TestOUT17_KilledAfterTheHook(t *testing.T) {
+func TestKillAfterTheHookRepeatsItWithTheSameID(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		t.Parallel()
 		p := newPost(t)
@@ -147,7 +147,7 @@ func (p *post) embedded(b binary, env ...string) *exec.Cmd {
 // The owner is stopped past its lease after the receiver stored:
 // another worker finishes, and the owner's write is refused.
 // Rules: OUT-5.4, OUT-17.6
-func TestOUT17_StoppedPastItsLease(t *testing.T) {
+func TestWorkerStoppedPastItsLeaseCannotWrite(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		t.Parallel()
 		p := newPost(t)
@@ -171,7 +171,7 @@ func TestOUT17_StoppedPastItsLease(t *testing.T) {
 // The owner is stopped before its first byte and resumed after a
 // takeover: it looks at its lease and sends nothing.
 // Rules: OUT-4.3, OUT-17.7
-func TestOUT17_StoppedBeforeItsFirstByte(t *testing.T) {
+func TestWorkerStoppedBeforeItsFirstByteSendsNothing(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		t.Parallel()
 		p := newPost(t)
@@ -198,7 +198,7 @@ func TestOUT17_StoppedBeforeItsFirstByte(t *testing.T) {
 // The verdict is absent, and the receiver stores a moment later: the one
 // duplicate that is documented.
 // Rules: OUT-17.8
-func TestOUT17_StoredAfterTheVerdict(t *testing.T) {
+func TestPromptStoredAfterTheVerdictArrivesTwice(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		t.Parallel()
 		p := newPost(t)
@@ -214,7 +214,7 @@ func TestOUT17_StoredAfterTheVerdict(t *testing.T) {
 // The worker is killed while its program lives: nothing is sent again, and
 // nothing is judged, as long as it does.
 // Rules: OUT-15.5, OUT-17.9
-func TestOUT17_TheProgramOutlivesTheWorker(t *testing.T) {
+func TestNothingIsResentWhileADeadWorkersProgramRuns(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		t.Parallel()
 		p := newPost(t)

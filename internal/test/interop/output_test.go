@@ -96,7 +96,7 @@ func filledPipe(t *testing.T, blocking bool) (out, in *os.File) {
 
 // A pull whose output cannot be written marks nothing.
 // Rules: PULL-12.1
-func TestPULL12_OutputThatCannotBeWritten(t *testing.T) {
+func TestUnwritableOutputMarksNothing(t *testing.T) {
 	outputs := map[string]func(*testing.T) *os.File{"closed pipe": brokenPipe, "full device": fullDevice}
 	for name, open := range outputs {
 		t.Run(name, func(t *testing.T) {
@@ -119,7 +119,7 @@ func TestPULL12_OutputThatCannotBeWritten(t *testing.T) {
 // The same where standard output was closed from the start. The Go
 // runtime puts /dev/null in its place, which would take everything.
 // Rules: PULL-12.1
-func TestPULL12_OutputThatWasClosed(t *testing.T) {
+func TestClosedOutputMarksNothing(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s, want := undelivered(t, b)
 		before := s.ok(b, "status")
@@ -137,7 +137,7 @@ func TestPULL12_OutputThatWasClosed(t *testing.T) {
 // What a shell redirects to /dev/null or to a file was chosen so, and
 // standard input is never read.
 // Rules: PULL-12.2
-func TestPULL12_OutputOfAShell(t *testing.T) {
+func TestRedirectedOutputCountsAsDelivered(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		for _, script := range []string{`exec "$@" >/dev/null`, `exec "$@" >out`, `exec "$@" >>out`, `"$@" | cat >out`, `exec "$@" <&- >out`} {
 			s, want := undelivered(t, b)
@@ -169,7 +169,7 @@ func TestPULL12_OutputOfAShell(t *testing.T) {
 // A reader that does not read holds up a pull until its
 // deadline, or half a second without one, and publishers no longer than that.
 // Rules: PULL-11.4, PULL-12.5
-func TestPULL12_ReaderThatDoesNotRead(t *testing.T) {
+func TestStalledReaderHoldsAPullOnlyUntilItsDeadline(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		for _, blocking := range []bool{true, false} {
 			for _, env := range []string{"GAFF_TIMEOUT_MS=300", "GAFF_TIMEOUT_MS="} {
@@ -199,7 +199,7 @@ func TestPULL12_ReaderThatDoesNotRead(t *testing.T) {
 
 // A publish that is committed and cannot print says under which id.
 // Rules: CMD-5.4
-func TestCMD5_PublishThatCannotPrint(t *testing.T) {
+func TestPublishThatCannotPrintNamesItsID(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		s.ok(b, "publish", "q", "1")

@@ -73,7 +73,7 @@ func owned(t *testing.T, path string) string {
 
 // Root may use the database of a user, who can then go on.
 // Rules: STO-2.3
-func TestSTO2_RootLeavesTheDatabaseToItsOwner(t *testing.T) {
+func TestRootLeavesTheDatabaseToItsOwner(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		owner := person{uid: 20_001}
 		s := newSharedSite(t, b, owner)
@@ -92,7 +92,7 @@ func TestSTO2_RootLeavesTheDatabaseToItsOwner(t *testing.T) {
 // Members of a group that shares the database can all go on after each other,
 // also where the folder doesn't pass on its group.
 // Rules: STO-2.3
-func TestSTO2_AGroupSharesTheDatabase(t *testing.T) {
+func TestAGroupSharesTheDatabase(t *testing.T) {
 	const team = 20_100
 	onEach(t, func(t *testing.T, b binary) {
 		one, two := person{20_001, []uint32{team}}, person{20_002, []uint32{team}}
@@ -116,7 +116,7 @@ func TestSTO2_AGroupSharesTheDatabase(t *testing.T) {
 
 // Root may make the database of a user, and the folders above it.
 // Rules: STO-2.4
-func TestSTO2_RootMakesTheDatabaseOfAUser(t *testing.T) {
+func TestRootMakesTheDatabaseOfAUser(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		owner := person{uid: 20_001}
 		s := newSharedSite(t, b, owner)

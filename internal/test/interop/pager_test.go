@@ -13,7 +13,7 @@ import (
 // A pager that sleeps holds up nothing: the database can be compacted, which needs
 // a log that nobody reads from. An export is still the picture of one moment.
 // Rules: VIEW-12.1
-func TestVIEW12_ASleepingPagerHoldsUpNothing(t *testing.T) {
+func TestASleepingPagerHoldsUpNothing(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		var lines strings.Builder

@@ -158,7 +158,7 @@ func anyCommand() [][]string {
 // STO-5, CMD-4: what is no database of ours gets its own clear error with the
 // remedy, and not a byte of it is changed.
 // Rules: CMD-0.22, STO-5.1, STO-5.2, STO-5.3, STO-5.7
-func TestSTO5_PlacesThatHoldNoDatabase(t *testing.T) {
+func TestEachPlaceWithoutOurDatabaseHasItsError(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		for _, place := range badPlaces() {
 			t.Run(place.name, func(t *testing.T) {
@@ -176,7 +176,7 @@ func TestSTO5_PlacesThatHoldNoDatabase(t *testing.T) {
 
 // STO-5, CFG-3, CMD-4: paths that can never be databases are wrong use.
 // Rules: CFG-3.3
-func TestSTO5_PathsThatAreNoFiles(t *testing.T) {
+func TestPathsThatAreNoFilesAreRefused(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		before := snapshot(t, s.dir)
@@ -198,7 +198,7 @@ func TestSTO5_PathsThatAreNoFiles(t *testing.T) {
 // Both builds take paths of up to 480 bytes, for all commands, and refuse longer
 // ones in the same words.
 // Rules: STO-5.15
-func TestSTO5_LongPaths(t *testing.T) {
+func TestBothBuildsHaveTheSamePathLimit(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		long := func(length int) string {
@@ -227,7 +227,7 @@ func TestSTO5_LongPaths(t *testing.T) {
 
 // Commands that only read create nothing on a missing path.
 // Rules: CMD-5.7, CMD-5.9
-func TestCMD5_ReadingCreatesNothing(t *testing.T) {
+func TestReadingCreatesNothing(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		before := snapshot(t, s.dir)
@@ -250,7 +250,7 @@ func TestCMD5_ReadingCreatesNothing(t *testing.T) {
 // A file of length zero is a new database; odd names of files, links, and
 // paths relative to the current folder lead where they say.
 // Rules: STO-5.8
-func TestSTO5_PathsThatBecomeDatabases(t *testing.T) {
+func TestEmptyFilesAndOddPathsBecomeDatabases(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		write(t, s.db, "")
@@ -284,7 +284,7 @@ func TestSTO5_PathsThatBecomeDatabases(t *testing.T) {
 
 // A place that must not be written to.
 // Rules: STO-5.4
-func TestSTO5_ReadOnlyPlace(t *testing.T) {
+func TestReadOnlyPlaceRefusesWrites(t *testing.T) {
 	if os.Getuid() == 0 {
 		t.Skip("permissions do not bind root: run as another user")
 	}
@@ -319,7 +319,7 @@ func TestSTO5_ReadOnlyPlace(t *testing.T) {
 
 // Damage in the file is found by check.
 // Rules: STO-5.10
-func TestSTO5_DamageIsFound(t *testing.T) {
+func TestDamageIsFound(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		folded(t, s, b)
@@ -343,7 +343,7 @@ func TestSTO5_DamageIsFound(t *testing.T) {
 // A disk without room, played by a limit on the size of files. Nothing
 // that was there is lost, and reading goes on.
 // Rules: STO-5.5
-func TestSTO5_FullDisk(t *testing.T) {
+func TestFullDiskKeepsDataReadable(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		s.ok(b, "subscribe", "s", "--as", "w", "--queue", "q")

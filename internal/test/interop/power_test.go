@@ -71,14 +71,14 @@ func takeOverSeries() []crashCase {
 	}
 }
 
-// TestPUB2_PowerCuts plays what a power cut leaves. It records what commands write
+// TestPowerCutsLoseNothingConfirmed plays what a power cut leaves. It records what commands write
 // and sync, and makes disks from it that hold all that was synced at some moment,
 // and of what was not, nothing, or some of it in any order and in torn pieces. On
 // each of them a database must be found that is whole, in which everything is that
 // was answered before (PUB-2), and of which nothing is marked that was not printed
 // (PULL-12). What was taken over from the old program is not lost either (STO-6).
 // Rules: PUB-2.1, STO-4.3, STO-6.1, STO-6.3
-func TestPUB2_PowerCuts(t *testing.T) {
+func TestPowerCutsLoseNothingConfirmed(t *testing.T) {
 	needTracer(t)
 	for i, b := range binaries {
 		if i > 0 && !long() {
@@ -211,7 +211,7 @@ func (r *series) cut(events int, seed uint64) {
 // The instrument itself: a disk that forgets to sync the log loses what was
 // answered, and that is seen.
 // Rules: PUB-2.1, STO-4.3
-func TestPUB2_ALostSyncIsNoticed(t *testing.T) {
+func TestALostSyncIsNoticed(t *testing.T) {
 	needTracer(t)
 	onEach(t, func(t *testing.T, b binary) {
 		r := &series{site: swiftSite(t)}

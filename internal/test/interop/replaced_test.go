@@ -24,10 +24,10 @@ func (s *site) replacement(b binary, text string) (path string) {
 	return path
 }
 
-// TestSTO10_ReplacedUnderAWorker moves another database over the one that a worker
+// TestWorkerFollowsAReplacedDatabase moves another database over the one that a worker
 // serves. The worker goes on with the new one.
 // Rules: STO-10.1
-func TestSTO10_ReplacedUnderAWorker(t *testing.T) {
+func TestWorkerFollowsAReplacedDatabase(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		p := newPost(t)
 		p.private()
@@ -47,10 +47,10 @@ func TestSTO10_ReplacedUnderAWorker(t *testing.T) {
 	})
 }
 
-// TestSTO10_RestoredUnderAWorker damages the database of a worker and restores a backup.
+// TestWorkerFollowsARestoredDatabase damages the database of a worker and restores a backup.
 // The worker delivers what is accepted from then on.
 // Rules: STO-10.1
-func TestSTO10_RestoredUnderAWorker(t *testing.T) {
+func TestWorkerFollowsARestoredDatabase(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		p := newPost(t)
 		p.private()
@@ -121,10 +121,10 @@ func (s *service) accept(text string) string {
 	return strings.TrimSpace(answer)
 }
 
-// TestSTO10_ReplacedUnderAService moves another database over the one into which a
+// TestServiceFollowsAReplacedDatabase moves another database over the one into which a
 // service accepts prompts. What is accepted from then on is in the new one.
 // Rules: STO-10.1
-func TestSTO10_ReplacedUnderAService(t *testing.T) {
+func TestServiceFollowsAReplacedDatabase(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		s.private()
@@ -149,10 +149,10 @@ func TestSTO10_ReplacedUnderAService(t *testing.T) {
 	})
 }
 
-// TestSTO10_RemovedUnderRunningPrograms removes a database that others use. They say so,
+// TestProgramsReportARemovedDatabaseAndResume removes a database that others use. They say so,
 // and go on when it is back.
 // Rules: STO-10.4
-func TestSTO10_RemovedUnderRunningPrograms(t *testing.T) {
+func TestProgramsReportARemovedDatabaseAndResume(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		p := newPost(t)
 		p.private()

@@ -40,11 +40,11 @@ func damages(pages int64) []damage {
 	return all
 }
 
-// TestCARE3_RestoreOverDamage spoils a database in many ways, with a worker on it, and
+// TestRestoreOverDamageKeepsTheDamagedFile spoils a database in many ways, with a worker on it, and
 // runs what check prints. The backup is there then, and the damaged file with its log
 // is kept.
 // Rules: CARE-3.6, CARE-3.7
-func TestCARE3_RestoreOverDamage(t *testing.T) {
+func TestRestoreOverDamageKeepsTheDamagedFile(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
 		s.private()

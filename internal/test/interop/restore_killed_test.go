@@ -10,11 +10,11 @@ import (
 	"testing"
 )
 
-// TestCARE3_RestoreOverDamageKilled kills a restore over a damaged database at each call
+// TestKilledRestoreOverDamageCanBeRepeated kills a restore over a damaged database at each call
 // that changes a name. The database is the damaged one or the restored one then, with no
 // log of the other, and the same command brings the backup back.
 // Rules: CARE-3.6
-func TestCARE3_RestoreOverDamageKilled(t *testing.T) {
+func TestKilledRestoreOverDamageCanBeRepeated(t *testing.T) {
 	needTracer(t)
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)

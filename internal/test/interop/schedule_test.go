@@ -14,7 +14,7 @@ import (
 // once, nothing that waits is delivered before its time, and each message becomes
 // one item, which one of the pullers gets.
 // Rules: TIME-1.4
-func TestTIME1_ReleasedOnceUnderRace(t *testing.T) {
+func TestRacingProcessesReleaseEachMessageOnce(t *testing.T) {
 	const messages, racers, start, step = 48, 8, 1000, 10
 	s := newSite(t)
 	s.configure("format: 1\nqueues: {q: {max_items: 1000000}}\n")

@@ -12,7 +12,7 @@ import (
 // Processes that use a server are killed at random moments, directly and through a pooler.
 // Then the server crashes again and again while they work.
 // Rules: STO-4.1, PG-1.1, PG-3.3, PG-9.1
-func TestPG3_KilledProcessesAndServers(t *testing.T) {
+func TestKilledProcessesAndServersLoseNothing(t *testing.T) {
 	server := pgtest.Start(t, pgtest.Settings{Pooled: true})
 	t.Run("direct", func(t *testing.T) {
 		newMassacre(newSite(t).at(server.Address("direct")), scale(10, 1000)).all()

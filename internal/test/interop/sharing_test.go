@@ -154,7 +154,7 @@ func (c *crowd) all() []printed {
 // STO-8, STO-9, PULL-5: under share one with on-read, each item goes to exactly
 // one of eight pullers.
 // Rules: STO-3.2, STO-8.1, STO-9.1
-func TestSTO8_ShareOneOnReadIsExactlyOnce(t *testing.T) {
+func TestShareOneOnReadIsExactlyOnce(t *testing.T) {
 	c := newCrowd(t)
 	c.bind("s", "--share", "one", "--limit", "3")
 	c.work(func(i int) []printed { return c.pull(i, "s") })
@@ -165,7 +165,7 @@ func TestSTO8_ShareOneOnReadIsExactlyOnce(t *testing.T) {
 // STO-8, STO-9, PULL-5, ACK-1: with on-ack, nobody meets a claim of another on
 // what was leased to it, and in the end all is acked.
 // Rules: STO-8.1
-func TestSTO8_ShareOneOnAckIsExactlyOnce(t *testing.T) {
+func TestShareOneOnAckIsExactlyOnce(t *testing.T) {
 	c := newCrowd(t)
 	c.bind("s", "--share", "one", "--consume", "on-ack", "--limit", "4", "--lease", "1h")
 	c.work(func(i int) []printed {
@@ -188,7 +188,7 @@ func TestSTO8_ShareOneOnAckIsExactlyOnce(t *testing.T) {
 // STO-8, STO-9, PULL-5: under share all every puller gets every item once, in
 // the order of the ids.
 // Rules: STO-3.2, STO-8.1
-func TestSTO8_ShareAllGivesEverythingToEveryone(t *testing.T) {
+func TestShareAllGivesEverythingToEveryone(t *testing.T) {
 	c := newCrowd(t)
 	c.bind("s")
 	c.work(func(i int) []printed { return c.pull(i, "s") })

@@ -12,10 +12,10 @@ import (
 // each process, of its folder.
 const maxSyncs = 2
 
-// TestPUB2_TheLogIsSyncedBeforeTheID looks at the system calls of a publish: the
+// TestTheLogIsSyncedBeforeTheID looks at the system calls of a publish: the
 // log is written, then synced, and only then the id is printed.
 // Rules: PUB-2.1, PUB-2.2
-func TestPUB2_TheLogIsSyncedBeforeTheID(t *testing.T) {
+func TestTheLogIsSyncedBeforeTheID(t *testing.T) {
 	needTracer(t)
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
@@ -34,7 +34,7 @@ func TestPUB2_TheLogIsSyncedBeforeTheID(t *testing.T) {
 // A log that is emptied while others use it is synced at once. Otherwise a power cut could
 // bring its old pages back after the header of the new log, which is not synced by itself.
 // Rules: PUB-2.2
-func TestPUB2_AnEmptiedLogIsSynced(t *testing.T) {
+func TestAnEmptiedLogIsSynced(t *testing.T) {
 	needTracer(t)
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)
@@ -52,7 +52,7 @@ func TestPUB2_AnEmptiedLogIsSynced(t *testing.T) {
 
 // An accept, too, answers after the log was synced.
 // Rules: OUT-1.8
-func TestOUT1_SyncedBeforeTheAnswer(t *testing.T) {
+func TestAcceptIsSyncedBeforeItsAnswer(t *testing.T) {
 	needTracer(t)
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)

@@ -64,7 +64,7 @@ func copyOfOld(s *site) string { return strings.TrimSuffix(s.db, ".db") + ".old-
 // After the take-over, every command answers what the old program would
 // have answered, on each build, and with the builds in turn.
 // Rules: STO-6.2
-func TestSTO6_AnswersOfTheOldProgram(t *testing.T) {
+func TestConvertedDatabaseAnswersLikeTheOldProgram(t *testing.T) {
 	replay := func(t *testing.T, pick func(int) binary) {
 		s := oldSite(t, "rich.db")
 		for i, e := range recording(t) {
@@ -86,7 +86,7 @@ func TestSTO6_AnswersOfTheOldProgram(t *testing.T) {
 
 // STO-6, STO-2: the copy of the old database is whole and private.
 // Rules: STO-6.3
-func TestSTO6_CopyOfTheOldDatabase(t *testing.T) {
+func TestCopyOfTheOldDatabaseIsWholeAndPrivate(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := oldSite(t, "rich.db")
 		r := s.run(b, "publish", "ci", "1")
@@ -113,7 +113,7 @@ func TestSTO6_CopyOfTheOldDatabase(t *testing.T) {
 // it over, and all do their work. odd.db is not in WAL mode, as after a VACUUM
 // by hand.
 // Rules: STO-6.1
-func TestSTO6_TwentyProcessesTakeOver(t *testing.T) {
+func TestOneOfTwentyProcessesConvertsAnOldDatabase(t *testing.T) {
 	for _, name := range []string{"rich.db", "odd.db"} {
 		t.Run(name, func(t *testing.T) {
 			for round := range scale(2, 30) {
@@ -164,7 +164,7 @@ func raceToTakeOver(t *testing.T, s *site, round int) {
 // STO-6, PULL-16: queues and keys of the old program that ours refuses can be
 // read, and come out escaped; nothing more can be published under them.
 // Rules: STO-6.5, STO-6.6
-func TestSTO6_OddQueuesAndKeys(t *testing.T) {
+func TestOddOldQueuesAndKeysStayReadable(t *testing.T) {
 	onEach(t, func(t *testing.T, b binary) {
 		s := oldSite(t, "odd.db")
 		if r := s.run(b, "status"); r.code != 0 || strings.Count(r.stdout, "\n") != 4 {

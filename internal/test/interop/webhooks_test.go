@@ -169,11 +169,11 @@ func publishLines(s *site, b binary, events []webhook) {
 	}
 }
 
-// TestRealWebhooks publishes real events and pulls them through three
+// TestRealWebhooksArriveWholeAndOnce publishes real events and pulls them through three
 // subscriptions: what goes in comes out (PUB-1), each expected item exactly once
 // (PULL-1, PULL-3, PULL-4), and never more than the budget (PULL-9).
 // Rules: PUB-1.1, PUB-1.2, PUB-1.3, PUB-1.4, PUB-3.5, PULL-9.2
-func TestRealWebhooks(t *testing.T) {
+func TestRealWebhooksArriveWholeAndOnce(t *testing.T) {
 	events := webhooks(t)
 	onEach(t, func(t *testing.T, b binary) {
 		s := newSite(t)

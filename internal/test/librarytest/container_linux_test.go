@@ -12,7 +12,7 @@ import (
 
 // The test runs itself under strace, which makes every folder look like one of Docker Desktop.
 // Rules: STO-5.17, STO-5.19
-func TestSTO5_ContainerOnly(t *testing.T) {
+func TestDockerDesktopFolderNeedsContainerOnly(t *testing.T) {
 	const inside = "TUNDISH_TEST_IN_CONTAINER"
 	if os.Getenv(inside) == "" {
 		play := []string{"-f", "-qq", "-o", os.DevNull, "-e", "trace=statfs", "-e", "inject=statfs:poke_exit=@arg2=636a656a00000000"}

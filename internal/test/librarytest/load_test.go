@@ -126,7 +126,7 @@ func (l *ledger) run(cmd *exec.Cmd, counts func(attempt int) bool) (progress, ki
 }
 
 // Rules: LIB-1.4, LIB-2.3
-func TestKillsAndCrashes(t *testing.T) {
+func TestKillsAndCrashesLoseNoAnsweredID(t *testing.T) {
 	t.Run("file", func(t *testing.T) {
 		t.Parallel()
 		killAndCrash(t, filepath.Join(t.TempDir(), "t.db"), func() error { return nil })

@@ -75,7 +75,7 @@ func payloads(t *testing.T, box *tundish.Inbox, l app.List) (all []string) {
 }
 
 // Rules: LIB-5.1
-func TestOpen(t *testing.T) {
+func TestOpenUsesTheConfigurationOrAGivenDatabase(t *testing.T) {
 	onBoth(t, func(t *testing.T, database string) {
 		ctx, cancel := context.WithCancel(t.Context())
 		box := must(tundish.Open(ctx, tundish.Options{Database: strings.Replace(database, "@", ":secret@", 1), Config: configure(t, "other.db")}))
@@ -98,7 +98,7 @@ func TestOpen(t *testing.T) {
 	}
 }
 
-func TestTimes(t *testing.T) {
+func TestAfterAndAtRoundUpToSeconds(t *testing.T) {
 	equal(t, "After", []inbox.When{tundish.After(-time.Hour), tundish.After(time.Second), tundish.After(time.Second + 1)}, []inbox.When{{In: 1}, {In: 1}, {In: 2}})
 	equal(t, "At", []inbox.When{tundish.At(time.Time{}), tundish.At(time.Unix(7, 0)), tundish.At(time.Unix(7, 1))}, []inbox.When{{}, {At: 7}, {At: 8}})
 }
@@ -125,7 +125,7 @@ func buildGuide(t *testing.T, replacements ...string) (path string) {
 }
 
 // Rules: LIB-2.1, LIB-2.4
-func TestWorkerOfTheGuide(t *testing.T) {
+func TestWorkerOfTheGuideRunsItsJobs(t *testing.T) {
 	worker := buildGuide(t)
 	onBoth(t, func(t *testing.T, database string) {
 		cmd := exec.CommandContext(t.Context(), worker, configure(t, "other.db"))

@@ -19,7 +19,7 @@ import (
 )
 
 // Rules: LIB-4.1, LIB-4.2
-func TestPublishInTransaction(t *testing.T) {
+func TestPublishInATransactionCountsOnlyIfItCommits(t *testing.T) {
 	ctx, database := t.Context(), pgtest.Shared(t).Address(rand.Text())
 	box := open(t, database)
 	_, server := address.Schema(database)

@@ -43,13 +43,13 @@ type run struct {
 	until  time.Time
 }
 
-// TestSTO7_STO9_ProgramsOnAllStores runs random programs under clocks that step
+// TestRandomProgramsAgreeOnAllStores runs random programs under clocks that step
 // in both directions on memory, which is the reference, on each driver, and on
 // both in turn on one file, and wants one transcript of all. With TUNDISH_LONG
 // set it does so for ten minutes, if go test -timeout allows. A program that
 // fails is made smaller and then printed, with how to run it again.
 // Rules: STO-7.3, STO-9.1
-func TestSTO7_STO9_ProgramsOnAllStores(t *testing.T) {
+func TestRandomProgramsAgreeOnAllStores(t *testing.T) {
 	span := 20 * time.Second
 	if os.Getenv("TUNDISH_LONG") != "" {
 		span = 10 * time.Minute
@@ -57,8 +57,8 @@ func TestSTO7_STO9_ProgramsOnAllStores(t *testing.T) {
 	compareFor(t, span)
 }
 
-// TestAFewProgramsOnAllStores is the sample that make test runs.
-func TestAFewProgramsOnAllStores(t *testing.T) { compareFor(t, 2*time.Second) }
+// TestAFewProgramsAgreeOnAllStores is the sample that make test runs.
+func TestAFewProgramsAgreeOnAllStores(t *testing.T) { compareFor(t, 2*time.Second) }
 
 func compareFor(t *testing.T, span time.Duration) {
 	r := &run{dir: folder(t), counts: counts{}, log: t.Log}

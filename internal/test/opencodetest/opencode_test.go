@@ -20,7 +20,7 @@ import (
 
 // A real worker and a real opencode serve.
 // Rules: OUT-15.11
-func TestOUT15_Opencode(t *testing.T) {
+func TestWorkerDeliversToARealOpencode(t *testing.T) {
 	installed(t)
 	m := startModel(t)
 	b := bench{buildPrograms(t), newOpencode(t, m), m}

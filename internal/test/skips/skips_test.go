@@ -26,7 +26,7 @@ func file(t *testing.T, text string) string {
 	return path
 }
 
-func TestRecord(t *testing.T) {
+func TestSkipsAreRecordedAndListed(t *testing.T) {
 	const sample = "internal/test/skips/testdata/sample"
 	log := file(t, "")
 	out, err := skips(t, "record", log, "go", "test", "-json", "-vet=off", "./testdata/sample")
@@ -64,7 +64,7 @@ func TestUndeclaredSkipFailsInCI(t *testing.T) {
 	}
 }
 
-func TestReasonOfScript(t *testing.T) {
+func TestSkipReasonIsReadFromAScript(t *testing.T) {
 	for command, want := range map[string]string{"[!direct] skip 'no pooler'": "no pooler", "[!exec:git] skip": "[!exec:git]", "skip": "no reason given"} {
 		output := []string{"    testscript.go:584: WORK=$WORK\n", "        > [!unix] skip\n", "        > " + command + "\n"}
 		if got := reason(output); got != want {

@@ -27,7 +27,7 @@ func TestCodeShowsHiddenCharactersAsEscapes(t *testing.T) {
 }
 
 // Rules: WEB-10.4
-func TestWhatNeedsNoEscape(t *testing.T) {
+func TestHarmlessCharactersAreNotEscaped(t *testing.T) {
 	for name, c := range map[string]struct{ message, want string }{
 		"emoji":                  {"`👩\u200d💻 ✔\ufe0f`", "👩\u200d💻 ✔\ufe0f"},
 		"lines of Windows":       {"```\r\na\r\nb\r\n```\r\n", "<code>a\nb\n</code>"},

@@ -32,7 +32,7 @@ func examples() map[string]string {
 }
 
 // Rules: WEB-10.1, SEC-5.1
-func TestWEB10_Render(t *testing.T) {
+func TestExamplesRenderAsExpected(t *testing.T) {
 	for text, want := range examples() {
 		if got := strings.ReplaceAll(string(Render(text)), "\n", ""); got != want {
 			t.Errorf("%q\ngot  %s\nwant %s", text, got, want)
@@ -77,7 +77,7 @@ func awkward() map[string]string {
 }
 
 // Rules: WEB-10.2
-func TestWEB10_Awkward(t *testing.T) {
+func TestAwkwardTextGivesBoundedOutput(t *testing.T) {
 	for name, text := range awkward() {
 		if html := string(Render(text)); len(html) > 12*len(text) || !strings.Contains(html, "END") {
 			t.Errorf("%q: %d bytes that end with %q", name, len(html), html[len(html)-20:])
@@ -97,7 +97,7 @@ func BenchmarkAwkward(b *testing.B) {
 
 // A person must see all that they agree to.
 // Rules: WEB-10.1
-func TestWEB10_HidesNothing(t *testing.T) {
+func TestRenderHidesNoWord(t *testing.T) {
 	for _, text := range []string{
 		"| step | command |\n|-|-|\n| 1 | `ls | xargs rm <all>` |",
 		"> a | b\n> :-|-\n> 1 | 2 | rm <all>",

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestTimesFit(t *testing.T) {
+func TestTimesAreClampedToFitAColumn(t *testing.T) {
 	for time, want := range map[int64]int64{
 		0: 0, -1: -1, 1_800_000_000: 1_800_000_000,
 		math.MaxInt64: maxSeconds, math.MinInt64: -maxSeconds,

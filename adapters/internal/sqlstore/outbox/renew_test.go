@@ -36,10 +36,10 @@ func (d *locked) Exec(_ string, args ...any) (int64, error) {
 	return 1, nil
 }
 
-// TestOUT6_RenewalsWriteTogether: however many lanes wait for the write lock, one
+// TestRenewalsShareOneTransaction: however many lanes wait for the write lock, one
 // transaction renews them all. After one that fails, the other calls try again.
 // Rules: OUT-6.5
-func TestOUT6_RenewalsWriteTogether(t *testing.T) {
+func TestRenewalsShareOneTransaction(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const lanes = 10
 		db := &locked{gate: make(chan error)}

@@ -8,7 +8,7 @@ import (
 )
 
 // Rules: STO-5.6
-func TestSTO5_MountsOfMacOS(t *testing.T) {
+func TestMountsOfMacOSAreRecognized(t *testing.T) {
 	for mount, want := range map[[2]string]string{
 		{"macfuse", "ann@host:/srv"}: "sshfs", {"osxfuse", "host:"}: "sshfs", {"macfuse_sshfs", "work"}: "sshfs",
 		{"macfuse", "/Users/ann/a:b"}: "macfuse", {"macfuse", "macfuse://1234"}: "macfuse", {"nfs", "host:/srv"}: "nfs", {"apfs", "/dev/disk3"}: "apfs",
@@ -21,7 +21,7 @@ func TestSTO5_MountsOfMacOS(t *testing.T) {
 
 // The lock queue of macOS and the marks of long work do not exclude each other.
 // Rules: STO-12.1
-func TestSTO12_QueueBesideWork(t *testing.T) {
+func TestLockQueueAndMaintenanceLocksDoNotConflict(t *testing.T) {
 	log := filepath.Join(t.TempDir(), "t.db-wal")
 	if err := CreateEmpty(log, 0o600); err != nil {
 		t.Fatal(err)

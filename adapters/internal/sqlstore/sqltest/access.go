@@ -53,6 +53,7 @@ func testDiskFull(t *testing.T, opener Opener) {
 	refuseMounted(t, opener, "full", domain.Full, "free space")
 }
 
+// Rules: STO-5.4
 func testReadOnlyDisk(t *testing.T, opener Opener) {
 	refuseMounted(t, opener, "frozen", domain.ReadOnly, "writable")
 }

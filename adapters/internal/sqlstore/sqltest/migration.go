@@ -117,7 +117,7 @@ func testMigration(t *testing.T, opener Opener) {
 }
 
 // testMigrationRace migrates in many processes at once.
-// Rules: OUT-0.2
+// Rules: OUT-0.2, STO-3.1
 func testMigrationRace(t *testing.T, opener Opener) {
 	p := NewPlace(t, opener)
 	writeSchema2(t, p.path)

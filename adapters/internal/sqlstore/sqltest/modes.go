@@ -12,6 +12,7 @@ import (
 
 // A folder that others get into counts, unless it is shared on purpose; a file
 // that others may only read counts always.
+// Rules: STO-2.2
 func testToldModes(t *testing.T, opener Opener) {
 	needs(t, "file modes")
 	for _, c := range []struct {
