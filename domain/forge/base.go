@@ -25,11 +25,11 @@ type sharedFailure struct {
 	Lines []uint32 `json:"lines,omitempty"` // the hashes of its cause, if the base is known to have that
 }
 
-// likeness says how a failure compares with that of the same check on the base branch.
-type likeness uint8
+// baseMatch says how a failure compares with that of the same check on the base branch.
+type baseMatch uint8
 
 const (
-	notOnBase likeness = iota // the base has not failed there, or cannot be read
+	notOnBase baseMatch = iota // the base has not failed there, or cannot be read
 	otherCause
 	unknownCause
 	sameCause
@@ -38,8 +38,8 @@ const (
 // redCheck is a failure that is news.
 type redCheck struct {
 	Check
-	likeness likeness
-	onBase   *verdict.BaseFailure // nil for notOnBase
+	baseMatch baseMatch
+	onBase    *verdict.BaseFailure // nil for notOnBase
 }
 
 // stillShared returns the shared failures of the checks that have not passed since.
@@ -56,11 +56,11 @@ func stillShared(shared map[string]sharedFailure, look Look) map[string]sharedFa
 	return kept
 }
 
-// attribute compares new failures with the base branch, and notes which ones it shares. It leaves
+// compareWithBase compares new failures with the base branch, and notes which ones it shares. It leaves
 // out those that repeat a shared failure, since they have been told.
-func (b *builds) attribute(look Look, news []Check) (untold []redCheck) {
+func (b *buildState) compareWithBase(look Look, newFailures []Check) (toReport []redCheck) {
 	logsLeft := maxLogs
-	for _, check := range news {
+	for _, check := range newFailures {
 		red := redCheck{Check: check}
 		if look.Details.OnBase != nil {
 			red.onBase = look.Details.OnBase(check.detailsID())
@@ -69,37 +69,37 @@ func (b *builds) attribute(look Look, news []Check) (untold []redCheck) {
 		before, wasShared := b.Shared[check.id()]
 		var cause causeLines
 		if red.onBase != nil && logsLeft > 0 {
-			cause, logsLeft = linesOf(check.Cause, comparedBytes), logsLeft-1
+			cause, logsLeft = readCauseLines(check.Cause, comparedBytes), logsLeft-1
 		}
 		isRepeat := len(cause) > 0 && check.Step == before.Step && cause.addsNothingTo(before.Lines)
 		if red.onBase != nil && !isRepeat {
-			red.likeness = compare(check, cause, *red.onBase)
+			red.baseMatch = compareCauses(check, cause, *red.onBase)
 		}
 
 		before.Holds = isRepeat
 		switch {
-		case red.likeness == unknownCause: // it may be the branch's own, so its repeat is compared again
+		case red.baseMatch == unknownCause: // it may be the branch's own, so its repeat is compared again
 			b.Shared[check.id()] = sharedFailure{Base: red.onBase.Branch, Holds: true}
-		case red.likeness == sameCause:
+		case red.baseMatch == sameCause:
 			b.Shared[check.id()] = sharedFailure{Base: red.onBase.Branch, Holds: true, Step: check.Step, Lines: cause.hashes()}
 		case wasShared:
 			b.Shared[check.id()] = before
 		}
 		if !isRepeat {
-			untold = append(untold, red)
+			toReport = append(toReport, red)
 		}
 	}
-	return untold
+	return toReport
 }
 
-func compare(check Check, cause causeLines, onBase verdict.BaseFailure) likeness {
+func compareCauses(check Check, cause causeLines, onBase verdict.BaseFailure) baseMatch {
 	if check.Step != onBase.Step || check.TimedOut != onBase.TimedOut {
 		return otherCause
 	}
 	if len(cause) == 0 {
 		return unknownCause
 	}
-	baseCause := linesOf(onBase.Cause, 2*comparedBytes) // so that it has the lines at which the other was cut
+	baseCause := readCauseLines(onBase.Cause, 2*comparedBytes) // so that it has the lines at which the other was cut
 	switch {
 	case len(baseCause) == 0:
 		return unknownCause
@@ -112,19 +112,19 @@ func compare(check Check, cause causeLines, onBase verdict.BaseFailure) likeness
 // causeLines has the hash of each line of a cause, and whether the line shows signs of a failure.
 type causeLines map[uint32]bool
 
-// volatile matches what differs between two runs with one cause: durations, dates, times of day,
+// volatilePattern matches what differs between two runs with one cause: durations, dates, times of day,
 // numbers of lines and ports, addresses, hashes and the random parts of names. Other numbers count,
 // as they tell test cases, versions and advisories apart.
-const volatile = `\b\d[\d.hm]*\s?(?:[nµum]?s|secs?|seconds?|m|mins?|minutes?)\b|\d{4}-\d\d-\d\dT?[\d:.]*|\d\d:\d\d[\d:.]*|:\d+|\(\d+,\d+\)|\bline \d+|` +
+const volatilePattern = `\b\d[\d.hm]*\s?(?:[nµum]?s|secs?|seconds?|m|mins?|minutes?)\b|\d{4}-\d\d-\d\dT?[\d:.]*|\d\d:\d\d[\d:.]*|:\d+|\(\d+,\d+\)|\bline \d+|` +
 	`\b0x[0-9a-f]+|\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-|\b[0-9a-f]{7,}\b|\d{6,}`
 
-// linesOf reads a cause. The result is empty if that says no more than that a step has failed.
-func linesOf(read func(limit int) string, limit int) causeLines {
+// readCauseLines reads a cause. The result is empty if that says no more than that a step has failed.
+func readCauseLines(read func(limit int) string, limit int) causeLines {
 	lines := causeLines{}
 	if read == nil {
 		return lines
 	}
-	noise := regexp.MustCompile(volatile)
+	noise := regexp.MustCompile(volatilePattern)
 	seen, places := map[string]bool{}, map[string]int{}
 	for line := range strings.SplitSeq(read(limit), "\n") {
 		words := strings.FieldsFunc(noise.ReplaceAllString(line, " "), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
@@ -134,13 +134,13 @@ func linesOf(read func(limit int) string, limit int) causeLines {
 		seen[line] = true
 
 		// Line numbers are left out, so only its count shows that a file has an error in a further place.
-		text, signs := strings.Join(words, " "), logRead(line)
-		if signs.place {
+		text, features := strings.Join(words, " "), parseFeatures(line)
+		if features.location {
 			places[text]++
 		}
 		hash := fnv.New32a()
 		_, _ = fmt.Fprintln(hash, text, places[text]) // it never fails
-		lines[hash.Sum32()] = signs.failure || (signs.doubt || signs.place) && !signs.calm
+		lines[hash.Sum32()] = features.failure || (features.suspicious || features.location) && !features.harmless
 	}
 	return lines
 }
@@ -170,11 +170,11 @@ func baseNotes(red []redCheck) (text string) {
 		unknownCause: ". The causes could not be compared.",
 		sameCause:    ", with the same errors. This branch has not caused them.",
 	}
-	for likeness := otherCause; likeness <= sameCause; likeness++ {
-		alike := slices.DeleteFunc(slices.Clone(red), func(c redCheck) bool { return c.likeness != likeness })
+	for match := otherCause; match <= sameCause; match++ {
+		alike := slices.DeleteFunc(slices.Clone(red), func(c redCheck) bool { return c.baseMatch != match })
 		if len(alike) > 0 {
 			base := alike[0].onBase
-			text += fmt.Sprintf("\n%s failed on %s at %.7s too%s", shortNameList(alike), quote.Name(base.Branch), base.Commit, endings[likeness])
+			text += fmt.Sprintf("\n%s failed on %s at %.7s too%s", shortNameList(alike), quote.Name(base.Branch), base.Commit, endings[match])
 		}
 	}
 	return text

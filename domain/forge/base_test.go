@@ -15,7 +15,7 @@ func TestCausesAreComparedWithoutTheirNoise(t *testing.T) {
 	}
 	for name, c := range map[string]struct {
 		base, branch string
-		want         likeness
+		want         baseMatch
 	}{
 		"durations":       {"--- FAIL: TestA (0.02s)\nFAIL shop 1m3.5s", "--- FAIL: TestA (1.10s)\nFAIL shop 58.1s", sameCause},
 		"moved lines":     {"a_test.go:12: got 5\nFile a.py, line 7\nb.ts(1,2): error", "a_test.go:19: got 5\nFile a.py, line 9\nb.ts(3,4): error", sameCause},
@@ -35,7 +35,7 @@ func TestCausesAreComparedWithoutTheirNoise(t *testing.T) {
 		"no log of the branch": {"FAIL a", "", unknownCause},
 	} {
 		says := func(text string) func(int) string { return func(int) string { return text } }
-		if got := compare(Check{}, linesOf(says(c.branch), comparedBytes), verdict.BaseFailure{Cause: says(c.base)}); got != c.want {
+		if got := compareCauses(Check{}, readCauseLines(says(c.branch), comparedBytes), verdict.BaseFailure{Cause: says(c.base)}); got != c.want {
 			t.Errorf("%s: got %d, want %d", name, got, c.want)
 		}
 	}

@@ -9,13 +9,13 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/quote"
 )
 
-// builds is the state of a branch's checks.
-type builds struct {
+// buildState is the state of a branch's checks.
+type buildState struct {
 	Pushed   int64             `json:"pushed,omitempty"`   // when the head was first seen
 	Reported map[string]string `json:"reported,omitempty"` // the attempt of each red check
-	Open     []failure         `json:"open,omitempty"`
+	Open     []openItem        `json:"open,omitempty"`
 	Broken   []string          `json:"broken,omitempty"` // groups that failed since all was green
-	Held     failure           `json:"held,omitzero"`    // the item about checks that wait for approval
+	Held     openItem          `json:"held,omitzero"`    // the item about checks that wait for approval
 	// Streaks is by check. It is nil only if an earlier release has stored the state. That one
 	// knows only Wakes, which is the longest streak.
 	Streaks map[string]streak `json:"streaks,omitzero"`
@@ -24,13 +24,13 @@ type builds struct {
 	Shared map[string]sharedFailure `json:"shared,omitempty"` // by check
 }
 
-// failure is an item that has not been withdrawn.
-type failure struct {
+// openItem is an item that has not been withdrawn.
+type openItem struct {
 	Item   int64    `json:"item"`
 	Checks []string `json:"checks"`
 }
 
-func (c *Change) builds(old State, look Look) {
+func (c *Change) updateBuilds(old State, look Look) {
 	b := &c.state.Builds
 	if look.Head != old.Head {
 		b.Pushed, b.Reported = look.Time, nil
@@ -45,23 +45,23 @@ func (c *Change) builds(old State, look Look) {
 	}
 	// An earlier release forgets what it cannot see. Beside it, that would be news at each look.
 	forgotten := old.Builds.Streaks == nil && look.Head == old.Head
-	var news []Check
+	var newFailures []Check
 	for _, check := range look.Checks {
 		attempt, known := b.Reported[check.id()]
 		if check.Result == Red && (!known || attempt != check.Attempt && !check.Copied) {
 			b.Reported[check.id()] = check.Attempt
-			wasOvertaken := look.Details.BesideEarlier && look.Details.Overtaken[check.Group] && look.Head == old.Head
-			if !wasOvertaken && (!forgotten || !look.tolerates(check)) {
-				news = append(news, check)
+			wasOvertaken := look.Details.StoredByEarlierRelease && look.Details.Overtaken[check.Group] && look.Head == old.Head
+			if !wasOvertaken && (!forgotten || !look.toleratesFailure(check)) {
+				newFailures = append(newFailures, check)
 			}
 		}
 	}
-	b.Streaks = unbroken(old, look)
+	b.Streaks = continuingStreaks(old, look)
 	b.Shared = stillShared(old.Builds.Shared, look)
-	if untold := b.attribute(look, news); len(untold) > 0 {
-		c.fail(look, untold)
+	if toReport := b.compareWithBase(look, newFailures); len(toReport) > 0 {
+		c.reportFailures(look, toReport)
 	}
-	c.Verdict = b.judge(look, old.Pulls)
+	c.Verdict = b.computeVerdict(look, old.Pulls)
 
 	recovery, hasRecovered := look.recoveryMail(c.Verdict)
 	hasRecovered = hasRecovered && len(b.Broken) > 0
@@ -72,34 +72,34 @@ func (c *Change) builds(old State, look Look) {
 		b.Broken = nil
 		clear(b.Streaks)
 	}
-	b.Wakes = longest(b.Streaks)
-	c.hold(look, look.Head != old.Head, forgotten)
+	b.Wakes = longestStreak(b.Streaks)
+	c.updateApprovals(look, look.Head != old.Head, forgotten)
 }
 
-// tolerates reports whether a check's group has passed as a whole, as with continue-on-error.
-func (l Look) tolerates(check Check) bool {
+// toleratesFailure reports whether a check's group has passed as a whole, as with continue-on-error.
+func (l Look) toleratesFailure(check Check) bool {
 	return slices.ContainsFunc(l.Checks, func(whole Check) bool { return whole.Group == check.Group && whole.Key == "" && whole.Result == Green })
 }
 
-// hold reports the checks that have begun to wait for approval, and withdraws that when it is over.
-func (c *Change) hold(look Look, pushed, quiet bool) {
+// updateApprovals reports the checks that have begun to wait for approval, and withdraws that when it is over.
+func (c *Change) updateApprovals(look Look, pushed, suppressMail bool) {
 	held := &c.state.Builds.Held
 	var ids, names []string
 	var url string
-	news := false
+	isNew := false
 	for _, check := range look.Checks {
 		if check.Held {
 			ids, names, url = append(ids, check.id()), append(names, quote.Name(check.Name)), check.URL
-			news = news || pushed || !slices.Contains(held.Checks, check.id())
+			isNew = isNew || pushed || !slices.Contains(held.Checks, check.id())
 		}
 	}
-	if !news && len(ids) > 0 {
+	if !isNew && len(ids) > 0 {
 		return
 	}
 	if held.Item != 0 {
 		c.Withdraw = append(c.Withdraw, held.Item)
 	}
-	if *held = (failure{Checks: ids}); news && !quiet {
+	if *held = (openItem{Checks: ids}); isNew && !suppressMail {
 		text := "a person must approve " + nameList(slices.Compact(names)) + " " + look.place() + ". " + quote.Address(url)
 		c.Mail = append(c.Mail, look.mail("approval", cmp.Or(url, look.URL), false, strings.TrimSpace(text)))
 	}
@@ -121,19 +121,19 @@ func stillRed(reported map[string]string, checks []Check) map[string]string {
 	return still
 }
 
-func (c *Change) fail(look Look, news []redCheck) {
+func (c *Change) reportFailures(look Look, failures []redCheck) {
 	b, wake := &c.state.Builds, false
-	for _, check := range news {
-		c.failed = append(c.failed, check.id())
+	for _, check := range failures {
+		c.failedChecks = append(c.failedChecks, check.id())
 		if !look.Default || look.isUser(look.Pusher) && !check.Unprompted {
-			next := b.Streaks[check.id()].failed(look.Head)
+			next := b.Streaks[check.id()].withFailure(look.Head)
 			b.Streaks[check.id()], wake = next, wake || next.length() <= maxWakes
 		}
 		if !slices.Contains(b.Broken, check.Group) {
 			b.Broken = append(slices.Clip(b.Broken), check.Group)
 		}
 	}
-	c.Mail = append(c.Mail, look.failureMail(news, wake))
+	c.Mail = append(c.Mail, look.failureMail(failures, wake))
 }
 
 func (l Look) isUser(login string) bool { return login != "" && strings.EqualFold(login, l.User) }

@@ -34,9 +34,9 @@ func ExcerptSince(log io.Reader, start int64, limit int) (string, error) {
 	s := logScanner{start: start}
 	lines := bufio.NewReaderSize(log, logLineBytes)
 	for {
-		line, err := logReadLine(lines)
-		stamp, text := logSplit(line)
-		s.scan(stamp, text, logIsRed(line))
+		line, err := readLogLine(lines)
+		stamp, text := splitLogLine(line)
+		s.scan(stamp, text, hasRedColor(line))
 		if err == nil {
 			continue
 		}
@@ -44,12 +44,12 @@ func ExcerptSince(log io.Reader, start int64, limit int) (string, error) {
 			err = nil
 		}
 		s.nextStep("")
-		return s.best.quote(limit), err
+		return s.best.excerpt(limit), err
 	}
 }
 
-// logReadLine returns the start of the next line, and skips the rest of a long one.
-func logReadLine(r *bufio.Reader) (string, error) {
+// readLogLine returns the start of the next line, and skips the rest of a long one.
+func readLogLine(r *bufio.Reader) (string, error) {
 	part, err := r.ReadSlice('\n')
 	line := string(part)
 	for errors.Is(err, bufio.ErrBufferFull) {
@@ -61,8 +61,8 @@ func logReadLine(r *bufio.Reader) (string, error) {
 	return line, err
 }
 
-// logSplit returns a line's time, if it has one, and the text that a terminal would show.
-func logSplit(line string) (stamp, text string) {
+// splitLogLine returns a line's time, if it has one, and the text that a terminal would show.
+func splitLogLine(line string) (stamp, text string) {
 	text = strings.TrimRight(strings.TrimPrefix(line, "\ufeff"), "\r\n")
 	if first, rest, _ := strings.Cut(text, " "); len(first) >= len("2006-01-02T15:04:05Z") &&
 		first[4] == '-' && first[10] == 'T' && strings.HasSuffix(first, "Z") {
@@ -119,7 +119,7 @@ func (s *logScanner) scan(stamp, text string, red bool) {
 // nextStep ends the current step. Of equal failures the first is kept. Without any, it is
 // the last step that printed something: the runner was lost, or the log is incomplete.
 func (s *logScanner) nextStep(stamp string) {
-	if s.step.blame() > s.best.blame() || s.best.blame() == 0 && s.step.count > 0 && !s.cleaningUp {
+	if s.step.suspicion() > s.best.suspicion() || s.best.suspicion() == 0 && s.step.count > 0 && !s.cleaningUp {
 		s.best = s.step
 	}
 	began, err := time.Parse(time.RFC3339, stamp)

@@ -14,34 +14,34 @@ import (
 // The share of a weight that reaches one line further. These and the exponents below were
 // chosen on public logs: see testdata/README.md.
 const (
-	reachAfter  = 0.93 // an error is followed by its details
-	reachBefore = 0.9
-	reachOfEnd  = 0.95
+	decayAfter   = 0.93 // an error is followed by its details
+	decayBefore  = 0.9
+	decayFromEnd = 0.95
 )
 
 const (
-	excerptLast = 2 // lines at the end, which come first, like the first error
-	excerptGap  = "[...]"
+	lastLinesKept = 2 // lines at the end, which come first, like the first error
+	excerptGap    = "[...]"
 )
 
-// ranked returns the lines, the most telling first. A line counts by its nearness to signs of
+// rankedLines returns the lines, the most telling first. A line counts by its nearness to signs of
 // failure and to the end. Signs count less if many lines begin alike, and long lines cost more.
-func (s *logStep) ranked() []logLine {
+func (s *logStep) rankedLines() []logLine {
 	lines := slices.Clone(s.lines)
-	own := func(l logLine) float64 {
+	ownWeight := func(l logLine) float64 {
 		return l.weight / math.Sqrt(math.Sqrt(float64(max(1, s.kinds[l.kind]))))
 	}
 	near, at := 0.0, 0
 	for i, l := range lines {
-		near, at = max(own(l), near*math.Pow(reachAfter, float64(l.number-at))), l.number
+		near, at = max(ownWeight(l), near*math.Pow(decayAfter, float64(l.number-at))), l.number
 		lines[i].score = near
 	}
 	near = 0
 	for i, l := range slices.Backward(lines) {
-		near, at = max(own(l), near*math.Pow(reachBefore, float64(at-l.number))), l.number
+		near, at = max(ownWeight(l), near*math.Pow(decayBefore, float64(at-l.number))), l.number
 		size := len(lines[max(0, i-1)].text) + len(l.text) + len(lines[min(i+1, len(lines)-1)].text) // so passages stay whole
-		lines[i].score = (l.score + near + math.Pow(reachOfEnd, float64(s.count-l.number))) / math.Sqrt(float64(size+60))
-		if l.number > s.count-excerptLast || l.number == s.first.number {
+		lines[i].score = (l.score + near + math.Pow(decayFromEnd, float64(s.count-l.number))) / math.Sqrt(float64(size+60))
+		if l.number > s.count-lastLinesKept || l.number == s.firstError.number {
 			lines[i].score = math.Inf(1)
 		}
 	}
@@ -49,17 +49,17 @@ func (s *logStep) ranked() []logLine {
 	return lines
 }
 
-// quote returns the best lines that fit into limit bytes, in their order. It leaves room for the
+// excerpt returns the best lines that fit into limit bytes, in their order. It leaves room for the
 // marks that a mail puts between them. A repeated line waits until all others have had their turn,
 // unless it is short and continues a passage.
-func (s *logStep) quote(limit int) string {
+func (s *logStep) excerpt(limit int) string {
 	const (
 		lineCost = len("\n" + quote.Mark)
 		gapCost  = lineCost + len(excerptGap)
 		short    = 15 // bytes; such lines, like brackets, give form to others
 	)
-	taken, said, room := map[int]string{0: ""}, map[string]bool{}, limit+lineCost
-	ranked, wholeSize := s.ranked(), 0
+	taken, takenTexts, room := map[int]string{0: ""}, map[string]bool{}, limit+lineCost
+	ranked, wholeSize := s.rankedLines(), 0
 	for _, line := range ranked {
 		wholeSize += lineCost + len(line.text)
 	}
@@ -69,7 +69,7 @@ func (s *logStep) quote(limit int) string {
 		if wholeSize > limit {
 			text = shortenPadding(text)
 		}
-		text = cut(text, limit*2/5)
+		text = ellipsize(text, limit*2/5)
 
 		size, joinsPassage := lineCost+len(text)+gapCost, false
 		for _, neighbour := range []int{line.number - 1, line.number + 1} {
@@ -78,9 +78,9 @@ func (s *logStep) quote(limit int) string {
 			}
 		}
 		_, isTaken := taken[line.number]
-		mustWait := i < len(ranked) && said[text] && (len(text) > short || !joinsPassage)
+		mustWait := i < len(ranked) && takenTexts[text] && (len(text) > short || !joinsPassage)
 		if !isTaken && !mustWait && size <= room {
-			taken[line.number], said[text], room = text, true, room-size
+			taken[line.number], takenTexts[text], room = text, true, room-size
 		}
 	}
 

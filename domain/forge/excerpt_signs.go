@@ -5,52 +5,52 @@ import (
 	"unicode"
 )
 
-// logSigns is what a line shows of a failure. None of it belongs to a particular tool.
-type logSigns struct {
-	failure bool   // a word such as "error"
-	doubt   bool   // a word such as "expected"
-	place   bool   // a file with a line number
-	calm    bool   // a word such as "warning" or "ok"
-	kind    uint32 // a hash of the first two words
+// lineFeatures is what a line shows of a failure. None of it belongs to a particular tool.
+type lineFeatures struct {
+	failure    bool   // a word such as "error"
+	suspicious bool   // a word such as "expected"
+	location   bool   // a file with a line number
+	harmless   bool   // a word such as "warning" or "ok"
+	kind       uint32 // a hash of the first two words
 }
 
-func logRead(text string) (s logSigns) {
+func parseFeatures(text string) (f lineFeatures) {
 	words, previous := 0, ""
 	for field := range strings.FieldsSeq(text) {
 		word := strings.TrimFunc(field, func(r rune) bool { return !unicode.IsLetter(r) })
 		if word != "" && words < 2 {
-			words, s.kind = words+1, logHash(s.kind, word)
+			words, f.kind = words+1, hashWord(f.kind, word)
 		}
 		if previous != "0" && previous != "no" {
-			s.note(field, word, previous)
+			f.addWord(field, word, previous)
 		}
-		s.place, previous = s.place || logIsPlace(field), field
+		f.location, previous = f.location || isSourceLocation(field), field
 	}
-	return s
+	return f
 }
 
-// note takes a field of a line, and the word that it is without its punctuation.
-func (s *logSigns) note(field, word, previous string) {
+// addWord takes a field of a line, and the word that it is without its punctuation.
+func (f *lineFeatures) addWord(field, word, previous string) {
 	word, _, _ = strings.Cut(word, "[") // a code can follow
 	switch strings.ToLower(word) {
 	case "error", "errors", "err", "fail", "failed", "failure", "failures", "failing", "fatal", "panic", "panicked", "exception", "traceback":
-		s.failure = true
+		f.failure = true
 	case "expected", "unexpected", "actual", "assert", "assertion", "cannot", "can't", "not", "unable", "undefined", "invalid", "missing", "denied", "timeout", "timed":
-		s.doubt = true
+		f.suspicious = true
 	case "ok":
-		s.failure, s.calm = s.failure || previous == "not", s.calm || previous != "not"
+		f.failure, f.harmless = f.failure || previous == "not", f.harmless || previous != "not"
 	case "warning", "warn", "pass":
-		s.calm = true
+		f.harmless = true
 	case "":
-		s.failure = s.failure || strings.ContainsAny(field, "✗✘✖✕×❌●")
-		s.doubt, s.calm = s.doubt || field == "@@", s.calm || strings.ContainsAny(field, "✓✔")
+		f.failure = f.failure || strings.ContainsAny(field, "✗✘✖✕×❌●")
+		f.suspicious, f.harmless = f.suspicious || field == "@@", f.harmless || strings.ContainsAny(field, "✓✔")
 	default:
-		s.failure = s.failure || strings.HasSuffix(word, "Error") || strings.HasSuffix(word, "Exception")
+		f.failure = f.failure || strings.HasSuffix(word, "Error") || strings.HasSuffix(word, "Exception")
 	}
 }
 
-// logHash adds the letters of a word to a hash. Of a path it takes the first part.
-func logHash(hash uint32, word string) uint32 {
+// hashWord adds the letters of a word to a hash. Of a path it takes the first part.
+func hashWord(hash uint32, word string) uint32 {
 	word, _, _ = strings.Cut(word, "/")
 	for _, r := range word {
 		if unicode.IsLetter(r) {
@@ -60,16 +60,16 @@ func logHash(hash uint32, word string) uint32 {
 	return hash
 }
 
-// logIsPlace reports whether a field has a form such as cart.go:12 or cart.ts(12,9).
-func logIsPlace(field string) bool {
+// isSourceLocation reports whether a field has a form such as cart.go:12 or cart.ts(12,9).
+func isSourceLocation(field string) bool {
 	ending := field[strings.LastIndexByte(field, '.')+1:]
 	rest := strings.TrimLeftFunc(ending, unicode.IsLetter)
 	number := strings.TrimLeft(rest, ":([")
 	return ending != field && rest != ending && number != rest && number != "" && unicode.IsDigit(rune(number[0]))
 }
 
-// logIsRed reports whether a line has a code for red letters or a red background.
-func logIsRed(line string) bool {
+// hasRedColor reports whether a line has a code for red letters or a red background.
+func hasRedColor(line string) bool {
 	for {
 		_, rest, found := strings.Cut(line, "\x1b[")
 		if !found {
@@ -86,12 +86,12 @@ func logIsRed(line string) bool {
 
 // weight says how strongly the signs speak of a failure. Marked means that the runner took
 // the line for an error.
-func (s *logSigns) weight(marked, red bool) float64 {
+func (f *lineFeatures) weight(marked, red bool) float64 {
 	count := func(sign bool) float64 {
 		if sign {
 			return 1
 		}
 		return 0
 	}
-	return (count(s.failure) + count(marked) + count(red) + (count(s.doubt)+count(s.place))/2) * (1 - 0.7*count(s.calm))
+	return (count(f.failure) + count(marked) + count(red) + (count(f.suspicious)+count(f.location))/2) * (1 - 0.7*count(f.harmless))
 }

@@ -7,8 +7,8 @@ import (
 )
 
 const (
-	excerptKept      = 512 // lines of a step; with twice as many, the worse half is dropped
-	excerptKinds     = 1024
+	keptLines        = 512 // lines of a step; with twice as many, the worse half is dropped
+	kindBuckets      = 1024
 	excerptLineBytes = 400
 )
 
@@ -28,50 +28,50 @@ type logStep struct {
 	hasError    bool // the runner has marked an error, which it also does in steps that pass
 	endsInError bool
 
-	count int
-	first logLine // of those with the strongest signs
-	lines []logLine
-	kinds [excerptKinds]uint32 // how many lines with signs of failure begin alike
+	count      int
+	firstError logLine // of those with the strongest signs
+	lines      []logLine
+	kinds      [kindBuckets]uint32 // how many lines with signs of failure begin alike
 }
 
-// blame is the higher, the more likely the step failed the job. It is 0 without any sign of that.
-func (s *logStep) blame() int {
+// suspicion is the higher, the more likely the step failed the job. It is 0 without any sign of that.
+func (s *logStep) suspicion() int {
 	if !s.hasError {
 		return 0
 	}
-	blame := 1
+	score := 1
 	if s.endsInError {
-		blame++
+		score++
 	}
 	if s.expected {
-		blame += 2
+		score += 2
 	}
-	return blame
+	return score
 }
 
 // add takes a line of output. One without a time continues the message before it.
-func (s *logStep) add(text string, timed, red bool) {
+func (s *logStep) add(text string, hasTimestamp, red bool) {
 	text, marked := strings.CutPrefix(text, logErrorMark)
-	s.hasError, s.endsInError = s.hasError || marked, marked || s.endsInError && !timed
-	if text = cut(text, excerptLineBytes); text == "" || s.count > 0 && text == s.lines[len(s.lines)-1].text {
+	s.hasError, s.endsInError = s.hasError || marked, marked || s.endsInError && !hasTimestamp
+	if text = ellipsize(text, excerptLineBytes); text == "" || s.count > 0 && text == s.lines[len(s.lines)-1].text {
 		return
 	}
 	followsHunkHeader := s.count > 0 && strings.HasPrefix(s.lines[len(s.lines)-1].text, "@@ ")
 	s.count++
-	line, signs := logLine{number: s.count, text: strings.Clone(text)}, logRead(text)
+	line, features := logLine{number: s.count, text: strings.Clone(text)}, parseFeatures(text)
 	if followsHunkHeader && (text[0] == '-' || text[0] == '+') {
-		signs.doubt = true // the header of a diff tells nothing without its change
+		features.suspicious = true // the header of a diff tells nothing without its change
 	}
-	if weight := signs.weight(marked, red); weight > 0 && !strings.HasPrefix(text, logExit) {
-		line.kind = signs.kind % excerptKinds
+	if weight := features.weight(marked, red); weight > 0 && !strings.HasPrefix(text, logExit) {
+		line.kind = features.kind % kindBuckets
 		s.kinds[line.kind]++
 		line.weight = weight / math.Sqrt(math.Sqrt(float64(s.kinds[line.kind]))) // the first of a kind counts most
-		if weight > s.first.weight {
-			s.first = logLine{number: s.count, weight: weight}
+		if weight > s.firstError.weight {
+			s.firstError = logLine{number: s.count, weight: weight}
 		}
 	}
-	if s.lines = append(s.lines, line); len(s.lines) == 2*excerptKept {
-		s.lines = s.ranked()[:excerptKept]
+	if s.lines = append(s.lines, line); len(s.lines) == 2*keptLines {
+		s.lines = s.rankedLines()[:keptLines]
 		slices.SortFunc(s.lines, func(a, b logLine) int { return a.number - b.number })
 	}
 }

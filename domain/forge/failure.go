@@ -19,40 +19,40 @@ const (
 
 func (l Look) failureMail(red []redCheck, wake bool) Mail {
 	m := l.mail("failed", cmp.Or(red[0].URL, l.URL), wake, "")
-	m.Text, m.Jobs = failures(m.Text, l.place(), red, l.Details.Rerun)
+	m.Text, m.Jobs = describeFailures(m.Text, l.place(), red, l.Details.Rerun)
 	return m
 }
 
 // rerunFunc is verdict.Details.Rerun.
 type rerunFunc = func([]verdict.CheckID) string
 
-// failures adds the names of the red checks and their commands to a text, and fills the rest of a
+// describeFailures adds the names of the red checks and their commands to a text, and fills the rest of a
 // mail with causes (WATCH-7). rerun may be nil.
-func failures(text, place string, all []redCheck, rerun rerunFunc) (_ string, names []string) {
+func describeFailures(text, place string, all []redCheck, rerun rerunFunc) (_ string, names []string) {
 	var red []redCheck
 	var shownNames []string
 	for _, c := range all {
-		if name := cut(domain.Escape(c.Name), maxName); !slices.Contains(names, name) { // a job can run for the push and for the pull request
+		if name := ellipsize(domain.Escape(c.Name), maxName); !slices.Contains(names, name) { // a job can run for the push and for the pull request
 			red, names, shownNames = append(red, c), append(names, name), append(shownNames, quote.Name(c.Name))
 		}
 	}
 	text += nameList(shownNames) + " failed " + place + "." + baseNotes(red)
 
-	found := distinct(worthReading(red), maxText-len(text), rerun)
-	causes := mostTelling(found, maxCauses)
+	found := groupByCause(checksToRead(red), maxText-len(text), rerun)
+	causes := chooseCauses(found, maxCauses)
 	for _, c := range causes {
 		text += c.commands(rerun, len(red) > len(c))
 	}
-	causes = mostTelling(causes, max(1, (maxText-len(text))/(2*minQuote)))
+	causes = chooseCauses(causes, max(1, (maxText-len(text))/(2*minQuote)))
 	for i, c := range causes {
 		text += c.explain((maxText - len(text)) / (len(causes) - i))
 	}
-	return cut(text, maxText), names
+	return ellipsize(text, maxText), names
 }
 
-// worthReading returns the checks whose logs are read. Of too many, it prefers those that have
+// checksToRead returns the checks whose logs are read. Of too many, it prefers those that have
 // failed in an unusual step.
-func worthReading(red []redCheck) []redCheck {
+func checksToRead(red []redCheck) []redCheck {
 	if len(red) <= maxLogs {
 		return red
 	}
@@ -63,32 +63,32 @@ func worthReading(red []redCheck) []redCheck {
 	return slices.SortedStableFunc(slices.Values(red), func(a, b redCheck) int { return inStep[a.Step] - inStep[b.Step] })[:maxLogs]
 }
 
-// explained is a red check with what its log says.
-type explained struct {
+// explainedCheck is a red check with what its log says.
+type explainedCheck struct {
 	redCheck
 	text string
 }
 
-// cause has the checks that have failed alike. The first one speaks for all.
-type cause []explained
+// causeGroup has the checks that have failed alike. The first one speaks for all.
+type causeGroup []explainedCheck
 
-func (c cause) checks() (all []redCheck) {
+func (c causeGroup) checks() (all []redCheck) {
 	for _, one := range c {
 		all = append(all, one.redCheck)
 	}
 	return all
 }
 
-// distinct returns each cause once, in the size that it can have if it is the only one (WATCH-7.3).
-func distinct(red []redCheck, room int, rerun rerunFunc) (causes []cause) {
+// groupByCause returns each cause once, in the size that it can have if it is the only one (WATCH-7.3).
+func groupByCause(red []redCheck, room int, rerun rerunFunc) (causes []causeGroup) {
 	for _, check := range red {
-		alone := cause{{redCheck: check}}
+		alone := causeGroup{{redCheck: check}}
 		frame := alone.commands(rerun, false) + check.title(shortNameList(red)) + ":"
-		alone[0].text = check.read(room - len(frame))
+		alone[0].text = check.readCause(room - len(frame))
 
-		same := slices.IndexFunc(causes, func(other cause) bool {
+		same := slices.IndexFunc(causes, func(other causeGroup) bool {
 			first := other[0]
-			return first.Step == check.Step && first.TimedOut == check.TimedOut && repeats(alone[0].text, first.text)
+			return first.Step == check.Step && first.TimedOut == check.TimedOut && repeatsCause(alone[0].text, first.text)
 		})
 		if same >= 0 {
 			causes[same] = append(causes[same], alone[0])
@@ -99,41 +99,41 @@ func distinct(red []redCheck, room int, rerun rerunFunc) (causes []cause) {
 	return causes
 }
 
-// repeats reports whether a cause adds little to another: no failure, and at most a fifth of
+// repeatsCause reports whether a cause adds little to another: no failure, and at most a fifth of
 // its bytes. Numbers don't count, because times and versions differ within a matrix.
-func repeats(cause, other string) bool {
+func repeatsCause(cause, other string) bool {
 	letters := func(text string) string {
 		return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r != '\n' && !unicode.IsLetter(r) }), "") + "\n"
 	}
-	known, news := "\n"+letters(other), 0
+	known, newBytes := "\n"+letters(other), 0
 	for line := range strings.SplitSeq(cause, "\n") {
 		if strings.Contains(known, "\n"+letters(line)) {
 			continue
 		}
-		if logRead(line).failure {
+		if parseFeatures(line).failure {
 			return false
 		}
-		news += len(line)
+		newBytes += len(line)
 	}
-	return cause != "" && news <= len(cause)/5
+	return cause != "" && newBytes <= len(cause)/5
 }
 
-// mostTelling returns up to count causes, in their order. It takes the most common one, and then
+// chooseCauses returns up to count causes, in their order. It takes the most common one, and then
 // the rarest. Those of the base branch, and those without a log, come last.
-func mostTelling(causes []cause, count int) (chosen []cause) {
-	interest := func(c cause) int {
+func chooseCauses(causes []causeGroup, count int) (chosen []causeGroup) {
+	interest := func(c causeGroup) int {
 		switch {
-		case c[0].likeness == sameCause:
+		case c[0].baseMatch == sameCause:
 			return 0
 		case c[0].text == "":
 			return 1
 		}
 		return 2
 	}
-	ranked := slices.SortedStableFunc(slices.Values(causes), func(a, b cause) int { return cmp.Or(interest(b)-interest(a), len(b)-len(a)) })
-	slices.SortStableFunc(ranked[1:], func(a, b cause) int { return cmp.Or(interest(b)-interest(a), len(a)-len(b)) })
+	ranked := slices.SortedStableFunc(slices.Values(causes), func(a, b causeGroup) int { return cmp.Or(interest(b)-interest(a), len(b)-len(a)) })
+	slices.SortStableFunc(ranked[1:], func(a, b causeGroup) int { return cmp.Or(interest(b)-interest(a), len(a)-len(b)) })
 	for _, c := range causes {
-		if slices.ContainsFunc(ranked[:min(count, len(ranked))], func(other cause) bool { return other[0].id() == c[0].id() }) {
+		if slices.ContainsFunc(ranked[:min(count, len(ranked))], func(other causeGroup) bool { return other[0].id() == c[0].id() }) {
 			chosen = append(chosen, c)
 		}
 	}
@@ -142,11 +142,11 @@ func mostTelling(causes []cause, count int) (chosen []cause) {
 
 // commands returns the lines that say how to read a cause's log, and how to run its checks again.
 // hasOthers says that the mail names further checks. A rerun cannot fix a failure of the base branch.
-func (c cause) commands(rerun rerunFunc, hasOthers bool) (text string) {
+func (c causeGroup) commands(rerun rerunFunc, hasOthers bool) (text string) {
 	if log := cmp.Or(domain.Escape(c[0].Command), quote.Address(c[0].URL)); log != "" {
 		text = "\nLog: " + log
 	}
-	if rerun == nil || c[0].likeness == sameCause {
+	if rerun == nil || c[0].baseMatch == sameCause {
 		return text
 	}
 
@@ -165,24 +165,24 @@ func (c cause) commands(rerun rerunFunc, hasOthers bool) (text string) {
 }
 
 // explain returns a paragraph about a cause, or nothing if only its name is known.
-func (c cause) explain(room int) string {
+func (c causeGroup) explain(room int) string {
 	first := c[0]
 	title := first.title(shortNameList(c.checks()))
 	room -= len(title + ":")
 	if len(quote.Lines(first.text)) > room {
-		first.text = cmp.Or(first.read(room), first.text) // which chooses better than a cut
+		first.text = cmp.Or(first.readCause(room), first.text) // which chooses better than a cut
 	}
 	switch {
 	case first.text != "" && room > len("\n"+quote.Mark+"…"):
-		return title + ":" + cut(quote.Lines(first.text), room)
+		return title + ":" + ellipsize(quote.Lines(first.text), room)
 	case first.Step == "" && !first.TimedOut:
 		return ""
 	}
 	return title + "."
 }
 
-// read returns an explanation for room bytes of a mail.
-func (c Check) read(room int) string {
+// readCause returns an explanation for room bytes of a mail.
+func (c Check) readCause(room int) string {
 	limit := room - len("\n"+quote.Mark)
 	if c.Cause == nil || limit <= 0 {
 		return ""

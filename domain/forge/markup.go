@@ -15,9 +15,9 @@ const markupPattern = "(?ms)^[ >]*````.*?^[ >]*````|^[ >]*```.*?^[ >]*```|``[^\n
 	`|<details[^>]*>(?:\s*<summary[^>]*>(?P<title>.*?)</summary>)?` +
 	`|</?(?:details|a|b|blockquote|br|code|div|em|h\d|hr|i|img|li|p|picture|source|span|strong|su[bp]|t[dhr]|table|tbody|thead|ul)(?:\s[^<>]*)?/?>`
 
-// visible returns what a person sees of a comment on its page: no hidden notes, the title of
+// visibleText returns what a person sees of a comment on its page: no hidden notes, the title of
 // each fold, and the name of each image (WATCH-8.4).
-func visible(body string) string {
+func visibleText(body string) string {
 	if body = tidy(body); !strings.ContainsAny(body, "<[") {
 		return body
 	}
@@ -27,7 +27,7 @@ func visible(body string) string {
 		token := body[m[0]:m[1]]
 		opening, _, _ := strings.Cut(token, ">")
 		if folds == 0 {
-			text.WriteString(body[at:m[0]] + shown(token, string(markup.ExpandString(nil, "$image$title", body, m))))
+			text.WriteString(body[at:m[0]] + replacementFor(token, string(markup.ExpandString(nil, "$image$title", body, m))))
 		}
 		if at = m[1]; strings.HasPrefix(token, "<details") && (folds > 0 || !strings.Contains(opening, " open")) {
 			folds++
@@ -41,14 +41,14 @@ func visible(body string) string {
 	return regexp.MustCompile(`\n\s*\n`).ReplaceAllString(tidy(text.String()), "\n\n")
 }
 
-// shown returns what stands for a piece of markup. Name is that of an image or a fold.
-func shown(token, name string) string {
+// replacementFor returns what stands for a piece of markup. Name is that of an image or a fold.
+func replacementFor(token, name string) string {
 	opening, _, _ := strings.Cut(token, ">")
 	switch {
 	case strings.HasPrefix(token, "<details") && strings.Contains(opening, " open"):
-		return visible(name)
+		return visibleText(name)
 	case strings.HasPrefix(token, "<details"):
-		return foldMark + visible(name) + "]"
+		return foldMark + visibleText(name) + "]"
 	case token[0] == '!':
 		return "[" + name + "]"
 	case strings.HasPrefix(token, "<img"):
@@ -65,9 +65,9 @@ func shown(token, name string) string {
 	return token
 }
 
-// headline returns the first sentence of a visible text, and the text without it. Apps put
+// splitFirstSentence returns the first sentence of a visible text, and the text without it. Apps put
 // labels before it, in italics or as images.
-func headline(text string) (first, rest string) {
+func splitFirstSentence(text string) (first, rest string) {
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)
 		if ends := line[:min(1, len(line))] + line[max(0, len(line)-1):]; ends == "" || ends == "__" || ends == "[]" || strings.HasPrefix(line, "```") {

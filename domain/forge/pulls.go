@@ -17,8 +17,8 @@ type pullState struct {
 	Unread   bool     `json:"unread,omitempty"` // it was closed at the first look, so Seen is missing
 	Seen     []string `json:"seen,omitempty"`   // the IDs of remarks, sorted
 
-	Edits map[string]settling `json:"edits,omitempty"` // by the ID of a comment
-	Queue settling            `json:"queue,omitzero"`  // the removal from the merge queue
+	Edits map[string]debounced `json:"edits,omitempty"` // by the ID of a comment
+	Queue debounced            `json:"queue,omitzero"`  // the removal from the merge queue
 }
 
 // Follows reports whether a look needs the remarks of a pull request.
@@ -26,16 +26,16 @@ func (s State) Follows(p Pull) bool { return !p.Closed || s.Since != 0 && !s.Pul
 
 // IsNew reports whether a remark can still become mail. Only then a look needs its body.
 func (s State) IsNew(p Pull, r Remark) bool {
-	return s.unseen(p, r) || s.Pulls[p.ID].Edits[r.ID].Since != 0
+	return s.isUnseen(p, r) || s.Pulls[p.ID].Edits[r.ID].Since != 0
 }
 
-func (s State) unseen(p Pull, r Remark) bool {
+func (s State) isUnseen(p Pull, r Remark) bool {
 	known := s.Pulls[p.ID]
 	_, seen := slices.BinarySearch(known.Seen, r.ID)
 	return !seen && !r.Pending && s.Since != 0 && !(known.Unread && r.Time <= s.Since)
 }
 
-func (c *Change) pulls(old State, look Look, trust []string) {
+func (c *Change) updatePulls(old State, look Look, trust []string) {
 	c.state.Pulls = map[int64]pullState{}
 	maps.Copy(c.state.Pulls, old.Pulls)
 	for _, p := range look.Pulls {
@@ -46,11 +46,11 @@ func (c *Change) pulls(old State, look Look, trust []string) {
 			}
 			continue
 		}
-		posts, seen := old.posts(p)
+		posts, seen := old.newPosts(p)
 		for _, post := range posts {
 			c.Mail = append(c.Mail, post.mail(look, p, trust)...)
 		}
-		edits, queue := c.edits(was.Edits, look, p, trust), c.dequeued(was.Queue, look, p)
+		edits, queue := c.updateEdits(was.Edits, look, p, trust), c.updateQueue(was.Queue, look, p)
 		conflict := p.hasConflict(was)
 		switch {
 		case p.Merged:
@@ -86,9 +86,9 @@ type post struct {
 	lines []Remark
 }
 
-// posts returns what is new in a pull request, oldest first, and the IDs of all that is seen
+// newPosts returns what is new in a pull request, oldest first, and the IDs of all that is seen
 // then. A comment on a line waits until its review is listed as submitted.
-func (s State) posts(p Pull) (posts []*post, seen []string) {
+func (s State) newPosts(p Pull) (posts []*post, seen []string) {
 	seen = slices.Clone(s.Pulls[p.ID].Seen)
 	reviews := map[string]*post{"": nil} // nil for those that are no news
 	for _, r := range p.Reviews {
@@ -96,7 +96,7 @@ func (s State) posts(p Pull) (posts []*post, seen []string) {
 			continue
 		}
 		seen, reviews[r.ID] = append(seen, r.ID), nil
-		if s.unseen(p, r) {
+		if s.isUnseen(p, r) {
 			reviews[r.ID] = &post{Remark: r, kind: "review"}
 			posts = append(posts, reviews[r.ID])
 		}
@@ -106,7 +106,7 @@ func (s State) posts(p Pull) (posts []*post, seen []string) {
 		switch {
 		case !submitted && !slices.Contains(seen, r.Review):
 			continue
-		case !s.unseen(p, r):
+		case !s.isUnseen(p, r):
 		case review != nil && review.Author == r.Author:
 			review.lines = append(review.lines, r)
 		default:
@@ -117,7 +117,7 @@ func (s State) posts(p Pull) (posts []*post, seen []string) {
 		seen = append(seen, r.ID)
 	}
 	for _, r := range p.Comments {
-		if seen = append(seen, r.ID); s.unseen(p, r) {
+		if seen = append(seen, r.ID); s.isUnseen(p, r) {
 			posts = append(posts, &post{Remark: r, kind: "comment"})
 		}
 	}
@@ -132,15 +132,15 @@ func (p post) mail(look Look, pull Pull, trust []string) []Mail {
 	if own {
 		p.lines = slices.DeleteFunc(p.lines, func(r Remark) bool { return r.Reply })
 	}
-	if p.Verdict == "" && visible(p.Body) == "" && len(p.lines) == 0 {
+	if p.Verdict == "" && visibleText(p.Body) == "" && len(p.lines) == 0 {
 		return nil
 	}
-	trusted := p.Author != "" && (own || p.Member || listed(trust, p.Author))
+	trusted := p.Author != "" && (own || p.Member || isTrusted(trust, p.Author))
 	m := look.mail(p.kind, p.URL, trusted && !(own && p.kind == "comment"), p.text(look, pull, trusted))
 	m.SHA, m.Pull, m.Author = pull.Head, pull.Number, p.Author
 	return []Mail{m}
 }
 
-func listed(trust []string, author string) bool {
+func isTrusted(trust []string, author string) bool {
 	return slices.ContainsFunc(trust, func(login string) bool { return strings.EqualFold(login, author) })
 }

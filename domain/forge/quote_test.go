@@ -49,7 +49,7 @@ func mailOfEveryKind(f foreignText, findings int) string {
 	look := forge.Look{Repo: "me/app", Branch: f.branch, Head: "0123456789"}
 	_, mail := forge.Outage{}.Fail(look, true, "run gh auth login")
 	look.Details = verdict.Details{
-		Hidden: true, Earlier: map[string]string{"gone": f.job}, StartSeconds: 1, Reviewed: map[string]string{"r": "abcdef0123"},
+		Hidden: true, PreviousGroups: map[string]string{"gone": f.job}, StartSeconds: 1, Reviewed: map[string]string{"r": "abcdef0123"},
 		Rerun: func([]verdict.CheckID) string { return "gh run rerun 1" },
 		OnBase: func(verdict.CheckID) *verdict.BaseFailure {
 			return &verdict.BaseFailure{Branch: f.base, Commit: "fedcba9876", Step: f.step, Cause: cause}

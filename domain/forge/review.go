@@ -12,8 +12,8 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/quote"
 )
 
-// minFinding is the size in bytes below which a finding's line is of no use.
-const minFinding = 80
+// minLineComment is the size in bytes below which a finding's line is of no use.
+const minLineComment = 80
 
 // text quotes a post if its author is trusted. If that leaves something out, it ends with the
 // command that prints all (WATCH-8.4).
@@ -27,10 +27,10 @@ func (p post) text(look Look, pull Pull, trusted bool) string {
 	if !trusted {
 		return text + " (not quoted: the author is not a collaborator, and not in watch.trust of the user's configuration)"
 	}
-	body, lines := visible(p.Body), slices.Clone(p.lines)
+	body, lines := visibleText(p.Body), slices.Clone(p.lines)
 	whole := quote.Lines(body)
 	for i, line := range lines {
-		lines[i].Place, lines[i].Body = domain.Escape(line.Place), visible(line.Body)
+		lines[i].Place, lines[i].Body = domain.Escape(line.Place), visibleText(line.Body)
 		whole += quote.Lines(lines[i].Place + ": " + lines[i].Body)
 	}
 	if len(whole) <= look.room(text) && !strings.Contains(whole, foldMark) {
@@ -41,7 +41,7 @@ func (p post) text(look Look, pull Pull, trusted bool) string {
 		ending = "\nShortened. Read all: " + domain.Escape(p.Command)
 	}
 	if room := look.room(text + ending); len(whole) > room {
-		whole = shorten(body, lines, room)
+		whole = shortenReview(body, lines, room)
 	}
 	return text + whole + ending
 }
@@ -69,36 +69,36 @@ func (r Remark) shownAuthor() string {
 	return quote.Name(login)
 }
 
-// shorten lists the findings by their first sentences. What is left of room goes to the body,
+// shortenReview lists the findings by their first sentences. What is left of room goes to the body,
 // and then to the rest of each finding.
-func shorten(body string, findings []Remark, room int) string {
+func shortenReview(body string, lineComments []Remark, room int) string {
 	const leftOut = "\n[and %d more comments]"
 	var list, brief, details []string
-	for _, f := range findings {
-		first, rest := headline(f.Body)
+	for _, f := range lineComments {
+		first, rest := splitFirstSentence(f.Body)
 		list = append(list, quote.Lines(f.Place+": "+first))
 		brief = append(brief, quote.Lines(path.Base(f.Place)+": "+first))
 		if rest != "" {
 			details = append(details, quote.Lines("More on "+f.Place+": "+rest))
 		}
 	}
-	listRoom := room - min(len(quote.Lines(body)), minFinding)
+	listRoom := room - min(len(quote.Lines(body)), minLineComment)
 	if len(strings.Join(list, "")) > listRoom {
 		list = brief
 	}
-	text, left := fit(list, listRoom, minFinding)
-	if left > 0 {
-		text, left = fit(list, listRoom-len(leftOut+"9999"), minFinding)
-		text += fmt.Sprintf(leftOut, left)
+	text, omitted := joinWithin(list, listRoom, minLineComment)
+	if omitted > 0 {
+		text, omitted = joinWithin(list, listRoom-len(leftOut+"9999"), minLineComment)
+		text += fmt.Sprintf(leftOut, omitted)
 	}
-	text += cut(quote.Lines(body), max((room-len(text))/2, min(minFinding, room-len(text)), room-len(text+strings.Join(details, ""))))
-	more, _ := fit(details, room-len(text), minQuote)
+	text += ellipsize(quote.Lines(body), max((room-len(text))/2, min(minLineComment, room-len(text)), room-len(text+strings.Join(details, ""))))
+	more, _ := joinWithin(details, room-len(text), minQuote)
 	return text + more
 }
 
-// fit joins parts within room bytes. It shortens the longest first, down to least bytes, and
+// joinWithin joins parts within room bytes. It shortens the longest first, down to least bytes, and
 // then leaves out the last.
-func fit(parts []string, room, least int) (text string, left int) {
+func joinWithin(parts []string, room, least int) (text string, omitted int) {
 	each := max(least, sort.Search(room+1, func(each int) bool {
 		sum := 0
 		for _, part := range parts {
@@ -107,7 +107,7 @@ func fit(parts []string, room, least int) (text string, left int) {
 		return sum > room
 	})-1)
 	for i, part := range parts {
-		if part = cut(part, each); len(text)+len(part) > room {
+		if part = ellipsize(part, each); len(text)+len(part) > room {
 			return text, len(parts) - i
 		}
 		text += part

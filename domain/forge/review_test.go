@@ -27,7 +27,7 @@ func TestOnlyWhatAPersonSeesIsQuoted(t *testing.T) {
 		"see [this](https://x.test/a), Vec<T> and a < b":                                  "see [this](https://x.test/a), Vec<T> and a < b",
 		code: code,
 	} {
-		if got := visible(body); got != want {
+		if got := visibleText(body); got != want {
 			t.Errorf("%q: got %q, want %q", body, got, want)
 		}
 	}

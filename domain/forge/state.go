@@ -13,7 +13,7 @@ import (
 type State struct {
 	Since  int64               `json:"since,omitempty"` // the first look
 	Head   string              `json:"head,omitempty"`
-	Builds builds              `json:"builds,omitzero"`
+	Builds buildState          `json:"builds,omitzero"`
 	Pulls  map[int64]pullState `json:"pulls,omitempty"`
 }
 
@@ -24,8 +24,8 @@ type Change struct {
 	// Verdict is the judgement of the head. Only tundish's own programs need it, and its type may change.
 	Verdict verdict.Verdict `json:"-"`
 
-	state  State
-	failed []string // the checks in Mail[0], if that is a failure
+	state        State
+	failedChecks []string // the checks in Mail[0], if that is a failure
 }
 
 // Next compares a look with the state, which it does not modify. The logins in trust are
@@ -36,16 +36,16 @@ func Next(old State, look Look, trust []string) Change {
 	if old.Since == 0 {
 		c.state.Since = look.Time
 	}
-	c.builds(old, look)
-	c.pulls(old, look, trust)
+	c.updateBuilds(old, look)
+	c.updatePulls(old, look, trust)
 	return c
 }
 
 // State returns the new state, given the item id of each Mail.
 func (c *Change) State(ids []int64) State {
 	s := c.state
-	if len(c.failed) > 0 {
-		s.Builds.Open = append(slices.Clip(s.Builds.Open), failure{Item: ids[0], Checks: c.failed})
+	if len(c.failedChecks) > 0 {
+		s.Builds.Open = append(slices.Clip(s.Builds.Open), openItem{Item: ids[0], Checks: c.failedChecks})
 	}
 	if i := slices.IndexFunc(c.Mail, func(m Mail) bool { return m.Kind == "approval" }); i >= 0 {
 		s.Builds.Held.Item = ids[i]
@@ -59,8 +59,8 @@ type Outage struct {
 	Reported bool  `json:"reported,omitempty"`
 }
 
-// patience is how many seconds a forge may fail before that is mail.
-const patience = 10 * 60
+// outageGraceSeconds is how many seconds a forge may fail before that is mail.
+const outageGraceSeconds = 10 * 60
 
 // Fail returns the outage after another failed look, and the mail that reports it once: at
 // once if access was refused, and otherwise after ten minutes. The reason includes the remedy.
@@ -68,7 +68,7 @@ func (o Outage) Fail(look Look, refused bool, reason string) (Outage, []Mail) {
 	if o.Since == 0 || o.Since > look.Time {
 		o.Since = look.Time
 	}
-	if o.Reported || !refused && look.Time-o.Since < patience {
+	if o.Reported || !refused && look.Time-o.Since < outageGraceSeconds {
 		return o, nil
 	}
 	o.Reported = true

@@ -12,7 +12,7 @@ type streak struct {
 	Runs    int    `json:"runs"` // of Head, so that re-runs cannot wake without end
 }
 
-func (s streak) failed(head string) streak {
+func (s streak) withFailure(head string) streak {
 	if s.Head != head {
 		s = streak{Commits: s.Commits + 1, Head: head}
 	}
@@ -25,9 +25,9 @@ func (s streak) length() int { return max(s.Commits, s.Runs) }
 // Muted reports whether further failures of some check wake nobody (WATCH-9).
 func (s State) Muted() bool { return s.Builds.Wakes >= maxWakes }
 
-// unbroken returns the streaks of the checks that have not passed. What an earlier release has
+// continuingStreaks returns the streaks of the checks that have not passed. What an earlier release has
 // counted for the branch goes to the checks that were red then.
-func unbroken(old State, look Look) map[string]streak {
+func continuingStreaks(old State, look Look) map[string]streak {
 	streaks := map[string]streak{}
 	if maps.Copy(streaks, old.Builds.Streaks); old.Builds.Streaks == nil {
 		for id := range old.Builds.Reported {
@@ -42,7 +42,7 @@ func unbroken(old State, look Look) map[string]streak {
 	return streaks
 }
 
-func longest(streaks map[string]streak) (length int) {
+func longestStreak(streaks map[string]streak) (length int) {
 	for _, s := range streaks {
 		length = max(length, s.length())
 	}

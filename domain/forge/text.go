@@ -16,7 +16,7 @@ const (
 )
 
 func (l Look) mail(kind, url string, wake bool, text string) Mail {
-	return Mail{Kind: kind, Repo: l.Repo, Branch: l.Branch, SHA: l.Head, URL: url, Wake: wake, Text: cut(l.Repo+": "+text, maxText)}
+	return Mail{Kind: kind, Repo: l.Repo, Branch: l.Branch, SHA: l.Head, URL: url, Wake: wake, Text: ellipsize(l.Repo+": "+text, maxText)}
 }
 
 // room returns how many bytes a mail has left after text.
@@ -43,7 +43,7 @@ func (l Look) queueMail(p Pull) Mail {
 		}
 	}
 	if len(red) > 0 {
-		m.Text, m.Jobs = failures(m.Text+"\n", "in the queue, together with "+quote.Name(p.Base), red, nil)
+		m.Text, m.Jobs = describeFailures(m.Text+"\n", "in the queue, together with "+quote.Name(p.Base), red, nil)
 	}
 	return m
 }
@@ -60,8 +60,8 @@ func nameList(names []string) string {
 
 func tidy(text string) string { return strings.TrimSpace(strings.ReplaceAll(text, "\r\n", "\n")) }
 
-// cut shortens a text to size bytes, and marks the cut.
-func cut(text string, size int) string {
+// ellipsize shortens a text to size bytes, and marks the cut.
+func ellipsize(text string, size int) string {
 	if len(text) <= size {
 		return text
 	}

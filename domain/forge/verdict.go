@@ -9,11 +9,11 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
-// startTime is how many seconds a workflow may take to appear after a push.
-const startTime = 5 * 60
+// defaultStartSeconds is how many seconds a workflow may take to appear after a push.
+const defaultStartSeconds = 5 * 60
 
-// judge returns the verdict of a look's head. b already has the look's failures.
-func (b *builds) judge(look Look, pulls map[int64]pullState) verdict.Verdict {
+// computeVerdict returns the verdict of a look's head. b already has the look's failures.
+func (b *buildState) computeVerdict(look Look, pulls map[int64]pullState) verdict.Verdict {
 	if look.Head == "" {
 		return verdict.Verdict{}
 	}
@@ -43,21 +43,21 @@ func (b *builds) judge(look Look, pulls map[int64]pullState) verdict.Verdict {
 		}
 	}
 
-	facts.Absent = b.absent(look, listed)
-	facts.AbsentMayStart = facts.MergeUnknown || look.Time-b.Pushed < cmp.Or(look.Details.StartSeconds, startTime)
+	facts.Absent = b.absentChecks(look, listed)
+	facts.AbsentMayStart = facts.MergeUnknown || look.Time-b.Pushed < cmp.Or(look.Details.StartSeconds, defaultStartSeconds)
 	return verdict.Of(facts)
 }
 
-// absent names the checks that the head could be expected to have, and has not. A quick check can
+// absentChecks names the checks that the head could be expected to have, and has not. A quick check can
 // pass before the slow or the broken one has appeared.
-func (b *builds) absent(look Look, listed map[string]bool) (names []string) {
-	expected := slices.Collect(maps.Keys(look.Details.Earlier))
+func (b *buildState) absentChecks(look Look, listed map[string]bool) (names []string) {
+	expected := slices.Collect(maps.Keys(look.Details.PreviousGroups))
 	if len(b.Reported) == 0 { // beside a check that is always red, Broken is never cleared
 		expected = append(expected, b.Broken...)
 	}
 	for _, group := range expected {
 		if !listed[group] {
-			names = append(names, cmp.Or(look.Details.Earlier[group], "a check whose name is not known"))
+			names = append(names, cmp.Or(look.Details.PreviousGroups[group], "a check whose name is not known"))
 		}
 	}
 	slices.Sort(names)
@@ -77,7 +77,7 @@ func (c Check) outcome() verdict.Outcome {
 	case c.Stopped:
 		return verdict.WasCancelled
 	}
-	return verdict.Runs
+	return verdict.Running
 }
 
 // recoveryMail returns the mail that a failure is over, and whether the verdict allows one. If the

@@ -59,9 +59,9 @@ func (p *poller) look(ctx context.Context, src source, u session.Upstream) error
 	} else if err != nil {
 		return p.failed(ctx, u, look, alerted, err)
 	}
-	history := old.value.History.After(look)
-	look.Details.Earlier, look.Details.StartSeconds = history.Earlier(), ci.AwaitChecks*p.quietSeconds()
-	look.Details.BesideEarlier = old.value.History.IsFromEarlierRelease()
+	history := old.value.History.AfterPoll(look)
+	look.Details.PreviousGroups, look.Details.StartSeconds = history.PreviousGroups(), ci.PeriodsAwaitingChecks*p.quietSeconds()
+	look.Details.StoredByEarlierRelease = old.value.History.IsFromEarlierRelease()
 	change := forge.Next(old.value.State, look, p.Trust)
 	if len(change.Mail) > 0 && src.Moved(ctx, look, memory) { // logs take a while
 		return errMoved

@@ -172,7 +172,7 @@ func (p *poller) watchName(ctx context.Context, r request) (name, host string, w
 func (p *poller) factsFor(ctx context.Context, r request) ci.Facts {
 	name, host, watched := p.watchName(ctx, r)
 	facts := p.found[name]
-	facts.Quiet, facts.Leads = p.quietSeconds(), r.desk.Hearer(r.upstream()) == r.asker
+	facts.QuietSeconds, facts.ReceivesBranchMail = p.quietSeconds(), r.desk.Hearer(r.upstream()) == r.asker
 	for _, push := range r.asker.Pushes.Branches {
 		if push.Same(r.upstream()) {
 			facts.Pushed, facts.PushedAt = push.Commit, push.At
@@ -182,7 +182,7 @@ func (p *poller) factsFor(ctx context.Context, r request) ci.Facts {
 	switch {
 	case watched && !p.named(host):
 		facts.Unwatched = notWatched(host)
-	case !watched && p.Now().Unix()-r.Asked > 2*facts.Quiet: // a push is recorded only after the command
+	case !watched && p.Now().Unix()-r.Asked > 2*facts.QuietSeconds: // a push is recorded only after the command
 		facts.Unwatched = "no open session has pushed that branch or has it checked out, so it is not watched"
 	}
 	return facts
@@ -215,7 +215,7 @@ func (p *poller) withoutRepeatedPass(ctx context.Context, u session.Upstream, ma
 	isAwaited := slices.ContainsFunc(requests, func(r request) bool {
 		name, _, _ := p.watchName(ctx, r)
 		facts := p.factsFor(ctx, r)
-		return name == service.WatchName(u) && facts.Leads && r.Awaits(mail[i].SHA, facts)
+		return name == service.WatchName(u) && facts.ReceivesBranchMail && r.Awaits(mail[i].SHA, facts)
 	})
 	if !isAwaited {
 		return mail, err

@@ -123,11 +123,11 @@ func (w *week) settleRequests() {
 		isHead := b.asked == b.run.SHA
 		isOpen := isHead && b.kind() == ""
 		hasVerdict := b.toldOf == b.asked && b.fits(b.told)
-		if isOpen && stored.Told != "" && len(b.red) == 0 && !b.audit.exists || !isOpen && stored.Told == "" || isHead && !isOpen && !hasVerdict {
+		if isOpen && stored.AnswerKey != "" && len(b.red) == 0 && !b.audit.exists || !isOpen && stored.AnswerKey == "" || isHead && !isOpen && !hasVerdict {
 			w.Fatalf("the request is %+v\nthe truth: %+v", stored, b)
 		}
 
-		if b.changed && stored.Told == "" {
+		if b.changed && stored.AnswerKey == "" {
 			b.isFinal = false
 		}
 		if w.rng.IntN(2) == 0 {

@@ -50,7 +50,7 @@ func (s *Service) AskCI(ctx context.Context, caller session.Caller, folder strin
 	if err != nil {
 		return "", err
 	}
-	request := ci.Request{Branch: ci.Branch(push.Upstream), Commit: push.Commit, Asked: s.o.Now().Unix(), Unpushed: !logged, KnowsOutage: outage != ""}
+	request := ci.Request{Branch: ci.Branch(push.Upstream), Commit: push.Commit, Asked: s.o.Now().Unix(), Unpushed: !logged, OutageReported: outage != ""}
 	if err := s.storeRequest(ctx, asker, request); err != nil {
 		return "", err
 	}

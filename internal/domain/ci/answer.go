@@ -14,44 +14,44 @@ func (r Request) place() string {
 	return fmt.Sprintf("on %s at %s", quote.Name(r.Branch.Branch), quote.Name(domain.Truncate(r.Commit, 7)))
 }
 
-// say returns an answer of one line.
-func (r Request) say(text string) *Answer {
+// answer returns an answer of one line.
+func (r Request) answer(text string) *Answer {
 	return &Answer{Text: domain.Escape(quote.Name(r.Branch.Repo) + ": " + text), Wake: true}
 }
 
-func (r Request) unknown(why string) *Answer {
-	return r.say("the result of the checks " + r.place() + " is unknown: " + why + ".")
+func (r Request) unknownAnswer(why string) *Answer {
+	return r.answer("the result of the checks " + r.place() + " is unknown: " + why + ".")
 }
 
-func (r Request) notHead(head string) *Answer {
+func (r Request) notHeadAnswer(head string) *Answer {
 	if head == "" {
-		return r.unknown("GitHub has no such branch, so it was not pushed or has been deleted")
+		return r.unknownAnswer("GitHub has no such branch, so it was not pushed or has been deleted")
 	}
-	return r.unknown(fmt.Sprintf("the head on GitHub is %.7s, so this commit was not pushed or a newer push has replaced it", head))
+	return r.unknownAnswer(fmt.Sprintf("the head on GitHub is %.7s, so this commit was not pushed or a newer push has replaced it", head))
 }
 
-func (r Request) unreachable(why string) *Answer {
-	return r.say("the checks " + r.place() + " cannot be seen for now: " + why + "." + requestStays)
+func (r Request) unreachableNotice(why string) *Answer {
+	return r.answer("the checks " + r.place() + " cannot be seen for now: " + why + "." + requestStays)
 }
 
-func (r Request) unfinished(v verdict.Verdict) *Answer {
-	return r.say("the checks " + r.place() + " have not finished within an hour." + v.Reasons() + requestStays)
+func (r Request) overdueNotice(v verdict.Verdict) *Answer {
+	return r.answer("the checks " + r.place() + " have not finished within an hour." + v.Reasons() + requestStays)
 }
 
-// merged tells of a commit whose checks can no longer be seen. A merge is no evidence of a pass,
+// mergedAnswer tells of a commit whose checks can no longer be seen. A merge is no evidence of a pass,
 // since people can merge in spite of the checks.
-func (r Request) merged() *Answer {
+func (r Request) mergedAnswer() *Answer {
 	text := fmt.Sprintf("the commit %s was merged into %s with pull request #%d.", r.place(), quote.Name(r.Merge.Into), r.Merge.Pull)
 	switch r.LastState {
 	case verdict.Passed:
-		return r.say(text + " The checks that ran had passed.")
+		return r.answer(text + " The checks that ran had passed.")
 	case verdict.Failed:
-		return r.say(text + " A check had failed.")
+		return r.answer(text + " A check had failed.")
 	}
-	return r.say(text + " That was before tundish saw a complete result of its checks.")
+	return r.answer(text + " That was before tundish saw a complete result of its checks.")
 }
 
-func (r Request) finished(f Facts) *Answer {
+func (r Request) verdictAnswer(f Facts) *Answer {
 	text := f.Verdict.Text(r.place())
 	if r.Merge.Pull != 0 {
 		text += fmt.Sprintf(" Pull request #%d was merged into %s.", r.Merge.Pull, quote.Name(r.Merge.Into))
@@ -59,5 +59,5 @@ func (r Request) finished(f Facts) *Answer {
 	if len(f.Verdict.Failed) > 0 && f.Muted {
 		text += " A check has failed five times or more, so tell your user before you try again."
 	}
-	return r.say(text)
+	return r.answer(text)
 }

@@ -21,8 +21,8 @@ type History struct {
 	WokeFingerprint string `json:"woke_fingerprint,omitempty"` // of the checks at that time
 }
 
-// After returns the history with the checks of another look.
-func (h History) After(look forge.Look) History {
+// AfterPoll returns the history with the checks of another look.
+func (h History) AfterPoll(look forge.Look) History {
 	if look.Head != h.Head {
 		h.Head, h.Woke, h.WokeFingerprint = look.Head, 0, ""
 		if len(h.Groups) > 0 {
@@ -30,7 +30,7 @@ func (h History) After(look forge.Look) History {
 		}
 	}
 
-	names := h.Earlier()
+	names := h.PreviousGroups()
 	maps.DeleteFunc(names, func(_, name string) bool { return name == "" })
 	h.Groups = nil
 	for _, check := range look.Checks {
@@ -46,8 +46,8 @@ func (h History) After(look forge.Look) History {
 // IsFromEarlierRelease reports whether the poller of an earlier release has stored the history.
 func (h History) IsFromEarlierRelease() bool { return len(h.Groups) > 0 && len(h.Names) == 0 }
 
-// Earlier returns the groups of Before, each with its name.
-func (h History) Earlier() map[string]string {
+// PreviousGroups returns the groups of Before, each with its name.
+func (h History) PreviousGroups() map[string]string {
 	names := map[string]string{}
 	for _, group := range h.Before {
 		names[group] = h.Names[group]

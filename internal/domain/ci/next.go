@@ -9,26 +9,26 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
-// overdue is after how many seconds a session hears that its checks still run.
-const overdue = 3600
+// overdueSeconds is after how many seconds a session hears that its checks still run.
+const overdueSeconds = 3600
 
 // A forge does not say that no further check will start. So the checks must stay as they are for
 // one Facts.Quiet, and for this many if something is missing.
 const (
-	awaitPush   = 2
-	AwaitChecks = 5
+	periodsAwaitingPush   = 2
+	PeriodsAwaitingChecks = 5
 )
 
 // The gists of closing answers that are no verdict.
 const (
-	toldNotHead   = "not the head"
-	toldMerged    = "merged"
-	toldUnwatched = "not watched"
+	answeredNotHead   = "not the head"
+	answeredMerged    = "merged"
+	answeredUnwatched = "not watched"
 )
 
 // Facts are what a round of the poller knows about the branch of a request.
 type Facts struct {
-	Quiet int64 // seconds
+	QuietSeconds int64 // seconds
 
 	Look    *forge.Look // nil if there was none in this round
 	Verdict verdict.Verdict
@@ -39,9 +39,9 @@ type Facts struct {
 	Unwatched string // why there will be no look
 
 	// These are about the session that has asked.
-	Leads    bool   // the news of the branch goes to it
-	Pushed   string // the commit of its last push of the branch, if that is known
-	PushedAt int64
+	ReceivesBranchMail bool   // the news of the branch goes to it
+	Pushed             string // the commit of its last push of the branch, if that is known
+	PushedAt           int64
 }
 
 // Answer is a mail to the session that has asked.
@@ -74,23 +74,23 @@ func (r Request) IsOutdated(f Facts) bool {
 	switch {
 	case r.hasNewPush(f):
 		return true
-	case r.Told == "", r.Told == toldMerged, f.Look == nil, f.Look.Head == "":
+	case r.AnswerKey == "", r.AnswerKey == answeredMerged, f.Look == nil, f.Look.Head == "":
 		return false
 	case f.Look.Head != r.Commit:
-		return r.Told != toldNotHead
+		return r.AnswerKey != answeredNotHead
 	}
-	return r.Told != gist(f.Verdict)
+	return r.AnswerKey != answerKey(f.Verdict)
 }
 
 // Renew returns what becomes of an outdated request, and whether it goes on at all. wasRead says
 // that its last answer came too late to be withdrawn.
-func (r Request) Renew(f Facts, wasRead bool) (next Request, goesOn bool) {
+func (r Request) Renew(f Facts, wasRead bool) (next Request, keep bool) {
 	next = Request{Branch: r.Branch, Commit: r.Commit, Asked: r.Asked, Unpushed: r.Unpushed}
 	switch {
 	case r.hasNewPush(f):
-		next.Commit, next.Unpushed, next.KnowsOutage = f.Pushed, false, r.KnowsOutage
+		next.Commit, next.Unpushed, next.OutageReported = f.Pushed, false, r.OutageReported
 	case wasRead && f.Look.Head != r.Commit: // the push may turn out to be the session's own
-		next.Told = toldNotHead
+		next.AnswerKey = answeredNotHead
 	}
 	return next, !(r.Done && wasRead)
 }
@@ -99,23 +99,23 @@ func (r Request) Renew(f Facts, wasRead bool) (next Request, goesOn bool) {
 // obsolete if there is an answer, or if the request no longer has it in Sent.
 func (r Request) Next(f Facts) (Request, *Answer) {
 	switch {
-	case r.Told != "":
+	case r.AnswerKey != "":
 		return r, nil
 	case f.Unwatched != "" && r.Merge.Pull != 0: // a merge ends the watch
-		r.Told, r.Done = toldMerged, true
-		return r, r.merged()
+		r.AnswerKey, r.Done = answeredMerged, true
+		return r, r.mergedAnswer()
 	case f.Unwatched != "":
-		r.Told = toldUnwatched
-		return r, r.unknown(f.Unwatched)
-	case f.Outage != "" && !r.KnowsOutage:
-		r.KnowsOutage = true
-		return r, r.unreachable(f.Outage)
+		r.AnswerKey = answeredUnwatched
+		return r, r.unknownAnswer(f.Unwatched)
+	case f.Outage != "" && !r.OutageReported:
+		r.OutageReported = true
+		return r, r.unreachableNotice(f.Outage)
 	case f.Look == nil:
 		return r, nil
 	}
 
 	r = r.observe(f)
-	quietPeriods := (f.Look.Time - r.Since) / max(1, f.Quiet)
+	quietPeriods := (f.Look.Time - r.Since) / max(1, f.QuietSeconds)
 	if f.Look.Head != r.Commit {
 		return r.nextWithoutHead(f, quietPeriods)
 	}
@@ -135,43 +135,43 @@ func (r Request) observe(f Facts) Request {
 		r.Started = now
 	}
 	r.Merge = mergeOf(r.Commit, f.Look.Pulls)
-	if r.KnowsOutage {
-		r.KnowsOutage, r.Sent = false, Sent{}
+	if r.OutageReported {
+		r.OutageReported, r.Sent = false, Sent{}
 	}
 	return r
 }
 
 func (r Request) nextWithoutHead(f Facts, quietPeriods int64) (Request, *Answer) {
 	if r.Merge.Pull != 0 {
-		r.Told, r.Done = toldMerged, true
-		return r, r.merged()
+		r.AnswerKey, r.Done = answeredMerged, true
+		return r, r.mergedAnswer()
 	}
-	if quietPeriods < awaitPush {
+	if quietPeriods < periodsAwaitingPush {
 		return r, nil
 	}
-	r.Told = toldNotHead
-	return r, r.notHead(f.Look.Head)
+	r.AnswerKey = answeredNotHead
+	return r, r.notHeadAnswer(f.Look.Head)
 }
 
 func (r Request) nextAtHead(f Facts, quietPeriods int64) (Request, *Answer) {
 	if !f.Verdict.IsFinished() {
-		if r.KnowsOverdue || f.Look.Time-r.Started < overdue {
+		if r.OverdueReported || f.Look.Time-r.Started < overdueSeconds {
 			return r, nil
 		}
-		r.KnowsOverdue = true
-		return r, r.unfinished(f.Verdict)
+		r.OverdueReported = true
+		return r, r.overdueNotice(f.Verdict)
 	}
 
 	// After a merge, the branch may not be watched for much longer.
 	isMerged := r.Merge.Pull != 0
-	hasSettled := quietPeriods >= AwaitChecks || quietPeriods >= 1 && !f.Verdict.MayGrow()
+	hasSettled := quietPeriods >= PeriodsAwaitingChecks || quietPeriods >= 1 && !f.Verdict.MayGrow()
 	if !isMerged && !hasSettled {
 		return r, nil
 	}
-	r.Told, r.Done = gist(f.Verdict), f.Verdict.LooksClean() || isMerged
+	r.AnswerKey, r.Done = answerKey(f.Verdict), f.Verdict.LooksClean() || isMerged
 
-	answer := r.finished(f)
-	wokenByFailure := f.Leads && f.History.Woke >= r.Asked
+	answer := r.verdictAnswer(f)
+	wokenByFailure := f.ReceivesBranchMail && f.History.Woke >= r.Asked
 	answer.Wake = !wokenByFailure || f.History.WokeFingerprint != r.Fingerprint
 	return r, answer
 }
@@ -190,9 +190,9 @@ func mergeOf(commit string, pulls []forge.Pull) (merge Merge) {
 	return merge
 }
 
-// gist returns a text that changes when a verdict that was told no longer holds. A further check
+// answerKey returns a text that changes when a verdict that was told no longer holds. A further check
 // that succeeds beside a failure does not change it.
-func gist(v verdict.Verdict) string {
+func answerKey(v verdict.Verdict) string {
 	sum := fnv.New64a()
 	for _, names := range [][]string{v.AllFailed(), v.Waiting, v.Cancelled} {
 		_, _ = fmt.Fprintf(sum, "%q", slices.Sorted(slices.Values(names))) // it never fails

@@ -37,12 +37,12 @@ type Request struct {
 	LastState verdict.State `json:"last_state,omitempty"` // of Commit, when it was last the head
 	Merge     Merge         `json:"merge,omitzero"`       // of Commit, once a look has shown one
 
-	KnowsOutage  bool `json:"knows_outage,omitempty"`  // the session was told that the forge is unreachable
-	KnowsOverdue bool `json:"knows_overdue,omitempty"` // and that the checks take long
+	OutageReported  bool `json:"knows_outage,omitempty"`  // the session was told that the forge is unreachable
+	OverdueReported bool `json:"knows_overdue,omitempty"` // and that the checks take long
 
-	Told string `json:"told,omitempty"` // the gist of the closing answer; empty while the request is open
-	Done bool   `json:"done,omitempty"` // that answer has left nothing to wait for
-	Sent Sent   `json:"sent,omitzero"`
+	AnswerKey string `json:"told,omitempty"` // the gist of the closing answer; empty while the request is open
+	Done      bool   `json:"done,omitempty"` // that answer has left nothing to wait for
+	Sent      Sent   `json:"sent,omitzero"`
 }
 
 // Merge is a pull request that has merged a commit. The zero value means none.
@@ -57,23 +57,23 @@ type Sent struct {
 	InMailbox bool  `json:"in_mailbox,omitempty"` // and not among the branch's news
 }
 
-// answered is the stored form of a request that is not open. The poller of an earlier release
+// answeredRequest is the stored form of a request that is not open. The poller of an earlier release
 // finds no branch in it, and so gives no second answer.
-type answered struct {
+type answeredRequest struct {
 	Request *Request `json:"answered"`
 }
 
 // Encode returns the request as it is stored.
 func (r Request) Encode() []byte {
-	if r.Told == "" {
+	if r.AnswerKey == "" {
 		return []byte(domain.JSON(r))
 	}
-	return []byte(domain.JSON(answered{&r}))
+	return []byte(domain.JSON(answeredRequest{&r}))
 }
 
 // Decode reads a stored request, and reports whether it is valid JSON.
 func Decode(data []byte) (r Request, ok bool) {
-	ok = json.Unmarshal(data, &r) == nil && json.Unmarshal(data, &answered{&r}) == nil
+	ok = json.Unmarshal(data, &r) == nil && json.Unmarshal(data, &answeredRequest{&r}) == nil
 	return r, ok
 }
 
@@ -81,7 +81,7 @@ func Decode(data []byte) (r Request, ok bool) {
 // from it. last is what this process has last made of it.
 func (r Request) Restore(last Request) Request {
 	isFromEarlierRelease := r.Fingerprint != "" && r.Started == 0 && r.Sent.Item == 0
-	if isFromEarlierRelease && last.Told == "" && last.Asked == r.Asked && last.Commit == r.Commit {
+	if isFromEarlierRelease && last.AnswerKey == "" && last.Asked == r.Asked && last.Commit == r.Commit {
 		return last
 	}
 	return r

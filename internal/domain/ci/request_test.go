@@ -23,7 +23,7 @@ func TestRequestOfTheLastReleaseGoesOn(t *testing.T) {
 	if !ok || string(request.Encode()) != stored {
 		t.Fatalf("it is stored again as %s", request.Encode())
 	}
-	next, answer := request.Next(Facts{Quiet: 60, Look: &look, Verdict: verdict.Verdict{State: verdict.Pending}})
+	next, answer := request.Next(Facts{QuietSeconds: 60, Look: &look, Verdict: verdict.Verdict{State: verdict.Pending}})
 	if answer != nil || next.Since != request.Since {
 		t.Errorf("unchanged checks give %+v and %v", next, answer)
 	}

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// freshFor is how many seconds a push keeps its branch active. Its checks may start late.
-const freshFor = 3600
+// activeAfterPushSeconds is how many seconds a push keeps its branch active. Its checks may start late.
+const activeAfterPushSeconds = 3600
 
 // maxActive returns how many branches are polled in every round: 20 with the default interval. At
 // about five requests each, they take a third of the ten a second that the poller allows itself.
@@ -25,7 +25,7 @@ type Branch struct {
 }
 
 func (b Branch) isActive(now int64) bool {
-	return b.CheckedOut || b.Building || now-b.Pushed < freshFor
+	return b.CheckedOut || b.Building || now-b.Pushed < activeAfterPushSeconds
 }
 
 // Order divides the branches of a round. The active ones are all polled, the latest push first.

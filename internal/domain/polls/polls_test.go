@@ -28,8 +28,8 @@ func TestOrderPutsActiveBranchesFirst(t *testing.T) {
 		{Name: "checked-out", CheckedOut: true, LastRound: 9},
 		{Name: "overdue", Pushed: now - 9*day, LastRound: 2},
 		{Name: "building", Pushed: now - day, Building: true, LastRound: 9},
-		{Name: "never-polled", Pushed: now - freshFor},
-		{Name: "recent", Pushed: now - freshFor + 1, LastRound: 9},
+		{Name: "never-polled", Pushed: now - activeAfterPushSeconds},
+		{Name: "recent", Pushed: now - activeAfterPushSeconds + 1, LastRound: 9},
 		{Name: "fresh", Pushed: now - 5, LastRound: 9},
 	}, now, 30*time.Second)
 
@@ -49,7 +49,7 @@ func TestFreshPushLeadsAndNoBranchStarves(t *testing.T) {
 		branches := []Branch{{Name: "0", Pushed: now}}
 		for n := range random.IntN(100) {
 			branches = append(branches, Branch{
-				Name: strconv.Itoa(n + 1), Pushed: now - 1 - random.Int64N(3*freshFor),
+				Name: strconv.Itoa(n + 1), Pushed: now - 1 - random.Int64N(3*activeAfterPushSeconds),
 				CheckedOut: random.IntN(5) == 0, Building: random.IntN(5) == 0,
 			})
 		}

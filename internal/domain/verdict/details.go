@@ -7,17 +7,17 @@ type Details struct {
 	Hidden     bool
 	Unreported []string
 
-	// Earlier has the groups of checks of the last commit before the head that had any, each with
+	// PreviousGroups has the groups of checks of the last commit before the head that had any, each with
 	// its name. A name may be empty.
-	Earlier map[string]string
+	PreviousGroups map[string]string
 	// StartSeconds is how long after a push a check may take to appear. 0 means five minutes.
 	StartSeconds int64
 
 	// Overtaken has the groups whose run counts although a newer one exists. The poller of an earlier
 	// release sees only the newer one, and forgets these failures each time that it stores the state.
 	// BesideEarlier says that it has just done so. They are then no news, or they would be at each poll.
-	Overtaken     map[string]bool
-	BesideEarlier bool
+	Overtaken              map[string]bool
+	StoredByEarlierRelease bool
 
 	// OnBase returns the failure of a check's counterpart on the base branch, or nil if that has
 	// not failed or cannot be read. It may be nil, and is called only for a failure that is news.

@@ -9,7 +9,7 @@ type Outcome uint8
 
 // The outcomes.
 const (
-	Runs Outcome = iota // or is queued
+	Running Outcome = iota // or is queued
 	AwaitsApproval
 	WasCancelled
 	WasSkipped

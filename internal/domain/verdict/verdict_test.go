@@ -33,7 +33,7 @@ func TestVerdictNamesItsReasons(t *testing.T) {
 		},
 		"a green run of skipped jobs": {Facts{Checks: []Check{run(Succeeded), job("test", WasSkipped)}}, None, "no check has run here. Skipped: test.", ""},
 		"a run between two jobs": {
-			Facts{Checks: []Check{run(Runs), job("build", Succeeded)}}, Pending, "the checks here have not finished. Running: CI. Succeeded: build.", "",
+			Facts{Checks: []Check{run(Running), job("build", Succeeded)}}, Pending, "the checks here have not finished. Running: CI. Succeeded: build.", "",
 		},
 		"an absent check may start": {
 			Facts{Checks: green, Absent: []string{"Slow"}, AbsentMayStart: true}, Pending,
@@ -105,7 +105,7 @@ func TestPassNeedsEvidence(t *testing.T) {
 		v := Of(facts)
 		seen[v.State]++
 
-		hasObstacle := has(Runs, AwaitsApproval, WasCancelled, HasFailed) || facts.Hidden || facts.Conflict || facts.Unreported != nil ||
+		hasObstacle := has(Running, AwaitsApproval, WasCancelled, HasFailed) || facts.Hidden || facts.Conflict || facts.Unreported != nil ||
 			facts.Absent != nil && facts.AbsentMayStart
 		switch text := v.Text("here"); {
 		case v.State == Passed && (hasObstacle || !has(Succeeded)):
