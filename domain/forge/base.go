@@ -13,33 +13,34 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
-// comparedBytes is how much of a cause is compared. It is more than a mail holds, so that a new
-// error counts even if it would not be quoted.
+// comparedBytes is how much of a failure's cause is compared with the base branch. It is more than
+// a mail can hold, so that a new error is noticed even if it would not be quoted.
 const comparedBytes = 8000
 
-// sharedFailure is the last failure of a check that the base branch had too (WATCH-9.2).
+// sharedFailure records the last time that a check failed both on this branch and on its base
+// branch (WATCH-9.2).
 type sharedFailure struct {
-	Base  string   `json:"base"`
-	Holds bool     `json:"holds,omitempty"` // the check has not failed in another way since
-	Step  string   `json:"step,omitempty"`
-	Lines []uint32 `json:"lines,omitempty"` // the hashes of its cause, if the base is known to have that
+	Base  string   `json:"base"`            // the name of the base branch
+	Holds bool     `json:"holds,omitempty"` // the check's latest failure is still this one
+	Step  string   `json:"step,omitempty"`  // the step that failed
+	Lines []uint32 `json:"lines,omitempty"` // hashes of the cause's lines; empty unless the base had the same cause
 }
 
-// baseMatch says how a failure compares with that of the same check on the base branch.
+// baseMatch says how a failure compares with the result of the same check on the base branch.
 type baseMatch uint8
 
 const (
-	notOnBase baseMatch = iota // the base has not failed there, or cannot be read
-	otherCause
-	unknownCause
-	sameCause
+	notOnBase    baseMatch = iota // the check has not failed on the base, or the base cannot be read
+	otherCause                    // it has failed there too, but in another step or with other errors
+	unknownCause                  // it has failed there too, but one of the logs shows no cause
+	sameCause                     // it has failed there too, with the same errors
 )
 
-// redCheck is a failure that is news.
+// redCheck is a newly failed check, together with how it compares with the base branch.
 type redCheck struct {
 	Check
 	baseMatch baseMatch
-	onBase    *verdict.BaseFailure // nil for notOnBase
+	onBase    *verdict.BaseFailure // nil if baseMatch is notOnBase
 }
 
 // stillShared returns the shared failures of the checks that have not passed since.
@@ -56,8 +57,9 @@ func stillShared(shared map[string]sharedFailure, look Look) map[string]sharedFa
 	return kept
 }
 
-// compareWithBase compares new failures with the base branch, and notes which ones it shares. It leaves
-// out those that repeat a shared failure, since they have been told.
+// compareWithBase compares each new failure with the base branch, and records in b.Shared which of
+// them the base has too. It returns the failures to report. A repeat of a shared failure is left
+// out, because it has been reported already.
 func (b *buildState) compareWithBase(look Look, newFailures []Check) (toReport []redCheck) {
 	logsLeft := maxLogs
 	for _, check := range newFailures {
@@ -78,7 +80,7 @@ func (b *buildState) compareWithBase(look Look, newFailures []Check) (toReport [
 
 		before.Holds = isRepeat
 		switch {
-		case red.baseMatch == unknownCause: // it may be the branch's own, so its repeat is compared again
+		case red.baseMatch == unknownCause: // the failure may be the branch's own, so the next one is compared again
 			b.Shared[check.id()] = sharedFailure{Base: red.onBase.Branch, Holds: true}
 		case red.baseMatch == sameCause:
 			b.Shared[check.id()] = sharedFailure{Base: red.onBase.Branch, Holds: true, Step: check.Step, Lines: cause.hashes()}
@@ -92,6 +94,8 @@ func (b *buildState) compareWithBase(look Look, newFailures []Check) (toReport [
 	return toReport
 }
 
+// compareCauses compares a failed check, whose log shows cause, with the failure of the same check
+// on the base branch.
 func compareCauses(check Check, cause causeLines, onBase verdict.BaseFailure) baseMatch {
 	if check.Step != onBase.Step || check.TimedOut != onBase.TimedOut {
 		return otherCause
@@ -99,7 +103,9 @@ func compareCauses(check Check, cause causeLines, onBase verdict.BaseFailure) ba
 	if len(cause) == 0 {
 		return unknownCause
 	}
-	baseCause := readCauseLines(onBase.Cause, 2*comparedBytes) // so that it has the lines at which the other was cut
+	// Twice as much of the base's log is read, so that it includes the lines at which the branch's
+	// excerpt was cut.
+	baseCause := readCauseLines(onBase.Cause, 2*comparedBytes)
 	switch {
 	case len(baseCause) == 0:
 		return unknownCause
@@ -109,16 +115,18 @@ func compareCauses(check Check, cause causeLines, onBase verdict.BaseFailure) ba
 	return otherCause
 }
 
-// causeLines has the hash of each line of a cause, and whether the line shows signs of a failure.
+// causeLines maps the hash of each line of a failure's cause to whether that line looks like an
+// error.
 type causeLines map[uint32]bool
 
-// volatilePattern matches what differs between two runs with one cause: durations, dates, times of day,
-// numbers of lines and ports, addresses, hashes and the random parts of names. Other numbers count,
-// as they tell test cases, versions and advisories apart.
+// volatilePattern matches the parts of a log that differ between two runs with the same cause:
+// durations, dates, times of day, line and port numbers, addresses, hashes and the random parts of
+// names. Other numbers are kept, because they distinguish test cases, versions and advisories.
 const volatilePattern = `\b\d[\d.hm]*\s?(?:[nµum]?s|secs?|seconds?|m|mins?|minutes?)\b|\d{4}-\d\d-\d\dT?[\d:.]*|\d\d:\d\d[\d:.]*|:\d+|\(\d+,\d+\)|\bline \d+|` +
 	`\b0x[0-9a-f]+|\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-|\b[0-9a-f]{7,}\b|\d{6,}`
 
-// readCauseLines reads a cause. The result is empty if that says no more than that a step has failed.
+// readCauseLines reads up to limit bytes of a cause, and hashes each line without its volatile
+// parts. The result is empty if read is nil, or if the cause only gives the step's exit code.
 func readCauseLines(read func(limit int) string, limit int) causeLines {
 	lines := causeLines{}
 	if read == nil {
@@ -133,7 +141,8 @@ func readCauseLines(read func(limit int) string, limit int) causeLines {
 		}
 		seen[line] = true
 
-		// Line numbers are left out, so only its count shows that a file has an error in a further place.
+		// Line numbers have been removed, so two errors in one file can have the same text. The
+		// hash includes a count to keep them apart.
 		text, features := strings.Join(words, " "), parseFeatures(line)
 		if features.location {
 			places[text]++
@@ -147,8 +156,9 @@ func readCauseLines(read func(limit int) string, limit int) causeLines {
 
 func (c causeLines) hashes() []uint32 { return slices.Sorted(maps.Keys(c)) }
 
-// addsNothingTo reports whether another cause has all lines with signs of a failure, and nine in
-// ten of all lines. It is stricter than repeats, because a mistake here silences a real failure.
+// addsNothingTo reports whether the hashes in other include every error line of c, and at least
+// nine in ten of all its lines. It is stricter than repeatsCause, because a mistake here silences a
+// real failure.
 func (c causeLines) addsNothingTo(other []uint32) bool {
 	added := 0
 	for hash, showsFailure := range c {
@@ -163,7 +173,8 @@ func (c causeLines) addsNothingTo(other []uint32) bool {
 	return added <= len(c)/10
 }
 
-// baseNotes returns a line for each way in which red checks fail on the base branch too.
+// baseNotes returns the lines of a mail that say which of the red checks fail on the base branch
+// too. There is one line for each kind of match.
 func baseNotes(red []redCheck) (text string) {
 	endings := []string{
 		otherCause:   ", but not with these errors. They may be this branch's own.",

@@ -9,27 +9,31 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/quote"
 )
 
-// buildState is the state of a branch's checks.
+// buildState is the part of a [State] that concerns the branch's checks. Its maps are keyed by
+// Check.id.
 type buildState struct {
-	Pushed   int64             `json:"pushed,omitempty"`   // when the head was first seen
-	Reported map[string]string `json:"reported,omitempty"` // the attempt of each red check
-	Open     []openItem        `json:"open,omitempty"`
-	Broken   []string          `json:"broken,omitempty"` // groups that failed since all was green
-	Held     openItem          `json:"held,omitzero"`    // the item about checks that wait for approval
-	// Streaks is by check. It is nil only if an earlier release has stored the state. That one
-	// knows only Wakes, which is the longest streak.
+	Pushed   int64             `json:"pushed,omitempty"`   // when a poll first saw the head
+	Reported map[string]string `json:"reported,omitempty"` // for each red check, the attempt that was reported
+	Open     []openItem        `json:"open,omitempty"`     // failure mail that has not been withdrawn
+	Broken   []string          `json:"broken,omitempty"`   // the groups that have failed since everything last passed
+	Held     openItem          `json:"held,omitzero"`      // the mail about checks that wait for approval
+	// Streaks counts each check's consecutive failures. It is nil only if an earlier release stored
+	// the state. Such a release keeps only Wakes, which is the length of the longest streak.
 	Streaks map[string]streak `json:"streaks,omitzero"`
 	Wakes   int               `json:"wakes,omitempty"`
 
-	Shared map[string]sharedFailure `json:"shared,omitempty"` // by check
+	Shared map[string]sharedFailure `json:"shared,omitempty"` // failures that the base branch has too
 }
 
-// openItem is an item that has not been withdrawn.
+// openItem is a published mail that has not been withdrawn, with the ids of the checks that it is
+// about.
 type openItem struct {
 	Item   int64    `json:"item"`
 	Checks []string `json:"checks"`
 }
 
+// updateBuilds compares the checks of a poll with the old state. It withdraws the mail about
+// failures that are over, reports new failures and recoveries, and sets the verdict.
 func (c *Change) updateBuilds(old State, look Look) {
 	b := &c.state.Builds
 	if look.Head != old.Head {
@@ -76,12 +80,15 @@ func (c *Change) updateBuilds(old State, look Look) {
 	c.updateApprovals(look, look.Head != old.Head, forgotten)
 }
 
-// toleratesFailure reports whether a check's group has passed as a whole, as with continue-on-error.
+// toleratesFailure reports whether a check's group has passed as a whole, as it does when a failing
+// job has continue-on-error.
 func (l Look) toleratesFailure(check Check) bool {
 	return slices.ContainsFunc(l.Checks, func(whole Check) bool { return whole.Group == check.Group && whole.Key == "" && whole.Result == Green })
 }
 
-// updateApprovals reports the checks that have begun to wait for approval, and withdraws that when it is over.
+// updateApprovals publishes a mail when checks begin to wait for approval, and withdraws it when
+// none waits any longer. pushed says that the head is new. With suppressMail, the waiting checks
+// are recorded but not reported.
 func (c *Change) updateApprovals(look Look, pushed, suppressMail bool) {
 	held := &c.state.Builds.Held
 	var ids, names []string
@@ -105,8 +112,8 @@ func (c *Change) updateApprovals(look Look, pushed, suppressMail bool) {
 	}
 }
 
-// stillRed returns the reported checks that are not known to be over. A group that is missing
-// from one answer stays red, so that it is neither withdrawn nor reported twice.
+// stillRed returns the reported failures that are not known to be over. If a whole group is missing
+// from one response, its checks stay red, so that they are neither withdrawn nor reported twice.
 func stillRed(reported map[string]string, checks []Check) map[string]string {
 	listed, red := map[string]bool{}, map[string]bool{}
 	for _, check := range checks {
@@ -121,6 +128,9 @@ func stillRed(reported map[string]string, checks []Check) map[string]string {
 	return still
 }
 
+// reportFailures adds one mail for all the failures, and extends their streaks. The mail wakes a
+// session unless every streak is too long (WATCH-9). On the default branch, only failures of the
+// user's own push can wake.
 func (c *Change) reportFailures(look Look, failures []redCheck) {
 	b, wake := &c.state.Builds, false
 	for _, check := range failures {
@@ -136,4 +146,5 @@ func (c *Change) reportFailures(look Look, failures []redCheck) {
 	c.Mail = append(c.Mail, look.failureMail(failures, wake))
 }
 
+// isUser reports whether login is the account that polls.
 func (l Look) isUser(login string) bool { return login != "" && strings.EqualFold(login, l.User) }

@@ -11,7 +11,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// What the runner of GitHub Actions writes into a log.
+// These markers are written into a log by the runner of GitHub Actions.
 const (
 	logStepMark  = "##[group]Run "
 	logGroupMark = "##[group]"
@@ -20,16 +20,17 @@ const (
 	logExit      = "Process completed with exit code "
 )
 
-// logLineBytes is how much of a line is read. Color codes can be most of it.
+// logLineBytes is how much of each line is read. It is generous because color codes can make up
+// most of a line.
 const logLineBytes = 4096
 
-// ExcerptSince quotes the lines that tell most about the failing step in a log of GitHub
-// Actions, and its last lines (WATCH-7). It prefers steps that began at start or later, in
-// Unix seconds, because an earlier step may have been allowed to fail.
+// ExcerptSince returns an excerpt of a GitHub Actions log: the most informative lines of the
+// failing step, and that step's last lines (WATCH-7). It prefers steps that began at start or
+// later, in Unix seconds, because an earlier step may have been allowed to fail.
 //
-// The result has at most limit bytes of UTF-8, without times, color codes and hidden
-// characters. A line "[...]" marks a gap. The log is read to its end in constant memory.
-// If reading fails, the result is the excerpt so far, with the error.
+// The result has at most limit bytes of UTF-8, without timestamps, color codes and hidden
+// characters. A line "[...]" marks a gap. The log is read to its end in constant memory. If reading
+// fails, ExcerptSince returns the excerpt so far together with the error.
 func ExcerptSince(log io.Reader, start int64, limit int) (string, error) {
 	s := logScanner{start: start}
 	lines := bufio.NewReaderSize(log, logLineBytes)
@@ -48,20 +49,22 @@ func ExcerptSince(log io.Reader, start int64, limit int) (string, error) {
 	}
 }
 
-// readLogLine returns the start of the next line, and skips the rest of a long one.
+// readLogLine returns the next line, cut to the size of r's buffer. It skips the rest of a longer
+// line.
 func readLogLine(r *bufio.Reader) (string, error) {
 	part, err := r.ReadSlice('\n')
 	line := string(part)
 	for errors.Is(err, bufio.ErrBufferFull) {
 		part, err = r.ReadSlice('\n')
-		if bytes.ContainsRune(bytes.TrimRight(part, "\r\n"), '\r') { // a progress bar starts over
+		if bytes.ContainsRune(bytes.TrimRight(part, "\r\n"), '\r') { // a carriage return redraws the line, as progress bars do
 			line = string(part)
 		}
 	}
 	return line, err
 }
 
-// splitLogLine returns a line's time, if it has one, and the text that a terminal would show.
+// splitLogLine returns a line's timestamp, if it has one, and the text that a terminal would show
+// for the rest.
 func splitLogLine(line string) (stamp, text string) {
 	text = strings.TrimRight(strings.TrimPrefix(line, "\ufeff"), "\r\n")
 	if first, rest, _ := strings.Cut(text, " "); len(first) >= len("2006-01-02T15:04:05Z") &&
@@ -80,19 +83,21 @@ func splitLogLine(line string) (stamp, text string) {
 	return stamp, strings.TrimRight(text, " \t")
 }
 
-// logScanner divides a log into steps, and keeps the one that most likely failed the job.
+// logScanner divides a log into steps, and keeps the step that most likely failed the job.
 type logScanner struct {
-	start      int64
-	step, best logStep
-	cleaningUp bool
+	start      int64   // when the failed step began, in Unix seconds; 0 if unknown
+	step, best logStep // the step being read, and the likeliest culprit before it
+	cleaningUp bool    // the runner's own cleanup steps have begun
 
-	// A step opens with a group that echoes its script and settings. A script can print a
-	// group with such a title too, so only the group's end decides.
+	// A step opens with a header: a group that echoes its script and settings. A script can print a
+	// group with the same kind of title, so the scanner decides only at the end of the group
+	// whether it was a header. If it was, the scanner goes back to beforeHeader and ends that step.
 	inHeader, isHeader bool
 	headerStamp        string
 	beforeHeader       logStep
 }
 
+// scan processes one line of the log. red says that the line was printed in red.
 func (s *logScanner) scan(stamp, text string, red bool) {
 	switch {
 	case strings.HasPrefix(text, logStepMark):
@@ -116,8 +121,10 @@ func (s *logScanner) scan(stamp, text string, red bool) {
 	}
 }
 
-// nextStep ends the current step. Of equal failures the first is kept. Without any, it is
-// the last step that printed something: the runner was lost, or the log is incomplete.
+// endStep ends the current step, and begins another at stamp. The ended step becomes s.best if it
+// is more likely to have failed the job; in a tie, the earlier step stays. If no step shows an
+// error, because the runner was lost or the log is incomplete, s.best is the last step that printed
+// something.
 func (s *logScanner) nextStep(stamp string) {
 	if s.step.suspicion() > s.best.suspicion() || s.best.suspicion() == 0 && s.step.count > 0 && !s.cleaningUp {
 		s.best = s.step

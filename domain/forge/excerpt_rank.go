@@ -11,8 +11,9 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/quote"
 )
 
-// The share of a weight that reaches one line further. These and the exponents below were
-// chosen on public logs: see testdata/README.md.
+// An error line lends weight to the lines around it, and so does the end of the step. These are the
+// factors by which that weight decays with each line of distance. They, and the exponents below,
+// were tuned on public logs: see testdata/README.md.
 const (
 	decayAfter   = 0.93 // an error is followed by its details
 	decayBefore  = 0.9
@@ -20,12 +21,13 @@ const (
 )
 
 const (
-	lastLinesKept = 2 // lines at the end, which come first, like the first error
+	lastLinesKept = 2 // how many lines at the end of a step get the top rank, like its first error
 	excerptGap    = "[...]"
 )
 
-// rankedLines returns the lines, the most telling first. A line counts by its nearness to signs of
-// failure and to the end. Signs count less if many lines begin alike, and long lines cost more.
+// rankedLines returns the step's lines, the most informative first. A line scores by how near it is
+// to an error line and to the end of the step. An error line weighs less if many others begin with
+// the same words, and long lines score lower.
 func (s *logStep) rankedLines() []logLine {
 	lines := slices.Clone(s.lines)
 	ownWeight := func(l logLine) float64 {
@@ -49,14 +51,16 @@ func (s *logStep) rankedLines() []logLine {
 	return lines
 }
 
-// excerpt returns the best lines that fit into limit bytes, in their order. It leaves room for the
-// marks that a mail puts between them. A repeated line waits until all others have had their turn,
-// unless it is short and continues a passage.
+// excerpt returns the best lines that fit into limit bytes, in their original order. It leaves room
+// for the quotation mark that a mail puts before each line.
+//
+// It goes through the ranking twice. A line whose text was taken already must wait for the second
+// pass, unless it is short and adjoins a line that was taken.
 func (s *logStep) excerpt(limit int) string {
 	const (
 		lineCost = len("\n" + quote.Mark)
 		gapCost  = lineCost + len(excerptGap)
-		short    = 15 // bytes; such lines, like brackets, give form to others
+		short    = 15 // bytes; short lines, such as closing brackets, give structure to others
 	)
 	taken, takenTexts, room := map[int]string{0: ""}, map[string]bool{}, limit+lineCost
 	ranked, wholeSize := s.rankedLines(), 0
@@ -95,13 +99,14 @@ func (s *logStep) excerpt(limit int) string {
 }
 
 // shortenPadding shortens the runs of spaces and dashes with which programs align columns and draw
-// rules. Indentation stays, and so does a line with which a compiler may point at a column.
+// rules. It keeps indentation. It also leaves a line with "^" or "|" alone, because compilers use
+// those to point at a column.
 func shortenPadding(line string) string {
 	const longestRun, padding = 8, " =-_*#."
 	if strings.ContainsAny(line, "^|") {
 		return line
 	}
-	code := strings.TrimLeft(strings.TrimPrefix(line, "-"), "+0123456789 ") // also in a diff or a numbered listing
+	code := strings.TrimLeft(strings.TrimPrefix(line, "-"), "+0123456789 ") // indentation can follow a diff marker or a line number
 	indent := len(line) - len(code)
 	kept, run := []byte(line[:indent]), 0
 	for i := indent; i < len(line); i++ {

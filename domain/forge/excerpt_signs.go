@@ -5,15 +5,18 @@ import (
 	"unicode"
 )
 
-// lineFeatures is what a line shows of a failure. None of it belongs to a particular tool.
+// lineFeatures describes how much a log line looks like an error. No feature is specific to one
+// tool.
 type lineFeatures struct {
 	failure    bool   // a word such as "error"
 	suspicious bool   // a word such as "expected"
 	location   bool   // a file with a line number
 	harmless   bool   // a word such as "warning" or "ok"
-	kind       uint32 // a hash of the first two words
+	kind       uint32 // a hash of the first two words, shared by lines that begin alike
 }
 
+// parseFeatures returns the features of a line. It ignores a word after "0" or "no", as in "0
+// errors".
 func parseFeatures(text string) (f lineFeatures) {
 	words, previous := 0, ""
 	for field := range strings.FieldsSeq(text) {
@@ -29,9 +32,10 @@ func parseFeatures(text string) (f lineFeatures) {
 	return f
 }
 
-// addWord takes a field of a line, and the word that it is without its punctuation.
+// addWord updates the features for one space-separated field of a line. word is the field without
+// its punctuation, and previous is the field before it.
 func (f *lineFeatures) addWord(field, word, previous string) {
-	word, _, _ = strings.Cut(word, "[") // a code can follow
+	word, _, _ = strings.Cut(word, "[") // a code can follow, as in "error[E0308]"
 	switch strings.ToLower(word) {
 	case "error", "errors", "err", "fail", "failed", "failure", "failures", "failing", "fatal", "panic", "panicked", "exception", "traceback":
 		f.failure = true
@@ -49,7 +53,8 @@ func (f *lineFeatures) addWord(field, word, previous string) {
 	}
 }
 
-// hashWord adds the letters of a word to a hash. Of a path it takes the first part.
+// hashWord adds the letters of a word to a hash. If the word is a path, only its first element
+// counts.
 func hashWord(hash uint32, word string) uint32 {
 	word, _, _ = strings.Cut(word, "/")
 	for _, r := range word {
@@ -68,7 +73,7 @@ func isSourceLocation(field string) bool {
 	return ending != field && rest != ending && number != rest && number != "" && unicode.IsDigit(rune(number[0]))
 }
 
-// hasRedColor reports whether a line has a code for red letters or a red background.
+// hasRedColor reports whether a line contains the ANSI code for red text or a red background.
 func hasRedColor(line string) bool {
 	for {
 		_, rest, found := strings.Cut(line, "\x1b[")
@@ -84,8 +89,8 @@ func hasRedColor(line string) bool {
 	}
 }
 
-// weight says how strongly the signs speak of a failure. Marked means that the runner took
-// the line for an error.
+// weight returns how strongly the features suggest an error, or 0 if they do not. marked says that
+// the runner marked the line as an error, and red that it was printed in red.
 func (f *lineFeatures) weight(marked, red bool) float64 {
 	count := func(sign bool) float64 {
 		if sign {

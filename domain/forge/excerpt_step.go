@@ -7,34 +7,34 @@ import (
 )
 
 const (
-	keptLines        = 512 // lines of a step; with twice as many, the worse half is dropped
-	kindBuckets      = 1024
-	excerptLineBytes = 400
+	keptLines        = 512  // when a step has twice this many lines, the lower-ranked half is dropped
+	kindBuckets      = 1024 // the size of the hash table logStep.kinds
+	excerptLineBytes = 400  // longer lines are cut
 )
 
-// logLine is a line with its number in a step, from 1.
+// logLine is a line of a step. The lines of each step are numbered from 1.
 type logLine struct {
 	number int
 	text   string
-	kind   uint32  // an index of logStep.kinds
-	weight float64 // of its own signs of failure
-	score  float64 // set by logStep.ranked
+	kind   uint32  // an index into logStep.kinds
+	weight float64 // how much the line itself looks like an error
+	score  float64 // set by logStep.rankedLines
 }
 
-// logStep holds what may be quoted of a step. Its lines are only appended to or replaced, so a
-// copy is a snapshot.
+// logStep holds the lines of a step that are candidates for the excerpt. The slice is only appended
+// to or replaced, never changed in place, so a copy of a logStep is a snapshot.
 type logStep struct {
-	expected    bool // it began when the red step did, or later
-	hasError    bool // the runner has marked an error, which it also does in steps that pass
-	endsInError bool
+	expected    bool // it began no earlier than the step that GitHub reports as failed
+	hasError    bool // the runner marked a line as an error, which also happens in steps that pass
+	endsInError bool // the last message was such an error
 
-	count      int
-	firstError logLine // of those with the strongest signs
+	count      int     // of all lines so far, including dropped ones
+	firstError logLine // the first of the lines with the greatest weight
 	lines      []logLine
-	kinds      [kindBuckets]uint32 // how many lines with signs of failure begin alike
+	kinds      [kindBuckets]uint32 // for each kind, how many error lines there were
 }
 
-// suspicion is the higher, the more likely the step failed the job. It is 0 without any sign of that.
+// suspicion rates how likely it is that this step failed the job. It is 0 if the step has no error.
 func (s *logStep) suspicion() int {
 	if !s.hasError {
 		return 0
@@ -49,7 +49,8 @@ func (s *logStep) suspicion() int {
 	return score
 }
 
-// add takes a line of output. One without a time continues the message before it.
+// add appends a line of output, unless it is empty or repeats the previous line. A line without a
+// timestamp continues the message before it.
 func (s *logStep) add(text string, hasTimestamp, red bool) {
 	text, marked := strings.CutPrefix(text, logErrorMark)
 	s.hasError, s.endsInError = s.hasError || marked, marked || s.endsInError && !hasTimestamp
@@ -60,7 +61,7 @@ func (s *logStep) add(text string, hasTimestamp, red bool) {
 	s.count++
 	line, features := logLine{number: s.count, text: strings.Clone(text)}, parseFeatures(text)
 	if followsHunkHeader && (text[0] == '-' || text[0] == '+') {
-		features.suspicious = true // the header of a diff tells nothing without its change
+		features.suspicious = true // the header of a diff hunk is useless without the change
 	}
 	if weight := features.weight(marked, red); weight > 0 && !strings.HasPrefix(text, logExit) {
 		line.kind = features.kind % kindBuckets

@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	maxCauses = 3  // that a mail quotes
-	maxLogs   = 30 // that are read to find them; each costs a request
+	maxCauses = 3  // how many causes one mail quotes
+	maxLogs   = 30 // how many logs are read to find them; each costs a request
 )
 
 func (l Look) failureMail(red []redCheck, wake bool) Mail {
@@ -23,11 +23,12 @@ func (l Look) failureMail(red []redCheck, wake bool) Mail {
 	return m
 }
 
-// rerunFunc is verdict.Details.Rerun.
+// rerunFunc is the type of verdict.Details.Rerun.
 type rerunFunc = func([]verdict.CheckID) string
 
-// describeFailures adds the names of the red checks and their commands to a text, and fills the rest of a
-// mail with causes (WATCH-7). rerun may be nil.
+// describeFailures appends to text the names of the red checks and the commands for them, and fills
+// the rest of the mail with excerpts of their logs (WATCH-7). It returns the new text, and the
+// names for Mail.Jobs. place says where the checks failed. rerun may be nil.
 func describeFailures(text, place string, all []redCheck, rerun rerunFunc) (_ string, names []string) {
 	var red []redCheck
 	var shownNames []string
@@ -50,8 +51,8 @@ func describeFailures(text, place string, all []redCheck, rerun rerunFunc) (_ st
 	return ellipsize(text, maxText), names
 }
 
-// checksToRead returns the checks whose logs are read. Of too many, it prefers those that have
-// failed in an unusual step.
+// checksToRead returns the checks whose logs are read. If there are more than maxLogs, it prefers
+// those that failed in a step in which few others did.
 func checksToRead(red []redCheck) []redCheck {
 	if len(red) <= maxLogs {
 		return red
@@ -63,13 +64,14 @@ func checksToRead(red []redCheck) []redCheck {
 	return slices.SortedStableFunc(slices.Values(red), func(a, b redCheck) int { return inStep[a.Step] - inStep[b.Step] })[:maxLogs]
 }
 
-// explainedCheck is a red check with what its log says.
+// explainedCheck is a red check with an excerpt of its log.
 type explainedCheck struct {
 	redCheck
 	text string
 }
 
-// causeGroup has the checks that have failed alike. The first one speaks for all.
+// causeGroup is a non-empty list of checks that failed in the same way. The mail quotes only the
+// first of them.
 type causeGroup []explainedCheck
 
 func (c causeGroup) checks() (all []redCheck) {
@@ -79,7 +81,8 @@ func (c causeGroup) checks() (all []redCheck) {
 	return all
 }
 
-// groupByCause returns each cause once, in the size that it can have if it is the only one (WATCH-7.3).
+// groupByCause reads the log of each check, and groups the checks that failed in the same way
+// (WATCH-7.3). Each excerpt is read in the size that it could have if it had all of room to itself.
 func groupByCause(red []redCheck, room int, rerun rerunFunc) (causes []causeGroup) {
 	for _, check := range red {
 		alone := causeGroup{{redCheck: check}}
@@ -99,8 +102,9 @@ func groupByCause(red []redCheck, room int, rerun rerunFunc) (causes []causeGrou
 	return causes
 }
 
-// repeatsCause reports whether a cause adds little to another: no failure, and at most a fifth of
-// its bytes. Numbers don't count, because times and versions differ within a matrix.
+// repeatsCause reports whether cause adds little to other: no error line, and at most a fifth of
+// its bytes. Only letters are compared, because times and versions differ between the jobs of a
+// matrix.
 func repeatsCause(cause, other string) bool {
 	letters := func(text string) string {
 		return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r != '\n' && !unicode.IsLetter(r) }), "") + "\n"
@@ -118,8 +122,9 @@ func repeatsCause(cause, other string) bool {
 	return cause != "" && newBytes <= len(cause)/5
 }
 
-// chooseCauses returns up to count causes, in their order. It takes the most common one, and then
-// the rarest. Those of the base branch, and those without a log, come last.
+// chooseCauses returns up to count groups, in their original order. It chooses the largest group
+// first, and then the smallest ones. Groups without a log are chosen after all others, except for
+// those that the base branch shares, which come last.
 func chooseCauses(causes []causeGroup, count int) (chosen []causeGroup) {
 	interest := func(c causeGroup) int {
 		switch {
@@ -140,8 +145,9 @@ func chooseCauses(causes []causeGroup, count int) (chosen []causeGroup) {
 	return chosen
 }
 
-// commands returns the lines that say how to read a cause's log, and how to run its checks again.
-// hasOthers says that the mail names further checks. A rerun cannot fix a failure of the base branch.
+// commands returns the lines that say how to read the group's log, and how to run its checks again.
+// hasOthers says that the mail also names checks outside the group. There is no rerun command for a
+// failure that the base branch shares, since a rerun cannot fix that.
 func (c causeGroup) commands(rerun rerunFunc, hasOthers bool) (text string) {
 	if log := cmp.Or(domain.Escape(c[0].Command), quote.Address(c[0].URL)); log != "" {
 		text = "\nLog: " + log
@@ -164,13 +170,14 @@ func (c causeGroup) commands(rerun rerunFunc, hasOthers bool) (text string) {
 	}
 }
 
-// explain returns a paragraph about a cause, or nothing if only its name is known.
+// explain returns a paragraph of about room bytes that says how the group failed. It returns "" if
+// nothing is known but the names.
 func (c causeGroup) explain(room int) string {
 	first := c[0]
 	title := first.title(shortNameList(c.checks()))
 	room -= len(title + ":")
 	if len(quote.Lines(first.text)) > room {
-		first.text = cmp.Or(first.readCause(room), first.text) // which chooses better than a cut
+		first.text = cmp.Or(first.readCause(room), first.text) // a smaller excerpt is better than a cut one
 	}
 	switch {
 	case first.text != "" && room > len("\n"+quote.Mark+"…"):
@@ -181,7 +188,8 @@ func (c causeGroup) explain(room int) string {
 	return title + "."
 }
 
-// readCause returns an explanation for room bytes of a mail.
+// readCause returns an excerpt that fills at most about room bytes of a mail once it is quoted, or
+// "" if there is none.
 func (c Check) readCause(room int) string {
 	limit := room - len("\n"+quote.Mark)
 	if c.Cause == nil || limit <= 0 {
@@ -190,7 +198,8 @@ func (c Check) readCause(room int) string {
 	return tidy(c.Cause(limit))
 }
 
-// title says how a check has failed. names are those of all that have failed alike.
+// title returns the line that says how and in which step the check failed. names lists all checks
+// that failed in the same way.
 func (c Check) title(names string) string {
 	text := "\n" + names + " failed"
 	if c.TimedOut {

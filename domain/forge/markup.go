@@ -5,18 +5,20 @@ import (
 	"strings"
 )
 
+// foldMark begins the text that replaces a collapsed <details> element, which is called a fold
+// here.
 const foldMark = "[folded: "
 
-// markupPattern finds what a page does not show as it is written. It also finds code, in which
-// markup means nothing.
+// markupPattern matches the Markdown and HTML that GitHub's page does not show literally. Its first
+// line matches code, so that markup within code is left alone.
 const markupPattern = "(?ms)^[ >]*````.*?^[ >]*````|^[ >]*```.*?^[ >]*```|``[^\n]+?``|`[^`\n]+`" +
 	`|<!--.*?-->|^<!--.*|^\[[^\]\n]+\]: #[^\n]*` +
-	`|!\[(?P<image>[^\]\n]*)\]\([^)\n]*\)|\]\(http[^)\s]{120,}\)` + // such an address carries an app's state
+	`|!\[(?P<image>[^\]\n]*)\]\([^)\n]*\)|\]\(http[^)\s]{120,}\)` + // a link this long carries an app's state
 	`|<details[^>]*>(?:\s*<summary[^>]*>(?P<title>.*?)</summary>)?` +
 	`|</?(?:details|a|b|blockquote|br|code|div|em|h\d|hr|i|img|li|p|picture|source|span|strong|su[bp]|t[dhr]|table|tbody|thead|ul)(?:\s[^<>]*)?/?>`
 
-// visibleText returns what a person sees of a comment on its page: no hidden notes, the title of
-// each fold, and the name of each image (WATCH-8.4).
+// visibleText returns what a person sees of a comment on GitHub's page (WATCH-8.4). It removes
+// hidden notes, and replaces each fold with its title and each image with its name.
 func visibleText(body string) string {
 	if body = tidy(body); !strings.ContainsAny(body, "<[") {
 		return body
@@ -41,7 +43,8 @@ func visibleText(body string) string {
 	return regexp.MustCompile(`\n\s*\n`).ReplaceAllString(tidy(text.String()), "\n\n")
 }
 
-// replacementFor returns what stands for a piece of markup. Name is that of an image or a fold.
+// replacementFor returns the plain text that replaces a match of markupPattern. name is the
+// alternative text of an image, or the title of a fold.
 func replacementFor(token, name string) string {
 	opening, _, _ := strings.Cut(token, ">")
 	switch {
@@ -65,15 +68,15 @@ func replacementFor(token, name string) string {
 	return token
 }
 
-// splitFirstSentence returns the first sentence of a visible text, and the text without it. Apps put
-// labels before it, in italics or as images.
+// splitFirstSentence returns the first sentence of a result of visibleText, and the text without
+// that sentence. It skips the labels that review apps put first, in italics or as images.
 func splitFirstSentence(text string) (first, rest string) {
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)
 		if ends := line[:min(1, len(line))] + line[max(0, len(line)-1):]; ends == "" || ends == "__" || ends == "[]" || strings.HasPrefix(line, "```") {
 			continue
 		}
-		const least = 30 // a shorter sentence, such as "Hm.", tells too little
+		const least = 30 // bytes; a shorter sentence, such as "Hm.", says too little
 		if end := strings.Index(line[min(least, len(line)):], ". "); end >= 0 {
 			line = line[:least+end+1]
 		}

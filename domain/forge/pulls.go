@@ -14,27 +14,33 @@ import (
 type pullState struct {
 	Closed   bool     `json:"closed,omitempty"`
 	Conflict bool     `json:"conflict,omitempty"`
-	Unread   bool     `json:"unread,omitempty"` // it was closed at the first look, so Seen is missing
+	Unread   bool     `json:"unread,omitempty"` // it was already closed at the first poll, so Seen was never filled
 	Seen     []string `json:"seen,omitempty"`   // the IDs of remarks, sorted
 
-	Edits map[string]debounced `json:"edits,omitempty"` // by the ID of a comment
-	Queue debounced            `json:"queue,omitzero"`  // the removal from the merge queue
+	Edits map[string]debounced `json:"edits,omitempty"` // the text of trusted apps' comments, by comment ID
+	Queue debounced            `json:"queue,omitzero"`  // the time of the removal from the merge queue
 }
 
-// Follows reports whether a look needs the remarks of a pull request.
+// Follows reports whether a poll must fetch the remarks of a pull request. That is so while the
+// pull request is open, and for the poll that finds it closed, unless that is the very first poll.
 func (s State) Follows(p Pull) bool { return !p.Closed || s.Since != 0 && !s.Pulls[p.ID].Closed }
 
-// IsNew reports whether a remark can still become mail. Only then a look needs its body.
+// IsNew reports whether a remark can still become mail. A poll needs to fetch the remark's body
+// only if it can.
 func (s State) IsNew(p Pull, r Remark) bool {
 	return s.isUnseen(p, r) || s.Pulls[p.ID].Edits[r.ID].Since != 0
 }
 
+// isUnseen reports whether a remark was submitted since the previous poll. Remarks that existed at
+// the first poll count as seen.
 func (s State) isUnseen(p Pull, r Remark) bool {
 	known := s.Pulls[p.ID]
 	_, seen := slices.BinarySearch(known.Seen, r.ID)
 	return !seen && !r.Pending && s.Since != 0 && !(known.Unread && r.Time <= s.Since)
 }
 
+// updatePulls compares the pull requests of a poll with the old state, and reports new remarks,
+// edits, removals from the merge queue, conflicts, merges and closings.
 func (c *Change) updatePulls(old State, look Look, trust []string) {
 	c.state.Pulls = map[int64]pullState{}
 	maps.Copy(c.state.Pulls, old.Pulls)
@@ -64,7 +70,8 @@ func (c *Change) updatePulls(old State, look Look, trust []string) {
 	}
 }
 
-// closedMail tells the end of a pull request, and whether the work on its branch can go on.
+// closedMail returns the mail about a pull request that was merged or closed. It sets Finished if
+// no more work is expected on the branch.
 func (l Look) closedMail(p Pull, how string) Mail {
 	anotherIsOpen := slices.ContainsFunc(l.Pulls, func(other Pull) bool { return !other.Closed })
 	deleted, headMerged := l.Head == "", p.Merged && p.Head == l.Head
@@ -74,23 +81,26 @@ func (l Look) closedMail(p Pull, how string) Mail {
 	return mail
 }
 
-// hasConflict keeps a known conflict while the forge tries the merge again.
+// hasConflict reports whether an open pull request has a merge conflict. While the forge is testing
+// the merge again, the previous result stands.
 func (p Pull) hasConflict(was pullState) bool {
 	return !p.Closed && (p.Mergeable == Red || p.Mergeable == Undecided && was.Conflict)
 }
 
-// post is a plain comment, or a review with its comments on lines.
+// post is what becomes one mail: a plain comment, or a review together with its line comments.
 type post struct {
 	Remark
-	kind  string
+	kind  string // "review" or "comment", as in Mail.Kind
 	lines []Remark
 }
 
-// newPosts returns what is new in a pull request, oldest first, and the IDs of all that is seen
-// then. A comment on a line waits until its review is listed as submitted.
+// newPosts returns the new posts of a pull request, oldest first, and the sorted IDs of all remarks
+// seen so far. A line comment is held back until its review is listed as submitted.
 func (s State) newPosts(p Pull) (posts []*post, seen []string) {
 	seen = slices.Clone(s.Pulls[p.ID].Seen)
-	reviews := map[string]*post{"": nil} // nil for those that are no news
+	// reviews has the submitted reviews by ID, with nil for those that are not new. The empty ID
+	// stands for line comments without a review.
+	reviews := map[string]*post{"": nil}
 	for _, r := range p.Reviews {
 		if r.Pending {
 			continue
@@ -106,7 +116,7 @@ func (s State) newPosts(p Pull) (posts []*post, seen []string) {
 		switch {
 		case !submitted && !slices.Contains(seen, r.Review):
 			continue
-		case !s.isUnseen(p, r):
+		case !s.isUnseen(p, r): // it was reported before
 		case review != nil && review.Author == r.Author:
 			review.lines = append(review.lines, r)
 		default:
@@ -126,7 +136,9 @@ func (s State) newPosts(p Pull) (posts []*post, seen []string) {
 	return posts, slices.Compact(seen)
 }
 
-// mail decides by the author whether a post is mail, is quoted, and wakes (WATCH-8).
+// mail returns the mail for a post, or none if the post has no content (WATCH-8). Only a trusted
+// author's post is quoted and wakes a session. The user's own plain comments do not wake, and the
+// user's replies in threads are dropped, since the agent may have written them.
 func (p post) mail(look Look, pull Pull, trust []string) []Mail {
 	own := look.isUser(p.Author)
 	if own {

@@ -12,11 +12,12 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/quote"
 )
 
-// minLineComment is the size in bytes below which a finding's line is of no use.
+// minLineComment is the size in bytes below which a shortened line comment is of no use.
 const minLineComment = 80
 
-// text quotes a post if its author is trusted. If that leaves something out, it ends with the
-// command that prints all (WATCH-8.4).
+// text returns the text of the mail about a post. It quotes the post only if the author is trusted.
+// If the quotation leaves something out, the text ends with the command that prints the whole post
+// (WATCH-8.4).
 func (p post) text(look Look, pull Pull, trusted bool) string {
 	verb := cmp.Or(p.Verdict, "commented on")
 	if p.kind == "review" {
@@ -57,7 +58,8 @@ func reviewedCommit(commit string, pull Pull) string {
 	return fmt.Sprintf(" at %.7s, which a push has replaced with %.7s", commit, pull.Head)
 }
 
-// shownAuthor returns the author's login. GitHub itself adds the suffix of an app.
+// shownAuthor returns the author's login as a mail shows it. The suffix "[bot]" needs no quotes,
+// because only GitHub can add it to a login.
 func (r Remark) shownAuthor() string {
 	login, isApp := strings.CutSuffix(r.Author, "[bot]")
 	switch {
@@ -69,8 +71,9 @@ func (r Remark) shownAuthor() string {
 	return quote.Name(login)
 }
 
-// shortenReview lists the findings by their first sentences. What is left of room goes to the body,
-// and then to the rest of each finding.
+// shortenReview quotes a review in about room bytes. The first sentence of each line comment has
+// priority. The remaining room goes to the review's body, and then to the rest of each line
+// comment.
 func shortenReview(body string, lineComments []Remark, room int) string {
 	const leftOut = "\n[and %d more comments]"
 	var list, brief, details []string
@@ -96,8 +99,8 @@ func shortenReview(body string, lineComments []Remark, room int) string {
 	return text + more
 }
 
-// joinWithin joins parts within room bytes. It shortens the longest first, down to least bytes, and
-// then leaves out the last.
+// joinWithin joins parts within room bytes, and returns how many it had to omit. It shortens the
+// longest parts first, but none below least bytes. If that is not enough, it omits the last parts.
 func joinWithin(parts []string, room, least int) (text string, omitted int) {
 	each := max(least, sort.Search(room+1, func(each int) bool {
 		sum := 0

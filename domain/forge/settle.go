@@ -6,20 +6,21 @@ import (
 	"strings"
 )
 
-// How many seconds a change must last before it is mail.
+// These are how long a change must last before it becomes mail.
 const (
-	editDebounceSeconds  = 120 // apps report their progress by edits
-	queueDebounceSeconds = 25  // a merge leaves the queue too, a moment before it shows
+	editDebounceSeconds  = 120 // apps report their progress by editing a comment
+	queueDebounceSeconds = 25  // a merge also leaves the queue, a moment before it shows as merged
 )
 
-// debounced follows a value whose changes are mail only if they last.
+// debounced tracks a value whose changes are reported only once they have lasted for a while.
 type debounced struct {
-	Told  string `json:"told,omitempty"`
-	Next  string `json:"next,omitempty"` // the value since Since, unless that is 0
-	Since int64  `json:"since,omitempty"`
+	Told  string `json:"told,omitempty"`  // the value that was last reported
+	Next  string `json:"next,omitempty"`  // a different value that has not lasted long enough yet
+	Since int64  `json:"since,omitempty"` // when Next was first seen; 0 if no change is pending
 }
 
-// observe takes the value at a time, and reports whether a change has now lasted for wait seconds.
+// observe returns the tracker after a poll has seen value at the time now. The boolean is true if a
+// change has just lasted for wait seconds, and should be reported.
 func (s debounced) observe(value string, now, wait int64) (debounced, bool) {
 	switch {
 	case value == s.Told:
@@ -32,13 +33,14 @@ func (s debounced) observe(value string, now, wait int64) (debounced, bool) {
 	return debounced{Told: value}, true
 }
 
-// updateEdits follows what a person sees of the plain comments of trusted apps, since some write their
-// review into a placeholder (WATCH-8.5).
+// updateEdits reports edits to the visible text of plain comments by trusted apps, because some
+// apps post a placeholder and then write their review into it (WATCH-8.5). It returns the new
+// trackers.
 func (c *Change) updateEdits(was map[string]debounced, look Look, p Pull, trust []string) map[string]debounced {
 	now := map[string]debounced{}
 	for _, r := range p.Comments {
 		edit, known := was[r.ID]
-		if known && r.Author == "" { // the look has no words of it, because nothing has changed
+		if known && r.Author == "" { // the poll omits a comment's author and body if they are unchanged
 			now[r.ID] = debounced{Told: edit.Told}
 		}
 		if !strings.HasSuffix(r.Author, "[bot]") || !isTrusted(trust, r.Author) {
@@ -58,8 +60,9 @@ func (c *Change) updateEdits(was map[string]debounced, look Look, p Pull, trust 
 	return now
 }
 
-// updateQueue tells that the merge queue has taken out a pull request that is still open. A removal
-// before the head was first seen is about an older one (WATCH-12.1).
+// updateQueue reports that the merge queue has removed a pull request that is still open, and
+// returns the new tracker. It ignores a removal from before the head was first seen, which
+// concerned an older commit (WATCH-12.1).
 func (c *Change) updateQueue(was debounced, look Look, p Pull) debounced {
 	if p.Closed || p.Dequeued <= c.state.Builds.Pushed {
 		return debounced{Told: was.Told}

@@ -8,28 +8,30 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
-// State is what has been reported about a branch. It is stored as JSON. The zero value
-// stands before the first look.
+// State records what has been reported about a branch. It is stored as JSON between polls. Use the
+// zero value for the first poll.
 type State struct {
-	Since  int64               `json:"since,omitempty"` // the first look
+	Since  int64               `json:"since,omitempty"` // the time of the first poll
 	Head   string              `json:"head,omitempty"`
 	Builds buildState          `json:"builds,omitzero"`
 	Pulls  map[int64]pullState `json:"pulls,omitempty"`
 }
 
-// Change is what follows from a look. All of it must be stored together (WATCH-5).
+// Change is what a poll has changed: the mail to publish, the items to withdraw, and the new state.
+// All three must be stored in one transaction (WATCH-5).
 type Change struct {
 	Mail     []Mail
-	Withdraw []int64 // the items of failures that are over (WATCH-6)
-	// Verdict is the judgement of the head. Only tundish's own programs need it, and its type may change.
+	Withdraw []int64 // the ids of items that are out of date (WATCH-6)
+	// Verdict says whether the head has passed. Only tundish's own programs need it, and its type
+	// may change.
 	Verdict verdict.Verdict `json:"-"`
 
-	state        State
-	failedChecks []string // the checks in Mail[0], if that is a failure
+	state        State    // the new state, still without the ids of the new items
+	failedChecks []string // the ids of the checks that Mail[0] reports as failed, if any
 }
 
-// Next compares a look with the state, which it does not modify. The logins in trust are
-// quoted like members (WATCH-8).
+// Next compares a poll's result with the old state, which it does not modify. Remarks by the logins
+// in trust are quoted like those of members (WATCH-8).
 func Next(old State, look Look, trust []string) Change {
 	c := Change{state: old}
 	c.state.Head = look.Head
@@ -41,7 +43,8 @@ func Next(old State, look Look, trust []string) Change {
 	return c
 }
 
-// State returns the new state, given the item id of each Mail.
+// State returns the state to store. ids holds the item id that each element of Mail was published
+// with.
 func (c *Change) State(ids []int64) State {
 	s := c.state
 	if len(c.failedChecks) > 0 {
@@ -53,17 +56,18 @@ func (c *Change) State(ids []int64) State {
 	return s
 }
 
-// Outage records that looks at a branch fail. The zero value means that they work.
+// Outage records that the polls of a branch are failing. The zero value means that they work.
 type Outage struct {
 	Since    int64 `json:"since,omitempty"`
 	Reported bool  `json:"reported,omitempty"`
 }
 
-// outageGraceSeconds is how many seconds a forge may fail before that is mail.
+// outageGraceSeconds is how long polls may fail before that is reported.
 const outageGraceSeconds = 10 * 60
 
-// Fail returns the outage after another failed look, and the mail that reports it once: at
-// once if access was refused, and otherwise after ten minutes. The reason includes the remedy.
+// Fail returns the outage after another failed poll, and any mail to publish. An outage is reported
+// only once: immediately if access was refused, and otherwise after ten minutes. reason should
+// include the remedy.
 func (o Outage) Fail(look Look, refused bool, reason string) (Outage, []Mail) {
 	if o.Since == 0 || o.Since > look.Time {
 		o.Since = look.Time

@@ -2,14 +2,14 @@ package forge
 
 import "maps"
 
-// maxWakes is how often the failures of a check wake before it has passed again (WATCH-9).
+// maxWakes is how many consecutive failures of one check may wake a session (WATCH-9).
 const maxWakes = 5
 
 // streak counts the failures of a check since it last passed.
 type streak struct {
-	Commits int    `json:"commits"`
-	Head    string `json:"head"` // the last of them
-	Runs    int    `json:"runs"` // of Head, so that re-runs cannot wake without end
+	Commits int    `json:"commits"` // how many commits have failed
+	Head    string `json:"head"`    // the last of those commits
+	Runs    int    `json:"runs"`    // how often Head has failed, so that reruns cannot wake a session forever
 }
 
 func (s streak) withFailure(head string) streak {
@@ -22,11 +22,13 @@ func (s streak) withFailure(head string) streak {
 
 func (s streak) length() int { return max(s.Commits, s.Runs) }
 
-// Muted reports whether further failures of some check wake nobody (WATCH-9).
+// Muted reports whether some check has failed so often in a row that its further failures wake
+// nobody (WATCH-9).
 func (s State) Muted() bool { return s.Builds.Wakes >= maxWakes }
 
-// continuingStreaks returns the streaks of the checks that have not passed. What an earlier release has
-// counted for the branch goes to the checks that were red then.
+// continuingStreaks returns a copy of the old streaks, without those of checks that have now
+// passed. An earlier release kept one count for the whole branch; each check that was red in its
+// state inherits that count.
 func continuingStreaks(old State, look Look) map[string]streak {
 	streaks := map[string]streak{}
 	if maps.Copy(streaks, old.Builds.Streaks); old.Builds.Streaks == nil {

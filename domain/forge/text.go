@@ -10,11 +10,13 @@ import (
 
 const (
 	maxText  = 3000 // bytes of a mail's text (WATCH-7)
-	maxNames = 1500 // bytes of it for the names of red checks
+	maxNames = 1500 // bytes of that text for the names of checks
 	maxName  = 200  // bytes of a name in Mail.Jobs
 	minQuote = 300  // bytes below which a quotation is of no use
 )
 
+// mail returns a mail about the branch's head. Its text begins with the repository's name, and is
+// cut to maxText.
 func (l Look) mail(kind, url string, wake bool, text string) Mail {
 	return Mail{Kind: kind, Repo: l.Repo, Branch: l.Branch, SHA: l.Head, URL: url, Wake: wake, Text: ellipsize(l.Repo+": "+text, maxText)}
 }
@@ -22,15 +24,19 @@ func (l Look) mail(kind, url string, wake bool, text string) Mail {
 // room returns how many bytes a mail has left after text.
 func (l Look) room(text string) int { return maxText - len(l.Repo+": ") - len(text) }
 
+// place returns words such as "on fix at 1f50751".
 func (l Look) place() string { return fmt.Sprintf("on %s at %.7s", quote.Name(l.Branch), l.Head) }
 
+// pullMail returns a mail that says what has happened to a pull request. All kinds but "closed"
+// wake a session.
 func (l Look) pullMail(kind string, p Pull, what string) Mail {
 	m := l.mail(kind, p.URL, kind != "closed", fmt.Sprintf("pull request #%d (%s) %s. %s", p.Number, quote.Name(l.Branch), what, quote.Address(p.URL)))
 	m.SHA, m.Pull = p.Head, p.Number
 	return m
 }
 
-// queueMail names the checks that have failed in the merge queue, if any are known.
+// queueMail returns the mail about a removal from the merge queue. It describes the checks that
+// failed in the queue, if any are known.
 func (l Look) queueMail(p Pull) Mail {
 	m := l.pullMail("dequeued", p, "was taken out of the merge queue, and is not merged")
 	if p.QueueChecks == nil {
@@ -48,6 +54,7 @@ func (l Look) queueMail(p Pull) Mail {
 	return m
 }
 
+// nameList joins as many names as fit into maxNames bytes, and counts the others.
 func nameList(names []string) string {
 	size := 0
 	for i, name := range names {
@@ -58,9 +65,10 @@ func nameList(names []string) string {
 	return strings.Join(names, ", ")
 }
 
+// tidy normalizes line endings, and trims surrounding space.
 func tidy(text string) string { return strings.TrimSpace(strings.ReplaceAll(text, "\r\n", "\n")) }
 
-// ellipsize shortens a text to size bytes, and marks the cut.
+// ellipsize shortens a longer text to size bytes, ending in an ellipsis.
 func ellipsize(text string, size int) string {
 	if len(text) <= size {
 		return text

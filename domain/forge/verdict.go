@@ -9,10 +9,12 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
-// defaultStartSeconds is how many seconds a workflow may take to appear after a push.
+// defaultStartSeconds is how long a workflow may take to appear after a push.
 const defaultStartSeconds = 5 * 60
 
-// computeVerdict returns the verdict of a look's head. b already has the look's failures.
+// computeVerdict collects the facts about the head of a poll, and returns [verdict.Of] them. The
+// poll's failures must already be recorded in b. pulls is the state of the pull requests before the
+// poll.
 func (b *buildState) computeVerdict(look Look, pulls map[int64]pullState) verdict.Verdict {
 	if look.Head == "" {
 		return verdict.Verdict{}
@@ -37,7 +39,7 @@ func (b *buildState) computeVerdict(look Look, pulls map[int64]pullState) verdic
 		})
 	}
 	for _, id := range slices.Sorted(maps.Keys(b.Reported)) {
-		if group, _, _ := strings.Cut(id, "\n"); !listed[group] { // one answer can lack it; see stillRed
+		if group, _, _ := strings.Cut(id, "\n"); !listed[group] { // a red group can be missing from one response; see stillRed
 			listed[group] = true
 			facts.Checks = append(facts.Checks, verdict.Check{Group: group, Name: "a check that is no longer listed", Outcome: verdict.HasFailed})
 		}
@@ -48,11 +50,12 @@ func (b *buildState) computeVerdict(look Look, pulls map[int64]pullState) verdic
 	return verdict.Of(facts)
 }
 
-// absentChecks names the checks that the head could be expected to have, and has not. A quick check can
-// pass before the slow or the broken one has appeared.
+// absentChecks returns the names of the checks that earlier commits had, but the head does not have
+// yet. Without them, a quick check could make a commit pass before a slow or broken one has
+// appeared. listed has the head's groups.
 func (b *buildState) absentChecks(look Look, listed map[string]bool) (names []string) {
 	expected := slices.Collect(maps.Keys(look.Details.PreviousGroups))
-	if len(b.Reported) == 0 { // beside a check that is always red, Broken is never cleared
+	if len(b.Reported) == 0 { // while some check stays red, Broken is never cleared and may be stale
 		expected = append(expected, b.Broken...)
 	}
 	for _, group := range expected {
@@ -80,8 +83,9 @@ func (c Check) outcome() verdict.Outcome {
 	return verdict.Running
 }
 
-// recoveryMail returns the mail that a failure is over, and whether the verdict allows one. If the
-// token hides checks, that is no pass, and so it has a kind of its own.
+// recoveryMail returns the mail that says that the failures are over. The boolean is false if the
+// verdict does not justify such a mail. If the token cannot see all checks, the mail has the kind
+// "unconfirmed" rather than "passed".
 func (l Look) recoveryMail(v verdict.Verdict) (Mail, bool) {
 	switch {
 	case v.State == verdict.Passed && v.Doubts() == "":

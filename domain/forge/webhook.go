@@ -7,26 +7,27 @@ import (
 	"strings"
 )
 
-// WithdrawsFixed reports whether a filter asks to skip failures that a later webhook has
-// overtaken. The recipes for builds do, by binding a variable that changes no result (REC-5).
+// WithdrawsFixed reports whether a subscription's filter asks to skip failures that a later webhook
+// has made stale. The recipes for builds ask for that by binding a jq variable, which does not
+// change the filter's result (REC-5).
 func WithdrawsFixed(filter string) bool {
 	return strings.Contains(filter, `"fixed builds" as $withdraw`)
 }
 
-// Webhook is what an event of GitHub or GitLab says about a build or a push.
+// Webhook holds the facts about a build or a push from a GitHub or GitLab event.
 type Webhook struct {
 	repo, branch string // where the commit was pushed
 	sha          string
-	name         string // the same for builds that repeat each other
+	name         string // identifies the build across its repeats
 	id, attempt  int64
 	passed       bool
-	trigger      string // only of builds that a new head starts, so that their ids order the heads
-	replaced     string // the head before a push
+	trigger      string // the event that started the build; set only if such ids order the branch's heads
+	replaced     string // for a push, the previous head
 }
 
-// Overtakes reports whether w makes a failure that arrived before it stale: the build has passed
-// or runs again, or the branch has a new head. Ids decide, because the build of an older commit
-// can end last.
+// Overtakes reports whether w makes a failure that arrived before it stale: the build has passed or
+// is running again, or the branch has a new head. It compares ids and not the order of arrival,
+// because the build of an older commit can end last.
 func (w Webhook) Overtakes(failure Webhook) bool {
 	switch {
 	case failure.sha == "" || w.repo != failure.repo:
@@ -60,20 +61,21 @@ type webhookRun struct {
 	} `json:"check_suite"`
 }
 
+// webhookPayload combines the fields of all events that ParseWebhook understands.
 type webhookPayload struct {
 	Ref, Before string // of a push
 
 	Repository          webhookRepo
 	Run                 *webhookRun `json:"workflow_run"`
 	Check               *webhookRun `json:"check_run"`
-	ID                  int64       // of a commit status, like the next fields
+	ID                  int64       // this field and the next four belong to a commit status
 	SHA, Context, State string
 	Branches            []struct {
 		Name   string
 		Commit struct{ SHA string }
 	}
 
-	Kind    string `json:"object_kind"` // GitLab
+	Kind    string `json:"object_kind"` // this field and the rest belong to GitLab
 	Project struct {
 		ID   int64
 		Path string `json:"path_with_namespace"`
@@ -91,7 +93,7 @@ type webhookPayload struct {
 // payload gives a Webhook that overtakes nothing and is never overtaken.
 func ParseWebhook(payload []byte) Webhook {
 	var p webhookPayload
-	_ = json.Unmarshal(payload, &p) // fills what has the right form
+	_ = json.Unmarshal(payload, &p) // a field of an unexpected type stays empty
 	repo := cmp.Or(p.Repository.FullName, p.Project.Path)
 	switch {
 	case p.Run != nil:
@@ -124,6 +126,7 @@ func ParseWebhook(payload []byte) Webhook {
 	return Webhook{repo: repo, branch: strings.TrimPrefix(p.Ref, "refs/heads/"), replaced: p.Before}
 }
 
+// headTrigger returns event if it is one that a new head causes, and otherwise "".
 func headTrigger(event string) string {
 	if event == "push" || event == "pull_request" || event == "merge_request_event" {
 		return event
@@ -131,7 +134,8 @@ func headTrigger(event string) string {
 	return ""
 }
 
-// onlyBranch returns the branch whose head a status is about, unless there are several.
+// onlyBranch returns the branch whose head a commit status is about, or "" unless there is exactly
+// one.
 func (p *webhookPayload) onlyBranch() (name string) {
 	for _, b := range p.Branches {
 		if b.Commit.SHA != p.SHA {

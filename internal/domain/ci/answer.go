@@ -8,13 +8,15 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
+// requestStays ends a notice, after which the request remains open.
 const requestStays = " You will get mail when there is a result, so do not ask again."
 
 func (r Request) place() string {
 	return fmt.Sprintf("on %s at %s", quote.Name(r.Branch.Branch), quote.Name(domain.Truncate(r.Commit, 7)))
 }
 
-// answer returns an answer of one line.
+// answer returns an answer that wakes the session. Its text is one line, which begins with the
+// repository's name.
 func (r Request) answer(text string) *Answer {
 	return &Answer{Text: domain.Escape(quote.Name(r.Branch.Repo) + ": " + text), Wake: true}
 }
@@ -23,6 +25,8 @@ func (r Request) unknownAnswer(why string) *Answer {
 	return r.answer("the result of the checks " + r.place() + " is unknown: " + why + ".")
 }
 
+// notHeadAnswer says that the branch's head is not the requested commit. head is empty if the
+// branch does not exist.
 func (r Request) notHeadAnswer(head string) *Answer {
 	if head == "" {
 		return r.unknownAnswer("GitHub has no such branch, so it was not pushed or has been deleted")
@@ -38,8 +42,8 @@ func (r Request) overdueNotice(v verdict.Verdict) *Answer {
 	return r.answer("the checks " + r.place() + " have not finished within an hour." + v.Reasons() + requestStays)
 }
 
-// mergedAnswer tells of a commit whose checks can no longer be seen. A merge is no evidence of a pass,
-// since people can merge in spite of the checks.
+// mergedAnswer is the answer for a merged commit whose checks are no longer polled. It does not
+// treat the merge as a pass, because people can merge despite failing checks.
 func (r Request) mergedAnswer() *Answer {
 	text := fmt.Sprintf("the commit %s was merged into %s with pull request #%d.", r.place(), quote.Name(r.Merge.Into), r.Merge.Pull)
 	switch r.LastState {

@@ -9,19 +9,21 @@ import (
 	"github.com/tundish-go/tundish/domain/forge"
 )
 
-// History is what earlier looks at a branch tell about its head.
+// History is what the poller remembers about a branch's checks from one poll to the next. It is
+// stored as JSON.
 type History struct {
 	Head   string   `json:"head,omitempty"`
-	Groups []string `json:"groups,omitempty"` // of its checks
-	Before []string `json:"before,omitempty"` // those of the last commit before it that had any
-	// Names has the name of each of these groups, unless an earlier release has stored them.
+	Groups []string `json:"groups,omitempty"` // the groups of Head's checks
+	Before []string `json:"before,omitempty"` // the groups of the last earlier commit that had any checks
+	// Names maps each group in Groups and Before to its display name. It is empty if an earlier
+	// release stored the history.
 	Names map[string]string `json:"names,omitempty"`
 
-	Woke            int64  `json:"woke,omitempty"`             // when a failure last woke a session
-	WokeFingerprint string `json:"woke_fingerprint,omitempty"` // of the checks at that time
+	Woke            int64  `json:"woke,omitempty"`             // when a failure of Head last woke a session
+	WokeFingerprint string `json:"woke_fingerprint,omitempty"` // the fingerprint of the checks at that time
 }
 
-// AfterPoll returns the history with the checks of another look.
+// AfterPoll returns the history updated with the head and the checks of a poll.
 func (h History) AfterPoll(look forge.Look) History {
 	if look.Head != h.Head {
 		h.Head, h.Woke, h.WokeFingerprint = look.Head, 0, ""
@@ -36,17 +38,18 @@ func (h History) AfterPoll(look forge.Look) History {
 	for _, check := range look.Checks {
 		if !check.Unprompted && !slices.Contains(h.Groups, check.Group) {
 			h.Groups = append(h.Groups, check.Group)
-			names[check.Group] = check.Name // a run comes before its jobs
+			names[check.Group] = check.Name // the run's name, since a run is listed before its jobs
 		}
 	}
 	h.Names = names
 	return h
 }
 
-// IsFromEarlierRelease reports whether the poller of an earlier release has stored the history.
+// IsFromEarlierRelease reports whether the history was last stored by the poller of an earlier
+// release.
 func (h History) IsFromEarlierRelease() bool { return len(h.Groups) > 0 && len(h.Names) == 0 }
 
-// PreviousGroups returns the groups of Before, each with its name.
+// PreviousGroups maps each group in Before to its name.
 func (h History) PreviousGroups() map[string]string {
 	names := map[string]string{}
 	for _, group := range h.Before {
@@ -55,7 +58,8 @@ func (h History) PreviousGroups() map[string]string {
 	return names
 }
 
-// AfterMail returns the history after the mail that a look has given.
+// AfterMail returns the history updated with the mail that a poll produced. It records whether a
+// failure woke a session.
 func (h History) AfterMail(look forge.Look, mail []forge.Mail) History {
 	if slices.ContainsFunc(mail, func(m forge.Mail) bool { return m.Kind == "failed" && m.Wake && m.SHA == look.Head }) {
 		h.Woke, h.WokeFingerprint = look.Time, fingerprint(look.Checks)
@@ -63,8 +67,8 @@ func (h History) AfterMail(look forge.Look, mail []forge.Mail) History {
 	return h
 }
 
-// fingerprint returns a text that changes when a check starts or ends. Earlier releases compute
-// the same text, so the pollers of both can serve one request.
+// fingerprint returns a hash that changes when a check starts or ends. It must stay as earlier
+// releases compute it, so that their pollers and ours can serve the same request.
 func fingerprint(checks []forge.Check) string {
 	var sum uint64
 	for _, c := range checks {

@@ -9,49 +9,53 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
-// overdueSeconds is after how many seconds a session hears that its checks still run.
+// overdueSeconds is how long checks may run before the session gets a notice that they have not
+// finished.
 const overdueSeconds = 3600
 
-// A forge does not say that no further check will start. So the checks must stay as they are for
-// one Facts.Quiet, and for this many if something is missing.
+// A forge never announces that no further check will start. So a result counts as final only once
+// the checks have been unchanged for one quiet period, Facts.QuietSeconds. These are the numbers of
+// periods to wait instead while the commit has not arrived, and while an expected check is missing.
 const (
 	periodsAwaitingPush   = 2
 	PeriodsAwaitingChecks = 5
 )
 
-// The gists of closing answers that are no verdict.
+// These are the values of Request.AnswerKey for final answers that contain no verdict.
 const (
 	answeredNotHead   = "not the head"
 	answeredMerged    = "merged"
 	answeredUnwatched = "not watched"
 )
 
-// Facts are what a round of the poller knows about the branch of a request.
+// Facts is what one round of the poller has found out about the branch of a request.
 type Facts struct {
-	QuietSeconds int64 // seconds
+	QuietSeconds int64 // the length of a quiet period
 
-	Look    *forge.Look // nil if there was none in this round
+	Look    *forge.Look // the result of the poll; nil if the branch was not polled in this round
 	Verdict verdict.Verdict
 	History History
-	Muted   bool // a check has failed too often to wake
+	Muted   bool // a check has failed so often that it no longer wakes a session
 
-	Outage    string // why looks have failed for long, or are refused
-	Unwatched string // why there will be no look
+	Outage    string // why polls are refused or have long been failing; empty if they work
+	Unwatched string // why the branch will not be polled; empty if it will
 
-	// These are about the session that has asked.
-	ReceivesBranchMail bool   // the news of the branch goes to it
+	// These fields describe the session that made the request.
+	ReceivesBranchMail bool   // the branch's other mail goes to this session
 	Pushed             string // the commit of its last push of the branch, if that is known
 	PushedAt           int64
 }
 
-// Answer is a mail to the session that has asked.
+// Answer is a mail to the session that made a request. It is either a final answer, or a notice
+// after which the request stays open.
 type Answer struct {
 	Text string
 	Wake bool
 }
 
-// hasNewPush reports whether the session has pushed another commit since it asked. Times
-// are rounded, and the push just before an unpushed commit must not pass for a newer one.
+// hasNewPush reports whether the session has pushed another commit since it made the request. Times
+// are rounded to seconds. So if the requested commit was not pushed yet, a margin keeps the push
+// just before the request from counting as a newer one.
 func (r Request) hasNewPush(f Facts) bool {
 	isLater := f.PushedAt >= r.Asked
 	if r.Unpushed && r.LastState == verdict.None {
@@ -60,7 +64,7 @@ func (r Request) hasNewPush(f Facts) bool {
 	return f.Pushed != "" && f.Pushed != r.Commit && isLater
 }
 
-// Awaits reports whether the request will bring the verdict of a commit.
+// Awaits reports whether the request is going to be answered with the verdict of commit.
 func (r Request) Awaits(commit string, f Facts) bool {
 	if r.hasNewPush(f) {
 		r.Commit = f.Pushed
@@ -68,8 +72,8 @@ func (r Request) Awaits(commit string, f Facts) bool {
 	return r.Commit == commit && !r.Done
 }
 
-// IsOutdated reports whether a request must be renewed before [Request.Next]: the session has
-// pushed again, or the closing answer no longer holds. Its last answer is then withdrawn.
+// IsOutdated reports whether the session has pushed again, or the final answer is no longer true.
+// If so, the caller must withdraw the last answer and call [Request.Renew] before [Request.Next].
 func (r Request) IsOutdated(f Facts) bool {
 	switch {
 	case r.hasNewPush(f):
@@ -82,26 +86,27 @@ func (r Request) IsOutdated(f Facts) bool {
 	return r.AnswerKey != answerKey(f.Verdict)
 }
 
-// Renew returns what becomes of an outdated request, and whether it goes on at all. wasRead says
-// that its last answer came too late to be withdrawn.
+// Renew returns the request that replaces an outdated one. wasRead says that the session read the
+// last answer before it could be withdrawn. keep is false if the request has served its purpose and
+// should be deleted.
 func (r Request) Renew(f Facts, wasRead bool) (next Request, keep bool) {
 	next = Request{Branch: r.Branch, Commit: r.Commit, Asked: r.Asked, Unpushed: r.Unpushed}
 	switch {
 	case r.hasNewPush(f):
 		next.Commit, next.Unpushed, next.OutageReported = f.Pushed, false, r.OutageReported
-	case wasRead && f.Look.Head != r.Commit: // the push may turn out to be the session's own
+	case wasRead && f.Look.Head != r.Commit: // stay silent, since the new head may turn out to be the session's own push
 		next.AnswerKey = answeredNotHead
 	}
 	return next, !(r.Done && wasRead)
 }
 
-// Next returns the request after a round, and the answer that is due, or nil. An earlier notice is
-// obsolete if there is an answer, or if the request no longer has it in Sent.
+// Next returns the request after one round of the poller, and the answer that is now due, or nil.
+// The caller must withdraw the previous notice if there is an answer, or if Sent has been cleared.
 func (r Request) Next(f Facts) (Request, *Answer) {
 	switch {
 	case r.AnswerKey != "":
 		return r, nil
-	case f.Unwatched != "" && r.Merge.Pull != 0: // a merge ends the watch
+	case f.Unwatched != "" && r.Merge.Pull != 0: // a merged branch is no longer polled
 		r.AnswerKey, r.Done = answeredMerged, true
 		return r, r.mergedAnswer()
 	case f.Unwatched != "":
@@ -122,7 +127,8 @@ func (r Request) Next(f Facts) (Request, *Answer) {
 	return r.nextAtHead(f, quietPeriods)
 }
 
-// observe notes what a look has found. A time in the future means that the clock was set back.
+// observe records what a poll has found, and restarts the quiet period if that has changed. A
+// stored time in the future means that the clock was set back, so it is reset.
 func (r Request) observe(f Facts) Request {
 	found, now := "another head", f.Look.Time
 	if f.Look.Head == r.Commit {
@@ -141,6 +147,7 @@ func (r Request) observe(f Facts) Request {
 	return r
 }
 
+// nextWithoutHead is the part of Next for a commit that is not the branch's head.
 func (r Request) nextWithoutHead(f Facts, quietPeriods int64) (Request, *Answer) {
 	if r.Merge.Pull != 0 {
 		r.AnswerKey, r.Done = answeredMerged, true
@@ -153,6 +160,7 @@ func (r Request) nextWithoutHead(f Facts, quietPeriods int64) (Request, *Answer)
 	return r, r.notHeadAnswer(f.Look.Head)
 }
 
+// nextAtHead is the part of Next for a commit that is the branch's head.
 func (r Request) nextAtHead(f Facts, quietPeriods int64) (Request, *Answer) {
 	if !f.Verdict.IsFinished() {
 		if r.OverdueReported || f.Look.Time-r.Started < overdueSeconds {
@@ -162,7 +170,7 @@ func (r Request) nextAtHead(f Facts, quietPeriods int64) (Request, *Answer) {
 		return r, r.overdueNotice(f.Verdict)
 	}
 
-	// After a merge, the branch may not be watched for much longer.
+	// A merged commit is answered at once, because its branch may not be polled for much longer.
 	isMerged := r.Merge.Pull != 0
 	hasSettled := quietPeriods >= PeriodsAwaitingChecks || quietPeriods >= 1 && !f.Verdict.MayGrow()
 	if !isMerged && !hasSettled {
@@ -176,8 +184,8 @@ func (r Request) nextAtHead(f Facts, quietPeriods int64) (Request, *Answer) {
 	return r, answer
 }
 
-// mergeOf returns the merge of a commit. While another pull request from the branch is open, the
-// work goes on there, and a merge does not count.
+// mergeOf returns the pull request that merged commit, or the zero value. A merge does not count
+// while another pull request from the branch is open, because the work continues there.
 func mergeOf(commit string, pulls []forge.Pull) (merge Merge) {
 	for _, pull := range pulls {
 		if !pull.Closed {
@@ -190,8 +198,8 @@ func mergeOf(commit string, pulls []forge.Pull) (merge Merge) {
 	return merge
 }
 
-// answerKey returns a text that changes when a verdict that was told no longer holds. A further check
-// that succeeds beside a failure does not change it.
+// answerKey returns a short text that changes when an answer with the verdict v is no longer true.
+// It stays the same if one more check succeeds beside a failure.
 func answerKey(v verdict.Verdict) string {
 	sum := fnv.New64a()
 	for _, names := range [][]string{v.AllFailed(), v.Waiting, v.Cancelled} {

@@ -1,5 +1,6 @@
-// Package ci decides when a session that has asked for the result of a commit's checks gets
-// its answer, and what that says (WATCH-10). Times are Unix seconds.
+// Package ci holds the rules of the command tundish ci, with which a session requests the result of
+// a commit's checks. It decides when the request is answered, and what the answer says (WATCH-10).
+// Start reading at [Request] and [Request.Next]. All times are Unix seconds.
 package ci
 
 import (
@@ -10,38 +11,39 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
-// Lifetime is how long a request lasts after its last change.
+// Lifetime is how long a request is stored after its last change.
 const Lifetime = 7 * 24 * time.Hour
 
-// Branch is a branch on a server, as a session knows it.
+// Branch identifies a branch on a server, with the names that the session's git remote uses.
 type Branch struct{ Host, Repo, Branch string }
 
-// Request is stored where any sandbox can write. So its branch only selects among those that are
-// watched anyway.
+// Request is a session's request for the verdict of a commit. It is stored in the database, which a
+// sandboxed command can write to. Its Branch is therefore untrusted, and only selects among the
+// branches that are polled anyway.
 //
-// It is open until it has its closing answer. After that it is kept, to withdraw the answer once
-// that is outdated, and to open again for a rerun or the session's next push.
+// A request is open until it gets its final answer. It is kept after that, so that an outdated
+// answer can be withdrawn, and the request reopened for a rerun or for the session's next push.
 type Request struct {
 	Branch Branch `json:"branch"`
 	Commit string `json:"commit"`
-	Asked  int64  `json:"asked"`
+	Asked  int64  `json:"asked"` // when the session made the request
 
-	Fingerprint string `json:"signs,omitempty"` // of what the last look found
-	Since       int64  `json:"since,omitempty"` // when a look first found that
+	Fingerprint string `json:"signs,omitempty"` // a hash of what the last poll found
+	Since       int64  `json:"since,omitempty"` // when a poll first found that; the quiet period starts here
 
-	// The poller of an earlier release drops the fields below.
+	// The poller of an earlier release drops the fields below whenever it stores the request.
 
 	Unpushed bool `json:"unpushed,omitempty"` // git had logged no push of Commit when the session asked
 
-	Started   int64         `json:"started,omitempty"`    // the first look for Commit
-	LastState verdict.State `json:"last_state,omitempty"` // of Commit, when it was last the head
-	Merge     Merge         `json:"merge,omitzero"`       // of Commit, once a look has shown one
+	Started   int64         `json:"started,omitempty"`    // the time of the first poll for Commit
+	LastState verdict.State `json:"last_state,omitempty"` // the state of Commit when it was last the head
+	Merge     Merge         `json:"merge,omitzero"`       // the merge of Commit, once a poll has shown it
 
 	OutageReported  bool `json:"knows_outage,omitempty"`  // the session was told that the forge is unreachable
-	OverdueReported bool `json:"knows_overdue,omitempty"` // and that the checks take long
+	OverdueReported bool `json:"knows_overdue,omitempty"` // the session was told that the checks are taking long
 
-	AnswerKey string `json:"told,omitempty"` // the gist of the closing answer; empty while the request is open
-	Done      bool   `json:"done,omitempty"` // that answer has left nothing to wait for
+	AnswerKey string `json:"told,omitempty"` // identifies the final answer; empty while the request is open
+	Done      bool   `json:"done,omitempty"` // the final answer left nothing to wait for
 	Sent      Sent   `json:"sent,omitzero"`
 }
 
@@ -51,14 +53,14 @@ type Merge struct {
 	Into string `json:"into"`
 }
 
-// Sent is the item with the last answer to a request. The zero value means none.
+// Sent identifies the item that holds the last answer to a request. The zero value means none.
 type Sent struct {
 	Item      int64 `json:"item"`
-	InMailbox bool  `json:"in_mailbox,omitempty"` // and not among the branch's news
+	InMailbox bool  `json:"in_mailbox,omitempty"` // it went to the session's mailbox, not to the queue of branch mail
 }
 
-// answeredRequest is the stored form of a request that is not open. The poller of an earlier release
-// finds no branch in it, and so gives no second answer.
+// answeredRequest is the stored form of a request that has its final answer. The request is nested
+// so that the poller of an earlier release finds no branch in it, and does not answer it again.
 type answeredRequest struct {
 	Request *Request `json:"answered"`
 }
@@ -71,14 +73,15 @@ func (r Request) Encode() []byte {
 	return []byte(domain.JSON(answeredRequest{&r}))
 }
 
-// Decode reads a stored request, and reports whether it is valid JSON.
+// Decode reads a request in either of its stored forms. ok is false if data cannot be decoded.
 func Decode(data []byte) (r Request, ok bool) {
 	ok = json.Unmarshal(data, &r) == nil && json.Unmarshal(data, &answeredRequest{&r}) == nil
 	return r, ok
 }
 
-// Restore returns a request with the progress that the poller of an earlier release has dropped
-// from it. last is what this process has last made of it.
+// Restore undoes the loss of fields that occurs when the poller of an earlier release stores a
+// request. last is the request as this process last stored it. Restore returns last if r is a
+// stripped copy of it, and otherwise r.
 func (r Request) Restore(last Request) Request {
 	isFromEarlierRelease := r.Fingerprint != "" && r.Started == 0 && r.Sent.Item == 0
 	if isFromEarlierRelease && last.AnswerKey == "" && last.Asked == r.Asked && last.Commit == r.Commit {

@@ -1,5 +1,5 @@
-// Package polls decides in which order the poller asks a forge about branches, so that old
-// branches never delay the news of a fresh push (WATCH-2). Times are Unix seconds.
+// Package polls decides in which order the poller polls branches, so that old branches never delay
+// the results of a fresh push (WATCH-2). See [Order]. All times are Unix seconds.
 package polls
 
 import (
@@ -8,17 +8,19 @@ import (
 	"time"
 )
 
-// activeAfterPushSeconds is how many seconds a push keeps its branch active. Its checks may start late.
+// activeAfterPushSeconds is how long a branch stays active after a push. It is generous because
+// checks may start late.
 const activeAfterPushSeconds = 3600
 
-// maxActive returns how many branches are polled in every round: 20 with the default interval. At
-// about five requests each, they take a third of the ten a second that the poller allows itself.
+// maxActive returns how many branches can be polled in every round, which is 20 at the default
+// interval. At about five requests each, they use a third of the ten requests a second that the
+// poller allows itself.
 func maxActive(interval time.Duration) int { return max(2, int(interval/(1500*time.Millisecond))) }
 
-// Branch is what the order depends on.
+// Branch holds the facts about a branch that determine its place in the order.
 type Branch struct {
 	Name       string
-	Pushed     int64 // its last known push; 0 if there is none
+	Pushed     int64 // the time of its last known push; 0 if there is none
 	CheckedOut bool  // somebody works on it
 	Building   bool  // its last poll found checks that had not finished
 	LastRound  int   // the number of the round that last polled it; 0 for none
@@ -28,8 +30,9 @@ func (b Branch) isActive(now int64) bool {
 	return b.CheckedOut || b.Building || now-b.Pushed < activeAfterPushSeconds
 }
 
-// Order divides the branches of a round. The active ones are all polled, the latest push first.
-// The quiet ones take turns in the time that is left, the one that has waited longest first.
+// Order splits the branches into two lists for one round. All active branches are polled, the most
+// recently pushed first. The quiet branches take turns in the remaining time, beginning with the
+// one that has waited longest.
 func Order(branches []Branch, now int64, interval time.Duration) (active, quiet []Branch) {
 	byPush := slices.SortedStableFunc(slices.Values(branches), func(a, b Branch) int {
 		return cmp.Compare(b.Pushed, a.Pushed)

@@ -1,6 +1,7 @@
-// Package quote marks text that others wrote, so that the reader of a mail can tell it from
-// tundish's own words (WATCH-7.4). It knows none of those words: whatever a log, a review or a
-// name says, it is marked by its form.
+// Package quote marks text that other people wrote, so that the reader of a mail can distinguish it
+// from tundish's own words (WATCH-7.4). It does not search for particular words. Whatever a log, a
+// review or a name says, [Lines] prefixes each of its lines, and [Name] puts it in quotes unless it
+// has a harmless form.
 package quote
 
 import (
@@ -12,18 +13,18 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// Mark begins each quoted line, and no line that tundish writes.
+// Mark begins each quoted line. No line that tundish itself writes begins with it.
 const Mark = "> "
 
-// The longest results, in bytes.
+// These are the maximum sizes in bytes of the results of Phrase and Address.
 const (
 	maxPhrase  = 200
 	maxAddress = 450
 )
 
-// Lines returns text as lines to append to a mail: each follows a newline and begins with [Mark].
-// Terminal sequences and hidden characters are removed first, because they could break a line or
-// swallow a mark. An empty text gives no line. The result may be cut anywhere.
+// Lines returns text as quoted lines to append to a mail. Each line is preceded by a newline and
+// [Mark]. Terminal sequences and hidden characters are removed first, because they could break a
+// line or hide a mark. An empty text gives "". The result is safe to cut at any point.
 func Lines(text string) string {
 	if text == "" {
 		return ""
@@ -39,7 +40,8 @@ func Lines(text string) string {
 }
 
 // Name returns the name of a job, a branch or a person for use within a sentence. An ordinary name
-// stays as it is. One that could end the sentence or pass for a label is a [Phrase].
+// is unchanged. A name that could end the sentence, or be mistaken for a label, is quoted by
+// [Phrase].
 func Name(name string) string {
 	if len(name) <= maxPhrase && isOrdinary(name) {
 		return name
@@ -47,7 +49,7 @@ func Name(name string) string {
 	return Phrase(name)
 }
 
-// Address is [Name] for a URL, which must also be a single word.
+// Address is like [Name], but for a URL. It also quotes a URL that contains a space.
 func Address(url string) string {
 	if len(url) <= maxAddress && isOrdinary(url) && !strings.Contains(url, " ") {
 		return url
@@ -65,6 +67,8 @@ func Phrase(text string) string {
 	return phrase
 }
 
+// isOrdinary reports whether a name is safe without quotes: it is printable, has no quotation
+// marks, begins like a word, and has no word that ends in punctuation such as a period or a colon.
 func isOrdinary(name string) bool {
 	if name == "" {
 		return true

@@ -1,35 +1,37 @@
 package verdict
 
-// Details is what tundish's own poller knows about a branch beyond the released fields of
-// forge.Look. The zero value means that nothing more is known.
+// Details holds the facts about a branch that tundish's own poller provides in addition to the
+// released fields of forge.Look. They live here so that they can change without breaking the public
+// API. The zero value means that nothing more is known.
 type Details struct {
-	// Hidden and Unreported become the fields of [Facts].
+	// Hidden and Unreported are copied to the fields of [Facts] with the same names.
 	Hidden     bool
 	Unreported []string
 
-	// PreviousGroups has the groups of checks of the last commit before the head that had any, each with
-	// its name. A name may be empty.
+	// PreviousGroups maps each group of checks to its name, for the last commit before the head
+	// that had any checks. A name may be empty.
 	PreviousGroups map[string]string
 	// StartSeconds is how long after a push a check may take to appear. 0 means five minutes.
 	StartSeconds int64
 
-	// Overtaken has the groups whose run counts although a newer one exists. The poller of an earlier
-	// release sees only the newer one, and forgets these failures each time that it stores the state.
-	// BesideEarlier says that it has just done so. They are then no news, or they would be at each poll.
+	// Overtaken has the groups whose result comes from an older run, because the newest run skipped
+	// its jobs. The poller of an earlier release sees only the newest run, so it drops these
+	// failures whenever it stores the state. StoredByEarlierRelease says that this has just
+	// happened. The failures are then not treated as new, or they would be reported at every poll.
 	Overtaken              map[string]bool
 	StoredByEarlierRelease bool
 
-	// OnBase returns the failure of a check's counterpart on the base branch, or nil if that has
-	// not failed or cannot be read. It may be nil, and is called only for a failure that is news.
+	// OnBase returns the failure of the same check on the base branch, or nil if the check has not
+	// failed there or cannot be read. OnBase may be nil, and is called only for a new failure.
 	OnBase func(CheckID) *BaseFailure
-	// Rerun returns the command that runs red checks again, or "". If no command covers exactly
-	// these, it is that of the first. It may be nil.
+	// Rerun returns a shell command that runs the given red checks again, or "". If no command
+	// covers exactly those checks, it returns the command for the first one. Rerun may be nil.
 	Rerun func([]CheckID) string
-	// Reviewed has the commit that a review or a comment on a line is about, by the remark's ID.
+	// Reviewed maps the ID of a review or a line comment to the commit that it is about.
 	Reviewed map[string]string
 }
 
-// CheckID has the Group and the Key of a forge.Check.
+// CheckID identifies a forge.Check by its Group and Key.
 type CheckID struct{ Group, Key string }
 
 // BaseFailure is a red check of the base branch.
@@ -37,6 +39,6 @@ type BaseFailure struct {
 	Branch, Commit string
 	Step           string
 	TimedOut       bool
-	// Cause returns about limit bytes that explain it, or none.
+	// Cause returns about limit bytes that explain the failure, or "".
 	Cause func(limit int) string
 }

@@ -7,10 +7,11 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/quote"
 )
 
-const maxNames = 5 // in one list
+const maxNames = 5 // how many names a sentence lists
 
-// Text returns the verdict on one line. place says which commit it is about, as in "on fix at
-// 1f50751". Only the text of a pass has the word "passed", and "all checks" only without a doubt.
+// Text describes the verdict on one line. place says which commit it is about, as in "on fix at
+// 1f50751". Agents act on these words, so only the text of a pass contains "passed", and it says
+// "all checks" only if there are no [Verdict.Doubts].
 func (v Verdict) Text(place string) string {
 	switch {
 	case v.State == Passed && v.Doubts() == "":
@@ -21,7 +22,8 @@ func (v Verdict) Text(place string) string {
 	return fmt.Sprintf(v.headline(), place) + v.Reasons()
 }
 
-// headline returns the first sentence of any verdict but a pass, with a verb for the place.
+// headlineFormat returns the first sentence for any verdict but a pass. It is a format string with
+// one %s for the place.
 func (v Verdict) headline() string {
 	switch {
 	case v.State == Failed && len(v.Failed) == 0:
@@ -40,7 +42,8 @@ func (v Verdict) headline() string {
 	return "nothing has failed %s, but the result is incomplete."
 }
 
-// Reasons returns a sentence for each kind of check and each doubt. A space precedes each.
+// Reasons returns a sentence for each outcome that lists its checks, followed by the
+// [Verdict.Doubts]. Each sentence begins with a space.
 func (v Verdict) Reasons() string {
 	return sentence("Failed", v.Failed) +
 		sentence("Failed on "+quote.Name(v.Base)+" too", v.FailedOnBase) +
@@ -51,8 +54,8 @@ func (v Verdict) Reasons() string {
 		v.Doubts()
 }
 
-// Doubts returns a sentence for each reason why the checks that have run may not tell the whole
-// truth, or "" if there is none. A space precedes each.
+// Doubts returns a sentence for each reason why the checks that ran may not be all that matter, or
+// "" if there is none. Each sentence begins with a space.
 func (v Verdict) Doubts() string {
 	var text string
 	if v.Conflict {
@@ -70,8 +73,9 @@ func (v Verdict) Doubts() string {
 	return text
 }
 
-// Caveat returns the weightiest doubt or obstacle in a few words, to follow the state in a list of
-// branches. It has no name that others have chosen, and is "" if there is nothing to add.
+// Caveat returns the most important doubt or obstacle in a few words, or "" if there is none. It is
+// shown after the state in lists of branches. It contains no names of checks, so it needs no
+// quoting.
 func (v Verdict) Caveat() string {
 	switch {
 	case v.State == Failed && len(v.Failed) == 0:
@@ -103,7 +107,8 @@ func sentence(title string, names []string) string {
 	return " " + title + ": " + listOf(names) + "."
 }
 
-// listOf returns the first names, marked as the words of others (WATCH-7.4), and counts the rest.
+// listOf lists the first maxNames names and counts the rest. The names are quoted where needed,
+// since other people chose them (WATCH-7.4).
 func listOf(names []string) string {
 	var shown []string
 	for _, name := range names[:min(len(names), maxNames)] {

@@ -1,15 +1,16 @@
-// Package verdict judges the checks of a commit. [Of] is the only place that decides whether a
-// commit has passed. Mail, tundish ci and the page render its result (WATCH-13).
+// Package verdict decides whether a commit has passed its checks, and gives the reasons (WATCH-13).
+// [Of], in verdict.go, is the only place that makes this decision. Mail, tundish ci and the web
+// page all show its result, in the words of text.go.
 package verdict
 
 import "slices"
 
-// Outcome is where one check stands.
+// Outcome is the current status of one check.
 type Outcome uint8
 
 // The outcomes.
 const (
-	Running Outcome = iota // or is queued
+	Running Outcome = iota // running or queued
 	AwaitsApproval
 	WasCancelled
 	WasSkipped
@@ -17,14 +18,14 @@ const (
 	HasFailed
 )
 
-// Check is a run of a workflow, one of its jobs, or the check of an app.
+// Check is a workflow run, a job of such a run, or a check that an app has reported.
 type Check struct {
 	Group      string // shared by a run and its jobs
 	IsJob      bool
 	Name       string
 	Outcome    Outcome
 	Unprompted bool // started by something other than a push, such as a schedule
-	OnBase     bool // it has failed as it does on the base branch
+	OnBase     bool // the base branch has the same failure
 }
 
 // Facts are all that is known about a commit.
@@ -32,16 +33,16 @@ type Facts struct {
 	Checks []Check
 	Base   string // the branch that Check.OnBase refers to
 
-	// Absent names the checks that earlier commits had, and this one has not. AbsentMayStart says
-	// that it is too early to give up on them.
+	// Absent names the checks that earlier commits had, but this commit does not have.
+	// AbsentMayStart says that they may still appear.
 	Absent         []string
 	AbsentMayStart bool
-	// Unreported names the checks that a merge requires, and that have not reported.
+	// Unreported names the checks that are required for a merge, but have not reported a status.
 	Unreported []string
 
-	Hidden       bool // the token may not read the checks of apps
-	Conflict     bool // an open pull request cannot be merged, so its workflows do not start
-	MergeUnknown bool // the forge has not found out yet whether it can
+	Hidden       bool // the token is not allowed to read the checks of apps
+	Conflict     bool // an open pull request has a merge conflict, so its workflows do not start
+	MergeUnknown bool // the forge has not yet tested whether there is a conflict
 }
 
 // State is a verdict in one word.
@@ -50,28 +51,28 @@ type State string
 // The states.
 const (
 	None       State = ""           // no check has run
-	Pending    State = "pending"    // nothing has failed so far
-	Failed     State = "failed"     // others may still run
-	Incomplete State = "incomplete" // nothing has failed or runs for the push, but a pass lacks evidence
+	Pending    State = "pending"    // nothing has failed so far, and checks are running or expected
+	Failed     State = "failed"     // a check has failed; others may still be running
+	Incomplete State = "incomplete" // nothing has failed or is pending, but something prevents a pass
 	Passed     State = "passed"
 )
 
-// Verdict is the state of a commit with its reasons. It is stored as JSON. The lists have the
-// names of checks, each once and unescaped.
+// Verdict is the state of a commit, with the reasons for it. It is stored as JSON. Each list holds
+// names of checks, unescaped and without duplicates.
 type Verdict struct {
 	State State `json:"state,omitempty"`
 
 	Failed       []string `json:"failed,omitempty"`         // the branch's own failures
-	FailedOnBase []string `json:"failed_on_base,omitempty"` // those that it shares with Base
+	FailedOnBase []string `json:"failed_on_base,omitempty"` // failures that the branch Base has too
 	Base         string   `json:"base,omitempty"`
 	Running      []string `json:"running,omitempty"`
-	Background   []string `json:"background,omitempty"` // they run too, but the push has not started them
+	Background   []string `json:"background,omitempty"` // running, but not started by the push
 	Waiting      []string `json:"waiting,omitempty"`    // for a person's approval
 	Cancelled    []string `json:"cancelled,omitempty"`
 	Skipped      []string `json:"skipped,omitempty"`
 	Succeeded    []string `json:"succeeded,omitempty"`
 
-	// Facts describes these.
+	// These fields are copied from [Facts].
 	Absent       []string `json:"absent,omitempty"`
 	Unreported   []string `json:"unreported,omitempty"`
 	Hidden       bool     `json:"hidden,omitempty"`
@@ -79,8 +80,9 @@ type Verdict struct {
 	MergeUnknown bool     `json:"merge_unknown,omitempty"`
 }
 
-// Of returns the verdict of a commit. It is Passed only if a check has succeeded, and none is red,
-// unfinished, hidden or required and missing, and there is no conflict.
+// Of returns the verdict for a commit. The state is Passed only if at least one check has
+// succeeded, and there is no merge conflict, and no check is red, unfinished, hidden, or required
+// but missing.
 func Of(facts Facts) Verdict {
 	v := Verdict{
 		Absent: facts.Absent, Unreported: facts.Unreported,
@@ -93,7 +95,8 @@ func Of(facts Facts) Verdict {
 		}
 	}
 
-	// A job can run twice, for the push and for the pull request. The more telling result counts.
+	// A job can run twice, for the push and for the pull request. It is listed only under its more
+	// significant result.
 	v.FailedOnBase = without(v.FailedOnBase, v.Failed)
 	v.Succeeded = without(v.Succeeded, v.AllFailed())
 	v.Skipped = without(v.Skipped, slices.Concat(v.Succeeded, v.AllFailed()))
@@ -105,7 +108,8 @@ func Of(facts Facts) Verdict {
 	return v
 }
 
-// listFor returns the list of v that names a check, or nil if the check says nothing about the commit.
+// listFor returns the list of v in which a check belongs, or nil if the check says nothing about
+// the commit.
 func listFor(v *Verdict, check Check) *[]string {
 	switch {
 	case check.Outcome == HasFailed && check.OnBase:
@@ -128,14 +132,15 @@ func listFor(v *Verdict, check Check) *[]string {
 	return &v.Running
 }
 
-// isRedundant reports whether others of its group say all that a check says. A run is named only
-// if it has no jobs, awaits approval, or is worse off than they show.
+// isRedundant reports whether a check can be left out of the lists, because the rest of its group
+// conveys the same result. A run is listed only if it has no jobs, awaits approval, or has a bad or
+// unfinished outcome that none of its jobs has.
 func isRedundant(check Check, all []Check) bool {
 	return slices.ContainsFunc(all, func(other Check) bool {
 		switch {
 		case other.Group != check.Group || other.IsJob == check.IsJob:
 			return false
-		case check.IsJob: // a job that waits with its run looks like a cancelled one
+		case check.IsJob: // GitHub shows a job as cancelled while its run awaits approval
 			return check.Outcome == WasCancelled && other.Outcome == AwaitsApproval
 		case check.Outcome == Succeeded, check.Outcome == WasSkipped:
 			return true
@@ -144,6 +149,7 @@ func isRedundant(check Check, all []Check) bool {
 	})
 }
 
+// state sums up the lists of v. expectsMore says that absent checks may still start.
 func (v Verdict) state(expectsMore bool) State {
 	isBlocked := len(v.Waiting)+len(v.Cancelled)+len(v.Unreported) > 0
 	switch {
@@ -164,11 +170,12 @@ func (v Verdict) state(expectsMore bool) State {
 // AllFailed returns the names of all red checks, the branch's own first.
 func (v Verdict) AllFailed() []string { return slices.Concat(v.Failed, v.FailedOnBase) }
 
-// IsFinished reports whether nothing that the push has started still runs or is about to.
+// IsFinished reports whether all checks that the push started have ended, and no others are about
+// to start.
 func (v Verdict) IsFinished() bool { return v.State != Pending && len(v.Running) == 0 }
 
-// LooksClean reports whether the push's checks have passed as far as they can be seen. Nothing
-// that the branch's author does would make such a verdict better.
+// LooksClean reports whether the push's checks have passed as far as they are visible. The branch's
+// author can do nothing to improve such a verdict.
 func (v Verdict) LooksClean() bool {
 	hasObstacle := v.Conflict || len(v.Waiting)+len(v.Cancelled)+len(v.Unreported) > 0
 	return v.State == Passed || v.State == Incomplete && len(v.Succeeded) > 0 && !hasObstacle
@@ -180,6 +187,7 @@ func (v Verdict) MayGrow() bool {
 	return !hasResult || v.MergeUnknown || !v.Conflict && len(v.Absent)+len(v.Unreported) > 0
 }
 
+// without returns the names that are not in others.
 func without(names, others []string) []string {
 	var kept []string
 	for _, name := range names {
