@@ -63,7 +63,7 @@ func (p *poller) look(ctx context.Context, src source, u session.Upstream) error
 	look.Details.PreviousGroups, look.Details.StartSeconds = history.PreviousGroups(), ci.PeriodsAwaitingChecks*p.quietSeconds()
 	look.Details.StoredByEarlierRelease = old.value.History.IsFromEarlierRelease()
 	change := forge.Next(old.value.State, look, p.Trust)
-	if len(change.Mail) > 0 && src.Moved(ctx, look, memory) { // logs take a while
+	if len(change.Mail) > 0 && src.HasMoved(ctx, look, memory) { // logs take a while
 		return errMoved
 	}
 	if ctx.Err() != nil { // the mail may lack its excerpt

@@ -30,16 +30,16 @@ const (
 // source is a host as one user sees it. What it needs to remember, such as ETags and
 // announced waits, it hands over as JSON: for the host, and for each branch.
 type source interface {
-	// Begin starts a round with what Memory returned before, maybe in another process.
-	Begin(memory []byte)
+	// BeginRound starts a round with what Memory returned before, maybe in another process.
+	BeginRound(memory []byte)
 	Memory() []byte
 	// Look returns an error with code Denied if access is refused, and Busy at a rate limit.
 	// Even then, the look has its names, time and address.
 	Look(ctx context.Context, repo, branch string, old forge.State, memory []byte) (forge.Look, []byte, error)
 	// Head returns the commit at the head of a branch, or "" if there is none.
 	Head(ctx context.Context, repo, branch string) (string, error)
-	// Moved reports whether a look's branch is known to have another head by now.
-	Moved(ctx context.Context, look forge.Look, memory []byte) bool
+	// HasMoved reports whether a look's branch is known to have another head by now.
+	HasMoved(ctx context.Context, look forge.Look, memory []byte) bool
 	// HasSpareRequests reports whether the rate limit leaves room for polls that can wait.
 	HasSpareRequests() bool
 }
@@ -190,7 +190,7 @@ func (p *poller) withSource(ctx context.Context, host string, use func(source) e
 	if err != nil {
 		return err
 	}
-	src.Begin(memory.value)
+	src.BeginRound(memory.value)
 	err = use(src)
 	// An announced wait must reach the next process, also after a signal.
 	ctx = context.WithoutCancel(ctx)
@@ -202,6 +202,6 @@ func (p *poller) withSource(ctx context.Context, host string, use func(source) e
 		if memory, stored = load[json.RawMessage](ctx, p, memory.stored.Name); stored != nil {
 			return stored
 		}
-		src.Begin(memory.value)
+		src.BeginRound(memory.value)
 	}
 }

@@ -27,34 +27,34 @@ type run struct {
 
 func runOf(r *gh.WorkflowRun) (run, bool) {
 	return run{
-		ID: r.GetID(), Workflow: r.GetWorkflowID(), Started: unix(r.RunStartedAt), Suite: r.GetCheckSuiteID(), Attempt: r.GetRunAttempt(),
-		Name: cmp.Or(r.GetName(), r.GetPath(), "workflow"), Event: r.GetEvent(), URL: r.GetHTMLURL(), Conclusion: outcome(r.GetStatus(), r.GetConclusion()),
-		Actor: r.GetActor().GetLogin(), Branch: r.GetHeadBranch(), From: identify(r.HeadRepository),
+		ID: r.GetID(), Workflow: r.GetWorkflowID(), Started: unixSeconds(r.RunStartedAt), Suite: r.GetCheckSuiteID(), Attempt: r.GetRunAttempt(),
+		Name: cmp.Or(r.GetName(), r.GetPath(), "workflow"), Event: r.GetEvent(), URL: r.GetHTMLURL(), Conclusion: conclusionOf(r.GetStatus(), r.GetConclusion()),
+		Actor: r.GetActor().GetLogin(), Branch: r.GetHeadBranch(), From: repositoryOf(r.HeadRepository),
 	}, r.ID != nil
 }
 
 // workflowGroup begins the group of a run and its jobs.
 const workflowGroup = "workflow "
 
-// dynamic is the event of the runs that GitHub starts without a file, such as CodeQL's default setup.
-const dynamic = "dynamic"
+// dynamicEvent is the event of the runs that GitHub starts without a file, such as CodeQL's default setup.
+const dynamicEvent = "dynamic"
 
 func (r run) group() string { return fmt.Sprint(workflowGroup, r.Workflow, " ", r.Event) }
 
-// runs returns the runs of the head. Other branches and forks can have runs of the same commit.
-func (s *survey) runs(ctx context.Context, repo string) ([]run, error) {
-	runs, err := list(ctx, s.cache, under(repo, "/actions/runs?head_sha=%s", url.QueryEscape(s.look.Head)), func(a *gh.WorkflowRuns) []*gh.WorkflowRun { return a.WorkflowRuns }, runOf)
+// fetchRuns returns the runs of the head. Other branches and forks can have runs of the same commit.
+func (s *branchPoll) fetchRuns(ctx context.Context, repo string) ([]run, error) {
+	runs, err := list(ctx, s.cache, repoPath(repo, "/actions/runs?head_sha=%s", url.QueryEscape(s.look.Head)), func(a *gh.WorkflowRuns) []*gh.WorkflowRun { return a.WorkflowRuns }, runOf)
 	if err != nil && !hasStatus(err, http.StatusNotFound) { // a server can be without Actions
 		return nil, err
 	}
 	return slices.DeleteFunc(runs, func(r run) bool {
-		isOnBranch := s.repo.is(r.From) && (r.Branch == "" || r.Branch == s.look.Branch)
+		isOnBranch := s.repo.isSame(r.From) && (r.Branch == "" || r.Branch == s.look.Branch)
 		return !isOnBranch && !s.isOnPull(repo, r)
 	}), nil
 }
 
 // isOnPull reports whether a run names one of the branch's pull requests in place of the branch.
-func (s *survey) isOnPull(repo string, r run) bool {
+func (s *branchPoll) isOnPull(repo string, r run) bool {
 	return slices.ContainsFunc(s.pullNumbers[repo], func(number int) bool {
 		return strings.HasPrefix(r.Branch, fmt.Sprintf("refs/pull/%d/", number))
 	})
@@ -62,7 +62,7 @@ func (s *survey) isOnPull(repo string, r run) bool {
 
 // currentRuns returns the run that counts for each workflow and event, in the order of their ids.
 // That is the newest, unless it has skipped what an older one did (WATCH-5.2).
-func currentRuns(runs []run, checks []report) []run {
+func currentRuns(runs []run, checks []checkReport) []run {
 	current := map[string]run{}
 	for _, r := range slices.SortedFunc(slices.Values(runs), compareRuns) {
 		if older, found := current[r.group()]; !found || replaces(r, older, checks) {
@@ -76,8 +76,8 @@ func compareRuns(a, b run) int { return cmp.Compare(a.ID, b.ID) }
 
 // replaces reports whether a run takes the place of an older one. A label or an edit can start a
 // run that skips the tests, and that must not hide how they went.
-func replaces(newer, older run, checks []report) bool {
-	if !passes(newer.Conclusion) {
+func replaces(newer, older run, checks []checkReport) bool {
+	if !isGreenOrSkipped(newer.Conclusion) {
 		return true
 	}
 	if resultOf(newer.Conclusion) == forge.Skipped {
@@ -88,9 +88,9 @@ func replaces(newer, older run, checks []report) bool {
 			continue
 		}
 		name, _, _ := strings.Cut(skipped.Name, " (") // a skipped matrix is one job, without values
-		hidesResult := slices.ContainsFunc(checks, func(job report) bool {
+		hidesResult := slices.ContainsFunc(checks, func(job checkReport) bool {
 			isSameJob := job.Name == name || strings.HasPrefix(job.Name, name+" (")
-			return job.Suite == older.Suite && isSameJob && !passes(job.Conclusion)
+			return job.Suite == older.Suite && isSameJob && !isGreenOrSkipped(job.Conclusion)
 		})
 		if hidesResult {
 			return false
@@ -100,7 +100,7 @@ func replaces(newer, older run, checks []report) bool {
 }
 
 // addRuns adds runs and their jobs to the look. checks has the check runs of the commit.
-func (s *survey) addRuns(ctx context.Context, repo string, runs []run, checks []report) error {
+func (s *branchPoll) addRuns(ctx context.Context, repo string, runs []run, checks []checkReport) error {
 	for _, r := range currentRuns(runs, checks) {
 		s.runOfGroup[r.group()] = runOfGroup{r, repo}
 		if slices.ContainsFunc(runs, func(other run) bool { return other.group() == r.group() && other.ID > r.ID }) {
@@ -110,36 +110,36 @@ func (s *survey) addRuns(ctx context.Context, repo string, runs []run, checks []
 		if r.Event == "push" {
 			s.look.Pusher = cmp.Or(r.Actor, s.look.Pusher)
 		}
-		whole := forge.Check{
+		runCheck := forge.Check{
 			Group: r.group(), Attempt: fmt.Sprint(r.ID, r.Attempt), Unprompted: !isPrompted,
 			Result: resultOf(r.Conclusion), TimedOut: r.Conclusion == "timed_out", Name: r.Name, URL: r.URL,
-			Stopped: stopped(r.Conclusion), Held: held(r.Conclusion),
+			Stopped: isStopped(r.Conclusion), Held: needsApproval(r.Conclusion),
 			Command: fmt.Sprintf("gh run view %d %s", r.ID, s.repoFlag(repo)),
 		}
-		jobs, err := s.jobs(ctx, repo, r, whole, checks)
+		jobs, err := s.jobChecks(ctx, repo, r, runCheck, checks)
 		if err != nil {
 			return err
 		}
 		switch {
-		case whole.Result == forge.Red && slices.ContainsFunc(jobs, func(c forge.Check) bool { return c.Result == forge.Red }):
-			whole.Result = forge.Skipped // its jobs speak for it
+		case runCheck.Result == forge.Red && slices.ContainsFunc(jobs, func(c forge.Check) bool { return c.Result == forge.Red }):
+			runCheck.Result = forge.Skipped // its jobs speak for it
 		case r.Conclusion == "startup_failure":
-			whole.Cause = func(int) string { return "The workflow could not start, so there is no log. Check its file." }
-		case whole.Result == forge.Red:
-			if whole.Result, err = s.confirm(ctx, repo, r); err != nil {
+			runCheck.Cause = func(int) string { return "The workflow could not start, so there is no log. Check its file." }
+		case runCheck.Result == forge.Red:
+			if runCheck.Result, err = s.recheckRun(ctx, repo, r); err != nil {
 				return err
 			}
 		}
-		s.look.Checks = append(append(s.look.Checks, whole), jobs...)
+		s.look.Checks = append(append(s.look.Checks, runCheck), jobs...)
 	}
 	return nil
 }
 
-// confirm asks again for a red run without a red job: a re-run may have begun in between.
-func (s *survey) confirm(ctx context.Context, repo string, r run) (forge.Result, error) {
-	now, err := get(ctx, s.cache, under(repo, "/actions/runs/%d", r.ID), runOf)
+// recheckRun asks again for a red run without a red job: a re-run may have begun in between.
+func (s *branchPoll) recheckRun(ctx context.Context, repo string, r run) (forge.Result, error) {
+	now, err := get(ctx, s.cache, repoPath(repo, "/actions/runs/%d", r.ID), runOf)
 	if err == nil && (now.Attempt != r.Attempt || now.Conclusion != r.Conclusion) {
 		return forge.Undecided, nil
 	}
-	return forge.Red, optional(err)
+	return forge.Red, ignoreUnavailable(err)
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
-// target is the branch that a pull request goes into.
-type target struct{ repo, branch string }
+// targetBranch is the branch that a pull request goes into.
+type targetBranch struct{ repo, branch string }
 
 // targetFacts are what GitHub shows any reader of such a branch.
 type targetFacts struct {
@@ -20,8 +20,8 @@ type targetFacts struct {
 	Required []string `json:",omitempty"` // the checks that its protection requires
 }
 
-func (s *survey) readTarget(ctx context.Context, t target) (targetFacts, error) {
-	return get(ctx, s.shared(), under(t.repo, "/branches/%s", escape(t.branch)), func(b *gh.Branch) (targetFacts, bool) {
+func (s *branchPoll) fetchTarget(ctx context.Context, t targetBranch) (targetFacts, error) {
+	return get(ctx, s.sharedCache(), repoPath(t.repo, "/branches/%s", escapePath(t.branch)), func(b *gh.Branch) (targetFacts, bool) {
 		facts := targetFacts{Head: b.GetCommit().GetSHA(), Required: b.GetProtection().GetRequiredStatusChecks().GetContexts()}
 		if b.Commit != nil && len(b.Commit.Parents) > 0 {
 			facts.Parent = b.Commit.Parents[0].GetSHA()
@@ -32,27 +32,27 @@ func (s *survey) readTarget(ctx context.Context, t target) (targetFacts, error) 
 
 // base returns the branch that the work will go into: that of an open pull request, or else the
 // default branch. It reports false for the default branch itself.
-func (s *survey) base() (target, bool) {
+func (s *branchPoll) base() (targetBranch, bool) {
 	if len(s.targets) > 0 {
 		return s.targets[0], true
 	}
-	return target{s.repo.Name, s.repo.Default}, !s.look.Default && s.repo.Default != ""
+	return targetBranch{s.repo.Name, s.repo.Default}, !s.look.Default && s.repo.Default != ""
 }
 
 // baseReader finds the failures of the base branch. It asks for each commit at most once, and only
 // when a failure is news (WATCH-9.2).
 type baseReader struct {
-	poll    *survey
-	base    target
+	poll    *branchPoll
+	base    targetBranch
 	commits []string                 // the head and its parent; nil until they were asked for
 	checks  map[string][]forge.Check // by commit; nil for one that cannot be read
 }
 
-// failure returns the failure of a check's counterpart on the base. While the head of a busy base
+// findFailure returns the failure of a check's counterpart on the base. While the head of a busy base
 // has no result for that check, the commit before it counts.
-func (r *baseReader) failure(ctx context.Context, id verdict.CheckID) *verdict.BaseFailure {
+func (r *baseReader) findFailure(ctx context.Context, id verdict.CheckID) *verdict.BaseFailure {
 	if r.commits == nil {
-		facts, _ := r.poll.readTarget(ctx, r.base) // without it, nothing is claimed
+		facts, _ := r.poll.fetchTarget(ctx, r.base) // without it, nothing is claimed
 		r.commits = append([]string{}, strings.Fields(facts.Head+" "+facts.Parent)...)
 	}
 	for _, commit := range r.commits {
@@ -84,10 +84,10 @@ func (r *baseReader) checksOf(ctx context.Context, commit string) []forge.Check 
 	if len(client.basePages) > maxBasePages {
 		clear(client.basePages)
 	}
-	base := survey{
-		cache: cache{Client: client, old: client.basePages, used: client.basePages},
+	base := branchPoll{
+		cache: cache{Client: client, previous: client.basePages, current: client.basePages},
 		look:  forge.Look{Branch: r.base.branch, Head: commit, Time: r.poll.look.Time},
-		repo:  repository{Name: r.base.repo}, builders: []string{r.base.repo}, isBase: true,
+		repo:  repository{Name: r.base.repo}, checkRepos: []string{r.base.repo}, isBase: true,
 	}
 	r.checks[commit] = nil
 	if base.findChecks(ctx) == nil {

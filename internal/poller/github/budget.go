@@ -20,8 +20,8 @@ const (
 // with time, and the budget is the Unix millisecond at which all are paid (WATCH-4).
 type budget int64
 
-// overdrawn reports whether the next round has to wait. A debt of hours comes from a wrong clock.
-func (b *budget) overdrawn(now time.Time) bool {
+// isOverdrawn reports whether the next round has to wait. A debt of hours comes from a wrong clock.
+func (b *budget) isOverdrawn(now time.Time) bool {
 	debt := time.UnixMilli(int64(*b)).Sub(now)
 	return debt > credit && debt <= credit+time.Hour
 }
@@ -29,24 +29,24 @@ func (b *budget) overdrawn(now time.Time) bool {
 // HasSpareRequests reports whether half of the credit is left. Polls that can wait stop there, so
 // that they never cause a round to be left out.
 func (c *Client) HasSpareRequests() bool {
-	return !c.kept.Budget.overdrawn(c.Now().Add(-credit / 2))
+	return !c.memory.Budget.isOverdrawn(c.Now().Add(-credit / 2))
 }
 
 // charge pays for an answer. The price rises as the remainder falls: requests go at half the rate
 // that would use it up before the limit is renewed.
 func (b *budget) charge(resp *http.Response, now time.Time) {
-	all, left := number(resp, gh.HeaderRateLimit), number(resp, gh.HeaderRateRemaining)
-	if all <= 0 || resp.StatusCode == http.StatusNotModified {
+	hourlyLimit, remaining := headerInt(resp, gh.HeaderRateLimit), headerInt(resp, gh.HeaderRateRemaining)
+	if hourlyLimit <= 0 || resp.StatusCode == http.StatusNotModified {
 		return
 	}
-	window := min(max(0, time.Unix(number(resp, gh.HeaderRateReset), 0).Sub(serverTime(resp, now))), time.Hour)
-	price := max(time.Hour/time.Duration(all)*100/ownShare, 2*window/time.Duration(max(1, left)))
+	window := min(max(0, time.Unix(headerInt(resp, gh.HeaderRateReset), 0).Sub(serverTime(resp, now))), time.Hour)
+	price := max(time.Hour/time.Duration(hourlyLimit)*100/ownShare, 2*window/time.Duration(max(1, remaining)))
 	paid := max(int64(*b), now.UnixMilli()) + price.Milliseconds()
 	*b = budget(min(paid, now.Add(window+credit).UnixMilli()))
 }
 
-// number returns 0 for a header that is missing.
-func number(resp *http.Response, header string) int64 {
+// headerInt returns 0 for a header that is missing.
+func headerInt(resp *http.Response, header string) int64 {
 	n, _ := strconv.ParseInt(resp.Header.Get(header), 10, 64)
 	return n
 }

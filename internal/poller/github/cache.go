@@ -36,34 +36,34 @@ type page struct {
 // cache has the pages of the last look, and collects those of this one.
 type cache struct {
 	*Client
-	old, used map[string]page
-	maxAge    time.Duration // for which a page is reused without asking
-	notBefore int64         // nor is one that was asked for before this time
+	previous, current map[string]page
+	maxAge            time.Duration // for which a page is reused without asking
+	notBefore         int64         // nor is one that was asked for before this time
 }
 
-func (c cache) reusing(maxAge time.Duration) cache {
+func (c cache) withMaxAge(maxAge time.Duration) cache {
 	c.maxAge = maxAge
 	return c
 }
 
-// recalled returns a page of the last look, or zero values unless our token has sealed it.
-func recalled[F any](c cache, path string) (p page, facts F) {
-	p = c.old[path]
-	if _, sealed := p.ETags[c.token.seal(path, p.Facts)]; !sealed || json.Unmarshal(p.Facts, &facts) != nil {
+// cachedPage returns a page of the last look, or zero values unless our token has sealed it.
+func cachedPage[F any](c cache, path string) (p page, facts F) {
+	p = c.previous[path]
+	if _, sealed := p.ETags[c.token.sign(path, p.Facts)]; !sealed || json.Unmarshal(p.Facts, &facts) != nil {
 		return page{}, *new(F)
 	}
 	return p, facts
 }
 
-// renewed returns the page of a new answer. Other tokens keep their ETags if the facts are the same.
-func (c cache) renewed(path string, header http.Header, facts []byte) page {
-	old, seal := c.old[path], c.token.seal(path, facts)
+// newPage returns the page of a new answer. Other tokens keep their ETags if the facts are the same.
+func (c cache) newPage(path string, header http.Header, facts []byte) page {
+	old, seal := c.previous[path], c.token.sign(path, facts)
 	_, known := old.ETags[seal]
 	p := page{ETags: map[string]string{}, Noisy: old.Noisy || known, Asked: c.Now().Unix(), Facts: facts}
 	if bytes.Equal(old.Facts, facts) && len(old.ETags) <= maxTokens {
 		maps.Copy(p.ETags, old.ETags)
 	}
-	p.ETags[seal] = c.token.hide(header.Get("ETag"))
+	p.ETags[seal] = c.token.redact(header.Get("ETag"))
 	return p
 }
 
@@ -74,31 +74,31 @@ func get[A, F any](ctx context.Context, c cache, path string, extract func(A) (F
 	if err := c.ready(ctx); err != nil {
 		return none, err
 	}
-	p, facts := recalled[F](c, path)
-	if p.Asked >= c.notBefore && c.within(p.Asked, c.maxAge) {
-		c.used[path] = p
+	p, facts := cachedPage[F](c, path)
+	if p.Asked >= c.notBefore && c.isRecent(p.Asked, c.maxAge) {
+		c.current[path] = p
 		return facts, nil
 	}
-	header, body, err := c.read(ctx, path, p.ETags[c.token.seal(path, p.Facts)])
+	header, body, err := c.fetch(ctx, path, p.ETags[c.token.sign(path, p.Facts)])
 	if err != nil {
 		return none, err
 	}
 	if body != nil {
-		var answer A
-		valid := json.Unmarshal(body, &answer) == nil && string(bytes.TrimSpace(body)) != "null"
+		var response A
+		valid := json.Unmarshal(body, &response) == nil && string(bytes.TrimSpace(body)) != "null"
 		if valid {
-			facts, valid = extract(answer)
+			facts, valid = extract(response)
 		}
 		if !valid {
-			return none, c.unusable(path, "is not the JSON that GitHub sends")
+			return none, c.badResponseError(path, "is not the JSON that GitHub sends")
 		}
-		p = c.renewed(path, header, []byte(domain.JSON(facts)))
+		p = c.newPage(path, header, []byte(domain.JSON(facts)))
 	}
 	p.More = p.More || strings.Contains(header.Get("Link"), `rel="next"`)
 	if c.maxAge > 0 {
 		p.Asked = c.Now().Unix()
 	}
-	c.used[path] = p
+	c.current[path] = p
 	return facts, nil
 }
 
@@ -106,16 +106,16 @@ func get[A, F any](ctx context.Context, c cache, path string, extract func(A) (F
 func list[A, E, F any](ctx context.Context, c cache, path string, entries func(A) []*E, extract func(*E) (F, bool)) (all []F, err error) {
 	first := firstPage(path)
 	for n, at := 1, first; n <= maxPages; n, at = n+1, first+"&page="+strconv.Itoa(n+1) {
-		facts, err := get(ctx, c, at, func(answer A) ([]F, bool) { return extractAll(entries(answer), extract) })
+		facts, err := get(ctx, c, at, func(response A) ([]F, bool) { return extractAll(entries(response), extract) })
 		if err != nil {
 			return nil, err
 		}
 		// A full page keeps its ETag when another one begins after it.
-		if all = append(all, facts...); !c.used[at].More && len(facts) != pageSize {
+		if all = append(all, facts...); !c.current[at].More && len(facts) != pageSize {
 			return all, nil
 		}
 	}
-	return nil, c.unusable(path, fmt.Sprintf("has more than %d pages", maxPages))
+	return nil, c.badResponseError(path, fmt.Sprintf("has more than %d pages", maxPages))
 }
 
 func firstPage(path string) string {
@@ -139,5 +139,5 @@ func extractAll[E, F any](entries []*E, extract func(*E) (F, bool)) (all []F, va
 	return all, entries != nil
 }
 
-// bare is the entries function of an answer that is only a list.
-func bare[E any](entries []*E) []*E { return entries }
+// plainList is the entries function of an answer that is only a list.
+func plainList[E any](entries []*E) []*E { return entries }

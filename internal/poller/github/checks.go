@@ -29,28 +29,30 @@ func resultOf(conclusion string) forge.Result {
 	return forge.Undecided
 }
 
-// waiting is the status of a run or job that needs approval to deploy. It counts as its conclusion.
-const waiting = "waiting"
+// statusWaiting is the status of a run or job that needs approval to deploy. It counts as its conclusion.
+const statusWaiting = "waiting"
 
-func outcome(status, conclusion string) string {
-	if status == waiting {
-		return waiting
+func conclusionOf(status, conclusion string) string {
+	if status == statusWaiting {
+		return statusWaiting
 	}
 	return conclusion
 }
 
-func held(conclusion string) bool { return conclusion == waiting || conclusion == "action_required" }
+func needsApproval(conclusion string) bool {
+	return conclusion == statusWaiting || conclusion == "action_required"
+}
 
-func passes(conclusion string) bool {
+func isGreenOrSkipped(conclusion string) bool {
 	return resultOf(conclusion) == forge.Green || resultOf(conclusion) == forge.Skipped
 }
 
-func stopped(conclusion string) bool {
+func isStopped(conclusion string) bool {
 	return resultOf(conclusion) == forge.Undecided && conclusion != "" && conclusion != "pending"
 }
 
-// report is a check run or a commit status.
-type report struct {
+// checkReport is a check run or a commit status.
+type checkReport struct {
 	ID                    int64
 	Started, Suite        int64  `json:",omitempty"`
 	App, Name, Conclusion string `json:",omitempty"`
@@ -59,14 +61,14 @@ type report struct {
 
 // checkRunOf gives a job of Actions its suite, and no app. So earlier releases pass over it.
 // A step can post a check of its own, such as a report of tests. That counts like one of an app.
-func checkRunOf(c *gh.CheckRun) (report, bool) {
+func checkRunOf(c *gh.CheckRun) (checkReport, bool) {
 	isPosted := c.GetDetailsURL() != "" && !isPageOfJob(c.GetDetailsURL())
 	if c.GetApp().GetSlug() == "github-actions" && !isPosted {
-		return report{ID: c.GetID(), Suite: c.GetCheckSuite().GetID(), Name: c.GetName(), Conclusion: outcome(c.GetStatus(), c.GetConclusion())}, true
+		return checkReport{ID: c.GetID(), Suite: c.GetCheckSuite().GetID(), Name: c.GetName(), Conclusion: conclusionOf(c.GetStatus(), c.GetConclusion())}, true
 	}
-	r := report{ID: c.GetID(), Started: unix(c.StartedAt), App: cmp.Or(c.GetApp().GetSlug(), "app"), Name: c.GetName(), Conclusion: c.GetConclusion()}
-	if out := c.GetOutput(); resultOf(r.Conclusion) == forge.Red || held(r.Conclusion) {
-		r.URL, r.Summary = cmp.Or(c.GetHTMLURL(), c.GetDetailsURL()), domain.Truncate(lines(out.GetTitle(), out.GetSummary(), out.GetText()), 3000)
+	r := checkReport{ID: c.GetID(), Started: unixSeconds(c.StartedAt), App: cmp.Or(c.GetApp().GetSlug(), "app"), Name: c.GetName(), Conclusion: c.GetConclusion()}
+	if out := c.GetOutput(); resultOf(r.Conclusion) == forge.Red || needsApproval(r.Conclusion) {
+		r.URL, r.Summary = cmp.Or(c.GetHTMLURL(), c.GetDetailsURL()), domain.Truncate(joinLines(out.GetTitle(), out.GetSummary(), out.GetText()), 3000)
 	}
 	return r, c.ID != nil
 }
@@ -78,22 +80,22 @@ func isPageOfJob(address string) bool {
 	return strings.Contains(inRun, "/job")
 }
 
-func statusOf(s *gh.RepoStatus) (report, bool) {
-	return report{ID: s.GetID(), Name: s.GetContext(), Conclusion: s.GetState(), URL: s.GetTargetURL(), Summary: s.GetDescription()}, s.State != nil
+func statusOf(s *gh.RepoStatus) (checkReport, bool) {
+	return checkReport{ID: s.GetID(), Name: s.GetContext(), Conclusion: s.GetState(), URL: s.GetTargetURL(), Summary: s.GetDescription()}, s.State != nil
 }
 
-func (s *survey) findChecks(ctx context.Context) error {
+func (s *branchPoll) findChecks(ctx context.Context) error {
 	if s.look.Head == "" {
 		return nil
 	}
 	s.runOfGroup, s.checkRunNames = map[string]runOfGroup{}, map[string]bool{}
 	s.look.Details.Overtaken, s.excerpts = map[string]bool{}, map[int64]string{}
-	for i, repo := range s.builders {
-		runs, err := s.runs(ctx, repo) // first, so that the jobs of one that has ended are final
+	for i, repo := range s.checkRepos {
+		runs, err := s.fetchRuns(ctx, repo) // first, so that the jobs of one that has ended are final
 		if err != nil {
 			return err
 		}
-		checks, err := s.checkRuns(ctx, repo)
+		checks, err := s.fetchCheckRuns(ctx, repo)
 		if err != nil {
 			return err
 		}
@@ -105,15 +107,15 @@ func (s *survey) findChecks(ctx context.Context) error {
 		}
 		s.look.Details.Hidden = s.look.Details.Hidden || s.checksRefused(repo)
 		checks = slices.DeleteFunc(checks, s.isJob)
-		statuses, err := list(ctx, s.cache, under(repo, "/commits/%s/status", escape(s.look.Head)), func(a *gh.CombinedStatus) []*gh.RepoStatus { return a.Statuses }, statusOf)
+		statuses, err := list(ctx, s.cache, repoPath(repo, "/commits/%s/status", escapePath(s.look.Head)), func(a *gh.CombinedStatus) []*gh.RepoStatus { return a.Statuses }, statusOf)
 		if err != nil {
 			return err
 		}
-		group := func(r report) string { return fmt.Sprintf("%d %s %q", i, r.App, r.Name) }
-		for _, r := range newest(slices.Concat(checks, statuses), group, func(r report) int64 { return r.ID }) {
+		group := func(r checkReport) string { return fmt.Sprintf("%d %s %q", i, r.App, r.Name) }
+		for _, r := range newestOfEach(slices.Concat(checks, statuses), group, func(r checkReport) int64 { return r.ID }) {
 			s.look.Checks = append(s.look.Checks, forge.Check{
 				Group: group(r), Attempt: fmt.Sprint(r.ID, r.Started), Name: r.Name, URL: r.URL, Result: resultOf(r.Conclusion), TimedOut: r.Conclusion == "timed_out",
-				Stopped: stopped(r.Conclusion), Held: held(r.Conclusion), Cause: func(limit int) string { return s.explain(ctx, repo, r, limit) },
+				Stopped: isStopped(r.Conclusion), Held: needsApproval(r.Conclusion), Cause: func(limit int) string { return s.reportCause(ctx, repo, r, limit) },
 			})
 		}
 	}
@@ -121,45 +123,47 @@ func (s *survey) findChecks(ctx context.Context) error {
 }
 
 // isJob reports whether a check run is a job, which its run speaks for.
-func (s *survey) isJob(r report) bool {
+func (s *branchPoll) isJob(r checkReport) bool {
 	id := strconv.FormatInt(r.ID, 10)
 	return r.App == "" || slices.ContainsFunc(s.look.Checks, func(c forge.Check) bool { return c.Key != "" && c.Attempt == id })
 }
 
-// checkRuns returns the check runs of the head. A fine-grained token cannot read them.
-func (s *survey) checkRuns(ctx context.Context, repo string) ([]report, error) {
+// fetchCheckRuns returns the check runs of the head. A fine-grained token cannot read them.
+func (s *branchPoll) fetchCheckRuns(ctx context.Context, repo string) ([]checkReport, error) {
 	if s.checksRefused(repo) {
 		return nil, nil
 	}
-	checks, err := list(ctx, s.cache, under(repo, "/commits/%s/check-runs", escape(s.look.Head)), func(a *gh.ListCheckRunsResults) []*gh.CheckRun { return a.CheckRuns }, checkRunOf)
+	checks, err := list(ctx, s.cache, repoPath(repo, "/commits/%s/check-runs", escapePath(s.look.Head)), func(a *gh.ListCheckRunsResults) []*gh.CheckRun { return a.CheckRuns }, checkRunOf)
 	if err == nil {
-		delete(s.kept.NoChecks, repo)
+		delete(s.memory.NoChecks, repo)
 	} else if hasStatus(err, http.StatusForbidden) {
-		if s.kept.NoChecks[repo] == 0 {
+		if s.memory.NoChecks[repo] == 0 {
 			s.Note("the token may not read the checks of %s, so checks of other apps and time-outs of jobs are missed; the token of gh auth login can", repo)
 		}
-		s.kept.NoChecks[repo], err = s.look.Time, nil
+		s.memory.NoChecks[repo], err = s.look.Time, nil
 	}
 	return checks, err
 }
 
-func (s *survey) checksRefused(repo string) bool { return s.within(s.kept.NoChecks[repo], seldom) }
+func (s *branchPoll) checksRefused(repo string) bool {
+	return s.isRecent(s.memory.NoChecks[repo], rareCheckInterval)
+}
 
-// explain returns the summary of a report, and the annotations of a check run.
-func (s *survey) explain(ctx context.Context, repo string, r report, limit int) string {
+// reportCause returns the summary of a report, and the annotations of a check run.
+func (s *branchPoll) reportCause(ctx context.Context, repo string, r checkReport, limit int) string {
 	if r.App == "" {
 		return r.Summary
 	}
-	notes, _ := s.annotations(ctx, s.uncached(), repo, r.ID) // the mail comes without them
-	return lines(domain.Truncate(r.Summary, max(limit/2, limit-len(notes)-1)), notes)
+	notes, _ := s.fetchAnnotations(ctx, s.uncached(), repo, r.ID) // the mail comes without them
+	return joinLines(domain.Truncate(r.Summary, max(limit/2, limit-len(notes)-1)), notes)
 }
 
-// annotations returns the first annotations of a check run, those of failures first.
-func (s *survey) annotations(ctx context.Context, c cache, repo string, id int64) (string, error) {
+// fetchAnnotations returns the first annotations of a check run, those of failures first.
+func (s *branchPoll) fetchAnnotations(ctx context.Context, c cache, repo string, id int64) (string, error) {
 	if s.checksRefused(repo) {
 		return "", nil
 	}
-	text, err := get(ctx, c, under(repo, "/check-runs/%d/annotations?per_page=%d", id, pageSize), func(all []*gh.CheckRunAnnotation) (string, bool) {
+	text, err := get(ctx, c, repoPath(repo, "/check-runs/%d/annotations?per_page=%d", id, pageSize), func(all []*gh.CheckRunAnnotation) (string, bool) {
 		var failures, others []string
 		for _, a := range all {
 			line := a.GetMessage()
@@ -167,7 +171,7 @@ func (s *survey) annotations(ctx context.Context, c cache, repo string, id int64
 				line = fmt.Sprintf("%s:%d: %s", path, a.GetStartLine(), line)
 			}
 			switch {
-			case strings.Contains(line, timeOutWords):
+			case strings.Contains(line, timeoutPhrase):
 				failures = slices.Insert(failures, 0, line)
 			case a.GetAnnotationLevel() == "failure":
 				failures = append(failures, line)
@@ -175,13 +179,13 @@ func (s *survey) annotations(ctx context.Context, c cache, repo string, id int64
 				others = append(others, line)
 			}
 		}
-		return domain.Truncate(lines(append(failures, others...)...), 2000), true
+		return domain.Truncate(joinLines(append(failures, others...)...), 2000), true
 	})
-	return text, optional(err)
+	return text, ignoreUnavailable(err)
 }
 
-// newest returns the entry with the highest id of each group, in the order of the ids.
-func newest[T any](all []T, group func(T) string, id func(T) int64) []T {
+// newestOfEach returns the entry with the highest id of each group, in the order of the ids.
+func newestOfEach[T any](all []T, group func(T) string, id func(T) int64) []T {
 	last := map[string]T{}
 	for _, entry := range all {
 		if other, ok := last[group(entry)]; !ok || id(entry) > id(other) {
@@ -191,12 +195,12 @@ func newest[T any](all []T, group func(T) string, id func(T) int64) []T {
 	return slices.SortedFunc(maps.Values(last), func(a, b T) int { return cmp.Compare(id(a), id(b)) })
 }
 
-// lines joins the texts that are not empty.
-func lines(texts ...string) string {
+// joinLines joins the texts that are not empty.
+func joinLines(texts ...string) string {
 	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), "\n")
 }
 
-func unix(t *gh.Timestamp) int64 {
+func unixSeconds(t *gh.Timestamp) int64 {
 	if t == nil {
 		return 0
 	}

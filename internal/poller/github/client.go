@@ -21,11 +21,11 @@ import (
 )
 
 const (
-	apiVersion     = "2022-11-28"
-	requestTimeout = 15 * time.Second // GitHub itself gives up after ten
-	maxAnswer      = 16 << 20
-	maxRedirects   = 3
-	unused         = 30 * 24 * time.Hour // after which a page is forgotten
+	apiVersion       = "2022-11-28"
+	requestTimeout   = 15 * time.Second // GitHub itself gives up after ten
+	maxResponseBytes = 16 << 20
+	maxRedirects     = 3
+	pageLifetime     = 30 * 24 * time.Hour // after which a page is forgotten
 )
 
 // Options are what a Client needs from its process.
@@ -43,26 +43,26 @@ type Options struct {
 // exported methods, so that would add each of GitHub's endpoints to the program.
 type Client struct {
 	Options
-	host  string
-	api   string // its address, with a slash at the end
-	web   *http.Client
-	token token
-	pace  pace
-	kept  hostMemory
-	// noSigns has the repositories that refuse what pullPages asks.
-	noSigns map[string]bool
+	host       string
+	api        string // its address, with a slash at the end
+	httpClient *http.Client
+	token      token
+	pace       pacer
+	memory     hostMemory
+	// noFingerprint has the repositories that refuse what pullPages asks.
+	noFingerprint map[string]bool
 	// basePages has the checks of base branches. They are not stored, as few polls need them.
 	basePages map[string]page
 
 	// These last for one round.
 	user     *string
-	required map[target][]string // the checks that a merge needs
-	down     error               // what all further requests would fail with
+	required map[targetBranch][]string // the checks that a merge needs
+	roundErr error                     // what all further requests would fail with
 }
 
 // hostMemory is what outlives the process.
 type hostMemory struct {
-	Limit  limit           `json:"limit,omitzero"`
+	Limit  rateLimit       `json:"limit,omitzero"`
 	Budget budget          `json:"budget,omitempty"`
 	Pages  map[string]page `json:"pages,omitempty"` // the user, repositories and base branches
 	// NoChecks has the repositories whose check runs are refused, with the time of the last try.
@@ -71,7 +71,7 @@ type hostMemory struct {
 
 // New returns the client of a host. An empty address means the host's usual API.
 func New(host, address string, o Options) (*Client, error) {
-	if inCloud(host) {
+	if isGitHubCloud(host) {
 		address = cmp.Or(address, "https://api."+host)
 	}
 	address = strings.TrimRight(cmp.Or(address, "https://"+host+"/api/v3"), "/") + "/"
@@ -83,42 +83,44 @@ func New(host, address string, o Options) (*Client, error) {
 	if _, err := url.Parse(address); err != nil {
 		return nil, &domain.Error{Code: domain.Invalid, Text: "the API of " + host + " has no valid address", Err: err, Remedy: "correct watch.hosts in the configuration"}
 	}
-	return &Client{Options: o, host: host, api: address, web: plain, noSigns: map[string]bool{}, basePages: map[string]page{}}, nil
+	return &Client{Options: o, host: host, api: address, httpClient: plain, noFingerprint: map[string]bool{}, basePages: map[string]page{}}, nil
 }
 
-func inCloud(host string) bool { return host == "github.com" || strings.HasSuffix(host, ".ghe.com") }
+func isGitHubCloud(host string) bool {
+	return host == "github.com" || strings.HasSuffix(host, ".ghe.com")
+}
 
-// Begin starts a round with an earlier result of Memory, or nil. The longer wait holds.
-func (c *Client) Begin(memory []byte) {
+// BeginRound starts a round with an earlier result of Memory, or nil. The longer wait holds.
+func (c *Client) BeginRound(stored []byte) {
 	var kept hostMemory
-	_ = json.Unmarshal(memory, &kept) // what is missing is asked for again
+	_ = json.Unmarshal(stored, &kept) // what is missing is asked for again
 	if kept.Pages == nil {
 		kept.Pages = map[string]page{}
 	}
 	if kept.NoChecks == nil {
 		kept.NoChecks = map[string]int64{}
 	}
-	if kept.Limit.Until < c.kept.Limit.Until {
-		kept.Limit = c.kept.Limit
+	if kept.Limit.Until < c.memory.Limit.Until {
+		kept.Limit = c.memory.Limit
 	}
-	c.required = map[target][]string{}
-	kept.Budget = max(kept.Budget, c.kept.Budget)
-	maps.DeleteFunc(kept.Pages, func(_ string, p page) bool { return !c.within(p.Asked, unused) })
-	maps.DeleteFunc(kept.NoChecks, func(_ string, asked int64) bool { return !c.within(asked, unused) })
-	if c.kept, c.user, c.down = kept, nil, nil; kept.Budget.overdrawn(c.Now()) && !kept.Limit.holds(c.Now()) {
-		c.down = &domain.Error{Code: domain.Busy, Text: "tundish asks " + c.host + " less often, to leave some of the rate limit to gh", Remedy: "try again later"}
+	c.required = map[targetBranch][]string{}
+	kept.Budget = max(kept.Budget, c.memory.Budget)
+	maps.DeleteFunc(kept.Pages, func(_ string, p page) bool { return !c.isRecent(p.Asked, pageLifetime) })
+	maps.DeleteFunc(kept.NoChecks, func(_ string, asked int64) bool { return !c.isRecent(asked, pageLifetime) })
+	if c.memory, c.user, c.roundErr = kept, nil, nil; kept.Budget.isOverdrawn(c.Now()) && !kept.Limit.isActive(c.Now()) {
+		c.roundErr = &domain.Error{Code: domain.Busy, Text: "tundish asks " + c.host + " less often, to leave some of the rate limit to gh", Remedy: "try again later"}
 	}
 }
 
 // Memory returns what the next round needs, as JSON. It holds no token.
-func (c *Client) Memory() []byte { return []byte(domain.JSON(c.kept)) }
+func (c *Client) Memory() []byte { return []byte(domain.JSON(c.memory)) }
 
-func (c *Client) within(then int64, age time.Duration) bool {
+func (c *Client) isRecent(then int64, age time.Duration) bool {
 	return c.Now().Sub(time.Unix(then, 0)).Abs() < age
 }
 
-// read returns the header and the body for a path. The body is nil if the ETag still holds.
-func (c *Client) read(ctx context.Context, path, etag string) (http.Header, []byte, error) {
+// fetch returns the header and the body for a path. The body is nil if the ETag still holds.
+func (c *Client) fetch(ctx context.Context, path, etag string) (http.Header, []byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
 	resp, err := c.send(ctx, path, etag)
@@ -129,32 +131,32 @@ func (c *Client) read(ctx context.Context, path, etag string) (http.Header, []by
 	if resp.StatusCode == http.StatusNotModified && etag != "" {
 		return resp.Header, nil, nil
 	} else if resp.StatusCode != http.StatusOK {
-		return nil, nil, c.refusal(path, resp)
+		return nil, nil, c.unexpectedStatusError(path, resp)
 	}
-	body, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer+1))
+	body, err := io.ReadAll(io.LimitReader(resp.Body, maxResponseBytes+1))
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		return nil, nil, c.unusable(path, fmt.Sprintf("did not end within %v", requestTimeout))
+		return nil, nil, c.badResponseError(path, fmt.Sprintf("did not end within %v", requestTimeout))
 	case err != nil:
-		return nil, nil, c.unusable(path, "was cut off")
-	case len(body) > maxAnswer:
-		return nil, nil, c.unusable(path, fmt.Sprintf("is longer than %d MiB", maxAnswer>>20))
+		return nil, nil, c.badResponseError(path, "was cut off")
+	case len(body) > maxResponseBytes:
+		return nil, nil, c.badResponseError(path, fmt.Sprintf("is longer than %d MiB", maxResponseBytes>>20))
 	}
-	return resp.Header, []byte(c.token.hide(string(body))), nil
+	return resp.Header, []byte(c.token.redact(string(body))), nil
 }
 
 // ready finds the token, or returns why no request can be sent in this round.
 func (c *Client) ready(ctx context.Context) error {
-	if c.down != nil {
-		return c.down
+	if c.roundErr != nil {
+		return c.roundErr
 	}
-	if c.kept.Limit.holds(c.Now()) {
-		return c.limited()
+	if c.memory.Limit.isActive(c.Now()) {
+		return c.rateLimitError()
 	}
-	if c.token.value == "" || !c.within(c.token.found, tokenAge) {
-		c.token, c.down = c.findToken(ctx)
+	if c.token.value == "" || !c.isRecent(c.token.foundAt, tokenMaxAge) {
+		c.token, c.roundErr = c.findToken(ctx)
 	}
-	return c.down
+	return c.roundErr
 }
 
 // send makes a request. Of redirects it follows only that of a renamed repository, which stays
@@ -164,30 +166,30 @@ func (c *Client) send(ctx context.Context, path, etag string) (*http.Response, e
 		if err := c.pace.wait(ctx); err != nil {
 			return nil, err
 		}
-		req, err := c.request(ctx, path, etag)
+		req, err := c.newRequest(ctx, path, etag)
 		if err != nil {
 			return nil, err
 		}
-		resp, err := c.web.Do(req)
+		resp, err := c.httpClient.Do(req)
 		if err != nil {
 			c.user = nil // asking for it again shows whether the whole host is down
-			return nil, c.silence(err)
+			return nil, c.noResponseError(err)
 		}
 		body, failure := resp.Body, error(nil)
 		if resp.StatusCode != http.StatusOK {
 			failure = gh.CheckResponse(resp) // replaces the body
 			_ = body.Close()
 		}
-		c.kept.Budget.charge(resp, c.Now())
-		if c.kept.Limit.observe(resp, failure, c.Now()) {
-			return nil, c.limited()
+		c.memory.Budget.charge(resp, c.Now())
+		if c.memory.Limit.observe(resp, failure, c.Now()) {
+			return nil, c.rateLimitError()
 		}
-		to, renamed := c.renamed(req.URL, resp)
+		to, renamed := c.renamedPath(req.URL, resp)
 		switch {
 		case hops == maxRedirects:
 			return resp, nil
 		case renamed:
-			delete(c.kept.Pages, "repos/"+repoOf(path)) // so the next look learns the new name
+			delete(c.memory.Pages, "repos/"+repoOf(path)) // so the next look learns the new name
 			path = to
 		case resp.StatusCode != http.StatusUnauthorized || !c.renewToken(ctx):
 			return resp, nil
@@ -198,7 +200,7 @@ func (c *Client) send(ctx context.Context, path, etag string) (*http.Response, e
 	}
 }
 
-func (c *Client) request(ctx context.Context, path, etag string) (*http.Request, error) {
+func (c *Client) newRequest(ctx context.Context, path, etag string) (*http.Request, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.api+path, nil)
 	if err != nil || strings.Contains(req.URL.Path+"/", "/../") {
 		return nil, &domain.Error{Code: domain.Denied, Text: fmt.Sprintf("%q is no path of GitHub's API", withoutQuery(path)), Remedy: "check the address of the remote"}
@@ -213,8 +215,8 @@ func (c *Client) request(ctx context.Context, path, etag string) (*http.Request,
 	return req, nil
 }
 
-// renamed returns the path in the API to which an answer leads for good.
-func (c *Client) renamed(from *url.URL, resp *http.Response) (path string, ok bool) {
+// renamedPath returns the path in the API to which an answer leads for good.
+func (c *Client) renamedPath(from *url.URL, resp *http.Response) (path string, ok bool) {
 	if resp.StatusCode != http.StatusMovedPermanently {
 		return "", false
 	}

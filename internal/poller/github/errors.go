@@ -27,37 +27,37 @@ func hasStatus(err error, codes ...int) bool {
 	return ok && slices.Contains(codes, int(status))
 }
 
-// optional drops the error for something that a token may not read, or a server does not have.
-func optional(err error) error {
+// ignoreUnavailable drops the error for something that a token may not read, or a server does not have.
+func ignoreUnavailable(err error) error {
 	if hasStatus(err, http.StatusForbidden, http.StatusNotFound) {
 		return nil
 	}
 	return err
 }
 
-// refusal explains an unexpected status.
-func (c *Client) refusal(path string, resp *http.Response) error {
+// unexpectedStatusError explains an unexpected status.
+func (c *Client) unexpectedStatusError(path string, resp *http.Response) error {
 	e := &domain.Error{Code: domain.Denied, Text: c.host + " refuses " + withoutQuery(path), Err: statusError(resp.StatusCode)}
 	switch status := resp.StatusCode; {
 	case status == http.StatusUnauthorized:
-		e.Text, e.Remedy = c.host+" refuses the token", "run: "+c.login()
+		e.Text, e.Remedy = c.host+" refuses the token", "run: "+c.loginCommand()
 		if c.token.variable != "" {
 			e.Remedy = "put a valid one in " + c.token.variable + ", or unset that and " + e.Remedy
 		}
-		c.down = e
+		c.roundErr = e
 	case status == http.StatusForbidden && resp.Header.Get("X-GitHub-SSO") != "":
-		e.Remedy = "authorize the token for the organization's single sign-on (SSO), or run: " + c.login()
+		e.Remedy = "authorize the token for the organization's single sign-on (SSO), or run: " + c.loginCommand()
 	case status == http.StatusForbidden, status == http.StatusNotFound:
-		e.Remedy = "check the repository's name, and that " + c.account() + " may read its contents, actions, commit statuses and pull requests; " + c.otherAccount()
+		e.Remedy = "check the repository's name, and that " + c.account() + " may read its contents, actions, commit statuses and pull requests; " + c.switchAccountHint()
 	case status >= http.StatusInternalServerError:
 		e.Code, e.Text, e.Remedy = domain.IO, c.host+" fails", "try again later"
 	default:
-		e.Code, e.Text, e.Remedy = domain.IO, c.host+" gives an unexpected answer for "+withoutQuery(path), checkRoute
+		e.Code, e.Text, e.Remedy = domain.IO, c.host+" gives an unexpected answer for "+withoutQuery(path), networkRemedy
 	}
 	return e
 }
 
-func (c *Client) login() string { return "gh auth login --hostname " + c.host }
+func (c *Client) loginCommand() string { return "gh auth login --hostname " + c.host }
 
 // account names who is asking, since gh can have several accounts for a host.
 func (c *Client) account() string {
@@ -67,22 +67,22 @@ func (c *Client) account() string {
 	return "the account " + domain.Truncate(domain.Escape(*c.user), 60)
 }
 
-func (c *Client) otherAccount() string {
+func (c *Client) switchAccountHint() string {
 	if c.token.variable != "" {
 		return "for another account, change or unset " + c.token.variable
 	}
 	return "for another account, run: gh auth switch --hostname " + c.host
 }
 
-const checkRoute = "check the network, the proxy, and watch.hosts in the configuration"
+const networkRemedy = "check the network, the proxy, and watch.hosts in the configuration"
 
-func (c *Client) unusable(path, why string) error {
-	return &domain.Error{Code: domain.IO, Text: fmt.Sprintf("the answer of %s for %s %s", c.host, withoutQuery(path), why), Remedy: checkRoute}
+func (c *Client) badResponseError(path, why string) error {
+	return &domain.Error{Code: domain.IO, Text: fmt.Sprintf("the answer of %s for %s %s", c.host, withoutQuery(path), why), Remedy: networkRemedy}
 }
 
-// silence explains a request without an answer. It leaves out addresses and ports, which differ
+// noResponseError explains a request without an answer. It leaves out addresses and ports, which differ
 // from one try to the next.
-func (c *Client) silence(err error) error {
+func (c *Client) noResponseError(err error) error {
 	if e, ok := errors.AsType[*net.DNSError](err); ok {
 		err = errors.New("the name " + e.Name + " cannot be resolved")
 	} else if errors.Is(err, context.DeadlineExceeded) {
@@ -92,13 +92,13 @@ func (c *Client) silence(err error) error {
 	} else if e, ok := errors.AsType[*url.Error](err); ok {
 		err = e.Err
 	}
-	return &domain.Error{Code: domain.IO, Text: c.host + " does not answer: " + domain.Truncate(c.token.hide(err.Error()), 200), Remedy: checkRoute}
+	return &domain.Error{Code: domain.IO, Text: c.host + " does not answer: " + domain.Truncate(c.token.redact(err.Error()), 200), Remedy: networkRemedy}
 }
 
-func (c *Client) limited() error {
+func (c *Client) rateLimitError() error {
 	return &domain.Error{
 		Code: domain.Busy, Text: "the rate limit of " + c.host + " is reached",
-		Remedy: "tundish asks again after " + time.Unix(c.kept.Limit.Until, 0).UTC().Format(time.RFC3339),
+		Remedy: "tundish asks again after " + time.Unix(c.memory.Limit.Until, 0).UTC().Format(time.RFC3339),
 	}
 }
 

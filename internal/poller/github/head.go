@@ -10,7 +10,7 @@ import (
 // Head returns the commit at the head of a branch, or "" if the token sees no such branch. It keeps
 // nothing of the answer.
 func (c *Client) Head(ctx context.Context, repo, branch string) (string, error) {
-	head, err := get(ctx, c.uncached(), under(repo, "/branches/%s", escape(branch)), func(b *gh.Branch) (string, bool) {
+	head, err := get(ctx, c.uncached(), repoPath(repo, "/branches/%s", escapePath(branch)), func(b *gh.Branch) (string, bool) {
 		return b.GetCommit().GetSHA(), true
 	})
 	if hasStatus(err, http.StatusNotFound) {

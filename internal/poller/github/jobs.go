@@ -16,8 +16,8 @@ import (
 	"github.com/tundish-go/tundish/domain/forge"
 )
 
-// timeOutWords are in the annotation that tells a job that took too long from other cancelled ones.
-const timeOutWords = "maximum execution time"
+// timeoutPhrase are in the annotation that tells a job that took too long from other cancelled ones.
+const timeoutPhrase = "maximum execution time"
 
 type job struct {
 	ID                           int64
@@ -28,28 +28,28 @@ type job struct {
 }
 
 func jobOf(j *gh.WorkflowJob) (job, bool) {
-	facts := job{ID: j.GetID(), Name: j.GetName(), Attempt: int(j.GetRunAttempt()), Conclusion: outcome(j.GetStatus(), j.GetConclusion())}
+	facts := job{ID: j.GetID(), Name: j.GetName(), Attempt: int(j.GetRunAttempt()), Conclusion: conclusionOf(j.GetStatus(), j.GetConclusion())}
 	if resultOf(facts.Conclusion) != forge.Red && facts.Conclusion != "cancelled" {
 		return facts, j.ID != nil
 	}
 	checkRun, _ := strconv.ParseInt(path.Base(j.GetCheckRunURL()), 10, 64)
-	facts.URL, facts.Ended, facts.CheckRun = j.GetHTMLURL(), unix(j.CompletedAt), cmp.Or(checkRun, facts.ID)
+	facts.URL, facts.Ended, facts.CheckRun = j.GetHTMLURL(), unixSeconds(j.CompletedAt), cmp.Or(checkRun, facts.ID)
 	for _, step := range j.Steps {
 		if resultOf(step.GetConclusion()) == forge.Red || step.GetConclusion() == "cancelled" {
-			facts.Step, facts.StepStarted = step.GetName(), unix(step.StartedAt)
+			facts.Step, facts.StepStarted = step.GetName(), unixSeconds(step.StartedAt)
 			break
 		}
 	}
 	return facts, j.ID != nil
 }
 
-// jobFacts returns the jobs of a run. Their own list changes with each step, and so costs a request
+// fetchJobs returns the jobs of a run. Their own list changes with each step, and so costs a request
 // at each look. The check runs tell enough unless something has gone wrong (WATCH-4).
-func (s *survey) jobFacts(ctx context.Context, repo string, r run, checks []report) ([]job, error) {
+func (s *branchPoll) fetchJobs(ctx context.Context, repo string, r run, checks []checkReport) ([]job, error) {
 	var brief []job
 	fine := func(conclusion string) bool {
 		bothRun := conclusion == "" && r.Conclusion == ""
-		return bothRun || passes(conclusion)
+		return bothRun || isGreenOrSkipped(conclusion)
 	}
 	enough := fine(r.Conclusion)
 	for _, c := range checks {
@@ -61,53 +61,53 @@ func (s *survey) jobFacts(ctx context.Context, repo string, r run, checks []repo
 		return brief, nil
 	}
 	read := func(pages cache) ([]job, error) {
-		return list(ctx, pages, under(repo, "/actions/runs/%d/jobs", r.ID), func(a *gh.Jobs) []*gh.WorkflowJob { return a.Jobs }, jobOf)
+		return list(ctx, pages, repoPath(repo, "/actions/runs/%d/jobs", r.ID), func(a *gh.Jobs) []*gh.WorkflowJob { return a.Jobs }, jobOf)
 	}
 	if brief != nil {
-		known, err := read(s.reusing(unused))
+		known, err := read(s.withMaxAge(pageLifetime))
 		same := func(a, b job) bool { return a.ID == b.ID && a.Conclusion == b.Conclusion && a.Attempt == r.Attempt }
-		if err != nil || slices.EqualFunc(inOrder(known), inOrder(brief), same) {
+		if err != nil || slices.EqualFunc(sortedJobs(known), sortedJobs(brief), same) {
 			return known, err
 		}
 	}
 	return read(s.cache)
 }
 
-// inOrder sorts jobs by id, and has each once: pages can shift between two requests.
-func inOrder(jobs []job) []job {
-	return newest(jobs, func(j job) string { return strconv.FormatInt(j.ID, 10) }, func(j job) int64 { return j.ID })
+// sortedJobs sorts jobs by id, and has each once: pages can shift between two requests.
+func sortedJobs(jobs []job) []job {
+	return newestOfEach(jobs, func(j job) string { return strconv.FormatInt(j.ID, 10) }, func(j job) int64 { return j.ID })
 }
 
-// jobs returns a check for each job of a run.
-func (s *survey) jobs(ctx context.Context, repo string, r run, whole forge.Check, reports []report) (checks []forge.Check, err error) {
-	if whole.Result == forge.Skipped {
+// jobChecks returns a check for each job of a run.
+func (s *branchPoll) jobChecks(ctx context.Context, repo string, r run, runCheck forge.Check, reports []checkReport) (checks []forge.Check, err error) {
+	if runCheck.Result == forge.Skipped {
 		return nil, nil
 	}
-	jobs, err := s.jobFacts(ctx, repo, r, reports)
+	jobs, err := s.fetchJobs(ctx, repo, r, reports)
 	if hasStatus(err, http.StatusNotFound) { // it was just deleted, which is no refusal
-		return nil, s.unusable(under(repo, "/actions/runs"), "lists a run that does not exist")
+		return nil, s.badResponseError(repoPath(repo, "/actions/runs"), "lists a run that does not exist")
 	} else if err != nil {
 		return nil, err
 	}
-	namesakes := map[string]int{}
-	for _, j := range inOrder(jobs) {
-		namesakes[j.Name]++
+	countByName := map[string]int{}
+	for _, j := range sortedJobs(jobs) {
+		countByName[j.Name]++
 		c := forge.Check{
-			Group: whole.Group, Key: fmt.Sprint(namesakes[j.Name], " ", j.Name), Attempt: strconv.FormatInt(j.ID, 10), Unprompted: whole.Unprompted,
+			Group: runCheck.Group, Key: fmt.Sprint(countByName[j.Name], " ", j.Name), Attempt: strconv.FormatInt(j.ID, 10), Unprompted: runCheck.Unprompted,
 			Copied: r.Attempt > 1 && j.Ended != 0 && j.Ended < r.Started, Result: resultOf(j.Conclusion), TimedOut: j.Conclusion == "timed_out",
-			Stopped: stopped(j.Conclusion), Name: r.Name + " / " + j.Name, Step: j.Step, URL: cmp.Or(j.URL, r.URL), Command: s.logCommand(repo, r, j),
-			Cause: func(limit int) string { return s.cause(ctx, repo, j, limit) },
+			Stopped: isStopped(j.Conclusion), Name: r.Name + " / " + j.Name, Step: j.Step, URL: cmp.Or(j.URL, r.URL), Command: s.logCommand(repo, r, j),
+			Cause: func(limit int) string { return s.jobCause(ctx, repo, j, limit) },
 		}
 		if j.Conclusion == "cancelled" {
 			pages := s.cache
-			if !s.within(j.Ended, 5*time.Minute) { // a matrix can have hundreds, and they no longer change
-				pages = s.reusing(seldom)
+			if !s.isRecent(j.Ended, 5*time.Minute) { // a matrix can have hundreds, and they no longer change
+				pages = s.withMaxAge(rareCheckInterval)
 			}
-			notes, err := s.annotations(ctx, pages, repo, j.CheckRun)
+			notes, err := s.fetchAnnotations(ctx, pages, repo, j.CheckRun)
 			if err != nil {
 				return nil, err
 			}
-			if strings.Contains(notes, timeOutWords) {
+			if strings.Contains(notes, timeoutPhrase) {
 				c.Result, c.TimedOut, c.Stopped = forge.Red, true, false
 			}
 		}
@@ -118,11 +118,11 @@ func (s *survey) jobs(ctx context.Context, repo string, r run, whole forge.Check
 
 // logCommand returns a command that prints a job's log. gh run view refuses until the whole
 // run has ended.
-func (s *survey) logCommand(repo string, r run, j job) string {
-	if r.Conclusion != "" && r.Conclusion != waiting {
+func (s *branchPoll) logCommand(repo string, r run, j job) string {
+	if r.Conclusion != "" && r.Conclusion != statusWaiting {
 		return fmt.Sprintf("gh run view --job %d %s --log", j.ID, s.repoFlag(repo))
 	}
-	command := "gh api " + under(repo, "/actions/jobs/%d/logs", j.ID)
+	command := "gh api " + repoPath(repo, "/actions/jobs/%d/logs", j.ID)
 	if s.host != "github.com" {
 		command += " --hostname " + s.host
 	}

@@ -14,25 +14,25 @@ import (
 const (
 	// maxWait keeps a wrong header or clock from stopping the watcher for good.
 	maxWait = 24 * time.Hour
-	// perMinute leaves some of GitHub's 900 reads a minute to the user's other programs.
-	perMinute = 800
+	// maxRequestsPerMinute leaves some of GitHub's 900 reads a minute to the user's other programs.
+	maxRequestsPerMinute = 800
 )
 
-// limit is a wait that GitHub has asked for.
-type limit struct {
+// rateLimit is a wait that GitHub has asked for.
+type rateLimit struct {
 	Until   int64 `json:"until"`             // Unix seconds
 	Strikes int   `json:"strikes,omitempty"` // refusals in a row that named no time
 }
 
-func (l *limit) holds(now time.Time) bool {
+func (l *rateLimit) isActive(now time.Time) bool {
 	left := time.Unix(l.Until, 0).Sub(now)
 	return left > 0 && left <= maxWait+time.Second
 }
 
 // observe takes note of an answer, and reports whether a rate limit refused the request.
-func (l *limit) observe(resp *http.Response, err error, now time.Time) (refused bool) {
-	wait := announced(resp, now)
-	refused = resp.StatusCode == http.StatusTooManyRequests || resp.StatusCode == http.StatusForbidden && (wait > 0 || namesLimit(err))
+func (l *rateLimit) observe(resp *http.Response, err error, now time.Time) (refused bool) {
+	wait := announcedWait(resp, now)
+	refused = resp.StatusCode == http.StatusTooManyRequests || resp.StatusCode == http.StatusForbidden && (wait > 0 || mentionsRateLimit(err))
 	if refused && wait <= 0 {
 		wait = time.Minute << min(l.Strikes, 5)
 		l.Strikes++
@@ -53,8 +53,8 @@ func serverTime(resp *http.Response, now time.Time) time.Time {
 	return now
 }
 
-// announced returns the wait in the headers.
-func announced(resp *http.Response, now time.Time) (wait time.Duration) {
+// announcedWait returns the wait in the headers.
+func announcedWait(resp *http.Response, now time.Time) (wait time.Duration) {
 	after, spent := resp.Header.Get("Retry-After"), resp.Header.Get(gh.HeaderRateRemaining) == "0"
 	if after == "" && !spent {
 		return 0
@@ -71,29 +71,29 @@ func announced(resp *http.Response, now time.Time) (wait time.Duration) {
 	return wait
 }
 
-func namesLimit(err error) bool {
+func mentionsRateLimit(err error) bool {
 	if other, ok := errors.AsType[*gh.ErrorResponse](err); ok {
 		return strings.Contains(strings.ToLower(other.Message), "rate limit")
 	}
 	return errors.As(err, new(*gh.RateLimitError)) || errors.As(err, new(*gh.AbuseRateLimitError))
 }
 
-// pace is a token bucket that lets at most perMinute requests through in any minute.
-type pace struct{ full time.Time }
+// pacer is a token bucket that lets at most perMinute requests through in any minute.
+type pacer struct{ fullAt time.Time }
 
-func (p *pace) wait(ctx context.Context) error {
+func (p *pacer) wait(ctx context.Context) error {
 	const (
 		burst = 200
-		cost  = time.Minute / (perMinute - burst)
+		cost  = time.Minute / (maxRequestsPerMinute - burst)
 	)
-	if now := time.Now(); p.full.Before(now) {
-		p.full = now
+	if now := time.Now(); p.fullAt.Before(now) {
+		p.fullAt = now
 	}
-	p.full = p.full.Add(cost)
-	return pause(ctx, time.Until(p.full)-burst*cost)
+	p.fullAt = p.fullAt.Add(cost)
+	return sleep(ctx, time.Until(p.fullAt)-burst*cost)
 }
 
-func pause(ctx context.Context, wait time.Duration) error {
+func sleep(ctx context.Context, wait time.Duration) error {
 	if wait > 0 {
 		select {
 		case <-ctx.Done():

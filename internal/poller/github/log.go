@@ -13,20 +13,20 @@ import (
 )
 
 const (
-	logTimeout = 30 * time.Second // for all logs of one mail
-	maxLog     = 512 << 20
+	logTimeout  = 30 * time.Second // for all logs of one mail
+	maxLogBytes = 512 << 20
 )
 
-// cause returns an excerpt of a job's log, or else its annotations, or nothing (WATCH-7).
-func (s *survey) cause(ctx context.Context, repo string, j job, limit int) string {
-	text, err := s.excerpt(ctx, repo, j, limit)
+// jobCause returns an excerpt of a job's log, or else its annotations, or nothing (WATCH-7).
+func (s *branchPoll) jobCause(ctx context.Context, repo string, j job, limit int) string {
+	text, err := s.readExcerpt(ctx, repo, j, limit)
 	for _, wait := range []time.Duration{2 * time.Second, 8 * time.Second} { // a log can appear a moment after its job has ended
-		if !s.isBase && hasStatus(err, http.StatusNotFound) && time.Until(s.logsUntil) > wait && pause(ctx, wait) == nil {
-			text, err = s.excerpt(ctx, repo, j, limit)
+		if !s.isBase && hasStatus(err, http.StatusNotFound) && time.Until(s.logDeadline) > wait && sleep(ctx, wait) == nil {
+			text, err = s.readExcerpt(ctx, repo, j, limit)
 		}
 	}
 	if err == nil && text != "" {
-		s.excerpts[j.ID] = s.token.hide(text)
+		s.excerpts[j.ID] = s.token.redact(text)
 	}
 	if excerpt, wasRead := s.excerpts[j.ID]; wasRead { // maybe in another size, before the time for logs ran out
 		return excerpt
@@ -40,25 +40,25 @@ func (s *survey) cause(ctx context.Context, repo string, j job, limit int) strin
 		}
 		s.Note("the log of job %d of %s %s; the mail comes without it", j.ID, repo, why)
 	}
-	text, _ = s.annotations(ctx, s.uncached(), repo, j.CheckRun) // nor does it wait for these
+	text, _ = s.fetchAnnotations(ctx, s.uncached(), repo, j.CheckRun) // nor does it wait for these
 	return text
 }
 
-func (s *survey) excerpt(ctx context.Context, repo string, j job, limit int) (string, error) {
-	if s.logsUntil.IsZero() {
-		s.logsUntil = time.Now().Add(logTimeout)
+func (s *branchPoll) readExcerpt(ctx context.Context, repo string, j job, limit int) (string, error) {
+	if s.logDeadline.IsZero() {
+		s.logDeadline = time.Now().Add(logTimeout)
 	}
-	ctx, cancel := context.WithDeadline(ctx, s.logsUntil)
+	ctx, cancel := context.WithDeadline(ctx, s.logDeadline)
 	defer cancel()
 	if err := s.ready(ctx); err != nil {
 		return "", err
 	}
-	log, err := s.openLog(ctx, under(repo, "/actions/jobs/%d/logs", j.ID))
+	log, err := s.openLog(ctx, repoPath(repo, "/actions/jobs/%d/logs", j.ID))
 	if err != nil {
 		return "", err
 	}
 	defer log.Close()
-	return forge.ExcerptSince(http.MaxBytesReader(nil, log, maxLog), j.StepStarted, limit)
+	return forge.ExcerptSince(http.MaxBytesReader(nil, log, maxLogBytes), j.StepStarted, limit)
 }
 
 // openLog follows the redirects to the storage of a log, without the token (WATCH-3).
@@ -81,7 +81,7 @@ func (c *Client) openLog(ctx context.Context, path string) (io.ReadCloser, error
 		if err != nil {
 			return nil, err
 		}
-		if resp, err = c.web.Do(req); err != nil {
+		if resp, err = c.httpClient.Do(req); err != nil {
 			return nil, err
 		}
 		from = to

@@ -28,9 +28,9 @@ type pull struct {
 func pullOf(p *gh.PullRequest) (pull, bool) {
 	facts := pull{
 		ID: cmp.Or(p.GetID(), int64(p.GetNumber())), Number: p.GetNumber(), URL: p.GetHTMLURL(), Head: p.GetHead().GetSHA(), Base: p.GetBase().GetRef(),
-		From: identify(p.GetHead().GetRepo()), Branch: p.GetHead().GetRef(), Closed: p.GetState() == "closed",
+		From: repositoryOf(p.GetHead().GetRepo()), Branch: p.GetHead().GetRef(), Closed: p.GetState() == "closed",
 	}
-	facts.Activity = fmt.Sprint(unix(p.UpdatedAt), p.GetComments(), p.GetReviewComments())
+	facts.Activity = fmt.Sprint(unixSeconds(p.UpdatedAt), p.GetComments(), p.GetReviewComments())
 	facts.Merged = facts.Closed && (p.GetMerged() || p.MergedAt != nil)
 	if p.GetMergeable() {
 		facts.Mergeable = forge.Green
@@ -40,70 +40,70 @@ func pullOf(p *gh.PullRequest) (pull, bool) {
 	return facts, facts.Number != 0 && p.GetState() != ""
 }
 
-func (p pull) neutral() forge.Pull {
+func (p pull) toForge() forge.Pull {
 	return forge.Pull{ID: p.ID, Number: p.Number, URL: p.URL, Head: p.Head, Base: p.Base, Closed: p.Closed, Merged: p.Merged, Mergeable: p.Mergeable}
 }
 
 // findPulls finds the pull requests from our branch, in our repository and in its parent.
-func (s *survey) findPulls(ctx context.Context) error {
-	if err := s.pullsIn(ctx, s.repo.Name); err != nil || s.repo.Parent == "" {
+func (s *branchPoll) findPulls(ctx context.Context) error {
+	if err := s.findPullsIn(ctx, s.repo.Name); err != nil || s.repo.Parent == "" {
 		return err
 	}
 	own := len(s.look.Pulls)
-	err := s.pullsIn(ctx, s.repo.Parent)
+	err := s.findPullsIn(ctx, s.repo.Parent)
 	if slices.ContainsFunc(s.look.Pulls[own:], func(p forge.Pull) bool { return !p.Closed || p.Head == s.look.Head }) {
-		s.builders = append(s.builders, s.repo.Parent)
+		s.checkRepos = append(s.checkRepos, s.repo.Parent)
 	}
 	return err
 }
 
-func (s *survey) pullList(repo, state string) string {
+func (s *branchPoll) pullListPath(repo, state string) string {
 	owner, _, _ := strings.Cut(s.repo.Name, "/")
-	return under(repo, "/pulls?state=%s&head=%s", state, url.QueryEscape(owner+":"+s.look.Branch))
+	return repoPath(repo, "/pulls?state=%s&head=%s", state, url.QueryEscape(owner+":"+s.look.Branch))
 }
 
-func (s *survey) pullsIn(ctx context.Context, repo string) error {
-	pages, err := s.pullPages(ctx, repo)
+func (s *branchPoll) findPullsIn(ctx context.Context, repo string) error {
+	pages, err := s.pullCache(ctx, repo)
 	if err != nil {
 		return err
 	}
-	pulls, err := list(ctx, pages, s.pullList(repo, "all"), bare, pullOf)
+	pulls, err := list(ctx, pages, s.pullListPath(repo, "all"), plainList, pullOf)
 	if err != nil {
 		return err
 	}
 	for _, p := range slices.Backward(pulls) {
-		if !s.repo.is(p.From) || p.Branch != s.look.Branch || slices.ContainsFunc(s.look.Pulls, func(q forge.Pull) bool { return q.ID == p.ID }) {
+		if !s.repo.isSame(p.From) || p.Branch != s.look.Branch || slices.ContainsFunc(s.look.Pulls, func(q forge.Pull) bool { return q.ID == p.ID }) {
 			continue
 		}
-		found := p.neutral()
+		found := p.toForge()
 		if s.state.Follows(found) {
-			if found, err = s.follow(ctx, pages, repo, p.Number); err != nil {
+			if found, err = s.fetchPullDetails(ctx, pages, repo, p.Number); err != nil {
 				return err
 			}
 		}
 		s.look.Pulls = append(s.look.Pulls, found)
 		s.pullNumbers[repo] = append(s.pullNumbers[repo], found.Number)
 		if !found.Closed {
-			s.targets = append(s.targets, target{repo, found.Base})
+			s.targets = append(s.targets, targetBranch{repo, found.Base})
 		}
 	}
 	return nil
 }
 
-// follow returns a pull request with what the list lacks: whether it can be merged, and its remarks.
-func (s *survey) follow(ctx context.Context, pullPages cache, repo string, number int) (forge.Pull, error) {
-	path := under(repo, "/pulls/%d", number)
+// fetchPullDetails returns a pull request with what the list lacks: whether it can be merged, and its remarks.
+func (s *branchPoll) fetchPullDetails(ctx context.Context, pullPages cache, repo string, number int) (forge.Pull, error) {
+	path := repoPath(repo, "/pulls/%d", number)
 	p, err := get(ctx, pullPages, path, pullOf)
-	found := p.neutral()
+	found := p.toForge()
 	if err != nil || !s.state.Follows(found) {
 		return found, err
 	}
 	pages, before := s.cache, pull{}
-	if json.Unmarshal(s.old[path].Facts, &before) != nil || before.Activity != p.Activity {
-		pages.old = nil // a 304 would not link to a page that has just begun
+	if json.Unmarshal(s.previous[path].Facts, &before) != nil || before.Activity != p.Activity {
+		pages.previous = nil // a 304 would not link to a page that has just begun
 	}
 	if err = s.findRemarks(ctx, pages, repo, &found); err == nil {
-		err = s.findRemoval(ctx, repo, &found)
+		err = s.findQueueRemoval(ctx, repo, &found)
 	}
 	return found, err
 }
@@ -114,35 +114,35 @@ type remark struct {
 	ID      string
 	Review  string `json:",omitempty"`
 	Pending bool   `json:",omitempty"`
-	whole   forge.Remark
+	content forge.Remark
 	commit  string // that a review or a comment on a line is about
 }
 
-func remarkOf(id string, user *gh.User, association, url, body string, at gh.Timestamp) remark {
+func newRemark(id string, user *gh.User, association, url, body string, at gh.Timestamp) remark {
 	member := association == "OWNER" || association == "MEMBER" || association == "COLLABORATOR"
-	return remark{ID: id, whole: forge.Remark{Author: user.GetLogin(), Member: member, URL: url, Body: body, Time: at.Unix()}}
+	return remark{ID: id, content: forge.Remark{Author: user.GetLogin(), Member: member, URL: url, Body: body, Time: at.Unix()}}
 }
 
 func reviewOf(v *gh.PullRequestReview) (remark, bool) {
-	r := remarkOf(fmt.Sprint("r", v.GetID()), v.User, v.GetAuthorAssociation(), v.GetHTMLURL(), v.GetBody(), v.GetSubmittedAt())
+	r := newRemark(fmt.Sprint("r", v.GetID()), v.User, v.GetAuthorAssociation(), v.GetHTMLURL(), v.GetBody(), v.GetSubmittedAt())
 	r.commit = v.GetCommitID()
 	switch v.GetState() {
 	case "PENDING":
 		r.Pending = true
 	case "APPROVED":
-		r.whole.Verdict = "approved"
+		r.content.Verdict = "approved"
 	case "CHANGES_REQUESTED":
-		r.whole.Verdict = "requested changes on"
+		r.content.Verdict = "requested changes on"
 	}
 	return r, v.ID != nil
 }
 
 func lineCommentOf(c *gh.PullRequestComment) (remark, bool) {
-	r := remarkOf(fmt.Sprint("l", c.GetID()), c.User, c.GetAuthorAssociation(), c.GetHTMLURL(), c.GetBody(), c.GetCreatedAt())
+	r := newRemark(fmt.Sprint("l", c.GetID()), c.User, c.GetAuthorAssociation(), c.GetHTMLURL(), c.GetBody(), c.GetCreatedAt())
 	r.commit = c.GetOriginalCommitID()
-	r.whole.Place, r.whole.Reply = c.GetPath(), c.GetInReplyTo() != 0
+	r.content.Place, r.content.Reply = c.GetPath(), c.GetInReplyTo() != 0
 	if line := cmp.Or(c.GetLine(), c.GetOriginalLine()); line != 0 {
-		r.whole.Place += fmt.Sprint(":", line)
+		r.content.Place += fmt.Sprint(":", line)
 	}
 	if id := c.GetPullRequestReviewID(); id != 0 {
 		r.Review = fmt.Sprint("r", id)
@@ -151,23 +151,23 @@ func lineCommentOf(c *gh.PullRequestComment) (remark, bool) {
 }
 
 func commentOf(c *gh.IssueComment) (remark, bool) {
-	return remarkOf(fmt.Sprint("c", c.GetID()), c.User, c.GetAuthorAssociation(), c.GetHTMLURL(), c.GetBody(), c.GetCreatedAt()), c.ID != nil
+	return newRemark(fmt.Sprint("c", c.GetID()), c.User, c.GetAuthorAssociation(), c.GetHTMLURL(), c.GetBody(), c.GetCreatedAt()), c.ID != nil
 }
 
 // findRemarks asks for the reviews before their comments, so that each review is complete.
-func (s *survey) findRemarks(ctx context.Context, pages cache, repo string, p *forge.Pull) (err error) {
-	if p.Reviews, err = remarks(ctx, s, pages, under(repo, "/pulls/%d/reviews", p.Number), reviewOf); err != nil {
+func (s *branchPoll) findRemarks(ctx context.Context, pages cache, repo string, p *forge.Pull) (err error) {
+	if p.Reviews, err = listRemarks(ctx, s, pages, repoPath(repo, "/pulls/%d/reviews", p.Number), reviewOf); err != nil {
 		return err
 	}
 	lines := pages
 	if slices.ContainsFunc(p.Reviews, func(r forge.Remark) bool { return s.state.IsNew(*p, r) }) {
-		lines.old = nil // its comments may have been listed before, and now their words are needed
+		lines.previous = nil // its comments may have been listed before, and now their words are needed
 	}
-	if p.LineComments, err = remarks(ctx, s, lines, under(repo, "/pulls/%d/comments", p.Number), lineCommentOf); err != nil {
+	if p.LineComments, err = listRemarks(ctx, s, lines, repoPath(repo, "/pulls/%d/comments", p.Number), lineCommentOf); err != nil {
 		return err
 	}
-	nameCopilot(p)
-	if p.Comments, err = s.comments(ctx, pages, repo, *p); err != nil {
+	unifyCopilotLogin(p)
+	if p.Comments, err = s.fetchComments(ctx, pages, repo, *p); err != nil {
 		return err
 	}
 	s.addCommands(repo, p)
@@ -184,37 +184,37 @@ func (s *survey) findRemarks(ctx context.Context, pages cache, repo string, p *f
 	return nil
 }
 
-// comments returns the plain comments. An edit that is settling needs its words at each look.
-func (s *survey) comments(ctx context.Context, pages cache, repo string, p forge.Pull) ([]forge.Remark, error) {
-	path := under(repo, "/issues/%d/comments", p.Number)
-	all, err := remarks(ctx, s, pages, path, commentOf)
+// fetchComments returns the plain comments. An edit that is settling needs its words at each look.
+func (s *branchPoll) fetchComments(ctx context.Context, pages cache, repo string, p forge.Pull) ([]forge.Remark, error) {
+	path := repoPath(repo, "/issues/%d/comments", p.Number)
+	all, err := listRemarks(ctx, s, pages, path, commentOf)
 	if err == nil && slices.ContainsFunc(all, func(r forge.Remark) bool { return r.URL == "" && s.state.IsNew(p, r) }) {
-		pages.old = nil
-		return remarks(ctx, s, pages, path, commentOf)
+		pages.previous = nil
+		return listRemarks(ctx, s, pages, path, commentOf)
 	}
 	return all, err
 }
 
 // addCommands gives each remark the command that prints it, and nothing that others wrote.
-func (s *survey) addCommands(repo string, p *forge.Pull) {
+func (s *branchPoll) addCommands(repo string, p *forge.Pull) {
 	api := "gh api "
 	if s.host != "github.com" {
 		api += "--hostname " + s.host + " "
 	}
 	for i, r := range p.Reviews {
-		review := api + under(repo, "/pulls/%d/reviews/%s", p.Number, r.ID[1:])
+		review := api + repoPath(repo, "/pulls/%d/reviews/%s", p.Number, r.ID[1:])
 		p.Reviews[i].Command = review + " --jq .body; " + review + "/comments --paginate --jq '.[] | .path, .body'"
 	}
 	for i, r := range p.LineComments {
-		p.LineComments[i].Command = api + under(repo, "/pulls/comments/%s --jq .body", r.ID[1:])
+		p.LineComments[i].Command = api + repoPath(repo, "/pulls/comments/%s --jq .body", r.ID[1:])
 	}
 	for i, r := range p.Comments {
-		p.Comments[i].Command = api + under(repo, "/issues/comments/%s --jq .body", r.ID[1:])
+		p.Comments[i].Command = api + repoPath(repo, "/issues/comments/%s --jq .body", r.ID[1:])
 	}
 }
 
-// nameCopilot gives Copilot's comments on lines the login of their review, which is another one.
-func nameCopilot(p *forge.Pull) {
+// unifyCopilotLogin gives Copilot's comments on lines the login of their review, which is another one.
+func unifyCopilotLogin(p *forge.Pull) {
 	for i, c := range p.LineComments {
 		if c.Author != "Copilot" {
 			continue
@@ -227,31 +227,31 @@ func nameCopilot(p *forge.Pull) {
 	}
 }
 
-// remarks lists remarks, and notes the commits that they are about.
-func remarks[E any](ctx context.Context, s *survey, c cache, path string, extract func(*E) (remark, bool)) (all []forge.Remark, err error) {
-	found, err := list(ctx, c, path, bare, extract)
+// listRemarks lists remarks, and notes the commits that they are about.
+func listRemarks[E any](ctx context.Context, s *branchPoll, c cache, path string, extract func(*E) (remark, bool)) (all []forge.Remark, err error) {
+	found, err := list(ctx, c, path, plainList, extract)
 	listed := map[string]bool{} // pages can shift between two requests
 	for _, r := range found {
 		s.look.Details.Reviewed[r.ID] = r.commit
-		if r.whole.ID, r.whole.Review, r.whole.Pending = r.ID, r.Review, r.Pending; !listed[r.ID] {
-			all, listed[r.ID] = append(all, r.whole), true
+		if r.content.ID, r.content.Review, r.content.Pending = r.ID, r.Review, r.Pending; !listed[r.ID] {
+			all, listed[r.ID] = append(all, r.content), true
 		}
 	}
 	return all, err
 }
 
 // mayPush finds the collaborators whose membership is private, whom a comment shows as outsiders.
-func (s *survey) mayPush(ctx context.Context, repo, login string) (bool, error) {
+func (s *branchPoll) mayPush(ctx context.Context, repo, login string) (bool, error) {
 	if strings.HasSuffix(login, "[bot]") { // an app can repeat what strangers wrote
 		return false, nil
 	}
-	path := under(repo, "/collaborators/%s/permission", url.PathEscape(login))
-	if may, asked := s.pushers[path]; asked {
+	path := repoPath(repo, "/collaborators/%s/permission", url.PathEscape(login))
+	if may, asked := s.pushRights[path]; asked {
 		return may, nil
 	}
 	may, err := get(ctx, s.uncached(), path, func(p *gh.RepositoryPermissionLevel) (bool, bool) {
 		return p.GetPermission() == "admin" || p.GetPermission() == "write", true
 	})
-	s.pushers[path] = may
-	return may, optional(err)
+	s.pushRights[path] = may
+	return may, ignoreUnavailable(err)
 }

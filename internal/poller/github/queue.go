@@ -12,41 +12,41 @@ import (
 	"github.com/tundish-go/tundish/domain/forge"
 )
 
-// event is an event of a pull request. Only those that concern the merge queue have facts.
-type event struct {
+// queueEvent is an event of a pull request. Only those that concern the merge queue have facts.
+type queueEvent struct {
 	Queued  int64 `json:",omitempty"` // when it was added
 	Removal int64 `json:",omitempty"` // when it was taken out, if not by a person
 	Ended   bool  `json:",omitempty"` // it is out in another way
 }
 
-func eventOf(e *gh.IssueEvent) (event, bool) {
+func queueEventOf(e *gh.IssueEvent) (queueEvent, bool) {
 	switch login := e.GetActor().GetLogin(); {
 	case e.GetEvent() == "added_to_merge_queue":
-		return event{Queued: unix(e.CreatedAt)}, true
+		return queueEvent{Queued: unixSeconds(e.CreatedAt)}, true
 	case e.GetEvent() == "removed_from_merge_queue" && (login == "" || login == "github-merge-queue[bot]"):
-		return event{Removal: unix(e.CreatedAt)}, true
+		return queueEvent{Removal: unixSeconds(e.CreatedAt)}, true
 	}
-	return event{Ended: e.GetEvent() == "removed_from_merge_queue"}, true
+	return queueEvent{Ended: e.GetEvent() == "removed_from_merge_queue"}, true
 }
 
-// findRemoval finds out whether the merge queue has taken a pull request out (WATCH-12.1).
-func (s *survey) findRemoval(ctx context.Context, repo string, p *forge.Pull) error {
+// findQueueRemoval finds out whether the merge queue has taken a pull request out (WATCH-12.1).
+func (s *branchPoll) findQueueRemoval(ctx context.Context, repo string, p *forge.Pull) error {
 	if s.state.Since == 0 || p.Closed {
 		return nil
 	}
-	path := under(repo, "/issues/%d/events", p.Number)
-	if refusal := s.old[path]; s.within(refusal.Asked, seldom) { // which would cost a request each time
-		s.used[path] = refusal
+	path := repoPath(repo, "/issues/%d/events", p.Number)
+	if refusal := s.previous[path]; s.isRecent(refusal.Asked, rareCheckInterval) { // which would cost a request each time
+		s.current[path] = refusal
 		return nil
 	}
-	events, err := list(ctx, s.cache, path, bare, eventOf)
+	events, err := list(ctx, s.cache, path, plainList, queueEventOf)
 	if err != nil {
-		s.used[path] = page{Asked: s.look.Time, Facts: json.RawMessage("null")}
-		return optional(err)
+		s.current[path] = page{Asked: s.look.Time, Facts: json.RawMessage("null")}
+		return ignoreUnavailable(err)
 	}
 	var queued int64
 	for _, e := range events {
-		if e != (event{}) {
+		if e != (queueEvent{}) {
 			queued, p.Dequeued = max(queued, e.Queued), e.Removal
 		}
 	}
@@ -57,8 +57,8 @@ func (s *survey) findRemoval(ctx context.Context, repo string, p *forge.Pull) er
 
 // queueChecks returns the checks of the newest commit that the queue has tried since a time, on
 // a branch with the prefix. The mail comes without them if they cannot be had.
-func (s *survey) queueChecks(ctx context.Context, repo, prefix string, since int64) []forge.Check {
-	try, _ := get(ctx, s.uncached(), firstPage(under(repo, "/actions/runs?event=merge_group")), func(a *gh.WorkflowRuns) (forge.Look, bool) {
+func (s *branchPoll) queueChecks(ctx context.Context, repo, prefix string, since int64) []forge.Check {
+	attempt, _ := get(ctx, s.uncached(), firstPage(repoPath(repo, "/actions/runs?event=merge_group")), func(a *gh.WorkflowRuns) (forge.Look, bool) {
 		i := slices.IndexFunc(a.WorkflowRuns, func(r *gh.WorkflowRun) bool {
 			return strings.HasPrefix(r.GetHeadBranch(), prefix) && r.GetCreatedAt().Unix() >= since
 		})
@@ -67,7 +67,7 @@ func (s *survey) queueChecks(ctx context.Context, repo, prefix string, since int
 		}
 		return forge.Look{Branch: a.WorkflowRuns[i].GetHeadBranch(), Head: a.WorkflowRuns[i].GetHeadSHA(), Time: s.look.Time}, true
 	})
-	queue := survey{cache: s.uncached(), look: try, repo: repository{Name: repo}, builders: []string{repo}}
+	queue := branchPoll{cache: s.uncached(), look: attempt, repo: repository{Name: repo}, checkRepos: []string{repo}}
 	_ = queue.findChecks(ctx)
 	return queue.look.Checks
 }

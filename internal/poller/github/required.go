@@ -26,7 +26,7 @@ func requiredBy(r *rule) (names []string, valid bool) {
 // findUnreported finds the checks that an open pull request needs for its merge, and that have
 // not reported. GitHub lists nothing for a workflow that a filter of paths has left out, so such a
 // commit would look green (WATCH-13.2).
-func (s *survey) findUnreported(ctx context.Context) error {
+func (s *branchPoll) findUnreported(ctx context.Context) error {
 	stillRuns := slices.ContainsFunc(s.look.Checks, func(c forge.Check) bool {
 		return c.Result == forge.Undecided && !c.Stopped && !c.Unprompted
 	})
@@ -47,13 +47,13 @@ func (s *survey) findUnreported(ctx context.Context) error {
 
 // requiredChecks reads both ways to require a check, once a round: a branch's protection, and
 // rulesets. A private repository on the free plan refuses the second, and can have neither.
-func (s *survey) requiredChecks(ctx context.Context, t target) ([]string, error) {
+func (s *branchPoll) requiredChecks(ctx context.Context, t targetBranch) ([]string, error) {
 	required, isKnown := s.required[t]
 	if isKnown {
 		return required, nil
 	}
 	err := s.unlessRefused("protection of "+t.repo+" "+t.branch, func() error {
-		facts, err := s.readTarget(ctx, t)
+		facts, err := s.fetchTarget(ctx, t)
 		required = facts.Required
 		return err
 	})
@@ -61,7 +61,7 @@ func (s *survey) requiredChecks(ctx context.Context, t target) ([]string, error)
 		return nil, err
 	}
 	err = s.unlessRefused("rules of "+t.repo+" "+t.branch, func() error {
-		lists, err := list(ctx, s.shared(), under(t.repo, "/rules/branches/%s", escape(t.branch)), bare, requiredBy)
+		lists, err := list(ctx, s.sharedCache(), repoPath(t.repo, "/rules/branches/%s", escapePath(t.branch)), plainList, requiredBy)
 		required = append(required, slices.Concat(lists...)...)
 		return err
 	})
@@ -72,19 +72,19 @@ func (s *survey) requiredChecks(ctx context.Context, t target) ([]string, error)
 }
 
 // unlessRefused calls ask, unless GitHub has refused it within the hour. Each refusal costs a request.
-func (s *survey) unlessRefused(key string, ask func() error) error {
-	if s.within(s.kept.Pages[key].Asked, seldom) {
+func (s *branchPoll) unlessRefused(key string, ask func() error) error {
+	if s.isRecent(s.memory.Pages[key].Asked, rareCheckInterval) {
 		return nil
 	}
 	err := ask()
-	if err != nil && optional(err) == nil {
-		s.kept.Pages[key] = page{Asked: s.look.Time, Facts: json.RawMessage("null")}
+	if err != nil && ignoreUnavailable(err) == nil {
+		s.memory.Pages[key] = page{Asked: s.look.Time, Facts: json.RawMessage("null")}
 	}
-	return optional(err)
+	return ignoreUnavailable(err)
 }
 
 // hasReported reports whether the head has a check of a name. Rules name a job without its workflow.
-func (s *survey) hasReported(name string) bool {
+func (s *branchPoll) hasReported(name string) bool {
 	return s.checkRunNames[name] || slices.ContainsFunc(s.look.Checks, func(c forge.Check) bool {
 		if _, job, isJob := strings.Cut(c.Key, " "); isJob {
 			return job == name

@@ -16,15 +16,15 @@ type runOfGroup struct {
 }
 
 // repoFlag names a repository for gh.
-func (s *survey) repoFlag(repo string) string {
+func (s *branchPoll) repoFlag(repo string) string {
 	return "--repo " + strings.TrimPrefix(s.host+"/"+repo, "github.com/")
 }
 
 // rerunCommand is verdict.Details.Rerun. It covers no job but the given ones and those that need
 // them, because another red job of the run may be a deployment.
-func (s *survey) rerunCommand(ids []verdict.CheckID) string {
+func (s *branchPoll) rerunCommand(ids []verdict.CheckID) string {
 	r, isRun := s.runOfGroup[ids[0].Group]
-	if !isRun || r.Conclusion == "startup_failure" || r.Event == dynamic { // GitHub runs neither again
+	if !isRun || r.Conclusion == "startup_failure" || r.Event == dynamicEvent { // GitHub runs neither again
 		return ""
 	}
 
@@ -47,7 +47,7 @@ func (s *survey) rerunCommand(ids []verdict.CheckID) string {
 	case coversAll && len(ids) > 1:
 		command = fmt.Sprintf("gh run rerun %d --failed %s", r.ID, s.repoFlag(r.repo))
 	}
-	if r.Conclusion == "" || r.Conclusion == waiting {
+	if r.Conclusion == "" || r.Conclusion == statusWaiting {
 		command += " # once the run has ended"
 	}
 	return command

@@ -14,24 +14,24 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// tokenAge is how soon a new login or a logout is noticed.
-const tokenAge = 5 * time.Minute
+// tokenMaxAge is how soon a new login or a logout is noticed.
+const tokenMaxAge = 5 * time.Minute
 
 type token struct {
 	value    string
 	variable string // where it is from; empty for gh
-	found    int64  // Unix seconds
+	foundAt  int64  // Unix seconds
 }
 
 // findToken looks where gh looks (WATCH-3).
 func (c *Client) findToken(ctx context.Context) (token, error) {
 	variables := []string{"GH_ENTERPRISE_TOKEN", "GITHUB_ENTERPRISE_TOKEN"}
-	if inCloud(c.host) {
+	if isGitHubCloud(c.host) {
 		variables = []string{"GH_TOKEN", "GITHUB_TOKEN"}
 	}
 	for _, name := range variables {
 		if value := strings.TrimSpace(c.Getenv(name)); value != "" {
-			return c.checked(token{value: value, variable: name})
+			return c.validateToken(token{value: value, variable: name})
 		}
 	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
@@ -39,10 +39,10 @@ func (c *Client) findToken(ctx context.Context) (token, error) {
 	cmd := exec.CommandContext(ctx, cmp.Or(c.Getenv("GH_PATH"), "gh"), "auth", "token", "--hostname", c.host)
 	cmd.WaitDelay = time.Second
 	out, err := cmd.Output()
-	e := &domain.Error{Code: domain.Denied, Text: "there is no token for " + c.host, Remedy: "set " + variables[0] + ", or run: " + c.login()}
+	e := &domain.Error{Code: domain.Denied, Text: "there is no token for " + c.host, Remedy: "set " + variables[0] + ", or run: " + c.loginCommand()}
 	switch value := strings.TrimSpace(string(out)); {
 	case err == nil && value != "":
-		return c.checked(token{value: value})
+		return c.validateToken(token{value: value})
 	case ctx.Err() != nil:
 		e.Code, e.Err = domain.IO, errors.New("gh does not answer, maybe because the keychain is locked")
 	case errors.Is(err, exec.ErrNotFound):
@@ -51,14 +51,14 @@ func (c *Client) findToken(ctx context.Context) (token, error) {
 	return token{}, e
 }
 
-func (c *Client) checked(t token) (token, error) {
+func (c *Client) validateToken(t token) (token, error) {
 	if !domain.Plain(t.value) || strings.Contains(t.value, " ") {
 		return token{}, &domain.Error{
 			Code: domain.Denied, Text: "the token from " + cmp.Or(t.variable, "gh") + " contains spaces or special characters",
-			Remedy: "give only the token, or run: " + c.login(),
+			Remedy: "give only the token, or run: " + c.loginCommand(),
 		}
 	}
-	t.found = c.Now().Unix()
+	t.foundAt = c.Now().Unix()
 	return t, nil
 }
 
@@ -72,17 +72,17 @@ func (c *Client) renewToken(ctx context.Context) bool {
 	return true
 }
 
-// hide removes the token from a text of the server. A short one is a placeholder, as for a
+// redact removes the token from a text of the server. A short one is a placeholder, as for a
 // proxy that adds the real one, and would match ordinary words.
-func (t token) hide(text string) string {
+func (t token) redact(text string) string {
 	if len(t.value) < 12 {
 		return text
 	}
 	return strings.ReplaceAll(text, t.value, "***")
 }
 
-// seal returns a mark for an answer that only a holder of the token can make.
-func (t token) seal(path string, facts []byte) string {
+// sign returns a mark for an answer that only a holder of the token can make.
+func (t token) sign(path string, facts []byte) string {
 	mac := hmac.New(sha256.New, []byte(t.value))
 	mac.Write(append([]byte(path+"\n"), facts...))
 	return hex.EncodeToString(mac.Sum(nil)[:12])

@@ -64,12 +64,12 @@ func TestSilentConnectionIsLeftBeforeTheNextPoll(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		transport := client.web.Transport.(*http.Transport)
+		transport := client.httpClient.Transport.(*http.Transport)
 		transport.Protocols, transport.DialContext, transport.Proxy = &http2, network.dial, nil
 		defer transport.CloseIdleConnections()
 
 		for poll, connections := range []int32{1, 1, 2} {
-			if _, _, err := client.read(t.Context(), "user", ""); err != nil || network.dialed.Load() != connections {
+			if _, _, err := client.fetch(t.Context(), "user", ""); err != nil || network.dialed.Load() != connections {
 				t.Fatalf("poll %d: %v, with %d connections", poll, err, network.dialed.Load())
 			}
 			network.deadUpTo.Store(int32(poll))
