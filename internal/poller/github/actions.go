@@ -15,14 +15,15 @@ import (
 	"github.com/tundish-go/tundish/domain/forge"
 )
 
+// run holds the facts of a workflow run that are cached.
 type run struct {
 	ID, Workflow, Started int64
-	Suite                 int64 `json:",omitempty"` // of its jobs' check runs
+	Suite                 int64 `json:",omitempty"` // the check suite that has its jobs' check runs
 	Attempt               int
 	Name, Event, URL      string
 	Conclusion            string
 	Actor, Branch         string
-	From                  repository
+	From                  repository // the repository of Branch, which may be a fork
 }
 
 func runOf(r *gh.WorkflowRun) (run, bool) {
@@ -33,18 +34,20 @@ func runOf(r *gh.WorkflowRun) (run, bool) {
 	}, r.ID != nil
 }
 
-// workflowGroup begins the group of a run and its jobs.
+// workflowGroup is the prefix of the forge.Check.Group of a run and its jobs.
 const workflowGroup = "workflow "
 
-// dynamicEvent is the event of the runs that GitHub starts without a file, such as CodeQL's default setup.
+// dynamicEvent is the event of runs that GitHub starts without a workflow file, such as those of
+// CodeQL's default setup.
 const dynamicEvent = "dynamic"
 
 func (r run) group() string { return fmt.Sprint(workflowGroup, r.Workflow, " ", r.Event) }
 
-// fetchRuns returns the runs of the head. Other branches and forks can have runs of the same commit.
+// fetchRuns returns the head's workflow runs in a repository. It drops the runs of the same commit
+// on other branches and in other forks.
 func (s *branchPoll) fetchRuns(ctx context.Context, repo string) ([]run, error) {
 	runs, err := list(ctx, s.cache, repoPath(repo, "/actions/runs?head_sha=%s", url.QueryEscape(s.look.Head)), func(a *gh.WorkflowRuns) []*gh.WorkflowRun { return a.WorkflowRuns }, runOf)
-	if err != nil && !hasStatus(err, http.StatusNotFound) { // a server can be without Actions
+	if err != nil && !hasStatus(err, http.StatusNotFound) { // a server may have Actions turned off
 		return nil, err
 	}
 	return slices.DeleteFunc(runs, func(r run) bool {
@@ -53,15 +56,15 @@ func (s *branchPoll) fetchRuns(ctx context.Context, repo string) ([]run, error) 
 	}), nil
 }
 
-// isOnPull reports whether a run names one of the branch's pull requests in place of the branch.
+// isOnPull reports whether a run has the ref of one of the branch's pull requests as its branch.
 func (s *branchPoll) isOnPull(repo string, r run) bool {
 	return slices.ContainsFunc(s.pullNumbers[repo], func(number int) bool {
 		return strings.HasPrefix(r.Branch, fmt.Sprintf("refs/pull/%d/", number))
 	})
 }
 
-// currentRuns returns the run that counts for each workflow and event, in the order of their ids.
-// That is the newest, unless it has skipped what an older one did (WATCH-5.2).
+// currentRuns returns the run that counts for each workflow and event, sorted by id. That is the
+// newest run, unless it skipped something that an older run did (WATCH-5.2).
 func currentRuns(runs []run, checks []checkReport) []run {
 	current := map[string]run{}
 	for _, r := range slices.SortedFunc(slices.Values(runs), compareRuns) {
@@ -74,8 +77,8 @@ func currentRuns(runs []run, checks []checkReport) []run {
 
 func compareRuns(a, b run) int { return cmp.Compare(a.ID, b.ID) }
 
-// replaces reports whether a run takes the place of an older one. A label or an edit can start a
-// run that skips the tests, and that must not hide how they went.
+// replaces reports whether a newer run takes the place of an older one. Adding a label or editing a
+// pull request can start a run that skips the tests, and such a run must not hide their result.
 func replaces(newer, older run, checks []checkReport) bool {
 	if !isGreenOrSkipped(newer.Conclusion) {
 		return true
@@ -87,7 +90,7 @@ func replaces(newer, older run, checks []checkReport) bool {
 		if skipped.Suite == 0 || skipped.Suite != newer.Suite || skipped.Conclusion != "skipped" {
 			continue
 		}
-		name, _, _ := strings.Cut(skipped.Name, " (") // a skipped matrix is one job, without values
+		name, _, _ := strings.Cut(skipped.Name, " (") // a skipped matrix appears as one job, without its values
 		hidesResult := slices.ContainsFunc(checks, func(job checkReport) bool {
 			isSameJob := job.Name == name || strings.HasPrefix(job.Name, name+" (")
 			return job.Suite == older.Suite && isSameJob && !isGreenOrSkipped(job.Conclusion)
@@ -99,7 +102,8 @@ func replaces(newer, older run, checks []checkReport) bool {
 	return true
 }
 
-// addRuns adds runs and their jobs to the look. checks has the check runs of the commit.
+// addRuns adds a check for each current run and each of its jobs to s.look. checks has the check
+// runs of the head.
 func (s *branchPoll) addRuns(ctx context.Context, repo string, runs []run, checks []checkReport) error {
 	for _, r := range currentRuns(runs, checks) {
 		s.runOfGroup[r.group()] = runOfGroup{r, repo}
@@ -122,7 +126,7 @@ func (s *branchPoll) addRuns(ctx context.Context, repo string, runs []run, check
 		}
 		switch {
 		case runCheck.Result == forge.Red && slices.ContainsFunc(jobs, func(c forge.Check) bool { return c.Result == forge.Red }):
-			runCheck.Result = forge.Skipped // its jobs speak for it
+			runCheck.Result = forge.Skipped // the red jobs report the failure, so the run must not report it again
 		case r.Conclusion == "startup_failure":
 			runCheck.Cause = func(int) string { return "The workflow could not start, so there is no log. Check its file." }
 		case runCheck.Result == forge.Red:
@@ -135,7 +139,8 @@ func (s *branchPoll) addRuns(ctx context.Context, repo string, runs []run, check
 	return nil
 }
 
-// recheckRun asks again for a red run without a red job: a re-run may have begun in between.
+// recheckRun fetches a run again that is red although none of its jobs is. A rerun may have begun
+// between the two requests, and then the result is Undecided.
 func (s *branchPoll) recheckRun(ctx context.Context, repo string, r run) (forge.Result, error) {
 	now, err := get(ctx, s.cache, repoPath(repo, "/actions/runs/%d", r.ID), runOf)
 	if err == nil && (now.Attempt != r.Attempt || now.Conclusion != r.Conclusion) {

@@ -10,13 +10,13 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
-// targetBranch is the branch that a pull request goes into.
+// targetBranch is the branch that a pull request merges into.
 type targetBranch struct{ repo, branch string }
 
-// targetFacts are what GitHub shows any reader of such a branch.
+// targetFacts is what GitHub shows about a target branch to anybody who can read the repository.
 type targetFacts struct {
 	Head     string
-	Parent   string   `json:",omitempty"`
+	Parent   string   `json:",omitempty"` // the first parent of Head
 	Required []string `json:",omitempty"` // the checks that its protection requires
 }
 
@@ -30,8 +30,8 @@ func (s *branchPoll) fetchTarget(ctx context.Context, t targetBranch) (targetFac
 	})
 }
 
-// base returns the branch that the work will go into: that of an open pull request, or else the
-// default branch. It reports false for the default branch itself.
+// base returns the branch that the work will be merged into: the target of an open pull request, or
+// else the default branch. The boolean is false if there is none, as for the default branch itself.
 func (s *branchPoll) base() (targetBranch, bool) {
 	if len(s.targets) > 0 {
 		return s.targets[0], true
@@ -39,20 +39,20 @@ func (s *branchPoll) base() (targetBranch, bool) {
 	return targetBranch{s.repo.Name, s.repo.Default}, !s.look.Default && s.repo.Default != ""
 }
 
-// baseReader finds the failures of the base branch. It asks for each commit at most once, and only
-// when a failure is news (WATCH-9.2).
+// baseReader looks up failures on the base branch. It is used only when a failure is new, and
+// fetches the checks of each commit at most once (WATCH-9.2).
 type baseReader struct {
 	poll    *branchPoll
 	base    targetBranch
-	commits []string                 // the head and its parent; nil until they were asked for
-	checks  map[string][]forge.Check // by commit; nil for one that cannot be read
+	commits []string                 // the base's head and its parent; nil until they have been fetched
+	checks  map[string][]forge.Check // by commit; nil if they could not be fetched
 }
 
-// findFailure returns the failure of a check's counterpart on the base. While the head of a busy base
-// has no result for that check, the commit before it counts.
+// findFailure returns the failure of the same check on the base branch, or nil. On a busy base, the
+// head may have no result for that check yet, and then its parent's result is used.
 func (r *baseReader) findFailure(ctx context.Context, id verdict.CheckID) *verdict.BaseFailure {
 	if r.commits == nil {
-		facts, _ := r.poll.fetchTarget(ctx, r.base) // without it, nothing is claimed
+		facts, _ := r.poll.fetchTarget(ctx, r.base) // after an error there are no commits, and so no failure
 		r.commits = append([]string{}, strings.Fields(facts.Head+" "+facts.Parent)...)
 	}
 	for _, commit := range r.commits {
@@ -74,12 +74,14 @@ func (r *baseReader) findFailure(ctx context.Context, id verdict.CheckID) *verdi
 	return nil
 }
 
+// checksOf returns the checks of a commit on the base branch, or nil if they cannot be fetched.
 func (r *baseReader) checksOf(ctx context.Context, commit string) []forge.Check {
 	if checks, asked := r.checks[commit]; asked {
 		return checks
 	}
 
-	// Branches share their base, so the process keeps its last answers for conditional requests.
+	// Many branches have the same base, so the client keeps these responses for conditional
+	// requests.
 	client := r.poll.Client
 	if len(client.basePages) > maxBasePages {
 		clear(client.basePages)
@@ -96,11 +98,12 @@ func (r *baseReader) checksOf(ctx context.Context, commit string) []forge.Check 
 	return r.checks[commit]
 }
 
-// maxBasePages bounds Client.basePages. A commit takes three pages, and one for each red run.
+// maxBasePages limits the size of Client.basePages. A commit needs three pages, and one more for
+// each red run.
 const maxBasePages = 200
 
-// definitionOf returns the part of a group that is the same on all branches: a workflow without
-// the event that has started it, or an app's check without the repository that it reports to.
+// definitionOf returns the part of a group that is the same on all branches. For a workflow, it
+// drops the event. For an app's check, it drops the index of the repository.
 func definitionOf(group string) string {
 	if strings.HasPrefix(group, workflowGroup) {
 		return group[:strings.LastIndexByte(group, ' ')]

@@ -9,31 +9,35 @@ import (
 )
 
 const (
-	// ownShare is the percentage of the hourly limit that is earned in an hour. With the credit
-	// and one more round, that is less than half.
+	// ownShare is the percentage of the hourly rate limit that tundish allows itself. Even with the
+	// credit and one more round, it uses less than half of the limit.
 	ownShare = 38
-	// credit is how far ahead requests may be paid for, so that a burst slows nothing down.
+	// credit is how far into the future the budget may be spent, so that a burst of requests causes
+	// no delay.
 	credit = 10 * time.Minute
 )
 
-// budget leaves requests to the user's gh, which shares the limit. Each one that counts is paid for
-// with time, and the budget is the Unix millisecond at which all are paid (WATCH-4).
+// budget paces requests so that the user's gh, which shares the rate limit, keeps enough of it
+// (WATCH-4). Each request that counts against the limit has a price in time. The value is the Unix
+// millisecond at which all requests so far will be paid off.
 type budget int64
 
-// isOverdrawn reports whether the next round has to wait. A debt of hours comes from a wrong clock.
+// isOverdrawn reports whether the debt exceeds the credit, so that the next round must wait. A debt
+// of more than an hour beyond that can only come from a wrong clock, and is ignored.
 func (b *budget) isOverdrawn(now time.Time) bool {
 	debt := time.UnixMilli(int64(*b)).Sub(now)
 	return debt > credit && debt <= credit+time.Hour
 }
 
-// HasSpareRequests reports whether half of the credit is left. Polls that can wait stop there, so
-// that they never cause a round to be left out.
+// HasSpareRequests reports whether at least half of the credit is left. Polls that are not urgent
+// stop when it is false, so that they never cause a whole round to be skipped.
 func (c *Client) HasSpareRequests() bool {
 	return !c.memory.Budget.isOverdrawn(c.Now().Add(-credit / 2))
 }
 
-// charge pays for an answer. The price rises as the remainder falls: requests go at half the rate
-// that would use it up before the limit is renewed.
+// charge adds the price of a response to the budget. A 304 is free. The price rises as the
+// remaining limit falls, so that requests are sent at no more than half the rate that would exhaust
+// the limit before it resets.
 func (b *budget) charge(resp *http.Response, now time.Time) {
 	hourlyLimit, remaining := headerInt(resp, gh.HeaderRateLimit), headerInt(resp, gh.HeaderRateRemaining)
 	if hourlyLimit <= 0 || resp.StatusCode == http.StatusNotModified {
@@ -45,7 +49,7 @@ func (b *budget) charge(resp *http.Response, now time.Time) {
 	*b = budget(min(paid, now.Add(window+credit).UnixMilli()))
 }
 
-// headerInt returns 0 for a header that is missing.
+// headerInt returns the value of a numeric header, or 0 if it is missing.
 func headerInt(resp *http.Response, header string) int64 {
 	n, _ := strconv.ParseInt(resp.Header.Get(header), 10, 64)
 	return n

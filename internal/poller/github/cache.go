@@ -16,29 +16,33 @@ import (
 
 const (
 	pageSize  = 100
-	maxPages  = 50
-	maxTokens = 8 // whose ETags a page keeps
-	// maxMemory bounds the pages of one branch, which are stored with its state.
+	maxPages  = 50 // of one list
+	maxTokens = 8  // for how many tokens a page keeps an ETag
+	// maxMemory limits the size in bytes of one branch's cached pages, which are stored with its
+	// state.
 	maxMemory = 700 << 10
 )
 
-// page is a cached answer, which is used after a 304.
+// page is a cached response, reduced to the facts that tundish needs. It is used again when GitHub
+// responds with 304 Not Modified.
 type page struct {
-	// ETags differ between tokens. The key of each is its token's seal on the path and the facts.
-	// So a writer of the database cannot make us ask about another repository (WATCH-3).
+	// ETags holds one ETag for each token, since GitHub's ETags differ between tokens. The key is
+	// that token's signature of the path and the facts. Somebody who can write to the database
+	// therefore cannot forge a page that makes us query another repository (WATCH-3).
 	ETags map[string]string `json:"etags,omitempty"`
-	More  bool              `json:"more,omitempty"`  // it links to a next page
-	Noisy bool              `json:"noisy,omitempty"` // its answer has changed without its facts
-	Asked int64             `json:"asked,omitempty"` // Unix seconds; a 304 counts only if the page may be reused unasked
+	More  bool              `json:"more,omitempty"`  // the response linked to a next page
+	Noisy bool              `json:"noisy,omitempty"` // the response has changed at least once although its facts did not
+	Asked int64             `json:"asked,omitempty"` // when it was fetched, in Unix seconds; a 304 updates this only if there is a maxAge
 	Facts json.RawMessage   `json:"facts"`
 }
 
-// cache has the pages of the last look, and collects those of this one.
+// cache makes conditional requests. It reads pages from previous, and writes each page that it uses
+// to current, so pages that a poll no longer needs are dropped. Both are keyed by path.
 type cache struct {
 	*Client
 	previous, current map[string]page
-	maxAge            time.Duration // for which a page is reused without asking
-	notBefore         int64         // nor is one that was asked for before this time
+	maxAge            time.Duration // how long a page may be reused without any request
+	notBefore         int64         // a page fetched before this Unix second always needs a request
 }
 
 func (c cache) withMaxAge(maxAge time.Duration) cache {
@@ -46,7 +50,8 @@ func (c cache) withMaxAge(maxAge time.Duration) cache {
 	return c
 }
 
-// cachedPage returns a page of the last look, or zero values unless our token has sealed it.
+// cachedPage returns a page of the previous poll and its decoded facts. It returns zero values
+// unless the page is signed with the current token.
 func cachedPage[F any](c cache, path string) (p page, facts F) {
 	p = c.previous[path]
 	if _, sealed := p.ETags[c.token.sign(path, p.Facts)]; !sealed || json.Unmarshal(p.Facts, &facts) != nil {
@@ -55,7 +60,8 @@ func cachedPage[F any](c cache, path string) (p page, facts F) {
 	return p, facts
 }
 
-// newPage returns the page of a new answer. Other tokens keep their ETags if the facts are the same.
+// newPage returns the page for a response with status 200. The ETags of other tokens are kept if
+// the facts have not changed.
 func (c cache) newPage(path string, header http.Header, facts []byte) page {
 	old, seal := c.previous[path], c.token.sign(path, facts)
 	_, known := old.ETags[seal]
@@ -67,8 +73,9 @@ func (c cache) newPage(path string, header http.Header, facts []byte) page {
 	return p
 }
 
-// get asks for a path. extract takes the facts from an answer, and reports whether that has
-// the fields that it must have. Facts without a JSON form are lost at the next 304.
+// get returns the facts for an API path, from the cache if they are still valid. A is the type of
+// GitHub's response. extract reduces a response to its facts, and returns false if a required field
+// is missing. The facts are cached as JSON, so unexported fields are empty after a 304.
 func get[A, F any](ctx context.Context, c cache, path string, extract func(A) (F, bool)) (facts F, err error) {
 	var none F
 	if err := c.ready(ctx); err != nil {
@@ -102,7 +109,8 @@ func get[A, F any](ctx context.Context, c cache, path string, extract func(A) (F
 	return facts, nil
 }
 
-// list is get for all pages of a list. entries returns nil for an answer without the list.
+// list is like get, but fetches all pages of a list. entries returns the list within a response, or
+// nil if the response lacks it.
 func list[A, E, F any](ctx context.Context, c cache, path string, entries func(A) []*E, extract func(*E) (F, bool)) (all []F, err error) {
 	first := firstPage(path)
 	for n, at := 1, first; n <= maxPages; n, at = n+1, first+"&page="+strconv.Itoa(n+1) {
@@ -110,7 +118,8 @@ func list[A, E, F any](ctx context.Context, c cache, path string, entries func(A
 		if err != nil {
 			return nil, err
 		}
-		// A full page keeps its ETag when another one begins after it.
+		// A full page keeps its ETag when a further page begins, so a 304 would not reveal that
+		// page. The page after a full one is therefore always requested.
 		if all = append(all, facts...); !c.current[at].More && len(facts) != pageSize {
 			return all, nil
 		}
@@ -125,6 +134,8 @@ func firstPage(path string) string {
 	return path + "?per_page=" + strconv.Itoa(pageSize)
 }
 
+// extractAll applies extract to each entry. valid is false if the list or any entry is missing or
+// invalid.
 func extractAll[E, F any](entries []*E, extract func(*E) (F, bool)) (all []F, valid bool) {
 	for _, entry := range entries {
 		if entry == nil {
@@ -139,5 +150,5 @@ func extractAll[E, F any](entries []*E, extract func(*E) (F, bool)) (all []F, va
 	return all, entries != nil
 }
 
-// plainList is the entries function of an answer that is only a list.
+// plainList is the entries argument of list for a response that is just a JSON array.
 func plainList[E any](entries []*E) []*E { return entries }

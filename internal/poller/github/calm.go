@@ -12,18 +12,20 @@ import (
 	"github.com/tundish-go/tundish/domain/forge"
 )
 
-// pullLagSeconds is how many seconds a pull request may lag behind a push.
+// pullLagSeconds is how long GitHub may take to update a pull request after a push.
 const pullLagSeconds = 25
 
-// quietPeriod says since when nothing has happened that changes a branch's pull requests.
+// quietPeriod records since when nothing has happened that could change a branch's pull requests.
 type quietPeriod struct {
 	Signs string
 	Since int64
 }
 
-// pullCache returns the cache for the pull requests in a repository. Their answers contain the
-// repository, so each push or star makes them cost a request. Once that has happened, they are
-// reused while answers without the repository show no change (WATCH-4).
+// pullCache returns the cache to use for the branch's pull requests in a repository.
+//
+// A response about a pull request embeds the repository, so any push or star changes its ETag, and
+// the next poll costs a request. Once that has happened, the cached pages are reused without a
+// request for as long as a fingerprint of cheaper responses stays the same (WATCH-4).
 func (s *branchPoll) pullCache(ctx context.Context, repo string) (cache, error) {
 	last, pulls := cachedPage[[]pull](s.cache, firstPage(s.pullListPath(repo, "all")))
 	if !last.Noisy || last.More || len(pulls) == 0 || s.noFingerprint[repo] {
@@ -50,8 +52,8 @@ func (s *branchPoll) pullCache(ctx context.Context, repo string) (cache, error) 
 	return pages, nil
 }
 
-// pullsFingerprint returns a text that changes when a pull request is opened, edited or closed, or can
-// have got a conflict. pulls has the known ones, newest first.
+// pullsFingerprint returns a text that changes when a pull request is opened, edited or closed, or
+// may have gained a conflict. pulls has the known pull requests, newest first.
 func (s *branchPoll) pullsFingerprint(ctx context.Context, repo string, pulls []pull) (string, error) {
 	fingerprint := s.look.Head
 	open := slices.DeleteFunc(slices.Clone(pulls), func(p pull) bool { return p.Closed })
@@ -60,7 +62,7 @@ func (s *branchPoll) pullsFingerprint(ctx context.Context, repo string, pulls []
 		if err != nil {
 			return "", err
 		}
-		base, err := branchHead(ctx, s.sharedCache(), repo, pulls[0].Base) // one may be opened and merged between two looks
+		base, err := branchHead(ctx, s.sharedCache(), repo, pulls[0].Base) // one may be opened and merged between two polls
 		return fmt.Sprint(fingerprint, " ", len(opened), " ", base), err
 	}
 	for _, p := range open {

@@ -16,7 +16,7 @@ import (
 	"github.com/tundish-go/tundish/domain/forge"
 )
 
-// resultOf reads the conclusion of a run, job or check, or the state of a status.
+// resultOf converts the conclusion of a run, job or check run, or the state of a commit status.
 func resultOf(conclusion string) forge.Result {
 	switch conclusion {
 	case "failure", "timed_out", "startup_failure", "error":
@@ -29,7 +29,8 @@ func resultOf(conclusion string) forge.Result {
 	return forge.Undecided
 }
 
-// statusWaiting is the status of a run or job that needs approval to deploy. It counts as its conclusion.
+// statusWaiting is the status of a run or job that needs approval to deploy. This package treats it
+// as a conclusion.
 const statusWaiting = "waiting"
 
 func conclusionOf(status, conclusion string) string {
@@ -47,11 +48,12 @@ func isGreenOrSkipped(conclusion string) bool {
 	return resultOf(conclusion) == forge.Green || resultOf(conclusion) == forge.Skipped
 }
 
+// isStopped reports whether a check has no result and will not continue by itself.
 func isStopped(conclusion string) bool {
 	return resultOf(conclusion) == forge.Undecided && conclusion != "" && conclusion != "pending"
 }
 
-// checkReport is a check run or a commit status.
+// checkReport holds the facts of a check run or a commit status that are cached.
 type checkReport struct {
 	ID                    int64
 	Started, Suite        int64  `json:",omitempty"`
@@ -59,8 +61,9 @@ type checkReport struct {
 	URL, Summary          string `json:",omitempty"`
 }
 
-// checkRunOf gives a job of Actions its suite, and no app. So earlier releases pass over it.
-// A step can post a check of its own, such as a report of tests. That counts like one of an app.
+// checkRunOf extracts the facts of a check run. A job of Actions gets a Suite and no App, which
+// also makes earlier releases ignore it. A check that a step has posted, such as a test report, is
+// treated like the check of an app.
 func checkRunOf(c *gh.CheckRun) (checkReport, bool) {
 	isPosted := c.GetDetailsURL() != "" && !isPageOfJob(c.GetDetailsURL())
 	if c.GetApp().GetSlug() == "github-actions" && !isPosted {
@@ -73,8 +76,8 @@ func checkRunOf(c *gh.CheckRun) (checkReport, bool) {
 	return r, c.ID != nil
 }
 
-// isPageOfJob reports whether an address has the form …/actions/runs/RUN/job/JOB. GitHub gives a
-// posted check the address …/runs/CHECK, whichever one the step has asked for.
+// isPageOfJob reports whether a URL has the form …/actions/runs/RUN/job/JOB. A check that a step
+// has posted always has the form …/runs/CHECK, whichever URL the step asked for.
 func isPageOfJob(address string) bool {
 	_, inRun, _ := strings.Cut(address, "/actions/runs/")
 	return strings.Contains(inRun, "/job")
@@ -84,6 +87,7 @@ func statusOf(s *gh.RepoStatus) (checkReport, bool) {
 	return checkReport{ID: s.GetID(), Name: s.GetContext(), Conclusion: s.GetState(), URL: s.GetTargetURL(), Summary: s.GetDescription()}, s.State != nil
 }
 
+// findChecks adds the head's workflow runs, jobs, check runs and commit statuses to s.look.
 func (s *branchPoll) findChecks(ctx context.Context) error {
 	if s.look.Head == "" {
 		return nil
@@ -91,7 +95,7 @@ func (s *branchPoll) findChecks(ctx context.Context) error {
 	s.runOfGroup, s.checkRunNames = map[string]runOfGroup{}, map[string]bool{}
 	s.look.Details.Overtaken, s.excerpts = map[string]bool{}, map[int64]string{}
 	for i, repo := range s.checkRepos {
-		runs, err := s.fetchRuns(ctx, repo) // first, so that the jobs of one that has ended are final
+		runs, err := s.fetchRuns(ctx, repo) // before the check runs, so that those of a finished run are final
 		if err != nil {
 			return err
 		}
@@ -122,13 +126,14 @@ func (s *branchPoll) findChecks(ctx context.Context) error {
 	return nil
 }
 
-// isJob reports whether a check run is a job, which its run speaks for.
+// isJob reports whether a check run is a job of Actions, which addRuns has covered already.
 func (s *branchPoll) isJob(r checkReport) bool {
 	id := strconv.FormatInt(r.ID, 10)
 	return r.App == "" || slices.ContainsFunc(s.look.Checks, func(c forge.Check) bool { return c.Key != "" && c.Attempt == id })
 }
 
-// fetchCheckRuns returns the check runs of the head. A fine-grained token cannot read them.
+// fetchCheckRuns returns the check runs of the head. A fine-grained token is not allowed to read
+// them. In that case it returns none, warns once, and does not try again for an hour.
 func (s *branchPoll) fetchCheckRuns(ctx context.Context, repo string) ([]checkReport, error) {
 	if s.checksRefused(repo) {
 		return nil, nil
@@ -145,20 +150,23 @@ func (s *branchPoll) fetchCheckRuns(ctx context.Context, repo string) ([]checkRe
 	return checks, err
 }
 
+// checksRefused reports whether GitHub has recently refused to list the check runs of a repository.
 func (s *branchPoll) checksRefused(repo string) bool {
 	return s.isRecent(s.memory.NoChecks[repo], rareCheckInterval)
 }
 
-// reportCause returns the summary of a report, and the annotations of a check run.
+// reportCause returns about limit bytes that explain a failed check: its summary and, for a check
+// run, its annotations.
 func (s *branchPoll) reportCause(ctx context.Context, repo string, r checkReport, limit int) string {
 	if r.App == "" {
 		return r.Summary
 	}
-	notes, _ := s.fetchAnnotations(ctx, s.uncached(), repo, r.ID) // the mail comes without them
+	notes, _ := s.fetchAnnotations(ctx, s.uncached(), repo, r.ID) // after an error, the mail is sent without them
 	return joinLines(domain.Truncate(r.Summary, max(limit/2, limit-len(notes)-1)), notes)
 }
 
-// fetchAnnotations returns the first annotations of a check run, those of failures first.
+// fetchAnnotations returns the text of a check run's first annotations. A time-out comes first, and
+// then the failures.
 func (s *branchPoll) fetchAnnotations(ctx context.Context, c cache, repo string, id int64) (string, error) {
 	if s.checksRefused(repo) {
 		return "", nil
@@ -184,7 +192,7 @@ func (s *branchPoll) fetchAnnotations(ctx context.Context, c cache, repo string,
 	return text, ignoreUnavailable(err)
 }
 
-// newestOfEach returns the entry with the highest id of each group, in the order of the ids.
+// newestOfEach returns the entry with the highest id from each group, sorted by id.
 func newestOfEach[T any](all []T, group func(T) string, id func(T) int64) []T {
 	last := map[string]T{}
 	for _, entry := range all {
@@ -195,7 +203,7 @@ func newestOfEach[T any](all []T, group func(T) string, id func(T) int64) []T {
 	return slices.SortedFunc(maps.Values(last), func(a, b T) int { return cmp.Compare(id(a), id(b)) })
 }
 
-// joinLines joins the texts that are not empty.
+// joinLines joins the texts that are not empty with newlines.
 func joinLines(texts ...string) string {
 	return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), "\n")
 }

@@ -1,5 +1,12 @@
-// Package github looks at branches through GitHub's REST API. It only reads. Its requests are
-// conditional, go one at a time, and obey the limits that GitHub announces (WATCH-4).
+// Package github polls branches through GitHub's REST API, and converts the responses into a
+// forge.Look. It never writes to GitHub. Its requests are conditional, are sent one at a time, and
+// obey the rate limits that GitHub announces (WATCH-4).
+//
+// Start reading at [Client.Look] in poll.go. Every request goes through get in cache.go.
+//
+// The functions named xOf reduce one of GitHub's objects to a small struct of facts, and return
+// false if the object lacks a required field. Those structs are stored as JSON, mostly without
+// tags, so renaming one of their fields changes stored data.
 package github
 
 import (
@@ -25,10 +32,10 @@ const (
 	requestTimeout   = 15 * time.Second // GitHub itself gives up after ten
 	maxResponseBytes = 16 << 20
 	maxRedirects     = 3
-	pageLifetime     = 30 * 24 * time.Hour // after which a page is forgotten
+	pageLifetime     = 30 * 24 * time.Hour // a cached page that is not fetched for this long is dropped
 )
 
-// Options are what a Client needs from its process.
+// Options holds what a Client needs from its process.
 type Options struct {
 	Version   string
 	Getenv    func(string) string
@@ -37,39 +44,40 @@ type Options struct {
 	Transport http.RoundTripper // nil means the default
 }
 
-// Client asks one host. It is not safe for concurrent use.
+// Client sends requests to one GitHub host. It is not safe for concurrent use.
 //
-// It uses the library's types and errors, but not its client. Templates make the linker keep all
-// exported methods, so that would add each of GitHub's endpoints to the program.
+// It uses the types and errors of go-github, but not its client. The program uses templates, which
+// make the linker keep all exported methods, so that client would add code for every endpoint.
 type Client struct {
 	Options
 	host       string
-	api        string // its address, with a slash at the end
+	api        string // the base URL, ending in a slash
 	httpClient *http.Client
 	token      token
 	pace       pacer
 	memory     hostMemory
-	// noFingerprint has the repositories that refuse what pullPages asks.
+	// noFingerprint has the repositories that refuse the requests of pullsFingerprint.
 	noFingerprint map[string]bool
-	// basePages has the checks of base branches. They are not stored, as few polls need them.
+	// basePages caches the checks of base branches. It is not stored, because few polls need it.
 	basePages map[string]page
 
-	// These last for one round.
-	user     *string
-	required map[targetBranch][]string // the checks that a merge needs
-	roundErr error                     // what all further requests would fail with
+	// BeginRound resets these fields.
+	user     *string                   // the token's login; nil until it is fetched, and empty for an app
+	required map[targetBranch][]string // the names of the checks that a merge requires
+	roundErr error                     // if set, all further requests of the round fail with it
 }
 
-// hostMemory is what outlives the process.
+// hostMemory is the part of a Client's state that is stored, and so outlives the process.
 type hostMemory struct {
 	Limit  rateLimit       `json:"limit,omitzero"`
 	Budget budget          `json:"budget,omitempty"`
-	Pages  map[string]page `json:"pages,omitempty"` // the user, repositories and base branches
-	// NoChecks has the repositories whose check runs are refused, with the time of the last try.
+	Pages  map[string]page `json:"pages,omitempty"` // responses about the user, repositories and base branches
+	// NoChecks maps each repository whose check runs were refused to the time of the last attempt.
 	NoChecks map[string]int64 `json:"no_checks,omitempty"`
 }
 
-// New returns the client of a host. An empty address means the host's usual API.
+// New returns a client for a host. address is the base URL of its API; if it is empty, the usual
+// URL for that host is used.
 func New(host, address string, o Options) (*Client, error) {
 	if isGitHubCloud(host) {
 		address = cmp.Or(address, "https://api."+host)
@@ -78,7 +86,7 @@ func New(host, address string, o Options) (*Client, error) {
 	if o.Transport == nil {
 		o.Transport = newTransport()
 	}
-	// No redirect is followed here: send decides where the token goes.
+	// The HTTP client follows no redirects, so that send and openLog control where the token goes.
 	plain := &http.Client{Transport: o.Transport, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	if _, err := url.Parse(address); err != nil {
 		return nil, &domain.Error{Code: domain.Invalid, Text: "the API of " + host + " has no valid address", Err: err, Remedy: "correct watch.hosts in the configuration"}
@@ -90,10 +98,12 @@ func isGitHubCloud(host string) bool {
 	return host == "github.com" || strings.HasSuffix(host, ".ghe.com")
 }
 
-// BeginRound starts a round with an earlier result of Memory, or nil. The longer wait holds.
+// BeginRound starts a round of polls. stored is an earlier result of Memory, possibly from another
+// process, or nil. If both stored and the client have a wait for a rate limit, the longer one
+// applies.
 func (c *Client) BeginRound(stored []byte) {
 	var kept hostMemory
-	_ = json.Unmarshal(stored, &kept) // what is missing is asked for again
+	_ = json.Unmarshal(stored, &kept) // whatever is missing is fetched again
 	if kept.Pages == nil {
 		kept.Pages = map[string]page{}
 	}
@@ -112,14 +122,16 @@ func (c *Client) BeginRound(stored []byte) {
 	}
 }
 
-// Memory returns what the next round needs, as JSON. It holds no token.
+// Memory returns the state that the next round needs, as JSON. It contains no token.
 func (c *Client) Memory() []byte { return []byte(domain.JSON(c.memory)) }
 
+// isRecent reports whether the Unix second then is less than age away from now, in either
+// direction.
 func (c *Client) isRecent(then int64, age time.Duration) bool {
 	return c.Now().Sub(time.Unix(then, 0)).Abs() < age
 }
 
-// fetch returns the header and the body for a path. The body is nil if the ETag still holds.
+// fetch returns the header and the body for a path. The body is nil if etag still matches.
 func (c *Client) fetch(ctx context.Context, path, etag string) (http.Header, []byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
@@ -145,7 +157,8 @@ func (c *Client) fetch(ctx context.Context, path, etag string) (http.Header, []b
 	return resp.Header, []byte(c.token.redact(string(body))), nil
 }
 
-// ready finds the token, or returns why no request can be sent in this round.
+// ready returns an error if no request may be sent now. Otherwise it makes sure that the client has
+// a recent token.
 func (c *Client) ready(ctx context.Context) error {
 	if c.roundErr != nil {
 		return c.roundErr
@@ -159,8 +172,8 @@ func (c *Client) ready(ctx context.Context) error {
 	return c.roundErr
 }
 
-// send makes a request. Of redirects it follows only that of a renamed repository, which stays
-// within the API (WATCH-3).
+// send makes a GET request. After a 401, it tries again if the token has changed. The only redirect
+// that it follows is that of a renamed repository, which stays within the API (WATCH-3).
 func (c *Client) send(ctx context.Context, path, etag string) (*http.Response, error) {
 	for hops := 0; ; hops++ {
 		if err := c.pace.wait(ctx); err != nil {
@@ -172,7 +185,7 @@ func (c *Client) send(ctx context.Context, path, etag string) (*http.Response, e
 		}
 		resp, err := c.httpClient.Do(req)
 		if err != nil {
-			c.user = nil // asking for it again shows whether the whole host is down
+			c.user = nil // fetching the user again will show whether the whole host is down
 			return nil, c.noResponseError(err)
 		}
 		body, failure := resp.Body, error(nil)
@@ -189,7 +202,7 @@ func (c *Client) send(ctx context.Context, path, etag string) (*http.Response, e
 		case hops == maxRedirects:
 			return resp, nil
 		case renamed:
-			delete(c.memory.Pages, "repos/"+repoOf(path)) // so the next look learns the new name
+			delete(c.memory.Pages, "repos/"+repoOf(path)) // so that the next poll learns the new name
 			path = to
 		case resp.StatusCode != http.StatusUnauthorized || !c.renewToken(ctx):
 			return resp, nil
@@ -215,7 +228,8 @@ func (c *Client) newRequest(ctx context.Context, path, etag string) (*http.Reque
 	return req, nil
 }
 
-// renamedPath returns the path in the API to which an answer leads for good.
+// renamedPath returns the API path to which a response permanently redirects. ok is false for any
+// other response, and for a target that is not a repository of this API.
 func (c *Client) renamedPath(from *url.URL, resp *http.Response) (path string, ok bool) {
 	if resp.StatusCode != http.StatusMovedPermanently {
 		return "", false

@@ -14,8 +14,9 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// Errors become mail, so they quote nothing from the body of an answer.
+// The errors in this file end up in mail to agents, so they never quote the body of a response.
 
+// statusError is an unexpected HTTP status code.
 type statusError int
 
 func (e statusError) Error() string {
@@ -27,7 +28,8 @@ func hasStatus(err error, codes ...int) bool {
 	return ok && slices.Contains(codes, int(status))
 }
 
-// ignoreUnavailable drops the error for something that a token may not read, or a server does not have.
+// ignoreUnavailable returns nil for a 403 or 404, which mean that the token may not read something
+// or that the server lacks it. It returns any other error unchanged.
 func ignoreUnavailable(err error) error {
 	if hasStatus(err, http.StatusForbidden, http.StatusNotFound) {
 		return nil
@@ -35,7 +37,8 @@ func ignoreUnavailable(err error) error {
 	return err
 }
 
-// unexpectedStatusError explains an unexpected status.
+// unexpectedStatusError returns the error, with a remedy, for a response whose status was not
+// expected. After a 401, all further requests of the round fail too.
 func (c *Client) unexpectedStatusError(path string, resp *http.Response) error {
 	e := &domain.Error{Code: domain.Denied, Text: c.host + " refuses " + withoutQuery(path), Err: statusError(resp.StatusCode)}
 	switch status := resp.StatusCode; {
@@ -59,7 +62,7 @@ func (c *Client) unexpectedStatusError(path string, resp *http.Response) error {
 
 func (c *Client) loginCommand() string { return "gh auth login --hostname " + c.host }
 
-// account names who is asking, since gh can have several accounts for a host.
+// account names the account that makes the requests, since gh can have several for one host.
 func (c *Client) account() string {
 	if c.user == nil || *c.user == "" {
 		return "the token"
@@ -80,8 +83,8 @@ func (c *Client) badResponseError(path, why string) error {
 	return &domain.Error{Code: domain.IO, Text: fmt.Sprintf("the answer of %s for %s %s", c.host, withoutQuery(path), why), Remedy: networkRemedy}
 }
 
-// noResponseError explains a request without an answer. It leaves out addresses and ports, which differ
-// from one try to the next.
+// noResponseError returns the error for a request that got no response. It omits addresses and
+// ports, so that the text stays the same from one attempt to the next.
 func (c *Client) noResponseError(err error) error {
 	if e, ok := errors.AsType[*net.DNSError](err); ok {
 		err = errors.New("the name " + e.Name + " cannot be resolved")

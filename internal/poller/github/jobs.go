@@ -16,9 +16,12 @@ import (
 	"github.com/tundish-go/tundish/domain/forge"
 )
 
-// timeoutPhrase are in the annotation that tells a job that took too long from other cancelled ones.
+// timeoutPhrase occurs in the annotation of a job that took too long. Nothing else distinguishes
+// such a job from other cancelled jobs.
 const timeoutPhrase = "maximum execution time"
 
+// job holds the facts of a workflow job that are cached. Only a red or cancelled job has URL, Step
+// and the fields after it.
 type job struct {
 	ID                           int64
 	Name                         string
@@ -43,8 +46,9 @@ func jobOf(j *gh.WorkflowJob) (job, bool) {
 	return facts, j.ID != nil
 }
 
-// fetchJobs returns the jobs of a run. Their own list changes with each step, and so costs a request
-// at each look. The check runs tell enough unless something has gone wrong (WATCH-4).
+// fetchJobs returns the jobs of a run. GitHub's list of jobs changes with every step, so it would
+// cost a request at each poll. As long as nothing has gone wrong, the jobs are therefore derived
+// from the check runs (WATCH-4).
 func (s *branchPoll) fetchJobs(ctx context.Context, repo string, r run, checks []checkReport) ([]job, error) {
 	var brief []job
 	fine := func(conclusion string) bool {
@@ -73,18 +77,19 @@ func (s *branchPoll) fetchJobs(ctx context.Context, repo string, r run, checks [
 	return read(s.cache)
 }
 
-// sortedJobs sorts jobs by id, and has each once: pages can shift between two requests.
+// sortedJobs returns the jobs sorted by id and without duplicates, which occur when pages shift
+// between two requests.
 func sortedJobs(jobs []job) []job {
 	return newestOfEach(jobs, func(j job) string { return strconv.FormatInt(j.ID, 10) }, func(j job) int64 { return j.ID })
 }
 
-// jobChecks returns a check for each job of a run.
+// jobChecks returns a check for each job of a run. runCheck is the check of the run itself.
 func (s *branchPoll) jobChecks(ctx context.Context, repo string, r run, runCheck forge.Check, reports []checkReport) (checks []forge.Check, err error) {
 	if runCheck.Result == forge.Skipped {
 		return nil, nil
 	}
 	jobs, err := s.fetchJobs(ctx, repo, r, reports)
-	if hasStatus(err, http.StatusNotFound) { // it was just deleted, which is no refusal
+	if hasStatus(err, http.StatusNotFound) { // the run was just deleted, which must not be reported as a refusal
 		return nil, s.badResponseError(repoPath(repo, "/actions/runs"), "lists a run that does not exist")
 	} else if err != nil {
 		return nil, err
@@ -100,7 +105,7 @@ func (s *branchPoll) jobChecks(ctx context.Context, repo string, r run, runCheck
 		}
 		if j.Conclusion == "cancelled" {
 			pages := s.cache
-			if !s.isRecent(j.Ended, 5*time.Minute) { // a matrix can have hundreds, and they no longer change
+			if !s.isRecent(j.Ended, 5*time.Minute) { // these no longer change, and a matrix can have hundreds
 				pages = s.withMaxAge(rareCheckInterval)
 			}
 			notes, err := s.fetchAnnotations(ctx, pages, repo, j.CheckRun)
@@ -116,8 +121,8 @@ func (s *branchPoll) jobChecks(ctx context.Context, repo string, r run, runCheck
 	return checks, nil
 }
 
-// logCommand returns a command that prints a job's log. gh run view refuses until the whole
-// run has ended.
+// logCommand returns a shell command that prints a job's log. While the run is unfinished it uses
+// gh api, because gh run view refuses until the whole run has ended.
 func (s *branchPoll) logCommand(repo string, r run, j job) string {
 	if r.Conclusion != "" && r.Conclusion != statusWaiting {
 		return fmt.Sprintf("gh run view --job %d %s --log", j.ID, s.repoFlag(repo))
@@ -126,6 +131,6 @@ func (s *branchPoll) logCommand(repo string, r run, j job) string {
 	if s.host != "github.com" {
 		command += " --hostname " + s.host
 	}
-	// A new gh prints a log with colours only with this flag, which an old one does not know.
+	// A new gh prints a colored log only with this flag, and an old gh rejects the flag.
 	return command + " --allow-escape-sequences || " + command
 }

@@ -12,16 +12,17 @@ import (
 )
 
 const (
-	// maxWait keeps a wrong header or clock from stopping the watcher for good.
+	// maxWait caps the wait for a rate limit, so that a wrong header or clock cannot stop the
+	// poller forever.
 	maxWait = 24 * time.Hour
 	// maxRequestsPerMinute leaves some of GitHub's 900 reads a minute to the user's other programs.
 	maxRequestsPerMinute = 800
 )
 
-// rateLimit is a wait that GitHub has asked for.
+// rateLimit is a wait that GitHub has demanded.
 type rateLimit struct {
 	Until   int64 `json:"until"`             // Unix seconds
-	Strikes int   `json:"strikes,omitempty"` // refusals in a row that named no time
+	Strikes int   `json:"strikes,omitempty"` // consecutive refusals that did not say how long to wait
 }
 
 func (l *rateLimit) isActive(now time.Time) bool {
@@ -29,14 +30,15 @@ func (l *rateLimit) isActive(now time.Time) bool {
 	return left > 0 && left <= maxWait+time.Second
 }
 
-// observe takes note of an answer, and reports whether a rate limit refused the request.
+// observe updates the wait from a response, and reports whether a rate limit refused the request.
+// If GitHub names no time, the wait starts at one minute and doubles with each refusal.
 func (l *rateLimit) observe(resp *http.Response, err error, now time.Time) (refused bool) {
 	wait := announcedWait(resp, now)
 	refused = resp.StatusCode == http.StatusTooManyRequests || resp.StatusCode == http.StatusForbidden && (wait > 0 || mentionsRateLimit(err))
 	if refused && wait <= 0 {
 		wait = time.Minute << min(l.Strikes, 5)
 		l.Strikes++
-	} else if l.Strikes > 0 && now.Unix() > l.Until+60 { // one answer does not show that it is over
+	} else if l.Strikes > 0 && now.Unix() > l.Until+60 { // a single success does not prove that the limit is over
 		l.Strikes = 0
 	}
 	if wait > 0 {
@@ -53,7 +55,7 @@ func serverTime(resp *http.Response, now time.Time) time.Time {
 	return now
 }
 
-// announcedWait returns the wait in the headers.
+// announcedWait returns how long the headers of a response say to wait, or 0.
 func announcedWait(resp *http.Response, now time.Time) (wait time.Duration) {
 	after, spent := resp.Header.Get("Retry-After"), resp.Header.Get(gh.HeaderRateRemaining) == "0"
 	if after == "" && !spent {
@@ -78,9 +80,11 @@ func mentionsRateLimit(err error) bool {
 	return errors.As(err, new(*gh.RateLimitError)) || errors.As(err, new(*gh.AbuseRateLimitError))
 }
 
-// pacer is a token bucket that lets at most perMinute requests through in any minute.
+// pacer is a token bucket that allows at most maxRequestsPerMinute requests in any minute. fullAt
+// is when the bucket will be full again.
 type pacer struct{ fullAt time.Time }
 
+// wait takes a token from the bucket, and sleeps until that token is due.
 func (p *pacer) wait(ctx context.Context) error {
 	const (
 		burst = 200

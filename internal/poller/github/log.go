@@ -17,7 +17,8 @@ const (
 	maxLogBytes = 512 << 20
 )
 
-// jobCause returns an excerpt of a job's log, or else its annotations, or nothing (WATCH-7).
+// jobCause returns about limit bytes that explain a failed job: an excerpt of its log, or else its
+// annotations, or else "" (WATCH-7).
 func (s *branchPoll) jobCause(ctx context.Context, repo string, j job, limit int) string {
 	text, err := s.readExcerpt(ctx, repo, j, limit)
 	for _, wait := range []time.Duration{2 * time.Second, 8 * time.Second} { // a log can appear a moment after its job has ended
@@ -40,10 +41,12 @@ func (s *branchPoll) jobCause(ctx context.Context, repo string, j job, limit int
 		}
 		s.Note("the log of job %d of %s %s; the mail comes without it", j.ID, repo, why)
 	}
-	text, _ = s.fetchAnnotations(ctx, s.uncached(), repo, j.CheckRun) // nor does it wait for these
+	text, _ = s.fetchAnnotations(ctx, s.uncached(), repo, j.CheckRun) // after an error, the mail is sent without them
 	return text
 }
 
+// readExcerpt downloads a job's log, and returns an excerpt. The first call starts the time limit
+// for all logs of the poll.
 func (s *branchPoll) readExcerpt(ctx context.Context, repo string, j job, limit int) (string, error) {
 	if s.logDeadline.IsZero() {
 		s.logDeadline = time.Now().Add(logTimeout)
@@ -61,7 +64,8 @@ func (s *branchPoll) readExcerpt(ctx context.Context, repo string, j job, limit 
 	return forge.ExcerptSince(http.MaxBytesReader(nil, log, maxLogBytes), j.StepStarted, limit)
 }
 
-// openLog follows the redirects to the storage of a log, without the token (WATCH-3).
+// openLog requests a log, and follows the redirects to the server that stores it. It does not send
+// the token there (WATCH-3).
 func (c *Client) openLog(ctx context.Context, path string) (io.ReadCloser, error) {
 	from, err := url.Parse(c.api + path)
 	if err != nil {

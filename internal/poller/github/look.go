@@ -17,50 +17,53 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
-// rareCheckInterval is how often to ask for what hardly changes, but costs a request each time.
+// rareCheckInterval is how often to fetch something that hardly ever changes, but counts against
+// the rate limit each time.
 const rareCheckInterval = time.Hour
 
 type repository struct {
 	ID      int64
 	Name    string // OWNER/NAME
-	Default string `json:",omitempty"`
-	Parent  string `json:",omitempty"`
+	Default string `json:",omitempty"` // the default branch
+	Parent  string `json:",omitempty"` // for a fork, the name of the repository that it was forked from
 }
 
 func repositoryOf(r *gh.Repository) repository {
 	return repository{ID: r.GetID(), Name: r.GetFullName()}
 }
 
-// isSame reports whether two are the same repository, also across a rename.
+// isSame reports whether r and other are the same repository, even if it was renamed.
 func (r repository) isSame(other repository) bool {
 	return r.ID != 0 && r.ID == other.ID || strings.EqualFold(r.Name, other.Name)
 }
 
 type commit struct{ SHA, Committer string }
 
-// branchPoll is one look in the making.
+// branchPoll holds the state of one poll while it runs. Its methods named findX each fill a part of
+// look.
 type branchPoll struct {
 	cache
-	look  forge.Look
-	state forge.State
-	repo  repository // that the branch is pushed to
-	// checkRepos are the repositories that check the head: ours, and the parent of a fork if it
-	// has a pull request.
+	look  forge.Look  // the result
+	state forge.State // what the previous poll left
+	repo  repository  // the repository that the branch is pushed to
+	// checkRepos are the repositories in which the head has checks: repo, and the parent of a fork
+	// if the branch has a pull request there.
 	checkRepos  []string
-	pushRights  map[string]bool  // the answers of mayPush
-	logDeadline time.Time        // set at the first log
-	excerpts    map[int64]string // the last one of each job
-	isBase      bool             // it reads the base branch for another poll, whose mail must not wait for its logs
+	pushRights  map[string]bool  // caches the results of mayPush
+	logDeadline time.Time        // for reading all logs; set when the first is read
+	excerpts    map[int64]string // the last excerpt that was read, by job id
+	isBase      bool             // it reads the base branch for another poll, which must not wait for logs to appear
 
 	pullNumbers   map[string][]int      // of the branch's pull requests, by repository
-	targets       []targetBranch        // of those that are open
-	runOfGroup    map[string]runOfGroup // of the head
-	checkRunNames map[string]bool       // of the head, also those of runs that do not count
+	targets       []targetBranch        // of the open pull requests
+	runOfGroup    map[string]runOfGroup // the head's current runs, by forge.Check.Group
+	checkRunNames map[string]bool       // of all check runs of the head, even those of replaced runs
 }
 
-// Look returns a branch as it is now, and the memory for the next look. The memory must be
-// stored together with the state that follows from the look. An error has the code Denied if
-// access is refused, and Busy at a rate limit.
+// Look polls a branch, and returns its current facts. memory holds the cached responses that the
+// previous call returned. The caller must store the new memory in the same transaction as the state
+// that follows from this poll. An error has the code Denied if access is refused, and Busy if a
+// rate limit is reached.
 func (c *Client) Look(ctx context.Context, repo, branch string, old forge.State, memory []byte) (forge.Look, []byte, error) {
 	s := branchPoll{cache: c.cacheFrom(memory), state: old, pushRights: map[string]bool{}, pullNumbers: map[string][]int{}}
 	s.look = forge.Look{Repo: repo, Branch: branch, Time: c.Now().Unix(), Head: old.Head, URL: "https://" + c.host + "/" + escapePath(repo)}
@@ -80,21 +83,24 @@ func (c *Client) Look(ctx context.Context, repo, branch string, old forge.State,
 	return s.look, memory, nil
 }
 
-// HasMoved reports whether the branch is known to have another head than in the look.
+// HasMoved reports whether the branch's head has changed since look. It returns false if that
+// cannot be found out.
 func (c *Client) HasMoved(ctx context.Context, look forge.Look, memory []byte) bool {
 	s := branchPoll{cache: c.cacheFrom(memory), state: forge.State{Head: look.Head}, look: look}
 	return s.findHead(ctx) == nil && s.look.Head != look.Head
 }
 
+// cacheFrom returns a cache with the pages that an earlier call of Look returned as its memory.
 func (c *Client) cacheFrom(memory []byte) cache {
 	pages := c.uncached()
-	_ = json.Unmarshal(memory, &pages.previous) // what is missing is asked for again
+	_ = json.Unmarshal(memory, &pages.previous) // whatever is missing is fetched again
 	return pages
 }
 
+// uncached returns an empty cache whose pages are not stored.
 func (c *Client) uncached() cache { return cache{Client: c, current: map[string]page{}} }
 
-// sharedCache is the cache of what all branches need.
+// sharedCache returns the cache for responses that several branches need.
 func (c *Client) sharedCache() cache {
 	return cache{Client: c, previous: c.memory.Pages, current: c.memory.Pages}
 }
@@ -112,6 +118,8 @@ func (s *branchPoll) findUser(ctx context.Context) error {
 	return nil
 }
 
+// findHead finds the repository, the branch's head and who pushed it. The head is "" if the branch
+// does not exist.
 func (s *branchPoll) findHead(ctx context.Context) (err error) {
 	s.repo, err = get(ctx, s.sharedCache().withMaxAge(rareCheckInterval), repoPath(s.look.Repo, ""), func(r *gh.Repository) (repository, bool) {
 		return repository{r.GetID(), r.GetFullName(), r.GetDefaultBranch(), r.GetParent().GetFullName()}, r.GetFullName() != ""
@@ -126,17 +134,17 @@ func (s *branchPoll) findHead(ctx context.Context) (err error) {
 		}
 	}
 	head, err := get(ctx, s.cache, repoPath(s.repo.Name, "/branches/%s", escapePath(s.look.Branch)), func(b *gh.Branch) (commit, bool) {
-		if b.Name != nil && b.GetName() != s.look.Branch { // it was renamed
+		if b.Name != nil && b.GetName() != s.look.Branch { // the branch was renamed, and GitHub has redirected us
 			return commit{}, true
 		}
 		c := b.GetCommit()
 		login := c.GetCommitter().GetLogin()
-		if login == "web-flow" { // GitHub commits for those who use its pages
+		if login == "web-flow" { // the committer of changes made on GitHub's website
 			login = ""
 		}
 		return commit{c.GetSHA(), cmp.Or(login, c.GetAuthor().GetLogin())}, c.GetSHA() != ""
 	})
-	if hasStatus(err, http.StatusNotFound) { // the branch is gone, or our right to see the repository
+	if hasStatus(err, http.StatusNotFound) { // either the branch is gone, or we may no longer see the repository
 		_, err = get(ctx, s.uncached(), repoPath(s.repo.Name, ""), func(*gh.Repository) (bool, bool) { return true, true })
 	}
 	if err != nil {
@@ -148,8 +156,9 @@ func (s *branchPoll) findHead(ctx context.Context) (err error) {
 	return nil
 }
 
-// branchHead returns the head of a branch, or "" if there is none. Unlike the 404 for the branch
-// itself, that answer has an ETag, so that asking again is free.
+// branchHead returns the head of a branch, or "" if there is no such branch. It lists matching refs
+// instead of fetching the branch, because an empty list has an ETag and a 404 has none. Repeating
+// the request is therefore free.
 func branchHead(ctx context.Context, c cache, repo, branch string) (string, error) {
 	return get(ctx, c, repoPath(repo, "/git/matching-refs/heads/%s", escapePath(branch)), func(refs []*gh.Reference) (string, bool) {
 		for _, r := range refs {
@@ -161,7 +170,7 @@ func branchHead(ctx context.Context, c cache, repo, branch string) (string, erro
 	})
 }
 
-// isUnpushed reports whether the branch is known to be unpushed.
+// isUnpushed reports whether GitHub confirms that the branch does not exist.
 func (s *branchPoll) isUnpushed(ctx context.Context) (bool, error) {
 	head, err := branchHead(ctx, s.cache, s.repo.Name, s.look.Branch)
 	if hasStatus(err, http.StatusConflict) { // the repository is empty
@@ -170,10 +179,10 @@ func (s *branchPoll) isUnpushed(ctx context.Context) (bool, error) {
 	return head == "" && err == nil, ignoreUnavailable(err)
 }
 
-// repoPath returns a path of a repository.
+// repoPath returns an API path within a repository.
 func repoPath(repo, format string, args ...any) string {
 	return "repos/" + escapePath(repo) + fmt.Sprintf(format, args...)
 }
 
-// escapePath writes a name with slashes as a part of a path.
+// escapePath escapes a name for use in a URL's path, but keeps its slashes.
 func escapePath(name string) string { return strings.ReplaceAll(url.PathEscape(name), "%2F", "/") }

@@ -14,13 +14,14 @@ import (
 	"github.com/tundish-go/tundish/domain/forge"
 )
 
+// pull holds the facts of a pull request that are cached.
 type pull struct {
 	ID              int64
 	Number          int
 	URL, Head, Base string
-	From            repository
+	From            repository // the repository of Branch
 	Branch          string
-	Activity        string       // changes with each remark
+	Activity        string       // a text that changes with each review or comment
 	Closed, Merged  bool         `json:",omitempty"`
 	Mergeable       forge.Result `json:",omitempty"`
 }
@@ -44,7 +45,8 @@ func (p pull) toForge() forge.Pull {
 	return forge.Pull{ID: p.ID, Number: p.Number, URL: p.URL, Head: p.Head, Base: p.Base, Closed: p.Closed, Merged: p.Merged, Mergeable: p.Mergeable}
 }
 
-// findPulls finds the pull requests from our branch, in our repository and in its parent.
+// findPulls finds the pull requests from the branch, both in its repository and, for a fork, in the
+// parent.
 func (s *branchPoll) findPulls(ctx context.Context) error {
 	if err := s.findPullsIn(ctx, s.repo.Name); err != nil || s.repo.Parent == "" {
 		return err
@@ -62,6 +64,7 @@ func (s *branchPoll) pullListPath(repo, state string) string {
 	return repoPath(repo, "/pulls?state=%s&head=%s", state, url.QueryEscape(owner+":"+s.look.Branch))
 }
 
+// findPullsIn adds the branch's pull requests in one repository to s.look, oldest first.
 func (s *branchPoll) findPullsIn(ctx context.Context, repo string) error {
 	pages, err := s.pullCache(ctx, repo)
 	if err != nil {
@@ -90,7 +93,8 @@ func (s *branchPoll) findPullsIn(ctx context.Context, repo string) error {
 	return nil
 }
 
-// fetchPullDetails returns a pull request with what the list lacks: whether it can be merged, and its remarks.
+// fetchPullDetails returns a pull request with the facts that the list omits: whether it can be
+// merged, its remarks, and its removal from the merge queue.
 func (s *branchPoll) fetchPullDetails(ctx context.Context, pullPages cache, repo string, number int) (forge.Pull, error) {
 	path := repoPath(repo, "/pulls/%d", number)
 	p, err := get(ctx, pullPages, path, pullOf)
@@ -100,7 +104,7 @@ func (s *branchPoll) fetchPullDetails(ctx context.Context, pullPages cache, repo
 	}
 	pages, before := s.cache, pull{}
 	if json.Unmarshal(s.previous[path].Facts, &before) != nil || before.Activity != p.Activity {
-		pages.previous = nil // a 304 would not link to a page that has just begun
+		pages.previous = nil // fetch anew, since a 304 would not link to a page that has just been added
 	}
 	if err = s.findRemarks(ctx, pages, repo, &found); err == nil {
 		err = s.findQueueRemoval(ctx, repo, &found)
@@ -108,14 +112,15 @@ func (s *branchPoll) fetchPullDetails(ctx context.Context, pullPages cache, repo
 	return found, err
 }
 
-// remark keeps nobody's words in the cache. A remark on an unchanged page was reported when
-// the page was new, except for a comment whose review was pending.
+// remark is a review or a comment. Only its exported fields are cached, so the cache holds nobody's
+// words, and content is empty after a 304. That is enough, because the remarks on an unchanged page
+// were reported when the page was new. findRemarks and fetchComments handle the exceptions.
 type remark struct {
 	ID      string
 	Review  string `json:",omitempty"`
 	Pending bool   `json:",omitempty"`
 	content forge.Remark
-	commit  string // that a review or a comment on a line is about
+	commit  string // the commit that a review or a line comment is about
 }
 
 func newRemark(id string, user *gh.User, association, url, body string, at gh.Timestamp) remark {
@@ -154,14 +159,15 @@ func commentOf(c *gh.IssueComment) (remark, bool) {
 	return newRemark(fmt.Sprint("c", c.GetID()), c.User, c.GetAuthorAssociation(), c.GetHTMLURL(), c.GetBody(), c.GetCreatedAt()), c.ID != nil
 }
 
-// findRemarks asks for the reviews before their comments, so that each review is complete.
+// findRemarks fills in the reviews and comments of a pull request. It fetches the reviews before
+// the line comments, so that each listed review has all its comments.
 func (s *branchPoll) findRemarks(ctx context.Context, pages cache, repo string, p *forge.Pull) (err error) {
 	if p.Reviews, err = listRemarks(ctx, s, pages, repoPath(repo, "/pulls/%d/reviews", p.Number), reviewOf); err != nil {
 		return err
 	}
 	lines := pages
 	if slices.ContainsFunc(p.Reviews, func(r forge.Remark) bool { return s.state.IsNew(*p, r) }) {
-		lines.previous = nil // its comments may have been listed before, and now their words are needed
+		lines.previous = nil // the review's comments may be cached from when it was pending, but now their text is needed
 	}
 	if p.LineComments, err = listRemarks(ctx, s, lines, repoPath(repo, "/pulls/%d/comments", p.Number), lineCommentOf); err != nil {
 		return err
@@ -184,7 +190,8 @@ func (s *branchPoll) findRemarks(ctx context.Context, pages cache, repo string, 
 	return nil
 }
 
-// fetchComments returns the plain comments. An edit that is settling needs its words at each look.
+// fetchComments returns the plain comments of a pull request. It bypasses the cache while an edit
+// is being debounced, because that needs the comment's text at each poll.
 func (s *branchPoll) fetchComments(ctx context.Context, pages cache, repo string, p forge.Pull) ([]forge.Remark, error) {
 	path := repoPath(repo, "/issues/%d/comments", p.Number)
 	all, err := listRemarks(ctx, s, pages, path, commentOf)
@@ -195,7 +202,8 @@ func (s *branchPoll) fetchComments(ctx context.Context, pages cache, repo string
 	return all, err
 }
 
-// addCommands gives each remark the command that prints it, and nothing that others wrote.
+// addCommands gives each remark a shell command that prints it, without the remarks of other
+// people.
 func (s *branchPoll) addCommands(repo string, p *forge.Pull) {
 	api := "gh api "
 	if s.host != "github.com" {
@@ -213,7 +221,8 @@ func (s *branchPoll) addCommands(repo string, p *forge.Pull) {
 	}
 }
 
-// unifyCopilotLogin gives Copilot's comments on lines the login of their review, which is another one.
+// unifyCopilotLogin gives Copilot's line comments the login of their review. GitHub shows the two
+// under different logins.
 func unifyCopilotLogin(p *forge.Pull) {
 	for i, c := range p.LineComments {
 		if c.Author != "Copilot" {
@@ -227,10 +236,11 @@ func unifyCopilotLogin(p *forge.Pull) {
 	}
 }
 
-// listRemarks lists remarks, and notes the commits that they are about.
+// listRemarks fetches a list of remarks, and records in the poll's Details which commit each is
+// about.
 func listRemarks[E any](ctx context.Context, s *branchPoll, c cache, path string, extract func(*E) (remark, bool)) (all []forge.Remark, err error) {
 	found, err := list(ctx, c, path, plainList, extract)
-	listed := map[string]bool{} // pages can shift between two requests
+	listed := map[string]bool{} // to drop duplicates, since pages can shift between two requests
 	for _, r := range found {
 		s.look.Details.Reviewed[r.ID] = r.commit
 		if r.content.ID, r.content.Review, r.content.Pending = r.ID, r.Review, r.Pending; !listed[r.ID] {
@@ -240,9 +250,10 @@ func listRemarks[E any](ctx context.Context, s *branchPoll, c cache, path string
 	return all, err
 }
 
-// mayPush finds the collaborators whose membership is private, whom a comment shows as outsiders.
+// mayPush reports whether a user has write access to a repository. This identifies collaborators
+// whose membership is private, whom a comment shows as outsiders.
 func (s *branchPoll) mayPush(ctx context.Context, repo, login string) (bool, error) {
-	if strings.HasSuffix(login, "[bot]") { // an app can repeat what strangers wrote
+	if strings.HasSuffix(login, "[bot]") { // an app may repeat what strangers wrote, so it is never trusted this way
 		return false, nil
 	}
 	path := repoPath(repo, "/collaborators/%s/permission", url.PathEscape(login))

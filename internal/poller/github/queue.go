@@ -12,11 +12,12 @@ import (
 	"github.com/tundish-go/tundish/domain/forge"
 )
 
-// queueEvent is an event of a pull request. Only those that concern the merge queue have facts.
+// queueEvent holds the facts of a pull request's event. It is the zero value unless the event
+// concerns the merge queue.
 type queueEvent struct {
-	Queued  int64 `json:",omitempty"` // when it was added
-	Removal int64 `json:",omitempty"` // when it was taken out, if not by a person
-	Ended   bool  `json:",omitempty"` // it is out in another way
+	Queued  int64 `json:",omitempty"` // when the pull request was added to the queue
+	Removal int64 `json:",omitempty"` // when the queue itself removed it
+	Ended   bool  `json:",omitempty"` // a person removed it
 }
 
 func queueEventOf(e *gh.IssueEvent) (queueEvent, bool) {
@@ -29,13 +30,13 @@ func queueEventOf(e *gh.IssueEvent) (queueEvent, bool) {
 	return queueEvent{Ended: e.GetEvent() == "removed_from_merge_queue"}, true
 }
 
-// findQueueRemoval finds out whether the merge queue has taken a pull request out (WATCH-12.1).
+// findQueueRemoval finds out whether the merge queue has removed a pull request (WATCH-12.1).
 func (s *branchPoll) findQueueRemoval(ctx context.Context, repo string, p *forge.Pull) error {
 	if s.state.Since == 0 || p.Closed {
 		return nil
 	}
 	path := repoPath(repo, "/issues/%d/events", p.Number)
-	if refusal := s.previous[path]; s.isRecent(refusal.Asked, rareCheckInterval) { // which would cost a request each time
+	if refusal := s.previous[path]; s.isRecent(refusal.Asked, rareCheckInterval) { // GitHub refused recently, and each refusal costs a request
 		s.current[path] = refusal
 		return nil
 	}
@@ -55,8 +56,9 @@ func (s *branchPoll) findQueueRemoval(ctx context.Context, repo string, p *forge
 	return nil
 }
 
-// queueChecks returns the checks of the newest commit that the queue has tried since a time, on
-// a branch with the prefix. The mail comes without them if they cannot be had.
+// queueChecks returns the checks of the newest commit that the merge queue has tested since the
+// given time, on a branch whose name has the prefix. It ignores errors, since the mail is useful
+// without the checks.
 func (s *branchPoll) queueChecks(ctx context.Context, repo, prefix string, since int64) []forge.Check {
 	attempt, _ := get(ctx, s.uncached(), firstPage(repoPath(repo, "/actions/runs?event=merge_group")), func(a *gh.WorkflowRuns) (forge.Look, bool) {
 		i := slices.IndexFunc(a.WorkflowRuns, func(r *gh.WorkflowRun) bool {

@@ -9,7 +9,8 @@ import (
 	"github.com/tundish-go/tundish/domain/forge"
 )
 
-// rule is a rule of a ruleset. The library's type for a list of them cannot be read page by page.
+// rule is one rule of a ruleset. The type that go-github has for a list of rules cannot be decoded
+// page by page.
 type rule struct {
 	Parameters struct {
 		Checks []struct{ Context string } `json:"required_status_checks"`
@@ -23,9 +24,9 @@ func requiredBy(r *rule) (names []string, valid bool) {
 	return names, true
 }
 
-// findUnreported finds the checks that an open pull request needs for its merge, and that have
-// not reported. GitHub lists nothing for a workflow that a filter of paths has left out, so such a
-// commit would look green (WATCH-13.2).
+// findUnreported finds the checks that an open pull request requires for its merge, but that have
+// not reported a status. GitHub lists nothing for a workflow that a path filter has excluded, so
+// such a commit would otherwise look green (WATCH-13.2).
 func (s *branchPoll) findUnreported(ctx context.Context) error {
 	stillRuns := slices.ContainsFunc(s.look.Checks, func(c forge.Check) bool {
 		return c.Result == forge.Undecided && !c.Stopped && !c.Unprompted
@@ -45,8 +46,9 @@ func (s *branchPoll) findUnreported(ctx context.Context) error {
 	return nil
 }
 
-// requiredChecks reads both ways to require a check, once a round: a branch's protection, and
-// rulesets. A private repository on the free plan refuses the second, and can have neither.
+// requiredChecks returns the names of the checks that a branch's protection or its rulesets
+// require. It fetches them once per round. A private repository on the free plan can have neither,
+// and refuses the request for rulesets.
 func (s *branchPoll) requiredChecks(ctx context.Context, t targetBranch) ([]string, error) {
 	required, isKnown := s.required[t]
 	if isKnown {
@@ -71,7 +73,8 @@ func (s *branchPoll) requiredChecks(ctx context.Context, t targetBranch) ([]stri
 	return required, err
 }
 
-// unlessRefused calls ask, unless GitHub has refused it within the hour. Each refusal costs a request.
+// unlessRefused calls ask, unless GitHub has refused the request named key within the last hour.
+// Each refusal counts against the rate limit. A refusal is not returned as an error.
 func (s *branchPoll) unlessRefused(key string, ask func() error) error {
 	if s.isRecent(s.memory.Pages[key].Asked, rareCheckInterval) {
 		return nil
@@ -83,7 +86,8 @@ func (s *branchPoll) unlessRefused(key string, ask func() error) error {
 	return ignoreUnavailable(err)
 }
 
-// hasReported reports whether the head has a check of a name. Rules name a job without its workflow.
+// hasReported reports whether the head has a check with the given name. Rules name a job without
+// its workflow.
 func (s *branchPoll) hasReported(name string) bool {
 	return s.checkRunNames[name] || slices.ContainsFunc(s.look.Checks, func(c forge.Check) bool {
 		if _, job, isJob := strings.Cut(c.Key, " "); isJob {

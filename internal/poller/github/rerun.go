@@ -9,22 +9,22 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/verdict"
 )
 
-// runOfGroup is the run behind a group of checks, with the repository that has it.
+// runOfGroup is the workflow run behind a group of checks, and the repository that it ran in.
 type runOfGroup struct {
 	run
 	repo string
 }
 
-// repoFlag names a repository for gh.
+// repoFlag returns the --repo flag that selects a repository in a gh command.
 func (s *branchPoll) repoFlag(repo string) string {
 	return "--repo " + strings.TrimPrefix(s.host+"/"+repo, "github.com/")
 }
 
-// rerunCommand is verdict.Details.Rerun. It covers no job but the given ones and those that need
-// them, because another red job of the run may be a deployment.
+// rerunCommand implements verdict.Details.Rerun. The command reruns only the given jobs and those
+// that depend on them, because another red job of the run may be a deployment.
 func (s *branchPoll) rerunCommand(ids []verdict.CheckID) string {
 	r, isRun := s.runOfGroup[ids[0].Group]
-	if !isRun || r.Conclusion == "startup_failure" || r.Event == dynamicEvent { // GitHub runs neither again
+	if !isRun || r.Conclusion == "startup_failure" || r.Event == dynamicEvent { // GitHub cannot rerun either of these
 		return ""
 	}
 

@@ -14,16 +14,18 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// tokenMaxAge is how soon a new login or a logout is noticed.
+// tokenMaxAge is how long a token is used before it is looked up again, so that a new login or a
+// logout is noticed.
 const tokenMaxAge = 5 * time.Minute
 
 type token struct {
 	value    string
-	variable string // where it is from; empty for gh
+	variable string // the environment variable that it came from; empty if it came from gh
 	foundAt  int64  // Unix seconds
 }
 
-// findToken looks where gh looks (WATCH-3).
+// findToken looks up the token as gh does: first in the environment, and then in gh's own login
+// (WATCH-3).
 func (c *Client) findToken(ctx context.Context) (token, error) {
 	variables := []string{"GH_ENTERPRISE_TOKEN", "GITHUB_ENTERPRISE_TOKEN"}
 	if isGitHubCloud(c.host) {
@@ -62,7 +64,8 @@ func (c *Client) validateToken(t token) (token, error) {
 	return t, nil
 }
 
-// renewToken reports whether there is another token than the one that was refused.
+// renewToken looks up the token again after GitHub has refused it, and reports whether it found a
+// different one.
 func (c *Client) renewToken(ctx context.Context) bool {
 	t, err := c.findToken(ctx)
 	if err != nil || t.value == c.token.value {
@@ -72,8 +75,9 @@ func (c *Client) renewToken(ctx context.Context) bool {
 	return true
 }
 
-// redact removes the token from a text of the server. A short one is a placeholder, as for a
-// proxy that adds the real one, and would match ordinary words.
+// redact removes the token from text that the server sent. A short token is left alone, because it
+// would match ordinary words. It can only be a placeholder, as for a proxy that adds the real
+// token.
 func (t token) redact(text string) string {
 	if len(t.value) < 12 {
 		return text
@@ -81,7 +85,7 @@ func (t token) redact(text string) string {
 	return strings.ReplaceAll(text, t.value, "***")
 }
 
-// sign returns a mark for an answer that only a holder of the token can make.
+// sign returns a signature of a cached response, which only a holder of the token can compute.
 func (t token) sign(path string, facts []byte) string {
 	mac := hmac.New(sha256.New, []byte(t.value))
 	mac.Write(append([]byte(path+"\n"), facts...))

@@ -5,15 +5,15 @@ import (
 	"time"
 )
 
-// A connection that has been silent for pingAfter gets a ping, and is closed unless that is
-// answered within pingTimeout.
+// A connection that has been silent for pingAfter is sent a ping, and is closed unless the reply
+// arrives within pingTimeout.
 const (
 	pingAfter   = 15 * time.Second
 	pingTimeout = 10 * time.Second
 )
 
-// newTransport returns the default transport with a check of its connections. Without one, HTTP/2
-// keeps using a connection that a sleep or a VPN has left silent, until the system drops it a
+// newTransport returns the default transport with health checks for its connections. Without them,
+// HTTP/2 keeps using a connection that a suspend or a VPN has broken, until the system drops it a
 // quarter of an hour later (WATCH-5.6).
 func newTransport() *http.Transport {
 	transport := &http.Transport{Proxy: http.ProxyFromEnvironment}
