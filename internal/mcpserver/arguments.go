@@ -26,19 +26,19 @@ const (
 	typeArray   = "array"
 )
 
-// decode reads the arguments. If they are not an object, it returns an error of the
+// decodeToolArguments reads the arguments. If they are not an object, it returns an error of the
 // protocol. If they do not fit the schema, it returns a result that tells the model what
 // to correct (MCP-5). The errors of a validator would name neither the argument nor the
 // remedy.
-func decode[In any](given json.RawMessage, schema *jsonschema.Schema, input *In) (*sdk.CallToolResult, error) {
-	err := read(given, schema, input)
+func decodeToolArguments[In any](given json.RawMessage, schema *jsonschema.Schema, input *In) (*sdk.CallToolResult, error) {
+	err := decodeArguments(given, schema, input)
 	if _, protocol := errors.AsType[*jsonrpc.Error](err); err == nil || protocol {
 		return nil, err
 	}
-	return failure(err), nil
+	return errorResult(err), nil
 }
 
-func read[In any](given json.RawMessage, schema *jsonschema.Schema, input *In) error {
+func decodeArguments[In any](given json.RawMessage, schema *jsonschema.Schema, input *In) error {
 	if len(given) == 0 || string(given) == "null" {
 		given = json.RawMessage("{}")
 	}
@@ -46,11 +46,11 @@ func read[In any](given json.RawMessage, schema *jsonschema.Schema, input *In) e
 	if err := json.Unmarshal(given, &texts); err != nil || texts == nil {
 		return &jsonrpc.Error{Code: jsonrpc.CodeInvalidParams, Message: "arguments is not an object"}
 	}
-	respelled, err := fit(texts, schema)
+	rewritten, err := checkArguments(texts, schema)
 	if err != nil {
 		return err
 	}
-	if respelled {
+	if rewritten {
 		given = json.RawMessage(domain.JSON(texts))
 	}
 	if err := json.Unmarshal(given, input); err != nil {
@@ -59,59 +59,59 @@ func read[In any](given json.RawMessage, schema *jsonschema.Schema, input *In) e
 	return nil
 }
 
-// fit checks the arguments, and writes integers as Go reads them. An argument that is
+// checkArguments checks the arguments, and writes integers as Go reads them. An argument that is
 // null counts as missing, because hosts send that. Only where any value is allowed, null
 // is a value.
-func fit(texts map[string]json.RawMessage, schema *jsonschema.Schema) (respelled bool, err error) {
+func checkArguments(texts map[string]json.RawMessage, schema *jsonschema.Schema) (rewritten bool, err error) {
 	for _, name := range slices.Sorted(maps.Keys(texts)) {
 		property := schema.Properties[name]
 		switch {
 		case property == nil:
-			return false, invalid("leave it out; "+takes(schema), "there is no argument %q", domain.Shorten(name))
+			return false, invalid("leave it out; "+describeArguments(schema), "there is no argument %q", domain.Shorten(name))
 		case property.Type == "": // any value will do, even one that Go cannot hold
 			continue
 		case string(texts[name]) == "null":
 			delete(texts, name)
 			continue
 		}
-		spelled, wrong := spell(property.Type, texts[name])
-		if wrong != "" {
-			return false, invalid(give(property), "%s %s %s", name, domain.Shorten(string(texts[name])), wrong)
+		normalized, problem := checkValue(property.Type, texts[name])
+		if problem != "" {
+			return false, invalid(remedyFor(property), "%s %s %s", name, domain.Shorten(string(texts[name])), problem)
 		}
-		if spelled != "" {
-			texts[name], respelled = json.RawMessage(spelled), true
+		if normalized != "" {
+			texts[name], rewritten = json.RawMessage(normalized), true
 		}
 	}
 	for _, name := range schema.Required {
 		if texts[name] == nil {
-			return false, invalid(give(schema.Properties[name]), "%s is missing", name)
+			return false, invalid(remedyFor(schema.Properties[name]), "%s is missing", name)
 		}
 	}
-	return respelled, nil
+	return rewritten, nil
 }
 
-// spell checks a value. The result is empty if Go can read the value as it is.
-func spell(kind string, text json.RawMessage) (spelled, wrong string) {
+// checkValue checks a value. The result is empty if Go can read the value as it is.
+func checkValue(kind string, text json.RawMessage) (normalized, problem string) {
 	if is := kindOf(text); is != kind && (is != "number" || kind != typeInteger) {
-		return "", "is " + article(is)
+		return "", "is " + withArticle(is)
 	}
 	switch kind {
 	case typeString:
-		return "", garbled(text)
+		return "", checkUnicode(text)
 	case typeInteger:
-		return whole(text)
+		return checkInteger(text)
 	case typeArray:
 		var values []json.RawMessage
 		if err := json.Unmarshal(text, &values); err != nil {
 			return "", "cannot be read"
 		}
 		for i, value := range values {
-			one, wrong := spell(typeInteger, value)
-			if wrong != "" {
-				return "", "holds " + domain.Shorten(string(value)) + ", which " + wrong
+			element, problem := checkValue(typeInteger, value)
+			if problem != "" {
+				return "", "holds " + domain.Shorten(string(value)) + ", which " + problem
 			}
-			if one != "" {
-				values[i] = json.RawMessage(one)
+			if element != "" {
+				values[i] = json.RawMessage(element)
 			}
 		}
 		return domain.JSON(values), ""
@@ -119,8 +119,8 @@ func spell(kind string, text json.RawMessage) (spelled, wrong string) {
 	return "", ""
 }
 
-// whole checks an integer. JSON also allows 17.0 and 1e3.
-func whole(text json.RawMessage) (spelled, wrong string) {
+// checkInteger checks an integer. JSON also allows 17.0 and 1e3.
+func checkInteger(text json.RawMessage) (normalized, problem string) {
 	if _, err := strconv.ParseInt(string(text), 10, 64); err == nil {
 		return "", ""
 	}
@@ -135,9 +135,9 @@ func whole(text json.RawMessage) (spelled, wrong string) {
 	}
 }
 
-// garbled returns an error text if a string is not valid Unicode. Go would replace the
+// checkUnicode returns an error text if a string is not valid Unicode. Go would replace the
 // wrong characters without an error.
-func garbled(text json.RawMessage) string {
+func checkUnicode(text json.RawMessage) string {
 	const replacement = "\uFFFD"
 	var read string
 	err := json.Unmarshal(text, &read)
@@ -165,7 +165,7 @@ func kindOf(text json.RawMessage) string {
 	return "number"
 }
 
-func article(kind string) string {
+func withArticle(kind string) string {
 	switch kind {
 	case "null":
 		return "no value"
@@ -175,8 +175,8 @@ func article(kind string) string {
 	return "a " + kind
 }
 
-// give returns the remedy for an argument that is missing or wrong.
-func give(property *jsonschema.Schema) string {
+// remedyFor returns the remedy for an argument that is missing or wrong.
+func remedyFor(property *jsonschema.Schema) string {
 	what := "any value"
 	switch property.Type {
 	case "":
@@ -185,12 +185,12 @@ func give(property *jsonschema.Schema) string {
 	case typeBoolean:
 		what = "true or false"
 	default:
-		what = article(property.Type)
+		what = withArticle(property.Type)
 	}
 	return "give " + what + " (" + property.Description + ")"
 }
 
-func takes(schema *jsonschema.Schema) string {
+func describeArguments(schema *jsonschema.Schema) string {
 	if len(schema.PropertyOrder) == 0 {
 		return "the tool takes no arguments"
 	}

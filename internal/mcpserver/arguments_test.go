@@ -128,7 +128,7 @@ func TestNullOrEmptyArgumentCountsAsOmitted(t *testing.T) {
 func TestArgumentsAreReadAsAnyJSON(t *testing.T) {
 	schema := schemaOf[ackInput]()
 	var input ackInput
-	refused, err := decode(json.RawMessage("\n{ \"note\" : \"a\" ,\t\"ids\": [ 1.0 ,\n2 ] , \"note\": \"b\", \"as\" : null }\n"), schema, &input)
+	refused, err := decodeToolArguments(json.RawMessage("\n{ \"note\" : \"a\" ,\t\"ids\": [ 1.0 ,\n2 ] , \"note\": \"b\", \"as\" : null }\n"), schema, &input)
 	if refused != nil || err != nil || input.Note != "b" || input.As != "" || !slices.Equal(input.IDs, []int64{1, 2}) {
 		t.Errorf("%+v, %+v, %v", input, refused, err)
 	}
@@ -162,9 +162,9 @@ func TestFiguresInToolDescriptionsAreTrue(t *testing.T) {
 		{"publish", fmt.Sprintf("at most %d MiB", app.MaxPayloadBytes>>20)},
 		{"pull", fmt.Sprintf("%d or more", inbox.MinMaxBytes)},
 		{"ack", fmt.Sprintf("at most %d KiB", inbox.MaxNoteBytes>>10)},
-		{"list", fmt.Sprintf("1 to %d; %d if left out", mostItems, listItems)},
-		{"list", fmt.Sprintf("nested more than %d deep", plainDepth)},
-		{"show", fmt.Sprintf("nested more than %d deep", plainDepth)},
+		{"list", fmt.Sprintf("1 to %d; %d if left out", maxListItems, defaultListItems)},
+		{"list", fmt.Sprintf("nested more than %d deep", maxPortableDepth)},
+		{"show", fmt.Sprintf("nested more than %d deep", maxPortableDepth)},
 		{"subscribe", fmt.Sprintf("such as %dm (default)", rules.Lease/60)},
 		{"subscribe", fmt.Sprintf("%d if left out", rules.MaxAttempts)},
 	} {

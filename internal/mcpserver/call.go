@@ -12,11 +12,11 @@ import (
 
 // call is a request that waits for its answer.
 type call struct {
-	id     jsonrpc.ID
-	before <-chan struct{} // closed when the call of a tool before this one is answered, or waits
-	after  chan struct{}   // the same for this one
-	yield  func()          // closes after, once
-	last   <-chan struct{} // closed when the input has ended
+	id              jsonrpc.ID
+	previousYielded <-chan struct{} // closed when the call of a tool before this one is answered, or waits
+	yielded         chan struct{}   // the same for this one
+	yield           func()          // closes after, once
+	inputEnded      <-chan struct{} // closed when the input has ended
 
 	session   string      // the host's id of the conversation, if it sent one
 	cancelled atomic.Bool // it must get no answer
@@ -25,21 +25,21 @@ type call struct {
 	delivery *delivery // of a pull with items
 }
 
-// hold sets the delivery that the answer of the call carries.
-func (c *call) hold(d *delivery) {
+// setDelivery sets the delivery that the answer of the call carries.
+func (c *call) setDelivery(d *delivery) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.delivery = d
 }
 
-func (c *call) held() *delivery {
+func (c *call) currentDelivery() *delivery {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.delivery
 }
 
-// methodCall is the method by which tools are called.
-const methodCall = "tools/call"
+// methodToolsCall is the method by which tools are called.
+const methodToolsCall = "tools/call"
 
 const callKey = "call"
 
@@ -55,14 +55,14 @@ func callOf(extra *sdk.RequestExtra) *call {
 	return found
 }
 
-type callContext struct{}
+type callContextKey struct{}
 
-// within returns a context from which callFrom gets the call.
-func (c *call) within(ctx context.Context) context.Context {
-	return context.WithValue(ctx, callContext{}, c)
+// addToContext returns a context from which callFrom gets the call.
+func (c *call) addToContext(ctx context.Context) context.Context {
+	return context.WithValue(ctx, callContextKey{}, c)
 }
 
 func callFrom(ctx context.Context) *call {
-	found, _ := ctx.Value(callContext{}).(*call)
+	found, _ := ctx.Value(callContextKey{}).(*call)
 	return found
 }

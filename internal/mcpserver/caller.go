@@ -10,11 +10,11 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// caller returns for whom a call is. The session is looked up each time, because a server
+// identifyCaller returns for whom a call is. The session is looked up each time, because a server
 // can start before its session has a name, and can serve several (MCP-2, SES-5).
-func (s *server) caller(ctx context.Context, as string) (session.Caller, error) {
+func (s *server) identifyCaller(ctx context.Context, as string) (session.Caller, error) {
 	named := func(name string) session.Caller { return session.Caller{Name: name, Sender: name} }
-	if as != "" && (s.open || s.deps.Subscriber == "" && s.deps.Host == "") {
+	if as != "" && (s.allowsAnySubscriber || s.deps.Subscriber == "" && s.deps.Host == "") {
 		return named(as), inbox.CheckSubscriber(as)
 	}
 	own, id := named(s.deps.Subscriber), callFrom(ctx).session
@@ -40,8 +40,8 @@ func (s *server) caller(ctx context.Context, as string) (session.Caller, error) 
 	return own, nil
 }
 
-// reader is caller for a call that reads mail, which not every run does (SES-6).
-func (s *server) reader(ctx context.Context, as string) (session.Caller, error) {
-	who, err := s.caller(ctx, as)
+// identifyReader is caller for a call that reads mail, which not every run does (SES-6).
+func (s *server) identifyReader(ctx context.Context, as string) (session.Caller, error) {
+	who, err := s.identifyCaller(ctx, as)
 	return who, cmp.Or(err, who.Unnamed())
 }

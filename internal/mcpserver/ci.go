@@ -13,11 +13,11 @@ type ciOutput struct {
 }
 
 func (s *server) addCI(to *sdk.Server) {
-	add(to, tool{
+	addTool(to, tool{
 		name: "ci", title: "Hear the result of a push",
 		description: "After a push, ask for mail when GitHub's checks of the current commit have finished. Then end your turn.",
 	}, func(ctx context.Context, _ struct{}) (out ciOutput, err error) {
-		err = s.work(ctx, func(svc *service.Service) (err error) {
+		err = s.withService(ctx, func(svc *service.Service) (err error) {
 			out.Text, err = svc.AskCI(ctx, s.deps.Caller(callFrom(ctx).session), "")
 			return err
 		})

@@ -24,7 +24,7 @@ type ackOutput struct {
 }
 
 func (s *server) addAck(to *sdk.Server) {
-	add(to, tool{
+	addTool(to, tool{
 		name: "ack", title: "Take responsibility for items", idempotent: true,
 		description: `Take responsibility for items of one subscription, all of them or none. Call it before you act on them. The first ack wins.
 An error that says "already acked by WHO at SECONDS" or "leased by WHO until SECONDS" means that another agent has the item: leave it to them, and do not act on it.`,
@@ -32,11 +32,11 @@ An error that says "already acked by WHO at SECONDS" or "leased by WHO until SEC
 }
 
 func (s *server) ack(ctx context.Context, input ackInput) (out ackOutput, err error) {
-	who, err := s.claims(ctx, input.As, input.IDs)
+	who, err := s.checkClaim(ctx, input.As, input.IDs)
 	if err != nil {
 		return out, err
 	}
-	err = s.work(ctx, func(svc *service.Service) error {
+	err = s.withService(ctx, func(svc *service.Service) error {
 		request := app.AckMany{Items: input.IDs, Subscriber: who.Name, Subscription: input.Subscription, Note: input.Note}
 		out.Acked, err = session.Claim(who, &request.Subscriber, func() ([]app.Acked, error) { return svc.Inbox.AckMany(ctx, request) })
 		out.owner = request.Subscriber
@@ -58,7 +58,7 @@ type nackOutput struct {
 }
 
 func (s *server) addNack(to *sdk.Server) {
-	add(to, tool{
+	addTool(to, tool{
 		name: "nack", title: "Give items back",
 		description: `Give back items that a pull leased to you and that you will not handle, all of them or none. The next pull of any subscriber gets them, or the first one after the delay. This counts as an attempt. After the last attempt, an item is parked.
 Only a subscription with share one and consume on-ack leases items.`,
@@ -70,25 +70,25 @@ func (s *server) nack(ctx context.Context, input nackInput) (nackOutput, error) 
 }
 
 func (s *server) nackAttempt(ctx context.Context, input nackInput, attempt int64) (out nackOutput, err error) {
-	who, err := s.claims(ctx, input.As, input.IDs)
+	who, err := s.checkClaim(ctx, input.As, input.IDs)
 	if err != nil {
 		return out, err
 	}
 	request := app.Nack{Items: input.IDs, Subscriber: who.Name, Subscription: input.Subscription, Reason: input.Reason, Attempt: attempt}
 	if input.Delay != "" {
 		if request.Delay, err = inbox.ParseDuration(input.Delay); err != nil {
-			return out, ofArgument("delay", err)
+			return out, argumentError("delay", err)
 		}
 	}
-	err = s.work(ctx, func(svc *service.Service) error {
+	err = s.withService(ctx, func(svc *service.Service) error {
 		out.Nacked, err = session.Claim(who, &request.Subscriber, func() ([]app.Nacked, error) { return svc.Inbox.Nack(ctx, request) })
 		return err
 	})
 	return out, err
 }
 
-// claims checks the ids, and returns the subscriber of the call.
-func (s *server) claims(ctx context.Context, as string, ids []int64) (session.Caller, error) {
+// checkClaim checks the ids, and returns the subscriber of the call.
+func (s *server) checkClaim(ctx context.Context, as string, ids []int64) (session.Caller, error) {
 	const remedy = "give the number after # in the item's tag"
 	if len(ids) == 0 {
 		return session.Caller{}, invalid(remedy, "ids [] is empty")
@@ -98,5 +98,5 @@ func (s *server) claims(ctx context.Context, as string, ids []int64) (session.Ca
 			return session.Caller{}, invalid(remedy, "%d is not an item's id", id)
 		}
 	}
-	return s.reader(ctx, as)
+	return s.identifyReader(ctx, as)
 }

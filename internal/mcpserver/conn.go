@@ -20,9 +20,9 @@ import (
 	"github.com/tundish-go/tundish/internal/netprogram"
 )
 
-// maxLine is the longest message of the host: the largest payload, and the JSON around
+// maxLineBytes is the longest message of the host: the largest payload, and the JSON around
 // it.
-const maxLine = app.MaxPayloadBytes + 1<<20
+const maxLineBytes = app.MaxPayloadBytes + 1<<20
 
 // pollInterval is how long a read or a write waits for the host before it checks whether the
 // server must end.
@@ -36,39 +36,39 @@ func (stoppedError) Error() string { return "the server has ended" }
 // conn is a connection with one line of JSON per message. Unlike that of the SDK, it
 // tells a pull when its answer was written, and can be closed during a read or a write.
 type conn struct {
-	lines *stdio.LineReader
-	more  []byte // what is left of a line with several messages
-	out   netprogram.Output
-	note  func(format string, args ...any)
-	// refused answers a call whose delivery failed with an error.
-	refused func(jsonrpc.ID, error) *jsonrpc.Response
-	// plain is set for JSON-RPC without MCP. Requests need not fit the SDK, which reads 1000
+	lines      *stdio.LineReader
+	restOfLine []byte // what is left of a line with several messages
+	out        netprogram.Output
+	note       func(format string, args ...any)
+	// errorResponse answers a call whose delivery failed with an error.
+	errorResponse func(jsonrpc.ID, error) *jsonrpc.Response
+	// isPlainRPC is set for JSON-RPC without MCP. Requests need not fit the SDK, which reads 1000
 	// levels of JSON, and a cancelled call is answered.
-	plain bool
-	// flush answers the calls that were held back. Read calls it before it reads or refuses.
-	flush func()
+	isPlainRPC bool
+	// flushPending answers the calls that were held back. Read calls it before it reads or refuses.
+	flushPending func()
 
-	writer chan struct{} // holds the token of the one who writes
+	writeLock chan struct{} // holds the token of the one who writes
 
-	mu   sync.Mutex
-	open map[jsonrpc.ID]*call // requests whose answer is not begun
-	left int                  // requests whose answer is not written
-	last chan struct{}        // after of the last call of a tool
-	rest chan struct{}        // closed when none is left, once the input has ended
+	mu          sync.Mutex
+	openCalls   map[jsonrpc.ID]*call // requests whose answer is not begun
+	unanswered  int                  // requests whose answer is not written
+	lastYielded chan struct{}        // after of the last call of a tool
+	allAnswered chan struct{}        // closed when none is left, once the input has ended
 
-	ended   chan struct{} // closed when the input has ended
-	once    sync.Once
-	stopped chan struct{}
+	inputEnded chan struct{} // closed when the input has ended
+	closeOnce  sync.Once
+	stopped    chan struct{}
 }
 
 func newConn(deps netprogram.ServerDeps) *conn {
 	closed := make(chan struct{})
 	close(closed)
 	return &conn{
-		lines: &stdio.LineReader{File: deps.Input, Most: maxLine}, out: deps.Output, note: deps.Note,
-		writer: make(chan struct{}, 1), open: map[jsonrpc.ID]*call{}, last: closed, stopped: make(chan struct{}),
-		ended:   make(chan struct{}),
-		refused: refusedTool, flush: func() {},
+		lines: &stdio.LineReader{File: deps.Input, Most: maxLineBytes}, out: deps.Output, note: deps.Note,
+		writeLock: make(chan struct{}, 1), openCalls: map[jsonrpc.ID]*call{}, lastYielded: closed, stopped: make(chan struct{}),
+		inputEnded:    make(chan struct{}),
+		errorResponse: toolErrorResponse, flushPending: func() {},
 	}
 }
 
@@ -83,7 +83,7 @@ func (*conn) SessionID() string { return "" }
 
 // Close implements [sdk.Connection]. It can be called again, and at any time.
 func (c *conn) Close() error {
-	c.once.Do(func() { close(c.stopped) })
+	c.closeOnce.Do(func() { close(c.stopped) })
 	return nil
 }
 
@@ -91,26 +91,26 @@ func (c *conn) Close() error {
 // input, it waits until all earlier calls are answered.
 func (c *conn) Read(context.Context) (jsonrpc.Message, error) {
 	for {
-		line, whole, err := c.next()
+		line, whole, err := c.nextLine()
 		switch {
 		case errors.Is(err, io.EOF):
-			close(c.ended)
-			c.settle()
+			close(c.inputEnded)
+			c.waitForCalls()
 			return nil, io.EOF
 		case err != nil:
 			return nil, err
 		case !whole:
-			err = c.refuse(leadingID(line), jsonrpc.CodeInvalidRequest, fmt.Sprintf("a message holds at most %d bytes", maxLine))
+			err = c.writeError(leadingID(line), jsonrpc.CodeInvalidRequest, fmt.Sprintf("a message holds at most %d bytes", maxLineBytes))
 		case len(bytes.TrimSpace(line)) == 0:
 			continue
 		default:
-			message, id, rest, decoded := decodeMessage(line, c.plain)
-			c.more = rest
+			message, id, rest, decodeErr := decodeMessage(line, c.isPlainRPC)
+			c.restOfLine = rest
 			switch {
-			case decoded != nil:
-				err = c.refuse(id, jsonrpc.CodeParseError, whyUnreadable(line))
+			case decodeErr != nil:
+				err = c.writeError(id, jsonrpc.CodeParseError, whyUnreadable(line))
 			case !c.admit(message):
-				err = c.refuse(nil, jsonrpc.CodeInvalidRequest, "the id of the request is in use")
+				err = c.writeError(nil, jsonrpc.CodeInvalidRequest, "the id of the request is in use")
 			default:
 				c.noteCancelled(message)
 				return message, nil
@@ -122,13 +122,13 @@ func (c *conn) Read(context.Context) (jsonrpc.Message, error) {
 	}
 }
 
-// next returns the next line, or the rest of the last one.
-func (c *conn) next() (line []byte, whole bool, err error) {
-	if line, c.more = c.more, nil; len(line) > 0 {
+// nextLine returns the next line, or the rest of the last one.
+func (c *conn) nextLine() (line []byte, whole bool, err error) {
+	if line, c.restOfLine = c.restOfLine, nil; len(line) > 0 {
 		return line, true, nil
 	}
 	if !c.lines.HasLine() {
-		c.flush()
+		c.flushPending()
 	}
 	for {
 		line, err := c.lines.Next(time.Now().Add(pollInterval))
@@ -146,71 +146,71 @@ func (c *conn) next() (line []byte, whole bool, err error) {
 	}
 }
 
-// refuse answers an invalid message, with its id if it has one.
-func (c *conn) refuse(id json.RawMessage, code int64, text string) error {
-	c.flush()
+// writeError answers an invalid message, with its id if it has one.
+func (c *conn) writeError(id json.RawMessage, code int64, text string) error {
+	c.flushPending()
 	if !isID(id) {
 		id = json.RawMessage("null")
 	}
 	answer := `{"jsonrpc":"2.0","id":` + string(id) + `,"error":` + domain.JSON(&jsonrpc.Error{Code: code, Message: text}) + "}\n"
-	return c.put([]byte(answer))
+	return c.writeFrame([]byte(answer))
 }
 
 // admit is expect, except that a call may reuse the id of one that is only held back.
 func (c *conn) admit(message jsonrpc.Message) bool {
-	if c.expect(message) {
+	if c.register(message) {
 		return true
 	}
-	c.flush()
-	return c.expect(message)
+	c.flushPending()
+	return c.register(message)
 }
 
-// expect registers a call. It returns false if another call with that id is not answered
+// register registers a call. It returns false if another call with that id is not answered
 // yet, because nobody could tell their answers apart.
-func (c *conn) expect(message jsonrpc.Message) bool {
+func (c *conn) register(message jsonrpc.Message) bool {
 	request, ok := message.(*jsonrpc.Request)
 	if !ok || !request.IsCall() || request.Method == "subscriptions/listen" { // it has no answer before the end
 		return true
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.open[request.ID] != nil {
+	if c.openCalls[request.ID] != nil {
 		return false
 	}
-	made := &call{id: request.ID, before: c.last, after: make(chan struct{}), last: c.ended}
-	made.yield = sync.OnceFunc(func() { close(made.after) })
-	if request.Method == methodCall {
-		c.last = made.after
+	opened := &call{id: request.ID, previousYielded: c.lastYielded, yielded: make(chan struct{}), inputEnded: c.inputEnded}
+	opened.yield = sync.OnceFunc(func() { close(opened.yielded) })
+	if request.Method == methodToolsCall {
+		c.lastYielded = opened.yielded
 	}
-	c.open[request.ID] = made
-	c.left++
-	made.attach(request)
+	c.openCalls[request.ID] = opened
+	c.unanswered++
+	opened.attach(request)
 	return true
 }
 
 // noteCancelled marks the call that a message cancels. MCP forbids an answer to it (MCP-7).
 func (c *conn) noteCancelled(message jsonrpc.Message) {
-	if id, ok := cancelledID(message); ok && !c.plain {
+	if id, ok := cancelledID(message); ok && !c.isPlainRPC {
 		c.mu.Lock()
 		defer c.mu.Unlock()
-		if of := c.open[id]; of != nil {
-			of.cancelled.Store(true)
+		if target := c.openCalls[id]; target != nil {
+			target.cancelled.Store(true)
 		}
 	}
 }
 
-// settle waits until all calls are answered, or the connection is closed.
-func (c *conn) settle() {
+// waitForCalls waits until all calls are answered, or the connection is closed.
+func (c *conn) waitForCalls() {
 	c.mu.Lock()
-	rest := make(chan struct{})
-	if c.left == 0 {
-		close(rest)
+	allAnswered := make(chan struct{})
+	if c.unanswered == 0 {
+		close(allAnswered)
 	} else {
-		c.rest = rest
+		c.allAnswered = allAnswered
 	}
 	c.mu.Unlock()
 	select {
-	case <-rest:
+	case <-allAnswered:
 	case <-c.stopped:
 	}
 }

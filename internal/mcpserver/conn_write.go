@@ -17,67 +17,67 @@ func (c *conn) Write(_ context.Context, message jsonrpc.Message) error {
 	if err != nil {
 		return err
 	}
-	answer, ok := message.(*jsonrpc.Response)
+	response, ok := message.(*jsonrpc.Response)
 	if !ok {
-		return c.put(frame)
+		return c.writeFrame(frame)
 	}
-	of := c.begin(answer.ID)
-	if of == nil {
-		return c.put(frame)
+	pending := c.takeCall(response.ID)
+	if pending == nil {
+		return c.writeFrame(frame)
 	}
-	defer c.answered(of)
-	switch d, cancelled := of.held(), of.cancelled.Load(); {
+	defer c.markAnswered(pending)
+	switch d, cancelled := pending.currentDelivery(), pending.cancelled.Load(); {
 	case cancelled && d != nil:
-		d.drop()
+		d.rollBack()
 	case d != nil:
-		return c.deliver(answer.ID, d, d.whole(frame))
+		return c.deliver(response.ID, d, d.frameOr(frame))
 	case !cancelled:
-		return c.put(frame)
+		return c.writeFrame(frame)
 	}
 	return nil
 }
 
-// begin returns the call that is answered. Its id can be used again.
-func (c *conn) begin(id jsonrpc.ID) *call {
+// takeCall returns the call that is answered. Its id can be used again.
+func (c *conn) takeCall(id jsonrpc.ID) *call {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	found := c.open[id]
-	delete(c.open, id)
+	found := c.openCalls[id]
+	delete(c.openCalls, id)
 	return found
 }
 
-func (c *conn) answered(of *call) {
+func (c *conn) markAnswered(answered *call) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	of.yield()
-	if c.left--; c.left == 0 && c.rest != nil {
-		close(c.rest)
-		c.rest = nil
+	answered.yield()
+	if c.unanswered--; c.unanswered == 0 && c.allAnswered != nil {
+		close(c.allAnswered)
+		c.allAnswered = nil
 	}
 }
 
 // deliver writes the frame of a pull while the use case waits for it (MCP-4).
 func (c *conn) deliver(id jsonrpc.ID, d *delivery, frame []byte) error {
 	select {
-	case c.writer <- struct{}{}:
+	case c.writeLock <- struct{}{}:
 	case <-d.ended: // its time was over before another write has ended
-		return c.putRefusal(id, d)
+		return c.writeDeliveryError(id, d)
 	}
-	if !d.turn(begun) {
-		<-c.writer
+	if !d.leaveWaiting(deliveryWriting) {
+		<-c.writeLock
 		<-d.ended
-		return c.putRefusal(id, d)
+		return c.writeDeliveryError(id, d)
 	}
 	n, err := c.writeUntil(frame, d.deadline())
 	d.written <- err
 	<-d.ended
 	if n > 0 && errors.Is(err, os.ErrDeadlineExceeded) { // the write lock is free now
-		err = c.finish(frame[n:])
+		err = c.writeAll(frame[n:])
 	}
-	<-c.writer
+	<-c.writeLock
 	switch {
 	case err != nil && n == 0 && errors.Is(err, os.ErrDeadlineExceeded):
-		return c.putRefusal(id, d) // the host is slow, and nothing was written
+		return c.writeDeliveryError(id, d) // the host is slow, and nothing was written
 	case err != nil:
 		return err
 	case d.err != nil:
@@ -86,28 +86,28 @@ func (c *conn) deliver(id jsonrpc.ID, d *delivery, frame []byte) error {
 	return nil
 }
 
-// putRefusal writes an error as the answer of a pull whose text must not be written.
-func (c *conn) putRefusal(id jsonrpc.ID, d *delivery) error {
-	frame, err := encodeMessage(c.refused(id, d.err))
+// writeDeliveryError writes an error as the answer of a pull whose text must not be written.
+func (c *conn) writeDeliveryError(id jsonrpc.ID, d *delivery) error {
+	frame, err := encodeMessage(c.errorResponse(id, d.err))
 	if err != nil {
 		return err
 	}
-	return c.put(frame)
+	return c.writeFrame(frame)
 }
 
-// put writes a frame. It waits for a slow host until the connection is closed.
-func (c *conn) put(frame []byte) error {
+// writeFrame writes a frame. It waits for a slow host until the connection is closed.
+func (c *conn) writeFrame(frame []byte) error {
 	select {
-	case c.writer <- struct{}{}:
-		defer func() { <-c.writer }()
+	case c.writeLock <- struct{}{}:
+		defer func() { <-c.writeLock }()
 	case <-c.stopped:
 		return stoppedError{}
 	}
-	return c.finish(frame)
+	return c.writeAll(frame)
 }
 
-// finish writes a frame, or the rest of it. The caller holds the token.
-func (c *conn) finish(frame []byte) error {
+// writeAll writes a frame, or the rest of it. The caller holds the token.
+func (c *conn) writeAll(frame []byte) error {
 	for {
 		n, err := c.writeUntil(frame, time.Now().Add(pollInterval))
 		if !errors.Is(err, os.ErrDeadlineExceeded) {

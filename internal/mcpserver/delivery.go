@@ -20,32 +20,32 @@ type delivery struct {
 	ended   chan struct{} // the use case has ended
 	err     error         // its result, then
 
-	over <-chan struct{} // closed if the call ends without an answer
-	why  func() error    // the reason
+	callDone <-chan struct{} // closed if the call ends without an answer
+	callErr  func() error    // the reason
 
-	mu    sync.Mutex
-	until time.Time
-	state deliveryState
+	mu            sync.Mutex
+	writeDeadline time.Time
+	state         deliveryState
 }
 
 type deliveryState uint8
 
 const (
-	waiting deliveryState = iota // nobody has begun to write
-	begun                        // the connection writes, and will send the result to written
-	given                        // given up: nothing must be written any more
+	deliveryWaiting   deliveryState = iota // nobody has begun to write
+	deliveryWriting                        // the connection writes, and will send the result to written
+	deliveryAbandoned                      // given up: nothing must be written any more
 )
 
 func newDelivery(ctx context.Context) *delivery {
 	return &delivery{
 		offered: make(chan string, 1), written: make(chan error, 1), ended: make(chan struct{}),
-		over: ctx.Done(), why: func() error { return context.Cause(ctx) },
+		callDone: ctx.Done(), callErr: func() error { return context.Cause(ctx) },
 	}
 }
 
-// offer runs a use case that prints to a delivery. If it prints, offer returns the text
+// runDelivery runs a use case that prints to a delivery. If it prints, offer returns the text
 // while the transaction stays open. That ends after the connection has written the answer.
-func (s *server) offer(ctx context.Context, run func(*delivery) error) (text string, err error) {
+func (s *server) runDelivery(ctx context.Context, run func(*delivery) error) (text string, err error) {
 	d := newDelivery(ctx)
 	s.pulls.Go(func() {
 		defer close(d.ended)
@@ -53,7 +53,7 @@ func (s *server) offer(ctx context.Context, run func(*delivery) error) (text str
 	})
 	select {
 	case text = <-d.offered:
-		callFrom(ctx).hold(d)
+		callFrom(ctx).setDelivery(d)
 		return text, nil
 	case <-d.ended:
 		return "", d.err
@@ -61,18 +61,18 @@ func (s *server) offer(ctx context.Context, run func(*delivery) error) (text str
 }
 
 // HasReader reports whether the call can still be answered.
-func (d *delivery) HasReader() bool { return d.why() == nil }
+func (d *delivery) HasReader() bool { return d.callErr() == nil }
 
-// drop rolls the use case back, and waits for that.
-func (d *delivery) drop() {
-	if d.turn(begun) {
+// rollBack rolls the use case back, and waits for that.
+func (d *delivery) rollBack() {
+	if d.leaveWaiting(deliveryWriting) {
 		d.written <- context.Canceled
 	}
 	<-d.ended
 }
 
-// whole returns the answer to write: the one that was made before, if there is one.
-func (d *delivery) whole(frame []byte) []byte {
+// frameOr returns the answer to write: the one that was made before, if there is one.
+func (d *delivery) frameOr(frame []byte) []byte {
 	if d.frame != nil {
 		return d.frame
 	}
@@ -83,15 +83,15 @@ func (d *delivery) whole(frame []byte) []byte {
 func (d *delivery) SetWriteDeadline(t time.Time) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.until = t
+	d.writeDeadline = t
 	return nil
 }
 
 // Write hands the text over and waits until it was written. It returns at the deadline,
 // unless the write has begun. That write has the same deadline.
 func (d *delivery) Write(text []byte) (int, error) {
-	late := time.NewTimer(time.Until(d.deadline()))
-	defer late.Stop()
+	timeout := time.NewTimer(time.Until(d.deadline()))
+	defer timeout.Stop()
 	if d.used.Swap(true) {
 		return 0, errors.New("the call has its answer already")
 	}
@@ -100,11 +100,11 @@ func (d *delivery) Write(text []byte) (int, error) {
 	select {
 	case err = <-d.written:
 		return d.outcome(text, err)
-	case <-late.C:
-	case <-d.over:
-		err = d.why()
+	case <-timeout.C:
+	case <-d.callDone:
+		err = d.callErr()
 	}
-	if d.turn(given) {
+	if d.leaveWaiting(deliveryAbandoned) {
 		return 0, err
 	}
 	return d.outcome(text, <-d.written)
@@ -120,14 +120,14 @@ func (d *delivery) outcome(text []byte, err error) (int, error) {
 func (d *delivery) deadline() time.Time {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return d.until
+	return d.writeDeadline
 }
 
-// turn changes the state from waiting. It returns false if somebody has done that before.
-func (d *delivery) turn(to deliveryState) bool {
+// leaveWaiting changes the state from waiting. It returns false if somebody has done that before.
+func (d *delivery) leaveWaiting(to deliveryState) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.state != waiting {
+	if d.state != deliveryWaiting {
 		return false
 	}
 	d.state = to

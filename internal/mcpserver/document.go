@@ -22,18 +22,18 @@ func (d *document) UnmarshalJSON(text []byte) error {
 
 // MarshalJSON implements [json.Marshaler].
 func (d document) MarshalJSON() ([]byte, error) {
-	if d.plain() {
+	if d.isPortable() {
 		return d, nil
 	}
 	return []byte(domain.JSON(string(d))), nil
 }
 
-// plainDepth is how deep a document may be nested. The usual parsers allow at least twice
+// maxPortableDepth is how deep a document may be nested. The usual parsers allow at least twice
 // as much.
-const plainDepth = 64
+const maxPortableDepth = 64
 
-// plain reports whether every host can read the document.
-func (d document) plain() bool {
+// isPortable reports whether every host can read the document.
+func (d document) isPortable() bool {
 	tokens := json.NewDecoder(bytes.NewReader(d))
 	tokens.UseNumber()
 	for depth := 0; ; {
@@ -52,7 +52,7 @@ func (d document) plain() bool {
 			} else {
 				depth--
 			}
-			if depth > plainDepth {
+			if depth > maxPortableDepth {
 				return false
 			}
 		}
@@ -61,15 +61,15 @@ func (d document) plain() bool {
 
 // Hosts built on the TypeScript SDK close the connection at a message of 10 MiB (MCP-3).
 const (
-	maxAnswerBytes = 9 << 20
-	maxEscape      = len(`\u003c`) // the most that JSON makes of one byte
+	maxResponseBytes = 9 << 20
+	maxEscapeBytes   = len(`\u003c`) // the most that JSON makes of one byte
 )
 
-// fits reports whether an answer can have the document twice: as a value, and in its text.
-func (d document) fits() bool {
-	if len(d) <= listBytes {
+// fitsInResponse reports whether an answer can have the document twice: as a value, and in its text.
+func (d document) fitsInResponse() bool {
+	if len(d) <= maxListBytes {
 		return true
 	}
 	text, err := json.Marshal(domain.Escape(domain.JSON(d)))
-	return err == nil && 2*len(text) <= maxAnswerBytes
+	return err == nil && 2*len(text) <= maxResponseBytes
 }

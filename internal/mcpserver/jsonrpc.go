@@ -10,17 +10,17 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// exactMark begins ids that the SDK would change, because it reads numbers as floating
+// verbatimIDPrefix begins ids that the SDK would change, because it reads numbers as floating
 // point. The id as the host wrote it follows (MCP-10).
-const exactMark = "\x00"
+const verbatimIDPrefix = "\x00"
 
-// exactID returns the id of the SDK for an id of the host.
-func exactID(text json.RawMessage) jsonrpc.ID {
+// sdkID returns the id of the SDK for an id of the host.
+func sdkID(text json.RawMessage) jsonrpc.ID {
 	var value any
 	_ = json.Unmarshal(text, &value) // a number may be too large
 	id, err := jsonrpc.MakeID(value)
-	if written, ok := value.(string); err != nil || domain.JSON(id.Raw()) != string(text) || ok && strings.HasPrefix(written, exactMark) {
-		id, _ = jsonrpc.MakeID(exactMark + string(text)) // which takes any string
+	if written, ok := value.(string); err != nil || domain.JSON(id.Raw()) != string(text) || ok && strings.HasPrefix(written, verbatimIDPrefix) {
+		id, _ = jsonrpc.MakeID(verbatimIDPrefix + string(text)) // which takes any string
 	}
 	return id
 }
@@ -34,9 +34,9 @@ func isID(text json.RawMessage) bool {
 // it has one. rest is the text after the message. With deep, a request may be nested deeper
 // than the SDK allows.
 func decodeMessage(line []byte, deep bool) (message jsonrpc.Message, id json.RawMessage, rest []byte, err error) {
-	first, id, rest, err := split(line)
+	first, id, rest, err := splitFirstMessage(line)
 	if err != nil {
-		first, id, rest, _ = split(shallow(line)) // an error comes again below
+		first, id, rest, _ = splitFirstMessage(truncateNesting(line)) // an error comes again below
 	}
 	if message, err = jsonrpc.DecodeMessage(first); err != nil && deep {
 		message, err = decodeDeep(first)
@@ -47,24 +47,24 @@ func decodeMessage(line []byte, deep bool) (message jsonrpc.Message, id json.Raw
 	request, ok := message.(*jsonrpc.Request)
 	switch {
 	case ok && request.IsCall():
-		request.ID = exactID(id)
+		request.ID = sdkID(id)
 	case ok && request.Method == methodCancelled:
-		request.Params = exactCancel(request.Params)
+		request.Params = rewriteCancelledID(request.Params)
 	}
 	return message, id, rest, nil
 }
 
-// split returns the first value of a line, its id, and what follows it.
-func split(line []byte) (first []byte, id json.RawMessage, rest []byte, err error) {
-	var of struct {
+// splitFirstMessage returns the first value of a line, its id, and what follows it.
+func splitFirstMessage(line []byte) (first []byte, id json.RawMessage, rest []byte, err error) {
+	var envelope struct {
 		ID json.RawMessage `json:"id"`
 	}
 	reader := json.NewDecoder(bytes.NewReader(line))
-	if err := reader.Decode(&of); err != nil {
-		return line, of.ID, nil, err
+	if err := reader.Decode(&envelope); err != nil {
+		return line, envelope.ID, nil, err
 	}
 	end := reader.InputOffset()
-	return line[:end], of.ID, line[end:], nil
+	return line[:end], envelope.ID, line[end:], nil
 }
 
 // leadingID returns the id of a message that is cut off, if its first bytes have one (IN-2).
@@ -108,27 +108,27 @@ func decodeDeep(line []byte) (jsonrpc.Message, error) {
 	return message, err
 }
 
-// deepest is more than a request with a valid payload needs, and less than Go can read.
-const deepest = 1100
+// maxKeptDepth is more than a request with a valid payload needs, and less than Go can read.
+const maxKeptDepth = 1100
 
-// shallow empties all arrays and objects that are nested deeper. So the request can be read,
+// truncateNesting empties all arrays and objects that are nested deeper. So the request can be read,
 // and its payload is refused as too deep.
-func shallow(line []byte) []byte {
+func truncateNesting(line []byte) []byte {
 	kept := make([]byte, 0, len(line))
-	depth, text, escaped := 0, false, false
+	depth, inString, escaped := 0, false, false
 	for _, b := range line {
-		opens, closes := !text && (b == '[' || b == '{'), !text && (b == ']' || b == '}')
+		opens, closes := !inString && (b == '[' || b == '{'), !inString && (b == ']' || b == '}')
 		if closes {
 			depth--
 		}
-		if depth <= deepest {
+		if depth <= maxKeptDepth {
 			kept = append(kept, b)
 		}
 		if opens {
 			depth++
 		}
 		if b == '"' && !escaped {
-			text = !text
+			inString = !inString
 		}
 		escaped = b == '\\' && !escaped
 	}
@@ -139,24 +139,24 @@ const methodCancelled = "notifications/cancelled"
 
 // cancelledID returns the id of the call that a message cancels.
 func cancelledID(message jsonrpc.Message) (id jsonrpc.ID, ok bool) {
-	var of struct {
+	var params struct {
 		ID any `json:"requestId"`
 	}
 	request, ok := message.(*jsonrpc.Request)
-	if !ok || request.IsCall() || request.Method != methodCancelled || json.Unmarshal(request.Params, &of) != nil {
+	if !ok || request.IsCall() || request.Method != methodCancelled || json.Unmarshal(request.Params, &params) != nil {
 		return id, false
 	}
-	id, err := jsonrpc.MakeID(of.ID)
+	id, err := jsonrpc.MakeID(params.ID)
 	return id, err == nil
 }
 
-// exactCancel replaces the id in the notification that cancels a call by that of the SDK.
-func exactCancel(params json.RawMessage) json.RawMessage {
+// rewriteCancelledID replaces the id in the notification that cancels a call by that of the SDK.
+func rewriteCancelledID(params json.RawMessage) json.RawMessage {
 	var members map[string]json.RawMessage
 	if json.Unmarshal(params, &members) != nil || !isID(members["requestId"]) {
 		return params
 	}
-	members["requestId"] = json.RawMessage(domain.JSON(exactID(members["requestId"]).Raw()))
+	members["requestId"] = json.RawMessage(domain.JSON(sdkID(members["requestId"]).Raw()))
 	return json.RawMessage(domain.JSON(members))
 }
 
@@ -166,9 +166,9 @@ func encodeMessage(message jsonrpc.Message) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if answer, ok := message.(*jsonrpc.Response); ok {
-		if id, ok := answer.ID.Raw().(string); ok && strings.HasPrefix(id, exactMark) {
-			frame = bytes.Replace(frame, []byte(domain.JSON(id)), []byte(strings.TrimPrefix(id, exactMark)), 1)
+	if response, ok := message.(*jsonrpc.Response); ok {
+		if id, ok := response.ID.Raw().(string); ok && strings.HasPrefix(id, verbatimIDPrefix) {
+			frame = bytes.Replace(frame, []byte(domain.JSON(id)), []byte(strings.TrimPrefix(id, verbatimIDPrefix)), 1)
 		}
 	}
 	return append(frame, '\n'), nil

@@ -108,7 +108,7 @@ func TestEachMessageOnALineIsAnswered(t *testing.T) {
 // Rules: IN-2.1
 func TestLongCallIsRefusedUnderItsID(t *testing.T) {
 	r := newRaw(t)
-	r.send(`{"jsonrpc":"2.0","id":7,"method":"` + strings.Repeat("x", maxLine) + `"}`)
+	r.send(`{"jsonrpc":"2.0","id":7,"method":"` + strings.Repeat("x", maxLineBytes) + `"}`)
 	if got := r.line(); !strings.HasPrefix(got, `{"jsonrpc":"2.0","id":7,"error"`) {
 		t.Errorf("%.200s", got)
 	}

@@ -31,19 +31,19 @@ type sentOutput struct {
 }
 
 func (s *server) addSend(to *sdk.Server) {
-	add(to, tool{
+	addTool(to, tool{
 		name: "send", title: "Send a message to an agent",
 		description: "Send a message to another agent. The agent reads who wrote it and how to answer. The answer reaches you like other mail. With wait, it is the result of this call.",
 	}, s.send)
 }
 
 func (s *server) send(ctx context.Context, input sendInput) (out sentOutput, err error) {
-	who, err := s.caller(ctx, input.As)
+	who, err := s.identifyCaller(ctx, input.As)
 	if err != nil {
 		return out, err
 	}
-	longest := int64(maxAnswerWait)
-	if s.open {
+	longest := int64(maxWaitSeconds)
+	if s.allowsAnySubscriber {
 		longest = inbox.MaxDuration // no host gives up on a program's call
 	}
 	if input.Wait < 0 || input.Wait > longest {
@@ -53,7 +53,7 @@ func (s *server) send(ctx context.Context, input sendInput) (out sentOutput, err
 	if input.Wait > 0 {
 		return s.ask(ctx, request)
 	}
-	err = s.work(ctx, func(svc *service.Service) error {
+	err = s.withService(ctx, func(svc *service.Service) error {
 		sent, err := svc.Send(ctx, request)
 		out = sentOf(sent...)
 		return err
@@ -77,7 +77,7 @@ func sentOf(all ...service.Sent) (out sentOutput) {
 // after the result was written (MCP-4).
 func (s *server) ask(ctx context.Context, request app.Send) (sentOutput, error) {
 	var question service.Question
-	err := s.work(ctx, func(svc *service.Service) (err error) {
+	err := s.withService(ctx, func(svc *service.Service) (err error) {
 		question, err = svc.Ask(ctx, request)
 		return err
 	})
@@ -85,7 +85,7 @@ func (s *server) ask(ctx context.Context, request app.Send) (sentOutput, error) 
 		return sentOutput{}, err
 	}
 	out := sentOf(question.Sent)
-	out.Answer, err = s.offer(ctx, func(d *delivery) error {
+	out.Answer, err = s.runDelivery(ctx, func(d *delivery) error {
 		err := waitFor(ctx, request.Wait, func(ctx context.Context) error {
 			return s.deps.Service.Await(ctx, question, d, func(from, text string) []byte {
 				out.From = from
@@ -115,18 +115,18 @@ type replyInput struct {
 }
 
 func (s *server) addReply(to *sdk.Server) {
-	add(to, tool{
+	addTool(to, tool{
 		name: "reply", title: "Answer a message",
 		description: "Answer a message of another agent. The answer goes to its sender, who may be waiting for it.",
 	}, s.reply)
 }
 
 func (s *server) reply(ctx context.Context, input replyInput) (out sentOutput, err error) {
-	who, err := s.caller(ctx, input.As)
+	who, err := s.identifyCaller(ctx, input.As)
 	if err != nil {
 		return out, err
 	}
-	err = s.work(ctx, func(svc *service.Service) error {
+	err = s.withService(ctx, func(svc *service.Service) error {
 		sent, err := svc.Reply(ctx, app.Reply{Message: input.ID, From: who.Sender, Text: input.Text})
 		out = sentOf(sent)
 		return err
@@ -137,10 +137,10 @@ func (s *server) reply(ctx context.Context, input replyInput) (out sentOutput, e
 type agentsInput struct{}
 
 type agentsOutput struct {
-	Agents []agentOf `json:"agents"`
+	Agents []agentRow `json:"agents"`
 }
 
-type agentOf struct {
+type agentRow struct {
 	Name         string `json:"name"`
 	Unread       int64  `json:"unread" jsonschema:"items that it has not read, without those that its filters reject"`
 	Oldest       int64  `json:"oldest" jsonschema:"seconds since the oldest of them was published"`
@@ -151,18 +151,18 @@ type agentOf struct {
 }
 
 func (s *server) addAgents(to *sdk.Server) {
-	add(to, tool{
+	addTool(to, tool{
 		name: "agents", title: "List the agents", readOnly: true, idempotent: true,
 		description: "List the agents to whom you can send messages, with how much mail waits for each, and the host, folder, branch and state of their sessions.",
 	}, s.agents)
 }
 
 func (s *server) agents(ctx context.Context, _ agentsInput) (agentsOutput, error) {
-	out := agentsOutput{Agents: []agentOf{}}
-	err := s.work(ctx, func(svc *service.Service) error {
+	out := agentsOutput{Agents: []agentRow{}}
+	err := s.withService(ctx, func(svc *service.Service) error {
 		found, err := svc.Agents(ctx)
 		for _, a := range found {
-			out.Agents = append(out.Agents, agentOf{a.Name, a.Unread, a.Age, a.Leased, a.LastDelivery, a.Wake.Can, service.PresenceOf(a.Wake)})
+			out.Agents = append(out.Agents, agentRow{a.Name, a.Unread, a.Age, a.Leased, a.LastDelivery, a.Wake.Can, service.PresenceOf(a.Wake)})
 		}
 		return err
 	})

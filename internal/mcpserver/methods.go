@@ -24,33 +24,33 @@ type methodServer struct {
 	conn    *conn
 	methods map[string]method
 
-	held          heldPublishes // belongs to the goroutine that reads
+	pending       pendingPublishes // belongs to the goroutine that reads
 	publishSchema func() *jsonschema.Schema
 
-	waiting   sync.WaitGroup
-	consumers sync.RWMutex // each holds it for reading
+	waitingCalls sync.WaitGroup
+	consumers    sync.RWMutex // each holds it for reading
 
-	mu      sync.Mutex
-	cancels map[jsonrpc.ID]context.CancelFunc // of the calls that wait
-	jobs    map[int64]chan<- error            // that the caller has not finished
-	lastJob int64
-	broken  error // of the output
+	mu       sync.Mutex
+	cancels  map[jsonrpc.ID]context.CancelFunc // of the calls that wait
+	jobs     map[int64]chan<- error            // that the caller has not finished
+	lastJob  int64
+	writeErr error // of the output
 }
 
 // ServeMethods answers calls in plain JSON-RPC until the input or ctx ends. It returns
 // after all calls have ended (RPC-1).
 func ServeMethods(ctx context.Context, deps netprogram.ServerDeps) error {
 	s := &methodServer{
-		server: &server{deps: deps, gate: make(chan struct{}, 1), open: true},
+		server: &server{deps: deps, serviceLock: make(chan struct{}, 1), allowsAnySubscriber: true},
 		conn:   newConn(deps), cancels: map[jsonrpc.ID]context.CancelFunc{}, jobs: map[int64]chan<- error{},
 	}
 	s.publishSchema = sync.OnceValue(schemaOf[publishInput])
-	s.conn.flush = func() { s.flush(ctx) }
-	s.conn.plain = true
-	s.conn.refused = func(id jsonrpc.ID, err error) *jsonrpc.Response {
+	s.conn.flushPending = func() { s.flushPending(ctx) }
+	s.conn.isPlainRPC = true
+	s.conn.errorResponse = func(id jsonrpc.ID, err error) *jsonrpc.Response {
 		return &jsonrpc.Response{ID: id, Error: methodError(err)}
 	}
-	s.methods = s.all()
+	s.methods = s.methodTable()
 	stop := context.AfterFunc(ctx, func() {
 		s.consumers.Lock() // they drain, and need the connection for that
 		defer s.consumers.Unlock()
@@ -58,64 +58,64 @@ func ServeMethods(ctx context.Context, deps netprogram.ServerDeps) error {
 	})
 	defer stop()
 	defer s.pulls.Wait()
-	defer s.waiting.Wait()
+	defer s.waitingCalls.Wait()
 	for {
 		message, err := s.conn.Read(ctx)
 		if errors.Is(err, io.EOF) {
-			return s.outcome(ctx)
+			return s.exitError(ctx)
 		}
 		if err != nil {
 			_ = s.conn.Close()
 			return err
 		}
 		if request, ok := message.(*jsonrpc.Request); ok {
-			s.take(ctx, request)
+			s.dispatch(ctx, request)
 		}
 	}
 }
 
-// outcome returns the error with which the server ends.
-func (s *methodServer) outcome(ctx context.Context) error {
+// exitError returns the error with which the server ends.
+func (s *methodServer) exitError(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.broken == nil || ctx.Err() != nil {
+	if s.writeErr == nil || ctx.Err() != nil {
 		return nil
 	}
-	return &domain.Error{Code: domain.Output, Text: "the connection to the caller broke", Err: s.broken}
+	return &domain.Error{Code: domain.Output, Text: "the connection to the caller broke", Err: s.writeErr}
 }
 
-// take answers or holds a request before the next one is read. A call that may wait is answered in
+// dispatch answers or holds a request before the next one is read. A call that may wait is answered in
 // another goroutine, and the next one is read when it begins to wait (RPC-4).
-func (s *methodServer) take(ctx context.Context, request *jsonrpc.Request) {
+func (s *methodServer) dispatch(ctx context.Context, request *jsonrpc.Request) {
 	if !request.IsCall() {
 		s.cancel(request)
 		return
 	}
-	if s.hold(ctx, request) {
+	if s.deferPublish(ctx, request) {
 		return
 	}
-	s.flush(ctx)
+	s.flushPending(ctx)
 	if !mayWait(request) {
-		s.answer(ctx, request)
+		s.runMethod(ctx, request)
 		return
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	s.mu.Lock()
 	s.cancels[request.ID] = cancel
 	s.mu.Unlock()
-	s.waiting.Go(func() {
+	s.waitingCalls.Go(func() {
 		defer func() {
 			s.mu.Lock()
 			defer s.mu.Unlock()
 			delete(s.cancels, request.ID)
 			cancel()
 		}()
-		s.answer(ctx, request)
+		s.runMethod(ctx, request)
 	})
-	<-callIn(request).after
+	<-callOfRequest(request).yielded
 }
 
-func callIn(request *jsonrpc.Request) *call {
+func callOfRequest(request *jsonrpc.Request) *call {
 	extra, _ := request.Extra.(*sdk.RequestExtra)
 	return callOf(extra)
 }
@@ -124,10 +124,10 @@ func mayWait(request *jsonrpc.Request) bool {
 	if request.Method != "pull" && request.Method != "send" {
 		return request.Method == "consume"
 	}
-	var may struct {
+	var params struct {
 		Wait json.RawMessage `json:"wait"`
 	}
-	return json.Unmarshal(request.Params, &may) == nil && may.Wait != nil
+	return json.Unmarshal(request.Params, &params) == nil && params.Wait != nil
 }
 
 // cancel ends a call that waits.
@@ -140,42 +140,42 @@ func (s *methodServer) cancel(request *jsonrpc.Request) {
 	}
 }
 
-func (s *methodServer) answer(ctx context.Context, request *jsonrpc.Request) {
+func (s *methodServer) runMethod(ctx context.Context, request *jsonrpc.Request) {
 	do := s.methods[request.Method]
 	if do == nil {
 		s.respond(ctx, request, nil, &jsonrpc.Error{Code: jsonrpc.CodeMethodNotFound, Message: "there is no method " + domain.Shorten(request.Method)})
 		return
 	}
-	result, err := do(callIn(request).within(ctx), request.Params)
+	result, err := do(callOfRequest(request).addToContext(ctx), request.Params)
 	s.respond(ctx, request, result, err)
 }
 
 func (s *methodServer) respond(ctx context.Context, request *jsonrpc.Request, result any, err error) {
-	answer := &jsonrpc.Response{ID: request.ID}
+	response := &jsonrpc.Response{ID: request.ID}
 	if err != nil {
-		answer.Error = methodError(err)
+		response.Error = methodError(err)
 	} else {
-		answer.Result = json.RawMessage(domain.JSON(result))
+		response.Result = json.RawMessage(domain.JSON(result))
 	}
-	s.write(ctx, answer)
+	s.write(ctx, response)
 }
 
 // write ends the server if the message cannot be written.
 func (s *methodServer) write(ctx context.Context, message jsonrpc.Message) {
 	if err := s.conn.Write(ctx, message); err != nil {
 		s.mu.Lock()
-		s.broken = err
+		s.writeErr = err
 		s.mu.Unlock()
 		_ = s.conn.Close()
 	}
 }
 
-// typed returns a method for a function with typed arguments.
-func typed[In, Out any](do func(context.Context, In) (Out, error)) method {
+// typedMethod returns a method for a function with typed arguments.
+func typedMethod[In, Out any](do func(context.Context, In) (Out, error)) method {
 	schema := sync.OnceValue(schemaOf[In])
 	return func(ctx context.Context, params json.RawMessage) (any, error) {
 		var input In
-		if err := read(params, schema(), &input); err != nil {
+		if err := decodeArguments(params, schema(), &input); err != nil {
 			return nil, err
 		}
 		return do(ctx, input)

@@ -60,7 +60,7 @@ func optionalDuration(argument, text string) (time.Duration, error) {
 		return 0, nil
 	}
 	seconds, err := inbox.ParseDuration(text)
-	return time.Duration(seconds) * time.Second, ofArgument(argument, err)
+	return time.Duration(seconds) * time.Second, argumentError(argument, err)
 }
 
 // consume runs a consumer whose handlers are in the caller's process, until the call is
@@ -79,14 +79,14 @@ func (s *methodServer) consume(ctx context.Context, input consumeInput) (none st
 	defer s.consumers.RUnlock()
 	callFrom(ctx).yield()
 
-	var watcher sync.WaitGroup
-	defer watcher.Wait()
+	var stopper sync.WaitGroup
+	defer stopper.Wait()
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
-	watcher.Go(func() {
+	stopper.Go(func() {
 		select {
 		case <-ctx.Done():
-		case <-s.conn.ended:
+		case <-s.conn.inputEnded:
 		case <-s.conn.stopped:
 		}
 		stop()
@@ -134,7 +134,7 @@ func (s *methodServer) handle(ctx context.Context, subscription string, d app.De
 			cancelled = nil
 			s.notify(ctx, "abort", map[string]int64{"job": job})
 			continue
-		case <-s.conn.ended:
+		case <-s.conn.inputEnded:
 		case <-s.conn.stopped:
 		}
 		if len(result) == 0 {

@@ -40,7 +40,7 @@ func methodError(err error) *jsonrpc.Error {
 	}
 	text := "the call was cancelled"
 	if err != nil {
-		text = domain.Escape(cut(strings.TrimSpace(err.Error())))
+		text = domain.Escape(elideMiddle(strings.TrimSpace(err.Error())))
 	}
 	return &jsonrpc.Error{Code: codeRefused, Message: text, Data: json.RawMessage(domain.JSON(data))}
 }

@@ -13,25 +13,25 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// all returns the methods (RPC-1).
-func (s *methodServer) all() map[string]method {
+// methodTable returns the methods (RPC-1).
+func (s *methodServer) methodTable() map[string]method {
 	return map[string]method{
-		"version": typed(func(context.Context, struct{}) (versionRow, error) { return versionRow{s.deps.Version}, nil }),
-		"publish": typed(s.publish),
-		"send":    typed(s.send),
-		"reply":   typed(s.reply),
-		"agents":  typed(s.agents),
-		"pull":    typed(s.pullRows),
-		"ack":     typed(s.ackRows),
-		"nack":    typed(s.nackRows),
-		"extend":  typed(s.extendRows),
+		"version": typedMethod(func(context.Context, struct{}) (versionRow, error) { return versionRow{s.deps.Version}, nil }),
+		"publish": typedMethod(s.publish),
+		"send":    typedMethod(s.send),
+		"reply":   typedMethod(s.reply),
+		"agents":  typedMethod(s.agents),
+		"pull":    typedMethod(s.pullRows),
+		"ack":     typedMethod(s.ackRows),
+		"nack":    typedMethod(s.nackRows),
+		"extend":  typedMethod(s.extendRows),
 
-		"subscribe":    typed(s.subscribe),
-		"publish_many": typed(s.publishMany),
-		"consume":      typed(s.consume),
-		"finish":       typed(s.finish),
-		"dead_letters": typed(s.deadLetters),
-		"unpark":       typed(s.unpark),
+		"subscribe":    typedMethod(s.subscribe),
+		"publish_many": typedMethod(s.publishMany),
+		"consume":      typedMethod(s.consume),
+		"finish":       typedMethod(s.finish),
+		"dead_letters": typedMethod(s.deadLetters),
+		"unpark":       typedMethod(s.unpark),
 	}
 }
 
@@ -80,15 +80,15 @@ type extendInput struct {
 }
 
 func (s *methodServer) extendRows(ctx context.Context, input extendInput) (rows []app.ExtendRow, err error) {
-	who, err := s.claims(ctx, input.As, input.IDs)
+	who, err := s.checkClaim(ctx, input.As, input.IDs)
 	if err != nil {
 		return nil, err
 	}
 	request := app.Extend{Items: input.IDs, Subscriber: who.Name, Subscription: input.Subscription, Attempt: input.Attempt}
 	if request.Lease, err = inbox.ParseDuration(input.Lease); err != nil {
-		return nil, ofArgument("lease", err)
+		return nil, argumentError("lease", err)
 	}
-	err = s.work(ctx, func(svc *service.Service) error {
+	err = s.withService(ctx, func(svc *service.Service) error {
 		done, err := session.Claim(who, &request.Subscriber, func() ([]app.Extended, error) { return svc.Inbox.Extend(ctx, request) })
 		for _, one := range done {
 			rows = append(rows, one.Row())
@@ -108,55 +108,55 @@ type pullRowsInput struct {
 
 // The bounds of a pull by a program.
 const (
-	mostRows     = 100
-	rowsMaxBytes = 64 << 10 // of text, unless the call says otherwise
+	maxRows          = 100
+	defaultRowsBytes = 64 << 10 // of text, unless the call says otherwise
 )
 
-func (s *methodServer) asked(ctx context.Context, input pullRowsInput) (asked app.Pull, err error) {
-	asked = app.Pull{Subscription: input.Subscription, MaxBytes: rowsMaxBytes, Limit: max(1, input.Limit), ItemsOnly: true}
+func (s *methodServer) rowsPullRequest(ctx context.Context, input pullRowsInput) (request app.Pull, err error) {
+	request = app.Pull{Subscription: input.Subscription, MaxBytes: defaultRowsBytes, Limit: max(1, input.Limit), ItemsOnly: true}
 	switch {
 	case input.Subscription == "":
-		return asked, invalid("name one", "subscription is empty")
-	case input.Limit < 0 || input.Limit > mostRows:
-		return asked, invalid("give 1 to 100, or leave it out", "limit %d is out of range", input.Limit)
-	case input.Wait < 0 || input.Wait > maxAnswerWait:
-		return asked, invalid("give 1 to 600, or leave it out", "wait %d is out of range", input.Wait)
+		return request, invalid("name one", "subscription is empty")
+	case input.Limit < 0 || input.Limit > maxRows:
+		return request, invalid("give 1 to 100, or leave it out", "limit %d is out of range", input.Limit)
+	case input.Wait < 0 || input.Wait > maxWaitSeconds:
+		return request, invalid("give 1 to 600, or leave it out", "wait %d is out of range", input.Wait)
 	case input.MaxBytes != 0 && input.MaxBytes < inbox.MinMaxBytes:
-		return asked, invalid("give 400 or more, or leave it out", "max_bytes %d is too small", input.MaxBytes)
+		return request, invalid("give 400 or more, or leave it out", "max_bytes %d is too small", input.MaxBytes)
 	case input.MaxBytes != 0:
-		asked.MaxBytes = int(min(input.MaxBytes, 1<<30))
+		request.MaxBytes = int(min(input.MaxBytes, 1<<30))
 	}
-	who, err := s.reader(ctx, input.As)
-	asked.Subscriber, asked.Also, asked.Wants = who.Name, who.Also, who.Wants
-	return asked, err
+	who, err := s.identifyReader(ctx, input.As)
+	request.Subscriber, request.Also, request.Wants = who.Name, who.Also, who.Wants
+	return request, err
 }
 
 // pullRows pulls as the tool does: the items count as delivered when the answer was written
 // (RPC-2).
 func (s *methodServer) pullRows(ctx context.Context, input pullRowsInput) (json.RawMessage, error) {
-	asked, err := s.asked(ctx, input)
+	request, err := s.rowsPullRequest(ctx, input)
 	if err != nil {
 		return nil, err
 	}
 	var items []inbox.Item
-	asked.Whole = func(item inbox.Item) { items = append(items, item) }
-	_, err = s.offer(ctx, func(d *delivery) error {
-		asked.Form = func(plan inbox.Plan) (_ []byte, err error) {
+	request.Whole = func(item inbox.Item) { items = append(items, item) }
+	_, err = s.runDelivery(ctx, func(d *delivery) error {
+		request.Form = func(plan inbox.Plan) (_ []byte, err error) {
 			// A large payload takes long to encode, and the time to write it is short.
 			d.frame, err = encodeMessage(&jsonrpc.Response{ID: callFrom(ctx).id, Result: json.RawMessage(domain.JSON(rowsOf(plan, items)))})
 			return []byte("in the frame"), err
 		}
 		pull := func(svc *service.Service) error {
 			items = nil
-			_, err := svc.Pull(ctx, asked, d)
+			_, err := svc.Pull(ctx, request, d)
 			return err
 		}
 		if input.Wait == 0 {
-			return s.work(ctx, pull)
+			return s.withService(ctx, pull)
 		}
 		return waitFor(ctx, input.Wait, func(waiting context.Context) error {
 			return s.deps.Service.Wait(waiting, func(context.Context, bool) (app.Step, error) {
-				err := s.work(ctx, pull)
+				err := s.withService(ctx, pull)
 				if d.used.Load() {
 					return app.Done, err
 				}

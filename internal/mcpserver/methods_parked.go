@@ -23,8 +23,8 @@ type deadLetterRow struct {
 
 func (s *methodServer) deadLetters(ctx context.Context, input deadLettersInput) ([]deadLetterRow, error) {
 	rows := []deadLetterRow{}
-	err := s.work(ctx, func(svc *service.Service) error {
-		letters, err := service.DeadLetters(ctx, svc.Inbox, input.Subscription, cmp.Or(input.Limit, mostRows))
+	err := s.withService(ctx, func(svc *service.Service) error {
+		letters, err := service.DeadLetters(ctx, svc.Inbox, input.Subscription, cmp.Or(input.Limit, maxRows))
 		for _, letter := range letters {
 			rows = append(rows, deadLetterRow{Item: letter.ID, Queue: letter.Queue, Key: letter.Key, Payload: letter.Payload, Error: letter.Error})
 		}
@@ -50,7 +50,7 @@ func (s *methodServer) unpark(ctx context.Context, input unparkInput) ([]unparkR
 		return nil, invalid("give one of them", "ids and all exclude each other")
 	}
 	var done []int64
-	err := s.work(ctx, func(svc *service.Service) (err error) {
+	err := s.withService(ctx, func(svc *service.Service) (err error) {
 		if input.All {
 			done, err = service.UnparkAll(ctx, svc.Inbox, input.Subscription)
 		} else {

@@ -34,12 +34,12 @@ func (s *methodServer) publishMany(ctx context.Context, input publishManyInput) 
 	drafts := make([]app.Draft, len(items))
 	for i, item := range items {
 		var err error
-		if drafts[i], err = s.draft(ctx, input.Queue, item, schema); err != nil {
-			return nil, ofArgument(fmt.Sprintf("items[%d]", i), err)
+		if drafts[i], err = s.prepareDraft(ctx, input.Queue, item, schema); err != nil {
+			return nil, argumentError(fmt.Sprintf("items[%d]", i), err)
 		}
 	}
 	rows := make([]publishOutput, len(items))
-	err := s.work(ctx, func(svc *service.Service) error {
+	err := s.withService(ctx, func(svc *service.Service) error {
 		done, err := svc.PublishBatch(ctx, input.Queue, drafts)
 		for i, one := range done {
 			rows[i] = publishOutput{ID: one.ID, Scheduled: one.Scheduled, Duplicate: one.Duplicate}
@@ -49,12 +49,12 @@ func (s *methodServer) publishMany(ctx context.Context, input publishManyInput) 
 	return rows, err
 }
 
-func (s *methodServer) draft(ctx context.Context, queue string, item json.RawMessage, schema *jsonschema.Schema) (app.Draft, error) {
+func (s *methodServer) prepareDraft(ctx context.Context, queue string, item json.RawMessage, schema *jsonschema.Schema) (app.Draft, error) {
 	if kindOf(item) != "object" {
 		return app.Draft{}, invalid(`give one such as {"payload":1}`, "%s is not an object", domain.Shorten(string(item)))
 	}
 	input := publishInput{Queue: queue}
-	if err := read(item, schema, &input); err != nil {
+	if err := decodeArguments(item, schema, &input); err != nil {
 		return app.Draft{}, err
 	}
 	message, err := input.message()

@@ -11,23 +11,23 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// heldPublishes are calls that arrived together, for one queue. They share a commit. They are
+// pendingPublishes are calls that arrived together, for one queue. They share a commit. They are
 // stored before anything else is answered or more input is read, which keeps their order and
 // bounds their size (RPC-7).
-type heldPublishes struct {
+type pendingPublishes struct {
 	requests []*jsonrpc.Request
 	messages []app.Message
 	drafts   []app.Draft
 }
 
-// hold keeps a valid publish for flush, unless it is alone.
-func (s *methodServer) hold(ctx context.Context, request *jsonrpc.Request) bool {
-	h := &s.held
-	if request.Method != "publish" || len(h.requests) == 0 && !s.conn.lines.HasLine() {
+// deferPublish keeps a valid publish for flush, unless it is alone.
+func (s *methodServer) deferPublish(ctx context.Context, request *jsonrpc.Request) bool {
+	pending := &s.pending
+	if request.Method != "publish" || len(pending.requests) == 0 && !s.conn.lines.HasLine() {
 		return false
 	}
 	var input publishInput
-	if read(request.Params, s.publishSchema(), &input) != nil {
+	if decodeArguments(request.Params, s.publishSchema(), &input) != nil {
 		return false
 	}
 	message, err := input.message()
@@ -38,32 +38,32 @@ func (s *methodServer) hold(ctx context.Context, request *jsonrpc.Request) bool 
 	if err != nil {
 		return false
 	}
-	if len(h.messages) > 0 && h.messages[0].Queue != message.Queue {
-		s.flush(ctx)
+	if len(pending.messages) > 0 && pending.messages[0].Queue != message.Queue {
+		s.flushPending(ctx)
 	}
-	h.requests, h.messages, h.drafts = append(h.requests, request), append(h.messages, message), append(h.drafts, draft)
+	pending.requests, pending.messages, pending.drafts = append(pending.requests, request), append(pending.messages, message), append(pending.drafts, draft)
 	return true
 }
 
-// flush stores and answers the held publishes.
-func (s *methodServer) flush(ctx context.Context) {
-	h := s.held
-	if len(h.requests) == 0 {
+// flushPending stores and answers the held publishes.
+func (s *methodServer) flushPending(ctx context.Context) {
+	pending := s.pending
+	if len(pending.requests) == 0 {
 		return
 	}
-	s.held = heldPublishes{}
+	s.pending = pendingPublishes{}
 	var done []app.Published
-	err := s.work(callIn(h.requests[0]).within(ctx), func(svc *service.Service) (err error) {
-		done, err = svc.PublishBatch(ctx, h.messages[0].Queue, h.drafts)
+	err := s.withService(callOfRequest(pending.requests[0]).addToContext(ctx), func(svc *service.Service) (err error) {
+		done, err = svc.PublishBatch(ctx, pending.messages[0].Queue, pending.drafts)
 		return err
 	})
-	for i, request := range h.requests {
+	for i, request := range pending.requests {
 		switch {
 		case err == nil:
-			notes := s.deps.Service.PublishNotes(ctx, h.messages[i], done[i])
+			notes := s.deps.Service.PublishNotes(ctx, pending.messages[i], done[i])
 			s.respond(ctx, request, publishOutput{done[i].ID, done[i].Scheduled, done[i].Duplicate, notes}, nil)
 		case slices.Contains([]domain.Code{domain.Invalid, domain.Payload, domain.Full}, domain.CodeOf(err)):
-			s.answer(ctx, request) // the fault may be another call's
+			s.runMethod(ctx, request) // the fault may be another call's
 		default:
 			s.respond(ctx, request, nil, err)
 		}

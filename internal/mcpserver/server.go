@@ -23,19 +23,19 @@ import (
 
 // server answers the calls of one host.
 type server struct {
-	deps  netprogram.ServerDeps
-	gate  chan struct{} // holds the token of the call that works
-	open  bool          // calls may always name another subscriber
-	pulls sync.WaitGroup
+	deps                netprogram.ServerDeps
+	serviceLock         chan struct{} // holds the token of the call that works
+	allowsAnySubscriber bool          // calls may always name another subscriber
+	pulls               sync.WaitGroup
 }
 
 // Serve answers calls until the input or ctx ends. It returns after all calls have ended.
 // The error says why it could not continue.
 func Serve(ctx context.Context, deps netprogram.ServerDeps) error {
-	s := &server{deps: deps, gate: make(chan struct{}, 1)}
+	s := &server{deps: deps, serviceLock: make(chan struct{}, 1)}
 	defer s.pulls.Wait()
 	conn := newConn(deps)
-	session, err := s.tools().Connect(ctx, transport{conn}, nil)
+	session, err := s.newSDKServer().Connect(ctx, transport{conn}, nil)
 	if err != nil {
 		return &domain.Error{Code: domain.IO, Text: "the server cannot begin", Err: err}
 	}
@@ -58,28 +58,28 @@ func Serve(ctx context.Context, deps netprogram.ServerDeps) error {
 	return nil
 }
 
-// tools is the server of the SDK with all tools.
-func (s *server) tools() *sdk.Server {
-	made := sdk.NewServer(
+// newSDKServer is the server of the SDK with all tools.
+func (s *server) newSDKServer() *sdk.Server {
+	tools := sdk.NewServer(
 		&sdk.Implementation{Name: "tundish", Title: "tundish inbox", Version: s.deps.Version},
 		&sdk.ServerOptions{
 			Instructions: s.instructions(),
 			Capabilities: &sdk.ServerCapabilities{Tools: &sdk.ToolCapabilities{}},
 		})
-	s.addPublish(made)
-	s.addPull(made)
-	s.addAck(made)
-	s.addNack(made)
-	s.addList(made)
-	s.addShow(made)
-	s.addSubscribe(made)
-	s.addStatus(made)
-	s.addSend(made)
-	s.addReply(made)
-	s.addAgents(made)
-	s.addCI(made)
-	made.AddReceivingMiddleware(inTurn)
-	return made
+	s.addPublish(tools)
+	s.addPull(tools)
+	s.addAck(tools)
+	s.addNack(tools)
+	s.addList(tools)
+	s.addShow(tools)
+	s.addSubscribe(tools)
+	s.addStatus(tools)
+	s.addSend(tools)
+	s.addReply(tools)
+	s.addAgents(tools)
+	s.addCI(tools)
+	tools.AddReceivingMiddleware(orderToolCalls)
+	return tools
 }
 
 func (s *server) instructions() string {
@@ -97,16 +97,16 @@ Where several agents share a subscription, or it asks for acks, call ack with th
 Items that were leased to you and that you will not handle: nack.`
 }
 
-// inTurn lets tools be called in the order in which the host called them (MCP-7).
-func inTurn(next sdk.MethodHandler) sdk.MethodHandler {
+// orderToolCalls lets tools be called in the order in which the host called them (MCP-7).
+func orderToolCalls(next sdk.MethodHandler) sdk.MethodHandler {
 	return func(ctx context.Context, method string, request sdk.Request) (sdk.Result, error) {
 		if call, ok := request.(*sdk.CallToolRequest); ok {
-			of := callOf(call.Extra)
-			of.session, _ = call.Params.Meta["threadId"].(string)
-			ctx = of.within(ctx)
+			current := callOf(call.Extra)
+			current.session, _ = call.Params.Meta["threadId"].(string)
+			ctx = current.addToContext(ctx)
 			defer reportProgress(ctx, call)()
 			select {
-			case <-of.before:
+			case <-current.previousYielded:
 			case <-ctx.Done():
 			}
 		}
@@ -114,12 +114,12 @@ func inTurn(next sdk.MethodHandler) sdk.MethodHandler {
 	}
 }
 
-// work calls do with the service when no other call uses it. A cancelled call lets the next
+// withService calls do with the service when no other call uses it. A cancelled call lets the next
 // one begin while it still runs (MCP-7).
-func (s *server) work(ctx context.Context, do func(*service.Service) error) error {
+func (s *server) withService(ctx context.Context, do func(*service.Service) error) error {
 	select {
-	case s.gate <- struct{}{}:
-		defer func() { <-s.gate }()
+	case s.serviceLock <- struct{}{}:
+		defer func() { <-s.serviceLock }()
 		if !callFrom(ctx).cancelled.Load() { // the SDK ends ctx a moment later
 			return do(s.deps.Service)
 		}
@@ -128,9 +128,9 @@ func (s *server) work(ctx context.Context, do func(*service.Service) error) erro
 	return &domain.Error{Code: domain.Deadline, Text: "the call was cancelled before it began", Err: context.Cause(ctx)}
 }
 
-// failure returns the result of a call that has failed (MCP-5). Its text names the wrong
+// errorResult returns the result of a call that has failed (MCP-5). Its text names the wrong
 // value and the remedy.
-func failure(err error) *sdk.CallToolResult {
+func errorResult(err error) *sdk.CallToolResult {
 	text := "the call was cancelled"
 	if err != nil {
 		text = err.Error()
@@ -144,19 +144,19 @@ func failure(err error) *sdk.CallToolResult {
 	if errors.As(err, &claimed) {
 		text = claimed.Error() + "; leave it to " + claimed.Owner
 	}
-	return &sdk.CallToolResult{IsError: true, Content: []sdk.Content{&sdk.TextContent{Text: domain.Escape(cut(strings.TrimSpace(text)))}}}
+	return &sdk.CallToolResult{IsError: true, Content: []sdk.Content{&sdk.TextContent{Text: domain.Escape(elideMiddle(strings.TrimSpace(text)))}}}
 }
 
-// refusedTool returns failure as the answer of a call.
-func refusedTool(id jsonrpc.ID, err error) *jsonrpc.Response {
-	return &jsonrpc.Response{ID: id, Result: []byte(domain.JSON(failure(err)))}
+// toolErrorResponse returns failure as the answer of a call.
+func toolErrorResponse(id jsonrpc.ID, err error) *jsonrpc.Response {
+	return &jsonrpc.Response{ID: id, Result: []byte(domain.JSON(errorResult(err)))}
 }
 
-// cut removes the middle of a long text.
-func cut(text string) string {
-	const most = 2000
-	if len(text) <= most {
+// elideMiddle removes the middle of a long text.
+func elideMiddle(text string) string {
+	const maxBytes = 2000
+	if len(text) <= maxBytes {
 		return text
 	}
-	return strings.ToValidUTF8(text[:most/2], "") + " … " + strings.ToValidUTF8(text[len(text)-most/2:], "")
+	return strings.ToValidUTF8(text[:maxBytes/2], "") + " … " + strings.ToValidUTF8(text[len(text)-maxBytes/2:], "")
 }

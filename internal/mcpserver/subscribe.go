@@ -40,7 +40,7 @@ type subscribeOutput struct {
 }
 
 func (s *server) addSubscribe(to *sdk.Server) {
-	add(to, tool{
+	addTool(to, tool{
 		name: "subscribe", title: "Subscribe to a queue", destructive: true, idempotent: true,
 		description: `Add a subscriber to a subscription, which filters and formats the items of one queue. Without queue, the subscription must exist, and its rules stay as they are.
 With queue, the subscription is created, or all of its rules are replaced, for its other subscribers too: a rule that you leave out gets its default. status lists the subscriptions.`,
@@ -48,7 +48,7 @@ With queue, the subscription is created, or all of its rules are replaced, for i
 }
 
 func (s *server) subscribe(ctx context.Context, input subscribeInput) (out subscribeOutput, err error) {
-	who, err := s.reader(ctx, input.As)
+	who, err := s.identifyReader(ctx, input.As)
 	if err != nil {
 		return out, err
 	}
@@ -56,7 +56,7 @@ func (s *server) subscribe(ctx context.Context, input subscribeInput) (out subsc
 	if err != nil {
 		return out, err
 	}
-	err = s.work(ctx, func(svc *service.Service) error {
+	err = s.withService(ctx, func(svc *service.Service) error {
 		request := app.Subscribe{Name: input.Name, Subscriber: who.Name, Rules: rules}
 		done, err := svc.Subscribe(ctx, request)
 		out = subscribeOutput{
@@ -80,8 +80,8 @@ func (i subscribeInput) rules() (*inbox.Rules, error) {
 	rules := inbox.DefaultRules(i.Queue)
 	rules.Filter, rules.Template, rules.Limit = i.Filter, i.Template, i.Limit
 	rules.MaxAttempts = cmp.Or(i.MaxAttempts, rules.MaxAttempts)
-	rules.Select = cmp.Or(inbox.Select(stored(i.Select)), rules.Select)
-	rules.Consume = cmp.Or(inbox.Consume(stored(i.Consume)), rules.Consume)
+	rules.Select = cmp.Or(inbox.Select(storedForm(i.Select)), rules.Select)
+	rules.Consume = cmp.Or(inbox.Consume(storedForm(i.Consume)), rules.Consume)
 	rules.Share = cmp.Or(inbox.Share(i.Share), rules.Share)
 	rules.Start = cmp.Or(inbox.Start(i.Start), rules.Start)
 	if rules.Select == inbox.Latest && rules.Limit == 0 {
@@ -96,12 +96,12 @@ func (i subscribeInput) rules() (*inbox.Rules, error) {
 		}
 		seconds, err := inbox.ParseDuration(d.text)
 		if err != nil {
-			return nil, ofArgument(d.name, err)
+			return nil, argumentError(d.name, err)
 		}
 		*d.to = seconds
 	}
 	return &rules, rules.Check()
 }
 
-// stored returns the stored form of a choice.
-func stored(choice string) string { return strings.ReplaceAll(choice, "-", "_") }
+// storedForm returns the stored form of a choice.
+func storedForm(choice string) string { return strings.ReplaceAll(choice, "-", "_") }

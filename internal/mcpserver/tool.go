@@ -20,27 +20,27 @@ type tool struct {
 	destructive              bool // it may replace or delete something
 }
 
-// add registers a tool. Its schemas come from the types. Unlike the typed tools of the
+// addTool registers a tool. Its schemas come from the types. Unlike the typed tools of the
 // SDK, it keeps the digits of numbers.
-func add[In, Out any](to *sdk.Server, t tool, run func(context.Context, In) (Out, error)) {
+func addTool[In, Out any](to *sdk.Server, t tool, run func(context.Context, In) (Out, error)) {
 	in := schemaOf[In]()
-	described := t.described(in)
-	described.OutputSchema = schemaOf[Out]()
-	to.AddTool(described, func(ctx context.Context, request *sdk.CallToolRequest) (*sdk.CallToolResult, error) {
+	definition := t.toSDK(in)
+	definition.OutputSchema = schemaOf[Out]()
+	to.AddTool(definition, func(ctx context.Context, request *sdk.CallToolRequest) (*sdk.CallToolResult, error) {
 		var input In
-		if refused, err := decode(request.Params.Arguments, in, &input); refused != nil || err != nil {
+		if refused, err := decodeToolArguments(request.Params.Arguments, in, &input); refused != nil || err != nil {
 			return refused, err
 		}
 		out, err := run(ctx, input)
 		if err != nil {
-			return failure(err), nil
+			return errorResult(err), nil
 		}
 		text := domain.Escape(domain.JSON(out))
 		return &sdk.CallToolResult{Content: []sdk.Content{&sdk.TextContent{Text: text}}, StructuredContent: json.RawMessage(text)}, nil
 	})
 }
 
-func (t tool) described(in *jsonschema.Schema) *sdk.Tool {
+func (t tool) toSDK(in *jsonschema.Schema) *sdk.Tool {
 	no := false
 	return &sdk.Tool{
 		Name: t.name, Title: t.title, Description: t.description, InputSchema: in,
@@ -63,8 +63,8 @@ func schemaOf[T any]() *jsonschema.Schema {
 	return schema
 }
 
-// ofArgument adds the argument to an error about its value.
-func ofArgument(name string, err error) error {
+// argumentError adds the argument to an error about its value.
+func argumentError(name string, err error) error {
 	if err == nil {
 		return nil
 	}

@@ -228,7 +228,7 @@ func TestEmptyListIsNotOmitted(t *testing.T) {
 func TestLongListIsBoundedAndSaysSo(t *testing.T) {
 	h := newHouse(t, "w").connect()
 	for range 3 {
-		_, err := h.inbox.Publish(t.Context(), app.Message{Queue: "q", Payload: []byte(`"` + strings.Repeat("x", listBytes/2) + `"`)})
+		_, err := h.inbox.Publish(t.Context(), app.Message{Queue: "q", Payload: []byte(`"` + strings.Repeat("x", maxListBytes/2) + `"`)})
 		h.must(err)
 	}
 	got := h.good("list", args{"queue": "q"})

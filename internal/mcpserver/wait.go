@@ -9,21 +9,21 @@ import (
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 )
 
-// maxAnswerWait bounds how long a call waits, in seconds.
-const maxAnswerWait = 600
+// maxWaitSeconds bounds how long a call waits, in seconds.
+const maxWaitSeconds = 600
 
 // progressEvery is how often a host hears from a call that waits. Some hosts give up after
 // a minute of silence.
 const progressEvery = 10 * time.Second
 
-// errWaited ends a wait that brought nothing.
-var errWaited = errors.New("the time to wait is over")
+// errWaitOver ends a wait that brought nothing.
+var errWaitOver = errors.New("the time to wait is over")
 
 // waitFor lets the next calls begin, and runs wait until the time is over or the input ends.
 // Neither is an error (MCP-7, RPC-4).
 func waitFor(ctx context.Context, seconds int64, wait func(context.Context) error) error {
-	of := callFrom(ctx)
-	of.yield()
+	current := callFrom(ctx)
+	current.yield()
 	var timing sync.WaitGroup
 	defer timing.Wait()
 	ctx, cancel := context.WithCancelCause(ctx)
@@ -31,12 +31,12 @@ func waitFor(ctx context.Context, seconds int64, wait func(context.Context) erro
 	timing.Go(func() {
 		select {
 		case <-ctx.Done():
-		case <-of.last:
+		case <-current.inputEnded:
 		case <-time.After(time.Duration(seconds) * time.Second):
 		}
-		cancel(errWaited)
+		cancel(errWaitOver)
 	})
-	if err := wait(ctx); !errors.Is(err, errWaited) {
+	if err := wait(ctx); !errors.Is(err, errWaitOver) {
 		return err
 	}
 	return nil
