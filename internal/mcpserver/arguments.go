@@ -18,7 +18,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// The types that arguments have, as a schema names them.
+// These are the JSON Schema types that arguments can have.
 const (
 	typeString  = "string"
 	typeInteger = "integer"
@@ -26,10 +26,10 @@ const (
 	typeArray   = "array"
 )
 
-// decodeToolArguments reads the arguments. If they are not an object, it returns an error of the
-// protocol. If they do not fit the schema, it returns a result that tells the model what
-// to correct (MCP-5). The errors of a validator would name neither the argument nor the
-// remedy.
+// decodeToolArguments decodes the arguments of a tool into input. If they are not an object, it
+// returns a protocol error. If they do not match the schema, it returns a tool result that tells
+// the model what to correct (MCP-5). It does not use a schema validator, whose errors would name
+// neither the argument nor the remedy.
 func decodeToolArguments[In any](given json.RawMessage, schema *jsonschema.Schema, input *In) (*sdk.CallToolResult, error) {
 	err := decodeArguments(given, schema, input)
 	if _, protocol := errors.AsType[*jsonrpc.Error](err); err == nil || protocol {
@@ -38,6 +38,8 @@ func decodeToolArguments[In any](given json.RawMessage, schema *jsonschema.Schem
 	return errorResult(err), nil
 }
 
+// decodeArguments checks the arguments of a tool or a method against a schema, and decodes them
+// into input.
 func decodeArguments[In any](given json.RawMessage, schema *jsonschema.Schema, input *In) error {
 	if len(given) == 0 || string(given) == "null" {
 		given = json.RawMessage("{}")
@@ -59,16 +61,16 @@ func decodeArguments[In any](given json.RawMessage, schema *jsonschema.Schema, i
 	return nil
 }
 
-// checkArguments checks the arguments, and writes integers as Go reads them. An argument that is
-// null counts as missing, because hosts send that. Only where any value is allowed, null
-// is a value.
+// checkArguments checks each argument against the schema. It rewrites in texts any integers that
+// encoding/json would reject, and reports whether it did. It removes arguments that are null,
+// because hosts send null for missing ones. null is kept only where any value is allowed.
 func checkArguments(texts map[string]json.RawMessage, schema *jsonschema.Schema) (rewritten bool, err error) {
 	for _, name := range slices.Sorted(maps.Keys(texts)) {
 		property := schema.Properties[name]
 		switch {
 		case property == nil:
 			return false, invalid("leave it out; "+describeArguments(schema), "there is no argument %q", domain.Shorten(name))
-		case property.Type == "": // any value will do, even one that Go cannot hold
+		case property.Type == "": // any value is allowed, even one that Go cannot represent
 			continue
 		case string(texts[name]) == "null":
 			delete(texts, name)
@@ -90,7 +92,9 @@ func checkArguments(texts map[string]json.RawMessage, schema *jsonschema.Schema)
 	return rewritten, nil
 }
 
-// checkValue checks a value. The result is empty if Go can read the value as it is.
+// checkValue checks that a JSON value has the given type. problem describes a mismatch, in words
+// that follow the argument's name. normalized is the value in a form that encoding/json accepts, or
+// "" if it needs no change.
 func checkValue(kind string, text json.RawMessage) (normalized, problem string) {
 	if is := kindOf(text); is != kind && (is != "number" || kind != typeInteger) {
 		return "", "is " + withArticle(is)
@@ -119,12 +123,12 @@ func checkValue(kind string, text json.RawMessage) (normalized, problem string) 
 	return "", ""
 }
 
-// checkInteger checks an integer. JSON also allows 17.0 and 1e3.
+// checkInteger is checkValue for an integer. JSON Schema also counts 17.0 and 1e3 as integers.
 func checkInteger(text json.RawMessage) (normalized, problem string) {
 	if _, err := strconv.ParseInt(string(text), 10, 64); err == nil {
 		return "", ""
 	}
-	const exact = 1 << 53 // up to which floating point holds each integer
+	const exact = 1 << 53 // a float64 holds every integer up to this
 	switch value, err := strconv.ParseFloat(string(text), 64); {
 	case err == nil && value != math.Trunc(value):
 		return "", "is not an integer"
@@ -135,8 +139,8 @@ func checkInteger(text json.RawMessage) (normalized, problem string) {
 	}
 }
 
-// checkUnicode returns an error text if a string is not valid Unicode. Go would replace the
-// wrong characters without an error.
+// checkUnicode returns a problem if a JSON string is not valid Unicode, and otherwise "".
+// encoding/json would silently replace the bad characters.
 func checkUnicode(text json.RawMessage) string {
 	const replacement = "\uFFFD"
 	var read string
@@ -148,7 +152,7 @@ func checkUnicode(text json.RawMessage) string {
 	return ""
 }
 
-// kindOf returns the type of a value. Its first character decides.
+// kindOf returns the JSON type of a value, judging by its first character.
 func kindOf(text json.RawMessage) string {
 	switch text[0] {
 	case '"':

@@ -10,22 +10,23 @@ import (
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 )
 
-// call is a request that waits for its answer.
+// call is a request that has not been answered yet. Calls run in order: each begins when the
+// previous one yields, which it does once it is answered or starts a long wait.
 type call struct {
 	id              jsonrpc.ID
-	previousYielded <-chan struct{} // closed when the call of a tool before this one is answered, or waits
-	yielded         chan struct{}   // the same for this one
-	yield           func()          // closes after, once
-	inputEnded      <-chan struct{} // closed when the input has ended
+	previousYielded <-chan struct{} // closed when the previous tool call has yielded
+	yielded         chan struct{}   // closed when this call has yielded
+	yield           func()          // closes yielded; safe to call more than once
+	inputEnded      <-chan struct{} // closed when the server's input has ended
 
-	session   string      // the host's id of the conversation, if it sent one
-	cancelled atomic.Bool // it must get no answer
+	session   string      // the host's id for the conversation, if it sent one
+	cancelled atomic.Bool // the host has cancelled the call, so it must get no response
 
 	mu       sync.Mutex
-	delivery *delivery // of a pull with items
+	delivery *delivery // set if the response carries items; guarded by mu
 }
 
-// setDelivery sets the delivery that the answer of the call carries.
+// setDelivery records that the call's response carries the output of d.
 func (c *call) setDelivery(d *delivery) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -38,18 +39,18 @@ func (c *call) currentDelivery() *delivery {
 	return c.delivery
 }
 
-// methodToolsCall is the method by which tools are called.
+// methodToolsCall is the MCP method that calls a tool.
 const methodToolsCall = "tools/call"
 
 const callKey = "call"
 
-// attach adds the call to a request, where callOf finds it. The SDK passes these fields
-// on to the handler. They are meant for HTTP, but can have any value.
+// attach stores the call in a request, where callOf finds it. It uses fields that the SDK intends
+// for HTTP, because the SDK passes them on to the handler unchanged.
 func (c *call) attach(to *jsonrpc.Request) {
 	to.Extra = &sdk.RequestExtra{TokenInfo: &auth.TokenInfo{Extra: map[string]any{callKey: c}}}
 }
 
-// callOf returns the call that attach has added. Each call of a tool or method has one.
+// callOf returns the call that attach has stored. Every request for a tool or a method has one.
 func callOf(extra *sdk.RequestExtra) *call {
 	found, _ := extra.TokenInfo.Extra[callKey].(*call)
 	return found
@@ -57,7 +58,7 @@ func callOf(extra *sdk.RequestExtra) *call {
 
 type callContextKey struct{}
 
-// addToContext returns a context from which callFrom gets the call.
+// addToContext returns a context from which callFrom returns the call.
 func (c *call) addToContext(ctx context.Context) context.Context {
 	return context.WithValue(ctx, callContextKey{}, c)
 }

@@ -10,8 +10,9 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// identifyCaller returns for whom a call is. The session is looked up each time, because a server
-// can start before its session has a name, and can serve several (MCP-2, SES-5).
+// identifyCaller returns the subscriber on whose behalf a call runs. as is the call's argument of
+// that name, which may be empty. The session is looked up for each call, because a server can start
+// before its session has a name, and can serve several sessions (MCP-2, SES-5).
 func (s *server) identifyCaller(ctx context.Context, as string) (session.Caller, error) {
 	named := func(name string) session.Caller { return session.Caller{Name: name, Sender: name} }
 	if as != "" && (s.allowsAnySubscriber || s.deps.Subscriber == "" && s.deps.Host == "") {
@@ -40,7 +41,8 @@ func (s *server) identifyCaller(ctx context.Context, as string) (session.Caller,
 	return own, nil
 }
 
-// identifyReader is caller for a call that reads mail, which not every run does (SES-6).
+// identifyReader is identifyCaller for a call that reads mail. It also fails if the session has no
+// name under which to read (SES-6).
 func (s *server) identifyReader(ctx context.Context, as string) (session.Caller, error) {
 	who, err := s.identifyCaller(ctx, as)
 	return who, cmp.Or(err, who.Unnamed())

@@ -69,6 +69,7 @@ func (s *server) nack(ctx context.Context, input nackInput) (nackOutput, error) 
 	return s.nackAttempt(ctx, input, 0)
 }
 
+// nackAttempt gives items back. If attempt is not 0, it affects only leases of that attempt.
 func (s *server) nackAttempt(ctx context.Context, input nackInput, attempt int64) (out nackOutput, err error) {
 	who, err := s.checkClaim(ctx, input.As, input.IDs)
 	if err != nil {
@@ -87,7 +88,7 @@ func (s *server) nackAttempt(ctx context.Context, input nackInput, attempt int64
 	return out, err
 }
 
-// checkClaim checks the ids, and returns the subscriber of the call.
+// checkClaim validates the item ids of an ack, nack or extend, and returns the call's subscriber.
 func (s *server) checkClaim(ctx context.Context, as string, ids []int64) (session.Caller, error) {
 	const remedy = "give the number after # in the item's tag"
 	if len(ids) == 0 {

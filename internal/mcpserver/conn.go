@@ -20,45 +20,47 @@ import (
 	"github.com/tundish-go/tundish/internal/netprogram"
 )
 
-// maxLineBytes is the longest message of the host: the largest payload, and the JSON around
-// it.
+// maxLineBytes is the size of the longest message that is accepted: the largest payload, plus room
+// for the JSON around it.
 const maxLineBytes = app.MaxPayloadBytes + 1<<20
 
-// pollInterval is how long a read or a write waits for the host before it checks whether the
-// server must end.
+// pollInterval is how long a read or a write blocks before it checks whether the connection has
+// been closed.
 const pollInterval = 250 * time.Millisecond
 
-// stoppedError is the error of a write that was interrupted by the end of the server.
+// stoppedError is the error of a write that was interrupted because the connection was closed.
 type stoppedError struct{}
 
 func (stoppedError) Error() string { return "the server has ended" }
 
-// conn is a connection with one line of JSON per message. Unlike that of the SDK, it
-// tells a pull when its answer was written, and can be closed during a read or a write.
+// conn is a JSON-RPC connection with one message per line. Unlike the SDK's own connection, it
+// tells a pull when its response has been written, and it can be closed during a read or a write.
+// Only one goroutine reads, but any may write.
 type conn struct {
-	lines      *stdio.LineReader
-	restOfLine []byte // what is left of a line with several messages
+	lines      *stdio.LineReader // used only by the reading goroutine, like restOfLine
+	restOfLine []byte            // the unread part of a line that holds several messages
 	out        netprogram.Output
 	note       func(format string, args ...any)
-	// errorResponse answers a call whose delivery failed with an error.
+	// errorResponse builds the response to a call whose delivery has failed.
 	errorResponse func(jsonrpc.ID, error) *jsonrpc.Response
-	// isPlainRPC is set for JSON-RPC without MCP. Requests need not fit the SDK, which reads 1000
-	// levels of JSON, and a cancelled call is answered.
+	// isPlainRPC is set for JSON-RPC without MCP. Requests may then be nested deeper than the SDK's
+	// limit of 1000 levels, and a cancelled call gets a response.
 	isPlainRPC bool
-	// flushPending answers the calls that were held back. Read calls it before it reads or refuses.
+	// flushPending answers the pending publishes. Read calls it before it waits for input or
+	// rejects a message.
 	flushPending func()
 
-	writeLock chan struct{} // holds the token of the one who writes
+	writeLock chan struct{} // a semaphore of size one, held while writing
 
-	mu          sync.Mutex
-	openCalls   map[jsonrpc.ID]*call // requests whose answer is not begun
-	unanswered  int                  // requests whose answer is not written
-	lastYielded chan struct{}        // after of the last call of a tool
-	allAnswered chan struct{}        // closed when none is left, once the input has ended
+	mu          sync.Mutex           // guards the next four fields
+	openCalls   map[jsonrpc.ID]*call // calls whose response has not begun to be written
+	unanswered  int                  // how many calls have no completely written response
+	lastYielded chan struct{}        // the yielded channel of the latest tool call
+	allAnswered chan struct{}        // set by waitForCalls; closed when unanswered reaches 0
 
 	inputEnded chan struct{} // closed when the input has ended
 	closeOnce  sync.Once
-	stopped    chan struct{}
+	stopped    chan struct{} // closed by Close
 }
 
 func newConn(deps netprogram.ServerDeps) *conn {
@@ -72,23 +74,23 @@ func newConn(deps netprogram.ServerDeps) *conn {
 	}
 }
 
-// transport returns the only connection.
+// transport hands an existing connection to the SDK.
 type transport struct{ conn *conn }
 
 // Connect implements [sdk.Transport].
 func (t transport) Connect(context.Context) (sdk.Connection, error) { return t.conn, nil }
 
-// SessionID implements [sdk.Connection]: there is one session.
+// SessionID implements [sdk.Connection]. The id is empty, because there is only one session.
 func (*conn) SessionID() string { return "" }
 
-// Close implements [sdk.Connection]. It can be called again, and at any time.
+// Close implements [sdk.Connection]. It is safe to call at any time, and more than once.
 func (c *conn) Close() error {
 	c.closeOnce.Do(func() { close(c.stopped) })
 	return nil
 }
 
-// Read implements [sdk.Connection]. It answers invalid messages itself. At the end of the
-// input, it waits until all earlier calls are answered.
+// Read implements [sdk.Connection]. It responds to invalid messages itself, and returns only valid
+// ones. At the end of the input, it waits until all calls have been answered.
 func (c *conn) Read(context.Context) (jsonrpc.Message, error) {
 	for {
 		line, whole, err := c.nextLine()
@@ -122,7 +124,8 @@ func (c *conn) Read(context.Context) (jsonrpc.Message, error) {
 	}
 }
 
-// nextLine returns the next line, or the rest of the last one.
+// nextLine returns the rest of the previous line, or else the next line. If whole is false, the
+// line was too long and only its beginning is returned.
 func (c *conn) nextLine() (line []byte, whole bool, err error) {
 	if line, c.restOfLine = c.restOfLine, nil; len(line) > 0 {
 		return line, true, nil
@@ -146,7 +149,7 @@ func (c *conn) nextLine() (line []byte, whole bool, err error) {
 	}
 }
 
-// writeError answers an invalid message, with its id if it has one.
+// writeError responds to an invalid message. The response has the message's id, if that is valid.
 func (c *conn) writeError(id json.RawMessage, code int64, text string) error {
 	c.flushPending()
 	if !isID(id) {
@@ -156,7 +159,8 @@ func (c *conn) writeError(id json.RawMessage, code int64, text string) error {
 	return c.writeFrame([]byte(answer))
 }
 
-// admit is expect, except that a call may reuse the id of one that is only held back.
+// admit is like register, but lets a call reuse the id of a pending publish, by answering that
+// first.
 func (c *conn) admit(message jsonrpc.Message) bool {
 	if c.register(message) {
 		return true
@@ -165,11 +169,11 @@ func (c *conn) admit(message jsonrpc.Message) bool {
 	return c.register(message)
 }
 
-// register registers a call. It returns false if another call with that id is not answered
-// yet, because nobody could tell their answers apart.
+// register records a message that expects a response, and attaches a call to it. It returns false
+// if an unanswered call has the same id, because their responses would be indistinguishable.
 func (c *conn) register(message jsonrpc.Message) bool {
 	request, ok := message.(*jsonrpc.Request)
-	if !ok || !request.IsCall() || request.Method == "subscriptions/listen" { // it has no answer before the end
+	if !ok || !request.IsCall() || request.Method == "subscriptions/listen" { // that method gets no response until the server ends
 		return true
 	}
 	c.mu.Lock()
@@ -188,7 +192,8 @@ func (c *conn) register(message jsonrpc.Message) bool {
 	return true
 }
 
-// noteCancelled marks the call that a message cancels. MCP forbids an answer to it (MCP-7).
+// noteCancelled marks the call that a message cancels, if any. MCP forbids a response to such a
+// call (MCP-7).
 func (c *conn) noteCancelled(message jsonrpc.Message) {
 	if id, ok := cancelledID(message); ok && !c.isPlainRPC {
 		c.mu.Lock()

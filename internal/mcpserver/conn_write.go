@@ -9,8 +9,8 @@ import (
 	"github.com/modelcontextprotocol/go-sdk/jsonrpc"
 )
 
-// Write implements [sdk.Connection]. It returns after the message was written. For the
-// answer of a pull, it also waits for the commit, so that the next call sees what was
+// Write implements [sdk.Connection]. It returns once the message has been written. If the message
+// carries pulled items, it also waits for the pull to commit, so that the next call sees them as
 // delivered.
 func (c *conn) Write(_ context.Context, message jsonrpc.Message) error {
 	frame, err := encodeMessage(message)
@@ -37,7 +37,7 @@ func (c *conn) Write(_ context.Context, message jsonrpc.Message) error {
 	return nil
 }
 
-// takeCall returns the call that is answered. Its id can be used again.
+// takeCall removes and returns the open call with an id, or nil. The host may then reuse the id.
 func (c *conn) takeCall(id jsonrpc.ID) *call {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -56,11 +56,13 @@ func (c *conn) markAnswered(answered *call) {
 	}
 }
 
-// deliver writes the frame of a pull while the use case waits for it (MCP-4).
+// deliver writes the response of a pull, which is waiting for the outcome with its transaction open
+// (MCP-4). If the pull's deadline passes before any byte is written, the call gets an error
+// instead. If it passes later, the pull rolls back but the frame is still completed.
 func (c *conn) deliver(id jsonrpc.ID, d *delivery, frame []byte) error {
 	select {
 	case c.writeLock <- struct{}{}:
-	case <-d.ended: // its time was over before another write has ended
+	case <-d.ended: // the pull timed out while another write held the lock
 		return c.writeDeliveryError(id, d)
 	}
 	if !d.leaveWaiting(deliveryWriting) {
@@ -71,13 +73,13 @@ func (c *conn) deliver(id jsonrpc.ID, d *delivery, frame []byte) error {
 	n, err := c.writeUntil(frame, d.deadline())
 	d.written <- err
 	<-d.ended
-	if n > 0 && errors.Is(err, os.ErrDeadlineExceeded) { // the write lock is free now
+	if n > 0 && errors.Is(err, os.ErrDeadlineExceeded) { // the pull has released the database, so there is no more hurry
 		err = c.writeAll(frame[n:])
 	}
 	<-c.writeLock
 	switch {
 	case err != nil && n == 0 && errors.Is(err, os.ErrDeadlineExceeded):
-		return c.writeDeliveryError(id, d) // the host is slow, and nothing was written
+		return c.writeDeliveryError(id, d) // the host was too slow, and nothing was written
 	case err != nil:
 		return err
 	case d.err != nil:
@@ -86,7 +88,7 @@ func (c *conn) deliver(id jsonrpc.ID, d *delivery, frame []byte) error {
 	return nil
 }
 
-// writeDeliveryError writes an error as the answer of a pull whose text must not be written.
+// writeDeliveryError responds to a pull with its error, in place of its items.
 func (c *conn) writeDeliveryError(id jsonrpc.ID, d *delivery) error {
 	frame, err := encodeMessage(c.errorResponse(id, d.err))
 	if err != nil {
@@ -95,7 +97,7 @@ func (c *conn) writeDeliveryError(id jsonrpc.ID, d *delivery) error {
 	return c.writeFrame(frame)
 }
 
-// writeFrame writes a frame. It waits for a slow host until the connection is closed.
+// writeFrame writes one encoded message. It waits for a slow host until the connection is closed.
 func (c *conn) writeFrame(frame []byte) error {
 	select {
 	case c.writeLock <- struct{}{}:
@@ -106,7 +108,8 @@ func (c *conn) writeFrame(frame []byte) error {
 	return c.writeAll(frame)
 }
 
-// writeAll writes a frame, or the rest of it. The caller holds the token.
+// writeAll writes all of frame, unless the connection is closed first. The caller must hold
+// writeLock.
 func (c *conn) writeAll(frame []byte) error {
 	for {
 		n, err := c.writeUntil(frame, time.Now().Add(pollInterval))
@@ -122,7 +125,7 @@ func (c *conn) writeAll(frame []byte) error {
 	}
 }
 
-// writeUntil writes until a time. The caller holds the token.
+// writeUntil writes as much of frame as it can before a deadline. The caller must hold writeLock.
 func (c *conn) writeUntil(frame []byte, until time.Time) (int, error) {
 	if err := c.out.SetWriteDeadline(until); err != nil {
 		return 0, err

@@ -9,21 +9,22 @@ import (
 	"time"
 )
 
-// delivery connects a pull, which holds the write lock, with the connection, which writes
-// the answer. It is the writer to which the pull prints. Its Write returns after the
-// answer was written, or when it must not be written any more (MCP-4).
+// delivery is the io.Writer to which a pull prints. It connects the pull, which holds the
+// database's write lock, with the connection, which writes the response. Its Write returns only
+// once the response has been written or abandoned, so the pull commits only what the host has
+// received (MCP-4).
 type delivery struct {
-	offered chan string   // the text, once
-	used    atomic.Bool   // Write was called
-	frame   []byte        // the whole answer, if it was made before the time to write began
-	written chan error    // result of the write
-	ended   chan struct{} // the use case has ended
-	err     error         // its result, then
+	offered chan string   // receives the pull's output, at most once
+	used    atomic.Bool   // Write has been called
+	frame   []byte        // the encoded response, if the pull prepared it before calling Write
+	written chan error    // receives the result of the connection's write
+	ended   chan struct{} // closed when the pull has returned
+	err     error         // the pull's result; valid once ended is closed
 
-	callDone <-chan struct{} // closed if the call ends without an answer
-	callErr  func() error    // the reason
+	callDone <-chan struct{} // closed when the call's context ends
+	callErr  func() error    // returns the cause of that, or nil
 
-	mu            sync.Mutex
+	mu            sync.Mutex // guards the fields below
 	writeDeadline time.Time
 	state         deliveryState
 }
@@ -31,9 +32,9 @@ type delivery struct {
 type deliveryState uint8
 
 const (
-	deliveryWaiting   deliveryState = iota // nobody has begun to write
-	deliveryWriting                        // the connection writes, and will send the result to written
-	deliveryAbandoned                      // given up: nothing must be written any more
+	deliveryWaiting   deliveryState = iota // the connection has not begun to write
+	deliveryWriting                        // the connection has taken over, and will send its result to written
+	deliveryAbandoned                      // the pull has given up, so its output must not be written
 )
 
 func newDelivery(ctx context.Context) *delivery {
@@ -43,8 +44,10 @@ func newDelivery(ctx context.Context) *delivery {
 	}
 }
 
-// runDelivery runs a use case that prints to a delivery. If it prints, offer returns the text
-// while the transaction stays open. That ends after the connection has written the answer.
+// runDelivery starts run, a use case such as a pull, in another goroutine. If run prints to the
+// delivery, runDelivery returns the text while run's transaction is still open. The transaction
+// ends after the connection has written the call's response. If run prints nothing, runDelivery
+// returns its error.
 func (s *server) runDelivery(ctx context.Context, run func(*delivery) error) (text string, err error) {
 	d := newDelivery(ctx)
 	s.pulls.Go(func() {
@@ -63,7 +66,7 @@ func (s *server) runDelivery(ctx context.Context, run func(*delivery) error) (te
 // HasReader reports whether the call can still be answered.
 func (d *delivery) HasReader() bool { return d.callErr() == nil }
 
-// rollBack rolls the use case back, and waits for that.
+// rollBack makes the pull fail, and waits until it has returned.
 func (d *delivery) rollBack() {
 	if d.leaveWaiting(deliveryWriting) {
 		d.written <- context.Canceled
@@ -71,7 +74,7 @@ func (d *delivery) rollBack() {
 	<-d.ended
 }
 
-// frameOr returns the answer to write: the one that was made before, if there is one.
+// frameOr returns the response that the pull prepared, or frame if there is none.
 func (d *delivery) frameOr(frame []byte) []byte {
 	if d.frame != nil {
 		return d.frame
@@ -87,8 +90,9 @@ func (d *delivery) SetWriteDeadline(t time.Time) error {
 	return nil
 }
 
-// Write hands the text over and waits until it was written. It returns at the deadline,
-// unless the write has begun. That write has the same deadline.
+// Write hands the text to the call's handler, and waits until the connection has written the
+// response. It gives up at the deadline or when the call ends, unless the connection has begun to
+// write. That write has the same deadline.
 func (d *delivery) Write(text []byte) (int, error) {
 	timeout := time.NewTimer(time.Until(d.deadline()))
 	defer timeout.Stop()
@@ -123,7 +127,9 @@ func (d *delivery) deadline() time.Time {
 	return d.writeDeadline
 }
 
-// leaveWaiting changes the state from waiting. It returns false if somebody has done that before.
+// leaveWaiting changes the state from deliveryWaiting to another one. It returns false if the state
+// has been changed already. This decides the race between the connection starting to write and the
+// pull giving up.
 func (d *delivery) leaveWaiting(to deliveryState) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -10,8 +10,8 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// document is a JSON value as it was written. Some hosts cannot read a value that is
-// nested very deep or has a number out of range. They get it as a text.
+// document is a JSON value that keeps its original text. Some hosts cannot parse a value that is
+// deeply nested or has a number out of range, so such a value is marshaled as a JSON string.
 type document []byte
 
 // UnmarshalJSON implements [json.Unmarshaler].
@@ -28,11 +28,11 @@ func (d document) MarshalJSON() ([]byte, error) {
 	return []byte(domain.JSON(string(d))), nil
 }
 
-// maxPortableDepth is how deep a document may be nested. The usual parsers allow at least twice
-// as much.
+// maxPortableDepth is how deeply a portable document may be nested. Common parsers allow at least
+// twice as much.
 const maxPortableDepth = 64
 
-// isPortable reports whether every host can read the document.
+// isPortable reports whether every host can parse the document.
 func (d document) isPortable() bool {
 	tokens := json.NewDecoder(bytes.NewReader(d))
 	tokens.UseNumber()
@@ -62,10 +62,11 @@ func (d document) isPortable() bool {
 // Hosts built on the TypeScript SDK close the connection at a message of 10 MiB (MCP-3).
 const (
 	maxResponseBytes = 9 << 20
-	maxEscapeBytes   = len(`\u003c`) // the most that JSON makes of one byte
+	maxEscapeBytes   = len(`\u003c`) // the most bytes that JSON needs to encode one byte
 )
 
-// fitsInResponse reports whether an answer can have the document twice: as a value, and in its text.
+// fitsInResponse reports whether a response has room for the document twice: once in its structured
+// content, and once in its text.
 func (d document) fitsInResponse() bool {
 	if len(d) <= maxListBytes {
 		return true

@@ -10,11 +10,13 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// verbatimIDPrefix begins ids that the SDK would change, because it reads numbers as floating
-// point. The id as the host wrote it follows (MCP-10).
+// verbatimIDPrefix marks a request id that the SDK would corrupt, as it does large numbers by
+// parsing them as floats. The SDK gets such an id as a string: this prefix, followed by the id's
+// original JSON text (MCP-10).
 const verbatimIDPrefix = "\x00"
 
-// sdkID returns the id of the SDK for an id of the host.
+// sdkID converts the JSON text of a request id into an id that survives a round trip through the
+// SDK. encodeMessage converts it back.
 func sdkID(text json.RawMessage) jsonrpc.ID {
 	var value any
 	_ = json.Unmarshal(text, &value) // a number may be too large
@@ -25,18 +27,18 @@ func sdkID(text json.RawMessage) jsonrpc.ID {
 	return id
 }
 
-// isID reports whether a text can be an id of JSON-RPC.
+// isID reports whether a JSON value is a valid JSON-RPC id.
 func isID(text json.RawMessage) bool {
 	return len(text) > 0 && (kindOf(text) == typeString || kindOf(text) == "number")
 }
 
-// decodeMessage reads the first message of a line. id is its id as the host wrote it, if
-// it has one. rest is the text after the message. With deep, a request may be nested deeper
-// than the SDK allows.
+// decodeMessage decodes the first message of a line. id is the JSON text of its id, if it has one,
+// and rest is the text after the message. If deep is set, a request may be nested more deeply than
+// the SDK allows.
 func decodeMessage(line []byte, deep bool) (message jsonrpc.Message, id json.RawMessage, rest []byte, err error) {
 	first, id, rest, err := splitFirstMessage(line)
 	if err != nil {
-		first, id, rest, _ = splitFirstMessage(truncateNesting(line)) // an error comes again below
+		first, id, rest, _ = splitFirstMessage(truncateNesting(line)) // any remaining error recurs in DecodeMessage
 	}
 	if message, err = jsonrpc.DecodeMessage(first); err != nil && deep {
 		message, err = decodeDeep(first)
@@ -54,7 +56,7 @@ func decodeMessage(line []byte, deep bool) (message jsonrpc.Message, id json.Raw
 	return message, id, rest, nil
 }
 
-// splitFirstMessage returns the first value of a line, its id, and what follows it.
+// splitFirstMessage returns the first JSON value of a line, its id, and the rest of the line.
 func splitFirstMessage(line []byte) (first []byte, id json.RawMessage, rest []byte, err error) {
 	var envelope struct {
 		ID json.RawMessage `json:"id"`
@@ -67,7 +69,7 @@ func splitFirstMessage(line []byte) (first []byte, id json.RawMessage, rest []by
 	return line[:end], envelope.ID, line[end:], nil
 }
 
-// leadingID returns the id of a message that is cut off, if its first bytes have one (IN-2).
+// leadingID returns the id of a truncated message, or nil if its first bytes contain none (IN-2).
 func leadingID(start []byte) json.RawMessage {
 	reader := json.NewDecoder(bytes.NewReader(start[:min(len(start), 64<<10)]))
 	if first, err := reader.Token(); err != nil || first != json.Delim('{') {
@@ -76,7 +78,7 @@ func leadingID(start []byte) json.RawMessage {
 	for {
 		var value json.RawMessage
 		name, err := reader.Token()
-		if err != nil || reader.Decode(&value) != nil || !reader.More() { // the cut may be within a number
+		if err != nil || reader.Decode(&value) != nil || !reader.More() { // if nothing follows, the value may be a truncated number
 			return nil
 		}
 		if name == "id" {
@@ -93,7 +95,8 @@ func whyUnreadable(line []byte) string {
 	return "the line is not one JSON-RPC message; arrays and objects in it may be nested 1000 deep"
 }
 
-// decodeDeep reads the parameters of a request without the SDK.
+// decodeDeep decodes a message whose parameters are too deeply nested for the SDK, by keeping them
+// from it.
 func decodeDeep(line []byte) (jsonrpc.Message, error) {
 	var members map[string]json.RawMessage
 	if err := json.Unmarshal(line, &members); err != nil {
@@ -108,11 +111,12 @@ func decodeDeep(line []byte) (jsonrpc.Message, error) {
 	return message, err
 }
 
-// maxKeptDepth is more than a request with a valid payload needs, and less than Go can read.
+// maxKeptDepth is deeper than any request with a valid payload, but within what encoding/json can
+// parse.
 const maxKeptDepth = 1100
 
-// truncateNesting empties all arrays and objects that are nested deeper. So the request can be read,
-// and its payload is refused as too deep.
+// truncateNesting empties all arrays and objects that are nested more deeply than maxKeptDepth. The
+// request can then be parsed, and gets a proper error that its payload is too deep.
 func truncateNesting(line []byte) []byte {
 	kept := make([]byte, 0, len(line))
 	depth, inString, escaped := 0, false, false
@@ -137,7 +141,8 @@ func truncateNesting(line []byte) []byte {
 
 const methodCancelled = "notifications/cancelled"
 
-// cancelledID returns the id of the call that a message cancels.
+// cancelledID returns the id of the call that a message cancels. ok is false if the message is not
+// a valid cancellation.
 func cancelledID(message jsonrpc.Message) (id jsonrpc.ID, ok bool) {
 	var params struct {
 		ID any `json:"requestId"`
@@ -150,7 +155,7 @@ func cancelledID(message jsonrpc.Message) (id jsonrpc.ID, ok bool) {
 	return id, err == nil
 }
 
-// rewriteCancelledID replaces the id in the notification that cancels a call by that of the SDK.
+// rewriteCancelledID applies sdkID to the id in the parameters of a cancellation.
 func rewriteCancelledID(params json.RawMessage) json.RawMessage {
 	var members map[string]json.RawMessage
 	if json.Unmarshal(params, &members) != nil || !isID(members["requestId"]) {
@@ -160,7 +165,7 @@ func rewriteCancelledID(params json.RawMessage) json.RawMessage {
 	return json.RawMessage(domain.JSON(members))
 }
 
-// encodeMessage returns a message as a line, with the id as the host wrote it.
+// encodeMessage encodes a message as one line. A response gets its id exactly as the host wrote it.
 func encodeMessage(message jsonrpc.Message) ([]byte, error) {
 	frame, err := jsonrpc.EncodeMessage(message)
 	if err != nil {

@@ -25,7 +25,7 @@ type sentOutput struct {
 	To    string   `json:"to" jsonschema:"the agent who gets it"`
 	IDs   []int64  `json:"ids,omitempty" jsonschema:"with several agents in to: the id for each"`
 	Notes []string `json:"notes,omitempty" jsonschema:"what you should know, such as that nobody has read mail under this name"`
-	// With wait, and if there is an answer:
+	// These are set only if the call waited, and an answer came.
 	Answer string `json:"answer,omitempty" jsonschema:"the text of the answer that you waited for"`
 	From   string `json:"from,omitempty" jsonschema:"the agent who answered"`
 }
@@ -44,7 +44,7 @@ func (s *server) send(ctx context.Context, input sendInput) (out sentOutput, err
 	}
 	longest := int64(maxWaitSeconds)
 	if s.allowsAnySubscriber {
-		longest = inbox.MaxDuration // no host gives up on a program's call
+		longest = inbox.MaxDuration // a program, unlike a host, does not time out a call
 	}
 	if input.Wait < 0 || input.Wait > longest {
 		return out, invalid(fmt.Sprintf("give 1 to %d, or leave it out", longest), "wait %d is out of range", input.Wait)
@@ -73,8 +73,8 @@ func sentOf(all ...service.Sent) (out sentOutput) {
 	return out
 }
 
-// ask sends a question and waits for the answer. As in a pull, that counts as delivered
-// after the result was written (MCP-4).
+// ask sends a question, and waits for the answer. As with a pull, the answer counts as delivered
+// only after the response has been written (MCP-4).
 func (s *server) ask(ctx context.Context, request app.Send) (sentOutput, error) {
 	var question service.Question
 	err := s.withService(ctx, func(svc *service.Service) (err error) {

@@ -15,30 +15,31 @@ import (
 	"github.com/tundish-go/tundish/internal/netprogram"
 )
 
-// method answers one call (RPC-1).
+// method handles one JSON-RPC method (RPC-1).
 type method func(ctx context.Context, params json.RawMessage) (result any, err error)
 
-// methodServer answers the calls of one program.
+// methodServer serves plain JSON-RPC methods to one program, such as the Python client. It shares
+// most handlers with the MCP server that it embeds.
 type methodServer struct {
 	*server
 	conn    *conn
 	methods map[string]method
 
-	pending       pendingPublishes // belongs to the goroutine that reads
+	pending       pendingPublishes // used only by the reading goroutine
 	publishSchema func() *jsonschema.Schema
 
-	waitingCalls sync.WaitGroup
-	consumers    sync.RWMutex // each holds it for reading
+	waitingCalls sync.WaitGroup // the goroutines of calls that may wait
+	consumers    sync.RWMutex   // each running consume holds a read lock; shutdown takes the write lock
 
-	mu       sync.Mutex
-	cancels  map[jsonrpc.ID]context.CancelFunc // of the calls that wait
-	jobs     map[int64]chan<- error            // that the caller has not finished
+	mu       sync.Mutex                        // guards the fields below
+	cancels  map[jsonrpc.ID]context.CancelFunc // cancels each call that may wait
+	jobs     map[int64]chan<- error            // receives the result of each job that the caller has not finished
 	lastJob  int64
-	writeErr error // of the output
+	writeErr error // the last error from writing the output
 }
 
-// ServeMethods answers calls in plain JSON-RPC until the input or ctx ends. It returns
-// after all calls have ended (RPC-1).
+// ServeMethods serves plain JSON-RPC until the input ends or ctx is cancelled. It returns after all
+// calls have ended (RPC-1).
 func ServeMethods(ctx context.Context, deps netprogram.ServerDeps) error {
 	s := &methodServer{
 		server: &server{deps: deps, serviceLock: make(chan struct{}, 1), allowsAnySubscriber: true},
@@ -52,7 +53,7 @@ func ServeMethods(ctx context.Context, deps netprogram.ServerDeps) error {
 	}
 	s.methods = s.methodTable()
 	stop := context.AfterFunc(ctx, func() {
-		s.consumers.Lock() // they drain, and need the connection for that
+		s.consumers.Lock() // wait for the consumers, which need the connection while they drain
 		defer s.consumers.Unlock()
 		_ = s.conn.Close()
 	})
@@ -74,7 +75,7 @@ func ServeMethods(ctx context.Context, deps netprogram.ServerDeps) error {
 	}
 }
 
-// exitError returns the error with which the server ends.
+// exitError returns the result of ServeMethods once the input has ended.
 func (s *methodServer) exitError(ctx context.Context) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -84,8 +85,9 @@ func (s *methodServer) exitError(ctx context.Context) error {
 	return &domain.Error{Code: domain.Output, Text: "the connection to the caller broke", Err: s.writeErr}
 }
 
-// dispatch answers or holds a request before the next one is read. A call that may wait is answered in
-// another goroutine, and the next one is read when it begins to wait (RPC-4).
+// dispatch handles one request, and returns when the next may be read. Most calls are answered by
+// then, but a publish may be left pending. A call that may wait runs in another goroutine, and
+// dispatch returns as soon as it begins to wait (RPC-4).
 func (s *methodServer) dispatch(ctx context.Context, request *jsonrpc.Request) {
 	if !request.IsCall() {
 		s.cancel(request)
@@ -120,6 +122,8 @@ func callOfRequest(request *jsonrpc.Request) *call {
 	return callOf(extra)
 }
 
+// mayWait reports whether a request can block for long: any consume, and a pull or send with the
+// parameter wait.
 func mayWait(request *jsonrpc.Request) bool {
 	if request.Method != "pull" && request.Method != "send" {
 		return request.Method == "consume"
@@ -130,7 +134,7 @@ func mayWait(request *jsonrpc.Request) bool {
 	return json.Unmarshal(request.Params, &params) == nil && params.Wait != nil
 }
 
-// cancel ends a call that waits.
+// cancel cancels the waiting call that a notification names. It ignores other notifications.
 func (s *methodServer) cancel(request *jsonrpc.Request) {
 	id, ok := cancelledID(request)
 	s.mu.Lock()
@@ -160,7 +164,7 @@ func (s *methodServer) respond(ctx context.Context, request *jsonrpc.Request, re
 	s.write(ctx, response)
 }
 
-// write ends the server if the message cannot be written.
+// write writes a message. If that fails, it closes the connection, which ends the server.
 func (s *methodServer) write(ctx context.Context, message jsonrpc.Message) {
 	if err := s.conn.Write(ctx, message); err != nil {
 		s.mu.Lock()
@@ -170,7 +174,8 @@ func (s *methodServer) write(ctx context.Context, message jsonrpc.Message) {
 	}
 }
 
-// typedMethod returns a method for a function with typed arguments.
+// typedMethod adapts a function with typed parameters to a method, which validates and decodes
+// them.
 func typedMethod[In, Out any](do func(context.Context, In) (Out, error)) method {
 	schema := sync.OnceValue(schemaOf[In])
 	return func(ctx context.Context, params json.RawMessage) (any, error) {

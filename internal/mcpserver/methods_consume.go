@@ -63,17 +63,19 @@ func optionalDuration(argument, text string) (time.Duration, error) {
 	return time.Duration(seconds) * time.Second, argumentError(argument, err)
 }
 
-// consume runs a consumer whose handlers are in the caller's process, until the call is
-// cancelled or the input ends (RPC-6).
+// consume runs a consumer whose handlers are in the caller's process, until the call is cancelled
+// or the input ends (RPC-6). Each item goes to the caller as a "handle" notification, and its
+// result comes back in a "finish" call.
 func (s *methodServer) consume(ctx context.Context, input consumeInput) (none struct{}, err error) {
 	consumer, err := input.consumer()
 	if err != nil {
 		return none, err
 	}
-	// A session's name is no default here: its hooks would take the items.
+	// The subscriber does not default to the session's name here, because the session's hooks would
+	// then take the items.
 	consumer.Subscriber = cmp.Or(input.As, s.deps.Subscriber)
 	consumer.Log = noteLogger(s.deps.Note)
-	if !s.consumers.TryRLock() {
+	if !s.consumers.TryRLock() { // the server is shutting down
 		return none, context.Canceled
 	}
 	defer s.consumers.RUnlock()
@@ -94,13 +96,13 @@ func (s *methodServer) consume(ctx context.Context, input consumeInput) (none st
 	return none, s.deps.Service.Inbox.Consume(ctx, consumer, func(ctx context.Context, d app.Delivery) error {
 		err := s.handle(ctx, input.Subscription, d)
 		if errors.Is(err, trouble.ErrHandlerGone) {
-			stop() // before the free worker takes another item
+			stop() // now, before this worker takes another item
 		}
 		return err
 	})
 }
 
-// jobRow is one attempt at an item.
+// jobRow describes one attempt at an item, as the parameters of a "handle" notification.
 type jobRow struct {
 	Job          int64    `json:"job"`
 	Subscription string   `json:"subscription"`
@@ -113,7 +115,8 @@ type jobRow struct {
 	Attempt      int      `json:"attempt"`
 }
 
-// handle gives an item to the caller and waits for its result, also after ctx has ended.
+// handle sends an item to the caller, and waits for its result. If ctx ends, it asks the caller to
+// abort the job but keeps waiting. It returns trouble.ErrHandlerGone if the connection ends first.
 func (s *methodServer) handle(ctx context.Context, subscription string, d app.Delivery) error {
 	result := make(chan error, 1)
 	s.mu.Lock()
@@ -154,7 +157,8 @@ type finishInput struct {
 	RetryAfter string `json:"retry_after,omitempty" jsonschema:"try again after this time, such as 30s; the attempt does not count"`
 }
 
-// result returns what a handler in Go would have returned.
+// result converts the input into the error that a Go handler would have returned. err says that the
+// input itself is invalid.
 func (i finishInput) result() (result, err error) {
 	if i.Error != "" {
 		result = errors.New(i.Error)
@@ -171,7 +175,7 @@ func (i finishInput) result() (result, err error) {
 	return result, nil
 }
 
-// finish takes the result of a job. The consumer stores it with its next commit.
+// finish receives the result of a job. The consumer stores it with its next commit.
 func (s *methodServer) finish(_ context.Context, input finishInput) (none struct{}, err error) {
 	result, err := input.result()
 	if err != nil {

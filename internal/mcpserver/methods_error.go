@@ -13,20 +13,21 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// codeRefused is the JSON-RPC code of all errors that are not of the protocol. Their data
-// says more.
+// codeRefused is the JSON-RPC error code for everything but protocol errors. The error's data has a
+// more specific code.
 const codeRefused = -32000
 
-// errorData is what a program needs to know about an error (RPC-1).
+// errorData is the data of a JSON-RPC error, on which a program can act (RPC-1).
 type errorData struct {
 	Code  string `json:"code"`
 	Item  int64  `json:"item,omitempty"`
-	Owner string `json:"owner,omitempty"` // who has the item
+	Owner string `json:"owner,omitempty"` // the subscriber who has claimed the item
 	At    int64  `json:"at,omitempty"`    // when the owner acked it
 	Until int64  `json:"until,omitempty"` // when the owner's lease ends
 }
 
-// methodError returns an error as programs read it.
+// methodError converts an error into a JSON-RPC error. A nil error means that the call was
+// cancelled.
 func methodError(err error) *jsonrpc.Error {
 	if protocol, ok := errors.AsType[*jsonrpc.Error](err); ok {
 		return protocol

@@ -13,7 +13,7 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// methodTable returns the methods (RPC-1).
+// methodTable returns the methods by name (RPC-1).
 func (s *methodServer) methodTable() map[string]method {
 	return map[string]method{
 		"version": typedMethod(func(context.Context, struct{}) (versionRow, error) { return versionRow{s.deps.Version}, nil }),
@@ -39,7 +39,7 @@ type versionRow struct {
 	Version string `json:"version"`
 }
 
-// The rows below are what the commands print with --json.
+// The row types in this file match what the corresponding commands print with --json.
 
 type ackRow struct {
 	Item         int64  `json:"item"`
@@ -106,10 +106,10 @@ type pullRowsInput struct {
 	MaxBytes     int64  `json:"max_bytes,omitempty" jsonschema:"the most bytes of text, 400 or more; it does not cut payloads"`
 }
 
-// The bounds of a pull by a program.
+// These limit the method pull.
 const (
 	maxRows          = 100
-	defaultRowsBytes = 64 << 10 // of text, unless the call says otherwise
+	defaultRowsBytes = 64 << 10 // of text, unless the call gives max_bytes
 )
 
 func (s *methodServer) rowsPullRequest(ctx context.Context, input pullRowsInput) (request app.Pull, err error) {
@@ -131,8 +131,8 @@ func (s *methodServer) rowsPullRequest(ctx context.Context, input pullRowsInput)
 	return request, err
 }
 
-// pullRows pulls as the tool does: the items count as delivered when the answer was written
-// (RPC-2).
+// pullRows is the method pull. As with the tool, the items count as delivered once the response has
+// been written (RPC-2).
 func (s *methodServer) pullRows(ctx context.Context, input pullRowsInput) (json.RawMessage, error) {
 	request, err := s.rowsPullRequest(ctx, input)
 	if err != nil {
@@ -142,7 +142,8 @@ func (s *methodServer) pullRows(ctx context.Context, input pullRowsInput) (json.
 	request.Whole = func(item inbox.Item) { items = append(items, item) }
 	_, err = s.runDelivery(ctx, func(d *delivery) error {
 		request.Form = func(plan inbox.Plan) (_ []byte, err error) {
-			// A large payload takes long to encode, and the time to write it is short.
+			// The response is encoded now, before the write deadline starts, because a large
+			// payload takes long to encode. The returned text is only a placeholder.
 			d.frame, err = encodeMessage(&jsonrpc.Response{ID: callFrom(ctx).id, Result: json.RawMessage(domain.JSON(rowsOf(plan, items)))})
 			return []byte("in the frame"), err
 		}
@@ -164,7 +165,7 @@ func (s *methodServer) pullRows(ctx context.Context, input pullRowsInput) (json.
 			})
 		})
 	})
-	return json.RawMessage("[]"), err // the frame replaces it, if there are items
+	return json.RawMessage("[]"), err // if there are items, d.frame is written instead
 }
 
 type itemRow struct {
@@ -177,7 +178,8 @@ type itemRow struct {
 	Attempt      int64    `json:"attempt,omitempty"` // of a leased item
 }
 
-// rowsOf returns the rows for a plan of one subscription, with its items.
+// rowsOf returns the result of the method pull: a status row for the subscription, and then a row
+// for each item.
 func rowsOf(plan inbox.Plan, items []inbox.Item) []any {
 	rows := []any{}
 	for _, b := range plan.Batches {

@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// maxBatch bounds how long one call holds the write lock.
+// maxBatch is the most items in one call. It limits how long the call holds the write lock.
 const maxBatch = 10_000
 
 type publishManyInput struct {
@@ -20,7 +20,7 @@ type publishManyInput struct {
 	Items document `json:"items" jsonschema:"an array of objects, each with the other parameters of publish"`
 }
 
-// publishMany stores all items or none (RPC-7).
+// publishMany publishes several items in one transaction (RPC-7).
 func (s *methodServer) publishMany(ctx context.Context, input publishManyInput) ([]publishOutput, error) {
 	var items []json.RawMessage
 	if json.Unmarshal(input.Items, &items) != nil {

@@ -11,16 +11,18 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// pendingPublishes are calls that arrived together, for one queue. They share a commit. They are
-// stored before anything else is answered or more input is read, which keeps their order and
-// bounds their size (RPC-7).
+// pendingPublishes holds publish calls for one queue that arrived together, so that they can share
+// a commit. They are stored before any other call is answered and before the server waits for more
+// input, which preserves their order and limits their size (RPC-7). The three slices run in
+// parallel.
 type pendingPublishes struct {
 	requests []*jsonrpc.Request
 	messages []app.Message
 	drafts   []app.Draft
 }
 
-// deferPublish keeps a valid publish for flush, unless it is alone.
+// deferPublish adds a request to the pending publishes, and reports whether it did. It declines
+// other methods, invalid publishes, and a publish that has no other call to share a commit with.
 func (s *methodServer) deferPublish(ctx context.Context, request *jsonrpc.Request) bool {
 	pending := &s.pending
 	if request.Method != "publish" || len(pending.requests) == 0 && !s.conn.lines.HasLine() {
@@ -45,7 +47,7 @@ func (s *methodServer) deferPublish(ctx context.Context, request *jsonrpc.Reques
 	return true
 }
 
-// flushPending stores and answers the held publishes.
+// flushPending stores the pending publishes in one transaction, and responds to each.
 func (s *methodServer) flushPending(ctx context.Context) {
 	pending := s.pending
 	if len(pending.requests) == 0 {
@@ -63,7 +65,7 @@ func (s *methodServer) flushPending(ctx context.Context) {
 			notes := s.deps.Service.PublishNotes(ctx, pending.messages[i], done[i])
 			s.respond(ctx, request, publishOutput{done[i].ID, done[i].Scheduled, done[i].Duplicate, notes}, nil)
 		case slices.Contains([]domain.Code{domain.Invalid, domain.Payload, domain.Full}, domain.CodeOf(err)):
-			s.runMethod(ctx, request) // the fault may be another call's
+			s.runMethod(ctx, request) // retry it alone, since another call may have caused the error
 		default:
 			s.respond(ctx, request, nil, err)
 		}

@@ -17,8 +17,9 @@ type pullInput struct {
 	MaxBytes     int64  `json:"max_bytes,omitempty" jsonschema:"at most this many bytes of text, 400 or more; the next pull returns the rest"`
 }
 
-// addPull adds the tool whose answer is text alone. Hosts show a structured result
-// in the place of the text, as JSON, in which tags no longer begin a line (PULL-16).
+// addPull registers the tool pull, whose result is text only. If there were a structured result
+// too, hosts would show that as JSON in place of the text, and the items' tags would no longer
+// begin their lines (PULL-16).
 func (s *server) addPull(to *sdk.Server) {
 	t := tool{
 		name: "pull", title: "Pull new mail",

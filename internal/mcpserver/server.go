@@ -1,9 +1,10 @@
-// Package mcpserver serves the inbox as tools by the Model Context Protocol, and as plain
-// methods of JSON-RPC to programs in other languages.
+// Package mcpserver serves the inbox over standard input and output in two protocols: as Model
+// Context Protocol tools for agents ([Serve], in server.go), and as plain JSON-RPC methods for
+// programs in other languages ([ServeMethods], in methods.go). Both use the connection in conn.go.
 //
-// The items of a pull count as delivered after its answer was written. So the pull runs in
-// another goroutine than its handler, and waits until the connection has written the
-// answer. The type delivery connects the two.
+// Pulled items count as delivered only after the response has been written. A pull therefore runs
+// in a goroutine of its own, and keeps its transaction open until the connection has written the
+// response. delivery.go connects the two.
 package mcpserver
 
 import (
@@ -21,16 +22,16 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// server answers the calls of one host.
+// server holds the state that the handlers of one connection share.
 type server struct {
 	deps                netprogram.ServerDeps
-	serviceLock         chan struct{} // holds the token of the call that works
-	allowsAnySubscriber bool          // calls may always name another subscriber
-	pulls               sync.WaitGroup
+	serviceLock         chan struct{}  // a semaphore of size one; see withService
+	allowsAnySubscriber bool           // a call's "as" may name any subscriber
+	pulls               sync.WaitGroup // the goroutines that runDelivery has started
 }
 
-// Serve answers calls until the input or ctx ends. It returns after all calls have ended.
-// The error says why it could not continue.
+// Serve serves MCP tools until the input ends or ctx is cancelled. It returns after all calls have
+// ended, with an error only if it could not start or the connection broke.
 func Serve(ctx context.Context, deps netprogram.ServerDeps) error {
 	s := &server{deps: deps, serviceLock: make(chan struct{}, 1)}
 	defer s.pulls.Wait()
@@ -44,7 +45,7 @@ func Serve(ctx context.Context, deps netprogram.ServerDeps) error {
 	closing.Go(func() {
 		select {
 		case <-ctx.Done():
-			_ = conn.Close() // first, so that nothing waits for the host any more
+			_ = conn.Close() // first, to interrupt any read or write that waits for the host
 			_ = session.Close()
 		case <-ended:
 		}
@@ -58,7 +59,7 @@ func Serve(ctx context.Context, deps netprogram.ServerDeps) error {
 	return nil
 }
 
-// newSDKServer is the server of the SDK with all tools.
+// newSDKServer returns an MCP server with all tools registered.
 func (s *server) newSDKServer() *sdk.Server {
 	tools := sdk.NewServer(
 		&sdk.Implementation{Name: "tundish", Title: "tundish inbox", Version: s.deps.Version},
@@ -97,7 +98,8 @@ Where several agents share a subscription, or it asks for acks, call ack with th
 Items that were leased to you and that you will not handle: nack.`
 }
 
-// orderToolCalls lets tools be called in the order in which the host called them (MCP-7).
+// orderToolCalls is middleware that starts tool calls in the order in which the host sent them
+// (MCP-7). It also puts the call into the context, and reports progress while the call runs.
 func orderToolCalls(next sdk.MethodHandler) sdk.MethodHandler {
 	return func(ctx context.Context, method string, request sdk.Request) (sdk.Result, error) {
 		if call, ok := request.(*sdk.CallToolRequest); ok {
@@ -114,13 +116,13 @@ func orderToolCalls(next sdk.MethodHandler) sdk.MethodHandler {
 	}
 }
 
-// withService calls do with the service when no other call uses it. A cancelled call lets the next
-// one begin while it still runs (MCP-7).
+// withService calls do while no other call is using the service. The order of calls does not ensure
+// that by itself, because a cancelled call may still be running when the next one begins (MCP-7).
 func (s *server) withService(ctx context.Context, do func(*service.Service) error) error {
 	select {
 	case s.serviceLock <- struct{}{}:
 		defer func() { <-s.serviceLock }()
-		if !callFrom(ctx).cancelled.Load() { // the SDK ends ctx a moment later
+		if !callFrom(ctx).cancelled.Load() { // the SDK cancels ctx only a moment later
 			return do(s.deps.Service)
 		}
 	case <-ctx.Done():
@@ -128,8 +130,8 @@ func (s *server) withService(ctx context.Context, do func(*service.Service) erro
 	return &domain.Error{Code: domain.Deadline, Text: "the call was cancelled before it began", Err: context.Cause(ctx)}
 }
 
-// errorResult returns the result of a call that has failed (MCP-5). Its text names the wrong
-// value and the remedy.
+// errorResult returns the result of a tool call that has failed (MCP-5). Its text names the bad
+// value and the remedy. A nil error means that the call was cancelled.
 func errorResult(err error) *sdk.CallToolResult {
 	text := "the call was cancelled"
 	if err != nil {
@@ -137,7 +139,7 @@ func errorResult(err error) *sdk.CallToolResult {
 	}
 	if e, ok := errors.AsType[*domain.Error](err); ok && e.Error() == text && !strings.Contains(e.Remedy, "tundish ") {
 		named := *e
-		named.Remedy = strings.ReplaceAll(e.Remedy, "--", "") // an argument is called as the flag is
+		named.Remedy = strings.ReplaceAll(e.Remedy, "--", "") // a remedy names flags, and the arguments have the same names
 		text = named.Error()
 	}
 	var claimed *inbox.ClaimedError
@@ -147,12 +149,12 @@ func errorResult(err error) *sdk.CallToolResult {
 	return &sdk.CallToolResult{IsError: true, Content: []sdk.Content{&sdk.TextContent{Text: domain.Escape(elideMiddle(strings.TrimSpace(text)))}}}
 }
 
-// toolErrorResponse returns failure as the answer of a call.
+// toolErrorResponse returns errorResult as a JSON-RPC response.
 func toolErrorResponse(id jsonrpc.ID, err error) *jsonrpc.Response {
 	return &jsonrpc.Response{ID: id, Result: []byte(domain.JSON(errorResult(err)))}
 }
 
-// elideMiddle removes the middle of a long text.
+// elideMiddle shortens a long text by removing its middle.
 func elideMiddle(text string) string {
 	const maxBytes = 2000
 	if len(text) <= maxBytes {

@@ -68,7 +68,7 @@ func (s *server) subscribe(ctx context.Context, input subscribeInput) (out subsc
 	return out, err
 }
 
-// rules returns nil if the input has no rules.
+// rules returns the subscription's rules, or nil if the input only joins an existing subscription.
 func (i subscribeInput) rules() (*inbox.Rules, error) {
 	if i.Queue == "" {
 		i.Name, i.As = "", ""
@@ -103,5 +103,5 @@ func (i subscribeInput) rules() (*inbox.Rules, error) {
 	return &rules, rules.Check()
 }
 
-// storedForm returns the stored form of a choice.
+// storedForm converts a choice such as "on-ack" into the form that is stored, "on_ack".
 func storedForm(choice string) string { return strings.ReplaceAll(choice, "-", "_") }

@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// tool is the description of a tool.
+// tool describes an MCP tool.
 type tool struct {
 	name, title, description string
 	readOnly                 bool
@@ -20,8 +20,8 @@ type tool struct {
 	destructive              bool // it may replace or delete something
 }
 
-// addTool registers a tool. Its schemas come from the types. Unlike the typed tools of the
-// SDK, it keeps the digits of numbers.
+// addTool registers a tool whose schemas are derived from In and Out. Unlike the SDK's typed tools,
+// it does not round large numbers.
 func addTool[In, Out any](to *sdk.Server, t tool, run func(context.Context, In) (Out, error)) {
 	in := schemaOf[In]()
 	definition := t.toSDK(in)
@@ -51,19 +51,20 @@ func (t tool) toSDK(in *jsonschema.Schema) *sdk.Tool {
 	}
 }
 
-// schemaOf returns the schema of a type.
+// schemaOf returns the JSON Schema of T.
 func schemaOf[T any]() *jsonschema.Schema {
 	schema, err := jsonschema.ForType(reflect.TypeFor[T](), &jsonschema.ForOptions{TypeSchemas: map[reflect.Type]*jsonschema.Schema{
 		reflect.TypeFor[document](): {Types: []string{"object", "array", "string", "number", "boolean", "null"}},
-		reflect.TypeFor[[]int64]():  {Type: typeArray, Items: &jsonschema.Schema{Type: typeInteger}}, // and not null
+		reflect.TypeFor[[]int64]():  {Type: typeArray, Items: &jsonschema.Schema{Type: typeInteger}}, // by default, a slice may also be null
 	}})
 	if err != nil {
-		panic(err) // the type is one of ours
+		panic(err) // T is one of our own types, so this is a bug
 	}
 	return schema
 }
 
-// argumentError adds the argument to an error about its value.
+// argumentError prefixes an error with the name of the argument that caused it. It returns nil if
+// err is nil.
 func argumentError(name string, err error) error {
 	if err == nil {
 		return nil

@@ -20,14 +20,13 @@ type listInput struct {
 }
 
 type listOutput struct {
-	// One of the two is there, even if it is empty.
-	Queues []inbox.QueueCount `json:"queues,omitzero" jsonschema:"without queue: those that hold items"`
-	Items  []itemOutput       `json:"items,omitzero" jsonschema:"of the queue, oldest first; none if there is no such queue"`
-	// LeftOut is what the size of the answer left out.
-	LeftOut int `json:"left_out,omitempty" jsonschema:"how many older items were left out because the answer would be too long"`
+	// Exactly one of Queues and Items is present, even if it is empty.
+	Queues  []inbox.QueueCount `json:"queues,omitzero" jsonschema:"without queue: those that hold items"`
+	Items   []itemOutput       `json:"items,omitzero" jsonschema:"of the queue, oldest first; none if there is no such queue"`
+	LeftOut int                `json:"left_out,omitempty" jsonschema:"how many older items were left out because the answer would be too long"`
 }
 
-// Limits of a list. A model cannot use more.
+// These limit the tool list. A model cannot make use of more.
 const (
 	defaultListItems = 20
 	maxListItems     = 200
@@ -69,7 +68,8 @@ func (l listInput) check() error {
 	return nil
 }
 
-// items returns the newest items that fit into the limits.
+// items returns the newest items that fit into the limits, and how many older ones it dropped for
+// their size.
 func (l listInput) items(ctx context.Context, in *app.Inbox) (out []itemOutput, leftOut int, err error) {
 	request := app.List{Queue: l.Queue, Unacked: l.Unacked, Subscription: l.Subscription, Text: l.Text, Limit: l.Limit}
 	if l.Key != "" {

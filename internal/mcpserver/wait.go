@@ -9,18 +9,18 @@ import (
 	sdk "github.com/modelcontextprotocol/go-sdk/mcp"
 )
 
-// maxWaitSeconds bounds how long a call waits, in seconds.
+// maxWaitSeconds limits how long a call may wait.
 const maxWaitSeconds = 600
 
-// progressEvery is how often a host hears from a call that waits. Some hosts give up after
+// progressEvery is how often a waiting call sends a progress notification. Some hosts give up after
 // a minute of silence.
 const progressEvery = 10 * time.Second
 
-// errWaitOver ends a wait that brought nothing.
+// errWaitOver is the cause with which waitFor cancels a wait.
 var errWaitOver = errors.New("the time to wait is over")
 
-// waitFor lets the next calls begin, and runs wait until the time is over or the input ends.
-// Neither is an error (MCP-7, RPC-4).
+// waitFor yields to the next call, and then runs wait with a context that ends after the given
+// seconds, or when the input ends. Neither of these counts as an error (MCP-7, RPC-4).
 func waitFor(ctx context.Context, seconds int64, wait func(context.Context) error) error {
 	current := callFrom(ctx)
 	current.yield()
@@ -42,7 +42,7 @@ func waitFor(ctx context.Context, seconds int64, wait func(context.Context) erro
 	return nil
 }
 
-// reportProgress tells a host that asked for it that its call is alive, until stop is called.
+// reportProgress sends progress notifications until stop is called, if the request asked for them.
 func reportProgress(ctx context.Context, request *sdk.CallToolRequest) (stop func()) {
 	token := request.Params.GetProgressToken()
 	if token == nil {
