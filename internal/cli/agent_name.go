@@ -12,9 +12,9 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// defaultName takes --as from the environment, or from the agent's session, unless it was
+// setDefaultSubscriber takes --as from the environment, or from the agent's session, unless it was
 // given (NAME-1, SES-5). A hook finds its name itself: see session.Hook.
-func (env *Env) defaultName(cmd *cobra.Command) error {
+func (env *Env) setDefaultSubscriber(cmd *cobra.Command) error {
 	flags := cmd.Flags()
 	if flag := flags.Lookup("as"); flag == nil || flag.Changed || flags.Changed("hook") || cmd.Name() == "wake" && flags.Changed("auto") {
 		return nil

@@ -54,10 +54,10 @@ func Number(flag, text string, least int64) (int64, error) {
 	return n, nil
 }
 
-// textLast makes `publish Q -5` publish the payload -5, and `send WHO "- yes"` send the
+// protectHyphenOperands makes `publish Q -5` publish the payload -5, and `send WHO "- yes"` send the
 // text "- yes" (CMD-5). If a word of these commands starts with a hyphen and cannot be a
 // flag, it moves all operands after `--`, in their order. Other calls do not change.
-func textLast(args []string, root *cobra.Command) []string {
+func protectHyphenOperands(args []string, root *cobra.Command) []string {
 	at := commandIndex(args, root)
 	if at < 0 || !slices.Contains([]string{"publish", "send", "reply"}, args[at]) {
 		return args
@@ -75,12 +75,12 @@ func textLast(args []string, root *cobra.Command) []string {
 		case word == "--":
 			operands = append(operands, args[i+1:]...)
 			i = len(args)
-		case notFlag(word):
+		case isHyphenOperand(word):
 			found = true
 			operands = append(operands, word)
 		case len(word) < 2 || word[0] != '-':
 			operands = append(operands, word)
-		case takesNext(word, cmd) && i+1 < len(args):
+		case takesNextWord(word, cmd) && i+1 < len(args):
 			flags = append(flags, word, args[i+1])
 			i++
 		default:
@@ -102,23 +102,23 @@ func commandIndex(args []string, root *cobra.Command) int {
 			return -1
 		case len(args[i]) < 2 || args[i][0] != '-':
 			return i
-		case takesNext(args[i], root):
+		case takesNextWord(args[i], root):
 			i++
 		}
 	}
 	return -1
 }
 
-// onlyVersion reports whether a call without a command asks only for the version. It is
+// asksOnlyForVersion reports whether a call without a command asks only for the version. It is
 // false if --help or a word after "--" may ask for the list of commands.
-func onlyVersion(args []string) bool {
+func asksOnlyForVersion(args []string) bool {
 	return slices.Contains(args, "--version") && !slices.ContainsFunc(args, func(word string) bool {
 		return word == "--" || strings.HasPrefix(word, "-") && strings.Contains(word, "h")
 	})
 }
 
-// takesNext reports whether the value of a flag is the word after it.
-func takesNext(word string, cmd *cobra.Command) bool {
+// takesNextWord reports whether the value of a flag is the word after it.
+func takesNextWord(word string, cmd *cobra.Command) bool {
 	name, long := strings.CutPrefix(word, "--")
 	if !long || strings.Contains(name, "=") {
 		return false // short flags take no value here
@@ -127,9 +127,9 @@ func takesNext(word string, cmd *cobra.Command) bool {
 	return flag != nil && flag.NoOptDefVal == ""
 }
 
-// notFlag reports whether a word starts with a hyphen and is a negative number, or a text
+// isHyphenOperand reports whether a word starts with a hyphen and is a negative number, or a text
 // with a space where a flag has its name.
-func notFlag(word string) bool {
+func isHyphenOperand(word string) bool {
 	if len(word) < 2 || word[0] != '-' {
 		return false
 	}

@@ -45,7 +45,7 @@ func TestNegativeNumberIsAPayload(t *testing.T) {
 		{"", ""},
 	} {
 		args := strings.Fields(test.args)
-		got := strings.Join(textLast(args, newEnv(args...).Root()), " ")
+		got := strings.Join(protectHyphenOperands(args, newEnv(args...).Root()), " ")
 		if got != test.want {
 			t.Errorf("%q became %q, want %q", test.args, got, test.want)
 		}
@@ -62,14 +62,14 @@ func FuzzArgs(f *testing.F) {
 			args = strings.Fields(line)
 		}
 		before := slices.Clone(args)
-		got := textLast(args, newEnv(args...).Root())
+		got := protectHyphenOperands(args, newEnv(args...).Root())
 		if diff := cmp.Diff(before, args); diff != "" {
 			t.Errorf("the arguments themselves changed: %s", diff)
 		}
 		if diff := cmp.Diff(sorted(args), sorted(got)); diff != "" {
 			t.Errorf("words were lost or added: %s", diff)
 		}
-		if again := textLast(got, newEnv(got...).Root()); !slices.Equal(again, got) {
+		if again := protectHyphenOperands(got, newEnv(got...).Root()); !slices.Equal(again, got) {
 			t.Errorf("%q became %q, and that became %q", args, got, again)
 		}
 	})

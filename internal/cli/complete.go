@@ -15,42 +15,42 @@ func (env *Env) completeNames(cmd *cobra.Command) {
 		if cmd.Flags().Lookup(flag) == nil {
 			continue
 		}
-		if err := cmd.RegisterFlagCompletionFunc(flag, env.offer(names)); err != nil {
+		if err := cmd.RegisterFlagCompletionFunc(flag, env.completeFromInbox(names)); err != nil {
 			panic(err) // it is defined
 		}
 	}
 	words := append(strings.Fields(cmd.Use), "")
 	first := map[string]func(app.Overview) []string{"NAME": subscriptions, "WHO": subscribers}[strings.Trim(words[1], "[]")]
 	if first != nil && cmd.ValidArgsFunction == nil {
-		named := env.offer(first)
-		cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, begun string) ([]cobra.Completion, cobra.ShellCompDirective) {
+		named := env.completeFromInbox(first)
+		cmd.ValidArgsFunction = func(cmd *cobra.Command, args []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 			if len(args) > 0 {
 				return nil, cobra.ShellCompDirectiveNoFileComp
 			}
-			return named(cmd, args, begun)
+			return named(cmd, args, prefix)
 		}
 	}
 }
 
-// offer returns a completion with names from the database. It creates no database.
-func (env *Env) offer(names func(app.Overview) []string) cobra.CompletionFunc {
-	return func(cmd *cobra.Command, _ []string, begun string) ([]cobra.Completion, cobra.ShellCompDirective) {
+// completeFromInbox returns a completion with names from the database. It creates no database.
+func (env *Env) completeFromInbox(names func(app.Overview) []string) cobra.CompletionFunc {
+	return func(cmd *cobra.Command, _ []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		var all app.Overview
 		err := env.WithInbox(cmd.Context(), func(in *app.Inbox) (err error) {
 			all, err = in.Overview(cmd.Context())
 			return err
 		})
-		return Offer(names(all), begun, err)
+		return Offer(names(all), prefix, err)
 	}
 }
 
 // Offer returns the names that begin with a word, sorted and without duplicates. After an
 // error there are none, because a completion cannot print it.
-func Offer(names []string, begun string, err error) ([]cobra.Completion, cobra.ShellCompDirective) {
+func Offer(names []string, prefix string, err error) ([]cobra.Completion, cobra.ShellCompDirective) {
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
-	names = slices.DeleteFunc(names, func(name string) bool { return !strings.HasPrefix(name, begun) })
+	names = slices.DeleteFunc(names, func(name string) bool { return !strings.HasPrefix(name, prefix) })
 	slices.Sort(names)
 	return slices.Compact(names), cobra.ShellCompDirectiveNoFileComp
 }

@@ -48,8 +48,8 @@ func (env *Env) WithExisting(ctx context.Context, do func(*app.Inbox) error) err
 
 // RequireDatabase returns an error if there is no database where the last one was opened.
 func (env *Env) RequireDatabase(ctx context.Context) error {
-	there, err := env.Exists(ctx)
-	if err == nil && !there {
+	exists, err := env.Exists(ctx)
+	if err == nil && !exists {
 		return env.NoDatabase()
 	}
 	return err
@@ -91,8 +91,8 @@ func (env *Env) NoteAbsent(ctx context.Context) error {
 	if env.global.database == "" {
 		return nil
 	}
-	there, err := env.Exists(ctx)
-	if err == nil && !there {
+	exists, err := env.Exists(ctx)
+	if err == nil && !exists {
 		env.Note("there is no database at %s yet", Label(env.Database))
 	}
 	return err
@@ -122,15 +122,15 @@ func (env *Env) WithStore(ctx context.Context, path string, warn func(string), d
 	if err != nil {
 		return err
 	}
-	defer func() { env.leave(store, err) }()
+	defer func() { env.closeStore(store, err) }()
 	return do(store)
 }
 
-// leave closes the store of a command that has ended with err.
-func (env *Env) leave(store service.Store, err error) {
+// closeStore closes the store of a command that has ended with err.
+func (env *Env) closeStore(store service.Store, err error) {
 	_ = env.text.Flush() // before the log is shortened, which may take a moment; Run reports the error
-	if left := store.Leave(); left != nil && err == nil {
-		env.Note("the database could not be closed cleanly: %v", left)
+	if closeErr := store.Leave(); closeErr != nil && err == nil {
+		env.Note("the database could not be closed cleanly: %v", closeErr)
 	}
 }
 
@@ -157,7 +157,7 @@ func (env *Env) WithService(ctx context.Context, mode service.Mode, do func(*ser
 	if err != nil {
 		return err
 	}
-	defer func() { env.leave(s.Store(), err) }()
+	defer func() { env.closeStore(s.Store(), err) }()
 	return do(s)
 }
 
@@ -176,7 +176,7 @@ func (env *Env) Open(ctx context.Context, database string, warn func(string)) (S
 			Code: domain.Unsupported, Text: "tundish cannot reach " + address.Label(database) + " by itself", Remedy: "run tundish-net with the same arguments",
 		}
 	}
-	server, err := env.Driver.Server(database, env.password(database))
+	server, err := env.Driver.Server(database, env.passwordSource(database))
 	if err != nil {
 		return nil, err
 	}
@@ -239,29 +239,29 @@ func (env *Env) readConfiguration() (config.Config, string, error) {
 // UnderHome replaces a leading ~/ with the user's home folder (CFG-3).
 func UnderHome(path string) (string, error) { return config.UnderHome(path, home.Folder) }
 
-// Private returns the folder for files of this machine that belong to no database, such
+// PrivateFolder returns the folder for files of this machine that belong to no database, such
 // as secrets. It is the folder of the configuration in --config, or of the default
 // database.
-func (env *Env) Private() (string, error) {
+func (env *Env) PrivateFolder() (string, error) {
 	path, err := UnderHome(cmp.Or(env.global.config, config.DefaultDatabase))
 	return filepath.Dir(path), err
 }
 
-// Local returns the path next to which this machine keeps its own files about a database,
+// LocalPath returns the path next to which this machine keeps its own files about a database,
 // such as the sessions that mail wakes. For a database on a server, it is in the folder
 // that Private returns.
-func (env *Env) Local(database string) string {
+func (env *Env) LocalPath(database string) string {
 	if !address.Is(database) {
 		return database
 	}
-	folder, _ := env.Private() // without a home folder it is this one
+	folder, _ := env.PrivateFolder() // without a home folder it is this one
 	return filepath.Join(folder, address.FileName(database))
 }
 
 // Absent reports whether it is certain that there is no database yet.
 func (env *Env) Absent(ctx context.Context) bool {
-	there, err := env.Exists(ctx)
-	return err == nil && !there
+	exists, err := env.Exists(ctx)
+	return err == nil && !exists
 }
 
 // Exists reports whether there may be a database where the last one was opened. Only the

@@ -15,15 +15,15 @@ type Env struct {
 	Begun time.Time     // start of the process, from which deadlines count
 	Out   *stdio.Output // standard output without a buffer, for items: they count as delivered after the write
 
-	JSON     bool   // --json or --jq was given
-	Database string // path or address of the database, once it is opened
-	Changes  bool   // the command may change something
-	Lost     string // address of a server that failed, and is not asked again
+	JSON         bool   // --json or --jq was given
+	Database     string // path or address of the database, once it is opened
+	Changes      bool   // the command may change something
+	FailedServer string // address of a server that failed, and is not asked again
 
 	global  struct{ database, config, now string }
 	text    *bufio.Writer // writes to Out; flushed at the end of the run
 	jq      jqFlag
-	unknown error // of --help for a command that does not exist
+	helpErr error // of --help for a command that does not exist
 
 	server        Server // nil for a file
 	configuration struct {

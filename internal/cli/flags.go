@@ -33,18 +33,18 @@ func (env *Env) GlobalFlags() []string {
 
 // WithFlags returns a copy of the Env with other values of --db and --config.
 func (env *Env) WithFlags(flags []string) *Env {
-	there := *env
-	there.global.database, there.global.config = "", ""
-	there.configuration.read, there.server = false, nil
+	other := *env
+	other.global.database, other.global.config = "", ""
+	other.configuration.read, other.server = false, nil
 	for i := 0; i+1 < len(flags); i += 2 {
 		switch flags[i] {
 		case "--db":
-			there.global.database = flags[i+1]
+			other.global.database = flags[i+1]
 		case "--config":
-			there.global.config = flags[i+1]
+			other.global.config = flags[i+1]
 		}
 	}
-	return &there
+	return &other
 }
 
 // checkDatabase checks the value of --db.

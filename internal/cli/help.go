@@ -31,13 +31,13 @@ func (env *Env) helpCommand() *cobra.Command {
 	})
 }
 
-// refuseHelp makes --help after an unknown command an error, as the call without --help
+// rejectHelpForUnknownCommand makes --help after an unknown command an error, as the call without --help
 // is.
-func (env *Env) refuseHelp(root *cobra.Command) {
+func (env *Env) rejectHelpForUnknownCommand(root *cobra.Command) {
 	help := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
 		if words := cmd.Flags().Args(); cmd.HasSubCommands() && len(words) > 0 {
-			env.unknown = env.unknownCommand(cmd, words[0])
+			env.helpErr = env.unknownCommand(cmd, words[0])
 			return
 		}
 		help(cmd, args)

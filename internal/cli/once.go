@@ -6,22 +6,22 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// once is the value of a flag that a call may have only once. If a call names two
+// onceValue is the value of a flag that a call may have only once. If a call names two
 // subscribers or queues, one of them is a mistake. Global flags may be repeated: a
 // wrapper of tundish writes them before the command, and its caller after it.
-type once struct {
+type onceValue struct {
 	pflag.Value
 	given bool
 }
 
-func givenOnce(flag *pflag.Flag) {
+func forbidRepeat(flag *pflag.Flag) {
 	if _, many := flag.Value.(pflag.SliceValue); !many {
-		flag.Value = &once{Value: flag.Value}
+		flag.Value = &onceValue{Value: flag.Value}
 	}
 }
 
 // Set implements [pflag.Value].
-func (o *once) Set(text string) error {
+func (o *onceValue) Set(text string) error {
 	if o.given {
 		return errors.New("it was given twice")
 	}

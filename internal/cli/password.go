@@ -5,9 +5,9 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/home"
 )
 
-// password returns what reads the password of an address from the configuration, or nil if that
+// passwordSource returns what reads the password of an address from the configuration, or nil if that
 // has none for it. No other address gets it. A process that stays sees a new one (SRV-1, SRV-3).
-func (env *Env) password(database string) func() string {
+func (env *Env) passwordSource(database string) func() string {
 	first, _, err := env.Configuration()
 	if err != nil || first.Password == "" || first.Database != database {
 		return nil

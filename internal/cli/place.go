@@ -42,7 +42,7 @@ func (env *Env) Sessions() *session.Registry {
 		_, database, _ = env.Configuration() // the command reports that error when it opens the database
 	}
 	folder, _ := env.hostsHome() // without one, no session is recorded
-	sessions := session.Open(folder, env.Local(database), address.Is(database))
+	sessions := session.Open(folder, env.LocalPath(database), address.Is(database))
 	sessions.Release = env.Version
 	return sessions
 }

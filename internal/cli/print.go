@@ -19,7 +19,7 @@ func (env *Env) PrintResult(value any, format string, args ...any) {
 	if env.JSON {
 		env.PrintJSON(value)
 	} else {
-		env.Print("%s", env.clockTimes(env.Stdout, fmt.Sprintf(format, args...)))
+		env.Print("%s", env.humanizeTimes(env.Stdout, fmt.Sprintf(format, args...)))
 	}
 }
 
@@ -57,7 +57,7 @@ func Quoted(text string) string {
 // Note writes one line for a person to standard error. Texts from publishers in it cannot
 // break the line or move the cursor.
 func (env *Env) Note(format string, args ...any) {
-	fmt.Fprintln(env.Stderr, "tundish: "+domain.Escape(env.clockTimes(env.Stderr, fmt.Sprintf(format, args...))))
+	fmt.Fprintln(env.Stderr, "tundish: "+domain.Escape(env.humanizeTimes(env.Stderr, fmt.Sprintf(format, args...))))
 }
 
 // Notes writes each line as a note.
@@ -67,9 +67,9 @@ func (env *Env) Notes(lines []string) {
 	}
 }
 
-// clockTimes returns a text as it is written to a file. On a terminal, times such as
+// humanizeTimes returns a text as it is written to a file. On a terminal, times such as
 // "until 1765970000" become "until 10:52" (SEE-2).
-func (env *Env) clockTimes(to *os.File, text string) string {
+func (env *Env) humanizeTimes(to *os.File, text string) string {
 	if !IsTerminal(to) {
 		return text
 	}
@@ -89,15 +89,15 @@ func (env *Env) Warn(line string) { env.Note("%s", line) }
 
 // Print adds to standard output. Flush returns its errors.
 func (env *Env) Print(format string, args ...any) {
-	_, _ = env.text.WriteString(Harmless(env.Stdout, fmt.Sprintf(format, args...)))
+	_, _ = env.text.WriteString(EscapeForTerminal(env.Stdout, fmt.Sprintf(format, args...)))
 }
 
 // ClearScreen lets the output go on at the top of an empty screen.
 func (env *Env) ClearScreen() { _, _ = env.text.WriteString("\x1b[H\x1b[2J") }
 
-// Harmless returns a text as it is written to a file. On a terminal, all that could steer it is
+// EscapeForTerminal returns a text as it is written to a file. On a terminal, all that could steer it is
 // escaped, except for Bold (SEE-2).
-func Harmless(to *os.File, text string) string {
+func EscapeForTerminal(to *os.File, text string) string {
 	if !strings.ContainsFunc(text, domain.Hidden) || !IsTerminal(to) {
 		return text
 	}

@@ -103,26 +103,26 @@ func (p Program) Run() (code int) {
 	home.CorrectWorkingFolder()
 	env := NewEnv(p)
 	env.refuseLinks()
-	if hooked(p.Args) {
-		defer env.endHook(&code)
+	if isHookCall(p.Args) {
+		defer env.limitHookExitCode(&code)
 	}
 	err := env.execute()
-	if flushed := env.Flush(); err == nil {
-		err = flushed
+	if flushErr := env.Flush(); err == nil {
+		err = flushErr
 	}
-	env.report(err)
+	env.reportError(err)
 	return exitCode(err)
 }
 
 func (env *Env) execute() error {
 	root := env.Root()
-	root.SetArgs(textLast(env.Args, root))
+	root.SetArgs(protectHyphenOperands(env.Args, root))
 	err := root.ExecuteContext(context.WithValue(context.Background(), trouble.NoteKey{}, env.Note))
 	switch {
 	case errors.Is(err, errVersion):
-		return env.shortVersion()
+		return env.printVersion()
 	case err == nil:
-		return env.unknown
+		return env.helpErr
 	}
 	return err
 }
@@ -165,24 +165,24 @@ func (e silentError) Unwrap() error { return e.error }
 // already.
 func Silent(err error) error { return silentError{err} }
 
-// report prints an error. A command that only reads prints nothing if its reader has
+// reportError prints an error. A command that only reads prints nothing if its reader has
 // gone, such as head.
-func (env *Env) report(err error) {
+func (env *Env) reportError(err error) {
 	if err == nil || errors.As(err, &silentError{}) || !env.Changes && win.Errno(err) == syscall.EPIPE {
 		return
 	}
 	env.Note("%v", env.Sandboxed(err))
 }
 
-// shortVersion prints the version without loading SQLite.
-func (env *Env) shortVersion() error {
+// printVersion prints the version without loading SQLite.
+func (env *Env) printVersion() error {
 	env.Print("tundish %s (%s)\n", env.Version, env.Driver.Name)
 	return nil
 }
 
-// hooked reports whether a hook made the call. It only looks for --hook, because the
+// isHookCall reports whether a hook made the call. It only looks for --hook, because the
 // other words may be wrong.
-func hooked(args []string) bool {
+func isHookCall(args []string) bool {
 	for _, word := range args {
 		if word == "--hook" || strings.HasPrefix(word, "--hook=") {
 			return true
@@ -191,10 +191,10 @@ func hooked(args []string) bool {
 	return false
 }
 
-// endHook limits the exit code of a hook to 0 and 1, also after a panic. Hosts understand
+// limitHookExitCode limits the exit code of a hook to 0 and 1, also after a panic. Hosts understand
 // 2 as an order to refuse the user's prompt, or to replace the result of a tool (HOOK-2).
 // It must be deferred.
-func (env *Env) endHook(code *int) {
+func (env *Env) limitHookExitCode(code *int) {
 	if fault := recover(); fault != nil {
 		env.Note("an error in tundish: %v", fault)
 		fmt.Fprintf(env.Stderr, "%s", debug.Stack())

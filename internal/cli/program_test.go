@@ -56,12 +56,12 @@ func TestHookExitsOnlyWithZeroOrOne(t *testing.T) {
 		"pull --due --as a --hook codex": true, "pull --hook=codex": true, "pul --hook": true, "--bogus pull --hook x": true,
 		"": false, "pull --due --as a": false, "pull hook": false, "pull --hooks x": false,
 	} {
-		if got := hooked(strings.Fields(words)); got != want {
+		if got := isHookCall(strings.Fields(words)); got != want {
 			t.Errorf("%q is a hook: %v", words, got)
 		}
 	}
 	for code, want := range map[int]int{0: 0, 1: 1, 2: 1, 3: 1, 4: 1} {
-		newEnv().endHook(&code)
+		newEnv().limitHookExitCode(&code)
 		if code != want {
 			t.Errorf("the code is %d, want %d", code, want)
 		}

@@ -33,10 +33,10 @@ PostgreSQL. New here? Run "tundish docs getting-started".`,
 		SilenceErrors:         true,
 		SilenceUsage:          true,
 		DisableFlagsInUseLine: true,
-		Args:                  env.noCommand,
+		Args:                  env.rejectMissingCommand,
 		RunE:                  func(*cobra.Command, []string) error { return nil },
 		PersistentPreRunE: func(cmd *cobra.Command, _ []string) error {
-			_, reads := cmd.Annotations[onlyReads]
+			_, reads := cmd.Annotations[readOnlyAnnotation]
 			env.Changes = !reads
 			if err := env.checkGlobals(cmd.Flags()); err != nil {
 				return err
@@ -44,7 +44,7 @@ PostgreSQL. New here? Run "tundish docs getting-started".`,
 			if err := env.confine(cmd); err != nil {
 				return err
 			}
-			if err := env.defaultName(cmd); err != nil {
+			if err := env.setDefaultSubscriber(cmd); err != nil {
 				return err
 			}
 			return env.compileJQ(cmd.Context(), cmd.Flags())
@@ -56,7 +56,7 @@ PostgreSQL. New here? Run "tundish docs getting-started".`,
 	root.SetErr(env.Stderr)
 	root.SetFlagErrorFunc(env.flagError)
 	root.SetUsageFunc(printUsage)
-	env.refuseHelp(root)
+	env.rejectHelpForUnknownCommand(root)
 	flags := root.PersistentFlags()
 	flags.StringVar(&env.global.database, "db", "", "use the database at `PATH` or postgres://HOST/NAME, not the one in the configuration")
 	flags.StringVar(&env.global.config, "config", "", "use the configuration at `PATH`, not ~/.config/tundish/config.yml")
@@ -112,12 +112,12 @@ func (env *Env) addCommands(root *cobra.Command) {
 	for _, group := range env.Commands {
 		for _, c := range group.Commands {
 			if c.Name == called && group.Title != "" {
-				env.add(root, c, sub)
+				env.addCommand(root, c, sub)
 				return
 			}
 		}
 	}
-	if called == "" && onlyVersion(env.Args) {
+	if called == "" && asksOnlyForVersion(env.Args) {
 		return
 	}
 	for _, group := range env.Commands {
@@ -125,18 +125,18 @@ func (env *Env) addCommands(root *cobra.Command) {
 			root.AddGroup(&cobra.Group{ID: group.Title, Title: group.Title})
 		}
 		for _, c := range group.Commands {
-			env.add(root, c, "").GroupID = group.Title
+			env.addCommand(root, c, "").GroupID = group.Title
 		}
 	}
 }
 
-// add builds a command with the subcommand that is called, or with all of them.
-func (env *Env) add(parent *cobra.Command, c Command, called string) *cobra.Command {
+// addCommand builds a command with the subcommand that is called, or with all of them.
+func (env *Env) addCommand(parent *cobra.Command, c Command, called string) *cobra.Command {
 	cmd := c.New(env)
 	parent.AddCommand(cmd)
 	env.addJQ(cmd)
 	if len(c.Sub) > 0 {
-		cmd.Args, cmd.RunE = env.noCommand, func(*cobra.Command, []string) error { return nil }
+		cmd.Args, cmd.RunE = env.rejectMissingCommand, func(*cobra.Command, []string) error { return nil }
 	}
 	run := cmd.RunE
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -148,25 +148,25 @@ func (env *Env) add(parent *cobra.Command, c Command, called string) *cobra.Comm
 	if env.Completing() {
 		env.completeNames(cmd)
 	} else { // a completion parses the words more than once
-		cmd.Flags().VisitAll(givenOnce)
+		cmd.Flags().VisitAll(forbidRepeat)
 	}
 	if as := cmd.Flags().Lookup("as"); as != nil {
 		as.Usage += "; the default is TUNDISH_AS"
 	}
 	cmd.Flags().SortFlags = false
 	cmd.DisableFlagsInUseLine = true
-	below := c.Sub
-	if at := slices.IndexFunc(below, func(c Command) bool { return c.Name == called }); at >= 0 {
-		below = below[at : at+1]
+	subcommands := c.Sub
+	if at := slices.IndexFunc(subcommands, func(c Command) bool { return c.Name == called }); at >= 0 {
+		subcommands = subcommands[at : at+1]
 	}
-	for _, sub := range below {
-		env.add(cmd, sub, "")
+	for _, sub := range subcommands {
+		env.addCommand(cmd, sub, "")
 	}
 	return cmd
 }
 
-// noCommand refuses a call without a command, or with one that does not exist.
-func (env *Env) noCommand(cmd *cobra.Command, args []string) error {
+// rejectMissingCommand refuses a call without a command, or with one that does not exist.
+func (env *Env) rejectMissingCommand(cmd *cobra.Command, args []string) error {
 	if cmd.Flags().Changed("version") {
 		return errVersion
 	}
@@ -180,8 +180,8 @@ func (env *Env) noCommand(cmd *cobra.Command, args []string) error {
 }
 
 func (env *Env) unknownCommand(parent *cobra.Command, name string) error {
-	if above := env.above(name); above != "" && !parent.HasParent() {
-		return Usage("did you mean tundish "+above+" "+name+"?", "there is no command %q", domain.Shorten(name))
+	if owner := env.parentOfSubcommand(name); owner != "" && !parent.HasParent() {
+		return Usage("did you mean tundish "+owner+" "+name+"?", "there is no command %q", domain.Shorten(name))
 	}
 	parent.SuggestionsMinimumDistance = 2
 	if near := parent.SuggestionsFor(name); len(near) > 0 {
@@ -190,8 +190,8 @@ func (env *Env) unknownCommand(parent *cobra.Command, name string) error {
 	return Usage(parent.CommandPath()+" --help lists the commands", "there is no command %q", domain.Shorten(name))
 }
 
-// above returns the command that has a subcommand with this name, or "".
-func (env *Env) above(name string) string {
+// parentOfSubcommand returns the command that has a subcommand with this name, or "".
+func (env *Env) parentOfSubcommand(name string) string {
 	for _, group := range env.Commands {
 		for _, c := range group.Commands {
 			if slices.ContainsFunc(c.Sub, func(sub Command) bool { return sub.Name == name }) {
@@ -215,7 +215,7 @@ func commandNames(root *cobra.Command) []string {
 // flagError returns the error for a wrong flag. If the command before a subcommand is
 // missing, such as outbox, the error is about that.
 func (env *Env) flagError(cmd *cobra.Command, err error) error {
-	if at := commandIndex(env.Args, cmd); !cmd.HasParent() && at >= 0 && env.above(env.Args[at]) != "" {
+	if at := commandIndex(env.Args, cmd); !cmd.HasParent() && at >= 0 && env.parentOfSubcommand(env.Args[at]) != "" {
 		return env.unknownCommand(cmd, env.Args[at])
 	}
 	remedy := cmd.CommandPath() + " --help lists the flags"
@@ -267,12 +267,12 @@ func NearWords(words []string, word string) (near []string) {
 	return all.SuggestionsFor(word)
 }
 
-// onlyReads is the annotation of a command that changes nothing.
-const onlyReads = "only reads"
+// readOnlyAnnotation is the annotation of a command that changes nothing.
+const readOnlyAnnotation = "only reads"
 
 // ReadOnly marks a command that changes nothing. If its reader has gone, such as head, it
 // ends without a message. Other commands report the failed output.
 func ReadOnly(cmd *cobra.Command) *cobra.Command {
-	cmd.Annotations = map[string]string{onlyReads: ""}
+	cmd.Annotations = map[string]string{readOnlyAnnotation: ""}
 	return cmd
 }

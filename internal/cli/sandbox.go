@@ -88,7 +88,7 @@ func (env *Env) Sandboxed(err error) error { return env.sandboxed(err, atomicfil
 
 func (env *Env) sandboxed(err error, refuses func(path string) error) error {
 	failed, ok := errors.AsType[*domain.Error](err)
-	if !ok || env.Database == "" || hooked(env.Args) || !slices.Contains([]domain.Code{domain.IO, domain.ReadOnly, domain.Denied}, failed.Code) {
+	if !ok || env.Database == "" || isHookCall(env.Args) || !slices.Contains([]domain.Code{domain.IO, domain.ReadOnly, domain.Denied}, failed.Code) {
 		return err
 	}
 	shells := agent.Shells(env.Getenv)

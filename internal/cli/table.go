@@ -19,9 +19,9 @@ type Table struct {
 
 // Bounds of a table.
 const (
-	fallbackWidth = 80
-	leastColumn   = 8 // a column is not cut below it
-	columnGap     = 2
+	fallbackWidth  = 80
+	minColumnWidth = 8 // a column is not cut below it
+	columnGap      = 2
 )
 
 // Tabular reports whether a person reads the output, so that lists are tables.
@@ -40,13 +40,13 @@ func (env *Env) TableText(t Table) string {
 	if err != nil || width < 1 {
 		width = fallbackWidth
 	}
-	t, widths := t.fitted(width)
+	t, widths := t.fitTo(width)
 	var b strings.Builder
 	if len(t.Head) > 0 {
-		b.WriteString(env.Bold(line(t.Head, widths)) + "\n")
+		b.WriteString(env.Bold(formatRow(t.Head, widths)) + "\n")
 	}
 	for i, row := range t.Rows {
-		b.WriteString(line(row, widths) + "\n")
+		b.WriteString(formatRow(row, widths) + "\n")
 		if i < len(t.Notes) && t.Notes[i] != "" {
 			b.WriteString("  " + t.Notes[i] + "\n")
 		}
@@ -68,19 +68,19 @@ func (env *Env) Colours() bool {
 	return env.Getenv("NO_COLOR") == "" && kind != "" && kind != "dumb"
 }
 
-// fitted returns the table with the widths of its columns. If a line would have more than
+// fitTo returns the table with the widths of its columns. If a line would have more than
 // most characters, the table gets its brief heads, and then the widest columns become
 // narrower.
-func (t Table) fitted(most int) (Table, []int) {
+func (t Table) fitTo(maxWidth int) (Table, []int) {
 	widths := t.widths()
-	if len(t.Brief) > 0 && lineWidth(widths) > most {
+	if len(t.Brief) > 0 && lineWidth(widths) > maxWidth {
 		t.Head = t.Brief
 		widths = t.widths()
 	}
-	for total := lineWidth(widths); total > most; total-- {
+	for total := lineWidth(widths); total > maxWidth; total-- {
 		widest := -1
 		for i, w := range widths {
-			if i >= t.Whole && w > leastColumn && (widest < 0 || w > widths[widest]) {
+			if i >= t.Whole && w > minColumnWidth && (widest < 0 || w > widths[widest]) {
 				widest = i
 			}
 		}
@@ -114,13 +114,13 @@ func lineWidth(widths []int) int {
 	return total
 }
 
-// line returns a row with its texts cut or filled up to the widths.
-func line(row []string, widths []int) string {
+// formatRow returns a row with its texts cut or filled up to the widths.
+func formatRow(row []string, widths []int) string {
 	var b strings.Builder
 	for i, text := range row {
 		length := utf8.RuneCountInString(text)
 		if length > widths[i] {
-			text, length = cut(text, widths[i]-1)+"…", widths[i]
+			text, length = truncateRunes(text, widths[i]-1)+"…", widths[i]
 		}
 		b.WriteString(text)
 		if i < len(row)-1 {
@@ -130,8 +130,8 @@ func line(row []string, widths []int) string {
 	return strings.TrimRight(b.String(), " ")
 }
 
-// cut returns the first characters of a text.
-func cut(text string, runes int) string {
+// truncateRunes returns the first characters of a text.
+func truncateRunes(text string, runes int) string {
 	for i := range text {
 		if runes == 0 {
 			return text[:i]

@@ -22,16 +22,16 @@ func TestTableFitsTheTerminal(t *testing.T) {
 		}
 		width := rapid.IntRange(1, 200).Draw(t, "width")
 		long := made.widths()
-		made, widths := made.fitted(width)
+		made, widths := made.fitTo(width)
 		total := sum(widths) + columnGap*(columns-1)
 		whole := made.widths()
 		if fits := sum(long)+columnGap*(columns-1) <= width; len(made.Brief) > 0 && fits == slices.Equal(made.Head, made.Brief) && !slices.Equal(long, whole) {
 			t.Fatalf("the head is %v, and the whole one fits: %t", made.Head, fits)
 		}
-		if slices.Equal(made.Head, made.Brief) && strings.ContainsRune(line(made.Head, widths), '…') {
-			t.Fatalf("brief heads are cut: %s", line(made.Head, widths))
+		if slices.Equal(made.Head, made.Brief) && strings.ContainsRune(formatRow(made.Head, widths), '…') {
+			t.Fatalf("brief heads are cut: %s", formatRow(made.Head, widths))
 		}
-		if total > width && slices.Max(append(widths[made.Whole:], 0)) > leastColumn {
+		if total > width && slices.Max(append(widths[made.Whole:], 0)) > minColumnWidth {
 			t.Fatalf("a line of %d characters for %d: %v", total, width, widths)
 		}
 		if !slices.Equal(whole[:made.Whole], widths[:made.Whole]) {
@@ -41,16 +41,16 @@ func TestTableFitsTheTerminal(t *testing.T) {
 			t.Fatalf("columns of %v, which fit into %d, are cut to %v", whole, width, widths)
 		}
 		for _, row := range made.Rows {
-			text := line(row, widths)
+			text := formatRow(row, widths)
 			if n := utf8.RuneCountInString(text); n > total {
 				t.Fatalf("%d characters, more than %d: %q", n, total, text)
 			}
 			at := 0
 			for i, cell := range row {
 				if utf8.RuneCountInString(cell) > widths[i] {
-					cell = cut(cell, widths[i]-1) + "…"
+					cell = truncateRunes(cell, widths[i]-1) + "…"
 				}
-				if rest := strings.TrimPrefix(text, cut(text, at)); !strings.HasPrefix(rest, strings.TrimRight(cell, " ")) {
+				if rest := strings.TrimPrefix(text, truncateRunes(text, at)); !strings.HasPrefix(rest, strings.TrimRight(cell, " ")) {
 					t.Fatalf("column %d is not %q in %q", i, cell, text)
 				}
 				at += widths[i] + columnGap

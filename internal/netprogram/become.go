@@ -11,8 +11,8 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// variable holds the version of the tundish that became tundish-net.
-const variable = "TUNDISH_CALLER_VERSION"
+// callerVersionVariable holds the version of the tundish that became tundish-net.
+const callerVersionVariable = "TUNDISH_CALLER_VERSION"
 
 // howToInstall is the remedy where tundish-net is missing or has another version.
 const howToInstall = "install both programs of one version: from a package, or with go install github.com/tundish-go/tundish/cmd/...@latest"
@@ -27,18 +27,18 @@ func Become(version string, args []string) (code int, err error) {
 	if path, err := filepath.EvalSymlinks(own); err == nil {
 		own = path
 	}
-	path, err := find(own)
+	path, err := findNetProgram(own)
 	if err != nil {
 		return 0, err
 	}
-	return replace(path, args, append(os.Environ(), variable+"="+version))
+	return replace(path, args, append(os.Environ(), callerVersionVariable+"="+version))
 }
 
 // CheckCaller refuses to go on for a tundish of another version.
 func CheckCaller(version string) error {
-	caller, called := os.LookupEnv(variable)
+	caller, called := os.LookupEnv(callerVersionVariable)
 	if !called || caller == version {
-		return os.Unsetenv(variable) // what a worker starts is no caller
+		return os.Unsetenv(callerVersionVariable) // what a worker starts is no caller
 	}
 	path, err := os.Executable()
 	if err != nil {
@@ -49,9 +49,9 @@ func CheckCaller(version string) error {
 	}
 }
 
-// find looks for tundish-net beside this program, under its name with -net added,
+// findNetProgram looks for tundish-net beside this program, under its name with -net added,
 // and then on PATH. One that is this program itself would call itself for ever.
-func find(own string) (string, error) {
+func findNetProgram(own string) (string, error) {
 	extension := ""
 	if runtime.GOOS == "windows" {
 		extension = ".exe"
@@ -59,7 +59,7 @@ func find(own string) (string, error) {
 	beside := strings.TrimSuffix(own, extension) + "-net" + extension
 	for _, name := range []string{beside, "tundish-net"} {
 		path, err := exec.LookPath(name)
-		if (err == nil || errors.Is(err, exec.ErrDot)) && !same(path, own) {
+		if (err == nil || errors.Is(err, exec.ErrDot)) && !isSameFile(path, own) {
 			return path, nil
 		}
 	}
@@ -69,7 +69,7 @@ func find(own string) (string, error) {
 	}
 }
 
-func same(a, b string) bool {
+func isSameFile(a, b string) bool {
 	first, err := os.Stat(a)
 	if err != nil {
 		return false

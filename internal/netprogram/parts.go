@@ -27,7 +27,7 @@ type Parts struct {
 	// Listen receives webhooks until ctx ends.
 	Listen func(ctx context.Context, deps ListenDeps) error
 	// Watch publishes the changes of branches until ctx ends.
-	Watch func(ctx context.Context, deps WatchDeps) error
+	Watch func(ctx context.Context, deps PollerDeps) error
 	// Web serves the web page until ctx ends. Ready gets its address with a code that works
 	// once. If a page of this user has the port already, that is its address.
 	Web func(ctx context.Context, deps WebDeps) error

@@ -10,19 +10,19 @@ import (
 	"github.com/tundish-go/tundish/internal/session/pushes"
 )
 
-// WatchSettings is the configuration of the watcher.
-type WatchSettings struct {
+// PollerSettings is the configuration of the watcher.
+type PollerSettings struct {
 	Every time.Duration     // from the start of one round to the start of the next
 	Trust []string          // logins that are quoted like members
 	Hosts map[string]string // hosts besides github.com, with their API's address or "" for the usual one
 }
 
-// WatchDeps is what the watcher of branches works with.
-type WatchDeps struct {
+// PollerDeps is what the watcher of branches works with.
+type PollerDeps struct {
 	Version string
 	Inbox   *app.Inbox
 	// These are called at the start of each round. Branches may name one twice.
-	Settings func() WatchSettings
+	Settings func() PollerSettings
 	Branches func(context.Context) []session.Upstream
 	Once     bool   // end after one round, with an error if a branch could not be seen
 	User     string // keeps apart the limits and outages of those who share an inbox
@@ -32,8 +32,8 @@ type WatchDeps struct {
 	Sessions func() []*session.Record
 	// FindPushes gives open sessions their new pushes, before each call of Branches. It may be nil.
 	FindPushes func(context.Context, pushes.AskServer)
-	// Looked gets the result of Branches at the end of its round.
-	Looked func(context.Context, []session.Upstream)
+	// RoundEnded gets the result of Branches at the end of its round.
+	RoundEnded func(context.Context, []session.Upstream)
 	// Published is called for each item after it is stored.
 	Published func(id int64, text string)
 	// Record adds an event about a branch to the history. It may be nil.

@@ -45,8 +45,8 @@ type source interface {
 }
 
 type poller struct {
-	netprogram.WatchDeps
-	netprogram.WatchSettings
+	netprogram.PollerDeps
+	netprogram.PollerSettings
 	options  github.Options
 	sources  map[string]source
 	setbacks map[session.Upstream]setback
@@ -66,11 +66,11 @@ type setback struct {
 }
 
 // Watch publishes the changes of branches until ctx ends (WATCH-2).
-func Watch(ctx context.Context, deps netprogram.WatchDeps) error { return newPoller(deps).run(ctx) }
+func Watch(ctx context.Context, deps netprogram.PollerDeps) error { return newPoller(deps).run(ctx) }
 
-func newPoller(deps netprogram.WatchDeps) *poller {
+func newPoller(deps netprogram.PollerDeps) *poller {
 	return &poller{
-		WatchDeps: deps, WatchSettings: deps.Settings(),
+		PollerDeps: deps, PollerSettings: deps.Settings(),
 		found:   map[string]ci.Facts{},
 		sources: map[string]source{}, setbacks: map[session.Upstream]setback{}, aliases: map[string]string{},
 		histories: map[string]*pollHistory{}, verdicts: map[session.Upstream]judged{},
@@ -114,7 +114,7 @@ func (p *poller) reload(tick *time.Ticker) {
 	if settings.Every != p.Every {
 		tick.Reset(settings.Every)
 	}
-	p.WatchSettings = settings
+	p.PollerSettings = settings
 }
 
 // note tells each problem once, for as long as it lasts.
@@ -134,7 +134,7 @@ func (p *poller) round(ctx context.Context) (problems []string, err error) {
 		p.FindPushes(ctx, p.askForHead)
 	}
 	all := p.Branches(ctx)
-	defer p.Looked(ctx, all)
+	defer p.RoundEnded(ctx, all)
 	p.found = map[string]ci.Facts{}
 	hosts, unknown := p.byHost(ctx, all)
 	switch {

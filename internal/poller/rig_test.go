@@ -81,16 +81,16 @@ func (r *rig) watch(repo string, branches ...string) {
 
 // start returns the poller of a new process.
 func (r *rig) start(once bool) *poller {
-	p := newPoller(netprogram.WatchDeps{
+	p := newPoller(netprogram.PollerDeps{
 		Inbox: r.service.Inbox, Once: once, User: "me", Now: time.Now,
-		Settings: func() netprogram.WatchSettings {
-			return netprogram.WatchSettings{Every: every, Trust: []string{"helper[bot]", githubtest.Copilot}, Hosts: r.hosts}
+		Settings: func() netprogram.PollerSettings {
+			return netprogram.PollerSettings{Every: every, Trust: []string{"helper[bot]", githubtest.Copilot}, Hosts: r.hosts}
 		},
-		Branches: func(context.Context) []session.Upstream { return r.branches },
-		Sessions: func() []*session.Record { return r.sessions },
-		Looked:   func(context.Context, []session.Upstream) {},
-		Getenv:   func(name string) string { return r.env[name] },
-		Note:     func(format string, args ...any) { r.notes = append(r.notes, fmt.Sprintf(format, args...)) },
+		Branches:   func(context.Context) []session.Upstream { return r.branches },
+		Sessions:   func() []*session.Record { return r.sessions },
+		RoundEnded: func(context.Context, []session.Upstream) {},
+		Getenv:     func(name string) string { return r.env[name] },
+		Note:       func(format string, args ...any) { r.notes = append(r.notes, fmt.Sprintf(format, args...)) },
 		Published: func(id int64, text string) {
 			m, isNews := r.list(50)[id]
 			if !isNews {

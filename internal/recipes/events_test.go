@@ -94,7 +94,7 @@ func TestRenewUpdatesOnlyUneditedRecipes(t *testing.T) {
 		}
 		return all
 	}
-	for _, old := range append(earlier(), All()...) {
+	for _, old := range append(earlierRecipes(), All()...) {
 		current, _ := Find(old.Name)
 		for i, rules := range forms(old) {
 			if got, name := Renew(rules); got != forms(current)[i] || name != old.Name {

@@ -26,13 +26,13 @@ type Recipe struct {
 	Template string // jq on one line; its result is one line too
 	Sample   []byte // JSON of an event that the filter selects
 	Misses   string // a note on the events that Branch loses, or empty
-	// here computes the repository and the branch of an event; it is empty if its events
+	// branchExpr computes the repository and the branch of an event; it is empty if its events
 	// have none.
-	here string
+	branchExpr string
 }
 
-// heads returns the recipes without what is in their files.
-func heads() []Recipe {
+// catalog returns the recipes without what is in their files.
+func catalog() []Recipe {
 	return []Recipe{
 		{Name: "github-ci", Queue: "github", About: "failed workflow runs and checks of GitHub"},
 		{
@@ -48,7 +48,7 @@ func heads() []Recipe {
 
 // QueueOf returns the queue of a recipe, or "". Unlike Find, it is quick enough for a hook.
 func QueueOf(name string) string {
-	for _, r := range heads() {
+	for _, r := range catalog() {
 		if r.Name == name {
 			return r.Queue
 		}
@@ -58,10 +58,10 @@ func QueueOf(name string) string {
 
 // All returns the recipes in the order in which they are listed.
 func All() []Recipe {
-	list := heads()
+	list := catalog()
 	for i := range list {
 		r := &list[i]
-		r.Filter, r.Template, r.here = r.jq("filter"), r.jq("template"), r.jq("here")
+		r.Filter, r.Template, r.branchExpr = r.readExpression("filter"), r.readExpression("template"), r.readExpression("here")
 		r.Sample, _ = files.ReadFile(r.Name + "/sample.json")
 	}
 	return list
@@ -77,8 +77,8 @@ func Find(name string) (Recipe, bool) {
 	return Recipe{}, false
 }
 
-// jq reads an expression as one line; it is empty if the recipe has none.
-func (r Recipe) jq(name string) string {
+// readExpression reads an expression as one line; it is empty if the recipe has none.
+func (r Recipe) readExpression(name string) string {
 	text, _ := files.ReadFile(r.Name + "/" + name + ".jq")
 	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
 	for i, line := range lines {
@@ -88,7 +88,7 @@ func (r Recipe) jq(name string) string {
 }
 
 // HasBranch reports whether the events are about branches.
-func (r Recipe) HasBranch() bool { return r.here != "" }
+func (r Recipe) HasBranch() bool { return r.branchExpr != "" }
 
 // Routed reports whether there is a recipe of that name with branches. Unlike Find, it is
 // quick enough for a hook.
@@ -100,7 +100,7 @@ func Routed(name string) bool {
 // Branch narrows a recipe that has branches to events about a branch of a repository such
 // as me/app.
 func (r Recipe) Branch(repository, branch string) Recipe {
-	r.Filter = "(" + r.Filter + ") and (.payload | " + r.here + " | .[0] |= ascii_downcase" + ending(repository, branch)
+	r.Filter = "(" + r.Filter + ") and (.payload | " + r.branchExpr + " | .[0] |= ascii_downcase" + branchSuffix(repository, branch)
 	return r
 }
 
@@ -115,33 +115,33 @@ func (r Recipe) TextFor(onAck bool) string {
 
 // IsAbout reports whether Branch made a filter for a branch.
 func IsAbout(filter, repository, branch string) bool {
-	return strings.HasSuffix(filter, ending(repository, branch))
+	return strings.HasSuffix(filter, branchSuffix(repository, branch))
 }
 
-// placeMark precedes the repository and the branch in a narrowed filter.
-const placeMark = " | . == "
+// branchMarker precedes the repository and the branch in a narrowed filter.
+const branchMarker = " | . == "
 
-func ending(repository, branch string) string {
+func branchSuffix(repository, branch string) string {
 	place, err := json.Marshal([]string{strings.ToLower(repository), branch})
 	if err != nil {
 		panic(err) // strings always encode
 	}
-	return placeMark + string(place) + ")"
+	return branchMarker + string(place) + ")"
 }
 
-// worktreeMark follows the path in the filter of a subscription for one worktree.
-const worktreeMark = " as $worktree | "
+// worktreeMarker follows the path in the filter of a subscription for one worktree.
+const worktreeMarker = " as $worktree | "
 
 // Here is Branch for the sessions in one worktree. Its path becomes part of the filter, where
 // it changes no result (SES-10).
 func (r Recipe) Here(worktree, repository, branch string) Recipe {
-	r.here = domain.JSON(worktree) + worktreeMark + r.here
+	r.branchExpr = domain.JSON(worktree) + worktreeMarker + r.branchExpr
 	return r.Branch(repository, branch)
 }
 
 // WorktreeOf returns the worktree that Here has put into a filter, or "".
 func WorktreeOf(filter string) string {
-	before, _, marked := strings.Cut(filter, `"`+worktreeMark)
+	before, _, marked := strings.Cut(filter, `"`+worktreeMarker)
 	if !marked {
 		return ""
 	}

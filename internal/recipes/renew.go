@@ -13,14 +13,14 @@ import (
 //go:embed earlier.json
 var earlierJSON string
 
-func earlier() []Recipe {
+func earlierRecipes() []Recipe {
 	var stored []struct{ Name, Filter, Template, Here string }
 	if err := json.Unmarshal([]byte(earlierJSON), &stored); err != nil {
 		panic(err) // a test reads the file
 	}
 	list := make([]Recipe, len(stored))
 	for i, r := range stored {
-		list[i] = Recipe{Name: r.Name, Filter: r.Filter, Template: r.Template, here: r.Here}
+		list[i] = Recipe{Name: r.Name, Filter: r.Filter, Template: r.Template, branchExpr: r.Here}
 	}
 	return list
 }
@@ -28,7 +28,7 @@ func earlier() []Recipe {
 // Filters returns the recipe's filter, and those that it had in earlier releases.
 func (r Recipe) Filters() []string {
 	filters := []string{r.Filter}
-	for _, old := range earlier() {
+	for _, old := range earlierRecipes() {
 		if old.Name == r.Name {
 			filters = append(filters, old.Filter)
 		}
@@ -44,7 +44,7 @@ func Renew(rules inbox.Rules) (renewed inbox.Rules, name string) {
 		return rules, ""
 	}
 	onAck := rules.Consume == inbox.OnAck
-	for _, old := range append(earlier(), All()...) {
+	for _, old := range append(earlierRecipes(), All()...) {
 		if old.TextFor(onAck) == rules.Template && old.narrowedLike(rules.Filter).Filter == rules.Filter {
 			current, _ := Find(old.Name)
 			rules.Filter, rules.Template = current.narrowedLike(rules.Filter).Filter, current.TextFor(onAck)
@@ -57,8 +57,8 @@ func Renew(rules inbox.Rules) (renewed inbox.Rules, name string) {
 // narrowedLike narrows r to the branch and the worktree that a filter names, if any.
 func (r Recipe) narrowedLike(filter string) Recipe {
 	var place [2]string
-	at := strings.LastIndex(filter, placeMark)
-	if at < 0 || json.Unmarshal([]byte(strings.TrimSuffix(filter[at+len(placeMark):], ")")), &place) != nil {
+	at := strings.LastIndex(filter, branchMarker)
+	if at < 0 || json.Unmarshal([]byte(strings.TrimSuffix(filter[at+len(branchMarker):], ")")), &place) != nil {
 		return r
 	}
 	if worktree := WorktreeOf(filter); worktree != "" {

@@ -13,8 +13,8 @@ import (
 	"github.com/tundish-go/tundish/internal/netprogram"
 )
 
-// about is what an event says about itself, each sender in its own fields.
-type about struct {
+// eventFields is what an event says about itself, each sender in its own fields.
+type eventFields struct {
 	Repository struct { // GitHub
 		FullName string `json:"full_name"`
 	}
@@ -40,7 +40,7 @@ func messageOf(hook netprogram.Webhook, header http.Header, body []byte, form bo
 			return message, "", err
 		}
 	}
-	var event about
+	var event eventFields
 	_ = json.Unmarshal(domain.TrimBOM(message.Payload), &event) // fills what has the right form; a publish checks the JSON
 	var key string
 	switch hook.Sender {

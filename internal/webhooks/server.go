@@ -36,37 +36,37 @@ func Serve(ctx context.Context, deps netprogram.ListenDeps) error {
 	deps.Ready(listener.Addr().String())
 	// Who hangs up may never send the event again, so it is stored all the same. At the end
 	// nothing is stored once Serve has returned.
-	storing, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	var running sync.RWMutex
+	publishCtx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	var publishing sync.RWMutex
 	publish := deps.Publish
 	deps.Publish = func(_ context.Context, message app.Message) (done service.Published, err error) {
-		running.RLock()
-		defer running.RUnlock()
-		if err := storing.Err(); err != nil {
+		publishing.RLock()
+		defer publishing.RUnlock()
+		if err := publishCtx.Err(); err != nil {
 			return done, err
 		}
-		return publish(storing, message)
+		return publish(publishCtx, message)
 	}
 	err = loopback.Serve(ctx, listener, handler(deps))
 	cancel()
-	running.Lock()
-	defer running.Unlock()
+	publishing.Lock()
+	defer publishing.Unlock()
 	return err
 }
 
 // At most maxLarge events of more than smallBytes are read at the same time: they fill the
 // memory before it is known who sends them. Small ones never wait for them.
 const (
-	maxLarge   = 32
-	smallBytes = 256 << 10
-	bodyTime   = 8 * time.Second // for a large one; GitHub gives up after ten
+	maxLargeReads    = 32
+	smallBytes       = 256 << 10
+	largeBodyTimeout = 8 * time.Second // for a large one; GitHub gives up after ten
 )
 
 // handler refuses what a web page could have sent, and gives the rest to the webhooks
 // (HOOK-IN-3).
 func handler(deps netprogram.ListenDeps) http.Handler {
 	routes := http.NewServeMux()
-	large := make(chan struct{}, maxLarge)
+	large := make(chan struct{}, maxLargeReads)
 	var paths []string
 	for _, hook := range deps.Webhooks {
 		paths = append(paths, "/"+hook.Sender)
@@ -74,24 +74,24 @@ func handler(deps netprogram.ListenDeps) http.Handler {
 			if r.ContentLength < 0 || r.ContentLength > smallBytes {
 				large <- struct{}{}
 				defer func() { <-large }()
-				_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(bodyTime))
+				_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(largeBodyTimeout))
 			}
-			answer, err := receive(deps, hook, r)
+			response, err := receive(deps, hook, r)
 			if err != nil {
 				refuse(w, deps, r, err)
 				return
 			}
 			w.Header().Set("Content-Type", "text/plain; charset=utf-8")
-			_, _ = io.WriteString(w, answer)
+			_, _ = io.WriteString(w, response)
 		})
 	}
-	no := func(status int, reason string) http.Handler {
+	rejectWith := func(status int, reason string) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { refuse(w, deps, r, &refusal{status, reason}) })
 	}
-	routes.Handle("/", no(http.StatusNotFound, "there is no webhook here; POST to "+strings.Join(paths, " or ")))
+	routes.Handle("/", rejectWith(http.StatusNotFound, "there is no webhook here; POST to "+strings.Join(paths, " or ")))
 	origins := http.NewCrossOriginProtection()
-	origins.SetDenyHandler(no(http.StatusForbidden, "web pages cannot send webhooks"))
-	guarded, foreign := origins.Handler(routes), no(http.StatusMisdirectedRequest, "the Host of the request is not in listen.hosts of the configuration")
+	origins.SetDenyHandler(rejectWith(http.StatusForbidden, "web pages cannot send webhooks"))
+	guarded, foreign := origins.Handler(routes), rejectWith(http.StatusMisdirectedRequest, "the Host of the request is not in listen.hosts of the configuration")
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		name := strings.ToLower((&url.URL{Host: r.Host}).Hostname())
 		if loopback.Host(r.Host) || slices.Contains(deps.Hosts, name) {
@@ -123,7 +123,7 @@ func refuse(w http.ResponseWriter, deps netprogram.ListenDeps, r *http.Request, 
 }
 
 // receive publishes an event. The answer is for the sender.
-func receive(deps netprogram.ListenDeps, hook netprogram.Webhook, r *http.Request) (answer string, err error) {
+func receive(deps netprogram.ListenDeps, hook netprogram.Webhook, r *http.Request) (response string, err error) {
 	body, form, err := readEvent(hook, r, deps.Now())
 	if err != nil {
 		return "", err

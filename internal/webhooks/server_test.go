@@ -247,13 +247,13 @@ func TestManyLargeBodiesCannotFillTheMemory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t)
 		body := waiting{new(atomic.Int32), make(chan struct{})}
-		for range 4 * maxLarge {
+		for range 4 * maxLargeReads {
 			r := post("github", nil)
 			r.Body, r.ContentLength = io.NopCloser(body), -1
 			go s.send(r)
 		}
 		synctest.Wait()
-		if n := body.begun.Load(); n != maxLarge {
+		if n := body.begun.Load(); n != maxLargeReads {
 			t.Errorf("%d events are read at the same time", n)
 		}
 		if status, answer := s.send(post("github", []byte("{}"))); status != http.StatusOK {
@@ -261,7 +261,7 @@ func TestManyLargeBodiesCannotFillTheMemory(t *testing.T) {
 		}
 		close(body.end)
 		synctest.Wait()
-		if n := body.begun.Load(); n != 4*maxLarge {
+		if n := body.begun.Load(); n != 4*maxLargeReads {
 			t.Errorf("only %d events are read in the end", n)
 		}
 	})

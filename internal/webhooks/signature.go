@@ -15,22 +15,22 @@ import (
 	"github.com/tundish-go/tundish/internal/netprogram"
 )
 
-// tolerance is how far the time that a sender signs may be from ours.
-const tolerance = 5 * time.Minute
+// maxClockSkew is how far the time that a sender signs may be from ours.
+const maxClockSkew = 5 * time.Minute
 
-// signing begins the secrets of Standard Webhooks, which GitLab calls signing tokens.
-const signing = "whsec_"
+// signingSecretPrefix begins the secrets of Standard Webhooks, which GitLab calls signing tokens.
+const signingSecretPrefix = "whsec_"
 
 // signingKey decodes a secret of Standard Webhooks. For other secrets it is nil.
 func signingKey(hook netprogram.Webhook) ([]byte, error) {
-	text, signs := strings.CutPrefix(hook.Secret, signing)
+	text, signs := strings.CutPrefix(hook.Secret, signingSecretPrefix)
 	if !signs || hook.Sender != "gitlab" {
 		return nil, nil
 	}
 	key, err := base64.StdEncoding.DecodeString(text)
 	if err != nil || len(key) == 0 {
 		return nil, &domain.Error{
-			Code: domain.Invalid, Text: "the secret for gitlab begins with " + signing + " and has no base64 after it", Remedy: "copy the whole signing token",
+			Code: domain.Invalid, Text: "the secret for gitlab begins with " + signingSecretPrefix + " and has no base64 after it", Remedy: "copy the whole signing token",
 		}
 	}
 	return key, nil
@@ -39,12 +39,12 @@ func signingKey(hook netprogram.Webhook) ([]byte, error) {
 // authenticate checks that a request comes from who has the secret (HOOK-IN-2).
 func authenticate(hook netprogram.Webhook, header http.Header, body []byte, now time.Time) error {
 	var given, want, signedAt string
-	timed := false
+	signsTime := false
 	switch hook.Sender {
 	case "github":
 		given, want = header.Get("X-Hub-Signature-256"), "sha256="+hex.EncodeToString(sign([]byte(hook.Secret), "", body))
 	case "slack":
-		signedAt, timed = header.Get("X-Slack-Request-Timestamp"), true
+		signedAt, signsTime = header.Get("X-Slack-Request-Timestamp"), true
 		given, want = header.Get("X-Slack-Signature"), "v0="+hex.EncodeToString(sign([]byte(hook.Secret), "v0:"+signedAt+":", body))
 	case "gitlab":
 		key, err := signingKey(hook)
@@ -55,10 +55,10 @@ func authenticate(hook netprogram.Webhook, header http.Header, body []byte, now 
 			given, want = header.Get("X-Gitlab-Token"), hook.Secret
 			break
 		}
-		signedAt, timed = header.Get("Webhook-Timestamp"), true
+		signedAt, signsTime = header.Get("Webhook-Timestamp"), true
 		want = "v1," + base64.StdEncoding.EncodeToString(sign(key, header.Get("Webhook-Id")+"."+signedAt+".", body))
 		for given = range strings.FieldsSeq(header.Get("Webhook-Signature")) { // several while a secret is replaced
-			if same(given, want) {
+			if equalInConstantTime(given, want) {
 				break
 			}
 		}
@@ -66,26 +66,26 @@ func authenticate(hook netprogram.Webhook, header http.Header, body []byte, now 
 		scheme, token, _ := strings.Cut(header.Get("Authorization"), " ")
 		given, want = strings.ToLower(scheme)+" "+token, "bearer "+hook.Secret
 	}
-	if !same(given, want) {
+	if !equalInConstantTime(given, want) {
 		return &refusal{http.StatusUnauthorized, "the signature or the token does not match the secret for " + hook.Sender}
 	}
 	at, err := strconv.ParseInt(signedAt, 10, 64)
-	if timed && (err != nil || now.Sub(time.Unix(at, 0)).Abs() > tolerance) {
+	if signsTime && (err != nil || now.Sub(time.Unix(at, 0)).Abs() > maxClockSkew) {
 		return &refusal{http.StatusUnauthorized, "the event was not signed in the last five minutes; is the clock right?"}
 	}
 	return nil
 }
 
 // sign computes the HMAC-SHA256 of a text before a body, and of the body.
-func sign(key []byte, before string, body []byte) []byte {
+func sign(key []byte, prefix string, body []byte) []byte {
 	mac := hmac.New(sha256.New, key)
-	mac.Write([]byte(before))
+	mac.Write([]byte(prefix))
 	mac.Write(body)
 	return mac.Sum(nil)
 }
 
-// same compares in a time that says nothing about the texts, not even their lengths.
-func same(a, b string) bool {
+// equalInConstantTime compares in a time that says nothing about the texts, not even their lengths.
+func equalInConstantTime(a, b string) bool {
 	x, y := sha256.Sum256([]byte(a)), sha256.Sum256([]byte(b))
 	return subtle.ConstantTimeCompare(x[:], y[:]) == 1
 }

@@ -55,7 +55,7 @@ func (s signed) check(body []byte, now time.Time) error {
 func TestOnlyCorrectSignaturesAreAccepted(t *testing.T) {
 	for _, s := range documented() {
 		now := time.Unix(s.at, 0)
-		if err := s.check([]byte(s.body), now.Add(tolerance)); err != nil {
+		if err := s.check([]byte(s.body), now.Add(maxClockSkew)); err != nil {
 			t.Errorf("%s: the documented example gives %v", s.sender, err)
 		}
 		for i := range len(s.body) {
@@ -65,7 +65,7 @@ func TestOnlyCorrectSignaturesAreAccepted(t *testing.T) {
 				t.Errorf("%s: byte %d of the body may change", s.sender, i)
 			}
 		}
-		for _, away := range []time.Duration{tolerance + time.Second, -tolerance - time.Second} {
+		for _, away := range []time.Duration{maxClockSkew + time.Second, -maxClockSkew - time.Second} {
 			if late := s.check([]byte(s.body), now.Add(away)) != nil; late != (s.at != 0) {
 				t.Errorf("%s: %s away from the time of the signature: refused is %v", s.sender, away, late)
 			}

@@ -16,8 +16,8 @@ func driver() cli.Driver {
 			return version
 		},
 		Open: func(ctx context.Context, path string, expressions ports.Expressions, warn func(string), containerOnly bool) (cli.Store, error) {
-			_, hurried := ctx.Deadline()
-			return sqlite.Open(ctx, path, sqlite.Options{Warn: warn, Expressions: expressions, KeepLog: hurried, ContainerOnly: containerOnly})
+			_, hasDeadline := ctx.Deadline()
+			return sqlite.Open(ctx, path, sqlite.Options{Warn: warn, Expressions: expressions, KeepLog: hasDeadline, ContainerOnly: containerOnly})
 		},
 	}
 }

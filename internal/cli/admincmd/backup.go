@@ -26,7 +26,7 @@ backup leaves nothing behind. Replacing an existing file requires --force.`,
 		Example: "  tundish backup tundish-backup.db\n  tundish backup tundish-backup.db --force --json",
 		Args:    cli.Operands("[FILE]"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path, err := copyOperand(env, cmd, args)
+			path, err := backupOperand(env, cmd, args)
 			if err != nil {
 				return err
 			}

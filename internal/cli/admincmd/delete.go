@@ -35,7 +35,7 @@ copying the file.`,
 					return err
 				}
 				var done app.Deleted
-				err := scrubbing(cmd.Context(), env, func(ctx context.Context) (some bool, err error) {
+				err := deleteAndCompact(cmd.Context(), env, func(ctx context.Context) (deleted bool, err error) {
 					done, err = in.Delete(ctx, args[0])
 					return done.Subscription != "", err
 				})

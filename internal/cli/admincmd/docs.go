@@ -60,11 +60,11 @@ func (g guide) text() string {
 	if err != nil {
 		panic(err) // built in, and tested
 	}
-	return offline(string(page))
+	return rewriteLinks(string(page))
 }
 
-// offline rewrites Markdown links for a terminal: a link to a guide names the command that prints it.
-func offline(page string) string {
+// rewriteLinks rewrites Markdown links for a terminal: a link to a guide names the command that prints it.
+func rewriteLinks(page string) string {
 	link := regexp.MustCompile(`\[([^][]+)\]\(([\w./-]+)\.md(?:#[\w-]+)?\)`)
 	return link.ReplaceAllStringFunc(page, func(found string) string {
 		parts := link.FindStringSubmatch(found)
@@ -92,7 +92,7 @@ powershell. "tundish gen-man DIR" writes man pages for all commands.`,
 		Args:              cli.Operands("[TOPIC]", "[TEXT]"),
 		ValidArgsFunction: completeTopics,
 		RunE: func(_ *cobra.Command, args []string) error {
-			return docs(env, args, all)
+			return runDocs(env, args, all)
 		},
 	})
 	cmd.Flags().BoolVarP(&all, "all", "a", false, "print all guides")
@@ -113,7 +113,7 @@ func completeTopics(_ *cobra.Command, args []string, _ string) ([]cobra.Completi
 	return words, cobra.ShellCompDirectiveNoFileComp | cobra.ShellCompDirectiveKeepOrder
 }
 
-func docs(env *cli.Env, args []string, all bool) error {
+func runDocs(env *cli.Env, args []string, all bool) error {
 	topic := ""
 	if len(args) > 0 {
 		topic = args[0]
@@ -150,11 +150,11 @@ func docs(env *cli.Env, args []string, all bool) error {
 			return nil
 		}
 	}
-	return noGuide(topic)
+	return unknownGuideError(topic)
 }
 
-// noGuide returns the error for an unknown guide, with similar names (CMD-4).
-func noGuide(topic string) error {
+// unknownGuideError returns the error for an unknown guide, with similar names (CMD-4).
+func unknownGuideError(topic string) error {
 	words := []string{"list", "search"}
 	for _, g := range topics() {
 		words = append(words, g.topic)

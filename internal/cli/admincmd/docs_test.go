@@ -32,7 +32,7 @@ func TestLinksReadWellOffline(t *testing.T) {
 		"[Go](../library.md#the-outbox)":     "Go (docs/library.md in the repository)",
 		"[ci#1] (failed)":                    "[ci#1] (failed)",
 	} {
-		if got := offline(page); got != want {
+		if got := rewriteLinks(page); got != want {
 			t.Errorf("offline(%q) = %q, want %q", page, got, want)
 		}
 	}
@@ -42,7 +42,7 @@ func TestRoffEscapesSpecialCharacters(t *testing.T) {
 	for text, want := range map[string]string{
 		"--as WHO": `\-\-as WHO`, ".payload.x": `\&.payload.x`, "a\n'b": "a\n" + `\&'b`, `"\(.x)"`: `"\e(.x)"`,
 	} {
-		if got := roff(text); got != want {
+		if got := escapeRoff(text); got != want {
 			t.Errorf("roff(%q) = %q, want %q", text, got, want)
 		}
 	}

@@ -45,13 +45,13 @@ The file is readable only by its owner. Replacing an existing file requires
 				return cli.Usage("leave it out to export all", "--queue is empty")
 			}
 			if path == "-" {
-				return exportOut(cmd.Context(), env, cmd.OutOrStdout(), flags)
+				return exportToStdout(cmd.Context(), env, cmd.OutOrStdout(), flags)
 			}
 			path, err := fileOperand(path)
 			if err != nil {
 				return err
 			}
-			return exportTo(cmd.Context(), env, flags, path)
+			return exportToFile(cmd.Context(), env, flags, path)
 		},
 	})
 	cmd.Flags().StringVar(&flags.queue, "queue", "", "only this `QUEUE`, with the subscriptions to it")
@@ -60,8 +60,8 @@ The file is readable only by its owner. Replacing an existing file requires
 	return cmd
 }
 
-// exportOut exports to standard output.
-func exportOut(ctx context.Context, env *cli.Env, out io.Writer, flags exportFlags) error {
+// exportToStdout exports to standard output.
+func exportToStdout(ctx context.Context, env *cli.Env, out io.Writer, flags exportFlags) error {
 	switch {
 	case env.JSON:
 		return cli.Usage("leave it out, or name a file", "--json and --jq are not for an export to standard output, which is JSON itself")
@@ -70,7 +70,7 @@ func exportOut(ctx context.Context, env *cli.Env, out io.Writer, flags exportFla
 	}
 	return env.ReadInbox(ctx, func(in *app.Inbox) error {
 		var done app.Exported
-		err := spooled(env, out, func(w io.Writer) (err error) {
+		err := writeViaTempFile(env, out, func(w io.Writer) (err error) {
 			done, err = in.Export(ctx, app.Export{Queue: flags.queue}, w)
 			return err
 		})
@@ -79,14 +79,14 @@ func exportOut(ctx context.Context, env *cli.Env, out io.Writer, flags exportFla
 		}
 		noteSkipped(env, done)
 		if err == nil {
-			noteNothing(ctx, env, in, flags.queue, done)
+			noteUnknownQueue(ctx, env, in, flags.queue, done)
 		}
 		return err
 	})
 }
 
-// exportTo exports to a file.
-func exportTo(ctx context.Context, env *cli.Env, flags exportFlags, path string) error {
+// exportToFile exports to a file.
+func exportToFile(ctx context.Context, env *cli.Env, flags exportFlags, path string) error {
 	env.Changes = true // a file
 	return env.ReadInbox(ctx, func(in *app.Inbox) error {
 		var done app.Exported
@@ -103,9 +103,9 @@ func exportTo(ctx context.Context, env *cli.Env, flags exportFlags, path string)
 			return err
 		}
 		noteSkipped(env, done)
-		noteNothing(ctx, env, in, flags.queue, done)
+		noteUnknownQueue(ctx, env, in, flags.queue, done)
 		env.PrintResult(exportedJSON{path, done.Subscriptions, done.Items, done.Scheduled, int64(len(done.Skipped))},
-			"exported %s, %s%s to %s\n", humanize.Count(done.Items, "item"), humanize.Count(done.Subscriptions, "subscription"), scheduled(done.Scheduled), path)
+			"exported %s, %s%s to %s\n", humanize.Count(done.Items, "item"), humanize.Count(done.Subscriptions, "subscription"), scheduledSuffix(done.Scheduled), path)
 		return nil
 	})
 }
@@ -124,8 +124,8 @@ func noteSkipped(env *cli.Env, done app.Exported) {
 	}
 }
 
-// noteNothing prints a note if the queue of an export does not exist.
-func noteNothing(ctx context.Context, env *cli.Env, in *app.Inbox, queue string, done app.Exported) {
+// noteUnknownQueue prints a note if the queue of an export does not exist.
+func noteUnknownQueue(ctx context.Context, env *cli.Env, in *app.Inbox, queue string, done app.Exported) {
 	if queue != "" && done.Items == 0 && done.Scheduled == 0 && done.Subscriptions == 0 && len(done.Skipped) == 0 {
 		inboxcmd.NoteNoQueue(ctx, env, in, queue)
 	}

@@ -18,7 +18,7 @@ import (
 // writeFile creates a file that only its owner can read, and calls write to fill it. The
 // file gets its name after it is complete and on disk (CARE-9).
 func writeFile(env *cli.Env, path string, replace bool, write func(io.Writer) error) error {
-	if err := writable(env, path, replace); err != nil {
+	if err := checkWritable(env, path, replace); err != nil {
 		return err
 	}
 	file, err := atomicfile.Create(path, atomicfile.Options{Replace: replace, NoteAt: env.Database})
@@ -30,7 +30,7 @@ func writeFile(env *cli.Env, path string, replace bool, write func(io.Writer) er
 		err = file.Commit()
 	}
 	if errors.Is(err, fs.ErrExist) {
-		return existing(path)
+		return fileExistsError(path)
 	}
 	if errors.As(err, new(*fs.PathError)) || errors.As(err, new(*os.LinkError)) {
 		return fileError("written", path, err)
@@ -38,9 +38,9 @@ func writeFile(env *cli.Env, path string, replace bool, write func(io.Writer) er
 	return err
 }
 
-// writable returns an error if a file must not be replaced.
-func writable(env *cli.Env, path string, replace bool) error {
-	if reserved(env, path) {
+// checkWritable returns an error if a file must not be replaced.
+func checkWritable(env *cli.Env, path string, replace bool) error {
+	if isReservedBySQLite(env, path) {
 		return cli.Usage("name another file", "%s is a name that the database uses itself", win.Quote(path))
 	}
 	info, err := os.Stat(path)
@@ -56,18 +56,18 @@ func writable(env *cli.Env, path string, replace bool) error {
 	case !info.Mode().IsRegular():
 		return cli.Usage("name a file", "%s is not a regular file", win.Quote(path))
 	case !replace:
-		return existing(path)
+		return fileExistsError(path)
 	}
 	return nil
 }
 
-func existing(path string) error {
+func fileExistsError(path string) error {
 	return cli.Usage("name another file, or replace it with --force", "%s exists", win.Quote(path))
 }
 
-// reserved reports whether SQLite uses a path for a file next to the database. It would
+// isReservedBySQLite reports whether SQLite uses a path for a file next to the database. It would
 // delete the file there, or read it as its own.
-func reserved(env *cli.Env, path string) bool {
+func isReservedBySQLite(env *cli.Env, path string) bool {
 	database, err := filepath.EvalSymlinks(env.Database)
 	if err != nil {
 		database = env.Database
@@ -81,7 +81,7 @@ func reserved(env *cli.Env, path string) bool {
 	return err == nil && ownErr == nil && os.SameFile(folder, own)
 }
 
-func fileError(done, path string, err error) error {
+func fileError(participle, path string, err error) error {
 	code := domain.IO
 	if errors.Is(err, fs.ErrPermission) {
 		code = domain.Denied
@@ -93,5 +93,5 @@ func fileError(done, path string, err error) error {
 		}
 		err = inner
 	}
-	return &domain.Error{Code: code, Text: fmt.Sprintf("the file %s cannot be %s", win.Quote(path), done), Remedy: "check its folder and disk, or name another file", Err: err}
+	return &domain.Error{Code: code, Text: fmt.Sprintf("the file %s cannot be %s", win.Quote(path), participle), Remedy: "check its folder and disk, or name another file", Err: err}
 }

@@ -29,7 +29,7 @@ scheduled items are skipped and counted on standard error.`,
 		Example: "  tundish import inbox.ndjson\n  gunzip -c ci.ndjson.gz | tundish import --items",
 		Args:    cli.Operands("[FILE]"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			source, err := exportSource(env, args)
+			source, err := openExport(env, args)
 			if err != nil {
 				return err
 			}
@@ -51,8 +51,8 @@ func importFrom(ctx context.Context, env *cli.Env, in *app.Inbox, source io.Read
 			return err
 		}
 		env.PrintResult(done, "imported %s, %s, %s%s\n", humanize.Count(done.Items, "item"),
-			humanize.Count(done.Subscriptions, "subscription"), humanize.Count(done.Bindings, "binding"), scheduled(done.Scheduled))
-		restored(ctx, env, in)
+			humanize.Count(done.Subscriptions, "subscription"), humanize.Count(done.Bindings, "binding"), scheduledSuffix(done.Scheduled))
+		resyncSessions(ctx, env, in)
 		return nil
 	}
 	done, err := in.ImportItems(ctx, source)
@@ -75,11 +75,11 @@ func importFrom(ctx context.Context, env *cli.Env, in *app.Inbox, source io.Read
 	return err
 }
 
-// exportSource opens what import reads twice.
-func exportSource(env *cli.Env, args []string) (io.ReadSeekCloser, error) {
+// openExport opens what import reads twice.
+func openExport(env *cli.Env, args []string) (io.ReadSeekCloser, error) {
 	if len(args) == 0 || args[0] == "-" {
 		env.NoteTyping("waiting for an export from the terminal; end it with Ctrl-D")
-		return record(io.NopCloser(env.Stdin))
+		return newReplayableStream(io.NopCloser(env.Stdin))
 	}
 	path, err := fileOperand(args[0])
 	if err != nil {
@@ -90,44 +90,46 @@ func exportSource(env *cli.Env, args []string) (io.ReadSeekCloser, error) {
 		return nil, fileError("read", path, err)
 	}
 	if _, err := file.Seek(0, io.SeekStart); err != nil { // a pipe, such as <(gunzip -c FILE)
-		return record(file)
+		return newReplayableStream(file)
 	}
 	return file, nil
 }
 
-// recording is a stream that can seek within what was read. Import checks lines as they come, so
+// replayableStream is a stream that can seek within what was read. Import checks lines as they come, so
 // that a wrong one is refused at once (IN-2). It stores them from the copy, so that a slow
 // stream does not block the database.
-type recording struct {
+type replayableStream struct {
 	stream io.ReadCloser
-	kept   *os.File // has no name
+	spool  *os.File // has no name
 	ended  bool
 }
 
-func record(stream io.ReadCloser) (io.ReadSeekCloser, error) {
+func newReplayableStream(stream io.ReadCloser) (io.ReadSeekCloser, error) {
 	file, err := os.CreateTemp("", "tundish-import-*")
 	if err != nil {
 		return nil, errors.Join(fileError("made", os.TempDir(), err), stream.Close())
 	}
 	os.Remove(file.Name())
-	return &recording{stream: stream, kept: file}, nil
+	return &replayableStream{stream: stream, spool: file}, nil
 }
 
 // Read implements [io.Reader].
-func (r *recording) Read(p []byte) (int, error) {
-	if n, err := r.kept.Read(p); r.ended || !errors.Is(err, io.EOF) {
+func (r *replayableStream) Read(p []byte) (int, error) {
+	if n, err := r.spool.Read(p); r.ended || !errors.Is(err, io.EOF) {
 		return n, err
 	}
 	n, err := r.stream.Read(p)
 	r.ended = errors.Is(err, io.EOF)
-	if _, err := r.kept.Write(p[:n]); err != nil {
-		return 0, fileError("kept", r.kept.Name(), err)
+	if _, err := r.spool.Write(p[:n]); err != nil {
+		return 0, fileError("kept", r.spool.Name(), err)
 	}
 	return n, err
 }
 
 // Seek implements [io.Seeker].
-func (r *recording) Seek(offset int64, whence int) (int64, error) { return r.kept.Seek(offset, whence) }
+func (r *replayableStream) Seek(offset int64, whence int) (int64, error) {
+	return r.spool.Seek(offset, whence)
+}
 
 // Close implements [io.Closer].
-func (r *recording) Close() error { return errors.Join(r.kept.Close(), r.stream.Close()) }
+func (r *replayableStream) Close() error { return errors.Join(r.spool.Close(), r.stream.Close()) }

@@ -24,12 +24,12 @@ func cancelOnSignal(ctx context.Context, env *cli.Env, do func(context.Context) 
 	return cli.ExitBySignal(do(ctx))
 }
 
-// scrubbing is cancelOnSignal for commands that delete data and then compact the
+// deleteAndCompact is cancelOnSignal for commands that delete data and then compact the
 // database. some reports whether anything was deleted.
-func scrubbing(ctx context.Context, env *cli.Env, do func(context.Context) (some bool, err error)) error {
+func deleteAndCompact(ctx context.Context, env *cli.Env, do func(context.Context) (deleted bool, err error)) error {
 	return cancelOnSignal(ctx, env, func(ctx context.Context) error {
-		some, err := do(ctx)
-		if some && err != nil && ctx.Err() != nil {
+		deleted, err := do(ctx)
+		if deleted && err != nil && ctx.Err() != nil {
 			env.Note("what was deleted can still be read in the file until tundish vacuum has run")
 		}
 		return err

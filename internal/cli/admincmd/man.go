@@ -54,22 +54,22 @@ func manName(cmd *cobra.Command) string { return strings.ReplaceAll(cmd.CommandP
 // would make every start slower.
 func manPage(cmd *cobra.Command, version string) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, ".TH %s 1 \"\" \"tundish %s\" \"tundish\"\n", strings.ToUpper(roff(manName(cmd))), version)
-	fmt.Fprintf(&b, ".SH NAME\n%s \\- %s\n", roff(manName(cmd)), roff(cmd.Short))
-	fmt.Fprintf(&b, ".SH SYNOPSIS\n.B %s\n", roff(cmd.UseLine()))
+	fmt.Fprintf(&b, ".TH %s 1 \"\" \"tundish %s\" \"tundish\"\n", strings.ToUpper(escapeRoff(manName(cmd))), version)
+	fmt.Fprintf(&b, ".SH NAME\n%s \\- %s\n", escapeRoff(manName(cmd)), escapeRoff(cmd.Short))
+	fmt.Fprintf(&b, ".SH SYNOPSIS\n.B %s\n", escapeRoff(cmd.UseLine()))
 	if cmd.Long != "" {
 		b.WriteString(".SH DESCRIPTION\n")
 		for i, paragraph := range strings.Split(cmd.Long, "\n\n") {
 			if i > 0 {
 				b.WriteString(".PP\n")
 			}
-			b.WriteString(roff(paragraph) + "\n")
+			b.WriteString(escapeRoff(paragraph) + "\n")
 		}
 	}
 	manFlags(&b, "OPTIONS", cmd.NonInheritedFlags())
 	manFlags(&b, "GLOBAL OPTIONS", cmd.InheritedFlags())
 	if cmd.Example != "" {
-		fmt.Fprintf(&b, ".SH EXAMPLES\n.nf\n%s\n.fi\n", roff(cmd.Example))
+		fmt.Fprintf(&b, ".SH EXAMPLES\n.nf\n%s\n.fi\n", escapeRoff(cmd.Example))
 	}
 	b.WriteString(`.SH EXIT STATUS
 0: done. 1: an error. 2: a wrong call, or something that does not exist.
@@ -90,7 +90,7 @@ func manFlags(b *strings.Builder, title string, flags *pflag.FlagSet) {
 		if flag.Shorthand != "" {
 			name = "-" + flag.Shorthand + ", " + name
 		}
-		fmt.Fprintf(b, ".TP\n.B %s\n%s\n", roff(name), roff(text))
+		fmt.Fprintf(b, ".TP\n.B %s\n%s\n", escapeRoff(name), escapeRoff(text))
 	})
 }
 
@@ -108,14 +108,14 @@ func manSeeAlso(b *strings.Builder, cmd *cobra.Command) {
 	var others []string
 	for _, other := range cmd.Root().Commands() {
 		if other != cmd && other.IsAvailableCommand() && other.Name() != "help" {
-			others = append(others, ".BR "+roff(manName(other))+" (1)")
+			others = append(others, ".BR "+escapeRoff(manName(other))+" (1)")
 		}
 	}
 	fmt.Fprintf(b, ".SH SEE ALSO\n%s\n", strings.Join(others, ",\n"))
 }
 
-// roff escapes characters that the manual's format uses.
-func roff(text string) string {
+// escapeRoff escapes characters that the manual's format uses.
+func escapeRoff(text string) string {
 	text = strings.ReplaceAll(text, `\`, `\e`)
 	text = strings.ReplaceAll(text, "-", `\-`)
 	lines := strings.Split(text, "\n")

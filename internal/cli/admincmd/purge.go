@@ -105,7 +105,7 @@ func planPurge(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Pur
 	}
 	unread := append([]app.Unread{}, plan.Unread...)
 	lines := fmt.Sprintf("would purge %s: %s, %s%s\n", domain.Escape(request.Queue),
-		humanize.Count(plan.Items, "item"), humanize.Count(plan.Bytes, "byte"), scheduled(plan.Scheduled))
+		humanize.Count(plan.Items, "item"), humanize.Count(plan.Bytes, "byte"), scheduledSuffix(plan.Scheduled))
 	for _, u := range plan.Unread {
 		lines += fmt.Sprintf("%s\t%s\tunread=%d\tleased=%d\n", u.Subscription, cmp.Or(u.Subscriber, "-"), u.Items, u.Leased)
 	}
@@ -127,7 +127,7 @@ func purge(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Purge, 
 	}
 	request.Progress = func(items int64) { env.Progress("%d purged", items) }
 	var done app.Purged
-	err := scrubbing(ctx, env, func(ctx context.Context) (some bool, err error) {
+	err := deleteAndCompact(ctx, env, func(ctx context.Context) (deleted bool, err error) {
 		done, err = in.Purge(ctx, request)
 		return done != (app.Purged{}), err
 	})
@@ -137,7 +137,7 @@ func purge(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Purge, 
 			return nil // the note says it all
 		}
 		env.PrintResult(purgedJSON{Queue: request.Queue, Items: done.Items, Scheduled: done.Scheduled},
-			"purged %s: %s%s\n", domain.Escape(request.Queue), humanize.Count(done.Items, "item"), scheduled(done.Scheduled))
+			"purged %s: %s%s\n", domain.Escape(request.Queue), humanize.Count(done.Items, "item"), scheduledSuffix(done.Scheduled))
 		if address.Is(env.Database) && done != (app.Purged{}) {
 			env.Note("the server's log, its replicas and its backups may still hold what was purged")
 		}
@@ -161,11 +161,11 @@ func purgeQuestion(queue string, plan app.PurgePlan) string {
 	if len(readers) > 0 {
 		unread = " (" + strings.Join(readers, ", ") + ")"
 	}
-	return fmt.Sprintf("purge %s%s of %s%s?", humanize.Count(plan.Items, "item"), scheduled(plan.Scheduled), queue, unread)
+	return fmt.Sprintf("purge %s%s of %s%s?", humanize.Count(plan.Items, "item"), scheduledSuffix(plan.Scheduled), queue, unread)
 }
 
-// scheduled returns the number of scheduled messages as the end of a sentence, or "".
-func scheduled(n int64) string {
+// scheduledSuffix returns the number of scheduled messages as the end of a sentence, or "".
+func scheduledSuffix(n int64) string {
 	if n == 0 {
 		return ""
 	}

@@ -33,7 +33,7 @@ whether they arrived.`,
 		Example: "  tundish restore tundish-backup.db\n  tundish restore tundish-backup.db --yes --json",
 		Args:    cli.Operands("[FILE]"),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path, err := copyOperand(env, cmd, args)
+			path, err := backupOperand(env, cmd, args)
 			if err != nil {
 				return err
 			}
@@ -50,7 +50,7 @@ whether they arrived.`,
 					return err
 				}
 				env.PrintResult(restoredJSON{path, done.Items, done.Kept, done.Held}, "restored %s from %s\n", humanize.Count(done.Items, "item"), path)
-				restored(cmd.Context(), env, in)
+				resyncSessions(cmd.Context(), env, in)
 				if done.Damaged {
 					env.Note("the damaged database is kept in %q; items that were published after the backup are only there", done.Kept)
 				} else if done.Kept != "" {
@@ -69,8 +69,8 @@ whether they arrived.`,
 	return cmd
 }
 
-// restored tells the sessions that the inbox has another content.
-func restored(ctx context.Context, env *cli.Env, in *app.Inbox) {
+// resyncSessions tells the sessions that the inbox has another content.
+func resyncSessions(ctx context.Context, env *cli.Env, in *app.Inbox) {
 	if err := env.Sessions().Restored(ctx, in); err != nil {
 		env.Note("sessions may not get their old names back: %v", err)
 	}

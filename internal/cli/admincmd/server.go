@@ -11,10 +11,10 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/address"
 )
 
-// copyOperand returns the path of a backup. For a database on a server, it returns the
+// backupOperand returns the path of a backup. For a database on a server, it returns the
 // error of hasFile.
-func copyOperand(env *cli.Env, cmd *cobra.Command, args []string) (string, error) {
-	if err := hasFile(env); err != nil {
+func backupOperand(env *cli.Env, cmd *cobra.Command, args []string) (string, error) {
+	if err := requireFileDatabase(env); err != nil {
 		return "", err
 	}
 	if len(args) == 0 {
@@ -23,9 +23,9 @@ func copyOperand(env *cli.Env, cmd *cobra.Command, args []string) (string, error
 	return fileOperand(args[0])
 }
 
-// hasFile returns an error if the database is on a server, and has no file. The remedy
+// requireFileDatabase returns an error if the database is on a server, and has no file. The remedy
 // has the commands of PostgreSQL that do the same (SRV-2).
-func hasFile(env *cli.Env) error {
+func requireFileDatabase(env *cli.Env) error {
 	_, database, err := env.Configuration()
 	if err != nil || !address.Is(database) {
 		return err

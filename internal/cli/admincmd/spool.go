@@ -14,10 +14,10 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 )
 
-// spooled calls write with a temporary file, and then copies the file to out. So a slow
+// writeViaTempFile calls write with a temporary file, and then copies the file to out. So a slow
 // reader of out, such as a pager, does not block the database (VIEW-12).
-func spooled(env *cli.Env, out io.Writer, write func(io.Writer) error) error {
-	database := env.Local(env.Database)
+func writeViaTempFile(env *cli.Env, out io.Writer, write func(io.Writer) error) error {
+	database := env.LocalPath(env.Database)
 	file, err := atomicfile.Create(database, atomicfile.Options{}) // on the disk that has room for the database
 	if err != nil {
 		file, err = atomicfile.Create(filepath.Join(os.TempDir(), "tundish"), atomicfile.Options{})

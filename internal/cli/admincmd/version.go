@@ -23,10 +23,10 @@ func Version(env *cli.Env) *cobra.Command {
 		RunE: func(*cobra.Command, []string) error {
 			sqlite := env.Driver.SQLite()
 			if env.JSON {
-				env.PrintJSON(versionJSON{env.Version, env.Driver.Name, sqlite, runtime.Version(), patched(), build()})
+				env.PrintJSON(versionJSON{env.Version, env.Driver.Name, sqlite, runtime.Version(), patchedModules(), currentBuildName()})
 				return nil
 			}
-			env.Print("tundish %s\ndriver %s\nsqlite %s\ngo %s\nbuild %s\n", env.Version, env.Driver.Name, sqlite, runtime.Version(), build())
+			env.Print("tundish %s\ndriver %s\nsqlite %s\ngo %s\nbuild %s\n", env.Version, env.Driver.Name, sqlite, runtime.Version(), currentBuildName())
 			return nil
 		},
 	})
@@ -47,7 +47,7 @@ type versionJSON struct {
 // commit is set by the Makefile, if the source is a commit without changes.
 var commit string //nolint:gochecknoglobals // the linker can only set a variable
 
-func build() string {
+func currentBuildName() string {
 	module := ""
 	if info, ok := debug.ReadBuildInfo(); ok {
 		module = info.Main.Version
@@ -72,7 +72,7 @@ func buildName(commit, module, program string) string {
 	return fmt.Sprintf("sha256:%.6x", sha256.Sum256(data))
 }
 
-func patched() []string {
+func patchedModules() []string {
 	names := []string{}
 	if info, ok := debug.ReadBuildInfo(); ok {
 		for _, module := range info.Deps {

@@ -79,7 +79,7 @@ func (d *diagnosis) maintained(store cli.Store) bool {
 func (d *diagnosis) failed(err error) {
 	about := "database"
 	if address.Is(d.env.Database) {
-		d.env.Lost = d.env.Database
+		d.env.FailedServer = d.env.Database
 	}
 	switch domain.CodeOf(err) {
 	case domain.Unsupported:

@@ -46,7 +46,7 @@ func printPlan(env *cli.Env, change *agent.Change) error {
 		return err
 	}
 	if !screen {
-		_, _ = io.WriteString(env.Stderr, cli.Harmless(env.Stderr, change.Diff()))
+		_, _ = io.WriteString(env.Stderr, cli.EscapeForTerminal(env.Stderr, change.Diff()))
 	}
 	if change.Nothing() {
 		env.Note("%s is like that already", change.Path)

@@ -78,7 +78,7 @@ func openMailbox(ctx context.Context, env *cli.Env, flags []string) (m mailbox, 
 		return m, err
 	}
 	m.path = cli.Label(path)
-	if there.Lost != "" && there.Lost == path {
+	if there.FailedServer != "" && there.FailedServer == path {
 		return m, &domain.Error{Code: domain.IO, Text: "the server failed before"}
 	}
 	if info, err := os.Stat(path); !address.Is(path) && (err != nil || info.Size() == 0) {

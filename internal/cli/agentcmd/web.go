@@ -63,7 +63,7 @@ func serveWeb(ctx context.Context, env *cli.Env, deps netprogram.WebDeps) error 
 	if err != nil {
 		return err
 	}
-	if deps.Private, err = env.Private(); err != nil {
+	if deps.Private, err = env.PrivateFolder(); err != nil {
 		return err
 	}
 	ctx, stop := cli.UntilSignal(ctx)

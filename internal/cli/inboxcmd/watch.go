@@ -71,10 +71,10 @@ type branchList = func(context.Context) []session.Upstream
 
 func (f *watchFlags) run(ctx context.Context, env *cli.Env, branches branchList) error {
 	return env.WithService(ctx, service.Server, func(s *service.Service) error {
-		deps := netprogram.WatchDeps{
+		deps := netprogram.PollerDeps{
 			Version: env.Version, Inbox: s.Inbox, Branches: branches, Settings: watchSettings(env), Once: f.once,
 			User: cli.Person(""), Getenv: env.Getenv, Now: env.Clock.Now, Note: env.Note, Sessions: s.Sessions.Living,
-			Looked:     func(ctx context.Context, branches []session.Upstream) { s.Sessions.Looked(ctx, s.Inbox, branches) },
+			RoundEnded: func(ctx context.Context, branches []session.Upstream) { s.Sessions.Looked(ctx, s.Inbox, branches) },
 			FindPushes: s.Sessions.PushFinder(s.Inbox),
 			Record:     s.Sessions.RecordNews,
 			Published: func(id int64, text string) {
@@ -93,13 +93,13 @@ func (f *watchFlags) run(ctx context.Context, env *cli.Env, branches branchList)
 // watchSettings reads the configuration at each call, since nobody restarts a watcher in the
 // background. While the file is broken, the last settings hold; other commands report that.
 // The hosts stay, so that the loss of the file cannot send a token elsewhere.
-func watchSettings(env *cli.Env) func() netprogram.WatchSettings {
+func watchSettings(env *cli.Env) func() netprogram.PollerSettings {
 	last, _, _ := env.Configuration()
-	return func() netprogram.WatchSettings {
+	return func() netprogram.PollerSettings {
 		if now, _, err := env.WithFlags(env.GlobalFlags()).Configuration(); err == nil {
 			last.Watch.Every, last.Watch.Trust = now.Watch.Every, now.Watch.Trust
 		}
-		return netprogram.WatchSettings{Every: cmp.Or(last.Watch.Every, 30*time.Second), Trust: last.Watch.Trust, Hosts: last.Watch.Hosts}
+		return netprogram.PollerSettings{Every: cmp.Or(last.Watch.Every, 30*time.Second), Trust: last.Watch.Trust, Hosts: last.Watch.Hosts}
 	}
 }
 

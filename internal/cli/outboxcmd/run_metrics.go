@@ -13,7 +13,7 @@ func withMetrics(ctx context.Context, env *cli.Env, service *outbox.Service, add
 	if address == "" {
 		return work()
 	}
-	private, err := env.Private()
+	private, err := env.PrivateFolder()
 	if err != nil {
 		return err
 	}
