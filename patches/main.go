@@ -83,8 +83,8 @@ func copyPatched(module, patch, target string) error {
 	return nil
 }
 
-// apply applies a unified diff to the files in folder. Each line must be exactly where
-// the diff has it.
+// apply applies a unified diff to the files in folder. Unlike patch, it requires each hunk to match
+// at exactly its stated line.
 func apply(diff, folder string) error {
 	for _, part := range strings.Split("\n"+diff, "\n--- a/")[1:] {
 		name, hunks, _ := strings.Cut(part, "\n")
@@ -108,6 +108,8 @@ func apply(diff, folder string) error {
 	return nil
 }
 
+// applyHunks returns the lines of a file after the hunks are applied to old. Each hunk is its text
+// after "@@ -".
 func applyHunks(hunks, old []string) (changed []string, err error) {
 	next := 0 // the first line of old that is not in changed yet
 	for _, hunk := range hunks {

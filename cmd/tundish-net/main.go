@@ -1,7 +1,7 @@
-// Command tundish-net is tundish with what runs long or needs the network: the worker of
-// the outbox, the MCP server, the receiver of webhooks, and databases on a server. tundish
-// becomes it for the commands that the list in internal/wiring marks, and for the address
-// of a server (decision 0019).
+// Command tundish-net is tundish plus the parts that need the network: the outbox's worker, the MCP
+// server, the webhook receiver, the poller, the web page and PostgreSQL. tundish replaces itself
+// with this program for the commands that internal/wiring marks as Net, and whenever the database
+// is on a server (decision 0019).
 package main
 
 import (

@@ -1,5 +1,7 @@
-// Command tundish is a local mail system for agents: an inbox that they subscribe
-// to, and an outbox of prompts for their sessions.
+// Command tundish is a local mail system for agents: an inbox that they subscribe to, and an outbox
+// of prompts for their sessions. It links neither HTTP nor PostgreSQL, so that hooks start fast,
+// and runs tundish-net for commands that need them. The commands are listed in
+// internal/wiring/commands.go.
 package main
 
 import (

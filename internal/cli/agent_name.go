@@ -12,8 +12,9 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// setDefaultSubscriber takes --as from the environment, or from the agent's session, unless it was
-// given (NAME-1, SES-5). A hook finds its name itself: see session.Hook.
+// setDefaultSubscriber fills in a missing --as from the environment, or from the agent's session
+// (NAME-1, SES-5). It leaves hooks alone, because they find their name themselves: see
+// session.Hook.
 func (env *Env) setDefaultSubscriber(cmd *cobra.Command) error {
 	flags := cmd.Flags()
 	if flag := flags.Lookup("as"); flag == nil || flag.Changed || flags.Changed("hook") || cmd.Name() == "wake" && flags.Changed("auto") {
@@ -29,8 +30,9 @@ func (env *Env) setDefaultSubscriber(cmd *cobra.Command) error {
 	return flags.Set("as", name)
 }
 
-// Role returns TUNDISH_AS. If the shell has only inherited it from a shared server, it
-// returns the name of the shell's session (SES-7).
+// Role returns the subscriber that TUNDISH_AS names, or "". If the shell has merely inherited the
+// variable from a server that several sessions share, it returns the name of the shell's own
+// session instead (SES-7).
 func (env *Env) Role() string {
 	name := env.Getenv(agent.NameVariable)
 	if name == "" {
@@ -42,12 +44,13 @@ func (env *Env) Role() string {
 	return name
 }
 
-// sessionName returns the name under which an agent runs a command, or "".
+// sessionName returns the name of the session in which an agent runs a command, or "" if the
+// command should not default to it.
 func (env *Env) sessionName(cmd *cobra.Command) string {
 	switch cmd.Name() {
-	case "init", "doctor", "web": // they work for the person
+	case "init", "doctor", "web": // these act for the person
 		return ""
-	case "wake", "mcp", "rpc": // they ask when they need it
+	case "wake", "mcp", "rpc": // these look up the session when they need it
 		return ""
 	case "send":
 		return env.Caller().Sender
@@ -55,7 +58,7 @@ func (env *Env) sessionName(cmd *cobra.Command) string {
 	return env.Caller().Name
 }
 
-// Caller returns the agent in whose shell this command runs.
+// Caller returns the agent in whose shell this command runs, or the zero value if there is none.
 func (env *Env) Caller() session.Caller {
 	if len(agent.Enclosing(env.Getenv)) == 0 {
 		return session.Caller{}
@@ -63,14 +66,15 @@ func (env *Env) Caller() session.Caller {
 	return env.Sessions().Caller(session.Call{Getenv: env.Getenv})
 }
 
-// Person returns the name of who works in a shell: as, which may come from TUNDISH_AS, or else
-// the login name. It returns "" if the user has none (MSG-2, WEB-2).
+// Person returns the subscriber name of the person at a shell. That is as if it is set, and
+// otherwise the login name. It returns "" if there is neither (MSG-2, WEB-2).
 func Person(as string) string {
 	return cmp.Or(as, inbox.FitName(home.Login(), inbox.MaxMailboxOwnerBytes))
 }
 
-// Self returns as, the value of --as. Without --as, it is the name of the person on a terminal
-// (NAME-6). Somebody who gives an empty one has probably a variable that is not set.
+// Self returns the subscriber that a command acts for. as is the value of --as. If the flag is
+// missing and a person is at a terminal, the result is that person's name (NAME-6). An explicitly
+// empty --as stays empty, because it probably comes from an unset shell variable.
 func (env *Env) Self(cmd *cobra.Command, as string) string {
 	if as == "" && !cmd.Flags().Changed("as") && IsTerminal(env.Stdout) && env.Caller().Host == "" {
 		return Person("")

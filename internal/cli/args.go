@@ -14,9 +14,9 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Operands returns a check of the arguments that follow a command. A name in brackets is
-// optional. The error names the argument that is missing or too many. --version comes
-// first, because every command takes it.
+// Operands returns a validator for a command's positional arguments. A name in brackets is
+// optional. The validator's error names the argument that is missing or unexpected. It checks for
+// --version first, because every command accepts that flag without arguments.
 func Operands(names ...string) cobra.PositionalArgs {
 	return func(cmd *cobra.Command, args []string) error {
 		if cmd.Flags().Changed("version") {
@@ -32,17 +32,17 @@ func Operands(names ...string) cobra.PositionalArgs {
 	}
 }
 
-// Usage returns the error for a wrong call (CMD-4).
+// Usage returns the error for an invalid command line, which exits with code 2 (CMD-4).
 func Usage(remedy, format string, args ...any) error {
 	return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf(format, args...), Remedy: remedy}
 }
 
-// Missing returns the error for a call without something that it needs.
+// Missing returns the usage error for a command line that lacks something required.
 func Missing(cmd *cobra.Command, what string) error {
 	return Usage("usage: "+cmd.UseLine(), "%s is missing", what)
 }
 
-// Number parses the whole number in a flag, which must be at least least.
+// Number parses the value of a flag as an integer, which must not be below least.
 func Number(flag, text string, least int64) (int64, error) {
 	n, err := strconv.ParseInt(text, 10, 64)
 	switch {
@@ -54,9 +54,10 @@ func Number(flag, text string, least int64) (int64, error) {
 	return n, nil
 }
 
-// protectHyphenOperands makes `publish Q -5` publish the payload -5, and `send WHO "- yes"` send the
-// text "- yes" (CMD-5). If a word of these commands starts with a hyphen and cannot be a
-// flag, it moves all operands after `--`, in their order. Other calls do not change.
+// protectHyphenOperands makes `publish Q -5` publish the payload -5, and `send WHO "- yes"` send
+// the text "- yes" (CMD-5). If an argument of publish, send or reply starts with a hyphen but
+// cannot be a flag, it moves all operands after `--`, keeping their order. Other command lines are
+// returned unchanged.
 func protectHyphenOperands(args []string, root *cobra.Command) []string {
 	at := commandIndex(args, root)
 	if at < 0 || !slices.Contains([]string{"publish", "send", "reply"}, args[at]) {
@@ -109,26 +110,26 @@ func commandIndex(args []string, root *cobra.Command) int {
 	return -1
 }
 
-// asksOnlyForVersion reports whether a call without a command asks only for the version. It is
-// false if --help or a word after "--" may ask for the list of commands.
+// asksOnlyForVersion reports whether a command line without a command needs nothing but the
+// version. It is false if --help, or a word after "--", might need the list of commands.
 func asksOnlyForVersion(args []string) bool {
 	return slices.Contains(args, "--version") && !slices.ContainsFunc(args, func(word string) bool {
 		return word == "--" || strings.HasPrefix(word, "-") && strings.Contains(word, "h")
 	})
 }
 
-// takesNextWord reports whether the value of a flag is the word after it.
+// takesNextWord reports whether word is a flag whose value is the following word.
 func takesNextWord(word string, cmd *cobra.Command) bool {
 	name, long := strings.CutPrefix(word, "--")
 	if !long || strings.Contains(name, "=") {
-		return false // short flags take no value here
+		return false // none of our short flags takes a value
 	}
 	flag := cmd.Flag(name)
 	return flag != nil && flag.NoOptDefVal == ""
 }
 
-// isHyphenOperand reports whether a word starts with a hyphen and is a negative number, or a text
-// with a space where a flag has its name.
+// isHyphenOperand reports whether a word starts with a hyphen but cannot be a flag, because it is a
+// negative number or has a space where a flag has its name.
 func isHyphenOperand(word string) bool {
 	if len(word) < 2 || word[0] != '-' {
 		return false
@@ -137,7 +138,8 @@ func isHyphenOperand(word string) bool {
 	return word[1] == '.' || word[1] >= '0' && word[1] <= '9' || strings.ContainsFunc(name, unicode.IsSpace)
 }
 
-// DurationFlag parses the duration in a flag, which may be in milliseconds.
+// DurationFlag parses the value of a flag as a duration. Units as small as milliseconds are
+// allowed.
 func DurationFlag(flag, text string) (time.Duration, error) {
 	given, err := inbox.ParseTimeout(text)
 	if err != nil {

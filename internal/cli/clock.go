@@ -6,7 +6,7 @@ import (
 	"github.com/tundish-go/tundish/ports"
 )
 
-// fixedClock is a clock whose Now never changes. Its Elapsed goes on.
+// fixedClock is the clock for --now. Its Now never changes, but its Elapsed keeps running.
 type fixedClock struct {
 	ports.Clock
 	seconds int64

@@ -9,14 +9,15 @@ import (
 	"github.com/tundish-go/tundish/app"
 )
 
-// completeNames adds completions for the names of subscribers and subscriptions.
+// completeNames adds shell completions for the names of subscribers and subscriptions, to both the
+// flags and the first operand of a command.
 func (env *Env) completeNames(cmd *cobra.Command) {
 	for flag, names := range map[string]func(app.Overview) []string{"as": subscribers, "subscription": subscriptions} {
 		if cmd.Flags().Lookup(flag) == nil {
 			continue
 		}
 		if err := cmd.RegisterFlagCompletionFunc(flag, env.completeFromInbox(names)); err != nil {
-			panic(err) // it is defined
+			panic(err) // the flag exists, so this is a bug
 		}
 	}
 	words := append(strings.Fields(cmd.Use), "")
@@ -32,7 +33,8 @@ func (env *Env) completeNames(cmd *cobra.Command) {
 	}
 }
 
-// completeFromInbox returns a completion with names from the database. It creates no database.
+// completeFromInbox returns a completion function that offers names from the database. It does not
+// create a database.
 func (env *Env) completeFromInbox(names func(app.Overview) []string) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, _ []string, prefix string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		var all app.Overview
@@ -44,8 +46,8 @@ func (env *Env) completeFromInbox(names func(app.Overview) []string) cobra.Compl
 	}
 }
 
-// Offer returns the names that begin with a word, sorted and without duplicates. After an
-// error there are none, because a completion cannot print it.
+// Offer returns the names that begin with prefix as shell completions, sorted and without
+// duplicates. If err is not nil it offers nothing, because a completion cannot print an error.
 func Offer(names []string, prefix string, err error) ([]cobra.Completion, cobra.ShellCompDirective) {
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveNoFileComp
@@ -71,7 +73,7 @@ func subscribers(all app.Overview) (names []string) {
 	return names
 }
 
-// Completing reports whether a shell asks for completions.
+// Completing reports whether this process was started by a shell to complete a command line.
 func (env *Env) Completing() bool {
 	return slices.ContainsFunc(env.Args, func(word string) bool { return strings.HasPrefix(word, cobra.ShellCompRequestCmd) })
 }

@@ -12,8 +12,9 @@ import (
 // errDeclined says that a person answered no.
 var errDeclined = errors.New("nothing was changed")
 
-// Confirm asks the person at the terminal, and returns an error unless the answer is yes.
-// Without a terminal it does not ask, because these changes can be undone.
+// Confirm asks the person at the terminal, and returns an error unless they answer yes. It returns
+// nil without asking if yes is set or there is no terminal, so on its own it suits only changes
+// that can be undone.
 func (env *Env) Confirm(yes bool, format string, args ...any) error {
 	if yes || !env.CanAsk() {
 		return nil

@@ -35,8 +35,8 @@ func (env *Env) WithInbox(ctx context.Context, do func(*app.Inbox) error) error 
 	})
 }
 
-// WithExisting is WithInbox for commands that only change what exists. If there is no
-// database, it returns an error with the path, and creates none (CMD-5).
+// WithExisting is WithInbox for commands that only change existing data. If there is no database,
+// it returns an error that names the path, and does not create one (CMD-5).
 func (env *Env) WithExisting(ctx context.Context, do func(*app.Inbox) error) error {
 	return env.WithInbox(ctx, func(in *app.Inbox) error {
 		if err := env.RequireDatabase(ctx); err != nil {
@@ -46,7 +46,7 @@ func (env *Env) WithExisting(ctx context.Context, do func(*app.Inbox) error) err
 	})
 }
 
-// RequireDatabase returns an error if there is no database where the last one was opened.
+// RequireDatabase returns an error if the database that was last opened does not exist.
 func (env *Env) RequireDatabase(ctx context.Context) error {
 	exists, err := env.Exists(ctx)
 	if err == nil && !exists {
@@ -55,8 +55,8 @@ func (env *Env) RequireDatabase(ctx context.Context) error {
 	return err
 }
 
-// Now returns the time from which flags such as --since 2h count, in Unix seconds. For a
-// database on a server, that is the time of the server.
+// Now returns the current time in Unix seconds, from which flags such as --since 2h count. For a
+// database on a server, it is the server's time.
 func (env *Env) Now(ctx context.Context) (now int64, err error) {
 	if _, database, _ := env.Configuration(); !address.Is(database) || env.global.now != "" {
 		return env.Clock.Now().Unix(), nil
@@ -75,7 +75,7 @@ func (env *Env) NoDatabase() error {
 	}
 }
 
-// ReadInbox is WithInbox for commands that only read.
+// ReadInbox is WithInbox for commands that only read. It first calls NoteAbsent.
 func (env *Env) ReadInbox(ctx context.Context, do func(*app.Inbox) error) error {
 	return env.WithInbox(ctx, func(in *app.Inbox) error {
 		if err := env.NoteAbsent(ctx); err != nil {
@@ -85,8 +85,8 @@ func (env *Env) ReadInbox(ctx context.Context, do func(*app.Inbox) error) error 
 	})
 }
 
-// NoteAbsent prints a note if there is no database at the path of --db, which may be
-// mistyped. The command then sees an empty database (CMD-5).
+// NoteAbsent prints a note if --db names a database that does not exist, since the path may be
+// mistyped. The command continues, and sees an empty database (CMD-5).
 func (env *Env) NoteAbsent(ctx context.Context) error {
 	if env.global.database == "" {
 		return nil
@@ -98,8 +98,8 @@ func (env *Env) NoteAbsent(ctx context.Context) error {
 	return err
 }
 
-// Label returns the name of a database for messages: its absolute path, or the address of
-// its server without the user.
+// Label returns the name of a database for use in messages: its absolute path, or its server's
+// address without the user.
 func Label(database string) string {
 	if absolute, err := filepath.Abs(database); err == nil && !address.Is(database) {
 		return absolute
@@ -107,7 +107,7 @@ func Label(database string) string {
 	return address.Label(database)
 }
 
-// Inbox returns the inbox in a store.
+// Inbox returns an inbox on a store. Its retention follows later changes to the configuration file.
 func (env *Env) Inbox(store storage.Store, settings config.Config) (*app.Inbox, error) {
 	live := config.Follow(settings, env.global.config, home.Folder)
 	return app.New(app.Options{
@@ -116,7 +116,7 @@ func (env *Env) Inbox(store storage.Store, settings config.Config) (*app.Inbox, 
 	})
 }
 
-// WithStore opens the database and calls do with it.
+// WithStore opens the database at path, calls do with it, and closes it.
 func (env *Env) WithStore(ctx context.Context, path string, warn func(string), do func(Store) error) (err error) {
 	store, err := env.Open(ctx, path, warn)
 	if err != nil {
@@ -126,9 +126,10 @@ func (env *Env) WithStore(ctx context.Context, path string, warn func(string), d
 	return do(store)
 }
 
-// closeStore closes the store of a command that has ended with err.
+// closeStore closes the store of a command whose result is err. A failure to close is only noted,
+// and only if the command itself succeeded.
 func (env *Env) closeStore(store service.Store, err error) {
-	_ = env.text.Flush() // before the log is shortened, which may take a moment; Run reports the error
+	_ = env.text.Flush() // first, because closing may truncate the log, which is slow; Run reports the error
 	if closeErr := store.Leave(); closeErr != nil && err == nil {
 		env.Note("the database could not be closed cleanly: %v", closeErr)
 	}
@@ -143,10 +144,12 @@ func (env *Env) WithService(ctx context.Context, mode service.Mode, do func(*ser
 	env.Database = path
 	s, err := service.Open(context.WithoutCancel(ctx), service.Options{
 		Mode: mode, Database: path, Sessions: env.Sessions(), Program: env.CommandLine(), Exists: env.Exists, Note: env.Note,
-		Now:   func() time.Time { return env.Clock.Now() }, // a server replaces the clock
+		Now:   func() time.Time { return env.Clock.Now() }, // read each time, because opening a server replaces the clock
 		Inbox: func(store storage.Store) (*app.Inbox, error) { return env.Inbox(store, settings) },
 		Open: func(ctx context.Context) (service.Store, error) {
-			if mode == service.Waker { // a host waits for its end, so it leaves the log to others: see Driver.Open
+			// A host waits for a waker to exit. The deadline makes the store leave its write-ahead
+			// log to other processes: see Driver.Open.
+			if mode == service.Waker {
 				var cancel context.CancelFunc
 				ctx, cancel = context.WithTimeout(ctx, 24*time.Hour)
 				defer cancel()
@@ -161,14 +164,14 @@ func (env *Env) WithService(ctx context.Context, mode service.Mode, do func(*ser
 	return do(s)
 }
 
-// Open opens the database at a path or an address. Exists, Absent and NoDatabase are then
-// about this database.
+// Open opens the database at a path or a server's address. Later calls of Exists, Absent and
+// NoDatabase refer to this database.
 func (env *Env) Open(ctx context.Context, database string, warn func(string)) (Store, error) {
 	env.Database, env.server = database, nil
 	if !address.Is(database) {
 		return env.openFile(ctx, database, warn)
 	}
-	if env.Driver.Server == nil { // a hook names another database than this call
+	if env.Driver.Server == nil { // needsNet saw another database, as when an installed hook names a server
 		if env.Completing() {
 			_ = env.execNet() // it replaces this process
 		}
@@ -187,8 +190,9 @@ func (env *Env) Open(ctx context.Context, database string, warn func(string)) (S
 	return server, nil
 }
 
-// openFile opens a database in a file. Agents' sandboxes may write its folder. A link that
-// they put in its place must not make this process create a file elsewhere (SES-2).
+// openFile opens an SQLite database. An agent's sandbox may be able to write to the database's
+// folder. So openFile refuses a symbolic link to a missing or empty file once sessions have used
+// the database, because this process would create a file wherever the link points (SES-2).
 func (env *Env) openFile(ctx context.Context, path string, warn func(string)) (Store, error) {
 	settings, _, _ := env.Configuration() // the caller has reported its error
 	store, err := env.Driver.Open(ctx, path, env.Expressions(), warn, settings.ContainerOnly)
@@ -209,8 +213,8 @@ func (env *Env) openFile(ctx context.Context, path string, warn func(string)) (S
 	}
 }
 
-// Configuration reads the configuration once. It also returns where the database is: a
-// path or an address (CFG-1, CFG-2).
+// Configuration returns the configuration, and the database's path or address (CFG-1, CFG-2). It
+// reads the file only on the first call.
 func (env *Env) Configuration() (config.Config, string, error) {
 	if c := &env.configuration; !c.read {
 		c.settings, c.database, c.err = env.readConfiguration()
@@ -239,33 +243,32 @@ func (env *Env) readConfiguration() (config.Config, string, error) {
 // UnderHome replaces a leading ~/ with the user's home folder (CFG-3).
 func UnderHome(path string) (string, error) { return config.UnderHome(path, home.Folder) }
 
-// PrivateFolder returns the folder for files of this machine that belong to no database, such
-// as secrets. It is the folder of the configuration in --config, or of the default
-// database.
+// PrivateFolder returns the folder for this machine's files that belong to no database, such as
+// secrets. It is the folder of the file in --config, or else that of the default database.
 func (env *Env) PrivateFolder() (string, error) {
 	path, err := UnderHome(cmp.Or(env.global.config, config.DefaultDatabase))
 	return filepath.Dir(path), err
 }
 
-// LocalPath returns the path next to which this machine keeps its own files about a database,
-// such as the sessions that mail wakes. For a database on a server, it is in the folder
-// that Private returns.
+// LocalPath returns the path beside which this machine keeps its own files about a database, such
+// as the lock files of sessions. For SQLite that is the database's path. For a server, it is a path
+// in PrivateFolder.
 func (env *Env) LocalPath(database string) string {
 	if !address.Is(database) {
 		return database
 	}
-	folder, _ := env.PrivateFolder() // without a home folder it is this one
+	folder, _ := env.PrivateFolder() // without a home folder, it is the working directory
 	return filepath.Join(folder, address.FileName(database))
 }
 
-// Absent reports whether it is certain that there is no database yet.
+// Absent reports whether the database that was last opened is known not to exist.
 func (env *Env) Absent(ctx context.Context) bool {
 	exists, err := env.Exists(ctx)
 	return err == nil && !exists
 }
 
-// Exists reports whether there may be a database where the last one was opened. Only the
-// question to a server can fail.
+// Exists reports whether the database that was last opened may exist. It is false only if that is
+// certain; an empty file counts as no database. Only the query to a server can fail.
 func (env *Env) Exists(ctx context.Context) (bool, error) {
 	switch {
 	case env.server != nil:

@@ -8,25 +8,25 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 )
 
-// Env is what a command works with: the program, the global flags, the output and the
-// database. A command is a function that takes an Env and returns a cobra command.
+// Env holds the state of one run of the program: the global flags, the output and the database.
+// Each command is a function that takes an Env and returns a cobra command.
 type Env struct {
 	Program
-	Begun time.Time     // start of the process, from which deadlines count
-	Out   *stdio.Output // standard output without a buffer, for items: they count as delivered after the write
+	Begun time.Time     // when the process started; deadlines count from here
+	Out   *stdio.Output // unbuffered standard output, for items that count as delivered once written
 
 	JSON         bool   // --json or --jq was given
-	Database     string // path or address of the database, once it is opened
-	Changes      bool   // the command may change something
-	FailedServer string // address of a server that failed, and is not asked again
+	Database     string // the database's path or address, once it has been opened
+	Changes      bool   // the command is not marked ReadOnly
+	FailedServer string // the address of a server that has failed, and should not be tried again
 
 	global  struct{ database, config, now string }
 	text    *bufio.Writer // writes to Out; flushed at the end of the run
 	jq      jqFlag
-	helpErr error // of --help for a command that does not exist
+	helpErr error // set if --help was given for a command that does not exist
 
-	server        Server // nil for a file
-	configuration struct {
+	server        Server   // nil unless the database is on a server
+	configuration struct { // the cached result of Configuration
 		read     bool
 		settings config.Config
 		database string

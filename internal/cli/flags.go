@@ -11,14 +11,14 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/address"
 )
 
-// CommandLine returns a command that can be pasted into a shell. It has the --db and
-// --config of this call.
+// CommandLine returns a tundish command that the user can paste into a shell. It includes the --db
+// and --config of this run.
 func (env *Env) CommandLine(words ...string) string {
 	return agent.Call(env.GlobalFlags(), words...)
 }
 
-// GlobalFlags returns the --db and --config of this call with absolute paths, for
-// commands that run in another folder.
+// GlobalFlags returns the --db and --config of this run, with absolute paths so that they also work
+// in another folder.
 func (env *Env) GlobalFlags() []string {
 	var words []string
 	for _, flag := range []struct{ name, path string }{{"--db", env.global.database}, {"--config", env.global.config}} {
@@ -31,7 +31,8 @@ func (env *Env) GlobalFlags() []string {
 	return words
 }
 
-// WithFlags returns a copy of the Env with other values of --db and --config.
+// WithFlags returns a copy of the Env that takes --db and --config from flags, a list of names and
+// values such as GlobalFlags returns.
 func (env *Env) WithFlags(flags []string) *Env {
 	other := *env
 	other.global.database, other.global.config = "", ""
@@ -65,7 +66,7 @@ func checkDatabase(database string) error {
 	return nil
 }
 
-// checkGlobals checks the flags that every command has.
+// checkGlobals validates the flags that every command has, and applies --now.
 func (env *Env) checkGlobals(flags *pflag.FlagSet) error {
 	switch {
 	case flags.Changed("db") && env.global.database == "":

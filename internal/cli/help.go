@@ -31,8 +31,8 @@ func (env *Env) helpCommand() *cobra.Command {
 	})
 }
 
-// rejectHelpForUnknownCommand makes --help after an unknown command an error, as the call without --help
-// is.
+// rejectHelpForUnknownCommand makes an unknown command an error even with --help. cobra's help
+// function cannot return an error, so it is left in env.helpErr.
 func (env *Env) rejectHelpForUnknownCommand(root *cobra.Command) {
 	help := root.HelpFunc()
 	root.SetHelpFunc(func(cmd *cobra.Command, args []string) {
@@ -78,7 +78,7 @@ func writeCommands(b *strings.Builder, title string, cmd *cobra.Command, group s
 	}
 }
 
-// writeFlags writes a table of flags. Defaults have no quotation marks.
+// writeFlags writes a table of flags, without the quotation marks that pflag puts around defaults.
 func writeFlags(b *strings.Builder, title string, flags *pflag.FlagSet) {
 	if flags.HasAvailableFlags() {
 		bare := strings.NewReplacer(`(default "`, "(default ", "\")\n", ")\n")

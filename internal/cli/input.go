@@ -7,15 +7,15 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// NoteTyping is Note if a person has to type the input.
+// NoteTyping prints a note if standard input is a terminal, so that a person knows to type.
 func (env *Env) NoteTyping(what string) {
 	if IsTerminal(env.Stdin) {
 		env.Note("%s", what)
 	}
 }
 
-// ReadInput reads standard input to its end. If it is longer than most bytes, the result
-// has one byte more. What names it in messages, such as "the text".
+// ReadInput reads standard input to its end, but no more than most+1 bytes, so the caller can
+// detect input that is too long. what names the input in messages, as in "the text".
 func (env *Env) ReadInput(what string, most int) ([]byte, error) {
 	env.NoteTyping("waiting for " + what + " from the terminal; end it with Ctrl-D")
 	text, err := io.ReadAll(io.LimitReader(env.Stdin, int64(most)+1))
@@ -25,8 +25,8 @@ func (env *Env) ReadInput(what string, most int) ([]byte, error) {
 	return text, nil
 }
 
-// ReadText is ReadInput for a text. It leaves out a byte order mark and the last line break (IN-1).
-// The result is longer than most bytes if the text is.
+// ReadText is ReadInput for text. It removes a byte order mark and the final line break, and checks
+// the encoding (IN-1). If the text is longer than most bytes, so is the result.
 func (env *Env) ReadText(what string, most int) (string, error) {
 	read, err := env.ReadInput(what, most+len("\uFEFF\r\n"))
 	if err != nil {

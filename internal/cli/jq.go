@@ -12,10 +12,10 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// jqFlag is the flag --jq of the command that runs.
+// jqFlag holds the state of the flag --jq.
 type jqFlag struct {
 	text   string
-	apply  func(value []byte, yield func(output string) error) error // nil when it was not given
+	apply  func(value []byte, yield func(output string) error) error // nil if the flag was not given
 	failed error                                                     // the first failure; nothing is printed after it
 }
 
@@ -31,7 +31,7 @@ func (env *Env) addJQ(cmd *cobra.Command) {
 	}
 }
 
-// compileJQ compiles the flag, if it was given.
+// compileJQ compiles the expression in --jq and turns on --json, if --jq was given.
 func (env *Env) compileJQ(ctx context.Context, flags *pflag.FlagSet) error {
 	if !flags.Changed("jq") {
 		return nil
@@ -53,8 +53,8 @@ func (env *Env) compileJQ(ctx context.Context, flags *pflag.FlagSet) error {
 	return nil
 }
 
-// PrintRaw prints a JSON value on one line, or the output of --jq for it. After an error
-// it prints nothing more, and Flush returns the error too.
+// PrintRaw prints a JSON value on one line, or what --jq makes of it. After --jq has failed once,
+// PrintRaw prints nothing more, and Flush returns the same error.
 func (env *Env) PrintRaw(value []byte) error {
 	if env.jq.failed != nil {
 		return env.jq.failed
@@ -68,8 +68,8 @@ func (env *Env) PrintRaw(value []byte) error {
 	return nil
 }
 
-// JSONLines returns a JSON value on one line, or the outputs of --jq for it. Strings are
-// written as they are, other values as JSON. Each output begins a line.
+// JSONLines returns a JSON value as one line, or a line for each output of --jq. As with jq -r, an
+// output that is a string is written without quotes.
 func (env *Env) JSONLines(value []byte) ([]byte, error) {
 	if env.jq.apply == nil {
 		return append(slices.Clip(env.Visible(value)), '\n'), nil
@@ -85,7 +85,7 @@ func (env *Env) JSONLines(value []byte) ([]byte, error) {
 	return lines, nil
 }
 
-// visibleText is Visible for a text with several lines.
+// visibleText is like Visible, but keeps newlines and tabs.
 func (env *Env) visibleText(text string) string {
 	if domain.Plain(text) || !IsTerminal(env.Stdout) {
 		return text

@@ -10,17 +10,19 @@ import (
 	"github.com/tundish-go/tundish/internal/session/process"
 )
 
-// NotifySettings reads how the user wants to be notified. Only the user's own file counts: the one
-// in --config may be in a project, where a sandbox can write it (NOTIFY-1).
+// NotifySettings reads how the user wants to be notified. It reads only the user's own
+// configuration file, because the one in --config may be in a project, where a sandbox can write to
+// it (NOTIFY-1).
 func (env *Env) NotifySettings() (config.Notify, error) {
 	settings, err := config.Load("", env.userHome)
 	return settings.Notify, err
 }
 
-// UserFile returns the path of that file.
+// UserFile returns the path of the user's own configuration file, regardless of --config.
 func (env *Env) UserFile() (string, error) { return config.UserFile(env.userHome) }
 
-// userHome follows HOME beside --config, as the records of sessions do.
+// userHome returns the home folder that holds the user's own configuration. If --config is given,
+// it follows the variable HOME, as the records of sessions do.
 func (env *Env) userHome() (string, error) {
 	if env.global.config != "" {
 		return env.hostsHome()
@@ -28,7 +30,8 @@ func (env *Env) userHome() (string, error) {
 	return home.Folder()
 }
 
-// Notifications is NotifySettings for commands that go on without them. It reads no file twice.
+// Notifications is like NotifySettings, but ignores errors, and reuses the configuration if that
+// has been read already.
 func (env *Env) Notifications() config.Notify {
 	settings, _, _ := env.Configuration() // the command reports its error
 	if env.global.config != "" {
@@ -37,9 +40,10 @@ func (env *Env) Notifications() config.Notify {
 	return settings.Notify
 }
 
-// StartNotifier starts the process that runs the notification command, if there is such a command and
-// no such process, or one that should be replaced. starter returns the key of the session that calls,
-// and may be nil. The caller must be outside any sandbox. It does not wait (NOTIFY-3).
+// StartNotifier starts the background process that runs the user's notification command, and does
+// not wait for it (NOTIFY-3). It does nothing if no command is configured, or if an up-to-date
+// notifier is running. starter, which may be nil, returns the key of the calling session. The
+// caller must not be in a sandbox.
 func (env *Env) StartNotifier(ctx context.Context, starter func() string) {
 	if env.Notifications().Command == nil || !notifier.NeedsStart(env.Sessions().Records, env.Version) {
 		return
@@ -52,5 +56,5 @@ func (env *Env) StartNotifier(ctx context.Context, starter func() string) {
 	if starter != nil {
 		command = append(command, "--session="+starter())
 	}
-	_ = process.Spawn(ctx, command, "", nil) // doctor says if none runs
+	_ = process.Spawn(ctx, command, "", nil) // doctor reports it if no notifier runs
 }

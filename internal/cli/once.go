@@ -6,14 +6,15 @@ import (
 	"github.com/spf13/pflag"
 )
 
-// onceValue is the value of a flag that a call may have only once. If a call names two
-// subscribers or queues, one of them is a mistake. Global flags may be repeated: a
-// wrapper of tundish writes them before the command, and its caller after it.
+// onceValue wraps the value of a flag that may be given only once. If a command line names two
+// subscribers or two queues, one of them is a mistake. Global flags are not wrapped, because a
+// wrapper script may put them before the command while its caller puts them after it.
 type onceValue struct {
 	pflag.Value
 	given bool
 }
 
+// forbidRepeat makes a flag fail if it is given twice, unless it takes a list.
 func forbidRepeat(flag *pflag.Flag) {
 	if _, many := flag.Value.(pflag.SliceValue); !many {
 		flag.Value = &onceValue{Value: flag.Value}

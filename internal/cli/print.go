@@ -23,16 +23,17 @@ func (env *Env) PrintResult(value any, format string, args ...any) {
 	}
 }
 
-// PrintJSON prints a value as one line of JSON. Flush returns its error.
+// PrintJSON prints a value as one line of JSON. Any error is returned by Flush.
 func (env *Env) PrintJSON(value any) { _ = env.PrintRaw([]byte(domain.JSON(value))) }
 
-// PrintIndented prints valid JSON for people. Flush returns its error.
+// PrintIndented prints valid JSON with indentation. Any error is returned by Flush.
 func (env *Env) PrintIndented(value []byte) {
 	_ = humanize.WriteJSON(env.text, value)
 	env.Print("\n")
 }
 
-// Progress shows on a terminal how far a long command is.
+// Progress overwrites the current line of standard error with a progress report, if that is a
+// terminal.
 func (env *Env) Progress(format string, args ...any) {
 	if IsTerminal(env.Stderr) {
 		fmt.Fprintf(env.Stderr, "\r"+format, args...)
@@ -54,8 +55,8 @@ func Quoted(text string) string {
 	return domain.Escape(domain.JSON(text))
 }
 
-// Note writes one line for a person to standard error. Texts from publishers in it cannot
-// break the line or move the cursor.
+// Note writes one line for a person to standard error. It escapes the text, so that words from a
+// publisher cannot break the line or move the cursor.
 func (env *Env) Note(format string, args ...any) {
 	fmt.Fprintln(env.Stderr, "tundish: "+domain.Escape(env.humanizeTimes(env.Stderr, fmt.Sprintf(format, args...))))
 }
@@ -67,8 +68,8 @@ func (env *Env) Notes(lines []string) {
 	}
 }
 
-// humanizeTimes returns a text as it is written to a file. On a terminal, times such as
-// "until 1765970000" become "until 10:52" (SEE-2).
+// humanizeTimes rewrites Unix times in a text if to is a terminal, so that "until 1765970000"
+// becomes "until 10:52" (SEE-2).
 func (env *Env) humanizeTimes(to *os.File, text string) string {
 	if !IsTerminal(to) {
 		return text
@@ -84,19 +85,20 @@ func (env *Env) humanizeTimes(to *os.File, text string) string {
 	})
 }
 
-// Warn prints a warning of the store as a note. Several goroutines may call it.
+// Warn prints a warning from the store as a note. It is safe for concurrent use.
 func (env *Env) Warn(line string) { env.Note("%s", line) }
 
-// Print adds to standard output. Flush returns its errors.
+// Print writes to buffered standard output, through EscapeForTerminal. Any error is returned by
+// Flush.
 func (env *Env) Print(format string, args ...any) {
 	_, _ = env.text.WriteString(EscapeForTerminal(env.Stdout, fmt.Sprintf(format, args...)))
 }
 
-// ClearScreen lets the output go on at the top of an empty screen.
+// ClearScreen clears the terminal, and moves the cursor to the top.
 func (env *Env) ClearScreen() { _, _ = env.text.WriteString("\x1b[H\x1b[2J") }
 
-// EscapeForTerminal returns a text as it is written to a file. On a terminal, all that could steer it is
-// escaped, except for Bold (SEE-2).
+// EscapeForTerminal escapes the characters that could control a terminal, except for the sequences
+// of Bold (SEE-2). If to is not a terminal, it returns text unchanged.
 func EscapeForTerminal(to *os.File, text string) string {
 	if !strings.ContainsFunc(text, domain.Hidden) || !IsTerminal(to) {
 		return text
@@ -109,8 +111,8 @@ func EscapeForTerminal(to *os.File, text string) string {
 	})
 }
 
-// Flush writes the output of all calls before it. It returns the first error, also that
-// of --jq.
+// Flush writes the buffered output. It returns the first error in writing, or else the error of
+// --jq.
 func (env *Env) Flush() error {
 	if err := env.text.Flush(); err != nil {
 		return &domain.Error{Code: domain.Output, Text: "the output could not be written", Err: err}
@@ -118,8 +120,8 @@ func (env *Env) Flush() error {
 	return env.jq.failed
 }
 
-// FlushStored is Flush for a command that has stored something. If the output fails, the
-// error says what is stored, and that the command must not do it again (CMD-5).
+// FlushStored is Flush for a command that has stored something. If the output fails, the error says
+// what was stored, and tells the user not to verb it again (CMD-5).
 func (env *Env) FlushStored(stored, verb string) error {
 	err := env.Flush()
 	if err == nil {
@@ -130,11 +132,11 @@ func (env *Env) FlushStored(stored, verb string) error {
 	}
 }
 
-// IsTerminal reports whether a person reads what is written to a file.
+// IsTerminal reports whether a file is a terminal.
 func IsTerminal(file *os.File) bool { return term.IsTerminal(int(file.Fd())) }
 
-// Visible escapes characters that could disturb a terminal, if there is one (CMD-5). Text
-// must be compact JSON, and stays the same JSON.
+// Visible escapes the characters that could control a terminal, if standard output is one (CMD-5).
+// text must be compact JSON, and the result is JSON with the same value.
 func (env *Env) Visible(text []byte) []byte {
 	if domain.Plain(string(text)) || !IsTerminal(env.Stdout) {
 		return text

@@ -1,7 +1,9 @@
-// Package cli has what the commands share: flags, streams, tables, exit codes, and the
-// way to the database. The commands are in the packages below it, one per file. The
-// package gets everything that it uses as an argument, so that tests can run it as a
-// process does. It imports no adapter.
+// Package cli holds what all commands share: global flags, input and output, tables, exit codes,
+// and opening the database. The commands themselves are in its subpackages, one per file. Start
+// reading at [Program.Run] in program.go, and then at [Env].
+//
+// The package imports no adapter. It gets its dependencies through [Program], so that tests can run
+// it just as a process does.
 package cli
 
 import (
@@ -31,7 +33,7 @@ import (
 // Store is what the commands need from a database.
 type Store = service.Store
 
-// Server is a Store that is on a server and not in a file of this machine.
+// Server is a Store on a database server, as opposed to a local file.
 type Server interface {
 	Store
 	storage.Operated
@@ -42,12 +44,12 @@ type Program struct {
 	Version string
 	Driver  Driver
 	Clock   ports.Clock
-	// Expressions and Payloads are called by the commands that open a database.
+	// Expressions and Payloads are constructors, so that only commands that need them pay for them.
 	Expressions func() ports.Expressions
 	Payloads    func() ports.Payloads
-	// Net has the parts that only tundish-net links. If it is nil, BecomeNet replaces this
-	// program with tundish-net. It returns if that fails, or with an exit code on systems
-	// where a process cannot be replaced.
+	// Net holds the parts that only tundish-net links, and is nil in tundish. There, BecomeNet
+	// replaces the process with tundish-net. It returns only on failure, or with the child's exit
+	// code on systems that cannot replace a process.
 	Net       *netprogram.Parts
 	BecomeNet func(version string, args []string) (code int, err error)
 
@@ -62,20 +64,20 @@ type Program struct {
 	Output stdio.State
 }
 
-// Group is a title of the help with its commands. Commands without a title are not in the
-// help.
+// Group is a section of the help, with its commands. A group without a title is not shown.
 type Group struct {
 	Title    string
 	Commands []Command
 }
 
-// Command builds a command when it is needed.
+// Command describes a command, which is built only when it is needed.
 type Command struct {
 	Name string
 	New  func(*Env) *cobra.Command
 	Net  bool      // only tundish-net can run it
-	Sub  []Command // subcommands; the command then does nothing itself
-	// Plain commands open neither configuration nor database, unless --as is given.
+	Sub  []Command // if there are subcommands, the command does nothing itself
+	// Plain says that the command opens neither the configuration nor the database, unless --as is
+	// given.
 	Plain bool
 }
 
@@ -84,20 +86,20 @@ type Driver struct {
 	Name string
 	// SQLite returns the version of the SQLite library.
 	SQLite func() string
-	// Open opens the database at path. It creates nothing before the first change.
-	// expressions are for the upgrade of an old database. warn gets a line for the
-	// user, without a newline, during any later call of the store. If ctx has a
-	// deadline, the process leaves the write-ahead log to other processes.
+	// Open opens the database at path. It creates no file before the first write. expressions is
+	// needed to upgrade an old database. warn receives lines for the user, without a newline,
+	// during any later call of the store. If ctx has a deadline, the store leaves truncating the
+	// write-ahead log to other processes.
 	Open func(ctx context.Context, path string, expressions ports.Expressions, warn func(line string), containerOnly bool) (Store, error)
-	// Server returns a store at the address of a server. Only tundish-net has it.
-	// It calls password, which may be nil, for each connection.
+	// Server opens the store at a server's address. It is nil except in tundish-net. password may
+	// be nil, and is called for each new connection.
 	Server func(address string, password func() string) (Server, error)
 }
 
 // Run runs one command and returns the exit code of the process (CMD-4).
 func (p Program) Run() (code int) {
-	// A closed pipe must be an error of the write, so that a pull rolls back
-	// (PULL-12), and not the silent end of the process.
+	// A closed pipe must make the write fail, so that a pull rolls back (PULL-12). By default it
+	// would end the process silently.
 	signal.Ignore(syscall.SIGPIPE)
 	cobra.EnableCommandSorting = false // Commands has the order of the help
 	home.CorrectWorkingFolder()
@@ -127,7 +129,7 @@ func (env *Env) execute() error {
 	return err
 }
 
-// exitCode is the one table from errors to exit codes (CMD-4).
+// exitCode maps an error to the exit code of the process (CMD-4).
 func exitCode(err error) int {
 	if err == nil {
 		return 0
@@ -147,8 +149,8 @@ func exitCode(err error) int {
 	return 1
 }
 
-// exitedError is the exit code of a program that ran in place of this one and has printed
-// its own errors.
+// exitedError is an error that only carries an exit code, such as that of a program that ran in
+// place of this one.
 type exitedError int
 
 func (e exitedError) Error() string { return fmt.Sprintf("the program exited with %d", int(e)) }
@@ -156,17 +158,17 @@ func (e exitedError) Error() string { return fmt.Sprintf("the program exited wit
 // Exit returns an error that ends the process with a code and prints nothing.
 func Exit(code int) error { return Silent(exitedError(code)) }
 
-// silentError is an error that the user knows already.
+// silentError wraps an error that is not printed.
 type silentError struct{ error }
 
 func (e silentError) Unwrap() error { return e.error }
 
-// Silent returns an error that is not printed but keeps its exit code. The user knows it
-// already.
+// Silent wraps an error that the user has been told about already. It is not printed, but still
+// determines the exit code.
 func Silent(err error) error { return silentError{err} }
 
-// reportError prints an error. A command that only reads prints nothing if its reader has
-// gone, such as head.
+// reportError prints a command's error. A read-only command prints nothing about a broken pipe,
+// which only means that a reader such as head has seen enough.
 func (env *Env) reportError(err error) {
 	if err == nil || errors.As(err, &silentError{}) || !env.Changes && win.Errno(err) == syscall.EPIPE {
 		return
@@ -180,8 +182,8 @@ func (env *Env) printVersion() error {
 	return nil
 }
 
-// isHookCall reports whether a hook made the call. It only looks for --hook, because the
-// other words may be wrong.
+// isHookCall reports whether the command line has --hook. It does not parse the arguments, because
+// it must also work if they are invalid.
 func isHookCall(args []string) bool {
 	for _, word := range args {
 		if word == "--hook" || strings.HasPrefix(word, "--hook=") {
@@ -191,9 +193,9 @@ func isHookCall(args []string) bool {
 	return false
 }
 
-// limitHookExitCode limits the exit code of a hook to 0 and 1, also after a panic. Hosts understand
-// 2 as an order to refuse the user's prompt, or to replace the result of a tool (HOOK-2).
-// It must be deferred.
+// limitHookExitCode limits a hook's exit code to 0 or 1, and recovers from a panic. Hosts take 2 as
+// an order to reject the user's prompt, or to replace a tool's result (HOOK-2). It must be
+// deferred.
 func (env *Env) limitHookExitCode(code *int) {
 	if fault := recover(); fault != nil {
 		env.Note("an error in tundish: %v", fault)

@@ -16,8 +16,8 @@ import (
 // errVersion says that --version was given, with any command.
 var errVersion = errors.New("version asked for")
 
-// Root returns the root command, with the commands that this call needs. It opens no file
-// and compiles no expression.
+// Root returns the root command, with only the subcommands that this command line needs. It opens
+// no file and compiles no expression.
 func (env *Env) Root() *cobra.Command {
 	root := ReadOnly(&cobra.Command{
 		Use:   "tundish COMMAND",
@@ -68,8 +68,8 @@ PostgreSQL. New here? Run "tundish docs getting-started".`,
 	return root
 }
 
-// needsNet reports whether only tundish-net can run a command: one that is marked, or any
-// command on a server (NET-2).
+// needsNet reports whether this process must hand over to tundish-net: the command is marked Net,
+// or the database is on a server (NET-2).
 func (env *Env) needsNet(c Command, cmd *cobra.Command) bool {
 	switch {
 	case env.Net != nil, c.Plain && !cmd.Flags().Changed("as"):
@@ -84,10 +84,12 @@ func (env *Env) needsNet(c Command, cmd *cobra.Command) bool {
 	return address.Is(database)
 }
 
-// execNet runs the same call with tundish-net.
+// execNet runs the same command line with tundish-net.
 func (env *Env) execNet() error {
 	if env.Output == stdio.Closed {
-		_ = env.Stdout.Close() // it is /dev/null now, where every write would succeed (PULL-12)
+		// Go has opened /dev/null in its place, where every write of tundish-net would succeed
+		// (PULL-12).
+		_ = env.Stdout.Close()
 	}
 	switch code, err := env.BecomeNet(env.Version, env.Args); {
 	case err != nil:
@@ -98,9 +100,9 @@ func (env *Env) execNet() error {
 	return nil
 }
 
-// addCommands adds the command that is called, or all commands if there is none of that
-// name. To build all of them takes a good part of the time of a short call. --version
-// alone needs none.
+// addCommands adds to root only the command that is being called, because building all of them is a
+// noticeable part of a short run. It adds all commands if none has the given name, and none for
+// --version alone.
 func (env *Env) addCommands(root *cobra.Command) {
 	called, sub := "", ""
 	if at := commandIndex(env.Args, root); at >= 0 {
@@ -130,7 +132,8 @@ func (env *Env) addCommands(root *cobra.Command) {
 	}
 }
 
-// addCommand builds a command with the subcommand that is called, or with all of them.
+// addCommand builds a command and adds it to parent. If called names one of its subcommands, only
+// that subcommand is built; otherwise all are.
 func (env *Env) addCommand(parent *cobra.Command, c Command, called string) *cobra.Command {
 	cmd := c.New(env)
 	parent.AddCommand(cmd)
@@ -147,7 +150,7 @@ func (env *Env) addCommand(parent *cobra.Command, c Command, called string) *cob
 	}
 	if env.Completing() {
 		env.completeNames(cmd)
-	} else { // a completion parses the words more than once
+	} else { // not during completion, which parses the flags more than once
 		cmd.Flags().VisitAll(forbidRepeat)
 	}
 	if as := cmd.Flags().Lookup("as"); as != nil {
@@ -165,7 +168,8 @@ func (env *Env) addCommand(parent *cobra.Command, c Command, called string) *cob
 	return cmd
 }
 
-// rejectMissingCommand refuses a call without a command, or with one that does not exist.
+// rejectMissingCommand is the argument validator of a command that only has subcommands. It runs
+// when the subcommand is missing or unknown.
 func (env *Env) rejectMissingCommand(cmd *cobra.Command, args []string) error {
 	if cmd.Flags().Changed("version") {
 		return errVersion
@@ -190,7 +194,7 @@ func (env *Env) unknownCommand(parent *cobra.Command, name string) error {
 	return Usage(parent.CommandPath()+" --help lists the commands", "there is no command %q", domain.Shorten(name))
 }
 
-// parentOfSubcommand returns the command that has a subcommand with this name, or "".
+// parentOfSubcommand returns the name of the command that has a subcommand with this name, or "".
 func (env *Env) parentOfSubcommand(name string) string {
 	for _, group := range env.Commands {
 		for _, c := range group.Commands {
@@ -212,8 +216,8 @@ func commandNames(root *cobra.Command) []string {
 	return names
 }
 
-// flagError returns the error for a wrong flag. If the command before a subcommand is
-// missing, such as outbox, the error is about that.
+// flagError returns the usage error for an invalid flag. If the real mistake is a subcommand
+// without its parent, such as a missing "outbox", it reports that instead.
 func (env *Env) flagError(cmd *cobra.Command, err error) error {
 	if at := commandIndex(env.Args, cmd); !cmd.HasParent() && at >= 0 && env.parentOfSubcommand(env.Args[at]) != "" {
 		return env.unknownCommand(cmd, env.Args[at])
@@ -239,8 +243,7 @@ func (env *Env) flagError(cmd *cobra.Command, err error) error {
 	return Usage(remedy, "%s", text)
 }
 
-// nearFlags returns the flags of cmd that begin with name, or else those that look like
-// it.
+// nearFlags returns the flags of cmd that the user may have meant by name.
 func nearFlags(cmd *cobra.Command, name string) []string {
 	var names []string
 	cmd.Flags().VisitAll(func(flag *pflag.Flag) { names = append(names, flag.Name) })
@@ -251,8 +254,8 @@ func nearFlags(cmd *cobra.Command, name string) []string {
 	return near
 }
 
-// NearWords returns the words that begin with word, or else those that look like it. It
-// uses the distance of cobra, which has it for commands only.
+// NearWords returns the words that begin with word, or else those that are spelled similarly. It
+// wraps each in a command, because cobra offers its suggestions only for commands.
 func NearWords(words []string, word string) (near []string) {
 	all := &cobra.Command{SuggestionsMinimumDistance: min(2, len(word)/2)}
 	for _, w := range words {
@@ -267,11 +270,11 @@ func NearWords(words []string, word string) (near []string) {
 	return all.SuggestionsFor(word)
 }
 
-// readOnlyAnnotation is the annotation of a command that changes nothing.
+// readOnlyAnnotation is the cobra annotation that ReadOnly sets.
 const readOnlyAnnotation = "only reads"
 
-// ReadOnly marks a command that changes nothing. If its reader has gone, such as head, it
-// ends without a message. Other commands report the failed output.
+// ReadOnly marks a command that changes nothing. Such a command ends without a message when its
+// reader, such as head, closes the pipe. Other commands report that their output failed.
 func ReadOnly(cmd *cobra.Command) *cobra.Command {
 	cmd.Annotations = map[string]string{readOnlyAnnotation: ""}
 	return cmd

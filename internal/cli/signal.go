@@ -14,16 +14,16 @@ type signalError syscall.Signal
 
 func (e signalError) Error() string { return syscall.Signal(e).String() }
 
-// EndSignals returns the signals that ask a command to end.
+// EndSignals returns the signals that ask a command to stop.
 func EndSignals() []os.Signal {
-	if signal.Ignored(os.Interrupt) { // as in the background of a script
+	if signal.Ignored(os.Interrupt) { // as it is for a script's background job
 		return []os.Signal{syscall.SIGTERM}
 	}
 	return []os.Signal{syscall.SIGTERM, os.Interrupt}
 }
 
-// UntilSignal returns a context that ends at the first signal that asks to end. The
-// second signal ends the process. Stop frees the resources.
+// UntilSignal returns a context that is cancelled at the first of the EndSignals. A second signal
+// kills the process. The caller must call stop to release the resources.
 func UntilSignal(ctx context.Context) (until context.Context, stop func()) {
 	until, cancel := context.WithCancelCause(ctx)
 	signals := make(chan os.Signal, 1)
@@ -46,7 +46,8 @@ func UntilSignal(ctx context.Context) (until context.Context, stop func()) {
 	}
 }
 
-// ExitBySignal gives a process that ends by a signal its usual exit code.
+// ExitBySignal converts an error that UntilSignal caused into a silent exit with the code 128 plus
+// the signal's number. It returns other errors unchanged.
 func ExitBySignal(err error) error {
 	if by, ok := errors.AsType[signalError](err); ok {
 		return Silent(exitedError(128 + int(by)))

@@ -7,28 +7,27 @@ import (
 	"golang.org/x/term"
 )
 
-// Table is a list for a person at a terminal. Its columns fit the width (VIEW-5).
-// Programs get lines instead.
+// Table is a list for a person at a terminal, whose columns are fitted to its width (VIEW-5).
+// Commands print plain lines instead when a program reads the output.
 type Table struct {
-	Head  []string // empty for none
-	Brief []string // replaces Head if a line does not fit; empty for none
+	Head  []string // the column headings; may be empty
+	Brief []string // shorter headings, used if the table is too wide; may be empty
 	Rows  [][]string
-	Notes []string // a line below each row, which is not cut; empty for none
-	Whole int      // so many of the first columns are never cut
+	Notes []string // an extra line below each row, which is never cut; may be empty
+	Whole int      // how many of the leading columns are never cut
 }
 
-// Bounds of a table.
+// These sizes are in characters.
 const (
 	fallbackWidth  = 80
-	minColumnWidth = 8 // a column is not cut below it
+	minColumnWidth = 8 // no column is cut to less than this
 	columnGap      = 2
 )
 
-// Tabular reports whether a person reads the output, so that lists are tables.
+// Tabular reports whether lists should be printed as tables, because a person reads them.
 func (env *Env) Tabular() bool { return !env.JSON && IsTerminal(env.Stdout) }
 
-// PrintTable prints a table, or nothing if it has no rows. Its texts must have been
-// escaped.
+// PrintTable prints a table, or nothing if it has no rows. The caller must have escaped its texts.
 func (env *Env) PrintTable(t Table) { env.Print("%s", env.TableText(t)) }
 
 // TableText returns what PrintTable prints.
@@ -62,15 +61,14 @@ func (env *Env) Bold(text string) string {
 	return "\x1b[1m" + text + "\x1b[0m"
 }
 
-// Colours reports whether the terminal understands escape sequences.
+// Colours reports whether the environment allows escape sequences for styles.
 func (env *Env) Colours() bool {
 	kind := env.Getenv("TERM")
 	return env.Getenv("NO_COLOR") == "" && kind != "" && kind != "dumb"
 }
 
-// fitTo returns the table with the widths of its columns. If a line would have more than
-// most characters, the table gets its brief heads, and then the widest columns become
-// narrower.
+// fitTo returns the table to print and the widths of its columns. If it is wider than maxWidth, it
+// first gets its brief headings, and then its widest columns are narrowed.
 func (t Table) fitTo(maxWidth int) (Table, []int) {
 	widths := t.widths()
 	if len(t.Brief) > 0 && lineWidth(widths) > maxWidth {
@@ -114,7 +112,7 @@ func lineWidth(widths []int) int {
 	return total
 }
 
-// formatRow returns a row with its texts cut or filled up to the widths.
+// formatRow returns a row with each cell cut or padded to its column's width.
 func formatRow(row []string, widths []int) string {
 	var b strings.Builder
 	for i, text := range row {
@@ -130,7 +128,7 @@ func formatRow(row []string, widths []int) string {
 	return strings.TrimRight(b.String(), " ")
 }
 
-// truncateRunes returns the first characters of a text.
+// truncateRunes returns at most the first runes characters of a text.
 func truncateRunes(text string, runes int) string {
 	for i := range text {
 		if runes == 0 {

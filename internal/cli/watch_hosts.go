@@ -10,18 +10,19 @@ import (
 	"github.com/tundish-go/tundish/internal/session/git"
 )
 
-// approvedHostsFile holds the watch.hosts that init has seen. It is among the records of sessions,
-// which no sandbox can write.
+// approvedHostsFile holds the value of watch.hosts that init last saw. It is stored among the
+// records of sessions, which no sandbox can write to.
 const approvedHostsFile = "hosts"
 
 // CheckHostsApproved returns an error if a sandbox may have chosen the servers that would get the
-// user's token: they come from a file in a project, and init has not seen them (WATCH-3.7).
+// user's token. That is so if watch.hosts comes from a file in a project, and differs from what
+// init saw (WATCH-3.7).
 func (env *Env) CheckHostsApproved() error {
 	hosts := env.HostsOfProject()
 	if hosts == nil {
 		return nil
 	}
-	approved, _ := os.ReadFile(env.Sessions().Records.Path(approvedHostsFile)) // without the file, none are
+	approved, _ := os.ReadFile(env.Sessions().Records.Path(approvedHostsFile)) // if the file is missing, no hosts are approved
 	if string(approved) == domain.JSON(hosts) {
 		return nil
 	}
@@ -33,12 +34,13 @@ func (env *Env) CheckHostsApproved() error {
 	}
 }
 
-// ApproveHosts lets the poller of the sessions use these watch.hosts.
+// ApproveHosts records that the poller may send the user's token to these hosts.
 func (env *Env) ApproveHosts(ctx context.Context, hosts map[string]string) error {
 	return env.Sessions().Records.Put(ctx, approvedHostsFile, domain.JSON(hosts))
 }
 
-// HostsOfProject returns watch.hosts if the configuration has some and lies in a project, and else nil.
+// HostsOfProject returns watch.hosts if it is set in a configuration file within a project, and
+// otherwise nil.
 func (env *Env) HostsOfProject() map[string]string {
 	settings, _, _ := env.Configuration() // the command reports its error
 	if len(settings.Watch.Hosts) == 0 || !env.configurationInProject() {
@@ -47,9 +49,9 @@ func (env *Env) HostsOfProject() map[string]string {
 	return settings.Watch.Hosts
 }
 
-// configurationInProject reports whether the file of --config lies in a worktree or in the folder
-// of an open session, by its path or by the target of a link. The home folder is no project, even
-// if it is under version control.
+// configurationInProject reports whether the file in --config is inside a git worktree or the
+// folder of an open session. It checks both the path and the target of any link. The home folder
+// does not count as a project, even if it is under version control.
 func (env *Env) configurationInProject() bool {
 	if env.global.config == "" {
 		return false
@@ -67,7 +69,7 @@ func (env *Env) configurationInProject() bool {
 	}
 	paths := []string{file, filepath.Join(git.Resolve(filepath.Dir(file)), filepath.Base(file)), git.Resolve(file)}
 	for _, path := range paths {
-		projects = append(projects, git.ProjectRoot(path)) // which is the path itself outside a worktree
+		projects = append(projects, git.ProjectRoot(path)) // outside a worktree, this returns path itself
 	}
 
 	for _, project := range projects {

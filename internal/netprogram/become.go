@@ -11,14 +11,15 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// callerVersionVariable holds the version of the tundish that became tundish-net.
+// callerVersionVariable is the environment variable in which tundish passes its version to
+// tundish-net.
 const callerVersionVariable = "TUNDISH_CALLER_VERSION"
 
 // howToInstall is the remedy where tundish-net is missing or has another version.
 const howToInstall = "install both programs of one version: from a package, or with go install github.com/tundish-go/tundish/cmd/...@latest"
 
-// Become runs tundish-net in the place of this program, which has a version. It
-// returns only if that fails, or where a process cannot become another program.
+// Become replaces this process with tundish-net. version is this program's own. Become returns only
+// on failure, or with the child's exit code on systems that cannot replace a process.
 func Become(version string, args []string) (code int, err error) {
 	own, err := os.Executable()
 	if err != nil {
@@ -34,11 +35,11 @@ func Become(version string, args []string) (code int, err error) {
 	return replace(path, args, append(os.Environ(), callerVersionVariable+"="+version))
 }
 
-// CheckCaller refuses to go on for a tundish of another version.
+// CheckCaller returns an error if tundish-net was started by a tundish of another version.
 func CheckCaller(version string) error {
 	caller, called := os.LookupEnv(callerVersionVariable)
 	if !called || caller == version {
-		return os.Unsetenv(callerVersionVariable) // what a worker starts is no caller
+		return os.Unsetenv(callerVersionVariable) // so that programs that we start do not inherit it
 	}
 	path, err := os.Executable()
 	if err != nil {
@@ -49,8 +50,8 @@ func CheckCaller(version string) error {
 	}
 }
 
-// findNetProgram looks for tundish-net beside this program, under its name with -net added,
-// and then on PATH. One that is this program itself would call itself for ever.
+// findNetProgram looks for tundish-net, first beside the program own under its name plus "-net",
+// and then on PATH. It skips a file that is own itself, which would run itself forever.
 func findNetProgram(own string) (string, error) {
 	extension := ""
 	if runtime.GOOS == "windows" {

@@ -8,23 +8,23 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// ListenDeps is what the receiver of webhooks works with.
+// ListenDeps holds the dependencies of the webhook receiver.
 type ListenDeps struct {
-	Address  string    // of this machine, with a port; port 0 is any free one
-	Hosts    []string  // names, in lower case, for which requests may come besides those of this machine
-	Webhooks []Webhook // at most one of each sender
-	// Publish stores an item durably. Several goroutines call it.
+	Address  string    // a local address with a port; port 0 picks a free one
+	Hosts    []string  // lower-case names that are allowed in the Host header, besides loopback ones
+	Webhooks []Webhook // at most one for each sender
+	// Publish stores an item durably. It must be safe for concurrent use.
 	Publish func(context.Context, app.Message) (service.Published, error)
 	Now     func() time.Time
-	// Ready is called with the address once it can be reached.
+	// Ready is called with the actual address once the receiver is listening.
 	Ready func(address string)
-	// Note tells a person one line. It may be called at any time.
+	// Note prints one line for a person. It must be safe for concurrent use.
 	Note func(format string, args ...any)
 }
 
-// Webhook is a sender whose events are published.
+// Webhook configures one sender of events.
 type Webhook struct {
-	Sender string // github, gitlab, slack or json, which is the path too
+	Sender string // github, gitlab, slack or json; also the URL's path
 	Queue  string
 	Secret string // never empty
 }

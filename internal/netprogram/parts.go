@@ -1,6 +1,7 @@
-// Package netprogram is what tundish and tundish-net agree on: how tundish becomes
-// tundish-net, and what the command line hands to the parts that only tundish-net
-// links. It links none of them.
+// Package netprogram is the interface between the two executables. tundish stays small so that
+// hooks start fast, and replaces itself with tundish-net for commands that need the network
+// (become.go). [Parts] declares what only tundish-net links, so that the commands can call those
+// parts without importing them.
 package netprogram
 
 import (
@@ -15,65 +16,66 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// Parts are what only tundish-net links.
+// Parts holds the entry points that only tundish-net links.
 type Parts struct {
-	// Receivers makes what the routes of the outbox name.
+	// Receivers returns the constructors for the deliverers that the outbox's routes name.
 	Receivers func(routes.Publish) routes.Receivers
-	// Serve is the MCP server. It answers calls until the input ends or ctx does.
+	// Serve runs the MCP server until the input or ctx ends.
 	Serve func(ctx context.Context, deps ServerDeps) error
-	// ServeMethods is like Serve, with plain methods for programs in place of tools. A call
-	// that names no subscriber is for the one of deps.
+	// ServeMethods is like Serve, but offers plain JSON-RPC methods for programs instead of tools.
+	// A call that names no subscriber acts for the one in deps.
 	ServeMethods func(ctx context.Context, deps ServerDeps) error
 	// Listen receives webhooks until ctx ends.
 	Listen func(ctx context.Context, deps ListenDeps) error
-	// Watch publishes the changes of branches until ctx ends.
+	// Watch runs the poller, which publishes changes to branches, until ctx ends.
 	Watch func(ctx context.Context, deps PollerDeps) error
-	// Web serves the web page until ctx ends. Ready gets its address with a code that works
-	// once. If a page of this user has the port already, that is its address.
+	// Web serves the web page until ctx ends. deps.Ready receives the page's URL, with a one-time
+	// login code. If this user's page is already running on the port, it receives that page's URL.
 	Web func(ctx context.Context, deps WebDeps) error
-	// Metrics serves the figures of the outbox while work runs. Of deps it needs Listen, Private,
-	// Outbox, Now and Ready, which gets their address.
+	// Metrics serves the outbox's metrics while work runs. It uses only Listen, Private, Outbox,
+	// Now and Ready of deps. Ready receives the URL of the metrics.
 	Metrics func(ctx context.Context, deps WebDeps, work func() error) error
 }
 
-// ServerDeps is what the MCP server works with.
+// ServerDeps holds the dependencies of the MCP and JSON-RPC servers.
 type ServerDeps struct {
 	Version string
 	Service *service.Service
-	// A call that names nobody is for Subscriber, or else for its Caller. With Subscriber or
-	// Host, a call of a tool cannot name anybody else (MCP-2, SES-5).
+	// A call that names no subscriber acts for Subscriber, or else for the session that Caller
+	// finds. If Subscriber or Host is set, a tool call may not name anybody else (MCP-2, SES-5).
 	Subscriber, Host string
 	Role             string // the name to use if the calling session is unknown; may be empty
 	Person           string // the name to use if the caller is not an agent; may be empty
-	// Caller finds the session behind a call. id is the host's, if the call has one.
+	// Caller finds the session that made a call. id is the host's id for the conversation, or "" if
+	// the call has none.
 	Caller   func(id string) session.Caller
-	MaxBytes int // budget of a pull that names none
+	MaxBytes int // the output limit of a pull that does not give one
 	Input    *os.File
 	Output   Output
-	// Note tells a person one line. It may be called at any time.
+	// Note prints one line for a person. It must be safe for concurrent use.
 	Note func(format string, args ...any)
 }
 
-// Output is where the MCP server answers. A write that has not ended when the
-// deadline comes fails; the zero time sets none.
+// Output is where the server writes its responses. A write fails if it is unfinished at the
+// deadline. The zero time means no deadline.
 type Output interface {
 	io.Writer
 	SetWriteDeadline(t time.Time) error
 }
 
-// WebDeps is what the web page works with.
+// WebDeps holds the dependencies of the web page.
 type WebDeps struct {
 	Version  string
-	Listen   string // address of this machine
-	Person   string // whose mail it shows first, and who answers
+	Listen   string // the local address to listen on
+	Person   string // the subscriber whose mail is shown first, and who sends the replies
 	ReadOnly bool
-	Database string // names the database for people
+	Database string // the database's name as the page shows it
 	Home     string // the folder that is shown as ~
-	Private  string // folder of the keys of sessions and of metrics; made if it is missing
+	Private  string // the folder for the keys of logins and metrics; created if it is missing
 	*service.Service
 	Outbox  *outbox.Service
 	Now     func() time.Time
-	Command func(words ...string) string // spells a command for a shell
+	Command func(words ...string) string // formats a tundish command for a shell
 	Ready   func(address string)
 	Note    func(format string, args ...any)
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// replace runs another program with this one's files, and returns its exit code.
-// The program ends with this one.
+// replace stands in for exec: it runs a program with this process's streams, and returns its exit
+// code. The program is killed if this process ends.
 func replace(path string, args, env []string) (code int, err error) {
 	cmd := exec.Command(path, args...)
 	cmd.Env, cmd.Stdin, cmd.Stdout, cmd.Stderr = env, os.Stdin, os.Stdout, os.Stderr

@@ -10,34 +10,36 @@ import (
 	"github.com/tundish-go/tundish/internal/session/pushes"
 )
 
-// PollerSettings is the configuration of the watcher.
+// PollerSettings is the part of the configuration that the poller uses.
 type PollerSettings struct {
 	Every time.Duration     // from the start of one round to the start of the next
-	Trust []string          // logins that are quoted like members
-	Hosts map[string]string // hosts besides github.com, with their API's address or "" for the usual one
+	Trust []string          // logins whose remarks are quoted like those of members
+	Hosts map[string]string // hosts besides github.com, each with its API's URL or "" for the usual one
 }
 
-// PollerDeps is what the watcher of branches works with.
+// PollerDeps holds the dependencies of the poller.
 type PollerDeps struct {
 	Version string
 	Inbox   *app.Inbox
-	// These are called at the start of each round. Branches may name one twice.
+	// Settings and Branches are called at the start of each round. The result of Branches may
+	// contain duplicates.
 	Settings func() PollerSettings
 	Branches func(context.Context) []session.Upstream
-	Once     bool   // end after one round, with an error if a branch could not be seen
-	User     string // keeps apart the limits and outages of those who share an inbox
+	Once     bool   // stop after one round, with an error if a branch could not be polled
+	User     string // separates the rate limits and outages of users who share an inbox
 	Getenv   func(string) string
 	Now      func() time.Time
-	// Sessions returns this user's open sessions, whose requests are answered.
+	// Sessions returns this user's open sessions. The poller answers only their requests.
 	Sessions func() []*session.Record
-	// FindPushes gives open sessions their new pushes, before each call of Branches. It may be nil.
+	// FindPushes assigns new pushes to the open sessions. It is called before each call of
+	// Branches, and may be nil.
 	FindPushes func(context.Context, pushes.AskServer)
-	// RoundEnded gets the result of Branches at the end of its round.
+	// RoundEnded is called at the end of each round, with that round's result of Branches.
 	RoundEnded func(context.Context, []session.Upstream)
 	// Published is called for each item after it is stored.
 	Published func(id int64, text string)
 	// Record adds an event about a branch to the history. It may be nil.
 	Record func(session.Upstream, history.Event)
-	// Note tells a person one line.
+	// Note prints one line for a person.
 	Note func(format string, args ...any)
 }

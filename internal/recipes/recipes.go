@@ -1,5 +1,6 @@
-// Package recipes has ready subscriptions for events as GitHub, GitLab, Slack and cron
-// jobs publish them. Each recipe is a folder with its jq and a sample event.
+// Package recipes holds ready-made subscriptions for the events that GitHub, GitLab, Slack and cron
+// jobs publish. Each recipe is an embedded folder with its jq expressions and a sample event. Start
+// reading at [Recipe]; renew.go upgrades subscriptions that were made from older recipes.
 package recipes
 
 import (
@@ -14,24 +15,24 @@ import (
 //go:embed */*.jq */*.json
 var files embed.FS
 
-// Watch is the recipe for the items of tundish watch.
+// Watch is the name of the recipe for the items of tundish watch.
 const Watch = "github-watch"
 
-// Recipe is a ready subscription.
+// Recipe is a ready-made subscription.
 type Recipe struct {
 	Name     string // also the default name of the subscription
 	Queue    string
-	About    string // what it selects
+	About    string // describes the events that it selects
 	Filter   string // jq on one line
 	Template string // jq on one line; its result is one line too
 	Sample   []byte // JSON of an event that the filter selects
-	Misses   string // a note on the events that Branch loses, or empty
-	// branchExpr computes the repository and the branch of an event; it is empty if its events
-	// have none.
+	Misses   string // a warning about events that are lost when Branch narrows it; may be empty
+	// branchExpr is the jq expression in here.jq, which computes [repository, branch] from an
+	// event's payload. It is empty if the recipe's events are not about branches.
 	branchExpr string
 }
 
-// catalog returns the recipes without what is in their files.
+// catalog returns the recipes, without the fields that are read from their files.
 func catalog() []Recipe {
 	return []Recipe{
 		{Name: "github-ci", Queue: "github", About: "failed workflow runs and checks of GitHub"},
@@ -46,7 +47,8 @@ func catalog() []Recipe {
 	}
 }
 
-// QueueOf returns the queue of a recipe, or "". Unlike Find, it is quick enough for a hook.
+// QueueOf returns the queue of a recipe, or "" if there is no such recipe. Unlike Find, it is fast
+// enough for a hook.
 func QueueOf(name string) string {
 	for _, r := range catalog() {
 		if r.Name == name {
@@ -77,7 +79,8 @@ func Find(name string) (Recipe, bool) {
 	return Recipe{}, false
 }
 
-// readExpression reads an expression as one line; it is empty if the recipe has none.
+// readExpression reads one of the recipe's jq files as a single line. It returns "" if there is no
+// such file.
 func (r Recipe) readExpression(name string) string {
 	text, _ := files.ReadFile(r.Name + "/" + name + ".jq")
 	lines := strings.Split(strings.TrimSpace(string(text)), "\n")
@@ -90,22 +93,23 @@ func (r Recipe) readExpression(name string) string {
 // HasBranch reports whether the events are about branches.
 func (r Recipe) HasBranch() bool { return r.branchExpr != "" }
 
-// Routed reports whether there is a recipe of that name with branches. Unlike Find, it is
-// quick enough for a hook.
+// Routed reports whether name is a recipe whose events are about branches. Unlike Find, it is fast
+// enough for a hook.
 func Routed(name string) bool {
 	_, err := files.ReadFile(name + "/here.jq")
 	return err == nil
 }
 
-// Branch narrows a recipe that has branches to events about a branch of a repository such
-// as me/app.
+// Branch returns the recipe narrowed to events about one branch of a repository such as me/app. The
+// recipe must satisfy HasBranch.
 func (r Recipe) Branch(repository, branch string) Recipe {
 	r.Filter = "(" + r.Filter + ") and (.payload | " + r.branchExpr + " | .[0] |= ascii_downcase" + branchSuffix(repository, branch)
 	return r
 }
 
-// TextFor returns the template for a subscription. Its text begins with the item's tag, by
-// which an agent can ack or show it. Under on-ack, a pull prints the tag itself.
+// TextFor returns the template to store in a subscription. Its text begins with the item's tag,
+// with which an agent can ack or show the item. If onAck is set, the tag is omitted, because a pull
+// then prints it anyway.
 func (r Recipe) TextFor(onAck bool) string {
 	if onAck {
 		return r.Template
@@ -113,7 +117,7 @@ func (r Recipe) TextFor(onAck bool) string {
 	return `"[\(.queue)#\(.id)] " + (` + r.Template + ")"
 }
 
-// IsAbout reports whether Branch made a filter for a branch.
+// IsAbout reports whether filter was made by Branch for this repository and branch.
 func IsAbout(filter, repository, branch string) bool {
 	return strings.HasSuffix(filter, branchSuffix(repository, branch))
 }
@@ -121,6 +125,7 @@ func IsAbout(filter, repository, branch string) bool {
 // branchMarker precedes the repository and the branch in a narrowed filter.
 const branchMarker = " | . == "
 
+// branchSuffix returns the end of a filter that Branch has narrowed.
 func branchSuffix(repository, branch string) string {
 	place, err := json.Marshal([]string{strings.ToLower(repository), branch})
 	if err != nil {
@@ -129,11 +134,11 @@ func branchSuffix(repository, branch string) string {
 	return branchMarker + string(place) + ")"
 }
 
-// worktreeMarker follows the path in the filter of a subscription for one worktree.
+// worktreeMarker follows the worktree's path in a filter that Here has made.
 const worktreeMarker = " as $worktree | "
 
-// Here is Branch for the sessions in one worktree. Its path becomes part of the filter, where
-// it changes no result (SES-10).
+// Here is like Branch, but for the sessions in one worktree. It records the worktree's path in the
+// filter, as a jq variable that does not affect the result (SES-10).
 func (r Recipe) Here(worktree, repository, branch string) Recipe {
 	r.branchExpr = domain.JSON(worktree) + worktreeMarker + r.branchExpr
 	return r.Branch(repository, branch)
@@ -146,6 +151,6 @@ func WorktreeOf(filter string) string {
 		return ""
 	}
 	var worktree string
-	_ = json.Unmarshal([]byte(before[max(0, strings.LastIndex(before, ` "`)):]+`"`), &worktree) // another filter has none
+	_ = json.Unmarshal([]byte(before[max(0, strings.LastIndex(before, ` "`)):]+`"`), &worktree) // after an error, worktree stays empty
 	return worktree
 }

@@ -8,7 +8,8 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// earlierJSON has the recipes of each release. Append those that a new release has changed.
+// earlierJSON holds the recipes as earlier releases had them. At each release, append those that
+// have changed.
 //
 //go:embed earlier.json
 var earlierJSON string
@@ -25,7 +26,7 @@ func earlierRecipes() []Recipe {
 	return list
 }
 
-// Filters returns the recipe's filter, and those that it had in earlier releases.
+// Filters returns the recipe's current filter, followed by its filters in earlier releases.
 func (r Recipe) Filters() []string {
 	filters := []string{r.Filter}
 	for _, old := range earlierRecipes() {
@@ -36,11 +37,11 @@ func (r Recipe) Filters() []string {
 	return filters
 }
 
-// Renew finds the recipe, of this release or an earlier one, whose filter and template the rules
-// have. It returns its name and the rules with today's filter and template, for the same branch.
-// Other rules come back as they are, without a name (REC-6).
+// Renew upgrades rules that were made from a recipe of this or an earlier release (REC-6). It
+// returns the rules with the recipe's current filter and template, narrowed to the same branch, and
+// the recipe's name. Any other rules are returned unchanged, with an empty name.
 func Renew(rules inbox.Rules) (renewed inbox.Rules, name string) {
-	if rules.Template == "" { // as in most subscriptions
+	if rules.Template == "" { // a fast path for most subscriptions
 		return rules, ""
 	}
 	onAck := rules.Consume == inbox.OnAck
@@ -54,7 +55,7 @@ func Renew(rules inbox.Rules) (renewed inbox.Rules, name string) {
 	return rules, ""
 }
 
-// narrowedLike narrows r to the branch and the worktree that a filter names, if any.
+// narrowedLike narrows r to the same branch and worktree as filter, if that names any.
 func (r Recipe) narrowedLike(filter string) Recipe {
 	var place [2]string
 	at := strings.LastIndex(filter, branchMarker)

@@ -13,7 +13,8 @@ import (
 	"github.com/tundish-go/tundish/internal/netprogram"
 )
 
-// eventFields is what an event says about itself, each sender in its own fields.
+// eventFields holds the fields of an event that determine its key and its dedupe id. Each sender
+// uses different ones.
 type eventFields struct {
 	Repository struct { // GitHub
 		FullName string `json:"full_name"`
@@ -29,8 +30,9 @@ type eventFields struct {
 	EventID   string `json:"event_id"`
 }
 
-// messageOf makes a message of an event. Slack's check of the address is none: it wants its
-// challenge back.
+// messageOf converts an event into a message to publish. form says that body is a URL-encoded form.
+// If the event is Slack's verification of the URL, there is nothing to publish, and messageOf
+// returns the challenge to send back.
 func messageOf(hook netprogram.Webhook, header http.Header, body []byte, form bool) (message app.Message, challenge string, err error) {
 	message = app.Message{Queue: hook.Queue, Payload: body}
 	sum := sha256.Sum256(body)
@@ -41,10 +43,10 @@ func messageOf(hook netprogram.Webhook, header http.Header, body []byte, form bo
 		}
 	}
 	var event eventFields
-	_ = json.Unmarshal(domain.TrimBOM(message.Payload), &event) // fills what has the right form; a publish checks the JSON
+	_ = json.Unmarshal(domain.TrimBOM(message.Payload), &event) // only a best effort; the publish validates the JSON
 	var key string
 	switch hook.Sender {
-	case "github": // signs the body alone, so that its delivery id proves nothing
+	case "github": // GitHub signs only the body, so its delivery id could be forged in a replay
 		key, message.Dedupe = event.Repository.FullName, hash
 	case "gitlab":
 		key, message.Dedupe = event.Project.Path, cmp.Or(header.Get("Webhook-Id"), header.Get("Idempotency-Key"), hash)
@@ -63,8 +65,8 @@ func messageOf(hook netprogram.Webhook, header http.Header, body []byte, form bo
 	return message, "", nil
 }
 
-// formJSON turns a form into JSON: that of its field payload, or else an object
-// with all fields, as for a command of Slack.
+// formJSON converts a form to JSON. That is the value of its field "payload" or, for a Slack
+// command, an object with all its fields.
 func formJSON(sender string, body []byte) ([]byte, error) {
 	form, err := url.ParseQuery(string(body))
 	if err != nil {

@@ -1,5 +1,6 @@
-// Package webhooks receives the events of GitHub, GitLab, Slack and other programs over
-// HTTP, and publishes them (HOOK-IN).
+// Package webhooks receives events from GitHub, GitLab, Slack and other programs over HTTP, and
+// publishes them (HOOK-IN). Start reading at [Serve] in server.go. signature.go authenticates a
+// request, and event.go turns it into a message.
 package webhooks
 
 import (
@@ -22,7 +23,7 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// Serve implements Listen of [netprogram.Parts].
+// Serve receives webhooks until ctx ends. It implements the field Listen of [netprogram.Parts].
 func Serve(ctx context.Context, deps netprogram.ListenDeps) error {
 	for _, hook := range deps.Webhooks {
 		if _, err := signingKey(hook); err != nil {
@@ -34,8 +35,9 @@ func Serve(ctx context.Context, deps netprogram.ListenDeps) error {
 		return err
 	}
 	deps.Ready(listener.Addr().String())
-	// Who hangs up may never send the event again, so it is stored all the same. At the end
-	// nothing is stored once Serve has returned.
+	// A sender that hangs up may never send its event again, so a publish ignores the request's
+	// context. Each publish holds a read lock, so that Serve can cancel and wait for all of them
+	// before it returns.
 	publishCtx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	var publishing sync.RWMutex
 	publish := deps.Publish
@@ -54,16 +56,16 @@ func Serve(ctx context.Context, deps netprogram.ListenDeps) error {
 	return err
 }
 
-// At most maxLarge events of more than smallBytes are read at the same time: they fill the
-// memory before it is known who sends them. Small ones never wait for them.
+// A body must be read into memory before its sender can be authenticated. So at most maxLargeReads
+// bodies of more than smallBytes are read at once. Small bodies never wait.
 const (
 	maxLargeReads    = 32
 	smallBytes       = 256 << 10
-	largeBodyTimeout = 8 * time.Second // for a large one; GitHub gives up after ten
+	largeBodyTimeout = 8 * time.Second // GitHub gives up after ten seconds
 )
 
-// handler refuses what a web page could have sent, and gives the rest to the webhooks
-// (HOOK-IN-3).
+// handler routes each sender's requests to its webhook. It rejects requests that a web page could
+// have made: cross-origin ones, and those with an unknown Host (HOOK-IN-3).
 func handler(deps netprogram.ListenDeps) http.Handler {
 	routes := http.NewServeMux()
 	large := make(chan struct{}, maxLargeReads)
@@ -102,7 +104,7 @@ func handler(deps netprogram.ListenDeps) http.Handler {
 	})
 }
 
-// refusal is why an event is not accepted.
+// refusal is an error that rejects a request with a particular HTTP status.
 type refusal struct {
 	status int
 	reason string
@@ -110,7 +112,7 @@ type refusal struct {
 
 func (r *refusal) Error() string { return r.reason }
 
-// refuse says why an event was not stored, to the sender and on this machine.
+// refuse responds with the reason why an event was not stored, and notes it locally too.
 func refuse(w http.ResponseWriter, deps netprogram.ListenDeps, r *http.Request, err error) {
 	status, reason := http.StatusServiceUnavailable, "the event could not be stored"
 	if refused, ok := errors.AsType[*refusal](err); ok {
@@ -122,7 +124,7 @@ func refuse(w http.ResponseWriter, deps netprogram.ListenDeps, r *http.Request, 
 	http.Error(w, reason, status)
 }
 
-// receive publishes an event. The answer is for the sender.
+// receive authenticates and publishes an event, and returns the body of the response.
 func receive(deps netprogram.ListenDeps, hook netprogram.Webhook, r *http.Request) (response string, err error) {
 	body, form, err := readEvent(hook, r, deps.Now())
 	if err != nil {
@@ -133,14 +135,14 @@ func receive(deps netprogram.ListenDeps, hook netprogram.Webhook, r *http.Reques
 		return challenge, err
 	}
 	done, err := deps.Publish(r.Context(), message)
-	if err != nil || hook.Sender == "slack" { // which shows an answer to people
+	if err != nil || hook.Sender == "slack" { // Slack would show a response body to its users
 		return "", err
 	}
 	return fmt.Sprintln(done.ID), nil
 }
 
-// readEvent reads the body of a request, and checks who sends it. form says that it is not
-// JSON but a form of Slack or GitHub.
+// readEvent reads the body of a request, and authenticates it. form is true if the body is a
+// URL-encoded form from Slack or GitHub, and not JSON.
 func readEvent(hook netprogram.Webhook, r *http.Request, now time.Time) (body []byte, form bool, err error) {
 	kind, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
 	form = (hook.Sender == "slack" || hook.Sender == "github") && kind == "application/x-www-form-urlencoded"

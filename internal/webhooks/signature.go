@@ -15,13 +15,14 @@ import (
 	"github.com/tundish-go/tundish/internal/netprogram"
 )
 
-// maxClockSkew is how far the time that a sender signs may be from ours.
+// maxClockSkew is how far a signed timestamp may be from our own clock.
 const maxClockSkew = 5 * time.Minute
 
-// signingSecretPrefix begins the secrets of Standard Webhooks, which GitLab calls signing tokens.
+// signingSecretPrefix begins a Standard Webhooks secret, which GitLab calls a signing token.
 const signingSecretPrefix = "whsec_"
 
-// signingKey decodes a secret of Standard Webhooks. For other secrets it is nil.
+// signingKey decodes the key in a Standard Webhooks secret. It returns nil for any other kind of
+// secret.
 func signingKey(hook netprogram.Webhook) ([]byte, error) {
 	text, signs := strings.CutPrefix(hook.Secret, signingSecretPrefix)
 	if !signs || hook.Sender != "gitlab" {
@@ -36,7 +37,8 @@ func signingKey(hook netprogram.Webhook) ([]byte, error) {
 	return key, nil
 }
 
-// authenticate checks that a request comes from who has the secret (HOOK-IN-2).
+// authenticate returns an error unless the request comes from somebody who has the webhook's secret
+// (HOOK-IN-2).
 func authenticate(hook netprogram.Webhook, header http.Header, body []byte, now time.Time) error {
 	var given, want, signedAt string
 	signsTime := false
@@ -57,7 +59,7 @@ func authenticate(hook netprogram.Webhook, header http.Header, body []byte, now 
 		}
 		signedAt, signsTime = header.Get("Webhook-Timestamp"), true
 		want = "v1," + base64.StdEncoding.EncodeToString(sign(key, header.Get("Webhook-Id")+"."+signedAt+".", body))
-		for given = range strings.FieldsSeq(header.Get("Webhook-Signature")) { // several while a secret is replaced
+		for given = range strings.FieldsSeq(header.Get("Webhook-Signature")) { // there are several while a secret is being rotated
 			if equalInConstantTime(given, want) {
 				break
 			}
@@ -76,7 +78,7 @@ func authenticate(hook netprogram.Webhook, header http.Header, body []byte, now 
 	return nil
 }
 
-// sign computes the HMAC-SHA256 of a text before a body, and of the body.
+// sign returns the HMAC-SHA256 of prefix followed by body.
 func sign(key []byte, prefix string, body []byte) []byte {
 	mac := hmac.New(sha256.New, key)
 	mac.Write([]byte(prefix))
@@ -84,7 +86,8 @@ func sign(key []byte, prefix string, body []byte) []byte {
 	return mac.Sum(nil)
 }
 
-// equalInConstantTime compares in a time that says nothing about the texts, not even their lengths.
+// equalInConstantTime compares two strings. It hashes them first, so that the time it takes does
+// not even reveal their lengths.
 func equalInConstantTime(a, b string) bool {
 	x, y := sha256.Sum256([]byte(a)), sha256.Sum256([]byte(b))
 	return subtle.ConstantTimeCompare(x[:], y[:]) == 1

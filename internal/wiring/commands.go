@@ -8,8 +8,8 @@ import (
 	"github.com/tundish-go/tundish/internal/cli/outboxcmd"
 )
 
-// commands lists all commands, in the groups and in the order of the help. This is the
-// one place that knows them. Net marks those that only tundish-net carries out.
+// commands is the only list of all commands. It has them in the groups and the order in which the
+// help shows them.
 func commands() []cli.Group {
 	return append(mailCommands(), adminCommands()...)
 }
@@ -82,7 +82,7 @@ func adminCommands() []cli.Group {
 			{Name: "docs", New: admincmd.Docs, Plain: true},
 			{Name: "version", New: admincmd.Version, Plain: true},
 		}},
-		{Commands: []cli.Command{ // for hooks, and for who packages tundish
+		{Commands: []cli.Command{ // hidden: for hooks and for packagers
 			{Name: "notifier", New: agentcmd.Notifier},
 			{Name: "gen-man", New: admincmd.Man, Plain: true},
 			{Name: "gen-reference", New: admincmd.Reference, Plain: true},

@@ -1,5 +1,6 @@
-// Package wiring joins the command line to what it runs on: a driver of SQLite,
-// the expressions, the payloads and the process.
+// Package wiring assembles the [cli.Program] that both executables run, from the SQLite driver, the
+// jq and JSON adapters, and the process's streams. Start reading at [Program]. commands.go lists
+// the commands.
 package wiring
 
 import (
@@ -13,7 +14,7 @@ import (
 
 const version = "0.2.0"
 
-// Program is this process, without what only one of the programs has.
+// Program returns the parts of the program that tundish and tundish-net have in common.
 func Program() cli.Program {
 	return cli.Program{
 		Version:     version,

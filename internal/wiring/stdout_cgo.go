@@ -20,7 +20,7 @@ import "C"
 
 import "github.com/tundish-go/tundish/internal/lib/stdio"
 
-// outputState reports whether the process began with a standard output (PULL-12).
+// outputState reports whether standard output was open when the process started (PULL-12).
 func outputState() stdio.State {
 	if C.tundish_stdout_was_closed != 0 {
 		return stdio.Closed

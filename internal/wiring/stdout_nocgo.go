@@ -10,10 +10,10 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 )
 
-// outputState reports whether the process may have begun without a standard
-// output (PULL-12). Without C nothing runs before the Go runtime has opened
-// /dev/null, for reading and writing, in the place of a closed descriptor; a
-// shell's >/dev/null is for writing only.
+// outputState reports whether standard output may have been closed when the process started
+// (PULL-12). The Go runtime opens /dev/null in place of a closed descriptor, and without cgo no
+// code can run before that. But the runtime opens it for reading and writing, whereas a shell's
+// >/dev/null is for writing only.
 func outputState() stdio.State {
 	flags, err := unix.FcntlInt(1, unix.F_GETFL, 0)
 	if err != nil || flags&unix.O_ACCMODE != unix.O_RDWR {

@@ -4,5 +4,6 @@ package wiring
 
 import "github.com/tundish-go/tundish/internal/lib/stdio"
 
-// outputState: here a write to a closed standard output fails by itself.
+// outputState always reports Open, because on these systems a write to a closed standard output
+// fails anyway.
 func outputState() stdio.State { return stdio.Open }

@@ -11,7 +11,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Backup is tundish backup.
+// Backup returns the command tundish backup.
 func Backup(env *cli.Env) *cobra.Command {
 	var force bool
 	cmd := &cobra.Command{
@@ -56,7 +56,7 @@ type backupJSON struct {
 	Bytes int64  `json:"bytes"`
 }
 
-// fileOperand returns the path of a file argument, which cannot be a stream.
+// fileOperand validates a file argument, and expands a leading ~/. It rejects "-".
 func fileOperand(text string) (string, error) {
 	switch text {
 	case "":

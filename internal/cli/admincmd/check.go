@@ -1,5 +1,5 @@
-// Package admincmd has the commands for maintenance, for reading the guides, and for
-// packagers.
+// Package admincmd holds the commands that maintain the database, print the guides, and generate
+// files for packagers. Each command has a file of its own; backup.go is a short example.
 package admincmd
 
 import (
@@ -13,7 +13,7 @@ import (
 	"github.com/tundish-go/tundish/internal/routes"
 )
 
-// Check is tundish check.
+// Check returns the command tundish check.
 func Check(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:   "check",
@@ -50,7 +50,7 @@ a missing database and loose permissions, except on shared folders such as /tmp.
 				if err != nil {
 					return err
 				}
-				if env.Absent(cmd.Context()) { // it may be a wrong one
+				if env.Absent(cmd.Context()) { // the path may be mistyped
 					warn(fmt.Sprintf("there is no database at %s yet; the first publish or subscribe creates it", cli.Label(path)))
 				}
 				return printFindings(env, findings, warnings)
@@ -80,7 +80,7 @@ func printFindings(env *cli.Env, findings, warnings []string) error {
 	for _, finding := range findings {
 		env.Note("%s", finding)
 	}
-	text := "problems found" // the last line may stand for many
+	text := "problems found" // no count, because the last finding may stand for many
 	if len(findings) == 1 {
 		text = "1 problem found"
 	}
@@ -89,7 +89,7 @@ func printFindings(env *cli.Env, findings, warnings []string) error {
 	}
 }
 
-// Remedy returns what helps against a finding of a check.
+// Remedy returns what the user can do about a finding of Inbox.Check.
 func Remedy(env *cli.Env, finding string) string {
 	if strings.HasPrefix(finding, "the subscription ") || strings.HasPrefix(finding, "subscription ") {
 		return "give the subscription other rules with tundish subscribe, or remove it with tundish delete"

@@ -9,7 +9,7 @@ import (
 	"github.com/tundish-go/tundish/internal/cli"
 )
 
-// Completions is tundish gen-completions.
+// Completions returns the hidden command tundish gen-completions.
 func Completions(*cli.Env) *cobra.Command {
 	return cli.ReadOnly(&cobra.Command{
 		Use:    "gen-completions SHELL",

@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
-// Delete is tundish delete.
+// Delete returns the command tundish delete.
 func Delete(env *cli.Env) *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{

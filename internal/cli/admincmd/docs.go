@@ -15,7 +15,7 @@ import (
 	"github.com/tundish-go/tundish/internal/cli"
 )
 
-// guide is one bundled page.
+// guide is a page of the embedded manual, with a one-line description.
 type guide struct{ topic, about string }
 
 // topics lists the guides in the order in which they are best read.
@@ -54,16 +54,17 @@ func topics() []guide {
 	}...)
 }
 
-// text returns the guide.
+// text returns the guide's Markdown, prepared for a terminal.
 func (g guide) text() string {
 	page, err := guides.Pages.ReadFile(g.topic + ".md")
 	if err != nil {
-		panic(err) // built in, and tested
+		panic(err) // the page is embedded, and a test reads it
 	}
 	return rewriteLinks(string(page))
 }
 
-// rewriteLinks rewrites Markdown links for a terminal: a link to a guide names the command that prints it.
+// rewriteLinks replaces each Markdown link to a guide with the command that prints that guide. A
+// link to another page becomes its path in the repository.
 func rewriteLinks(page string) string {
 	link := regexp.MustCompile(`\[([^][]+)\]\(([\w./-]+)\.md(?:#[\w-]+)?\)`)
 	return link.ReplaceAllStringFunc(page, func(found string) string {
@@ -75,7 +76,7 @@ func rewriteLinks(page string) string {
 	})
 }
 
-// Docs is tundish docs.
+// Docs returns the command tundish docs.
 func Docs(env *cli.Env) *cobra.Command {
 	var all bool
 	cmd := cli.ReadOnly(&cobra.Command{
@@ -143,7 +144,7 @@ func runDocs(env *cli.Env, args []string, all bool) error {
 		return nil
 	}
 	name := strings.TrimSuffix(topic, ".md")
-	name = cmp.Or(map[string]string{"claims": "acknowledge", "care": "maintenance"}[name], name) // of the first release
+	name = cmp.Or(map[string]string{"claims": "acknowledge", "care": "maintenance"}[name], name) // names from the first release
 	for _, g := range topics() {
 		if g.topic == name || g.topic == "how-to-"+name {
 			env.Print("%s", g.text())
@@ -153,7 +154,7 @@ func runDocs(env *cli.Env, args []string, all bool) error {
 	return unknownGuideError(topic)
 }
 
-// unknownGuideError returns the error for an unknown guide, with similar names (CMD-4).
+// unknownGuideError returns the error for an unknown topic, and suggests similar ones (CMD-4).
 func unknownGuideError(topic string) error {
 	words := []string{"list", "search"}
 	for _, g := range topics() {

@@ -18,7 +18,7 @@ type exportFlags struct {
 	force bool
 }
 
-// Export is tundish export.
+// Export returns the command tundish export.
 func Export(env *cli.Env) *cobra.Command {
 	var flags exportFlags
 	cmd := cli.ReadOnly(&cobra.Command{
@@ -60,7 +60,6 @@ The file is readable only by its owner. Replacing an existing file requires
 	return cmd
 }
 
-// exportToStdout exports to standard output.
 func exportToStdout(ctx context.Context, env *cli.Env, out io.Writer, flags exportFlags) error {
 	switch {
 	case env.JSON:
@@ -85,9 +84,8 @@ func exportToStdout(ctx context.Context, env *cli.Env, out io.Writer, flags expo
 	})
 }
 
-// exportToFile exports to a file.
 func exportToFile(ctx context.Context, env *cli.Env, flags exportFlags, path string) error {
-	env.Changes = true // a file
+	env.Changes = true // unlike an export to standard output, this writes a file
 	return env.ReadInbox(ctx, func(in *app.Inbox) error {
 		var done app.Exported
 		err := cancelOnSignal(ctx, env, func(ctx context.Context) error {
@@ -124,7 +122,7 @@ func noteSkipped(env *cli.Env, done app.Exported) {
 	}
 }
 
-// noteUnknownQueue prints a note if the queue of an export does not exist.
+// noteUnknownQueue prints a note if an export is empty because its queue does not exist.
 func noteUnknownQueue(ctx context.Context, env *cli.Env, in *app.Inbox, queue string, done app.Exported) {
 	if queue != "" && done.Items == 0 && done.Scheduled == 0 && done.Subscriptions == 0 && len(done.Skipped) == 0 {
 		inboxcmd.NoteNoQueue(ctx, env, in, queue)

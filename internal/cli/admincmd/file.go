@@ -15,8 +15,8 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// writeFile creates a file that only its owner can read, and calls write to fill it. The
-// file gets its name after it is complete and on disk (CARE-9).
+// writeFile creates a file that only its owner can read, and calls write to fill it. The file
+// appears under its name only once it is complete and on disk (CARE-9).
 func writeFile(env *cli.Env, path string, replace bool, write func(io.Writer) error) error {
 	if err := checkWritable(env, path, replace); err != nil {
 		return err
@@ -38,14 +38,15 @@ func writeFile(env *cli.Env, path string, replace bool, write func(io.Writer) er
 	return err
 }
 
-// checkWritable returns an error if a file must not be replaced.
+// checkWritable returns an error if path belongs to the database, or holds something that must not
+// be replaced.
 func checkWritable(env *cli.Env, path string, replace bool) error {
 	if isReservedBySQLite(env, path) {
 		return cli.Usage("name another file", "%s is a name that the database uses itself", win.Quote(path))
 	}
 	info, err := os.Stat(path)
 	if err != nil {
-		return nil // Create returns the error
+		return nil // the caller finds out when it creates the file
 	}
 	for _, suffix := range []string{"", "-wal", "-shm"} {
 		if own, err := os.Stat(env.Database + suffix); err == nil && os.SameFile(own, info) {
@@ -65,8 +66,8 @@ func fileExistsError(path string) error {
 	return cli.Usage("name another file, or replace it with --force", "%s exists", win.Quote(path))
 }
 
-// isReservedBySQLite reports whether SQLite uses a path for a file next to the database. It would
-// delete the file there, or read it as its own.
+// isReservedBySQLite reports whether path is the name of one of the database's side files. SQLite
+// would delete a file with that name, or read it as its own.
 func isReservedBySQLite(env *cli.Env, path string) bool {
 	database, err := filepath.EvalSymlinks(env.Database)
 	if err != nil {
@@ -81,6 +82,8 @@ func isReservedBySQLite(env *cli.Env, path string) bool {
 	return err == nil && ownErr == nil && os.SameFile(folder, own)
 }
 
+// fileError returns the error "the file PATH cannot be PARTICIPLE", with the innermost cause of
+// err.
 func fileError(participle, path string, err error) error {
 	code := domain.IO
 	if errors.Is(err, fs.ErrPermission) {

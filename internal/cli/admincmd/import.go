@@ -14,7 +14,7 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
-// Import is tundish import.
+// Import returns the command tundish import.
 func Import(env *cli.Env) *cobra.Command {
 	var items bool
 	cmd := &cobra.Command{
@@ -75,7 +75,8 @@ func importFrom(ctx context.Context, env *cli.Env, in *app.Inbox, source io.Read
 	return err
 }
 
-// openExport opens what import reads twice.
+// openExport opens the file to import, or standard input. The result can seek, because an import
+// reads it twice.
 func openExport(env *cli.Env, args []string) (io.ReadSeekCloser, error) {
 	if len(args) == 0 || args[0] == "-" {
 		env.NoteTyping("waiting for an export from the terminal; end it with Ctrl-D")
@@ -95,12 +96,13 @@ func openExport(env *cli.Env, args []string) (io.ReadSeekCloser, error) {
 	return file, nil
 }
 
-// replayableStream is a stream that can seek within what was read. Import checks lines as they come, so
-// that a wrong one is refused at once (IN-2). It stores them from the copy, so that a slow
-// stream does not block the database.
+// replayableStream copies a stream to a temporary file as it is read, so that it can seek within
+// what was read. An import first validates each line as it arrives, and so rejects a bad one at
+// once (IN-2). It then stores the lines from the copy, so that a slow stream does not block the
+// database.
 type replayableStream struct {
 	stream io.ReadCloser
-	spool  *os.File // has no name
+	spool  *os.File // already unlinked, so nothing is left after a crash
 	ended  bool
 }
 

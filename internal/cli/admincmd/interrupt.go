@@ -15,8 +15,9 @@ func confirmLoss(env *cli.Env, yes bool, format string, args ...any) error {
 	return env.Confirm(yes, format, args...)
 }
 
-// cancelOnSignal calls do with a context that ends at the first signal that asks to end.
-// So do can still shorten the log and remove incomplete files (STO-11).
+// cancelOnSignal calls do with a context that is cancelled at the first signal to stop. The process
+// thus lives long enough for do to truncate the write-ahead log and remove incomplete files
+// (STO-11).
 func cancelOnSignal(ctx context.Context, env *cli.Env, do func(context.Context) error) error {
 	ctx, stop := cli.UntilSignal(ctx)
 	defer stop()
@@ -24,8 +25,9 @@ func cancelOnSignal(ctx context.Context, env *cli.Env, do func(context.Context) 
 	return cli.ExitBySignal(do(ctx))
 }
 
-// deleteAndCompact is cancelOnSignal for commands that delete data and then compact the
-// database. some reports whether anything was deleted.
+// deleteAndCompact is cancelOnSignal for a do that deletes data and then compacts the database. do
+// reports whether it deleted anything. If it is interrupted after that, a note warns that the data
+// is still in the file.
 func deleteAndCompact(ctx context.Context, env *cli.Env, do func(context.Context) (deleted bool, err error)) error {
 	return cancelOnSignal(ctx, env, func(ctx context.Context) error {
 		deleted, err := do(ctx)

@@ -13,7 +13,7 @@ import (
 	"github.com/tundish-go/tundish/internal/cli"
 )
 
-// Man is tundish gen-man.
+// Man returns the hidden command tundish gen-man.
 func Man(env *cli.Env) *cobra.Command {
 	return &cobra.Command{
 		Use:    "gen-man DIR",
@@ -37,7 +37,7 @@ func Man(env *cli.Env) *cobra.Command {
 	}
 }
 
-// helpPages returns a command and its subcommands, if they have a page in the manual.
+// helpPages returns a command and all visible commands below it.
 func helpPages(cmd *cobra.Command) []*cobra.Command {
 	pages := []*cobra.Command{cmd}
 	for _, child := range cmd.Commands() {
@@ -50,8 +50,8 @@ func helpPages(cmd *cobra.Command) []*cobra.Command {
 
 func manName(cmd *cobra.Command) string { return strings.ReplaceAll(cmd.CommandPath(), " ", "-") }
 
-// manPage returns a command's help as a manual page. A library that converts Markdown
-// would make every start slower.
+// manPage returns a command's help as a man page. It writes roff directly, because linking a
+// Markdown converter would slow every start of the program.
 func manPage(cmd *cobra.Command, version string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, ".TH %s 1 \"\" \"tundish %s\" \"tundish\"\n", strings.ToUpper(escapeRoff(manName(cmd))), version)
@@ -94,8 +94,7 @@ func manFlags(b *strings.Builder, title string, flags *pflag.FlagSet) {
 	})
 }
 
-// flagHelp returns a flag with the name of its value, and its description with the
-// default.
+// flagHelp returns a flag's name with its placeholder, and its description with its default.
 func flagHelp(flag *pflag.Flag) (name, text string) {
 	value, text := pflag.UnquoteUsage(flag)
 	if flag.DefValue != "" && flag.DefValue != "false" && flag.DefValue != "[]" {
@@ -114,7 +113,7 @@ func manSeeAlso(b *strings.Builder, cmd *cobra.Command) {
 	fmt.Fprintf(b, ".SH SEE ALSO\n%s\n", strings.Join(others, ",\n"))
 }
 
-// escapeRoff escapes characters that the manual's format uses.
+// escapeRoff escapes the characters that are special in a man page.
 func escapeRoff(text string) string {
 	text = strings.ReplaceAll(text, `\`, `\e`)
 	text = strings.ReplaceAll(text, "-", `\-`)

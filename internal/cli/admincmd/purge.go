@@ -23,7 +23,7 @@ type purgeFlags struct {
 	dryRun, yes bool
 }
 
-// Purge is tundish purge.
+// Purge returns the command tundish purge.
 func Purge(env *cli.Env) *cobra.Command {
 	var flags purgeFlags
 	cmd := &cobra.Command{
@@ -164,7 +164,8 @@ func purgeQuestion(queue string, plan app.PurgePlan) string {
 	return fmt.Sprintf("purge %s%s of %s%s?", humanize.Count(plan.Items, "item"), scheduledSuffix(plan.Scheduled), queue, unread)
 }
 
-// scheduledSuffix returns the number of scheduled messages as the end of a sentence, or "".
+// scheduledSuffix returns text such as ", 3 scheduled" to append to a count of items, or "" if n is
+// 0.
 func scheduledSuffix(n int64) string {
 	if n == 0 {
 		return ""

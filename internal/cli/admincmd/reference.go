@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/internal/cli"
 )
 
-// Reference is tundish gen-reference.
+// Reference returns the hidden command tundish gen-reference.
 func Reference(*cli.Env) *cobra.Command {
 	return &cobra.Command{
 		Use:    "gen-reference FILE",
@@ -28,7 +28,7 @@ func Reference(*cli.Env) *cobra.Command {
 	}
 }
 
-// reference returns the help of all commands as one page.
+// reference returns the help of all commands as one Markdown page.
 func reference(root *cobra.Command) string {
 	var b strings.Builder
 	b.WriteString("# Commands\n\nMade from the commands' own help by `make docs`: change it there.\n")

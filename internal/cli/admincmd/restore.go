@@ -11,7 +11,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Restore is tundish restore.
+// Restore returns the command tundish restore.
 func Restore(env *cli.Env) *cobra.Command {
 	var yes bool
 	cmd := &cobra.Command{
@@ -69,7 +69,8 @@ whether they arrived.`,
 	return cmd
 }
 
-// resyncSessions tells the sessions that the inbox has another content.
+// resyncSessions updates the records of sessions after the inbox's content has been replaced. A
+// failure is only noted.
 func resyncSessions(ctx context.Context, env *cli.Env, in *app.Inbox) {
 	if err := env.Sessions().Restored(ctx, in); err != nil {
 		env.Note("sessions may not get their old names back: %v", err)

@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
-// Retention is tundish retention.
+// Retention returns the command tundish retention.
 func Retention(env *cli.Env) *cobra.Command {
 	var owner string
 	cmd := &cobra.Command{

@@ -11,8 +11,8 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/address"
 )
 
-// backupOperand returns the path of a backup. For a database on a server, it returns the
-// error of hasFile.
+// backupOperand returns the path of the backup that backup and restore take as their argument. It
+// first rejects a database on a server.
 func backupOperand(env *cli.Env, cmd *cobra.Command, args []string) (string, error) {
 	if err := requireFileDatabase(env); err != nil {
 		return "", err
@@ -23,16 +23,16 @@ func backupOperand(env *cli.Env, cmd *cobra.Command, args []string) (string, err
 	return fileOperand(args[0])
 }
 
-// requireFileDatabase returns an error if the database is on a server, and has no file. The remedy
-// has the commands of PostgreSQL that do the same (SRV-2).
+// requireFileDatabase returns an error if the database is on a server. The error's remedy gives the
+// equivalent PostgreSQL commands (SRV-2).
 func requireFileDatabase(env *cli.Env) error {
 	_, database, err := env.Configuration()
 	if err != nil || !address.Is(database) {
 		return err
 	}
 	schema, place := address.Schema(address.Shown(database))
-	pattern := `"` + strings.ReplaceAll(schema, `"`, `""`) + `"` // else it may match others
-	// One transaction, so that the old inbox stays if a statement fails.
+	pattern := `"` + strings.ReplaceAll(schema, `"`, `""`) + `"` // unquoted, the name would be a pattern that can match other schemas
+	// The restore runs in one transaction, so that the old inbox survives if a statement fails.
 	restore := agent.CommandLine("psql", "-v", "ON_ERROR_STOP=1", "--single-transaction", "-c", "DROP SCHEMA IF EXISTS "+pattern+" CASCADE", "-f", "FILE", place)
 	return &domain.Error{
 		Code: domain.Unsupported, Text: "the database is on a server, where tundish makes and restores no backups",

@@ -14,11 +14,11 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
 )
 
-// writeViaTempFile calls write with a temporary file, and then copies the file to out. So a slow
-// reader of out, such as a pager, does not block the database (VIEW-12).
+// writeViaTempFile calls write with a temporary file, and then copies that file to out. A slow
+// reader of out, such as a pager, therefore does not block the database (VIEW-12).
 func writeViaTempFile(env *cli.Env, out io.Writer, write func(io.Writer) error) error {
 	database := env.LocalPath(env.Database)
-	file, err := atomicfile.Create(database, atomicfile.Options{}) // on the disk that has room for the database
+	file, err := atomicfile.Create(database, atomicfile.Options{}) // beside the database, where there is likely to be room
 	if err != nil {
 		file, err = atomicfile.Create(filepath.Join(os.TempDir(), "tundish"), atomicfile.Options{})
 	}
@@ -43,7 +43,8 @@ func writeViaTempFile(env *cli.Env, out io.Writer, write func(io.Writer) error) 
 	return err
 }
 
-// copyVisible copies lines of JSON, and escapes what could disturb a terminal (CMD-5).
+// copyVisible copies lines of JSON. On a terminal, it escapes the characters that could control it
+// (CMD-5).
 func copyVisible(env *cli.Env, out io.Writer, from io.Reader) error {
 	if !cli.IsTerminal(env.Stdout) {
 		_, err := io.Copy(out, from)

@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Vacuum is tundish vacuum.
+// Vacuum returns the command tundish vacuum.
 func Vacuum(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "vacuum",

@@ -13,7 +13,7 @@ import (
 	"github.com/tundish-go/tundish/internal/cli"
 )
 
-// Version is tundish version.
+// Version returns the command tundish version.
 func Version(env *cli.Env) *cobra.Command {
 	cmd := cli.ReadOnly(&cobra.Command{
 		Use:     "version",
@@ -39,12 +39,12 @@ type versionJSON struct {
 	Driver  string `json:"driver"`
 	SQLite  string `json:"sqlite"`
 	Go      string `json:"go"`
-	// Patched are the modules that this build has with our changes (decision 0014).
+	// Patched lists the modules that were built with our patches (decision 0014).
 	Patched []string `json:"patched"`
 	Build   string   `json:"build"`
 }
 
-// commit is set by the Makefile, if the source is a commit without changes.
+// commit is the git commit of the source. The Makefile sets it if the working tree is clean.
 var commit string //nolint:gochecknoglobals // the linker can only set a variable
 
 func currentBuildName() string {
@@ -52,12 +52,12 @@ func currentBuildName() string {
 	if info, ok := debug.ReadBuildInfo(); ok {
 		module = info.Main.Version
 	}
-	program, _ := os.Executable() // without a path, reading it fails
+	program, _ := os.Executable() // after an error, buildName fails to read the empty path
 	return buildName(commit, module, program)
 }
 
-// buildName returns what tells a build from others of its version: its commit, the version
-// that Go gave the module, or else the checksum of the program.
+// buildName returns a name that distinguishes a build from others with the same version. It is the
+// commit, or else the module's version, or else the checksum of the program's file.
 func buildName(commit, module, program string) string {
 	if commit != "" {
 		return commit
