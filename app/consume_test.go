@@ -68,7 +68,7 @@ func (h *house) fate(id int64) (text string) {
 }
 
 // Rules: LIB-2.1
-func TestConsumeDelivers(t *testing.T) {
+func TestConsumeDeliversWholeMatchingItemsAndAcksThem(t *testing.T) {
 	inBubble(t, func(h *house, _ *slowStore) {
 		var got []app.Delivery
 		var log strings.Builder
@@ -237,7 +237,7 @@ func TestConsumeBlamesNoItemForAStall(t *testing.T) {
 }
 
 // Rules: LIB-2.4
-func TestConsumeDrains(t *testing.T) {
+func TestConsumeCancelsHandlersAfterTheDrain(t *testing.T) {
 	inBubble(t, func(h *house, _ *slowStore) {
 		for range 3 {
 			h.publish("q", "1")

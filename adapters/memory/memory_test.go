@@ -25,9 +25,9 @@ func fresh(testing.TB) porttest.Place { return place{memory.New()} }
 
 func TestStorage(t *testing.T) { porttest.Run(t, fresh, fresh) }
 
-// TestConditions: what breaks a condition of the contract is an error, so that
+// TestBreakingTheContractIsAnError: what breaks a condition of the contract is an error, so that
 // tests of the application on this store find it.
-func TestConditions(t *testing.T) {
+func TestBreakingTheContractIsAnError(t *testing.T) {
 	p := memory.New()
 	store := p.Open()
 	sub := inbox.Subscription{Name: "s", Rules: inbox.DefaultRules("q")}

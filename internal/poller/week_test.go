@@ -20,7 +20,7 @@ func slow() bool { return os.Getenv("TUNDISH_SLOW") != "" }
 // with the truth when it is published, and after each undisturbed round nothing may be owed. The
 // rounds between changes are left out.
 // Rules: WATCH-5.1, WATCH-5.5, WATCH-6.1, WATCH-4.2, WATCH-9.1, WATCH-9.2, WATCH-10.2, WATCH-10.4, WATCH-10.6, WATCH-10.7, WATCH-13.1, WATCH-8.5, WATCH-12.1
-func TestSimulatedWeek(t *testing.T) {
+func TestEveryItemOfASimulatedWeekIsTrue(t *testing.T) {
 	seeds, pause := uint64(1), 10*time.Hour
 	if slow() {
 		seeds, pause = 20, 2*time.Hour
