@@ -35,7 +35,8 @@ func TestTheGuidesScriptWakesAnAgentWithAPromptOfTheOutbox(t *testing.T) {
 		r := newRun(t, at.host).setUp()
 		s := at.open(r, "app", "the session")
 		name := "app." + strings.TrimSuffix(at.host.name(), "-code")
-		r.write(filepath.Join(r.work, "to-agent.sh"), r.guideLines("outbox.md", "jq -r .text"))
+		script := regexp.MustCompile("# to-agent.sh [^`]+").FindString(r.read("../../../docs/guides/outbox.md"))
+		r.write(filepath.Join(r.work, "to-agent.sh"), script)
 		rest() // for the end of the last turn
 		r.wakes([]*session{s}, func() string {
 			r.tundish("outbox", "accept", "app", name, "MAIL-run the tests")
