@@ -13,7 +13,7 @@ var _ storage.Archive = (*Store)(nil)
 
 // ViewArchive implements [storage.Archive].
 func (s *Store) ViewArchive(ctx context.Context, fn func(storage.ArchiveReader) error) error {
-	if err := s.usable(ctx); err != nil {
+	if err := s.checkUsable(ctx); err != nil {
 		return err
 	}
 	return fn(reader{s.db.current.Load()})
@@ -21,10 +21,10 @@ func (s *Store) ViewArchive(ctx context.Context, fn func(storage.ArchiveReader) 
 
 // UpdateArchive implements [storage.Archive].
 func (s *Store) UpdateArchive(ctx context.Context, fn func(storage.ArchiveWriter) error) error {
-	if err := s.usable(ctx); err != nil {
+	if err := s.checkUsable(ctx); err != nil {
 		return err
 	}
-	return s.db.update(ctx, func(next *state) error { return fn(writer{reader{next}}) })
+	return s.db.update(ctx, func(next *snapshot) error { return fn(writer{reader{next}}) })
 }
 
 func (r reader) All(yield func(inbox.Item) (bool, error)) error {
@@ -34,7 +34,7 @@ func (r reader) All(yield func(inbox.Item) (bool, error)) error {
 	}
 	slices.SortFunc(all, func(a, b inbox.Item) int { return cmp.Compare(a.ID, b.ID) })
 	for _, item := range all {
-		if more, err := yield(copied(item)); err != nil || !more {
+		if more, err := yield(cloneItem(item)); err != nil || !more {
 			return err
 		}
 	}
@@ -42,10 +42,10 @@ func (r reader) All(yield func(inbox.Item) (bool, error)) error {
 }
 
 func (r reader) ShownOn(items []int64) ([]inbox.Shown, error) {
-	meant := set(items)
+	wanted := idSet(items)
 	var shown []inbox.Shown
 	for m := range r.shown.Rows {
-		if meant[m.item] {
+		if wanted[m.item] {
 			shown = append(shown, inbox.Shown{Subscription: m.subscription, Subscriber: m.subscriber, Item: m.item})
 		}
 	}
@@ -77,7 +77,7 @@ func (w writer) InsertWithIDs(items []inbox.Item) error {
 			return misuse("item %d comes after item %d", item.ID, newest)
 		}
 		w.lastItem = max(w.lastItem, item.ID)
-		w.items.Put(item.Queue, append(w.items.Rows[item.Queue], copied(item)))
+		w.items.Put(item.Queue, append(w.items.Rows[item.Queue], cloneItem(item)))
 	}
 	return nil
 }
@@ -87,7 +87,7 @@ func (w writer) Reschedule(s inbox.Scheduled) error {
 		return misuse("message %d waits already", s.Number)
 	}
 	w.lastScheduled = max(w.lastScheduled, s.Number)
-	w.scheduled.Put(s.Number, waitingCopy(s))
+	w.scheduled.Put(s.Number, cloneScheduled(s))
 	return nil
 }
 

@@ -7,7 +7,7 @@ import (
 )
 
 func (r reader) Bound(subscription, subscriber string) (inbox.BoundSubscription, bool, error) {
-	binding, ok := r.bindings.Get(pair{subscription, subscriber})
+	binding, ok := r.bindings.Get(bindingKey{subscription, subscriber})
 	if !ok {
 		return inbox.BoundSubscription{}, false, nil
 	}
@@ -39,14 +39,14 @@ func (w writer) PutBinding(binding inbox.Binding) error {
 	if _, ok := w.subscriptions.Get(binding.Subscription); !ok {
 		return misuse("binding of %q to unknown subscription %q", binding.Subscriber, binding.Subscription)
 	}
-	w.bindings.Put(pair{binding.Subscription, binding.Subscriber}, binding)
+	w.bindings.Put(bindingKey{binding.Subscription, binding.Subscriber}, binding)
 	return nil
 }
 
 func (w writer) RemoveBinding(subscription, subscriber string) error {
-	p := pair{subscription, subscriber}
-	w.bindings.Remove(func(key pair) bool { return key == p })
-	w.shown.Remove(func(m mark) bool { return m.pair == p })
+	p := bindingKey{subscription, subscriber}
+	w.bindings.Remove(func(key bindingKey) bool { return key == p })
+	w.shown.Remove(func(m shownKey) bool { return m.bindingKey == p })
 	return nil
 }
 

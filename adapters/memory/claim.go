@@ -8,20 +8,20 @@ import (
 )
 
 func (r reader) Ack(subscription string, item int64) (inbox.Ack, bool, error) {
-	ack, ok := r.acks.Get(claim{subscription, item})
+	ack, ok := r.acks.Get(claimKey{subscription, item})
 	return ack, ok, nil
 }
 
 func (r reader) Acks(items []int64) ([]inbox.Ack, error) {
-	meant := set(items)
-	return r.acks.Pick(func(a inbox.Ack) bool { return meant[a.Item] }, func(a, b inbox.Ack) int {
+	wanted := idSet(items)
+	return r.acks.Pick(func(a inbox.Ack) bool { return wanted[a.Item] }, func(a, b inbox.Ack) int {
 		return cmp.Or(cmp.Compare(a.Item, b.Item), cmp.Compare(a.Subscription, b.Subscription))
 	}), nil
 }
 
 func (r reader) Claimed(subscription string, after, through int64) ([]int64, error) {
 	var ids []int64
-	add := func(c claim) {
+	add := func(c claimKey) {
 		if c.subscription == subscription && c.item > after && (through == 0 || c.item <= through) {
 			ids = append(ids, c.item)
 		}
@@ -39,7 +39,7 @@ func (r reader) Claimed(subscription string, after, through int64) ([]int64, err
 func (r reader) CountShown(subscription, subscriber string) (int64, error) {
 	count := int64(0)
 	for m := range r.shown.Rows {
-		if m.pair == (pair{subscription, subscriber}) {
+		if m.bindingKey == (bindingKey{subscription, subscriber}) {
 			count++
 		}
 	}
@@ -49,7 +49,7 @@ func (r reader) CountShown(subscription, subscriber string) (int64, error) {
 func (r reader) ShownTo(subscription, subscriber string, through int64) ([]int64, error) {
 	var items []int64
 	for m := range r.shown.Rows {
-		if m.pair == (pair{subscription, subscriber}) && m.item <= through {
+		if m.bindingKey == (bindingKey{subscription, subscriber}) && m.item <= through {
 			items = append(items, m.item)
 		}
 	}
@@ -58,41 +58,41 @@ func (r reader) ShownTo(subscription, subscriber string, through int64) ([]int64
 }
 
 func (w writer) PutAck(ack inbox.Ack) error {
-	c := claim{ack.Subscription, ack.Item}
-	if err := w.claimable(c); err != nil {
+	c := claimKey{ack.Subscription, ack.Item}
+	if err := w.checkClaimable(c); err != nil {
 		return err
 	}
 	if first, ok := w.acks.Get(c); ok {
 		return misuse("item %d is acked by %q in %q already", ack.Item, first.Owner, ack.Subscription)
 	}
 	w.acks.Put(c, ack)
-	w.leases.Remove(func(key claim) bool { return key == c })
-	w.shown.Remove(func(m mark) bool { return m.subscription == c.subscription && m.item == c.item })
+	w.leases.Remove(func(key claimKey) bool { return key == c })
+	w.shown.Remove(func(m shownKey) bool { return m.subscription == c.subscription && m.item == c.item })
 	return nil
 }
 
 func (w writer) MarkShown(subscription, subscriber string, items []int64) error {
-	p := pair{subscription, subscriber}
+	p := bindingKey{subscription, subscriber}
 	if _, ok := w.bindings.Get(p); !ok {
 		return misuse("items shown to %q, who is not bound to %q", subscriber, subscription)
 	}
 	for _, item := range items {
-		if err := w.claimable(claim{subscription, item}); err != nil {
+		if err := w.checkClaimable(claimKey{subscription, item}); err != nil {
 			return err
 		}
-		w.shown.Put(mark{p, item}, struct{}{})
+		w.shown.Put(shownKey{p, item}, struct{}{})
 	}
 	return nil
 }
 
 func (w writer) Unmark(subscription, subscriber string, after int64) error {
-	p := pair{subscription, subscriber}
-	w.shown.Remove(func(m mark) bool { return m.pair == p && m.item > after })
+	p := bindingKey{subscription, subscriber}
+	w.shown.Remove(func(m shownKey) bool { return m.bindingKey == p && m.item > after })
 	return nil
 }
 
-// claimable returns an error if the subscription or the item does not exist.
-func (w writer) claimable(c claim) error {
+// checkClaimable returns an error if the subscription or the item does not exist.
+func (w writer) checkClaimable(c claimKey) error {
 	if _, ok := w.subscriptions.Get(c.subscription); !ok {
 		return misuse("claim in unknown subscription %q", c.subscription)
 	}

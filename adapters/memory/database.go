@@ -27,19 +27,19 @@ const lockWait = 5 * time.Second
 // other's commits, like several stores on one file.
 type Database struct {
 	lock    chan struct{} // has one token while a writer works
-	current atomic.Pointer[state]
+	current atomic.Pointer[snapshot]
 }
 
 // New returns an empty database.
 func New() *Database {
-	p := &Database{lock: make(chan struct{}, 1)}
-	p.current.Store(&state{})
-	return p
+	db := &Database{lock: make(chan struct{}, 1)}
+	db.current.Store(&snapshot{})
+	return db
 }
 
 // Open returns a new store. The data stays when the store is closed.
-func (p *Database) Open() *Store {
-	s := &Store{db: p}
+func (db *Database) Open() *Store {
+	s := &Store{db: db}
 	s.outboxStore = outbox.New(outboxDB{s})
 	s.identity = private.NewSelf(s)
 	return s
@@ -47,8 +47,8 @@ func (p *Database) Open() *Store {
 
 // Break makes the stored rules of a subscription unusable, for tests (PULL-10). It
 // waits for writers.
-func (p *Database) Break(subscription, reason string) error {
-	return p.update(context.Background(), func(next *state) error {
+func (db *Database) Break(subscription, reason string) error {
+	return db.update(context.Background(), func(next *snapshot) error {
 		sub, ok := next.subscriptions.Get(subscription)
 		if !ok {
 			return misuse("break unknown subscription %q", subscription)
@@ -61,40 +61,40 @@ func (p *Database) Break(subscription, reason string) error {
 
 // update lets change work on a copy of the database, and then replaces the database by
 // it. To roll back, it drops the copy.
-func (p *Database) update(ctx context.Context, change func(*state) error) error {
-	if err := p.acquire(ctx); err != nil {
+func (db *Database) update(ctx context.Context, change func(*snapshot) error) error {
+	if err := db.acquire(ctx); err != nil {
 		return err
 	}
-	defer func() { <-p.lock }()
-	next := p.current.Load().next()
-	if err := ended(ctx); err != nil {
+	defer func() { <-db.lock }()
+	next := db.current.Load().mutableCopy()
+	if err := contextError(ctx); err != nil {
 		return err
 	}
 	if err := change(next); err != nil {
 		return err
 	}
-	if err := ended(ctx); err != nil {
+	if err := contextError(ctx); err != nil {
 		return err
 	}
-	p.current.Store(next)
+	db.current.Store(next)
 	return nil
 }
 
-func (p *Database) acquire(ctx context.Context) error {
+func (db *Database) acquire(ctx context.Context) error {
 	timer := time.NewTimer(lockWait)
 	defer timer.Stop()
 	select {
-	case p.lock <- struct{}{}:
+	case db.lock <- struct{}{}:
 		return nil
 	case <-ctx.Done():
-		return ended(ctx)
+		return contextError(ctx)
 	case <-timer.C:
 		return &domain.Error{Code: domain.Busy, Text: "the database stayed locked by another writer", Remedy: "try again"}
 	}
 }
 
-// ended returns the error of a context that has ended, or nil.
-func ended(ctx context.Context) error {
+// contextError returns the error of a context that has ended, or nil.
+func contextError(ctx context.Context) error {
 	if ctx.Err() == nil {
 		return nil
 	}
@@ -117,7 +117,7 @@ type Store struct {
 
 // View implements [storage.Store].
 func (s *Store) View(ctx context.Context, fn func(storage.Reader) error) error {
-	if err := s.usable(ctx); err != nil {
+	if err := s.checkUsable(ctx); err != nil {
 		return err
 	}
 	return fn(reader{s.db.current.Load()})
@@ -125,10 +125,10 @@ func (s *Store) View(ctx context.Context, fn func(storage.Reader) error) error {
 
 // Update implements [storage.Store].
 func (s *Store) Update(ctx context.Context, fn func(storage.Writer) error) error {
-	if err := s.usable(ctx); err != nil {
+	if err := s.checkUsable(ctx); err != nil {
 		return err
 	}
-	return s.db.update(ctx, func(next *state) error { return fn(unwrapped.Offer(ctx, writer{reader{next}})) })
+	return s.db.update(ctx, func(next *snapshot) error { return fn(unwrapped.Offer(ctx, writer{reader{next}})) })
 }
 
 // Check returns the subscriptions that Break has changed.
@@ -153,9 +153,9 @@ func (s *Store) Close() error {
 	return nil
 }
 
-func (s *Store) usable(ctx context.Context) error {
+func (s *Store) checkUsable(ctx context.Context) error {
 	if s.closed.Load() {
 		return storage.ErrClosed
 	}
-	return ended(ctx)
+	return contextError(ctx)
 }

@@ -7,12 +7,12 @@ import (
 )
 
 func (r reader) Dedupe(queue, id string) (inbox.Dedupe, bool, error) {
-	record, ok := r.dedupes.Get(origin{queue, id})
+	record, ok := r.dedupes.Get(dedupeKey{queue, id})
 	return record, ok, nil
 }
 
 func (w writer) PutDedupe(record inbox.Dedupe) error {
-	w.dedupes.Put(origin{record.Queue, record.ID}, record)
+	w.dedupes.Put(dedupeKey{record.Queue, record.ID}, record)
 	return nil
 }
 
@@ -21,10 +21,10 @@ func (w writer) ForgetDedupes(before int64, limit int) error {
 	old := w.dedupes.Pick(func(d inbox.Dedupe) bool { return d.At < before }, func(a, b inbox.Dedupe) int {
 		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Queue, b.Queue), cmp.Compare(a.ID, b.ID))
 	})
-	forget := map[origin]bool{}
+	forget := map[dedupeKey]bool{}
 	for _, d := range old[:min(limit, len(old))] {
-		forget[origin{d.Queue, d.ID}] = true
+		forget[dedupeKey{d.Queue, d.ID}] = true
 	}
-	w.dedupes.Remove(func(o origin) bool { return forget[o] })
+	w.dedupes.Remove(func(o dedupeKey) bool { return forget[o] })
 	return nil
 }

@@ -14,7 +14,7 @@ func (r reader) ItemIDs(q storage.ItemQuery) (ids []int64, _ error) {
 			continue
 		}
 		for _, item := range items {
-			ack, acked := r.acks.Get(claim{q.Subscription, item.ID})
+			ack, acked := r.acks.Get(claimKey{q.Subscription, item.ID})
 			if (q.Through == 0 || item.ID <= q.Through) && (!acked || ack.Owner != q.UnackedBy) {
 				ids = append(ids, item.ID)
 			}
@@ -40,6 +40,6 @@ func (r reader) ScanItems(ids []int64, text string, yield func(inbox.Item) (bool
 }
 
 func (w writer) RemoveAck(subscription string, item int64) error {
-	w.acks.Remove(func(c claim) bool { return c == claim{subscription, item} })
+	w.acks.Remove(func(c claimKey) bool { return c == claimKey{subscription, item} })
 	return nil
 }

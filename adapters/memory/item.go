@@ -12,38 +12,38 @@ import (
 
 func (r reader) Item(id int64) (inbox.Item, bool, error) {
 	for _, items := range r.items.Rows {
-		if i, ok := slices.BinarySearchFunc(items, id, atID); ok {
-			return copied(items[i]), true, nil
+		if i, ok := slices.BinarySearchFunc(items, id, compareID); ok {
+			return cloneItem(items[i]), true, nil
 		}
 	}
 	return inbox.Item{}, false, nil
 }
 
 func (r reader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) error {
-	items := slices.Clone(r.above(scan.Queue, scan.After))
+	items := slices.Clone(r.itemsAfter(scan.Queue, scan.After))
 	if scan.Descending {
 		slices.Reverse(items)
 	}
-	handed := 0
+	yielded := 0
 	for _, item := range items {
-		if !selected(scan, item) {
+		if !scanSelects(scan, item) {
 			continue
 		}
-		if scan.Limit > 0 && handed == scan.Limit {
+		if scan.Limit > 0 && yielded == scan.Limit {
 			return nil
 		}
-		handed++
+		yielded++
 		if scan.HeadsOnly {
 			item.Key, item.Payload = nil, nil
 		}
-		if more, err := yield(copied(item)); err != nil || !more {
+		if more, err := yield(cloneItem(item)); err != nil || !more {
 			return err
 		}
 	}
 	return nil
 }
 
-func selected(scan storage.Scan, item inbox.Item) bool {
+func scanSelects(scan storage.Scan, item inbox.Item) bool {
 	if scan.Through != 0 && item.ID > scan.Through {
 		return false
 	}
@@ -51,21 +51,21 @@ func selected(scan storage.Scan, item inbox.Item) bool {
 }
 
 func (r reader) Older(queue string, before int64, limit int) ([]int64, error) {
-	return r.first(queue, limit, func(item inbox.Item) (int64, bool) { return item.CreatedAt, item.CreatedAt < before }), nil
+	return r.earliestIDs(queue, limit, func(item inbox.Item) (int64, bool) { return item.CreatedAt, item.CreatedAt < before }), nil
 }
 
 func (r reader) Expired(queue string, at int64, limit int) ([]int64, error) {
-	return r.first(queue, limit, func(item inbox.Item) (int64, bool) {
+	return r.earliestIDs(queue, limit, func(item inbox.Item) (int64, bool) {
 		return item.ExpiresAt, item.ExpiresAt != 0 && item.ExpiresAt <= at
 	}), nil
 }
 
-// first returns the ids of the limit first items of a queue by a time, ordered by id. Only
+// earliestIDs returns the ids of the limit first items of a queue by a time, ordered by id. Only
 // items count for which timeOf returns true.
-func (r reader) first(queue string, limit int, timeOf func(inbox.Item) (at int64, ok bool)) []int64 {
+func (r reader) earliestIDs(queue string, limit int, timeOf func(inbox.Item) (at int64, ok bool)) []int64 {
 	type row struct{ at, id int64 }
 	var rows []row
-	for _, item := range r.above(queue, 0) {
+	for _, item := range r.itemsAfter(queue, 0) {
 		if at, ok := timeOf(item); ok {
 			rows = append(rows, row{at, item.ID})
 		}
@@ -80,7 +80,7 @@ func (r reader) first(queue string, limit int, timeOf func(inbox.Item) (at int64
 }
 
 func (r reader) NextAfter(queue string, id int64) (int64, error) {
-	if items := r.above(queue, id); len(items) > 0 {
+	if items := r.itemsAfter(queue, id); len(items) > 0 {
 		return items[0].ID, nil
 	}
 	return 0, nil
@@ -106,11 +106,11 @@ func (r reader) newest(queue string) int64 {
 	return items[len(items)-1].ID
 }
 
-// above returns the items of a queue with ids above id. The caller must not change
+// itemsAfter returns the items of a queue with ids above id. The caller must not change
 // them.
-func (r reader) above(queue string, id int64) []inbox.Item {
+func (r reader) itemsAfter(queue string, id int64) []inbox.Item {
 	items := r.items.Rows[queue]
-	i, found := slices.BinarySearchFunc(items, id, atID)
+	i, found := slices.BinarySearchFunc(items, id, compareID)
 	if found {
 		i++
 	}
@@ -122,7 +122,7 @@ func (r reader) above(queue string, id int64) []inbox.Item {
 func (w writer) Insert(item inbox.Item) (int64, error) {
 	w.lastItem++
 	item.ID = w.lastItem
-	w.items.Put(item.Queue, append(w.items.Rows[item.Queue], copied(item)))
+	w.items.Put(item.Queue, append(w.items.Rows[item.Queue], cloneItem(item)))
 	return item.ID, nil
 }
 
@@ -140,9 +140,9 @@ func (w writer) InsertAll(items []inbox.Item) ([]int64, error) {
 func (w writer) Remove(queue string, ids []int64) error {
 	var kept []inbox.Item
 	gone := map[int64]bool{}
-	meant := set(ids)
+	wanted := idSet(ids)
 	for _, item := range w.items.Rows[queue] {
-		if meant[item.ID] {
+		if wanted[item.ID] {
 			gone[item.ID] = true
 		} else {
 			kept = append(kept, item)
@@ -156,16 +156,16 @@ func (w writer) Remove(queue string, ids []int64) error {
 	default:
 		w.items.Put(queue, kept)
 	}
-	w.acks.Remove(func(c claim) bool { return gone[c.item] })
-	w.leases.Remove(func(c claim) bool { return gone[c.item] })
-	w.shown.Remove(func(m mark) bool { return gone[m.item] })
+	w.acks.Remove(func(c claimKey) bool { return gone[c.item] })
+	w.leases.Remove(func(c claimKey) bool { return gone[c.item] })
+	w.shown.Remove(func(m shownKey) bool { return gone[m.item] })
 	return nil
 }
 
-func atID(item inbox.Item, id int64) int { return cmp.Compare(item.ID, id) }
+func compareID(item inbox.Item, id int64) int { return cmp.Compare(item.ID, id) }
 
-// copied returns a copy of item that shares no memory with it.
-func copied(item inbox.Item) inbox.Item {
+// cloneItem returns a copy of item that shares no memory with it.
+func cloneItem(item inbox.Item) inbox.Item {
 	item.Payload = bytes.Clone(item.Payload)
 	if item.Key != nil {
 		key := *item.Key

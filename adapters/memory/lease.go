@@ -8,7 +8,7 @@ import (
 )
 
 func (r reader) Lease(subscription string, item int64) (inbox.Lease, bool, error) {
-	lease, ok := r.leases.Get(claim{subscription, item})
+	lease, ok := r.leases.Get(claimKey{subscription, item})
 	return lease, ok, nil
 }
 
@@ -25,8 +25,8 @@ func (r reader) CountLeases(subscription string, query storage.LeaseQuery) (int6
 }
 
 func (r reader) LeasesOn(items []int64) ([]inbox.Lease, error) {
-	meant := set(items)
-	return r.leases.Pick(func(l inbox.Lease) bool { return meant[l.Item] }, byItem), nil
+	wanted := idSet(items)
+	return r.leases.Pick(func(l inbox.Lease) bool { return wanted[l.Item] }, byItem), nil
 }
 
 // matching returns the leases of a query, without its limit.
@@ -41,8 +41,8 @@ func byItem(a, b inbox.Lease) int {
 }
 
 func (w writer) PutLease(lease inbox.Lease) error {
-	c := claim{lease.Subscription, lease.Item}
-	if err := w.claimable(c); err != nil {
+	c := claimKey{lease.Subscription, lease.Item}
+	if err := w.checkClaimable(c); err != nil {
 		return err
 	}
 	w.leases.Put(c, lease)
@@ -53,13 +53,13 @@ func (w writer) Park(subscription string, query storage.LeaseQuery) (int64, erro
 	leases := w.matching(subscription, query)
 	for _, lease := range leases {
 		lease.Parked = true
-		w.leases.Put(claim{lease.Subscription, lease.Item}, lease)
+		w.leases.Put(claimKey{lease.Subscription, lease.Item}, lease)
 	}
 	return int64(len(leases)), nil
 }
 
 func (w writer) RemoveLeases(subscription string, query storage.LeaseQuery) error {
-	w.leases.Remove(func(c claim) bool {
+	w.leases.Remove(func(c claimKey) bool {
 		return c.subscription == subscription && query.Selects(w.leases.Rows[c])
 	})
 	return nil

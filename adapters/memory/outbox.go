@@ -18,7 +18,7 @@ type outboxDB struct{ s *Store }
 
 // View implements [outbox.DB].
 func (db outboxDB) View(ctx context.Context, fn func(*outbox.State) error) error {
-	if err := db.s.usable(ctx); err != nil {
+	if err := db.s.checkUsable(ctx); err != nil {
 		return err
 	}
 	return fn(&db.s.db.current.Load().outbox)
@@ -26,14 +26,14 @@ func (db outboxDB) View(ctx context.Context, fn func(*outbox.State) error) error
 
 // Update implements [outbox.DB].
 func (db outboxDB) Update(ctx context.Context, change func(*outbox.State) error) error {
-	if err := db.s.usable(ctx); err != nil {
+	if err := db.s.checkUsable(ctx); err != nil {
 		return err
 	}
-	return db.s.db.update(ctx, func(next *state) error { return change(&next.outbox) })
+	return db.s.db.update(ctx, func(next *snapshot) error { return change(&next.outbox) })
 }
 
 // BreakEntry makes the row of an entry unreadable, for tests (OUT-12). It waits for
 // writers.
-func (p *Database) BreakEntry(id string) error {
-	return p.update(context.Background(), func(next *state) error { return next.outbox.Break(id) })
+func (db *Database) BreakEntry(id string) error {
+	return db.update(context.Background(), func(next *snapshot) error { return next.outbox.Break(id) })
 }

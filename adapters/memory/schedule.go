@@ -25,7 +25,7 @@ func (r reader) Scheduled(query storage.ScheduleQuery, yield func(inbox.Schedule
 		waiting = waiting[:min(query.Limit, len(waiting))]
 	}
 	for _, s := range waiting {
-		s = waitingCopy(s)
+		s = cloneScheduled(s)
 		if query.HeadsOnly {
 			s.Payload = nil
 		}
@@ -51,18 +51,18 @@ func (r reader) ScheduledCounts() ([]inbox.QueueCount, error) {
 func (w writer) Schedule(s inbox.Scheduled) (int64, error) {
 	w.lastScheduled++
 	s.Number = w.lastScheduled
-	w.scheduled.Put(s.Number, waitingCopy(s))
+	w.scheduled.Put(s.Number, cloneScheduled(s))
 	return s.Number, nil
 }
 
 func (w writer) Unschedule(numbers []int64) error {
-	gone := set(numbers)
+	gone := idSet(numbers)
 	w.scheduled.Remove(func(number int64) bool { return gone[number] })
 	return nil
 }
 
 func (r reader) FirstSince(queue string, since int64) (int64, error) {
-	for _, item := range r.above(queue, 0) {
+	for _, item := range r.itemsAfter(queue, 0) {
 		if item.CreatedAt >= since {
 			return item.ID, nil
 		}
@@ -80,8 +80,8 @@ func (r reader) Expiries(items []int64) (map[int64]int64, error) {
 	return found, nil
 }
 
-// waitingCopy returns a copy of s that shares no memory with it.
-func waitingCopy(s inbox.Scheduled) inbox.Scheduled {
+// cloneScheduled returns a copy of s that shares no memory with it.
+func cloneScheduled(s inbox.Scheduled) inbox.Scheduled {
 	s.Payload = bytes.Clone(s.Payload)
 	if s.Key != nil {
 		key := *s.Key

@@ -6,18 +6,18 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// state is a whole database. After a commit, it never changes.
-type state struct {
+// snapshot is a whole database. After a commit, it never changes.
+type snapshot struct {
 	lastItem      int64                             // the highest id so far (OBJ-1)
 	lastPull      int64                             // the number of the last pull that delivered (OBJ-3)
 	deliveries    table.Table[string, int64]        // when each subscriber last received an item
 	items         table.Table[string, []inbox.Item] // by queue; never an empty list; ordered by id
 	subscriptions table.Table[string, inbox.Subscription]
-	bindings      table.Table[pair, inbox.Binding]
-	acks          table.Table[claim, inbox.Ack]
-	leases        table.Table[claim, inbox.Lease]
-	shown         table.Table[mark, struct{}]
-	dedupes       table.Table[origin, inbox.Dedupe]
+	bindings      table.Table[bindingKey, inbox.Binding]
+	acks          table.Table[claimKey, inbox.Ack]
+	leases        table.Table[claimKey, inbox.Lease]
+	shown         table.Table[shownKey, struct{}]
+	dedupes       table.Table[dedupeKey, inbox.Dedupe]
 	lastScheduled int64 // the highest number so far
 	scheduled     table.Table[int64, inbox.Scheduled]
 	states        table.Table[string, inbox.State]
@@ -26,20 +26,20 @@ type state struct {
 
 // The keys of the tables.
 type (
-	pair  struct{ subscription, subscriber string }
-	claim struct {
+	bindingKey struct{ subscription, subscriber string }
+	claimKey   struct {
 		subscription string
 		item         int64
 	}
-	mark struct {
-		pair
+	shownKey struct {
+		bindingKey
 		item int64
 	}
-	origin struct{ queue, id string }
+	dedupeKey struct{ queue, id string }
 )
 
-// next returns a copy that can be changed.
-func (s *state) next() *state {
+// mutableCopy returns a copy that can be changed.
+func (s *snapshot) mutableCopy() *snapshot {
 	n := *s
 	n.deliveries.Share()
 	n.items.Share()
@@ -57,15 +57,15 @@ func (s *state) next() *state {
 
 // reader reads one state. writer also changes it.
 type (
-	reader struct{ *state }
+	reader struct{ *snapshot }
 	writer struct{ reader }
 )
 
 // Version identifies the state: each commit makes a new one.
-func (r reader) Version() (any, error) { return r.state, nil }
+func (r reader) Version() (any, error) { return r.snapshot, nil }
 
-// set returns a set of ids.
-func set(ids []int64) map[int64]bool {
+// idSet returns a set of ids.
+func idSet(ids []int64) map[int64]bool {
 	in := make(map[int64]bool, len(ids))
 	for _, id := range ids {
 		in[id] = true

@@ -17,7 +17,7 @@ func (r reader) LastDeliveries() (map[string]int64, error) {
 
 func (r reader) Claims() (map[string]storage.Claims, error) {
 	all := map[string]storage.Claims{}
-	add := func(c claim, leased bool) {
+	add := func(c claimKey, leased bool) {
 		old := all[c.subscription]
 		all[c.subscription] = storage.Claims{Leased: old.Leased || leased, Last: max(old.Last, c.item)}
 	}
@@ -33,7 +33,7 @@ func (r reader) Claims() (map[string]storage.Claims, error) {
 func (r reader) Backlogs(positions []storage.QueuePosition) ([]storage.Backlog, error) {
 	backlogs := make([]storage.Backlog, len(positions))
 	for i, p := range positions {
-		if items := r.above(p.Queue, p.After); len(items) > 0 {
+		if items := r.itemsAfter(p.Queue, p.After); len(items) > 0 {
 			backlogs[i] = storage.Backlog{Count: int64(len(items)), First: items[0].ID, CreatedAt: items[0].CreatedAt}
 		}
 	}

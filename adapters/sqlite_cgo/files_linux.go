@@ -87,9 +87,9 @@ static void register_files(void) {
 */
 import "C"
 
-// filesParameter prepares our access to files, and returns the parameter by which SQLite is
+// vfsParameter prepares our access to files, and returns the parameter by which SQLite is
 // told to use it.
-func filesParameter() string {
+func vfsParameter() string {
 	C.register_files()
 	return "&vfs=tundish"
 }

@@ -2,5 +2,5 @@
 
 package sqlitecgo
 
-// filesParameter is empty where SQLite keeps its own access to files.
+// vfsParameter is empty where SQLite keeps its own access to files.
 func filesParameter() string { return "" }

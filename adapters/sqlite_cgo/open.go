@@ -49,7 +49,7 @@ func newConnector(path string) (driver.Connector, error) { return withMode(path,
 // would otherwise change for every connection.
 func withMode(path, mode string) (driver.Connector, error) {
 	uri := url.URL{Scheme: "file", OmitHost: true, Path: path}
-	return connector{&sqlite3.SQLiteDriver{}, uri.String() + "?mode=" + mode + "&_synchronous=FULL&_busy_timeout=0" + filesParameter()}, nil
+	return connector{&sqlite3.SQLiteDriver{}, uri.String() + "?mode=" + mode + "&_synchronous=FULL&_busy_timeout=0" + vfsParameter()}, nil
 }
 
 // Connect implements [driver.Connector].

@@ -9,30 +9,30 @@ import (
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore"
 )
 
-// filesName is the name of files in SQLite.
-const filesName = "tundish"
+// vfsName is the name of files in SQLite.
+const vfsName = "tundish"
 
-// files is the driver's file access with three changes. The log is a logFile. A database with
+// storeVFS is the driver's file access with three changes. The log is a logFile. A database with
 // readonly_shm is a readerFile. And the log, the lock file and the journal get the owner and the
 // mode of the database, as with SQLite in C: the driver would create them for the user of this
 // process, and with the mode of the umask at first.
-type files struct{ vfs.VFSFilename }
+type storeVFS struct{ vfs.VFSFilename }
 
-// registerFiles registers files with the driver. It can be called more than once.
-func registerFiles() {
+// registerVFS registers files with the driver. It can be called more than once.
+func registerVFS() {
 	if system, ok := vfs.Find("").(vfs.VFSFilename); ok {
-		vfs.Register(filesName, files{system})
+		vfs.Register(vfsName, storeVFS{system})
 	}
 }
 
 // OpenFilename implements [vfs.VFSFilename]. SQLite opens the log before the lock file.
-func (f files) OpenFilename(name *vfs.Filename, flags vfs.OpenFlag) (vfs.File, vfs.OpenFlag, error) {
+func (f storeVFS) OpenFilename(name *vfs.Filename, flags vfs.OpenFlag) (vfs.File, vfs.OpenFlag, error) {
 	switch {
 	case flags&vfs.OPEN_CREATE == 0:
 	case flags&vfs.OPEN_WAL != 0:
-		sqlstore.MakeBeside(name.Database(), "-wal", "-shm")
+		sqlstore.CreateSideFiles(name.Database(), "-wal", "-shm")
 	case flags&vfs.OPEN_MAIN_JOURNAL != 0:
-		sqlstore.MakeBeside(name.Database(), "-journal")
+		sqlstore.CreateSideFiles(name.Database(), "-journal")
 	}
 	file, out, err := f.VFSFilename.OpenFilename(name, flags)
 	if err == nil && flags&vfs.OPEN_WAL != 0 {
@@ -44,9 +44,9 @@ func (f files) OpenFilename(name *vfs.Filename, flags vfs.OpenFlag) (vfs.File, v
 	return file, out, err
 }
 
-// readerFile is a database that is only read. The index of its log is in a temporary file,
+// readOnlyFile is a database that is only read. The index of its log is in a temporary file,
 // because the driver ignores readonly_shm, and would write to the shared one.
-type readerFile struct {
+type readOnlyFile struct {
 	vfs.File
 	index vfs.SharedMemory
 	path  string // of the index
@@ -57,28 +57,28 @@ func withOwnIndex(file vfs.File, flags vfs.OpenFlag) (vfs.File, error) {
 	if err != nil {
 		return nil, errors.Join(err, file.Close())
 	}
-	return readerFile{file, vfs.NewSharedMemory(index.Name(), flags), index.Name()}, index.Close()
+	return readOnlyFile{file, vfs.NewSharedMemory(index.Name(), flags), index.Name()}, index.Close()
 }
 
 // SharedMemory implements [vfs.FileSharedMemory].
-func (r readerFile) SharedMemory() vfs.SharedMemory { return r.index }
+func (r readOnlyFile) SharedMemory() vfs.SharedMemory { return r.index }
 
 // Close implements [vfs.File].
-func (r readerFile) Close() error {
+func (r readOnlyFile) Close() error {
 	return errors.Join(r.index.Close(), os.Remove(r.path), r.File.Close())
 }
 
 // logFile is a write-ahead log that is synced once where SQLite syncs it twice.
 type logFile struct{ vfs.File }
 
-// logHeader is the size of a log without frames.
-const logHeader = 32
+// logHeaderBytes is the size of a log without frames.
+const logHeaderBytes = 32
 
 // Sync implements [vfs.File]. SQLite syncs the header of a new log by itself, so that it
 // never stands above frames of an older log. Where there is nothing but the header, the
 // sync of the first frames is enough (decision 3).
 func (l logFile) Sync(flags vfs.SyncFlag) error {
-	if size, err := l.Size(); err == nil && size == logHeader {
+	if size, err := l.Size(); err == nil && size == logHeaderBytes {
 		return nil
 	}
 	return l.File.Sync(flags)

@@ -64,9 +64,9 @@ func newConnector(path string) (driver.Connector, error) { return withMode(path,
 // and tell SQLite not to create the file. The store begins its transactions itself, so
 // the lock mode of the driver does not matter.
 func withMode(path, mode string) (driver.Connector, error) {
-	registerFiles()
+	registerVFS()
 	uri := url.URL{Scheme: "file", OmitHost: true, Path: path}
-	return (&sqlitedriver.SQLite{}).OpenConnector(uri.String() + "?vfs=" + filesName + "&mode=" + mode + "&_txlock=immediate&_pragma=busy_timeout(0)")
+	return (&sqlitedriver.SQLite{}).OpenConnector(uri.String() + "?vfs=" + vfsName + "&mode=" + mode + "&_txlock=immediate&_pragma=busy_timeout(0)")
 }
 
 // classify returns the code for an SQLite error.

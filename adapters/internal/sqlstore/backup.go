@@ -24,7 +24,7 @@ func (s *Store) Backup(ctx context.Context, path string, replace bool) (storage.
 	if err != nil {
 		return storage.Backup{}, fileError("write", path, err)
 	}
-	if err := s.replaceable(target, replace); err != nil {
+	if err := s.checkBackupTarget(target, replace); err != nil {
 		return storage.Backup{}, err
 	}
 	p := reading(inboxSchema)
@@ -41,32 +41,32 @@ func (s *Store) Backup(ctx context.Context, path string, replace bool) (storage.
 	if err := s.copyInto(ctx, part, target); err != nil {
 		return storage.Backup{}, err
 	}
-	done := storage.Backup{}
-	if done.Items, err = s.countItems(ctx, part.Name()); err != nil {
+	result := storage.Backup{}
+	if result.Items, err = s.countItems(ctx, part.Name()); err != nil {
 		return storage.Backup{}, err
 	}
 	if info, err := part.Stat(); err == nil {
-		done.Bytes = info.Size()
+		result.Bytes = info.Size()
 	}
 	err = part.Commit()
 	if errors.Is(err, fs.ErrExist) {
-		return storage.Backup{}, existing(target)
+		return storage.Backup{}, fileExistsError(target)
 	}
 	if err != nil {
 		return storage.Backup{}, fileError("write", target, err)
 	}
-	return done, nil
+	return result, nil
 }
 
-// existing returns the error for a file that exists.
-func existing(path string) error {
+// fileExistsError returns the error for a file that exists.
+func fileExistsError(path string) error {
 	return &domain.Error{
 		Code: domain.Invalid, Text: fmt.Sprintf("%s exists", win.Quote(path)), Remedy: "name another file, or replace it with --force",
 	}
 }
 
-// replaceable returns an error if target must not be overwritten.
-func (s *Store) replaceable(target string, replace bool) error {
+// checkBackupTarget returns an error if target must not be overwritten.
+func (s *Store) checkBackupTarget(target string, replace bool) error {
 	refuse := func(remedy, format string) error {
 		return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf(format, win.Quote(target)), Remedy: remedy}
 	}
@@ -82,15 +82,15 @@ func (s *Store) replaceable(target string, replace bool) error {
 		return fileError("write", target, err)
 	case !info.Mode().IsRegular():
 		return refuse("name a file", "%s is not a regular file")
-	case s.isPart(info):
+	case s.isDatabaseFile(info):
 		return refuse("name another file", "%s belongs to the database itself")
 	case !replace:
-		return existing(target)
+		return fileExistsError(target)
 	}
 	if target, err = atomicfile.Resolve(target); err != nil {
 		return fileError("write", target, err)
 	}
-	if err := checkLength(target); err != nil {
+	if err := checkPathLength(target); err != nil {
 		return err
 	}
 	for _, beside := range []string{"-wal", "-journal"} {
@@ -104,8 +104,8 @@ func (s *Store) replaceable(target string, replace bool) error {
 // isReserved reports whether SQLite uses this name for a file next to the database, now
 // or later. It would delete the copy, or use it as its own file.
 func (s *Store) isReserved(path string) bool {
-	rest, ours := strings.CutPrefix(filepath.Base(path), filepath.Base(s.path))
-	if !ours || rest != "-wal" && rest != "-shm" && rest != "-journal" {
+	suffix, hasPrefix := strings.CutPrefix(filepath.Base(path), filepath.Base(s.path))
+	if !hasPrefix || suffix != "-wal" && suffix != "-shm" && suffix != "-journal" {
 		return false
 	}
 	folder, err := os.Stat(filepath.Dir(path))
@@ -113,8 +113,8 @@ func (s *Store) isReserved(path string) bool {
 	return err == nil && ownErr == nil && os.SameFile(folder, own)
 }
 
-// isPart reports whether a file belongs to the database.
-func (s *Store) isPart(info fs.FileInfo) bool {
+// isDatabaseFile reports whether a file belongs to the database.
+func (s *Store) isDatabaseFile(info fs.FileInfo) bool {
 	for _, path := range []string{s.path, s.path + "-wal", s.path + "-shm"} {
 		if own, err := os.Stat(path); err == nil && os.SameFile(own, info) {
 			return true
@@ -123,9 +123,9 @@ func (s *Store) isPart(info fs.FileInfo) bool {
 	return false
 }
 
-// newPart creates an empty file next to the database for a copy of it. Only the owner
+// createTempCopy creates an empty file next to the database for a copy of it. Only the owner
 // can read it. Discard deletes it.
-func (s *Store) newPart() (*atomicfile.File, error) {
+func (s *Store) createTempCopy() (*atomicfile.File, error) {
 	s.removeAbandoned()
 	like, err := os.Stat(s.path)
 	if err != nil {
@@ -136,7 +136,7 @@ func (s *Store) newPart() (*atomicfile.File, error) {
 
 // removeAbandoned deletes unfinished copies that killed processes have left.
 func (s *Store) removeAbandoned() {
-	if s.unlocked.Load() != nil { // the host's copies would all look abandoned
+	if s.locklessFS.Load() != nil { // the host's copies would all look abandoned
 		return
 	}
 	for _, path := range atomicfile.Abandoned(s.path) {
@@ -148,14 +148,14 @@ func (s *Store) removeAbandoned() {
 // part. Target is the name in error messages.
 func (s *Store) copyInto(ctx context.Context, part *atomicfile.File, target string) error {
 	const op = "copy"
-	own, err := s.dedicatedSession(ctx, op)
+	conn, err := s.dedicatedConnection(ctx, op)
 	if err != nil {
 		return err
 	}
-	defer own.close()
+	defer conn.close()
 	defer s.beginLongRead()()
-	return s.lockWait().lock(ctx, op, func() error {
-		err := own.exec(ctx, "VACUUM INTO ?", part.Name())
+	return s.newLockWaiter().retry(ctx, op, func() error {
+		err := conn.exec(ctx, "VACUUM INTO ?", part.Name())
 		if err == nil {
 			err = part.Sync()
 		}
@@ -186,13 +186,13 @@ func (s *Store) copyError(target string, err error) error {
 func (s *Store) countItems(ctx context.Context, path string) (items int64, err error) {
 	copied := newStore(s.driver, s.opts, path)
 	defer func() { err = errors.Join(err, copied.Close()) }()
-	own, err := copied.connect(ctx)
+	conn, err := copied.connect(ctx)
 	if err != nil {
-		return 0, copied.fail(ctx, "read", err)
+		return 0, copied.describeError(ctx, "read", err)
 	}
-	defer own.close()
-	if err := own.conn.GetContext(ctx, &items, "SELECT COALESCE(SUM(kept), 0) FROM queue"); err != nil {
-		return 0, copied.fail(ctx, "read", err)
+	defer conn.close()
+	if err := conn.raw.GetContext(ctx, &items, "SELECT COALESCE(SUM(kept), 0) FROM queue"); err != nil {
+		return 0, copied.describeError(ctx, "read", err)
 	}
 	return items, nil
 }

@@ -22,24 +22,24 @@ import (
 // If a check fails because of damage that was already found, it is skipped, so that the
 // damage is reported (STO-5).
 func (s *Store) Check(ctx context.Context) ([]string, error) {
-	findings, err := s.damage(ctx)
+	findings, err := s.findDamage(ctx)
 	if err != nil {
 		return nil, err
 	}
-	looks := []func(*tx) ([]string, error){(*tx).missing, (*tx).orphans}
-	for _, look := range inbox.Checks() {
-		looks = append(looks, func(t *tx) ([]string, error) { return look(t) })
+	checks := []func(*tx) ([]string, error){(*tx).findMissingObjects, (*tx).findOrphans}
+	for _, check := range inbox.Checks() {
+		checks = append(checks, func(t *tx) ([]string, error) { return check(t) })
 	}
-	for _, look := range outbox.Checks() {
-		looks = append(looks, func(t *tx) ([]string, error) {
+	for _, check := range outbox.Checks() {
+		checks = append(checks, func(t *tx) ([]string, error) {
 			if t.schema < outboxSchema {
 				return nil, nil
 			}
-			return look(t)
+			return check(t)
 		})
 	}
-	for _, look := range looks {
-		found, err := s.find(ctx, look)
+	for _, check := range checks {
+		found, err := s.runCheck(ctx, check)
 		code := domain.CodeOf(err)
 		if explained := len(findings) > 0 && (code == domain.Corrupt || code == domain.Internal); err != nil && !explained {
 			return nil, err
@@ -53,12 +53,12 @@ func (s *Store) Check(ctx context.Context) ([]string, error) {
 // hundred.
 const maxFindings = 10
 
-// find runs one check in its own transaction. The first failure ends it.
-func (s *Store) find(ctx context.Context, look func(*tx) ([]string, error)) (found []string, err error) {
+// runCheck runs one check in its own transaction. The first failure ends it.
+func (s *Store) runCheck(ctx context.Context, check func(*tx) ([]string, error)) (found []string, err error) {
 	err = s.view(ctx, inboxSchema, func(t *tx) (err error) {
-		if t.sess != nil {
+		if t.conn != nil {
 			defer s.beginLongRead()()
-			found, err = look(t)
+			found, err = check(t)
 		}
 		return err
 	})
@@ -71,10 +71,10 @@ func (s *Store) find(ctx context.Context, look func(*tx) ([]string, error)) (fou
 	return found, nil
 }
 
-func (s *Store) checkModes() {
+func (s *Store) warnOfEnvironment() {
 	folder := filepath.Dir(s.path)
-	s.checkFolder(folder)
-	if kind := platform.FileSystem(folder); s.opts.ContainerOnly && classifyFS(kind) == unlocked {
+	s.warnOfFolderMode(folder)
+	if kind := platform.FileSystem(folder); s.opts.ContainerOnly && classifyFS(kind) == fsLockless {
 		text := fmt.Sprintf("%s is on a file system of Docker Desktop (%s), and container_only is set", win.Quote(s.path), kind)
 		s.opts.warn(warning{Shared: true, Text: text, Remedy: "use it from the container only"})
 	}
@@ -96,11 +96,11 @@ func (s *Store) checkModes() {
 	}
 }
 
-// checkFolder warns if others can use the database's folder. It does not warn of a
+// warnOfFolderMode warns if others can use the database's folder. It does not warn of a
 // folder with the sticky bit, such as /tmp: it is shared on purpose, and only the owner
 // of a file can rename or delete it. It does not warn of a group either, if the folder
 // passes it on to new files.
-func (s *Store) checkFolder(path string) {
+func (s *Store) warnOfFolderMode(path string) {
 	var others, write fs.FileMode = 0o077, 0o022
 	info, err := os.Stat(path)
 	if err == nil && info.Mode()&fs.ModeSetgid != 0 {
@@ -117,31 +117,31 @@ func (s *Store) checkFolder(path string) {
 	s.opts.warn(warning{Mode: info.Mode(), Text: text, Remedy: fmt.Sprintf("a folder of its own with mode %04o is private", folderMode)})
 }
 
-// damage uses SQLite's own check, which also finds values of a wrong type. Some damage
+// findDamage uses SQLite's own check, which also finds values of a wrong type. Some damage
 // stops the whole check. Then each table is checked alone, to name the damaged one.
-func (s *Store) damage(ctx context.Context) ([]string, error) {
+func (s *Store) findDamage(ctx context.Context) ([]string, error) {
 	var tables []string
-	findings, err := s.find(ctx, func(t *tx) ([]string, error) {
-		s.checkModes()
-		tables = t.created("TABLE")
+	findings, err := s.runCheck(ctx, func(t *tx) ([]string, error) {
+		s.warnOfEnvironment()
+		tables = t.expectedNames("TABLE")
 		return t.quickCheck("")
 	})
 	if domain.CodeOf(err) != domain.Corrupt {
 		return findings, err
 	}
-	ended := 0
+	unreadable := 0
 	for _, table := range tables {
-		found, broken := s.find(ctx, func(t *tx) ([]string, error) { return t.quickCheck("(" + table + ")") })
-		switch domain.CodeOf(broken) {
+		found, tableErr := s.runCheck(ctx, func(t *tx) ([]string, error) { return t.quickCheck("(" + table + ")") })
+		switch domain.CodeOf(tableErr) {
 		case domain.Corrupt:
-			ended++
+			unreadable++
 			findings = append(findings, fmt.Sprintf("the file is damaged: the table %s cannot be read", table))
 		case domain.Deadline, domain.Busy:
-			return nil, broken
+			return nil, tableErr
 		}
 		findings = append(findings, found...)
 	}
-	if ended == len(tables) || len(findings) == 0 {
+	if unreadable == len(tables) || len(findings) == 0 {
 		return nil, err // no single table has the damage
 	}
 	return findings, nil
@@ -168,9 +168,9 @@ func (t *tx) quickCheck(table string) ([]string, error) {
 	return findings, nil
 }
 
-// created returns the names of all tables or indexes in the schema. Kind is TABLE or
+// expectedNames returns the names of all tables or indexes in the schema. Kind is TABLE or
 // INDEX.
-func (t *tx) created(kind string) (names []string) {
+func (t *tx) expectedNames(kind string) (names []string) {
 	for _, m := range migrations() {
 		if m.version > t.schema {
 			break
@@ -182,15 +182,15 @@ func (t *tx) created(kind string) (names []string) {
 	return names
 }
 
-// missing returns the tables and indexes that the database lacks.
-func (t *tx) missing() ([]string, error) {
+// findMissingObjects returns the tables and indexes that the database lacks.
+func (t *tx) findMissingObjects() ([]string, error) {
 	var names []string
 	if err := t.Select(&names, "SELECT name FROM sqlite_schema"); err != nil {
 		return nil, err
 	}
 	var findings []string
 	for _, kind := range []string{"TABLE", "INDEX"} {
-		for _, name := range t.created(kind) {
+		for _, name := range t.expectedNames(kind) {
 			if !slices.Contains(names, name) {
 				findings = append(findings, fmt.Sprintf("the %s %s is missing", strings.ToLower(kind), name))
 			}
@@ -199,8 +199,8 @@ func (t *tx) missing() ([]string, error) {
 	return findings, nil
 }
 
-// orphans finds rows that refer to a missing row.
-func (t *tx) orphans() (findings []string, err error) {
+// findOrphans finds rows that refer to a missing row.
+func (t *tx) findOrphans() (findings []string, err error) {
 	var rows []struct{ Table, Parent string }
 	err = t.Select(&rows, `SELECT "table", parent FROM pragma_foreign_key_check`)
 	for _, row := range rows {

@@ -36,15 +36,15 @@ type Options struct {
 	// ContainerOnly allows changes in a folder that Docker Desktop shares with its host. Set it
 	// only if the host never opens the database (STO-5).
 	ContainerOnly bool
-	handle        func(warning) // replaces Warn
+	handler       func(warning) // replaces Warn
 }
 
 type warning = trouble.Warning
 
 func (o Options) warn(w warning) {
 	switch {
-	case o.handle != nil:
-		o.handle(w)
+	case o.handler != nil:
+		o.handler(w)
 	case o.Warn != nil && w.Shared:
 		o.Warn(w.Text + ": " + w.Remedy)
 	case o.Warn != nil:

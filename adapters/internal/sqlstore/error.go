@@ -29,23 +29,23 @@ func (s *Store) classify(err error) domain.Code {
 	return code
 }
 
-// fail wraps an error of the driver with the operation and the path, once. If the
+// describeError wraps an error of the driver with the operation and the path, once. If the
 // context has ended, that is the reason, whatever the driver says (STO-5).
-func (s *Store) fail(ctx context.Context, op string, err error) error {
+func (s *Store) describeError(ctx context.Context, op string, err error) error {
 	var e *domain.Error
 	if errors.As(err, &e) {
 		return err
 	}
 	if ctx.Err() != nil {
-		return ended(ctx, op, s.path)
+		return deadlineError(ctx, op, s.path)
 	}
 	code := s.classify(err)
-	if s.unlocked.Load() != nil && (code == domain.Corrupt || code == domain.IO) {
+	if s.locklessFS.Load() != nil && (code == domain.Corrupt || code == domain.IO) {
 		return &domain.Error{Code: code, Text: cannot(op, s.path), Err: err, Remedy: "the host may be writing to it: try again, or run this on the host"}
 	}
 	switch code {
 	case domain.Busy:
-		return s.busy(op, err)
+		return s.busyError(op, err)
 	case domain.Foreign:
 		return &domain.Error{
 			Code: code, Text: fmt.Sprintf("%s is no SQLite database", win.Quote(s.path)),
@@ -62,26 +62,26 @@ func (s *Store) fail(ctx context.Context, op string, err error) error {
 			err = syscall.EACCES
 		}
 	}
-	return &domain.Error{Code: code, Text: cannot(op, s.path), Remedy: remedy(code, s.path), Err: err}
+	return &domain.Error{Code: code, Text: cannot(op, s.path), Remedy: remedyFor(code, s.path), Err: err}
 }
 
-func (s *Store) busy(op string, err error) error {
+func (s *Store) busyError(op string, err error) error {
 	return &domain.Error{
 		Code: domain.Busy, Text: cannot(op, s.path) + ", which another program keeps locked",
-		Remedy: remedy(domain.Busy, s.path), Err: err,
+		Remedy: remedyFor(domain.Busy, s.path), Err: err,
 	}
 }
 
-// foreign says that the file does not belong to tundish. What completes the sentence.
-func (s *Store) foreign(what string) error {
+// foreignError says that the file does not belong to tundish. What completes the sentence.
+func (s *Store) foreignError(what string) error {
 	return &domain.Error{
-		Code: domain.Foreign, Text: fmt.Sprintf("%s %s", win.Quote(s.path), what), Remedy: remedy(domain.Foreign, s.path),
+		Code: domain.Foreign, Text: fmt.Sprintf("%s %s", win.Quote(s.path), what), Remedy: remedyFor(domain.Foreign, s.path),
 	}
 }
 
-func (s *Store) newer(version int64) error {
+func (s *Store) newerSchemaError(version int64) error {
 	return &domain.Error{
-		Code: domain.Newer, Remedy: remedy(domain.Newer, s.path),
+		Code: domain.Newer, Remedy: remedyFor(domain.Newer, s.path),
 		Text: fmt.Sprintf("%s has schema %d, and this tundish knows none above %d", win.Quote(s.path), version, schemaVersion),
 	}
 }
@@ -102,30 +102,30 @@ func (s *Store) diagnose(code domain.Code) domain.Code {
 	return domain.Internal
 }
 
-// over reports whether ctx has ended by the clock. While the process runs in SQLite, Go
+// contextDone reports whether ctx has ended by the clock. While the process runs in SQLite, Go
 // checks its timers up to ten milliseconds late, and nothing may be committed then
 // (PULL-11).
-func over(ctx context.Context) bool {
+func contextDone(ctx context.Context) bool {
 	if end, ok := ctx.Deadline(); ok && !time.Now().Before(end) {
 		<-ctx.Done()
 	}
 	return ctx.Err() != nil
 }
 
-// ended returns the error of a transaction whose context has ended.
-func ended(ctx context.Context, op, path string) error {
+// deadlineError returns the error of a transaction whose context has ended.
+func deadlineError(ctx context.Context, op, path string) error {
 	return &domain.Error{
 		Code: domain.Deadline, Text: cannot(op, path) + " in the time given", Err: context.Cause(ctx),
 	}
 }
 
-// placeError wraps an error of the operating system.
-func placeError(op, path string, err error) error {
+// systemError wraps an error of the operating system.
+func systemError(op, path string, err error) error {
 	code := systemCode(err)
 	if code == domain.Internal {
 		code = domain.IO
 	}
-	return &domain.Error{Code: code, Text: cannot(op, path), Remedy: remedy(code, path), Err: systemCause(err)}
+	return &domain.Error{Code: code, Text: cannot(op, path), Remedy: remedyFor(code, path), Err: systemCause(err)}
 }
 
 func cannot(op, path string) string {
@@ -158,8 +158,8 @@ func systemCause(err error) error {
 	return err
 }
 
-// remedy returns what to do about a code, or an empty string.
-func remedy(code domain.Code, path string) string {
+// remedyFor returns what to do about a code, or an empty string.
+func remedyFor(code domain.Code, path string) string {
 	switch code {
 	case domain.Busy:
 		return "try again, and end the program that holds the lock if it hangs"

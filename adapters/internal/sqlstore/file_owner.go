@@ -11,13 +11,13 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// MakeBeside creates the missing files that SQLite will use next to a database, such as
+// CreateSideFiles creates the missing files that SQLite will use next to a database, such as
 // its log. They get the owner, the group and the mode of the database from the start
 // (STO-2). If that fails, SQLite creates them.
 //
 // It is for a driver that would create them with its own owner and with the mode of the
 // umask.
-func MakeBeside(database string, suffixes ...string) {
+func CreateSideFiles(database string, suffixes ...string) {
 	if win.Is { // files inherit their rights from the folder
 		return
 	}
@@ -32,15 +32,15 @@ func MakeBeside(database string, suffixes ...string) {
 		case like.Mode().Perm() == fileMode && !atomicfile.RootFor(like): // private, and this user's
 			_ = platform.CreateEmpty(path, fileMode)
 		default:
-			_ = makeLike(database, path, like, like.Mode().Perm())
+			_ = createWithOwner(database, path, like, like.Mode().Perm())
 		}
 	}
 }
 
-// makeLike creates an empty file with a mode and with the owner and group of another
+// createWithOwner creates an empty file with a mode and with the owner and group of another
 // one. It returns fs.ErrExist if path exists. The file gets its name last, so that it
 // never has another mode under this name.
-func makeLike(database, path string, like fs.FileInfo, mode fs.FileMode) error {
+func createWithOwner(database, path string, like fs.FileInfo, mode fs.FileMode) error {
 	temp, err := os.CreateTemp(filepath.Dir(path), filepath.Base(database)+".*.part")
 	if err != nil {
 		return err

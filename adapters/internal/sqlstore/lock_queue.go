@@ -29,29 +29,29 @@ func (s *Store) joinLockQueue(ctx context.Context) (leave func(), first bool) {
 	if end, ok := ctx.Deadline(); ok {
 		longest = min(longest, time.Until(end)/2)
 	}
-	enough := time.NewTimer(longest)
-	defer enough.Stop()
-	turn, gone := make(chan *os.File), make(chan struct{})
+	timeout := time.NewTimer(longest)
+	defer timeout.Stop()
+	acquired, abandoned := make(chan *os.File), make(chan struct{})
 	go func() {
 		defer s.inLockQueue.Store(false)
 		file := platform.AwaitLock(s.path + "-wal")
 		select {
-		case turn <- file:
-		case <-gone:
+		case acquired <- file:
+		case <-abandoned:
 			if file != nil {
 				_ = file.Close()
 			}
 		}
 	}()
 	select {
-	case file := <-turn:
+	case file := <-acquired:
 		if file != nil {
 			return func() { _ = file.Close() }, true
 		}
 	case <-ctx.Done():
-		close(gone)
-	case <-enough.C:
-		close(gone)
+		close(abandoned)
+	case <-timeout.C:
+		close(abandoned)
 	}
 	return nil, false
 }

@@ -19,98 +19,98 @@ const maxWait = 5 * time.Second
 // waited longest ask most often (STO-8). The first process in the lock queue always
 // uses the first pause.
 const (
-	firstNap = 3 * time.Millisecond
-	longNap  = 100 * time.Millisecond // the limit for a process that has just come
-	shortNap = 8 * time.Millisecond   // the limit for a process that has waited for fade
-	fade     = 300 * time.Millisecond
+	firstDelay     = 3 * time.Millisecond
+	longDelay      = 100 * time.Millisecond // the limit for a process that has just come
+	shortDelay     = 8 * time.Millisecond   // the limit for a process that has waited for fade
+	delayDecayTime = 300 * time.Millisecond
 )
 
-// napAfter returns the average pause after a number of failed attempts, at least 1, and
+// retryDelay returns the average pause after a number of failed attempts, at least 1, and
 // some time of waiting.
-func napAfter(attempts int, waited time.Duration) time.Duration {
-	bound := max(shortNap, longNap-min(waited, fade)/(fade/longNap))
-	return min(bound, firstNap<<min(attempts-1, 10))
+func retryDelay(attempts int, waited time.Duration) time.Duration {
+	bound := max(shortDelay, longDelay-min(waited, delayDecayTime)/(delayDecayTime/longDelay))
+	return min(bound, firstDelay<<min(attempts-1, 10))
 }
 
-// lockWait is how long one transaction may wait for locks, in all its attempts
+// lockWaiter is how long one transaction may wait for locks, in all its attempts
 // together. To create or convert a database takes extra time.
-type lockWait struct {
-	store  *Store
-	begun  time.Time
-	queues bool // join the lock queue
-	told   bool // it has reported that it waits for maintenance
+type lockWaiter struct {
+	store      *Store
+	begun      time.Time
+	joinsQueue bool // join the lock queue
+	reported   bool // it has reported that it waits for maintenance
 }
 
-func (s *Store) lockWait() *lockWait { return &lockWait{store: s, begun: time.Now()} }
+func (s *Store) newLockWaiter() *lockWaiter { return &lockWaiter{store: s, begun: time.Now()} }
 
-// lock calls try until it succeeds, fails for another reason than a lock, or the time
+// retry calls try until it succeeds, fails for another reason than a lock, or the time
 // is over. A failed try must leave nothing behind. Time during long work of others
 // does not count.
-func (p *lockWait) lock(ctx context.Context, op string, try func() error) error {
+func (w *lockWaiter) retry(ctx context.Context, op string, try func() error) error {
 	var first bool // of the lock queue
 	for attempts := 1; ; attempts++ {
 		err := try()
 		if err == nil {
 			return nil
 		}
-		if ctx.Err() != nil || p.store.classify(err) != domain.Busy {
-			return p.store.fail(ctx, op, err)
+		if ctx.Err() != nil || w.store.classify(err) != domain.Busy {
+			return w.store.describeError(ctx, op, err)
 		}
-		waited := time.Since(p.begun)
-		excused := waited > maintenanceNotice && p.blockedByWork(ctx)
+		waited := time.Since(w.begun)
+		excused := waited > maintenanceNotice && w.blockedByLongWork(ctx)
 		if excused {
 			waited = maintenanceNotice
-			p.begun = time.Now().Add(-waited)
+			w.begun = time.Now().Add(-waited)
 		}
 		if waited > maxWait {
-			return p.store.busy(op, err)
+			return w.store.busyError(op, err)
 		}
-		if attempts == 1 && p.queues {
+		if attempts == 1 && w.joinsQueue {
 			var leave func()
-			if leave, first = p.store.joinLockQueue(ctx); first {
+			if leave, first = w.store.joinLockQueue(ctx); first {
 				defer leave()
 				continue
 			}
 		}
-		mean := napAfter(attempts, waited)
+		mean := retryDelay(attempts, waited)
 		switch {
 		case excused:
-			mean = longNap
+			mean = longDelay
 		case first:
-			mean = firstNap
+			mean = firstDelay
 		}
 		if end, ok := ctx.Deadline(); ok { // there must be time for several attempts
 			mean = max(min(mean, time.Until(end)/4), time.Millisecond)
 		}
-		nap := time.NewTimer(mean/2 + rand.N(mean))
+		timer := time.NewTimer(mean/2 + rand.N(mean))
 		select {
-		case <-nap.C:
+		case <-timer.C:
 		case <-ctx.Done():
-			nap.Stop()
-			return ended(ctx, op, p.store.path)
+			timer.Stop()
+			return deadlineError(ctx, op, w.store.path)
 		}
 	}
 }
 
-// turn waits until no other goroutine of this store writes. This costs less than
+// acquireWriterSlot waits until no other goroutine of this store writes. This costs less than
 // waiting for the file's lock.
-func (p *lockWait) turn(ctx context.Context) error {
+func (w *lockWaiter) acquireWriterSlot(ctx context.Context) error {
 	select {
-	case p.store.writer <- struct{}{}:
+	case w.store.writerSlot <- struct{}{}:
 		return nil
 	default:
 	}
-	over := time.NewTicker(maxWait)
-	defer over.Stop()
+	timeout := time.NewTicker(maxWait)
+	defer timeout.Stop()
 	for {
 		select {
-		case p.store.writer <- struct{}{}:
+		case w.store.writerSlot <- struct{}{}:
 			return nil
 		case <-ctx.Done():
-			return ended(ctx, "write to", p.store.path)
-		case <-over.C:
-			if !p.maintained(ctx) {
-				return p.store.busy("write to", nil)
+			return deadlineError(ctx, "write to", w.store.path)
+		case <-timeout.C:
+			if !w.blockedByMaintenance(ctx) {
+				return w.store.busyError("write to", nil)
 			}
 		}
 	}

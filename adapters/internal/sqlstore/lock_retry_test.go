@@ -9,24 +9,24 @@ import (
 // limit.
 // Rules: STO-8.2
 func TestRetryPausesShrinkWithWaiting(t *testing.T) {
-	for attempts, want := range map[int]time.Duration{1: firstNap, 2: 2 * firstNap, 4: 8 * firstNap, 7: longNap, 1 << 30: longNap} {
-		if got := napAfter(attempts, 0); got != want {
+	for attempts, want := range map[int]time.Duration{1: firstDelay, 2: 2 * firstDelay, 4: 8 * firstDelay, 7: longDelay, 1 << 30: longDelay} {
+		if got := retryDelay(attempts, 0); got != want {
 			t.Errorf("after %d attempts a nap of %v, not %v", attempts, got, want)
 		}
 	}
-	if got := napAfter(1, time.Second); got != firstNap {
-		t.Errorf("the first nap after a long wait is %v, not %v", got, firstNap)
+	if got := retryDelay(1, time.Second); got != firstDelay {
+		t.Errorf("the first nap after a long wait is %v, not %v", got, firstDelay)
 	}
 	const many = 20
-	last := napAfter(many, 0)
+	last := retryDelay(many, 0)
 	for waited := time.Duration(0); waited <= maxWait; waited += time.Millisecond {
-		nap := napAfter(many, waited)
-		if nap > last || nap < shortNap {
+		nap := retryDelay(many, waited)
+		if nap > last || nap < shortDelay {
 			t.Fatalf("after %v a nap of %v follows one of %v", waited, nap, last)
 		}
 		last = nap
 	}
-	if last != shortNap {
+	if last != shortDelay {
 		t.Errorf("at the end naps of %v", last)
 	}
 }

@@ -19,9 +19,9 @@ const maintenanceNotice = time.Second
 // database must be open, because the lock is on its log file.
 func (s *Store) beginMaintenance() (end func()) {
 	file := platform.LockWork(s.path+"-wal", platform.Maintenance)
-	s.maintains.Store(true)
+	s.inMaintenance.Store(true)
 	return func() {
-		s.maintains.Store(false)
+		s.inMaintenance.Store(false)
 		if file != nil {
 			_ = file.Close()
 		}
@@ -41,32 +41,32 @@ func (s *Store) beginLongRead() (end func()) {
 
 // Maintained reports whether another process does maintenance.
 func (s *Store) Maintained() bool {
-	return !s.maintains.Load() && platform.WorkLocked(s.path+"-wal", platform.Maintenance)
+	return !s.inMaintenance.Load() && platform.WorkLocked(s.path+"-wal", platform.Maintenance)
 }
 
-// blockedByWork reports whether another process has the lock because of long work: because
+// blockedByLongWork reports whether another process has the lock because of long work: because
 // of maintenance, or of reading if this process does maintenance itself.
-func (p *lockWait) blockedByWork(ctx context.Context) bool {
-	if p.store.maintains.Load() {
-		return p.waitsFor(ctx, platform.LongRead, "a check or backup")
+func (w *lockWaiter) blockedByLongWork(ctx context.Context) bool {
+	if w.store.inMaintenance.Load() {
+		return w.blockedBy(ctx, platform.LongRead, "a check or backup")
 	}
-	return p.maintained(ctx)
+	return w.blockedByMaintenance(ctx)
 }
 
-// maintained reports whether another process does maintenance.
-func (p *lockWait) maintained(ctx context.Context) bool {
-	return p.waitsFor(ctx, platform.Maintenance, "a vacuum, purge, delete or restore")
+// blockedByMaintenance reports whether another process does maintenance.
+func (w *lockWaiter) blockedByMaintenance(ctx context.Context) bool {
+	return w.blockedBy(ctx, platform.Maintenance, "a vacuum, purge, delete or restore")
 }
 
-// waitsFor reports whether another process does some work. A transaction without a
+// blockedBy reports whether another process does some work. A transaction without a
 // deadline reports once that it waits.
-func (p *lockWait) waitsFor(ctx context.Context, work platform.Work, name string) bool {
-	if !platform.WorkLocked(p.store.path+"-wal", work) {
+func (w *lockWaiter) blockedBy(ctx context.Context, work platform.Work, name string) bool {
+	if !platform.WorkLocked(w.store.path+"-wal", work) {
 		return false
 	}
-	if _, hurried := ctx.Deadline(); !hurried && !p.told {
-		p.told = true
-		p.store.opts.warn(warning{Text: "waiting until " + name + " of the database has ended"})
+	if _, hasDeadline := ctx.Deadline(); !hasDeadline && !w.reported {
+		w.reported = true
+		w.store.opts.warn(warning{Text: "waiting until " + name + " of the database has ended"})
 	}
 	return true
 }

@@ -32,32 +32,32 @@ func migrations() []migration {
 
 // create creates a schema in an empty database. If many processes do this at once, one
 // does it, and the others find it done (STO-3).
-func (s *Store) create(ctx context.Context, wait *lockWait, sess *session, to int64) error {
-	if err := s.useLog(ctx, wait, sess); err != nil {
+func (s *Store) create(ctx context.Context, wait *lockWaiter, conn *connection, to int64) error {
+	if err := s.enableWAL(ctx, wait, conn); err != nil {
 		return err
 	}
-	return s.migrate(ctx, wait, sess, 0, to)
+	return s.migrate(ctx, wait, conn, 0, to)
 }
 
-// useLog switches the database to WAL mode. It must belong to tundish or be empty.
+// enableWAL switches the database to WAL mode. It must belong to tundish or be empty.
 //
 // SQLite needs the file for itself for this. While it waits for others to leave, it
 // lets nobody new in, but it does when it gives up. Without a timeout, many processes
 // that find the file empty at once could block each other for long.
-func (s *Store) useLog(ctx context.Context, wait *lockWait, sess *session) error {
-	return wait.lock(ctx, "open", func() error {
-		if err := sess.exec(ctx, longTimeout); err != nil {
+func (s *Store) enableWAL(ctx context.Context, wait *lockWaiter, conn *connection) error {
+	return wait.retry(ctx, "open", func() error {
+		if err := conn.exec(ctx, busyTimeoutOn); err != nil {
 			return err
 		}
 		var mode string
-		err := sess.conn.GetContext(ctx, &mode, "PRAGMA journal_mode = WAL")
-		if err := sess.exec(context.WithoutCancel(ctx), noTimeout); err != nil {
+		err := conn.raw.GetContext(ctx, &mode, "PRAGMA journal_mode = WAL")
+		if err := conn.exec(context.WithoutCancel(ctx), busyTimeoutOff); err != nil {
 			return err
 		}
 		if err == nil && mode != "wal" {
 			err = &domain.Error{
 				Code: domain.Unsupported, Text: cannot("keep a log beside", s.path),
-				Remedy: remedy(domain.Unsupported, s.path),
+				Remedy: remedyFor(domain.Unsupported, s.path),
 			}
 		}
 		return err
@@ -66,40 +66,40 @@ func (s *Store) useLog(ctx context.Context, wait *lockWait, sess *session) error
 
 // migrate migrates a database from one version, 0 for an empty one, to a later one, in
 // one transaction. If another process was faster, it does nothing.
-func (s *Store) migrate(ctx context.Context, wait *lockWait, sess *session, from, to int64) error {
+func (s *Store) migrate(ctx context.Context, wait *lockWaiter, conn *connection, from, to int64) error {
 	const op = "prepare"
 	var version int64
-	err := wait.lock(ctx, op, func() (err error) {
-		_, version, err = s.look(ctx, sess, "BEGIN IMMEDIATE", to)
+	err := wait.retry(ctx, op, func() (err error) {
+		_, version, err = s.beginAndInspect(ctx, conn, "BEGIN IMMEDIATE", to)
 		return err
 	})
 	if err != nil {
 		return err
 	}
 	if version != from {
-		if err := sess.rollback(ctx); err != nil {
-			return s.fail(ctx, op, err)
+		if err := conn.rollback(ctx); err != nil {
+			return s.describeError(ctx, op, err)
 		}
 		return nil // begin checks again
 	}
-	if err := migrateFrom(ctx, sess, from, to); err != nil {
-		_ = sess.rollback(ctx)
-		return s.fail(ctx, op, err)
+	if err := migrateFrom(ctx, conn, from, to); err != nil {
+		_ = conn.rollback(ctx)
+		return s.describeError(ctx, op, err)
 	}
-	if err := sess.control(ctx, "COMMIT"); err != nil {
-		_ = sess.rollback(ctx)
-		return s.fail(ctx, op, err)
+	if err := conn.execControl(ctx, "COMMIT"); err != nil {
+		_ = conn.rollback(ctx)
+		return s.describeError(ctx, op, err)
 	}
 	return nil
 }
 
 // migrateFrom runs the missing migrations in the current transaction.
-func migrateFrom(ctx context.Context, sess *session, from, to int64) error {
+func migrateFrom(ctx context.Context, conn *connection, from, to int64) error {
 	for _, m := range migrations() {
 		if m.version <= from || m.version > to {
 			continue
 		}
-		if err := sess.exec(ctx, m.sql); err != nil {
+		if err := conn.exec(ctx, m.sql); err != nil {
 			return err
 		}
 	}

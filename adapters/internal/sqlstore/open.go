@@ -24,26 +24,26 @@ import (
 type Store struct {
 	outboxStore
 	identity
-	driver Driver
-	opts   Options
-	path   string           // absolute, with links resolved
-	part   *atomicfile.File // file of a staged copy
+	driver   Driver
+	opts     Options
+	path     string           // absolute, with links resolved
+	tempFile *atomicfile.File // file of a staged copy
 
-	writer      chan struct{} // has one token, for the only writer of this process
-	inLockQueue atomic.Bool   // the kernel has a place in the lock queue for this store
-	served      atomic.Bool   // there was a database of tundish at the path
-	commits     atomic.Int64  // number of transactions
-	maintains   atomic.Bool   // this process does maintenance
-	missing     atomic.Bool   // the database has disappeared, and Warn was called
-	warned      atomic.Bool   // the file system is not suitable, and Warn was called
-	closed      atomic.Bool
+	writerSlot         chan struct{} // has one token, for the only writer of this process
+	inLockQueue        atomic.Bool   // the kernel has a place in the lock queue for this store
+	sawDatabase        atomic.Bool   // there was a database of tundish at the path
+	commits            atomic.Int64  // number of transactions
+	inMaintenance      atomic.Bool   // this process does maintenance
+	reportedMissing    atomic.Bool   // the database has disappeared, and Warn was called
+	warnedOfFileSystem atomic.Bool   // the file system is not suitable, and Warn was called
+	closed             atomic.Bool
 
-	unlocked atomic.Pointer[string] // the file system's name, if the database may only be read there
+	locklessFS atomic.Pointer[string] // the file system's name, if the database may only be read there
 
 	mu   sync.Mutex
 	pool *sqlx.DB // nil until the first connection is needed
 	file *dbFile  // the last file that was found at the path
-	idle []*session
+	idle []*connection
 }
 
 var _ storage.Store = (*Store)(nil)
@@ -57,7 +57,7 @@ const maxIdle = 4
 // return code Invalid at once (STO-5).
 func Open(ctx context.Context, driver Driver, path string, opts Options) (*Store, error) {
 	if ctx.Err() != nil {
-		return nil, ended(ctx, "open", path)
+		return nil, deadlineError(ctx, "open", path)
 	}
 	switch path {
 	case "":
@@ -68,27 +68,27 @@ func Open(ctx context.Context, driver Driver, path string, opts Options) (*Store
 			Remedy: "name a file, since a database in memory would end with the process",
 		}
 	}
-	abs, err := resolve(path)
+	abs, err := resolvePath(path)
 	if err != nil {
-		return nil, placeError("find", path, err)
+		return nil, systemError("find", path, err)
 	}
-	if err := checkLength(abs); err != nil {
+	if err := checkPathLength(abs); err != nil {
 		return nil, err
 	}
-	opts.handle, _ = ctx.Value(trouble.HandlerKey{}).(func(warning))
+	opts.handler, _ = ctx.Value(trouble.HandlerKey{}).(func(warning))
 	return newStore(driver, opts, abs), nil
 }
 
 func newStore(driver Driver, opts Options, path string) *Store {
-	s := &Store{driver: driver, opts: opts, path: path, writer: make(chan struct{}, 1)}
+	s := &Store{driver: driver, opts: opts, path: path, writerSlot: make(chan struct{}, 1)}
 	s.outboxStore = outbox.New(outboxDB{s})
 	s.identity = private.NewSelf(s)
 	return s
 }
 
-// resolve makes path absolute and follows links in its last element. SQLite puts the
+// resolvePath makes path absolute and follows links in its last element. SQLite puts the
 // log and the lock file next to the real file, also if that does not exist yet.
-func resolve(path string) (string, error) {
+func resolvePath(path string) (string, error) {
 	path, err := filepath.Abs(path)
 	if err != nil {
 		return "", err
@@ -96,17 +96,17 @@ func resolve(path string) (string, error) {
 	return atomicfile.Resolve(path)
 }
 
-// maxPath is the longest path of a database in bytes. SQLite in C accepts 504, and
+// maxPathBytes is the longest path of a database in bytes. SQLite in C accepts 504, and
 // unfinished copies have longer names.
-const maxPath = 480
+const maxPathBytes = 480
 
-// checkLength returns an error if SQLite would not accept the path.
-func checkLength(path string) error {
-	if len(path) <= maxPath {
+// checkPathLength returns an error if SQLite would not accept the path.
+func checkPathLength(path string) error {
+	if len(path) <= maxPathBytes {
 		return nil
 	}
 	return &domain.Error{
-		Code: domain.Invalid, Text: fmt.Sprintf("the path %s has %d bytes, and that of a database has at most %d", win.Quote(domain.Shorten(path)), len(path), maxPath),
+		Code: domain.Invalid, Text: fmt.Sprintf("the path %s has %d bytes, and that of a database has at most %d", win.Quote(domain.Shorten(path)), len(path), maxPathBytes),
 		Remedy: "name a file with a shorter path",
 	}
 }
@@ -118,7 +118,7 @@ func (s *Store) Path() string { return s.path }
 // checkpoints the log. No other call may run at that time. Later calls return
 // [storage.ErrClosed].
 func (s *Store) Close() error {
-	s.closeReplaced(context.Background(), s.current())
+	s.closeReplaced(context.Background(), s.currentFile())
 	s.closed.Store(true)
 	s.closeIdle()
 	s.mu.Lock()
@@ -129,7 +129,7 @@ func (s *Store) Close() error {
 	err := s.pool.Close()
 	s.pool = nil
 	if err != nil {
-		return s.fail(context.Background(), "close", err)
+		return s.describeError(context.Background(), "close", err)
 	}
 	return nil
 }
@@ -138,38 +138,38 @@ func (s *Store) Close() error {
 func (s *Store) closeIdle() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, sess := range s.idle {
-		sess.close()
+	for _, conn := range s.idle {
+		conn.close()
 	}
 	s.idle = nil
 }
 
 // connect opens a new connection. The pool keeps none itself.
-func (s *Store) connect(ctx context.Context) (*session, error) {
+func (s *Store) connect(ctx context.Context) (*connection, error) {
 	// Open has followed the links of that time. SQLite would follow a newer one to a file that
 	// nobody has named (SES-2).
 	if info, err := os.Lstat(s.path); err == nil && info.Mode()&os.ModeSymlink != 0 {
-		return nil, s.foreign("has become a symbolic link")
+		return nil, s.foreignError("has become a symbolic link")
 	}
-	file := s.current()
+	file := s.currentFile()
 	pool, err := s.lazyPool()
 	if err != nil {
 		return nil, err
 	}
-	conn, err := pool.Connx(ctx)
+	raw, err := pool.Connx(ctx)
 	if err != nil {
 		return nil, err
 	}
-	sess := &session{conn: conn, file: file, stmts: map[string]*statement{}}
+	conn := &connection{raw: raw, file: file, stmts: map[string]*statement{}}
 	if file == nil { // it has just been created
-		sess.close()
-		return nil, s.replaced("open")
+		conn.close()
+		return nil, s.replacedError("open")
 	}
-	if _, err := conn.ExecContext(ctx, setup); err != nil {
-		sess.close()
+	if _, err := raw.ExecContext(ctx, connectionSettings); err != nil {
+		conn.close()
 		return nil, err
 	}
-	return sess, nil
+	return conn, nil
 }
 
 func (s *Store) lazyPool() (*sqlx.DB, error) {
@@ -183,8 +183,8 @@ func (s *Store) lazyPool() (*sqlx.DB, error) {
 		if err != nil {
 			return nil, err
 		}
-		if s.unlocked.Load() != nil {
-			connector = reader{connector, s}
+		if s.locklessFS.Load() != nil {
+			connector = readOnlyConnector{connector, s}
 		}
 		s.pool = sqlx.NewDb(sql.OpenDB(connector), "sqlite3")
 		s.pool.SetMaxIdleConns(-1)
@@ -192,28 +192,28 @@ func (s *Store) lazyPool() (*sqlx.DB, error) {
 	return s.pool, nil
 }
 
-// take returns a free connection, an old one if possible.
-func (s *Store) take(ctx context.Context) (*session, error) {
+// acquire returns a free connection, an old one if possible.
+func (s *Store) acquire(ctx context.Context) (*connection, error) {
 	s.mu.Lock()
 	if n := len(s.idle); n > 0 {
-		sess := s.idle[n-1]
+		conn := s.idle[n-1]
 		s.idle = s.idle[:n-1]
 		s.mu.Unlock()
-		return sess, nil
+		return conn, nil
 	}
 	s.mu.Unlock()
 	return s.connect(ctx)
 }
 
-// put takes back a connection, which must not be in a transaction.
-func (s *Store) put(sess *session) {
+// putBack takes back a connection, which must not be in a transaction.
+func (s *Store) putBack(conn *connection) {
 	s.mu.Lock()
-	keep := !s.closed.Load() && !sess.broken && len(s.idle) < maxIdle && s.unlocked.Load() == nil // a reader misses later commits
+	keep := !s.closed.Load() && !conn.broken && len(s.idle) < maxIdle && s.locklessFS.Load() == nil // a reader misses later commits
 	if keep {
-		s.idle = append(s.idle, sess)
+		s.idle = append(s.idle, conn)
 	}
 	s.mu.Unlock()
 	if !keep {
-		sess.close()
+		conn.close()
 	}
 }

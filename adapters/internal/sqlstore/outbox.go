@@ -23,15 +23,15 @@ func (db outboxDB) View(ctx context.Context, fn func(sqltx.Tx) error) error {
 }
 
 // Change implements [outbox.DB].
-func (db outboxDB) Change(ctx context.Context, create bool, fn func(sqltx.Tx) error) (there bool, err error) {
+func (db outboxDB) Change(ctx context.Context, create bool, fn func(sqltx.Tx) error) (ran bool, err error) {
 	p := writing(outboxSchema)
-	p.makes = create
+	p.create = create
 	return db.s.change(ctx, p, func(t *tx) error { //nolint:contextcheck // the transaction gets its own context back
 		// These statements change single rows. A driver needs a goroutine to watch for the
 		// end of a context, which costs more than they do. The commit still sees the end.
-		if own := t.ctx; create {
+		if original := t.ctx; create {
 			t.ctx = context.WithoutCancel(ctx)
-			defer func() { t.ctx = own }()
+			defer func() { t.ctx = original }()
 		}
 		return fn(t)
 	})

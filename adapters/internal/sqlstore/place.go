@@ -32,39 +32,39 @@ func (s *Store) exists() (bool, error) {
 	case errors.Is(err, fs.ErrNotExist):
 		return false, nil
 	case err != nil:
-		return false, placeError("open", s.path, err)
+		return false, systemError("open", s.path, err)
 	case info.IsDir():
-		return false, s.foreign("is a folder")
+		return false, s.foreignError("is a folder")
 	case !info.Mode().IsRegular():
-		return false, s.foreign("is not a regular file")
+		return false, s.foreignError("is not a regular file")
 	case info.Size() == 1: // SQLite in C would treat it as empty and overwrite it
-		return false, s.foreign("is no SQLite database")
+		return false, s.foreignError("is no SQLite database")
 	case info.Size() == 0:
 		if _, err := os.Readlink(s.path); err == nil { // Open has resolved the links that were there
-			return false, s.foreign("has become a link to an empty file")
+			return false, s.foreignError("has become a link to an empty file")
 		}
 	}
-	return info.Size() > 0, s.suitable()
+	return info.Size() > 0, s.checkFileSystem()
 }
 
-// suitable refuses network file systems, where locks and shared memory do not work. It
+// checkFileSystem refuses network file systems, where locks and shared memory do not work. It
 // warns of file systems where they may not work, and notes those that can only be read (STO-5).
-func (s *Store) suitable() error {
+func (s *Store) checkFileSystem() error {
 	kind := platform.FileSystem(nearestExisting(filepath.Dir(s.path)))
 	switch classifyFS(kind) {
-	case refused:
+	case fsUnsuitable:
 		return &domain.Error{
-			Code: domain.Unsupported, Remedy: remedy(domain.Unsupported, s.path),
+			Code: domain.Unsupported, Remedy: remedyFor(domain.Unsupported, s.path),
 			Text: fmt.Sprintf("%s is on a network file system (%s), which cannot hold the database", win.Quote(s.path), kind),
 		}
-	case doubtful:
-		if !s.warned.Swap(true) {
+	case fsDoubtful:
+		if !s.warnedOfFileSystem.Swap(true) {
 			text := fmt.Sprintf("%s is on a shared file system (%s)", win.Quote(s.path), kind)
 			s.opts.warn(warning{Shared: true, Text: text, Remedy: "use the database from one machine only, and count a container and its host as two"})
 		}
-	case unlocked:
+	case fsLockless:
 		if !s.opts.ContainerOnly {
-			s.unlocked.Store(&kind)
+			s.locklessFS.Store(&kind)
 		}
 	}
 	return nil
@@ -81,20 +81,20 @@ func nearestExisting(path string) string {
 	}
 }
 
-// makeFile creates the folder and an empty file, if they are missing.
-func (s *Store) makeFile() error {
-	if err := cmp.Or(s.suitable(), s.writable()); err != nil {
+// createFile creates the folder and an empty file, if they are missing.
+func (s *Store) createFile() error {
+	if err := cmp.Or(s.checkFileSystem(), s.checkWritable()); err != nil {
 		return err
 	}
 	folder := filepath.Dir(s.path)
 	if err := makeFolder(folder); err != nil {
-		return placeError("make the folder of", s.path, err)
+		return systemError("make the folder of", s.path, err)
 	}
-	if info, err := os.Stat(folder); err == nil && atomicfile.RootFor(info) && makeLike(s.path, s.path, info, fileMode) == nil {
+	if info, err := os.Stat(folder); err == nil && atomicfile.RootFor(info) && createWithOwner(s.path, s.path, info, fileMode) == nil {
 		return nil
 	}
 	if err := platform.CreateEmpty(s.path, fileMode); err != nil && !errors.Is(err, fs.ErrExist) {
-		return placeError("create", s.path, err)
+		return systemError("create", s.path, err)
 	}
 	return nil
 }
@@ -115,15 +115,15 @@ func makeFolder(path string) error {
 		return err
 	}
 	if err == nil {
-		leaveToOwner(path, above)
+		chownToParentOwner(path, above)
 	}
 	atomicfile.SyncFolder(above)
 	return nil
 }
 
-// leaveToOwner gives a new folder that root has created to the owner of the folder
+// chownToParentOwner gives a new folder that root has created to the owner of the folder
 // above it (STO-2). If the user has replaced it meanwhile, it does not change.
-func leaveToOwner(path, above string) {
+func chownToParentOwner(path, above string) {
 	like, err := os.Stat(above)
 	if err != nil || !atomicfile.RootFor(like) {
 		return
@@ -142,25 +142,25 @@ func leaveToOwner(path, above string) {
 	}
 }
 
-// verdict says whether a file system is suitable for a database.
-type verdict uint8
+// suitability says whether a file system is suitable for a database.
+type suitability uint8
 
 const (
-	fine verdict = iota
-	doubtful
-	unlocked // a container shares it with its host, but without locks
-	refused
+	fsSuitable suitability = iota
+	fsDoubtful
+	fsLockless // a container shares it with its host, but without locks
+	fsUnsuitable
 )
 
 // classifyFS returns the verdict for the name of a file system.
-func classifyFS(kind string) verdict {
+func classifyFS(kind string) suitability {
 	switch kind {
 	case "nfs", "nfs4", "smb", "smb2", "smbfs", "cifs", "afs", "afpfs", "webdav", "sshfs", "fuse.sshfs":
-		return refused
+		return fsUnsuitable
 	case "9p", "virtiofs":
-		return doubtful
+		return fsDoubtful
 	case "fakeowner", "fuse.grpcfuse", "fuse.osxfs":
-		return unlocked
+		return fsLockless
 	}
-	return fine
+	return fsSuitable
 }

@@ -9,12 +9,12 @@ import (
 // Network file systems are refused. Shared ones cause a warning.
 // Rules: STO-5.6, STO-5.17
 func TestNetworkFileSystemsAreRefusedAndSharedOnesWarn(t *testing.T) {
-	for kind, want := range map[string]verdict{
-		"nfs": refused, "nfs4": refused, "smb2": refused, "cifs": refused, "smbfs": refused,
-		"afs": refused, "afpfs": refused, "fuse.sshfs": refused,
-		"9p": doubtful, "virtiofs": doubtful,
-		"fakeowner": unlocked, "fuse.grpcfuse": unlocked, "fuse.osxfs": unlocked,
-		"": fine, "ext4": fine, "apfs": fine, "fuse.gocryptfs": fine, "fuseblk": fine,
+	for kind, want := range map[string]suitability{
+		"nfs": fsUnsuitable, "nfs4": fsUnsuitable, "smb2": fsUnsuitable, "cifs": fsUnsuitable, "smbfs": fsUnsuitable,
+		"afs": fsUnsuitable, "afpfs": fsUnsuitable, "fuse.sshfs": fsUnsuitable,
+		"9p": fsDoubtful, "virtiofs": fsDoubtful,
+		"fakeowner": fsLockless, "fuse.grpcfuse": fsLockless, "fuse.osxfs": fsLockless,
+		"": fsSuitable, "ext4": fsSuitable, "apfs": fsSuitable, "fuse.gocryptfs": fsSuitable, "fuseblk": fsSuitable,
 	} {
 		if got := classifyFS(kind); got != want {
 			t.Errorf("classifyFS(%q) = %v, want %v", kind, got, want)
@@ -25,10 +25,10 @@ func TestNetworkFileSystemsAreRefusedAndSharedOnesWarn(t *testing.T) {
 // A local folder is fine.
 // Rules: STO-5.6
 func TestLocalFolderIsAccepted(t *testing.T) {
-	if kind := platform.FileSystem(t.TempDir()); classifyFS(kind) == refused {
+	if kind := platform.FileSystem(t.TempDir()); classifyFS(kind) == fsUnsuitable {
 		t.Errorf("a temporary folder is on %q", kind)
 	}
-	if kind := platform.FileSystem("/proc"); classifyFS(kind) != fine {
+	if kind := platform.FileSystem("/proc"); classifyFS(kind) != fsSuitable {
 		t.Errorf("/proc is on %q", kind)
 	}
 }

@@ -36,12 +36,12 @@ func (t *tx) Scan(query string, args, dest []any, next func() (more bool, err er
 		return err
 	}
 	if stmt.open { // a query inside the same query needs its own statement
-		own, err := t.sess.conn.PreparexContext(t.ctx, query)
+		nested, err := t.conn.raw.PreparexContext(t.ctx, query)
 		if err != nil {
 			return t.fail(err)
 		}
-		defer own.Close()
-		stmt = &statement{Stmt: own}
+		defer nested.Close()
+		stmt = &statement{Stmt: nested}
 	}
 	stmt.open = true
 	defer func() { stmt.open = false }()
@@ -85,13 +85,13 @@ func (t *tx) Insert(query string, args ...any) (changed, id int64, err error) {
 
 // prepare returns nil if there is no database to read.
 func (t *tx) prepare(query string) (*statement, error) {
-	if t.sess == nil {
+	if t.conn == nil {
 		return nil, nil
 	}
-	if err := t.ready(); err != nil {
+	if err := t.checkUsable(); err != nil {
 		return nil, err
 	}
-	stmt, err := t.sess.prepare(t.ctx, query)
+	stmt, err := t.conn.prepare(t.ctx, query)
 	if err != nil {
 		return nil, t.fail(err)
 	}
@@ -109,45 +109,45 @@ func (t *tx) CreateV4() error {
 	if t.HasV4() {
 		return nil
 	}
-	if err := t.ready(); err != nil {
+	if err := t.checkUsable(); err != nil {
 		return err
 	}
-	if err := migrateFrom(t.ctx, t.sess, t.schema, schemaV4); err != nil {
+	if err := migrateFrom(t.ctx, t.conn, t.schema, schemaV4); err != nil {
 		return t.fail(err)
 	}
 	t.schema = schemaV4
 	return nil
 }
 
-// version identifies the content of the database for one connection: its own commits,
+// dataVersion identifies the content of the database for one connection: its own commits,
 // and SQLite's number for those of all others.
-type version struct {
-	sess        *session
+type dataVersion struct {
+	conn        *connection
 	own, others int64
 }
 
 // Version implements [inbox.Tx].
 func (t *tx) Version() (any, error) {
-	if t.sess == nil {
+	if t.conn == nil {
 		return nil, nil
 	}
-	v := version{sess: t.sess, own: t.sess.commits}
-	err := t.sess.pragma(t.ctx, "PRAGMA data_version", &v.others)
+	v := dataVersion{conn: t.conn, own: t.conn.commits}
+	err := t.conn.readPragma(t.ctx, "PRAGMA data_version", &v.others)
 	return v, t.fail(err)
 }
 
-// content identifies what the ids in a database mean.
-type content struct {
+// contentID identifies what the ids in a database mean.
+type contentID struct {
 	file   *dbFile
 	schema int64 // SQLite's number of the schema, which a restore increments
 }
 
 // Content implements [inbox.Tx].
 func (t *tx) Content() (any, error) {
-	if t.sess == nil {
+	if t.conn == nil {
 		return nil, nil
 	}
-	c := content{file: t.sess.file}
-	err := t.sess.pragma(t.ctx, "PRAGMA schema_version", &c.schema)
+	c := contentID{file: t.conn.file}
+	err := t.conn.readPragma(t.ctx, "PRAGMA schema_version", &c.schema)
 	return c, t.fail(err)
 }

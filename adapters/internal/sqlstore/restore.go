@@ -23,7 +23,7 @@ import (
 // tables of the database and fills them from it. So all processes can keep the file
 // open. If the database is damaged, it is renamed, and the staged copy takes its place.
 func (s *Store) Restore(ctx context.Context, path string, hold outbox.Hold) (done storage.Restored, err error) {
-	if err := cmp.Or(s.suitable(), s.writable()); err != nil {
+	if err := cmp.Or(s.checkFileSystem(), s.checkWritable()); err != nil {
 		return done, err
 	}
 	staged, err := s.stage(ctx, path)
@@ -31,71 +31,71 @@ func (s *Store) Restore(ctx context.Context, path string, hold outbox.Hold) (don
 		return done, err
 	}
 	defer func() { err = errors.Join(err, staged.discard()) }()
-	if err := s.lockWait().turn(ctx); err != nil {
+	if err := s.newLockWaiter().acquireWriterSlot(ctx); err != nil {
 		return done, err
 	}
-	defer func() { <-s.writer }()
+	defer func() { <-s.writerSlot }()
 	for again := true; again; _, again = errors.AsType[tablesAddedError](err) { // there are only few tables to add
-		done, err = s.fill(ctx, staged.path, hold)
+		done, err = s.restoreInPlace(ctx, staged.path, hold)
 	}
 	switch {
 	case err != nil && s.isDamage(err):
-		staged.part.Release()
+		staged.tempFile.Release()
 		return s.replaceFile(ctx, staged.path, hold)
 	case domain.CodeOf(err) == domain.Foreign:
-		return done, s.foreign("never was a database of tundish")
+		return done, s.foreignError("never was a database of tundish")
 	}
 	return done, err
 }
 
-// fill replaces the content of the database by that of the staged copy.
-func (s *Store) fill(ctx context.Context, staged string, hold outbox.Hold) (done storage.Restored, err error) {
+// restoreInPlace replaces the content of the database by that of the staged copy.
+func (s *Store) restoreInPlace(ctx context.Context, staged string, hold outbox.Hold) (done storage.Restored, err error) {
 	if err := s.matchSchemas(ctx, staged); err != nil {
 		return done, err
 	}
-	findings, err := s.find(ctx, func(t *tx) ([]string, error) { return t.quickCheck("") })
+	findings, err := s.runCheck(ctx, func(t *tx) ([]string, error) { return t.quickCheck("") })
 	if err != nil {
 		return done, err
 	}
 	if len(findings) > 0 { // some damage would stay
 		return done, &domain.Error{Code: domain.Corrupt, Text: findings[0]}
 	}
-	own, err := s.dedicatedSession(ctx, "restore")
+	conn, err := s.dedicatedConnection(ctx, "restore")
 	if err != nil {
 		return done, err
 	}
-	defer own.close()
-	return s.replaceAll(ctx, own, staged, hold)
+	defer conn.close()
+	return s.replaceAll(ctx, conn, staged, hold)
 }
 
 // stage makes a separate database from the file at path, and checks it.
 func (s *Store) stage(ctx context.Context, path string) (staged *Store, err error) {
-	source, err := s.sibling(path)
+	source, err := s.storeAt(path)
 	if err != nil {
 		return nil, err
 	}
-	if err := checkLength(source.path); err != nil {
+	if err := checkPathLength(source.path); err != nil {
 		return nil, err
 	}
 	defer func() { err = errors.Join(err, source.Close()) }()
-	if info, err := os.Stat(source.path); err == nil && s.isPart(info) {
+	if info, err := os.Stat(source.path); err == nil && s.isDatabaseFile(info) {
 		return nil, &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("%s is the database itself", win.Quote(path)), Remedy: "name a backup"}
 	}
-	if err := source.readable(ctx); err != nil {
+	if err := source.checkBackup(ctx); err != nil {
 		return nil, err
 	}
 	if err := makeFolder(filepath.Dir(s.path)); err != nil {
-		return nil, placeError("make the folder of", s.path, err)
+		return nil, systemError("make the folder of", s.path, err)
 	}
-	part, err := s.newPart()
+	part, err := s.createTempCopy()
 	if err != nil {
-		return nil, placeError("restore", s.path, err)
+		return nil, systemError("restore", s.path, err)
 	}
-	if staged, err = s.sibling(part.Name()); err != nil {
+	if staged, err = s.storeAt(part.Name()); err != nil {
 		part.Discard()
 		return nil, err
 	}
-	staged.part = part
+	staged.tempFile = part
 	if err = source.copyInto(ctx, part, part.Name()); err == nil {
 		err = errors.Join(staged.verifyStaged(ctx, path), staged.Close())
 	}
@@ -105,18 +105,18 @@ func (s *Store) stage(ctx context.Context, path string) (staged *Store, err erro
 	return staged, nil
 }
 
-// sibling returns a store for another file.
-func (s *Store) sibling(path string) (*Store, error) {
-	abs, err := resolve(path)
+// storeAt returns a store for another file.
+func (s *Store) storeAt(path string) (*Store, error) {
+	abs, err := resolvePath(path)
 	if err != nil {
 		return nil, fileError("read", path, err)
 	}
 	return newStore(s.driver, s.opts, abs), nil
 }
 
-// readable returns an error if the file is neither a database of tundish nor one of the
+// checkBackup returns an error if the file is neither a database of tundish nor one of the
 // old program. It changes nothing.
-func (s *Store) readable(ctx context.Context) error {
+func (s *Store) checkBackup(ctx context.Context) error {
 	err := s.inspectBackup(ctx)
 	var refused *domain.Error
 	if !errors.As(err, &refused) {
@@ -124,16 +124,16 @@ func (s *Store) readable(ctx context.Context) error {
 	}
 	switch refused.Code {
 	case domain.Foreign:
-		return &domain.Error{Code: refused.Code, Text: refused.Text, Remedy: madeByBackup}
+		return &domain.Error{Code: refused.Code, Text: refused.Text, Remedy: remedyUseBackup}
 	case domain.Corrupt:
-		return &domain.Error{Code: refused.Code, Text: refused.Text, Err: refused.Err, Remedy: anotherBackup}
+		return &domain.Error{Code: refused.Code, Text: refused.Text, Err: refused.Err, Remedy: remedyAnotherBackup}
 	}
 	return err
 }
 
 const (
-	madeByBackup  = "name a file that tundish backup made"
-	anotherBackup = "restore another backup; nothing was changed"
+	remedyUseBackup     = "name a file that tundish backup made"
+	remedyAnotherBackup = "restore another backup; nothing was changed"
 )
 
 func (s *Store) inspectBackup(ctx context.Context) error {
@@ -142,24 +142,24 @@ func (s *Store) inspectBackup(ctx context.Context) error {
 		return err
 	}
 	if !there {
-		return &domain.Error{Code: domain.NotFound, Text: fmt.Sprintf("there is no backup at %s", win.Quote(s.path)), Remedy: madeByBackup}
+		return &domain.Error{Code: domain.NotFound, Text: fmt.Sprintf("there is no backup at %s", win.Quote(s.path)), Remedy: remedyUseBackup}
 	}
-	sess, err := s.dedicatedSession(ctx, "read")
+	conn, err := s.dedicatedConnection(ctx, "read")
 	if err != nil {
 		return err
 	}
-	defer sess.close()
-	var found state
-	err = s.lockWait().lock(ctx, "read", func() (err error) {
-		found, _, err = s.look(ctx, sess, "BEGIN", inboxSchema)
+	defer conn.close()
+	var found dbState
+	err = s.newLockWaiter().retry(ctx, "read", func() (err error) {
+		found, _, err = s.beginAndInspect(ctx, conn, "BEGIN", inboxSchema)
 		return err
 	})
 	if err != nil {
 		return err
 	}
-	_ = sess.rollback(ctx)
-	if found == empty {
-		return s.foreign("holds no tables")
+	_ = conn.rollback(ctx)
+	if found == stateEmpty {
+		return s.foreignError("holds no tables")
 	}
 	return nil
 }
@@ -171,12 +171,12 @@ func (s *Store) verifyStaged(ctx context.Context, name string) error {
 	if _, err := s.change(ctx, writing(inboxSchema), func(*tx) error { return nil }); err != nil {
 		return err
 	}
-	findings, err := s.damage(ctx)
-	for _, look := range []func(*tx) ([]string, error){(*tx).missing, (*tx).orphans, func(t *tx) ([]string, error) { return inbox.Miscounts(t) }} {
+	findings, err := s.findDamage(ctx)
+	for _, check := range []func(*tx) ([]string, error){(*tx).findMissingObjects, (*tx).findOrphans, func(t *tx) ([]string, error) { return inbox.FindMiscounts(t) }} {
 		if err != nil || len(findings) > 0 {
 			break
 		}
-		findings, err = s.find(ctx, look)
+		findings, err = s.runCheck(ctx, check)
 	}
 	if err == nil && len(findings) > 0 {
 		err = &domain.Error{Code: domain.Corrupt, Text: strings.Join(findings[:min(3, len(findings))], "; ")}
@@ -190,7 +190,7 @@ func (s *Store) verifyStaged(ctx context.Context, name string) error {
 	}
 	return &domain.Error{
 		Code: domain.CodeOf(err), Text: fmt.Sprintf("the backup %s cannot be used", win.Quote(name)), Err: err,
-		Remedy: anotherBackup,
+		Remedy: remedyAnotherBackup,
 	}
 }
 
@@ -200,15 +200,15 @@ func (s *Store) discard() error {
 	for _, suffix := range []string{"-wal", "-shm", "-journal"} {
 		os.Remove(s.path + suffix)
 	}
-	s.part.Discard()
-	for _, name := range beginningWith(s.path + ".old-0.1.2") { // a conversion has left a copy of the copy
+	s.tempFile.Discard()
+	for _, name := range pathsWithPrefix(s.path + ".old-0.1.2") { // a conversion has left a copy of the copy
 		os.Remove(name)
 	}
 	return err
 }
 
-// beginningWith returns the files whose paths begin with a text.
-func beginningWith(prefix string) (paths []string) {
+// pathsWithPrefix returns the files whose paths begin with a text.
+func pathsWithPrefix(prefix string) (paths []string) {
 	folder, start := filepath.Split(prefix)
 	entries, _ := os.ReadDir(folder) // without the folder there are none
 	for _, entry := range entries {
@@ -222,7 +222,7 @@ func beginningWith(prefix string) (paths []string) {
 // matchSchemas migrates both databases to the later one of their schemas. It creates
 // this one if necessary.
 func (s *Store) matchSchemas(ctx context.Context, path string) (err error) {
-	staged, err := s.sibling(path)
+	staged, err := s.storeAt(path)
 	if err != nil {
 		return err
 	}

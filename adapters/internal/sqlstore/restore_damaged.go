@@ -26,13 +26,13 @@ func (s *Store) isDamage(err error) bool {
 	case domain.Corrupt:
 		return true
 	case domain.Foreign:
-		return holdsText(s.path, "CREATE TABLE binding (\n  subscription_id ")
+		return fileContains(s.path, "CREATE TABLE binding (\n  subscription_id ")
 	}
 	return false
 }
 
-// holdsText reports whether a file contains a text.
-func holdsText(path, text string) bool {
+// fileContains reports whether a file contains a text.
+func fileContains(path, text string) bool {
 	file, err := os.Open(path)
 	if err != nil {
 		return false
@@ -54,7 +54,7 @@ func holdsText(path, text string) bool {
 // replaceFile puts the staged copy at path in the place of a damaged database. The
 // damaged file is renamed and does not change, and neither does its log.
 func (s *Store) replaceFile(ctx context.Context, path string, hold outbox.Hold) (done storage.Restored, err error) {
-	staged, err := s.sibling(path)
+	staged, err := s.storeAt(path)
 	if err != nil {
 		return done, err
 	}
@@ -63,24 +63,24 @@ func (s *Store) replaceFile(ctx context.Context, path string, hold outbox.Hold) 
 	if err := s.skipIDs(ctx, staged); err != nil {
 		return done, err
 	}
-	if done, err = staged.holdRestored(ctx, hold); err != nil {
+	if done, err = staged.parkRestored(ctx, hold); err != nil {
 		return storage.Restored{}, err
 	}
 	if err := staged.Close(); err != nil {
 		return storage.Restored{}, err
 	}
-	if err := alike(staged.path, s.path); err != nil {
-		return storage.Restored{}, placeError("restore", s.path, err)
+	if err := copyOwnerAndMode(staged.path, s.path); err != nil {
+		return storage.Restored{}, systemError("restore", s.path, err)
 	}
-	err = s.lockWait().lock(ctx, "restore", func() (err error) {
-		done.Kept, err = s.moveAside(staged.path)
+	err = s.newLockWaiter().retry(ctx, "restore", func() (err error) {
+		done.Kept, err = s.swapInFile(staged.path)
 		return err
 	})
 	if err != nil {
 		return storage.Restored{}, err
 	}
 	done.Damaged = true
-	s.closeReplaced(ctx, s.current())
+	s.closeReplaced(ctx, s.currentFile())
 	return done, nil
 }
 
@@ -91,12 +91,12 @@ const idGap = 1_000_000
 // skipIDs makes new ids higher than all that the damaged database has given.
 func (s *Store) skipIDs(ctx context.Context, staged *Store) error {
 	var last inbox.Last
-	unread := s.ViewArchive(ctx, func(r storage.ArchiveReader) (err error) {
+	readErr := s.ViewArchive(ctx, func(r storage.ArchiveReader) (err error) {
 		last, err = r.Last()
 		return err
 	})
 	return staged.UpdateArchive(ctx, func(w storage.ArchiveWriter) error {
-		if unread != nil {
+		if readErr != nil {
 			var err error
 			if last, err = w.Last(); err != nil {
 				return err
@@ -110,23 +110,23 @@ func (s *Store) skipIDs(ctx context.Context, staged *Store) error {
 	})
 }
 
-// holdRestored parks the workspaces of a staged copy, and counts its items.
-func (s *Store) holdRestored(ctx context.Context, hold outbox.Hold) (done storage.Restored, err error) {
-	own, err := s.dedicatedSession(ctx, "restore")
+// parkRestored parks the workspaces of a staged copy, and counts its items.
+func (s *Store) parkRestored(ctx context.Context, hold outbox.Hold) (done storage.Restored, err error) {
+	conn, err := s.dedicatedConnection(ctx, "restore")
 	if err != nil {
 		return done, err
 	}
-	defer own.close()
-	t := &tx{ctx: ctx, s: s, sess: own, op: "restore"}
+	defer conn.close()
+	t := &tx{ctx: ctx, store: s, conn: conn, op: "restore"}
 	tables, err := tablesOf(t, "main")
 	if err == nil {
-		err = holdAll(t, tables, hold, &done)
+		err = parkAndCount(t, tables, hold, &done)
 	}
 	return done, err
 }
 
-// alike gives a file the owner, the group and the mode of another one, and syncs it.
-func alike(path, other string) error {
+// copyOwnerAndMode gives a file the owner, the group and the mode of another one, and syncs it.
+func copyOwnerAndMode(path, other string) error {
 	like, err := os.Stat(other)
 	if err != nil {
 		return err
@@ -143,11 +143,11 @@ func alike(path, other string) error {
 	return errors.Join(file.Chmod(like.Mode().Perm()), file.Sync(), file.Close())
 }
 
-// moveAside renames the damaged database and the files next to it, and then moves the
+// swapInFile renames the damaged database and the files next to it, and then moves the
 // file at path to its place. Nobody can open the database meanwhile. The new file comes
 // last, because SQLite would apply an old log to it. If the process is killed before
 // that, the damaged database is still there, perhaps without its log.
-func (s *Store) moveAside(path string) (kept string, err error) {
+func (s *Store) swapInFile(path string) (kept string, err error) {
 	allow, err := platform.RefuseOpening(s.path, s.closeIdle)
 	if err != nil {
 		return "", s.moveError("lock", err)
@@ -184,14 +184,14 @@ func (s *Store) moveError(op string, err error) error {
 	if s.classify(err) == domain.Busy {
 		return err
 	}
-	return placeError(op, s.path, err)
+	return systemError(op, s.path, err)
 }
 
 // freeName returns a name next to the database that no file has, and that also leaves
 // its -wal and other names free.
 func (s *Store) freeName(label string) string {
 	for name := range s.copyNames(label) {
-		if len(beginningWith(name)) == 0 {
+		if len(pathsWithPrefix(name)) == 0 {
 			return name
 		}
 	}

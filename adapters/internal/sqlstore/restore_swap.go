@@ -20,41 +20,41 @@ import (
 // replaceAll replaces all rows by those of the staged copy, in one transaction on own.
 // Before the commit, a copy of the old content gets its name. If the commit fails, the
 // copy is deleted. After a kill it may stay.
-func (s *Store) replaceAll(ctx context.Context, own *session, staged string, hold outbox.Hold) (done storage.Restored, err error) {
+func (s *Store) replaceAll(ctx context.Context, conn *connection, staged string, hold outbox.Hold) (done storage.Restored, err error) {
 	const op = "restore"
 	defer s.beginMaintenance()()
 	// Without foreign keys, each table can be emptied at once. The new rows were
 	// already checked.
-	if err := own.exec(ctx, "PRAGMA foreign_keys = OFF"); err != nil {
-		return done, s.fail(ctx, op, err)
+	if err := conn.exec(ctx, "PRAGMA foreign_keys = OFF"); err != nil {
+		return done, s.describeError(ctx, op, err)
 	}
-	if err := own.exec(ctx, "ATTACH ? AS staged", staged); err != nil {
-		return done, s.fail(ctx, op, err)
+	if err := conn.exec(ctx, "ATTACH ? AS staged", staged); err != nil {
+		return done, s.describeError(ctx, op, err)
 	}
-	err = s.lockWait().lock(ctx, op, func() error {
-		_, _, err := s.look(ctx, own, "BEGIN IMMEDIATE", inboxSchema)
+	err = s.newLockWaiter().retry(ctx, op, func() error {
+		_, _, err := s.beginAndInspect(ctx, conn, "BEGIN IMMEDIATE", inboxSchema)
 		return err
 	})
 	if err != nil {
 		return done, err
 	}
-	kept, err := s.swapTables(&tx{ctx: ctx, s: s, sess: own, op: op}, hold, &done)
+	kept, err := s.swapTables(&tx{ctx: ctx, store: s, conn: conn, op: op}, hold, &done)
 	if err == nil && ctx.Err() != nil {
-		err = ended(ctx, op, s.path)
+		err = deadlineError(ctx, op, s.path)
 	}
 	if err == nil {
-		err = own.control(ctx, "COMMIT")
+		err = conn.execControl(ctx, "COMMIT")
 	}
 	if err != nil {
 		// A failed commit may have worked. If there is nothing to roll back, the copy
 		// stays.
-		if own.rollback(ctx) == nil && kept != "" {
+		if conn.rollback(ctx) == nil && kept != "" {
 			os.Remove(kept)
 		}
-		return storage.Restored{}, s.fail(ctx, op, err)
+		return storage.Restored{}, s.describeError(ctx, op, err)
 	}
 	done.Kept = kept
-	_, _ = own.checkpoint(context.WithoutCancel(ctx), "TRUNCATE") // if it fails, the next command does it
+	_, _ = conn.checkpoint(context.WithoutCancel(ctx), "TRUNCATE") // if it fails, the next command does it
 	return done, nil
 }
 
@@ -65,7 +65,7 @@ func (s *Store) swapTables(t *tx, hold outbox.Hold, done *storage.Restored) (kep
 	if err != nil {
 		return "", err
 	}
-	part, err := s.keep(t, tables)
+	part, err := s.backUpIfNotEmpty(t, tables)
 	if part != nil {
 		defer part.Discard()
 	}
@@ -78,10 +78,10 @@ func (s *Store) swapTables(t *tx, hold outbox.Hold, done *storage.Restored) (kep
 		err = advanceSequences(t)
 	}
 	if err == nil {
-		err = renameContent(t)
+		err = changeContentID(t)
 	}
 	if err == nil {
-		err = holdAll(t, tables, hold, done)
+		err = parkAndCount(t, tables, hold, done)
 	}
 	if err != nil || part == nil {
 		return "", err
@@ -89,25 +89,25 @@ func (s *Store) swapTables(t *tx, hold outbox.Hold, done *storage.Restored) (kep
 	return s.nameCopy(part, ".before-restore")
 }
 
-// keep copies the database, unless it is empty. The write lock keeps it from changing.
-func (s *Store) keep(t *tx, tables []string) (*atomicfile.File, error) {
+// backUpIfNotEmpty copies the database, unless it is empty. The write lock keeps it from changing.
+func (s *Store) backUpIfNotEmpty(t *tx, tables []string) (*atomicfile.File, error) {
 	for _, table := range tables {
 		some, err := t.Get(new(int64), "SELECT 1 FROM main."+table+" LIMIT 1")
 		if err != nil {
 			return nil, err
 		}
 		if some {
-			return s.copySelf(t.ctx)
+			return s.copyToTemp(t.ctx)
 		}
 	}
 	return nil, nil
 }
 
-// copySelf copies the database to a file next to it, for nameCopy. Discard must follow.
-func (s *Store) copySelf(ctx context.Context) (*atomicfile.File, error) {
-	part, err := s.newPart()
+// copyToTemp copies the database to a file next to it, for nameCopy. Discard must follow.
+func (s *Store) copyToTemp(ctx context.Context) (*atomicfile.File, error) {
+	part, err := s.createTempCopy()
 	if err != nil {
-		return nil, placeError("keep a copy of", s.path, err)
+		return nil, systemError("keep a copy of", s.path, err)
 	}
 	return part, s.copyInto(ctx, part, part.Name())
 }
@@ -121,7 +121,7 @@ func (s *Store) nameCopy(part *atomicfile.File, label string) (string, error) {
 			continue
 		}
 		if err != nil {
-			return "", placeError("keep a copy of", s.path, err)
+			return "", systemError("keep a copy of", s.path, err)
 		}
 		atomicfile.SyncFolder(filepath.Dir(name))
 		return name, nil
@@ -197,8 +197,8 @@ SELECT s.name, s.seq FROM staged.sqlite_sequence AS s WHERE s.name NOT IN (SELEC
 	return err
 }
 
-// renameContent changes the result of Content.
-func renameContent(t *tx) error {
+// changeContentID changes the result of Content.
+func changeContentID(t *tx) error {
 	var schema int64
 	if _, err := t.Get(&schema, "PRAGMA main.schema_version"); err != nil {
 		return err
@@ -207,10 +207,10 @@ func renameContent(t *tx) error {
 	return err
 }
 
-// holdAll parks the workspaces with waiting entries, and counts them and the items.
-func holdAll(t *tx, tables []string, hold outbox.Hold, done *storage.Restored) (err error) {
+// parkAndCount parks the workspaces with waiting entries, and counts them and the items.
+func parkAndCount(t *tx, tables []string, hold outbox.Hold, done *storage.Restored) (err error) {
 	if slices.Contains(tables, "outbox_hold") {
-		if done.Held, err = outboxtables.HoldAll(t, hold); err != nil {
+		if done.Held, err = outboxtables.ParkWorkspaces(t, hold); err != nil {
 			return err
 		}
 	}

@@ -49,20 +49,20 @@ func (s *Store) UpdateArchive(ctx context.Context, fn func(storage.ArchiveWriter
 
 // change runs fn in a transaction with the write lock, and commits. There is false if
 // there was nothing to change.
-func (s *Store) change(ctx context.Context, p purpose, fn func(*tx) error) (there bool, err error) {
-	there, err = s.changeInTurn(ctx, p, fn)
-	if there && err == nil {
-		s.committed()
+func (s *Store) change(ctx context.Context, p txPurpose, fn func(*tx) error) (ran bool, err error) {
+	ran, err = s.changeWithWriterSlot(ctx, p, fn)
+	if ran && err == nil {
+		s.afterCommit()
 	}
-	return there, err
+	return ran, err
 }
 
-func (s *Store) changeInTurn(ctx context.Context, p purpose, fn func(*tx) error) (there bool, err error) {
-	wait := s.lockWait()
-	if err := wait.turn(ctx); err != nil {
+func (s *Store) changeWithWriterSlot(ctx context.Context, p txPurpose, fn func(*tx) error) (ran bool, err error) {
+	wait := s.newLockWaiter()
+	if err := wait.acquireWriterSlot(ctx); err != nil {
 		return false, err
 	}
-	defer func() { <-s.writer }()
+	defer func() { <-s.writerSlot }()
 	t, err := s.begin(ctx, p)
 	if err != nil || t == nil {
 		return false, err
@@ -78,28 +78,28 @@ func (s *Store) changeInTurn(ctx context.Context, p purpose, fn func(*tx) error)
 // methods of the ports have no argument for it. It lives no longer than the call that
 // has started it.
 type tx struct {
-	ctx    context.Context
-	s      *Store
-	sess   *session // nil where there is no database to read
-	op     string
-	schema int64 // version of the database
-	over   bool  // committed
-	err    error // the first error; nothing runs after it
+	ctx       context.Context
+	store     *Store
+	conn      *connection // nil where there is no database to read
+	op        string
+	schema    int64 // version of the database
+	committed bool  // committed
+	err       error // the first error; nothing runs after it
 }
 
 // fail records the first error of a transaction, if there is one. SQLite may have rolled
 // back by itself then, and a later statement would be committed on its own.
 func (t *tx) fail(err error) error {
 	if err != nil && t.err == nil {
-		t.err = t.s.fail(t.ctx, t.op, err)
+		t.err = t.store.describeError(t.ctx, t.op, err)
 	}
 	return t.err
 }
 
-// ready returns an error if no statement may run.
-func (t *tx) ready() error {
-	if t.err == nil && over(t.ctx) {
-		t.err = ended(t.ctx, t.op, t.s.path)
+// checkUsable returns an error if no statement may run.
+func (t *tx) checkUsable() error {
+	if t.err == nil && contextDone(t.ctx) {
+		t.err = deadlineError(t.ctx, t.op, t.store.path)
 	}
 	return t.err
 }
@@ -107,27 +107,27 @@ func (t *tx) ready() error {
 // commit commits, unless something has failed or ctx has ended. The end of ctx has no
 // effect after that.
 func (t *tx) commit() error {
-	if err := t.ready(); err != nil {
+	if err := t.checkUsable(); err != nil {
 		return err
 	}
-	t.sess.commits++
-	if err := t.sess.control(t.ctx, "COMMIT"); err != nil {
-		return t.s.fail(context.WithoutCancel(t.ctx), "commit to", err)
+	t.conn.commits++
+	if err := t.conn.execControl(t.ctx, "COMMIT"); err != nil {
+		return t.store.describeError(context.WithoutCancel(t.ctx), "commit to", err)
 	}
-	t.over = true
-	if t.sess.file != t.s.current() {
+	t.committed = true
+	if t.conn.file != t.store.currentFile() {
 		// This commit has just written to the log, which must not be applied to the new
 		// file.
-		_, _ = t.sess.checkpoint(context.WithoutCancel(t.ctx), "TRUNCATE")
-		return t.s.replaced(t.op)
+		_, _ = t.conn.checkpoint(context.WithoutCancel(t.ctx), "TRUNCATE")
+		return t.store.replacedError(t.op)
 	}
 	return nil
 }
 
 // release rolls back if there was no commit, and gives the connection back.
 func (t *tx) release() {
-	if !t.over {
-		_ = t.sess.rollback(t.ctx)
+	if !t.committed {
+		_ = t.conn.rollback(t.ctx)
 	}
-	t.s.put(t.sess)
+	t.store.putBack(t.conn)
 }

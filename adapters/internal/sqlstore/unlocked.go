@@ -9,10 +9,10 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// writable refuses changes where the host's programs do not see our locks, since each side
+// checkWritable refuses changes where the host's programs do not see our locks, since each side
 // would overwrite the other's commits (STO-5). Suitable must have run.
-func (s *Store) writable() error {
-	kind := s.unlocked.Load()
+func (s *Store) checkWritable() error {
+	kind := s.locklessFS.Load()
 	if kind == nil {
 		return nil
 	}
@@ -23,19 +23,19 @@ func (s *Store) writable() error {
 	}
 }
 
-// reader makes connections that change no file. An ordinary one would see no other user, so
+// readOnlyConnector makes connections that change no file. An ordinary one would see no other user, so
 // it would reset the index of the host's log, and delete the log when it closes.
-type reader struct {
+type readOnlyConnector struct {
 	driver.Connector
 	s *Store
 }
 
 // Connect implements [driver.Connector].
-func (r reader) Connect(ctx context.Context) (driver.Conn, error) {
+func (r readOnlyConnector) Connect(ctx context.Context) (driver.Conn, error) {
 	mode := "ro&immutable=1"
 	if r.s.logSize() > 0 {
 		mode = "ro&readonly_shm=1"
-		MakeBeside(r.s.path, "-shm") // SQLite reads no log without it
+		CreateSideFiles(r.s.path, "-shm") // SQLite reads no log without it
 	}
 	connector, err := r.s.driver.WithMode(r.s.path, mode)
 	if err != nil {

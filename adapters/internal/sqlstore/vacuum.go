@@ -19,30 +19,30 @@ var _ storage.Maintenance = (*Store)(nil)
 // rewriting all pages removes them.
 func (s *Store) Vacuum(ctx context.Context) (storage.Vacuumed, error) {
 	const op = "compact"
-	wait := s.lockWait()
-	if err := wait.turn(ctx); err != nil {
+	wait := s.newLockWaiter()
+	if err := wait.acquireWriterSlot(ctx); err != nil {
 		return storage.Vacuumed{}, err
 	}
-	defer func() { <-s.writer }()
+	defer func() { <-s.writerSlot }()
 	p := writing(inboxSchema)
-	p.op, p.makes = op, false
+	p.op, p.create = op, false
 	if err := s.requireDatabase(ctx, p); err != nil {
 		return storage.Vacuumed{}, err
 	}
 	s.removeAbandoned()
 	defer s.beginMaintenance()()
-	own, err := s.dedicatedSession(ctx, op)
+	conn, err := s.dedicatedConnection(ctx, op)
 	if err != nil {
 		return storage.Vacuumed{}, err
 	}
-	defer own.close()
+	defer conn.close()
 	done := storage.Vacuumed{Before: s.size()}
-	wait = s.lockWait()
-	if err := wait.lock(ctx, op, func() error { return own.exec(ctx, "VACUUM") }); err != nil {
+	wait = s.newLockWaiter()
+	if err := wait.retry(ctx, op, func() error { return conn.exec(ctx, "VACUUM") }); err != nil {
 		s.TrimLog() // the log is as long as the database after an interrupted vacuum
 		return storage.Vacuumed{}, err
 	}
-	if err := s.emptyLog(context.WithoutCancel(ctx), own); err != nil {
+	if err := s.emptyLog(context.WithoutCancel(ctx), conn); err != nil {
 		return storage.Vacuumed{}, err
 	}
 	done.After = s.size()
@@ -51,7 +51,7 @@ func (s *Store) Vacuum(ctx context.Context) (storage.Vacuumed, error) {
 
 // requireDatabase returns an error if there is no database of tundish. It converts an
 // old one if necessary.
-func (s *Store) requireDatabase(ctx context.Context, p purpose) error {
+func (s *Store) requireDatabase(ctx context.Context, p txPurpose) error {
 	t, err := s.begin(ctx, p)
 	if err != nil {
 		return err
@@ -65,25 +65,25 @@ func (s *Store) requireDatabase(ctx context.Context, p purpose) error {
 	return nil
 }
 
-// dedicatedSession returns a connection that nobody else uses, for statements outside
+// dedicatedConnection returns a connection that nobody else uses, for statements outside
 // of a transaction or that change the connection.
-func (s *Store) dedicatedSession(ctx context.Context, op string) (own *session, err error) {
-	err = s.lockWait().lock(ctx, op, func() (err error) {
-		own, err = s.connect(ctx)
+func (s *Store) dedicatedConnection(ctx context.Context, op string) (conn *connection, err error) {
+	err = s.newLockWaiter().retry(ctx, op, func() (err error) {
+		conn, err = s.connect(ctx)
 		return err
 	})
-	return own, err
+	return conn, err
 }
 
 // emptyLog checkpoints the log and truncates it to zero. It must wait for those who
 // still read from it. Others can write during most of its work.
-func (s *Store) emptyLog(ctx context.Context, own *session) error {
+func (s *Store) emptyLog(ctx context.Context, conn *connection) error {
 	const op = "empty the log of"
-	err := s.lockWait().lock(ctx, op, func() error {
-		if _, err := own.checkpoint(ctx, "PASSIVE"); err != nil {
+	err := s.newLockWaiter().retry(ctx, op, func() error {
+		if _, err := conn.checkpoint(ctx, "PASSIVE"); err != nil {
 			return err
 		}
-		row, err := own.checkpoint(ctx, "TRUNCATE")
+		row, err := conn.checkpoint(ctx, "TRUNCATE")
 		if err != nil {
 			return err
 		}

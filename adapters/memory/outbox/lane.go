@@ -23,24 +23,24 @@ func (w laneWriter) Lease() (outbox.Lease, bool, error) {
 func (w laneWriter) Heads() ([]outbox.Entry, error) {
 	var heads []outbox.Entry
 	for _, e := range w.entries.Rows[w.lane] {
-		heads = append(heads, head(read(e)))
+		heads = append(heads, withoutContent(readableCopy(e)))
 	}
 	return heads, nil
 }
 
 func (w laneWriter) Entry(id string) (outbox.Entry, bool, error) {
 	entries := w.entries.Rows[w.lane]
-	i := at(entries, id)
+	i := indexOf(entries, id)
 	if i < 0 {
 		return outbox.Entry{}, false, nil
 	}
-	return read(entries[i]), true, nil
+	return readableCopy(entries[i]), true, nil
 }
 
 func (w laneWriter) Held() (int, error) { return len(w.entries.Rows[w.lane]), nil }
 
 func (w laneWriter) Dedupe(clientMessageID string) (outbox.Dedupe, bool, error) {
-	record, ok := w.dedupes.Get(message{w.lane, clientMessageID})
+	record, ok := w.dedupes.Get(dedupeKey{w.lane, clientMessageID})
 	return record, ok, nil
 }
 
@@ -52,36 +52,36 @@ func (w laneWriter) WorkspaceHold() (outbox.Hold, bool, error) {
 // Insert appends in place. Older states have a shorter list, and never read what comes
 // after it.
 func (w laneWriter) Insert(entry outbox.Entry) error {
-	if err := w.check(entry); err != nil {
+	if err := w.checkEntry(entry); err != nil {
 		return err
 	}
-	if at(w.entries.Rows[w.lane], entry.ID) >= 0 {
+	if indexOf(w.entries.Rows[w.lane], entry.ID) >= 0 {
 		return misuse("entry %q exists already", entry.ID)
 	}
 	w.lastSeq++
 	entry.Seq, entry.Version = w.lastSeq, 1
-	w.entries.Put(w.lane, append(w.entries.Rows[w.lane], row(entry)))
+	w.entries.Put(w.lane, append(w.entries.Rows[w.lane], storedEntry(entry)))
 	return nil
 }
 
 func (w laneWriter) Put(entry outbox.Entry) error {
-	if err := w.check(entry); err != nil {
+	if err := w.checkEntry(entry); err != nil {
 		return err
 	}
 	entries := w.entries.Rows[w.lane]
-	i := at(entries, entry.ID)
+	i := indexOf(entries, entry.ID)
 	if i < 0 {
 		return misuse("put of unknown entry %q", entry.ID)
 	}
 	entry.Seq, entry.Version = entries[i].Seq, entries[i].Version+1
 	entry.Text, entry.Model = entries[i].Text, entries[i].Model
-	w.replace(w.lane, i, row(entry))
+	w.replace(w.lane, i, storedEntry(entry))
 	return nil
 }
 
 func (w laneWriter) Remove(entryID, final string) error {
 	entries := w.entries.Rows[w.lane]
-	i := at(entries, entryID)
+	i := indexOf(entries, entryID)
 	if i < 0 {
 		return misuse("removal of unknown entry %q", entryID)
 	}
@@ -103,22 +103,22 @@ func (w laneWriter) PutDedupe(record outbox.Dedupe) error {
 	if record.Lane != w.lane || record.ClientMessageID == "" {
 		return misuse("dedupe record %q of another lane", record.ClientMessageID)
 	}
-	record.AcceptedAt = stored(record.AcceptedAt)
-	w.dedupes.Put(message{w.lane, record.ClientMessageID}, record)
+	record.AcceptedAt = storedTime(record.AcceptedAt)
+	w.dedupes.Put(dedupeKey{w.lane, record.ClientMessageID}, record)
 	return nil
 }
 
 func (w laneWriter) PutDelivered(record storage.DeliveredRecord) error {
-	if err := w.check(record.Entry); err != nil {
+	if err := w.checkEntry(record.Entry); err != nil {
 		return err
 	}
-	record.Entry, record.At, record.HookUntil = row(record.Entry), stored(record.At), stored(record.HookUntil)
-	w.delivered.Put(record.Entry.ID, kept(record))
+	record.Entry, record.At, record.HookUntil = storedEntry(record.Entry), storedTime(record.At), storedTime(record.HookUntil)
+	w.delivered.Put(record.Entry.ID, storedRecord(record))
 	return nil
 }
 
 func (w laneWriter) PutLease(lease outbox.Lease) error {
-	lease.Acquired, lease.Until = stored(lease.Acquired), stored(lease.Until)
+	lease.Acquired, lease.Until = storedTime(lease.Acquired), storedTime(lease.Until)
 	lease.Length = lease.Length.Truncate(time.Millisecond)
 	w.leases.Put(w.lane, lease)
 	return nil
@@ -129,8 +129,8 @@ func (w laneWriter) DropLease() error {
 	return nil
 }
 
-// check returns an error if the entry is not valid in this lane.
-func (w laneWriter) check(e outbox.Entry) error {
+// checkEntry returns an error if the entry is not valid in this lane.
+func (w laneWriter) checkEntry(e outbox.Entry) error {
 	if e.Lane() != w.lane {
 		return misuse("entry %q of another lane", e.ID)
 	}
@@ -140,10 +140,10 @@ func (w laneWriter) check(e outbox.Entry) error {
 	return nil
 }
 
-// kept returns a record without the text and the model, if its hook is done.
-func kept(record storage.DeliveredRecord) storage.DeliveredRecord {
+// storedRecord returns a record without the text and the model, if its hook is done.
+func storedRecord(record storage.DeliveredRecord) storage.DeliveredRecord {
 	if record.HookDone {
-		record.Entry = head(record.Entry)
+		record.Entry = withoutContent(record.Entry)
 	}
 	record.Entry.Model = bytes.Clone(record.Entry.Model)
 	return record

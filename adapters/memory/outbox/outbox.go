@@ -19,35 +19,35 @@ type State struct {
 	lastSeq   int64                                    // of the last accepted entry
 	entries   table.Table[outbox.Lane, []outbox.Entry] // never an empty list; in the order of acceptance
 	leases    table.Table[outbox.Lane, outbox.Lease]
-	dedupes   table.Table[message, outbox.Dedupe]
+	dedupes   table.Table[dedupeKey, outbox.Dedupe]
 	delivered table.Table[string, storage.DeliveredRecord] // by entry id
 	holds     table.Table[string, outbox.Hold]             // by workspace
 	figures   table.Table[string, int64]
 }
 
-// message is the key of a dedupe record.
-type message struct {
+// dedupeKey is the key of a dedupe record.
+type dedupeKey struct {
 	outbox.Lane
 	clientID string
 }
 
 // Share says that another state uses the rows too. The next change copies them.
-func (p *State) Share() {
-	p.entries.Share()
-	p.leases.Share()
-	p.dedupes.Share()
-	p.delivered.Share()
-	p.holds.Share()
-	p.figures.Share()
+func (state *State) Share() {
+	state.entries.Share()
+	state.leases.Share()
+	state.dedupes.Share()
+	state.delivered.Share()
+	state.holds.Share()
+	state.figures.Share()
 }
 
 // Break gives the row of an entry a status that does not exist (OUT-12).
-func (p *State) Break(id string) error {
-	for lane, entries := range p.entries.Rows {
-		if i := at(entries, id); i >= 0 {
+func (state *State) Break(id string) error {
+	for lane, entries := range state.entries.Rows {
+		if i := indexOf(entries, id); i >= 0 {
 			broken := entries[i]
 			broken.Status = "broken"
-			p.replace(lane, i, broken)
+			state.replace(lane, i, broken)
 			return nil
 		}
 	}
@@ -70,21 +70,21 @@ func New(db DB) Store { return Store{db} }
 
 // ViewOutbox implements [storage.OutboxUnits].
 func (s Store) ViewOutbox(ctx context.Context, fn func(storage.OutboxReader) error) error {
-	return s.db.View(ctx, func(p *State) error { return fn(reader{p}) })
+	return s.db.View(ctx, func(state *State) error { return fn(reader{state}) })
 }
 
 // UpdateLane implements [storage.OutboxUnits]. Only one transaction runs at a time, for
 // all lanes.
 func (s Store) UpdateLane(ctx context.Context, lane outbox.Lane, fn func(storage.LaneWriter) error) error {
-	return s.db.Update(ctx, func(p *State) error { return fn(laneWriter{p, lane}) })
+	return s.db.Update(ctx, func(state *State) error { return fn(laneWriter{state, lane}) })
 }
 
 // UpdateLanes implements [storage.OutboxBatcher].
 //
 // Only package app/outbox needs it. It stays exported because it was released.
 func (s Store) UpdateLanes(ctx context.Context, fn func(func(outbox.Lane) storage.LaneWriter) error) error {
-	return s.db.Update(ctx, func(p *State) error {
-		return fn(func(lane outbox.Lane) storage.LaneWriter { return laneWriter{p, lane} })
+	return s.db.Update(ctx, func(state *State) error {
+		return fn(func(lane outbox.Lane) storage.LaneWriter { return laneWriter{state, lane} })
 	})
 }
 
@@ -92,8 +92,8 @@ func (s Store) UpdateLanes(ctx context.Context, fn func(func(outbox.Lane) storag
 //
 // Only package app/outbox needs it. It stays exported because it was released.
 func (s Store) LastSeq(ctx context.Context) (seq int64, err error) {
-	err = s.db.View(ctx, func(p *State) error {
-		seq = p.lastSeq
+	err = s.db.View(ctx, func(state *State) error {
+		seq = state.lastSeq
 		return nil
 	})
 	return seq, err
@@ -101,31 +101,31 @@ func (s Store) LastSeq(ctx context.Context) (seq int64, err error) {
 
 // Hold implements [storage.OutboxWorkspaces].
 func (s Store) Hold(ctx context.Context, workspace string, hold outbox.Hold) error {
-	return s.db.Update(ctx, func(p *State) error {
-		hold.Since = stored(hold.Since)
-		p.holds.Put(workspace, hold)
+	return s.db.Update(ctx, func(state *State) error {
+		hold.Since = storedTime(hold.Since)
+		state.holds.Put(workspace, hold)
 		return nil
 	})
 }
 
 // Release implements [storage.OutboxWorkspaces].
 func (s Store) Release(ctx context.Context, workspace string) error {
-	return s.db.Update(ctx, func(p *State) error {
-		p.holds.Remove(func(name string) bool { return name == workspace })
+	return s.db.Update(ctx, func(state *State) error {
+		state.holds.Remove(func(name string) bool { return name == workspace })
 		return nil
 	})
 }
 
 // Clean implements [storage.OutboxWorkspaces].
 func (s Store) Clean(ctx context.Context, workspace string, now time.Time) (rows int, err error) {
-	err = s.db.Update(ctx, func(p *State) error {
-		before := p.rows()
-		p.entries.Remove(func(l outbox.Lane) bool { return l.Workspace == workspace })
-		p.leases.Remove(func(l outbox.Lane) bool { return l.Workspace == workspace && !p.leases.Rows[l].Until.After(now) })
-		p.dedupes.Remove(func(m message) bool { return m.Workspace == workspace })
-		p.delivered.Remove(func(id string) bool { return p.delivered.Rows[id].Entry.WorkspaceID == workspace })
-		p.holds.Remove(func(name string) bool { return name == workspace })
-		rows = before - p.rows()
+	err = s.db.Update(ctx, func(state *State) error {
+		before := state.countRows()
+		state.entries.Remove(func(l outbox.Lane) bool { return l.Workspace == workspace })
+		state.leases.Remove(func(l outbox.Lane) bool { return l.Workspace == workspace && !state.leases.Rows[l].Until.After(now) })
+		state.dedupes.Remove(func(m dedupeKey) bool { return m.Workspace == workspace })
+		state.delivered.Remove(func(id string) bool { return state.delivered.Rows[id].Entry.WorkspaceID == workspace })
+		state.holds.Remove(func(name string) bool { return name == workspace })
+		rows = before - state.countRows()
 		return nil
 	})
 	if err != nil {
@@ -134,10 +134,10 @@ func (s Store) Clean(ctx context.Context, workspace string, now time.Time) (rows
 	return rows, nil
 }
 
-// rows returns the number of rows that belong to workspaces.
-func (p *State) rows() int {
-	n := len(p.leases.Rows) + len(p.dedupes.Rows) + len(p.delivered.Rows) + len(p.holds.Rows)
-	for _, entries := range p.entries.Rows {
+// countRows returns the number of rows that belong to workspaces.
+func (state *State) countRows() int {
+	n := len(state.leases.Rows) + len(state.dedupes.Rows) + len(state.delivered.Rows) + len(state.holds.Rows)
+	for _, entries := range state.entries.Rows {
 		n += len(entries)
 	}
 	return n
@@ -149,14 +149,14 @@ func misuse(format string, args ...any) error {
 }
 
 // replace replaces an entry in a new list.
-func (p *State) replace(lane outbox.Lane, i int, entry outbox.Entry) {
-	entries := append([]outbox.Entry(nil), p.entries.Rows[lane]...)
+func (state *State) replace(lane outbox.Lane, i int, entry outbox.Entry) {
+	entries := append([]outbox.Entry(nil), state.entries.Rows[lane]...)
 	entries[i] = entry
-	p.entries.Put(lane, entries)
+	state.entries.Put(lane, entries)
 }
 
-// at returns the index of an entry in a list, or -1.
-func at(entries []outbox.Entry, id string) int {
+// indexOf returns the index of an entry in a list, or -1.
+func indexOf(entries []outbox.Entry, id string) int {
 	for i := range entries {
 		if entries[i].ID == id {
 			return i
@@ -165,26 +165,26 @@ func at(entries []outbox.Entry, id string) int {
 	return -1
 }
 
-// stored returns a time as a store returns it.
-func stored(t time.Time) time.Time { return t.UTC().Truncate(time.Millisecond) }
+// storedTime returns a time as a store returns it.
+func storedTime(t time.Time) time.Time { return t.UTC().Truncate(time.Millisecond) }
 
-// row returns an entry as it is stored, without computed fields and shared memory.
-func row(e outbox.Entry) outbox.Entry {
-	e.AcceptedAt, e.LastAttemptAt = stored(e.AcceptedAt), stored(e.LastAttemptAt)
-	e.NextAttemptAt, e.PriorSince = stored(e.NextAttemptAt), stored(e.PriorSince)
+// storedEntry returns an entry as it is stored, without computed fields and shared memory.
+func storedEntry(e outbox.Entry) outbox.Entry {
+	e.AcceptedAt, e.LastAttemptAt = storedTime(e.AcceptedAt), storedTime(e.LastAttemptAt)
+	e.NextAttemptAt, e.PriorSince = storedTime(e.NextAttemptAt), storedTime(e.PriorSince)
 	e.BlockedByInFlight, e.InFlightFor, e.StaleLease, e.BlockedBy, e.WorkspaceParked = false, 0, false, "", false
 	e.Model = bytes.Clone(e.Model)
 	return e
 }
 
-// read returns a copy of a stored entry.
-func read(e outbox.Entry) outbox.Entry {
+// readableCopy returns a copy of a stored entry.
+func readableCopy(e outbox.Entry) outbox.Entry {
 	e.Model = bytes.Clone(e.Model)
 	return e.Readable()
 }
 
-// head returns an entry without its text and model.
-func head(e outbox.Entry) outbox.Entry {
+// withoutContent returns an entry without its text and model.
+func withoutContent(e outbox.Entry) outbox.Entry {
 	e.Text, e.Model = "", nil
 	return e
 }

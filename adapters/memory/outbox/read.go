@@ -14,18 +14,20 @@ import (
 // reader reads one state.
 type reader struct{ *State }
 
-// waiting is a lane with a due entry. Seq is the entry's place in the order of
+// dueLane is a lane with a due entry. Seq is the entry's place in the order of
 // acceptance.
-type waiting struct {
+type dueLane struct {
 	storage.DueLane
 	seq int64
 }
 
-// longest sorts by how long lanes have waited (OUT-3).
-func longest(a, b waiting) int { return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.seq, b.seq)) }
+// byWaitingTime sorts by how long lanes have waited (OUT-3).
+func byWaitingTime(a, b dueLane) int {
+	return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.seq, b.seq))
+}
 
-// since returns when a due entry began to wait.
-func since(e outbox.Entry) time.Time {
+// waitingSince returns when a due entry began to wait.
+func waitingSince(e outbox.Entry) time.Time {
 	if e.NextAttemptAt.IsZero() || e.Interrupted() {
 		return e.AcceptedAt
 	}
@@ -34,22 +36,22 @@ func since(e outbox.Entry) time.Time {
 
 // DueLanes implements [storage.OutboxReader].
 func (r reader) DueLanes(now, beyond time.Time, yield func(storage.DueLane) bool) error {
-	var lanes []waiting
+	var lanes []dueLane
 	for lane, entries := range r.entries.Rows {
 		if _, leased := r.leases.Get(lane); leased {
 			continue
 		}
-		var due []waiting
+		var due []dueLane
 		for _, e := range entries {
 			if e.Interrupted() || e.Waits() && (!e.NextAttemptAt.After(now) || e.NextAttemptAt.After(beyond)) {
-				due = append(due, waiting{storage.DueLane{Lane: lane, Since: since(e)}, e.Seq})
+				due = append(due, dueLane{storage.DueLane{Lane: lane, Since: waitingSince(e)}, e.Seq})
 			}
 		}
 		if len(due) > 0 {
-			lanes = append(lanes, slices.MinFunc(due, longest))
+			lanes = append(lanes, slices.MinFunc(due, byWaitingTime))
 		}
 	}
-	slices.SortFunc(lanes, longest)
+	slices.SortFunc(lanes, byWaitingTime)
 	for _, lane := range lanes {
 		if !yield(lane.DueLane) {
 			return nil
@@ -76,12 +78,12 @@ func (r reader) Entries(query storage.EntryQuery) ([]outbox.Entry, error) {
 			continue
 		}
 		for _, e := range entries {
-			e = read(e)
+			e = readableCopy(e)
 			if e.Seq <= query.AfterSeq || query.Status != "" && e.Status != query.Status {
 				continue
 			}
 			if query.HeadsOnly {
-				e = head(e)
+				e = withoutContent(e)
 			}
 			found = append(found, e)
 		}
@@ -105,22 +107,22 @@ func (r reader) Holds() ([]storage.WorkspaceHold, error) {
 func (r reader) DueHooks(now, beyond time.Time, limit int) ([]storage.DeliveredRecord, error) {
 	due := r.delivered.Pick(func(d storage.DeliveredRecord) bool {
 		return !d.HookDone && (!d.HookUntil.After(now) || d.HookUntil.After(beyond))
-	}, oldest)
+	}, byDeliveryTime)
 	due = due[:min(limit, len(due))]
 	for i := range due {
-		due[i] = kept(due[i])
+		due[i] = storedRecord(due[i])
 	}
 	return due, nil
 }
 
 func (r reader) Forgettable(before time.Time) (bool, error) {
 	for _, record := range r.delivered.Rows {
-		if forgettable(record, before) {
+		if recordExpired(record, before) {
 			return true, nil
 		}
 	}
 	for _, record := range r.dedupes.Rows {
-		if settled(record, before) {
+		if dedupeExpired(record, before) {
 			return true, nil
 		}
 	}
@@ -134,20 +136,20 @@ func (r reader) Figures() (map[string]int64, error) {
 	}
 	for _, entries := range r.entries.Rows {
 		for _, e := range entries {
-			figures["entries."+read(e).Status]++
+			figures["entries."+readableCopy(e).Status]++
 		}
 	}
 	return figures, nil
 }
 
-func forgettable(record storage.DeliveredRecord, before time.Time) bool {
+func recordExpired(record storage.DeliveredRecord, before time.Time) bool {
 	return record.HookDone && record.At.Before(before)
 }
 
-func settled(record outbox.Dedupe, before time.Time) bool {
+func dedupeExpired(record outbox.Dedupe, before time.Time) bool {
 	return record.Final != "" && record.AcceptedAt.Before(before)
 }
 
-func oldest(a, b storage.DeliveredRecord) int {
+func byDeliveryTime(a, b storage.DeliveredRecord) int {
 	return cmp.Or(a.At.Compare(b.At), strings.Compare(a.Entry.ID, b.Entry.ID))
 }

@@ -11,14 +11,14 @@ import (
 
 // Renew implements [storage.OutboxUpkeep].
 func (s Store) Renew(ctx context.Context, lease storage.LaneLease, until time.Time) (kept bool, err error) {
-	err = s.db.Update(ctx, func(p *State) error {
-		current, ok := p.leases.Get(lease.Lane)
+	err = s.db.Update(ctx, func(state *State) error {
+		current, ok := state.leases.Get(lease.Lane)
 		if kept = ok && current.Token == lease.Token; !kept {
 			return nil
 		}
-		current.Until = stored(until)
+		current.Until = storedTime(until)
 		current.Renewals++
-		p.leases.Put(lease.Lane, current)
+		state.leases.Put(lease.Lane, current)
 		return nil
 	})
 	return kept && err == nil, err
@@ -28,9 +28,9 @@ func (s Store) Renew(ctx context.Context, lease storage.LaneLease, until time.Ti
 func (s Store) ClaimHook(
 	ctx context.Context, seen storage.DeliveredRecord, owner string, until time.Time,
 ) (record storage.DeliveredRecord, ok bool, err error) {
-	err = s.db.Update(ctx, func(p *State) error {
-		record, ok = p.delivered.Get(seen.Entry.ID)
-		same := record.HookOwner == seen.HookOwner && record.HookUntil.Equal(stored(seen.HookUntil))
+	err = s.db.Update(ctx, func(state *State) error {
+		record, ok = state.delivered.Get(seen.Entry.ID)
+		same := record.HookOwner == seen.HookOwner && record.HookUntil.Equal(storedTime(seen.HookUntil))
 		if !ok || record.HookDone || record.HookOwner != owner && !same {
 			ok = false
 			return nil
@@ -38,28 +38,28 @@ func (s Store) ClaimHook(
 		if record.HookOwner != owner {
 			record.HookRuns++
 		}
-		record.HookOwner, record.HookUntil = owner, stored(until)
-		p.delivered.Put(seen.Entry.ID, record)
+		record.HookOwner, record.HookUntil = owner, storedTime(until)
+		state.delivered.Put(seen.Entry.ID, record)
 		return nil
 	})
 	if err != nil || !ok {
 		return storage.DeliveredRecord{}, false, err
 	}
-	return kept(record), true, nil
+	return storedRecord(record), true, nil
 }
 
 // SettleHook implements [storage.OutboxUpkeep].
 func (s Store) SettleHook(ctx context.Context, entryID, owner string, done bool, again time.Time) error {
-	return s.db.Update(ctx, func(p *State) error {
-		record, ok := p.delivered.Get(entryID)
+	return s.db.Update(ctx, func(state *State) error {
+		record, ok := state.delivered.Get(entryID)
 		if !ok || record.HookDone || record.HookOwner != owner {
 			return nil
 		}
 		record.HookDone, record.HookOwner, record.HookUntil = done, "", time.Time{}
 		if !done {
-			record.HookUntil = stored(again)
+			record.HookUntil = storedTime(again)
 		}
-		p.delivered.Put(entryID, kept(record))
+		state.delivered.Put(entryID, storedRecord(record))
 		return nil
 	})
 }
@@ -72,15 +72,15 @@ func (s Store) Forget(ctx context.Context, before time.Time, limit int) (forgott
 		id  string // of the entry
 		key any    // of the row
 	}
-	err = s.db.Update(ctx, func(p *State) error {
+	err = s.db.Update(ctx, func(state *State) error {
 		var rows []old
-		for id, record := range p.delivered.Rows {
-			if forgettable(record, before) {
+		for id, record := range state.delivered.Rows {
+			if recordExpired(record, before) {
 				rows = append(rows, old{record.At, id, id})
 			}
 		}
-		for m, record := range p.dedupes.Rows {
-			if settled(record, before) {
+		for m, record := range state.dedupes.Rows {
+			if dedupeExpired(record, before) {
 				rows = append(rows, old{record.AcceptedAt, record.EntryID, m})
 			}
 		}
@@ -90,8 +90,8 @@ func (s Store) Forget(ctx context.Context, before time.Time, limit int) (forgott
 		for _, r := range rows {
 			gone[r.key] = true
 		}
-		p.delivered.Remove(func(id string) bool { return gone[id] })
-		p.dedupes.Remove(func(m message) bool { return gone[m] })
+		state.delivered.Remove(func(id string) bool { return gone[id] })
+		state.dedupes.Remove(func(m dedupeKey) bool { return gone[m] })
 		forgotten = len(rows)
 		return nil
 	})
@@ -103,12 +103,12 @@ func (s Store) Forget(ctx context.Context, before time.Time, limit int) (forgott
 
 // Count implements [storage.OutboxUpkeep].
 func (s Store) Count(ctx context.Context, add, marks map[string]int64) error {
-	return s.db.Update(ctx, func(p *State) error {
+	return s.db.Update(ctx, func(state *State) error {
 		for figure, n := range add {
-			p.figures.Put(figure, p.figures.Rows[figure]+n)
+			state.figures.Put(figure, state.figures.Rows[figure]+n)
 		}
 		for figure, n := range marks {
-			p.figures.Put(figure, n)
+			state.figures.Put(figure, n)
 		}
 		return nil
 	})

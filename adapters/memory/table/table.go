@@ -8,12 +8,12 @@ import (
 
 // Table is a map that several states share until one of them changes it.
 type Table[K comparable, V any] struct {
-	Rows map[K]V // only for reading
-	own  bool    // no other state uses these rows
+	Rows      map[K]V // only for reading
+	exclusive bool    // no other state uses these rows
 }
 
 // Share says that another state uses the rows too. The next change copies them.
-func (t *Table[K, V]) Share() { t.own = false }
+func (t *Table[K, V]) Share() { t.exclusive = false }
 
 // Get returns a row; ok is false if there is none.
 func (t *Table[K, V]) Get(key K) (row V, ok bool) {
@@ -23,33 +23,33 @@ func (t *Table[K, V]) Get(key K) (row V, ok bool) {
 
 // Put stores a row, in place of one with the same key.
 func (t *Table[K, V]) Put(key K, row V) {
-	t.detach()
+	t.copyIfShared()
 	t.Rows[key] = row
 }
 
 // Remove deletes the rows whose key is meant, and returns their number.
-func (t *Table[K, V]) Remove(meant func(K) bool) int64 {
-	var doomed []K
+func (t *Table[K, V]) Remove(matches func(K) bool) int64 {
+	var keys []K
 	for key := range t.Rows {
-		if meant(key) {
-			doomed = append(doomed, key)
+		if matches(key) {
+			keys = append(keys, key)
 		}
 	}
-	if len(doomed) == 0 {
+	if len(keys) == 0 {
 		return 0
 	}
-	t.detach()
-	for _, key := range doomed {
+	t.copyIfShared()
+	for _, key := range keys {
 		delete(t.Rows, key)
 	}
-	return int64(len(doomed))
+	return int64(len(keys))
 }
 
-func (t *Table[K, V]) detach() {
-	if t.own {
+func (t *Table[K, V]) copyIfShared() {
+	if t.exclusive {
 		return
 	}
-	t.Rows, t.own = maps.Clone(t.Rows), true
+	t.Rows, t.exclusive = maps.Clone(t.Rows), true
 	if t.Rows == nil {
 		t.Rows = map[K]V{}
 	}

@@ -5,25 +5,25 @@ import "github.com/tundish-go/tundish/domain/inbox"
 // All implements [storage.ArchiveReader].
 func (r Reader) All(yield func(inbox.Item) (bool, error)) error {
 	var item inbox.Item
-	dest := []any{&item.ID, &item.Queue, &item.CreatedAt, &item.ExpiresAt, &item.Key, (*payload)(&item.Payload)}
-	return r.t.Scan(`
-SELECT i.id, q.name, i.created_ms / 1000, `+r.expires()+`, i.key, i.payload
+	dest := []any{&item.ID, &item.Queue, &item.CreatedAt, &item.ExpiresAt, &item.Key, (*payloadColumn)(&item.Payload)}
+	return r.tx.Scan(`
+SELECT i.id, q.name, i.created_ms / 1000, `+r.expiresSQL()+`, i.key, i.payload
 FROM item AS i CROSS JOIN queue AS q ON q.id = i.queue_id ORDER BY i.id`, nil, dest, func() (bool, error) { return yield(item) })
 }
 
 // ShownOn implements [storage.ArchiveReader].
 func (r Reader) ShownOn(items []int64) (shown []inbox.Shown, err error) {
-	err = r.t.Select(&shown, `
+	err = r.tx.Select(&shown, `
 SELECT s.name AS subscription, m.subscriber, m.item_id AS item
 FROM shown AS m JOIN subscription AS s ON s.id = m.subscription_id
-WHERE m.item_id IN (SELECT value FROM json_each(?)) ORDER BY m.item_id, s.name, m.subscriber`, set(items))
+WHERE m.item_id IN (SELECT value FROM json_each(?)) ORDER BY m.item_id, s.name, m.subscriber`, jsonArray(items))
 	return shown, err
 }
 
 // Dedupes implements [storage.ArchiveReader].
 func (r Reader) Dedupes(queue string, yield func(inbox.Dedupe) error) error {
 	var record inbox.Dedupe
-	return r.t.Scan("SELECT q.name, d.id, "+dedupeColumns+`
+	return r.tx.Scan("SELECT q.name, d.id, "+dedupeColumns+`
 FROM queue AS q CROSS JOIN dedupe AS d ON d.queue_id = q.id
 WHERE ? IN ('', q.name) ORDER BY q.name, d.id`,
 		[]any{queue}, []any{&record.Queue, &record.ID, &record.Item, &record.Scheduled, &record.At},
@@ -32,7 +32,7 @@ WHERE ? IN ('', q.name) ORDER BY q.name, d.id`,
 
 // Last implements [storage.ArchiveReader].
 func (r Reader) Last() (last inbox.Last, err error) {
-	_, err = r.t.Get(&last, `
+	_, err = r.tx.Get(&last, `
 SELECT COALESCE((SELECT seq FROM sqlite_sequence WHERE name = 'item'), 0) AS item,
   COALESCE((SELECT seq FROM sqlite_sequence WHERE name = 'scheduled'), 0) AS scheduled,
   COALESCE((SELECT value FROM counter WHERE name = 'pull'), 0) AS pull`)
@@ -47,32 +47,32 @@ func (w Writer) Reschedule(s inbox.Scheduled) error {
 
 // AdvanceSequences implements [storage.ArchiveWriter].
 func (w Writer) AdvanceSequences(last inbox.Last) error {
-	if err := w.advance("item", last.Item); err != nil {
+	if err := w.advanceSequence("item", last.Item); err != nil {
 		return err
 	}
 	if last.Scheduled > 0 {
-		if err := w.t.CreateV4(); err != nil {
+		if err := w.tx.CreateV4(); err != nil {
 			return err
 		}
-		if err := w.advance("scheduled", last.Scheduled); err != nil {
+		if err := w.advanceSequence("scheduled", last.Scheduled); err != nil {
 			return err
 		}
 	}
 	if last.Pull == 0 {
 		return nil
 	}
-	_, err := w.t.Exec(`
+	_, err := w.tx.Exec(`
 INSERT INTO counter (name, value) VALUES ('pull', ?) ON CONFLICT (name) DO UPDATE SET value = MAX(value, excluded.value)`, last.Pull)
 	return err
 }
 
-// advance makes the next ids of a table higher than last. SQLite has no row for a table
+// advanceSequence makes the next ids of a table higher than last. SQLite has no row for a table
 // that never had any rows.
-func (w Writer) advance(table string, last int64) error {
-	n, err := w.t.Exec("UPDATE sqlite_sequence SET seq = MAX(seq, ?) WHERE name = ?", last, table)
+func (w Writer) advanceSequence(table string, last int64) error {
+	n, err := w.tx.Exec("UPDATE sqlite_sequence SET seq = MAX(seq, ?) WHERE name = ?", last, table)
 	if err != nil || n > 0 || last == 0 {
 		return err
 	}
-	_, err = w.t.Exec("INSERT INTO sqlite_sequence (name, seq) VALUES (?, ?)", table, last)
+	_, err = w.tx.Exec("INSERT INTO sqlite_sequence (name, seq) VALUES (?, ?)", table, last)
 	return err
 }

@@ -14,25 +14,25 @@ func bindingDest(b *inbox.Binding) []any {
 
 // Bound implements [storage.BindingReader].
 func (r Reader) Bound(subscription, subscriber string) (inbox.BoundSubscription, bool, error) {
-	return first(r.readers("WHERE s.name = +? AND b.subscriber = +?", subscription, subscriber))
+	return firstRow(r.queryBound("WHERE s.name = +? AND b.subscriber = +?", subscription, subscriber))
 }
 
 // BoundBy implements [storage.BindingReader].
 func (r Reader) BoundBy(subscriber string) ([]inbox.BoundSubscription, error) {
-	return r.readers("WHERE b.subscriber = +? ORDER BY s.name", subscriber)
+	return r.queryBound("WHERE b.subscriber = +? ORDER BY s.name", subscriber)
 }
 
-// readers returns bindings with their subscriptions. Most pulls read nothing else.
-func (r Reader) readers(where string, args ...any) (found []inbox.BoundSubscription, err error) {
-	var reader inbox.BoundSubscription
+// queryBound returns bindings with their subscriptions. Most pulls read nothing else.
+func (r Reader) queryBound(where string, args ...any) (found []inbox.BoundSubscription, err error) {
+	var bound inbox.BoundSubscription
 	var sub subscriptionRow
-	dest := append(append(sub.dest(), &reader.Newest), bindingDest(&reader.Binding)...)
-	err = r.t.Scan("SELECT"+subscriptionColumns+", q.newest_id, "+bindingColumns+`
+	dest := append(append(sub.dest(), &bound.Newest), bindingDest(&bound.Binding)...)
+	err = r.tx.Scan("SELECT"+subscriptionColumns+", q.newest_id, "+bindingColumns+`
 FROM binding AS b
 JOIN subscription AS s ON s.id = b.subscription_id
 JOIN queue AS q ON q.id = s.queue_id `+where, args, dest, func() (bool, error) {
-		reader.Subscription = sub.read(r.t)
-		found = append(found, reader)
+		bound.Subscription = sub.parse(r.tx)
+		found = append(found, bound)
 		return true, nil
 	})
 	return found, err
@@ -40,16 +40,16 @@ JOIN queue AS q ON q.id = s.queue_id `+where, args, dest, func() (bool, error) {
 
 // Bindings implements [storage.BindingReader].
 func (r Reader) Bindings(subscription string) (bindings []inbox.Binding, err error) {
-	found, err := r.readers("WHERE s.name = +? ORDER BY b.subscriber", subscription)
-	for _, reader := range found {
-		bindings = append(bindings, reader.Binding)
+	found, err := r.queryBound("WHERE s.name = +? ORDER BY b.subscriber", subscription)
+	for _, bound := range found {
+		bindings = append(bindings, bound.Binding)
 	}
 	return bindings, err
 }
 
 // PutBinding implements [storage.BindingWriter].
 func (w Writer) PutBinding(b inbox.Binding) error {
-	n, err := w.t.Exec(`
+	n, err := w.tx.Exec(`
 INSERT INTO binding (subscription_id, subscriber, position, next_ms, last_pull,
   dropped, errors, parked, last_error, judged_after, judged_through)
 SELECT id, ?, ?, ?, ?, ?, ?, ?, ?, ?, ? FROM subscription WHERE name = ?
@@ -60,13 +60,13 @@ ON CONFLICT (subscription_id, subscriber) DO UPDATE SET position = excluded.posi
 		b.Subscriber, b.Position, toMS(b.NextAt), b.LastPull,
 		b.Unreported.Dropped, b.Unreported.Errors, b.Unreported.Parked, b.LastError,
 		b.Judged.After, b.Judged.Through, b.Subscription)
-	return required(n, err, b.Subscription)
+	return requireSubscription(n, err, b.Subscription)
 }
 
 // RemoveBinding implements [storage.BindingWriter].
 func (w Writer) RemoveBinding(subscription, subscriber string) error {
 	for _, table := range []string{"shown", "binding"} {
-		_, err := w.t.Exec("DELETE FROM "+table+" WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?) AND subscriber = ?",
+		_, err := w.tx.Exec("DELETE FROM "+table+" WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?) AND subscriber = ?",
 			subscription, subscriber)
 		if err != nil {
 			return err
@@ -81,18 +81,18 @@ const deliveryCounter = "delivery:"
 
 // LastDelivery implements [storage.BindingReader].
 func (r Reader) LastDelivery(subscriber string) (at int64, err error) {
-	_, err = r.t.Get(&at, "SELECT value / 1000 FROM counter WHERE name = ?", deliveryCounter+subscriber)
+	_, err = r.tx.Get(&at, "SELECT value / 1000 FROM counter WHERE name = ?", deliveryCounter+subscriber)
 	return at, err
 }
 
 // NextPull implements [storage.BindingWriter].
 func (w Writer) NextPull(subscriber string, at int64) (number int64, err error) {
-	_, err = w.t.Exec(`
+	_, err = w.tx.Exec(`
 INSERT INTO counter (name, value) VALUES ('pull', 1), (?, ?)
 ON CONFLICT (name) DO UPDATE SET value = iif(name = 'pull', value + 1, excluded.value)`,
 		deliveryCounter+subscriber, toMS(at))
 	if err == nil {
-		_, err = w.t.Get(&number, "SELECT value FROM counter WHERE name = 'pull'")
+		_, err = w.tx.Get(&number, "SELECT value FROM counter WHERE name = 'pull'")
 	}
 	return number, err
 }

@@ -4,16 +4,16 @@ import "fmt"
 
 // Checks returns the checks for invalid rows. Each returns a line for each finding.
 func Checks() []func(Tx) ([]string, error) {
-	return []func(Tx) ([]string, error){orphans, Miscounts, invalidJSON, unreadable}
+	return []func(Tx) ([]string, error){findOrphans, FindMiscounts, findInvalidJSON, findBrokenRules}
 }
 
-// orphans finds rows in the tables of version 4 that refer to missing rows. A foreign
+// findOrphans finds rows in the tables of version 4 that refer to missing rows. A foreign
 // key would make every ack and every removal slower.
-func orphans(t Tx) (findings []string, err error) {
+func findOrphans(t Tx) (findings []string, err error) {
 	if !t.HasV4() {
 		return nil, nil
 	}
-	for _, look := range []struct{ query, finding string }{
+	for _, check := range []struct{ query, finding string }{
 		{`SELECT COUNT(*) AS rows, COALESCE(MIN(n.item_id), 0) AS first FROM note AS n
 WHERE NOT EXISTS (SELECT 1 FROM ack AS a WHERE a.subscription_id = n.subscription_id AND a.item_id = n.item_id)`,
 			"notes without their ack: %d, the first of item %d"},
@@ -22,18 +22,18 @@ WHERE NOT EXISTS (SELECT 1 FROM item AS i WHERE i.id = e.item_id AND i.queue_id 
 			"times of expiry without their item: %d, the first of item %d"},
 	} {
 		var orphans struct{ Rows, First int64 }
-		if _, err := t.Get(&orphans, look.query); err != nil {
+		if _, err := t.Get(&orphans, check.query); err != nil {
 			return nil, err
 		}
 		if orphans.Rows > 0 {
-			findings = append(findings, fmt.Sprintf(look.finding, orphans.Rows, orphans.First))
+			findings = append(findings, fmt.Sprintf(check.finding, orphans.Rows, orphans.First))
 		}
 	}
 	return findings, nil
 }
 
-// Miscounts finds queues with wrong counters.
-func Miscounts(t Tx) (findings []string, err error) {
+// FindMiscounts finds queues with wrong counters.
+func FindMiscounts(t Tx) (findings []string, err error) {
 	var queues []struct {
 		Name                      string
 		Kept, Newest, Items, Last int64
@@ -49,8 +49,8 @@ HAVING q.kept <> items OR newest <> last OR q.next_seq <= COALESCE(MAX(i.seq), 0
 	return findings, err
 }
 
-// invalidJSON counts the items whose payload is not JSON (STO-5).
-func invalidJSON(t Tx) (findings []string, err error) {
+// findInvalidJSON counts the items whose payload is not JSON (STO-5).
+func findInvalidJSON(t Tx) (findings []string, err error) {
 	var queues []struct {
 		Name         string
 		Items, First int64
@@ -65,8 +65,8 @@ WHERE NOT json_valid(i.payload) GROUP BY q.id ORDER BY q.name`)
 	return findings, err
 }
 
-// unreadable returns the subscriptions whose rules cannot be used (STO-5).
-func unreadable(t Tx) (findings []string, err error) {
+// findBrokenRules returns the subscriptions whose rules cannot be used (STO-5).
+func findBrokenRules(t Tx) (findings []string, err error) {
 	subs, err := NewReader(t).Subscriptions()
 	for _, sub := range subs {
 		if sub.Broken != "" {

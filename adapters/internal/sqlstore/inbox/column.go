@@ -13,12 +13,12 @@ const maxSeconds = math.MaxInt64 / 1000
 
 func toMS(seconds int64) int64 { return max(-maxSeconds, min(seconds, maxSeconds)) * 1000 }
 
-// payload is the destination of a column with a payload. It makes no copy, because
+// payloadColumn is the destination of a column with a payload. It makes no copy, because
 // payloads may be large, and a scan reads many.
-type payload []byte
+type payloadColumn []byte
 
 // Scan implements [sql.Scanner].
-func (p *payload) Scan(value any) error {
+func (p *payloadColumn) Scan(value any) error {
 	var text sql.NullString
 	err := text.Scan(value)
 	*p = nil
@@ -28,11 +28,11 @@ func (p *payload) Scan(value any) error {
 	return err
 }
 
-// view returns b as a string without a copy. B must not change while the string is used.
-func view(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
+// unsafeString returns b as a string without a copy. B must not change while the string is used.
+func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
-// bound returns a limit for SQLite, where a negative number means no limit.
-func bound(limit int) int {
+// sqlLimit returns a limit for SQLite, where a negative number means no limit.
+func sqlLimit(limit int) int {
 	if limit == 0 {
 		return -1
 	}

@@ -8,7 +8,7 @@ const dedupeColumns = "MAX(d.item_id, 0) AS item, MAX(-d.item_id, 0) AS schedule
 
 // Dedupe implements [storage.DedupeReader].
 func (r Reader) Dedupe(queue, id string) (record inbox.Dedupe, ok bool, err error) {
-	ok, err = r.t.Get(&record, "SELECT q.name AS queue, d.id, "+dedupeColumns+`
+	ok, err = r.tx.Get(&record, "SELECT q.name AS queue, d.id, "+dedupeColumns+`
 FROM queue AS q JOIN dedupe AS d ON d.queue_id = q.id WHERE q.name = +? AND d.id = +?`, queue, id)
 	return record, ok, err
 }
@@ -22,7 +22,7 @@ func (w Writer) PutDedupe(record inbox.Dedupe) error {
 	if record.Scheduled != 0 {
 		item = -record.Scheduled
 	}
-	_, err := w.t.Exec(`
+	_, err := w.tx.Exec(`
 INSERT INTO dedupe (queue_id, id, item_id, at_ms) SELECT id, ?, ?, ? FROM queue WHERE name = ?
 ON CONFLICT (queue_id, id) DO UPDATE SET item_id = excluded.item_id, at_ms = excluded.at_ms`,
 		record.ID, item, toMS(record.At), record.Queue)
@@ -31,7 +31,7 @@ ON CONFLICT (queue_id, id) DO UPDATE SET item_id = excluded.item_id, at_ms = exc
 
 // ForgetDedupes implements [storage.DedupeWriter].
 func (w Writer) ForgetDedupes(before int64, limit int) error {
-	_, err := w.t.Exec(`
+	_, err := w.tx.Exec(`
 DELETE FROM dedupe WHERE (queue_id, id) IN (
   SELECT queue_id, id FROM dedupe WHERE at_ms < ? ORDER BY at_ms LIMIT ? + 0)`, toMS(before), limit)
 	return err

@@ -24,7 +24,7 @@ func (r Reader) ItemIDs(q storage.ItemQuery) (ids []int64, err error) {
 		args = append(args, q.Subscription, q.UnackedBy)
 	}
 	var list string // one row costs much less than thousands
-	_, err = r.t.Get(&list, "SELECT COALESCE(group_concat(id, ' '), '') FROM ("+query+" ORDER BY id DESC LIMIT ? + 0)", append(args, bound(q.Limit))...)
+	_, err = r.tx.Get(&list, "SELECT COALESCE(group_concat(id, ' '), '') FROM ("+query+" ORDER BY id DESC LIMIT ? + 0)", append(args, sqlLimit(q.Limit))...)
 	for field := range strings.FieldsSeq(list) {
 		id, _ := strconv.ParseInt(field, 10, 64) // a rowid
 		ids = append(ids, id)
@@ -40,19 +40,19 @@ func (r Reader) ScanItems(ids []int64, text string, yield func(inbox.Item) (bool
 	}
 	text = strings.NewReplacer("*", "[*]", "?", "[?]", "[", "[[]").Replace(text) // GLOB is faster than instr
 	var item inbox.Item
-	dest := []any{&item.ID, &item.Queue, &item.CreatedAt, &item.ExpiresAt, &item.Key, (*payload)(&item.Payload)}
-	return r.t.Scan(`
-SELECT i.id, q.name, i.created_ms / 1000, `+r.expires()+`, i.key, i.payload FROM item AS i CROSS JOIN queue AS q ON q.id = i.queue_id
+	dest := []any{&item.ID, &item.Queue, &item.CreatedAt, &item.ExpiresAt, &item.Key, (*payloadColumn)(&item.Payload)}
+	return r.tx.Scan(`
+SELECT i.id, q.name, i.created_ms / 1000, `+r.expiresSQL()+`, i.key, i.payload FROM item AS i CROSS JOIN queue AS q ON q.id = i.queue_id
 WHERE i.id IN (SELECT value FROM json_each(?)) AND i.payload GLOB '*' || ? || '*' ORDER BY i.id DESC`,
-		[]any{set(ids), text}, dest, func() (bool, error) { return yield(item) })
+		[]any{jsonArray(ids), text}, dest, func() (bool, error) { return yield(item) })
 }
 
 // RemoveAck implements [storage.AckRemover].
 func (w Writer) RemoveAck(subscription string, item int64) error {
 	const where = " WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?) AND item_id = ?"
-	_, err := w.t.Exec("DELETE FROM ack"+where, subscription, item)
-	if err == nil && w.t.HasV4() {
-		_, err = w.t.Exec("DELETE FROM note"+where, subscription, item)
+	_, err := w.tx.Exec("DELETE FROM ack"+where, subscription, item)
+	if err == nil && w.tx.HasV4() {
+		_, err = w.tx.Exec("DELETE FROM note"+where, subscription, item)
 	}
 	return err
 }

@@ -23,7 +23,7 @@ type Tx interface {
 }
 
 // Reader reads in one transaction.
-type Reader struct{ t Tx }
+type Reader struct{ tx Tx }
 
 // Writer is a reader that can also write.
 type Writer struct{ Reader }
@@ -42,7 +42,7 @@ func NewWriter(t Tx) Writer { return Writer{Reader{t}} }
 // Version returns a value for the content of the database. If two values of one store
 // are equal, nothing was committed between them. If they differ, something may have
 // changed. Call it before the first change of a transaction.
-func (r Reader) Version() (any, error) { return r.t.Version() }
+func (r Reader) Version() (any, error) { return r.tx.Version() }
 
 // Content returns a value that stays equal as long as each id means the same row.
-func (r Reader) Content() (any, error) { return r.t.Content() }
+func (r Reader) Content() (any, error) { return r.tx.Content() }

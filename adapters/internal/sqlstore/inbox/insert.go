@@ -7,9 +7,9 @@ import (
 
 // Insert implements [storage.ItemWriter].
 func (w Writer) Insert(item inbox.Item) (int64, error) {
-	id, err := w.add(item, 0)
+	id, err := w.insertNew(item, 0)
 	if err == nil {
-		err = w.count(item.Queue, id, 1)
+		err = w.updateCounts(item.Queue, id, 1)
 	}
 	return id, err
 }
@@ -21,11 +21,11 @@ func (w Writer) InsertAll(items []inbox.Item) (ids []int64, err error) {
 	}
 	ids = make([]int64, len(items))
 	for i, item := range items {
-		if ids[i], err = w.add(item, i); err != nil {
+		if ids[i], err = w.insertNew(item, i); err != nil {
 			return nil, err
 		}
 	}
-	return ids, w.count(items[0].Queue, ids[len(ids)-1], len(ids))
+	return ids, w.updateCounts(items[0].Queue, ids[len(ids)-1], len(ids))
 }
 
 // InsertWithIDs implements [storage.ArchiveWriter].
@@ -33,24 +33,24 @@ func (w Writer) InsertWithIDs(items []inbox.Item) error {
 	err := w.addQueue(items[0].Queue)
 	for i, item := range items {
 		if err == nil {
-			_, _, err = w.append(item.ID, item, i)
+			_, _, err = w.insertRow(item.ID, item, i)
 		}
 		if err == nil {
-			err = w.expire(item.ID, item)
+			err = w.storeExpiry(item.ID, item)
 		}
 	}
 	if err != nil {
 		return err
 	}
-	return w.count(items[0].Queue, items[len(items)-1].ID, len(items))
+	return w.updateCounts(items[0].Queue, items[len(items)-1].ID, len(items))
 }
 
-// add stores an item. Behind is the number of new items that are not in the counts yet.
-func (w Writer) add(item inbox.Item, behind int) (int64, error) {
-	n, id, err := w.append(nil, item, behind)
+// insertNew stores an item. Behind is the number of new items that are not in the counts yet.
+func (w Writer) insertNew(item inbox.Item, uncounted int) (int64, error) {
+	n, id, err := w.insertRow(nil, item, uncounted)
 	if err == nil && n == 0 {
 		if err = w.addQueue(item.Queue); err == nil {
-			n, id, err = w.append(nil, item, behind)
+			n, id, err = w.insertRow(nil, item, uncounted)
 		}
 	}
 	if err == nil && n == 0 {
@@ -59,41 +59,41 @@ func (w Writer) add(item inbox.Item, behind int) (int64, error) {
 	if err != nil {
 		return 0, err
 	}
-	return id, w.expire(id, item)
+	return id, w.storeExpiry(id, item)
 }
 
-// append stores an item under an id, or under the next one if id is nil. Stored is 0 if
+// insertRow stores an item under an id, or under the next one if id is nil. Stored is 0 if
 // the queue has no row.
-func (w Writer) append(id any, item inbox.Item, behind int) (stored, newID int64, err error) {
-	return w.t.Insert(`
+func (w Writer) insertRow(id any, item inbox.Item, uncounted int) (stored, newID int64, err error) {
+	return w.tx.Insert(`
 INSERT INTO item (id, queue_id, seq, created_ms, key, payload)
 SELECT ?, id, next_seq + ?, ?, ?, ? FROM queue WHERE name = ?`,
-		id, behind, toMS(item.CreatedAt), text(item.Key), view(item.Payload), item.Queue)
+		id, uncounted, toMS(item.CreatedAt), nullableText(item.Key), unsafeString(item.Payload), item.Queue)
 }
 
-// count adds new items to the counts in the row of their queue. Newest is the id of the
+// updateCounts adds new items to the counts in the row of their queue. Newest is the id of the
 // last one.
-func (w Writer) count(queue string, newest int64, items int) error {
-	_, err := w.t.Exec("UPDATE queue SET kept = kept + ?, newest_id = ?, next_seq = next_seq + ? WHERE name = ?",
+func (w Writer) updateCounts(queue string, newest int64, items int) error {
+	_, err := w.tx.Exec("UPDATE queue SET kept = kept + ?, newest_id = ?, next_seq = next_seq + ? WHERE name = ?",
 		items, newest, items, queue)
 	return err
 }
 
-// expire stores when a new item expires.
-func (w Writer) expire(id int64, item inbox.Item) error {
+// storeExpiry stores when a new item expires.
+func (w Writer) storeExpiry(id int64, item inbox.Item) error {
 	if item.ExpiresAt == 0 {
 		return nil
 	}
-	if err := w.t.CreateV4(); err != nil {
+	if err := w.tx.CreateV4(); err != nil {
 		return err
 	}
-	_, err := w.t.Exec("INSERT INTO expiry (item_id, queue_id, until_ms) SELECT ?, id, ? FROM queue WHERE name = ?",
+	_, err := w.tx.Exec("INSERT INTO expiry (item_id, queue_id, until_ms) SELECT ?, id, ? FROM queue WHERE name = ?",
 		id, toMS(item.ExpiresAt), item.Queue)
 	return err
 }
 
-// text returns an optional text as a value that every driver accepts.
-func text(s *string) any {
+// nullableText returns an optional text as a value that every driver accepts.
+func nullableText(s *string) any {
 	if s == nil {
 		return nil
 	}

@@ -8,9 +8,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// expires returns the SQL for the time when item i expires.
-func (r Reader) expires() string {
-	if !r.t.HasV4() {
+// expiresSQL returns the SQL for the time when item i expires.
+func (r Reader) expiresSQL() string {
+	if !r.tx.HasV4() {
 		return "0"
 	}
 	return "COALESCE((SELECT until_ms / 1000 FROM expiry WHERE item_id = i.id), 0)"
@@ -18,8 +18,8 @@ func (r Reader) expires() string {
 
 // Item implements [storage.ItemReader].
 func (r Reader) Item(id int64) (item inbox.Item, ok bool, err error) {
-	ok, err = r.t.Get(&item, `
-SELECT i.id, q.name AS queue, i.key, i.payload, i.created_ms / 1000 AS createdat, `+r.expires()+` AS expiresat
+	ok, err = r.tx.Get(&item, `
+SELECT i.id, q.name AS queue, i.key, i.payload, i.created_ms / 1000 AS createdat, `+r.expiresSQL()+` AS expiresat
 FROM item AS i JOIN queue AS q ON q.id = i.queue_id WHERE i.id = +?`, id)
 	return item, ok, err
 }
@@ -33,10 +33,10 @@ func (r Reader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) er
 	item := inbox.Item{Queue: scan.Queue}
 	dest := []any{&item.ID, &item.CreatedAt, &item.ExpiresAt}
 	var b strings.Builder
-	b.WriteString("SELECT i.id, i.created_ms / 1000, " + r.expires())
+	b.WriteString("SELECT i.id, i.created_ms / 1000, " + r.expiresSQL())
 	if !scan.HeadsOnly {
 		b.WriteString(", i.key, i.payload")
-		dest = append(dest, &item.Key, (*payload)(&item.Payload))
+		dest = append(dest, &item.Key, (*payloadColumn)(&item.Payload))
 	}
 	b.WriteString(" FROM item AS i")
 	if scan.Key != nil { // without the hint, SQLite reads every item in the range
@@ -53,23 +53,23 @@ func (r Reader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) er
 		b.WriteString(" DESC")
 	}
 	b.WriteString(" LIMIT ? + 0")
-	return r.t.Scan(b.String(), append(args, bound(scan.Limit)), dest, func() (bool, error) { return yield(item) })
+	return r.tx.Scan(b.String(), append(args, sqlLimit(scan.Limit)), dest, func() (bool, error) { return yield(item) })
 }
 
 // Older implements [storage.ItemReader].
 func (r Reader) Older(queue string, before int64, limit int) (ids []int64, err error) {
-	err = r.t.Select(&ids, `
+	err = r.tx.Select(&ids, `
 SELECT id FROM (
   SELECT id FROM item
   WHERE queue_id = (SELECT id FROM queue WHERE name = ?) AND created_ms < ?
   ORDER BY created_ms, id LIMIT ? + 0
-) ORDER BY id`, queue, toMS(before), bound(limit))
+) ORDER BY id`, queue, toMS(before), sqlLimit(limit))
 	return ids, err
 }
 
 // NextAfter implements [storage.ItemReader].
 func (r Reader) NextAfter(queue string, id int64) (next int64, err error) {
-	_, err = r.t.Get(&next, `
+	_, err = r.tx.Get(&next, `
 SELECT id FROM item
 WHERE queue_id = (SELECT id FROM queue WHERE name = ?) AND id > ? ORDER BY id LIMIT 1`, queue, id)
 	return next, err
@@ -78,7 +78,7 @@ WHERE queue_id = (SELECT id FROM queue WHERE name = ?) AND id > ? ORDER BY id LI
 // FirstSince implements [storage.ItemReader]. Without the hints, SQLite might read
 // every item from the oldest on.
 func (r Reader) FirstSince(queue string, since int64) (id int64, err error) {
-	_, err = r.t.Get(&id, `
+	_, err = r.tx.Get(&id, `
 SELECT COALESCE(MIN(+id), 0) FROM item INDEXED BY item_created
 WHERE queue_id = (SELECT id FROM queue WHERE name = ?) AND created_ms >= ?`, queue, toMS(since))
 	return id, err
@@ -86,25 +86,25 @@ WHERE queue_id = (SELECT id FROM queue WHERE name = ?) AND created_ms >= ?`, que
 
 // Expired implements [storage.ItemReader].
 func (r Reader) Expired(queue string, at int64, limit int) (items []int64, err error) {
-	if !r.t.HasV4() {
+	if !r.tx.HasV4() {
 		return nil, nil
 	}
-	err = r.t.Select(&items, `
+	err = r.tx.Select(&items, `
 SELECT item_id FROM (
   SELECT item_id FROM expiry
   WHERE queue_id = (SELECT id FROM queue WHERE name = ?) AND until_ms <= ? ORDER BY until_ms, item_id LIMIT ? + 0
-) ORDER BY item_id`, queue, toMS(at), bound(limit))
+) ORDER BY item_id`, queue, toMS(at), sqlLimit(limit))
 	return items, err
 }
 
 // Expiries implements [storage.ItemReader].
 func (r Reader) Expiries(items []int64) (map[int64]int64, error) {
-	if !r.t.HasV4() || len(items) == 0 {
+	if !r.tx.HasV4() || len(items) == 0 {
 		return nil, nil
 	}
 	var rows []struct{ Item, Until int64 }
-	err := r.t.Select(&rows, `
-SELECT item_id AS item, until_ms / 1000 AS until FROM expiry WHERE item_id IN (SELECT value FROM json_each(?))`, set(items))
+	err := r.tx.Select(&rows, `
+SELECT item_id AS item, until_ms / 1000 AS until FROM expiry WHERE item_id IN (SELECT value FROM json_each(?))`, jsonArray(items))
 	found := map[int64]int64{}
 	for _, row := range rows {
 		found[row.Item] = row.Until

@@ -9,20 +9,20 @@ import (
 
 // Lease implements [storage.LeaseReader].
 func (r Reader) Lease(subscription string, item int64) (inbox.Lease, bool, error) {
-	return first(r.leases("WHERE s.name = +? AND l.item_id = +?", subscription, item))
+	return firstRow(r.queryLeases("WHERE s.name = +? AND l.item_id = +?", subscription, item))
 }
 
 // Leases implements [storage.LeaseReader].
 func (r Reader) Leases(subscription string, query storage.LeaseQuery) ([]inbox.Lease, error) {
-	where, args := selection(subscription, query)
-	return r.leases(where+" ORDER BY l.item_id LIMIT ? + 0", append(args, bound(query.Limit))...)
+	where, args := leaseConditions(subscription, query)
+	return r.queryLeases(where+" ORDER BY l.item_id LIMIT ? + 0", append(args, sqlLimit(query.Limit))...)
 }
 
 var _ storage.EndedLeaseReader = Reader{}
 
 // EndedLeases implements [storage.EndedLeaseReader]. Each half reads its index up to the limit.
 func (r Reader) EndedLeases(subscription string, ended inbox.LeaseExpiry, limit int) ([]inbox.Lease, error) {
-	return r.leases(`WHERE s.name = +?1 AND l.item_id IN (
+	return r.queryLeases(`WHERE s.name = +?1 AND l.item_id IN (
   SELECT * FROM (SELECT item_id FROM lease WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?1)
     AND parked = 0 AND until_ms <= ?2 ORDER BY until_ms, item_id LIMIT ?4 + 0)
   UNION ALL
@@ -33,21 +33,21 @@ func (r Reader) EndedLeases(subscription string, ended inbox.LeaseExpiry, limit 
 
 // CountLeases implements [storage.LeaseReader].
 func (r Reader) CountLeases(subscription string, query storage.LeaseQuery) (n int64, err error) {
-	where, args := selection(subscription, query)
-	_, err = r.t.Get(&n, "SELECT COUNT(*) FROM lease AS l "+where, args...)
+	where, args := leaseConditions(subscription, query)
+	_, err = r.tx.Get(&n, "SELECT COUNT(*) FROM lease AS l "+where, args...)
 	return n, err
 }
 
 // LeasesOn implements [storage.LeaseReader].
 func (r Reader) LeasesOn(items []int64) ([]inbox.Lease, error) {
-	if some, err := r.has("lease", items); err != nil || !some {
+	if some, err := r.hasRowsInRange("lease", items); err != nil || !some {
 		return nil, err
 	}
-	return r.leases("WHERE l.item_id IN (SELECT value FROM json_each(?)) ORDER BY l.item_id, s.name", set(items))
+	return r.queryLeases("WHERE l.item_id IN (SELECT value FROM json_each(?)) ORDER BY l.item_id, s.name", jsonArray(items))
 }
 
-func (r Reader) leases(where string, args ...any) (leases []inbox.Lease, err error) {
-	err = r.t.Select(&leases, `
+func (r Reader) queryLeases(where string, args ...any) (leases []inbox.Lease, err error) {
+	err = r.tx.Select(&leases, `
 SELECT s.name AS subscription, l.item_id AS item, l.owner,
   l.granted_ms / 1000 AS granted, l.until_ms / 1000 AS until, l.attempts, l.parked <> 0 AS parked
 FROM lease AS l JOIN subscription AS s ON s.id = l.subscription_id `+where, args...)
@@ -69,15 +69,15 @@ const openAttempted = ` AND l.item_id IN (
   SELECT item_id FROM lease
   WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?) AND parked = 0 AND attempts > 0 AND attempts >= ?)`
 
-// indexAttempts creates the index for openAttempted. It belongs to no schema version: every release
+// createAttemptsIndex creates the index for openAttempted. It belongs to no schema version: every release
 // keeps it up to date without knowing it, and the query works without it (decision 20).
-func (w Writer) indexAttempts() error {
-	_, err := w.t.Exec("CREATE INDEX IF NOT EXISTS lease_attempts ON lease (subscription_id, attempts) WHERE parked = 0 AND attempts > 0")
+func (w Writer) createAttemptsIndex() error {
+	_, err := w.tx.Exec("CREATE INDEX IF NOT EXISTS lease_attempts ON lease (subscription_id, attempts) WHERE parked = 0 AND attempts > 0")
 	return err
 }
 
-// selection returns a query as an SQL condition on l.
-func selection(subscription string, query storage.LeaseQuery) (string, []any) {
+// leaseConditions returns a query as an SQL condition on l.
+func leaseConditions(subscription string, query storage.LeaseQuery) (string, []any) {
 	var b strings.Builder
 	b.WriteString("WHERE l.subscription_id = (SELECT id FROM subscription WHERE name = ?)")
 	args := []any{subscription}
@@ -119,33 +119,33 @@ func selection(subscription string, query storage.LeaseQuery) (string, []any) {
 // PutLease implements [storage.LeaseWriter].
 func (w Writer) PutLease(lease inbox.Lease) error {
 	if lease.MayHaveFailed() { // first attempts that succeed leave no pile
-		if err := w.indexAttempts(); err != nil {
+		if err := w.createAttemptsIndex(); err != nil {
 			return err
 		}
 	}
-	n, err := w.t.Exec(`
+	n, err := w.tx.Exec(`
 INSERT INTO lease (subscription_id, item_id, owner, granted_ms, until_ms, attempts, parked)
 SELECT id, ?, ?, ?, ?, ?, ? FROM subscription WHERE name = ?
 ON CONFLICT (subscription_id, item_id) DO UPDATE SET owner = excluded.owner,
   granted_ms = excluded.granted_ms, until_ms = excluded.until_ms,
   attempts = excluded.attempts, parked = excluded.parked`,
 		lease.Item, lease.Owner, toMS(lease.Granted), toMS(lease.Until), lease.Attempts, lease.Parked, lease.Subscription)
-	return required(n, err, lease.Subscription)
+	return requireSubscription(n, err, lease.Subscription)
 }
 
 // Park implements [storage.LeaseWriter].
 func (w Writer) Park(subscription string, query storage.LeaseQuery) (int64, error) {
-	if err := w.indexAttempts(); err != nil {
+	if err := w.createAttemptsIndex(); err != nil {
 		return 0, err
 	}
-	where, args := selection(subscription, query)
-	n, err := w.t.Exec("UPDATE lease AS l SET parked = 1 "+where, args...)
+	where, args := leaseConditions(subscription, query)
+	n, err := w.tx.Exec("UPDATE lease AS l SET parked = 1 "+where, args...)
 	return n, err
 }
 
 // RemoveLeases implements [storage.LeaseWriter].
 func (w Writer) RemoveLeases(subscription string, query storage.LeaseQuery) error {
-	where, args := selection(subscription, query)
-	_, err := w.t.Exec("DELETE FROM lease AS l "+where, args...)
+	where, args := leaseConditions(subscription, query)
+	_, err := w.tx.Exec("DELETE FROM lease AS l "+where, args...)
 	return err
 }

@@ -10,49 +10,49 @@ func (w Writer) Remove(queue string, ids []int64) error {
 	if len(ids) == 0 {
 		return nil
 	}
-	var there []int64
-	err := w.t.Select(&there, `
+	var existing []int64
+	err := w.tx.Select(&existing, `
 SELECT id FROM item
 WHERE id IN (SELECT value FROM json_each(?)) AND queue_id = (SELECT id FROM queue WHERE name = ?)`,
-		set(ids), queue)
-	if err != nil || len(there) == 0 {
+		jsonArray(ids), queue)
+	if err != nil || len(existing) == 0 {
 		return err
 	}
-	gone := set(there)
+	idList := jsonArray(existing)
 	tables := []string{"ack", "lease", "shown"}
-	if w.t.HasV4() {
+	if w.tx.HasV4() {
 		tables = append(tables, "note", "expiry")
 	}
 	for _, table := range tables {
 		// Usually there are no rows, so one query checks that first.
-		some, err := w.has(table, there)
+		some, err := w.hasRowsInRange(table, existing)
 		if err == nil && some {
-			_, err = w.t.Exec("DELETE FROM "+table+" WHERE item_id IN (SELECT value FROM json_each(?))", gone)
+			_, err = w.tx.Exec("DELETE FROM "+table+" WHERE item_id IN (SELECT value FROM json_each(?))", idList)
 		}
 		if err != nil {
 			return err
 		}
 	}
-	if _, err := w.t.Exec("DELETE FROM item WHERE id IN (SELECT value FROM json_each(?))", gone); err != nil {
+	if _, err := w.tx.Exec("DELETE FROM item WHERE id IN (SELECT value FROM json_each(?))", idList); err != nil {
 		return err
 	}
-	_, err = w.t.Exec(`
+	_, err = w.tx.Exec(`
 UPDATE queue SET kept = kept - ?,
   newest_id = (SELECT COALESCE(MAX(i.id), 0) FROM item AS i WHERE i.queue_id = queue.id)
-WHERE name = ?`, len(there), queue)
+WHERE name = ?`, len(existing), queue)
 	return err
 }
 
-// has reports whether a table has rows of any item in the range of these ids.
-func (r Reader) has(table string, items []int64) (some bool, err error) {
+// hasRowsInRange reports whether a table has rows of any item in the range of these ids.
+func (r Reader) hasRowsInRange(table string, items []int64) (some bool, err error) {
 	if len(items) == 0 {
 		return false, nil
 	}
-	return r.t.Get(new(int64), "SELECT 1 FROM "+table+" WHERE item_id BETWEEN ? AND ? LIMIT 1", slices.Min(items), slices.Max(items))
+	return r.tx.Get(new(int64), "SELECT 1 FROM "+table+" WHERE item_id BETWEEN ? AND ? LIMIT 1", slices.Min(items), slices.Max(items))
 }
 
-// set returns ids as a JSON array, so that one statement works for any number of them.
-func set(ids []int64) string {
+// jsonArray returns ids as a JSON array, so that one statement works for any number of them.
+func jsonArray(ids []int64) string {
 	b := make([]byte, 0, 8*len(ids)+2)
 	b = append(b, '[')
 	for i, id := range ids {

@@ -12,7 +12,7 @@ import (
 // Scheduled implements [storage.ScheduleReader].
 func (r Reader) Scheduled(query storage.ScheduleQuery, yield func(inbox.Scheduled) (bool, error)) error {
 	query.DueBy = cmp.Or(query.DueBy, query.Ripe) //nolint:staticcheck // older programs set it
-	if !r.t.HasV4() {
+	if !r.tx.HasV4() {
 		return nil
 	}
 	var s inbox.Scheduled
@@ -21,16 +21,16 @@ func (r Reader) Scheduled(query storage.ScheduleQuery, yield func(inbox.Schedule
   COALESCE(s.made_ms / 1000, 0), s.made_ms IS NOT NULL, COALESCE(s.expires_ms / 1000, 0)`
 	if !query.HeadsOnly {
 		columns += ", s.payload"
-		dest = append(dest, (*payload)(&s.Payload))
+		dest = append(dest, (*payloadColumn)(&s.Payload))
 	}
-	where, args := scheduled(query)
-	return r.t.Scan("SELECT "+columns+" FROM scheduled AS s JOIN queue AS q ON q.id = s.queue_id WHERE TRUE"+where,
+	where, args := scheduleClauses(query)
+	return r.tx.Scan("SELECT "+columns+" FROM scheduled AS s JOIN queue AS q ON q.id = s.queue_id WHERE TRUE"+where,
 		args, dest, func() (bool, error) { return yield(s) })
 }
 
-// scheduled returns the SQL for the conditions of a query. Due messages are found by one
+// scheduleClauses returns the SQL for the conditions of a query. Due messages are found by one
 // index for each limit, and all messages of a queue in the order of its index.
-func scheduled(query storage.ScheduleQuery) (string, []any) {
+func scheduleClauses(query storage.ScheduleQuery) (string, []any) {
 	var b strings.Builder
 	var args []any
 	if query.Queue != "" && query.DueBy == nil { // otherwise SQLite would read all messages of the queue
@@ -43,10 +43,10 @@ func scheduled(query storage.ScheduleQuery) (string, []any) {
 	}
 	if due := query.DueBy; due != nil {
 		b.WriteString(" AND s.id IN (" + dueScheduled + ")")
-		args = append(args, query.Queue, toMS(due.AtMost), bound(query.Limit), query.Queue, toMS(due.MadeAfter))
+		args = append(args, query.Queue, toMS(due.AtMost), sqlLimit(query.Limit), query.Queue, toMS(due.MadeAfter))
 	}
 	b.WriteString(" ORDER BY s.at_ms, s.id LIMIT ? + 0")
-	return b.String(), append(args, bound(query.Limit))
+	return b.String(), append(args, sqlLimit(query.Limit))
 }
 
 // dueScheduled finds the first due messages of a queue, and the few that were delayed
@@ -60,10 +60,10 @@ const dueScheduled = `
 
 // ScheduledCounts implements [storage.ScheduleReader].
 func (r Reader) ScheduledCounts() (counts []inbox.QueueCount, err error) {
-	if !r.t.HasV4() {
+	if !r.tx.HasV4() {
 		return nil, nil
 	}
-	err = r.t.Select(&counts, `
+	err = r.tx.Select(&counts, `
 SELECT q.name AS queue, COUNT(*) AS count FROM scheduled AS s JOIN queue AS q ON q.id = s.queue_id GROUP BY q.id ORDER BY q.name`)
 	return counts, err
 }
@@ -73,25 +73,25 @@ func (w Writer) Schedule(s inbox.Scheduled) (int64, error) { return w.schedule(n
 
 // schedule stores a message with a number, or with the next one if number is nil.
 func (w Writer) schedule(number any, s inbox.Scheduled) (int64, error) {
-	if err := w.t.CreateV4(); err != nil {
+	if err := w.tx.CreateV4(); err != nil {
 		return 0, err
 	}
 	if err := w.addQueue(s.Queue); err != nil {
 		return 0, err
 	}
 	made := sql.NullInt64{Int64: toMS(s.MadeAt), Valid: s.Delayed}
-	_, id, err := w.t.Insert(`
+	_, id, err := w.tx.Insert(`
 INSERT INTO scheduled (id, queue_id, at_ms, made_ms, expires_ms, dedupe, key, payload)
 SELECT ?, id, ?, ?, NULLIF(?, 0), NULLIF(?, ''), ?, ? FROM queue WHERE name = ?`,
-		number, toMS(s.At), made, toMS(s.ExpiresAt), s.Dedupe, text(s.Key), view(s.Payload), s.Queue)
+		number, toMS(s.At), made, toMS(s.ExpiresAt), s.Dedupe, nullableText(s.Key), unsafeString(s.Payload), s.Queue)
 	return id, err
 }
 
 // Unschedule implements [storage.ScheduleWriter].
 func (w Writer) Unschedule(numbers []int64) error {
-	if !w.t.HasV4() || len(numbers) == 0 {
+	if !w.tx.HasV4() || len(numbers) == 0 {
 		return nil
 	}
-	_, err := w.t.Exec("DELETE FROM scheduled WHERE id IN (SELECT value FROM json_each(?))", set(numbers))
+	_, err := w.tx.Exec("DELETE FROM scheduled WHERE id IN (SELECT value FROM json_each(?))", jsonArray(numbers))
 	return err
 }

@@ -27,7 +27,7 @@ func (r Reader) State(name string) (inbox.State, error) {
 	var row string
 	var expiresAt int64
 	key := stateCounter + name
-	err := r.t.Scan("SELECT name, value / 1000 FROM counter WHERE name >= +? AND name < +?", []any{key + "\t", key + "\n"},
+	err := r.tx.Scan("SELECT name, value / 1000 FROM counter WHERE name >= +? AND name < +?", []any{key + "\t", key + "\n"},
 		[]any{&row, &expiresAt}, func() (bool, error) { return false, nil })
 	if err != nil || row == "" {
 		return inbox.State{}, err
@@ -39,7 +39,7 @@ func (r Reader) State(name string) (inbox.State, error) {
 func (r Reader) States(prefix string) (states []inbox.State, err error) {
 	var row string
 	var expiresAt int64
-	err = r.t.Scan("SELECT name, value / 1000 FROM counter WHERE "+withPrefix+" ORDER BY name",
+	err = r.tx.Scan("SELECT name, value / 1000 FROM counter WHERE "+withPrefix+" ORDER BY name",
 		[]any{stateCounter + prefix}, []any{&row, &expiresAt}, func() (bool, error) {
 			s, err := parseState(row, expiresAt)
 			states = append(states, s)
@@ -67,18 +67,18 @@ func (w Writer) PutState(s inbox.State) error {
 		return err
 	}
 	row := fmt.Sprintf("%s%s\t%d\t%s", stateCounter, s.Name, s.Version, base64.StdEncoding.EncodeToString(s.Data))
-	_, err := w.t.Exec("INSERT INTO counter (name, value) VALUES (?, ?)", row, toMS(s.ExpiresAt))
+	_, err := w.tx.Exec("INSERT INTO counter (name, value) VALUES (?, ?)", row, toMS(s.ExpiresAt))
 	return err
 }
 
 // RemoveState implements [storage.StateWriter].
 func (w Writer) RemoveState(name string) error {
-	_, err := w.t.Exec("DELETE FROM counter WHERE "+withPrefix, stateCounter+name+"\t")
+	_, err := w.tx.Exec("DELETE FROM counter WHERE "+withPrefix, stateCounter+name+"\t")
 	return err
 }
 
 // ForgetStates implements [storage.StateWriter].
 func (w Writer) ForgetStates(at int64) error {
-	_, err := w.t.Exec("DELETE FROM counter WHERE "+withPrefix+" AND value <> 0 AND value <= ?2", stateCounter, toMS(at))
+	_, err := w.tx.Exec("DELETE FROM counter WHERE "+withPrefix+" AND value <> 0 AND value <= ?2", stateCounter, toMS(at))
 	return err
 }

@@ -24,47 +24,47 @@ func (row *subscriptionRow) dest() []any {
 	}
 }
 
-func (row *subscriptionRow) read(t Tx) inbox.Subscription {
+func (row *subscriptionRow) parse(t Tx) inbox.Subscription {
 	row.Rules, row.Broken = t.Rules(row.rules, row.queue)
 	return row.Subscription
 }
 
 // Subscription implements [storage.SubscriptionReader].
 func (r Reader) Subscription(name string) (inbox.Subscription, bool, error) {
-	return first(r.subscriptions("WHERE s.name = +?", name))
+	return firstRow(r.querySubscriptions("WHERE s.name = +?", name))
 }
 
 // Subscriptions implements [storage.SubscriptionReader].
 func (r Reader) Subscriptions() ([]inbox.Subscription, error) {
-	return r.subscriptions("ORDER BY s.name")
+	return r.querySubscriptions("ORDER BY s.name")
 }
 
 // SubscriptionsOn implements [storage.SubscriptionReader].
 func (r Reader) SubscriptionsOn(queue string) ([]inbox.Subscription, error) {
-	return r.subscriptions("WHERE q.name = +? ORDER BY s.name", queue)
+	return r.querySubscriptions("WHERE q.name = +? ORDER BY s.name", queue)
 }
 
 // SubscribedInstead implements [storage.SubscribedReader].
 func (r Reader) SubscribedInstead(queue string) (queues []string, err error) {
 	var found bool
-	err = r.t.Scan("SELECT 1 FROM subscription WHERE queue_id = (SELECT id FROM queue WHERE name = +?) LIMIT 1",
+	err = r.tx.Scan("SELECT 1 FROM subscription WHERE queue_id = (SELECT id FROM queue WHERE name = +?) LIMIT 1",
 		[]any{queue}, []any{&found}, func() (bool, error) { return false, nil })
 	if err != nil || found {
 		return nil, err
 	}
 	var other string
-	err = r.t.Scan("SELECT name FROM queue WHERE id IN (SELECT queue_id FROM subscription)", nil, []any{&other}, func() (bool, error) {
+	err = r.tx.Scan("SELECT name FROM queue WHERE id IN (SELECT queue_id FROM subscription)", nil, []any{&other}, func() (bool, error) {
 		queues = append(queues, other)
 		return true, nil
 	})
 	return queues, err
 }
 
-func (r Reader) subscriptions(where string, args ...any) (subs []inbox.Subscription, err error) {
+func (r Reader) querySubscriptions(where string, args ...any) (subs []inbox.Subscription, err error) {
 	var row subscriptionRow
-	err = r.t.Scan("SELECT"+subscriptionColumns+`
+	err = r.tx.Scan("SELECT"+subscriptionColumns+`
 FROM subscription AS s JOIN queue AS q ON q.id = s.queue_id `+where, args, row.dest(), func() (bool, error) {
-		subs = append(subs, row.read(r.t))
+		subs = append(subs, row.parse(r.tx))
 		return true, nil
 	})
 	return subs, err
@@ -80,7 +80,7 @@ func (w Writer) PutSubscription(sub inbox.Subscription) error {
 	if err := w.addQueue(sub.Rules.Queue); err != nil {
 		return err
 	}
-	_, err := w.t.Exec(`
+	_, err := w.tx.Exec(`
 INSERT INTO subscription (name, queue_id, rules, scan, dropped, errors, parked, last_error)
 SELECT ?, id, ?, ?, ?, ?, ?, ? FROM queue WHERE name = ?
 ON CONFLICT (name) DO UPDATE SET queue_id = excluded.queue_id, rules = excluded.rules,
@@ -93,25 +93,25 @@ ON CONFLICT (name) DO UPDATE SET queue_id = excluded.queue_id, rules = excluded.
 
 // PutProgress implements [storage.SubscriptionWriter].
 func (w Writer) PutProgress(sub inbox.Subscription) error {
-	n, err := w.t.Exec(`
+	n, err := w.tx.Exec(`
 UPDATE subscription SET scan = ?, dropped = ?, errors = ?, parked = ?, last_error = ? WHERE name = ?`,
 		sub.Scan, sub.Unreported.Dropped, sub.Unreported.Errors, sub.Unreported.Parked, sub.LastError, sub.Name)
-	return required(n, err, sub.Name)
+	return requireSubscription(n, err, sub.Name)
 }
 
 // ResetClaims implements [storage.SubscriptionWriter].
 func (w Writer) ResetClaims(subscription string) error {
 	tables := []string{"ack", "lease", "shown"}
-	if w.t.HasV4() {
+	if w.tx.HasV4() {
 		tables = append(tables, "note")
 	}
-	return w.removeOwn(subscription, tables...)
+	return w.deleteRowsOf(subscription, tables...)
 }
 
-// removeOwn deletes the rows of tables that belong to a subscription.
-func (w Writer) removeOwn(subscription string, tables ...string) error {
+// deleteRowsOf deletes the rows of tables that belong to a subscription.
+func (w Writer) deleteRowsOf(subscription string, tables ...string) error {
 	for _, table := range tables {
-		_, err := w.t.Exec("DELETE FROM "+table+" WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?)", subscription)
+		_, err := w.tx.Exec("DELETE FROM "+table+" WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?)", subscription)
 		if err != nil {
 			return err
 		}
@@ -121,7 +121,7 @@ func (w Writer) removeOwn(subscription string, tables ...string) error {
 
 // RemoveSubscription implements [storage.SubscriptionWriter].
 func (w Writer) RemoveSubscription(name string) (size storage.SubscriptionSize, err error) {
-	_, err = w.t.Get(&size, `
+	_, err = w.tx.Get(&size, `
 SELECT (SELECT COUNT(*) FROM ack WHERE subscription_id = s.id) AS acks,
   (SELECT COUNT(*) FROM lease WHERE subscription_id = s.id) AS leases,
   (SELECT COUNT(*) FROM binding WHERE subscription_id = s.id) AS bindings,
@@ -131,24 +131,24 @@ FROM subscription AS s WHERE s.name = ?`, name)
 		err = w.ResetClaims(name)
 	}
 	if err == nil {
-		err = w.removeOwn(name, "binding")
+		err = w.deleteRowsOf(name, "binding")
 	}
 	if err == nil {
-		_, err = w.t.Exec("DELETE FROM subscription WHERE name = ?", name)
+		_, err = w.tx.Exec("DELETE FROM subscription WHERE name = ?", name)
 	}
 	return size, err
 }
 
-// required returns an error if a change has found no such subscription.
-func required(changed int64, err error, subscription string) error {
+// requireSubscription returns an error if a change has found no such subscription.
+func requireSubscription(changed int64, err error, subscription string) error {
 	if err == nil && changed == 0 {
 		return &domain.Error{Code: domain.NotFound, Text: fmt.Sprintf("there is no subscription %q", subscription)}
 	}
 	return err
 }
 
-// first returns the first row of a query; ok is false if there is none.
-func first[T any](found []T, err error) (one T, ok bool, _ error) {
+// firstRow returns the first row of a query; ok is false if there is none.
+func firstRow[T any](found []T, err error) (one T, ok bool, _ error) {
 	if err != nil || len(found) == 0 {
 		return one, false, err
 	}

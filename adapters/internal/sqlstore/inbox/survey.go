@@ -10,7 +10,7 @@ import (
 // AllBindings implements [storage.SurveyReader].
 func (r Reader) AllBindings() (bindings []inbox.Binding, err error) {
 	var b inbox.Binding
-	err = r.t.Scan("SELECT "+bindingColumns+`
+	err = r.tx.Scan("SELECT "+bindingColumns+`
 FROM subscription AS s CROSS JOIN binding AS b ON b.subscription_id = s.id ORDER BY s.name, b.subscriber`, nil, bindingDest(&b), func() (bool, error) {
 		bindings = append(bindings, b)
 		return true, nil
@@ -23,7 +23,7 @@ func (r Reader) LastDeliveries() (map[string]int64, error) {
 	all := map[string]int64{}
 	var name string
 	var at int64
-	err := r.t.Scan("SELECT name, value / 1000 FROM counter WHERE name >= 'delivery:' AND name < 'delivery;'", nil, []any{&name, &at}, func() (bool, error) {
+	err := r.tx.Scan("SELECT name, value / 1000 FROM counter WHERE name >= 'delivery:' AND name < 'delivery;'", nil, []any{&name, &at}, func() (bool, error) {
 		all[name[len(deliveryCounter):]] = at
 		return true, nil
 	})
@@ -35,7 +35,7 @@ func (r Reader) Claims() (map[string]storage.Claims, error) {
 	all := map[string]storage.Claims{}
 	var name string
 	var acked, leased int64
-	err := r.t.Scan(`
+	err := r.tx.Scan(`
 SELECT name, acked, leased FROM (
   SELECT name, COALESCE((SELECT MAX(item_id) FROM ack WHERE subscription_id = s.id), 0) AS acked,
     COALESCE((SELECT MAX(item_id) FROM lease WHERE subscription_id = s.id), 0) AS leased
@@ -61,7 +61,7 @@ func (r Reader) Backlogs(positions []storage.QueuePosition) ([]storage.Backlog, 
 	}
 	var at int
 	var one storage.Backlog
-	err = r.t.Scan(`
+	err = r.tx.Scan(`
 SELECT p.key, CASE WHEN q.kept = e.seq - o.seq + 1 THEN e.seq - n.seq + 1
   ELSE (SELECT COUNT(*) FROM item WHERE queue_id = q.id AND id > p.value ->> 1) END, n.id, n.created_ms / 1000
 FROM json_each(?) AS p CROSS JOIN queue AS q ON q.name = p.value ->> 0

@@ -96,7 +96,7 @@ func (w Writer) upgradeRules(ctx context.Context, sub inbox.Subscription, expres
 	if sub.Broken == "" {
 		length = sub.Rules.Lease
 	}
-	_, err := w.t.Exec(`
+	_, err := w.tx.Exec(`
 UPDATE lease SET granted_ms = until_ms - ? WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?)`,
 		toMS(length), sub.Name)
 	if err != nil || sub.Broken != "" || sub.Rules.Share != inbox.All || sub.Rules.Consume != inbox.OnAck {
@@ -113,7 +113,7 @@ func (w Writer) upgradeShown(ctx context.Context, sub inbox.Subscription, match 
 		Subscriber     string
 		Origin, Cursor int64
 	}
-	err := w.t.Select(&bindings, "SELECT subscriber, origin, cursor FROM subscribers WHERE subscription = ?", sub.Name)
+	err := w.tx.Select(&bindings, "SELECT subscriber, origin, cursor FROM subscribers WHERE subscription = ?", sub.Name)
 	if err != nil {
 		return err
 	}

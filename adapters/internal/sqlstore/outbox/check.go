@@ -8,13 +8,13 @@ import (
 
 // Checks returns the checks for invalid rows. Each returns a line for each finding.
 func Checks() []func(sqltx.Tx) ([]string, error) {
-	return []func(sqltx.Tx) ([]string, error){unreadable, orphans}
+	return []func(sqltx.Tx) ([]string, error){findUnreadable, findOrphans}
 }
 
-// unreadable finds entries and delivered records that cannot be read (OUT-12), and
+// findUnreadable finds entries and delivered records that cannot be read (OUT-12), and
 // entries with a wrong place in the index of due entries. Workers would read them for
 // nothing, or never.
-func unreadable(t sqltx.Tx) (findings []string, err error) {
+func findUnreadable(t sqltx.Tx) (findings []string, err error) {
 	var rows []entryRow
 	if err := t.Select(&rows, "SELECT "+headColumns+", model, waits <> 0 AS waits FROM outbox_entry ORDER BY seq"); err != nil {
 		return nil, err
@@ -36,10 +36,10 @@ func unreadable(t sqltx.Tx) (findings []string, err error) {
 	return findings, err
 }
 
-// orphans finds rows that refer to a missing entry, or that should have been deleted
+// findOrphans finds rows that refer to a missing entry, or that should have been deleted
 // with one.
-func orphans(t sqltx.Tx) (findings []string, err error) {
-	for _, look := range []struct{ query, format string }{
+func findOrphans(t sqltx.Tx) (findings []string, err error) {
+	for _, check := range []struct{ query, format string }{
 		{`SELECT client_message_id, entry_id AS id FROM outbox_dedupe AS d WHERE final = ''
   AND NOT EXISTS (SELECT 1 FROM outbox_entry AS e WHERE e.id = d.entry_id AND e.workspace = d.workspace AND e.session = d.session)
 ORDER BY entry_id`, "the dedupe record %q refers to the missing outbox entry %q"},
@@ -49,11 +49,11 @@ ORDER BY entry_id`, "the dedupe record %q refers to the missing outbox entry %q"
 ORDER BY id`, "the client message %q, outbox entry %q, is delivered and there"},
 	} {
 		var rows []entryRow
-		if err := t.Select(&rows, look.query); err != nil {
+		if err := t.Select(&rows, check.query); err != nil {
 			return nil, err
 		}
 		for _, row := range rows {
-			findings = append(findings, fmt.Sprintf(look.format, row.ClientMessageID, row.ID))
+			findings = append(findings, fmt.Sprintf(check.format, row.ClientMessageID, row.ID))
 		}
 	}
 	return findings, nil

@@ -51,7 +51,7 @@ func (r *reader) DueLanesOf(wanted func(string) bool, now, beyond time.Time, yie
 		{query: selectDue, last: dueEntry{Since: toMS(beyond), Seq: math.MaxInt64}, through: math.MaxInt64},
 	}
 	seen := map[outbox.Lane]bool{}
-	narrow := sync.OnceValue(func() error { return r.narrow(queues[1:], wanted, now, beyond) })
+	narrow := sync.OnceValue(func() error { return r.restrictToWanted(queues[1:], wanted, now, beyond) })
 	for {
 		e, ok, err := r.nextDue(queues)
 		if err != nil || !ok {
@@ -66,7 +66,7 @@ func (r *reader) DueLanesOf(wanted func(string) bool, now, beyond time.Time, yie
 		if seen[e.Lane] {
 			continue
 		}
-		if ok, err := r.checkDue(e.Seq); err != nil {
+		if ok, err := r.isSendable(e.Seq); err != nil {
 			return err
 		} else if !ok {
 			continue // the lane may have another due entry
@@ -90,12 +90,12 @@ func (e dueEntry) compare(other dueEntry) int {
 
 // dueQueue has due entries in order, which are read page by page.
 type dueQueue struct {
-	query   string
-	last    dueEntry // the last entry that was read
-	through int64
-	page    []dueEntry
-	size    int  // size of the last page, or 0
-	over    bool // there are no more pages
+	query     string
+	last      dueEntry // the last entry that was read
+	through   int64
+	page      []dueEntry
+	size      int  // size of the last page, or 0
+	exhausted bool // there are no more pages
 
 	workspaces []any // the argument that narrow has added to the query, if any
 }
@@ -104,7 +104,7 @@ type dueQueue struct {
 func (r *reader) nextDue(queues []*dueQueue) (e dueEntry, ok bool, err error) {
 	var from *dueQueue
 	for _, q := range queues {
-		if err := r.fill(q); err != nil {
+		if err := r.readNextPage(q); err != nil {
 			return dueEntry{}, false, err
 		}
 		if len(q.page) > 0 && (from == nil || q.page[0].compare(from.page[0]) < 0) {
@@ -118,24 +118,24 @@ func (r *reader) nextDue(queues []*dueQueue) (e dueEntry, ok bool, err error) {
 	return e, true, nil
 }
 
-// fill reads the next page of an empty queue.
-func (r *reader) fill(q *dueQueue) (err error) {
-	if q.over || len(q.page) > 0 {
+// readNextPage reads the next page of an empty queue.
+func (r *reader) readNextPage(q *dueQueue) (err error) {
+	if q.exhausted || len(q.page) > 0 {
 		return nil
 	}
 	q.size = max(2*q.size, minDuePage)
 	args := slices.Concat(q.workspaces, []any{q.last.Since, q.last.Seq, q.through, q.size})
-	err = r.t.Select(&q.page, q.query, args...)
-	if q.over = len(q.page) < q.size; !q.over {
+	err = r.tx.Select(&q.page, q.query, args...)
+	if q.exhausted = len(q.page) < q.size; !q.exhausted {
 		q.last = q.page[q.size-1]
 	}
 	return err
 }
 
-// checkDue reports whether a due entry can be read, and waits or was interrupted.
-func (r *reader) checkDue(seq int64) (bool, error) {
+// isSendable reports whether a due entry can be read, and waits or was interrupted.
+func (r *reader) isSendable(seq int64) (bool, error) {
 	var row entryRow
-	ok, err := r.t.Get(&row, "SELECT "+headColumns+" FROM outbox_entry WHERE seq = ?", seq)
+	ok, err := r.tx.Get(&row, "SELECT "+headColumns+" FROM outbox_entry WHERE seq = ?", seq)
 	e := row.entry()
 	return ok && e.Check() == nil && (e.Waits() || e.Interrupted()), err
 }

@@ -10,22 +10,22 @@ import (
 
 // laneWriter reads and changes one lane in one transaction.
 type laneWriter struct {
-	t     sqltx.Tx
+	tx    sqltx.Tx
 	lane  outbox.Lane
 	holds map[string]*outbox.Hold // that the transaction has read, by workspace; nil for none
 }
 
 var _ storage.LaneWriter = (*laneWriter)(nil)
 
-// keyed returns the lane and then the other arguments of a statement.
-func (w *laneWriter) keyed(args ...any) []any {
+// laneArgs returns the lane and then the other arguments of a statement.
+func (w *laneWriter) laneArgs(args ...any) []any {
 	return append([]any{w.lane.Workspace, w.lane.Session}, args...)
 }
 
 // Lease implements [storage.LaneReader].
 func (w *laneWriter) Lease() (lease outbox.Lease, ok bool, err error) {
 	var row leaseRow
-	if ok, err = w.t.Get(&row, selectLease+"WHERE workspace = +? AND session = +?", w.keyed()...); ok {
+	if ok, err = w.tx.Get(&row, selectLease+"WHERE workspace = +? AND session = +?", w.laneArgs()...); ok {
 		lease = row.lease()
 	}
 	return lease, ok, err
@@ -36,7 +36,7 @@ const selectHeads = "SELECT " + headColumns + " FROM outbox_entry WHERE workspac
 // Heads implements [storage.LaneReader].
 func (w *laneWriter) Heads() (heads []outbox.Entry, err error) {
 	var rows []entryRow
-	err = w.t.Select(&rows, selectHeads, w.keyed()...)
+	err = w.tx.Select(&rows, selectHeads, w.laneArgs()...)
 	for _, row := range rows {
 		heads = append(heads, row.entry().Readable())
 	}
@@ -49,7 +49,7 @@ const ofLane = " FROM outbox_entry WHERE +workspace = +? AND +session = +? AND i
 // Entry implements [storage.LaneReader].
 func (w *laneWriter) Entry(id string) (e outbox.Entry, ok bool, err error) {
 	var row entryRow
-	if ok, err = w.t.Get(&row, "SELECT "+entryColumns+ofLane, w.keyed(id)...); ok {
+	if ok, err = w.tx.Get(&row, "SELECT "+entryColumns+ofLane, w.laneArgs(id)...); ok {
 		e = row.entry().Readable()
 	}
 	return e, ok, err
@@ -57,16 +57,16 @@ func (w *laneWriter) Entry(id string) (e outbox.Entry, ok bool, err error) {
 
 // Held implements [storage.LaneReader].
 func (w *laneWriter) Held() (n int, err error) {
-	_, err = w.t.Get(&n, "SELECT COUNT(*) FROM outbox_entry WHERE workspace = +? AND session = +?", w.keyed()...)
+	_, err = w.tx.Get(&n, "SELECT COUNT(*) FROM outbox_entry WHERE workspace = +? AND session = +?", w.laneArgs()...)
 	return n, err
 }
 
 // Dedupe implements [storage.LaneReader].
 func (w *laneWriter) Dedupe(clientMessageID string) (record outbox.Dedupe, ok bool, err error) {
 	var accepted int64
-	err = w.t.Scan(`
+	err = w.tx.Scan(`
 SELECT entry_id, digest, final, accepted_ms FROM outbox_dedupe WHERE workspace = +? AND session = +? AND client_message_id = +?`,
-		w.keyed(clientMessageID), []any{&record.EntryID, &record.Digest, &record.Final, &accepted}, func() (bool, error) {
+		w.laneArgs(clientMessageID), []any{&record.EntryID, &record.Digest, &record.Final, &accepted}, func() (bool, error) {
 			record.Lane, record.ClientMessageID, record.AcceptedAt, ok = w.lane, clientMessageID, fromMS(accepted), true
 			return false, nil
 		})
@@ -78,7 +78,7 @@ func (w *laneWriter) WorkspaceHold() (hold outbox.Hold, ok bool, err error) {
 	found, known := w.holds[w.lane.Workspace]
 	if !known {
 		var row holdRow
-		if ok, err = w.t.Get(&row, selectHold+"WHERE workspace = ?", w.lane.Workspace); err != nil {
+		if ok, err = w.tx.Get(&row, selectHold+"WHERE workspace = ?", w.lane.Workspace); err != nil {
 			return hold, false, err
 		}
 		if ok {
@@ -94,11 +94,11 @@ func (w *laneWriter) WorkspaceHold() (hold outbox.Hold, ok bool, err error) {
 
 // Insert implements [storage.LaneWriter].
 func (w *laneWriter) Insert(entry outbox.Entry) error {
-	if err := w.check(entry); err != nil {
+	if err := w.checkEntry(entry); err != nil {
 		return err
 	}
 	r := rowOf(entry) // named parameters would cost an accept a tenth of its time
-	_, err := w.t.Exec(`
+	_, err := w.tx.Exec(`
 INSERT INTO outbox_entry (version, workspace, session, id, waits, unknown, model, text, `+stateColumns+`)
 VALUES (1, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
 		r.Workspace, r.Session, r.ID, r.Waits, r.Unknown, r.Model, r.Text,
@@ -110,41 +110,41 @@ VALUES (1, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, 
 
 // Put implements [storage.LaneWriter].
 func (w *laneWriter) Put(entry outbox.Entry) error {
-	if err := w.check(entry); err != nil {
+	if err := w.checkEntry(entry); err != nil {
 		return err
 	}
 	const columns = "waits, unknown, " + stateColumns
-	return w.one(entry.ID)(sqltx.NamedExec(w.t, "UPDATE outbox_entry SET version = version + 1, ("+columns+") = ("+named(columns)+`)
+	return w.requireEntry(entry.ID)(sqltx.NamedExec(w.tx, "UPDATE outbox_entry SET version = version + 1, ("+columns+") = ("+namedParameters(columns)+`)
 WHERE +workspace = +:workspace AND +session = +:session AND id = +:id`, rowOf(entry)))
 }
 
 // Remove implements [storage.LaneWriter].
 func (w *laneWriter) Remove(entryID, final string) error {
-	_, err := w.t.Exec(`
+	_, err := w.tx.Exec(`
 UPDATE outbox_dedupe SET final = ? WHERE final = '' AND entry_id = +? AND +workspace = +? AND +session = +?`,
 		final, entryID, w.lane.Workspace, w.lane.Session)
 	if err != nil {
 		return err
 	}
-	return w.one(entryID)(w.t.Exec("DELETE"+ofLane, w.keyed(entryID)...))
+	return w.requireEntry(entryID)(w.tx.Exec("DELETE"+ofLane, w.laneArgs(entryID)...))
 }
 
 // PutDedupe implements [storage.LaneWriter].
 func (w *laneWriter) PutDedupe(record outbox.Dedupe) error {
 	if record.Lane != w.lane || record.ClientMessageID == "" {
-		return misused(fmt.Sprintf("the dedupe record %q is not of this lane", record.ClientMessageID))
+		return misuseError(fmt.Sprintf("the dedupe record %q is not of this lane", record.ClientMessageID))
 	}
-	_, err := w.t.Exec(`
+	_, err := w.tx.Exec(`
 INSERT OR REPLACE INTO outbox_dedupe (workspace, session, client_message_id, entry_id, digest, accepted_ms, final)
 VALUES (?, ?, ?, ?, ?, ?, ?)`,
-		w.keyed(record.ClientMessageID, record.EntryID, record.Digest, toMS(record.AcceptedAt), record.Final)...)
+		w.laneArgs(record.ClientMessageID, record.EntryID, record.Digest, toMS(record.AcceptedAt), record.Final)...)
 	return err
 }
 
 // PutDelivered implements [storage.LaneWriter].
 func (w *laneWriter) PutDelivered(record storage.DeliveredRecord) error {
 	e := record.Entry
-	if err := w.check(e); err != nil {
+	if err := w.checkEntry(e); err != nil {
 		return err
 	}
 	if record.HookDone {
@@ -152,7 +152,7 @@ func (w *laneWriter) PutDelivered(record storage.DeliveredRecord) error {
 	}
 	const columns = "workspace, session, id, seq, version, unknown, model, text, " +
 		"delivered_ms, hook_done, hook_until_ms, hook_runs, hook_owner, " + stateColumns
-	return insert(w.t, "INSERT OR REPLACE INTO outbox_delivered", columns, deliveredRow{
+	return insertRow(w.tx, "INSERT OR REPLACE INTO outbox_delivered", columns, deliveredRow{
 		entryRow: rowOf(e), Delivered: toMS(record.At),
 		HookDone: record.HookDone, HookUntil: toMS(record.HookUntil), HookRuns: record.HookRuns, HookOwner: record.HookOwner,
 	})
@@ -160,7 +160,7 @@ func (w *laneWriter) PutDelivered(record storage.DeliveredRecord) error {
 
 // PutLease implements [storage.LaneWriter].
 func (w *laneWriter) PutLease(lease outbox.Lease) error {
-	return insert(w.t, "INSERT OR REPLACE INTO outbox_lane", leaseColumns, leaseRow{
+	return insertRow(w.tx, "INSERT OR REPLACE INTO outbox_lane", leaseColumns, leaseRow{
 		Lane: w.lane, Token: lease.Token, Owner: lease.Owner, Renewals: lease.Renewals, EntryID: lease.EntryID,
 		Acquired: toMS(lease.Acquired), Until: toMS(lease.Until), Length: lease.Length.Milliseconds(),
 	})
@@ -168,26 +168,26 @@ func (w *laneWriter) PutLease(lease outbox.Lease) error {
 
 // DropLease implements [storage.LaneWriter].
 func (w *laneWriter) DropLease() error {
-	_, err := w.t.Exec("DELETE FROM outbox_lane WHERE workspace = +? AND session = +?", w.keyed()...)
+	_, err := w.tx.Exec("DELETE FROM outbox_lane WHERE workspace = +? AND session = +?", w.laneArgs()...)
 	return err
 }
 
-// check returns an error if the entry is not valid in this lane.
-func (w *laneWriter) check(e outbox.Entry) error {
+// checkEntry returns an error if the entry is not valid in this lane.
+func (w *laneWriter) checkEntry(e outbox.Entry) error {
 	if e.Lane() != w.lane {
-		return misused(fmt.Sprintf("the entry %q is of another lane", e.ID))
+		return misuseError(fmt.Sprintf("the entry %q is of another lane", e.ID))
 	}
 	if err := e.Check(); err != nil {
-		return misused(fmt.Sprintf("the entry %q makes no sense: %v", e.ID, err))
+		return misuseError(fmt.Sprintf("the entry %q makes no sense: %v", e.ID, err))
 	}
 	return nil
 }
 
-// one returns an error if a change has found no such entry in the lane.
-func (w *laneWriter) one(entryID string) func(changed int64, err error) error {
+// requireEntry returns an error if a change has found no such entry in the lane.
+func (w *laneWriter) requireEntry(entryID string) func(changed int64, err error) error {
 	return func(changed int64, err error) error {
 		if err == nil && changed == 0 {
-			return misused(fmt.Sprintf("the lane has no entry %q", entryID))
+			return misuseError(fmt.Sprintf("the lane has no entry %q", entryID))
 		}
 		return err
 	}

@@ -13,14 +13,14 @@ import (
 )
 
 // reader reads in one transaction.
-type reader struct{ t sqltx.Tx }
+type reader struct{ tx sqltx.Tx }
 
 var _ storage.OutboxReader = (*reader)(nil)
 
 // Leases implements [storage.OutboxReader].
 func (r *reader) Leases() (leases []storage.LaneLease, err error) {
 	var rows []leaseRow
-	err = r.t.Select(&rows, selectLease+"ORDER BY workspace, session")
+	err = r.tx.Select(&rows, selectLease+"ORDER BY workspace, session")
 	for _, row := range rows {
 		leases = append(leases, storage.LaneLease{Lane: row.Lane, Lease: row.lease()})
 	}
@@ -37,7 +37,7 @@ func (r *reader) Entries(query storage.EntryQuery) (found []outbox.Entry, err er
 	for after := query.AfterSeq; ; size = max(size, minEntryPage) {
 		var rows []entryRow
 		text, args := entryPage(query, after, size)
-		if err := r.t.Select(&rows, text, args...); err != nil {
+		if err := r.tx.Select(&rows, text, args...); err != nil {
 			return nil, err
 		}
 		for _, row := range rows {
@@ -90,7 +90,7 @@ func entryPage(query storage.EntryQuery, after int64, size int) (string, []any) 
 // Holds implements [storage.OutboxReader].
 func (r *reader) Holds() (holds []storage.WorkspaceHold, err error) {
 	var rows []holdRow
-	err = r.t.Select(&rows, selectHold+"ORDER BY workspace")
+	err = r.tx.Select(&rows, selectHold+"ORDER BY workspace")
 	for _, row := range rows {
 		holds = append(holds, storage.WorkspaceHold{Workspace: row.Workspace, Hold: row.hold()})
 	}
@@ -106,7 +106,7 @@ func (r *reader) DueHooks(now, beyond time.Time, limit int) (records []storage.D
 	limit = max(limit, 0)
 	for _, span := range [][2]int64{{math.MinInt64, toMS(now)}, {max(toMS(now), toMS(beyond)), math.MaxInt64}} {
 		var rows []deliveredRow
-		if err := r.t.Select(&rows, selectDueHooks, span[0], span[1], limit); err != nil {
+		if err := r.tx.Select(&rows, selectDueHooks, span[0], span[1], limit); err != nil {
 			return nil, err
 		}
 		for _, row := range rows {
@@ -125,13 +125,13 @@ const (
 	oldDedupe    = " FROM outbox_dedupe WHERE final <> '' AND accepted_ms < ?"
 )
 
-// beforeMS returns the first millisecond that is not before t.
-func beforeMS(t time.Time) int64 { return toMS(t.Add(time.Millisecond - 1)) }
+// ceilMS returns the first millisecond that is not before t.
+func ceilMS(t time.Time) int64 { return toMS(t.Add(time.Millisecond - 1)) }
 
 // Forgettable implements [storage.OutboxReader].
 func (r *reader) Forgettable(before time.Time) (some bool, err error) {
-	ms := beforeMS(before)
-	_, err = r.t.Get(&some, "SELECT EXISTS (SELECT 1"+oldDelivered+") OR EXISTS (SELECT 1"+oldDedupe+")", ms, ms)
+	ms := ceilMS(before)
+	_, err = r.tx.Get(&some, "SELECT EXISTS (SELECT 1"+oldDelivered+") OR EXISTS (SELECT 1"+oldDedupe+")", ms, ms)
 	return some, err
 }
 
@@ -150,13 +150,13 @@ func (r *reader) Figures() (map[string]int64, error) {
 		Name  string
 		Value int64
 	}
-	if err := r.t.Select(&rows, "SELECT name, value FROM outbox_figure"); err != nil {
+	if err := r.tx.Select(&rows, "SELECT name, value FROM outbox_figure"); err != nil {
 		return nil, err
 	}
 	for _, row := range rows {
 		figures[row.Name] = row.Value
 	}
-	if err := r.t.Select(&rows, selectDepth); err != nil {
+	if err := r.tx.Select(&rows, selectDepth); err != nil {
 		return nil, err
 	}
 	for _, row := range rows {

@@ -10,13 +10,13 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// renewals are the running calls of Renew. Whichever gets the write lock writes for all.
+// renewalBatch are the running calls of Renew. Whichever gets the write lock writes for all.
 // With a transaction for each lane, a worker with many lanes would keep a slow disk busy
 // with renewals alone.
-type renewals struct {
-	turn chan struct{} // has one token, for the call that writes
-	mu   sync.Mutex
-	all  []*renewal
+type renewalBatch struct {
+	writerSlot chan struct{} // has one token, for the call that writes
+	mu         sync.Mutex
+	pending    []*renewal
 }
 
 // renewal is one call of Renew.
@@ -30,30 +30,30 @@ type renewal struct {
 // Renew implements [storage.OutboxUpkeep].
 func (s Store) Renew(ctx context.Context, lease storage.LaneLease, until time.Time) (kept bool, err error) {
 	r := &renewal{lease: lease, until: until, done: make(chan struct{})}
-	s.renewals.change(func(all []*renewal) []*renewal { return append(all, r) })
+	s.renewals.update(func(all []*renewal) []*renewal { return append(all, r) })
 	defer s.renewals.remove(r)
 	select {
-	case s.renewals.turn <- struct{}{}:
-		defer func() { <-s.renewals.turn }()
+	case s.renewals.writerSlot <- struct{}{}:
+		defer func() { <-s.renewals.writerSlot }()
 	case <-r.done:
 	case <-ctx.Done(): // write returns the error
 	}
 	select {
 	case <-r.done:
 	default:
-		if err := s.write(ctx, r); err != nil {
+		if err := s.writeRenewals(ctx, r); err != nil {
 			return false, err // the other calls try it themselves
 		}
 	}
 	return r.kept, nil
 }
 
-// write writes r and all renewals that wait when it has the write lock.
-func (s Store) write(ctx context.Context, r *renewal) error {
-	together := []*renewal{r}
-	there, err := s.db.Change(ctx, false, func(t sqltx.Tx) error {
-		together = s.renewals.change(func(all []*renewal) []*renewal { return all })
-		for _, r := range together {
+// writeRenewals writes r and all renewals that wait when it has the write lock.
+func (s Store) writeRenewals(ctx context.Context, r *renewal) error {
+	batch := []*renewal{r}
+	tablesExist, err := s.db.Change(ctx, false, func(t sqltx.Tx) error {
+		batch = s.renewals.update(func(all []*renewal) []*renewal { return all })
+		for _, r := range batch {
 			if err := r.write(t); err != nil {
 				return err
 			}
@@ -63,24 +63,24 @@ func (s Store) write(ctx context.Context, r *renewal) error {
 	if err != nil {
 		return err
 	}
-	s.renewals.remove(together...) // before the next call writes
-	for _, r := range together {
-		r.kept = r.kept && there
+	s.renewals.remove(batch...) // before the next call writes
+	for _, r := range batch {
+		r.kept = r.kept && tablesExist
 		close(r.done)
 	}
 	return nil
 }
 
-// change changes the list of running calls, and returns a copy.
-func (q *renewals) change(fn func([]*renewal) []*renewal) []*renewal {
+// update changes the list of running calls, and returns a copy.
+func (q *renewalBatch) update(fn func([]*renewal) []*renewal) []*renewal {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.all = fn(q.all)
-	return slices.Clone(q.all)
+	q.pending = fn(q.pending)
+	return slices.Clone(q.pending)
 }
 
-func (q *renewals) remove(some ...*renewal) {
-	q.change(func(all []*renewal) []*renewal {
+func (q *renewalBatch) remove(some ...*renewal) {
+	q.update(func(all []*renewal) []*renewal {
 		return slices.DeleteFunc(all, func(r *renewal) bool { return slices.Contains(some, r) })
 	})
 }

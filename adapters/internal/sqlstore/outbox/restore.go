@@ -5,10 +5,10 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// HoldAll parks the workspaces with waiting entries after a restore, and returns their
+// ParkWorkspaces parks the workspaces with waiting entries after a restore, and returns their
 // number. The backup does not know what has happened since, so the outcome of pending
 // entries becomes unknown.
-func HoldAll(t sqltx.Tx, hold outbox.Hold) (workspaces int64, err error) {
+func ParkWorkspaces(t sqltx.Tx, hold outbox.Hold) (workspaces int64, err error) {
 	_, err = t.Exec("UPDATE outbox_entry SET unknown = 1, verify_attempts = 0 WHERE ? IN (status, parked_from) AND status IN (?, ?)",
 		outbox.StatusPending, outbox.StatusPending, outbox.StatusParked)
 	if err != nil {

@@ -51,12 +51,12 @@ const (
 	entryColumns = headColumns + ", model, text"
 )
 
-// named returns the named parameters for columns.
-func named(columns string) string { return ":" + strings.ReplaceAll(columns, ", ", ", :") }
+// namedParameters returns the named parameters for columns.
+func namedParameters(columns string) string { return ":" + strings.ReplaceAll(columns, ", ", ", :") }
 
-// insert completes an INSERT with columns and their values in row.
-func insert(t sqltx.Tx, into, columns string, row any) error {
-	_, err := sqltx.NamedExec(t, into+" ("+columns+") VALUES ("+named(columns)+")", row)
+// insertRow completes an INSERT with columns and their values in row.
+func insertRow(t sqltx.Tx, into, columns string, row any) error {
+	_, err := sqltx.NamedExec(t, into+" ("+columns+") VALUES ("+namedParameters(columns)+")", row)
 	return err
 }
 
@@ -139,5 +139,5 @@ const selectHold = "SELECT workspace, reason, since_ms FROM outbox_hold "
 
 func (r holdRow) hold() outbox.Hold { return outbox.Hold{Reason: r.Reason, Since: fromMS(r.Since)} }
 
-// misused returns the error for a caller that breaks a condition of the interface.
-func misused(text string) error { return &domain.Error{Code: domain.Internal, Text: text} }
+// misuseError returns the error for a caller that breaks a condition of the interface.
+func misuseError(text string) error { return &domain.Error{Code: domain.Internal, Text: text} }

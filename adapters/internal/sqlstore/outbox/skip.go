@@ -35,17 +35,17 @@ SELECT name FROM waiting
 WHERE EXISTS (SELECT 1 FROM outbox_entry WHERE waits = 1 AND workspace = name AND next_ms <= +?)
    OR EXISTS (SELECT 1 FROM outbox_entry WHERE waits = 1 AND workspace = name AND next_ms > +?)`
 
-// narrow limits the next pages of queues to the wanted workspaces that have a due entry.
-func (r *reader) narrow(queues []*dueQueue, wanted func(string) bool, now, beyond time.Time) error {
+// restrictToWanted limits the next pages of queues to the wanted workspaces that have a due entry.
+func (r *reader) restrictToWanted(queues []*dueQueue, wanted func(string) bool, now, beyond time.Time) error {
 	var names []string
-	if err := r.t.Select(&names, selectDueWorkspaces, toMS(now), toMS(beyond)); err != nil {
+	if err := r.tx.Select(&names, selectDueWorkspaces, toMS(now), toMS(beyond)); err != nil {
 		return err
 	}
 	names = slices.DeleteFunc(names, func(name string) bool { return !wanted(name) })
 	list, err := json.Marshal(names)
 	for _, q := range queues {
 		q.query = strings.Replace(q.query, "WHERE ", "WHERE +workspace IN (SELECT value FROM json_each(?)) AND ", 1)
-		q.workspaces, q.over = []any{string(list)}, q.over || len(names) == 0
+		q.workspaces, q.exhausted = []any{string(list)}, q.exhausted || len(names) == 0
 	}
 	return err
 }

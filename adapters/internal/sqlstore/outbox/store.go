@@ -22,13 +22,13 @@ type DB interface {
 // Store implements [storage.Outbox].
 type Store struct {
 	db       DB
-	renewals *renewals
+	renewals *renewalBatch
 }
 
 var _ storage.Outbox = Store{}
 
 // New returns the outbox of a database.
-func New(db DB) Store { return Store{db, &renewals{turn: make(chan struct{}, 1)}} }
+func New(db DB) Store { return Store{db, &renewalBatch{writerSlot: make(chan struct{}, 1)}} }
 
 // ViewOutbox implements [storage.OutboxUnits].
 func (s Store) ViewOutbox(ctx context.Context, fn func(storage.OutboxReader) error) error {
@@ -45,7 +45,7 @@ func (s Store) UpdateLane(ctx context.Context, lane outbox.Lane, fn func(storage
 //
 // Only package app/outbox needs it. It stays exported because it was released.
 func (s Store) UpdateLanes(ctx context.Context, fn func(func(outbox.Lane) storage.LaneWriter) error) error {
-	return s.create(ctx, func(t sqltx.Tx) error {
+	return s.changeOrCreate(ctx, func(t sqltx.Tx) error {
 		holds := map[string]*outbox.Hold{}
 		return fn(func(lane outbox.Lane) storage.LaneWriter { return &laneWriter{t, lane, holds} })
 	})
@@ -62,14 +62,14 @@ func (s Store) LastSeq(ctx context.Context) (seq int64, err error) {
 	return seq, err
 }
 
-// create runs a change that needs the tables.
-func (s Store) create(ctx context.Context, fn func(sqltx.Tx) error) error {
+// changeOrCreate runs a change that needs the tables.
+func (s Store) changeOrCreate(ctx context.Context, fn func(sqltx.Tx) error) error {
 	_, err := s.db.Change(ctx, true, fn)
 	return err
 }
 
-// amend runs a change that does nothing in empty tables.
-func (s Store) amend(ctx context.Context, fn func(sqltx.Tx) error) error {
+// changeIfExists runs a change that does nothing in empty tables.
+func (s Store) changeIfExists(ctx context.Context, fn func(sqltx.Tx) error) error {
 	_, err := s.db.Change(ctx, false, fn)
 	return err
 }

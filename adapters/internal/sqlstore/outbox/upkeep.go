@@ -14,7 +14,7 @@ import (
 
 // Hold implements [storage.OutboxWorkspaces].
 func (s Store) Hold(ctx context.Context, workspace string, hold outbox.Hold) error {
-	return s.create(ctx, func(t sqltx.Tx) error {
+	return s.changeOrCreate(ctx, func(t sqltx.Tx) error {
 		_, err := t.Exec("INSERT OR REPLACE INTO outbox_hold (workspace, since_ms, reason) VALUES (?, ?, ?)",
 			workspace, toMS(hold.Since), hold.Reason)
 		return err
@@ -23,7 +23,7 @@ func (s Store) Hold(ctx context.Context, workspace string, hold outbox.Hold) err
 
 // Release implements [storage.OutboxWorkspaces].
 func (s Store) Release(ctx context.Context, workspace string) error {
-	return s.amend(ctx, func(t sqltx.Tx) error {
+	return s.changeIfExists(ctx, func(t sqltx.Tx) error {
 		_, err := t.Exec("DELETE FROM outbox_hold WHERE workspace = ?", workspace)
 		return err
 	})
@@ -31,7 +31,7 @@ func (s Store) Release(ctx context.Context, workspace string) error {
 
 // Clean implements [storage.OutboxWorkspaces].
 func (s Store) Clean(ctx context.Context, workspace string, now time.Time) (rows int, err error) {
-	err = s.amend(ctx, func(t sqltx.Tx) error {
+	err = s.changeIfExists(ctx, func(t sqltx.Tx) error {
 		for _, table := range []string{"outbox_entry", "outbox_dedupe", "outbox_delivered", "outbox_hold"} {
 			n, err := t.Exec("DELETE FROM "+table+" WHERE workspace = ?", workspace)
 			if err != nil {
@@ -50,7 +50,7 @@ func (s Store) Clean(ctx context.Context, workspace string, now time.Time) (rows
 func (s Store) ClaimHook(
 	ctx context.Context, seen storage.DeliveredRecord, owner string, until time.Time,
 ) (record storage.DeliveredRecord, ok bool, err error) {
-	err = s.amend(ctx, func(t sqltx.Tx) error {
+	err = s.changeIfExists(ctx, func(t sqltx.Tx) error {
 		n, err := t.Exec(`
 UPDATE outbox_delivered SET hook_owner = ?, hook_until_ms = ?, hook_runs = hook_runs + (hook_owner <> ?)
 WHERE id = +? AND +hook_done = 0 AND (+hook_owner = +? OR +hook_owner = +? AND +hook_until_ms = +?)`,
@@ -73,22 +73,22 @@ func (s Store) SettleHook(ctx context.Context, entryID, owner string, done bool,
 	if done {
 		set, again = "hook_until_ms = ?, hook_done = 1, model = '', text = ''", time.Time{}
 	}
-	return s.amend(ctx, func(t sqltx.Tx) error {
+	return s.changeIfExists(ctx, func(t sqltx.Tx) error {
 		_, err := t.Exec("UPDATE outbox_delivered SET hook_owner = '', "+set+" WHERE id = +? AND +hook_done = 0 AND +hook_owner = +?",
 			toMS(again), entryID, owner)
 		return err
 	})
 }
 
-// old is a row that Forget may delete: a dedupe record, or a delivered record, which
+// expiredRow is a row that Forget may delete: a dedupe record, or a delivered record, which
 // has only an id.
-type old struct {
+type expiredRow struct {
 	outbox.Lane
 	At int64
 	ID string
 }
 
-func (o old) compare(other old) int {
+func (o expiredRow) compare(other expiredRow) int {
 	return cmp.Or(cmp.Compare(o.At, other.At), cmp.Compare(o.Workspace, other.Workspace),
 		cmp.Compare(o.Session, other.Session), cmp.Compare(o.ID, other.ID))
 }
@@ -101,8 +101,8 @@ ORDER BY accepted_ms, workspace, session, client_message_id LIMIT ? + 0`
 
 // Forget implements [storage.OutboxUpkeep].
 func (s Store) Forget(ctx context.Context, before time.Time, limit int) (forgotten int, err error) {
-	err = s.amend(ctx, func(t sqltx.Tx) error {
-		rows, err := oldest(t, beforeMS(before), max(limit, 0))
+	err = s.changeIfExists(ctx, func(t sqltx.Tx) error {
+		rows, err := oldestExpired(t, ceilMS(before), max(limit, 0))
 		if err != nil {
 			return err
 		}
@@ -122,26 +122,26 @@ func (s Store) Forget(ctx context.Context, before time.Time, limit int) (forgott
 	return forgotten, err
 }
 
-// oldest returns the oldest rows of both kinds for Forget.
-func oldest(t sqltx.Tx, before int64, limit int) ([]old, error) {
-	var rows []old
+// oldestExpired returns the oldest rows of both kinds for Forget.
+func oldestExpired(t sqltx.Tx, before int64, limit int) ([]expiredRow, error) {
+	var rows []expiredRow
 	for _, query := range []string{selectOldDelivered, selectOldDedupe} {
-		var found []old
+		var found []expiredRow
 		if err := t.Select(&found, query, before, limit); err != nil {
 			return nil, err
 		}
 		rows = append(rows, found...)
 	}
-	slices.SortFunc(rows, old.compare)
+	slices.SortFunc(rows, expiredRow.compare)
 	return rows[:min(limit, len(rows))], nil
 }
 
 // Count implements [storage.OutboxUpkeep]. Only workers set marks, so a mark also creates
 // their indexes.
 func (s Store) Count(ctx context.Context, add, marks map[string]int64) error {
-	change := s.amend
+	change := s.changeIfExists
 	if len(add)+len(marks) > 0 {
-		change = s.create
+		change = s.changeOrCreate
 	}
 	return change(ctx, func(t sqltx.Tx) error {
 		if len(marks) > 0 {

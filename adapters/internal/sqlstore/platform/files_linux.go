@@ -34,11 +34,11 @@ func ChangedAt(info fs.FileInfo) (at time.Time, ok bool) {
 	return time.Unix(stat.Ctim.Unix()), true
 }
 
-// fuse is the type of all file systems in user space. Their names are in mountinfo.
-const fuse = 0x65735546
+// fuseMagic is the type of all file systems in user space. Their names are in mountinfo.
+const fuseMagic = 0x65735546
 
-// fakeowner is the type of Docker Desktop's shared folders. A plain virtiofs may have it too.
-const fakeowner = 0x6A656A63
+// fakeownerMagic is the type of Docker Desktop's shared folders. A plain virtiofs may have it too.
+const fakeownerMagic = 0x6A656A63
 
 // FileSystem returns the name of a folder's file system, or an empty string if it is unknown.
 func FileSystem(folder string) string {
@@ -46,7 +46,7 @@ func FileSystem(folder string) string {
 	if syscall.Statfs(folder, &stat) != nil {
 		return ""
 	}
-	if int64(stat.Type) == fuse || int64(stat.Type) == fakeowner && fuseKind(folder) == "virtiofs" {
+	if int64(stat.Type) == fuseMagic || int64(stat.Type) == fakeownerMagic && fuseKind(folder) == "virtiofs" {
 		return fuseKind(folder)
 	}
 	return kindOf(int64(stat.Type))
@@ -67,7 +67,7 @@ func kindOf(number int64) string {
 		return "afs"
 	case 0x01021997:
 		return "9p"
-	case fakeowner:
+	case fakeownerMagic:
 		return "fakeowner"
 	}
 	return ""

@@ -14,19 +14,19 @@ import (
 // interrupted.
 func AwaitLock(path string) *os.File {
 	if runtime.GOOS == "darwin" {
-		return awaitByte(path)
+		return awaitByteLock(path)
 	}
-	return await(path, os.O_RDONLY, func(fd uintptr) error { return syscall.Flock(int(fd), syscall.LOCK_EX) })
+	return openAndLock(path, os.O_RDONLY, func(fd uintptr) error { return syscall.Flock(int(fd), syscall.LOCK_EX) })
 }
 
 // queueByte is the byte before those of [Work].
 const queueByte = Maintenance - 1
 
-// awaitByte is AwaitLock for macOS, where flock locks all bytes, also those of [LockWork].
-func awaitByte(path string) *os.File {
+// awaitByteLock is AwaitLock for macOS, where flock locks all bytes, also those of [LockWork].
+func awaitByteLock(path string) *os.File {
 	_, setAndWait := ofdCommands()
 	lock := syscall.Flock_t{Type: syscall.F_WRLCK, Start: int64(queueByte), Len: 1}
-	return await(path, os.O_RDWR, func(fd uintptr) error { return syscall.FcntlFlock(fd, setAndWait, &lock) })
+	return openAndLock(path, os.O_RDWR, func(fd uintptr) error { return syscall.FcntlFlock(fd, setAndWait, &lock) })
 }
 
 // ofdCommands returns F_OFD_SETLK and F_OFD_SETLKW of macOS or Linux.
@@ -37,7 +37,7 @@ func ofdCommands() (set, setAndWait int) {
 	return 37, 38
 }
 
-func await(path string, flag int, lock func(fd uintptr) error) *os.File {
+func openAndLock(path string, flag int, lock func(fd uintptr) error) *os.File {
 	file, err := os.OpenFile(path, flag, 0)
 	if err != nil {
 		return nil

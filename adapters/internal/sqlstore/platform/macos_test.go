@@ -26,7 +26,7 @@ func TestLockQueueAndMaintenanceLocksDoNotConflict(t *testing.T) {
 	if err := CreateEmpty(log, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	backup, first := LockWork(log, LongRead), awaitByte(log)
+	backup, first := LockWork(log, LongRead), awaitByteLock(log)
 	defer backup.Close()
 	if first == nil || WorkLocked(log, Maintenance) || LockWork(log, queueByte) != nil {
 		t.Fatal("the first in the queue does not hold just its own byte")
@@ -37,7 +37,7 @@ func TestLockQueueAndMaintenanceLocksDoNotConflict(t *testing.T) {
 		t.Error("a mark is missing")
 	}
 	second := make(chan error)
-	go func() { second <- awaitByte(log).Close() }()
+	go func() { second <- awaitByteLock(log).Close() }()
 	_ = first.Close()
 	if err := <-second; err != nil {
 		t.Errorf("the second one got no turn: %v", err)
