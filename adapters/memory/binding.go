@@ -23,7 +23,7 @@ func (r reader) BoundBy(subscriber string) ([]inbox.BoundSubscription, error) {
 }
 
 func (r reader) bound(binding inbox.Binding) inbox.BoundSubscription {
-	sub, _ := r.subscriptions.Get(binding.Subscription) // it exists, because PutBinding has checked that
+	sub, _ := r.subscriptions.Get(binding.Subscription) // PutBinding has checked that it exists
 	return inbox.BoundSubscription{Subscription: sub, Binding: binding, Newest: r.newest(sub.Rules.Queue)}
 }
 

@@ -1,10 +1,10 @@
-// Package memory implements ports/storage for inbox and outbox with maps and slices in
-// memory. It is simple, so that it is obviously correct. The tests of the application
-// use it, and ports/porttest compares other stores with it. Nothing survives the
-// process.
+// Package memory implements the storage ports of the inbox and the outbox with maps and slices. It
+// is the reference store, kept simple so that it is obviously correct. The application's tests use
+// it, and ports/porttest compares the other stores with it. Nothing outlives the process. Start
+// reading at [New] in database.go, and at the tables in snapshot.go.
 //
-// If a caller breaks a condition of the interface, such as an ack of an item that does
-// not exist, the store returns an error.
+// The store returns an error if a caller violates a precondition of the ports, for example by
+// acking an item that does not exist.
 package memory
 
 import (
@@ -23,11 +23,11 @@ import (
 // lockWait is how long Update waits for the write lock (STO-1).
 const lockWait = 5 * time.Second
 
-// Database is a database in memory. All stores that Open returns use it and see each
-// other's commits, like several stores on one file.
+// Database is an in-memory database. All stores that Open returns share it and see each other's
+// commits, like several stores on one file.
 type Database struct {
-	lock    chan struct{} // has one token while a writer works
-	current atomic.Pointer[snapshot]
+	lock    chan struct{}            // a semaphore that admits one writer
+	current atomic.Pointer[snapshot] // the result of the last commit
 }
 
 // New returns an empty database.
@@ -45,8 +45,8 @@ func (db *Database) Open() *Store {
 	return s
 }
 
-// Break makes the stored rules of a subscription unusable, for tests (PULL-10). It
-// waits for writers.
+// Break makes the stored rules of a subscription unusable, for tests (PULL-10). It takes the write
+// lock.
 func (db *Database) Break(subscription, reason string) error {
 	return db.update(context.Background(), func(next *snapshot) error {
 		sub, ok := next.subscriptions.Get(subscription)
@@ -59,8 +59,8 @@ func (db *Database) Break(subscription, reason string) error {
 	})
 }
 
-// update lets change work on a copy of the database, and then replaces the database by
-// it. To roll back, it drops the copy.
+// update calls change on a copy of the current snapshot, under the write lock. If change succeeds,
+// the copy becomes the current snapshot. Otherwise it is dropped, which is the rollback.
 func (db *Database) update(ctx context.Context, change func(*snapshot) error) error {
 	if err := db.acquire(ctx); err != nil {
 		return err
@@ -93,7 +93,7 @@ func (db *Database) acquire(ctx context.Context) error {
 	}
 }
 
-// contextError returns the error of a context that has ended, or nil.
+// contextError returns a Deadline error if ctx has ended, and otherwise nil.
 func contextError(ctx context.Context) error {
 	if ctx.Err() == nil {
 		return nil
@@ -101,13 +101,13 @@ func contextError(ctx context.Context) error {
 	return &domain.Error{Code: domain.Deadline, Text: "the time for the database is over", Err: context.Cause(ctx)}
 }
 
-// misuse returns the error for a caller that breaks a condition of the interface.
+// misuse returns the error for a caller that violates a precondition of the ports.
 func misuse(format string, args ...any) error {
 	return &domain.Error{Code: domain.Internal, Text: fmt.Sprintf(format, args...)}
 }
 
-// Store uses a Database. It is safe for concurrent use. It implements [storage.Store] and
-// [storage.Outbox].
+// Store implements [storage.Store] and [storage.Outbox] on a Database. It is safe for concurrent
+// use.
 type Store struct {
 	outboxStore
 	identity
@@ -131,7 +131,7 @@ func (s *Store) Update(ctx context.Context, fn func(storage.Writer) error) error
 	return s.db.update(ctx, func(next *snapshot) error { return fn(unwrapped.Offer(ctx, writer{reader{next}})) })
 }
 
-// Check returns the subscriptions that Break has changed.
+// Check implements [storage.Store]. It reports the subscriptions that Break has made unusable.
 func (s *Store) Check(ctx context.Context) (findings []string, err error) {
 	err = s.View(ctx, func(r storage.Reader) error {
 		subs, err := r.Subscriptions()

@@ -60,8 +60,8 @@ func (r reader) Expired(queue string, at int64, limit int) ([]int64, error) {
 	}), nil
 }
 
-// earliestIDs returns the ids of the limit first items of a queue by a time, ordered by id. Only
-// items count for which timeOf returns true.
+// earliestIDs returns the ids of up to limit items of a queue with the earliest times, sorted by
+// id. timeOf returns an item's time, and whether to consider the item at all.
 func (r reader) earliestIDs(queue string, limit int, timeOf func(inbox.Item) (at int64, ok bool)) []int64 {
 	type row struct{ at, id int64 }
 	var rows []row
@@ -106,7 +106,7 @@ func (r reader) newest(queue string) int64 {
 	return items[len(items)-1].ID
 }
 
-// itemsAfter returns the items of a queue with ids above id. The caller must not change
+// itemsAfter returns the items of a queue whose ids are greater than id. The caller must not modify
 // them.
 func (r reader) itemsAfter(queue string, id int64) []inbox.Item {
 	items := r.items.Rows[queue]
@@ -117,8 +117,8 @@ func (r reader) itemsAfter(queue string, id int64) []inbox.Item {
 	return items[i:]
 }
 
-// Insert appends in place. Older states have a shorter list, and never read what comes
-// after it.
+// Insert may append to an array that older snapshots share. That is safe, because their slices are
+// shorter and never read the new element.
 func (w writer) Insert(item inbox.Item) (int64, error) {
 	w.lastItem++
 	item.ID = w.lastItem

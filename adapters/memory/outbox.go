@@ -7,13 +7,14 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/private"
 )
 
-// outboxStore has the methods of the outbox.
+// outboxStore is embedded in Store to provide the methods of [storage.Outbox].
 type outboxStore = outbox.Store
 
-// identity keeps shared accepts from bypassing a type that embeds the store (OUT-1.9).
+// identity lets app/outbox detect a user's type that embeds the store, so that batched accepts do
+// not bypass that type's methods (OUT-1.9).
 type identity = private.Self
 
-// outboxDB provides its transactions.
+// outboxDB runs the outbox's transactions on a Store.
 type outboxDB struct{ s *Store }
 
 // View implements [outbox.DB].
@@ -32,8 +33,7 @@ func (db outboxDB) Update(ctx context.Context, change func(*outbox.State) error)
 	return db.s.db.update(ctx, func(next *snapshot) error { return change(&next.outbox) })
 }
 
-// BreakEntry makes the row of an entry unreadable, for tests (OUT-12). It waits for
-// writers.
+// BreakEntry makes a stored outbox entry unreadable, for tests (OUT-12). It takes the write lock.
 func (db *Database) BreakEntry(id string) error {
 	return db.update(context.Background(), func(next *snapshot) error { return next.outbox.Break(id) })
 }

@@ -6,7 +6,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// snapshot is a whole database. After a commit, it never changes.
+// snapshot is the content of the whole database. Once committed, it is never modified.
 type snapshot struct {
 	lastItem      int64                             // the highest id so far (OBJ-1)
 	lastPull      int64                             // the number of the last pull that delivered (OBJ-3)
@@ -24,7 +24,7 @@ type snapshot struct {
 	outbox        outbox.State
 }
 
-// The keys of the tables.
+// These types are the keys of the tables.
 type (
 	bindingKey struct{ subscription, subscriber string }
 	claimKey   struct {
@@ -38,7 +38,8 @@ type (
 	dedupeKey struct{ queue, id string }
 )
 
-// mutableCopy returns a copy that can be changed.
+// mutableCopy returns a copy of s for a write transaction. Each table's rows are copied on their
+// first change.
 func (s *snapshot) mutableCopy() *snapshot {
 	n := *s
 	n.deliveries.Share()
@@ -55,16 +56,16 @@ func (s *snapshot) mutableCopy() *snapshot {
 	return &n
 }
 
-// reader reads one state. writer also changes it.
+// A reader implements the reading ports on one snapshot, and a writer also implements the writing
+// ports.
 type (
 	reader struct{ *snapshot }
 	writer struct{ reader }
 )
 
-// Version identifies the state: each commit makes a new one.
+// Version returns the snapshot's address, since each commit creates a new snapshot.
 func (r reader) Version() (any, error) { return r.snapshot, nil }
 
-// idSet returns a set of ids.
 func idSet(ids []int64) map[int64]bool {
 	in := make(map[int64]bool, len(ids))
 	for _, id := range ids {

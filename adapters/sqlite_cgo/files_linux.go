@@ -5,7 +5,8 @@ package sqlitecgo
 /*
 #include <pthread.h>
 
-// What sqlite3.h says of files, which never changes. The driver's copy can't be included.
+// These types mirror the stable VFS structs of sqlite3.h. The driver's copy of that header can't be
+// included.
 typedef struct file {
 	const struct methods *methods;
 } file;
@@ -32,25 +33,25 @@ typedef struct vfs {
 
 enum { OK = 0, SYNC_NORMAL = 2, OPEN_WAL = 0x80000 };
 
-// Weak, because cgo links this package once without the driver.
+// These symbols are weak, because cgo links this package once without the driver.
 vfs *sqlite3_vfs_find(const char *) __attribute__((weak));
 int sqlite3_vfs_register(vfs *, int) __attribute__((weak));
 
-// The access to files that SQLite has by itself, and ours.
+// SQLite's default VFS and log methods, and our modified copies of them.
 static vfs *system_files, files;
 static const methods *system_log;
 static methods log_methods;
 
-// SQLite syncs the header of a new log by itself, so that it never stands above frames of
-// an older log. Where there is nothing but the header, the sync of the first frames is
-// enough (decision 3).
+// SQLite syncs the header of a new log separately, so that the header never precedes frames of an
+// older log. If the file contains only the header, there are no such frames, and the sync of the
+// first commit is enough (decision 3).
 static int sync_log(file *log, int flags) {
 	long long size;
 	if (system_log->size(log, &size) == OK && size == 32) return OK;
 	return system_log->sync(log, flags);
 }
 
-// An emptied log is synced, so that no older frame can come back under a new header.
+// An emptied log is synced, so that old frames cannot reappear behind a new header.
 static int truncate_log(file *log, long long size) {
 	int code = system_log->truncate(log, size);
 	return code == OK && size == 0 ? system_log->sync(log, SYNC_NORMAL) : code;
@@ -87,8 +88,8 @@ static void register_files(void) {
 */
 import "C"
 
-// vfsParameter prepares our access to files, and returns the parameter by which SQLite is
-// told to use it.
+// vfsParameter registers our VFS, which saves one sync for each new log, and returns the URI
+// parameter that selects it.
 func vfsParameter() string {
 	C.register_files()
 	return "&vfs=tundish"

@@ -2,5 +2,5 @@
 
 package sqlitecgo
 
-// vfsParameter is empty where SQLite keeps its own access to files.
-func filesParameter() string { return "" }
+// vfsParameter returns "", because on this system SQLite uses its default VFS.
+func vfsParameter() string { return "" }

@@ -20,8 +20,8 @@ type Store = sqlstore.Store
 // Options are the options of Open.
 type Options = sqlstore.Options
 
-// Open returns a store for the file at path, which does not need to exist. See
-// [sqlstore.Open]. The file is first used by View or Update.
+// Open returns a store for the file at path, which does not need to exist. The file is not opened
+// until the first View or Update. See [sqlstore.Open].
 func Open(ctx context.Context, path string, opts Options) (*Store, error) {
 	return sqlstore.Open(ctx, sqlstore.Driver{
 		Connector: newConnector,
@@ -44,9 +44,9 @@ type connector struct {
 
 func newConnector(path string) (driver.Connector, error) { return withMode(path, "rw") }
 
-// withMode writes the path as a URI. Only a URI can have any character in the path,
-// and tell SQLite not to create the file. It also sets synchronous, which the driver
-// would otherwise change for every connection.
+// withMode returns a connector that opens path as a URI. Only a URI allows any character in the
+// path, and can forbid SQLite to create the file. The URI also sets synchronous, which the driver
+// would otherwise change on every connection.
 func withMode(path, mode string) (driver.Connector, error) {
 	uri := url.URL{Scheme: "file", OmitHost: true, Path: path}
 	return connector{&sqlite3.SQLiteDriver{}, uri.String() + "?mode=" + mode + "&_synchronous=FULL&_busy_timeout=0" + vfsParameter()}, nil

@@ -9,23 +9,25 @@ import (
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore"
 )
 
-// vfsName is the name of files in SQLite.
+// vfsName is the name under which storeVFS is registered with SQLite.
 const vfsName = "tundish"
 
-// storeVFS is the driver's file access with three changes. The log is a logFile. A database with
-// readonly_shm is a readerFile. And the log, the lock file and the journal get the owner and the
-// mode of the database, as with SQLite in C: the driver would create them for the user of this
-// process, and with the mode of the umask at first.
+// storeVFS is the driver's default VFS, SQLite's layer for file access, with three changes:
+//   - The log is a logFile.
+//   - A database that is opened with readonly_shm is a readOnlyFile.
+//   - The -wal, -shm and -journal files get the database's owner and mode, as with the C library.
+//     The driver would create them for the current user, at first with a mode from the umask.
 type storeVFS struct{ vfs.VFSFilename }
 
-// registerVFS registers files with the driver. It can be called more than once.
+// registerVFS registers storeVFS with the driver. It may be called more than once.
 func registerVFS() {
 	if system, ok := vfs.Find("").(vfs.VFSFilename); ok {
 		vfs.Register(vfsName, storeVFS{system})
 	}
 }
 
-// OpenFilename implements [vfs.VFSFilename]. SQLite opens the log before the lock file.
+// OpenFilename implements [vfs.VFSFilename]. It creates the -shm file together with the log, which
+// SQLite opens first.
 func (f storeVFS) OpenFilename(name *vfs.Filename, flags vfs.OpenFlag) (vfs.File, vfs.OpenFlag, error) {
 	switch {
 	case flags&vfs.OPEN_CREATE == 0:
@@ -44,12 +46,12 @@ func (f storeVFS) OpenFilename(name *vfs.Filename, flags vfs.OpenFlag) (vfs.File
 	return file, out, err
 }
 
-// readOnlyFile is a database that is only read. The index of its log is in a temporary file,
-// because the driver ignores readonly_shm, and would write to the shared one.
+// readOnlyFile is a database file that is only read. It keeps the log's index in a private
+// temporary file, because the driver ignores readonly_shm and would write to the shared index.
 type readOnlyFile struct {
 	vfs.File
 	index vfs.SharedMemory
-	path  string // of the index
+	path  string // the temporary file
 }
 
 func withOwnIndex(file vfs.File, flags vfs.OpenFlag) (vfs.File, error) {
@@ -68,15 +70,15 @@ func (r readOnlyFile) Close() error {
 	return errors.Join(r.index.Close(), os.Remove(r.path), r.File.Close())
 }
 
-// logFile is a write-ahead log that is synced once where SQLite syncs it twice.
+// logFile is a write-ahead log that skips one of the two syncs of a new log.
 type logFile struct{ vfs.File }
 
 // logHeaderBytes is the size of a log without frames.
 const logHeaderBytes = 32
 
-// Sync implements [vfs.File]. SQLite syncs the header of a new log by itself, so that it
-// never stands above frames of an older log. Where there is nothing but the header, the
-// sync of the first frames is enough (decision 3).
+// Sync implements [vfs.File]. SQLite syncs the header of a new log separately, so that the header
+// never precedes frames of an older log. If the file contains only the header, there are no such
+// frames, and the sync of the first commit is enough (decision 3).
 func (l logFile) Sync(flags vfs.SyncFlag) error {
 	if size, err := l.Size(); err == nil && size == logHeaderBytes {
 		return nil
@@ -84,8 +86,8 @@ func (l logFile) Sync(flags vfs.SyncFlag) error {
 	return l.File.Sync(flags)
 }
 
-// Truncate implements [vfs.File]. An emptied log is synced, so that no older frame can come
-// back under a new header.
+// Truncate implements [vfs.File]. It syncs an emptied log, so that old frames cannot reappear
+// behind a new header.
 func (l logFile) Truncate(size int64) error {
 	err := l.File.Truncate(size)
 	if err == nil && size == 0 {

@@ -19,10 +19,11 @@ type Store = sqlstore.Store
 // Options are the options of Open.
 type Options = sqlstore.Options
 
-// Open returns a store for the file at path, which does not need to exist. See
-// [sqlstore.Open]. The file is first used by View or Update. On some platforms the
-// driver does not use the file locks of other SQLite programs. Open returns code
-// Unsupported there, because a shared database could be damaged (STO-9).
+// Open returns a store for the file at path, which does not need to exist. The file is not opened
+// until the first View or Update. See [sqlstore.Open].
+//
+// On some platforms the driver's file locks are invisible to other SQLite programs. Open fails
+// there with code Unsupported, because a shared database could be damaged (STO-9).
 func Open(ctx context.Context, path string, opts Options) (*Store, error) {
 	if !sharesLocks {
 		return nil, &domain.Error{
@@ -60,9 +61,9 @@ func Driver() (name, sqliteVersion string) {
 
 func newConnector(path string) (driver.Connector, error) { return withMode(path, "rw") }
 
-// withMode writes the path as a URI. Only a URI can have any character in the path,
-// and tell SQLite not to create the file. The store begins its transactions itself, so
-// the lock mode of the driver does not matter.
+// withMode returns a connector that opens path as a URI. Only a URI allows any character in the
+// path, and can forbid SQLite to create the file. The store runs its own BEGIN statements, so
+// _txlock has no effect on it.
 func withMode(path, mode string) (driver.Connector, error) {
 	registerVFS()
 	uri := url.URL{Scheme: "file", OmitHost: true, Path: path}

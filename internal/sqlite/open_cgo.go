@@ -1,6 +1,7 @@
 //go:build cgo && !tundish_wasm
 
-// Package sqlite opens a file with the SQLite driver of this build.
+// Package sqlite opens a store with the SQLite driver of this build: the C library if cgo is
+// enabled and the tag tundish_wasm is not set, and otherwise the WebAssembly one.
 package sqlite
 
 import (
@@ -20,5 +21,6 @@ func Open(ctx context.Context, path string, o Options) (*driver.Store, error) {
 // Name is the name of the driver.
 const Name = "cgo"
 
-// Driver returns the name of the driver and the version of SQLite, which it may have to start.
+// Driver returns the name of the driver and the version of SQLite. Unlike Name, it may have to
+// start SQLite.
 func Driver() (name, version string) { return driver.Driver() }

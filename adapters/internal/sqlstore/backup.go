@@ -16,9 +16,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Backup implements [storage.Maintenance]. It writes the copy next to path under
-// another name, and renames it when it is complete and synced. If it is killed, the
-// next maintenance command deletes the unfinished copy.
+// Backup implements [storage.Maintenance]. It writes the copy to a temporary file next to path, and
+// renames that when it is complete and synced. If the process is killed, the next maintenance
+// command deletes the temporary file.
 func (s *Store) Backup(ctx context.Context, path string, replace bool) (storage.Backup, error) {
 	target, err := filepath.Abs(path)
 	if err != nil {
@@ -58,14 +58,13 @@ func (s *Store) Backup(ctx context.Context, path string, replace bool) (storage.
 	return result, nil
 }
 
-// fileExistsError returns the error for a file that exists.
 func fileExistsError(path string) error {
 	return &domain.Error{
 		Code: domain.Invalid, Text: fmt.Sprintf("%s exists", win.Quote(path)), Remedy: "name another file, or replace it with --force",
 	}
 }
 
-// checkBackupTarget returns an error if target must not be overwritten.
+// checkBackupTarget returns an error if a backup must not be written to target.
 func (s *Store) checkBackupTarget(target string, replace bool) error {
 	refuse := func(remedy, format string) error {
 		return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf(format, win.Quote(target)), Remedy: remedy}
@@ -101,8 +100,8 @@ func (s *Store) checkBackupTarget(target string, replace bool) error {
 	return nil
 }
 
-// isReserved reports whether SQLite uses this name for a file next to the database, now
-// or later. It would delete the copy, or use it as its own file.
+// isReserved reports whether path is one of the names that SQLite uses for the database's side
+// files, whether or not that file exists now. SQLite would delete or overwrite a backup there.
 func (s *Store) isReserved(path string) bool {
 	suffix, hasPrefix := strings.CutPrefix(filepath.Base(path), filepath.Base(s.path))
 	if !hasPrefix || suffix != "-wal" && suffix != "-shm" && suffix != "-journal" {
@@ -113,7 +112,8 @@ func (s *Store) isReserved(path string) bool {
 	return err == nil && ownErr == nil && os.SameFile(folder, own)
 }
 
-// isDatabaseFile reports whether a file belongs to the database.
+// isDatabaseFile reports whether info describes the database file, its log or its shared-memory
+// file.
 func (s *Store) isDatabaseFile(info fs.FileInfo) bool {
 	for _, path := range []string{s.path, s.path + "-wal", s.path + "-shm"} {
 		if own, err := os.Stat(path); err == nil && os.SameFile(own, info) {
@@ -123,8 +123,8 @@ func (s *Store) isDatabaseFile(info fs.FileInfo) bool {
 	return false
 }
 
-// createTempCopy creates an empty file next to the database for a copy of it. Only the owner
-// can read it. Discard deletes it.
+// createTempCopy creates an empty temporary file next to the database, to receive a copy of it.
+// Only the owner can read it. The caller must call Discard on it.
 func (s *Store) createTempCopy() (*atomicfile.File, error) {
 	s.removeAbandoned()
 	like, err := os.Stat(s.path)
@@ -134,9 +134,9 @@ func (s *Store) createTempCopy() (*atomicfile.File, error) {
 	return atomicfile.Create(s.path, atomicfile.Options{Like: like})
 }
 
-// removeAbandoned deletes unfinished copies that killed processes have left.
+// removeAbandoned deletes the temporary copies that killed processes have left behind.
 func (s *Store) removeAbandoned() {
-	if s.locklessFS.Load() != nil { // the host's copies would all look abandoned
+	if s.locklessFS.Load() != nil { // without shared locks, the host's copies would all look abandoned
 		return
 	}
 	for _, path := range atomicfile.Abandoned(s.path) {
@@ -144,8 +144,8 @@ func (s *Store) removeAbandoned() {
 	}
 }
 
-// copyInto writes a consistent copy of the database, with its log, to the empty file
-// part. Target is the name in error messages.
+// copyInto writes a consistent copy of the database, including the commits in its log, to the empty
+// file part. target is the name for error messages.
 func (s *Store) copyInto(ctx context.Context, part *atomicfile.File, target string) error {
 	const op = "copy"
 	conn, err := s.dedicatedConnection(ctx, op)
@@ -166,11 +166,12 @@ func (s *Store) copyInto(ctx context.Context, part *atomicfile.File, target stri
 	})
 }
 
-// copyError returns the error for the copy or for the database, whichever has failed.
+// copyError attributes a failed copy to the target if its code suggests a failed write. Any other
+// error is about the database, and is returned unchanged.
 func (s *Store) copyError(target string, err error) error {
 	code := s.classify(err)
 	if code == domain.IO && platform.DiskFull(filepath.Dir(target)) {
-		code, err = domain.Full, errors.New("the disk is full") // a driver may have said something else
+		code, err = domain.Full, errors.New("the disk is full") // some drivers report a general I/O error
 	}
 	switch code {
 	case domain.Full, domain.IO, domain.ReadOnly, domain.Denied:
@@ -182,7 +183,7 @@ func (s *Store) copyError(target string, err error) error {
 	return err
 }
 
-// countItems returns the number of items in a copy.
+// countItems returns the number of items in the database at path.
 func (s *Store) countItems(ctx context.Context, path string) (items int64, err error) {
 	copied := newStore(s.driver, s.opts, path)
 	defer func() { err = errors.Join(err, copied.Close()) }()
@@ -197,8 +198,7 @@ func (s *Store) countItems(ctx context.Context, path string) (items int64, err e
 	return items, nil
 }
 
-// fileError wraps an error of the operating system about another file than the
-// database.
+// fileError wraps an operating system error about a file other than the database.
 func fileError(op, path string, err error) error {
 	code := systemCode(err)
 	if code == domain.Internal {

@@ -17,10 +17,9 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// Check implements [storage.Store]. If others can read the folder or a file, that is
-// not damage, and goes to Warn (STO-2). Only the folder of the file itself is checked.
-// If a check fails because of damage that was already found, it is skipped, so that the
-// damage is reported (STO-5).
+// Check implements [storage.Store]. Permissions that let others read a file or the database's own
+// folder are not damage, and are reported to Warn (STO-2). A check that fails because of damage
+// that was already found is skipped, so that the damage is still reported (STO-5).
 func (s *Store) Check(ctx context.Context) ([]string, error) {
 	findings, err := s.findDamage(ctx)
 	if err != nil {
@@ -49,11 +48,12 @@ func (s *Store) Check(ctx context.Context) ([]string, error) {
 	return findings, nil
 }
 
-// maxFindings is how many problems of one kind are described. One damaged page can cause a
+// maxFindings limits the findings that one check reports. A single damaged page can cause a
 // hundred.
 const maxFindings = 10
 
-// runCheck runs one check in its own transaction. The first failure ends it.
+// runCheck runs one check. Each check gets its own transaction, because a transaction is unusable
+// after its first error.
 func (s *Store) runCheck(ctx context.Context, check func(*tx) ([]string, error)) (found []string, err error) {
 	err = s.view(ctx, inboxSchema, func(t *tx) (err error) {
 		if t.conn != nil {
@@ -71,6 +71,8 @@ func (s *Store) runCheck(ctx context.Context, check func(*tx) ([]string, error))
 	return found, nil
 }
 
+// warnOfEnvironment warns of unsafe permissions, a full disk, and a folder that Docker Desktop
+// shares with its host.
 func (s *Store) warnOfEnvironment() {
 	folder := filepath.Dir(s.path)
 	s.warnOfFolderMode(folder)
@@ -83,7 +85,7 @@ func (s *Store) warnOfEnvironment() {
 	}
 	private := fileMode
 	if info, err := os.Stat(folder); err == nil && info.Mode()&fs.ModeSetgid != 0 {
-		private |= 0o060
+		private |= 0o060 // the folder is meant to be shared with its group
 	}
 	for _, path := range []string{s.path, s.path + "-wal", s.path + "-shm"} {
 		info, err := os.Stat(path)
@@ -96,10 +98,9 @@ func (s *Store) warnOfEnvironment() {
 	}
 }
 
-// warnOfFolderMode warns if others can use the database's folder. It does not warn of a
-// folder with the sticky bit, such as /tmp: it is shared on purpose, and only the owner
-// of a file can rename or delete it. It does not warn of a group either, if the folder
-// passes it on to new files.
+// warnOfFolderMode warns if others can access the database's folder. A folder with the sticky bit,
+// such as /tmp, is accepted: it is shared on purpose, and only a file's owner can rename or delete
+// the file. Access for the group is accepted if the folder has the setgid bit.
 func (s *Store) warnOfFolderMode(path string) {
 	var others, write fs.FileMode = 0o077, 0o022
 	info, err := os.Stat(path)
@@ -117,8 +118,8 @@ func (s *Store) warnOfFolderMode(path string) {
 	s.opts.warn(warning{Mode: info.Mode(), Text: text, Remedy: fmt.Sprintf("a folder of its own with mode %04o is private", folderMode)})
 }
 
-// findDamage uses SQLite's own check, which also finds values of a wrong type. Some damage
-// stops the whole check. Then each table is checked alone, to name the damaged one.
+// findDamage runs SQLite's quick_check, which also finds values of the wrong type. Some damage
+// aborts that check. In that case each table is checked on its own, to name the damaged one.
 func (s *Store) findDamage(ctx context.Context) ([]string, error) {
 	var tables []string
 	findings, err := s.runCheck(ctx, func(t *tx) ([]string, error) {
@@ -142,13 +143,14 @@ func (s *Store) findDamage(ctx context.Context) ([]string, error) {
 		findings = append(findings, found...)
 	}
 	if unreadable == len(tables) || len(findings) == 0 {
-		return nil, err // no single table has the damage
+		return nil, err // the damage cannot be attributed to particular tables
 	}
 	return findings, nil
 }
 
-// quickCheck lets SQLite check all tables, or one, in brackets. The result can have
-// several lines in one row, which begin with the name of the database in SQLite.
+// quickCheck runs PRAGMA quick_check. table is a table name in parentheses, or "" for all tables. A
+// result row can contain several lines; those that start with *** only name the database, and are
+// dropped.
 func (t *tx) quickCheck(table string) ([]string, error) {
 	var rows []string
 	if err := t.Select(&rows, "PRAGMA quick_check"+table); err != nil {
@@ -168,8 +170,8 @@ func (t *tx) quickCheck(table string) ([]string, error) {
 	return findings, nil
 }
 
-// expectedNames returns the names of all tables or indexes in the schema. Kind is TABLE or
-// INDEX.
+// expectedNames returns the names of the tables or indexes that the migrations up to the database's
+// version create. kind is "TABLE" or "INDEX".
 func (t *tx) expectedNames(kind string) (names []string) {
 	for _, m := range migrations() {
 		if m.version > t.schema {
@@ -182,7 +184,7 @@ func (t *tx) expectedNames(kind string) (names []string) {
 	return names
 }
 
-// findMissingObjects returns the tables and indexes that the database lacks.
+// findMissingObjects reports the tables and indexes that the database lacks.
 func (t *tx) findMissingObjects() ([]string, error) {
 	var names []string
 	if err := t.Select(&names, "SELECT name FROM sqlite_schema"); err != nil {
@@ -199,7 +201,7 @@ func (t *tx) findMissingObjects() ([]string, error) {
 	return findings, nil
 }
 
-// findOrphans finds rows that refer to a missing row.
+// findOrphans reports rows that violate a foreign key.
 func (t *tx) findOrphans() (findings []string, err error) {
 	var rows []struct{ Table, Parent string }
 	err = t.Select(&rows, `SELECT "table", parent FROM pragma_foreign_key_check`)

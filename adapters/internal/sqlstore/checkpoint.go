@@ -5,26 +5,26 @@ import (
 	"os"
 )
 
-// SQLite normally checkpoints the write-ahead log inside COMMIT when the log is long,
-// and when the last connection closes. If a host kills its hook at that moment, text
-// counts as delivered that nobody will see. So our connections never checkpoint inside
-// COMMIT, and the store decides when to do it (STO-11, decision 3).
+// By default, SQLite checkpoints a long write-ahead log inside COMMIT, and also when the last
+// connection closes. If a host kills its hook during that time, text counts as delivered although
+// nobody will see it. So our connections never checkpoint inside COMMIT, and the store chooses the
+// moment itself (STO-11, decision 3).
 
-// longLogBytes is the size of the log in bytes from which it is checkpointed while others
-// work. longLogPages is how many of its pages must be new for that.
+// While others use the database, the log is checkpointed once it has longLogBytes, of which at
+// least longLogPages pages are not yet in the database file.
 const (
 	longLogBytes = 4 << 20
 	longLogPages = 1000
 )
 
-// shortLogBytes is the size in bytes of a log that can be checkpointed within milliseconds.
+// shortLogBytes is the size up to which a log can be checkpointed within milliseconds.
 const shortLogBytes = 1 << 20
 
-// Leave is Close for a process that has given its answer and exits right after it. If
-// no other process uses the database, it checkpoints the log, so that the file is
-// complete without it. A store with Options.KeepLog does that only if it has changed
-// nothing and the log is short, so that no text is lost if the process is killed
-// meanwhile. No other call may run at the same time or later.
+// Leave replaces Close in a process that has written its output and is about to exit. If no other
+// process uses the database, Leave checkpoints the log, so that the database file is complete by
+// itself. With Options.KeepLog it does so only if the store has committed nothing and the log is
+// short, so that no text is lost if the process is killed meanwhile. No other method may be called
+// concurrently or afterward.
 func (s *Store) Leave() error {
 	logBytes := s.logSize()
 	if !s.sawDatabase.Load() || logBytes == 0 || s.opts.KeepLog && (s.commits.Load() > 0 || logBytes > shortLogBytes) {
@@ -42,19 +42,19 @@ func (s *Store) logSize() int64 {
 	return info.Size()
 }
 
-// afterCommit keeps the log of a long process short. It ignores the first commit, because
-// a short process has only one, and checkpoints after its answer, in Leave.
+// afterCommit keeps the log short in a long-running process. It skips the first commit: a
+// short-lived process makes only one, and checkpoints in Leave, after its output.
 func (s *Store) afterCommit() {
 	if s.commits.Add(1) > 1 && !s.opts.KeepLog {
 		s.trimLog(longLogPages)
 	}
 }
 
-// TrimLog checkpoints a long log and truncates it, as far as its readers allow.
+// TrimLog checkpoints and truncates the log if it is long, as far as current readers allow.
 func (s *Store) TrimLog() { s.trimLog(0) }
 
-// trimLog does nothing if fewer than least pages are new. Writers do not wait for most
-// of its work. If it fails, the next call tries again.
+// trimLog is TrimLog, but copies no pages unless at least minNewPages are new. It blocks writers
+// only for the final truncation. Errors are ignored, since the next call tries again.
 func (s *Store) trimLog(minNewPages int64) {
 	if s.logSize() < longLogBytes {
 		return
@@ -74,11 +74,11 @@ func (s *Store) trimLog(minNewPages int64) {
 	}
 }
 
-// checkpointResult is the result of a checkpoint.
+// checkpointResult is the row that PRAGMA wal_checkpoint returns.
 type checkpointResult struct {
-	Busy         int64
+	Busy         int64 // 1 if another connection kept the checkpoint from finishing
 	Log          int64 // pages in the log
-	Checkpointed int64 `db:"checkpointed"` // of them, those that are in the file too
+	Checkpointed int64 `db:"checkpointed"` // of those, the pages that are also in the database file
 }
 
 func (c *connection) checkpoint(ctx context.Context, mode string) (row checkpointResult, err error) {

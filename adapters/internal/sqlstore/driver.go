@@ -9,34 +9,35 @@ import (
 	"github.com/tundish-go/tundish/ports"
 )
 
-// Driver describes a database/sql driver of SQLite.
+// Driver adapts a database/sql driver for SQLite to the store.
 type Driver struct {
 	// Connector returns a connector for the file at an absolute path. The file must
 	// exist, because connections never create it.
 	Connector func(path string) (driver.Connector, error)
-	// WithMode is Connector with another mode than rw in the URI, and parameters after it.
+	// WithMode is like Connector, but uses mode instead of "rw" as the URI's mode parameter.
+	// Further URI parameters may be appended to mode.
 	WithMode func(path, mode string) (driver.Connector, error)
-	// Classify returns the code for an error of the driver, by its primary result code.
-	// It returns Internal for other errors.
+	// Classify maps an error of the driver to a code, by its primary result code. It returns
+	// Internal for any other error.
 	Classify func(err error) domain.Code
 }
 
-// Options are options of a store. The zero value can be used.
+// Options configures a store. The zero value is valid.
 type Options struct {
-	// Warn is called with notes for a person, for example that an old database was
-	// converted (STO-6). Each is one line without a newline. It can be called from any
-	// goroutine that uses the store. Nil ignores them.
+	// Warn receives notes for the user, for example that an old database was converted (STO-6).
+	// Each note is one line without a newline. Warn may be called from any goroutine that uses the
+	// store. If it is nil, notes are dropped.
 	Warn func(line string)
-	// Expressions runs filters while a database of the old program is converted: only
-	// matching items count as shown (STO-6). If it is nil, all items do.
+	// Expressions evaluates filters while a database of tundish 0.1.2 is converted, so that only
+	// matching items are recorded as shown (STO-6). If it is nil, all items match.
 	Expressions ports.Expressions
-	// KeepLog leaves the write-ahead log to other processes. It is for a process that
-	// may be killed at a deadline, such as a hook. See [Store.Leave].
+	// KeepLog leaves checkpoints of the write-ahead log to other processes. Set it in a process
+	// that may be killed at a deadline, such as a hook. See [Store.Leave].
 	KeepLog bool
 	// ContainerOnly allows changes in a folder that Docker Desktop shares with its host. Set it
 	// only if the host never opens the database (STO-5).
 	ContainerOnly bool
-	handler       func(warning) // replaces Warn
+	handler       func(warning) // takes precedence over Warn; Open takes it from the context
 }
 
 type warning = trouble.Warning

@@ -14,7 +14,7 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// classify returns the code of an error of the store or the driver.
+// classify returns the code for an error of the store, the driver or the operating system.
 func (s *Store) classify(err error) domain.Code {
 	var e *domain.Error
 	if errors.As(err, &e) {
@@ -29,8 +29,9 @@ func (s *Store) classify(err error) domain.Code {
 	return code
 }
 
-// describeError wraps an error of the driver with the operation and the path, once. If the
-// context has ended, that is the reason, whatever the driver says (STO-5).
+// describeError wraps a driver error in a [domain.Error] that names the operation and the path. A
+// domain.Error is returned unchanged. If ctx has ended, that is reported as the cause, whatever the
+// driver says (STO-5).
 func (s *Store) describeError(ctx context.Context, op string, err error) error {
 	var e *domain.Error
 	if errors.As(err, &e) {
@@ -55,7 +56,7 @@ func (s *Store) describeError(ctx context.Context, op string, err error) error {
 		if better := s.diagnose(code); better != domain.Internal {
 			code = better
 		}
-		switch code { // a driver may return another code, such as a disk error
+		switch code { // replace the driver's message, which may only say "disk I/O error"
 		case domain.Full:
 			err = syscall.ENOSPC
 		case domain.Denied:
@@ -72,7 +73,8 @@ func (s *Store) busyError(op string, err error) error {
 	}
 }
 
-// foreignError says that the file does not belong to tundish. What completes the sentence.
+// foreignError returns the error for a file that does not belong to tundish. Its text is the path
+// followed by what.
 func (s *Store) foreignError(what string) error {
 	return &domain.Error{
 		Code: domain.Foreign, Text: fmt.Sprintf("%s %s", win.Quote(s.path), what), Remedy: remedyFor(domain.Foreign, s.path),
@@ -86,9 +88,8 @@ func (s *Store) newerSchemaError(version int64) error {
 	}
 }
 
-// diagnose asks the operating system why SQLite could not open, read or write a file.
-// The drivers say this in different ways or not at all. It returns Internal if it finds
-// no reason.
+// diagnose asks the operating system why SQLite could not open, read or write a file, since the
+// drivers report that inconsistently or not at all. It returns Internal if it finds no cause.
 func (s *Store) diagnose(code domain.Code) domain.Code {
 	folder := filepath.Dir(s.path)
 	for _, path := range []string{s.path, s.path + "-wal", s.path + "-shm", folder} {
@@ -102,9 +103,9 @@ func (s *Store) diagnose(code domain.Code) domain.Code {
 	return domain.Internal
 }
 
-// contextDone reports whether ctx has ended by the clock. While the process runs in SQLite, Go
-// checks its timers up to ten milliseconds late, and nothing may be committed then
-// (PULL-11).
+// contextDone reports whether ctx has ended. If its deadline has passed but its timer has not fired
+// yet, contextDone waits for that. While SQLite runs, timers can fire up to ten milliseconds late,
+// and nothing may be committed after the deadline (PULL-11).
 func contextDone(ctx context.Context) bool {
 	if end, ok := ctx.Deadline(); ok && !time.Now().Before(end) {
 		<-ctx.Done()
@@ -112,14 +113,14 @@ func contextDone(ctx context.Context) bool {
 	return ctx.Err() != nil
 }
 
-// deadlineError returns the error of a transaction whose context has ended.
+// deadlineError returns the error for an operation whose context has ended.
 func deadlineError(ctx context.Context, op, path string) error {
 	return &domain.Error{
 		Code: domain.Deadline, Text: cannot(op, path) + " in the time given", Err: context.Cause(ctx),
 	}
 }
 
-// systemError wraps an error of the operating system.
+// systemError wraps an operating system error about the database or its folder.
 func systemError(op, path string, err error) error {
 	code := systemCode(err)
 	if code == domain.Internal {
@@ -132,7 +133,7 @@ func cannot(op, path string) string {
 	return fmt.Sprintf("cannot %s the database %s", op, win.Quote(path))
 }
 
-// systemCode returns the code of an error of the operating system, or Internal.
+// systemCode returns the code for an operating system error, or Internal if none fits.
 func systemCode(err error) domain.Code {
 	switch win.Errno(err) {
 	case syscall.EBUSY:
@@ -149,7 +150,7 @@ func systemCode(err error) domain.Code {
 	return domain.Internal
 }
 
-// systemCause removes the path from an error, because the text already has it.
+// systemCause strips the path from err, because the surrounding message already names it.
 func systemCause(err error) error {
 	var e *fs.PathError
 	if errors.As(err, &e) {
@@ -158,7 +159,7 @@ func systemCause(err error) error {
 	return err
 }
 
-// remedyFor returns what to do about a code, or an empty string.
+// remedyFor returns the advice for an error code, or "" if there is none.
 func remedyFor(code domain.Code, path string) string {
 	switch code {
 	case domain.Busy:
@@ -183,13 +184,13 @@ func remedyFor(code domain.Code, path string) string {
 	return ""
 }
 
-// PrimaryCode returns the code for a primary result code of SQLite, which is the low
-// byte of any result code. The packages of the drivers use it.
+// PrimaryCode maps an SQLite result code to an error code. It considers only the primary result
+// code, which is the low byte. The driver packages use it for [Driver.Classify].
 func PrimaryCode(code int) domain.Code {
 	switch code & 0xff {
 	case 3, 23: // PERM, AUTH
 		return domain.Denied
-	case 5, 6, 15: // BUSY, LOCKED, PROTOCOL: another process is faster
+	case 5, 6, 15: // BUSY, LOCKED, PROTOCOL: another connection was faster
 		return domain.Busy
 	case 8: // READONLY
 		return domain.ReadOnly

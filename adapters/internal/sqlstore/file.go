@@ -15,18 +15,20 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// dbFile is the database file that the store has found at its path. Another file may
-// replace it at any time, for example a backup. Open connections would continue to use
-// the old file, and nobody would find what they store. So each transaction compares the
-// files before its start and after its commit (STO-10).
+// dbFile identifies the file that the store has found at its path. Another file, such as a backup,
+// may replace it at any time. Open connections would go on using the old file, and what they store
+// would be lost. So each transaction checks that its file is still at the path, both when it begins
+// and after its commit (STO-10).
 type dbFile struct {
 	info      fs.FileInfo
-	isTundish atomic.Bool // it is a database of tundish
-	inWALMode atomic.Bool // it is in WAL mode
+	isTundish atomic.Bool // the file is known to be a database of tundish
+	inWALMode atomic.Bool // the file is known to be in WAL mode
 }
 
-// currentFile returns the file at the path, or nil. While a connection has a file open, no
-// other file gets its inode number.
+// currentFile returns the file that is at the path now, or nil if there is none. It returns the
+// same pointer for as long as the file stays. Comparing inode numbers is safe, because a number is
+// not reused while a connection has the file open. If the database has disappeared, currentFile
+// warns once.
 func (s *Store) currentFile() *dbFile {
 	info, err := os.Stat(s.path)
 	gone := errors.Is(err, fs.ErrNotExist) && s.sawDatabase.Load()
@@ -38,16 +40,16 @@ func (s *Store) currentFile() *dbFile {
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return nil
-	case err != nil: // the error is reported when the file is opened
+	case err != nil: // opening the file will report the error
 	case s.file == nil || !os.SameFile(s.file.info, info):
 		s.file = &dbFile{info: info}
 	}
 	return s.file
 }
 
-// awaitFile waits for a file to come back after the database has disappeared, because
-// somebody may be replacing it. It creates no new one. That would hide that the old one
-// is missing, and would be lost when the old one comes back.
+// awaitFile waits up to maxWait for the database to reappear, because somebody may be replacing it.
+// It does not create a new database. That would hide the loss, and its content would be lost when
+// the old file returns.
 func (s *Store) awaitFile(ctx context.Context) (exists bool, err error) {
 	timeout := time.NewTimer(maxWait)
 	defer timeout.Stop()
@@ -70,18 +72,17 @@ func (s *Store) awaitFile(ctx context.Context) (exists bool, err error) {
 	}
 }
 
-// replacedError returns the error of a transaction that was committed to a file that is no
-// longer at the path.
+// replacedError returns the error for an operation on a file that is no longer at the path.
 func (s *Store) replacedError(op string) error {
 	return &domain.Error{
 		Code: domain.Busy, Text: cannot(op, s.path) + ": another file has taken its place", Remedy: "try again",
 	}
 }
 
-// closeStale closes connections to a file that is no longer at the path. The log of that
-// file may still be there, and SQLite would apply it to the new file. So it is first
-// checkpointed into the old file. If the log has changed after the new file came, other
-// programs already use it with the new file, and it stays.
+// closeStale closes connections to a file that is no longer at the path. That file's log may still
+// be there, and SQLite would apply it to the new file, so it is first checkpointed into the old
+// file. But a log that has changed since the new file arrived is already in use with the new file,
+// and is left alone.
 func (s *Store) closeStale(ctx context.Context, conns []*connection) {
 	if len(conns) == 0 {
 		return
@@ -94,8 +95,8 @@ func (s *Store) closeStale(ctx context.Context, conns []*connection) {
 	}
 }
 
-// logPredatesFile reports whether the log was last changed before the file at the path came
-// there.
+// logPredatesFile reports whether the log was last modified before the current file arrived at the
+// path. It is also true if there is a log but no file.
 func (s *Store) logPredatesFile() bool {
 	log, err := os.Stat(s.path + "-wal")
 	if err != nil {
@@ -109,7 +110,7 @@ func (s *Store) logPredatesFile() bool {
 	return ok && !log.ModTime().After(at)
 }
 
-// closeReplaced closes the idle connections to other files than now.
+// closeReplaced closes the idle connections to any file other than current.
 func (s *Store) closeReplaced(ctx context.Context, current *dbFile) {
 	s.mu.Lock()
 	var old []*connection

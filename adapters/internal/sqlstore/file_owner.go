@@ -11,14 +11,13 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// CreateSideFiles creates the missing files that SQLite will use next to a database, such as
-// its log. They get the owner, the group and the mode of the database from the start
-// (STO-2). If that fails, SQLite creates them.
+// CreateSideFiles creates those of the database's side files with the given suffixes that do not
+// exist yet. They have the database's owner, group and mode from the start (STO-2). Errors are
+// ignored, because SQLite then creates the files itself.
 //
-// It is for a driver that would create them with its own owner and with the mode of the
-// umask.
+// It is meant for a driver that would create them for the current user, with a mode from the umask.
 func CreateSideFiles(database string, suffixes ...string) {
-	if win.Is { // files inherit their rights from the folder
+	if win.Is { // files inherit their permissions from the folder
 		return
 	}
 	for _, suffix := range suffixes {
@@ -29,7 +28,7 @@ func CreateSideFiles(database string, suffixes ...string) {
 		like, err := os.Stat(database)
 		switch {
 		case err != nil:
-		case like.Mode().Perm() == fileMode && !atomicfile.RootFor(like): // private, and this user's
+		case like.Mode().Perm() == fileMode && !atomicfile.RootFor(like): // the database is private and belongs to this user
 			_ = platform.CreateEmpty(path, fileMode)
 		default:
 			_ = createWithOwner(database, path, like, like.Mode().Perm())
@@ -37,9 +36,9 @@ func CreateSideFiles(database string, suffixes ...string) {
 	}
 }
 
-// createWithOwner creates an empty file with a mode and with the owner and group of another
-// one. It returns fs.ErrExist if path exists. The file gets its name last, so that it
-// never has another mode under this name.
+// createWithOwner creates an empty file at path with the given mode and with the owner and group of
+// like. It returns fs.ErrExist if path exists. It prepares the file under a temporary name, so that
+// path never has other permissions.
 func createWithOwner(database, path string, like fs.FileInfo, mode fs.FileMode) error {
 	temp, err := os.CreateTemp(filepath.Dir(path), filepath.Base(database)+".*.part")
 	if err != nil {
@@ -48,7 +47,7 @@ func createWithOwner(database, path string, like fs.FileInfo, mode fs.FileMode) 
 	defer os.Remove(temp.Name())
 	info, err := temp.Stat()
 	if err == nil && !atomicfile.CopyOwner(info, like, temp.Chown) {
-		mode = mode&^0o070 | mode&0o007<<3 // a different group gets only the rights of all others
+		mode = mode&^0o070 | mode&0o007<<3 // the group could not be set, so it gets only what others get
 	}
 	if err = errors.Join(err, temp.Chmod(mode), temp.Close()); err != nil {
 		return err
@@ -56,10 +55,9 @@ func createWithOwner(database, path string, like fs.FileInfo, mode fs.FileMode) 
 	return os.Link(temp.Name(), path)
 }
 
-// repairOwners changes files next to the database that another user's process has
-// created. They get the owner and group of the database, and lose rights that its mode
-// does not allow (STO-2). They never get more rights: as root, that could change a file
-// behind a link.
+// repairOwners fixes side files that another user's process has created. They get the database's
+// owner and group, and lose any permission that the database lacks (STO-2). Permissions are never
+// added, because root could then be tricked into opening up the target of a link.
 func (s *Store) repairOwners() {
 	database, err := os.Stat(s.path)
 	if err != nil {

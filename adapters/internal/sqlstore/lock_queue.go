@@ -8,22 +8,21 @@ import (
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/platform"
 )
 
-// lockQueueTime is the longest time that a process waits in the lock queue. The queue
-// only moves when its first process gets the write lock or ends. A stopped process does
-// neither.
+// lockQueueTime is the longest time that a process waits in the lock queue. The queue advances only
+// when its first process gets the write lock or exits, and a stopped process does neither.
 const lockQueueTime = time.Second
 
-// joinLockQueue waits in the queue of the processes that have found the write lock
-// taken, until this process is the first. It gives up after lockQueueTime or half of
-// the time that ctx has left. Call leave to let the next one come. The kernel keeps the
-// queue and wakes only the first process (STO-8).
+// joinLockQueue waits in the queue of processes that found the write lock taken. first is true if
+// this process has reached the head; it must then call leave to let the next one advance. It gives
+// up after lockQueueTime, or after half of the time that ctx has left. The kernel manages the
+// queue, and wakes only one process (STO-8).
 //
-// The queue is an advisory lock on the log file. SQLite does not use that lock, and the
-// file exists whenever somebody writes. The queue only decides who sleeps. If it does
-// not work, or another program has the lock, every process asks as often as without it.
+// The queue is an advisory lock on the log file. SQLite does not use that lock, and the file exists
+// whenever somebody writes. The queue only saves processor time. If it does not work, or another
+// program holds the lock, every process polls as it would without it.
 func (s *Store) joinLockQueue(ctx context.Context) (leave func(), first bool) {
 	if !s.inLockQueue.CompareAndSwap(false, true) {
-		return nil, false // an earlier call has given up, but the kernel still has its place in the queue
+		return nil, false // an earlier call gave up, but its goroutine is still in the queue
 	}
 	longest := lockQueueTime
 	if end, ok := ctx.Deadline(); ok {

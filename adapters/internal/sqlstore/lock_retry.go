@@ -11,43 +11,42 @@ import (
 // maxWait is how long a transaction waits for locks (STO-1).
 const maxWait = 5 * time.Second
 
-// How long a process sleeps before it asks for the lock again. The first pause is about
-// as long as a transaction, because usually only one other process has the lock. Then
-// it doubles, because there must be many others. To wake up costs a process more than
-// to ask, so processes that ask often would take the processor from the one with the
-// lock. The limit of the pause falls while a process waits, so that those who have
-// waited longest ask most often (STO-8). The first process in the lock queue always
-// uses the first pause.
+// These constants determine how long a process sleeps between attempts to take the lock. The first
+// delay is about as long as a transaction, because usually just one other process holds the lock.
+// The delay then doubles, because there must be many. Waking up is expensive, so frequent attempts
+// would take processor time from the lock's holder. The cap on the delay falls as a process waits,
+// so that the longest waiters try most often (STO-8). The head of the lock queue always uses
+// firstDelay.
 const (
 	firstDelay     = 3 * time.Millisecond
-	longDelay      = 100 * time.Millisecond // the limit for a process that has just come
-	shortDelay     = 8 * time.Millisecond   // the limit for a process that has waited for fade
+	longDelay      = 100 * time.Millisecond // the cap when the wait begins
+	shortDelay     = 8 * time.Millisecond   // the lowest cap, which applies after delayDecayTime
 	delayDecayTime = 300 * time.Millisecond
 )
 
-// retryDelay returns the average pause after a number of failed attempts, at least 1, and
-// some time of waiting.
+// retryDelay returns the mean delay after the given number of failed attempts, which is at least 1,
+// and the given total wait.
 func retryDelay(attempts int, waited time.Duration) time.Duration {
 	bound := max(shortDelay, longDelay-min(waited, delayDecayTime)/(delayDecayTime/longDelay))
 	return min(bound, firstDelay<<min(attempts-1, 10))
 }
 
-// lockWaiter is how long one transaction may wait for locks, in all its attempts
-// together. To create or convert a database takes extra time.
+// lockWaiter tracks one transaction's wait for locks. All its attempts together may take maxWait.
+// Creating or converting a database starts a new wait.
 type lockWaiter struct {
 	store      *Store
 	begun      time.Time
-	joinsQueue bool // join the lock queue
-	reported   bool // it has reported that it waits for maintenance
+	joinsQueue bool // wait in the lock queue after the first failure
+	reported   bool // the user has been told that the wait is for long work
 }
 
 func (s *Store) newLockWaiter() *lockWaiter { return &lockWaiter{store: s, begun: time.Now()} }
 
-// retry calls try until it succeeds, fails for another reason than a lock, or the time
-// is over. A failed try must leave nothing behind. Time during long work of others
+// retry calls try until it succeeds, fails with a code other than Busy, or the time is up. A failed
+// try must have no effect. Time spent waiting for another process's long work, such as a vacuum,
 // does not count.
 func (w *lockWaiter) retry(ctx context.Context, op string, try func() error) error {
-	var first bool // of the lock queue
+	var first bool // this process is at the head of the lock queue
 	for attempts := 1; ; attempts++ {
 		err := try()
 		if err == nil {
@@ -79,7 +78,7 @@ func (w *lockWaiter) retry(ctx context.Context, op string, try func() error) err
 		case first:
 			mean = firstDelay
 		}
-		if end, ok := ctx.Deadline(); ok { // there must be time for several attempts
+		if end, ok := ctx.Deadline(); ok { // leave time for several attempts
 			mean = max(min(mean, time.Until(end)/4), time.Millisecond)
 		}
 		timer := time.NewTimer(mean/2 + rand.N(mean))
@@ -92,8 +91,8 @@ func (w *lockWaiter) retry(ctx context.Context, op string, try func() error) err
 	}
 }
 
-// acquireWriterSlot waits until no other goroutine of this store writes. This costs less than
-// waiting for the file's lock.
+// acquireWriterSlot waits until no other goroutine writes through this store, which is cheaper than
+// competing for the file's lock. The caller frees the slot by receiving from writerSlot.
 func (w *lockWaiter) acquireWriterSlot(ctx context.Context) error {
 	select {
 	case w.store.writerSlot <- struct{}{}:

@@ -7,16 +7,16 @@ import (
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/platform"
 )
 
-// Some commands work on the whole database, which can take minutes. They hold an advisory
-// lock, which the kernel drops if the process dies. Those who need the database wait as
-// long as the lock is held (STO-12).
+// Some commands work on the whole database, which can take minutes. They announce this long work
+// with an advisory lock, which the kernel releases if the process dies. While that lock is held,
+// other processes keep waiting beyond maxWait (STO-12).
 
-// maintenanceNotice is how long a transaction waits before it checks for maintenance
-// and reports it.
+// maintenanceNotice is how long a transaction waits before it checks for long work and tells the
+// user about it.
 const maintenanceNotice = time.Second
 
-// beginMaintenance tells other processes that the write lock will be held for long. The
-// database must be open, because the lock is on its log file.
+// beginMaintenance announces to other processes that this one will hold the write lock for a long
+// time. The database must be open, because the announcement is a lock on its log file.
 func (s *Store) beginMaintenance() (end func()) {
 	file := platform.LockWork(s.path+"-wal", platform.Maintenance)
 	s.inMaintenance.Store(true)
@@ -28,8 +28,8 @@ func (s *Store) beginMaintenance() (end func()) {
 	}
 }
 
-// beginLongRead tells maintenance that this process reads the whole database. The
-// database must be open.
+// beginLongRead announces to maintenance in other processes that this one is reading the whole
+// database. The database must be open.
 func (s *Store) beginLongRead() (end func()) {
 	file := platform.LockWork(s.path+"-wal", platform.LongRead)
 	return func() {
@@ -39,13 +39,13 @@ func (s *Store) beginLongRead() (end func()) {
 	}
 }
 
-// Maintained reports whether another process does maintenance.
+// Maintained reports whether another process is running maintenance, such as a vacuum or a restore.
 func (s *Store) Maintained() bool {
 	return !s.inMaintenance.Load() && platform.WorkLocked(s.path+"-wal", platform.Maintenance)
 }
 
-// blockedByLongWork reports whether another process has the lock because of long work: because
-// of maintenance, or of reading if this process does maintenance itself.
+// blockedByLongWork reports whether another process's long work explains the wait. Normally that
+// work is maintenance. If this process is itself running maintenance, it is a long read.
 func (w *lockWaiter) blockedByLongWork(ctx context.Context) bool {
 	if w.store.inMaintenance.Load() {
 		return w.blockedBy(ctx, platform.LongRead, "a check or backup")
@@ -53,13 +53,13 @@ func (w *lockWaiter) blockedByLongWork(ctx context.Context) bool {
 	return w.blockedByMaintenance(ctx)
 }
 
-// blockedByMaintenance reports whether another process does maintenance.
+// blockedByMaintenance reports whether another process is running maintenance.
 func (w *lockWaiter) blockedByMaintenance(ctx context.Context) bool {
 	return w.blockedBy(ctx, platform.Maintenance, "a vacuum, purge, delete or restore")
 }
 
-// blockedBy reports whether another process does some work. A transaction without a
-// deadline reports once that it waits.
+// blockedBy reports whether the given kind of work is announced. If so, and ctx has no deadline, it
+// tells the user once, describing the work as name.
 func (w *lockWaiter) blockedBy(ctx context.Context, work platform.Work, name string) bool {
 	if !platform.WorkLocked(w.store.path+"-wal", work) {
 		return false

@@ -8,13 +8,13 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// The numbers in the header of the file. The old program refuses every version above
-// its own.
+// These numbers are stored in the file's header, as application_id and user_version. Tundish 0.1.2
+// refuses every version above its own.
 const (
 	applicationID = 0x74756e64 // "tund"
 	inboxSchema   = 2          // the first version of tundish
-	outboxSchema  = 3          // with the outbox
-	schemaV4      = 4          // with notes, expiry and schedules
+	outboxSchema  = 3          // adds the outbox
+	schemaV4      = 4          // adds notes, expiry and scheduled messages
 	schemaVersion = schemaV4
 )
 
@@ -24,14 +24,14 @@ type migration struct {
 	sql     string
 }
 
-// migrations returns all migrations, the oldest first. A released one never changes. A
-// new schema needs a new one.
+// migrations returns all migrations, oldest first. Never change a released migration; add a new one
+// instead.
 func migrations() []migration {
 	return []migration{{inboxSchema, inbox.Schema}, {outboxSchema, outbox.Schema}, {schemaV4, inbox.SchemaV4}}
 }
 
-// create creates a schema in an empty database. If many processes do this at once, one
-// does it, and the others find it done (STO-3).
+// create creates the tables of version to in an empty database. If several processes try at once,
+// one succeeds, and the others find the work done (STO-3).
 func (s *Store) create(ctx context.Context, wait *lockWaiter, conn *connection, to int64) error {
 	if err := s.enableWAL(ctx, wait, conn); err != nil {
 		return err
@@ -39,11 +39,11 @@ func (s *Store) create(ctx context.Context, wait *lockWaiter, conn *connection, 
 	return s.migrate(ctx, wait, conn, 0, to)
 }
 
-// enableWAL switches the database to WAL mode. It must belong to tundish or be empty.
+// enableWAL switches the database to WAL mode. The database must belong to tundish or be empty.
 //
-// SQLite needs the file for itself for this. While it waits for others to leave, it
-// lets nobody new in, but it does when it gives up. Without a timeout, many processes
-// that find the file empty at once could block each other for long.
+// The switch needs exclusive access. While SQLite waits for that, it blocks new readers, but it
+// admits them again when it gives up. So this is the one place with a busy timeout. Without it,
+// many processes that find the file empty at once could block each other for a long time.
 func (s *Store) enableWAL(ctx context.Context, wait *lockWaiter, conn *connection) error {
 	return wait.retry(ctx, "open", func() error {
 		if err := conn.exec(ctx, busyTimeoutOn); err != nil {
@@ -64,8 +64,8 @@ func (s *Store) enableWAL(ctx context.Context, wait *lockWaiter, conn *connectio
 	})
 }
 
-// migrate migrates a database from one version, 0 for an empty one, to a later one, in
-// one transaction. If another process was faster, it does nothing.
+// migrate upgrades the schema in one transaction. from is 0 for an empty database. If the version
+// is no longer from, because another process was faster, migrate does nothing.
 func (s *Store) migrate(ctx context.Context, wait *lockWaiter, conn *connection, from, to int64) error {
 	const op = "prepare"
 	var version int64
@@ -80,7 +80,7 @@ func (s *Store) migrate(ctx context.Context, wait *lockWaiter, conn *connection,
 		if err := conn.rollback(ctx); err != nil {
 			return s.describeError(ctx, op, err)
 		}
-		return nil // begin checks again
+		return nil // the caller inspects the database again
 	}
 	if err := migrateFrom(ctx, conn, from, to); err != nil {
 		_ = conn.rollback(ctx)
@@ -93,7 +93,8 @@ func (s *Store) migrate(ctx context.Context, wait *lockWaiter, conn *connection,
 	return nil
 }
 
-// migrateFrom runs the missing migrations in the current transaction.
+// migrateFrom runs the migrations after version from, up to and including version to, in the
+// current transaction.
 func migrateFrom(ctx context.Context, conn *connection, from, to int64) error {
 	for _, m := range migrations() {
 		if m.version <= from || m.version > to {

@@ -20,41 +20,42 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Store implements [storage.Store] in an SQLite file.
+// Store implements [storage.Store] and [storage.Outbox] on an SQLite file. It is safe for
+// concurrent use, except for Close and Leave.
 type Store struct {
 	outboxStore
 	identity
 	driver   Driver
 	opts     Options
 	path     string           // absolute, with links resolved
-	tempFile *atomicfile.File // file of a staged copy
+	tempFile *atomicfile.File // set only if this store is a staged copy; see stage
 
-	writerSlot         chan struct{} // has one token, for the only writer of this process
-	inLockQueue        atomic.Bool   // the kernel has a place in the lock queue for this store
-	sawDatabase        atomic.Bool   // there was a database of tundish at the path
-	commits            atomic.Int64  // number of transactions
-	inMaintenance      atomic.Bool   // this process does maintenance
-	reportedMissing    atomic.Bool   // the database has disappeared, and Warn was called
-	warnedOfFileSystem atomic.Bool   // the file system is not suitable, and Warn was called
+	writerSlot         chan struct{} // a semaphore that admits one writing goroutine
+	inLockQueue        atomic.Bool   // a goroutine of this store is waiting in the lock queue
+	sawDatabase        atomic.Bool   // a database of tundish has been seen at the path
+	commits            atomic.Int64  // the number of committed write transactions
+	inMaintenance      atomic.Bool   // this store is running maintenance
+	reportedMissing    atomic.Bool   // the database has disappeared, and the user was warned
+	warnedOfFileSystem atomic.Bool
 	closed             atomic.Bool
 
-	locklessFS atomic.Pointer[string] // the file system's name, if the database may only be read there
+	locklessFS atomic.Pointer[string] // the file system's name if it shares no locks, so that we only read
 
-	mu   sync.Mutex
-	pool *sqlx.DB // nil until the first connection is needed
-	file *dbFile  // the last file that was found at the path
+	mu   sync.Mutex // guards the fields below
+	pool *sqlx.DB   // nil until the first connection is needed
+	file *dbFile    // the file that was last found at the path
 	idle []*connection
 }
 
 var _ storage.Store = (*Store)(nil)
 
-// maxIdle is how many connections a store keeps open. Each needs memory and two or
-// three open files.
+// maxIdle is the number of idle connections that a store keeps open. Each takes memory and two or
+// three file descriptors.
 const maxIdle = 4
 
-// Open returns a store for the database file at path. It does not use the file yet: if
-// the path cannot be used, the first View or Update fails. An empty path and ":memory:"
-// return code Invalid at once (STO-5).
+// Open returns a store for the database file at path. It does not open the file yet, so most
+// problems surface in the first View or Update. An empty path and ":memory:" are rejected
+// immediately, with code Invalid (STO-5).
 func Open(ctx context.Context, driver Driver, path string, opts Options) (*Store, error) {
 	if ctx.Err() != nil {
 		return nil, deadlineError(ctx, "open", path)
@@ -86,8 +87,8 @@ func newStore(driver Driver, opts Options, path string) *Store {
 	return s
 }
 
-// resolvePath makes path absolute and follows links in its last element. SQLite puts the
-// log and the lock file next to the real file, also if that does not exist yet.
+// resolvePath makes path absolute and follows symbolic links in its last element. SQLite puts the
+// side files next to the link's target, even if that does not exist yet.
 func resolvePath(path string) (string, error) {
 	path, err := filepath.Abs(path)
 	if err != nil {
@@ -96,11 +97,11 @@ func resolvePath(path string) (string, error) {
 	return atomicfile.Resolve(path)
 }
 
-// maxPathBytes is the longest path of a database in bytes. SQLite in C accepts 504, and
-// unfinished copies have longer names.
+// maxPathBytes is the length of the longest database path. The C library accepts 504 bytes, and
+// temporary copies need room for a suffix.
 const maxPathBytes = 480
 
-// checkPathLength returns an error if SQLite would not accept the path.
+// checkPathLength returns an error if path is too long for SQLite.
 func checkPathLength(path string) error {
 	if len(path) <= maxPathBytes {
 		return nil
@@ -114,9 +115,8 @@ func checkPathLength(path string) error {
 // Path returns the absolute path of the database file.
 func (s *Store) Path() string { return s.path }
 
-// Close closes the store. If no other connection to the database is open, it also
-// checkpoints the log. No other call may run at that time. Later calls return
-// [storage.ErrClosed].
+// Close closes the store. If no other connection to the database is open, it also checkpoints the
+// log. No other method may run concurrently. Later transactions fail with [storage.ErrClosed].
 func (s *Store) Close() error {
 	s.closeReplaced(context.Background(), s.currentFile())
 	s.closed.Store(true)
@@ -144,10 +144,11 @@ func (s *Store) closeIdle() {
 	s.idle = nil
 }
 
-// connect opens a new connection. The pool keeps none itself.
+// connect opens a new connection. The store keeps idle connections itself, so the sql.DB keeps
+// none.
 func (s *Store) connect(ctx context.Context) (*connection, error) {
-	// Open has followed the links of that time. SQLite would follow a newer one to a file that
-	// nobody has named (SES-2).
+	// Open has resolved the links that existed then. SQLite would follow a newer link to a file
+	// that the user never named (SES-2).
 	if info, err := os.Lstat(s.path); err == nil && info.Mode()&os.ModeSymlink != 0 {
 		return nil, s.foreignError("has become a symbolic link")
 	}
@@ -161,7 +162,7 @@ func (s *Store) connect(ctx context.Context) (*connection, error) {
 		return nil, err
 	}
 	conn := &connection{raw: raw, file: file, stmts: map[string]*statement{}}
-	if file == nil { // it has just been created
+	if file == nil { // the file appeared only after currentFile was called
 		conn.close()
 		return nil, s.replacedError("open")
 	}
@@ -192,7 +193,7 @@ func (s *Store) lazyPool() (*sqlx.DB, error) {
 	return s.pool, nil
 }
 
-// acquire returns a free connection, an old one if possible.
+// acquire returns the most recently used idle connection, or opens a new one.
 func (s *Store) acquire(ctx context.Context) (*connection, error) {
 	s.mu.Lock()
 	if n := len(s.idle); n > 0 {
@@ -205,10 +206,11 @@ func (s *Store) acquire(ctx context.Context) (*connection, error) {
 	return s.connect(ctx)
 }
 
-// putBack takes back a connection, which must not be in a transaction.
+// putBack returns a connection to the idle pool, or closes it. The connection must not be in a
+// transaction.
 func (s *Store) putBack(conn *connection) {
 	s.mu.Lock()
-	keep := !s.closed.Load() && !conn.broken && len(s.idle) < maxIdle && s.locklessFS.Load() == nil // a reader misses later commits
+	keep := !s.closed.Load() && !conn.broken && len(s.idle) < maxIdle && s.locklessFS.Load() == nil
 	if keep {
 		s.idle = append(s.idle, conn)
 	}

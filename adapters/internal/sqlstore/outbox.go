@@ -8,13 +8,14 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/private"
 )
 
-// outboxStore has the methods of the outbox.
+// outboxStore is embedded in Store to provide the methods of [storage.Outbox].
 type outboxStore = outbox.Store
 
-// identity keeps shared accepts from bypassing a type that embeds the store (OUT-1.9).
+// identity lets app/outbox detect a user's type that embeds the store, so that batched accepts do
+// not bypass that type's methods (OUT-1.9).
 type identity = private.Self
 
-// outboxDB provides its transactions.
+// outboxDB runs the outbox's transactions on a Store.
 type outboxDB struct{ s *Store }
 
 // View implements [outbox.DB].
@@ -27,8 +28,8 @@ func (db outboxDB) Change(ctx context.Context, create bool, fn func(sqltx.Tx) er
 	p := writing(outboxSchema)
 	p.create = create
 	return db.s.change(ctx, p, func(t *tx) error { //nolint:contextcheck // the transaction gets its own context back
-		// These statements change single rows. A driver needs a goroutine to watch for the
-		// end of a context, which costs more than they do. The commit still sees the end.
+		// These statements change single rows. To honor a cancelable context, a driver starts a
+		// goroutine, which costs more than the statement. The commit still checks the context.
 		if original := t.ctx; create {
 			t.ctx = context.WithoutCancel(ctx)
 			defer func() { t.ctx = original }()

@@ -14,18 +14,17 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// The modes of new files and folders. Payloads are private (STO-2).
+// New folders and files are accessible only to their owner, because payloads are private (STO-2).
 const (
 	folderMode fs.FileMode = 0o700
 	fileMode   fs.FileMode = 0o600
 )
 
-// exists reports whether the path has a file with content. It returns an error if the
-// path can never be a database. It opens nothing. An empty file counts as a database
-// that is still to be created (STO-5).
+// exists reports whether there is a non-empty file at the path. An empty file counts as a database
+// that has yet to be created. It returns an error if the path can never be a database (STO-5).
 //
-// Only SQLite may open the file: to close a second descriptor of a file releases the
-// locks that other connections of this process have on it.
+// It does not open the file. Only SQLite may do that, because closing any descriptor of a file
+// releases all POSIX locks that this process holds on it.
 func (s *Store) exists() (bool, error) {
 	info, err := os.Stat(s.path)
 	switch {
@@ -37,18 +36,19 @@ func (s *Store) exists() (bool, error) {
 		return false, s.foreignError("is a folder")
 	case !info.Mode().IsRegular():
 		return false, s.foreignError("is not a regular file")
-	case info.Size() == 1: // SQLite in C would treat it as empty and overwrite it
+	case info.Size() == 1: // the C library would treat it as empty and overwrite it
 		return false, s.foreignError("is no SQLite database")
 	case info.Size() == 0:
-		if _, err := os.Readlink(s.path); err == nil { // Open has resolved the links that were there
+		if _, err := os.Readlink(s.path); err == nil { // a link that appeared after Open
 			return false, s.foreignError("has become a link to an empty file")
 		}
 	}
 	return info.Size() > 0, s.checkFileSystem()
 }
 
-// checkFileSystem refuses network file systems, where locks and shared memory do not work. It
-// warns of file systems where they may not work, and notes those that can only be read (STO-5).
+// checkFileSystem rejects network file systems, where locks and shared memory do not work. It warns
+// about file systems where they may not work, and sets locklessFS for those where only reading is
+// safe (STO-5).
 func (s *Store) checkFileSystem() error {
 	kind := platform.FileSystem(nearestExisting(filepath.Dir(s.path)))
 	switch classifyFS(kind) {
@@ -81,7 +81,7 @@ func nearestExisting(path string) string {
 	}
 }
 
-// createFile creates the folder and an empty file, if they are missing.
+// createFile creates the folder and an empty database file, if they are missing.
 func (s *Store) createFile() error {
 	if err := cmp.Or(s.checkFileSystem(), s.checkWritable()); err != nil {
 		return err
@@ -99,8 +99,8 @@ func (s *Store) createFile() error {
 	return nil
 }
 
-// makeFolder creates a folder and those above it. It syncs each parent, if possible,
-// because a folder without a name is lost after a power cut. SQLite does this only for
+// makeFolder creates a folder and any missing parents. It tries to sync the parent of each new
+// folder, because the folder could otherwise vanish in a power failure. SQLite does that only for
 // files.
 func makeFolder(path string) error {
 	if _, err := os.Stat(path); err == nil || !errors.Is(err, fs.ErrNotExist) {
@@ -121,8 +121,8 @@ func makeFolder(path string) error {
 	return nil
 }
 
-// chownToParentOwner gives a new folder that root has created to the owner of the folder
-// above it (STO-2). If the user has replaced it meanwhile, it does not change.
+// chownToParentOwner gives a folder that root has just created to the owner of its parent, above
+// (STO-2). It does nothing if the folder has been replaced by a link meanwhile.
 func chownToParentOwner(path, above string) {
 	like, err := os.Stat(above)
 	if err != nil || !atomicfile.RootFor(like) {
@@ -142,17 +142,17 @@ func chownToParentOwner(path, above string) {
 	}
 }
 
-// suitability says whether a file system is suitable for a database.
+// suitability says whether a file system can hold a database.
 type suitability uint8
 
 const (
-	fsSuitable suitability = iota
-	fsDoubtful
-	fsLockless // a container shares it with its host, but without locks
-	fsUnsuitable
+	fsSuitable   suitability = iota
+	fsDoubtful               // locks may not work between the machines that share it
+	fsLockless               // a container shares it with its host, but locks are not shared
+	fsUnsuitable             // a network file system
 )
 
-// classifyFS returns the verdict for the name of a file system.
+// classifyFS returns the suitability of a file system, by the name from [platform.FileSystem].
 func classifyFS(kind string) suitability {
 	switch kind {
 	case "nfs", "nfs4", "smb", "smb2", "smbfs", "cifs", "afs", "afpfs", "webdav", "sshfs", "fuse.sshfs":

@@ -35,7 +35,7 @@ func (t *tx) Scan(query string, args, dest []any, next func() (more bool, err er
 	if err != nil || stmt == nil {
 		return err
 	}
-	if stmt.open { // a query inside the same query needs its own statement
+	if stmt.open { // the statement's rows are being read, so a nested query needs its own
 		nested, err := t.conn.raw.PreparexContext(t.ctx, query)
 		if err != nil {
 			return t.fail(err)
@@ -83,7 +83,8 @@ func (t *tx) Insert(query string, args ...any) (changed, id int64, err error) {
 	return changed, id, t.fail(err)
 }
 
-// prepare returns nil if there is no database to read.
+// prepare returns the cached statement for query. It returns nil and no error if there is no
+// database.
 func (t *tx) prepare(query string) (*statement, error) {
 	if t.conn == nil {
 		return nil, nil
@@ -103,8 +104,8 @@ var _ inbox.Tx = (*tx)(nil)
 // HasV4 implements [inbox.Tx].
 func (t *tx) HasV4() bool { return t.schema >= schemaV4 }
 
-// CreateV4 implements [inbox.Tx]. The transaction has the write lock, so nobody else
-// creates the tables, and a rollback removes them.
+// CreateV4 implements [inbox.Tx]. The transaction holds the write lock, so no other process can
+// create the tables meanwhile. A rollback removes them again.
 func (t *tx) CreateV4() error {
 	if t.HasV4() {
 		return nil
@@ -119,8 +120,9 @@ func (t *tx) CreateV4() error {
 	return nil
 }
 
-// dataVersion identifies the content of the database for one connection: its own commits,
-// and SQLite's number for those of all others.
+// dataVersion identifies the database's content as one connection sees it. others is SQLite's
+// data_version, which changes only when other connections commit, so own counts this connection's
+// commits.
 type dataVersion struct {
 	conn        *connection
 	own, others int64
@@ -136,10 +138,11 @@ func (t *tx) Version() (any, error) {
 	return v, t.fail(err)
 }
 
-// contentID identifies what the ids in a database mean.
+// contentID stays the same as long as each id refers to the same row. It changes when the file is
+// replaced or restored.
 type contentID struct {
 	file   *dbFile
-	schema int64 // SQLite's number of the schema, which a restore increments
+	schema int64 // SQLite's schema_version, which a restore increments
 }
 
 // Content implements [inbox.Tx].

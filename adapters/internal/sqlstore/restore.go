@@ -18,10 +18,10 @@ import (
 
 // Restore implements [storage.Maintenance].
 //
-// It first copies the copy to a file next to the database. That one can be migrated and
-// checked completely, and nobody changes it meanwhile. Then one transaction empties all
-// tables of the database and fills them from it. So all processes can keep the file
-// open. If the database is damaged, it is renamed, and the staged copy takes its place.
+// It first stages the backup: it copies it to a temporary file next to the database, where it can
+// be migrated and checked without anybody changing it. Then one transaction empties all tables of
+// the database and refills them from the staged copy, so other processes can keep the file open. If
+// the database is damaged, it is renamed instead, and the staged copy takes its place.
 func (s *Store) Restore(ctx context.Context, path string, hold outbox.Hold) (done storage.Restored, err error) {
 	if err := cmp.Or(s.checkFileSystem(), s.checkWritable()); err != nil {
 		return done, err
@@ -35,7 +35,7 @@ func (s *Store) Restore(ctx context.Context, path string, hold outbox.Hold) (don
 		return done, err
 	}
 	defer func() { <-s.writerSlot }()
-	for again := true; again; _, again = errors.AsType[tablesAddedError](err) { // there are only few tables to add
+	for again := true; again; _, again = errors.AsType[tablesAddedError](err) { // this ends, because only a few tables can be added
 		done, err = s.restoreInPlace(ctx, staged.path, hold)
 	}
 	switch {
@@ -48,7 +48,8 @@ func (s *Store) Restore(ctx context.Context, path string, hold outbox.Hold) (don
 	return done, err
 }
 
-// restoreInPlace replaces the content of the database by that of the staged copy.
+// restoreInPlace replaces the database's content with that of the staged copy, without replacing
+// the file.
 func (s *Store) restoreInPlace(ctx context.Context, staged string, hold outbox.Hold) (done storage.Restored, err error) {
 	if err := s.matchSchemas(ctx, staged); err != nil {
 		return done, err
@@ -57,7 +58,7 @@ func (s *Store) restoreInPlace(ctx context.Context, staged string, hold outbox.H
 	if err != nil {
 		return done, err
 	}
-	if len(findings) > 0 { // some damage would stay
+	if len(findings) > 0 { // refilling the tables would not repair all damage
 		return done, &domain.Error{Code: domain.Corrupt, Text: findings[0]}
 	}
 	conn, err := s.dedicatedConnection(ctx, "restore")
@@ -68,7 +69,8 @@ func (s *Store) restoreInPlace(ctx context.Context, staged string, hold outbox.H
 	return s.replaceAll(ctx, conn, staged, hold)
 }
 
-// stage makes a separate database from the file at path, and checks it.
+// stage copies the backup at path to a temporary database next to this one, and verifies the copy.
+// The caller must call discard on the result.
 func (s *Store) stage(ctx context.Context, path string) (staged *Store, err error) {
 	source, err := s.storeAt(path)
 	if err != nil {
@@ -105,7 +107,7 @@ func (s *Store) stage(ctx context.Context, path string) (staged *Store, err erro
 	return staged, nil
 }
 
-// storeAt returns a store for another file.
+// storeAt returns a store for another file, with the same driver and options.
 func (s *Store) storeAt(path string) (*Store, error) {
 	abs, err := resolvePath(path)
 	if err != nil {
@@ -114,8 +116,8 @@ func (s *Store) storeAt(path string) (*Store, error) {
 	return newStore(s.driver, s.opts, abs), nil
 }
 
-// checkBackup returns an error if the file is neither a database of tundish nor one of the
-// old program. It changes nothing.
+// checkBackup returns an error unless the store's file is a database of tundish or of tundish
+// 0.1.2. It changes nothing.
 func (s *Store) checkBackup(ctx context.Context) error {
 	err := s.inspectBackup(ctx)
 	var refused *domain.Error
@@ -164,8 +166,8 @@ func (s *Store) inspectBackup(ctx context.Context) error {
 	return nil
 }
 
-// verifyStaged converts or migrates a staged copy, and looks for damage. Name is the
-// original file. Rows that could already not be read in the original are accepted.
+// verifyStaged converts a staged copy if necessary, and checks it for damage. name is the backup's
+// path, for messages. Individual rows with unusable content are accepted.
 func (s *Store) verifyStaged(ctx context.Context, name string) error {
 	s.opts.Warn = nil // the messages would be about a temporary file
 	if _, err := s.change(ctx, writing(inboxSchema), func(*tx) error { return nil }); err != nil {
@@ -182,7 +184,7 @@ func (s *Store) verifyStaged(ctx context.Context, name string) error {
 		err = &domain.Error{Code: domain.Corrupt, Text: strings.Join(findings[:min(3, len(findings))], "; ")}
 	}
 	switch domain.CodeOf(err) {
-	case domain.Full, domain.IO, domain.Busy: // another backup would have the same problem
+	case domain.Full, domain.IO, domain.Busy: // not the backup's fault
 		return err
 	}
 	if err == nil {
@@ -194,23 +196,23 @@ func (s *Store) verifyStaged(ctx context.Context, name string) error {
 	}
 }
 
-// discard deletes a staged copy with all its files.
+// discard closes a staged copy and deletes all its files.
 func (s *Store) discard() error {
 	err := s.Close()
 	for _, suffix := range []string{"-wal", "-shm", "-journal"} {
 		os.Remove(s.path + suffix)
 	}
 	s.tempFile.Discard()
-	for _, name := range pathsWithPrefix(s.path + ".old-0.1.2") { // a conversion has left a copy of the copy
+	for _, name := range pathsWithPrefix(s.path + ".old-0.1.2") { // the backup that a conversion leaves
 		os.Remove(name)
 	}
 	return err
 }
 
-// pathsWithPrefix returns the files whose paths begin with a text.
+// pathsWithPrefix returns the paths in the folder of prefix that start with prefix.
 func pathsWithPrefix(prefix string) (paths []string) {
 	folder, start := filepath.Split(prefix)
-	entries, _ := os.ReadDir(folder) // without the folder there are none
+	entries, _ := os.ReadDir(folder) // a missing folder has no entries
 	for _, entry := range entries {
 		if strings.HasPrefix(entry.Name(), start) {
 			paths = append(paths, folder+entry.Name())
@@ -219,8 +221,8 @@ func pathsWithPrefix(prefix string) (paths []string) {
 	return paths
 }
 
-// matchSchemas migrates both databases to the later one of their schemas. It creates
-// this one if necessary.
+// matchSchemas migrates this database and the staged copy at path to the higher of their two schema
+// versions. It creates this database if necessary.
 func (s *Store) matchSchemas(ctx context.Context, path string) (err error) {
 	staged, err := s.storeAt(path)
 	if err != nil {

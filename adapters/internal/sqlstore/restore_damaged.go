@@ -18,9 +18,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// isDamage reports whether err says that the database is damaged. If the first page was
-// overwritten, SQLite does not recognise the file. It still is a damaged database if it
-// contains our tables.
+// isDamage reports whether err means that the database is damaged. If the first page was
+// overwritten, SQLite does not recognize the file at all. It still counts as a damaged database if
+// it contains the definition of one of our tables.
 func (s *Store) isDamage(err error) bool {
 	switch domain.CodeOf(err) {
 	case domain.Corrupt:
@@ -31,7 +31,8 @@ func (s *Store) isDamage(err error) bool {
 	return false
 }
 
-// fileContains reports whether a file contains a text.
+// fileContains reports whether the file at path contains text. It reads the file in overlapping
+// chunks.
 func fileContains(path, text string) bool {
 	file, err := os.Open(path)
 	if err != nil {
@@ -51,8 +52,8 @@ func fileContains(path, text string) bool {
 	}
 }
 
-// replaceFile puts the staged copy at path in the place of a damaged database. The
-// damaged file is renamed and does not change, and neither does its log.
+// replaceFile replaces a damaged database with the staged copy at path. The damaged file and its
+// log are renamed, and otherwise left unchanged.
 func (s *Store) replaceFile(ctx context.Context, path string, hold outbox.Hold) (done storage.Restored, err error) {
 	staged, err := s.storeAt(path)
 	if err != nil {
@@ -84,11 +85,12 @@ func (s *Store) replaceFile(ctx context.Context, path string, hold outbox.Hold) 
 	return done, nil
 }
 
-// idGap is how far new ids are above those of the backup if the last ids of the damaged
-// database cannot be read (OBJ-1).
+// idGap is how far new ids skip beyond those of the backup if the damaged database's last ids
+// cannot be read (OBJ-1).
 const idGap = 1_000_000
 
-// skipIDs makes new ids higher than all that the damaged database has given.
+// skipIDs advances the sequences of the staged copy beyond every id that the damaged database has
+// issued.
 func (s *Store) skipIDs(ctx context.Context, staged *Store) error {
 	var last inbox.Last
 	readErr := s.ViewArchive(ctx, func(r storage.ArchiveReader) (err error) {
@@ -110,7 +112,7 @@ func (s *Store) skipIDs(ctx context.Context, staged *Store) error {
 	})
 }
 
-// parkRestored parks the workspaces of a staged copy, and counts its items.
+// parkRestored runs parkAndCount on a staged copy.
 func (s *Store) parkRestored(ctx context.Context, hold outbox.Hold) (done storage.Restored, err error) {
 	conn, err := s.dedicatedConnection(ctx, "restore")
 	if err != nil {
@@ -125,7 +127,7 @@ func (s *Store) parkRestored(ctx context.Context, hold outbox.Hold) (done storag
 	return done, err
 }
 
-// copyOwnerAndMode gives a file the owner, the group and the mode of another one, and syncs it.
+// copyOwnerAndMode gives the file at path the owner, group and mode of other, and syncs it.
 func copyOwnerAndMode(path, other string) error {
 	like, err := os.Stat(other)
 	if err != nil {
@@ -143,10 +145,10 @@ func copyOwnerAndMode(path, other string) error {
 	return errors.Join(file.Chmod(like.Mode().Perm()), file.Sync(), file.Close())
 }
 
-// swapInFile renames the damaged database and the files next to it, and then moves the
-// file at path to its place. Nobody can open the database meanwhile. The new file comes
-// last, because SQLite would apply an old log to it. If the process is killed before
-// that, the damaged database is still there, perhaps without its log.
+// swapInFile renames the damaged database and its side files, and then moves the file at path into
+// its place. It returns the damaged file's new name. No process can open the database meanwhile.
+// The new file is moved last, because SQLite would apply an old log to it. If the process is killed
+// before that, the damaged database is still in place, perhaps without its log.
 func (s *Store) swapInFile(path string) (kept string, err error) {
 	allow, err := platform.RefuseOpening(s.path, s.closeIdle)
 	if err != nil {
@@ -155,7 +157,7 @@ func (s *Store) swapInFile(path string) (kept string, err error) {
 	defer allow()
 	kept = s.freeName(".damaged")
 	moves := [][2]string{{path, s.path}}
-	linked := !win.Is && os.Link(s.path, kept) == nil // Windows could not remove the link of an open file
+	linked := !win.Is && os.Link(s.path, kept) == nil // Windows could not remove a link to an open file
 	if !linked {
 		moves = append(moves, [2]string{s.path, kept})
 	}
@@ -179,7 +181,7 @@ func (s *Store) swapInFile(path string) (kept string, err error) {
 	return kept, nil
 }
 
-// moveError is placeError, but leaves a lock's error to those who try again.
+// moveError is like systemError, but returns a Busy error unchanged, so that the caller retries.
 func (s *Store) moveError(op string, err error) error {
 	if s.classify(err) == domain.Busy {
 		return err
@@ -187,13 +189,12 @@ func (s *Store) moveError(op string, err error) error {
 	return systemError(op, s.path, err)
 }
 
-// freeName returns a name next to the database that no file has, and that also leaves
-// its -wal and other names free.
+// freeName returns an unused name next to the database, whose side files do not exist either.
 func (s *Store) freeName(label string) string {
 	for name := range s.copyNames(label) {
 		if len(pathsWithPrefix(name)) == 0 {
 			return name
 		}
 	}
-	return "" // there is always another name
+	return "" // unreachable, because copyNames never ends
 }

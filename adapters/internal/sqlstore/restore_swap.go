@@ -17,14 +17,14 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// replaceAll replaces all rows by those of the staged copy, in one transaction on own.
-// Before the commit, a copy of the old content gets its name. If the commit fails, the
-// copy is deleted. After a kill it may stay.
+// replaceAll replaces all rows with those of the staged copy, in one transaction on conn. A backup
+// of the old content gets its final name before the commit, and is deleted if the transaction is
+// rolled back. It may remain if the process is killed.
 func (s *Store) replaceAll(ctx context.Context, conn *connection, staged string, hold outbox.Hold) (done storage.Restored, err error) {
 	const op = "restore"
 	defer s.beginMaintenance()()
-	// Without foreign keys, each table can be emptied at once. The new rows were
-	// already checked.
+	// Without foreign keys, the tables can be emptied in any order and without a check of each row.
+	// The new rows have already been checked.
 	if err := conn.exec(ctx, "PRAGMA foreign_keys = OFF"); err != nil {
 		return done, s.describeError(ctx, op, err)
 	}
@@ -46,20 +46,20 @@ func (s *Store) replaceAll(ctx context.Context, conn *connection, staged string,
 		err = conn.execControl(ctx, "COMMIT")
 	}
 	if err != nil {
-		// A failed commit may have worked. If there is nothing to roll back, the copy
-		// stays.
+		// A commit that reports an error may still have succeeded. If there is nothing to roll
+		// back, keep the backup.
 		if conn.rollback(ctx) == nil && kept != "" {
 			os.Remove(kept)
 		}
 		return storage.Restored{}, s.describeError(ctx, op, err)
 	}
 	done.Kept = kept
-	_, _ = conn.checkpoint(context.WithoutCancel(ctx), "TRUNCATE") // if it fails, the next command does it
+	_, _ = conn.checkpoint(context.WithoutCancel(ctx), "TRUNCATE") // if this fails, the next command checkpoints
 	return done, nil
 }
 
-// swapTables does the work under the write lock. It returns the name of the copy of the
-// old content.
+// swapTables is the part of replaceAll that runs under the write lock. It returns the name of the
+// backup of the old content, or "" if the database was empty.
 func (s *Store) swapTables(t *tx, hold outbox.Hold, done *storage.Restored) (kept string, err error) {
 	tables, err := sameTables(t)
 	if err != nil {
@@ -89,7 +89,8 @@ func (s *Store) swapTables(t *tx, hold outbox.Hold, done *storage.Restored) (kep
 	return s.nameCopy(part, ".before-restore")
 }
 
-// backUpIfNotEmpty copies the database, unless it is empty. The write lock keeps it from changing.
+// backUpIfNotEmpty copies the database to a temporary file, or returns nil if all tables are empty.
+// The write lock of t keeps the content from changing.
 func (s *Store) backUpIfNotEmpty(t *tx, tables []string) (*atomicfile.File, error) {
 	for _, table := range tables {
 		some, err := t.Get(new(int64), "SELECT 1 FROM main."+table+" LIMIT 1")
@@ -103,7 +104,8 @@ func (s *Store) backUpIfNotEmpty(t *tx, tables []string) (*atomicfile.File, erro
 	return nil, nil
 }
 
-// copyToTemp copies the database to a file next to it, for nameCopy. Discard must follow.
+// copyToTemp copies the database to a temporary file next to it, which nameCopy can make permanent.
+// The caller must call Discard on a non-nil file, even after an error.
 func (s *Store) copyToTemp(ctx context.Context) (*atomicfile.File, error) {
 	part, err := s.createTempCopy()
 	if err != nil {
@@ -112,7 +114,7 @@ func (s *Store) copyToTemp(ctx context.Context) (*atomicfile.File, error) {
 	return part, s.copyInto(ctx, part, part.Name())
 }
 
-// nameCopy renames a copy to a free name, which is that of the database and a label.
+// nameCopy renames a temporary copy to the first free name from copyNames, and returns that name.
 func (s *Store) nameCopy(part *atomicfile.File, label string) (string, error) {
 	part.Release()
 	for name := range s.copyNames(label) {
@@ -126,10 +128,11 @@ func (s *Store) nameCopy(part *atomicfile.File, label string) (string, error) {
 		atomicfile.SyncFolder(filepath.Dir(name))
 		return name, nil
 	}
-	return "", nil // there is always another name
+	return "", nil // unreachable, because copyNames never ends
 }
 
-// copyNames returns the possible names of copies. They never end.
+// copyNames returns an endless sequence of names for a copy of the database. For tundish.db and the
+// label ".x", they are tundish.x.db, tundish.x-2.db, and so on.
 func (s *Store) copyNames(label string) iter.Seq[string] {
 	stem := strings.TrimSuffix(s.path, ".db") + label
 	return func(yield func(string) bool) {
@@ -139,7 +142,8 @@ func (s *Store) copyNames(label string) iter.Seq[string] {
 	}
 }
 
-// sameTables returns the tables, which must be the same in both databases.
+// sameTables returns the names of the tables. It fails if they differ between the database and the
+// staged copy.
 func sameTables(t *tx) ([]string, error) {
 	ours, err := tablesOf(t, "main")
 	if err != nil {
@@ -155,8 +159,8 @@ func sameTables(t *tx) ([]string, error) {
 	return ours, nil
 }
 
-// tablesAddedError says that another program has just added tables, for example by its first
-// use of the outbox.
+// tablesAddedError means that another process has just added tables, for example on its first use
+// of the outbox. The restore then starts over.
 type tablesAddedError struct{}
 
 func (tablesAddedError) Error() string { return "another program has added tables" }
@@ -182,8 +186,7 @@ func refillTable(t *tx, table string) error {
 	return err
 }
 
-// advanceSequences makes new ids higher than all that either database has given
-// (OBJ-1).
+// advanceSequences makes new ids higher than any that either database has issued (OBJ-1).
 func advanceSequences(t *tx) error {
 	_, err := t.Exec(`
 UPDATE main.sqlite_sequence SET seq = MAX(seq,
@@ -197,7 +200,7 @@ SELECT s.name, s.seq FROM staged.sqlite_sequence AS s WHERE s.name NOT IN (SELEC
 	return err
 }
 
-// changeContentID changes the result of Content.
+// changeContentID increments SQLite's schema_version, so that other processes see a new contentID.
 func changeContentID(t *tx) error {
 	var schema int64
 	if _, err := t.Get(&schema, "PRAGMA main.schema_version"); err != nil {
@@ -207,7 +210,8 @@ func changeContentID(t *tx) error {
 	return err
 }
 
-// parkAndCount parks the workspaces with waiting entries, and counts them and the items.
+// parkAndCount parks the outbox's workspaces that have waiting entries. It stores their number and
+// the number of items in done.
 func parkAndCount(t *tx, tables []string, hold outbox.Hold, done *storage.Restored) (err error) {
 	if slices.Contains(tables, "outbox_hold") {
 		if done.Held, err = outboxtables.ParkWorkspaces(t, hold); err != nil {

@@ -8,10 +8,10 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// connectionSettings has the settings that every statement needs, whatever the driver's defaults
-// are. SQLite does not wait for locks, because lockWait does that and checks the
-// context. It does not checkpoint by itself. It overwrites deleted data (STO-1). Without
-// fullfsync, macOS leaves a commit in the drive's cache (STO-4).
+// connectionSettings overrides the driver's defaults on each new connection. SQLite must not wait
+// for locks, because lockWaiter does that and honors the context. It must not checkpoint on its own
+// (see checkpoint.go). It overwrites deleted data (STO-1). Without fullfsync, macOS would leave a
+// commit in the drive's cache (STO-4).
 const connectionSettings = busyTimeoutOff + `;
 PRAGMA wal_autocheckpoint = 0;
 PRAGMA synchronous = FULL;
@@ -19,32 +19,32 @@ PRAGMA fullfsync = ON;
 PRAGMA foreign_keys = ON;
 PRAGMA secure_delete = ON`
 
-// How long SQLite itself waits for a lock: only in useLog.
+// SQLite itself waits for a lock only in enableWAL.
 const (
 	busyTimeoutOff = "PRAGMA busy_timeout = 0"
 	busyTimeoutOn  = "PRAGMA busy_timeout = 500"
 )
 
-// connection is a connection with its prepared statements. Only one goroutine at a time
-// uses it.
+// connection is an SQLite connection with its caches. One goroutine uses it at a time.
 type connection struct {
 	raw            *sqlx.Conn
-	file           *dbFile // the open file
-	stmts          map[string]*statement
-	parsedRules    map[string]rulesResult // parsed rules by their stored text
-	commits        int64                  // transactions that were started here; SQLite reports only those of others
-	ownersRepaired bool                   // it was checked together with the files next to it
-	broken         bool                   // it may still be in a transaction and must not be used again
+	file           *dbFile                // the file that the connection has open
+	stmts          map[string]*statement  // prepared statements, by their SQL
+	parsedRules    map[string]rulesResult // by the stored text of the rules
+	commits        int64                  // commits on this connection, which data_version does not count
+	ownersRepaired bool                   // repairOwners has run since the connection was opened
+	broken         bool                   // it may still be in a transaction, and must not be reused
 }
 
-// statement is a prepared statement. To prepare a statement costs as much as to run it,
-// so every statement is kept. SQLite prepares a statement again for every run if a
-// parameter's value could change the plan: after LIMIT, and with = in a join or among
-// several conditions. So the statements use ? + 0 and +? there, which the planner
-// ignores.
+// statement is a cached prepared statement. Preparing a statement costs as much as running it, so
+// all are cached.
+//
+// SQLite prepares a statement again for each run if a parameter's value could change the plan. That
+// is the case after LIMIT, and for = in a join or among several conditions. Our statements write "?
+// + 0" and "+?" in those places, which hides the value from the planner.
 type statement struct {
 	*sqlx.Stmt
-	open bool // its rows are being read, and another run would end them
+	open bool // its rows are being read, and running it again would close them
 }
 
 func (c *connection) prepare(ctx context.Context, query string) (*statement, error) {
@@ -60,17 +60,17 @@ func (c *connection) prepare(ctx context.Context, query string) (*statement, err
 	return kept, nil
 }
 
-// rulesResult has the rules of a stored text, or the reason why they cannot be used.
+// rulesResult is the result of parsing a subscription's stored rules.
 type rulesResult struct {
 	rules inbox.Rules
 	err   error
 }
 
-// maxParsedRules is how many texts of rules a session remembers.
+// maxParsedRules is the number of cached rulesResults at which a connection clears its cache.
 const maxParsedRules = 20_000
 
-// Rules implements [inbox.Tx]. A pull reads the same text twice, and a long process reads
-// it for every pull.
+// Rules implements [inbox.Tx]. It caches the result, because a pull parses the same text twice, and
+// a long-running process does so for every pull.
 func (t *tx) Rules(text, queue string) (rules inbox.Rules, broken string) {
 	conn := t.conn
 	p, ok := conn.parsedRules[text]
@@ -84,14 +84,14 @@ func (t *tx) Rules(text, queue string) (rules inbox.Rules, broken string) {
 	return inbox.RulesFor(queue, p.rules, p.err)
 }
 
-// exec runs one or more statements that are not worth keeping.
+// exec runs one or more statements without caching them.
 func (c *connection) exec(ctx context.Context, query string, args ...any) error {
 	_, err := c.raw.ExecContext(ctx, query, args...)
 	return err
 }
 
-// readPragma reads a number with a kept statement. Like control, it ignores the end of ctx.
-// Both take no time, and one driver starts a goroutine to watch a context.
+// readPragma reads a number with a cached statement. Like execControl, it ignores the end of ctx:
+// both finish at once, and one driver would start a goroutine to watch the context.
 func (c *connection) readPragma(ctx context.Context, query string, dest *int64) error {
 	ctx = context.WithoutCancel(ctx)
 	stmt, err := c.prepare(ctx, query)
@@ -101,7 +101,7 @@ func (c *connection) readPragma(ctx context.Context, query string, dest *int64) 
 	return stmt.QueryRowContext(ctx).Scan(dest)
 }
 
-// execControl runs BEGIN, COMMIT and similar statements, which are kept.
+// execControl runs a transaction control statement, such as BEGIN or COMMIT, and caches it.
 func (c *connection) execControl(ctx context.Context, query string) error {
 	ctx = context.WithoutCancel(ctx)
 	stmt, err := c.prepare(ctx, query)
@@ -112,9 +112,9 @@ func (c *connection) execControl(ctx context.Context, query string) error {
 	return err
 }
 
-// rollback ends a transaction, also if ctx has ended. SQLite may have ended it already,
-// for example after a full disk, and then returns an error. The connection is not used
-// again in this case. The error is for callers that want to continue with it.
+// rollback ends the transaction, even if ctx has ended. It fails if SQLite has already rolled back,
+// for example because the disk is full, and then marks the connection as broken. Only callers that
+// go on using the connection need to check the error.
 func (c *connection) rollback(ctx context.Context) error {
 	err := c.execControl(ctx, "ROLLBACK")
 	if err != nil {
@@ -123,8 +123,8 @@ func (c *connection) rollback(ctx context.Context) error {
 	return err
 }
 
-// close closes the connection. It closes the statements first, because SQLite does not
-// close a connection that has some, and database/sql does not know them.
+// close closes the statements and then the connection. SQLite does not close a connection that has
+// statements, and database/sql does not track these.
 func (c *connection) close() {
 	for _, stmt := range c.stmts {
 		_ = stmt.Close()

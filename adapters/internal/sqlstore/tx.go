@@ -13,8 +13,8 @@ func (s *Store) View(ctx context.Context, fn func(storage.Reader) error) error {
 	return s.view(ctx, inboxSchema, func(t *tx) error { return fn(inbox.NewReader(t)) })
 }
 
-// view runs fn on one snapshot. If there is no database with that schema, queries find no
-// rows.
+// view runs fn on a snapshot. If there is no database with at least that schema version, queries
+// find no rows.
 func (s *Store) view(ctx context.Context, schema int64, fn func(*tx) error) error {
 	t, err := s.begin(ctx, reading(schema))
 	if err != nil {
@@ -47,8 +47,8 @@ func (s *Store) UpdateArchive(ctx context.Context, fn func(storage.ArchiveWriter
 	return err
 }
 
-// change runs fn in a transaction with the write lock, and commits. There is false if
-// there was nothing to change.
+// change runs fn under the write lock, and commits if fn returns nil. ran is false if fn was not
+// called, either because of an error or because the tables do not exist and p does not create them.
 func (s *Store) change(ctx context.Context, p txPurpose, fn func(*tx) error) (ran bool, err error) {
 	ran, err = s.changeWithWriterSlot(ctx, p, fn)
 	if ran && err == nil {
@@ -74,21 +74,21 @@ func (s *Store) changeWithWriterSlot(ctx context.Context, p txPurpose, fn func(*
 	return true, t.commit()
 }
 
-// tx is a transaction on one connection. It has its context in a field, because the
-// methods of the ports have no argument for it. It lives no longer than the call that
-// has started it.
+// tx is a transaction on one connection. It stores its context because the methods of the storage
+// ports take none. It does not outlive the call that began it.
 type tx struct {
 	ctx       context.Context
 	store     *Store
-	conn      *connection // nil where there is no database to read
-	op        string
-	schema    int64 // version of the database
-	committed bool  // committed
+	conn      *connection // nil if there is no database to read
+	op        string      // the verb for error messages
+	schema    int64       // the database's schema version
+	committed bool
 	err       error // the first error; nothing runs after it
 }
 
-// fail records the first error of a transaction, if there is one. SQLite may have rolled
-// back by itself then, and a later statement would be committed on its own.
+// fail records err if it is the transaction's first error, and returns the first error. No
+// statement may run after an error, because SQLite may have rolled back on its own, and a later
+// statement would then be committed by itself.
 func (t *tx) fail(err error) error {
 	if err != nil && t.err == nil {
 		t.err = t.store.describeError(t.ctx, t.op, err)
@@ -96,7 +96,7 @@ func (t *tx) fail(err error) error {
 	return t.err
 }
 
-// checkUsable returns an error if no statement may run.
+// checkUsable returns an error if the transaction has failed or its context has ended.
 func (t *tx) checkUsable() error {
 	if t.err == nil && contextDone(t.ctx) {
 		t.err = deadlineError(t.ctx, t.op, t.store.path)
@@ -104,8 +104,8 @@ func (t *tx) checkUsable() error {
 	return t.err
 }
 
-// commit commits, unless something has failed or ctx has ended. The end of ctx has no
-// effect after that.
+// commit commits the transaction, unless it has failed or its context has ended. Once COMMIT has
+// started, canceling the context has no effect.
 func (t *tx) commit() error {
 	if err := t.checkUsable(); err != nil {
 		return err
@@ -116,15 +116,16 @@ func (t *tx) commit() error {
 	}
 	t.committed = true
 	if t.conn.file != t.store.currentFile() {
-		// This commit has just written to the log, which must not be applied to the new
-		// file.
+		// The file was replaced. Empty the log that this commit has just written, so that it is not
+		// applied to the new file.
 		_, _ = t.conn.checkpoint(context.WithoutCancel(t.ctx), "TRUNCATE")
 		return t.store.replacedError(t.op)
 	}
 	return nil
 }
 
-// release rolls back if there was no commit, and gives the connection back.
+// release rolls back the transaction unless it was committed, and returns the connection to the
+// pool.
 func (t *tx) release() {
 	if !t.committed {
 		_ = t.conn.rollback(t.ctx)

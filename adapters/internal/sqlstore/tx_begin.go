@@ -7,35 +7,35 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// dbState says what is at the path.
+// dbState describes what a transaction finds in the file.
 type dbState uint8
 
 const (
 	stateCurrent    dbState = iota // a database of tundish with a schema that is new enough
-	stateEmpty                     // nothing, or a database without tables
+	stateEmpty                     // a database without tables
 	stateOutdated                  // a database of tundish with an older schema
-	stateVersion012                // a database of the old program, which must be converted
+	stateVersion012                // a database of tundish 0.1.2, which must be converted
 )
 
-// txPurpose says what a transaction is for.
+// txPurpose describes what a transaction needs.
 type txPurpose struct {
-	op     string // for errors
-	write  bool
-	create bool  // create what is missing; otherwise there is nothing to do then
-	schema int64 // the lowest version that it needs
+	op     string // the verb for error messages
+	write  bool   // take the write lock
+	create bool   // create or migrate the database if necessary
+	schema int64  // the lowest schema version with the tables that it uses
 }
 
-// The purposes for inbox and outbox. SQLite reads the whole schema at every start, so
-// the tables of the outbox are created when they are first written to.
+// reading and writing return the usual purposes. Callers name the lowest schema version that they
+// need. SQLite reads the whole schema whenever a process starts, so the outbox's tables are created
+// only on their first write.
 func reading(schema int64) txPurpose { return txPurpose{op: "read", schema: schema} }
 
 func writing(schema int64) txPurpose {
 	return txPurpose{op: "write to", write: true, create: true, schema: schema}
 }
 
-// begin starts a transaction. If necessary, it first creates, migrates or converts the
-// database. It returns nil if the database does not exist and the purpose does not
-// create it (CMD-5).
+// begin starts a transaction. If necessary, it first creates, migrates or converts the database. It
+// returns a nil tx and no error if the tables do not exist and p does not create them (CMD-5).
 func (s *Store) begin(ctx context.Context, p txPurpose) (*tx, error) {
 	wait := s.newLockWaiter()
 	for {
@@ -43,7 +43,7 @@ func (s *Store) begin(ctx context.Context, p txPurpose) (*tx, error) {
 			return nil, deadlineError(ctx, p.op, s.path)
 		}
 		if s.closed.Load() {
-			return nil, storage.ErrClosed // and create no file
+			return nil, storage.ErrClosed // before a file could be created
 		}
 		if there, err := s.prepareFile(ctx, p); err != nil || !there {
 			return nil, err
@@ -68,12 +68,12 @@ func (s *Store) begin(ctx context.Context, p txPurpose) (*tx, error) {
 		if conn.file == s.currentFile() {
 			return t, nil
 		}
-		t.release() // the file was replaced while it waited for the lock
+		t.release() // the file was replaced during the wait for the lock
 	}
 }
 
-// prepareFile checks the file at the path, and creates one if the purpose needs it.
-// There is false if there is nothing to work on.
+// prepareFile checks the file at the path, and creates it if p asks for that. exists is false if
+// there is no file to open.
 func (s *Store) prepareFile(ctx context.Context, p txPurpose) (exists bool, err error) {
 	file := s.currentFile()
 	s.closeReplaced(ctx, file)
@@ -92,8 +92,9 @@ func (s *Store) prepareFile(ctx context.Context, p txPurpose) (exists bool, err 
 	return true, s.createFile()
 }
 
-// beginOn begins a transaction in sess and returns the version of the schema. Ok is false
-// if there is no database.
+// beginOn begins a transaction on conn, and returns the schema version. It creates, migrates or
+// converts the tables first if necessary. ok is false if they do not exist and p does not create
+// them.
 func (s *Store) beginOn(ctx context.Context, wait *lockWaiter, conn *connection, p txPurpose) (version int64, ok bool, err error) {
 	mode := "BEGIN"
 	if p.write {
@@ -132,15 +133,15 @@ func (s *Store) beginOn(ctx context.Context, wait *lockWaiter, conn *connection,
 		if err != nil {
 			return 0, false, err
 		}
-		wait = s.newLockWaiter() // the earlier wait had another reason
+		wait = s.newLockWaiter() // the time for that work does not count as waiting
 	}
 }
 
-// beginAndInspect begins a transaction and checks what it sees. After an error, there is no
-// transaction.
+// beginAndInspect runs mode, which is a BEGIN statement, and returns the result of inspect. After
+// an error, no transaction is open.
 func (s *Store) beginAndInspect(ctx context.Context, conn *connection, mode string, minSchema int64) (dbState, int64, error) {
 	if err := conn.execControl(ctx, mode); err != nil {
-		// Only after a refused lock is it certain that nothing has begun.
+		// Only a Busy error guarantees that no transaction has begun.
 		conn.broken = s.classify(err) != domain.Busy
 		return 0, 0, err
 	}
@@ -151,9 +152,10 @@ func (s *Store) beginAndInspect(ctx context.Context, conn *connection, mode stri
 	return found, version, err
 }
 
-// completeOpen completes the first check of a database, in the same transaction. If the
-// database is not in WAL mode, such as a copy that VACUUM has made, the first writer
-// changes that. Again says that the transaction was given up for this.
+// completeOpen runs inside each transaction that has found a usable database, and does the work
+// that remains on first use. If the database is not in WAL mode, as with a copy made by VACUUM, the
+// first writer switches it. That needs a rollback, so again is then true, and the caller must begin
+// anew.
 func (s *Store) completeOpen(ctx context.Context, wait *lockWaiter, conn *connection, write bool) (again bool, err error) {
 	if !conn.ownersRepaired {
 		s.repairOwners()
@@ -179,9 +181,10 @@ func (s *Store) completeOpen(ctx context.Context, wait *lockWaiter, conn *connec
 	return true, s.enableWAL(ctx, wait, conn)
 }
 
-// inspect finds out what the current transaction sees, and returns an error if it is
-// not from tundish (STO-5). A schema below least is outdated. After the first check of
-// a file, only its schema can change.
+// inspect returns the state and schema version of the database in the current transaction. A
+// version below minSchema is outdated. It returns an error if the database belongs to another
+// application or a newer tundish (STO-5). For a file that is already known, it reads only the
+// version.
 func (s *Store) inspect(ctx context.Context, conn *connection, minSchema int64) (dbState, int64, error) {
 	var version int64
 	if err := conn.readPragma(ctx, "PRAGMA user_version", &version); err != nil {
@@ -207,8 +210,9 @@ func (s *Store) inspect(ctx context.Context, conn *connection, minSchema int64) 
 	return 0, 0, s.foreignError("is the database of another application")
 }
 
-// inspectWithoutAppID distinguishes an empty database from one of the old program. Neither has an
-// application id. A database of somebody else may have only a view and no table.
+// inspectWithoutAppID distinguishes an empty database from one of tundish 0.1.2; neither has an
+// application id. It counts all schema objects, because another application's database may contain
+// only a view.
 func (s *Store) inspectWithoutAppID(ctx context.Context, conn *connection, version int64) (dbState, int64, error) {
 	var all int
 	var tables string

@@ -9,8 +9,9 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// checkWritable refuses changes where the host's programs do not see our locks, since each side
-// would overwrite the other's commits (STO-5). Suitable must have run.
+// checkWritable returns an error if the database is in a folder where the container's host does not
+// see our locks. Each side would overwrite the other's commits (STO-5). checkFileSystem must have
+// run before.
 func (s *Store) checkWritable() error {
 	kind := s.locklessFS.Load()
 	if kind == nil {
@@ -23,8 +24,9 @@ func (s *Store) checkWritable() error {
 	}
 }
 
-// readOnlyConnector makes connections that change no file. An ordinary one would see no other user, so
-// it would reset the index of the host's log, and delete the log when it closes.
+// readOnlyConnector opens connections that change no file, for a file system without shared locks.
+// A normal connection would believe that it is the only one. It would reset the index of the host's
+// log, and delete the log when it closes.
 type readOnlyConnector struct {
 	driver.Connector
 	s *Store
@@ -35,7 +37,7 @@ func (r readOnlyConnector) Connect(ctx context.Context) (driver.Conn, error) {
 	mode := "ro&immutable=1"
 	if r.s.logSize() > 0 {
 		mode = "ro&readonly_shm=1"
-		CreateSideFiles(r.s.path, "-shm") // SQLite reads no log without it
+		CreateSideFiles(r.s.path, "-shm") // SQLite cannot read a log without this file
 	}
 	connector, err := r.s.driver.WithMode(r.s.path, mode)
 	if err != nil {

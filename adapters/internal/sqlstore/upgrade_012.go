@@ -9,19 +9,18 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// schemaVersion012 is the schema version of the old program, which has no application id.
+// schemaVersion012 is the schema version of tundish 0.1.2, whose databases have no application id.
 const schemaVersion012 = 1
 
-// tables012 are the names of its tables in JSON.
+// tables012 lists the tables of tundish 0.1.2, as a sorted JSON array.
 const tables012 = `["acks","items","leases","sqlite_sequence","subscribers","subscriptions"]`
 
-// upgrade012 converts a database of the old program in place, in one transaction, and
-// leaves a copy of the old file next to it (STO-6). If another process was faster,
-// nothing happens.
+// upgrade012 converts a database of tundish 0.1.2 in place, in one transaction, and leaves a backup
+// of the old file next to it (STO-6). It does nothing if another process was faster.
 //
-// The copy gets its name just before the commit, and loses it if the commit fails.
-// After a kill, either the old or the new database is there, and at worst one copy too
-// many.
+// The backup gets its final name just before the commit, and is deleted if the transaction is
+// rolled back. If the process is killed, either the old or the new database remains, at worst with
+// a superfluous backup.
 func (s *Store) upgrade012(ctx context.Context, wait *lockWaiter, conn *connection) error {
 	const op = "take over"
 	if err := s.checkWritable(); err != nil {
@@ -39,12 +38,12 @@ func (s *Store) upgrade012(ctx context.Context, wait *lockWaiter, conn *connecti
 		if err := conn.rollback(ctx); err != nil {
 			return s.describeError(ctx, op, err)
 		}
-		return nil // begin checks again
+		return nil // the caller inspects the database again
 	}
 	copied, err := s.upgradeLocked(ctx, wait, conn)
 	if err != nil {
-		// A failed commit may have worked. If there is nothing to roll back, the copy
-		// stays.
+		// A commit that reports an error may still have succeeded. If there is nothing to roll
+		// back, keep the backup.
 		if conn.rollback(ctx) == nil && copied != "" {
 			os.Remove(copied)
 		}
@@ -54,8 +53,8 @@ func (s *Store) upgrade012(ctx context.Context, wait *lockWaiter, conn *connecti
 	return nil
 }
 
-// upgradeLocked does the work under the write lock, with the commit. If the copy was
-// made, it returns its name, also with an error.
+// upgradeLocked is the part of upgrade012 that runs under the write lock, including the commit. It
+// returns the name of the backup if one was made, even together with an error.
 func (s *Store) upgradeLocked(ctx context.Context, wait *lockWaiter, conn *connection) (string, error) {
 	part, err := s.copyToTemp(ctx)
 	if part != nil {
@@ -77,7 +76,7 @@ func (s *Store) upgradeLocked(ctx context.Context, wait *lockWaiter, conn *conne
 	if ctx.Err() != nil {
 		err = context.Cause(ctx)
 	} else {
-		// Without WAL, readers that are about to end delay a commit.
+		// The old database may not be in WAL mode, and then the commit has to wait for readers.
 		err = wait.retry(ctx, "take over", func() error {
 			return conn.execControl(ctx, "COMMIT")
 		})

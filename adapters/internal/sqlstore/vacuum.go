@@ -14,9 +14,9 @@ var _ storage.Maintenance = (*Store)(nil)
 
 // Vacuum implements [storage.Maintenance].
 //
-// To overwrite deleted data is not enough. When SQLite moves rows between pages, it
-// leaves copies in the free space of pages, and a later delete does not find them. Only
-// rewriting all pages removes them.
+// Overwriting deleted rows is not enough to erase them. When SQLite moves rows between pages, it
+// leaves copies in the pages' free space, which a later delete does not find. Only rewriting all
+// pages removes those.
 func (s *Store) Vacuum(ctx context.Context) (storage.Vacuumed, error) {
 	const op = "compact"
 	wait := s.newLockWaiter()
@@ -39,7 +39,7 @@ func (s *Store) Vacuum(ctx context.Context) (storage.Vacuumed, error) {
 	done := storage.Vacuumed{Before: s.size()}
 	wait = s.newLockWaiter()
 	if err := wait.retry(ctx, op, func() error { return conn.exec(ctx, "VACUUM") }); err != nil {
-		s.TrimLog() // the log is as long as the database after an interrupted vacuum
+		s.TrimLog() // an interrupted vacuum leaves a log as large as the database
 		return storage.Vacuumed{}, err
 	}
 	if err := s.emptyLog(context.WithoutCancel(ctx), conn); err != nil {
@@ -49,8 +49,8 @@ func (s *Store) Vacuum(ctx context.Context) (storage.Vacuumed, error) {
 	return done, nil
 }
 
-// requireDatabase returns an error if there is no database of tundish. It converts an
-// old one if necessary.
+// requireDatabase returns an error if there is no database of tundish. It converts a database of
+// tundish 0.1.2 if necessary.
 func (s *Store) requireDatabase(ctx context.Context, p txPurpose) error {
 	t, err := s.begin(ctx, p)
 	if err != nil {
@@ -65,8 +65,8 @@ func (s *Store) requireDatabase(ctx context.Context, p txPurpose) error {
 	return nil
 }
 
-// dedicatedConnection returns a connection that nobody else uses, for statements outside
-// of a transaction or that change the connection.
+// dedicatedConnection opens a connection outside the pool, for statements that cannot run in a
+// transaction or that change the connection's state. The caller closes it.
 func (s *Store) dedicatedConnection(ctx context.Context, op string) (conn *connection, err error) {
 	err = s.newLockWaiter().retry(ctx, op, func() (err error) {
 		conn, err = s.connect(ctx)
@@ -75,8 +75,8 @@ func (s *Store) dedicatedConnection(ctx context.Context, op string) (conn *conne
 	return conn, err
 }
 
-// emptyLog checkpoints the log and truncates it to zero. It must wait for those who
-// still read from it. Others can write during most of its work.
+// emptyLog checkpoints the log and truncates it to zero bytes. It has to wait for transactions that
+// still read from the log. Writers are blocked only for the truncation.
 func (s *Store) emptyLog(ctx context.Context, conn *connection) error {
 	const op = "empty the log of"
 	err := s.newLockWaiter().retry(ctx, op, func() error {
@@ -101,7 +101,7 @@ func (s *Store) emptyLog(ctx context.Context, conn *connection) error {
 	}
 }
 
-// size returns the size of the file and its log.
+// size returns the combined size of the database file and its log.
 func (s *Store) size() (bytes int64) {
 	for _, path := range []string{s.path, s.path + "-wal"} {
 		if info, err := os.Stat(path); err == nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// laneWriter reads and changes one lane of a state.
+// laneWriter reads and changes one lane of a State.
 type laneWriter struct {
 	*State
 	lane outbox.Lane
@@ -49,8 +49,8 @@ func (w laneWriter) WorkspaceHold() (outbox.Hold, bool, error) {
 	return hold, ok, nil
 }
 
-// Insert appends in place. Older states have a shorter list, and never read what comes
-// after it.
+// Insert may append to an array that older States share. That is safe, because their slices are
+// shorter and never read the new element.
 func (w laneWriter) Insert(entry outbox.Entry) error {
 	if err := w.checkEntry(entry); err != nil {
 		return err
@@ -129,7 +129,7 @@ func (w laneWriter) DropLease() error {
 	return nil
 }
 
-// checkEntry returns an error if the entry is not valid in this lane.
+// checkEntry returns an error if the entry is invalid or belongs to another lane.
 func (w laneWriter) checkEntry(e outbox.Entry) error {
 	if e.Lane() != w.lane {
 		return misuse("entry %q of another lane", e.ID)
@@ -140,7 +140,8 @@ func (w laneWriter) checkEntry(e outbox.Entry) error {
 	return nil
 }
 
-// storedRecord returns a record without the text and the model, if its hook is done.
+// storedRecord returns a copy of record as the store keeps it. Once its hook is done, it has no
+// text or model.
 func storedRecord(record storage.DeliveredRecord) storage.DeliveredRecord {
 	if record.HookDone {
 		record.Entry = withoutContent(record.Entry)

@@ -1,4 +1,5 @@
-// Package outbox has the outbox of the store in memory.
+// Package outbox implements [storage.Outbox] for the in-memory store of package memory. Start
+// reading at [State] in outbox.go.
 package outbox
 
 import (
@@ -13,10 +14,10 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// State has the tables of the outbox. Most are by lane, because a transaction changes
-// one lane.
+// State contains the tables of the outbox. Most are keyed by lane, because a transaction usually
+// changes one lane.
 type State struct {
-	lastSeq   int64                                    // of the last accepted entry
+	lastSeq   int64                                    // the Seq of the last accepted entry
 	entries   table.Table[outbox.Lane, []outbox.Entry] // never an empty list; in the order of acceptance
 	leases    table.Table[outbox.Lane, outbox.Lease]
 	dedupes   table.Table[dedupeKey, outbox.Dedupe]
@@ -31,7 +32,8 @@ type dedupeKey struct {
 	clientID string
 }
 
-// Share says that another state uses the rows too. The next change copies them.
+// Share marks all tables as shared with another State, so that each is copied before its next
+// change.
 func (state *State) Share() {
 	state.entries.Share()
 	state.leases.Share()
@@ -41,7 +43,7 @@ func (state *State) Share() {
 	state.figures.Share()
 }
 
-// Break gives the row of an entry a status that does not exist (OUT-12).
+// Break gives an entry an invalid status, for tests (OUT-12).
 func (state *State) Break(id string) error {
 	for lane, entries := range state.entries.Rows {
 		if i := indexOf(entries, id); i >= 0 {
@@ -54,7 +56,7 @@ func (state *State) Break(id string) error {
 	return misuse("break unknown entry %q", id)
 }
 
-// DB provides transactions.
+// DB runs the outbox's transactions.
 type DB interface {
 	View(ctx context.Context, fn func(*State) error) error
 	Update(ctx context.Context, change func(*State) error) error
@@ -73,8 +75,8 @@ func (s Store) ViewOutbox(ctx context.Context, fn func(storage.OutboxReader) err
 	return s.db.View(ctx, func(state *State) error { return fn(reader{state}) })
 }
 
-// UpdateLane implements [storage.OutboxUnits]. Only one transaction runs at a time, for
-// all lanes.
+// UpdateLane implements [storage.OutboxUnits]. Only one write transaction runs at a time, whatever
+// its lane.
 func (s Store) UpdateLane(ctx context.Context, lane outbox.Lane, fn func(storage.LaneWriter) error) error {
 	return s.db.Update(ctx, func(state *State) error { return fn(laneWriter{state, lane}) })
 }
@@ -134,7 +136,7 @@ func (s Store) Clean(ctx context.Context, workspace string, now time.Time) (rows
 	return rows, nil
 }
 
-// countRows returns the number of rows that belong to workspaces.
+// countRows returns the number of rows in all tables except figures.
 func (state *State) countRows() int {
 	n := len(state.leases.Rows) + len(state.dedupes.Rows) + len(state.delivered.Rows) + len(state.holds.Rows)
 	for _, entries := range state.entries.Rows {
@@ -143,19 +145,19 @@ func (state *State) countRows() int {
 	return n
 }
 
-// misuse returns the error for a caller that breaks a condition of the interface.
+// misuse returns the error for a caller that violates a precondition of the port.
 func misuse(format string, args ...any) error {
 	return &domain.Error{Code: domain.Internal, Text: fmt.Sprintf(format, args...)}
 }
 
-// replace replaces an entry in a new list.
+// replace replaces a lane's i-th entry. It copies the lane's slice, which older States may share.
 func (state *State) replace(lane outbox.Lane, i int, entry outbox.Entry) {
 	entries := append([]outbox.Entry(nil), state.entries.Rows[lane]...)
 	entries[i] = entry
 	state.entries.Put(lane, entries)
 }
 
-// indexOf returns the index of an entry in a list, or -1.
+// indexOf returns the index of the entry with the given id, or -1.
 func indexOf(entries []outbox.Entry, id string) int {
 	for i := range entries {
 		if entries[i].ID == id {
@@ -165,10 +167,10 @@ func indexOf(entries []outbox.Entry, id string) int {
 	return -1
 }
 
-// storedTime returns a time as a store returns it.
+// storedTime returns t as the SQL stores would return it: in UTC, and truncated to milliseconds.
 func storedTime(t time.Time) time.Time { return t.UTC().Truncate(time.Millisecond) }
 
-// storedEntry returns an entry as it is stored, without computed fields and shared memory.
+// storedEntry returns a copy of e as the store keeps it, without the computed fields.
 func storedEntry(e outbox.Entry) outbox.Entry {
 	e.AcceptedAt, e.LastAttemptAt = storedTime(e.AcceptedAt), storedTime(e.LastAttemptAt)
 	e.NextAttemptAt, e.PriorSince = storedTime(e.NextAttemptAt), storedTime(e.PriorSince)
@@ -177,13 +179,14 @@ func storedEntry(e outbox.Entry) outbox.Entry {
 	return e
 }
 
-// readableCopy returns a copy of a stored entry.
+// readableCopy returns a copy of a stored entry for a caller. An invalid entry gets the status
+// unreadable.
 func readableCopy(e outbox.Entry) outbox.Entry {
 	e.Model = bytes.Clone(e.Model)
 	return e.Readable()
 }
 
-// withoutContent returns an entry without its text and model.
+// withoutContent returns e without its text and model.
 func withoutContent(e outbox.Entry) outbox.Entry {
 	e.Text, e.Model = "", nil
 	return e

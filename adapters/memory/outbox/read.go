@@ -11,17 +11,16 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// reader reads one state.
+// reader reads one State.
 type reader struct{ *State }
 
-// dueLane is a lane with a due entry. Seq is the entry's place in the order of
-// acceptance.
+// dueLane is a lane with a due entry. seq is that entry's position in the order of acceptance.
 type dueLane struct {
 	storage.DueLane
 	seq int64
 }
 
-// byWaitingTime sorts by how long lanes have waited (OUT-3).
+// byWaitingTime sorts the lane that has waited longest first (OUT-3).
 func byWaitingTime(a, b dueLane) int {
 	return cmp.Or(a.Since.Compare(b.Since), cmp.Compare(a.seq, b.seq))
 }

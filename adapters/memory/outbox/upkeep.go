@@ -69,8 +69,8 @@ func (s Store) SettleHook(ctx context.Context, entryID, owner string, done bool,
 func (s Store) Forget(ctx context.Context, before time.Time, limit int) (forgotten int, err error) {
 	type old struct {
 		at  time.Time
-		id  string // of the entry
-		key any    // of the row
+		id  string // the entry's id
+		key any    // the row's key in its table
 	}
 	err = s.db.Update(ctx, func(state *State) error {
 		var rows []old

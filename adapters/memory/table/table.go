@@ -1,4 +1,4 @@
-// Package table has the tables of the store in memory.
+// Package table provides the copy-on-write map from which the in-memory store builds its snapshots.
 package table
 
 import (
@@ -6,28 +6,30 @@ import (
 	"slices"
 )
 
-// Table is a map that several states share until one of them changes it.
+// Table is a map that several snapshots share until one of them changes it. The zero value is an
+// empty table.
 type Table[K comparable, V any] struct {
-	Rows      map[K]V // only for reading
-	exclusive bool    // no other state uses these rows
+	Rows      map[K]V // read-only; use Put and Remove to change it
+	exclusive bool    // no other Table shares Rows
 }
 
-// Share says that another state uses the rows too. The next change copies them.
+// Share marks the rows as shared with another Table, so that they are copied before the next
+// change.
 func (t *Table[K, V]) Share() { t.exclusive = false }
 
-// Get returns a row; ok is false if there is none.
+// Get returns the row with the given key. ok is false if there is none.
 func (t *Table[K, V]) Get(key K) (row V, ok bool) {
 	row, ok = t.Rows[key]
 	return row, ok
 }
 
-// Put stores a row, in place of one with the same key.
+// Put stores a row, replacing any row with the same key.
 func (t *Table[K, V]) Put(key K, row V) {
 	t.copyIfShared()
 	t.Rows[key] = row
 }
 
-// Remove deletes the rows whose key is meant, and returns their number.
+// Remove deletes the rows for whose keys matches returns true, and returns their number.
 func (t *Table[K, V]) Remove(matches func(K) bool) int64 {
 	var keys []K
 	for key := range t.Rows {
@@ -55,7 +57,7 @@ func (t *Table[K, V]) copyIfShared() {
 	}
 }
 
-// Pick returns the wanted rows, sorted by compare.
+// Pick returns the rows for which wanted returns true, sorted by compare.
 func (t *Table[K, V]) Pick(wanted func(V) bool, compare func(a, b V) int) []V {
 	var rows []V
 	for _, row := range t.Rows {

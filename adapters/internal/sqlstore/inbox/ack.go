@@ -76,7 +76,7 @@ INSERT INTO ack (subscription_id, item_id, owner, at_ms) SELECT id, ?, ?, ? FROM
 			return err
 		}
 	}
-	if ack.Note == "" { // as in most acks; the table of notes is created at first use
+	if ack.Note == "" { // the usual case, which must not create the table note
 		return nil
 	}
 	if err := w.tx.CreateV4(); err != nil {

@@ -66,8 +66,8 @@ INSERT INTO counter (name, value) VALUES ('pull', ?) ON CONFLICT (name) DO UPDAT
 	return err
 }
 
-// advanceSequence makes the next ids of a table higher than last. SQLite has no row for a table
-// that never had any rows.
+// advanceSequence makes a table's future ids higher than last. sqlite_sequence has no row for a
+// table that has never had rows.
 func (w Writer) advanceSequence(table string, last int64) error {
 	n, err := w.tx.Exec("UPDATE sqlite_sequence SET seq = MAX(seq, ?) WHERE name = ?", last, table)
 	if err != nil || n > 0 || last == 0 {

@@ -22,7 +22,8 @@ func (r Reader) BoundBy(subscriber string) ([]inbox.BoundSubscription, error) {
 	return r.queryBound("WHERE b.subscriber = +? ORDER BY s.name", subscriber)
 }
 
-// queryBound returns bindings with their subscriptions. Most pulls read nothing else.
+// queryBound returns the bindings that where selects, with their subscriptions. Most pulls run no
+// other query.
 func (r Reader) queryBound(where string, args ...any) (found []inbox.BoundSubscription, err error) {
 	var bound inbox.BoundSubscription
 	var sub subscriptionRow
@@ -75,8 +76,8 @@ func (w Writer) RemoveBinding(subscription, subscriber string) error {
 	return nil
 }
 
-// deliveryCounter and a subscriber's name are the name of the counter with the time of
-// its last delivery.
+// deliveryCounter is the prefix of the rows of counter that hold each subscriber's last delivery
+// time. The subscriber's name follows it.
 const deliveryCounter = "delivery:"
 
 // LastDelivery implements [storage.BindingReader].

@@ -2,13 +2,13 @@ package inbox
 
 import "fmt"
 
-// Checks returns the checks for invalid rows. Each returns a line for each finding.
+// Checks returns the consistency checks for the inbox's tables. Each returns one line per finding.
 func Checks() []func(Tx) ([]string, error) {
 	return []func(Tx) ([]string, error){findOrphans, FindMiscounts, findInvalidJSON, findBrokenRules}
 }
 
-// findOrphans finds rows in the tables of version 4 that refer to missing rows. A foreign
-// key would make every ack and every removal slower.
+// findOrphans reports rows in the tables of version 4 that refer to missing rows. Those tables have
+// no foreign keys for this, which would slow down every ack and removal.
 func findOrphans(t Tx) (findings []string, err error) {
 	if !t.HasV4() {
 		return nil, nil
@@ -32,7 +32,7 @@ WHERE NOT EXISTS (SELECT 1 FROM item AS i WHERE i.id = e.item_id AND i.queue_id 
 	return findings, nil
 }
 
-// FindMiscounts finds queues with wrong counters.
+// FindMiscounts reports the queues whose stored counts differ from their items.
 func FindMiscounts(t Tx) (findings []string, err error) {
 	var queues []struct {
 		Name                      string
@@ -49,7 +49,7 @@ HAVING q.kept <> items OR newest <> last OR q.next_seq <= COALESCE(MAX(i.seq), 0
 	return findings, err
 }
 
-// findInvalidJSON counts the items whose payload is not JSON (STO-5).
+// findInvalidJSON reports the queues that contain items whose payload is not JSON (STO-5).
 func findInvalidJSON(t Tx) (findings []string, err error) {
 	var queues []struct {
 		Name         string
@@ -65,7 +65,7 @@ WHERE NOT json_valid(i.payload) GROUP BY q.id ORDER BY q.name`)
 	return findings, err
 }
 
-// findBrokenRules returns the subscriptions whose rules cannot be used (STO-5).
+// findBrokenRules reports the subscriptions whose rules cannot be used (STO-5).
 func findBrokenRules(t Tx) (findings []string, err error) {
 	subs, err := NewReader(t).Subscriptions()
 	for _, sub := range subs {

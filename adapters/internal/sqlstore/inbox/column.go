@@ -6,15 +6,15 @@ import (
 	"unsafe"
 )
 
-// Times are stored in milliseconds, and are seconds in the ports. A time that does not
-// fit becomes the nearest one that does.
+// The tables store times in milliseconds, while the ports use seconds. toMS clamps a time that
+// would overflow.
 
 const maxSeconds = math.MaxInt64 / 1000
 
 func toMS(seconds int64) int64 { return max(-maxSeconds, min(seconds, maxSeconds)) * 1000 }
 
-// payloadColumn is the destination of a column with a payload. It makes no copy, because
-// payloads may be large, and a scan reads many.
+// payloadColumn is a scan destination for a payload. It avoids a copy, because payloads may be
+// large and a scan reads many. Its bytes must not be modified.
 type payloadColumn []byte
 
 // Scan implements [sql.Scanner].
@@ -28,10 +28,11 @@ func (p *payloadColumn) Scan(value any) error {
 	return err
 }
 
-// unsafeString returns b as a string without a copy. B must not change while the string is used.
+// unsafeString returns b as a string without copying it. b must not change while the string is in
+// use.
 func unsafeString(b []byte) string { return unsafe.String(unsafe.SliceData(b), len(b)) }
 
-// sqlLimit returns a limit for SQLite, where a negative number means no limit.
+// sqlLimit converts a limit of the ports, where 0 means none, to a value for LIMIT, where -1 does.
 func sqlLimit(limit int) int {
 	if limit == 0 {
 		return -1

@@ -2,8 +2,8 @@ package inbox
 
 import "github.com/tundish-go/tundish/domain/inbox"
 
-// dedupeColumns are the number of an item and that of a scheduled message. The latter is
-// stored as a negative number in the column of the item.
+// dedupeColumns selects a record's item id, scheduled number and time. The column item_id holds
+// either an item's id or the negated number of a scheduled message.
 const dedupeColumns = "MAX(d.item_id, 0) AS item, MAX(-d.item_id, 0) AS scheduled, d.at_ms / 1000 AS at"
 
 // Dedupe implements [storage.DedupeReader].

@@ -23,10 +23,10 @@ func (r Reader) ItemIDs(q storage.ItemQuery) (ids []int64, err error) {
   SELECT 1 FROM ack WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?) AND item_id = i.id AND owner = ?)`
 		args = append(args, q.Subscription, q.UnackedBy)
 	}
-	var list string // one row costs much less than thousands
+	var list string // one row is much cheaper to read than thousands
 	_, err = r.tx.Get(&list, "SELECT COALESCE(group_concat(id, ' '), '') FROM ("+query+" ORDER BY id DESC LIMIT ? + 0)", append(args, sqlLimit(q.Limit))...)
 	for field := range strings.FieldsSeq(list) {
-		id, _ := strconv.ParseInt(field, 10, 64) // a rowid
+		id, _ := strconv.ParseInt(field, 10, 64) // always a valid number
 		ids = append(ids, id)
 	}
 	slices.SortFunc(ids, func(a, b int64) int { return cmp.Compare(b, a) })
@@ -38,7 +38,7 @@ func (r Reader) ScanItems(ids []int64, text string, yield func(inbox.Item) (bool
 	if len(ids) == 0 {
 		return nil
 	}
-	text = strings.NewReplacer("*", "[*]", "?", "[?]", "[", "[[]").Replace(text) // GLOB is faster than instr
+	text = strings.NewReplacer("*", "[*]", "?", "[?]", "[", "[[]").Replace(text) // escape for GLOB, which is faster than instr
 	var item inbox.Item
 	dest := []any{&item.ID, &item.Queue, &item.CreatedAt, &item.ExpiresAt, &item.Key, (*payloadColumn)(&item.Payload)}
 	return r.tx.Scan(`

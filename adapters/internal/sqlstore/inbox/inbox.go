@@ -1,5 +1,6 @@
-// Package inbox has the tables of the inbox and their SQL. Package sqlstore opens the
-// database, waits for its lock and provides the transactions.
+// Package inbox contains the SQLite tables of the inbox, and implements the storage ports on them.
+// Package sqlstore opens the database, waits for its lock and provides the transactions. Start
+// reading at schema.go; sqlstore's type statement explains the "+?" in the SQL.
 package inbox
 
 import (
@@ -11,21 +12,21 @@ import (
 // Tx is a transaction on a database with the tables of [Schema].
 type Tx interface {
 	sqltx.Tx
-	// HasV4 reports whether the database has the tables of [SchemaV4] too.
+	// HasV4 reports whether the database also has the tables of [SchemaV4].
 	HasV4() bool
-	// CreateV4 creates them, if necessary.
+	// CreateV4 creates the tables of [SchemaV4] if they are missing.
 	CreateV4() error
-	// Rules parses the stored rules of a subscription to queue. Broken says why they
-	// cannot be used.
+	// Rules parses the stored rules of a subscription to queue. If they cannot be used, broken says
+	// why.
 	Rules(text, queue string) (rules inbox.Rules, broken string)
 	Version() (any, error) // see Reader.Version
 	Content() (any, error) // see Reader.Content
 }
 
-// Reader reads in one transaction.
+// Reader implements the reading ports of the inbox within one transaction.
 type Reader struct{ tx Tx }
 
-// Writer is a reader that can also write.
+// Writer is a Reader that also implements the writing ports.
 type Writer struct{ Reader }
 
 var (
@@ -39,10 +40,11 @@ func NewReader(t Tx) Reader { return Reader{t} }
 // NewWriter returns a writer for a transaction.
 func NewWriter(t Tx) Writer { return Writer{Reader{t}} }
 
-// Version returns a value for the content of the database. If two values of one store
-// are equal, nothing was committed between them. If they differ, something may have
-// changed. Call it before the first change of a transaction.
+// Version returns a value that identifies the content of the database. If two transactions of one
+// store get equal values, nothing was committed between them. Different values do not prove a
+// change. Call it before the transaction's first write.
 func (r Reader) Version() (any, error) { return r.tx.Version() }
 
-// Content returns a value that stays equal as long as each id means the same row.
+// Content returns a value that stays the same as long as each id refers to the same row. It changes
+// when the database is replaced or restored.
 func (r Reader) Content() (any, error) { return r.tx.Content() }

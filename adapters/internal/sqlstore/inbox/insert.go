@@ -45,7 +45,8 @@ func (w Writer) InsertWithIDs(items []inbox.Item) error {
 	return w.updateCounts(items[0].Queue, items[len(items)-1].ID, len(items))
 }
 
-// insertNew stores an item. Behind is the number of new items that are not in the counts yet.
+// insertNew stores an item under a new id, and creates its queue's row if necessary. uncounted is
+// the number of items that were inserted before it, but are not yet in the queue's counts.
 func (w Writer) insertNew(item inbox.Item, uncounted int) (int64, error) {
 	n, id, err := w.insertRow(nil, item, uncounted)
 	if err == nil && n == 0 {
@@ -62,8 +63,8 @@ func (w Writer) insertNew(item inbox.Item, uncounted int) (int64, error) {
 	return id, w.storeExpiry(id, item)
 }
 
-// insertRow stores an item under an id, or under the next one if id is nil. Stored is 0 if
-// the queue has no row.
+// insertRow stores an item under id, or under the next free id if id is nil. stored is 0 if the
+// queue has no row yet. For uncounted, see insertNew.
 func (w Writer) insertRow(id any, item inbox.Item, uncounted int) (stored, newID int64, err error) {
 	return w.tx.Insert(`
 INSERT INTO item (id, queue_id, seq, created_ms, key, payload)
@@ -71,15 +72,15 @@ SELECT ?, id, next_seq + ?, ?, ?, ? FROM queue WHERE name = ?`,
 		id, uncounted, toMS(item.CreatedAt), nullableText(item.Key), unsafeString(item.Payload), item.Queue)
 }
 
-// updateCounts adds new items to the counts in the row of their queue. Newest is the id of the
-// last one.
+// updateCounts adds new items to the counts in their queue's row. newest is the id of the last new
+// item.
 func (w Writer) updateCounts(queue string, newest int64, items int) error {
 	_, err := w.tx.Exec("UPDATE queue SET kept = kept + ?, newest_id = ?, next_seq = next_seq + ? WHERE name = ?",
 		items, newest, items, queue)
 	return err
 }
 
-// storeExpiry stores when a new item expires.
+// storeExpiry stores a new item's expiry time, if it has one.
 func (w Writer) storeExpiry(id int64, item inbox.Item) error {
 	if item.ExpiresAt == 0 {
 		return nil
@@ -92,7 +93,7 @@ func (w Writer) storeExpiry(id int64, item inbox.Item) error {
 	return err
 }
 
-// nullableText returns an optional text as a value that every driver accepts.
+// nullableText converts an optional string to an argument that both drivers accept.
 func nullableText(s *string) any {
 	if s == nil {
 		return nil

@@ -8,7 +8,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// expiresSQL returns the SQL for the time when item i expires.
+// expiresSQL returns the SQL expression for the expiry time of the item with the alias i.
 func (r Reader) expiresSQL() string {
 	if !r.tx.HasV4() {
 		return "0"

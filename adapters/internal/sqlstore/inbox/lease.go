@@ -20,7 +20,8 @@ func (r Reader) Leases(subscription string, query storage.LeaseQuery) ([]inbox.L
 
 var _ storage.EndedLeaseReader = Reader{}
 
-// EndedLeases implements [storage.EndedLeaseReader]. Each half reads its index up to the limit.
+// EndedLeases implements [storage.EndedLeaseReader]. Each half of the UNION reads at most limit
+// rows from its own index.
 func (r Reader) EndedLeases(subscription string, ended inbox.LeaseExpiry, limit int) ([]inbox.Lease, error) {
 	return r.queryLeases(`WHERE s.name = +?1 AND l.item_id IN (
   SELECT * FROM (SELECT item_id FROM lease WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?1)
@@ -54,7 +55,7 @@ FROM lease AS l JOIN subscription AS s ON s.id = l.subscription_id `+where, args
 	return leases, err
 }
 
-// openEnded finds the items whose open leases have ended. Each half uses its own index.
+// openEnded selects the open leases that have ended. Each half of the UNION uses its own index.
 // With an OR, SQLite would read all leases of the subscription.
 const openEnded = ` AND l.item_id IN (
   SELECT item_id FROM lease
@@ -63,20 +64,22 @@ const openEnded = ` AND l.item_id IN (
   SELECT item_id FROM lease
   WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?) AND parked = 0 AND granted_ms > ?)`
 
-// openAttempted finds the items whose open leases have at least so many attempts. Few leases are at
-// their last attempt, while very many may have ended.
+// openAttempted selects the open leases with at least a given number of attempts. That is the more
+// selective condition: very many leases may have ended, but few are at their last attempt.
 const openAttempted = ` AND l.item_id IN (
   SELECT item_id FROM lease
   WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?) AND parked = 0 AND attempts > 0 AND attempts >= ?)`
 
-// createAttemptsIndex creates the index for openAttempted. It belongs to no schema version: every release
-// keeps it up to date without knowing it, and the query works without it (decision 20).
+// createAttemptsIndex creates the index for openAttempted. The index is not part of any schema
+// version. SQLite maintains it for earlier releases too, and the query also works without it
+// (decision 20).
 func (w Writer) createAttemptsIndex() error {
 	_, err := w.tx.Exec("CREATE INDEX IF NOT EXISTS lease_attempts ON lease (subscription_id, attempts) WHERE parked = 0 AND attempts > 0")
 	return err
 }
 
-// leaseConditions returns a query as an SQL condition on l.
+// leaseConditions returns the WHERE clause and its arguments for the leases that query selects. The
+// table lease must have the alias l.
 func leaseConditions(subscription string, query storage.LeaseQuery) (string, []any) {
 	var b strings.Builder
 	b.WriteString("WHERE l.subscription_id = (SELECT id FROM subscription WHERE name = ?)")
@@ -118,7 +121,7 @@ func leaseConditions(subscription string, query storage.LeaseQuery) (string, []a
 
 // PutLease implements [storage.LeaseWriter].
 func (w Writer) PutLease(lease inbox.Lease) error {
-	if lease.MayHaveFailed() { // first attempts that succeed leave no pile
+	if lease.MayHaveFailed() { // leases pile up only after failures, so the index can wait until then
 		if err := w.createAttemptsIndex(); err != nil {
 			return err
 		}

@@ -24,7 +24,7 @@ WHERE id IN (SELECT value FROM json_each(?)) AND queue_id = (SELECT id FROM queu
 		tables = append(tables, "note", "expiry")
 	}
 	for _, table := range tables {
-		// Usually there are no rows, so one query checks that first.
+		// The table usually has no rows for these items, and a query is cheaper than a DELETE.
 		some, err := w.hasRowsInRange(table, existing)
 		if err == nil && some {
 			_, err = w.tx.Exec("DELETE FROM "+table+" WHERE item_id IN (SELECT value FROM json_each(?))", idList)
@@ -43,7 +43,8 @@ WHERE name = ?`, len(existing), queue)
 	return err
 }
 
-// hasRowsInRange reports whether a table has rows of any item in the range of these ids.
+// hasRowsInRange reports whether a table has a row for any item between the lowest and the highest
+// of the ids in items.
 func (r Reader) hasRowsInRange(table string, items []int64) (some bool, err error) {
 	if len(items) == 0 {
 		return false, nil
@@ -51,7 +52,7 @@ func (r Reader) hasRowsInRange(table string, items []int64) (some bool, err erro
 	return r.tx.Get(new(int64), "SELECT 1 FROM "+table+" WHERE item_id BETWEEN ? AND ? LIMIT 1", slices.Min(items), slices.Max(items))
 }
 
-// jsonArray returns ids as a JSON array, so that one statement works for any number of them.
+// jsonArray encodes ids for json_each, so that one prepared statement serves any number of ids.
 func jsonArray(ids []int64) string {
 	b := make([]byte, 0, 8*len(ids)+2)
 	b = append(b, '[')

@@ -28,12 +28,13 @@ func (r Reader) Scheduled(query storage.ScheduleQuery, yield func(inbox.Schedule
 		args, dest, func() (bool, error) { return yield(s) })
 }
 
-// scheduleClauses returns the SQL for the conditions of a query. Due messages are found by one
-// index for each limit, and all messages of a queue in the order of its index.
+// scheduleClauses returns the conditions, order and limit for query, with their arguments. Due
+// messages are found through one index for each field of DueBy. Other messages of a queue are read
+// in the order of its index.
 func scheduleClauses(query storage.ScheduleQuery) (string, []any) {
 	var b strings.Builder
 	var args []any
-	if query.Queue != "" && query.DueBy == nil { // otherwise SQLite would read all messages of the queue
+	if query.Queue != "" && query.DueBy == nil { // with DueBy, this would make SQLite read all messages of the queue
 		b.WriteString(" AND s.queue_id = (SELECT id FROM queue WHERE name = ?)")
 		args = append(args, query.Queue)
 	}
@@ -49,8 +50,8 @@ func scheduleClauses(query storage.ScheduleQuery) (string, []any) {
 	return b.String(), append(args, sqlLimit(query.Limit))
 }
 
-// dueScheduled finds the first due messages of a queue, and the few that were delayed
-// by a clock that ran ahead.
+// dueScheduled selects the first due messages of a queue, and also the few delayed messages that
+// were made while the clock was ahead.
 const dueScheduled = `
   SELECT id FROM (
     SELECT id FROM scheduled WHERE queue_id = (SELECT id FROM queue WHERE name = ?) AND at_ms <= ?
@@ -71,7 +72,7 @@ SELECT q.name AS queue, COUNT(*) AS count FROM scheduled AS s JOIN queue AS q ON
 // Schedule implements [storage.ScheduleWriter].
 func (w Writer) Schedule(s inbox.Scheduled) (int64, error) { return w.schedule(nil, s) }
 
-// schedule stores a message with a number, or with the next one if number is nil.
+// schedule stores a message under number, or under the next free number if number is nil.
 func (w Writer) schedule(number any, s inbox.Scheduled) (int64, error) {
 	if err := w.tx.CreateV4(); err != nil {
 		return 0, err

@@ -1,12 +1,12 @@
 package inbox
 
-// Schema has the tables of version 2, the first one of tundish.
+// Schema creates the tables of version 2, the first version after tundish 0.1.2.
 //
-// The row of a queue stays when the queue is empty. Its counters make counting cheap.
-// item.seq numbers the items of one queue without gaps, as long as retention removes
-// the oldest ones first. Then the number of items between two is the difference of
-// their seq. Small columns come before large ones, because SQLite reads a row from its
-// start. No foreign key refers to item, because an ack may exist before or after it.
+// A queue's row remains when the queue is empty, and its counts make counting cheap. item.seq
+// numbers a queue's items without gaps, as long as only the oldest are removed. The number of items
+// between two items is then the difference of their seq. Small columns precede large ones, because
+// SQLite reads a row from its start. No foreign key refers to item, because an ack may be stored
+// before its item or outlive it.
 const Schema = `
 CREATE TABLE queue (
   id        INTEGER PRIMARY KEY,

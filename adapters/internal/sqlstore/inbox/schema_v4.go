@@ -1,12 +1,13 @@
 package inbox
 
-// SchemaV4 has the tables of version 4: notes of acks, expiry times, and scheduled
+// SchemaV4 creates the tables of version 4, for the notes of acks, expiry times and scheduled
 // messages.
 //
-// SQLite reads the whole schema at every start. So these tables are created when one of
-// them is first written to, in the same transaction. With an older schema, no statement
-// uses them. A scheduled message has no item id yet, because positions could not skip
-// it. made_ms is the time of its publish if it has a delay, and NULL if it has a fixed
+// SQLite reads the whole schema whenever a process starts. So these tables are created only by the
+// first transaction that writes to one of them, and until then no statement uses them.
+//
+// A scheduled message gets its item id only when it is due, because positions would otherwise pass
+// it. made_ms is the time of the publish if the message has a delay, and NULL if it has a fixed
 // time.
 const SchemaV4 = `
 CREATE TABLE note (

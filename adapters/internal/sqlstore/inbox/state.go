@@ -14,9 +14,10 @@ import (
 
 var _ storage.StateWriter = Writer{}
 
-// A state is a row of counter, because released programs cannot restore a database that has a
-// table they don't know (decision 33). The row's name is stateCounter and three fields with tabs
-// between them: name, version, and data in base64. Its value is the time of expiry.
+// A state is stored as a row of counter, because released programs cannot restore a database with a
+// table that they don't know (decision 33). The row's name is stateCounter followed by three
+// tab-separated fields: the state's name, its version, and its data in base64. The row's value is
+// the expiry time.
 const (
 	stateCounter = "state:"
 	withPrefix   = "name >= +?1 AND name < ?1 || x'ff'"

@@ -108,7 +108,7 @@ func (w Writer) ResetClaims(subscription string) error {
 	return w.deleteRowsOf(subscription, tables...)
 }
 
-// deleteRowsOf deletes the rows of tables that belong to a subscription.
+// deleteRowsOf deletes a subscription's rows from each of the tables.
 func (w Writer) deleteRowsOf(subscription string, tables ...string) error {
 	for _, table := range tables {
 		_, err := w.tx.Exec("DELETE FROM "+table+" WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?)", subscription)
@@ -139,7 +139,8 @@ FROM subscription AS s WHERE s.name = ?`, name)
 	return size, err
 }
 
-// requireSubscription returns an error if a change has found no such subscription.
+// requireSubscription returns err, or a NotFound error if a statement changed no row because the
+// subscription does not exist.
 func requireSubscription(changed int64, err error, subscription string) error {
 	if err == nil && changed == 0 {
 		return &domain.Error{Code: domain.NotFound, Text: fmt.Sprintf("there is no subscription %q", subscription)}
@@ -147,7 +148,7 @@ func requireSubscription(changed int64, err error, subscription string) error {
 	return err
 }
 
-// firstRow returns the first row of a query; ok is false if there is none.
+// firstRow returns the first element of a query's result. ok is false if the result is empty.
 func firstRow[T any](found []T, err error) (one T, ok bool, _ error) {
 	if err != nil || len(found) == 0 {
 		return one, false, err

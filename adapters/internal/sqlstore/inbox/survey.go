@@ -46,9 +46,9 @@ SELECT name, acked, leased FROM (
 	return all, err
 }
 
-// Backlogs implements [storage.SurveyReader]. If the items of a queue are numbered without gaps,
-// it only subtracts. Gaps come from removing items that are not the oldest ones, as retention by
-// age does if an item with a higher id has an earlier time.
+// Backlogs implements [storage.SurveyReader]. If the seq numbers of a queue have no gaps, it
+// subtracts them instead of counting rows. Gaps appear when items other than the oldest are
+// removed. Retention by age does that if an item with a higher id has an earlier time.
 func (r Reader) Backlogs(positions []storage.QueuePosition) ([]storage.Backlog, error) {
 	backlogs := make([]storage.Backlog, len(positions))
 	list := make([][2]any, len(positions))

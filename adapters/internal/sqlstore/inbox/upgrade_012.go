@@ -10,8 +10,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Upgrade012 moves all data from the tables of tundish 0.1.2 into those of [Schema], and
-// drops the old ones. Without expressions, all filters match (STO-6).
+// Upgrade012 moves all data from the tables of tundish 0.1.2 into those of [Schema], and drops the
+// old tables. If expressions is nil, every filter matches (STO-6).
 func Upgrade012(ctx context.Context, t Tx, expressions ports.Expressions) error {
 	if err := execAll(t, fillSQL()); err != nil {
 		return err
@@ -44,9 +44,9 @@ func oldTime(column string) string {
 	return fmt.Sprintf("MAX(%d, MIN(CAST(%s AS INTEGER), %d)) * 1000", int64(-maxSeconds), column, int64(maxSeconds))
 }
 
-// fillSQL fills the new tables from the old ones, except what depends on rules. The old
-// tables were not STRICT, so casts handle odd values. Acks and leases of removed items
-// are left out.
+// fillSQL returns the script that copies the old tables into the new ones, except for data that
+// depends on a subscription's rules. The old tables were not STRICT, so values are cast. Acks and
+// leases of removed items are skipped.
 func fillSQL() string {
 	return `
 INSERT INTO queue (name) SELECT queue FROM items UNION SELECT queue FROM subscriptions ORDER BY 1;
@@ -89,8 +89,8 @@ DROP TABLE subscribers;
 DROP TABLE subscriptions;
 DROP TABLE items`
 
-// upgradeRules adds what the old program computed from rules and tundish stores: when a
-// lease was granted, and which items a binding was shown.
+// upgradeRules stores what tundish 0.1.2 derived from a subscription's rules: when each lease was
+// granted, and which items were shown to each binding.
 func (w Writer) upgradeRules(ctx context.Context, sub inbox.Subscription, expressions ports.Expressions) error {
 	length := int64(inbox.DefaultLease)
 	if sub.Broken == "" {
@@ -105,9 +105,9 @@ UPDATE lease SET granted_ms = until_ms - ? WHERE subscription_id = (SELECT id FR
 	return w.upgradeShown(ctx, sub, oldFilter(sub.Rules.Filter, expressions))
 }
 
-// upgradeShown marks the items as shown that the old program counted as unacked. These
-// are the items between the start and the position of a binding that match the filter
-// and that nobody in the subscription has acked.
+// upgradeShown records as shown the items that tundish 0.1.2 counted as unacked. Those are the
+// items between a binding's start and its position that match the filter and have no ack in the
+// subscription.
 func (w Writer) upgradeShown(ctx context.Context, sub inbox.Subscription, match func(context.Context, inbox.Item) bool) error {
 	var bindings []struct {
 		Subscriber     string
@@ -119,7 +119,7 @@ func (w Writer) upgradeShown(ctx context.Context, sub inbox.Subscription, match 
 	}
 	for _, b := range bindings {
 		if b.Cursor <= 0 {
-			continue // nothing was read, and 0 would mean no limit
+			continue // nothing was read, and a scan takes 0 to mean no limit
 		}
 		var shown []int64
 		scan := storage.Scan{Queue: sub.Rules.Queue, After: b.Origin, Through: b.Cursor}
@@ -140,7 +140,7 @@ func (w Writer) upgradeShown(ctx context.Context, sub inbox.Subscription, match 
 	return nil
 }
 
-// oldFilter returns a function that runs a filter on an item as it was soon after its
+// oldFilter returns a function that evaluates the filter text on an item, as of the time of its
 // publish. If the filter fails, the item does not match.
 func oldFilter(text string, expressions ports.Expressions) func(context.Context, inbox.Item) bool {
 	if text == "" || expressions == nil {

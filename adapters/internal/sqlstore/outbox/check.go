@@ -6,14 +6,13 @@ import (
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/sqltx"
 )
 
-// Checks returns the checks for invalid rows. Each returns a line for each finding.
+// Checks returns the consistency checks for the outbox's tables. Each returns one line per finding.
 func Checks() []func(sqltx.Tx) ([]string, error) {
 	return []func(sqltx.Tx) ([]string, error){findUnreadable, findOrphans}
 }
 
-// findUnreadable finds entries and delivered records that cannot be read (OUT-12), and
-// entries with a wrong place in the index of due entries. Workers would read them for
-// nothing, or never.
+// findUnreadable reports invalid entries and delivered records (OUT-12). It also reports entries
+// whose column waits contradicts their status; workers would read those in vain, or never.
 func findUnreadable(t sqltx.Tx) (findings []string, err error) {
 	var rows []entryRow
 	if err := t.Select(&rows, "SELECT "+headColumns+", model, waits <> 0 AS waits FROM outbox_entry ORDER BY seq"); err != nil {
@@ -36,8 +35,8 @@ func findUnreadable(t sqltx.Tx) (findings []string, err error) {
 	return findings, err
 }
 
-// findOrphans finds rows that refer to a missing entry, or that should have been deleted
-// with one.
+// findOrphans reports rows that refer to a missing entry, and rows that say that an existing entry
+// is gone.
 func findOrphans(t sqltx.Tx) (findings []string, err error) {
 	for _, check := range []struct{ query, format string }{
 		{`SELECT client_message_id, entry_id AS id FROM outbox_dedupe AS d WHERE final = ''

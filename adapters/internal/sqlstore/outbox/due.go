@@ -11,8 +11,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Queries for entries of lanes without a lease that wait, without a time or with one,
-// and for interrupted sends. Each reads a page from a given place up to a time.
+// These queries each read one page of candidates from the lanes that have no lease: entries that
+// wait without a time, entries that wait until a time, and interrupted sends. Their parameters are
+// the time and seq after which the page starts, the latest time, and the page size.
 const (
 	selectReady = `
 SELECT accepted_ms AS since, seq, workspace, session FROM outbox_entry AS e
@@ -30,9 +31,9 @@ ORDER BY +accepted_ms, seq LIMIT ? + 0`
   AND NOT EXISTS (SELECT 1 FROM outbox_lane AS l WHERE l.workspace = e.workspace AND l.session = e.session)`
 )
 
-// minDuePage is how many due entries are read at first. That is usually enough. Each
-// page is twice as long as the one before. SQLite finds the time where a page begins by
-// an index, but not the place among many entries of the same millisecond.
+// minDuePage is the size of the first page of due entries, which is usually enough. Each further
+// page is twice as large, because starting a page is costly: the index finds its time, but not its
+// position among many entries of the same millisecond.
 const minDuePage = 64
 
 // DueLanes implements [storage.OutboxReader].
@@ -40,9 +41,9 @@ func (r *reader) DueLanes(now, beyond time.Time, yield func(storage.DueLane) boo
 	return r.DueLanesOf(func(string) bool { return true }, now, beyond, yield)
 }
 
-// DueLanesOf implements [storage.DueFilter]. It reads little more than yield gets, because
-// there may be many due entries and few free places. It lists the workspaces only after it
-// has met one that is not wanted.
+// DueLanesOf implements [storage.DueFilter]. It merges four ordered streams of entries. It reads
+// little more than it yields, because many entries may be due while the worker has few free slots.
+// Only after it has met an unwanted workspace does it restrict the queries to the wanted ones.
 func (r *reader) DueLanesOf(wanted func(string) bool, now, beyond time.Time, yield func(storage.DueLane) bool) error {
 	queues := []*dueQueue{
 		{query: selectInterrupted, last: dueEntry{Since: math.MinInt64}, through: math.MaxInt64},
@@ -78,7 +79,7 @@ func (r *reader) DueLanesOf(wanted func(string) bool, now, beyond time.Time, yie
 	}
 }
 
-// dueEntry is the place of a due entry in the order of lanes.
+// dueEntry is a due entry's lane and sort key.
 type dueEntry struct {
 	outbox.Lane
 	Since, Seq int64
@@ -88,19 +89,20 @@ func (e dueEntry) compare(other dueEntry) int {
 	return cmp.Or(cmp.Compare(e.Since, other.Since), cmp.Compare(e.Seq, other.Seq))
 }
 
-// dueQueue has due entries in order, which are read page by page.
+// dueQueue is an ordered stream of due entries, which is read page by page.
 type dueQueue struct {
 	query     string
-	last      dueEntry // the last entry that was read
-	through   int64
-	page      []dueEntry
-	size      int  // size of the last page, or 0
-	exhausted bool // there are no more pages
+	last      dueEntry   // the last entry that was read
+	through   int64      // the latest time to read
+	page      []dueEntry // entries that were read and not yet consumed
+	size      int        // the requested size of the last page, or 0
+	exhausted bool       // there are no more pages
 
-	workspaces []any // the argument that narrow has added to the query, if any
+	workspaces []any // the argument that restrictToWanted has added to query, if any
 }
 
-// nextDue returns the entry that has waited longest, and removes it from its queue.
+// nextDue removes and returns the entry that has waited longest. ok is false if all queues are
+// exhausted.
 func (r *reader) nextDue(queues []*dueQueue) (e dueEntry, ok bool, err error) {
 	var from *dueQueue
 	for _, q := range queues {
@@ -118,7 +120,7 @@ func (r *reader) nextDue(queues []*dueQueue) (e dueEntry, ok bool, err error) {
 	return e, true, nil
 }
 
-// readNextPage reads the next page of an empty queue.
+// readNextPage refills q.page if it is empty.
 func (r *reader) readNextPage(q *dueQueue) (err error) {
 	if q.exhausted || len(q.page) > 0 {
 		return nil
@@ -132,7 +134,8 @@ func (r *reader) readNextPage(q *dueQueue) (err error) {
 	return err
 }
 
-// isSendable reports whether a due entry can be read, and waits or was interrupted.
+// isSendable reports whether the entry with this seq is valid, and is either waiting or
+// interrupted.
 func (r *reader) isSendable(seq int64) (bool, error) {
 	var row entryRow
 	ok, err := r.tx.Get(&row, "SELECT "+headColumns+" FROM outbox_entry WHERE seq = ?", seq)

@@ -12,12 +12,12 @@ import (
 type laneWriter struct {
 	tx    sqltx.Tx
 	lane  outbox.Lane
-	holds map[string]*outbox.Hold // that the transaction has read, by workspace; nil for none
+	holds map[string]*outbox.Hold // a cache by workspace, shared within the transaction; nil if not parked
 }
 
 var _ storage.LaneWriter = (*laneWriter)(nil)
 
-// laneArgs returns the lane and then the other arguments of a statement.
+// laneArgs returns the lane's workspace and session, followed by args.
 func (w *laneWriter) laneArgs(args ...any) []any {
 	return append([]any{w.lane.Workspace, w.lane.Session}, args...)
 }
@@ -43,7 +43,7 @@ func (w *laneWriter) Heads() (heads []outbox.Entry, err error) {
 	return heads, err
 }
 
-// ofLane selects an entry by its id, if it is in the lane.
+// ofLane selects an entry by its id, provided that it is in the lane.
 const ofLane = " FROM outbox_entry WHERE +workspace = +? AND +session = +? AND id = +?"
 
 // Entry implements [storage.LaneReader].
@@ -97,7 +97,7 @@ func (w *laneWriter) Insert(entry outbox.Entry) error {
 	if err := w.checkEntry(entry); err != nil {
 		return err
 	}
-	r := rowOf(entry) // named parameters would cost an accept a tenth of its time
+	r := rowOf(entry) // named parameters would make an accept a tenth slower
 	_, err := w.tx.Exec(`
 INSERT INTO outbox_entry (version, workspace, session, id, waits, unknown, model, text, `+stateColumns+`)
 VALUES (1, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)`,
@@ -172,7 +172,7 @@ func (w *laneWriter) DropLease() error {
 	return err
 }
 
-// checkEntry returns an error if the entry is not valid in this lane.
+// checkEntry returns an error if the entry is invalid or belongs to another lane.
 func (w *laneWriter) checkEntry(e outbox.Entry) error {
 	if e.Lane() != w.lane {
 		return misuseError(fmt.Sprintf("the entry %q is of another lane", e.ID))
@@ -183,7 +183,8 @@ func (w *laneWriter) checkEntry(e outbox.Entry) error {
 	return nil
 }
 
-// requireEntry returns an error if a change has found no such entry in the lane.
+// requireEntry returns a function that checks the result of an Exec. It fails if no row was
+// changed, which means that the lane has no such entry.
 func (w *laneWriter) requireEntry(entryID string) func(changed int64, err error) error {
 	return func(changed int64, err error) error {
 		if err == nil && changed == 0 {

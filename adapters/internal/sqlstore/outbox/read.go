@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// reader reads in one transaction.
+// reader reads a snapshot of the outbox.
 type reader struct{ tx sqltx.Tx }
 
 var _ storage.OutboxReader = (*reader)(nil)
@@ -27,8 +27,8 @@ func (r *reader) Leases() (leases []storage.LaneLease, err error) {
 	return leases, err
 }
 
-// minEntryPage is the smallest number of rows that are read at once after a first page of
-// which only some have matched.
+// minEntryPage is the smallest size of the second and later pages of Entries. Those pages are
+// needed when some rows of the first turn out not to match.
 const minEntryPage = 256
 
 // Entries implements [storage.OutboxReader].
@@ -55,8 +55,8 @@ func (r *reader) Entries(query storage.EntryQuery) (found []outbox.Entry, err er
 	}
 }
 
-// entryPage returns the SQL for a page of a query, with all conditions that SQL can
-// check.
+// entryPage returns the SQL and arguments for one page of query. The status "unreadable" is not
+// stored, so the caller has to filter by status again.
 func entryPage(query storage.EntryQuery, after int64, size int) (string, []any) {
 	columns := entryColumns
 	if query.HeadsOnly {
@@ -75,13 +75,13 @@ func entryPage(query storage.EntryQuery, after int64, size int) (string, []any) 
 	}
 	if query.Status != "" && query.Status != outbox.StatusUnreadable {
 		if query.Workspace != "" {
-			b.WriteByte('+') // the index of the workspace is better
+			b.WriteByte('+') // prefer the index on workspace
 		}
 		b.WriteString("status = +? AND ")
 		args = append(args, query.Status)
 	}
 	if size == 0 {
-		size = -1 // which SQLite takes for no limit
+		size = -1 // no limit
 	}
 	b.WriteString("seq > ? ORDER BY seq LIMIT ? + 0")
 	return b.String(), append(args, after, size)
@@ -119,13 +119,13 @@ func (r *reader) DueHooks(now, beyond time.Time, limit int) (records []storage.D
 	return records[:min(limit, len(records))], nil
 }
 
-// The delivered records and the dedupe records that Forget may delete.
+// These clauses select the delivered records and dedupe records that Forget may delete.
 const (
 	oldDelivered = " FROM outbox_delivered WHERE hook_done = 1 AND delivered_ms < ?"
 	oldDedupe    = " FROM outbox_dedupe WHERE final <> '' AND accepted_ms < ?"
 )
 
-// ceilMS returns the first millisecond that is not before t.
+// ceilMS returns t in Unix milliseconds, rounded up.
 func ceilMS(t time.Time) int64 { return toMS(t.Add(time.Millisecond - 1)) }
 
 // Forgettable implements [storage.OutboxReader].
@@ -135,8 +135,8 @@ func (r *reader) Forgettable(before time.Time) (some bool, err error) {
 	return some, err
 }
 
-// selectDepth counts the entries by status and by whether their counts are possible. It
-// reads all of them in the order of the file. No index would be faster.
+// selectDepth counts the entries, grouped by status and by whether their attempt counters are
+// valid. It scans the table in file order, since no index would be faster.
 const selectDepth = `
 SELECT status, parked_from, COUNT(*) AS value,
   MIN(0, attempts, verify_attempts, transient_fails, failed_no, attempt_no - failed_no) AS attempts

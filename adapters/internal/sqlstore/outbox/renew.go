@@ -10,21 +10,21 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// renewalBatch are the running calls of Renew. Whichever gets the write lock writes for all.
-// With a transaction for each lane, a worker with many lanes would keep a slow disk busy
-// with renewals alone.
+// renewalBatch collects the concurrent calls of Renew. The call that gets the write lock writes the
+// renewals of all. With one transaction per lane, a worker with many lanes would saturate a slow
+// disk with renewals alone.
 type renewalBatch struct {
-	writerSlot chan struct{} // has one token, for the call that writes
-	mu         sync.Mutex
+	writerSlot chan struct{} // a semaphore that admits one writing call
+	mu         sync.Mutex    // guards pending
 	pending    []*renewal
 }
 
-// renewal is one call of Renew.
+// renewal is the request and the result of one call of Renew.
 type renewal struct {
 	lease storage.LaneLease
 	until time.Time
-	kept  bool
-	done  chan struct{} // closed when it is written
+	kept  bool          // the lane still had this lease
+	done  chan struct{} // closed once the renewal is committed
 }
 
 // Renew implements [storage.OutboxUpkeep].
@@ -36,19 +36,20 @@ func (s Store) Renew(ctx context.Context, lease storage.LaneLease, until time.Ti
 	case s.renewals.writerSlot <- struct{}{}:
 		defer func() { <-s.renewals.writerSlot }()
 	case <-r.done:
-	case <-ctx.Done(): // write returns the error
+	case <-ctx.Done(): // writeRenewals returns the context's error
 	}
 	select {
 	case <-r.done:
 	default:
 		if err := s.writeRenewals(ctx, r); err != nil {
-			return false, err // the other calls try it themselves
+			return false, err // each of the other calls tries on its own
 		}
 	}
 	return r.kept, nil
 }
 
-// writeRenewals writes r and all renewals that wait when it has the write lock.
+// writeRenewals writes all renewals that are pending once it has the write lock, including r, and
+// wakes their callers.
 func (s Store) writeRenewals(ctx context.Context, r *renewal) error {
 	batch := []*renewal{r}
 	tablesExist, err := s.db.Change(ctx, false, func(t sqltx.Tx) error {
@@ -63,7 +64,7 @@ func (s Store) writeRenewals(ctx context.Context, r *renewal) error {
 	if err != nil {
 		return err
 	}
-	s.renewals.remove(batch...) // before the next call writes
+	s.renewals.remove(batch...) // so that the next writer does not repeat them
 	for _, r := range batch {
 		r.kept = r.kept && tablesExist
 		close(r.done)
@@ -71,7 +72,7 @@ func (s Store) writeRenewals(ctx context.Context, r *renewal) error {
 	return nil
 }
 
-// update changes the list of running calls, and returns a copy.
+// update replaces the pending renewals with the result of fn, and returns a copy of that result.
 func (q *renewalBatch) update(fn func([]*renewal) []*renewal) []*renewal {
 	q.mu.Lock()
 	defer q.mu.Unlock()

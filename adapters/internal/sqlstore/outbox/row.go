@@ -11,7 +11,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Times and durations are stored in milliseconds. The zero time stays zero.
+// Times and durations are stored in milliseconds. The zero time survives the conversion.
 
 func toMS(t time.Time) int64 { return t.UnixMilli() }
 
@@ -42,7 +42,8 @@ type entryRow struct {
 	UserID                 string `db:"user_id"`
 }
 
-// The columns of an entry: those that a change sets, without the long ones, and all.
+// stateColumns are the columns that Put updates. headColumns are all columns except the large ones,
+// and entryColumns are all.
 const (
 	stateColumns = "status, send_token, attempts, attempt_no, failed_no, attempt_start_ms, verify_attempts, " +
 		"transient_fails, next_ms, accepted_ms, prior_since_ms, deliverer, peer_id, reason, last_error, " +
@@ -51,10 +52,11 @@ const (
 	entryColumns = headColumns + ", model, text"
 )
 
-// namedParameters returns the named parameters for columns.
+// namedParameters turns a list of columns such as "a, b" into ":a, :b".
 func namedParameters(columns string) string { return ":" + strings.ReplaceAll(columns, ", ", ", :") }
 
-// insertRow completes an INSERT with columns and their values in row.
+// insertRow runs into, the start of an INSERT statement, with the given columns and their values
+// from row.
 func insertRow(t sqltx.Tx, into, columns string, row any) error {
 	_, err := sqltx.NamedExec(t, into+" ("+columns+") VALUES ("+namedParameters(columns)+")", row)
 	return err
@@ -139,5 +141,5 @@ const selectHold = "SELECT workspace, reason, since_ms FROM outbox_hold "
 
 func (r holdRow) hold() outbox.Hold { return outbox.Hold{Reason: r.Reason, Since: fromMS(r.Since)} }
 
-// misuseError returns the error for a caller that breaks a condition of the interface.
+// misuseError returns the error for a caller that violates a precondition of the port.
 func misuseError(text string) error { return &domain.Error{Code: domain.Internal, Text: text} }

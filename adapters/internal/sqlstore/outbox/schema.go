@@ -1,13 +1,14 @@
 package outbox
 
-// Schema has the tables of version 3, the outbox.
+// Schema creates the tables of version 3, which are those of the outbox.
 //
-// All times are in milliseconds. "No time" is Go's zero time, which comes before all
-// others. A delivered record has the columns of its entry. The indexes
-// outbox_entry_ready and outbox_entry_due find all due entries in the order in which
-// lanes are taken: one has the entries that wait for no time, the other one the rest.
-// Whether an entry waits does not depend on its time, so it is a column. A lane has one
-// row while it has a lease.
+// Times are Unix milliseconds. A missing time is stored as Go's zero time, which sorts before all
+// others. A delivered record has all columns of its entry. A lane has a row in outbox_lane only
+// while it is leased.
+//
+// Two indexes list the waiting entries in the order in which lanes are served: outbox_entry_ready
+// for those without a time, and outbox_entry_due for the rest. Whether an entry is waiting does not
+// depend on the clock, so it is stored in the column waits.
 const Schema = `
 CREATE TABLE outbox_entry (
   seq INTEGER PRIMARY KEY AUTOINCREMENT,` + sharedColumns + `
@@ -77,8 +78,7 @@ PRAGMA user_version = 3;
 // noTime is Go's zero time as it is stored.
 const noTime = "-62135596800000"
 
-// sharedColumns are the common columns of an entry and a delivered record, between their
-// first and last ones.
+// sharedColumns are the middle columns of both outbox_entry and outbox_delivered.
 const sharedColumns = `
   id TEXT NOT NULL UNIQUE,
   workspace TEXT NOT NULL,

@@ -9,9 +9,9 @@ import (
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/sqltx"
 )
 
-// createWorkerIndexes lets ticks pass over entries that wait for a verification or have no
-// route. These indexes belong to no schema version: every release keeps them up to date
-// without knowing them, and all queries work without them (decision 20).
+// createWorkerIndexes creates the indexes that let a worker skip entries that await verification or
+// have no route. They are not part of any schema version. SQLite maintains them for earlier
+// releases too, and all queries also work without them (decision 20).
 func createWorkerIndexes(t sqltx.Tx) error {
 	for _, statement := range []string{
 		"CREATE INDEX IF NOT EXISTS outbox_entry_sending ON outbox_entry (status, accepted_ms) WHERE send_token <> ''",
@@ -24,7 +24,8 @@ func createWorkerIndexes(t sqltx.Tx) error {
 	return nil
 }
 
-// selectDueWorkspaces jumps from one workspace to the next, and reads none of their entries.
+// selectDueWorkspaces lists the workspaces that have a due entry. It skips through the index from
+// one workspace to the next, without reading their entries.
 const selectDueWorkspaces = `
 WITH RECURSIVE waiting (name) AS (
   SELECT min(workspace) FROM outbox_entry WHERE waits = 1
@@ -35,7 +36,8 @@ SELECT name FROM waiting
 WHERE EXISTS (SELECT 1 FROM outbox_entry WHERE waits = 1 AND workspace = name AND next_ms <= +?)
    OR EXISTS (SELECT 1 FROM outbox_entry WHERE waits = 1 AND workspace = name AND next_ms > +?)`
 
-// restrictToWanted limits the next pages of queues to the wanted workspaces that have a due entry.
+// restrictToWanted limits the further pages of queues to the wanted workspaces that have a due
+// entry.
 func (r *reader) restrictToWanted(queues []*dueQueue, wanted func(string) bool, now, beyond time.Time) error {
 	var names []string
 	if err := r.tx.Select(&names, selectDueWorkspaces, toMS(now), toMS(beyond)); err != nil {

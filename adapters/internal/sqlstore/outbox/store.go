@@ -1,5 +1,6 @@
-// Package outbox has the tables of the outbox and their SQL. Package sqlstore opens the
-// database, waits for its lock and provides the transactions.
+// Package outbox contains the SQLite tables of the outbox, and implements [storage.Outbox] on them.
+// Package sqlstore opens the database, waits for its lock and provides the transactions. Start
+// reading at store.go and schema.go.
 package outbox
 
 import (
@@ -10,12 +11,12 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// DB provides transactions.
+// DB runs the outbox's transactions.
 type DB interface {
-	// View runs fn on one snapshot. If there are no tables, queries find no rows.
+	// View runs fn on a snapshot. If the tables do not exist, queries find no rows.
 	View(ctx context.Context, fn func(sqltx.Tx) error) error
-	// Change runs fn with the write lock, and commits. If there are no tables, it creates
-	// them. Without create it then returns false, and does not run fn.
+	// Change runs fn under the write lock, and commits if fn returns nil. If the tables do not
+	// exist, it creates them, unless create is false; then it does not call fn, and there is false.
 	Change(ctx context.Context, create bool, fn func(sqltx.Tx) error) (there bool, err error)
 }
 
@@ -62,13 +63,14 @@ func (s Store) LastSeq(ctx context.Context) (seq int64, err error) {
 	return seq, err
 }
 
-// changeOrCreate runs a change that needs the tables.
+// changeOrCreate runs a write transaction, and creates the tables first if necessary.
 func (s Store) changeOrCreate(ctx context.Context, fn func(sqltx.Tx) error) error {
 	_, err := s.db.Change(ctx, true, fn)
 	return err
 }
 
-// changeIfExists runs a change that does nothing in empty tables.
+// changeIfExists runs a write transaction, unless the tables do not exist. It is for changes that
+// would have no effect on empty tables.
 func (s Store) changeIfExists(ctx context.Context, fn func(sqltx.Tx) error) error {
 	_, err := s.db.Change(ctx, false, fn)
 	return err

@@ -80,8 +80,8 @@ func (s Store) SettleHook(ctx context.Context, entryID, owner string, done bool,
 	})
 }
 
-// expiredRow is a row that Forget may delete: a dedupe record, or a delivered record, which
-// has only an id.
+// expiredRow identifies a row that Forget may delete. It is a dedupe record, or a delivered record
+// if Lane is zero.
 type expiredRow struct {
 	outbox.Lane
 	At int64
@@ -122,7 +122,7 @@ func (s Store) Forget(ctx context.Context, before time.Time, limit int) (forgott
 	return forgotten, err
 }
 
-// oldestExpired returns the oldest rows of both kinds for Forget.
+// oldestExpired returns up to limit of the oldest rows that Forget may delete, from both tables.
 func oldestExpired(t sqltx.Tx, before int64, limit int) ([]expiredRow, error) {
 	var rows []expiredRow
 	for _, query := range []string{selectOldDelivered, selectOldDedupe} {
@@ -136,8 +136,8 @@ func oldestExpired(t sqltx.Tx, before int64, limit int) ([]expiredRow, error) {
 	return rows[:min(limit, len(rows))], nil
 }
 
-// Count implements [storage.OutboxUpkeep]. Only workers set marks, so a mark also creates
-// their indexes.
+// Count implements [storage.OutboxUpkeep]. Only workers pass marks, so a call with marks also
+// creates the indexes that workers need.
 func (s Store) Count(ctx context.Context, add, marks map[string]int64) error {
 	change := s.changeIfExists
 	if len(add)+len(marks) > 0 {

@@ -1,6 +1,7 @@
-// Package platform has the parts of the store that depend on the operating system:
-// advisory locks, and facts about files and disks. On a system without one of them, the
-// function does nothing, or returns that the answer is unknown.
+// Package platform contains the parts of the SQLite store that depend on the operating system:
+// advisory locks, and information about files and disks. Where a system lacks a feature, the
+// function does nothing or reports that the result is unknown. Start reading at work.go and
+// files_linux.go.
 package platform
 
 // minFreeSpace is the free space, in bytes, below which a disk counts as full.

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// ChangedAt returns when the file was last changed or renamed.
+// ChangedAt returns the file's ctime, which a rename also updates. ok is false if it is unknown.
 func ChangedAt(info fs.FileInfo) (at time.Time, ok bool) {
 	stat, ok := info.Sys().(*syscall.Stat_t)
 	if !ok {

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// CreateEmpty creates an empty file, or returns fs.ErrExist. It does not open an existing
-// one, because closing it would release this process's locks on it.
+// CreateEmpty creates an empty file, or returns fs.ErrExist. It never opens the file, because
+// closing a descriptor would release this process's locks on it.
 func CreateEmpty(path string, mode fs.FileMode) error {
 	if err := syscall.Mknod(path, syscall.S_IFREG|uint32(mode), 0); err != nil {
 		return &fs.PathError{Op: "create", Path: path, Err: err}
@@ -25,7 +25,7 @@ func Accessible(path string) error {
 	return syscall.Access(path, readWrite)
 }
 
-// ChangedAt returns when the file was last changed or renamed.
+// ChangedAt returns the file's ctime, which a rename also updates. ok is false if it is unknown.
 func ChangedAt(info fs.FileInfo) (at time.Time, ok bool) {
 	stat, ok := info.Sys().(*syscall.Stat_t)
 	if !ok {
@@ -34,10 +34,11 @@ func ChangedAt(info fs.FileInfo) (at time.Time, ok bool) {
 	return time.Unix(stat.Ctim.Unix()), true
 }
 
-// fuseMagic is the type of all file systems in user space. Their names are in mountinfo.
+// fuseMagic is the statfs type of all FUSE file systems. Only mountinfo tells them apart.
 const fuseMagic = 0x65735546
 
-// fakeownerMagic is the type of Docker Desktop's shared folders. A plain virtiofs may have it too.
+// fakeownerMagic is the statfs type of Docker Desktop's shared folders. A plain virtiofs mount may
+// have it too.
 const fakeownerMagic = 0x6A656A63
 
 // FileSystem returns the name of a folder's file system, or an empty string if it is unknown.
@@ -52,7 +53,8 @@ func FileSystem(folder string) string {
 	return kindOf(int64(stat.Type))
 }
 
-// kindOf returns the name for Linux's number of a network or shared file system.
+// kindOf returns the name of a network or shared file system by its statfs type, and "" for any
+// other.
 func kindOf(number int64) string {
 	switch uint32(number) {
 	case 0x6969:
@@ -73,7 +75,8 @@ func kindOf(number int64) string {
 	return ""
 }
 
-// fuseKind returns the name of a file system in user space, or virtiofs.
+// fuseKind returns the name that mountinfo gives the file system of folder, such as "fuse.sshfs" or
+// "virtiofs".
 func fuseKind(folder string) string {
 	var stat syscall.Stat_t
 	if syscall.Stat(folder, &stat) != nil {
@@ -96,8 +99,8 @@ func fuseKind(folder string) string {
 	return ""
 }
 
-// mountKind returns the name of the file system in a line of mountinfo, if the line is
-// about the device.
+// mountKind returns the file system's name from a line of mountinfo. It returns false if the line
+// describes another device.
 func mountKind(line, device string) (string, bool) {
 	before, after, found := strings.Cut(line, " - ")
 	fields := strings.Fields(before)

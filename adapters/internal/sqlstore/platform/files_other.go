@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// FileSystem returns no name, because this system is not supported.
+// FileSystem returns "", because this system is not supported.
 func FileSystem(string) string { return "" }
 
 // DiskFull returns false, because this system is not supported.

@@ -7,7 +7,7 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// FileSystem returns smb for any network drive, and else no name.
+// FileSystem returns "smb" for any network drive, and otherwise "".
 func FileSystem(folder string) string {
 	if win.Remote(folder) {
 		return "smb"
@@ -21,5 +21,6 @@ func DiskFull(folder string) bool {
 	return err == nil && free < minFreeSpace
 }
 
-// ChangedAt returns false. Nobody needs it here, because an open database cannot be replaced.
+// ChangedAt always returns false. It is not needed on Windows, where an open database cannot be
+// replaced.
 func ChangedAt(fs.FileInfo) (at time.Time, ok bool) { return at, false }

@@ -4,5 +4,5 @@ package platform
 
 import "os"
 
-// AwaitLock returns nil, because there is no such lock here.
+// AwaitLock returns nil, because this system has no suitable lock.
 func AwaitLock(string) *os.File { return nil }

@@ -9,9 +9,8 @@ import (
 	"syscall"
 )
 
-// AwaitLock waits for the advisory lock of the file at path. The lock ends when the
-// returned file is closed. It returns nil if there is no lock. The wait cannot be
-// interrupted.
+// AwaitLock waits for an exclusive advisory lock on the file at path. Closing the returned file
+// releases the lock. It returns nil if locking fails. The wait cannot be interrupted.
 func AwaitLock(path string) *os.File {
 	if runtime.GOOS == "darwin" {
 		return awaitByteLock(path)
@@ -19,10 +18,11 @@ func AwaitLock(path string) *os.File {
 	return openAndLock(path, os.O_RDONLY, func(fd uintptr) error { return syscall.Flock(int(fd), syscall.LOCK_EX) })
 }
 
-// queueByte is the byte before those of [Work].
+// queueByte is the byte that awaitByteLock locks. It precedes the bytes of [Work].
 const queueByte = Maintenance - 1
 
-// awaitByteLock is AwaitLock for macOS, where flock locks all bytes, also those of [LockWork].
+// awaitByteLock is AwaitLock for macOS. There, flock would lock all bytes, including those of
+// [LockWork].
 func awaitByteLock(path string) *os.File {
 	_, setAndWait := ofdCommands()
 	lock := syscall.Flock_t{Type: syscall.F_WRLCK, Start: int64(queueByte), Len: 1}
@@ -37,6 +37,8 @@ func ofdCommands() (set, setAndWait int) {
 	return 37, 38
 }
 
+// openAndLock opens a file and calls lock on it, again if a signal interrupts the call. It returns
+// nil on failure.
 func openAndLock(path string, flag int, lock func(fd uintptr) error) *os.File {
 	file, err := os.OpenFile(path, flag, 0)
 	if err != nil {

@@ -7,29 +7,30 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/filelock"
 )
 
-// A kind of work has a byte for each process id, so that several processes can do it at once.
+// processIDs is the size of the byte range for each kind of work. Each process locks the byte for
+// its id, so that several can do the same kind of work at once.
 const processIDs = 1 << 32
 
 func firstByte(work Work) uint64 { return uint64(Maintenance + (work-Maintenance)*processIDs) }
 
-// LockWork takes the lock of a kind of work, which lasts until the returned file is closed. It
-// returns nil if that fails.
+// LockWork announces work by locking a byte of the log file, until the returned file is closed. It
+// returns nil on failure.
 func LockWork(log string, work Work) *os.File {
 	file, err := os.Open(log)
 	if err != nil {
 		return nil
 	}
-	for range 10 { // WorkLocked is in the way for a moment
+	for range 10 { // a call of WorkLocked holds the bytes for a moment
 		if filelock.LockBytes(file, firstByte(work)+uint64(os.Getpid()), 1, filelock.Exclusive|filelock.AtOnce) == nil {
 			return file
 		}
-		time.Sleep(time.Millisecond) // to wait for the lock could mean to wait for this process
+		time.Sleep(time.Millisecond) // a blocking call could end up waiting for this process itself
 	}
 	_ = file.Close()
 	return nil
 }
 
-// WorkLocked reports whether an open file holds the lock of LockWork.
+// WorkLocked reports whether any process, including this one, has announced the work with LockWork.
 func WorkLocked(log string, work Work) bool {
 	file, err := os.Open(log)
 	if err != nil {
@@ -39,8 +40,9 @@ func WorkLocked(log string, work Work) bool {
 	return filelock.BytesLocked(file, firstByte(work), processIDs)
 }
 
-// RefuseOpening only closes this process's connections, because Windows renames no file that
-// anybody has open. The lock keeps the last of them from writing the log into the database.
+// RefuseOpening only closes this process's connections, by calling closeOwn. Nothing more is
+// needed, because Windows cannot rename a file that any process has open. The lock keeps the last
+// connection from checkpointing the log into the database as it closes.
 func RefuseOpening(path string, closeOwn func()) (allow func(), err error) {
 	file, err := os.Open(path)
 	if err != nil {

@@ -2,8 +2,8 @@ package platform
 
 import "strings"
 
-// macKind names a file system of macOS as Linux would. There, all that use FUSE have one type,
-// and only a source such as ann@host:/folder shows sshfs.
+// macKind converts a macOS file system type to the name that Linux would use. On macOS, all FUSE
+// file systems have the same type, and only a source such as ann@host:/folder reveals sshfs.
 func macKind(kind, source string) string {
 	if !strings.HasPrefix(kind, "macfuse") && !strings.HasPrefix(kind, "osxfuse") {
 		return kind

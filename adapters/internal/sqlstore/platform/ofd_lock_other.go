@@ -4,8 +4,8 @@ package platform
 
 import "os"
 
-// This system has no lock that survives when another descriptor of the file is closed.
-// So a process gives up during maintenance as with any other lock.
+// This system has no lock that survives when another descriptor of the file is closed. So long work
+// is not announced, and a waiting process times out as it would for any other lock.
 
 func LockWork(string, Work) *os.File { return nil }
 

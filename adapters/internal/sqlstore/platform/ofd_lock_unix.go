@@ -8,9 +8,9 @@ import (
 	"syscall"
 )
 
-// LockWork takes the lock of a kind of work, which lasts until the returned file is
-// closed. It returns nil if that fails. An ordinary lock would end when any other
-// descriptor of the file is closed.
+// LockWork announces work by locking a byte of the log file, until the returned file is closed. It
+// returns nil on failure. It uses an open file description lock, because a POSIX lock would be
+// released when any other descriptor of the file is closed.
 func LockWork(log string, work Work) *os.File {
 	command, _ := ofdCommands()
 	file, err := os.Open(log)
@@ -25,7 +25,7 @@ func LockWork(log string, work Work) *os.File {
 	return file
 }
 
-// WorkLocked reports whether an open file holds the lock of LockWork.
+// WorkLocked reports whether any process, including this one, has announced the work with LockWork.
 func WorkLocked(log string, work Work) bool {
 	file, err := os.Open(log)
 	if err != nil {
@@ -34,5 +34,5 @@ func WorkLocked(log string, work Work) bool {
 	defer file.Close()
 	lock := syscall.Flock_t{Type: syscall.F_WRLCK, Whence: io.SeekStart, Start: int64(work), Len: 1}
 	err = syscall.FcntlFlock(file.Fd(), syscall.F_GETLK, &lock)
-	return err == nil && lock.Type != syscall.F_UNLCK && lock.Start == int64(work) // macOS also reports an flock, with no start
+	return err == nil && lock.Type != syscall.F_UNLCK && lock.Start == int64(work) // macOS also reports flock locks, with start 0
 }

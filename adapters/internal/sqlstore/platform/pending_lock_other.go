@@ -2,5 +2,5 @@
 
 package platform
 
-// RefuseOpening does nothing, because there are no such locks here.
+// RefuseOpening does nothing, because this system has no suitable lock.
 func RefuseOpening(string, func()) (allow func(), err error) { return func() {}, nil }

@@ -12,9 +12,10 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// RefuseOpening keeps other processes from opening the database until allow is called
-// or this process ends. Processes that have it open can continue. If another process has
-// the lock, the error has code Busy. closeOwn closes this process's connections, if they are in the way.
+// RefuseOpening keeps other processes from opening the database until allow is called or this
+// process exits. Processes that already have it open can continue. If the lock is taken, the error
+// has code Busy. On systems where this process's own connections may be what holds it, closeOwn is
+// first called to close them.
 func RefuseOpening(path string, closeOwn func()) (allow func(), err error) {
 	file, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
@@ -23,7 +24,7 @@ func RefuseOpening(path string, closeOwn func()) (allow func(), err error) {
 	lock := syscall.Flock_t{Type: syscall.F_WRLCK, Whence: io.SeekStart, Start: pendingByte, Len: 1}
 	if err := syscall.FcntlFlock(file.Fd(), syscall.F_SETLK, &lock); err != nil {
 		_ = file.Close()
-		if runtime.GOOS != "linux" && runtime.GOOS != "darwin" { // there, the Go driver locks the whole file
+		if runtime.GOOS != "linux" && runtime.GOOS != "darwin" { // on the BSDs, the Go driver locks the whole file
 			closeOwn()
 		}
 		return nil, &domain.Error{Code: domain.Busy, Text: fmt.Sprintf("cannot lock the database %q", path), Err: err}

@@ -1,8 +1,8 @@
 package platform
 
-// Work is what a command does to the whole database, which can take minutes. Its number is
-// the byte of the log file that is locked meanwhile. It is far behind the end of any log,
-// and SQLite locks no byte of that file.
+// Work is a kind of operation on the whole database, which can take minutes. Its value is the
+// offset of the byte in the log file that is locked meanwhile. That offset is far beyond the end of
+// any log, and SQLite itself locks no bytes of that file.
 type Work int64
 
 // The kinds of work.

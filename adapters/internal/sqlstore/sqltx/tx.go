@@ -1,30 +1,32 @@
-// Package sqltx has the interface to a transaction that the packages inbox and outbox use.
+// Package sqltx defines the transaction interface that package sqlstore provides to its subpackages
+// inbox and outbox.
 package sqltx
 
 import "github.com/jmoiron/sqlx"
 
-// Tx is a transaction. After its first failure, it runs nothing. If there is no database
-// yet, queries find no rows.
+// Tx is a transaction. After its first failure, every method returns that error. If the database
+// does not exist, queries find no rows.
 //
-// Select and Get work as in sqlx: a column goes to the field with its name, in lower case or
-// from the tag db. Scan goes by the order of the columns. It is for what hooks and publishes
-// read every time, because reflection costs a short process too much, and for long results.
+// Select and Get map columns as sqlx does: a column fills the field with the same name in lower
+// case, or with a matching db tag. Scan maps columns by position. Use Scan for long results, and
+// for queries that every hook or publish runs, because reflection is too slow for a short-lived
+// process.
 type Tx interface {
 	// Select reads all rows into dest, a pointer to a slice.
 	Select(dest any, query string, args ...any) error
-	// Get reads the first row into dest. Found is false if there is none.
+	// Get reads the first row into dest. found is false if there is none.
 	Get(dest any, query string, args ...any) (found bool, err error)
 	// Scan reads the rows one by one into dest, and calls next after each, until next
 	// returns false or an error.
 	Scan(query string, args, dest []any, next func() (more bool, err error)) error
 	// Exec runs a statement and returns the number of changed rows.
 	Exec(query string, args ...any) (changed int64, err error)
-	// Insert is like Exec. It also returns the id of the last inserted row, which has no
-	// meaning if there is none.
+	// Insert is like Exec, but also returns the id of the last inserted row. The id is meaningless
+	// if no row was inserted.
 	Insert(query string, args ...any) (changed, id int64, err error)
 }
 
-// NamedExec is like Exec. The named parameters of the statement are fields of row.
+// NamedExec is like [Tx.Exec], but takes the statement's named parameters from the fields of row.
 func NamedExec(t Tx, query string, row any) (changed int64, err error) {
 	query, args, err := sqlx.Named(query, row)
 	if err != nil {
