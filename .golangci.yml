@@ -162,7 +162,7 @@ linters:
         linters: [gocritic]
         text: exitAfterDefer
       # "long long" is a type of C.
-      - path: ^adapters/sqlite_cgo/files_linux\.go$
+      - path: ^adapters/sqlite_cgo/vfs_linux\.go$
         linters: [dupword]
       # Programs that tests start and kill.
       - path: ^internal/test/interop/hooked/

@@ -1,75 +1,43 @@
 package memory
 
 import (
-	"github.com/tundish-go/tundish/adapters/memory/outbox"
-	"github.com/tundish-go/tundish/adapters/memory/table"
+	"bytes"
+	"strings"
+
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// snapshot is the content of the whole database. Once committed, it is never modified.
-type snapshot struct {
-	lastItem      int64                             // the highest id so far (OBJ-1)
-	lastPull      int64                             // the number of the last pull that delivered (OBJ-3)
-	deliveries    table.Table[string, int64]        // when each subscriber last received an item
-	items         table.Table[string, []inbox.Item] // by queue; never an empty list; ordered by id
-	subscriptions table.Table[string, inbox.Subscription]
-	bindings      table.Table[bindingKey, inbox.Binding]
-	acks          table.Table[claimKey, inbox.Ack]
-	leases        table.Table[claimKey, inbox.Lease]
-	shown         table.Table[shownKey, struct{}]
-	dedupes       table.Table[dedupeKey, inbox.Dedupe]
-	lastScheduled int64 // the highest number so far
-	scheduled     table.Table[int64, inbox.Scheduled]
-	states        table.Table[string, inbox.State]
-	outbox        outbox.State
+var _ storage.StateWriter = writer{}
+
+func (r reader) State(name string) (inbox.State, error) {
+	s, _ := r.states.Get(name)
+	s.Data = bytes.Clone(s.Data)
+	return s, nil
 }
 
-// These types are the keys of the tables.
-type (
-	bindingKey struct{ subscription, subscriber string }
-	claimKey   struct {
-		subscription string
-		item         int64
+func (r reader) States(prefix string) ([]inbox.State, error) {
+	states := r.states.Pick(
+		func(s inbox.State) bool { return strings.HasPrefix(s.Name, prefix) },
+		func(a, b inbox.State) int { return strings.Compare(a.Name, b.Name) })
+	for i := range states {
+		states[i].Data = bytes.Clone(states[i].Data)
 	}
-	shownKey struct {
-		bindingKey
-		item int64
-	}
-	dedupeKey struct{ queue, id string }
-)
-
-// mutableCopy returns a copy of s for a write transaction. Each table's rows are copied on their
-// first change.
-func (s *snapshot) mutableCopy() *snapshot {
-	n := *s
-	n.deliveries.Share()
-	n.items.Share()
-	n.subscriptions.Share()
-	n.bindings.Share()
-	n.acks.Share()
-	n.leases.Share()
-	n.shown.Share()
-	n.dedupes.Share()
-	n.scheduled.Share()
-	n.states.Share()
-	n.outbox.Share()
-	return &n
+	return states, nil
 }
 
-// A reader implements the reading ports on one snapshot, and a writer also implements the writing
-// ports.
-type (
-	reader struct{ *snapshot }
-	writer struct{ reader }
-)
+func (w writer) PutState(s inbox.State) error {
+	s.Data = bytes.Clone(s.Data)
+	w.states.Put(s.Name, s)
+	return nil
+}
 
-// Version returns the snapshot's address, since each commit creates a new snapshot.
-func (r reader) Version() (any, error) { return r.snapshot, nil }
+func (w writer) RemoveState(name string) error {
+	w.states.Remove(func(other string) bool { return other == name })
+	return nil
+}
 
-func idSet(ids []int64) map[int64]bool {
-	in := make(map[int64]bool, len(ids))
-	for _, id := range ids {
-		in[id] = true
-	}
-	return in
+func (w writer) ForgetStates(at int64) error {
+	w.states.Remove(func(name string) bool { return w.states.Rows[name].Expired(at) })
+	return nil
 }
