@@ -122,7 +122,7 @@ func Open(ctx context.Context, o Options) (*Inbox, error) {
 
 // load reads the configuration. A user without a home folder, as in a container, has none.
 func (o Options) load() (config.Config, error) {
-	if _, homeless := home.Folder(); homeless != nil && o.Config == "" {
+	if _, noHome := home.Folder(); noHome != nil && o.Config == "" {
 		return config.Config{}, nil
 	}
 	return config.Load(o.Config, home.Folder)

@@ -52,9 +52,9 @@ func (in *Inbox) Ack(ctx context.Context, a Ack) (Acked, error) {
 	return done[0], nil
 }
 
-// throughStep is how many items AckMany acks per transaction for Through. There can be
+// acksPerTransaction is how many items AckMany acks per transaction for Through. There can be
 // very many, and publishers have to wait for each transaction.
-const throughStep = 250
+const acksPerTransaction = 250
 
 // AckMany stores acks in one transaction. If Ack would refuse an item, nothing is
 // stored, and the error is that of the first such item. With Through, no item can be
@@ -68,7 +68,7 @@ func (in *Inbox) AckMany(ctx context.Context, a AckMany) (done []Acked, err erro
 	if a.Through > 0 {
 		return in.ackThrough(ctx, who, a)
 	}
-	return whereTaken(ctx, in, who, a.Items, func(who claimant) ([]Acked, error) { return in.ackAll(ctx, who, a) })
+	return retryIfAmbiguous(ctx, in, who, a.Items, func(who claimant) ([]Acked, error) { return in.ackAll(ctx, who, a) })
 }
 
 // ackAll acks all items in one transaction, or none.
@@ -77,23 +77,23 @@ func (in *Inbox) ackAll(ctx context.Context, who claimant, a AckMany) (done []Ac
 		return in.ackShared(ctx, &ackCall{who: who, item: a.Items[0], note: a.Note})
 	}
 	err = in.store.Update(ctx, func(tx storage.Writer) error {
-		tx, err := withClaims(tx, a.Items)
+		tx, err := withClaimCache(tx, a.Items)
 		if err != nil {
 			return err
 		}
 		now := in.now()
-		overtaken := map[string]inbox.BoundSubscription{} // positions that may pass acked items now
+		ackedAhead := map[string]inbox.BoundSubscription{} // positions that may pass acked items now
 		for _, item := range distinct(a.Items) {
 			one, bound, err := storeAck(tx, who, item, a.Note, now)
 			if err != nil {
 				return err
 			}
 			if done = append(done, one); one.NeverPulled {
-				overtaken[one.Subscription] = bound
+				ackedAhead[one.Subscription] = bound
 			}
 		}
-		for _, bound := range overtaken {
-			if err := passAnswered(tx, bound); err != nil {
+		for _, bound := range ackedAhead {
+			if err := advancePastAnswered(tx, bound); err != nil {
 				return err
 			}
 		}
@@ -110,21 +110,21 @@ func (in *Inbox) ackAll(ctx context.Context, who claimant, a AckMany) (done []Ac
 func (in *Inbox) ackThrough(ctx context.Context, who claimant, a AckMany) (done []Acked, err error) {
 	var items []int64
 	err = in.store.View(ctx, func(tx storage.Reader) error {
-		b, err := who.bound(tx, a.Through)
+		b, err := who.bindingThrough(tx, a.Through)
 		if err != nil {
 			return err
 		}
 		who.subscription = b.Subscription.Name
-		items, err = taken(tx, b, a.Through, in.now())
+		items, err = unackedDeliveries(tx, b, a.Through, in.now())
 		return err
 	})
 	if err != nil {
 		return nil, err
 	}
-	for step := range slices.Chunk(items, throughStep) {
+	for step := range slices.Chunk(items, acksPerTransaction) {
 		acked := make([]Acked, 0, len(step))
 		err := in.store.Update(ctx, func(tx storage.Writer) error {
-			tx, err := withClaims(tx, step)
+			tx, err := withClaimCache(tx, step)
 			if err != nil {
 				return err
 			}
@@ -161,9 +161,9 @@ func (a AckMany) check() error {
 	return claimant{subscriber: a.Subscriber, subscription: a.Subscription}.check()
 }
 
-// taken returns the items up to through that the subscriber was shown and nobody has
+// unackedDeliveries returns the items up to through that the subscriber was shown and nobody has
 // acked, or that it has leased (ACK-3).
-func taken(r storage.Reader, b inbox.BoundSubscription, through, now int64) ([]int64, error) {
+func unackedDeliveries(r storage.Reader, b inbox.BoundSubscription, through, now int64) ([]int64, error) {
 	name, who := b.Subscription.Name, b.Binding.Subscriber
 	if b.Subscription.Rules.Share == inbox.All {
 		return r.ShownTo(name, who, through)
@@ -183,14 +183,14 @@ func putAck(tx storage.Writer, ack inbox.Ack, lease *inbox.Lease) error {
 func ackOne(tx storage.Writer, who claimant, item int64, note string, now int64) (Acked, error) {
 	done, bound, err := storeAck(tx, who, item, note, now)
 	if err == nil && done.NeverPulled {
-		err = passAnswered(tx, bound)
+		err = advancePastAnswered(tx, bound)
 	}
 	return done, err
 }
 
 // storeAck is ackOne without moving the position. It also returns the binding of the ack.
 func storeAck(tx storage.Writer, who claimant, item int64, note string, now int64) (Acked, inbox.BoundSubscription, error) {
-	facts, err := who.facts(tx, item)
+	facts, err := who.loadFacts(tx, item)
 	if err != nil {
 		return Acked{}, facts.Bound, err
 	}
@@ -206,7 +206,7 @@ func storeAck(tx storage.Writer, who claimant, item int64, note string, now int6
 	if decision.Record == nil {
 		return done, facts.Bound, nil
 	}
-	if _, err := park(tx, sub, now); err != nil {
+	if _, err := parkExhausted(tx, sub, now); err != nil {
 		return Acked{}, facts.Bound, err
 	}
 	if err := putAck(tx, *decision.Record, facts.Lease); err != nil {

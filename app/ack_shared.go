@@ -14,7 +14,7 @@ type ackCall struct {
 	who     claimant
 	item    int64
 	note    string
-	done    Acked
+	result  Acked
 	refusal error
 }
 
@@ -26,7 +26,7 @@ func (in *Inbox) ackShared(ctx context.Context, call *ackCall) ([]Acked, error) 
 	if call.refusal != nil {
 		return nil, call.refusal
 	}
-	return []Acked{call.done}, nil
+	return []Acked{call.result}, nil
 }
 
 func (in *Inbox) commitAcks(ctx context.Context, take func() []*ackCall) (rolledBack bool, err error) {
@@ -44,12 +44,12 @@ func storeAcks(tx storage.Writer, calls []*ackCall, now int64) error {
 	for i, call := range calls {
 		items[i] = call.item
 	}
-	tx, err := withClaims(tx, items)
+	tx, err := withClaimCache(tx, items)
 	if err != nil {
 		return err
 	}
 	for _, call := range calls {
-		call.done, call.refusal = ackOne(tx, call.who, call.item, call.note, now)
+		call.result, call.refusal = ackOne(tx, call.who, call.item, call.note, now)
 		code := domain.CodeOf(call.refusal)
 		refused := code == domain.Claimed || code == domain.NotFound || code == domain.Invalid
 		if call.refusal != nil && (!refused || len(calls) == 1) {
@@ -75,8 +75,8 @@ type claimKey struct {
 	item         int64
 }
 
-// withClaims returns a transaction for changes of the claims on the items.
-func withClaims(tx storage.Writer, items []int64) (storage.Writer, error) {
+// withClaimCache returns a transaction for changes of the claims on the items.
+func withClaimCache(tx storage.Writer, items []int64) (storage.Writer, error) {
 	bulk := asServerTx(tx)
 	if bulk == nil || len(items) < 2 {
 		return tx, nil

@@ -23,20 +23,20 @@ type Agent struct {
 // Agents lists all subscribers, by name. It changes nothing.
 func (in *Inbox) Agents(ctx context.Context) (agents []Agent, err error) {
 	err = in.store.View(ctx, func(r storage.Reader) error {
-		v, err := newSurvey(r, in.now())
+		stats, err := loadSnapshotStats(r, in.now())
 		if err == nil {
-			_, agents, err = v.overview()
+			_, agents, err = stats.overview()
 		}
 		return err
 	})
 	return agents, err
 }
 
-// agentSums has the agents by name.
-type agentSums map[string]*Agent
+// agentTotals has the agents by name.
+type agentTotals map[string]*Agent
 
 // list completes the agents, by name.
-func (s agentSums) list(r storage.Reader) (agents []Agent, err error) {
+func (s agentTotals) list(r storage.Reader) (agents []Agent, err error) {
 	if len(s) == 0 {
 		return []Agent{}, nil
 	}
@@ -52,8 +52,8 @@ func (s agentSums) list(r storage.Reader) (agents []Agent, err error) {
 }
 
 // add adds the numbers of a subscription to those of its subscribers.
-func (s agentSums) add(r storage.Reader, sub inbox.Subscription, status SubscriptionStatus, now int64) error {
-	held := map[string]int64{}
+func (s agentTotals) add(r storage.Reader, sub inbox.Subscription, status SubscriptionStatus, now int64) error {
+	leased := map[string]int64{}
 	if status.Leased > 0 {
 		leases := status.Leases
 		if int64(len(leases)) < status.Leased { // ended leases can take the places of live ones
@@ -64,7 +64,7 @@ func (s agentSums) add(r storage.Reader, sub inbox.Subscription, status Subscrip
 		}
 		for _, lease := range leases {
 			if lease.Held(now) {
-				held[lease.Owner]++
+				leased[lease.Owner]++
 			}
 		}
 	}
@@ -76,7 +76,7 @@ func (s agentSums) add(r storage.Reader, sub inbox.Subscription, status Subscrip
 		}
 		a.Unread += lag.Unread
 		a.Age = max(a.Age, lag.Age)
-		a.Leased += held[lag.Subscriber]
+		a.Leased += leased[lag.Subscriber]
 		binding := inbox.Binding{Subscription: sub.Name, Subscriber: lag.Subscriber}
 		a.Unknown = a.Unknown && inbox.BoundSubscription{Subscription: sub, Binding: binding}.ByMessage()
 	}

@@ -13,45 +13,45 @@ import (
 // scheduled message. Otherwise the next pull or publish releases that message as
 // ordinary mail, and removes the item (MSG-5).
 
-// holdAnswer keeps an answer for the command that waits for it, if there is such a command
+// withholdAnswer keeps an answer for the command that waits for it, if there is such a command
 // and this is the first answer.
-func holdAnswer(tx storage.Writer, to, key string, asked inbox.Message, answer *inbox.Message, now int64) error {
+func withholdAnswer(tx storage.Writer, to, key string, asked inbox.Message, answer *inbox.Message, now int64) error {
 	until := asked.HoldAnswer(now)
 	if until == 0 {
 		return nil
 	}
-	box, err := inbox.Mailbox(to)
+	mailbox, err := inbox.Mailbox(to)
 	if err != nil {
 		return err
 	}
-	if answered, err := hasAnswer(tx, box, key, answer.Re); err != nil || answered {
+	if answered, err := hasAnswer(tx, mailbox, key, answer.Re); err != nil || answered {
 		return err
 	}
-	_, err = tx.Schedule(inbox.Scheduled{Queue: box, Key: &key, Payload: answer.JSON(), At: until, MadeAt: now, Delayed: true})
+	_, err = tx.Schedule(inbox.Scheduled{Queue: mailbox, Key: &key, Payload: answer.JSON(), At: until, MadeAt: now, Delayed: true})
 	answer.Held = until
 	return err
 }
 
-func hasAnswer(r storage.Reader, box, key string, message int64) (found bool, err error) {
-	err = answersTo(r, box, key, message, func(inbox.Item, inbox.Message) bool {
+func hasAnswer(r storage.Reader, mailbox, key string, message int64) (found bool, err error) {
+	err = scanAnswers(r, mailbox, key, message, func(inbox.Item, inbox.Message) bool {
 		found = true
 		return false
 	})
 	return found, err
 }
 
-// answersTo calls yield with each answer to a message until yield returns false.
-func answersTo(r storage.Reader, box, key string, message int64, yield func(inbox.Item, inbox.Message) bool) error {
-	return r.Scan(storage.Scan{Queue: box, Key: &key, After: message}, func(item inbox.Item) (bool, error) {
-		answer, ok := inbox.ParseMessage(box, item.Payload)
+// scanAnswers calls yield with each answer to a message until yield returns false.
+func scanAnswers(r storage.Reader, mailbox, key string, message int64, yield func(inbox.Item, inbox.Message) bool) error {
+	return r.Scan(storage.Scan{Queue: mailbox, Key: &key, After: message}, func(item inbox.Item) (bool, error) {
+		answer, ok := inbox.ParseMessage(mailbox, item.Payload)
 		return !ok || answer.Re != message || yield(item, answer), nil
 	})
 }
 
-// heldAnswer finds the answer that was kept for the command that asked. If there is none,
+// withheldAnswer finds the answer that was kept for the command that asked. If there is none,
 // the item has id 0.
-func heldAnswer(r storage.Reader, box, key string, question int64) (held inbox.Item, answer inbox.Message, err error) {
-	err = answersTo(r, box, key, question, func(item inbox.Item, m inbox.Message) bool {
+func withheldAnswer(r storage.Reader, mailbox, key string, question int64) (held inbox.Item, answer inbox.Message, err error) {
+	err = scanAnswers(r, mailbox, key, question, func(item inbox.Item, m inbox.Message) bool {
 		if m.Held != 0 {
 			held, answer = item, m
 		}
@@ -62,9 +62,9 @@ func heldAnswer(r storage.Reader, box, key string, question int64) (held inbox.I
 
 // scheduledCopy returns the number of the scheduled message with the same answer, or 0 if
 // it was released or taken.
-func scheduledCopy(r storage.Reader, box string, answer inbox.Message) (number int64, err error) {
-	err = r.Scheduled(storage.ScheduleQuery{Queue: box}, func(s inbox.Scheduled) (bool, error) {
-		if m, ok := inbox.ParseMessage(box, s.Payload); ok && m.Re == answer.Re && m.From == answer.From {
+func scheduledCopy(r storage.Reader, mailbox string, answer inbox.Message) (number int64, err error) {
+	err = r.Scheduled(storage.ScheduleQuery{Queue: mailbox}, func(s inbox.Scheduled) (bool, error) {
+		if m, ok := inbox.ParseMessage(mailbox, s.Payload); ok && m.Re == answer.Re && m.From == answer.From {
 			number = s.Number
 		}
 		return number == 0, nil
@@ -82,7 +82,7 @@ func (in *Inbox) TakeAnswer(
 	if form == nil {
 		form = func(_, text string) []byte { return []byte(text + "\n") }
 	}
-	box, err := inbox.Mailbox(question.From)
+	mailbox, err := inbox.Mailbox(question.From)
 	if err != nil {
 		return "", err
 	}
@@ -90,31 +90,31 @@ func (in *Inbox) TakeAnswer(
 	var number int64
 	var held inbox.Item
 	var answer inbox.Message
-	look := func(r storage.Reader) (err error) {
+	findAnswer := func(r storage.Reader) (err error) {
 		number = 0
-		if held, answer, err = heldAnswer(r, box, key, question.ID); err == nil && held.ID != 0 {
-			number, err = scheduledCopy(r, box, answer)
+		if held, answer, err = withheldAnswer(r, mailbox, key, question.ID); err == nil && held.ID != 0 {
+			number, err = scheduledCopy(r, mailbox, answer)
 		}
 		return err
 	}
-	if err := in.store.View(ctx, look); err != nil || number == 0 {
+	if err := in.store.View(ctx, findAnswer); err != nil || number == 0 {
 		return "", err
 	}
 	err = in.store.Update(ctx, func(tx storage.Writer) error {
-		if err := look(tx); err != nil || number == 0 {
+		if err := findAnswer(tx); err != nil || number == 0 {
 			return err
 		}
 		if err := tx.Unschedule([]int64{number}); err != nil {
 			return err
 		}
 		now := in.now()
-		if err := messageDone(tx, held, question.From, now); err != nil {
+		if err := ackAnswered(tx, held, question.From, now); err != nil {
 			return err
 		}
 		if _, err := tx.NextPull(question.From, now); err != nil { // it is a delivery too
 			return err
 		}
-		return write(ctx, w, form(answer.From, inbox.Strip(answer.Text)))
+		return writeOutput(ctx, w, form(answer.From, inbox.Strip(answer.Text)))
 	})
 	if err != nil || number == 0 {
 		return "", err
@@ -122,14 +122,14 @@ func (in *Inbox) TakeAnswer(
 	return answer.From, nil
 }
 
-// releasedAnswer removes the item of an answer whose scheduled message is released, so
+// removeWithheldAnswer removes the item of an answer whose scheduled message is released, so
 // that lists show the answer once.
-func releasedAnswer(tx storage.Writer, s inbox.Scheduled) error {
+func removeWithheldAnswer(tx storage.Writer, s inbox.Scheduled) error {
 	copied, ok := inbox.ParseMessage(s.Queue, s.Payload)
 	if !ok || copied.Re == 0 || s.Key == nil {
 		return nil
 	}
-	held, answer, err := heldAnswer(tx, s.Queue, *s.Key, copied.Re)
+	held, answer, err := withheldAnswer(tx, s.Queue, *s.Key, copied.Re)
 	if err != nil || held.ID == 0 || answer.From != copied.From || answer.Text != copied.Text {
 		return err
 	}

@@ -6,7 +6,7 @@ import (
 )
 
 // apply stores the results of a plan.
-func (p *pulling) apply(tx storage.Writer, plan inbox.Plan) error {
+func (p *pullRun) apply(tx storage.Writer, plan inbox.Plan) error {
 	var number int64
 	if plan.Delivered() > 0 {
 		var err error
@@ -22,10 +22,10 @@ func (p *pulling) apply(tx storage.Writer, plan inbox.Plan) error {
 	return nil
 }
 
-func (p *pulling) applyBatch(tx storage.Writer, b inbox.Batch, number int64) error {
+func (p *pullRun) applyBatch(tx storage.Writer, b inbox.Batch, number int64) error {
 	name := b.Subscription.Name
 	if b.Park {
-		if _, err := tx.Park(name, parking(b.Subscription.Rules, p.now)); err != nil {
+		if _, err := tx.Park(name, exhaustedLeases(b.Subscription.Rules, p.now)); err != nil {
 			return err
 		}
 	}

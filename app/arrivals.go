@@ -2,13 +2,13 @@ package app
 
 import "sync"
 
-// arrivals tells the consumers of an Inbox about its own publishes, sooner than a watch would.
-type arrivals struct {
+// publishNotifier tells the consumers of an Inbox about its own publishes, sooner than a watch would.
+type publishNotifier struct {
 	mu     sync.Mutex
 	queues map[chan<- struct{}]string
 }
 
-func (a *arrivals) listen(c chan<- struct{}, queue string) (stop func()) {
+func (a *publishNotifier) listen(c chan<- struct{}, queue string) (stop func()) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	if a.queues == nil {
@@ -22,17 +22,17 @@ func (a *arrivals) listen(c chan<- struct{}, queue string) (stop func()) {
 	}
 }
 
-func (a *arrivals) announce(queue string) {
+func (a *publishNotifier) announce(queue string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	for c, wanted := range a.queues {
 		if wanted == queue {
-			nudge(c)
+			trySignal(c)
 		}
 	}
 }
 
-func nudge(c chan<- struct{}) {
+func trySignal(c chan<- struct{}) {
 	select {
 	case c <- struct{}{}:
 	default:

@@ -19,7 +19,7 @@ const maxQuestions = 1000
 // under the write lock and must not block. Nil means that each waits for its whole time.
 // sole is as in [inbox.Ring], and may be nil.
 func (in *Inbox) Ask(ctx context.Context, s Send, sole map[string]string, waits func(inbox.Question) bool) (sent Sent, ring []inbox.Question, err error) {
-	sent, err = in.post(ctx, s.To, Draft{dedupe: s.Dedupe}, inbox.Message{From: s.From, Text: s.Text}, func(tx storage.Writer, m *inbox.Message, now int64) (err error) {
+	sent, err = in.storeMessage(ctx, s.To, Draft{dedupe: s.Dedupe}, inbox.Message{From: s.From, Text: s.Text}, func(tx storage.Writer, m *inbox.Message, now int64) (err error) {
 		ring, err = inbox.Ring(s.From, s.To, sole, func(to string) ([]inbox.Question, error) { return openQuestions(tx, to, now, waits) })
 		if ring == nil {
 			m.Until = s.until(now)
@@ -43,7 +43,7 @@ func openQuestions(r storage.Reader, to string, now int64, waits func(inbox.Ques
 		if !ok {
 			return true, nil
 		}
-		blocked, err := blocks(r, item, m, now, waits)
+		blocked, err := senderWaits(r, item, m, now, waits)
 		if blocked {
 			open = append(open, inbox.Question{ID: item.ID, From: m.From, To: to, Text: m.Text})
 		}
@@ -52,8 +52,8 @@ func openQuestions(r storage.Reader, to string, now int64, waits func(inbox.Ques
 	return open, err
 }
 
-// blocks reports whether the sender of a message waits for the answer now.
-func blocks(r storage.Reader, item inbox.Item, m inbox.Message, now int64, waits func(inbox.Question) bool) (bool, error) {
+// senderWaits reports whether the sender of a message waits for the answer now.
+func senderWaits(r storage.Reader, item inbox.Item, m inbox.Message, now int64, waits func(inbox.Question) bool) (bool, error) {
 	if m.Until <= now || waits != nil && !waits(inbox.Question{ID: item.ID, From: m.From, To: inbox.MailboxOwner(item.Queue), Text: m.Text}) {
 		return false, nil
 	}

@@ -39,9 +39,9 @@ func (in *Inbox) Vacuum(ctx context.Context) (storage.Vacuumed, error) {
 	return maintenance.Vacuum(ctx)
 }
 
-// scrub runs Vacuum after something was deleted. A store without a file needs nothing.
-func (in *Inbox) scrub(ctx context.Context) (err error) {
-	if maintenance, none := in.maintenance(); none == nil {
+// vacuumIfSupported runs Vacuum after something was deleted. A store without a file needs nothing.
+func (in *Inbox) vacuumIfSupported(ctx context.Context) (err error) {
+	if maintenance, unsupported := in.maintenance(); unsupported == nil {
 		_, err = maintenance.Vacuum(ctx)
 	}
 	return err

@@ -19,7 +19,7 @@ func requireBound(r storage.Reader, subscription, subscriber string) (inbox.Boun
 	if _, err := requireSubscription(r, subscription); err != nil {
 		return b, err
 	}
-	return b, notBound(r, subscription, subscriber, "bind it with "+subscribeCommand(subscription, "--as "+subscriber))
+	return b, notBoundError(r, subscription, subscriber, "bind it with "+subscribeCommand(subscription, "--as "+subscriber))
 }
 
 // subscribeCommand returns the command for a remedy. A name that begins with a dash goes last (IN-4).
@@ -30,15 +30,15 @@ func subscribeCommand(name, flags string) string {
 	return "tundish subscribe " + name + " " + flags
 }
 
-// notBound returns the error for a subscriber that a subscription does not have.
-func notBound(r storage.Reader, subscription, subscriber, remedy string) error {
+// notBoundError returns the error for a subscriber that a subscription does not have.
+func notBoundError(r storage.Reader, subscription, subscriber, remedy string) error {
 	bindings, err := r.Bindings(subscription)
 	if err != nil {
 		return err
 	}
 	return &domain.Error{
 		Code: domain.NotFound, Text: fmt.Sprintf("the subscriber %q is not bound to %q", subscriber, subscription),
-		Remedy: cmp.Or(meant(subscriber, subscribers(bindings)), remedy),
+		Remedy: cmp.Or(typoRemedy(subscriber, subscriberNames(bindings)), remedy),
 	}
 }
 
@@ -51,21 +51,21 @@ func subscribersOn(r storage.Reader, queue string) (names []string, err error) {
 		}
 		var bindings []inbox.Binding
 		bindings, err = r.Bindings(sub.Name)
-		names = append(names, subscribers(bindings)...)
+		names = append(names, subscriberNames(bindings)...)
 	}
 	return names, err
 }
 
-func subscribers(bindings []inbox.Binding) (names []string) {
+func subscriberNames(bindings []inbox.Binding) (names []string) {
 	for _, b := range bindings {
 		names = append(names, b.Subscriber)
 	}
 	return names
 }
 
-// meant returns a remedy that names the one for which word is probably a typo, or "" if
+// typoRemedy returns a remedy that names the one for which word is probably a typo, or "" if
 // there is none (MSG-6).
-func meant(word string, names []string) string {
+func typoRemedy(word string, names []string) string {
 	if name := domain.Similar(word, names); name != "" && name != word {
 		return "did you mean " + name + "?"
 	}
@@ -78,43 +78,43 @@ func requireSubscription(r storage.Reader, name string) (inbox.Subscription, err
 	if err != nil || ok {
 		return sub, err
 	}
-	remedy, err := subscriptionsOn(r, name)
+	remedy, err := subscriptionsRemedy(r, name)
 	if err != nil {
 		return sub, err
 	}
-	return sub, noSubscription(r, name, cmp.Or(remedy, subscribeCommand(name, "--as WHO --queue QUEUE")+" creates it"))
+	return sub, noSubscriptionError(r, name, cmp.Or(remedy, subscribeCommand(name, "--as WHO --queue QUEUE")+" creates it"))
 }
 
-// noSubscription returns the error for a subscription that does not exist.
-func noSubscription(r storage.Reader, name, remedy string) error {
+// noSubscriptionError returns the error for a subscription that does not exist.
+func noSubscriptionError(r storage.Reader, name, remedy string) error {
 	subs, err := r.Subscriptions()
 	if err != nil {
 		return err
 	}
 	return &domain.Error{
-		Code: domain.NotFound, Text: fmt.Sprintf("there is no subscription %q", name), Remedy: cmp.Or(meant(name, names(subs)), remedy),
+		Code: domain.NotFound, Text: fmt.Sprintf("there is no subscription %q", name), Remedy: cmp.Or(typoRemedy(name, subscriptionNames(subs)), remedy),
 	}
 }
 
-func names(subs []inbox.Subscription) (names []string) {
+func subscriptionNames(subs []inbox.Subscription) (names []string) {
 	for _, sub := range subs {
 		names = append(names, sub.Name)
 	}
 	return names
 }
 
-// subscriptionsOn returns a remedy that names the subscriptions of a queue, or "" if there
+// subscriptionsRemedy returns a remedy that names the subscriptions of a queue, or "" if there
 // are none.
-func subscriptionsOn(r storage.Reader, queue string) (remedy string, err error) {
+func subscriptionsRemedy(r storage.Reader, queue string) (remedy string, err error) {
 	subs, err := r.SubscriptionsOn(queue)
 	if err != nil || len(subs) == 0 {
 		return "", err
 	}
-	return fmt.Sprintf("the queue %s has these subscriptions: %s", domain.Shorten(queue), strings.Join(names(subs), ", ")), nil
+	return fmt.Sprintf("the queue %s has these subscriptions: %s", domain.Shorten(queue), strings.Join(subscriptionNames(subs), ", ")), nil
 }
 
-// usable returns an error if the stored rules of a subscription cannot be read.
-func usable(sub inbox.Subscription) error {
+// checkUsable returns an error if the stored rules of a subscription cannot be read.
+func checkUsable(sub inbox.Subscription) error {
 	if sub.Broken == "" {
 		return nil
 	}

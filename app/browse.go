@@ -34,7 +34,7 @@ const (
 // Browse reads a page. It ends early if it takes too long or becomes too large, and always
 // has the first item.
 func (in *Inbox) Browse(ctx context.Context, b Browse) (page Page, err error) {
-	begun, matches := in.clock.Elapsed(), matcher(b.Find)
+	begun, matches := in.clock.Elapsed(), textMatcher(b.Find)
 	err = in.store.View(ctx, func(r storage.Reader) error {
 		page = Page{}
 		bytesRead := 0
@@ -108,7 +108,7 @@ func (in *Inbox) Story(ctx context.Context, id int64) (s Story, err error) {
 		if s.Leases, err = r.LeasesOn([]int64{id}); err != nil {
 			return err
 		}
-		if s.Failures, err = failuresOf(r, s.Leases); err != nil {
+		if s.Failures, err = failuresOfLeases(r, s.Leases); err != nil {
 			return err
 		}
 		for i, lease := range s.Leases {
@@ -118,12 +118,12 @@ func (in *Inbox) Story(ctx context.Context, id int64) (s Story, err error) {
 			}
 			s.Leases[i].Parked = lease.IsParked(sub.Rules, in.now())
 		}
-		return s.readers(r)
+		return s.addReaders(r)
 	})
 	return s, err
 }
 
-func (s *Story) readers(r storage.Reader) error {
+func (s *Story) addReaders(r storage.Reader) error {
 	subs, err := r.SubscriptionsOn(s.Queue)
 	if err != nil {
 		return err

@@ -15,7 +15,7 @@ import (
 // only one on the item's queue (ACK-1).
 type claimant struct {
 	subscriber, subscription string
-	taken                    map[int64]string // from whereTaken
+	subscriptionByItem       map[int64]string // from whereTaken
 }
 
 func (c claimant) check() error {
@@ -25,14 +25,14 @@ func (c claimant) check() error {
 	return inbox.CheckSubscription(c.subscription)
 }
 
-// facts returns the binding, the ack and the lease for an item.
-func (c claimant) facts(r storage.Reader, id int64) (f inbox.ClaimFacts, err error) {
+// loadFacts returns the binding, the ack and the lease for an item.
+func (c claimant) loadFacts(r storage.Reader, id int64) (f inbox.ClaimFacts, err error) {
 	f.Item = id
 	item, err := requireItem(r, id)
 	if err != nil {
 		return f, err
 	}
-	if f.Bound, err = c.boundOn(r, item); err != nil {
+	if f.Bound, err = c.bindingFor(r, item); err != nil {
 		return f, err
 	}
 	name := f.Bound.Subscription.Name
@@ -50,9 +50,9 @@ func (c claimant) facts(r storage.Reader, id int64) (f inbox.ClaimFacts, err err
 	return f, err
 }
 
-// bound returns the binding for a call about the items up to an id. If the subscription
+// bindingThrough returns the binding for a call about the items up to an id. If the subscription
 // is named, that item may have been removed.
-func (c claimant) bound(r storage.Reader, through int64) (inbox.BoundSubscription, error) {
+func (c claimant) bindingThrough(r storage.Reader, through int64) (inbox.BoundSubscription, error) {
 	if c.subscription != "" {
 		return requireBound(r, c.subscription, c.subscriber)
 	}
@@ -60,25 +60,25 @@ func (c claimant) bound(r storage.Reader, through int64) (inbox.BoundSubscriptio
 	if err != nil {
 		return inbox.BoundSubscription{}, err
 	}
-	return c.boundOn(r, item)
+	return c.bindingFor(r, item)
 }
 
-// boundOn returns the binding for a call about an item (ACK-1).
-func (c claimant) boundOn(r storage.Reader, item inbox.Item) (inbox.BoundSubscription, error) {
+// bindingFor returns the binding for a call about an item (ACK-1).
+func (c claimant) bindingFor(r storage.Reader, item inbox.Item) (inbox.BoundSubscription, error) {
 	if c.subscription != "" {
 		b, err := requireBound(r, c.subscription, c.subscriber)
 		if err == nil && b.Subscription.Rules.Queue != item.Queue {
-			err = otherQueue(b.Subscription, item)
+			err = wrongQueueError(b.Subscription, item)
 		}
 		return b, err
 	}
-	found, err := boundTo(r, c.subscriber, item.Queue)
+	found, err := bindingsOnQueue(r, c.subscriber, item.Queue)
 	if err != nil {
 		return inbox.BoundSubscription{}, err
 	}
 	var names []string
 	for _, b := range found {
-		if b.Subscription.Name == c.taken[item.ID] {
+		if b.Subscription.Name == c.subscriptionByItem[item.ID] {
 			return b, nil
 		}
 		names = append(names, b.Subscription.Name)
@@ -87,16 +87,16 @@ func (c claimant) boundOn(r storage.Reader, item inbox.Item) (inbox.BoundSubscri
 	case 1:
 		return found[0], nil
 	case 0:
-		return inbox.BoundSubscription{}, c.notReader(r, item)
+		return inbox.BoundSubscription{}, c.notSubscribedError(r, item)
 	}
-	return inbox.BoundSubscription{}, severalError{&domain.Error{
+	return inbox.BoundSubscription{}, ambiguousSubscriptionError{&domain.Error{
 		Code: domain.Invalid, Text: fmt.Sprintf("the subscriber %q has several subscriptions to the queue %q: %s", c.subscriber, item.Queue, strings.Join(names, ", ")),
 		Remedy: "choose one with --subscription",
 	}}
 }
 
-// notReader returns the error for a subscriber that does not read the queue of an item.
-func (c claimant) notReader(r storage.Reader, item inbox.Item) error {
+// notSubscribedError returns the error for a subscriber that does not read the queue of an item.
+func (c claimant) notSubscribedError(r storage.Reader, item inbox.Item) error {
 	readers, err := subscribersOn(r, item.Queue)
 	if err != nil {
 		return err
@@ -104,16 +104,16 @@ func (c claimant) notReader(r storage.Reader, item inbox.Item) error {
 	if owner := inbox.MailboxOwner(item.Queue); owner != "" && owner != c.subscriber {
 		return &domain.Error{
 			Code: domain.NotFound, Text: fmt.Sprintf("item %d is a message to %s, not to %s", item.ID, owner, c.subscriber),
-			Remedy: meant(c.subscriber, readers),
+			Remedy: typoRemedy(c.subscriber, readers),
 		}
 	}
 	return &domain.Error{
 		Code: domain.NotFound, Text: fmt.Sprintf("the subscriber %q has no subscription to the queue %q of item %d", c.subscriber, item.Queue, item.ID),
-		Remedy: cmp.Or(meant(c.subscriber, readers), "bind it with tundish subscribe NAME --as "+c.subscriber),
+		Remedy: cmp.Or(typoRemedy(c.subscriber, readers), "bind it with tundish subscribe NAME --as "+c.subscriber),
 	}
 }
 
-func otherQueue(sub inbox.Subscription, item inbox.Item) error {
+func wrongQueueError(sub inbox.Subscription, item inbox.Item) error {
 	return &domain.Error{
 		Code: domain.NotFound, Text: fmt.Sprintf("the subscription %q reads the queue %q, and item %d is in %q",
 			sub.Name, sub.Rules.Queue, item.ID, item.Queue),
@@ -124,12 +124,12 @@ func otherQueue(sub inbox.Subscription, item inbox.Item) error {
 func requireItem(r storage.Reader, id int64) (inbox.Item, error) {
 	item, ok, err := r.Item(id)
 	if err == nil && !ok {
-		err = noItem(id)
+		err = noItemError(id)
 	}
 	return item, err
 }
 
-func noItem(id int64) error {
+func noItemError(id int64) error {
 	return &domain.Error{
 		Code: domain.NotFound, Text: fmt.Sprintf("there is no item %d", id),
 		Remedy: "it was never published, or retention has removed it; tundish list QUEUE shows what is kept",
@@ -149,8 +149,8 @@ func distinct(ids []int64) []int64 {
 	return kept
 }
 
-// someItems returns an error if there are no items.
-func someItems(items []int64) error {
+// checkItemsGiven returns an error if there are no items.
+func checkItemsGiven(items []int64) error {
 	if len(items) == 0 {
 		return &domain.Error{Code: domain.Invalid, Text: "an item is missing"}
 	}

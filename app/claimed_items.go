@@ -41,10 +41,10 @@ func (c *claimedItems) has(r storage.Reader, subscription string, id int64) (boo
 	return c.items[id], nil
 }
 
-// skips reports whether the pull passes over an item without a look at it: somebody has
+// isClaimed reports whether the pull passes over an item without a look at it: somebody has
 // claimed it under share one, or the reader is done with a message in its mailbox (PULL-1,
 // MSG-8).
-func (w *windowBuilder) skips(id int64) (bool, error) {
+func (w *windowBuilder) isClaimed(id int64) (bool, error) {
 	if w.rules().Share == inbox.One {
 		return w.claimed.has(w.reader, w.name(), id)
 	}
@@ -52,10 +52,10 @@ func (w *windowBuilder) skips(id int64) (bool, error) {
 	return found, nil
 }
 
-// answered returns the messages after the reader's position that MSG-8 lets a pull pass
+// answeredMessages returns the messages after the reader's position that MSG-8 lets a pull pass
 // over, ascending. Only an agent's own mailbox can have some. Under share one, claims do
 // the same.
-func answered(r storage.Reader, b inbox.BoundSubscription) ([]int64, error) {
+func answeredMessages(r storage.Reader, b inbox.BoundSubscription) ([]int64, error) {
 	if !b.OwnMailbox() || b.Subscription.Rules.Share == inbox.One {
 		return nil, nil
 	}

@@ -95,7 +95,7 @@ func (in *Inbox) Consume(ctx context.Context, c Consumer, handle Handler) error 
 	if err != nil && ctx.Err() == nil {
 		return err
 	}
-	run := &consuming{Consumer: c, in: in, handle: handle, returned: make(chan *job, min(c.Workers, maxAhead)), pending: true}
+	run := &consumerRun{Consumer: c, in: in, handle: handle, returned: make(chan *job, min(c.Workers, maxAhead)), mayHaveItems: true}
 	return run.run(ctx, queue)
 }
 
@@ -106,7 +106,7 @@ func (c Consumer) check(handle Handler) error {
 	case c.Workers < 0:
 		return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("a consumer cannot have %d workers", c.Workers), Remedy: "use 1 or more"}
 	case c.Lease != 0 && c.Lease < minLease:
-		return shortLease(c.Lease)
+		return shortLeaseError(c.Lease)
 	case c.Queue == "" && (c.Filter != "" || c.Lease != 0 || c.MaxAttempts != 0):
 		return &domain.Error{
 			Code: domain.Invalid, Text: "Filter, Lease and MaxAttempts need Queue", Remedy: "name the queue, or leave them out to keep the stored rules",
@@ -126,7 +126,7 @@ func (in *Inbox) subscribeConsumer(ctx context.Context, c *Consumer) (queue stri
 	} else { // a binding that cannot be used would hold back retention
 		err = in.store.View(ctx, func(r storage.Reader) error {
 			sub, err := requireSubscription(r, c.Subscription)
-			return cmp.Or(err, consumable(sub))
+			return cmp.Or(err, checkConsumable(sub))
 		})
 	}
 	if err != nil {
@@ -150,9 +150,9 @@ func (in *Inbox) subscribeConsumer(ctx context.Context, c *Consumer) (queue stri
 	return done.Rules.Queue, err
 }
 
-// consumable returns an error unless a subscription grants leases that can be renewed.
-func consumable(sub inbox.Subscription) error {
-	if err := usable(sub); err != nil {
+// checkConsumable returns an error unless a subscription grants leases that can be renewed.
+func checkConsumable(sub inbox.Subscription) error {
+	if err := checkUsable(sub); err != nil {
 		return err
 	}
 	if sub.Rules.Share != inbox.One || sub.Rules.Consume != inbox.OnAck {
@@ -162,12 +162,12 @@ func consumable(sub inbox.Subscription) error {
 		}
 	}
 	if lease := time.Duration(sub.Rules.Lease) * time.Second; lease < minLease {
-		return shortLease(lease)
+		return shortLeaseError(lease)
 	}
 	return nil
 }
 
-func shortLease(lease time.Duration) error {
+func shortLeaseError(lease time.Duration) error {
 	return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("a lease of %s is too short to be renewed", lease), Remedy: "use 3s or more"}
 }
 

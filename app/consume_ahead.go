@@ -21,42 +21,42 @@ const (
 // lookahead has items that a consumer has read and filtered, but not leased. It is a pull that is
 // planned once on a snapshot, and then many times under the lock. Its texts are the payloads.
 type lookahead struct {
-	pull  *pulling
-	heads map[int64]inbox.Item
-	made  time.Time
-	stale int // due items that the last turn found taken by others, or gone
+	run          *pullRun
+	heads        map[int64]inbox.Item
+	createdAt    time.Time
+	staleRetries int // due items that the last turn found taken by others, or gone
 }
 
-func (a *lookahead) fresh() bool { return a != nil && time.Since(a.made) < aheadTime }
+func (a *lookahead) isFresh() bool { return a != nil && time.Since(a.createdAt) < aheadTime }
 
-// look replaces the lookahead.
-func (c *consuming) look(ctx context.Context) error {
+// refreshLookahead replaces the lookahead.
+func (c *consumerRun) refreshLookahead(ctx context.Context) error {
 	c.ahead = nil
 	limit := min(c.Workers, maxAhead/aheadPerWorker) * aheadPerWorker
-	p, err := c.in.begin(Pull{Subscription: c.Subscription, Subscriber: c.Subscriber, MaxBytes: aheadBytes, Limit: int64(limit)})
+	run, err := c.in.newPullRun(Pull{Subscription: c.Subscription, Subscriber: c.Subscriber, MaxBytes: aheadBytes, Limit: int64(limit)})
 	if err != nil {
 		return err
 	}
 	heads := map[int64]inbox.Item{}
-	p.fair = &fairness{}
-	p.watch = newWatch(context.WithoutCancel(ctx), c.in.clock)
-	p.render = func(item inbox.Item) string {
+	run.fair = &retryFairness{}
+	run.timer = newScanTimer(context.WithoutCancel(ctx), c.in.clock)
+	run.render = func(item inbox.Item) string {
 		payload := string(item.Payload)
 		item.Payload = nil
 		heads[item.ID] = item
 		return payload
 	}
-	plan, err := p.planSnapshot(ctx)
+	plan, err := run.planSnapshot(ctx)
 	if err != nil {
 		return err
 	}
 	for _, b := range plan.Batches {
-		if err := movedFrom(b.Subscription, c.Queue); err != nil {
+		if err := checkNotMoved(b.Subscription, c.Queue); err != nil {
 			return err
 		}
 	}
-	if c.pending = !plan.Empty(); c.pending {
-		c.ahead = &lookahead{pull: p, heads: heads, made: time.Now()}
+	if c.mayHaveItems = !plan.Empty(); c.mayHaveItems {
+		c.ahead = &lookahead{run: run, heads: heads, createdAt: time.Now()}
 	}
 	return nil
 }
@@ -64,47 +64,47 @@ func (c *consuming) look(ctx context.Context) error {
 // nextDue returns the due items whose leases a turn for n free workers should read. It reads more
 // while other consumers are ahead of this one, so that it catches up with them.
 func (a *lookahead) nextDue(n int) []int64 {
-	due := a.pull.fair.due
-	return due[:min(n+2*a.stale, len(due))]
+	due := a.run.fair.due
+	return due[:min(n+2*a.staleRetries, len(due))]
 }
 
-// lease stores leases for a turn's free workers, on items that are still free.
-func (a *lookahead) lease(ctx context.Context, tx storage.Writer, known *storage.Upcoming, t *turn, newFirst bool) (inbox.Batch, error) {
-	p := a.pull
-	p.now, p.pull.Limit, p.pull.MaxBytes = t.now, int64(t.wanted), math.MaxInt32 // no payload may be cut
-	if err := p.forget(tx); err != nil {
+// leaseItems stores leases for a turn's free workers, on items that are still free.
+func (a *lookahead) leaseItems(ctx context.Context, tx storage.Writer, upcoming *storage.Upcoming, t *turn, newFirst bool) (inbox.Batch, error) {
+	run := a.run
+	run.now, run.pull.Limit, run.pull.MaxBytes = t.now, int64(t.freeWorkers), math.MaxInt32 // no payload may be cut
+	if err := run.resetIfRestored(tx); err != nil {
 		return inbox.Batch{}, err
 	}
-	if p.claimed = (claimedItems{}); len(known.Heads) > 0 {
-		p.claimed = claimedItems{through: known.Heads[len(known.Heads)-1].ID, size: 1, items: known.Claimed}
+	if run.claimed = (claimedItems{}); len(upcoming.Heads) > 0 {
+		run.claimed = claimedItems{through: upcoming.Heads[len(upcoming.Heads)-1].ID, size: 1, items: upcoming.Claimed}
 	}
-	p.fair.leases, p.fair.newFirst = t.retryable, newFirst
-	plan, err := p.plan(ctx, turnReader{tx, known}, false)
+	run.fair.leases, run.fair.newFirst = t.retryable, newFirst
+	plan, err := run.plan(ctx, turnReader{tx, upcoming}, false)
 	if err != nil {
 		return inbox.Batch{}, err
 	}
-	return plan.Batches[0], p.apply(tx, plan)
+	return plan.Batches[0], run.apply(tx, plan)
 }
 
-// passDue removes the due items that a committed turn has taken or dropped, and those that were
+// consumeDue removes the due items that a committed turn has taken or dropped, and those that were
 // no longer due. It returns how many it has taken.
-func (a *lookahead) passDue(t *turn) (retries int) {
+func (a *lookahead) consumeDue(t *turn) (retries int) {
 	var waiting []int64
 	for _, lease := range t.retryable {
 		switch {
-		case slices.Contains(t.taken.Items, lease.Item):
+		case slices.Contains(t.batch.Items, lease.Item):
 			retries++
-		case !slices.Contains(t.taken.ExpiredRetries, lease.Item):
+		case !slices.Contains(t.batch.ExpiredRetries, lease.Item):
 			waiting = append(waiting, lease.Item)
 		}
 	}
-	a.stale = len(t.due) - len(t.retryable)
-	a.pull.fair.due = append(waiting, a.pull.fair.due[len(t.due):]...)
+	a.staleRetries = len(t.due) - len(t.retryable)
+	a.run.fair.due = append(waiting, a.run.fair.due[len(t.due):]...)
 	return retries
 }
 
-// catchesUp reports whether the last turn has passed due items that others took, and more are left.
-func (a *lookahead) catchesUp() bool { return a.stale > 0 && len(a.pull.fair.due) > 0 }
+// isCatchingUp reports whether the last turn has passed due items that others took, and more are left.
+func (a *lookahead) isCatchingUp() bool { return a.staleRetries > 0 && len(a.run.fair.due) > 0 }
 
 func (a *lookahead) delivery(lease inbox.Lease, payload string) Delivery {
 	head := a.heads[lease.Item]

@@ -11,45 +11,45 @@ import (
 
 // The shortest and the longest pause of a consumer after a failure of the store.
 const (
-	firstRetry = 50 * time.Millisecond
-	lastRetry  = time.Second
+	minStorePause = 50 * time.Millisecond
+	maxStorePause = time.Second
 )
 
-// consuming is the state of a Consume. It belongs to one goroutine, which alone uses the store.
-type consuming struct {
+// consumerRun is the state of a Consume. It belongs to one goroutine, which alone uses the store.
+type consumerRun struct {
 	Consumer
 	in     *Inbox
 	handle Handler
 
-	jobs     []*job // from the lease until the result is stored
-	running  int    // jobs that have not come back through returned
-	returned chan *job
-	renewAt  time.Time  // of all running jobs
-	pending  bool       // items may be waiting
-	ahead    *lookahead // nil if none are known
-	newFirst bool       // a single free worker gets a new item rather than a retry
+	jobs         []*job // from the lease until the result is stored
+	running      int    // jobs that have not come back through returned
+	returned     chan *job
+	renewAt      time.Time  // of all running jobs
+	mayHaveItems bool       // items may be waiting
+	ahead        *lookahead // nil if none are known
+	newFirst     bool       // a single free worker gets a new item rather than a retry
 }
 
 // run takes items until ctx ends. The context of handlers, work, ends Drain later.
-func (c *consuming) run(ctx context.Context, queue string) error {
+func (c *consumerRun) run(ctx context.Context, queue string) error {
 	ctx, stop := context.WithCancel(ctx)
-	work, abort := context.WithCancelCause(context.WithoutCancel(ctx))
+	handlerCtx, abort := context.WithCancelCause(context.WithoutCancel(ctx))
 	changed := make(chan struct{}, 1)
-	defer c.in.arrivals.listen(changed, queue)()
+	defer c.in.notifier.listen(changed, queue)()
 	var watcher sync.WaitGroup
 	watcher.Go(func() {
 		for ctx.Err() == nil {
-			_ = c.in.Wait(ctx, func() (Step, error) { nudge(changed); return Rest, nil }) // a watch that fails is begun again
-			sleep(ctx, lastRetry)
+			_ = c.in.Wait(ctx, func() (Step, error) { trySignal(changed); return Rest, nil }) // a watch that fails is begun again
+			sleep(ctx, maxStorePause)
 		}
-		sleep(work, c.Drain)
+		sleep(handlerCtx, c.Drain)
 		abort(context.Cause(ctx))
 	})
-	err := c.loop(ctx, work, changed)
+	err := c.loop(ctx, handlerCtx, changed)
 	abort(err)
 	stop()
 	for c.running > 0 {
-		c.finish(<-c.returned)
+		c.markFinished(<-c.returned)
 	}
 	watcher.Wait()
 	return err
@@ -57,26 +57,26 @@ func (c *consuming) run(ctx context.Context, queue string) error {
 
 // loop tries again also if a commit's outcome is unknown: leases that nobody knows of end, and
 // results are checked against the stored lease.
-func (c *consuming) loop(ctx, work context.Context, changed <-chan struct{}) error {
+func (c *consumerRun) loop(ctx, handlerCtx context.Context, changed <-chan struct{}) error {
 	var pause time.Duration
 	for ctx.Err() == nil || len(c.jobs) > 0 {
-		err := c.step(ctx, work)
+		err := c.step(ctx, handlerCtx)
 		switch {
 		case err == nil:
 			if pause > 0 && ctx.Err() == nil {
 				c.Log.InfoContext(ctx, "the database is back")
 			}
 			pause = 0
-			c.rest(ctx, changed)
+			c.waitForEvent(ctx, changed)
 		case !trouble.Temporary(err):
 			return err
-		case work.Err() != nil && c.running == 0:
+		case handlerCtx.Err() != nil && c.running == 0:
 			return fmt.Errorf("%d of the items may be delivered again, because their results were not stored: %w", len(c.jobs), err)
 		default:
 			if pause == 0 {
 				c.Log.WarnContext(ctx, "waiting for the database", "error", err)
 			}
-			pause = min(max(2*pause, firstRetry), lastRetry)
+			pause = min(max(2*pause, minStorePause), maxStorePause)
 			sleep(context.WithoutCancel(ctx), pause)
 		}
 	}
@@ -84,27 +84,27 @@ func (c *consuming) loop(ctx, work context.Context, changed <-chan struct{}) err
 }
 
 // step looks for items if workers are free, and commits what there is to store.
-func (c *consuming) step(ctx, work context.Context) error {
-	c.collect()
-	if c.wantsItems(ctx) && !c.ahead.fresh() {
-		if err := c.look(ctx); err != nil && ctx.Err() == nil {
+func (c *consumerRun) step(ctx, handlerCtx context.Context) error {
+	c.collectReturned()
+	if c.wantsItems(ctx) && !c.ahead.isFresh() {
+		if err := c.refreshLookahead(ctx); err != nil && ctx.Err() == nil {
 			return err
 		}
 	}
 	if c.wantsItems(ctx) || len(c.jobs) > c.running || c.renewalDue() {
-		return c.commit(ctx, work)
+		return c.commitTurn(ctx, handlerCtx)
 	}
 	return nil
 }
 
-func (c *consuming) wantsItems(ctx context.Context) bool {
-	return c.pending && c.running < c.Workers && ctx.Err() == nil
+func (c *consumerRun) wantsItems(ctx context.Context) bool {
+	return c.mayHaveItems && c.running < c.Workers && ctx.Err() == nil
 }
 
-func (c *consuming) renewalDue() bool { return c.running > 0 && !time.Now().Before(c.renewAt) }
+func (c *consumerRun) renewalDue() bool { return c.running > 0 && !time.Now().Before(c.renewAt) }
 
-// rest waits until there may be something to do.
-func (c *consuming) rest(ctx context.Context, changed <-chan struct{}) {
+// waitForEvent waits until there may be something to do.
+func (c *consumerRun) waitForEvent(ctx context.Context, changed <-chan struct{}) {
 	ended := ctx.Done()
 	if ctx.Err() != nil && c.running > 0 {
 		ended = nil
@@ -118,22 +118,22 @@ func (c *consuming) rest(ctx context.Context, changed <-chan struct{}) {
 	}
 	select {
 	case j := <-c.returned:
-		c.finish(j)
+		c.markFinished(j)
 	case <-changed:
-		c.pending = true
+		c.mayHaveItems = true
 	case <-renew:
 	case <-ended:
 	}
 }
 
-// collect notes which handlers have returned.
-func (c *consuming) collect() {
+// collectReturned notes which handlers have returned.
+func (c *consumerRun) collectReturned() {
 	for len(c.returned) > 0 {
-		c.finish(<-c.returned)
+		c.markFinished(<-c.returned)
 	}
 }
 
-func (c *consuming) finish(j *job) {
+func (c *consumerRun) markFinished(j *job) {
 	j.expiry.Stop()
 	j.finished = true
 	c.running--

@@ -16,25 +16,25 @@ func subscriptionFor(r storage.Reader, name, queue string) (string, error) {
 	if queue == "" {
 		return name, nil
 	}
-	own, exists, err := r.Subscription(worker.OwnSubscription(name, queue))
+	own, exists, err := r.Subscription(worker.QueueSubscription(name, queue))
 	if err != nil {
 		return name, err
 	}
 	if exists {
-		return own.Name, movedFrom(own, queue)
+		return own.Name, checkNotMoved(own, queue)
 	}
 	named, exists, err := r.Subscription(name)
 	if exists && named.Rules.Queue != queue {
-		return worker.OwnSubscription(name, queue), err
+		return worker.QueueSubscription(name, queue), err
 	}
 	return name, err
 }
 
-// readerOf returns the subscription in which the consumers with a name have their leases on the items
+// consumerSubscription returns the subscription in which the consumers with a name have their leases on the items
 // of a queue: the named one, or the one that was made for that queue (LIB-2.10). If there is neither,
 // it returns the named one, which then reads another queue.
-func readerOf(r storage.Reader, name, queue string) (inbox.Subscription, error) {
-	own, exists, err := r.Subscription(worker.OwnSubscription(name, queue))
+func consumerSubscription(r storage.Reader, name, queue string) (inbox.Subscription, error) {
+	own, exists, err := r.Subscription(worker.QueueSubscription(name, queue))
 	if err != nil {
 		return own, err
 	}
@@ -46,8 +46,8 @@ func readerOf(r storage.Reader, name, queue string) (inbox.Subscription, error) 
 	return named, err
 }
 
-// movedFrom returns an error if a consumer has named a queue, and the subscription reads another.
-func movedFrom(sub inbox.Subscription, queue string) error {
+// checkNotMoved returns an error if a consumer has named a queue, and the subscription reads another.
+func checkNotMoved(sub inbox.Subscription, queue string) error {
 	if queue == "" || sub.Rules.Queue == queue {
 		return nil
 	}

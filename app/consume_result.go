@@ -34,47 +34,47 @@ type retryError struct{ seconds int64 }
 
 func (e retryError) Error() string { return fmt.Sprintf("retry after %d s", e.seconds) }
 
-// verdict is what becomes of an item after its handler.
-type verdict uint8
+// disposition is what becomes of an item after its handler.
+type disposition uint8
 
 const (
-	handled  verdict = iota // it is acked
-	failed                  // it is tried again, or parked after the last attempt
-	hopeless                // it is parked
-	deferred                // it is tried again, and the attempt does not count
+	handled       disposition = iota // it is acked
+	failed                           // it is tried again, or parked after the last attempt
+	failedForGood                    // it is parked
+	deferred                         // it is tried again, and the attempt does not count
 )
 
-// result is how a handler ended.
-type result struct {
-	verdict verdict
-	reason  string
-	delay   int64 // seconds until the next attempt
+// handlerResult is how a handler ended.
+type handlerResult struct {
+	disposition disposition
+	reason      string
+	delay       int64 // seconds until the next attempt
 }
 
 // resultOf interprets what a handler returned. cause is that of its context. A handler that gives up
 // at shutdown has not failed, but one whose program died may have killed it (LIB-2, LIB-7).
-func resultOf(err, cause error) result {
+func resultOf(err, cause error) handlerResult {
 	if err == nil {
-		return result{}
+		return handlerResult{}
 	}
-	r := result{verdict: failed, reason: fmt.Sprint(err)}
+	r := handlerResult{disposition: failed, reason: fmt.Sprint(err)}
 	var retry retryError
 	switch {
 	case errors.As(err, new(parkError)):
-		r.verdict = hopeless
+		r.disposition = failedForGood
 	case errors.As(err, &retry):
-		r.verdict, r.delay = deferred, retry.seconds
+		r.disposition, r.delay = deferred, retry.seconds
 	case cause != nil && !errors.Is(cause, ErrLeaseLost) && !errors.Is(err, trouble.ErrHandlerGone):
-		r.verdict = deferred
+		r.disposition = deferred
 	}
 	return r
 }
 
-// release returns the lease that remains of a held one whose item was not handled.
-func (r result) release(f inbox.ClaimFacts, at time.Time) (inbox.Lease, error) {
-	l, now, delay := *f.Lease, at.Unix(), worker.WholeDelay(r.delay, at)
-	switch r.verdict {
-	case hopeless:
+// releasedLease returns the lease that remains of a held one whose item was not handled.
+func (r handlerResult) releasedLease(f inbox.ClaimFacts, at time.Time) (inbox.Lease, error) {
+	l, now, delay := *f.Lease, at.Unix(), worker.RoundUpDelay(r.delay, at)
+	switch r.disposition {
+	case failedForGood:
 		l.Until, l.Parked = now, true
 	case deferred:
 		l.Owner, l.Granted, l.Until, l.Attempts = "", now, now+delay, l.Attempts-1
@@ -84,20 +84,20 @@ func (r result) release(f inbox.ClaimFacts, at time.Time) (inbox.Lease, error) {
 	return l, nil
 }
 
-// call runs the handler, and sends the job back however that ends.
-func (c *consuming) call(ctx context.Context, j *job, d Delivery) {
-	j.result = result{verdict: failed, reason: "the handler has ended its goroutine"}
+// runHandler runs the handler, and sends the job back however that ends.
+func (c *consumerRun) runHandler(ctx context.Context, j *job, d Delivery) {
+	j.handlerResult = handlerResult{disposition: failed, reason: "the handler has ended its goroutine"}
 	defer func() {
 		if value := recover(); value != nil {
 			j.reason = fmt.Sprint("panic: ", value)
 			c.Log.ErrorContext(ctx, "the handler panicked", "item", d.ID, "panic", value, "stack", string(debug.Stack()))
 		}
-		if j.verdict == failed && ctx.Err() == nil { // an item that was interrupted need not wait
+		if j.disposition == failed && ctx.Err() == nil { // an item that was interrupted need not wait
 			j.delay = wholeSeconds(c.Backoff(d.Attempt))
 		}
 		j.cancel(nil)
 		c.returned <- j
 	}()
 	err := c.handle(ctx, d)
-	j.result = resultOf(err, context.Cause(ctx))
+	j.handlerResult = resultOf(err, context.Cause(ctx))
 }

@@ -13,13 +13,13 @@ import (
 
 // job is one call of a handler.
 type job struct {
-	lease    inbox.Lease // as it was last committed
-	cancel   context.CancelCauseFunc
-	expiry   *time.Timer // cancels the handler when the lease ends
-	finished bool
-	loggedAt int64 // its age in seconds when it was last logged as slow
+	lease     inbox.Lease // as it was last committed
+	cancel    context.CancelCauseFunc
+	expiry    *time.Timer // cancels the handler when the lease ends
+	finished  bool
+	loggedAge int64 // its age in seconds when it was last logged as slow
 
-	result // the handler's goroutine sets it before it sends the job back
+	handlerResult // the handler's goroutine sets it before it sends the job back
 }
 
 // turn is one transaction of a consumer. It stores results, renews leases and takes new items.
@@ -32,66 +32,66 @@ type turn struct {
 	stored map[*job]inbox.Lease // without the jobs that have lost their lease
 	acks   []inbox.Ack
 
-	wanted    int           // free workers
-	due       []int64       // items that the lookahead has found due
-	retryable []inbox.Lease // of those that still are
-	taken     inbox.Batch
+	freeWorkers int           // free workers
+	due         []int64       // items that the lookahead has found due
+	retryable   []inbox.Lease // of those that still are
+	batch       inbox.Batch
 }
 
-func (c *consuming) commit(ctx, work context.Context) error {
+func (c *consumerRun) commitTurn(ctx, handlerCtx context.Context) error {
 	t := &turn{stored: map[*job]inbox.Lease{}}
 	storing := context.WithoutCancel(ctx)
 	err := c.in.store.Update(storing, func(tx storage.Writer) error {
-		c.collect()
+		c.collectReturned()
 		t.began, t.renews = c.in.clock.Now(), c.renewalDue()
 		t.now = t.began.Unix()
 		if c.ahead != nil && c.wantsItems(ctx) {
-			t.wanted = c.Workers - c.running
-			t.due = c.ahead.nextDue(t.wanted)
+			t.freeWorkers = c.Workers - c.running
+			t.due = c.ahead.nextDue(t.freeWorkers)
 		}
-		return c.store(storing, tx, t)
+		return c.storeTurn(storing, tx, t)
 	})
 	if err == nil {
-		c.settle(ctx, t)
-		c.startAll(work, t)
+		c.recordOutcomes(ctx, t)
+		c.startHandlers(handlerCtx, t)
 	}
 	return err
 }
 
-// store reads before it writes, which saves round trips to a server.
-func (c *consuming) store(ctx context.Context, tx storage.Writer, t *turn) error {
+// storeTurn reads before it writes, which saves round trips to a server.
+func (c *consumerRun) storeTurn(ctx context.Context, tx storage.Writer, t *turn) error {
 	var items []int64
 	for _, j := range c.jobs {
 		if j.finished || t.renews {
 			t.jobs, items = append(t.jobs, j), append(items, j.lease.Item)
 		}
 	}
-	known, err := upcomingOf(tx, &c.Consumer, min(t.wanted, maxAhead)+1, slices.Concat(items, t.due))
+	upcoming, err := upcomingOf(tx, &c.Consumer, min(t.freeWorkers, maxAhead)+1, slices.Concat(items, t.due))
 	if err != nil {
 		return err
 	}
-	t.bound = known.Bound
-	if err := cmp.Or(movedFrom(t.bound.Subscription, c.Queue), consumable(t.bound.Subscription)); err != nil {
+	t.bound = upcoming.Bound
+	if err := cmp.Or(checkNotMoved(t.bound.Subscription, c.Queue), checkConsumable(t.bound.Subscription)); err != nil {
 		return err
 	}
 	leases := map[int64]inbox.Lease{}
-	for _, lease := range known.Leases {
+	for _, lease := range upcoming.Leases {
 		if lease.Subscription == c.Subscription {
 			leases[lease.Item] = lease
 		}
 	}
 	for _, item := range items {
 		if lease, ok := leases[item]; ok && !lease.Live(t.now) {
-			t.wanted = 0 // a late ack must be stored before its item is taken again
+			t.freeWorkers = 0 // a late ack must be stored before its item is taken again
 		}
 	}
-	if t.wanted > 0 {
+	if t.freeWorkers > 0 {
 		for _, item := range t.due {
 			if lease, ok := leases[item]; ok && lease.Retryable(t.bound.Subscription.Rules, t.now) {
 				t.retryable = append(t.retryable, lease)
 			}
 		}
-		if t.taken, err = c.ahead.lease(ctx, tx, &known, t, c.newFirst); err != nil {
+		if t.batch, err = c.ahead.leaseItems(ctx, tx, &upcoming, t, c.newFirst); err != nil {
 			return err
 		}
 	}
@@ -119,7 +119,7 @@ func (t *turn) storeJob(tx storage.Writer, j *job, lease inbox.Lease) error {
 	facts, own := inbox.ClaimFacts{Bound: t.bound, Item: lease.Item, Lease: &lease}, lease.Continues(j.lease)
 	var err error
 	switch {
-	case j.finished && j.verdict == handled && (own || !lease.Held(t.now)):
+	case j.finished && j.disposition == handled && (own || !lease.Held(t.now)):
 		decision, err := inbox.DecideAck(facts, "", t.now)
 		if err != nil {
 			return err
@@ -129,12 +129,12 @@ func (t *turn) storeJob(tx storage.Writer, j *job, lease inbox.Lease) error {
 	case !own || !lease.Held(t.now):
 		return nil
 	case !j.finished:
-		t.stored[j], err = renewed(facts, t.now)
+		t.stored[j], err = renewedLease(facts, t.now)
 	default:
-		if t.stored[j], err = j.release(facts, t.began); err == nil && j.verdict != deferred {
+		if t.stored[j], err = j.releasedLease(facts, t.began); err == nil && j.disposition != deferred {
 			err = putFailure(tx, lease.Failure(j.reason, t.now))
 		}
-		if j.verdict != failed {
+		if j.disposition != failed {
 			// The next lease may have the same attempt. If this commit succeeds unnoticed and is
 			// tried again, only its later start tells it from ours.
 			j.lease.Until = min(j.lease.Until, t.stored[j].Until)
@@ -146,8 +146,8 @@ func (t *turn) storeJob(tx storage.Writer, j *job, lease inbox.Lease) error {
 	return tx.PutLease(t.stored[j])
 }
 
-// renewed returns a lease with a new end. It keeps its start, so that its age shows a hung handler.
-func renewed(f inbox.ClaimFacts, now int64) (inbox.Lease, error) {
+// renewedLease returns a lease with a new end. It keeps its start, so that its age shows a hung handler.
+func renewedLease(f inbox.ClaimFacts, now int64) (inbox.Lease, error) {
 	l, err := inbox.DecideExtend(f, f.Bound.Subscription.Rules.Lease, now)
 	l.Granted = min(now, f.Lease.Granted)
 	return l, err
@@ -157,31 +157,31 @@ func renewed(f inbox.ClaimFacts, now int64) (inbox.Lease, error) {
 // time its age has doubled (LIB-2).
 const slowLeases = 3
 
-// settle brings the jobs up to date with a committed turn.
-func (c *consuming) settle(ctx context.Context, t *turn) {
+// recordOutcomes brings the jobs up to date with a committed turn.
+func (c *consumerRun) recordOutcomes(ctx context.Context, t *turn) {
 	for _, j := range t.jobs {
 		switch lease, stored := t.stored[j]; {
 		case !j.finished && stored:
 			j.lease = lease
 			j.expiry.Reset(c.timeLeft(lease))
-			if age := t.now - lease.Granted; age >= max(slowLeases*t.bound.Subscription.Rules.Lease, 2*j.loggedAt) {
-				j.loggedAt = age
+			if age := t.now - lease.Granted; age >= max(slowLeases*t.bound.Subscription.Rules.Lease, 2*j.loggedAge) {
+				j.loggedAge = age
 				c.Log.WarnContext(ctx, "the handler is still running; if it hangs, give it a timeout", "item", lease.Item, "age", time.Duration(age)*time.Second)
 			}
 		case !j.finished:
 			j.cancel(ErrLeaseLost)
 		case !stored:
 			c.Log.WarnContext(ctx, "the handler returned after the end of its lease", "item", j.lease.Item, "attempt", j.lease.Attempts, "error", j.reason)
-		case j.verdict == hopeless:
+		case j.disposition == failedForGood:
 			c.Log.ErrorContext(ctx, "the handler parked the item", "item", lease.Item, "attempt", lease.Attempts, "error", j.reason)
-		case j.verdict == deferred:
+		case j.disposition == deferred:
 			c.Log.DebugContext(ctx, "the item was given back, and the attempt does not count", "item", lease.Item, "reason", j.reason)
-			c.pending = true
+			c.mayHaveItems = true
 		case lease.Parked:
 			c.Log.ErrorContext(ctx, "the last attempt failed, and the item is parked", "item", lease.Item, "attempt", lease.Attempts, "error", j.reason)
-		case j.verdict == failed:
+		case j.disposition == failed:
 			c.Log.WarnContext(ctx, "an attempt failed", "item", lease.Item, "attempt", lease.Attempts, "error", j.reason)
-			c.pending = true
+			c.mayHaveItems = true
 		}
 	}
 	c.jobs = slices.DeleteFunc(c.jobs, func(j *job) bool { return j.finished })
@@ -191,32 +191,32 @@ func (c *consuming) settle(ctx context.Context, t *turn) {
 	}
 }
 
-func (c *consuming) timeLeft(lease inbox.Lease) time.Duration {
+func (c *consumerRun) timeLeft(lease inbox.Lease) time.Duration {
 	return time.Unix(lease.Until, 0).Sub(c.in.clock.Now())
 }
 
-// startAll starts the handlers for the items that a turn has taken.
-func (c *consuming) startAll(work context.Context, t *turn) {
-	counts := t.taken.Status.Counts
+// startHandlers starts the handlers for the items that a turn has taken.
+func (c *consumerRun) startHandlers(handlerCtx context.Context, t *turn) {
+	counts := t.batch.Status.Counts
 	if counts.Errors > 0 {
-		c.Log.WarnContext(work, "items were skipped because the filter failed", "items", counts.Errors, "error", t.taken.Subscription.LastError)
+		c.Log.WarnContext(handlerCtx, "items were skipped because the filter failed", "items", counts.Errors, "error", t.batch.Subscription.LastError)
 	}
 	if counts.Dropped > 0 || counts.Parked > 0 {
-		c.Log.WarnContext(work, "items were not handled in time", "dropped", counts.Dropped, "parked", counts.Parked)
+		c.Log.WarnContext(handlerCtx, "items were not handled in time", "dropped", counts.Dropped, "parked", counts.Parked)
 	}
-	for i, lease := range t.taken.Leases {
-		ctx, cancel := context.WithCancelCause(work)
+	for i, lease := range t.batch.Leases {
+		ctx, cancel := context.WithCancelCause(handlerCtx)
 		j := &job{lease: lease, cancel: cancel, expiry: time.AfterFunc(c.timeLeft(lease), func() { cancel(ErrLeaseLost) })}
 		c.jobs = append(c.jobs, j)
 		c.running++
-		go c.call(ctx, j, c.ahead.delivery(lease, t.taken.Texts[i]))
+		go c.runHandler(ctx, j, c.ahead.delivery(lease, t.batch.Texts[i]))
 	}
-	if t.wanted == 0 {
+	if t.freeWorkers == 0 {
 		return
 	}
-	retries := c.ahead.passDue(t)
-	c.newFirst = worker.NewFirst(c.newFirst, retries, len(t.taken.Leases)-retries)
-	if len(t.taken.Leases) < t.wanted && !c.ahead.catchesUp() {
+	retries := c.ahead.consumeDue(t)
+	c.newFirst = worker.NewFirst(c.newFirst, retries, len(t.batch.Leases)-retries)
+	if len(t.batch.Leases) < t.freeWorkers && !c.ahead.isCatchingUp() {
 		c.ahead = nil
 	}
 }

@@ -24,8 +24,8 @@ type Thread struct {
 	Older   int64    // Before of the next part; 0 if there is none
 }
 
-// threadWindow is how many messages a call searches in each direction.
-const threadWindow = 2000
+// maxSearchedMessages is how many messages a call searches in each direction.
+const maxSearchedMessages = 2000
 
 // Conversation reads the newest part of a conversation. Behind thousands of other messages, a
 // part can be empty and still have an older one (WEB-9).
@@ -33,29 +33,29 @@ func (in *Inbox) Conversation(ctx context.Context, c Conversation) (t Thread, er
 	if c.Before == 1 {
 		return t, nil
 	}
-	err = in.find(ctx, func(r finder) error {
-		got, err := c.direction(r, c.With, c.Who)
+	err = in.viewFinder(ctx, func(r finder) error {
+		got, err := c.readDirection(r, c.With, c.Who)
 		if err != nil {
 			return err
 		}
 		var sent Thread
 		if c.Who != c.With { // or else both directions are the same
-			if sent, err = c.direction(r, c.Who, c.With); err != nil {
+			if sent, err = c.readDirection(r, c.Who, c.With); err != nil {
 				return err
 			}
 		}
 		t = got.merge(sent, c.Limit)
-		return markLetters(r, t.Letters)
+		return setReadStatus(r, t.Letters)
 	})
 	return t, err
 }
 
-// direction reads the messages from one agent to another. An empty name means everybody.
-func (c Conversation) direction(r finder, from, to string) (t Thread, err error) {
-	query := mailOf(to)
-	query.Through, query.Limit = max(0, c.Before-1), threadWindow
+// readDirection reads the messages from one agent to another. An empty name means everybody.
+func (c Conversation) readDirection(r finder, from, to string) (t Thread, err error) {
+	query := mailboxQuery(to)
+	query.Through, query.Limit = max(0, c.Before-1), maxSearchedMessages
 	if from == "" && to == "" && c.Limit > 0 { // nearly every item matches, so there is nothing to search
-		query.Limit = min(c.Limit+1, threadWindow)
+		query.Limit = min(c.Limit+1, maxSearchedMessages)
 	}
 	ids, err := r.ItemIDs(query)
 	if err != nil {
@@ -86,8 +86,8 @@ func (t Thread) merge(other Thread, limit int) Thread {
 	return Thread{letters, older}
 }
 
-// mailOf selects an agent's mailbox, or all mailboxes if the name is empty.
-func mailOf(name string) storage.ItemQuery {
+// mailboxQuery selects an agent's mailbox, or all mailboxes if the name is empty.
+func mailboxQuery(name string) storage.ItemQuery {
 	const prefix = "mail:"
 	return storage.ItemQuery{FirstQueue: prefix + name, LastQueue: prefix + cmp.Or(name, "\U0010FFFF")}
 }

@@ -32,7 +32,7 @@ func (in *Inbox) Delete(ctx context.Context, name string) (Deleted, error) {
 			return err
 		}
 		if !ok {
-			return noSubscription(tx, name, "tundish status --all lists them")
+			return noSubscriptionError(tx, name, "tundish status --all lists them")
 		}
 		bindings, err := tx.Bindings(name)
 		if err != nil {
@@ -52,5 +52,5 @@ func (in *Inbox) Delete(ctx context.Context, name string) (Deleted, error) {
 	if err != nil {
 		return Deleted{}, err
 	}
-	return done, in.scrub(ctx)
+	return done, in.vacuumIfSupported(ctx)
 }

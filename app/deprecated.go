@@ -80,7 +80,7 @@ func (p Pull) dueTimes(r storage.Reader, now int64) (times []int64, err error) {
 		if b.Subscription.Rules.Share != inbox.One {
 			continue
 		}
-		open, err := r.Leases(b.Subscription.Name, storage.LeaseQuery{State: storage.OpenLease, Limit: maxHolders})
+		open, err := r.Leases(b.Subscription.Name, storage.LeaseQuery{State: storage.OpenLease, Limit: maxListedLeases})
 		if err != nil {
 			return nil, err
 		}

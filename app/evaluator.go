@@ -19,27 +19,27 @@ type evaluation struct {
 // write lock, the plan is made from these results, and no expression runs (PULL-12).
 // Expressions are compiled when the first item needs them.
 type evaluator struct {
-	in          *Inbox
-	rules       inbox.Rules
-	now         int64
-	limit       int    // bytes of the whole output
-	program     string // begins the commands in texts
-	waking      bool   // items that wake nobody do not match
-	compiled    bool
-	filter      ports.Matcher  // nil if there is no filter
-	template    ports.Renderer // nil for the default form
-	evaluations map[int64]evaluation
-	texts       map[int64]string // of retries
-	top         int64            // for latest: the newest item that was scanned
-	blank       inbox.Span       // items from the start of a scan that the filter does not match
-	keys        keys             // for latest per key
+	in            *Inbox
+	rules         inbox.Rules
+	now           int64
+	maxBytes      int    // bytes of the whole output
+	program       string // begins the commands in texts
+	wakingOnly    bool   // items that wake nobody do not match
+	compiled      bool
+	filter        ports.Matcher  // nil if there is no filter
+	template      ports.Renderer // nil for the default form
+	evaluations   map[int64]evaluation
+	retryTexts    map[int64]string // of retries
+	newestScanned int64            // for latest: the newest item that was scanned
+	unmatched     inbox.Span       // items from the start of a scan that the filter does not match
+	keys          keyCache         // for latest per key
 
 	render func(inbox.Item) string // as in pulling
 	ahead  []laterEvent            // the last failed build, and the items after it
 }
 
 func (in *Inbox) newEvaluator(rules inbox.Rules, now int64) *evaluator {
-	return &evaluator{in: in, rules: rules, now: now, evaluations: map[int64]evaluation{}, texts: map[int64]string{}}
+	return &evaluator{in: in, rules: rules, now: now, evaluations: map[int64]evaluation{}, retryTexts: map[int64]string{}}
 }
 
 func (e *evaluator) compile() error {
@@ -65,8 +65,8 @@ func expressionError(what string, err error) error {
 	return &domain.Error{Code: domain.Expression, Text: "the " + what + " cannot be used", Err: err}
 }
 
-// key returns the key that an item needs to match, or nil (PULL-14).
-func (e *evaluator) key() *string {
+// requiredKey returns the key that an item needs to match, or nil (PULL-14).
+func (e *evaluator) requiredKey() *string {
 	if e.filter == nil {
 		return nil
 	}
@@ -78,31 +78,31 @@ func (e *evaluator) key() *string {
 
 // evaluate returns the results for an item. Ok is false if there was no time. In a final
 // attempt, that counts as an error of the expression instead (PULL-15).
-func (e *evaluator) evaluate(ctx context.Context, item inbox.Item, final bool) (o evaluation, ok bool) {
-	o.result = inbox.Matched
-	if item.Held() || e.waking && !item.Wakes() {
-		o.result = inbox.NotMatched
+func (e *evaluator) evaluate(ctx context.Context, item inbox.Item, final bool) (outcome evaluation, ok bool) {
+	outcome.result = inbox.Matched
+	if item.Held() || e.wakingOnly && !item.Wakes() {
+		outcome.result = inbox.NotMatched
 	} else if e.filter != nil {
 		matched, err := e.filter.Match(ctx, e.document(item))
 		switch {
 		case err == nil && !matched:
-			o.result = inbox.NotMatched
+			outcome.result = inbox.NotMatched
 		case err != nil && timedOut(ctx) && !final:
-			return o, false
+			return outcome, false
 		case err != nil:
-			o.result, o.err = inbox.Failed, err.Error()
+			outcome.result, outcome.err = inbox.Failed, err.Error()
 		}
 	}
-	if o.result == inbox.Matched && item.Expired(e.now) {
-		o.result = inbox.Expired
+	if outcome.result == inbox.Matched && item.Expired(e.now) {
+		outcome.result = inbox.Expired
 	}
-	if o.result == inbox.Matched {
-		if o.text, ok = e.text(ctx, item, final); !ok {
-			return o, false
+	if outcome.result == inbox.Matched {
+		if outcome.text, ok = e.text(ctx, item, final); !ok {
+			return outcome, false
 		}
 	}
-	e.evaluations[item.ID] = o
-	return o, true
+	e.evaluations[item.ID] = outcome
+	return outcome, true
 }
 
 // text returns an item's text. Ok is false if there was no time.
@@ -111,16 +111,16 @@ func (e *evaluator) text(ctx context.Context, item inbox.Item, final bool) (text
 		return e.render(item), true
 	}
 	if e.template == nil {
-		return inbox.ItemTextAt(item, e.rules.Consume, nil, e.limit, e.program, e.now), true
+		return inbox.ItemTextAt(item, e.rules.Consume, nil, e.maxBytes, e.program, e.now), true
 	}
 	text, err := e.template.Render(ctx, e.document(item))
 	if err == nil {
-		return inbox.ItemTextAt(item, e.rules.Consume, &inbox.Rendering{Text: text}, e.limit, e.program, e.now), true
+		return inbox.ItemTextAt(item, e.rules.Consume, &inbox.Rendering{Text: text}, e.maxBytes, e.program, e.now), true
 	}
 	if timedOut(ctx) && !final {
 		return "", false
 	}
-	return inbox.ItemTextAt(item, e.rules.Consume, &inbox.Rendering{Err: err.Error()}, e.limit, e.program, e.now), true
+	return inbox.ItemTextAt(item, e.rules.Consume, &inbox.Rendering{Err: err.Error()}, e.maxBytes, e.program, e.now), true
 }
 
 func (e *evaluator) document(item inbox.Item) ports.Document {

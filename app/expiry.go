@@ -7,9 +7,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// expire marks a matching item as Expired if it has expired, so that no pull delivers it.
+// markExpired marks a matching item as Expired if it has expired, so that no pull delivers it.
 // Under share all, it does not count for a subscriber that has acked it (TIME-7).
-func (w *windowBuilder) expire(item inbox.Item, entry *inbox.ScannedItem) error {
+func (w *windowBuilder) markExpired(item inbox.Item, entry *inbox.ScannedItem) error {
 	switch {
 	case entry.Result == inbox.Matched && item.Expired(w.evaluator.now):
 		entry.Result, entry.Text = inbox.Expired, ""
@@ -26,9 +26,9 @@ func (w *windowBuilder) expire(item inbox.Item, entry *inbox.ScannedItem) error 
 	return err
 }
 
-// lapsedRetries removes the leases whose items have expired, and adds those items to
+// dropExpiredRetries removes the leases whose items have expired, and adds those items to
 // the window.
-func (w *windowBuilder) lapsedRetries(leases []inbox.Lease) ([]inbox.Lease, error) {
+func (w *windowBuilder) dropExpiredRetries(leases []inbox.Lease) ([]inbox.Lease, error) {
 	expiries, err := w.reader.Expiries(itemsOf(leases))
 	if err != nil || len(expiries) == 0 {
 		return leases, err
@@ -43,9 +43,9 @@ func (w *windowBuilder) lapsedRetries(leases []inbox.Lease) ([]inbox.Lease, erro
 	}), nil
 }
 
-// expired returns at most so many expired items of a queue, ascending. It leaves out
+// expiredItems returns at most so many expired items of a queue, ascending. It leaves out
 // items that a subscriber has leased, and those that were just released (TIME-8).
-func expired(tx storage.Reader, queue string, now int64, released []int64, most int) ([]int64, error) {
+func expiredItems(tx storage.Reader, queue string, now int64, released []int64, most int) ([]int64, error) {
 	ids, err := tx.Expired(queue, now, most)
 	ids = slices.DeleteFunc(ids, func(id int64) bool { return slices.Contains(released, id) })
 	if err != nil || len(ids) == 0 {

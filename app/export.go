@@ -32,72 +32,72 @@ func (in *Inbox) Export(ctx context.Context, e Export, w io.Writer) (Exported, e
 	if err != nil {
 		return Exported{}, err
 	}
-	x := &exporting{queue: e.Queue, encoder: json.NewEncoder(w), left: map[string]bool{}}
-	x.encoder.SetEscapeHTML(false)
-	err = archive.ViewArchive(ctx, func(r storage.ArchiveReader) error { return x.all(r, in.now()) })
-	return x.done, err
+	run := &exporter{queue: e.Queue, encoder: json.NewEncoder(w), skippedSubscriptions: map[string]bool{}}
+	run.encoder.SetEscapeHTML(false)
+	err = archive.ViewArchive(ctx, func(r storage.ArchiveReader) error { return run.writeAll(r, in.now()) })
+	return run.result, err
 }
 
-// exporting is the state of an export.
-type exporting struct {
-	queue   string
-	encoder *json.Encoder
-	lines   int64
-	left    map[string]bool // subscriptions that were left out; their acks and leases are left out too
-	done    Exported
+// exporter is the state of an export.
+type exporter struct {
+	queue                string
+	encoder              *json.Encoder
+	lines                int64
+	skippedSubscriptions map[string]bool // subscriptions that were left out; their acks and leases are left out too
+	result               Exported
 
-	held     []QueueLimit
-	failures map[int64][]inbox.Failure // of dead letters, by item
+	remembered []QueueLimit
+	failures   map[int64][]inbox.Failure // of dead letters, by item
 }
 
-func (x *exporting) write(line any) error {
-	x.lines++
-	return x.encoder.Encode(line)
+func (e *exporter) write(line any) error {
+	e.lines++
+	return e.encoder.Encode(line)
 }
 
-func (x *exporting) all(r storage.ArchiveReader, now int64) error {
+func (e *exporter) writeAll(r storage.ArchiveReader, now int64) error {
 	last, err := r.Last()
 	if err == nil {
-		err = x.readStates(r, now)
+		err = e.readStates(r, now)
 	}
 	if err != nil {
 		return err
 	}
 	header := headerLine{
-		Type: typeHeader, Format: formatName, Version: x.version(), Queue: x.queue,
+		Type: typeHeader, Format: formatName, Version: e.version(), Queue: e.queue,
 		LastItem: last.Item, LastPull: last.Pull, LastScheduled: last.Scheduled,
 	}
-	if err := x.write(header); err != nil {
+	if err := e.write(header); err != nil {
 		return err
 	}
-	for _, part := range []func(storage.ArchiveReader) error{x.subscriptions, x.limits, x.items, x.dedupes, x.scheduled} {
+	for _, part := range []func(storage.ArchiveReader) error{e.writeSubscriptions, e.writeLimits, e.writeItems, e.writeDedupes, e.writeScheduled} {
 		if err := part(r); err != nil {
 			return err
 		}
 	}
-	return x.write(endLine{Type: typeEnd, Lines: x.lines})
+	return e.write(endLine{Type: typeEnd, Lines: e.lines})
 }
 
-func (x *exporting) subscriptions(r storage.ArchiveReader) error {
+func (e *exporter) writeSubscriptions(r storage.ArchiveReader) error {
 	subs, err := r.Subscriptions()
 	if err != nil {
 		return err
 	}
 	for _, sub := range subs {
-		if x.queue != "" && sub.Rules.Queue != x.queue {
+		if e.queue != "" && sub.Rules.Queue != e.queue {
 			continue
 		}
 		if sub.Broken != "" {
-			x.left[sub.Name] = true
-			x.done.Skipped = append(x.done.Skipped, "the subscription "+sub.Name+" cannot be read: "+sub.Broken)
+			e.skippedSubscriptions[sub.Name] = true
+			e.result.Skipped = append(e.result.Skipped, "the subscription "+sub.Name+" cannot be read: "+sub.Broken)
 			continue
 		}
 		bindings, err := r.Bindings(sub.Name)
 		if err != nil {
 			return err
 		}
-		x.done.Subscriptions++
-		if err := x.write(subscriptionFrom(sub, bindings)); err != nil {
+		e.result.Subscriptions++
+		if err := e.write(newSubscriptionLine(sub, bindings)); err != nil {
 			return err
 		}
 	}
@@ -111,11 +111,11 @@ const (
 	exportBytes = 4 << 20
 )
 
-func (x *exporting) items(r storage.ArchiveReader) error {
+func (e *exporter) writeItems(r storage.ArchiveReader) error {
 	var waiting []inbox.Item
 	bytes := 0
 	flush := func() error {
-		err := x.claimed(r, waiting)
+		err := e.writeItemBatch(r, waiting)
 		waiting, bytes = waiting[:0], 0
 		return err
 	}
@@ -128,8 +128,8 @@ func (x *exporting) items(r storage.ArchiveReader) error {
 		return true, flush()
 	}
 	var err error
-	if x.queue != "" {
-		err = r.Scan(storage.Scan{Queue: x.queue}, take)
+	if e.queue != "" {
+		err = r.Scan(storage.Scan{Queue: e.queue}, take)
 	} else {
 		err = r.All(take)
 	}
@@ -139,41 +139,41 @@ func (x *exporting) items(r storage.ArchiveReader) error {
 	return flush()
 }
 
-// claimed writes items with their acks, leases and shown marks.
-func (x *exporting) claimed(r storage.ArchiveReader, items []inbox.Item) error {
+// writeItemBatch writes items with their acks, leases and shown marks.
+func (e *exporter) writeItemBatch(r storage.ArchiveReader, items []inbox.Item) error {
 	if len(items) == 0 {
 		return nil
 	}
 	ids, lines := make([]int64, len(items)), make(map[int64]*itemLine, len(items))
 	for i, item := range items {
-		ids[i], lines[item.ID] = item.ID, itemFrom(item)
-		lines[item.ID].Failures = x.failures[item.ID]
+		ids[i], lines[item.ID] = item.ID, newItemLine(item)
+		lines[item.ID].Failures = e.failures[item.ID]
 	}
-	if err := x.attach(r, ids, lines); err != nil {
+	if err := e.attachClaims(r, ids, lines); err != nil {
 		return err
 	}
 	for _, item := range items {
 		if !json.Valid(item.Payload) {
-			x.done.Skipped = append(x.done.Skipped, "the payload of item "+decimal(item.ID)+" is not JSON")
+			e.result.Skipped = append(e.result.Skipped, "the payload of item "+decimal(item.ID)+" is not JSON")
 			continue
 		}
-		x.done.Items++
-		if err := x.write(lines[item.ID]); err != nil {
+		e.result.Items++
+		if err := e.write(lines[item.ID]); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// attach adds the acks, leases and shown marks to the lines of their items. A line has the
+// attachClaims adds the acks, leases and shown marks to the lines of their items. A line has the
 // id of its item, so that they do not repeat it.
-func (x *exporting) attach(r storage.ArchiveReader, ids []int64, lines map[int64]*itemLine) error {
+func (e *exporter) attachClaims(r storage.ArchiveReader, ids []int64, lines map[int64]*itemLine) error {
 	acks, err := r.Acks(ids)
 	if err != nil {
 		return err
 	}
 	for _, a := range acks {
-		if line := lines[a.Item]; !x.left[a.Subscription] {
+		if line := lines[a.Item]; !e.skippedSubscriptions[a.Subscription] {
 			a.Item = 0
 			line.Acks = append(line.Acks, a)
 		}
@@ -183,14 +183,14 @@ func (x *exporting) attach(r storage.ArchiveReader, ids []int64, lines map[int64
 		return err
 	}
 	for _, l := range leases {
-		if line := lines[l.Item]; !x.left[l.Subscription] {
+		if line := lines[l.Item]; !e.skippedSubscriptions[l.Subscription] {
 			l.Item = 0
 			line.Leases = append(line.Leases, l)
 		}
 	}
 	shown, err := r.ShownOn(ids)
 	for _, m := range shown {
-		if line := lines[m.Item]; !x.left[m.Subscription] {
+		if line := lines[m.Item]; !e.skippedSubscriptions[m.Subscription] {
 			m.Item = 0
 			line.Shown = append(line.Shown, m)
 		}
@@ -198,17 +198,17 @@ func (x *exporting) attach(r storage.ArchiveReader, ids []int64, lines map[int64
 	return err
 }
 
-func (x *exporting) dedupes(r storage.ArchiveReader) error {
-	return r.Dedupes(x.queue, func(d inbox.Dedupe) error { return x.write(dedupeLine{typeDedupe, d}) })
+func (e *exporter) writeDedupes(r storage.ArchiveReader) error {
+	return r.Dedupes(e.queue, func(d inbox.Dedupe) error { return e.write(dedupeLine{typeDedupe, d}) })
 }
 
-func (x *exporting) scheduled(r storage.ArchiveReader) error {
-	return r.Scheduled(storage.ScheduleQuery{Queue: x.queue}, func(s inbox.Scheduled) (bool, error) {
+func (e *exporter) writeScheduled(r storage.ArchiveReader) error {
+	return r.Scheduled(storage.ScheduleQuery{Queue: e.queue}, func(s inbox.Scheduled) (bool, error) {
 		if !json.Valid(s.Payload) {
-			x.done.Skipped = append(x.done.Skipped, "the payload of the scheduled message "+decimal(s.Number)+" is not JSON")
+			e.result.Skipped = append(e.result.Skipped, "the payload of the scheduled message "+decimal(s.Number)+" is not JSON")
 			return true, nil
 		}
-		x.done.Scheduled++
-		return true, x.write(scheduledFrom(s))
+		e.result.Scheduled++
+		return true, e.write(newScheduledLine(s))
 	})
 }

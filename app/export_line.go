@@ -92,7 +92,7 @@ type (
 	}
 )
 
-func subscriptionFrom(sub inbox.Subscription, bindings []inbox.Binding) subscriptionLine {
+func newSubscriptionLine(sub inbox.Subscription, bindings []inbox.Binding) subscriptionLine {
 	line := subscriptionLine{
 		Type: typeSubscription, Name: sub.Name, Rules: json.RawMessage(sub.Rules.JSON()), Scan: sub.Scan,
 		Counts: sub.Unreported, LastError: sub.LastError, Bindings: []bindingLine{},
@@ -113,7 +113,7 @@ func (b bindingLine) binding(subscription string) inbox.Binding {
 	}
 }
 
-func itemFrom(item inbox.Item) *itemLine {
+func newItemLine(item inbox.Item) *itemLine {
 	return &itemLine{
 		Type: typeItem, ID: item.ID, Queue: item.Queue, Key: item.Key, Payload: item.Payload,
 		CreatedAt: item.CreatedAt, ExpiresAt: item.ExpiresAt,
@@ -124,7 +124,7 @@ func (l itemLine) item() inbox.Item {
 	return inbox.Item{ID: l.ID, Queue: l.Queue, Key: l.Key, Payload: l.Payload, CreatedAt: l.CreatedAt, ExpiresAt: l.ExpiresAt}
 }
 
-func scheduledFrom(s inbox.Scheduled) scheduledLine {
+func newScheduledLine(s inbox.Scheduled) scheduledLine {
 	return scheduledLine{
 		Type: typeScheduled, Number: s.Number, Queue: s.Queue, Key: s.Key, Payload: s.Payload, At: s.At,
 		MadeAt: s.MadeAt, Delayed: s.Delayed, ExpiresAt: s.ExpiresAt, Dedupe: s.Dedupe,

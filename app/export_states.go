@@ -13,19 +13,19 @@ import (
 // letters (CARE-7).
 
 // readStates comes before the header, whose version depends on them.
-func (x *exporting) readStates(r storage.Reader, now int64) (err error) {
+func (e *exporter) readStates(r storage.Reader, now int64) (err error) {
 	states := asStateReader(r)
 	if states == nil {
 		return nil
 	}
-	if x.held, err = heldLimits(states); x.unlessDamaged(err) != nil {
+	if e.remembered, err = rememberedLimits(states); e.skipIfDamaged(err) != nil {
 		return err
 	}
-	x.held = slices.DeleteFunc(x.held, func(l QueueLimit) bool { return x.queue != "" && l.Queue != x.queue })
-	x.failures = map[int64][]inbox.Failure{}
+	e.remembered = slices.DeleteFunc(e.remembered, func(l QueueLimit) bool { return e.queue != "" && l.Queue != e.queue })
+	e.failures = map[int64][]inbox.Failure{}
 	subs, err := r.Subscriptions()
 	for _, sub := range subs {
-		if sub.Broken != "" || x.queue != "" && sub.Rules.Queue != x.queue {
+		if sub.Broken != "" || e.queue != "" && sub.Rules.Queue != e.queue {
 			continue
 		}
 		parked, err := parkedLeases(r, sub, now, math.MaxInt32)
@@ -33,7 +33,7 @@ func (x *exporting) readStates(r storage.Reader, now int64) (err error) {
 			return err
 		}
 		for step := range slices.Chunk(parked, stepItems) {
-			if err := x.readFailures(r, step); err != nil {
+			if err := e.readFailures(r, step); err != nil {
 				return err
 			}
 		}
@@ -43,70 +43,70 @@ func (x *exporting) readStates(r storage.Reader, now int64) (err error) {
 
 // readFailures reads the failures of leases together. If one is damaged, it reads them one by one,
 // so that only this one is left out.
-func (x *exporting) readFailures(r storage.Reader, leases []inbox.Lease) error {
-	failures, err := failuresOf(r, leases)
+func (e *exporter) readFailures(r storage.Reader, leases []inbox.Lease) error {
+	failures, err := failuresOfLeases(r, leases)
 	if domain.CodeOf(err) == domain.Corrupt && len(leases) > 1 {
 		for single := range slices.Chunk(leases, 1) {
-			if err := x.readFailures(r, single); err != nil {
+			if err := e.readFailures(r, single); err != nil {
 				return err
 			}
 		}
 		return nil
 	}
 	for _, f := range failures {
-		x.failures[f.Item] = append(x.failures[f.Item], f)
+		e.failures[f.Item] = append(e.failures[f.Item], f)
 	}
-	return x.unlessDamaged(err)
+	return e.skipIfDamaged(err)
 }
 
-// unlessDamaged notes a state that cannot be read, and returns any other error (STO-5).
-func (x *exporting) unlessDamaged(err error) error {
+// skipIfDamaged notes a state that cannot be read, and returns any other error (STO-5).
+func (e *exporter) skipIfDamaged(err error) error {
 	if domain.CodeOf(err) != domain.Corrupt {
 		return err
 	}
-	x.done.Skipped = append(x.done.Skipped, err.Error())
+	e.result.Skipped = append(e.result.Skipped, err.Error())
 	return nil
 }
 
-func (x *exporting) version() int {
-	if len(x.held)+len(x.failures) == 0 {
+func (e *exporter) version() int {
+	if len(e.remembered)+len(e.failures) == 0 {
 		return plainVersion
 	}
 	return formatVersion
 }
 
-func (x *exporting) limits(storage.ArchiveReader) error {
-	for _, limit := range x.held {
-		if err := x.write(limitLine{typeLimit, limit}); err != nil {
+func (e *exporter) writeLimits(storage.ArchiveReader) error {
+	for _, limit := range e.remembered {
+		if err := e.write(limitLine{typeLimit, limit}); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (r *reading) limit(text []byte) error {
+func (p *exportParser) parseLimit(text []byte) error {
 	var line limitLine
-	if err := decode(text, &line); err != nil {
+	if err := decodeStrict(text, &line); err != nil {
 		return err
 	}
 	switch {
-	case r.version == plainVersion:
-		return malformed("an export of version %d has no limits", r.version)
+	case p.version == plainVersion:
+		return malformed("an export of version %d has no limits", p.version)
 	case line.Queue == "" || line.Owner == "":
 		return malformed("there is no queue, or no owner")
-	case !natural(line.MaxItems, line.MaxAge):
+	case !inRange(line.MaxItems, line.MaxAge):
 		return malformed("a number is out of range")
 	}
-	return r.sink.limit(line.QueueLimit)
+	return p.sink.limit(line.QueueLimit)
 }
 
-// failures checks the failures of an item, and gives them its id.
-func (r *reading) failures(line itemLine) error {
+// checkFailures checks the failures of an item, and gives them its id.
+func (p *exportParser) checkFailures(line itemLine) error {
 	for i, f := range line.Failures {
 		at := slices.IndexFunc(line.Leases, func(l inbox.Lease) bool { return l.Subscription == f.Subscription })
 		switch {
-		case r.version == plainVersion:
-			return malformed("an export of version %d has no failures", r.version)
+		case p.version == plainVersion:
+			return malformed("an export of version %d has no failures", p.version)
 		case at < 0:
 			return malformed("there is a failure in the subscription %q, but no lease", domain.Shorten(f.Subscription))
 		}
@@ -115,10 +115,10 @@ func (r *reading) failures(line itemLine) error {
 	return nil
 }
 
-func (p *importing) limit(l QueueLimit) error {
-	if asStateWriter(p.tx) == nil {
+func (im *importer) limit(l QueueLimit) error {
+	if asStateWriter(im.tx) == nil {
 		return errNoStates
 	}
-	_, _, err := p.in.changeLimits(p.tx, l.Queue, func() string { return l.Owner }, l.Retention())
+	_, _, err := im.in.changeLimits(im.tx, l.Queue, func() string { return l.Owner }, l.Retention())
 	return err
 }

@@ -12,10 +12,10 @@ import (
 // A failure is kept as a state, and goes with the item's lease (ACK-4). A store without states
 // keeps none.
 
-func failuresIn(subscription string) string { return inbox.FailurePrefix + subscription + " " }
+func failurePrefix(subscription string) string { return inbox.FailurePrefix + subscription + " " }
 
 func failureName(subscription string, item int64) string {
-	return failuresIn(subscription) + decimal(item)
+	return failurePrefix(subscription) + decimal(item)
 }
 
 func putFailure(tx storage.Writer, f inbox.Failure) error {
@@ -36,8 +36,8 @@ func failureNames(leases []inbox.Lease) (names []string) {
 	return names
 }
 
-// failuresOf returns the failures of those leases that have one, in their order.
-func failuresOf(r storage.Reader, leases []inbox.Lease) (failures []inbox.Failure, err error) {
+// failuresOfLeases returns the failures of those leases that have one, in their order.
+func failuresOfLeases(r storage.Reader, leases []inbox.Lease) (failures []inbox.Failure, err error) {
 	stored, err := statesNamed(r, failureNames(leases))
 	if err != nil || len(stored) == 0 {
 		return nil, err
@@ -80,13 +80,13 @@ func statesNamed(r storage.Reader, names []string) (_ map[string]inbox.State, er
 	return byName, nil
 }
 
-// failuresOn returns the failures of items, by item.
-func failuresOn(r storage.Reader, items ...int64) (map[int64][]inbox.Failure, error) {
+// failuresByItem returns the failures of items, by item.
+func failuresByItem(r storage.Reader, items ...int64) (map[int64][]inbox.Failure, error) {
 	leases, err := r.LeasesOn(items)
 	if err != nil {
 		return nil, err
 	}
-	failures, err := failuresOf(r, leases)
+	failures, err := failuresOfLeases(r, leases)
 	byItem := map[int64][]inbox.Failure{}
 	for _, f := range failures {
 		byItem[f.Item] = append(byItem[f.Item], f)
@@ -119,9 +119,9 @@ func forgetAllFailures(tx storage.Writer, subscription string) error {
 		return nil
 	}
 	if server := asBulkTx(tx); server != nil {
-		return server.RemoveStatesUnder(failuresIn(subscription))
+		return server.RemoveStatesUnder(failurePrefix(subscription))
 	}
-	all, err := states.States(failuresIn(subscription))
+	all, err := states.States(failurePrefix(subscription))
 	for i := 0; i < len(all) && err == nil; i++ {
 		err = states.RemoveState(all[i].Name)
 	}

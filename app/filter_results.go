@@ -11,8 +11,8 @@ import (
 
 // The time in which one publish may run the filters of subscriptions (RET-4).
 const (
-	lossTime = 20 * time.Millisecond  // of the processor
-	lossWait = 200 * time.Millisecond // of the clock
+	filterCPUTime  = 20 * time.Millisecond  // of the processor
+	filterWallTime = 200 * time.Millisecond // of the clock
 )
 
 // errNotEvaluated stops a publish that would need to run filters under the lock.
@@ -21,30 +21,30 @@ var errNotEvaluated = errors.New("app: filters must be asked first")
 // filterResults has the results of filters for items that retention removes. The
 // filters run without the write lock, and the results are used under it (RET-4).
 type filterResults struct {
-	evaluators map[string]*evaluator
-	wanted     []inbox.Loss // losses without a result
-	settled    bool         // run no more filters; losses without a result count
+	evaluators  map[string]*evaluator
+	unevaluated []inbox.Loss // losses without a result
+	final       bool         // run no more filters; losses without a result count
 }
 
-// check returns errNotEvaluated if filters must run for some of the losses, unless settled
+// requireResults returns errNotEvaluated if filters must run for some of the losses, unless settled
 // is set.
-func (v *filterResults) check(in *Inbox, now int64, readers []inbox.QueueReader, losses []inbox.Loss) error {
+func (f *filterResults) requireResults(in *Inbox, now int64, readers []inbox.QueueReader, losses []inbox.Loss) error {
 	for _, r := range readers {
 		rules := r.Subscription.Rules
 		rules.Template = "" // only the filter is needed
-		if e := v.evaluators[r.Subscription.Name]; e == nil || e.rules != rules {
-			v.evaluators[r.Subscription.Name] = in.newEvaluator(rules, now)
+		if e := f.evaluators[r.Subscription.Name]; e == nil || e.rules != rules {
+			f.evaluators[r.Subscription.Name] = in.newEvaluator(rules, now)
 		}
 	}
-	v.wanted = v.wanted[:0]
+	f.unevaluated = f.unevaluated[:0]
 	for _, l := range losses {
-		e := v.evaluators[l.Subscription]
+		e := f.evaluators[l.Subscription]
 		refuses := e.rules.Filter != "" || e.rules.Select == inbox.LatestPerKey || inbox.MailboxOwner(e.rules.Queue) != ""
 		if _, known := e.evaluations[l.Item]; !known && !l.Certain && refuses {
-			v.wanted = append(v.wanted, l)
+			f.unevaluated = append(f.unevaluated, l)
 		}
 	}
-	if len(v.wanted) > 0 && !v.settled {
+	if len(f.unevaluated) > 0 && !f.final {
 		return errNotEvaluated
 	}
 	return nil
@@ -52,24 +52,24 @@ func (v *filterResults) check(in *Inbox, now int64, readers []inbox.QueueReader,
 
 // matches reports whether a removed item counts as dropped: the filter matched, or had
 // no time. If the filter failed, it does not count (RET-4).
-func (v *filterResults) matches(subscription string, item int64) bool {
-	o, known := v.evaluators[subscription].evaluations[item]
-	return !known || o.result == inbox.Matched || o.result == inbox.Expired
+func (f *filterResults) matches(subscription string, item int64) bool {
+	outcome, known := f.evaluators[subscription].evaluations[item]
+	return !known || outcome.result == inbox.Matched || outcome.result == inbox.Expired
 }
 
 // runFilters runs the missing filters on a snapshot. Their time starts after they were
 // compiled.
-func (in *Inbox) runFilters(ctx context.Context, v *filterResults) error {
-	v.settled = true
+func (in *Inbox) runFilters(ctx context.Context, f *filterResults) error {
+	f.final = true
 	return in.store.View(ctx, func(r storage.Reader) error {
-		v.compile()
-		part, stop := withWorkTime(ctx, lossTime, lossWait)
+		f.compile()
+		filterCtx, stop := withCPUTimeout(ctx, filterCPUTime, filterWallTime)
 		defer stop()
-		for _, l := range v.wanted {
-			if part.Err() != nil {
+		for _, l := range f.unevaluated {
+			if filterCtx.Err() != nil {
 				return nil
 			}
-			if err := v.evaluate(part, r, l); err != nil {
+			if err := f.evaluate(filterCtx, r, l); err != nil {
 				return err
 			}
 		}
@@ -79,17 +79,17 @@ func (in *Inbox) runFilters(ctx context.Context, v *filterResults) error {
 
 // compile compiles the missing filters. One that does not compile has stopped its subscription,
 // so every item counts as lost (RET-4).
-func (v *filterResults) compile() {
-	for _, l := range v.wanted {
-		e := v.evaluators[l.Subscription]
+func (f *filterResults) compile() {
+	for _, l := range f.unevaluated {
+		e := f.evaluators[l.Subscription]
 		if _, known := e.evaluations[l.Item]; !known && e.compile() != nil {
 			e.evaluations[l.Item] = evaluation{result: inbox.Matched}
 		}
 	}
 }
 
-func (v *filterResults) evaluate(ctx context.Context, r storage.Reader, l inbox.Loss) error {
-	e := v.evaluators[l.Subscription]
+func (f *filterResults) evaluate(ctx context.Context, r storage.Reader, l inbox.Loss) error {
+	e := f.evaluators[l.Subscription]
 	if _, known := e.evaluations[l.Item]; known {
 		return nil
 	}
@@ -98,7 +98,7 @@ func (v *filterResults) evaluate(ctx context.Context, r storage.Reader, l inbox.
 		return err
 	}
 	if e.rules.Select == inbox.LatestPerKey && item.Key != nil {
-		if superseded, err := e.superseded(ctx, r, item); err != nil || superseded {
+		if superseded, err := e.isSuperseded(ctx, r, item); err != nil || superseded {
 			e.evaluations[l.Item] = evaluation{result: inbox.NotMatched}
 			return err
 		}

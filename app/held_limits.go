@@ -25,20 +25,20 @@ type QueueLimit struct {
 // HeldLimits lists the limits that the store remembers, by queue.
 func (in *Inbox) HeldLimits(ctx context.Context) (limits []QueueLimit, err error) {
 	err = in.viewStates(ctx, func(r storage.StateReader) error {
-		limits, err = heldLimits(r)
+		limits, err = rememberedLimits(r)
 		return err
 	})
 	return limits, err
 }
 
-func heldLimits(r storage.StateReader) (limits []QueueLimit, _ error) {
+func rememberedLimits(r storage.StateReader) (limits []QueueLimit, _ error) {
 	states, err := r.States(inbox.LimitsPrefix)
 	for _, state := range states {
-		held, err := decodeLimits(state)
+		remembered, err := decodeLimits(state)
 		if err != nil {
 			return nil, err
 		}
-		for _, limit := range held {
+		for _, limit := range remembered {
 			limits = append(limits, QueueLimit{strings.TrimPrefix(state.Name, inbox.LimitsPrefix), limit})
 		}
 	}
@@ -62,17 +62,17 @@ func (in *Inbox) ForgetLimit(ctx context.Context, queue, owner string) error {
 	})
 }
 
-// holdLimits records this publisher's limits of a queue, and returns those of all owners.
-func (in *Inbox) holdLimits(tx storage.Writer, queue string, own inbox.Retention) (inbox.HeldLimits, error) {
-	held, _, err := in.changeLimits(tx, queue, in.owner, own)
-	return held, err
+// rememberLimits records this publisher's limits of a queue, and returns those of all owners.
+func (in *Inbox) rememberLimits(tx storage.Writer, queue string, own inbox.Retention) (inbox.HeldLimits, error) {
+	remembered, _, err := in.changeLimits(tx, queue, in.owner, own)
+	return remembered, err
 }
 
-// holdAllLimits is holdLimits for each queue that has items.
-func (in *Inbox) holdAllLimits(tx storage.Writer) error {
+// rememberAllLimits is holdLimits for each queue that has items.
+func (in *Inbox) rememberAllLimits(tx storage.Writer) error {
 	queues, err := tx.Queues()
 	for _, q := range queues {
-		if _, err := in.holdLimits(tx, q.Queue, in.retention(q.Queue)); err != nil {
+		if _, err := in.rememberLimits(tx, q.Queue, in.retention(q.Queue)); err != nil {
 			return err
 		}
 	}
@@ -80,7 +80,7 @@ func (in *Inbox) holdAllLimits(tx storage.Writer) error {
 }
 
 // changeLimits sets the limits of one owner. It writes only if they differ from the stored ones.
-func (in *Inbox) changeLimits(tx storage.Writer, queue string, owner func() string, own inbox.Retention) (held inbox.HeldLimits, changed bool, err error) {
+func (in *Inbox) changeLimits(tx storage.Writer, queue string, owner func() string, own inbox.Retention) (remembered inbox.HeldLimits, changed bool, err error) {
 	states := asStateWriter(tx)
 	if states == nil {
 		return nil, false, nil
@@ -90,48 +90,48 @@ func (in *Inbox) changeLimits(tx storage.Writer, queue string, owner func() stri
 	if err != nil || state.Version == 0 && !own.KeepsMore() {
 		return nil, false, err
 	}
-	before, err := in.limits.decode(state)
+	before, err := in.limitsDecoder.decode(state)
 	if err != nil {
 		return nil, false, err
 	}
-	switch held = before.With(domain.Escape(owner()), own); {
-	case slices.Equal(held, before):
-		return held, false, nil
-	case len(held) == 0:
+	switch remembered = before.With(domain.Escape(owner()), own); {
+	case slices.Equal(remembered, before):
+		return remembered, false, nil
+	case len(remembered) == 0:
 		return nil, true, states.RemoveState(name)
 	}
-	return held, true, states.PutState(inbox.State{Name: name, Version: state.Version + 1, Data: []byte(domain.JSON(held))})
+	return remembered, true, states.PutState(inbox.State{Name: name, Version: state.Version + 1, Data: []byte(domain.JSON(remembered))})
 }
 
 // limitsDecoder keeps its last result, because each publish to a queue reads the same state.
 // Callers must not change the result.
 type limitsDecoder struct {
-	mu   sync.Mutex
-	data string
-	held inbox.HeldLimits
+	mu      sync.Mutex
+	data    string
+	decoded inbox.HeldLimits
 }
 
 func (d *limitsDecoder) decode(state inbox.State) (inbox.HeldLimits, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	if d.held == nil || string(state.Data) != d.data {
-		held, err := decodeLimits(state)
+	if d.decoded == nil || string(state.Data) != d.data {
+		remembered, err := decodeLimits(state)
 		if err != nil {
 			return nil, err
 		}
-		d.data, d.held = string(state.Data), held
+		d.data, d.decoded = string(state.Data), remembered
 	}
-	return d.held, nil
+	return d.decoded, nil
 }
 
-func decodeLimits(state inbox.State) (held inbox.HeldLimits, _ error) {
+func decodeLimits(state inbox.State) (remembered inbox.HeldLimits, _ error) {
 	if state.Version == 0 {
 		return nil, nil
 	}
-	if err := json.Unmarshal(state.Data, &held); err != nil {
+	if err := json.Unmarshal(state.Data, &remembered); err != nil {
 		return nil, &domain.Error{Code: domain.Corrupt, Text: fmt.Sprintf("the state %q is damaged", state.Name), Err: err, Remedy: "restore a backup"}
 	}
-	return held, nil
+	return remembered, nil
 }
 
 // unheld returns how many of a queue's oldest items after an id no owner keeps, at most excess. There

@@ -32,25 +32,25 @@ func (in *Inbox) Import(ctx context.Context, source io.ReadSeeker) (done Importe
 	if err != nil {
 		return done, err
 	}
-	if err := in.store.View(ctx, vacant); err != nil {
+	if err := in.store.View(ctx, checkEmpty); err != nil {
 		return done, err
 	}
-	if err := in.read(ctx, source, ignored{}); err != nil {
+	if err := in.readExport(ctx, source, discardSink{}); err != nil {
 		return done, err
 	}
 	err = archive.UpdateArchive(ctx, func(tx storage.ArchiveWriter) error {
 		done = Imported{}
-		if err := vacant(tx); err != nil {
+		if err := checkEmpty(tx); err != nil {
 			return err
 		}
-		p := &importing{in: in, tx: tx, done: &done, waiting: map[string][]inbox.Item{}}
-		if err := in.read(ctx, source, p); err != nil {
+		im := &importer{in: in, tx: tx, result: &done, pendingItems: map[string][]inbox.Item{}}
+		if err := in.readExport(ctx, source, im); err != nil {
 			return err
 		}
-		if err := p.flush(); err != nil {
+		if err := im.flush(); err != nil {
 			return err
 		}
-		return in.holdAllLimits(tx)
+		return in.rememberAllLimits(tx)
 	})
 	if err != nil {
 		return Imported{}, err
@@ -58,8 +58,8 @@ func (in *Inbox) Import(ctx context.Context, source io.ReadSeeker) (done Importe
 	return done, nil
 }
 
-// vacant returns an error if the inbox is not empty.
-func vacant(r storage.Reader) error {
+// checkEmpty returns an error if the inbox is not empty.
+func checkEmpty(r storage.Reader) error {
 	subs, err := r.Subscriptions()
 	if err != nil {
 		return err
@@ -78,113 +78,113 @@ func vacant(r storage.Reader) error {
 	}
 }
 
-// ignored is the sink for an export that is only checked.
-type ignored struct{}
+// discardSink is the sink for an export that is only checked.
+type discardSink struct{}
 
-func (ignored) header(headerLine) error                                { return nil }
-func (ignored) subscription(inbox.Subscription, []inbox.Binding) error { return nil }
-func (ignored) limit(QueueLimit) error                                 { return nil }
-func (ignored) item(context.Context, itemLine) error                   { return nil }
-func (ignored) dedupe(inbox.Dedupe) error                              { return nil }
-func (ignored) scheduled(inbox.Scheduled) error                        { return nil }
+func (discardSink) header(headerLine) error                                { return nil }
+func (discardSink) subscription(inbox.Subscription, []inbox.Binding) error { return nil }
+func (discardSink) limit(QueueLimit) error                                 { return nil }
+func (discardSink) item(context.Context, itemLine) error                   { return nil }
+func (discardSink) dedupe(inbox.Dedupe) error                              { return nil }
+func (discardSink) scheduled(inbox.Scheduled) error                        { return nil }
 
-// importing stores the lines of an export unchanged. Items wait until there are many of a
+// importer stores the lines of an export unchanged. Items wait until there are many of a
 // queue, because each call changes its counts, and a server keeps all old versions of them
 // until the end.
-type importing struct {
-	in      *Inbox
-	tx      storage.ArchiveWriter
-	done    *Imported
-	waiting map[string][]inbox.Item // by queue
-	claims  []itemLine              // the lines of these items
-	bytes   int
+type importer struct {
+	in           *Inbox
+	tx           storage.ArchiveWriter
+	result       *Imported
+	pendingItems map[string][]inbox.Item // by queue
+	pendingLines []itemLine              // the lines of these items
+	pendingBytes int
 }
 
-func (p *importing) header(h headerLine) error {
-	return p.tx.AdvanceSequences(inbox.Last{Item: h.LastItem, Pull: h.LastPull, Scheduled: h.LastScheduled})
+func (im *importer) header(h headerLine) error {
+	return im.tx.AdvanceSequences(inbox.Last{Item: h.LastItem, Pull: h.LastPull, Scheduled: h.LastScheduled})
 }
 
-func (p *importing) subscription(sub inbox.Subscription, bindings []inbox.Binding) error {
-	p.done.Subscriptions++
-	if err := p.tx.PutSubscription(sub); err != nil {
+func (im *importer) subscription(sub inbox.Subscription, bindings []inbox.Binding) error {
+	im.result.Subscriptions++
+	if err := im.tx.PutSubscription(sub); err != nil {
 		return err
 	}
 	for _, b := range bindings {
-		p.done.Bindings++
-		if err := p.tx.PutBinding(b); err != nil {
+		im.result.Bindings++
+		if err := im.tx.PutBinding(b); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (p *importing) item(_ context.Context, line itemLine) error {
-	p.done.count(line.ID)
-	p.waiting[line.Queue] = append(p.waiting[line.Queue], line.item())
-	p.claims = append(p.claims, line)
-	if p.bytes += len(line.Payload); len(p.claims) < 10*importItems && p.bytes < importBytes/2 {
+func (im *importer) item(_ context.Context, line itemLine) error {
+	im.result.addItem(line.ID)
+	im.pendingItems[line.Queue] = append(im.pendingItems[line.Queue], line.item())
+	im.pendingLines = append(im.pendingLines, line)
+	if im.pendingBytes += len(line.Payload); len(im.pendingLines) < 10*importItems && im.pendingBytes < importBytes/2 {
 		return nil
 	}
-	return p.flush()
+	return im.flush()
 }
 
 // flush stores the items that wait, and then what belongs to them.
-func (p *importing) flush() error {
-	for _, queue := range slices.Sorted(maps.Keys(p.waiting)) {
-		if err := p.tx.InsertWithIDs(p.waiting[queue]); err != nil {
+func (im *importer) flush() error {
+	for _, queue := range slices.Sorted(maps.Keys(im.pendingItems)) {
+		if err := im.tx.InsertWithIDs(im.pendingItems[queue]); err != nil {
 			return err
 		}
 	}
-	for _, line := range p.claims {
-		if err := p.attach(line); err != nil {
+	for _, line := range im.pendingLines {
+		if err := im.storeClaims(line); err != nil {
 			return err
 		}
 	}
-	clear(p.waiting)
-	p.claims, p.bytes = p.claims[:0], 0
+	clear(im.pendingItems)
+	im.pendingLines, im.pendingBytes = im.pendingLines[:0], 0
 	return nil
 }
 
-func (p *importing) attach(line itemLine) error {
+func (im *importer) storeClaims(line itemLine) error {
 	for _, ack := range line.Acks {
-		if err := p.tx.PutAck(ack); err != nil {
+		if err := im.tx.PutAck(ack); err != nil {
 			return err
 		}
 	}
 	for _, lease := range line.Leases {
-		if err := p.tx.PutLease(lease); err != nil {
+		if err := im.tx.PutLease(lease); err != nil {
 			return err
 		}
 	}
 	for _, f := range line.Failures {
-		if err := putFailure(p.tx, f); err != nil {
+		if err := putFailure(im.tx, f); err != nil {
 			return err
 		}
 	}
 	for _, m := range line.Shown {
-		if err := p.tx.MarkShown(m.Subscription, m.Subscriber, []int64{m.Item}); err != nil {
+		if err := im.tx.MarkShown(m.Subscription, m.Subscriber, []int64{m.Item}); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (p *importing) dedupe(d inbox.Dedupe) error {
-	if err := p.flush(); err != nil {
+func (im *importer) dedupe(d inbox.Dedupe) error {
+	if err := im.flush(); err != nil {
 		return err
 	}
-	return p.tx.PutDedupe(d)
+	return im.tx.PutDedupe(d)
 }
 
-func (p *importing) scheduled(s inbox.Scheduled) error {
-	p.done.Scheduled++
-	if err := p.flush(); err != nil {
+func (im *importer) scheduled(s inbox.Scheduled) error {
+	im.result.Scheduled++
+	if err := im.flush(); err != nil {
 		return err
 	}
-	return p.tx.Reschedule(s)
+	return im.tx.Reschedule(s)
 }
 
-func (i *Imported) count(id int64) {
+func (i *Imported) addItem(id int64) {
 	if i.Items == 0 {
 		i.First = id
 	}
@@ -203,27 +203,27 @@ const (
 // counts them. All lines are checked before the first item is published. After a later
 // error, the result says what was stored (CARE-8).
 func (in *Inbox) ImportItems(ctx context.Context, source io.ReadSeeker) (done Imported, err error) {
-	if err := in.read(ctx, source, &publishing{in: in}); err != nil {
+	if err := in.readExport(ctx, source, &republisher{in: in}); err != nil {
 		return done, err
 	}
-	p := &publishing{in: in, store: true}
-	if err = in.read(ctx, source, p); err == nil {
+	p := &republisher{in: in, store: true}
+	if err = in.readExport(ctx, source, p); err == nil {
 		err = p.flush(ctx)
 	}
-	return p.done, err
+	return p.result, err
 }
 
-// publishing publishes items, or only checks them.
-type publishing struct {
-	ignored
-	in      *Inbox
-	store   bool
-	done    Imported
-	waiting []Draft // all of one queue
-	bytes   int
+// republisher publishes items, or only checks them.
+type republisher struct {
+	discardSink
+	in           *Inbox
+	store        bool
+	result       Imported
+	pending      []Draft // all of one queue
+	pendingBytes int
 }
 
-func (p *publishing) item(ctx context.Context, item itemLine) error {
+func (p *republisher) item(ctx context.Context, item itemLine) error {
 	message := Message{Queue: item.Queue, Key: item.Key, Payload: item.Payload}
 	if item.ExpiresAt != 0 {
 		message.Expires = inbox.When{At: item.ExpiresAt}
@@ -232,7 +232,7 @@ func (p *publishing) item(ctx context.Context, item itemLine) error {
 			return err
 		}
 		if item.ExpiresAt <= now {
-			p.done.Expired++
+			p.result.Expired++
 			return nil
 		}
 	}
@@ -240,29 +240,29 @@ func (p *publishing) item(ctx context.Context, item itemLine) error {
 	if err != nil || !p.store {
 		return err
 	}
-	full := len(p.waiting) >= importItems || p.bytes+len(draft.payload) > importBytes
-	if len(p.waiting) > 0 && (full || p.waiting[0].queue != draft.queue) {
+	full := len(p.pending) >= importItems || p.pendingBytes+len(draft.payload) > importBytes
+	if len(p.pending) > 0 && (full || p.pending[0].queue != draft.queue) {
 		if err := p.flush(ctx); err != nil {
 			return err
 		}
 	}
-	p.waiting, p.bytes = append(p.waiting, draft), p.bytes+len(draft.payload)
+	p.pending, p.pendingBytes = append(p.pending, draft), p.pendingBytes+len(draft.payload)
 	return nil
 }
 
-func (p *publishing) scheduled(inbox.Scheduled) error {
-	p.done.Waiting++
+func (p *republisher) scheduled(inbox.Scheduled) error {
+	p.result.Waiting++
 	return nil
 }
 
-func (p *publishing) flush(ctx context.Context) error {
-	if len(p.waiting) == 0 {
+func (p *republisher) flush(ctx context.Context) error {
+	if len(p.pending) == 0 {
 		return nil
 	}
-	done, err := p.in.PublishAll(ctx, p.waiting[0].queue, p.waiting)
+	done, err := p.in.PublishAll(ctx, p.pending[0].queue, p.pending)
 	for _, item := range done {
-		p.done.count(item.ID)
+		p.result.addItem(item.ID)
 	}
-	p.waiting, p.bytes = nil, 0
+	p.pending, p.pendingBytes = nil, 0
 	return err
 }

@@ -12,15 +12,15 @@ import (
 // Names of queues and keys in an old database may not be allowed any more. They are
 // imported unchanged (STO-6).
 
-func (r *reading) subscription(text []byte) error {
+func (p *exportParser) parseSubscription(text []byte) error {
 	var line subscriptionLine
-	if err := decode(text, &line); err != nil {
+	if err := decodeStrict(text, &line); err != nil {
 		return err
 	}
 	if err := inbox.CheckSubscription(line.Name); err != nil {
 		return err
 	}
-	if _, twice := r.bound[line.Name]; twice {
+	if _, twice := p.subscribers[line.Name]; twice {
 		return malformed("there is a subscription %s before", line.Name)
 	}
 	rules, err := inbox.ParseRules(string(line.Rules))
@@ -30,77 +30,77 @@ func (r *reading) subscription(text []byte) error {
 	sub := inbox.Subscription{
 		Name: line.Name, Rules: rules, Scan: line.Scan, LastError: line.LastError, Unreported: line.Counts,
 	}
-	r.bound[line.Name] = []string{}
+	p.subscribers[line.Name] = []string{}
 	bindings := make([]inbox.Binding, 0, len(line.Bindings))
-	fine, ahead := natural(line.Scan, line.Dropped, line.Errors, line.Parked), line.Scan
+	valid, furthest := inRange(line.Scan, line.Dropped, line.Errors, line.Parked), line.Scan
 	for _, b := range line.Bindings {
 		if err := inbox.CheckSubscriber(b.Subscriber); err != nil {
 			return err
 		}
-		if slices.Contains(r.bound[line.Name], b.Subscriber) {
+		if slices.Contains(p.subscribers[line.Name], b.Subscriber) {
 			return malformed("%s is bound twice", b.Subscriber)
 		}
-		r.bound[line.Name] = append(r.bound[line.Name], b.Subscriber)
-		fine = fine && natural(b.Position, b.LastPull, b.Dropped, b.Errors, b.Parked, b.JudgedAfter, b.JudgedThrough)
-		ahead = max(ahead, b.Position, b.JudgedThrough)
+		p.subscribers[line.Name] = append(p.subscribers[line.Name], b.Subscriber)
+		valid = valid && inRange(b.Position, b.LastPull, b.Dropped, b.Errors, b.Parked, b.JudgedAfter, b.JudgedThrough)
+		furthest = max(furthest, b.Position, b.JudgedThrough)
 		bindings = append(bindings, b.binding(line.Name))
 	}
 	switch {
-	case !fine:
+	case !valid:
 		return malformed("a number is out of range")
-	case ahead > r.top: // later items would be skipped
-		return malformed("a position is ahead of the last item, %d", r.top)
+	case furthest > p.maxItemID: // later items would be skipped
+		return malformed("a position is ahead of the last item, %d", p.maxItemID)
 	}
-	return r.sink.subscription(sub, bindings)
+	return p.sink.subscription(sub, bindings)
 }
 
-func (r *reading) item(ctx context.Context, text []byte) error {
+func (p *exportParser) parseItem(ctx context.Context, text []byte) error {
 	var line itemLine
-	if err := decode(text, &line); err != nil {
+	if err := decodeStrict(text, &line); err != nil {
 		return err
 	}
 	switch {
-	case line.ID < 1 || !natural(line.ID):
+	case line.ID < 1 || !inRange(line.ID):
 		return malformed("the id %d is out of range", line.ID)
-	case line.ID <= r.last:
-		return malformed("the id %d comes after %d", line.ID, r.last)
-	case line.ID > r.top:
-		return malformed("the id %d is above the last one, %d", line.ID, r.top)
+	case line.ID <= p.lastItemID:
+		return malformed("the id %d comes after %d", line.ID, p.lastItemID)
+	case line.ID > p.maxItemID:
+		return malformed("the id %d is above the last one, %d", line.ID, p.maxItemID)
 	}
-	r.last = line.ID
+	p.lastItemID = line.ID
 	var err error
-	if line.Payload, err = r.content(line.Queue, line.Payload); err != nil {
+	if line.Payload, err = p.canonicalPayload(line.Queue, line.Payload); err != nil {
 		return err
 	}
-	if err := r.attached(line); err != nil {
+	if err := p.checkClaims(line); err != nil {
 		return err
 	}
-	if err := r.failures(line); err != nil {
+	if err := p.checkFailures(line); err != nil {
 		return err
 	}
-	return r.sink.item(ctx, line)
+	return p.sink.item(ctx, line)
 }
 
-// content checks the queue and the payload, and returns the payload in canonical form.
-func (r *reading) content(queue string, payload []byte) ([]byte, error) {
+// canonicalPayload checks the queue and the payload, and returns the payload in canonical form.
+func (p *exportParser) canonicalPayload(queue string, payload []byte) ([]byte, error) {
 	switch {
 	case queue == "":
 		return nil, malformed("there is no queue")
 	case len(payload) == 0:
 		return nil, malformed("there is no payload")
 	}
-	canonical, err := r.in.payloads.Canonical(payload, MaxPayloadDepth)
+	canonical, err := p.in.payloads.Canonical(payload, MaxPayloadDepth)
 	if err != nil {
 		return nil, &domain.Error{Code: domain.Payload, Text: "the payload is not valid JSON", Err: err}
 	}
 	return canonical, nil
 }
 
-// attached checks the acks, leases and shown marks of an item, and gives them its id.
-func (r *reading) attached(line itemLine) error {
+// checkClaims checks the acks, leases and shown marks of an item, and gives them its id.
+func (p *exportParser) checkClaims(line itemLine) error {
 	claimed := map[string]bool{} // subscriptions that have an ack or a lease
 	for i, a := range line.Acks {
-		err := r.claim(claimed, a.Subscription)
+		err := p.addClaim(claimed, a.Subscription)
 		if err == nil {
 			err = inbox.CheckSubscriber(a.Owner)
 		}
@@ -114,11 +114,11 @@ func (r *reading) attached(line itemLine) error {
 	}
 	acked := maps.Clone(claimed)
 	for i, l := range line.Leases {
-		err := r.claim(claimed, l.Subscription)
+		err := p.addClaim(claimed, l.Subscription)
 		if err == nil && l.Owner != "" { // without an owner it was given back by a nack
 			err = inbox.CheckSubscriber(l.Owner)
 		}
-		if err == nil && !natural(l.Attempts) {
+		if err == nil && !inRange(l.Attempts) {
 			err = malformed("the number of attempts %d is out of range", l.Attempts)
 		}
 		if err != nil {
@@ -130,7 +130,7 @@ func (r *reading) attached(line itemLine) error {
 		if acked[m.Subscription] {
 			return malformed("the subscription %s has acked it, and shown it to %s", m.Subscription, domain.Shorten(m.Subscriber))
 		}
-		if !slices.Contains(r.bound[m.Subscription], m.Subscriber) {
+		if !slices.Contains(p.subscribers[m.Subscription], m.Subscriber) {
 			return malformed("%q is not bound to %q", domain.Shorten(m.Subscriber), domain.Shorten(m.Subscription))
 		}
 		line.Shown[i].Item = line.ID
@@ -138,9 +138,9 @@ func (r *reading) attached(line itemLine) error {
 	return nil
 }
 
-// claim returns an error if a subscription has a second ack or lease on an item.
-func (r *reading) claim(claimed map[string]bool, subscription string) error {
-	if _, there := r.bound[subscription]; !there {
+// addClaim returns an error if a subscription has a second ack or lease on an item.
+func (p *exportParser) addClaim(claimed map[string]bool, subscription string) error {
+	if _, there := p.subscribers[subscription]; !there {
 		return malformed("there is no subscription %q before", domain.Shorten(subscription))
 	}
 	if claimed[subscription] {
@@ -150,9 +150,9 @@ func (r *reading) claim(claimed map[string]bool, subscription string) error {
 	return nil
 }
 
-func (r *reading) dedupe(text []byte) error {
+func (p *exportParser) parseDedupe(text []byte) error {
 	var line dedupeLine
-	if err := decode(text, &line); err != nil {
+	if err := decodeStrict(text, &line); err != nil {
 		return err
 	}
 	if err := inbox.CheckDedupe(line.ID); err != nil {
@@ -161,24 +161,24 @@ func (r *reading) dedupe(text []byte) error {
 	switch {
 	case line.Queue == "":
 		return malformed("there is no queue")
-	case !natural(line.Item, line.Scheduled) || (line.Item == 0) == (line.Scheduled == 0):
+	case !inRange(line.Item, line.Scheduled) || (line.Item == 0) == (line.Scheduled == 0):
 		return malformed("it names neither an item nor a scheduled message, or both")
 	}
-	return r.sink.dedupe(line.Dedupe)
+	return p.sink.dedupe(line.Dedupe)
 }
 
-func (r *reading) scheduled(text []byte) error {
+func (p *exportParser) parseScheduled(text []byte) error {
 	var line scheduledLine
-	if err := decode(text, &line); err != nil {
+	if err := decodeStrict(text, &line); err != nil {
 		return err
 	}
 	switch {
-	case line.Number < 1 || !natural(line.Number):
+	case line.Number < 1 || !inRange(line.Number):
 		return malformed("the number %d is out of range", line.Number)
-	case r.waits[line.Number]:
+	case p.scheduledNumbers[line.Number]:
 		return malformed("the number %d is there twice", line.Number)
 	}
-	r.waits[line.Number] = true
+	p.scheduledNumbers[line.Number] = true
 	if line.Dedupe != "" {
 		if err := inbox.CheckDedupe(line.Dedupe); err != nil {
 			return err
@@ -186,8 +186,8 @@ func (r *reading) scheduled(text []byte) error {
 	}
 	waiting := line.scheduled()
 	var err error
-	if waiting.Payload, err = r.content(line.Queue, line.Payload); err != nil {
+	if waiting.Payload, err = p.canonicalPayload(line.Queue, line.Payload); err != nil {
 		return err
 	}
-	return r.sink.scheduled(waiting)
+	return p.sink.scheduled(waiting)
 }

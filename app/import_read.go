@@ -22,8 +22,8 @@ const maxLine = MaxPayloadBytes + 4<<20
 // maxBlank is how many bytes of blank lines may follow each other.
 const maxBlank = 1 << 20
 
-// sink receives the lines of an export.
-type sink interface {
+// importSink receives the lines of an export.
+type importSink interface {
 	header(headerLine) error
 	subscription(inbox.Subscription, []inbox.Binding) error
 	limit(QueueLimit) error
@@ -32,28 +32,28 @@ type sink interface {
 	scheduled(inbox.Scheduled) error
 }
 
-// reading is the state of reading an export.
-type reading struct {
-	in      *Inbox
-	sink    sink
-	lines   int64 // number of lines so far, without blank ones
-	blank   int   // bytes of blank lines since the last other one
-	place   int   // index in the order of line types
-	ended   bool
-	version int
-	top     int64               // the highest id according to the header
-	last    int64               // id of the last item
-	bound   map[string][]string // subscribers of each subscription
-	waits   map[int64]bool      // numbers of scheduled messages
+// exportParser is the state of reading an export.
+type exportParser struct {
+	in               *Inbox
+	sink             importSink
+	lines            int64 // number of lines so far, without blank ones
+	blankBytes       int   // bytes of blank lines since the last other one
+	typeIndex        int   // index in the order of line types
+	ended            bool
+	version          int
+	maxItemID        int64               // the highest id according to the header
+	lastItemID       int64               // id of the last item
+	subscribers      map[string][]string // subscribers of each subscription
+	scheduledNumbers map[int64]bool      // numbers of scheduled messages
 }
 
-// read checks all lines of an export and passes them to a sink. An error names its
+// readExport checks all lines of an export and passes them to a sink. An error names its
 // line.
-func (in *Inbox) read(ctx context.Context, source io.ReadSeeker, to sink) error {
+func (in *Inbox) readExport(ctx context.Context, source io.ReadSeeker, to importSink) error {
 	if _, err := source.Seek(0, io.SeekStart); err != nil {
 		return unreadable(err)
 	}
-	r := &reading{in: in, sink: to, bound: map[string][]string{}, waits: map[int64]bool{}}
+	p := &exportParser{in: in, sink: to, subscribers: map[string][]string{}, scheduledNumbers: map[int64]bool{}}
 	scanner := bufio.NewScanner(source)
 	scanner.Buffer(make([]byte, 0, 64<<10), maxLine)
 	var number int64
@@ -62,7 +62,7 @@ func (in *Inbox) read(ctx context.Context, source io.ReadSeeker, to sink) error 
 		if ctx.Err() != nil {
 			return context.Cause(ctx)
 		}
-		if err := r.next(ctx, scanner.Bytes()); err != nil {
+		if err := p.readLine(ctx, scanner.Bytes()); err != nil {
 			return atLine(number, err)
 		}
 	}
@@ -71,9 +71,9 @@ func (in *Inbox) read(ctx context.Context, source io.ReadSeeker, to sink) error 
 		return atLine(number+1, malformed("it is longer than %d bytes", maxLine))
 	case err != nil:
 		return unreadable(err)
-	case r.lines == 0:
+	case p.lines == 0:
 		return notExport("there is nothing")
-	case !r.ended:
+	case !p.ended:
 		return atLine(number, malformed("it is the last one, but no end line: the rest is missing"))
 	}
 	return nil
@@ -100,10 +100,10 @@ func atLine(number int64, err error) error {
 	return &domain.Error{Code: domain.Payload, Text: fmt.Sprintf("line %d", number), Err: err}
 }
 
-// next reads a line, and skips what an editor may have added (IN-1).
-func (r *reading) next(ctx context.Context, text []byte) error {
+// readLine reads a line, and skips what an editor may have added (IN-1).
+func (p *exportParser) readLine(ctx context.Context, text []byte) error {
 	if text = domain.TrimBOM(text); len(bytes.TrimSpace(text)) == 0 {
-		if r.blank += len(text) + 1; r.blank > maxBlank {
+		if p.blankBytes += len(text) + 1; p.blankBytes > maxBlank {
 			return malformed("there are more than %d bytes of blank lines", maxBlank)
 		}
 		return nil
@@ -111,12 +111,12 @@ func (r *reading) next(ctx context.Context, text []byte) error {
 	if err := cmp.Or(domain.CheckEncoding("it", text), domain.CheckUTF8("it", text)); err != nil {
 		return err
 	}
-	err := r.line(ctx, text)
-	r.lines, r.blank = r.lines+1, 0
+	err := p.parseLine(ctx, text)
+	p.lines, p.blankBytes = p.lines+1, 0
 	return err
 }
 
-func (r *reading) line(ctx context.Context, text []byte) error {
+func (p *exportParser) parseLine(ctx context.Context, text []byte) error {
 	var kind struct{ Type string }
 	types := [...]string{typeHeader, typeSubscription, typeLimit, typeItem, typeDedupe, typeScheduled, typeEnd}
 	if err := json.Unmarshal(text, &kind); err != nil {
@@ -127,33 +127,33 @@ func (r *reading) line(ctx context.Context, text []byte) error {
 	}
 	place := slices.Index(types[:], kind.Type)
 	switch {
-	case r.lines == 0 && place != 0:
+	case p.lines == 0 && place != 0:
 		return notExport("it is no header of an export")
 	case place < 0:
 		return notExport(fmt.Sprintf("there is no type %q", domain.Shorten(kind.Type)))
-	case place < r.place || place == 0 && r.lines > 0 || r.ended:
+	case place < p.typeIndex || place == 0 && p.lines > 0 || p.ended:
 		return malformed("a line of type %s cannot come here", kind.Type)
 	}
-	r.place = place
+	p.typeIndex = place
 	switch kind.Type {
 	case typeHeader:
-		return r.header(text)
+		return p.parseHeader(text)
 	case typeSubscription:
-		return r.subscription(text)
+		return p.parseSubscription(text)
 	case typeLimit:
-		return r.limit(text)
+		return p.parseLimit(text)
 	case typeItem:
-		return r.item(ctx, text)
+		return p.parseItem(ctx, text)
 	case typeDedupe:
-		return r.dedupe(text)
+		return p.parseDedupe(text)
 	case typeScheduled:
-		return r.scheduled(text)
+		return p.parseScheduled(text)
 	}
-	return r.end(text)
+	return p.parseEnd(text)
 }
 
-// decode parses one JSON object. It refuses unknown fields.
-func decode(text []byte, line any) error {
+// decodeStrict parses one JSON object. It refuses unknown fields.
+func decodeStrict(text []byte, line any) error {
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(line); err != nil {
@@ -162,7 +162,7 @@ func decode(text []byte, line any) error {
 	return nil
 }
 
-func (r *reading) header(text []byte) error {
+func (p *exportParser) parseHeader(text []byte) error {
 	var line headerLine
 	if err := json.Unmarshal(text, &line); err != nil || line.Format != formatName {
 		return notExport("it is no header of an export")
@@ -173,25 +173,25 @@ func (r *reading) header(text []byte) error {
 			Text: fmt.Sprintf("the export has version %d, and this tundish knows %d", line.Version, formatVersion),
 		}
 	}
-	if err := decode(text, &line); err != nil {
+	if err := decodeStrict(text, &line); err != nil {
 		return err
 	}
-	if !natural(line.LastItem, line.LastPull, line.LastScheduled) {
+	if !inRange(line.LastItem, line.LastPull, line.LastScheduled) {
 		return malformed("a number is out of range")
 	}
-	r.top, r.version = line.LastItem, line.Version
-	return r.sink.header(line)
+	p.maxItemID, p.version = line.LastItem, line.Version
+	return p.sink.header(line)
 }
 
-func (r *reading) end(text []byte) error {
+func (p *exportParser) parseEnd(text []byte) error {
 	var line endLine
-	if err := decode(text, &line); err != nil {
+	if err := decodeStrict(text, &line); err != nil {
 		return err
 	}
-	if line.Lines != r.lines {
-		return malformed("it says that %d lines came before, but there were %d", line.Lines, r.lines)
+	if line.Lines != p.lines {
+		return malformed("it says that %d lines came before, but there were %d", line.Lines, p.lines)
 	}
-	r.ended = true
+	p.ended = true
 	return nil
 }
 
@@ -199,7 +199,7 @@ func (r *reading) end(text []byte) error {
 // for new items.
 const maxNumber = 1 << 62
 
-// natural reports whether ids and counts are in the valid range.
-func natural(numbers ...int64) bool {
+// inRange reports whether ids and counts are in the valid range.
+func inRange(numbers ...int64) bool {
 	return !slices.ContainsFunc(numbers, func(n int64) bool { return n < 0 || n > maxNumber })
 }

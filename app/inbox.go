@@ -43,12 +43,12 @@ type Inbox struct {
 	configured  func(queue string) bool // nil if that is not known
 	owner       func() string
 
-	publishes *group.Group[*publishCall]
-	acks      *group.Group[*ackCall]
-	arrivals  *arrivals
-	limits    *limitsDecoder
-	lately    *lately
-	warned    *sync.Map // queues that have lost items without a subscription
+	publishes      *group.Group[*publishCall]
+	acks           *group.Group[*ackCall]
+	notifier       *publishNotifier
+	limitsDecoder  *limitsDecoder
+	retentionCache *retentionCache
+	warnedQueues   *sync.Map // queues that have lost items without a subscription
 }
 
 // New returns an Inbox. It does not use the store yet. The caller must close the store.
@@ -72,7 +72,7 @@ func New(o Options) (*Inbox, error) {
 	}
 	in := &Inbox{
 		store: o.Store, clock: o.Clock, expressions: o.Expressions, payloads: o.Payloads, retention: o.Retention, configured: o.Configured,
-		owner: sync.OnceValue(o.Owner), limits: new(limitsDecoder), arrivals: new(arrivals), lately: new(lately), warned: new(sync.Map),
+		owner: sync.OnceValue(o.Owner), limitsDecoder: new(limitsDecoder), notifier: new(publishNotifier), retentionCache: new(retentionCache), warnedQueues: new(sync.Map),
 	}
 	in.publishes = &group.Group[*publishCall]{Commit: in.commitPublishes, Shortcut: in.publishOptimistically}
 	in.acks = &group.Group[*ackCall]{Commit: in.commitAcks}

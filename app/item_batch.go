@@ -16,17 +16,17 @@ const (
 
 // itemBatch reads items whose ids are known in advance, several in each query.
 type itemBatch struct {
-	reader storage.Reader
-	size   int // of the next batch; 0 means batchItems
-	read   map[int64]inbox.Item
-	asked  []int64 // the ids of the last batch if it was read whole; those not in read do not exist
+	reader  storage.Reader
+	size    int // of the next batch; 0 means batchItems
+	read    map[int64]inbox.Item
+	queried []int64 // the ids of the last batch if it was read whole; those not in read do not exist
 }
 
 // first returns the item with the first of the ids. The others will probably be asked for next.
 func (b *itemBatch) first(ids []int64) (inbox.Item, bool, error) {
 	finder := asFinder(b.reader)
 	for {
-		if item, found := b.read[ids[0]]; found || slices.Contains(b.asked, ids[0]) {
+		if item, found := b.read[ids[0]]; found || slices.Contains(b.queried, ids[0]) {
 			return item, found, nil
 		}
 		size := min(cmp.Or(b.size, batchItems), len(ids))
@@ -41,7 +41,7 @@ func (b *itemBatch) first(ids []int64) (inbox.Item, bool, error) {
 
 // fill replaces what was read. If it stops at batchBytes, before the lowest ids, the next batch is smaller.
 func (b *itemBatch) fill(finder storage.Finder, ids []int64) error {
-	b.read, b.asked = make(map[int64]inbox.Item, len(ids)), ids
+	b.read, b.queried = make(map[int64]inbox.Item, len(ids)), ids
 	descending := slices.Sorted(slices.Values(ids))
 	slices.Reverse(descending)
 	bytes := 0
@@ -51,7 +51,7 @@ func (b *itemBatch) fill(finder storage.Finder, ids []int64) error {
 		return bytes < batchBytes, nil
 	})
 	if bytes >= batchBytes {
-		b.asked, b.size = nil, max(1, len(b.read)-1)
+		b.queried, b.size = nil, max(1, len(b.read)-1)
 	}
 	return err
 }

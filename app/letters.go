@@ -22,15 +22,15 @@ type Letter struct {
 	Blocks bool  // its sender waits for the answer now; only OpenMail and Blocking set it
 }
 
-// maxLetters is how many messages of a mailbox a call looks at, the newest ones.
-const maxLetters = 50
+// maxRecentMessages is how many messages of a mailbox a call looks at, the newest ones.
+const maxRecentMessages = 50
 
 // Letters returns the newest messages that an agent has got and sent, the oldest first. Of
 // those that it sent, it finds the ones to agents that have written to it, and to also.
 // [Inbox.Conversation] finds all of them.
 func (in *Inbox) Letters(ctx context.Context, who, also string) (letters []Letter, err error) {
 	err = in.store.View(ctx, func(r storage.Reader) error {
-		letters, err = lettersTo(r, who, maxLetters)
+		letters, err = messagesTo(r, who, maxRecentMessages)
 		if err != nil {
 			return err
 		}
@@ -44,7 +44,7 @@ func (in *Inbox) Letters(ctx context.Context, who, also string) (letters []Lette
 			if peer == who || peer == "" {
 				continue
 			}
-			sent, err := lettersTo(r, peer, maxLetters)
+			sent, err := messagesTo(r, peer, maxRecentMessages)
 			if err != nil {
 				return err
 			}
@@ -61,16 +61,16 @@ func (in *Inbox) Letters(ctx context.Context, who, also string) (letters []Lette
 // whole mailbox; [Inbox.OpenMail] reads a page.
 func (in *Inbox) Unanswered(ctx context.Context, who string) (open []Letter, err error) {
 	err = in.store.View(ctx, func(r storage.Reader) error {
-		letters, err := lettersTo(r, who, 0)
+		letters, err := messagesTo(r, who, 0)
 		open = slices.DeleteFunc(letters, func(l Letter) bool { return l.Done })
 		return err
 	})
 	return open, err
 }
 
-// messageDone acks a message that its reader has answered. Somebody may have removed the
+// ackAnswered acks a message that its reader has answered. Somebody may have removed the
 // message or the mailbox meanwhile, which loses nothing.
-func messageDone(tx storage.Writer, message inbox.Item, reader string, now int64) error {
+func ackAnswered(tx storage.Writer, message inbox.Item, reader string, now int64) error {
 	_, err := ackOne(tx, claimant{subscriber: reader, subscription: message.Queue}, message.ID, "", now)
 	if code := domain.CodeOf(err); code == domain.NotFound || code == domain.Claimed {
 		return nil
@@ -78,15 +78,15 @@ func messageDone(tx storage.Writer, message inbox.Item, reader string, now int64
 	return err
 }
 
-// passAnswered moves the position as a pull would, up to the first message that is still to
+// advancePastAnswered moves the position as a pull would, up to the first message that is still to
 // be delivered. Otherwise, people who never pull would hold back retention (MSG-8).
-func passAnswered(tx storage.Writer, b inbox.BoundSubscription) error {
+func advancePastAnswered(tx storage.Writer, b inbox.BoundSubscription) error {
 	if !b.OwnMailbox() || b.Subscription.Rules.Share == inbox.One {
 		return nil
 	}
 	position := b.Binding.Position
 	for size := fewMessages; ; size = stepItems {
-		done, err := answeredRun(tx, b, position, size)
+		done, err := answeredPrefix(tx, b, position, size)
 		if err != nil {
 			return err
 		}
@@ -104,8 +104,8 @@ func passAnswered(tx storage.Writer, b inbox.BoundSubscription) error {
 	return tx.PutBinding(b.Binding)
 }
 
-// lettersTo returns the newest messages in a mailbox, the oldest first.
-func lettersTo(r storage.Reader, who string, limit int) (letters []Letter, err error) {
+// messagesTo returns the newest messages in a mailbox, the oldest first.
+func messagesTo(r storage.Reader, who string, limit int) (letters []Letter, err error) {
 	box, err := inbox.Mailbox(who)
 	if err != nil {
 		return nil, nil // an agent without a mailbox has no messages
@@ -120,7 +120,7 @@ func lettersTo(r storage.Reader, who string, limit int) (letters []Letter, err e
 		return nil, err
 	}
 	slices.Reverse(letters)
-	return letters, markLetters(r, letters)
+	return letters, setReadStatus(r, letters)
 }
 
 // letterOf reads an item of a mailbox. If it is no message, the text is its payload.
@@ -132,8 +132,8 @@ func letterOf(item inbox.Item) (l Letter, isMessage bool) {
 	return Letter{Message: m, ID: item.ID, To: inbox.MailboxOwner(item.Queue), At: item.CreatedAt}, ok
 }
 
-// markLetters sets Unread and Done.
-func markLetters(r storage.Reader, letters []Letter) error {
+// setReadStatus sets Unread and Done.
+func setReadStatus(r storage.Reader, letters []Letter) error {
 	positions, byID := map[string]int64{}, map[int64]*Letter{}
 	for i := range letters {
 		l := &letters[i]
@@ -159,8 +159,8 @@ func markLetters(r storage.Reader, letters []Letter) error {
 // fewMessages is more than most readers answer before a pull has delivered them.
 const fewMessages = 8
 
-// answeredRun returns the next messages after a position, at most n, up to the first one that the reader has not acked.
-func answeredRun(r storage.Reader, b inbox.BoundSubscription, position int64, n int) (ids []int64, _ error) {
+// answeredPrefix returns the next messages after a position, at most n, up to the first one that the reader has not acked.
+func answeredPrefix(r storage.Reader, b inbox.BoundSubscription, position int64, n int) (ids []int64, _ error) {
 	err := r.Scan(storage.Scan{Queue: b.Subscription.Name, After: position, Limit: n, HeadsOnly: true}, func(item inbox.Item) (bool, error) {
 		ids = append(ids, item.ID)
 		return true, nil

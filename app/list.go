@@ -34,14 +34,14 @@ func (in *Inbox) List(ctx context.Context, l List, yield func(ItemView) error) e
 	for more, begun := true, false; more; {
 		var items []ItemView
 		err := in.store.View(ctx, func(r storage.Reader) (err error) {
-			run.r, run.now = r, in.now()
+			run.reader, run.now = r, in.now()
 			if !begun {
 				if more, err = run.begin(); err != nil || !more {
 					return err
 				}
 				begun = true
 			}
-			items, more, err = run.next()
+			items, more, err = run.nextItems()
 			return err
 		})
 		if err != nil {
@@ -59,7 +59,7 @@ func (in *Inbox) List(ctx context.Context, l List, yield func(ItemView) error) e
 // begin checks the query and finds the first item. Some is false if the list is empty.
 func (l *listing) begin() (some bool, err error) {
 	if l.Parked && l.Subscription == "" {
-		remedy, err := subscriptionsOn(l.r, l.Queue)
+		remedy, err := subscriptionsRemedy(l.reader, l.Queue)
 		if err != nil {
 			return false, err
 		}
@@ -69,11 +69,11 @@ func (l *listing) begin() (some bool, err error) {
 	}
 	switch {
 	case l.Parked:
-		if l.sub, err = readerOf(l.r, l.Subscription, l.Queue); err == nil {
-			l.Subscription, err = l.sub.Name, readsQueue(l.sub, l.Queue)
+		if l.sub, err = consumerSubscription(l.reader, l.Subscription, l.Queue); err == nil {
+			l.Subscription, err = l.sub.Name, checkReadsQueue(l.sub, l.Queue)
 		}
 	case l.Subscription != "":
-		l.sub, err = requireSubscription(l.r, l.Subscription)
+		l.sub, err = requireSubscription(l.reader, l.Subscription)
 	}
 	if err != nil {
 		return false, err
@@ -81,59 +81,59 @@ func (l *listing) begin() (some bool, err error) {
 	if l.Limit == 0 {
 		return false, nil
 	}
-	if l.last, err = l.r.Newest(l.Queue); err != nil || l.last == 0 {
+	if l.last, err = l.reader.Newest(l.Queue); err != nil || l.last == 0 {
 		return false, err
 	}
-	l.after, some, err = l.start()
+	l.after, some, err = l.findStart()
 	return some, err
 }
 
 // Limits of a page.
 const (
-	listStep  = 250     // items per page
-	listBytes = 4 << 20 // of payloads
+	listPageItems = 250     // items per page
+	listPageBytes = 4 << 20 // of payloads
 )
 
 // listing is the state of a List.
 type listing struct {
 	List
-	r     storage.Reader
-	sub   inbox.Subscription // the subscription of the query
-	now   int64
-	floor int64 // only items after this id are selected
-	after int64 // the last id of the pages so far
-	last  int64 // the newest item at the start
+	reader     storage.Reader
+	sub        inbox.Subscription // the subscription of the query
+	now        int64
+	lowerBound int64 // only items after this id are selected
+	after      int64 // the last id of the pages so far
+	last       int64 // the newest item at the start
 }
 
-// page has the items of one step.
-type page struct {
+// listPage has the items of one step.
+type listPage struct {
 	ids      []int64 // of all items
 	selected []int64 // of the items that match
 	acks     map[int64][]inbox.Ack
 }
 
-// next returns the next selected items. More is false if these are the last ones.
-func (l *listing) next() (items []ItemView, more bool, err error) {
-	p, err := l.page(storage.Scan{After: l.after, Through: l.last, Limit: listStep})
+// nextItems returns the next selected items. More is false if these are the last ones.
+func (l *listing) nextItems() (items []ItemView, more bool, err error) {
+	p, err := l.readPage(storage.Scan{After: l.after, Through: l.last, Limit: listPageItems})
 	if err != nil || len(p.ids) == 0 {
 		return nil, false, err
 	}
 	scan := storage.Scan{Queue: l.Queue, Key: l.Key, After: l.after, Through: p.ids[len(p.ids)-1]}
-	l.after, more = scan.Through, len(p.ids) == listStep
+	l.after, more = scan.Through, len(p.ids) == listPageItems
 	if len(p.selected) == 0 {
 		return nil, more, nil
 	}
-	failures, err := failuresOn(l.r, p.selected...)
+	failures, err := failuresByItem(l.reader, p.selected...)
 	if err != nil {
 		return nil, false, err
 	}
 	bytes := 0
-	err = l.r.Scan(scan, func(item inbox.Item) (bool, error) {
+	err = l.reader.Scan(scan, func(item inbox.Item) (bool, error) {
 		if !slices.Contains(p.selected, item.ID) {
 			return true, nil
 		}
 		items = append(items, ItemView{Item: item, Acks: p.acks[item.ID], Failures: failures[item.ID]})
-		if bytes += len(item.Payload); bytes < listBytes {
+		if bytes += len(item.Payload); bytes < listPageBytes {
 			return true, nil
 		}
 		l.after, more = item.ID, true // the next page begins here
@@ -142,27 +142,27 @@ func (l *listing) next() (items []ItemView, more bool, err error) {
 	return items, more, err
 }
 
-// start returns the id before the newest Limit selected items. Found is false if there
+// findStart returns the id before the newest Limit selected items. Found is false if there
 // are none.
-func (l *listing) start() (after int64, found bool, err error) {
+func (l *listing) findStart() (after int64, found bool, err error) {
 	if l.Since != 0 {
-		first, err := l.r.FirstSince(l.Queue, l.Since)
+		first, err := l.reader.FirstSince(l.Queue, l.Since)
 		if err != nil || first == 0 {
 			return 0, false, err
 		}
-		l.floor = first - 1
+		l.lowerBound = first - 1
 	}
 	if l.Limit < 0 {
-		return l.floor, true, nil
+		return l.lowerBound, true, nil
 	}
 	left := l.Limit
-	down := storage.Scan{Descending: true, After: l.floor}
+	down := storage.Scan{Descending: true, After: l.lowerBound}
 	for {
-		down.Limit = listStep
+		down.Limit = listPageItems
 		if !l.Unacked && !l.Parked && l.Text == "" && l.Since == 0 {
-			down.Limit = int(min(listStep, left))
+			down.Limit = int(min(listPageItems, left))
 		}
-		p, err := l.page(down)
+		p, err := l.readPage(down)
 		if err != nil || len(p.ids) == 0 {
 			return after, found, err
 		}
@@ -178,12 +178,12 @@ func (l *listing) start() (after int64, found bool, err error) {
 	}
 }
 
-// page reads the ids of the next items of a scan, finds the selected ones, and reads
+// readPage reads the ids of the next items of a scan, finds the selected ones, and reads
 // their acks. It reads payloads only to search for a text.
-func (l *listing) page(scan storage.Scan) (p page, err error) {
+func (l *listing) readPage(scan storage.Scan) (p listPage, err error) {
 	text := []byte(l.Text)
 	scan.Queue, scan.Key, scan.HeadsOnly = l.Queue, l.Key, len(text) == 0
-	err = l.r.Scan(scan, func(item inbox.Item) (bool, error) {
+	err = l.reader.Scan(scan, func(item inbox.Item) (bool, error) {
 		p.ids = append(p.ids, item.ID)
 		if (l.Since == 0 || item.CreatedAt >= l.Since) && bytes.Contains(item.Payload, text) {
 			p.selected = append(p.selected, item.ID)
@@ -191,26 +191,26 @@ func (l *listing) page(scan storage.Scan) (p page, err error) {
 		return true, nil
 	})
 	if err != nil {
-		return page{}, err
+		return listPage{}, err
 	}
 	if l.Parked {
 		if p.selected, err = l.keepParked(p.selected); err != nil {
-			return page{}, err
+			return listPage{}, err
 		}
 	}
-	all, err := l.r.Acks(p.selected)
+	all, err := l.reader.Acks(p.selected)
 	if err != nil {
-		return page{}, err
+		return listPage{}, err
 	}
 	p.acks = make(map[int64][]inbox.Ack, len(all))
 	for _, a := range all {
 		p.acks[a.Item] = append(p.acks[a.Item], a)
 	}
-	p.selected = slices.DeleteFunc(p.selected, func(id int64) bool { return !l.selects(p.acks[id]) })
+	p.selected = slices.DeleteFunc(p.selected, func(id int64) bool { return !l.passesAckFilter(p.acks[id]) })
 	return p, nil
 }
 
-func (l *listing) selects(acks []inbox.Ack) bool {
+func (l *listing) passesAckFilter(acks []inbox.Ack) bool {
 	if !l.Unacked {
 		return true
 	}

@@ -47,7 +47,7 @@ type Sent struct {
 // Send stores a message in the mailbox of an agent. If the agent has no mailbox, Send
 // creates it (MSG-1, MSG-2).
 func (in *Inbox) Send(ctx context.Context, s Send) (Sent, error) {
-	return in.post(ctx, s.To, Draft{dedupe: s.Dedupe}, inbox.Message{From: s.From, Text: s.Text}, func(_ storage.Writer, m *inbox.Message, now int64) error {
+	return in.storeMessage(ctx, s.To, Draft{dedupe: s.Dedupe}, inbox.Message{From: s.From, Text: s.Text}, func(_ storage.Writer, m *inbox.Message, now int64) error {
 		m.Until = s.until(now)
 		return nil
 	})
@@ -63,7 +63,7 @@ func (s Send) until(now int64) int64 {
 
 // SendAll is Send for several agents: all of them get the message, or none (SES-14).
 func (in *Inbox) SendAll(ctx context.Context, from string, to []string, text string) ([]Sent, error) {
-	return in.postAll(ctx, to, Draft{}, inbox.Message{From: from, Text: text}, func(storage.Writer, *inbox.Message, int64) error { return nil })
+	return in.storeMessages(ctx, to, Draft{}, inbox.Message{From: from, Text: text}, func(storage.Writer, *inbox.Message, int64) error { return nil })
 }
 
 // Reply stores the answer to a message in the mailbox of its sender. A reply to one's own
@@ -100,13 +100,13 @@ func (in *Inbox) Reply(ctx context.Context, r Reply) (Sent, error) {
 	if asked.Until != 0 && r.Asks != nil && !r.Asks(to) {
 		asked.Until = 0
 	}
-	sent, err := in.post(ctx, to, Draft{key: &key, dedupe: r.Dedupe}, answer, func(tx storage.Writer, m *inbox.Message, now int64) error {
+	sent, err := in.storeMessage(ctx, to, Draft{key: &key, dedupe: r.Dedupe}, answer, func(tx storage.Writer, m *inbox.Message, now int64) error {
 		if answer.From == owner {
-			if err := messageDone(tx, item, owner, now); err != nil {
+			if err := ackAnswered(tx, item, owner, now); err != nil {
 				return err
 			}
 		}
-		return holdAnswer(tx, to, key, asked, m, now)
+		return withholdAnswer(tx, to, key, asked, m, now)
 	})
 	if err == nil && answer.From != owner && to != owner {
 		sent.Asked = owner
@@ -114,20 +114,20 @@ func (in *Inbox) Reply(ctx context.Context, r Reply) (Sent, error) {
 	return sent, err
 }
 
-// completion can change a message when its transaction has begun.
-type completion func(tx storage.Writer, m *inbox.Message, now int64) error
+// messageFinisher can change a message when its transaction has begun.
+type messageFinisher func(tx storage.Writer, m *inbox.Message, now int64) error
 
-// post stores a message in the mailbox of an agent. envelope has its key and its dedupe id.
-func (in *Inbox) post(ctx context.Context, to string, envelope Draft, m inbox.Message, complete completion) (Sent, error) {
-	sent, err := in.postAll(ctx, []string{to}, envelope, m, complete)
+// storeMessage stores a message in the mailbox of an agent. envelope has its key and its dedupe id.
+func (in *Inbox) storeMessage(ctx context.Context, to string, envelope Draft, m inbox.Message, complete messageFinisher) (Sent, error) {
+	sent, err := in.storeMessages(ctx, []string{to}, envelope, m, complete)
 	if err != nil {
 		return Sent{}, err
 	}
 	return sent[0], nil
 }
 
-// postAll stores a message in several mailboxes, in one transaction.
-func (in *Inbox) postAll(ctx context.Context, readers []string, envelope Draft, m inbox.Message, complete completion) ([]Sent, error) {
+// storeMessages stores a message in several mailboxes, in one transaction.
+func (in *Inbox) storeMessages(ctx context.Context, readers []string, envelope Draft, m inbox.Message, complete messageFinisher) ([]Sent, error) {
 	sent, parts := make([]Sent, len(readers)), make([]insertion, len(readers))
 	for i, to := range readers {
 		box, err := inbox.Mailbox(to)
@@ -138,11 +138,11 @@ func (in *Inbox) postAll(ctx context.Context, readers []string, envelope Draft, 
 		parts[i] = insertion{queue: box, put: func(tx storage.Writer, now int64) (_ int, err error) {
 			message, draft := m, envelope
 			draft.queue = box
-			if earlier, found, err := draft.earlier(tx, now); err != nil || found {
+			if earlier, found, err := draft.findDuplicate(tx, now); err != nil || found {
 				sent[i].ID = earlier.ID
 				return 0, err
 			}
-			if sent[i].Unknown, err = unknownReader(tx, to); err != nil {
+			if sent[i].Unknown, err = isUnknownReader(tx, to); err != nil {
 				return 0, err
 			}
 			if err := openMailbox(tx, to, inbox.StartNew); err != nil {
@@ -225,9 +225,9 @@ func openMailbox(tx storage.Writer, name string, start inbox.Start) error {
 	return tx.PutBinding(inbox.Binding{Subscription: box, Subscriber: name, Position: newest})
 }
 
-// unknownReader reports whether nobody has ever read mail under a name: it never received
+// isUnknownReader reports whether nobody has ever read mail under a name: it never received
 // an item, and has no subscription but a mailbox that a message created (MSG-6).
-func unknownReader(r storage.Reader, name string) (bool, error) {
+func isUnknownReader(r storage.Reader, name string) (bool, error) {
 	last, err := r.LastDelivery(name)
 	if err != nil || last != 0 {
 		return false, err

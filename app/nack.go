@@ -50,7 +50,7 @@ func (in *Inbox) Nack(ctx context.Context, n Nack) ([]Nacked, error) {
 }
 
 func (n Nack) check() error {
-	if err := someItems(n.Items); err != nil {
+	if err := checkItemsGiven(n.Items); err != nil {
 		return err
 	}
 	if n.Delay < 0 || n.Delay > inbox.MaxDuration {
@@ -64,9 +64,9 @@ func replaceLeases[T any](
 	ctx context.Context, in *Inbox, who claimant, items []int64, reason string,
 	decide func(f inbox.ClaimFacts, now int64) (inbox.Lease, error), result func(inbox.Lease) T,
 ) ([]T, error) {
-	return whereTaken(ctx, in, who, items, func(who claimant) (done []T, err error) {
+	return retryIfAmbiguous(ctx, in, who, items, func(who claimant) (done []T, err error) {
 		err = in.store.Update(ctx, func(tx storage.Writer) error {
-			tx, err := withClaims(tx, items)
+			tx, err := withClaimCache(tx, items)
 			if err != nil {
 				return err
 			}
@@ -93,18 +93,18 @@ func replaceLeases[T any](
 // replaceLease stores a new lease on an item. If this parks the item, it counts like
 // one that was parked because its lease has ended (PULL-6).
 func replaceLease(tx storage.Writer, who claimant, item, now int64, decide func(inbox.ClaimFacts, int64) (inbox.Lease, error)) (inbox.Lease, error) {
-	facts, err := who.facts(tx, item)
+	facts, err := who.loadFacts(tx, item)
 	if err != nil {
 		return inbox.Lease{}, err
 	}
-	if err := usable(facts.Bound.Subscription); err != nil {
+	if err := checkUsable(facts.Bound.Subscription); err != nil {
 		return inbox.Lease{}, err
 	}
 	lease, err := decide(facts, now)
 	if err != nil {
 		return inbox.Lease{}, err
 	}
-	sub, err := park(tx, facts.Bound.Subscription, now)
+	sub, err := parkExhausted(tx, facts.Bound.Subscription, now)
 	if err != nil {
 		return inbox.Lease{}, err
 	}
@@ -149,7 +149,7 @@ func (in *Inbox) Extend(ctx context.Context, e Extend) ([]Extended, error) {
 }
 
 func (e Extend) check() error {
-	if err := someItems(e.Items); err != nil {
+	if err := checkItemsGiven(e.Items); err != nil {
 		return err
 	}
 	if e.Lease < 1 || e.Lease > inbox.MaxDuration {

@@ -30,20 +30,20 @@ func (in *Inbox) OpenMail(ctx context.Context, o OpenMail) (page []Letter, total
 	if noMailbox != nil {
 		return nil, 0, nil
 	}
-	err = in.find(ctx, func(r finder) error {
+	err = in.viewFinder(ctx, func(r finder) error {
 		ids, err := r.ItemIDs(storage.ItemQuery{FirstQueue: box, LastQueue: box, Subscription: box, UnackedBy: o.To})
 		if total = len(ids); err != nil || o.Limit <= 0 {
 			return err
 		}
-		if page, err = o.read(r, ids, in.now()); err != nil {
+		if page, err = o.readPage(r, ids, in.now()); err != nil {
 			return err
 		}
-		return markLetters(r, page)
+		return setReadStatus(r, page)
 	})
 	return page, total, err
 }
 
-func (o OpenMail) read(r finder, ids []int64, now int64) ([]Letter, error) {
+func (o OpenMail) readPage(r finder, ids []int64, now int64) ([]Letter, error) {
 	ranked := ids[:min(len(ids), maxQuestions)]
 	blocking, ended, err := questionsAmong(r, ranked, now, o.Waits)
 	if err != nil {
@@ -63,8 +63,8 @@ func (o OpenMail) read(r finder, ids []int64, now int64) ([]Letter, error) {
 // Blocking returns the questions whose senders wait for an answer now, the oldest first. It
 // searches the newest 1,000 messages. waits is as in [Inbox.Ask].
 func (in *Inbox) Blocking(ctx context.Context, waits func(inbox.Question) bool) (blocking []Letter, err error) {
-	err = in.find(ctx, func(r finder) error {
-		query := mailOf("")
+	err = in.viewFinder(ctx, func(r finder) error {
+		query := mailboxQuery("")
 		query.Limit = maxQuestions
 		ids, err := r.ItemIDs(query)
 		if err != nil {
@@ -73,7 +73,7 @@ func (in *Inbox) Blocking(ctx context.Context, waits func(inbox.Question) bool) 
 		if blocking, _, err = questionsAmong(r, ids, in.now(), waits); err != nil {
 			return err
 		}
-		return markLetters(r, blocking)
+		return setReadStatus(r, blocking)
 	})
 	return blocking, err
 }
@@ -83,7 +83,7 @@ func (in *Inbox) Blocking(ctx context.Context, waits func(inbox.Question) bool) 
 func questionsAmong(r finder, ids []int64, now int64, waits func(inbox.Question) bool) (blocking, ended []Letter, err error) {
 	err = r.ScanItems(ids, untilField, func(item inbox.Item) (_ bool, err error) {
 		l, _ := letterOf(item)
-		if l.Blocks, err = blocks(r, item, l.Message, now, waits); l.Blocks {
+		if l.Blocks, err = senderWaits(r, item, l.Message, now, waits); l.Blocks {
 			blocking = append(blocking, l)
 		} else if l.Until != 0 {
 			ended = append(ended, l)

@@ -13,16 +13,18 @@ import (
 
 // This file has all probes for optional ports. [storage.Store] lists them for wrappers.
 
-func asStateReader(r storage.Reader) storage.StateReader      { return as[storage.StateReader](r) }
-func asStateWriter(w storage.Writer) storage.StateWriter      { return as[storage.StateWriter](w) }
-func asBulkReader(r storage.Reader) storage.BulkReader        { return as[storage.BulkReader](r) }
-func asSubscribed(r storage.Reader) storage.SubscribedReader  { return as[storage.SubscribedReader](r) }
-func asAckRemover(w storage.Writer) storage.AckRemover        { return as[storage.AckRemover](w) }
-func asServerTx(w storage.Writer) serverTx                    { return as[serverTx](w) }
-func asIdentified(r storage.Reader) identified                { return as[identified](r) }
-func asOutbox(s storage.Store) storage.Outbox                 { return as[storage.Outbox](s) }
-func asWatched(s storage.Store) storage.Watched               { return as[storage.Watched](s) }
-func asOptimist(s storage.Store) optimist                     { return private.Of[optimist](s) }
+func asStateReader(r storage.Reader) storage.StateReader     { return as[storage.StateReader](r) }
+func asStateWriter(w storage.Writer) storage.StateWriter     { return as[storage.StateWriter](w) }
+func asBulkReader(r storage.Reader) storage.BulkReader       { return as[storage.BulkReader](r) }
+func asSubscribed(r storage.Reader) storage.SubscribedReader { return as[storage.SubscribedReader](r) }
+func asAckRemover(w storage.Writer) storage.AckRemover       { return as[storage.AckRemover](w) }
+func asServerTx(w storage.Writer) serverTx                   { return as[serverTx](w) }
+func asContentIdentifier(r storage.Reader) contentIdentifier { return as[contentIdentifier](r) }
+func asOutbox(s storage.Store) storage.Outbox                { return as[storage.Outbox](s) }
+func asWatched(s storage.Store) storage.Watched              { return as[storage.Watched](s) }
+func asOptimisticPublisher(s storage.Store) optimisticPublisher {
+	return private.Of[optimisticPublisher](s)
+}
 func asFinder(r storage.Reader) storage.Finder                { return as[storage.Finder](r) }
 func asEndedLeases(r storage.Reader) storage.EndedLeaseReader { return as[storage.EndedLeaseReader](r) }
 func asBulkTx(r storage.Reader) bulk.Tx                       { return private.Of[bulk.Tx](r) }
@@ -33,8 +35,8 @@ func as[Port any](v any) Port {
 	return port
 }
 
-// need returns an error with code Unsupported if v lacks the port.
-func need[Port any](v any, text, remedy string) (port Port, err error) {
+// requirePort returns an error with code Unsupported if v lacks the port.
+func requirePort[Port any](v any, text, remedy string) (port Port, err error) {
 	port, ok := v.(Port)
 	if !ok {
 		err = &domain.Error{Code: domain.Unsupported, Text: text, Remedy: remedy}
@@ -43,11 +45,11 @@ func need[Port any](v any, text, remedy string) (port Port, err error) {
 }
 
 func (in *Inbox) maintenance() (storage.Maintenance, error) {
-	return need[storage.Maintenance](in.store, "the store has no file", "use a store on SQLite")
+	return requirePort[storage.Maintenance](in.store, "the store has no file", "use a store on SQLite")
 }
 
 func (in *Inbox) archive() (storage.Archive, error) {
-	return need[storage.Archive](in.store, "the store can neither be exported nor imported", "")
+	return requirePort[storage.Archive](in.store, "the store can neither be exported nor imported", "")
 }
 
 var errNoStates error = &domain.Error{
@@ -58,8 +60,8 @@ func (in *Inbox) viewStates(ctx context.Context, fn func(storage.StateReader) er
 	return viewAs(ctx, in.store, fn, errNoStates)
 }
 
-// find is View for what needs a [storage.Finder].
-func (in *Inbox) find(ctx context.Context, fn func(finder) error) error {
+// viewFinder is View for what needs a [storage.Finder].
+func (in *Inbox) viewFinder(ctx context.Context, fn func(finder) error) error {
 	return viewAs(ctx, in.store, fn, &domain.Error{Code: domain.Unsupported, Text: "the store cannot search several queues", Remedy: "implement storage.Finder in its transactions"})
 }
 
@@ -96,8 +98,8 @@ type serverTx interface {
 	storage.BulkReader
 }
 
-// optimist returns the id of the item, or 0 if it has stored nothing. Tried says that it has asked its server.
-type optimist = func(context.Context, optimistic.Publish) (id int64, tried bool, err error)
+// optimisticPublisher returns the id of the item, or 0 if it has stored nothing. Tried says that it has asked its server.
+type optimisticPublisher = func(context.Context, optimistic.Publish) (id int64, tried bool, err error)
 
 type finder interface {
 	storage.Reader
@@ -119,9 +121,9 @@ func versionOf(r storage.Reader) (any, error) {
 	return nil, nil
 }
 
-// identified is a reader of a store that can identify its content. While the value
+// contentIdentifier is a reader of a store that can identify its content. While the value
 // stays equal (==), an id means the same item.
-type identified interface {
+type contentIdentifier interface {
 	Content() (any, error)
 }
 

@@ -12,8 +12,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// maxWrite is how long a pull may write under the write lock (PULL-12).
-const maxWrite = 500 * time.Millisecond
+// maxWriteTime is how long a pull may write under the write lock (PULL-12).
+const maxWriteTime = 500 * time.Millisecond
 
 // writeGrace is how long after its deadline a write is abandoned, so that the lock is
 // released. Not every writer can keep a deadline: a stalled terminal reports room for a
@@ -21,19 +21,19 @@ const maxWrite = 500 * time.Millisecond
 const writeGrace = time.Second
 
 // print writes the output of a plan.
-func (p *pulling) print(ctx context.Context, w io.Writer, plan inbox.Plan) error {
+func (p *pullRun) print(ctx context.Context, w io.Writer, plan inbox.Plan) error {
 	if p.pull.Form == nil {
-		return write(ctx, w, plan.Output())
+		return writeOutput(ctx, w, plan.Output())
 	}
 	text, err := p.pull.Form(plan)
 	if err != nil {
 		return err
 	}
-	return write(ctx, w, text)
+	return writeOutput(ctx, w, text)
 }
 
 // passItems passes the items of a plan to Pull.Whole.
-func (p *pulling) passItems(r storage.Reader, plan inbox.Plan) error {
+func (p *pullRun) passItems(r storage.Reader, plan inbox.Plan) error {
 	if p.pull.Whole == nil {
 		return nil
 	}
@@ -42,7 +42,7 @@ func (p *pulling) passItems(r storage.Reader, plan inbox.Plan) error {
 		for i, id := range batch.Items {
 			item, found, err := items.first(batch.Items[i:])
 			if err == nil && !found {
-				err = noItem(id)
+				err = noItemError(id)
 			}
 			if err != nil {
 				return err
@@ -53,17 +53,17 @@ func (p *pulling) passItems(r storage.Reader, plan inbox.Plan) error {
 	return nil
 }
 
-// write writes the whole output at once, before its deadline (PULL-12). Each use case that
+// writeOutput writes the whole output at once, before its deadline (PULL-12). Each use case that
 // prints under the write lock does it here.
-func write(ctx context.Context, w io.Writer, text []byte) error {
+func writeOutput(ctx context.Context, w io.Writer, text []byte) error {
 	if len(text) == 0 {
 		return nil
 	}
 	d, ok := w.(interface{ SetWriteDeadline(time.Time) error })
 	if !ok {
-		return writeAll(w, text)
+		return writeAndFlush(w, text)
 	}
-	until := time.Now().Add(maxWrite)
+	until := time.Now().Add(maxWriteTime)
 	if deadline, ok := ctx.Deadline(); ok && deadline.Before(until) {
 		until = deadline
 	}
@@ -71,7 +71,7 @@ func write(ctx context.Context, w io.Writer, text []byte) error {
 		return outputError(err)
 	}
 	written := make(chan error, 1)
-	go func() { written <- writeAll(w, text) }()
+	go func() { written <- writeAndFlush(w, text) }()
 	select {
 	case err := <-written:
 		return err
@@ -80,7 +80,7 @@ func write(ctx context.Context, w io.Writer, text []byte) error {
 	}
 }
 
-func writeAll(w io.Writer, text []byte) error {
+func writeAndFlush(w io.Writer, text []byte) error {
 	n, err := w.Write(text)
 	if err == nil && n < len(text) {
 		err = io.ErrShortWrite

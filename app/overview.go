@@ -51,8 +51,8 @@ type QueueStatus struct {
 	NextAt    int64  `json:"next_at"`   // Unix second at which the next of them is due; 0 if there is none
 }
 
-// maxHolders is how many leases an overview lists for a subscription.
-const maxHolders = 1000
+// maxListedLeases is how many leases an overview lists for a subscription.
+const maxListedLeases = 1000
 
 // Overview reads one snapshot and changes nothing. It runs no filter, so every item after a
 // position counts as unread.
@@ -67,26 +67,26 @@ func (in *Inbox) FilteredOverview(ctx context.Context) (Overview, error) {
 func (in *Inbox) overview(ctx context.Context, filtered bool) (all Overview, err error) {
 	err = in.store.View(ctx, func(r storage.Reader) error {
 		all = Overview{}
-		v, err := newSurvey(r, in.now())
+		stats, err := loadSnapshotStats(r, in.now())
 		if err == nil && filtered {
-			err = v.sieve(ctx, in)
+			err = stats.applyFilters(ctx, in)
 		}
 		if err != nil {
 			return err
 		}
-		if all.Subscriptions, all.Agents, err = v.overview(); err != nil {
+		if all.Subscriptions, all.Agents, err = stats.overview(); err != nil {
 			return err
 		}
 		all.Queues, err = queueStatus(r)
 		return err
 	})
 	if prompts := asOutbox(in.store); prompts != nil && err == nil {
-		all.Stopped, err = stopped(ctx, prompts)
+		all.Stopped, err = countStoppedPrompts(ctx, prompts)
 	}
 	return all, err
 }
 
-func stopped(ctx context.Context, prompts storage.Outbox) (n int64, err error) {
+func countStoppedPrompts(ctx context.Context, prompts storage.Outbox) (n int64, err error) {
 	err = prompts.ViewOutbox(ctx, func(r storage.OutboxReader) error {
 		figures, err := r.Figures()
 		n = figures["entries."+outbox.StatusError]
@@ -96,57 +96,57 @@ func stopped(ctx context.Context, prompts storage.Outbox) (n int64, err error) {
 }
 
 // overview describes all subscriptions and agents.
-func (v *survey) overview() (subs []SubscriptionStatus, agents []Agent, err error) {
-	sums := agentSums{}
-	for _, sub := range v.subs {
-		status, err := v.overviewOf(sub)
+func (s *snapshotStats) overview() (subs []SubscriptionStatus, agents []Agent, err error) {
+	sums := agentTotals{}
+	for _, sub := range s.subs {
+		status, err := s.subscriptionStatus(sub)
 		if err == nil {
-			err = sums.add(v.r, sub, status, v.now)
+			err = sums.add(s.reader, sub, status, s.now)
 		}
 		if err != nil {
 			return nil, nil, err
 		}
 		subs = append(subs, status)
 	}
-	agents, err = sums.list(v.r)
+	agents, err = sums.list(s.reader)
 	return subs, agents, err
 }
 
-func (v *survey) overviewOf(sub inbox.Subscription) (SubscriptionStatus, error) {
-	all := SubscriptionStatus{Subscription: sub.Name, Queue: sub.Rules.Queue, Share: sub.Rules.Share, Rules: sub.Rules, Broken: sub.Broken}
-	lags, ofOne, err := v.lags(sub)
+func (s *snapshotStats) subscriptionStatus(sub inbox.Subscription) (SubscriptionStatus, error) {
+	status := SubscriptionStatus{Subscription: sub.Name, Queue: sub.Rules.Queue, Share: sub.Rules.Share, Rules: sub.Rules, Broken: sub.Broken}
+	lags, shared, err := s.lags(sub)
 	if err != nil {
-		return all, err
+		return status, err
 	}
-	all.Unread, all.Age = ofOne.unread, ofOne.age
-	for i, b := range v.bindings[sub.Name] {
+	status.Unread, status.Age = shared.unread, shared.age
+	for i, b := range s.bindings[sub.Name] {
 		lag := Lag{
 			Subscriber: b.Subscriber, Unread: lags[i].unread, Rejected: lags[i].rejected, Age: lags[i].age,
 			NextAt: b.NextAt, LastError: lastError(sub, b),
 		}
-		all.Subscribers = append(all.Subscribers, lag)
-		all.Unread, all.Age = max(all.Unread, lag.Unread), max(all.Age, lag.Age)
+		status.Subscribers = append(status.Subscribers, lag)
+		status.Unread, status.Age = max(status.Unread, lag.Unread), max(status.Age, lag.Age)
 	}
-	if sub.Rules.Share == inbox.One && v.claims[sub.Name].Leased {
-		if err := leasesOf(v.r, sub, v.now, &all); err != nil {
-			return all, err
+	if sub.Rules.Share == inbox.One && s.claims[sub.Name].Leased {
+		if err := addLeases(s.reader, sub, s.now, &status); err != nil {
+			return status, err
 		}
 	}
-	if all.Parked, err = v.parked(sub); err == nil && all.Parked > 0 {
-		all.ParkedItems, err = parkedLeases(v.r, sub, v.now, maxParked)
+	if status.Parked, err = s.parkedCount(sub); err == nil && status.Parked > 0 {
+		status.ParkedItems, err = parkedLeases(s.reader, sub, s.now, maxListedParked)
 	}
-	return all, err
+	return status, err
 }
 
-// leasesOf adds the leases and their holders.
-func leasesOf(r storage.Reader, sub inbox.Subscription, now int64, all *SubscriptionStatus) error {
-	open, err := r.Leases(sub.Name, storage.LeaseQuery{State: storage.OpenLease, Limit: maxHolders})
+// addLeases adds the leases and their holders.
+func addLeases(r storage.Reader, sub inbox.Subscription, now int64, status *SubscriptionStatus) error {
+	open, err := r.Leases(sub.Name, storage.LeaseQuery{State: storage.OpenLease, Limit: maxListedLeases})
 	if err != nil {
 		return err
 	}
 	for _, lease := range open {
 		if lease.Live(now) {
-			all.Leases = append(all.Leases, lease)
+			status.Leases = append(status.Leases, lease)
 		}
 	}
 	expiry := inbox.LeaseExpiryAt(now)
@@ -155,7 +155,7 @@ func leasesOf(r storage.Reader, sub inbox.Subscription, now int64, all *Subscrip
 		return err
 	}
 	ended, err := r.CountLeases(sub.Name, storage.LeaseQuery{State: storage.OpenLease, Ended: &expiry})
-	all.Leased = whole - ended
+	status.Leased = whole - ended
 	return err
 }
 

@@ -11,8 +11,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// maxParked is how many parked items an overview lists for a subscription.
-const maxParked = 100
+// maxListedParked is how many parked items an overview lists for a subscription.
+const maxListedParked = 100
 
 // parkedLeases returns the leases of at most limit items that are parked in a
 // subscription at now, whether that was stored or not. The lowest item comes first.
@@ -21,7 +21,7 @@ func parkedLeases(r storage.Reader, sub inbox.Subscription, now int64, limit int
 	if err != nil || sub.Rules.Share != inbox.One {
 		return parked, err
 	}
-	due := parking(sub.Rules, now)
+	due := exhaustedLeases(sub.Rules, now)
 	due.Limit = limit
 	ended, err := r.Leases(sub.Name, due)
 	if err != nil {
@@ -32,9 +32,9 @@ func parkedLeases(r storage.Reader, sub inbox.Subscription, now int64, limit int
 	return parked[:min(limit, len(parked))], nil
 }
 
-// parking selects the leases whose items are parked at now, though that is not stored yet
+// exhaustedLeases selects the leases whose items are parked at now, though that is not stored yet
 // (PULL-6).
-func parking(rules inbox.Rules, now int64) storage.LeaseQuery {
+func exhaustedLeases(rules inbox.Rules, now int64) storage.LeaseQuery {
 	ended, attempts := inbox.ParkLimits(rules, now)
 	return storage.LeaseQuery{State: storage.OpenLease, Ended: &ended, MinAttempts: attempts}
 }
@@ -46,13 +46,13 @@ func countParked(r storage.Reader, sub inbox.Subscription, now int64) (int64, er
 	if err != nil || sub.Rules.Share != inbox.One {
 		return parked, err
 	}
-	due, err := r.CountLeases(sub.Name, parking(sub.Rules, now))
+	due, err := r.CountLeases(sub.Name, exhaustedLeases(sub.Rules, now))
 	return parked + due, err
 }
 
 // keepParked returns those of the items that are parked in the subscription.
 func (l *listing) keepParked(items []int64) ([]int64, error) {
-	leases, err := l.r.LeasesOn(items)
+	leases, err := l.reader.LeasesOn(items)
 	if err != nil {
 		return nil, err
 	}
@@ -65,8 +65,8 @@ func (l *listing) keepParked(items []int64) ([]int64, error) {
 	return slices.DeleteFunc(items, func(id int64) bool { return !parked[id] }), nil
 }
 
-// readsQueue returns an error if the subscription reads another queue.
-func readsQueue(sub inbox.Subscription, queue string) error {
+// checkReadsQueue returns an error if the subscription reads another queue.
+func checkReadsQueue(sub inbox.Subscription, queue string) error {
 	if sub.Rules.Queue == queue {
 		return nil
 	}
@@ -76,12 +76,12 @@ func readsQueue(sub inbox.Subscription, queue string) error {
 	}
 }
 
-// park stores the items whose last lease has ended as parked (PULL-6).
-func park(tx storage.Writer, sub inbox.Subscription, now int64) (inbox.Subscription, error) {
-	if !parks(sub) {
+// parkExhausted stores the items whose last lease has ended as parked (PULL-6).
+func parkExhausted(tx storage.Writer, sub inbox.Subscription, now int64) (inbox.Subscription, error) {
+	if !canPark(sub) {
 		return sub, nil
 	}
-	n, err := tx.Park(sub.Name, parking(sub.Rules, now))
+	n, err := tx.Park(sub.Name, exhaustedLeases(sub.Rules, now))
 	if err != nil || n == 0 {
 		return sub, err
 	}
@@ -89,11 +89,11 @@ func park(tx storage.Writer, sub inbox.Subscription, now int64) (inbox.Subscript
 	return sub, tx.PutProgress(sub)
 }
 
-// parks reports whether time can park an item in a subscription.
-func parks(sub inbox.Subscription) bool { return sub.Broken == "" && sub.Rules.Share == inbox.One }
+// canPark reports whether time can park an item in a subscription.
+func canPark(sub inbox.Subscription) bool { return sub.Broken == "" && sub.Rules.Share == inbox.One }
 
-// parkAll is park for the subscriptions of a queue. It returns them with their bindings.
-func parkAll(tx storage.Writer, queue string, now int64) ([]inbox.QueueReader, error) {
+// parkInQueue is park for the subscriptions of a queue. It returns them with their bindings.
+func parkInQueue(tx storage.Writer, queue string, now int64) ([]inbox.QueueReader, error) {
 	readers, err := readersOf(tx, queue)
 	if err != nil {
 		return nil, err
@@ -101,7 +101,7 @@ func parkAll(tx storage.Writer, queue string, now int64) ([]inbox.QueueReader, e
 	exhausted, err := mayBeExhausted(tx, readers, now)
 	for i := 0; i < len(readers) && err == nil; i++ {
 		if sub := &readers[i].Subscription; exhausted[sub.Name] {
-			*sub, err = park(tx, *sub, now)
+			*sub, err = parkExhausted(tx, *sub, now)
 		}
 	}
 	return readers, err
@@ -113,7 +113,7 @@ func mayBeExhausted(r storage.Reader, readers []inbox.QueueReader, now int64) (_
 	var ended inbox.LeaseExpiry
 	attempts := map[string]int64{}
 	for _, reader := range readers {
-		if sub := reader.Subscription; parks(sub) {
+		if sub := reader.Subscription; canPark(sub) {
 			ended, attempts[sub.Name] = inbox.ParkLimits(sub.Rules, now)
 		}
 	}

@@ -12,12 +12,12 @@ import (
 // scheduled messages that are due (TIME-1). Pulled.Delivered is the number of items
 // that the pull would deliver. Errors are as in [Inbox.Pull].
 func (in *Inbox) Peek(ctx context.Context, p Pull, w io.Writer) (Pulled, error) {
-	run, err := in.begin(p)
+	run, err := in.newPullRun(p)
 	if err != nil {
 		return Pulled{}, err
 	}
-	run.watch = newWatch(ctx, in.clock)
-	run.releases = false
+	run.timer = newScanTimer(ctx, in.clock)
+	run.releasesDue = false
 	plan, err := run.planSnapshot(ctx)
 	if err == nil && !plan.Empty() {
 		err = run.print(ctx, w, plan)
@@ -33,12 +33,12 @@ func (in *Inbox) Peek(ctx context.Context, p Pull, w io.Writer) (Pulled, error) 
 // if nothing is new, and continues where the last one ran out of time. It must be used
 // by one goroutine.
 type Watcher struct {
-	run   *pulling
-	fresh time.Duration // by the clock's Elapsed: all results are forgotten then
+	run     *pullRun
+	resetAt time.Duration // by the clock's Elapsed: all results are forgotten then
 }
 
-// memory is how long a Watcher uses its results. Expressions may depend on the time.
-const memory = time.Minute
+// watcherCacheTime is how long a Watcher uses its results. Expressions may depend on the time.
+const watcherCacheTime = time.Minute
 
 // Pending is the result of a look.
 type Pending struct {
@@ -52,30 +52,30 @@ type Pending struct {
 
 // Watch returns a Watcher for a pull. It ignores the Form of the pull.
 func (in *Inbox) Watch(p Pull) (*Watcher, error) {
-	run, err := in.begin(p)
+	run, err := in.newPullRun(p)
 	if err != nil {
 		return nil, err
 	}
-	return &Watcher{run: run, fresh: in.clock.Elapsed() + memory}, nil
+	return &Watcher{run: run, resetAt: in.clock.Elapsed() + watcherCacheTime}, nil
 }
 
 // WatchWaking is Watch for the items that wake a session: see inbox.Item.Wakes.
 func (in *Inbox) WatchWaking(p Pull) (*Watcher, error) {
 	watcher, err := in.Watch(p)
 	if err == nil {
-		watcher.run.waking = true
+		watcher.run.wakingOnly = true
 	}
 	return watcher, err
 }
 
 // Look reads a snapshot, for at most the time of a pull. It marks nothing, but turns
 // due messages into items, as a pull does (TIME-1). Errors are as in [Inbox.Pull].
-func (l *Watcher) Look(ctx context.Context) (Pending, error) {
-	in, run := l.run.in, l.run
-	if elapsed := in.clock.Elapsed(); elapsed >= l.fresh {
-		run.evaluators, l.fresh = map[string]*evaluator{}, elapsed+memory
+func (w *Watcher) Look(ctx context.Context) (Pending, error) {
+	in, run := w.run.in, w.run
+	if elapsed := in.clock.Elapsed(); elapsed >= w.resetAt {
+		run.evaluators, w.resetAt = map[string]*evaluator{}, elapsed+watcherCacheTime
 	}
-	run.watch, run.skipped = newWatch(ctx, in.clock), nil
+	run.timer, run.skipped = newScanTimer(ctx, in.clock), nil
 	plan, err := run.planSnapshot(ctx)
 	if err != nil {
 		return Pending{}, err

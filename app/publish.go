@@ -39,13 +39,13 @@ type Message struct {
 
 // Draft is a message that was checked and can be stored.
 type Draft struct {
-	queue   string
-	key     *string
-	payload []byte
-	dedupe  string
-	renews  bool // a duplicate starts the time of its dedupe id again
-	release inbox.When
-	expires inbox.When
+	queue        string
+	key          *string
+	payload      []byte
+	dedupe       string
+	renewsDedupe bool // a duplicate starts the time of its dedupe id again
+	release      inbox.When
+	expires      inbox.When
 }
 
 // Published is the result of a publish.
@@ -65,7 +65,7 @@ func (in *Inbox) Publish(ctx context.Context, m Message) (Published, error) {
 	if err != nil {
 		return Published{}, err
 	}
-	done, err := in.publish(ctx, &publishCall{drafts: []Draft{draft}, steps: true}, len(draft.payload))
+	done, err := in.publish(ctx, &publishCall{drafts: []Draft{draft}, allowsSteps: true}, len(draft.payload))
 	if err != nil {
 		return Published{}, err
 	}
@@ -92,14 +92,14 @@ func (in *Inbox) publish(ctx context.Context, call *publishCall, bytes int) ([]P
 	if err := in.publishes.Do(ctx, call, len(call.drafts), bytes); err != nil {
 		return nil, err
 	}
-	in.arrivals.announce(call.drafts[0].queue)
-	return call.done, nil
+	in.notifier.announce(call.drafts[0].queue)
+	return call.results, nil
 }
 
 func storeEach(tx storage.Writer, drafts []Draft, now int64) ([]Published, error) {
 	done := make([]Published, len(drafts))
 	for i, d := range drafts {
-		earlier, found, err := d.earlier(tx, now)
+		earlier, found, err := d.findDuplicate(tx, now)
 		if err == nil && !found {
 			earlier, err = d.store(tx, now)
 		}
@@ -111,8 +111,8 @@ func storeEach(tx storage.Writer, drafts []Draft, now int64) ([]Published, error
 	return done, nil
 }
 
-// earlier finds the message that was stored with the draft's dedupe id (PUB-3).
-func (d Draft) earlier(tx storage.Writer, now int64) (done Published, found bool, err error) {
+// findDuplicate finds the message that was stored with the draft's dedupe id (PUB-3).
+func (d Draft) findDuplicate(tx storage.Writer, now int64) (done Published, found bool, err error) {
 	if d.dedupe == "" {
 		return done, false, nil
 	}
@@ -120,7 +120,7 @@ func (d Draft) earlier(tx storage.Writer, now int64) (done Published, found bool
 	if err != nil || !found || !record.Holds(now) {
 		return done, false, err
 	}
-	if d.renews {
+	if d.renewsDedupe {
 		record.At = now
 		err = tx.PutDedupe(record)
 	}
@@ -159,7 +159,7 @@ func (in *Inbox) Prepare(ctx context.Context, m Message) (Draft, error) {
 		}
 	}
 	return Draft{
-		queue: m.Queue, key: key, payload: payload, dedupe: m.Dedupe, renews: m.DedupeSelector != "",
+		queue: m.Queue, key: key, payload: payload, dedupe: m.Dedupe, renewsDedupe: m.DedupeSelector != "",
 		release: m.Release, expires: m.Expires,
 	}, nil
 }

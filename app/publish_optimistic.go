@@ -13,33 +13,33 @@ import (
 // publishOptimistically stores a lone Publish in one round trip, if the queue still is as a
 // transaction of this second has found it. Otherwise it stores nothing (PG-6.6).
 func (in *Inbox) publishOptimistically(ctx context.Context, call *publishCall) (stored bool, err error) {
-	publish, d := asOptimist(in.store), call.drafts[0]
-	if publish == nil || !call.steps || d.release != (inbox.When{}) || in.lately.misses.Load() >= maxMisses {
+	publish, d := asOptimisticPublisher(in.store), call.drafts[0]
+	if publish == nil || !call.allowsSteps || d.release != (inbox.When{}) || in.retentionCache.optimisticMisses.Load() >= maxOptimisticMisses {
 		return false, nil
 	}
 	now := in.now()
-	last, _ := in.lately.of(d.queue, now)
+	last, _ := in.retentionCache.lookup(d.queue, now)
 	if last.queue == "" || last.limits.MaxAge != 0 || last.limits != in.limitsOf(d.queue) {
 		return false, nil
 	}
 	p := optimistic.Publish{Store: in.store, Item: d.item(now), Dedupe: d.dedupe, Room: last.limits.MaxItems}
-	if last.limits.inSteps && len(last.held) == 0 {
+	if last.limits.inSteps && len(last.remembered) == 0 {
 		p.Room = retention.Ceiling(last.left)
 	} else if p.Room == 0 {
 		p.Room = math.MaxInt64
 	}
-	if len(last.held) > 0 {
-		p.Limits = domain.JSON(last.held)
+	if len(last.remembered) > 0 {
+		p.Limits = domain.JSON(last.remembered)
 	}
 	id, tried, err := publish(ctx, p)
 	if id != 0 {
-		call.done = []Published{{ID: id}}
-		in.lately.misses.Store(0)
+		call.results = []Published{{ID: id}}
+		in.retentionCache.optimisticMisses.Store(0)
 	} else if tried {
-		in.lately.misses.Add(1)
+		in.retentionCache.optimisticMisses.Add(1)
 	}
 	return id != 0, err
 }
 
-// maxMisses in a row end the optimism for this second, since each costs a turn at the lock.
-const maxMisses = 2
+// maxOptimisticMisses in a row end the optimism for this second, since each costs a turn at the lock.
+const maxOptimisticMisses = 2

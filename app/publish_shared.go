@@ -11,14 +11,14 @@ import (
 
 // publishCall is one call of Publish or PublishAll.
 type publishCall struct {
-	drafts []Draft // of one queue; at least one
-	steps  bool    // see [insertion]
-	done   []Published
+	drafts      []Draft // of one queue; at least one
+	allowsSteps bool    // see [insertion]
+	results     []Published
 }
 
 // commitPublishes stores calls in one transaction. Retention runs once for each queue.
 func (in *Inbox) commitPublishes(ctx context.Context, take func() []*publishCall) (rolledBack bool, err error) {
-	return in.insertTaken(ctx, MaxPayloadBytes, func() (parts []insertion) {
+	return in.insertChosen(ctx, MaxPayloadBytes, func() (parts []insertion) {
 		byQueue := map[string][]*publishCall{}
 		for _, call := range take() {
 			queue := call.drafts[0].queue
@@ -30,7 +30,7 @@ func (in *Inbox) commitPublishes(ctx context.Context, take func() []*publishCall
 			byQueue[queue] = append(byQueue[queue], call)
 		}
 		for i, part := range parts {
-			parts[i].steps = !slices.ContainsFunc(byQueue[part.queue], func(c *publishCall) bool { return !c.steps })
+			parts[i].allowsSteps = !slices.ContainsFunc(byQueue[part.queue], func(c *publishCall) bool { return !c.allowsSteps })
 		}
 		return parts
 	})
@@ -53,7 +53,7 @@ func storeCalls(tx storage.Writer, calls []*publishCall, now int64) (stored int,
 	}
 	for _, call := range calls {
 		n := len(call.drafts)
-		call.done, done = done[:n:n], done[n:]
+		call.results, done = done[:n:n], done[n:]
 	}
 	return stored, nil
 }
@@ -68,7 +68,7 @@ func storeDrafts(tx storage.Writer, drafts []Draft, now int64) ([]Published, err
 
 // storeTogether does what storeEach does, with one lookup of dedupe ids and one insert.
 func storeTogether(tx storage.Writer, drafts []Draft, now int64) ([]Published, error) {
-	records, err := heldDedupes(tx, drafts, now)
+	records, err := activeDedupes(tx, drafts, now)
 	if err != nil {
 		return nil, err
 	}
@@ -106,7 +106,7 @@ func recordDedupes(tx storage.Writer, drafts []Draft, done []Published, records 
 			continue
 		}
 		if p := &done[i]; p.Duplicate {
-			if p.ID, p.Scheduled = records[d.dedupe].Item, records[d.dedupe].Scheduled; !d.renews {
+			if p.ID, p.Scheduled = records[d.dedupe].Item, records[d.dedupe].Scheduled; !d.renewsDedupe {
 				continue
 			}
 		}
@@ -120,8 +120,8 @@ func recordDedupes(tx storage.Writer, drafts []Draft, done []Published, records 
 	return tx.ForgetDedupes(now-inbox.DedupeTTL, len(changed)+inbox.MaxRemoval)
 }
 
-// heldDedupes returns the records that make drafts duplicates, by id.
-func heldDedupes(r storage.Reader, drafts []Draft, now int64) (map[string]inbox.Dedupe, error) {
+// activeDedupes returns the records that make drafts duplicates, by id.
+func activeDedupes(r storage.Reader, drafts []Draft, now int64) (map[string]inbox.Dedupe, error) {
 	var ids []string
 	for _, d := range drafts {
 		if d.dedupe != "" {
@@ -129,11 +129,11 @@ func heldDedupes(r storage.Reader, drafts []Draft, now int64) (map[string]inbox.
 		}
 	}
 	records, err := dedupesOf(r, drafts[0].queue, ids)
-	held := make(map[string]inbox.Dedupe, len(ids))
+	active := make(map[string]inbox.Dedupe, len(ids))
 	for _, record := range records {
 		if record.Holds(now) {
-			held[record.ID] = record
+			active[record.ID] = record
 		}
 	}
-	return held, err
+	return active, err
 }

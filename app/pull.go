@@ -73,11 +73,11 @@ var errRaced = errors.New("app: other subscribers were faster")
 // error, writing also ends after 500 ms. If such a Write still blocks a second later, Pull
 // returns without it.
 func (in *Inbox) Pull(ctx context.Context, p Pull, w io.Writer) (Pulled, error) {
-	run, err := in.begin(p)
+	run, err := in.newPullRun(p)
 	if err != nil {
 		return Pulled{}, err
 	}
-	run.watch = newWatch(ctx, in.clock)
+	run.timer = newScanTimer(ctx, in.clock)
 	for race := 1; ; race++ {
 		plan, err := run.planSnapshot(ctx)
 		if err != nil || plan.Empty() {
@@ -90,15 +90,15 @@ func (in *Inbox) Pull(ctx context.Context, p Pull, w io.Writer) (Pulled, error) 
 	}
 }
 
-// begin checks the arguments of a pull.
-func (in *Inbox) begin(p Pull) (*pulling, error) {
+// newPullRun checks the arguments of a pull.
+func (in *Inbox) newPullRun(p Pull) (*pullRun, error) {
 	if err := p.check(); err != nil {
 		return nil, err
 	}
 	if p.MaxBytes == 0 {
 		p.MaxBytes = inbox.DefaultMaxBytes
 	}
-	return &pulling{in: in, pull: p, evaluators: map[string]*evaluator{}, releases: true}, nil
+	return &pullRun{in: in, pull: p, evaluators: map[string]*evaluator{}, releasesDue: true}, nil
 }
 
 // program begins the commands in the texts of a subscription.
@@ -128,36 +128,36 @@ func (p Pull) check() error {
 	return nil
 }
 
-// pulling is the state of a pull.
-type pulling struct {
-	in         *Inbox
-	pull       Pull
-	now        int64
-	evaluators map[string]*evaluator // by subscription
-	watch      watch
-	skipped    []Skip
-	content    any  // identifies the database content that the results belong to
-	seen       any  // the database version that planSnapshot made the plan from
-	more       bool // the last plan does not have all unread items
-	waking     bool // see WatchWaking; such a plan is never stored
+// pullRun is the state of a pull.
+type pullRun struct {
+	in              *Inbox
+	pull            Pull
+	now             int64
+	evaluators      map[string]*evaluator // by subscription
+	timer           scanTimer
+	skipped         []Skip
+	contentID       any  // identifies the database content that the results belong to
+	snapshotVersion any  // the database version that planSnapshot made the plan from
+	more            bool // the last plan does not have all unread items
+	wakingOnly      bool // see WatchWaking; such a plan is never stored
 
 	render  func(inbox.Item) string // replaces templates and the default form; optional
 	claimed claimedItems            // what is known before the scan of the only subscription; optional
-	fair    *fairness               // replaces the order of PULL-1.4; optional
+	fair    *retryFairness          // replaces the order of PULL-1.4; optional
 
-	releases  bool     // due messages become items; otherwise they are ignored
-	notice    bool     // check for due messages first
-	dueQueues []string // queues in which the last plan has found due messages
+	releasesDue bool     // due messages become items; otherwise they are ignored
+	checkDue    bool     // check for due messages first
+	dueQueues   []string // queues in which the last plan has found due messages
 }
 
 // planSnapshot makes a plan from a snapshot, without a lock. If it finds due messages,
 // it first turns them into items, once (TIME-1).
-func (p *pulling) planSnapshot(ctx context.Context) (inbox.Plan, error) {
-	p.notice, p.dueQueues = p.releases, nil
+func (p *pullRun) planSnapshot(ctx context.Context) (inbox.Plan, error) {
+	p.checkDue, p.dueQueues = p.releasesDue, nil
 	plan, err := p.planOnce(ctx)
 	if err == nil && len(p.dueQueues) > 0 {
-		p.notice = false
-		if err = p.release(ctx); err == nil {
+		p.checkDue = false
+		if err = p.releaseDue(ctx); err == nil {
 			plan, err = p.planOnce(ctx)
 		}
 	}
@@ -165,11 +165,11 @@ func (p *pulling) planSnapshot(ctx context.Context) (inbox.Plan, error) {
 }
 
 // planOnce makes a plan, or none if it finds due messages to turn into items first.
-func (p *pulling) planOnce(ctx context.Context) (plan inbox.Plan, err error) {
+func (p *pullRun) planOnce(ctx context.Context) (plan inbox.Plan, err error) {
 	err = p.in.store.View(ctx, func(r storage.Reader) error {
 		p.now = p.in.now()
 		if plan, err = p.plan(ctx, r, true); err == nil && !plan.Empty() {
-			p.seen, err = versionOf(r)
+			p.snapshotVersion, err = versionOf(r)
 		}
 		return err
 	})
@@ -177,14 +177,14 @@ func (p *pulling) planOnce(ctx context.Context) (plan inbox.Plan, err error) {
 }
 
 // deliver makes the plan again under the lock, prints it, and commits.
-func (p *pulling) deliver(ctx context.Context, plan inbox.Plan, race int, w io.Writer) (delivered int64, err error) {
-	expects := plan.Delivered() > 0 && race < maxRaces
+func (p *pullRun) deliver(ctx context.Context, plan inbox.Plan, race int, w io.Writer) (delivered int64, err error) {
+	retryIfEmpty := plan.Delivered() > 0 && race < maxRaces
 	err = p.in.store.Update(ctx, func(tx storage.Writer) error {
 		if plan, err = p.planLocked(ctx, tx, plan); err != nil {
 			return err
 		}
 		delivered = plan.Delivered()
-		if expects && delivered == 0 {
+		if retryIfEmpty && delivered == 0 {
 			return errRaced
 		}
 		if err := p.apply(tx, plan); err != nil {
@@ -202,15 +202,15 @@ func (p *pulling) deliver(ctx context.Context, plan inbox.Plan, race int, w io.W
 }
 
 // plan builds the windows in the order of the visits and lets the domain decide.
-func (p *pulling) plan(ctx context.Context, r storage.Reader, evaluate bool) (inbox.Plan, error) {
-	bound, err := p.bound(r)
+func (p *pullRun) plan(ctx context.Context, r storage.Reader, evaluate bool) (inbox.Plan, error) {
+	bound, err := p.loadBindings(r)
 	if err == nil && len(bound) > 0 {
-		err = p.forget(r)
+		err = p.resetIfRestored(r)
 	}
 	if err != nil {
 		return inbox.Plan{}, err
 	}
-	if evaluate && p.notice {
+	if evaluate && p.checkDue {
 		if p.dueQueues, err = dueQueues(r, bound, p.now); err != nil || len(p.dueQueues) > 0 {
 			return inbox.Plan{}, err
 		}
@@ -224,7 +224,7 @@ func (p *pulling) plan(ctx context.Context, r storage.Reader, evaluate bool) (in
 		if !planner.Room(b) {
 			continue
 		}
-		window, err := p.window(ctx, r, b, len(bound)-i, len(bound), evaluate)
+		window, err := p.buildWindow(ctx, r, b, len(bound)-i, len(bound), evaluate)
 		if p.pull.Due && domain.CodeOf(err) == domain.Expression {
 			p.skip(b.Subscription.Name, err.Error())
 			continue
@@ -238,25 +238,25 @@ func (p *pulling) plan(ctx context.Context, r storage.Reader, evaluate bool) (in
 	return planner.Plan(), nil
 }
 
-func (p *pulling) window(ctx context.Context, r storage.Reader, b inbox.BoundSubscription, waiting, all int, evaluate bool) (inbox.Window, error) {
+func (p *pullRun) buildWindow(ctx context.Context, r storage.Reader, b inbox.BoundSubscription, waiting, all int, evaluate bool) (inbox.Window, error) {
 	w := &windowBuilder{
-		reader: r, evaluator: p.evaluatorFor(b.Subscription), watch: p.watch, budget: p.pull.MaxBytes, evaluate: evaluate,
+		reader: r, evaluator: p.evaluatorFor(b.Subscription), timer: p.timer, budget: p.pull.MaxBytes, evaluate: evaluate,
 		claimed: p.claimed, fair: p.fair,
 		window: inbox.Window{Bound: b, Limit: p.pull.Limit, Program: p.pull.program(b.Subscription)},
 	}
 	var stop func()
-	w.ctx, w.renew, stop = p.watch.share(ctx, waiting, all)
+	w.ctx, w.finalAttempt, stop = p.timer.share(ctx, waiting, all)
 	defer stop()
 	return w.build()
 }
 
 // evaluatorFor returns the evaluator of a subscription. If the rules have changed, it is
 // a new one without results.
-func (p *pulling) evaluatorFor(sub inbox.Subscription) *evaluator {
+func (p *pullRun) evaluatorFor(sub inbox.Subscription) *evaluator {
 	e := p.evaluators[sub.Name]
 	if e == nil || e.rules != sub.Rules {
 		e = p.in.newEvaluator(sub.Rules, p.now)
-		e.limit, e.program, e.waking = p.pull.MaxBytes, p.pull.program(sub), p.waking
+		e.maxBytes, e.program, e.wakingOnly = p.pull.MaxBytes, p.pull.program(sub), p.wakingOnly
 		e.render = p.render
 		p.evaluators[sub.Name] = e
 	}

@@ -10,8 +10,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// bound returns the bindings of the pull.
-func (p *pulling) bound(r storage.Reader) ([]inbox.BoundSubscription, error) {
+// loadBindings returns the bindings of the pull.
+func (p *pullRun) loadBindings(r storage.Reader) ([]inbox.BoundSubscription, error) {
 	if !p.pull.Due {
 		b, err := requireBound(r, p.pull.Subscription, p.pull.Subscriber)
 		for _, other := range p.pull.Also {
@@ -25,7 +25,7 @@ func (p *pulling) bound(r storage.Reader) ([]inbox.BoundSubscription, error) {
 		if err != nil {
 			return nil, err
 		}
-		return []inbox.BoundSubscription{b}, usable(b.Subscription)
+		return []inbox.BoundSubscription{b}, checkUsable(b.Subscription)
 	}
 	all, err := boundByAny(r, p.pull.Subscriber, p.pull.Also)
 	if err != nil {
@@ -55,7 +55,7 @@ func (p *pulling) bound(r storage.Reader) ([]inbox.BoundSubscription, error) {
 	return usables, nil
 }
 
-func (p *pulling) skip(name, reason string) {
+func (p *pullRun) skip(name, reason string) {
 	for _, s := range p.skipped {
 		if s.Subscription == name {
 			return

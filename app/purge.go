@@ -31,7 +31,7 @@ type Purged struct {
 // the file is rewritten (CARE-4). If there is an error and Purged has items, they were
 // removed, but may still be readable in the file.
 func (in *Inbox) Purge(ctx context.Context, p Purge) (done Purged, err error) {
-	top, err := in.newest(ctx, p.Queue)
+	newest, err := in.newestID(ctx, p.Queue)
 	if err != nil {
 		return done, err
 	}
@@ -39,7 +39,7 @@ func (in *Inbox) Purge(ctx context.Context, p Purge) (done Purged, err error) {
 		began := in.clock.Elapsed()
 		var step Purged
 		err := in.store.Update(ctx, func(tx storage.Writer) (err error) {
-			step, err = p.step(tx, top, in.now())
+			step, err = p.removeBatch(tx, newest, in.now())
 			return err
 		})
 		if err != nil {
@@ -60,10 +60,10 @@ func (in *Inbox) Purge(ctx context.Context, p Purge) (done Purged, err error) {
 	if done == (Purged{}) {
 		return done, nil
 	}
-	return done, in.scrub(ctx)
+	return done, in.vacuumIfSupported(ctx)
 }
 
-func (in *Inbox) newest(ctx context.Context, queue string) (id int64, err error) {
+func (in *Inbox) newestID(ctx context.Context, queue string) (id int64, err error) {
 	err = in.store.View(ctx, func(r storage.Reader) error {
 		id, err = r.Newest(queue)
 		return err
@@ -84,27 +84,27 @@ func letOthersWrite(ctx context.Context, held time.Duration) error {
 	}
 }
 
-// step removes some of the items. It returns nothing if none are left.
-func (p Purge) step(tx storage.Writer, top, now int64) (Purged, error) {
+// removeBatch removes some of the items. It returns nothing if none are left.
+func (p Purge) removeBatch(tx storage.Writer, newest, now int64) (Purged, error) {
 	if p.Before == 0 {
-		waiting, err := p.scheduled(tx, now)
+		waiting, err := p.removeScheduled(tx, now)
 		if err != nil || waiting > 0 {
 			return Purged{Scheduled: waiting}, err
 		}
 	}
-	removed, err := p.next(tx, top)
+	removed, err := p.nextBatch(tx, newest)
 	if err != nil || len(removed) == 0 {
 		return Purged{}, err
 	}
-	readers, err := parkAll(tx, p.Queue, now)
+	readers, err := parkInQueue(tx, p.Queue, now)
 	if err != nil {
 		return Purged{}, err
 	}
-	before := snapshot(readers)
+	before := cloneReaders(readers)
 	if err := removeItems(tx, p.Queue, removed); err != nil {
 		return Purged{}, err
 	}
-	if err := advance(tx, p.Queue, removed, readers); err != nil {
+	if err := advancePositions(tx, p.Queue, removed, readers); err != nil {
 		return Purged{}, err
 	}
 	if p.Before == 0 {
@@ -112,12 +112,12 @@ func (p Purge) step(tx storage.Writer, top, now int64) (Purged, error) {
 			return Purged{}, err
 		}
 	}
-	return Purged{Items: int64(len(removed))}, putChanged(tx, before, readers)
+	return Purged{Items: int64(len(removed))}, putChangedReaders(tx, before, readers)
 }
 
-// scheduled removes some scheduled messages. Their dedupe ids can be used again, as
+// removeScheduled removes some scheduled messages. Their dedupe ids can be used again, as
 // after unschedule (TIME-9).
-func (p Purge) scheduled(tx storage.Writer, now int64) (int64, error) {
+func (p Purge) removeScheduled(tx storage.Writer, now int64) (int64, error) {
 	var waiting []inbox.Scheduled
 	query := storage.ScheduleQuery{Queue: p.Queue, Limit: inbox.MaxRemoval, HeadsOnly: true}
 	err := tx.Scheduled(query, func(s inbox.Scheduled) (bool, error) {
@@ -137,21 +137,21 @@ func (p Purge) scheduled(tx storage.Writer, now int64) (int64, error) {
 	return int64(len(numbers)), tx.Unschedule(numbers)
 }
 
-// next returns the items for one step, ascending. It does not read items that stay.
-func (p Purge) next(r storage.Reader, top int64) (ids []int64, err error) {
+// nextBatch returns the items for one step, ascending. It does not read items that stay.
+func (p Purge) nextBatch(r storage.Reader, newest int64) (ids []int64, err error) {
 	if p.Before == 0 {
-		return p.some(r, 0, top)
+		return p.scanBatch(r, 0, newest)
 	}
 	ids, err = r.Older(p.Queue, p.Before, inbox.MaxRemoval)
-	return slices.DeleteFunc(ids, func(id int64) bool { return id > top }), err
+	return slices.DeleteFunc(ids, func(id int64) bool { return id > newest }), err
 }
 
-// some returns items to remove with after < id ≤ top, ascending.
-func (p Purge) some(r storage.Reader, after, top int64) (ids []int64, err error) {
-	if top == 0 {
+// scanBatch returns items to remove with after < id ≤ top, ascending.
+func (p Purge) scanBatch(r storage.Reader, after, newest int64) (ids []int64, err error) {
+	if newest == 0 {
 		return nil, nil
 	}
-	scan := storage.Scan{Queue: p.Queue, After: after, Through: top, HeadsOnly: true}
+	scan := storage.Scan{Queue: p.Queue, After: after, Through: newest, HeadsOnly: true}
 	err = r.Scan(scan, func(item inbox.Item) (bool, error) {
 		if p.Before == 0 || item.CreatedAt < p.Before {
 			ids = append(ids, item.ID)

@@ -40,28 +40,28 @@ func (p Purge) plan(r storage.Reader, now int64) (plan PurgePlan, err error) {
 	if err != nil {
 		return plan, err
 	}
-	top, err := r.Newest(p.Queue)
+	newest, err := r.Newest(p.Queue)
 	if err != nil {
 		return plan, err
 	}
-	t := purgeImpact{r: r, readers: readers, now: now, of: map[reader]Unread{}}
+	impact := purgeImpact{reader: r, readers: readers, now: now, unread: map[readerKey]Unread{}}
 	for after := int64(0); ; {
-		ids, err := p.some(r, after, top)
+		ids, err := p.scanBatch(r, after, newest)
 		if err != nil {
 			return plan, err
 		}
 		if len(ids) == 0 {
 			break
 		}
-		if err := t.add(ids); err != nil {
+		if err := impact.add(ids); err != nil {
 			return plan, err
 		}
 		plan.Items, after = plan.Items+int64(len(ids)), ids[len(ids)-1]
 	}
-	plan.Unread = slices.SortedFunc(maps.Values(t.of), func(a, b Unread) int {
+	plan.Unread = slices.SortedFunc(maps.Values(impact.unread), func(a, b Unread) int {
 		return cmp.Or(cmp.Compare(a.Subscription, b.Subscription), cmp.Compare(a.Subscriber, b.Subscriber))
 	})
-	if plan.Bytes, err = p.bytes(r, top); err != nil || p.Before != 0 {
+	if plan.Bytes, err = p.countBytes(r, newest); err != nil || p.Before != 0 {
 		return plan, err
 	}
 	err = r.Scheduled(storage.ScheduleQuery{Queue: p.Queue, HeadsOnly: true}, func(inbox.Scheduled) (bool, error) {
@@ -90,43 +90,43 @@ func readersOf(r storage.Reader, queue string) (readers []inbox.QueueReader, err
 	return readers, nil
 }
 
-// reader is a subscriber, or under share one a subscription.
-type reader struct{ subscription, subscriber string }
+// readerKey is a subscriber, or under share one a subscription.
+type readerKey struct{ subscription, subscriber string }
 
 // purgeImpact counts the items that readers would lose.
 type purgeImpact struct {
-	r       storage.Reader
+	reader  storage.Reader
 	readers []inbox.QueueReader
 	now     int64
-	of      map[reader]Unread
+	unread  map[readerKey]Unread
 }
 
-func (t purgeImpact) add(ids []int64) error {
-	acks, err := t.r.Acks(ids)
+func (impact purgeImpact) add(ids []int64) error {
+	acks, err := impact.reader.Acks(ids)
 	if err != nil {
 		return err
 	}
-	leases, err := t.r.LeasesOn(ids)
+	leases, err := impact.reader.LeasesOn(ids)
 	if err != nil {
 		return err
 	}
-	state := t.leases(leases)
-	for _, loss := range inbox.Losses(t.readers, ids, acks, leases) {
-		who, kind := reader{loss.Subscription, loss.Subscriber}, unread
+	state := impact.leaseStates(leases)
+	for _, loss := range inbox.Losses(impact.readers, ids, acks, leases) {
+		who, kind := readerKey{loss.Subscription, loss.Subscriber}, leaseRetryable
 		if loss.Certain {
 			kind = state[leasedItem{loss.Subscription, loss.Item}]
 		}
-		sum := t.of[who]
+		sum := impact.unread[who]
 		sum.Subscription, sum.Subscriber = who.subscription, who.subscriber
 		switch kind {
-		case exhausted: // its last lease has ended, so it is parked
+		case leaseExhausted: // its last lease has ended, so it is parked
 			continue
-		case held:
+		case leaseHeld:
 			sum.Leased++
 		default:
 			sum.Items++
 		}
-		t.of[who] = sum
+		impact.unread[who] = sum
 	}
 	return nil
 }
@@ -142,34 +142,34 @@ type (
 )
 
 const (
-	unread leaseState = iota // given back, or the lease has ended
-	held
-	exhausted // the last lease has ended
+	leaseRetryable leaseState = iota // given back, or the lease has ended
+	leaseHeld
+	leaseExhausted // the last lease has ended
 )
 
-func (t purgeImpact) leases(leases []inbox.Lease) map[leasedItem]leaseState {
-	rules := make(map[string]inbox.Rules, len(t.readers))
-	for _, r := range t.readers {
+func (impact purgeImpact) leaseStates(leases []inbox.Lease) map[leasedItem]leaseState {
+	rules := make(map[string]inbox.Rules, len(impact.readers))
+	for _, r := range impact.readers {
 		rules[r.Subscription.Name] = r.Subscription.Rules
 	}
 	state := make(map[leasedItem]leaseState, len(leases))
 	for _, l := range leases {
 		switch {
-		case l.Held(t.now):
-			state[leasedItem{l.Subscription, l.Item}] = held
-		case l.IsParked(rules[l.Subscription], t.now):
-			state[leasedItem{l.Subscription, l.Item}] = exhausted
+		case l.Held(impact.now):
+			state[leasedItem{l.Subscription, l.Item}] = leaseHeld
+		case l.IsParked(rules[l.Subscription], impact.now):
+			state[leasedItem{l.Subscription, l.Item}] = leaseExhausted
 		}
 	}
 	return state
 }
 
-// bytes returns the size of the items that would be removed.
-func (p Purge) bytes(r storage.Reader, top int64) (sum int64, err error) {
-	if top == 0 {
+// countBytes returns the size of the items that would be removed.
+func (p Purge) countBytes(r storage.Reader, newest int64) (sum int64, err error) {
+	if newest == 0 {
 		return 0, nil
 	}
-	err = r.Scan(storage.Scan{Queue: p.Queue, Through: top}, func(item inbox.Item) (bool, error) {
+	err = r.Scan(storage.Scan{Queue: p.Queue, Through: newest}, func(item inbox.Item) (bool, error) {
 		if p.Before == 0 || item.CreatedAt < p.Before {
 			sum += int64(len(item.Payload))
 			if item.Key != nil {

@@ -15,16 +15,16 @@ const (
 	quoteBytes = 120 // from each end of it
 )
 
-// revise changes the result for an item that has matched by what other items say.
-func (e *evaluator) revise(ctx context.Context, r storage.Reader, item inbox.Item) error {
+// reviseMatch changes the result for an item that has matched by what other items say.
+func (e *evaluator) reviseMatch(ctx context.Context, r storage.Reader, item inbox.Item) error {
 	return cmp.Or(e.skipOvertaken(ctx, r, item), e.quoteQuestion(r, item))
 }
 
 // quoteQuestion adds to the text of a late answer what it answers. Its reader may have asked other
 // things since, or be the next session of that name (MSG-4.7).
 func (e *evaluator) quoteQuestion(r storage.Reader, item inbox.Item) error {
-	o := e.evaluations[item.ID]
-	if o.result != inbox.Matched || e.template != nil || e.render != nil {
+	outcome := e.evaluations[item.ID]
+	if outcome.result != inbox.Matched || e.template != nil || e.render != nil {
 		return nil
 	}
 	answer, ok := inbox.ParseMessage(item.Queue, item.Payload)
@@ -34,15 +34,15 @@ func (e *evaluator) quoteQuestion(r storage.Reader, item inbox.Item) error {
 	asked, _, err := r.Item(answer.Re)
 	question, ok := inbox.ParseMessage(asked.Queue, asked.Payload)
 	if ok && question.From == inbox.MailboxOwner(item.Queue) && (question.Until != 0 || e.now-asked.CreatedAt > quoteAfter) {
-		head, text, _ := strings.Cut(o.text, "\n")
-		o.text = head + "\n> " + question.From + " wrote: " + bothEnds(question.Text) + "\n" + text
-		e.evaluations[item.ID] = o
+		head, text, _ := strings.Cut(outcome.text, "\n")
+		outcome.text = head + "\n> " + question.From + " wrote: " + abbreviate(question.Text) + "\n" + text
+		e.evaluations[item.ID] = outcome
 	}
 	return err
 }
 
-// bothEnds returns a text as one short line. A question often ends a long message.
-func bothEnds(text string) string {
+// abbreviate returns a text as one short line. A question often ends a long message.
+func abbreviate(text string) string {
 	text = strings.Join(strings.Fields(inbox.Strip(text)), " ")
 	if len(text) <= 2*quoteBytes {
 		return text

@@ -60,7 +60,7 @@ func (in *Inbox) Item(ctx context.Context, id int64) (view ItemView, err error) 
 		if err != nil {
 			return err
 		}
-		failures, err := failuresOn(r, id)
+		failures, err := failuresByItem(r, id)
 		if err != nil {
 			return err
 		}

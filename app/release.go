@@ -27,7 +27,7 @@ func releaseScheduled(tx storage.Writer, queue string, bytes int, now int64) ([]
 	}
 	var numbers, ids []int64
 	for _, s := range due {
-		if err := releasedAnswer(tx, s); err != nil {
+		if err := removeWithheldAnswer(tx, s); err != nil {
 			return nil, err
 		}
 		id, err := tx.Insert(s.Released(now))
@@ -52,7 +52,7 @@ func dueMessages(r storage.Reader, queue string, bytes int, now int64) (due []in
 		return bytes > 0, nil
 	})
 	for i := 0; query.HeadsOnly && err == nil && i < len(due); i++ {
-		due[i], err = scheduledAs(r, due[i].Number)
+		due[i], err = scheduledByNumber(r, due[i].Number)
 		if bytes -= len(due[i].Payload); bytes <= 0 {
 			due = due[:i+1]
 		}
@@ -60,9 +60,9 @@ func dueMessages(r storage.Reader, queue string, bytes int, now int64) (due []in
 	return due, err
 }
 
-// scheduledAs reads one scheduled message. To read all due messages with their payloads
+// scheduledByNumber reads one scheduled message. To read all due messages with their payloads
 // would mean to sort the payloads too.
-func scheduledAs(r storage.Reader, number int64) (message inbox.Scheduled, err error) {
+func scheduledByNumber(r storage.Reader, number int64) (message inbox.Scheduled, err error) {
 	err = r.Scheduled(storage.ScheduleQuery{Number: number}, func(s inbox.Scheduled) (bool, error) {
 		message = s
 		return false, nil
@@ -70,19 +70,19 @@ func scheduledAs(r storage.Reader, number int64) (message inbox.Scheduled, err e
 	return message, err
 }
 
-// release turns the due messages that the last plan has found into items. Each queue
+// releaseDue turns the due messages that the last plan has found into items. Each queue
 // gets its own transaction, with the retention of a publish. This takes at most half of
 // the pull's time. The other messages wait, and the pull goes on (TIME-4).
-func (p *pulling) release(ctx context.Context) error {
-	part := ctx
+func (p *pullRun) releaseDue(ctx context.Context) error {
+	releaseCtx := ctx
 	if deadline, ok := ctx.Deadline(); ok {
 		var cancel context.CancelFunc
-		part, cancel = context.WithTimeoutCause(ctx, time.Until(deadline)/2, errOutOfTime)
+		releaseCtx, cancel = context.WithTimeoutCause(ctx, time.Until(deadline)/2, errOutOfTime)
 		defer cancel()
 	}
 	for _, queue := range p.dueQueues {
-		err := p.in.insert(part, queue, pullReleaseBytes, func(storage.Writer, int64) (int, error) { return 0, nil })
-		if err != nil && part.Err() != nil && ctx.Err() == nil {
+		err := p.in.insert(releaseCtx, queue, pullReleaseBytes, func(storage.Writer, int64) (int, error) { return 0, nil })
+		if err != nil && releaseCtx.Err() != nil && ctx.Err() == nil {
 			return nil
 		}
 		if err != nil {

@@ -20,25 +20,25 @@ func (in *Inbox) insert(ctx context.Context, queue string, bytes int, put func(s
 
 // insertion puts items into a queue, and returns their number.
 type insertion struct {
-	queue string
-	put   func(tx storage.Writer, now int64) (int, error)
-	steps bool // the default limit may wait for its next step (RET-7)
+	queue       string
+	put         func(tx storage.Writer, now int64) (int, error)
+	allowsSteps bool // the default limit may wait for its next step (RET-7)
 }
 
 // insertAll is insert for several queues. It starts again at most once for each.
 func (in *Inbox) insertAll(ctx context.Context, bytes int, parts ...insertion) error {
-	_, err := in.insertTaken(ctx, bytes, func() []insertion { return parts })
+	_, err := in.insertChosen(ctx, bytes, func() []insertion { return parts })
 	return err
 }
 
-// insertTaken is insertAll for parts that are chosen under the lock. rolledBack says that one of
+// insertChosen is insertAll for parts that are chosen under the lock. rolledBack says that one of
 // them failed, before the commit.
-func (in *Inbox) insertTaken(ctx context.Context, bytes int, take func() []insertion) (rolledBack bool, err error) {
+func (in *Inbox) insertChosen(ctx context.Context, bytes int, take func() []insertion) (rolledBack bool, err error) {
 	var parts []insertion
 	var results []*filterResults
 	for {
 		var last *filterResults
-		var found []retained
+		var found []retentionResult
 		err := in.updateWithStates(ctx, func(tx storage.Writer) (err error) {
 			if parts == nil {
 				parts = take()
@@ -48,7 +48,7 @@ func (in *Inbox) insertTaken(ctx context.Context, bytes int, take func() []inser
 					results = append(results, &filterResults{evaluators: map[string]*evaluator{}})
 				}
 				last = results[i]
-				var r retained
+				var r retentionResult
 				if r, err = in.insertPart(tx, bytes, parts[i], last); r.queue != "" {
 					found = append(found, r)
 				}
@@ -57,8 +57,8 @@ func (in *Inbox) insertTaken(ctx context.Context, bytes int, take func() []inser
 			return err
 		})
 		if err == nil {
-			in.lately.note(found)
-			in.warnOf(ctx, found)
+			in.retentionCache.record(found)
+			in.warnOfLosses(ctx, found)
 		}
 		if !errors.Is(err, errNotEvaluated) {
 			return rolledBack, err
@@ -69,23 +69,23 @@ func (in *Inbox) insertTaken(ctx context.Context, bytes int, take func() []inser
 	}
 }
 
-func (in *Inbox) insertPart(tx storage.Writer, bytes int, part insertion, v *filterResults) (retained, error) {
+func (in *Inbox) insertPart(tx storage.Writer, bytes int, part insertion, v *filterResults) (retentionResult, error) {
 	now := in.now()
 	released, err := releaseScheduled(tx, part.queue, bytes, now)
 	if err != nil {
-		return retained{}, err
+		return retentionResult{}, err
 	}
 	stored, err := part.put(tx, now)
 	if err != nil || len(released)+stored == 0 {
-		return retained{}, err
+		return retentionResult{}, err
 	}
 	t, err := in.newTrim(tx, part.queue, now, released, inbox.Removal(len(released)+stored))
 	if err != nil {
-		return retained{}, err
+		return retentionResult{}, err
 	}
-	last, running := in.lately.of(part.queue, now)
-	done := retained{queue: part.queue, now: now, limits: t.limits, held: t.held, step: last.step}
-	waits := part.steps && running && t.limits.inSteps && len(t.held)+len(last.held) == 0
+	last, running := in.retentionCache.lookup(part.queue, now)
+	done := retentionResult{queue: part.queue, now: now, limits: t.limits, remembered: t.held, step: last.step}
+	waits := part.allowsSteps && running && t.limits.inSteps && len(t.held)+len(last.remembered) == 0
 	if !waits {
 		done.step = step{}
 	} else if len(t.gone) == 0 && t.count <= retention.Ceiling(last.left) {
@@ -100,14 +100,14 @@ func (in *Inbox) insertPart(tx storage.Writer, bytes int, part insertion, v *fil
 // because no snapshot has them yet, and filters could not look at them.
 func (in *Inbox) newTrim(tx storage.Writer, queue string, now int64, released []int64, most int) (t trim, err error) {
 	t = trim{queue: queue, limits: in.limitsOf(queue), now: now, most: most}
-	if t.held, err = in.holdLimits(tx, queue, t.limits.Retention); err != nil {
+	if t.held, err = in.rememberLimits(tx, queue, t.limits.Retention); err != nil {
 		return t, err
 	}
-	over, err := expired(tx, queue, now, released, most)
+	over, err := expiredItems(tx, queue, now, released, most)
 	if err != nil || t.limits.Retention == (inbox.Retention{}) && len(over) == 0 {
 		return t, err
 	}
-	old, err := aged(tx, queue, t.limits.Retention, now, most)
+	old, err := agedItems(tx, queue, t.limits.Retention, now, most)
 	if err != nil {
 		return t, err
 	}
@@ -124,7 +124,7 @@ func (in *Inbox) retain(tx storage.Writer, t trim, last step, v *filterResults) 
 		last.left = t.count
 		return loss{}, last, err
 	}
-	readers, err := parkAll(tx, t.queue, t.now)
+	readers, err := parkInQueue(tx, t.queue, t.now)
 	if err != nil {
 		return loss{}, next, err
 	}
@@ -157,8 +157,8 @@ func (in *Inbox) retain(tx storage.Writer, t trim, last step, v *filterResults) 
 	return t.loss(r, readers), next, in.remove(tx, t.queue, t.now, r, readers, v)
 }
 
-// aged returns at most so many ids of items that are too old, ascending.
-func aged(tx storage.Reader, queue string, limits inbox.Retention, now int64, most int) ([]int64, error) {
+// agedItems returns at most so many ids of items that are too old, ascending.
+func agedItems(tx storage.Reader, queue string, limits inbox.Retention, now int64, most int) ([]int64, error) {
 	before, ok := limits.AgedBefore(now)
 	if !ok {
 		return nil, nil
@@ -174,10 +174,10 @@ func (in *Inbox) remove(tx storage.Writer, queue string, now int64, r removal, r
 		return err
 	}
 	losses := inbox.Losses(readers, removed, acks, leases)
-	if err := v.check(in, now, readers, losses); err != nil {
+	if err := v.requireResults(in, now, readers, losses); err != nil {
 		return err
 	}
-	before := snapshot(readers)
+	before := cloneReaders(readers)
 	inbox.Drop(readers, losses, v.matches)
 	if err := forgetFailures(tx, leases...); err != nil {
 		return err
@@ -185,13 +185,13 @@ func (in *Inbox) remove(tx storage.Writer, queue string, now int64, r removal, r
 	if err := tx.Remove(queue, removed); err != nil {
 		return err
 	}
-	if err := advance(tx, queue, removed, readers); err != nil {
+	if err := advancePositions(tx, queue, removed, readers); err != nil {
 		return err
 	}
-	return putChanged(tx, before, readers)
+	return putChangedReaders(tx, before, readers)
 }
 
-func snapshot(readers []inbox.QueueReader) []inbox.QueueReader {
+func cloneReaders(readers []inbox.QueueReader) []inbox.QueueReader {
 	before := slices.Clone(readers)
 	for i := range before {
 		before[i].Bindings = slices.Clone(before[i].Bindings)
@@ -199,9 +199,9 @@ func snapshot(readers []inbox.QueueReader) []inbox.QueueReader {
 	return before
 }
 
-// advance moves the positions that are before a removed item (RET-2).
-func advance(tx storage.Reader, queue string, removed []int64, readers []inbox.QueueReader) error {
-	moved, err := advanced(tx, queue, removed, readers)
+// advancePositions moves the positions that are before a removed item (RET-2).
+func advancePositions(tx storage.Reader, queue string, removed []int64, readers []inbox.QueueReader) error {
+	moved, err := newPositions(tx, queue, removed, readers)
 	if err != nil {
 		return err
 	}
@@ -219,9 +219,9 @@ func advance(tx storage.Reader, queue string, removed []int64, readers []inbox.Q
 	return nil
 }
 
-// advanced returns the new value for each position of the readers. All positions before the same
+// newPositions returns the new value for each position of the readers. All positions before the same
 // kept item need one query.
-func advanced(tx storage.Reader, queue string, removed []int64, readers []inbox.QueueReader) (_ map[int64]int64, err error) {
+func newPositions(tx storage.Reader, queue string, removed []int64, readers []inbox.QueueReader) (_ map[int64]int64, err error) {
 	moved := map[int64]int64{}
 	for _, r := range readers {
 		moved[r.Subscription.Scan] = r.Subscription.Scan
@@ -244,7 +244,7 @@ func advanced(tx storage.Reader, queue string, removed []int64, readers []inbox.
 	return moved, nil
 }
 
-func putChanged(tx storage.Writer, before, after []inbox.QueueReader) error {
+func putChangedReaders(tx storage.Writer, before, after []inbox.QueueReader) error {
 	for i := range after {
 		if after[i].Subscription != before[i].Subscription {
 			if err := tx.PutProgress(after[i].Subscription); err != nil {

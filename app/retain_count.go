@@ -54,7 +54,7 @@ func (t trim) choose(r storage.Reader, after, excess int64, readers []inbox.Queu
 	if err != nil {
 		return chosen, err
 	}
-	removed, spared := retention.Sift(oldest, leases, readers, t.sparing(), t.now)
+	removed, spared := retention.SplitOldest(oldest, leases, readers, t.sparing(), t.now)
 	sifted := len(removed) + len(spared)
 	chosen = removal{items: slices.Concat(t.gone, removed), spared: spared, full: len(t.gone)+sifted >= t.most}
 	slices.Sort(chosen.items)
@@ -95,19 +95,19 @@ func (t trim) oldest(r storage.Reader, after, n int64, readers []inbox.QueueRead
 	return items, err
 }
 
-// sparedName cannot be the name of a failure, because no subscription's name has a slash.
-func sparedName(queue string) string { return inbox.FailurePrefix + "spared/" + queue }
+// sparedStateName cannot be the name of a failure, because no subscription's name has a slash.
+func sparedStateName(queue string) string { return inbox.FailurePrefix + "spared/" + queue }
 
 func loadSpared(r storage.Reader, queue string, now int64) (s retention.Spared, _ error) {
 	states := asStateReader(r)
 	if states == nil {
 		return retention.NewSpared(now), nil
 	}
-	state, err := states.State(sparedName(queue))
+	state, err := states.State(sparedStateName(queue))
 	if json.Unmarshal(state.Data, &s) != nil {
 		return retention.NewSpared(now), err
 	}
-	return s.At(now), err
+	return s.ValidAt(now), err
 }
 
 func storeSpared(tx storage.Writer, queue string, s retention.Spared) error {
@@ -115,5 +115,5 @@ func storeSpared(tx storage.Writer, queue string, s retention.Spared) error {
 	if states == nil {
 		return nil
 	}
-	return states.PutState(inbox.State{Name: sparedName(queue), Version: 1, Data: []byte(domain.JSON(s)), ExpiresAt: s.Until()})
+	return states.PutState(inbox.State{Name: sparedStateName(queue), Version: 1, Data: []byte(domain.JSON(s)), ExpiresAt: s.Until()})
 }

@@ -8,13 +8,13 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/retention"
 )
 
-// retained is what retention has found and done in a queue.
-type retained struct {
-	queue  string
-	now    int64
-	limits queueLimits
-	held   inbox.HeldLimits // of all owners
-	loss   loss
+// retentionResult is what retention has found and done in a queue.
+type retentionResult struct {
+	queue      string
+	now        int64
+	limits     queueLimits
+	remembered inbox.HeldLimits // of all owners
+	loss       loss
 	step
 }
 
@@ -25,36 +25,36 @@ type step struct {
 	spared  int64 // the last spared item; through holds only while the stored record ends there
 }
 
-// lately remembers what retention has found in the current second. It is forgotten so soon because
+// retentionCache remembers what retention has found in the current second. It is forgotten so soon because
 // subscribers read on, and others write.
-type lately struct {
-	mu     sync.Mutex
-	now    int64
-	queues map[string]retained // nil before the first commit
-	misses atomic.Int32        // optimistic publishes in a row that have stored nothing
+type retentionCache struct {
+	mu               sync.Mutex
+	validSecond      int64
+	byQueue          map[string]retentionResult // nil before the first commit
+	optimisticMisses atomic.Int32               // optimistic publishes in a row that have stored nothing
 }
 
-// of returns what is known of a queue. Running says that there was a commit within a minute, so
+// lookup returns what is known of a queue. Running says that there was a commit within a minute, so
 // a command that publishes once keeps to the limit exactly (RET-7).
-func (l *lately) of(queue string, now int64) (r retained, running bool) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.now == now {
-		r = l.queues[queue]
+func (c *retentionCache) lookup(queue string, now int64) (r retentionResult, running bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.validSecond == now {
+		r = c.byQueue[queue]
 	}
-	return r, l.queues != nil && retention.Running(l.now, now)
+	return r, c.byQueue != nil && retention.RecentlyCommitted(c.validSecond, now)
 }
 
-// note stores what a transaction has committed.
-func (l *lately) note(all []retained) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
+// record stores what a transaction has committed.
+func (c *retentionCache) record(all []retentionResult) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
 	for _, r := range all {
-		if l.queues == nil || l.now != r.now {
-			l.now, l.queues = r.now, map[string]retained{}
-			l.misses.Store(0)
+		if c.byQueue == nil || c.validSecond != r.now {
+			c.validSecond, c.byQueue = r.now, map[string]retentionResult{}
+			c.optimisticMisses.Store(0)
 		}
-		l.queues[r.queue] = r
+		c.byQueue[r.queue] = r
 	}
 }
 

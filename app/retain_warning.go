@@ -30,8 +30,8 @@ func (t trim) loss(r removal, readers []inbox.QueueReader) (l loss) {
 	return l
 }
 
-// warnOf reports committed losses. A queue without a subscription is named only once.
-func (in *Inbox) warnOf(ctx context.Context, all []retained) {
+// warnOfLosses reports committed losses. A queue without a subscription is named only once.
+func (in *Inbox) warnOfLosses(ctx context.Context, all []retentionResult) {
 	for _, r := range all {
 		l := r.loss
 		if n := len(l.deadLetters); n > 0 {
@@ -41,7 +41,7 @@ func (in *Inbox) warnOf(ctx context.Context, all []retained) {
 		if !l.unsubscribed {
 			continue
 		}
-		if _, warned := in.warned.LoadOrStore(r.queue, true); !warned {
+		if _, warned := in.warnedQueues.LoadOrStore(r.queue, true); !warned {
 			warn(ctx, "the queue %q has no subscription, so the default limit of %d items removes its oldest ones unread; subscribe first, or set max_items",
 				r.queue, inbox.DefaultRetention().MaxItems)
 		}

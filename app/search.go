@@ -31,13 +31,13 @@ const (
 func (in *Inbox) Search(ctx context.Context, s Search) (page Page, err error) {
 	var query storage.ItemQuery
 	if s.Mail {
-		query = mailOf("")
+		query = mailboxQuery("")
 	}
-	begun, matches := in.clock.Elapsed(), matcher(s.Text)
-	err = in.find(ctx, func(r finder) error {
+	begun, matches := in.clock.Elapsed(), textMatcher(s.Text)
+	err = in.viewFinder(ctx, func(r finder) error {
 		page = Page{}
 		items, size := 0, 0
-		look := func(item inbox.Item) (bool, error) {
+		visit := func(item inbox.Item) (bool, error) {
 			spent := (items >= searchItems || size >= searchBytes) && in.clock.Elapsed()-begun > searchTime
 			if spent || items == browseItems || s.Limit > 0 && len(page.Items) == s.Limit {
 				page.Older = item.ID + 1
@@ -52,7 +52,7 @@ func (in *Inbox) Search(ctx context.Context, s Search) (page Page, err error) {
 			}
 			return true, nil
 		}
-		if err := scanBack(r, query, s.Before, look); err != nil {
+		if err := scanBack(r, query, s.Before, visit); err != nil {
 			return err
 		}
 		return page.addAcks(r)
@@ -80,9 +80,9 @@ func scanBack(r finder, query storage.ItemQuery, before int64, yield func(inbox.
 	return nil
 }
 
-// matcher returns a test for a text in an item. In a string of a payload, its quotes and
+// textMatcher returns a test for a text in an item. In a string of a payload, its quotes and
 // backslashes are escaped.
-func matcher(text string) func(inbox.Item) bool {
+func textMatcher(text string) func(inbox.Item) bool {
 	if text == "" {
 		return func(inbox.Item) bool { return true }
 	}

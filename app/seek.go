@@ -37,7 +37,7 @@ func (in *Inbox) Seek(ctx context.Context, s Seek) (Sought, error) {
 		if err != nil {
 			return err
 		}
-		if err := usable(b.Subscription); err != nil {
+		if err := checkUsable(b.Subscription); err != nil {
 			return err
 		}
 		var first int64 // first item created at the time or later, or 0
@@ -56,7 +56,7 @@ func (in *Inbox) Seek(ctx context.Context, s Seek) (Sought, error) {
 }
 
 func seek(tx storage.Writer, b inbox.BoundSubscription, position, now int64) error {
-	sub, err := park(tx, b.Subscription, now)
+	sub, err := parkExhausted(tx, b.Subscription, now)
 	if err != nil {
 		return err
 	}

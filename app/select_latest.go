@@ -9,9 +9,9 @@ import (
 // pulls have checked (PULL-4, PULL-14).
 func (w *windowBuilder) scanLatest() error {
 	if w.evaluate {
-		w.evaluator.top = w.window.Bound.Newest
+		w.evaluator.newestScanned = w.window.Bound.Newest
 	}
-	top, position := min(w.evaluator.top, w.window.Bound.Newest), w.window.Bound.Position()
+	top, position := min(w.evaluator.newestScanned, w.window.Bound.Newest), w.window.Bound.Position()
 	if top <= position {
 		return nil
 	}
@@ -38,7 +38,7 @@ func (w *windowBuilder) scanDown(span inbox.Span, record bool, top int64) (whole
 	scan := storage.Scan{Queue: w.rules().Queue, Key: w.key(), HeadsOnly: !w.evaluate, Descending: true}
 	scan.After, scan.Through = span.After, span.Through
 	for scan.Through > scan.After {
-		ended, err := w.step(scan, func(id int64) {
+		ended, err := w.scanStep(scan, func(id int64) {
 			scan.Through = id - 1
 			if record {
 				w.window.Judged = inbox.Span{After: id - 1, Through: top}
@@ -47,7 +47,7 @@ func (w *windowBuilder) scanDown(span inbox.Span, record bool, top int64) (whole
 		if err != nil || ended {
 			return ended, err
 		}
-		if w.done || w.ready > 0 || w.late() {
+		if w.complete || w.ready > 0 || w.outOfTime() {
 			w.window.More = true
 			return false, nil
 		}

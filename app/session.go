@@ -94,15 +94,15 @@ func rebind(tx storage.Writer, name string, routes []string, now int64, due func
 	return nil
 }
 
-// watchWait is how many seconds the watcher's news waits for a session. The watcher does not
+// pollerNewsWait is how many seconds the watcher's news waits for a session. The watcher does not
 // report it again for as long (SES-9).
-const watchWait = 30 * 24 * 60 * 60
+const pollerNewsWait = 30 * 24 * 60 * 60
 
 // staleThrough returns the id up to which the items of a queue have waited too long for a session.
 func staleThrough(r storage.Reader, queue string, now int64) (int64, error) {
 	wait := int64(inbox.RouteWait)
 	if queue == inbox.WatchQueue {
-		wait = watchWait
+		wait = pollerNewsWait
 	}
 	first, err := r.FirstSince(queue, now-wait)
 	if err != nil || first > 0 {

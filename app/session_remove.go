@@ -20,11 +20,11 @@ func (in *Inbox) RemoveSessions(ctx context.Context, identities map[string]strin
 	err = in.store.Update(ctx, func(tx storage.Writer) error {
 		var removed []string
 		for _, name := range slices.Sorted(maps.Keys(identities)) {
-			passedOn, err := reservedByOther(tx, name, identities[name])
+			reassigned, err := reservedByOther(tx, name, identities[name])
 			if err != nil {
 				return err
 			}
-			if passedOn {
+			if reassigned {
 				done = append(done, name)
 				continue
 			}
@@ -68,7 +68,7 @@ func removeSession(tx storage.Writer, name string, now int64, grace time.Duratio
 		return false, err
 	}
 	for {
-		purged, err := Purge{Queue: mailbox}.step(tx, newest, now)
+		purged, err := Purge{Queue: mailbox}.removeBatch(tx, newest, now)
 		if err != nil {
 			return false, err
 		}

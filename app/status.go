@@ -26,29 +26,29 @@ type BindingStatus struct {
 func (in *Inbox) Status(ctx context.Context) (lines []BindingStatus, err error) {
 	err = in.store.View(ctx, func(r storage.Reader) error {
 		lines = nil
-		v, err := newSurvey(r, in.now())
+		stats, err := loadSnapshotStats(r, in.now())
 		if err != nil {
 			return err
 		}
-		for _, sub := range v.subs {
-			of, err := v.status(sub)
+		for _, sub := range stats.subs {
+			statuses, err := stats.bindingStatuses(sub)
 			if err != nil {
 				return err
 			}
-			lines = append(lines, of...)
+			lines = append(lines, statuses...)
 		}
 		return nil
 	})
 	return lines, err
 }
 
-func (v *survey) status(sub inbox.Subscription) (lines []BindingStatus, err error) {
-	lags, _, err := v.lags(sub)
+func (s *snapshotStats) bindingStatuses(sub inbox.Subscription) (lines []BindingStatus, err error) {
+	lags, _, err := s.lags(sub)
 	if err != nil {
 		return nil, err
 	}
-	parked, err := v.parked(sub)
-	for i, b := range v.bindings[sub.Name] {
+	parked, err := s.parkedCount(sub)
+	for i, b := range s.bindings[sub.Name] {
 		line := BindingStatus{
 			Subscription: sub.Name, Subscriber: b.Subscriber, Queue: sub.Rules.Queue, NextAt: b.NextAt, Unread: lags[i].unread,
 			Cursor: inbox.BoundSubscription{Subscription: sub, Binding: b}.Position(),

@@ -7,31 +7,31 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// forget deletes all results if a restore has replaced the items.
-func (p *pulling) forget(r storage.Reader) error {
-	named := asIdentified(r)
+// resetIfRestored deletes all results if a restore has replaced the items.
+func (p *pullRun) resetIfRestored(r storage.Reader) error {
+	named := asContentIdentifier(r)
 	if named == nil {
 		return nil
 	}
 	content, err := named.Content()
-	if err == nil && content != p.content {
-		if p.content != nil { // a wrapper may have hidden it from the snapshot
+	if err == nil && content != p.contentID {
+		if p.contentID != nil { // a wrapper may have hidden it from the snapshot
 			clear(p.evaluators)
 		}
-		p.content = content
+		p.contentID = content
 	}
 	return err
 }
 
 // planLocked makes the plan of planSnapshot again, under the lock. If nothing has changed and it is
 // still the same second, the plan is the same.
-func (p *pulling) planLocked(ctx context.Context, tx storage.Writer, plan inbox.Plan) (inbox.Plan, error) {
+func (p *pullRun) planLocked(ctx context.Context, tx storage.Writer, plan inbox.Plan) (inbox.Plan, error) {
 	version, err := versionOf(tx)
 	if err != nil {
 		return plan, err
 	}
 	now := p.in.now()
-	if version != nil && version == p.seen && now == p.now {
+	if version != nil && version == p.snapshotVersion && now == p.now {
 		return plan, nil
 	}
 	p.now = now

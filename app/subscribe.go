@@ -72,13 +72,13 @@ func (in *Inbox) subscribe(ctx context.Context, s Subscribe, name func(storage.R
 		if s.Name, err = name(tx); err != nil {
 			return err
 		}
-		sub, err := in.settle(tx, s, &done)
+		sub, err := in.storeRules(tx, s, &done)
 		if err != nil {
 			return err
 		}
 		done.Rules = sub.Rules
 		if err = in.bind(tx, sub, s.Subscriber, &done); err == nil {
-			done.Twice, err = twice(tx, sub, s.Subscriber)
+			done.Twice, err = findOverlap(tx, sub, s.Subscriber)
 		}
 		return err
 	})
@@ -108,14 +108,14 @@ func (in *Inbox) checkSubscribe(s Subscribe) error {
 	return in.newEvaluator(*s.Rules, 0).compile() // no expression runs
 }
 
-// settle stores the rules and returns the new subscription.
-func (in *Inbox) settle(tx storage.Writer, s Subscribe, done *Subscribed) (inbox.Subscription, error) {
+// storeRules stores the rules and returns the new subscription.
+func (in *Inbox) storeRules(tx storage.Writer, s Subscribe, done *Subscribed) (inbox.Subscription, error) {
 	if s.Rules == nil {
 		sub, err := requireSubscription(tx, s.Name)
 		if err != nil {
 			return sub, err
 		}
-		return sub, usable(sub)
+		return sub, checkUsable(sub)
 	}
 	newest, err := tx.Newest(s.Rules.Queue)
 	if err != nil {
@@ -137,13 +137,13 @@ func (in *Inbox) settle(tx storage.Writer, s Subscribe, done *Subscribed) (inbox
 		sub := inbox.NewSubscription(s.Name, *s.Rules, newest)
 		return sub, tx.PutSubscription(sub)
 	}
-	if old, err = park(tx, old, in.now()); err != nil {
+	if old, err = parkExhausted(tx, old, in.now()); err != nil {
 		return old, err
 	}
-	return replace(tx, old, s, newest, done)
+	return replaceRules(tx, old, s, newest, done)
 }
 
-func replace(tx storage.Writer, old inbox.Subscription, s Subscribe, newest int64, done *Subscribed) (inbox.Subscription, error) {
+func replaceRules(tx storage.Writer, old inbox.Subscription, s Subscribe, newest int64, done *Subscribed) (inbox.Subscription, error) {
 	bindings, err := tx.Bindings(s.Name)
 	if err != nil {
 		return old, err
@@ -216,7 +216,7 @@ func (in *Inbox) bind(tx storage.Writer, sub inbox.Subscription, subscriber stri
 	if err != nil || bound {
 		return err
 	}
-	if sub, err = park(tx, sub, in.now()); err != nil {
+	if sub, err = parkExhausted(tx, sub, in.now()); err != nil {
 		return err
 	}
 	newest, err := tx.Newest(sub.Rules.Queue)
@@ -227,8 +227,8 @@ func (in *Inbox) bind(tx storage.Writer, sub inbox.Subscription, subscriber stri
 	return tx.PutBinding(inbox.NewBinding(sub, subscriber, newest))
 }
 
-// twice looks for another subscription of the subscriber that has the same items.
-func twice(r storage.Reader, sub inbox.Subscription, subscriber string) (Twice, error) {
+// findOverlap looks for another subscription of the subscriber that has the same items.
+func findOverlap(r storage.Reader, sub inbox.Subscription, subscriber string) (Twice, error) {
 	bound, err := r.BoundBy(subscriber)
 	for _, b := range bound {
 		other := b.Subscription
@@ -261,9 +261,9 @@ func (in *Inbox) Unsubscribe(ctx context.Context, name, subscriber string) error
 			if _, err := requireSubscription(tx, name); err != nil {
 				return err
 			}
-			return notBound(tx, name, subscriber, "tundish status lists the bindings")
+			return notBoundError(tx, name, subscriber, "tundish status lists the bindings")
 		}
-		if _, err := park(tx, b.Subscription, in.now()); err != nil {
+		if _, err := parkExhausted(tx, b.Subscription, in.now()); err != nil {
 			return err
 		}
 		return tx.RemoveBinding(name, subscriber)

@@ -7,10 +7,10 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// survey has what the store says about all subscriptions at once. What only few of them need
+// snapshotStats has what the store says about all subscriptions at once. What only few of them need
 // is asked for each of those.
-type survey struct {
-	r        storage.Reader
+type snapshotStats struct {
+	reader   storage.Reader
 	now      int64
 	subs     []inbox.Subscription
 	bindings map[string][]inbox.Binding // by subscription
@@ -20,53 +20,53 @@ type survey struct {
 	rejections map[readerPosition]rejection // empty unless sieve has run
 }
 
-func newSurvey(r storage.Reader, now int64) (*survey, error) {
-	v := &survey{r: r, now: now, bindings: map[string][]inbox.Binding{}, backlogs: map[storage.QueuePosition]storage.Backlog{}}
+func loadSnapshotStats(r storage.Reader, now int64) (*snapshotStats, error) {
+	s := &snapshotStats{reader: r, now: now, bindings: map[string][]inbox.Binding{}, backlogs: map[storage.QueuePosition]storage.Backlog{}}
 	var err error
-	if v.subs, err = r.Subscriptions(); err != nil || len(v.subs) == 0 {
-		return v, err
+	if s.subs, err = r.Subscriptions(); err != nil || len(s.subs) == 0 {
+		return s, err
 	}
-	v.subs = slices.DeleteFunc(v.subs, func(sub inbox.Subscription) bool { return sub.Reserves() != "" })
+	s.subs = slices.DeleteFunc(s.subs, func(sub inbox.Subscription) bool { return sub.Reserves() != "" })
 	bindings, err := r.AllBindings()
 	if err != nil {
 		return nil, err
 	}
 	for _, b := range bindings {
-		v.bindings[b.Subscription] = append(v.bindings[b.Subscription], b)
+		s.bindings[b.Subscription] = append(s.bindings[b.Subscription], b)
 	}
-	if v.claims, err = r.Claims(); err != nil {
+	if s.claims, err = r.Claims(); err != nil {
 		return nil, err
 	}
-	return v, v.measure()
+	return s, s.loadBacklogs()
 }
 
-// measure reads the backlogs of all positions.
-func (v *survey) measure() error {
+// loadBacklogs reads the backlogs of all positions.
+func (s *snapshotStats) loadBacklogs() error {
 	var positions []storage.QueuePosition
 	add := func(p storage.QueuePosition) {
-		if _, known := v.backlogs[p]; !known {
-			v.backlogs[p] = storage.Backlog{}
+		if _, known := s.backlogs[p]; !known {
+			s.backlogs[p] = storage.Backlog{}
 			positions = append(positions, p)
 		}
 	}
-	for _, sub := range v.subs {
-		for _, after := range v.positions(sub) {
+	for _, sub := range s.subs {
+		for _, after := range s.positions(sub) {
 			add(storage.QueuePosition{Queue: sub.Rules.Queue, After: after})
 		}
 	}
-	backlogs, err := v.r.Backlogs(positions)
+	backlogs, err := s.reader.Backlogs(positions)
 	for i, backlog := range backlogs {
-		v.backlogs[positions[i]] = backlog
+		s.backlogs[positions[i]] = backlog
 	}
 	return err
 }
 
 // positions returns the different positions of a subscription's readers.
-func (v *survey) positions(sub inbox.Subscription) (all []int64) {
+func (s *snapshotStats) positions(sub inbox.Subscription) (all []int64) {
 	if sub.Rules.Share == inbox.One {
 		return []int64{sub.Scan}
 	}
-	for _, b := range v.bindings[sub.Name] {
+	for _, b := range s.bindings[sub.Name] {
 		all = append(all, b.Position)
 	}
 	slices.Sort(all)
@@ -76,122 +76,122 @@ func (v *survey) positions(sub inbox.Subscription) (all []int64) {
 // lag is how many items somebody still has to get, and how many seconds ago the oldest of them
 // was published.
 type lag struct {
-	unread, age int64
-	rejected    int64 // by the filter; they are not in unread
-	retries     bool  // the oldest one was delivered before
+	unread, age   int64
+	rejected      int64 // by the filter; they are not in unread
+	oldestIsRetry bool  // the oldest one was delivered before
 }
 
 // age returns how many seconds ago the first item of a backlog was published. It returns 0
 // if there is none, and for a time in the future.
-func (v *survey) age(b storage.Backlog) int64 {
+func (s *snapshotStats) age(b storage.Backlog) int64 {
 	if b.Count == 0 {
 		return 0
 	}
-	return max(0, v.now-b.CreatedAt)
+	return max(0, s.now-b.CreatedAt)
 }
 
 // lags returns the lag of each binding of a subscription. Under share one, it is the same for
 // all, and is there also if there is no binding.
-func (v *survey) lags(sub inbox.Subscription) (lags []lag, ofOne lag, err error) {
+func (s *snapshotStats) lags(sub inbox.Subscription) (lags []lag, shared lag, err error) {
 	if sub.Rules.Share == inbox.One {
-		ofOne, err = v.ofOne(sub)
-		ofOne = v.filtered(sub, sub.Scan, ofOne)
+		shared, err = s.sharedLag(sub)
+		shared = s.withoutRejected(sub, sub.Scan, shared)
 	}
-	for _, b := range v.bindings[sub.Name] {
+	for _, b := range s.bindings[sub.Name] {
 		if sub.Rules.Share == inbox.One {
-			lags = append(lags, ofOne)
+			lags = append(lags, shared)
 			continue
 		}
-		backlog := v.backlogs[storage.QueuePosition{Queue: sub.Rules.Queue, After: b.Position}]
-		one := lag{unread: backlog.Count, age: v.age(backlog)}
-		if v.claims[sub.Name].Last > b.Position {
-			if one, err = v.unanswered(inbox.BoundSubscription{Subscription: sub, Binding: b}, one); err != nil {
+		backlog := s.backlogs[storage.QueuePosition{Queue: sub.Rules.Queue, After: b.Position}]
+		own := lag{unread: backlog.Count, age: s.age(backlog)}
+		if s.claims[sub.Name].Last > b.Position {
+			if own, err = s.withoutAnswered(inbox.BoundSubscription{Subscription: sub, Binding: b}, own); err != nil {
 				return nil, lag{}, err
 			}
 		}
-		lags = append(lags, v.filtered(sub, b.Position, one))
+		lags = append(lags, s.withoutRejected(sub, b.Position, own))
 	}
-	return lags, ofOne, err
+	return lags, shared, err
 }
 
-// unanswered returns a lag without the messages that a pull passes over (MSG-8).
-func (v *survey) unanswered(b inbox.BoundSubscription, all lag) (lag, error) {
-	messages, err := answered(v.r, b)
+// withoutAnswered returns a lag without the messages that a pull passes over (MSG-8).
+func (s *snapshotStats) withoutAnswered(b inbox.BoundSubscription, total lag) (lag, error) {
+	messages, err := answeredMessages(s.reader, b)
 	if err != nil || len(messages) == 0 {
-		return all, err
+		return total, err
 	}
-	all = lag{unread: all.unread - int64(len(messages))}
-	if all.unread > 0 {
-		all.age, err = v.firstFree(b.Subscription, b.Binding.Position, messages)
+	total = lag{unread: total.unread - int64(len(messages))}
+	if total.unread > 0 {
+		total.age, err = s.firstUnclaimedAge(b.Subscription, b.Binding.Position, messages)
 	}
-	return all, err
+	return total, err
 }
 
-// ofOne returns the lag of a share-one subscription. It still has to deliver the items after
+// sharedLag returns the lag of a share-one subscription. It still has to deliver the items after
 // the scan without an ack or a lease, and those that can be retried.
-func (v *survey) ofOne(sub inbox.Subscription) (lag, error) {
-	backlog := v.backlogs[storage.QueuePosition{Queue: sub.Rules.Queue, After: sub.Scan}]
-	if backlog.Count == 0 && !v.claims[sub.Name].Leased {
+func (s *snapshotStats) sharedLag(sub inbox.Subscription) (lag, error) {
+	backlog := s.backlogs[storage.QueuePosition{Queue: sub.Rules.Queue, After: sub.Scan}]
+	if backlog.Count == 0 && !s.claims[sub.Name].Leased {
 		return lag{}, nil
 	}
 	var claimed []int64
 	var retries int64
 	var err error
-	if v.claims[sub.Name].Last > sub.Scan {
-		if claimed, err = v.r.Claimed(sub.Name, sub.Scan, 0); err != nil {
+	if s.claims[sub.Name].Last > sub.Scan {
+		if claimed, err = s.reader.Claimed(sub.Name, sub.Scan, 0); err != nil {
 			return lag{}, err
 		}
 	}
-	expiry := inbox.LeaseExpiryAt(v.now)
+	expiry := inbox.LeaseExpiryAt(s.now)
 	ended := storage.LeaseQuery{State: storage.OpenLease, Ended: &expiry, BelowAttempts: sub.Rules.MaxAttempts}
-	if v.claims[sub.Name].Leased {
-		if retries, err = v.r.CountLeases(sub.Name, ended); err != nil {
+	if s.claims[sub.Name].Leased {
+		if retries, err = s.reader.CountLeases(sub.Name, ended); err != nil {
 			return lag{}, err
 		}
 	}
-	all := lag{unread: backlog.Count - int64(len(claimed)) + retries, retries: retries > 0}
+	total := lag{unread: backlog.Count - int64(len(claimed)) + retries, oldestIsRetry: retries > 0}
 	switch {
-	case all.unread == 0:
+	case total.unread == 0:
 	case retries > 0:
 		ended.Limit = 1
-		all.age, err = v.firstEnded(sub, ended)
+		total.age, err = s.firstRetryAge(sub, ended)
 	case len(claimed) > 0:
-		all.age, err = v.firstFree(sub, sub.Scan, claimed)
+		total.age, err = s.firstUnclaimedAge(sub, sub.Scan, claimed)
 	default:
-		all.age = v.age(backlog)
+		total.age = s.age(backlog)
 	}
-	return all, err
+	return total, err
 }
 
-// firstEnded returns the age of the first item that is to be leased again.
-func (v *survey) firstEnded(sub inbox.Subscription, ended storage.LeaseQuery) (int64, error) {
-	leases, err := v.r.Leases(sub.Name, ended)
+// firstRetryAge returns the age of the first item that is to be leased again.
+func (s *snapshotStats) firstRetryAge(sub inbox.Subscription, ended storage.LeaseQuery) (int64, error) {
+	leases, err := s.reader.Leases(sub.Name, ended)
 	if err != nil || len(leases) == 0 {
 		return 0, err
 	}
-	backlogs, err := v.r.Backlogs([]storage.QueuePosition{{Queue: sub.Rules.Queue, After: leases[0].Item - 1}})
+	backlogs, err := s.reader.Backlogs([]storage.QueuePosition{{Queue: sub.Rules.Queue, After: leases[0].Item - 1}})
 	if err != nil {
 		return 0, err
 	}
-	return v.age(backlogs[0]), nil
+	return s.age(backlogs[0]), nil
 }
 
-// firstFree returns the age of the first item after a position that nobody has claimed.
-func (v *survey) firstFree(sub inbox.Subscription, position int64, claimed []int64) (age int64, err error) {
-	err = v.r.Scan(storage.Scan{Queue: sub.Rules.Queue, After: position, HeadsOnly: true}, func(item inbox.Item) (bool, error) {
+// firstUnclaimedAge returns the age of the first item after a position that nobody has claimed.
+func (s *snapshotStats) firstUnclaimedAge(sub inbox.Subscription, position int64, claimed []int64) (age int64, err error) {
+	err = s.reader.Scan(storage.Scan{Queue: sub.Rules.Queue, After: position, HeadsOnly: true}, func(item inbox.Item) (bool, error) {
 		_, taken := slices.BinarySearch(claimed, item.ID)
 		if !taken {
-			age = max(0, v.now-item.CreatedAt)
+			age = max(0, s.now-item.CreatedAt)
 		}
 		return taken, nil
 	})
 	return age, err
 }
 
-// parked counts the items that are parked in a subscription, whether that was stored or not.
-func (v *survey) parked(sub inbox.Subscription) (int64, error) {
-	if !v.claims[sub.Name].Leased {
+// parkedCount counts the items that are parked in a subscription, whether that was stored or not.
+func (s *snapshotStats) parkedCount(sub inbox.Subscription) (int64, error) {
+	if !s.claims[sub.Name].Leased {
 		return 0, nil
 	}
-	return countParked(v.r, sub, v.now)
+	return countParked(s.reader, sub, s.now)
 }

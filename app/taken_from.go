@@ -9,53 +9,53 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// severalError says that a subscriber has several subscriptions to the queue of an item.
-type severalError struct{ error }
+// ambiguousSubscriptionError says that a subscriber has several subscriptions to the queue of an item.
+type ambiguousSubscriptionError struct{ error }
 
-func (e severalError) Unwrap() error { return e.error }
+func (e ambiguousSubscriptionError) Unwrap() error { return e.error }
 
-// whereTaken lets do change claims on items. If the subscriber has several subscriptions
+// retryIfAmbiguous lets do change claims on items. If the subscriber has several subscriptions
 // to their queue, it does it again with those from which the subscriber has the items
 // (ACK-1.10). Filters tell this too, and none runs while the write lock is held.
-func whereTaken[T any](ctx context.Context, in *Inbox, who claimant, items []int64, do func(claimant) ([]T, error)) ([]T, error) {
+func retryIfAmbiguous[T any](ctx context.Context, in *Inbox, who claimant, items []int64, do func(claimant) ([]T, error)) ([]T, error) {
 	done, err := do(who)
-	if _, several := errors.AsType[severalError](err); !several {
+	if _, several := errors.AsType[ambiguousSubscriptionError](err); !several {
 		return done, err
 	}
-	who.taken = map[int64]string{}
-	looked := in.store.View(ctx, func(r storage.Reader) error {
+	who.subscriptionByItem = map[int64]string{}
+	viewErr := in.store.View(ctx, func(r storage.Reader) error {
 		for _, id := range distinct(items) {
-			deliveries, err := in.deliveries(ctx, r, who.subscriber, id)
+			deliveries, err := in.deliveryFacts(ctx, r, who.subscriber, id)
 			if err != nil {
 				return err
 			}
 			if name, ok := inbox.TakenFrom(deliveries); ok {
-				who.taken[id] = name
+				who.subscriptionByItem[id] = name
 			}
 		}
 		return nil
 	})
-	if looked != nil {
-		return nil, looked
+	if viewErr != nil {
+		return nil, viewErr
 	}
 	return do(who)
 }
 
-// deliveries returns what is known about an item in the subscriber's subscriptions to its
+// deliveryFacts returns what is known about an item in the subscriber's subscriptions to its
 // queue.
-func (in *Inbox) deliveries(ctx context.Context, r storage.Reader, subscriber string, id int64) ([]inbox.Delivery, error) {
+func (in *Inbox) deliveryFacts(ctx context.Context, r storage.Reader, subscriber string, id int64) ([]inbox.Delivery, error) {
 	item, ok, err := r.Item(id)
 	if err != nil || !ok {
 		return nil, err
 	}
-	all, err := boundTo(r, subscriber, item.Queue)
+	all, err := bindingsOnQueue(r, subscriber, item.Queue)
 	if err != nil {
 		return nil, err
 	}
 	var found []inbox.Delivery
 	for _, b := range all {
 		d := inbox.Delivery{Subscription: b.Subscription.Name}
-		if d.Recorded, err = recorded(r, d.Subscription, subscriber, id); err != nil {
+		if d.Recorded, err = hasDeliveryRecord(r, d.Subscription, subscriber, id); err != nil {
 			return nil, err
 		}
 		if e := in.newEvaluator(b.Subscription.Rules, in.now()); b.Subscription.Broken == "" && e.compile() == nil {
@@ -69,9 +69,9 @@ func (in *Inbox) deliveries(ctx context.Context, r storage.Reader, subscriber st
 	return found, nil
 }
 
-// recorded reports whether a subscription has an ack, a lease or a shown mark of the
+// hasDeliveryRecord reports whether a subscription has an ack, a lease or a shown mark of the
 // subscriber for an item.
-func recorded(r storage.Reader, subscription, subscriber string, id int64) (bool, error) {
+func hasDeliveryRecord(r storage.Reader, subscription, subscriber string, id int64) (bool, error) {
 	ack, ok, err := r.Ack(subscription, id)
 	if err != nil || ok && ack.Owner == subscriber {
 		return ok, err
@@ -84,8 +84,8 @@ func recorded(r storage.Reader, subscription, subscriber string, id int64) (bool
 	return slices.Contains(shown, id), err
 }
 
-// boundTo returns the subscriber's subscriptions to a queue.
-func boundTo(r storage.Reader, subscriber, queue string) ([]inbox.BoundSubscription, error) {
+// bindingsOnQueue returns the subscriber's subscriptions to a queue.
+func bindingsOnQueue(r storage.Reader, subscriber, queue string) ([]inbox.BoundSubscription, error) {
 	all, err := r.BoundBy(subscriber)
 	return slices.DeleteFunc(all, func(b inbox.BoundSubscription) bool { return b.Subscription.Rules.Queue != queue }), err
 }

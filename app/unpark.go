@@ -20,7 +20,7 @@ type Unpark struct {
 // each item once. If an item is not parked, the code is domain.NotFound, and nothing
 // changes (ACK-3).
 func (in *Inbox) Unpark(ctx context.Context, u Unpark) ([]int64, error) {
-	if err := someItems(u.Items); err != nil {
+	if err := checkItemsGiven(u.Items); err != nil {
 		return nil, err
 	}
 	if err := inbox.CheckSubscription(u.Subscription); err != nil {
@@ -36,7 +36,7 @@ func (in *Inbox) Unpark(ctx context.Context, u Unpark) ([]int64, error) {
 
 // unpark reads and writes all items together, which saves round trips under the lock.
 func unpark(tx storage.Writer, name string, items []int64, now int64) error {
-	claims, err := withClaims(tx, items)
+	claims, err := withClaimCache(tx, items)
 	if err != nil {
 		return err
 	}
@@ -45,12 +45,12 @@ func unpark(tx storage.Writer, name string, items []int64, now int64) error {
 	for _, id := range items {
 		item, err := requireItem(claims, id)
 		if err != nil {
-			_, noReader := usableReader(tx, name, "", now)
+			_, noReader := prepareUnpark(tx, name, "", now)
 			return cmp.Or(noReader, err)
 		}
 		sub, known := readers[item.Queue]
 		if !known {
-			if sub, err = usableReader(tx, name, item.Queue, now); err != nil {
+			if sub, err = prepareUnpark(tx, name, item.Queue, now); err != nil {
 				return err
 			}
 			readers[item.Queue] = sub
@@ -67,22 +67,22 @@ func unpark(tx storage.Writer, name string, items []int64, now int64) error {
 	return putAll(tx, freed, tx.PutLease, storage.BulkWriter.PutLeases)
 }
 
-// usableReader is readerOf for a change of leases. It first stores what is parked by now (PULL-6).
-func usableReader(tx storage.Writer, name, queue string, now int64) (inbox.Subscription, error) {
-	sub, err := readerOf(tx, name, queue)
+// prepareUnpark is readerOf for a change of leases. It first stores what is parked by now (PULL-6).
+func prepareUnpark(tx storage.Writer, name, queue string, now int64) (inbox.Subscription, error) {
+	sub, err := consumerSubscription(tx, name, queue)
 	if err != nil {
 		return sub, err
 	}
-	if err := usable(sub); err != nil {
+	if err := checkUsable(sub); err != nil {
 		return sub, err
 	}
-	return park(tx, sub, now)
+	return parkExhausted(tx, sub, now)
 }
 
 // unparkedLease returns the lease of a parked item, and the one that replaces it.
 func unparkedLease(r storage.Reader, sub inbox.Subscription, item inbox.Item, now int64) (parked, free inbox.Lease, err error) {
 	if item.Queue != sub.Rules.Queue {
-		return parked, free, otherQueue(sub, item)
+		return parked, free, wrongQueueError(sub, item)
 	}
 	parked, found, err := r.Lease(sub.Name, item.ID)
 	if err != nil {

@@ -12,8 +12,8 @@ import (
 
 // The time in which one overview may run filters (VIEW-9). No reader gets more than half.
 const (
-	countTime = 400 * time.Millisecond // of the processor
-	countWait = 2 * time.Second        // of the clock
+	overviewCPUTime  = 400 * time.Millisecond // of the processor
+	overviewWallTime = 2 * time.Second        // of the clock
 )
 
 // readerPosition is a position in a subscription.
@@ -25,29 +25,29 @@ type readerPosition struct {
 // rejection is how many unread items a filter rejects, and the age of the oldest other one.
 type rejection struct{ items, age int64 }
 
-// sieve runs the filters over the unread items, the shortest backlog first, as far as the time
+// applyFilters runs the filters over the unread items, the shortest backlog first, as far as the time
 // allows.
-func (v *survey) sieve(ctx context.Context, in *Inbox) error {
+func (s *snapshotStats) applyFilters(ctx context.Context, in *Inbox) error {
 	type work struct {
 		sub     inbox.Subscription
 		after   int64
 		backlog int64
 	}
 	var all []work
-	for _, sub := range v.subs {
+	for _, sub := range s.subs {
 		if sub.Rules.Filter == "" || sub.Broken != "" {
 			continue
 		}
-		for _, after := range v.positions(sub) {
-			if n := v.backlogs[storage.QueuePosition{Queue: sub.Rules.Queue, After: after}].Count; n > 0 {
+		for _, after := range s.positions(sub) {
+			if n := s.backlogs[storage.QueuePosition{Queue: sub.Rules.Queue, After: after}].Count; n > 0 {
 				all = append(all, work{sub, after, n})
 			}
 		}
 	}
 	slices.SortStableFunc(all, func(a, b work) int { return cmp.Compare(a.backlog, b.backlog) })
-	ctx, stop := withWorkTime(ctx, countTime, countWait)
+	ctx, stop := withCPUTimeout(ctx, overviewCPUTime, overviewWallTime)
 	defer stop()
-	v.rejections = map[readerPosition]rejection{}
+	s.rejections = map[readerPosition]rejection{}
 	filters := map[string]*evaluator{} // readers with the same filter share its results
 	for _, w := range all {
 		if timedOut(ctx) {
@@ -55,40 +55,40 @@ func (v *survey) sieve(ctx context.Context, in *Inbox) error {
 		}
 		filter := w.sub.Rules.Filter
 		if filters[filter] == nil {
-			filters[filter] = in.newEvaluator(inbox.Rules{Filter: filter}, v.now)
+			filters[filter] = in.newEvaluator(inbox.Rules{Filter: filter}, s.now)
 		}
 		if filters[filter].compile() != nil { // all of its mail is stuck
 			continue
 		}
-		found, err := v.reject(ctx, filters[filter], w.sub, w.after)
+		found, err := s.countRejected(ctx, filters[filter], w.sub, w.after)
 		if err != nil {
 			return err
 		}
-		v.rejections[readerPosition{w.sub.Name, w.after}] = found
+		s.rejections[readerPosition{w.sub.Name, w.after}] = found
 	}
 	return nil
 }
 
-// reject runs a filter over the items after a position.
-func (v *survey) reject(ctx context.Context, e *evaluator, sub inbox.Subscription, after int64) (found rejection, err error) {
-	skipped, err := v.uncounted(sub, after)
+// countRejected runs a filter over the items after a position.
+func (s *snapshotStats) countRejected(ctx context.Context, e *evaluator, sub inbox.Subscription, after int64) (found rejection, err error) {
+	skipped, err := s.uncounted(sub, after)
 	if err != nil {
 		return found, err
 	}
-	ctx, stop := withWorkTime(ctx, countTime/2, countWait/2)
+	ctx, stop := withCPUTimeout(ctx, overviewCPUTime/2, overviewWallTime/2)
 	defer stop()
-	err = v.r.Scan(storage.Scan{Queue: sub.Rules.Queue, After: after}, func(item inbox.Item) (more bool, err error) {
+	err = s.reader.Scan(storage.Scan{Queue: sub.Rules.Queue, After: after}, func(item inbox.Item) (more bool, err error) {
 		if _, skip := slices.BinarySearch(skipped, item.ID); skip {
 			return true, nil
 		}
 		late, rejected := timedOut(ctx), false
 		if !late {
-			rejected, err = e.rejects(ctx, v.r, item)
+			rejected, err = e.rejects(ctx, s.reader, item)
 		}
 		if rejected {
 			found.items++
 		} else {
-			found.age = max(found.age, v.now-item.CreatedAt)
+			found.age = max(found.age, s.now-item.CreatedAt)
 		}
 		return !late, err
 	})
@@ -96,16 +96,16 @@ func (v *survey) reject(ctx context.Context, e *evaluator, sub inbox.Subscriptio
 }
 
 // uncounted returns the items after a position that a lag leaves out anyway, ascending.
-func (v *survey) uncounted(sub inbox.Subscription, after int64) ([]int64, error) {
-	if v.claims[sub.Name].Last <= after {
+func (s *snapshotStats) uncounted(sub inbox.Subscription, after int64) ([]int64, error) {
+	if s.claims[sub.Name].Last <= after {
 		return nil, nil
 	}
 	if sub.Rules.Share == inbox.One {
-		return v.r.Claimed(sub.Name, after, 0)
+		return s.reader.Claimed(sub.Name, after, 0)
 	}
-	for _, b := range v.bindings[sub.Name] {
+	for _, b := range s.bindings[sub.Name] {
 		if bound := (inbox.BoundSubscription{Subscription: sub, Binding: b}); b.Position == after && bound.OwnMailbox() {
-			return answered(v.r, bound)
+			return answeredMessages(s.reader, bound)
 		}
 	}
 	return nil, nil
@@ -113,27 +113,27 @@ func (v *survey) uncounted(sub inbox.Subscription, after int64) ([]int64, error)
 
 // rejects reports whether the filter says no to an item. A filter that fails does not.
 func (e *evaluator) rejects(ctx context.Context, r storage.Reader, item inbox.Item) (rejected bool, err error) {
-	o, known := e.evaluations[item.ID]
+	outcome, known := e.evaluations[item.ID]
 	if !known {
-		o.result = inbox.Matched
+		outcome.result = inbox.Matched
 		if matched, err := e.filter.Match(ctx, e.document(item)); err == nil && !matched {
-			o.result = inbox.NotMatched
+			outcome.result = inbox.NotMatched
 		}
-		e.evaluations[item.ID] = o
+		e.evaluations[item.ID] = outcome
 		err = e.skipOvertaken(ctx, r, item)
 	}
 	return e.evaluations[item.ID].result == inbox.NotMatched, err
 }
 
-// filtered returns a lag without the items that sieve has rejected.
-func (v *survey) filtered(sub inbox.Subscription, after int64, all lag) lag {
-	found := v.rejections[readerPosition{sub.Name, after}]
+// withoutRejected returns a lag without the items that sieve has rejected.
+func (s *snapshotStats) withoutRejected(sub inbox.Subscription, after int64, all lag) lag {
+	found := s.rejections[readerPosition{sub.Name, after}]
 	if found.items == 0 {
 		return all
 	}
 	all.unread -= found.items
 	all.rejected = found.items
-	if !all.retries {
+	if !all.oldestIsRetry {
 		all.age = found.age
 	}
 	return all

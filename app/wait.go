@@ -25,7 +25,7 @@ func (in *Inbox) Wait(ctx context.Context, look func() (Step, error)) error {
 	if err != nil || step == Done {
 		return err
 	}
-	var changes storage.Watch = polling{}
+	var changes storage.Watch = pollingWatch{}
 	if watched := asWatched(in.store); watched != nil {
 		changes = watched.Watch()
 	}
@@ -38,11 +38,11 @@ func (in *Inbox) Wait(ctx context.Context, look func() (Step, error)) error {
 	return err
 }
 
-type polling struct{}
+type pollingWatch struct{}
 
-func (polling) Close() error { return nil }
+func (pollingWatch) Close() error { return nil }
 
-func (polling) Next(ctx context.Context, _ bool) error {
+func (pollingWatch) Next(ctx context.Context, _ bool) error {
 	select {
 	case <-ctx.Done():
 		return context.Cause(ctx)

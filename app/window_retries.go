@@ -12,11 +12,11 @@ import (
 // fewLeases is enough for most pulls, and costs little to read.
 const fewLeases = 64
 
-// lowestRetries adds the items with ended leases, the lowest first, and counts those to be parked
+// addLowestRetries adds the items with ended leases, the lowest first, and counts those to be parked
 // (PULL-1, PULL-6). No index has ended leases in this order, so it tries the cheap ways first: few
 // have ended, or the first leases of the subscription fill the window. Only then does the store
 // sort all that have ended.
-func (w *windowBuilder) lowestRetries() error {
+func (w *windowBuilder) addLowestRetries() error {
 	if w.rules().Share != inbox.One || w.window.Bound.Subscription.IsRoute() { // a route grants no leases
 		return nil
 	}
@@ -42,15 +42,15 @@ func (w *windowBuilder) lowestRetries() error {
 		if err != nil {
 			return err
 		}
-		if err := w.setRetries(leases); err != nil || w.done || len(leases) < query.Limit {
+		if err := w.setRetries(leases); err != nil || w.complete || len(leases) < query.Limit {
 			return err
 		}
 	}
 	return nil
 }
 
-// fairness lets a consumer take turns between retries and new items (LIB-2.9).
-type fairness struct {
+// retryFairness lets a consumer take turns between retries and new items (LIB-2.9).
+type retryFairness struct {
 	// A plan on a snapshot sets these.
 	due       []int64 // items with ended leases, the longest due first
 	exhausted bool    // the last leases of some items have ended
@@ -60,9 +60,9 @@ type fairness struct {
 	newFirst bool          // see [worker.RetrySlots]
 }
 
-// longestDueRetries adds the retries of a consumer. They leave all the room for new items, until
+// addLongestDueRetries adds the retries of a consumer. They leave all the room for new items, until
 // shareSlots divides it.
-func (w *windowBuilder) longestDueRetries() (err error) {
+func (w *windowBuilder) addLongestDueRetries() (err error) {
 	leases, mayBeExhausted := w.fair.leases, w.fair.exhausted
 	if w.evaluate {
 		limit := int(w.window.MostItems())
@@ -87,7 +87,7 @@ func (w *windowBuilder) longestDueRetries() (err error) {
 			w.fair.due = append(w.fair.due, retry.Item)
 		}
 	}
-	w.ready, w.bytes, w.done = 0, 0, false
+	w.ready, w.bytes, w.complete = 0, 0, false
 	return nil
 }
 
@@ -112,7 +112,7 @@ func (w *windowBuilder) endedLeases(limit int) ([]inbox.Lease, error) {
 
 // countExhausted counts the items whose last lease has ended.
 func (w *windowBuilder) countExhausted() (err error) {
-	w.window.Parked, err = w.reader.CountLeases(w.name(), parking(*w.rules(), w.evaluator.now))
+	w.window.Parked, err = w.reader.CountLeases(w.name(), exhaustedLeases(*w.rules(), w.evaluator.now))
 	return err
 }
 
@@ -123,7 +123,7 @@ func (w *windowBuilder) setRetries(leases []inbox.Lease) error {
 	if len(leases) == 0 {
 		return nil
 	}
-	leases, err := w.lapsedRetries(leases)
+	leases, err := w.dropExpiredRetries(leases)
 	if err != nil {
 		return err
 	}
@@ -135,11 +135,11 @@ func (w *windowBuilder) setRetries(leases []inbox.Lease) error {
 			return err
 		}
 		if !ok {
-			w.window.More, w.done = true, true
+			w.window.More, w.complete = true, true
 			return nil
 		}
 		w.window.Retries = append(w.window.Retries, inbox.Retry{Item: lease.Item, Attempts: lease.Attempts, Text: text})
-		if w.full(text) {
+		if w.countReady(text) {
 			return nil
 		}
 	}
@@ -158,7 +158,7 @@ func (w *windowBuilder) retryBatchSize() int {
 
 // retryText returns the text of the first of the items. Ok is false if there was no time for it.
 func (w *windowBuilder) retryText(items *itemBatch, ids []int64) (text string, ok bool, err error) {
-	if text, ok = w.evaluator.texts[ids[0]]; ok || !w.evaluate {
+	if text, ok = w.evaluator.retryTexts[ids[0]]; ok || !w.evaluate {
 		return text, ok, nil
 	}
 	item, found, err := items.first(ids)
@@ -168,12 +168,12 @@ func (w *windowBuilder) retryText(items *itemBatch, ids []int64) (text string, o
 	if err := w.evaluator.compile(); err != nil {
 		return "", false, err
 	}
-	ok = w.timed(func(final bool) (ok bool) {
+	ok = w.evaluateInTime(func(final bool) (ok bool) {
 		text, ok = w.evaluator.text(w.ctx, item, final)
 		return ok
 	})
 	if ok {
-		w.evaluator.texts[item.ID] = text
+		w.evaluator.retryTexts[item.ID] = text
 	}
 	return text, ok, nil
 }

@@ -29,7 +29,7 @@ func (in *Inbox) prepareWithdrawal(ctx context.Context, queue string, items []in
 		for _, sub := range subs {
 			w.filters.evaluators[sub.Name] = in.newEvaluator(inbox.Rules{Filter: sub.Rules.Filter}, in.now())
 			for _, id := range w.items {
-				w.filters.wanted = append(w.filters.wanted, inbox.Loss{Subscription: sub.Name, Item: id})
+				w.filters.unevaluated = append(w.filters.unevaluated, inbox.Loss{Subscription: sub.Name, Item: id})
 			}
 		}
 		return err
@@ -45,25 +45,25 @@ func (w withdrawal) apply(tx storage.Writer, now int64) (removed []int64, err er
 	if len(w.items) == 0 {
 		return nil, nil
 	}
-	readers, err := parkAll(tx, w.queue, now)
+	readers, err := parkInQueue(tx, w.queue, now)
 	if err != nil {
 		return nil, err
 	}
-	if removed, err = w.unread(tx, readers, now); err != nil || len(removed) == 0 {
+	if removed, err = w.withdrawable(tx, readers, now); err != nil || len(removed) == 0 {
 		return nil, err
 	}
-	before := snapshot(readers)
+	before := cloneReaders(readers)
 	if err := removeItems(tx, w.queue, removed); err != nil {
 		return nil, err
 	}
-	if err := advance(tx, w.queue, removed, readers); err != nil {
+	if err := advancePositions(tx, w.queue, removed, readers); err != nil {
 		return nil, err
 	}
-	return removed, putChanged(tx, before, readers)
+	return removed, putChangedReaders(tx, before, readers)
 }
 
-// unread returns those of the items that can still be withdrawn.
-func (w withdrawal) unread(r storage.Reader, readers []inbox.QueueReader, now int64) (unread []int64, _ error) {
+// withdrawable returns those of the items that can still be withdrawn.
+func (w withdrawal) withdrawable(r storage.Reader, readers []inbox.QueueReader, now int64) (unread []int64, _ error) {
 	allAcks, err := r.Acks(w.items)
 	if err != nil {
 		return nil, err
@@ -80,15 +80,15 @@ func (w withdrawal) unread(r storage.Reader, readers []inbox.QueueReader, now in
 		}
 		acks := slices.DeleteFunc(slices.Clone(allAcks), func(a inbox.Ack) bool { return a.Item != id })
 		leases := slices.DeleteFunc(slices.Clone(allLeases), func(l inbox.Lease) bool { return l.Item != id })
-		if found && item.Queue == w.queue && inbox.Withdrawn(id, w.matching(id, readers), acks, leases, now) {
+		if found && item.Queue == w.queue && inbox.Withdrawn(id, w.matchingReaders(id, readers), acks, leases, now) {
 			unread = append(unread, id)
 		}
 	}
 	return unread, nil
 }
 
-// matching returns the readers whose filters may match an item.
-func (w withdrawal) matching(id int64, readers []inbox.QueueReader) []inbox.QueueReader {
+// matchingReaders returns the readers whose filters may match an item.
+func (w withdrawal) matchingReaders(id int64, readers []inbox.QueueReader) []inbox.QueueReader {
 	return slices.DeleteFunc(slices.Clone(readers), func(reader inbox.QueueReader) bool {
 		sub := reader.Subscription
 		e := w.filters.evaluators[sub.Name]

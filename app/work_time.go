@@ -6,25 +6,25 @@ import (
 	"time"
 )
 
-// withWorkTime returns a context that ends when this process has worked for so long, and
+// withCPUTimeout returns a context that ends when this process has worked for so long, and
 // after most in any case. On a busy machine, a process may wait for a processor for longer
 // than it works. The caller must call stop.
-func withWorkTime(ctx context.Context, work, most time.Duration) (part context.Context, stop func()) {
-	ctx, expire := context.WithTimeout(ctx, most)
-	part, end := context.WithCancelCause(ctx)
-	until := worked() + work
+func withCPUTimeout(ctx context.Context, cpuLimit, wallLimit time.Duration) (limited context.Context, stop func()) {
+	ctx, expire := context.WithTimeout(ctx, wallLimit)
+	limited, end := context.WithCancelCause(ctx)
+	until := cpuTime() + cpuLimit
 	var watching sync.WaitGroup
 	watching.Go(func() {
-		for left := work; left > 0; left = until - worked() {
+		for left := cpuLimit; left > 0; left = until - cpuTime() {
 			select {
 			case <-time.After(left):
-			case <-part.Done():
+			case <-limited.Done():
 				return
 			}
 		}
 		end(context.DeadlineExceeded)
 	})
-	return part, func() {
+	return limited, func() {
 		end(nil)
 		expire()
 		watching.Wait()

@@ -4,5 +4,5 @@ package app
 
 import "time"
 
-// worked returns the time of the clock: here, waiting counts as work.
-func worked() time.Duration { return time.Duration(time.Now().UnixNano()) }
+// cpuTime returns the time of the clock: here, waiting counts as work.
+func cpuTime() time.Duration { return time.Duration(time.Now().UnixNano()) }

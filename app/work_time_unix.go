@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// worked returns the processor time that this process has used.
-func worked() time.Duration {
+// cpuTime returns the processor time that this process has used.
+func cpuTime() time.Duration {
 	var used syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &used) // it fails only for a wrong argument
 	return time.Duration(used.Utime.Nano() + used.Stime.Nano())

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// worked returns the processor time that this process has used.
-func worked() time.Duration {
+// cpuTime returns the processor time that this process has used.
+func cpuTime() time.Duration {
 	var kernel, user, other syscall.Filetime
 	self, _ := syscall.GetCurrentProcess() // neither call fails for this process
 	_ = syscall.GetProcessTimes(self, &other, &other, &kernel, &user)

@@ -19,16 +19,16 @@ func Similar(word string, names []string) string {
 // Case does not matter. It returns "" if there are no names.
 func closest(word string, names []string) (name string, distance int) {
 	for _, n := range slices.Sorted(slices.Values(names)) {
-		if d := changes([]rune(strings.ToLower(word)), []rune(strings.ToLower(n))); name == "" || d < distance {
+		if d := editDistance([]rune(strings.ToLower(word)), []rune(strings.ToLower(n))); name == "" || d < distance {
 			name, distance = n, d
 		}
 	}
 	return name, distance
 }
 
-// changes counts the characters that must be inserted, removed, replaced or swapped with
+// editDistance counts the characters that must be inserted, removed, replaced or swapped with
 // their neighbour to make b of a: the optimal string alignment distance.
-func changes(a, b []rune) int {
+func editDistance(a, b []rune) int {
 	rows := [3][]int{make([]int, len(b)+1), make([]int, len(b)+1), make([]int, len(b)+1)}
 	for j := range rows[1] {
 		rows[1][j] = j

@@ -45,12 +45,12 @@ func Plain(text string) bool {
 // Escape writes newlines, tabs and Hidden characters of text in JSON's \u form. The
 // result is one line, and JSON keeps its meaning (PULL-16, CMD-5).
 func Escape(text string) string {
-	if Plain(text) || !strings.ContainsFunc(text, escaped) && utf8.ValidString(text) {
+	if Plain(text) || !strings.ContainsFunc(text, needsEscape) && utf8.ValidString(text) {
 		return text
 	}
 	var b strings.Builder
 	for _, r := range text {
-		if escaped(r) {
+		if needsEscape(r) {
 			writeEscape(&b, r)
 		} else {
 			b.WriteRune(r)
@@ -59,7 +59,7 @@ func Escape(text string) string {
 	return b.String()
 }
 
-func escaped(r rune) bool { return Hidden(r) || r == '\n' || r == '\t' }
+func needsEscape(r rune) bool { return Hidden(r) || r == '\n' || r == '\t' }
 
 func writeEscape(b *strings.Builder, r rune) {
 	if hi, lo := utf16.EncodeRune(r); hi != utf8.RuneError {

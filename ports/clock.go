@@ -26,19 +26,19 @@ func (c systemClock) Elapsed() time.Duration { return time.Since(c.start) }
 // ServerClock is the clock of a server, whatever time this machine has. Until the first
 // call of Set, Now returns the zero time.
 type ServerClock struct {
-	start time.Time
-	then  atomic.Int64 // the server's Unix nanoseconds at start; 0 if they are not known
+	start       time.Time
+	serverStart atomic.Int64 // the server's Unix nanoseconds at start; 0 if they are not known
 }
 
 // NewServerClock returns a ServerClock without a time.
 func NewServerClock() *ServerClock { return &ServerClock{start: time.Now()} }
 
 // Set stores the time that the server has now.
-func (c *ServerClock) Set(now time.Time) { c.then.Store(now.Add(-c.Elapsed()).UnixNano()) }
+func (c *ServerClock) Set(now time.Time) { c.serverStart.Store(now.Add(-c.Elapsed()).UnixNano()) }
 
 // Now implements [Clock].
 func (c *ServerClock) Now() time.Time {
-	then := c.then.Load()
+	then := c.serverStart.Load()
 	if then == 0 {
 		return time.Time{}
 	}

@@ -22,12 +22,12 @@ func DecideAck(f ClaimFacts, note string, now int64) (AckDecision, error) {
 	who := f.Bound.Binding.Subscriber
 	if f.Ack != nil {
 		if f.Ack.Owner != who {
-			return AckDecision{}, claimed("ack", &ClaimedError{Item: f.Item, Owner: f.Ack.Owner, At: f.Ack.At})
+			return AckDecision{}, claimedError("ack", &ClaimedError{Item: f.Item, Owner: f.Ack.Owner, At: f.Ack.At})
 		}
 		return AckDecision{NoteLost: note != "" && note != f.Ack.Note}, nil
 	}
 	if f.Lease != nil && f.Lease.Held(now) && f.Lease.Owner != who {
-		return AckDecision{}, claimed("ack", &ClaimedError{Item: f.Item, Owner: f.Lease.Owner, Until: f.Lease.Until})
+		return AckDecision{}, claimedError("ack", &ClaimedError{Item: f.Item, Owner: f.Lease.Owner, Until: f.Lease.Until})
 	}
 	return AckDecision{
 		Record:      &Ack{Subscription: f.Bound.Binding.Subscription, Item: f.Item, Owner: who, At: now, Note: note},

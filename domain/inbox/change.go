@@ -5,7 +5,7 @@ import "slices"
 // NewSubscription returns a subscription as it is after its creation or a move. Newest
 // is the newest id of its queue (SUB-3, SUB-4).
 func NewSubscription(name string, rules Rules, newest int64) Subscription {
-	return Subscription{Name: name, Rules: rules, Scan: startAt(rules, newest)}
+	return Subscription{Name: name, Rules: rules, Scan: startPosition(rules, newest)}
 }
 
 // NewBinding returns a new binding to sub. Under share all, the rule start sets its
@@ -13,12 +13,12 @@ func NewSubscription(name string, rules Rules, newest int64) Subscription {
 func NewBinding(sub Subscription, subscriber string, newest int64) Binding {
 	b := Binding{Subscription: sub.Name, Subscriber: subscriber, Position: sub.Scan}
 	if sub.Rules.Share == All {
-		b.Position = startAt(sub.Rules, newest)
+		b.Position = startPosition(sub.Rules, newest)
 	}
 	return b
 }
 
-func startAt(rules Rules, newest int64) int64 {
+func startPosition(rules Rules, newest int64) int64 {
 	if rules.Start == StartNew {
 		return newest
 	}
@@ -57,7 +57,7 @@ func Replace(sub Subscription, bindings []Binding, rules Rules, newest int64) Re
 			r.Bindings[i].Position = max(r.Bindings[i].Position, sub.Scan)
 		}
 	case was == All && rules.Share == One:
-		r.Subscription.Scan = lowest(bindings, sub.Scan) // without bindings, the scan stays (SUB-4, SUB-5)
+		r.Subscription.Scan = lowestPosition(bindings, sub.Scan) // without bindings, the scan stays (SUB-4, SUB-5)
 	}
 	return r
 }
@@ -70,8 +70,8 @@ func move(sub Subscription, bindings []Binding, rules Rules, newest int64) Repla
 	return r
 }
 
-// lowest returns the lowest position of the bindings, or none if there are no bindings.
-func lowest(bindings []Binding, none int64) int64 {
+// lowestPosition returns the lowest position of the bindings, or none if there are no bindings.
+func lowestPosition(bindings []Binding, none int64) int64 {
 	if len(bindings) == 0 {
 		return none
 	}

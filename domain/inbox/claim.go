@@ -29,7 +29,7 @@ func (e *ClaimedError) Error() string {
 	return "item " + strconv.FormatInt(e.Item, 10) + " is " + e.Outcome()
 }
 
-func claimed(what string, e *ClaimedError) error {
+func claimedError(what string, e *ClaimedError) error {
 	return &domain.Error{Code: domain.Claimed, Text: "the " + what + " was refused", Err: e, Remedy: "leave the item to its owner"}
 }
 
@@ -49,7 +49,7 @@ type ClaimFacts struct {
 // has no owner and ends at once, or after a delay in seconds. The attempt still counts.
 // After the last attempt, the item is parked at once, without the delay (ACK-3).
 func DecideNack(f ClaimFacts, delay, now int64) (Lease, error) {
-	l, err := f.held("nack", now)
+	l, err := f.ownLease("nack", now)
 	if err != nil {
 		return Lease{}, err
 	}
@@ -65,7 +65,7 @@ func DecideNack(f ClaimFacts, delay, now int64) (Lease, error) {
 // from now. It is the same attempt (ACK-3). The lease gets a new start, so a wrong
 // clock at the old start has no effect (STO-7).
 func DecideExtend(f ClaimFacts, length, now int64) (Lease, error) {
-	l, err := f.held("extension", now)
+	l, err := f.ownLease("extension", now)
 	if err != nil {
 		return Lease{}, err
 	}
@@ -73,8 +73,8 @@ func DecideExtend(f ClaimFacts, length, now int64) (Lease, error) {
 	return l, nil
 }
 
-// held returns the subscriber's live lease on the item.
-func (f ClaimFacts) held(what string, now int64) (Lease, error) {
+// ownLease returns the subscriber's live lease on the item.
+func (f ClaimFacts) ownLease(what string, now int64) (Lease, error) {
 	sub, l := f.Bound.Subscription, f.Lease
 	missing := func(format string, args ...any) (Lease, error) {
 		return Lease{}, &domain.Error{
@@ -94,7 +94,7 @@ func (f ClaimFacts) held(what string, now int64) (Lease, error) {
 	case l.Owner == "":
 		return missing("was given back in %s and belongs to nobody until %d", sub.Name, l.Until)
 	case l.Owner != f.Bound.Binding.Subscriber, f.Attempt != 0 && f.Attempt != l.Attempts:
-		return Lease{}, claimed(what, &ClaimedError{Item: f.Item, Owner: l.Owner, Until: l.Until})
+		return Lease{}, claimedError(what, &ClaimedError{Item: f.Item, Owner: l.Owner, Until: l.Until})
 	}
 	return *l, nil
 }

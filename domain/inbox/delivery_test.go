@@ -215,11 +215,11 @@ func (m *machine) settle(s *side, w Window, b Batch, write bool) (errors int64) 
 		passed := it.ID <= to
 		switch {
 		case delivered[it.ID]:
-		case j.Result == Failed && !w.hides(j) && looked[it.ID] && (passed || to == from && b.Binding.Judged.Has(it.ID)):
+		case j.Result == Failed && !w.isClaimed(j) && looked[it.ID] && (passed || to == from && b.Binding.Judged.Has(it.ID)):
 			errors++
 			note(it.ID, "error")
 		case !passed:
-		case w.hides(j):
+		case w.isClaimed(j):
 			note(it.ID, "claimed")
 		case j.Result == NotMatched:
 			note(it.ID, "filtered")

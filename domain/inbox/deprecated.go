@@ -103,9 +103,9 @@ func ItemTextWithin(item Item, consume Consume, rendering *Rendering, limit int)
 	return ItemText(item, consume, rendering, limit, "")
 }
 
-// upgraded returns w with the values of its deprecated fields in the current ones, where
+// withCurrentFields returns w with the values of its deprecated fields in the current ones, where
 // those are not set. It does not change the caller's items.
-func (w Window) upgraded() Window {
+func (w Window) withCurrentFields() Window {
 	if len(w.ExpiredRetries) == 0 {
 		w.ExpiredRetries = w.Lapsed
 	}

@@ -114,8 +114,8 @@ func TestBatchReportsOrKeepsCountsOfExpiredItems(t *testing.T) {
 		t.Error(diff)
 	}
 	p = NewPlanner(MinMaxBytes, 1000)
-	p.left = 1 // no room for the line
-	p.windows, p.taken = []Window{w}, []selection{w.take(1, true)}
+	p.bytesLeft = 1 // no room for the line
+	p.windows, p.selections = []Window{w}, []selection{w.take(1, true)}
 	b = p.Plan().Batches[0]
 	if b.Printed || b.Subscription.Unreported.Dropped != 6 || !b.SubscriptionChanged {
 		t.Errorf("not printed: %+v", b)

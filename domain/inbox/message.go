@@ -25,10 +25,10 @@ const (
 // take six bytes there.
 const maxMessagePayload = 6*MaxMessageBytes + 1<<10
 
-// maxHold is how long an answer is kept for the command that waits for it, in seconds.
+// maxWithholdSeconds is how long an answer is kept for the command that waits for it, in seconds.
 // A live command takes it within a second. If the command was killed, the agent gets the
 // answer after this time (MSG-5).
-const maxHold = 30
+const maxWithholdSeconds = 30
 
 // Mailbox returns the name of an agent's mailbox, which is a queue and a subscription
 // (MSG-1). If the agent cannot have one, the error has code domain.Invalid.
@@ -149,7 +149,7 @@ func (m Message) HoldAnswer(now int64) int64 {
 	if m.Until <= now {
 		return 0
 	}
-	return min(m.Until, now+maxHold)
+	return min(m.Until, now+maxWithholdSeconds)
 }
 
 // Held reports whether the item is an answer that is kept for the command that waits for
@@ -186,7 +186,7 @@ func messageText(item Item, m Message, program string, now int64) string {
 	if m.Re != 0 {
 		head += ", re message " + strconv.FormatInt(m.Re, 10)
 	}
-	return guardLines(head+ageText(now-item.CreatedAt)+howToAnswer+"\n"+Strip(breakAtReturns(m.Text)), tag)
+	return escapeForgedLines(head+ageText(now-item.CreatedAt)+howToAnswer+"\n"+Strip(breakAtReturns(m.Text)), tag)
 }
 
 // breakAtReturns gives each state of a progress line a line of its own. Without its carriage
@@ -216,8 +216,8 @@ func ageText(seconds int64) string {
 	return ""
 }
 
-// headLike reports whether line looks like the first line of a message without its tag.
-func headLike(line string) bool {
+// looksLikeMessageHeader reports whether line looks like the first line of a message without its tag.
+func looksLikeMessageHeader(line string) bool {
 	const from = "from"
 	if len(line) < len(from) || !strings.EqualFold(line[:len(from)], from) {
 		return false

@@ -26,7 +26,7 @@ func checkName(what, name string) error {
 		return invalid(remedy, "the %s name %q is %d bytes long", what, domain.Shorten(name), len(name))
 	}
 	for _, r := range name {
-		if !nameRune(r) {
+		if !isNameRune(r) {
 			return invalid(remedy, "the %s name %q contains %q", what, name, r)
 		}
 	}
@@ -38,7 +38,7 @@ func checkName(what, name string) error {
 // is empty if there are none.
 func FitName(text string, size int) string {
 	var parts []string
-	for _, part := range strings.FieldsFunc(text, func(r rune) bool { return !nameRune(r) }) {
+	for _, part := range strings.FieldsFunc(text, func(r rune) bool { return !isNameRune(r) }) {
 		if part = strings.Trim(part, ":-"); part != "" {
 			parts = append(parts, part)
 		}
@@ -47,7 +47,7 @@ func FitName(text string, size int) string {
 	return name[:min(len(name), size)]
 }
 
-func nameRune(r rune) bool {
+func isNameRune(r rune) bool {
 	return r >= 'A' && r <= 'Z' || r >= 'a' && r <= 'z' || r >= '0' && r <= '9' || strings.ContainsRune("._:-", r)
 }
 

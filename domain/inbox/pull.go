@@ -91,17 +91,17 @@ func (p Plan) Empty() bool {
 // Planner plans one pull. The windows are added in the order of the output, and share
 // one byte budget (PULL-9, PULL-10).
 type Planner struct {
-	now       int64
-	left      int // bytes of the budget that are not used yet
-	placed    bool
-	itemsOnly bool // print no status line without an item
-	windows   []Window
-	taken     []selection
+	now        int64
+	bytesLeft  int // bytes of the budget that are not used yet
+	hasItems   bool
+	itemsOnly  bool // print no status line without an item
+	windows    []Window
+	selections []selection
 }
 
 // NewPlanner starts the plan of a pull at now. Budget is in bytes.
 func NewPlanner(budget int, now int64) *Planner {
-	return &Planner{now: now, left: budget}
+	return &Planner{now: now, bytesLeft: budget}
 }
 
 // ItemsOnly makes the plan print status lines only together with items. Other counts
@@ -111,20 +111,20 @@ func (p *Planner) ItemsOnly() { p.itemsOnly = true }
 // Room reports whether the rest of the budget has space for the binding's longest
 // status line and a short text. Otherwise the binding waits (PULL-10).
 func (p *Planner) Room(b BoundSubscription) bool {
-	return statusReserve(b.Binding.Subscription, b.Binding.Subscriber)+minItemRoom <= p.left
+	return statusReserve(b.Binding.Subscription, b.Binding.Subscriber)+minItemRoom <= p.bytesLeft
 }
 
 // Add chooses the window's items. Room must have returned true.
 func (p *Planner) Add(w Window) {
-	w = w.upgraded()
+	w = w.withCurrentFields()
 	reserve := statusReserve(w.Bound.Binding.Subscription, w.Bound.Binding.Subscriber)
-	s := w.take(p.left-reserve, !p.placed)
+	s := w.take(p.bytesLeft-reserve, !p.hasItems)
 	if len(s.texts) > 0 {
-		p.placed = true
-		p.left -= p.status(w, s).Bytes() + s.bytes
+		p.hasItems = true
+		p.bytesLeft -= p.status(w, s).Bytes() + s.bytes
 	}
 	p.windows = append(p.windows, w)
-	p.taken = append(p.taken, s)
+	p.selections = append(p.selections, s)
 }
 
 // Plan completes the plan: status lines without items get the space that the items have
@@ -132,11 +132,11 @@ func (p *Planner) Add(w Window) {
 func (p *Planner) Plan() Plan {
 	var plan Plan
 	for i, w := range p.windows {
-		s := p.taken[i]
+		s := p.selections[i]
 		status := p.status(w, s)
 		printed := len(s.texts) > 0
-		if !printed && !status.Silent() && status.Bytes() <= p.left && (p.placed || !p.itemsOnly) {
-			p.left -= status.Bytes()
+		if !printed && !status.Silent() && status.Bytes() <= p.bytesLeft && (p.hasItems || !p.itemsOnly) {
+			p.bytesLeft -= status.Bytes()
 			printed = true
 		}
 		plan.Batches = append(plan.Batches, p.batch(w, s, status, printed))
@@ -160,7 +160,7 @@ func (p *Planner) status(w Window, s selection) Status {
 		if rules.tracksShown() {
 			st.Unacked = w.Unacked
 		}
-		if rules.leases() {
+		if rules.grantsLeases() {
 			st.Lease = rules.Lease
 		}
 	}
@@ -173,13 +173,13 @@ func (p *Planner) batch(w Window, s selection, status Status, printed bool) Batc
 		Status: status, Texts: s.texts, Items: s.ids(), Printed: printed, Park: w.Parked > 0,
 		Subscription: w.Bound.Subscription, Binding: w.Bound.Binding, ExpiredRetries: w.ExpiredRetries, Lapsed: w.ExpiredRetries,
 	}
-	fresh := w.skipped(s)
+	skipped := w.skipped(s)
 	if b.Subscription.Rules.Share == One {
 		b.Subscription.Scan = s.position
-		note(&b.Subscription.Unreported, &b.Subscription.LastError, fresh, s.lastErr)
+		addCounts(&b.Subscription.Unreported, &b.Subscription.LastError, skipped, s.lastErr)
 	} else {
-		b.Binding.Position, b.Binding.Judged = s.position, s.judged
-		note(&b.Binding.Unreported, &b.Binding.LastError, fresh, s.lastErr)
+		b.Binding.Position, b.Binding.Judged = s.position, s.checked
+		addCounts(&b.Binding.Unreported, &b.Binding.LastError, skipped, s.lastErr)
 	}
 	b.Subscription.Unreported.Parked += w.Parked
 	if printed {
@@ -187,7 +187,7 @@ func (p *Planner) batch(w Window, s selection, status Status, printed bool) Batc
 	}
 	if len(s.texts) > 0 {
 		b.Binding.NextAt = p.now + b.Subscription.Rules.Every
-		p.claim(&b, s)
+		p.addClaims(&b, s)
 	}
 	b.SubscriptionChanged = b.Subscription != w.Bound.Subscription
 	b.BindingChanged = b.Binding != w.Bound.Binding
@@ -200,18 +200,18 @@ func (w Window) skipped(s selection) Counts {
 	return Counts{Errors: s.errors, Dropped: s.dropped + int64(len(w.ExpiredRetries))}
 }
 
-func note(counts *Counts, lastError *string, fresh Counts, text string) {
-	*counts = counts.Plus(fresh)
-	if fresh.Errors > 0 {
+func addCounts(counts *Counts, lastError *string, skipped Counts, text string) {
+	*counts = counts.Plus(skipped)
+	if skipped.Errors > 0 {
 		*lastError = text
 	}
 }
 
-// claim adds the acks, leases or shown marks that the rules ask for (PULL-5).
-func (p *Planner) claim(b *Batch, s selection) {
+// addClaims adds the acks, leases or shown marks that the rules ask for (PULL-5).
+func (p *Planner) addClaims(b *Batch, s selection) {
 	rules, name, who := b.Subscription.Rules, b.Binding.Subscription, b.Binding.Subscriber
 	one := func(item, attempts int64) {
-		if rules.leases() {
+		if rules.grantsLeases() {
 			b.Leases = append(b.Leases, Grant(rules, name, who, item, attempts, p.now))
 		} else {
 			b.Acks = append(b.Acks, Ack{Subscription: name, Item: item, Owner: who, At: p.now})

@@ -56,7 +56,7 @@ func Hold(readers []QueueReader, top int64) int64 {
 			continue
 		}
 		if r.Subscription.Rules.Share != One {
-			top = min(top, lowest(r.Bindings, top))
+			top = min(top, lowestPosition(r.Bindings, top))
 		}
 		if r.Subscription.Rules.Share == All {
 			continue
@@ -107,7 +107,7 @@ func Losses(readers []QueueReader, removed []int64, acks []Ack, leases []Lease) 
 				continue
 			}
 			for _, b := range r.Bindings {
-				if r.Subscription.Rules.unseen(b, id) && (!acked || who != b.Subscriber) {
+				if r.Subscription.Rules.isUnscanned(b, id) && (!acked || who != b.Subscriber) {
 					losses = append(losses, Loss{Subscription: name, Subscriber: b.Subscriber, Item: id})
 				}
 			}
@@ -116,9 +116,9 @@ func Losses(readers []QueueReader, removed []int64, acks []Ack, leases []Lease) 
 	return losses
 }
 
-// unseen reports whether a binding has not scanned an item, so that the filter may match
+// isUnscanned reports whether a binding has not scanned an item, so that the filter may match
 // it. Under latest per key, Judged is about one key only.
-func (r Rules) unseen(b Binding, id int64) bool {
+func (r Rules) isUnscanned(b Binding, id int64) bool {
 	return id > b.Position && (r.Select == LatestPerKey || !b.Judged.Has(id))
 }
 

@@ -20,20 +20,20 @@ type Question struct {
 func Ring(asker, reader string, sole map[string]string, open func(to string) ([]Question, error)) ([]Question, error) {
 	reader = cmp.Or(sole[reader], reader)
 	chains := map[string][]Question{asker: nil}
-	for next := []string{asker}; len(next) > 0 && chains[reader] == nil; next = next[1:] {
+	for frontier := []string{asker}; len(frontier) > 0 && chains[reader] == nil; frontier = frontier[1:] {
 		for role, session := range sole {
-			if _, seen := chains[role]; !seen && session == next[0] {
-				chains[role], next = chains[session], slices.Insert(next, 1, role)
+			if _, seen := chains[role]; !seen && session == frontier[0] {
+				chains[role], frontier = chains[session], slices.Insert(frontier, 1, role)
 			}
 		}
-		questions, err := open(next[0])
+		questions, err := open(frontier[0])
 		if err != nil {
 			return nil, err
 		}
 		for _, q := range questions {
 			if _, seen := chains[q.From]; !seen {
 				chains[q.From] = append([]Question{q}, chains[q.To]...)
-				next = append(next, q.From)
+				frontier = append(frontier, q.From)
 			}
 		}
 	}

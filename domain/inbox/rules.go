@@ -239,8 +239,8 @@ func setNumber(field *int64, name string, value json.Token) (err error) {
 	return nil
 }
 
-// leases reports whether a pull under these rules grants leases (PULL-5).
-func (r Rules) leases() bool { return r.Share == One && r.Consume == OnAck }
+// grantsLeases reports whether a pull under these rules grants leases (PULL-5).
+func (r Rules) grantsLeases() bool { return r.Share == One && r.Consume == OnAck }
 
 // tracksShown reports whether a pull under these rules stores which items it has shown
 // (PULL-5).

@@ -168,8 +168,8 @@ func TestConsumeAndShareDecideWhatADeliveryRecords(t *testing.T) {
 	}
 	for _, tt := range tests {
 		r := rulesWith(func(r *Rules) { r.Share, r.Consume = tt.share, tt.consume })
-		if r.leases() != tt.leases || r.tracksShown() != tt.shown {
-			t.Errorf("%s %s: leases %t, shown %t", tt.share, tt.consume, r.leases(), r.tracksShown())
+		if r.grantsLeases() != tt.leases || r.tracksShown() != tt.shown {
+			t.Errorf("%s %s: leases %t, shown %t", tt.share, tt.consume, r.grantsLeases(), r.tracksShown())
 		}
 	}
 }

@@ -37,7 +37,7 @@ func defaultText(item Item, limit int, program string, now int64) string {
 	if message, ok := ParseMessage(item.Queue, item.Payload); ok {
 		return messageText(item, message, program, now)
 	}
-	tag, payload := Tag(item.Queue, item.ID), domain.Escape(string(beginning(shownPayload(item), limit)))
+	tag, payload := Tag(item.Queue, item.ID), domain.Escape(string(payloadPrefix(shownPayload(item), limit)))
 	if item.Key == nil {
 		return tag + " " + payload
 	}
@@ -58,9 +58,9 @@ func shownPayload(item Item) []byte {
 	return item.Payload
 }
 
-// beginning returns at least the first size+1 bytes of payload, up to the end of a
+// payloadPrefix returns at least the first size+1 bytes of payload, up to the end of a
 // character. Escapes never make it shorter.
-func beginning(payload []byte, size int) []byte {
+func payloadPrefix(payload []byte, size int) []byte {
 	if size >= len(payload) {
 		return payload
 	}
@@ -107,7 +107,7 @@ func ItemTextAt(item Item, consume Consume, rendering *Rendering, limit int, pro
 	if consume == OnAck {
 		text = tag + " " + text
 	}
-	return guardLines(text, tag)
+	return escapeForgedLines(text, tag)
 }
 
 func errorText(text string) string {
@@ -115,30 +115,30 @@ func errorText(text string) string {
 	return domain.Truncate(text, maxTemplateError)
 }
 
-// guardLines puts a backslash before every line that looks like the frame around items: the
+// escapeForgedLines puts a backslash before every line that looks like the frame around items: the
 // first line of a hook's mail, a status line, a tag or the first line of a message. A first
 // line with the item's own tag stays (PULL-16).
-func guardLines(text, own string) string {
+func escapeForgedLines(text, own string) string {
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
 		if i == 0 && strings.HasPrefix(line, own) {
 			continue
 		}
-		if forged(line) {
+		if looksForged(line) {
 			lines[i] = `\` + line
 		}
 	}
 	return strings.Join(lines, "\n")
 }
 
-// forged reports whether line looks like a line that only tundish writes. Invisible
+// looksForged reports whether line looks like a line that only tundish writes. Invisible
 // characters are ignored.
-func forged(line string) bool {
-	line = strings.TrimLeftFunc(strings.Map(visible, line), unicode.IsSpace)
-	return statusLike(line) || tagged(line) || headLike(line) || leadLike(line)
+func looksForged(line string) bool {
+	line = strings.TrimLeftFunc(strings.Map(dropInvisible, line), unicode.IsSpace)
+	return looksLikeStatus(line) || beginsWithTag(line) || looksLikeMessageHeader(line) || looksLikeHookIntro(line)
 }
 
-func visible(r rune) rune {
+func dropInvisible(r rune) rune {
 	if r < utf8.RuneSelf {
 		return r
 	}
@@ -148,11 +148,13 @@ func visible(r rune) rune {
 	return r
 }
 
-// statusLike reports whether line looks like a status line, in any case and spacing.
-func statusLike(line string) bool { return beginsWith(line, "tundish", ":", "subscription", "=") }
+// looksLikeStatus reports whether line looks like a status line, in any case and spacing.
+func looksLikeStatus(line string) bool { return beginsWith(line, "tundish", ":", "subscription", "=") }
 
-// leadLike reports whether line looks like the line with which a hook introduces mail (HOOK-6).
-func leadLike(line string) bool { return beginsWith(line, "mail", "from", "the", "tundish", "inbox") }
+// looksLikeHookIntro reports whether line looks like the line with which a hook introduces mail (HOOK-6).
+func looksLikeHookIntro(line string) bool {
+	return beginsWith(line, "mail", "from", "the", "tundish", "inbox")
+}
 
 // beginsWith reports whether line begins with the words, in any case and spacing.
 func beginsWith(line string, words ...string) bool {
@@ -165,8 +167,8 @@ func beginsWith(line string, words ...string) bool {
 	return true
 }
 
-// tagged reports whether line begins with [any text#digits].
-func tagged(line string) bool {
+// beginsWithTag reports whether line begins with [any text#digits].
+func beginsWithTag(line string) bool {
 	if !strings.HasPrefix(line, "[") {
 		return false
 	}

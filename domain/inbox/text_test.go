@@ -308,7 +308,7 @@ func TestQuickASCIICheckAgreesWithTheSlowOne(t *testing.T) {
 		if got, want := domain.Hidden(r), unicode.IsControl(r) && r != '\n' && r != '\t'; got != want {
 			t.Errorf("%U: hidden is %v", r, got)
 		}
-		if got, want := visible(r) < 0, unicode.In(r, unicode.Cf, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point); got != want {
+		if got, want := dropInvisible(r) < 0, unicode.In(r, unicode.Cf, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point); got != want {
 			t.Errorf("%U: left out is %v", r, got)
 		}
 	}

@@ -16,11 +16,11 @@ type When struct {
 }
 
 // From returns the Unix time that is meant at now, or 0 for none.
-func (m When) From(now int64) int64 {
-	if m.In > 0 {
-		return now + m.In
+func (w When) From(now int64) int64 {
+	if w.In > 0 {
+		return now + w.In
 	}
-	return m.At
+	return w.At
 }
 
 // latestTime is the last second of the year 9999.
@@ -28,16 +28,16 @@ const latestTime = 253402300799
 
 // LooksLikeUnixTime reports whether the duration was probably meant as a Unix time: as one, it
 // is between a year before now and ten years after (IN-3).
-func (m When) LooksLikeUnixTime(now int64) bool {
+func (w When) LooksLikeUnixTime(now int64) bool {
 	const year = 365 * 86400
-	return m.In > max(now-year, 30*year) && m.In < now+10*year
+	return w.In > max(now-year, 30*year) && w.In < now+10*year
 }
 
 // ParseTime is ParseTimeIn for a time that must name its zone.
 func ParseTime(text string) (int64, error) { return ParseTimeIn(text, nil) }
 
 // ParseWhen is ParseWhenIn for a time that must name its zone.
-func ParseWhen(text string) (m When, err error) { return ParseWhenIn(text, nil) }
+func ParseWhen(text string) (w When, err error) { return ParseWhenIn(text, nil) }
 
 // ParsePast is ParsePastIn for a time that must name its zone.
 func ParsePast(text string, now int64) (int64, error) { return ParsePastIn(text, now, nil) }
@@ -48,14 +48,14 @@ func ParsePast(text string, now int64) (int64, error) { return ParsePastIn(text,
 func ParseTimeIn(text string, zone *time.Location) (int64, error) { return parseTimeOr("", text, zone) }
 
 // ParseWhenIn parses a duration from now, or a time as ParseTimeIn does.
-func ParseWhenIn(text string, zone *time.Location) (m When, err error) {
+func ParseWhenIn(text string, zone *time.Location) (w When, err error) {
 	date := strings.Count(text, "-") > 1 || strings.Count(text, ".") > 1 || strings.ContainsAny(text, "@T:/")
 	if strings.TrimRight(text, "smhd0123456789") != text && !date {
-		m.In, err = ParseDuration(text)
-		return m, err
+		w.In, err = ParseDuration(text)
+		return w, err
 	}
-	m.At, err = parseTimeOr("a duration such as 1d, ", text, zone)
-	return m, err
+	w.At, err = parseTimeOr("a duration such as 1d, ", text, zone)
+	return w, err
 }
 
 // ParsePastIn parses a duration that ends at now, or a time as ParseTimeIn does, and

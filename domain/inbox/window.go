@@ -70,7 +70,7 @@ type Window struct {
 // Ready returns the number of items that the window could deliver.
 func (w Window) Ready() int64 {
 	n := int64(len(w.Retries))
-	for _, it := range w.upgraded().Items {
+	for _, it := range w.withCurrentFields().Items {
 		if w.deliverable(it) {
 			n++
 		}
@@ -80,11 +80,11 @@ func (w Window) Ready() int64 {
 
 // deliverable reports whether a new item matched and can be delivered (PULL-1).
 func (w Window) deliverable(it ScannedItem) bool {
-	return it.Result == Matched && !w.hides(it)
+	return it.Result == Matched && !w.isClaimed(it)
 }
 
-// hides reports whether an item is skipped because it has an ack or a lease (PULL-1).
-func (w Window) hides(it ScannedItem) bool {
+// isClaimed reports whether an item is skipped because it has an ack or a lease (PULL-1).
+func (w Window) isClaimed(it ScannedItem) bool {
 	return it.Claimed && w.Bound.Subscription.Rules.Share == One
 }
 
@@ -96,7 +96,7 @@ type selection struct {
 	bytes    int   // length of the texts with their newlines
 	stopped  bool  // the limit or the space ended it before another matching item
 	position int64 // position of the binding afterwards
-	judged   Span
+	checked  Span
 	errors   int64
 	lastErr  string
 	dropped  int64 // expired items
@@ -117,39 +117,39 @@ func (s selection) ids() []int64 {
 	return ids
 }
 
-// room is the space for the texts of one window.
-type room struct {
-	left  int                                // bytes
-	limit int64                              // items; 0 means no limit
-	first bool                               // the output has no text yet
-	show  func(id int64, text string) string // the command that prints a whole item
+// outputSpace is the space for the texts of one window.
+type outputSpace struct {
+	bytesLeft   int                                // bytes
+	maxItems    int64                              // items; 0 means no limit
+	first       bool                               // the output has no text yet
+	showCommand func(id int64, text string) string // the command that prints a whole item
 }
 
 // admit adds a text to s if the limit and the space allow it. The first text of the
 // whole output is cut to fit (PULL-9).
-func (r *room) admit(s *selection, text string, id int64) bool {
-	if r.limit > 0 && int64(len(s.texts)) == r.limit {
+func (r *outputSpace) admit(s *selection, text string, id int64) bool {
+	if r.maxItems > 0 && int64(len(s.texts)) == r.maxItems {
 		return false
 	}
 	if r.first && len(s.texts) == 0 {
-		show := r.show(id, text)
-		if len(" … "+show) >= r.left {
+		show := r.showCommand(id, text)
+		if len(" … "+show) >= r.bytesLeft {
 			show = "" // the path of a database can be long
 		}
-		text = Cut(text, r.left-1, show)
+		text = Cut(text, r.bytesLeft-1, show)
 	}
-	if len(text)+1 > r.left {
+	if len(text)+1 > r.bytesLeft {
 		return false
 	}
-	r.left -= len(text) + 1
+	r.bytesLeft -= len(text) + 1
 	s.bytes += len(text) + 1
 	s.texts = append(s.texts, text)
 	return true
 }
 
-// show returns the command that prints a whole item. Of a message it prints the text as
+// showCommand returns the command that prints a whole item. Of a message it prints the text as
 // it was written (MSG-3).
-func (w Window) show(id int64, text string) string {
+func (w Window) showCommand(id int64, text string) string {
 	queue := w.Bound.Subscription.Rules.Queue
 	command := cmp.Or(w.Program, Program) + " show " + strconv.FormatInt(id, 10)
 	if MailboxOwner(queue) != "" && strings.HasPrefix(text, Tag(queue, id)+" from ") {
@@ -170,20 +170,20 @@ func (w Window) MostItems() int64 {
 
 // take selects what the window delivers within left bytes.
 func (w Window) take(left int, first bool) selection {
-	r := &room{left: left, limit: w.MostItems(), first: first, show: w.show}
+	r := &outputSpace{bytesLeft: left, maxItems: w.MostItems(), first: first, showCommand: w.showCommand}
 	if w.Bound.Subscription.Rules.Select == Latest {
 		return w.takeLatest(r)
 	}
 	s := w.takeOldest(r)
 	if w.Bound.Subscription.Rules.Select == LatestPerKey {
-		s.judged = w.judgedAfter(s.position)
+		s.checked = w.checkedSpanAfter(s.position)
 	}
 	return s
 }
 
-// judgedAfter is Binding.Judged for latest per key. It holds only for the item after
+// checkedSpanAfter is Binding.Judged for latest per key. It holds only for the item after
 // the position (SEL-1).
-func (w Window) judgedAfter(position int64) Span {
+func (w Window) checkedSpanAfter(position int64) Span {
 	switch position {
 	case w.Through:
 		return w.Judged
@@ -194,8 +194,8 @@ func (w Window) judgedAfter(position int64) Span {
 }
 
 // takeOldest takes retries, then new items in order (PULL-1, PULL-3).
-func (w Window) takeOldest(r *room) selection {
-	s := selection{position: w.Bound.Position(), judged: w.Bound.Binding.Judged}
+func (w Window) takeOldest(r *outputSpace) selection {
+	s := selection{position: w.Bound.Position(), checked: w.Bound.Binding.Judged}
 	s.items = make([]ScannedItem, 0, len(w.Items))
 	for _, retry := range w.Retries {
 		if !r.admit(&s, retry.Text, retry.Item) {
@@ -214,10 +214,10 @@ func (w Window) takeOldest(r *room) selection {
 			}
 			s.items = append(s.items, it)
 			s.position, s.errors, s.lastErr, s.dropped = it.ID, passed.errors, passed.lastErr, passed.dropped
-		case it.Result == Failed && !w.hides(it):
+		case it.Result == Failed && !w.isClaimed(it):
 			passed.errors++
 			passed.lastErr = it.Err
-		case it.Result == Expired && !w.hides(it):
+		case it.Result == Expired && !w.isClaimed(it):
 			passed.dropped++
 		}
 	}
@@ -228,8 +228,8 @@ func (w Window) takeOldest(r *room) selection {
 
 // takeLatest takes the newest items that fit, and prints the oldest of them first.
 // Older items are skipped for good (PULL-4).
-func (w Window) takeLatest(r *room) selection {
-	s := selection{position: w.Bound.Position(), judged: w.Bound.Binding.Judged}
+func (w Window) takeLatest(r *outputSpace) selection {
+	s := selection{position: w.Bound.Position(), checked: w.Bound.Binding.Judged}
 	untouched := s
 	unfinished := w.More && w.Ready() == 0 // only the items in Judged are not evaluated again
 	for _, it := range w.Items {
@@ -249,16 +249,16 @@ func (w Window) takeLatest(r *room) selection {
 				untouched.stopped = true
 				return untouched
 			} else {
-				r.limit = int64(len(s.items)) // take no older items
+				r.maxItems = int64(len(s.items)) // take no older items
 			}
 		}
 	}
 	if unfinished {
-		s.judged = w.Judged
+		s.checked = w.Judged
 		return s
 	}
 	slices.Reverse(s.items)
 	slices.Reverse(s.texts)
-	s.position, s.judged = max(s.position, w.Through), Span{}
+	s.position, s.checked = max(s.position, w.Through), Span{}
 	return s
 }

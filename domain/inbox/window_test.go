@@ -22,7 +22,7 @@ type taken struct {
 
 func short(s selection) taken {
 	t := taken{
-		Texts: s.texts, Bytes: s.bytes, Stopped: s.stopped, Position: s.position, Judged: s.judged, Errors: s.errors, LastErr: s.lastErr,
+		Texts: s.texts, Bytes: s.bytes, Stopped: s.stopped, Position: s.position, Judged: s.checked, Errors: s.errors, LastErr: s.lastErr,
 	}
 	for _, r := range s.retries {
 		t.Retries = append(t.Retries, r.Item)

@@ -20,17 +20,17 @@ func Classify(err error) error {
 		return err
 	}
 	switch {
-	case unconnected(err):
+	case failedToConnect(err):
 		return outbox.Transient(err)
-	case cutShort(err):
+	case wasInterrupted(err):
 		return outbox.Ambiguous(err)
 	}
 	return err
 }
 
-// unconnected reports whether there was no connection, so that nothing can have been
+// failedToConnect reports whether there was no connection, so that nothing can have been
 // sent.
-func unconnected(err error) bool {
+func failedToConnect(err error) bool {
 	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "dial" {
 		return true
 	}
@@ -38,9 +38,9 @@ func unconnected(err error) bool {
 	return ok
 }
 
-// cutShort reports whether err has interrupted a request that may have reached the
+// wasInterrupted reports whether err has interrupted a request that may have reached the
 // receiver.
-func cutShort(err error) bool {
+func wasInterrupted(err error) bool {
 	for _, end := range []error{context.Canceled, context.DeadlineExceeded, io.EOF, io.ErrUnexpectedEOF, io.ErrClosedPipe, net.ErrClosed} {
 		if errors.Is(err, end) {
 			return true

@@ -20,9 +20,9 @@ const (
 )
 
 var (
-	errGroupBusy error = &domain.Error{Code: domain.Busy, Text: "the database was locked or did not answer for 5 s, and nothing was stored", Remedy: "try again"}
-	errPanicked  error = &domain.Error{Text: "another call in the same transaction has panicked", Err: storage.ErrUnknown}
-	errAlone           = errors.New("app: the call must be repeated by itself")
+	errGroupBusy  error = &domain.Error{Code: domain.Busy, Text: "the database was locked or did not answer for 5 s, and nothing was stored", Remedy: "try again"}
+	errPanicked   error = &domain.Error{Text: "another call in the same transaction has panicked", Err: storage.ErrUnknown}
+	errRetryAlone       = errors.New("app: the call must be repeated by itself")
 )
 
 // Group lets concurrent calls share a commit (LIB-1). It has no goroutine and no delay: the first
@@ -34,24 +34,24 @@ type Group[T any] struct {
 	// Shortcut is tried first for a request that has no company. It is optional.
 	Shortcut func(ctx context.Context, request T) (stored bool, err error)
 
-	mu      sync.Mutex
-	line    []*groupCall[T] // not yet in a transaction
-	leader  *groupCall[T]
-	crowded bool  // the last transaction was shared
-	failure error // why the last leader could not begin
+	mu            sync.Mutex
+	queue         []*groupCall[T] // not yet in a transaction
+	leader        *groupCall[T]
+	lastWasShared bool  // the last transaction was shared
+	lastBusyError error // why the last leader could not begin
 }
 
 type groupCall[T any] struct {
 	request      T
 	items, bytes int
-	ended        <-chan struct{} // the Done of the caller's context
-	lead         chan struct{}   // closed when the call becomes the leader
-	done         chan error
+	ctxDone      <-chan struct{} // the Done of the caller's context
+	elected      chan struct{}   // closed when the call becomes the leader
+	result       chan error
 }
 
 func (c *groupCall[T]) gaveUp() bool {
 	select {
-	case <-c.ended:
+	case <-c.ctxDone:
 		return true
 	default:
 		return false
@@ -61,31 +61,31 @@ func (c *groupCall[T]) gaveUp() bool {
 // Do returns after the commit of request. The end of ctx withdraws the request, unless it is in a
 // transaction for which another call still waits.
 func (g *Group[T]) Do(ctx context.Context, request T, items, bytes int) error {
-	err := errAlone
+	err := errRetryAlone
 	if items < groupItems && bytes < groupBytes {
 		c := &groupCall[T]{request, items, bytes, ctx.Done(), make(chan struct{}), make(chan error, 1)}
-		err = g.share(ctx, c)
+		err = g.commitShared(ctx, c)
 	}
-	if errors.Is(err, errAlone) { // if ctx has ended, the store says so
+	if errors.Is(err, errRetryAlone) { // if ctx has ended, the store says so
 		_, err = g.Commit(ctx, func() []T { return []T{request} })
 	}
 	return err
 }
 
-func (g *Group[T]) share(ctx context.Context, c *groupCall[T]) error {
-	first, crowded := g.join(c)
+func (g *Group[T]) commitShared(ctx context.Context, c *groupCall[T]) error {
+	first, lastWasShared := g.join(c)
 	defer func() { _, _ = g.leave(c) }()
-	if first && !crowded { // it takes nobody along, so the store can go by its deadline
-		err := g.commitLone(ctx, c.request)
-		g.noteFailure(ctx, err)
+	if first && !lastWasShared { // it takes nobody along, so the store can go by its deadline
+		err := g.commitAlone(ctx, c.request)
+		g.recordBusyError(ctx, err)
 		return err
 	}
 	wait, cancel := context.WithTimeout(ctx, groupWait)
 	defer cancel()
 	select {
-	case err := <-c.done:
+	case err := <-c.result:
 		return err
-	case <-c.lead:
+	case <-c.elected:
 		if taken, err := g.lead(ctx, wait); !taken && wait.Err() == nil {
 			return err
 		}
@@ -94,16 +94,16 @@ func (g *Group[T]) share(ctx context.Context, c *groupCall[T]) error {
 	waiting, failure := g.leave(c)
 	switch {
 	case !waiting:
-		return <-c.done
+		return <-c.result
 	case ctx.Err() != nil:
-		return errAlone
+		return errRetryAlone
 	case failure != nil:
 		return failure
 	}
 	return errGroupBusy
 }
 
-func (g *Group[T]) commitLone(ctx context.Context, request T) error {
+func (g *Group[T]) commitAlone(ctx context.Context, request T) error {
 	if g.Shortcut != nil {
 		if stored, err := g.Shortcut(ctx, request); stored || err != nil {
 			return err
@@ -122,17 +122,17 @@ func (g *Group[T]) lead(own, wait context.Context) (taken bool, err error) {
 	defer func() { detach() }()
 
 	var calls []*groupCall[T]
-	answer := errPanicked
+	outcome := errPanicked
 	defer func() {
 		for _, c := range calls {
-			c.done <- answer
+			c.result <- outcome
 		}
 	}()
 	rolledBack, err := g.Commit(ctx, sync.OnceValue(func() (requests []T) {
 		if detach() {
 			calls = g.take()
 			detach = context.AfterFunc(own, func() {
-				awaitEnds(ctx, calls)
+				awaitAllCancelled(ctx, calls)
 				cancel(context.Cause(own))
 			})
 		}
@@ -141,50 +141,50 @@ func (g *Group[T]) lead(own, wait context.Context) (taken bool, err error) {
 		}
 		return requests
 	}))
-	if answer = err; rolledBack && len(calls) > 1 {
-		answer = errAlone
+	if outcome = err; rolledBack && len(calls) > 1 {
+		outcome = errRetryAlone
 	}
-	g.noteFailure(wait, err)
+	g.recordBusyError(wait, err)
 	return len(calls) > 0, err
 }
 
-// awaitEnds returns when all calls have given up, or ctx has ended.
-func awaitEnds[T any](ctx context.Context, calls []*groupCall[T]) {
+// awaitAllCancelled returns when all calls have given up, or ctx has ended.
+func awaitAllCancelled[T any](ctx context.Context, calls []*groupCall[T]) {
 	for _, c := range calls {
 		select {
-		case <-c.ended:
+		case <-c.ctxDone:
 		case <-ctx.Done():
 		}
 	}
 }
 
-func (g *Group[T]) join(c *groupCall[T]) (first, crowded bool) {
+func (g *Group[T]) join(c *groupCall[T]) (first, lastWasShared bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.line = append(g.line, c)
+	g.queue = append(g.queue, c)
 	g.elect()
-	return g.leader == c, g.crowded
+	return g.leader == c, g.lastWasShared
 }
 
 // leave takes c out of the line, and reports whether it was still there.
 func (g *Group[T]) leave(c *groupCall[T]) (waiting bool, failure error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	i := slices.Index(g.line, c)
+	i := slices.Index(g.queue, c)
 	if i >= 0 {
-		g.line = slices.Delete(g.line, i, i+1)
+		g.queue = slices.Delete(g.queue, i, i+1)
 	}
 	if g.leader == c {
 		g.leader = nil
 		g.elect()
 	}
-	return i >= 0, g.failure
+	return i >= 0, g.lastBusyError
 }
 
 func (g *Group[T]) elect() {
-	if g.leader == nil && len(g.line) > 0 {
-		g.leader = g.line[0]
-		close(g.leader.lead)
+	if g.leader == nil && len(g.queue) > 0 {
+		g.leader = g.queue[0]
+		close(g.leader.elected)
 	}
 }
 
@@ -193,25 +193,25 @@ func (g *Group[T]) take() (calls []*groupCall[T]) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	var n, items, bytes int
-	for _, c := range g.line {
+	for _, c := range g.queue {
 		if items, bytes = items+c.items, bytes+c.bytes; items > groupItems || bytes > groupBytes {
 			break
 		}
 		if n++; c != g.leader && c.gaveUp() {
-			c.done <- errAlone
+			c.result <- errRetryAlone
 		} else {
 			calls = append(calls, c)
 		}
 	}
-	g.line, g.crowded = slices.Delete(g.line, 0, n), n > 1
+	g.queue, g.lastWasShared = slices.Delete(g.queue, 0, n), n > 1
 	return calls
 }
 
-// noteFailure keeps the store's words for a locked database, for calls that give up in line.
-func (g *Group[T]) noteFailure(ctx context.Context, err error) {
+// recordBusyError keeps the store's words for a locked database, for calls that give up in line.
+func (g *Group[T]) recordBusyError(ctx context.Context, err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	if err == nil || ctx.Err() == nil && domain.CodeOf(err) == domain.Busy {
-		g.failure = err
+		g.lastBusyError = err
 	}
 }

@@ -18,21 +18,21 @@ const (
 // week after its last attempt (RET-6).
 func Spares(l inbox.Lease, now int64) bool { return l.Parked && now-l.Until <= week }
 
-// lingers reports whether an open lease may stay for long: its item waits for a retry, or its handler
+// isLongLived reports whether an open lease may stay for long: its item waits for a retry, or its handler
 // has run for an hour. Other leases end soon, so the limit waits for them.
-func lingers(l inbox.Lease, now int64) bool { return !l.Held(now) || now-l.Granted >= hour }
+func isLongLived(l inbox.Lease, now int64) bool { return !l.Held(now) || now-l.Granted >= hour }
 
-// Sift divides the oldest items of a queue, which are ascending and which all readers have passed. The
+// SplitOldest divides the oldest items of a queue, which are ascending and which all readers have passed. The
 // count limit removes some, and spares others if it is a sparing one. It stops before any other item with an
 // open lease that holds it back (RET-1.4, RET-6). Leases are those on the items.
-func Sift(items []int64, leases []inbox.Lease, readers []inbox.QueueReader, sparing bool, now int64) (removed, spared []int64) {
+func SplitOldest(items []int64, leases []inbox.Lease, readers []inbox.QueueReader, sparing bool, now int64) (removed, spared []int64) {
 	stays, stops := map[int64]bool{}, map[int64]bool{}
 	for _, l := range leases {
 		switch {
 		case l.Parked:
 			stays[l.Item] = stays[l.Item] || sparing && Spares(l, now)
 		case !holdsBack(l, readers):
-		case sparing && lingers(l, now):
+		case sparing && isLongLived(l, now):
 			stays[l.Item] = true
 		default:
 			stops[l.Item] = true
@@ -86,9 +86,9 @@ func NewSpared(now int64) Spared { return Spared{Since: now, Renewal: &Renewal{}
 // Until returns the time at which s ends.
 func (s Spared) Until() int64 { return s.Since + day }
 
-// At returns s while it holds, and else an empty record that begins now. Since a record must double
+// ValidAt returns s while it holds, and else an empty record that begins now. Since a record must double
 // before it ends early, an item is read again only a few times on average.
-func (s Spared) At(now int64) Spared {
+func (s Spared) ValidAt(now int64) Spared {
 	const slack = 1000 // items; a small record is not worth renewing
 	outdated := now < s.Since || now >= s.Until()
 	doubled := s.Renewal != nil && s.Count > 2*s.Renewal.Kept+slack
@@ -127,5 +127,5 @@ func Ceiling(left int64) int64 {
 	return max(limit, left) + limit/50
 }
 
-// Running reports whether a publisher whose last commit was at that time may take steps (RET-7).
-func Running(last, now int64) bool { return last <= now && now-last <= 60 }
+// RecentlyCommitted reports whether a publisher whose last commit was at that time may take steps (RET-7).
+func RecentlyCommitted(last, now int64) bool { return last <= now && now-last <= 60 }

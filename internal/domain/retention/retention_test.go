@@ -51,7 +51,7 @@ func TestSiftSparesWhatMayStayLongAndStopsAtOtherOpenLeases(t *testing.T) {
 			c.leases[i].Item = 2
 		}
 		for sparing, want := range map[bool]string{true: c.sparing, false: c.strict} {
-			if got := fmt.Sprint(retention.Sift([]int64{1, 2, 3}, c.leases, readers, sparing, now)); got != want {
+			if got := fmt.Sprint(retention.SplitOldest([]int64{1, 2, 3}, c.leases, readers, sparing, now)); got != want {
 				t.Errorf("%s, sparing %t: got %s, want %s", name, sparing, got, want)
 			}
 		}
@@ -61,7 +61,7 @@ func TestSiftSparesWhatMayStayLongAndStopsAtOtherOpenLeases(t *testing.T) {
 func TestSparedHoldsForADay(t *testing.T) {
 	s := retention.NewSpared(1000).With([]int64{2, 5, 9}, nil, 1000)
 	for now, want := range map[int64][3]int64{999: {0, 0, 999}, 1000: {9, 3, 1000}, 999 + day: {9, 3, 1000}, 1000 + day: {0, 0, 1000 + day}} {
-		if got := s.At(now); [3]int64{got.Through, got.Count, got.Since} != want {
+		if got := s.ValidAt(now); [3]int64{got.Through, got.Count, got.Since} != want {
 			t.Errorf("at %d: got %+v, want %v", now, got, want)
 		}
 	}
@@ -71,7 +71,7 @@ func TestSparedHoldsForADay(t *testing.T) {
 func TestSparedEndsWithTheWeekOfItsLastDeadLetter(t *testing.T) {
 	const now = 7 * day
 	s := retention.NewSpared(now).With([]int64{1, 2}, []inbox.Lease{{Until: 20, Parked: true}, {Until: 10, Parked: true}}, now)
-	if last, after := s.At(now+20).Count, s.At(now+21).Count; last != 2 || after != 0 {
+	if last, after := s.ValidAt(now+20).Count, s.ValidAt(now+21).Count; last != 2 || after != 0 {
 		t.Errorf("it has %d items in the last second, and %d after it", last, after)
 	}
 }
@@ -80,7 +80,7 @@ func TestSparedEndsWithTheWeekOfItsLastDeadLetter(t *testing.T) {
 func TestSparedIsRenewedWhenItHasDoubledAndStillGetsThroughAnyPile(t *testing.T) {
 	const pile, step = 150_000, 250
 	s, read := retention.NewSpared(0), 0
-	for s = s.At(0); s.Through < pile && read < 4*pile; s = s.At(0) {
+	for s = s.ValidAt(0); s.Through < pile && read < 4*pile; s = s.ValidAt(0) {
 		items := make([]int64, step)
 		for i := range items {
 			items[i] = s.Through + int64(i) + 1
@@ -90,7 +90,7 @@ func TestSparedIsRenewedWhenItHasDoubledAndStillGetsThroughAnyPile(t *testing.T)
 	if s.Through != pile || read <= pile {
 		t.Errorf("after reading %d items: %+v", read, s)
 	}
-	if earlier := (retention.Spared{Through: pile, Count: pile}); earlier.At(0) != earlier {
+	if earlier := (retention.Spared{Through: pile, Count: pile}); earlier.ValidAt(0) != earlier {
 		t.Error("the record of an earlier release was renewed, which that release would undo again and again")
 	}
 }
@@ -107,7 +107,7 @@ func TestCeilingIsTwoPercentAboveWhatMustStay(t *testing.T) {
 // Rules: RET-7.1
 func TestPublisherRunsForAMinuteAfterItsCommit(t *testing.T) {
 	for now, want := range map[int64]bool{999: false, 1000: true, 1060: true, 1061: false} {
-		if got := retention.Running(1000, now); got != want {
+		if got := retention.RecentlyCommitted(1000, now); got != want {
 			t.Errorf("at %d: got %t", now, got)
 		}
 	}

@@ -45,19 +45,19 @@ func SortLongestDueFirst(leases []inbox.Lease, now int64) {
 	})
 }
 
-// WholeDelay returns the seconds to add to now.Unix() so that at least delay seconds pass. The
+// RoundUpDelay returns the seconds to add to now.Unix() so that at least delay seconds pass. The
 // Unix second began up to a second before now (LIB-7.1).
-func WholeDelay(delay int64, now time.Time) int64 {
+func RoundUpDelay(delay int64, now time.Time) int64 {
 	if delay > 0 && now.Nanosecond() > 0 {
 		return delay + 1
 	}
 	return delay
 }
 
-// OwnSubscription returns the name of the subscription that consumers get for a queue if their name
+// QueueSubscription returns the name of the subscription that consumers get for a queue if their name
 // reads another one, such as billing.refunds-1a2b3c4d (LIB-2.7). The hash keeps it apart from names
 // that people choose, and from those of queues that look the same once they are cut.
-func OwnSubscription(name, queue string) string {
+func QueueSubscription(name, queue string) string {
 	sum := fnv.New32a()
 	_, _ = sum.Write([]byte(name + " " + queue)) // it never fails
 	suffix := fmt.Sprintf("-%08x", sum.Sum32())
@@ -66,5 +66,5 @@ func OwnSubscription(name, queue string) string {
 
 // MadeFor reports whether a subscription that reads a queue is that of the consumers with a name.
 func MadeFor(name, subscription, queue string) bool {
-	return subscription == name || subscription == OwnSubscription(name, queue)
+	return subscription == name || subscription == QueueSubscription(name, queue)
 }

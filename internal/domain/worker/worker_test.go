@@ -53,7 +53,7 @@ func TestLeasesOfAWrongClockComeBeforeTheLongestDue(t *testing.T) {
 // Rules: LIB-7.1
 func TestADelayIsRoundedUpToAWholeSecond(t *testing.T) {
 	for _, c := range []struct{ delay, nanoseconds, want int64 }{{2, 0, 2}, {2, 1, 3}, {2, 999_999_999, 3}, {0, 5, 0}} {
-		if got := worker.WholeDelay(c.delay, time.Unix(100, c.nanoseconds)); got != c.want {
+		if got := worker.RoundUpDelay(c.delay, time.Unix(100, c.nanoseconds)); got != c.want {
 			t.Errorf("%+v: got %d", c, got)
 		}
 	}
@@ -61,7 +61,7 @@ func TestADelayIsRoundedUpToAWholeSecond(t *testing.T) {
 
 // Rules: LIB-2.10
 func TestASubscriptionIsMadeForANameOnlyWithItsHash(t *testing.T) {
-	own := worker.OwnSubscription("billing", "refunds")
+	own := worker.QueueSubscription("billing", "refunds")
 	for _, c := range []struct {
 		subscription, queue string
 		want                bool

@@ -18,7 +18,7 @@ func TestOptionalPortsAreListed(t *testing.T) {
 		return string(text)
 	}
 	const probes = "../../../app/optional.go"
-	probe := regexp.MustCompile(`(?:\.\(|\bas\[|\bneed\[)storage\.(\w+)`)
+	probe := regexp.MustCompile(`(?:\.\(|\bas\[|\brequirePort\[)storage\.(\w+)`)
 	paths, _ := filepath.Glob("../../../app/*.go")
 	for _, path := range paths {
 		if found := probe.FindString(read(path)); found != "" && filepath.ToSlash(path) != probes && !strings.HasSuffix(path, "_test.go") {
