@@ -14,13 +14,14 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Outbox returns an outbox on the inbox's database, with the settings under outbox: in the
-// configuration as Open read it (LIB-6). Make one for the whole program, and let its calls
+// Outbox returns an outbox on the inbox's database. It uses the settings under "outbox:" in the
+// configuration, as Open read them (LIB-6). Create one for the whole program, and let its calls
 // return before Close.
 //
-// The zero options will do. Drain and each field of Config override the configuration unless
-// they are zero, and Routes come before its routes. Log defaults to [slog.Default]. Store must
-// be nil. An invalid setting, or a token that cannot be read, is an error with code Invalid.
+// The zero value of o is valid. Drain and each field of Config override the configuration unless
+// they are zero, and Routes take precedence over the configured routes. Log defaults to
+// [slog.Default]. Store must be nil. For an invalid setting, or a token that cannot be read, the
+// error has code [domain.Invalid].
 func (in *Inbox) Outbox(o outbox.Options) (*outbox.Service, error) {
 	if o.Store != nil {
 		return nil, &domain.Error{
@@ -40,14 +41,14 @@ func (in *Inbox) Outbox(o outbox.Options) (*outbox.Service, error) {
 	if err := maker.Ready(func(warning string) { o.Log.Warn("tundish: " + warning) }); err != nil {
 		return nil, err
 	}
-	o.Store, _ = in.store.(storage.Outbox) // every store of Open is one
+	o.Store, _ = in.store.(storage.Outbox) // all stores that Open creates implement it
 	o.Routes = slices.Concat(o.Routes, configured)
 	o.Config = withDefaults(o.Config, in.outbox.Config)
 	o.Drain = cmp.Or(o.Drain, in.outbox.Drain)
 	return outbox.New(o)
 }
 
-// publishPrompt serves the routes that deliver to a queue.
+// publishPrompt publishes a prompt as an item, for routes that deliver to a queue.
 func (in *Inbox) publishPrompt(ctx context.Context, queue, key, dedupe string, payload []byte) error {
 	_, err := in.Publish(ctx, Message{Queue: queue, Key: &key, Payload: payload, Dedupe: dedupe})
 	return err

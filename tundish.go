@@ -25,6 +25,9 @@
 //
 // The package links one SQLite driver: mattn/go-sqlite3 with cgo, and ncruces/go-sqlite3 without
 // cgo or with the build tag tundish_wasm.
+//
+// This package only reads the configuration and opens the store. The operations are in package
+// [app], which is the place to continue reading.
 package tundish
 
 import (
@@ -51,13 +54,13 @@ import (
 )
 
 type (
-	// Message is what a publisher publishes.
+	// Message is the input of [Inbox.Publish].
 	Message = app.Message
 	// Published is the result of a publish.
 	Published = app.Published
-	// Consumer says what Consume reads, and how.
+	// Consumer configures [Inbox.Consume].
 	Consumer = app.Consumer
-	// Delivery is one attempt at an item.
+	// Delivery is an item as a [Handler] receives it in one attempt.
 	Delivery = app.Delivery
 	// Handler handles an item.
 	Handler = app.Handler
@@ -66,21 +69,23 @@ type (
 // ErrLeaseLost is the [context.Cause] for a handler whose lease could not be renewed.
 var ErrLeaseLost = app.ErrLeaseLost
 
-// Park returns an error with which a [Handler] parks its item at once, because no attempt can
-// succeed. The dead letter keeps the text of err, which may be nil. The result may be wrapped.
+// Park returns an error that a [Handler] can return to park its item as a dead letter at once,
+// because no further attempt can succeed. The dead letter keeps the text of err, which may be nil.
+// The result may be wrapped.
 func Park(err error) error { return app.Park(err) }
 
-// RetryAfter returns an error with which a [Handler] asks for its item again after d, which is at
-// least a second. The attempt does not count, so this can go on for ever. The result may be wrapped.
+// RetryAfter returns an error that a [Handler] can return to get its item again after d, or after a
+// second if d is shorter. The attempt does not count toward MaxAttempts, so an item can be deferred
+// indefinitely. The result may be wrapped.
 func RetryAfter(d time.Duration) error { return app.RetryAfter(d) }
 
-// Options say which inbox to open. The zero value means the one that the program tundish uses.
+// Options select the inbox to open. The zero value selects the one that the tundish command uses.
 type Options struct {
 	// Database is the path of a file, or an address such as postgres://user:password@host/database.
 	// The default is the database of the configuration.
 	Database string
-	// Config is the path of the configuration file, which also says what queues keep. The default
-	// is the user's, if there is one.
+	// Config is the path of the configuration file, which also sets the retention limits of queues.
+	// The default is the user's configuration file, if there is one.
 	Config string
 }
 
@@ -120,7 +125,8 @@ func Open(ctx context.Context, o Options) (*Inbox, error) {
 	return &Inbox{in, store, &settings.Outbox}, nil
 }
 
-// load reads the configuration. A user without a home folder, as in a container, has none.
+// load reads the configuration. Without a home folder, as in a container, and without an explicit
+// path, it returns the defaults.
 func (o Options) load() (config.Config, error) {
 	if _, noHome := home.Folder(); noHome != nil && o.Config == "" {
 		return config.Config{}, nil
@@ -145,6 +151,8 @@ func (o Options) openStore(ctx context.Context, settings config.Config, expressi
 	})
 }
 
+// openServer opens a PostgreSQL store. A password in the address takes precedence. The configured
+// password is used only for the configured database, and follows changes of the file.
 func (o Options) openServer(database string, settings config.Config) (storage.Store, error) {
 	database, password, err := address.CutPassword(database)
 	switch {
@@ -158,17 +166,18 @@ func (o Options) openServer(database string, settings config.Config) (storage.St
 	return postgres.OpenWithPassword(database, config.Follow(settings, o.Config, home.Folder).Password)
 }
 
-// Close closes the database. All other calls must have returned, also Consume.
+// Close closes the database. All other calls, including Consume, must have returned.
 func (in *Inbox) Close() error { return in.store.Close() }
 
-// Publish returns when the message is on disk. A [Message] needs a Queue and a JSON Payload. Key,
-// Dedupe, Release and Expires are optional. See [app.Inbox.Publish].
+// Publish stores a message, and returns when it is on disk. A [Message] needs a Queue and a JSON
+// Payload. Key, Dedupe, Release and Expires are optional. See [app.Inbox.Publish].
 func (in Inbox) Publish(ctx context.Context, m Message) (Published, error) {
 	return in.Inbox.Publish(ctx, m)
 }
 
 // Consume calls handle for the items of a subscription until ctx ends. If handle returns nil, the
-// item is acked. After an error, it is tried again, and at last parked. See also [Park] and [RetryAfter].
+// item is acked. After an error it is retried, and after the last attempt it is parked as a dead
+// letter. See also [Park] and [RetryAfter].
 //
 // A [Consumer] needs a Subscription, and a Queue to create it. Filter, Lease, MaxAttempts, Workers,
 // Backoff, Drain, Subscriber and Log are optional. See [app.Consumer] and [app.Inbox.Consume].
@@ -176,11 +185,13 @@ func (in Inbox) Consume(ctx context.Context, c Consumer, handle Handler) error {
 	return in.Inbox.Consume(ctx, c, handle)
 }
 
-// PublishTx publishes in the caller's transaction, which must be in the inbox's PostgreSQL database.
-// The message is delivered if and only if tx commits, and tx holds up nobody meanwhile (LIB-4).
+// PublishTx publishes in the caller's transaction, which must be in the inbox's PostgreSQL
+// database. The message is delivered if and only if tx commits, and an open tx blocks no other
+// publisher or consumer (LIB-4).
 //
-// Like a scheduled message, it gets its id from the next consumer, pull or publish of its queue. So
-// the result only has Scheduled. A message with a dedupe id is refused.
+// Like a scheduled message, the message gets its item id only at the next consume, pull or publish
+// on its queue. So only the field Scheduled of the result is set. A message with a dedupe id is
+// refused.
 func (in *Inbox) PublishTx(ctx context.Context, tx pgx.Tx, m Message) (Published, error) {
 	return in.publishIn(ctx, tx.QueryRow, m)
 }
@@ -192,6 +203,8 @@ func (in *Inbox) PublishSQLTx(ctx context.Context, tx *sql.Tx, m Message) (Publi
 	}, m)
 }
 
+// publishIn stores m as a scheduled message through queryRow, which runs in the caller's
+// transaction.
 func (in *Inbox) publishIn(ctx context.Context, queryRow func(context.Context, string, ...any) pgx.Row, m Message) (Published, error) {
 	server, ok := in.store.(*postgres.Store)
 	if !ok {
@@ -208,8 +221,8 @@ func (in *Inbox) publishIn(ctx context.Context, queryRow func(context.Context, s
 	return Published{Scheduled: number}, err
 }
 
-// After returns the time d after the publish, for a Message's Release or Expires. It is kept to
-// the second, and is at least one.
+// After returns the time d after the publish, for a Message's Release or Expires. d is rounded up
+// to whole seconds, and is at least one second.
 func After(d time.Duration) inbox.When { return inbox.When{In: int64((max(d, 1)-1)/time.Second) + 1} }
 
 // At returns t for a Message's Release or Expires, rounded up to the second. The zero time means none.

@@ -9,26 +9,27 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Ack says that a subscriber has handled an item.
+// Ack is the request for [Inbox.Ack]. It acknowledges that a subscriber has handled an item.
 type Ack struct {
 	Item       int64
 	Subscriber string
-	// Subscription is the subscription of the ack. If it is empty, the subscriber must
-	// have only one on the item's queue (ACK-1).
+	// Subscription is the subscription in which the item is acked. It may be empty if the
+	// subscriber has only one on the item's queue, or if it is clear which of several delivered the
+	// item (ACK-1).
 	Subscription string
 	// Note is stored with the first ack. It is empty for none (ACK-3).
 	Note string
 }
 
-// AckMany acks several items, all or none (ACK-3).
+// AckMany is the request for [Inbox.AckMany], which acks all of several items or none (ACK-3).
 type AckMany struct {
 	Items []int64 // in this order; repeated ids count once
-	// Through replaces Items. It means all items up to this id that the subscriber was
-	// shown, under share all, or has leased, under share one.
+	// Through is an alternative to Items. It selects every item up to this id that the subscriber
+	// was shown (under share all) or has leased (under share one).
 	Through      int64
 	Subscriber   string
 	Subscription string // as in Ack; required if the item Through was removed
-	Note         string // for all of them
+	Note         string // stored with each ack
 }
 
 // Acked is the result of an ack.
@@ -52,8 +53,8 @@ func (in *Inbox) Ack(ctx context.Context, a Ack) (Acked, error) {
 	return done[0], nil
 }
 
-// acksPerTransaction is how many items AckMany acks per transaction for Through. There can be
-// very many, and publishers have to wait for each transaction.
+// acksPerTransaction limits a transaction of an AckMany with Through. Such a call can select very
+// many items, and publishers have to wait for each transaction.
 const acksPerTransaction = 250
 
 // AckMany stores acks in one transaction. If Ack would refuse an item, nothing is
@@ -82,7 +83,7 @@ func (in *Inbox) ackAll(ctx context.Context, who claimant, a AckMany) (done []Ac
 			return err
 		}
 		now := in.now()
-		ackedAhead := map[string]inbox.BoundSubscription{} // positions that may pass acked items now
+		ackedAhead := map[string]inbox.BoundSubscription{} // by subscription; their positions may now pass acked items
 		for _, item := range distinct(a.Items) {
 			one, bound, err := storeAck(tx, who, item, a.Note, now)
 			if err != nil {
@@ -105,8 +106,8 @@ func (in *Inbox) ackAll(ctx context.Context, who claimant, a AckMany) (done []Ac
 	return done, nil
 }
 
-// ackThrough acks the subscriber's items step by step. It skips items that were acked,
-// leased or removed in the meantime.
+// ackThrough acks the subscriber's items up to a.Through, in several transactions. It skips items
+// that were acked, leased by others or removed in the meantime.
 func (in *Inbox) ackThrough(ctx context.Context, who claimant, a AckMany) (done []Acked, err error) {
 	var items []int64
 	err = in.store.View(ctx, func(tx storage.Reader) error {
@@ -132,7 +133,7 @@ func (in *Inbox) ackThrough(ctx context.Context, who claimant, a AckMany) (done 
 			for _, item := range step {
 				one, err := ackOne(tx, who, item, a.Note, now)
 				switch code := domain.CodeOf(err); {
-				case code == domain.Claimed || code == domain.NotFound || one.Repeat:
+				case code == domain.Claimed || code == domain.NotFound || one.Repeat: // the item has changed since the snapshot
 				case err != nil:
 					return err
 				default:
@@ -161,8 +162,8 @@ func (a AckMany) check() error {
 	return claimant{subscriber: a.Subscriber, subscription: a.Subscription}.check()
 }
 
-// unackedDeliveries returns the items up to through that the subscriber was shown and nobody has
-// acked, or that it has leased (ACK-3).
+// unackedDeliveries returns the unacked items up to the id through that the subscriber was shown
+// (under share all) or has leased (under share one) (ACK-3).
 func unackedDeliveries(r storage.Reader, b inbox.BoundSubscription, through, now int64) ([]int64, error) {
 	name, who := b.Subscription.Name, b.Binding.Subscriber
 	if b.Subscription.Rules.Share == inbox.All {
@@ -172,7 +173,8 @@ func unackedDeliveries(r storage.Reader, b inbox.BoundSubscription, through, now
 	return inbox.HeldBy(leases, who, through, now), err
 }
 
-// putAck stores an ack in the place of a lease, which may be nil.
+// putAck stores an ack and deletes the last error of the lease that it replaces. lease is nil if
+// the item had none.
 func putAck(tx storage.Writer, ack inbox.Ack, lease *inbox.Lease) error {
 	if err := tx.PutAck(ack); err != nil || lease == nil {
 		return err
@@ -180,6 +182,8 @@ func putAck(tx storage.Writer, ack inbox.Ack, lease *inbox.Lease) error {
 	return forgetFailures(tx, *lease)
 }
 
+// ackOne acks one item. If that is an undelivered message in the subscriber's own mailbox, ackOne
+// also moves the position past it where possible (MSG-8).
 func ackOne(tx storage.Writer, who claimant, item int64, note string, now int64) (Acked, error) {
 	done, bound, err := storeAck(tx, who, item, note, now)
 	if err == nil && done.NeverPulled {
@@ -188,7 +192,8 @@ func ackOne(tx storage.Writer, who claimant, item int64, note string, now int64)
 	return done, err
 }
 
-// storeAck is ackOne without moving the position. It also returns the binding of the ack.
+// storeAck checks and stores the ack of one item, and leaves the position unchanged. It also
+// returns the binding in which the item was acked.
 func storeAck(tx storage.Writer, who claimant, item int64, note string, now int64) (Acked, inbox.BoundSubscription, error) {
 	facts, err := who.loadFacts(tx, item)
 	if err != nil {

@@ -9,7 +9,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// ackCall is an ack of one item.
+// ackCall is a request to ack one item in a group commit. The goroutine that leads the commit sets
+// result and refusal, and the caller reads them afterward.
 type ackCall struct {
 	who     claimant
 	item    int64
@@ -18,7 +19,7 @@ type ackCall struct {
 	refusal error
 }
 
-// ackShared acks one item, in one transaction with other such calls (LIB-1).
+// ackShared acks one item, in a transaction that it shares with concurrent calls (LIB-1).
 func (in *Inbox) ackShared(ctx context.Context, call *ackCall) ([]Acked, error) {
 	if err := in.acks.Do(ctx, call, 1, len(call.note)); err != nil {
 		return nil, err
@@ -29,6 +30,7 @@ func (in *Inbox) ackShared(ctx context.Context, call *ackCall) ([]Acked, error) 
 	return []Acked{call.result}, nil
 }
 
+// commitAcks is the Commit function of the group of acks: see [group.Group].
 func (in *Inbox) commitAcks(ctx context.Context, take func() []*ackCall) (rolledBack bool, err error) {
 	err = in.store.Update(ctx, func(tx storage.Writer) error {
 		err := storeAcks(tx, take(), in.now())
@@ -38,7 +40,8 @@ func (in *Inbox) commitAcks(ctx context.Context, take func() []*ackCall) (rolled
 	return rolledBack, err
 }
 
-// storeAcks goes on after an ack that is refused, since that has written nothing.
+// storeAcks stores the acks of a group commit. A refused ack has written nothing, so it is reported
+// to its own caller and the others proceed. Any other error fails the transaction.
 func storeAcks(tx storage.Writer, calls []*ackCall, now int64) error {
 	items := make([]int64, len(calls))
 	for i, call := range calls {
@@ -59,15 +62,16 @@ func storeAcks(tx storage.Writer, calls []*ackCall, now int64) error {
 	return nil
 }
 
-// claimCache answers the queries of acks, nacks and unparks about some items from a few reads, where
-// each item would need five round trips. It serves nothing else, and only one value of now.
+// claimCache wraps a server's transaction, and serves the queries of acks, nacks and unparks from a
+// few bulk reads. Without it, each item would take five round trips. It is valid only for the items
+// that it was created with, and only for one value of the current time.
 type claimCache struct {
 	serverTx
-	heads  map[int64]inbox.Item
+	heads  map[int64]inbox.Item // items without their keys and payloads
 	acks   map[claimKey]inbox.Ack
 	leases map[claimKey]inbox.Lease
 	bound  map[string][]inbox.BoundSubscription // by subscriber
-	parked map[string]bool                      // by subscription
+	parked map[string]bool                      // the subscriptions for which Park has already run
 }
 
 type claimKey struct {
@@ -75,7 +79,8 @@ type claimKey struct {
 	item         int64
 }
 
-// withClaimCache returns a transaction for changes of the claims on the items.
+// withClaimCache wraps tx in a [claimCache] for the given items. It returns tx unchanged if a cache
+// would save nothing: for a local store, or for a single item.
 func withClaimCache(tx storage.Writer, items []int64) (storage.Writer, error) {
 	bulk := asServerTx(tx)
 	if bulk == nil || len(items) < 2 {

@@ -9,12 +9,12 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Agent is a subscriber with the sums over all its subscriptions.
+// Agent describes a subscriber, with totals over all of its subscriptions.
 type Agent struct {
 	Name         string
 	Unread       int64 // items that it has not read; only FilteredOverview applies filters
 	Age          int64 // seconds since the oldest of these was published; 0 when there is none
-	Leased       int64 // items that it holds
+	Leased       int64 // items that it has leased
 	LastDelivery int64 // Unix seconds at which it last received an item; 0 for never
 	// Unknown is set if nobody has ever read mail under this name (MSG-6).
 	Unknown bool
@@ -32,10 +32,10 @@ func (in *Inbox) Agents(ctx context.Context) (agents []Agent, err error) {
 	return agents, err
 }
 
-// agentTotals has the agents by name.
+// agentTotals accumulates the totals of each agent, by name.
 type agentTotals map[string]*Agent
 
-// list completes the agents, by name.
+// list returns the agents sorted by name, after adding the time of their last deliveries.
 func (s agentTotals) list(r storage.Reader) (agents []Agent, err error) {
 	if len(s) == 0 {
 		return []Agent{}, nil
@@ -51,12 +51,12 @@ func (s agentTotals) list(r storage.Reader) (agents []Agent, err error) {
 	return agents, err
 }
 
-// add adds the numbers of a subscription to those of its subscribers.
+// add adds the counts of one subscription to the totals of its subscribers.
 func (s agentTotals) add(r storage.Reader, sub inbox.Subscription, status SubscriptionStatus, now int64) error {
 	leased := map[string]int64{}
 	if status.Leased > 0 {
 		leases := status.Leases
-		if int64(len(leases)) < status.Leased { // ended leases can take the places of live ones
+		if int64(len(leases)) < status.Leased { // status.Leases is incomplete, so read all leases
 			var err error
 			if leases, err = r.Leases(sub.Name, storage.LeaseQuery{State: storage.OpenLease}); err != nil {
 				return err

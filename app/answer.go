@@ -8,13 +8,13 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// An answer that a command waits for is stored twice: as an item that no pull delivers,
-// and as a scheduled message. If the command takes the answer in time, it removes the
-// scheduled message. Otherwise the next pull or publish releases that message as
-// ordinary mail, and removes the item (MSG-5).
+// An answer that a command waits for is withheld from pulls, so that the waiting command gets it
+// first. It is stored twice: as an item that no pull delivers, and as a scheduled message. If the
+// command takes the answer in time, it removes the scheduled message. Otherwise the next pull or
+// publish releases that message as ordinary mail, and removes the item (MSG-5).
 
-// withholdAnswer keeps an answer for the command that waits for it, if there is such a command
-// and this is the first answer.
+// withholdAnswer marks answer as withheld and schedules its copy. It does nothing if no command
+// waits for an answer to asked, or if an earlier answer exists.
 func withholdAnswer(tx storage.Writer, to, key string, asked inbox.Message, answer *inbox.Message, now int64) error {
 	until := asked.HoldAnswer(now)
 	if until == 0 {
@@ -32,6 +32,8 @@ func withholdAnswer(tx storage.Writer, to, key string, asked inbox.Message, answ
 	return err
 }
 
+// hasAnswer reports whether a mailbox contains an answer to the message with the given id. key is
+// the key of the message's conversation.
 func hasAnswer(r storage.Reader, mailbox, key string, message int64) (found bool, err error) {
 	err = scanAnswers(r, mailbox, key, message, func(inbox.Item, inbox.Message) bool {
 		found = true
@@ -48,8 +50,8 @@ func scanAnswers(r storage.Reader, mailbox, key string, message int64, yield fun
 	})
 }
 
-// withheldAnswer finds the answer that was kept for the command that asked. If there is none,
-// the item has id 0.
+// withheldAnswer returns the answer that was withheld for the command that asked a question. If
+// there is none, the item has id 0.
 func withheldAnswer(r storage.Reader, mailbox, key string, question int64) (held inbox.Item, answer inbox.Message, err error) {
 	err = scanAnswers(r, mailbox, key, question, func(item inbox.Item, m inbox.Message) bool {
 		if m.Held != 0 {
@@ -60,8 +62,8 @@ func withheldAnswer(r storage.Reader, mailbox, key string, question int64) (held
 	return held, answer, err
 }
 
-// scheduledCopy returns the number of the scheduled message with the same answer, or 0 if
-// it was released or taken.
+// scheduledCopy returns the number of the scheduled copy of a withheld answer, or 0 if the copy was
+// already released or taken.
 func scheduledCopy(r storage.Reader, mailbox string, answer inbox.Message) (number int64, err error) {
 	err = r.Scheduled(storage.ScheduleQuery{Queue: mailbox}, func(s inbox.Scheduled) (bool, error) {
 		if m, ok := inbox.ParseMessage(mailbox, s.Payload); ok && m.Re == answer.Re && m.From == answer.From {
@@ -72,10 +74,12 @@ func scheduledCopy(r storage.Reader, mailbox string, answer inbox.Message) (numb
 	return number, err
 }
 
-// TakeAnswer writes the answer to a question to w, and returns who answered, or "" if there
-// was no answer. form returns what is written; nil means the text and a newline. The question
-// was sent with Wait. As in a pull, the text is written before the commit: if the process is
-// killed in between, the answer also arrives as mail (MSG-5).
+// TakeAnswer writes the answer to a question to w, and returns the name of the agent that answered,
+// or "" if there is no answer. The question must have been sent with [Send.Wait]. form formats the
+// output; if it is nil, TakeAnswer writes the text and a newline.
+//
+// As in a pull, the text is written before the commit. If the process is killed in between, the
+// answer also arrives as mail (MSG-5).
 func (in *Inbox) TakeAnswer(
 	ctx context.Context, question Sent, w io.Writer, form func(from, text string) []byte,
 ) (from string, err error) {
@@ -111,7 +115,7 @@ func (in *Inbox) TakeAnswer(
 		if err := ackAnswered(tx, held, question.From, now); err != nil {
 			return err
 		}
-		if _, err := tx.NextPull(question.From, now); err != nil { // it is a delivery too
+		if _, err := tx.NextPull(question.From, now); err != nil { // taking an answer counts as a delivery
 			return err
 		}
 		return writeOutput(ctx, w, form(answer.From, inbox.Strip(answer.Text)))
@@ -122,8 +126,8 @@ func (in *Inbox) TakeAnswer(
 	return answer.From, nil
 }
 
-// removeWithheldAnswer removes the item of an answer whose scheduled message is released, so
-// that lists show the answer once.
+// removeWithheldAnswer removes the withheld item of which s is the scheduled copy, if there is one.
+// It runs when s is released, so that lists show the answer only once.
 func removeWithheldAnswer(tx storage.Writer, s inbox.Scheduled) error {
 	copied, ok := inbox.ParseMessage(s.Queue, s.Payload)
 	if !ok || copied.Re == 0 || s.Key == nil {

@@ -5,7 +5,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// apply stores the results of a plan.
+// apply stores the changes of a plan: positions, counts, leases, acks and shown marks.
 func (p *pullRun) apply(tx storage.Writer, plan inbox.Plan) error {
 	var number int64
 	if plan.Delivered() > 0 {
@@ -22,6 +22,8 @@ func (p *pullRun) apply(tx storage.Writer, plan inbox.Plan) error {
 	return nil
 }
 
+// applyBatch stores the changes for one binding. number is the sequence number of this pull, or 0
+// if the pull delivers nothing.
 func (p *pullRun) applyBatch(tx storage.Writer, b inbox.Batch, number int64) error {
 	name := b.Subscription.Name
 	if b.Park {

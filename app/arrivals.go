@@ -2,12 +2,14 @@ package app
 
 import "sync"
 
-// publishNotifier tells the consumers of an Inbox about its own publishes, sooner than a watch would.
+// publishNotifier wakes the consumers of an Inbox when the same Inbox publishes to their queue.
+// This is faster than waiting for the store's watch to notice the change.
 type publishNotifier struct {
 	mu     sync.Mutex
-	queues map[chan<- struct{}]string
+	queues map[chan<- struct{}]string // the queue of each listener; guarded by mu
 }
 
+// listen signals c after each publish to queue, until stop is called.
 func (a *publishNotifier) listen(c chan<- struct{}, queue string) (stop func()) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -22,6 +24,7 @@ func (a *publishNotifier) listen(c chan<- struct{}, queue string) (stop func()) 
 	}
 }
 
+// announce signals the listeners of a queue, without blocking.
 func (a *publishNotifier) announce(queue string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -32,6 +35,7 @@ func (a *publishNotifier) announce(queue string) {
 	}
 }
 
+// trySignal sends on c unless that would block.
 func trySignal(c chan<- struct{}) {
 	select {
 	case c <- struct{}{}:

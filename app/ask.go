@@ -8,16 +8,17 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// maxQuestions is among how many of a mailbox's newest messages Ask looks for questions.
+// maxQuestions is how many of the newest messages are searched for open questions.
 const maxQuestions = 1000
 
-// Ask is Send with Wait, unless the reader waits for the sender already. Then ring has the
-// questions as [inbox.Ring] returns them, and the message is stored as ordinary mail. Of
-// several calls at the same time, only the one that closes a ring finds it (SES-13).
+// Ask sends a question like [Inbox.Send] with Wait, but avoids a deadlock. If the recipient already
+// waits for the sender, directly or through other agents, Ask stores the message as ordinary mail
+// and returns that chain of questions as ring: see [inbox.Ring]. Among concurrent calls, only the
+// one that would close the cycle gets a ring (SES-13).
 //
-// waits reports whether the command that has asked a question may still wait. It is called
-// under the write lock and must not block. Nil means that each waits for its whole time.
-// sole is as in [inbox.Ring], and may be nil.
+// waits reports whether the command that asked a question may still be waiting. It is called under
+// the write lock and must not block. If it is nil, each command is assumed to wait until its
+// timeout. sole is as in [inbox.Ring], and may be nil.
 func (in *Inbox) Ask(ctx context.Context, s Send, sole map[string]string, waits func(inbox.Question) bool) (sent Sent, ring []inbox.Question, err error) {
 	sent, err = in.storeMessage(ctx, s.To, Draft{dedupe: s.Dedupe}, inbox.Message{From: s.From, Text: s.Text}, func(tx storage.Writer, m *inbox.Message, now int64) (err error) {
 		ring, err = inbox.Ring(s.From, s.To, sole, func(to string) ([]inbox.Question, error) { return openQuestions(tx, to, now, waits) })
@@ -52,12 +53,12 @@ func openQuestions(r storage.Reader, to string, now int64, waits func(inbox.Ques
 	return open, err
 }
 
-// senderWaits reports whether the sender of a message waits for the answer now.
+// senderWaits reports whether the sender of a message is still waiting for the answer.
 func senderWaits(r storage.Reader, item inbox.Item, m inbox.Message, now int64, waits func(inbox.Question) bool) (bool, error) {
 	if m.Until <= now || waits != nil && !waits(inbox.Question{ID: item.ID, From: m.From, To: inbox.MailboxOwner(item.Queue), Text: m.Text}) {
 		return false, nil
 	}
-	back, _ := inbox.Mailbox(m.From) // which ParseMessage has checked
+	back, _ := inbox.Mailbox(m.From) // ParseMessage has validated the name
 	done, err := hasAnswer(r, back, inbox.ConversationKey(item), item.ID)
 	return !done, err
 }

@@ -39,7 +39,8 @@ func (in *Inbox) Vacuum(ctx context.Context) (storage.Vacuumed, error) {
 	return maintenance.Vacuum(ctx)
 }
 
-// vacuumIfSupported runs Vacuum after something was deleted. A store without a file needs nothing.
+// vacuumIfSupported runs Vacuum after a deletion, so that the deleted data cannot be read in the
+// file. It does nothing if the store has no file.
 func (in *Inbox) vacuumIfSupported(ctx context.Context) (err error) {
 	if maintenance, unsupported := in.maintenance(); unsupported == nil {
 		_, err = maintenance.Vacuum(ctx)

@@ -10,7 +10,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// requireBound returns a binding. The error says which of the two names is unknown.
+// requireBound returns a binding. If there is none, the error says whether the subscription or the
+// subscriber is unknown.
 func requireBound(r storage.Reader, subscription, subscriber string) (inbox.BoundSubscription, error) {
 	b, ok, err := r.Bound(subscription, subscriber)
 	if err != nil || ok {
@@ -22,7 +23,8 @@ func requireBound(r storage.Reader, subscription, subscriber string) (inbox.Boun
 	return b, notBoundError(r, subscription, subscriber, "bind it with "+subscribeCommand(subscription, "--as "+subscriber))
 }
 
-// subscribeCommand returns the command for a remedy. A name that begins with a dash goes last (IN-4).
+// subscribeCommand returns a command line to suggest in a remedy. A name that begins with a dash
+// goes last, after "--" (IN-4).
 func subscribeCommand(name, flags string) string {
 	if strings.HasPrefix(name, "-") {
 		return "tundish subscribe " + flags + " -- " + name
@@ -30,7 +32,8 @@ func subscribeCommand(name, flags string) string {
 	return "tundish subscribe " + name + " " + flags
 }
 
-// notBoundError returns the error for a subscriber that a subscription does not have.
+// notBoundError returns the error for a subscriber that is not bound to a subscription. If the name
+// looks like a typo, a suggestion replaces remedy.
 func notBoundError(r storage.Reader, subscription, subscriber, remedy string) error {
 	bindings, err := r.Bindings(subscription)
 	if err != nil {
@@ -42,7 +45,7 @@ func notBoundError(r storage.Reader, subscription, subscriber, remedy string) er
 	}
 }
 
-// subscribersOn returns who reads a queue. Some may be in the list more than once.
+// subscribersOn returns the subscribers of a queue. A name may appear more than once.
 func subscribersOn(r storage.Reader, queue string) (names []string, err error) {
 	subs, err := r.SubscriptionsOn(queue)
 	for _, sub := range subs {
@@ -63,8 +66,8 @@ func subscriberNames(bindings []inbox.Binding) (names []string) {
 	return names
 }
 
-// typoRemedy returns a remedy that names the one for which word is probably a typo, or "" if
-// there is none (MSG-6).
+// typoRemedy returns "did you mean NAME?" if word is probably a typo for one of names, and
+// otherwise "" (MSG-6).
 func typoRemedy(word string, names []string) string {
 	if name := domain.Similar(word, names); name != "" && name != word {
 		return "did you mean " + name + "?"
@@ -85,7 +88,8 @@ func requireSubscription(r storage.Reader, name string) (inbox.Subscription, err
 	return sub, noSubscriptionError(r, name, cmp.Or(remedy, subscribeCommand(name, "--as WHO --queue QUEUE")+" creates it"))
 }
 
-// noSubscriptionError returns the error for a subscription that does not exist.
+// noSubscriptionError returns the error for a subscription that does not exist. If the name looks
+// like a typo, a suggestion replaces remedy.
 func noSubscriptionError(r storage.Reader, name, remedy string) error {
 	subs, err := r.Subscriptions()
 	if err != nil {
@@ -103,8 +107,8 @@ func subscriptionNames(subs []inbox.Subscription) (names []string) {
 	return names
 }
 
-// subscriptionsRemedy returns a remedy that names the subscriptions of a queue, or "" if there
-// are none.
+// subscriptionsRemedy returns a remedy that lists the subscriptions of a queue, or "" if there are
+// none.
 func subscriptionsRemedy(r storage.Reader, queue string) (remedy string, err error) {
 	subs, err := r.SubscriptionsOn(queue)
 	if err != nil || len(subs) == 0 {

@@ -9,37 +9,37 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Browse selects items for somebody who turns pages, the newest first.
+// Browse is the request for [Inbox.Browse]. It selects one page of a queue, the newest item first.
 type Browse struct {
 	Queue  string
 	Before int64  // only items with a lower id; 0 for all
 	Find   string // only items whose payload or key contains this text, whatever its case
-	Limit  int    // of the items on the page
+	Limit  int    // the maximum number of items on the page
 }
 
-// Page is a part of a queue.
+// Page is one page of the results of [Inbox.Browse] or [Inbox.Search].
 type Page struct {
 	Items []ItemView // the newest first
-	Seen  int        // number of items that were looked at
-	Older int64      // Before of the next page; 0 if this is the last one
+	Seen  int        // number of items that were examined
+	Older int64      // the value of Before that selects the next page; 0 if this is the last page
 }
 
-// Limits of a page: of the items that a search looks at, of its time, and of the payloads.
+// A page ends after so many examined items, after so much time, or after so many bytes of payloads.
 const (
 	browseItems = 20000
 	browseTime  = 50 * time.Millisecond
 	browseBytes = 4 << 20
 )
 
-// Browse reads a page. It ends early if it takes too long or becomes too large, and always
-// has the first item.
+// Browse reads one page of a queue. The page ends early if reading takes too long or the payloads
+// are too large, but at least one item is always examined.
 func (in *Inbox) Browse(ctx context.Context, b Browse) (page Page, err error) {
 	begun, matches := in.clock.Elapsed(), textMatcher(b.Find)
 	err = in.store.View(ctx, func(r storage.Reader) error {
 		page = Page{}
 		bytesRead := 0
 		scan := storage.Scan{Queue: b.Queue, Through: max(0, b.Before-1), Descending: true, Limit: browseItems + 1}
-		if b.Before == 1 {
+		if b.Before == 1 { // no id is lower, and a Through of 0 would mean no limit
 			return nil
 		}
 		err := r.Scan(scan, func(item inbox.Item) (bool, error) {
@@ -63,6 +63,7 @@ func (in *Inbox) Browse(ctx context.Context, b Browse) (page Page, err error) {
 	return page, err
 }
 
+// addAcks loads the acks of the page's items.
 func (p Page) addAcks(r storage.Reader) error {
 	ids := make([]int64, len(p.Items))
 	for i, item := range p.Items {
@@ -76,12 +77,12 @@ func (p Page) addAcks(r storage.Reader) error {
 	return err
 }
 
-// Story is an item with what has happened to it.
+// Story is an item with its delivery state: acks, last errors, leases and subscribers.
 type Story struct {
 	ItemView
 	Leases  []inbox.Lease    // by subscription; Parked is set if the item is parked now
 	Readers []ItemSubscriber // by subscription, then subscriber
-	More    bool             // there are more readers
+	More    bool             // Readers was cut off after 50 entries
 }
 
 // ItemSubscriber is a subscriber of the item's queue.
@@ -90,10 +91,10 @@ type ItemSubscriber struct {
 	Past                     bool // its position has passed the item: it was delivered, filtered out or skipped
 }
 
-// maxReaders is how many readers of an item a story names.
+// maxReaders is the maximum length of Story.Readers.
 const maxReaders = 50
 
-// Story returns an item with its story. If it does not exist, the code is
+// Story returns an item with its delivery state. If the item does not exist, the error has code
 // domain.NotFound.
 func (in *Inbox) Story(ctx context.Context, id int64) (s Story, err error) {
 	err = in.store.View(ctx, func(r storage.Reader) error {

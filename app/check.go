@@ -32,7 +32,7 @@ func (in *Inbox) Check(ctx context.Context) ([]string, error) {
 		return nil
 	})
 	if len(findings) > 0 && domain.CodeOf(err) == domain.Corrupt {
-		err = nil // the result explains it
+		err = nil // the findings already describe the damage
 	}
 	return findings, err
 }

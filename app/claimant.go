@@ -10,12 +10,12 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// claimant is a subscriber and the subscription in which it acks items or changes
-// leases. If subscription is empty, taken names it for an item, or the subscriber must have
-// only one on the item's queue (ACK-1).
+// claimant identifies who acks an item or changes its lease, and in which subscription. If
+// subscription is empty, the subscriber must have only one on the item's queue, or
+// subscriptionByItem must choose among them (ACK-1).
 type claimant struct {
 	subscriber, subscription string
-	subscriptionByItem       map[int64]string // from whereTaken
+	subscriptionByItem       map[int64]string // set by retryIfAmbiguous
 }
 
 func (c claimant) check() error {
@@ -25,7 +25,7 @@ func (c claimant) check() error {
 	return inbox.CheckSubscription(c.subscription)
 }
 
-// loadFacts returns the binding, the ack and the lease for an item.
+// loadFacts reads the claimant's binding for an item, and the item's ack and lease there.
 func (c claimant) loadFacts(r storage.Reader, id int64) (f inbox.ClaimFacts, err error) {
 	f.Item = id
 	item, err := requireItem(r, id)
@@ -50,8 +50,8 @@ func (c claimant) loadFacts(r storage.Reader, id int64) (f inbox.ClaimFacts, err
 	return f, err
 }
 
-// bindingThrough returns the binding for a call about the items up to an id. If the subscription
-// is named, that item may have been removed.
+// bindingThrough returns the binding for a request about all items up to the id through. That item
+// need not exist if the claimant names its subscription.
 func (c claimant) bindingThrough(r storage.Reader, through int64) (inbox.BoundSubscription, error) {
 	if c.subscription != "" {
 		return requireBound(r, c.subscription, c.subscriber)
@@ -63,7 +63,8 @@ func (c claimant) bindingThrough(r storage.Reader, through int64) (inbox.BoundSu
 	return c.bindingFor(r, item)
 }
 
-// bindingFor returns the binding for a call about an item (ACK-1).
+// bindingFor returns the claimant's binding on the queue of an item. If several are possible, the
+// error is an [ambiguousSubscriptionError] (ACK-1).
 func (c claimant) bindingFor(r storage.Reader, item inbox.Item) (inbox.BoundSubscription, error) {
 	if c.subscription != "" {
 		b, err := requireBound(r, c.subscription, c.subscriber)
@@ -95,7 +96,8 @@ func (c claimant) bindingFor(r storage.Reader, item inbox.Item) (inbox.BoundSubs
 	}}
 }
 
-// notSubscribedError returns the error for a subscriber that does not read the queue of an item.
+// notSubscribedError returns the error for a subscriber that has no subscription to the queue of an
+// item.
 func (c claimant) notSubscribedError(r storage.Reader, item inbox.Item) error {
 	readers, err := subscribersOn(r, item.Queue)
 	if err != nil {
@@ -136,7 +138,7 @@ func noItemError(id int64) error {
 	}
 }
 
-// distinct removes repeated ids.
+// distinct returns ids without repetitions, in the order of their first appearance.
 func distinct(ids []int64) []int64 {
 	seen := make(map[int64]bool, len(ids))
 	var kept []int64
@@ -149,7 +151,7 @@ func distinct(ids []int64) []int64 {
 	return kept
 }
 
-// checkItemsGiven returns an error if there are no items.
+// checkItemsGiven returns an error if a request names no items.
 func checkItemsGiven(items []int64) error {
 	if len(items) == 0 {
 		return &domain.Error{Code: domain.Invalid, Text: "an item is missing"}

@@ -15,12 +15,12 @@ const (
 	largestRange = 64000
 )
 
-// claimedItems finds out which items have an ack or a lease in a share-one subscription. Ids
-// must be asked in ascending order. Only a range is read at a time, because there may
-// be very many after the position.
+// claimedItems caches which items have an ack or a lease in a share-one subscription. Ids must be
+// queried in ascending order. It reads one range of ids at a time, because very many items after
+// the position may be claimed.
 type claimedItems struct {
 	through int64 // the last id of the range that was read
-	size    int64 // of that range
+	size    int64 // the length of that range; 0 before the first read
 	items   map[int64]bool
 }
 
@@ -41,9 +41,9 @@ func (c *claimedItems) has(r storage.Reader, subscription string, id int64) (boo
 	return c.items[id], nil
 }
 
-// isClaimed reports whether the pull passes over an item without a look at it: somebody has
-// claimed it under share one, or the reader is done with a message in its mailbox (PULL-1,
-// MSG-8).
+// isClaimed reports whether the pull skips an item without evaluating it. Under share one, that is
+// an item with an ack or a lease. In the subscriber's own mailbox, it is a message that the
+// subscriber has already answered or acked (PULL-1, MSG-8).
 func (w *windowBuilder) isClaimed(id int64) (bool, error) {
 	if w.rules().Share == inbox.One {
 		return w.claimed.has(w.reader, w.name(), id)
@@ -52,9 +52,9 @@ func (w *windowBuilder) isClaimed(id int64) (bool, error) {
 	return found, nil
 }
 
-// answeredMessages returns the messages after the reader's position that MSG-8 lets a pull pass
-// over, ascending. Only an agent's own mailbox can have some. Under share one, claims do
-// the same.
+// answeredMessages returns the messages after the position that an agent has already answered or
+// acked in its own mailbox, ascending. Pulls skip them (MSG-8). The result is empty for other
+// subscriptions, and under share one, where all claimed items are skipped anyway.
 func answeredMessages(r storage.Reader, b inbox.BoundSubscription) ([]int64, error) {
 	if !b.OwnMailbox() || b.Subscription.Rules.Share == inbox.One {
 		return nil, nil
@@ -67,8 +67,8 @@ func answeredMessages(r storage.Reader, b inbox.BoundSubscription) ([]int64, err
 	return b.Answered(acks), err
 }
 
-// markAcked marks an item that somebody has acked, under share all with on-ack, so that
-// it does not count as waiting for an ack (PULL-5).
+// markAcked sets entry.Claimed if any subscriber has acked the item, so that it does not count as
+// waiting for an ack. This applies only under share all with on-ack (PULL-5).
 func (w *windowBuilder) markAcked(entry *inbox.ScannedItem) (err error) {
 	if w.rules().Share == inbox.All && w.rules().Consume == inbox.OnAck {
 		_, entry.Claimed, err = w.reader.Ack(w.name(), entry.ID)

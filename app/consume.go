@@ -14,38 +14,45 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Consumer says what [Inbox.Consume] reads, and how. Only Subscription is required.
+// Consumer configures [Inbox.Consume]. Only Subscription is required.
 type Consumer struct {
-	// Subscription names the work. Its consumers share the items, also between processes.
+	// Subscription is the name of the subscription to read. All consumers with this name divide its
+	// items among them, also across processes.
 	Subscription string
 	// Subscriber owns the leases and acks. Consumers can share it. The default is "worker".
 	Subscriber string
 
-	// Queue creates the subscription, or replaces its rules, with the next three fields. Without
-	// Queue they must be zero, and the subscription must exist, with share one and consume on-ack.
-	// If the subscription reads another queue, this one gets its own, whose name is logged (LIB-2).
+	// Queue is the queue to read. If it is set, Consume creates the subscription or replaces its
+	// rules, using Filter, Lease and MaxAttempts. If it is empty, those three fields must be zero,
+	// and the subscription must exist with share one and consume on-ack.
+	//
+	// If the subscription already reads another queue, Consume creates a separate subscription for
+	// this queue and logs its name (LIB-2).
 	Queue string
 	// Filter is a jq expression such as `.payload.ok == false`. The default is every item.
 	Filter string
-	// Lease is how long the items of a dead consumer wait for another one. It does not limit a
-	// handler. The default is a minute, and the minimum 3 seconds.
+	// Lease is how long it takes until the items of a crashed consumer are delivered again. It does
+	// not limit how long a handler may run. The default is a minute, and the minimum 3 seconds.
 	Lease time.Duration
 	// MaxAttempts is how often an item is tried before it is parked. The default is 10.
 	MaxAttempts int
 
 	// Workers is how many handlers run at once. The default is 1.
 	Workers int
-	// Backoff returns the pause after a failed attempt, which is kept to the second. It may be called
-	// concurrently. The default doubles from a second to an hour, and adds up to a quarter at random.
+	// Backoff returns the pause after a failed attempt, which is rounded up to whole seconds. It
+	// may be called concurrently. The default doubles from a second to an hour, and adds up to a
+	// quarter at random.
 	Backoff func(attempt int) time.Duration
 	// Drain is how long handlers may go on at shutdown before their contexts are cancelled. The
 	// default is 20 seconds. A negative value cancels them at once.
 	Drain time.Duration
-	// Log gets failed attempts, skipped items and outages. The default is [slog.Default].
+	// Log receives reports of failed attempts, skipped items and database outages. The default is
+	// [slog.Default].
 	Log *slog.Logger
 }
 
-// Delivery is one attempt at an item. The handler may keep and change it.
+// Delivery is an item as a [Handler] receives it in one attempt. The handler may keep and modify
+// it.
 type Delivery struct {
 	ID        int64
 	Queue     string
@@ -53,7 +60,7 @@ type Delivery struct {
 	Payload   json.RawMessage
 	CreatedAt time.Time
 	ExpiresAt time.Time // zero for never
-	Attempt   int       // from 1
+	Attempt   int       // 1 for the first attempt
 }
 
 // Handler handles an item. It may get the same item again, for example after a crash. Besides nil
@@ -73,16 +80,17 @@ const (
 	defaultDrain    = 20 * time.Second
 )
 
-// Consume calls handle for the items of a subscription until ctx ends (LIB-2). Handlers run
-// outside any lock, and their leases are renewed meanwhile. If a handler returns nil, its item is
-// acked. After an error or a panic, the item is tried again later, and at last parked with that error.
+// Consume calls handle for the items of a subscription until ctx ends (LIB-2). Handlers run outside
+// any lock, and their leases are renewed meanwhile. If a handler returns nil, its item is acked.
+// After an error or a panic, the item is retried later. After the last attempt it is parked as a
+// dead letter, together with that error.
 //
 // When ctx ends, Consume takes no more items, waits for the handlers, stores their results and
-// returns nil. An error from a handler that was cancelled then uses no attempt.
+// returns nil. If a handler is cancelled by this shutdown, its error does not count as an attempt.
 //
-// Consume outlasts a database that is away, locked or full. It returns an error if it cannot
-// start, if the subscription or the database becomes unusable, or if it could not store the last
-// results within c.Drain. It never returns while a handler runs.
+// Consume keeps retrying while the database is unreachable, locked or full. It returns an error if
+// it cannot start, if the subscription or the database becomes unusable, or if it could not store
+// the last results within c.Drain. It never returns while a handler runs.
 func (in *Inbox) Consume(ctx context.Context, c Consumer, handle Handler) error {
 	if err := c.check(handle); err != nil {
 		return err
@@ -115,7 +123,8 @@ func (c Consumer) check(handle Handler) error {
 	return inbox.CheckSubscription(c.Subscription)
 }
 
-// subscribeConsumer binds the consumer, and sets its final Subscription and Log.
+// subscribeConsumer binds the consumer to its subscription, and returns the queue. It sets
+// c.Subscription to the name that is actually used, and adds that name to c.Log.
 func (in *Inbox) subscribeConsumer(ctx context.Context, c *Consumer) (queue string, err error) {
 	request := Subscribe{Name: c.Subscription, Subscriber: c.Subscriber}
 	if c.Queue != "" {
@@ -123,7 +132,7 @@ func (in *Inbox) subscribeConsumer(ctx context.Context, c *Consumer) (queue stri
 		rules.Filter, rules.Share, rules.Consume = c.Filter, inbox.One, inbox.OnAck
 		rules.Lease, rules.MaxAttempts = wholeSeconds(cmp.Or(c.Lease, defaultLease)), int64(cmp.Or(c.MaxAttempts, defaultAttempts))
 		request.Rules = &rules
-	} else { // a binding that cannot be used would hold back retention
+	} else { // check before binding, because an unusable binding would hold back retention
 		err = in.store.View(ctx, func(r storage.Reader) error {
 			sub, err := requireSubscription(r, c.Subscription)
 			return cmp.Or(err, checkConsumable(sub))
@@ -150,7 +159,8 @@ func (in *Inbox) subscribeConsumer(ctx context.Context, c *Consumer) (queue stri
 	return done.Rules.Queue, err
 }
 
-// checkConsumable returns an error unless a subscription grants leases that can be renewed.
+// checkConsumable returns an error unless a subscription grants leases that are long enough to be
+// renewed.
 func checkConsumable(sub inbox.Subscription) error {
 	if err := checkUsable(sub); err != nil {
 		return err
@@ -176,7 +186,8 @@ func defaultBackoff(attempt int) time.Duration {
 	return (pause + rand.N(pause/4)).Round(time.Second)
 }
 
-// wholeSeconds rounds up, within the range of the rules.
+// wholeSeconds converts d to seconds, rounded up and clamped to the range from 0 to
+// [inbox.MaxDuration].
 func wholeSeconds(d time.Duration) int64 {
 	if d <= 0 {
 		return 0

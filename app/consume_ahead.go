@@ -12,24 +12,27 @@ import (
 
 // Limits of a lookahead.
 const (
-	aheadPerWorker = 32
-	maxAhead       = 1000
+	aheadPerWorker = 32   // items
+	maxAhead       = 1000 // items in all
 	aheadBytes     = 4 << 20
-	aheadTime      = time.Second // filters can depend on the time
+	aheadTime      = time.Second // the maximum age, because filters can depend on the time
 )
 
-// lookahead has items that a consumer has read and filtered, but not leased. It is a pull that is
-// planned once on a snapshot, and then many times under the lock. Its texts are the payloads.
+// lookahead caches items that a consumer has read and filtered, but not yet leased. It is built on
+// a pull that is planned once on a snapshot, and then again under the write lock in each turn. In
+// that pull, the "text" of an item is its payload.
 type lookahead struct {
 	run          *pullRun
-	heads        map[int64]inbox.Item
+	heads        map[int64]inbox.Item // the items without their payloads, by id
 	createdAt    time.Time
-	staleRetries int // due items that the last turn found taken by others, or gone
+	staleRetries int // the number of due retries that the last turn found taken by others or removed
 }
 
+// isFresh reports whether the lookahead exists and is recent enough to be used.
 func (a *lookahead) isFresh() bool { return a != nil && time.Since(a.createdAt) < aheadTime }
 
-// refreshLookahead replaces the lookahead.
+// refreshLookahead reads and filters the next items on a snapshot. If there is nothing to do,
+// c.ahead is nil afterward.
 func (c *consumerRun) refreshLookahead(ctx context.Context) error {
 	c.ahead = nil
 	limit := min(c.Workers, maxAhead/aheadPerWorker) * aheadPerWorker
@@ -61,14 +64,15 @@ func (c *consumerRun) refreshLookahead(ctx context.Context) error {
 	return nil
 }
 
-// nextDue returns the due items whose leases a turn for n free workers should read. It reads more
-// while other consumers are ahead of this one, so that it catches up with them.
+// nextDue returns the due retries whose leases a turn with n free workers should read. While other
+// consumers take retries first, it returns more than n, so that this consumer catches up.
 func (a *lookahead) nextDue(n int) []int64 {
 	due := a.run.fair.due
 	return due[:min(n+2*a.staleRetries, len(due))]
 }
 
-// leaseItems stores leases for a turn's free workers, on items that are still free.
+// leaseItems leases cached items that are still available, at most one for each free worker of the
+// turn. It returns the batch that it has stored.
 func (a *lookahead) leaseItems(ctx context.Context, tx storage.Writer, upcoming *storage.Upcoming, t *turn, newFirst bool) (inbox.Batch, error) {
 	run := a.run
 	run.now, run.pull.Limit, run.pull.MaxBytes = t.now, int64(t.freeWorkers), math.MaxInt32 // no payload may be cut
@@ -86,8 +90,8 @@ func (a *lookahead) leaseItems(ctx context.Context, tx storage.Writer, upcoming 
 	return plan.Batches[0], run.apply(tx, plan)
 }
 
-// consumeDue removes the due items that a committed turn has taken or dropped, and those that were
-// no longer due. It returns how many it has taken.
+// consumeDue updates the list of due retries after a committed turn. It removes those that the turn
+// has leased, dropped as expired, or found no longer due. It returns the number of leased retries.
 func (a *lookahead) consumeDue(t *turn) (retries int) {
 	var waiting []int64
 	for _, lease := range t.retryable {
@@ -103,9 +107,11 @@ func (a *lookahead) consumeDue(t *turn) (retries int) {
 	return retries
 }
 
-// isCatchingUp reports whether the last turn has passed due items that others took, and more are left.
+// isCatchingUp reports whether the last turn skipped due retries that others had taken, and more
+// are left to try.
 func (a *lookahead) isCatchingUp() bool { return a.staleRetries > 0 && len(a.run.fair.due) > 0 }
 
+// delivery returns the handler's view of a leased item.
 func (a *lookahead) delivery(lease inbox.Lease, payload string) Delivery {
 	head := a.heads[lease.Item]
 	d := Delivery{ID: head.ID, Queue: head.Queue, Payload: []byte(payload), CreatedAt: time.Unix(head.CreatedAt, 0), Attempt: int(lease.Attempts)}
@@ -118,7 +124,8 @@ func (a *lookahead) delivery(lease inbox.Lease, payload string) Delivery {
 	return d
 }
 
-// turnReader answers the questions of a lookahead's plan from what the transaction has read already.
+// turnReader serves the queries of a lookahead's plan from data that the transaction has already
+// read, which saves round trips.
 type turnReader struct {
 	storage.Reader
 	known *storage.Upcoming
@@ -128,7 +135,8 @@ func (r turnReader) Bound(_, _ string) (inbox.BoundSubscription, bool, error) {
 	return r.known.Bound, true, nil
 }
 
-// Scan is asked for heads after the position, in ascending order.
+// Scan yields the items that are already known, and then continues in the store. It supports only
+// ascending scans for items without payloads.
 func (r turnReader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) error {
 	for _, head := range r.known.Heads {
 		if scan.Key != nil || head.ID <= scan.After {

@@ -15,22 +15,25 @@ const (
 	maxStorePause = time.Second
 )
 
-// consumerRun is the state of a Consume. It belongs to one goroutine, which alone uses the store.
+// consumerRun is the state of one call of Consume. Its mutable fields belong to the goroutine of
+// that call, which makes all of its transactions. Each handler runs in a goroutine of its own, and
+// reports back through returned.
 type consumerRun struct {
 	Consumer
 	in     *Inbox
 	handle Handler
 
-	jobs         []*job // from the lease until the result is stored
-	running      int    // jobs that have not come back through returned
+	jobs         []*job // each job stays here from its lease until its result is stored
+	running      int    // the number of jobs that have not come back through returned
 	returned     chan *job
-	renewAt      time.Time  // of all running jobs
-	mayHaveItems bool       // items may be waiting
-	ahead        *lookahead // nil if none are known
-	newFirst     bool       // a single free worker gets a new item rather than a retry
+	renewAt      time.Time  // when the leases of all running jobs are renewed next
+	mayHaveItems bool       // the queue may have items for this consumer
+	ahead        *lookahead // nil if no items are cached
+	newFirst     bool       // an odd free worker gets a new item rather than a retry
 }
 
-// run takes items until ctx ends. The context of handlers, work, ends Drain later.
+// run processes items until ctx ends, and waits for all handlers. The handlers have their own
+// context, which is cancelled c.Drain after ctx.
 func (c *consumerRun) run(ctx context.Context, queue string) error {
 	ctx, stop := context.WithCancel(ctx)
 	handlerCtx, abort := context.WithCancelCause(context.WithoutCancel(ctx))
@@ -39,7 +42,7 @@ func (c *consumerRun) run(ctx context.Context, queue string) error {
 	var watcher sync.WaitGroup
 	watcher.Go(func() {
 		for ctx.Err() == nil {
-			_ = c.in.Wait(ctx, func() (Step, error) { trySignal(changed); return Rest, nil }) // a watch that fails is begun again
+			_ = c.in.Wait(ctx, func() (Step, error) { trySignal(changed); return Rest, nil }) // a failed watch is restarted
 			sleep(ctx, maxStorePause)
 		}
 		sleep(handlerCtx, c.Drain)
@@ -55,8 +58,9 @@ func (c *consumerRun) run(ctx context.Context, queue string) error {
 	return err
 }
 
-// loop tries again also if a commit's outcome is unknown: leases that nobody knows of end, and
-// results are checked against the stored lease.
+// loop runs steps until ctx has ended and all results are stored. It retries after temporary errors
+// of the store. That is safe even if the outcome of a commit is unknown: leases that were stored
+// unnoticed expire, and each result is checked against the stored lease.
 func (c *consumerRun) loop(ctx, handlerCtx context.Context, changed <-chan struct{}) error {
 	var pause time.Duration
 	for ctx.Err() == nil || len(c.jobs) > 0 {
@@ -83,7 +87,8 @@ func (c *consumerRun) loop(ctx, handlerCtx context.Context, changed <-chan struc
 	return nil
 }
 
-// step looks for items if workers are free, and commits what there is to store.
+// step refreshes the lookahead if workers are free. It then commits a turn if there are items to
+// lease, results to store or leases to renew.
 func (c *consumerRun) step(ctx, handlerCtx context.Context) error {
 	c.collectReturned()
 	if c.wantsItems(ctx) && !c.ahead.isFresh() {
@@ -103,11 +108,12 @@ func (c *consumerRun) wantsItems(ctx context.Context) bool {
 
 func (c *consumerRun) renewalDue() bool { return c.running > 0 && !time.Now().Before(c.renewAt) }
 
-// waitForEvent waits until there may be something to do.
+// waitForEvent blocks until there may be something to do: a handler returns, the database changes,
+// a renewal is due, or ctx ends.
 func (c *consumerRun) waitForEvent(ctx context.Context, changed <-chan struct{}) {
 	ended := ctx.Done()
 	if ctx.Err() != nil && c.running > 0 {
-		ended = nil
+		ended = nil // during shutdown, ctx.Done() would fire at once every time
 	}
 	if c.wantsItems(ctx) {
 		return
@@ -126,7 +132,7 @@ func (c *consumerRun) waitForEvent(ctx context.Context, changed <-chan struct{})
 	}
 }
 
-// collectReturned notes which handlers have returned.
+// collectReturned marks the jobs whose handlers have returned as finished. It does not block.
 func (c *consumerRun) collectReturned() {
 	for len(c.returned) > 0 {
 		c.markFinished(<-c.returned)

@@ -9,9 +9,10 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// subscriptionFor returns the subscription that consumers with this name use for a queue, which may
-// be empty. It never moves one. A queue keeps its own also when the name is free again, because its
-// acks are there (LIB-2).
+// subscriptionFor chooses the subscription for a consumer with the given name and queue, which may
+// be empty. It never moves a subscription to another queue: if the name is in use for another
+// queue, this queue gets a subscription of its own. The queue keeps that subscription even after
+// the name becomes free, because its acks are stored there (LIB-2).
 func subscriptionFor(r storage.Reader, name, queue string) (string, error) {
 	if queue == "" {
 		return name, nil
@@ -30,9 +31,9 @@ func subscriptionFor(r storage.Reader, name, queue string) (string, error) {
 	return name, err
 }
 
-// consumerSubscription returns the subscription in which the consumers with a name have their leases on the items
-// of a queue: the named one, or the one that was made for that queue (LIB-2.10). If there is neither,
-// it returns the named one, which then reads another queue.
+// consumerSubscription finds the subscription in which the consumers with a name lease the items of
+// a queue. That is the subscription with this name, or the one that was created for the queue
+// (LIB-2.10). If neither reads the queue, it returns the former.
 func consumerSubscription(r storage.Reader, name, queue string) (inbox.Subscription, error) {
 	own, exists, err := r.Subscription(worker.QueueSubscription(name, queue))
 	if err != nil {
@@ -46,7 +47,8 @@ func consumerSubscription(r storage.Reader, name, queue string) (inbox.Subscript
 	return named, err
 }
 
-// checkNotMoved returns an error if a consumer has named a queue, and the subscription reads another.
+// checkNotMoved returns an error if the consumer has named a queue and the subscription now reads
+// another one.
 func checkNotMoved(sub inbox.Subscription, queue string) error {
 	if queue == "" || sub.Rules.Queue == queue {
 		return nil

@@ -12,8 +12,9 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/trouble"
 )
 
-// Park returns an error with which a [Handler] parks its item at once, because no attempt can
-// succeed. The dead letter keeps the text of err, which may be nil. The result may be wrapped (LIB-7).
+// Park returns an error that a [Handler] can return to park its item as a dead letter at once,
+// because no further attempt can succeed. The dead letter keeps the text of err, which may be nil.
+// The result may be wrapped (LIB-7).
 func Park(err error) error {
 	if err == nil {
 		err = errors.New("parked by its handler")
@@ -25,16 +26,17 @@ type parkError struct{ error }
 
 func (e parkError) Unwrap() error { return e.error }
 
-// RetryAfter returns an error with which a [Handler] asks for its item again after d and never
-// sooner. The end is rounded up to a whole second, and is at least a second away. The attempt does not
-// count, so this can go on for ever. The result may be wrapped (LIB-7).
+// RetryAfter returns an error that a [Handler] can return to get its item again after d, and never
+// sooner. The delay ends at a whole second, and is at least a second long. The attempt does not
+// count toward MaxAttempts, so an item can be deferred indefinitely. The result may be wrapped
+// (LIB-7).
 func RetryAfter(d time.Duration) error { return retryError{max(1, wholeSeconds(d))} }
 
 type retryError struct{ seconds int64 }
 
 func (e retryError) Error() string { return fmt.Sprintf("retry after %d s", e.seconds) }
 
-// disposition is what becomes of an item after its handler.
+// disposition says what happens to an item after its handler has returned.
 type disposition uint8
 
 const (
@@ -44,15 +46,17 @@ const (
 	deferred                         // it is tried again, and the attempt does not count
 )
 
-// handlerResult is how a handler ended.
+// handlerResult describes how a handler ended. Its zero value means success.
 type handlerResult struct {
 	disposition disposition
 	reason      string
 	delay       int64 // seconds until the next attempt
 }
 
-// resultOf interprets what a handler returned. cause is that of its context. A handler that gives up
-// at shutdown has not failed, but one whose program died may have killed it (LIB-2, LIB-7).
+// resultOf interprets the error that a handler returned. cause is the cause of the handler's
+// context, or nil if it was not cancelled. An error during shutdown does not count as a failed
+// attempt. The exception is a handler whose external program has died, because the item may be the
+// reason (LIB-2, LIB-7).
 func resultOf(err, cause error) handlerResult {
 	if err == nil {
 		return handlerResult{}
@@ -70,7 +74,8 @@ func resultOf(err, cause error) handlerResult {
 	return r
 }
 
-// releasedLease returns the lease that remains of a held one whose item was not handled.
+// releasedLease returns the lease to store when an item was not handled and is given back at the
+// given time.
 func (r handlerResult) releasedLease(f inbox.ClaimFacts, at time.Time) (inbox.Lease, error) {
 	l, now, delay := *f.Lease, at.Unix(), worker.RoundUpDelay(r.delay, at)
 	switch r.disposition {
@@ -84,7 +89,8 @@ func (r handlerResult) releasedLease(f inbox.ClaimFacts, at time.Time) (inbox.Le
 	return l, nil
 }
 
-// runHandler runs the handler, and sends the job back however that ends.
+// runHandler calls the handler, and sends the job to c.returned even after a panic or
+// runtime.Goexit. It runs in the job's own goroutine.
 func (c *consumerRun) runHandler(ctx context.Context, j *job, d Delivery) {
 	j.handlerResult = handlerResult{disposition: failed, reason: "the handler has ended its goroutine"}
 	defer func() {
@@ -92,7 +98,7 @@ func (c *consumerRun) runHandler(ctx context.Context, j *job, d Delivery) {
 			j.reason = fmt.Sprint("panic: ", value)
 			c.Log.ErrorContext(ctx, "the handler panicked", "item", d.ID, "panic", value, "stack", string(debug.Stack()))
 		}
-		if j.disposition == failed && ctx.Err() == nil { // an item that was interrupted need not wait
+		if j.disposition == failed && ctx.Err() == nil { // an interrupted item is retried without a backoff
 			j.delay = wholeSeconds(c.Backoff(d.Attempt))
 		}
 		j.cancel(nil)

@@ -11,13 +11,14 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// job is one call of a handler.
+// job is one call of a handler. Except for the result, its fields are changed only by the goroutine
+// of Consume.
 type job struct {
 	lease     inbox.Lease // as it was last committed
 	cancel    context.CancelCauseFunc
 	expiry    *time.Timer // cancels the handler when the lease ends
 	finished  bool
-	loggedAge int64 // its age in seconds when it was last logged as slow
+	loggedAge int64 // the job's age in seconds when it was last logged as slow
 
 	handlerResult // the handler's goroutine sets it before it sends the job back
 }
@@ -26,18 +27,21 @@ type job struct {
 type turn struct {
 	bound  inbox.BoundSubscription
 	began  time.Time
-	now    int64 // its Unix second
-	renews bool
-	jobs   []*job               // that have finished or are renewed
-	stored map[*job]inbox.Lease // without the jobs that have lost their lease
+	now    int64                // began, in Unix seconds
+	renews bool                 // the leases of all running jobs are due for renewal
+	jobs   []*job               // the jobs that have finished or are renewed
+	stored map[*job]inbox.Lease // the stored lease of each job, unless the job has lost it
 	acks   []inbox.Ack
 
-	freeWorkers int           // free workers
-	due         []int64       // items that the lookahead has found due
-	retryable   []inbox.Lease // of those that still are
-	batch       inbox.Batch
+	freeWorkers int           // how many items the turn may lease
+	due         []int64       // retries that were due when the lookahead was made
+	retryable   []inbox.Lease // the leases on those of them that are still due
+	batch       inbox.Batch   // the items that the turn has leased
 }
 
+// commitTurn runs one turn. If it commits, commitTurn updates the jobs and starts the handlers for
+// the new items. The end of ctx does not cancel the transaction, because results must be stored
+// during shutdown too.
 func (c *consumerRun) commitTurn(ctx, handlerCtx context.Context) error {
 	t := &turn{stored: map[*job]inbox.Lease{}}
 	storing := context.WithoutCancel(ctx)
@@ -58,7 +62,8 @@ func (c *consumerRun) commitTurn(ctx, handlerCtx context.Context) error {
 	return err
 }
 
-// storeTurn reads before it writes, which saves round trips to a server.
+// storeTurn is the body of a turn's transaction. It does all reads before the writes, which saves
+// round trips to a server.
 func (c *consumerRun) storeTurn(ctx context.Context, tx storage.Writer, t *turn) error {
 	var items []int64
 	for _, j := range c.jobs {
@@ -98,10 +103,12 @@ func (c *consumerRun) storeTurn(ctx context.Context, tx storage.Writer, t *turn)
 	return t.storeJobs(tx, leases)
 }
 
+// storeJobs stores the results and renewals of the turn's jobs. leases has the subscription's
+// current leases by item.
 func (t *turn) storeJobs(tx storage.Writer, leases map[int64]inbox.Lease) error {
 	for _, j := range t.jobs {
 		lease, ok := leases[j.lease.Item]
-		if !ok { // acked or removed
+		if !ok { // the item was acked or removed
 			continue
 		}
 		if err := t.storeJob(tx, j, lease); err != nil {
@@ -114,7 +121,9 @@ func (t *turn) storeJobs(tx storage.Writer, leases map[int64]inbox.Lease) error 
 	return putAll(tx, t.acks, tx.PutAck, storage.BulkWriter.PutAcks)
 }
 
-// storeJob acks, nacks or renews. It never touches the lease of another worker (LIB-3).
+// storeJob acks a handled item, renews the lease of a running job, or gives back an item that was
+// not handled. lease is the item's current lease. A live lease of another worker is never changed
+// (LIB-3).
 func (t *turn) storeJob(tx storage.Writer, j *job, lease inbox.Lease) error {
 	facts, own := inbox.ClaimFacts{Bound: t.bound, Item: lease.Item, Lease: &lease}, lease.Continues(j.lease)
 	var err error
@@ -146,18 +155,20 @@ func (t *turn) storeJob(tx storage.Writer, j *job, lease inbox.Lease) error {
 	return tx.PutLease(t.stored[j])
 }
 
-// renewedLease returns a lease with a new end. It keeps its start, so that its age shows a hung handler.
+// renewedLease returns the lease with a new end. The start stays, so that the lease's age reveals a
+// hung handler.
 func renewedLease(f inbox.ClaimFacts, now int64) (inbox.Lease, error) {
 	l, err := inbox.DecideExtend(f, f.Bound.Subscription.Rules.Lease, now)
 	l.Granted = min(now, f.Lease.Granted)
 	return l, err
 }
 
-// slowLeases is how many leases a handler outlasts before it is logged. It is logged again each
-// time its age has doubled (LIB-2).
+// slowLeases is the age, in lease lengths, at which a running handler is logged as slow. It is
+// logged again each time its age has doubled (LIB-2).
 const slowLeases = 3
 
-// recordOutcomes brings the jobs up to date with a committed turn.
+// recordOutcomes updates the jobs after a committed turn, logs their outcomes, and schedules the
+// next renewal.
 func (c *consumerRun) recordOutcomes(ctx context.Context, t *turn) {
 	for _, j := range t.jobs {
 		switch lease, stored := t.stored[j]; {
@@ -195,7 +206,7 @@ func (c *consumerRun) timeLeft(lease inbox.Lease) time.Duration {
 	return time.Unix(lease.Until, 0).Sub(c.in.clock.Now())
 }
 
-// startHandlers starts the handlers for the items that a turn has taken.
+// startHandlers starts a handler for each item that a turn has leased, and updates the lookahead.
 func (c *consumerRun) startHandlers(handlerCtx context.Context, t *turn) {
 	counts := t.batch.Status.Counts
 	if counts.Errors > 0 {

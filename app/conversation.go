@@ -12,23 +12,23 @@ import (
 
 // Conversation selects the messages between two agents.
 type Conversation struct {
-	Who    string // empty for everybody
-	With   string // empty for everybody
+	Who    string // one of the agents; empty for everybody
+	With   string // the other agent; empty for everybody
 	Before int64  // only messages with a lower id; 0 for all
 	Limit  int    // 0 means no limit
 }
 
-// Thread is a part of a conversation, without gaps.
+// Thread is one page of a conversation. It has no gaps.
 type Thread struct {
 	Letters []Letter // both directions, the oldest first
-	Older   int64    // Before of the next part; 0 if there is none
+	Older   int64    // the value of Before that selects the next page; 0 if there is none
 }
 
-// maxSearchedMessages is how many messages a call searches in each direction.
+// maxSearchedMessages is how many messages one call searches in each direction.
 const maxSearchedMessages = 2000
 
-// Conversation reads the newest part of a conversation. Behind thousands of other messages, a
-// part can be empty and still have an older one (WEB-9).
+// Conversation reads the newest page of a conversation. If thousands of unrelated messages are
+// newer, the page can be empty although Thread.Older points to another one (WEB-9).
 func (in *Inbox) Conversation(ctx context.Context, c Conversation) (t Thread, err error) {
 	if c.Before == 1 {
 		return t, nil
@@ -39,7 +39,7 @@ func (in *Inbox) Conversation(ctx context.Context, c Conversation) (t Thread, er
 			return err
 		}
 		var sent Thread
-		if c.Who != c.With { // or else both directions are the same
+		if c.Who != c.With { // otherwise both directions are the same
 			if sent, err = c.readDirection(r, c.Who, c.With); err != nil {
 				return err
 			}
@@ -50,7 +50,8 @@ func (in *Inbox) Conversation(ctx context.Context, c Conversation) (t Thread, er
 	return t, err
 }
 
-// readDirection reads the messages from one agent to another. An empty name means everybody.
+// readDirection reads the messages from one agent to another, the newest first. An empty name means
+// everybody.
 func (c Conversation) readDirection(r finder, from, to string) (t Thread, err error) {
 	query := mailboxQuery(to)
 	query.Through, query.Limit = max(0, c.Before-1), maxSearchedMessages
@@ -68,12 +69,13 @@ func (c Conversation) readDirection(r finder, from, to string) (t Thread, err er
 		if l, ok := letterOf(item); ok {
 			t.Letters = append(t.Letters, l)
 		}
-		return c.Limit <= 0 || len(t.Letters) <= c.Limit, nil // one more shows that there are older ones
+		return c.Limit <= 0 || len(t.Letters) <= c.Limit, nil // one extra message shows that there is an older page
 	})
 	return t, err
 }
 
-// merge joins two directions as far back as both were read.
+// merge joins the two directions of a conversation, and keeps the newest limit messages. To avoid
+// gaps, it goes back only as far as both directions were read.
 func (t Thread) merge(other Thread, limit int) Thread {
 	older := max(t.Older, other.Older)
 	letters := slices.DeleteFunc(slices.Concat(t.Letters, other.Letters), func(l Letter) bool { return l.ID < older })
@@ -86,14 +88,14 @@ func (t Thread) merge(other Thread, limit int) Thread {
 	return Thread{letters, older}
 }
 
-// mailboxQuery selects an agent's mailbox, or all mailboxes if the name is empty.
+// mailboxQuery returns a query for an agent's mailbox, or for all mailboxes if name is empty.
 func mailboxQuery(name string) storage.ItemQuery {
 	const prefix = "mail:"
 	return storage.ItemQuery{FirstQueue: prefix + name, LastQueue: prefix + cmp.Or(name, "\U0010FFFF")}
 }
 
-// senderField returns what the payloads of an agent's messages contain. No text can contain it,
-// because its quotes are escaped.
+// senderField returns the JSON fragment that identifies the messages from an agent, or "" for an
+// empty name. The text of a message cannot contain the fragment, because quotes are escaped there.
 func senderField(name string) string {
 	if name == "" {
 		return ""

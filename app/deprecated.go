@@ -52,7 +52,8 @@ func (in *Inbox) NextDue(ctx context.Context, p Pull) (int64, error) {
 	return max(now, slices.Min(times)), nil
 }
 
-// dueTimes returns the times that the bindings of a pull wait for.
+// dueTimes returns the Unix seconds at which the bindings of a pull become due, their next
+// scheduled messages are released, or their leases end.
 func (p Pull) dueTimes(r storage.Reader, now int64) (times []int64, err error) {
 	bound := make([]inbox.BoundSubscription, 1)
 	if p.Due {

@@ -14,5 +14,9 @@
 //   - [Inbox.List] shows items and dead letters, and [Inbox.Unpark] retries those.
 //   - [Inbox.Send] writes to an agent or a person, and [Inbox.Reply] answers a message.
 //
-// The others serve maintenance, sessions and the web page.
+// The other methods serve maintenance, sessions and the web page.
+//
+// Each use case loads facts from the store, lets package inbox decide, and stores the result. To
+// read the code, start with inbox.go, and then publish.go and pull.go. The files of a larger use
+// case share a prefix, such as consume, retain or window.
 package app

@@ -8,33 +8,33 @@ import (
 	"github.com/tundish-go/tundish/ports"
 )
 
-// evaluation has the results of the expressions for one item.
+// evaluation is the result of a subscription's filter and template for one item.
 type evaluation struct {
 	result inbox.FilterResult
-	err    string
-	text   string
+	err    string // why the filter failed
+	text   string // what a pull prints, if the filter matched
 }
 
-// evaluator runs the expressions of one subscription and remembers the results. Under the
-// write lock, the plan is made from these results, and no expression runs (PULL-12).
-// Expressions are compiled when the first item needs them.
+// evaluator runs the expressions of one subscription and caches the results. Under the write lock,
+// a plan is made from the cache alone, and no expression runs (PULL-12). The expressions are
+// compiled when the first item needs them.
 type evaluator struct {
 	in            *Inbox
 	rules         inbox.Rules
 	now           int64
-	maxBytes      int    // bytes of the whole output
-	program       string // begins the commands in texts
-	wakingOnly    bool   // items that wake nobody do not match
+	maxBytes      int    // the limit of the whole output
+	program       string // see Pull.Program
+	wakingOnly    bool   // items that would not wake a session count as not matched
 	compiled      bool
-	filter        ports.Matcher  // nil if there is no filter
-	template      ports.Renderer // nil for the default form
-	evaluations   map[int64]evaluation
-	retryTexts    map[int64]string // of retries
-	newestScanned int64            // for latest: the newest item that was scanned
-	unmatched     inbox.Span       // items from the start of a scan that the filter does not match
-	keys          keyCache         // for latest per key
+	filter        ports.Matcher        // nil if there is no filter
+	template      ports.Renderer       // nil for the default form
+	evaluations   map[int64]evaluation // by item
+	retryTexts    map[int64]string     // by item
+	newestScanned int64                // for select latest: the newest item that was scanned
+	unmatched     inbox.Span           // a range at the start of the scan in which the filter matches nothing
+	keys          keyCache             // for select latest per key
 
-	render func(inbox.Item) string // as in pulling
+	render func(inbox.Item) string // see pullRun.render
 	ahead  []laterEvent            // the last failed build, and the items after it
 }
 
@@ -65,7 +65,8 @@ func expressionError(what string, err error) error {
 	return &domain.Error{Code: domain.Expression, Text: "the " + what + " cannot be used", Err: err}
 }
 
-// requiredKey returns the key that an item needs to match, or nil (PULL-14).
+// requiredKey returns the key that an item must have to match the filter, or nil if any key can
+// match (PULL-14).
 func (e *evaluator) requiredKey() *string {
 	if e.filter == nil {
 		return nil
@@ -76,8 +77,9 @@ func (e *evaluator) requiredKey() *string {
 	return nil
 }
 
-// evaluate returns the results for an item. Ok is false if there was no time. In a final
-// attempt, that counts as an error of the expression instead (PULL-15).
+// evaluate runs the filter and the template for an item, and caches the result. ok is false if ctx
+// ended first. In a final attempt, a timeout counts as an error of the expression instead
+// (PULL-15).
 func (e *evaluator) evaluate(ctx context.Context, item inbox.Item, final bool) (outcome evaluation, ok bool) {
 	outcome.result = inbox.Matched
 	if item.Held() || e.wakingOnly && !item.Wakes() {
@@ -105,7 +107,8 @@ func (e *evaluator) evaluate(ctx context.Context, item inbox.Item, final bool) (
 	return outcome, true
 }
 
-// text returns an item's text. Ok is false if there was no time.
+// text returns what a pull prints for an item. ok is false if ctx ended first and the attempt is
+// not final.
 func (e *evaluator) text(ctx context.Context, item inbox.Item, final bool) (text string, ok bool) {
 	if e.render != nil {
 		return e.render(item), true

@@ -7,8 +7,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// markExpired marks a matching item as Expired if it has expired, so that no pull delivers it.
-// Under share all, it does not count for a subscriber that has acked it (TIME-7).
+// markExpired changes the result of a matching item to Expired if the item has expired, so that no
+// pull delivers it. Under share all, an expired item that the subscriber has acked becomes
+// NotMatched, so that it does not count as dropped (TIME-7).
 func (w *windowBuilder) markExpired(item inbox.Item, entry *inbox.ScannedItem) error {
 	switch {
 	case entry.Result == inbox.Matched && item.Expired(w.evaluator.now):
@@ -26,8 +27,8 @@ func (w *windowBuilder) markExpired(item inbox.Item, entry *inbox.ScannedItem) e
 	return err
 }
 
-// dropExpiredRetries removes the leases whose items have expired, and adds those items to
-// the window.
+// dropExpiredRetries returns the leases whose items have not expired. It adds the other items to
+// the window's ExpiredRetries.
 func (w *windowBuilder) dropExpiredRetries(leases []inbox.Lease) ([]inbox.Lease, error) {
 	expiries, err := w.reader.Expiries(itemsOf(leases))
 	if err != nil || len(expiries) == 0 {
@@ -43,8 +44,8 @@ func (w *windowBuilder) dropExpiredRetries(leases []inbox.Lease) ([]inbox.Lease,
 	}), nil
 }
 
-// expiredItems returns at most so many expired items of a queue, ascending. It leaves out
-// items that a subscriber has leased, and those that were just released (TIME-8).
+// expiredItems returns the ids of expired items of a queue, ascending and no more than most. It
+// leaves out leased items, and those in released (TIME-8).
 func expiredItems(tx storage.Reader, queue string, now int64, released []int64, most int) ([]int64, error) {
 	ids, err := tx.Expired(queue, now, most)
 	ids = slices.DeleteFunc(ids, func(id int64) bool { return slices.Contains(released, id) })

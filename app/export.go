@@ -9,7 +9,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Export says what to export.
+// Export is the request for [Inbox.Export].
 type Export struct {
 	Queue string // only this queue and its subscriptions; empty for all
 }
@@ -38,16 +38,16 @@ func (in *Inbox) Export(ctx context.Context, e Export, w io.Writer) (Exported, e
 	return run.result, err
 }
 
-// exporter is the state of an export.
+// exporter is the state of one export.
 type exporter struct {
 	queue                string
 	encoder              *json.Encoder
-	lines                int64
-	skippedSubscriptions map[string]bool // subscriptions that were left out; their acks and leases are left out too
+	lines                int64           // the number of lines written so far
+	skippedSubscriptions map[string]bool // their acks, leases and shown marks are left out too
 	result               Exported
 
 	remembered []QueueLimit
-	failures   map[int64][]inbox.Failure // of dead letters, by item
+	failures   map[int64][]inbox.Failure // the last errors of dead letters, by item
 }
 
 func (e *exporter) write(line any) error {
@@ -55,6 +55,7 @@ func (e *exporter) write(line any) error {
 	return e.encoder.Encode(line)
 }
 
+// writeAll writes the whole export, from the header to the end line.
 func (e *exporter) writeAll(r storage.ArchiveReader, now int64) error {
 	last, err := r.Last()
 	if err == nil {
@@ -165,8 +166,8 @@ func (e *exporter) writeItemBatch(r storage.ArchiveReader, items []inbox.Item) e
 	return nil
 }
 
-// attachClaims adds the acks, leases and shown marks to the lines of their items. A line has the
-// id of its item, so that they do not repeat it.
+// attachClaims adds acks, leases and shown marks to the lines of their items. It clears their item
+// ids, because the line already has the id.
 func (e *exporter) attachClaims(r storage.ArchiveReader, ids []int64, lines map[int64]*itemLine) error {
 	acks, err := r.Acks(ids)
 	if err != nil {

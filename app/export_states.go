@@ -12,7 +12,8 @@ import (
 // Version 2 of an export adds two kinds of states: remembered limits, and the reasons of dead
 // letters (CARE-7).
 
-// readStates comes before the header, whose version depends on them.
+// readStates loads the remembered limits and the last errors of dead letters. It must run before
+// the header is written, because the format version depends on them.
 func (e *exporter) readStates(r storage.Reader, now int64) (err error) {
 	states := asStateReader(r)
 	if states == nil {
@@ -59,7 +60,8 @@ func (e *exporter) readFailures(r storage.Reader, leases []inbox.Lease) error {
 	return e.skipIfDamaged(err)
 }
 
-// skipIfDamaged notes a state that cannot be read, and returns any other error (STO-5).
+// skipIfDamaged records a Corrupt error as a skipped row and returns nil. It returns any other
+// error unchanged (STO-5).
 func (e *exporter) skipIfDamaged(err error) error {
 	if domain.CodeOf(err) != domain.Corrupt {
 		return err
@@ -68,6 +70,7 @@ func (e *exporter) skipIfDamaged(err error) error {
 	return nil
 }
 
+// version returns the oldest format version that can hold this export.
 func (e *exporter) version() int {
 	if len(e.remembered)+len(e.failures) == 0 {
 		return plainVersion
@@ -100,7 +103,7 @@ func (p *exportParser) parseLimit(text []byte) error {
 	return p.sink.limit(line.QueueLimit)
 }
 
-// checkFailures checks the failures of an item, and gives them its id.
+// checkFailures validates and cleans the failures of an item, and sets their item ids.
 func (p *exportParser) checkFailures(line itemLine) error {
 	for i, f := range line.Failures {
 		at := slices.IndexFunc(line.Leases, func(l inbox.Lease) bool { return l.Subscription == f.Subscription })

@@ -9,9 +9,10 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// A failure is kept as a state, and goes with the item's lease (ACK-4). A store without states
-// keeps none.
+// A failure is the last error of an item in a subscription. It is stored as a state, and is deleted
+// together with the item's lease (ACK-4). A store without states keeps no failures.
 
+// failurePrefix returns the prefix of the state names of a subscription's failures.
 func failurePrefix(subscription string) string { return inbox.FailurePrefix + subscription + " " }
 
 func failureName(subscription string, item int64) string {
@@ -36,7 +37,8 @@ func failureNames(leases []inbox.Lease) (names []string) {
 	return names
 }
 
-// failuresOfLeases returns the failures of those leases that have one, in their order.
+// failuresOfLeases returns the stored failures of the given leases, in the same order. Leases
+// without a failure are left out.
 func failuresOfLeases(r storage.Reader, leases []inbox.Lease) (failures []inbox.Failure, err error) {
 	stored, err := statesNamed(r, failureNames(leases))
 	if err != nil || len(stored) == 0 {
@@ -58,7 +60,8 @@ func failuresOfLeases(r storage.Reader, leases []inbox.Lease) (failures []inbox.
 	return failures, nil
 }
 
-// statesNamed returns states by their names. A server sends them in one round trip.
+// statesNamed reads the states with the given names, in one round trip if the store is a server. It
+// returns nil if the store has no states.
 func statesNamed(r storage.Reader, names []string) (_ map[string]inbox.State, err error) {
 	states := asStateReader(r)
 	if states == nil || len(names) == 0 {
@@ -80,7 +83,7 @@ func statesNamed(r storage.Reader, names []string) (_ map[string]inbox.State, er
 	return byName, nil
 }
 
-// failuresByItem returns the failures of items, by item.
+// failuresByItem returns the failures of the given items in all subscriptions.
 func failuresByItem(r storage.Reader, items ...int64) (map[int64][]inbox.Failure, error) {
 	leases, err := r.LeasesOn(items)
 	if err != nil {
@@ -111,8 +114,8 @@ func forgetFailures(tx storage.Writer, leases ...inbox.Lease) error {
 	return nil
 }
 
-// forgetAllFailures deletes the failures of a subscription, also those whose leases an older
-// program has removed.
+// forgetAllFailures deletes all failures of a subscription. That includes orphans, whose leases an
+// earlier release has removed.
 func forgetAllFailures(tx storage.Writer, subscription string) error {
 	states := asStateWriter(tx)
 	if states == nil {
@@ -128,7 +131,7 @@ func forgetAllFailures(tx storage.Writer, subscription string) error {
 	return err
 }
 
-// removeItems deletes items with their failures, which may quote them.
+// removeItems deletes items together with their failures, since an error text may quote its item.
 func removeItems(tx storage.Writer, queue string, items []int64) error {
 	leases, err := tx.LeasesOn(items)
 	if err != nil {

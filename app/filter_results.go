@@ -9,25 +9,26 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// The time in which one publish may run the filters of subscriptions (RET-4).
+// All filters that one publish runs share these time limits (RET-4).
 const (
 	filterCPUTime  = 20 * time.Millisecond  // of the processor
 	filterWallTime = 200 * time.Millisecond // of the clock
 )
 
-// errNotEvaluated stops a publish that would need to run filters under the lock.
+// errNotEvaluated rolls back a publish that needs filter results, because filters must not run
+// under the write lock. The caller runs them on a snapshot and tries again.
 var errNotEvaluated = errors.New("app: filters must be asked first")
 
-// filterResults has the results of filters for items that retention removes. The
-// filters run without the write lock, and the results are used under it (RET-4).
+// filterResults caches filter results for items that are about to be removed unread. The filters
+// run without the write lock, and their results are used under it (RET-4).
 type filterResults struct {
-	evaluators  map[string]*evaluator
-	unevaluated []inbox.Loss // losses without a result
-	final       bool         // run no more filters; losses without a result count
+	evaluators  map[string]*evaluator // by subscription
+	unevaluated []inbox.Loss          // losses for which a filter still has to run
+	final       bool                  // the filters have had their time; a loss without a result now counts as dropped
 }
 
-// requireResults returns errNotEvaluated if filters must run for some of the losses, unless settled
-// is set.
+// requireResults collects the losses that need a filter result in f.unevaluated. It returns
+// errNotEvaluated if there are any, unless the filters have already run.
 func (f *filterResults) requireResults(in *Inbox, now int64, readers []inbox.QueueReader, losses []inbox.Loss) error {
 	for _, r := range readers {
 		rules := r.Subscription.Rules
@@ -50,15 +51,15 @@ func (f *filterResults) requireResults(in *Inbox, now int64, readers []inbox.Que
 	return nil
 }
 
-// matches reports whether a removed item counts as dropped: the filter matched, or had
-// no time. If the filter failed, it does not count (RET-4).
+// matches reports whether a removed item counts as dropped in a subscription. It does if the filter
+// matched or was not evaluated, but not if the filter failed (RET-4).
 func (f *filterResults) matches(subscription string, item int64) bool {
 	outcome, known := f.evaluators[subscription].evaluations[item]
 	return !known || outcome.result == inbox.Matched || outcome.result == inbox.Expired
 }
 
-// runFilters runs the missing filters on a snapshot. Their time starts after they were
-// compiled.
+// runFilters evaluates f.unevaluated on a snapshot, as far as the time limits allow. Compiling the
+// filters does not count toward these limits.
 func (in *Inbox) runFilters(ctx context.Context, f *filterResults) error {
 	f.final = true
 	return in.store.View(ctx, func(r storage.Reader) error {
@@ -77,8 +78,8 @@ func (in *Inbox) runFilters(ctx context.Context, f *filterResults) error {
 	})
 }
 
-// compile compiles the missing filters. One that does not compile has stopped its subscription,
-// so every item counts as lost (RET-4).
+// compile compiles the filters that have to run. A subscription whose filter does not compile
+// cannot deliver anything, so each of its removed items counts as dropped (RET-4).
 func (f *filterResults) compile() {
 	for _, l := range f.unevaluated {
 		e := f.evaluators[l.Subscription]
@@ -88,6 +89,7 @@ func (f *filterResults) compile() {
 	}
 }
 
+// evaluate caches whether the subscription would have delivered the item of a loss.
 func (f *filterResults) evaluate(ctx context.Context, r storage.Reader, l inbox.Loss) error {
 	e := f.evaluators[l.Subscription]
 	if _, known := e.evaluations[l.Item]; known {

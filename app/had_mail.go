@@ -8,8 +8,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// HadMail reports whether one of some subscribers has ever received an item, or has unread ones
-// before filtering. Unlike [Inbox.Agents], it costs the same however many others there are.
+// HadMail reports whether any of the subscribers has ever received an item, or has unread items
+// before filtering. Unlike [Inbox.Agents], its cost does not depend on the number of other
+// subscribers.
 func (in *Inbox) HadMail(ctx context.Context, subscribers ...string) (had bool, err error) {
 	err = in.store.View(ctx, func(r storage.Reader) error {
 		for _, name := range subscribers {

@@ -22,7 +22,8 @@ type QueueLimit struct {
 	inbox.HeldLimit
 }
 
-// HeldLimits lists the limits that the store remembers, by queue.
+// HeldLimits lists the retention limits that the store remembers, sorted by queue. Publishers
+// respect each other's remembered limits (RET-5).
 func (in *Inbox) HeldLimits(ctx context.Context) (limits []QueueLimit, err error) {
 	err = in.viewStates(ctx, func(r storage.StateReader) error {
 		limits, err = rememberedLimits(r)
@@ -45,8 +46,8 @@ func rememberedLimits(r storage.StateReader) (limits []QueueLimit, _ error) {
 	return limits, err
 }
 
-// ForgetLimit ends the limit of an owner who no longer publishes to a queue. If there is no such
-// limit, the code is domain.NotFound.
+// ForgetLimit removes the remembered limit of an owner who no longer publishes to a queue. If there
+// is no such limit, the error has code domain.NotFound.
 func (in *Inbox) ForgetLimit(ctx context.Context, queue, owner string) error {
 	if err := inbox.CheckQueue(queue); err != nil {
 		return err
@@ -62,13 +63,14 @@ func (in *Inbox) ForgetLimit(ctx context.Context, queue, owner string) error {
 	})
 }
 
-// rememberLimits records this publisher's limits of a queue, and returns those of all owners.
+// rememberLimits records this publisher's limits for a queue, and returns the remembered limits of
+// all owners.
 func (in *Inbox) rememberLimits(tx storage.Writer, queue string, own inbox.Retention) (inbox.HeldLimits, error) {
 	remembered, _, err := in.changeLimits(tx, queue, in.owner, own)
 	return remembered, err
 }
 
-// rememberAllLimits is holdLimits for each queue that has items.
+// rememberAllLimits calls rememberLimits for each queue that has items.
 func (in *Inbox) rememberAllLimits(tx storage.Writer) error {
 	queues, err := tx.Queues()
 	for _, q := range queues {
@@ -79,7 +81,8 @@ func (in *Inbox) rememberAllLimits(tx storage.Writer) error {
 	return err
 }
 
-// changeLimits sets the limits of one owner. It writes only if they differ from the stored ones.
+// changeLimits sets one owner's limits for a queue, and returns the remembered limits of all
+// owners. It writes only if they have changed. owner is called only if the name is needed.
 func (in *Inbox) changeLimits(tx storage.Writer, queue string, owner func() string, own inbox.Retention) (remembered inbox.HeldLimits, changed bool, err error) {
 	states := asStateWriter(tx)
 	if states == nil {
@@ -103,8 +106,8 @@ func (in *Inbox) changeLimits(tx storage.Writer, queue string, owner func() stri
 	return remembered, true, states.PutState(inbox.State{Name: name, Version: state.Version + 1, Data: []byte(domain.JSON(remembered))})
 }
 
-// limitsDecoder keeps its last result, because each publish to a queue reads the same state.
-// Callers must not change the result.
+// limitsDecoder decodes remembered limits and caches the last result, because each publish to a
+// queue reads the same state. It is safe for concurrent use. Callers must not modify the result.
 type limitsDecoder struct {
 	mu      sync.Mutex
 	data    string

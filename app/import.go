@@ -78,7 +78,7 @@ func checkEmpty(r storage.Reader) error {
 	}
 }
 
-// discardSink is the sink for an export that is only checked.
+// discardSink ignores all lines. It is used to validate an export without storing it.
 type discardSink struct{}
 
 func (discardSink) header(headerLine) error                                { return nil }
@@ -88,15 +88,15 @@ func (discardSink) item(context.Context, itemLine) error                   { ret
 func (discardSink) dedupe(inbox.Dedupe) error                              { return nil }
 func (discardSink) scheduled(inbox.Scheduled) error                        { return nil }
 
-// importer stores the lines of an export unchanged. Items wait until there are many of a
-// queue, because each call changes its counts, and a server keeps all old versions of them
-// until the end.
+// importer is the sink that stores the lines of an export unchanged. It inserts items in batches,
+// because each insert updates the queue's counts, and a server keeps every old version of those
+// rows until the transaction ends.
 type importer struct {
 	in           *Inbox
 	tx           storage.ArchiveWriter
 	result       *Imported
 	pendingItems map[string][]inbox.Item // by queue
-	pendingLines []itemLine              // the lines of these items
+	pendingLines []itemLine              // the lines of the pending items, with their acks and leases
 	pendingBytes int
 }
 
@@ -128,7 +128,7 @@ func (im *importer) item(_ context.Context, line itemLine) error {
 	return im.flush()
 }
 
-// flush stores the items that wait, and then what belongs to them.
+// flush stores the pending items, and then their acks, leases, failures and shown marks.
 func (im *importer) flush() error {
 	for _, queue := range slices.Sorted(maps.Keys(im.pendingItems)) {
 		if err := im.tx.InsertWithIDs(im.pendingItems[queue]); err != nil {
@@ -213,11 +213,11 @@ func (in *Inbox) ImportItems(ctx context.Context, source io.ReadSeeker) (done Im
 	return p.result, err
 }
 
-// republisher publishes items, or only checks them.
+// republisher is the sink of ImportItems, which publishes the items of an export with new ids.
 type republisher struct {
 	discardSink
 	in           *Inbox
-	store        bool
+	store        bool // if false, the items are only validated
 	result       Imported
 	pending      []Draft // all of one queue
 	pendingBytes int

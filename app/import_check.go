@@ -9,8 +9,8 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Names of queues and keys in an old database may not be allowed any more. They are
-// imported unchanged (STO-6).
+// The parser does not validate the names of queues and keys. An old database may have names that
+// are no longer allowed, and they are imported unchanged (STO-6).
 
 func (p *exportParser) parseSubscription(text []byte) error {
 	var line subscriptionLine
@@ -81,7 +81,8 @@ func (p *exportParser) parseItem(ctx context.Context, text []byte) error {
 	return p.sink.item(ctx, line)
 }
 
-// canonicalPayload checks the queue and the payload, and returns the payload in canonical form.
+// canonicalPayload checks that a line has a queue and a valid payload, and returns the payload in
+// canonical form.
 func (p *exportParser) canonicalPayload(queue string, payload []byte) ([]byte, error) {
 	switch {
 	case queue == "":
@@ -96,7 +97,7 @@ func (p *exportParser) canonicalPayload(queue string, payload []byte) ([]byte, e
 	return canonical, nil
 }
 
-// checkClaims checks the acks, leases and shown marks of an item, and gives them its id.
+// checkClaims validates the acks, leases and shown marks of an item, and sets their item ids.
 func (p *exportParser) checkClaims(line itemLine) error {
 	claimed := map[string]bool{} // subscriptions that have an ack or a lease
 	for i, a := range line.Acks {
@@ -138,7 +139,8 @@ func (p *exportParser) checkClaims(line itemLine) error {
 	return nil
 }
 
-// addClaim returns an error if a subscription has a second ack or lease on an item.
+// addClaim records in claimed that a subscription has an ack or a lease on the current item. It
+// returns an error if the subscription is unknown or already has one.
 func (p *exportParser) addClaim(claimed map[string]bool, subscription string) error {
 	if _, there := p.subscribers[subscription]; !there {
 		return malformed("there is no subscription %q before", domain.Shorten(subscription))

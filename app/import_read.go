@@ -22,7 +22,7 @@ const maxLine = MaxPayloadBytes + 4<<20
 // maxBlank is how many bytes of blank lines may follow each other.
 const maxBlank = 1 << 20
 
-// importSink receives the lines of an export.
+// importSink receives the validated lines of an export, in their order.
 type importSink interface {
 	header(headerLine) error
 	subscription(inbox.Subscription, []inbox.Binding) error
@@ -32,23 +32,23 @@ type importSink interface {
 	scheduled(inbox.Scheduled) error
 }
 
-// exportParser is the state of reading an export.
+// exportParser validates the lines of an export, and passes them to a sink.
 type exportParser struct {
 	in               *Inbox
 	sink             importSink
 	lines            int64 // number of lines so far, without blank ones
 	blankBytes       int   // bytes of blank lines since the last other one
-	typeIndex        int   // index in the order of line types
-	ended            bool
+	typeIndex        int   // the rank of the last line's type; types must not go back in rank
+	ended            bool  // the end line was read
 	version          int
 	maxItemID        int64               // the highest id according to the header
 	lastItemID       int64               // id of the last item
 	subscribers      map[string][]string // subscribers of each subscription
-	scheduledNumbers map[int64]bool      // numbers of scheduled messages
+	scheduledNumbers map[int64]bool      // the numbers of the scheduled messages so far
 }
 
-// readExport checks all lines of an export and passes them to a sink. An error names its
-// line.
+// readExport validates all lines of an export from its beginning, and passes them to a sink. An
+// error in the input includes the line number.
 func (in *Inbox) readExport(ctx context.Context, source io.ReadSeeker, to importSink) error {
 	if _, err := source.Seek(0, io.SeekStart); err != nil {
 		return unreadable(err)
@@ -100,7 +100,8 @@ func atLine(number int64, err error) error {
 	return &domain.Error{Code: domain.Payload, Text: fmt.Sprintf("line %d", number), Err: err}
 }
 
-// readLine reads a line, and skips what an editor may have added (IN-1).
+// readLine processes one line of the input. It skips byte order marks and blank lines, which an
+// editor may have added (IN-1).
 func (p *exportParser) readLine(ctx context.Context, text []byte) error {
 	if text = domain.TrimBOM(text); len(bytes.TrimSpace(text)) == 0 {
 		if p.blankBytes += len(text) + 1; p.blankBytes > maxBlank {
@@ -116,6 +117,7 @@ func (p *exportParser) readLine(ctx context.Context, text []byte) error {
 	return err
 }
 
+// parseLine checks that a line's type may come at this point, and calls the parser for that type.
 func (p *exportParser) parseLine(ctx context.Context, text []byte) error {
 	var kind struct{ Type string }
 	types := [...]string{typeHeader, typeSubscription, typeLimit, typeItem, typeDedupe, typeScheduled, typeEnd}
@@ -152,7 +154,7 @@ func (p *exportParser) parseLine(ctx context.Context, text []byte) error {
 	return p.parseEnd(text)
 }
 
-// decodeStrict parses one JSON object. It refuses unknown fields.
+// decodeStrict parses one JSON object into line, and rejects unknown fields.
 func decodeStrict(text []byte, line any) error {
 	decoder := json.NewDecoder(bytes.NewReader(text))
 	decoder.DisallowUnknownFields()
@@ -199,7 +201,7 @@ func (p *exportParser) parseEnd(text []byte) error {
 // for new items.
 const maxNumber = 1 << 62
 
-// inRange reports whether ids and counts are in the valid range.
+// inRange reports whether all numbers are between 0 and maxNumber.
 func inRange(numbers ...int64) bool {
 	return !slices.ContainsFunc(numbers, func(n int64) bool { return n < 0 || n > maxNumber })
 }

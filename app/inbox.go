@@ -16,31 +16,36 @@ type Options struct {
 	Store       storage.Store
 	Expressions ports.Expressions
 	Payloads    ports.Payloads
-	// Clock is that of the store if it is nil, or else ports.SystemClock.
+	// Clock is optional. The default is the store's own clock if it has one, and otherwise
+	// [ports.SystemClock].
 	Clock ports.Clock
 	// Retention returns the limits of a queue. If it is nil, every queue has
 	// inbox.DefaultRetention (CFG-2).
 	Retention func(queue string) inbox.Retention
-	// Configured reports whether somebody has chosen a queue's limits. Such a limit is exact, also if
-	// it equals the default. If it is nil and Retention is not, a limit that equals the default spares
-	// dead letters and jobs that wait (RET-6), but is not applied in steps (RET-7).
+	// Configured reports whether a queue's limits were set explicitly. An explicit limit is applied
+	// exactly, even if it equals the default.
+	//
+	// If Configured is nil and Retention is not, the origin of the limits is unknown. A limit that
+	// equals the default then spares dead letters and waiting jobs (RET-6), but is not applied in
+	// steps (RET-7).
 	Configured func(queue string) bool
-	// Owner names where Retention comes from. The store remembers limits that keep more than
-	// the default under this name, and other publishers respect them (RET-5). The default is
-	// the host name and the name of the program. It is called at most once, when it is needed.
+	// Owner returns a name for the source of Retention, such as a configuration file. The store
+	// remembers limits that keep more than the default under this name, and other publishers
+	// respect them (RET-5). The default is the host name and the name of the program. Owner is
+	// called at most once, when the name is first needed.
 	Owner func() string
 }
 
-// Inbox has the use cases of the inbox. It is safe for concurrent use. Its concurrent
-// publishes share commits, and so do its acks (LIB-1). Several Inboxes
-// can use one database, also in different processes.
+// Inbox provides the operations of the inbox. It is safe for concurrent use. Concurrent publishes
+// share commits, and so do concurrent acks (LIB-1). Several Inboxes can use one database, also in
+// different processes.
 type Inbox struct {
 	store       storage.Store
 	clock       ports.Clock
 	expressions ports.Expressions
 	payloads    ports.Payloads
 	retention   func(queue string) inbox.Retention
-	configured  func(queue string) bool // nil if that is not known
+	configured  func(queue string) bool // see Options.Configured; may be nil
 	owner       func() string
 
 	publishes      *group.Group[*publishCall]
@@ -48,7 +53,7 @@ type Inbox struct {
 	notifier       *publishNotifier
 	limitsDecoder  *limitsDecoder
 	retentionCache *retentionCache
-	warnedQueues   *sync.Map // queues that have lost items without a subscription
+	warnedQueues   *sync.Map // the queues that were reported as losing items without a subscription
 }
 
 // New returns an Inbox. It does not use the store yet. The caller must close the store.
@@ -63,7 +68,7 @@ func New(o Options) (*Inbox, error) {
 	case o.Owner != nil:
 	case o.Retention != nil:
 		o.Owner = programName
-	default: // it must not end the limits of another Inbox in this program
+	default: // a nameless owner cannot remove the remembered limits of another Inbox in this program
 		o.Owner = func() string { return "" }
 	}
 	if o.Retention == nil {
@@ -79,8 +84,8 @@ func New(o Options) (*Inbox, error) {
 	return in, nil
 }
 
-// Now returns the time for the rules, in whole Unix seconds. It reads an empty snapshot if
-// the store has the time and was not used yet (CLOCK-1).
+// Now returns the current time as the inbox sees it, in Unix seconds. If the time comes from a
+// server that has not been contacted yet, Now opens a snapshot to learn it (CLOCK-1).
 func (in *Inbox) Now(ctx context.Context) (int64, error) {
 	if !in.clock.Now().IsZero() {
 		return in.now(), nil
@@ -89,5 +94,6 @@ func (in *Inbox) Now(ctx context.Context) (int64, error) {
 	return in.now(), err
 }
 
-// now is Now inside of a transaction, or after one.
+// now returns the current time in Unix seconds. Call it only in or after a transaction, because a
+// server's clock is unknown before the first one.
 func (in *Inbox) now() int64 { return in.clock.Now().Unix() }

@@ -17,12 +17,13 @@ const (
 // itemBatch reads items whose ids are known in advance, several in each query.
 type itemBatch struct {
 	reader  storage.Reader
-	size    int // of the next batch; 0 means batchItems
-	read    map[int64]inbox.Item
-	queried []int64 // the ids of the last batch if it was read whole; those not in read do not exist
+	size    int                  // the number of items in the next query; 0 means batchItems
+	read    map[int64]inbox.Item // the result of the last query, by id
+	queried []int64              // the ids of the last query, if it was complete; those missing from read do not exist
 }
 
-// first returns the item with the first of the ids. The others will probably be asked for next.
+// first returns the item with the id ids[0], and whether it exists. It prefetches the following
+// ids, which the caller will probably ask for next.
 func (b *itemBatch) first(ids []int64) (inbox.Item, bool, error) {
 	finder := asFinder(b.reader)
 	for {
@@ -39,7 +40,8 @@ func (b *itemBatch) first(ids []int64) (inbox.Item, bool, error) {
 	}
 }
 
-// fill replaces what was read. If it stops at batchBytes, before the lowest ids, the next batch is smaller.
+// fill replaces the cached items by those with the given ids. It reads the highest id first. If it
+// has to stop at batchBytes, it makes the next query smaller.
 func (b *itemBatch) fill(finder storage.Finder, ids []int64) error {
 	b.read, b.queried = make(map[int64]inbox.Item, len(ids)), ids
 	descending := slices.Sorted(slices.Values(ids))

@@ -11,23 +11,23 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Letter is a message between agents and what became of it.
+// Letter is a message between agents, together with its delivery state.
 type Letter struct {
 	inbox.Message
 	ID     int64
 	To     string
 	At     int64 // Unix seconds
-	Unread bool  // it is not done, and no pull has delivered it to its reader
-	Done   bool  // its reader has answered or acked it
+	Unread bool  // the recipient has neither pulled, answered nor acked it
+	Done   bool  // the recipient has answered or acked it
 	Blocks bool  // its sender waits for the answer now; only OpenMail and Blocking set it
 }
 
-// maxRecentMessages is how many messages of a mailbox a call looks at, the newest ones.
+// maxRecentMessages is how many of a mailbox's newest messages Letters reads.
 const maxRecentMessages = 50
 
-// Letters returns the newest messages that an agent has got and sent, the oldest first. Of
-// those that it sent, it finds the ones to agents that have written to it, and to also.
-// [Inbox.Conversation] finds all of them.
+// Letters returns the newest messages that an agent has received or sent, the oldest first. It
+// searches for sent messages only in the mailboxes of agents that have recently written to who, and
+// in that of the agent named also. [Inbox.Conversation] finds all messages.
 func (in *Inbox) Letters(ctx context.Context, who, also string) (letters []Letter, err error) {
 	err = in.store.View(ctx, func(r storage.Reader) error {
 		letters, err = messagesTo(r, who, maxRecentMessages)
@@ -68,8 +68,9 @@ func (in *Inbox) Unanswered(ctx context.Context, who string) (open []Letter, err
 	return open, err
 }
 
-// ackAnswered acks a message that its reader has answered. Somebody may have removed the
-// message or the mailbox meanwhile, which loses nothing.
+// ackAnswered acks a message on behalf of its recipient, who has answered or taken it. It is no
+// error if the message or the mailbox was removed meanwhile, or if another subscriber has claimed
+// the message.
 func ackAnswered(tx storage.Writer, message inbox.Item, reader string, now int64) error {
 	_, err := ackOne(tx, claimant{subscriber: reader, subscription: message.Queue}, message.ID, "", now)
 	if code := domain.CodeOf(err); code == domain.NotFound || code == domain.Claimed {
@@ -78,8 +79,9 @@ func ackAnswered(tx storage.Writer, message inbox.Item, reader string, now int64
 	return err
 }
 
-// advancePastAnswered moves the position as a pull would, up to the first message that is still to
-// be delivered. Otherwise, people who never pull would hold back retention (MSG-8).
+// advancePastAnswered moves an agent's position in its own mailbox past the messages that it has
+// answered or acked, as a pull would. Otherwise people who answer but never pull would hold back
+// retention (MSG-8). It does nothing for other subscriptions.
 func advancePastAnswered(tx storage.Writer, b inbox.BoundSubscription) error {
 	if !b.OwnMailbox() || b.Subscription.Rules.Share == inbox.One {
 		return nil
@@ -104,7 +106,8 @@ func advancePastAnswered(tx storage.Writer, b inbox.BoundSubscription) error {
 	return tx.PutBinding(b.Binding)
 }
 
-// messagesTo returns the newest messages in a mailbox, the oldest first.
+// messagesTo returns the newest limit messages in an agent's mailbox, the oldest first. A limit of
+// 0 means all.
 func messagesTo(r storage.Reader, who string, limit int) (letters []Letter, err error) {
 	box, err := inbox.Mailbox(who)
 	if err != nil {
@@ -123,7 +126,8 @@ func messagesTo(r storage.Reader, who string, limit int) (letters []Letter, err 
 	return letters, setReadStatus(r, letters)
 }
 
-// letterOf reads an item of a mailbox. If it is no message, the text is its payload.
+// letterOf converts an item of a mailbox to a Letter. If the item is not a message, isMessage is
+// false and the letter has the payload as its text.
 func letterOf(item inbox.Item) (l Letter, isMessage bool) {
 	m, ok := inbox.ParseMessage(item.Queue, item.Payload)
 	if !ok {
@@ -132,13 +136,13 @@ func letterOf(item inbox.Item) (l Letter, isMessage bool) {
 	return Letter{Message: m, ID: item.ID, To: inbox.MailboxOwner(item.Queue), At: item.CreatedAt}, ok
 }
 
-// setReadStatus sets Unread and Done.
+// setReadStatus sets the fields Unread and Done of the letters.
 func setReadStatus(r storage.Reader, letters []Letter) error {
 	positions, byID := map[string]int64{}, map[int64]*Letter{}
 	for i := range letters {
 		l := &letters[i]
 		if _, known := positions[l.To]; !known {
-			box, _ := inbox.Mailbox(l.To) // the letter is in it
+			box, _ := inbox.Mailbox(l.To) // the name comes from a mailbox, so it is valid
 			bound, _, err := r.Bound(box, l.To)
 			if err != nil {
 				return err
@@ -156,10 +160,12 @@ func setReadStatus(r storage.Reader, letters []Letter) error {
 	return err
 }
 
-// fewMessages is more than most readers answer before a pull has delivered them.
+// fewMessages is the size of the first read in advancePastAnswered. Agents rarely answer so many
+// messages before a pull has delivered them.
 const fewMessages = 8
 
-// answeredPrefix returns the next messages after a position, at most n, up to the first one that the reader has not acked.
+// answeredPrefix returns the ids of up to n consecutive messages after position that the agent has
+// acked. It stops at the first message without such an ack.
 func answeredPrefix(r storage.Reader, b inbox.BoundSubscription, position int64, n int) (ids []int64, _ error) {
 	err := r.Scan(storage.Scan{Queue: b.Subscription.Name, After: position, Limit: n, HeadsOnly: true}, func(item inbox.Item) (bool, error) {
 		ids = append(ids, item.ID)

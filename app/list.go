@@ -11,7 +11,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// List selects the items of one queue that match all of its fields.
+// List is the request for [Inbox.List]. It selects the items of one queue that match all of its
+// fields.
 type List struct {
 	Queue        string
 	Unacked      bool    // only items without an ack
@@ -20,15 +21,16 @@ type List struct {
 	Key          *string // only items with this key; an index finds them (VIEW-6)
 	Since        int64   // only items published in this Unix second or later; 0 for all (VIEW-7)
 	Text         string  // only items whose payload contains this text, as it is shown (VIEW-8)
-	Limit        int64   // the newest items; 0 for none, negative for all
+	Limit        int64   // only so many of the newest items; 0 for none, negative for all
 }
 
-// List calls yield for the selected items, the oldest first. It reads page by page,
-// each from its own snapshot. So a slow yield blocks nobody (VIEW-12). Items that are
-// published after the start are left out. If the subscription is unknown, or Parked is
-// set and it reads another queue, the code is domain.NotFound (CMD-4). But with Parked, the
-// name of consumers also finds the subscription that was made for their second queue (LIB-2).
-// List reads no more old items than Limit needs.
+// List calls yield for the selected items, the oldest first. It reads each page from its own
+// snapshot, so a slow yield blocks nobody (VIEW-12). It leaves out items that are published after
+// the start, and reads no more old items than Limit requires.
+//
+// The error has code domain.NotFound if the subscription is unknown, or if Parked is set and the
+// subscription reads another queue (CMD-4). With Parked, Subscription may also be the name of a
+// [Consumer] for which a separate subscription to this queue was created (LIB-2).
 func (in *Inbox) List(ctx context.Context, l List, yield func(ItemView) error) error {
 	run := &listing{List: l}
 	for more, begun := true, false; more; {
@@ -56,7 +58,7 @@ func (in *Inbox) List(ctx context.Context, l List, yield func(ItemView) error) e
 	return nil
 }
 
-// begin checks the query and finds the first item. Some is false if the list is empty.
+// begin validates the query and finds the range of ids to list. some is false if the list is empty.
 func (l *listing) begin() (some bool, err error) {
 	if l.Parked && l.Subscription == "" {
 		remedy, err := subscriptionsRemedy(l.reader, l.Queue)
@@ -94,10 +96,10 @@ const (
 	listPageBytes = 4 << 20 // of payloads
 )
 
-// listing is the state of a List.
+// listing is the state of one call of List.
 type listing struct {
 	List
-	reader     storage.Reader
+	reader     storage.Reader     // the snapshot of the current page
 	sub        inbox.Subscription // the subscription of the query
 	now        int64
 	lowerBound int64 // only items after this id are selected
@@ -105,14 +107,14 @@ type listing struct {
 	last       int64 // the newest item at the start
 }
 
-// listPage has the items of one step.
+// listPage has the ids that one read of a listing has found.
 type listPage struct {
-	ids      []int64 // of all items
-	selected []int64 // of the items that match
+	ids      []int64 // all items that were read
+	selected []int64 // those that match the query
 	acks     map[int64][]inbox.Ack
 }
 
-// nextItems returns the next selected items. More is false if these are the last ones.
+// nextItems returns the selected items of the next page. more is false after the last page.
 func (l *listing) nextItems() (items []ItemView, more bool, err error) {
 	p, err := l.readPage(storage.Scan{After: l.after, Through: l.last, Limit: listPageItems})
 	if err != nil || len(p.ids) == 0 {
@@ -142,8 +144,8 @@ func (l *listing) nextItems() (items []ItemView, more bool, err error) {
 	return items, more, err
 }
 
-// findStart returns the id before the newest Limit selected items. Found is false if there
-// are none.
+// findStart searches backward for the newest Limit selected items, and returns the id after which
+// they begin. found is false if the list is empty.
 func (l *listing) findStart() (after int64, found bool, err error) {
 	if l.Since != 0 {
 		first, err := l.reader.FirstSince(l.Queue, l.Since)
@@ -178,8 +180,8 @@ func (l *listing) findStart() (after int64, found bool, err error) {
 	}
 }
 
-// readPage reads the ids of the next items of a scan, finds the selected ones, and reads
-// their acks. It reads payloads only to search for a text.
+// readPage runs a scan, and returns the ids of the items, the matching ones among them, and their
+// acks. It reads payloads only if the query searches for a text.
 func (l *listing) readPage(scan storage.Scan) (p listPage, err error) {
 	text := []byte(l.Text)
 	scan.Queue, scan.Key, scan.HeadsOnly = l.Queue, l.Key, len(text) == 0
@@ -210,6 +212,7 @@ func (l *listing) readPage(scan storage.Scan) (p listPage, err error) {
 	return p, nil
 }
 
+// passesAckFilter reports whether an item with these acks satisfies the query's Unacked.
 func (l *listing) passesAckFilter(acks []inbox.Ack) bool {
 	if !l.Unacked {
 		return true

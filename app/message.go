@@ -10,37 +10,39 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Send is a message from one agent to another.
+// Send is the request for [Inbox.Send] and [Inbox.Ask]: a message from one agent to another.
 type Send struct {
 	From, To string
 	Text     string
 	// Wait is how many seconds a command of the sender waits for the answer with
 	// TakeAnswer, or 0 if none waits.
 	Wait int64
-	// Dedupe is the sender's id of the message, or empty. A second one with this id to the
-	// same agent stores nothing, and gets the item id of the first (PUB-3).
+	// Dedupe is the sender's own id for the message, or empty. Sending the same id to the same
+	// agent again stores nothing, and returns the item id of the first message (PUB-3).
 	Dedupe string
 }
 
-// Reply is the answer to a message.
+// Reply is the request for [Inbox.Reply]: the answer to a message.
 type Reply struct {
-	Message int64
+	Message int64  // the item id of the message to answer
 	From    string // empty for the agent whose mailbox the message is in
 	Text    string
-	// Asks reports whether a command of an agent may still wait for an answer. If none
-	// does, the answer is ordinary mail at once. Nil means that one may (MSG-5).
+	// Asks reports whether a command of the given agent may still be waiting for an answer. If none
+	// is, the answer is delivered as ordinary mail at once. If Asks is nil, a command is assumed to
+	// be waiting (MSG-5).
 	Asks func(agent string) bool
 	// Dedupe is as in [Send].
 	Dedupe string
 }
 
-// Sent is a stored message.
+// Sent describes a message that was stored.
 type Sent struct {
 	ID       int64
 	From, To string
 	// Unknown is set if nobody has ever read mail as To (MSG-6).
 	Unknown bool
-	// Asked is who got the message that From has answered, if that was somebody else.
+	// Asked is the recipient of the original message, if From has answered in that agent's place.
+	// Otherwise it is empty.
 	Asked string
 }
 
@@ -58,10 +60,11 @@ func (s Send) until(now int64) int64 {
 	if s.Wait <= 0 {
 		return 0
 	}
-	return now + s.Wait + 1 // now is cut to seconds, and so earlier than it is
+	return now + s.Wait + 1 // add a second, because now is rounded down
 }
 
-// SendAll is Send for several agents: all of them get the message, or none (SES-14).
+// SendAll sends one text to several agents in one transaction: all of them get the message, or none
+// does (SES-14).
 func (in *Inbox) SendAll(ctx context.Context, from string, to []string, text string) ([]Sent, error) {
 	return in.storeMessages(ctx, to, Draft{}, inbox.Message{From: from, Text: text}, func(storage.Writer, *inbox.Message, int64) error { return nil })
 }
@@ -114,10 +117,11 @@ func (in *Inbox) Reply(ctx context.Context, r Reply) (Sent, error) {
 	return sent, err
 }
 
-// messageFinisher can change a message when its transaction has begun.
+// messageFinisher completes a message under the write lock, just before it is stored.
 type messageFinisher func(tx storage.Writer, m *inbox.Message, now int64) error
 
-// storeMessage stores a message in the mailbox of an agent. envelope has its key and its dedupe id.
+// storeMessage stores a message in the mailbox of an agent. envelope supplies only the item's key
+// and dedupe id.
 func (in *Inbox) storeMessage(ctx context.Context, to string, envelope Draft, m inbox.Message, complete messageFinisher) (Sent, error) {
 	sent, err := in.storeMessages(ctx, []string{to}, envelope, m, complete)
 	if err != nil {
@@ -126,7 +130,7 @@ func (in *Inbox) storeMessage(ctx context.Context, to string, envelope Draft, m 
 	return sent[0], nil
 }
 
-// storeMessages stores a message in several mailboxes, in one transaction.
+// storeMessages stores a message in the mailboxes of several agents, in one transaction.
 func (in *Inbox) storeMessages(ctx context.Context, readers []string, envelope Draft, m inbox.Message, complete messageFinisher) ([]Sent, error) {
 	sent, parts := make([]Sent, len(readers)), make([]insertion, len(readers))
 	for i, to := range readers {
@@ -169,8 +173,8 @@ func (in *Inbox) storeMessages(ctx context.Context, readers []string, envelope D
 	return sent, nil
 }
 
-// OpenMailbox creates the mailbox of an agent if it does not exist. The agent is known from
-// then on (MSG-1, MSG-6).
+// OpenMailbox creates the mailbox of an agent if it does not exist. From then on, senders no longer
+// see the agent as [Sent.Unknown] (MSG-1, MSG-6).
 func (in *Inbox) OpenMailbox(ctx context.Context, name string) error {
 	mailbox, err := inbox.Mailbox(name)
 	if err != nil {
@@ -188,9 +192,10 @@ func (in *Inbox) OpenMailbox(ctx context.Context, name string) error {
 	return in.store.Update(ctx, func(tx storage.Writer) error { return openMailbox(tx, name, inbox.StartAll) })
 }
 
-// openMailbox subscribes an agent to its mailbox. It begins with the next message, because
-// older ones may have been read before somebody removed the last subscription. start does
-// not matter for that, so it says who created the mailbox: see inbox.BoundSubscription.ByMessage.
+// openMailbox subscribes an agent to its mailbox, unless it is already bound. A new binding always
+// begins after the newest message, because older ones may have been read under a subscription that
+// was since removed. The rule start therefore has no effect, and records instead who created the
+// mailbox: see [inbox.BoundSubscription.ByMessage].
 func openMailbox(tx storage.Writer, name string, start inbox.Start) error {
 	box, err := inbox.Mailbox(name)
 	if err != nil {
@@ -225,8 +230,8 @@ func openMailbox(tx storage.Writer, name string, start inbox.Start) error {
 	return tx.PutBinding(inbox.Binding{Subscription: box, Subscriber: name, Position: newest})
 }
 
-// isUnknownReader reports whether nobody has ever read mail under a name: it never received
-// an item, and has no subscription but a mailbox that a message created (MSG-6).
+// isUnknownReader reports whether nobody has ever read mail under a name. Such a name has never
+// received an item, and has no subscription except a mailbox that a message created (MSG-6).
 func isUnknownReader(r storage.Reader, name string) (bool, error) {
 	last, err := r.LastDelivery(name)
 	if err != nil || last != 0 {

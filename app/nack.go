@@ -9,7 +9,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Nack gives back items that the subscriber has leased, all or none (ACK-3).
+// Nack is the request for [Inbox.Nack]. It gives back leased items for another attempt, all of them
+// or none (ACK-3).
 type Nack struct {
 	Items        []int64 // repeated ids count once
 	Subscriber   string
@@ -28,10 +29,10 @@ type Nacked struct {
 	Parked       bool   `json:"parked" jsonschema:"it was the last attempt: no pull gets the item again"`
 }
 
-// Nack ends the subscriber's leases. If another subscriber has a live lease on an item,
-// the error has code domain.Claimed and wraps an *inbox.ClaimedError. If nobody has,
-// the code is domain.NotFound. The first such item decides, and then nothing changes
-// (ACK-3).
+// Nack ends the subscriber's leases on the items. If another subscriber has a live lease on an
+// item, the error has code domain.Claimed and wraps an *inbox.ClaimedError. If nobody has a live
+// lease on it, the code is domain.NotFound. The first such item determines the error, and no lease
+// changes (ACK-3).
 func (in *Inbox) Nack(ctx context.Context, n Nack) ([]Nacked, error) {
 	if err := n.check(); err != nil {
 		return nil, err
@@ -59,7 +60,9 @@ func (n Nack) check() error {
 	return claimant{subscriber: n.Subscriber, subscription: n.Subscription}.check()
 }
 
-// replaceLeases stores a new lease on each item, or none, and returns the results.
+// replaceLeases replaces the claimant's lease on each item by the one that decide returns, in one
+// transaction. A reason that is not empty is stored as the items' last error. result converts each
+// new lease for the caller.
 func replaceLeases[T any](
 	ctx context.Context, in *Inbox, who claimant, items []int64, reason string,
 	decide func(f inbox.ClaimFacts, now int64) (inbox.Lease, error), result func(inbox.Lease) T,
@@ -117,7 +120,8 @@ func replaceLease(tx storage.Writer, who claimant, item, now int64, decide func(
 	return lease, tx.PutLease(lease)
 }
 
-// Extend changes the length of the subscriber's leases, all or none (ACK-3).
+// Extend is the request for [Inbox.Extend]. It changes the length of all of the given leases, or of
+// none (ACK-3).
 type Extend struct {
 	Items        []int64 // repeated ids count once
 	Subscriber   string

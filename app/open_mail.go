@@ -9,7 +9,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// OpenMail selects messages that their reader has neither answered nor acked.
+// OpenMail is the request for [Inbox.OpenMail]. It selects a page of the messages that their
+// recipient has neither answered nor acked.
 type OpenMail struct {
 	To          string
 	Skip, Limit int // a Limit of 0 only counts
@@ -17,14 +18,17 @@ type OpenMail struct {
 	Waits func(inbox.Question) bool
 }
 
-// untilField is in the payloads of questions.
+// untilField is a JSON fragment that only the payload of a question contains.
 const untilField = `"until":`
 
-// OpenMail returns a page of open messages, however old, and the number of all.
-// Questions that block their senders come first, the oldest first. Then come questions that
-// nobody waits for any more, and then other mail, both the newest first. Behind 1,000 newer open
-// messages, a question counts as other mail. An item of the mailbox that is no message has no
-// sender, and its payload as text (WEB-2).
+// OpenMail returns one page of an agent's open messages, however old, and their total number
+// (WEB-2). The order is:
+//   - questions whose senders are waiting, the oldest first;
+//   - questions whose senders no longer wait, the newest first;
+//   - other mail, the newest first.
+//
+// A question counts as other mail if 1,000 open messages are newer. An item of the mailbox that is
+// not a message has no sender, and has its payload as text.
 func (in *Inbox) OpenMail(ctx context.Context, o OpenMail) (page []Letter, total int, err error) {
 	box, noMailbox := inbox.Mailbox(o.To)
 	if noMailbox != nil {
@@ -43,6 +47,7 @@ func (in *Inbox) OpenMail(ctx context.Context, o OpenMail) (page []Letter, total
 	return page, total, err
 }
 
+// readPage returns the requested page. ids has all open messages, the newest first.
 func (o OpenMail) readPage(r finder, ids []int64, now int64) ([]Letter, error) {
 	ranked := ids[:min(len(ids), maxQuestions)]
 	blocking, ended, err := questionsAmong(r, ranked, now, o.Waits)
@@ -78,8 +83,8 @@ func (in *Inbox) Blocking(ctx context.Context, waits func(inbox.Question) bool) 
 	return blocking, err
 }
 
-// questionsAmong returns the questions that block their senders, the oldest first, and the
-// others, the newest first.
+// questionsAmong finds the questions among the items with the given ids. blocking has those whose
+// senders are waiting, the oldest first. ended has the others, the newest first.
 func questionsAmong(r finder, ids []int64, now int64, waits func(inbox.Question) bool) (blocking, ended []Letter, err error) {
 	err = r.ScanItems(ids, untilField, func(item inbox.Item) (_ bool, err error) {
 		l, _ := letterOf(item)

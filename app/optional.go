@@ -11,7 +11,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// This file has all probes for optional ports. [storage.Store] lists them for wrappers.
+// This file has all type assertions for optional ports. Each as function returns nil if the store
+// or transaction lacks the port. The comment of [storage.Store] lists the ports for authors of
+// wrappers.
 
 func asStateReader(r storage.Reader) storage.StateReader     { return as[storage.StateReader](r) }
 func asStateWriter(w storage.Writer) storage.StateWriter     { return as[storage.StateWriter](w) }
@@ -35,7 +37,7 @@ func as[Port any](v any) Port {
 	return port
 }
 
-// requirePort returns an error with code Unsupported if v lacks the port.
+// requirePort returns v as a Port, or an error with code Unsupported if v lacks the port.
 func requirePort[Port any](v any, text, remedy string) (port Port, err error) {
 	port, ok := v.(Port)
 	if !ok {
@@ -56,11 +58,12 @@ var errNoStates error = &domain.Error{
 	Code: domain.Unsupported, Text: "the store keeps no states", Remedy: "implement storage.StateWriter in its transactions",
 }
 
+// viewStates runs fn on the states of a snapshot. It fails if the store has no states.
 func (in *Inbox) viewStates(ctx context.Context, fn func(storage.StateReader) error) error {
 	return viewAs(ctx, in.store, fn, errNoStates)
 }
 
-// viewFinder is View for what needs a [storage.Finder].
+// viewFinder runs fn on a snapshot. It fails if the snapshot is not a [storage.Finder].
 func (in *Inbox) viewFinder(ctx context.Context, fn func(finder) error) error {
 	return viewAs(ctx, in.store, fn, &domain.Error{Code: domain.Unsupported, Text: "the store cannot search several queues", Remedy: "implement storage.Finder in its transactions"})
 }
@@ -74,8 +77,10 @@ func viewAs[Port any](ctx context.Context, store storage.Store, fn func(Port) er
 	})
 }
 
-// updateWithStates is Update for a publish. If a wrapper hides the states of one of our stores, it
-// gets them through the context, because they say what other owners keep (RET-5).
+// updateWithStates runs the transaction of a publish, which needs the states to respect the
+// remembered limits of other owners (RET-5). A user's wrapper around one of this module's stores
+// may hide the states. The context therefore carries a pointer, which the store sets to its
+// StateWriter.
 func (in *Inbox) updateWithStates(ctx context.Context, fn func(storage.Writer) error) error {
 	var states storage.StateWriter
 	return in.store.Update(context.WithValue(ctx, (*storage.StateWriter)(nil), &states), func(tx storage.Writer) error {
@@ -91,14 +96,16 @@ type writerWithStates struct {
 	storage.StateWriter
 }
 
-// serverTx is a transaction on a server.
+// serverTx is a transaction of a store on a server, where bulk reads save round trips.
 type serverTx interface {
 	storage.Writer
 	storage.StateWriter
 	storage.BulkReader
 }
 
-// optimisticPublisher returns the id of the item, or 0 if it has stored nothing. Tried says that it has asked its server.
+// optimisticPublisher stores an item in one round trip, if the conditions of the
+// [optimistic.Publish] hold. id is the new item's id, or 0 if nothing was stored. tried reports
+// whether a request was sent to the server.
 type optimisticPublisher = func(context.Context, optimistic.Publish) (id int64, tried bool, err error)
 
 type finder interface {
@@ -106,9 +113,9 @@ type finder interface {
 	storage.Finder
 }
 
-// versioned is a reader of a store that can identify its version. If two versions are
-// equal (==), nothing was committed between them. If they differ, something may have
-// changed. A transaction must ask before its first change.
+// versioned is a transaction that can identify the version of its database. If two versions are
+// equal (==), nothing was committed between them. If they differ, something may have changed.
+// Version must be called before the transaction's first write.
 type versioned interface {
 	Version() (any, error)
 }
@@ -121,12 +128,14 @@ func versionOf(r storage.Reader) (any, error) {
 	return nil, nil
 }
 
-// contentIdentifier is a reader of a store that can identify its content. While the value
-// stays equal (==), an id means the same item.
+// contentIdentifier is a transaction that can detect a restore. While the result of Content stays
+// equal (==), an id refers to the same item.
 type contentIdentifier interface {
 	Content() (any, error)
 }
 
+// boundByEach returns the bindings of all the subscribers. For two subscribers, it needs only one
+// query if the store supports that.
 func boundByEach(r storage.Reader, subscribers []string) (all []inbox.BoundSubscription, _ error) {
 	if pair, ok := r.(storage.BindingPairReader); ok && len(subscribers) == 2 {
 		return pair.BoundByBoth(subscribers[0], subscribers[1])
@@ -157,7 +166,8 @@ func putAll[T any](tx storage.Writer, records []T, one func(T) error, all func(s
 	return nil
 }
 
-// upcomingOf reads the facts of a consumer's transaction. Only a server sends the next n items too.
+// upcomingOf reads a consumer's binding and the leases on the items in leased. A server also
+// returns the next n items in the same round trip.
 func upcomingOf(r storage.Reader, c *Consumer, n int, leased []int64) (u storage.Upcoming, err error) {
 	if server, ok := r.(storage.BulkReader); ok {
 		u, err = server.Upcoming(c.Subscription, c.Subscriber, n, leased)
@@ -170,6 +180,7 @@ func upcomingOf(r storage.Reader, c *Consumer, n int, leased []int64) (u storage
 	return u, err
 }
 
+// dedupesOf returns the records that exist for the given dedupe ids in a queue.
 func dedupesOf(r storage.Reader, queue string, ids []string) (records []inbox.Dedupe, err error) {
 	if server, ok := r.(storage.BulkReader); ok && len(ids) > 1 {
 		return server.DedupesOf(queue, ids)

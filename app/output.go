@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// maxWriteTime is how long a pull may write under the write lock (PULL-12).
+// maxWriteTime is how long a pull may write its output while it holds the write lock (PULL-12).
 const maxWriteTime = 500 * time.Millisecond
 
 // writeGrace is how long after its deadline a write is abandoned, so that the lock is
@@ -53,8 +53,8 @@ func (p *pullRun) passItems(r storage.Reader, plan inbox.Plan) error {
 	return nil
 }
 
-// writeOutput writes the whole output at once, before its deadline (PULL-12). Each use case that
-// prints under the write lock does it here.
+// writeOutput writes text in one call, within maxWriteTime if w supports deadlines (PULL-12). Every
+// use case that prints under the write lock must use it.
 func writeOutput(ctx context.Context, w io.Writer, text []byte) error {
 	if len(text) == 0 {
 		return nil
@@ -101,8 +101,8 @@ func outputError(err error) error {
 	}
 }
 
-// deadlineOr returns the error of a missed deadline if the time of the pull is over, and
-// else err (PULL-11). It keeps an error after which the items may count as delivered.
+// deadlineOr replaces err by an error with code Deadline if ctx has ended (PULL-11). It leaves
+// output errors unchanged, and also errors after which the commit may have succeeded.
 func deadlineOr(ctx context.Context, err error) error {
 	if err == nil || ctx.Err() == nil || domain.CodeOf(err) == domain.Output || errors.Is(err, storage.ErrUnknown) {
 		return err

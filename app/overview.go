@@ -13,7 +13,7 @@ type Overview struct {
 	Subscriptions []SubscriptionStatus // by name, also those without subscribers
 	Queues        []QueueStatus        // by name, if they have items or scheduled messages
 	Agents        []Agent              // as Inbox.Agents returns them
-	Stopped       int64                // prompts of the outbox about which a person must decide
+	Stopped       int64                // the number of outbox prompts that have the status error and need a person's decision
 }
 
 // SubscriptionStatus describes a subscription. Its figures are those of the subscriber
@@ -27,10 +27,10 @@ type SubscriptionStatus struct {
 	Unread       int64 // unread items of that subscriber
 	Age          int64 // seconds since the oldest unread item was published; 0 if there is none
 	Leases       []inbox.Lease
-	Leased       int64         // number of open leases; Leases has the first 1,000 of them, by item
+	Leased       int64         // number of live leases; Leases has at most the first 1,000 of them, by item
 	Parked       int64         // items that are parked now, reported or not
 	ParkedItems  []inbox.Lease // the first 100 of them by item, with their last leases
-	Broken       string
+	Broken       string        // why the stored rules cannot be used; empty if they can
 }
 
 // Lag says how far a subscriber is behind. Under share one it is the same for all.
@@ -54,12 +54,13 @@ type QueueStatus struct {
 // maxListedLeases is how many leases an overview lists for a subscription.
 const maxListedLeases = 1000
 
-// Overview reads one snapshot and changes nothing. It runs no filter, so every item after a
-// position counts as unread.
+// Overview describes all subscriptions, queues and agents from one snapshot, and changes nothing.
+// It runs no filter, so every item after a position counts as unread.
 func (in *Inbox) Overview(ctx context.Context) (Overview, error) { return in.overview(ctx, false) }
 
-// FilteredOverview is Overview without the unread items that filters reject. The filters get
-// 0.4 seconds of processor time. Items that they don't reach count as unread (VIEW-9).
+// FilteredOverview is like [Inbox.Overview], but does not count items as unread if a filter rejects
+// them. The filters get 0.4 seconds of processor time in all. Items that they do not reach in that
+// time count as unread (VIEW-9).
 func (in *Inbox) FilteredOverview(ctx context.Context) (Overview, error) {
 	return in.overview(ctx, true)
 }
@@ -138,7 +139,7 @@ func (s *snapshotStats) subscriptionStatus(sub inbox.Subscription) (Subscription
 	return status, err
 }
 
-// addLeases adds the leases and their holders.
+// addLeases sets status.Leases and status.Leased from the live leases of a subscription.
 func addLeases(r storage.Reader, sub inbox.Subscription, now int64, status *SubscriptionStatus) error {
 	open, err := r.Leases(sub.Name, storage.LeaseQuery{State: storage.OpenLease, Limit: maxListedLeases})
 	if err != nil {
@@ -159,8 +160,8 @@ func addLeases(r storage.Reader, sub inbox.Subscription, now int64, status *Subs
 	return err
 }
 
-// queueStatus joins the numbers of items and of scheduled messages. Both are sorted by
-// queue.
+// queueStatus returns the status of each queue, by merging two lists that are sorted by queue: the
+// counts of items and the counts of scheduled messages.
 func queueStatus(r storage.Reader) ([]QueueStatus, error) {
 	items, err := r.Queues()
 	if err != nil {

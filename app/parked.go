@@ -14,8 +14,8 @@ import (
 // maxListedParked is how many parked items an overview lists for a subscription.
 const maxListedParked = 100
 
-// parkedLeases returns the leases of at most limit items that are parked in a
-// subscription at now, whether that was stored or not. The lowest item comes first.
+// parkedLeases returns the leases of up to limit items that are parked in a subscription at now,
+// the lowest item first. It includes exhausted leases that are not yet stored as parked.
 func parkedLeases(r storage.Reader, sub inbox.Subscription, now int64, limit int) ([]inbox.Lease, error) {
 	parked, err := r.Leases(sub.Name, storage.LeaseQuery{State: storage.ParkedLease, Limit: limit})
 	if err != nil || sub.Rules.Share != inbox.One {
@@ -32,15 +32,15 @@ func parkedLeases(r storage.Reader, sub inbox.Subscription, now int64, limit int
 	return parked[:min(limit, len(parked))], nil
 }
 
-// exhaustedLeases selects the leases whose items are parked at now, though that is not stored yet
-// (PULL-6).
+// exhaustedLeases returns a query for the leases that were an item's last attempt and have ended by
+// now. Their items count as parked, although that is not stored yet (PULL-6).
 func exhaustedLeases(rules inbox.Rules, now int64) storage.LeaseQuery {
 	ended, attempts := inbox.ParkLimits(rules, now)
 	return storage.LeaseQuery{State: storage.OpenLease, Ended: &ended, MinAttempts: attempts}
 }
 
-// countParked counts the items that are parked in a subscription at now, whether that was
-// stored or not.
+// countParked counts the items that are parked in a subscription at now. It includes exhausted
+// leases that are not yet stored as parked.
 func countParked(r storage.Reader, sub inbox.Subscription, now int64) (int64, error) {
 	parked, err := r.CountLeases(sub.Name, storage.LeaseQuery{State: storage.ParkedLease})
 	if err != nil || sub.Rules.Share != inbox.One {
@@ -76,7 +76,8 @@ func checkReadsQueue(sub inbox.Subscription, queue string) error {
 	}
 }
 
-// parkExhausted stores the items whose last lease has ended as parked (PULL-6).
+// parkExhausted stores the exhausted leases of a subscription as parked, and returns the
+// subscription with its updated count (PULL-6).
 func parkExhausted(tx storage.Writer, sub inbox.Subscription, now int64) (inbox.Subscription, error) {
 	if !canPark(sub) {
 		return sub, nil
@@ -89,10 +90,11 @@ func parkExhausted(tx storage.Writer, sub inbox.Subscription, now int64) (inbox.
 	return sub, tx.PutProgress(sub)
 }
 
-// canPark reports whether time can park an item in a subscription.
+// canPark reports whether the end of a lease can park an item in a subscription.
 func canPark(sub inbox.Subscription) bool { return sub.Broken == "" && sub.Rules.Share == inbox.One }
 
-// parkInQueue is park for the subscriptions of a queue. It returns them with their bindings.
+// parkInQueue calls parkExhausted for all subscriptions of a queue, and returns them with their
+// bindings.
 func parkInQueue(tx storage.Writer, queue string, now int64) ([]inbox.QueueReader, error) {
 	readers, err := readersOf(tx, queue)
 	if err != nil {
@@ -107,8 +109,8 @@ func parkInQueue(tx storage.Writer, queue string, now int64) ([]inbox.QueueReade
 	return readers, err
 }
 
-// mayBeExhausted returns the subscriptions that may have items to park. A server tells in one round
-// trip which of them have.
+// mayBeExhausted returns the names of the subscriptions that may have exhausted leases. For a local
+// store, these are all that can park items. A server narrows them down in one round trip.
 func mayBeExhausted(r storage.Reader, readers []inbox.QueueReader, now int64) (_ map[string]bool, err error) {
 	var ended inbox.LeaseExpiry
 	attempts := map[string]int64{}

@@ -28,25 +28,25 @@ func (in *Inbox) Peek(ctx context.Context, p Pull, w io.Writer) (Pulled, error) 
 	return Pulled{Delivered: plan.Delivered(), Skipped: run.skipped}, nil
 }
 
-// Watcher reports whether a pull has something to deliver, again and again, for
-// programs that wait (WAIT-1). It remembers the results of filters, so a look is cheap
-// if nothing is new, and continues where the last one ran out of time. It must be used
-// by one goroutine.
+// Watcher checks repeatedly whether a pull would deliver something, for programs that wait for mail
+// (WAIT-1). It caches filter results, so a check is cheap if nothing is new, and continues where
+// the previous one ran out of time. It is not safe for concurrent use.
 type Watcher struct {
 	run     *pullRun
-	resetAt time.Duration // by the clock's Elapsed: all results are forgotten then
+	resetAt time.Duration // the value of Clock.Elapsed at which the cached results are discarded
 }
 
-// watcherCacheTime is how long a Watcher uses its results. Expressions may depend on the time.
+// watcherCacheTime is how long a Watcher keeps filter results, since expressions may depend on the
+// time.
 const watcherCacheTime = time.Minute
 
-// Pending is the result of a look.
+// Pending is the result of [Watcher.Look].
 type Pending struct {
 	Items   int64 // number of items that a pull would deliver now
 	First   int64 // the id of the first of them; 0 without one
-	Partial bool  // there was no time for all unread items: look again
+	Partial bool  // the time ran out before all unread items were checked, so call Look again
 	Skipped []Skip
-	// Subscriber is whom the first item is for: see Pull.Also.
+	// Subscriber is the recipient of the first item, which may be one of Pull.Also.
 	Subscriber string
 }
 
@@ -59,7 +59,8 @@ func (in *Inbox) Watch(p Pull) (*Watcher, error) {
 	return &Watcher{run: run, resetAt: in.clock.Elapsed() + watcherCacheTime}, nil
 }
 
-// WatchWaking is Watch for the items that wake a session: see inbox.Item.Wakes.
+// WatchWaking is like [Inbox.Watch], but considers only items that should wake an idle session: see
+// [inbox.Item.Wakes].
 func (in *Inbox) WatchWaking(p Pull) (*Watcher, error) {
 	watcher, err := in.Watch(p)
 	if err == nil {
@@ -68,8 +69,9 @@ func (in *Inbox) WatchWaking(p Pull) (*Watcher, error) {
 	return watcher, err
 }
 
-// Look reads a snapshot, for at most the time of a pull. It marks nothing, but turns
-// due messages into items, as a pull does (TIME-1). Errors are as in [Inbox.Pull].
+// Look checks once what the pull would deliver now, and takes no longer than a pull. It marks
+// nothing as delivered, but it releases due scheduled messages as a pull does (TIME-1). Errors are
+// as in [Inbox.Pull].
 func (w *Watcher) Look(ctx context.Context) (Pending, error) {
 	in, run := w.run.in, w.run
 	if elapsed := in.clock.Elapsed(); elapsed >= w.resetAt {

@@ -16,15 +16,16 @@ const (
 	MaxPayloadDepth = 1000
 )
 
-// Message is what a publisher publishes.
+// Message is the input of [Inbox.Publish]. Queue and Payload are required.
 type Message struct {
 	Queue   string
 	Key     *string // nil for none
-	Payload []byte  // any valid JSON text, also after a byte order mark
-	// Dedupe is the publisher's id of the message, or empty (PUB-3).
+	Payload []byte  // any valid JSON text; a leading byte order mark is ignored
+	// Dedupe is the publisher's own id for the message, or empty. Publishing the same id to the
+	// same queue again within [inbox.DedupeTTL] stores nothing (PUB-3).
 	Dedupe string
-	// DedupeSelector is an expression that computes Dedupe from the payload, or empty. A
-	// duplicate then starts the time of its id again (PUB-4).
+	// DedupeSelector is an expression that computes Dedupe from the payload, or empty. With a
+	// selector, each duplicate restarts the period for which the id is remembered (PUB-4).
 	DedupeSelector string
 	// KeySelector is an expression that computes the key from the payload, or empty. It
 	// cannot be used with Key (PUB-3).
@@ -37,13 +38,13 @@ type Message struct {
 	Expires inbox.When
 }
 
-// Draft is a message that was checked and can be stored.
+// Draft is a validated message that is ready to be stored. [Inbox.Prepare] creates it.
 type Draft struct {
 	queue        string
 	key          *string
 	payload      []byte
 	dedupe       string
-	renewsDedupe bool // a duplicate starts the time of its dedupe id again
+	renewsDedupe bool // a duplicate restarts the period for which the dedupe id is remembered
 	release      inbox.When
 	expires      inbox.When
 }
@@ -55,11 +56,13 @@ type Published struct {
 	Duplicate bool  // an earlier publish has stored it as ID or Scheduled (PUB-3, TIME-5)
 }
 
-// Publish stores a message durably and applies the queue's retention, in one
-// transaction (PUB-2, RET-1). Scheduled messages of the queue that are due become items
-// first (TIME-4). Concurrent calls share a commit. A call that is in such a transaction waits
-// for its outcome, also if ctx ends. It is cancelled once all of its calls are (LIB-1).
-// An Inbox that keeps publishing applies the default limit in steps of 2 % (RET-7).
+// Publish stores a message durably and applies the queue's retention, in one transaction (PUB-2,
+// RET-1). It first releases the queue's scheduled messages that are due (TIME-4). An Inbox that
+// keeps publishing applies the default limit in steps of 2 % (RET-7).
+//
+// Concurrent calls share a commit. Once a call has joined such a transaction, it waits for the
+// outcome even if ctx ends. The transaction is cancelled only when the contexts of all its calls
+// have ended (LIB-1).
 func (in *Inbox) Publish(ctx context.Context, m Message) (Published, error) {
 	draft, err := in.Prepare(ctx, m)
 	if err != nil {
@@ -88,6 +91,8 @@ func (in *Inbox) PublishAll(ctx context.Context, queue string, drafts []Draft) (
 	return in.publish(ctx, &publishCall{drafts: drafts}, bytes)
 }
 
+// publish commits a call, possibly together with concurrent ones, and wakes this Inbox's consumers.
+// bytes is the size of the call's payloads.
 func (in *Inbox) publish(ctx context.Context, call *publishCall, bytes int) ([]Published, error) {
 	if err := in.publishes.Do(ctx, call, len(call.drafts), bytes); err != nil {
 		return nil, err
@@ -96,6 +101,7 @@ func (in *Inbox) publish(ctx context.Context, call *publishCall, bytes int) ([]P
 	return call.results, nil
 }
 
+// storeEach stores drafts one by one, and skips duplicates.
 func storeEach(tx storage.Writer, drafts []Draft, now int64) ([]Published, error) {
 	done := make([]Published, len(drafts))
 	for i, d := range drafts {
@@ -111,7 +117,8 @@ func storeEach(tx storage.Writer, drafts []Draft, now int64) ([]Published, error
 	return done, nil
 }
 
-// findDuplicate finds the message that was stored with the draft's dedupe id (PUB-3).
+// findDuplicate returns the result of an earlier publish with the draft's dedupe id, if that id is
+// still remembered (PUB-3). It renews the record if the draft asks for that (PUB-4).
 func (d Draft) findDuplicate(tx storage.Writer, now int64) (done Published, found bool, err error) {
 	if d.dedupe == "" {
 		return done, false, nil
@@ -127,8 +134,8 @@ func (d Draft) findDuplicate(tx storage.Writer, now int64) (done Published, foun
 	return Published{ID: record.Item, Scheduled: record.Scheduled, Duplicate: true}, true, err
 }
 
-// Prepare checks a message and converts its payload to canonical form. It does not use
-// the store, except for Now (PUB-1, OBJ-5).
+// Prepare validates a message and converts its payload to canonical form (PUB-1, OBJ-5). It stores
+// nothing, and uses the store only if it needs [Inbox.Now].
 func (in *Inbox) Prepare(ctx context.Context, m Message) (Draft, error) {
 	if err := m.check(); err != nil {
 		return Draft{}, err
@@ -193,6 +200,7 @@ func (m Message) check() error {
 	return nil
 }
 
+// item returns the draft as an item that is created at now.
 func (d Draft) item(now int64) inbox.Item {
 	return inbox.Item{Queue: d.queue, Key: d.key, Payload: d.payload, CreatedAt: now, ExpiresAt: d.expires.From(now)}
 }
@@ -209,7 +217,7 @@ func (d Draft) Scheduled(now int64) inbox.Scheduled {
 	return s
 }
 
-// store stores the draft as an item or as a scheduled message.
+// store stores the draft as an item or as a scheduled message, and records its dedupe id.
 func (d Draft) store(tx storage.Writer, now int64) (done Published, err error) {
 	if d.release == (inbox.When{}) {
 		done.ID, err = tx.Insert(d.item(now))

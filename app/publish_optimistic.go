@@ -10,8 +10,10 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/retention"
 )
 
-// publishOptimistically stores a lone Publish in one round trip, if the queue still is as a
-// transaction of this second has found it. Otherwise it stores nothing (PG-6.6).
+// publishOptimistically tries to store a single message in one round trip to a server. That
+// succeeds only if the queue is still as retention left it earlier in the same second, so that no
+// rule has anything to do. If stored is false and err is nil, the caller falls back to a full
+// transaction (PG-6.6).
 func (in *Inbox) publishOptimistically(ctx context.Context, call *publishCall) (stored bool, err error) {
 	publish, d := asOptimisticPublisher(in.store), call.drafts[0]
 	if publish == nil || !call.allowsSteps || d.release != (inbox.When{}) || in.retentionCache.optimisticMisses.Load() >= maxOptimisticMisses {
@@ -41,5 +43,6 @@ func (in *Inbox) publishOptimistically(ctx context.Context, call *publishCall) (
 	return id != 0, err
 }
 
-// maxOptimisticMisses in a row end the optimism for this second, since each costs a turn at the lock.
+// maxOptimisticMisses is the number of consecutive misses after which optimistic publishes stop for
+// the rest of the second. Each miss wastes one acquisition of the write lock.
 const maxOptimisticMisses = 2

@@ -9,14 +9,15 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// publishCall is one call of Publish or PublishAll.
+// publishCall is one call of Publish or PublishAll in a group commit.
 type publishCall struct {
-	drafts      []Draft // of one queue; at least one
-	allowsSteps bool    // see [insertion]
-	results     []Published
+	drafts      []Draft     // at least one, and all for the same queue
+	allowsSteps bool        // see [insertion]
+	results     []Published // set by the goroutine that leads the commit
 }
 
-// commitPublishes stores calls in one transaction. Retention runs once for each queue.
+// commitPublishes is the Commit function of the group of publishes: see [group.Group]. It applies
+// retention once for each queue.
 func (in *Inbox) commitPublishes(ctx context.Context, take func() []*publishCall) (rolledBack bool, err error) {
 	return in.insertChosen(ctx, MaxPayloadBytes, func() (parts []insertion) {
 		byQueue := map[string][]*publishCall{}
@@ -36,7 +37,8 @@ func (in *Inbox) commitPublishes(ctx context.Context, take func() []*publishCall
 	})
 }
 
-// storeCalls stores the calls of one queue, and returns the number of new items.
+// storeCalls stores the drafts of several calls to one queue, and sets each call's results. It
+// returns the number of new items.
 func storeCalls(tx storage.Writer, calls []*publishCall, now int64) (stored int, err error) {
 	drafts := slices.Clip(calls[0].drafts)
 	for _, call := range calls[1:] {
@@ -66,7 +68,8 @@ func storeDrafts(tx storage.Writer, drafts []Draft, now int64) ([]Published, err
 	return storeTogether(tx, drafts, now)
 }
 
-// storeTogether does what storeEach does, with one lookup of dedupe ids and one insert.
+// storeTogether has the same effect as storeEach, but needs only one lookup of dedupe ids and one
+// insert.
 func storeTogether(tx storage.Writer, drafts []Draft, now int64) ([]Published, error) {
 	records, err := activeDedupes(tx, drafts, now)
 	if err != nil {
@@ -78,7 +81,7 @@ func storeTogether(tx storage.Writer, drafts []Draft, now int64) ([]Published, e
 			continue
 		}
 		if d.dedupe != "" {
-			records[d.dedupe] = inbox.Dedupe{} // recordDedupes fills it in
+			records[d.dedupe] = inbox.Dedupe{} // a placeholder, which recordDedupes fills in
 		}
 		if d.release == (inbox.When{}) {
 			items = append(items, d.item(now))
@@ -98,7 +101,8 @@ func storeTogether(tx storage.Writer, drafts []Draft, now int64) ([]Published, e
 	return done, recordDedupes(tx, drafts, done, records, now)
 }
 
-// recordDedupes stores new and renewed ids, and completes the results of duplicates.
+// recordDedupes stores the new and the renewed dedupe records. For each duplicate in done, it fills
+// in the id of the original.
 func recordDedupes(tx storage.Writer, drafts []Draft, done []Published, records map[string]inbox.Dedupe, now int64) error {
 	changed := map[string]inbox.Dedupe{}
 	for i, d := range drafts {
@@ -120,7 +124,8 @@ func recordDedupes(tx storage.Writer, drafts []Draft, done []Published, records 
 	return tx.ForgetDedupes(now-inbox.DedupeTTL, len(changed)+inbox.MaxRemoval)
 }
 
-// activeDedupes returns the records that make drafts duplicates, by id.
+// activeDedupes returns the records of those of the drafts' dedupe ids that are still remembered,
+// by id.
 func activeDedupes(r storage.Reader, drafts []Draft, now int64) (map[string]inbox.Dedupe, error) {
 	var ids []string
 	for _, d := range drafts {

@@ -11,7 +11,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Pull describes a pull of a subscriber.
+// Pull is the request for [Inbox.Pull], [Inbox.Peek] and [Inbox.Watch]. It needs a Subscriber, and
+// either Subscription or Due.
 type Pull struct {
 	Subscription string   // empty with Due
 	Due          bool     // all subscriptions that are due (PULL-10)
@@ -24,23 +25,24 @@ type Pull struct {
 	// be called under the write lock, and must not wait.
 	Wants    func(inbox.Subscription) bool `json:"-"`
 	MaxBytes int                           // limit for the whole output; 0 means inbox.DefaultMaxBytes (PULL-9)
-	// Limit is the most items of each subscription, where its rules allow more. 0 means that
-	// only the rules count. It does not change what select latest delivers (RPC-3).
+	// Limit is the maximum number of items from each subscription, in addition to the limit in its
+	// rules. 0 means no further limit. It has no effect under select latest (RPC-3).
 	Limit int64
 	// ItemsOnly prints status lines only together with items. Other counts wait for the
 	// next pull (HOOK-5).
 	ItemsOnly bool
-	// Program begins the commands that texts name. It has flags such as --db if the reader
-	// needs them to find the same items. Empty means inbox.Program.
+	// Program is how the output spells the tundish command when it suggests one, for example to
+	// reply. It includes flags such as --db if the reader needs them to find the same items. Empty
+	// means [inbox.Program].
 	Program string
 	// MessagesOnly uses Program only in the texts of messages between agents.
 	MessagesOnly bool
-	// Form returns the output in another form than text. Nil means inbox.Plan.Output.
-	// MaxBytes still limits the text. If Form fails, nothing is written or marked. It
-	// may be called more than once.
+	// Form renders the output in a format other than text. Nil means [inbox.Plan.Output]. MaxBytes
+	// still applies to the text format. If Form fails, nothing is written or marked. It may be
+	// called more than once.
 	Form func(inbox.Plan) ([]byte, error) `json:"-"`
-	// Whole gets each item of the output as it is stored, in order, before Form is called.
-	// Nil means that the texts are enough.
+	// Whole is optional. It is called with each delivered item as it is stored, in the order of the
+	// output and before Form.
 	Whole func(inbox.Item) `json:"-"`
 }
 
@@ -90,7 +92,7 @@ func (in *Inbox) Pull(ctx context.Context, p Pull, w io.Writer) (Pulled, error) 
 	}
 }
 
-// newPullRun checks the arguments of a pull.
+// newPullRun validates a request, and returns the state for running it.
 func (in *Inbox) newPullRun(p Pull) (*pullRun, error) {
 	if err := p.check(); err != nil {
 		return nil, err
@@ -101,7 +103,7 @@ func (in *Inbox) newPullRun(p Pull) (*pullRun, error) {
 	return &pullRun{in: in, pull: p, evaluators: map[string]*evaluator{}, releasesDue: true}, nil
 }
 
-// program begins the commands in the texts of a subscription.
+// program returns the value of Program that applies to the texts of a subscription.
 func (p Pull) program(sub inbox.Subscription) string {
 	if p.MessagesOnly && inbox.MailboxOwner(sub.Rules.Queue) == "" {
 		return ""
@@ -128,30 +130,34 @@ func (p Pull) check() error {
 	return nil
 }
 
-// pullRun is the state of a pull.
+// pullRun is the state of one pull. A Watcher and a consumer's lookahead reuse it for many plans.
+// It is not safe for concurrent use.
 type pullRun struct {
 	in              *Inbox
 	pull            Pull
-	now             int64
+	now             int64                 // Unix seconds of the current plan
 	evaluators      map[string]*evaluator // by subscription
 	timer           scanTimer
 	skipped         []Skip
-	contentID       any  // identifies the database content that the results belong to
-	snapshotVersion any  // the database version that planSnapshot made the plan from
-	more            bool // the last plan does not have all unread items
+	contentID       any  // identifies the database content that the evaluators' results belong to
+	snapshotVersion any  // the version of the database that planSnapshot read
+	more            bool // the last plan did not cover all unread items
 	wakingOnly      bool // see WatchWaking; such a plan is never stored
 
-	render  func(inbox.Item) string // replaces templates and the default form; optional
-	claimed claimedItems            // what is known before the scan of the only subscription; optional
-	fair    *retryFairness          // replaces the order of PULL-1.4; optional
+	// Only a consumer sets these three fields. render replaces templates and the default text.
+	// claimed has claims that are known before the scan. fair replaces the order of retries in
+	// PULL-1.4.
+	render  func(inbox.Item) string
+	claimed claimedItems
+	fair    *retryFairness
 
-	releasesDue bool     // due messages become items; otherwise they are ignored
-	checkDue    bool     // check for due messages first
+	releasesDue bool     // due scheduled messages are released; otherwise they are ignored
+	checkDue    bool     // the next plan first checks for due scheduled messages
 	dueQueues   []string // queues in which the last plan has found due messages
 }
 
-// planSnapshot makes a plan from a snapshot, without a lock. If it finds due messages,
-// it first turns them into items, once (TIME-1).
+// planSnapshot makes a plan from a snapshot, without the write lock. If scheduled messages are due,
+// it releases them and plans a second time (TIME-1).
 func (p *pullRun) planSnapshot(ctx context.Context) (inbox.Plan, error) {
 	p.checkDue, p.dueQueues = p.releasesDue, nil
 	plan, err := p.planOnce(ctx)
@@ -164,7 +170,8 @@ func (p *pullRun) planSnapshot(ctx context.Context) (inbox.Plan, error) {
 	return plan, deadlineOr(ctx, err)
 }
 
-// planOnce makes a plan, or none if it finds due messages to turn into items first.
+// planOnce makes a plan from one snapshot. If scheduled messages must be released first, it sets
+// p.dueQueues and returns an empty plan.
 func (p *pullRun) planOnce(ctx context.Context) (plan inbox.Plan, err error) {
 	err = p.in.store.View(ctx, func(r storage.Reader) error {
 		p.now = p.in.now()
@@ -176,7 +183,9 @@ func (p *pullRun) planOnce(ctx context.Context) (plan inbox.Plan, err error) {
 	return plan, err
 }
 
-// deliver makes the plan again under the lock, prints it, and commits.
+// deliver repeats the plan under the write lock, stores it, prints it, and commits. race counts the
+// pull's attempts from 1. If other subscribers have taken all planned items and attempts are left,
+// it returns errRaced.
 func (p *pullRun) deliver(ctx context.Context, plan inbox.Plan, race int, w io.Writer) (delivered int64, err error) {
 	retryIfEmpty := plan.Delivered() > 0 && race < maxRaces
 	err = p.in.store.Update(ctx, func(tx storage.Writer) error {
@@ -201,7 +210,9 @@ func (p *pullRun) deliver(ctx context.Context, plan inbox.Plan, race int, w io.W
 	return delivered, nil
 }
 
-// plan builds the windows in the order of the visits and lets the domain decide.
+// plan builds a window for each binding, in the order of the output, and lets [inbox.Planner]
+// choose what to deliver. If evaluate is false, no expression runs and only cached results are
+// used.
 func (p *pullRun) plan(ctx context.Context, r storage.Reader, evaluate bool) (inbox.Plan, error) {
 	bound, err := p.loadBindings(r)
 	if err == nil && len(bound) > 0 {
@@ -238,6 +249,8 @@ func (p *pullRun) plan(ctx context.Context, r storage.Reader, evaluate bool) (in
 	return planner.Plan(), nil
 }
 
+// buildWindow reads the window of one binding. The pull has all bindings in total, and waiting of
+// them, including this one, still have to share the remaining time.
 func (p *pullRun) buildWindow(ctx context.Context, r storage.Reader, b inbox.BoundSubscription, waiting, all int, evaluate bool) (inbox.Window, error) {
 	w := &windowBuilder{
 		reader: r, evaluator: p.evaluatorFor(b.Subscription), timer: p.timer, budget: p.pull.MaxBytes, evaluate: evaluate,
@@ -250,8 +263,8 @@ func (p *pullRun) buildWindow(ctx context.Context, r storage.Reader, b inbox.Bou
 	return w.build()
 }
 
-// evaluatorFor returns the evaluator of a subscription. If the rules have changed, it is
-// a new one without results.
+// evaluatorFor returns the evaluator of a subscription. If the rules have changed since the last
+// plan, it replaces the evaluator, which discards the cached results.
 func (p *pullRun) evaluatorFor(sub inbox.Subscription) *evaluator {
 	e := p.evaluators[sub.Name]
 	if e == nil || e.rules != sub.Rules {

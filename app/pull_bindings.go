@@ -10,7 +10,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// loadBindings returns the bindings of the pull.
+// loadBindings returns the bindings that the pull reads, in the order of the output.
 func (p *pullRun) loadBindings(r storage.Reader) ([]inbox.BoundSubscription, error) {
 	if !p.pull.Due {
 		b, err := requireBound(r, p.pull.Subscription, p.pull.Subscriber)
@@ -55,6 +55,7 @@ func (p *pullRun) loadBindings(r storage.Reader) ([]inbox.BoundSubscription, err
 	return usables, nil
 }
 
+// skip records that a due subscription cannot be used. Each subscription is recorded once.
 func (p *pullRun) skip(name, reason string) {
 	for _, s := range p.skipped {
 		if s.Subscription == name {
@@ -64,8 +65,8 @@ func (p *pullRun) skip(name, reason string) {
 	p.skipped = append(p.skipped, Skip{Subscription: name, Reason: reason})
 }
 
-// boundByAny returns the bindings of several subscribers. A subscription that more than one
-// of them reads is in the list once, for the first of them.
+// boundByAny returns the bindings of several subscribers, sorted by subscription. If more than one
+// of them is bound to a subscription, only the binding of the first is returned.
 func boundByAny(r storage.Reader, first string, others []string) ([]inbox.BoundSubscription, error) {
 	subscribers := slices.Compact(append([]string{first}, others...))
 	all, err := boundByEach(r, subscribers)

@@ -9,12 +9,12 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Purge removes the items of a queue, read or not. They do not count as dropped,
-// because that counts only what retention removes (CARE-6).
+// Purge is the request for [Inbox.Purge], which removes the items of a queue whether they were read
+// or not. They do not count as dropped, because that count is only for retention (CARE-6).
 type Purge struct {
 	Queue string
-	// Before keeps items that were created in this Unix second or later, and all
-	// scheduled messages. 0 keeps nothing.
+	// Before restricts the purge to items that were created before this Unix second, and keeps all
+	// scheduled messages. 0 removes everything.
 	Before int64
 	// Progress, if set, is called from time to time with the number of removed items.
 	Progress func(items int64)
@@ -71,8 +71,8 @@ func (in *Inbox) newestID(ctx context.Context, queue string) (id int64, err erro
 	return id, err
 }
 
-// letOthersWrite waits for as long as the lock was held. Others ask for the lock only from
-// time to time.
+// letOthersWrite sleeps for as long as the write lock was held. Other writers only poll for the
+// lock, so they would miss a shorter gap.
 func letOthersWrite(ctx context.Context, held time.Duration) error {
 	pause := time.NewTimer(held)
 	defer pause.Stop()
@@ -84,7 +84,8 @@ func letOthersWrite(ctx context.Context, held time.Duration) error {
 	}
 }
 
-// removeBatch removes some of the items. It returns nothing if none are left.
+// removeBatch removes the next batch of scheduled messages or, after those, of items with ids up to
+// newest. It returns the zero Purged if nothing is left.
 func (p Purge) removeBatch(tx storage.Writer, newest, now int64) (Purged, error) {
 	if p.Before == 0 {
 		waiting, err := p.removeScheduled(tx, now)
@@ -115,8 +116,8 @@ func (p Purge) removeBatch(tx storage.Writer, newest, now int64) (Purged, error)
 	return Purged{Items: int64(len(removed))}, putChangedReaders(tx, before, readers)
 }
 
-// removeScheduled removes some scheduled messages. Their dedupe ids can be used again, as
-// after unschedule (TIME-9).
+// removeScheduled removes a batch of scheduled messages and returns their number. Their dedupe ids
+// can be used again, as after Unschedule (TIME-9).
 func (p Purge) removeScheduled(tx storage.Writer, now int64) (int64, error) {
 	var waiting []inbox.Scheduled
 	query := storage.ScheduleQuery{Queue: p.Queue, Limit: inbox.MaxRemoval, HeadsOnly: true}
@@ -137,7 +138,8 @@ func (p Purge) removeScheduled(tx storage.Writer, now int64) (int64, error) {
 	return int64(len(numbers)), tx.Unschedule(numbers)
 }
 
-// nextBatch returns the items for one step, ascending. It does not read items that stay.
+// nextBatch returns the ids of the next items to remove, ascending. It does not read items that
+// stay.
 func (p Purge) nextBatch(r storage.Reader, newest int64) (ids []int64, err error) {
 	if p.Before == 0 {
 		return p.scanBatch(r, 0, newest)
@@ -146,7 +148,8 @@ func (p Purge) nextBatch(r storage.Reader, newest int64) (ids []int64, err error
 	return slices.DeleteFunc(ids, func(id int64) bool { return id > newest }), err
 }
 
-// scanBatch returns items to remove with after < id ≤ top, ascending.
+// scanBatch returns up to [inbox.MaxRemoval] ids of items to remove with after < id ≤ newest,
+// ascending.
 func (p Purge) scanBatch(r storage.Reader, after, newest int64) (ids []int64, err error) {
 	if newest == 0 {
 		return nil, nil

@@ -90,7 +90,7 @@ func readersOf(r storage.Reader, queue string) (readers []inbox.QueueReader, err
 	return readers, nil
 }
 
-// readerKey is a subscriber, or under share one a subscription.
+// readerKey identifies who would lose an item. Under share one, subscriber is empty.
 type readerKey struct{ subscription, subscriber string }
 
 // purgeImpact counts the items that readers would lose.
@@ -101,6 +101,7 @@ type purgeImpact struct {
 	unread  map[readerKey]Unread
 }
 
+// add counts the losses among the items with the given ids, which must be ascending.
 func (impact purgeImpact) add(ids []int64) error {
 	acks, err := impact.reader.Acks(ids)
 	if err != nil {
@@ -131,8 +132,8 @@ func (impact purgeImpact) add(ids []int64) error {
 	return nil
 }
 
-// A leasedItem is an item that a subscription has leased. Its leaseState says what has
-// happened to the lease.
+// A leasedItem identifies the lease on an item in a subscription. Its leaseState determines how the
+// loss of the item is counted.
 type (
 	leasedItem struct {
 		subscription string
@@ -164,7 +165,7 @@ func (impact purgeImpact) leaseStates(leases []inbox.Lease) map[leasedItem]lease
 	return state
 }
 
-// countBytes returns the size of the items that would be removed.
+// countBytes returns the size of the payloads and keys that the purge would remove.
 func (p Purge) countBytes(r storage.Reader, newest int64) (sum int64, err error) {
 	if newest == 0 {
 		return 0, nil

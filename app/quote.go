@@ -11,17 +11,19 @@ import (
 )
 
 const (
-	quoteAfter = 600 // seconds after which a reader may not know its own message any more
-	quoteBytes = 120 // from each end of it
+	quoteAfter = 600 // the age in seconds at which a message is quoted in its answer
+	quoteBytes = 120 // how much of each end of a long message is quoted
 )
 
-// reviseMatch changes the result for an item that has matched by what other items say.
+// reviseMatch adjusts the cached result of a matching item where that depends on other items. It
+// skips an outdated build failure, and quotes the question in an answer.
 func (e *evaluator) reviseMatch(ctx context.Context, r storage.Reader, item inbox.Item) error {
 	return cmp.Or(e.skipOvertaken(ctx, r, item), e.quoteQuestion(r, item))
 }
 
-// quoteQuestion adds to the text of a late answer what it answers. Its reader may have asked other
-// things since, or be the next session of that name (MSG-4.7).
+// quoteQuestion adds a quotation of the original message to the text of an answer that comes late.
+// The reader may have asked other things since, or may be a later session with the same name
+// (MSG-4.7).
 func (e *evaluator) quoteQuestion(r storage.Reader, item inbox.Item) error {
 	outcome := e.evaluations[item.ID]
 	if outcome.result != inbox.Matched || e.template != nil || e.render != nil {
@@ -41,7 +43,8 @@ func (e *evaluator) quoteQuestion(r storage.Reader, item inbox.Item) error {
 	return err
 }
 
-// abbreviate returns a text as one short line. A question often ends a long message.
+// abbreviate returns text as one short line. It keeps both ends, because a long message often ends
+// with its question.
 func abbreviate(text string) string {
 	text = strings.Join(strings.Fields(inbox.Strip(text)), " ")
 	if len(text) <= 2*quoteBytes {

@@ -40,7 +40,7 @@ func (v ItemView) JSON() []byte {
 	return b.Bytes()
 }
 
-// writeContent writes the queue, the key and the payload.
+// writeContent writes the value of the field queue, and then the fields key and payload.
 func writeContent(b *bytes.Buffer, queue string, key *string, payload []byte) {
 	b.WriteString(domain.JSON(queue) + `,"key":` + domain.JSON(key) + `,"payload":`)
 	b.Write(payload)
@@ -85,8 +85,9 @@ func (in *Inbox) SubscribedQueues(ctx context.Context) (queues []string, err err
 	return in.SubscribedInstead(ctx, "")
 }
 
-// SubscribedInstead is SubscribedQueues, but returns nothing if a subscription reads the given
-// queue. Then the subscriptions of other queues cost nothing.
+// SubscribedInstead helps to detect a misspelled queue. If a subscription reads the given queue, it
+// returns nothing, and on this module's stores does not read the other subscriptions. Otherwise it
+// returns the same as [Inbox.SubscribedQueues].
 func (in *Inbox) SubscribedInstead(ctx context.Context, queue string) (queues []string, err error) {
 	err = in.store.View(ctx, func(r storage.Reader) error {
 		queues = nil

@@ -13,9 +13,9 @@ import (
 // first message. A pull often has little time.
 const pullReleaseBytes = 1 << 20
 
-// releaseScheduled turns due messages of a queue into items, in the order of their
-// times, until their payloads have so many bytes. It returns the ids of the items
-// (TIME-1, TIME-4).
+// releaseScheduled turns the due messages of a queue into items, in the order of their times, and
+// returns the new ids. It stops once their payloads reach the given number of bytes (TIME-1,
+// TIME-4).
 func releaseScheduled(tx storage.Writer, queue string, bytes int, now int64) ([]int64, error) {
 	due, err := dueMessages(tx, queue, bytes, now)
 	if err != nil {
@@ -43,7 +43,9 @@ func releaseScheduled(tx storage.Writer, queue string, bytes int, now int64) ([]
 	return ids, tx.Unschedule(numbers)
 }
 
-// dueMessages reads what releaseScheduled releases. A server sends the payloads in the same round trip.
+// dueMessages returns the due messages of a queue, until their payloads reach the given number of
+// bytes. A server sends the payloads in the same round trip. A local store reads them one by one
+// afterward, because its query would otherwise sort the payloads too.
 func dueMessages(r storage.Reader, queue string, bytes int, now int64) (due []inbox.Scheduled, err error) {
 	dueBy := inbox.DueAt(now)
 	query := storage.ScheduleQuery{Queue: queue, DueBy: &dueBy, Ripe: &dueBy, Limit: inbox.MaxRelease, HeadsOnly: asBulkReader(r) == nil} //nolint:staticcheck // older stores read Ripe
@@ -60,8 +62,7 @@ func dueMessages(r storage.Reader, queue string, bytes int, now int64) (due []in
 	return due, err
 }
 
-// scheduledByNumber reads one scheduled message. To read all due messages with their payloads
-// would mean to sort the payloads too.
+// scheduledByNumber reads one scheduled message with its payload.
 func scheduledByNumber(r storage.Reader, number int64) (message inbox.Scheduled, err error) {
 	err = r.Scheduled(storage.ScheduleQuery{Number: number}, func(s inbox.Scheduled) (bool, error) {
 		message = s
@@ -70,9 +71,9 @@ func scheduledByNumber(r storage.Reader, number int64) (message inbox.Scheduled,
 	return message, err
 }
 
-// releaseDue turns the due messages that the last plan has found into items. Each queue
-// gets its own transaction, with the retention of a publish. This takes at most half of
-// the pull's time. The other messages wait, and the pull goes on (TIME-4).
+// releaseDue turns the due messages in p.dueQueues into items. Each queue gets its own transaction,
+// which applies retention as a publish does. If that takes more than half of the pull's remaining
+// time, the other messages are left for later and the pull continues (TIME-4).
 func (p *pullRun) releaseDue(ctx context.Context) error {
 	releaseCtx := ctx
 	if deadline, ok := ctx.Deadline(); ok {

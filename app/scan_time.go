@@ -14,19 +14,22 @@ var errOutOfTime = errors.New("not finished in time")
 
 // Limits of a scan (PULL-14).
 const (
-	softScanTime = 100 * time.Millisecond // of a whole pull, after the first step
-	hardScanTime = 2 * time.Second        // of a first step
-	minFinalTime = 10 * time.Millisecond  // the least that a final attempt gets
+	softScanTime = 100 * time.Millisecond // after this, a pull starts no further step of a scan
+	hardScanTime = 2 * time.Second        // after this, a pull cancels running expressions
+	minFinalTime = 10 * time.Millisecond  // the least time that a final attempt gets
 )
 
-// scanTimer measures the time that a pull spends on expressions.
+// scanTimer limits the time that a pull spends on expressions. Its deadlines are values of
+// Clock.Elapsed.
 type scanTimer struct {
 	clock ports.Clock
-	soft  time.Duration // by clock.Elapsed: no new step starts after this
-	hard  time.Duration // by clock.Elapsed: every evaluation but a final attempt ends here
-	total time.Duration // from the start to hard
+	soft  time.Duration // no new step starts after this
+	hard  time.Duration // every evaluation except a final attempt is cancelled at this time
+	total time.Duration // the time from the start to hard
 }
 
+// newScanTimer starts a timer. Neither of its limits exceeds half of the time until the deadline of
+// ctx.
 func newScanTimer(ctx context.Context, clock ports.Clock) scanTimer {
 	soft, hard := softScanTime, hardScanTime
 	if deadline, ok := ctx.Deadline(); ok {
@@ -37,14 +40,16 @@ func newScanTimer(ctx context.Context, clock ports.Clock) scanTimer {
 	return scanTimer{clock: clock, soft: start + soft, hard: start + hard, total: hard}
 }
 
-// isOver reports whether the scan time is over.
+// isOver reports whether the soft deadline has passed.
 func (t scanTimer) isOver() bool { return t.clock.Elapsed() >= t.soft }
 
-// finalAttempt returns the context for a final attempt, after a first one that has used some time.
+// finalAttempt returns the context for a second and last attempt to evaluate an item. used is how
+// long the first attempt took.
 type finalAttempt func(used time.Duration) context.Context
 
-// share gives the next subscription its part of the time, so that none can use all of it. Of all
-// subscriptions, waiting still need time. Renew is nil if none is left. The caller must call stop.
+// share returns a context with the next subscription's share of the remaining time, so that one
+// slow filter cannot starve the others. The pull has all subscriptions in total, and waiting of
+// them still need time. renew is nil if no time is left. The caller must call stop.
 func (t scanTimer) share(ctx context.Context, waiting, all int) (part context.Context, renew finalAttempt, stop func()) {
 	span := (t.hard - t.clock.Elapsed()) / time.Duration(waiting)
 	part, cancel := context.WithTimeoutCause(ctx, span, errOutOfTime)
@@ -59,9 +64,11 @@ func (t scanTimer) share(ctx context.Context, waiting, all int) (part context.Co
 	}, func() { cancel() }
 }
 
-// evaluateInTime evaluates one item, and reports whether there was time. The first item must get a
-// result, or no scan would pass a slow one. But a stall of the store or of this process may
-// have used its time, so it fails only in a second, final attempt (PULL-15).
+// evaluateInTime calls evaluate for one item, and reports whether it finished in time.
+//
+// The first item of a window must get a result, or no pull would ever get past an item that is slow
+// to evaluate. But a stall of the store or of this process may have used up its time. So the item
+// gets a second, final attempt, and only a timeout in that one counts as an error (PULL-15).
 func (w *windowBuilder) evaluateInTime(evaluate func(final bool) (ok bool)) bool {
 	if w.evaluatedCount++; w.evaluatedCount > 1 || w.finalAttempt == nil {
 		return evaluate(false)

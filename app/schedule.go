@@ -79,8 +79,8 @@ func (in *Inbox) Unschedule(ctx context.Context, number int64) error {
 	})
 }
 
-// forgetDedupes frees the dedupe ids of messages of one queue. Their records get an old time, so
-// they have no effect and are deleted with the next old ones.
+// forgetDedupes frees the dedupe ids of scheduled messages of one queue. It backdates their
+// records, which then have no effect and are deleted by a later publish.
 func forgetDedupes(tx storage.Writer, messages []inbox.Scheduled, now int64) error {
 	records, err := dedupesOfScheduled(tx, messages)
 	if err != nil {
@@ -94,7 +94,8 @@ func forgetDedupes(tx storage.Writer, messages []inbox.Scheduled, now int64) err
 	return putAll(tx, freed, tx.PutDedupe, storage.BulkWriter.PutDedupes)
 }
 
-// dedupesOfScheduled returns the records that still name messages of one queue, by their numbers.
+// dedupesOfScheduled returns the dedupe records that still point to the given messages, by message
+// number. All messages must be in one queue.
 func dedupesOfScheduled(r storage.Reader, messages []inbox.Scheduled) (map[int64]inbox.Dedupe, error) {
 	var ids []string
 	idOf := map[int64]string{}

@@ -15,19 +15,20 @@ type Search struct {
 	Text   string
 	Mail   bool  // search the mailboxes; otherwise, all other queues
 	Before int64 // only items with a lower id; 0 for all
-	Limit  int   // of the items on the page; 0 means no limit
+	Limit  int   // the maximum number of items on the page; 0 means no limit
 }
 
-// A search reads so many items or bytes before it looks at the clock. So it finds recent items
-// on a busy machine too.
+// A search ends after searchTime, but only once it has read searchItems items or searchBytes bytes.
+// That way it finds recent items even on a busy machine.
 const (
 	searchItems = 500
 	searchBytes = 1 << 20
 	searchTime  = 20 * time.Millisecond // the web page runs two searches
 )
 
-// Search reads a page of results, the newest first. Like Browse, it ends early if it takes too
-// long. Mail is searched by itself, so that no number of events hides a message (WEB-6).
+// Search reads one page of results, the newest first. Like [Inbox.Browse], it ends early if it
+// takes too long. Mailboxes are searched separately from other queues, so that a flood of events
+// cannot hide a message (WEB-6).
 func (in *Inbox) Search(ctx context.Context, s Search) (page Page, err error) {
 	var query storage.ItemQuery
 	if s.Mail {
@@ -60,7 +61,8 @@ func (in *Inbox) Search(ctx context.Context, s Search) (page Page, err error) {
 	return page, err
 }
 
-// scanBack calls yield for the selected items with an id below before, or for all if that is 0.
+// scanBack calls yield for the items that query selects, the newest first, until yield returns
+// false. If before is not 0, it starts below that id.
 func scanBack(r finder, query storage.ItemQuery, before int64, yield func(inbox.Item) (bool, error)) error {
 	for more := true; more && before != 1; {
 		query.Through, query.Limit = max(0, before-1), searchItems+1 // the last one may end the search
@@ -80,8 +82,9 @@ func scanBack(r finder, query storage.ItemQuery, before int64, yield func(inbox.
 	return nil
 }
 
-// textMatcher returns a test for a text in an item. In a string of a payload, its quotes and
-// backslashes are escaped.
+// textMatcher returns a function that reports whether an item's payload or key contains text,
+// ignoring case. It also tries the form that text has in a JSON string, with escaped quotes and
+// backslashes.
 func textMatcher(text string) func(inbox.Item) bool {
 	if text == "" {
 		return func(inbox.Item) bool { return true }

@@ -7,7 +7,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Seek moves a subscriber to another place in its queue (SEEK-1).
+// Seek is the request for [Inbox.Seek], which moves a subscriber to another place in its queue
+// (SEEK-1).
 type Seek struct {
 	Subscription string
 	Subscriber   string

@@ -5,8 +5,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// scanLatest scans from the newest item down, in steps. It skips the range that earlier
-// pulls have checked (PULL-4, PULL-14).
+// scanLatest fills the window for select latest. It scans from the newest item down to the
+// position, and skips the range that earlier pulls have checked without a match (PULL-4, PULL-14).
 func (w *windowBuilder) scanLatest() error {
 	if w.evaluate {
 		w.evaluator.newestScanned = w.window.Bound.Newest
@@ -23,7 +23,8 @@ func (w *windowBuilder) scanLatest() error {
 	}
 	w.window.Judged = known
 	for i, span := range spans {
-		// The progress of a range can be stored only if no checked range is below it.
+		// A binding stores only one checked range. So progress in a span can be recorded only if no
+		// checked range is below it.
 		whole, err := w.scanDown(span, i > 0 || known.Through <= position, top)
 		if err != nil || !whole {
 			return err
@@ -32,8 +33,8 @@ func (w *windowBuilder) scanLatest() error {
 	return nil
 }
 
-// scanDown checks the items of a span, the newest first. With record, the window stores
-// how far it came.
+// scanDown checks the items of a span, the newest first, and reports whether it reached the end. If
+// record is set, it stores the checked range, up to top, in the window's Judged.
 func (w *windowBuilder) scanDown(span inbox.Span, record bool, top int64) (whole bool, err error) {
 	scan := storage.Scan{Queue: w.rules().Queue, Key: w.key(), HeadsOnly: !w.evaluate, Descending: true}
 	scan.After, scan.Through = span.After, span.Through

@@ -7,17 +7,18 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// keyCache is what an evaluator knows about the keys of a queue, for latest per key (SEL-1).
+// keyCache is an evaluator's cache for select latest per key (SEL-1).
 type keyCache struct {
-	queueNewest int64            // the newest item of the queue when newest was filled
+	queueNewest int64            // the queue's newest id when the map was started
 	newest      map[string]int64 // by key: the newest unread item that matches; 0 for none
-	// undecided is an item with too many newer ones of its key to check them all in one
-	// pull. In the range judged, none of them matches.
+	// undecided is an item whose key has too many newer items to check in one pull. None of those
+	// in the range checked matches.
 	undecided int64
 	checked   inbox.Span
 }
 
-// knowsNewest reports whether the newest match of a key is known.
+// knowsNewest reports whether the newest matching item of a key is cached. It first clears the
+// cache if the queue's newest item has changed.
 func (w *windowBuilder) knowsNewest(key string) bool {
 	keys := &w.evaluator.keys
 	if top := w.window.Bound.Newest; keys.newest == nil || keys.queueNewest != top {
@@ -27,8 +28,8 @@ func (w *windowBuilder) knowsNewest(key string) bool {
 	return known
 }
 
-// isSuperseded reports whether a newer item with the same key matches. Then this one is
-// skipped for good. ok is false if there was no time to find out.
+// isSuperseded reports whether a newer item with the same key matches the filter, in which case
+// item is never delivered. ok is false if the time ran out first.
 func (w *windowBuilder) isSuperseded(item inbox.Item) (superseded, ok bool, err error) {
 	known, keys := w.knowsNewest(*item.Key), &w.evaluator.keys
 	newest := keys.newest[*item.Key]
@@ -44,9 +45,9 @@ func (w *windowBuilder) isSuperseded(item inbox.Item) (superseded, ok bool, err 
 	return newest > item.ID, true, nil
 }
 
-// newestMatch finds the newest match among an item and the newer ones with its key, as
-// latest with a limit of 1 does. It returns 0 if there is none. ok is false if there was
-// not enough time. Then the evaluator remembers how far the scan came.
+// newestMatch returns the id of the newest match among item and the newer items with its key, or 0
+// if none matches. It runs a nested scan like select latest with a limit of 1. If the time runs
+// out, ok is false and the evaluator remembers how far the scan got.
 func (w *windowBuilder) newestMatch(item inbox.Item) (newest int64, ok bool, err error) {
 	reader := w.window.Bound
 	if reader.Binding.Position != item.ID-1 {
@@ -71,16 +72,17 @@ func (w *windowBuilder) newestMatch(item inbox.Item) (newest int64, ok bool, err
 	return 0, true, err
 }
 
-// saveKeyProgress stores what is known about the item that ended the window, so that the next
-// pull continues there.
+// saveKeyProgress is called with the item at which the window ends. If the search for newer items
+// with its key was unfinished, it records the progress in the window, so that the next pull
+// continues there.
 func (w *windowBuilder) saveKeyProgress(id int64) {
 	if keys := w.evaluator.keys; id == keys.undecided {
 		w.window.Through, w.window.Judged = id-1, keys.checked
 	}
 }
 
-// isSuperseded reports whether an item that retention removes is no loss, because a newer
-// one with its key matches (SEL-1).
+// isSuperseded reports whether a newer item with the same key matches the filter. Retention can
+// then remove item without counting it as dropped (SEL-1).
 func (e *evaluator) isSuperseded(ctx context.Context, r storage.Reader, item inbox.Item) (bool, error) {
 	newest, err := r.Newest(item.Queue)
 	if err != nil {

@@ -10,6 +10,8 @@ import (
 	"github.com/tundish-go/tundish/ports"
 )
 
+// selectKey computes an item's key from its payload. It returns nil if the expression yields null
+// (PUB-3).
 func (in *Inbox) selectKey(ctx context.Context, expression string, payload []byte) (*string, error) {
 	selector, err := in.expressions.KeySelector(expression)
 	if err != nil {
@@ -32,7 +34,8 @@ func (in *Inbox) selectKey(ctx context.Context, expression string, payload []byt
 	return key, nil
 }
 
-// selectDedupe computes a dedupe id: the one output of the expression, as text (PUB-4).
+// selectDedupe computes a dedupe id from a payload. The expression must yield exactly one value
+// other than null, whose text is the id (PUB-4).
 func (in *Inbox) selectDedupe(ctx context.Context, expression string, payload []byte) (string, error) {
 	query, err := in.expressions.Query(expression)
 	if err != nil {

@@ -10,8 +10,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// ReserveFolder returns how the names of a folder's sessions begin. That is its own name,
-// unless another folder has reserved it. See inbox.FolderStems for the arguments (SES-4).
+// ReserveFolder reserves and returns the stem with which the names of a folder's sessions begin.
+// The stem is the folder's name, with a suffix if another folder has reserved that name. See
+// [inbox.FolderStems] for the arguments (SES-4).
 func (in *Inbox) ReserveFolder(ctx context.Context, name, identity string) (stem string, err error) {
 	err = in.store.Update(ctx, func(tx storage.Writer) error {
 		for _, candidate := range slices.Backward(inbox.FolderStems(name, identity)) {
@@ -34,9 +35,10 @@ func (in *Inbox) ReserveFolder(ctx context.Context, name, identity string) (stem
 	return stem, err
 }
 
-// OpenSession gives a session its mailbox, the subscriptions that its name had before, and
-// these routes in place of any others. See inbox.Route. If several sessions share the name,
-// keep names the routes of the others (SES-4, SES-9).
+// OpenSession creates a session's mailbox, and resumes the subscriptions that its name had before.
+// It binds the session to routes, which are branch subscriptions from [inbox.Route], and unbinds it
+// from all other branch subscriptions. If several sessions share the name, keep lists the branch
+// subscriptions of the others, which stay (SES-4, SES-9).
 func (in *Inbox) OpenSession(ctx context.Context, name string, routes []inbox.Subscription, keep ...string) error {
 	keep = slices.Clone(keep)
 	for _, route := range routes {
@@ -58,8 +60,8 @@ func (in *Inbox) OpenSession(ctx context.Context, name string, routes []inbox.Su
 	})
 }
 
-// CloseSession takes a session off its routes, and suspends its other subscriptions. Its
-// messages wait for the next session of that name (SES-8).
+// CloseSession unbinds a session from its branch subscriptions, and suspends its other bindings.
+// Its messages wait for the next session of that name (SES-8).
 func (in *Inbox) CloseSession(ctx context.Context, name string) error {
 	var bound []inbox.BoundSubscription
 	err := in.store.View(ctx, func(r storage.Reader) (err error) {
@@ -74,7 +76,8 @@ func (in *Inbox) CloseSession(ctx context.Context, name string) error {
 	})
 }
 
-// rebind takes a session off all routes but these, and changes when its other bindings are due.
+// rebind unbinds a session from all branch subscriptions except those in routes. For each remaining
+// binding except the mailbox, it replaces the due time by what due returns for it.
 func rebind(tx storage.Writer, name string, routes []string, now int64, due func(int64) int64) error {
 	bound, err := tx.BoundBy(name)
 	if err != nil {
@@ -94,8 +97,8 @@ func rebind(tx storage.Writer, name string, routes []string, now int64, due func
 	return nil
 }
 
-// pollerNewsWait is how many seconds the watcher's news waits for a session. The watcher does not
-// report it again for as long (SES-9).
+// pollerNewsWait is how many seconds an item from the GitHub poller waits for a session. The poller
+// does not report the same event again for that long (SES-9).
 const pollerNewsWait = 30 * 24 * 60 * 60
 
 // staleThrough returns the id up to which the items of a queue have waited too long for a session.
@@ -111,6 +114,8 @@ func staleThrough(r storage.Reader, queue string, now int64) (int64, error) {
 	return r.Newest(queue)
 }
 
+// joinRoute binds a session to a branch subscription, which it creates or updates. If no session
+// was bound, it skips the items that have waited too long.
 func joinRoute(tx storage.Writer, route inbox.Subscription, name string, now int64) error {
 	sub, _, err := tx.Subscription(route.Name)
 	if err != nil {
@@ -134,6 +139,8 @@ func joinRoute(tx storage.Writer, route inbox.Subscription, name string, now int
 	return tx.PutBinding(inbox.NewBinding(sub, name, 0))
 }
 
+// leaveRoute unbinds a session from a branch subscription, and removes the subscription if it is no
+// longer needed.
 func leaveRoute(tx storage.Writer, route inbox.Subscription, name string, now int64) error {
 	if err := tx.RemoveBinding(route.Name, name); err != nil {
 		return err
@@ -141,7 +148,8 @@ func leaveRoute(tx storage.Writer, route inbox.Subscription, name string, now in
 	return pruneRoute(tx, route, now)
 }
 
-// pruneRoute removes a route that has no session, unless a new one would repeat its items.
+// pruneRoute removes a branch subscription that has no session. It keeps the subscription while it
+// has acks on recent items, because a new subscription would deliver those items again.
 func pruneRoute(tx storage.Writer, route inbox.Subscription, now int64) error {
 	if bindings, err := tx.Bindings(route.Name); err != nil || len(bindings) > 0 {
 		return err
@@ -157,9 +165,10 @@ func pruneRoute(tx storage.Writer, route inbox.Subscription, now int64) error {
 	return err
 }
 
-// ForgetSessions removes the bindings and mailboxes of closed sessions, and the routes that
-// nobody needs any more. A folder's name is free again when its last session is forgotten.
-// It keeps sessions with unread messages, and returns the others (SES-8).
+// ForgetSessions removes the bindings and mailboxes of closed sessions, and the branch
+// subscriptions that are no longer needed. A folder's name becomes free when its last session is
+// forgotten. Sessions with unread messages are kept. It returns the names that it has forgotten
+// (SES-8).
 func (in *Inbox) ForgetSessions(ctx context.Context, names []string) (forgotten []string, err error) {
 	err = in.store.Update(ctx, func(tx storage.Writer) error {
 		for _, name := range names {
@@ -179,6 +188,8 @@ func (in *Inbox) ForgetSessions(ctx context.Context, names []string) (forgotten 
 	return forgotten, nil
 }
 
+// forgetSession removes a session's mailbox and bindings. It changes nothing and returns false if
+// the mailbox has unread messages.
 func forgetSession(tx storage.Writer, name string) (gone bool, err error) {
 	bound, err := tx.BoundBy(name)
 	if err != nil || slices.ContainsFunc(bound, func(b inbox.BoundSubscription) bool { return b.OwnMailbox() && b.Newest > b.Position() }) {
@@ -197,6 +208,8 @@ func forgetSession(tx storage.Writer, name string) (gone bool, err error) {
 	return true, nil
 }
 
+// pruneUnused removes the branch subscriptions that are no longer needed. It also removes the
+// reservation of each folder whose last session is among the forgotten ones.
 func pruneUnused(tx storage.Writer, forgotten []string, now int64) error {
 	subs, err := tx.Subscriptions()
 	if err != nil {

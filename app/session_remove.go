@@ -11,8 +11,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// RemoveSessions is [Inbox.ForgetSessions] that also removes the sessions' messages, read or not.
-// identities has for each name the identity of its folder, as given to [Inbox.ReserveFolder].
+// RemoveSessions is like [Inbox.ForgetSessions], but also removes the sessions' messages, read or
+// not. identities maps each session's name to the identity of its folder, as given to
+// [Inbox.ReserveFolder].
 //
 // A session stays until its oldest unread message has waited for grace. A name that another folder
 // has reserved since is left alone. It returns the names for which nothing is left to do (SES-8).
@@ -48,12 +49,16 @@ func (in *Inbox) RemoveSessions(ctx context.Context, identities map[string]strin
 // stemOf returns the part of a session's name that its folder has reserved.
 func stemOf(name string) string { return name[:max(0, strings.LastIndexByte(name, '.'))] }
 
+// reservedByOther reports whether the stem of a session's name is now reserved for a folder with
+// another identity.
 func reservedByOther(r storage.Reader, name, identity string) (bool, error) {
 	own := inbox.Reservation(stemOf(name), identity)
 	stored, reserved, err := r.Subscription(own.Name)
 	return reserved && stored.Rules.Queue != own.Rules.Queue, err
 }
 
+// removeSession purges a session's mailbox and forgets the session. It changes nothing and returns
+// false if the oldest unread message is younger than grace.
 func removeSession(tx storage.Writer, name string, now int64, grace time.Duration) (gone bool, err error) {
 	mailbox, err := inbox.Mailbox(name)
 	if err != nil {

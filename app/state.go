@@ -19,20 +19,22 @@ var ErrStateChanged error = &domain.Error{Code: domain.Claimed, Text: "another p
 
 const defaultKeep = 30 * 24 * time.Hour
 
-// StateChange is a publisher's new state, with the news that follows from it (PUB-5).
+// StateChange is the request for [Inbox.CommitState]: a publisher's new state, and the items to
+// publish and withdraw with it (PUB-5).
 type StateChange struct {
 	Name    string
-	Version int64 // of the state that the change is based on; 0 if there was none
-	// Data returns the new state, at most inbox.MaxStateBytes. It gets the item ids of Publish. It
-	// runs under the write lock, and may run twice. If Data is nil, the state is deleted.
+	Version int64 // the version that the change is based on; 0 if the state did not exist
+	// Data returns the new state, of at most [inbox.MaxStateBytes]. Its argument has the item ids
+	// of the messages in Publish. It runs under the write lock, and may run twice. If Data is nil,
+	// the state is deleted.
 	Data func(ids []int64) ([]byte, error)
 	// Keep is how long the state lasts without another commit. 0 means 30 days.
 	Keep time.Duration
 
-	Queue   string    // of Publish and Withdraw
+	Queue   string    // the queue of Publish and Withdraw
 	Publish []Message // their Queue may be empty; they cannot be scheduled
-	// Withdraw has ids of items that are out of date. They are deleted, and do not count as
-	// dropped. An item that all of its readers have got stays. Unknown ids are ignored.
+	// Withdraw lists items that are out of date. They are deleted, and do not count as dropped. An
+	// item that all of its readers have already received stays. Unknown ids are ignored.
 	Withdraw []int64
 }
 
@@ -69,6 +71,7 @@ func (in *Inbox) States(ctx context.Context, prefix string) (states []inbox.Stat
 	}), err
 }
 
+// currentState reads a state, and treats an expired one as missing.
 func currentState(r storage.StateReader, name string, now int64) (inbox.State, error) {
 	state, err := r.State(name)
 	if state.Version == 0 || state.Expired(now) {
@@ -108,6 +111,7 @@ func (in *Inbox) CommitState(ctx context.Context, c StateChange) (StateCommitted
 	return done, nil
 }
 
+// prepareChange validates a change, and returns the drafts of its messages.
 func (in *Inbox) prepareChange(ctx context.Context, c StateChange) (drafts []Draft, err error) {
 	if err := inbox.CheckState(c.Name); err != nil {
 		return nil, err
@@ -155,7 +159,7 @@ func (c StateChange) commit(tx storage.Writer, drafts []Draft, outdated withdraw
 	return done, err
 }
 
-// replace stores the new state. Whoever adds a state deletes the expired ones.
+// replace stores or deletes the state. Whenever it adds a new state, it deletes all expired ones.
 func (c StateChange) replace(states storage.StateWriter, old inbox.State, ids []int64, now int64) (inbox.State, error) {
 	if c.Data == nil {
 		return inbox.State{Name: c.Name}, states.RemoveState(c.Name)

@@ -15,8 +15,8 @@ type BindingStatus struct {
 	Cursor       int64  `json:"cursor" jsonschema:"its position: the id up to which everything was delivered or skipped"`
 	Unread       int64  `json:"unread" jsonschema:"items after the position, before filtering"`
 	NextAt       int64  `json:"next_at" jsonschema:"Unix seconds when a pull of what is due delivers again"`
-	// Counts has the unreported dropped and errors. Parked counts all items that are
-	// parked now, reported or not.
+	// In Counts, Dropped and Errors are those that no pull has reported yet. Parked counts all
+	// items that are parked now, reported or not.
 	inbox.Counts
 	LastError string `json:"last_error,omitempty"`
 	Broken    string `json:"broken,omitempty" jsonschema:"why the rules cannot be used"`
@@ -60,6 +60,8 @@ func (s *snapshotStats) bindingStatuses(sub inbox.Subscription) (lines []Binding
 	return lines, err
 }
 
+// lastError returns the last error of the filter. Under share one it is stored with the
+// subscription, and otherwise with the binding.
 func lastError(sub inbox.Subscription, b inbox.Binding) string {
 	if sub.Rules.Share == inbox.One {
 		return sub.LastError

@@ -7,7 +7,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// resetIfRestored deletes all results if a restore has replaced the items.
+// resetIfRestored discards the cached results of expressions if a restore has replaced the items
+// since the last plan.
 func (p *pullRun) resetIfRestored(r storage.Reader) error {
 	named := asContentIdentifier(r)
 	if named == nil {
@@ -15,7 +16,7 @@ func (p *pullRun) resetIfRestored(r storage.Reader) error {
 	}
 	content, err := named.Content()
 	if err == nil && content != p.contentID {
-		if p.contentID != nil { // a wrapper may have hidden it from the snapshot
+		if p.contentID != nil { // nil also if a wrapper has hidden Content from the snapshot
 			clear(p.evaluators)
 		}
 		p.contentID = content
@@ -23,8 +24,8 @@ func (p *pullRun) resetIfRestored(r storage.Reader) error {
 	return err
 }
 
-// planLocked makes the plan of planSnapshot again, under the lock. If nothing has changed and it is
-// still the same second, the plan is the same.
+// planLocked repeats the plan of planSnapshot under the write lock. It reuses that plan if the
+// database is unchanged and it is still the same second.
 func (p *pullRun) planLocked(ctx context.Context, tx storage.Writer, plan inbox.Plan) (inbox.Plan, error) {
 	version, err := versionOf(tx)
 	if err != nil {

@@ -23,37 +23,39 @@ type Subscribed struct {
 	MovedFrom string // the old queue, if it has changed
 	Bound     bool   // this call has created the binding
 	Rules     inbox.Rules
-	// SharedWith has the other subscribers, if this call has replaced their rules.
+	// SharedWith lists the other subscribers, if this call has changed the rules that they share.
 	SharedWith []string
 	// Failed is set if this call has replaced a filter that failed on items. They stay
 	// skipped (SUB-5).
 	Failed bool
-	// Lost has the items whose open lease was removed by a change to share all. Nobody
-	// gets them again (SUB-2).
+	// Lost lists the items whose open lease was removed by a change to share all. They are not
+	// delivered again (SUB-2).
 	Lost []int64
-	// FilterStray and TemplateStray are fields that the expressions read but items do
-	// not have, as in ports.Expressions, or empty.
+	// FilterStray and TemplateStray each name a field that the expression reads although items have
+	// no such field, or are empty. See [ports.Expressions].
 	FilterStray, TemplateStray string
 	// FilterAssigns is set if the filter is only an assignment.
 	FilterAssigns bool
 	// Keyless is set if the rules select the newest item of each key, and the newest item
 	// of the queue has no key or does not exist.
 	Keyless bool
-	// Twice is set if the subscriber gets each item of one subscription from another one
-	// too.
+	// Twice is set if the subscriber now gets the same items from two subscriptions.
 	Twice Twice
 }
 
-// Twice names a subscription whose items the subscriber also gets from another one.
+// Twice names two overlapping subscriptions of a subscriber: every item of Name is also delivered
+// by Also.
 type Twice struct{ Name, Also string }
 
-// Subscribe creates, replaces, moves and binds in one transaction. If an expression
-// does not compile, nothing is stored (CMD-3). Positions follow SUB-1 to SUB-5.
+// Subscribe creates a subscription or replaces its rules, and binds the subscriber, in one
+// transaction. New rules may move the subscription to another queue. If an expression does not
+// compile, nothing is stored (CMD-3). Positions follow SUB-1 to SUB-5.
 func (in *Inbox) Subscribe(ctx context.Context, s Subscribe) (Subscribed, error) {
 	return in.subscribe(ctx, s, func(storage.Reader) (string, error) { return s.Name, nil })
 }
 
-// subscribe is Subscribe with a name that is chosen under the lock.
+// subscribe implements Subscribe. It calls name under the write lock to choose the subscription's
+// final name.
 func (in *Inbox) subscribe(ctx context.Context, s Subscribe, name func(storage.Reader) (string, error)) (Subscribed, error) {
 	if err := in.checkSubscribe(s); err != nil {
 		return Subscribed{}, err
@@ -108,7 +110,8 @@ func (in *Inbox) checkSubscribe(s Subscribe) error {
 	return in.newEvaluator(*s.Rules, 0).compile() // no expression runs
 }
 
-// storeRules stores the rules and returns the new subscription.
+// storeRules creates the subscription or replaces its rules, and returns it. If s has no rules, it
+// only checks that the subscription exists and is usable. It reports what it did in done.
 func (in *Inbox) storeRules(tx storage.Writer, s Subscribe, done *Subscribed) (inbox.Subscription, error) {
 	if s.Rules == nil {
 		sub, err := requireSubscription(tx, s.Name)
@@ -143,6 +146,8 @@ func (in *Inbox) storeRules(tx storage.Writer, s Subscribe, done *Subscribed) (i
 	return replaceRules(tx, old, s, newest, done)
 }
 
+// replaceRules gives an existing subscription the rules of s, and reports the consequences in done.
+// newest is the newest id in the queue of the new rules.
 func replaceRules(tx storage.Writer, old inbox.Subscription, s Subscribe, newest int64, done *Subscribed) (inbox.Subscription, error) {
 	bindings, err := tx.Bindings(s.Name)
 	if err != nil {
@@ -184,8 +189,8 @@ func replaceRules(tx storage.Writer, old inbox.Subscription, s Subscribe, newest
 	return r.Subscription, nil
 }
 
-// clearLeases removes open leases and marks their items as shown to the holders (SUB-2,
-// PULL-5).
+// clearLeases removes the open leases of a subscription, and returns their items. It marks each
+// item as shown to the owner of its lease, if that subscriber is still bound (SUB-2, PULL-5).
 func clearLeases(tx storage.Writer, name string, bindings []inbox.Binding) ([]int64, error) {
 	open := storage.LeaseQuery{State: storage.OpenLease}
 	leases, err := tx.Leases(name, open)
@@ -211,6 +216,7 @@ func clearLeases(tx storage.Writer, name string, bindings []inbox.Binding) ([]in
 	return lost, tx.RemoveLeases(name, open)
 }
 
+// bind binds a subscriber to a subscription, unless it is already bound.
 func (in *Inbox) bind(tx storage.Writer, sub inbox.Subscription, subscriber string, done *Subscribed) error {
 	_, bound, err := tx.Bound(sub.Name, subscriber)
 	if err != nil || bound {
@@ -227,7 +233,8 @@ func (in *Inbox) bind(tx storage.Writer, sub inbox.Subscription, subscriber stri
 	return tx.PutBinding(inbox.NewBinding(sub, subscriber, newest))
 }
 
-// findOverlap looks for another subscription of the subscriber that has the same items.
+// findOverlap searches for another subscription of the subscriber that includes all items of sub,
+// or whose items sub includes. It returns the zero Twice if there is none.
 func findOverlap(r storage.Reader, sub inbox.Subscription, subscriber string) (Twice, error) {
 	bound, err := r.BoundBy(subscriber)
 	for _, b := range bound {

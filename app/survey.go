@@ -7,17 +7,18 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// snapshotStats has what the store says about all subscriptions at once. What only few of them need
-// is asked for each of those.
+// snapshotStats has the facts about all subscriptions that status reports need. It reads them in a
+// few bulk queries, because there may be thousands of subscriptions. Its methods query the store
+// for details that only a few subscriptions need.
 type snapshotStats struct {
 	reader   storage.Reader
 	now      int64
 	subs     []inbox.Subscription
 	bindings map[string][]inbox.Binding // by subscription
-	claims   map[string]storage.Claims
+	claims   map[string]storage.Claims  // by subscription
 	backlogs map[storage.QueuePosition]storage.Backlog
 
-	rejections map[readerPosition]rejection // empty unless sieve has run
+	rejections map[readerPosition]rejection // empty unless applyFilters has run
 }
 
 func loadSnapshotStats(r storage.Reader, now int64) (*snapshotStats, error) {
@@ -40,7 +41,7 @@ func loadSnapshotStats(r storage.Reader, now int64) (*snapshotStats, error) {
 	return s, s.loadBacklogs()
 }
 
-// loadBacklogs reads the backlogs of all positions.
+// loadBacklogs reads the backlog of each distinct position, in one query.
 func (s *snapshotStats) loadBacklogs() error {
 	var positions []storage.QueuePosition
 	add := func(p storage.QueuePosition) {
@@ -73,12 +74,11 @@ func (s *snapshotStats) positions(sub inbox.Subscription) (all []int64) {
 	return slices.Compact(all)
 }
 
-// lag is how many items somebody still has to get, and how many seconds ago the oldest of them
-// was published.
+// lag says how far a reader is behind.
 type lag struct {
-	unread, age   int64
-	rejected      int64 // by the filter; they are not in unread
-	oldestIsRetry bool  // the oldest one was delivered before
+	unread, age   int64 // the number of items to deliver, and the age of the oldest in seconds
+	rejected      int64 // items that the filter rejects; unread does not include them
+	oldestIsRetry bool  // the oldest item was delivered before
 }
 
 // age returns how many seconds ago the first item of a backlog was published. It returns 0
@@ -90,8 +90,8 @@ func (s *snapshotStats) age(b storage.Backlog) int64 {
 	return max(0, s.now-b.CreatedAt)
 }
 
-// lags returns the lag of each binding of a subscription. Under share one, it is the same for
-// all, and is there also if there is no binding.
+// lags returns the lag of each binding of a subscription, in the order of s.bindings. Under share
+// one, all bindings have the same lag, which is also returned as shared, even without bindings.
 func (s *snapshotStats) lags(sub inbox.Subscription) (lags []lag, shared lag, err error) {
 	if sub.Rules.Share == inbox.One {
 		shared, err = s.sharedLag(sub)
@@ -114,7 +114,8 @@ func (s *snapshotStats) lags(sub inbox.Subscription) (lags []lag, shared lag, er
 	return lags, shared, err
 }
 
-// withoutAnswered returns a lag without the messages that a pull passes over (MSG-8).
+// withoutAnswered subtracts from a lag the messages that the agent has already answered or acked
+// (MSG-8).
 func (s *snapshotStats) withoutAnswered(b inbox.BoundSubscription, total lag) (lag, error) {
 	messages, err := answeredMessages(s.reader, b)
 	if err != nil || len(messages) == 0 {
@@ -127,8 +128,8 @@ func (s *snapshotStats) withoutAnswered(b inbox.BoundSubscription, total lag) (l
 	return total, err
 }
 
-// sharedLag returns the lag of a share-one subscription. It still has to deliver the items after
-// the scan without an ack or a lease, and those that can be retried.
+// sharedLag returns the lag of a share-one subscription. It counts the unclaimed items after the
+// position, and the items that are due for a retry.
 func (s *snapshotStats) sharedLag(sub inbox.Subscription) (lag, error) {
 	backlog := s.backlogs[storage.QueuePosition{Queue: sub.Rules.Queue, After: sub.Scan}]
 	if backlog.Count == 0 && !s.claims[sub.Name].Leased {
@@ -163,7 +164,7 @@ func (s *snapshotStats) sharedLag(sub inbox.Subscription) (lag, error) {
 	return total, err
 }
 
-// firstRetryAge returns the age of the first item that is to be leased again.
+// firstRetryAge returns the age in seconds of the first item that is due for a retry.
 func (s *snapshotStats) firstRetryAge(sub inbox.Subscription, ended storage.LeaseQuery) (int64, error) {
 	leases, err := s.reader.Leases(sub.Name, ended)
 	if err != nil || len(leases) == 0 {
@@ -176,7 +177,8 @@ func (s *snapshotStats) firstRetryAge(sub inbox.Subscription, ended storage.Leas
 	return s.age(backlogs[0]), nil
 }
 
-// firstUnclaimedAge returns the age of the first item after a position that nobody has claimed.
+// firstUnclaimedAge returns the age in seconds of the first item after position that is not in
+// claimed, which must be ascending.
 func (s *snapshotStats) firstUnclaimedAge(sub inbox.Subscription, position int64, claimed []int64) (age int64, err error) {
 	err = s.reader.Scan(storage.Scan{Queue: sub.Rules.Queue, After: position, HeadsOnly: true}, func(item inbox.Item) (bool, error) {
 		_, taken := slices.BinarySearch(claimed, item.ID)
@@ -188,7 +190,7 @@ func (s *snapshotStats) firstUnclaimedAge(sub inbox.Subscription, position int64
 	return age, err
 }
 
-// parkedCount counts the items that are parked in a subscription, whether that was stored or not.
+// parkedCount is [countParked], but makes no query if the subscription has no leases.
 func (s *snapshotStats) parkedCount(sub inbox.Subscription) (int64, error) {
 	if !s.claims[sub.Name].Leased {
 		return 0, nil

@@ -9,14 +9,16 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// ambiguousSubscriptionError says that a subscriber has several subscriptions to the queue of an item.
+// ambiguousSubscriptionError marks the error for a subscriber that has several subscriptions to the
+// queue of an item, and has named none of them.
 type ambiguousSubscriptionError struct{ error }
 
 func (e ambiguousSubscriptionError) Unwrap() error { return e.error }
 
-// retryIfAmbiguous lets do change claims on items. If the subscriber has several subscriptions
-// to their queue, it does it again with those from which the subscriber has the items
-// (ACK-1.10). Filters tell this too, and none runs while the write lock is held.
+// retryIfAmbiguous calls do, which changes claims on the items. If that fails because the
+// subscriber has several subscriptions to an item's queue, it works out which one delivered each
+// item, and calls do again (ACK-1.10). This needs a snapshot of its own, because it may run
+// filters, and those must not run under the write lock.
 func retryIfAmbiguous[T any](ctx context.Context, in *Inbox, who claimant, items []int64, do func(claimant) ([]T, error)) ([]T, error) {
 	done, err := do(who)
 	if _, several := errors.AsType[ambiguousSubscriptionError](err); !several {
@@ -41,8 +43,8 @@ func retryIfAmbiguous[T any](ctx context.Context, in *Inbox, who claimant, items
 	return do(who)
 }
 
-// deliveryFacts returns what is known about an item in the subscriber's subscriptions to its
-// queue.
+// deliveryFacts collects, for each of the subscriber's subscriptions to an item's queue, the
+// evidence that it delivered the item.
 func (in *Inbox) deliveryFacts(ctx context.Context, r storage.Reader, subscriber string, id int64) ([]inbox.Delivery, error) {
 	item, ok, err := r.Item(id)
 	if err != nil || !ok {
@@ -69,8 +71,8 @@ func (in *Inbox) deliveryFacts(ctx context.Context, r storage.Reader, subscriber
 	return found, nil
 }
 
-// hasDeliveryRecord reports whether a subscription has an ack, a lease or a shown mark of the
-// subscriber for an item.
+// hasDeliveryRecord reports whether the subscriber has an ack, a lease or a shown mark for an item
+// in a subscription.
 func hasDeliveryRecord(r storage.Reader, subscription, subscriber string, id int64) (bool, error) {
 	ack, ok, err := r.Ack(subscription, id)
 	if err != nil || ok && ack.Owner == subscriber {
@@ -84,7 +86,7 @@ func hasDeliveryRecord(r storage.Reader, subscription, subscriber string, id int
 	return slices.Contains(shown, id), err
 }
 
-// bindingsOnQueue returns the subscriber's subscriptions to a queue.
+// bindingsOnQueue returns the subscriber's bindings to the subscriptions of one queue.
 func bindingsOnQueue(r storage.Reader, subscriber, queue string) ([]inbox.BoundSubscription, error) {
 	all, err := r.BoundBy(subscriber)
 	return slices.DeleteFunc(all, func(b inbox.BoundSubscription) bool { return b.Subscription.Rules.Queue != queue }), err

@@ -8,11 +8,12 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Unpark makes parked items deliverable again, all or none (ACK-3).
+// Unpark is the request for [Inbox.Unpark], which makes dead letters deliverable again: all of
+// them, or none (ACK-3).
 type Unpark struct {
 	Items []int64 // repeated ids count once
-	// Subscription may be the name of consumers that read several queues. Each item is then unparked
-	// in the subscription that was made for its queue (LIB-2).
+	// Subscription may also be the name of a [Consumer] that is used for several queues. Each item
+	// is then unparked in the subscription that was created for its queue (LIB-2).
 	Subscription string
 }
 
@@ -34,7 +35,8 @@ func (in *Inbox) Unpark(ctx context.Context, u Unpark) ([]int64, error) {
 	return items, nil
 }
 
-// unpark reads and writes all items together, which saves round trips under the lock.
+// unpark resets the leases of parked items. It reads and writes them in bulk, which saves round
+// trips under the write lock.
 func unpark(tx storage.Writer, name string, items []int64, now int64) error {
 	claims, err := withClaimCache(tx, items)
 	if err != nil {
@@ -45,7 +47,7 @@ func unpark(tx storage.Writer, name string, items []int64, now int64) error {
 	for _, id := range items {
 		item, err := requireItem(claims, id)
 		if err != nil {
-			_, noReader := prepareUnpark(tx, name, "", now)
+			_, noReader := prepareUnpark(tx, name, "", now) // an unusable subscription is reported before a missing item
 			return cmp.Or(noReader, err)
 		}
 		sub, known := readers[item.Queue]
@@ -67,7 +69,8 @@ func unpark(tx storage.Writer, name string, items []int64, now int64) error {
 	return putAll(tx, freed, tx.PutLease, storage.BulkWriter.PutLeases)
 }
 
-// prepareUnpark is readerOf for a change of leases. It first stores what is parked by now (PULL-6).
+// prepareUnpark returns the subscription in which the items of a queue are unparked. It first
+// stores its exhausted leases as parked (PULL-6).
 func prepareUnpark(tx storage.Writer, name, queue string, now int64) (inbox.Subscription, error) {
 	sub, err := consumerSubscription(tx, name, queue)
 	if err != nil {
@@ -93,6 +96,6 @@ func unparkedLease(r storage.Reader, sub inbox.Subscription, item inbox.Item, no
 		known = &parked
 	}
 	free, err = inbox.DecideUnpark(sub, item.ID, known, now)
-	parked.Parked = true // also if it was read before that was stored
+	parked.Parked = true // the lease may have been cached before prepareUnpark parked it
 	return parked, free, err
 }

@@ -10,7 +10,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// The time in which one overview may run filters (VIEW-9). No reader gets more than half.
+// All filters of one overview share these time limits (VIEW-9). No single reader gets more than
+// half of them.
 const (
 	overviewCPUTime  = 400 * time.Millisecond // of the processor
 	overviewWallTime = 2 * time.Second        // of the clock
@@ -22,11 +23,12 @@ type readerPosition struct {
 	after        int64
 }
 
-// rejection is how many unread items a filter rejects, and the age of the oldest other one.
+// rejection has the number of unread items that a filter rejects, and the age in seconds of the
+// oldest item that it does not reject.
 type rejection struct{ items, age int64 }
 
-// applyFilters runs the filters over the unread items, the shortest backlog first, as far as the time
-// allows.
+// applyFilters runs the filters over the unread items as far as the time allows, and stores the
+// results in s.rejections. It starts with the shortest backlog.
 func (s *snapshotStats) applyFilters(ctx context.Context, in *Inbox) error {
 	type work struct {
 		sub     inbox.Subscription
@@ -57,7 +59,7 @@ func (s *snapshotStats) applyFilters(ctx context.Context, in *Inbox) error {
 		if filters[filter] == nil {
 			filters[filter] = in.newEvaluator(inbox.Rules{Filter: filter}, s.now)
 		}
-		if filters[filter].compile() != nil { // all of its mail is stuck
+		if filters[filter].compile() != nil { // nothing can be delivered, so all items stay unread
 			continue
 		}
 		found, err := s.countRejected(ctx, filters[filter], w.sub, w.after)
@@ -69,7 +71,7 @@ func (s *snapshotStats) applyFilters(ctx context.Context, in *Inbox) error {
 	return nil
 }
 
-// countRejected runs a filter over the items after a position.
+// countRejected runs a filter over the items after a position, until the time runs out.
 func (s *snapshotStats) countRejected(ctx context.Context, e *evaluator, sub inbox.Subscription, after int64) (found rejection, err error) {
 	skipped, err := s.uncounted(sub, after)
 	if err != nil {
@@ -95,7 +97,8 @@ func (s *snapshotStats) countRejected(ctx context.Context, e *evaluator, sub inb
 	return found, err
 }
 
-// uncounted returns the items after a position that a lag leaves out anyway, ascending.
+// uncounted returns the items after a position that do not count as unread whatever the filter
+// says, ascending.
 func (s *snapshotStats) uncounted(sub inbox.Subscription, after int64) ([]int64, error) {
 	if s.claims[sub.Name].Last <= after {
 		return nil, nil
@@ -111,7 +114,8 @@ func (s *snapshotStats) uncounted(sub inbox.Subscription, after int64) ([]int64,
 	return nil, nil
 }
 
-// rejects reports whether the filter says no to an item. A filter that fails does not.
+// rejects reports whether the filter rejects an item, and caches the result. An error of the filter
+// is not a rejection.
 func (e *evaluator) rejects(ctx context.Context, r storage.Reader, item inbox.Item) (rejected bool, err error) {
 	outcome, known := e.evaluations[item.ID]
 	if !known {
@@ -125,7 +129,7 @@ func (e *evaluator) rejects(ctx context.Context, r storage.Reader, item inbox.It
 	return e.evaluations[item.ID].result == inbox.NotMatched, err
 }
 
-// withoutRejected returns a lag without the items that sieve has rejected.
+// withoutRejected subtracts from a lag the items that applyFilters has rejected.
 func (s *snapshotStats) withoutRejected(sub inbox.Subscription, after int64, all lag) lag {
 	found := s.rejections[readerPosition{sub.Name, after}]
 	if found.items == 0 {

@@ -7,19 +7,19 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Step says how [Inbox.Wait] goes on after a look.
+// Step is the result of the callback of [Inbox.Wait]. It says when to call it again.
 type Step uint8
 
 // The values of Step.
 const (
-	Rest Step = iota // look again when something may have changed
-	Soon             // look again in a moment
+	Rest Step = iota // call again when something may have changed
+	Soon             // call again in a moment
 	Done             // stop waiting
 )
 
-// Wait calls look at once, and again whenever the database may have changed, until look
-// returns Done or an error. If ctx ends first, the error is its cause. No lock is held
-// between two looks. A store that is not [storage.Watched] is polled five times a second.
+// Wait calls look at once, and again whenever the database may have changed, until look returns
+// Done or an error. If ctx ends first, the error is its cause. No lock is held between the calls. A
+// store that is not [storage.Watched] is polled five times a second.
 func (in *Inbox) Wait(ctx context.Context, look func() (Step, error)) error {
 	step, err := look()
 	if err != nil || step == Done {
@@ -38,6 +38,7 @@ func (in *Inbox) Wait(ctx context.Context, look func() (Step, error)) error {
 	return err
 }
 
+// pollingWatch is the [storage.Watch] for a store that cannot report changes.
 type pollingWatch struct{}
 
 func (pollingWatch) Close() error { return nil }

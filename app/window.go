@@ -11,12 +11,13 @@ import (
 // deliver (PULL-14).
 const stepItems = 1000
 
-// windowBuilder builds the window of one binding: it reads the facts and evaluates the items. If
-// evaluate is false, it only uses the results of the evaluator, and an item without a
-// result ends the window (PULL-12).
+// windowBuilder builds the [inbox.Window] of one binding: the retries and unread items from which a
+// pull chooses, with the results of their expressions. If evaluate is false, as it is under the
+// write lock, the builder uses only the evaluator's cached results, and the window ends at the
+// first item without one (PULL-12).
 type windowBuilder struct {
-	ctx          context.Context // ends with the time for expressions
-	finalAttempt finalAttempt    // nil if no item may fail for lack of time
+	ctx          context.Context // ends when this window's time for expressions is over
+	finalAttempt finalAttempt    // nil if no item may fail because of a timeout
 	reader       storage.Reader
 	evaluator    *evaluator
 	timer        scanTimer
@@ -25,13 +26,13 @@ type windowBuilder struct {
 	fair         *retryFairness // nil unless the window is a consumer's
 
 	window         inbox.Window
-	onlyKey        *string      // the key of the items to look at; nil for all
+	onlyKey        *string      // restricts the scan to this key; nil for all keys
 	claimed        claimedItems // under share one
-	answered       []int64      // in the reader's own mailbox; also what it has acked
-	ready          int64
-	bytes          int
-	evaluatedCount int  // number of items that were passed to the evaluator
-	complete       bool // the window is complete
+	answered       []int64      // messages in the reader's own mailbox that it has answered or acked, ascending
+	ready          int64        // the number of deliverable items so far
+	bytes          int          // the size of their texts
+	evaluatedCount int          // number of items that were passed to the evaluator
+	complete       bool         // no more items are added
 }
 
 func (w *windowBuilder) rules() *inbox.Rules { return &w.window.Bound.Subscription.Rules }
@@ -58,8 +59,9 @@ func (w *windowBuilder) build() (inbox.Window, error) {
 	return w.window, w.countUnacked()
 }
 
-// countReady counts a text and reports whether the window has enough for any plan: one item
-// more than the limit or the budget allows.
+// countReady counts a deliverable item with its text, and reports whether that completes the
+// window. A window is complete with one item more than the limit or the byte budget allows, so that
+// the plan can report that more are waiting.
 func (w *windowBuilder) countReady(text string) bool {
 	w.ready++
 	w.bytes += len(text) + 1
@@ -68,11 +70,11 @@ func (w *windowBuilder) countReady(text string) bool {
 	return w.complete
 }
 
-// outOfTime reports whether the scan time is over. To repeat earlier results takes no scan
-// time.
+// outOfTime reports whether the scan time is over. It is always false when only cached results are
+// used.
 func (w *windowBuilder) outOfTime() bool { return w.evaluate && w.timer.isOver() }
 
-// key is the key of all items that the scan can match; nil when they may have any.
+// key returns the key that the scan is restricted to, or nil if any key can match.
 func (w *windowBuilder) key() *string {
 	if w.onlyKey != nil {
 		return w.onlyKey
@@ -80,6 +82,7 @@ func (w *windowBuilder) key() *string {
 	return w.evaluator.requiredKey()
 }
 
+// scan adds unread items to the window, in the order that the rule select requires.
 func (w *windowBuilder) scan() (err error) {
 	if err = w.evaluator.compile(); err != nil {
 		return err
@@ -116,8 +119,8 @@ func (w *windowBuilder) scanOldest() error {
 	}
 }
 
-// scanStep checks up to stepItems items and calls passed for each. Ended is true at the end
-// of the scan.
+// scanStep adds up to stepItems items to the window, and calls passed with the id of each. ended
+// reports whether the scan has reached its last item.
 func (w *windowBuilder) scanStep(scan storage.Scan, passed func(id int64)) (ended bool, err error) {
 	scan.Limit = stepItems + 1
 	n := 0
@@ -142,8 +145,8 @@ func (w *windowBuilder) scanStep(scan storage.Scan, passed func(id int64)) (ende
 	return ended, err
 }
 
-// hasEnough reports whether the scan may stop in the middle of a step: the window is full,
-// or it has as many items for latest as the limit.
+// hasEnough reports whether the window is complete, so that the scan can stop in the middle of a
+// step. Under select latest, it marks the window as complete once the limit is reached.
 func (w *windowBuilder) hasEnough() bool {
 	rules := w.rules()
 	if rules.Select == inbox.Latest && w.ready >= rules.Limit {
@@ -152,7 +155,8 @@ func (w *windowBuilder) hasEnough() bool {
 	return w.complete
 }
 
-// add evaluates an item. Ok is false if there was no time.
+// add evaluates an item, and adds it to the window unless the filter rejects it. ok is false if the
+// item has no result, because the time ran out or no cached result exists.
 func (w *windowBuilder) add(item inbox.Item) (ok bool, err error) {
 	entry := inbox.ScannedItem{ID: item.ID}
 	if entry.Claimed, err = w.isClaimed(item.ID); err != nil {
@@ -183,7 +187,8 @@ func (w *windowBuilder) add(item inbox.Item) (ok bool, err error) {
 	return true, nil
 }
 
-// resultFor returns the result of the expressions for an item, also an earlier one.
+// resultFor returns the result of the expressions for an item. Under select latest per key, an item
+// that a newer one supersedes counts as not matched. ok is as in add.
 func (w *windowBuilder) resultFor(item inbox.Item) (outcome evaluation, ok bool, err error) {
 	if w.rules().Select == inbox.LatestPerKey && item.Key != nil {
 		if !w.knowsNewest(*item.Key) { // an item that does not match needs no newer one
@@ -193,7 +198,7 @@ func (w *windowBuilder) resultFor(item inbox.Item) (outcome evaluation, ok bool,
 		}
 		superseded, ok, err := w.isSuperseded(item)
 		if err != nil || !ok {
-			delete(w.evaluator.evaluations, item.ID) // it may be replaced
+			delete(w.evaluator.evaluations, item.ID) // a newer item may still supersede it
 			return outcome, false, err
 		}
 		if superseded {
@@ -203,6 +208,8 @@ func (w *windowBuilder) resultFor(item inbox.Item) (outcome evaluation, ok bool,
 	return w.evaluateOnce(item)
 }
 
+// evaluateOnce returns the cached result for an item, or evaluates the item if that is allowed. ok
+// is as in add.
 func (w *windowBuilder) evaluateOnce(item inbox.Item) (outcome evaluation, ok bool, err error) {
 	if outcome, ok = w.evaluator.evaluations[item.ID]; ok || !w.evaluate {
 		return outcome, ok, nil
@@ -218,9 +225,9 @@ func (w *windowBuilder) evaluateOnce(item inbox.Item) (outcome evaluation, ok bo
 	return outcome, ok, err
 }
 
-// recordUnmatched stores that the filter does not match an item. If a scan begins with such items
-// only, the next one skips them without reading. No other item can get an id between
-// them.
+// recordUnmatched extends the evaluator's range of unmatched items to id, if the scan has found
+// only such items so far. The next scan then skips the range without reading it. That is safe
+// because ids only rise, so no new item can appear within the range.
 func (w *windowBuilder) recordUnmatched(id int64) {
 	unmatched := &w.evaluator.unmatched
 	switch {
@@ -236,6 +243,7 @@ func (w *windowBuilder) recordUnmatched(id int64) {
 	delete(w.evaluator.evaluations, id) // the span has the same information
 }
 
+// countUnacked sets the window's Unacked, if the status line will show it (PULL-5).
 func (w *windowBuilder) countUnacked() (err error) {
 	if w.ready > 0 && w.rules().Share == inbox.All && w.rules().Consume == inbox.OnAck {
 		w.window.Unacked, err = w.reader.CountShown(w.name(), w.window.Bound.Binding.Subscriber)

@@ -9,15 +9,18 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// fewLeases is enough for most pulls, and costs little to read.
+// fewLeases is the size of the first query for leases. It is enough for most pulls, and cheap to
+// read.
 const fewLeases = 64
 
-// addLowestRetries adds the items with ended leases, the lowest first, and counts those to be parked
-// (PULL-1, PULL-6). No index has ended leases in this order, so it tries the cheap ways first: few
-// have ended, or the first leases of the subscription fill the window. Only then does the store
-// sort all that have ended.
+// addLowestRetries adds the items whose leases have ended, the lowest id first, and counts those
+// that must be parked (PULL-1, PULL-6).
+//
+// No index has ended leases in this order, so two cheap cases are tried first: only a few leases
+// have ended, or the subscription's first leases already fill the window. Only otherwise does the
+// store sort all ended leases.
 func (w *windowBuilder) addLowestRetries() error {
-	if w.rules().Share != inbox.One || w.window.Bound.Subscription.IsRoute() { // a route grants no leases
+	if w.rules().Share != inbox.One || w.window.Bound.Subscription.IsRoute() { // a branch subscription grants no leases
 		return nil
 	}
 	ended, err := w.endedLeases(fewLeases + 1)
@@ -49,19 +52,21 @@ func (w *windowBuilder) addLowestRetries() error {
 	return nil
 }
 
-// retryFairness lets a consumer take turns between retries and new items (LIB-2.9).
+// retryFairness is the state with which a consumer divides its workers between retries and new
+// items (LIB-2.9).
 type retryFairness struct {
 	// A plan on a snapshot sets these.
 	due       []int64 // items with ended leases, the longest due first
 	exhausted bool    // the last leases of some items have ended
 
 	// A plan under the lock reads these.
-	leases   []inbox.Lease // on the first of the due items, as they are now
+	leases   []inbox.Lease // the current leases on the first of the due items
 	newFirst bool          // see [worker.RetrySlots]
 }
 
-// addLongestDueRetries adds the retries of a consumer. They leave all the room for new items, until
-// shareSlots divides it.
+// addLongestDueRetries adds the retries of a consumer, the longest due first. They do not count
+// toward the window's limits, so the scan can still find a full set of new items. shareSlots then
+// divides the workers between the two kinds.
 func (w *windowBuilder) addLongestDueRetries() (err error) {
 	leases, mayBeExhausted := w.fair.leases, w.fair.exhausted
 	if w.evaluate {
@@ -91,14 +96,15 @@ func (w *windowBuilder) addLongestDueRetries() (err error) {
 	return nil
 }
 
-// shareSlots leaves a consumer's window with no more retries than is their share.
+// shareSlots cuts the retries in a consumer's window down to their fair share of the workers.
 func (w *windowBuilder) shareSlots() {
 	slots := worker.RetrySlots(int(w.window.MostItems()), len(w.window.Retries), int(w.ready), w.fair.newFirst)
 	w.window.Retries = w.window.Retries[:slots]
 }
 
-// endedLeases is [storage.EndedLeaseReader.EndedLeases] for any store. A pull only needs to know
-// whether there are more than limit, but a consumer needs all to find the longest due.
+// endedLeases returns open leases that have ended, as [storage.EndedLeaseReader] does. If the store
+// lacks that port, a pull still reads only limit leases, since it just needs to know whether there
+// are more. A consumer then reads all of them, to find those that have been due longest.
 func (w *windowBuilder) endedLeases(limit int) ([]inbox.Lease, error) {
 	expiry := inbox.LeaseExpiryAt(w.evaluator.now)
 	if store := asEndedLeases(w.reader); store != nil {
@@ -110,13 +116,14 @@ func (w *windowBuilder) endedLeases(limit int) ([]inbox.Lease, error) {
 	return w.reader.Leases(w.name(), storage.LeaseQuery{State: storage.OpenLease, Ended: &expiry, Limit: limit})
 }
 
-// countExhausted counts the items whose last lease has ended.
+// countExhausted sets the window's Parked to the number of items whose last lease has ended.
 func (w *windowBuilder) countExhausted() (err error) {
 	w.window.Parked, err = w.reader.CountLeases(w.name(), exhaustedLeases(*w.rules(), w.evaluator.now))
 	return err
 }
 
-// setRetries refills the window with the items of those leases that can be retried, in their order.
+// setRetries replaces the window's retries by the items of those leases that can be retried, in the
+// same order, until the window is complete.
 func (w *windowBuilder) setRetries(leases []inbox.Lease) error {
 	w.window.Retries, w.window.ExpiredRetries, w.ready, w.bytes = nil, nil, 0, 0
 	leases = slices.DeleteFunc(slices.Clone(leases), func(l inbox.Lease) bool { return !l.Retryable(*w.rules(), w.evaluator.now) })
@@ -156,7 +163,8 @@ func (w *windowBuilder) retryBatchSize() int {
 	return size
 }
 
-// retryText returns the text of the first of the items. Ok is false if there was no time for it.
+// retryText returns the text of the item ids[0]. The other ids are prefetched. ok is false if the
+// item is gone, the time ran out, or no expression may run and the text is not cached.
 func (w *windowBuilder) retryText(items *itemBatch, ids []int64) (text string, ok bool, err error) {
 	if text, ok = w.evaluator.retryTexts[ids[0]]; ok || !w.evaluate {
 		return text, ok, nil

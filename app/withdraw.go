@@ -8,7 +8,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// withdrawal has items that their publisher takes back, and what the filters say about them.
+// withdrawal has the items that a publisher takes back, and the results of the subscriptions'
+// filters for them.
 type withdrawal struct {
 	queue   string
 	items   []int64 // ascending
@@ -62,7 +63,7 @@ func (w withdrawal) apply(tx storage.Writer, now int64) (removed []int64, err er
 	return removed, putChangedReaders(tx, before, readers)
 }
 
-// withdrawable returns those of the items that can still be withdrawn.
+// withdrawable returns those of the items that can still be withdrawn: see [inbox.Withdrawn].
 func (w withdrawal) withdrawable(r storage.Reader, readers []inbox.QueueReader, now int64) (unread []int64, _ error) {
 	allAcks, err := r.Acks(w.items)
 	if err != nil {
@@ -87,7 +88,8 @@ func (w withdrawal) withdrawable(r storage.Reader, readers []inbox.QueueReader, 
 	return unread, nil
 }
 
-// matchingReaders returns the readers whose filters may match an item.
+// matchingReaders returns the readers whose filters may match an item. If a filter has changed
+// since prepareWithdrawal, it is assumed to match.
 func (w withdrawal) matchingReaders(id int64, readers []inbox.QueueReader) []inbox.QueueReader {
 	return slices.DeleteFunc(slices.Clone(readers), func(reader inbox.QueueReader) bool {
 		sub := reader.Subscription

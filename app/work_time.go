@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// withCPUTimeout returns a context that ends when this process has worked for so long, and
-// after most in any case. On a busy machine, a process may wait for a processor for longer
-// than it works. The caller must call stop.
+// withCPUTimeout returns a context that ends when this process has used cpuLimit more processor
+// time, or after wallLimit at the latest. On a busy machine, a plain timeout could expire while the
+// process is only waiting for a processor. The caller must call stop.
 func withCPUTimeout(ctx context.Context, cpuLimit, wallLimit time.Duration) (limited context.Context, stop func()) {
 	ctx, expire := context.WithTimeout(ctx, wallLimit)
 	limited, end := context.WithCancelCause(ctx)

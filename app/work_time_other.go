@@ -4,5 +4,5 @@ package app
 
 import "time"
 
-// cpuTime returns the time of the clock: here, waiting counts as work.
+// cpuTime returns the wall-clock time, because this system does not report processor time.
 func cpuTime() time.Duration { return time.Duration(time.Now().UnixNano()) }

@@ -2,9 +2,9 @@ package domain
 
 import "strings"
 
-// StripANSI removes the escape sequences of terminals from text: colors, cursor movements,
-// titles and the targets of links. A sequence that is not complete in its line loses only
-// its escape character, so that it cannot swallow text (PULL-16).
+// StripANSI removes terminal escape sequences from text: colors, cursor movements, titles and the
+// targets of links. Of a sequence that does not end on its line, only the escape character is
+// removed, so that it cannot swallow text (PULL-16).
 func StripANSI(text string) string {
 	before, rest, found := strings.Cut(text, "\x1b")
 	if !found {
@@ -20,18 +20,19 @@ func StripANSI(text string) string {
 	return b.String()
 }
 
-// afterSequence skips the sequence of ECMA-48 whose escape character came just before text.
+// afterSequence returns the rest of text after an ECMA-48 escape sequence. text begins just after
+// the escape character. If the sequence is unknown or incomplete, text is returned unchanged.
 func afterSequence(text string) string {
 	if len(text) == 0 {
 		return text
 	}
 	rest := text[1:]
 	switch text[0] {
-	case '[': // parameters, and a letter that says what to do with them
+	case '[': // CSI: parameters and a final byte
 		if rest = strings.TrimLeft(rest, "0123456789:;<=>?"); rest != "" && rest[0] >= '@' && rest[0] <= '~' {
 			return rest[1:]
 		}
-	case ']', 'P', '_': // a string for the terminal itself
+	case ']', 'P', '_': // OSC, DCS or APC: a string with a terminator
 		end := max(strings.IndexAny(rest, "\a\x1b\n"), 0)
 		for _, terminator := range []string{"\a", "\x1b\\"} {
 			if after, ok := strings.CutPrefix(rest[end:], terminator); ok {

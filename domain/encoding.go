@@ -9,11 +9,11 @@ import (
 // TrimBOM returns text without the byte order mark that some editors put before UTF-8 (IN-1).
 func TrimBOM(text []byte) []byte { return bytes.TrimPrefix(text, []byte("\uFEFF")) }
 
-// CheckEncoding returns an error with code Invalid if the first bytes of an input show that
-// all of it needs converting: it is UTF-16, UTF-32 or gzip. What names it, such as "the text" (IN-1).
+// CheckEncoding returns an error with code Invalid if the first bytes of an input show that it is
+// UTF-16, UTF-32 or gzip. what names the input in the error, such as "the text" (IN-1).
 func CheckEncoding(what string, start []byte) error {
 	has := func(prefix string) bool { return bytes.HasPrefix(start, []byte(prefix)) }
-	// Without a mark, UTF-16 shows by the zero beside each character of ASCII.
+	// Without a byte order mark, UTF-16 is recognized by the zero byte beside each ASCII character.
 	zerosAt := func(i int) bool {
 		return len(start) >= 4 && start[i] == 0 && start[i+2] == 0 && start[1-i] != 0 && start[3-i] != 0
 	}
@@ -36,7 +36,7 @@ func CheckEncoding(what string, start []byte) error {
 }
 
 // CheckUTF8 returns an error with code Invalid unless text is valid UTF-8. The error names the
-// encoding as CheckEncoding does, or else the first wrong byte and its place (IN-1).
+// encoding as CheckEncoding does, or else the first invalid byte and its position (IN-1).
 func CheckUTF8(what string, text []byte) error {
 	if utf8.Valid(text) {
 		return nil

@@ -1,5 +1,5 @@
-// Package domain holds the error codes of all layers, and what the inbox and the outbox
-// share. The rules are in domain/inbox and domain/outbox.
+// Package domain has the error type and codes that all layers use (error.go), and the text
+// functions that the inbox and the outbox share. Their rules are in domain/inbox and domain/outbox.
 package domain
 
 import (
@@ -19,7 +19,7 @@ const (
 	Claimed          // another subscriber has acked the item or holds a live lease on it
 	Payload          // the payload is not valid
 	Expression       // an expression cannot be compiled or evaluated
-	Deadline         // the time is over
+	Deadline         // the deadline has passed
 	Output           // the output could not be written completely
 	Busy             // other processes kept the database locked
 	Full             // the disk is full
@@ -32,9 +32,9 @@ const (
 	IO               // any other error of reading or writing
 )
 
-// Error is a failure with a code. Text names the value and says what is wrong. Remedy
-// says what to do, or is empty. Both have no capital and no full stop. Err is the
-// cause, or nil.
+// Error is a failure with a code. Text names the value and says what is wrong. Remedy says what to
+// do, or is empty. Neither begins with a capital letter or ends with a full stop. Err is the cause,
+// or nil.
 type Error struct {
 	Code   Code
 	Text   string

@@ -15,8 +15,8 @@ func Similar(word string, names []string) string {
 	return name
 }
 
-// closest returns the name that takes the fewest changes to get from word, and how many.
-// Case does not matter. It returns "" if there are no names.
+// closest returns the name with the smallest edit distance from word, ignoring case, and that
+// distance. It returns "" if there are no names.
 func closest(word string, names []string) (name string, distance int) {
 	for _, n := range slices.Sorted(slices.Values(names)) {
 		if d := editDistance([]rune(strings.ToLower(word)), []rune(strings.ToLower(n))); name == "" || d < distance {
@@ -26,8 +26,8 @@ func closest(word string, names []string) (name string, distance int) {
 	return name, distance
 }
 
-// editDistance counts the characters that must be inserted, removed, replaced or swapped with
-// their neighbour to make b of a: the optimal string alignment distance.
+// editDistance counts the characters that must be inserted, removed, replaced or swapped with their
+// neighbour to turn a into b. This is the optimal string alignment distance.
 func editDistance(a, b []rune) int {
 	rows := [3][]int{make([]int, len(b)+1), make([]int, len(b)+1), make([]int, len(b)+1)}
 	for j := range rows[1] {

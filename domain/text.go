@@ -31,8 +31,8 @@ func Hidden(r rune) bool {
 	return false
 }
 
-// Plain reports whether text has only visible ASCII characters and spaces. Nearly all
-// texts do.
+// Plain reports whether text has only visible ASCII characters and spaces. That is true of nearly
+// all texts, so callers use it as a fast path.
 func Plain(text string) bool {
 	for i := range len(text) {
 		if text[i] < ' ' || text[i] >= 0x7F {
@@ -42,8 +42,8 @@ func Plain(text string) bool {
 	return true
 }
 
-// Escape writes newlines, tabs and Hidden characters of text in JSON's \u form. The
-// result is one line, and JSON keeps its meaning (PULL-16, CMD-5).
+// Escape replaces newlines, tabs and [Hidden] characters in text by JSON's \u escapes. The result
+// is one line. If text is compact JSON, its meaning stays the same (PULL-16, CMD-5).
 func Escape(text string) string {
 	if Plain(text) || !strings.ContainsFunc(text, needsEscape) && utf8.ValidString(text) {
 		return text
@@ -69,7 +69,7 @@ func writeEscape(b *strings.Builder, r rune) {
 	writeUnit(b, r)
 }
 
-// writeUnit writes a code unit of UTF-16 as JSON does.
+// writeUnit writes a UTF-16 code unit as a \u escape.
 func writeUnit(b *strings.Builder, unit rune) {
 	const digits = "0123456789abcdef"
 	b.WriteString(`\u`)
@@ -81,9 +81,8 @@ func writeUnit(b *strings.Builder, unit rune) {
 // MaxLabelBytes is the longest label that CheckLabel accepts.
 const MaxLabelBytes = 255
 
-// CheckLabel returns an error unless s is 1 to 255 bytes of UTF-8 without Hidden
-// characters, newlines and tabs (OBJ-5, OUT-1). What names the value in the error,
-// which has code Invalid.
+// CheckLabel returns an error with code Invalid unless s is 1 to 255 bytes of UTF-8 without
+// [Hidden] characters, newlines and tabs (OBJ-5, OUT-1). what names the value in the error.
 func CheckLabel(what, s string) error {
 	switch {
 	case s == "":
@@ -101,8 +100,8 @@ func CheckLabel(what, s string) error {
 	return nil
 }
 
-// JSON returns a value as one line of JSON, in which <, > and & are not escaped. The
-// value must be one that can always be encoded, such as a struct of strings and numbers.
+// JSON returns a value as one line of JSON, in which <, > and & are not escaped. It panics if the
+// value cannot be encoded, so use it only for types such as a struct of strings and numbers.
 func JSON(value any) string {
 	var b strings.Builder
 	encoder := json.NewEncoder(&b)
@@ -113,7 +112,7 @@ func JSON(value any) string {
 	return strings.TrimSuffix(b.String(), "\n")
 }
 
-// Shorten cuts a text that is too long for an error message.
+// Shorten cuts a text to 40 bytes and an ellipsis, for use in an error message.
 func Shorten(s string) string {
 	const most = 40
 	if len(s) <= most {

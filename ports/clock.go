@@ -23,8 +23,8 @@ type systemClock struct{ start time.Time }
 func (systemClock) Now() time.Time           { return time.Now() }
 func (c systemClock) Elapsed() time.Duration { return time.Since(c.start) }
 
-// ServerClock is the clock of a server, whatever time this machine has. Until the first
-// call of Set, Now returns the zero time.
+// ServerClock is a [Clock] that follows a server's time, regardless of this machine's wall clock.
+// Until the first call of Set, Now returns the zero time.
 type ServerClock struct {
 	start       time.Time
 	serverStart atomic.Int64 // the server's Unix nanoseconds at start; 0 if they are not known
@@ -33,7 +33,7 @@ type ServerClock struct {
 // NewServerClock returns a ServerClock without a time.
 func NewServerClock() *ServerClock { return &ServerClock{start: time.Now()} }
 
-// Set stores the time that the server has now.
+// Set synchronizes the clock with the server's current time.
 func (c *ServerClock) Set(now time.Time) { c.serverStart.Store(now.Add(-c.Elapsed()).UnixNano()) }
 
 // Now implements [Clock].

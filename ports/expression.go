@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// Document is what an expression can see (PULL-15).
+// Document is the input of an expression: an item and the current time (PULL-15).
 type Document struct {
 	ID        int64
 	Queue     string
@@ -15,9 +15,9 @@ type Document struct {
 	Now       int64   // Unix seconds; the result of `now` in the expression
 }
 
-// Expressions compiles filters, templates, key selectors and queries. If a text cannot
-// be compiled, the error is a *CompileError. Implementations and the values that they
-// return are safe for concurrent use. To compile the same text again is cheap.
+// Expressions compiles filters, templates, key selectors and queries. If a text cannot be compiled,
+// the error is a *CompileError. Implementations and the values that they return are safe for
+// concurrent use. Compiling the same text again is cheap.
 type Expressions interface {
 	Filter(text string) (Matcher, error)
 	Template(text string) (Renderer, error)
@@ -34,9 +34,9 @@ type Expressions interface {
 
 // Matcher is a compiled filter.
 type Matcher interface {
-	// Match reports whether one of the filter's outputs is neither false nor null
-	// (PULL-1). If ctx ends first, the error is the cause of ctx. Any other error is
-	// that of the expression, in words for a user.
+	// Match reports whether one of the filter's outputs is neither false nor null (PULL-1). If ctx
+	// ends first, the error is the cause of ctx. Any other error comes from the expression, and is
+	// worded for users.
 	Match(ctx context.Context, doc Document) (bool, error)
 	// Key returns the key that an item must have to match. Ok is false if the filter
 	// does not begin with a comparison of the key, alone or before an `and` (PULL-14).

@@ -15,9 +15,9 @@ type AckDecision struct {
 	NoteLost    bool // the owner repeated the ack with another note, which is not stored
 }
 
-// DecideAck accepts the first ack of an item, and a repeated one of its owner. It
-// refuses other subscribers, also while another one holds a live lease (ACK-1). Note
-// must be empty or have passed CheckNote.
+// DecideAck decides whether a subscriber may ack an item (ACK-1). It accepts the first ack, and a
+// repetition by the same subscriber. It returns a [ClaimedError] if another subscriber has acked
+// the item or has a live lease on it. note must be empty or have passed CheckNote.
 func DecideAck(f ClaimFacts, note string, now int64) (AckDecision, error) {
 	who := f.Bound.Binding.Subscriber
 	if f.Ack != nil {

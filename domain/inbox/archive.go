@@ -1,15 +1,15 @@
 package inbox
 
-// Shown records that a binding was shown an item, under share all with on-ack, and that
-// nobody has acked it (OBJ-3).
+// Shown is a shown mark. Under share all with on-ack, it records that an item was delivered to a
+// subscriber and that nobody has acked it yet (OBJ-3).
 type Shown struct {
 	Subscription string `json:"subscription"`
 	Subscriber   string `json:"subscriber"`
 	Item         int64  `json:"item,omitempty"`
 }
 
-// Last has the highest numbers that were ever given, also to rows that were deleted
-// (OBJ-1, OBJ-3).
+// Last has the highest item id, pull number and scheduled message number that were ever assigned,
+// including those of deleted rows (OBJ-1, OBJ-3).
 type Last struct {
 	Item      int64
 	Pull      int64

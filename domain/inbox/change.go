@@ -2,14 +2,14 @@ package inbox
 
 import "slices"
 
-// NewSubscription returns a subscription as it is after its creation or a move. Newest
-// is the newest id of its queue (SUB-3, SUB-4).
+// NewSubscription returns a subscription as it is after its creation or after a move to another
+// queue. newest is the newest id in its queue (SUB-3, SUB-4).
 func NewSubscription(name string, rules Rules, newest int64) Subscription {
 	return Subscription{Name: name, Rules: rules, Scan: startPosition(rules, newest)}
 }
 
-// NewBinding returns a new binding to sub. Under share all, the rule start sets its
-// position. Under share one, it begins at the scan (SUB-4, SUB-5).
+// NewBinding returns a new binding to sub. Under share all, its position follows from Rules.Start.
+// Under share one, it takes the subscription's shared position, Scan (SUB-4, SUB-5).
 func NewBinding(sub Subscription, subscriber string, newest int64) Binding {
 	b := Binding{Subscription: sub.Name, Subscriber: subscriber, Position: sub.Scan}
 	if sub.Rules.Share == All {
@@ -30,13 +30,13 @@ type Replacement struct {
 	Subscription Subscription
 	Bindings     []Binding
 	Moved        bool // to another queue: acks, leases and shown marks must be deleted too (SUB-3)
-	// Unlease says that open leases must be deleted, and their items marked as shown to
-	// the holders that are still bound (SUB-2, PULL-5).
+	// Unlease reports that open leases must be deleted, and that their items must be marked as
+	// shown to those lease owners that are still bound (SUB-2, PULL-5).
 	Unlease bool
 }
 
-// Replace gives sub new rules. Leases that have ended must have been parked by the old
-// rules before (PULL-6).
+// Replace returns sub and its bindings after a change to new rules. The caller must first park the
+// exhausted leases according to the old rules (PULL-6).
 func Replace(sub Subscription, bindings []Binding, rules Rules, newest int64) Replacement {
 	if rules.Queue != sub.Rules.Queue {
 		return move(sub, bindings, rules, newest)
@@ -62,6 +62,7 @@ func Replace(sub Subscription, bindings []Binding, rules Rules, newest int64) Re
 	return r
 }
 
+// move returns sub and its bindings after a move to another queue. All positions start anew.
 func move(sub Subscription, bindings []Binding, rules Rules, newest int64) Replacement {
 	r := Replacement{Subscription: NewSubscription(sub.Name, rules, newest), Moved: true}
 	for _, b := range bindings {
@@ -70,7 +71,8 @@ func move(sub Subscription, bindings []Binding, rules Rules, newest int64) Repla
 	return r
 }
 
-// lowestPosition returns the lowest position of the bindings, or none if there are no bindings.
+// lowestPosition returns the lowest position of the bindings, or the argument none if there are no
+// bindings.
 func lowestPosition(bindings []Binding, none int64) int64 {
 	if len(bindings) == 0 {
 		return none

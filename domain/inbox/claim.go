@@ -17,7 +17,7 @@ type ClaimedError struct {
 	Until int64 // Unix seconds at which the owner's live lease ends; 0 for an ack
 }
 
-// Outcome returns the line for standard output (ACK-1).
+// Outcome returns the line that a command prints on standard output for the refusal (ACK-1).
 func (e *ClaimedError) Outcome() string {
 	if e.Until != 0 {
 		return "leased by " + e.Owner + " until " + strconv.FormatInt(e.Until, 10)
@@ -33,15 +33,15 @@ func claimedError(what string, e *ClaimedError) error {
 	return &domain.Error{Code: domain.Claimed, Text: "the " + what + " was refused", Err: e, Remedy: "leave the item to its owner"}
 }
 
-// ClaimFacts is what a decision about an ack or a lease needs: who calls, the
-// subscription, and the ack and the lease of the item there.
+// ClaimFacts has the facts for a decision about an ack or a lease: the caller's binding, and the
+// item's ack and lease in that subscription.
 type ClaimFacts struct {
 	Bound BoundSubscription
 	Item  int64
 	Ack   *Ack   // nil if nobody has acked
 	Lease *Lease // nil if there is none
-	// Attempt is the one at which the caller got the item, or 0 for any. In a nack or an
-	// extension, it tells workers with one name apart (RPC-8).
+	// Attempt is the attempt in which the caller received the item, or 0 for any. In a nack or an
+	// extension, it distinguishes workers that share a subscriber name (RPC-8).
 	Attempt int64
 }
 
@@ -73,7 +73,8 @@ func DecideExtend(f ClaimFacts, length, now int64) (Lease, error) {
 	return l, nil
 }
 
-// ownLease returns the subscriber's live lease on the item.
+// ownLease returns the subscriber's live lease on the item, or an error that explains why there is
+// none. what names the refused operation.
 func (f ClaimFacts) ownLease(what string, now int64) (Lease, error) {
 	sub, l := f.Bound.Subscription, f.Lease
 	missing := func(format string, args ...any) (Lease, error) {
@@ -99,8 +100,8 @@ func (f ClaimFacts) ownLease(what string, now int64) (Lease, error) {
 	return *l, nil
 }
 
-// DecideUnpark returns the new lease of a parked item. Pulls can get the item at once,
-// with all attempts (ACK-3). Lease is nil if there is none.
+// DecideUnpark returns the new lease of a parked item. It has ended and has no attempts, so the
+// next pull can deliver the item (ACK-3). lease is the item's current lease, or nil if it has none.
 func DecideUnpark(sub Subscription, item int64, lease *Lease, now int64) (Lease, error) {
 	switch {
 	case sub.Rules.Share != One:

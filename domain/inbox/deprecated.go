@@ -103,8 +103,8 @@ func ItemTextWithin(item Item, consume Consume, rendering *Rendering, limit int)
 	return ItemText(item, consume, rendering, limit, "")
 }
 
-// withCurrentFields returns w with the values of its deprecated fields in the current ones, where
-// those are not set. It does not change the caller's items.
+// withCurrentFields returns w with each deprecated field copied to its replacement, unless that is
+// already set. It does not modify the caller's items.
 func (w Window) withCurrentFields() Window {
 	if len(w.ExpiredRetries) == 0 {
 		w.ExpiredRetries = w.Lapsed

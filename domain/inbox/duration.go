@@ -60,8 +60,8 @@ func ParseTimeout(text string) (time.Duration, error) {
 		"%q is not a duration up to 36500d", domain.Shorten(text))
 }
 
-// ParseMilliseconds reads an unsigned integer without sign or spaces. One that is too
-// large counts as the longest duration there is (OBJ-6).
+// ParseMilliseconds parses a number of milliseconds that consists of digits only, and reports
+// whether text is valid. A number above [MaxDuration] is reduced to that (OBJ-6).
 func ParseMilliseconds(text string) (time.Duration, bool) {
 	if text == "" || strings.Trim(text, "0123456789") != "" {
 		return 0, false

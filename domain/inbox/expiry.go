@@ -20,9 +20,9 @@ func CheckExpiry(expiresAt, release, now int64) error {
 	return nil
 }
 
-// Unleased returns the expired items that retention removes at now. It keeps those with
-// a live lease, because the holder can still ack them (TIME-8). Items must be
-// ascending. Leases are those on the items.
+// Unleased returns those of the expired items that retention may remove at now. It leaves out items
+// with a live lease, because the owner can still ack them (TIME-8). items must be ascending, and
+// leases are the leases on them.
 func Unleased(items []int64, leases []Lease, now int64) []int64 {
 	held := make(map[int64]bool, len(leases))
 	for _, l := range leases {

@@ -20,8 +20,8 @@ const FailurePrefix = "failure/"
 
 const maxFailureBytes = 1024
 
-// Failure returns the failure of the lease's attempt. The reason is cleaned and cut to 1 KiB,
-// never refused: the item must go back whatever its error says.
+// Failure returns the record of why the lease's attempt failed. The reason is sanitized and cut to
+// 1 KiB but never rejected, because a nack must succeed whatever its error text is.
 func (l Lease) Failure(reason string, now int64) Failure {
 	const cut = "…"
 	reason = strings.TrimSpace(Strip(strings.ToValidUTF8(reason, "\uFFFD")))
@@ -31,12 +31,14 @@ func (l Lease) Failure(reason string, now int64) Failure {
 	return Failure{Subscription: l.Subscription, Item: l.Item, Attempt: l.Attempts, At: now, Error: reason}
 }
 
-// MayHaveFailed reports whether the item may have been given back before.
+// MayHaveFailed reports whether the item may have been given back before, so that a [Failure] may
+// be stored for it.
 func (l Lease) MayHaveFailed() bool { return l.Parked || l.Owner == "" || l.Attempts > 1 }
 
-// Continues reports whether l is the lease that a worker knows as held, or a renewal of it.
-// Workers can share a name, so the attempt tells them apart. After an unpark, attempts count from
-// 1 again, but such a lease begins after the end of the old one (LIB-3).
+// Continues reports whether l is the lease held, which a worker was granted earlier, or a renewal
+// of it. Workers can share a name, so the attempt number distinguishes their leases. After an
+// unpark the attempts count from 1 again, but such a lease begins after the end of the old one
+// (LIB-3).
 func (l Lease) Continues(held Lease) bool {
 	return l.Owner == held.Owner && l.Attempts == held.Attempts && l.Granted < held.Until
 }

@@ -2,22 +2,23 @@ package inbox
 
 import "slices"
 
-// LimitsPrefix and a queue's name are the name of the state with that queue's HeldLimits.
+// LimitsPrefix, followed by a queue's name, is the name of the state that stores the queue's
+// [HeldLimits].
 const LimitsPrefix = "retention/"
 
-// HeldLimit is a retention limit that keeps more than the default. The store remembers it, so
-// that other publishers respect it (RET-5).
+// HeldLimit is a remembered limit: a retention limit that keeps more than the default. The store
+// records it with its owner, so that other publishers respect it (RET-5).
 type HeldLimit struct {
 	Owner    string `json:"owner"`
 	MaxItems int64  `json:"max_items"` // 0 means no limit
 	MaxAge   int64  `json:"max_age"`   // seconds; 0 means no limit
 }
 
-// HeldLimits are those of one queue, one for each owner, the oldest first.
+// HeldLimits are the remembered limits of one queue, one for each owner, the oldest first.
 type HeldLimits []HeldLimit
 
-// maxEqualLimits is how many owners of the same limit are remembered. Each run of a container
-// may be a new owner.
+// maxEqualLimits is how many owners of the same limit are remembered. Without a bound the list
+// would grow forever, since each run of a container may be a new owner.
 const maxEqualLimits = 16
 
 // Retention returns the limit without its owner.
@@ -28,7 +29,8 @@ func (r Retention) KeepsMore() bool {
 	return r.MaxItems == 0 || r.MaxItems > DefaultRetention().MaxItems
 }
 
-// With returns the limits after a publish by an owner whose configuration says own.
+// With returns the remembered limits after a publish by owner, whose configured limits are own. It
+// does not modify h.
 func (h HeldLimits) With(owner string, own Retention) HeldLimits {
 	limit := HeldLimit{owner, own.MaxItems, own.MaxAge}
 	if owner == "" || slices.Contains(h, limit) {
@@ -50,8 +52,9 @@ func (h HeldLimits) With(owner string, own Retention) HeldLimits {
 	return append(h, limit)
 }
 
-// Over returns the limits that restrain a publisher's own count limit. None restrains a limit
-// below the default, which somebody has chosen on purpose.
+// Over returns the remembered limits that take precedence over a publisher's own count limit. That
+// is all of them, unless own is below the default: such a limit was chosen on purpose, and applies
+// as written.
 func (h HeldLimits) Over(own Retention) HeldLimits {
 	if own.MaxItems < DefaultRetention().MaxItems {
 		return nil
@@ -59,7 +62,8 @@ func (h HeldLimits) Over(own Retention) HeldLimits {
 	return h
 }
 
-// Keep reports whether an owner keeps the oldest of count items, which is age seconds old.
+// Keep reports whether any of the limits keeps the oldest item of a queue, if the queue has count
+// items and that item is age seconds old.
 func (h HeldLimits) Keep(count, age int64) bool {
 	return slices.ContainsFunc(h, func(l HeldLimit) bool {
 		return l.Retention().Excess(count) == 0 && (l.MaxAge == 0 || age <= l.MaxAge)

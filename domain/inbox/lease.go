@@ -1,7 +1,7 @@
 package inbox
 
-// clockSlack is a number of seconds. If a stored time is further in the future than is
-// possible plus this, the clock was wrong when it was stored (STO-7).
+// clockSlack is the tolerance for differences between clocks, in seconds. A stored time that is
+// further in the future than this allows is taken to come from a wrong clock (STO-7).
 const clockSlack = 60
 
 // LeaseExpiry says which leases have ended, as two limits that a store can use in a query. A
@@ -22,17 +22,17 @@ func (e LeaseExpiry) Ended(l Lease) bool {
 	return l.Until <= e.UntilAtMost || l.Granted > e.GrantedAfter
 }
 
-// Live reports whether the lease hides its item at now (PULL-6).
+// Live reports whether the lease is in effect at now, so that no pull delivers its item (PULL-6).
 func (l Lease) Live(now int64) bool {
 	return !l.Parked && !LeaseExpiryAt(now).Ended(l)
 }
 
-// Held reports whether the lease's owner has the item at now. During the delay of a
-// nack, a lease is live but has no owner (ACK-3).
+// Held reports whether the lease is live at now and has an owner. During the delay after a nack, a
+// lease is live but has no owner (ACK-3).
 func (l Lease) Held(now int64) bool { return l.Owner != "" && l.Live(now) }
 
-// HeldBy returns the items up to through that a subscriber has leased at now. Leases
-// must be ascending by item (ACK-3).
+// HeldBy returns the items with ids up to through that a subscriber has leased at now. leases must
+// be ascending by item (ACK-3).
 func HeldBy(leases []Lease, subscriber string, through, now int64) []int64 {
 	var items []int64
 	for _, l := range leases {
@@ -43,8 +43,8 @@ func HeldBy(leases []Lease, subscriber string, through, now int64) []int64 {
 	return items
 }
 
-// Grant returns the lease that a pull at now gives to owner. Attempts is the number of
-// earlier leases on the item (PULL-5).
+// Grant returns the lease that a pull at now gives to owner. attempts is the number of earlier
+// leases on the item (PULL-5).
 func Grant(rules Rules, subscription, owner string, item, attempts, now int64) Lease {
 	return Lease{
 		Subscription: subscription, Item: item, Owner: owner,
@@ -52,9 +52,9 @@ func Grant(rules Rules, subscription, owner string, item, attempts, now int64) L
 	}
 }
 
-// Due reports whether a binding is due at now (PULL-10). If its time is further away
-// than the interval and a minute, it was stored with a wrong clock, and the binding is
-// due (STO-7).
+// Due reports whether a binding with the due time nextAt and the interval every is due at now
+// (PULL-10). A due time that is more than the interval and a minute away was stored with a wrong
+// clock, so the binding is due then too (STO-7).
 func Due(nextAt, every, now int64) bool {
 	return nextAt <= now || nextAt > now+every+clockSlack
 }

@@ -25,9 +25,9 @@ const (
 // take six bytes there.
 const maxMessagePayload = 6*MaxMessageBytes + 1<<10
 
-// maxWithholdSeconds is how long an answer is kept for the command that waits for it, in seconds.
-// A live command takes it within a second. If the command was killed, the agent gets the
-// answer after this time (MSG-5).
+// maxWithholdSeconds is how long an answer is withheld from pulls for the command that waits for
+// it. A running command takes the answer within a second. If the command was killed, the agent gets
+// the answer as mail after this time (MSG-5).
 const maxWithholdSeconds = 30
 
 // Mailbox returns the name of an agent's mailbox, which is a queue and a subscription
@@ -46,7 +46,7 @@ func Mailbox(name string) (string, error) {
 // MailboxOwner returns the agent whose mailbox the queue is, or "" for other queues.
 func MailboxOwner(queue string) string {
 	name, found := strings.CutPrefix(queue, mailboxPrefix)
-	if !found { // a pull asks this for each item, so don't make an error
+	if !found { // a pull calls this for each item, so avoid allocating an error
 		return ""
 	}
 	if _, err := Mailbox(name); err != nil {
@@ -55,7 +55,7 @@ func MailboxOwner(queue string) string {
 	return name
 }
 
-// OwnMailbox reports whether b is the agent's own mailbox.
+// OwnMailbox reports whether b binds an agent to its own mailbox.
 func (b BoundSubscription) OwnMailbox() bool {
 	return MailboxOwner(b.Subscription.Name) == b.Binding.Subscriber && b.Subscription.Rules.Queue == b.Subscription.Name
 }
@@ -71,23 +71,24 @@ func (b BoundSubscription) Answered(acks []Ack) (messages []int64) {
 	return messages
 }
 
-// ByMessage reports whether b is the agent's own mailbox, and a message created it, perhaps
-// to a name with a typo. Such a mailbox starts with new items, and the one that init creates
-// with all (MSG-6).
+// ByMessage reports whether b is an agent's own mailbox that was created implicitly by a message,
+// whose recipient may be a typo. Such a mailbox has the rule [StartNew], whereas one that was
+// opened explicitly, as by tundish init, has [StartAll] (MSG-6).
 func (b BoundSubscription) ByMessage() bool {
 	return b.OwnMailbox() && b.Subscription.Rules.Start == StartNew
 }
 
 // Message is the payload of an item in a mailbox: what one agent writes to another.
 type Message struct {
-	From string // who gets the answer
+	From string // the sender, who gets the answer
 	Text string
 	Re   int64 // id of the message that this one answers; 0 for none
 	// Until is set in a question that a command waits for: the Unix second at which it
 	// stops waiting.
 	Until int64
-	// Held is set in an answer that a command waits for: no pull delivers it. A copy
-	// without Held is scheduled for this Unix second, in case nobody takes it (MSG-5).
+	// Held is set in an answer that is withheld for a waiting command, so that no pull delivers it.
+	// It is the Unix second for which a copy without Held is scheduled, in case the command never
+	// takes the answer (MSG-5).
 	Held int64
 }
 
@@ -143,8 +144,8 @@ func ParseMessage(queue string, payload []byte) (m Message, ok bool) {
 	return m, err == nil && m.Check() == nil
 }
 
-// HoldAnswer returns the Unix second until which an answer given at now is kept for the
-// command that waits for it, or 0 if no command waits any more (MSG-5).
+// HoldAnswer returns the Unix second until which an answer to m, given at now, is withheld from
+// pulls for the command that waits for it. It returns 0 if no command waits any more (MSG-5).
 func (m Message) HoldAnswer(now int64) int64 {
 	if m.Until <= now {
 		return 0
@@ -152,8 +153,8 @@ func (m Message) HoldAnswer(now int64) int64 {
 	return min(m.Until, now+maxWithholdSeconds)
 }
 
-// Held reports whether the item is an answer that is kept for the command that waits for
-// it. No pull delivers it (MSG-5).
+// Held reports whether the item is an answer that is withheld for the command that waits for it. No
+// pull delivers such an item (MSG-5).
 func (i Item) Held() bool {
 	m, ok := ParseMessage(i.Queue, i.Payload)
 	return ok && m.Held != 0
@@ -174,9 +175,9 @@ func ConversationKey(message Item) string {
 	return conversationPrefix + strconv.FormatInt(message.ID, 10)
 }
 
-// messageText returns what the agent reads: the sender and how to answer, and then the
-// text. If the text is cut, the first line stays (MSG-3). In single quotes, the shell leaves
-// backticks and $ alone (SES-11).
+// messageText returns the text of a message in a pull. The first line names the sender and says how
+// to answer, so that it survives if the text is cut (MSG-3). The suggested command uses single
+// quotes, in which the shell leaves backticks and $ alone (SES-11).
 func messageText(item Item, m Message, program string, now int64) string {
 	tag, id := Tag(item.Queue, item.ID), strconv.FormatInt(item.ID, 10)
 	head, howToAnswer := tag+" from "+m.From, "; to answer: "+cmp.Or(program, Program)+" reply "+id+" '…'"
@@ -189,8 +190,8 @@ func messageText(item Item, m Message, program string, now int64) string {
 	return escapeForgedLines(head+ageText(now-item.CreatedAt)+howToAnswer+"\n"+Strip(breakAtReturns(m.Text)), tag)
 }
 
-// breakAtReturns gives each state of a progress line a line of its own. Without its carriage
-// returns, the words would stick together (IN-1).
+// breakAtReturns turns carriage returns into newlines, so that each update of a progress line gets
+// its own line. If they were just stripped, the words would run together (IN-1).
 func breakAtReturns(text string) string {
 	if !strings.Contains(text, "\r") {
 		return text
@@ -202,7 +203,8 @@ func breakAtReturns(text string) string {
 	return strings.Join(lines, "\n")
 }
 
-// ageText returns the age of a message that is older than ten minutes, and else "" (SES-12).
+// ageText returns a phrase such as ", sent 3 hours ago", or "" for an age of ten minutes or less
+// (SES-12).
 func ageText(seconds int64) string {
 	const minute, hour, day = 60, 3600, 24 * 3600
 	switch {
@@ -216,7 +218,8 @@ func ageText(seconds int64) string {
 	return ""
 }
 
-// looksLikeMessageHeader reports whether line looks like the first line of a message without its tag.
+// looksLikeMessageHeader reports whether line looks like the first line of a message without its
+// tag.
 func looksLikeMessageHeader(line string) bool {
 	const from = "from"
 	if len(line) < len(from) || !strings.EqualFold(line[:len(from)], from) {

@@ -33,9 +33,9 @@ func checkName(what, name string) error {
 	return nil
 }
 
-// FitName makes a name for a subscriber or a subscription of a text. The parts of the text
-// that a name can contain are joined with hyphens, and cut to at most size bytes. The name
-// is empty if there are none.
+// FitName derives a valid subscriber or subscription name from text. It joins the runs of allowed
+// characters with hyphens, and cuts the result to at most size bytes. The name is empty if nothing
+// remains.
 func FitName(text string, size int) string {
 	var parts []string
 	for _, part := range strings.FieldsFunc(text, func(r rune) bool { return !isNameRune(r) }) {

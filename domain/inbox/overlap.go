@@ -2,9 +2,9 @@ package inbox
 
 import "strings"
 
-// Includes reports whether a subscriber of both r and other gets every item of other
-// twice. The two may differ only in where they begin, and in a filter that selects fewer
-// items. Other filters are not compared.
+// Includes reports whether r delivers every item that other delivers, so that a subscriber of both
+// would get those items twice. It recognizes only rules that are equal except for Start and Filter,
+// and where other's filter is the same as r's or has the form "(r's filter) and (…".
 func (r Rules) Includes(other Rules) bool {
 	fewer := r.Filter == other.Filter || strings.HasPrefix(other.Filter, "("+r.Filter+") and (")
 	r.Filter, r.Start = other.Filter, other.Start

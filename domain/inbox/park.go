@@ -1,7 +1,7 @@
 package inbox
 
-// A parked item is the dead letter of a share-one subscription: no pull gets it, until
-// somebody unparks it.
+// A parked item is a dead letter of a share-one subscription: no pull delivers it until it is
+// unparked.
 
 // IsParked reports whether the item of a lease is parked at now: it was stored as parked,
 // or the last lease that the rules allow has ended (PULL-6).
@@ -10,8 +10,9 @@ func (l Lease) IsParked(rules Rules, now int64) bool {
 	return l.Parked || rules.Share == One && ended.Ended(l) && l.Attempts >= attempts
 }
 
-// ParkLimits returns the same rule as limits that a store can use in a query: under share
-// one, an item is parked if its lease has ended and was at least this attempt (PULL-6).
+// ParkLimits expresses the rule of [Lease.IsParked] as limits that a store can use in a query.
+// Under share one, an item is parked if its lease has ended and has at least the returned number of
+// attempts (PULL-6).
 func ParkLimits(rules Rules, now int64) (ended LeaseExpiry, attempts int64) {
 	return LeaseExpiryAt(now), rules.MaxAttempts
 }

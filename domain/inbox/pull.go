@@ -6,8 +6,8 @@ const (
 	MinMaxBytes     = 400
 )
 
-// minItemRoom is the space that a due subscription needs besides the longest status
-// line. With less, it waits (PULL-10).
+// minItemRoom is the number of bytes that a due subscription needs in addition to its longest
+// status line. If fewer are left, it waits for the next pull (PULL-10).
 const minItemRoom = 64
 
 // Batch is what a pull prints for one binding, and the state after the commit.
@@ -21,7 +21,7 @@ type Batch struct {
 	SubscriptionChanged bool
 	Binding             Binding // the new state, except LastPull
 	BindingChanged      bool
-	Park                bool    // ended last leases must be parked
+	Park                bool    // exhausted leases must be stored as parked
 	Leases              []Lease // to be stored
 	ExpiredRetries      []int64 // items whose leases must be deleted (TIME-7)
 	Acks                []Ack   // to be stored
@@ -92,14 +92,14 @@ func (p Plan) Empty() bool {
 // one byte budget (PULL-9, PULL-10).
 type Planner struct {
 	now        int64
-	bytesLeft  int // bytes of the budget that are not used yet
-	hasItems   bool
+	bytesLeft  int  // the unused part of the budget
+	hasItems   bool // some window has contributed an item
 	itemsOnly  bool // print no status line without an item
 	windows    []Window
-	selections []selection
+	selections []selection // one for each window
 }
 
-// NewPlanner starts the plan of a pull at now. Budget is in bytes.
+// NewPlanner starts the plan of a pull at now. budget is the size limit of the output in bytes.
 func NewPlanner(budget int, now int64) *Planner {
 	return &Planner{now: now, bytesLeft: budget}
 }
@@ -114,7 +114,8 @@ func (p *Planner) Room(b BoundSubscription) bool {
 	return statusReserve(b.Binding.Subscription, b.Binding.Subscriber)+minItemRoom <= p.bytesLeft
 }
 
-// Add chooses the window's items. Room must have returned true.
+// Add selects the items of a window that fit into the budget. Call it only if Room has returned
+// true for the window's binding.
 func (p *Planner) Add(w Window) {
 	w = w.withCurrentFields()
 	reserve := statusReserve(w.Bound.Binding.Subscription, w.Bound.Binding.Subscriber)
@@ -127,8 +128,8 @@ func (p *Planner) Add(w Window) {
 	p.selections = append(p.selections, s)
 }
 
-// Plan completes the plan: status lines without items get the space that the items have
-// left (PULL-10).
+// Plan returns the finished plan. A status line without items is printed only if it fits into the
+// space that the items have left (PULL-10).
 func (p *Planner) Plan() Plan {
 	var plan Plan
 	for i, w := range p.windows {
@@ -194,8 +195,8 @@ func (p *Planner) batch(w Window, s selection, status Status, printed bool) Batc
 	return b
 }
 
-// skipped counts the items that a selection skips: errors of the filter, and expired
-// items. Expired items that were leased always count.
+// skipped counts the items that a selection passes without delivering them: those on which the
+// filter failed, and expired ones. Expired retries count regardless of the selection.
 func (w Window) skipped(s selection) Counts {
 	return Counts{Errors: s.errors, Dropped: s.dropped + int64(len(w.ExpiredRetries))}
 }
@@ -207,7 +208,8 @@ func addCounts(counts *Counts, lastError *string, skipped Counts, text string) {
 	}
 }
 
-// addClaims adds the acks, leases or shown marks that the rules ask for (PULL-5).
+// addClaims adds to b the acks, leases or shown marks that the rules require for the delivered
+// items (PULL-5).
 func (p *Planner) addClaims(b *Batch, s selection) {
 	rules, name, who := b.Subscription.Rules, b.Binding.Subscription, b.Binding.Subscriber
 	one := func(item, attempts int64) {

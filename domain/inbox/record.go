@@ -1,7 +1,7 @@
 package inbox
 
-// Item is a published item (OBJ-1). Ids rise in the order of the commits, over all
-// queues, and are never used twice.
+// Item is a published item (OBJ-1). Ids rise in the order of the commits, across all queues, and
+// are never reused.
 type Item struct {
 	ID        int64
 	Queue     string
@@ -11,7 +11,8 @@ type Item struct {
 	ExpiresAt int64   // Unix seconds; not delivered from then on; 0 means never (TIME-6)
 }
 
-// Counts has what happened since the last report (PULL-7).
+// Counts has the numbers of items that were not delivered as usual since a status line last
+// reported them (PULL-7).
 type Counts struct {
 	Dropped int64 `json:"dropped"` // unread matching items that retention removed (RET-2)
 	Errors  int64 `json:"errors"`  // items skipped because the filter failed (PULL-2)
@@ -27,14 +28,14 @@ func (c Counts) Plus(d Counts) Counts {
 type Subscription struct {
 	Name  string
 	Rules Rules
-	// Broken says why the stored rules cannot be used. Then only Rules.Queue is set,
-	// and nothing is delivered (PULL-10). Otherwise it is empty.
+	// Broken says why the stored rules cannot be used, or is empty if they can. In a broken
+	// subscription only Rules.Queue is set, and nothing is delivered (PULL-10).
 	Broken string
 	// Scan is the position of all subscribers under share one: the id of the last item
 	// that was scanned (OBJ-2). It is not used under share all.
 	Scan       int64
 	Unreported Counts
-	LastError  string // of the filter, under share one; empty if there is none
+	LastError  string // the filter's last error under share one; empty if there is none
 }
 
 // Span is a range of ids: After < id ≤ Through. It is empty if Through is 0.
@@ -54,10 +55,11 @@ type Binding struct {
 	NextAt       int64 // Unix seconds; due from then on
 	LastPull     int64 // number of the last pull that delivered; 0 for none
 	Unreported   Counts
-	LastError    string // of the filter, under share all; empty if there is none
-	// Judged is a range after Position in which `latest` has checked all items without
-	// a match, while older items still wait (PULL-14). For latest per key, only items
-	// with the same key as item Position+1 were checked (SEL-1).
+	LastError    string // the filter's last error under share all; empty if there is none
+	// Judged saves the progress of a scan that ran out of time. Under select latest, it is a range
+	// of ids after Position in which no item matches, while older items are still unchecked
+	// (PULL-14). Under latest per key, it covers only the items with the same key as item
+	// Position+1 (SEL-1).
 	Judged Span
 }
 
@@ -69,7 +71,8 @@ type BoundSubscription struct {
 	Newest       int64
 }
 
-// Position returns the binding's position. Under share one that is the scan (CMD-1).
+// Position returns the id after which the binding's unread items begin. Under share one, that is
+// the subscription's Scan (CMD-1).
 func (b BoundSubscription) Position() int64 {
 	if b.Subscription.Rules.Share == One {
 		return b.Subscription.Scan
@@ -86,9 +89,9 @@ type Ack struct {
 	Note         string `json:"note,omitempty"` // empty if there is none (ACK-3)
 }
 
-// Lease gives an item to one subscriber for some time (OBJ-4). It is live until the
-// second Until. A parked one is never granted again (PULL-6). A lease without an owner
-// comes from a nack: until Until, no pull gets the item, and nobody owns it (ACK-3).
+// Lease gives an item to one subscriber until the second Until (OBJ-4). If Parked is set, the item
+// is a dead letter and is not leased again (PULL-6). A lease without an owner results from a nack,
+// and only keeps pulls from delivering the item before Until (ACK-3).
 type Lease struct {
 	Subscription string `json:"subscription"`
 	Item         int64  `json:"item,omitempty"`

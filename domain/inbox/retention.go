@@ -8,15 +8,15 @@ type Retention struct {
 	MaxAge   int64 // seconds
 }
 
-// DefaultRetention is for queues that the configuration does not list.
+// DefaultRetention returns the limits for queues that the configuration does not list.
 func DefaultRetention() Retention { return Retention{MaxItems: 10000} }
 
 // MaxRemoval is the largest number of items that one publish removes (RET-4).
 const MaxRemoval = 1000
 
-// Removal returns how many items a publish may remove if it has stored some. It is more
-// than stored, so that a queue over its limit shrinks, but not so many that others wait
-// long (RET-4).
+// Removal returns how many items a publish may remove, given how many it has stored. The result is
+// higher than stored, so that a queue over its limit shrinks, but low enough that other writers do
+// not wait long (RET-4).
 func Removal(stored int) int {
 	const more = 250
 	return min(stored+more, MaxRemoval)
@@ -29,8 +29,8 @@ type QueueReader struct {
 	LowestOpen   int64 // lowest item with a lease that was neither acked nor parked; 0 for none
 }
 
-// AgedBefore returns the time before which items are too old. Ok is false if there is
-// no age limit (RET-2). An item of exactly that age stays.
+// AgedBefore returns the Unix second before which an item must have been created to be too old at
+// now. ok is false if there is no age limit (RET-2). An item of exactly the maximum age stays.
 func (r Retention) AgedBefore(now int64) (before int64, ok bool) {
 	return now - r.MaxAge, r.MaxAge > 0
 }
@@ -43,12 +43,13 @@ func (r Retention) Excess(count int64) int64 {
 	return max(0, count-r.MaxItems)
 }
 
-// Hold returns the highest id that the count limit may remove: all bound subscribers
-// have passed it, and it is below the lowest open lease of share-one subscriptions with
-// subscribers (RET-1). A subscription without subscribers holds nothing back (RET-3),
-// and neither does a closed session (SES-8).
-// If its rules cannot be read, both share all and share one are assumed. If nobody
-// holds anything back, Hold returns top.
+// Hold returns the retention floor: the highest id that the count limit may remove, and at most
+// top. All bound subscribers have passed that id, and it is below the lowest open lease of each
+// share-one subscription that has subscribers (RET-1).
+//
+// A subscription without subscribers does not lower the floor (RET-3), and neither does a closed
+// session (SES-8). A subscription whose rules cannot be read is treated as both share all and share
+// one.
 func Hold(readers []QueueReader, top int64) int64 {
 	for _, r := range readers {
 		r.Bindings = slices.DeleteFunc(slices.Clone(r.Bindings), func(b Binding) bool { return b.NextAt == Suspended })
@@ -75,11 +76,11 @@ type Loss struct {
 	Subscription string
 	Subscriber   string // empty under share one, where the subscription counts it
 	Item         int64
-	Certain      bool // it had an open lease, so it counts without the filter
+	Certain      bool // the item had an open lease, so it counts without running the filter
 }
 
-// Losses lists the losses of all readers of a queue. Removed must be ascending. Acks
-// and leases are those on the removed items.
+// Losses returns the losses that the readers of a queue suffer if the items in removed are deleted.
+// removed must be ascending. acks and leases are those on these items.
 func Losses(readers []QueueReader, removed []int64, acks []Ack, leases []Lease) []Loss {
 	type claim struct {
 		subscription string
@@ -116,15 +117,15 @@ func Losses(readers []QueueReader, removed []int64, acks []Ack, leases []Lease) 
 	return losses
 }
 
-// isUnscanned reports whether a binding has not scanned an item, so that the filter may match
-// it. Under latest per key, Judged is about one key only.
+// isUnscanned reports whether a binding has not checked an item yet, so that the filter may match
+// it. Under latest per key, Judged covers only one key and so proves nothing here.
 func (r Rules) isUnscanned(b Binding, id int64) bool {
 	return id > b.Position && (r.Select == LatestPerKey || !b.Judged.Has(id))
 }
 
-// Drop adds the losses to the counts of their readers. Matches reports whether the
-// filter of a subscription matched an item. It must return false if the filter failed,
-// and true if there was no time for it (RET-4).
+// Drop adds the losses to the Dropped counts of their readers, in place. matches reports whether
+// the filter of a subscription matched an item. It must return false if the filter failed, and true
+// if there was no time to run it (RET-4).
 func Drop(readers []QueueReader, losses []Loss, matches func(subscription string, item int64) bool) {
 	type who struct{ subscription, subscriber string }
 	dropped := make(map[who]int64)
@@ -143,9 +144,9 @@ func Drop(readers []QueueReader, losses []Loss, matches func(subscription string
 	}
 }
 
-// Advance returns a position after items were removed. It moves to the last removed
-// item before next, which is the first item that is kept after the position (RET-2).
-// Removed must be ascending. Next is 0 if no item is kept.
+// Advance returns a position after items were removed. The position moves past the removed items
+// that directly follow it, but never past a kept item (RET-2). removed must be ascending. next is
+// the first kept item after the position, or 0 if there is none.
 func Advance(position int64, removed []int64, next int64) int64 {
 	for _, id := range removed {
 		if next != 0 && id > next {

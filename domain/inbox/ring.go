@@ -11,14 +11,17 @@ type Question struct {
 	From, To, Text string
 }
 
-// Ring returns the shortest chain of questions through which reader waits for asker, or nil
-// if there is none. The first is from reader, and the last is to asker. If asker waited for
-// reader too, nobody could go on. open returns the open questions to an agent (SES-13).
+// Ring detects a deadlock between agents that wait for each other's answers (SES-13). It is called
+// when asker is about to wait for reader. It returns the shortest chain of open questions through
+// which reader already waits for asker, or nil if there is none. The first question is from reader,
+// and the last is to asker. open returns the open questions to an agent.
 //
-// sole maps each role that only one session reads to that session. Who waits for such a role
-// waits for the session.
+// sole maps each role that only one session reads to that session. Waiting for such a role counts
+// as waiting for the session.
 func Ring(asker, reader string, sole map[string]string, open func(to string) ([]Question, error)) ([]Question, error) {
 	reader = cmp.Or(sole[reader], reader)
+	// This is a breadth-first search from asker. chains has, for each agent that was reached, the
+	// questions through which it waits for asker.
 	chains := map[string][]Question{asker: nil}
 	for frontier := []string{asker}; len(frontier) > 0 && chains[reader] == nil; frontier = frontier[1:] {
 		for role, session := range sole {

@@ -121,9 +121,9 @@ func (r Rules) checkValues() error {
 // fields.
 func (r Rules) JSON() string { return domain.JSON(r) }
 
-// ParseRules parses stored rules. An unknown field comes from a newer version, and the
-// rules cannot be used then, as with a value out of range (PULL-10). Old queue names
-// that are not allowed any more are accepted (STO-6).
+// ParseRules parses stored rules. It returns an error for a value out of range, and for an unknown
+// field, which must come from a newer version (PULL-10). It accepts old queue names that are no
+// longer allowed (STO-6).
 func ParseRules(text string) (Rules, error) {
 	dec := json.NewDecoder(strings.NewReader(text))
 	dec.UseNumber()
@@ -144,8 +144,9 @@ func ParseRules(text string) (Rules, error) {
 	return r, nil
 }
 
-// RulesFor returns the parsed rules of a subscription to a queue. Broken says why they cannot
-// be used. Then only Queue is set (PULL-10).
+// RulesFor returns the Rules and Broken fields for a stored subscription to a queue. parsed and err
+// are the results of [ParseRules]. If the rules cannot be used, broken says why and only
+// rules.Queue is set (PULL-10).
 func RulesFor(queue string, parsed Rules, err error) (rules Rules, broken string) {
 	switch {
 	case err != nil:
@@ -156,8 +157,9 @@ func RulesFor(queue string, parsed Rules, err error) (rules Rules, broken string
 	return parsed, ""
 }
 
-// decodeObject reads an object of plain values token by token. A hook reads only a few of
-// them, and encoding/json would spend more time on reflection than on all of them.
+// decodeObject reads a JSON object of scalar values token by token, and calls set for each field.
+// It avoids reflection, whose setup in encoding/json would take longer than parsing the few objects
+// that a hook reads.
 func decodeObject(dec *json.Decoder, set func(name string, value json.Token) error) error {
 	open, err := dec.Token()
 	switch {

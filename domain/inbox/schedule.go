@@ -1,8 +1,8 @@
 package inbox
 
-// Scheduled is a message that waits for its time. It is not an item yet. The first
-// publish to its queue, or pull from it, that finds it due gives it the next id, so no
-// position has passed it (TIME-1).
+// Scheduled is a message that is not an item yet, because its time has not come. Once it is due,
+// the next publish or pull on its queue turns it into an item with a new id, so that no position
+// can have passed it (TIME-1).
 type Scheduled struct {
 	Number    int64 // for `unschedule`
 	Queue     string
@@ -23,10 +23,9 @@ type DueBy struct {
 	MadeAfter int64 // due if Delayed and MadeAt > this
 }
 
-// DueAt returns the limits at now. If a delay began more than a minute in the future,
-// the clock was wrong then. Nobody knows how much of the delay is left, so it is over,
-// as for due times and leases (STO-7). A time that the publisher named is always waited
-// for.
+// DueAt returns the limits at now. A delay that began more than a minute in the future was stored
+// with a wrong clock. Its remaining length is unknown, so it counts as over, as with due times and
+// leases (STO-7). A fixed time that the publisher named is always respected.
 func DueAt(now int64) DueBy { return DueBy{AtMost: now, MadeAfter: now + clockSlack} }
 
 // Has reports whether a message is due.

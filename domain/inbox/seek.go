@@ -9,9 +9,9 @@ type Place struct {
 	New   bool  // after all items
 }
 
-// At returns the position for a place: the id after which the next pull begins. First
-// is the lowest id that was created at Since or later, or 0 for none. The position is
-// never after the newest item, so that later items are not skipped (SEEK-1).
+// At returns the position for a place: the id after which the next pull begins. first is the lowest
+// id that was created at Since or later, or 0 for none. newest is the queue's newest id. The
+// position never exceeds it, so that later items are not skipped (SEEK-1).
 func (p Place) At(first, newest int64) int64 {
 	switch {
 	case p.New, p.Since > 0 && first == 0:
@@ -24,10 +24,12 @@ func (p Place) At(first, newest int64) int64 {
 	return 0
 }
 
-// Seek moves a subscriber to a position and makes it due. Under share one, this moves
-// the scan of all subscribers. Their own positions count again after a change to share
-// all, so none may stay after the scan (SUB-2, SEEK-2). Acks, leases and counts do not
-// change.
+// Seek returns a subscription and its bindings after one subscriber was moved to a position and
+// made due. Acks, leases and counts do not change.
+//
+// Under share one, it moves the position that all subscribers share. It also lowers each binding's
+// own position to at most that, because those apply again after a change to share all (SUB-2,
+// SEEK-2).
 func Seek(sub Subscription, bindings []Binding, subscriber string, position, now int64) (Subscription, []Binding) {
 	moved := slices.Clone(bindings)
 	one := sub.Rules.Share == One

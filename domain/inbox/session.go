@@ -8,7 +8,8 @@ import (
 	"strings"
 )
 
-// RouteWait is how many seconds the news of a branch waits for a session (SES-9).
+// RouteWait is how many seconds an item about a branch waits for a session to take over that branch
+// (SES-9).
 const RouteWait = 24 * 60 * 60
 
 // Suspended is the NextAt of a binding whose session is closed. Such a binding keeps its
@@ -18,15 +19,15 @@ const Suspended = -1
 // maxStem leaves room in a session's name for a suffix, the host and a number.
 const maxStem = 32
 
-// digest returns 12 hexadecimal digits that stand for some texts.
+// digest returns a hash of some texts as 12 hexadecimal digits.
 func digest(parts ...string) string {
 	sum := sha256.Sum256([]byte(strings.Join(parts, "\x00")))
 	return hex.EncodeToString(sum[:6])
 }
 
-// FolderStems returns how the names of a folder's sessions may begin, the best first. The
-// later ones are for a folder whose name another folder has reserved. identity tells the
-// folder from all others, also from those of other machines (SES-4).
+// FolderStems returns the possible prefixes for the names of a folder's sessions, the best first.
+// The later ones are used if another folder has reserved the folder's name. identity must be unique
+// to the folder, even across machines (SES-4).
 func FolderStems(name, identity string) []string {
 	stem := cmp.Or(strings.Trim(FitName(strings.ReplaceAll(name, ":", "-"), maxStem), ".-"), "work")
 	suffix := digest(identity)
@@ -48,13 +49,13 @@ const (
 	routePrefix       = "tundish:"
 )
 
-// Reservation returns the record that reserves a stem for a folder. It is a subscription
-// without subscribers, so that every store and every export can hold it.
+// Reservation returns the record that reserves a stem for a folder. It takes the form of a
+// subscription without subscribers, so that every store and every export can contain it.
 func Reservation(stem, identity string) Subscription {
 	return Subscription{Name: reservationPrefix + stem, Rules: DefaultRules(reservationPrefix + digest(identity))}
 }
 
-// Reserves returns the stem that s reserves, or "" if it is no reservation.
+// Reserves returns the stem that s reserves, or "" if s is not a [Reservation].
 func (s Subscription) Reserves() string {
 	if stem, ok := strings.CutPrefix(s.Name, reservationPrefix); ok && strings.HasPrefix(s.Rules.Queue, reservationPrefix) {
 		return stem
@@ -62,15 +63,15 @@ func (s Subscription) Reserves() string {
 	return ""
 }
 
-// Route returns the subscription that takes the news of a branch to one session of a user.
-// rules select that news (SES-9).
+// Route returns a branch subscription, which delivers each item about a branch to exactly one of a
+// user's sessions. rules select those items (SES-9).
 func Route(user, recipe, repository, branch string, rules Rules) Subscription {
 	suffix := ":" + digest(user, recipe, strings.ToLower(repository), branch)
 	rules.Share, rules.Consume = One, OnRead
 	return Subscription{Name: FitName(routePrefix+recipe+":"+FitName(branch, MaxNameBytes), MaxNameBytes-len(suffix)) + suffix, Rules: rules}
 }
 
-// IsRoute reports whether Route made s.
+// IsRoute reports whether s is a branch subscription, as [Route] returns it.
 func (s Subscription) IsRoute() bool {
 	if s.Rules.Share != One || s.Rules.Consume != OnRead || !strings.HasPrefix(s.Name, routePrefix) {
 		return false
@@ -79,7 +80,8 @@ func (s Subscription) IsRoute() bool {
 	return err == nil && len(sum) == 6
 }
 
-// Called reports whether a user means s by a name: its own, or the recipe of a route.
+// Called reports whether name refers to s. A branch subscription can also be referred to by the
+// name of its recipe.
 func (s Subscription) Called(name string) bool {
 	return s.Name == name || s.IsRoute() && strings.HasPrefix(s.Name, routePrefix+name+":")
 }

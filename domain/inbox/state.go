@@ -25,8 +25,8 @@ const (
 // Expired reports whether the state no longer exists at now.
 func (s State) Expired(now int64) bool { return expired(s.ExpiresAt, now) }
 
-// NextVersion returns the version for a commit at now. Versions follow the clock, so that a
-// state that was deleted and made again later does not repeat them.
+// NextVersion returns the version for a commit at now. Versions follow the clock, so that a state
+// that is deleted and later created again does not repeat them.
 func (s State) NextVersion(now int64) int64 { return max(s.Version+1, now*1_000_000) }
 
 // CheckState returns an error if a publisher cannot give a state this name.
@@ -43,9 +43,9 @@ func CheckState(name string) error {
 	return nil
 }
 
-// Withdrawn reports whether an item goes when its publisher takes it back. It stays only if
-// somebody has got it and nobody would get it later (PUB-5). Readers are those whose filter
-// matches the item. Acks and leases are those on the item.
+// Withdrawn reports whether an item is deleted when its publisher takes it back. The item stays
+// only if it has been delivered and no reader would still get it later (PUB-5). readers are those
+// whose filter matches the item. acks and leases are those on the item.
 func Withdrawn(item int64, readers []QueueReader, acks []Ack, leases []Lease, now int64) bool {
 	for _, loss := range Losses(readers, []int64{item}, acks, leases) {
 		held := func(l Lease) bool { return l.Subscription == loss.Subscription && l.Held(now) }

@@ -10,7 +10,7 @@ type Status struct {
 	Subscription string
 	Subscriber   string
 	Delivered    int64
-	More         bool  // something is left (PULL-3)
+	More         bool  // more items are waiting (PULL-3)
 	Unacked      int64 // items that were shown earlier and not acked (PULL-5)
 	Counts       Counts
 	Lease        int64 // length of the leases of this pull in seconds; 0 for none
@@ -49,8 +49,8 @@ func (s Status) String() string {
 // Bytes returns the length of the line with its newline.
 func (s Status) Bytes() int { return len(s.String()) + 1 }
 
-// statusReserve returns the length of the longest possible status line for the two
-// names, with its newline. It has six numbers of up to 19 digits (PULL-9).
+// statusReserve returns the length of the longest possible status line for the two names, with its
+// newline: 94 bytes of fixed text, the names, and six numbers of up to 19 digits (PULL-9).
 func statusReserve(subscription, subscriber string) int {
 	return 94 + len(subscription) + len(subscriber) + 6*19
 }

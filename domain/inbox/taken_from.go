@@ -1,15 +1,15 @@
 package inbox
 
-// Delivery is what is known about an item in one of several subscriptions of a subscriber.
+// Delivery is the evidence that one of a subscriber's subscriptions has delivered an item.
 type Delivery struct {
 	Subscription string
 	Recorded     bool // the subscriber has an ack, a lease or a shown mark for the item there
 	Matches      bool // the filter matches the item
 }
 
-// TakenFrom returns the subscription from which the subscriber has an item: the only one
-// with a record of it, or else the only one whose filter matches it. Ok is false if that
-// does not tell (ACK-1).
+// TakenFrom returns the subscription that has delivered an item to a subscriber. That is the only
+// one with a record of the item or, if none has a record, the only one whose filter matches. ok is
+// false if there is no such single subscription (ACK-1).
 func TakenFrom(all []Delivery) (subscription string, ok bool) {
 	for _, taken := range []func(Delivery) bool{
 		func(d Delivery) bool { return d.Recorded },

@@ -58,8 +58,8 @@ func shownPayload(item Item) []byte {
 	return item.Payload
 }
 
-// payloadPrefix returns at least the first size+1 bytes of payload, up to the end of a
-// character. Escapes never make it shorter.
+// payloadPrefix returns at least the first size+1 bytes of payload, without splitting a character.
+// Escaping can only lengthen a text, so the prefix is enough to overflow an output of size bytes.
 func payloadPrefix(payload []byte, size int) []byte {
 	if size >= len(payload) {
 		return payload
@@ -80,13 +80,13 @@ type Rendering struct {
 // maxTemplateError is the longest error text after a failed template (PULL-8).
 const maxTemplateError = 200
 
-// ItemText returns what a pull prints for item, without the final newline (PULL-8,
-// PULL-16). Rendering is nil if the rules have no template. Program begins the commands
-// in the text, such as "tundish --db /srv/t.db"; empty means "tundish".
+// ItemText returns what a pull prints for item, without the final newline (PULL-8, PULL-16).
+// rendering is nil if the rules have no template. program is how suggested commands begin, such as
+// "tundish --db /srv/t.db"; empty means "tundish".
 //
-// Limit is the size of the output in bytes. A longer default form may be cut after more
-// than limit bytes. It does not fit in either case, and Cut returns the same for both
-// (PULL-9). So a large payload costs no more than the part that can be printed.
+// limit is the size of the output in bytes. Without a template, a longer text may be cut somewhere
+// after limit bytes, so that a large payload costs no more than its printable part. [Cut] returns
+// the same for that as for the whole text (PULL-9).
 func ItemText(item Item, consume Consume, rendering *Rendering, limit int, program string) string {
 	return ItemTextAt(item, consume, rendering, limit, program, item.CreatedAt)
 }
@@ -115,9 +115,10 @@ func errorText(text string) string {
 	return domain.Truncate(text, maxTemplateError)
 }
 
-// escapeForgedLines puts a backslash before every line that looks like the frame around items: the
-// first line of a hook's mail, a status line, a tag or the first line of a message. A first
-// line with the item's own tag stays (PULL-16).
+// escapeForgedLines keeps the text of an item from imitating tundish's own output. It puts a
+// backslash before every line that looks like the first line of a hook's mail, a status line, a tag
+// or the first line of a message. A first line that begins with own, the item's real tag, is left
+// alone (PULL-16).
 func escapeForgedLines(text, own string) string {
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
@@ -138,6 +139,7 @@ func looksForged(line string) bool {
 	return looksLikeStatus(line) || beginsWithTag(line) || looksLikeMessageHeader(line) || looksLikeHookIntro(line)
 }
 
+// dropInvisible is a mapping for [strings.Map] that removes invisible characters.
 func dropInvisible(r rune) rune {
 	if r < utf8.RuneSelf {
 		return r
@@ -185,11 +187,11 @@ func beginsWithTag(line string) bool {
 	}
 }
 
-// Program is how commands begin that a text names, unless the caller says another.
+// Program is the default name of the program in the commands that texts suggest.
 const Program = "tundish"
 
-// Cut shortens text to at most size bytes, without a cut character. The end then names
-// show, the command that prints the whole item (PULL-9). A text that fits is not changed.
+// Cut shortens text to at most size bytes, without splitting a character. A shortened text ends
+// with show, the command that prints the whole item (PULL-9). A text that fits is not changed.
 func Cut(text string, size int, show string) string {
 	if len(text) <= size {
 		return text

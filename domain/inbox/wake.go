@@ -5,22 +5,21 @@ import (
 	"slices"
 )
 
-// Bounds of wake-ups: two times in milliseconds, and how many there are in an hour at
-// most. Each wake-up costs a request to a model (WAKE-6).
+// Each wake-up costs a request to a model, so wake-ups are limited. They are at least WakePause
+// milliseconds apart, and at most MaxWakes happen within WakeHour milliseconds (WAKE-6).
 const (
 	WakePause = 3_000
 	WakeHour  = 3_600_000
 	MaxWakes  = 60
 )
 
-// NextWake answers when waiting mail may wake an idle session: now, or the first
-// later time. Times are Unix times in milliseconds. woken holds the times at which
-// the session was woken before. Those after now don't count: somebody has set the
-// clock back since.
+// NextWake returns the earliest time, now or later, at which waiting mail may wake an idle session.
+// All times are Unix milliseconds. woken has the times of the session's earlier wake-ups. Those
+// after now are ignored, because the clock has been set back since.
 //
-// A message to the session's agent wakes it at once. Other items wait until every
-// milliseconds after the last wake-up. Nothing wakes it twice within WakePause, or
-// more than MaxWakes times within WakeHour.
+// If message is set, the mail is a message to the session's agent, and wakes it at once. Other
+// items wait until the interval every has passed since the last wake-up. Nothing wakes a session
+// twice within WakePause, or more than MaxWakes times within WakeHour.
 func NextWake(woken []int64, now int64, message bool, every int64) int64 {
 	past := slices.DeleteFunc(slices.Sorted(slices.Values(woken)), func(at int64) bool { return at > now })
 	next := now
@@ -37,11 +36,11 @@ func NextWake(woken []int64, now int64, message bool, every int64) int64 {
 	return next
 }
 
-// WatchQueue is the queue to which tundish watch publishes.
+// WatchQueue is the queue to which the GitHub poller, tundish watch, publishes.
 const WatchQueue = "github-watch"
 
-// Wakes reports whether an item is worth a request to the model. One that is not comes with
-// the next delivery (WAKE-8).
+// Wakes reports whether an item should wake an idle session, which costs a request to a model. Only
+// the poller's items can opt out, with "wake":false. They arrive with the next delivery (WAKE-8).
 func (i Item) Wakes() bool {
 	news := struct {
 		Wake bool `json:"wake"`

@@ -26,8 +26,8 @@ func (w When) From(now int64) int64 {
 // latestTime is the last second of the year 9999.
 const latestTime = 253402300799
 
-// LooksLikeUnixTime reports whether the duration was probably meant as a Unix time: as one, it
-// is between a year before now and ten years after (IN-3).
+// LooksLikeUnixTime reports whether the user probably meant the number of seconds in In as a Unix
+// time. That is assumed if it falls between a year before now and ten years after (IN-3).
 func (w When) LooksLikeUnixTime(now int64) bool {
 	const year = 365 * 86400
 	return w.In > max(now-year, 30*year) && w.In < now+10*year
@@ -69,7 +69,8 @@ func ParsePastIn(text string, now int64, zone *time.Location) (int64, error) {
 	return parseTimeOr("a duration such as 2h for two hours ago, ", text, zone)
 }
 
-// parseTimeOr is ParseTimeIn with an error that also names another valid form.
+// parseTimeOr implements ParseTimeIn. other describes a further valid form, which the remedy of an
+// error lists first.
 func parseTimeOr(other, text string, zone *time.Location) (int64, error) {
 	remedy := "use " + other + "@SECONDS of Unix time, or a time such as 2026-01-31T09:30:00Z"
 	var seconds int64
@@ -92,8 +93,8 @@ func parseTimeOr(other, text string, zone *time.Location) (int64, error) {
 	return seconds, nil
 }
 
-// parseDate reads RFC 3339 and its relatives, as date, git and SQL print them. It takes no form
-// that could mean two things, such as 01/02/2026 or the zone CST.
+// parseDate parses RFC 3339 and similar formats, as date, git and SQL print them. It rejects
+// ambiguous forms, such as 01/02/2026 or the zone CST.
 func parseDate(text string, zone *time.Location) (time.Time, bool) {
 	text = strings.ToUpper(strings.Join(strings.Fields(text), " "))
 	if rest, utc := strings.CutSuffix(text, " UTC"); utc {

@@ -26,7 +26,7 @@ type ScannedItem struct {
 	Err     string // why the filter failed
 	Text    string // the item's text, if it matched
 
-	// Verdict counts if Result is zero.
+	// Verdict is used if Result is zero.
 	//
 	// Deprecated: Use Result.
 	Verdict FilterResult
@@ -39,12 +39,12 @@ type Retry struct {
 	Text     string
 }
 
-// Window is what a pull knows about one binding: the facts of one moment, and the
-// results of the filter.
+// Window is the input of a [Planner] for one binding: the retries and unread items that a pull
+// could deliver, with the results of their filters and templates.
 type Window struct {
 	Bound          BoundSubscription
-	Limit          int64         // items of this pull, if the rules allow more; 0 means no limit (RPC-3)
-	Program        string        // begins the commands in the texts, as in ItemText
+	Limit          int64         // the pull's own limit on items, beside that of the rules; 0 means none (RPC-3)
+	Program        string        // see ItemText
 	Retries        []Retry       // items with ended leases and attempts left, the lowest first
 	ExpiredRetries []int64       // expired items with such leases: they count as dropped, and their leases are deleted (TIME-7)
 	Items          []ScannedItem // unread items in scan order: ascending, or descending for latest
@@ -52,16 +52,16 @@ type Window struct {
 	// of the queue if the scan reached its end. For latest, it is the newest id that
 	// was scanned.
 	Through int64
-	// Judged is used by latest. It is the range down from Through in which every item
-	// was checked, by this pull or earlier ones. For latest per key, it belongs to the
-	// item after Through, as in Binding.
+	// Judged is the progress to save in [Binding.Judged]. Under select latest, it is the range down
+	// from Through in which this pull or earlier ones have checked every item. Under latest per
+	// key, it refers to the key of the item after Through.
 	Judged Span
 	// More says that the window does not have all unread items or retries.
 	More    bool
 	Parked  int64 // items whose last lease has ended and that were not stored as parked yet
 	Unacked int64 // items that the binding was shown earlier and that were not acked (PULL-5)
 
-	// Lapsed counts if ExpiredRetries is empty.
+	// Lapsed is used if ExpiredRetries is empty.
 	//
 	// Deprecated: Use ExpiredRetries.
 	Lapsed []int64
@@ -83,7 +83,8 @@ func (w Window) deliverable(it ScannedItem) bool {
 	return it.Result == Matched && !w.isClaimed(it)
 }
 
-// isClaimed reports whether an item is skipped because it has an ack or a lease (PULL-1).
+// isClaimed reports whether an item is skipped because it has an ack or a lease under share one
+// (PULL-1).
 func (w Window) isClaimed(it ScannedItem) bool {
 	return it.Claimed && w.Bound.Subscription.Rules.Share == One
 }
@@ -94,12 +95,12 @@ type selection struct {
 	items    []ScannedItem
 	texts    []string
 	bytes    int   // length of the texts with their newlines
-	stopped  bool  // the limit or the space ended it before another matching item
+	stopped  bool  // a further matching item exceeded the limit or the space
 	position int64 // position of the binding afterwards
-	checked  Span
-	errors   int64
+	checked  Span  // the new value of Binding.Judged
+	errors   int64 // the number of passed items on which the filter failed
 	lastErr  string
-	dropped  int64 // expired items
+	dropped  int64 // the number of passed items that have expired
 }
 
 // ids returns the items of the texts, in their order.
@@ -117,10 +118,10 @@ func (s selection) ids() []int64 {
 	return ids
 }
 
-// outputSpace is the space for the texts of one window.
+// outputSpace is the part of a pull's output that is still available to one window.
 type outputSpace struct {
-	bytesLeft   int                                // bytes
-	maxItems    int64                              // items; 0 means no limit
+	bytesLeft   int
+	maxItems    int64                              // 0 means no limit
 	first       bool                               // the output has no text yet
 	showCommand func(id int64, text string) string // the command that prints a whole item
 }
@@ -147,8 +148,8 @@ func (r *outputSpace) admit(s *selection, text string, id int64) bool {
 	return true
 }
 
-// showCommand returns the command that prints a whole item. Of a message it prints the text as
-// it was written (MSG-3).
+// showCommand returns the command that prints a whole item. For a message, the command prints the
+// text as it was written (MSG-3).
 func (w Window) showCommand(id int64, text string) string {
 	queue := w.Bound.Subscription.Rules.Queue
 	command := cmp.Or(w.Program, Program) + " show " + strconv.FormatInt(id, 10)
@@ -158,8 +159,8 @@ func (w Window) showCommand(id int64, text string) string {
 	return command
 }
 
-// MostItems returns how many items the window may deliver; 0 means no limit. With latest, only
-// the rules count: older items would be skipped for good.
+// MostItems returns how many items the window may deliver; 0 means no limit. Under select latest,
+// it ignores w.Limit, because the items that a lower limit left out would never be delivered.
 func (w Window) MostItems() int64 {
 	rules := w.Bound.Subscription.Rules
 	if w.Limit == 0 || rules.Select == Latest || rules.Limit > 0 && rules.Limit < w.Limit {
@@ -168,7 +169,8 @@ func (w Window) MostItems() int64 {
 	return w.Limit
 }
 
-// take selects what the window delivers within left bytes.
+// take selects what the window delivers within left bytes. first says that the output has no text
+// yet.
 func (w Window) take(left int, first bool) selection {
 	r := &outputSpace{bytesLeft: left, maxItems: w.MostItems(), first: first, showCommand: w.showCommand}
 	if w.Bound.Subscription.Rules.Select == Latest {
@@ -181,8 +183,9 @@ func (w Window) take(left int, first bool) selection {
 	return s
 }
 
-// checkedSpanAfter is Binding.Judged for latest per key. It holds only for the item after
-// the position (SEL-1).
+// checkedSpanAfter returns the value of Binding.Judged under latest per key, for a binding that
+// moves to position. A checked range is valid only for the item directly after the position
+// (SEL-1).
 func (w Window) checkedSpanAfter(position int64) Span {
 	switch position {
 	case w.Through:
@@ -226,8 +229,8 @@ func (w Window) takeOldest(r *outputSpace) selection {
 	return s
 }
 
-// takeLatest takes the newest items that fit, and prints the oldest of them first.
-// Older items are skipped for good (PULL-4).
+// takeLatest takes the newest items that fit, and orders them oldest first. Older items are never
+// delivered (PULL-4).
 func (w Window) takeLatest(r *outputSpace) selection {
 	s := selection{position: w.Bound.Position(), checked: w.Bound.Binding.Judged}
 	untouched := s

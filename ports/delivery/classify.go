@@ -10,11 +10,10 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// Classify marks an error that a deliverer returned without a mark, so that deliverers
-// can return network errors as they are (OUT-15). Without a connection, the error is
-// transient. After a timeout, a broken connection or a cancelled context it is
-// ambiguous, because the receiver may have the entry. All other errors, and those with
-// a mark, do not change.
+// Classify marks a network error as transient or ambiguous, so that deliverers can return such
+// errors as they are (OUT-15). A failure to connect is transient. A timeout, a broken connection or
+// a cancelled context is ambiguous, because the receiver may have the entry. Other errors, and
+// those that are already marked, are returned unchanged.
 func Classify(err error) error {
 	if outcome, _ := outbox.OutcomeOf(err); outcome != outbox.Definitive {
 		return err

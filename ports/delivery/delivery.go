@@ -1,5 +1,6 @@
-// Package delivery has the interfaces between the outbox and receivers: to send an
-// entry, to verify whether it arrived, and to ask a ledger of attempts.
+// Package delivery defines the interfaces between the outbox and the receivers of its prompts.
+// Start with [Deliverer], which sends an entry. A [Verifier] or a [LedgerProbe] finds out afterward
+// whether a send arrived.
 package delivery
 
 import (
@@ -14,14 +15,14 @@ type Deliverer interface {
 	// Kind names the kind of receiver, such as "http". It is stored with each send, so
 	// that only a verifier of the same kind is asked about it.
 	Kind() string
-	// PeerID returns the name of an attempt at the receiver, if it must be stored
-	// before the send, or an empty string. The entry has the number of the attempt and
-	// the name of the last one. A send that repeats an open one keeps its name. After a
-	// transient failure, the same number gets a name again.
+	// PeerID returns the id by which the receiver will know an attempt, if that id must be stored
+	// before the send, and otherwise "". The entry has the number of the attempt and the id of the
+	// previous one. A send that repeats an unresolved send keeps its id. After a transient failure,
+	// PeerID is called again for the same attempt number.
 	PeerID(entry outbox.Entry, now time.Time) string
-	// Deliver sends an entry. It returns when the outcome is known or ctx has ended:
-	// nil if the entry was delivered, or an error as Classify and outbox.OutcomeOf read
-	// it. Ctx does not depend on the client that accepted the entry.
+	// Deliver sends an entry, and returns when the outcome is known or ctx has ended. It returns
+	// nil if the entry was delivered. [Classify] and [outbox.OutcomeOf] interpret any error. ctx is
+	// independent of the client that submitted the entry.
 	Deliver(ctx context.Context, send Send) error
 }
 
@@ -49,13 +50,13 @@ type RunningReporter interface {
 type Verifier interface {
 	// Kind names the kind of deliverer whose sends it can verify. Empty means any.
 	Kind() string
-	// Verify looks for the last send of an entry. If it proves nothing, the error says
-	// why. A pending entry comes from a restored backup, and any later send may have
-	// delivered it.
+	// Verify searches the receiver for the last send of an entry. If the result is inconclusive,
+	// the error says why. If the entry's status is pending, it comes from a restored backup, and
+	// any later send may have delivered it.
 	Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdict, error)
 }
 
-// LedgerProbe asks the receiver's ledger about one attempt. It returns one of
-// outbox.LedgerState…, empty if there is no record, or an error if the ledger cannot be
-// asked. It only reads, and is safe for concurrent use.
+// LedgerProbe queries the receiver's ledger of attempts for one attempt. It returns one of the
+// outbox.LedgerState constants, "" if there is no record, or an error if the ledger is unavailable.
+// It only reads, and is safe for concurrent use.
 type LedgerProbe func(ctx context.Context, workspaceID, sessionID, entryID string, attempt uint32) (state string, err error)

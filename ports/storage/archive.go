@@ -6,12 +6,12 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Archive reads and writes the whole inbox, for export and import. It has the
-// transactions of [Store] with more methods.
+// Archive is a [Store] that can read and write the whole inbox, for export and import. It is
+// optional.
 type Archive interface {
-	// ViewArchive is View.
+	// ViewArchive is like [Store.View], with a reader that has more methods.
 	ViewArchive(ctx context.Context, fn func(ArchiveReader) error) error
-	// UpdateArchive is Update.
+	// UpdateArchive is like [Store.Update], with a writer that has more methods.
 	UpdateArchive(ctx context.Context, fn func(ArchiveWriter) error) error
 }
 

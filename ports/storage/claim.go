@@ -2,7 +2,7 @@ package storage
 
 import "github.com/tundish-go/tundish/domain/inbox"
 
-// ClaimReader reads acks, shown marks and leases.
+// ClaimReader reads claims, which are acks and leases, and also shown marks.
 type ClaimReader interface {
 	AckReader
 	LeaseReader
@@ -51,8 +51,8 @@ type LeaseState uint8
 
 // The values of LeaseState.
 const (
-	AnyLease LeaseState = iota
-	OpenLease
+	AnyLease  LeaseState = iota
+	OpenLease            // not parked, whether it has ended or not
 	ParkedLease
 )
 
@@ -83,12 +83,14 @@ type LeaseReader interface {
 	LeasesOn(items []int64) ([]inbox.Lease, error)
 }
 
-// EndedLeaseReader is a [Reader] that finds the leases that ended first, however many others there
-// are. It is optional. Without it, a consumer reads all ended leases whenever it looks for work.
+// EndedLeaseReader is a [Reader] that finds the leases that ended first, at a cost that does not
+// depend on the number of other leases. It is optional. Without it, a consumer reads all ended
+// leases whenever it searches for work.
 type EndedLeaseReader interface {
-	// EndedLeases returns open leases that have ended, each once and in any order. Of those whose
-	// Until has come, it returns at least the first limit, by Until and then by item. Of those that
-	// a wrong clock has granted, it returns at least limit too. Limit is positive.
+	// EndedLeases returns open leases that have ended, each once and in any order. A lease can end
+	// in two ways: its Until has come, or a wrong clock granted it. Of the first kind, the result
+	// has at least the first limit leases, ordered by Until and then by item. Of the second kind,
+	// it also has at least limit, if so many exist. limit is positive.
 	EndedLeases(subscription string, ended inbox.LeaseExpiry, limit int) ([]inbox.Lease, error)
 }
 
@@ -102,14 +104,14 @@ type LeaseWriter interface {
 	RemoveLeases(subscription string, query LeaseQuery) error
 }
 
-// DedupeReader reads the ids of publishers.
+// DedupeReader reads dedupe records, which map a publisher's own ids to items.
 type DedupeReader interface {
 	// Dedupe returns the record of a publisher's id in a queue. Ok is false if there is
 	// none.
 	Dedupe(queue, id string) (record inbox.Dedupe, ok bool, err error)
 }
 
-// DedupeWriter changes the ids of publishers.
+// DedupeWriter changes dedupe records.
 type DedupeWriter interface {
 	// PutDedupe stores a record. It replaces an existing one with that queue and id.
 	PutDedupe(record inbox.Dedupe) error

@@ -2,8 +2,8 @@ package storage
 
 import "github.com/tundish-go/tundish/ports"
 
-// Clocked is a store on a server that machines with different clocks use. All of them
-// must go by the server's time (CLOCK-1).
+// Clocked is a store on a server that has its own clock. The machines that use the store may
+// disagree about the time, so all of them must use the server's (CLOCK-1).
 type Clocked interface {
 	// Clock returns the clock of the server. View, Update, ViewOutbox and UpdateLane set
 	// it before they run fn, also if there is no database yet. Until the first of them,

@@ -17,12 +17,12 @@ type Maintenance interface {
 	// is Invalid, unless replace is set. It is Invalid in any case if path is part of
 	// this database, not a regular file, or a database with a log.
 	Backup(ctx context.Context, path string, replace bool) (Backup, error)
-	// Restore replaces the whole content of the database by that of the copy at path,
-	// in one transaction. It refuses a copy that is damaged or not from tundish, and
-	// never changes path. If the database is damaged, it is renamed, and a new file
-	// takes its place (STO-10). Ids that either of them has ever given are not given
-	// again (OBJ-1). Workspaces with waiting entries get hold, because the entries may
-	// have been sent since the copy was made.
+	// Restore replaces the whole content of the database by that of the copy at path, in one
+	// transaction. It refuses a copy that is damaged or not from tundish, and never changes path.
+	// If the database is damaged, it is renamed, and a new file takes its place (STO-10). Ids that
+	// the database or the copy has ever assigned are not assigned again (OBJ-1). Workspaces with
+	// waiting entries are parked with hold, because the entries may have been sent since the copy
+	// was made.
 	Restore(ctx context.Context, path string, hold outbox.Hold) (Restored, error)
 	// Vacuum rewrites the file without free space and empties the log, so that no
 	// deleted data can be read in either (CARE-4). If the code is Busy, the log may
@@ -30,7 +30,7 @@ type Maintenance interface {
 	Vacuum(ctx context.Context) (Vacuumed, error)
 }
 
-// Backup has the contents and the size of a copy.
+// Backup describes a copy that [Maintenance.Backup] has written.
 type Backup struct {
 	Items int64
 	Bytes int64 // of its file

@@ -23,7 +23,7 @@ type Outbox interface {
 	OutboxUpkeep
 }
 
-// OutboxUnits are the two kinds of transactions.
+// OutboxUnits has the two kinds of outbox transactions: a snapshot, and an update of one lane.
 type OutboxUnits interface {
 	// ViewOutbox runs fn on a snapshot. If there is no database yet, fn sees an empty
 	// one, and nothing is created.
@@ -43,32 +43,33 @@ type OutboxUnits interface {
 type OutboxWorkspaces interface {
 	// Hold parks a workspace. It replaces an existing hold.
 	Hold(ctx context.Context, workspace string, hold outbox.Hold) error
-	// Release ends the hold of a workspace, if there is one.
+	// Release unparks a workspace, if it is parked.
 	Release(ctx context.Context, workspace string) error
 	// Clean deletes everything of a workspace except leases whose Until has not come by
 	// now. It returns the number of deleted rows of all kinds (OUT-11).
 	Clean(ctx context.Context, workspace string, now time.Time) (int, error)
 }
 
-// OutboxUpkeep has the changes of workers that do not belong to a single lane.
+// OutboxUpkeep has the writes that workers make outside the transaction of a lane.
 type OutboxUpkeep interface {
 	// Renew sets Until of a lease and increments Renewals, if its token is still that of
 	// its lane. Kept is false if nothing was changed.
 	Renew(ctx context.Context, lease LaneLease, until time.Time) (kept bool, err error)
-	// ClaimHook gives a delivered record to owner until a time, if its hook is not done
-	// and HookOwner and HookUntil are as in seen. It increments HookRuns. If owner
-	// already has the record, only HookUntil is set, whatever seen says. Ok is false if
-	// nothing was changed.
+	// ClaimHook assigns the delivered hook of a record to the worker owner until the given time,
+	// and increments HookRuns. It is a compare-and-swap: the hook must not be done, and HookOwner
+	// and HookUntil must still be as in seen. If owner already has the claim, it only sets
+	// HookUntil, regardless of seen. ok is false if nothing was changed.
 	ClaimHook(ctx context.Context, seen DeliveredRecord, owner string, until time.Time) (record DeliveredRecord, ok bool, err error)
-	// SettleHook ends owner's claim. If done, it deletes Text and Model of the entry.
-	// Otherwise the hook is due at the time again. If the record is gone or has another
-	// owner, nothing happens.
+	// SettleHook ends owner's claim on a hook. If done is set, it deletes Text and Model of the
+	// entry. Otherwise the hook becomes due at the time in the argument again. If the record is
+	// gone or has another owner, nothing happens.
 	SettleHook(ctx context.Context, entryID, owner string, done bool, again time.Time) error
 	// Forget deletes old records, the oldest first, up to limit in all, and returns
 	// their number. These are delivered records with a done hook that were delivered
 	// before a time, and dedupe records with Final set that were accepted before it.
 	Forget(ctx context.Context, before time.Time, limit int) (int, error)
-	// Count adds to the named counters, and sets the named marks, for example times.
+	// Count adds the values in add to the counters with those names. It sets the figures named in
+	// marks, such as timestamps, to the given values.
 	Count(ctx context.Context, add, marks map[string]int64) error
 }
 
@@ -78,7 +79,7 @@ type LaneLease struct {
 	outbox.Lease
 }
 
-// WorkspaceHold is a hold with its workspace.
+// WorkspaceHold is a parked workspace, with the reason and the time.
 type WorkspaceHold struct {
 	Workspace string
 	outbox.Hold
@@ -126,7 +127,7 @@ type OutboxReader interface {
 	// cannot be read has StatusUnreadable, the problem in LastError, and the names and
 	// times that can be read.
 	Entries(query EntryQuery) ([]outbox.Entry, error)
-	// Holds returns all holds, by workspace.
+	// Holds returns all parked workspaces, sorted by name.
 	Holds() ([]WorkspaceHold, error)
 	// DueHooks returns at most limit delivered records whose hook is not done and whose
 	// HookUntil is zero, has come by now, or is after beyond. The oldest delivery comes
@@ -134,8 +135,8 @@ type OutboxReader interface {
 	DueHooks(now, beyond time.Time, limit int) ([]DeliveredRecord, error)
 	// Forgettable reports whether Forget would delete something.
 	Forgettable(before time.Time) (bool, error)
-	// Figures returns all counters and marks. The number of entries with a status is
-	// under "entries.STATUS".
+	// Figures returns all values that [OutboxUpkeep.Count] has stored. It also has the number of
+	// entries with each status, under the key "entries.STATUS".
 	Figures() (map[string]int64, error)
 }
 
@@ -159,7 +160,7 @@ type LaneWriter interface {
 	PutDelivered(record DeliveredRecord) error
 }
 
-// LaneTurn changes the lease of a lane.
+// LaneTurn changes the lease of a lane, which gives one worker the right to send its entries.
 type LaneTurn interface {
 	// PutLease stores the lane's lease. It replaces an existing one.
 	PutLease(lease outbox.Lease) error
@@ -181,7 +182,7 @@ type LaneReader interface {
 	Held() (int, error)
 	// Dedupe returns a dedupe record. Ok is false if there is none.
 	Dedupe(clientMessageID string) (record outbox.Dedupe, ok bool, err error)
-	// WorkspaceHold returns the hold of the lane's workspace. Ok is false if there is
-	// none.
+	// WorkspaceHold returns why and since when the lane's workspace is parked. ok is false if it is
+	// not.
 	WorkspaceHold() (hold outbox.Hold, ok bool, err error)
 }

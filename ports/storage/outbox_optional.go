@@ -7,10 +7,10 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// OutboxBatcher is an [Outbox] that can change several lanes in one transaction. It is
-// optional, and helps a store that has one writer at a time: concurrent accepts then share
-// a commit (OUT-1.9). A type that embeds a store of this module gets each accept through its
-// UpdateLane, although it inherits this port.
+// OutboxBatcher is an [Outbox] that can change several lanes in one transaction. It is optional,
+// and helps a store that has one writer at a time: concurrent accepts then share a commit
+// (OUT-1.9). A type that embeds a store of this module inherits this port, but the outbox ignores
+// it there, so that the type's own UpdateLane sees each accept.
 //
 // Only this module's own stores and workers need it. It stays exported because it was released.
 type OutboxBatcher interface {
@@ -19,8 +19,8 @@ type OutboxBatcher interface {
 	UpdateLanes(ctx context.Context, fn func(open func(outbox.Lane) LaneWriter) error) error
 }
 
-// OutboxWatched is an [Outbox] that can tell cheaply whether a prompt has arrived. It is
-// optional: without it, a worker finds other processes' prompts at its next tick (OUT-3.7).
+// OutboxWatched is an [Outbox] with a cheap check for new prompts. It is optional: without it, a
+// worker finds other processes' prompts at its next tick (OUT-3.7).
 //
 // Only this module's own stores and workers need it. It stays exported because it was released.
 type OutboxWatched interface {
@@ -30,8 +30,8 @@ type OutboxWatched interface {
 	LastSeq(ctx context.Context) (int64, error)
 }
 
-// DueFilter is an [OutboxReader] that can pass over whole workspaces. It is optional:
-// without it, each tick reads the due lanes for which the worker has no route (OUT-3.8).
+// DueFilter is an [OutboxReader] that can skip whole workspaces. It is optional: without it, each
+// tick also reads the due lanes for which the worker has no route (OUT-3.8).
 //
 // Only this module's own stores and workers need it. It stays exported because it was released.
 type DueFilter interface {

@@ -10,7 +10,7 @@ type ScheduleQuery struct {
 	Limit     int          // 0 means no limit
 	HeadsOnly bool         // leave Payload empty without reading it
 
-	// Ripe counts if DueBy is nil. Stores outside this module need not read it.
+	// Ripe is used if DueBy is nil. Stores outside this module need not read it.
 	//
 	// Deprecated: Use DueBy.
 	Ripe *inbox.DueBy
@@ -36,13 +36,13 @@ type ScheduleWriter interface {
 	Unschedule(numbers []int64) error
 }
 
-// PublishReader reads scheduled messages and the ids of publishers.
+// PublishReader reads scheduled messages and dedupe records.
 type PublishReader interface {
 	DedupeReader
 	ScheduleReader
 }
 
-// PublishWriter changes scheduled messages and the ids of publishers.
+// PublishWriter changes scheduled messages and dedupe records.
 type PublishWriter interface {
 	DedupeWriter
 	ScheduleWriter

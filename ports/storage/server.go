@@ -8,25 +8,25 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// ErrUnknown is in the chain of an error after which it is unknown whether a change was
-// stored. The stores on SQLite never return it: what their errors mean, OutboxUnits says.
+// ErrUnknown is in the chain of an error after which it is unknown whether a change was stored. The
+// SQLite stores never return it. See [OutboxUnits] for the meaning of their errors.
 var ErrUnknown = errors.New("it is unknown whether the change was stored")
 
-// Operated is a store on a server that somebody operates: they make its backups, and give
-// rights to others.
+// Operated is a store on a database server, whose backups and access rights are managed by an
+// administrator rather than by tundish.
 type Operated interface {
 	Clocked
 	// Exists reports whether there is a database. It creates nothing.
 	Exists(ctx context.Context) (bool, error)
-	// Commits counts the commits to the database, for processes that wait for one. It is
-	// 0 if there is no database. The connection is kept.
+	// Commits returns a counter of the commits to the database, for processes that wait for a
+	// change. It is 0 if there is no database. The connection stays open for the next call.
 	Commits(ctx context.Context) (int64, error)
-	// Inspect looks at the server, also without a database or the right to use it.
+	// Inspect describes the server. It works even without a database or the right to use it.
 	Inspect(ctx context.Context) (Server, error)
-	// AfterRestore makes a database usable that was restored from a backup. Nobody knows
-	// which numbers were given after the backup, so it skips very many. Workspaces with
-	// waiting entries get hold, because the entries may have been sent. It returns their
-	// number.
+	// AfterRestore makes a database usable again after it was restored from a backup. It is unknown
+	// which ids were assigned after the backup, so it advances the sequences by a large margin. It
+	// parks the workspaces that have waiting entries with hold, because the entries may have been
+	// sent, and returns the number of these workspaces.
 	AfterRestore(ctx context.Context, hold outbox.Hold) (held int64, err error)
 }
 
@@ -34,15 +34,15 @@ type Operated interface {
 type Server struct {
 	Version string
 	Private bool          // nobody on the network can read the connection
-	Ahead   time.Duration // of the server's clock before that of this machine
+	Ahead   time.Duration // how far the server's clock is ahead of this machine's
 	// Usable reports whether this process may read and write the database, or create it.
 	Usable bool
-	// Roles are the SQL statements that make a role that owns the database, and one that
-	// can use it.
+	// Roles has the SQL statements that create a role that owns the database, and a role that can
+	// use it.
 	Roles []string
-	// Readers is the number of transactions of others that keep the server from removing
-	// dead rows for more than five seconds, and Oldest the age of the oldest. Hidden says
-	// that this process may not see them.
+	// Readers is the number of other clients' transactions that have kept the server from removing
+	// dead rows for more than five seconds. Oldest is the age of the oldest of them. Hidden reports
+	// that this process is not allowed to see them.
 	Readers int64
 	Oldest  time.Duration
 	Hidden  bool

@@ -12,7 +12,8 @@ type StateReader interface {
 	States(prefix string) ([]inbox.State, error)
 }
 
-// StateWriter is a [Writer] that changes states. A store has both roles or neither.
+// StateWriter is a [Writer] that changes states. A store implements both StateReader and
+// StateWriter, or neither.
 type StateWriter interface {
 	StateReader
 	// PutState stores a state. It replaces an existing one with that name.

@@ -1,8 +1,9 @@
-// Package storage has the interfaces of a store. There is one role per file, and the
-// types come from domain/inbox and domain/outbox. A store only keeps facts. It does not
-// decide rules, read a clock or make up ids, except the next one. A server can say what
-// time it is (Clocked). The tests in ports/porttest check every store against these
-// comments.
+// Package storage defines the interfaces that a store implements. Start with [Store] in store.go;
+// each other file has one role of a store. The types come from domain/inbox and domain/outbox.
+//
+// A store only keeps facts. It decides no rules, reads no clock, and invents no ids except the next
+// number of a sequence. The one exception is that a server can report its time: see [Clocked]. The
+// tests in ports/porttest check every store against the comments in this package.
 //
 // Errors are *domain.Error values with a fitting code (Busy, Full, ReadOnly, Corrupt,
 // …). If a context has ended, they wrap its cause. Times are whole Unix seconds. Slices

@@ -1,7 +1,8 @@
 package storage
 
-// SubscribedReader is a [Reader] that lists queues without parsing the rules of their
-// subscriptions. It is optional. Each publish as a process asks for them.
+// SubscribedReader is a [Reader] that lists the subscribed queues without parsing the rules of
+// their subscriptions. It is optional, and speeds up each run of tundish publish, which uses the
+// list to warn of a misspelled queue.
 type SubscribedReader interface {
 	// SubscribedInstead returns nothing if a subscription reads the queue. Otherwise it returns
 	// each queue that one reads, once, in any order.

@@ -2,8 +2,8 @@ package storage
 
 import "github.com/tundish-go/tundish/domain/inbox"
 
-// SurveyReader answers questions about all subscriptions at once. There may be thousands,
-// and a question about each of them would take seconds on a server.
+// SurveyReader reads facts about all subscriptions at once. There may be thousands, and one query
+// for each of them would take seconds on a server.
 type SurveyReader interface {
 	// AllBindings returns the bindings of all subscriptions, by subscription, then
 	// subscriber.
@@ -11,17 +11,16 @@ type SurveyReader interface {
 	// LastDeliveries returns what LastDelivery returns, for all subscribers that have ever
 	// received an item.
 	LastDeliveries() (map[string]int64, error)
-	// Claims returns what each subscription has that has acks or leases, by its name.
+	// Claims returns a summary for each subscription that has acks or leases, by its name.
 	Claims() (map[string]Claims, error)
-	// Backlogs returns what comes after each of the positions, in the same order. A long
-	// queue costs no more than a short one, as long as items with higher ids were created
-	// later.
+	// Backlogs returns the backlog after each of the positions, in the same order. A long queue
+	// costs no more than a short one, as long as items with higher ids were created later.
 	Backlogs(positions []QueuePosition) ([]Backlog, error)
 }
 
-// Claims says which items of a subscription have acks or leases.
+// Claims summarizes the acks and leases of a subscription.
 type Claims struct {
-	Leased bool  // some have leases, parked or not
+	Leased bool  // the subscription has leases, parked or not
 	Last   int64 // the highest id of an item with an ack or a lease
 }
 
@@ -31,9 +30,9 @@ type QueuePosition struct {
 	After int64
 }
 
-// Backlog has the items after a position. It is zero if there are none.
+// Backlog summarizes the items after a position. It is zero if there are none.
 type Backlog struct {
 	Count     int64
 	First     int64 // the lowest id
-	CreatedAt int64 // of the first
+	CreatedAt int64 // when the first item was created, in Unix seconds
 }

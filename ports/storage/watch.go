@@ -2,8 +2,8 @@ package storage
 
 import "context"
 
-// Watched is a store that can tell when its database may have changed. It is optional:
-// other stores are polled.
+// Watched is a store that can report when its database may have changed. It is optional: other
+// stores are polled.
 type Watched interface {
 	// Watch begins a watch. Several can run at the same time.
 	Watch() Watch
@@ -11,9 +11,10 @@ type Watched interface {
 
 // Watch waits for changes of a database. It belongs to one goroutine.
 type Watch interface {
-	// Next returns when it is time to look at the database: shortly after its first call,
-	// after a commit, and every few seconds, because leases end and messages become due.
-	// soon asks for a look as after a commit. If ctx ends first, the error is its cause.
+	// Next blocks until the caller should check the database. It returns shortly after its first
+	// call, after a commit, and every few seconds in any case, because leases end and messages
+	// become due. If soon is set, it returns as quickly as after a commit. If ctx ends first, the
+	// error is its cause.
 	Next(ctx context.Context, soon bool) error
 	// Close ends the watch.
 	Close() error

@@ -1,4 +1,5 @@
-// Package group lets concurrent calls share a commit (decision 34).
+// Package group implements group commit: concurrent calls share one transaction, and so one write
+// to disk. [Group.Do] is the entry point, and decision 34 gives the reasons.
 package group
 
 import (
@@ -16,39 +17,45 @@ import (
 const (
 	groupItems = 256
 	groupBytes = 1 << 20
-	groupWait  = 5 * time.Second // for a place in one, as for the write lock (STO-1)
+	groupWait  = 5 * time.Second // the longest wait to join one, the same as for the write lock (STO-1)
 )
 
 var (
-	errGroupBusy  error = &domain.Error{Code: domain.Busy, Text: "the database was locked or did not answer for 5 s, and nothing was stored", Remedy: "try again"}
-	errPanicked   error = &domain.Error{Text: "another call in the same transaction has panicked", Err: storage.ErrUnknown}
-	errRetryAlone       = errors.New("app: the call must be repeated by itself")
+	errGroupBusy error = &domain.Error{Code: domain.Busy, Text: "the database was locked or did not answer for 5 s, and nothing was stored", Remedy: "try again"}
+	errPanicked  error = &domain.Error{Text: "another call in the same transaction has panicked", Err: storage.ErrUnknown}
+	// errRetryAlone makes Do repeat a call in a transaction of its own. Callers never see it.
+	errRetryAlone = errors.New("app: the call must be repeated by itself")
 )
 
-// Group lets concurrent calls share a commit (LIB-1). It has no goroutine and no delay: the first
-// call in line leads. It opens a transaction, and takes the others along once it has the lock.
+// Group lets concurrent calls share a commit (LIB-1). It starts no goroutine and adds no delay.
+// Calls wait in a queue, and the first one is the leader. The leader opens a transaction, and once
+// it has the write lock it adds the calls that are waiting.
 type Group[T any] struct {
-	// Commit calls take under the write lock, and stores those requests in that transaction.
-	// rolledBack says that it failed before the commit, maybe because of one request.
+	// Commit opens a transaction, calls take under the write lock, and stores the requests that
+	// take returns. rolledBack reports that it failed before the commit, possibly because of a
+	// single request. Each request is then repeated alone.
 	Commit func(ctx context.Context, take func() []T) (rolledBack bool, err error)
-	// Shortcut is tried first for a request that has no company. It is optional.
+	// Shortcut is optional. It is tried before Commit for a request without concurrent calls. If it
+	// returns false and no error, Commit runs as usual.
 	Shortcut func(ctx context.Context, request T) (stored bool, err error)
 
-	mu            sync.Mutex
-	queue         []*groupCall[T] // not yet in a transaction
+	mu            sync.Mutex      // guards the following fields
+	queue         []*groupCall[T] // the calls that are not yet in a transaction
 	leader        *groupCall[T]
-	lastWasShared bool  // the last transaction was shared
-	lastBusyError error // why the last leader could not begin
+	lastWasShared bool  // the last transaction had several calls
+	lastBusyError error // the store's last Busy error; nil after a commit
 }
 
+// groupCall is one call of Do.
 type groupCall[T any] struct {
 	request      T
 	items, bytes int
-	ctxDone      <-chan struct{} // the Done of the caller's context
+	ctxDone      <-chan struct{} // the Done channel of the caller's context
 	elected      chan struct{}   // closed when the call becomes the leader
-	result       chan error
+	result       chan error      // receives the outcome once the call was taken from the queue
 }
 
+// gaveUp reports whether the caller's context has ended.
 func (c *groupCall[T]) gaveUp() bool {
 	select {
 	case <-c.ctxDone:
@@ -58,24 +65,26 @@ func (c *groupCall[T]) gaveUp() bool {
 	}
 }
 
-// Do returns after the commit of request. The end of ctx withdraws the request, unless it is in a
-// transaction for which another call still waits.
+// Do stores request, and returns after the commit. items and bytes give the request's size. If ctx
+// ends while the call is queued, the request is withdrawn. Once it is in a transaction, Do waits
+// for the outcome, and the transaction is cancelled only when all of its calls have given up.
 func (g *Group[T]) Do(ctx context.Context, request T, items, bytes int) error {
 	err := errRetryAlone
 	if items < groupItems && bytes < groupBytes {
 		c := &groupCall[T]{request, items, bytes, ctx.Done(), make(chan struct{}), make(chan error, 1)}
 		err = g.commitShared(ctx, c)
 	}
-	if errors.Is(err, errRetryAlone) { // if ctx has ended, the store says so
+	if errors.Is(err, errRetryAlone) { // if ctx has ended, the store returns the error for that
 		_, err = g.Commit(ctx, func() []T { return []T{request} })
 	}
 	return err
 }
 
+// commitShared queues a call, and waits until it has led a transaction or been part of one.
 func (g *Group[T]) commitShared(ctx context.Context, c *groupCall[T]) error {
 	first, lastWasShared := g.join(c)
 	defer func() { _, _ = g.leave(c) }()
-	if first && !lastWasShared { // it takes nobody along, so the store can go by its deadline
+	if first && !lastWasShared { // no other call joins, so the store can use this call's deadline
 		err := g.commitAlone(ctx, c.request)
 		g.recordBusyError(ctx, err)
 		return err
@@ -103,6 +112,7 @@ func (g *Group[T]) commitShared(ctx context.Context, c *groupCall[T]) error {
 	return errGroupBusy
 }
 
+// commitAlone stores one request, through Shortcut if possible.
 func (g *Group[T]) commitAlone(ctx context.Context, request T) error {
 	if g.Shortcut != nil {
 		if stored, err := g.Shortcut(ctx, request); stored || err != nil {
@@ -113,8 +123,11 @@ func (g *Group[T]) commitAlone(ctx context.Context, request T) error {
 	return err
 }
 
-// lead runs a transaction and answers its calls. wait only limits the wait for the lock. After
-// that, the transaction is cancelled when the leader's own context and those of all others have ended.
+// lead runs a transaction for the queued calls, and sends each of them the outcome. taken reports
+// whether it got as far as taking calls from the queue.
+//
+// wait limits only the wait for the write lock. After that, the transaction is cancelled when own,
+// the leader's context, and the contexts of all other calls have ended.
 func (g *Group[T]) lead(own, wait context.Context) (taken bool, err error) {
 	ctx, cancel := context.WithCancelCause(context.WithoutCancel(wait))
 	defer cancel(nil)
@@ -122,14 +135,14 @@ func (g *Group[T]) lead(own, wait context.Context) (taken bool, err error) {
 	defer func() { detach() }()
 
 	var calls []*groupCall[T]
-	outcome := errPanicked
+	outcome := errPanicked // stays if Commit panics
 	defer func() {
 		for _, c := range calls {
 			c.result <- outcome
 		}
 	}()
 	rolledBack, err := g.Commit(ctx, sync.OnceValue(func() (requests []T) {
-		if detach() {
+		if detach() { // false if wait has already ended
 			calls = g.take()
 			detach = context.AfterFunc(own, func() {
 				awaitAllCancelled(ctx, calls)
@@ -158,6 +171,7 @@ func awaitAllCancelled[T any](ctx context.Context, calls []*groupCall[T]) {
 	}
 }
 
+// join adds c to the queue. first reports whether c has become the leader.
 func (g *Group[T]) join(c *groupCall[T]) (first, lastWasShared bool) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -166,7 +180,8 @@ func (g *Group[T]) join(c *groupCall[T]) (first, lastWasShared bool) {
 	return g.leader == c, g.lastWasShared
 }
 
-// leave takes c out of the line, and reports whether it was still there.
+// leave removes c from the queue, and passes on the leadership if c had it. waiting reports whether
+// c was still queued. failure is the store's last Busy error, or nil.
 func (g *Group[T]) leave(c *groupCall[T]) (waiting bool, failure error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -181,6 +196,7 @@ func (g *Group[T]) leave(c *groupCall[T]) (waiting bool, failure error) {
 	return i >= 0, g.lastBusyError
 }
 
+// elect makes the first queued call the leader if there is none. The caller must hold g.mu.
 func (g *Group[T]) elect() {
 	if g.leader == nil && len(g.queue) > 0 {
 		g.leader = g.queue[0]
@@ -188,7 +204,8 @@ func (g *Group[T]) elect() {
 	}
 }
 
-// take removes as many calls from the head of the line as fit into a transaction.
+// take removes as many calls from the head of the queue as fit into a transaction, and returns
+// those that have not given up.
 func (g *Group[T]) take() (calls []*groupCall[T]) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -207,7 +224,8 @@ func (g *Group[T]) take() (calls []*groupCall[T]) {
 	return calls
 }
 
-// recordBusyError keeps the store's words for a locked database, for calls that give up in line.
+// recordBusyError remembers the store's error for a locked database, so that calls that time out in
+// the queue can return it. A successful commit clears it.
 func (g *Group[T]) recordBusyError(ctx context.Context, err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()

@@ -1,17 +1,19 @@
-// Package optimistic describes a publish that a server can store in one round trip, because it
-// names in advance the facts under which no rule has anything else to do (PG-6.6).
+// Package optimistic describes a publish that a server can store in one round trip. The request,
+// [Publish], lists the conditions under which no rule has anything to do except insert the item,
+// and the server checks them in the same statement (PG-6.6).
 package optimistic
 
 import "github.com/tundish-go/tundish/domain/inbox"
 
-// Publish stores Item, if all of this is true at its CreatedAt:
-//   - its queue has had items, and has fewer than Room;
-//   - no message is due, and no item has expired;
-//   - the state with the queue's held limits has the data Limits, or none if that is empty;
-//   - if there is a Dedupe id, it has no record, and no other record is old enough to be forgotten.
+// Publish is a request to store Item, if all of this is true at its CreatedAt:
+//   - its queue has had items before, and now has fewer than Room;
+//   - no scheduled message is due, and no item has expired;
+//   - the state with the queue's remembered limits has the data Limits, or does not exist if Limits
+//     is empty;
+//   - if there is a Dedupe id, it has no record, and no other record is old enough to be deleted.
 type Publish struct {
-	// Store is the store as the caller knows it. One that a user has wrapped declines, because
-	// the wrapper expects to see each change.
+	// Store is the store that the caller uses. If that is a user's wrapper around the real store,
+	// the request is declined, because the wrapper expects to see each change.
 	Store  any
 	Item   inbox.Item
 	Dedupe string

@@ -1,5 +1,6 @@
-// Package worker has the rules that only a consumer follows (LIB-2, LIB-7). Those of all leases are
-// in domain/inbox.
+// Package worker has the pure rules that only a consumer follows (LIB-2, LIB-7): how it divides its
+// workers between retries and new items, and how it names its subscriptions. The rules for all
+// leases are in domain/inbox.
 package worker
 
 import (
@@ -12,9 +13,9 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// RetrySlots returns how many of the free workers get a retry, when so many retries and new items
-// wait. Each kind gets half, and also what the other leaves. An odd worker goes to a new item if
-// newFirst is true (LIB-2.9).
+// RetrySlots returns how many of the free workers get a retry, given the numbers of waiting retries
+// and of new (fresh) items. Each kind gets half of the workers, and also those that the other kind
+// does not need. An odd worker gets a new item if newFirst is true (LIB-2.9).
 func RetrySlots(free, retries, fresh int, newFirst bool) int {
 	half := (free + 1) / 2
 	if newFirst {
@@ -23,7 +24,8 @@ func RetrySlots(free, retries, fresh int, newFirst bool) int {
 	return min(retries, max(half, free-fresh))
 }
 
-// NewFirst returns newFirst for the turn after one that took so many retries and new items.
+// NewFirst returns the value of newFirst for the next turn, given its value before and the numbers
+// of retries and new items that the last turn took. The kind that got fewer goes first.
 func NewFirst(before bool, retries, fresh int) bool {
 	if retries == fresh {
 		return before
@@ -31,8 +33,8 @@ func NewFirst(before bool, retries, fresh int) bool {
 	return retries > fresh
 }
 
-// SortLongestDueFirst sorts leases that have ended by now. Nobody knows when a lease ended that a
-// wrong clock granted (STO-7), so it counts as the oldest.
+// SortLongestDueFirst sorts leases that have ended by now, the earliest end first. The real end of
+// a lease that a wrong clock granted is unknown (STO-7), so it counts as the earliest.
 func SortLongestDueFirst(leases []inbox.Lease, now int64) {
 	endedAt := func(l inbox.Lease) int64 {
 		if l.Until > now {
@@ -45,8 +47,8 @@ func SortLongestDueFirst(leases []inbox.Lease, now int64) {
 	})
 }
 
-// RoundUpDelay returns the seconds to add to now.Unix() so that at least delay seconds pass. The
-// Unix second began up to a second before now (LIB-7.1).
+// RoundUpDelay returns the seconds to add to now.Unix() so that at least delay seconds pass. That
+// can be one more than delay, because Unix rounds down (LIB-7.1).
 func RoundUpDelay(delay int64, now time.Time) int64 {
 	if delay > 0 && now.Nanosecond() > 0 {
 		return delay + 1
@@ -54,9 +56,10 @@ func RoundUpDelay(delay int64, now time.Time) int64 {
 	return delay
 }
 
-// QueueSubscription returns the name of the subscription that consumers get for a queue if their name
-// reads another one, such as billing.refunds-1a2b3c4d (LIB-2.7). The hash keeps it apart from names
-// that people choose, and from those of queues that look the same once they are cut.
+// QueueSubscription returns the name of the separate subscription that consumers get for a queue if
+// their own name is in use for another queue. An example is billing.refunds-1a2b3c4d (LIB-2.7). The
+// hash avoids collisions with names that people choose, and between queue names that are equal
+// after truncation.
 func QueueSubscription(name, queue string) string {
 	sum := fnv.New32a()
 	_, _ = sum.Write([]byte(name + " " + queue)) // it never fails
@@ -64,7 +67,8 @@ func QueueSubscription(name, queue string) string {
 	return inbox.FitName(name+"."+queue, inbox.MaxNameBytes-len(suffix)) + suffix
 }
 
-// MadeFor reports whether a subscription that reads a queue is that of the consumers with a name.
+// MadeFor reports whether subscription, which reads queue, belongs to the consumers with the given
+// name.
 func MadeFor(name, subscription, queue string) bool {
 	return subscription == name || subscription == QueueSubscription(name, queue)
 }
