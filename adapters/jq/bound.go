@@ -9,26 +9,26 @@ import (
 	"github.com/itchyny/gojq"
 )
 
-// bound adds guards to a syntax tree, before everything that can take longer than a
+// instrument adds guards to a syntax tree, before everything that can take longer than a
 // step. It also adds the functions of the prelude that the tree needs.
-func bound(q *gojq.Query) (*gojq.Query, error) {
-	all := strings.Split(strings.TrimSpace(prelude), "\n")
-	g := guarder{}
-	for _, definition := range all {
-		g[headOf(definition)] = true
+func instrument(q *gojq.Query) (*gojq.Query, error) {
+	definitions := strings.Split(strings.TrimSpace(prelude), "\n")
+	g := instrumenter{}
+	for _, definition := range definitions {
+		g[signatureOfDefinition(definition)] = true
 	}
 	needed := map[string]bool{}
-	need := func(node any, _ []string) {
+	noteCall := func(node any, _ []string) {
 		if f, ok := node.(*gojq.Func); ok {
 			needed[signature(f.Name, len(f.Args))] = true
 		}
 	}
-	walk(q, nil, g.guard)
-	walk(q, nil, need)
+	walk(q, nil, g.guardNode)
+	walk(q, nil, noteCall)
 	// A body sees only the definitions before it. So the loop runs from the last
 	// definition to the first.
-	for _, definition := range slices.Backward(all) {
-		if !needed[headOf(definition)] {
+	for _, definition := range slices.Backward(definitions) {
+		if !needed[signatureOfDefinition(definition)] {
 			continue
 		}
 		parsed, err := gojq.Parse(definition + " .")
@@ -36,16 +36,16 @@ func bound(q *gojq.Query) (*gojq.Query, error) {
 			return nil, err
 		}
 		if !strings.Contains(definition, "__") {
-			walk(parsed, nil, g.guard)
+			walk(parsed, nil, g.guardNode)
 		}
-		walk(parsed, nil, need)
+		walk(parsed, nil, noteCall)
 		q.FuncDefs = append(parsed.FuncDefs, q.FuncDefs...)
 	}
 	return q, nil
 }
 
-// headOf returns the signature of a definition.
-func headOf(definition string) string {
+// signatureOfDefinition returns the signature of a definition.
+func signatureOfDefinition(definition string) string {
 	head, _, _ := strings.Cut(strings.TrimPrefix(definition, "def "), ":")
 	name, _, _ := strings.Cut(head, "(")
 	return signature(name, strings.Count(head, "(")+strings.Count(head, ";"))
@@ -54,41 +54,41 @@ func headOf(definition string) string {
 // signature returns the name of a function as jq writes it.
 func signature(name string, args int) string { return name + "/" + strconv.Itoa(args) }
 
-// guarder adds guards to the nodes of a syntax tree, after their children. A guard
+// instrumenter adds guards to the nodes of a syntax tree, after their children. A guard
 // returns its input. The map has the functions of the prelude.
-type guarder map[string]bool
+type instrumenter map[string]bool
 
-func (g guarder) guard(node any, defined []string) {
+func (g instrumenter) guardNode(node any, defined []string) {
 	switch node := node.(type) {
 	case *gojq.Query:
-		g.operator(node)
+		g.guardOperator(node)
 	case *gojq.Term:
-		g.term(node, defined)
-		suffixes(node)
+		g.guardTerm(node, defined)
+		guardSuffixes(node)
 	case *gojq.String:
 		for i, q := range node.Queries {
 			if _, literal := literalString(q); !literal {
-				node.Queries[i] = group(pipe(q, call("__print")))
+				node.Queries[i] = parenthesize(pipe(q, call("__print")))
 			}
 		}
 	case *gojq.ObjectKeyVal:
-		node.KeyQuery = checked(node.KeyQuery)
+		node.KeyQuery = withSizeGuard(node.KeyQuery)
 	case *gojq.PatternObject:
-		node.KeyQuery = checked(node.KeyQuery)
+		node.KeyQuery = withSizeGuard(node.KeyQuery)
 	}
 }
 
-// checked counts the size of the outputs of q.
-func checked(q *gojq.Query) *gojq.Query {
+// withSizeGuard counts the size of the outputs of q.
+func withSizeGuard(q *gojq.Query) *gojq.Query {
 	if q == nil {
 		return nil
 	}
 	return pipe(q, call("__size"))
 }
 
-// operator turns an operator into a call of the prelude, if it can take long. To
+// guardOperator turns an operator into a call of the prelude, if it can take long. To
 // compare with a literal, or to add a number, takes only a step.
-func (g guarder) operator(q *gojq.Query) {
+func (g instrumenter) guardOperator(q *gojq.Query) {
 	for _, side := range []*gojq.Query{q.Left, q.Right} {
 		v, literal := literalOf(side)
 		if _, isText := v.(string); literal && (q.Op >= gojq.OpEq && q.Op <= gojq.OpLe || !isText && q.Op <= gojq.OpSub) {
@@ -96,109 +96,109 @@ func (g guarder) operator(q *gojq.Query) {
 		}
 	}
 	if name := "__" + strings.TrimPrefix(q.Op.GoString(), "gojq."); g[name+"/2"] {
-		by := call(name, q.Left, q.Right)
-		by.FuncDefs, by.Meta = q.FuncDefs, q.Meta
-		*q = *by
+		guarded := call(name, q.Left, q.Right)
+		guarded.FuncDefs, guarded.Meta = q.FuncDefs, q.Meta
+		*q = *guarded
 	}
 }
 
-func (g guarder) term(t *gojq.Term, defined []string) {
+func (g instrumenter) guardTerm(t *gojq.Term, defined []string) {
 	bare := *t
 	bare.SuffixList = nil
 	q := &gojq.Query{Term: &bare}
 	switch {
 	case t.Type == gojq.TermTypeFunc:
-		if q = g.call(q, defined); q == nil {
+		if q = g.guardCall(q, defined); q == nil {
 			return
 		}
 	case t.Type == gojq.TermTypeRecurse:
 		q = pipe(call("__walk"), q)
 	case t.Type == gojq.TermTypeFormat && t.Str == nil:
-		q = checked(pipe(call("__print"), q))
+		q = withSizeGuard(pipe(call("__print"), q))
 	case t.Str != nil && t.Str.Queries != nil:
-		q = checked(q)
+		q = withSizeGuard(q)
 	case t.Type == gojq.TermTypeUnary:
-		bare.Unary = &gojq.Unary{Op: t.Unary.Op, Term: group(checked(&gojq.Query{Term: t.Unary.Term})).Term}
+		bare.Unary = &gojq.Unary{Op: t.Unary.Op, Term: parenthesize(withSizeGuard(&gojq.Query{Term: t.Unary.Term})).Term}
 	case t.Type == gojq.TermTypeTry:
-		bare.Try = caught(t.Try.Body, t.Try.Catch)
+		bare.Try = guardedTry(t.Try.Body, t.Try.Catch)
 	default:
 		return
 	}
 	*t = gojq.Term{Type: gojq.TermTypeQuery, Query: q, SuffixList: t.SuffixList}
 }
 
-// call adds a guard before a call, and one after it for its result. It returns nil if
+// guardCall adds a guard before a call, and one after it for its result. It returns nil if
 // the call needs none.
-func (g guarder) call(q *gojq.Query, defined []string) *gojq.Query {
+func (g instrumenter) guardCall(q *gojq.Query, defined []string) *gojq.Query {
 	f := q.Term.Func
 	sig := signature(f.Name, len(f.Args))
-	name, valued := guardOf(sig)
+	guard, countsArgument := guardOf(sig)
 	switch {
-	case name == "__none" || g[sig] || slices.Contains(defined, sig) || strings.HasPrefix(sig, "$") || strings.HasPrefix(sig, "__"):
+	case guard == "__none" || g[sig] || slices.Contains(defined, sig) || strings.HasPrefix(sig, "$") || strings.HasPrefix(sig, "__"):
 		return nil
-	case !valued:
-		return checked(pipe(call(name), q))
+	case !countsArgument:
+		return withSizeGuard(pipe(call(guard), q))
 	}
 	value := f.Args[0]
 	if _, literal := literalOf(value); literal {
-		return checked(pipe(call(name, value), q))
+		return withSizeGuard(pipe(call(guard, value), q))
 	}
 	f.Args[0] = call("$__value")
-	q = pipe(value, checked(pipe(call(name, f.Args[0]), q)))
+	q = pipe(value, withSizeGuard(pipe(call(guard, f.Args[0]), q)))
 	q.Patterns = []*gojq.Pattern{{Name: "$__value"}}
 	return q
 }
 
-// caught counts the cost of an error message that is caught. The engine always makes
+// guardedTry counts the cost of an error message that is caught. The engine always makes
 // the message, and sorts the keys of an object for it.
-func caught(body, catch *gojq.Query) *gojq.Try {
+func guardedTry(body, catch *gojq.Query) *gojq.Try {
 	return &gojq.Try{Body: body, Catch: pipe(call("__caught"), cmp.Or(catch, call("empty")))}
 }
 
-// suffixes adds guards between the suffixes of t: [] lists all elements before it
+// guardSuffixes adds guards between the suffixes of t: [] lists all elements before it
 // returns the first, and an index or a slice of a text counts its characters.
-func suffixes(t *gojq.Term) {
+func guardSuffixes(t *gojq.Term) {
 	rest, front := t.SuffixList, *t
 	front.SuffixList = nil
-	if _, named := nameOf(t.Index); t.Type == gojq.TermTypeIndex && !named {
+	if _, named := fieldNameOf(t.Index); t.Type == gojq.TermTypeIndex && !named {
 		rest = append([]*gojq.Suffix{{Index: t.Index}}, rest...)
 		front = gojq.Term{Type: gojq.TermTypeIdentity}
 	}
-	last := gojq.Term{Type: gojq.TermTypeIdentity} // only the last step, if it needs no other input
+	lastStep := gojq.Term{Type: gojq.TermTypeIdentity} // only the last step, if it needs no other input
 	for _, s := range rest {
 		inner := front
 		q := &gojq.Query{Term: &inner}
-		_, named := nameOf(s.Index)
+		_, named := fieldNameOf(s.Index)
 		switch {
 		case s.Optional: // only the last step is optional, not those before it
-			if last.SuffixList != nil {
+			if lastStep.SuffixList != nil {
 				inner.SuffixList = inner.SuffixList[:len(inner.SuffixList)-1]
-				q = pipe(q, try(last))
+				q = pipe(q, optional(lastStep))
 			} else {
-				q = try(front)
+				q = optional(front)
 			}
-			front, last.SuffixList = *group(q).Term, nil
+			front, lastStep.SuffixList = *parenthesize(q).Term, nil
 			continue
 		case s.Iter:
-			front = *group(checked(q)).Term
+			front = *parenthesize(withSizeGuard(q)).Term
 		case !named:
-			front = *group(pipe(q, call("__letters"))).Term
-			s = &gojq.Suffix{Index: &gojq.Index{Str: s.Index.Str, Start: indexed(s.Index.Start), End: indexed(s.Index.End), IsSlice: s.Index.IsSlice}}
+			front = *parenthesize(pipe(q, call("__letters"))).Term
+			s = &gojq.Suffix{Index: &gojq.Index{Str: s.Index.Str, Start: withIndexGuard(s.Index.Start), End: withIndexGuard(s.Index.End), IsSlice: s.Index.IsSlice}}
 		}
 		front.SuffixList = append(front.SuffixList, s)
-		if last.SuffixList = nil; s.Iter || named {
-			last.SuffixList = []*gojq.Suffix{s}
+		if lastStep.SuffixList = nil; s.Iter || named {
+			lastStep.SuffixList = []*gojq.Suffix{s}
 		}
 	}
 	*t = front
 }
 
-func try(t gojq.Term) *gojq.Query {
-	return &gojq.Query{Term: &gojq.Term{Type: gojq.TermTypeTry, Try: caught(&gojq.Query{Term: &t}, nil)}}
+func optional(t gojq.Term) *gojq.Query {
+	return &gojq.Query{Term: &gojq.Term{Type: gojq.TermTypeTry, Try: guardedTry(&gojq.Query{Term: &t}, nil)}}
 }
 
-// indexed guards an index, unless it is a small literal number.
-func indexed(q *gojq.Query) *gojq.Query {
+// withIndexGuard guards an index, unless it is a small literal number.
+func withIndexGuard(q *gojq.Query) *gojq.Query {
 	if _, literal := literalOf(q); q == nil || literal && len(q.Term.Number) < 7 {
 		return q
 	}

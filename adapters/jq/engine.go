@@ -37,112 +37,112 @@ func New() *Engine { return &Engine{programs: map[string]*program{}} }
 
 // Filter implements ports.Expressions (PULL-1, CMD-3).
 func (e *Engine) Filter(text string) (ports.Matcher, error) {
-	return use(e, text, func(p *program) ports.Matcher { return p })
+	return compileCached(e, text, func(p *program) ports.Matcher { return p })
 }
 
 // Template implements ports.Expressions (PULL-8, CMD-3).
 func (e *Engine) Template(text string) (ports.Renderer, error) {
-	return use(e, text, func(p *program) ports.Renderer { return p })
+	return compileCached(e, text, func(p *program) ports.Renderer { return p })
 }
 
 // KeySelector implements ports.Expressions (PUB-3).
 func (e *Engine) KeySelector(text string) (ports.KeySelector, error) {
-	return use(e, text, func(p *program) ports.KeySelector { return p })
+	return compileCached(e, text, func(p *program) ports.KeySelector { return p })
 }
 
 // Query implements ports.Expressions (VIEW-4).
 func (e *Engine) Query(text string) (ports.Query, error) {
-	return use(e, text, func(p *program) ports.Query { return p })
+	return compileCached(e, text, func(p *program) ports.Query { return p })
 }
 
-// use returns the compiled text for one use. Texts that do not compile are not
+// compileCached returns the compiled text for one use. Texts that do not compile are not
 // remembered.
-func use[T any](e *Engine, text string, as func(*program) T) (used T, err error) {
+func compileCached[T any](e *Engine, text string, convert func(*program) T) (result T, err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	p := e.programs[text]
 	if p == nil {
 		if p, err = compile(text); err != nil {
-			return used, err
+			return result, err
 		}
 		if len(e.programs) == cacheSize {
 			clear(e.programs)
 		}
 		e.programs[text] = p
 	}
-	return as(p), nil
+	return convert(p), nil
 }
 
 // program is a compiled text. Several evaluations can use it at the same time.
 type program struct {
-	text     string
-	key      string // result of Key
-	keyed    bool
-	filter   *plain // nil if the engine must answer, as in the next two
-	template *plain
-	query    *plain
-	steps    int // limit of one evaluation
+	text           string
+	key            string // result of Key
+	hasKey         bool
+	simpleFilter   *simpleExpr // nil if the engine must answer, as in the next two
+	simpleTemplate *simpleExpr
+	simpleQuery    *simpleExpr
+	stepLimit      int // limit of one evaluation
 
 	// These are for the engine. For a simple text, which always compiles, they are made
 	// only if the engine is needed.
-	tree func() (*gojq.Query, error) // with its guards
-	idle sync.Pool                   // of meters with their code
+	guardedTree func() (*gojq.Query, error) // with its guards
+	idleMeters  sync.Pool                   // of meters with their code
 }
 
 // compile compiles a jq expression. It must use only its item (CMD-3, PULL-15).
 func compile(text string) (*program, error) {
 	if len(text) > maxText {
-		return nil, fault(text[:100], "", "the expression is longer than 32 KiB", "")
+		return nil, errorAtToken(text[:100], "", "the expression is longer than 32 KiB", "")
 	}
 	if strings.TrimSpace(text) == "" {
-		return nil, fault(text, "", "the expression is empty", "write . for the whole item")
+		return nil, errorAtToken(text, "", "the expression is empty", "write . for the whole item")
 	}
 	q, err := gojq.Parse(text)
 	if err == nil {
 		err = resolveLocations(text, q)
 	}
 	if err != nil {
-		return nil, syntaxFault(text, err)
+		return nil, explainSyntaxError(text, err)
 	}
-	defines, err := seal(text, q)
+	definesFunctions, err := checkAllowed(text, q)
 	if err != nil {
 		return nil, err
 	}
 	p := &program{
-		text: text, filter: plainFilter(q), template: plainTemplate(q), query: plainTemplate(q, "payload"), steps: maxSteps,
-		tree: sync.OnceValues(func() (*gojq.Query, error) { return bound(q) }),
+		text: text, simpleFilter: parseSimpleFilter(q), simpleTemplate: parseSimpleTemplate(q), simpleQuery: parseSimpleTemplate(q, "payload"), stepLimit: maxSteps,
+		guardedTree: sync.OnceValues(func() (*gojq.Query, error) { return instrument(q) }),
 	}
-	p.key, p.keyed = keyOf(q)
-	if defines {
-		p.steps = maxSteps / 4 // with functions, the engine needs longer to find a variable
+	p.key, p.hasKey = requiredKey(q)
+	if definesFunctions {
+		p.stepLimit = maxSteps / 4 // with functions, the engine needs longer to find a variable
 	}
-	if p.filter == nil && p.template == nil {
-		m, err := p.meter()
+	if p.simpleFilter == nil && p.simpleTemplate == nil {
+		m, err := p.acquireMeter()
 		if err != nil {
 			return nil, err
 		}
-		p.idle.Put(m)
+		p.idleMeters.Put(m)
 	}
 	return p, nil
 }
 
-// meter returns an idle meter, or a new one.
-func (p *program) meter() (m *meter, err error) {
-	if m, ok := p.idle.Get().(*meter); ok {
+// acquireMeter returns an idle meter, or a new one.
+func (p *program) acquireMeter() (m *meter, err error) {
+	if m, ok := p.idleMeters.Get().(*meter); ok {
 		return m, nil
 	}
 	defer func() {
 		if recover() != nil { // the engine's compiler panics if it gives up
-			err = fault(p.text, "", "the expression cannot be compiled", "")
+			err = errorAtToken(p.text, "", "the expression cannot be compiled", "")
 		}
 	}()
-	q, err := p.tree()
+	q, err := p.guardedTree()
 	if err != nil {
 		return nil, err
 	}
 	m = &meter{patterns: map[[2]string]*pattern{}}
-	if m.code, err = gojq.Compile(q, natives(m)...); err != nil {
-		return nil, compileFault(p.text, err)
+	if m.code, err = gojq.Compile(q, nativeFunctions(m)...); err != nil {
+		return nil, explainCompileError(p.text, err)
 	}
 	return m, nil
 }
@@ -150,46 +150,46 @@ func (p *program) meter() (m *meter, err error) {
 // run calls yield with each output of the expression, until yield returns false. The
 // input is the item, or only its payload. The error is that of the expression or of
 // yield, or the cause of the caller's context.
-func (p *program) run(ctx context.Context, doc ports.Document, whole bool, yield func(m *meter, output any) (more bool, err error)) (err error) {
-	m, err := p.meter()
+func (p *program) run(ctx context.Context, doc ports.Document, wholeItem bool, yield func(m *meter, output any) (more bool, err error)) (err error) {
+	m, err := p.acquireMeter()
 	if err != nil {
 		return err
 	}
-	defer p.idle.Put(m)
+	defer p.idleMeters.Put(m)
 	if len(m.patterns) > 64 {
 		clear(m.patterns)
 	}
 	*m = meter{
-		Context: ctx, steps: p.steps, work: maxWork, now: doc.Now, done: make(chan struct{}),
-		code: m.code, run: m.run + 1, patterns: m.patterns,
+		Context: ctx, stepsLeft: p.stepLimit, workLeft: maxWork, now: doc.Now, done: make(chan struct{}),
+		code: m.code, evaluation: m.evaluation + 1, patterns: m.patterns,
 	}
-	if m.poll(); m.err != nil {
+	if m.checkContext(); m.err != nil {
 		return m.err
 	}
-	in, err := m.decode(doc.Payload)
+	input, err := m.decode(doc.Payload)
 	if err != nil {
 		return err
 	}
-	if whole {
-		item := map[string]any{"payload": in}
+	if wholeItem {
+		item := map[string]any{"payload": input}
 		for _, name := range []string{"id", "queue", "key", "created_at"} {
-			item[name], _ = (&source{item: name}).get(&doc, nil)
+			item[name], _ = (&operand{itemField: name}).resolve(&doc, nil)
 		}
-		in = item
+		input = item
 	}
 	defer func() {
 		if recover() != nil {
 			err = errors.New("the expression does something that the engine cannot do")
 		}
 	}()
-	outputs := m.code.RunWithContext(m, in)
+	outputs := m.code.RunWithContext(m, input)
 	for {
 		v, ok := outputs.Next()
 		if m.err != nil || !ok {
 			return m.err
 		}
 		if failure, failed := v.(error); failed {
-			if thrown, ok := errors.AsType[gojq.ValueError](failure); ok && m.spend(m.weight(thrown.Value())) != nil { // error(x)
+			if thrown, ok := errors.AsType[gojq.ValueError](failure); ok && m.spend(m.deepCost(thrown.Value())) != nil { // error(x)
 				return m.err
 			}
 			text := strings.TrimPrefix(failure.Error(), "error: ")
@@ -204,8 +204,8 @@ func (p *program) run(ctx context.Context, doc ports.Document, whole bool, yield
 // Match implements ports.Matcher. It stops at the first output that is neither false
 // nor null (PULL-1).
 func (p *program) Match(ctx context.Context, doc ports.Document) (matched bool, err error) {
-	if p.filter != nil {
-		if matched, ok := p.filter.match(ctx, &doc); ok {
+	if p.simpleFilter != nil {
+		if matched, ok := p.simpleFilter.match(ctx, &doc); ok {
 			return matched, nil
 		}
 	}
@@ -217,19 +217,19 @@ func (p *program) Match(ctx context.Context, doc ports.Document) (matched bool, 
 }
 
 // Key implements ports.Matcher (PULL-14).
-func (p *program) Key() (string, bool) { return p.key, p.keyed }
+func (p *program) Key() (string, bool) { return p.key, p.hasKey }
 
 // Render implements ports.Renderer (PULL-8). A result over 1 MiB is an error.
 func (p *program) Render(ctx context.Context, doc ports.Document) (string, error) {
-	if p.template != nil {
-		if text, ok := p.template.render(ctx, &doc); ok {
+	if p.simpleTemplate != nil {
+		if text, ok := p.simpleTemplate.render(ctx, &doc); ok {
 			return text, nil
 		}
 	}
 	var texts []string
 	size := 0
 	err := p.run(ctx, doc, true, func(m *meter, v any) (bool, error) {
-		text, err := m.print(v)
+		text, err := m.format(v)
 		if size += len(text) + 1; err == nil && size > maxResult+1 {
 			err = errors.New("the result is larger than 1 MiB")
 		}
@@ -267,13 +267,13 @@ func (p *program) Select(ctx context.Context, doc ports.Document) (*string, erro
 // Run implements ports.Query (VIEW-4). An output over 1 MiB is an error.
 func (p *program) Run(ctx context.Context, input []byte, now int64, yield func(output string) error) error {
 	doc := ports.Document{Payload: input, Now: now}
-	if p.query != nil {
-		if text, ok := p.query.render(ctx, &doc); ok {
+	if p.simpleQuery != nil {
+		if text, ok := p.simpleQuery.render(ctx, &doc); ok {
 			return yield(text)
 		}
 	}
 	return p.run(ctx, doc, false, func(m *meter, v any) (bool, error) {
-		text, err := m.print(v)
+		text, err := m.format(v)
 		if err != nil {
 			return false, err
 		}

@@ -9,98 +9,100 @@ import (
 	"github.com/itchyny/gojq"
 )
 
-// guards returns the cost of a function for an input and an argument, or of an operator
+// guardCosts returns the cost of a function for an input and an argument, or of an operator
 // for its two sides.
-func guards() map[string]func(m *meter, v, arg any) int {
+func guardCosts() map[string]func(m *meter, v, arg any) int {
 	return map[string]func(m *meter, v, arg any) int{
-		"size": func(m *meter, v, _ any) int { return m.size(v) },
-		"both": func(m *meter, v, arg any) int { return m.built(m.size(v) + m.size(arg)) },
+		"size": func(m *meter, v, _ any) int { return m.shallowCost(v) },
+		"both": func(m *meter, v, arg any) int { return m.buildCost(m.shallowCost(v) + m.shallowCost(arg)) },
 		"letters": func(m *meter, v, _ any) int { // only for a text
 			s, _ := v.(string)
-			return m.size(s)
+			return m.shallowCost(s)
 		},
-		"walk":  func(m *meter, v, arg any) int { return m.weight(v) + m.weight(arg) },
-		"print": func(m *meter, v, arg any) int { return product(4, m.weight(v)+m.weight(arg)) },  // a control character becomes six characters
-		"read":  func(m *meter, v, arg any) int { return product(16, m.weight(v)+m.weight(arg)) }, // to parse numbers and JSON
-		"sort":  func(m *meter, v, _ any) int { return product(16, m.weight(v)) },
-		"clock": func(m *meter, v, arg any) int { return 512 + product(32, m.weight(v)) + product(512, m.size(arg)) },
-		"pairs": pairs,
+		"walk":  func(m *meter, v, arg any) int { return m.deepCost(v) + m.deepCost(arg) },
+		"print": func(m *meter, v, arg any) int { return cappedProduct(4, m.deepCost(v)+m.deepCost(arg)) },  // a control character becomes six characters
+		"read":  func(m *meter, v, arg any) int { return cappedProduct(16, m.deepCost(v)+m.deepCost(arg)) }, // to parse numbers and JSON
+		"sort":  func(m *meter, v, _ any) int { return cappedProduct(16, m.deepCost(v)) },
+		"clock": func(m *meter, v, arg any) int {
+			return 512 + cappedProduct(32, m.deepCost(v)) + cappedProduct(512, m.shallowCost(arg))
+		},
+		"pairs": pairwiseCost,
 		"places": func(m *meter, v, arg any) int { // the engine compares character by character
 			s, _ := v.(string)
 			needle, _ := arg.(string)
-			return pairs(m, v, arg) + product(4*len(s), 1+len(needle))
+			return pairwiseCost(m, v, arg) + cappedProduct(4*len(s), 1+len(needle))
 		},
 		"rounds": func(_ *meter, _, arg any) int { // as many as the argument says
 			n, _ := gojq.ToFloat64(arg)
 			return 50_000 + 8*int(min(math.Abs(n), maxWork))
 		},
-		"times":  times,
-		"path":   func(m *meter, v, arg any) int { return copying(m, v, []any{arg}) },
-		"paths":  copying,
-		"reach":  reaching,
-		"index":  index,
-		"caught": func(m *meter, _, _ any) int { return max(m.dear-8192, 0) },
+		"times":  multiplyCost,
+		"path":   func(m *meter, v, arg any) int { return setPathsCost(m, v, []any{arg}) },
+		"paths":  setPathsCost,
+		"reach":  getPathCost,
+		"index":  indexCost,
+		"caught": func(m *meter, _, _ any) int { return max(m.previewCost-8192, 0) },
 	}
 }
 
-// pairs returns the cost of comparing each value in v with each in arg.
-func pairs(m *meter, v, arg any) int {
-	return product(m.weight(v)/elementWork*8, 1+m.weight(arg)/elementWork)
+// pairwiseCost returns the cost of comparing each value in v with each in arg.
+func pairwiseCost(m *meter, v, arg any) int {
+	return cappedProduct(m.deepCost(v)/elementWork*8, 1+m.deepCost(arg)/elementWork)
 }
 
-// times returns the cost of a product. It can repeat a text, or merge objects at every
+// multiplyCost returns the cost of a product. It can repeat a text, or merge objects at every
 // depth.
-func times(m *meter, a, b any) int {
+func multiplyCost(m *meter, a, b any) int {
 	if _, ok := b.(string); ok {
 		a, b = b, a
 	}
 	s, _ := a.(string)
 	count, _ := gojq.ToFloat64(b)
-	n := m.built(int(min(max(count, 0)*float64(len(s)), maxBuilt+1)))
-	m.dear = max(m.dear, n/4)
-	return m.weight(a) + m.weight(b) + n
+	n := m.buildCost(int(min(max(count, 0)*float64(len(s)), maxBuilt+1)))
+	m.previewCost = max(m.previewCost, n/4)
+	return m.deepCost(a) + m.deepCost(b) + n
 }
 
-// copying returns the cost of setting the values at paths. Each object and array on the
+// setPathsCost returns the cost of setting the values at paths. Each object and array on the
 // way is copied, only once for paths that follow each other.
-func copying(m *meter, v, paths any) int {
-	n := 0
+func setPathsCost(m *meter, v, paths any) int {
+	cost := 0
 	list, _ := paths.([]any)
-	var last []any
+	var previous []any
 	for _, p := range list {
 		path, _ := p.([]any)
-		inner, same := v, last != nil
+		inner, alreadyCopied := v, previous != nil
 		for i, step := range path {
-			if !same {
-				n += m.size(inner)
+			if !alreadyCopied {
+				cost += m.shallowCost(inner)
 			}
-			same = same && i < len(last) && gojq.Compare(last[i], step) == 0
-			n = min(n+elementWork+index(m, step, nil), tooMuch)
-			inner = child(inner, step)
+			alreadyCopied = alreadyCopied && i < len(previous) && gojq.Compare(previous[i], step) == 0
+			cost = min(cost+elementWork+indexCost(m, step, nil), maxCost)
+			inner = childAt(inner, step)
 		}
-		last = path
+		previous = path
 	}
-	return n
+	return cost
 }
 
-// reaching returns the cost of reading the value at a path. Objects and arrays on the way
+// getPathCost returns the cost of reading the value at a path. Objects and arrays on the way
 // are not copied.
-func reaching(m *meter, v, path any) int {
-	n := 0
+func getPathCost(m *meter, v, path any) int {
+	cost := 0
 	steps, _ := path.([]any)
 	for _, step := range steps {
-		size := m.size(v) // also notes what it would cost to show v in an error
+		size := m.shallowCost(v) // also notes what it would cost to show v in an error
 		if _, isText := v.(string); isText {
-			n += size
+			cost += size
 		}
-		n = min(n+elementWork+index(m, step, nil), tooMuch)
-		v = child(v, step)
+		cost = min(cost+elementWork+indexCost(m, step, nil), maxCost)
+		v = childAt(v, step)
 	}
-	return n
+	return cost
 }
 
-// child returns the value at one step of a path. Any other value than a container stays.
-func child(v, step any) any {
+// childAt returns the value at one step of a path. Any other value than a container stays.
+func childAt(v, step any) any {
 	switch container := v.(type) {
 	case map[string]any:
 		key, _ := step.(string)
@@ -114,23 +116,23 @@ func child(v, step any) any {
 	return v
 }
 
-// index returns the cost of finding v, or arg if there is one. An array is searched in
+// indexCost returns the cost of finding v, or arg if there is one. An array is searched in
 // another array, whose size is not known here.
-func index(m *meter, v, arg any) int {
+func indexCost(m *meter, v, arg any) int {
 	v = cmp.Or(arg, v)
 	if n, _ := gojq.ToFloat64(v); n > maxNodes {
 		_ = m.fail("an array index is larger than 1000000")
 	}
 	if _, ok := v.([]any); ok {
-		return product(m.weight(v), 1<<16)
+		return cappedProduct(m.deepCost(v), 1<<16)
 	}
-	return m.size(v)
+	return m.shallowCost(v)
 }
 
-// costs names the guard of each function. Functions that are not listed are weighed by
+// builtinGuards names the guard of each function. Functions that are not listed are weighed by
 // their input. "none" is for functions that take only their steps. After a *, the first
 // argument is a value that counts too.
-const costs = `
+const builtinGuards = `
 none empty/0 not/0 select/1 type/0 error/0 error/1 now/0 infinite/0 nan/0 range/1 range/2 range/3 limit/2 skip/2
 none first/1 last/1 nth/2 until/2 while/2 repeat/1 isempty/1 any/2 all/2 recurse/1 recurse/2 nulls/0 values/0 scalars/0
 none arrays/0 objects/0 iterables/0 booleans/0 numbers/0 strings/0
@@ -154,8 +156,8 @@ clock mktime/0 gmtime/0 localtime/0 todate/0 fromdate/0 todateiso8601/0 fromdate
 
 // guardOf returns the guard of a function of the engine, and whether its first argument
 // is a value that counts too.
-func guardOf(signature string) (guard string, valued bool) {
-	for line := range strings.Lines(costs) {
+func guardOf(signature string) (guard string, countsArgument bool) {
+	for line := range strings.Lines(builtinGuards) {
 		if words := strings.Fields(line); slices.Contains(words, signature) {
 			return "__" + strings.TrimSuffix(words[0], "*"), strings.HasSuffix(words[0], "*")
 		}
@@ -163,11 +165,11 @@ func guardOf(signature string) (guard string, valued bool) {
 	return "__walk", false
 }
 
-// natives returns our functions for the engine's compiler. They count their cost with
+// nativeFunctions returns our functions for the engine's compiler. They count their cost with
 // m.
-func natives(m *meter) []gojq.CompilerOption {
+func nativeFunctions(m *meter) []gojq.CompilerOption {
 	options := []gojq.CompilerOption{
-		gojq.WithFunction("__now", 0, 0, func(any, []any) any { return integer(m.now) }),
+		gojq.WithFunction("__now", 0, 0, func(any, []any) any { return jqInteger(m.now) }),
 		gojq.WithFunction("__decode", 0, 0, func(v any, _ []any) any {
 			decoded, err := m.decode([]byte(v.(string)))
 			return cmp.Or[any](err, decoded)
@@ -176,7 +178,7 @@ func natives(m *meter) []gojq.CompilerOption {
 		gojq.WithFunction("__assemble", 0, 0, func(v any, _ []any) any { return m.assemble(v.([]any)) }),
 		gojq.WithFunction("__match", 3, 3, func(v any, args []any) any { return m.match(v, args[0], args[1], args[2].(string)) }),
 	}
-	for name, cost := range guards() {
+	for name, cost := range guardCosts() {
 		options = append(options, gojq.WithFunction("__"+name, 0, 2, func(v any, args []any) any {
 			passed, arg := v, any(nil)
 			if len(args) == 1 {

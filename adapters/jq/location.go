@@ -7,33 +7,33 @@ import (
 	"github.com/itchyny/gojq"
 )
 
-const location = "$__loc__"
+const locationVariable = "$__loc__"
 
 // resolveLocations replaces each $__loc__ in q, the tree of text, with its value. The
 // engine's trees have no positions. So a copy of the text, in which each such name ends
 // with its line, is parsed too: both trees have the same shape.
 func resolveLocations(text string, q *gojq.Query) error {
-	if !strings.Contains(text, location) {
+	if !strings.Contains(text, locationVariable) {
 		return nil
 	}
 	lines := strings.Split(text, "\n")
 	for i, line := range lines {
-		lines[i] = strings.ReplaceAll(line, location, location+strconv.Itoa(i+1))
+		lines[i] = strings.ReplaceAll(line, locationVariable, locationVariable+strconv.Itoa(i+1))
 	}
-	marked, err := gojq.Parse(strings.Join(lines, "\n"))
+	numbered, err := gojq.Parse(strings.Join(lines, "\n"))
 	if err != nil {
 		return err
 	}
 	var names []string
 	shadowed := false // the expression binds the name itself
-	walk(marked, nil, func(node any, _ []string) {
+	walk(numbered, nil, func(node any, _ []string) {
 		p, binds := node.(*gojq.Pattern)
-		shadowed = shadowed || binds && strings.HasPrefix(p.Name, location)
+		shadowed = shadowed || binds && strings.HasPrefix(p.Name, locationVariable)
 		names = append(names, variableOf(node))
 	})
 	walk(q, nil, func(node any, _ []string) {
-		line := strings.TrimPrefix(names[0], location)
-		if names = names[1:]; shadowed || variableOf(node) != location {
+		line := strings.TrimPrefix(names[0], locationVariable)
+		if names = names[1:]; shadowed || variableOf(node) != locationVariable {
 			return
 		}
 		value := &gojq.Term{Type: gojq.TermTypeObject, Object: &gojq.Object{KeyVals: []*gojq.ObjectKeyVal{
@@ -44,7 +44,7 @@ func resolveLocations(text string, q *gojq.Query) error {
 		case *gojq.Term:
 			node.Type, node.Func, node.Object = value.Type, nil, value.Object
 		case *gojq.ObjectKeyVal:
-			node.Key, node.Val = location[1:], &gojq.Query{Term: value}
+			node.Key, node.Val = locationVariable[1:], &gojq.Query{Term: value}
 		}
 	})
 	return nil

@@ -18,12 +18,12 @@ const maxPattern, maxSubject = 4000, 1 << 20
 
 // pattern is a compiled regular expression with the flags of jq.
 type pattern struct {
-	first  *regexp.Regexp // searches from the start of the text
-	next   *regexp.Regexp // searches after one character; its match is group 1
-	global bool
-	filled bool // empty matches do not count
-	work   int  // cost of reading a byte
-	run    int  // the last evaluation that has counted its cost
+	fromStart   *regexp.Regexp // searches from the start of the text
+	afterRune   *regexp.Regexp // searches after one character; its match is group 1
+	global      bool
+	skipEmpty   bool // empty matches do not count
+	costPerByte int  // cost of reading a byte
+	chargedIn   int  // the last evaluation that has counted its cost
 }
 
 // compilePattern compiles a pattern in RE2's syntax. Flags are those of jq: g for all
@@ -34,7 +34,7 @@ func compilePattern(text, flags string) (*pattern, error) {
 		return nil, fmt.Errorf("%s is not a valid flag of a regular expression", gojq.Preview(bad))
 	}
 	if strings.Contains(flags, "x") {
-		text = regexp.MustCompile(spacing).ReplaceAllString(text, "$1")
+		text = regexp.MustCompile(extendedWhitespace).ReplaceAllString(text, "$1")
 	}
 	flagged := "(?" + strings.NewReplacer("g", "", "x", "", "n", "", "l", "", "p", "s").Replace(flags) + ")" + text
 	tree, err := syntax.Parse(flagged, syntax.Perl)
@@ -49,19 +49,19 @@ func compilePattern(text, flags string) (*pattern, error) {
 	if size > maxPattern || size*tree.MaxCap() > 64*maxPattern {
 		return nil, errors.New("a regular expression is too large")
 	}
-	p := &pattern{global: strings.Contains(flags, "g"), filled: strings.Contains(flags, "n"), work: 16 + size*(8+tree.MaxCap())/4}
-	if p.next, err = regexp.Compile(`(?s:.)(` + flagged + `)`); err != nil {
+	p := &pattern{global: strings.Contains(flags, "g"), skipEmpty: strings.Contains(flags, "n"), costPerByte: 16 + size*(8+tree.MaxCap())/4}
+	if p.afterRune, err = regexp.Compile(`(?s:.)(` + flagged + `)`); err != nil {
 		return nil, fmt.Errorf(`%s is nested too deeply, or has \Q without \E`, gojq.Preview(text))
 	}
-	if p.first = regexp.MustCompile(flagged); strings.Contains(flags, "l") {
-		p.first.Longest()
-		p.next.Longest()
+	if p.fromStart = regexp.MustCompile(flagged); strings.Contains(flags, "l") {
+		p.fromStart.Longest()
+		p.afterRune.Longest()
 	}
 	return p, nil
 }
 
-// spacing matches what the flag x ignores. Escapes and classes are group 1, and stay.
-const spacing = `(?s)(\\.|\[\^?\]?(?:\\.|\[:\^?[a-z]+:\]|[^\]])*)|[\s\v]+|#[^\n]*`
+// extendedWhitespace matches what the flag x ignores. Escapes and classes are group 1, and stay.
+const extendedWhitespace = `(?s)(\\.|\[\^?\]?(?:\\.|\[:\^?[a-z]+:\]|[^\]])*)|[\s\v]+|#[^\n]*`
 
 // patternSize estimates the number of instructions after repetitions are written out.
 func patternSize(re *syntax.Regexp) int {
@@ -78,9 +78,9 @@ func patternSize(re *syntax.Regexp) int {
 	return min(size, 1<<30)
 }
 
-// pattern returns the compiled pattern of a call. The flags may be in an array with the
+// loadPattern returns the compiled pattern of a call. The flags may be in an array with the
 // pattern.
-func (m *meter) pattern(re, flags any) (*pattern, error) {
+func (m *meter) loadPattern(re, flags any) (*pattern, error) {
 	if both, ok := re.([]any); ok && len(both) > 0 {
 		if re = both[0]; len(both) > 1 {
 			flags = both[1]
@@ -93,7 +93,7 @@ func (m *meter) pattern(re, flags any) (*pattern, error) {
 	}
 	key := [2]string{text, options}
 	p := m.patterns[key]
-	if p != nil && p.run == m.run {
+	if p != nil && p.chargedIn == m.evaluation {
 		return p, nil
 	}
 	err := m.spend(20_000 + 1000*len(text))
@@ -103,40 +103,40 @@ func (m *meter) pattern(re, flags any) (*pattern, error) {
 	if err != nil {
 		return nil, err
 	}
-	m.patterns[key], p.run = p, m.run
-	return p, m.spend(product(500, p.work))
+	m.patterns[key], p.chargedIn = p, m.evaluation
+	return p, m.spend(cappedProduct(500, p.costPerByte))
 }
 
-// subject is a searched text. It counts what the regexp package reads, so that repeated
+// meteredText is a searched text. It counts what the regexp package reads, so that repeated
 // searches to the end of the text are limited.
-type subject struct {
+type meteredText struct {
 	*meter
-	text     string
-	at, work int // the next byte, and the cost of reading one
-	place    int // position of the last match
-	letters  int // characters before it
+	text                string
+	offset, costPerByte int // the next byte, and the cost of reading one
+	matchOffset         int // position of the last match
+	matchRunes          int // characters before it
 }
 
 // ReadRune implements io.RuneReader.
-func (s *subject) ReadRune() (rune, int, error) {
-	r, size := utf8.DecodeRuneInString(s.text[s.at:])
-	if size == 0 || s.spend(s.work*size) != nil {
+func (s *meteredText) ReadRune() (rune, int, error) {
+	r, size := utf8.DecodeRuneInString(s.text[s.offset:])
+	if size == 0 || s.spend(s.costPerByte*size) != nil {
 		return 0, 0, io.EOF
 	}
-	s.at += size
+	s.offset += size
 	return r, size, nil
 }
 
 // find returns the first match that begins at from or later, in the form of the regexp
 // package.
-func (s *subject) find(p *pattern, from int) []int {
-	if s.at = 0; from == 0 {
-		return p.first.FindReaderSubmatchIndex(s)
+func (s *meteredText) find(p *pattern, from int) []int {
+	if s.offset = 0; from == 0 {
+		return p.fromStart.FindReaderSubmatchIndex(s)
 	}
 	_, size := utf8.DecodeLastRuneInString(s.text[:from])
 	from -= size
-	s.at = from
-	found := p.next.FindReaderSubmatchIndex(s)
+	s.offset = from
+	found := p.afterRune.FindReaderSubmatchIndex(s)
 	for i := range found {
 		if found[i] >= 0 {
 			found[i] += from
@@ -152,55 +152,55 @@ func (m *meter) match(v, re, flags any, function string) any {
 	if !ok || len(text) > maxSubject {
 		return errors.New(gojq.TypeOf(v) + " (" + gojq.Preview(v) + ") cannot be matched, as it is not a string of at most 1 MiB")
 	}
-	p, err := m.pattern(re, flags)
+	p, err := m.loadPattern(re, flags)
 	if err != nil {
 		return err
 	}
-	s := &subject{meter: m, text: text, work: p.work}
-	between := function == "split" || function == "sub"
-	found, behind := []any{}, 0
+	s := &meteredText{meter: m, text: text, costPerByte: p.costPerByte}
+	wantsGaps := function == "split" || function == "sub"
+	found, gapStart := []any{}, 0
 	for from := 0; from <= len(text); {
-		places := s.find(p, from)
-		if m.err != nil || len(places) == 0 {
+		indexes := s.find(p, from)
+		if m.err != nil || len(indexes) == 0 {
 			break
 		}
-		start, end := places[0], places[1]
+		start, end := indexes[0], indexes[1]
 		if from = end; start == end {
 			_, size := utf8.DecodeRuneInString(text[end:])
 			from += max(size, 1)
 		}
-		_ = m.spend(256 * len(places)) // the cost of a match object
-		if p.filled && start == end {
+		_ = m.spend(256 * len(indexes)) // the cost of a match object
+		if p.skipEmpty && start == end {
 			continue
 		}
-		if between {
-			found = append(found, text[behind:start])
+		if wantsGaps {
+			found = append(found, text[gapStart:start])
 		}
 		if function != "split" {
-			found = append(found, s.result(p.first.SubexpNames(), places, function))
+			found = append(found, s.matchResult(p.fromStart.SubexpNames(), indexes, function))
 		}
-		if behind = end; function == "test" || !p.global && function != "scan" && function != "split" {
+		if gapStart = end; function == "test" || !p.global && function != "scan" && function != "split" {
 			break
 		}
 	}
 	if m.err != nil {
 		return m.err
 	}
-	if between {
-		found = append(found, text[behind:])
+	if wantsGaps {
+		found = append(found, text[gapStart:])
 	}
 	return found
 }
 
-// result returns what a function returns for a match.
-func (s *subject) result(names []string, places []int, function string) any {
-	s.letters += utf8.RuneCountInString(s.text[s.place:places[0]])
-	s.place = places[0]
+// matchResult returns what a function returns for a match.
+func (s *meteredText) matchResult(names []string, indexes []int, function string) any {
+	s.matchRunes += utf8.RuneCountInString(s.text[s.matchOffset:indexes[0]])
+	s.matchOffset = indexes[0]
 	named, texts, groups := map[string]any{}, []any{}, []any{}
 	for i, name := range names {
 		group := map[string]any{"offset": -1, "length": 0, "string": nil}
-		if start, end := places[2*i], places[2*i+1]; start >= 0 {
-			group["offset"] = s.letters + utf8.RuneCountInString(s.text[s.place:start])
+		if start, end := indexes[2*i], indexes[2*i+1]; start >= 0 {
+			group["offset"] = s.matchRunes + utf8.RuneCountInString(s.text[s.matchOffset:start])
 			group["length"] = utf8.RuneCountInString(s.text[start:end])
 			group["string"] = s.text[start:end]
 		}

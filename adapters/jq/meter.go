@@ -22,12 +22,12 @@ const (
 
 	elementWork = 16 // for each element of an array
 
-	// tooMuch bounds each part of a cost. It is far above maxWork, and a sum of a few fits 32 bits.
-	tooMuch = 1 << 28
+	// maxCost bounds each part of a cost. It is far above maxWork, and a sum of a few fits 32 bits.
+	maxCost = 1 << 28
 )
 
-// product multiplies two costs, up to tooMuch.
-func product(a, b int) int { return int(min(int64(a)*int64(b), tooMuch)) }
+// cappedProduct multiplies two costs, up to tooMuch.
+func cappedProduct(a, b int) int { return int(min(int64(a)*int64(b), maxCost)) }
 
 // meter limits one evaluation at a time. The engine calls Done of its context once per
 // instruction, and so the steps are counted. Before everything that can take long, the
@@ -35,24 +35,24 @@ func product(a, b int) int { return int(min(int64(a)*int64(b), tooMuch)) }
 type meter struct {
 	context.Context // the caller's
 
-	steps, work int // what is left
-	nodes       int // in the value that is weighed
-	dear        int // cost of showing a part of the most expensive value so far
-	now         int64
-	code        *gojq.Code             // its guards use this meter
-	run         int                    // the number of the evaluation
-	patterns    map[[2]string]*pattern // compiled patterns, also of earlier runs
-	err         error
-	done        chan struct{} // closed when err is set
+	stepsLeft, workLeft int // what is left
+	nodes               int // in the value that is weighed
+	previewCost         int // cost of showing a part of the most expensive value so far
+	now                 int64
+	code                *gojq.Code             // its guards use this meter
+	evaluation          int                    // the number of the evaluation
+	patterns            map[[2]string]*pattern // compiled patterns, also of earlier runs
+	err                 error
+	done                chan struct{} // closed when err is set
 }
 
 // Done counts one step. Its channel is closed when the evaluation must end.
 func (m *meter) Done() <-chan struct{} {
-	m.steps--
-	if m.steps < 0 {
+	m.stepsLeft--
+	if m.stepsLeft < 0 {
 		_ = m.fail("the expression takes too many steps")
-	} else if m.steps%256 == 0 {
-		m.poll()
+	} else if m.stepsLeft%256 == 0 {
+		m.checkContext()
 	}
 	return m.done
 }
@@ -60,8 +60,8 @@ func (m *meter) Done() <-chan struct{} {
 // Err returns why the evaluation must end, or nil.
 func (m *meter) Err() error { return m.err }
 
-// poll checks the caller's context.
-func (m *meter) poll() {
+// checkContext checks the caller's context.
+func (m *meter) checkContext() {
 	if m.err == nil && m.Context.Err() != nil {
 		m.err = context.Cause(m.Context)
 		close(m.done)
@@ -79,51 +79,51 @@ func (m *meter) fail(reason string) error {
 
 // spend counts n units of work. An error ends the evaluation.
 func (m *meter) spend(n int) error {
-	if m.err == nil && (n < 0 || n > m.work) {
+	if m.err == nil && (n < 0 || n > m.workLeft) {
 		return m.fail("the expression works on too much data")
 	}
-	before := m.work >> 20
-	if m.work -= n; m.work>>20 != before {
-		m.poll()
+	before := m.workLeft >> 20
+	if m.workLeft -= n; m.workLeft>>20 != before {
+		m.checkContext()
 	}
 	return m.err
 }
 
-// size returns the cost of copying v without the values in it.
-func (m *meter) size(v any) int {
+// shallowCost returns the cost of copying v without the values in it.
+func (m *meter) shallowCost(v any) int {
 	switch v := v.(type) {
 	case string:
-		m.dear = max(m.dear, len(v)/4)
+		m.previewCost = max(m.previewCost, len(v)/4)
 		return len(v)
 	case []any:
 		return elementWork * len(v)
 	case map[string]any:
-		m.dear = max(m.dear, 128*len(v))
+		m.previewCost = max(m.previewCost, 128*len(v))
 		return 96 * len(v)
 	case json.Number:
 		return 8 * len(v)
 	case *big.Int:
-		return int(min(int64(v.BitLen())*int64(v.BitLen())/64, tooMuch)) // the cost of writing its digits
+		return int(min(int64(v.BitLen())*int64(v.BitLen())/64, maxCost)) // the cost of writing its digits
 	}
 	return 1
 }
 
-// built returns the cost of making a value of n units.
-func (m *meter) built(n int) int {
+// buildCost returns the cost of making a value of n units.
+func (m *meter) buildCost(n int) int {
 	if n > maxBuilt {
 		_ = m.fail("the expression builds a value of more than 8 MiB")
 	}
 	return n
 }
 
-// weight returns the cost of walking through v. A shared value counts each time that it
+// deepCost returns the cost of walking through v. A shared value counts each time that it
 // is reached. If v is too large or too deep, the evaluation ends.
-func (m *meter) weight(v any) int {
+func (m *meter) deepCost(v any) int {
 	m.nodes = 0
-	return min(m.add(v, 0), tooMuch)
+	return min(m.sumCosts(v, 0), maxCost)
 }
 
-func (m *meter) add(v any, depth int) int {
+func (m *meter) sumCosts(v any, depth int) int {
 	work := elementWork
 	if m.nodes++; m.nodes > maxNodes || depth > maxDepth {
 		_ = m.fail("the expression walks a value of more than 1000000 values, or 10000 levels")
@@ -133,25 +133,25 @@ func (m *meter) add(v any, depth int) int {
 	}
 	array, ok := v.([]any)
 	if !ok {
-		work += m.size(v)
+		work += m.shallowCost(v)
 	}
 	for _, e := range array {
-		work = min(work+m.add(e, depth+1), tooMuch)
+		work = min(work+m.sumCosts(e, depth+1), maxCost)
 	}
 	if object, ok := v.(map[string]any); ok {
 		for k, e := range object {
-			work = min(work+len(k)+m.add(e, depth+1), tooMuch)
+			work = min(work+len(k)+m.sumCosts(e, depth+1), maxCost)
 		}
 	}
 	return work
 }
 
-// print returns a string as it is and any other value as JSON.
-func (m *meter) print(v any) (string, error) {
+// format returns a string as it is and any other value as JSON.
+func (m *meter) format(v any) (string, error) {
 	if text, ok := v.(string); ok {
 		return strings.ToValidUTF8(text, "\ufffd"), nil
 	}
-	if err := m.spend(product(4, m.weight(v))); err != nil {
+	if err := m.spend(cappedProduct(4, m.deepCost(v))); err != nil {
 		return "", err
 	}
 	text, err := gojq.Marshal(v)

@@ -7,21 +7,21 @@ import (
 	"github.com/itchyny/gojq"
 )
 
-// copied has the steps that were set below a value. If there are any, the value is a copy
+// copyTree has the steps that were set below a value. If there are any, the value is a copy
 // that may be changed in place.
-type copied map[any]copied
+type copyTree map[any]copyTree
 
 // assemble builds a value from pairs of a path and a value, and returns it in an array. It
 // copies each container once, where setpath would copy it for each pair. It returns nil if
 // a step is neither a key nor an index from the start: the engine must handle those.
 func (m *meter) assemble(pairs []any) any {
 	var result any
-	own := copied{}
+	copies := copyTree{}
 	for _, p := range pairs {
 		pair, _ := p.([]any)
 		path, ok := pair[0].([]any)
 		if ok {
-			result, ok = m.set(result, own, path, pair[1])
+			result, ok = m.setPath(result, copies, path, pair[1])
 		}
 		if !ok {
 			return nil
@@ -30,13 +30,13 @@ func (m *meter) assemble(pairs []any) any {
 	return []any{result}
 }
 
-func (m *meter) set(in any, own copied, path []any, value any) (out any, ok bool) {
+func (m *meter) setPath(in any, copies copyTree, path []any, value any) (out any, ok bool) {
 	if len(path) == 0 {
-		clear(own)
+		clear(copies)
 		return value, true
 	}
-	shared := len(own) == 0
-	if len(path) > maxDepth || m.spend(256+index(m, path[0], nil)) != nil || shared && m.spend(512+m.size(in)) != nil {
+	shared := len(copies) == 0
+	if len(path) > maxDepth || m.spend(256+indexCost(m, path[0], nil)) != nil || shared && m.spend(512+m.shallowCost(in)) != nil {
 		return nil, false
 	}
 	key, isKey := path[0].(string)
@@ -44,7 +44,7 @@ func (m *meter) set(in any, own copied, path []any, value any) (out any, ok bool
 		if shared {
 			object = maps.Collect(maps.All(object))
 		}
-		object[key], ok = m.set(object[key], own.below(key), path[1:], value)
+		object[key], ok = m.setPath(object[key], copies.child(key), path[1:], value)
 		return object, ok
 	}
 	at, isIndex := gojq.ToInt(path[0])
@@ -57,13 +57,13 @@ func (m *meter) set(in any, own copied, path []any, value any) (out any, ok bool
 		array = slices.Clone(array)
 	}
 	array = append(array, make([]any, missing)...)
-	array[at], ok = m.set(array[at], own.below(at), path[1:], value)
+	array[at], ok = m.setPath(array[at], copies.child(at), path[1:], value)
 	return array, ok
 }
 
-func (c copied) below(step any) copied {
+func (c copyTree) child(step any) copyTree {
 	if c[step] == nil {
-		c[step] = copied{}
+		c[step] = copyTree{}
 	}
 	return c[step]
 }

@@ -27,7 +27,7 @@ func byEngine(t failer, text string) *program {
 	if err != nil {
 		t.Fatalf("%s: %v", text, err)
 	}
-	p.filter, p.template, p.query = nil, nil, nil
+	p.simpleFilter, p.simpleTemplate, p.simpleQuery = nil, nil, nil
 	return p
 }
 
@@ -36,10 +36,10 @@ func byEngine(t failer, text string) *program {
 func bothWays(t failer, text string, item ports.Document) (quick bool) {
 	t.Helper()
 	p, err := compile(text)
-	if err != nil || p.filter == nil {
+	if err != nil || p.simpleFilter == nil {
 		t.Fatalf("%s is not plain: %v", text, err)
 	}
-	got, quick := p.filter.match(context.Background(), &item)
+	got, quick := p.simpleFilter.match(context.Background(), &item)
 	if want, err := byEngine(t, text).Match(context.Background(), item); quick && (err != nil || got != want) {
 		t.Fatalf("%s on %s: %v, the engine says %v, %v", text, item.Payload, got, want, err)
 	}
@@ -86,12 +86,12 @@ func TestPlainFiltersAreRecognized(t *testing.T) {
 		`def not: true; .payload | not`:  false,
 		`.payload.a | debug | not`:       false,
 		`.payload.a == "x" or (.b | .c)`: false,
-		strings.Repeat(".payload.a or ", maxTests) + ".payload.a": false,
-		".payload" + strings.Repeat(".a", maxPlaces-1):            true,
-		".payload" + strings.Repeat(".a", maxPlaces):              false,
+		strings.Repeat(".payload.a or ", maxConditions) + ".payload.a": false,
+		".payload" + strings.Repeat(".a", maxFields-1):                 true,
+		".payload" + strings.Repeat(".a", maxFields):                   false,
 	} {
 		p, err := compile(text)
-		if got := err == nil && p.filter != nil; got != want {
+		if got := err == nil && p.simpleFilter != nil; got != want {
 			t.Errorf("%s: %v, %v; want %v", text, got, err, want)
 		}
 	}
@@ -231,8 +231,8 @@ func TestPlainTextsCompileWhenNeeded(t *testing.T) {
 		t.Fatal(err)
 	}
 	compiled := false
-	tree := p.tree
-	p.tree = sync.OnceValues(func() (*gojq.Query, error) { compiled = true; return tree() })
+	tree := p.guardedTree
+	p.guardedTree = sync.OnceValues(func() (*gojq.Query, error) { compiled = true; return tree() })
 	if got, err := p.Match(t.Context(), doc(`{"a":1}`)); err != nil || !got || compiled {
 		t.Errorf("%v, %v, compiled: %v", got, err, compiled)
 	}
@@ -265,12 +265,12 @@ func TestPathsAreCopied(t *testing.T) {
 	}
 	renders(t, payload, want)
 	for text := range want {
-		if p, err := compile(text); err != nil || p.template == nil {
+		if p, err := compile(text); err != nil || p.simpleTemplate == nil {
 			t.Errorf("%s is not copied: %v", text, err)
 		}
 	}
 	for _, text := range []string{".payload?", ".payload[0]", ".payload | .a", ".", `@json "\(.payload)"`, ".payload // 1", "[.payload]"} {
-		if p, err := compile(text); err != nil || p.template != nil {
+		if p, err := compile(text); err != nil || p.simpleTemplate != nil {
 			t.Errorf("%s is copied: %v", text, err)
 		}
 	}

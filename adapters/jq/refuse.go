@@ -13,9 +13,9 @@ import (
 	"github.com/tundish-go/tundish/ports"
 )
 
-// fault returns a CompileError at the first of tokens in text. Tokens are separated by
+// errorAtToken returns a CompileError at the first of tokens in text. Tokens are separated by
 // spaces. Comments, strings and names of fields are ignored.
-func fault(text, tokens, reason, hint string) *ports.CompileError {
+func errorAtToken(text, tokens, reason, hint string) *ports.CompileError {
 	f := &ports.CompileError{Text: text, Offset: -1, Reason: reason, Hint: hint}
 	names := regexp.MustCompile(`#[^\n]*|"(?:[^"\\]|\\[^(])*(?:"|\\\()|[.$@]?[a-zA-Z_]\w*`)
 	for _, at := range names.FindAllStringIndex(text, -1) {
@@ -26,11 +26,11 @@ func fault(text, tokens, reason, hint string) *ports.CompileError {
 	return f
 }
 
-// syntaxFault says where the parser has stopped, and suggests what was meant.
-func syntaxFault(text string, err error) error {
+// explainSyntaxError says where the parser has stopped, and suggests what was meant.
+func explainSyntaxError(text string, err error) error {
 	bad, ok := errors.AsType[*gojq.ParseError](err)
 	if !ok {
-		return fault(text, "", err.Error(), "")
+		return errorAtToken(text, "", err.Error(), "")
 	}
 	f := &ports.CompileError{Text: text, Offset: min(max(bad.Offset-len(bad.Token), 0), len(text)), Reason: bad.Error()}
 	before, after := text[:f.Offset], text[f.Offset:]
@@ -58,9 +58,9 @@ func syntaxFault(text string, err error) error {
 		f.Hint = "write | not"
 	case bad.Token == "=":
 		f.Hint = "compare with =="
-	case bad.Token == `\`, isProse(before) && bad.Token != "" && strings.IndexByte(".([{$", bad.Token[0]) < 0:
+	case bad.Token == `\`, looksLikeProse(before) && bad.Token != "" && strings.IndexByte(".([{$", bad.Token[0]) < 0:
 		f.Hint = textHint
-	case strings.HasPrefix(strings.TrimSpace(before), ".") && isName(bad.Token):
+	case strings.HasPrefix(strings.TrimSpace(before), ".") && startsWithLetter(bad.Token):
 		f.Hint = "a function needs | in front of it, such as .payload.title | contains(\"x\")"
 	}
 	return f
@@ -69,24 +69,26 @@ func syntaxFault(text string, err error) error {
 // textHint is for a text without quotes. The outer quotes are for the shell.
 const textHint = `text needs double quotes inside the jq expression, such as '"Build failed"'`
 
-// isProse reports whether text begins like a sentence and does not look like jq.
-func isProse(text string) bool {
+// looksLikeProse reports whether text begins like a sentence and does not look like jq.
+func looksLikeProse(text string) bool {
 	first, _, _ := strings.Cut(strings.TrimSpace(text), " ")
-	return isName(first) && !strings.ContainsAny(text, `."|()[]{}$@=<>`) &&
+	return startsWithLetter(first) && !strings.ContainsAny(text, `."|()[]{}$@=<>`) &&
 		!strings.Contains(" if def reduce foreach try label break import include module ", " "+first+" ")
 }
 
-func isName(word string) bool { return word != "" && 'a' <= word[0]|0x20 && word[0]|0x20 <= 'z' }
+func startsWithLetter(word string) bool {
+	return word != "" && 'a' <= word[0]|0x20 && word[0]|0x20 <= 'z'
+}
 
-// compileFault names what the engine's compiler does not know, and suggests what was
+// explainCompileError names what the engine's compiler does not know, and suggests what was
 // meant.
-func compileFault(text string, err error) error {
+func explainCompileError(text string, err error) error {
 	kind, name, ok := strings.Cut(err.Error(), " not defined: ")
 	if !ok {
-		return fault(text, "", err.Error(), "")
+		return errorAtToken(text, "", err.Error(), "")
 	}
 	bare, _, _ := strings.Cut(name, "/")
-	f := fault(text, bare, "unknown "+kind+" "+name, "")
+	f := errorAtToken(text, bare, "unknown "+kind+" "+name, "")
 	switch {
 	case kind == "variable":
 		f.Hint = "bind it first: … as " + name + " | …"
@@ -107,27 +109,27 @@ func compileFault(text string, err error) error {
 // itemFields has the fields of an item.
 const itemFields = " id queue key payload created_at "
 
-// sealed has the functions and variables of jq that reach outside the item (PULL-15).
-const sealed = " env $ENV input inputs input_filename input_line_number halt halt_error get_search_list modulemeta "
+// forbiddenNames has the functions and variables of jq that reach outside the item (PULL-15).
+const forbiddenNames = " env $ENV input inputs input_filename input_line_number halt halt_error get_search_list modulemeta "
 
-// seal refuses everything that reaches outside the item, and what would always fail at
+// checkAllowed refuses everything that reaches outside the item, and what would always fail at
 // run time. Defines says whether the expression defines functions.
-func seal(text string, q *gojq.Query) (defines bool, err error) {
+func checkAllowed(text string, q *gojq.Query) (definesFunctions bool, err error) {
 	if len(q.Imports) > 0 || q.Meta != nil {
-		return false, fault(text, "import include module", "modules cannot be used", "write the functions into the expression")
+		return false, errorAtToken(text, "import include module", "modules cannot be used", "write the functions into the expression")
 	}
 	walk(q, nil, func(node any, defined []string) {
-		defines = defines || len(defined) > 0
-		if token, reason, hint := refusal(node, defined); err == nil && reason != "" {
-			err = fault(text, token, reason, hint)
+		definesFunctions = definesFunctions || len(defined) > 0
+		if token, reason, hint := checkNode(node, defined); err == nil && reason != "" {
+			err = errorAtToken(text, token, reason, hint)
 		}
 	})
-	return defines, err
+	return definesFunctions, err
 }
 
-// refusal returns what is wrong with a node, and its token. Functions that the
+// checkNode returns what is wrong with a node, and its token. Functions that the
 // expression defines itself are allowed.
-func refusal(node any, defined []string) (token, reason, hint string) {
+func checkNode(node any, defined []string) (token, reason, hint string) {
 	switch node := node.(type) {
 	case *gojq.FuncDef:
 		for _, name := range append([]string{node.Name}, node.Args...) {
@@ -137,18 +139,18 @@ func refusal(node any, defined []string) (token, reason, hint string) {
 		}
 	case *gojq.ObjectKeyVal:
 		if node.Key == "$ENV" { // {$x} reads the variable
-			return refusal(&gojq.Func{Name: node.Key}, defined)
+			return checkNode(&gojq.Func{Name: node.Key}, defined)
 		}
 	case *gojq.Func:
-		sig, pattern := signature(node.Name, len(node.Args)), badPattern(node)
+		sig, patternProblem := signature(node.Name, len(node.Args)), checkLiteralPattern(node)
 		switch {
 		case slices.Contains(defined, sig):
-		case strings.Contains(sealed, " "+node.Name+" "):
+		case strings.Contains(forbiddenNames, " "+node.Name+" "):
 			return node.Name, node.Name + " is not allowed", "expressions see only their item: no environment, no further input, no process"
 		case strings.HasPrefix(node.Name, "_"): // a function of the engine or of the prelude
 			return node.Name, "unknown function " + sig, ""
-		case pattern != "":
-			return node.Name, pattern, "the syntax is RE2: no look-around, no back references"
+		case patternProblem != "":
+			return node.Name, patternProblem, "the syntax is RE2: no look-around, no back references"
 		}
 	case *gojq.Term:
 		const formats = " @text @json @html @uri @urid @csv @tsv @sh @base64 @base64d"
@@ -159,17 +161,17 @@ func refusal(node any, defined []string) (token, reason, hint string) {
 	return "", "", ""
 }
 
-// badPattern returns what is wrong with the literal pattern of f, if f is a function
+// checkLiteralPattern returns what is wrong with the literal pattern of f, if f is a function
 // for regular expressions.
-func badPattern(f *gojq.Func) string {
-	flags := map[string]int{"test": 1, "match": 1, "capture": 1, "scan": 1, "split": 1, "splits": 1, "sub": 2, "gsub": 2}[f.Name]
-	if flags == 0 || len(f.Args) == 0 || f.Name == "split" && len(f.Args) == 1 {
+func checkLiteralPattern(f *gojq.Func) string {
+	flagsIndex := map[string]int{"test": 1, "match": 1, "capture": 1, "scan": 1, "split": 1, "splits": 1, "sub": 2, "gsub": 2}[f.Name]
+	if flagsIndex == 0 || len(f.Args) == 0 || f.Name == "split" && len(f.Args) == 1 {
 		return ""
 	}
 	text, ok := literalString(f.Args[0])
 	options := ""
-	if len(f.Args) > flags {
-		options, _ = literalString(f.Args[flags])
+	if len(f.Args) > flagsIndex {
+		options, _ = literalString(f.Args[flagsIndex])
 	}
 	if _, err := compilePattern(text, options); ok && err != nil {
 		return err.Error()

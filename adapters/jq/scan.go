@@ -16,74 +16,74 @@ import (
 
 // field is a part of a payload that is read.
 type field struct {
-	name  string
-	place int // index in found
-	inner []*field
+	name     string
+	slot     int // index in found
+	children []*field
 }
 
 // scanner finds fields in one pass over the stored text, which is compact JSON. It
 // trusts the text and only checks that it does not read past its end.
 type scanner struct {
-	text  []byte
-	at    int
-	found [][]byte // the text of each field, or nil if it does not exist
+	text   []byte
+	offset int
+	found  [][]byte // the text of each field, or nil if it does not exist
 }
 
-// value reads or, if f is nil, skips a value. It returns false if the engine is needed:
+// scanValue reads or, if f is nil, skips a value. It returns false if the engine is needed:
 // the field of something that has no fields is an error, a name with escapes can be any
 // name, and of a repeated name the last value counts.
-func (s *scanner) value(f *field) bool {
-	start := s.at
+func (s *scanner) scanValue(f *field) bool {
+	start := s.offset
 	if start >= len(s.text) {
 		return false
 	}
-	if f != nil && len(f.inner) > 0 && s.text[start] != 'n' {
-		if s.text[start] != '{' || !s.members(f) {
+	if f != nil && len(f.children) > 0 && s.text[start] != 'n' {
+		if s.text[start] != '{' || !s.scanObject(f) {
 			return false
 		}
-	} else if !s.skip() {
+	} else if !s.skipValue() {
 		return false
 	}
 	if f != nil {
-		s.found[f.place] = s.text[start:s.at]
+		s.found[f.slot] = s.text[start:s.offset]
 	}
 	return true
 }
 
-// members reads an object.
-func (s *scanner) members(f *field) bool {
-	for s.at++; s.at < len(s.text) && s.text[s.at] != '}'; {
-		if s.text[s.at] == ',' {
-			s.at++
+// scanObject reads an object.
+func (s *scanner) scanObject(f *field) bool {
+	for s.offset++; s.offset < len(s.text) && s.text[s.offset] != '}'; {
+		if s.text[s.offset] == ',' {
+			s.offset++
 		}
-		start := s.at + 1
-		s.quoted()
-		if s.at >= len(s.text) || s.text[s.at] != ':' || bytes.IndexByte(s.text[start:s.at], '\\') >= 0 {
+		start := s.offset + 1
+		s.skipString()
+		if s.offset >= len(s.text) || s.text[s.offset] != ':' || bytes.IndexByte(s.text[start:s.offset], '\\') >= 0 {
 			return false
 		}
 		var next *field
-		for _, inner := range f.inner {
-			if inner.name == string(s.text[start:s.at-1]) {
+		for _, inner := range f.children {
+			if inner.name == string(s.text[start:s.offset-1]) {
 				next = inner
 			}
 		}
-		s.at++
-		if next != nil && s.found[next.place] != nil || !s.value(next) {
+		s.offset++
+		if next != nil && s.found[next.slot] != nil || !s.scanValue(next) {
 			return false
 		}
 	}
-	s.at++
-	return s.at <= len(s.text)
+	s.offset++
+	return s.offset <= len(s.text)
 }
 
-// skip skips a value.
-func (s *scanner) skip() bool {
+// skipValue skips a value.
+func (s *scanner) skipValue() bool {
 	depth := 0
-	for ; s.at < len(s.text); s.at++ {
-		switch s.text[s.at] {
+	for ; s.offset < len(s.text); s.offset++ {
+		switch s.text[s.offset] {
 		case '"':
-			s.quoted()
-			s.at--
+			s.skipString()
+			s.offset--
 		case '{', '[':
 			depth++
 		case '}', ']':
@@ -96,17 +96,17 @@ func (s *scanner) skip() bool {
 			}
 		}
 	}
-	return depth == 0 && s.at == len(s.text)
+	return depth == 0 && s.offset == len(s.text)
 }
 
-// quoted skips a string.
-func (s *scanner) quoted() {
-	for s.at++; s.at < len(s.text) && s.text[s.at] != '"'; s.at++ {
-		if s.text[s.at] == '\\' {
-			s.at++
+// skipString skips a string.
+func (s *scanner) skipString() {
+	for s.offset++; s.offset < len(s.text) && s.text[s.offset] != '"'; s.offset++ {
+		if s.text[s.offset] == '\\' {
+			s.offset++
 		}
 	}
-	s.at++
+	s.offset++
 }
 
 // decoder converts JSON to the engine's types.
@@ -119,7 +119,7 @@ type decoder struct {
 func (m *meter) decode(text []byte) (any, error) {
 	m.nodes = 0
 	d := decoder{jsontext.NewDecoder(bytes.NewBuffer(text), jsontext.AllowDuplicateNames(true)), m}
-	v, err := d.next()
+	v, err := d.decodeValue()
 	if err == nil {
 		if _, err = d.ReadToken(); errors.Is(err, io.EOF) {
 			return v, nil
@@ -128,8 +128,8 @@ func (m *meter) decode(text []byte) (any, error) {
 	return nil, fmt.Errorf("invalid JSON: %w", cmp.Or(err, errors.New("text follows the value")))
 }
 
-// next parses the next value. The tokenizer limits its depth.
-func (d decoder) next() (any, error) {
+// decodeValue parses the next value. The tokenizer limits its depth.
+func (d decoder) decodeValue() (any, error) {
 	token, err := d.ReadToken()
 	if d.nodes++; err != nil || d.nodes > maxNodes {
 		return nil, cmp.Or(err, errors.New("it has more than 1000000 values"))
@@ -139,18 +139,18 @@ func (d decoder) next() (any, error) {
 		return token.Bool(), nil
 	case '"':
 		text := token.String()
-		d.size(text)
+		d.shallowCost(text)
 		return text, nil
 	case '0':
 		text := token.String()
 		if len(text) > maxNumber {
 			return nil, fmt.Errorf("a number has more than %d digits", maxNumber)
 		}
-		return number(text), nil
+		return parseNumber(text), nil
 	case '[':
 		array := []any{}
 		for d.PeekKind() != ']' {
-			v, err := d.next()
+			v, err := d.decodeValue()
 			if err != nil {
 				return nil, err
 			}
@@ -167,19 +167,19 @@ func (d decoder) next() (any, error) {
 				return nil, err
 			}
 			key := name.String()
-			if object[key], err = d.next(); err != nil {
+			if object[key], err = d.decodeValue(); err != nil {
 				return nil, err
 			}
 		}
-		d.size(object)
+		d.shallowCost(object)
 		_, err = d.ReadToken()
 		return object, err
 	}
 	return nil, nil
 }
 
-// number returns a number that is printed as text. An integer is parsed only once.
-func number(text string) any {
+// parseNumber returns a number that is printed as text. An integer is parsed only once.
+func parseNumber(text string) any {
 	if strings.ContainsAny(text, ".eE") || text == "-0" {
 		return json.Number(text)
 	}
@@ -190,8 +190,8 @@ func number(text string) any {
 	return n
 }
 
-// integer returns n for the engine, whose int may have 32 bits.
-func integer(n int64) any {
+// jqInteger returns n for the engine, whose int may have 32 bits.
+func jqInteger(n int64) any {
 	if int64(int(n)) == n {
 		return int(n)
 	}

@@ -13,8 +13,8 @@ import (
 // that the expression has defined so far. Both may be nil.
 func walk(node any, enter func(node any) bool, leave func(node any, defined []string)) {
 	var defined []string
-	var step func(v reflect.Value)
-	step = func(v reflect.Value) {
+	var visit func(v reflect.Value)
+	visit = func(v reflect.Value) {
 		switch v.Kind() {
 		case reflect.Pointer:
 			if v.IsNil() || enter != nil && !enter(v.Interface()) {
@@ -23,33 +23,33 @@ func walk(node any, enter func(node any) bool, leave func(node any, defined []st
 			before := defined
 			f, isFunction := v.Interface().(*gojq.FuncDef)
 			if isFunction {
-				defined = append(defined, signatures(f)...)
+				defined = append(defined, signaturesInScope(f)...)
 			}
-			step(v.Elem())
+			visit(v.Elem())
 			if leave != nil {
 				leave(v.Interface(), defined)
 			}
 			if _, isQuery := v.Interface().(*gojq.Query); isQuery {
 				defined = before
 			} else if isFunction {
-				defined = append(before, signatures(f)[0])
+				defined = append(before, signaturesInScope(f)[0])
 			}
 		case reflect.Struct:
 			for i := range v.NumField() {
-				step(v.Field(i))
+				visit(v.Field(i))
 			}
 		case reflect.Slice:
 			for i := range v.Len() {
-				step(v.Index(i))
+				visit(v.Index(i))
 			}
 		}
 	}
-	step(reflect.ValueOf(node))
+	visit(reflect.ValueOf(node))
 }
 
-// signatures returns what the body of a function can call: the function itself, and its
+// signaturesInScope returns what the body of a function can call: the function itself, and its
 // parameters.
-func signatures(f *gojq.FuncDef) []string {
+func signaturesInScope(f *gojq.FuncDef) []string {
 	all := []string{signature(f.Name, len(f.Args))}
 	for _, arg := range f.Args {
 		all = append(all, signature(strings.TrimPrefix(arg, "$"), 0))
@@ -57,8 +57,8 @@ func signatures(f *gojq.FuncDef) []string {
 	return all
 }
 
-// unwrap removes parentheses.
-func unwrap(q *gojq.Query) *gojq.Query {
+// stripParens removes parentheses.
+func stripParens(q *gojq.Query) *gojq.Query {
 	for q != nil && q.Term != nil && q.Term.Type == gojq.TermTypeQuery && len(q.Term.SuffixList)+len(q.FuncDefs) == 0 {
 		q = q.Term.Query
 	}
@@ -76,7 +76,7 @@ func pathOf(q *gojq.Query, input []string) (path []string, ok bool) {
 		suffixes = append([]*gojq.Suffix{{Index: q.Term.Index}}, suffixes...)
 	}
 	for _, s := range suffixes {
-		name, ok := nameOf(s.Index)
+		name, ok := fieldNameOf(s.Index)
 		if !ok {
 			return nil, false
 		}
@@ -85,8 +85,8 @@ func pathOf(q *gojq.Query, input []string) (path []string, ok bool) {
 	return path, true
 }
 
-// nameOf returns the name in an index.
-func nameOf(i *gojq.Index) (string, bool) {
+// fieldNameOf returns the name in an index.
+func fieldNameOf(i *gojq.Index) (string, bool) {
 	switch {
 	case i == nil || i.IsSlice:
 		return "", false
@@ -126,12 +126,12 @@ func literalOf(q *gojq.Query) (v any, ok bool) {
 	case gojq.TermTypeFalse, gojq.TermTypeTrue:
 		return t.Type == gojq.TermTypeTrue, true
 	case gojq.TermTypeNumber:
-		return number(t.Number), true
+		return parseNumber(t.Number), true
 	case gojq.TermTypeString:
 		return t.Str.Str, t.Str.Queries == nil
 	case gojq.TermTypeUnary:
 		inner := t.Unary.Term
-		return number("-" + inner.Number), t.Unary.Op == gojq.OpSub && inner.Type == gojq.TermTypeNumber && len(inner.SuffixList) == 0
+		return parseNumber("-" + inner.Number), t.Unary.Op == gojq.OpSub && inner.Type == gojq.TermTypeNumber && len(inner.SuffixList) == 0
 	}
 	return nil, false
 }
@@ -144,8 +144,8 @@ func pipe(left, right *gojq.Query) *gojq.Query {
 	return &gojq.Query{Left: left, Op: gojq.OpPipe, Right: right}
 }
 
-// group puts q into parentheses.
-func group(q *gojq.Query) *gojq.Query {
+// parenthesize puts q into parentheses.
+func parenthesize(q *gojq.Query) *gojq.Query {
 	return &gojq.Query{Term: &gojq.Term{Type: gojq.TermTypeQuery, Query: q}}
 }
 
@@ -166,8 +166,8 @@ func (e *Engine) Stray(text string) (name string) {
 	enter = func(node any) bool {
 		switch node := node.(type) {
 		case *gojq.Query:
-			path, isPath := pathOf(unwrap(node.Left), nil)
-			passesOn := isPath && len(path) == 0 || isCall(unwrap(node.Left), "select", 1)
+			path, isPath := pathOf(stripParens(node.Left), nil)
+			passesOn := isPath && len(path) == 0 || isCall(stripParens(node.Left), "select", 1)
 			if node.Op == gojq.OpPipe && len(node.Patterns)+len(node.FuncDefs) == 0 && !passesOn {
 				walk(node.Left, enter, nil)
 				return false
@@ -178,7 +178,7 @@ func (e *Engine) Stray(text string) (name string) {
 				walk(node.SuffixList[0].Index, enter, nil)
 			}
 		case *gojq.Index:
-			if read, ok := nameOf(node); ok && name == "" && !strings.Contains(itemFields, " "+read+" ") {
+			if read, ok := fieldNameOf(node); ok && name == "" && !strings.Contains(itemFields, " "+read+" ") {
 				name = read
 			}
 		case *gojq.ObjectKeyVal:

@@ -36,11 +36,11 @@ func (s *Service) Accept(ctx context.Context, workspaceID, sessionID, userID, cl
 		return nil, duplicate
 	case errors.Is(err, ErrCapped):
 		return nil, ErrCapped
-	case entry.ID != "" && mayBeStored(err) && s.stored(ctx, entry.Lane(), func(e Entry) bool { return e.ID == entry.ID }):
+	case entry.ID != "" && mayBeStored(err) && s.laneHasEntry(ctx, entry.Lane(), func(e Entry) bool { return e.ID == entry.ID }):
 	default:
 		return nil, err
 	}
-	s.nudge(entry.Lane())
+	s.notifyWorkers(entry.Lane())
 	s.log.Debug("accepted", "entry", entry.ID, "workspace", workspaceID, "session", sessionID)
 	return &entry, nil
 }
@@ -64,9 +64,9 @@ func (s *Service) commitAccept(ctx context.Context, c *acceptCall) error {
 	return c.refusal
 }
 
-// sharedAccepts returns the group in which accepts share the commits of store. A duplicate
+// newAcceptGroup returns the group in which accepts share the commits of store. A duplicate
 // or a full lane writes nothing, and so does not fail the others.
-func (s *Service) sharedAccepts(store storage.OutboxBatcher) *group.Group[*acceptCall] {
+func (s *Service) newAcceptGroup(store storage.OutboxBatcher) *group.Group[*acceptCall] {
 	commit := func(ctx context.Context, take func() []*acceptCall) (rolledBack bool, err error) {
 		err = store.UpdateLanes(ctx, func(open func(outbox.Lane) storage.LaneWriter) error {
 			rolledBack = true
@@ -88,12 +88,12 @@ func (s *Service) sharedAccepts(store storage.OutboxBatcher) *group.Group[*accep
 
 // admit stores a prompt in its lane, if the rules allow it.
 func (s *Service) admit(w storage.LaneWriter, c *acceptCall) error {
-	facts, err := acceptFacts(w, c.Acceptance)
+	facts, err := loadAcceptFacts(w, c.Acceptance)
 	if err != nil {
 		return err
 	}
 	now := s.now()
-	c.ID = newID(now)
+	c.ID = newEntryID(now)
 	if c.entry, err = s.config.Admit(c.Acceptance, facts, now); err != nil {
 		return err
 	}
@@ -105,7 +105,7 @@ func (s *Service) admit(w storage.LaneWriter, c *acceptCall) error {
 	})
 }
 
-func acceptFacts(w storage.LaneReader, a outbox.Acceptance) (outbox.Facts, error) {
+func loadAcceptFacts(w storage.LaneReader, a outbox.Acceptance) (outbox.Facts, error) {
 	var facts outbox.Facts
 	if a.ClientMessageID != "" {
 		record, ok, err := w.Dedupe(a.ClientMessageID)
@@ -134,9 +134,9 @@ func acceptFacts(w storage.LaneReader, a outbox.Acceptance) (outbox.Facts, error
 	return facts, err
 }
 
-// stored reports whether the lane has the wanted entry, after it was unknown whether a
+// laneHasEntry reports whether the lane has the wanted entry, after it was unknown whether a
 // commit worked.
-func (s *Service) stored(ctx context.Context, lane outbox.Lane, wanted func(Entry) bool) bool {
+func (s *Service) laneHasEntry(ctx context.Context, lane outbox.Lane, wanted func(Entry) bool) bool {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.config.BookkeepingTimeout)
 	defer cancel()
 	found := false

@@ -13,81 +13,81 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// errEnded is the error of a deliverer or hook that has ended its goroutine, as
+// errGoexit is the error of a deliverer or hook that has ended its goroutine, as
 // t.FailNow does.
-var errEnded = errors.New("it called runtime.Goexit")
+var errGoexit = errors.New("it called runtime.Goexit")
 
-// errStillRuns is the error of a deliverer or hook that continues after its context has
+// errAbandoned is the error of a deliverer or hook that continues after its context has
 // ended.
-var errStillRuns = errors.New("it did not return although its time was over")
+var errAbandoned = errors.New("it did not return although its time was over")
 
-// call is a running deliverer, verifier, ledger or hook of the embedding program.
-type call struct {
-	what string
+// callback is a running deliverer, verifier, ledger or hook of the embedding program.
+type callback struct {
+	name string
 	lane outbox.Lane
 }
 
-// call runs code of the embedding program in its own goroutine, so that a panic, an
+// runCallback runs code of the embedding program in its own goroutine, so that a panic, an
 // ended goroutine or an endless call does no harm. Then the error says so, and the
 // outcome is unknown. If the code still runs StopGrace after ctx has ended, call
 // returns. Late, which may be nil, gets the error that the code returns after that.
-func (s *Service) call(ctx context.Context, c call, fn func() error, late func(error)) error {
-	over, left := make(chan error), make(chan struct{})
+func (s *Service) runCallback(ctx context.Context, c callback, fn func() error, onLateReturn func(error)) error {
+	result, abandoned := make(chan error), make(chan struct{})
 	go func() {
-		err := outbox.Ambiguous(errEnded)
+		err := outbox.Ambiguous(errGoexit)
 		defer func() {
 			if r := recover(); r != nil {
-				s.log.Error("a callback panicked", "code", c.what, "panic", r, "stack", string(debug.Stack()))
+				s.log.Error("a callback panicked", "code", c.name, "panic", r, "stack", string(debug.Stack()))
 				err = outbox.Ambiguous(fmt.Errorf("panic: %v", r))
 			}
 			select {
-			case over <- err:
-			case <-left:
-				s.leave(&c, false)
-				if late != nil {
-					late(err)
+			case result <- err:
+			case <-abandoned:
+				s.setAbandoned(&c, false)
+				if onLateReturn != nil {
+					onLateReturn(err)
 				}
 			}
 		}()
 		err = fn()
 	}()
 	select {
-	case err := <-over:
+	case err := <-result:
 		return err
 	case <-ctx.Done():
 	}
 	grace := time.NewTimer(outbox.StopGrace)
 	defer grace.Stop()
 	select {
-	case err := <-over:
+	case err := <-result:
 		return err
 	case <-grace.C:
 	}
-	s.leave(&c, true)
-	close(left)
-	s.log.Error("a callback still runs after its context ended", "code", c.what, "workspace", c.lane.Workspace, "session", c.lane.Session)
-	return outbox.Ambiguous(errStillRuns)
+	s.setAbandoned(&c, true)
+	close(abandoned)
+	s.log.Error("a callback still runs after its context ended", "code", c.name, "workspace", c.lane.Workspace, "session", c.lane.Session)
+	return outbox.Ambiguous(errAbandoned)
 }
 
-// leave records that call no longer waits for some code, or that this code has
+// setAbandoned records that call no longer waits for some code, or that this code has
 // returned.
-func (s *Service) leave(c *call, left bool) {
+func (s *Service) setAbandoned(c *callback, abandoned bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if left {
+	if abandoned {
 		s.abandoned[c] = struct{}{}
 	} else {
 		delete(s.abandoned, c)
 	}
 }
 
-// stillRunning returns an error that names the code that is still running, or nil.
-func (s *Service) stillRunning() error {
+// abandonedCallbacksError returns an error that names the code that is still running, or nil.
+func (s *Service) abandonedCallbacksError() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	var names []string
 	for c := range s.abandoned {
-		names = append(names, fmt.Sprintf("%s of workspace %q, session %q", c.what, c.lane.Workspace, c.lane.Session))
+		names = append(names, fmt.Sprintf("%s of workspace %q, session %q", c.name, c.lane.Workspace, c.lane.Session))
 	}
 	if len(names) == 0 {
 		return nil

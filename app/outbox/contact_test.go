@@ -60,7 +60,7 @@ func TestOnlyUnreachabilityStartsANewFirstContact(t *testing.T) {
 				r.peer.stays(nil)
 				r.accept(s, "s", "text")
 				r.once(s, "s")
-				if got := len(s.returned()); got != 1 && !c.rearms || got != 2 && c.rearms {
+				if got := len(s.takeReconnected()); got != 1 && !c.rearms || got != 2 && c.rearms {
 					r.Errorf("%d contacts were the first", got)
 				}
 			})

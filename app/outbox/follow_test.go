@@ -55,7 +55,7 @@ func TestAWorkerHearsOfAnotherProcessesPromptBeforeItsTick(t *testing.T) {
 		for range 3 {
 			wait(1234 * time.Millisecond)
 			id := r.accept(client, "s", "text")
-			if wait(listenEvery); r.peer.times(id) != 1 {
+			if wait(newEntryPollInterval); r.peer.times(id) != 1 {
 				r.Fatal("the prompt waits for the tick")
 			}
 		}

@@ -9,24 +9,24 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// hook runs the delivered hook after a settlement. If it is unknown whether the commit
+// runHookIfDelivered runs the delivered hook after a settlement. If it is unknown whether the commit
 // worked and the entry is gone, the delivered record says who runs the hook.
-func (s *Service) hook(ctx context.Context, done settlement, doubt bool, id string) {
+func (s *Service) runHookIfDelivered(ctx context.Context, result eventResult, maybeCommitted bool, id string) {
 	switch {
 	case s.onDelivered == nil:
-	case done.finished:
-		s.runHook(ctx, done.record)
-	case done.gone && doubt:
-		s.claimHook(ctx, storage.DeliveredRecord{Entry: Entry{ID: id}})
+	case result.delivered:
+		s.runHook(ctx, result.record)
+	case result.gone && maybeCommitted:
+		s.claimAndRunHook(ctx, storage.DeliveredRecord{Entry: Entry{ID: id}})
 	}
 }
 
-// tellChange calls OnChange after a settlement. It waits at most for BookkeepingTimeout
+// notifyChange calls OnChange after a settlement. It waits at most for BookkeepingTimeout
 // and StopGrace.
-func (s *Service) tellChange(ctx context.Context, done settlement) {
-	e := done.after
-	if done.finished {
-		e = done.record.Entry
+func (s *Service) notifyChange(ctx context.Context, result eventResult) {
+	e := result.entry
+	if result.delivered {
+		e = result.record.Entry
 		e.Status = StatusDelivered
 	}
 	if s.onChange == nil || e.ID == "" {
@@ -34,32 +34,32 @@ func (s *Service) tellChange(ctx context.Context, done settlement) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.config.BookkeepingTimeout)
 	defer cancel()
-	if err := s.call(ctx, call{"OnChange", e.Lane()}, func() error { s.onChange(e); return nil }, nil); err != nil {
+	if err := s.runCallback(ctx, callback{"OnChange", e.Lane()}, func() error { s.onChange(e); return nil }, nil); err != nil {
 		s.log.Error("OnChange failed", "entry", e.ID, "err", err)
 	}
 }
 
-// claimHook runs the hook of a record, unless another worker has claimed it since it
+// claimAndRunHook runs the hook of a record, unless another worker has claimed it since it
 // was seen. If the hook has already run here, it is only marked as done.
-func (s *Service) claimHook(ctx context.Context, seen storage.DeliveredRecord) {
+func (s *Service) claimAndRunHook(ctx context.Context, seen storage.DeliveredRecord) {
 	id := seen.Entry.ID
-	ran, known := s.hookRan(id)
-	if known && !ran {
+	ran, started := s.localHookState(id)
+	if started && !ran {
 		return // it is still running
 	}
-	record, ok, err := s.holdHook(ctx, seen)
+	record, ok, err := s.claimHook(ctx, seen)
 	switch {
 	case err != nil:
 		s.log.Warn("a delivered hook could not be claimed", "entry", id, "err", err)
 	case ok && (ran || s.onDelivered == nil):
-		s.settleHook(ctx, record, true)
+		s.recordHookResult(ctx, record, true)
 	case ok:
 		s.runHook(ctx, record)
 	}
 }
 
-// holdHook claims a hook for HookLength, or renews the claim.
-func (s *Service) holdHook(ctx context.Context, seen storage.DeliveredRecord) (record storage.DeliveredRecord, ok bool, err error) {
+// claimHook claims a hook for HookLength, or renews the claim.
+func (s *Service) claimHook(ctx context.Context, seen storage.DeliveredRecord) (record storage.DeliveredRecord, ok bool, err error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.config.BookkeepingTimeout)
 	defer cancel()
 	return s.store.ClaimHook(ctx, seen, s.owner, s.now().Add(s.config.HookLength()))
@@ -71,36 +71,36 @@ func (s *Service) runHook(ctx context.Context, record storage.DeliveredRecord) {
 	ctx, cancel := context.WithTimeout(ctx, s.config.BookkeepingTimeout)
 	defer cancel()
 	id := record.Entry.ID
-	s.noteHook(id, false)
-	err := s.call(ctx, call{"the delivered hook", record.Entry.Lane()}, func() error { return s.finishHook(ctx, record) }, nil)
-	if err != nil && !errors.Is(err, errStillRuns) {
+	s.setLocalHookState(id, false)
+	err := s.runCallback(ctx, callback{"the delivered hook", record.Entry.Lane()}, func() error { return s.callHookAndRecord(ctx, record) }, nil)
+	if err != nil && !errors.Is(err, errAbandoned) {
 		s.log.Error("the delivered hook failed", "entry", id, "run", record.HookRuns, "err", err)
 	}
 }
 
-// finishHook runs the hook and stores the result, also if the hook panics or ends its
+// callHookAndRecord runs the hook and stores the result, also if the hook panics or ends its
 // goroutine.
-func (s *Service) finishHook(ctx context.Context, record storage.DeliveredRecord) (err error) {
+func (s *Service) callHookAndRecord(ctx context.Context, record storage.DeliveredRecord) (err error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.config.BookkeepingTimeout)
 	defer cancel()
-	done, release := false, s.keepHook(record, cancel)
+	succeeded, stopRenewing := false, s.renewHookClaim(record, cancel)
 	defer func() {
-		release()
-		s.noteHook(record.Entry.ID, done)
-		s.settleHook(ctx, record, done)
+		stopRenewing()
+		s.setLocalHookState(record.Entry.ID, succeeded)
+		s.recordHookResult(ctx, record, succeeded)
 	}()
 	err = s.onDelivered(ctx, record.Entry)
-	done = err == nil
+	succeeded = err == nil
 	return err
 }
 
-// keepHook renews the claim of a hook while the hook runs, so that no other worker runs
+// renewHookClaim renews the claim of a hook while the hook runs, so that no other worker runs
 // it. If another worker takes the claim, it calls lost. Release ends the renewals.
-func (s *Service) keepHook(record storage.DeliveredRecord, lost func()) (release func()) {
+func (s *Service) renewHookClaim(record storage.DeliveredRecord, onLost func()) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
-	kept := make(chan struct{})
+	stopped := make(chan struct{})
 	go func() {
-		defer close(kept)
+		defer close(stopped)
 		tick := time.NewTicker(s.config.HookLength() * 3 / 10)
 		defer tick.Stop()
 		for first := true; ; first = false {
@@ -112,33 +112,33 @@ func (s *Service) keepHook(record storage.DeliveredRecord, lost func()) (release
 			if first {
 				s.log.Warn("a delivered hook takes long", "entry", record.Entry.ID)
 			}
-			_, ok, err := s.holdHook(ctx, record)
+			_, ok, err := s.claimHook(ctx, record)
 			switch {
 			case err != nil:
 				s.log.Warn("the claim of a delivered hook could not be renewed", "entry", record.Entry.ID, "err", err)
 			case !ok:
 				s.log.Error("another worker runs a delivered hook that still runs here", "entry", record.Entry.ID)
-				lost()
+				onLost()
 				return
 			}
 		}
 	}()
 	return func() {
 		cancel()
-		<-kept
+		<-stopped
 	}
 }
 
-// settleHook stores that a hook has succeeded or failed. If the store fails, it tries
+// recordHookResult stores that a hook has succeeded or failed. If the store fails, it tries
 // again, because others run the hook after HookUntil.
-func (s *Service) settleHook(ctx context.Context, record storage.DeliveredRecord, done bool) {
+func (s *Service) recordHookResult(ctx context.Context, record storage.DeliveredRecord, succeeded bool) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.config.BookkeepingTimeout)
 	defer cancel()
-	again := s.now().Add(outbox.Backoff(s.config.RetryBackoff, s.config.MaxBackoff, record.HookRuns))
-	for pause := firstPause; ; pause *= 2 {
-		err := s.store.SettleHook(ctx, record.Entry.ID, s.owner, done, again)
+	retryAt := s.now().Add(outbox.Backoff(s.config.RetryBackoff, s.config.MaxBackoff, record.HookRuns))
+	for pause := firstRetryPause; ; pause *= 2 {
+		err := s.store.SettleHook(ctx, record.Entry.ID, s.owner, succeeded, retryAt)
 		if err == nil {
-			s.forgetHook(record.Entry.ID)
+			s.clearLocalHookState(record.Entry.ID)
 			return
 		}
 		s.log.Warn("the mark of a delivered hook could not be stored", "entry", record.Entry.ID, "err", err)
@@ -147,41 +147,41 @@ func (s *Service) settleHook(ctx context.Context, record storage.DeliveredRecord
 		case <-wait.C:
 		case <-ctx.Done():
 			wait.Stop()
-			if !done {
-				s.forgetHook(record.Entry.ID)
+			if !succeeded {
+				s.clearLocalHookState(record.Entry.ID)
 			}
 			return
 		}
 	}
 }
 
-// hookRan reports whether a hook that was started here, but is not marked yet, has
+// localHookState reports whether a hook that was started here, but is not marked yet, has
 // finished.
-func (s *Service) hookRan(id string) (ran, known bool) {
+func (s *Service) localHookState(id string) (succeeded, started bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	ran, known = s.hooked[id]
-	return ran, known
+	succeeded, started = s.localHooks[id]
+	return succeeded, started
 }
 
-func (s *Service) noteHook(id string, ran bool) {
+func (s *Service) setLocalHookState(id string, succeeded bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.hooked[id] = ran
+	s.localHooks[id] = succeeded
 }
 
-func (s *Service) forgetHook(id string) {
+func (s *Service) clearLocalHookState(id string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	delete(s.hooked, id)
+	delete(s.localHooks, id)
 }
 
-// hooks runs the hooks that are due: hooks of dead workers, and those that have failed.
-func (s *Service) hooks(ctx context.Context, due []storage.DeliveredRecord) {
+// runDueHooks runs the hooks that are due: hooks of dead workers, and those that have failed.
+func (s *Service) runDueHooks(ctx context.Context, due []storage.DeliveredRecord) {
 	for _, record := range due {
 		if ctx.Err() != nil {
 			return
 		}
-		s.claimHook(ctx, record)
+		s.claimAndRunHook(ctx, record)
 	}
 }

@@ -52,7 +52,7 @@ func (r *rig) unhooked() int {
 func (r *rig) delivered(s *Service, session string) string {
 	r.Helper()
 	j := r.crash(s, session)
-	_, err := j.tell(r.Context(), time.Second, func(*outbox.Ledger) outbox.Event {
+	_, err := j.commitEvent(r.Context(), time.Second, func(*outbox.Ledger) outbox.Event {
 		return outbox.Settled{Token: j.lease.Token, AttemptNo: j.entry.AttemptNo, Outcome: outbox.Delivered}
 	}, nil)
 	r.must(err)
@@ -131,7 +131,7 @@ func TestOnlyTheCompletingWorkerRunsTheHook(t *testing.T) {
 		r.peer.act = func(Entry) error {
 			r.steal("s") // and the thief verifies it
 			r.must(r.other().UpdateLane(r.Context(), outbox.Lane{Workspace: "w", Session: "s"}, func(w storage.LaneWriter) error {
-				_, err := s.apply(w, Route{Verifier: s.verifier}, id, outbox.Verified{Verdict: VerdictDelivered}, true)
+				_, err := s.applyEvent(w, Route{Verifier: s.verifier}, id, outbox.Verified{Verdict: VerdictDelivered}, true)
 				return err
 			}))
 			return nil

@@ -15,35 +15,35 @@ import (
 // errStopped cancels sends when the time to drain is over.
 var errStopped = errors.New("the worker stops")
 
-// errStale cancels a send because its lease has ended, although no other worker has
+// errLeaseExpired cancels a send because its lease has ended, although no other worker has
 // taken the lane.
-var errStale = errors.New("the lease of the lane could not be renewed")
+var errLeaseExpired = errors.New("the lease of the lane could not be renewed")
 
 // run sends or verifies the entry, stores the result, and frees the lane. It returns
 // when all of this is done. Hard cancels sends and verifications, but not the storing.
-func (j *job) run(hard context.Context) settlement {
-	ctx, cancel := context.WithCancelCause(hard)
+func (j *job) run(jobCtx context.Context) eventResult {
+	ctx, cancel := context.WithCancelCause(jobCtx)
 	defer cancel(nil)
-	sending, stale := context.WithCancelCause(ctx)
-	defer stale(nil)
-	j.release = j.keep(cancel, stale)
-	defer j.release()
+	sendCtx, cancelSend := context.WithCancelCause(ctx)
+	defer cancelSend(nil)
+	j.stopRenewing = j.renewLease(cancel, cancelSend)
+	defer j.stopRenewing()
 	if j.action == outbox.StartSend {
-		return j.sendAndSettle(ctx, sending)
+		return j.sendAndRecord(ctx, sendCtx)
 	}
 	return j.verify(ctx)
 }
 
-// keep renews the lease until release is called. If another worker has the lease, it
+// renewLease renews the lease until release is called. If another worker has the lease, it
 // calls lost. It renews a little before a third of the lease is over, because others
 // think that the worker is dead after a third without a renewal. If no renewal succeeds
 // for the whole length, it calls stale, because others may take the lane then.
-func (j *job) keep(lost, stale context.CancelCauseFunc) (release func()) {
+func (j *job) renewLease(onLost, onExpired context.CancelCauseFunc) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
-	kept := make(chan struct{})
+	stopped := make(chan struct{})
 	go func() {
-		defer close(kept)
-		disarm := j.giveUpAfter(j.s.config.LeaseTTL, stale)
+		defer close(stopped)
+		disarm := j.armExpiry(j.s.config.LeaseTTL, onExpired)
 		defer func() { disarm() }()
 		tick := time.NewTicker(j.s.config.LeaseTTL * 3 / 10)
 		defer tick.Stop()
@@ -53,45 +53,45 @@ func (j *job) keep(lost, stale context.CancelCauseFunc) (release func()) {
 				return
 			case <-tick.C:
 			}
-			now := j.s.clock.Elapsed()
-			kept, err := j.s.store.Renew(ctx, storage.LaneLease{Lane: j.lane, Lease: j.lease}, j.s.now().Add(j.s.config.LeaseTTL))
+			started := j.s.clock.Elapsed()
+			stopped, err := j.s.store.Renew(ctx, storage.LaneLease{Lane: j.lane, Lease: j.lease}, j.s.now().Add(j.s.config.LeaseTTL))
 			switch {
 			case ctx.Err() != nil:
 				return
 			case err != nil:
 				j.s.log.Warn("a lease could not be renewed", "workspace", j.lane.Workspace, "session", j.lane.Session, "err", err)
-			case !kept:
-				lost(ErrLeaseLost)
+			case !stopped:
+				onLost(ErrLeaseLost)
 				return
 			default:
 				disarm()
-				disarm = j.giveUpAfter(j.s.config.LeaseTTL-(j.s.clock.Elapsed()-now), stale)
+				disarm = j.armExpiry(j.s.config.LeaseTTL-(j.s.clock.Elapsed()-started), onExpired)
 			}
 		}
 	}()
 	return func() {
 		cancel()
-		<-kept
+		<-stopped
 	}
 }
 
-// giveUpAfter calls stale when the time that is left of the lease is over, unless it is
+// armExpiry calls stale when the time that is left of the lease is over, unless it is
 // disarmed. It waits in two steps. So a worker that was paused beyond the end of its lease still
 // has the second step to renew it. After a slow renewal that step is shorter, so that it ends
 // when another worker may take over (OUT-5).
-func (j *job) giveUpAfter(left time.Duration, stale context.CancelCauseFunc) (disarm func()) {
+func (j *job) armExpiry(left time.Duration, onExpired context.CancelCauseFunc) (disarm func()) {
 	disarmed := make(chan struct{})
 	var waiting sync.WaitGroup
 	waiting.Go(func() {
-		last := min(max(left, j.s.config.TakeoverDelay(j.lease)), j.s.config.LeaseTTL/2)
-		for _, step := range []time.Duration{left - last, last} {
+		finalStep := min(max(left, j.s.config.TakeoverDelay(j.lease)), j.s.config.LeaseTTL/2)
+		for _, step := range []time.Duration{left - finalStep, finalStep} {
 			select {
 			case <-disarmed:
 				return
 			case <-time.After(step):
 			}
 		}
-		stale(errStale)
+		onExpired(errLeaseExpired)
 	})
 	return func() {
 		close(disarmed)
@@ -99,13 +99,13 @@ func (j *job) giveUpAfter(left time.Duration, stale context.CancelCauseFunc) (di
 	}
 }
 
-// sendAndSettle sends the entry and stores the outcome. Sending ends with ctx or before it.
-func (j *job) sendAndSettle(ctx, sending context.Context) settlement {
-	if j.fresh && j.s.onStaged != nil {
-		j.staged(sending)
+// sendAndRecord sends the entry and stores the outcome. Sending ends with ctx or before it.
+func (j *job) sendAndRecord(ctx, sendCtx context.Context) eventResult {
+	if j.newAttempt && j.s.onStaged != nil {
+		j.runStagedHook(sendCtx)
 	}
-	j.s.tellChange(sending, settlement{after: j.entry})
-	err := j.sendUnlessAdmitted(sending)
+	j.s.notifyChange(sendCtx, eventResult{entry: j.entry})
+	err := j.sendUnlessAdmitted(sendCtx)
 	outcome, after := outbox.OutcomeOf(err)
 	text := ""
 	if err != nil {
@@ -113,22 +113,22 @@ func (j *job) sendAndSettle(ctx, sending context.Context) settlement {
 	}
 	switch outcome { // the other outcomes do not say whether the receiver can be reached
 	case outbox.Delivered:
-		j.s.contact(j.lane.Workspace, true)
+		j.s.recordContact(j.lane.Workspace, true)
 	case outbox.TransientOutcome, outbox.UnknownOutcome:
-		j.s.contact(j.lane.Workspace, false)
+		j.s.recordContact(j.lane.Workspace, false)
 	}
-	return j.settle(ctx, func(ledger *outbox.Ledger) outbox.Event {
+	return j.recordOutcome(ctx, func(ledger *outbox.Ledger) outbox.Event {
 		return outbox.Settled{
 			Token: j.lease.Token, AttemptNo: j.entry.AttemptNo, Outcome: outcome, Err: text, After: after, Ledger: ledger,
 		}
 	})
 }
 
-// staged runs the staged hook. It waits at most for BookkeepingTimeout and StopGrace.
-func (j *job) staged(ctx context.Context) {
+// runStagedHook runs the staged hook. It waits at most for BookkeepingTimeout and StopGrace.
+func (j *job) runStagedHook(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, j.s.config.BookkeepingTimeout)
 	defer cancel()
-	err := j.s.call(ctx, call{"the staged hook", j.lane}, func() error {
+	err := j.s.runCallback(ctx, callback{"the staged hook", j.lane}, func() error {
 		j.s.onStaged(j.lane.Workspace, j.lane.Session, j.entry)
 		return nil
 	}, nil)
@@ -142,11 +142,11 @@ func (j *job) staged(ctx context.Context) {
 func (j *job) send(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, j.s.config.DeliveryTimeout)
 	defer cancel()
-	send := delivery.Send{Entry: j.entry, Held: j.held, Note: j.note}
-	err := j.s.call(ctx, call{"the deliverer", j.lane}, func() error {
+	send := delivery.Send{Entry: j.entry, Held: j.checkLease, Note: j.storePeerID}
+	err := j.s.runCallback(ctx, callback{"the deliverer", j.lane}, func() error {
 		return delivery.Classify(j.route.Deliverer.Deliver(ctx, send))
-	}, j.late)
-	if cause := context.Cause(ctx); err != nil && (errors.Is(cause, errStopped) || errors.Is(cause, errStale) || errors.Is(cause, ErrLeaseLost)) {
+	}, j.recordLateSuccess)
+	if cause := context.Cause(ctx); err != nil && (errors.Is(cause, errStopped) || errors.Is(cause, errLeaseExpired) || errors.Is(cause, ErrLeaseLost)) {
 		err = fmt.Errorf("%w: %w", cause, err)
 	}
 	if outcome, _ := outbox.OutcomeOf(err); ctx.Err() != nil && outcome == outbox.Definitive {
@@ -155,21 +155,21 @@ func (j *job) send(ctx context.Context) error {
 	return err
 }
 
-// late handles the result of a deliverer that has returned too late. Only a success
+// recordLateSuccess handles the result of a deliverer that has returned too late. Only a success
 // counts.
-func (j *job) late(err error) {
+func (j *job) recordLateSuccess(err error) {
 	if err != nil {
 		return
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel() // try to store it only once
-	j.settle(ctx, func(*outbox.Ledger) outbox.Event {
+	j.recordOutcome(ctx, func(*outbox.Ledger) outbox.Event {
 		return outbox.Settled{Token: j.lease.Token, AttemptNo: j.entry.AttemptNo, Outcome: outbox.Delivered}
 	})
 }
 
-// held implements Send.Held.
-func (j *job) held(ctx context.Context) error {
+// checkLease implements Send.Held.
+func (j *job) checkLease(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return outbox.Transient(context.Cause(ctx))
 	}
@@ -190,9 +190,9 @@ func (j *job) held(ctx context.Context) error {
 	return nil
 }
 
-// note implements Send.Note.
-func (j *job) note(ctx context.Context, peerID string) error {
-	defer j.slot.write()()
+// storePeerID implements Send.Note.
+func (j *job) storePeerID(ctx context.Context, peerID string) error {
+	defer j.slot.beginWrite()()
 	err := j.s.store.UpdateLane(ctx, j.lane, func(w storage.LaneWriter) error {
 		lease, ok, err := w.Lease()
 		if err != nil {
@@ -219,47 +219,47 @@ func (j *job) note(ctx context.Context, peerID string) error {
 
 // verify finds out whether the last send arrived, and stores the answer. If the worker
 // stops during a verification, the verification does not count.
-func (j *job) verify(ctx context.Context) settlement {
-	verified := outbox.Verified{NoVerifier: j.route.Verifier == nil && !j.running, Moved: j.moved}
+func (j *job) verify(ctx context.Context) eventResult {
+	verified := outbox.Verified{NoVerifier: j.route.Verifier == nil && !j.priorSendRunning, Moved: j.receiverChanged}
 	if !verified.NoVerifier {
 		var err error
-		verified.Verdict, err = j.verdict(ctx)
+		verified.Verdict, err = j.callVerifier(ctx)
 		if err != nil {
 			verified.Err = err.Error()
 		}
 	}
 	if ctx.Err() != nil && verified.Verdict == VerdictInconclusive && !verified.NoVerifier {
-		return j.settle(ctx, nil)
+		return j.recordOutcome(ctx, nil)
 	}
-	return j.settle(ctx, func(ledger *outbox.Ledger) outbox.Event {
+	return j.recordOutcome(ctx, func(ledger *outbox.Ledger) outbox.Event {
 		verified.Ledger = ledger
 		return verified
 	})
 }
 
-func (j *job) verdict(ctx context.Context) (verdict Verdict, err error) {
-	kind := j.route.Verifier
+func (j *job) callVerifier(ctx context.Context) (verdict Verdict, err error) {
+	verifier := j.route.Verifier
 	switch {
-	case j.running:
+	case j.priorSendRunning:
 		return VerdictInconclusive, errors.New("the program of the last send still runs")
-	case kind.Kind() != "" && j.entry.Deliverer != "" && kind.Kind() != j.entry.Deliverer:
-		return VerdictInconclusive, fmt.Errorf("the last send went by %q, which the verifier of %q cannot judge", j.entry.Deliverer, kind.Kind())
+	case verifier.Kind() != "" && j.entry.Deliverer != "" && verifier.Kind() != j.entry.Deliverer:
+		return VerdictInconclusive, fmt.Errorf("the last send went by %q, which the verifier of %q cannot judge", j.entry.Deliverer, verifier.Kind())
 	}
 	ctx, cancel := context.WithTimeout(ctx, j.s.config.VerifyTimeout)
 	defer cancel()
-	var said struct {
+	var response struct {
 		verdict Verdict
 		err     error
 	}
-	err = j.s.call(ctx, call{"the verifier", j.lane}, func() error {
-		said.verdict, said.err = kind.Verify(ctx, j.entry)
+	err = j.s.runCallback(ctx, callback{"the verifier", j.lane}, func() error {
+		response.verdict, response.err = verifier.Verify(ctx, j.entry)
 		return nil
 	}, nil)
 	if err == nil { // otherwise it may still write to it
-		verdict, err = said.verdict, said.err
+		verdict, err = response.verdict, response.err
 	}
-	if !j.moved { // otherwise the answer settles nothing, and would restart checks for ever
-		j.s.contact(j.lane.Workspace, err == nil && verdict != VerdictInconclusive)
+	if !j.receiverChanged { // otherwise the answer settles nothing, and would restart checks for ever
+		j.s.recordContact(j.lane.Workspace, err == nil && verdict != VerdictInconclusive)
 	}
 	return verdict, err
 }

@@ -14,13 +14,13 @@ import (
 // are empty, of all workspaces. It computes what blocks a pending entry (OUT-9).
 func (s *Service) List(ctx context.Context, workspaceID, sessionID string) ([]Entry, error) {
 	entries, err := s.list(ctx, storage.EntryQuery{Workspace: workspaceID, Session: sessionID})
-	heads := map[outbox.Lane]string{}
+	firstIDs := map[outbox.Lane]string{}
 	for i := range entries {
 		e := &entries[i]
-		head, ok := heads[e.Lane()]
+		head, ok := firstIDs[e.Lane()]
 		if !ok {
-			heads[e.Lane()] = e.ID
-		} else if s.known(e.WorkspaceID).Order == OrderStrict {
+			firstIDs[e.Lane()] = e.ID
+		} else if s.routeOrDefault(e.WorkspaceID).Order == OrderStrict {
 			e.BlockedBy = head
 		}
 	}
@@ -41,7 +41,7 @@ func (s *Service) list(ctx context.Context, query storage.EntryQuery) ([]Entry, 
 		if entries, err = r.Entries(query); err != nil {
 			return err
 		}
-		if parked, err = heldWorkspaces(r); err != nil {
+		if parked, err = parkedWorkspaces(r); err != nil {
 			return err
 		}
 		leases, err = r.Leases()
@@ -50,15 +50,15 @@ func (s *Service) list(ctx context.Context, query storage.EntryQuery) ([]Entry, 
 	if err != nil {
 		return nil, err
 	}
-	held := make(map[outbox.Lane]Lease, len(leases))
+	leaseOf := make(map[outbox.Lane]Lease, len(leases))
 	for _, l := range leases {
-		held[l.Lane] = l.Lease
+		leaseOf[l.Lane] = l.Lease
 	}
 	now := s.now()
 	for i := range entries {
 		e := &entries[i]
 		e.WorkspaceParked = e.Waits() && parked[e.WorkspaceID]
-		if lease, ok := held[e.Lane()]; ok && e.Status == StatusPending {
+		if lease, ok := leaseOf[e.Lane()]; ok && e.Status == StatusPending {
 			e.BlockedByInFlight, e.InFlightFor = true, max(0, now.Sub(lease.Acquired))
 			e.StaleLease = lease.Expired(now)
 		}
@@ -110,7 +110,7 @@ func (s *Service) Status(ctx context.Context) (Status, error) {
 				status.Sweeps[outcome] = n
 			}
 		}
-		if ms, ok := figures[markLoop]; ok {
+		if ms, ok := figures[figureLastLoop]; ok {
 			status.LastLoopAt = time.UnixMilli(ms).UTC()
 		}
 		oldest, err := r.Entries(storage.EntryQuery{Limit: 1, HeadsOnly: true})

@@ -34,9 +34,9 @@ func (s *Service) Retry(ctx context.Context, workspaceID, sessionID, id string) 
 // RetryWith is Retry with options.
 func (s *Service) RetryWith(ctx context.Context, workspaceID, sessionID, id string, o RetryOptions) (result RetryResult, err error) {
 	lane := outbox.Lane{Workspace: workspaceID, Session: sessionID}
-	policy := s.policy(s.known(workspaceID))
+	policy := s.policyFor(s.routeOrDefault(workspaceID))
 	err = s.store.UpdateLane(ctx, lane, func(w storage.LaneWriter) error {
-		entry, ok, busy, err := find(w, id)
+		entry, ok, busy, err := findEntry(w, id)
 		switch {
 		case err != nil:
 			return err
@@ -62,7 +62,7 @@ func (s *Service) RetryWith(ctx context.Context, workspaceID, sessionID, id stri
 		return w.Put(next)
 	})
 	if err == nil && result == RetryUpdated {
-		s.nudge(lane)
+		s.notifyWorkers(lane)
 	}
 	return result, err
 }
@@ -72,7 +72,7 @@ func (s *Service) RetryWith(ctx context.Context, workspaceID, sessionID, id stri
 func (s *Service) Dismiss(ctx context.Context, workspaceID, sessionID, id string) (result DismissResult, err error) {
 	lane := outbox.Lane{Workspace: workspaceID, Session: sessionID}
 	err = s.store.UpdateLane(ctx, lane, func(w storage.LaneWriter) error {
-		entry, ok, busy, err := find(w, id)
+		entry, ok, busy, err := findEntry(w, id)
 		switch {
 		case err != nil:
 			return err
@@ -89,8 +89,8 @@ func (s *Service) Dismiss(ctx context.Context, workspaceID, sessionID, id string
 	return result, err
 }
 
-// find returns an entry, and reports whether it is being sent or verified.
-func find(w storage.LaneReader, id string) (entry Entry, ok, busy bool, err error) {
+// findEntry returns an entry, and reports whether it is being sent or verified.
+func findEntry(w storage.LaneReader, id string) (entry Entry, ok, busy bool, err error) {
 	entry, ok, err = w.Entry(id)
 	if err != nil || !ok {
 		return entry, ok, false, err

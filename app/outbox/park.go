@@ -19,55 +19,55 @@ func (s *Service) ParkWorkspace(ctx context.Context, workspaceID, reason string)
 			return 0, err
 		}
 	}
-	now, err := s.early(ctx)
+	now, err := s.syncedNow(ctx)
 	if err != nil {
 		return 0, err
 	}
 	if err := s.store.Hold(ctx, workspaceID, outbox.Hold{Reason: reason, Since: now}); err != nil {
 		return 0, err
 	}
-	return s.change(ctx, workspaceID, func(e Entry) bool { return e.Status != StatusParked && e.Status != StatusError }, outbox.Parked{Reason: reason})
+	return s.applyToWorkspace(ctx, workspaceID, func(e Entry) bool { return e.Status != StatusParked && e.Status != StatusError }, outbox.Parked{Reason: reason})
 }
 
 // UnparkWorkspace undoes ParkWorkspace, and returns the number of entries. Those that
 // were being sent when they were parked are verified first.
 func (s *Service) UnparkWorkspace(ctx context.Context, workspaceID string) (int, error) {
-	if err := named(workspaceID); err != nil {
+	if err := requireWorkspace(workspaceID); err != nil {
 		return 0, err
 	}
 	if err := s.store.Release(ctx, workspaceID); err != nil {
 		return 0, err
 	}
-	return s.change(ctx, workspaceID, func(e Entry) bool { return e.Status == StatusParked }, outbox.Unparked{})
+	return s.applyToWorkspace(ctx, workspaceID, func(e Entry) bool { return e.Status == StatusParked }, outbox.Unparked{})
 }
 
 // CleanupWorkspace deletes everything of a workspace and returns the number of rows of
 // all kinds. If a worker works on a lane, its lease stays until the worker is done. A
 // send that ends later restores nothing (OUT-11).
 func (s *Service) CleanupWorkspace(ctx context.Context, workspaceID string) (int, error) {
-	if err := named(workspaceID); err != nil {
+	if err := requireWorkspace(workspaceID); err != nil {
 		return 0, err
 	}
-	now, err := s.early(ctx)
+	now, err := s.syncedNow(ctx)
 	if err != nil {
 		return 0, err
 	}
 	return s.store.Clean(ctx, workspaceID, now)
 }
 
-// named refuses an empty workspace, because a query would take it for all workspaces.
+// requireWorkspace refuses an empty workspace, because a query would take it for all workspaces.
 // Other invalid names are allowed, because a damaged row may have one.
-func named(workspaceID string) error {
+func requireWorkspace(workspaceID string) error {
 	if workspaceID == "" {
 		return domain.CheckLabel("workspace", workspaceID)
 	}
 	return nil
 }
 
-// change applies an event to the wanted entries of a workspace, lane by lane.
-func (s *Service) change(ctx context.Context, workspace string, wanted func(Entry) bool, event outbox.Event) (int, error) {
-	lanes, err := s.lanes(ctx, workspace, wanted)
-	policy := s.policy(s.known(workspace))
+// applyToWorkspace applies an event to the wanted entries of a workspace, lane by lane.
+func (s *Service) applyToWorkspace(ctx context.Context, workspace string, wanted func(Entry) bool, event outbox.Event) (int, error) {
+	lanes, err := s.lanesWith(ctx, workspace, wanted)
+	policy := s.policyFor(s.routeOrDefault(workspace))
 	total := 0
 	for _, lane := range lanes {
 		changed := 0
@@ -97,10 +97,10 @@ func (s *Service) change(ctx context.Context, workspace string, wanted func(Entr
 	return total, err
 }
 
-// lanes returns the lanes of a workspace that have a wanted entry.
-func (s *Service) lanes(ctx context.Context, workspace string, wanted func(Entry) bool) (lanes []outbox.Lane, err error) {
+// lanesWith returns the lanes of a workspace that have a wanted entry.
+func (s *Service) lanesWith(ctx context.Context, workspace string, wanted func(Entry) bool) (lanes []outbox.Lane, err error) {
 	seen := map[outbox.Lane]bool{}
-	err = s.each(ctx, storage.EntryQuery{Workspace: workspace}, func(e Entry) error {
+	err = s.forEachEntry(ctx, storage.EntryQuery{Workspace: workspace}, func(e Entry) error {
 		if wanted(e) && !seen[e.Lane()] {
 			seen[e.Lane()] = true
 			lanes = append(lanes, e.Lane())

@@ -214,7 +214,7 @@ func TestLateOutcomeAfterCleanupChangesNothing(t *testing.T) {
 		}
 		id := r.accept(s, "s", "new")
 		next := r.crash(s, "s")
-		done := j.settle(r.Context(), func(*outbox.Ledger) outbox.Event {
+		done := j.recordOutcome(r.Context(), func(*outbox.Ledger) outbox.Event {
 			return outbox.Settled{Token: j.lease.Token, AttemptNo: 1, Outcome: outbox.Delivered}
 		})
 		if lease, ok, _ := s.Holder(r.Context(), "w", "s"); !done.gone || !ok || lease.Token != next.lease.Token {

@@ -54,7 +54,7 @@ func TestWorkerGivesUpBeforeATakeover(t *testing.T) {
 		j.s.config.LeaseTTL = time.Minute
 		for slow := time.Duration(0); slow <= time.Minute; slow += time.Second {
 			renewed, stale := time.Now().Add(-slow), make(chan time.Time)
-			disarm := j.giveUpAfter(time.Minute-slow, func(error) { stale <- time.Now() })
+			disarm := j.armExpiry(time.Minute-slow, func(error) { stale <- time.Now() })
 			if after := (<-stale).Sub(renewed); after != max(time.Minute, slow+j.s.config.TakeoverDelay(j.lease)) {
 				t.Errorf("after a renewal of %v it gives up at %v", slow, after)
 			}

@@ -22,15 +22,15 @@ func receiverRecord(e Entry, receiver string) outbox.Dedupe {
 	}
 }
 
-// moved reports whether the entry's last send is still open, and went to another receiver
+// receiverChanged reports whether the entry's last send is still open, and went to another receiver
 // than the route's. That is not known of a send by an earlier release, which leaves no
 // record, or that of a lower attempt (OUT-16.12).
-func moved(w storage.LaneReader, route Route, e Entry) (bool, error) {
+func receiverChanged(w storage.LaneReader, route Route, e Entry) (bool, error) {
 	if route.Receiver == "" || e.Status == StatusPending {
 		return false, nil
 	}
-	here := receiverRecord(e, route.Receiver)
-	last, ok, err := w.Dedupe(here.ClientMessageID)
+	current := receiverRecord(e, route.Receiver)
+	last, ok, err := w.Dedupe(current.ClientMessageID)
 	sameAttempt := strings.HasPrefix(last.Digest, fmt.Sprintf("%d ", e.AttemptNo))
-	return ok && sameAttempt && last.Digest != here.Digest, err
+	return ok && sameAttempt && last.Digest != current.Digest, err
 }

@@ -18,25 +18,25 @@ func (s *Service) observeLeases(leases []storage.LaneLease) (free []outbox.Lane)
 	defer s.mu.Unlock()
 	seen := make(map[outbox.Lane]outbox.Observation, len(leases))
 	for _, l := range leases {
-		observation, ok := s.config.Observe(s.observations[l.Lane], l.Lease, now, elapsed)
+		observation, ok := s.config.Observe(s.leaseObservations[l.Lane], l.Lease, now, elapsed)
 		seen[l.Lane] = observation
 		if ok {
 			free = append(free, l.Lane)
 		}
 	}
-	s.observations = seen
+	s.leaseObservations = seen
 	return free
 }
 
-// watch waits for a third of the longest lease that has ended in a lane of the routes.
+// awaitTakeoverDelay waits for a third of the longest lease that has ended in a lane of the routes.
 // After that, the next look can tell whether its worker is dead. With hooks, it does
 // the same for claims on hooks.
-func (s *Service) watch(ctx context.Context, routes []Route, hooks bool) error {
+func (s *Service) awaitTakeoverDelay(ctx context.Context, routes []Route, includeHooks bool) error {
 	var leases []storage.LaneLease
-	var claimed bool
+	var hasExpiredClaim bool
 	err := s.store.ViewOutbox(ctx, func(r storage.OutboxReader) (err error) {
-		if leases, err = r.Leases(); err == nil && hooks {
-			_, claimed, err = s.freeHooks(r, routes, s.now())
+		if leases, err = r.Leases(); err == nil && includeHooks {
+			_, hasExpiredClaim, err = s.runnableHooks(r, routes, s.now())
 		}
 		return err
 	})
@@ -47,11 +47,11 @@ func (s *Service) watch(ctx context.Context, routes []Route, hooks bool) error {
 	now := s.now()
 	var longest time.Duration
 	for _, l := range leases {
-		if _, ok := s.route(routes, l.Lane.Workspace); ok && l.Expired(now) && !slices.Contains(free, l.Lane) {
+		if _, ok := s.findRoute(routes, l.Lane.Workspace); ok && l.Expired(now) && !slices.Contains(free, l.Lane) {
 			longest = max(longest, s.config.TakeoverDelay(l.Lease))
 		}
 	}
-	if claimed {
+	if hasExpiredClaim {
 		longest = max(longest, s.config.HookTakeoverDelay())
 	}
 	if longest == 0 {
@@ -71,7 +71,7 @@ func (s *Service) watch(ctx context.Context, routes []Route, hooks bool) error {
 // their number. Run and RunOnce do this themselves. Recover first watches the leases
 // that have ended for a third of their length, so it can take that long (OUT-5).
 func (s *Service) Recover(ctx context.Context) int {
-	if err := s.watch(ctx, []Route{{}}, false); err != nil {
+	if err := s.awaitTakeoverDelay(ctx, []Route{{}}, false); err != nil {
 		return 0
 	}
 	var lanes []outbox.Lane
@@ -82,9 +82,9 @@ func (s *Service) Recover(ctx context.Context) int {
 	})
 	total := 0
 	for _, lane := range lanes {
-		route := s.known(lane.Workspace)
+		route := s.routeOrDefault(lane.Workspace)
 		route.Deliverer = nil // do not send anything
-		_, n, takeErr := s.take(ctx, lane, route)
+		_, n, takeErr := s.takeLane(ctx, lane, route)
 		err = errors.Join(err, takeErr)
 		total += n
 	}

@@ -156,10 +156,10 @@ func TestLateSuccessDuringRecoveryCompletesOnce(t *testing.T) {
 		if e := r.entry(s, id); e.Status != StatusVerifying {
 			r.Fatalf("it is %s", e.Status)
 		}
-		done := j.settle(r.Context(), func(*outbox.Ledger) outbox.Event {
+		done := j.recordOutcome(r.Context(), func(*outbox.Ledger) outbox.Event {
 			return outbox.Settled{Token: j.lease.Token, AttemptNo: 1, Outcome: outbox.Delivered}
 		})
-		if !done.finished || r.left(s) != 0 {
+		if !done.delivered || r.left(s) != 0 {
 			r.Errorf("it came to %+v", done)
 		}
 		wait(11 * time.Minute)
@@ -183,7 +183,7 @@ func TestLateFailureIsRefused(t *testing.T) {
 			j := r.crash(s, "s")
 			r.steal("s")
 			before := r.entry(s, id)
-			done := j.settle(r.Context(), func(*outbox.Ledger) outbox.Event {
+			done := j.recordOutcome(r.Context(), func(*outbox.Ledger) outbox.Event {
 				return outbox.Settled{Token: j.lease.Token, AttemptNo: 1, Outcome: outcome}
 			})
 			if after := r.entry(s, id); done.stored || after.Version != before.Version || after.Status != StatusVerifying {

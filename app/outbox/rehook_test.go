@@ -73,9 +73,9 @@ func TestHooksOfOtherRoutesAreLeftAlone(t *testing.T) {
 		}
 		e, err := dead.Accept(r.Context(), "v", "s", "", "", "text", nil)
 		r.must(err)
-		j, _, err := dead.take(r.Context(), e.Lane(), Route{Deliverer: Deliverer(r.peer.deliver)})
+		j, _, err := dead.takeLane(r.Context(), e.Lane(), Route{Deliverer: Deliverer(r.peer.deliver)})
 		r.must(err)
-		_, err = j.tell(r.Context(), time.Second, func(*outbox.Ledger) outbox.Event {
+		_, err = j.commitEvent(r.Context(), time.Second, func(*outbox.Ledger) outbox.Event {
 			return outbox.Settled{Token: j.lease.Token, AttemptNo: 1, Outcome: outbox.Delivered}
 		}, nil)
 		r.must(err)

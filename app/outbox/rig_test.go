@@ -111,7 +111,7 @@ func (r *rig) runBy(s *Service, d Deliverer) (stop func()) {
 // killed before its send ends.
 func (r *rig) crash(s *Service, session string) *job {
 	r.Helper()
-	j, _, err := s.take(r.Context(), outbox.Lane{Workspace: "w", Session: session}, Route{Deliverer: Deliverer(r.peer.deliver)})
+	j, _, err := s.takeLane(r.Context(), outbox.Lane{Workspace: "w", Session: session}, Route{Deliverer: Deliverer(r.peer.deliver)})
 	r.must(err)
 	if j == nil {
 		r.Fatal("there was nothing to take")

@@ -56,13 +56,13 @@ func (r Route) Matches(workspace string) bool {
 	if r.Workspace == "" {
 		return true
 	}
-	plain := func(text string) string { return strings.ReplaceAll(text, "/", "\x00") }
-	ok, err := path.Match(plain(r.Workspace), plain(workspace))
+	hideSlashes := func(text string) string { return strings.ReplaceAll(text, "/", "\x00") }
+	ok, err := path.Match(hideSlashes(r.Workspace), hideSlashes(workspace))
 	return ok && err == nil
 }
 
-// route returns the first route that matches. Ok is false if there is none.
-func (s *Service) route(routes []Route, workspace string) (Route, bool) {
+// findRoute returns the first route that matches. Ok is false if there is none.
+func (s *Service) findRoute(routes []Route, workspace string) (Route, bool) {
 	for _, r := range routes {
 		if r.Matches(workspace) {
 			if r.Verifier == nil && s.verifier != nil {
@@ -77,14 +77,14 @@ func (s *Service) route(routes []Route, workspace string) (Route, bool) {
 	return Route{}, false
 }
 
-// known returns the route of a workspace for calls that do not deliver. It may have
+// routeOrDefault returns the route of a workspace for calls that do not deliver. It may have
 // only a verifier or a ledger.
-func (s *Service) known(workspace string) Route {
-	r, _ := s.route(append(s.routes[:len(s.routes):len(s.routes)], Route{}), workspace)
+func (s *Service) routeOrDefault(workspace string) Route {
+	r, _ := s.findRoute(append(s.routes[:len(s.routes):len(s.routes)], Route{}), workspace)
 	return r
 }
 
-func (s *Service) policy(r Route) outbox.Policy {
+func (s *Service) policyFor(r Route) outbox.Policy {
 	return outbox.Policy{
 		Config: s.config, Verifiable: r.Verifier != nil, Ledgered: r.Ledger != nil, Idempotent: r.Idempotent,
 	}

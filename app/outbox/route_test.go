@@ -191,7 +191,7 @@ func TestRunningSendIsLeftAlone(t *testing.T) {
 				s, err := New(Options{Store: r.other(), Routes: []Route{route}})
 				r.must(err)
 				id := r.accept(dead, "s", "text")
-				_, _, err = dead.take(r.Context(), r.entry(dead, id).Lane(), route)
+				_, _, err = dead.takeLane(r.Context(), r.entry(dead, id).Lane(), route)
 				r.must(err)
 				stop := r.runBy(s, nil)
 				wait(5 * time.Minute)

@@ -39,22 +39,22 @@ func (s *Service) Run(ctx context.Context, d Deliverer, tick time.Duration) (err
 	if err := s.requireDeliverer(d); err != nil {
 		return err
 	}
-	w, hard := s.worker(ctx, d)
+	w, jobCtx := s.newWorker(ctx, d)
 	defer func() {
-		w.end(ctx, hard)
-		err = s.stillRunning()
+		w.shutDown(ctx, jobCtx)
+		err = s.abandonedCallbacksError()
 	}()
-	w.follows = true
-	if store, ok := s.store.(storage.OutboxWatched); ok && tick > listenEvery {
-		w.wg.Go(func() { w.listen(ctx, store) })
+	w.continuous = true
+	if store, ok := s.store.(storage.OutboxWatched); ok && tick > newEntryPollInterval {
+		w.wg.Go(func() { w.pollForNewEntries(ctx, store) })
 	}
-	w.begin()
-	if w.round(ctx, hard) == nil {
-		s.mark(ctx)
+	w.beginTick()
+	if w.scanAndStart(ctx, jobCtx) == nil {
+		s.recordHeartbeat(ctx)
 	}
-	for w.pause(ctx, hard, tick) {
-		w.begin()
-		_ = w.round(ctx, hard) // the error is logged, and the next tick tries again
+	for w.serveUntilNextTick(ctx, jobCtx, tick) {
+		w.beginTick()
+		_ = w.scanAndStart(ctx, jobCtx) // the error is logged, and the next tick tries again
 	}
 	return nil
 }
@@ -66,17 +66,17 @@ func (s *Service) RunOnce(ctx context.Context, d Deliverer) (Round, error) {
 	if err := s.requireDeliverer(d); err != nil {
 		return Round{}, err
 	}
-	w, hard := s.worker(ctx, d)
-	err := s.watch(ctx, w.routes, true)
+	w, jobCtx := s.newWorker(ctx, d)
+	err := s.awaitTakeoverDelay(ctx, w.routes, true)
 	if err == nil {
-		w.begin()
-		err = w.round(ctx, hard)
+		w.beginTick()
+		err = w.scanAndStart(ctx, jobCtx)
 	}
 	for err == nil && w.waitForSlot(ctx) {
-		err = w.refill(ctx, hard)
+		err = w.fillSlots(ctx, jobCtx)
 	}
-	w.end(ctx, hard)
-	return w.done, errors.Join(err, s.stillRunning())
+	w.shutDown(ctx, jobCtx)
+	return w.counts, errors.Join(err, s.abandonedCallbacksError())
 }
 
 // DeliverOnce runs the action that is due in a lane, and reports whether there was one.
@@ -84,21 +84,21 @@ func (s *Service) RunOnce(ctx context.Context, d Deliverer) (Round, error) {
 // verification. But if the store fails, it ends the attempts to store the outcome, and
 // a worker verifies the entry later.
 func (s *Service) DeliverOnce(ctx context.Context, workspaceID, sessionID string, d Deliverer) bool {
-	route := s.known(workspaceID)
+	route := s.routeOrDefault(workspaceID)
 	if d != nil {
 		route.Deliverer, route.Receiver = d, ""
 	}
 	if route.Deliverer == nil {
 		return false
 	}
-	j, _, err := s.take(ctx, outbox.Lane{Workspace: workspaceID, Session: sessionID}, route)
+	j, _, err := s.takeLane(ctx, outbox.Lane{Workspace: workspaceID, Session: sessionID}, route)
 	if err != nil {
 		s.log.Warn("a lane could not be taken", "workspace", workspaceID, "session", sessionID, "err", err)
 	}
 	if err != nil || j == nil {
 		return false
 	}
-	j.caller = ctx
+	j.callerCtx = ctx
 	j.run(context.WithoutCancel(ctx))
 	return true
 }
@@ -109,7 +109,7 @@ func (s *Service) CancelSends() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for w := range s.workers {
-		w.stop(errStopped)
+		w.cancelJobs(errStopped)
 	}
 }
 
@@ -121,8 +121,8 @@ func (s *Service) requireDeliverer(d Deliverer) error {
 	return &domain.Error{Code: domain.Invalid, Text: "the outbox has nothing to deliver with", Remedy: "give a Deliverer, or a Route that has one"}
 }
 
-// all returns the routes, and one with d for all other workspaces.
-func (s *Service) all(d Deliverer) []Route {
+// routesWithFallback returns the routes, and one with d for all other workspaces.
+func (s *Service) routesWithFallback(d Deliverer) []Route {
 	routes := slices.Clone(s.routes)
 	if d != nil {
 		routes = append(routes, Route{Deliverer: d})
@@ -133,76 +133,76 @@ func (s *Service) all(d Deliverer) []Route {
 // worker is the state of one call of Run. Each lane has its own goroutine, and so has
 // the upkeep, so that nothing delays the next tick.
 type worker struct {
-	s       *Service
-	routes  []Route
-	stop    context.CancelCauseFunc // cancels sends
-	wg      sync.WaitGroup
-	wake    chan struct{} // a slot in the pool is free
-	follows bool          // a delivery lets its lane go on within the tick
-	swept   time.Duration // time of the last sweep
+	s          *Service
+	routes     []Route
+	cancelJobs context.CancelCauseFunc // cancels sends
+	wg         sync.WaitGroup
+	wake       chan struct{} // a slot in the pool is free
+	continuous bool          // a delivery lets its lane go on within the tick
+	lastSweep  time.Duration // time of the last sweep
 
-	mu      sync.Mutex
-	busy    map[outbox.Lane]bool // lanes on which a goroutine works
-	served  map[outbox.Lane]bool // lanes that had their action in this tick
-	quick   int                  // jobs that are not slow yet
-	load    outbox.Load          // of the lanes in busy
-	queue   []outbox.Lane        // lanes of this tick that wait for a slot
-	fresh   []outbox.Lane        // lanes in which an entry is due since the last scan
-	more    bool                 // the store may have more lanes
-	news    bool                 // a lane may have become due since the last scan
-	hooking bool                 // hooks are running
-	upkeep  bool                 // the other upkeep is running
-	done    Round
+	mu            sync.Mutex
+	busy          map[outbox.Lane]bool // lanes on which a goroutine works
+	served        map[outbox.Lane]bool // lanes that had their action in this tick
+	slotsInUse    int                  // jobs that are not slow yet
+	load          outbox.Load          // of the lanes in busy
+	queue         []outbox.Lane        // lanes of this tick that wait for a slot
+	notified      []outbox.Lane        // lanes in which an entry is due since the last scan
+	moreInStore   bool                 // the store may have more lanes
+	scanNeeded    bool                 // a lane may have become due since the last scan
+	hooksRunning  bool                 // hooks are running
+	upkeepRunning bool                 // the other upkeep is running
+	counts        Round
 }
 
-// worker returns a new worker, and a context that ends when its sends must be
+// newWorker returns a new worker, and a context that ends when its sends must be
 // cancelled.
-func (s *Service) worker(ctx context.Context, d Deliverer) (w *worker, hard context.Context) {
-	w = &worker{s: s, routes: s.all(d), wake: make(chan struct{}, 1), busy: map[outbox.Lane]bool{}}
-	hard, w.stop = context.WithCancelCause(context.WithoutCancel(ctx))
-	w.swept = s.clock.Elapsed()
+func (s *Service) newWorker(ctx context.Context, d Deliverer) (w *worker, jobCtx context.Context) {
+	w = &worker{s: s, routes: s.routesWithFallback(d), wake: make(chan struct{}, 1), busy: map[outbox.Lane]bool{}}
+	jobCtx, w.cancelJobs = context.WithCancelCause(context.WithoutCancel(ctx))
+	w.lastSweep = s.clock.Elapsed()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.workers[w] = struct{}{}
-	return w, hard
+	return w, jobCtx
 }
 
-// end waits for all goroutines. If ctx was cancelled, they have the time of the drain.
-func (w *worker) end(ctx, hard context.Context) {
-	over := make(chan struct{})
+// shutDown waits for all goroutines. If ctx was cancelled, they have the time of the drain.
+func (w *worker) shutDown(ctx, jobCtx context.Context) {
+	finished := make(chan struct{})
 	go func() {
-		defer close(over)
+		defer close(finished)
 		w.wg.Wait()
 	}()
 	select {
-	case <-over:
+	case <-finished:
 	case <-ctx.Done():
 		drain := time.NewTimer(max(w.s.drain, 0))
 		defer drain.Stop()
 		select {
-		case <-over:
+		case <-finished:
 		case <-drain.C:
-			w.stop(errStopped)
-		case <-hard.Done():
+			w.cancelJobs(errStopped)
+		case <-jobCtx.Done():
 		}
 	}
-	<-over
-	w.stop(errStopped)
+	<-finished
+	w.cancelJobs(errStopped)
 	w.s.mu.Lock()
 	defer w.s.mu.Unlock()
 	delete(w.s.workers, w)
 }
 
-// begin starts a tick: every lane can have an action again.
-func (w *worker) begin() {
+// beginTick starts a tick: every lane can have an action again.
+func (w *worker) beginTick() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.served = map[outbox.Lane]bool{}
 }
 
-// pause waits for the next tick. Meanwhile it starts lanes that wait for a slot. It
+// serveUntilNextTick waits for the next tick. Meanwhile it starts lanes that wait for a slot. It
 // returns false if ctx has ended.
-func (w *worker) pause(ctx, hard context.Context, tick time.Duration) bool {
+func (w *worker) serveUntilNextTick(ctx, jobCtx context.Context, tick time.Duration) bool {
 	next := time.NewTimer(tick)
 	defer next.Stop()
 	for {
@@ -212,8 +212,8 @@ func (w *worker) pause(ctx, hard context.Context, tick time.Duration) bool {
 		case <-next.C:
 			return ctx.Err() == nil
 		case <-w.wake:
-			_ = w.refill(ctx, hard)
-			w.follow(ctx, hard)
+			_ = w.fillSlots(ctx, jobCtx)
+			w.startNewlyDue(ctx, jobCtx)
 		}
 	}
 }
@@ -221,7 +221,7 @@ func (w *worker) pause(ctx, hard context.Context, tick time.Duration) bool {
 // waitForSlot waits for a free slot if a lane needs one. It returns false if no lane
 // does, or if ctx has ended.
 func (w *worker) waitForSlot(ctx context.Context) bool {
-	if !w.laneWaits() {
+	if !w.hasWaitingLanes() {
 		return false
 	}
 	select {
@@ -232,21 +232,21 @@ func (w *worker) waitForSlot(ctx context.Context) bool {
 	}
 }
 
-// refill gives free slots to waiting lanes. It reads the store only if none are left
+// fillSlots gives free slots to waiting lanes. It reads the store only if none are left
 // from the last scan.
-func (w *worker) refill(ctx, hard context.Context) error {
-	lanes, look := w.dequeue()
-	if look {
-		return w.round(ctx, hard)
+func (w *worker) fillSlots(ctx, jobCtx context.Context) error {
+	lanes, needsScan := w.dequeue()
+	if needsScan {
+		return w.scanAndStart(ctx, jobCtx)
 	}
 	for _, lane := range lanes {
-		w.start(ctx, hard, lane)
+		w.startJob(ctx, jobCtx, lane)
 	}
 	return nil
 }
 
-// round scans once, and starts the work that it has found.
-func (w *worker) round(ctx, hard context.Context) error {
+// scanAndStart scans once, and starts the work that it has found.
+func (w *worker) scanAndStart(ctx, jobCtx context.Context) error {
 	found, err := w.scan(ctx)
 	if err != nil {
 		if ctx.Err() == nil {
@@ -255,7 +255,7 @@ func (w *worker) round(ctx, hard context.Context) error {
 		return err
 	}
 	for _, lane := range found.lanes {
-		w.start(ctx, hard, lane)
+		w.startJob(ctx, jobCtx, lane)
 	}
 	w.startUpkeep(ctx, found)
 	return nil

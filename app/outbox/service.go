@@ -67,22 +67,22 @@ type Service struct {
 
 	accepts *group.Group[*acceptCall] // nil if the store cannot share commits
 
-	verifier    delivery.Verifier
-	ledger      LedgerProbe
-	onDelivered func(ctx context.Context, e Entry) error
-	onStaged    StagedHook
-	onChange    func(e Entry)
-	fallible    bool // onDelivered comes from Options and can fail
+	verifier        delivery.Verifier
+	ledger          LedgerProbe
+	onDelivered     func(ctx context.Context, e Entry) error
+	onStaged        StagedHook
+	onChange        func(e Entry)
+	hookFromOptions bool // onDelivered comes from Options and can fail
 
-	mu           sync.Mutex
-	observations map[outbox.Lane]outbox.Observation // leases of other workers
-	reached      map[string]bool                    // workspaces whose receiver has answered last time
-	unanswered   map[string]string                  // by workspace: the entry about which its ledger has failed last
-	back         []string                           // workspaces whose receiver answers again
-	claims       map[string]outbox.Observation      // claims of other workers on hooks, by entry id
-	hooked       map[string]bool                    // by entry id: hooks that were started here and are not marked yet, and whether they have finished
-	workers      map[*worker]struct{}               // running workers
-	abandoned    map[*call]struct{}                 // code of the embedding program that is still running after its time
+	mu                sync.Mutex
+	leaseObservations map[outbox.Lane]outbox.Observation // leases of other workers
+	reachable         map[string]bool                    // workspaces whose receiver has answered last time
+	failedLedgerQuery map[string]string                  // by workspace: the entry about which its ledger has failed last
+	reconnected       []string                           // workspaces whose receiver answers again
+	hookObservations  map[string]outbox.Observation      // claims of other workers on hooks, by entry id
+	localHooks        map[string]bool                    // by entry id: hooks that were started here and are not marked yet, and whether they have finished
+	workers           map[*worker]struct{}               // running workers
+	abandoned         map[*callback]struct{}             // code of the embedding program that is still running after its time
 }
 
 // New returns a Service. It does not use the store yet. The caller must close the
@@ -116,14 +116,14 @@ func New(o Options) (*Service, error) {
 	}
 	s := &Service{
 		store: o.Store, config: config, routes: o.Routes, clock: o.Clock, log: o.Log, drain: o.Drain,
-		owner:       o.Owner + ":" + token()[:8],
-		onDelivered: o.OnDelivered, fallible: o.OnDelivered != nil, onStaged: o.OnStaged, onChange: o.OnChange,
-		observations: map[outbox.Lane]outbox.Observation{}, reached: map[string]bool{}, unanswered: map[string]string{},
-		hooked: map[string]bool{}, workers: map[*worker]struct{}{}, abandoned: map[*call]struct{}{},
+		owner:       o.Owner + ":" + newToken()[:8],
+		onDelivered: o.OnDelivered, hookFromOptions: o.OnDelivered != nil, onStaged: o.OnStaged, onChange: o.OnChange,
+		leaseObservations: map[outbox.Lane]outbox.Observation{}, reachable: map[string]bool{}, failedLedgerQuery: map[string]string{},
+		localHooks: map[string]bool{}, workers: map[*worker]struct{}{}, abandoned: map[*callback]struct{}{},
 	}
 	// A type that embeds one of our stores inherits UpdateLanes, but expects its own UpdateLane to see each prompt.
 	if store, ok := o.Store.(storage.OutboxBatcher); ok && !private.Wraps(store) {
-		s.accepts = s.sharedAccepts(store)
+		s.accepts = s.newAcceptGroup(store)
 	}
 	return s, nil
 }
@@ -143,7 +143,7 @@ func (s *Service) SetLedgerProbe(p LedgerProbe) { s.ledger = p }
 // SetOnDelivered sets the delivered hook, unless Options has one. Call it before Run.
 func (s *Service) SetOnDelivered(h DeliveredHook) {
 	switch {
-	case s.fallible:
+	case s.hookFromOptions:
 		return
 	case h == nil:
 		s.onDelivered = nil
@@ -158,9 +158,9 @@ func (s *Service) SetOnDelivered(h DeliveredHook) {
 // SetOnStaged sets the staged hook. Call it before Run.
 func (s *Service) SetOnStaged(h StagedHook) { s.onStaged = h }
 
-// early is now before the first transaction of a call. It reads an empty snapshot if the
+// syncedNow is now before the first transaction of a call. It reads an empty snapshot if the
 // store has the time and was not used yet (CLOCK-1).
-func (s *Service) early(ctx context.Context) (time.Time, error) {
+func (s *Service) syncedNow(ctx context.Context) (time.Time, error) {
 	if !s.clock.Now().IsZero() {
 		return s.now(), nil
 	}
@@ -171,16 +171,16 @@ func (s *Service) early(ctx context.Context) (time.Time, error) {
 // now returns the time for the rules: UTC, cut to milliseconds.
 func (s *Service) now() time.Time { return s.clock.Now().UTC().Truncate(time.Millisecond) }
 
-// token returns a random text for one lease.
-func token() string {
+// newToken returns a random text for one lease.
+func newToken() string {
 	var b [16]byte
 	_, _ = rand.Read(b[:]) // never fails
 	return hex.EncodeToString(b[:])
 }
 
-// newID returns the id of a new entry: ob_ and a UUID of version 7, which begins with
+// newEntryID returns the id of a new entry: ob_ and a UUID of version 7, which begins with
 // the time.
-func newID(now time.Time) string {
+func newEntryID(now time.Time) string {
 	var b [16]byte
 	_, _ = rand.Read(b[:]) // never fails
 	ms := uint64(now.UnixMilli())

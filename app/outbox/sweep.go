@@ -14,7 +14,7 @@ const (
 	figureRearmed       = "sweep.rearmed"
 	figureUnchanged     = "sweep.unchanged"
 	figureIndeterminate = "sweep.indeterminate"
-	markLoop            = "loop_ms" // Unix milliseconds
+	figureLastLoop      = "loop_ms" // Unix milliseconds
 )
 
 // Sweep has the results of a sweep.
@@ -36,10 +36,10 @@ func (a *Sweep) add(b Sweep) {
 // It returns how many are complete or will be sent or verified again. Without a ledger
 // it returns 0. It does not change entries that have changed meanwhile.
 func (s *Service) SweepWorkspaceParkedErrors(ctx context.Context, workspaceID string) (int, error) {
-	if err := named(workspaceID); err != nil {
+	if err := requireWorkspace(workspaceID); err != nil {
 		return 0, err
 	}
-	done, err := s.sweepErrors(ctx, workspaceID)
+	done, err := s.sweepByLedger(ctx, workspaceID)
 	return done.Completed + done.Rearmed, err
 }
 
@@ -47,31 +47,31 @@ func (s *Service) SweepWorkspaceParkedErrors(ctx context.Context, workspaceID st
 // is unknown, and returns their number. Call it when the receiver can be reached again.
 // Run does this itself.
 func (s *Service) SweepWorkspaceUnverifiable(ctx context.Context, workspaceID string) (int, error) {
-	if err := named(workspaceID); err != nil {
+	if err := requireWorkspace(workspaceID); err != nil {
 		return 0, err
 	}
-	done, err := s.sweepUnknown(ctx, workspaceID)
+	done, err := s.restartVerifications(ctx, workspaceID)
 	return done.Rearmed, err
 }
 
 // SweepWorkspace does both sweeps.
 func (s *Service) SweepWorkspace(ctx context.Context, workspaceID string) (Sweep, error) {
-	if err := named(workspaceID); err != nil {
+	if err := requireWorkspace(workspaceID); err != nil {
 		return Sweep{}, err
 	}
-	done, err := s.sweepErrors(ctx, workspaceID)
-	unknown, unknownErr := s.sweepUnknown(ctx, workspaceID)
+	done, err := s.sweepByLedger(ctx, workspaceID)
+	unknown, unknownErr := s.restartVerifications(ctx, workspaceID)
 	done.Rearmed += unknown.Rearmed
 	return done, errors.Join(err, unknownErr)
 }
 
-func (s *Service) sweepErrors(ctx context.Context, workspace string) (Sweep, error) {
-	route := s.known(workspace)
+func (s *Service) sweepByLedger(ctx context.Context, workspace string) (Sweep, error) {
+	route := s.routeOrDefault(workspace)
 	if route.Ledger == nil {
 		return Sweep{}, nil
 	}
 	return s.sweep(ctx, workspace, func(e Entry) (Sweep, error) {
-		ledger := s.ask(ctx, route, e)
+		ledger := s.queryLedger(ctx, route, e)
 		if ctx.Err() != nil {
 			return Sweep{}, context.Cause(ctx)
 		}
@@ -82,22 +82,22 @@ func (s *Service) sweepErrors(ctx context.Context, workspace string) (Sweep, err
 	})
 }
 
-func (s *Service) sweepUnknown(ctx context.Context, workspace string) (Sweep, error) {
-	route := s.known(workspace)
+func (s *Service) restartVerifications(ctx context.Context, workspace string) (Sweep, error) {
+	route := s.routeOrDefault(workspace)
 	return s.sweep(ctx, workspace, func(e Entry) (Sweep, error) {
-		if _, _, err := s.policy(route).Next(e, outbox.Reached{}, s.now()); err != nil {
+		if _, _, err := s.policyFor(route).Next(e, outbox.Reached{}, s.now()); err != nil {
 			return Sweep{}, nil // no transaction is needed
 		}
 		return s.sweepEntry(ctx, route, e, outbox.Reached{})
 	})
 }
 
-// page is how many entries a sweep reads at once.
-const page = 100
+// pageSize is how many entries a sweep reads at once.
+const pageSize = 100
 
 // sweep calls one for each entry in error of a workspace, page by page, and adds up the
 // results.
-func (s *Service) sweep(ctx context.Context, workspace string, one func(Entry) (Sweep, error)) (total Sweep, err error) {
+func (s *Service) sweep(ctx context.Context, workspace string, sweepOne func(Entry) (Sweep, error)) (total Sweep, err error) {
 	defer func() {
 		if total != (Sweep{}) {
 			err = errors.Join(err, s.store.Count(context.WithoutCancel(ctx), map[string]int64{
@@ -106,18 +106,18 @@ func (s *Service) sweep(ctx context.Context, workspace string, one func(Entry) (
 			}, nil))
 		}
 	}()
-	err = s.each(ctx, storage.EntryQuery{Workspace: workspace, Status: StatusError}, func(e Entry) error {
-		done, err := one(e)
+	err = s.forEachEntry(ctx, storage.EntryQuery{Workspace: workspace, Status: StatusError}, func(e Entry) error {
+		done, err := sweepOne(e)
 		total.add(done)
 		return err
 	})
 	return total, err
 }
 
-// each calls one for the selected entries, until one fails or ctx ends. Each page has its
+// forEachEntry calls one for the selected entries, until one fails or ctx ends. Each page has its
 // own snapshot. The entries have no text.
-func (s *Service) each(ctx context.Context, query storage.EntryQuery, one func(Entry) error) error {
-	query.Limit, query.HeadsOnly = page, true
+func (s *Service) forEachEntry(ctx context.Context, query storage.EntryQuery, visit func(Entry) error) error {
+	query.Limit, query.HeadsOnly = pageSize, true
 	for {
 		var entries []Entry
 		err := s.store.ViewOutbox(ctx, func(r storage.OutboxReader) (err error) {
@@ -131,7 +131,7 @@ func (s *Service) each(ctx context.Context, query storage.EntryQuery, one func(E
 			if ctx.Err() != nil {
 				return context.Cause(ctx)
 			}
-			if err := one(e); err != nil {
+			if err := visit(e); err != nil {
 				return err
 			}
 			query.AfterSeq = e.Seq
@@ -142,25 +142,25 @@ func (s *Service) each(ctx context.Context, query storage.EntryQuery, one func(E
 // sweepEntry applies an event to an entry, unless the entry has changed since it was
 // read.
 func (s *Service) sweepEntry(ctx context.Context, route Route, e Entry, event outbox.Event) (Sweep, error) {
-	var done settlement
+	var result eventResult
 	err := s.store.UpdateLane(ctx, e.Lane(), func(w storage.LaneWriter) error {
-		done = settlement{}
-		fresh, ok, err := w.Entry(e.ID)
-		if err != nil || !ok || fresh.Version != e.Version {
+		result = eventResult{}
+		current, ok, err := w.Entry(e.ID)
+		if err != nil || !ok || current.Version != e.Version {
 			return err
 		}
-		done, err = s.apply(w, route, e.ID, event, false)
+		result, err = s.applyEvent(w, route, e.ID, event, false)
 		return err
 	})
 	switch {
 	case err != nil:
 		return Sweep{}, err
-	case done.finished:
-		s.tellChange(ctx, done)
-		s.hook(ctx, done, false, e.ID)
+	case result.delivered:
+		s.notifyChange(ctx, result)
+		s.runHookIfDelivered(ctx, result, false, e.ID)
 		return Sweep{Completed: 1}, nil
-	case done.stored && !done.gone:
-		s.tellChange(ctx, done)
+	case result.stored && !result.gone:
+		s.notifyChange(ctx, result)
 		return Sweep{Rearmed: 1}, nil
 	}
 	return Sweep{Unchanged: 1}, nil
@@ -170,8 +170,8 @@ func (s *Service) sweepEntry(ctx context.Context, route Route, e Entry, event ou
 // the time.
 func (s *Service) sweepAll(ctx context.Context, routes []Route) {
 	workspaces := map[string]bool{}
-	err := s.each(ctx, storage.EntryQuery{Status: StatusError}, func(e Entry) error {
-		if _, ok := s.route(routes, e.WorkspaceID); ok {
+	err := s.forEachEntry(ctx, storage.EntryQuery{Status: StatusError}, func(e Entry) error {
+		if _, ok := s.findRoute(routes, e.WorkspaceID); ok {
 			workspaces[e.WorkspaceID] = true
 		}
 		return nil
@@ -180,47 +180,47 @@ func (s *Service) sweepAll(ctx context.Context, routes []Route) {
 		s.log.Warn("the entries in error could not be read", "err", err)
 	}
 	for workspace := range workspaces {
-		if _, err := s.sweepErrors(ctx, workspace); err != nil && ctx.Err() == nil {
+		if _, err := s.sweepByLedger(ctx, workspace); err != nil && ctx.Err() == nil {
 			s.log.Warn("a sweep failed", "workspace", workspace, "err", err)
 		}
 	}
-	s.mark(ctx)
+	s.recordHeartbeat(ctx)
 }
 
-// mark stores the time, which shows that a worker is running.
-func (s *Service) mark(ctx context.Context) {
-	if err := s.store.Count(ctx, nil, map[string]int64{markLoop: s.now().UnixMilli()}); err != nil && ctx.Err() == nil {
+// recordHeartbeat stores the time, which shows that a worker is running.
+func (s *Service) recordHeartbeat(ctx context.Context) {
+	if err := s.store.Count(ctx, nil, map[string]int64{figureLastLoop: s.now().UnixMilli()}); err != nil && ctx.Err() == nil {
 		s.log.Warn("the mark of the loop could not be stored", "err", err)
 	}
 }
 
-// contact records whether a workspace's receiver has answered. After the start, and
+// recordContact records whether a workspace's receiver has answered. After the start, and
 // after it did not answer, the first answer starts a verification of entries with an
 // unknown outcome.
-func (s *Service) contact(workspace string, ok bool) {
+func (s *Service) recordContact(workspace string, responded bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	switch {
-	case !ok:
-		delete(s.reached, workspace)
-	case !s.reached[workspace]:
-		s.reached[workspace] = true
-		s.back = append(s.back, workspace)
+	case !responded:
+		delete(s.reachable, workspace)
+	case !s.reachable[workspace]:
+		s.reachable[workspace] = true
+		s.reconnected = append(s.reconnected, workspace)
 	}
 }
 
-// returned returns the workspaces whose receivers answer again, and clears the list.
-func (s *Service) returned() []string {
+// takeReconnected returns the workspaces whose receivers answer again, and clears the list.
+func (s *Service) takeReconnected() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	back := s.back
-	s.back = nil
-	return back
+	workspaces := s.reconnected
+	s.reconnected = nil
+	return workspaces
 }
 
-// reachAgain puts a workspace back into that list.
-func (s *Service) reachAgain(workspace string) {
+// requeueReconnected puts a workspace back into that list.
+func (s *Service) requeueReconnected(workspace string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.back = append(s.back, workspace)
+	s.reconnected = append(s.reconnected, workspace)
 }

@@ -13,80 +13,80 @@ import (
 
 // job is one action in a lane whose lease this worker has.
 type job struct {
-	s       *Service
-	route   Route
-	lane    outbox.Lane
-	lease   outbox.Lease
-	entry   Entry // as it was stored with the lease
-	action  outbox.Action
-	fresh   bool            // the entry was pending, so this send repeats no open one
-	running bool            // the process of the last send is still running, so nothing can be verified
-	moved   bool            // the last send is open, and went to another receiver
-	caller  context.Context // the context of DeliverOnce; nil in a worker
-	release func()          // ends the renewals of the lease; can be called again
-	slot    *slot           // in the pool; nil in DeliverOnce
+	s                *Service
+	route            Route
+	lane             outbox.Lane
+	lease            outbox.Lease
+	entry            Entry // as it was stored with the lease
+	action           outbox.Action
+	newAttempt       bool            // the entry was pending, so this send repeats no open one
+	priorSendRunning bool            // the process of the last send is still running, so nothing can be verified
+	receiverChanged  bool            // the last send is open, and went to another receiver
+	callerCtx        context.Context // the context of DeliverOnce; nil in a worker
+	stopRenewing     func()          // ends the renewals of the lease; can be called again
+	slot             *slot           // in the pool; nil in DeliverOnce
 }
 
-// errTaken says that another worker has the lane.
-var errTaken = errors.New("another worker has the lane")
+// errLaneTaken says that another worker has the lane.
+var errLaneTaken = errors.New("another worker has the lane")
 
-// take takes a lane, marks interrupted sends for verification, and stores the next
+// takeLane takes a lane, marks interrupted sends for verification, and stores the next
 // action, in one commit. The job is nil if there is nothing to do (OUT-5, OUT-6).
-func (s *Service) take(ctx context.Context, lane outbox.Lane, route Route) (j *job, recovered int, err error) {
+func (s *Service) takeLane(ctx context.Context, lane outbox.Lane, route Route) (j *job, recovered int, err error) {
 	err = s.store.UpdateLane(ctx, lane, func(w storage.LaneWriter) (err error) {
-		j, recovered, err = s.claim(w, lane, route)
+		j, recovered, err = s.takeLaneInTx(w, lane, route)
 		return err
 	})
 	switch {
-	case errors.Is(err, errTaken):
+	case errors.Is(err, errLaneTaken):
 		return nil, 0, nil
 	case err == nil:
 		return j, recovered, nil
-	case j != nil && j.action == outbox.StartSend && mayBeStored(err) && s.stored(ctx, lane, j.sends):
+	case j != nil && j.action == outbox.StartSend && mayBeStored(err) && s.laneHasEntry(ctx, lane, j.isSending):
 		return j, recovered, nil
 	}
 	return nil, 0, err
 }
 
-// sends reports whether e is the job's entry and is still being sent by this job.
-func (j *job) sends(e Entry) bool { return e.ID == j.entry.ID && e.SendToken == j.lease.Token }
+// isSending reports whether e is the job's entry and is still being sent by this job.
+func (j *job) isSending(e Entry) bool { return e.ID == j.entry.ID && e.SendToken == j.lease.Token }
 
-func (s *Service) claim(w storage.LaneWriter, lane outbox.Lane, route Route) (*job, int, error) {
-	stale, err := s.free(w, lane)
+func (s *Service) takeLaneInTx(w storage.LaneWriter, lane outbox.Lane, route Route) (*job, int, error) {
+	hasDeadLease, err := s.checkLaneFree(w, lane)
 	if err != nil {
 		return nil, 0, err
 	}
-	heads, recovered, err := s.interrupted(w, route)
+	heads, recovered, err := s.recoverInterrupted(w, route)
 	if err != nil {
 		return nil, 0, err
 	}
-	j, err := s.choose(w, lane, route, heads)
-	if err == nil && j == nil && stale {
+	j, err := s.stageNextJob(w, lane, route, heads)
+	if err == nil && j == nil && hasDeadLease {
 		err = w.DropLease()
 	}
 	return j, recovered, err
 }
 
-// free returns errTaken if the lane may not be taken. Stale says that the lane still
+// checkLaneFree returns errTaken if the lane may not be taken. Stale says that the lane still
 // has the lease of another worker.
-func (s *Service) free(w storage.LaneReader, lane outbox.Lane) (stale bool, err error) {
+func (s *Service) checkLaneFree(w storage.LaneReader, lane outbox.Lane) (hasLease bool, err error) {
 	lease, ok, err := w.Lease()
 	if err != nil || !ok {
 		return false, err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	seen, free := s.config.Observe(s.observations[lane], lease, s.now(), s.clock.Elapsed())
+	seen, free := s.config.Observe(s.leaseObservations[lane], lease, s.now(), s.clock.Elapsed())
 	if !free {
-		s.observations[lane] = seen
-		return true, errTaken
+		s.leaseObservations[lane] = seen
+		return true, errLaneTaken
 	}
-	delete(s.observations, lane) // the lease will be replaced or deleted
+	delete(s.leaseObservations, lane) // the lease will be replaced or deleted
 	return true, nil
 }
 
-// interrupted marks the lane's sends without a live lease for verification.
-func (s *Service) interrupted(w storage.LaneWriter, route Route) (heads []Entry, recovered int, err error) {
+// recoverInterrupted marks the lane's sends without a live lease for verification.
+func (s *Service) recoverInterrupted(w storage.LaneWriter, route Route) (heads []Entry, recovered int, err error) {
 	heads, err = w.Heads()
 	if err != nil {
 		return nil, 0, err
@@ -95,7 +95,7 @@ func (s *Service) interrupted(w storage.LaneWriter, route Route) (heads []Entry,
 		if !e.Sending() {
 			continue
 		}
-		next, _, err := s.policy(route).Next(e, outbox.Recovered{}, s.now())
+		next, _, err := s.policyFor(route).Next(e, outbox.Recovered{}, s.now())
 		if err != nil {
 			return nil, 0, err
 		}
@@ -108,42 +108,42 @@ func (s *Service) interrupted(w storage.LaneWriter, route Route) (heads []Entry,
 	return heads, recovered, nil
 }
 
-// choose stores the lease and the beginning of the next action in a lane. It returns
+// stageNextJob stores the lease and the beginning of the next action in a lane. It returns
 // nil if nothing is due.
-func (s *Service) choose(w storage.LaneWriter, lane outbox.Lane, route Route, heads []Entry) (*job, error) {
+func (s *Service) stageNextJob(w storage.LaneWriter, lane outbox.Lane, route Route, heads []Entry) (*job, error) {
 	if route.Deliverer == nil {
 		return nil, nil
 	}
-	if _, held, err := w.WorkspaceHold(); err != nil || held {
+	if _, parked, err := w.WorkspaceHold(); err != nil || parked {
 		return nil, err
 	}
-	policy, now := s.policy(route), s.now()
-	entry, action, err := next(w, policy, route.Order, heads, now)
+	policy, now := s.policyFor(route), s.now()
+	entry, action, err := nextAction(w, policy, route.Order, heads, now)
 	if err != nil || action == outbox.Rest {
 		return nil, err
 	}
-	j := &job{s: s, route: route, lane: lane, entry: entry, action: action, fresh: entry.Status == StatusPending, release: func() {}}
-	j.lease = outbox.Lease{Token: token(), Owner: s.owner, Acquired: now, Until: now.Add(s.config.LeaseTTL), Length: s.config.LeaseTTL, EntryID: entry.ID}
+	j := &job{s: s, route: route, lane: lane, entry: entry, action: action, newAttempt: entry.Status == StatusPending, stopRenewing: func() {}}
+	j.lease = outbox.Lease{Token: newToken(), Owner: s.owner, Acquired: now, Until: now.Add(s.config.LeaseTTL), Length: s.config.LeaseTTL, EntryID: entry.ID}
 	if reporter, ok := route.Deliverer.(delivery.RunningReporter); ok && entry.Unknown && entry.Deliverer == reporter.Kind() {
-		j.running = reporter.Running(entry)
+		j.priorSendRunning = reporter.Running(entry)
 	}
-	if j.moved, err = moved(w, route, entry); err != nil {
+	if j.receiverChanged, err = receiverChanged(w, route, entry); err != nil {
 		return nil, err
 	}
-	if j.running || j.moved {
+	if j.priorSendRunning || j.receiverChanged {
 		j.action = outbox.Verify
 	}
 	if j.action == outbox.StartSend {
-		if err := j.stageOut(w, policy, now); err != nil {
+		if err := j.stageSend(w, policy, now); err != nil {
 			return nil, err
 		}
 	}
 	return j, w.PutLease(j.lease)
 }
 
-// next returns the next action in a lane, and its whole entry. Some entries can only be
+// nextAction returns the next action in a lane, and its whole entry. Some entries can only be
 // found unreadable when all of them is read (OUT-12).
-func next(w storage.LaneReader, p outbox.Policy, order Order, heads []Entry, now time.Time) (Entry, outbox.Action, error) {
+func nextAction(w storage.LaneReader, p outbox.Policy, order Order, heads []Entry, now time.Time) (Entry, outbox.Action, error) {
 	for {
 		head, action := p.Choose(heads, order, now)
 		if action == outbox.Rest {
@@ -161,14 +161,14 @@ func next(w storage.LaneReader, p outbox.Policy, order Order, heads []Entry, now
 	}
 }
 
-// stageOut stores the beginning of a send. If it repeats one that is still open, it
+// stageSend stores the beginning of a send. If it repeats one that is still open, it
 // keeps the name at the receiver.
-func (j *job) stageOut(w storage.LaneWriter, policy outbox.Policy, now time.Time) error {
+func (j *job) stageSend(w storage.LaneWriter, policy outbox.Policy, now time.Time) error {
 	next, _, err := policy.Next(j.entry, outbox.StageOut{Token: j.lease.Token, Deliverer: j.route.Deliverer.Kind(), PeerID: j.entry.PeerID}, now)
 	if err != nil {
 		return err
 	}
-	if j.fresh {
+	if j.newAttempt {
 		numbered := j.entry
 		numbered.AttemptNo = next.AttemptNo
 		next.PeerID = j.route.Deliverer.PeerID(numbered, now)

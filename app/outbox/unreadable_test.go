@@ -22,7 +22,7 @@ func TestUnreadableSendOfADeadWorkerFailsNoRecovery(t *testing.T) {
 			s.Recover(r.Context()) // sees the lease
 			wait(time.Hour)
 			lane, route := outbox.Lane{Workspace: "w", Session: "s"}, Route{Deliverer: Deliverer(r.peer.deliver), Order: order}
-			j, recovered, err := s.take(r.Context(), lane, route)
+			j, recovered, err := s.takeLane(r.Context(), lane, route)
 			if err != nil || recovered != 0 || (j != nil) != (sent == 1) {
 				r.Fatalf("%s: took %v, recovered %d: %v", order, j, recovered, err)
 			}

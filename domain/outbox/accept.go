@@ -47,20 +47,20 @@ func (a Acceptance) Check() error {
 	}
 	switch {
 	case a.Text == "":
-		return invalid("write at least one character", "the text is empty")
+		return invalidError("write at least one character", "the text is empty")
 	case len(a.Text) > MaxTextBytes:
-		return invalid(fmt.Sprintf("shorten it to %d bytes", MaxTextBytes), "the text is %d bytes long", len(a.Text))
+		return invalidError(fmt.Sprintf("shorten it to %d bytes", MaxTextBytes), "the text is %d bytes long", len(a.Text))
 	case !utf8.ValidString(a.Text):
 		return domain.CheckUTF8("the text", []byte(a.Text))
 	case len(a.Model) > MaxModelBytes:
-		return invalid(fmt.Sprintf("shorten it to %d bytes", MaxModelBytes), "the model is %d bytes long", len(a.Model))
+		return invalidError(fmt.Sprintf("shorten it to %d bytes", MaxModelBytes), "the model is %d bytes long", len(a.Model))
 	case len(a.Model) > 0 && !(json.Valid(a.Model) && utf8.Valid(a.Model)):
-		return invalid("give one JSON value", "the model %q is not JSON", domain.Shorten(string(a.Model)))
+		return invalidError("give one JSON value", "the model %q is not JSON", domain.Shorten(string(a.Model)))
 	}
 	return nil
 }
 
-func invalid(remedy, format string, args ...any) error {
+func invalidError(remedy, format string, args ...any) error {
 	return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf(format, args...), Remedy: remedy}
 }
 
@@ -71,12 +71,12 @@ func (a Acceptance) Digest() string {
 	binary.BigEndian.PutUint64(size[:], uint64(len(a.Text)))
 	h.Write(size[:])
 	h.Write([]byte(a.Text))
-	h.Write(compact(a.Model))
+	h.Write(compactJSON(a.Model))
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-// compact removes spaces between JSON tokens.
-func compact(model json.RawMessage) []byte {
+// compactJSON removes spaces between JSON tokens.
+func compactJSON(model json.RawMessage) []byte {
 	var b bytes.Buffer
 	if len(model) == 0 || json.Compact(&b, model) != nil {
 		return nil
@@ -144,7 +144,7 @@ func (c Config) Admit(a Acceptance, facts Facts, now time.Time) (Entry, error) {
 	}
 	entry := Entry{
 		ID: a.ID, WorkspaceID: a.Lane.Workspace, SessionID: a.Lane.Session,
-		ClientMessageID: a.ClientMessageID, UserID: a.UserID, Text: a.Text, Model: compact(a.Model),
+		ClientMessageID: a.ClientMessageID, UserID: a.UserID, Text: a.Text, Model: compactJSON(a.Model),
 		AcceptedAt: now, Status: StatusPending,
 	}
 	if facts.Hold != nil {

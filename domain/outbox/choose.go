@@ -33,7 +33,7 @@ func (p Policy) Choose(entries []Entry, order Order, now time.Time) (Entry, Acti
 	}
 	for _, e := range entries {
 		if p.Config.Due(e, now) {
-			if p.verifiesFirst(e) {
+			if p.mustVerifyFirst(e) {
 				return e, Verify
 			}
 			return e, StartSend
@@ -45,14 +45,14 @@ func (p Policy) Choose(entries []Entry, order Order, now time.Time) (Entry, Acti
 	return Entry{}, Rest
 }
 
-// verifiesFirst reports whether an entry with an unknown outcome is verified before it is sent.
+// mustVerifyFirst reports whether an entry with an unknown outcome is verified before it is sent.
 // A restored entry is sent if nothing can verify it, because a person has unparked it.
-func (p Policy) verifiesFirst(e Entry) bool {
-	return e.doubtful() && !p.resends(e) && (p.Verifiable || p.Ledgered || !e.restored())
+func (p Policy) mustVerifyFirst(e Entry) bool {
+	return e.inDoubt() && !p.canResendUnverified(e) && (p.Verifiable || p.Ledgered || !e.fromBackup())
 }
 
-// resends reports whether an entry with an unknown outcome is simply sent again,
+// canResendUnverified reports whether an entry with an unknown outcome is simply sent again,
 // because the receiver ignores entries that it already has.
-func (p Policy) resends(e Entry) bool {
+func (p Policy) canResendUnverified(e Entry) bool {
 	return p.Idempotent && e.VerifyAttempts < p.Config.MaxVerifyAttempts
 }

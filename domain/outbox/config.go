@@ -68,34 +68,34 @@ type Setting struct {
 func Settings(c *Config) []Setting {
 	const ms = time.Millisecond
 	return []Setting{
-		setting("max_attempts", &c.MaxAttempts, 5, 1),
-		setting("cap", &c.Cap, 25, 1),
-		setting("dedupe_ttl", &c.DedupeTTL, 24*time.Hour, ms),
-		setting("delivery_timeout", &c.DeliveryTimeout, 10*time.Minute, ms),
-		setting("retry_backoff", &c.RetryBackoff, 10*time.Second, ms),
-		setting("max_backoff", &c.MaxBackoff, max(2*time.Minute, c.RetryBackoff), ms),
-		setting("verify_delay", &c.VerifyDelay, 3*time.Second, ms),
-		setting("verify_backoff", &c.VerifyBackoff, 3*time.Second, ms),
-		setting("max_verify_backoff", &c.MaxVerifyBackoff, max(2*time.Minute, c.VerifyBackoff), ms),
-		setting("max_verify_attempts", &c.MaxVerifyAttempts, 40, 1),
-		setting("max_transient_failures", &c.MaxTransientFailures, 20, 1),
-		setting("parked_sweep_interval", &c.ParkedSweepInterval, time.Minute, ms),
-		setting("lease_ttl", &c.LeaseTTL, time.Minute, MinLeaseTTL),
-		setting("verify_timeout", &c.VerifyTimeout, 30*time.Second, ms),
-		setting("probe_timeout", &c.ProbeTimeout, 5*time.Second, ms),
-		setting("bookkeeping_timeout", &c.BookkeepingTimeout, 5*time.Second, ms),
-		setting("tick", &c.Tick, time.Second, ms),
-		setting("workers", &c.Workers, 32, 1),
+		newSetting("max_attempts", &c.MaxAttempts, 5, 1),
+		newSetting("cap", &c.Cap, 25, 1),
+		newSetting("dedupe_ttl", &c.DedupeTTL, 24*time.Hour, ms),
+		newSetting("delivery_timeout", &c.DeliveryTimeout, 10*time.Minute, ms),
+		newSetting("retry_backoff", &c.RetryBackoff, 10*time.Second, ms),
+		newSetting("max_backoff", &c.MaxBackoff, max(2*time.Minute, c.RetryBackoff), ms),
+		newSetting("verify_delay", &c.VerifyDelay, 3*time.Second, ms),
+		newSetting("verify_backoff", &c.VerifyBackoff, 3*time.Second, ms),
+		newSetting("max_verify_backoff", &c.MaxVerifyBackoff, max(2*time.Minute, c.VerifyBackoff), ms),
+		newSetting("max_verify_attempts", &c.MaxVerifyAttempts, 40, 1),
+		newSetting("max_transient_failures", &c.MaxTransientFailures, 20, 1),
+		newSetting("parked_sweep_interval", &c.ParkedSweepInterval, time.Minute, ms),
+		newSetting("lease_ttl", &c.LeaseTTL, time.Minute, MinLeaseTTL),
+		newSetting("verify_timeout", &c.VerifyTimeout, 30*time.Second, ms),
+		newSetting("probe_timeout", &c.ProbeTimeout, 5*time.Second, ms),
+		newSetting("bookkeeping_timeout", &c.BookkeepingTimeout, 5*time.Second, ms),
+		newSetting("tick", &c.Tick, time.Second, ms),
+		newSetting("workers", &c.Workers, 32, 1),
 	}
 }
 
-func setting[T int | time.Duration](key string, value *T, standard, least T) Setting {
+func newSetting[T int | time.Duration](key string, value *T, defaultValue, minimum T) Setting {
 	return Setting{key, value, func() error {
 		if *value == 0 {
-			*value = standard
+			*value = defaultValue
 		}
-		if *value < least {
-			return wrong(key, *value, fmt.Sprintf("must be at least %v", least))
+		if *value < minimum {
+			return fieldError(key, *value, fmt.Sprintf("must be at least %v", minimum))
 		}
 		return nil
 	}}
@@ -111,11 +111,11 @@ func (c Config) Complete() (Config, error) {
 	}
 	switch {
 	case c.MaxBackoff < c.RetryBackoff:
-		return c, wrong("max_backoff", c.MaxBackoff, "is below retry_backoff, "+c.RetryBackoff.String())
+		return c, fieldError("max_backoff", c.MaxBackoff, "is below retry_backoff, "+c.RetryBackoff.String())
 	case c.MaxVerifyBackoff < c.VerifyBackoff:
-		return c, wrong("max_verify_backoff", c.MaxVerifyBackoff, "is below verify_backoff, "+c.VerifyBackoff.String())
+		return c, fieldError("max_verify_backoff", c.MaxVerifyBackoff, "is below verify_backoff, "+c.VerifyBackoff.String())
 	case c.Workers > MaxInFlight:
-		return c, wrong("workers", c.Workers, fmt.Sprintf("must be at most %d", MaxInFlight))
+		return c, fieldError("workers", c.Workers, fmt.Sprintf("must be at most %d", MaxInFlight))
 	}
 	return c, nil
 }
@@ -137,8 +137,8 @@ func (e *FieldError) Error() string { return e.Err.Error() }
 // Unwrap returns the error with its code.
 func (e *FieldError) Unwrap() error { return e.Err }
 
-func wrong(key string, value any, what string) error {
-	reason := fmt.Sprintf("is %v and %s", value, what)
+func fieldError(key string, value any, problem string) error {
+	reason := fmt.Sprintf("is %v and %s", value, problem)
 	return &FieldError{
 		Key: key, Field: fieldName(key), Reason: reason,
 		Err: &domain.Error{Code: domain.Invalid, Text: "the outbox's " + key + " " + reason},

@@ -93,19 +93,19 @@ func (e Entry) MarshalJSON() ([]byte, error) {
 	type plain Entry // without this method
 	return json.Marshal(struct {
 		plain
-		AcceptedAt    stamp `json:"acceptedAt"`
-		LastAttemptAt stamp `json:"lastAttemptAt,omitzero"`
-		NextAttemptAt stamp `json:"nextAttemptAt,omitzero"`
-		PriorSince    stamp `json:"priorSince,omitzero"`
-	}{plain(e), stamp(e.AcceptedAt), stamp(e.LastAttemptAt), stamp(e.NextAttemptAt), stamp(e.PriorSince)})
+		AcceptedAt    millisecondTime `json:"acceptedAt"`
+		LastAttemptAt millisecondTime `json:"lastAttemptAt,omitzero"`
+		NextAttemptAt millisecondTime `json:"nextAttemptAt,omitzero"`
+		PriorSince    millisecondTime `json:"priorSince,omitzero"`
+	}{plain(e), millisecondTime(e.AcceptedAt), millisecondTime(e.LastAttemptAt), millisecondTime(e.NextAttemptAt), millisecondTime(e.PriorSince)})
 }
 
-// stamp is a time that is written as RFC 3339 in UTC with milliseconds.
-type stamp time.Time
+// millisecondTime is a time that is written as RFC 3339 in UTC with milliseconds.
+type millisecondTime time.Time
 
-func (s stamp) IsZero() bool { return time.Time(s).IsZero() }
+func (s millisecondTime) IsZero() bool { return time.Time(s).IsZero() }
 
-func (s stamp) MarshalJSON() ([]byte, error) {
+func (s millisecondTime) MarshalJSON() ([]byte, error) {
 	return time.Time(s).UTC().AppendFormat(nil, `"2006-01-02T15:04:05.000Z"`), nil
 }
 
@@ -168,14 +168,14 @@ func (e Entry) Waits() bool {
 	return false
 }
 
-// doubtful reports whether somebody must find out if the last send arrived.
-func (e Entry) doubtful() bool {
+// inDoubt reports whether somebody must find out if the last send arrived.
+func (e Entry) inDoubt() bool {
 	return e.Stage() == StatusVerifying || e.Unknown && e.Stage() != StatusError
 }
 
-// restored reports whether the entry was pending in a restored backup. It may have been
+// fromBackup reports whether the entry was pending in a restored backup. It may have been
 // sent since.
-func (e Entry) restored() bool { return e.Unknown && e.Stage() == StatusPending }
+func (e Entry) fromBackup() bool { return e.Unknown && e.Stage() == StatusPending }
 
 // Due reports whether a waiting entry is due. If its time is further away than the
 // longest delay, it was stored with a wrong clock, and the entry is due.

@@ -63,7 +63,7 @@ func checkDigest(t *testing.T, a Acceptance) {
 	for name, change := range map[string]func(*Acceptance){
 		"longer text": func(b *Acceptance) { b.Text += " " },
 		"cut text":    func(b *Acceptance) { b.Text = b.Text[1:] },
-		"shifted":     func(b *Acceptance) { b.Text, b.Model = b.Text+string(compact(b.Model))+"1", nil },
+		"shifted":     func(b *Acceptance) { b.Text, b.Model = b.Text+string(compactJSON(b.Model))+"1", nil },
 		"wrapped":     func(b *Acceptance) { b.Model = append(append([]byte("["), b.Model...), ']') },
 	} {
 		if other(change) == digest {

@@ -32,9 +32,9 @@ func (a Answer) state() string {
 }
 
 // Known reports whether the state is empty or one of the constants above.
-func (a Answer) Known() bool { return a.none() || a.ledgered() || a.failed() || a.completes() }
+func (a Answer) Known() bool { return a.noRecord() || a.undecided() || a.rejected() || a.admitted() }
 
-func (a Answer) completes() bool {
+func (a Answer) admitted() bool {
 	switch a.state() {
 	case LedgerStateAdmitted, LedgerStatePromoted, LedgerStateTurnEnded, LedgerStateStalled:
 		return !a.Failed
@@ -42,20 +42,20 @@ func (a Answer) completes() bool {
 	return false
 }
 
-func (a Answer) ledgered() bool { return !a.Failed && a.state() == LedgerStateLedgered }
-func (a Answer) none() bool     { return !a.Failed && a.State == "" }
-func (a Answer) failed() bool   { return !a.Failed && a.state() == LedgerStateFailed }
+func (a Answer) undecided() bool { return !a.Failed && a.state() == LedgerStateLedgered }
+func (a Answer) noRecord() bool  { return !a.Failed && a.State == "" }
+func (a Answer) rejected() bool  { return !a.Failed && a.state() == LedgerStateFailed }
 
-// completes reports whether the receiver has accepted one of the two attempts, also if
+// admitted reports whether the receiver has accepted one of the two attempts, also if
 // the other one failed.
-func (l Ledger) completes() bool {
-	return l.Last.completes() || !l.Last.Failed && l.Next.completes()
+func (l Ledger) admitted() bool {
+	return l.Last.admitted() || !l.Last.Failed && l.Next.admitted()
 }
 
-func (l Ledger) ledgered() bool { return l.Last.ledgered() || l.Next.ledgered() }
+func (l Ledger) undecided() bool { return l.Last.undecided() || l.Next.undecided() }
 
 // Indeterminate reports whether the ledger could not be asked about the attempt that
 // matters.
 func (l Ledger) Indeterminate() bool {
-	return l.Last.Failed || !l.Last.completes() && l.Next.Failed
+	return l.Last.Failed || !l.Last.admitted() && l.Next.Failed
 }

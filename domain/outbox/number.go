@@ -1,11 +1,11 @@
 package outbox
 
-// numbered returns a pending entry with the number of its next send. Only a send that has
+// withNextAttemptNo returns a pending entry with the number of its next send. Only a send that has
 // certainly failed uses up its number, so an outage does not (OUT-13.1).
 //
 // Earlier releases stored a transient failure as FailedNo. If Attempts counts no failure,
 // the last number was such a one, and it is used again.
-func (e Entry) numbered() Entry {
+func (e Entry) withNextAttemptNo() Entry {
 	switch {
 	case e.AttemptNo > e.FailedNo:
 	case e.AttemptNo > 0 && e.Attempts == 0 && e.TransientFails > 0:
@@ -29,13 +29,13 @@ func (e Entry) Earlier(ask func(attempt int) Answer) (Answer, Outcome) {
 	if e.TransientFails == 0 || max(e.FailedNo, e.AttemptNo-1) <= e.Attempts {
 		return Answer{}, Definitive
 	}
-	for no := max(1, e.AttemptNo-e.TransientFails-e.Attempts); no <= e.AttemptNo; no++ {
-		switch answer := ask(no); {
+	for attempt := max(1, e.AttemptNo-e.TransientFails-e.Attempts); attempt <= e.AttemptNo; attempt++ {
+		switch answer := ask(attempt); {
 		case answer.Failed:
 			return answer, TransientOutcome
-		case answer.completes():
+		case answer.admitted():
 			return answer, Delivered
-		case answer.ledgered():
+		case answer.undecided():
 			return answer, PriorPending
 		}
 	}

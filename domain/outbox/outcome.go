@@ -25,7 +25,7 @@ const (
 // not.
 type AmbiguousError struct{ Err error }
 
-func (e *AmbiguousError) Error() string { return describe(e.Err, "the outcome is not known") }
+func (e *AmbiguousError) Error() string { return messageOr(e.Err, "the outcome is not known") }
 
 // Unwrap returns the cause.
 func (e *AmbiguousError) Unwrap() error { return e.Err }
@@ -42,7 +42,7 @@ func Ambiguous(err error) error {
 // not available.
 type TransientDeliveryError struct{ Err error }
 
-func (e *TransientDeliveryError) Error() string { return describe(e.Err, "could not be sent now") }
+func (e *TransientDeliveryError) Error() string { return messageOr(e.Err, "could not be sent now") }
 
 // Unwrap returns the cause.
 func (e *TransientDeliveryError) Unwrap() error { return e.Err }
@@ -61,7 +61,7 @@ func Transient(err error) error {
 type PriorAttemptPendingError struct{ Err error }
 
 func (e *PriorAttemptPendingError) Error() string {
-	return describe(e.Err, "the receiver still decides on a prior attempt")
+	return messageOr(e.Err, "the receiver still decides on a prior attempt")
 }
 
 // Unwrap returns the cause.
@@ -73,7 +73,7 @@ func PriorAttemptPending(err error) error { return &PriorAttemptPendingError{err
 // PointlessError says that the receiver will refuse the entry every time.
 type PointlessError struct{ Err error }
 
-func (e *PointlessError) Error() string { return describe(e.Err, "was refused for good") }
+func (e *PointlessError) Error() string { return messageOr(e.Err, "was refused for good") }
 
 // Unwrap returns the cause.
 func (e *PointlessError) Unwrap() error { return e.Err }
@@ -88,7 +88,7 @@ type RetryAfterError struct {
 	After time.Duration
 }
 
-func (e *RetryAfterError) Error() string { return describe(e.Err, "the receiver asked for time") }
+func (e *RetryAfterError) Error() string { return messageOr(e.Err, "the receiver asked for time") }
 
 // Unwrap returns the cause.
 func (e *RetryAfterError) Unwrap() error { return e.Err }
@@ -96,7 +96,7 @@ func (e *RetryAfterError) Unwrap() error { return e.Err }
 // RetryAfter marks err as a RetryAfterError.
 func RetryAfter(err error, after time.Duration) error { return &RetryAfterError{err, after} }
 
-func describe(err error, otherwise string) string {
+func messageOr(err error, otherwise string) string {
 	if err == nil {
 		return otherwise
 	}
@@ -162,9 +162,9 @@ func (v Verdict) String() string {
 // MaxErrorBytes is the maximum length of LastError.
 const MaxErrorBytes = 1 << 10
 
-// clip makes an error text fit for a list: one line of at most MaxErrorBytes, without
+// clipError makes an error text fit for a list: one line of at most MaxErrorBytes, without
 // hidden characters and without a cut character or escape.
-func clip(text string) string {
+func clipError(text string) string {
 	var b strings.Builder
 	for _, r := range text {
 		piece := domain.Escape(string(r))

@@ -2,8 +2,8 @@ package outbox
 
 import "time"
 
-// parked parks an entry. A send that is running continues.
-func parked(e Entry, reason string) (Entry, Effect, error) {
+// onParked parks an entry. A send that is running continues.
+func onParked(e Entry, reason string) (Entry, Effect, error) {
 	switch e.Status {
 	case StatusPending, StatusDelivering, StatusVerifying:
 		e.ParkedFrom, e.ParkedError = e.Status, e.LastError
@@ -13,8 +13,8 @@ func parked(e Entry, reason string) (Entry, Effect, error) {
 	return e, Store, WrongState
 }
 
-// unparked returns an entry to its earlier status. It is due at once.
-func (p Policy) unparked(e Entry) (Entry, Effect, error) {
+// onUnparked returns an entry to its earlier status. It is due at once.
+func (p Policy) onUnparked(e Entry) (Entry, Effect, error) {
 	if e.Status != StatusParked {
 		return e, Store, WrongState
 	}
@@ -22,7 +22,7 @@ func (p Policy) unparked(e Entry) (Entry, Effect, error) {
 	e.Status, e.Reason, e.ParkedFrom, e.ParkedError = from, "", "", ""
 	switch from {
 	case StatusPending:
-		enter(&e, StatusPending, time.Time{})
+		setStage(&e, StatusPending, time.Time{})
 	case StatusError: // its reason was replaced by that of the park
 		e.Reason = ReasonFailed
 		if e.Unknown {
@@ -38,7 +38,7 @@ func (p Policy) unparked(e Entry) (Entry, Effect, error) {
 		if !e.Unknown { // it was being sent, so it may have arrived
 			e.Unknown, e.VerifyAttempts = true, 0
 		}
-		enter(&e, StatusVerifying, time.Time{})
+		setStage(&e, StatusVerifying, time.Time{})
 	}
 	return e, Store, nil
 }

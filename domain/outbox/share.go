@@ -5,7 +5,7 @@ import "maps"
 // Load counts the lanes that a worker works on: all of them, and those of each
 // workspace and route. The zero value counts none.
 type Load struct {
-	all                int
+	total              int
 	workspaces, routes map[string]int
 }
 
@@ -14,8 +14,8 @@ type Load struct {
 // are free. So if its receiver hangs, it uses 192 of 256 slots, and others still find
 // one. An empty route has no limit.
 func (l *Load) Admits(workspace, route string) bool {
-	most := 3 * (MaxInFlight - l.all)
-	return l.workspaces[workspace] < most && (route == "" || l.routes[route] < most)
+	limit := 3 * (MaxInFlight - l.total)
+	return l.workspaces[workspace] < limit && (route == "" || l.routes[route] < limit)
 }
 
 // Add counts n more lanes. N can be negative.
@@ -23,18 +23,18 @@ func (l *Load) Add(workspace, route string, n int) {
 	if l.workspaces == nil {
 		l.workspaces, l.routes = map[string]int{}, map[string]int{}
 	}
-	l.all += n
-	count(l.workspaces, workspace, n)
-	count(l.routes, route, n)
+	l.total += n
+	addCount(l.workspaces, workspace, n)
+	addCount(l.routes, route, n)
 }
 
-func count(lanes map[string]int, of string, n int) {
-	if lanes[of] += n; lanes[of] == 0 {
-		delete(lanes, of)
+func addCount(counts map[string]int, key string, n int) {
+	if counts[key] += n; counts[key] == 0 {
+		delete(counts, key)
 	}
 }
 
 // Clone returns an independent copy.
 func (l *Load) Clone() Load {
-	return Load{l.all, maps.Clone(l.workspaces), maps.Clone(l.routes)}
+	return Load{l.total, maps.Clone(l.workspaces), maps.Clone(l.routes)}
 }

@@ -14,29 +14,29 @@ func (p Policy) Next(e Entry, event Event, now time.Time) (Entry, Effect, error)
 	}
 	switch ev := event.(type) {
 	case StageOut:
-		return p.stageOut(e, ev, now)
+		return p.onStageOut(e, ev, now)
 	case Settled:
-		return p.settled(e, ev, now)
+		return p.onSettled(e, ev, now)
 	case Recovered:
-		return p.recovered(e)
+		return p.onRecovered(e)
 	case Verified:
-		return p.verified(e, ev, now)
+		return p.onVerified(e, ev, now)
 	case Retried:
-		return p.retried(e, ev)
+		return p.onRetried(e, ev)
 	case Swept:
-		return p.swept(e, ev.Ledger)
+		return p.onSwept(e, ev.Ledger)
 	case Reached:
-		return p.reached(e)
+		return p.onReached(e)
 	case Parked:
-		return parked(e, ev.Reason)
+		return onParked(e, ev.Reason)
 	case Unparked:
-		return p.unparked(e)
+		return p.onUnparked(e)
 	}
 	panic("outbox: no such event")
 }
 
-// enter sets a status. A parked entry stays parked and remembers it.
-func enter(e *Entry, status string, due time.Time) {
+// setStage sets a status. A parked entry stays parked and remembers it.
+func setStage(e *Entry, status string, due time.Time) {
 	if e.Status == StatusParked {
 		e.ParkedFrom = status
 	} else {
@@ -49,19 +49,19 @@ func enter(e *Entry, status string, due time.Time) {
 	e.NextAttemptAt = due
 }
 
-// explain sets the reason of an error. A parked entry keeps the reason of the park.
-func explain(e *Entry, reason string) {
+// setErrorReason sets the reason of an error. A parked entry keeps the reason of the park.
+func setErrorReason(e *Entry, reason string) {
 	if e.Status != StatusParked {
 		e.Reason = reason
 	}
 }
 
-func (p Policy) stageOut(e Entry, ev StageOut, now time.Time) (Entry, Effect, error) {
-	if !p.Config.Due(e, now) || p.verifiesFirst(e) {
+func (p Policy) onStageOut(e Entry, ev StageOut, now time.Time) (Entry, Effect, error) {
+	if !p.Config.Due(e, now) || p.mustVerifyFirst(e) {
 		return e, Store, WrongState
 	}
 	if e.Status == StatusPending { // a repeated send keeps its number
-		e = e.numbered()
+		e = e.withNextAttemptNo()
 		e.Unknown = e.Unknown && p.Idempotent
 		e.LastAttemptAt = now // a verifier looks at all sends since then
 	}
@@ -70,7 +70,7 @@ func (p Policy) stageOut(e Entry, ev StageOut, now time.Time) (Entry, Effect, er
 	return e, Store, nil
 }
 
-func (p Policy) settled(e Entry, ev Settled, now time.Time) (Entry, Effect, error) {
+func (p Policy) onSettled(e Entry, ev Settled, now time.Time) (Entry, Effect, error) {
 	if e.SendToken == "" || e.SendToken != ev.Token || e.AttemptNo != ev.AttemptNo {
 		if ev.Outcome == Delivered && e.AttemptNo == ev.AttemptNo && (e.Unknown || e.Stage() == StatusVerifying) {
 			return e, Finish, nil
@@ -81,83 +81,83 @@ func (p Policy) settled(e Entry, ev Settled, now time.Time) (Entry, Effect, erro
 		return e, Finish, nil
 	}
 	before := e
-	e.LastError = clip(ev.Err)
+	e.LastError = clipError(ev.Err)
 	if ev.Outcome == PriorPending {
-		return e.prior(now), Store, nil
+		return e.awaitPriorAttempt(now), Store, nil
 	}
 	after := min(ev.After, MaxRetryAfter)
 	if e.Unknown { // a repeated send: only success proves anything
-		return p.pass(before, e, after, ev.Ledger, now)
+		return p.countInconclusive(before, e, after, ev.Ledger, now)
 	}
 	switch ev.Outcome {
 	case UnknownOutcome:
 		e.Unknown, e.VerifyAttempts = true, 0
-		enter(&e, StatusVerifying, now.Add(p.Config.VerifyDelay))
+		setStage(&e, StatusVerifying, now.Add(p.Config.VerifyDelay))
 		return e, Store, nil
 	case TransientOutcome:
-		return p.unreached(before, e, after, ev.Ledger, now)
+		return p.countTransientFailure(before, e, after, ev.Ledger, now)
 	}
-	return p.failed(before, e, ev.Outcome == PointlessOutcome, after, ev.Ledger, now)
+	return p.countFailure(before, e, ev.Outcome == PointlessOutcome, after, ev.Ledger, now)
 }
 
-// unreached counts a send that has reached nobody. If the receiver was deciding about the
+// countTransientFailure counts a send that has reached nobody. If the receiver was deciding about the
 // attempt, it may have admitted it since, so the attempt stays open.
-func (p Policy) unreached(before, e Entry, after time.Duration, ledger *Ledger, now time.Time) (Entry, Effect, error) {
-	open := !e.PriorSince.IsZero()
+func (p Policy) countTransientFailure(before, e Entry, after time.Duration, ledger *Ledger, now time.Time) (Entry, Effect, error) {
+	attemptOpen := !e.PriorSince.IsZero()
 	e.TransientFails++
 	if e.TransientFails >= p.Config.MaxTransientFailures {
-		e.Unknown = open
-		explain(&e, ReasonUnreachable)
+		e.Unknown = attemptOpen
+		setErrorReason(&e, ReasonUnreachable)
 		return p.giveUp(before, e, ledger, now)
 	}
 	status := StatusPending
-	if open {
+	if attemptOpen {
 		status = StatusDelivering
 	}
 	wait := Backoff(p.Config.RetryBackoff, p.Config.MaxBackoff, e.TransientFails)
-	enter(&e, status, now.Add(max(wait, after)))
+	setStage(&e, status, now.Add(max(wait, after)))
 	return e, Store, nil
 }
 
-// prior waits while the receiver is deciding about an earlier attempt.
-func (e Entry) prior(now time.Time) Entry {
+// awaitPriorAttempt waits while the receiver is deciding about an earlier attempt.
+func (e Entry) awaitPriorAttempt(now time.Time) Entry {
 	if e.PriorSince.IsZero() {
 		e.PriorSince = now
 	}
-	enter(&e, StatusDelivering, now.Add(PriorDelay))
+	setStage(&e, StatusDelivering, now.Add(PriorDelay))
 	return e
 }
 
-// failed counts a send that has certainly failed.
-func (p Policy) failed(before, e Entry, pointless bool, after time.Duration, ledger *Ledger, now time.Time) (Entry, Effect, error) {
+// countFailure counts a send that has certainly failed.
+func (p Policy) countFailure(before, e Entry, pointless bool, after time.Duration, ledger *Ledger, now time.Time) (Entry, Effect, error) {
 	e.Attempts++
 	e.FailedNo, e.Unknown = e.AttemptNo, false
 	switch {
 	case pointless:
-		explain(&e, ReasonRefused)
+		setErrorReason(&e, ReasonRefused)
 		return p.giveUp(before, e, ledger, now)
 	case e.Attempts >= p.Config.MaxAttempts:
-		explain(&e, ReasonFailed)
+		setErrorReason(&e, ReasonFailed)
 		return p.giveUp(before, e, ledger, now)
 	}
 	wait := Backoff(p.Config.RetryBackoff, p.Config.MaxBackoff, e.Attempts)
-	enter(&e, StatusPending, now.Add(max(wait, after)))
+	setStage(&e, StatusPending, now.Add(max(wait, after)))
 	return e, Store, nil
 }
 
-// pass counts a verification without a clear answer.
-func (p Policy) pass(before, e Entry, after time.Duration, ledger *Ledger, now time.Time) (Entry, Effect, error) {
+// countInconclusive counts a verification without a clear answer.
+func (p Policy) countInconclusive(before, e Entry, after time.Duration, ledger *Ledger, now time.Time) (Entry, Effect, error) {
 	e.VerifyAttempts = min(e.VerifyAttempts+1, p.Config.MaxVerifyAttempts)
 	if e.VerifyAttempts == p.Config.MaxVerifyAttempts {
-		explain(&e, ReasonUnverifiable)
+		setErrorReason(&e, ReasonUnverifiable)
 		return p.giveUp(before, e, ledger, now)
 	}
 	wait := Backoff(p.Config.VerifyBackoff, p.Config.MaxVerifyBackoff, e.VerifyAttempts)
 	status := StatusVerifying
-	if e.restored() {
+	if e.fromBackup() {
 		status = StatusPending
 	}
-	enter(&e, status, now.Add(max(wait, after)))
+	setStage(&e, status, now.Add(max(wait, after)))
 	return e, Store, nil
 }
 
@@ -168,22 +168,22 @@ func (p Policy) giveUp(before, e Entry, ledger *Ledger, now time.Time) (Entry, E
 		switch {
 		case ledger == nil:
 			return e, Probe, nil
-		case ledger.completes():
+		case ledger.admitted():
 			return before, Finish, nil
-		case ledger.ledgered() && before.Sending() && !before.Unknown:
+		case ledger.undecided() && before.Sending() && !before.Unknown:
 			before.LastError = e.LastError
-			return before.prior(now), Store, nil
-		case ledger.ledgered():
+			return before.awaitPriorAttempt(now), Store, nil
+		case ledger.undecided():
 			before.LastError = e.LastError
-			enter(&before, StatusVerifying, now.Add(PriorDelay))
+			setStage(&before, StatusVerifying, now.Add(PriorDelay))
 			return before, Store, nil
 		}
 	}
-	enter(&e, StatusError, time.Time{})
+	setStage(&e, StatusError, time.Time{})
 	return e, Store, nil
 }
 
-func (p Policy) recovered(e Entry) (Entry, Effect, error) {
+func (p Policy) onRecovered(e Entry) (Entry, Effect, error) {
 	switch {
 	case !e.Sending():
 		return e, Store, WrongState
@@ -193,44 +193,44 @@ func (p Policy) recovered(e Entry) (Entry, Effect, error) {
 		e.Unknown, e.VerifyAttempts = true, 0
 	}
 	e.LastError = "the worker was lost in the attempt that began at " + e.LastAttemptAt.UTC().Format(time.RFC3339)
-	enter(&e, StatusVerifying, time.Time{})
+	setStage(&e, StatusVerifying, time.Time{})
 	return e, Store, nil
 }
 
-// movedText is the last error of an entry whose route has changed.
-const movedText = "the last send went to another receiver, which may have the prompt; restore that route, or dismiss or resend the prompt"
+// receiverChangedText is the last error of an entry whose route has changed.
+const receiverChangedText = "the last send went to another receiver, which may have the prompt; restore that route, or dismiss or resend the prompt"
 
-func (p Policy) verified(e Entry, ev Verified, now time.Time) (Entry, Effect, error) {
+func (p Policy) onVerified(e Entry, ev Verified, now time.Time) (Entry, Effect, error) {
 	switch {
 	case e.Sending():
 		return e, Store, Busy
 	case ev.Moved && e.Stage() == StatusDelivering: // the receiver that was deciding cannot be asked again
 		e.Unknown, e.VerifyAttempts = true, 0
-		enter(&e, StatusVerifying, time.Time{})
-	case !e.doubtful():
+		setStage(&e, StatusVerifying, time.Time{})
+	case !e.inDoubt():
 		return e, Store, WrongState
 	}
 	if ev.Moved && (ev.NoVerifier || ev.Verdict == VerdictAbsent) {
-		ev.Verdict, e.LastError = VerdictInconclusive, movedText
+		ev.Verdict, e.LastError = VerdictInconclusive, receiverChangedText
 	}
 	before := e
 	switch {
-	case ev.NoVerifier && e.restored():
-		return p.askedLedger(e, ev.Ledger, now)
+	case ev.NoVerifier && e.fromBackup():
+		return p.checkRestoredByLedger(e, ev.Ledger, now)
 	case ev.NoVerifier:
 		e.Unknown = true
-		explain(&e, ReasonNoVerifier)
+		setErrorReason(&e, ReasonNoVerifier)
 		return p.giveUp(before, e, ev.Ledger, now)
 	case ev.Verdict == VerdictDelivered:
 		return e, Finish, nil
-	case ev.Verdict == VerdictAbsent && e.restored():
-		return e.neverSent(), Store, nil
+	case ev.Verdict == VerdictAbsent && e.fromBackup():
+		return e.asNeverSent(), Store, nil
 	case ev.Verdict == VerdictAbsent:
-		e.LastError = clip(cmp.Or(ev.Err, "the receiver does not have it"))
-		return p.failed(before, e, false, 0, ev.Ledger, now)
+		e.LastError = clipError(cmp.Or(ev.Err, "the receiver does not have it"))
+		return p.countFailure(before, e, false, 0, ev.Ledger, now)
 	}
 	if ev.Err != "" {
-		e.LastError = clip(ev.Err)
+		e.LastError = clipError(ev.Err)
 	}
-	return p.pass(before, e, 0, ev.Ledger, now)
+	return p.countInconclusive(before, e, 0, ev.Ledger, now)
 }
