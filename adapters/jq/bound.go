@@ -9,8 +9,10 @@ import (
 	"github.com/itchyny/gojq"
 )
 
-// instrument adds guards to a syntax tree, before everything that can take longer than a
-// step. It also adds the functions of the prelude that the tree needs.
+// instrument rewrites a syntax tree so that its cost is limited. Before every operation that can
+// take longer than one gojq instruction, it inserts a call of a guard: a function that charges the
+// operation's cost to the meter and returns its input unchanged (cost.go). It also prepends the
+// definitions from the prelude that the tree uses.
 func instrument(q *gojq.Query) (*gojq.Query, error) {
 	definitions := strings.Split(strings.TrimSpace(prelude), "\n")
 	g := instrumenter{}
@@ -25,8 +27,8 @@ func instrument(q *gojq.Query) (*gojq.Query, error) {
 	}
 	walk(q, nil, g.guardNode)
 	walk(q, nil, noteCall)
-	// A body sees only the definitions before it. So the loop runs from the last
-	// definition to the first.
+	// A definition can call only earlier ones, so one pass from the last to the first finds all
+	// that are needed.
 	for _, definition := range slices.Backward(definitions) {
 		if !needed[signatureOfDefinition(definition)] {
 			continue
@@ -44,20 +46,23 @@ func instrument(q *gojq.Query) (*gojq.Query, error) {
 	return q, nil
 }
 
-// signatureOfDefinition returns the signature of a definition.
+// signatureOfDefinition returns the signature of a line of the prelude, such as del/1 for "def
+// del(f): …".
 func signatureOfDefinition(definition string) string {
 	head, _, _ := strings.Cut(strings.TrimPrefix(definition, "def "), ":")
 	name, _, _ := strings.Cut(head, "(")
 	return signature(name, strings.Count(head, "(")+strings.Count(head, ";"))
 }
 
-// signature returns the name of a function as jq writes it.
+// signature returns the name of a function with its number of arguments, as jq writes it: split/2.
 func signature(name string, args int) string { return name + "/" + strconv.Itoa(args) }
 
-// instrumenter adds guards to the nodes of a syntax tree, after their children. A guard
-// returns its input. The map has the functions of the prelude.
+// instrumenter inserts guards into a syntax tree. The map is the set of the signatures that the
+// prelude defines.
 type instrumenter map[string]bool
 
+// guardNode inserts the guards for one node, whose children already have theirs. Defined lists the
+// signatures of the expression's own functions that are in scope.
 func (g instrumenter) guardNode(node any, defined []string) {
 	switch node := node.(type) {
 	case *gojq.Query:
@@ -78,7 +83,8 @@ func (g instrumenter) guardNode(node any, defined []string) {
 	}
 }
 
-// withSizeGuard counts the size of the outputs of q.
+// withSizeGuard returns q followed by a guard that charges for the size of each output. It returns
+// nil for nil.
 func withSizeGuard(q *gojq.Query) *gojq.Query {
 	if q == nil {
 		return nil
@@ -86,8 +92,8 @@ func withSizeGuard(q *gojq.Query) *gojq.Query {
 	return pipe(q, call("__size"))
 }
 
-// guardOperator turns an operator into a call of the prelude, if it can take long. To
-// compare with a literal, or to add a number, takes only a step.
+// guardOperator replaces an operator with a call of its guarded version in the prelude, such as
+// __OpAdd for +. An operator that always takes constant time is left alone.
 func (g instrumenter) guardOperator(q *gojq.Query) {
 	for _, side := range []*gojq.Query{q.Left, q.Right} {
 		v, literal := literalOf(side)
@@ -102,6 +108,7 @@ func (g instrumenter) guardOperator(q *gojq.Query) {
 	}
 }
 
+// guardTerm inserts the guards for a term, apart from those for its suffixes.
 func (g instrumenter) guardTerm(t *gojq.Term, defined []string) {
 	bare := *t
 	bare.SuffixList = nil
@@ -127,8 +134,8 @@ func (g instrumenter) guardTerm(t *gojq.Term, defined []string) {
 	*t = gojq.Term{Type: gojq.TermTypeQuery, Query: q, SuffixList: t.SuffixList}
 }
 
-// guardCall adds a guard before a call, and one after it for its result. It returns nil if
-// the call needs none.
+// guardCall returns the function call q with a guard before it for its input, and one after it for
+// its result. It returns nil if the call needs no guard.
 func (g instrumenter) guardCall(q *gojq.Query, defined []string) *gojq.Query {
 	f := q.Term.Func
 	sig := signature(f.Name, len(f.Args))
@@ -149,14 +156,16 @@ func (g instrumenter) guardCall(q *gojq.Query, defined []string) *gojq.Query {
 	return q
 }
 
-// guardedTry counts the cost of an error message that is caught. The engine always makes
-// the message, and sorts the keys of an object for it.
+// guardedTry returns "try body catch handler" with a guard that charges for the caught error. gojq
+// builds the error's message even if nothing reads it, and may sort the keys of a large object to
+// do so. A nil catch discards the error.
 func guardedTry(body, catch *gojq.Query) *gojq.Try {
 	return &gojq.Try{Body: body, Catch: pipe(call("__caught"), cmp.Or(catch, call("empty")))}
 }
 
-// guardSuffixes adds guards between the suffixes of t: [] lists all elements before it
-// returns the first, and an index or a slice of a text counts its characters.
+// guardSuffixes inserts guards between the suffixes of t, such as [], [i] and ?. They are needed
+// because gojq's [] copies all elements before it yields the first, and indexing or slicing a
+// string counts its characters.
 func guardSuffixes(t *gojq.Term) {
 	rest, front := t.SuffixList, *t
 	front.SuffixList = nil
@@ -164,13 +173,13 @@ func guardSuffixes(t *gojq.Term) {
 		rest = append([]*gojq.Suffix{{Index: t.Index}}, rest...)
 		front = gojq.Term{Type: gojq.TermTypeIdentity}
 	}
-	lastStep := gojq.Term{Type: gojq.TermTypeIdentity} // only the last step, if it needs no other input
+	lastStep := gojq.Term{Type: gojq.TermTypeIdentity} // the last suffix as a term of its own, if it reads nothing but its input
 	for _, s := range rest {
 		inner := front
 		q := &gojq.Query{Term: &inner}
 		_, named := fieldNameOf(s.Index)
 		switch {
-		case s.Optional: // only the last step is optional, not those before it
+		case s.Optional: // a ? applies to the last suffix, not to those before it
 			if lastStep.SuffixList != nil {
 				inner.SuffixList = inner.SuffixList[:len(inner.SuffixList)-1]
 				q = pipe(q, optional(lastStep))
@@ -193,11 +202,12 @@ func guardSuffixes(t *gojq.Term) {
 	*t = front
 }
 
+// optional returns the guarded equivalent of "t?".
 func optional(t gojq.Term) *gojq.Query {
 	return &gojq.Query{Term: &gojq.Term{Type: gojq.TermTypeTry, Try: guardedTry(&gojq.Query{Term: &t}, nil)}}
 }
 
-// withIndexGuard guards an index, unless it is a small literal number.
+// withIndexGuard returns the index expression q followed by a guard. A short literal needs none.
 func withIndexGuard(q *gojq.Query) *gojq.Query {
 	if _, literal := literalOf(q); q == nil || literal && len(q.Term.Number) < 7 {
 		return q
@@ -205,10 +215,12 @@ func withIndexGuard(q *gojq.Query) *gojq.Query {
 	return pipe(q, call("__index"))
 }
 
-// prelude has one definition per line: functions that the engine does not have, that
-// take more than linear time there, or that the guards could not see. A body sees only
-// the lines before it. Its name replaces that of the engine in later lines. A line that
-// calls a guard gets no others.
+// prelude defines jq functions, one on each line. They are functions that gojq lacks, that take
+// more than linear time in gojq, or whose work the guards could not see otherwise.
+//
+// A definition can call only those above it, and hides gojq's function of the same name from those
+// below it. A line that calls a guard itself (a name that begins with __) is not instrumented
+// further.
 const prelude = `
 def __OpAdd(a; b): __both(a; b) | .[0] + .[1];
 def __OpSub(a; b): __pairs(a; b) | .[0] - .[1];

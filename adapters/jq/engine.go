@@ -1,10 +1,13 @@
-// Package jq runs jq expressions on itchyny/gojq, which gh --jq uses too.
+// Package jq evaluates jq expressions with itchyny/gojq, the library behind gh --jq. Start reading
+// at engine.go.
 //
-// Simple expressions, such as .payload.action == "closed" or a path, are answered from
-// the stored text (plain.go, scan.go). All others go to gojq. An expression sees only
-// its item (PULL-15), and refuse.go refuses everything that reaches outside. The number
-// of steps and the sizes are limited (bound.go, guard.go, meter.go), but not the time.
-// So an expression fails on every machine or on none.
+// Simple expressions, such as .payload.action == "closed" or a path, are evaluated directly on the
+// stored JSON text (simple.go, scan.go). All others run on gojq. An expression sees only its item
+// (PULL-15), and reject.go rejects everything that would reach outside it.
+//
+// An evaluation has a budget of instructions and of work, but no time limit, so an expression fails
+// either on every machine or on none. instrument.go inserts calls of guard functions into the
+// syntax tree, cost.go estimates what each operation costs, and meter.go keeps the budget.
 package jq
 
 import (
@@ -19,15 +22,15 @@ import (
 	"github.com/tundish-go/tundish/ports"
 )
 
-// How many texts an Engine remembers, and the longest text in bytes. The length also
-// limits how deeply an expression is nested.
+// cacheSize is how many compiled expressions an Engine keeps. maxText is the length of the longest
+// expression in bytes, which also limits how deeply one can be nested.
 const cacheSize, maxText = 256, 32 << 10
 
-// Engine implements ports.Expressions. It is safe for concurrent use. It remembers
-// compiled texts.
+// Engine implements ports.Expressions. It caches compiled expressions, and is safe for concurrent
+// use.
 type Engine struct {
 	mu       sync.Mutex
-	programs map[string]*program
+	programs map[string]*program // by source text; guarded by mu
 }
 
 var _ ports.Expressions = (*Engine)(nil)
@@ -55,8 +58,8 @@ func (e *Engine) Query(text string) (ports.Query, error) {
 	return compileCached(e, text, func(p *program) ports.Query { return p })
 }
 
-// compileCached returns the compiled text for one use. Texts that do not compile are not
-// remembered.
+// compileCached compiles text, or finds it in the cache, and converts the program to the interface
+// that the caller needs. Failures are not cached.
 func compileCached[T any](e *Engine, text string, convert func(*program) T) (result T, err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -73,23 +76,23 @@ func compileCached[T any](e *Engine, text string, convert func(*program) T) (res
 	return convert(p), nil
 }
 
-// program is a compiled text. Several evaluations can use it at the same time.
+// program is a compiled expression. It is safe for concurrent use.
 type program struct {
 	text           string
-	key            string // result of Key
+	key            string // the item key that the filter requires, if hasKey
 	hasKey         bool
-	simpleFilter   *simpleExpr // nil if the engine must answer, as in the next two
+	simpleFilter   *simpleExpr // each of these three is nil if that use needs gojq
 	simpleTemplate *simpleExpr
 	simpleQuery    *simpleExpr
-	stepLimit      int // limit of one evaluation
+	stepLimit      int // gojq instructions for one evaluation
 
-	// These are for the engine. For a simple text, which always compiles, they are made
-	// only if the engine is needed.
-	guardedTree func() (*gojq.Query, error) // with its guards
-	idleMeters  sync.Pool                   // of meters with their code
+	// The following fields are for gojq. A simple expression always compiles, so its tree and its
+	// meters are built only when an input makes it fall back to gojq.
+	guardedTree func() (*gojq.Query, error) // instruments the syntax tree, once
+	idleMeters  sync.Pool                   // of *meter, each with its own compiled code
 }
 
-// compile compiles a jq expression. It must use only its item (CMD-3, PULL-15).
+// compile compiles a jq expression, and rejects one that uses more than its item (CMD-3, PULL-15).
 func compile(text string) (*program, error) {
 	if len(text) > maxText {
 		return nil, errorAtToken(text[:100], "", "the expression is longer than 32 KiB", "")
@@ -114,7 +117,7 @@ func compile(text string) (*program, error) {
 	}
 	p.key, p.hasKey = requiredKey(q)
 	if definesFunctions {
-		p.stepLimit = maxSteps / 4 // with functions, the engine needs longer to find a variable
+		p.stepLimit = maxSteps / 4 // gojq needs longer to find a variable when there are functions
 	}
 	if p.simpleFilter == nil && p.simpleTemplate == nil {
 		m, err := p.acquireMeter()
@@ -126,13 +129,14 @@ func compile(text string) (*program, error) {
 	return p, nil
 }
 
-// acquireMeter returns an idle meter, or a new one.
+// acquireMeter takes a meter from the pool, or compiles the expression for a new one. Each meter
+// has its own code, because the guards in the code are closures over it.
 func (p *program) acquireMeter() (m *meter, err error) {
 	if m, ok := p.idleMeters.Get().(*meter); ok {
 		return m, nil
 	}
 	defer func() {
-		if recover() != nil { // the engine's compiler panics if it gives up
+		if recover() != nil { // gojq's compiler panics on some expressions
 			err = errorAtToken(p.text, "", "the expression cannot be compiled", "")
 		}
 	}()
@@ -147,9 +151,9 @@ func (p *program) acquireMeter() (m *meter, err error) {
 	return m, nil
 }
 
-// run calls yield with each output of the expression, until yield returns false. The
-// input is the item, or only its payload. The error is that of the expression or of
-// yield, or the cause of the caller's context.
+// run evaluates the expression with gojq, and calls yield with each output until yield returns
+// false. The input is the item if wholeItem is set, and otherwise only its payload. The error is
+// the expression's, yield's, or the cause of ctx.
 func (p *program) run(ctx context.Context, doc ports.Document, wholeItem bool, yield func(m *meter, output any) (more bool, err error)) (err error) {
 	m, err := p.acquireMeter()
 	if err != nil {
@@ -189,7 +193,7 @@ func (p *program) run(ctx context.Context, doc ports.Document, wholeItem bool, y
 			return m.err
 		}
 		if failure, failed := v.(error); failed {
-			if thrown, ok := errors.AsType[gojq.ValueError](failure); ok && m.spend(m.deepCost(thrown.Value())) != nil { // error(x)
+			if thrown, ok := errors.AsType[gojq.ValueError](failure); ok && m.spend(m.deepCost(thrown.Value())) != nil { // the message prints the x of error(x)
 				return m.err
 			}
 			text := strings.TrimPrefix(failure.Error(), "error: ")

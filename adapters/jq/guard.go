@@ -9,30 +9,31 @@ import (
 	"github.com/itchyny/gojq"
 )
 
-// guardCosts returns the cost of a function for an input and an argument, or of an operator
-// for its two sides.
+// guardCosts returns the cost function of each guard, by the guard's name without its leading __. A
+// cost function gets the input of a jq function and its first argument, or the two operands of an
+// operator, and returns units of work.
 func guardCosts() map[string]func(m *meter, v, arg any) int {
 	return map[string]func(m *meter, v, arg any) int{
 		"size": func(m *meter, v, _ any) int { return m.shallowCost(v) },
 		"both": func(m *meter, v, arg any) int { return m.buildCost(m.shallowCost(v) + m.shallowCost(arg)) },
-		"letters": func(m *meter, v, _ any) int { // only for a text
+		"letters": func(m *meter, v, _ any) int { // counting the characters of a string; other values are free
 			s, _ := v.(string)
 			return m.shallowCost(s)
 		},
 		"walk":  func(m *meter, v, arg any) int { return m.deepCost(v) + m.deepCost(arg) },
-		"print": func(m *meter, v, arg any) int { return cappedProduct(4, m.deepCost(v)+m.deepCost(arg)) },  // a control character becomes six characters
-		"read":  func(m *meter, v, arg any) int { return cappedProduct(16, m.deepCost(v)+m.deepCost(arg)) }, // to parse numbers and JSON
+		"print": func(m *meter, v, arg any) int { return cappedProduct(4, m.deepCost(v)+m.deepCost(arg)) },  // escaping can turn one byte into six
+		"read":  func(m *meter, v, arg any) int { return cappedProduct(16, m.deepCost(v)+m.deepCost(arg)) }, // parsing numbers and JSON
 		"sort":  func(m *meter, v, _ any) int { return cappedProduct(16, m.deepCost(v)) },
 		"clock": func(m *meter, v, arg any) int {
 			return 512 + cappedProduct(32, m.deepCost(v)) + cappedProduct(512, m.shallowCost(arg))
 		},
 		"pairs": pairwiseCost,
-		"places": func(m *meter, v, arg any) int { // the engine compares character by character
+		"places": func(m *meter, v, arg any) int { // searching for a substring, which gojq compares at each position
 			s, _ := v.(string)
 			needle, _ := arg.(string)
 			return pairwiseCost(m, v, arg) + cappedProduct(4*len(s), 1+len(needle))
 		},
-		"rounds": func(_ *meter, _, arg any) int { // as many as the argument says
+		"rounds": func(_ *meter, _, arg any) int { // a loop whose length is the argument
 			n, _ := gojq.ToFloat64(arg)
 			return 50_000 + 8*int(min(math.Abs(n), maxWork))
 		},
@@ -45,13 +46,13 @@ func guardCosts() map[string]func(m *meter, v, arg any) int {
 	}
 }
 
-// pairwiseCost returns the cost of comparing each value in v with each in arg.
+// pairwiseCost returns the cost of comparing each value in v with each value in arg.
 func pairwiseCost(m *meter, v, arg any) int {
 	return cappedProduct(m.deepCost(v)/elementWork*8, 1+m.deepCost(arg)/elementWork)
 }
 
-// multiplyCost returns the cost of a product. It can repeat a text, or merge objects at every
-// depth.
+// multiplyCost returns the cost of a * b. In jq, that can repeat a string or merge two objects
+// recursively.
 func multiplyCost(m *meter, a, b any) int {
 	if _, ok := b.(string); ok {
 		a, b = b, a
@@ -63,8 +64,8 @@ func multiplyCost(m *meter, a, b any) int {
 	return m.deepCost(a) + m.deepCost(b) + n
 }
 
-// setPathsCost returns the cost of setting the values at paths. Each object and array on the
-// way is copied, only once for paths that follow each other.
+// setPathsCost returns the cost of setting the values at the paths in v. Each object and array
+// along a path is copied, unless the previous path has the same prefix and has copied it already.
 func setPathsCost(m *meter, v, paths any) int {
 	cost := 0
 	list, _ := paths.([]any)
@@ -85,13 +86,13 @@ func setPathsCost(m *meter, v, paths any) int {
 	return cost
 }
 
-// getPathCost returns the cost of reading the value at a path. Objects and arrays on the way
-// are not copied.
+// getPathCost returns the cost of reading the value at a path in v, which copies no objects or
+// arrays.
 func getPathCost(m *meter, v, path any) int {
 	cost := 0
 	steps, _ := path.([]any)
 	for _, step := range steps {
-		size := m.shallowCost(v) // also notes what it would cost to show v in an error
+		size := m.shallowCost(v) // also updates m.previewCost
 		if _, isText := v.(string); isText {
 			cost += size
 		}
@@ -101,7 +102,8 @@ func getPathCost(m *meter, v, path any) int {
 	return cost
 }
 
-// childAt returns the value at one step of a path. Any other value than a container stays.
+// childAt returns the element of an object or array at one step of a path, or nil if there is none.
+// For any other v, it returns v.
 func childAt(v, step any) any {
 	switch container := v.(type) {
 	case map[string]any:
@@ -116,8 +118,9 @@ func childAt(v, step any) any {
 	return v
 }
 
-// indexCost returns the cost of finding v, or arg if there is one. An array is searched in
-// another array, whose size is not known here.
+// indexCost returns the cost of a lookup whose index is arg, or v if arg is nil. An array as an
+// index starts a search in another array, whose size is unknown here, so it is charged as a large
+// one. An index over maxNodes ends the evaluation.
 func indexCost(m *meter, v, arg any) int {
 	v = cmp.Or(arg, v)
 	if n, _ := gojq.ToFloat64(v); n > maxNodes {
@@ -129,9 +132,10 @@ func indexCost(m *meter, v, arg any) int {
 	return m.shallowCost(v)
 }
 
-// builtinGuards names the guard of each function. Functions that are not listed are weighed by
-// their input. "none" is for functions that take only their steps. After a *, the first
-// argument is a value that counts too.
+// builtinGuards assigns guards to gojq's built-in functions. Each line has the name of a guard and
+// the signatures that get it. A * after the name means that the guard also gets the function's
+// first argument. "none" marks functions that cost only their instructions, and unlisted functions
+// get "walk".
 const builtinGuards = `
 none empty/0 not/0 select/1 type/0 error/0 error/1 now/0 infinite/0 nan/0 range/1 range/2 range/3 limit/2 skip/2
 none first/1 last/1 nth/2 until/2 while/2 repeat/1 isempty/1 any/2 all/2 recurse/1 recurse/2 nulls/0 values/0 scalars/0
@@ -154,8 +158,8 @@ rounds* jn/2 yn/2
 clock mktime/0 gmtime/0 localtime/0 todate/0 fromdate/0 todateiso8601/0 fromdateiso8601/0
 `
 
-// guardOf returns the guard of a function of the engine, and whether its first argument
-// is a value that counts too.
+// guardOf returns the name of the guard for a built-in function, and whether the guard also gets
+// the function's first argument.
 func guardOf(signature string) (guard string, countsArgument bool) {
 	for line := range strings.Lines(builtinGuards) {
 		if words := strings.Fields(line); slices.Contains(words, signature) {
@@ -165,8 +169,8 @@ func guardOf(signature string) (guard string, countsArgument bool) {
 	return "__walk", false
 }
 
-// nativeFunctions returns our functions for the engine's compiler. They count their cost with
-// m.
+// nativeFunctions returns compiler options that define the guards, and the other Go functions that
+// the prelude calls. All of them charge their cost to m.
 func nativeFunctions(m *meter) []gojq.CompilerOption {
 	options := []gojq.CompilerOption{
 		gojq.WithFunction("__now", 0, 0, func(any, []any) any { return jqInteger(m.now) }),
@@ -183,7 +187,7 @@ func nativeFunctions(m *meter) []gojq.CompilerOption {
 			passed, arg := v, any(nil)
 			if len(args) == 1 {
 				arg = args[0]
-			} else if len(args) == 2 { // the two sides of an operator
+			} else if len(args) == 2 { // the operands of an operator, which are passed on as an array
 				v, arg, passed = args[0], args[1], slices.Clone(args)
 			}
 			if err := m.spend(cost(m, v, arg)); err != nil {

@@ -9,9 +9,10 @@ import (
 
 const locationVariable = "$__loc__"
 
-// resolveLocations replaces each $__loc__ in q, the tree of text, with its value. The
-// engine's trees have no positions. So a copy of the text, in which each such name ends
-// with its line, is parsed too: both trees have the same shape.
+// resolveLocations replaces each $__loc__ in q, the syntax tree of text, with an object that has
+// its line number. gojq's trees record no positions. So the function also parses a copy of the text
+// in which the line number is appended to each $__loc__, and walks the two trees, which have the
+// same shape.
 func resolveLocations(text string, q *gojq.Query) error {
 	if !strings.Contains(text, locationVariable) {
 		return nil
@@ -25,7 +26,7 @@ func resolveLocations(text string, q *gojq.Query) error {
 		return err
 	}
 	var names []string
-	shadowed := false // the expression binds the name itself
+	shadowed := false // the expression binds $__loc__ itself
 	walk(numbered, nil, func(node any, _ []string) {
 		p, binds := node.(*gojq.Pattern)
 		shadowed = shadowed || binds && strings.HasPrefix(p.Name, locationVariable)
@@ -50,7 +51,7 @@ func resolveLocations(text string, q *gojq.Query) error {
 	return nil
 }
 
-// variableOf returns the name that a node reads, or "".
+// variableOf returns the name of the variable or function that a node refers to, or "".
 func variableOf(node any) string {
 	switch node := node.(type) {
 	case *gojq.Term:

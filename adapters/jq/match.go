@@ -12,23 +12,26 @@ import (
 	"github.com/itchyny/gojq"
 )
 
-// The largest regular expression in instructions, and the longest searched text in
-// bytes.
+// maxPattern is the size of the largest regular expression, in instructions. maxSubject is the
+// length of the longest string that can be searched, in bytes.
 const maxPattern, maxSubject = 4000, 1 << 20
 
-// pattern is a compiled regular expression with the flags of jq.
+// pattern is a compiled regular expression with jq's flags.
+//
+// A search through an io.RuneReader cannot start at an offset. So a search after the first one
+// starts one rune early and uses afterRune, which lets ^ and \b see their context.
 type pattern struct {
-	fromStart   *regexp.Regexp // searches from the start of the text
-	afterRune   *regexp.Regexp // searches after one character; its match is group 1
-	global      bool
-	skipEmpty   bool // empty matches do not count
-	costPerByte int  // cost of reading a byte
-	chargedIn   int  // the last evaluation that has counted its cost
+	fromStart   *regexp.Regexp // for a search from the start of the string
+	afterRune   *regexp.Regexp // skips one rune; the real match is its group 1
+	global      bool           // flag g: find all matches
+	skipEmpty   bool           // flag n: ignore empty matches
+	costPerByte int            // units of work for each byte that a search reads
+	chargedIn   int            // the last evaluation that has paid for compiling it
 }
 
-// compilePattern compiles a pattern in RE2's syntax. Flags are those of jq: g for all
-// matches, i for any case, p or s if a dot matches a newline too, x to ignore spaces and
-// comments, n to ignore empty matches, l for the longest match.
+// compilePattern compiles a regular expression in RE2's syntax. The flags are jq's: g finds all
+// matches, i ignores case, p and s let a dot match a newline, x ignores white space and comments, n
+// ignores empty matches, and l prefers the longest match.
 func compilePattern(text, flags string) (*pattern, error) {
 	if bad := strings.Trim(flags, "gipsxnl"); bad != "" {
 		return nil, fmt.Errorf("%s is not a valid flag of a regular expression", gojq.Preview(bad))
@@ -60,13 +63,14 @@ func compilePattern(text, flags string) (*pattern, error) {
 	return p, nil
 }
 
-// extendedWhitespace matches what the flag x ignores. Escapes and classes are group 1, and stay.
+// extendedWhitespace matches the white space and comments that the flag x ignores. It also matches
+// escapes and character classes, as group 1, so that they can be kept.
 const extendedWhitespace = `(?s)(\\.|\[\^?\]?(?:\\.|\[:\^?[a-z]+:\]|[^\]])*)|[\s\v]+|#[^\n]*`
 
-// patternSize estimates the number of instructions after repetitions are written out.
+// patternSize estimates how many instructions re has once its repetitions are expanded.
 func patternSize(re *syntax.Regexp) int {
 	size := 1 + len(re.Rune)
-	if re.Op == syntax.OpCharClass { // one instruction, which searches its ranges by halves
+	if re.Op == syntax.OpCharClass { // one instruction, with a binary search over its ranges
 		size = 1 + len(re.Rune)/8
 	}
 	for _, sub := range re.Sub {
@@ -78,8 +82,9 @@ func patternSize(re *syntax.Regexp) int {
 	return min(size, 1<<30)
 }
 
-// loadPattern returns the compiled pattern of a call. The flags may be in an array with the
-// pattern.
+// loadPattern returns the compiled pattern for the arguments of a jq call; re may also be an array
+// of the pattern and its flags. Each evaluation pays for compiling a pattern once, even if it is
+// cached, so that the result does not depend on earlier evaluations.
 func (m *meter) loadPattern(re, flags any) (*pattern, error) {
 	if both, ok := re.([]any); ok && len(both) > 0 {
 		if re = both[0]; len(both) > 1 {
@@ -107,14 +112,14 @@ func (m *meter) loadPattern(re, flags any) (*pattern, error) {
 	return p, m.spend(cappedProduct(500, p.costPerByte))
 }
 
-// meteredText is a searched text. It counts what the regexp package reads, so that repeated
-// searches to the end of the text are limited.
+// meteredText is a string that is being searched. It charges the meter for each byte that the
+// regexp package reads, which limits repeated searches that each run to the end of the string.
 type meteredText struct {
 	*meter
 	text                string
-	offset, costPerByte int // the next byte, and the cost of reading one
-	matchOffset         int // position of the last match
-	matchRunes          int // characters before it
+	offset, costPerByte int // the next byte to read, and the work for each byte
+	matchOffset         int // the byte offset of the last match
+	matchRunes          int // the number of runes before matchOffset
 }
 
 // ReadRune implements io.RuneReader.
@@ -127,8 +132,8 @@ func (s *meteredText) ReadRune() (rune, int, error) {
 	return r, size, nil
 }
 
-// find returns the first match that begins at from or later, in the form of the regexp
-// package.
+// find returns the submatch indexes of the first match that begins at or after the byte offset
+// from, as regexp's FindSubmatchIndex does. The result is empty if there is no match.
 func (s *meteredText) find(p *pattern, from int) []int {
 	if s.offset = 0; from == 0 {
 		return p.fromStart.FindReaderSubmatchIndex(s)
@@ -145,8 +150,10 @@ func (s *meteredText) find(p *pattern, from int) []int {
 	return found[min(2, len(found)):]
 }
 
-// match implements jq's functions for regular expressions in one pass. It returns the
-// result for each match, for split the texts between them, and for sub both.
+// match implements all of jq's regular expression functions, in one pass over the string v. It
+// returns an array with the result of each match. For "split" the array has the strings between the
+// matches instead, and for "sub" it has both, alternating. A failure is returned as an error value,
+// as gojq expects.
 func (m *meter) match(v, re, flags any, function string) any {
 	text, ok := v.(string)
 	if !ok || len(text) > maxSubject {
@@ -192,7 +199,9 @@ func (m *meter) match(v, re, flags any, function string) any {
 	return found
 }
 
-// matchResult returns what a function returns for a match.
+// matchResult returns the value that the jq function yields for one match: strings for scan, a
+// match object for match, and otherwise an object of the named groups. Matches must be passed in
+// order, because jq's offsets count runes.
 func (s *meteredText) matchResult(names []string, indexes []int, function string) any {
 	s.matchRunes += utf8.RuneCountInString(s.text[s.matchOffset:indexes[0]])
 	s.matchOffset = indexes[0]
@@ -223,18 +232,19 @@ func (s *meteredText) matchResult(names []string, indexes []int, function string
 	return named
 }
 
-// splice returns the results of sub. Parts has the texts between the matches, and for each
-// match the outputs of the replacement. The nth outputs make the nth result.
+// splice assembles the results of sub. Parts alternates between the strings around the matches and,
+// for each match, an array of the replacement's outputs. The nth result uses the nth output of each
+// match.
 func (m *meter) splice(parts []any) any {
 	var texts [][]byte
-	var gap []byte // since the last match
+	var gap []byte // the text since the last match
 	for _, part := range append(parts, nil) {
 		if text, ok := part.(string); ok {
 			gap = append(gap, text...)
 			continue
 		}
 		outputs, ok := part.([]any)
-		if !ok { // the end belongs to each result
+		if !ok { // the final nil: append the trailing gap to every result
 			outputs = make([]any, len(texts))
 		}
 		texts = append(texts, make([][]byte, max(0, len(outputs)-len(texts)))...)
@@ -243,7 +253,7 @@ func (m *meter) splice(parts []any) any {
 			if !ok && output != nil {
 				return errors.New("sub needs a text for a match, and got a value of type " + gojq.TypeOf(output))
 			}
-			if i > 0 && m.spend(4*len(gap)) != nil { // a guard has counted the first copy
+			if i > 0 && m.spend(4*len(gap)) != nil { // a guard has already charged for the first copy
 				return m.err
 			}
 			texts[i] = append(append(texts[i], gap...), text...)

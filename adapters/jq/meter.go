@@ -10,43 +10,46 @@ import (
 	"github.com/itchyny/gojq"
 )
 
-// Limits of one evaluation (PULL-15). Time is never measured.
+// These are the limits of one evaluation (PULL-15). None of them measures time.
 const (
-	maxSteps  = 1_000_000  // instructions of the engine
-	maxWork   = 64_000_000 // units of work of its functions: about a byte of output or a nanosecond
-	maxBuilt  = 8 << 20    // units in one new value
+	maxSteps  = 1_000_000  // gojq instructions
+	maxWork   = 64_000_000 // units of work inside functions; a unit is about one byte of output or one nanosecond
+	maxBuilt  = 8 << 20    // units of work for building one new value
 	maxResult = 1 << 20    // bytes of a template's result
-	maxNodes  = 1_000_000  // values inside one value; an object counts as four when it is read
-	maxDepth  = 10_000
-	maxNumber = 1024 // bytes, because to parse decimal digits takes more than linear time
+	maxNodes  = 1_000_000  // values nested in one value; decoding counts an object as four
+	maxDepth  = 10_000     // levels of nesting in one value
+	maxNumber = 1024       // bytes of one number, because parsing decimal digits takes more than linear time
 
-	elementWork = 16 // for each element of an array
+	elementWork = 16 // units of work for each element of an array
 
-	// maxCost bounds each part of a cost. It is far above maxWork, and a sum of a few fits 32 bits.
+	// maxCost caps each term of a cost. It is far above maxWork, but small enough that the sum of a
+	// few terms fits into 32 bits.
 	maxCost = 1 << 28
 )
 
-// cappedProduct multiplies two costs, up to tooMuch.
+// cappedProduct returns a * b, or maxCost if that is less.
 func cappedProduct(a, b int) int { return int(min(int64(a)*int64(b), maxCost)) }
 
-// meter limits one evaluation at a time. The engine calls Done of its context once per
-// instruction, and so the steps are counted. Before everything that can take long, the
-// expression calls a guard (bound.go), which counts its cost.
+// meter keeps the budget of an evaluation, and ends the evaluation when the budget is spent. It
+// serves one evaluation at a time, on one goroutine, and is then reused.
+//
+// A meter is the context that gojq runs with. gojq calls Done once for each instruction, which lets
+// the meter count them. The guards that instrument inserts charge it for all other work.
 type meter struct {
 	context.Context // the caller's
 
-	stepsLeft, workLeft int // what is left
-	nodes               int // in the value that is weighed
-	previewCost         int // cost of showing a part of the most expensive value so far
-	now                 int64
-	code                *gojq.Code             // its guards use this meter
-	evaluation          int                    // the number of the evaluation
-	patterns            map[[2]string]*pattern // compiled patterns, also of earlier runs
-	err                 error
-	done                chan struct{} // closed when err is set
+	stepsLeft, workLeft int                    // the remaining budget
+	nodes               int                    // values visited by the current deepCost or decode
+	previewCost         int                    // the cost of quoting the largest value so far in an error message
+	now                 int64                  // the result of jq's now
+	code                *gojq.Code             // the expression, with guards that charge this meter
+	evaluation          int                    // counts the evaluations that have used this meter
+	patterns            map[[2]string]*pattern // by text and flags; kept between evaluations
+	err                 error                  // why the evaluation must end
+	done                chan struct{}          // closed when err is set
 }
 
-// Done counts one step. Its channel is closed when the evaluation must end.
+// Done counts one instruction. The returned channel is closed when the evaluation must end.
 func (m *meter) Done() <-chan struct{} {
 	m.stepsLeft--
 	if m.stepsLeft < 0 {
@@ -60,7 +63,7 @@ func (m *meter) Done() <-chan struct{} {
 // Err returns why the evaluation must end, or nil.
 func (m *meter) Err() error { return m.err }
 
-// checkContext checks the caller's context.
+// checkContext ends the evaluation if the caller's context has ended.
 func (m *meter) checkContext() {
 	if m.err == nil && m.Context.Err() != nil {
 		m.err = context.Cause(m.Context)
@@ -68,7 +71,8 @@ func (m *meter) checkContext() {
 	}
 }
 
-// fail ends the evaluation. The expression cannot catch this.
+// fail ends the evaluation, and returns the first reason for which it was ended. A try in the
+// expression cannot catch this failure.
 func (m *meter) fail(reason string) error {
 	if m.err == nil {
 		m.err = errors.New(reason)
@@ -77,7 +81,8 @@ func (m *meter) fail(reason string) error {
 	return m.err
 }
 
-// spend counts n units of work. An error ends the evaluation.
+// spend charges n units of work. It returns an error if the evaluation must end. About once in a
+// million units, it also checks the caller's context.
 func (m *meter) spend(n int) error {
 	if m.err == nil && (n < 0 || n > m.workLeft) {
 		return m.fail("the expression works on too much data")
@@ -89,7 +94,8 @@ func (m *meter) spend(n int) error {
 	return m.err
 }
 
-// shallowCost returns the cost of copying v without the values in it.
+// shallowCost returns the cost of copying v without the values nested in it. It also updates
+// previewCost.
 func (m *meter) shallowCost(v any) int {
 	switch v := v.(type) {
 	case string:
@@ -108,7 +114,8 @@ func (m *meter) shallowCost(v any) int {
 	return 1
 }
 
-// buildCost returns the cost of making a value of n units.
+// buildCost returns n, the cost of building a value, and ends the evaluation if that is over
+// maxBuilt.
 func (m *meter) buildCost(n int) int {
 	if n > maxBuilt {
 		_ = m.fail("the expression builds a value of more than 8 MiB")
@@ -116,13 +123,14 @@ func (m *meter) buildCost(n int) int {
 	return n
 }
 
-// deepCost returns the cost of walking through v. A shared value counts each time that it
-// is reached. If v is too large or too deep, the evaluation ends.
+// deepCost returns the cost of visiting v and all values nested in it. A shared value counts each
+// time that it is reached. If v is too large or too deep, the evaluation ends.
 func (m *meter) deepCost(v any) int {
 	m.nodes = 0
 	return min(m.sumCosts(v, 0), maxCost)
 }
 
+// sumCosts is the recursive part of deepCost.
 func (m *meter) sumCosts(v any, depth int) int {
 	work := elementWork
 	if m.nodes++; m.nodes > maxNodes || depth > maxDepth {
@@ -146,7 +154,7 @@ func (m *meter) sumCosts(v any, depth int) int {
 	return work
 }
 
-// format returns a string as it is and any other value as JSON.
+// format returns the text of an output: a string without quotes, and any other value as JSON.
 func (m *meter) format(v any) (string, error) {
 	if text, ok := v.(string); ok {
 		return strings.ToValidUTF8(text, "\ufffd"), nil

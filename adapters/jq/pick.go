@@ -7,13 +7,14 @@ import (
 	"github.com/itchyny/gojq"
 )
 
-// copyTree has the steps that were set below a value. If there are any, the value is a copy
-// that may be changed in place.
+// copyTree records the path steps that have been set below a value. If it is not empty, the value
+// is already a private copy and may be changed in place.
 type copyTree map[any]copyTree
 
-// assemble builds a value from pairs of a path and a value, and returns it in an array. It
-// copies each container once, where setpath would copy it for each pair. It returns nil if
-// a step is neither a key nor an index from the start: the engine must handle those.
+// assemble is the fast path of jq's pick. It builds one value from [path, value] pairs, and returns
+// it in an array of one element. It copies each container once, where setpath would copy it for
+// each pair. It returns nil if a step is neither a key nor a non-negative index, and the prelude
+// then falls back to setpath.
 func (m *meter) assemble(pairs []any) any {
 	var result any
 	copies := copyTree{}
@@ -30,6 +31,8 @@ func (m *meter) assemble(pairs []any) any {
 	return []any{result}
 }
 
+// setPath returns in with value stored at path. Ok is false if the budget is spent, or if a step
+// does not fit its container.
 func (m *meter) setPath(in any, copies copyTree, path []any, value any) (out any, ok bool) {
 	if len(path) == 0 {
 		clear(copies)
@@ -61,6 +64,7 @@ func (m *meter) setPath(in any, copies copyTree, path []any, value any) (out any
 	return array, ok
 }
 
+// child returns the subtree for a step, and creates it if necessary.
 func (c copyTree) child(step any) copyTree {
 	if c[step] == nil {
 		c[step] = copyTree{}

@@ -12,40 +12,45 @@ import (
 	"github.com/tundish-go/tundish/ports"
 )
 
-// Limits of simple expressions, so that they cost little more than one pass.
+// These limits keep the cost of a simple expression close to that of one pass over the payload.
 const maxConditions, maxFields = 64, 32
 
-// simpleExpr is an expression that does not need the engine: a filter that compares fields
-// with literals, joined by and, or and not (PULL-14), or a template of paths and texts
-// (PULL-15).
+// simpleExpr is an expression that can be evaluated on the stored JSON text, without gojq and
+// without decoding the payload. It is either a filter that compares fields with literals, combined
+// by and, or and not (PULL-14), or a template of paths and literal strings (PULL-15).
 type simpleExpr struct {
-	condition      *condition
-	pieces         []operand
-	payload        *field // what is read of the payload, or nil
-	conditionCount int
-	fieldCount     int
+	condition      *condition // of a filter
+	pieces         []operand  // of a template, in order
+	payload        *field     // the tree of the payload's fields that are read, or nil
+	conditionCount int        // at most maxConditions
+	fieldCount     int        // at most maxFields
 }
 
-// operand says where a value comes from.
+// operand is a value in a simple expression: a field of the item, a field of its payload, or a
+// literal string.
 type operand struct {
-	itemField string // name of the item's field, or empty for a text of the expression
-	slot      int    // index among the values of the payload
+	itemField string // such as "id" or "payload"; empty for a literal
+	slot      int    // for the payload, the index in scanner.found
 	literal   string
 }
 
-// condition asks whether a value is neither false nor null, or compares it with a literal.
-// With a left side it joins two tests, or for a pipe, negates one.
+// condition is a node of a simple filter. Op says which kind it is:
+//
+//   - 0: value is neither false nor null
+//   - a comparison: value is compared with literal
+//   - and, or: left and right are combined
+//   - a pipe, from "| not": left is negated
 type condition struct {
-	op          gojq.Operator // 0 tests the value itself
+	op          gojq.Operator
 	left, right *condition
 	value       operand
 	literal     any
 }
 
-// parseSimpleFilter returns the filter q as a plain one, or nil if it needs the engine.
+// parseSimpleFilter returns the filter q as a simple expression, or nil if it needs gojq.
 func parseSimpleFilter(q *gojq.Query) *simpleExpr {
 	p := &simpleExpr{}
-	if q = stripParens(q); isCall(q, "select", 1) { // it returns the item, which is never null
+	if q = stripParens(q); isCall(q, "select", 1) { // select(f) yields the item, which is truthy, exactly if f is
 		q = q.Term.Func.Args[0]
 	}
 	if p.condition = p.parseCondition(q, nil); p.condition == nil {
@@ -54,8 +59,8 @@ func parseSimpleFilter(q *gojq.Query) *simpleExpr {
 	return p
 }
 
-// parseSimpleTemplate returns the template q as a plain one, or nil if it needs the engine.
-// Root is the path of its input.
+// parseSimpleTemplate returns the template q as a simple expression, or nil if it needs gojq. Root
+// is the path from the item to the template's input.
 func parseSimpleTemplate(q *gojq.Query, root ...string) *simpleExpr {
 	p := &simpleExpr{}
 	q = stripParens(q)
@@ -77,7 +82,9 @@ func parseSimpleTemplate(q *gojq.Query, root ...string) *simpleExpr {
 	return p
 }
 
-// requiredKey returns the text of a filter .key == "text", alone or before an and (PULL-14).
+// requiredKey returns K for a filter of the form .key == "K", alone or as the first operand of an
+// and. The store can then select the items by their key (PULL-14). Ok is false for all other
+// filters.
 func requiredKey(q *gojq.Query) (key string, ok bool) {
 	for q = stripParens(q); q.Op == gojq.OpAnd && len(q.FuncDefs) == 0; q = stripParens(q.Left) {
 	}
@@ -87,7 +94,8 @@ func requiredKey(q *gojq.Query) (key string, ok bool) {
 	return key, ok
 }
 
-// parseCondition returns the test for q with an input at path, or nil if it needs the engine.
+// parseCondition returns the condition for q, or nil if q needs gojq. Path leads from the item to
+// the input of q.
 func (p *simpleExpr) parseCondition(q *gojq.Query, path []string) *condition {
 	q = stripParens(q)
 	if p.conditionCount++; p.conditionCount > maxConditions || len(q.FuncDefs)+len(q.Patterns) > 0 {
@@ -122,7 +130,8 @@ func (p *simpleExpr) parseCondition(q *gojq.Query, path []string) *condition {
 	return t
 }
 
-// parseOperand returns where the value of the path q comes from.
+// parseOperand returns the operand for the path expression q, whose input is at root. It adds a
+// path into the payload to p.payload. Ok is false if q needs gojq.
 func (p *simpleExpr) parseOperand(q *gojq.Query, root []string) (s operand, ok bool) {
 	path, ok := pathOf(q, root)
 	if !ok || len(path) == 0 {
@@ -153,8 +162,8 @@ func (p *simpleExpr) parseOperand(q *gojq.Query, root []string) (s operand, ok b
 	return s, p.fieldCount <= maxFields
 }
 
-// scanPayload finds the values in the payload. Ok is false if the engine is needed, or if the
-// time is over.
+// scanPayload returns the JSON text of each payload field that the expression reads, by slot. Ok is
+// false if the payload needs gojq, or if ctx has ended.
 func (p *simpleExpr) scanPayload(ctx context.Context, payload []byte) (found [][]byte, ok bool) {
 	if p.payload == nil {
 		return nil, ctx.Err() == nil
@@ -163,8 +172,8 @@ func (p *simpleExpr) scanPayload(ctx context.Context, payload []byte) (found [][
 	return s.found, ctx.Err() == nil && s.scanValue(p.payload) && s.offset == len(payload)
 }
 
-// match returns the same result as the engine would. Ok is false if the engine is
-// needed.
+// match evaluates a simple filter, with the same result as gojq. If ok is false, the caller must
+// use gojq instead.
 func (p *simpleExpr) match(ctx context.Context, doc *ports.Document) (matched, ok bool) {
 	found, ok := p.scanPayload(ctx, doc.Payload)
 	if !ok {
@@ -173,6 +182,8 @@ func (p *simpleExpr) match(ctx context.Context, doc *ports.Document) (matched, o
 	return p.condition.evaluate(doc, found)
 }
 
+// evaluate returns the truth of the condition. Found is the result of scanPayload. If ok is false,
+// the caller must use gojq instead.
 func (t *condition) evaluate(doc *ports.Document, found [][]byte) (result, ok bool) {
 	if t.left != nil {
 		result, ok = t.left.evaluate(doc, found)
@@ -192,8 +203,8 @@ func (t *condition) evaluate(doc *ports.Document, found [][]byte) (result, ok bo
 	return slices.Contains(holding[order+1], t.op), ok
 }
 
-// resolve returns a value to compare with a literal. An array or object may be returned
-// empty, because the result is the same.
+// resolve returns the operand's value. An array or object is returned empty, which compares with a
+// literal as the full one would. If ok is false, the caller must use gojq instead.
 func (s *operand) resolve(doc *ports.Document, found [][]byte) (v any, ok bool) {
 	switch s.itemField {
 	case "":
@@ -227,8 +238,8 @@ func (s *operand) resolve(doc *ports.Document, found [][]byte) (v any, ok bool) 
 	return parseNumber(string(text)), len(text) <= maxNumber
 }
 
-// render copies the template's values from doc. Ok is false if the engine is needed,
-// also for a text that is too long.
+// render evaluates a simple template. If ok is false, the caller must use gojq instead. That
+// includes a result that is too long, so that gojq's path reports the error.
 func (p *simpleExpr) render(ctx context.Context, doc *ports.Document) (text string, ok bool) {
 	found, ok := p.scanPayload(ctx, doc.Payload)
 	var b strings.Builder

@@ -13,8 +13,9 @@ import (
 	"github.com/tundish-go/tundish/ports"
 )
 
-// errorAtToken returns a CompileError at the first of tokens in text. Tokens are separated by
-// spaces. Comments, strings and names of fields are ignored.
+// errorAtToken returns a CompileError that points at the first place in text where one of the
+// space-separated tokens occurs. Occurrences in comments, strings and field names do not count. If
+// there is none, the error has no position.
 func errorAtToken(text, tokens, reason, hint string) *ports.CompileError {
 	f := &ports.CompileError{Text: text, Offset: -1, Reason: reason, Hint: hint}
 	names := regexp.MustCompile(`#[^\n]*|"(?:[^"\\]|\\[^(])*(?:"|\\\()|[.$@]?[a-zA-Z_]\w*`)
@@ -26,7 +27,8 @@ func errorAtToken(text, tokens, reason, hint string) *ports.CompileError {
 	return f
 }
 
-// explainSyntaxError says where the parser has stopped, and suggests what was meant.
+// explainSyntaxError turns an error of gojq's parser into a CompileError, with a hint for the
+// common mistakes.
 func explainSyntaxError(text string, err error) error {
 	bad, ok := errors.AsType[*gojq.ParseError](err)
 	if !ok {
@@ -66,10 +68,12 @@ func explainSyntaxError(text string, err error) error {
 	return f
 }
 
-// textHint is for a text without quotes. The outer quotes are for the shell.
+// textHint is the hint for text that lacks its quotes. The outer quotes in the example are for the
+// shell.
 const textHint = `text needs double quotes inside the jq expression, such as '"Build failed"'`
 
-// looksLikeProse reports whether text begins like a sentence and does not look like jq.
+// looksLikeProse reports whether text begins with a word that is no keyword, and has none of jq's
+// punctuation.
 func looksLikeProse(text string) bool {
 	first, _, _ := strings.Cut(strings.TrimSpace(text), " ")
 	return startsWithLetter(first) && !strings.ContainsAny(text, `."|()[]{}$@=<>`) &&
@@ -80,8 +84,8 @@ func startsWithLetter(word string) bool {
 	return word != "" && 'a' <= word[0]|0x20 && word[0]|0x20 <= 'z'
 }
 
-// explainCompileError names what the engine's compiler does not know, and suggests what was
-// meant.
+// explainCompileError turns an error of gojq's compiler into a CompileError. For an undefined
+// function or variable, it adds a hint at what was probably meant.
 func explainCompileError(text string, err error) error {
 	kind, name, ok := strings.Cut(err.Error(), " not defined: ")
 	if !ok {
@@ -106,14 +110,15 @@ func explainCompileError(text string, err error) error {
 	return f
 }
 
-// itemFields has the fields of an item.
+// itemFields lists the fields of an item, each between spaces.
 const itemFields = " id queue key payload created_at "
 
-// forbiddenNames has the functions and variables of jq that reach outside the item (PULL-15).
+// forbiddenNames lists the functions and variables of jq that reach outside the item, each between
+// spaces (PULL-15).
 const forbiddenNames = " env $ENV input inputs input_filename input_line_number halt halt_error get_search_list modulemeta "
 
-// checkAllowed refuses everything that reaches outside the item, and what would always fail at
-// run time. Defines says whether the expression defines functions.
+// checkAllowed returns an error if q, the syntax tree of text, reaches outside the item or has a
+// part that would fail for every input. It also reports whether the expression defines functions.
 func checkAllowed(text string, q *gojq.Query) (definesFunctions bool, err error) {
 	if len(q.Imports) > 0 || q.Meta != nil {
 		return false, errorAtToken(text, "import include module", "modules cannot be used", "write the functions into the expression")
@@ -127,8 +132,9 @@ func checkAllowed(text string, q *gojq.Query) (definesFunctions bool, err error)
 	return definesFunctions, err
 }
 
-// checkNode returns what is wrong with a node, and its token. Functions that the
-// expression defines itself are allowed.
+// checkNode returns why a node is not allowed, and the token to point at. The reason is empty if
+// the node is allowed. Defined lists the expression's own functions in scope, which may have any
+// name but a reserved one.
 func checkNode(node any, defined []string) (token, reason, hint string) {
 	switch node := node.(type) {
 	case *gojq.FuncDef:
@@ -147,7 +153,7 @@ func checkNode(node any, defined []string) (token, reason, hint string) {
 		case slices.Contains(defined, sig):
 		case strings.Contains(forbiddenNames, " "+node.Name+" "):
 			return node.Name, node.Name + " is not allowed", "expressions see only their item: no environment, no further input, no process"
-		case strings.HasPrefix(node.Name, "_"): // a function of the engine or of the prelude
+		case strings.HasPrefix(node.Name, "_"): // internal to gojq or to the prelude
 			return node.Name, "unknown function " + sig, ""
 		case patternProblem != "":
 			return node.Name, patternProblem, "the syntax is RE2: no look-around, no back references"
@@ -161,8 +167,8 @@ func checkNode(node any, defined []string) (token, reason, hint string) {
 	return "", "", ""
 }
 
-// checkLiteralPattern returns what is wrong with the literal pattern of f, if f is a function
-// for regular expressions.
+// checkLiteralPattern returns the error message for a call of a regular expression function with an
+// invalid literal pattern. For any other call, it returns "".
 func checkLiteralPattern(f *gojq.Func) string {
 	flagsIndex := map[string]int{"test": 1, "match": 1, "capture": 1, "scan": 1, "split": 1, "splits": 1, "sub": 2, "gsub": 2}[f.Name]
 	if flagsIndex == 0 || len(f.Args) == 0 || f.Name == "split" && len(f.Args) == 1 {

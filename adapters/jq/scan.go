@@ -14,24 +14,28 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// field is a part of a payload that is read.
+// field is a node in the tree of payload fields that a simple expression reads. The root is the
+// payload itself.
 type field struct {
 	name     string
-	slot     int // index in found
+	slot     int // index in scanner.found
 	children []*field
 }
 
-// scanner finds fields in one pass over the stored text, which is compact JSON. It
-// trusts the text and only checks that it does not read past its end.
+// scanner finds fields in one pass over a stored payload, which is compact JSON. It assumes that
+// the text is valid, and only makes sure not to read past its end.
 type scanner struct {
 	text   []byte
 	offset int
-	found  [][]byte // the text of each field, or nil if it does not exist
+	found  [][]byte // the JSON text of each field by slot, or nil if the payload lacks it
 }
 
-// scanValue reads or, if f is nil, skips a value. It returns false if the engine is needed:
-// the field of something that has no fields is an error, a name with escapes can be any
-// name, and of a repeated name the last value counts.
+// scanValue consumes one value, and records the text of f and its children. With a nil f, it only
+// skips the value.
+//
+// It returns false for the cases that are left to gojq: a field of a value that is neither an
+// object nor null (an error in jq), a name with escapes (which might equal a wanted one), and a
+// repeated name (whose last value counts).
 func (s *scanner) scanValue(f *field) bool {
 	start := s.offset
 	if start >= len(s.text) {
@@ -50,7 +54,8 @@ func (s *scanner) scanValue(f *field) bool {
 	return true
 }
 
-// scanObject reads an object.
+// scanObject consumes an object, and records the children of f. It returns false in the same cases
+// as scanValue.
 func (s *scanner) scanObject(f *field) bool {
 	for s.offset++; s.offset < len(s.text) && s.text[s.offset] != '}'; {
 		if s.text[s.offset] == ',' {
@@ -76,7 +81,8 @@ func (s *scanner) scanObject(f *field) bool {
 	return s.offset <= len(s.text)
 }
 
-// skipValue skips a value.
+// skipValue advances to the comma or bracket after a value, or to the end of the text. It returns
+// false if the text ends inside the value.
 func (s *scanner) skipValue() bool {
 	depth := 0
 	for ; s.offset < len(s.text); s.offset++ {
@@ -99,7 +105,7 @@ func (s *scanner) skipValue() bool {
 	return depth == 0 && s.offset == len(s.text)
 }
 
-// skipString skips a string.
+// skipString advances from an opening quote to just after the closing one.
 func (s *scanner) skipString() {
 	for s.offset++; s.offset < len(s.text) && s.text[s.offset] != '"'; s.offset++ {
 		if s.text[s.offset] == '\\' {
@@ -109,13 +115,13 @@ func (s *scanner) skipString() {
 	s.offset++
 }
 
-// decoder converts JSON to the engine's types.
+// decoder converts JSON to the Go values that gojq works with, within the limits of a meter.
 type decoder struct {
 	*jsontext.Decoder
 	*meter
 }
 
-// decode parses one JSON value. Numbers keep their digits.
+// decode parses one JSON value for gojq. Numbers keep all their digits.
 func (m *meter) decode(text []byte) (any, error) {
 	m.nodes = 0
 	d := decoder{jsontext.NewDecoder(bytes.NewBuffer(text), jsontext.AllowDuplicateNames(true)), m}
@@ -128,7 +134,7 @@ func (m *meter) decode(text []byte) (any, error) {
 	return nil, fmt.Errorf("invalid JSON: %w", cmp.Or(err, errors.New("text follows the value")))
 }
 
-// decodeValue parses the next value. The tokenizer limits its depth.
+// decodeValue parses the next value. The tokenizer limits the depth of the recursion.
 func (d decoder) decodeValue() (any, error) {
 	token, err := d.ReadToken()
 	if d.nodes++; err != nil || d.nodes > maxNodes {
@@ -159,7 +165,7 @@ func (d decoder) decodeValue() (any, error) {
 		_, err = d.ReadToken()
 		return array, err
 	case '{':
-		d.nodes += 3 // its map
+		d.nodes += 3 // a map takes about as much memory as three more values
 		object := map[string]any{}
 		for d.PeekKind() != '}' {
 			name, err := d.ReadToken()
@@ -178,7 +184,8 @@ func (d decoder) decodeValue() (any, error) {
 	return nil, nil
 }
 
-// parseNumber returns a number that is printed as text. An integer is parsed only once.
+// parseNumber returns the gojq value for a JSON number. An integer is parsed here, once. Any other
+// number stays a json.Number, so that it is printed as it was written.
 func parseNumber(text string) any {
 	if strings.ContainsAny(text, ".eE") || text == "-0" {
 		return json.Number(text)
@@ -190,7 +197,7 @@ func parseNumber(text string) any {
 	return n
 }
 
-// jqInteger returns n for the engine, whose int may have 32 bits.
+// jqInteger returns n as an int for gojq, or as a *big.Int if it does not fit on a 32-bit system.
 func jqInteger(n int64) any {
 	if int64(int(n)) == n {
 		return int(n)

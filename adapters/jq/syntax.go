@@ -8,9 +8,9 @@ import (
 	"github.com/itchyny/gojq"
 )
 
-// walk visits the nodes of a syntax tree. It calls enter before the children of a node,
-// and skips them if enter returns false. It calls leave after them, with the functions
-// that the expression has defined so far. Both may be nil.
+// walk visits the nodes of a syntax tree, depth first. It calls enter before a node's children, and
+// skips the node if enter returns false. It calls leave after the children, with the signatures of
+// the expression's own functions that are in scope. Either function may be nil.
 func walk(node any, enter func(node any) bool, leave func(node any, defined []string)) {
 	var defined []string
 	var visit func(v reflect.Value)
@@ -47,8 +47,8 @@ func walk(node any, enter func(node any) bool, leave func(node any, defined []st
 	visit(reflect.ValueOf(node))
 }
 
-// signaturesInScope returns what the body of a function can call: the function itself, and its
-// parameters.
+// signaturesInScope returns the signatures that a definition adds for its own body: first its own,
+// then those of its parameters.
 func signaturesInScope(f *gojq.FuncDef) []string {
 	all := []string{signature(f.Name, len(f.Args))}
 	for _, arg := range f.Args {
@@ -57,7 +57,7 @@ func signaturesInScope(f *gojq.FuncDef) []string {
 	return all
 }
 
-// stripParens removes parentheses.
+// stripParens returns q without the parentheses around it.
 func stripParens(q *gojq.Query) *gojq.Query {
 	for q != nil && q.Term != nil && q.Term.Type == gojq.TermTypeQuery && len(q.Term.SuffixList)+len(q.FuncDefs) == 0 {
 		q = q.Term.Query
@@ -65,7 +65,8 @@ func stripParens(q *gojq.Query) *gojq.Query {
 	return q
 }
 
-// pathOf returns the names in a query like .a["b"], after those of its input.
+// pathOf returns the field names in a query such as .a["b"], appended to a copy of input. Ok is
+// false if q is anything but a path of constant names.
 func pathOf(q *gojq.Query, input []string) (path []string, ok bool) {
 	if q == nil || q.Term == nil || len(q.FuncDefs) > 0 || q.Term.Type != gojq.TermTypeIdentity && q.Term.Type != gojq.TermTypeIndex {
 		return nil, false
@@ -85,7 +86,8 @@ func pathOf(q *gojq.Query, input []string) (path []string, ok bool) {
 	return path, true
 }
 
-// fieldNameOf returns the name in an index.
+// fieldNameOf returns the name in an index such as .a or ["a"], and whether the index is such a
+// constant name.
 func fieldNameOf(i *gojq.Index) (string, bool) {
 	switch {
 	case i == nil || i.IsSlice:
@@ -98,7 +100,8 @@ func fieldNameOf(i *gojq.Index) (string, bool) {
 	return literalString(i.Start)
 }
 
-// isCall reports whether q is only a call of that function.
+// isCall reports whether q is nothing but a call of the function with that name and number of
+// arguments.
 func isCall(q *gojq.Query, name string, args int) bool {
 	if q == nil || q.Term == nil || len(q.FuncDefs) > 0 {
 		return false
@@ -107,14 +110,14 @@ func isCall(q *gojq.Query, name string, args int) bool {
 	return t.Type == gojq.TermTypeFunc && len(t.SuffixList) == 0 && t.Func.Name == name && len(t.Func.Args) == args
 }
 
-// literalString returns the text of a query that is only a string.
+// literalString returns the value of q, and whether q is nothing but a string literal.
 func literalString(q *gojq.Query) (string, bool) {
 	v, literal := literalOf(q)
 	text, ok := v.(string)
 	return text, ok && literal
 }
 
-// literalOf returns the value of a query that is only null, false, true, a number or a
+// literalOf returns the value of q, and whether q is nothing but a literal null, boolean, number or
 // string.
 func literalOf(q *gojq.Query) (v any, ok bool) {
 	if q == nil || q.Term == nil || len(q.FuncDefs)+len(q.Term.SuffixList) > 0 {
@@ -136,27 +139,31 @@ func literalOf(q *gojq.Query) (v any, ok bool) {
 	return nil, false
 }
 
+// call returns the syntax tree of a function call.
 func call(name string, args ...*gojq.Query) *gojq.Query {
 	return &gojq.Query{Term: &gojq.Term{Type: gojq.TermTypeFunc, Func: &gojq.Func{Name: name, Args: args}}}
 }
 
+// pipe returns the syntax tree of "left | right".
 func pipe(left, right *gojq.Query) *gojq.Query {
 	return &gojq.Query{Left: left, Op: gojq.OpPipe, Right: right}
 }
 
-// parenthesize puts q into parentheses.
+// parenthesize returns the syntax tree of "(q)".
 func parenthesize(q *gojq.Query) *gojq.Query {
 	return &gojq.Query{Term: &gojq.Term{Type: gojq.TermTypeQuery, Query: q}}
 }
 
-// Assigns implements ports.Expressions (CMD-3).
+// Assigns implements ports.Expressions (CMD-3). It reports whether text is an assignment with =,
+// which in a filter is probably a mistyped ==.
 func (e *Engine) Assigns(text string) bool {
 	q, err := gojq.Parse(text)
 	return err == nil && q.Op == gojq.OpAssign
 }
 
-// Stray implements ports.Expressions (CMD-3). It follows an expression only as long as
-// its input is certainly still the item.
+// Stray implements ports.Expressions (CMD-3). It returns the first field that text reads from the
+// item although items have no such field, or "". It inspects only those parts of the expression
+// whose input is certainly the item.
 func (e *Engine) Stray(text string) (name string) {
 	q, err := gojq.Parse(text)
 	if err != nil {

@@ -12,12 +12,15 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Accept stores a prompt for a session. It returns the entry after the entry is on
-// disk. If the lane knows the clientMessageID, the error is a *Duplicate that names the
-// first entry, also if the lane is full. A full lane returns ErrCapped, and invalid
-// input ErrInvalid. UserID, clientMessageID and model may be empty (OUT-1). Concurrent
-// calls may share a commit. A Run of the same Service delivers the entry at once, and others
-// hear of it within 100 ms.
+// Accept stores a prompt for a session, and returns its entry once that is on disk. UserID,
+// clientMessageID and model may be empty (OUT-1).
+//
+// If clientMessageID was used in this session before, the error is a *Duplicate that names the
+// first entry, even if the lane is full. Otherwise a full lane returns ErrCapped, and invalid input
+// returns ErrInvalid.
+//
+// Concurrent calls may share a commit. A Run of the same Service starts to deliver the entry at
+// once, and other workers notice it within 100 ms.
 func (s *Service) Accept(ctx context.Context, workspaceID, sessionID, userID, clientMessageID, text string, model json.RawMessage) (*Entry, error) {
 	a := outbox.Acceptance{
 		Lane: outbox.Lane{Workspace: workspaceID, Session: sessionID}, UserID: userID,
@@ -45,15 +48,16 @@ func (s *Service) Accept(ctx context.Context, workspaceID, sessionID, userID, cl
 	return &entry, nil
 }
 
-// acceptCall is one call of Accept on its way to a commit.
+// acceptCall is a call of Accept that waits for its commit.
 type acceptCall struct {
 	outbox.Acceptance
 	digest  string
-	entry   Entry // as it was last given to the store
-	refusal error // why a shared transaction has left it out
+	entry   Entry // the entry that was last given to the store
+	refusal error // why a shared transaction did not store it: a *Duplicate or ErrCapped
 }
 
-// commitAccept stores one prompt, together with others if the store can do that (OUT-1.9).
+// commitAccept stores one prompt. If the store supports it, the prompt shares a commit with those
+// of concurrent calls (OUT-1.9).
 func (s *Service) commitAccept(ctx context.Context, c *acceptCall) error {
 	if s.accepts == nil {
 		return s.store.UpdateLane(ctx, c.Lane, func(w storage.LaneWriter) error { return s.admit(w, c) })
@@ -64,13 +68,13 @@ func (s *Service) commitAccept(ctx context.Context, c *acceptCall) error {
 	return c.refusal
 }
 
-// newAcceptGroup returns the group in which accepts share the commits of store. A duplicate
-// or a full lane writes nothing, and so does not fail the others.
+// newAcceptGroup returns the group through which concurrent accepts share commits. A duplicate or a
+// full lane writes nothing, so it fails only its own call.
 func (s *Service) newAcceptGroup(store storage.OutboxBatcher) *group.Group[*acceptCall] {
 	commit := func(ctx context.Context, take func() []*acceptCall) (rolledBack bool, err error) {
 		err = store.UpdateLanes(ctx, func(open func(outbox.Lane) storage.LaneWriter) error {
 			rolledBack = true
-			runtime.Gosched() // callers of the last commit may be about to join, and else take turns with the others
+			runtime.Gosched() // lets the callers of the last commit join this one, so that two groups do not alternate
 			for _, c := range take() {
 				c.refusal = s.admit(open(c.Lane), c)
 				_, duplicate := errors.AsType[*Duplicate](c.refusal)
@@ -105,6 +109,7 @@ func (s *Service) admit(w storage.LaneWriter, c *acceptCall) error {
 	})
 }
 
+// loadAcceptFacts reads what Config.Admit needs to decide about a prompt.
 func loadAcceptFacts(w storage.LaneReader, a outbox.Acceptance) (outbox.Facts, error) {
 	var facts outbox.Facts
 	if a.ClientMessageID != "" {
@@ -134,8 +139,9 @@ func loadAcceptFacts(w storage.LaneReader, a outbox.Acceptance) (outbox.Facts, e
 	return facts, err
 }
 
-// laneHasEntry reports whether the lane has the wanted entry, after it was unknown whether a
-// commit worked.
+// laneHasEntry reports whether the lane has an entry for which wanted returns true. It is used
+// after a commit that failed but may have been stored, so it reads even if ctx has ended. It
+// returns false if the read fails.
 func (s *Service) laneHasEntry(ctx context.Context, lane outbox.Lane, wanted func(Entry) bool) bool {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.config.BookkeepingTimeout)
 	defer cancel()

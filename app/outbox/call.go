@@ -13,24 +13,25 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// errGoexit is the error of a deliverer or hook that has ended its goroutine, as
-// t.FailNow does.
+// errGoexit is the error for a callback that has ended its goroutine, as t.FailNow does.
 var errGoexit = errors.New("it called runtime.Goexit")
 
-// errAbandoned is the error of a deliverer or hook that continues after its context has
+// errAbandoned is the error for a callback that is still running StopGrace after its context has
 // ended.
 var errAbandoned = errors.New("it did not return although its time was over")
 
-// callback is a running deliverer, verifier, ledger or hook of the embedding program.
+// callback identifies one run of the embedding program's code, for logs and errors.
 type callback struct {
-	name string
+	name string // such as "the deliverer" or "the ledger"
 	lane outbox.Lane
 }
 
-// runCallback runs code of the embedding program in its own goroutine, so that a panic, an
-// ended goroutine or an endless call does no harm. Then the error says so, and the
-// outcome is unknown. If the code still runs StopGrace after ctx has ended, call
-// returns. Late, which may be nil, gets the error that the code returns after that.
+// runCallback runs fn, a deliverer, verifier, ledger or hook of the embedding program, and returns
+// its error. Fn gets its own goroutine, so that a panic, a runtime.Goexit or a hang cannot stop the
+// worker. In these three cases the error is ambiguous.
+//
+// If fn still runs StopGrace after ctx has ended, runCallback abandons it and returns. Should fn
+// return after that, its error is passed to onLateReturn, which may be nil.
 func (s *Service) runCallback(ctx context.Context, c callback, fn func() error, onLateReturn func(error)) error {
 	result, abandoned := make(chan error), make(chan struct{})
 	go func() {
@@ -69,8 +70,7 @@ func (s *Service) runCallback(ctx context.Context, c callback, fn func() error, 
 	return outbox.Ambiguous(errAbandoned)
 }
 
-// setAbandoned records that call no longer waits for some code, or that this code has
-// returned.
+// setAbandoned adds a callback to the set of abandoned ones, or removes it once it has returned.
 func (s *Service) setAbandoned(c *callback, abandoned bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -81,7 +81,8 @@ func (s *Service) setAbandoned(c *callback, abandoned bool) {
 	}
 }
 
-// abandonedCallbacksError returns an error that names the code that is still running, or nil.
+// abandonedCallbacksError returns an error that names the abandoned callbacks that are still
+// running, or nil if there are none.
 func (s *Service) abandonedCallbacksError() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -7,11 +7,11 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// newEntryPollInterval is the time between two questions whether a prompt has arrived.
+// newEntryPollInterval is how often a worker checks whether another process has accepted a prompt.
 const newEntryPollInterval = 100 * time.Millisecond
 
-// pollForNewEntries makes the worker look for work whenever another process has accepted a prompt,
-// until ctx ends (OUT-3.7). Errors are left to the next tick, which logs them.
+// pollForNewEntries wakes the worker whenever the store has a new entry, until ctx ends (OUT-3.7).
+// It ignores errors, because the next tick meets and logs them too.
 func (w *worker) pollForNewEntries(ctx context.Context, store storage.OutboxWatched) {
 	ticker := time.NewTicker(newEntryPollInterval)
 	defer ticker.Stop()
@@ -32,8 +32,8 @@ func (w *worker) pollForNewEntries(ctx context.Context, store storage.OutboxWatc
 	}
 }
 
-// startNewlyDue starts the lanes that have become due since the last scan, if there may be some
-// and a slot is free. The upkeep waits for the tick.
+// startNewlyDue scans between two ticks and starts the lanes that it finds, if a lane may have
+// become due and a slot is free. Upkeep is left to the next tick.
 func (w *worker) startNewlyDue(ctx, jobCtx context.Context) {
 	w.mu.Lock()
 	shouldScan := w.scanNeeded && w.freeSlots() > 0

@@ -9,8 +9,11 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// runHookIfDelivered runs the delivered hook after a settlement. If it is unknown whether the commit
-// worked and the entry is gone, the delivered record says who runs the hook.
+// runHookIfDelivered runs the delivered hook if result says that the entry was delivered.
+//
+// MaybeCommitted says that an earlier try to store the outcome failed, but may have been committed.
+// If the entry is gone, that try may have finished it, so the hook runs if its delivered record can
+// be claimed.
 func (s *Service) runHookIfDelivered(ctx context.Context, result eventResult, maybeCommitted bool, id string) {
 	switch {
 	case s.onDelivered == nil:
@@ -21,8 +24,8 @@ func (s *Service) runHookIfDelivered(ctx context.Context, result eventResult, ma
 	}
 }
 
-// notifyChange calls OnChange after a settlement. It waits at most for BookkeepingTimeout
-// and StopGrace.
+// notifyChange calls OnChange with the entry's new state, if it has one. It waits for at most
+// BookkeepingTimeout plus StopGrace.
 func (s *Service) notifyChange(ctx context.Context, result eventResult) {
 	e := result.entry
 	if result.delivered {
@@ -39,13 +42,14 @@ func (s *Service) notifyChange(ctx context.Context, result eventResult) {
 	}
 }
 
-// claimAndRunHook runs the hook of a record, unless another worker has claimed it since it
-// was seen. If the hook has already run here, it is only marked as done.
+// claimAndRunHook claims and runs the hook of a delivered record, unless another worker has claimed
+// it since the record was read. If the hook has already succeeded in this process, it is only
+// marked as done.
 func (s *Service) claimAndRunHook(ctx context.Context, seen storage.DeliveredRecord) {
 	id := seen.Entry.ID
 	ran, started := s.localHookState(id)
 	if started && !ran {
-		return // it is still running
+		return // it is still running, or its failure is being stored
 	}
 	record, ok, err := s.claimHook(ctx, seen)
 	switch {
@@ -58,15 +62,16 @@ func (s *Service) claimAndRunHook(ctx context.Context, seen storage.DeliveredRec
 	}
 }
 
-// claimHook claims a hook for HookLength, or renews the claim.
+// claimHook claims a hook for HookLength, or renews this worker's claim. Ok is false if the hook is
+// done, or if another worker has claimed it since the record was read.
 func (s *Service) claimHook(ctx context.Context, seen storage.DeliveredRecord) (record storage.DeliveredRecord, ok bool, err error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.config.BookkeepingTimeout)
 	defer cancel()
 	return s.store.ClaimHook(ctx, seen, s.owner, s.now().Add(s.config.HookLength()))
 }
 
-// runHook runs the delivered hook of a record that this worker has claimed. It waits at
-// most for BookkeepingTimeout and StopGrace.
+// runHook runs the delivered hook of a record that this worker has claimed. It waits for at most
+// BookkeepingTimeout plus StopGrace.
 func (s *Service) runHook(ctx context.Context, record storage.DeliveredRecord) {
 	ctx, cancel := context.WithTimeout(ctx, s.config.BookkeepingTimeout)
 	defer cancel()
@@ -78,7 +83,7 @@ func (s *Service) runHook(ctx context.Context, record storage.DeliveredRecord) {
 	}
 }
 
-// callHookAndRecord runs the hook and stores the result, also if the hook panics or ends its
+// callHookAndRecord calls the hook and stores its result, even if the hook panics or ends its
 // goroutine.
 func (s *Service) callHookAndRecord(ctx context.Context, record storage.DeliveredRecord) (err error) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.config.BookkeepingTimeout)
@@ -94,8 +99,9 @@ func (s *Service) callHookAndRecord(ctx context.Context, record storage.Delivere
 	return err
 }
 
-// renewHookClaim renews the claim of a hook while the hook runs, so that no other worker runs
-// it. If another worker takes the claim, it calls lost. Release ends the renewals.
+// renewHookClaim starts a goroutine that renews the claim on a running hook, so that no other
+// worker runs it too. If another worker takes the claim, it calls onLost. Stop ends the renewals
+// and waits for the goroutine.
 func (s *Service) renewHookClaim(record storage.DeliveredRecord, onLost func()) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	stopped := make(chan struct{})
@@ -129,8 +135,9 @@ func (s *Service) renewHookClaim(record storage.DeliveredRecord, onLost func()) 
 	}
 }
 
-// recordHookResult stores that a hook has succeeded or failed. If the store fails, it tries
-// again, because others run the hook after HookUntil.
+// recordHookResult stores that a hook has succeeded, or when a failed one is to run again. If the
+// store fails, it retries for up to BookkeepingTimeout, because other workers would repeat the hook
+// once the claim expires.
 func (s *Service) recordHookResult(ctx context.Context, record storage.DeliveredRecord, succeeded bool) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), s.config.BookkeepingTimeout)
 	defer cancel()
@@ -155,8 +162,8 @@ func (s *Service) recordHookResult(ctx context.Context, record storage.Delivered
 	}
 }
 
-// localHookState reports whether a hook that was started here, but is not marked yet, has
-// finished.
+// localHookState reports whether this process has started the hook of an entry without having
+// stored its result yet, and if so, whether the hook has succeeded.
 func (s *Service) localHookState(id string) (succeeded, started bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -176,7 +183,7 @@ func (s *Service) clearLocalHookState(id string) {
 	delete(s.localHooks, id)
 }
 
-// runDueHooks runs the hooks that are due: hooks of dead workers, and those that have failed.
+// runDueHooks runs hooks that have failed before, or whose worker has died, one after the other.
 func (s *Service) runDueHooks(ctx context.Context, due []storage.DeliveredRecord) {
 	for _, record := range due {
 		if ctx.Err() != nil {

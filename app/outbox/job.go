@@ -12,15 +12,15 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// errStopped cancels sends when the time to drain is over.
+// errStopped is the cause with which sends are cancelled when the worker's drain is over.
 var errStopped = errors.New("the worker stops")
 
-// errLeaseExpired cancels a send because its lease has ended, although no other worker has
-// taken the lane.
+// errLeaseExpired is the cause with which a send is cancelled when its lease has run out, even if
+// no other worker has taken the lane yet.
 var errLeaseExpired = errors.New("the lease of the lane could not be renewed")
 
-// run sends or verifies the entry, stores the result, and frees the lane. It returns
-// when all of this is done. Hard cancels sends and verifications, but not the storing.
+// run sends or verifies the entry, stores the outcome, and releases the lane. It returns when all
+// of that is done. Ending jobCtx cancels the send or verification, but the outcome is still stored.
 func (j *job) run(jobCtx context.Context) eventResult {
 	ctx, cancel := context.WithCancelCause(jobCtx)
 	defer cancel(nil)
@@ -34,10 +34,12 @@ func (j *job) run(jobCtx context.Context) eventResult {
 	return j.verify(ctx)
 }
 
-// renewLease renews the lease until release is called. If another worker has the lease, it
-// calls lost. It renews a little before a third of the lease is over, because others
-// think that the worker is dead after a third without a renewal. If no renewal succeeds
-// for the whole length, it calls stale, because others may take the lane then.
+// renewLease starts a goroutine that renews the job's lease until stop is called. It renews a
+// little before a third of LeaseTTL has passed, because other workers take a third without a
+// renewal as a sign of death.
+//
+// It calls onLost if another worker has taken the lane. It calls onExpired if no renewal succeeds
+// for the whole LeaseTTL, because another worker may take the lane from then on.
 func (j *job) renewLease(onLost, onExpired context.CancelCauseFunc) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	stopped := make(chan struct{})
@@ -75,10 +77,12 @@ func (j *job) renewLease(onLost, onExpired context.CancelCauseFunc) (stop func()
 	}
 }
 
-// armExpiry calls stale when the time that is left of the lease is over, unless it is
-// disarmed. It waits in two steps. So a worker that was paused beyond the end of its lease still
-// has the second step to renew it. After a slow renewal that step is shorter, so that it ends
-// when another worker may take over (OUT-5).
+// armExpiry calls onExpired when the time that is left of the lease has passed, unless disarm is
+// called first.
+//
+// It waits on two timers in turn. If the process is suspended past the end of its lease, only the
+// first timer fires when it resumes, and the second leaves it time to renew. After a slow renewal
+// the second timer is shorter, so that it fires by the time another worker may take over (OUT-5).
 func (j *job) armExpiry(left time.Duration, onExpired context.CancelCauseFunc) (disarm func()) {
 	disarmed := make(chan struct{})
 	var waiting sync.WaitGroup
@@ -99,7 +103,8 @@ func (j *job) armExpiry(left time.Duration, onExpired context.CancelCauseFunc) (
 	}
 }
 
-// sendAndRecord sends the entry and stores the outcome. Sending ends with ctx or before it.
+// sendAndRecord sends the entry and stores the outcome. SendCtx is derived from ctx, and also ends
+// when the lease expires.
 func (j *job) sendAndRecord(ctx, sendCtx context.Context) eventResult {
 	if j.newAttempt && j.s.onStaged != nil {
 		j.runStagedHook(sendCtx)
@@ -124,7 +129,7 @@ func (j *job) sendAndRecord(ctx, sendCtx context.Context) eventResult {
 	})
 }
 
-// runStagedHook runs the staged hook. It waits at most for BookkeepingTimeout and StopGrace.
+// runStagedHook runs the staged hook. It waits for at most BookkeepingTimeout plus StopGrace.
 func (j *job) runStagedHook(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, j.s.config.BookkeepingTimeout)
 	defer cancel()
@@ -137,8 +142,8 @@ func (j *job) runStagedHook(ctx context.Context) {
 	}
 }
 
-// send runs the deliverer. After its time is over, its error counts only if it is
-// marked, because the prompt may have arrived.
+// send calls the deliverer. If its context has ended, an unmarked error is made ambiguous, because
+// the prompt may have arrived.
 func (j *job) send(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, j.s.config.DeliveryTimeout)
 	defer cancel()
@@ -155,8 +160,8 @@ func (j *job) send(ctx context.Context) error {
 	return err
 }
 
-// recordLateSuccess handles the result of a deliverer that has returned too late. Only a success
-// counts.
+// recordLateSuccess handles the result of a deliverer that has returned after it was abandoned. A
+// success is stored, and an error is ignored.
 func (j *job) recordLateSuccess(err error) {
 	if err != nil {
 		return
@@ -168,7 +173,8 @@ func (j *job) recordLateSuccess(err error) {
 	})
 }
 
-// checkLease implements Send.Held.
+// checkLease implements delivery.Send.Held. It returns ErrLeaseLost if the job no longer holds its
+// lane, and a transient error if that cannot be checked.
 func (j *job) checkLease(ctx context.Context) error {
 	if ctx.Err() != nil {
 		return outbox.Transient(context.Cause(ctx))
@@ -190,7 +196,8 @@ func (j *job) checkLease(ctx context.Context) error {
 	return nil
 }
 
-// storePeerID implements Send.Note.
+// storePeerID implements delivery.Send.Note. It stores the id of the running send at its receiver,
+// provided that the job still holds its lane.
 func (j *job) storePeerID(ctx context.Context, peerID string) error {
 	defer j.slot.beginWrite()()
 	err := j.s.store.UpdateLane(ctx, j.lane, func(w storage.LaneWriter) error {
@@ -217,8 +224,8 @@ func (j *job) storePeerID(ctx context.Context, peerID string) error {
 	return err
 }
 
-// verify finds out whether the last send arrived, and stores the answer. If the worker
-// stops during a verification, the verification does not count.
+// verify finds out whether the last send arrived, and stores the verdict. A verification that was
+// cut short by ctx does not count as an attempt.
 func (j *job) verify(ctx context.Context) eventResult {
 	verified := outbox.Verified{NoVerifier: j.route.Verifier == nil && !j.priorSendRunning, Moved: j.receiverChanged}
 	if !verified.NoVerifier {
@@ -237,6 +244,8 @@ func (j *job) verify(ctx context.Context) eventResult {
 	})
 }
 
+// callVerifier returns the verdict of the route's verifier. The error explains an inconclusive
+// verdict.
 func (j *job) callVerifier(ctx context.Context) (verdict Verdict, err error) {
 	verifier := j.route.Verifier
 	switch {
@@ -255,10 +264,10 @@ func (j *job) callVerifier(ctx context.Context) (verdict Verdict, err error) {
 		response.verdict, response.err = verifier.Verify(ctx, j.entry)
 		return nil
 	}, nil)
-	if err == nil { // otherwise it may still write to it
+	if err == nil { // after an error, an abandoned verifier may still write to response
 		verdict, err = response.verdict, response.err
 	}
-	if !j.receiverChanged { // otherwise the answer settles nothing, and would restart checks for ever
+	if !j.receiverChanged { // a new receiver resolves nothing, and reaching it would restart verifications forever
 		j.s.recordContact(j.lane.Workspace, err == nil && verdict != VerdictInconclusive)
 	}
 	return verdict, err

@@ -7,8 +7,9 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// queryLedger asks the ledger about the last attempt that has certainly failed, and the next
-// one. An earlier attempt that the receiver may have takes the place of the first.
+// queryLedger queries the ledger about the last attempt that has certainly failed, and about the
+// attempt after it. If the receiver may have a still earlier attempt, the answer about that one
+// takes the place of the first.
 func (s *Service) queryLedger(ctx context.Context, route Route, e Entry) outbox.Ledger {
 	last, outcome := s.queryEarlierAttempts(ctx, route, e)
 	if outcome == outbox.Definitive {
@@ -22,7 +23,8 @@ func (s *Service) queryLedger(ctx context.Context, route Route, e Entry) outbox.
 	return l
 }
 
-// queryEarlierAttempts asks about the attempts that an earlier release may have skipped.
+// queryEarlierAttempts queries the ledger, if the route has one, about attempt numbers that an
+// earlier release may have used up. See [outbox.Entry.Earlier] for the results.
 func (s *Service) queryEarlierAttempts(ctx context.Context, route Route, e Entry) (outbox.Answer, outbox.Outcome) {
 	if route.Ledger == nil {
 		return outbox.Answer{}, outbox.Definitive
@@ -30,7 +32,8 @@ func (s *Service) queryEarlierAttempts(ctx context.Context, route Route, e Entry
 	return e.Earlier(func(attempt int) outbox.Answer { return s.queryAttempt(ctx, route, e, attempt) })
 }
 
-// sendUnlessAdmitted is send, unless the receiver may have an earlier attempt (OUT-14.5).
+// sendUnlessAdmitted sends the entry, unless the ledger shows that the receiver may have an earlier
+// attempt. In that case, it returns what a deliverer would return for that state (OUT-14.5).
 func (j *job) sendUnlessAdmitted(ctx context.Context) error {
 	switch _, outcome := j.s.queryEarlierAttempts(ctx, j.route, j.entry); outcome {
 	case outbox.Delivered:
@@ -43,6 +46,8 @@ func (j *job) sendUnlessAdmitted(ctx context.Context) error {
 	return j.send(ctx)
 }
 
+// queryAttempt queries the ledger about one attempt. A failure is logged, and reported in the
+// answer.
 func (s *Service) queryAttempt(ctx context.Context, route Route, e Entry, attempt int) (a outbox.Answer) {
 	if ctx.Err() != nil {
 		return outbox.Answer{Failed: true}
@@ -54,7 +59,7 @@ func (s *Service) queryAttempt(ctx context.Context, route Route, e Entry, attemp
 		state, err = route.Ledger(ctx, e.WorkspaceID, e.SessionID, e.ID, uint32(attempt))
 		return err
 	}, nil)
-	if err != nil { // otherwise it may still write to it
+	if err != nil { // an abandoned query may still write to state, so it is not read
 		s.log.Warn("the ledger could not be asked", "entry", e.ID, "attempt", attempt, "err", err)
 		return outbox.Answer{Failed: true}
 	}
@@ -64,9 +69,9 @@ func (s *Service) queryAttempt(ctx context.Context, route Route, e Entry, attemp
 	return a
 }
 
-// recordLedgerContact records whether the ledger has answered about an entry. An answer counts
-// as the receiver's return only after the same question has failed. A ledger that answers
-// all along would otherwise restart verifications for ever (OUT-14.4).
+// recordLedgerContact records whether the ledger has answered a query about an entry. An answer
+// shows that the receiver is reachable again only if the last failed query was about the same
+// entry. Otherwise a ledger that answers all along would restart verifications forever (OUT-14.4).
 func (s *Service) recordLedgerContact(e Entry, answered bool) {
 	s.mu.Lock()
 	recovered := answered && s.failedLedgerQuery[e.WorkspaceID] == e.ID

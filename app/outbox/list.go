@@ -9,9 +9,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// List returns the entries of a session in the order in which they were accepted, also
-// unreadable ones. If sessionID is empty, it returns those of all sessions, and if both
-// are empty, of all workspaces. It computes what blocks a pending entry (OUT-9).
+// List returns the entries of a session in the order of acceptance, including unreadable ones. An
+// empty sessionID selects all sessions of the workspace, and two empty ids select all workspaces.
+// List fills in the fields that say what blocks an entry (OUT-9).
 func (s *Service) List(ctx context.Context, workspaceID, sessionID string) ([]Entry, error) {
 	entries, err := s.list(ctx, storage.EntryQuery{Workspace: workspaceID, Session: sessionID})
 	firstIDs := map[outbox.Lane]string{}
@@ -27,12 +27,14 @@ func (s *Service) List(ctx context.Context, workspaceID, sessionID string) ([]En
 	return entries, err
 }
 
-// ListSome returns the first entries with a status that were accepted after the one with
-// the number after, at most limit. BlockedBy is not set.
+// ListSome returns one page of the entries with a status, or with any status if that is empty. The
+// page has at most limit entries whose Seq is greater than after, in the order of acceptance.
+// BlockedBy is not set.
 func (s *Service) ListSome(ctx context.Context, status string, after int64, limit int) ([]Entry, error) {
 	return s.list(ctx, storage.EntryQuery{Status: status, AfterSeq: after, Limit: limit})
 }
 
+// list returns the selected entries, with the fields about parking and leases filled in.
 func (s *Service) list(ctx context.Context, query storage.EntryQuery) ([]Entry, error) {
 	var entries []Entry
 	var leases []storage.LaneLease
@@ -66,32 +68,32 @@ func (s *Service) list(ctx context.Context, query storage.EntryQuery) ([]Entry, 
 	return entries, nil
 }
 
-// Status has the counts of an outbox.
+// Status is a summary of an outbox.
 type Status struct {
 	Entries    map[string]int64  `json:"entries"` // by status
 	OldestID   string            `json:"oldestID,omitempty"`
 	OldestAt   time.Time         `json:"oldestAt,omitzero"` // when the oldest entry was accepted
-	Sweeps     map[string]int64  `json:"sweeps"`            // results of all sweeps
+	Sweeps     map[string]int64  `json:"sweeps"`            // the total counts of all sweeps, by result
 	Leases     []ActiveLane      `json:"leases"`
 	Holds      []ParkedWorkspace `json:"holds"`
 	LastLoopAt time.Time         `json:"lastLoopAt,omitzero"` // when a worker last looked for work, to within ParkedSweepInterval
 }
 
-// ActiveLane is a lane on which a worker works.
+// ActiveLane describes a lane that a worker has leased.
 type ActiveLane struct {
 	WorkspaceID string        `json:"workspaceID"`
 	SessionID   string        `json:"sessionID"`
 	EntryID     string        `json:"entryID"`
 	Owner       string        `json:"owner"`
-	For         time.Duration `json:"for"`   // nanoseconds
+	For         time.Duration `json:"for"`   // since the lease was taken; nanoseconds in JSON
 	Stale       bool          `json:"stale"` // the lease has ended, and no worker has taken the lane yet
 }
 
-// ParkedWorkspace is a parked workspace.
+// ParkedWorkspace describes a workspace to which delivery is paused.
 type ParkedWorkspace struct {
 	WorkspaceID string        `json:"workspaceID"`
 	Reason      string        `json:"reason,omitempty"`
-	For         time.Duration `json:"for"` // nanoseconds
+	For         time.Duration `json:"for"` // since it was parked; nanoseconds in JSON
 }
 
 // Status counts the entries and lists the leases and the parked workspaces.

@@ -9,24 +9,24 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// RetryOptions are options for a retry by a person.
+// RetryOptions are the options of [Service.RetryWith].
 type RetryOptions struct {
 	// Resend sends an entry with an unknown outcome again. It may arrive twice.
 	Resend bool
-	// Ask refuses an entry with ErrFateUnknown if its outcome is unknown and nothing
-	// can verify it. Resend overrides this.
+	// Ask makes the retry fail with ErrFateUnknown if the entry's outcome is unknown and nothing
+	// can verify it, so that the caller can ask a person. Resend overrides this.
 	Ask bool
 }
 
-// ErrFateUnknown says that a retry could deliver an entry twice.
+// ErrFateUnknown reports that a retry was refused because it could deliver the entry twice.
 var ErrFateUnknown error = &domain.Error{
 	Code: domain.Claimed, Text: "nobody knows whether the last send arrived, and there is no verifier",
 	Remedy: "look at the session, then dismiss the entry or send it again",
 }
 
-// Retry sends an entry in error again. If its outcome is unknown and there is a
-// verifier, it is verified first. All counters are reset, except the attempt number
-// (OUT-8). If there is an error, the result has no meaning.
+// Retry resumes the delivery of an entry in error. If its outcome is unknown and there is a
+// verifier, it is verified first. All counters are reset, except the attempt number (OUT-8). The
+// result is valid only if the error is nil.
 func (s *Service) Retry(ctx context.Context, workspaceID, sessionID, id string) (RetryResult, error) {
 	return s.RetryWith(ctx, workspaceID, sessionID, id, RetryOptions{})
 }
@@ -67,8 +67,8 @@ func (s *Service) RetryWith(ctx context.Context, workspaceID, sessionID, id stri
 	return result, err
 }
 
-// Dismiss deletes an entry, also one that cannot be read. Its client message id is
-// still remembered (OUT-8).
+// Dismiss deletes an entry, even an unreadable one, unless it is being sent or verified. Its client
+// message id still counts as used (OUT-8).
 func (s *Service) Dismiss(ctx context.Context, workspaceID, sessionID, id string) (result DismissResult, err error) {
 	lane := outbox.Lane{Workspace: workspaceID, Session: sessionID}
 	err = s.store.UpdateLane(ctx, lane, func(w storage.LaneWriter) error {
@@ -89,7 +89,8 @@ func (s *Service) Dismiss(ctx context.Context, workspaceID, sessionID, id string
 	return result, err
 }
 
-// findEntry returns an entry, and reports whether it is being sent or verified.
+// findEntry reads an entry of the lane. Ok reports whether it exists, and busy whether a worker has
+// leased the lane to send or verify it.
 func findEntry(w storage.LaneReader, id string) (entry Entry, ok, busy bool, err error) {
 	entry, ok, err = w.Entry(id)
 	if err != nil || !ok {
@@ -99,7 +100,7 @@ func findEntry(w storage.LaneReader, id string) (entry Entry, ok, busy bool, err
 	return entry, true, leased && lease.EntryID == id, err
 }
 
-// Holder returns the lease of a lane. Ok is false if no worker works on it.
+// Holder returns the lease of a lane. Ok is false if the lane has none.
 func (s *Service) Holder(ctx context.Context, workspaceID, sessionID string) (lease Lease, ok bool, err error) {
 	err = s.store.ViewOutbox(ctx, func(r storage.OutboxReader) error {
 		leases, err := r.Leases()

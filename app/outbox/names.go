@@ -10,7 +10,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// The types of the rules and ports that callers of this package need.
+// These aliases let callers use the outbox without importing domain/outbox and ports/delivery.
 type (
 	// Entry is an accepted prompt. See go doc domain/outbox.Entry for its fields.
 	Entry = outbox.Entry
@@ -27,16 +27,15 @@ type (
 	Order = outbox.Order
 	// Lease is the right of a worker to work on a lane.
 	Lease = outbox.Lease
-	// LedgerProbe asks the receiver's ledger about an attempt.
+	// LedgerProbe queries the receiver's ledger, its own record of the attempts that it has seen.
 	LedgerProbe = delivery.LedgerProbe
 	// AmbiguousError says that the outcome is unknown.
 	AmbiguousError = outbox.AmbiguousError
 	// TransientDeliveryError says that the receiver is not available.
 	TransientDeliveryError = outbox.TransientDeliveryError
-	// PriorAttemptPendingError says that the receiver still decides about an earlier
-	// attempt.
+	// PriorAttemptPendingError says that the receiver is still deciding about an earlier attempt.
 	PriorAttemptPendingError = outbox.PriorAttemptPendingError
-	// PointlessError says that the receiver refuses the entry for good.
+	// PointlessError says that the receiver would refuse the entry every time.
 	PointlessError = outbox.PointlessError
 	// RetryAfterError has the pause that the receiver has asked for.
 	RetryAfterError = outbox.RetryAfterError
@@ -87,31 +86,33 @@ func Ambiguous(err error) error { return outbox.Ambiguous(err) }
 // send has the same attempt number. It returns nil for nil.
 func Transient(err error) error { return outbox.Transient(err) }
 
-// PriorAttemptPending says that the receiver still decides about an earlier attempt.
-// Nothing was sent.
+// PriorAttemptPending marks err to say that nothing was sent, because the receiver is still
+// deciding about an earlier attempt.
 func PriorAttemptPending(err error) error { return outbox.PriorAttemptPending(err) }
 
-// RetryAfter says that the receiver has asked for a pause. Nothing was sent. At most an
-// hour counts.
+// RetryAfter marks err to say that nothing was sent, and that the receiver has asked for a pause.
+// The pause is capped at one hour.
 func RetryAfter(err error, after time.Duration) error { return outbox.RetryAfter(err, after) }
 
 // Pointless marks err as a refusal that would be the same every time.
 func Pointless(err error) error { return outbox.Pointless(err) }
 
-// Deliverer delivers one entry. Its context ends after DeliveryTimeout. It does not
-// depend on the context of Accept or Run.
+// Deliverer delivers one entry. Its context ends after DeliveryTimeout, and does not end with the
+// context of Accept or Run.
 //
-// Nil means delivered. An error can be marked by [Ambiguous], [Transient],
-// [RetryAfter], [PriorAttemptPending] or [Pointless]. Without a mark, the outcome is
-// unknown after a timeout, a broken connection or a cancelled context, and if the
-// context has ended before. If no connection could be made, the error is transient. All
-// other errors mean that the entry was certainly not delivered, and it is sent again.
+// A nil error means delivered. An error can be marked with [Ambiguous], [Transient], [RetryAfter],
+// [PriorAttemptPending] or [Pointless].
+//
+// An unmarked error counts as an unknown outcome if it is a timeout, a broken connection or a
+// cancellation, or if the context has already ended. It counts as transient if no connection could
+// be made. Any other error means that the entry was certainly not delivered, and it is sent again.
 type Deliverer func(ctx context.Context, workspaceID, sessionID string, e Entry) error
 
 // Kind implements [delivery.Deliverer].
 func (Deliverer) Kind() string { return "func" }
 
-// PeerID implements [delivery.Deliverer]. Nothing must be stored before a send.
+// PeerID implements [delivery.Deliverer]. It is empty, because the function needs no id of its own
+// for a send.
 func (Deliverer) PeerID(outbox.Entry, time.Time) string { return "" }
 
 // Deliver implements [delivery.Deliverer].
@@ -122,8 +123,8 @@ func (d Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	return d(ctx, send.Entry.WorkspaceID, send.Entry.SessionID, send.Entry)
 }
 
-// Verifier finds out whether the last send of an entry arrived. It only reads. Its
-// context ends after VerifyTimeout.
+// Verifier finds out whether the last send of an entry arrived. It must change nothing at the
+// receiver. Its context ends after VerifyTimeout.
 type Verifier func(ctx context.Context, workspaceID, sessionID string, e Entry) Verdict
 
 // Kind implements [delivery.Verifier]. It can verify any send.
@@ -134,8 +135,8 @@ func (v Verifier) Verify(ctx context.Context, e outbox.Entry) (outbox.Verdict, e
 	return v(ctx, e.WorkspaceID, e.SessionID, e), nil
 }
 
-// DeliveredHook is called once for each delivered entry. After a crash between the hook
-// and its mark, it is called again with the same entry id (OUT-7).
+// DeliveredHook is called for each delivered entry. If the process crashes before the hook is
+// recorded as done, it is called again with the same entry id (OUT-7).
 type DeliveredHook func(workspaceID, sessionID string, e Entry)
 
 // StagedHook is called for each entry before it is sent.

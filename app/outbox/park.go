@@ -8,8 +8,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// ParkWorkspace parks all entries of a workspace, and those that are accepted until
-// UnparkWorkspace. It returns the number of parked entries.
+// ParkWorkspace pauses delivery to a workspace. It parks the workspace's entries, except those in
+// error, and all that are accepted until UnparkWorkspace. It returns how many entries it has
+// parked.
 func (s *Service) ParkWorkspace(ctx context.Context, workspaceID, reason string) (int, error) {
 	if err := domain.CheckLabel("workspace", workspaceID); err != nil {
 		return 0, err
@@ -29,7 +30,7 @@ func (s *Service) ParkWorkspace(ctx context.Context, workspaceID, reason string)
 	return s.applyToWorkspace(ctx, workspaceID, func(e Entry) bool { return e.Status != StatusParked && e.Status != StatusError }, outbox.Parked{Reason: reason})
 }
 
-// UnparkWorkspace undoes ParkWorkspace, and returns the number of entries. Those that
+// UnparkWorkspace undoes ParkWorkspace, and returns how many entries it has unparked. Those that
 // were being sent when they were parked are verified first.
 func (s *Service) UnparkWorkspace(ctx context.Context, workspaceID string) (int, error) {
 	if err := requireWorkspace(workspaceID); err != nil {
@@ -41,9 +42,9 @@ func (s *Service) UnparkWorkspace(ctx context.Context, workspaceID string) (int,
 	return s.applyToWorkspace(ctx, workspaceID, func(e Entry) bool { return e.Status == StatusParked }, outbox.Unparked{})
 }
 
-// CleanupWorkspace deletes everything of a workspace and returns the number of rows of
-// all kinds. If a worker works on a lane, its lease stays until the worker is done. A
-// send that ends later restores nothing (OUT-11).
+// CleanupWorkspace deletes all data of a workspace, and returns the number of deleted rows of all
+// kinds. A lease that is in use stays until its worker is done. A send that ends later does not
+// bring its entry back (OUT-11).
 func (s *Service) CleanupWorkspace(ctx context.Context, workspaceID string) (int, error) {
 	if err := requireWorkspace(workspaceID); err != nil {
 		return 0, err
@@ -55,8 +56,8 @@ func (s *Service) CleanupWorkspace(ctx context.Context, workspaceID string) (int
 	return s.store.Clean(ctx, workspaceID, now)
 }
 
-// requireWorkspace refuses an empty workspace, because a query would take it for all workspaces.
-// Other invalid names are allowed, because a damaged row may have one.
+// requireWorkspace rejects an empty workspace, which a query would read as all workspaces. Other
+// invalid names are allowed, because a damaged row may have one.
 func requireWorkspace(workspaceID string) error {
 	if workspaceID == "" {
 		return domain.CheckLabel("workspace", workspaceID)
@@ -64,7 +65,8 @@ func requireWorkspace(workspaceID string) error {
 	return nil
 }
 
-// applyToWorkspace applies an event to the wanted entries of a workspace, lane by lane.
+// applyToWorkspace applies an event to the entries of each lane that has a wanted entry, in one
+// transaction for each lane. It returns how many entries have changed.
 func (s *Service) applyToWorkspace(ctx context.Context, workspace string, wanted func(Entry) bool, event outbox.Event) (int, error) {
 	lanes, err := s.lanesWith(ctx, workspace, wanted)
 	policy := s.policyFor(s.routeOrDefault(workspace))
@@ -80,7 +82,7 @@ func (s *Service) applyToWorkspace(ctx context.Context, workspace string, wanted
 			for _, e := range heads {
 				next, _, err := policy.Next(e, event, s.now())
 				if err != nil {
-					continue // its status has changed
+					continue // the event does not apply to this entry
 				}
 				if err := w.Put(next); err != nil {
 					return err

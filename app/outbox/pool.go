@@ -9,16 +9,17 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// maxQueue is how many more lanes a scan finds than there are free slots.
+// maxQueue is the most lanes that one scan queues for a slot. Lanes that are over their share have
+// a second allowance of the same size.
 const maxQueue = 512
 
-// freeSlots returns the number of free slots. The caller holds the mutex.
+// freeSlots returns how many more jobs may start. The caller holds w.mu.
 func (w *worker) freeSlots() int {
 	return max(0, min(w.s.config.Workers-w.slotsInUse, outbox.MaxInFlight-len(w.busy)))
 }
 
-// routeKey returns the route that a lane counts for, or an empty string if there is only
-// one.
+// routeKey returns the name under which w.load counts a lane's route. It is empty, and so has no
+// limit, if the worker has only one route.
 func (w *worker) routeKey(lane outbox.Lane) string {
 	if len(w.routes) < 2 {
 		return ""
@@ -27,24 +28,25 @@ func (w *worker) routeKey(lane outbox.Lane) string {
 	return "route " + route.Workspace
 }
 
-// overShare reports whether a lane's workspace or route already uses its share of the
-// slots.
+// overShare reports whether a lane's workspace or route already uses its whole share of the slots.
 func (w *worker) overShare(lane outbox.Lane) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return !w.load.Admits(lane.Workspace, w.routeKey(lane))
 }
 
-// replaceQueue lets lanes wait for a slot. More says that there are others in the store.
+// replaceQueue makes lanes the queue of those that wait for a slot. More says that the store has
+// further due lanes.
 func (w *worker) replaceQueue(lanes []outbox.Lane, more bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.queue, w.moreInStore = lanes, more
 }
 
-// dequeue returns waiting lanes for the free slots, each workspace and route within
-// its share. A lane waits once for each new entry, so it drops those that have had their
-// action. Look says that the store may have more.
+// dequeue removes lanes from the queue to fill the free slots, and keeps each workspace and route
+// within its share. A lane is queued once for each new entry, so dequeue drops lanes that are busy
+// or were served in this tick. NeedsScan reports that the queue has run empty although the store
+// has more due lanes.
 func (w *worker) dequeue() (lanes []outbox.Lane, needsScan bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -68,9 +70,9 @@ func (w *worker) dequeue() (lanes []outbox.Lane, needsScan bool) {
 	return lanes, len(lanes) == 0 && len(w.queue) == 0 && w.moreInStore
 }
 
-// moveSlowLanesLast lets other lanes pass those whose workspace or route has more jobs than the pool has
-// slots. When many of these time out together, the next ones would fill the pool again and again.
-// The caller holds the mutex.
+// moveSlowLanesLast moves a lane to the end of the queue if its workspace or route has more running
+// jobs than Config.Workers, which means that its receiver is slow. When many of those jobs time out
+// together, their successors would otherwise fill the pool again and again. The caller holds w.mu.
 func (w *worker) moveSlowLanesLast() {
 	if len(w.busy) <= w.s.config.Workers {
 		return
@@ -80,7 +82,7 @@ func (w *worker) moveSlowLanesLast() {
 		workspaces[lane.Workspace]++
 		routes[w.routeKey(lane)]++
 	}
-	delete(routes, "") // the only route
+	delete(routes, "") // a single route is not compared with others
 	var others, slow []outbox.Lane
 	for _, lane := range w.queue {
 		if max(workspaces[lane.Workspace], routes[w.routeKey(lane)]) > w.s.config.Workers {
@@ -92,7 +94,8 @@ func (w *worker) moveSlowLanesLast() {
 	w.queue = append(others, slow...)
 }
 
-// notifyWorkers tells the workers of this Service to work on a lane before their next tick.
+// notifyWorkers queues a lane with each running worker of this Service, so that it is served before
+// the next tick.
 func (s *Service) notifyWorkers(lane outbox.Lane) {
 	s.mu.Lock()
 	workers := slices.Collect(maps.Keys(s.workers))
@@ -107,14 +110,14 @@ func (s *Service) notifyWorkers(lane outbox.Lane) {
 	}
 }
 
-// hasWaitingLanes reports whether a lane waits for a slot.
+// hasWaitingLanes reports whether a lane, in the queue or still in the store, waits for a slot.
 func (w *worker) hasWaitingLanes() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.moreInStore || len(w.queue) > 0
 }
 
-// wakeUp makes the worker look for work. The caller holds the mutex.
+// wakeUp signals the worker's loop without blocking. The caller holds w.mu.
 func (w *worker) wakeUp() {
 	select {
 	case w.wake <- struct{}{}:
@@ -122,8 +125,8 @@ func (w *worker) wakeUp() {
 	}
 }
 
-// routeIfEligible returns the route of a lane. Ok is false if the lane cannot have an action in
-// this tick.
+// routeIfEligible returns the route of a lane, and whether the worker may start a job for it now:
+// the lane has a route, is not busy, and was not served in this tick.
 func (w *worker) routeIfEligible(lane outbox.Lane) (Route, bool) {
 	route, ok := w.s.findRoute(w.routes, lane.Workspace)
 	if !ok {
@@ -134,7 +137,7 @@ func (w *worker) routeIfEligible(lane outbox.Lane) (Route, bool) {
 	return route, !w.busy[lane] && !w.served[lane]
 }
 
-// startJob runs the action of a lane in a goroutine. A slow job leaves the pool, so that
+// startJob serves a lane in a new goroutine. After SlowAfter, the job gives up its slot, so that
 // others can start (OUT-3).
 func (w *worker) startJob(ctx, jobCtx context.Context, lane outbox.Lane) {
 	route, _ := w.s.findRoute(w.routes, lane.Workspace)
@@ -153,8 +156,8 @@ func (w *worker) startJob(ctx, jobCtx context.Context, lane outbox.Lane) {
 	})
 }
 
-// finishJob frees the lane of a job that is over. After a delivery, the lane's next entry
-// need not wait for the tick, but a scan finds it behind those that have waited longer.
+// finishJob marks a lane as no longer busy. After a delivery, the lane's next entry need not wait
+// for the next tick, but it is found by a scan, behind the lanes that have waited longer.
 func (w *worker) finishJob(lane outbox.Lane, delivered bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -167,14 +170,16 @@ func (w *worker) finishJob(lane outbox.Lane, delivered bool) {
 	w.wakeIfLanesWait()
 }
 
-// wakeIfLanesWait makes the worker start a lane that waits. The caller holds the mutex.
+// wakeIfLanesWait wakes the worker's loop if there may be a lane for a slot that has become free.
+// The caller holds w.mu.
 func (w *worker) wakeIfLanesWait() {
 	if w.scanNeeded || w.moreInStore || len(w.queue) > 0 {
 		w.wakeUp()
 	}
 }
 
-// serveLane takes a lane and runs its action.
+// serveLane takes a lane, runs its job and updates the worker's counts. It reports whether an entry
+// was delivered.
 func (w *worker) serveLane(ctx, jobCtx context.Context, lane outbox.Lane, route Route, poolSlot *slot) (delivered bool) {
 	endWrite := poolSlot.beginWrite()
 	j, recovered, err := w.s.takeLane(ctx, lane, route)
@@ -204,9 +209,9 @@ func (w *worker) serveLane(ctx, jobCtx context.Context, lane outbox.Lane, route 
 	return result.delivered
 }
 
-// startUpkeep starts the work that does not belong to a lane: hooks that are due, and
-// next to them, sweeps and the deletion of old records. Each runs at most once at a
-// time, and neither delays the other or a tick.
+// startUpkeep starts the work that belongs to no lane. One goroutine runs the due hooks, and
+// another deletes old records and sweeps. Neither is started while its predecessor still runs, and
+// neither delays the other or a tick.
 func (w *worker) startUpkeep(ctx context.Context, found scanResult) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -240,7 +245,8 @@ func (w *worker) startUpkeep(ctx context.Context, found scanResult) {
 	})
 }
 
-// runUpkeep deletes old records, and sweeps.
+// runUpkeep deletes expired records, restarts the verifications in the reconnected workspaces, and
+// sweeps all workspaces if that is due.
 func (w *worker) runUpkeep(ctx context.Context, hasExpiredRecords bool, reconnected []string, sweepDue bool) {
 	if hasExpiredRecords {
 		if _, err := w.s.store.Forget(ctx, w.s.now().Add(-w.s.config.DedupeTTL), maxDeletionsPerTick); err != nil && ctx.Err() == nil {

@@ -10,10 +10,12 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// receiverRecord returns the record that says where the last send of an entry went. It is
-// a second dedupe record of the entry, with an id that no client can give, so earlier
-// releases never read it but delete it with the entry (decision 33). It has a hash, because
-// an address may contain a secret. Its time lets it be forgotten as soon as the entry is gone.
+// receiverRecord returns the record of the receiver to which an entry's last send went.
+//
+// It is stored as a second dedupe record of the entry, under a client message id that no client can
+// use. So earlier releases never read it, but do delete it with the entry (decision 33). It holds
+// only a hash of the receiver, whose address may contain a secret. Its AcceptedAt is long past, so
+// that it expires as soon as the entry is gone.
 func receiverRecord(e Entry, receiver string) outbox.Dedupe {
 	hash := sha256.Sum256([]byte(e.ID + " " + receiver))
 	return outbox.Dedupe{
@@ -23,8 +25,8 @@ func receiverRecord(e Entry, receiver string) outbox.Dedupe {
 }
 
 // receiverChanged reports whether the entry's last send is still open, and went to another receiver
-// than the route's. That is not known of a send by an earlier release, which leaves no
-// record, or that of a lower attempt (OUT-16.12).
+// than the route has now. It returns false for a send by an earlier release, which leaves no
+// record, or only that of an older attempt (OUT-16.12).
 func receiverChanged(w storage.LaneReader, route Route, e Entry) (bool, error) {
 	if route.Receiver == "" || e.Status == StatusPending {
 		return false, nil

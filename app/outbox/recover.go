@@ -10,8 +10,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// observeLeases updates what is known of other workers' leases, and returns the lanes of
-// dead workers.
+// observeLeases updates the observations of all leases, and returns the lanes that may be taken
+// over because their workers are dead.
 func (s *Service) observeLeases(leases []storage.LaneLease) (free []outbox.Lane) {
 	now, elapsed := s.now(), s.clock.Elapsed()
 	s.mu.Lock()
@@ -28,9 +28,9 @@ func (s *Service) observeLeases(leases []storage.LaneLease) (free []outbox.Lane)
 	return free
 }
 
-// awaitTakeoverDelay waits for a third of the longest lease that has ended in a lane of the routes.
-// After that, the next look can tell whether its worker is dead. With hooks, it does
-// the same for claims on hooks.
+// awaitTakeoverDelay observes the expired leases in the routes' lanes, and sleeps for the longest
+// of their takeover delays. A scan after that can tell whether their workers are dead. With
+// includeHooks, it does the same for expired claims on hooks.
 func (s *Service) awaitTakeoverDelay(ctx context.Context, routes []Route, includeHooks bool) error {
 	var leases []storage.LaneLease
 	var hasExpiredClaim bool
@@ -67,9 +67,9 @@ func (s *Service) awaitTakeoverDelay(ctx context.Context, routes []Route, includ
 	}
 }
 
-// Recover marks the interrupted sends of dead workers for verification, and returns
-// their number. Run and RunOnce do this themselves. Recover first watches the leases
-// that have ended for a third of their length, so it can take that long (OUT-5).
+// Recover marks the interrupted sends of dead workers for verification, and returns their number.
+// Run and RunOnce do this themselves. To be sure that a worker is dead, Recover first observes its
+// expired lease for a third of the lease's length, so it can take that long (OUT-5).
 func (s *Service) Recover(ctx context.Context) int {
 	if err := s.awaitTakeoverDelay(ctx, []Route{{}}, false); err != nil {
 		return 0

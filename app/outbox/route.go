@@ -12,20 +12,20 @@ import (
 
 // Route says how the entries of some workspaces are delivered.
 type Route struct {
-	// Workspace is a pattern: * is any text, ? one character, and [a-z] one of several.
-	// An empty pattern matches every workspace.
+	// Workspace is a glob pattern: * matches any text, ? one character, and [a-z] one character of
+	// a set. An empty pattern matches every workspace.
 	Workspace string
 	Deliverer delivery.Deliverer
-	// Receiver names where Deliverer sends to, such as its URL. A hash of it is stored with
-	// each send. If it changes while the outcome of a send is open, that entry is not sent
-	// again automatically, because the new receiver knows nothing of the old one's prompts.
-	// If it is empty, only the kinds of deliverers are compared.
+	// Receiver names the destination of Deliverer, such as its URL. A hash of it is stored with
+	// each send. If it changes while the outcome of a send is open, that entry is not sent again
+	// automatically, because the new receiver cannot verify what the old one got. If it is empty,
+	// only the kinds of the deliverers are compared.
 	Receiver string
-	// Verifier finds out whether a send arrived. If it is nil, that of SetVerifier is
+	// Verifier finds out whether a send arrived. If it is nil, the one given to SetVerifier is
 	// used.
 	Verifier delivery.Verifier
-	// Ledger is the receiver's record of attempts. If it is nil, that of SetLedgerProbe
-	// is used.
+	// Ledger queries the receiver's record of attempts. If it is nil, the one given to
+	// SetLedgerProbe is used.
 	Ledger LedgerProbe
 	// Idempotent says that the receiver ignores an entry that it already has. If the
 	// outcome is unknown, the entry is then sent again instead of verified.
@@ -51,7 +51,8 @@ func (r Route) check() error {
 	}
 }
 
-// Matches reports whether the route is for a workspace. A slash has no special meaning.
+// Matches reports whether the route's pattern matches a workspace. Unlike in path.Match, a slash
+// has no special meaning.
 func (r Route) Matches(workspace string) bool {
 	if r.Workspace == "" {
 		return true
@@ -61,7 +62,8 @@ func (r Route) Matches(workspace string) bool {
 	return ok && err == nil
 }
 
-// findRoute returns the first route that matches. Ok is false if there is none.
+// findRoute returns the first of routes that matches a workspace, with the Service's verifier and
+// ledger filled in as defaults. It reports false if none matches.
 func (s *Service) findRoute(routes []Route, workspace string) (Route, bool) {
 	for _, r := range routes {
 		if r.Matches(workspace) {
@@ -77,13 +79,14 @@ func (s *Service) findRoute(routes []Route, workspace string) (Route, bool) {
 	return Route{}, false
 }
 
-// routeOrDefault returns the route of a workspace for calls that do not deliver. It may have
-// only a verifier or a ledger.
+// routeOrDefault returns the Service's route for a workspace. If none matches, it returns a route
+// with no deliverer, and with the default verifier and ledger.
 func (s *Service) routeOrDefault(workspace string) Route {
 	r, _ := s.findRoute(append(s.routes[:len(s.routes):len(s.routes)], Route{}), workspace)
 	return r
 }
 
+// policyFor returns the rules for the entries of a route.
 func (s *Service) policyFor(r Route) outbox.Policy {
 	return outbox.Policy{
 		Config: s.config, Verifiable: r.Verifier != nil, Ledgered: r.Ledger != nil, Idempotent: r.Idempotent,

@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Round has the counts of a worker.
+// Round counts what a call of [Service.RunOnce] has done.
 type Round struct {
 	Sent      int `json:"sent"`      // sends that have ended, with any outcome
 	Verified  int `json:"verified"`  // verifications that have ended
@@ -20,18 +20,19 @@ type Round struct {
 	Recovered int `json:"recovered"` // interrupted sends of dead workers
 }
 
-// Run delivers entries until ctx is cancelled. At every tick, it starts one action for
-// each lane with a due entry. A new prompt, and the next one after a delivery, do not
-// wait for the tick. D gets the entries of workspaces that no route matches.
-// If d is nil, these are left to other workers. A tick of 0 means Config.Tick. After
-// ctx is cancelled, Run starts nothing new. It waits for its sends for the time of the
-// drain, cancels the rest, and stores the results. It returns when everything that it
-// has started has ended (OUT-10).
+// Run delivers entries until ctx is cancelled. At every tick, it starts one send or verification
+// for each lane with a due entry. A new prompt, and the next prompt after a delivery, do not wait
+// for the tick. A tick of 0 means Config.Tick.
 //
-// The error is nil in this case. If neither d nor any Route can deliver, Run returns an
-// error with code Invalid at once. If a deliverer, verifier, ledger or hook still runs
-// StopGrace after its context has ended, Run does not wait for it. The error then has
-// code Deadline and names the code and its lane.
+// The deliverer d gets the entries of the workspaces that no route matches. If d is nil, those are
+// left to other workers. If neither d nor any route can deliver, Run returns an error with code
+// Invalid at once.
+//
+// After ctx is cancelled, Run starts nothing new. It waits up to Options.Drain for its sends,
+// cancels the rest, and stores the results. It returns nil when everything that it has started has
+// ended (OUT-10). The exception is a deliverer, verifier, ledger or hook that still runs StopGrace
+// after its context has ended. Run does not wait for that, and returns an error with code Deadline
+// that names it and its lane.
 func (s *Service) Run(ctx context.Context, d Deliverer, tick time.Duration) (err error) {
 	if tick <= 0 {
 		tick = s.config.Tick
@@ -59,9 +60,10 @@ func (s *Service) Run(ctx context.Context, d Deliverer, tick time.Duration) (err
 	return nil
 }
 
-// RunOnce runs one tick and waits for everything that it has started. If a worker seems
-// to be dead, it first watches the leases that have ended for a third of their length.
-// The error is from reading the store.
+// RunOnce runs one tick, and waits for everything that it has started. If there are expired leases,
+// it first observes them for a third of their length, to be sure that their workers are dead. It
+// returns an error if the store cannot be read, or for a callback that does not return, as Run
+// does.
 func (s *Service) RunOnce(ctx context.Context, d Deliverer) (Round, error) {
 	if err := s.requireDeliverer(d); err != nil {
 		return Round{}, err
@@ -79,10 +81,11 @@ func (s *Service) RunOnce(ctx context.Context, d Deliverer) (Round, error) {
 	return w.counts, errors.Join(err, s.abandonedCallbacksError())
 }
 
-// DeliverOnce runs the action that is due in a lane, and reports whether there was one.
-// If d is nil, the lane's route delivers. The end of ctx does not cancel a send or a
-// verification. But if the store fails, it ends the attempts to store the outcome, and
-// a worker verifies the entry later.
+// DeliverOnce runs the send or verification that is due in a lane, and reports whether there was
+// one. If d is nil, the lane's route delivers.
+//
+// Cancelling ctx does not cancel the send or verification. It only ends the retries if the outcome
+// cannot be stored; a worker then verifies the entry later.
 func (s *Service) DeliverOnce(ctx context.Context, workspaceID, sessionID string, d Deliverer) bool {
 	route := s.routeOrDefault(workspaceID)
 	if d != nil {
@@ -103,8 +106,8 @@ func (s *Service) DeliverOnce(ctx context.Context, workspaceID, sessionID string
 	return true
 }
 
-// CancelSends cancels the running sends and verifications of Run, and so ends its
-// drain. Their outcome is unknown.
+// CancelSends cancels the running sends and verifications of Run, which cuts its drain short. The
+// outcome of those sends is unknown.
 func (s *Service) CancelSends() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -121,7 +124,8 @@ func (s *Service) requireDeliverer(d Deliverer) error {
 	return &domain.Error{Code: domain.Invalid, Text: "the outbox has nothing to deliver with", Remedy: "give a Deliverer, or a Route that has one"}
 }
 
-// routesWithFallback returns the routes, and one with d for all other workspaces.
+// routesWithFallback returns the Service's routes, followed by one that gives all other workspaces
+// to d, unless d is nil.
 func (s *Service) routesWithFallback(d Deliverer) []Route {
 	routes := slices.Clone(s.routes)
 	if d != nil {
@@ -130,33 +134,37 @@ func (s *Service) routesWithFallback(d Deliverer) []Route {
 	return routes
 }
 
-// worker is the state of one call of Run. Each lane has its own goroutine, and so has
-// the upkeep, so that nothing delays the next tick.
+// worker is the state of one call of Run or RunOnce. That call's goroutine scans the store and
+// starts jobs. Each job and the upkeep run in goroutines of their own, so that nothing delays the
+// next tick.
+//
+// Many methods take two contexts. Ctx is the caller's; once it ends, no new work starts. JobCtx
+// outlives it by the drain, and cancels the jobs that are still running.
 type worker struct {
 	s          *Service
 	routes     []Route
-	cancelJobs context.CancelCauseFunc // cancels sends
-	wg         sync.WaitGroup
-	wake       chan struct{} // a slot in the pool is free
-	continuous bool          // a delivery lets its lane go on within the tick
-	lastSweep  time.Duration // time of the last sweep
+	cancelJobs context.CancelCauseFunc // ends jobCtx
+	wg         sync.WaitGroup          // all goroutines that the worker has started
+	wake       chan struct{}           // signals a free slot or a newly due lane
+	continuous bool                    // true in Run: after a delivery, a lane may be served again in the same tick
+	lastSweep  time.Duration           // on the monotonic clock
 
-	mu            sync.Mutex
-	busy          map[outbox.Lane]bool // lanes on which a goroutine works
-	served        map[outbox.Lane]bool // lanes that had their action in this tick
-	slotsInUse    int                  // jobs that are not slow yet
-	load          outbox.Load          // of the lanes in busy
-	queue         []outbox.Lane        // lanes of this tick that wait for a slot
-	notified      []outbox.Lane        // lanes in which an entry is due since the last scan
-	moreInStore   bool                 // the store may have more lanes
+	mu            sync.Mutex           // guards the fields below, and those of each slot
+	busy          map[outbox.Lane]bool // lanes with a running job
+	served        map[outbox.Lane]bool // lanes that have had their job in this tick
+	slotsInUse    int                  // running jobs that count against Config.Workers
+	load          outbox.Load          // counts the lanes in busy
+	queue         []outbox.Lane        // lanes from the last scan that wait for a slot
+	notified      []outbox.Lane        // lanes from notifyWorkers, which go to the front of the queue
+	moreInStore   bool                 // the last scan found more lanes than the queue holds
 	scanNeeded    bool                 // a lane may have become due since the last scan
-	hooksRunning  bool                 // hooks are running
-	upkeepRunning bool                 // the other upkeep is running
+	hooksRunning  bool
+	upkeepRunning bool
 	counts        Round
 }
 
-// newWorker returns a new worker, and a context that ends when its sends must be
-// cancelled.
+// newWorker creates and registers a worker. JobCtx does not end with ctx, but only when the
+// worker's running jobs must be cancelled.
 func (s *Service) newWorker(ctx context.Context, d Deliverer) (w *worker, jobCtx context.Context) {
 	w = &worker{s: s, routes: s.routesWithFallback(d), wake: make(chan struct{}, 1), busy: map[outbox.Lane]bool{}}
 	jobCtx, w.cancelJobs = context.WithCancelCause(context.WithoutCancel(ctx))
@@ -167,7 +175,8 @@ func (s *Service) newWorker(ctx context.Context, d Deliverer) (w *worker, jobCtx
 	return w, jobCtx
 }
 
-// shutDown waits for all goroutines. If ctx was cancelled, they have the time of the drain.
+// shutDown waits for all goroutines of the worker, and unregisters it. Once ctx has ended, it waits
+// for the drain and then cancels the jobs.
 func (w *worker) shutDown(ctx, jobCtx context.Context) {
 	finished := make(chan struct{})
 	go func() {
@@ -193,15 +202,15 @@ func (w *worker) shutDown(ctx, jobCtx context.Context) {
 	delete(w.s.workers, w)
 }
 
-// beginTick starts a tick: every lane can have an action again.
+// beginTick makes every lane eligible for a job again.
 func (w *worker) beginTick() {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.served = map[outbox.Lane]bool{}
 }
 
-// serveUntilNextTick waits for the next tick. Meanwhile it starts lanes that wait for a slot. It
-// returns false if ctx has ended.
+// serveUntilNextTick waits for the next tick. Meanwhile it starts jobs whenever a slot becomes free
+// or a lane becomes due. It returns false if ctx has ended.
 func (w *worker) serveUntilNextTick(ctx, jobCtx context.Context, tick time.Duration) bool {
 	next := time.NewTimer(tick)
 	defer next.Stop()
@@ -218,8 +227,8 @@ func (w *worker) serveUntilNextTick(ctx, jobCtx context.Context, tick time.Durat
 	}
 }
 
-// waitForSlot waits for a free slot if a lane needs one. It returns false if no lane
-// does, or if ctx has ended.
+// waitForSlot blocks until a slot is free, and then returns true. It returns false if no lane is
+// waiting for one, or if ctx has ended.
 func (w *worker) waitForSlot(ctx context.Context) bool {
 	if !w.hasWaitingLanes() {
 		return false
@@ -232,8 +241,8 @@ func (w *worker) waitForSlot(ctx context.Context) bool {
 	}
 }
 
-// fillSlots gives free slots to waiting lanes. It reads the store only if none are left
-// from the last scan.
+// fillSlots starts jobs for queued lanes in the free slots. It scans the store only if the queue
+// has run empty.
 func (w *worker) fillSlots(ctx, jobCtx context.Context) error {
 	lanes, needsScan := w.dequeue()
 	if needsScan {
@@ -245,7 +254,7 @@ func (w *worker) fillSlots(ctx, jobCtx context.Context) error {
 	return nil
 }
 
-// scanAndStart scans once, and starts the work that it has found.
+// scanAndStart scans the store once, and starts the jobs and the upkeep that are due.
 func (w *worker) scanAndStart(ctx, jobCtx context.Context) error {
 	found, err := w.scan(ctx)
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Limits for the upkeep of one tick (OUT-7).
+// These limits bound the upkeep of one tick (OUT-7).
 const (
 	maxHooksPerTick     = 100
 	maxDeletionsPerTick = 500
@@ -16,9 +16,9 @@ const (
 
 // scanResult is what one scan of the store has found.
 type scanResult struct {
-	lanes             []outbox.Lane // lanes with work: first those of dead workers, then those that have waited longest
-	hooks             []storage.DeliveredRecord
-	hasExpiredRecords bool
+	lanes             []outbox.Lane             // to be started now, in the free slots
+	hooks             []storage.DeliveredRecord // delivered hooks that may run
+	hasExpiredRecords bool                      // there are records older than DedupeTTL to delete
 }
 
 // scan reads everything that a tick needs in one snapshot.
@@ -41,9 +41,9 @@ func (w *worker) scan(ctx context.Context) (found scanResult, err error) {
 	return found, err
 }
 
-// queueDueLanes returns lanes with work, at least as many as there are slots. First come those
-// of dead workers, then those that have waited longest. Some must wait for a slot, or
-// because their workspace or route uses its share.
+// queueDueLanes replaces the worker's queue with the lanes that have work, and dequeues those that
+// can start now. The orphaned lanes, whose workers are dead, come first, then the lanes that have
+// waited longest. Lanes whose workspace or route is over its share go last.
 func (w *worker) queueDueLanes(r storage.OutboxReader, orphaned []outbox.Lane, now time.Time) (found []outbox.Lane, err error) {
 	parked, err := parkedWorkspaces(r)
 	if err != nil {
@@ -91,8 +91,8 @@ func (w *worker) queueDueLanes(r storage.OutboxReader, orphaned []outbox.Lane, n
 	return nil, err
 }
 
-// forEachDueLane yields the due lanes. If the store can, it leaves out the workspaces that are
-// parked or have no route (OUT-3.8).
+// forEachDueLane calls yield for each due lane, until it returns false. If the store supports it,
+// workspaces that are parked or have no deliverer are left out (OUT-3.8).
 func (w *worker) forEachDueLane(r storage.OutboxReader, parked map[string]bool, now time.Time, yield func(storage.DueLane) bool) error {
 	beyond := now.Add(w.s.config.LongestDelay())
 	filter, ok := r.(storage.DueFilter)
@@ -105,8 +105,8 @@ func (w *worker) forEachDueLane(r storage.OutboxReader, parked map[string]bool, 
 	}, now, beyond, yield)
 }
 
-// laneBlocked reports whether a lane has nothing to do: its workspace is parked, or the first
-// entry of its strict order blocks the others.
+// laneBlocked reports whether nothing can be done in a lane although it has a due entry: its
+// workspace is parked, or its order is strict and its first entry is not due.
 func (s *Service) laneBlocked(r storage.OutboxReader, lane outbox.Lane, route Route, parked map[string]bool, now time.Time) (bool, error) {
 	if parked[lane.Workspace] {
 		return true, nil
@@ -118,7 +118,7 @@ func (s *Service) laneBlocked(r storage.OutboxReader, lane outbox.Lane, route Ro
 	return ok && !head.Interrupted() && !s.config.Due(head, now), err
 }
 
-// parkedWorkspaces returns the parked workspaces.
+// parkedWorkspaces returns the set of parked workspaces.
 func parkedWorkspaces(r storage.OutboxReader) (map[string]bool, error) {
 	holds, err := r.Holds()
 	parked := make(map[string]bool, len(holds))
@@ -128,7 +128,8 @@ func parkedWorkspaces(r storage.OutboxReader) (map[string]bool, error) {
 	return parked, err
 }
 
-// firstEntry returns the first entry of a lane, which may be unreadable.
+// firstEntry returns the oldest entry of a lane, without its text. The entry may be unreadable. Ok
+// is false if the lane is empty.
 func firstEntry(r storage.OutboxReader, lane outbox.Lane) (head Entry, ok bool, err error) {
 	heads, err := r.Entries(storage.EntryQuery{Workspace: lane.Workspace, Session: lane.Session, Limit: 1, HeadsOnly: true})
 	if err != nil || len(heads) == 0 {
@@ -137,15 +138,16 @@ func firstEntry(r storage.OutboxReader, lane outbox.Lane) (head Entry, ok bool, 
 	return heads[0], true, nil
 }
 
-// runnableHooks returns the delivered hooks that may be run in the workspaces of the
-// routes. Hooks of other workspaces are left to other workers, which may have one.
-// Claimed says that the claim of another worker has ended and must be watched.
+// runnableHooks returns the delivered hooks that may run now, at most maxHooksPerTick. It leaves
+// hooks outside the routes' workspaces to other workers, which may have a hook for them.
+// HasExpiredClaim reports that another worker's claim has expired, but has not been observed long
+// enough to be taken over.
 func (s *Service) runnableHooks(r storage.OutboxReader, routes []Route, now time.Time) (runnable []storage.DeliveredRecord, hasExpiredClaim bool, err error) {
 	s.mu.Lock()
 	before := s.hookObservations
 	s.mu.Unlock()
 	elapsed := s.clock.Elapsed()
-	soon, beyond := now.Add(s.config.HookTakeoverDelay()), now.Add(s.config.LongestHookDelay()) // claims are watched before they end
+	soon, beyond := now.Add(s.config.HookTakeoverDelay()), now.Add(s.config.LongestHookDelay()) // claims are observed before they expire
 	for limit := maxHooksPerTick; ; limit *= 2 {
 		records, err := r.DueHooks(soon, beyond, limit)
 		if err != nil {

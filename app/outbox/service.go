@@ -24,34 +24,34 @@ import (
 type Options struct {
 	Store  storage.Outbox
 	Config Config
-	// Routes say on which workspaces Run and RunOnce work, and how. Without routes,
-	// they need a Deliverer, which gets all entries.
+	// Routes say which workspaces Run and RunOnce serve, and how. Without routes, those methods
+	// need a Deliverer, which then gets all entries.
 	Routes []Route
-	// Clock is that of the store if it is nil, or else ports.SystemClock.
+	// Clock is the source of time. If it is nil, the store's clock is used, or ports.SystemClock if
+	// the store has none.
 	Clock ports.Clock
-	// Owner is the name of this worker in lists. If it is empty, it is the host and the
+	// Owner is the name of this worker in lists of leases. The default is the host name and the
 	// process id.
 	Owner string
-	// Log gets messages about the work, never the text of a prompt. Nil means no log.
+	// Log gets messages about the work, but never the text of a prompt. Nil means no log.
 	Log *slog.Logger
-	// OnDelivered is a delivered hook that can fail. It then runs again after growing
-	// pauses. If it is set, that of SetOnDelivered is not used.
+	// OnDelivered is called at least once for each delivered entry. If it returns an error, it is
+	// called again after growing pauses. It takes precedence over a hook given to SetOnDelivered.
 	OnDelivered func(ctx context.Context, e Entry) error
-	// OnStaged is the staged hook. SetOnStaged replaces it.
+	// OnStaged is called for each entry before it is sent. SetOnStaged replaces it.
 	OnStaged StagedHook
-	// OnChange is for a user interface. It is called with each state that a worker of
-	// this Service gives an entry: StatusDelivering when a send begins, then
-	// StatusDelivered, StatusPending if it will be sent again, StatusVerifying, or
-	// StatusError, which waits for a person. The lane waits until it returns, but at
-	// most for BookkeepingTimeout and 30 s. It is not repeated after a crash. Call List
-	// for the current state.
+	// OnChange is for a user interface. It is called with each state that a worker of this Service
+	// gives an entry: StatusDelivering when a send begins, then StatusDelivered, StatusPending if
+	// it will be sent again, StatusVerifying, or StatusError, which waits for a person. The lane
+	// waits until OnChange returns, but for at most BookkeepingTimeout plus 30 s. A call is not
+	// repeated after a crash, so use List for the current state.
 	OnChange func(e Entry)
 	// Drain is how long Run waits for its sends after it was cancelled. Zero means 30
 	// s, and a negative value means no wait.
 	Drain time.Duration
 }
 
-// DefaultDrain is the default of Drain.
+// DefaultDrain is the default of Options.Drain.
 const DefaultDrain = 30 * time.Second
 
 // Service is an outbox. Its methods are safe for concurrent use, but the setters must
@@ -72,22 +72,22 @@ type Service struct {
 	onDelivered     func(ctx context.Context, e Entry) error
 	onStaged        StagedHook
 	onChange        func(e Entry)
-	hookFromOptions bool // onDelivered comes from Options and can fail
+	hookFromOptions bool // onDelivered is Options.OnDelivered, which SetOnDelivered must not replace
 
-	mu                sync.Mutex
-	leaseObservations map[outbox.Lane]outbox.Observation // leases of other workers
-	reachable         map[string]bool                    // workspaces whose receiver has answered last time
-	failedLedgerQuery map[string]string                  // by workspace: the entry about which its ledger has failed last
-	reconnected       []string                           // workspaces whose receiver answers again
-	hookObservations  map[string]outbox.Observation      // claims of other workers on hooks, by entry id
-	localHooks        map[string]bool                    // by entry id: hooks that were started here and are not marked yet, and whether they have finished
+	mu                sync.Mutex                         // guards the fields below
+	leaseObservations map[outbox.Lane]outbox.Observation // the leases as they were last seen
+	reachable         map[string]bool                    // workspaces whose receiver responded to the last contact
+	failedLedgerQuery map[string]string                  // by workspace, the id of the entry in the last failed ledger query
+	reconnected       []string                           // workspaces that have become reachable since the last upkeep
+	hookObservations  map[string]outbox.Observation      // the claims on hooks as they were last seen, by entry id
+	localHooks        map[string]bool                    // by entry id, hooks started here whose result is not stored yet; true after success
 	workers           map[*worker]struct{}               // running workers
-	abandoned         map[*callback]struct{}             // code of the embedding program that is still running after its time
+	abandoned         map[*callback]struct{}             // callbacks that are still running after their grace period
 }
 
-// New returns a Service. It does not use the store yet. The caller must close the
-// store. If a field of the Config or a Route is not valid, the error names it and has
-// code Invalid.
+// New returns a Service, without using the store yet. The caller remains responsible for closing
+// the store. If a field of the Config or of a Route is invalid, the error names it and has code
+// Invalid.
 func New(o Options) (*Service, error) {
 	if o.Store == nil {
 		return nil, errors.New("outbox: Options needs a Store")
@@ -121,7 +121,8 @@ func New(o Options) (*Service, error) {
 		leaseObservations: map[outbox.Lane]outbox.Observation{}, reachable: map[string]bool{}, failedLedgerQuery: map[string]string{},
 		localHooks: map[string]bool{}, workers: map[*worker]struct{}{}, abandoned: map[*callback]struct{}{},
 	}
-	// A type that embeds one of our stores inherits UpdateLanes, but expects its own UpdateLane to see each prompt.
+	// A user's type that embeds one of our stores inherits UpdateLanes, but expects its own
+	// UpdateLane to see each prompt. So commits are shared only on an unwrapped store.
 	if store, ok := o.Store.(storage.OutboxBatcher); ok && !private.Wraps(store) {
 		s.accepts = s.newAcceptGroup(store)
 	}
@@ -158,8 +159,8 @@ func (s *Service) SetOnDelivered(h DeliveredHook) {
 // SetOnStaged sets the staged hook. Call it before Run.
 func (s *Service) SetOnStaged(h StagedHook) { s.onStaged = h }
 
-// syncedNow is now before the first transaction of a call. It reads an empty snapshot if the
-// store has the time and was not used yet (CLOCK-1).
+// syncedNow is now for callers that have not run a transaction yet. A server's clock reads zero
+// until the store is first used, so in that case it reads an empty snapshot first (CLOCK-1).
 func (s *Service) syncedNow(ctx context.Context) (time.Time, error) {
 	if !s.clock.Now().IsZero() {
 		return s.now(), nil
@@ -168,18 +169,18 @@ func (s *Service) syncedNow(ctx context.Context) (time.Time, error) {
 	return s.now(), err
 }
 
-// now returns the time for the rules: UTC, cut to milliseconds.
+// now returns the time as the rules expect it: in UTC, truncated to milliseconds.
 func (s *Service) now() time.Time { return s.clock.Now().UTC().Truncate(time.Millisecond) }
 
-// newToken returns a random text for one lease.
+// newToken returns 128 random bits in hexadecimal.
 func newToken() string {
 	var b [16]byte
 	_, _ = rand.Read(b[:]) // never fails
 	return hex.EncodeToString(b[:])
 }
 
-// newEntryID returns the id of a new entry: ob_ and a UUID of version 7, which begins with
-// the time.
+// newEntryID returns the id for a new entry: ob_ and a UUID of version 7, which begins with the
+// time.
 func newEntryID(now time.Time) string {
 	var b [16]byte
 	_, _ = rand.Read(b[:]) // never fails
@@ -192,8 +193,8 @@ func newEntryID(now time.Time) string {
 	return fmt.Sprintf("ob_%x-%x-%x-%x-%x", b[:4], b[4:6], b[6:8], b[8:10], b[10:])
 }
 
-// mayBeStored reports whether a transaction that has failed with err may have been
-// stored.
+// mayBeStored reports whether a transaction that has failed with err may nevertheless have been
+// committed.
 func mayBeStored(err error) bool {
 	switch domain.CodeOf(err) {
 	case domain.Busy, domain.Full, domain.Invalid, domain.Foreign, domain.Newer, domain.Unsupported, domain.ReadOnly, domain.Denied:

@@ -10,31 +10,35 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// eventResult is the result of a job.
+// eventResult describes what applying an event has done to an entry.
 type eventResult struct {
-	stored      bool // the outcome was stored
-	delivered   bool // the entry was delivered, and this call has stored it
-	gone        bool // somebody else has deleted the entry
-	record      storage.DeliveredRecord
-	needsLedger *Entry // the ledger must be asked first
-	entry       Entry  // the entry as it is stored now
+	stored      bool                    // the transaction was carried out; false if the rules refused the event
+	delivered   bool                    // this transaction has finished the entry as delivered
+	gone        bool                    // the entry had already been deleted, or is unreadable
+	record      storage.DeliveredRecord // set if delivered
+	needsLedger *Entry                  // if set, nothing was stored: query the ledger about this entry, and try again
+	entry       Entry                   // the entry's new state, if it was updated
 }
 
-// firstRetryPause is the pause after the first failure of the store.
+// firstRetryPause is the pause after the store's first failure. It then doubles.
 const firstRetryPause = 50 * time.Millisecond
 
-// maxStoreTimeout is the longest time that a try to store an outcome gets.
+// maxStoreTimeout caps the growing timeout of the tries to store an outcome.
 const maxStoreTimeout = time.Minute
 
-// recordOutcome stores the event and frees the lane. If the store fails, it tries again until
-// the lease is lost. If the worker stops, or the caller of DeliverOnce has gone, it
-// tries only once more (OUT-6). Without an event, it only frees the lane.
+// recordOutcome applies an event to the job's entry, releases the lane and runs the hooks. The
+// event is built by a function, because the rules may ask for the ledger's answers and then need
+// the event again with them. If that function is nil, only the lane is released.
 //
-// On a slow disk, many wait for their turn to write. Whoever gives up too early never has
-// one. So a worker gives each try more time than the last one.
+// If the store fails, recordOutcome retries until ctx ends, as it does when the lease is lost or
+// the worker stops, or until the caller of DeliverOnce has gone. It then makes one last try
+// (OUT-6).
+//
+// On a slow disk many jobs queue for the write lock, and a job that always times out early would
+// never get it. So in a worker, each try gets a longer timeout than the one before.
 func (j *job) recordOutcome(ctx context.Context, event func(*outbox.Ledger) outbox.Event) eventResult {
 	var ledger *outbox.Ledger
-	maybeCommitted := false // a commit may have worked
+	maybeCommitted := false // a failed try may have been committed
 	timeout := j.s.config.BookkeepingTimeout
 	endWrite := sync.OnceFunc(j.slot.beginWrite())
 	defer func() { endWrite() }()
@@ -69,7 +73,7 @@ func (j *job) recordOutcome(ctx context.Context, event func(*outbox.Ledger) outb
 	}
 }
 
-// sleep waits for d, or until the worker stops or the caller of DeliverOnce has gone.
+// sleep waits for d, or until ctx or the context of DeliverOnce ends.
 func (j *job) sleep(ctx context.Context, d time.Duration) {
 	var callerGone <-chan struct{}
 	if j.callerCtx != nil {
@@ -84,7 +88,7 @@ func (j *job) sleep(ctx context.Context, d time.Duration) {
 	}
 }
 
-// logResult logs the result. It is a warning if a person is needed.
+// logResult logs the result of a job, as a warning if the entry now needs a person.
 func (j *job) logResult(result eventResult) {
 	log := j.s.log.With("entry", j.entry.ID, "workspace", j.lane.Workspace, "session", j.lane.Session, "attempt", j.entry.AttemptNo)
 	switch e := result.entry; {
@@ -99,8 +103,8 @@ func (j *job) logResult(result eventResult) {
 	}
 }
 
-// commitEvent applies the event to the job's entry in one transaction. It takes no longer than
-// limit, and after the end of ctx no longer than BookkeepingTimeout.
+// commitEvent runs applyAndRelease in one transaction, which takes no longer than timeout. The end
+// of ctx does not cancel the transaction, but leaves it at most BookkeepingTimeout more.
 func (j *job) commitEvent(
 	ctx context.Context, timeout time.Duration, event func(*outbox.Ledger) outbox.Event, ledger *outbox.Ledger,
 ) (result eventResult, err error) {
@@ -115,6 +119,9 @@ func (j *job) commitEvent(
 	return result, err
 }
 
+// applyAndRelease applies the event, if there is one, and drops the lane's lease if this job still
+// holds it. The result of a send is applied even without the lease, because the rules accept a late
+// success.
 func (j *job) applyAndRelease(w storage.LaneWriter, event func(*outbox.Ledger) outbox.Event, ledger *outbox.Ledger) (eventResult, error) {
 	lease, ok, err := w.Lease()
 	if err != nil {
@@ -138,10 +145,11 @@ func (j *job) applyAndRelease(w storage.LaneWriter, event func(*outbox.Ledger) o
 	return result, nil
 }
 
-// applyEvent applies an event to an entry, also if another worker has the lane. If the rules
-// refuse the event, nothing changes, and there is no error. If there is no hook, a
-// worker marks it as done. Other callers leave that to the workers, which may have one
-// (OUT-7).
+// applyEvent applies an event to an entry, whoever holds the lane. If the rules refuse the event,
+// nothing changes and there is no error.
+//
+// ByWorker matters for a delivered entry if this Service has no delivered hook. A worker then marks
+// the hook as done. A sweep leaves it to the workers, which may have a hook (OUT-7).
 func (s *Service) applyEvent(w storage.LaneWriter, route Route, id string, event outbox.Event, byWorker bool) (eventResult, error) {
 	entry, ok, err := w.Entry(id)
 	if err != nil {

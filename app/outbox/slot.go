@@ -1,18 +1,21 @@
 package outbox
 
-// slot is the place of a job in the pool of a worker. A slow job leaves the pool while it
-// waits for its receiver, but not while it waits for the store. Otherwise a worker on a
-// slow disk would take more and more lanes and finish none (OUT-6).
+// slot is a job's place in the pool of a worker. A slow job gives up its place while it waits for
+// its receiver, but occupies it again while it writes to the store. Otherwise a worker on a slow
+// disk would take more and more lanes and finish none (OUT-6). The worker's mutex guards the
+// fields.
 type slot struct {
 	w        *worker
-	writes   int  // running changes of the store
+	writes   int  // write transactions in progress
 	slow     bool // the job is older than SlowAfter
 	finished bool
 }
 
+// occupied reports whether the job counts against Config.Workers.
 func (s *slot) occupied() bool { return !s.finished && (!s.slow || s.writes > 0) }
 
-// update runs fn, which changes the fields, and counts the slot again.
+// update calls fn to change the slot's fields under the worker's mutex, and adjusts the worker's
+// count of slots in use.
 func (s *slot) update(fn func()) {
 	s.w.mu.Lock()
 	defer s.w.mu.Unlock()
@@ -27,8 +30,8 @@ func (s *slot) update(fn func()) {
 	}
 }
 
-// beginWrite says that a change of the store begins. Call done after it. S is nil outside of a
-// worker.
+// beginWrite occupies the slot for a write to the store, until end is called. It does nothing on a
+// nil slot, which is what a job of DeliverOnce has.
 func (s *slot) beginWrite() (end func()) {
 	if s == nil {
 		return func() {}

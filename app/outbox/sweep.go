@@ -8,7 +8,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// The names of the sweep counters and of the time of the last scan in the store.
+// These are the names under which the store keeps the totals of sweeps, and the time when a worker
+// was last seen running.
 const (
 	figureCompleted     = "sweep.completed"
 	figureRearmed       = "sweep.rearmed"
@@ -17,12 +18,12 @@ const (
 	figureLastLoop      = "loop_ms" // Unix milliseconds
 )
 
-// Sweep has the results of a sweep.
+// Sweep counts the results of a sweep, which rechecks the entries in error.
 type Sweep struct {
-	Completed     int `json:"completed"`     // the receiver has them
+	Completed     int `json:"completed"`     // the receiver turned out to have them
 	Rearmed       int `json:"rearmed"`       // will be sent or verified again
 	Unchanged     int `json:"unchanged"`     // still in error
-	Indeterminate int `json:"indeterminate"` // the ledger could not be asked
+	Indeterminate int `json:"indeterminate"` // the query to the ledger failed
 }
 
 func (a *Sweep) add(b Sweep) {
@@ -32,9 +33,9 @@ func (a *Sweep) add(b Sweep) {
 	a.Indeterminate += b.Indeterminate
 }
 
-// SweepWorkspaceParkedErrors asks the ledger about the entries in error of a workspace.
-// It returns how many are complete or will be sent or verified again. Without a ledger
-// it returns 0. It does not change entries that have changed meanwhile.
+// SweepWorkspaceParkedErrors queries the ledger about a workspace's entries in error. It returns
+// how many of them turned out to be delivered, or will be sent again. Without a ledger it returns
+// 0. An entry that changes during the sweep is left alone.
 func (s *Service) SweepWorkspaceParkedErrors(ctx context.Context, workspaceID string) (int, error) {
 	if err := requireWorkspace(workspaceID); err != nil {
 		return 0, err
@@ -43,9 +44,9 @@ func (s *Service) SweepWorkspaceParkedErrors(ctx context.Context, workspaceID st
 	return done.Completed + done.Rearmed, err
 }
 
-// SweepWorkspaceUnverifiable verifies the entries in error of a workspace whose outcome
-// is unknown, and returns their number. Call it when the receiver can be reached again.
-// Run does this itself.
+// SweepWorkspaceUnverifiable schedules a new verification for each of a workspace's entries in
+// error whose outcome is unknown, and returns their number. Call it when the receiver is reachable
+// again. Run does this itself.
 func (s *Service) SweepWorkspaceUnverifiable(ctx context.Context, workspaceID string) (int, error) {
 	if err := requireWorkspace(workspaceID); err != nil {
 		return 0, err
@@ -54,7 +55,8 @@ func (s *Service) SweepWorkspaceUnverifiable(ctx context.Context, workspaceID st
 	return done.Rearmed, err
 }
 
-// SweepWorkspace does both sweeps.
+// SweepWorkspace does the work of SweepWorkspaceParkedErrors and then that of
+// SweepWorkspaceUnverifiable.
 func (s *Service) SweepWorkspace(ctx context.Context, workspaceID string) (Sweep, error) {
 	if err := requireWorkspace(workspaceID); err != nil {
 		return Sweep{}, err
@@ -65,6 +67,7 @@ func (s *Service) SweepWorkspace(ctx context.Context, workspaceID string) (Sweep
 	return done, errors.Join(err, unknownErr)
 }
 
+// sweepByLedger applies the ledger's answers to a workspace's entries in error.
 func (s *Service) sweepByLedger(ctx context.Context, workspace string) (Sweep, error) {
 	route := s.routeOrDefault(workspace)
 	if route.Ledger == nil {
@@ -82,21 +85,23 @@ func (s *Service) sweepByLedger(ctx context.Context, workspace string) (Sweep, e
 	})
 }
 
+// restartVerifications moves a workspace's entries in error back to verifying, if their outcome is
+// unknown and the route can resolve that.
 func (s *Service) restartVerifications(ctx context.Context, workspace string) (Sweep, error) {
 	route := s.routeOrDefault(workspace)
 	return s.sweep(ctx, workspace, func(e Entry) (Sweep, error) {
 		if _, _, err := s.policyFor(route).Next(e, outbox.Reached{}, s.now()); err != nil {
-			return Sweep{}, nil // no transaction is needed
+			return Sweep{}, nil // the event does not apply, so spare the transaction
 		}
 		return s.sweepEntry(ctx, route, e, outbox.Reached{})
 	})
 }
 
-// pageSize is how many entries a sweep reads at once.
+// pageSize is how many entries forEachEntry reads at once.
 const pageSize = 100
 
-// sweep calls one for each entry in error of a workspace, page by page, and adds up the
-// results.
+// sweep calls sweepOne for each of a workspace's entries in error. It returns the sum of the
+// results, and adds that to the totals in the store.
 func (s *Service) sweep(ctx context.Context, workspace string, sweepOne func(Entry) (Sweep, error)) (total Sweep, err error) {
 	defer func() {
 		if total != (Sweep{}) {
@@ -114,8 +119,8 @@ func (s *Service) sweep(ctx context.Context, workspace string, sweepOne func(Ent
 	return total, err
 }
 
-// forEachEntry calls one for the selected entries, until one fails or ctx ends. Each page has its
-// own snapshot. The entries have no text.
+// forEachEntry calls visit for the selected entries, until it fails or ctx ends. The entries lack
+// their text and model. Each page is read in its own snapshot, and visit runs outside of it.
 func (s *Service) forEachEntry(ctx context.Context, query storage.EntryQuery, visit func(Entry) error) error {
 	query.Limit, query.HeadsOnly = pageSize, true
 	for {
@@ -166,8 +171,8 @@ func (s *Service) sweepEntry(ctx context.Context, route Route, e Entry, event ou
 	return Sweep{Unchanged: 1}, nil
 }
 
-// sweepAll sweeps every workspace of the routes that has entries in error, and stores
-// the time.
+// sweepAll runs sweepByLedger for each workspace of the routes that has entries in error, and then
+// records a heartbeat.
 func (s *Service) sweepAll(ctx context.Context, routes []Route) {
 	workspaces := map[string]bool{}
 	err := s.forEachEntry(ctx, storage.EntryQuery{Status: StatusError}, func(e Entry) error {
@@ -187,16 +192,17 @@ func (s *Service) sweepAll(ctx context.Context, routes []Route) {
 	s.recordHeartbeat(ctx)
 }
 
-// recordHeartbeat stores the time, which shows that a worker is running.
+// recordHeartbeat stores the current time for Status.LastLoopAt, which shows that a worker is
+// running.
 func (s *Service) recordHeartbeat(ctx context.Context) {
 	if err := s.store.Count(ctx, nil, map[string]int64{figureLastLoop: s.now().UnixMilli()}); err != nil && ctx.Err() == nil {
 		s.log.Warn("the mark of the loop could not be stored", "err", err)
 	}
 }
 
-// recordContact records whether a workspace's receiver has answered. After the start, and
-// after it did not answer, the first answer starts a verification of entries with an
-// unknown outcome.
+// recordContact records whether a workspace's receiver has responded. The first response after the
+// start or after a failure marks the workspace as reconnected. The next upkeep then restarts the
+// verification of its entries with an unknown outcome.
 func (s *Service) recordContact(workspace string, responded bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -209,7 +215,7 @@ func (s *Service) recordContact(workspace string, responded bool) {
 	}
 }
 
-// takeReconnected returns the workspaces whose receivers answer again, and clears the list.
+// takeReconnected returns the reconnected workspaces, and clears the list.
 func (s *Service) takeReconnected() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -218,7 +224,7 @@ func (s *Service) takeReconnected() []string {
 	return workspaces
 }
 
-// requeueReconnected puts a workspace back into that list.
+// requeueReconnected puts a workspace back on the list of reconnected ones.
 func (s *Service) requeueReconnected(workspace string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -11,7 +11,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// job is one action in a lane whose lease this worker has.
+// job is one send or verification in a lane that this worker has leased.
 type job struct {
 	s                *Service
 	route            Route
@@ -19,19 +19,20 @@ type job struct {
 	lease            outbox.Lease
 	entry            Entry // as it was stored with the lease
 	action           outbox.Action
-	newAttempt       bool            // the entry was pending, so this send repeats no open one
-	priorSendRunning bool            // the process of the last send is still running, so nothing can be verified
+	newAttempt       bool            // the entry was pending, so this send does not repeat an open attempt
+	priorSendRunning bool            // the process of the last send is still running, so nothing can be verified yet
 	receiverChanged  bool            // the last send is open, and went to another receiver
 	callerCtx        context.Context // the context of DeliverOnce; nil in a worker
-	stopRenewing     func()          // ends the renewals of the lease; can be called again
-	slot             *slot           // in the pool; nil in DeliverOnce
+	stopRenewing     func()          // ends the renewals of the lease; may be called twice
+	slot             *slot           // the job's place in the pool; nil in DeliverOnce
 }
 
-// errLaneTaken says that another worker has the lane.
+// errLaneTaken rolls back the transaction of takeLane if a live worker holds the lane.
 var errLaneTaken = errors.New("another worker has the lane")
 
-// takeLane takes a lane, marks interrupted sends for verification, and stores the next
-// action, in one commit. The job is nil if there is nothing to do (OUT-5, OUT-6).
+// takeLane leases a lane, marks its interrupted sends for verification, and stores the start of its
+// next job, all in one commit (OUT-5, OUT-6). The job is nil if nothing is due, or if another
+// worker holds the lane. Recovered is the number of interrupted sends.
 func (s *Service) takeLane(ctx context.Context, lane outbox.Lane, route Route) (j *job, recovered int, err error) {
 	err = s.store.UpdateLane(ctx, lane, func(w storage.LaneWriter) (err error) {
 		j, recovered, err = s.takeLaneInTx(w, lane, route)
@@ -48,9 +49,10 @@ func (s *Service) takeLane(ctx context.Context, lane outbox.Lane, route Route) (
 	return nil, 0, err
 }
 
-// isSending reports whether e is the job's entry and is still being sent by this job.
+// isSending reports whether e is the job's entry, stored as being sent by this job.
 func (j *job) isSending(e Entry) bool { return e.ID == j.entry.ID && e.SendToken == j.lease.Token }
 
+// takeLaneInTx is the body of takeLane's transaction, and has the same results.
 func (s *Service) takeLaneInTx(w storage.LaneWriter, lane outbox.Lane, route Route) (*job, int, error) {
 	hasDeadLease, err := s.checkLaneFree(w, lane)
 	if err != nil {
@@ -67,8 +69,8 @@ func (s *Service) takeLaneInTx(w storage.LaneWriter, lane outbox.Lane, route Rou
 	return j, recovered, err
 }
 
-// checkLaneFree returns errTaken if the lane may not be taken. Stale says that the lane still
-// has the lease of another worker.
+// checkLaneFree returns errLaneTaken if the lane's lease may belong to a live worker. If the error
+// is nil, hasLease reports that a dead worker has left its lease behind.
 func (s *Service) checkLaneFree(w storage.LaneReader, lane outbox.Lane) (hasLease bool, err error) {
 	lease, ok, err := w.Lease()
 	if err != nil || !ok {
@@ -85,7 +87,9 @@ func (s *Service) checkLaneFree(w storage.LaneReader, lane outbox.Lane) (hasLeas
 	return true, nil
 }
 
-// recoverInterrupted marks the lane's sends without a live lease for verification.
+// recoverInterrupted marks the lane's running sends for verification. The lane must be free, which
+// means that their workers are dead. It returns the lane's entries without their texts, as they are
+// afterwards, and the number of marked ones.
 func (s *Service) recoverInterrupted(w storage.LaneWriter, route Route) (heads []Entry, recovered int, err error) {
 	heads, err = w.Heads()
 	if err != nil {
@@ -108,8 +112,8 @@ func (s *Service) recoverInterrupted(w storage.LaneWriter, route Route) (heads [
 	return heads, recovered, nil
 }
 
-// stageNextJob stores the lease and the beginning of the next action in a lane. It returns
-// nil if nothing is due.
+// stageNextJob chooses the lane's next job, and stores its lease and, for a send, its start. It
+// returns nil if nothing is due.
 func (s *Service) stageNextJob(w storage.LaneWriter, lane outbox.Lane, route Route, heads []Entry) (*job, error) {
 	if route.Deliverer == nil {
 		return nil, nil
@@ -141,8 +145,9 @@ func (s *Service) stageNextJob(w storage.LaneWriter, lane outbox.Lane, route Rou
 	return j, w.PutLease(j.lease)
 }
 
-// nextAction returns the next action in a lane, and its whole entry. Some entries can only be
-// found unreadable when all of them is read (OUT-12).
+// nextAction returns the next action in a lane, and its entry with the text. An entry may turn out
+// to be unreadable only when all of it is read. It is then replaced in heads, and the choice is
+// repeated (OUT-12).
 func nextAction(w storage.LaneReader, p outbox.Policy, order Order, heads []Entry, now time.Time) (Entry, outbox.Action, error) {
 	for {
 		head, action := p.Choose(heads, order, now)
@@ -161,8 +166,8 @@ func nextAction(w storage.LaneReader, p outbox.Policy, order Order, heads []Entr
 	}
 }
 
-// stageSend stores the beginning of a send. If it repeats one that is still open, it
-// keeps the name at the receiver.
+// stageSend stores the start of a send. A new attempt gets a new PeerID, and a repetition of an
+// open attempt keeps the old one.
 func (j *job) stageSend(w storage.LaneWriter, policy outbox.Policy, now time.Time) error {
 	next, _, err := policy.Next(j.entry, outbox.StageOut{Token: j.lease.Token, Deliverer: j.route.Deliverer.Kind(), PeerID: j.entry.PeerID}, now)
 	if err != nil {

@@ -13,15 +13,15 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// Limits of an accepted prompt (OUT-1).
+// The size limits of a prompt's text and model (OUT-1).
 const (
 	MaxTextBytes  = 100 << 10
 	MaxModelBytes = 16 << 10
 )
 
-// Acceptance is a prompt that a client wants to hand over.
+// Acceptance is a prompt that a client asks the outbox to accept.
 type Acceptance struct {
-	ID              string // of the new entry
+	ID              string // the id for the new entry
 	Lane            Lane
 	UserID          string // may be empty
 	ClientMessageID string // may be empty; then duplicates are not detected
@@ -64,7 +64,8 @@ func invalidError(remedy, format string, args ...any) error {
 	return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf(format, args...), Remedy: remedy}
 }
 
-// Digest returns a hash of the text and the model.
+// Digest returns a hash of the text and the model. It shows whether a duplicate has the same
+// content as the original.
 func (a Acceptance) Digest() string {
 	h := sha256.New()
 	var size [8]byte
@@ -75,7 +76,8 @@ func (a Acceptance) Digest() string {
 	return hex.EncodeToString(h.Sum(nil))
 }
 
-// compactJSON removes spaces between JSON tokens.
+// compactJSON removes the white space between JSON tokens. It returns nil for empty or invalid
+// JSON.
 func compactJSON(model json.RawMessage) []byte {
 	var b bytes.Buffer
 	if len(model) == 0 || json.Compact(&b, model) != nil {
@@ -84,7 +86,8 @@ func compactJSON(model json.RawMessage) []byte {
 	return b.Bytes()
 }
 
-// Dedupe records a client message id of a lane.
+// Dedupe records that a client message id has been used in a lane, so that a repeated Accept stores
+// nothing. It outlives its entry.
 type Dedupe struct {
 	Lane            Lane
 	ClientMessageID string
@@ -94,24 +97,25 @@ type Dedupe struct {
 	Final           string    // StatusDelivered or StatusDismissed; empty while the entry exists
 }
 
-// Expired reports whether the record may be deleted: its entry is gone, and it was
-// accepted DedupeTTL ago or longer (OUT-1).
+// Expired reports whether a dedupe record may be deleted: its entry is gone, and it was accepted at
+// least DedupeTTL ago (OUT-1).
 func (c Config) Expired(d Dedupe, now time.Time) bool {
 	return d.Final != "" && !now.Before(d.AcceptedAt.Add(c.DedupeTTL))
 }
 
-// Hold parks a workspace. New entries in it are parked too.
+// Hold records that a workspace is parked. While it exists, nothing is sent to the workspace, and
+// new entries are parked too.
 type Hold struct {
 	Reason string
 	Since  time.Time // UTC, milliseconds
 }
 
-// Facts has what Admit needs to know.
+// Facts is the stored state that [Config.Admit] decides on.
 type Facts struct {
 	Dedupe *Dedupe // the record of the client message id, or nil
-	Status string  // of the record's entry, while it exists
-	Held   int     // number of entries in the lane
-	Hold   *Hold   // of the workspace, or nil
+	Status string  // the status of Dedupe's entry, while that exists
+	Held   int     // the number of entries in the lane
+	Hold   *Hold   // nil unless the workspace is parked
 }
 
 // Duplicate is the error for a client message id that was accepted before.
@@ -129,8 +133,9 @@ func (d *Duplicate) Error() string {
 	return text
 }
 
-// Admit decides about an acceptance that passed Check. It returns the new entry, a
-// *Duplicate, also if the lane is full, or ErrCapped (OUT-1).
+// Admit decides whether to accept a prompt that has passed Check, and returns the new entry. The
+// error is a *Duplicate if the client message id is known, and otherwise ErrCapped if the lane is
+// full (OUT-1).
 func (c Config) Admit(a Acceptance, facts Facts, now time.Time) (Entry, error) {
 	if d := facts.Dedupe; a.ClientMessageID != "" && d != nil && !c.Expired(*d, now) {
 		state := d.Final

@@ -5,8 +5,8 @@ import "time"
 // Order says which entry of a lane is sent next.
 type Order string
 
-// The values of Order: the oldest entry that is due, or always the first entry of the
-// lane (OUT-2).
+// The values of Order. OrderDue sends the oldest entry that is due, so later entries can overtake
+// one that waits or is in error. OrderStrict sends only the first entry of the lane (OUT-2).
 const (
 	OrderDue    Order = "due"
 	OrderStrict Order = "strict"
@@ -22,9 +22,9 @@ const (
 	Verify                  // find out whether the last send arrived
 )
 
-// Choose returns the next action in a lane at now, and its entry (OUT-2, OUT-3).
-// Entries must be those of the lane in the order of acceptance. Unreadable ones are
-// never due. With Rest, the entry has no meaning.
+// Choose returns the next action in a lane at now, and the entry that it applies to (OUT-2, OUT-3).
+// Entries must be the lane's, in the order of acceptance. Unreadable entries are never due. If the
+// action is Rest, the returned entry is empty.
 func (p Policy) Choose(entries []Entry, order Order, now time.Time) (Entry, Action) {
 	for _, e := range entries {
 		if e.Sending() {
@@ -45,14 +45,15 @@ func (p Policy) Choose(entries []Entry, order Order, now time.Time) (Entry, Acti
 	return Entry{}, Rest
 }
 
-// mustVerifyFirst reports whether an entry with an unknown outcome is verified before it is sent.
-// A restored entry is sent if nothing can verify it, because a person has unparked it.
+// mustVerifyFirst reports whether the entry's last send must be verified before the entry is sent
+// again. An entry from a restored backup is sent anyway if there is neither a verifier nor a
+// ledger, because a person has chosen to unpark it.
 func (p Policy) mustVerifyFirst(e Entry) bool {
 	return e.inDoubt() && !p.canResendUnverified(e) && (p.Verifiable || p.Ledgered || !e.fromBackup())
 }
 
-// canResendUnverified reports whether an entry with an unknown outcome is simply sent again,
-// because the receiver ignores entries that it already has.
+// canResendUnverified reports whether an entry with an unknown outcome may simply be sent again,
+// because the receiver ignores duplicates. Each such send counts as a verification.
 func (p Policy) canResendUnverified(e Entry) bool {
 	return p.Idempotent && e.VerifyAttempts < p.Config.MaxVerifyAttempts
 }

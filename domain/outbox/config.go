@@ -7,64 +7,64 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// Config has the limits and times of an outbox. A zero field means its default.
+// Config holds the limits and timings of an outbox. A zero field means its default.
 type Config struct {
 	MaxAttempts          int           // failed sends before an entry goes to error
-	Cap                  int           // entries in a lane
+	Cap                  int           // the most entries in one lane
 	DedupeTTL            time.Duration // minimum time for which a client message id is remembered
 	DeliveryTimeout      time.Duration // for one send
-	RetryBackoff         time.Duration // before the second send; doubles
-	MaxBackoff           time.Duration
+	RetryBackoff         time.Duration // the pause before the second send; it doubles after each failure
+	MaxBackoff           time.Duration // the limit of that doubling
 	VerifyDelay          time.Duration // from an unknown outcome to the first verification
-	VerifyBackoff        time.Duration // between verifications; doubles
-	MaxVerifyBackoff     time.Duration
-	MaxVerifyAttempts    int
-	MaxTransientFailures int
-	ParkedSweepInterval  time.Duration // between two sweeps of Run
-	LeaseTTL             time.Duration // of a lane; it is renewed after about a third
+	VerifyBackoff        time.Duration // the first pause between verifications; it doubles each time
+	MaxVerifyBackoff     time.Duration // the limit of that doubling
+	MaxVerifyAttempts    int           // inconclusive verifications before an entry goes to error
+	MaxTransientFailures int           // transient failures before an entry goes to error
+	ParkedSweepInterval  time.Duration // between two sweeps of the entries in error
+	LeaseTTL             time.Duration // the length of a lane's lease, which is renewed after about a third
 	VerifyTimeout        time.Duration // for one verification
-	ProbeTimeout         time.Duration // for one question to the ledger
+	ProbeTimeout         time.Duration // for one query to the ledger
 	BookkeepingTimeout   time.Duration // for storing an outcome, and for one hook
 	Tick                 time.Duration // between two searches for work
-	Workers              int           // number of sends and verifications at once, without slow ones
+	Workers              int           // concurrent sends and verifications, not counting those older than SlowAfter
 }
 
 // DefaultConfig returns the defaults.
 func DefaultConfig() Config {
-	c, _ := Config{}.Complete() // it has no value that could be wrong
+	c, _ := Config{}.Complete() // the zero Config is valid
 	return c
 }
 
-// Times and numbers that are not configurable.
+// These timings and limits are not configurable.
 const (
-	// PriorDelay is the pause while the receiver is still deciding about an earlier
-	// attempt.
+	// PriorDelay is the pause before the next check while the receiver is still deciding about an
+	// earlier attempt.
 	PriorDelay = 15 * time.Second
-	// AbsentGap is the minimum time between two checks that prove that a prompt is
-	// absent.
+	// AbsentGap is the minimum time between the two checks that together prove that a prompt did
+	// not arrive.
 	AbsentGap = 3 * time.Second
 	// MaxRetryAfter is the longest pause that a receiver can ask for.
 	MaxRetryAfter = time.Hour
 	// MinLeaseTTL is the shortest lease. A third of it must be enough for a commit.
 	MinLeaseTTL = 2 * time.Second
-	// MaxInFlight is the number of lanes that one worker works on at once, with slow
-	// ones.
+	// MaxInFlight is the most lanes that one worker serves at once, including slow ones.
 	MaxInFlight = 256
-	// SlowAfter is the age from which a send does not count for Workers (OUT-3).
+	// SlowAfter is the duration after which a running send no longer counts against Config.Workers
+	// (OUT-3).
 	SlowAfter = 2 * time.Second
-	// StopGrace is how long a deliverer, a verifier, a ledger or a hook may continue
-	// after its context has ended. Then the worker stops waiting for it.
+	// StopGrace is how long a worker still waits for a deliverer, verifier, ledger or hook after
+	// cancelling its context.
 	StopGrace = 30 * time.Second
 )
 
 // Setting is one field of a Config.
 type Setting struct {
-	Key      string // its name in a configuration file
-	Value    any    // points at the field: *int or *time.Duration
-	complete func() error
+	Key      string       // its name in a configuration file
+	Value    any          // points at the field: *int or *time.Duration
+	complete func() error // fills in the default, and checks the minimum
 }
 
-// Settings lists all fields of c, with their defaults and least values.
+// Settings lists all fields of c. It is the one table of their keys, defaults and minimums.
 func Settings(c *Config) []Setting {
 	const ms = time.Millisecond
 	return []Setting{
@@ -120,7 +120,7 @@ func (c Config) Complete() (Config, error) {
 	return c, nil
 }
 
-// FieldError says which field of a Config has a value that cannot work.
+// FieldError reports an invalid field of a Config.
 type FieldError struct {
 	Key    string // the field's name in a configuration file: lease_ttl for LeaseTTL
 	Reason string // such as: is 1s and must be at least 2s
@@ -145,12 +145,13 @@ func fieldError(key string, value any, problem string) error {
 	}
 }
 
-// LongestDelay is the longest possible time until an entry is due.
+// LongestDelay is the furthest into the future that the rules can schedule an entry.
 func (c Config) LongestDelay() time.Duration {
 	return max(c.MaxBackoff, c.VerifyDelay, c.MaxVerifyBackoff, MaxRetryAfter, PriorDelay)
 }
 
-// Backoff returns a pause. It starts at base and doubles with each failure, up to most.
+// Backoff returns the pause after a number of failures. It is base after the first failure, and
+// doubles with each further one, up to most.
 func Backoff(base, most time.Duration, failures int) time.Duration {
 	for range failures - 1 {
 		if base >= most/2 {

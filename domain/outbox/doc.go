@@ -1,9 +1,13 @@
-// Package outbox has the rules of the outbox: what an entry is, and what can happen to
-// it and when. [Policy.Next] is the table of all transitions. It is a pure function of
-// an entry, an event, the policy and the time. Sends, verifications, questions to the
-// ledger and hooks are effects. Their results come back as events.
+// Package outbox holds the rules of the outbox. An [Entry] is an accepted prompt, and a [Lane] is
+// the session that it is for. Start reading at [Policy.Next] in transition.go, the state machine of
+// an entry. It is a pure function of an entry, an event, the policy and the time. The worker in
+// package app/outbox does the I/O, and feeds the results back as events.
 //
-// Two things always hold. No entry is lost: it is deleted only after it was delivered
-// or dismissed. And if nobody knows whether a prompt arrived, it is not sent again,
-// unless a verifier or a person says so, or the receiver ignores duplicates.
+// A send can end with an unknown outcome, for example after a timeout. A route may have two ways to
+// resolve that. A verifier checks whether the last send arrived. A ledger is the receiver's own
+// record of each numbered attempt.
+//
+// Two invariants always hold. No entry is lost: it is deleted only after it was delivered or
+// dismissed. And an entry with an unknown outcome is not sent again, unless a verifier or a person
+// says so, or the receiver ignores duplicates.
 package outbox

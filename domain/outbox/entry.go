@@ -6,29 +6,30 @@ import (
 	"time"
 )
 
-// Lane is a session of a workspace. At most one entry of a lane is being sent or
-// verified at any time. Lanes do not wait for each other.
+// Lane identifies the queue of prompts for one session of a workspace. At most one entry of a lane
+// is being sent or verified at any time. Lanes do not wait for each other.
 type Lane struct{ Workspace, Session string }
 
-// The states of an entry.
+// The statuses of an entry.
 const (
-	StatusPending    = "pending"    // waits for its send
-	StatusDelivering = "delivering" // is being sent, or the receiver still decides about an earlier attempt
-	StatusVerifying  = "verifying"  // its outcome is unknown and is being verified
-	StatusError      = "error"      // stopped: a person or a sweep decides
-	StatusParked     = "parked"     // held back by a person
+	StatusPending    = "pending"    // waiting to be sent
+	StatusDelivering = "delivering" // being sent, or the receiver is still deciding about an earlier attempt
+	StatusVerifying  = "verifying"  // the outcome of its last send is unknown, and is being verified
+	StatusError      = "error"      // given up, until a person or a sweep resumes it
+	StatusParked     = "parked"     // its workspace is parked
 )
 
-// The states of a duplicate whose entry is gone.
+// The final statuses. The entry itself is deleted, so they appear in its Dedupe record and in a
+// Duplicate.
 const (
 	StatusDelivered = "delivered"
 	StatusDismissed = "dismissed"
 )
 
-// StatusUnreadable is the status in List of a row that cannot be read (OUT-12).
+// StatusUnreadable is the status with which a damaged row is listed (OUT-12).
 const StatusUnreadable = "unreadable"
 
-// The reasons of an entry in error.
+// The values of Entry.Reason for an entry in error.
 const (
 	ReasonFailed       = "failed too often"
 	ReasonRefused      = "refused for good"
@@ -37,8 +38,8 @@ const (
 	ReasonNoVerifier   = "no verifier"  // nothing can find out whether the last send arrived
 )
 
-// Entry is an accepted prompt. Times are UTC, cut to milliseconds. A zero time means
-// none.
+// Entry is an accepted prompt with its delivery state. Times are in UTC and truncated to
+// milliseconds. A zero time means none.
 type Entry struct {
 	ID              string          `json:"id"` // ob_ and a UUID of version 7
 	WorkspaceID     string          `json:"workspaceID"`
@@ -52,20 +53,21 @@ type Entry struct {
 	Status         string    `json:"status"`
 	Reason         string    `json:"reason,omitempty"`    // why it is parked or in error
 	LastError      string    `json:"lastError,omitempty"` // at most MaxErrorBytes, in one line
-	Unknown        bool      `json:"unknown,omitempty"`   // nobody knows whether the last send arrived; a pending entry then comes from a backup
+	Unknown        bool      `json:"unknown,omitempty"`   // the last send may or may not have arrived; on a pending entry, it marks a restored backup
 	Attempts       int       `json:"attempts"`            // failed sends since the last retry
-	AttemptNo      int       `json:"attemptNo"`           // number of the last send; never falls
+	AttemptNo      int       `json:"attemptNo"`           // the number of the last send; never decreases
 	FailedNo       int       `json:"failedNo,omitempty"`  // number of the last send that has certainly failed
 	LastAttemptAt  time.Time `json:"lastAttemptAt,omitzero"`
-	VerifyAttempts int       `json:"verifyAttempts,omitempty"`
-	TransientFails int       `json:"transientFails,omitempty"`
-	NextAttemptAt  time.Time `json:"nextAttemptAt,omitzero"` // not sent before; zero means now
-	PriorSince     time.Time `json:"priorSince,omitzero"`    // since when the receiver has been deciding about an earlier attempt
-	Deliverer      string    `json:"deliverer,omitempty"`    // kind of the deliverer of the last send
-	PeerID         string    `json:"peerID,omitempty"`       // name of the last send at the receiver
+	VerifyAttempts int       `json:"verifyAttempts,omitempty"` // inconclusive verifications of the last send
+	TransientFails int       `json:"transientFails,omitempty"` // sends that found the receiver unavailable
+	NextAttemptAt  time.Time `json:"nextAttemptAt,omitzero"`   // not sent or verified before this time; zero means now
+	PriorSince     time.Time `json:"priorSince,omitzero"`      // since when the receiver has been deciding about an earlier attempt
+	Deliverer      string    `json:"deliverer,omitempty"`      // the Kind of the last send's deliverer
+	PeerID         string    `json:"peerID,omitempty"`         // identifies the last send at the receiver, such as a message id or a process id
 
-	// ParkedFrom is the status to which a parked entry returns. It is StatusError if
-	// the entry went to error while it was parked.
+	// ParkedFrom is the status to which a parked entry returns when it is unparked. The result of a
+	// send that was still running can change it, even to StatusError. ParkedError is LastError as
+	// it was when the entry was parked.
 	ParkedFrom  string `json:"parkedFrom,omitempty"`
 	ParkedError string `json:"parkedError,omitempty"`
 
@@ -73,12 +75,12 @@ type Entry struct {
 	BlockedByInFlight bool          `json:"blockedByInFlight,omitempty"`
 	InFlightFor       time.Duration `json:"inFlightFor,omitempty"`
 	StaleLease        bool          `json:"staleLease,omitempty"`      // the lease of its lane has ended, and no worker has taken the lane yet
-	BlockedBy         string        `json:"blockedBy,omitempty"`       // id of the first entry, which blocks a strict lane
+	BlockedBy         string        `json:"blockedBy,omitempty"`       // the id of the lane's first entry, if the order is strict
 	WorkspaceParked   bool          `json:"workspaceParked,omitempty"` // the entry waits until its workspace is unparked
 
-	// These fields are for stores. SendToken is set while a send runs: it is the token
-	// of the send's lease. Version counts the changes of the row. Seq is the entry's
-	// place in the order of acceptance.
+	// These fields are for stores. SendToken is the token of the send's lease while a send runs,
+	// and empty otherwise. Version counts the changes of the row. Seq is the entry's position in
+	// the order of acceptance.
 	SendToken string `json:"-"`
 	Version   int64  `json:"-"`
 	Seq       int64  `json:"-"`
@@ -87,8 +89,8 @@ type Entry struct {
 // Lane returns the entry's lane.
 func (e Entry) Lane() Lane { return Lane{e.WorkspaceID, e.SessionID} }
 
-// MarshalJSON writes times with exactly three digits after the second, so that they can
-// be sorted as text.
+// MarshalJSON writes times with exactly three fractional digits, so that they can be sorted as
+// text.
 func (e Entry) MarshalJSON() ([]byte, error) {
 	type plain Entry // without this method
 	return json.Marshal(struct {
@@ -100,7 +102,7 @@ func (e Entry) MarshalJSON() ([]byte, error) {
 	}{plain(e), millisecondTime(e.AcceptedAt), millisecondTime(e.LastAttemptAt), millisecondTime(e.NextAttemptAt), millisecondTime(e.PriorSince)})
 }
 
-// millisecondTime is a time that is written as RFC 3339 in UTC with milliseconds.
+// millisecondTime is a time that is marshalled as RFC 3339, in UTC with milliseconds.
 type millisecondTime time.Time
 
 func (s millisecondTime) IsZero() bool { return time.Time(s).IsZero() }
@@ -109,7 +111,7 @@ func (s millisecondTime) MarshalJSON() ([]byte, error) {
 	return time.Time(s).UTC().AppendFormat(nil, `"2006-01-02T15:04:05.000Z"`), nil
 }
 
-// Check returns what is wrong with an entry that a store has read, or nil (OUT-12).
+// Check returns an error if an entry that a store has read is inconsistent (OUT-12).
 func (e Entry) Check() error {
 	switch e.Status {
 	case StatusPending, StatusDelivering, StatusVerifying, StatusError, StatusParked:
@@ -132,7 +134,8 @@ func (e Entry) Check() error {
 	return nil
 }
 
-// Readable returns the entry, or its readable parts if it is not valid (OUT-12).
+// Readable returns a valid entry unchanged. An entry that fails Check is returned with
+// StatusUnreadable, and with the problem in LastError (OUT-12).
 func (e Entry) Readable() Entry {
 	if err := e.Check(); err != nil {
 		e.Status, e.LastError = StatusUnreadable, err.Error()
@@ -140,7 +143,8 @@ func (e Entry) Readable() Entry {
 	return e
 }
 
-// Stage returns the entry's status. For a parked entry, it is the status before that.
+// Stage returns the entry's status, looking through parking: for a parked entry, it returns
+// ParkedFrom.
 func (e Entry) Stage() string {
 	if e.Status == StatusParked {
 		return e.ParkedFrom
@@ -148,18 +152,18 @@ func (e Entry) Stage() string {
 	return e.Status
 }
 
-// Sending reports whether the row says that a send is running. The token of an
-// unreadable entry does not count, because it would block the lane for ever.
+// Sending reports whether the entry is marked as being sent. An unreadable entry never is, because
+// its token would block the lane forever.
 func (e Entry) Sending() bool { return e.SendToken != "" && e.Status != StatusUnreadable }
 
-// Interrupted reports whether the entry's send must be recovered if its lane has no
-// lease. A parked entry waits for unpark instead.
+// Interrupted reports whether the entry has a send that must be recovered, provided that its lane
+// has no lease. It is false for a parked entry, which is recovered after it is unparked.
 func (e Entry) Interrupted() bool {
 	return e.SendToken != "" && (e.Status == StatusDelivering || e.Status == StatusVerifying)
 }
 
-// Waits reports whether the entry waits for its time to be sent or verified. For all
-// others, NextAttemptAt has no meaning.
+// Waits reports whether the entry will be sent or verified once NextAttemptAt has come. For all
+// other entries, NextAttemptAt has no meaning.
 func (e Entry) Waits() bool {
 	switch e.Status {
 	case StatusPending, StatusDelivering, StatusVerifying:
@@ -168,17 +172,18 @@ func (e Entry) Waits() bool {
 	return false
 }
 
-// inDoubt reports whether somebody must find out if the last send arrived.
+// inDoubt reports whether the outcome of the last send is unknown, and the entry has not been given
+// up.
 func (e Entry) inDoubt() bool {
 	return e.Stage() == StatusVerifying || e.Unknown && e.Stage() != StatusError
 }
 
-// fromBackup reports whether the entry was pending in a restored backup. It may have been
-// sent since.
+// fromBackup reports whether the entry was pending in a backup that has been restored. It may have
+// been sent after the backup was made.
 func (e Entry) fromBackup() bool { return e.Unknown && e.Stage() == StatusPending }
 
-// Due reports whether a waiting entry is due. If its time is further away than the
-// longest delay, it was stored with a wrong clock, and the entry is due.
+// Due reports whether the entry waits and its time has come. A time further away than LongestDelay
+// must have been stored with a wrong clock, so such an entry is due too.
 func (c Config) Due(e Entry, now time.Time) bool {
 	return e.Waits() && (!e.NextAttemptAt.After(now) || e.NextAttemptAt.After(now.Add(c.LongestDelay())))
 }

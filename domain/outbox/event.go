@@ -2,32 +2,31 @@ package outbox
 
 import "time"
 
-// Event is something that happens to an entry.
+// Event is an input of [Policy.Next]: something that happens to an entry.
 type Event interface{ event() }
 
 // The events.
 type (
-	// StageOut is the start of a send. The entry is pending and due, or the receiver
-	// was deciding about an earlier attempt. For an idempotent receiver, the outcome
-	// may also be unknown.
+	// StageOut is the start of a send. The entry must be due. It is pending, or repeats an attempt
+	// that the receiver was still deciding about. For an idempotent receiver, it may also repeat an
+	// attempt with an unknown outcome.
 	StageOut struct {
 		Token     string // of the lane's lease
 		Deliverer string // kind of the deliverer
-		PeerID    string // name of this send at the receiver
+		PeerID    string // identifies this send at the receiver
 	}
-	// Settled is the end of a send.
+	// Settled is the end of a send, with its outcome.
 	Settled struct {
 		Token     string // of the send's lease
 		AttemptNo int    // number of the send
 		Outcome   Outcome
 		Err       string        // the deliverer's error
 		After     time.Duration // pause that the receiver has asked for
-		Ledger    *Ledger       // the answer to Probe
+		Ledger    *Ledger       // nil at first; set when the event is repeated after the effect Probe
 	}
-	// Recovered says that the worker of a send has died.
+	// Recovered reports that a send was interrupted because its worker died.
 	Recovered struct{}
-	// Verified is the end of a verification. It also says if nothing can verify the
-	// entry.
+	// Verified is the end of a verification, or the finding that the route has no verifier.
 	Verified struct {
 		Verdict    Verdict
 		Err        string
@@ -35,20 +34,20 @@ type (
 		// Moved says that the last send went to another receiver, so VerdictAbsent proves nothing.
 		// Only the worker of package app/outbox needs it. It stays exported because it was released.
 		Moved  bool
-		Ledger *Ledger
+		Ledger *Ledger // as in Settled
 	}
-	// Retried says that a person wants an entry in error to be sent.
+	// Retried is a person's request to send an entry in error again.
 	Retried struct {
-		Resend bool // also if its outcome is unknown
-		Ask    bool // refuse if the outcome is unknown and nothing can verify it
+		Resend bool // send it even if its outcome is unknown
+		Ask    bool // refuse with NeedsConfirmation if the outcome is unknown and nothing can verify it
 	}
-	// Swept has the ledger's answer about an entry in error.
+	// Swept carries the ledger's answers about an entry in error, from a sweep.
 	Swept struct{ Ledger Ledger }
-	// Reached says that the receiver can be reached again.
+	// Reached reports that the receiver is reachable again.
 	Reached struct{}
-	// Parked says that a person parks the workspace.
+	// Parked reports that a person has parked the entry's workspace.
 	Parked struct{ Reason string }
-	// Unparked says that a person unparks the workspace.
+	// Unparked reports that a person has unparked the entry's workspace.
 	Unparked struct{}
 )
 
@@ -65,15 +64,16 @@ func (Unparked) event()  {}
 // Effect is what the worker must do after a transition.
 type Effect uint8
 
-// The values of Effect. For Probe, the worker asks the ledger about the attempts FailedNo
-// and FailedNo + 1 of the returned entry, and repeats the event with the answer.
+// The values of Effect. For Probe, the worker queries the ledger about the attempts FailedNo and
+// FailedNo + 1 of the returned entry. It then applies the same event to the stored entry again,
+// with the answers in the event's Ledger field.
 const (
 	Store  Effect = iota // store the entry
-	Probe                // change nothing, and ask the ledger
+	Probe                // store nothing yet, and query the ledger
 	Finish               // delete the entry and store a delivered record in the same commit, then run the delivered hook
 )
 
-// Refusal says why an event changes nothing.
+// Refusal is the error of [Policy.Next]. It says why an event does not apply to an entry.
 type Refusal uint8 //nolint:errname // a set of reasons, not a kind of failure
 
 // The values of Refusal.
@@ -100,7 +100,8 @@ func (r Refusal) Error() string {
 	return "refused"
 }
 
-// Policy has what transitions depend on besides the entry.
+// Policy is what transitions depend on besides the entry: the configuration, and the abilities of
+// the entry's route.
 type Policy struct {
 	Config     Config // with all defaults filled in
 	Verifiable bool   // there is a verifier

@@ -2,21 +2,22 @@ package outbox
 
 import "time"
 
-// HookLength is how long a worker may run a delivered hook without renewing its claim.
+// HookLength is how long a worker's claim on a delivered hook lasts unless it is renewed.
 func (c Config) HookLength() time.Duration { return max(c.LeaseTTL, 2*c.BookkeepingTimeout) }
 
-// HookTakeoverDelay is how long the claim of another worker must stay unchanged before
-// its hook may be run.
+// HookTakeoverDelay is how long another worker's claim on a hook must stay unchanged before this
+// worker may run the hook.
 func (c Config) HookTakeoverDelay() time.Duration { return c.HookLength() / 3 }
 
-// LongestHookDelay is the longest possible time until a hook may run that has failed or
-// was claimed with the same Config.
+// LongestHookDelay is the furthest into the future that a worker with this Config can schedule a
+// failed hook, or extend a claim on one.
 func (c Config) LongestHookDelay() time.Duration { return max(c.MaxBackoff, c.HookLength()) }
 
-// HookDue reports whether a delivered hook may run by the clock. Until is the end of a
-// worker's claim, or the time of the next run if owner is empty. If it is further away
-// than possible, the clock has gone back, and the time has come. The owner of a claim may
-// have another Config, so for claims LongestDelay counts too.
+// HookDue reports whether the time has come to run a delivered hook. Until is the end of owner's
+// claim, or the time of the next run if owner is empty.
+//
+// An until that is impossibly far away means that the clock has gone back, so the hook is due then
+// too. The owner of a claim may have another Config, so a claim may be as far away as LongestDelay.
 func (c Config) HookDue(owner string, until, now time.Time) bool {
 	longest := c.LongestHookDelay()
 	if owner != "" {
@@ -25,9 +26,10 @@ func (c Config) HookDue(owner string, until, now time.Time) bool {
 	return !until.After(now) || until.After(now.Add(longest))
 }
 
-// ObserveHook compares a hook that is not done with the last observation and reports
-// whether it may be run: its time has come, and no worker has renewed a claim on it for
-// HookTakeoverDelay. So a clock that jumps never lets two workers run it (OUT-7).
+// ObserveHook is [Config.Observe] for the claim on an unfinished hook. It returns the updated
+// observation. Free reports whether the hook may be run: it is due, and no worker has renewed a
+// claim on it for HookTakeoverDelay. Thus a clock jump never lets two workers run it at once
+// (OUT-7).
 func (c Config) ObserveHook(before Observation, owner string, until, now time.Time, elapsed time.Duration) (after Observation, free bool) {
 	after = Observation{Token: owner, Renewals: until.UnixMilli(), Since: elapsed}
 	if before.Token == after.Token && before.Renewals == after.Renewals {

@@ -2,36 +2,35 @@ package outbox
 
 import "time"
 
-// Lease is the right to work on a lane. Only the worker with the current token may
-// write, also after Until.
+// Lease is a worker's exclusive right to work on a lane. The worker with the current token may
+// write even after Until, as long as no other worker has taken the lane.
 type Lease struct {
 	Token    string // random, never used twice
 	Owner    string // name of the worker, for people
 	Acquired time.Time
 	Until    time.Time
-	Length   time.Duration // from a renewal to Until, as set by the owner; others use it to decide when to take the lane
+	Length   time.Duration // the time from a renewal to Until; other workers derive TakeoverDelay from it
 	Renewals int64
 	EntryID  string // of the entry that is being sent or verified
 }
 
-// Expired reports whether the lease has ended by the wall clock. If it ends later than a
-// new lease would, the clock has gone back, and it counts as ended. Otherwise a dead
-// worker would keep its lane for as long. An expired lease alone does not free a lane:
-// Config.Observe also checks that nobody renews it.
+// Expired reports whether the lease has ended by the wall clock. A lease that ends later than a new
+// one would also counts as expired: the clock has gone back, and a dead worker must not keep its
+// lane until it catches up. Expiry alone does not free a lane; see [Config.Observe].
 func (l Lease) Expired(now time.Time) bool {
 	return !now.Before(l.Until) || l.Until.Sub(now) > l.Length
 }
 
-// Observation is what a worker has seen of another worker's lease. Its clock never jumps.
+// Observation is the state in which a worker has last seen another worker's lease.
 type Observation struct {
 	Token    string
 	Renewals int64
-	Since    time.Duration // when this state was first seen
+	Since    time.Duration // when this state was first seen, on the observer's monotonic clock
 }
 
-// TakeoverDelay is how long a lease must stay unchanged before another worker may take
-// its lane. It is a third of the lease's own length, because its owner renews it by then
-// and may have another LeaseTTL. If the length is unknown, it is a third of LeaseTTL.
+// TakeoverDelay is how long a lease must stay unchanged before another worker may take its lane. A
+// live owner renews within a third of the lease's length. The length comes from the lease, because
+// its owner may have another LeaseTTL; LeaseTTL is only the fallback.
 func (c Config) TakeoverDelay(l Lease) time.Duration {
 	if l.Length <= 0 {
 		return c.LeaseTTL / 3
@@ -39,9 +38,10 @@ func (c Config) TakeoverDelay(l Lease) time.Duration {
 	return l.Length / 3
 }
 
-// Observe compares a lease with the last observation and reports whether its lane may be
-// taken: it has expired, and did not change for TakeoverDelay. So a clock that jumps, or
-// a machine that slept, never gives a lane to two workers (OUT-5).
+// Observe updates the observation of another worker's lease. Elapsed is the observer's monotonic
+// time. Free reports whether the lane may be taken: the lease has expired, and has not changed for
+// TakeoverDelay. Thus neither a clock jump nor a suspended machine gives a lane to two workers
+// (OUT-5).
 func (c Config) Observe(before Observation, l Lease, now time.Time, elapsed time.Duration) (after Observation, free bool) {
 	if before.Token != l.Token || before.Renewals != l.Renewals {
 		before = Observation{Token: l.Token, Renewals: l.Renewals, Since: elapsed}

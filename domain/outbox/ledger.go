@@ -2,27 +2,27 @@ package outbox
 
 import "strings"
 
-// What the receiver's ledger can say about an attempt.
+// The states in which a receiver's ledger can report an attempt.
 const (
 	LedgerStateLedgered  = "LEDGER_STATE_LEDGERED"   // the receiver has the prompt and is still deciding
-	LedgerStateAdmitted  = "LEDGER_STATE_ADMITTED"   // the receiver has accepted the prompt, as in the next three
-	LedgerStatePromoted  = "LEDGER_STATE_PROMOTED"   //
-	LedgerStateTurnEnded = "LEDGER_STATE_TURN_ENDED" //
-	LedgerStateStalled   = "LEDGER_STATE_STALLED"    //
+	LedgerStateAdmitted  = "LEDGER_STATE_ADMITTED"   // the receiver has accepted the prompt
+	LedgerStatePromoted  = "LEDGER_STATE_PROMOTED"   // counts as admitted
+	LedgerStateTurnEnded = "LEDGER_STATE_TURN_ENDED" // counts as admitted
+	LedgerStateStalled   = "LEDGER_STATE_STALLED"    // counts as admitted
 	LedgerStateFailed    = "LEDGER_STATE_FAILED"     // the receiver will never accept it
 )
 
-// Answer is the ledger's answer about one attempt: a state, or empty if the ledger has
-// no record.
+// Answer is the ledger's response about one attempt.
 type Answer struct {
-	State  string
-	Failed bool // the ledger could not be asked
+	State  string // one of the LedgerState constants, or empty if the ledger has no record
+	Failed bool   // the query itself failed
 }
 
-// Ledger has the answers about the attempts FailedNo and FailedNo + 1 of an entry.
+// Ledger holds the answers about two attempts of an entry: Last is about FailedNo, and Next is
+// about FailedNo + 1.
 type Ledger struct{ Last, Next Answer }
 
-// state returns the state with its prefix, which a program may leave out.
+// state returns State with the prefix LEDGER_STATE_, which a ledger may leave out.
 func (a Answer) state() string {
 	const prefix = "LEDGER_STATE_"
 	if a.State == "" || strings.HasPrefix(a.State, prefix) {
@@ -31,9 +31,11 @@ func (a Answer) state() string {
 	return prefix + a.State
 }
 
-// Known reports whether the state is empty or one of the constants above.
+// Known reports whether the query succeeded, and the state is empty or one of the LedgerState
+// constants.
 func (a Answer) Known() bool { return a.noRecord() || a.undecided() || a.rejected() || a.admitted() }
 
+// admitted reports whether the receiver has accepted the attempt.
 func (a Answer) admitted() bool {
 	switch a.state() {
 	case LedgerStateAdmitted, LedgerStatePromoted, LedgerStateTurnEnded, LedgerStateStalled:
@@ -46,16 +48,17 @@ func (a Answer) undecided() bool { return !a.Failed && a.state() == LedgerStateL
 func (a Answer) noRecord() bool  { return !a.Failed && a.State == "" }
 func (a Answer) rejected() bool  { return !a.Failed && a.state() == LedgerStateFailed }
 
-// admitted reports whether the receiver has accepted one of the two attempts, also if
-// the other one failed.
+// admitted reports whether the receiver has accepted one of the two attempts, even if it has
+// rejected the other.
 func (l Ledger) admitted() bool {
 	return l.Last.admitted() || !l.Last.Failed && l.Next.admitted()
 }
 
+// undecided reports whether the receiver is still deciding about one of the two attempts.
 func (l Ledger) undecided() bool { return l.Last.undecided() || l.Next.undecided() }
 
-// Indeterminate reports whether the ledger could not be asked about the attempt that
-// matters.
+// Indeterminate reports whether a query failed whose answer was needed. The answer about Next is
+// not needed if Last was admitted.
 func (l Ledger) Indeterminate() bool {
 	return l.Last.Failed || !l.Last.admitted() && l.Next.Failed
 }

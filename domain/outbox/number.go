@@ -1,10 +1,10 @@
 package outbox
 
-// withNextAttemptNo returns a pending entry with the number of its next send. Only a send that has
-// certainly failed uses up its number, so an outage does not (OUT-13.1).
+// withNextAttemptNo returns a pending entry with AttemptNo set for its next send. Only a send that
+// has certainly failed uses up its number; a send during an outage does not (OUT-13.1).
 //
-// Earlier releases stored a transient failure as FailedNo. If Attempts counts no failure,
-// the last number was such a one, and it is used again.
+// Earlier releases also stored a transient failure in FailedNo. If Attempts counts no failure, the
+// last number belongs to such a transient failure, and is used again.
 func (e Entry) withNextAttemptNo() Entry {
 	switch {
 	case e.AttemptNo > e.FailedNo:
@@ -16,15 +16,16 @@ func (e Entry) withNextAttemptNo() Entry {
 	return e
 }
 
-// Earlier asks the ledger about the attempts that an earlier release may have numbered
-// during an outage, because the receiver may have admitted any of them (OUT-14.5). It asks
-// nothing if the entry's counts account for its numbers.
+// Earlier queries the ledger, through ask, about the attempt numbers that an earlier release may
+// have used up during an outage. The receiver may have admitted any of them (OUT-14.5). It makes no
+// query if the entry's counts account for all of its numbers.
 //
-// It returns the first answer that speaks against another send, and what that means for
-// one: Delivered, PriorPending, or TransientOutcome if the ledger could not be asked.
+// It returns the first answer that speaks against another send, with its meaning: Delivered,
+// PriorPending, or TransientOutcome if the query failed. If there is no such answer, the outcome is
+// Definitive.
 //
-// Only the worker of package app/outbox needs it. It stays exported because it was released.
-// Definitive means that there is no such answer.
+// Only the worker of package app/outbox needs this method. It stays exported because it was
+// released.
 func (e Entry) Earlier(ask func(attempt int) Answer) (Answer, Outcome) {
 	if e.TransientFails == 0 || max(e.FailedNo, e.AttemptNo-1) <= e.Attempts {
 		return Answer{}, Definitive

@@ -11,18 +11,18 @@ import (
 // Outcome is the result of a send.
 type Outcome uint8
 
-// The values of Outcome. A deliverer's error without a mark is Definitive.
+// The values of Outcome. A deliverer chooses one by marking its error, that is, by wrapping it in
+// one of the error types below. An unmarked error is Definitive.
 const (
 	Definitive       Outcome = iota // certainly not delivered; can be sent again
 	Delivered                       // the receiver has it
 	UnknownOutcome                  // the receiver may have it or not
-	PriorPending                    // nothing was sent, because the receiver still decides about an earlier attempt
+	PriorPending                    // nothing was sent, because the receiver is still deciding about an earlier attempt
 	TransientOutcome                // certainly not delivered, because the receiver is not available
-	PointlessOutcome                // certainly not delivered, and refused for good
+	PointlessOutcome                // certainly not delivered, and the receiver would refuse it again
 )
 
-// AmbiguousError says that the outcome is unknown: the receiver may have the entry or
-// not.
+// AmbiguousError marks a send whose outcome is unknown: the receiver may or may not have the entry.
 type AmbiguousError struct{ Err error }
 
 func (e *AmbiguousError) Error() string { return messageOr(e.Err, "the outcome is not known") }
@@ -56,8 +56,8 @@ func Transient(err error) error {
 	return &TransientDeliveryError{err}
 }
 
-// PriorAttemptPendingError says that nothing was sent because the receiver still
-// decides about an earlier attempt.
+// PriorAttemptPendingError says that nothing was sent, because the receiver is still deciding about
+// an earlier attempt.
 type PriorAttemptPendingError struct{ Err error }
 
 func (e *PriorAttemptPendingError) Error() string {
@@ -70,7 +70,7 @@ func (e *PriorAttemptPendingError) Unwrap() error { return e.Err }
 // PriorAttemptPending marks err as a PriorAttemptPendingError.
 func PriorAttemptPending(err error) error { return &PriorAttemptPendingError{err} }
 
-// PointlessError says that the receiver will refuse the entry every time.
+// PointlessError marks a permanent refusal: the receiver would refuse the entry every time.
 type PointlessError struct{ Err error }
 
 func (e *PointlessError) Error() string { return messageOr(e.Err, "was refused for good") }
@@ -81,8 +81,8 @@ func (e *PointlessError) Unwrap() error { return e.Err }
 // Pointless marks err as a PointlessError.
 func Pointless(err error) error { return &PointlessError{err} }
 
-// RetryAfterError has the pause that the receiver has asked for. At most MaxRetryAfter
-// counts. Without another mark it is a TransientDeliveryError.
+// RetryAfterError carries the pause that the receiver has asked for, which is capped at
+// MaxRetryAfter. Without another mark, it counts as a TransientDeliveryError.
 type RetryAfterError struct {
 	Err   error
 	After time.Duration
@@ -109,10 +109,10 @@ var ErrLeaseLost = errors.New("the lease of the lane is lost")
 // ErrCapped says that a lane is full.
 var ErrCapped = errors.New("session outbox is full")
 
-// OutcomeOf returns the outcome that a deliverer's error means, and the pause that the
-// receiver has asked for, at most MaxRetryAfter. If an error has several marks, the
-// most careful one counts. OutcomeOf does not know about contexts: if a context ended
-// the send, mark the error as ambiguous first.
+// OutcomeOf returns the outcome that a deliverer's error stands for, and the pause that the
+// receiver has asked for, at most MaxRetryAfter. If an error has several marks, the one that is
+// least likely to cause a duplicate wins. Context errors get no special treatment: if a context has
+// ended the send, mark the error as ambiguous first.
 func OutcomeOf(err error) (outcome Outcome, after time.Duration) {
 	if err == nil {
 		return Delivered, 0
@@ -162,8 +162,8 @@ func (v Verdict) String() string {
 // MaxErrorBytes is the maximum length of LastError.
 const MaxErrorBytes = 1 << 10
 
-// clipError makes an error text fit for a list: one line of at most MaxErrorBytes, without
-// hidden characters and without a cut character or escape.
+// clipError turns an error message into a value for LastError: one line of at most MaxErrorBytes,
+// with hidden characters escaped. It never cuts inside a character or an escape.
 func clipError(text string) string {
 	var b strings.Builder
 	for _, r := range text {

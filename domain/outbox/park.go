@@ -2,7 +2,7 @@ package outbox
 
 import "time"
 
-// onParked parks an entry. A send that is running continues.
+// onParked parks an entry that is not in error. A send that is running continues.
 func onParked(e Entry, reason string) (Entry, Effect, error) {
 	switch e.Status {
 	case StatusPending, StatusDelivering, StatusVerifying:
@@ -13,7 +13,8 @@ func onParked(e Entry, reason string) (Entry, Effect, error) {
 	return e, Store, WrongState
 }
 
-// onUnparked returns an entry to its earlier status. It is due at once.
+// onUnparked returns an entry to the status that it had before it was parked, and makes it due at
+// once. An entry that was being sent is verified first.
 func (p Policy) onUnparked(e Entry) (Entry, Effect, error) {
 	if e.Status != StatusParked {
 		return e, Store, WrongState
@@ -23,7 +24,7 @@ func (p Policy) onUnparked(e Entry) (Entry, Effect, error) {
 	switch from {
 	case StatusPending:
 		setStage(&e, StatusPending, time.Time{})
-	case StatusError: // its reason was replaced by that of the park
+	case StatusError: // parking has overwritten the reason, so it is derived from the counts
 		e.Reason = ReasonFailed
 		if e.Unknown {
 			e.Reason = ReasonUnverifiable
@@ -31,7 +32,7 @@ func (p Policy) onUnparked(e Entry) (Entry, Effect, error) {
 			e.Reason = ReasonRefused // no limit was reached, and a sweep must leave it alone
 		}
 	default:
-		if e.Sending() { // the result of the send says more than a verification
+		if e.Sending() { // the send is still running, so keep its token and wait for its result
 			e.Status = StatusVerifying
 			break
 		}

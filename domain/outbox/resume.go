@@ -2,7 +2,8 @@ package outbox
 
 import "time"
 
-// onRetried moves an entry out of error, because a person wants it.
+// onRetried moves an entry out of error at a person's request, and resets its counts. An unknown
+// outcome is verified first if that is possible, unless the person asks to resend.
 func (p Policy) onRetried(e Entry, ev Retried) (Entry, Effect, error) {
 	if e.Status != StatusError {
 		return e, Store, WrongState
@@ -25,7 +26,8 @@ func (p Policy) onRetried(e Entry, ev Retried) (Entry, Effect, error) {
 	return e, Store, nil
 }
 
-// onReached verifies an entry again after the receiver could not be reached.
+// onReached restarts the verification of an entry in error with an unknown outcome, now that its
+// receiver is reachable again.
 func (p Policy) onReached(e Entry) (Entry, Effect, error) {
 	if e.Status != StatusError || !e.Unknown || !p.Verifiable && !p.Idempotent {
 		return e, Store, WrongState
@@ -35,15 +37,16 @@ func (p Policy) onReached(e Entry) (Entry, Effect, error) {
 	return e, Store, nil
 }
 
-// asNeverSent returns a restored entry that the receiver does not have. No send has
-// failed.
+// asNeverSent makes an entry from a backup an ordinary pending one, once it is certain that the
+// receiver does not have it. This counts as no failure.
 func (e Entry) asNeverSent() Entry {
 	e.Unknown, e.VerifyAttempts = false, 0
 	setStage(&e, StatusPending, time.Time{})
 	return e
 }
 
-// checkRestoredByLedger asks the ledger about a restored entry if there is no verifier.
+// checkRestoredByLedger uses the ledger to find out whether an entry from a backup has been
+// delivered. It is for routes without a verifier.
 func (p Policy) checkRestoredByLedger(e Entry, ledger *Ledger, now time.Time) (Entry, Effect, error) {
 	switch {
 	case ledger == nil:
@@ -56,8 +59,9 @@ func (p Policy) checkRestoredByLedger(e Entry, ledger *Ledger, now time.Time) (E
 	return p.countInconclusive(e, e, PriorDelay, ledger, now) // the receiver is still deciding, or the ledger could not be asked
 }
 
-// onSwept applies the ledger's answer to an entry in error. WrongState means that nothing
-// changes.
+// onSwept applies the ledger's answers to an entry in error. The entry is finished if the receiver
+// has admitted it. It becomes pending again if it certainly did not arrive and has attempts left.
+// Otherwise the error is WrongState, and nothing changes.
 func (p Policy) onSwept(e Entry, ledger Ledger) (Entry, Effect, error) {
 	before := e
 	switch {

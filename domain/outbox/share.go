@@ -2,23 +2,23 @@ package outbox
 
 import "maps"
 
-// Load counts the lanes that a worker works on: all of them, and those of each
-// workspace and route. The zero value counts none.
+// Load counts the lanes that a worker is serving: in total, by workspace and by route. The zero
+// value is an idle worker.
 type Load struct {
 	total              int
 	workspaces, routes map[string]int
 }
 
-// Admits reports whether the worker may take another lane (OUT-3). There are
-// MaxInFlight slots. A workspace or a route may use fewer than three times as many as
-// are free. So if its receiver hangs, it uses 192 of 256 slots, and others still find
-// one. An empty route has no limit.
+// Admits reports whether the worker may take another lane of a workspace and route (OUT-3). Of the
+// MaxInFlight slots, one workspace or route may use up to three times as many as remain free. So a
+// receiver that hangs gets 192 of the 256 slots, and the rest stay free for others. An empty route
+// has no limit.
 func (l *Load) Admits(workspace, route string) bool {
 	limit := 3 * (MaxInFlight - l.total)
 	return l.workspaces[workspace] < limit && (route == "" || l.routes[route] < limit)
 }
 
-// Add counts n more lanes. N can be negative.
+// Add adds n lanes of a workspace and route. A negative n removes them.
 func (l *Load) Add(workspace, route string, n int) {
 	if l.workspaces == nil {
 		l.workspaces, l.routes = map[string]int{}, map[string]int{}

@@ -5,9 +5,10 @@ import (
 	"time"
 )
 
-// Next returns an entry as it is after an event at now, and what the worker must do. The
-// error is a Refusal, and then nothing changes: no event changes an unreadable entry
-// (OUT-12). Stores count Version themselves.
+// Next applies an event to an entry at the time now. It returns the new state of the entry, and
+// what the worker must do with it. An error is always a [Refusal], and means that nothing changes.
+// Every event is refused for an unreadable entry (OUT-12). Next leaves Version alone, because
+// stores increment it.
 func (p Policy) Next(e Entry, event Event, now time.Time) (Entry, Effect, error) {
 	if e.Status == StatusUnreadable {
 		return e, Store, WrongState
@@ -35,7 +36,8 @@ func (p Policy) Next(e Entry, event Event, now time.Time) (Entry, Effect, error)
 	panic("outbox: no such event")
 }
 
-// setStage sets a status. A parked entry stays parked and remembers it.
+// setStage moves an entry to a status, ends its send, and sets when it is due. A parked entry stays
+// parked, and gets the status when it is unparked.
 func setStage(e *Entry, status string, due time.Time) {
 	if e.Status == StatusParked {
 		e.ParkedFrom = status
@@ -49,13 +51,15 @@ func setStage(e *Entry, status string, due time.Time) {
 	e.NextAttemptAt = due
 }
 
-// setErrorReason sets the reason of an error. A parked entry keeps the reason of the park.
+// setErrorReason records why an entry goes to error. A parked entry keeps the reason for which it
+// was parked.
 func setErrorReason(e *Entry, reason string) {
 	if e.Status != StatusParked {
 		e.Reason = reason
 	}
 }
 
+// onStageOut marks a due entry as being sent.
 func (p Policy) onStageOut(e Entry, ev StageOut, now time.Time) (Entry, Effect, error) {
 	if !p.Config.Due(e, now) || p.mustVerifyFirst(e) {
 		return e, Store, WrongState
@@ -63,13 +67,15 @@ func (p Policy) onStageOut(e Entry, ev StageOut, now time.Time) (Entry, Effect, 
 	if e.Status == StatusPending { // a repeated send keeps its number
 		e = e.withNextAttemptNo()
 		e.Unknown = e.Unknown && p.Idempotent
-		e.LastAttemptAt = now // a verifier looks at all sends since then
+		e.LastAttemptAt = now // a verifier considers all sends since this time
 	}
 	e.Status, e.SendToken, e.NextAttemptAt = StatusDelivering, ev.Token, time.Time{}
 	e.Deliverer, e.PeerID = ev.Deliverer, ev.PeerID
 	return e, Store, nil
 }
 
+// onSettled records the outcome of a send. The result of a send that has lost its lease is refused
+// as Late, unless it is a success that resolves an unknown outcome.
 func (p Policy) onSettled(e Entry, ev Settled, now time.Time) (Entry, Effect, error) {
 	if e.SendToken == "" || e.SendToken != ev.Token || e.AttemptNo != ev.AttemptNo {
 		if ev.Outcome == Delivered && e.AttemptNo == ev.AttemptNo && (e.Unknown || e.Stage() == StatusVerifying) {
@@ -86,7 +92,7 @@ func (p Policy) onSettled(e Entry, ev Settled, now time.Time) (Entry, Effect, er
 		return e.awaitPriorAttempt(now), Store, nil
 	}
 	after := min(ev.After, MaxRetryAfter)
-	if e.Unknown { // a repeated send: only success proves anything
+	if e.Unknown { // this send repeated one with an unknown outcome, so only a success would prove anything
 		return p.countInconclusive(before, e, after, ev.Ledger, now)
 	}
 	switch ev.Outcome {
@@ -100,8 +106,9 @@ func (p Policy) onSettled(e Entry, ev Settled, now time.Time) (Entry, Effect, er
 	return p.countFailure(before, e, ev.Outcome == PointlessOutcome, after, ev.Ledger, now)
 }
 
-// countTransientFailure counts a send that has reached nobody. If the receiver was deciding about the
-// attempt, it may have admitted it since, so the attempt stays open.
+// countTransientFailure records a send that did not reach the receiver, and schedules the next one.
+// If the receiver was still deciding about this attempt, it may have admitted it since, so the
+// attempt stays open. For before and e, see giveUp.
 func (p Policy) countTransientFailure(before, e Entry, after time.Duration, ledger *Ledger, now time.Time) (Entry, Effect, error) {
 	attemptOpen := !e.PriorSince.IsZero()
 	e.TransientFails++
@@ -119,7 +126,8 @@ func (p Policy) countTransientFailure(before, e Entry, after time.Duration, ledg
 	return e, Store, nil
 }
 
-// awaitPriorAttempt waits while the receiver is deciding about an earlier attempt.
+// awaitPriorAttempt schedules another check, because the receiver is still deciding about an
+// earlier attempt.
 func (e Entry) awaitPriorAttempt(now time.Time) Entry {
 	if e.PriorSince.IsZero() {
 		e.PriorSince = now
@@ -128,7 +136,8 @@ func (e Entry) awaitPriorAttempt(now time.Time) Entry {
 	return e
 }
 
-// countFailure counts a send that has certainly failed.
+// countFailure records a send that has certainly failed. It schedules the next send, or gives up if
+// the refusal is permanent or no attempts are left. For before and e, see giveUp.
 func (p Policy) countFailure(before, e Entry, pointless bool, after time.Duration, ledger *Ledger, now time.Time) (Entry, Effect, error) {
 	e.Attempts++
 	e.FailedNo, e.Unknown = e.AttemptNo, false
@@ -145,7 +154,8 @@ func (p Policy) countFailure(before, e Entry, pointless bool, after time.Duratio
 	return e, Store, nil
 }
 
-// countInconclusive counts a verification without a clear answer.
+// countInconclusive records a verification that proved nothing. It schedules the next one, or gives
+// up at MaxVerifyAttempts. For before and e, see giveUp.
 func (p Policy) countInconclusive(before, e Entry, after time.Duration, ledger *Ledger, now time.Time) (Entry, Effect, error) {
 	e.VerifyAttempts = min(e.VerifyAttempts+1, p.Config.MaxVerifyAttempts)
 	if e.VerifyAttempts == p.Config.MaxVerifyAttempts {
@@ -161,8 +171,11 @@ func (p Policy) countInconclusive(before, e Entry, after time.Duration, ledger *
 	return e, Store, nil
 }
 
-// giveUp moves an entry to error, unless the ledger says that it arrived. E is before
-// with the failure counted.
+// giveUp moves an entry to error. If the route has a ledger, that is queried first: an admitted
+// entry is finished instead, and an undecided one keeps waiting.
+//
+// E is the entry with the latest failure counted, and before is the same entry without it. Before
+// is used if the ledger shows that the failure was none.
 func (p Policy) giveUp(before, e Entry, ledger *Ledger, now time.Time) (Entry, Effect, error) {
 	if p.Ledgered {
 		switch {
@@ -183,11 +196,12 @@ func (p Policy) giveUp(before, e Entry, ledger *Ledger, now time.Time) (Entry, E
 	return e, Store, nil
 }
 
+// onRecovered handles a send whose worker has died. Its outcome is unknown, so it is verified.
 func (p Policy) onRecovered(e Entry) (Entry, Effect, error) {
 	switch {
 	case !e.Sending():
 		return e, Store, WrongState
-	case e.Unknown: // a repeated send counts as a verification, but the ledger is asked before an error
+	case e.Unknown: // a repeated send counts as a verification; only onVerified gives up, after querying the ledger
 		e.VerifyAttempts = min(e.VerifyAttempts+1, p.Config.MaxVerifyAttempts)
 	default:
 		e.Unknown, e.VerifyAttempts = true, 0
@@ -197,9 +211,11 @@ func (p Policy) onRecovered(e Entry) (Entry, Effect, error) {
 	return e, Store, nil
 }
 
-// receiverChangedText is the last error of an entry whose route has changed.
+// receiverChangedText is the LastError of an entry whose route got another receiver while a send
+// was open.
 const receiverChangedText = "the last send went to another receiver, which may have the prompt; restore that route, or dismiss or resend the prompt"
 
+// onVerified records the verdict on an entry whose outcome is unknown.
 func (p Policy) onVerified(e Entry, ev Verified, now time.Time) (Entry, Effect, error) {
 	switch {
 	case e.Sending():
