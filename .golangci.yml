@@ -175,7 +175,7 @@ linters:
       - path: ^adapters/jq/(meter|engine)\.go$
         linters: [containedctx, contextcheck]
       # gojq checks the types of the values that it gives to these functions.
-      - path: ^adapters/jq/(guard|match)\.go$
+      - path: ^adapters/jq/(cost|regexp)\.go$
         linters: [forcetypeassert]
       # The types of what the system answers differ between processors.
       - path: _linux\.go$
