@@ -8,6 +8,7 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/history"
 	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/session/pushes"
+	"github.com/tundish-go/tundish/internal/session/records"
 )
 
 // PollerSettings is the part of the configuration that the poller uses.
@@ -34,6 +35,8 @@ type PollerDeps struct {
 	// FindPushes assigns new pushes to the open sessions. It is called before each call of
 	// Branches, and may be nil.
 	FindPushes func(context.Context, pushes.AskServer)
+	// ClosedPushes stores the pushes of closed sessions, whose watch the poller ends. It may be nil.
+	ClosedPushes *records.Store
 	// RoundEnded is called at the end of each round, with that round's result of Branches.
 	RoundEnded func(context.Context, []session.Upstream)
 	// Published is called for each item after it is stored.

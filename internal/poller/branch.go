@@ -11,6 +11,7 @@ import (
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/internal/domain/ci"
 	"github.com/tundish-go/tundish/internal/domain/verdict"
+	"github.com/tundish-go/tundish/internal/poller/github"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
 )
@@ -74,10 +75,11 @@ func (p *poller) look(ctx context.Context, src source, u session.Upstream) error
 	}
 
 	var state forge.State
+	summary := summarize(old.value.BranchSummary, look, change.Verdict)
 	history = history.AfterMail(look, change.Mail)
 	err = old.commit(ctx, change.Mail, change.Withdraw, func(ids []int64) branch {
 		state = change.State(ids)
-		return branch{summarize(look, change.Verdict), state, memory, history}
+		return branch{summary, state, memory, history}
 	})
 	if code := domain.CodeOf(err); code == domain.Invalid || code == domain.Payload { // too large; other branches go on
 		return p.failed(ctx, u, look, alerted, err)
@@ -86,6 +88,7 @@ func (p *poller) look(ctx context.Context, src source, u session.Upstream) error
 	}
 	p.recordVerdict(u, judged{old.value.State.Head, verdict.State(old.value.Checks)}, look.Head, change)
 	delete(p.setbacks, u)
+	p.summaries[service.WatchName(u)] = summary
 	p.found[service.WatchName(u)] = ci.Facts{Look: &look, Verdict: change.Verdict, History: history, Muted: state.Muted()}
 	if !state.Muted() {
 		return alerted.delete(ctx)
@@ -99,7 +102,7 @@ func (p *poller) failed(ctx context.Context, u session.Upstream, look forge.Look
 	if domain.CodeOf(cause) == domain.Busy { // the source keeps the wait
 		p.setbacks[u] = setback{err: cause}
 		if a.Text == "" { // a limit is an answer, so the ten minutes start again
-			return alerted.delete(ctx)
+			a = alert{WatchAlert: service.WatchAlert{Cause: service.RateLimited}}
 		}
 		return p.raise(ctx, alerted, nil, a)
 	}
@@ -118,7 +121,19 @@ func (p *poller) failed(ctx context.Context, u session.Upstream, look forge.Look
 		a.WatchAlert = service.NewWatchAlert(code, u)
 		p.found[service.WatchName(u)] = ci.Facts{Outage: cause.Error()}
 	}
+	a.Cause = loginTrouble(cause)
 	return p.raise(ctx, alerted, mail, a)
+}
+
+// loginTrouble returns the cause of an alert if a poll has failed because of the login, or else "".
+func loginTrouble(err error) string {
+	switch {
+	case github.IsLoginRefused(err):
+		return service.LoginRefused
+	case github.IsLoginMissing(err) && domain.CodeOf(err) == domain.Denied: // a locked keychain is an outage
+		return service.LoginMissing
+	}
+	return ""
 }
 
 // raise stores an alert, and confirms it often enough for status to keep showing it.

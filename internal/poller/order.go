@@ -77,7 +77,7 @@ func (p *poller) startRound(ctx context.Context, host string, watched map[string
 	return history
 }
 
-// usageOfBranches returns, by service.WatchName, when open sessions have last pushed each branch,
+// usageOfBranches returns, by service.WatchName, when sessions have last pushed each branch,
 // and whether one has it checked out.
 func (p *poller) usageOfBranches(ctx context.Context) map[string]polls.Branch {
 	usage := map[string]polls.Branch{}
@@ -96,6 +96,9 @@ func (p *poller) usageOfBranches(ctx context.Context) map[string]polls.Branch {
 		for _, push := range s.Pushes.Branches {
 			note(push.Upstream, push.At, false)
 		}
+	}
+	for _, push := range p.closedPushes() {
+		note(push.Upstream, push.PushedAt, false)
 	}
 	return usage
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/trouble"
 	"github.com/tundish-go/tundish/internal/netprogram"
 	"github.com/tundish-go/tundish/internal/poller/github"
+	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
 )
 
@@ -55,8 +56,9 @@ type poller struct {
 	served   map[string]ci.Request // as the last round has left them, by the names of their states
 	noted    []string              // the problems of the last round
 
-	histories map[string]*pollHistory     // by host
-	verdicts  map[session.Upstream]judged // of this process's last poll
+	summaries map[string]service.BranchSummary // of the polls that have worked in this round, by service.WatchName
+	histories map[string]*pollHistory          // by host
+	verdicts  map[session.Upstream]judged      // of this process's last poll
 }
 
 // setback slows down the looks at a branch that keep failing.
@@ -71,7 +73,7 @@ func Watch(ctx context.Context, deps netprogram.PollerDeps) error { return newPo
 func newPoller(deps netprogram.PollerDeps) *poller {
 	return &poller{
 		PollerDeps: deps, PollerSettings: deps.Settings(),
-		found:   map[string]ci.Facts{},
+		found: map[string]ci.Facts{}, summaries: map[string]service.BranchSummary{},
 		sources: map[string]source{}, setbacks: map[session.Upstream]setback{}, aliases: map[string]string{},
 		histories: map[string]*pollHistory{}, verdicts: map[session.Upstream]judged{},
 		options: github.Options{Version: deps.Version, Getenv: deps.Getenv, Now: deps.Now, Note: deps.Note},
@@ -135,7 +137,8 @@ func (p *poller) round(ctx context.Context) (problems []string, err error) {
 	}
 	all := p.Branches(ctx)
 	defer p.RoundEnded(ctx, all)
-	p.found = map[string]ci.Facts{}
+	defer p.reviewClosedPushes(ctx)
+	p.found, p.summaries = map[string]ci.Facts{}, map[string]service.BranchSummary{}
 	hosts, unknown := p.byHost(ctx, all)
 	switch {
 	case len(hosts)+len(unknown) == 0:

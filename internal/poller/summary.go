@@ -6,9 +6,12 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// summarize returns what a person sees of a look.
-func summarize(look forge.Look, v verdict.Verdict) service.BranchSummary {
-	s := service.BranchSummary{Checks: string(v.State), Failed: v.AllFailed(), Verdict: v}
+// summarize returns what a person sees of a poll. before is the summary of the previous poll.
+func summarize(before service.BranchSummary, look forge.Look, v verdict.Verdict) service.BranchSummary {
+	s := service.BranchSummary{Checks: string(v.State), Failed: v.AllFailed(), Verdict: v, Head: look.Head, Since: look.Time}
+	if before.Since != 0 && before.Head == s.Head && before.Checks == s.Checks {
+		s.Since = min(before.Since, s.Since) // the clock may have gone back
+	}
 	for _, p := range look.Pulls {
 		switch {
 		case !p.Closed:

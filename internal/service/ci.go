@@ -2,19 +2,16 @@ package service
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/ci"
 	"github.com/tundish-go/tundish/internal/domain/quote"
-	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/session/git"
@@ -99,7 +96,7 @@ func SentAnswer(asker *session.Record, sent ci.Sent) (queue string, items []int6
 // last poll has worked. For a branch that it has not polled yet, the others of the repository
 // count. Any sandbox can write an alert, so none of its text is used (WATCH-10.7, WATCH-11).
 func (s *Service) knownOutage(ctx context.Context, u session.Upstream) (string, error) {
-	alerts, err := s.Inbox.States(ctx, WatchAlerts)
+	alerts, err := readAlerts(ctx, s.Inbox, s.o.Now(), WatchAlertAge/2)
 	if len(alerts) == 0 {
 		return "", err
 	}
@@ -108,21 +105,10 @@ func (s *Service) knownOutage(ctx context.Context, u session.Upstream) (string, 
 		return "", err
 	}
 
-	user := inbox.FitName(home.Login(), inbox.MaxMailboxOwnerBytes)
-	for _, state := range alerts {
-		var alert struct {
-			WatchAlert
-			Outage struct{ Since int64 }
-		}
-		words := strings.SplitN(strings.TrimPrefix(state.Name, WatchAlerts), " ", 3) // HOST/REPO BRANCH USER
-		if len(words) < 3 || json.Unmarshal(state.Data, &alert) != nil {
-			continue
-		}
-		_, repo, _ := strings.Cut(words[0], "/") // the host may be an alias of ssh
-		concernsBranch := strings.EqualFold(repo, u.Repo) && (words[1] == u.Branch || polled.Version == 0)
-		isCurrent := alert.Outage.Since != 0 && s.o.Now().Sub(time.Unix(alert.Confirmed, 0)) < WatchAlertAge/2
+	for _, alert := range alerts {
+		concernsBranch := strings.EqualFold(alert.branch.Repo, u.Repo) && (alert.branch.Branch == u.Branch || polled.Version == 0)
 		switch {
-		case !concernsBranch || !isCurrent || words[2] != user:
+		case !concernsBranch || !alert.isOwn || alert.Outage.Since == 0:
 		case alert.Code == WatchRefused:
 			return "GitHub refuses access now, so tell your user to run " + s.o.Program + " watch --once, which says why. The request is kept. ", nil
 		default:

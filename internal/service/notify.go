@@ -17,8 +17,8 @@ const (
 	notifyLetters = 50
 )
 
-// Notify runs a command for each new entry of Stuck, for as long as a session is open, a question
-// blocks its sender or a notification is unfinished. It returns at once if another process does that.
+// Notify runs a command for each new entry of Stuck, for as long as a session is open, the poller
+// runs, a question blocks its sender or a notification is unfinished. It returns at once if another process does that.
 // starter is the key of the session whose variables this process has, if any. settings may change
 // meanwhile; without a person, it is the one whom agents are told to ask (NOTIFY-3).
 func (s *Service) Notify(ctx context.Context, starter string, settings func() (person string, command []string, err error)) error {
@@ -27,7 +27,7 @@ func (s *Service) Notify(ctx context.Context, starter string, settings func() (p
 		return err
 	}
 	defer n.Close()
-	var seen [3]any
+	var seen [4]any
 	var looked time.Time
 	return s.Wait(ctx, func(ctx context.Context, _ bool) (app.Step, error) {
 		stored, err := s.Inbox.Version(ctx)
@@ -37,7 +37,9 @@ func (s *Service) Notify(ctx context.Context, starter string, settings func() (p
 		if working || commands > 0 { // no hook and no write tells of a dialog, or of a command's end
 			next = app.Soon
 		}
-		version := [3]any{stored, sessions, commands}
+		// The poller is asked for before the entries, so that the last result that it stores is notified.
+		pollerRuns := s.Sessions.Poller() != 0
+		version := [4]any{stored, sessions, commands, pollerRuns}
 		if err == nil && version == seen && time.Since(looked) < notifyRefresh {
 			return next, nil
 		}
@@ -54,7 +56,7 @@ func (s *Service) Notify(ctx context.Context, starter string, settings func() (p
 		if s.Sessions.AnyLiving(func(open *session.Record) bool { return open.Key == starter }) {
 			return next, err
 		}
-		unfinished := broken == nil && n.Unfinished()
+		unfinished := pollerRuns || broken == nil && n.Unfinished()
 		if blocking == 0 && !unfinished && !s.Sessions.AnyLiving(func(*session.Record) bool { return true }) {
 			return app.Done, err
 		}
@@ -71,7 +73,7 @@ func (s *Service) tell(ctx context.Context, n *notifier.Notifier, person string,
 	now := s.o.Now().Local()
 	var entries []notify.Entry
 	for _, need := range stuck.Needs(now) {
-		entry := notify.Entry{Key: need.Key, Text: need.Notice(), Agent: cmp.Or(need.Agent, need.Letter.From), Topic: need.topic()}
+		entry := notify.Entry{Key: need.Key, Text: need.Notice(), Agent: cmp.Or(need.Agent, need.Letter.From), Topic: need.topic(), Once: need.Once}
 		if need.Letter.From != "" {
 			entry.Text += fmt.Sprintf(" (tundish reply %d)", need.Letter.ID)
 		}

@@ -54,6 +54,8 @@ type Service struct {
 	db      *database
 	reached atomic.Bool // the database has answered, so an outage is no wrong address
 
+	summaries summaryCache
+
 	mu      sync.Mutex
 	swept   time.Time
 	checked map[string]bool     // queues whose names were checked for typos

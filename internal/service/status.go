@@ -38,6 +38,7 @@ type Need struct {
 	// Key is set if it is an entry of Stuck, and stays the same for as long as it waits.
 	Key    string
 	Topic  string     // a few fixed words for the history, if it has a Key
+	Once   bool       // it is notified only once, even if it leaves the list and returns
 	Letter app.Letter // zero unless it is a message
 }
 
@@ -60,6 +61,8 @@ const (
 	LateNeed    = "subscribers"
 	SessionNeed = "sessions"
 	WakeNeed    = "wake"
+	WatchNeed   = "watch"
+	BuildNeed   = "builds"
 )
 
 // Weight says how much a need matters.

@@ -13,7 +13,7 @@ import (
 type Stuck struct {
 	Letters []app.Letter // a page of OpenMail
 	Open    int          // the number of all open messages
-	Stopped []Need       // dialogs, usage limits, errors, and builds that wake nobody
+	Stopped []Need       // dialogs, usage limits, errors, red branches, and trouble with GitHub
 }
 
 // Stuck finds who is stuck on a person. Unlike Status, it does not read the whole inbox.
@@ -26,7 +26,8 @@ func (s *Service) Stuck(ctx context.Context, o app.OpenMail) (stuck Stuck, err e
 	for _, held := range s.Sessions.Stopped(now) {
 		stuck.Stopped = append(stuck.Stopped, explain(held, now))
 	}
-	stuck.Stopped = append(stuck.Stopped, alerts...)
+	notifiable, _ := Stopped(alerts)
+	stuck.Stopped = append(stuck.Stopped, notifiable...)
 	stuck.Letters, stuck.Open, err = s.OpenMail(ctx, o)
 	return stuck, err
 }

@@ -2,104 +2,189 @@ package service
 
 import (
 	"context"
-	"encoding/json"
+	"fmt"
+	"os"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
-	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/domain/verdict"
+	"github.com/tundish-go/tundish/app"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-const (
-	// WatchBranches begins the names of the states that hold a BranchSummary.
-	WatchBranches = "watch/branch/"
-	// WatchAlerts begins the names of the states that hold a WatchAlert.
-	WatchAlerts = "watch/alert/"
-	// WatchAlertAge is how long an alert is shown after a watcher last confirmed it.
-	WatchAlertAge = time.Hour
-)
+// outageGrace is how long polls may fail before a finding says so. Single failures are common.
+const outageGrace = time.Minute
 
-// The codes of alerts.
-const (
-	WatchMuted   = "muted"
-	WatchRefused = "refused"
-	WatchSilent  = "silent"
-)
-
-// WatchAlert is what the watcher of a branch wants a person to know (WATCH-5, WATCH-9).
-type WatchAlert struct {
-	Code      string `json:"code,omitempty"`      // empty if an earlier release has stored it
-	Confirmed int64  `json:"confirmed,omitempty"` // Unix seconds
-	// Earlier releases print these. Any sandbox can write them, so this one does not (WATCH-11).
-	Text string   `json:"text,omitempty"`
-	Do   []string `json:"do,omitempty"`
+// WatchNeeds returns what the person must know about builds: why GitHub cannot be seen, and which
+// red branches have been left alone (SEE-4).
+func (s *Service) WatchNeeds(ctx context.Context) ([]Need, error) {
+	return watchNeeds(ctx, s.Inbox, s.Sessions, &s.summaries, s.o.Now().Local())
 }
 
-// NewWatchAlert words a code and its remedy.
-func NewWatchAlert(code string, u session.Upstream) WatchAlert {
-	a := WatchAlert{Code: code, Text: u.Branch + " of " + u.Repo, Do: []string{"watch", "--once"}}
-	switch code {
-	case WatchMuted:
-		a.Text += " has failed five times in one check; that check wakes nobody until it passes"
-		a.Do = []string{"list", inbox.WatchQueue}
-	case WatchRefused:
-		a.Text += " is unreachable: access is refused"
-	default:
-		a.Text += " is unreachable"
+// WatchNeeds is the method of that name, for a caller without a Service.
+func WatchNeeds(ctx context.Context, in *app.Inbox, sessions *session.Registry, now time.Time) ([]Need, error) {
+	return watchNeeds(ctx, in, sessions, new(summaryCache), now)
+}
+
+func watchNeeds(ctx context.Context, in *app.Inbox, sessions *session.Registry, summaries *summaryCache, now time.Time) (_ []Need, err error) {
+	facts := watchFacts{now: now, isBusy: sessions.IsBusy, folderExists: folderExists}
+	if facts.alerts, err = readAlerts(ctx, in, now, WatchAlertAge); err != nil {
+		return nil, err
 	}
-	return a
+	if facts.branches, err = summaries.read(ctx, in, sessions.Assignments(now)); err != nil {
+		return nil, err
+	}
+	if len(facts.branches) > 0 && sessions.Poller() == 0 {
+		facts.pollerIsDown, facts.pollerError = true, sessions.PollerError()
+	}
+	return facts.needs(), nil
 }
 
-// WatchNeeds returns the alerts of the branches that are still watched. The command of one names no
-// repository, or a forged alert could make the user read that one into the inbox.
-func (s *Service) WatchNeeds(ctx context.Context) (needs []Need, err error) {
-	states, err := s.Inbox.States(ctx, WatchAlerts)
-	for _, state := range states {
-		var a WatchAlert
-		words := strings.Fields(strings.TrimPrefix(state.Name, WatchAlerts)) // HOST/REPO BRANCH USER
-		if len(words) < 2 || json.Unmarshal(state.Data, &a) != nil || a.Text == "" || s.o.Now().Sub(time.Unix(a.Confirmed, 0)) >= WatchAlertAge {
+func folderExists(path string) bool {
+	_, err := os.Stat(path)
+	return !os.IsNotExist(err)
+}
+
+// watchFacts is all that the findings about builds depend on.
+type watchFacts struct {
+	now          time.Time // in the person's time zone
+	alerts       []storedAlert
+	branches     []WatchedBranch
+	pollerIsDown bool
+	pollerError  string // why the poller has ended, if it said so
+
+	isBusy       func(*session.Record) bool
+	folderExists func(string) bool
+}
+
+// needs returns first why builds cannot be seen, and then the builds that need the person.
+func (f watchFacts) needs() []Need {
+	needs := slices.Concat(f.pollerNeeds(), f.hostNeeds(), f.alertNeeds())
+	for _, branch := range f.branches {
+		needs = append(needs, f.branchNeeds(branch)...)
+	}
+	return needs
+}
+
+// pollerNeeds reports a poller that does not run although an open session relies on it.
+func (f watchFacts) pollerNeeds() []Need {
+	isRelied := slices.ContainsFunc(f.branches, func(b WatchedBranch) bool { return b.Session != nil })
+	switch {
+	case !f.pollerIsDown || !isRelied:
+		return nil
+	case f.pollerError != "":
+		return []Need{{
+			About: WatchNeed, Weight: Wrong, Key: "poller " + f.pollerError, Topic: "poller", Do: []string{"watch", "--once"},
+			Text: "tundish watch has stopped: " + f.pollerError,
+		}}
+	}
+	return []Need{{
+		About: WatchNeed, Weight: Attention, Do: []string{"doctor"},
+		Text: "tundish watch does not run now, so no build is seen", Remedy: "the next prompt in any session starts it",
+	}}
+}
+
+// hostNeeds reports the weightiest trouble that hides all branches at once. The remedy names no
+// host, or a forged alert could send the user to log in at another one (WATCH-11).
+func (f watchFacts) hostNeeds() []Need {
+	anyAlert := func(matches func(storedAlert) bool) bool {
+		return slices.ContainsFunc(f.alerts, func(a storedAlert) bool { return a.isOwn && f.isCurrent(a) && matches(a) })
+	}
+	hasCause := func(cause string) bool { return anyAlert(func(a storedAlert) bool { return a.Cause == cause }) }
+	isUnreportedOutage := func(a storedAlert) bool {
+		return a.Text == "" && a.Outage.Since != 0 && f.now.Sub(time.Unix(a.Outage.Since, 0)) >= outageGrace
+	}
+
+	need := Need{About: WatchNeed, Weight: Attention, Do: []string{"watch", "--once"}}
+	switch {
+	case hasCause(LoginRefused):
+		need.Weight, need.Key, need.Topic = Wrong, "github login", "GitHub login"
+		need.Text = "GitHub refuses the login, so no build or review is seen"
+		need.Remedy = "run gh auth login; if your sessions have a token in a variable such as GH_TOKEN, renew that and restart them"
+	case hasCause(LoginMissing):
+		need.Weight, need.Key, need.Topic = Wrong, "github login", "GitHub login"
+		need.Text = "there is no login for GitHub, so no build or review is seen"
+		need.Remedy = "install gh and run gh auth login, or start your sessions with a token in GH_TOKEN"
+	case hasCause(RateLimited):
+		need.Text = "GitHub's rate limit is reached, so no build or review is seen for now"
+		need.Remedy = "tundish goes on by itself when the limit resets"
+	case anyAlert(isUnreportedOutage):
+		need.Text = "GitHub does not answer, so no build or review is seen for now"
+	default:
+		return nil
+	}
+	return []Need{need}
+}
+
+// isCurrent reports whether an alert would have been removed if its trouble were over. That holds
+// for the branches of sessions. Without any, the user runs tundish watch for branches of their own.
+func (f watchFacts) isCurrent(alert storedAlert) bool {
+	return len(f.branches) == 0 || slices.ContainsFunc(f.branches, func(b WatchedBranch) bool { return b.Same(alert.branch) })
+}
+
+// alertNeeds reports the alerts about single branches. Their commands name no repository, or a
+// forged alert could make the user read that one into the inbox.
+func (f watchFacts) alertNeeds() (needs []Need) {
+	for _, alert := range f.alerts {
+		if alert.Text == "" || alert.Cause != "" {
 			continue
 		}
-		if a.Code == "" && slices.Contains(a.Do, inbox.WatchQueue) {
-			a.Code = WatchMuted
+		worded := NewWatchAlert(alert.Code, alert.branch)
+		need := Need{About: WatchNeed, Weight: Attention, Key: alert.name, Text: worded.Text, Do: worded.Do}
+		if alert.isOwn && alert.Code != WatchMuted && f.isCurrent(alert) {
+			need.Weight = Wrong
 		}
-		_, repo, _ := strings.Cut(words[0], "/")
-		a = NewWatchAlert(a.Code, session.Upstream{Repo: repo, Branch: words[1]})
-		needs = append(needs, Need{Text: a.Text, Do: a.Do, Key: state.Name})
+		needs = append(needs, need)
 	}
-	return needs, err
+	return needs
 }
 
-// BranchSummary is what the watcher last saw of a branch. Its texts are not escaped.
-type BranchSummary struct {
-	Checks    string   `json:"checks,omitempty"` // the state of Verdict
-	Failed    []string `json:"failed,omitempty"` // the names of red checks
-	Pull      int      `json:"pull,omitempty"`
-	PullURL   string   `json:"pull_url,omitempty"`
-	PullState string   `json:"pull_state,omitempty"` // open, conflict, merged or closed
-	// Verdict is that of the head. It is empty if an earlier release has stored the summary.
-	Verdict verdict.Verdict `json:"verdict,omitzero"`
+// branchNeeds reports a branch that is red and left alone, or whose result nobody has seen.
+func (f watchFacts) branchNeeds(b WatchedBranch) []Need {
+	isClosed := b.Session == nil
+	if isClosed && !f.folderExists(b.Closed.Folder) { // the user has cleared the work away
+		return nil
+	}
+	isMuted := slices.ContainsFunc(f.alerts, func(a storedAlert) bool { return a.Code == WatchMuted && a.branch.Same(b.Upstream) })
+	isUnseen := b.Closed.State == rules.GivenUp || b.Closed.State == rules.Watching && f.pollerIsDown
+
+	switch {
+	case b.IsRed() && isMuted: // its alert is listed
+	case b.IsRed() && b.IsLeftAlone(time.Unix(b.Since, 0), !isClosed && f.isBusy(b.Session), f.now):
+		return []Need{f.redNeed(b)}
+	case isUnseen && !b.IsOver():
+		return []Need{{
+			About: BuildNeed, Weight: Attention, Agent: b.Agent(), Do: []string{"watch", "--once"},
+			Text: fmt.Sprintf("%s has pushed %s and is closed, and tundish has not seen the checks end", b.Agent(), branchText(b)),
+		}}
+	}
+	return nil
 }
 
-// WatchName identifies a branch in the names of states. The name of a repository has no case.
-func WatchName(u session.Upstream) string {
-	return domain.Escape(strings.ToLower(u.Host+"/"+u.Repo) + " " + u.Branch)
+// redNeed words a red branch. One that fails only as its base does gets no key, so it notifies nobody.
+func (f watchFacts) redNeed(b WatchedBranch) Need {
+	need := Need{About: BuildNeed, Weight: Attention, Agent: b.Agent(), Do: []string{"log", b.Agent()}}
+	need.Text = fmt.Sprintf("checks have failed on %s (%s)", branchText(b), b.FailedText())
+	if b.FailsOnlyAsBase() {
+		base := Line(b.Verdict.Base, MaxSummary)
+		need.Text += ", as they do on " + base
+		need.Remedy = "get " + base + " fixed, and then have " + b.Agent() + " update its branch"
+		return need
+	}
+
+	need.Key, need.Topic, need.Once = "red "+WatchName(b.Upstream)+" "+b.Head, "red branch", true
+	if s := b.Session; s != nil {
+		need.Text += fmt.Sprintf(", and %s has been idle since %s", s.Name, humanize.Clock(time.UnixMicro(max(s.Worked, s.Shown)).Unix(), f.now))
+		need.Remedy = "read what it last said, and tell it how to go on, in " + whereIs(session.Held{Record: *s})
+		return need
+	}
+	need.Text += ", and " + b.Agent() + " is closed"
+	need.Remedy = "start " + b.Closed.AgentHost + " on that branch in " + b.Closed.Folder
+	if command := session.ResumeCommand(b.Closed); command != "" {
+		need.Remedy = "to resume its conversation: " + command
+	}
+	return need
 }
 
-// Branch returns the summary of a branch, which is empty if nobody has watched it.
-func (s *Service) Branch(ctx context.Context, u session.Upstream) (summary BranchSummary, err error) {
-	state, err := s.Inbox.State(ctx, WatchBranches+WatchName(u))
-	if err == nil && state.Version == 0 && u.Host != "github.com" { // it may be an alias of ssh
-		u.Host = "github.com"
-		return s.Branch(ctx, u)
-	}
-	_ = json.Unmarshal(state.Data, &summary)                                                                                // the watcher replaces what it cannot read
-	if host := "https://" + strings.ToLower(u.Host) + "/"; summary.Pull != 0 && !strings.HasPrefix(summary.PullURL, host) { // WATCH-11
-		summary.PullURL = host + u.Repo + "/pull/" + strconv.Itoa(summary.Pull)
-	}
-	return summary, err
-}
+func branchText(b WatchedBranch) string { return b.Branch + " of " + b.Repo }

@@ -11,7 +11,9 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/internal/agent"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/session/git"
 	"github.com/tundish-go/tundish/internal/session/process"
+	"github.com/tundish-go/tundish/internal/session/pushes"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
 	"github.com/tundish-go/tundish/internal/session/records"
 	"github.com/tundish-go/tundish/internal/session/screen"
@@ -231,6 +233,11 @@ func (r *Registry) End(ctx context.Context, in *app.Inbox, h *Hook) error {
 	// a terminal is closed only with its process (SES-8).
 	if h.Host.Sessions.Detached && (!s.App || process.OfHost(h.Host, h.process()).ID != s.Process) {
 		return nil
+	}
+	if s.Polled() { // a push that the poller has not found yet must be watched too (WATCH-14)
+		search, cancel := git.HalfTime(ctx)
+		defer cancel()
+		_ = pushes.NewFinder(r.Reconciler).Look(search, in, s) // the session is closed in any case
 	}
 	return r.Update(ctx, in, s, func(_ context.Context, _ *rules.Desk, s *Record) error {
 		s.Ended = true

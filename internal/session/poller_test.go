@@ -13,6 +13,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/recipes"
+	"github.com/tundish-go/tundish/internal/session/polling"
 )
 
 // watching begins a session that gets the news of tundish watch.
@@ -87,7 +88,7 @@ func TestThePollerEndsWithTheLastSession(t *testing.T) {
 	d.claude(d.clone("c", "me/app", "other"), "c.claude")
 	want := []Upstream{{Host: "example.com", Repo: "me/app", Branch: "fix"}}
 	synctest.Test(t, func(t *testing.T) {
-		d.must(d.Poll(t.Context(), func(ctx context.Context) error {
+		d.must(d.Poll(t.Context(), polling.Job{Inbox: d.inbox, IsInboxDeleted: func(context.Context) bool { return false }, Run: func(ctx context.Context) error {
 			for _, w := range []*window{a, b} {
 				if diff := cmp.Diff(want, d.Upstreams()); diff != "" {
 					t.Error(diff)
@@ -96,7 +97,7 @@ func TestThePollerEndsWithTheLastSession(t *testing.T) {
 			}
 			<-ctx.Done()
 			return ctx.Err()
-		}))
+		}}))
 	})
 	if left := d.Upstreams(); left != nil {
 		t.Errorf("%v is still watched", left)

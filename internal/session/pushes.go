@@ -9,7 +9,6 @@ import (
 	"github.com/tundish-go/tundish/app"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session/git"
-	"github.com/tundish-go/tundish/internal/session/process"
 	"github.com/tundish-go/tundish/internal/session/pushes"
 )
 
@@ -101,17 +100,10 @@ func (r *Registry) followPushes(ctx context.Context, in *app.Inbox, d *Delivery,
 func (r *Registry) PushFinder(in *app.Inbox) func(context.Context, pushes.AskServer) {
 	finder := pushes.NewFinder(r.Reconciler)
 	return func(ctx context.Context, ask pushes.AskServer) {
-		open := r.Living()
-		_ = finder.Look(ctx, in, inThisContainer(open)...)
-		_ = finder.Confirm(ctx, in, ask, open...)
+		// A session whose host has just ended is included, so that its last push is watched.
+		_ = finder.Look(ctx, in, pushes.InThisContainer(r.Records.Sessions())...)
+		_ = finder.Confirm(ctx, in, ask, r.Living()...)
 	}
-}
-
-// inThisContainer leaves out the sessions whose paths may lead to other folders here, or to none. They
-// look for their pushes themselves (SES-18.7).
-func inThisContainer(sessions []*Record) []*Record {
-	here := process.Namespace()
-	return slices.DeleteFunc(slices.Clone(sessions), func(s *Record) bool { return s.Space != here })
 }
 
 // searchEvery is how often a waiter looks for its session's pushes while no poller does.

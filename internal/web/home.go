@@ -42,6 +42,19 @@ type homeData struct {
 	Start      string // the command that connects the first agent
 }
 
+// SeesAllBuilds reports whether the poller has seen the branch of every open session. Only then can
+// the page say that all is well (SEE-4.4).
+func (d *homeData) SeesAllBuilds() bool {
+	for _, group := range d.Agents {
+		for _, agent := range group.Agents {
+			if slices.ContainsFunc(agent.Sessions, sessionRow.isUnwatched) {
+				return false
+			}
+		}
+	}
+	return true
+}
+
 // Problems counts what needs the person below the messages.
 func (d *homeData) Problems() int { return d.Total - d.Next - d.Rest - len(d.Halted) }
 

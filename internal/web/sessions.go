@@ -37,6 +37,11 @@ type sessionRow struct {
 	More       int         // how many further ones there are
 }
 
+// isUnwatched reports whether the session is open on a branch whose builds tundish has not seen.
+func (s sessionRow) isUnwatched() bool {
+	return s.State != session.Closed && s.Branch != "" && !s.Polled
+}
+
 // branchRow is a branch with its checks.
 type branchRow struct {
 	Branch, News string

@@ -75,8 +75,11 @@ func printBindings(ctx context.Context, env *cli.Env, s *service.Service) error 
 	}
 	alerts, err := s.WatchNeeds(ctx)
 	for _, alert := range alerts {
-		env.Note("%s", alert.Text)
+		if alert.Remedy == "" {
+			env.Note("%s", alert.Text)
+		}
 	}
+	noteHolds(env, alerts)
 	if err != nil {
 		return err
 	}

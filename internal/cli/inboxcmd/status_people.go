@@ -48,8 +48,15 @@ func statusText(ctx context.Context, env *cli.Env, s *service.Service, whole boo
 	if err != nil {
 		return "", err
 	}
+	branches, err := s.Branches(ctx)
+	if err != nil {
+		return "", err
+	}
 	now := env.Clock.Now()
-	parts := []string{needsText(env, "NEEDS YOU", g.Needs), needsText(env, "WAITING MAIL", g.Waiting), AgentsText(env, g.Agents), env.TableText(queueTable(g.Queues, now.Unix()))}
+	parts := []string{
+		needsText(env, "NEEDS YOU", g.Needs), needsText(env, "WAITING MAIL", g.Waiting),
+		env.TableText(branchTable(branches, whole)), AgentsText(env, g.Agents), env.TableText(queueTable(g.Queues, now.Unix())),
+	}
 	if whole {
 		bindings, err := s.Inbox.Status(ctx)
 		if err != nil {

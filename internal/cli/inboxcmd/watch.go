@@ -14,6 +14,7 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/session/git"
+	"github.com/tundish-go/tundish/internal/session/polling"
 )
 
 type watchFlags struct {
@@ -48,20 +49,19 @@ Access is read-only, using GH_TOKEN or your gh login. After
 			}
 			ctx, stop := cli.UntilSignal(cmd.Context())
 			defer stop()
-			run := func(ctx context.Context) error { return f.run(ctx, env, branches) }
 			if f.sessions {
 				if err := env.CheckHostsApproved(); err != nil {
 					return err
 				}
-				return env.Sessions().Poll(ctx, run)
+				return f.runForSessions(ctx, env, branches)
 			}
-			return cli.ExitBySignal(run(ctx))
+			return cli.ExitBySignal(env.WithService(ctx, service.Server, func(s *service.Service) error { return f.run(ctx, env, s, branches) }))
 		},
 	}
 	cmd.Flags().BoolVar(&f.once, "once", false, "poll once, and exit 1 on failure")
 	cmd.Flags().StringVar(&f.repo, "repo", "", "watch only a branch of the repository `[HOST/]OWNER/NAME`")
 	cmd.Flags().StringVar(&f.branch, "branch", "", "the `BRANCH` of --repo, as GitHub names it")
-	cmd.Flags().BoolVar(&f.sessions, "sessions", false, "watch silently for the open sessions, and end after the last one")
+	cmd.Flags().BoolVar(&f.sessions, "sessions", false, "watch silently for the open sessions, and end when the checks of their last pushes have")
 	cmd.Flags().Lookup("sessions").Hidden = true
 	return cmd
 }
@@ -69,25 +69,34 @@ Access is read-only, using GH_TOKEN or your gh login. After
 // branchList returns the branches to watch now.
 type branchList = func(context.Context) []session.Upstream
 
-func (f *watchFlags) run(ctx context.Context, env *cli.Env, branches branchList) error {
+// runForSessions runs as the poller that hooks start.
+func (f *watchFlags) runForSessions(ctx context.Context, env *cli.Env, branches branchList) error {
 	return env.WithService(ctx, service.Server, func(s *service.Service) error {
-		deps := netprogram.PollerDeps{
-			Version: env.Version, Inbox: s.Inbox, Branches: branches, Settings: watchSettings(env), Once: f.once,
-			User: cli.Person(""), Getenv: env.Getenv, Now: env.Clock.Now, Note: env.Note, Sessions: s.Sessions.Living,
-			RoundEnded: func(ctx context.Context, branches []session.Upstream) { s.Sessions.Looked(ctx, s.Inbox, branches) },
-			FindPushes: s.Sessions.PushFinder(s.Inbox),
-			Record:     s.Sessions.RecordNews,
-			Published: func(id int64, text string) {
-				line, _, _ := strings.Cut(text, "\n")
-				env.Print("%d %s\n", id, domain.Escape(line))
-				_ = env.Flush() // a watcher needs no reader
-			},
-		}
-		if f.sessions { // doctor takes all output for a failure
-			deps.Note, deps.Published = func(string, ...any) {}, func(int64, string) {}
-		}
-		return env.Net.Watch(ctx, deps)
+		return s.Sessions.Poll(ctx, polling.Job{
+			Inbox: s.Inbox, IsInboxDeleted: s.Absent,
+			Run: func(ctx context.Context) error { return f.run(ctx, env, s, branches) },
+		})
 	})
+}
+
+func (f *watchFlags) run(ctx context.Context, env *cli.Env, s *service.Service, branches branchList) error {
+	deps := netprogram.PollerDeps{
+		Version: env.Version, Inbox: s.Inbox, Branches: branches, Settings: watchSettings(env), Once: f.once,
+		User: cli.Person(""), Getenv: env.Getenv, Now: env.Clock.Now, Note: env.Note, Sessions: s.Sessions.Living,
+		RoundEnded:   func(ctx context.Context, branches []session.Upstream) { s.Sessions.Looked(ctx, s.Inbox, branches) },
+		FindPushes:   s.Sessions.PushFinder(s.Inbox),
+		ClosedPushes: s.Sessions.Records,
+		Record:       s.Sessions.RecordNews,
+		Published: func(id int64, text string) {
+			line, _, _ := strings.Cut(text, "\n")
+			env.Print("%d %s\n", id, domain.Escape(line))
+			_ = env.Flush() // a watcher needs no reader
+		},
+	}
+	if f.sessions { // doctor takes all output for a failure
+		deps.Note, deps.Published = func(string, ...any) {}, func(int64, string) {}
+	}
+	return env.Net.Watch(ctx, deps)
 }
 
 // watchSettings reads the configuration at each call, since nobody restarts a watcher in the

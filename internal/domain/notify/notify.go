@@ -13,7 +13,8 @@ const (
 	// Pause is in seconds.
 	Pause = 60
 
-	recent = 3600 // seconds for which a message is news
+	recent  = 3600          // seconds for which a message is news
+	onceFor = 7 * 24 * 3600 // seconds for which an entry with Once is remembered
 
 	// The seconds before the first retry, and the most between two. Each is four times the one before.
 	firstRetry   = 15
@@ -27,6 +28,7 @@ type Entry struct {
 	Key  string // stays the same for as long as it waits
 	Text string
 	Sent int64 // Unix second of a message that blocks nobody; else 0
+	Once bool  // it is not notified again if it leaves the list and returns within onceFor
 
 	Agent, Topic string // for the history, which has no text of mail
 }
@@ -45,14 +47,16 @@ type Retry struct {
 
 // Memory is what the person has been told. The zero value is for nothing.
 type Memory struct {
-	Told    map[string]int64 `json:"told"`              // Sent of each entry, by key
-	Rested  int64            `json:"rested"`            // Unix second from which a whole Burst is allowed again
-	Retries map[string]Retry `json:"retries,omitempty"` // by key
+	Told       map[string]int64 `json:"told"`                 // Sent of each entry, by key
+	Rested     int64            `json:"rested"`               // Unix second from which a whole Burst is allowed again
+	Retries    map[string]Retry `json:"retries,omitempty"`    // by key
+	Remembered map[string]int64 `json:"remembered,omitempty"` // by key: when each entry with Once was notified
 }
 
 // Equal reports whether two memories are the same.
 func (m Memory) Equal(other Memory) bool {
-	return m.Rested == other.Rested && maps.Equal(m.Told, other.Told) && maps.Equal(m.Retries, other.Retries)
+	sameTold := maps.Equal(m.Told, other.Told) && maps.Equal(m.Remembered, other.Remembered)
+	return sameTold && m.Rested == other.Rested && maps.Equal(m.Retries, other.Retries)
 }
 
 // Next returns the notifications for the entries that are new or due for a retry, and what to
@@ -63,10 +67,15 @@ func (m Memory) Next(entries []Entry, now int64) (_ Memory, notifications []Noti
 	next := Memory{Told: maps.Collect(maps.All(m.Told)), Retries: map[string]Retry{}}
 	next.Rested = min(m.Rested, now+Burst*Pause)                                         // the clock may have gone back
 	maps.DeleteFunc(next.Told, func(_ string, sent int64) bool { return !isNews(sent) }) // a recent message may be opened again
+	next.Remembered = maps.Collect(maps.All(m.Remembered))
+	maps.DeleteFunc(next.Remembered, func(_ string, notified int64) bool { return now-notified >= onceFor })
 
 	var due []Entry
 	for _, e := range entries {
 		_, told := m.Told[e.Key]
+		if _, remembered := next.Remembered[e.Key]; remembered {
+			told = true
+		}
 		if told {
 			next.Told[e.Key] = e.Sent
 		}
@@ -87,6 +96,9 @@ func (m Memory) Next(entries []Entry, now int64) (_ Memory, notifications []Noti
 
 	for _, e := range due {
 		next.Told[e.Key] = e.Sent
+		if e.Once {
+			next.Remembered[e.Key] = now
+		}
 		if retry, failed := next.Retries[e.Key]; failed {
 			next.Retries[e.Key] = Retry{Failures: retry.Failures}
 		}
@@ -110,7 +122,9 @@ func condense(entries []Entry, n int) (notifications []Notification) {
 // Failed returns what to remember after the command has failed. Its entries come again while they wait.
 func (m Memory) Failed(n Notification, now int64) Memory {
 	m.Retries = maps.Collect(maps.All(m.Retries))
+	m.Remembered = maps.Clone(m.Remembered)
 	for _, e := range n.Entries {
+		delete(m.Remembered, e.Key)
 		failures, wait := m.Retries[e.Key].Failures, int64(firstRetry)
 		for i := 0; i < failures && wait < longestRetry; i++ {
 			wait *= 4

@@ -137,3 +137,18 @@ func TestAVariableWithoutAShellIsFound(t *testing.T) {
 		}
 	}
 }
+
+// Rules: SEE-4.1
+func TestARedCommitIsNotifiedOnceAlthoughItsAgentWorksInBetween(t *testing.T) {
+	red := []Entry{{Key: "red", Text: "red", Once: true}}
+	memory, first := Memory{}.Next(red, noon)
+	away, _ := memory.Next(nil, noon+1)
+	if _, again := away.Next(red, noon+recent); len(first) != 1 || len(again) != 0 {
+		t.Errorf("it is notified %d times, and then %d", len(first), len(again))
+	}
+
+	away, _ = memory.Failed(first[0], noon).Next(nil, noon+1)
+	if _, again := away.Next(red, noon+recent); len(again) != 1 {
+		t.Errorf("after a failed command, it is notified %d times", len(again))
+	}
+}

@@ -50,15 +50,15 @@ func (c *Client) findToken(ctx context.Context) (token, error) {
 	case errors.Is(err, exec.ErrNotFound):
 		e.Err = errors.New("gh is not installed")
 	}
-	return token{}, e
+	return token{}, noToken{e}
 }
 
 func (c *Client) validateToken(t token) (token, error) {
 	if !domain.Plain(t.value) || strings.Contains(t.value, " ") {
-		return token{}, &domain.Error{
+		return token{}, noToken{&domain.Error{
 			Code: domain.Denied, Text: "the token from " + cmp.Or(t.variable, "gh") + " contains spaces or special characters",
 			Remedy: "give only the token, or run: " + c.loginCommand(),
-		}
+		}}
 	}
 	t.foundAt = c.Now().Unix()
 	return t, nil

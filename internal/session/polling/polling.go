@@ -4,7 +4,6 @@ package polling
 import (
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -37,14 +36,23 @@ type Supervisor struct{ sessions *reconcile.Reconciler }
 // For returns the Supervisor of some sessions.
 func For(sessions *reconcile.Reconciler) Supervisor { return Supervisor{sessions} }
 
-// Upstreams returns the branches whose news open sessions get from tundish watch, each once.
+// Upstreams returns the branches that tundish watch polls for sessions, each once: those of the open
+// sessions, and those that closed ones have left unfinished or red.
 func (p Supervisor) Upstreams() (all []rules.Upstream) {
+	add := func(branch rules.Upstream) {
+		if !slices.Contains(all, branch) {
+			all = append(all, branch)
+		}
+	}
 	for _, s := range p.sessions.Living() {
-		for _, branch := range s.Branches() {
-			if s.Polled() && !slices.Contains(all, branch) {
-				all = append(all, branch)
+		if s.Polled() {
+			for _, branch := range s.Branches() {
+				add(branch)
 			}
 		}
+	}
+	for _, push := range p.sessions.Records.ClosedPushes().Recent(time.Now().Unix()) {
+		add(push.Upstream)
 	}
 	return all
 }
@@ -61,7 +69,8 @@ func (p Supervisor) Looked(ctx context.Context, in *app.Inbox, branches []rules.
 	}
 }
 
-// Unwatch stops polling for the open sessions of a host, until a hook asks for it again.
+// Unwatch stops polling for the open sessions of a host, until a hook asks for it again. It forgets
+// the pushes of the host's closed sessions.
 func (p Supervisor) Unwatch(ctx context.Context, host string) (err error) {
 	for _, s := range p.sessions.Records.Sessions() {
 		if s.Host == host && slices.Contains(s.Recipes, recipes.Watch) {
@@ -71,7 +80,9 @@ func (p Supervisor) Unwatch(ctx context.Context, host string) (err error) {
 			}))
 		}
 	}
-	return err
+	return errors.Join(err, p.sessions.Records.EditClosedPushes(ctx, func(pushes rules.ClosedPushes) rules.ClosedPushes {
+		return slices.DeleteFunc(pushes, func(push rules.ClosedPush) bool { return push.AgentHost == host })
+	}))
 }
 
 // Poller returns the poller's process id, -1 if it is in another container, or 0 if none runs.
@@ -126,34 +137,4 @@ func createRemovable(path string) (*os.File, error) {
 	}
 	defer root.Close()
 	return root.OpenFile(filepath.Base(path), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
-}
-
-// Poll makes this process the poller, and calls run with a context that ends when no session
-// needs it any more. It returns at once if there is a poller already that is not older.
-func (p Supervisor) Poll(ctx context.Context, run func(context.Context) error) error {
-	lock, err := p.singleton().Take(ctx, fmt.Sprint(os.Getpid(), pollerMark))
-	if lock == nil {
-		return err
-	}
-	defer lock.Close()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	ended := make(chan struct{})
-	go func() {
-		defer close(ended)
-		err = run(ctx)
-	}()
-	for check := time.Tick(pollerCheck); p.sessions.AnyLiving((*rules.Session).Polled) && lock.Holds(); {
-		select {
-		case <-ended:
-			return err
-		case <-check:
-		}
-	}
-	cancel()
-	<-ended
-	if !lock.Holds() { // the log is that of a newer poller
-		return nil
-	}
-	return p.sessions.Records.Failed(os.RemoveAll(p.sessions.Records.Path(pollerLog))) // the next session starts one at once
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session/git"
+	"github.com/tundish-go/tundish/internal/session/process"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
 )
 
@@ -69,6 +70,13 @@ func (f *Finder) Look(ctx context.Context, in *app.Inbox, sessions ...*rules.Ses
 		err = errors.Join(err, f.sessions.Records.AddWork(ctx, s, rules.Work{LookedAt: began.Add(-overlap).UnixMicro()}))
 	}
 	return err
+}
+
+// InThisContainer leaves out the sessions whose paths may lead to other folders here, or to none. They
+// look for their pushes themselves (SES-18.7).
+func InThisContainer(sessions []*rules.Session) []*rules.Session {
+	here := process.Namespace()
+	return slices.DeleteFunc(slices.Clone(sessions), func(s *rules.Session) bool { return s.Space != here })
 }
 
 // search returns the claims of a session to the recent pushes in some of its repositories.
@@ -151,7 +159,7 @@ func (f *Finder) update(ctx context.Context, in *app.Inbox, changes map[*rules.S
 		now, err := in.Now(ctx)
 		for _, stored := range desk.Open {
 			for s, change := range changes {
-				if err == nil && s.Key == stored.Key && !stored.Ended {
+				if err == nil && s.Key == stored.Key {
 					change(desk, stored, now)
 					renewed[s] = stored
 				}

@@ -11,11 +11,11 @@ import (
 )
 
 // Close removes the record of an open session. Unless it was headless, it is kept for its name
-// and for its conversation.
+// and for its conversation, and its pushes are still watched.
 func (r *Store) Close(s *session.Session) error {
 	if s.Headless {
 		_ = os.Remove(r.path(idFolder, conversationFile(s.Host, s.Conversation)))
-	} else if err := errors.Join(r.replace(r.path(closedFolder, hash(s.Name)), append(head(s), body(s)...)), r.SavePast(s)); err != nil {
+	} else if err := errors.Join(r.replace(r.path(closedFolder, hash(s.Name)), append(head(s), body(s)...)), r.SavePast(s), r.addClosedPushes(s)); err != nil {
 		return err
 	}
 	for _, folder := range []string{pushesFolder, replayFolder} {

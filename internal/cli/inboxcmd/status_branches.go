@@ -1,0 +1,57 @@
+package inboxcmd
+
+import (
+	"fmt"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/service"
+)
+
+// maxBranchesOfAgent is how many branches of one agent status shows without --all. It shows red
+// ones in any case.
+const maxBranchesOfAgent = 5
+
+// branchTable lists the watched branches with their verdicts and pull requests (SEE-1.7).
+func branchTable(branches []service.WatchedBranch, all bool) cli.Table {
+	table := cli.Table{Head: []string{"BRANCH", "AGENT", "PULL REQUEST", "CHECKS"}, Brief: []string{"BRANCH", "AGENT", "PR", "CHECKS"}, Whole: 1}
+	shown, hidden := map[string]int{}, 0
+	for _, branch := range branches {
+		if !all && !branch.IsRed() && shown[branch.Agent()] >= maxBranchesOfAgent {
+			hidden++
+			continue
+		}
+		shown[branch.Agent()]++
+		table.Rows = append(table.Rows, []string{
+			domain.Escape(branch.Branch), branch.Agent(), domain.Escape(pullText(branch.BranchSummary)), domain.Escape(checksText(branch.BranchSummary)),
+		})
+	}
+	if hidden > 0 {
+		table.Rows = append(table.Rows, []string{"…", "", "", fmt.Sprint(hidden, " more with --all")})
+	}
+	return table
+}
+
+func pullText(summary service.BranchSummary) string {
+	if summary.Pull == 0 {
+		return ""
+	}
+	return fmt.Sprintf("#%d %s", summary.Pull, summary.PullState)
+}
+
+func checksText(summary service.BranchSummary) string {
+	switch {
+	case !summary.Polled:
+		return "not seen"
+	case summary.Checks == "":
+		return "none"
+	}
+	text := summary.Checks
+	if caveat := summary.Verdict.Caveat(); caveat != "" {
+		text += " (" + caveat + ")"
+	}
+	if len(summary.Failed) > 0 {
+		text += ": " + summary.FailedText()
+	}
+	return text
+}

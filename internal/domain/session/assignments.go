@@ -1,0 +1,74 @@
+package session
+
+import (
+	"slices"
+	"time"
+)
+
+// RedPatience is how long an open session may leave a red branch alone before its user is told
+// (SEE-4).
+const RedPatience = 10 * time.Minute
+
+// Assignment names the session that is responsible for a watched branch.
+type Assignment struct {
+	Upstream
+	Session *Session   // the open session that hears of the branch, or nil if that has been closed
+	Closed  ClosedPush // set if Session is nil
+}
+
+// Assignments returns each branch that an attended session has checked out, or has pushed within a
+// week. The branches of closed sessions come last, unless an open session has taken them over.
+// now is a Unix second.
+func (d *Desk) Assignments(closed ClosedPushes, now int64) (all []Assignment) {
+	isAssigned := func(branch Upstream) bool {
+		return slices.ContainsFunc(all, func(a Assignment) bool { return a.Same(branch) })
+	}
+	for _, s := range d.Open {
+		if s.Headless || !s.Polled() {
+			continue
+		}
+		for _, branch := range s.currentBranches(now) {
+			if d.Hearer(branch) == s && !isAssigned(branch) {
+				all = append(all, Assignment{Upstream: branch, Session: s})
+			}
+		}
+	}
+	for _, push := range closed.Recent(now) {
+		if !isAssigned(push.Upstream) {
+			all = append(all, Assignment{Upstream: push.Upstream, Closed: push})
+		}
+	}
+	return all
+}
+
+// currentBranches returns the branch that is checked out, and then the unfinished pushes of the last
+// week, the latest first.
+func (s *Session) currentBranches(now int64) (branches []Upstream) {
+	if s.Upstream.Repo != "" {
+		branches = append(branches, s.Upstream)
+	}
+	for _, push := range slices.Backward(s.Pushes.Branches) {
+		if !push.Closed && now-push.At <= int64(Week/time.Second) {
+			branches = append(branches, push.Upstream)
+		}
+	}
+	return branches
+}
+
+// Agent returns the name of the responsible session.
+func (a Assignment) Agent() string {
+	if a.Session == nil {
+		return a.Closed.Agent
+	}
+	return a.Session.Name
+}
+
+// IsLeftAlone reports whether a branch that has been red since some time needs its user: its session
+// is closed, or has done nothing for [RedPatience]. busy says that the session is in a turn.
+func (a Assignment) IsLeftAlone(redSince time.Time, busy bool, now time.Time) bool {
+	if a.Session == nil {
+		return true
+	}
+	lastActive := time.UnixMicro(max(a.Session.Worked, a.Session.Shown))
+	return !busy && now.Sub(redSince) >= RedPatience && now.Sub(lastActive) >= RedPatience
+}

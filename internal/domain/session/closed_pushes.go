@@ -1,0 +1,135 @@
+package session
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+const (
+	// MaxWatchAfterPush is how long the checks of a closed session's push are watched (WATCH-14).
+	MaxWatchAfterPush = 2 * time.Hour
+
+	// lastPollAttempts is how many polls may fail before an overdue watch is given up. After a
+	// machine has slept, its network needs a moment to return.
+	lastPollAttempts = 4
+	maxClosedPushes  = 50
+)
+
+// WatchState says how far the checks of a [ClosedPush] have been watched.
+type WatchState string
+
+// The values of WatchState.
+const (
+	Watching  WatchState = "watching"  // the poller keeps running for it
+	Concluded WatchState = "concluded" // the stored verdict is the last word
+	GivenUp   WatchState = "given up"  // its checks had not ended, or could not be seen, in time
+)
+
+// ClosedPush is the last push of a branch by a session that has been closed since. It is kept
+// until its checks are known not to have failed, for a week at most. It is stored as JSON.
+type ClosedPush struct {
+	Upstream `json:"branch"`
+	PushedAt int64      `json:"pushed_at"` // Unix second, by the inbox's clock
+	State    WatchState `json:"state"`
+
+	// These tell the user how to resume the session.
+	Agent        string `json:"agent"`
+	AgentHost    string `json:"agent_host"`
+	Folder       string `json:"folder"`
+	Conversation string `json:"conversation"`
+}
+
+// ClosedPushes has at most one push for each branch, the latest first.
+type ClosedPushes []ClosedPush
+
+// With adds the pushes of a session that is being closed, and drops those that are too old or too
+// many. now is a Unix second.
+func (pushes ClosedPushes) With(s *Session, now int64) ClosedPushes {
+	var all ClosedPushes
+	for _, push := range s.Pushes.Branches {
+		if push.Closed || s.Headless || !s.Polled() {
+			continue
+		}
+		closed := ClosedPush{
+			Upstream: push.Upstream, PushedAt: push.At, State: Watching,
+			Agent: s.Name, AgentHost: s.Host, Folder: s.Folder, Conversation: s.Conversation,
+		}
+		if closed.isOverdue(now) {
+			closed.State = Concluded
+		}
+		all = append(all, closed)
+	}
+	all = append(all, pushes...)
+	slices.SortStableFunc(all, func(a, b ClosedPush) int { return cmp.Compare(b.PushedAt, a.PushedAt) })
+
+	var kept ClosedPushes
+	for _, push := range all.Recent(now) {
+		if len(kept) < maxClosedPushes && !kept.has(push.Upstream) {
+			kept = append(kept, push)
+		}
+	}
+	return kept
+}
+
+func (pushes ClosedPushes) has(branch Upstream) bool {
+	return slices.ContainsFunc(pushes, func(push ClosedPush) bool { return push.Same(branch) })
+}
+
+// Recent returns the pushes of the last week. now is a Unix second.
+func (pushes ClosedPushes) Recent(now int64) ClosedPushes {
+	return slices.DeleteFunc(slices.Clone(pushes), func(push ClosedPush) bool {
+		return now-push.PushedAt > int64(Week/time.Second)
+	})
+}
+
+// AnyWatching reports whether the poller must keep running for one of the pushes.
+func (pushes ClosedPushes) AnyWatching() bool {
+	return slices.ContainsFunc(pushes, func(push ClosedPush) bool { return push.State == Watching })
+}
+
+func (push ClosedPush) isOverdue(now int64) bool {
+	return now-push.PushedAt >= int64(MaxWatchAfterPush/time.Second)
+}
+
+// PollResult is what one round of the poller has found out about a branch. The zero value is for a
+// branch that the round has left out.
+type PollResult struct {
+	Irrelevant bool // the branch is merged, closed or deleted, or its host is not watched
+	Seen       bool // the poll has worked
+	Finished   bool // no check is running
+	Settled    bool // none is running, and it is too late for another to start
+	Red        bool
+
+	Failures    int  // how many polls in a row have failed
+	RateLimited bool // no poll is possible for a long time
+}
+
+// AfterPoll returns a push's state after a round of the poller, and whether the push is still kept.
+// Only a poll ends a watch, never the clock alone. So a machine that has slept takes a last look.
+func (push ClosedPush) AfterPoll(result PollResult, now int64) (_ WatchState, keep bool) {
+	overdue := push.isOverdue(now)
+	cannotSee := result.RateLimited || result.Failures >= lastPollAttempts
+	switch {
+	case result.Irrelevant:
+		return Concluded, false
+	case result.Settled, result.Finished && overdue:
+		return Concluded, result.Red
+	case result.Seen && !overdue: // also after a rerun of checks that had concluded
+		return Watching, true
+	case result.Seen, overdue && cannotSee && push.State == Watching:
+		return GivenUp, true
+	}
+	return push.State, true
+}
+
+// AfterPolls applies [ClosedPush.AfterPoll] to all recent pushes.
+func (pushes ClosedPushes) AfterPolls(resultOf func(ClosedPush) PollResult, now int64) (kept ClosedPushes) {
+	for _, push := range pushes.Recent(now) {
+		if state, keep := push.AfterPoll(resultOf(push), now); keep {
+			push.State = state
+			kept = append(kept, push)
+		}
+	}
+	return kept
+}

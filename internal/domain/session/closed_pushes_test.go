@@ -1,0 +1,94 @@
+package session
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+const pushTime = 1_800_000_000
+
+func pusherOf(name string, pushes ...Push) *Session {
+	return &Session{Name: name, Recipes: []string{inbox.WatchQueue}, HasPushes: true, Pushes: Pushes{Branches: pushes}}
+}
+
+// Rules: WATCH-14.1, WATCH-14.2
+func TestOnlyAPollEndsTheWatchOfAClosedPush(t *testing.T) {
+	const soon, overdue = time.Minute, MaxWatchAfterPush
+	running, finished := PollResult{Seen: true}, PollResult{Seen: true, Finished: true}
+	for name, c := range map[string]struct {
+		before   WatchState
+		result   PollResult
+		after    time.Duration
+		want     WatchState
+		wantKept bool
+	}{
+		"the checks run":                    {Watching, running, soon, Watching, true},
+		"another check may still start":     {Watching, finished, soon, Watching, true},
+		"they have passed":                  {Watching, PollResult{Seen: true, Finished: true, Settled: true}, soon, Concluded, false},
+		"they have failed":                  {Watching, PollResult{Seen: true, Finished: true, Settled: true, Red: true}, soon, Concluded, true},
+		"one has failed and others run":     {Watching, PollResult{Seen: true, Red: true}, soon, Watching, true},
+		"the branch is merged":              {Concluded, PollResult{Irrelevant: true}, soon, Concluded, false},
+		"a rerun has begun":                 {Concluded, running, soon, Watching, true},
+		"they still run after two hours":    {Watching, running, overdue, GivenUp, true},
+		"the machine has slept":             {Watching, PollResult{}, 9 * time.Hour, Watching, true},
+		"its network is not back yet":       {Watching, PollResult{Failures: 1}, 9 * time.Hour, Watching, true},
+		"its network stays away":            {Watching, PollResult{Failures: lastPollAttempts}, 9 * time.Hour, GivenUp, true},
+		"its last look finds a failure":     {Watching, PollResult{Seen: true, Finished: true, Red: true}, 9 * time.Hour, Concluded, true},
+		"an outage within the two hours":    {Watching, PollResult{Failures: 50}, soon, Watching, true},
+		"a rate limit after the two hours":  {Watching, PollResult{RateLimited: true}, overdue, GivenUp, true},
+		"an outage after it has concluded":  {Concluded, PollResult{Failures: 50}, overdue, Concluded, true},
+		"a later poll finds that it passed": {GivenUp, finished, 9 * time.Hour, Concluded, false},
+	} {
+		push := ClosedPush{PushedAt: pushTime, State: c.before}
+		if got, kept := push.AfterPoll(c.result, pushTime+int64(c.after/time.Second)); got != c.want || kept != c.wantKept {
+			t.Errorf("%s: %s and kept %t, want %s and %t", name, got, kept, c.want, c.wantKept)
+		}
+	}
+}
+
+// Rules: WATCH-14.1
+func TestAClosedSessionLeavesItsRecentUnfinishedPushes(t *testing.T) {
+	const hour, day = 3600, 24 * 3600
+	earlier := ClosedPushes{}.With(pusherOf("first", Push{Upstream: branch(0), At: pushTime - hour}), pushTime)
+	pushes := earlier.With(pusherOf("second",
+		Push{Upstream: branch(0), At: pushTime},
+		Push{Upstream: branch(1), At: pushTime - day},
+		Push{Upstream: branch(2), At: pushTime - 8*day},
+		Push{Upstream: branch(3), At: pushTime, Closed: true},
+	), pushTime)
+	want := ClosedPushes{
+		{Upstream: branch(0), PushedAt: pushTime, State: Watching, Agent: "second"},
+		{Upstream: branch(1), PushedAt: pushTime - day, State: Concluded, Agent: "second"},
+	}
+	if !slices.Equal(pushes, want) {
+		t.Errorf("got %v, want %v", pushes, want)
+	}
+
+	many := pusherOf("busy")
+	for i := range 2 * maxClosedPushes {
+		many.Pushes.Branches = append(many.Pushes.Branches, Push{Upstream: Upstream{Repo: "me/app", Branch: fmt.Sprint(i)}, At: pushTime + int64(i)})
+	}
+	if kept := pushes.With(many, pushTime); len(kept) != maxClosedPushes || kept[0].Branch != fmt.Sprint(2*maxClosedPushes-1) {
+		t.Errorf("%d pushes are kept, beginning with %v", len(kept), kept[0])
+	}
+}
+
+// Rules: SEE-4.1
+func TestEachBranchIsAssignedToOneSession(t *testing.T) {
+	pusher, visitor := pusherOf("pusher", Push{Upstream: branch(0), At: pushTime}), pusherOf("visitor")
+	pusher.Upstream, visitor.Upstream = branch(1), branch(0)
+	closed := ClosedPushes{}.With(pusherOf("closed", Push{Upstream: branch(1), At: pushTime}, Push{Upstream: branch(2), At: pushTime}), pushTime)
+
+	var got []string
+	for _, a := range (&Desk{Open: []*Session{visitor, pusher}}).Assignments(closed, pushTime) {
+		got = append(got, a.Branch+" "+a.Agent())
+	}
+	want := []string{branch(1).Branch + " pusher", branch(0).Branch + " pusher", branch(2).Branch + " closed"}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}

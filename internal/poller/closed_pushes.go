@@ -1,0 +1,54 @@
+package poller
+
+import (
+	"context"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/ci"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/service"
+)
+
+// reviewClosedPushes stores what this round has found out about the pushes of closed sessions, and
+// so ends the watch of those whose checks have ended (WATCH-14).
+func (p *poller) reviewClosedPushes(ctx context.Context) {
+	if p.ClosedPushes == nil {
+		return
+	}
+	resultOf := func(push rules.ClosedPush) rules.PollResult { return p.pollResult(ctx, push) }
+	// If this fails, the next round repeats it.
+	_ = p.ClosedPushes.EditClosedPushes(ctx, func(pushes rules.ClosedPushes) rules.ClosedPushes {
+		return pushes.AfterPolls(resultOf, p.Now().Unix())
+	})
+}
+
+func (p *poller) pollResult(ctx context.Context, push rules.ClosedPush) rules.PollResult {
+	branch := push.Upstream
+	branch.Host = p.resolve(ctx, branch.Host)
+	if !p.named(branch.Host) {
+		return rules.PollResult{Irrelevant: true}
+	}
+	summary, seen := p.summaries[service.WatchName(branch)]
+	if !seen {
+		failed := p.setbacks[branch]
+		return rules.PollResult{Failures: failed.count, RateLimited: domain.CodeOf(failed.err) == domain.Busy}
+	}
+
+	// Checks can start late, and one workflow can start another. So a result counts only once it has
+	// stayed the same for as long as tundish ci would wait.
+	patience := p.quietSeconds()
+	if summary.Verdict.MayGrow() {
+		patience *= ci.PeriodsAwaitingChecks
+	}
+	finished := summary.Verdict.IsFinished()
+	settled := finished && p.Now().Unix()-max(summary.Since, push.PushedAt) >= patience
+	return rules.PollResult{Irrelevant: settled && summary.IsOver(), Seen: true, Finished: finished, Settled: settled, Red: summary.IsRed()}
+}
+
+// closedPushes returns the pushes that closed sessions have left behind.
+func (p *poller) closedPushes() rules.ClosedPushes {
+	if p.ClosedPushes == nil {
+		return nil
+	}
+	return p.ClosedPushes.ClosedPushes()
+}

@@ -1,0 +1,94 @@
+package service
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/home"
+	"github.com/tundish-go/tundish/internal/session"
+)
+
+const (
+	// WatchAlerts begins the names of the states that hold a WatchAlert.
+	WatchAlerts = "watch/alert/"
+	// WatchAlertAge is how long an alert is shown after a poller last confirmed it.
+	WatchAlertAge = time.Hour
+)
+
+// The codes of alerts.
+const (
+	WatchMuted   = "muted"
+	WatchRefused = "refused"
+	WatchSilent  = "silent"
+)
+
+// The causes of alerts that concern all branches of a host.
+const (
+	LoginMissing = "login missing"
+	LoginRefused = "login refused"
+	RateLimited  = "rate limit"
+)
+
+// WatchAlert is what the poller of a branch wants a person to know (WATCH-5, WATCH-9).
+type WatchAlert struct {
+	Code      string `json:"code,omitempty"`      // empty if an earlier release has stored it
+	Cause     string `json:"cause,omitempty"`     // one of the causes above, or empty
+	Confirmed int64  `json:"confirmed,omitempty"` // Unix seconds
+	// Earlier releases print these. Any sandbox can write them, so this one does not (WATCH-11).
+	// Text is empty while the trouble is too brief to be reported.
+	Text string   `json:"text,omitempty"`
+	Do   []string `json:"do,omitempty"`
+}
+
+// NewWatchAlert words a code and its remedy.
+func NewWatchAlert(code string, u session.Upstream) WatchAlert {
+	a := WatchAlert{Code: code, Text: u.Branch + " of " + u.Repo, Do: []string{"watch", "--once"}}
+	switch code {
+	case WatchMuted:
+		a.Text += " has failed five times in one check; that check wakes nobody until it passes"
+		a.Do = []string{"list", inbox.WatchQueue}
+	case WatchRefused:
+		a.Text += " is unreachable: access is refused"
+	default:
+		a.Text += " is unreachable"
+	}
+	return a
+}
+
+// storedAlert is an alert with what the name of its state says.
+type storedAlert struct {
+	WatchAlert
+	Outage struct{ Since int64 } // the Unix second since which polls fail; else 0
+
+	name   string
+	branch session.Upstream // without its host, which sessions may know by an alias of ssh
+	isOwn  bool             // a poller of this user has stored it
+}
+
+// readAlerts returns the alerts that a poller has confirmed within maxAge.
+func readAlerts(ctx context.Context, in *app.Inbox, now time.Time, maxAge time.Duration) (alerts []storedAlert, err error) {
+	states, err := in.States(ctx, WatchAlerts)
+	for _, state := range states {
+		alert := storedAlert{name: state.Name}
+		words := strings.SplitN(strings.TrimPrefix(state.Name, WatchAlerts), " ", 3) // HOST/REPO BRANCH USER
+		if len(words) < 2 || json.Unmarshal(state.Data, &alert) != nil {
+			continue
+		}
+		if now.Sub(time.Unix(alert.Confirmed, 0)) >= maxAge {
+			continue
+		}
+		if alert.Code == "" && slices.Contains(alert.Do, inbox.WatchQueue) {
+			alert.Code = WatchMuted
+		}
+		_, repo, _ := strings.Cut(words[0], "/")
+		alert.branch = session.Upstream{Repo: repo, Branch: words[1]}
+		alert.isOwn = len(words) == 3 && words[2] == inbox.FitName(home.Login(), inbox.MaxMailboxOwnerBytes)
+		alerts = append(alerts, alert)
+	}
+	return alerts, err
+}

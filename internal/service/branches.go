@@ -1,0 +1,137 @@
+package service
+
+import (
+	"context"
+	"encoding/json"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/domain/verdict"
+	"github.com/tundish-go/tundish/internal/session"
+)
+
+// WatchBranches begins the names of the states that hold a BranchSummary.
+const WatchBranches = "watch/branch/"
+
+// BranchSummary is what the poller last saw of a branch. Its texts are not escaped.
+type BranchSummary struct {
+	Checks    string   `json:"checks,omitempty"` // the state of Verdict
+	Failed    []string `json:"failed,omitempty"` // the names of red checks
+	Pull      int      `json:"pull,omitempty"`
+	PullURL   string   `json:"pull_url,omitempty"`
+	PullState string   `json:"pull_state,omitempty"` // open, conflict, merged or closed
+
+	// These are empty if an earlier release has stored the summary.
+	Verdict verdict.Verdict `json:"verdict,omitzero"`
+	Head    string          `json:"head,omitempty"`  // the commit of Verdict; empty if the server lacks the branch
+	Since   int64           `json:"since,omitempty"` // the Unix second at which Head or Checks last changed
+
+	// Polled is false if no poller has stored the branch yet.
+	Polled bool `json:"-"`
+}
+
+// IsOver reports whether the work on the branch has ended: its pull request is merged or closed, or
+// the server does not have the branch.
+func (b BranchSummary) IsOver() bool {
+	isAbsent := b.Head == "" && b.Since != 0
+	return isAbsent || b.PullState == "merged" || b.PullState == "closed"
+}
+
+// IsRed reports whether a check has failed on a branch that is still in use.
+func (b BranchSummary) IsRed() bool { return b.Checks == string(verdict.Failed) && !b.IsOver() }
+
+// FailsOnlyAsBase reports whether the base branch shares all the failures.
+func (b BranchSummary) FailsOnlyAsBase() bool {
+	return len(b.Verdict.FailedOnBase) > 0 && len(b.Verdict.Failed) == 0
+}
+
+// FailedText returns the names of the first red checks.
+func (b BranchSummary) FailedText() string {
+	const maxNames, maxNameBytes = 3, 60
+	var names []string
+	for _, name := range b.Failed[:min(len(b.Failed), maxNames)] {
+		names = append(names, Line(name, maxNameBytes))
+	}
+	if len(b.Failed) > maxNames {
+		names = append(names, "…")
+	}
+	return strings.Join(names, ", ")
+}
+
+// WatchName identifies a branch in the names of states. The name of a repository has no case.
+func WatchName(u session.Upstream) string {
+	return domain.Escape(strings.ToLower(u.Host+"/"+u.Repo) + " " + u.Branch)
+}
+
+// Branch returns the summary of a branch, which is empty if nobody has watched it.
+func (s *Service) Branch(ctx context.Context, u session.Upstream) (BranchSummary, error) {
+	return readSummary(ctx, s.Inbox, u)
+}
+
+func readSummary(ctx context.Context, in *app.Inbox, u session.Upstream) (summary BranchSummary, err error) {
+	state, err := in.State(ctx, WatchBranches+WatchName(u))
+	if err == nil && state.Version == 0 && u.Host != "github.com" { // it may be an alias of ssh
+		u.Host = "github.com"
+		return readSummary(ctx, in, u)
+	}
+	_ = json.Unmarshal(state.Data, &summary) // the poller replaces what it cannot read
+	summary.Polled = state.Version != 0
+
+	// Any sandbox can write the state, so the link must not lead to another host (WATCH-11).
+	host := "https://" + strings.ToLower(u.Host) + "/"
+	if summary.Pull != 0 && !strings.HasPrefix(summary.PullURL, host) {
+		summary.PullURL = host + u.Repo + "/pull/" + strconv.Itoa(summary.Pull)
+	}
+	return summary, err
+}
+
+// WatchedBranch is a branch with its responsible session, and what the poller last saw of it.
+type WatchedBranch struct {
+	rules.Assignment
+	BranchSummary
+}
+
+// Branches returns the branches that tundish watch polls for this user's sessions (SEE-1.7).
+func (s *Service) Branches(ctx context.Context) ([]WatchedBranch, error) {
+	return s.summaries.read(ctx, s.Inbox, s.Sessions.Assignments(s.o.Now()))
+}
+
+// summaryCache has the summaries that were read since the inbox last changed. With it, an idle
+// notifier or page reads no branch again. It is safe for concurrent use.
+type summaryCache struct {
+	mu       sync.Mutex
+	version  any // of the inbox, from before the first summary was read
+	byBranch map[session.Upstream]BranchSummary
+}
+
+func (c *summaryCache) read(ctx context.Context, in *app.Inbox, assignments []rules.Assignment) ([]WatchedBranch, error) {
+	if len(assignments) == 0 {
+		return nil, nil
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	version, err := in.Version(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if version == nil || version != c.version {
+		c.version, c.byBranch = version, map[session.Upstream]BranchSummary{}
+	}
+
+	var branches []WatchedBranch
+	for _, assignment := range assignments {
+		summary, cached := c.byBranch[assignment.Upstream]
+		if !cached {
+			if summary, err = readSummary(ctx, in, assignment.Upstream); err != nil {
+				return nil, err
+			}
+			c.byBranch[assignment.Upstream] = summary
+		}
+		branches = append(branches, WatchedBranch{assignment, summary})
+	}
+	return branches, nil
+}

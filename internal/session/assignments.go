@@ -1,0 +1,41 @@
+package session
+
+import (
+	"time"
+
+	"github.com/tundish-go/tundish/internal/agent"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+)
+
+// Assignments returns the branches that tundish watch polls for this user, each with the session that
+// is responsible for it. A session whose host has ended counts as closed, also before it is swept.
+func (r *Registry) Assignments(now time.Time) []rules.Assignment {
+	var living rules.Desk
+	closed := r.Records.ClosedPushes()
+	for _, s := range r.Records.Sessions() {
+		switch {
+		case !s.Polled():
+		case r.Alive(s):
+			living.Open = append(living.Open, s)
+		default:
+			closed = closed.With(s, now.Unix())
+		}
+	}
+	return living.Assignments(closed, now.Unix())
+}
+
+// IsBusy reports whether an open session is in a turn.
+func (r *Registry) IsBusy(s *Record) bool {
+	busy, _ := r.traces.Activity(s)
+	return busy
+}
+
+// ResumeCommand returns the line for a shell that resumes the conversation of a closed session, or ""
+// if its host has no such command.
+func ResumeCommand(push rules.ClosedPush) string {
+	resume := map[string]string{"claude-code": "claude --resume", "codex": "codex resume"}[push.AgentHost]
+	if resume == "" || push.Conversation == "" {
+		return ""
+	}
+	return "cd " + agent.ShellWord(push.Folder) + " && " + resume + " " + agent.ShellWord(push.Conversation)
+}

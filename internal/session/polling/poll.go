@@ -1,0 +1,86 @@
+package polling
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/session/pushes"
+)
+
+// Job is the work of the poller's process.
+type Job struct {
+	Inbox *app.Inbox
+	// IsInboxDeleted reports whether it is certain that the database is gone.
+	IsInboxDeleted func(context.Context) bool
+	// Run polls until its context ends. It is called again when the last session has ended, and when
+	// a session opens after that.
+	Run func(context.Context) error
+}
+
+// Poll makes this process the poller. It runs the job while a session needs it, and then until the
+// checks of the last pushes have ended (WATCH-14). It returns at once if there is a poller already
+// that is not older.
+func (p Supervisor) Poll(ctx context.Context, job Job) error {
+	lock, err := p.singleton().Take(ctx, fmt.Sprint(os.Getpid(), pollerMark))
+	if lock == nil {
+		return err
+	}
+	defer lock.Close()
+
+	for lock.Holds() {
+		isNeeded := p.hasOpenSession
+		if !p.hasOpenSession() {
+			p.closeEndedSessions(ctx, job)
+			isNeeded = func() bool { return !p.hasOpenSession() && p.awaitsChecks(ctx, job) }
+		}
+		if !isNeeded() && !p.hasOpenSession() {
+			// Without the log, the next session starts a poller at once.
+			return p.sessions.Records.Failed(os.RemoveAll(p.sessions.Records.Path(pollerLog)))
+		}
+		if returned, err := runWhile(ctx, job.Run, func() bool { return lock.Holds() && isNeeded() }); returned {
+			return err
+		}
+	}
+	return nil // the log is that of a newer poller
+}
+
+// runWhile calls run, and cancels it once the condition no longer holds. It reports whether run has
+// returned by itself before that, and with which error.
+func runWhile(ctx context.Context, run func(context.Context) error, condition func() bool) (returned bool, err error) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	result := make(chan error)
+	go func() { result <- run(ctx) }()
+
+	for check := time.Tick(pollerCheck); condition(); {
+		select {
+		case err := <-result:
+			return true, err
+		case <-check:
+		}
+	}
+	cancel()
+	<-result
+	return false, nil
+}
+
+func (p Supervisor) hasOpenSession() bool { return p.sessions.AnyLiving((*rules.Session).Polled) }
+
+// awaitsChecks reports whether the push of a closed session is still to be watched.
+func (p Supervisor) awaitsChecks(ctx context.Context, job Job) bool {
+	return p.sessions.Records.ClosedPushes().AnyWatching() && !job.IsInboxDeleted(ctx)
+}
+
+// closeEndedSessions closes the sessions whose hosts have ended without a hook. It first looks for
+// the pushes that they have made since the last round.
+func (p Supervisor) closeEndedSessions(ctx context.Context, job Job) {
+	if job.IsInboxDeleted(ctx) { // closing a session would create it again
+		return
+	}
+	_ = pushes.NewFinder(p.sessions).Look(ctx, job.Inbox, pushes.InThisContainer(p.sessions.Records.Sessions())...) // the known ones are still watched
+	p.sessions.Sweep(ctx, job.Inbox)
+}

@@ -1,0 +1,40 @@
+package records
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/domain/session"
+)
+
+const closedPushesFile = "closed-pushes"
+
+// ClosedPushes returns the pushes that closed sessions have left behind. Some may be too old to count.
+func (r *Store) ClosedPushes() (pushes session.ClosedPushes) {
+	_ = json.Unmarshal([]byte(r.Get(closedPushesFile)), &pushes) // without the file there are none
+	return pushes
+}
+
+// EditClosedPushes replaces the stored pushes with what edit returns. It takes the store's lock only
+// if they change, so it may call edit twice.
+func (r *Store) EditClosedPushes(ctx context.Context, edit func(session.ClosedPushes) session.ClosedPushes) error {
+	if slices.Equal(edit(r.ClosedPushes()), r.ClosedPushes()) {
+		return nil
+	}
+	return r.Change(ctx, func(context.Context) error { return r.saveClosedPushes(edit(r.ClosedPushes())) })
+}
+
+// addClosedPushes stores the pushes of a session that is being closed. The caller holds the lock.
+func (r *Store) addClosedPushes(s *session.Session) error {
+	if len(s.Pushes.Branches) == 0 {
+		return nil
+	}
+	return r.saveClosedPushes(r.ClosedPushes().With(s, time.Now().Unix()))
+}
+
+func (r *Store) saveClosedPushes(pushes session.ClosedPushes) error {
+	return r.replace(r.Path(closedPushesFile), []byte(domain.JSON(pushes)))
+}
