@@ -13,40 +13,40 @@ import (
 // whole error is then shorter than outbox.MaxErrorBytes.
 const maxQuote = 768
 
-// head keeps the first bytes that are written to it, and one more to see if there were
+// headBuffer keeps the first bytes that are written to it, and one more to see if there were
 // too many.
-type head struct {
-	kept []byte
-	most int
+type headBuffer struct {
+	kept  []byte
+	limit int
 }
 
-func (h *head) Write(p []byte) (int, error) {
-	h.kept = append(h.kept, p[:min(len(p), h.most+1-len(h.kept))]...)
+func (h *headBuffer) Write(p []byte) (int, error) {
+	h.kept = append(h.kept, p[:min(len(p), h.limit+1-len(h.kept))]...)
 	return len(p), nil
 }
 
-// tail keeps the last bytes that are written to it.
-type tail struct {
-	kept []byte
-	most int
+// tailBuffer keeps the last bytes that are written to it.
+type tailBuffer struct {
+	kept  []byte
+	limit int
 }
 
-func (t *tail) Write(p []byte) (int, error) {
-	t.kept = append(t.kept, p[max(0, len(p)-t.most):]...)
-	if extra := len(t.kept) - t.most; extra > 0 {
+func (t *tailBuffer) Write(p []byte) (int, error) {
+	t.kept = append(t.kept, p[max(0, len(p)-t.limit):]...)
+	if extra := len(t.kept) - t.limit; extra > 0 {
 		t.kept = append(t.kept[:0], t.kept[extra:]...)
 	}
 	return len(p), nil
 }
 
-// secrets returns the values in the environment that an error must not show. A shell
+// secretValues returns the values in the environment that an error must not show. A shell
 // that traces its commands would print them. Short values are ignored, because they
 // would hide ordinary words.
-func secrets() (values [][]byte, longest int) {
+func secretValues() (values [][]byte, longest int) {
 	const shortest = 6
 	for _, setting := range os.Environ() {
 		name, value, _ := strings.Cut(setting, "=")
-		if !secret(strings.ToUpper(name)) || len(value) < shortest {
+		if !isSecretName(strings.ToUpper(name)) || len(value) < shortest {
 			continue
 		}
 		values, longest = append(values, []byte(value)), max(longest, len(value))
@@ -54,7 +54,7 @@ func secrets() (values [][]byte, longest int) {
 	return values, longest
 }
 
-func secret(name string) bool {
+func isSecretName(name string) bool {
 	for _, word := range []string{"TOKEN", "SECRET", "PASS", "KEY", "CREDENTIAL", "AUTH"} {
 		if strings.Contains(name, word) {
 			return true
@@ -63,10 +63,10 @@ func secret(name string) bool {
 	return false
 }
 
-// quote turns the end of a program's standard error into one line of at most maxQuote
+// quoteStderr turns the end of a program's standard error into one line of at most maxQuote
 // bytes for an error. Kept must be long enough to have every secret completely that
 // overlaps these bytes.
-func quote(kept []byte, secrets [][]byte) string {
+func quoteStderr(kept []byte, secrets [][]byte) string {
 	for _, value := range secrets {
 		if bytes.Contains(kept, value) {
 			return "(its error text shows a secret and is withheld)"

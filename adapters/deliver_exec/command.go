@@ -17,11 +17,11 @@ import (
 // command is a program and its arguments.
 type command []string
 
-// split cuts a command at its spaces. With quotes, a word in double quotes may have spaces.
-func split(text string, quotes bool) (words command) {
+// splitCommand cuts a command at its spaces. With quotes, a word in double quotes may have spaces.
+func splitCommand(text string, allowQuotes bool) (words command) {
 	for text = strings.TrimLeft(text, " "); text != ""; {
 		word, rest, _ := strings.Cut(text, " ")
-		if quotes && text[0] == '"' {
+		if allowQuotes && text[0] == '"' {
 			if inner, after, closed := strings.Cut(text[1:]+" ", `" `); closed {
 				word, rest = inner, after
 			}
@@ -31,9 +31,9 @@ func split(text string, quotes bool) (words command) {
 	return words
 }
 
-// parse splits a command without a shell. Only Windows, whose usual folders have spaces, has quoting.
-func parse(text string) (command, error) {
-	words := split(text, win.Is)
+// parseCommand splits a command without a shell. Only Windows, whose usual folders have spaces, has quoting.
+func parseCommand(text string) (command, error) {
+	words := splitCommand(text, win.Is)
 	switch {
 	case len(words) == 0 || words[0] == "":
 		return nil, &domain.Error{
@@ -71,9 +71,9 @@ const (
 	varDeadline  = "TUNDISH_DEADLINE_MS"
 )
 
-// identify returns the worker's environment with the ids of an attempt. Variables with
+// attemptEnv returns the worker's environment with the ids of an attempt. Variables with
 // these names that the worker has inherited are removed.
-func identify(workspace, session, entry string, attempt uint64) []string {
+func attemptEnv(workspace, session, entry string, attempt uint64) []string {
 	var env []string
 	for _, setting := range os.Environ() {
 		switch name, _, _ := strings.Cut(setting, "="); name {
@@ -86,9 +86,9 @@ func identify(workspace, session, entry string, attempt uint64) []string {
 		varAttempt+"="+strconv.FormatUint(attempt, 10))
 }
 
-// describe returns the environment with everything about an entry.
-func describe(ctx context.Context, entry outbox.Entry) []string {
-	env := identify(entry.WorkspaceID, entry.SessionID, entry.ID, uint64(max(0, entry.AttemptNo)))
+// entryEnv returns the environment with everything about an entry.
+func entryEnv(ctx context.Context, entry outbox.Entry) []string {
+	env := attemptEnv(entry.WorkspaceID, entry.SessionID, entry.ID, uint64(max(0, entry.AttemptNo)))
 	if entry.UserID != "" {
 		env = append(env, varUser+"="+entry.UserID)
 	}

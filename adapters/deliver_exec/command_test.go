@@ -16,7 +16,7 @@ func TestDoubleQuotesJoinWords(t *testing.T) {
 		`"`:                                  {`"`},
 		` `:                                  nil,
 	} {
-		if got := split(text, true); !slices.Equal(got, want) {
+		if got := splitCommand(text, true); !slices.Equal(got, want) {
 			t.Errorf("%s is split into %q, want %q", text, got, want)
 		}
 	}

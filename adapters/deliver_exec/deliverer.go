@@ -15,15 +15,15 @@ const Kind = "exec"
 
 // The exit codes with a special meaning.
 const (
-	codeTransient = 75
-	codeUnknown   = 76
-	codePrior     = 79
+	codeTransient    = 75
+	codeUnknown      = 76
+	codePriorPending = 79
 )
 
 // Deliverer starts a program for each entry. It is safe for concurrent use.
 type Deliverer struct {
-	command command
-	limits  limits
+	command  command
+	timeouts timeouts
 }
 
 // The program can outlive the worker.
@@ -32,11 +32,11 @@ var _ delivery.RunningReporter = (*Deliverer)(nil)
 // New returns a deliverer for a program and its arguments, split at spaces. The program
 // is searched for at each send, as a shell does. The error has code Invalid.
 func New(command string) (*Deliverer, error) {
-	words, err := parse(command)
+	words, err := parseCommand(command)
 	if err != nil {
 		return nil, err
 	}
-	return &Deliverer{command: words, limits: usual()}, nil
+	return &Deliverer{command: words, timeouts: defaultTimeouts()}, nil
 }
 
 // Kind is "exec".
@@ -50,24 +50,24 @@ func (*Deliverer) PeerID(outbox.Entry, time.Time) string { return "" }
 // nothing was written, and the error is transient and wraps the cause. Deliver returns
 // at most about three seconds after ctx has ended.
 func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
-	line, err := encode(send.Entry)
+	line, err := encodeEntry(send.Entry)
 	if err != nil {
 		return err
 	}
-	p, err := start(ctx, d.command, describe(ctx, send.Entry), nil, d.limits)
+	p, err := startProcess(ctx, d.command, entryEnv(ctx, send.Entry), nil, d.timeouts)
 	if err != nil {
 		return outbox.Transient(err)
 	}
-	if err := claim(ctx, send, identity(p.cmd.Process.Pid)); err != nil {
+	if err := registerSend(ctx, send, processIdentity(p.cmd.Process.Pid)); err != nil {
 		p.abandon()
 		return outbox.Transient(fmt.Errorf("%s was given nothing: %w", d.command.name(), err))
 	}
-	p.feed(line)
-	return d.outcome(p.wait())
+	p.writeInput(line)
+	return d.classifyExit(p.wait())
 }
 
-// claim stores the process of the send and checks the lease.
-func claim(ctx context.Context, send delivery.Send, peerID string) error {
+// registerSend stores the process of the send and checks the lease.
+func registerSend(ctx context.Context, send delivery.Send, peerID string) error {
 	if err := send.Note(ctx, peerID); err != nil {
 		return err
 	}
@@ -77,8 +77,8 @@ func claim(ctx context.Context, send delivery.Send, peerID string) error {
 	return ctx.Err()
 }
 
-// encode returns the entry as one line of JSON.
-func encode(entry outbox.Entry) ([]byte, error) {
+// encodeEntry returns the entry as one line of JSON.
+func encodeEntry(entry outbox.Entry) ([]byte, error) {
 	line, err := json.Marshal(entry)
 	if err != nil {
 		return nil, outbox.Pointless(fmt.Errorf("entry %s cannot be written as JSON: %w", entry.ID, err))
@@ -86,10 +86,10 @@ func encode(entry outbox.Entry) ([]byte, error) {
 	return append(line, '\n'), nil
 }
 
-func (d *Deliverer) outcome(e ending) error {
+func (d *Deliverer) classifyExit(e exitStatus) error {
 	err := e.err(d.command)
 	switch {
-	case e.cut || e.code < 0:
+	case e.cancelled || e.code < 0:
 		return outbox.Ambiguous(err)
 	case e.code == 0:
 		return nil
@@ -97,7 +97,7 @@ func (d *Deliverer) outcome(e ending) error {
 		return outbox.Transient(err)
 	case e.code == codeUnknown:
 		return outbox.Ambiguous(err)
-	case e.code == codePrior:
+	case e.code == codePriorPending:
 		return outbox.PriorAttemptPending(err)
 	}
 	return err
@@ -106,5 +106,5 @@ func (d *Deliverer) outcome(e ending) error {
 // Running reports whether the process of the entry's last send, or another one in its
 // group, is still running on this machine. It may still deliver.
 func (d *Deliverer) Running(entry outbox.Entry) bool {
-	return entry.Deliverer == Kind && alive(entry.PeerID)
+	return entry.Deliverer == Kind && groupAlive(entry.PeerID)
 }

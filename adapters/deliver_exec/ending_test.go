@@ -26,7 +26,7 @@ func TestTimeoutEndsTheWholeProcessGroup(t *testing.T) {
 		t.Run(strings.Join(tt.role, " "), func(t *testing.T) {
 			b := newBoard(t)
 			d := self(t, tt.role[0], append(tt.role[1:], b.address())...)
-			d.limits.grace = tt.grace
+			d.timeouts.killAfter = tt.grace
 			ctx, cancel := context.WithCancel(t.Context())
 			defer cancel()
 			done := make(chan error, 1)
@@ -82,7 +82,7 @@ func TestBackgroundChildIsNeitherAwaitedNorKilled(t *testing.T) {
 		t.Run(fmt.Sprint(code), func(t *testing.T) {
 			b := newBoard(t)
 			d := self(t, "leave", "hang", b.address(), fmt.Sprint(code))
-			d.limits.linger = time.Millisecond
+			d.timeouts.drainOutput = time.Millisecond
 			entry, send := sample(), mine(sample())
 			send.Note = func(_ context.Context, peerID string) error { entry.PeerID = peerID; return nil }
 			wantOutcome(t, d.Deliver(t.Context(), send), want)

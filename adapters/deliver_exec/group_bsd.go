@@ -10,19 +10,19 @@ import (
 	"time"
 )
 
-// attributes make the program the leader of a process group. On these systems it does
+// processAttributes make the program the leader of a process group. On these systems it does
 // not die with the worker.
-func attributes() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }
+func processAttributes() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }
 
-// identity returns the process id and the current Unix millisecond. The time is only
+// processIdentity returns the process id and the current Unix millisecond. The time is only
 // for people, because the standard library cannot read the start time.
-func identity(pid int) string {
+func processIdentity(pid int) string {
 	return strconv.Itoa(pid) + "-" + strconv.FormatInt(time.Now().UnixMilli(), 10)
 }
 
-// alive reports whether the process group has members. If the number was used again,
+// groupAlive reports whether the process group has members. If the number was used again,
 // another group counts too. That can only delay a verification.
-func alive(id string) bool {
+func groupAlive(id string) bool {
 	first, _, _ := strings.Cut(id, "-")
 	pid, err := strconv.Atoi(first)
 	if err != nil || pid <= 0 {

@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// attributes returns nil, because there are no process groups here.
-func attributes() *syscall.SysProcAttr { return nil }
+// processAttributes returns nil, because there are no process groups here.
+func processAttributes() *syscall.SysProcAttr { return nil }
 
 // terminate kills the process, because there is no gentler way here.
 func terminate(p *os.Process) error { return p.Kill() }
@@ -19,15 +19,15 @@ func terminate(p *os.Process) error { return p.Kill() }
 // kill kills the process, if it still exists.
 func kill(p *os.Process) { _ = p.Kill() }
 
-// identity returns the process id and the current Unix millisecond. The time is only
+// processIdentity returns the process id and the current Unix millisecond. The time is only
 // for people, because the standard library cannot read the start time.
-func identity(pid int) string {
+func processIdentity(pid int) string {
 	return strconv.Itoa(pid) + "-" + strconv.FormatInt(time.Now().UnixMilli(), 10)
 }
 
-// alive reports whether a process has this id. If the id was used again, another
+// groupAlive reports whether a process has this id. If the id was used again, another
 // process counts too. That can only delay a verification.
-func alive(id string) bool {
+func groupAlive(id string) bool {
 	first, _, _ := strings.Cut(id, "-")
 	pid, err := strconv.Atoi(first)
 	if err != nil || pid <= 0 {

@@ -12,19 +12,19 @@ import (
 // program prints the state, with or without LEDGER_STATE_, or nothing if it has no
 // record. The error has code Invalid.
 func NewLedger(command string) (delivery.LedgerProbe, error) {
-	words, err := parse(command)
+	words, err := parseCommand(command)
 	if err != nil {
 		return nil, err
 	}
 	return func(ctx context.Context, workspaceID, sessionID, entryID string, attempt uint32) (string, error) {
-		return probe(ctx, words, identify(workspaceID, sessionID, entryID, uint64(attempt)), usual())
+		return runLedger(ctx, words, attemptEnv(workspaceID, sessionID, entryID, uint64(attempt)), defaultTimeouts())
 	}, nil
 }
 
-// probe returns the state with its prefix.
-func probe(ctx context.Context, words command, env []string, l limits) (string, error) {
+// runLedger returns the state with its prefix.
+func runLedger(ctx context.Context, words command, env []string, l timeouts) (string, error) {
 	const prefix = "LEDGER_STATE_"
-	answer, _, err := ask(ctx, words, env, nil, l)
+	answer, _, err := runForOutput(ctx, words, env, nil, l)
 	switch {
 	case err != nil || answer == "":
 		return "", err

@@ -10,14 +10,14 @@ import (
 	"github.com/tundish-go/tundish/ports/delivery"
 )
 
-// maxAnswer is how many bytes a verifier or a ledger may print.
-const maxAnswer = 256
+// maxOutput is how many bytes a verifier or a ledger may print.
+const maxOutput = 256
 
 // Verifier asks a program whether a send has arrived. It is safe for concurrent use.
 type Verifier struct {
-	kind    string
-	command command
-	limits  limits
+	kind     string
+	command  command
+	timeouts timeouts
 }
 
 var _ delivery.Verifier = (*Verifier)(nil)
@@ -26,11 +26,11 @@ var _ delivery.Verifier = (*Verifier)(nil)
 // is the kind of deliverer whose sends it can verify, or empty for any. The error has
 // code Invalid.
 func NewVerifier(kind, command string) (*Verifier, error) {
-	words, err := parse(command)
+	words, err := parseCommand(command)
 	if err != nil {
 		return nil, err
 	}
-	return &Verifier{kind: kind, command: words, limits: usual()}, nil
+	return &Verifier{kind: kind, command: words, timeouts: defaultTimeouts()}, nil
 }
 
 // Kind is the kind that was given to NewVerifier.
@@ -39,11 +39,11 @@ func (v *Verifier) Kind() string { return v.kind }
 // Verify runs the program for one entry. Only exit code 0 and one known word prove
 // something. Otherwise the error says why.
 func (v *Verifier) Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdict, error) {
-	line, err := encode(entry)
+	line, err := encodeEntry(entry)
 	if err != nil {
 		return outbox.VerdictInconclusive, err
 	}
-	answer, end, err := ask(ctx, v.command, describe(ctx, entry), line, v.limits)
+	answer, end, err := runForOutput(ctx, v.command, entryEnv(ctx, entry), line, v.timeouts)
 	if err != nil {
 		return outbox.VerdictInconclusive, err
 	}
@@ -61,21 +61,21 @@ func (v *Verifier) Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdi
 	return outbox.VerdictInconclusive, fmt.Errorf("%s printed %q, which is no verdict", v.command.name(), answer)
 }
 
-// ask runs a program that must succeed, and returns its output without the space around
+// runForOutput runs a program that must succeed, and returns its output without the space around
 // it.
-func ask(ctx context.Context, words command, env []string, input []byte, l limits) (string, ending, error) {
-	printed := head{most: maxAnswer}
-	p, err := start(ctx, words, env, &printed, l)
+func runForOutput(ctx context.Context, words command, env []string, input []byte, l timeouts) (string, exitStatus, error) {
+	printed := headBuffer{limit: maxOutput}
+	p, err := startProcess(ctx, words, env, &printed, l)
 	if err != nil {
-		return "", ending{}, err
+		return "", exitStatus{}, err
 	}
-	p.feed(input)
+	p.writeInput(input)
 	end := p.wait()
 	switch {
-	case end.cut || end.code != 0:
+	case end.cancelled || end.code != 0:
 		return "", end, end.err(words)
-	case len(printed.kept) > maxAnswer:
-		return "", end, fmt.Errorf("%s printed more than %d bytes", words.name(), maxAnswer)
+	case len(printed.kept) > maxOutput:
+		return "", end, fmt.Errorf("%s printed more than %d bytes", words.name(), maxOutput)
 	}
 	return strings.TrimSpace(string(printed.kept)), end, nil
 }

@@ -67,7 +67,7 @@ func TestHungVerifierIsEnded(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		v.limits.linger = 100 * time.Millisecond
+		v.timeouts.drainOutput = 100 * time.Millisecond
 		return v
 	}
 	ctx, cancel := context.WithCancel(t.Context())
@@ -102,7 +102,7 @@ func TestLedgerAnswersWithOneWordOrNothing(t *testing.T) {
 		{"echo ADMITTED; exit 75", "", true},
 		{"echo ADMITTED PROMOTED", "", true},
 		{"kill -9 $$", "", true},
-		{fmt.Sprintf("printf '%%0%dd' 0", maxAnswer+1), "", true},
+		{fmt.Sprintf("printf '%%0%dd' 0", maxOutput+1), "", true},
 	} {
 		ledger, err := NewLedger(shell(tt.line))
 		if err != nil {

@@ -40,7 +40,7 @@ func leader(t *testing.T, pid int) outbox.Entry {
 		t.Fatal(err)
 	}
 	e := sample()
-	e.PeerID = identity(group)
+	e.PeerID = processIdentity(group)
 	return e
 }
 
@@ -72,7 +72,7 @@ func TestWhatOutlivesTheWorkerIsSeen(t *testing.T) {
 	cmd.Wait()
 	eventually(t, "end of the program", func() bool {
 		s, err := readStat(pid)
-		return err != nil || s.dead
+		return err != nil || s.zombie
 	})
 	if !d.Running(entry) {
 		t.Error("what outlived the worker is not seen")
@@ -112,7 +112,7 @@ func TestProgramOutlivesAThreadOfTheWorker(t *testing.T) {
 // Rules: OUT-15.5
 func TestRunningNeedsTheSameProcess(t *testing.T) {
 	d := self(t, "hang", "127.0.0.1:1")
-	own := identity(os.Getpid())
+	own := processIdentity(os.Getpid())
 	parts := strings.Split(own, "-")
 	if len(parts) != 3 {
 		t.Fatalf("identity %q", own)
@@ -136,7 +136,7 @@ func TestRunningNeedsTheSameProcess(t *testing.T) {
 // Rules: OUT-15.5
 func TestZombieDoesNotCountAsRunning(t *testing.T) {
 	cmd := exec.Command("cat")
-	cmd.SysProcAttr = attributes()
+	cmd.SysProcAttr = processAttributes()
 	in, err := cmd.StdinPipe()
 	if err != nil {
 		t.Fatal(err)
@@ -146,7 +146,7 @@ func TestZombieDoesNotCountAsRunning(t *testing.T) {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	entry := outbox.Entry{Deliverer: Kind, PeerID: identity(cmd.Process.Pid)}
+	entry := outbox.Entry{Deliverer: Kind, PeerID: processIdentity(cmd.Process.Pid)}
 	d := self(t, "hang", "127.0.0.1:1")
 	if !d.Running(entry) {
 		t.Error("it does not run")
@@ -196,7 +196,7 @@ func TestProcessNameCannotImitateItsState(t *testing.T) {
 		t.Fatal(err)
 	}
 	s, err := readStat(strconv.Itoa(cmd.Process.Pid))
-	if err != nil || s.dead || s.group != strconv.Itoa(cmd.Process.Pid) || s.start == "" {
+	if err != nil || s.zombie || s.group != strconv.Itoa(cmd.Process.Pid) || s.start == "" {
 		t.Errorf("%+v, %v", s, err)
 	}
 }

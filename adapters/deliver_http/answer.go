@@ -18,30 +18,30 @@ import (
 // maxQuote is how many bytes of an answer are quoted in an error.
 const maxQuote = 512
 
-// classify returns the outcome for a status code.
-func classify(answer *http.Response, told, shown string, now time.Time) error {
-	code := answer.StatusCode
-	err := fmt.Errorf("%s answered %d %s", shown, code, http.StatusText(code))
-	if told != "" {
-		err = fmt.Errorf("%w: %s", err, told)
+// classifyResponse returns the outcome for a status code.
+func classifyResponse(response *http.Response, excerpt, safeAddress string, now time.Time) error {
+	code := response.StatusCode
+	err := fmt.Errorf("%s answered %d %s", safeAddress, code, http.StatusText(code))
+	if excerpt != "" {
+		err = fmt.Errorf("%w: %s", err, excerpt)
 	}
-	return httpsend.Class(err, code, answer.Header.Get("Retry-After"), now)
+	return httpsend.MarkByStatus(err, code, response.Header.Get("Retry-After"), now)
 }
 
-// read reads the body, so that the receiver can finish its answer. It returns the
+// readExcerpt reads the body, so that the receiver can finish its answer. It returns the
 // beginning, unless that contains the token. Errors do not matter any more.
-func (d *Deliverer) read(ctx context.Context, body io.Reader, token string) string {
+func (d *Deliverer) readExcerpt(ctx context.Context, body io.Reader, token string) string {
 	first := make([]byte, maxQuote+len(token))
 	n, err := io.ReadFull(body, first)
 	if err == nil && ctx.Err() == nil {
 		_, _ = io.CopyN(io.Discard, body, maxBodyBytes)
 	}
-	return quote(first[:n], token)
+	return quoteBody(first[:n], token)
 }
 
-// quote turns the beginning of a body into one line for an error. First must be long
+// quoteBody turns the beginning of a body into one line for an error. First must be long
 // enough to have the whole token if it overlaps the first maxQuote bytes.
-func quote(first []byte, token string) string {
+func quoteBody(first []byte, token string) string {
 	if token != "" && bytes.Contains(first, []byte(token)) {
 		return "(its text shows the token and is withheld)"
 	}
@@ -49,8 +49,8 @@ func quote(first []byte, token string) string {
 	return domain.Truncate(domain.Escape(string(bytes.ToValidUTF8(first, []byte("\uFFFD")))), maxQuote)
 }
 
-// scrub removes the token from an error. A receiver may have sent it back.
-func scrub(err error, token string) error {
+// redactToken removes the token from an error. A receiver may have sent it back.
+func redactToken(err error, token string) error {
 	text := err.Error()
 	if token == "" {
 		return err

@@ -22,8 +22,8 @@ const Kind = "http"
 // Limits for reading an answer.
 const (
 	maxBodyBytes = 64 << 10
-	bodyTime     = time.Second // after the status is known
-	dialTime     = 30 * time.Second
+	bodyTimeout  = time.Second // after the status is known
+	dialTimeout  = 30 * time.Second
 )
 
 // Options are options of New. The zero value means no authorization.
@@ -36,11 +36,11 @@ type Options struct {
 
 // Deliverer posts each entry to one address. It is safe for concurrent use.
 type Deliverer struct {
-	address  string
-	shown    string // for errors: without the query, which may have secrets
-	token    func() (string, error)
-	dialer   httpsend.Dialer
-	bodyTime time.Duration
+	address     string
+	safeAddress string // for errors: without the query, which may have secrets
+	token       func() (string, error)
+	dialer      httpsend.Dialer
+	bodyTimeout time.Duration
 }
 
 var _ delivery.Deliverer = (*Deliverer)(nil)
@@ -48,13 +48,13 @@ var _ delivery.Deliverer = (*Deliverer)(nil)
 // New returns a deliverer for an http or https address. An address with a user or a
 // password is refused. The error has code Invalid and shows neither.
 func New(address string, options Options) (*Deliverer, error) {
-	u, shown, err := httpsend.ParseAddress(address)
+	u, safeAddress, err := httpsend.ParseAddress(address)
 	if err != nil {
 		return nil, err
 	}
 	return &Deliverer{
-		address: u.String(), shown: shown, token: options.Token, bodyTime: bodyTime,
-		dialer: httpsend.Dialer{TLS: &tls.Config{MinVersion: tls.VersionTLS12}, Timeout: dialTime},
+		address: u.String(), safeAddress: safeAddress, token: options.Token, bodyTimeout: bodyTimeout,
+		dialer: httpsend.Dialer{TLS: &tls.Config{MinVersion: tls.VersionTLS12}, Timeout: dialTimeout},
 	}, nil
 }
 
@@ -73,26 +73,26 @@ func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	if err != nil {
 		return outbox.Pointless(fmt.Errorf("entry %s cannot be written as JSON: %w", send.Entry.ID, err))
 	}
-	token, err := d.bearer()
+	token, err := d.bearerToken()
 	if err != nil {
 		return outbox.Transient(err)
 	}
-	request, err := d.request(ctx, send.Entry.ID, token, body)
+	request, err := d.newRequest(ctx, send.Entry.ID, token, body)
 	if err != nil {
-		return outbox.Pointless(scrub(err, token))
+		return outbox.Pointless(redactToken(err, token))
 	}
-	answer, err := d.dialer.Do(request, func() error { return send.Held(ctx) })
+	response, err := d.dialer.Do(request, func() error { return send.Held(ctx) })
 	if err != nil {
-		return d.unanswered(err, token)
+		return d.classifyTransportError(err, token)
 	}
-	defer answer.Body.Close()
-	defer time.AfterFunc(d.bodyTime, cancel).Stop()
-	told := d.read(ctx, answer.Body, token)
-	return classify(answer, told, d.shown, time.Now())
+	defer response.Body.Close()
+	defer time.AfterFunc(d.bodyTimeout, cancel).Stop()
+	excerpt := d.readExcerpt(ctx, response.Body, token)
+	return classifyResponse(response, excerpt, d.safeAddress, time.Now())
 }
 
-// request returns the request. Its body cannot be read a second time.
-func (d *Deliverer) request(ctx context.Context, id, token string, body []byte) (*http.Request, error) {
+// newRequest returns the request. Its body cannot be read a second time.
+func (d *Deliverer) newRequest(ctx context.Context, id, token string, body []byte) (*http.Request, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, d.address, io.NopCloser(bytes.NewReader(body)))
 	if err != nil {
 		return nil, err
@@ -107,16 +107,16 @@ func (d *Deliverer) request(ctx context.Context, id, token string, body []byte) 
 	return r, nil
 }
 
-// unanswered returns the outcome for an error without an answer.
-func (d *Deliverer) unanswered(err error, token string) error {
+// classifyTransportError returns the outcome for an error without an answer.
+func (d *Deliverer) classifyTransportError(err error, token string) error {
 	if _, unsent := errors.AsType[*httpsend.UnsentError](err); unsent {
-		return outbox.Transient(fmt.Errorf("nothing was sent to %s: %w", d.shown, err))
+		return outbox.Transient(fmt.Errorf("nothing was sent to %s: %w", d.safeAddress, err))
 	}
-	return outbox.Ambiguous(fmt.Errorf("%s gave no answer: %w", d.shown, scrub(err, token)))
+	return outbox.Ambiguous(fmt.Errorf("%s gave no answer: %w", d.safeAddress, redactToken(err, token)))
 }
 
-// bearer returns the token, which must be valid in a header.
-func (d *Deliverer) bearer() (string, error) {
+// bearerToken returns the token, which must be valid in a header.
+func (d *Deliverer) bearerToken() (string, error) {
 	if d.token == nil {
 		return "", nil
 	}

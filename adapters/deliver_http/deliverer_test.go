@@ -168,7 +168,7 @@ func TestHungPeerDoesNotBlockTheSend(t *testing.T) {
 
 	p = newPeer(t, say("HTTP/1.1 404 No\r\nContent-Length: 10\r\n\r\nhalf"))
 	d := deliverer(t, p.url(), Options{})
-	d.bodyTime = 1
+	d.bodyTimeout = 1
 	wantOutcome(t, d.Deliver(t.Context(), mine(sample())), outbox.PointlessOutcome)
 }
 

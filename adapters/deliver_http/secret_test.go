@@ -124,13 +124,13 @@ func TestRetryAfterIsSecondsOrADateUpToAnHour(t *testing.T) {
 		"Sun, 01 Mar 2099 12:00:00 GMT":  time.Hour,
 		"Sunday, 01-Mar-26 12:00:30 GMT": 30 * time.Second,
 	} {
-		if got := httpsend.RetryAfter(value, now); got != want {
+		if got := httpsend.ParseRetryAfter(value, now); got != want {
 			t.Errorf("%q: %v, want %v", value, got, want)
 		}
 	}
 	for code, want := range map[int]time.Duration{425: time.Minute, 429: time.Minute, 503: time.Minute, 500: 0, 409: 0, 404: 0} {
 		answer := &http.Response{StatusCode: code, Header: http.Header{"Retry-After": {"60"}}, Body: io.NopCloser(bytes.NewReader(nil))}
-		if _, got := outbox.OutcomeOf(classify(answer, "", "x", now)); got != want {
+		if _, got := outbox.OutcomeOf(classifyResponse(answer, "", "x", now)); got != want {
 			t.Errorf("status %d: %v, want %v", code, got, want)
 		}
 	}

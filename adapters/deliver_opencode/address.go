@@ -8,8 +8,8 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// parse returns the address of a server without a slash at the end.
-func parse(text string) (string, error) {
+// parseServerAddress returns the address of a server without a slash at the end.
+func parseServerAddress(text string) (string, error) {
 	u, shown, err := httpsend.ParseAddress(text)
 	if err != nil {
 		return "", err

@@ -14,24 +14,24 @@ import (
 // maxQuote is how many bytes of an answer are quoted in an error.
 const maxQuote = 300
 
-// taken returns nil if the server has accepted the prompt.
-func (a answer) taken(now time.Time) error {
-	return httpsend.Class(a.err(), a.status, a.header.Get("Retry-After"), now)
+// classify returns nil if the server has accepted the prompt.
+func (a response) classify(now time.Time) error {
+	return httpsend.MarkByStatus(a.err(), a.status, a.header.Get("Retry-After"), now)
 }
 
 // err returns the answer as an error.
-func (a answer) err() error {
+func (a response) err() error {
 	err := fmt.Errorf("opencode answered %d %s", a.status, http.StatusText(a.status))
-	var told struct {
+	var body struct {
 		Data struct {
 			Message string `json:"message"`
 		} `json:"data"`
 		Message string `json:"message"` // of version 2
 	}
-	if json.Unmarshal(a.body, &told) != nil {
+	if json.Unmarshal(a.body, &body) != nil {
 		return err
 	}
-	if text := cmp.Or(told.Data.Message, told.Message); text != "" && !shows(text, a.secrets) {
+	if text := cmp.Or(body.Data.Message, body.Message); text != "" && !containsSecret(text, a.secrets) {
 		err = fmt.Errorf("%w: %s", err, clip(text))
 	}
 	return err

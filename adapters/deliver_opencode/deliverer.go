@@ -19,18 +19,18 @@ const Kind = "opencode"
 
 // Times of a send.
 const (
-	answerTime = 30 * time.Second // until the server accepts the prompt
-	seenTime   = 10 * time.Second // from then until the message is stored
-	firstPause = 50 * time.Millisecond
-	mostPause  = time.Second
+	promptTimeout = 30 * time.Second // until the server accepts the prompt
+	storedTimeout = 10 * time.Second // from then until the message is stored
+	firstPause    = 50 * time.Millisecond
+	maxPause      = time.Second
 )
 
 // Deliverer sends entries as prompts to the sessions of a server. It is also the
 // verifier of its sends. It is safe for concurrent use.
 type Deliverer struct {
 	*Verifier
-	ids      *sequence
-	seenTime time.Duration
+	idSequence    *sequence
+	storedTimeout time.Duration
 }
 
 func _() delivery.Deliverer { return (*Deliverer)(nil) }
@@ -42,16 +42,16 @@ func New(address string, options Options) (*Deliverer, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Deliverer{Verifier: verifier, ids: new(sequence), seenTime: seenTime}, nil
+	return &Deliverer{Verifier: verifier, idSequence: new(sequence), storedTimeout: storedTimeout}, nil
 }
 
 // PeerID returns the message id of a new send. A send that repeats an attempt keeps its
 // id.
 func (d *Deliverer) PeerID(entry outbox.Entry, now time.Time) string {
-	if id := settled(entry); id != "" {
+	if id := existingMessageID(entry); id != "" {
 		return id
 	}
-	return messageID(d.ids.next(now), entry.ID)
+	return messageID(d.idSequence.next(now), entry.ID)
 }
 
 // Deliver posts the prompt, and returns nil once the server has stored it with its text.
@@ -67,48 +67,48 @@ func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	if !strings.HasPrefix(entry.SessionID, sessionPrefix) {
 		return outbox.Pointless(fmt.Errorf("the session %q is none of opencode's", domain.Shorten(entry.SessionID)))
 	}
-	model, err := modelOf(entry.Model)
+	model, err := parseModel(entry.Model)
 	if err != nil {
 		return err
 	}
-	held := func() error { return send.Held(ctx) }
-	to, err := d.server.session(ctx, entry.SessionID, held)
+	checkLease := func() error { return send.Held(ctx) }
+	target, err := d.client.getSession(ctx, entry.SessionID, checkLease)
 	if err != nil {
 		return err
 	}
-	if to.version2 {
-		return d.server.deliver2(ctx, entry, to, model, held)
+	if target.version2 {
+		return d.client.deliverV2(ctx, entry, target, model, checkLease)
 	}
-	if to.Agent == "" {
-		if to, err = d.server.inherited(ctx, to, held); err != nil {
+	if target.Agent == "" {
+		if target, err = d.client.inheritFromLastPrompt(ctx, target, checkLease); err != nil {
 			return err
 		}
 	}
-	if _, err := d.server.post(ctx, sessionPath(to.ID)+"/prompt_async", newPrompt(entry, to, model), held); err != nil {
+	if _, err := d.client.postPrompt(ctx, sessionPath(target.ID)+"/prompt_async", newPrompt(entry, target, model), checkLease); err != nil {
 		return err
 	}
-	return d.await(ctx, entry)
+	return d.awaitStored(ctx, entry)
 }
 
-// await waits until the message is stored.
-func (d *Deliverer) await(ctx context.Context, entry outbox.Entry) error {
-	ctx, cancel := context.WithTimeout(ctx, d.seenTime)
+// awaitStored waits until the message is stored.
+func (d *Deliverer) awaitStored(ctx context.Context, entry outbox.Entry) error {
+	ctx, cancel := context.WithTimeout(ctx, d.storedTimeout)
 	defer cancel()
 	pause := time.NewTimer(0)
 	defer pause.Stop()
-	why := errors.New("it was not asked for the message")
-	for wait := firstPause; ; wait = min(wait*3/2, mostPause) {
+	lastErr := errors.New("it was not asked for the message")
+	for wait := firstPause; ; wait = min(wait*3/2, maxPause) {
 		select {
 		case <-ctx.Done():
-			return outbox.Ambiguous(fmt.Errorf("opencode took the prompt, but did not show it: %w", why))
+			return outbox.Ambiguous(fmt.Errorf("opencode took the prompt, but did not show it: %w", lastErr))
 		case <-pause.C:
 		}
-		seen, err := d.server.look(ctx, entry.SessionID, entry.PeerID)
-		if seen == stored {
+		state, err := d.client.checkMessage(ctx, entry.SessionID, entry.PeerID)
+		if state == stored {
 			return nil
 		}
 		if ctx.Err() == nil { // otherwise this check was interrupted, and the earlier error says more
-			why = err
+			lastErr = err
 		}
 		pause.Reset(wait)
 	}
@@ -131,31 +131,31 @@ type part struct {
 
 // newPrompt repeats the agent, model and variant of the session. Version 1 resets those
 // that a prompt leaves out.
-func newPrompt(entry outbox.Entry, to session, model json.RawMessage) prompt {
-	if model == nil && to.Model.ID != "" {
-		model = json.RawMessage(domain.JSON(map[string]string{"providerID": to.Model.ProviderID, "modelID": to.Model.ID}))
+func newPrompt(entry outbox.Entry, target session, model json.RawMessage) prompt {
+	if model == nil && target.Model.ID != "" {
+		model = json.RawMessage(domain.JSON(map[string]string{"providerID": target.Model.ProviderID, "modelID": target.Model.ID}))
 	}
-	p := prompt{MessageID: entry.PeerID, Agent: to.Agent, Model: model, Parts: []part{{partID(entry.PeerID), "text", entry.Text}}}
-	if to.Model.is(model) {
-		p.Variant = to.Model.Variant
+	p := prompt{MessageID: entry.PeerID, Agent: target.Agent, Model: model, Parts: []part{{partID(entry.PeerID), "text", entry.Text}}}
+	if target.Model.matches(model) {
+		p.Variant = target.Model.Variant
 	}
 	return p
 }
 
-// refOf converts a result of modelOf. The server refuses it if a name is missing.
-func refOf(model json.RawMessage) modelRef {
+// toModelRef converts a result of modelOf. The server refuses it if a name is missing.
+func toModelRef(model json.RawMessage) modelRef {
 	var named struct{ ProviderID, ModelID string }
 	_ = json.Unmarshal(model, &named)
 	return modelRef{ProviderID: named.ProviderID, ID: named.ModelID}
 }
 
-// is reports whether a result of modelOf names this model, in any variant.
-func (m modelRef) is(model json.RawMessage) bool {
-	return m.ID != "" && refOf(model) == modelRef{ProviderID: m.ProviderID, ID: m.ID}
+// matches reports whether a result of modelOf names this model, in any variant.
+func (m modelRef) matches(model json.RawMessage) bool {
+	return m.ID != "" && toModelRef(model) == modelRef{ProviderID: m.ProviderID, ID: m.ID}
 }
 
-// modelOf returns the model in the form of version 1's prompts, or nil if there is none.
-func modelOf(model json.RawMessage) (json.RawMessage, error) {
+// parseModel returns the model in the form of version 1's prompts, or nil if there is none.
+func parseModel(model json.RawMessage) (json.RawMessage, error) {
 	trimmed := bytes.TrimSpace(model)
 	if len(trimmed) == 0 || string(trimmed) == "null" {
 		return nil, nil

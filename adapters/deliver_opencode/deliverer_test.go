@@ -48,7 +48,7 @@ func TestAcceptedButUnseenPromptIsNotDelivered(t *testing.T) {
 			p := startPeer(t, httptest.NewServer)
 			p.message = []page{looks}
 			d := mustDeliverer(t, p.URL, Options{})
-			d.seenTime = 300 * time.Millisecond
+			d.storedTimeout = 300 * time.Millisecond
 			outcome(t, d.Deliver(t.Context(), sendOf(anEntry())), outbox.UnknownOutcome)
 			if p.count("POST") != 1 || p.count("GET") < 1+2 {
 				t.Errorf("%d posts and %d looks", p.count("POST"), p.count("GET"))
@@ -91,8 +91,8 @@ func TestRetryAfterHeaderIsParsed(t *testing.T) {
 		"7": 7 * time.Second, " 7 ": 7 * time.Second, "0": 0, "-3": 0, "x": 0, "": 0, "99999999999999999999999": time.Hour, "7200": time.Hour,
 		"Tue, 01 Dec 2026 00:01:00 GMT": time.Minute, "Tue, 01 Dec 2020 00:01:00 GMT": 0, "Fri, 01 Jan 2027 00:00:00 GMT": time.Hour,
 	} {
-		a := answer{status: 503, header: http.Header{"Retry-After": {value}}}
-		if _, after := outbox.OutcomeOf(a.taken(now)); after != want {
+		a := response{status: 503, header: http.Header{"Retry-After": {value}}}
+		if _, after := outbox.OutcomeOf(a.classify(now)); after != want {
 			t.Errorf("Retry-After %q: %v, want %v", value, after, want)
 		}
 	}
@@ -181,7 +181,7 @@ func TestHungCheckDoesNotBlockTheSend(t *testing.T) {
 		}
 	})
 	d := mustDeliverer(t, address, Options{})
-	d.seenTime = 200 * time.Millisecond
+	d.storedTimeout = 200 * time.Millisecond
 	outcome(t, d.Deliver(t.Context(), sendOf(anEntry())), outbox.UnknownOutcome)
 	<-requests
 	if got := <-requests; !strings.HasPrefix(got, "GET /session/ses_1/message/"+theMessage+" ") {
@@ -246,8 +246,8 @@ func TestTLSIsVerified(t *testing.T) {
 	if n := p.count("POST"); n != 0 {
 		t.Errorf("%d posts to a server that nobody vouches for", n)
 	}
-	d.server.dialer.TLS.RootCAs = x509.NewCertPool()
-	d.server.dialer.TLS.RootCAs.AddCert(p.Certificate())
+	d.client.dialer.TLS.RootCAs = x509.NewCertPool()
+	d.client.dialer.TLS.RootCAs.AddCert(p.Certificate())
 	if err := d.Deliver(t.Context(), sendOf(anEntry())); err != nil || p.count("POST") != 1 {
 		t.Errorf("%v, %d posts", err, p.count("POST"))
 	}
@@ -259,7 +259,7 @@ func TestModelIsConvertedOrRefused(t *testing.T) {
 		"": "", "null": "", `{"providerID":"a"}`: `{"providerID":"a"}`, `"a/b"`: `{"modelID":"b","providerID":"a"}`,
 		`"a/b/c"`: `{"modelID":"b/c","providerID":"a"}`,
 	} {
-		if got, err := modelOf(json.RawMessage(model)); err != nil || string(got) != want {
+		if got, err := parseModel(json.RawMessage(model)); err != nil || string(got) != want {
 			t.Errorf("%s: %s %v, want %s", model, got, err, want)
 		}
 	}
@@ -299,7 +299,7 @@ func TestBadAddressIsRefusedWithoutItsSecret(t *testing.T) {
 	for text, want := range map[string]string{
 		"http://localhost:4096/": "http://localhost:4096", "https://code.test/a%2Fb": "https://code.test/a%2Fb", "http://[::1]": "http://[::1]",
 	} {
-		if got, err := parse(text); err != nil || got != want {
+		if got, err := parseServerAddress(text); err != nil || got != want {
 			t.Errorf("%q: %q %v", text, got, err)
 		}
 	}

@@ -17,8 +17,8 @@ const (
 
 	timeDigits  = 12
 	entryDigits = 14
-	// perMilli is how many ids of one millisecond can be sorted.
-	perMilli = 1 << 12
+	// idsPerMillisecond is how many ids of one millisecond can be sorted.
+	idsPerMillisecond = 1 << 12
 	// maxStepBack is how far the clock can go back while the ids still rise.
 	maxStepBack = time.Minute
 )
@@ -33,10 +33,10 @@ type sequence struct {
 // next returns a higher number than before, unless the clock went back by more than
 // maxStepBack.
 func (s *sequence) next(now time.Time) uint64 {
-	n := uint64(max(0, now.UnixMilli())) * perMilli
+	n := uint64(max(0, now.UnixMilli())) * idsPerMillisecond
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if n <= s.last && s.last-n <= uint64(maxStepBack.Milliseconds())*perMilli {
+	if n <= s.last && s.last-n <= uint64(maxStepBack.Milliseconds())*idsPerMillisecond {
 		n = s.last + 1
 	}
 	s.last = n
@@ -45,12 +45,12 @@ func (s *sequence) next(now time.Time) uint64 {
 
 // messageID returns the id of a message. Like the server, it uses 48 bits of the time.
 func messageID(n uint64, entryID string) string {
-	return fmt.Sprintf("%s%0*x%s", messagePrefix, timeDigits, n&(1<<48-1), tail(entryID))
+	return fmt.Sprintf("%s%0*x%s", messagePrefix, timeDigits, n&(1<<48-1), entrySuffix(entryID))
 }
 
-// tail returns the end of an entry's id, which is random, in the characters of the
+// entrySuffix returns the end of an entry's id, which is random, in the characters of the
 // server.
-func tail(entryID string) string {
+func entrySuffix(entryID string) string {
 	plain := strings.Map(func(r rune) rune {
 		if r >= '0' && r <= '9' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' {
 			return r
@@ -73,9 +73,9 @@ func partID(messageID string) string {
 	return partPrefix + strings.TrimPrefix(messageID, messagePrefix)
 }
 
-// settled returns the id that the next send already has, or an empty string. Only a
+// existingMessageID returns the id that the next send already has, or an empty string. Only a
 // pending entry gets a new number and a new id.
-func settled(entry outbox.Entry) string {
+func existingMessageID(entry outbox.Entry) string {
 	if entry.Status != outbox.StatusPending && entry.Deliverer == Kind && isMessageID(entry.PeerID) {
 		return entry.PeerID
 	}

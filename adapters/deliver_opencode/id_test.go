@@ -24,7 +24,7 @@ func TestMessageIDHasTheServersFormat(t *testing.T) {
 		t.Errorf("%s does not lie beside the server's own", got)
 	}
 	for id, want := range map[string]string{"ob_1": "00000000000ob1", "": "00000000000000", "a-b_cé…0123456789xyz": "c0123456789xyz"} {
-		if got := tail(id); got != want {
+		if got := entrySuffix(id); got != want {
 			t.Errorf("tail of %q: %s, want %s", id, got, want)
 		}
 	}
@@ -44,19 +44,19 @@ func TestMessageIDsRise(t *testing.T) {
 		if n <= last {
 			t.Fatalf("step %d: %d is not above %d", i, n, last)
 		}
-		if n > uint64(now.Add(time.Minute).UnixMilli())*perMilli {
+		if n > uint64(now.Add(time.Minute).UnixMilli())*idsPerMillisecond {
 			t.Fatalf("step %d: %d is too far ahead of the clock", i, n)
 		}
 		last = n
 	}
 	back := now.Add(-time.Hour)
-	if n := s.next(back); n != uint64(back.UnixMilli())*perMilli {
+	if n := s.next(back); n != uint64(back.UnixMilli())*idsPerMillisecond {
 		t.Errorf("after an hour back: %d does not follow the clock", n)
 	}
-	for range perMilli + 10 { // more than a millisecond holds
+	for range idsPerMillisecond + 10 { // more than a millisecond holds
 		last = s.next(back)
 	}
-	if last <= uint64(back.Add(time.Millisecond).UnixMilli())*perMilli {
+	if last <= uint64(back.Add(time.Millisecond).UnixMilli())*idsPerMillisecond {
 		t.Errorf("%d: ids of one millisecond did not go on into the next", last)
 	}
 }

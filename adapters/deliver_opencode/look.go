@@ -10,9 +10,9 @@ import (
 	"time"
 )
 
-// lookTime is the limit for one check. A server that is starting may never answer its
+// readTimeout is the limit for one check. A server that is starting may never answer its
 // first requests.
-const lookTime = 5 * time.Second
+const readTimeout = 5 * time.Second
 
 // messageState is what a check has found out about a message.
 type messageState uint8
@@ -24,10 +24,10 @@ const (
 	absent                // there is no such message
 )
 
-// look asks for the message of a send. The error says why the result is unknown, or
+// checkMessage asks for the message of a send. The error says why the result is unknown, or
 // what is missing.
-func (s server) look(ctx context.Context, session, id string) (messageState, error) {
-	a, err := s.ask(ctx, http.MethodGet, sessionPath(session)+"/message/"+url.PathEscape(id), nil, lookTime, always)
+func (s client) checkMessage(ctx context.Context, session, id string) (messageState, error) {
+	a, err := s.do(ctx, http.MethodGet, sessionPath(session)+"/message/"+url.PathEscape(id), nil, readTimeout, noLeaseCheck)
 	if err != nil {
 		return unknown, err
 	}
@@ -45,10 +45,10 @@ func (s server) look(ctx context.Context, session, id string) (messageState, err
 	return m.state()
 }
 
-// find searches the session for a message of any send of an entry. If the session is
+// findMessageOfEntry searches the session for a message of any send of an entry. If the session is
 // too long for one answer, the result is unknown.
-func (s server) find(ctx context.Context, session, entryID string) (messageState, error) {
-	a, err := s.ask(ctx, http.MethodGet, sessionPath(session)+"/message", nil, lookTime, always)
+func (s client) findMessageOfEntry(ctx context.Context, session, entryID string) (messageState, error) {
+	a, err := s.do(ctx, http.MethodGet, sessionPath(session)+"/message", nil, readTimeout, noLeaseCheck)
 	if err != nil {
 		return unknown, err
 	}
@@ -60,7 +60,7 @@ func (s server) find(ctx context.Context, session, entryID string) (messageState
 		return unknown, errors.New("opencode answered with something else than the messages of the session")
 	}
 	for _, m := range all {
-		if isMessageID(m.Info.ID) && strings.HasSuffix(m.Info.ID, tail(entryID)) {
+		if isMessageID(m.Info.ID) && strings.HasSuffix(m.Info.ID, entrySuffix(entryID)) {
 			return m.state()
 		}
 	}
@@ -85,4 +85,4 @@ func (m message) state() (messageState, error) {
 	return stored, nil
 }
 
-func always() error { return nil }
+func noLeaseCheck() error { return nil }

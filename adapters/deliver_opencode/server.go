@@ -18,7 +18,7 @@ import (
 
 // Limits of a request.
 const (
-	dialTime     = 10 * time.Second // with the TLS handshake
+	dialTimeout  = 10 * time.Second // with the TLS handshake
 	maxBodyBytes = 4 << 20          // a message with the longest text, escaped, and additions of plugins
 )
 
@@ -34,21 +34,21 @@ type Options struct {
 	Login func() (user, password string, err error)
 }
 
-// server sends requests to a server.
-type server struct {
+// client sends requests to a server.
+type client struct {
 	address string
 	login   func() (string, string, error)
 	dialer  httpsend.Dialer
 }
 
-func newServer(text string, options Options) (server, error) {
-	address, err := parse(text)
-	dialer := httpsend.Dialer{TLS: &tls.Config{MinVersion: tls.VersionTLS12}, Timeout: dialTime}
-	return server{address: address, login: options.Login, dialer: dialer}, err
+func newClient(text string, options Options) (client, error) {
+	address, err := parseServerAddress(text)
+	dialer := httpsend.Dialer{TLS: &tls.Config{MinVersion: tls.VersionTLS12}, Timeout: dialTimeout}
+	return client{address: address, login: options.Login, dialer: dialer}, err
 }
 
-// answer is an answer of the server.
-type answer struct {
+// response is an answer of the server.
+type response struct {
 	status int
 	header http.Header
 	body   []byte // up to maxBodyBytes, or until the connection broke
@@ -56,29 +56,29 @@ type answer struct {
 	secrets []string // the server may have sent them back
 }
 
-// ask sends one request and returns its answer within limit. It calls held right before
+// do sends one request and returns its answer within limit. It calls held right before
 // the first byte.
-func (s server) ask(ctx context.Context, method, path string, body []byte, limit time.Duration, held func() error) (answer, error) {
-	ctx, cancel := context.WithTimeout(ctx, limit)
+func (s client) do(ctx context.Context, method, path string, body []byte, timeout time.Duration, checkLease func() error) (response, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	request, secrets, err := s.request(ctx, method, path, body)
+	request, secrets, err := s.newRequest(ctx, method, path, body)
 	if err != nil {
-		return answer{}, &httpsend.UnsentError{Err: err}
+		return response{}, &httpsend.UnsentError{Err: err}
 	}
-	response, err := s.dialer.Do(request, held)
+	raw, err := s.dialer.Do(request, checkLease)
 	if _, unsent := errors.AsType[*httpsend.UnsentError](err); unsent {
-		return answer{}, err
+		return response{}, err
 	}
 	if err != nil {
-		return answer{}, scrub(fmt.Errorf("opencode gave no answer: %w", err), secrets)
+		return response{}, redactSecrets(fmt.Errorf("opencode gave no answer: %w", err), secrets)
 	}
-	defer response.Body.Close()
-	told, _ := io.ReadAll(io.LimitReader(response.Body, maxBodyBytes)) // an incomplete body fails when it is parsed
-	return answer{response.StatusCode, response.Header, told, secrets}, nil
+	defer raw.Body.Close()
+	content, _ := io.ReadAll(io.LimitReader(raw.Body, maxBodyBytes)) // an incomplete body fails when it is parsed
+	return response{raw.StatusCode, raw.Header, content, secrets}, nil
 }
 
-// request returns the request, and the secrets in it.
-func (s server) request(ctx context.Context, method, path string, body []byte) (*http.Request, []string, error) {
+// newRequest returns the request, and the secrets in it.
+func (s client) newRequest(ctx context.Context, method, path string, body []byte) (*http.Request, []string, error) {
 	var content io.Reader
 	if body != nil {
 		content = io.NopCloser(bytes.NewReader(body)) // it cannot be read a second time
@@ -110,14 +110,14 @@ func (s server) request(ctx context.Context, method, path string, body []byte) (
 	return request, []string{password, base64.StdEncoding.EncodeToString([]byte(user + ":" + password))}, nil
 }
 
-// scrub removes secrets from an error. The server may have sent them back.
-func scrub(err error, secrets []string) error {
-	if shows(err.Error(), secrets) {
+// redactSecrets removes secrets from an error. The server may have sent them back.
+func redactSecrets(err error, secrets []string) error {
+	if containsSecret(err.Error(), secrets) {
 		return errors.New("opencode gave no answer that can be shown")
 	}
 	return err
 }
 
-func shows(text string, secrets []string) bool {
+func containsSecret(text string, secrets []string) bool {
 	return slices.ContainsFunc(secrets, func(secret string) bool { return strings.Contains(text, secret) })
 }

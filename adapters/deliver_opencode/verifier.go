@@ -15,8 +15,8 @@ const (
 	// textlessGap is the minimum time between two checks that prove that a message stays
 	// without its text. The server may only be slow.
 	textlessGap = 30 * time.Second
-	// maxFirst is how many first checks are remembered.
-	maxFirst = 4096
+	// maxMisses is how many first checks are remembered.
+	maxMisses = 4096
 )
 
 // Verifier finds out whether a message is in its session. It is safe for concurrent
@@ -26,24 +26,24 @@ const (
 // session that exists. The time of the first one is remembered here, on a clock that
 // never jumps. Another process starts again.
 type Verifier struct {
-	server server
+	client client
 	now    func() time.Time
 
-	mu    sync.Mutex
-	first map[send]look
+	mu          sync.Mutex
+	firstMisses map[sendKey]miss
 }
 
-// send is one send of an entry.
-type send struct {
+// sendKey is one send of an entry.
+type sendKey struct {
 	entryID string
 	attempt int
 	peerID  string
 }
 
-// look is a check that did not find the whole message.
-type look struct {
-	at   time.Time // when it ended
-	seen messageState
+// miss is a check that did not find the whole message.
+type miss struct {
+	at    time.Time // when it ended
+	state messageState
 }
 
 func _() delivery.Verifier { return (*Verifier)(nil) }
@@ -51,11 +51,11 @@ func _() delivery.Verifier { return (*Verifier)(nil) }
 // NewVerifier returns a verifier for the server at an http or https address. An address
 // with a password or a query is refused with code Invalid.
 func NewVerifier(address string, options Options) (*Verifier, error) {
-	s, err := newServer(address, options)
+	s, err := newClient(address, options)
 	if err != nil {
 		return nil, err
 	}
-	return &Verifier{server: s, now: time.Now, first: make(map[send]look)}, nil
+	return &Verifier{client: s, now: time.Now, firstMisses: make(map[sendKey]miss)}, nil
 }
 
 // Kind is "opencode".
@@ -71,76 +71,76 @@ func (v *Verifier) Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdi
 	if !restored && !isMessageID(entry.PeerID) {
 		return outbox.VerdictInconclusive, errors.New("the last send has no id of a message")
 	}
-	key := send{entry.ID, entry.AttemptNo, entry.PeerID}
+	key := sendKey{entry.ID, entry.AttemptNo, entry.PeerID}
 	begun := v.now()
 	// If the server does not know the session, a missing message proves nothing.
-	in, err := v.server.session(ctx, entry.SessionID, always)
+	target, err := v.client.getSession(ctx, entry.SessionID, noLeaseCheck)
 	if err != nil {
 		return outbox.VerdictInconclusive, fmt.Errorf("the session cannot be checked: %w", err)
 	}
-	var seen messageState
-	var missing error
+	var state messageState
+	var reason error
 	switch {
-	case in.version2:
-		seen, missing = v.server.look2(ctx, entry)
+	case target.version2:
+		state, reason = v.client.checkPromptV2(ctx, entry)
 	case restored:
-		seen, missing = v.server.find(ctx, entry.SessionID, entry.ID)
+		state, reason = v.client.findMessageOfEntry(ctx, entry.SessionID, entry.ID)
 	default:
-		seen, missing = v.server.look(ctx, entry.SessionID, entry.PeerID)
+		state, reason = v.client.checkMessage(ctx, entry.SessionID, entry.PeerID)
 	}
-	switch seen {
+	switch state {
 	case stored:
 		v.forget(key)
 		return outbox.VerdictDelivered, nil
 	case unknown:
-		return outbox.VerdictInconclusive, missing
+		return outbox.VerdictInconclusive, reason
 	}
-	if v.again(key, seen, begun) {
+	if v.confirmsAbsence(key, state, begun) {
 		return outbox.VerdictAbsent, nil
 	}
-	return outbox.VerdictInconclusive, fmt.Errorf("%w, and is asked once more", missing)
+	return outbox.VerdictInconclusive, fmt.Errorf("%w, and is asked once more", reason)
 }
 
-// again reports whether a check that began at begun is the second one that proves
+// confirmsAbsence reports whether a check that began at begun is the second one that proves
 // absence. Otherwise it may become the first.
-func (v *Verifier) again(key send, seen messageState, begun time.Time) bool {
+func (v *Verifier) confirmsAbsence(key sendKey, state messageState, begun time.Time) bool {
 	gap := outbox.AbsentGap
-	if seen == textless {
+	if state == textless {
 		gap = textlessGap
 	}
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	before, ok := v.first[key]
+	before, ok := v.firstMisses[key]
 	switch {
-	case !ok || before.seen != seen:
-		v.makeRoom()
-		v.first[key] = look{v.now(), seen}
+	case !ok || before.state != state:
+		v.evictOldestMiss()
+		v.firstMisses[key] = miss{v.now(), state}
 		return false
 	case begun.Sub(before.at) < gap:
 		return false
 	}
-	delete(v.first, key)
+	delete(v.firstMisses, key)
 	return true
 }
 
-func (v *Verifier) forget(key send) {
+func (v *Verifier) forget(key sendKey) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
-	delete(v.first, key)
+	delete(v.firstMisses, key)
 }
 
-// makeRoom forgets the oldest check if there are too many. Its send then needs another
+// evictOldestMiss forgets the oldest check if there are too many. Its send then needs another
 // one.
-func (v *Verifier) makeRoom() {
-	if len(v.first) < maxFirst {
+func (v *Verifier) evictOldestMiss() {
+	if len(v.firstMisses) < maxMisses {
 		return
 	}
-	var oldest send
+	var oldest sendKey
 	var at time.Time
-	for key, l := range v.first {
+	for key, l := range v.firstMisses {
 		if at.IsZero() || l.at.Before(at) {
 			oldest, at = key, l.at
 		}
 	}
-	delete(v.first, oldest)
+	delete(v.firstMisses, oldest)
 }

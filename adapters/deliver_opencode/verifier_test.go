@@ -58,7 +58,7 @@ func TestStoredMessageIsVerifiedAsDelivered(t *testing.T) {
 	j.peer.message = []page{missing(), whole(theMessage)}
 	j.after(0, anEntry(), unclear)
 	j.after(time.Minute, anEntry(), isThere)
-	if n := len(j.first); n != 0 {
+	if n := len(j.firstMisses); n != 0 {
 		t.Errorf("%d looks are still remembered", n)
 	}
 }
@@ -102,7 +102,7 @@ func TestChecksBelongToOneSendAndProcess(t *testing.T) {
 	j.after(time.Minute, entry, unclear)
 	entry.ID = "ob_other"
 	j.after(time.Minute, entry, unclear)
-	j.first = make(map[send]look)
+	j.firstMisses = make(map[sendKey]miss)
 	j.after(time.Minute, anEntry(), unclear)
 	j.after(time.Minute, anEntry(), isNot)
 }
@@ -168,20 +168,20 @@ func TestMessageWithoutTextIsNotDelivered(t *testing.T) {
 // Rules: OUT-15.13
 func TestRememberedChecksAreBounded(t *testing.T) {
 	j := newJudge(t)
-	for i := range maxFirst + 10 {
-		if j.again(send{entryID: fmt.Sprint(i)}, absent, j.now) {
+	for i := range maxMisses + 10 {
+		if j.confirmsAbsence(sendKey{entryID: fmt.Sprint(i)}, absent, j.now) {
 			t.Fatal("a first look proved something")
 		}
 		j.now = j.now.Add(time.Millisecond)
 	}
-	if len(j.first) != maxFirst {
-		t.Errorf("%d looks are remembered", len(j.first))
+	if len(j.firstMisses) != maxMisses {
+		t.Errorf("%d looks are remembered", len(j.firstMisses))
 	}
 	late := j.now.Add(outbox.AbsentGap)
-	if !j.again(send{entryID: fmt.Sprint(maxFirst)}, absent, late) {
+	if !j.confirmsAbsence(sendKey{entryID: fmt.Sprint(maxMisses)}, absent, late) {
 		t.Error("a young look was forgotten")
 	}
-	if j.again(send{entryID: "0"}, absent, late) {
+	if j.confirmsAbsence(sendKey{entryID: "0"}, absent, late) {
 		t.Error("the oldest look was kept")
 	}
 }

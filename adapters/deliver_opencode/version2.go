@@ -17,86 +17,86 @@ type input struct {
 	ID string `json:"id"`
 }
 
-// data is the envelope of version 2's answers.
-type data[T any] struct {
+// envelope is the envelope of version 2's answers.
+type envelope[T any] struct {
 	Data T `json:"data"`
 }
 
-func sessionPath2(session string) string { return "/api" + sessionPath(session) }
+func sessionPathV2(session string) string { return "/api" + sessionPath(session) }
 
 // inputID returns the id of an entry's prompt at version 2. It is the same for every send.
 func inputID(entry outbox.Entry) string {
-	return messageID(uint64(max(0, entry.AcceptedAt.UnixMilli()))*perMilli, entry.ID)
+	return messageID(uint64(max(0, entry.AcceptedAt.UnixMilli()))*idsPerMillisecond, entry.ID)
 }
 
-func (s server) session2(ctx context.Context, id string, held func() error) (session, error) {
-	var found data[session]
-	if err := s.get(ctx, sessionPath2(id), "the session", &found, held); err != nil {
+func (s client) getSessionV2(ctx context.Context, id string, checkLease func() error) (session, error) {
+	var found envelope[session]
+	if err := s.getJSON(ctx, sessionPathV2(id), "the session", &found, checkLease); err != nil {
 		return session{}, err
 	}
 	found.Data.version2 = true
 	return found.Data, nil
 }
 
-// deliver2 sends a prompt to version 2, which answers after it has stored it.
-func (s server) deliver2(ctx context.Context, entry outbox.Entry, to session, model json.RawMessage, held func() error) error {
-	if model != nil && !to.Model.is(model) {
-		if err := s.switchModel(ctx, entry.SessionID, refOf(model), held); err != nil {
+// deliverV2 sends a prompt to version 2, which answers after it has stored it.
+func (s client) deliverV2(ctx context.Context, entry outbox.Entry, target session, model json.RawMessage, checkLease func() error) error {
+	if model != nil && !target.Model.matches(model) {
+		if err := s.switchModel(ctx, entry.SessionID, toModelRef(model), checkLease); err != nil {
 			return err
 		}
 	}
 	id := inputID(entry)
-	a, err := s.post(ctx, sessionPath2(entry.SessionID)+"/prompt", map[string]string{"id": id, "text": entry.Text}, held)
+	a, err := s.postPrompt(ctx, sessionPathV2(entry.SessionID)+"/prompt", map[string]string{"id": id, "text": entry.Text}, checkLease)
 	if err != nil {
 		return err
 	}
-	if admitted := (data[input]{}); !a.decodes(&admitted) || admitted.Data.ID != id {
+	if admitted := (envelope[input]{}); !a.decodeInto(&admitted) || admitted.Data.ID != id {
 		return outbox.Ambiguous(errors.New("opencode answered with something else than the prompt"))
 	}
 	return nil
 }
 
 // switchModel sets the model of a session. A prompt of version 2 cannot name one.
-func (s server) switchModel(ctx context.Context, session string, model modelRef, held func() error) error {
+func (s client) switchModel(ctx context.Context, session string, model modelRef, checkLease func() error) error {
 	body := []byte(domain.JSON(map[string]modelRef{"model": model}))
-	a, err := s.ask(ctx, http.MethodPost, sessionPath2(session)+"/model", body, answerTime, held)
+	a, err := s.do(ctx, http.MethodPost, sessionPathV2(session)+"/model", body, promptTimeout, checkLease)
 	if err != nil {
 		return outbox.Transient(err)
 	}
 	if a.status != http.StatusNoContent {
-		return a.insteadOf("the change of the model")
+		return a.unexpected("the change of the model")
 	}
 	return nil
 }
 
-// look2 looks for an entry's prompt. A prompt moves from the session's inbox to its
+// checkPromptV2 looks for an entry's prompt. A prompt moves from the session's inbox to its
 // messages, so they are read in that order.
-func (s server) look2(ctx context.Context, entry outbox.Entry) (messageState, error) {
-	var waiting data[[]input]
-	if err := s.get(ctx, sessionPath2(entry.SessionID)+"/inbox", "the session's inbox", &waiting, always); err != nil {
+func (s client) checkPromptV2(ctx context.Context, entry outbox.Entry) (messageState, error) {
+	var waiting envelope[[]input]
+	if err := s.getJSON(ctx, sessionPathV2(entry.SessionID)+"/inbox", "the session's inbox", &waiting, noLeaseCheck); err != nil {
 		return unknown, err
 	}
 	id := inputID(entry)
 	if slices.Contains(waiting.Data, input{id}) {
 		return stored, nil
 	}
-	seen, err := s.message2(ctx, entry.SessionID, id)
-	if seen == absent && isMessageID(entry.PeerID) { // the send may have gone to version 1, before an upgrade
-		return s.message2(ctx, entry.SessionID, entry.PeerID)
+	state, err := s.checkMessageV2(ctx, entry.SessionID, id)
+	if state == absent && isMessageID(entry.PeerID) { // the send may have gone to version 1, before an upgrade
+		return s.checkMessageV2(ctx, entry.SessionID, entry.PeerID)
 	}
-	return seen, err
+	return state, err
 }
 
-func (s server) message2(ctx context.Context, session, id string) (messageState, error) {
-	a, err := s.ask(ctx, http.MethodGet, sessionPath2(session)+"/message/"+url.PathEscape(id), nil, lookTime, always)
+func (s client) checkMessageV2(ctx context.Context, session, id string) (messageState, error) {
+	a, err := s.do(ctx, http.MethodGet, sessionPathV2(session)+"/message/"+url.PathEscape(id), nil, readTimeout, noLeaseCheck)
 	if err != nil {
 		return unknown, err
 	}
 	if a.status == http.StatusNotFound {
 		return absent, errors.New("opencode has no such message")
 	}
-	if found := (data[input]{}); !a.decodes(&found) || found.Data.ID != id {
-		return unknown, a.insteadOf("the message")
+	if found := (envelope[input]{}); !a.decodeInto(&found) || found.Data.ID != id {
+		return unknown, a.unexpected("the message")
 	}
 	return stored, nil
 }

@@ -25,17 +25,17 @@ func New() Codec { return Codec{} }
 // a name. Time and memory are linear in len(raw). A maxDepth over 10,000 counts as
 // 10,000, the limit of the tokenizer.
 func (Codec) Canonical(raw []byte, maxDepth int) ([]byte, error) {
-	deep := tooDeep(raw, maxDepth)
-	if deep >= 0 {
+	tooDeepAt := findTooDeep(raw, maxDepth)
+	if tooDeepAt >= 0 {
 		// The rest cannot matter: either the text before the bracket is invalid, which
 		// is the earlier mistake, or the depth is.
-		raw = raw[:deep+1]
+		raw = raw[:tooDeepAt+1]
 	}
-	out, err := format(raw)
+	out, err := canonicalize(raw)
 	if errors.Is(err, jsontext.ErrDuplicateName) {
-		out, err = format(raw, jsontext.AllowDuplicateNames(true))
+		out, err = canonicalize(raw, jsontext.AllowDuplicateNames(true))
 		if err == nil {
-			return lastValues(out), nil
+			return dropRepeatedNames(out), nil
 		}
 	}
 	if err == nil {
@@ -45,15 +45,15 @@ func (Codec) Canonical(raw []byte, maxDepth int) ([]byte, error) {
 	switch {
 	case !ok:
 		return nil, &ports.PayloadError{Offset: -1, Reason: err.Error()}
-	case deep >= 0 && syntax.ByteOffset >= int64(deep):
-		return nil, depthError(deep, maxDepth)
+	case tooDeepAt >= 0 && syntax.ByteOffset >= int64(tooDeepAt):
+		return nil, depthError(tooDeepAt, maxDepth)
 	}
-	return nil, explain(raw, syntax)
+	return nil, explainSyntaxError(raw, syntax)
 }
 
-// format writes raw into one buffer with a quarter of free space. With less, the
+// canonicalize writes raw into one buffer with a quarter of free space. With less, the
 // encoder would copy the text to a larger buffer, and a payload may be large.
-func format(raw []byte, opts ...jsontext.Options) ([]byte, error) {
+func canonicalize(raw []byte, opts ...jsontext.Options) ([]byte, error) {
 	out := bytes.NewBuffer(make([]byte, 0, len(raw)+len(raw)/2+64))
 	if err := jsontext.NewEncoder(out, opts...).WriteValue(raw); err != nil {
 		return nil, err
@@ -61,9 +61,9 @@ func format(raw []byte, opts ...jsontext.Options) ([]byte, error) {
 	return bytes.TrimSuffix(out.Bytes(), []byte("\n")), nil
 }
 
-// tooDeep returns the offset of the first bracket that is deeper than maxDepth, or -1.
+// findTooDeep returns the offset of the first bracket that is deeper than maxDepth, or -1.
 // The result has no meaning after a syntax error.
-func tooDeep(raw []byte, maxDepth int) int {
+func findTooDeep(raw []byte, maxDepth int) int {
 	maxDepth = min(maxDepth, 10_000)
 	depth := 0
 	for i := 0; i < len(raw); i++ {

@@ -23,9 +23,9 @@ func depthError(offset, maxDepth int) *ports.PayloadError {
 	}
 }
 
-// explain says what is wrong with raw in the words of the tokenizer, and for the usual
+// explainSyntaxError says what is wrong with raw in the words of the tokenizer, and for the usual
 // mistakes what to do.
-func explain(raw []byte, syntax *jsontext.SyntacticError) *ports.PayloadError {
+func explainSyntaxError(raw []byte, syntax *jsontext.SyntacticError) *ports.PayloadError {
 	fault := &ports.PayloadError{Offset: syntax.ByteOffset, Reason: syntax.Err.Error()}
 	before, rest := raw[:syntax.ByteOffset], raw[syntax.ByteOffset:]
 	first, _ := utf8.DecodeRune(rest)

@@ -11,9 +11,9 @@ import (
 // name with its colon, text[value:end] the value.
 type member struct{ name, value, end int }
 
-// object is an object that repeats a name. Its members have the order of the first name
+// repeatingObject is an object that repeats a name. Its members have the order of the first name
 // and the value of the last one.
-type object struct {
+type repeatingObject struct {
 	start, end int
 	members    []member
 }
@@ -27,17 +27,17 @@ type frame struct {
 	repeats bool
 }
 
-// lastValues rewrites canonical text with repeated names. Each name keeps its first
+// dropRepeatedNames rewrites canonical text with repeated names. Each name keeps its first
 // place and its last value, at every depth (PUB-1). The text must be valid, and not
 // deeper than Canonical allows.
-func lastValues(text []byte) []byte {
-	r := rewriter{text: text, objects: repeating(text)}
+func dropRepeatedNames(text []byte) []byte {
+	r := rewriter{text: text, objects: findRepeatingObjects(text)}
 	return r.appendSpan(make([]byte, 0, len(text)), 0, len(text))
 }
 
-// repeating returns the objects of text that repeat a name, ordered by start.
-func repeating(text []byte) []object {
-	var found []object
+// findRepeatingObjects returns the objects of text that repeat a name, ordered by start.
+func findRepeatingObjects(text []byte) []repeatingObject {
+	var found []repeatingObject
 	var stack []frame
 	d := jsontext.NewDecoder(bytes.NewBuffer(text), jsontext.AllowDuplicateNames(true))
 	for {
@@ -59,7 +59,7 @@ func repeating(text []byte) []object {
 			top := stack[len(stack)-1]
 			stack = stack[:len(stack)-1]
 			if top.repeats {
-				found = append(found, object{top.start, end, top.members})
+				found = append(found, repeatingObject{top.start, end, top.members})
 			}
 		case kind == '"' && atName(d):
 			if text[start] == ',' {
@@ -105,7 +105,7 @@ func (f *frame) endValue(end int) {
 // rewriter copies canonical text and replaces the objects that repeat a name.
 type rewriter struct {
 	text    []byte
-	objects []object // ordered by start
+	objects []repeatingObject // ordered by start
 }
 
 // appendSpan appends text[from:to], rewritten, to dst. Recursion is as deep as

@@ -48,8 +48,8 @@ type Config struct {
 // Retention returns the limits of a queue. A queue in the file has only the limits that
 // are there (CFG-2).
 func (c *Config) Retention(queue string) inbox.Retention {
-	if keeps, listed := c.Queues[queue]; listed {
-		return keeps
+	if limits, listed := c.Queues[queue]; listed {
+		return limits
 	}
 	return inbox.DefaultRetention()
 }
@@ -67,11 +67,11 @@ func Load(path string, home func() (string, error)) (Config, error) {
 	if err != nil {
 		return Config{}, err
 	}
-	text, mode, err := read(file)
+	text, mode, err := readFile(file)
 	absent := errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
 	switch {
 	case err == nil && len(text) > maxFileBytes:
-		return Config{}, value{file: file}.wrong("the file is longer than %d bytes; a configuration is not", maxFileBytes)
+		return Config{}, value{file: file}.errorf("the file is longer than %d bytes; a configuration is not", maxFileBytes)
 	case err == nil:
 		return parse(file, text, mode, home)
 	case absent && path == "":
@@ -85,21 +85,21 @@ func Load(path string, home func() (string, error)) (Config, error) {
 }
 
 func parse(file string, text []byte, mode fs.FileMode, home func() (string, error)) (c Config, err error) {
-	root, err := document(file, text)
+	root, err := parseDocument(file, text)
 	if err == nil {
 		err = root.read(c.keys(home))
 	}
-	if err == nil && root.child("format").null() {
+	if err == nil && root.child("format").isNull() {
 		err = root.Wrong("format", "the format is missing; the first line of the file must be format: 1")
 	}
 	if err == nil {
-		err = c.checkPrivate(root, mode)
+		err = c.checkPasswordIsPrivate(root, mode)
 	}
 	c.Outbox.value = root.child("outbox")
-	return c, withInvisible(err, text)
+	return c, addInvisibleCharacterHint(err, text)
 }
 
-func read(path string) ([]byte, fs.FileMode, error) {
+func readFile(path string) ([]byte, fs.FileMode, error) {
 	file, err := home.Open(path)
 	if err != nil {
 		return nil, 0, err
@@ -130,12 +130,12 @@ func databasePath(text, file string, home func() (string, error)) (string, error
 	case text == "~":
 		return "", errors.New("~ is a folder; name a file, such as ~/tundish.db")
 	}
-	return filePath(text, file, home)
+	return resolvePath(text, file, home)
 }
 
-// filePath returns the path in a text of the file. A relative path begins in the folder
+// resolvePath returns the path in a text of the file. A relative path begins in the folder
 // of the configuration.
-func filePath(text, file string, home func() (string, error)) (string, error) {
+func resolvePath(text, file string, home func() (string, error)) (string, error) {
 	switch {
 	case strings.HasPrefix(text, "~/"):
 		return UnderHome(text, home)
@@ -153,15 +153,15 @@ func filePath(text, file string, home func() (string, error)) (string, error) {
 // database (CFG-3).
 func Unexpanded(path string) error {
 	for i, part := range strings.Split(filepath.ToSlash(path), "/") {
-		if variable(part) || i == 0 && len(part) > 1 && part[0] == '~' && part != path {
+		if startsWithShellVariable(part) || i == 0 && len(part) > 1 && part[0] == '~' && part != path {
 			return fmt.Errorf("%s is not expanded; write the folder's own path, or ~/ for your home folder", part)
 		}
 	}
 	return nil
 }
 
-// variable reports whether a name begins like a variable of a shell.
-func variable(name string) bool {
+// startsWithShellVariable reports whether a name begins like a variable of a shell.
+func startsWithShellVariable(name string) bool {
 	if len(name) < 2 || name[0] != '$' {
 		return false
 	}

@@ -10,7 +10,7 @@ import (
 // readDatabase reads a path or an address. It takes the password out of an address at once,
 // so that nothing can show or store it by mistake (SRV-1).
 func (c *Config) readDatabase(v value, home func() (string, error)) error {
-	return scalar(v, &c.Database, "", "a path", func(text string) (database string, err error) {
+	return readScalar(v, &c.Database, "", "a path", func(text string) (database string, err error) {
 		if !address.Is(text) {
 			return databasePath(text, v.file, home)
 		}
@@ -19,12 +19,12 @@ func (c *Config) readDatabase(v value, home func() (string, error)) error {
 	})
 }
 
-// checkPrivate refuses a password in a file that is open to others.
-func (c *Config) checkPrivate(root value, mode fs.FileMode) error {
+// checkPasswordIsPrivate refuses a password in a file that is open to others.
+func (c *Config) checkPasswordIsPrivate(root value, mode fs.FileMode) error {
 	if c.Password == "" || !win.Shared(mode) {
 		return nil
 	}
-	return root.child("database").wrong(
+	return root.child("database").errorf(
 		"the address of the database has a password in it, and the file is open to other users (mode %o); "+
 			"run chmod 600 on it, or move the password to ~/.pgpass or the file that PGPASSFILE names", mode.Perm())
 }

@@ -9,23 +9,23 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
-// withInvisible adds to the error of a file the first mistake that an editor does not show. The
+// addInvisibleCharacterHint adds to the error of a file the first mistake that an editor does not show. The
 // error itself is often about another line (IN-1).
-func withInvisible(err error, text []byte) error {
-	wrong, ok := errors.AsType[*domain.Error](err)
-	if !ok || wrong.Remedy != "" {
+func addInvisibleCharacterHint(err error, text []byte) error {
+	configErr, ok := errors.AsType[*domain.Error](err)
+	if !ok || configErr.Remedy != "" {
 		return err
 	}
 	for i, line := range strings.Split(string(domain.TrimBOM(text)), "\n") {
-		if name, remedy := invisibleIn(line); name != "" {
-			wrong.Remedy = fmt.Sprintf("line %d has %s, so %s", i+1, name, remedy)
+		if name, remedy := findInvisibleCharacter(line); name != "" {
+			configErr.Remedy = fmt.Sprintf("line %d has %s, so %s", i+1, name, remedy)
 			break
 		}
 	}
 	return err
 }
 
-func invisibleIn(line string) (name, remedy string) {
+func findInvisibleCharacter(line string) (name, remedy string) {
 	if strings.HasPrefix(strings.TrimLeft(line, " "), "\t") {
 		return "a tab at its start", "indent it with spaces"
 	}

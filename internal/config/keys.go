@@ -37,26 +37,26 @@ type Route struct {
 type keys []key
 
 type key struct {
-	name string
-	into any
+	name   string
+	target any
 }
 
-func (k keys) read(name string, at value) error {
+func (k keys) read(name string, v value) error {
 	names := make([]string, len(k))
 	for i, known := range k {
 		if known.name == name {
-			return at.read(known.into)
+			return v.read(known.target)
 		}
 		names[i] = known.name
 	}
-	return at.wrong("this key is not known; known here are %s", strings.Join(names, ", "))
+	return v.errorf("this key is not known; known here are %s", strings.Join(names, ", "))
 }
 
 func (c *Config) keys(home func() (string, error)) keys {
 	return keys{
 		{"format", func(v value) error {
 			if v.node.Kind != yaml.ScalarNode || v.node.ShortTag() != "!!int" || v.node.Value != "1" {
-				return v.wrong("%s is not a format that this version reads; use 1", v.describe())
+				return v.errorf("%s is not a format that this version reads; use 1", v.describe())
 			}
 			return nil
 		}},
@@ -64,9 +64,9 @@ func (c *Config) keys(home func() (string, error)) keys {
 		{"container_only", &c.ContainerOnly},
 		{"queues", func(v value) error {
 			c.Queues = map[string]inbox.Retention{}
-			return v.each(func(queue string, v value) error {
+			return v.forEachKey(func(queue string, v value) error {
 				if err := inbox.CheckQueue(queue); err != nil {
-					return v.wrong("%v", err)
+					return v.errorf("%v", err)
 				}
 				var limits inbox.Retention
 				err := v.read(keys{{"max_items", &limits.MaxItems}, {"max_age", (*seconds)(&limits.MaxAge)}})
@@ -90,7 +90,7 @@ func (o *Outbox) keys() keys {
 	}
 	return append(all, key{"drain", &o.Drain}, key{"routes", func(v value) error {
 		if v.node.Kind != yaml.SequenceNode || v.node.ShortTag() != "!!seq" {
-			return v.wrong("%s is not a list of routes", v.kind())
+			return v.errorf("%s is not a list of routes", v.describeDiscreetly())
 		}
 		for i, node := range v.node.Content {
 			r := Route{value: value{node, v.file, node.Line, v.key + "[" + strconv.Itoa(i) + "]"}}
@@ -112,7 +112,7 @@ func (r *Route) keys() keys {
 		{"order", func(v value) error {
 			r.Order = outbox.Order(v.node.Value)
 			if r.Order != outbox.OrderDue && r.Order != outbox.OrderStrict {
-				return v.wrong("%s is not an order; write due or strict", v.describe())
+				return v.errorf("%s is not an order; write due or strict", v.describe())
 			}
 			return nil
 		}},

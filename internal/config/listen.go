@@ -31,11 +31,11 @@ type Webhook struct {
 func (l *Listen) keys(home func() (string, error)) keys {
 	all := keys{{"hosts", func(v value) error {
 		if v.node.Kind != yaml.SequenceNode {
-			return v.wrong("%s is not a list; write names such as [hooks.example.com]", v.kind())
+			return v.errorf("%s is not a list; write names such as [hooks.example.com]", v.describeDiscreetly())
 		}
 		for _, node := range v.node.Content {
 			if node.Kind != yaml.ScalarNode || node.Value == "" || strings.ContainsAny(node.Value, ":/* ") {
-				return v.wrong("%s is not the name of a host; write it without https:// and without a port", value{node: node}.describe())
+				return v.errorf("%s is not the name of a host; write it without https:// and without a port", value{node: node}.describe())
 			}
 			l.Hosts = append(l.Hosts, strings.ToLower(node.Value))
 		}
@@ -45,7 +45,7 @@ func (l *Listen) keys(home func() (string, error)) keys {
 		all = append(all, key{sender, func(v value) error {
 			hook := Webhook{Sender: sender, Queue: sender, value: v}
 			err := v.read(keys{{"queue", &hook.Queue}, {"secret_file", func(v value) error {
-				return scalar(v, &hook.SecretFile, "", "a path", func(text string) (string, error) { return filePath(text, v.file, home) })
+				return readScalar(v, &hook.SecretFile, "", "a path", func(text string) (string, error) { return resolvePath(text, v.file, home) })
 			}}})
 			if err == nil && inbox.CheckQueue(hook.Queue) != nil {
 				err = hook.Wrong("queue", inbox.CheckQueue(hook.Queue).Error())

@@ -16,9 +16,9 @@ type Live struct {
 	path func() string
 	home func() (string, error)
 
-	mu       sync.Mutex
-	settings Config
-	seen     fs.FileInfo // nil before the first look
+	mu         sync.Mutex
+	settings   Config
+	loadedFile fs.FileInfo // nil before the first look
 }
 
 // Follow returns the Live for settings that Load has returned for path and home. It reads nothing.
@@ -61,15 +61,15 @@ func (l *Live) current() Config {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	info, err := os.Stat(l.path())
-	if err != nil || !info.Mode().IsRegular() || unchanged(l.seen, info) {
+	if err != nil || !info.Mode().IsRegular() || sameFileVersion(l.loadedFile, info) {
 		return l.settings
 	}
-	if now, err := Load(l.path(), l.home); err == nil && now.Database == l.settings.Database {
-		l.settings, l.seen = now, info
+	if reloaded, err := Load(l.path(), l.home); err == nil && reloaded.Database == l.settings.Database {
+		l.settings, l.loadedFile = reloaded, info
 	}
 	return l.settings
 }
 
-func unchanged(before, now fs.FileInfo) bool {
+func sameFileVersion(before, now fs.FileInfo) bool {
 	return os.SameFile(before, now) && before.ModTime().Equal(now.ModTime()) && before.Size() == now.Size()
 }

@@ -22,7 +22,7 @@ func (n *Notify) keys(home func() (string, error)) keys {
 				return err
 			}
 			if _, err := inbox.Mailbox(n.As); err != nil {
-				return v.wrong("%v", err)
+				return v.errorf("%v", err)
 			}
 			return nil
 		}},
@@ -31,16 +31,16 @@ func (n *Notify) keys(home func() (string, error)) keys {
 
 func (n *Notify) readCommand(v value, home func() (string, error)) (err error) {
 	if v.node.Kind != yaml.SequenceNode || len(v.node.Content) == 0 {
-		return v.wrong("%s is not a program with its arguments; write a list such as [curl, -d, \"@-\", ADDRESS]", v.kind())
+		return v.errorf("%s is not a program with its arguments; write a list such as [curl, -d, \"@-\", ADDRESS]", v.describeDiscreetly())
 	}
 	for i, node := range v.node.Content {
 		if node.Kind != yaml.ScalarNode || i == 0 && node.Value == "" {
-			return v.wrong("%s is not a word of a command; put it in quotation marks", value{node: node}.describe())
+			return v.errorf("%s is not a word of a command; put it in quotation marks", value{node: node}.describe())
 		}
 		n.Command = append(n.Command, node.Value)
 	}
 	if strings.Contains(n.Command[0], "://") { // the error of each run would repeat the address
-		return v.wrong("the first word is not a program; put commas between the words, as in [curl, -d, \"@-\", ADDRESS]")
+		return v.errorf("the first word is not a program; put commas between the words, as in [curl, -d, \"@-\", ADDRESS]")
 	}
 	n.Command[0], err = UnderHome(n.Command[0], home)
 	return err

@@ -28,17 +28,17 @@ type value struct {
 // seconds is a duration of the inbox.
 type seconds int64
 
-// document reads a text with one YAML document. The value has no node if the text has
+// parseDocument reads a text with one YAML document. The value has no node if the text has
 // only white space and comments.
-func document(file string, text []byte) (value, error) {
+func parseDocument(file string, text []byte) (value, error) {
 	root := value{file: file}
 	if err := domain.CheckEncoding("the file", text); err != nil {
 		root.line = 1
-		return root, root.wrong("%w", err)
+		return root, root.errorf("%w", err)
 	}
 	for line := range bytes.Lines(text) {
 		if root.line++; !utf8.Valid(line) {
-			return root, root.wrong("the text is not UTF-8; save the file as UTF-8")
+			return root, root.errorf("the text is not UTF-8; save the file as UTF-8")
 		}
 	}
 	root.line = 0
@@ -49,7 +49,7 @@ func document(file string, text []byte) (value, error) {
 		root.node, root.line = first.Content[0], first.Content[0].Line
 		if err = decoder.Decode(&second); err == nil {
 			root.line = second.Line
-			return root, root.wrong("a second document starts here; keep one")
+			return root, root.errorf("a second document starts here; keep one")
 		}
 	}
 	if errors.Is(err, io.EOF) {
@@ -60,11 +60,11 @@ func document(file string, text []byte) (value, error) {
 	if n, _ := fmt.Sscanf(reason, "line %d:", &root.line); n == 1 {
 		_, reason, _ = strings.Cut(reason, ": ")
 	}
-	return root, root.wrong("this is not YAML: %s", reason)
+	return root, root.errorf("this is not YAML: %s", reason)
 }
 
-// wrong returns the error for a value, with file, line and key (CFG-2).
-func (v value) wrong(format string, args ...any) error {
+// errorf returns the error for a value, with file, line and key (CFG-2).
+func (v value) errorf(format string, args ...any) error {
 	place := v.file
 	if v.line > 0 {
 		place += ":" + strconv.Itoa(v.line)
@@ -78,14 +78,14 @@ func (v value) wrong(format string, args ...any) error {
 }
 
 // Wrong returns the error for the value of a key in a mapping.
-func (v value) Wrong(key, reason string) error { return v.child(key).wrong("%s", reason) }
+func (v value) Wrong(key, reason string) error { return v.child(key).errorf("%s", reason) }
 
 // child returns the value of a key. If the key is missing, it has the line of the
 // mapping.
 func (v value) child(key string) value {
-	found := value{file: v.file, line: v.line, key: v.dotted(key)}
-	if !v.null() {
-		_ = v.each(func(name string, at value) error {
+	found := value{file: v.file, line: v.line, key: v.childKey(key)}
+	if !v.isNull() {
+		_ = v.forEachKey(func(name string, at value) error {
 			if name == key {
 				found = at
 			}
@@ -95,30 +95,30 @@ func (v value) child(key string) value {
 	return found
 }
 
-func (v value) dotted(key string) string {
+func (v value) childKey(key string) string {
 	if v.key == "" || key == "" {
 		return v.key + key
 	}
 	return v.key + "." + key
 }
 
-// each calls do with the names and values of a mapping.
-func (v value) each(do func(name string, at value) error) error {
+// forEachKey calls do with the names and values of a mapping.
+func (v value) forEachKey(visit func(name string, child value) error) error {
 	if v.node.Kind != yaml.MappingNode || v.node.ShortTag() != "!!map" {
-		return v.wrong("%s is not a mapping; write names with values, such as format: 1", v.kind())
+		return v.errorf("%s is not a mapping; write names with values, such as format: 1", v.describeDiscreetly())
 	}
 	lines := make(map[string]int, len(v.node.Content)/2)
 	for i := 0; i+1 < len(v.node.Content); i += 2 {
 		name := value{v.node.Content[i], v.file, v.node.Content[i].Line, v.key}
-		if name.node.Kind != yaml.ScalarNode || name.null() || name.node.ShortTag() == "!!merge" {
-			return name.wrong("%s is not a name", name.describe())
+		if name.node.Kind != yaml.ScalarNode || name.isNull() || name.node.ShortTag() == "!!merge" {
+			return name.errorf("%s is not a name", name.describe())
 		}
-		at := value{v.node.Content[i+1], v.file, name.line, v.dotted(name.node.Value)}
+		child := value{v.node.Content[i+1], v.file, name.line, v.childKey(name.node.Value)}
 		if first, twice := lines[name.node.Value]; twice {
-			return at.wrong("the key was set in line %d already; keep one", first)
+			return child.errorf("the key was set in line %d already; keep one", first)
 		}
 		lines[name.node.Value] = name.line
-		if err := do(name.node.Value, at); err != nil {
+		if err := visit(name.node.Value, child); err != nil {
 			return err
 		}
 	}
@@ -128,53 +128,53 @@ func (v value) each(do func(name string, at value) error) error {
 // read stores the value in the variable that into points at. If into is a list of keys or
 // a function, that reads the value. A key without a value counts as not set.
 func (v value) read(into any) (err error) {
-	if v.null() {
+	if v.isNull() {
 		return nil
 	}
 	if v.node.Kind == yaml.AliasNode {
-		return v.wrong("references such as *%s are not read here; write the value", v.node.Value)
+		return v.errorf("references such as *%s are not read here; write the value", v.node.Value)
 	}
 	switch into := into.(type) {
 	case func(value) error:
 		return into(v)
 	case keys:
-		return v.each(into.read)
+		return v.forEachKey(into.read)
 	case *string:
-		return scalar(v, into, "", "a text", func(text string) (string, error) {
+		return readScalar(v, into, "", "a text", func(text string) (string, error) {
 			if text == "" {
 				return "", errors.New("the text is empty; leave the key out instead")
 			}
 			return text, nil
 		})
 	case *bool:
-		return scalar(v, into, "!!bool", "true or false", func(text string) (bool, error) { return strings.EqualFold(text, "true"), nil })
+		return readScalar(v, into, "!!bool", "true or false", func(text string) (bool, error) { return strings.EqualFold(text, "true"), nil })
 	case *int:
-		return scalar(v, into, "!!int", "a whole number", count[int])
+		return readScalar(v, into, "!!int", "a whole number", parsePositive[int])
 	case *int64:
-		return scalar(v, into, "!!int", "a whole number", count[int64])
+		return readScalar(v, into, "!!int", "a whole number", parsePositive[int64])
 	case *seconds:
-		return scalar(v, (*int64)(into), "", "a duration", inbox.ParseDuration)
+		return readScalar(v, (*int64)(into), "", "a duration", inbox.ParseDuration)
 	case *time.Duration:
-		return scalar(v, into, "", "a duration", inbox.ParseTimeout)
+		return readScalar(v, into, "", "a duration", inbox.ParseTimeout)
 	}
 	return fmt.Errorf("a %T cannot be read", into) // a mistake in keys.go
 }
 
-// scalar reads a value that must have the tag, unless the tag is empty.
-func scalar[T any](v value, into *T, tag, what string, parse func(string) (T, error)) error {
+// readScalar reads a value that must have the tag, unless the tag is empty.
+func readScalar[T any](v value, into *T, tag, what string, parse func(string) (T, error)) error {
 	if v.node.Kind != yaml.ScalarNode || tag != "" && v.node.ShortTag() != tag {
-		return v.wrong("%s is not %s", v.describe(), what)
+		return v.errorf("%s is not %s", v.describe(), what)
 	}
 	parsed, err := parse(v.node.Value)
 	if err != nil {
-		return v.wrong("%w", err)
+		return v.errorf("%w", err)
 	}
 	*into = parsed
 	return nil
 }
 
-// count parses a number of at least 1.
-func count[T int | int64](text string) (T, error) {
+// parsePositive parses a number of at least 1.
+func parsePositive[T int | int64](text string) (T, error) {
 	n, err := strconv.ParseInt(text, 10, 64)
 	switch {
 	case err != nil || int64(T(n)) != n:
@@ -185,17 +185,17 @@ func count[T int | int64](text string) (T, error) {
 	return T(n), nil
 }
 
-// null reports whether there is no value.
-func (v value) null() bool {
+// isNull reports whether there is no value.
+func (v value) isNull() bool {
 	return v.node == nil || v.node.Kind == yaml.ScalarNode && v.node.ShortTag() == "!!null"
 }
 
-// kind is describe for a value that was given instead of a list or a mapping. Such a text may be a
+// describeDiscreetly is describe for a value that was given instead of a list or a mapping. Such a text may be a
 // whole command or a token. So only a short one is repeated, and none where a password is likely
 // (CFG-2.10).
-func (v value) kind() string {
+func (v value) describeDiscreetly() string {
 	const short = 8 // bytes
-	isText := !v.null() && v.node.Kind == yaml.ScalarNode
+	isText := !v.isNull() && v.node.Kind == yaml.ScalarNode
 	nearSecrets := strings.HasPrefix(v.key, "listen") || strings.HasPrefix(v.key, "watch.hosts")
 	if isText && (nearSecrets || len(v.node.Value) > short) {
 		return "a single value"
@@ -220,7 +220,7 @@ func hideSecrets(text string) string {
 // describe returns the value as messages show it.
 func (v value) describe() string {
 	switch {
-	case v.null():
+	case v.isNull():
 		return "an empty value"
 	case v.node.Kind == yaml.MappingNode:
 		return "a mapping"

@@ -25,13 +25,13 @@ func (w *Watch) keys() keys {
 
 func (w *Watch) readTrust(v value) error {
 	if v.node.Kind != yaml.SequenceNode {
-		return v.wrong(`%s is not a list; write logins such as [ann, "review-app[bot]"]`, v.kind())
+		return v.errorf(`%s is not a list; write logins such as [ann, "review-app[bot]"]`, v.describeDiscreetly())
 	}
 	w.Trust = []string{}
 	for _, node := range v.node.Content {
 		login := strings.TrimPrefix(node.Value, "@")
-		if entry := (value{node: node}); node.Kind != yaml.ScalarNode || entry.null() || login == "" || strings.ContainsAny(login, "*/@, ") {
-			return v.wrong("%s is not a login; name each user or app, without teams or patterns", entry.describe())
+		if entry := (value{node: node}); node.Kind != yaml.ScalarNode || entry.isNull() || login == "" || strings.ContainsAny(login, "*/@, ") {
+			return v.errorf("%s is not a login; name each user or app, without teams or patterns", entry.describe())
 		}
 		w.Trust = append(w.Trust, login)
 	}
@@ -40,15 +40,15 @@ func (w *Watch) readTrust(v value) error {
 
 func (w *Watch) readHosts(v value) error {
 	w.Hosts = map[string]string{}
-	return v.each(func(host string, v value) error {
+	return v.forEachKey(func(host string, v value) error {
 		if host == "" || strings.ContainsAny(host, ":/*@?# ") {
-			return v.wrong("this is not the name of a host; write it without https:// and without a port")
+			return v.errorf("this is not the name of a host; write it without https:// and without a port")
 		}
 		var api string
 		if err := v.read(keys{{"api", &api}}); err != nil {
 			return err
 		}
-		if reason := badAPI(api); api != "" && reason != "" {
+		if reason := checkAPIAddress(api); api != "" && reason != "" {
 			return v.Wrong("api", reason) // without the value, which may hold a password
 		}
 		w.Hosts[strings.ToLower(host)] = api
@@ -56,8 +56,8 @@ func (w *Watch) readHosts(v value) error {
 	})
 }
 
-// badAPI returns why a token cannot be sent to an address, or "".
-func badAPI(address string) string {
+// checkAPIAddress returns why a token cannot be sent to an address, or "".
+func checkAPIAddress(address string) string {
 	scheme, rest, _ := strings.Cut(address, "://")
 	host, _, _ := strings.Cut(rest, "/")
 	if name, hasPort := strings.CutSuffix(strings.TrimRight(host, "0123456789"), ":"); hasPort {
@@ -75,7 +75,7 @@ func badAPI(address string) string {
 // WithTrust returns the text of a configuration that has no watch.trust with that list added.
 // All else stays as it is written; if that cannot be done, it returns an error.
 func WithTrust(text []byte, logins []string) ([]byte, error) {
-	root, err := document("", text)
+	root, err := parseDocument("", text)
 	if err != nil {
 		return nil, err
 	}

@@ -31,13 +31,13 @@ const (
 
 // receivers makes what routes name.
 type receivers struct {
-	lookup  func(name string) (value string, found bool) // in the environment
-	publish routes.Publish
+	lookupEnv func(name string) (value string, found bool) // in the environment
+	publish   routes.Publish
 }
 
 // New makes the receivers of a process. Those of form inbox publish by publish.
 func New(publish routes.Publish) routes.Receivers {
-	return receivers{lookup: os.LookupEnv, publish: publish}
+	return receivers{lookupEnv: os.LookupEnv, publish: publish}
 }
 
 // Check implements [routes.Receivers].
@@ -119,38 +119,38 @@ const maxTokenBytes = 64 << 10
 
 // token reads the token again for each send, so that a renewed file counts.
 func (r receivers) token() (string, error) {
-	if token, found := r.lookup(varToken); found {
+	if token, found := r.lookupEnv(varToken); found {
 		if token = strings.TrimSpace(token); token == "" {
-			return "", refused("put the token into it, or unset it", varToken+" is set and empty", nil)
+			return "", tokenError("put the token into it, or unset it", varToken+" is set and empty", nil)
 		}
 		return token, nil
 	}
-	path, found := r.lookup(varTokenFile)
+	path, found := r.lookupEnv(varTokenFile)
 	switch {
 	case !found:
 		return "", nil
 	case path == "":
-		return "", refused("name the token's file in it, or unset it", varTokenFile+" is set and empty", nil)
+		return "", tokenError("name the token's file in it, or unset it", varTokenFile+" is set and empty", nil)
 	}
 	token, err := stdio.ReadSecret(path, maxTokenBytes)
 	if err != nil {
-		return "", refused("", "the file of "+varTokenFile+" cannot be read", err)
+		return "", tokenError("", "the file of "+varTokenFile+" cannot be read", err)
 	}
 	if token == "" {
-		return "", refused("write the token into it, or unset the variable", "the file of "+varTokenFile+" is empty", nil)
+		return "", tokenError("write the token into it, or unset the variable", "the file of "+varTokenFile+" is empty", nil)
 	}
 	return token, nil
 }
 
-func refused(remedy, text string, err error) error {
+func tokenError(remedy, text string, err error) error {
 	return &domain.Error{Code: domain.Invalid, Text: text, Err: err, Remedy: remedy}
 }
 
 // login is the user and the password of an opencode server.
 func (r receivers) login() (user, password string, err error) {
-	if password, _ = r.lookup(varPassword); password == "" {
+	if password, _ = r.lookupEnv(varPassword); password == "" {
 		password, err = r.token()
 	}
-	user, _ = r.lookup(varUser)
+	user, _ = r.lookupEnv(varUser)
 	return user, password, err
 }

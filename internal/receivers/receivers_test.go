@@ -16,7 +16,7 @@ import (
 // each send.
 func TestSecretsComeFromTheEnvironmentOrAFile(t *testing.T) {
 	env := map[string]string{}
-	r := receivers{lookup: func(name string) (string, bool) { value, found := env[name]; return value, found }}
+	r := receivers{lookupEnv: func(name string) (string, bool) { value, found := env[name]; return value, found }}
 	want := func(token, user, password string) {
 		t.Helper()
 		if got, err := r.token(); err != nil || got != token {
@@ -54,7 +54,7 @@ func TestSecretsComeFromTheEnvironmentOrAFile(t *testing.T) {
 // OUT-15, OUT-16: every form makes its kind, and a verifier judges that kind only.
 // Rules: OUT-16.5
 func TestEachFormMakesItsKindOfReceiver(t *testing.T) {
-	r := receivers{lookup: func(string) (string, bool) { return "", false }}
+	r := receivers{lookupEnv: func(string) (string, bool) { return "", false }}
 	for form, rest := range map[string]string{
 		routes.FormExec: "cat", routes.FormHTTP: "https://localhost/", routes.FormOpencode: "http://localhost:1", routes.FormInbox: "q",
 	} {
@@ -102,7 +102,7 @@ func TestBadTokenIsRefusedAndMissingProgramWarns(t *testing.T) {
 		{varToken, "secret", ""},
 		{"", "", ""},
 	} {
-		r := receivers{lookup: func(name string) (string, bool) {
+		r := receivers{lookupEnv: func(name string) (string, bool) {
 			if name != test.name {
 				return "", false
 			}

@@ -35,33 +35,33 @@ func CheckConfig(o config.Outbox) error {
 	return nil
 }
 
-// partError says which key of a route an error is about.
-type partError struct {
+// keyError says which key of a route an error is about.
+type keyError struct {
 	key string
 	error
 }
 
-func (e partError) Unwrap() error { return e.error }
+func (e keyError) Unwrap() error { return e.error }
 
 // Maker makes routes, and remembers what they name.
 type Maker struct {
 	Receivers
-	named []spec // each once
+	specs []spec // each once
 }
 
-func (m *Maker) parse(what, text string, forms ...string) (spec, error) {
-	to, err := parseSpec(what, text, forms...)
-	if err == nil && !slices.Contains(m.named, to) {
-		m.named = append(m.named, to)
+func (m *Maker) parseAndRecord(what, text string, forms ...string) (spec, error) {
+	parsed, err := parseSpec(what, text, forms...)
+	if err == nil && !slices.Contains(m.specs, parsed) {
+		m.specs = append(m.specs, parsed)
 	}
-	return to, err
+	return parsed, err
 }
 
 // Ready checks the receivers before a worker starts. A secret that cannot be read is an
 // error. If something may still be installed, such as a program, it calls warn.
 func (m *Maker) Ready(warn func(string)) error {
-	for _, to := range m.named {
-		warning, err := m.Check(to.form, to.rest)
+	for _, s := range m.specs {
+		warning, err := m.Check(s.form, s.rest)
 		if err != nil {
 			return err
 		}
@@ -72,38 +72,38 @@ func (m *Maker) Ready(warn func(string)) error {
 	return nil
 }
 
-// route makes a route. An opencode server also verifies what it received, and the inbox
+// buildRoute makes a route. An opencode server also verifies what it received, and the inbox
 // ignores an entry that it already has.
-func (m *Maker) route(r config.Route) (done outbox.Route, err error) {
-	done = outbox.Route{Workspace: r.Workspace, Receiver: r.Deliver, Idempotent: r.Idempotent, Order: r.Order}
-	to, err := m.parse("receiver", r.Deliver, delivererForms()...)
+func (m *Maker) buildRoute(r config.Route) (route outbox.Route, err error) {
+	route = outbox.Route{Workspace: r.Workspace, Receiver: r.Deliver, Idempotent: r.Idempotent, Order: r.Order}
+	receiver, err := m.parseAndRecord("receiver", r.Deliver, delivererForms()...)
 	if err == nil {
-		done.Deliverer, err = m.Deliverer(to.form, to.rest)
+		route.Deliverer, err = m.Deliverer(receiver.form, receiver.rest)
 	}
 	if err != nil {
-		return done, partError{"deliver", err}
+		return route, keyError{"deliver", err}
 	}
-	done.Idempotent = done.Idempotent || to.form == FormInbox
-	by := to
+	route.Idempotent = route.Idempotent || receiver.form == FormInbox
+	by := receiver
 	if r.Verify != "" {
-		by, err = m.parse("verifier", r.Verify, verifierForms()...)
+		by, err = m.parseAndRecord("verifier", r.Verify, verifierForms()...)
 	}
-	if err == nil && (r.Verify != "" || to.form == FormOpencode) {
-		done.Verifier, err = m.Verifier(by.form, by.rest, done.Deliverer.Kind())
+	if err == nil && (r.Verify != "" || receiver.form == FormOpencode) {
+		route.Verifier, err = m.Verifier(by.form, by.rest, route.Deliverer.Kind())
 	}
 	if err != nil {
-		return done, partError{"verify", err}
+		return route, keyError{"verify", err}
 	}
 	if r.Ledger != "" {
-		by, err := m.parse("ledger", r.Ledger, FormExec)
+		by, err := m.parseAndRecord("ledger", r.Ledger, FormExec)
 		if err == nil {
-			done.Ledger, err = m.Ledger(by.rest)
+			route.Ledger, err = m.Ledger(by.rest)
 		}
 		if err != nil {
-			return done, partError{"ledger", err}
+			return route, keyError{"ledger", err}
 		}
 	}
-	return done, nil
+	return route, nil
 }
 
 // Routes makes the routes of --deliver, and then those of the configuration.
@@ -113,15 +113,15 @@ func (m *Maker) Routes(delivers []string, o config.Outbox) (all []outbox.Route, 
 		if _, err := path.Match(glob, ""); err != nil {
 			return nil, &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("--deliver: the pattern %q is malformed", glob), Remedy: "close its brackets"}
 		}
-		r, err := m.route(config.Route{Workspace: glob, Deliver: to})
+		r, err := m.buildRoute(config.Route{Workspace: glob, Deliver: to})
 		if err != nil {
 			return nil, &domain.Error{Code: domain.Invalid, Text: "--deliver", Err: err}
 		}
 		all = append(all, r)
 	}
 	for _, each := range o.Routes {
-		r, err := m.route(each)
-		if part, ok := errors.AsType[partError](err); ok {
+		r, err := m.buildRoute(each)
+		if part, ok := errors.AsType[keyError](err); ok {
 			return nil, each.Wrong(part.key, part.Error())
 		}
 		all = append(all, r)

@@ -22,7 +22,7 @@ func parseSpec(what, text string, forms ...string) (spec, error) {
 			continue
 		}
 		if strings.TrimSpace(rest) == "" {
-			return spec{}, &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("nothing follows %s:", form), Remedy: "use " + spelled(forms)}
+			return spec{}, &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("nothing follows %s:", form), Remedy: "use " + listForms(forms)}
 		}
 		if form == FormInbox {
 			if err := inbox.CheckQueue(rest); err != nil {
@@ -37,7 +37,7 @@ func parseSpec(what, text string, forms ...string) (spec, error) {
 		}
 		return spec{form, rest}, nil
 	}
-	return spec{}, &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("%q is not a valid %s", redact(text), what), Remedy: "use " + spelled(forms)}
+	return spec{}, &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("%q is not a valid %s", redact(text), what), Remedy: "use " + listForms(forms)}
 }
 
 // redact returns the part of an invalid SPEC that a message may show: an address up to
@@ -69,8 +69,8 @@ func redact(text string) string {
 	return text[:end] + "…"
 }
 
-// spelled lists forms for a message.
-func spelled(forms []string) string {
+// listForms lists forms for a message.
+func listForms(forms []string) string {
 	known := map[string]string{
 		FormExec: "exec:PROGRAM", FormHTTP: "http://… or https://…", FormOpencode: "opencode:URL", FormInbox: "inbox:QUEUE",
 	}
@@ -90,7 +90,7 @@ func verifierForms() []string { return []string{FormExec, FormOpencode} }
 // splitDeliver splits the value of --deliver into the pattern, which is optional, and the
 // SPEC. A pattern may contain an equals sign, so it ends where a SPEC begins.
 func splitDeliver(text string) (glob, rest string) {
-	begins := func(text string) bool {
+	startsWithForm := func(text string) bool {
 		for _, form := range []string{"exec:", "http://", "https://", "opencode:", "inbox:"} {
 			if strings.HasPrefix(text, form) {
 				return true
@@ -98,11 +98,11 @@ func splitDeliver(text string) (glob, rest string) {
 		}
 		return false
 	}
-	if begins(text) {
+	if startsWithForm(text) {
 		return "", text
 	}
 	for i := range len(text) {
-		if text[i] == '=' && begins(text[i+1:]) {
+		if text[i] == '=' && startsWithForm(text[i+1:]) {
 			return text[:i], text[i+1:]
 		}
 	}

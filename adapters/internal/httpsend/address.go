@@ -9,29 +9,29 @@ import (
 
 // ParseAddress reads the address of a receiver. Shown is for errors: it has no user, no
 // password and no query, which may be secret. The error has code Invalid.
-func ParseAddress(text string) (u *url.URL, shown string, err error) {
+func ParseAddress(text string) (u *url.URL, safe string, err error) {
 	u, err = url.Parse(text)
 	if err != nil {
-		return nil, "", refused("is not a URL", beginning(text))
+		return nil, "", addressError("is not a URL", safePrefix(text))
 	}
-	shown = (&url.URL{Scheme: u.Scheme, Host: u.Host, Path: u.Path}).String()
+	safe = (&url.URL{Scheme: u.Scheme, Host: u.Host, Path: u.Path}).String()
 	if u.Opaque != "" {
-		shown = u.Scheme + ":…"
+		safe = u.Scheme + ":…"
 	}
 	switch {
 	case u.User != nil:
-		return nil, "", refused("holds a user or a password, which belong in the environment", shown)
+		return nil, "", addressError("holds a user or a password, which belong in the environment", safe)
 	case u.Scheme != "http" && u.Scheme != "https" || u.Hostname() == "":
-		return nil, "", refused("names no HTTP server", shown)
+		return nil, "", addressError("names no HTTP server", safe)
 	case u.Fragment != "":
-		return nil, "", refused("has a fragment after #, which no server gets", shown)
+		return nil, "", addressError("has a fragment after #, which no server gets", safe)
 	}
-	return u, shown, nil
+	return u, safe, nil
 }
 
-// beginning returns what can be shown of an address that cannot be read: all up to the
+// safePrefix returns what can be shown of an address that cannot be read: all up to the
 // host, if there is no password.
-func beginning(text string) string {
+func safePrefix(text string) string {
 	if strings.Contains(text, "@") {
 		return "…"
 	}
@@ -40,9 +40,9 @@ func beginning(text string) string {
 	return scheme + "://" + host
 }
 
-func refused(why, shown string) error {
+func addressError(why, safe string) error {
 	return &domain.Error{
-		Code: domain.Invalid, Text: "the address \"" + domain.Shorten(domain.Escape(shown)) + "\" " + why,
+		Code: domain.Invalid, Text: "the address \"" + domain.Shorten(domain.Escape(safe)) + "\" " + why,
 		Remedy: "write http://HOST:PORT or https://HOST, and a path if the receiver needs one",
 	}
 }

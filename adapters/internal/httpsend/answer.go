@@ -12,10 +12,10 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// Class marks err, which describes an answer, by its status: nil for delivered, and
+// MarkByStatus marks err, which describes an answer, by its status: nil for delivered, and
 // ambiguous for whatever is no status of a final answer. RetryAfter is the header of
 // that name.
-func Class(err error, status int, retryAfter string, now time.Time) error {
+func MarkByStatus(err error, status int, retryAfter string, now time.Time) error {
 	switch {
 	case status >= 200 && status <= 299:
 		return nil
@@ -24,11 +24,11 @@ func Class(err error, status int, retryAfter string, now time.Time) error {
 	case status == http.StatusRequestTimeout:
 		return outbox.Ambiguous(err)
 	case status == http.StatusTooEarly, status == http.StatusTooManyRequests, status == http.StatusServiceUnavailable:
-		if after := RetryAfter(retryAfter, now); after > 0 {
+		if after := ParseRetryAfter(retryAfter, now); after > 0 {
 			err = &outbox.RetryAfterError{Err: err, After: after}
 		}
 		return outbox.Transient(err)
-	case pointless(status):
+	case isPermanentRefusal(status):
 		return outbox.Pointless(err)
 	case status >= 400 && status <= 499:
 		return err
@@ -36,8 +36,8 @@ func Class(err error, status int, retryAfter string, now time.Time) error {
 	return outbox.Ambiguous(err)
 }
 
-// pointless tells the refusals that would be the same again.
-func pointless(status int) bool {
+// isPermanentRefusal tells the refusals that would be the same again.
+func isPermanentRefusal(status int) bool {
 	switch status {
 	case http.StatusBadRequest, http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound,
 		http.StatusMethodNotAllowed, http.StatusGone, http.StatusRequestEntityTooLarge,
@@ -47,9 +47,9 @@ func pointless(status int) bool {
 	return false
 }
 
-// RetryAfter reads seconds or a date, at most outbox.MaxRetryAfter; 0 for neither,
+// ParseRetryAfter reads seconds or a date, at most outbox.MaxRetryAfter; 0 for neither,
 // and for what is past.
-func RetryAfter(value string, now time.Time) time.Duration {
+func ParseRetryAfter(value string, now time.Time) time.Duration {
 	value = strings.TrimSpace(value)
 	seconds, err := strconv.ParseUint(value, 10, 63)
 	switch {

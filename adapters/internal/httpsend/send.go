@@ -32,38 +32,38 @@ type Dialer struct {
 // It uses a new connection, because if an old one breaks, it is unknown whether the server
 // has the request, and the transport might send it twice. It does not follow redirects or
 // use a proxy.
-func (d Dialer) Do(request *http.Request, held func() error) (*http.Response, error) {
+func (d Dialer) Do(request *http.Request, beforeSend func() error) (*http.Response, error) {
 	ctx := request.Context()
 	conn, err := d.dial(ctx, request)
 	if err != nil {
 		return nil, &UnsentError{fmt.Errorf("it cannot be reached: %w", err)}
 	}
-	if err := held(); err != nil {
+	if err := beforeSend(); err != nil {
 		return nil, &UnsentError{errors.Join(err, conn.Close())}
 	}
 	if ctx.Err() != nil {
 		return nil, &UnsentError{errors.Join(context.Cause(ctx), conn.Close())}
 	}
-	one := func(context.Context, string, string) (net.Conn, error) { return conn, nil }
+	useConn := func(context.Context, string, string) (net.Conn, error) { return conn, nil }
 	transport := &http.Transport{
-		DialContext: one, DialTLSContext: one,
+		DialContext: useConn, DialTLSContext: useConn,
 		DisableKeepAlives: true, DisableCompression: true, MaxResponseHeaderBytes: maxHeaderBytes,
 	}
-	answer, err := transport.RoundTrip(request)
-	if err == nil && !conn.used.Load() {
-		err = errors.Join(errors.New("it answered before it was asked"), answer.Body.Close())
+	response, err := transport.RoundTrip(request)
+	if err == nil && !conn.maybeSent.Load() {
+		err = errors.Join(errors.New("it answered before it was asked"), response.Body.Close())
 	}
 	if err == nil {
-		return answer, nil
+		return response, nil
 	}
 	_ = conn.Close() // from now on, nothing is sent
-	if !conn.used.Load() {
+	if !conn.maybeSent.Load() {
 		err = &UnsentError{err}
 	}
 	return nil, err
 }
 
-func (d Dialer) dial(ctx context.Context, request *http.Request) (*connection, error) {
+func (d Dialer) dial(ctx context.Context, request *http.Request) (*trackedConn, error) {
 	ctx, cancel := context.WithTimeout(ctx, d.Timeout)
 	defer cancel()
 	port := request.URL.Port()
@@ -78,21 +78,21 @@ func (d Dialer) dial(ctx context.Context, request *http.Request) (*connection, e
 	} else {
 		conn, err = new(net.Dialer).DialContext(ctx, "tcp", address)
 	}
-	return &connection{Conn: conn}, err
+	return &trackedConn{Conn: conn}, err
 }
 
-// connection knows whether a byte may have been sent. Only one goroutine writes to it.
-type connection struct {
+// trackedConn knows whether a byte may have been sent. Only one goroutine writes to it.
+type trackedConn struct {
 	net.Conn
-	used atomic.Bool
-	sent bool // a write has sent something
+	maybeSent atomic.Bool
+	sent      bool // a write has sent something
 }
 
 // Write implements [net.Conn]. If the first write sends no byte, it does not count.
-func (c *connection) Write(p []byte) (int, error) {
-	c.used.Store(true)
+func (c *trackedConn) Write(p []byte) (int, error) {
+	c.maybeSent.Store(true)
 	n, err := c.Conn.Write(p)
 	c.sent = c.sent || n > 0
-	c.used.Store(c.sent)
+	c.maybeSent.Store(c.sent)
 	return n, err
 }

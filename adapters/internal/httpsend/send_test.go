@@ -11,14 +11,14 @@ import (
 func TestRequestIsUnsentOnlyIfNoByteWasWritten(t *testing.T) {
 	near, far := net.Pipe()
 	near.Close()
-	conn := &connection{Conn: near}
-	if _, err := conn.Write([]byte("x")); err == nil || conn.used.Load() {
-		t.Errorf("a write to a closed connection: %v, used %v", err, conn.used.Load())
+	conn := &trackedConn{Conn: near}
+	if _, err := conn.Write([]byte("x")); err == nil || conn.maybeSent.Load() {
+		t.Errorf("a write to a closed connection: %v, used %v", err, conn.maybeSent.Load())
 	}
 	far.Close()
 
 	near, far = net.Pipe()
-	conn = &connection{Conn: near}
+	conn = &trackedConn{Conn: near}
 	wrote := make(chan error, 1)
 	go func() {
 		_, err := conn.Write([]byte("xy"))
@@ -27,11 +27,11 @@ func TestRequestIsUnsentOnlyIfNoByteWasWritten(t *testing.T) {
 	if _, err := far.Read(make([]byte, 1)); err != nil {
 		t.Fatal(err)
 	}
-	if !conn.used.Load() {
+	if !conn.maybeSent.Load() {
 		t.Error("no byte is said to have been sent during a write")
 	}
 	far.Close()
-	if err := <-wrote; err == nil || !conn.used.Load() {
-		t.Errorf("after a part of the bytes: %v, used %v", err, conn.used.Load())
+	if err := <-wrote; err == nil || !conn.maybeSent.Load() {
+		t.Errorf("after a part of the bytes: %v, used %v", err, conn.maybeSent.Load())
 	}
 }

@@ -12,8 +12,8 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// form is how an address looks.
-const form = "postgres://HOST/DATABASE?schema=NAME"
+// exampleAddress is how an address looks.
+const exampleAddress = "postgres://HOST/DATABASE?schema=NAME"
 
 // Is reports whether text is an address, such as postgres://db/mail, and not a path. A
 // word of one letter is a drive of Windows.
@@ -30,19 +30,19 @@ func Is(text string) bool {
 func Check(text string) error {
 	kind, rest, _ := strings.Cut(text, "://")
 	if kind != "postgres" && kind != "postgresql" {
-		return refuse(domain.Shorten(kind)+":// is no kind of database that tundish can use", "use "+form+", or a path without ://")
+		return invalidError(domain.Shorten(kind)+":// is no kind of database that tundish can use", "use "+exampleAddress+", or a path without ://")
 	}
 	if hasPassword(rest) {
-		return refuse("the address of the database has a password in it, which other users of this machine can read",
+		return invalidError("the address of the database has a password in it, which other users of this machine can read",
 			"put the address into a configuration of mode 600, or the password into the file that PGPASSFILE names, a service file, or PGPASSWORD")
 	}
 	if u, err := url.Parse(text); err != nil || u.Opaque != "" || u.Fragment != "" {
-		return refuse("the address of the database cannot be read", "it looks like "+form)
+		return invalidError("the address of the database cannot be read", "it looks like "+exampleAddress)
 	}
 	return nil
 }
 
-func refuse(text, remedy string) error {
+func invalidError(text, remedy string) error {
 	return &domain.Error{Code: domain.Invalid, Text: text, Remedy: remedy}
 }
 
@@ -57,15 +57,15 @@ func hasPassword(rest string) bool {
 		return true
 	}
 	for _, parameter := range strings.Split(query, "&") {
-		if name, _ := split(parameter); strings.ContainsAny(name, "@%") || strings.Contains(strings.ToLower(name), "password") {
+		if name, _ := splitParameter(parameter); strings.ContainsAny(name, "@%") || strings.Contains(strings.ToLower(name), "password") {
 			return true
 		}
 	}
 	return false
 }
 
-// split returns the name and the encoded value of a parameter.
-func split(parameter string) (name, value string) {
+// splitParameter returns the name and the encoded value of a parameter.
+func splitParameter(parameter string) (name, value string) {
 	name, value, _ = strings.Cut(parameter, "=")
 	return decode(name), value
 }
@@ -76,15 +76,15 @@ func decode(text string) string {
 	return cmp.Or(plain, text)
 }
 
-// without returns an address without one of its parameters, and the encoded value of that one.
-func without(text, parameter string) (rest, value string) {
+// cutParameter returns an address without one of its parameters, and the encoded value of that one.
+func cutParameter(text, parameter string) (rest, value string) {
 	rest, query, _ := strings.Cut(text, "?")
-	mark := "?"
+	separator := "?"
 	for _, p := range strings.Split(query, "&") {
-		if name, is := split(p); name == parameter {
-			value = is
+		if name, encoded := splitParameter(p); name == parameter {
+			value = encoded
 		} else if p != "" {
-			rest, mark = rest+mark+p, "&"
+			rest, separator = rest+separator+p, "&"
 		}
 	}
 	return rest, value
@@ -95,7 +95,7 @@ func Label(text string) string {
 	if !Is(text) {
 		return text
 	}
-	text, _ = without(text, "user")
+	text, _ = cutParameter(text, "user")
 	kind, rest, _ := strings.Cut(text, "://")
 	place, _, _ := strings.Cut(rest, "?")
 	return kind + "://" + rest[strings.LastIndexByte(place, '@')+1:]
@@ -119,20 +119,20 @@ func Shown(text string) string {
 	if label == text {
 		return text
 	}
-	return as("USER", label)
+	return withUser("USER", label)
 }
 
 // FirstPublish is the command with which the owner of a schema creates the inbox.
 func FirstPublish(text string) string {
-	return "tundish --db '" + strings.ReplaceAll(as("OWNER", Label(text)), "'", "%27") + `' publish ci '"hello"'`
+	return "tundish --db '" + strings.ReplaceAll(withUser("OWNER", Label(text)), "'", "%27") + `' publish ci '"hello"'`
 }
 
-func as(user, label string) string { return strings.Replace(label, "://", "://"+user+"@", 1) }
+func withUser(user, label string) string { return strings.Replace(label, "://", "://"+user+"@", 1) }
 
 // Schema is the schema that an address names, and the address without it, as the programs
 // of PostgreSQL take it.
 func Schema(text string) (schema, rest string) {
-	rest, schema = without(text, "schema")
+	rest, schema = cutParameter(text, "schema")
 	for _, name := range []string{
 		// Providers add these for Prisma and other clients.
 		"pgbouncer", "supa", "workaround", "connection_limit", "pool_timeout", "uselibpqcompat",
@@ -141,7 +141,7 @@ func Schema(text string) (schema, rest string) {
 		"pool_max_conns", "pool_min_conns", "pool_min_idle_conns", "pool_health_check_period", "pool_ping_timeout",
 		"pool_max_conn_lifetime", "pool_max_conn_lifetime_jitter", "pool_max_conn_idle_time",
 	} {
-		rest, _ = without(rest, name)
+		rest, _ = cutParameter(rest, name)
 	}
 	return cmp.Or(decode(schema), "tundish"), rest
 }

@@ -12,25 +12,25 @@ import (
 func CutPassword(text string) (rest, password string, err error) {
 	kind, rest, _ := strings.Cut(text, "://")
 	place, query, _ := strings.Cut(rest, "?")
-	if strings.Contains(place, ":") && hasHost(query) {
-		return "", "", unclear()
+	if strings.Contains(place, ":") && queryContainsHost(query) {
+		return "", "", ambiguousPasswordError()
 	}
 	if at := strings.LastIndexByte(place, '@'); at >= 0 {
 		var user string
 		user, password, _ = strings.Cut(place[:at], ":")
 		if password != "" && strings.Contains(query, "@") {
-			return "", "", unclear()
+			return "", "", ambiguousPasswordError()
 		}
 		rest = user + rest[at:]
 	}
-	if shorter, value := without(rest, "password"); value != "" {
+	if shorter, value := cutParameter(rest, "password"); value != "" {
 		if hasBareWord(shorter) { // the rest of a password with & in it
-			return "", "", unclear()
+			return "", "", ambiguousPasswordError()
 		}
 		rest, password = shorter, value
 	}
 	if hasPassword(rest) {
-		return "", "", unclear()
+		return "", "", ambiguousPasswordError()
 	}
 	rest = kind + "://" + rest
 	if err := Check(rest); err != nil {
@@ -40,11 +40,11 @@ func CutPassword(text string) (rest, password string, err error) {
 	return rest, cmp.Or(decoded, password), nil
 }
 
-// hasHost reports whether a query has @HOST/DATABASE in it, as if its ? were part of a password.
+// queryContainsHost reports whether a query has @HOST/DATABASE in it, as if its ? were part of a password.
 // The path of a file may look like that too.
-func hasHost(query string) bool {
+func queryContainsHost(query string) bool {
 	for parameter := range strings.SplitSeq(query, "&") {
-		name, value := split(parameter)
+		name, value := splitParameter(parameter)
 		file := strings.HasPrefix(name, "ssl") || strings.HasSuffix(name, "file") || name == "host"
 		if _, after, _ := strings.Cut(value, "@"); !file && strings.Contains(after, "/") {
 			return true
@@ -59,8 +59,8 @@ func hasBareWord(text string) bool {
 	return found && slices.ContainsFunc(strings.Split(query, "&"), func(p string) bool { return !strings.Contains(p, "=") })
 }
 
-func unclear() error {
-	return refuse("the password in the address of the database cannot be told from the rest",
+func ambiguousPasswordError() error {
+	return invalidError("the password in the address of the database cannot be told from the rest",
 		"write postgres://USER:PASSWORD@HOST/DATABASE, with %3F for ? in the password and %40 for any other @; sslpassword belongs in PGSSLPASSWORD")
 }
 
@@ -71,10 +71,10 @@ func CheckPath(path string) error {
 	has := func(mark string) bool { return strings.Contains(path, mark) }
 	mistyped := strings.HasPrefix(path, "postgres") && has(":") && has("@")
 	if mistyped || has("postgres://") || has("postgresql://") || has("password=") {
-		return refuse("the database is neither a path nor an address", "write only the address, which looks like "+form)
+		return invalidError("the database is neither a path nor an address", "write only the address, which looks like "+exampleAddress)
 	}
 	if keyword := connectionKeyword(path); keyword != "" {
-		return refuse("the database has "+keyword+"=, so it is a connection string and not a path", "write it as "+form+", or begin the path with ./")
+		return invalidError("the database has "+keyword+"=, so it is a connection string and not a path", "write it as "+exampleAddress+", or begin the path with ./")
 	}
 	return nil
 }

@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// ending is that of the names of temporary files, behind a number.
-const ending = ".part"
+// tempExtension is that of the names of temporary files, behind a number.
+const tempExtension = ".part"
 
 // Abandoned lists what killed processes left of files that they were writing: temporary
 // files for path, and those in other folders that were noted at path. What SQLite kept
@@ -24,30 +24,30 @@ func Abandoned(path string) (left []string) {
 		return nil
 	}
 	for _, entry := range folder {
-		number, ours := strings.CutPrefix(entry.Name(), filepath.Base(path))
-		if ours && isTemporary(number) {
-			left = append(left, abandonedAt(filepath.Join(filepath.Dir(path), entry.Name()), number)...)
+		suffix, ours := strings.CutPrefix(entry.Name(), filepath.Base(path))
+		if ours && isTempSuffix(suffix) {
+			left = append(left, abandonedAt(filepath.Join(filepath.Dir(path), entry.Name()), suffix)...)
 		}
 	}
 	return left
 }
 
-// isTemporary reports whether a name ends like those that os.CreateTemp gives here.
-func isTemporary(number string) bool {
-	digits, ours := strings.CutSuffix(number, ending)
+// isTempSuffix reports whether a name ends like those that os.CreateTemp gives here.
+func isTempSuffix(suffix string) bool {
+	digits, ours := strings.CutSuffix(suffix, tempExtension)
 	return ours && len(digits) > 1 && digits[0] == '.' && strings.Trim(digits[1:], "0123456789") == ""
 }
 
 // abandonedAt is Abandoned for one temporary file or note.
-func abandonedAt(name, number string) (left []string) {
+func abandonedAt(name, tempSuffix string) (left []string) {
 	info, err := os.Lstat(name)
 	if err != nil {
 		return nil
 	}
 	temp := name
 	if info.Mode()&fs.ModeSymlink != 0 {
-		note := info
-		if temp, err = os.Readlink(name); err != nil || !strings.HasSuffix(temp, number) {
+		link := info
+		if temp, err = os.Readlink(name); err != nil || !strings.HasSuffix(temp, tempSuffix) {
 			return nil
 		}
 		info, err = os.Lstat(temp)
@@ -55,7 +55,7 @@ func abandonedAt(name, number string) (left []string) {
 			return []string{name}
 		}
 		// Others must not make root remove a file by a note of theirs.
-		if err != nil || !sameOwner(note, info) {
+		if err != nil || !sameOwner(link, info) {
 			return nil
 		}
 	}
@@ -73,9 +73,9 @@ func abandonedAt(name, number string) (left []string) {
 	return left
 }
 
-// note keeps a link to a temporary file beside the file at path, where Abandoned finds it.
+// linkBeside keeps a link to a temporary file beside the file at path, where Abandoned finds it.
 // Where that can't be done, only a look into the folder of the temporary file finds it.
-func (f *File) note(path string) {
+func (f *File) linkBeside(path string) {
 	temp, err := filepath.Abs(f.Name())
 	if err != nil {
 		return
@@ -83,8 +83,8 @@ func (f *File) note(path string) {
 	if path, err = Resolve(path); err != nil || path == f.target {
 		return
 	}
-	number := strings.TrimPrefix(filepath.Base(temp), filepath.Base(f.target))
-	if note := path + number; os.Symlink(temp, note) == nil {
-		f.noted = note
+	suffix := strings.TrimPrefix(filepath.Base(temp), filepath.Base(f.target))
+	if link := path + suffix; os.Symlink(temp, link) == nil {
+		f.link = link
 	}
 }

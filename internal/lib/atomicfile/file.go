@@ -30,7 +30,7 @@ type File struct {
 	*os.File
 	target  string
 	replace bool
-	noted   string // the link that NoteAt asked for
+	link    string // the link that NoteAt asked for
 }
 
 // Create begins to write the file at path. Discard must follow, also after Commit.
@@ -42,13 +42,13 @@ func Create(path string, o Options) (*File, error) {
 			return nil, err
 		}
 	}
-	temp, err := createLocked(filepath.Dir(target), filepath.Base(target)+".*"+ending)
+	temp, err := createLocked(filepath.Dir(target), filepath.Base(target)+".*"+tempExtension)
 	if err != nil {
 		return nil, err
 	}
 	f := &File{File: temp, target: target, replace: o.Replace}
 	if o.NoteAt != "" {
-		f.note(o.NoteAt)
+		f.linkBeside(o.NoteAt)
 	}
 	if o.Like != nil {
 		if info, err := f.Stat(); err == nil {
@@ -106,8 +106,8 @@ func (f *File) Release() {
 func (f *File) Discard() {
 	f.Release()
 	_ = os.Remove(f.Name())
-	if f.noted != "" {
-		_ = os.Remove(f.noted)
+	if f.link != "" {
+		_ = os.Remove(f.link)
 	}
 	_ = f.Close()
 }

@@ -104,9 +104,9 @@ func TestOnlyAbandonedFilesAreFound(t *testing.T) {
 	}
 	got := Abandoned(database)
 	slices.Sort(got)
-	want := []string{beside, beside + "-wal", f.Name(), f.Name() + "-journal", f.noted}
+	want := []string{beside, beside + "-wal", f.Name(), f.Name() + "-journal", f.link}
 	slices.Sort(want)
-	if f.noted == "" || !slices.Equal(got, want) {
+	if f.link == "" || !slices.Equal(got, want) {
 		t.Errorf("abandoned are %q, want %q", got, want)
 	}
 }

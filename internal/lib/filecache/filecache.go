@@ -41,7 +41,7 @@ type entry[V any] struct {
 func (c *Cache[V]) Get(key Key, read func() (value V, lifetime time.Duration)) V {
 	now := time.Now()
 	file, err := os.Stat(key.Path) // before read, so that a write meanwhile is noticed next time
-	if err != nil || now.Sub(file.ModTime()) < resolution(file.ModTime()) {
+	if err != nil || now.Sub(file.ModTime()) < timestampResolution(file.ModTime()) {
 		value, _ := read()
 		return value
 	}
@@ -74,9 +74,9 @@ func unchanged(before, now fs.FileInfo) bool {
 	return before != nil && before.Size() == now.Size() && before.ModTime().Equal(now.ModTime()) && os.SameFile(before, now)
 }
 
-// resolution returns how long after a write another one may give a file the same time. What was
+// timestampResolution returns how long after a write another one may give a file the same time. What was
 // read from a younger file is not remembered.
-func resolution(written time.Time) time.Duration {
+func timestampResolution(written time.Time) time.Duration {
 	if written.Nanosecond() == 0 { // FAT counts in steps of two seconds
 		return 2 * time.Second
 	}

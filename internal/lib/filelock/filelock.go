@@ -9,10 +9,10 @@ import (
 )
 
 // Shared reports whether a process has locked a file with Share.
-func Shared(file *os.File) bool { return exclude(file) != nil }
+func Shared(file *os.File) bool { return tryExclusive(file) != nil }
 
 // Try takes the lock of Await, and reports false if another process has it.
-func Try(file *os.File) bool { return !errors.Is(exclude(file), errTaken) }
+func Try(file *os.File) bool { return !errors.Is(tryExclusive(file), errTaken) }
 
 // The system cannot wait for a lock with a deadline, so Await tries again after a pause. That grows
 // with the wait, so that many who wait leave the processor to the one who has the lock.

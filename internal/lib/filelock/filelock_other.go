@@ -16,7 +16,7 @@ func Holder(*os.File) int { return 0 }
 
 func Share(*os.File) {}
 
-func exclude(*os.File) error { return errors.ErrUnsupported }
+func tryExclusive(*os.File) error { return errors.ErrUnsupported }
 
 const errTaken = syscall.EBUSY
 

@@ -38,8 +38,8 @@ func Holder(file *os.File) int {
 // Share locks a file together with others, until it is closed.
 func Share(file *os.File) { _ = syscall.Flock(int(file.Fd()), syscall.LOCK_SH) }
 
-// exclude takes the lock of Await at once. It fails with errTaken while another process has a lock.
-func exclude(file *os.File) error {
+// tryExclusive takes the lock of Await at once. It fails with errTaken while another process has a lock.
+func tryExclusive(file *os.File) error {
 	return syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
 }
 

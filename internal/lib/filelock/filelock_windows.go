@@ -49,8 +49,8 @@ func Holder(file *os.File) int {
 // Share locks a file together with others, until it is closed.
 func Share(file *os.File) { _ = LockBytes(file, shareByte, 1, 0) }
 
-// exclude takes the lock of Await at once. It fails with errTaken while another process has a lock.
-func exclude(file *os.File) error { return LockBytes(file, shareByte, 1, Exclusive|AtOnce) }
+// tryExclusive takes the lock of Await at once. It fails with errTaken while another process has a lock.
+func tryExclusive(file *os.File) error { return LockBytes(file, shareByte, 1, Exclusive|AtOnce) }
 
 // Writable reports whether this process may create files in a folder. Only trying shows that.
 func Writable(folder string) bool {

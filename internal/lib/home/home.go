@@ -12,30 +12,30 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// homeOr checks the home folder from the user database. If there is none, or it does not
+// chooseHome checks the home folder from the user database. If there is none, or it does not
 // exist, it takes the one from the environment. A HOME that a process has kept from another
 // user replaces no entry.
-func homeOr(listed string) (string, error) {
-	folder, err := os.UserHomeDir()
-	set := err == nil && filepath.IsAbs(folder)
+func chooseHome(fromDatabase string) (string, error) {
+	fromEnv, err := os.UserHomeDir()
+	envSet := err == nil && filepath.IsAbs(fromEnv)
 	switch {
-	case filepath.IsAbs(listed) && (!set || folder == listed || !missing(listed) || denied(folder)):
-		return listed, nil
-	case !set:
+	case filepath.IsAbs(fromDatabase) && (!envSet || fromEnv == fromDatabase || !folderMissing(fromDatabase) || writeDenied(fromEnv)):
+		return fromDatabase, nil
+	case !envSet:
 		return "", &domain.Error{
 			Code: domain.IO, Text: "your home folder is not known: the passwd database has no entry for you and HOME is not set",
 			Remedy: "give --db and --config",
 		}
 	}
-	return folder, nil
+	return fromEnv, nil
 }
 
-// missing reports whether it is certain that there is no such folder.
-func missing(folder string) bool {
+// folderMissing reports whether it is certain that there is no such folder.
+func folderMissing(folder string) bool {
 	info, err := os.Stat(folder)
 	return errors.Is(err, fs.ErrNotExist) || err == nil && !info.IsDir()
 }
 
-func loginOr(name string) string {
+func chooseLogin(name string) string {
 	return cmp.Or(name, os.Getenv("LOGNAME"), os.Getenv("USER"))
 }

@@ -12,9 +12,9 @@ import (
 func Folder() (string, error) {
 	u, err := user.Current()
 	if err != nil {
-		return homeOr("")
+		return chooseHome("")
 	}
-	return homeOr(u.HomeDir)
+	return chooseHome(u.HomeDir)
 }
 
 // Login returns the user's login name from the system's user database, or from the
@@ -22,7 +22,7 @@ func Folder() (string, error) {
 func Login() string {
 	u, err := user.Current()
 	if err != nil {
-		return loginOr("")
+		return chooseLogin("")
 	}
-	return loginOr(u.Username[strings.LastIndexByte(u.Username, '\\')+1:]) // after the domain, on Windows
+	return chooseLogin(u.Username[strings.LastIndexByte(u.Username, '\\')+1:]) // after the domain, on Windows
 }

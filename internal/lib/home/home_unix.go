@@ -15,18 +15,18 @@ import (
 // (CFG-1). It reads the file itself, because os/user gives different answers in builds with
 // and without a C library.
 func Folder() (string, error) {
-	_, home := ownEntry()
-	return homeOr(home)
+	_, home := currentUserEntry()
+	return chooseHome(home)
 }
 
 // Login returns the user's login name from the passwd database, or from the environment
 // if there is no entry for the user. It returns "" if neither has one.
 func Login() string {
-	login, _ := ownEntry()
-	return loginOr(login)
+	login, _ := currentUserEntry()
+	return chooseLogin(login)
 }
 
-func ownEntry() (login, home string) {
+func currentUserEntry() (login, home string) {
 	file, err := Open("/etc/passwd")
 	if err != nil {
 		return "", ""

@@ -34,12 +34,12 @@ func TestPasswdEntryComesBeforeHOME(t *testing.T) {
 	if got, err := Folder(); err != nil || got != want {
 		t.Errorf("Folder() = %q, %v, want %q", got, err, want)
 	}
-	if got, err := homeOr(""); err != nil || got != "/from/environment" {
+	if got, err := chooseHome(""); err != nil || got != "/from/environment" {
 		t.Errorf("without an entry: %q, %v", got, err)
 	}
 	for _, bad := range []string{"", "not/absolute"} {
 		t.Setenv("HOME", bad)
-		if got, err := homeOr(""); err == nil || !strings.Contains(err.Error(), "--db") {
+		if got, err := chooseHome(""); err == nil || !strings.Contains(err.Error(), "--db") {
 			t.Errorf("with HOME=%q and no entry: %q, %v", bad, got, err)
 		}
 	}
@@ -58,7 +58,7 @@ func TestHOMEReplacesAFolderThatDoesNotExist(t *testing.T) {
 		"HOME is relative":      {gone, "here", gone},
 	} {
 		t.Setenv("HOME", c.variable)
-		if got, err := homeOr(c.listed); err != nil || got != c.want {
+		if got, err := chooseHome(c.listed); err != nil || got != c.want {
 			t.Errorf("%s: %q, %v, want %q", name, got, err, c.want)
 		}
 	}
@@ -76,7 +76,7 @@ func TestHOMEOfAnotherUserIsIgnored(t *testing.T) {
 	}
 	t.Setenv("HOME", closed)
 	gone := filepath.Join(t.TempDir(), "nonexistent")
-	if got, err := homeOr(gone); err != nil || got != gone {
+	if got, err := chooseHome(gone); err != nil || got != gone {
 		t.Errorf("homeOr = %q, %v, want %q", got, err, gone)
 	}
 }

@@ -7,4 +7,4 @@ import "os"
 // Open is os.Open.
 func Open(path string) (*os.File, error) { return os.Open(path) }
 
-func denied(string) bool { return false }
+func writeDenied(string) bool { return false }

@@ -23,8 +23,8 @@ func Open(path string) (*os.File, error) {
 	}
 }
 
-// denied reports whether this user lacks the permission to write to a folder.
-func denied(folder string) bool {
+// writeDenied reports whether this user lacks the permission to write to a folder.
+func writeDenied(folder string) bool {
 	const write = 2
 	return errors.Is(syscall.Access(folder, write), fs.ErrPermission)
 }

@@ -61,16 +61,16 @@ func OnlyThisMachine(next http.Handler) http.Handler {
 	})
 }
 
-// maxSilent is how many connections may wait for a request at the same time.
-const maxSilent = 100
+// maxIdleConns is how many connections may wait for a request at the same time.
+const maxIdleConns = 100
 
 // Serve serves until ctx ends, and then waits for open requests for a few seconds.
 // Connections that send nothing cannot keep others out: the oldest of them are closed
 // (SEC-1).
 func Serve(ctx context.Context, l net.Listener, handler http.Handler) error {
-	silent := &silence{}
+	idle := &idleConns{}
 	server := &http.Server{
-		Handler: handler, ConnState: silent.changed,
+		Handler: handler, ConnState: idle.track,
 		ReadHeaderTimeout: 5 * time.Second, ReadTimeout: 30 * time.Second, WriteTimeout: time.Minute, IdleTimeout: time.Minute, MaxHeaderBytes: 16 << 10,
 	}
 	ended := make(chan error, 1)
@@ -80,9 +80,9 @@ func Serve(ctx context.Context, l net.Listener, handler http.Handler) error {
 		return &domain.Error{Code: domain.IO, Text: "the server has stopped", Err: err}
 	case <-ctx.Done():
 	}
-	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), 3*time.Second)
+	shutdownCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), 3*time.Second)
 	defer cancel()
-	err := server.Shutdown(last)
+	err := server.Shutdown(shutdownCtx)
 	if err != nil {
 		err = server.Close()
 	}
@@ -95,13 +95,13 @@ func Serve(ctx context.Context, l net.Listener, handler http.Handler) error {
 	return err
 }
 
-// silence has the connections that wait for a request, the oldest first.
-type silence struct {
+// idleConns has the connections that wait for a request, the oldest first.
+type idleConns struct {
 	mu    sync.Mutex
 	conns []net.Conn
 }
 
-func (s *silence) changed(conn net.Conn, state http.ConnState) {
+func (s *idleConns) track(conn net.Conn, state http.ConnState) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if at := slices.Index(s.conns, conn); at >= 0 {
@@ -110,7 +110,7 @@ func (s *silence) changed(conn net.Conn, state http.ConnState) {
 	if state != http.StateNew && state != http.StateIdle {
 		return
 	}
-	if s.conns = append(s.conns, conn); len(s.conns) > maxSilent {
+	if s.conns = append(s.conns, conn); len(s.conns) > maxIdleConns {
 		_ = s.conns[0].Close()
 		s.conns = s.conns[1:]
 	}

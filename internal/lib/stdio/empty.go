@@ -8,11 +8,11 @@ import (
 
 // WaitEmpty waits until the reader has read everything in a pipe, but no longer than
 // left. It fails if the reader has gone. Other files are always empty.
-func WaitEmpty(file *os.File, left time.Duration) error {
+func WaitEmpty(file *os.File, timeout time.Duration) error {
 	if info, err := file.Stat(); err != nil || info.Mode()&os.ModeNamedPipe == 0 {
 		return nil
 	}
-	for end := time.Now().Add(left); unread(file) > 0; time.Sleep(time.Millisecond) { // no event tells it
+	for end := time.Now().Add(timeout); bytesInPipe(file) > 0; time.Sleep(time.Millisecond) { // no event tells it
 		if !time.Now().Before(end) {
 			return os.ErrDeadlineExceeded
 		}

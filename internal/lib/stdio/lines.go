@@ -18,9 +18,9 @@ type LineReader struct {
 	Most   int   // bytes of a line that are kept
 	Number int64 // of the line returned last, from 1
 
-	unread   []byte
-	skipping bool // the rest of a long line
-	ended    bool
+	unread     []byte
+	inLongLine bool // the rest of a long line
+	atEOF      bool
 }
 
 // Line is a line without its newline. If it is Long, Text is only its beginning.
@@ -36,22 +36,22 @@ type Line struct {
 // At the end of the input, the error is io.EOF. If no whole line has come by until, it is
 // os.ErrDeadlineExceeded, and the next call continues. The zero time means no limit.
 func (r *LineReader) Next(until time.Time) (Line, error) {
-	if err := r.skip(until); err != nil {
+	if err := r.skipLongLine(until); err != nil {
 		return Line{}, err
 	}
 	searched := 0
 	for {
 		if end := bytes.IndexByte(r.unread[searched:], '\n'); end >= 0 {
-			return r.take(searched+end, 1), nil
+			return r.takeLine(searched+end, 1), nil
 		}
 		searched = len(r.unread)
-		if r.skipping = searched > r.Most; r.skipping || r.ended && searched > 0 {
-			return r.take(searched, 0), nil
+		if r.inLongLine = searched > r.Most; r.inLongLine || r.atEOF && searched > 0 {
+			return r.takeLine(searched, 0), nil
 		}
-		if r.ended {
+		if r.atEOF {
 			return Line{}, io.EOF
 		}
-		if err := r.more(until); err != nil {
+		if err := r.fill(until); err != nil {
 			return Line{}, err
 		}
 	}
@@ -60,22 +60,22 @@ func (r *LineReader) Next(until time.Time) (Line, error) {
 // HasLine reports whether Next can return a whole line without reading.
 func (r *LineReader) HasLine() bool { return bytes.IndexByte(r.unread, '\n') >= 0 }
 
-// take returns the first n bytes of the input as a line, and skips the newline.
-func (r *LineReader) take(n, newline int) Line {
+// takeLine returns the first n bytes of the input as a line, and skips the newline.
+func (r *LineReader) takeLine(n, newline int) Line {
 	line := Line{Text: domain.TrimBOM(r.unread[:min(n, r.Most)]), Long: n > r.Most}
 	r.unread = r.unread[n+newline:]
 	r.Number++
 	return line
 }
 
-// skip drops the rest of a long line, which may never end.
-func (r *LineReader) skip(until time.Time) error {
-	for r.skipping && !r.ended {
-		if err := r.more(until); err != nil {
+// skipLongLine drops the rest of a long line, which may never end.
+func (r *LineReader) skipLongLine(until time.Time) error {
+	for r.inLongLine && !r.atEOF {
+		if err := r.fill(until); err != nil {
 			return err
 		}
 		if _, rest, found := bytes.Cut(r.unread, []byte("\n")); found {
-			r.unread, r.skipping = rest, false
+			r.unread, r.inLongLine = rest, false
 			break
 		}
 		r.unread = r.unread[:0]
@@ -86,7 +86,7 @@ func (r *LineReader) skip(until time.Time) error {
 	return nil
 }
 
-func (r *LineReader) more(until time.Time) error {
+func (r *LineReader) fill(until time.Time) error {
 	if !until.IsZero() {
 		if err := WaitInput(r.File, time.Until(until)); err != nil {
 			return err
@@ -101,7 +101,7 @@ func (r *LineReader) more(until time.Time) error {
 	r.unread = r.unread[:len(r.unread)+n]
 	switch {
 	case errors.Is(err, io.EOF):
-		r.ended = true
+		r.atEOF = true
 	case err != nil:
 		return &domain.Error{Code: domain.IO, Text: "standard input cannot be read", Err: err}
 	}

@@ -29,8 +29,8 @@ type Output struct {
 }
 
 var (
-	errClosed = errors.New("standard output is closed")
-	errLeft   = errors.New("the process that started this one has ended")
+	errClosed      = errors.New("standard output is closed")
+	errParentEnded = errors.New("the process that started this one has ended")
 )
 
 // SetWriteDeadline sets the time at which a write fails. The zero time means no limit. It
@@ -63,7 +63,7 @@ func (o *Output) Write(p []byte) (int, error) {
 		err = path.Err
 	}
 	if err == nil && o.Parent != 0 && os.Getppid() != o.Parent {
-		err = errLeft
+		err = errParentEnded
 	}
 	return n, err
 }

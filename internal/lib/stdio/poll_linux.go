@@ -10,8 +10,8 @@ import (
 // writable.
 const Chunk = 4096
 
-// unread returns how many bytes a pipe holds, or 0 if that is unknown.
-func unread(pipe *os.File) int {
+// bytesInPipe returns how many bytes a pipe holds, or 0 if that is unknown.
+func bytesInPipe(pipe *os.File) int {
 	n, _ := unix.IoctlGetInt(int(pipe.Fd()), unix.TIOCINQ)
 	return n
 }

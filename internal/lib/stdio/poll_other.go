@@ -22,8 +22,8 @@ func WaitOutput(*os.File, time.Duration) error { return nil }
 
 // WaitInput cannot check for input on this system. Without time to wait, it reports that
 // there is none.
-func WaitInput(_ *os.File, left time.Duration) error {
-	if left <= 0 {
+func WaitInput(_ *os.File, timeout time.Duration) error {
+	if timeout <= 0 {
 		return os.ErrDeadlineExceeded
 	}
 	return nil

@@ -8,9 +8,9 @@ import "os"
 // writable.
 const Chunk = 512
 
-// unread returns how many bytes a pipe holds, or 0 if that is unknown. macOS reports it as the
+// bytesInPipe returns how many bytes a pipe holds, or 0 if that is unknown. macOS reports it as the
 // size, at both ends.
-func unread(pipe *os.File) int {
+func bytesInPipe(pipe *os.File) int {
 	info, err := pipe.Stat()
 	if err != nil {
 		return 0

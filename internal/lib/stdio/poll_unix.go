@@ -17,7 +17,7 @@ func WriteUntil(file *os.File, p []byte, deadline time.Time) (int, error) {
 	fd := int(file.Fd())
 	written := 0
 	for written < len(p) {
-		if err := wait(fd, unix.POLLOUT, time.Until(deadline)); err != nil {
+		if err := waitReady(fd, unix.POLLOUT, time.Until(deadline)); err != nil {
 			return written, err
 		}
 		n, err := unix.Write(fd, p[written:min(written+Chunk, len(p))])
@@ -33,9 +33,9 @@ func WriteUntil(file *os.File, p []byte, deadline time.Time) (int, error) {
 	return written, nil
 }
 
-// wait waits until a file is ready for events, or broken, which the next call on it
+// waitReady waits until a file is ready for events, or broken, which the next call on it
 // reports. If the time is over first, the error is os.ErrDeadlineExceeded.
-func wait(fd int, events int16, left time.Duration) error {
+func waitReady(fd int, events int16, left time.Duration) error {
 	end := time.Now().Add(left)
 	for {
 		left := min(max(0, time.Until(end)), time.Minute)
@@ -55,9 +55,9 @@ func wait(fd int, events int16, left time.Duration) error {
 
 // WaitOutput waits until a chunk can be written without blocking, but no longer than
 // left. It fails if the reader has gone.
-func WaitOutput(file *os.File, left time.Duration) error {
+func WaitOutput(file *os.File, timeout time.Duration) error {
 	fd := int(file.Fd())
-	if err := wait(fd, unix.POLLOUT, left); err != nil {
+	if err := waitReady(fd, unix.POLLOUT, timeout); err != nil {
 		return err
 	}
 	polled := []unix.PollFd{{Fd: int32(fd), Events: unix.POLLOUT}}
@@ -70,6 +70,6 @@ func WaitOutput(file *os.File, left time.Duration) error {
 }
 
 // WaitInput waits until there is input or its end, but no longer than left.
-func WaitInput(file *os.File, left time.Duration) error {
-	return wait(int(file.Fd()), unix.POLLIN, left)
+func WaitInput(file *os.File, timeout time.Duration) error {
+	return waitReady(int(file.Fd()), unix.POLLIN, timeout)
 }

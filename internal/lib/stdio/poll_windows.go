@@ -41,10 +41,10 @@ func WaitOutput(file *os.File, _ time.Duration) error {
 
 // WaitInput waits until a pipe has input or has ended, but no longer than left. Other files have
 // input as long as there is time.
-func WaitInput(file *os.File, left time.Duration) error {
-	for end := time.Now().Add(left); ; time.Sleep(time.Millisecond) { // no event tells it
+func WaitInput(file *os.File, timeout time.Duration) error {
+	for end := time.Now().Add(timeout); ; time.Sleep(time.Millisecond) { // no event tells it
 		switch readable, open, ok := pipeState(file); {
-		case ok && (readable > 0 || !open), !ok && left > 0:
+		case ok && (readable > 0 || !open), !ok && timeout > 0:
 			return nil
 		case !time.Now().Before(end):
 			return os.ErrDeadlineExceeded

@@ -16,11 +16,11 @@ type alarm interface {
 	close() error
 }
 
-// deaf is an alarm that has missed a write. It is never set again, but stays open as long as its
+// disabledAlarm is an alarm that has missed a write. It is never set again, but stays open as long as its
 // Poll: see NewSleepingPoll.
-type deaf struct{ alarm }
+type disabledAlarm struct{ alarm }
 
-func (deaf) set(string) bool { return false }
+func (disabledAlarm) set(string) bool { return false }
 
 // watchAlarm is an alarm for all systems that a Watch supports.
 type watchAlarm struct{ watch *Watch }
@@ -31,9 +31,9 @@ func newWatchAlarm(path string) watchAlarm {
 
 func (a watchAlarm) set(string) bool {
 	for len(a.watch.events()) > 0 { // Windows queues the events since the last wait
-		a.watch.receive(<-a.watch.events())
+		a.watch.handleEvent(<-a.watch.events())
 	}
-	a.watch.arm()
+	a.watch.watchFolder()
 	return a.watch.notify != nil && a.watch.folder != ""
 }
 
@@ -49,7 +49,7 @@ func (a watchAlarm) wait(ctx context.Context, limit time.Duration) bool {
 		case err := <-a.watch.errors(): // such as that some notifications were lost
 			return err != nil
 		case event := <-a.watch.events():
-			if a.watch.receive(event) {
+			if a.watch.handleEvent(event) {
 				return true
 			}
 		}

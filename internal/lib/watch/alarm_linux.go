@@ -20,9 +20,9 @@ const (
 // takes nothing of which a user has only few, and it costs writers nothing once it has rung
 // (decision 25).
 type signalAlarm struct {
-	signals chan os.Signal
-	folder  *os.File // nil for none
-	reports bool     // the folder's file system reports every write
+	signals  chan os.Signal
+	folder   *os.File // nil for none
+	reliable bool     // the folder's file system reports every write
 }
 
 func newAlarm(string) alarm {
@@ -36,7 +36,7 @@ func (a *signalAlarm) set(file string) bool {
 	if !a.hasOpen(path) {
 		a.open(path)
 	}
-	if !a.reports {
+	if !a.reliable {
 		return false
 	}
 	select {
@@ -57,7 +57,7 @@ func (a *signalAlarm) hasOpen(path string) bool {
 func (a *signalAlarm) open(path string) {
 	_ = a.folder.Close()
 	folder, err := os.OpenFile(path, os.O_RDONLY|unix.O_DIRECTORY, 0)
-	if a.folder, a.reports = folder, false; err != nil {
+	if a.folder, a.reliable = folder, false; err != nil {
 		return
 	}
 	// Without an owner, the signal would depend on the thread that has set the alarm.
@@ -65,7 +65,7 @@ func (a *signalAlarm) open(path string) {
 		return
 	}
 	var system unix.Statfs_t
-	a.reports = unix.Fstatfs(int(folder.Fd()), &system) == nil && reportsEveryWrite(uint32(system.Type))
+	a.reliable = unix.Fstatfs(int(folder.Fd()), &system) == nil && reportsEveryWrite(uint32(system.Type))
 }
 
 // reportsEveryWrite reports whether all writes to a kind of file system pass through this kernel.

@@ -63,12 +63,12 @@ func TestAnAlarmFollowsAFolderThatIsMadeLater(t *testing.T) {
 func TestAnAlarmIsSilentWhileTheDatabaseIsOnlyRead(t *testing.T) {
 	eachAlarm(t, "t.db", func(p polled, a alarm) {
 		p.rings(a, "a new database", func() { p.write(p.path) })
-		for a.wait(p.Context(), tick) { // creating and writing are two events
+		for a.wait(p.Context(), statInterval) { // creating and writing are two events
 			continue
 		}
 		a.set(p.path)
 		_, err := os.ReadFile(p.path)
-		if p.must(err); a.wait(p.Context(), tick) {
+		if p.must(err); a.wait(p.Context(), statInterval) {
 			p.Error("the alarm rang")
 		}
 	})
@@ -90,11 +90,11 @@ func (a *scriptedAlarm) wait(ctx context.Context, limit time.Duration) bool {
 	if len(a.during) > 0 && limit > time.Second {
 		happen := a.during[0]
 		a.during, limit = a.during[1:], limit-time.Second
-		if _ = pause(ctx, time.Second); happen() {
+		if _ = sleepFor(ctx, time.Second); happen() {
 			return true
 		}
 	}
-	_ = pause(ctx, limit)
+	_ = sleepFor(ctx, limit)
 	return false
 }
 
@@ -113,11 +113,11 @@ func TestAPollSleepsUntilItsAlarmRings(t *testing.T) {
 	polling(t, func(p polled) {
 		a := &scriptedAlarm{}
 		p.alarm = a
-		if p.looks(slow, slow); a.waits != 2 {
+		if p.looks(maxInterval, maxInterval); a.waits != 2 {
 			t.Errorf("it slept %d times in two idle waits", a.waits)
 		}
 		a.during = append(a.during, func() bool { p.write(p.path); return true })
-		p.looks(time.Second+burst, tick, 2*tick, slow)
+		p.looks(time.Second+burstDelay, statInterval, 2*statInterval, maxInterval)
 	})
 }
 
@@ -126,7 +126,7 @@ func TestAWriteBeforeTheAlarmWasSetIsFound(t *testing.T) {
 	polling(t, func(p polled) {
 		p.alarm = &scriptedAlarm{}
 		p.write(p.path)
-		p.looks(tick, 2*tick, slow)
+		p.looks(statInterval, 2*statInterval, maxInterval)
 	})
 }
 
@@ -134,7 +134,7 @@ func TestAWriteBeforeTheAlarmWasSetIsFound(t *testing.T) {
 func TestAnotherFileInTheFolderCausesNoLook(t *testing.T) {
 	polling(t, func(p polled) {
 		p.alarm = &scriptedAlarm{during: []func() bool{func() bool { p.write(p.path + ".txt"); return true }}}
-		p.looks(slow)
+		p.looks(maxInterval)
 	})
 }
 
@@ -144,10 +144,10 @@ func TestAPollGivesUpAnAlarmThatMissedAWrite(t *testing.T) {
 		p.write(p.path)
 		a := &scriptedAlarm{during: []func() bool{func() bool { p.write(p.path); return false }}}
 		p.alarm = a
-		p.looks(tick, 2*tick, slow+tick, tick, 2*tick)
+		p.looks(statInterval, 2*statInterval, maxInterval+statInterval, statInterval, 2*statInterval)
 
 		waits := a.waits
-		time.AfterFunc(time.Second-tick/2, func() { p.write(p.path) })
+		time.AfterFunc(time.Second-statInterval/2, func() { p.write(p.path) })
 		if p.looks(time.Second); a.waits != waits {
 			t.Error("it slept again")
 		}
@@ -158,7 +158,7 @@ func TestAPollGivesUpAnAlarmThatMissedAWrite(t *testing.T) {
 func TestAPollTicksIfItsAlarmCannotBeSet(t *testing.T) {
 	polling(t, func(p polled) {
 		p.alarm = &scriptedAlarm{broken: true}
-		time.AfterFunc(time.Second-tick/2, func() { p.write(p.path) })
-		p.looks(time.Second, 2*tick, slow)
+		time.AfterFunc(time.Second-statInterval/2, func() { p.write(p.path) })
+		p.looks(time.Second, 2*statInterval, maxInterval)
 	})
 }

@@ -7,21 +7,21 @@ import (
 
 // The shortest and the longest time between two questions of a Count.
 const (
-	quick = 250 * time.Millisecond
-	idle  = time.Second // so that an agent hears within two seconds
+	minQueryInterval = 250 * time.Millisecond
+	maxQueryInterval = time.Second // so that an agent hears within two seconds
 )
 
 // Count does what a Watch does, for a database on a server. It asks for the number of
 // commits, often while there are some, and then less and less often.
 type Count struct {
-	commits func(context.Context) (int64, error)
-	seen    int64
-	pause   time.Duration
+	commits   func(context.Context) (int64, error)
+	lastCount int64
+	pause     time.Duration
 }
 
 // NewCount begins to watch a database. commits returns the number of its commits.
 func NewCount(commits func(context.Context) (int64, error)) *Count {
-	return &Count{commits: commits, pause: quick}
+	return &Count{commits: commits, pause: minQueryInterval}
 }
 
 // Close ends the watch.
@@ -32,14 +32,14 @@ func (c *Count) Close() error { return nil }
 // asks for a look as after a commit. If ctx ends first, the error is its cause.
 func (c *Count) Next(ctx context.Context, soon bool) error {
 	if soon {
-		c.pause = quick
+		c.pause = minQueryInterval
 	}
-	for waited := time.Duration(0); waited < slow; {
-		if err := pause(ctx, c.pause); err != nil {
+	for waited := time.Duration(0); waited < maxInterval; {
+		if err := sleepFor(ctx, c.pause); err != nil {
 			return err
 		}
 		waited += c.pause
-		c.pause = min(c.pause+c.pause/4, idle)
+		c.pause = min(c.pause+c.pause/4, maxQueryInterval)
 		if soon {
 			return nil
 		}
@@ -47,8 +47,8 @@ func (c *Count) Next(ctx context.Context, soon bool) error {
 		if err != nil {
 			return context.Cause(ctx)
 		}
-		if commits != c.seen {
-			c.seen, c.pause = commits, quick
+		if commits != c.lastCount {
+			c.lastCount, c.pause = commits, minQueryInterval
 			return nil
 		}
 	}

@@ -28,11 +28,11 @@ func TestCommitIsNoticedWithinASecond(t *testing.T) {
 			return time.Since(begun)
 		}
 		commits++
-		if took := next(t.Context(), false); took != quick {
+		if took := next(t.Context(), false); took != minQueryInterval {
 			t.Errorf("the first commit was noticed after %v", took)
 		}
 		for range 10 { // time alone may bring something
-			if took := next(t.Context(), false); took < slow || took >= 2*slow {
+			if took := next(t.Context(), false); took < maxInterval || took >= 2*maxInterval {
 				t.Errorf("without a commit it took %v", took)
 			}
 		}
@@ -43,11 +43,11 @@ func TestCommitIsNoticedWithinASecond(t *testing.T) {
 		if asked != 60 {
 			t.Errorf("it asked %d times in a minute", asked)
 		}
-		if took := next(t.Context(), true); took != quick {
+		if took := next(t.Context(), true); took != minQueryInterval {
 			t.Errorf("soon was after %v", took)
 		}
 		away = errors.New("no server")
-		if took := next(t.Context(), false); took >= slow {
+		if took := next(t.Context(), false); took >= maxInterval {
 			t.Errorf("that the server is away was noticed after %v", took)
 		}
 		ctx, cancel := context.WithTimeoutCause(t.Context(), time.Millisecond, errors.New("late"))

@@ -8,12 +8,12 @@ import (
 	"time"
 )
 
-// tick is the time between two checks of the files.
-const tick = 100 * time.Millisecond
+// statInterval is the time between two checks of the files.
+const statInterval = 100 * time.Millisecond
 
-// longest is the number of ticks between two looks at a database that is written to all
+// maxTicksBetweenChecks is the number of ticks between two looks at a database that is written to all
 // the time.
-const longest = 4
+const maxTicksBetweenChecks = 4
 
 // Poll does what a Watch does, for many processes that wait for one database. It checks the
 // times of the files, so writes do not become slower with the number of those processes.
@@ -21,17 +21,17 @@ const longest = 4
 // With an alarm, it sleeps while the files stay as they are. Only the first write after a pause
 // then wakes the process (WAKE-2.3).
 type Poll struct {
-	path  string
-	alarm alarm          // nil for none
-	seen  [2]fs.FileInfo // of the database and its log; nil for none
-	fresh bool           // they have changed since the last look
-	again bool           // they had changed before the last look
-	pause int            // the least ticks between two looks
+	path           string
+	alarm          alarm          // nil for none
+	seen           [2]fs.FileInfo // of the database and its log; nil for none
+	changePending  bool           // they have changed since the last look
+	recheckPending bool           // they had changed before the last look
+	minTicks       int            // the least ticks between two looks
 }
 
 // NewPoll begins to watch the database at path, which need not exist yet. It uses no
 // notifications of the system.
-func NewPoll(path string) *Poll { return &Poll{path: path, pause: 1} }
+func NewPoll(path string) *Poll { return &Poll{path: path, minTicks: 1} }
 
 // NewSleepingPoll is NewPoll with an alarm, if the system has one. On macOS and BSD, the alarm
 // keeps the files of the database open. Close the store first, or it loses its locks.
@@ -58,46 +58,46 @@ func (p *Poll) Next(ctx context.Context, soon bool) error {
 	if target, err := filepath.EvalSymlinks(file); err == nil {
 		file = target // SQLite's log is next to the file itself
 	}
-	deadline := time.Now().Add(slow)
+	deadline := time.Now().Add(maxInterval)
 	for ticks := 1; ; ticks++ {
-		if !soon && p.maySleep(file) {
+		if !soon && p.tryArmAlarm(file) {
 			written, err := p.sleep(ctx, file, time.Until(deadline))
 			if err != nil {
 				return err
 			}
 			if written { // this look is early, so the two usual ones still follow
-				p.fresh, p.pause = true, 1
+				p.changePending, p.minTicks = true, 1
 				return nil
 			}
 		}
 
 		if left := time.Until(deadline); left > 0 {
-			if err := pause(ctx, min(tick, left)); err != nil {
+			if err := sleepFor(ctx, min(statInterval, left)); err != nil {
 				return err
 			}
-			p.fresh = p.changed(file) || p.fresh
+			p.changePending = p.statFiles(file) || p.changePending
 		}
 		switch {
 		case !time.Now().Before(deadline):
-			p.pause = 1
-		case ticks >= p.pause && (p.fresh || p.again || soon):
-			p.pause = min(2*p.pause, longest)
+			p.minTicks = 1
+		case ticks >= p.minTicks && (p.changePending || p.recheckPending || soon):
+			p.minTicks = min(2*p.minTicks, maxTicksBetweenChecks)
 		default:
 			continue
 		}
-		p.fresh, p.again = false, p.fresh
+		p.changePending, p.recheckPending = false, p.changePending
 		return nil
 	}
 }
 
-// maySleep sets the alarm, unless a look is owed. It reports whether the alarm will ring at the
+// tryArmAlarm sets the alarm, unless a look is owed. It reports whether the alarm will ring at the
 // next write.
-func (p *Poll) maySleep(file string) bool {
-	if p.alarm == nil || p.fresh || p.again || !p.alarm.set(file) {
+func (p *Poll) tryArmAlarm(file string) bool {
+	if p.alarm == nil || p.changePending || p.recheckPending || !p.alarm.set(file) {
 		return false
 	}
-	p.fresh = p.changed(file) // before the alarm was set
-	return !p.fresh
+	p.changePending = p.statFiles(file) // before the alarm was set
+	return !p.changePending
 }
 
 // sleep waits for the alarm, for at most limit, and reports whether the database has changed. The
@@ -105,23 +105,23 @@ func (p *Poll) maySleep(file string) bool {
 func (p *Poll) sleep(ctx context.Context, file string, limit time.Duration) (written bool, err error) {
 	before := p.seen
 	if p.alarm.wait(ctx, limit) {
-		err = pause(ctx, burst)
-		return p.changed(file), err
+		err = sleepFor(ctx, burstDelay)
+		return p.statFiles(file), err
 	}
-	if ctx.Err() != nil || !p.changed(file) {
+	if ctx.Err() != nil || !p.statFiles(file) {
 		return false, context.Cause(ctx)
 	}
 
 	// The alarm is late if the write has just happened. Otherwise this folder reports no writes,
 	// as when another system shares it.
-	if writtenInPlace(before, p.seen) && !p.alarm.wait(ctx, tick) {
-		p.alarm = deaf{p.alarm}
+	if writtenInPlace(before, p.seen) && !p.alarm.wait(ctx, statInterval) {
+		p.alarm = disabledAlarm{p.alarm}
 	}
 	return true, context.Cause(ctx)
 }
 
-// pause waits for some time. If ctx ends first, the error is its cause.
-func pause(ctx context.Context, duration time.Duration) error {
+// sleepFor waits for some time. If ctx ends first, the error is its cause.
+func sleepFor(ctx context.Context, duration time.Duration) error {
 	timer := time.NewTimer(duration)
 	defer timer.Stop()
 	select {
@@ -132,8 +132,8 @@ func pause(ctx context.Context, duration time.Duration) error {
 	}
 }
 
-// changed reports whether the database or its log was written to or replaced.
-func (p *Poll) changed(file string) bool {
+// statFiles reports whether the database or its log was written to or replaced.
+func (p *Poll) statFiles(file string) bool {
 	before, changed := p.seen, false
 	for i, path := range []string{file, file + "-wal"} {
 		p.seen[i], _ = os.Stat(path) // nil if it is missing

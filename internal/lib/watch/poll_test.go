@@ -50,7 +50,7 @@ func (p polled) write(path string) {
 // Rules: WAKE-2.3
 func TestChangeIsFollowedByTwoQuickChecks(t *testing.T) {
 	polling(t, func(p polled) {
-		if took := p.next(false); took != slow {
+		if took := p.next(false); took != maxInterval {
 			t.Errorf("without a database, the first look comes after %v", took)
 		}
 		far := filepath.Join(t.TempDir(), "far.db")
@@ -77,10 +77,10 @@ func TestChangeIsFollowedByTwoQuickChecks(t *testing.T) {
 			{"a log behind the link", func() { p.write(far + "-wal") }},
 		} {
 			c.make()
-			if first, second := p.next(false), p.next(false); first != tick || second > longest*tick {
+			if first, second := p.next(false), p.next(false); first != statInterval || second > maxTicksBetweenChecks*statInterval {
 				t.Errorf("%s: the looks come after %v and %v", c.name, first, second)
 			}
-			if took := p.next(false); took != slow {
+			if took := p.next(false); took != maxInterval {
 				t.Errorf("%s: without another change, a look comes after %v", c.name, took)
 			}
 		}
@@ -91,7 +91,7 @@ func TestChangeIsFollowedByTwoQuickChecks(t *testing.T) {
 // Rules: WAKE-2.3
 func TestBusyDatabaseIsCheckedLessOften(t *testing.T) {
 	polling(t, func(p polled) {
-		for i, want := range []time.Duration{tick, 2 * tick, longest * tick, longest * tick} {
+		for i, want := range []time.Duration{statInterval, 2 * statInterval, maxTicksBetweenChecks * statInterval, maxTicksBetweenChecks * statInterval} {
 			p.write(p.path)
 			if took := p.next(false); took != want {
 				t.Errorf("look %d comes after %v, want %v", i, took, want)
@@ -105,7 +105,7 @@ func TestBusyDatabaseIsCheckedLessOften(t *testing.T) {
 // Rules: WAKE-2.3
 func TestUnfinishedCheckIsFollowedByAnother(t *testing.T) {
 	polling(t, func(p polled) {
-		if took := p.next(true); took != tick {
+		if took := p.next(true); took != statInterval {
 			t.Errorf("the look comes after %v", took)
 		}
 		over := errors.New("over")

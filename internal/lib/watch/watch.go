@@ -14,10 +14,10 @@ import (
 
 // Times of Next.
 const (
-	burst  = 20 * time.Millisecond  // after the first notification, because more may follow
-	growth = 4                      // factor by which each pause is longer than the last one
-	slow   = 2 * time.Second        // between looks without a notification
-	blind  = 500 * time.Millisecond // the same if the system has no notifications
+	burstDelay               = 20 * time.Millisecond  // after the first notification, because more may follow
+	backoffFactor            = 4                      // factor by which each pause is longer than the last one
+	maxInterval              = 2 * time.Second        // between looks without a notification
+	maxIntervalWithoutEvents = 500 * time.Millisecond // the same if the system has no notifications
 )
 
 // Watch watches the files of one database, which need not exist yet. It watches their
@@ -25,12 +25,12 @@ const (
 type Watch struct {
 	path   string
 	notify *fsnotify.Watcher // nil if the system has no notifications
-	lost   func(error)
+	onLost func(error)
 
-	folder string      // the watched folder; empty for none
-	known  os.FileInfo // of it
-	next   string      // the name in that folder that leads to the database
-	pause  time.Duration
+	folder     string      // the watched folder; empty for none
+	folderInfo os.FileInfo // of it
+	childName  string      // the name in that folder that leads to the database
+	pause      time.Duration
 }
 
 // New begins to watch the database at path. If the system has no notifications, or stops
@@ -38,22 +38,22 @@ type Watch struct {
 func New(path string, lost func(error)) *Watch {
 	// The first look may miss the changes of a writer that had begun before, and no
 	// notification follows. So the next looks come soon too.
-	w := &Watch{path: path, lost: lost, pause: burst}
+	w := &Watch{path: path, onLost: lost, pause: burstDelay}
 	if absolute, err := filepath.Abs(path); err == nil {
 		w.path = absolute
 	}
 	notify, err := fsnotify.NewWatcher()
 	if err != nil {
-		w.fail(err)
+		w.fallBackToPolling(err)
 		return w
 	}
 	w.notify = notify
-	w.arm()
+	w.watchFolder()
 	return w
 }
 
 // Restart makes the next looks come soon, as after New.
-func (w *Watch) Restart() { w.pause = burst }
+func (w *Watch) Restart() { w.pause = burstDelay }
 
 // Close ends the watch.
 func (w *Watch) Close() error {
@@ -68,40 +68,40 @@ func (w *Watch) Close() error {
 // seen, and from time to time in any case. soon asks for a look as after a write. If ctx
 // ends first, the error is its cause.
 func (w *Watch) Next(ctx context.Context, soon bool) error {
-	if soon || w.arm() {
-		w.pause = burst
+	if soon || w.watchFolder() {
+		w.pause = burstDelay
 	}
 	timer := time.NewTimer(w.pause)
 	defer timer.Stop()
-	for told := false; ; {
+	for notified := false; ; {
 		select {
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		case <-timer.C:
-			if w.pause *= growth; told {
-				w.pause = burst * growth
+			if w.pause *= backoffFactor; notified {
+				w.pause = burstDelay * backoffFactor
 			}
-			w.pause = min(w.pause, w.longest())
+			w.pause = min(w.pause, w.maxPause())
 			return nil
 		case event := <-w.events():
-			if w.receive(event) && !told {
-				told = true
-				timer.Reset(burst)
+			if w.handleEvent(event) && !notified {
+				notified = true
+				timer.Reset(burstDelay)
 			}
 		case err := <-w.errors(): // such as that some notifications were lost
-			if err != nil && !told {
-				told = true
-				timer.Reset(burst)
+			if err != nil && !notified {
+				notified = true
+				timer.Reset(burstDelay)
 			}
 		}
 	}
 }
 
-func (w *Watch) longest() time.Duration {
+func (w *Watch) maxPause() time.Duration {
 	if w.notify == nil {
-		return blind
+		return maxIntervalWithoutEvents
 	}
-	return slow
+	return maxInterval
 }
 
 // events returns nil without notifications. Nothing comes from a nil channel.
@@ -119,19 +119,19 @@ func (w *Watch) errors() chan error {
 	return w.notify.Errors
 }
 
-// fail continues without notifications.
-func (w *Watch) fail(err error) {
+// fallBackToPolling continues without notifications.
+func (w *Watch) fallBackToPolling(err error) {
 	if w.notify != nil {
 		_ = w.notify.Close()
 		w.notify = nil
 	}
-	w.pause = min(w.pause, blind)
-	w.lost(err)
+	w.pause = min(w.pause, maxIntervalWithoutEvents)
+	w.onLost(err)
 }
 
-// arm watches the right folder, and reports whether that is another one than before. Then
+// watchFolder watches the right folder, and reports whether that is another one than before. Then
 // a change may have been missed.
-func (w *Watch) arm() (changed bool) {
+func (w *Watch) watchFolder() (changed bool) {
 	if w.notify == nil {
 		return false
 	}
@@ -141,7 +141,7 @@ func (w *Watch) arm() (changed bool) {
 	}
 	folder, next := lowestExisting(file)
 	info, err := os.Stat(folder)
-	if err != nil || folder == w.folder && os.SameFile(info, w.known) {
+	if err != nil || folder == w.folder && os.SameFile(info, w.folderInfo) {
 		return false
 	}
 	if w.folder != "" {
@@ -150,11 +150,11 @@ func (w *Watch) arm() (changed bool) {
 	if err := w.notify.Add(folder); err != nil {
 		w.folder = ""
 		if _, gone := os.Stat(folder); gone == nil {
-			w.fail(err)
+			w.fallBackToPolling(err)
 		}
 		return false
 	}
-	w.folder, w.known, w.next = folder, info, next
+	w.folder, w.folderInfo, w.childName = folder, info, next
 	return true
 }
 
@@ -171,23 +171,23 @@ func lowestExisting(file string) (folder, next string) {
 	}
 }
 
-// receive notes the end of the watched folder, and reports whether an event is about the database.
-func (w *Watch) receive(event fsnotify.Event) bool {
+// handleEvent notes the end of the watched folder, and reports whether an event is about the database.
+func (w *Watch) handleEvent(event fsnotify.Event) bool {
 	if event.Name == w.folder && event.Has(fsnotify.Remove|fsnotify.Rename) {
-		w.known = nil // a new folder in its place may have the same inode
+		w.folderInfo = nil // a new folder in its place may have the same inode
 	}
-	return w.concerns(event)
+	return w.isAboutDatabase(event)
 }
 
-// concerns reports whether an event is about the database. The file of its locks does not
+// isAboutDatabase reports whether an event is about the database. The file of its locks does not
 // count, because readers write to it.
-func (w *Watch) concerns(event fsnotify.Event) bool {
+func (w *Watch) isAboutDatabase(event fsnotify.Event) bool {
 	if event.Op == fsnotify.Chmod {
 		return false
 	}
 	if event.Name == w.folder {
 		return true
 	}
-	rest, ours := strings.CutPrefix(filepath.Base(event.Name), w.next)
+	rest, ours := strings.CutPrefix(filepath.Base(event.Name), w.childName)
 	return ours && (rest == "" || rest == "-wal" || rest == "-journal")
 }

@@ -48,9 +48,9 @@ func (v *vigil) write(path string) {
 // told demands that Next returns before the poll would.
 func (v *vigil) told(what string) {
 	v.Helper()
-	ctx, cancel := context.WithTimeout(v.Context(), slow*9/10)
+	ctx, cancel := context.WithTimeout(v.Context(), maxInterval*9/10)
 	defer cancel()
-	v.pause = slow
+	v.pause = maxInterval
 	if err := v.Next(ctx, false); err != nil {
 		v.Fatalf("%s was not told: %v", what, err)
 	}
@@ -78,7 +78,7 @@ func TestWritesToTheDatabaseAreReported(t *testing.T) {
 // changes.
 // Rules: WAIT-2.1
 func TestOnlyTheDatabaseCounts(t *testing.T) {
-	w := &Watch{folder: "/f", next: "t.db"}
+	w := &Watch{folder: "/f", childName: "t.db"}
 	for _, tt := range []struct {
 		name string
 		op   fsnotify.Op
@@ -89,7 +89,7 @@ func TestOnlyTheDatabaseCounts(t *testing.T) {
 		{"/f/t.db", fsnotify.Chmod, false}, {"/f/t.db-shm", fsnotify.Write, false}, {"/f/other", fsnotify.Write, false},
 		{"/f/t.db2", fsnotify.Write, false},
 	} {
-		if got := w.concerns(fsnotify.Event{Name: tt.name, Op: tt.op}); got != tt.want {
+		if got := w.isAboutDatabase(fsnotify.Event{Name: tt.name, Op: tt.op}); got != tt.want {
 			t.Errorf("%v of %s: %v", tt.op, tt.name, got)
 		}
 	}
@@ -105,14 +105,14 @@ func TestFolderMayComeAndGo(t *testing.T) {
 			t.Fatal(err)
 		}
 		v.told("a folder")
-		v.arm() // as the next look does
+		v.watchFolder() // as the next look does
 		v.write(v.path)
 		v.told("a write")
 		if err := os.RemoveAll(filepath.Dir(folder)); err != nil {
 			t.Fatal(err)
 		}
 		v.told("the end of the folder")
-		v.arm()
+		v.watchFolder()
 	}
 }
 
@@ -126,7 +126,7 @@ func TestTargetOfALinkIsWatched(t *testing.T) {
 		t.Fatal(err)
 	}
 	v.told("the link")
-	v.arm() // as the next look does
+	v.watchFolder() // as the next look does
 	v.write(far + "-wal")
 	v.told("a write behind the link")
 }
@@ -137,12 +137,12 @@ func TestPollingSpeedsUpWithoutNotifications(t *testing.T) {
 	v := watching(t, "t.db")
 	limit := errors.New("too many")
 	var told []error
-	v.lost = func(err error) { told = append(told, err) }
-	v.fail(limit)
+	v.onLost = func(err error) { told = append(told, err) }
+	v.fallBackToPolling(limit)
 	if err := v.Next(t.Context(), false); err != nil {
 		t.Fatal(err)
 	}
-	if len(told) != 1 || !errors.Is(told[0], limit) || v.pause > blind {
+	if len(told) != 1 || !errors.Is(told[0], limit) || v.pause > maxIntervalWithoutEvents {
 		t.Errorf("%v was told, and the next look is in %v", told, v.pause)
 	}
 }
@@ -168,7 +168,7 @@ func TestRecreatedFolderWithTheSameInodeIsWatched(t *testing.T) {
 		t.Fatal(err)
 	}
 	v.told("a folder")
-	v.arm()
+	v.watchFolder()
 	if err := errors.Join(os.Remove(folder), os.Mkdir(folder, 0o700)); err != nil {
 		t.Fatal(err)
 	}
@@ -176,9 +176,9 @@ func TestRecreatedFolderWithTheSameInodeIsWatched(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	v.known = info // as where a file system gives the number again
+	v.folderInfo = info // as where a file system gives the number again
 	v.told("the end of the folder")
-	v.arm() // as the next look does
+	v.watchFolder() // as the next look does
 	v.write(v.path)
 	v.told("a write")
 }
@@ -188,7 +188,7 @@ func TestRecreatedFolderWithTheSameInodeIsWatched(t *testing.T) {
 // Rules: WAIT-2.2
 func TestFirstChecksComeSoon(t *testing.T) {
 	v := watching(t, "t.db")
-	for _, pause := range []time.Duration{burst, burst * growth} {
+	for _, pause := range []time.Duration{burstDelay, burstDelay * backoffFactor} {
 		if v.pause != pause {
 			t.Fatalf("the next look is in %v, want %v", v.pause, pause)
 		}
@@ -204,7 +204,7 @@ func TestChecksGrowApartAfterAChange(t *testing.T) {
 	v := watching(t, "t.db")
 	v.write(v.path)
 	v.told("a write")
-	for _, pause := range []time.Duration{burst * growth, burst * growth * growth} {
+	for _, pause := range []time.Duration{burstDelay * backoffFactor, burstDelay * backoffFactor * backoffFactor} {
 		if v.pause != pause {
 			t.Fatalf("the next look is in %v, want %v", v.pause, pause)
 		}

@@ -18,7 +18,7 @@ func RunTied(cmd *exec.Cmd) error {
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	limit(job, windows.JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE|windows.JOB_OBJECT_LIMIT_SILENT_BREAKAWAY_OK)
+	setJobLimits(job, windows.JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE|windows.JOB_OBJECT_LIMIT_SILENT_BREAKAWAY_OK)
 	return cmd.Wait()
 }
 
@@ -33,7 +33,7 @@ func Group(id int) (release func(kill bool)) {
 	_ = windows.CloseHandle(process)
 	return func(kill bool) {
 		if !kill {
-			limit(job, 0)
+			setJobLimits(job, 0)
 		}
 		_ = windows.CloseHandle(job)
 	}
@@ -42,12 +42,12 @@ func Group(id int) (release func(kill bool)) {
 // newJob returns a job whose processes are killed when it is closed. If that fails, they live on.
 func newJob(first windows.Handle) windows.Handle {
 	job, _ := windows.CreateJobObject(nil, nil)
-	limit(job, windows.JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE)
+	setJobLimits(job, windows.JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE)
 	_ = windows.AssignProcessToJobObject(job, first)
 	return job
 }
 
-func limit(job windows.Handle, flags uint32) {
+func setJobLimits(job windows.Handle, flags uint32) {
 	var info windows.JOBOBJECT_EXTENDED_LIMIT_INFORMATION
 	info.BasicLimitInformation.LimitFlags = flags | windows.JOB_OBJECT_LIMIT_BREAKAWAY_OK
 	_, _ = windows.SetInformationJobObject(job, windows.JobObjectExtendedLimitInformation, uintptr(unsafe.Pointer(&info)), uint32(unsafe.Sizeof(info)))
