@@ -9,12 +9,12 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// maxQuote is how many bytes of a program's standard error are quoted in an error. The
-// whole error is then shorter than outbox.MaxErrorBytes.
+// maxQuote is how many bytes of a program's standard error are quoted in an error. It keeps the
+// whole error below outbox.MaxErrorBytes.
 const maxQuote = 768
 
-// headBuffer keeps the first bytes that are written to it, and one more to see if there were
-// too many.
+// headBuffer is a writer that keeps the first limit bytes, and one more to show that the limit was
+// exceeded.
 type headBuffer struct {
 	kept  []byte
 	limit int
@@ -25,7 +25,7 @@ func (h *headBuffer) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// tailBuffer keeps the last bytes that are written to it.
+// tailBuffer is a writer that keeps the last limit bytes.
 type tailBuffer struct {
 	kept  []byte
 	limit int
@@ -39,9 +39,9 @@ func (t *tailBuffer) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// secretValues returns the values in the environment that an error must not show. A shell
-// that traces its commands would print them. Short values are ignored, because they
-// would hide ordinary words.
+// secretValues returns the values of the environment variables that look like secrets, and the
+// length of the longest. An error must not show them, but a shell that traces its commands would
+// print them. Short values are left out, because they would match ordinary words.
 func secretValues() (values [][]byte, longest int) {
 	const shortest = 6
 	for _, setting := range os.Environ() {
@@ -54,6 +54,7 @@ func secretValues() (values [][]byte, longest int) {
 	return values, longest
 }
 
+// isSecretName reports whether the name of a variable, in upper case, suggests a secret.
 func isSecretName(name string) bool {
 	for _, word := range []string{"TOKEN", "SECRET", "PASS", "KEY", "CREDENTIAL", "AUTH"} {
 		if strings.Contains(name, word) {
@@ -63,9 +64,9 @@ func isSecretName(name string) bool {
 	return false
 }
 
-// quoteStderr turns the end of a program's standard error into one line of at most maxQuote
-// bytes for an error. Kept must be long enough to have every secret completely that
-// overlaps these bytes.
+// quoteStderr turns the end of a program's standard error into one line of at most maxQuote bytes.
+// If the text has a secret, it is withheld. Kept must reach back far enough to contain the whole of
+// any secret that overlaps those bytes.
 func quoteStderr(kept []byte, secrets [][]byte) string {
 	for _, value := range secrets {
 		if bytes.Contains(kept, value) {

@@ -17,7 +17,8 @@ import (
 // command is a program and its arguments.
 type command []string
 
-// splitCommand cuts a command at its spaces. With quotes, a word in double quotes may have spaces.
+// splitCommand splits a command at its spaces. With allowQuotes, a word in double quotes may
+// contain spaces.
 func splitCommand(text string, allowQuotes bool) (words command) {
 	for text = strings.TrimLeft(text, " "); text != ""; {
 		word, rest, _ := strings.Cut(text, " ")
@@ -31,7 +32,8 @@ func splitCommand(text string, allowQuotes bool) (words command) {
 	return words
 }
 
-// parseCommand splits a command without a shell. Only Windows, whose usual folders have spaces, has quoting.
+// parseCommand splits and checks a command, without using a shell. Quoting works only on Windows,
+// where the usual folders have spaces in their names.
 func parseCommand(text string) (command, error) {
 	words := splitCommand(text, win.Is)
 	switch {
@@ -61,7 +63,7 @@ func parseCommand(text string) (command, error) {
 // name returns the name of the program for errors, without its arguments.
 func (c command) name() string { return domain.Shorten(domain.Escape(filepath.Base(c[0]))) }
 
-// The environment variables of the programs.
+// These environment variables are passed to the programs. The package comment explains them.
 const (
 	varWorkspace = "TUNDISH_WORKSPACE"
 	varSession   = "TUNDISH_SESSION"
@@ -71,8 +73,8 @@ const (
 	varDeadline  = "TUNDISH_DEADLINE_MS"
 )
 
-// attemptEnv returns the worker's environment with the ids of an attempt. Variables with
-// these names that the worker has inherited are removed.
+// attemptEnv returns the worker's environment plus the variables that identify an attempt. It drops
+// all of the variables above that the worker itself has inherited.
 func attemptEnv(workspace, session, entry string, attempt uint64) []string {
 	var env []string
 	for _, setting := range os.Environ() {
@@ -86,7 +88,8 @@ func attemptEnv(workspace, session, entry string, attempt uint64) []string {
 		varAttempt+"="+strconv.FormatUint(attempt, 10))
 }
 
-// entryEnv returns the environment with everything about an entry.
+// entryEnv returns the environment for a deliverer or a verifier: attemptEnv, plus the entry's user
+// and the time that is left until the deadline of ctx.
 func entryEnv(ctx context.Context, entry outbox.Entry) []string {
 	env := attemptEnv(entry.WorkspaceID, entry.SessionID, entry.ID, uint64(max(0, entry.AttemptNo)))
 	if entry.UserID != "" {

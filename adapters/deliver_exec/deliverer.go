@@ -13,7 +13,7 @@ import (
 // Kind is the name of this kind of deliverer.
 const Kind = "exec"
 
-// The exit codes with a special meaning.
+// These exit codes have a special meaning. The package comment explains them.
 const (
 	codeTransient    = 75
 	codeUnknown      = 76
@@ -26,11 +26,11 @@ type Deliverer struct {
 	timeouts timeouts
 }
 
-// The program can outlive the worker.
+// A program can outlive its worker, so the next worker must be able to check whether it still runs.
 var _ delivery.RunningReporter = (*Deliverer)(nil)
 
-// New returns a deliverer for a program and its arguments, split at spaces. The program
-// is searched for at each send, as a shell does. The error has code Invalid.
+// New returns a deliverer for a program and its arguments, which are split at spaces. The program
+// is looked up in PATH at each send. An error has code Invalid.
 func New(command string) (*Deliverer, error) {
 	words, err := parseCommand(command)
 	if err != nil {
@@ -45,10 +45,10 @@ func (*Deliverer) Kind() string { return Kind }
 // PeerID is empty, because a process has no id before its start.
 func (*Deliverer) PeerID(outbox.Entry, time.Time) string { return "" }
 
-// Deliver runs the program for one entry. It first stores the process id and the start
-// time, then checks the lease, and only then writes the entry. If one of these fails,
-// nothing was written, and the error is transient and wraps the cause. Deliver returns
-// at most about three seconds after ctx has ended.
+// Deliver runs the program for one entry. It stores the program's process id and start time, checks
+// the lease, and only then writes the entry to the program. If one of the first two steps fails,
+// the program gets nothing, and the error is transient and wraps the cause. Deliver returns at most
+// about three seconds after ctx has ended.
 func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	line, err := encodeEntry(send.Entry)
 	if err != nil {
@@ -66,7 +66,8 @@ func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	return d.classifyExit(p.wait())
 }
 
-// registerSend stores the process of the send and checks the lease.
+// registerSend stores the identity of the send's process, and then checks that the send may go on:
+// the lease is still held, and ctx has not ended.
 func registerSend(ctx context.Context, send delivery.Send, peerID string) error {
 	if err := send.Note(ctx, peerID); err != nil {
 		return err
@@ -86,6 +87,8 @@ func encodeEntry(entry outbox.Entry) ([]byte, error) {
 	return append(line, '\n'), nil
 }
 
+// classifyExit returns the marked error that the program's exit stands for, or nil if it has
+// delivered.
 func (d *Deliverer) classifyExit(e exitStatus) error {
 	err := e.err(d.command)
 	switch {
@@ -103,8 +106,8 @@ func (d *Deliverer) classifyExit(e exitStatus) error {
 	return err
 }
 
-// Running reports whether the process of the entry's last send, or another one in its
-// group, is still running on this machine. It may still deliver.
+// Running reports whether the process of the entry's last send, or another one in its group, is
+// still running on this machine. Such a process may still deliver the entry.
 func (d *Deliverer) Running(entry outbox.Entry) bool {
 	return entry.Deliverer == Kind && groupAlive(entry.PeerID)
 }

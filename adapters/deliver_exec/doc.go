@@ -1,25 +1,32 @@
-// Package deliverexec starts a program for each entry, and asks programs whether a send
-// has arrived (OUT-15).
+// Package deliverexec delivers each entry by running a program. It can also run programs
+// as verifiers and ledgers (OUT-15). Start reading at deliverer.go.
 //
 // A deliverer's program gets the entry as one line of compact JSON on standard input,
 // which is then closed. It also gets the worker's environment and these variables:
 //
-//	TUNDISH_WORKSPACE    the workspace
-//	TUNDISH_SESSION      the session
-//	TUNDISH_ENTRY        the id of the entry
-//	TUNDISH_ATTEMPT      the number of the send
-//	TUNDISH_USER         the user, if the entry has one
-//	TUNDISH_DEADLINE_MS  the time for the send in milliseconds, from the start of the program
+// 	TUNDISH_WORKSPACE    the workspace
+// 	TUNDISH_SESSION      the session
+// 	TUNDISH_ENTRY        the id of the entry
+// 	TUNDISH_ATTEMPT      the number of the send
+// 	TUNDISH_USER         the user, if the entry has one
+// 	TUNDISH_DEADLINE_MS  the time for the send in milliseconds, from the start of the program
 //
-// Its exit code is the outcome: 0 delivered, 75 cannot be sent now, 76 unknown, 79 the
-// receiver still decides about an earlier attempt, any other not delivered. Its standard
-// output is ignored. The end of its standard error becomes part of the error. It must
-// wait for the whole line, because the worker may die or lose the lane before it writes
-// the line. The program is the leader of a process group. When its time is over, the
-// group gets SIGTERM, and SIGKILL two seconds later. If the worker dies, Linux kills the
-// program.
+// Its exit code is the outcome:
 //
-// A verifier's program gets the same, and prints delivered, absent or inconclusive. A
-// ledger's program gets the first four variables and prints the state of that attempt,
-// or nothing. Both exit with 0.
+// 	0      delivered
+// 	75     not sent, because the receiver is not available now
+// 	76     unknown
+// 	79     not sent, because the receiver is still deciding about an earlier attempt
+// 	other  not delivered
+//
+// Its standard output is ignored, and the end of its standard error becomes part of the
+// error. The program must not act before it has read the whole line, because the worker
+// may die or lose the lane before writing it.
+//
+// The program leads a process group. When its time is up, the group gets SIGTERM, and
+// SIGKILL two seconds later. If the worker dies, Linux kills the program.
+//
+// A verifier's program gets the same input, and prints delivered, absent or inconclusive.
+// A ledger's program gets the first four variables, and prints the state of that attempt,
+// or nothing. Both must exit with 0.
 package deliverexec

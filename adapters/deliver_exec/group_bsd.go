@@ -10,18 +10,18 @@ import (
 	"time"
 )
 
-// processAttributes make the program the leader of a process group. On these systems it does
-// not die with the worker.
+// processAttributes makes the program the leader of a process group. On these systems, it does not
+// die with the worker.
 func processAttributes() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid: true} }
 
-// processIdentity returns the process id and the current Unix millisecond. The time is only
-// for people, because the standard library cannot read the start time.
+// processIdentity returns the process id and the current time in Unix milliseconds. The time is
+// only for people, because the standard library cannot read a process's start time to compare it.
 func processIdentity(pid int) string {
 	return strconv.Itoa(pid) + "-" + strconv.FormatInt(time.Now().UnixMilli(), 10)
 }
 
-// groupAlive reports whether the process group has members. If the number was used again,
-// another group counts too. That can only delay a verification.
+// groupAlive reports whether the process group of a processIdentity has members. If its number has
+// been reused, the new group counts too, which can only delay a verification.
 func groupAlive(id string) bool {
 	first, _, _ := strings.Cut(id, "-")
 	pid, err := strconv.Atoi(first)

@@ -10,17 +10,17 @@ import (
 	"syscall"
 )
 
-// processAttributes make the program the leader of a process group, and let it die with the
-// thread that starts it. Its own children do not die, so alive looks for them.
+// processAttributes makes the program the leader of a process group, and has it killed when the
+// thread that started it ends. Its own children survive that, so groupAlive checks for them too.
 func processAttributes() *syscall.SysProcAttr {
 	return &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 }
 
-// procStat has the needed parts of /proc/PID/stat.
+// procStat holds the fields of /proc/PID/stat that this package needs.
 type procStat struct {
-	zombie bool // it has ended, but nobody has waited for it yet
-	group  string
-	start  string // clock ticks since the machine was started
+	zombie bool   // it has ended, but nobody has waited for it yet
+	group  string // the id of its process group
+	start  string // its start time, in clock ticks since boot
 }
 
 func readStat(pid string) (procStat, error) {
@@ -39,8 +39,8 @@ func readStat(pid string) (procStat, error) {
 	}, nil
 }
 
-// bootID identifies a start of the machine, because process ids and ticks begin again
-// then.
+// bootID returns a short id of the machine's current boot, or "" if it is unknown. Process ids and
+// start times are unique only within one boot.
 func bootID() string {
 	id, err := os.ReadFile("/proc/sys/kernel/random/boot_id")
 	if err != nil || len(id) < 8 {
@@ -49,7 +49,8 @@ func bootID() string {
 	return string(id[:8])
 }
 
-// processIdentity returns the process id, its start in ticks, and the start of the machine.
+// processIdentity returns PID-START-BOOT, which identifies a process even after its id has been
+// reused. Without /proc, it returns only the id.
 func processIdentity(pid int) string {
 	text := strconv.Itoa(pid)
 	s, err := readStat(text)
@@ -59,9 +60,8 @@ func processIdentity(pid int) string {
 	return text + "-" + s.start + "-" + bootID()
 }
 
-// groupAlive reports whether the process with this identity, or another one in its group, is
-// running. A process that has ended does not count, also if nobody has waited for it.
-// In a container, perhaps nobody ever does.
+// groupAlive reports whether the process with a processIdentity, or another one in its group, is
+// running. Zombies do not count, because in a container they may never be reaped.
 func groupAlive(id string) bool {
 	parts := strings.Split(id, "-")
 	pid, err := strconv.Atoi(parts[0])
@@ -81,13 +81,13 @@ func groupAlive(id string) bool {
 	case err != nil:
 		return pidExists(pid)
 	case s.start != parts[1]:
-		return false // a process id is not used again while a group has its number
+		return false // the id was reused, which happens only after its group is empty
 	}
 	return !s.zombie || groupHasMembers(parts[0])
 }
 
-// groupHasMembers reports whether a process in the group is running. It returns true if that
-// is unknown.
+// groupHasMembers reports whether a process in the group is running. It returns true if /proc
+// cannot be read.
 func groupHasMembers(group string) bool {
 	folder, err := os.Open("/proc")
 	if err != nil {
@@ -109,7 +109,7 @@ func groupHasMembers(group string) bool {
 	return false
 }
 
-// pidExists reports whether any process has this id. It is used if the start time is
+// pidExists reports whether any process has this id. It is the fallback if the start time is
 // unknown.
 func pidExists(pid int) bool {
 	err := syscall.Kill(pid, 0)

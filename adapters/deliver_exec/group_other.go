@@ -19,14 +19,14 @@ func terminate(p *os.Process) error { return p.Kill() }
 // kill kills the process, if it still exists.
 func kill(p *os.Process) { _ = p.Kill() }
 
-// processIdentity returns the process id and the current Unix millisecond. The time is only
-// for people, because the standard library cannot read the start time.
+// processIdentity returns the process id and the current time in Unix milliseconds. The time is
+// only for people, because the standard library cannot read a process's start time to compare it.
 func processIdentity(pid int) string {
 	return strconv.Itoa(pid) + "-" + strconv.FormatInt(time.Now().UnixMilli(), 10)
 }
 
-// groupAlive reports whether a process has this id. If the id was used again, another
-// process counts too. That can only delay a verification.
+// groupAlive reports whether a process has the id in a processIdentity. If the id has been reused,
+// the new process counts too, which can only delay a verification.
 func groupAlive(id string) bool {
 	first, _, _ := strings.Cut(id, "-")
 	pid, err := strconv.Atoi(first)

@@ -8,7 +8,7 @@ import (
 	"syscall"
 )
 
-// terminate asks the process and its group to end.
+// terminate sends SIGTERM to the process and its group.
 func terminate(p *os.Process) error {
 	err := syscall.Kill(-p.Pid, syscall.SIGTERM)
 	if errors.Is(err, syscall.ESRCH) {

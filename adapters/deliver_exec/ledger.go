@@ -8,9 +8,9 @@ import (
 	"github.com/tundish-go/tundish/ports/delivery"
 )
 
-// NewLedger returns a probe that asks a program, split at spaces, about an attempt. The
-// program prints the state, with or without LEDGER_STATE_, or nothing if it has no
-// record. The error has code Invalid.
+// NewLedger returns a probe that runs a program, split at spaces, to get the state of an attempt.
+// The program prints the state, with or without the prefix LEDGER_STATE_, or nothing if it has no
+// record. An error has code Invalid.
 func NewLedger(command string) (delivery.LedgerProbe, error) {
 	words, err := parseCommand(command)
 	if err != nil {
@@ -21,7 +21,8 @@ func NewLedger(command string) (delivery.LedgerProbe, error) {
 	}, nil
 }
 
-// runLedger returns the state with its prefix.
+// runLedger runs a ledger's program. It returns the printed state with its prefix, or "" for no
+// record.
 func runLedger(ctx context.Context, words command, env []string, l timeouts) (string, error) {
 	const prefix = "LEDGER_STATE_"
 	answer, _, err := runForOutput(ctx, words, env, nil, l)

@@ -14,43 +14,43 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// timeouts has the times to wait for a program.
+// timeouts says how long to wait for a program that is ending.
 type timeouts struct {
 	killAfter   time.Duration // from SIGTERM to SIGKILL
-	drainOutput time.Duration // for the rest of the output after the program has ended
+	drainOutput time.Duration // for the rest of the output after the program has exited
 }
 
 func defaultTimeouts() timeouts {
 	return timeouts{killAfter: 2 * time.Second, drainOutput: time.Second}
 }
 
-// process is a running program. Only the goroutine that has started it may use it.
+// process is a running program. Only the goroutine that started it may use it.
 type process struct {
 	cmd          *exec.Cmd
 	timeouts     timeouts
 	stdin        io.WriteCloser
 	stderr       tailBuffer
-	secrets      [][]byte
-	readers      []io.Closer
-	copiers      sync.WaitGroup // goroutines that write and read the pipes
-	cancelled    bool           // its time was over before it ended
-	releaseGroup func(kill bool)
+	secrets      [][]byte        // values that an error must not show
+	readers      []io.Closer     // our ends of the output pipes
+	copiers      sync.WaitGroup  // goroutines that write and read the pipes
+	cancelled    bool            // its context ended before it did
+	releaseGroup func(kill bool) // closes its job object on Windows; see win.Group
 }
 
 // exitStatus says how a program has ended.
 type exitStatus struct {
 	code      int    // -1 if a signal has ended it
-	cancelled bool   // its time was over, so the code has no meaning
-	state     string // for people
-	stderr    string
+	cancelled bool   // it was stopped because its context ended, so the code has no meaning
+	state     string // such as "exit status 1"
+	stderr    string // the result of quoteStderr
 }
 
-// startProcess runs a program as the leader of a new process group. Its standard output goes
-// to stdout, or nowhere if that is nil. If there is no error, the same goroutine must
-// call wait.
+// startProcess starts a program as the leader of a new process group. Its standard output goes to
+// stdout, or is discarded if that is nil. After a success, the same goroutine must call wait or
+// abandon.
 //
-// Linux kills the program when the thread that has started it ends, so the goroutine
-// keeps its thread until then.
+// Linux kills the program when the thread that started it ends, so the goroutine stays locked to
+// its thread until then.
 func startProcess(ctx context.Context, words command, env []string, stdout io.Writer, l timeouts) (*process, error) {
 	secrets, longest := secretValues()
 	p := &process{timeouts: l, secrets: secrets, stderr: tailBuffer{limit: maxQuote + longest}}
@@ -93,8 +93,8 @@ func startProcess(ctx context.Context, words command, env []string, stdout io.Wr
 	return p, nil
 }
 
-// pipeTo returns a pipe that is copied to w until the last process closes its end, or
-// drain is called.
+// pipeTo returns the write end of a new pipe, whose content is copied to w until all processes have
+// closed that end or drain is called.
 func (p *process) pipeTo(w io.Writer) (*os.File, error) {
 	r, write, err := os.Pipe()
 	if err != nil {
@@ -107,8 +107,8 @@ func (p *process) pipeTo(w io.Writer) (*os.File, error) {
 	return write, nil
 }
 
-// drain stops reading after linger, or earlier if everything was read. The program's
-// children may keep the pipes open.
+// drain waits until the output has been read, but no longer than linger, because the program's
+// children may keep the pipes open. It then closes the pipes.
 func (p *process) drain(linger time.Duration) {
 	stop := func() { closeAll(p.readers...) }
 	if linger <= 0 {
@@ -120,16 +120,15 @@ func (p *process) drain(linger time.Duration) {
 	stop()
 }
 
-// closeAll closes the ends of pipes. Errors do not matter, because some are already
-// closed.
+// closeAll closes the ends of pipes. It ignores errors, because some are already closed.
 func closeAll(ends ...io.Closer) {
 	for _, end := range ends {
 		_ = end.Close()
 	}
 }
 
-// writeInput writes data to the program's standard input and closes it. The program may end
-// without reading everything.
+// writeInput writes data to the program's standard input in the background, and then closes it. It
+// is no error if the program exits without reading everything.
 func (p *process) writeInput(data []byte) {
 	p.copiers.Go(func() {
 		_, _ = p.stdin.Write(data)
@@ -137,7 +136,8 @@ func (p *process) writeInput(data []byte) {
 	})
 }
 
-// wait waits until the program has ended, or kills its group when the time is over.
+// wait waits until the program has exited. If it was cancelled, wait also kills the rest of its
+// group.
 func (p *process) wait() exitStatus {
 	defer runtime.UnlockOSThread()
 	err := p.cmd.Wait()
@@ -162,7 +162,7 @@ func (p *process) abandon() {
 	p.wait()
 }
 
-// err returns an error for a program that has failed.
+// err describes the exit as an error, with the end of the program's standard error.
 func (e exitStatus) err(words command) error {
 	state := "ended with " + e.state
 	if e.cancelled {

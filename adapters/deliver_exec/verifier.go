@@ -13,7 +13,7 @@ import (
 // maxOutput is how many bytes a verifier or a ledger may print.
 const maxOutput = 256
 
-// Verifier asks a program whether a send has arrived. It is safe for concurrent use.
+// Verifier runs a program to find out whether a send has arrived. It is safe for concurrent use.
 type Verifier struct {
 	kind     string
 	command  command
@@ -22,9 +22,8 @@ type Verifier struct {
 
 var _ delivery.Verifier = (*Verifier)(nil)
 
-// NewVerifier returns a verifier for a program and its arguments, split at spaces. Kind
-// is the kind of deliverer whose sends it can verify, or empty for any. The error has
-// code Invalid.
+// NewVerifier returns a verifier for a program and its arguments, which are split at spaces. Kind
+// is the kind of deliverer whose sends it can verify, or empty for any. An error has code Invalid.
 func NewVerifier(kind, command string) (*Verifier, error) {
 	words, err := parseCommand(command)
 	if err != nil {
@@ -36,8 +35,8 @@ func NewVerifier(kind, command string) (*Verifier, error) {
 // Kind is the kind that was given to NewVerifier.
 func (v *Verifier) Kind() string { return v.kind }
 
-// Verify runs the program for one entry. Only exit code 0 and one known word prove
-// something. Otherwise the error says why.
+// Verify runs the program for one entry. The verdict is inconclusive unless the program prints
+// "delivered" or "absent" and exits with 0. The error then says why.
 func (v *Verifier) Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdict, error) {
 	line, err := encodeEntry(entry)
 	if err != nil {
@@ -61,8 +60,8 @@ func (v *Verifier) Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdi
 	return outbox.VerdictInconclusive, fmt.Errorf("%s printed %q, which is no verdict", v.command.name(), answer)
 }
 
-// runForOutput runs a program that must succeed, and returns its output without the space around
-// it.
+// runForOutput runs a program with the given input, and returns its output without surrounding
+// white space. It returns an error if the program fails or prints more than maxOutput bytes.
 func runForOutput(ctx context.Context, words command, env []string, input []byte, l timeouts) (string, exitStatus, error) {
 	printed := headBuffer{limit: maxOutput}
 	p, err := startProcess(ctx, words, env, &printed, l)

@@ -15,10 +15,11 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// maxQuote is how many bytes of an answer are quoted in an error.
+// maxQuote is how many bytes of a response body are quoted in an error.
 const maxQuote = 512
 
-// classifyResponse returns the outcome for a status code.
+// classifyResponse returns the marked error that a response stands for, or nil if the entry was
+// delivered. The error quotes the excerpt of the body.
 func classifyResponse(response *http.Response, excerpt, safeAddress string, now time.Time) error {
 	code := response.StatusCode
 	err := fmt.Errorf("%s answered %d %s", safeAddress, code, http.StatusText(code))
@@ -28,8 +29,9 @@ func classifyResponse(response *http.Response, excerpt, safeAddress string, now 
 	return httpsend.MarkByStatus(err, code, response.Header.Get("Retry-After"), now)
 }
 
-// readExcerpt reads the body, so that the receiver can finish its answer. It returns the
-// beginning, unless that contains the token. Errors do not matter any more.
+// readExcerpt returns the beginning of the body for an error message. It also discards up to
+// maxBodyBytes more, so that the receiver can finish its response. Read errors are ignored, because
+// the status has already decided the outcome.
 func (d *Deliverer) readExcerpt(ctx context.Context, body io.Reader, token string) string {
 	first := make([]byte, maxQuote+len(token))
 	n, err := io.ReadFull(body, first)
@@ -39,8 +41,8 @@ func (d *Deliverer) readExcerpt(ctx context.Context, body io.Reader, token strin
 	return quoteBody(first[:n], token)
 }
 
-// quoteBody turns the beginning of a body into one line for an error. First must be long
-// enough to have the whole token if it overlaps the first maxQuote bytes.
+// quoteBody turns the beginning of a body into one line, or withholds it if it has the token. First
+// must be long enough to contain the whole token if that overlaps the first maxQuote bytes.
 func quoteBody(first []byte, token string) string {
 	if token != "" && bytes.Contains(first, []byte(token)) {
 		return "(its text shows the token and is withheld)"
@@ -49,7 +51,7 @@ func quoteBody(first []byte, token string) string {
 	return domain.Truncate(domain.Escape(string(bytes.ToValidUTF8(first, []byte("\uFFFD")))), maxQuote)
 }
 
-// redactToken removes the token from an error. A receiver may have sent it back.
+// redactToken removes the token from an error, in case the receiver has echoed it.
 func redactToken(err error, token string) error {
 	text := err.Error()
 	if token == "" {

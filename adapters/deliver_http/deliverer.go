@@ -19,18 +19,18 @@ import (
 // Kind is the name of this kind of deliverer.
 const Kind = "http"
 
-// Limits for reading an answer.
+// These limits apply to each send.
 const (
 	maxBodyBytes = 64 << 10
 	bodyTimeout  = time.Second // after the status is known
 	dialTimeout  = 30 * time.Second
 )
 
-// Options are options of New. The zero value means no authorization.
+// Options are the options of New. The zero value means no authorization.
 type Options struct {
-	// Token returns the bearer token. It is called before each send. Nil or an empty
-	// token means none. After an error, the entry is not sent now. The error must not
-	// contain the token.
+	// Token returns the bearer token, and is called before each send. A nil function or an empty
+	// token means no token. If it returns an error, the send fails as transient. That error must
+	// not contain the token.
 	Token func() (string, error)
 }
 
@@ -45,8 +45,8 @@ type Deliverer struct {
 
 var _ delivery.Deliverer = (*Deliverer)(nil)
 
-// New returns a deliverer for an http or https address. An address with a user or a
-// password is refused. The error has code Invalid and shows neither.
+// New returns a deliverer for an http or https address. An address with a user or a password is
+// rejected. An error has code Invalid, and shows neither of them.
 func New(address string, options Options) (*Deliverer, error) {
 	u, safeAddress, err := httpsend.ParseAddress(address)
 	if err != nil {
@@ -61,11 +61,11 @@ func New(address string, options Options) (*Deliverer, error) {
 // Kind is "http".
 func (*Deliverer) Kind() string { return Kind }
 
-// PeerID is empty, because the receiver knows a send by the entry's id.
+// PeerID is empty, because the receiver identifies a send by the entry's id.
 func (*Deliverer) PeerID(outbox.Entry, time.Time) string { return "" }
 
-// Deliver posts one entry. It checks the lease right before the first byte. It returns
-// at most a second after the status of the answer, or at once if ctx ends before that.
+// Deliver posts one entry. It checks the lease right before it sends the first byte. It returns at
+// most a second after the response's status has arrived, or as soon as ctx ends.
 func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -91,7 +91,7 @@ func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	return classifyResponse(response, excerpt, d.safeAddress, time.Now())
 }
 
-// newRequest returns the request. Its body cannot be read a second time.
+// newRequest builds the POST. Its body cannot be rewound, so that the transport cannot repeat it.
 func (d *Deliverer) newRequest(ctx context.Context, id, token string, body []byte) (*http.Request, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, d.address, io.NopCloser(bytes.NewReader(body)))
 	if err != nil {
@@ -107,7 +107,8 @@ func (d *Deliverer) newRequest(ctx context.Context, id, token string, body []byt
 	return r, nil
 }
 
-// classifyTransportError returns the outcome for an error without an answer.
+// classifyTransportError marks the error of a request that got no response: as transient if nothing
+// was sent, and otherwise as ambiguous.
 func (d *Deliverer) classifyTransportError(err error, token string) error {
 	if _, unsent := errors.AsType[*httpsend.UnsentError](err); unsent {
 		return outbox.Transient(fmt.Errorf("nothing was sent to %s: %w", d.safeAddress, err))
@@ -115,7 +116,8 @@ func (d *Deliverer) classifyTransportError(err error, token string) error {
 	return outbox.Ambiguous(fmt.Errorf("%s gave no answer: %w", d.safeAddress, redactToken(err, token)))
 }
 
-// bearerToken returns the token, which must be valid in a header.
+// bearerToken returns the current token, or an error if it cannot be read or is not valid in a
+// header.
 func (d *Deliverer) bearerToken() (string, error) {
 	if d.token == nil {
 		return "", nil

@@ -14,7 +14,7 @@ import (
 // Kind is the name of this kind of deliverer.
 const Kind = "inbox"
 
-// Message is the message for an entry.
+// Message is what the deliverer publishes for one entry.
 type Message struct {
 	Queue   string
 	Key     string // the session
@@ -30,11 +30,11 @@ type Deliverer struct {
 
 var _ delivery.Deliverer = (*Deliverer)(nil)
 
-// New returns a deliverer for a queue. The error has code Invalid.
+// New returns a deliverer for a queue. An error has code Invalid.
 //
-// Publish stores a message durably in the inbox. If the queue already has one with the same
-// Dedupe, it does nothing and returns nil. Its errors have the codes of package domain.
-// Several goroutines call it.
+// The function publish must store a message durably in the inbox. If the queue already has one with
+// the same Dedupe, it must do nothing and return nil. Its errors must have the codes of package
+// domain, and it must be safe for concurrent use.
 func New(queue string, publish func(context.Context, Message) error) (*Deliverer, error) {
 	if err := domain.CheckLabel("queue", queue); err != nil {
 		return nil, err
@@ -45,12 +45,12 @@ func New(queue string, publish func(context.Context, Message) error) (*Deliverer
 // Kind is "inbox".
 func (*Deliverer) Kind() string { return Kind }
 
-// PeerID is empty, because the inbox knows a send by the entry's id.
+// PeerID is empty, because the inbox identifies a send by the entry's id.
 func (*Deliverer) PeerID(outbox.Entry, time.Time) string { return "" }
 
-// Deliver publishes one entry. A failure is never ambiguous, because a second publish
-// of the same entry stores nothing. If the entry or the queue is wrong, the error is
-// pointless. If the database is, it is transient.
+// Deliver publishes one entry. A failure is never ambiguous, because publishing the same entry
+// again stores nothing. The error is marked as pointless if the entry or the queue is invalid, and
+// as transient if the database has failed.
 func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	payload, err := json.Marshal(send.Entry)
 	if err != nil {

@@ -8,7 +8,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// parseServerAddress returns the address of a server without a slash at the end.
+// parseServerAddress checks the address of a server, and returns it without a trailing slash.
 func parseServerAddress(text string) (string, error) {
 	u, shown, err := httpsend.ParseAddress(text)
 	if err != nil {

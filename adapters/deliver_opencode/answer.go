@@ -11,15 +11,16 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// maxQuote is how many bytes of an answer are quoted in an error.
+// maxQuote is how many bytes of a response are quoted in an error.
 const maxQuote = 300
 
-// classify returns nil if the server has accepted the prompt.
+// classify returns nil for a status of 2xx, and otherwise the response as a marked error.
 func (a response) classify(now time.Time) error {
 	return httpsend.MarkByStatus(a.err(), a.status, a.header.Get("Retry-After"), now)
 }
 
-// err returns the answer as an error.
+// err describes the response as an error. It quotes the server's message, unless that contains a
+// secret.
 func (a response) err() error {
 	err := fmt.Errorf("opencode answered %d %s", a.status, http.StatusText(a.status))
 	var body struct {

@@ -17,11 +17,11 @@ import (
 // Kind is the name of this kind of deliverer.
 const Kind = "opencode"
 
-// Times of a send.
+// These are the timings of a send.
 const (
-	promptTimeout = 30 * time.Second // until the server accepts the prompt
-	storedTimeout = 10 * time.Second // from then until the message is stored
-	firstPause    = 50 * time.Millisecond
+	promptTimeout = 30 * time.Second      // until the server accepts the prompt
+	storedTimeout = 10 * time.Second      // from then until the message is stored
+	firstPause    = 50 * time.Millisecond // between checks whether it is stored; grows up to maxPause
 	maxPause      = time.Second
 )
 
@@ -35,8 +35,8 @@ type Deliverer struct {
 
 func _() delivery.Deliverer { return (*Deliverer)(nil) }
 
-// New returns a deliverer for the server at an http or https address. An address with a
-// password or a query is refused with code Invalid.
+// New returns a deliverer for the server at an http or https address. An address with a password or
+// a query is rejected with code Invalid.
 func New(address string, options Options) (*Deliverer, error) {
 	verifier, err := NewVerifier(address, options)
 	if err != nil {
@@ -54,11 +54,12 @@ func (d *Deliverer) PeerID(entry outbox.Entry, now time.Time) string {
 	return messageID(d.idSequence.next(now), entry.ID)
 }
 
-// Deliver posts the prompt, and returns nil once the server has stored it with its text.
-// The session keeps its agent, and its model unless the entry names one. Deliver checks
-// the lease right before the first byte of each request up to the prompt. If the server
-// does not answer the prompt within 30 s, or version 1 does not show the message within
-// ten seconds after that, the outcome is ambiguous.
+// Deliver posts the prompt, and returns nil once the server has stored it with its text. The
+// session keeps its agent, and also its model unless the entry names one. Deliver checks the lease
+// right before the prompt and before each request that precedes it.
+//
+// The outcome is ambiguous if the server does not respond to the prompt within 30 s, or if version
+// 1 does not show the message within ten seconds after that.
 func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	entry := send.Entry
 	if !isMessageID(entry.PeerID) {
@@ -90,7 +91,8 @@ func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	return d.awaitStored(ctx, entry)
 }
 
-// awaitStored waits until the message is stored.
+// awaitStored polls a server of version 1 until it has stored the entry's message. If that takes
+// too long, the error is ambiguous.
 func (d *Deliverer) awaitStored(ctx context.Context, entry outbox.Entry) error {
 	ctx, cancel := context.WithTimeout(ctx, d.storedTimeout)
 	defer cancel()
@@ -114,7 +116,7 @@ func (d *Deliverer) awaitStored(ctx context.Context, entry outbox.Entry) error {
 	}
 }
 
-// prompt is the body of a prompt for version 1.
+// prompt is the request body of a prompt for version 1.
 type prompt struct {
 	MessageID string          `json:"messageID"`
 	Agent     string          `json:"agent,omitempty"`
@@ -129,8 +131,8 @@ type part struct {
 	Text string `json:"text"`
 }
 
-// newPrompt repeats the agent, model and variant of the session. Version 1 resets those
-// that a prompt leaves out.
+// newPrompt builds a prompt that repeats the session's agent, model and variant, because version 1
+// resets those that a prompt leaves out. A non-nil model replaces the session's.
 func newPrompt(entry outbox.Entry, target session, model json.RawMessage) prompt {
 	if model == nil && target.Model.ID != "" {
 		model = json.RawMessage(domain.JSON(map[string]string{"providerID": target.Model.ProviderID, "modelID": target.Model.ID}))
@@ -142,19 +144,21 @@ func newPrompt(entry outbox.Entry, target session, model json.RawMessage) prompt
 	return p
 }
 
-// toModelRef converts a result of modelOf. The server refuses it if a name is missing.
+// toModelRef converts a result of parseModel. It does not check for missing names, because the
+// server rejects those.
 func toModelRef(model json.RawMessage) modelRef {
 	var named struct{ ProviderID, ModelID string }
 	_ = json.Unmarshal(model, &named)
 	return modelRef{ProviderID: named.ProviderID, ID: named.ModelID}
 }
 
-// matches reports whether a result of modelOf names this model, in any variant.
+// matches reports whether a result of parseModel names this model, in any variant.
 func (m modelRef) matches(model json.RawMessage) bool {
 	return m.ID != "" && toModelRef(model) == modelRef{ProviderID: m.ProviderID, ID: m.ID}
 }
 
-// parseModel returns the model in the form of version 1's prompts, or nil if there is none.
+// parseModel converts an entry's model to the JSON object that version 1 expects in a prompt. It
+// returns nil if the entry has no model.
 func parseModel(model json.RawMessage) (json.RawMessage, error) {
 	trimmed := bytes.TrimSpace(model)
 	if len(trimmed) == 0 || string(trimmed) == "null" {

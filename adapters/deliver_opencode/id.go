@@ -9,7 +9,8 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// Forms of the server's ids.
+// These constants describe the server's ids: a prefix, the time in hexadecimal, and random
+// characters.
 const (
 	messagePrefix = "msg_"
 	partPrefix    = "prt_"
@@ -17,14 +18,14 @@ const (
 
 	timeDigits  = 12
 	entryDigits = 14
-	// idsPerMillisecond is how many ids of one millisecond can be sorted.
+	// idsPerMillisecond is how many ordered ids fit into one millisecond.
 	idsPerMillisecond = 1 << 12
-	// maxStepBack is how far the clock can go back while the ids still rise.
+	// maxStepBack is how far the clock may go back while the ids keep increasing.
 	maxStepBack = time.Minute
 )
 
-// sequence returns the part of the ids that decides their order. The zero value is
-// ready.
+// sequence generates the time part of message ids, which decides their order. It is safe for
+// concurrent use, and the zero value is ready.
 type sequence struct {
 	mu   sync.Mutex
 	last uint64
@@ -43,13 +44,14 @@ func (s *sequence) next(now time.Time) uint64 {
 	return n
 }
 
-// messageID returns the id of a message. Like the server, it uses 48 bits of the time.
+// messageID builds the id of a message from a number of the sequence and the id of its entry. Like
+// the server, it uses 48 bits of that number.
 func messageID(n uint64, entryID string) string {
 	return fmt.Sprintf("%s%0*x%s", messagePrefix, timeDigits, n&(1<<48-1), entrySuffix(entryID))
 }
 
-// entrySuffix returns the end of an entry's id, which is random, in the characters of the
-// server.
+// entrySuffix returns the last entryDigits letters and digits of an entry's id, which are random.
+// All message ids of the entry end with them.
 func entrySuffix(entryID string) string {
 	plain := strings.Map(func(r rune) rune {
 		if r >= '0' && r <= '9' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' {
@@ -63,7 +65,7 @@ func entrySuffix(entryID string) string {
 	return plain[len(plain)-entryDigits:]
 }
 
-// isMessageID reports whether an id was made by messageID.
+// isMessageID reports whether an id has the prefix and the length that messageID gives.
 func isMessageID(id string) bool {
 	return strings.HasPrefix(id, messagePrefix) && len(id) == len(messagePrefix)+timeDigits+entryDigits
 }
@@ -73,8 +75,8 @@ func partID(messageID string) string {
 	return partPrefix + strings.TrimPrefix(messageID, messagePrefix)
 }
 
-// existingMessageID returns the id that the next send already has, or an empty string. Only a
-// pending entry gets a new number and a new id.
+// existingMessageID returns the message id of the entry's open attempt, which the next send must
+// reuse. It returns "" if there is none, as for a pending entry.
 func existingMessageID(entry outbox.Entry) string {
 	if entry.Status != outbox.StatusPending && entry.Deliverer == Kind && isMessageID(entry.PeerID) {
 		return entry.PeerID

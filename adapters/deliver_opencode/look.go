@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// readTimeout is the limit for one check. A server that is starting may never answer its
-// first requests.
+// readTimeout limits each GET request. A server that is starting may never respond to its first
+// requests.
 const readTimeout = 5 * time.Second
 
 // messageState is what a check has found out about a message.
@@ -24,8 +24,8 @@ const (
 	absent                // there is no such message
 )
 
-// checkMessage asks for the message of a send. The error says why the result is unknown, or
-// what is missing.
+// checkMessage fetches a message by its id from version 1, and returns its state. For any state but
+// stored, the error explains it.
 func (s client) checkMessage(ctx context.Context, session, id string) (messageState, error) {
 	a, err := s.do(ctx, http.MethodGet, sessionPath(session)+"/message/"+url.PathEscape(id), nil, readTimeout, noLeaseCheck)
 	if err != nil {
@@ -45,8 +45,9 @@ func (s client) checkMessage(ctx context.Context, session, id string) (messageSt
 	return m.state()
 }
 
-// findMessageOfEntry searches the session for a message of any send of an entry. If the session is
-// too long for one answer, the result is unknown.
+// findMessageOfEntry searches a session of version 1 for a message from any send of an entry. Its
+// results are those of checkMessage. If the session is too long for one response, the state is
+// unknown.
 func (s client) findMessageOfEntry(ctx context.Context, session, entryID string) (messageState, error) {
 	a, err := s.do(ctx, http.MethodGet, sessionPath(session)+"/message", nil, readTimeout, noLeaseCheck)
 	if err != nil {
@@ -67,11 +68,11 @@ func (s client) findMessageOfEntry(ctx context.Context, session, entryID string)
 	return absent, errors.New("opencode has no message of the entry")
 }
 
-// message is a message as the server shows it.
+// message is a message as version 1 returns it.
 type message struct {
 	Info struct {
 		ID       string                                        `json:"id"`
-		ParentID string                                        `json:"parentID"` // the prompt of an answer
+		ParentID string                                        `json:"parentID"` // in a reply, the id of its prompt
 		Agent    string                                        `json:"agent"`
 		Model    struct{ ProviderID, ModelID, Variant string } `json:"model"`
 	} `json:"info"`
@@ -85,4 +86,5 @@ func (m message) state() (messageState, error) {
 	return stored, nil
 }
 
+// noLeaseCheck replaces the check of the lease for requests that are not part of sending a prompt.
 func noLeaseCheck() error { return nil }

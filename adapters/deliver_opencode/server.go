@@ -16,25 +16,25 @@ import (
 	"github.com/tundish-go/tundish/adapters/internal/httpsend"
 )
 
-// Limits of a request.
+// These limits apply to each request.
 const (
 	dialTimeout  = 10 * time.Second // with the TLS handshake
-	maxBodyBytes = 4 << 20          // a message with the longest text, escaped, and additions of plugins
+	maxBodyBytes = 4 << 20          // enough for a message with the longest text, escaped, and what plugins add to it
 )
 
 // defaultUser is the user name that the server expects by default.
 const defaultUser = "opencode"
 
-// Options are options of New and NewVerifier. The zero value is for a server without a
+// Options are the options of New and NewVerifier. The zero value is for a server without a
 // password.
 type Options struct {
-	// Login returns the user, "opencode" if empty, and the password, or an empty one
-	// for none. It is called before each request. Nil means no password. After an
-	// error, the request is not sent. The error must not contain the password.
+	// Login returns the credentials, and is called before each request. An empty user means
+	// "opencode". An empty password, or a nil function, means no authentication. If it returns an
+	// error, the request is not sent. That error must not contain the password.
 	Login func() (user, password string, err error)
 }
 
-// client sends requests to a server.
+// client sends requests to one opencode server.
 type client struct {
 	address string
 	login   func() (string, string, error)
@@ -47,17 +47,17 @@ func newClient(text string, options Options) (client, error) {
 	return client{address: address, login: options.Login, dialer: dialer}, err
 }
 
-// response is an answer of the server.
+// response is an HTTP response whose body has been read.
 type response struct {
 	status int
 	header http.Header
 	body   []byte // up to maxBodyBytes, or until the connection broke
 
-	secrets []string // the server may have sent them back
+	secrets []string // the request's credentials, which the server may have echoed
 }
 
-// do sends one request and returns its answer within limit. It calls held right before
-// the first byte.
+// do sends one request, and returns its response within timeout. It calls checkLease right before
+// the first byte. If nothing was sent, the error is an *httpsend.UnsentError.
 func (s client) do(ctx context.Context, method, path string, body []byte, timeout time.Duration, checkLease func() error) (response, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -77,11 +77,11 @@ func (s client) do(ctx context.Context, method, path string, body []byte, timeou
 	return response{raw.StatusCode, raw.Header, content, secrets}, nil
 }
 
-// newRequest returns the request, and the secrets in it.
+// newRequest builds a request. It also returns the secrets in it, which no error may show.
 func (s client) newRequest(ctx context.Context, method, path string, body []byte) (*http.Request, []string, error) {
 	var content io.Reader
 	if body != nil {
-		content = io.NopCloser(bytes.NewReader(body)) // it cannot be read a second time
+		content = io.NopCloser(bytes.NewReader(body)) // cannot be rewound, so the transport cannot repeat it
 	}
 	request, err := http.NewRequestWithContext(ctx, method, s.address+path, content)
 	if err != nil {
@@ -110,7 +110,7 @@ func (s client) newRequest(ctx context.Context, method, path string, body []byte
 	return request, []string{password, base64.StdEncoding.EncodeToString([]byte(user + ":" + password))}, nil
 }
 
-// redactSecrets removes secrets from an error. The server may have sent them back.
+// redactSecrets replaces an error whose text contains a secret, in case the server has echoed one.
 func redactSecrets(err error, secrets []string) error {
 	if containsSecret(err.Error(), secrets) {
 		return errors.New("opencode gave no answer that can be shown")

@@ -15,14 +15,14 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// session is a session as the server shows it. Agent and Model are empty until one was
+// session is a session as the server returns it. Agent and Model are empty until they have been
 // chosen.
 type session struct {
 	ID    string   `json:"id"`
 	Agent string   `json:"agent"`
 	Model modelRef `json:"model"`
 
-	version2 bool // of the server
+	version2 bool // the server has version 2 or later
 }
 
 // modelRef is the form in which both versions show the model of a session.
@@ -32,9 +32,9 @@ type modelRef struct {
 	Variant    string `json:"variant,omitempty"`
 }
 
-// getSession asks for a session, and so finds out the version of the server. The version is
-// not remembered, because a server can be upgraded while a worker runs. Errors are
-// classified as those of a send that has not begun.
+// getSession fetches a session, and finds out the server's version on the way. The version is not
+// cached, because a server can be upgraded while a worker runs. An error is never ambiguous,
+// because the prompt has not been sent yet.
 func (s client) getSession(ctx context.Context, id string, checkLease func() error) (session, error) {
 	var found session
 	a, err := s.do(ctx, http.MethodGet, sessionPath(id), nil, readTimeout, checkLease)
@@ -44,20 +44,21 @@ func (s client) getSession(ctx context.Context, id string, checkLease func() err
 	if a.decodeInto(&found) && found.ID == id {
 		return found, nil
 	}
-	// Version 1 has routes under /api too, but they lead to another conversation.
+	// Version 1 has routes under /api too, but they address a different conversation. So the
+	// version is checked before those routes are used.
 	info, err := s.do(ctx, http.MethodGet, "/api/info", nil, readTimeout, checkLease)
 	switch {
 	case err != nil:
 		return session{}, outbox.Transient(err)
 	case info.isVersion2():
 		return s.getSessionV2(ctx, id, checkLease)
-	case a.status == http.StatusOK: // the page of the web client, which needs no password
+	case a.status == http.StatusOK: // the web client's page, which needs no password, so the other response says more
 		return session{}, info.unexpected("the session")
 	}
 	return session{}, a.unexpected("the session")
 }
 
-// inheritFromLastPrompt fills in the agent and the model of a session of version 1 from its last
+// inheritFromLastPrompt returns a session of version 1 with the agent and the model of its last
 // prompt. A forked session shows neither until it gets a prompt of its own.
 func (s client) inheritFromLastPrompt(ctx context.Context, target session, checkLease func() error) (session, error) {
 	path := sessionPath(target.ID) + "/message"
@@ -66,7 +67,7 @@ func (s client) inheritFromLastPrompt(ctx context.Context, target session, check
 		return target, err
 	}
 	last := newest[len(newest)-1]
-	if parent := last.Info.ParentID; parent != "" { // an answer, which may be of an internal agent
+	if parent := last.Info.ParentID; parent != "" { // a reply, which may come from an internal agent, so use its prompt
 		if err := s.getJSON(ctx, path+"/"+url.PathEscape(parent), "the session's last prompt", &last, checkLease); err != nil {
 			return target, err
 		}
@@ -76,7 +77,8 @@ func (s client) inheritFromLastPrompt(ctx context.Context, target session, check
 	return target, nil
 }
 
-// getJSON stores the JSON at a path in result. wanted names it in an error.
+// getJSON fetches a path, and decodes the response into result. Wanted describes the expected
+// content for an error.
 func (s client) getJSON(ctx context.Context, path, wanted string, result any, checkLease func() error) error {
 	a, err := s.do(ctx, http.MethodGet, path, nil, readTimeout, checkLease)
 	if err != nil {
@@ -88,7 +90,7 @@ func (s client) getJSON(ctx context.Context, path, wanted string, result any, ch
 	return nil
 }
 
-// isVersion2 reports whether an answer of /api/info names version 2 or a later one.
+// isVersion2 reports whether a response from /api/info names version 2 or a later one.
 func (a response) isVersion2() bool {
 	var info struct {
 		Version string `json:"version"`
@@ -101,13 +103,14 @@ func (a response) isVersion2() bool {
 	return err == nil && n >= 2
 }
 
-// decodeInto reports whether the answer is a success with JSON, which it stores in result.
+// decodeInto decodes the body into result. It reports false unless the status is 200 and the body
+// is fitting JSON.
 func (a response) decodeInto(result any) bool {
 	return a.status == http.StatusOK && json.Unmarshal(a.body, result) == nil
 }
 
-// unexpected returns the error for an answer that is not the wanted one. It is for requests
-// that precede the prompt, so the outcome is never unknown.
+// unexpected returns the marked error for a response that is not the wanted one. It is for requests
+// other than the prompt, so the error is never ambiguous.
 func (a response) unexpected(wanted string) error {
 	err := a.classify(time.Now())
 	if err == nil {
@@ -119,7 +122,8 @@ func (a response) unexpected(wanted string) error {
 	return err
 }
 
-// postPrompt sends a prompt, and returns the answer if the server has accepted it.
+// postPrompt sends a prompt. The error is nil if the server has accepted it, and is otherwise
+// marked with the outcome.
 func (s client) postPrompt(ctx context.Context, path string, prompt any, checkLease func() error) (response, error) {
 	body, err := json.Marshal(prompt)
 	if err != nil {

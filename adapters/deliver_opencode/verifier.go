@@ -12,35 +12,34 @@ import (
 )
 
 const (
-	// textlessGap is the minimum time between two checks that prove that a message stays
-	// without its text. The server may only be slow.
+	// textlessGap is the minimum time between the two checks that prove that a message will stay
+	// without its text. It is long, because the server may just be slow.
 	textlessGap = 30 * time.Second
-	// maxMisses is how many first checks are remembered.
+	// maxMisses is how many first misses a Verifier remembers.
 	maxMisses = 4096
 )
 
-// Verifier finds out whether a message is in its session. It is safe for concurrent
-// use.
+// Verifier finds out whether a message is in its session. It is safe for concurrent use.
 //
-// A message is absent if two verifications, far enough apart, do not find it in a
-// session that exists. The time of the first one is remembered here, on a clock that
-// never jumps. Another process starts again.
+// A message counts as absent once two verifications, far enough apart, have missed it in a session
+// that exists. The first miss is remembered in memory, with a monotonic time, so another process
+// starts over.
 type Verifier struct {
 	client client
 	now    func() time.Time
 
-	mu          sync.Mutex
+	mu          sync.Mutex // guards firstMisses
 	firstMisses map[sendKey]miss
 }
 
-// sendKey is one send of an entry.
+// sendKey identifies one send of an entry.
 type sendKey struct {
 	entryID string
 	attempt int
 	peerID  string
 }
 
-// miss is a check that did not find the whole message.
+// miss is a check that found no message, or one without its text.
 type miss struct {
 	at    time.Time // when it ended
 	state messageState
@@ -48,8 +47,8 @@ type miss struct {
 
 func _() delivery.Verifier { return (*Verifier)(nil) }
 
-// NewVerifier returns a verifier for the server at an http or https address. An address
-// with a password or a query is refused with code Invalid.
+// NewVerifier returns a verifier for the server at an http or https address. An address with a
+// password or a query is rejected with code Invalid.
 func NewVerifier(address string, options Options) (*Verifier, error) {
 	s, err := newClient(address, options)
 	if err != nil {
@@ -61,11 +60,10 @@ func NewVerifier(address string, options Options) (*Verifier, error) {
 // Kind is "opencode".
 func (*Verifier) Kind() string { return Kind }
 
-// Verify asks for the message of the last send. If the message has its text, it was
-// delivered. It is absent if two calls did not find it, at least outbox.AbsentGap
-// apart, or found it without its text, 30 seconds apart. The server must know the
-// session each time. For an entry from a restored backup, Verify looks for a message of
-// any send.
+// Verify fetches the message of the last send. The verdict is delivered if the message has its
+// text. It is absent once two calls have found no message, at least outbox.AbsentGap apart, or a
+// message without text, at least 30 seconds apart. The session must exist each time. For an entry
+// from a restored backup, Verify looks for a message from any send.
 func (v *Verifier) Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdict, error) {
 	restored := entry.Status == outbox.StatusPending
 	if !restored && !isMessageID(entry.PeerID) {
@@ -101,8 +99,9 @@ func (v *Verifier) Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdi
 	return outbox.VerdictInconclusive, fmt.Errorf("%w, and is asked once more", reason)
 }
 
-// confirmsAbsence reports whether a check that began at begun is the second one that proves
-// absence. Otherwise it may become the first.
+// confirmsAbsence reports whether a check that began at begun has missed the message in the same
+// way as an earlier one, and long enough after it. If there is no such earlier miss, it records
+// this one as the first.
 func (v *Verifier) confirmsAbsence(key sendKey, state messageState, begun time.Time) bool {
 	gap := outbox.AbsentGap
 	if state == textless {
@@ -129,8 +128,8 @@ func (v *Verifier) forget(key sendKey) {
 	delete(v.firstMisses, key)
 }
 
-// evictOldestMiss forgets the oldest check if there are too many. Its send then needs another
-// one.
+// evictOldestMiss forgets the oldest miss if there are maxMisses. That send then needs one more
+// check. The caller holds v.mu.
 func (v *Verifier) evictOldestMiss() {
 	if len(v.firstMisses) < maxMisses {
 		return

@@ -17,7 +17,7 @@ type input struct {
 	ID string `json:"id"`
 }
 
-// envelope is the envelope of version 2's answers.
+// envelope wraps the content of each response of version 2.
 type envelope[T any] struct {
 	Data T `json:"data"`
 }
@@ -38,7 +38,7 @@ func (s client) getSessionV2(ctx context.Context, id string, checkLease func() e
 	return found.Data, nil
 }
 
-// deliverV2 sends a prompt to version 2, which answers after it has stored it.
+// deliverV2 sends a prompt to version 2, which responds only after it has stored the prompt.
 func (s client) deliverV2(ctx context.Context, entry outbox.Entry, target session, model json.RawMessage, checkLease func() error) error {
 	if model != nil && !target.Model.matches(model) {
 		if err := s.switchModel(ctx, entry.SessionID, toModelRef(model), checkLease); err != nil {
@@ -56,7 +56,7 @@ func (s client) deliverV2(ctx context.Context, entry outbox.Entry, target sessio
 	return nil
 }
 
-// switchModel sets the model of a session. A prompt of version 2 cannot name one.
+// switchModel sets the model of a session, because a prompt of version 2 cannot name one.
 func (s client) switchModel(ctx context.Context, session string, model modelRef, checkLease func() error) error {
 	body := []byte(domain.JSON(map[string]modelRef{"model": model}))
 	a, err := s.do(ctx, http.MethodPost, sessionPathV2(session)+"/model", body, promptTimeout, checkLease)
@@ -69,8 +69,9 @@ func (s client) switchModel(ctx context.Context, session string, model modelRef,
 	return nil
 }
 
-// checkPromptV2 looks for an entry's prompt. A prompt moves from the session's inbox to its
-// messages, so they are read in that order.
+// checkPromptV2 returns the state of an entry's prompt at version 2, as checkMessage does for
+// version 1. A prompt moves from the session's inbox to its messages, so they are read in that
+// order.
 func (s client) checkPromptV2(ctx context.Context, entry outbox.Entry) (messageState, error) {
 	var waiting envelope[[]input]
 	if err := s.getJSON(ctx, sessionPathV2(entry.SessionID)+"/inbox", "the session's inbox", &waiting, noLeaseCheck); err != nil {
@@ -87,6 +88,7 @@ func (s client) checkPromptV2(ctx context.Context, entry outbox.Entry) (messageS
 	return state, err
 }
 
+// checkMessageV2 is checkMessage for version 2.
 func (s client) checkMessageV2(ctx context.Context, session, id string) (messageState, error) {
 	a, err := s.do(ctx, http.MethodGet, sessionPathV2(session)+"/message/"+url.PathEscape(id), nil, readTimeout, noLeaseCheck)
 	if err != nil {

@@ -1,6 +1,6 @@
-// Package payload converts published JSON to the canonical form that is stored. It
-// implements ports.Payloads with the jsontext tokenizer. The application decides about
-// size limits.
+// Package payload validates published JSON, and converts it to the canonical form that is stored.
+// It implements ports.Payloads with the jsontext tokenizer; size limits are left to the
+// application. Start reading at [Codec.Canonical].
 package payload
 
 import (
@@ -27,8 +27,8 @@ func New() Codec { return Codec{} }
 func (Codec) Canonical(raw []byte, maxDepth int) ([]byte, error) {
 	tooDeepAt := findTooDeep(raw, maxDepth)
 	if tooDeepAt >= 0 {
-		// The rest cannot matter: either the text before the bracket is invalid, which
-		// is the earlier mistake, or the depth is.
+		// The rest of the text cannot matter. Either there is a syntax error before this bracket,
+		// or the depth is the first error.
 		raw = raw[:tooDeepAt+1]
 	}
 	out, err := canonicalize(raw)
@@ -51,8 +51,8 @@ func (Codec) Canonical(raw []byte, maxDepth int) ([]byte, error) {
 	return nil, explainSyntaxError(raw, syntax)
 }
 
-// canonicalize writes raw into one buffer with a quarter of free space. With less, the
-// encoder would copy the text to a larger buffer, and a payload may be large.
+// canonicalize returns raw as compact JSON. A payload may be large, so the buffer has enough spare
+// capacity that the encoder, which wants a quarter of it free, never copies it.
 func canonicalize(raw []byte, opts ...jsontext.Options) ([]byte, error) {
 	out := bytes.NewBuffer(make([]byte, 0, len(raw)+len(raw)/2+64))
 	if err := jsontext.NewEncoder(out, opts...).WriteValue(raw); err != nil {
@@ -61,8 +61,8 @@ func canonicalize(raw []byte, opts ...jsontext.Options) ([]byte, error) {
 	return bytes.TrimSuffix(out.Bytes(), []byte("\n")), nil
 }
 
-// findTooDeep returns the offset of the first bracket that is deeper than maxDepth, or -1.
-// The result has no meaning after a syntax error.
+// findTooDeep returns the offset of the first bracket that is nested deeper than maxDepth, or -1.
+// An offset behind a syntax error has no meaning.
 func findTooDeep(raw []byte, maxDepth int) int {
 	maxDepth = min(maxDepth, 10_000)
 	depth := 0

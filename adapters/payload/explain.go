@@ -15,7 +15,7 @@ import (
 	"github.com/tundish-go/tundish/ports"
 )
 
-// depthError says that the bracket at offset is too deep.
+// depthError returns the error for the bracket at offset, which is nested too deeply.
 func depthError(offset, maxDepth int) *ports.PayloadError {
 	return &ports.PayloadError{
 		Offset: int64(offset),
@@ -23,8 +23,8 @@ func depthError(offset, maxDepth int) *ports.PayloadError {
 	}
 }
 
-// explainSyntaxError says what is wrong with raw in the words of the tokenizer, and for the usual
-// mistakes what to do.
+// explainSyntaxError turns the tokenizer's error into a PayloadError, and adds a remedy for the
+// common mistakes.
 func explainSyntaxError(raw []byte, syntax *jsontext.SyntacticError) *ports.PayloadError {
 	fault := &ports.PayloadError{Offset: syntax.ByteOffset, Reason: syntax.Err.Error()}
 	before, rest := raw[:syntax.ByteOffset], raw[syntax.ByteOffset:]

@@ -7,12 +7,12 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// member is a field of an object in canonical text: text[name:value] has the quoted
-// name with its colon, text[value:end] the value.
+// member holds the offsets of an object's field in canonical text: text[name:value] is the quoted
+// name with its colon, and text[value:end] is the value.
 type member struct{ name, value, end int }
 
-// repeatingObject is an object that repeats a name. Its members have the order of the first name
-// and the value of the last one.
+// repeatingObject is an object that repeats a name. Members has each name once, at the position of
+// its first occurrence and with the value of its last.
 type repeatingObject struct {
 	start, end int
 	members    []member
@@ -23,13 +23,13 @@ type frame struct {
 	start   int
 	index   map[string]int // index in members by name; nil for an array
 	members []member
-	open    int // the member whose value comes next
-	repeats bool
+	open    int  // the index of the member whose value comes next
+	repeats bool // a name has occurred twice
 }
 
-// dropRepeatedNames rewrites canonical text with repeated names. Each name keeps its first
-// place and its last value, at every depth (PUB-1). The text must be valid, and not
-// deeper than Canonical allows.
+// dropRepeatedNames rewrites canonical text so that no object repeats a name. Each name keeps its
+// first position and its last value, at every depth (PUB-1). The text must be valid, and no deeper
+// than Canonical allows.
 func dropRepeatedNames(text []byte) []byte {
 	r := rewriter{text: text, objects: findRepeatingObjects(text)}
 	return r.appendSpan(make([]byte, 0, len(text)), 0, len(text))

@@ -1,5 +1,7 @@
-// Package config reads tundish's configuration file: where the database is, what each
-// queue keeps, and what the outbox does. The file keys.go lists the keys.
+// Package config reads tundish's configuration file: where the database is, how long queues keep
+// their items, and the settings of the outbox, webhooks, the poller and notifications. Start
+// reading at keys.go, which lists the keys. value.go reads the YAML and builds errors that name the
+// file, the line and the key.
 package config
 
 import (
@@ -19,25 +21,26 @@ import (
 )
 
 const (
-	// DefaultDatabase is where the database is when nothing says otherwise (CFG-2).
+	// DefaultDatabase is the path of the database if neither a flag nor the configuration names one
+	// (CFG-2).
 	DefaultDatabase = "~/.local/state/tundish/tundish.db"
 
 	defaultFile  = "~/.config/tundish/config.yml"
-	maxFileBytes = 1 << 20 // a configuration is written by hand
+	maxFileBytes = 1 << 20 // far more than anybody writes by hand
 )
 
 // Config is a configuration. The zero value means that nothing is set, as without a file
 // (CFG-2).
 type Config struct {
-	// Database is the path from the file: absolute, or relative to the working
-	// directory when the file's own path is. It may also be the address of a server.
-	// Empty means the default.
+	// Database is the path of the database, or the address of a server. Empty means the default. A
+	// relative path in the file has been joined with the file's folder, so it is relative only if
+	// the file's own path is.
 	Database string
-	// Password was in the address, and is not in Database.
+	// Password is the password of the server's address. It has been removed from Database.
 	Password string
 	// ContainerOnly says that a container's host never opens the database (STO-5).
 	ContainerOnly bool
-	// Queues has the queues that the file lists.
+	// Queues holds the retention limits of the queues that the file lists.
 	Queues map[string]inbox.Retention
 	Outbox Outbox
 	Listen Listen
@@ -45,8 +48,8 @@ type Config struct {
 	Notify Notify
 }
 
-// Retention returns the limits of a queue. A queue in the file has only the limits that
-// are there (CFG-2).
+// Retention returns the limits of a queue. A queue that the file lists has only the limits given
+// there, and any other queue has the defaults (CFG-2).
 func (c *Config) Retention(queue string) inbox.Retention {
 	if limits, listed := c.Queues[queue]; listed {
 		return limits
@@ -84,6 +87,8 @@ func Load(path string, home func() (string, error)) (Config, error) {
 	return Config{}, &domain.Error{Code: domain.IO, Text: "the configuration cannot be read", Err: err}
 }
 
+// parse reads the text of a configuration. File is its path, for errors and for relative paths, and
+// mode is its file mode.
 func parse(file string, text []byte, mode fs.FileMode, home func() (string, error)) (c Config, err error) {
 	root, err := parseDocument(file, text)
 	if err == nil {
@@ -99,6 +104,8 @@ func parse(file string, text []byte, mode fs.FileMode, home func() (string, erro
 	return c, addInvisibleCharacterHint(err, text)
 }
 
+// readFile returns the content and the mode of a file. It reads one byte more than maxFileBytes, so
+// that the caller can detect a file that is too long.
 func readFile(path string) ([]byte, fs.FileMode, error) {
 	file, err := home.Open(path)
 	if err != nil {
@@ -116,7 +123,7 @@ func readFile(path string) ([]byte, fs.FileMode, error) {
 	return text, info.Mode(), err
 }
 
-// databasePath returns the path in a text of the file (CFG-3).
+// databasePath checks and resolves the value of the key database, if it is a path (CFG-3).
 func databasePath(text, file string, home func() (string, error)) (string, error) {
 	switch {
 	case address.CheckPath(text) != nil:
@@ -133,8 +140,8 @@ func databasePath(text, file string, home func() (string, error)) (string, error
 	return resolvePath(text, file, home)
 }
 
-// resolvePath returns the path in a text of the file. A relative path begins in the folder
-// of the configuration.
+// resolvePath resolves a path that is written in the configuration file. It expands ~/, and takes a
+// relative path as relative to the file's folder.
 func resolvePath(text, file string, home func() (string, error)) (string, error) {
 	switch {
 	case strings.HasPrefix(text, "~/"):
@@ -147,9 +154,9 @@ func resolvePath(text, file string, home func() (string, error)) (string, error)
 	return filepath.Join(filepath.Dir(file), text), nil
 }
 
-// Unexpanded returns an error for a path with a part that only a shell expands, such as
-// $HOME or ~ann. It would become the name of a folder. tundish does not expand it either,
-// because a hook has another environment than the user's shell, and would use another
+// Unexpanded returns an error for a path with a part that only a shell would expand, such as $HOME
+// or ~ann. Taken literally, that part would become the name of a folder. tundish does not expand
+// it, because a hook has a different environment than the user's shell, and would open a different
 // database (CFG-3).
 func Unexpanded(path string) error {
 	for i, part := range strings.Split(filepath.ToSlash(path), "/") {
@@ -160,7 +167,7 @@ func Unexpanded(path string) error {
 	return nil
 }
 
-// startsWithShellVariable reports whether a name begins like a variable of a shell.
+// startsWithShellVariable reports whether a name begins like $NAME or ${NAME}.
 func startsWithShellVariable(name string) bool {
 	if len(name) < 2 || name[0] != '$' {
 		return false

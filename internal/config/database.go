@@ -7,8 +7,8 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// readDatabase reads a path or an address. It takes the password out of an address at once,
-// so that nothing can show or store it by mistake (SRV-1).
+// readDatabase reads the key database, which is a path or a server's address. It removes the
+// password from an address at once, so that nothing can show or store it by mistake (SRV-1).
 func (c *Config) readDatabase(v value, home func() (string, error)) error {
 	return readScalar(v, &c.Database, "", "a path", func(text string) (database string, err error) {
 		if !address.Is(text) {
@@ -19,7 +19,8 @@ func (c *Config) readDatabase(v value, home func() (string, error)) error {
 	})
 }
 
-// checkPasswordIsPrivate refuses a password in a file that is open to others.
+// checkPasswordIsPrivate returns an error if the file has a password and other users have access to
+// it.
 func (c *Config) checkPasswordIsPrivate(root value, mode fs.FileMode) error {
 	if c.Password == "" || !win.Shared(mode) {
 		return nil

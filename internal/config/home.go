@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// UnderHome replaces a leading ~/ with the home folder. Shells do this too, but not in
-// --db=~/x.db (CFG-3).
+// UnderHome replaces a leading ~/ in a path with the home folder. Shells do that too, but not in an
+// argument such as --db=~/x.db (CFG-3).
 func UnderHome(path string, home func() (string, error)) (string, error) {
 	rest, short := strings.CutPrefix(path, "~/")
 	if !short {

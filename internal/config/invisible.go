@@ -9,8 +9,9 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
-// addInvisibleCharacterHint adds to the error of a file the first mistake that an editor does not show. The
-// error itself is often about another line (IN-1).
+// addInvisibleCharacterHint gives an error that has no remedy yet one that names the file's first
+// invisible mistake, such as a tab or a no-break space. Such a character often causes an error that
+// points at another line (IN-1).
 func addInvisibleCharacterHint(err error, text []byte) error {
 	configErr, ok := errors.AsType[*domain.Error](err)
 	if !ok || configErr.Remedy != "" {
@@ -25,6 +26,8 @@ func addInvisibleCharacterHint(err error, text []byte) error {
 	return err
 }
 
+// findInvisibleCharacter names the first character in a line that is wrong but hard to see, and its
+// remedy. It ignores comments. Both results are empty if there is none.
 func findInvisibleCharacter(line string) (name, remedy string) {
 	if strings.HasPrefix(strings.TrimLeft(line, " "), "\t") {
 		return "a tab at its start", "indent it with spaces"

@@ -13,34 +13,36 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// Outbox is the part of the file about the outbox. Zero means the default (OUT-16).
+// Outbox holds the settings under the key outbox. A zero field means its default (OUT-16).
 type Outbox struct {
 	outbox.Config
-	Drain  time.Duration // how long a worker waits for its sends at the end
+	Drain  time.Duration // how long a worker waits for its sends at shutdown
 	Routes []Route
-	value
+	value  // its place in the file, for Wrong
 }
 
 // Route says how the prompts of some workspaces are delivered.
 type Route struct {
 	Workspace  string // a pattern; empty matches everything
-	Deliver    string // such as exec:PROGRAM, as it was written; so are the next two
+	Deliver    string // a SPEC such as exec:PROGRAM, not parsed yet; so are Verify and Ledger
 	Verify     string
 	Ledger     string
 	Idempotent bool
 	Order      outbox.Order
-	value
+	value      // its place in the file, for Wrong
 }
 
-// keys are the names that a mapping may have. The type of into decides which values a key
-// accepts: see value.read.
+// keys lists the keys that a mapping may have.
 type keys []key
 
+// key is one key of a mapping. The type of target decides which values it accepts, and where they
+// go: see value.read.
 type key struct {
 	name   string
 	target any
 }
 
+// read reads the value of the key with that name, or returns an error that lists the known keys.
 func (k keys) read(name string, v value) error {
 	names := make([]string, len(k))
 	for i, known := range k {
@@ -52,6 +54,7 @@ func (k keys) read(name string, v value) error {
 	return v.errorf("this key is not known; known here are %s", strings.Join(names, ", "))
 }
 
+// keys returns the keys at the top level of the file.
 func (c *Config) keys(home func() (string, error)) keys {
 	return keys{
 		{"format", func(v value) error {
@@ -81,8 +84,8 @@ func (c *Config) keys(home func() (string, error)) keys {
 	}
 }
 
-// keys returns the settings of the domain, which has their defaults and limits, and those
-// that only a worker needs.
+// keys returns the keys under outbox. Most come from domain/outbox, which also has their defaults
+// and limits.
 func (o *Outbox) keys() keys {
 	var all keys
 	for _, s := range outbox.Settings(&o.Config) {
@@ -119,8 +122,8 @@ func (r *Route) keys() keys {
 	}
 }
 
-// Check returns the error of the outbox's rules, with the line of the key. Load does not
-// call it, so that the inbox works even if the outbox cannot.
+// Check validates the outbox's settings, and returns an error with the line of the first invalid
+// one. Load does not call it, so that the inbox works even if the outbox is misconfigured.
 func (o *Outbox) Check() error {
 	_, err := o.Complete()
 	if field, ok := errors.AsType[*outbox.FieldError](err); ok {

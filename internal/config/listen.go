@@ -12,10 +12,10 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 )
 
-// Listen is the part of the file about webhooks.
+// Listen holds the settings under the key listen, which are about webhooks.
 type Listen struct {
-	// Hosts are names, in lower case, for which requests may come besides those of this
-	// machine.
+	// Hosts lists the host names, in lower case, that a request may be addressed to besides the
+	// loopback names.
 	Hosts    []string
 	Webhooks []Webhook // in the order of the file
 }
@@ -25,7 +25,7 @@ type Webhook struct {
 	Sender     string // github, gitlab, slack or json
 	Queue      string
 	SecretFile string // a path, or empty if the key is missing
-	value
+	value             // its place in the file, for Wrong
 }
 
 func (l *Listen) keys(home func() (string, error)) keys {
@@ -57,8 +57,8 @@ func (l *Listen) keys(home func() (string, error)) keys {
 	return all
 }
 
-// Secret reads the secret, without the newline at the end of the file. It is never empty
-// (HOOK-IN-3).
+// Secret reads the webhook's secret from its file, without surrounding white space. An empty secret
+// is an error (HOOK-IN-3).
 func (w *Webhook) Secret() (string, error) {
 	if w.SecretFile == "" {
 		return "", w.Wrong("secret_file", "the key is missing; name a file with the secret")
@@ -80,7 +80,7 @@ func (w *Webhook) Secret() (string, error) {
 func (l *Listen) Check() (errs []error) {
 	for _, hook := range l.Webhooks {
 		if info, err := os.Stat(hook.SecretFile); err == nil && info.Mode()&os.ModeNamedPipe != 0 {
-			continue // reading it would wait, and take the secret away from listen
+			continue // reading a named pipe would block, and would consume the secret that listen needs
 		}
 		if _, err := hook.Secret(); err != nil {
 			errs = append(errs, fmt.Errorf("tundish listen would not start: %w", err))

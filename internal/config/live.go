@@ -10,18 +10,19 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Live follows a configuration file, for the settings that a running process must keep up with. It
-// is safe for concurrent use.
+// Live provides the settings that a running process must keep up to date, by reloading the
+// configuration file when it changes. It is safe for concurrent use.
 type Live struct {
 	path func() string
 	home func() (string, error)
 
-	mu         sync.Mutex
+	mu         sync.Mutex // guards the fields below
 	settings   Config
-	loadedFile fs.FileInfo // nil before the first look
+	loadedFile fs.FileInfo // the file as it was at the last reload; nil before the first
 }
 
-// Follow returns the Live for settings that Load has returned for path and home. It reads nothing.
+// Follow returns a Live that starts with the settings that Load has returned for path and home. It
+// does not read the file yet.
 func Follow(settings Config, path string, home func() (string, error)) *Live {
 	return &Live{settings: settings, home: home, path: sync.OnceValue(func() string {
 		file, err := UnderHome(cmp.Or(path, defaultFile), home)
@@ -32,15 +33,16 @@ func Follow(settings Config, path string, home func() (string, error)) *Live {
 	})}
 }
 
-// Owner names the configuration among all that use a database, by its host and its path (RET-5).
+// Owner returns HOST:PATH, which identifies this configuration among all that use the same database
+// (RET-5).
 func (l *Live) Owner() string {
-	host, _ := os.Hostname() // the path alone is still a name
+	host, _ := os.Hostname() // without a host name, the path must do
 	absolute, _ := filepath.Abs(l.path())
 	return host + ":" + cmp.Or(absolute, l.path())
 }
 
-// Retention returns the current limits of a queue. With those from its start, a process would end
-// a limit that was added since, and delete what it keeps (RET-5).
+// Retention returns the current limits of a queue. A process that kept using the limits from its
+// start would override those that were set since, and delete items that they keep (RET-5).
 func (l *Live) Retention(queue string) inbox.Retention {
 	settings := l.current()
 	return settings.Retention(queue)
@@ -55,8 +57,9 @@ func (l *Live) Configured(queue string) bool {
 // Password returns the current password of the database (SRV-3).
 func (l *Live) Password() string { return l.current().Password }
 
-// current reads the file again if it has changed. The last settings stay while it is missing or
-// broken, or names another database. A pipe can be read only once.
+// current returns the settings, after reloading the file if it has changed. It keeps the previous
+// settings while the file is missing, is invalid or names another database. Only a regular file is
+// reloaded, because a pipe can be read only once.
 func (l *Live) current() Config {
 	l.mu.Lock()
 	defer l.mu.Unlock()

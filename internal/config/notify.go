@@ -8,10 +8,10 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Notify is the part of the file about notifications (NOTIFY-1).
+// Notify holds the settings under the key notify (NOTIFY-1).
 type Notify struct {
 	Command []string // the program and its arguments; nil for none
-	As      string   // whose mail counts; empty for the user whom agents are told to ask
+	As      string   // the name whose mail causes notifications; empty for the user whom agents are told to ask
 }
 
 func (n *Notify) keys(home func() (string, error)) keys {
@@ -39,7 +39,7 @@ func (n *Notify) readCommand(v value, home func() (string, error)) (err error) {
 		}
 		n.Command = append(n.Command, node.Value)
 	}
-	if strings.Contains(n.Command[0], "://") { // the error of each run would repeat the address
+	if strings.Contains(n.Command[0], "://") { // a whole command in one word; each failed run would log its secret address
 		return v.errorf("the first word is not a program; put commas between the words, as in [curl, -d, \"@-\", ADDRESS]")
 	}
 	n.Command[0], err = UnderHome(n.Command[0], home)

@@ -17,19 +17,19 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/address"
 )
 
-// value is a value in the file, with its place.
+// value is a YAML value together with its place in the file, which errors name.
 type value struct {
 	node *yaml.Node // nil for a key that is not there
 	file string     // path of the file
-	line int        // of the key, from 1; 0 when there is no one line
+	line int        // the line of its key, from 1; 0 if an error is about no particular line
 	key  string     // dotted, such as queues.ci.max_age; empty for the whole file
 }
 
-// seconds is a duration of the inbox.
+// seconds is a duration in the inbox's syntax, stored as whole seconds.
 type seconds int64
 
-// parseDocument reads a text with one YAML document. The value has no node if the text has
-// only white space and comments.
+// parseDocument parses a file that must hold one YAML document, and returns its root. The root has
+// no node if the file has only white space and comments.
 func parseDocument(file string, text []byte) (value, error) {
 	root := value{file: file}
 	if err := domain.CheckEncoding("the file", text); err != nil {
@@ -63,7 +63,7 @@ func parseDocument(file string, text []byte) (value, error) {
 	return root, root.errorf("this is not YAML: %s", reason)
 }
 
-// errorf returns the error for a value, with file, line and key (CFG-2).
+// errorf returns an error about the value, which names its file, line and key (CFG-2).
 func (v value) errorf(format string, args ...any) error {
 	place := v.file
 	if v.line > 0 {
@@ -77,11 +77,12 @@ func (v value) errorf(format string, args ...any) error {
 	}
 }
 
-// Wrong returns the error for the value of a key in a mapping.
+// Wrong returns an error about the value of a key in the mapping v. It lets other packages report
+// an invalid setting with its file and line.
 func (v value) Wrong(key, reason string) error { return v.child(key).errorf("%s", reason) }
 
-// child returns the value of a key. If the key is missing, it has the line of the
-// mapping.
+// child returns the value of a key in the mapping v. If the key is missing, the result has no node,
+// and the line of the mapping.
 func (v value) child(key string) value {
 	found := value{file: v.file, line: v.line, key: v.childKey(key)}
 	if !v.isNull() {
@@ -102,7 +103,8 @@ func (v value) childKey(key string) string {
 	return v.key + "." + key
 }
 
-// forEachKey calls do with the names and values of a mapping.
+// forEachKey calls visit with each key and value of a mapping. It returns an error if v is no
+// mapping, or has a key that is repeated or is not plain text.
 func (v value) forEachKey(visit func(name string, child value) error) error {
 	if v.node.Kind != yaml.MappingNode || v.node.ShortTag() != "!!map" {
 		return v.errorf("%s is not a mapping; write names with values, such as format: 1", v.describeDiscreetly())
@@ -125,8 +127,8 @@ func (v value) forEachKey(visit func(name string, child value) error) error {
 	return nil
 }
 
-// read stores the value in the variable that into points at. If into is a list of keys or
-// a function, that reads the value. A key without a value counts as not set.
+// read stores the value in the variable that into points at. Into may also be the keys of a
+// mapping, or a function that reads the value itself. A key without a value counts as not set.
 func (v value) read(into any) (err error) {
 	if v.isNull() {
 		return nil
@@ -160,7 +162,8 @@ func (v value) read(into any) (err error) {
 	return fmt.Errorf("a %T cannot be read", into) // a mistake in keys.go
 }
 
-// readScalar reads a value that must have the tag, unless the tag is empty.
+// readScalar parses a scalar value and stores it in into. If tag is not empty, the value must have
+// that YAML tag. What describes the expected value for an error.
 func readScalar[T any](v value, into *T, tag, what string, parse func(string) (T, error)) error {
 	if v.node.Kind != yaml.ScalarNode || tag != "" && v.node.ShortTag() != tag {
 		return v.errorf("%s is not %s", v.describe(), what)
@@ -173,7 +176,7 @@ func readScalar[T any](v value, into *T, tag, what string, parse func(string) (T
 	return nil
 }
 
-// parsePositive parses a number of at least 1.
+// parsePositive parses a whole number of at least 1.
 func parsePositive[T int | int64](text string) (T, error) {
 	n, err := strconv.ParseInt(text, 10, 64)
 	switch {
@@ -185,14 +188,14 @@ func parsePositive[T int | int64](text string) (T, error) {
 	return T(n), nil
 }
 
-// isNull reports whether there is no value.
+// isNull reports whether the key is missing or has no value.
 func (v value) isNull() bool {
 	return v.node == nil || v.node.Kind == yaml.ScalarNode && v.node.ShortTag() == "!!null"
 }
 
-// describeDiscreetly is describe for a value that was given instead of a list or a mapping. Such a text may be a
-// whole command or a token. So only a short one is repeated, and none where a password is likely
-// (CFG-2.10).
+// describeDiscreetly is describe for a value that stands where a list or a mapping is expected.
+// Such a text may be a whole command or a token. So it is shown only if it is short, and never
+// under keys where a secret is likely (CFG-2.10).
 func (v value) describeDiscreetly() string {
 	const short = 8 // bytes
 	isText := !v.isNull() && v.node.Kind == yaml.ScalarNode
@@ -203,8 +206,8 @@ func (v value) describeDiscreetly() string {
 	return v.describe()
 }
 
-// hideSecrets cuts a text after the host of its first address, or before a user.
-// The path of a chat's webhook is a secret.
+// hideSecrets shortens a text that contains a URL. It cuts the text after the host, because the
+// path of a chat's webhook is a secret, or after the scheme if the URL has a user.
 func hideSecrets(text string) string {
 	if before, rest, isAddress := strings.Cut(text, "://"); isAddress {
 		if strings.Contains(rest, "@") {

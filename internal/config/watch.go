@@ -11,11 +11,12 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// Watch is the part of the file about watching branches on GitHub (WATCH-3).
+// Watch holds the settings under the key watch, which are for the poller of GitHub (WATCH-3).
 type Watch struct {
-	Every time.Duration // zero means the default
+	Every time.Duration // the time between polls; zero means the default
 	Trust []string      // logins; nil only if the file has no such list
-	// Hosts maps names, in lower case, to the address of their API, or to "" for the usual one.
+	// Hosts maps host names, in lower case, to the address of their API, or to "" for the default
+	// address.
 	Hosts map[string]string
 }
 
@@ -56,7 +57,7 @@ func (w *Watch) readHosts(v value) error {
 	})
 }
 
-// checkAPIAddress returns why a token cannot be sent to an address, or "".
+// checkAPIAddress returns why a token must not be sent to an address, or "" if it may.
 func checkAPIAddress(address string) string {
 	scheme, rest, _ := strings.Cut(address, "://")
 	host, _, _ := strings.Cut(rest, "/")
@@ -72,8 +73,8 @@ func checkAPIAddress(address string) string {
 	return ""
 }
 
-// WithTrust returns the text of a configuration that has no watch.trust with that list added.
-// All else stays as it is written; if that cannot be done, it returns an error.
+// WithTrust adds the list watch.trust to the text of a configuration that has none. The rest of the
+// text stays as it is written. It returns an error if the file's layout does not allow that.
 func WithTrust(text []byte, logins []string) ([]byte, error) {
 	root, err := parseDocument("", text)
 	if err != nil {

@@ -1,5 +1,6 @@
-// Package receivers makes what the routes of the outbox name: who gets an entry, and
-// who knows what became of a send.
+// Package receivers builds the deliverers, verifiers and ledgers that the outbox's routes name, and
+// reads their credentials from the environment. It implements routes.Receivers, and is a package of
+// its own because it links HTTP.
 package receivers
 
 import (
@@ -20,8 +21,8 @@ import (
 	"github.com/tundish-go/tundish/ports/delivery"
 )
 
-// The variables that hold the token, or name the file that does; and those of an
-// opencode server, which that reads itself.
+// These environment variables hold the credentials. The last two are the ones that an opencode
+// server reads itself.
 const (
 	varToken     = "TUNDISH_DELIVER_TOKEN"
 	varTokenFile = "TUNDISH_DELIVER_TOKEN_FILE"
@@ -29,13 +30,14 @@ const (
 	varPassword  = "OPENCODE_SERVER_PASSWORD"
 )
 
-// receivers makes what routes name.
+// receivers implements [routes.Receivers] with the adapters.
 type receivers struct {
-	lookupEnv func(name string) (value string, found bool) // in the environment
+	lookupEnv func(name string) (value string, found bool)
 	publish   routes.Publish
 }
 
-// New makes the receivers of a process. Those of form inbox publish by publish.
+// New returns the receivers of this process. Routes of the form inbox:QUEUE deliver through
+// publish.
 func New(publish routes.Publish) routes.Receivers {
 	return receivers{lookupEnv: os.LookupEnv, publish: publish}
 }
@@ -114,10 +116,11 @@ func (receivers) Ledger(rest string) (delivery.LedgerProbe, error) {
 	return deliverexec.NewLedger(rest)
 }
 
-// maxTokenBytes bounds the file of the token.
+// maxTokenBytes is the size limit of the token's file.
 const maxTokenBytes = 64 << 10
 
-// token reads the token again for each send, so that a renewed file counts.
+// token returns the bearer token from the environment or from its file, or "" if neither variable
+// is set. It is called for each send, so that a rotated file takes effect.
 func (r receivers) token() (string, error) {
 	if token, found := r.lookupEnv(varToken); found {
 		if token = strings.TrimSpace(token); token == "" {
@@ -146,7 +149,8 @@ func tokenError(remedy, text string, err error) error {
 	return &domain.Error{Code: domain.Invalid, Text: text, Err: err, Remedy: remedy}
 }
 
-// login is the user and the password of an opencode server.
+// login returns the user and the password for an opencode server. Without opencode's own password
+// variable, the token serves as the password.
 func (r receivers) login() (user, password string, err error) {
 	if password, _ = r.lookupEnv(varPassword); password == "" {
 		password, err = r.token()

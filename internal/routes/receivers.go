@@ -1,5 +1,9 @@
-// Package routes makes the routes of the outbox from the configuration and from --deliver.
-// It links no receiver, so the program tundish can check a configuration.
+// Package routes builds the outbox's routes from the configuration and from --deliver. Start
+// reading at [Maker.Routes].
+//
+// A route names its receiver, verifier and ledger by a SPEC, such as exec:PROGRAM. A SPEC consists
+// of a form and the rest (spec.go). The adapters come in through [Receivers], so the program
+// tundish can check a configuration without linking HTTP.
 package routes
 
 import (
@@ -8,28 +12,28 @@ import (
 	"github.com/tundish-go/tundish/ports/delivery"
 )
 
-// The forms of what a route names.
+// These are the forms of a SPEC.
 const (
 	FormExec     = "exec"
-	FormHTTP     = "http" // https too: the rest is the whole address
+	FormHTTP     = "http" // also for https; the rest is the whole URL
 	FormOpencode = "opencode"
 	FormInbox    = "inbox"
 )
 
-// Receivers makes what routes name. Errors have code Invalid and show no secret.
+// Receivers builds the adapters for SPECs. Its errors have code Invalid and show no secret.
 type Receivers interface {
-	// Deliverer makes the deliverer of a form from the rest of its text.
+	// Deliverer builds the deliverer for a SPEC.
 	Deliverer(form, rest string) (delivery.Deliverer, error)
-	// Verifier makes a verifier of sends of a kind of deliverer: a program, or an
-	// opencode server.
+	// Verifier builds the verifier for a SPEC of the form exec or opencode. Kind is the kind of the
+	// deliverer whose sends it will verify.
 	Verifier(form, rest, kind string) (delivery.Verifier, error)
-	// Ledger makes a probe of a program.
+	// Ledger builds the probe for a SPEC of the form exec.
 	Ledger(rest string) (delivery.LedgerProbe, error)
-	// Check looks, when a worker starts, whether what a form needs is there. A
-	// warning is for what may still come; empty means that all is well.
+	// Check verifies, when a worker starts, that what a SPEC needs is available. It returns a
+	// warning for something that may still appear later, such as a program.
 	Check(form, rest string) (warning string, err error)
 }
 
-// Publish publishes a payload into a queue of the inbox, unless one with that id
-// for duplicates was published before.
+// Publish publishes a payload to a queue of the inbox, unless one with the same dedupe id was
+// published before.
 type Publish func(ctx context.Context, queue, key, dedupe string, payload []byte) error

@@ -11,7 +11,8 @@ import (
 	"github.com/tundish-go/tundish/internal/config"
 )
 
-// CheckConfig checks the outbox in the configuration, as far as that needs no receivers.
+// CheckConfig checks the outbox's settings and the syntax of its routes, without building any
+// adapter.
 func CheckConfig(o config.Outbox) error {
 	if err := o.Check(); err != nil {
 		return err
@@ -35,7 +36,7 @@ func CheckConfig(o config.Outbox) error {
 	return nil
 }
 
-// keyError says which key of a route an error is about.
+// keyError is an error in one key of a route: deliver, verify or ledger.
 type keyError struct {
 	key string
 	error
@@ -43,10 +44,10 @@ type keyError struct {
 
 func (e keyError) Unwrap() error { return e.error }
 
-// Maker makes routes, and remembers what they name.
+// Maker builds routes, and records their SPECs so that Ready can check them.
 type Maker struct {
 	Receivers
-	specs []spec // each once
+	specs []spec // without duplicates
 }
 
 func (m *Maker) parseAndRecord(what, text string, forms ...string) (spec, error) {
@@ -57,8 +58,8 @@ func (m *Maker) parseAndRecord(what, text string, forms ...string) (spec, error)
 	return parsed, err
 }
 
-// Ready checks the receivers before a worker starts. A secret that cannot be read is an
-// error. If something may still be installed, such as a program, it calls warn.
+// Ready checks the SPECs of the built routes before a worker starts. A secret that cannot be read
+// is an error. For something that may still be installed, such as a program, it calls warn.
 func (m *Maker) Ready(warn func(string)) error {
 	for _, s := range m.specs {
 		warning, err := m.Check(s.form, s.rest)
@@ -72,8 +73,8 @@ func (m *Maker) Ready(warn func(string)) error {
 	return nil
 }
 
-// buildRoute makes a route. An opencode server also verifies what it received, and the inbox
-// ignores an entry that it already has.
+// buildRoute builds one route. An opencode server is its own verifier by default, and a route to
+// the inbox is always idempotent. An error is a keyError.
 func (m *Maker) buildRoute(r config.Route) (route outbox.Route, err error) {
 	route = outbox.Route{Workspace: r.Workspace, Receiver: r.Deliver, Idempotent: r.Idempotent, Order: r.Order}
 	receiver, err := m.parseAndRecord("receiver", r.Deliver, delivererForms()...)
@@ -106,7 +107,7 @@ func (m *Maker) buildRoute(r config.Route) (route outbox.Route, err error) {
 	return route, nil
 }
 
-// Routes makes the routes of --deliver, and then those of the configuration.
+// Routes builds the routes for the values of --deliver, followed by those of the configuration.
 func (m *Maker) Routes(delivers []string, o config.Outbox) (all []outbox.Route, err error) {
 	for _, text := range delivers {
 		glob, to := splitDeliver(text)

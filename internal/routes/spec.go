@@ -8,10 +8,11 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// spec is a SPEC such as exec:PROGRAM in two parts.
+// spec is a parsed SPEC. For exec:PROGRAM, the form is "exec" and the rest is PROGRAM.
 type spec struct{ form, rest string }
 
-// parseSpec parses a SPEC that must have one of the forms.
+// parseSpec parses a SPEC that must have one of the forms. What names its role for an error, such
+// as "verifier".
 func parseSpec(what, text string, forms ...string) (spec, error) {
 	for _, form := range forms {
 		if form == FormHTTP && (strings.HasPrefix(text, "http://") || strings.HasPrefix(text, "https://")) {
@@ -69,7 +70,7 @@ func redact(text string) string {
 	return text[:end] + "…"
 }
 
-// listForms lists forms for a message.
+// listForms shows how to write each of the forms, for an error message.
 func listForms(forms []string) string {
 	known := map[string]string{
 		FormExec: "exec:PROGRAM", FormHTTP: "http://… or https://…", FormOpencode: "opencode:URL", FormInbox: "inbox:QUEUE",
@@ -87,8 +88,8 @@ func delivererForms() []string {
 
 func verifierForms() []string { return []string{FormExec, FormOpencode} }
 
-// splitDeliver splits the value of --deliver into the pattern, which is optional, and the
-// SPEC. A pattern may contain an equals sign, so it ends where a SPEC begins.
+// splitDeliver splits the value of --deliver, [GLOB=]SPEC, into its two parts. A glob may contain
+// an equals sign, so the split is at the first one that a known form follows.
 func splitDeliver(text string) (glob, rest string) {
 	startsWithForm := func(text string) bool {
 		for _, form := range []string{"exec:", "http://", "https://", "opencode:", "inbox:"} {

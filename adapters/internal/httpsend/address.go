@@ -7,8 +7,8 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// ParseAddress reads the address of a receiver. Shown is for errors: it has no user, no
-// password and no query, which may be secret. The error has code Invalid.
+// ParseAddress parses and checks the URL of a receiver. Safe is the URL as errors may show it:
+// without the user, the password and the query, which may be secret. An error has code Invalid.
 func ParseAddress(text string) (u *url.URL, safe string, err error) {
 	u, err = url.Parse(text)
 	if err != nil {
@@ -29,8 +29,8 @@ func ParseAddress(text string) (u *url.URL, safe string, err error) {
 	return u, safe, nil
 }
 
-// safePrefix returns what can be shown of an address that cannot be read: all up to the
-// host, if there is no password.
+// safePrefix returns what an error may show of a URL that cannot be parsed: its scheme and host, or
+// nothing if it may contain a password.
 func safePrefix(text string) string {
 	if strings.Contains(text, "@") {
 		return "…"

@@ -1,5 +1,5 @@
-// Package httpsend sends a request once, and classifies the answer. All deliverers that
-// use HTTP share it (OUT-15).
+// Package httpsend sends an HTTP request at most once (send.go), and derives the outcome of a
+// delivery from the response (response.go). All deliverers that use HTTP share it (OUT-15).
 package httpsend
 
 import (
@@ -12,9 +12,9 @@ import (
 	"github.com/tundish-go/tundish/domain/outbox"
 )
 
-// MarkByStatus marks err, which describes an answer, by its status: nil for delivered, and
-// ambiguous for whatever is no status of a final answer. RetryAfter is the header of
-// that name.
+// MarkByStatus marks err, which describes a response, with the outcome that the status stands for.
+// It returns nil for 2xx. A status that does not rule out a delivery, such as 408 or 500, is
+// ambiguous. RetryAfter is the value of the Retry-After header.
 func MarkByStatus(err error, status int, retryAfter string, now time.Time) error {
 	switch {
 	case status >= 200 && status <= 299:
@@ -36,7 +36,7 @@ func MarkByStatus(err error, status int, retryAfter string, now time.Time) error
 	return outbox.Ambiguous(err)
 }
 
-// isPermanentRefusal tells the refusals that would be the same again.
+// isPermanentRefusal reports whether a repeated request would get the same status.
 func isPermanentRefusal(status int) bool {
 	switch status {
 	case http.StatusBadRequest, http.StatusUnauthorized, http.StatusForbidden, http.StatusNotFound,
@@ -47,8 +47,8 @@ func isPermanentRefusal(status int) bool {
 	return false
 }
 
-// ParseRetryAfter reads seconds or a date, at most outbox.MaxRetryAfter; 0 for neither,
-// and for what is past.
+// ParseRetryAfter returns the pause in a Retry-After header, which holds seconds or a date. The
+// pause is at most outbox.MaxRetryAfter. It is 0 for an invalid value or a date in the past.
 func ParseRetryAfter(value string, now time.Time) time.Duration {
 	value = strings.TrimSpace(value)
 	seconds, err := strconv.ParseUint(value, 10, 63)

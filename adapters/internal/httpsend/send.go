@@ -19,19 +19,19 @@ type UnsentError struct{ Err error }
 func (e *UnsentError) Error() string { return e.Err.Error() }
 func (e *UnsentError) Unwrap() error { return e.Err }
 
-// Dialer opens connections.
+// Dialer sends each request on a connection of its own.
 type Dialer struct {
-	TLS     *tls.Config // for https; certificates are verified
-	Timeout time.Duration
+	TLS     *tls.Config   // for https; certificates are verified
+	Timeout time.Duration // for connecting, including the TLS handshake
 }
 
-// Do sends one request on a new connection and returns its answer, whose body the caller
-// must close. It calls held right before the first byte. The error is an [UnsentError] if
-// no byte was sent. After an error, none will be.
+// Do sends one request and returns its response, whose body the caller must close. It calls
+// beforeSend right before the first byte, and sends nothing if that fails. The error is an
+// [UnsentError] if no byte was sent. Once Do has returned an error, nothing more is sent.
 //
-// It uses a new connection, because if an old one breaks, it is unknown whether the server
-// has the request, and the transport might send it twice. It does not follow redirects or
-// use a proxy.
+// Each request gets a new connection. If a reused one broke, it would be unknown whether the server
+// has the request, and the transport might send it twice. Do follows no redirects and uses no
+// proxy.
 func (d Dialer) Do(request *http.Request, beforeSend func() error) (*http.Response, error) {
 	ctx := request.Context()
 	conn, err := d.dial(ctx, request)
@@ -81,14 +81,15 @@ func (d Dialer) dial(ctx context.Context, request *http.Request) (*trackedConn, 
 	return &trackedConn{Conn: conn}, err
 }
 
-// trackedConn knows whether a byte may have been sent. Only one goroutine writes to it.
+// trackedConn is a connection that records whether any byte may have been sent. Only one goroutine
+// writes to it.
 type trackedConn struct {
 	net.Conn
-	maybeSent atomic.Bool
-	sent      bool // a write has sent something
+	maybeSent atomic.Bool // also true while a write is in progress
+	sent      bool        // a finished write has sent something; only for the writing goroutine
 }
 
-// Write implements [net.Conn]. If the first write sends no byte, it does not count.
+// Write implements [net.Conn]. A write that fails before its first byte leaves maybeSent as it was.
 func (c *trackedConn) Write(p []byte) (int, error) {
 	c.maybeSent.Store(true)
 	n, err := c.Conn.Write(p)

@@ -1,5 +1,6 @@
-// Package address recognises the address of a database on a server, and keeps what is
-// private in it out of messages. It connects to nothing, so that every program can use it.
+// Package address recognises the URL of a database server, and keeps its private parts out of
+// messages. It opens no connections, so every program can link it. password.go has the functions
+// that find and hide passwords.
 package address
 
 import (
@@ -12,11 +13,11 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// exampleAddress is how an address looks.
+// exampleAddress shows the form of an address in error messages.
 const exampleAddress = "postgres://HOST/DATABASE?schema=NAME"
 
-// Is reports whether text is an address, such as postgres://db/mail, and not a path. A
-// word of one letter is a drive of Windows.
+// Is reports whether text is an address, such as postgres://db/mail, and not a path. A scheme of
+// one letter does not count, because that is a Windows drive.
 func Is(text string) bool {
 	kind, _, ok := strings.Cut(text, "://")
 	return ok && len(kind) > 1 && !strings.ContainsFunc(kind, func(c rune) bool {
@@ -24,9 +25,9 @@ func Is(text string) bool {
 	})
 }
 
-// Check refuses the address of anything but PostgreSQL, one with a password, which
-// every user of the machine could read in the list of processes, and one that cannot be
-// read (SRV-1). The error shows nothing that may be private.
+// Check returns an error for an address that is not PostgreSQL's, cannot be parsed, or has a
+// password, which every user of the machine could read in the list of processes (SRV-1). The error
+// shows nothing that may be private.
 func Check(text string) error {
 	kind, rest, _ := strings.Cut(text, "://")
 	if kind != "postgres" && kind != "postgresql" {
@@ -46,8 +47,9 @@ func invalidError(text, remedy string) error {
 	return &domain.Error{Code: domain.Invalid, Text: text, Remedy: remedy}
 }
 
-// hasPassword looks at the text itself: a password that was not encoded may have any
-// character, so that a parser would look for it in the wrong place.
+// hasPassword reports whether the part of an address after :// may contain a password. It inspects
+// the raw text, because a password that was not percent-encoded can make a URL parser split the
+// address in the wrong place.
 func hasPassword(rest string) bool {
 	place, query, _ := strings.Cut(rest, "?")
 	if at := strings.LastIndexByte(place, '@'); at >= 0 && strings.Contains(place[:at], ":") {
@@ -64,19 +66,21 @@ func hasPassword(rest string) bool {
 	return false
 }
 
-// splitParameter returns the name and the encoded value of a parameter.
+// splitParameter splits a query parameter into its decoded name and its still encoded value.
 func splitParameter(parameter string) (name, value string) {
 	name, value, _ = strings.Cut(parameter, "=")
 	return decode(name), value
 }
 
-// decode leaves a text as it is if it cannot be decoded.
+// decode removes the percent-encoding from a text, or returns the text unchanged if that is
+// invalid.
 func decode(text string) string {
 	plain, _ := url.QueryUnescape(text)
 	return cmp.Or(plain, text)
 }
 
-// cutParameter returns an address without one of its parameters, and the encoded value of that one.
+// cutParameter returns an address without one of its query parameters, and that parameter's encoded
+// value.
 func cutParameter(text, parameter string) (rest, value string) {
 	rest, query, _ := strings.Cut(text, "?")
 	separator := "?"
@@ -90,7 +94,7 @@ func cutParameter(text, parameter string) (rest, value string) {
 	return rest, value
 }
 
-// Label is an address without its user, for messages. Other texts stay as they are.
+// Label returns an address without its user, for messages. A path is returned unchanged.
 func Label(text string) string {
 	if !Is(text) {
 		return text
@@ -101,7 +105,8 @@ func Label(text string) string {
 	return kind + "://" + rest[strings.LastIndexByte(place, '@')+1:]
 }
 
-// FileName is the name of a file about an address. It leaves room for a short suffix.
+// FileName returns a name for a local file that belongs to an address. It leaves room for a short
+// suffix.
 func FileName(text string) string {
 	name := url.PathEscape(Label(text))
 	if len(name) <= 250 {
@@ -112,8 +117,8 @@ func FileName(text string) string {
 	return name[:200] + "-" + strconv.FormatUint(sum.Sum64(), 36)
 }
 
-// Shown is an address in a command for somebody to run. USER stands for the user, if it
-// has one.
+// Shown returns an address for a command that is suggested to a person. If the address has a user,
+// the placeholder USER replaces it.
 func Shown(text string) string {
 	label := Label(text)
 	if label == text {
@@ -122,15 +127,16 @@ func Shown(text string) string {
 	return withUser("USER", label)
 }
 
-// FirstPublish is the command with which the owner of a schema creates the inbox.
+// FirstPublish returns the command that the owner of a schema can run to create the inbox.
 func FirstPublish(text string) string {
 	return "tundish --db '" + strings.ReplaceAll(withUser("OWNER", Label(text)), "'", "%27") + `' publish ci '"hello"'`
 }
 
 func withUser(user, label string) string { return strings.Replace(label, "://", "://"+user+"@", 1) }
 
-// Schema is the schema that an address names, and the address without it, as the programs
-// of PostgreSQL take it.
+// Schema returns the schema that an address names, or "tundish" by default. Rest is the address as
+// PostgreSQL's own programs accept it, without the schema and without the parameters of other
+// clients.
 func Schema(text string) (schema, rest string) {
 	rest, schema = cutParameter(text, "schema")
 	for _, name := range []string{

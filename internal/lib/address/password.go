@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// CutPassword returns an address without its password, and the password, which may be empty.
-// The rest has passed [Check], so it may be shown and stored (SRV-1).
+// CutPassword splits an address into its password, which may be empty, and the rest. The rest has
+// passed [Check], so it may be shown and stored (SRV-1).
 func CutPassword(text string) (rest, password string, err error) {
 	kind, rest, _ := strings.Cut(text, "://")
 	place, query, _ := strings.Cut(rest, "?")
@@ -40,8 +40,9 @@ func CutPassword(text string) (rest, password string, err error) {
 	return rest, cmp.Or(decoded, password), nil
 }
 
-// queryContainsHost reports whether a query has @HOST/DATABASE in it, as if its ? were part of a password.
-// The path of a file may look like that too.
+// queryContainsHost reports whether a query contains @HOST/DATABASE, which suggests that its ? is
+// really part of a password. Parameters that name files are skipped, because a path can look the
+// same.
 func queryContainsHost(query string) bool {
 	for parameter := range strings.SplitSeq(query, "&") {
 		name, value := splitParameter(parameter)
@@ -64,8 +65,9 @@ func ambiguousPasswordError() error {
 		"write postgres://USER:PASSWORD@HOST/DATABASE, with %3F for ? in the password and %40 for any other @; sslpassword belongs in PGSSLPASSWORD")
 }
 
-// CheckPath refuses a path that is really a provider's line for another program, such as
-// psql 'postgres://…', or a mistyped address. Its password would become the name of a file.
+// CheckPath returns an error for a path that is really a mistyped address, or a provider's line for
+// another program, such as psql 'postgres://…'. Its password would otherwise become the name of a
+// file.
 func CheckPath(path string) error {
 	path = strings.ToLower(path)
 	has := func(mark string) bool { return strings.Contains(path, mark) }
@@ -79,7 +81,8 @@ func CheckPath(path string) error {
 	return nil
 }
 
-// connectionKeyword returns a keyword of a text such as "host=db dbname=shop", or else nothing.
+// connectionKeyword returns the first keyword of a connection string such as "host=db dbname=shop",
+// or "" if text is no such string.
 func connectionKeyword(text string) string {
 	if first, _, _ := strings.Cut(text, "="); strings.Contains(first, "/") {
 		return ""

@@ -8,12 +8,13 @@ import (
 	"strings"
 )
 
-// tempExtension is that of the names of temporary files, behind a number.
+// tempExtension ends the name of a temporary file, which is TARGET.NUMBER.part.
 const tempExtension = ".part"
 
-// Abandoned lists what killed processes left of files that they were writing: temporary
-// files for path, and those in other folders that were noted at path. What SQLite kept
-// beside them comes too, and their notes. All of it can be removed, in this order.
+// Abandoned lists the temporary files that killed processes have left behind for path. That
+// includes those in other folders that were created with Options.NoteAt set to path, their links,
+// and the files that SQLite keeps beside them. All of them can be removed, in the order of the
+// list.
 func Abandoned(path string) (left []string) {
 	path, err := Resolve(path)
 	if err != nil {
@@ -32,13 +33,13 @@ func Abandoned(path string) (left []string) {
 	return left
 }
 
-// isTempSuffix reports whether a name ends like those that os.CreateTemp gives here.
+// isTempSuffix reports whether suffix has the form .NUMBER.part.
 func isTempSuffix(suffix string) bool {
 	digits, ours := strings.CutSuffix(suffix, tempExtension)
 	return ours && len(digits) > 1 && digits[0] == '.' && strings.Trim(digits[1:], "0123456789") == ""
 }
 
-// abandonedAt is Abandoned for one temporary file or note.
+// abandonedAt is Abandoned for one name, which is a temporary file or a link to one.
 func abandonedAt(name, tempSuffix string) (left []string) {
 	info, err := os.Lstat(name)
 	if err != nil {
@@ -54,7 +55,7 @@ func abandonedAt(name, tempSuffix string) (left []string) {
 		if errors.Is(err, fs.ErrNotExist) {
 			return []string{name}
 		}
-		// Others must not make root remove a file by a note of theirs.
+		// A link must not let one user trick root into removing another user's file.
 		if err != nil || !sameOwner(link, info) {
 			return nil
 		}
@@ -73,8 +74,8 @@ func abandonedAt(name, tempSuffix string) (left []string) {
 	return left
 }
 
-// linkBeside keeps a link to a temporary file beside the file at path, where Abandoned finds it.
-// Where that can't be done, only a look into the folder of the temporary file finds it.
+// linkBeside creates a symbolic link to the temporary file beside path, where Abandoned finds it.
+// If that fails, the temporary file can only be found in its own folder.
 func (f *File) linkBeside(path string) {
 	temp, err := filepath.Abs(f.Name())
 	if err != nil {

@@ -1,9 +1,9 @@
-// Package atomicfile writes files that appear whole or not at all.
+// Package atomicfile writes files that appear whole or not at all. Start reading at [Create].
 //
-// A file grows in its folder under a temporary name, which ends in .part. It gets its
-// own name once it is safe on the disk. A killed process leaves the temporary file behind.
-// The writer holds an advisory lock on that file, which ends with the process, so that
-// Abandoned knows what nobody writes any more.
+// A file is written in its final folder under a temporary name that ends in .part, and is renamed
+// once it is safely on disk. A killed process leaves the temporary file behind. The writer holds an
+// advisory lock on it, which ends with the process, so [Abandoned] can tell such leftovers from
+// files that are still being written.
 package atomicfile
 
 import (
@@ -19,10 +19,10 @@ import (
 // Options say how a file is written. The zero value makes a new file that only its owner
 // can read.
 type Options struct {
-	Replace bool        // an existing file may be replaced; where it is a link, the file that it names
+	Replace bool        // replace an existing file; if the path is a link, replace its target
 	Mode    fs.FileMode // 0 stands for 0600
-	Like    fs.FileInfo // of a file whose owner and group the new one gets, as far as possible; may be nil
-	NoteAt  string      // a path for which Abandoned is to find the temporary file too; may be empty
+	Like    fs.FileInfo // if set, the new file gets this file's owner and group, as far as possible
+	NoteAt  string      // if set, Abandoned finds the temporary file for this path too
 }
 
 // File is a file that is being written.
@@ -30,10 +30,11 @@ type File struct {
 	*os.File
 	target  string
 	replace bool
-	link    string // the link that NoteAt asked for
+	link    string // the symbolic link that was created for Options.NoteAt
 }
 
-// Create begins to write the file at path. Discard must follow, also after Commit.
+// Create starts writing the file at path. The caller must call Discard in the end, even after
+// Commit.
 func Create(path string, o Options) (*File, error) {
 	target := path
 	if o.Replace {
@@ -64,8 +65,8 @@ func Create(path string, o Options) (*File, error) {
 	return f, nil
 }
 
-// createLocked makes a temporary file and locks it. Another process may take it for an
-// abandoned one before it is locked, and remove it.
+// createLocked creates a temporary file and locks it. Before it is locked, another process may take
+// it for abandoned and remove it; createLocked then starts over.
 func createLocked(folder, pattern string) (*os.File, error) {
 	for {
 		temp, err := os.CreateTemp(folder, pattern)
@@ -81,8 +82,8 @@ func createLocked(folder, pattern string) (*os.File, error) {
 	}
 }
 
-// Commit gives the file its name when everything is on the disk. It fails with fs.ErrExist
-// where there is one already that must not be replaced.
+// Commit syncs the file and renames it to its final name. It fails with fs.ErrExist if that name
+// exists and Options.Replace was not set.
 func (f *File) Commit() error {
 	if err := f.Sync(); err != nil {
 		return err
@@ -95,14 +96,15 @@ func (f *File) Commit() error {
 	return nil
 }
 
-// Release lets a synced file be renamed. Windows renames and removes no open file.
+// Release prepares the file for being renamed or removed. On Windows that requires closing it;
+// elsewhere Release does nothing.
 func (f *File) Release() {
 	if runtime.GOOS == "windows" {
 		_ = f.Close()
 	}
 }
 
-// Discard frees the file, and removes it unless it has its name.
+// Discard closes the file, and removes it unless it has been committed.
 func (f *File) Discard() {
 	f.Release()
 	_ = os.Remove(f.Name())
@@ -112,9 +114,8 @@ func (f *File) Discard() {
 	_ = f.Close()
 }
 
-// Rename moves a file, in the place of another one only if it may replace it; else it fails
-// with fs.ErrExist. Where the file system has no hard links, an empty file reserves the name
-// first.
+// Rename moves a file. Unless replace is set, it fails with fs.ErrExist if the new name exists. On
+// a file system without hard links, it ensures that by reserving the name with an empty file first.
 func Rename(from, to string, replace bool) error {
 	if replace {
 		return Retry(func() error { return os.Rename(from, to) })
@@ -136,7 +137,7 @@ func Rename(from, to string, replace bool) error {
 	return err
 }
 
-// SyncFolder makes the names in a folder survive a power cut, where folders can be synced.
+// SyncFolder makes the names in a folder survive a power cut, on systems that can sync folders.
 func SyncFolder(path string) {
 	if folder, err := os.Open(path); err == nil {
 		_ = folder.Sync()
@@ -144,13 +145,14 @@ func SyncFolder(path string) {
 	}
 }
 
-// Resolve follows the links that path itself may be, also to a file that doesn't exist.
+// Resolve follows path while it is a symbolic link, even if the final target does not exist. Links
+// among its parent folders stay as they are.
 func Resolve(path string) (string, error) {
-	const most = 40 // as many as a system follows
+	const most = 40 // the limit of Linux
 	for range most {
 		to, err := os.Readlink(path)
 		if err != nil {
-			return path, nil // no link, or what is wrong with it will show when it is used
+			return path, nil // it is no link; any other problem will show when the path is used
 		}
 		if !filepath.IsAbs(to) {
 			to = filepath.Join(filepath.Dir(path), to)

@@ -4,7 +4,7 @@ package atomicfile
 
 import "os"
 
-// lock does nothing: what a killed process leaves here stays until somebody removes it.
+// lock does nothing on this system, so the leftovers of a killed process must be removed by hand.
 func lock(*os.File) {}
 
 // isLocked reports whether a process is writing the file at path, or may be.

@@ -9,5 +9,5 @@ func CopyOwner(fs.FileInfo, fs.FileInfo, func(uid, gid int) error) (group bool) 
 
 func sameOwner(fs.FileInfo, fs.FileInfo) bool { return false }
 
-// RootFor reports nothing: there is no root.
+// RootFor always reports false, because this system has no root.
 func RootFor(fs.FileInfo) bool { return false }

@@ -8,9 +8,9 @@ import (
 	"syscall"
 )
 
-// CopyOwner gives a file the owner and the group of another one, as far as the system
-// lets this process: root may set both, a member of the group the group. chown is that of
-// the file. It reports whether the file has the group now.
+// CopyOwner gives file the owner and the group of like, as far as this process may: root may set
+// both, and a member of the group may set the group. Chown must change the owner of file. CopyOwner
+// reports whether file has the group afterwards.
 func CopyOwner(file, like fs.FileInfo, chown func(uid, gid int) error) (group bool) {
 	has, ok := file.Sys().(*syscall.Stat_t)
 	want, known := like.Sys().(*syscall.Stat_t)

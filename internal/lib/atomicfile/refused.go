@@ -8,9 +8,9 @@ import (
 	"syscall"
 )
 
-// Refused returns the system's reason if this process may not create files beside path, or
-// the folders for them. It tries, because the modes of files do not show what a sandbox
-// forbids. Other failures, such as a full disk, are no refusal.
+// Refused returns the system's error if this process may not create files beside path, or the
+// missing folders above it. It finds out by creating one, because file modes do not show what a
+// sandbox forbids. For other failures, such as a full disk, it returns nil.
 func Refused(path string) error {
 	folder := filepath.Dir(path)
 	probe, err := os.CreateTemp(folder, filepath.Base(path)+".*.part")

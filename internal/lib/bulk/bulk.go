@@ -1,20 +1,22 @@
-// Package bulk describes what our PostgreSQL transactions can do in one round trip, where the ports
-// would need one for each record. They offer it through package private, so a wrapper hides it.
+// Package bulk declares operations that our PostgreSQL transactions do in one round trip, where the
+// public ports would need one for each record. The transactions expose them through package
+// private, so they stay out of the frozen API and a wrapper hides them.
 package bulk
 
 import "github.com/tundish-go/tundish/domain/inbox"
 
-// Tx is a transaction on a server. Only one that writes may remove states.
+// Tx is the set of bulk operations of a transaction. The Remove methods need a write transaction.
 type Tx interface {
-	// StatesNamed returns those of the states that exist, in any order.
+	// StatesNamed returns the states with these names, in any order. Missing ones are left out.
 	StatesNamed(names []string) ([]inbox.State, error)
-	// RemoveStates deletes those of the states that exist.
+	// RemoveStates deletes the states with these names. Missing ones are ignored.
 	RemoveStates(names []string) error
 	// RemoveStatesUnder deletes the states whose names begin with prefix.
 	RemoveStatesUnder(prefix string) error
-	// Readers returns the subscriptions of a queue by name, each with its bindings by subscriber.
+	// Readers returns the subscriptions of a queue, ordered by name, each with its bindings,
+	// ordered by subscriber.
 	Readers(queue string) ([]inbox.QueueReader, error)
-	// Exhausted returns those of the subscriptions that have an open lease which has ended, and
-	// which has at least their number of attempts.
+	// Exhausted returns the names of the subscriptions that have an open lease that has expired on
+	// its last attempt. Attempts maps each subscription to be checked to its limit of attempts.
 	Exhausted(attempts map[string]int64, ended inbox.LeaseExpiry) ([]string, error)
 }

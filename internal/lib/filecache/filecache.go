@@ -1,4 +1,4 @@
-// Package filecache remembers what was read from files, so that a process that runs for days
+// Package filecache caches values that were read from files, so that a process that runs for days
 // reads a file again only after it has changed.
 package filecache
 
@@ -13,16 +13,17 @@ import (
 // Forever is the lifetime of a value that depends only on its file.
 const Forever = time.Duration(math.MaxInt64)
 
-// maxEntries bounds the memory for files that nobody asks for any more.
+// maxEntries bounds the memory for files that are no longer read. A full cache is cleared.
 const maxEntries = 4096
 
-// Key names a value.
+// Key identifies a cached value.
 type Key struct {
 	Path     string
-	Question string // tells apart the values that come from one file
+	Question string // distinguishes several values that come from one file
 }
 
-// Cache holds values of files. Its zero value is empty, and it is safe for concurrent use.
+// Cache holds values that were read from files. Its zero value is empty, and it is safe for
+// concurrent use.
 type Cache[V any] struct {
 	mu      sync.Mutex
 	entries map[Key]entry[V]
@@ -35,9 +36,9 @@ type entry[V any] struct {
 	lifetime time.Duration
 }
 
-// Get returns the value that read has returned before, if the file has kept its identity, size
-// and time since. Otherwise it calls read, which also says for how long its value holds. That
-// should be zero after an error.
+// Get returns the cached value for key, if the file still has the same identity, size and
+// modification time and the value's lifetime is not over. Otherwise it calls read and caches the
+// result. Read should return a lifetime of zero after an error.
 func (c *Cache[V]) Get(key Key, read func() (value V, lifetime time.Duration)) V {
 	now := time.Now()
 	file, err := os.Stat(key.Path) // before read, so that a write meanwhile is noticed next time
@@ -74,8 +75,8 @@ func unchanged(before, now fs.FileInfo) bool {
 	return before != nil && before.Size() == now.Size() && before.ModTime().Equal(now.ModTime()) && os.SameFile(before, now)
 }
 
-// timestampResolution returns how long after a write another one may give a file the same time. What was
-// read from a younger file is not remembered.
+// timestampResolution returns for how long after a write another write could give the file the same
+// modification time. A value from a younger file is not cached.
 func timestampResolution(written time.Time) time.Duration {
 	if written.Nanosecond() == 0 { // FAT counts in steps of two seconds
 		return 2 * time.Second

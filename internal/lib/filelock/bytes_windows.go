@@ -7,19 +7,20 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// The flags of LockBytes. Without them, the lock is shared, and it waits for it.
+// These are the flags of LockBytes. By default, it takes a shared lock and waits for it.
 const (
 	Exclusive = windows.LOCKFILE_EXCLUSIVE_LOCK
 	AtOnce    = windows.LOCKFILE_FAIL_IMMEDIATELY
 )
 
-// LockBytes locks bytes of a file until it is closed. Nobody else can read or write them meanwhile, so
-// they should lie far behind its content.
+// LockBytes locks a range of a file's bytes until the file is closed. Windows blocks other
+// processes from accessing locked bytes, so the range should lie far beyond the file's content.
 func LockBytes(file *os.File, start, count uint64, flags uint32) error {
 	return windows.LockFileEx(windows.Handle(file.Fd()), flags, 0, uint32(count), uint32(count>>32), overlappedAt(start))
 }
 
-// BytesLocked reports whether one of some bytes has an exclusive lock. It takes a shared one for a moment.
+// BytesLocked reports whether any byte of a range is locked exclusively. To find out, it briefly
+// takes a shared lock.
 func BytesLocked(file *os.File, start, count uint64) bool {
 	if err := LockBytes(file, start, count, AtOnce); err != nil {
 		return errors.Is(err, errTaken)

@@ -1,4 +1,8 @@
-// Package filelock locks files between processes, also across containers.
+// Package filelock locks files between processes, even across containers.
+//
+// It has two independent kinds of lock. [Lock] takes one whose owner other processes can find with
+// [Holder]. The other kind has no visible owner: [Try] and [Await] take it exclusively, and [Share]
+// together with other processes.
 package filelock
 
 import (
@@ -8,21 +12,22 @@ import (
 	"time"
 )
 
-// Shared reports whether a process has locked a file with Share.
+// Shared reports whether another process has locked a file, as with Share. If none has, the caller
+// gets the exclusive lock until it closes the file.
 func Shared(file *os.File) bool { return tryExclusive(file) != nil }
 
-// Try takes the lock of Await, and reports false if another process has it.
+// Try is Await without waiting. It reports false if another process has the lock.
 func Try(file *os.File) bool { return !errors.Is(tryExclusive(file), errTaken) }
 
-// The system cannot wait for a lock with a deadline, so Await tries again after a pause. That grows
-// with the wait, so that many who wait leave the processor to the one who has the lock.
+// The system cannot wait for a lock with a deadline, so Await polls. Its pause grows with the time
+// waited, so that many waiters leave the processor to the holder of the lock.
 const (
 	shortestPause = 2 * time.Millisecond
 	longestPause  = 20 * time.Millisecond
 )
 
-// Await locks a file until it is closed, and reports false if ctx ends first. A file system
-// without locks must do without.
+// Await waits for the exclusive lock on a file, which lasts until the file is closed. It reports
+// false if ctx ends first. On a file system without locks, it reports true at once.
 func Await(ctx context.Context, file *os.File) bool {
 	for begun := time.Now(); !Try(file); {
 		pause := min(max(time.Since(begun)/10, shortestPause), longestPause)

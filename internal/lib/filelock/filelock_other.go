@@ -8,7 +8,7 @@ import (
 	"syscall"
 )
 
-// This system has no locks, so mail wakes no sessions.
+// This system has no file locks. Lock always fails, so mail cannot wake sessions here.
 
 func Lock(*os.File) (bool, error) { return false, errors.ErrUnsupported }
 

@@ -22,8 +22,8 @@ func Lock(file *os.File) (ok bool, err error) {
 	return err == nil, err
 }
 
-// Holder returns the process that has the lock of a file. It returns 0 for none, and -1
-// if the process is in another container.
+// Holder returns the id of the process that has locked a file with Lock. It returns 0 if there is
+// none, and -1 if that process is in another container.
 func Holder(file *os.File) int {
 	whole := syscall.Flock_t{Type: syscall.F_RDLCK, Whence: io.SeekStart}
 	if err := syscall.FcntlFlock(file.Fd(), syscall.F_GETLK, &whole); err != nil || whole.Type == syscall.F_UNLCK {
@@ -35,10 +35,11 @@ func Holder(file *os.File) int {
 	return int(whole.Pid)
 }
 
-// Share locks a file together with others, until it is closed.
+// Share takes a shared lock on a file, which lasts until the file is closed.
 func Share(file *os.File) { _ = syscall.Flock(int(file.Fd()), syscall.LOCK_SH) }
 
-// tryExclusive takes the lock of Await at once. It fails with errTaken while another process has a lock.
+// tryExclusive takes the lock of Await without waiting. It fails with errTaken if another process
+// has that lock, shared or not.
 func tryExclusive(file *os.File) error {
 	return syscall.Flock(int(file.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
 }

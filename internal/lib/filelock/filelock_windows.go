@@ -7,8 +7,9 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// The bytes that are locked. Windows does not tell who has a lock, so the holder of ownByte also
-// locks the byte at holders plus its process id.
+// These are the offsets of the locked bytes. Lock uses ownByte, and Share and Await use shareByte.
+// Windows does not reveal who has a lock, so Lock also locks the byte at holders plus its process
+// id.
 const (
 	ownByte   = 1 << 40
 	shareByte = ownByte + 1
@@ -29,7 +30,8 @@ func Lock(file *os.File) (ok bool, err error) {
 	return err == nil, err
 }
 
-// Holder returns the process that has the lock of a file, or 0 for none.
+// Holder returns the id of the process that has locked a file with Lock, or 0 if there is none. It
+// finds that process's byte by binary search.
 func Holder(file *os.File) int {
 	var id uint64
 	if !BytesLocked(file, holders, 1<<32) {
@@ -46,13 +48,15 @@ func Holder(file *os.File) int {
 	return int(id)
 }
 
-// Share locks a file together with others, until it is closed.
+// Share takes a shared lock on a file, which lasts until the file is closed.
 func Share(file *os.File) { _ = LockBytes(file, shareByte, 1, 0) }
 
-// tryExclusive takes the lock of Await at once. It fails with errTaken while another process has a lock.
+// tryExclusive takes the lock of Await without waiting. It fails with errTaken if another process
+// has that lock, shared or not.
 func tryExclusive(file *os.File) error { return LockBytes(file, shareByte, 1, Exclusive|AtOnce) }
 
-// Writable reports whether this process may create files in a folder. Only trying shows that.
+// Writable reports whether this process may create files in a folder. On Windows, the only way to
+// find out is to create one.
 func Writable(folder string) bool {
 	probe, err := os.CreateTemp(folder, ".tundish-*")
 	if err == nil {

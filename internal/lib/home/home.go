@@ -1,5 +1,5 @@
-// Package home finds the user's home folder and login name, from the user database if it can.
-// It also knows how a disk spells the working folder.
+// Package home finds the user's home folder and login name, preferably in the system's user
+// database (home.go). It also handles folder names on disks that ignore case (working.go).
 package home
 
 import (
@@ -12,9 +12,9 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// chooseHome checks the home folder from the user database. If there is none, or it does not
-// exist, it takes the one from the environment. A HOME that a process has kept from another
-// user replaces no entry.
+// chooseHome returns the home folder from the user database, or that from the environment if the
+// former is unknown or does not exist. The environment does not win if this user cannot write to
+// its folder, as when a process has inherited HOME from another user.
 func chooseHome(fromDatabase string) (string, error) {
 	fromEnv, err := os.UserHomeDir()
 	envSet := err == nil && filepath.IsAbs(fromEnv)
@@ -36,6 +36,7 @@ func folderMissing(folder string) bool {
 	return errors.Is(err, fs.ErrNotExist) || err == nil && !info.IsDir()
 }
 
+// chooseLogin returns the name from the user database, or that from the environment if it is empty.
 func chooseLogin(name string) string {
 	return cmp.Or(name, os.Getenv("LOGNAME"), os.Getenv("USER"))
 }

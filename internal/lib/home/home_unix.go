@@ -10,10 +10,10 @@ import (
 	"strings"
 )
 
-// Folder returns the user's home folder from the passwd database, so that a hook with few
-// variables finds the same files as its user. HOME replaces a missing entry or folder
-// (CFG-1). It reads the file itself, because os/user gives different answers in builds with
-// and without a C library.
+// Folder returns the user's home folder from /etc/passwd, so that a hook with a reduced environment
+// finds the same files as its user. It falls back to HOME if the entry or its folder is missing
+// (CFG-1). It parses the file itself, because os/user gives different results in builds with and
+// without cgo.
 func Folder() (string, error) {
 	_, home := currentUserEntry()
 	return chooseHome(home)

@@ -9,8 +9,8 @@ import (
 	"syscall"
 )
 
-// Open is os.Open without the network poller, whose setup takes longer than reading passwd
-// or the configuration.
+// Open is os.Open without Go's network poller, whose setup takes longer than reading passwd or the
+// configuration.
 func Open(path string) (*os.File, error) {
 	for {
 		fd, err := syscall.Open(path, syscall.O_RDONLY|syscall.O_CLOEXEC, 0)

@@ -7,10 +7,11 @@ import (
 	"syscall"
 )
 
-// CorrectWorkingFolder gives PWD the case that the disk has. After cd App for the folder app on a
-// Mac, the shell keeps what was typed, and os.Getwd and filepath.Abs return that. Hosts tell their
-// hooks the name on the disk, so the two would count as different folders (SES-10). A path through a
-// symbolic link stays as it is.
+// CorrectWorkingFolder changes PWD to the upper and lower case that the folder has on disk.
+//
+// After "cd App" for the folder app on a Mac, the shell keeps what was typed, and os.Getwd and
+// filepath.Abs return that. Hosts give their hooks the name on disk, so the two would count as
+// different folders (SES-10). A path through a symbolic link stays as it is.
 func CorrectWorkingFolder() {
 	typed := os.Getenv("PWD")
 	onDisk, err := syscall.Getwd()

@@ -1,4 +1,5 @@
-// Package humanize formats durations, times, counts and paths for people.
+// Package humanize formats durations, times, counts, paths and JSON for people, and names
+// characters that are hard to see.
 package humanize
 
 import (
@@ -7,7 +8,7 @@ import (
 	"time"
 )
 
-// Span spells a number of seconds as people say it, such as 9 minutes. It rounds down.
+// Span formats a number of seconds as people say it, such as "9 minutes". It rounds down.
 func Span(seconds int64) string {
 	return Count(inUnit(seconds))
 }
@@ -18,6 +19,7 @@ func Short(seconds int64) string {
 	return fmt.Sprint(n, unit[:1])
 }
 
+// inUnit converts seconds to the largest unit of which they make at least two.
 func inUnit(seconds int64) (n int64, unit string) {
 	const minute, hour, day = 60, 3600, 24 * 3600
 	switch {
@@ -31,7 +33,7 @@ func inUnit(seconds int64) (n int64, unit string) {
 	return seconds, "second"
 }
 
-// Count is a number of things: 1 item, 2 items.
+// Count formats a number with a noun that has a regular plural: "1 item", "2 items".
 func Count(n int64, thing string) string {
 	if n == 1 {
 		return "1 " + thing
@@ -39,7 +41,7 @@ func Count(n int64, thing string) string {
 	return fmt.Sprintf("%d %ss", n, thing)
 }
 
-// Distance says how far a Unix time is from now: in 9 minutes, 9 minutes ago, or now.
+// Distance formats a Unix time relative to now: "in 9 minutes", "9 minutes ago" or "now".
 func Distance(at, now int64) string {
 	switch {
 	case at > now:
@@ -50,8 +52,8 @@ func Distance(at, now int64) string {
 	return "now"
 }
 
-// Clock is a Unix time as a clock on the wall shows it now: 10:52, and with the date if
-// that is not today's.
+// Clock formats a Unix time in the time zone of now, such as 10:52. It adds the date if that is not
+// today's.
 func Clock(at int64, now time.Time) string {
 	when := time.Unix(at, 0).In(now.Location())
 	switch {

@@ -6,12 +6,13 @@ import (
 	"strings"
 )
 
-// indentedLevels is how many levels of JSON get lines of their own. Without a bound, a deep
-// value would grow to a thousand times its size.
+// indentedLevels is how many levels of nesting are indented. Without a limit, the indentation could
+// make a deep value a thousand times as large.
 const indentedLevels = 32
 
-// WriteJSON writes valid JSON with two spaces for each level. What is nested more than 32 levels
-// deep stays on one line. Its memory does not depend on the value (IN-2).
+// WriteJSON writes value, which must be valid JSON, indented by two spaces for each level. Anything
+// nested more than 32 levels deep stays on one line. Its use of memory does not depend on the value
+// (IN-2).
 func WriteJSON(w io.Writer, value []byte) error {
 	out := bufio.NewWriter(w)
 	margin := "\n" + strings.Repeat("  ", indentedLevels)
@@ -42,7 +43,8 @@ func WriteJSON(w io.Writer, value []byte) error {
 	return out.Flush()
 }
 
-// tokenLength returns the length of the string with which value begins, or 1 if it is none.
+// tokenLength returns the length of the JSON string at the start of value, or 1 if value starts
+// with any other byte.
 func tokenLength(value []byte) int {
 	if value[0] != '"' {
 		return 1

@@ -1,6 +1,6 @@
-// Package loopback is what the servers of tundish have in common. They serve this machine
-// only, and everybody on it can connect to them: other users, and each web page that is
-// open in a browser.
+// Package loopback is the HTTP plumbing that tundish's servers share. They listen only on the
+// loopback interface. Even so, everybody on the machine can connect to them: other users, and every
+// web page that is open in a browser.
 package loopback
 
 import (
@@ -15,8 +15,8 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// Listen listens on an address of this machine, such as 127.0.0.1:7717 (SEC-1). If another
-// program has the port, the error is syscall.EADDRINUSE.
+// Listen listens on a loopback address, such as 127.0.0.1:7717, and rejects any other (SEC-1). If
+// another program has the port, the error wraps syscall.EADDRINUSE.
 func Listen(ctx context.Context, address string) (net.Listener, error) {
 	host, port, err := net.SplitHostPort(address)
 	if err != nil || !Host(address) {
@@ -25,7 +25,7 @@ func Listen(ctx context.Context, address string) (net.Listener, error) {
 			Remedy: "use 127.0.0.1:PORT; for another machine, ssh -L leads to it",
 		}
 	}
-	if host == "localhost" { // whatever the name means here
+	if host == "localhost" { // do not trust what the name resolves to
 		address = net.JoinHostPort("127.0.0.1", port)
 	}
 	var config net.ListenConfig
@@ -36,8 +36,8 @@ func Listen(ctx context.Context, address string) (net.Listener, error) {
 	return l, nil
 }
 
-// Host reports whether the Host of a request names this machine, with any port: a tunnel
-// has another one than the server (SEC-2).
+// Host reports whether the Host header of a request names the loopback interface. Any port is
+// allowed, because a tunnel uses another port than the server (SEC-2).
 func Host(host string) bool {
 	name := host
 	if without, _, err := net.SplitHostPort(host); err == nil {
@@ -49,8 +49,8 @@ func Host(host string) bool {
 	return name == "127.0.0.1" || name == "localhost" || name == "[::1]"
 }
 
-// OnlyThisMachine refuses requests for other hosts. With DNS rebinding, a foreign web page
-// reaches the server under its own name (SEC-2).
+// OnlyThisMachine wraps a handler so that it rejects requests for other host names. That defeats
+// DNS rebinding, where a foreign web page reaches the server under the page's own name (SEC-2).
 func OnlyThisMachine(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !Host(r.Host) {
@@ -64,8 +64,8 @@ func OnlyThisMachine(next http.Handler) http.Handler {
 // maxIdleConns is how many connections may wait for a request at the same time.
 const maxIdleConns = 100
 
-// Serve serves until ctx ends, and then waits for open requests for a few seconds.
-// Connections that send nothing cannot keep others out: the oldest of them are closed
+// Serve serves HTTP until ctx ends, and then gives open requests a few seconds to finish. Idle
+// connections cannot lock others out, because the oldest are closed when there are too many
 // (SEC-1).
 func Serve(ctx context.Context, l net.Listener, handler http.Handler) error {
 	idle := &idleConns{}
@@ -95,12 +95,14 @@ func Serve(ctx context.Context, l net.Listener, handler http.Handler) error {
 	return err
 }
 
-// idleConns has the connections that wait for a request, the oldest first.
+// idleConns holds the connections that wait for a request, the oldest first.
 type idleConns struct {
 	mu    sync.Mutex
 	conns []net.Conn
 }
 
+// track is the server's ConnState hook. It closes the oldest idle connection if there are more than
+// maxIdleConns.
 func (s *idleConns) track(conn net.Conn, state http.ConnState) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -1,16 +1,18 @@
-// Package private lets an exported type offer something to our other packages without an exported
-// name, which could never be taken back.
+// Package private is a back door around the frozen API. It lets an exported type, such as a store,
+// give a value to our other packages without an exported method, which could never be removed
+// again. The type embeds an [Offer], and the other package reads it with [Of].
 package private
 
-// Offer is embedded under an unexported alias. Its method can be called only through [Of].
+// Offer carries a value of type T. Embed it under an unexported alias, so that the field is
+// unexported too. Its one method is unexported, so only [Of] can call it.
 type Offer[T any] struct{ value *T } // a pointer keeps the embedding type comparable
 
-// New returns an offer of value.
+// New returns an Offer that carries value.
 func New[T any](value T) Offer[T] { return Offer[T]{&value} }
 
 func (o Offer[T]) offered() *T { return o.value }
 
-// Of returns what v offers, or the zero value.
+// Of returns the value in the Offer[T] that v embeds, or the zero value if v has none.
 func Of[T any](v any) (value T) {
 	if o, ok := v.(interface{ offered() *T }); ok && o.offered() != nil {
 		return *o.offered()

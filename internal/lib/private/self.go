@@ -1,8 +1,8 @@
 package private
 
-// Self is embedded by a store, under an unexported alias, to say which value is the store itself. A
-// user's type that embeds the store inherits this together with all fast paths, and [Wraps] can then
-// tell the two apart.
+// Self holds a store's pointer to itself. The store embeds it under an unexported alias. A user's
+// type that embeds the store inherits the Self along with the store's optional methods, but is not
+// equal to that pointer. That is how [Wraps] tells the two apart.
 type Self struct{ value any }
 
 // NewSelf returns the Self of a store, which must be a pointer.

@@ -11,30 +11,32 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// LineReader reads lines, and can stop waiting for one. It asks the system whether there
-// is input before it reads, so that it needs no goroutine.
+// LineReader reads lines with a deadline. It polls for input before it reads, so it needs no
+// goroutine.
 type LineReader struct {
 	File   *os.File
-	Most   int   // bytes of a line that are kept
-	Number int64 // of the line returned last, from 1
+	Most   int   // the most bytes of a line that are returned
+	Number int64 // the number of the last returned line, from 1
 
-	unread     []byte
-	inLongLine bool // the rest of a long line
+	unread     []byte // read from File, but not returned yet
+	inLongLine bool   // the rest of a line that was too long must still be skipped
 	atEOF      bool
 }
 
-// Line is a line without its newline. If it is Long, Text is only its beginning.
+// Line is a line without its newline. If Long is set, the line exceeded LineReader.Most, and Text
+// is only its beginning.
 type Line struct {
 	Text []byte
 	Long bool
 }
 
-// Next returns the next line, without a byte order mark: files that were joined have one
-// each (IN-1). Its text is valid until the next call. A line is returned as soon as it is too
-// long, and the next call skips its rest (IN-2).
+// Next returns the next line, whose text is valid until the next call. It removes a byte order mark
+// from every line, because concatenated files may have one each (IN-1). A line that is too long is
+// returned as soon as that is clear, and the next call skips its rest (IN-2).
 //
-// At the end of the input, the error is io.EOF. If no whole line has come by until, it is
-// os.ErrDeadlineExceeded, and the next call continues. The zero time means no limit.
+// At the end of the input, the error is io.EOF. If no whole line has arrived by until, the error is
+// os.ErrDeadlineExceeded, and the next call continues where this one stopped. The zero time means
+// no limit.
 func (r *LineReader) Next(until time.Time) (Line, error) {
 	if err := r.skipLongLine(until); err != nil {
 		return Line{}, err
@@ -60,7 +62,8 @@ func (r *LineReader) Next(until time.Time) (Line, error) {
 // HasLine reports whether Next can return a whole line without reading.
 func (r *LineReader) HasLine() bool { return bytes.IndexByte(r.unread, '\n') >= 0 }
 
-// takeLine returns the first n bytes of the input as a line, and skips the newline.
+// takeLine consumes n buffered bytes as a line, plus the newline after them, whose length is 0 or
+// 1.
 func (r *LineReader) takeLine(n, newline int) Line {
 	line := Line{Text: domain.TrimBOM(r.unread[:min(n, r.Most)]), Long: n > r.Most}
 	r.unread = r.unread[n+newline:]
@@ -68,7 +71,8 @@ func (r *LineReader) takeLine(n, newline int) Line {
 	return line
 }
 
-// skipLongLine drops the rest of a long line, which may never end.
+// skipLongLine discards the rest of a line that was too long. It observes the deadline even while
+// input flows, because the line may never end.
 func (r *LineReader) skipLongLine(until time.Time) error {
 	for r.inLongLine && !r.atEOF {
 		if err := r.fill(until); err != nil {
@@ -86,6 +90,7 @@ func (r *LineReader) skipLongLine(until time.Time) error {
 	return nil
 }
 
+// fill reads more input into the buffer. It waits for input no longer than until.
 func (r *LineReader) fill(until time.Time) error {
 	if !until.IsZero() {
 		if err := WaitInput(r.File, time.Until(until)); err != nil {
@@ -108,8 +113,9 @@ func (r *LineReader) fill(until time.Time) error {
 	return nil
 }
 
-// FreeLargeBuffers frees the old buffers of a large input. The machine may be small, and
-// the garbage collector would wait until twice as much is in use.
+// FreeLargeBuffers runs the garbage collector if an input of size bytes is large, to free the
+// buffers that it has outgrown. The machine may be small, and the collector would otherwise wait
+// until the heap has doubled.
 func FreeLargeBuffers(size int) {
 	if size > 1<<20 {
 		runtime.GC()

@@ -1,5 +1,5 @@
-// Package stdio reads and writes the standard streams with time limits. It starts no
-// goroutines.
+// Package stdio reads and writes the standard streams with deadlines, and without goroutines. Start
+// reading at [Output] and [LineReader]. The package also reads files that hold a secret.
 package stdio
 
 import (
@@ -8,12 +8,12 @@ import (
 	"time"
 )
 
-// State is the state of standard output at the start of the process. The Go runtime
-// replaces a closed one.
+// State says whether standard output was open when the process started. That is hard to tell later,
+// because the Go runtime replaces a closed one with /dev/null.
 type State uint8
 
-// The values of State. Suspect means that the runtime or the caller has opened
-// /dev/null.
+// The values of State. Suspect means that standard output is /dev/null, and that either the runtime
+// or the caller may have opened it.
 const (
 	Open State = iota
 	Closed
@@ -25,7 +25,7 @@ type Output struct {
 	File     *os.File
 	State    State
 	deadline time.Time // zero: none
-	Parent   int       // if this process has ended, writes fail; 0 for none
+	Parent   int       // the id of the parent process, whose end makes writes fail; 0 for no such check
 }
 
 var (

@@ -17,11 +17,11 @@ func WriteUntil(file *os.File, p []byte, deadline time.Time) (int, error) {
 	return n, err
 }
 
-// WaitOutput does nothing on this system: the next write waits.
+// WaitOutput returns at once on this system, so the next write may block.
 func WaitOutput(*os.File, time.Duration) error { return nil }
 
-// WaitInput cannot check for input on this system. Without time to wait, it reports that
-// there is none.
+// WaitInput cannot poll on this system. It reports input unless the timeout is zero or less, so the
+// next read may block.
 func WaitInput(_ *os.File, timeout time.Duration) error {
 	if timeout <= 0 {
 		return os.ErrDeadlineExceeded

@@ -33,8 +33,8 @@ func WriteUntil(file *os.File, p []byte, deadline time.Time) (int, error) {
 	return written, nil
 }
 
-// waitReady waits until a file is ready for events, or broken, which the next call on it
-// reports. If the time is over first, the error is os.ErrDeadlineExceeded.
+// waitReady waits until a file is ready for the poll events, or is broken, which the next operation
+// on it will report. If the time passes first, the error is os.ErrDeadlineExceeded.
 func waitReady(fd int, events int16, left time.Duration) error {
 	end := time.Now().Add(left)
 	for {
@@ -53,23 +53,24 @@ func waitReady(fd int, events int16, left time.Duration) error {
 	}
 }
 
-// WaitOutput waits until a chunk can be written without blocking, but no longer than
-// left. It fails if the reader has gone.
+// WaitOutput waits until Chunk bytes can be written without blocking. It fails if the timeout
+// passes first, or if the reader has gone.
 func WaitOutput(file *os.File, timeout time.Duration) error {
 	fd := int(file.Fd())
 	if err := waitReady(fd, unix.POLLOUT, timeout); err != nil {
 		return err
 	}
 	polled := []unix.PollFd{{Fd: int32(fd), Events: unix.POLLOUT}}
-	// macOS tells that the other end has closed only who asks for POLLOUT, and may answer
-	// POLLNVAL for a terminal.
+	// macOS reports that the other end has closed only if POLLOUT is requested. It may return
+	// POLLNVAL for a terminal, so that is no error.
 	if _, err := unix.Poll(polled, 0); err == nil && polled[0].Revents&(unix.POLLERR|unix.POLLHUP) != 0 {
 		return unix.EPIPE
 	}
 	return nil
 }
 
-// WaitInput waits until there is input or its end, but no longer than left.
+// WaitInput waits until a file has input or is at its end. If the timeout passes first, the error
+// is os.ErrDeadlineExceeded.
 func WaitInput(file *os.File, timeout time.Duration) error {
 	return waitReady(int(file.Fd()), unix.POLLIN, timeout)
 }

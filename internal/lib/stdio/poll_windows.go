@@ -31,7 +31,8 @@ func pipeState(file *os.File) (readable uint32, open, ok bool) {
 	return info[5], info[8] == connected, err == nil
 }
 
-// WaitOutput fails if the reader of a pipe has gone. It does not wait: the next write does.
+// WaitOutput fails if the reader of a pipe has gone. It does not wait on Windows, so the next write
+// may block.
 func WaitOutput(file *os.File, _ time.Duration) error {
 	if _, open, ok := pipeState(file); ok && !open {
 		return syscall.EPIPE
@@ -39,10 +40,10 @@ func WaitOutput(file *os.File, _ time.Duration) error {
 	return nil
 }
 
-// WaitInput waits until a pipe has input or has ended, but no longer than left. Other files have
-// input as long as there is time.
+// WaitInput waits until a pipe has input or has ended, for at most the given time. Other files
+// cannot be polled, and count as having input unless that time is zero or less.
 func WaitInput(file *os.File, timeout time.Duration) error {
-	for end := time.Now().Add(timeout); ; time.Sleep(time.Millisecond) { // no event tells it
+	for end := time.Now().Add(timeout); ; time.Sleep(time.Millisecond) { // no event signals input in a pipe
 		switch readable, open, ok := pipeState(file); {
 		case ok && (readable > 0 || !open), !ok && timeout > 0:
 			return nil

@@ -1,4 +1,5 @@
-// Package trouble classifies the errors and warnings of stores.
+// Package trouble holds the errors and warnings that stores, the application and the front ends
+// share, but that must stay out of the frozen API.
 package trouble
 
 import (
@@ -9,28 +10,29 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// Temporary reports whether a later try may succeed, unless the error's code is among the
-// exceptions. The try that failed may have been stored.
+// Temporary reports whether retrying after a store's error may succeed. Errors with one of the
+// codes in except do not count. The failed try may nevertheless have been committed.
 func Temporary(err error, except ...domain.Code) bool {
 	codes := []domain.Code{domain.Busy, domain.Deadline, domain.Full, domain.IO, domain.ReadOnly}
 	return slices.Contains(codes, domain.CodeOf(err)) && !slices.Contains(except, domain.CodeOf(err))
 }
 
-// ErrHandlerGone is the result of a handler in another program that ended without an answer.
+// ErrHandlerGone is the result of a consumer's handler that runs in another program, if that
+// program ends without responding.
 var ErrHandlerGone = errors.New("the handler's program has ended")
 
-// Warning is a store's note for a person. Only Text is always set.
+// Warning is a store's warning for a person. All fields but Text are optional.
 type Warning struct {
 	Text, Remedy     string
-	Shared, DiskFull bool        // it is about the file system
+	Shared, DiskFull bool        // the file system is shared with another machine, or is full
 	Mode             fs.FileMode // of a file or folder that is open to others
 	Fix, Path        string      // a command that carries out the remedy, and its operand
 }
 
-// HandlerKey is a context key. Its func(Warning) gets the warnings of a store that is opened with
-// the context, because the stores' public options only offer lines.
+// HandlerKey is the context key for a func(Warning). A store that is opened with the context passes
+// its warnings to that function, because the stores' public options can report only lines of text.
 type HandlerKey struct{}
 
-// NoteKey is a context key. Its func(format string, args ...any) gets the warnings of a publish,
-// which otherwise go to the default logger.
+// NoteKey is the context key for a func(format string, args ...any). A publish with the context
+// passes its warnings to that function instead of the default logger.
 type NoteKey struct{}

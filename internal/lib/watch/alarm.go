@@ -5,24 +5,25 @@ import (
 	"time"
 )
 
-// alarm tells a sleeping process of the next change in the folder of a database. It may also ring
-// without a reason.
+// alarm wakes a sleeping process at the next change in the folder of a database. It may also ring
+// spuriously.
 type alarm interface {
-	// set makes the alarm ring at the next change, and reports false if the system cannot do that.
-	// file is the path of the database, without links.
+	// set arms the alarm for the next change, and reports false if the system cannot do that. File
+	// is the path of the database, with links resolved.
 	set(file string) bool
-	// wait reports whether the alarm has rung before limit was over or ctx has ended.
+	// wait blocks until the alarm rings, and then returns true. It returns false if limit passes or
+	// ctx ends first.
 	wait(ctx context.Context, limit time.Duration) bool
 	close() error
 }
 
-// disabledAlarm is an alarm that has missed a write. It is never set again, but stays open as long as its
-// Poll: see NewSleepingPoll.
+// disabledAlarm wraps an alarm that has missed a write, so that it is never set again. The alarm
+// stays open as long as its Poll, for the reason given at NewSleepingPoll.
 type disabledAlarm struct{ alarm }
 
 func (disabledAlarm) set(string) bool { return false }
 
-// watchAlarm is an alarm for all systems that a Watch supports.
+// watchAlarm implements alarm with a Watch, for systems other than Linux.
 type watchAlarm struct{ watch *Watch }
 
 func newWatchAlarm(path string) watchAlarm {

@@ -16,9 +16,9 @@ const (
 	dnDelete = 0x08
 )
 
-// signalAlarm uses dnotify, which sends SIGIO at the next change in a folder. Unlike inotify, it
-// takes nothing of which a user has only few, and it costs writers nothing once it has rung
-// (decision 25).
+// signalAlarm implements alarm with dnotify, which sends SIGIO at the next change in a folder.
+// Unlike inotify, it has no small limit for each user, and it costs writers nothing once it has
+// rung (decision 25).
 type signalAlarm struct {
 	signals  chan os.Signal
 	folder   *os.File // nil for none
@@ -40,7 +40,7 @@ func (a *signalAlarm) set(file string) bool {
 		return false
 	}
 	select {
-	case <-a.signals: // it rang while nobody waited
+	case <-a.signals: // discard a stale signal
 	default:
 	}
 	_, err := unix.FcntlInt(a.folder.Fd(), unix.F_NOTIFY, dnModify|dnCreate|dnDelete)
@@ -54,6 +54,7 @@ func (a *signalAlarm) hasOpen(path string) bool {
 	return os.SameFile(open, current) // which is false after an error
 }
 
+// open opens the folder to watch, and finds out whether its notifications are reliable.
 func (a *signalAlarm) open(path string) {
 	_ = a.folder.Close()
 	folder, err := os.OpenFile(path, os.O_RDONLY|unix.O_DIRECTORY, 0)
@@ -68,9 +69,9 @@ func (a *signalAlarm) open(path string) {
 	a.reliable = unix.Fstatfs(int(folder.Fd()), &system) == nil && reportsEveryWrite(uint32(system.Type))
 }
 
-// reportsEveryWrite reports whether all writes to a kind of file system pass through this kernel.
-// A folder that is shared with a virtual machine or over a network accepts an alarm too, but does
-// not ring it when the other side writes.
+// reportsEveryWrite reports whether all writes to a kind of file system pass through this kernel. A
+// folder that is shared with a virtual machine or over a network accepts an alarm too, but writes
+// from the other side do not ring it.
 func reportsEveryWrite(kind uint32) bool {
 	const zfs = 0x2fc12fc1
 	switch kind {

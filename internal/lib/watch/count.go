@@ -5,14 +5,14 @@ import (
 	"time"
 )
 
-// The shortest and the longest time between two questions of a Count.
+// These bound the time between two queries of a Count.
 const (
 	minQueryInterval = 250 * time.Millisecond
-	maxQueryInterval = time.Second // so that an agent hears within two seconds
+	maxQueryInterval = time.Second // so that an agent gets its mail within two seconds
 )
 
-// Count does what a Watch does, for a database on a server. It asks for the number of
-// commits, often while there are some, and then less and less often.
+// Count is the counterpart of Watch for a database on a server. It polls the number of commits:
+// often while that changes, and then less and less often.
 type Count struct {
 	commits   func(context.Context) (int64, error)
 	lastCount int64
@@ -27,9 +27,9 @@ func NewCount(commits func(context.Context) (int64, error)) *Count {
 // Close ends the watch.
 func (c *Count) Close() error { return nil }
 
-// Next returns when it is time to look at the database: after a commit, if the server
-// does not answer, and every two seconds in any case, because messages become due. soon
-// asks for a look as after a commit. If ctx ends first, the error is its cause.
+// Next blocks until the caller should check the database: after a commit, after a failed query, and
+// about every two seconds in any case, because messages become due without a commit. With soon, it
+// returns after the shortest interval. If ctx ends first, the error is its cause.
 func (c *Count) Next(ctx context.Context, soon bool) error {
 	if soon {
 		c.pause = minQueryInterval

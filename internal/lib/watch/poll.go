@@ -8,33 +8,34 @@ import (
 	"time"
 )
 
-// statInterval is the time between two checks of the files.
+// statInterval is the length of a tick, the time between two stats of the files.
 const statInterval = 100 * time.Millisecond
 
-// maxTicksBetweenChecks is the number of ticks between two looks at a database that is written to all
-// the time.
+// maxTicksBetweenChecks is the number of ticks to which Next backs off while the database is
+// written to all the time.
 const maxTicksBetweenChecks = 4
 
-// Poll does what a Watch does, for many processes that wait for one database. It checks the
-// times of the files, so writes do not become slower with the number of those processes.
+// Poll is an alternative to Watch for when many processes wait for one database. It polls the sizes
+// and times of the files, so writes do not become slower with the number of waiting processes.
 //
-// With an alarm, it sleeps while the files stay as they are. Only the first write after a pause
-// then wakes the process (WAKE-2.3).
+// With an alarm, it sleeps instead of polling while the files stay unchanged. Only the first write
+// after a quiet period then has to wake the process (WAKE-2.3).
 type Poll struct {
 	path           string
 	alarm          alarm          // nil for none
-	seen           [2]fs.FileInfo // of the database and its log; nil for none
-	changePending  bool           // they have changed since the last look
-	recheckPending bool           // they had changed before the last look
-	minTicks       int            // the least ticks between two looks
+	seen           [2]fs.FileInfo // the last stats of the database and its log; nil for a missing file
+	changePending  bool           // the files have changed since Next last returned
+	recheckPending bool           // Next last returned for a change, so one more check is due
+	minTicks       int            // the least number of ticks before Next returns for a change
 }
 
 // NewPoll begins to watch the database at path, which need not exist yet. It uses no
 // notifications of the system.
 func NewPoll(path string) *Poll { return &Poll{path: path, minTicks: 1} }
 
-// NewSleepingPoll is NewPoll with an alarm, if the system has one. On macOS and BSD, the alarm
-// keeps the files of the database open. Close the store first, or it loses its locks.
+// NewSleepingPoll is NewPoll with an alarm, if the system has one. On macOS and BSD the alarm keeps
+// the database's files open, and closing them drops the process's locks on them. So close the store
+// before the Poll.
 func NewSleepingPoll(path string) *Poll {
 	p := NewPoll(path)
 	p.alarm = newAlarm(path)
@@ -49,9 +50,9 @@ func (p *Poll) Close() error {
 	return p.alarm.close()
 }
 
-// Next returns when it is time to look at the database: after a change, once more a
-// moment later, because the log is written before its changes can be seen, and from time
-// to time in any case. soon asks for a look as after a write. If ctx ends first, the
+// Next blocks until the caller should check the database. That is after a change; once more a
+// moment later, because SQLite writes its log before the changes become visible; and every two
+// seconds in any case. With soon, it acts as if there had just been a write. If ctx ends first, the
 // error is its cause.
 func (p *Poll) Next(ctx context.Context, soon bool) error {
 	file := p.path
@@ -65,7 +66,7 @@ func (p *Poll) Next(ctx context.Context, soon bool) error {
 			if err != nil {
 				return err
 			}
-			if written { // this look is early, so the two usual ones still follow
+			if written { // this check comes early, so the two usual ones still follow
 				p.changePending, p.minTicks = true, 1
 				return nil
 			}
@@ -90,13 +91,13 @@ func (p *Poll) Next(ctx context.Context, soon bool) error {
 	}
 }
 
-// tryArmAlarm sets the alarm, unless a look is owed. It reports whether the alarm will ring at the
-// next write.
+// tryArmAlarm sets the alarm, unless a check is pending. It reports whether Next may sleep, because
+// the alarm will ring at the next write.
 func (p *Poll) tryArmAlarm(file string) bool {
 	if p.alarm == nil || p.changePending || p.recheckPending || !p.alarm.set(file) {
 		return false
 	}
-	p.changePending = p.statFiles(file) // before the alarm was set
+	p.changePending = p.statFiles(file) // catches a write just before the alarm was set
 	return !p.changePending
 }
 
@@ -120,7 +121,7 @@ func (p *Poll) sleep(ctx context.Context, file string, limit time.Duration) (wri
 	return true, context.Cause(ctx)
 }
 
-// sleepFor waits for some time. If ctx ends first, the error is its cause.
+// sleepFor waits for the duration. If ctx ends first, the error is its cause.
 func sleepFor(ctx context.Context, duration time.Duration) error {
 	timer := time.NewTimer(duration)
 	defer timer.Stop()
@@ -132,7 +133,8 @@ func sleepFor(ctx context.Context, duration time.Duration) error {
 	}
 }
 
-// statFiles reports whether the database or its log was written to or replaced.
+// statFiles updates p.seen, and reports whether the database or its log was written to or replaced
+// since the last call.
 func (p *Poll) statFiles(file string) bool {
 	before, changed := p.seen, false
 	for i, path := range []string{file, file + "-wal"} {

@@ -1,5 +1,7 @@
-// Package watch tells a waiting process when a database may have changed. It uses the
-// notifications of the system, and polls slowly for changes that they miss.
+// Package watch wakes a waiting process when a database may have changed. It has three watchers,
+// each with a method Next that blocks until the caller should check the database. [Watch] uses the
+// system's file notifications, and polls slowly for changes that they miss. [Poll] scales to many
+// waiting processes. [Count] is for a database on a server. Start reading at watch.go.
 package watch
 
 import (
@@ -12,11 +14,11 @@ import (
 	"github.com/fsnotify/fsnotify"
 )
 
-// Times of Next.
+// These are the timings of Next.
 const (
 	burstDelay               = 20 * time.Millisecond  // after the first notification, because more may follow
 	backoffFactor            = 4                      // factor by which each pause is longer than the last one
-	maxInterval              = 2 * time.Second        // between looks without a notification
+	maxInterval              = 2 * time.Second        // the longest time between two checks
 	maxIntervalWithoutEvents = 500 * time.Millisecond // the same if the system has no notifications
 )
 
@@ -27,17 +29,17 @@ type Watch struct {
 	notify *fsnotify.Watcher // nil if the system has no notifications
 	onLost func(error)
 
-	folder     string      // the watched folder; empty for none
-	folderInfo os.FileInfo // of it
-	childName  string      // the name in that folder that leads to the database
-	pause      time.Duration
+	folder     string        // the watched folder; empty for none
+	folderInfo os.FileInfo   // of that folder, to notice when it is replaced
+	childName  string        // the name in that folder that leads to the database
+	pause      time.Duration // how long Next waits if no notification comes
 }
 
 // New begins to watch the database at path. If the system has no notifications, or stops
 // sending them, New or Next calls lost once and polls more often.
 func New(path string, lost func(error)) *Watch {
-	// The first look may miss the changes of a writer that had begun before, and no
-	// notification follows. So the next looks come soon too.
+	// The caller's first check may miss the changes of a writer that had begun before, and no
+	// notification would follow. So the next checks come soon too.
 	w := &Watch{path: path, onLost: lost, pause: burstDelay}
 	if absolute, err := filepath.Abs(path); err == nil {
 		w.path = absolute
@@ -52,7 +54,7 @@ func New(path string, lost func(error)) *Watch {
 	return w
 }
 
-// Restart makes the next looks come soon, as after New.
+// Restart makes the next calls of Next return soon, as after New.
 func (w *Watch) Restart() { w.pause = burstDelay }
 
 // Close ends the watch.
@@ -63,9 +65,9 @@ func (w *Watch) Close() error {
 	return w.notify.Close()
 }
 
-// Next returns when it is time to look at the database: soon after a write, then a few
-// more times with growing pauses, because the log is written before its changes can be
-// seen, and from time to time in any case. soon asks for a look as after a write. If ctx
+// Next blocks until the caller should check the database. That is soon after a write; then a few
+// more times with growing pauses, because SQLite writes its log before the changes become visible;
+// and every two seconds in any case. With soon, it acts as if there had just been a write. If ctx
 // ends first, the error is its cause.
 func (w *Watch) Next(ctx context.Context, soon bool) error {
 	if soon || w.watchFolder() {
@@ -104,7 +106,8 @@ func (w *Watch) maxPause() time.Duration {
 	return maxInterval
 }
 
-// events returns nil without notifications. Nothing comes from a nil channel.
+// events returns the channel of notifications. Without notifications it is nil, which blocks
+// forever.
 func (w *Watch) events() chan fsnotify.Event {
 	if w.notify == nil {
 		return nil
@@ -119,7 +122,7 @@ func (w *Watch) errors() chan error {
 	return w.notify.Errors
 }
 
-// fallBackToPolling continues without notifications.
+// fallBackToPolling gives up on notifications, and reports why.
 func (w *Watch) fallBackToPolling(err error) {
 	if w.notify != nil {
 		_ = w.notify.Close()
@@ -129,8 +132,9 @@ func (w *Watch) fallBackToPolling(err error) {
 	w.onLost(err)
 }
 
-// watchFolder watches the right folder, and reports whether that is another one than before. Then
-// a change may have been missed.
+// watchFolder makes sure that the database's folder, or its lowest existing ancestor, is being
+// watched. It reports whether it has switched to another folder, in which case a change may have
+// been missed.
 func (w *Watch) watchFolder() (changed bool) {
 	if w.notify == nil {
 		return false
@@ -171,7 +175,8 @@ func lowestExisting(file string) (folder, next string) {
 	}
 }
 
-// handleEvent notes the end of the watched folder, and reports whether an event is about the database.
+// handleEvent reports whether an event is about the database. It also records when the watched
+// folder is removed or renamed.
 func (w *Watch) handleEvent(event fsnotify.Event) bool {
 	if event.Name == w.folder && event.Has(fsnotify.Remove|fsnotify.Rename) {
 		w.folderInfo = nil // a new folder in its place may have the same inode
@@ -179,8 +184,8 @@ func (w *Watch) handleEvent(event fsnotify.Event) bool {
 	return w.isAboutDatabase(event)
 }
 
-// isAboutDatabase reports whether an event is about the database. The file of its locks does not
-// count, because readers write to it.
+// isAboutDatabase reports whether an event may mean that the database has changed. The -shm file
+// does not count, because readers write to it too.
 func (w *Watch) isAboutDatabase(event fsnotify.Event) bool {
 	if event.Op == fsnotify.Chmod {
 		return false

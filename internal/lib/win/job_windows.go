@@ -10,11 +10,11 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// RunTied runs a program that ends with this process, even if that is killed. What the program
-// starts lives on. Ctrl-C reaches both, and is left to the program.
+// RunTied runs a program that ends with this process, even if this process is killed. The program's
+// own children live on. Ctrl-C reaches both processes, and this one leaves it to the program.
 func RunTied(cmd *exec.Cmd) error {
 	signal.Notify(make(chan os.Signal, 1), os.Interrupt, syscall.SIGTERM)
-	job := newJob(windows.CurrentProcess()) // so the program is in it from its start; it stays open
+	job := newJob(windows.CurrentProcess()) // the program inherits it from its start; the handle is never closed
 	if err := cmd.Start(); err != nil {
 		return err
 	}
@@ -22,8 +22,9 @@ func RunTied(cmd *exec.Cmd) error {
 	return cmd.Wait()
 }
 
-// Group gathers a process and those that it starts from now on. They are killed if this process
-// ends before release is called, or if release is told so.
+// Group puts a process and its future children into a job object, Windows's counterpart of a
+// process group. They are killed if this process ends before release is called, or if release is
+// called with true.
 func Group(id int) (release func(kill bool)) {
 	process, err := windows.OpenProcess(windows.PROCESS_SET_QUOTA|windows.PROCESS_TERMINATE, false, uint32(id))
 	if err != nil {
@@ -39,7 +40,8 @@ func Group(id int) (release func(kill bool)) {
 	}
 }
 
-// newJob returns a job whose processes are killed when it is closed. If that fails, they live on.
+// newJob puts a process into a new job object, whose processes are killed when it is closed. Errors
+// are ignored; the processes then just live on.
 func newJob(first windows.Handle) windows.Handle {
 	job, _ := windows.CreateJobObject(nil, nil)
 	setJobLimits(job, windows.JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE)

@@ -1,5 +1,5 @@
-// Package win has what several layers need on Windows. On other systems, each function does the
-// plain thing.
+// Package win hides the differences of Windows that several layers must deal with: paths, file
+// modes, error numbers and process groups. On other systems, its functions do the ordinary thing.
 package win
 
 import (
@@ -22,7 +22,8 @@ func Quote(path string) string {
 	return strconv.Quote(path)
 }
 
-// FileName returns the name of an agent for a file. On Windows, a colon would begin a stream.
+// FileName returns an agent's name in a form that is valid as a file name. On Windows it replaces
+// colons, which would name an alternate data stream.
 func FileName(name string) string {
 	if Is {
 		return strings.ReplaceAll(name, ":", "=")
@@ -30,11 +31,12 @@ func FileName(name string) string {
 	return name
 }
 
-// Shared reports whether a file's mode gives rights to other users. On Windows it tells nothing.
+// Shared reports whether a file's mode gives rights to other users. It is always false on Windows,
+// where the mode does not show that.
 func Shared(mode fs.FileMode) bool { return !Is && mode.Perm()&0o077 != 0 }
 
-// Errno returns the system's number of an error, as Unix would report it, or 0. EBUSY says that
-// another process has the file open.
+// Errno returns the system error number in err, translated to its Unix equivalent, or 0 if there is
+// none. On Windows, EBUSY means that another process has the file open.
 func Errno(err error) syscall.Errno {
 	errno, _ := errors.AsType[syscall.Errno](err)
 	if !Is {

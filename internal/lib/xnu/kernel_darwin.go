@@ -7,7 +7,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// ProcessOf returns the process with an id. The kernel answers only about those of this user.
+// ProcessOf returns the process with an id. The kernel gives information only about this user's
+// processes.
 func ProcessOf(id int) Process {
 	return func(call, flavor, arg, size int) []byte {
 		answer := make([]byte, size)
@@ -20,6 +21,7 @@ func ProcessOf(id int) Process {
 	}
 }
 
+// sockets returns the kernel's table of TCP sockets, or nil.
 func sockets() []byte {
 	table, _ := unix.SysctlRaw("net.inet.tcp.pcblist_n") // a sandbox may refuse it
 	return table

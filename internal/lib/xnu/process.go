@@ -1,5 +1,6 @@
-// Package xnu asks the kernel of macOS what Linux shows in /proc, without cgo. The code that
-// reads its answers builds everywhere, so that it is tested everywhere.
+// Package xnu gets from the macOS kernel, without cgo, the facts about processes (process.go) and
+// sockets (socket.go) that Linux shows in /proc. The parsers build on every system, so that they
+// are tested everywhere.
 package xnu
 
 import (
@@ -9,11 +10,11 @@ import (
 	"strings"
 )
 
-// Process asks about one process with the system call proc_info. It returns the answer, which has
-// at most size bytes, or nil.
+// Process makes the system call proc_info for one process. It returns the kernel's response of at
+// most size bytes, or nil if the call fails.
 type Process func(call, flavor, arg, size int) []byte
 
-// Numbers and sizes of sys/proc_info.h.
+// These numbers and sizes are from sys/proc_info.h.
 const (
 	callProcess = 2 // PROC_INFO_CALL_PIDINFO
 	callFile    = 3 // PROC_INFO_CALL_PIDFDINFO
@@ -49,8 +50,8 @@ func (p Process) Files() (paths []string) {
 	return paths
 }
 
-// Arguments reads kern.procargs2: the number of arguments, the path of the program, padding, and
-// the arguments.
+// Arguments returns a process's arguments from the value of the sysctl kern.procargs2. That
+// consists of the number of arguments, the program's path, padding, and the arguments.
 func Arguments(raw []byte) []string {
 	count := numberAt(raw, 0)
 	if count <= 0 {
@@ -61,12 +62,13 @@ func Arguments(raw []byte) []string {
 	return words[:min(len(words), count)]
 }
 
+// textAt returns the NUL-terminated string at an offset.
 func textAt(raw []byte, at int) string {
 	text, _, _ := bytes.Cut(raw[min(at, len(raw)):], []byte{0})
 	return string(text)
 }
 
-// numberAt returns -1 past the end.
+// numberAt returns the little-endian 32-bit number at an offset, or -1 if raw is too short.
 func numberAt(raw []byte, at int) int {
 	if len(raw) < at+4 {
 		return -1

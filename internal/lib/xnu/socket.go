@@ -14,8 +14,8 @@ const (
 	userAt       = 64
 )
 
-// SocketUsers returns the owners of the TCP sockets that lead from one port to another. It returns
-// none on other systems.
+// SocketUsers returns the user ids that own the TCP sockets with the local port from and the remote
+// port to. On systems other than macOS, it returns none.
 func SocketUsers(from, to int) []int { return socketUsers(sockets(), from, to) }
 
 func socketUsers(table []byte, from, to int) (users []int) {
