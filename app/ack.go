@@ -89,7 +89,8 @@ func (in *Inbox) ackAll(ctx context.Context, who claimant, a AckMany) (done []Ac
 			if err != nil {
 				return err
 			}
-			if done = append(done, one); one.NeverPulled {
+			done = append(done, one)
+			if one.NeverPulled {
 				ackedAhead[one.Subscription] = bound
 			}
 		}

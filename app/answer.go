@@ -96,11 +96,15 @@ func (in *Inbox) TakeAnswer(
 	var answer inbox.Message
 	findAnswer := func(r storage.Reader) (err error) {
 		number = 0
-		if held, answer, err = withheldAnswer(r, mailbox, key, question.ID); err == nil && held.ID != 0 {
-			number, err = scheduledCopy(r, mailbox, answer)
+		held, answer, err = withheldAnswer(r, mailbox, key, question.ID)
+		if err != nil || held.ID == 0 {
+			return err
 		}
+		number, err = scheduledCopy(r, mailbox, answer)
 		return err
 	}
+
+	// The snapshot avoids taking the write lock while there is no answer.
 	if err := in.store.View(ctx, findAnswer); err != nil || number == 0 {
 		return "", err
 	}
@@ -134,8 +138,12 @@ func removeWithheldAnswer(tx storage.Writer, s inbox.Scheduled) error {
 		return nil
 	}
 	held, answer, err := withheldAnswer(tx, s.Queue, *s.Key, copied.Re)
-	if err != nil || held.ID == 0 || answer.From != copied.From || answer.Text != copied.Text {
+	if err != nil {
 		return err
+	}
+	sameAnswer := held.ID != 0 && answer.From == copied.From && answer.Text == copied.Text
+	if !sameAnswer {
+		return nil
 	}
 	return tx.Remove(s.Queue, []int64{held.ID})
 }

@@ -55,7 +55,11 @@ func openQuestions(r storage.Reader, to string, now int64, waits func(inbox.Ques
 
 // senderWaits reports whether the sender of a message is still waiting for the answer.
 func senderWaits(r storage.Reader, item inbox.Item, m inbox.Message, now int64, waits func(inbox.Question) bool) (bool, error) {
-	if m.Until <= now || waits != nil && !waits(inbox.Question{ID: item.ID, From: m.From, To: inbox.MailboxOwner(item.Queue), Text: m.Text}) {
+	if m.Until <= now {
+		return false, nil
+	}
+	question := inbox.Question{ID: item.ID, From: m.From, To: inbox.MailboxOwner(item.Queue), Text: m.Text}
+	if waits != nil && !waits(question) {
 		return false, nil
 	}
 	back, _ := inbox.Mailbox(m.From) // ParseMessage has validated the name

@@ -43,8 +43,11 @@ func (in *Inbox) Browse(ctx context.Context, b Browse) (page Page, err error) {
 			return nil
 		}
 		err := r.Scan(scan, func(item inbox.Item) (bool, error) {
-			spent := in.clock.Elapsed()-begun > browseTime || b.Find == "" && bytesRead > browseBytes
-			if len(page.Items) == b.Limit || page.Seen == browseItems || page.Seen > 0 && spent {
+			tooSlow := in.clock.Elapsed()-begun > browseTime
+			tooLarge := b.Find == "" && bytesRead > browseBytes
+			overBudget := page.Seen > 0 && (tooSlow || tooLarge)
+			full := len(page.Items) == b.Limit || page.Seen == browseItems
+			if full || overBudget {
 				page.Older = item.ID + 1
 				return false, nil
 			}
@@ -135,7 +138,8 @@ func (s *Story) addReaders(r storage.Reader) error {
 			return err
 		}
 		for _, b := range bindings {
-			if s.More = len(s.Readers) == maxReaders; s.More {
+			if len(s.Readers) == maxReaders {
+				s.More = true
 				return nil
 			}
 			position := inbox.BoundSubscription{Subscription: sub, Binding: b}.Position()

@@ -95,7 +95,9 @@ func (in *Inbox) Consume(ctx context.Context, c Consumer, handle Handler) error 
 	if err := c.check(handle); err != nil {
 		return err
 	}
-	c.Subscriber, c.Workers, c.Drain = cmp.Or(c.Subscriber, "worker"), cmp.Or(c.Workers, 1), cmp.Or(c.Drain, defaultDrain)
+	c.Subscriber = cmp.Or(c.Subscriber, "worker")
+	c.Workers = cmp.Or(c.Workers, 1)
+	c.Drain = cmp.Or(c.Drain, defaultDrain)
 	if c.Backoff == nil {
 		c.Backoff = defaultBackoff
 	}
@@ -108,6 +110,7 @@ func (in *Inbox) Consume(ctx context.Context, c Consumer, handle Handler) error 
 }
 
 func (c Consumer) check(handle Handler) error {
+	setsRules := c.Filter != "" || c.Lease != 0 || c.MaxAttempts != 0
 	switch {
 	case handle == nil:
 		return &domain.Error{Code: domain.Invalid, Text: "the handler is nil"}
@@ -115,7 +118,7 @@ func (c Consumer) check(handle Handler) error {
 		return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("a consumer cannot have %d workers", c.Workers), Remedy: "use 1 or more"}
 	case c.Lease != 0 && c.Lease < minLease:
 		return shortLeaseError(c.Lease)
-	case c.Queue == "" && (c.Filter != "" || c.Lease != 0 || c.MaxAttempts != 0):
+	case c.Queue == "" && setsRules:
 		return &domain.Error{
 			Code: domain.Invalid, Text: "Filter, Lease and MaxAttempts need Queue", Remedy: "name the queue, or leave them out to keep the stored rules",
 		}
@@ -129,8 +132,11 @@ func (in *Inbox) subscribeConsumer(ctx context.Context, c *Consumer) (queue stri
 	request := Subscribe{Name: c.Subscription, Subscriber: c.Subscriber}
 	if c.Queue != "" {
 		rules := inbox.DefaultRules(c.Queue)
-		rules.Filter, rules.Share, rules.Consume = c.Filter, inbox.One, inbox.OnAck
-		rules.Lease, rules.MaxAttempts = wholeSeconds(cmp.Or(c.Lease, defaultLease)), int64(cmp.Or(c.MaxAttempts, defaultAttempts))
+		rules.Filter = c.Filter
+		rules.Share = inbox.One
+		rules.Consume = inbox.OnAck
+		rules.Lease = wholeSeconds(cmp.Or(c.Lease, defaultLease))
+		rules.MaxAttempts = int64(cmp.Or(c.MaxAttempts, defaultAttempts))
 		request.Rules = &rules
 	} else { // check before binding, because an unusable binding would hold back retention
 		err = in.store.View(ctx, func(r storage.Reader) error {

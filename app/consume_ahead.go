@@ -58,7 +58,8 @@ func (c *consumerRun) refreshLookahead(ctx context.Context) error {
 			return err
 		}
 	}
-	if c.mayHaveItems = !plan.Empty(); c.mayHaveItems {
+	c.mayHaveItems = !plan.Empty()
+	if c.mayHaveItems {
 		c.ahead = &lookahead{run: run, heads: heads, createdAt: time.Now()}
 	}
 	return nil
@@ -75,11 +76,14 @@ func (a *lookahead) nextDue(n int) []int64 {
 // turn. It returns the batch that it has stored.
 func (a *lookahead) leaseItems(ctx context.Context, tx storage.Writer, upcoming *storage.Upcoming, t *turn, newFirst bool) (inbox.Batch, error) {
 	run := a.run
-	run.now, run.pull.Limit, run.pull.MaxBytes = t.now, int64(t.freeWorkers), math.MaxInt32 // no payload may be cut
+	run.now = t.now
+	run.pull.Limit = int64(t.freeWorkers)
+	run.pull.MaxBytes = math.MaxInt32 // no payload may be cut
 	if err := run.resetIfRestored(tx); err != nil {
 		return inbox.Batch{}, err
 	}
-	if run.claimed = (claimedItems{}); len(upcoming.Heads) > 0 {
+	run.claimed = claimedItems{}
+	if len(upcoming.Heads) > 0 {
 		run.claimed = claimedItems{through: upcoming.Heads[len(upcoming.Heads)-1].ID, size: 1, items: upcoming.Claimed}
 	}
 	run.fair.leases, run.fair.newFirst = t.retryable, newFirst
@@ -142,10 +146,15 @@ func (r turnReader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)
 		if scan.Key != nil || head.ID <= scan.After {
 			continue
 		}
-		if more, err := yield(head); err != nil || !more || scan.Limit == 1 || head.ID == r.known.Bound.Newest {
+		if more, err := yield(head); err != nil || !more {
 			return err
 		}
-		scan.After, scan.Limit = head.ID, max(0, scan.Limit-1)
+		reachedEnd := scan.Limit == 1 || head.ID == r.known.Bound.Newest
+		if reachedEnd {
+			return nil
+		}
+		scan.After = head.ID
+		scan.Limit = max(0, scan.Limit-1)
 	}
 	return r.Reader.Scan(scan, yield)
 }

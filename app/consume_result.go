@@ -63,12 +63,13 @@ func resultOf(err, cause error) handlerResult {
 	}
 	r := handlerResult{disposition: failed, reason: fmt.Sprint(err)}
 	var retry retryError
+	shuttingDown := cause != nil && !errors.Is(cause, ErrLeaseLost)
 	switch {
 	case errors.As(err, new(parkError)):
 		r.disposition = failedForGood
 	case errors.As(err, &retry):
 		r.disposition, r.delay = deferred, retry.seconds
-	case cause != nil && !errors.Is(cause, ErrLeaseLost) && !errors.Is(err, trouble.ErrHandlerGone):
+	case shuttingDown && !errors.Is(err, trouble.ErrHandlerGone):
 		r.disposition = deferred
 	}
 	return r
@@ -77,12 +78,16 @@ func resultOf(err, cause error) handlerResult {
 // releasedLease returns the lease to store when an item was not handled and is given back at the
 // given time.
 func (r handlerResult) releasedLease(f inbox.ClaimFacts, at time.Time) (inbox.Lease, error) {
-	l, now, delay := *f.Lease, at.Unix(), worker.RoundUpDelay(r.delay, at)
+	l := *f.Lease
+	now := at.Unix()
+	delay := worker.RoundUpDelay(r.delay, at)
 	switch r.disposition {
 	case failedForGood:
 		l.Until, l.Parked = now, true
 	case deferred:
-		l.Owner, l.Granted, l.Until, l.Attempts = "", now, now+delay, l.Attempts-1
+		l.Owner = ""
+		l.Granted, l.Until = now, now+delay
+		l.Attempts--
 	case handled, failed:
 		return inbox.DecideNack(f, delay, now)
 	}

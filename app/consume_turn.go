@@ -47,7 +47,8 @@ func (c *consumerRun) commitTurn(ctx, handlerCtx context.Context) error {
 	storing := context.WithoutCancel(ctx)
 	err := c.in.store.Update(storing, func(tx storage.Writer) error {
 		c.collectReturned()
-		t.began, t.renews = c.in.clock.Now(), c.renewalDue()
+		t.began = c.in.clock.Now()
+		t.renews = c.renewalDue()
 		t.now = t.began.Unix()
 		if c.ahead != nil && c.wantsItems(ctx) {
 			t.freeWorkers = c.Workers - c.running
@@ -68,7 +69,8 @@ func (c *consumerRun) storeTurn(ctx context.Context, tx storage.Writer, t *turn)
 	var items []int64
 	for _, j := range c.jobs {
 		if j.finished || t.renews {
-			t.jobs, items = append(t.jobs, j), append(items, j.lease.Item)
+			t.jobs = append(t.jobs, j)
+			items = append(items, j.lease.Item)
 		}
 	}
 	upcoming, err := upcomingOf(tx, &c.Consumer, min(t.freeWorkers, maxAhead)+1, slices.Concat(items, t.due))
@@ -125,34 +127,47 @@ func (t *turn) storeJobs(tx storage.Writer, leases map[int64]inbox.Lease) error 
 // not handled. lease is the item's current lease. A live lease of another worker is never changed
 // (LIB-3).
 func (t *turn) storeJob(tx storage.Writer, j *job, lease inbox.Lease) error {
-	facts, own := inbox.ClaimFacts{Bound: t.bound, Item: lease.Item, Lease: &lease}, lease.Continues(j.lease)
+	facts := inbox.ClaimFacts{Bound: t.bound, Item: lease.Item, Lease: &lease}
+	own := lease.Continues(j.lease)
+	held := lease.Held(t.now)
+	succeeded := j.finished && j.disposition == handled
+
 	var err error
 	switch {
-	case j.finished && j.disposition == handled && (own || !lease.Held(t.now)):
+	case succeeded && (own || !held): // a late ack counts, unless another worker has the item now
 		decision, err := inbox.DecideAck(facts, "", t.now)
 		if err != nil {
 			return err
 		}
-		t.stored[j], t.acks = j.lease, append(t.acks, *decision.Record)
+		t.stored[j] = j.lease
+		t.acks = append(t.acks, *decision.Record)
 		return forgetFailures(tx, lease)
-	case !own || !lease.Held(t.now):
+	case !own || !held: // the job has lost its lease
 		return nil
 	case !j.finished:
 		t.stored[j], err = renewedLease(facts, t.now)
 	default:
-		if t.stored[j], err = j.releasedLease(facts, t.began); err == nil && j.disposition != deferred {
-			err = putFailure(tx, lease.Failure(j.reason, t.now))
-		}
-		if j.disposition != failed {
-			// The next lease may have the same attempt. If this commit succeeds unnoticed and is
-			// tried again, only its later start tells it from ours.
-			j.lease.Until = min(j.lease.Until, t.stored[j].Until)
-		}
+		err = t.giveBack(tx, j, facts)
 	}
 	if err != nil {
 		return err
 	}
 	return tx.PutLease(t.stored[j])
+}
+
+// giveBack sets the lease to store for a job whose item was not handled, and stores the job's error.
+func (t *turn) giveBack(tx storage.Writer, j *job, facts inbox.ClaimFacts) error {
+	released, err := j.releasedLease(facts, t.began)
+	t.stored[j] = released
+	if j.disposition != failed {
+		// The item's next lease may have the same attempt number. If this commit succeeds unnoticed
+		// and is tried again, only the later start of that lease distinguishes it from this one.
+		j.lease.Until = min(j.lease.Until, released.Until)
+	}
+	if err != nil || j.disposition == deferred {
+		return err
+	}
+	return putFailure(tx, facts.Lease.Failure(j.reason, t.now))
 }
 
 // renewedLease returns the lease with a new end. The start stays, so that the lease's age reveals a

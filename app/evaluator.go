@@ -82,7 +82,8 @@ func (e *evaluator) requiredKey() *string {
 // (PULL-15).
 func (e *evaluator) evaluate(ctx context.Context, item inbox.Item, final bool) (outcome evaluation, ok bool) {
 	outcome.result = inbox.Matched
-	if item.Held() || e.wakingOnly && !item.Wakes() {
+	hidden := item.Held() || e.wakingOnly && !item.Wakes()
+	if hidden {
 		outcome.result = inbox.NotMatched
 	} else if e.filter != nil {
 		matched, err := e.filter.Match(ctx, e.document(item))

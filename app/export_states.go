@@ -19,7 +19,8 @@ func (e *exporter) readStates(r storage.Reader, now int64) (err error) {
 	if states == nil {
 		return nil
 	}
-	if e.remembered, err = rememberedLimits(states); e.skipIfDamaged(err) != nil {
+	e.remembered, err = rememberedLimits(states)
+	if err := e.skipIfDamaged(err); err != nil {
 		return err
 	}
 	e.remembered = slices.DeleteFunc(e.remembered, func(l QueueLimit) bool { return e.queue != "" && l.Queue != e.queue })

@@ -40,8 +40,9 @@ func (f *filterResults) requireResults(in *Inbox, now int64, readers []inbox.Que
 	f.unevaluated = f.unevaluated[:0]
 	for _, l := range losses {
 		e := f.evaluators[l.Subscription]
-		refuses := e.rules.Filter != "" || e.rules.Select == inbox.LatestPerKey || inbox.MailboxOwner(e.rules.Queue) != ""
-		if _, known := e.evaluations[l.Item]; !known && !l.Certain && refuses {
+		mayReject := e.rules.Filter != "" || e.rules.Select == inbox.LatestPerKey || inbox.MailboxOwner(e.rules.Queue) != ""
+		_, known := e.evaluations[l.Item]
+		if mayReject && !known && !l.Certain {
 			f.unevaluated = append(f.unevaluated, l)
 		}
 	}

@@ -15,11 +15,13 @@ func (in *Inbox) HadMail(ctx context.Context, subscribers ...string) (had bool, 
 	err = in.store.View(ctx, func(r storage.Reader) error {
 		for _, name := range subscribers {
 			last, err := r.LastDelivery(name)
-			if had = last > 0; had || err != nil {
+			had = last > 0
+			if had || err != nil {
 				return err
 			}
 			bound, err := r.BoundBy(name)
-			if had = slices.ContainsFunc(bound, func(b inbox.BoundSubscription) bool { return b.Newest > b.Position() }); had || err != nil {
+			had = slices.ContainsFunc(bound, func(b inbox.BoundSubscription) bool { return b.Newest > b.Position() })
+			if had || err != nil {
 				return err
 			}
 		}

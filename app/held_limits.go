@@ -97,7 +97,8 @@ func (in *Inbox) changeLimits(tx storage.Writer, queue string, owner func() stri
 	if err != nil {
 		return nil, false, err
 	}
-	switch remembered = before.With(domain.Escape(owner()), own); {
+	remembered = before.With(domain.Escape(owner()), own)
+	switch {
 	case slices.Equal(remembered, before):
 		return remembered, false, nil
 	case len(remembered) == 0:

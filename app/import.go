@@ -122,7 +122,8 @@ func (im *importer) item(_ context.Context, line itemLine) error {
 	im.result.addItem(line.ID)
 	im.pendingItems[line.Queue] = append(im.pendingItems[line.Queue], line.item())
 	im.pendingLines = append(im.pendingLines, line)
-	if im.pendingBytes += len(line.Payload); len(im.pendingLines) < 10*importItems && im.pendingBytes < importBytes/2 {
+	im.pendingBytes += len(line.Payload)
+	if len(im.pendingLines) < 10*importItems && im.pendingBytes < importBytes/2 {
 		return nil
 	}
 	return im.flush()
@@ -188,7 +189,8 @@ func (i *Imported) addItem(id int64) {
 	if i.Items == 0 {
 		i.First = id
 	}
-	i.Items, i.Last = i.Items+1, id
+	i.Items++
+	i.Last = id
 }
 
 // Limits of one commit of ImportItems.
@@ -246,7 +248,8 @@ func (p *republisher) item(ctx context.Context, item itemLine) error {
 			return err
 		}
 	}
-	p.pending, p.pendingBytes = append(p.pending, draft), p.pendingBytes+len(draft.payload)
+	p.pending = append(p.pending, draft)
+	p.pendingBytes += len(draft.payload)
 	return nil
 }
 

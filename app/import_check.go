@@ -32,7 +32,8 @@ func (p *exportParser) parseSubscription(text []byte) error {
 	}
 	p.subscribers[line.Name] = []string{}
 	bindings := make([]inbox.Binding, 0, len(line.Bindings))
-	valid, furthest := inRange(line.Scan, line.Dropped, line.Errors, line.Parked), line.Scan
+	valid := inRange(line.Scan, line.Dropped, line.Errors, line.Parked)
+	furthest := line.Scan
 	for _, b := range line.Bindings {
 		if err := inbox.CheckSubscriber(b.Subscriber); err != nil {
 			return err

@@ -103,8 +103,10 @@ func atLine(number int64, err error) error {
 // readLine processes one line of the input. It skips byte order marks and blank lines, which an
 // editor may have added (IN-1).
 func (p *exportParser) readLine(ctx context.Context, text []byte) error {
-	if text = domain.TrimBOM(text); len(bytes.TrimSpace(text)) == 0 {
-		if p.blankBytes += len(text) + 1; p.blankBytes > maxBlank {
+	text = domain.TrimBOM(text)
+	if len(bytes.TrimSpace(text)) == 0 {
+		p.blankBytes += len(text) + 1
+		if p.blankBytes > maxBlank {
 			return malformed("there are more than %d bytes of blank lines", maxBlank)
 		}
 		return nil
@@ -113,7 +115,8 @@ func (p *exportParser) readLine(ctx context.Context, text []byte) error {
 		return err
 	}
 	err := p.parseLine(ctx, text)
-	p.lines, p.blankBytes = p.lines+1, 0
+	p.lines++
+	p.blankBytes = 0
 	return err
 }
 
@@ -128,12 +131,13 @@ func (p *exportParser) parseLine(ctx context.Context, text []byte) error {
 		return notExport("it is no JSON object")
 	}
 	place := slices.Index(types[:], kind.Type)
+	secondHeader := place == 0 && p.lines > 0
 	switch {
 	case p.lines == 0 && place != 0:
 		return notExport("it is no header of an export")
 	case place < 0:
 		return notExport(fmt.Sprintf("there is no type %q", domain.Shorten(kind.Type)))
-	case place < p.typeIndex || place == 0 && p.lines > 0 || p.ended:
+	case place < p.typeIndex || secondHeader || p.ended:
 		return malformed("a line of type %s cannot come here", kind.Type)
 	}
 	p.typeIndex = place

@@ -149,7 +149,8 @@ func setReadStatus(r storage.Reader, letters []Letter) error {
 			}
 			positions[l.To] = bound.Position()
 		}
-		l.Unread, byID[l.ID] = l.Held == 0 && l.ID > positions[l.To], l
+		l.Unread = l.Held == 0 && l.ID > positions[l.To]
+		byID[l.ID] = l
 	}
 	acks, err := r.Acks(slices.Sorted(maps.Keys(byID)))
 	for _, ack := range acks {

@@ -38,7 +38,8 @@ func (in *Inbox) List(ctx context.Context, l List, yield func(ItemView) error) e
 		err := in.store.View(ctx, func(r storage.Reader) (err error) {
 			run.reader, run.now = r, in.now()
 			if !begun {
-				if more, err = run.begin(); err != nil || !more {
+				more, err = run.begin()
+				if err != nil || !more {
 					return err
 				}
 				begun = true
@@ -83,7 +84,8 @@ func (l *listing) begin() (some bool, err error) {
 	if l.Limit == 0 {
 		return false, nil
 	}
-	if l.last, err = l.reader.Newest(l.Queue); err != nil || l.last == 0 {
+	l.last, err = l.reader.Newest(l.Queue)
+	if err != nil || l.last == 0 {
 		return false, err
 	}
 	l.after, some, err = l.findStart()
@@ -121,7 +123,8 @@ func (l *listing) nextItems() (items []ItemView, more bool, err error) {
 		return nil, false, err
 	}
 	scan := storage.Scan{Queue: l.Queue, Key: l.Key, After: l.after, Through: p.ids[len(p.ids)-1]}
-	l.after, more = scan.Through, len(p.ids) == listPageItems
+	l.after = scan.Through
+	more = len(p.ids) == listPageItems
 	if len(p.selected) == 0 {
 		return nil, more, nil
 	}
@@ -135,7 +138,8 @@ func (l *listing) nextItems() (items []ItemView, more bool, err error) {
 			return true, nil
 		}
 		items = append(items, ItemView{Item: item, Acks: p.acks[item.ID], Failures: failures[item.ID]})
-		if bytes += len(item.Payload); bytes < listPageBytes {
+		bytes += len(item.Payload)
+		if bytes < listPageBytes {
 			return true, nil
 		}
 		l.after, more = item.ID, true // the next page begins here
@@ -159,9 +163,10 @@ func (l *listing) findStart() (after int64, found bool, err error) {
 	}
 	left := l.Limit
 	down := storage.Scan{Descending: true, After: l.lowerBound}
+	needsFiltering := l.Unacked || l.Parked || l.Text != ""
 	for {
 		down.Limit = listPageItems
-		if !l.Unacked && !l.Parked && l.Text == "" && l.Since == 0 {
+		if !needsFiltering && l.Since == 0 { // each item that is read is selected
 			down.Limit = int(min(listPageItems, left))
 		}
 		p, err := l.readPage(down)
@@ -170,11 +175,13 @@ func (l *listing) findStart() (after int64, found bool, err error) {
 		}
 		for _, id := range p.selected {
 			after, found = id-1, true
-			if left--; left == 0 {
+			left--
+			if left == 0 {
 				return after, found, nil
 			}
 		}
-		if down.Through = p.ids[len(p.ids)-1] - 1; down.Through == 0 { // 0 would mean no limit
+		down.Through = p.ids[len(p.ids)-1] - 1
+		if down.Through == 0 { // 0 would mean no limit
 			return after, found, nil
 		}
 	}

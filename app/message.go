@@ -214,7 +214,8 @@ func openMailbox(tx storage.Writer, name string, start inbox.Start) error {
 	if !exists {
 		sub = inbox.Subscription{Name: box, Rules: inbox.DefaultRules(box)}
 	}
-	if !exists || start == inbox.StartAll && sub.Broken == "" && sub.Rules.Start != start {
+	becomesKnown := start == inbox.StartAll && sub.Broken == "" && sub.Rules.Start != start
+	if !exists || becomesKnown {
 		sub.Rules.Start = start
 		if err := tx.PutSubscription(sub); err != nil {
 			return err

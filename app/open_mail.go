@@ -36,7 +36,8 @@ func (in *Inbox) OpenMail(ctx context.Context, o OpenMail) (page []Letter, total
 	}
 	err = in.viewFinder(ctx, func(r finder) error {
 		ids, err := r.ItemIDs(storage.ItemQuery{FirstQueue: box, LastQueue: box, Subscription: box, UnackedBy: o.To})
-		if total = len(ids); err != nil || o.Limit <= 0 {
+		total = len(ids)
+		if err != nil || o.Limit <= 0 {
 			return err
 		}
 		if page, err = o.readPage(r, ids, in.now()); err != nil {
@@ -88,7 +89,8 @@ func (in *Inbox) Blocking(ctx context.Context, waits func(inbox.Question) bool) 
 func questionsAmong(r finder, ids []int64, now int64, waits func(inbox.Question) bool) (blocking, ended []Letter, err error) {
 	err = r.ScanItems(ids, untilField, func(item inbox.Item) (_ bool, err error) {
 		l, _ := letterOf(item)
-		if l.Blocks, err = senderWaits(r, item, l.Message, now, waits); l.Blocks {
+		l.Blocks, err = senderWaits(r, item, l.Message, now, waits)
+		if l.Blocks {
 			blocking = append(blocking, l)
 		} else if l.Until != 0 {
 			ended = append(ended, l)

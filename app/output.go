@@ -104,7 +104,10 @@ func outputError(err error) error {
 // deadlineOr replaces err by an error with code Deadline if ctx has ended (PULL-11). It leaves
 // output errors unchanged, and also errors after which the commit may have succeeded.
 func deadlineOr(ctx context.Context, err error) error {
-	if err == nil || ctx.Err() == nil || domain.CodeOf(err) == domain.Output || errors.Is(err, storage.ErrUnknown) {
+	if err == nil || ctx.Err() == nil {
+		return err
+	}
+	if domain.CodeOf(err) == domain.Output || errors.Is(err, storage.ErrUnknown) {
 		return err
 	}
 	return &domain.Error{

@@ -133,7 +133,8 @@ func (s *snapshotStats) subscriptionStatus(sub inbox.Subscription) (Subscription
 			return status, err
 		}
 	}
-	if status.Parked, err = s.parkedCount(sub); err == nil && status.Parked > 0 {
+	status.Parked, err = s.parkedCount(sub)
+	if err == nil && status.Parked > 0 {
 		status.ParkedItems, err = parkedLeases(s.reader, sub, s.now, maxListedParked)
 	}
 	return status, err
@@ -175,12 +176,14 @@ func queueStatus(r storage.Reader) ([]QueueStatus, error) {
 	for len(items) > 0 || len(waiting) > 0 {
 		var q QueueStatus
 		if len(waiting) == 0 || len(items) > 0 && items[0].Queue <= waiting[0].Queue {
-			q.Queue, q.Items, items = items[0].Queue, items[0].Count, items[1:]
+			q.Queue, q.Items = items[0].Queue, items[0].Count
+			items = items[1:]
 		} else {
 			q.Queue = waiting[0].Queue
 		}
 		if len(waiting) > 0 && waiting[0].Queue == q.Queue {
-			q.Scheduled, waiting = waiting[0].Count, waiting[1:]
+			q.Scheduled = waiting[0].Count
+			waiting = waiting[1:]
 			next := storage.ScheduleQuery{Queue: q.Queue, Limit: 1, HeadsOnly: true}
 			err := r.Scheduled(next, func(s inbox.Scheduled) (bool, error) {
 				q.NextAt = s.At

@@ -75,9 +75,11 @@ func (in *Inbox) WatchWaking(p Pull) (*Watcher, error) {
 func (w *Watcher) Look(ctx context.Context) (Pending, error) {
 	in, run := w.run.in, w.run
 	if elapsed := in.clock.Elapsed(); elapsed >= w.resetAt {
-		run.evaluators, w.resetAt = map[string]*evaluator{}, elapsed+watcherCacheTime
+		run.evaluators = map[string]*evaluator{}
+		w.resetAt = elapsed + watcherCacheTime
 	}
-	run.timer, run.skipped = newScanTimer(ctx, in.clock), nil
+	run.timer = newScanTimer(ctx, in.clock)
+	run.skipped = nil
 	plan, err := run.planSnapshot(ctx)
 	if err != nil {
 		return Pending{}, err

@@ -140,7 +140,9 @@ func (in *Inbox) Prepare(ctx context.Context, m Message) (Draft, error) {
 	if err := m.check(); err != nil {
 		return Draft{}, err
 	}
-	if m.Expires.At != 0 || m.Expires.In != 0 && m.Release != (inbox.When{}) { // a duration alone cannot be over
+	// A duration can only end too early if there is also a time of release.
+	relativeAndScheduled := m.Expires.In != 0 && m.Release != (inbox.When{})
+	if m.Expires.At != 0 || relativeAndScheduled {
 		now, err := in.Now(ctx)
 		if err != nil {
 			return Draft{}, err

@@ -77,7 +77,8 @@ func storeTogether(tx storage.Writer, drafts []Draft, now int64) ([]Published, e
 	}
 	done, items := make([]Published, len(drafts)), make([]inbox.Item, 0, len(drafts))
 	for i, d := range drafts {
-		if _, done[i].Duplicate = records[d.dedupe]; done[i].Duplicate {
+		_, done[i].Duplicate = records[d.dedupe]
+		if done[i].Duplicate {
 			continue
 		}
 		if d.dedupe != "" {
@@ -109,8 +110,10 @@ func recordDedupes(tx storage.Writer, drafts []Draft, done []Published, records 
 		if d.dedupe == "" {
 			continue
 		}
-		if p := &done[i]; p.Duplicate {
-			if p.ID, p.Scheduled = records[d.dedupe].Item, records[d.dedupe].Scheduled; !d.renewsDedupe {
+		if done[i].Duplicate {
+			original := records[d.dedupe]
+			done[i].ID, done[i].Scheduled = original.Item, original.Scheduled
+			if !d.renewsDedupe {
 				continue
 			}
 		}

@@ -175,7 +175,8 @@ func (p *pullRun) planSnapshot(ctx context.Context) (inbox.Plan, error) {
 func (p *pullRun) planOnce(ctx context.Context) (plan inbox.Plan, err error) {
 	err = p.in.store.View(ctx, func(r storage.Reader) error {
 		p.now = p.in.now()
-		if plan, err = p.plan(ctx, r, true); err == nil && !plan.Empty() {
+		plan, err = p.plan(ctx, r, true)
+		if err == nil && !plan.Empty() {
 			p.snapshotVersion, err = versionOf(r)
 		}
 		return err
@@ -222,7 +223,8 @@ func (p *pullRun) plan(ctx context.Context, r storage.Reader, evaluate bool) (in
 		return inbox.Plan{}, err
 	}
 	if evaluate && p.checkDue {
-		if p.dueQueues, err = dueQueues(r, bound, p.now); err != nil || len(p.dueQueues) > 0 {
+		p.dueQueues, err = dueQueues(r, bound, p.now)
+		if err != nil || len(p.dueQueues) > 0 {
 			return inbox.Plan{}, err
 		}
 	}
@@ -269,7 +271,9 @@ func (p *pullRun) evaluatorFor(sub inbox.Subscription) *evaluator {
 	e := p.evaluators[sub.Name]
 	if e == nil || e.rules != sub.Rules {
 		e = p.in.newEvaluator(sub.Rules, p.now)
-		e.maxBytes, e.program, e.wakingOnly = p.pull.MaxBytes, p.pull.program(sub), p.wakingOnly
+		e.maxBytes = p.pull.MaxBytes
+		e.program = p.pull.program(sub)
+		e.wakingOnly = p.wakingOnly
 		e.render = p.render
 		p.evaluators[sub.Name] = e
 	}

@@ -12,21 +12,33 @@ import (
 
 // loadBindings returns the bindings that the pull reads, in the order of the output.
 func (p *pullRun) loadBindings(r storage.Reader) ([]inbox.BoundSubscription, error) {
-	if !p.pull.Due {
-		b, err := requireBound(r, p.pull.Subscription, p.pull.Subscriber)
-		for _, other := range p.pull.Also {
-			if domain.CodeOf(err) != domain.NotFound {
-				break
-			}
-			if shared, ok, failed := r.Bound(p.pull.Subscription, other); ok || failed != nil {
-				b, err = shared, failed
-			}
-		}
-		if err != nil {
-			return nil, err
-		}
-		return []inbox.BoundSubscription{b}, checkUsable(b.Subscription)
+	if p.pull.Due {
+		return p.dueBindings(r)
 	}
+	return p.namedBinding(r)
+}
+
+// namedBinding returns the one binding of a pull that names its subscription. If the subscriber is
+// not bound to it, the binding of the first subscriber in Pull.Also that is bound is used.
+func (p *pullRun) namedBinding(r storage.Reader) ([]inbox.BoundSubscription, error) {
+	b, err := requireBound(r, p.pull.Subscription, p.pull.Subscriber)
+	for _, other := range p.pull.Also {
+		if domain.CodeOf(err) != domain.NotFound {
+			break
+		}
+		shared, found, readErr := r.Bound(p.pull.Subscription, other)
+		if found || readErr != nil {
+			b, err = shared, readErr
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	return []inbox.BoundSubscription{b}, checkUsable(b.Subscription)
+}
+
+// dueBindings returns the due bindings that the pull asks for. It skips those with broken rules.
+func (p *pullRun) dueBindings(r storage.Reader) ([]inbox.BoundSubscription, error) {
 	all, err := boundByAny(r, p.pull.Subscriber, p.pull.Also)
 	if err != nil {
 		return nil, err

@@ -56,12 +56,14 @@ func (p Purge) plan(r storage.Reader, now int64) (plan PurgePlan, err error) {
 		if err := impact.add(ids); err != nil {
 			return plan, err
 		}
-		plan.Items, after = plan.Items+int64(len(ids)), ids[len(ids)-1]
+		plan.Items += int64(len(ids))
+		after = ids[len(ids)-1]
 	}
 	plan.Unread = slices.SortedFunc(maps.Values(impact.unread), func(a, b Unread) int {
 		return cmp.Or(cmp.Compare(a.Subscription, b.Subscription), cmp.Compare(a.Subscriber, b.Subscriber))
 	})
-	if plan.Bytes, err = p.countBytes(r, newest); err != nil || p.Before != 0 {
+	plan.Bytes, err = p.countBytes(r, newest)
+	if err != nil || p.Before != 0 {
 		return plan, err
 	}
 	err = r.Scheduled(storage.ScheduleQuery{Queue: p.Queue, HeadsOnly: true}, func(inbox.Scheduled) (bool, error) {

@@ -35,7 +35,9 @@ func (e *evaluator) quoteQuestion(r storage.Reader, item inbox.Item) error {
 	}
 	asked, _, err := r.Item(answer.Re)
 	question, ok := inbox.ParseMessage(asked.Queue, asked.Payload)
-	if ok && question.From == inbox.MailboxOwner(item.Queue) && (question.Until != 0 || e.now-asked.CreatedAt > quoteAfter) {
+	askedByReader := ok && question.From == inbox.MailboxOwner(item.Queue)
+	late := question.Until != 0 || e.now-asked.CreatedAt > quoteAfter // a command has waited in vain, or the message is old
+	if askedByReader && late {
 		head, text, _ := strings.Cut(outcome.text, "\n")
 		outcome.text = head + "\n> " + question.From + " wrote: " + abbreviate(question.Text) + "\n" + text
 		e.evaluations[item.ID] = outcome

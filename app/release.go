@@ -38,7 +38,8 @@ func releaseScheduled(tx storage.Writer, queue string, bytes int, now int64) ([]
 		if err != nil {
 			return nil, err
 		}
-		numbers, ids = append(numbers, s.Number), append(ids, id)
+		numbers = append(numbers, s.Number)
+		ids = append(ids, id)
 	}
 	return ids, tx.Unschedule(numbers)
 }
@@ -50,16 +51,24 @@ func dueMessages(r storage.Reader, queue string, bytes int, now int64) (due []in
 	dueBy := inbox.DueAt(now)
 	query := storage.ScheduleQuery{Queue: queue, DueBy: &dueBy, Ripe: &dueBy, Limit: inbox.MaxRelease, HeadsOnly: asBulkReader(r) == nil} //nolint:staticcheck // older stores read Ripe
 	err = r.Scheduled(query, func(s inbox.Scheduled) (bool, error) {
-		due, bytes = append(due, s), bytes-len(s.Payload)
+		due = append(due, s)
+		bytes -= len(s.Payload)
 		return bytes > 0, nil
 	})
-	for i := 0; query.HeadsOnly && err == nil && i < len(due); i++ {
-		due[i], err = scheduledByNumber(r, due[i].Number)
-		if bytes -= len(due[i].Payload); bytes <= 0 {
-			due = due[:i+1]
+	if err != nil || !query.HeadsOnly {
+		return due, err
+	}
+
+	for i := range due {
+		if due[i], err = scheduledByNumber(r, due[i].Number); err != nil {
+			return nil, err
+		}
+		bytes -= len(due[i].Payload)
+		if bytes <= 0 {
+			return due[:i+1], nil
 		}
 	}
-	return due, err
+	return due, nil
 }
 
 // scheduledByNumber reads one scheduled message with its payload.

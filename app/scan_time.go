@@ -70,7 +70,8 @@ func (t scanTimer) share(ctx context.Context, waiting, all int) (part context.Co
 // to evaluate. But a stall of the store or of this process may have used up its time. So the item
 // gets a second, final attempt, and only a timeout in that one counts as an error (PULL-15).
 func (w *windowBuilder) evaluateInTime(evaluate func(final bool) (ok bool)) bool {
-	if w.evaluatedCount++; w.evaluatedCount > 1 || w.finalAttempt == nil {
+	w.evaluatedCount++
+	if w.evaluatedCount > 1 || w.finalAttempt == nil {
 		return evaluate(false)
 	}
 	begun := time.Now()

@@ -101,7 +101,8 @@ func dedupesOfScheduled(r storage.Reader, messages []inbox.Scheduled) (map[int64
 	idOf := map[int64]string{}
 	for _, s := range messages {
 		if s.Dedupe != "" {
-			ids, idOf[s.Number] = append(ids, s.Dedupe), s.Dedupe
+			ids = append(ids, s.Dedupe)
+			idOf[s.Number] = s.Dedupe
 		}
 	}
 	if len(ids) == 0 {

@@ -39,13 +39,17 @@ func (in *Inbox) Search(ctx context.Context, s Search) (page Page, err error) {
 		page = Page{}
 		items, size := 0, 0
 		visit := func(item inbox.Item) (bool, error) {
-			spent := (items >= searchItems || size >= searchBytes) && in.clock.Elapsed()-begun > searchTime
-			if spent || items == browseItems || s.Limit > 0 && len(page.Items) == s.Limit {
+			readEnough := items >= searchItems || size >= searchBytes
+			outOfTime := readEnough && in.clock.Elapsed()-begun > searchTime
+			full := s.Limit > 0 && len(page.Items) == s.Limit
+			if outOfTime || full || items == browseItems {
 				page.Older = item.ID + 1
 				return false, nil
 			}
-			items, size = items+1, size+len(item.Payload)
-			if s.Mail == (inbox.MailboxOwner(item.Queue) != "") {
+			items++
+			size += len(item.Payload)
+			isMail := inbox.MailboxOwner(item.Queue) != ""
+			if isMail == s.Mail {
 				page.Seen++
 				if matches(item) {
 					page.Items = append(page.Items, ItemView{Item: item})
@@ -93,6 +97,9 @@ func textMatcher(text string) func(inbox.Item) bool {
 	plain, escaped := []byte(text), []byte(strings.NewReplacer(`"`, `\"`, `\`, `\\`).Replace(text))
 	return func(item inbox.Item) bool {
 		payload := bytes.ToLower(item.Payload)
-		return bytes.Contains(payload, plain) || bytes.Contains(payload, escaped) || item.Key != nil && strings.Contains(strings.ToLower(*item.Key), text)
+		if bytes.Contains(payload, plain) || bytes.Contains(payload, escaped) {
+			return true
+		}
+		return item.Key != nil && strings.Contains(strings.ToLower(*item.Key), text)
 	}
 }

@@ -31,13 +31,15 @@ func (w *windowBuilder) knowsNewest(key string) bool {
 // isSuperseded reports whether a newer item with the same key matches the filter, in which case
 // item is never delivered. ok is false if the time ran out first.
 func (w *windowBuilder) isSuperseded(item inbox.Item) (superseded, ok bool, err error) {
-	known, keys := w.knowsNewest(*item.Key), &w.evaluator.keys
+	known := w.knowsNewest(*item.Key)
+	keys := &w.evaluator.keys
 	newest := keys.newest[*item.Key]
 	if !known {
 		if w.evaluatedCount >= stepItems && w.outOfTime() {
 			return false, false, nil
 		}
-		if newest, ok, err = w.newestMatch(item); err != nil || !ok {
+		newest, ok, err = w.newestMatch(item)
+		if err != nil || !ok {
 			return false, false, err
 		}
 		keys.newest[*item.Key] = newest

@@ -192,7 +192,8 @@ func (in *Inbox) ForgetSessions(ctx context.Context, names []string) (forgotten 
 // the mailbox has unread messages.
 func forgetSession(tx storage.Writer, name string) (gone bool, err error) {
 	bound, err := tx.BoundBy(name)
-	if err != nil || slices.ContainsFunc(bound, func(b inbox.BoundSubscription) bool { return b.OwnMailbox() && b.Newest > b.Position() }) {
+	hasUnreadMail := func(b inbox.BoundSubscription) bool { return b.OwnMailbox() && b.Newest > b.Position() }
+	if err != nil || slices.ContainsFunc(bound, hasUnreadMail) {
 		return false, err
 	}
 	for _, b := range bound {

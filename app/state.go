@@ -121,7 +121,8 @@ func (in *Inbox) prepareChange(ctx context.Context, c StateChange) (drafts []Dra
 	}
 	drafts = make([]Draft, len(c.Publish))
 	for i, m := range c.Publish {
-		if m.Queue = cmp.Or(m.Queue, c.Queue); m.Queue != c.Queue || m.Release != (inbox.When{}) {
+		m.Queue = cmp.Or(m.Queue, c.Queue)
+		if m.Queue != c.Queue || m.Release != (inbox.When{}) {
 			return nil, &domain.Error{
 				Code: domain.Invalid, Text: fmt.Sprintf("message %d is scheduled, or is not for the queue %q", i+1, c.Queue), Remedy: "publish it separately",
 			}

@@ -24,7 +24,8 @@ type snapshotStats struct {
 func loadSnapshotStats(r storage.Reader, now int64) (*snapshotStats, error) {
 	s := &snapshotStats{reader: r, now: now, bindings: map[string][]inbox.Binding{}, backlogs: map[storage.QueuePosition]storage.Backlog{}}
 	var err error
-	if s.subs, err = r.Subscriptions(); err != nil || len(s.subs) == 0 {
+	s.subs, err = r.Subscriptions()
+	if err != nil || len(s.subs) == 0 {
 		return s, err
 	}
 	s.subs = slices.DeleteFunc(s.subs, func(sub inbox.Subscription) bool { return sub.Reserves() != "" })

@@ -61,7 +61,8 @@ func unpark(tx storage.Writer, name string, items []int64, now int64) error {
 		if err != nil {
 			return err
 		}
-		parked, freed = append(parked, lease), append(freed, free)
+		parked = append(parked, lease)
+		freed = append(freed, free)
 	}
 	if err := forgetFailures(tx, parked...); err != nil {
 		return err

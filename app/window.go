@@ -66,7 +66,9 @@ func (w *windowBuilder) countReady(text string) bool {
 	w.ready++
 	w.bytes += len(text) + 1
 	limit := w.window.MostItems()
-	w.complete = limit > 0 && w.ready > limit || w.bytes > w.budget && w.ready > 1
+	overLimit := limit > 0 && w.ready > limit
+	overBudget := w.bytes > w.budget && w.ready > 1 // a first item that is too long is cut instead
+	w.complete = overLimit || overBudget
 	return w.complete
 }
 
@@ -126,7 +128,8 @@ func (w *windowBuilder) scanStep(scan storage.Scan, passed func(id int64)) (ende
 	n := 0
 	ended = true
 	err = w.reader.Scan(scan, func(item inbox.Item) (bool, error) {
-		if n++; n > stepItems {
+		n++
+		if n > stepItems {
 			ended = false
 			return false, nil
 		}
@@ -192,7 +195,8 @@ func (w *windowBuilder) add(item inbox.Item) (ok bool, err error) {
 func (w *windowBuilder) resultFor(item inbox.Item) (outcome evaluation, ok bool, err error) {
 	if w.rules().Select == inbox.LatestPerKey && item.Key != nil {
 		if !w.knowsNewest(*item.Key) { // an item that does not match needs no newer one
-			if outcome, ok, err = w.evaluateOnce(item); err != nil || !ok || outcome.result == inbox.NotMatched {
+			outcome, ok, err = w.evaluateOnce(item)
+			if err != nil || !ok || outcome.result == inbox.NotMatched {
 				return outcome, ok, err
 			}
 		}
@@ -211,7 +215,8 @@ func (w *windowBuilder) resultFor(item inbox.Item) (outcome evaluation, ok bool,
 // evaluateOnce returns the cached result for an item, or evaluates the item if that is allowed. ok
 // is as in add.
 func (w *windowBuilder) evaluateOnce(item inbox.Item) (outcome evaluation, ok bool, err error) {
-	if outcome, ok = w.evaluator.evaluations[item.ID]; ok || !w.evaluate {
+	outcome, ok = w.evaluator.evaluations[item.ID]
+	if ok || !w.evaluate {
 		return outcome, ok, nil
 	}
 	ok = w.evaluateInTime(func(final bool) (ok bool) {

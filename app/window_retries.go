@@ -75,7 +75,8 @@ func (w *windowBuilder) addLongestDueRetries() (err error) {
 			return err
 		}
 		worker.SortLongestDueFirst(leases, w.evaluator.now)
-		leases, mayBeExhausted = leases[:min(limit, len(leases))], len(leases) > 0
+		mayBeExhausted = len(leases) > 0
+		leases = leases[:min(limit, len(leases))]
 	}
 	if mayBeExhausted {
 		if err := w.countExhausted(); err != nil {
@@ -125,7 +126,8 @@ func (w *windowBuilder) countExhausted() (err error) {
 // setRetries replaces the window's retries by the items of those leases that can be retried, in the
 // same order, until the window is complete.
 func (w *windowBuilder) setRetries(leases []inbox.Lease) error {
-	w.window.Retries, w.window.ExpiredRetries, w.ready, w.bytes = nil, nil, 0, 0
+	w.window.Retries, w.window.ExpiredRetries = nil, nil
+	w.ready, w.bytes = 0, 0
 	leases = slices.DeleteFunc(slices.Clone(leases), func(l inbox.Lease) bool { return !l.Retryable(*w.rules(), w.evaluator.now) })
 	if len(leases) == 0 {
 		return nil
@@ -166,7 +168,8 @@ func (w *windowBuilder) retryBatchSize() int {
 // retryText returns the text of the item ids[0]. The other ids are prefetched. ok is false if the
 // item is gone, the time ran out, or no expression may run and the text is not cached.
 func (w *windowBuilder) retryText(items *itemBatch, ids []int64) (text string, ok bool, err error) {
-	if text, ok = w.evaluator.retryTexts[ids[0]]; ok || !w.evaluate {
+	text, ok = w.evaluator.retryTexts[ids[0]]
+	if ok || !w.evaluate {
 		return text, ok, nil
 	}
 	item, found, err := items.first(ids)

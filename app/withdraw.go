@@ -50,7 +50,8 @@ func (w withdrawal) apply(tx storage.Writer, now int64) (removed []int64, err er
 	if err != nil {
 		return nil, err
 	}
-	if removed, err = w.withdrawable(tx, readers, now); err != nil || len(removed) == 0 {
+	removed, err = w.withdrawable(tx, readers, now)
+	if err != nil || len(removed) == 0 {
 		return nil, err
 	}
 	before := cloneReaders(readers)

@@ -29,7 +29,8 @@ func afterSequence(text string) string {
 	rest := text[1:]
 	switch text[0] {
 	case '[': // CSI: parameters and a final byte
-		if rest = strings.TrimLeft(rest, "0123456789:;<=>?"); rest != "" && rest[0] >= '@' && rest[0] <= '~' {
+		rest = strings.TrimLeft(rest, "0123456789:;<=>?")
+		if rest != "" && rest[0] >= '@' && rest[0] <= '~' {
 			return rest[1:]
 		}
 	case ']', 'P', '_': // OSC, DCS or APC: a string with a terminator

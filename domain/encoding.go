@@ -15,7 +15,12 @@ func CheckEncoding(what string, start []byte) error {
 	has := func(prefix string) bool { return bytes.HasPrefix(start, []byte(prefix)) }
 	// Without a byte order mark, UTF-16 is recognized by the zero byte beside each ASCII character.
 	zerosAt := func(i int) bool {
-		return len(start) >= 4 && start[i] == 0 && start[i+2] == 0 && start[1-i] != 0 && start[3-i] != 0
+		if len(start) < 4 {
+			return false
+		}
+		highBytesZero := start[i] == 0 && start[i+2] == 0
+		lowBytesSet := start[1-i] != 0 && start[3-i] != 0
+		return highBytesZero && lowBytesSet
 	}
 	var name string
 	switch {

@@ -9,7 +9,10 @@ import (
 // Similar returns the name for which word is probably a typo, or "" if none is close.
 func Similar(word string, names []string) string {
 	name, distance := closest(word, names)
-	if length := utf8.RuneCountInString(word); distance > max(1, length/4) || length < 3 && distance > 0 {
+	length := utf8.RuneCountInString(word)
+	tooDifferent := distance > max(1, length/4)
+	tooShortToGuess := length < 3 && distance > 0
+	if tooDifferent || tooShortToGuess {
 		return ""
 	}
 	return name
@@ -42,7 +45,9 @@ func editDistance(a, b []rune) int {
 				replaced++
 			}
 			row[j+1] = min(replaced, last[j+1]+1, row[j]+1)
-			if i > 0 && j > 0 && a[i] == b[j-1] && a[i-1] == b[j] {
+			hasPrevious := i > 0 && j > 0
+			swapped := hasPrevious && a[i] == b[j-1] && a[i-1] == b[j]
+			if swapped {
 				row[j+1] = min(row[j+1], before[j-1]+1)
 			}
 		}

@@ -14,7 +14,8 @@ import (
 // tag characters (PULL-16).
 func Hidden(r rune) bool {
 	if r < utf8.RuneSelf {
-		return r < ' ' && r != '\n' && r != '\t' || r == 0x7F
+		isControl := r < ' ' || r == 0x7F
+		return isControl && r != '\n' && r != '\t'
 	}
 	switch {
 	case unicode.IsControl(r):

@@ -114,6 +114,9 @@ func DecideUnpark(sub Subscription, item int64, lease *Lease, now int64) (Lease,
 		}
 	}
 	l := *lease
-	l.Owner, l.Granted, l.Until, l.Attempts, l.Parked = "", now, now, 0, false
+	l.Owner = ""
+	l.Granted, l.Until = now, now
+	l.Attempts = 0
+	l.Parked = false
 	return l, nil
 }

@@ -168,7 +168,9 @@ const conversationPrefix = "re:"
 func ConversationKey(message Item) string {
 	if message.Key != nil {
 		first, found := strings.CutPrefix(*message.Key, conversationPrefix)
-		if id, err := strconv.ParseInt(first, 10, 64); found && err == nil && id > 0 && id < message.ID {
+		id, err := strconv.ParseInt(first, 10, 64)
+		namesEarlierMessage := err == nil && id > 0 && id < message.ID
+		if found && namesEarlierMessage {
 			return *message.Key
 		}
 	}

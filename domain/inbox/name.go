@@ -48,7 +48,10 @@ func FitName(text string, size int) string {
 }
 
 func isNameRune(r rune) bool {
-	return r >= 'A' && r <= 'Z' || r >= 'a' && r <= 'z' || r >= '0' && r <= '9' || strings.ContainsRune("._:-", r)
+	isUpper := r >= 'A' && r <= 'Z'
+	isLower := r >= 'a' && r <= 'z'
+	isDigit := r >= '0' && r <= '9'
+	return isUpper || isLower || isDigit || strings.ContainsRune("._:-", r)
 }
 
 // CheckQueue returns an error if name is not a valid name of a queue (OBJ-5).

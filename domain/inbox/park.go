@@ -7,7 +7,8 @@ package inbox
 // or the last lease that the rules allow has ended (PULL-6).
 func (l Lease) IsParked(rules Rules, now int64) bool {
 	ended, attempts := ParkLimits(rules, now)
-	return l.Parked || rules.Share == One && ended.Ended(l) && l.Attempts >= attempts
+	exhausted := rules.Share == One && ended.Ended(l) && l.Attempts >= attempts
+	return l.Parked || exhausted
 }
 
 // ParkLimits expresses the rule of [Lease.IsParked] as limits that a store can use in a query.

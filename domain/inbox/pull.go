@@ -81,7 +81,8 @@ func (p Plan) Delivered() int64 {
 // Empty reports whether there is nothing to print and nothing to commit (PULL-13).
 func (p Plan) Empty() bool {
 	for _, b := range p.Batches {
-		if b.Printed || b.Park || b.SubscriptionChanged || b.BindingChanged {
+		changesStore := b.Park || b.SubscriptionChanged || b.BindingChanged
+		if b.Printed || changesStore {
 			return false
 		}
 	}
@@ -136,7 +137,9 @@ func (p *Planner) Plan() Plan {
 		s := p.selections[i]
 		status := p.status(w, s)
 		printed := len(s.texts) > 0
-		if !printed && !status.Silent() && status.Bytes() <= p.bytesLeft && (p.hasItems || !p.itemsOnly) {
+		allowedWithoutItems := p.hasItems || !p.itemsOnly
+		wantsStatusLine := !printed && !status.Silent() && allowedWithoutItems
+		if wantsStatusLine && status.Bytes() <= p.bytesLeft {
 			p.bytesLeft -= status.Bytes()
 			printed = true
 		}
@@ -155,8 +158,10 @@ func (p *Planner) status(w Window, s selection) Status {
 		Counts: w.Bound.Subscription.Unreported.Plus(w.Bound.Binding.Unreported).
 			Plus(w.skipped(s)).Plus(Counts{Parked: w.Parked}),
 	}
-	worthALine := st.Delivered > 0 || st.Counts != Counts{}
-	st.More = s.stopped || w.More && worthALine && rules.Select != Latest
+	hasReport := st.Delivered > 0 || st.Counts != Counts{}
+	// Unscanned items alone are no reason for a status line. Under latest they are only older ones.
+	reportsUnscanned := w.More && hasReport && rules.Select != Latest
+	st.More = s.stopped || reportsUnscanned
 	if st.Delivered > 0 {
 		if rules.tracksShown() {
 			st.Unacked = w.Unacked

@@ -102,7 +102,8 @@ func Losses(readers []QueueReader, removed []int64, acks []Ack, leases []Lease) 
 			if r.Subscription.Rules.Share == One {
 				l, leased := lease[claim{name, id}]
 				open := leased && !l.Parked
-				if !acked && (open || !leased && id > r.Subscription.Scan) {
+				neverDelivered := !leased && id > r.Subscription.Scan
+				if !acked && (open || neverDelivered) {
 					losses = append(losses, Loss{Subscription: name, Item: id, Certain: open})
 				}
 				continue

@@ -163,7 +163,8 @@ func (w Window) showCommand(id int64, text string) string {
 // it ignores w.Limit, because the items that a lower limit left out would never be delivered.
 func (w Window) MostItems() int64 {
 	rules := w.Bound.Subscription.Rules
-	if w.Limit == 0 || rules.Select == Latest || rules.Limit > 0 && rules.Limit < w.Limit {
+	rulesAreStricter := rules.Limit > 0 && rules.Limit < w.Limit
+	if w.Limit == 0 || rules.Select == Latest || rulesAreStricter {
 		return rules.Limit
 	}
 	return w.Limit
@@ -207,7 +208,14 @@ func (w Window) takeOldest(r *outputSpace) selection {
 		}
 		s.retries = append(s.retries, retry)
 	}
-	passed := s
+
+	// passed counts the skipped items. They count in s only once the position has moved past them.
+	var passed selection
+	moveTo := func(position int64) {
+		s.position = position
+		s.errors, s.lastErr = passed.errors, passed.lastErr
+		s.dropped = passed.dropped
+	}
 	for _, it := range w.Items {
 		switch {
 		case w.deliverable(it):
@@ -216,7 +224,7 @@ func (w Window) takeOldest(r *outputSpace) selection {
 				return s
 			}
 			s.items = append(s.items, it)
-			s.position, s.errors, s.lastErr, s.dropped = it.ID, passed.errors, passed.lastErr, passed.dropped
+			moveTo(it.ID)
 		case it.Result == Failed && !w.isClaimed(it):
 			passed.errors++
 			passed.lastErr = it.Err
@@ -224,8 +232,7 @@ func (w Window) takeOldest(r *outputSpace) selection {
 			passed.dropped++
 		}
 	}
-	s.position, s.errors, s.lastErr = max(s.position, w.Through), passed.errors, passed.lastErr
-	s.dropped = passed.dropped
+	moveTo(max(s.position, w.Through))
 	return s
 }
 
@@ -234,10 +241,12 @@ func (w Window) takeOldest(r *outputSpace) selection {
 func (w Window) takeLatest(r *outputSpace) selection {
 	s := selection{position: w.Bound.Position(), checked: w.Bound.Binding.Judged}
 	untouched := s
-	unfinished := w.More && w.Ready() == 0 // only the items in Judged are not evaluated again
+	unfinished := w.More && w.Ready() == 0
 	for _, it := range w.Items {
+		skipped := it.Result == Failed || it.Result == Expired
+		evaluatedAgain := unfinished && !w.Judged.Has(it.ID)
 		switch {
-		case (it.Result == Failed || it.Result == Expired) && unfinished && !w.Judged.Has(it.ID):
+		case skipped && evaluatedAgain: // a later pull counts it
 		case it.Result == Failed:
 			if s.errors == 0 {
 				s.lastErr = it.Err // of the newest item

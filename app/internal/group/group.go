@@ -154,7 +154,8 @@ func (g *Group[T]) lead(own, wait context.Context) (taken bool, err error) {
 		}
 		return requests
 	}))
-	if outcome = err; rolledBack && len(calls) > 1 {
+	outcome = err
+	if rolledBack && len(calls) > 1 {
 		outcome = errRetryAlone
 	}
 	g.recordBusyError(wait, err)
@@ -211,16 +212,20 @@ func (g *Group[T]) take() (calls []*groupCall[T]) {
 	defer g.mu.Unlock()
 	var n, items, bytes int
 	for _, c := range g.queue {
-		if items, bytes = items+c.items, bytes+c.bytes; items > groupItems || bytes > groupBytes {
+		items += c.items
+		bytes += c.bytes
+		if items > groupItems || bytes > groupBytes {
 			break
 		}
-		if n++; c != g.leader && c.gaveUp() {
+		n++
+		if c != g.leader && c.gaveUp() {
 			c.result <- errRetryAlone
 		} else {
 			calls = append(calls, c)
 		}
 	}
-	g.queue, g.lastWasShared = slices.Delete(g.queue, 0, n), n > 1
+	g.queue = slices.Delete(g.queue, 0, n)
+	g.lastWasShared = n > 1
 	return calls
 }
 
