@@ -5,6 +5,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/overtaken"
 	"github.com/tundish-go/tundish/ports"
 )
 
@@ -34,8 +35,8 @@ type evaluator struct {
 	unmatched     inbox.Span           // a range at the start of the scan in which the filter matches nothing
 	keys          keyCache             // for select latest per key
 
-	render func(inbox.Item) string // see pullRun.render
-	ahead  []laterEvent            // the last failed build, and the items after it
+	render      func(inbox.Item) string // see pullRun.render
+	laterEvents overtaken.Window        // the last failed build, and the items after it
 }
 
 func (in *Inbox) newEvaluator(rules inbox.Rules, now int64) *evaluator {

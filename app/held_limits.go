@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -136,28 +135,6 @@ func decodeLimits(state inbox.State) (remembered inbox.HeldLimits, _ error) {
 		return nil, &domain.Error{Code: domain.Corrupt, Text: fmt.Sprintf("the state %q is damaged", state.Name), Err: err, Remedy: "restore a backup"}
 	}
 	return remembered, nil
-}
-
-// unheld returns how many of a queue's oldest items after an id no owner keeps, at most excess. There
-// are count such items besides the removed ones, which must be ascending.
-func unheld(r storage.Reader, queue string, held inbox.HeldLimits, removed []int64, after, count, excess, now int64) (n int64, err error) {
-	for excess > 0 && held.Keep(count-excess+1, math.MaxInt64) {
-		excess--
-	}
-	if excess == 0 || !held.Keep(count-excess+1, 0) { // ages make no difference
-		return excess, nil
-	}
-	err = r.Scan(storage.Scan{Queue: queue, After: after, Limit: int(excess) + len(removed), HeadsOnly: true}, func(item inbox.Item) (bool, error) {
-		if _, gone := slices.BinarySearch(removed, item.ID); gone {
-			return true, nil
-		}
-		if held.Keep(count-n, now-item.CreatedAt) {
-			return false, nil
-		}
-		n++
-		return n < excess, nil
-	})
-	return n, err
 }
 
 // programName is the default of Options.Owner.

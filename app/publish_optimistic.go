@@ -2,7 +2,6 @@ package app
 
 import (
 	"context"
-	"math"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -15,20 +14,27 @@ import (
 // rule has anything to do. If stored is false and err is nil, the caller falls back to a full
 // transaction (PG-6.6).
 func (in *Inbox) publishOptimistically(ctx context.Context, call *publishCall) (stored bool, err error) {
-	publish, d := asOptimisticPublisher(in.store), call.drafts[0]
-	if publish == nil || !call.allowsSteps || d.release != (inbox.When{}) || in.retentionCache.optimisticMisses.Load() >= maxOptimisticMisses {
+	publish := asOptimisticPublisher(in.store)
+	draft := call.drafts[0]
+	singleItem := call.allowsSteps && draft.release == (inbox.When{})
+	if publish == nil || !singleItem {
 		return false, nil
 	}
+	if in.retentionCache.optimisticMisses.Load() >= maxOptimisticMisses {
+		return false, nil
+	}
+
 	now := in.now()
-	last, _ := in.retentionCache.lookup(d.queue, now)
-	if last.queue == "" || last.limits.MaxAge != 0 || last.limits != in.limitsOf(d.queue) {
+	last, _ := in.retentionCache.lookup(draft.queue, now)
+	if last.queue == "" || last.limits.MaxAge != 0 { // the server does not check the ages of items
 		return false, nil
 	}
-	p := optimistic.Publish{Store: in.store, Item: d.item(now), Dedupe: d.dedupe, Room: last.limits.MaxItems}
-	if last.limits.inSteps && len(last.remembered) == 0 {
-		p.Room = retention.Ceiling(last.left)
-	} else if p.Room == 0 {
-		p.Room = math.MaxInt64
+	if last.limits != in.limitsOf(draft.queue) { // the configuration has changed
+		return false, nil
+	}
+
+	p := optimistic.Publish{
+		Store: in.store, Item: draft.item(now), Dedupe: draft.dedupe, Room: retention.Room(last.limits, last.remembered, last.step),
 	}
 	if len(last.remembered) > 0 {
 		p.Limits = domain.JSON(last.remembered)

@@ -10,84 +10,55 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// trim applies the count limit of a queue.
-type trim struct {
-	queue  string
-	limits queueLimits
-	held   inbox.HeldLimits
-	now    int64
-	gone   []int64 // items that are too old or have expired, ascending
-	count  int64   // of the others
-	most   int     // items to remove, with those that are gone
-}
-
-// removal has items to remove, ascending, and the leases on them.
-type removal struct {
-	items        []int64
-	leases       []inbox.Lease
-	spared       []int64       // items over the limit that stay, ascending (RET-6)
-	sparedLeases []inbox.Lease // on these
-	passed       int64         // the last item that the count limit has removed or spared; 0 for none
-	full         bool          // it has looked at as many items as a publish may remove
-}
-
-// sparing reports whether the count limit removes items around dead letters and waiting jobs. It also
-// does while another owner's higher limit applies in place of the publisher's own (RET-5.2, RET-6).
-func (t trim) sparing() bool {
-	return t.limits.sparing || len(t.held.Over(t.limits.Retention)) > 0
-}
-
-// excess returns how many items after the spared ones are over the limits of all owners.
-func (t trim) excess(r storage.Reader, s retention.Spared) (int64, error) {
-	count := t.count - s.Count
-	excess := min(t.limits.Excess(count), int64(t.most-len(t.gone)))
-	return unheld(r, t.queue, t.held.Over(t.limits.Retention), t.gone, s.Through, count, excess, t.now)
-}
-
-// choose returns the items that are gone, and what the count limit makes of the excess oldest ones after an id.
-func (t trim) choose(r storage.Reader, after, excess int64, readers []inbox.QueueReader) (chosen removal, err error) {
-	oldest, err := t.oldest(r, after, excess, readers)
-	if err != nil || len(t.gone)+len(oldest) == 0 {
-		return chosen, err
+// countExcess returns how many items after the spared ones are over the limits of all owners. It
+// reads the items only if their ages matter.
+func countExcess(r storage.Reader, t retention.Trim, spared retention.Spared) (n int64, err error) {
+	excess, dependsOnAge := t.Excess(spared)
+	if !dependsOnAge {
+		return excess, nil
 	}
-	leases, err := r.LeasesOn(slices.Concat(t.gone, oldest))
-	if err != nil {
-		return chosen, err
-	}
-	removed, spared := retention.SplitOldest(oldest, leases, readers, t.sparing(), t.now)
-	sifted := len(removed) + len(spared)
-	chosen = removal{items: slices.Concat(t.gone, removed), spared: spared, full: len(t.gone)+sifted >= t.most}
-	slices.Sort(chosen.items)
-	if sifted > 0 {
-		chosen.passed = oldest[sifted-1]
-	}
-	chosen.leases, chosen.sparedLeases = leasesAmong(leases, chosen.items), leasesAmong(leases, spared)
-	return chosen, nil
-}
-
-// leasesAmong returns those of the leases that are on the items, which are ascending.
-func leasesAmong(leases []inbox.Lease, items []int64) (among []inbox.Lease) {
-	for _, l := range leases {
-		if _, found := slices.BinarySearch(items, l.Item); found {
-			among = append(among, l)
+	scan := storage.Scan{Queue: t.Queue, After: spared.Through, Limit: int(excess) + len(t.Outdated), HeadsOnly: true}
+	err = r.Scan(scan, func(item inbox.Item) (bool, error) {
+		if t.IsOutdated(item.ID) {
+			return true, nil
 		}
-	}
-	return among
+		if t.OwnerKeeps(spared, n, item.CreatedAt) {
+			return false, nil
+		}
+		n++
+		return n < excess, nil
+	})
+	return n, err
 }
 
-// oldest returns at most n items after an id that all subscribers have passed, and that are not gone.
-func (t trim) oldest(r storage.Reader, after, n int64, readers []inbox.QueueReader) (items []int64, err error) {
+// chooseRemoval reads up to excess of the oldest items after the given id, and lets t decide about
+// them and the outdated items.
+func chooseRemoval(r storage.Reader, t retention.Trim, after, excess int64, readers []inbox.QueueReader) (retention.Removal, error) {
+	oldest, err := oldestItems(r, t, after, excess, readers)
+	if err != nil || len(t.Outdated)+len(oldest) == 0 {
+		return retention.Removal{}, err
+	}
+	leases, err := r.LeasesOn(slices.Concat(t.Outdated, oldest))
+	if err != nil {
+		return retention.Removal{}, err
+	}
+	return t.Choose(oldest, leases, readers), nil
+}
+
+// oldestItems returns the ids of up to n items between after and the retention floor, ascending. It
+// leaves out the outdated items.
+func oldestItems(r storage.Reader, t retention.Trim, after, n int64, readers []inbox.QueueReader) (items []int64, err error) {
 	if n == 0 {
 		return nil, nil
 	}
-	newest, err := r.Newest(t.queue)
+	newest, err := r.Newest(t.Queue)
 	floor := inbox.Hold(readers, newest)
 	if err != nil || floor <= after {
 		return nil, err
 	}
-	scan := storage.Scan{Queue: t.queue, After: after, Through: floor, Limit: int(n) + len(t.gone), HeadsOnly: true}
+	scan := storage.Scan{Queue: t.Queue, After: after, Through: floor, Limit: int(n) + len(t.Outdated), HeadsOnly: true}
 	err = r.Scan(scan, func(item inbox.Item) (bool, error) {
-		if _, gone := slices.BinarySearch(t.gone, item.ID); !gone {
+		if !t.IsOutdated(item.ID) {
 			items = append(items, item.ID)
 		}
 		return int64(len(items)) < n, nil
@@ -95,9 +66,13 @@ func (t trim) oldest(r storage.Reader, after, n int64, readers []inbox.QueueRead
 	return items, err
 }
 
-// sparedStateName cannot be the name of a failure, because no subscription's name has a slash.
+// sparedStateName returns the name of the state with a queue's [retention.Spared] record. It uses
+// the prefix of failures, which publishers cannot use. It cannot collide with a failure, because no
+// subscription's name has a slash.
 func sparedStateName(queue string) string { return inbox.FailurePrefix + "spared/" + queue }
 
+// loadSpared returns the record of a queue's spared items. If that is missing, damaged or no longer
+// valid, it returns an empty one.
 func loadSpared(r storage.Reader, queue string, now int64) (s retention.Spared, _ error) {
 	states := asStateReader(r)
 	if states == nil {

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/ports/storage"
 )
 
 // markExpired changes the result of a matching item to Expired if the item has expired, so that no
@@ -42,30 +41,4 @@ func (w *windowBuilder) dropExpiredRetries(leases []inbox.Lease) ([]inbox.Lease,
 		}
 		return lapsed
 	}), nil
-}
-
-// expiredItems returns the ids of expired items of a queue, ascending and no more than most. It
-// leaves out leased items, and those in released (TIME-8).
-func expiredItems(tx storage.Reader, queue string, now int64, released []int64, most int) ([]int64, error) {
-	ids, err := tx.Expired(queue, now, most)
-	ids = slices.DeleteFunc(ids, func(id int64) bool { return slices.Contains(released, id) })
-	if err != nil || len(ids) == 0 {
-		return nil, err
-	}
-	leases, err := tx.LeasesOn(ids)
-	return inbox.Unleased(ids, leases, now), err
-}
-
-// union adds ids to removed, up to most. Both must be ascending, and so is the result.
-func union(removed, ids []int64, most int) []int64 {
-	for _, id := range ids {
-		if len(removed) == most {
-			break
-		}
-		if !slices.Contains(removed, id) {
-			removed = append(removed, id)
-		}
-	}
-	slices.Sort(removed)
-	return slices.Compact(removed)
 }

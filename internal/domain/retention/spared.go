@@ -1,5 +1,3 @@
-// Package retention has the rules that only the default limit and higher ones follow (RET-6, RET-7).
-// Those of all limits are in domain/inbox.
 package retention
 
 import (
@@ -14,17 +12,20 @@ const (
 	week = 7 * day
 )
 
-// Spares reports whether a limit keeps an item as a dead letter because of this lease: it stays for a
-// week after its last attempt (RET-6).
+// Spares reports whether a lease makes its item a dead letter that a sparing limit keeps. A dead
+// letter is kept for a week after its last attempt (RET-6).
 func Spares(l inbox.Lease, now int64) bool { return l.Parked && now-l.Until <= week }
 
-// isLongLived reports whether an open lease may stay for long: its item waits for a retry, or its handler
-// has run for an hour. Other leases end soon, so the limit waits for them.
+// isLongLived reports whether an open lease may stay for long: its item waits for a retry, or its
+// handler has run for an hour. Other leases end soon, so the count limit waits for them.
 func isLongLived(l inbox.Lease, now int64) bool { return !l.Held(now) || now-l.Granted >= hour }
 
-// SplitOldest divides the oldest items of a queue, which are ascending and which all readers have passed. The
-// count limit removes some, and spares others if it is a sparing one. It stops before any other item with an
-// open lease that holds it back (RET-1.4, RET-6). Leases are those on the items.
+// SplitOldest divides the oldest items of a queue into those that the count limit removes and those
+// that it spares. items must be ascending, and all readers must have passed them. leases are the
+// leases on them.
+//
+// If sparing is set, recent dead letters and items with long-lived leases are spared. Both results
+// end before the first other item whose open lease holds back retention (RET-1.4, RET-6).
 func SplitOldest(items []int64, leases []inbox.Lease, readers []inbox.QueueReader, sparing bool, now int64) (removed, spared []int64) {
 	stays, stops := map[int64]bool{}, map[int64]bool{}
 	for _, l := range leases {
@@ -51,7 +52,7 @@ func SplitOldest(items []int64, leases []inbox.Lease, readers []inbox.QueueReade
 	return removed, spared
 }
 
-// holdsBack reports whether an open lease keeps its item from the count limit.
+// holdsBack reports whether an open lease lowers the retention floor below its item.
 func holdsBack(l inbox.Lease, readers []inbox.QueueReader) bool {
 	i := slices.IndexFunc(readers, func(r inbox.QueueReader) bool { return r.Subscription.Name == l.Subscription })
 	if i < 0 {
@@ -62,20 +63,23 @@ func holdsBack(l inbox.Lease, readers []inbox.QueueReader) bool {
 	return inbox.Hold([]inbox.QueueReader{reader}, l.Item) < l.Item
 }
 
-// Spared says that a queue has only spared items up to an id, so that a publish need not read them
-// again (RET-4). They age, get unparked or are finished, so the record ends after a day, once it has
-// doubled, or with the week of its last dead letter. Until then Count may be too high, which only keeps more items.
+// Spared is a stored record that a queue has only spared items up to the id Through, so that a
+// publish need not read them again (RET-4).
+//
+// Spared items age, get unparked or are finished, so the record is discarded after a day, once its
+// count has doubled, or when its last dead letter is a week old. Until then Count may be too high,
+// which only keeps more items (RET-6.4).
 type Spared struct {
 	Through int64 `json:"through"`
 	Count   int64 `json:"count"`
 	Since   int64 `json:"since"` // Unix seconds
-	// Renewal is nil if an earlier release has written the record, which then lasts its day.
+	// Renewal is nil if an earlier release has written the record. It then lasts the whole day.
 	Renewal *Renewal `json:"renewal,omitempty"`
 }
 
-// Renewal has the facts by which a record ends before its day is over.
+// Renewal has the facts that can end a [Spared] record before its day is over.
 type Renewal struct {
-	Through    int64 `json:"through"`     // of the record before this one
+	Through    int64 `json:"through"`     // the end of the previous record
 	Kept       int64 `json:"kept"`        // how many items up to there are still spared
 	LastParked int64 `json:"last_parked"` // when the last dead letter was parked, in Unix seconds; 0 if there is none
 }
@@ -83,11 +87,12 @@ type Renewal struct {
 // NewSpared returns an empty record that begins now.
 func NewSpared(now int64) Spared { return Spared{Since: now, Renewal: &Renewal{}} }
 
-// Until returns the time at which s ends.
+// Until returns the Unix second at which s ends at the latest.
 func (s Spared) Until() int64 { return s.Since + day }
 
-// ValidAt returns s while it holds, and else an empty record that begins now. Since a record must double
-// before it ends early, an item is read again only a few times on average.
+// ValidAt returns s if it is still valid at now, and otherwise an empty record that begins now.
+// Since a record must double before its size ends it, an item is read again only a few times on
+// average.
 func (s Spared) ValidAt(now int64) Spared {
 	const slack = 1000 // items; a small record is not worth renewing
 	outdated := now < s.Since || now >= s.Until()
@@ -99,7 +104,8 @@ func (s Spared) ValidAt(now int64) Spared {
 	return s
 }
 
-// With returns the record after more items were spared at now, which are ascending. Leases are those on them.
+// With returns the record after more items were spared at now. items must be ascending, and leases
+// are the leases on them.
 func (s Spared) With(items []int64, leases []inbox.Lease, now int64) Spared {
 	if len(items) == 0 {
 		return s
@@ -119,13 +125,3 @@ func (s Spared) With(items []int64, leases []inbox.Lease, now int64) Spared {
 	s.Renewal = &renewal
 	return s
 }
-
-// Ceiling returns how many items a queue may have before the default limit takes its next step, 2 %
-// of the limit (RET-7). Left is how many the last step could not remove, or 0 if that is not known.
-func Ceiling(left int64) int64 {
-	limit := inbox.DefaultRetention().MaxItems
-	return max(limit, left) + limit/50
-}
-
-// RecentlyCommitted reports whether a publisher whose last commit was at that time may take steps (RET-7).
-func RecentlyCommitted(last, now int64) bool { return last <= now && now-last <= 60 }

@@ -1,0 +1,102 @@
+package app
+
+import (
+	"context"
+	"errors"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// insertion is the part of a transaction that adds items to one queue.
+type insertion struct {
+	queue string
+	// put stores the items and returns their number. It may run again after a rollback.
+	put func(tx storage.Writer, now int64) (int, error)
+	// allowsSteps says that put stores single messages, so the default limit may be applied in
+	// steps (RET-7).
+	allowsSteps bool
+}
+
+// insert releases the due messages of a queue, runs put and applies retention, in one transaction.
+// Every use case that publishes goes through it. releaseBytes limits the payloads of the released
+// messages.
+//
+// If retention would remove unread items, their filters decide whether they count as dropped. insert
+// then rolls back, runs the filters on a snapshot, and starts again (RET-4.1).
+func (in *Inbox) insert(ctx context.Context, queue string, releaseBytes int, put func(storage.Writer, int64) (int, error)) error {
+	return in.insertAll(ctx, releaseBytes, insertion{queue: queue, put: put})
+}
+
+// insertAll is like insert for several queues. It starts again at most once for each queue.
+func (in *Inbox) insertAll(ctx context.Context, releaseBytes int, parts ...insertion) error {
+	_, err := in.insertChosen(ctx, releaseBytes, func() []insertion { return parts })
+	return err
+}
+
+// insertChosen is like insertAll, but calls choose under the write lock to get the parts. rolledBack
+// reports that one of the parts failed, so that no commit was attempted.
+func (in *Inbox) insertChosen(ctx context.Context, releaseBytes int, choose func() []insertion) (rolledBack bool, err error) {
+	var parts []insertion
+	var filters []*filterResults // one for each part that was reached; they outlast a rollback
+	for {
+		var current *filterResults
+		var results []retentionResult
+		err := in.updateWithStates(ctx, func(tx storage.Writer) error {
+			if parts == nil {
+				parts = choose()
+			}
+			for i, part := range parts {
+				if i == len(filters) {
+					filters = append(filters, &filterResults{evaluators: map[string]*evaluator{}})
+				}
+				current = filters[i]
+				result, err := in.insertPart(tx, releaseBytes, part, current)
+				if err != nil {
+					rolledBack = !errors.Is(err, errNotEvaluated)
+					return err
+				}
+				if result.queue != "" {
+					results = append(results, result)
+				}
+			}
+			return nil
+		})
+		if err == nil {
+			in.retentionCache.record(results)
+			in.warnOfLosses(ctx, results)
+		}
+		if !errors.Is(err, errNotEvaluated) {
+			return rolledBack, err
+		}
+
+		if err := in.runFilters(ctx, current); err != nil {
+			return true, err
+		}
+	}
+}
+
+// insertPart runs one insertion with its retention. The result is zero if no item was added.
+func (in *Inbox) insertPart(tx storage.Writer, releaseBytes int, part insertion, filters *filterResults) (retentionResult, error) {
+	now := in.now()
+	released, err := releaseScheduled(tx, part.queue, releaseBytes, now)
+	if err != nil {
+		return retentionResult{}, err
+	}
+	stored, err := part.put(tx, now)
+	added := len(released) + stored
+	if err != nil || added == 0 {
+		return retentionResult{}, err
+	}
+
+	trim, err := in.loadTrim(tx, part.queue, now, released, inbox.Removal(added))
+	if err != nil {
+		return retentionResult{}, err
+	}
+	step, postponed := trim.Schedule(part.allowsSteps, in.retentionCache.previous(part.queue, now))
+	result := retentionResult{queue: part.queue, now: now, limits: trim.Limits, remembered: trim.Remembered, step: step}
+	if !postponed {
+		result.warning, result.step, err = in.retain(tx, trim, step, filters)
+	}
+	return result, err
+}

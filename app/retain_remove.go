@@ -1,0 +1,84 @@
+package app
+
+import (
+	"slices"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/retention"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// applyRemoval counts the unread items of a removal as dropped, deletes the items, and moves the
+// readers' positions. It returns errNotEvaluated if filters have to run first.
+func (in *Inbox) applyRemoval(tx storage.Writer, t retention.Trim, removal retention.Removal, readers []inbox.QueueReader, filters *filterResults) error {
+	acks, err := tx.Acks(removal.Items)
+	if err != nil {
+		return err
+	}
+	losses := inbox.Losses(readers, removal.Items, acks, removal.Leases)
+	if err := filters.requireResults(in, t.Now, readers, losses); err != nil {
+		return err
+	}
+
+	before := cloneReaders(readers)
+	inbox.Drop(readers, losses, filters.matches)
+	if err := forgetFailures(tx, removal.Leases...); err != nil {
+		return err
+	}
+	if err := tx.Remove(t.Queue, removal.Items); err != nil {
+		return err
+	}
+	if err := advancePositions(tx, t.Queue, removal.Items, readers); err != nil {
+		return err
+	}
+	return putChangedReaders(tx, before, readers)
+}
+
+// advancePositions moves the readers' positions past the removed items that directly follow them
+// (RET-2). It changes readers in place and stores nothing. removed must be ascending and not empty,
+// and its items must already be deleted. All positions before the same kept item share one query.
+func advancePositions(r storage.Reader, queue string, removed []int64, readers []inbox.QueueReader) (err error) {
+	moved := map[int64]int64{}
+	nextKept := int64(-1) // the first kept item after the position; 0 if there is none
+	for _, position := range retention.Positions(readers) {
+		if position >= removed[len(removed)-1] {
+			break
+		}
+		if nextKept != 0 && position >= nextKept {
+			if nextKept, err = r.NextAfter(queue, position); err != nil {
+				return err
+			}
+		}
+		moved[position] = inbox.Advance(position, removed, nextKept)
+	}
+	retention.MovePositions(readers, moved)
+	return nil
+}
+
+// cloneReaders returns a copy of readers that shares no bindings with them.
+func cloneReaders(readers []inbox.QueueReader) []inbox.QueueReader {
+	clone := slices.Clone(readers)
+	for i := range clone {
+		clone[i].Bindings = slices.Clone(clone[i].Bindings)
+	}
+	return clone
+}
+
+// putChangedReaders stores the subscriptions and bindings in after that differ from those in before.
+func putChangedReaders(tx storage.Writer, before, after []inbox.QueueReader) error {
+	for i := range after {
+		if after[i].Subscription != before[i].Subscription {
+			if err := tx.PutProgress(after[i].Subscription); err != nil {
+				return err
+			}
+		}
+		for j, b := range after[i].Bindings {
+			if b != before[i].Bindings[j] {
+				if err := tx.PutBinding(b); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return nil
+}

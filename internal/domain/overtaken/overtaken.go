@@ -1,0 +1,56 @@
+// Package overtaken decides whether a failed build is stale because of a later item in its queue,
+// such as a run that has passed (REC-5). [Window] is the only type. The comparison of two webhooks is
+// in domain/forge.
+package overtaken
+
+import (
+	"slices"
+
+	"github.com/tundish-go/tundish/domain/forge"
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// Reach is how many of the items after a failed build are searched (REC-5.1).
+const Reach = 1000
+
+// Window has the parsed webhooks of a failed build and of the items that follow it in its queue. It
+// is reused from one failure to the next, so that a scan parses each item only once. Call
+// [Window.From] on the zero value before any other method.
+type Window struct {
+	events []event // the failure first, then consecutive items of its queue
+}
+
+type event struct {
+	id      int64
+	webhook forge.Webhook
+}
+
+// From returns a window that begins at failure. It keeps the items after failure that w already has.
+func (w Window) From(failure inbox.Item) Window {
+	at := slices.IndexFunc(w.events, func(e event) bool { return e.id == failure.ID })
+	if at < 0 {
+		return Window{}.add(failure)
+	}
+	return Window{w.events[at:]}
+}
+
+// Overtaken reports whether one of the items in the window makes its failure stale.
+func (w Window) Overtaken() bool { return slices.ContainsFunc(w.events[1:], w.overtakes) }
+
+// Missing returns which items the window lacks: up to count items after the id after.
+func (w Window) Missing() (after int64, count int) {
+	return w.events[len(w.events)-1].id, Reach + 1 - len(w.events)
+}
+
+// With returns the window extended by the next item of the queue, and whether that item makes the
+// failure stale. As with append, w must not be extended again.
+func (w Window) With(next inbox.Item) (extended Window, overtaken bool) {
+	w = w.add(next)
+	return w, w.overtakes(w.events[len(w.events)-1])
+}
+
+func (w Window) add(item inbox.Item) Window {
+	return Window{append(w.events, event{item.ID, forge.ParseWebhook(item.Payload)})}
+}
+
+func (w Window) overtakes(later event) bool { return later.webhook.Overtakes(w.events[0].webhook) }

@@ -1,0 +1,28 @@
+package retention
+
+import "github.com/tundish-go/tundish/domain/inbox"
+
+// Limits are a publisher's limits for a queue, and the way in which they are applied.
+type Limits struct {
+	inbox.Retention
+	// ByDefault reports that the limits equal the default, and are not known to be set explicitly.
+	ByDefault bool
+	// InSteps reports that they are known not to be set explicitly. Only then may the count limit
+	// be applied in steps (RET-7).
+	InSteps bool
+	// Sparing reports that they are the default or keep more. The count limit then spares dead
+	// letters and waiting jobs, and removes the items around them (RET-6).
+	Sparing bool
+}
+
+// NewLimits classifies own, a publisher's limits for a queue. configured reports whether a queue's
+// limits were set explicitly. It is nil if that is unknown, and is called only if own is the default.
+func NewLimits(own inbox.Retention, queue string, configured func(queue string) bool) Limits {
+	l := Limits{Retention: own}
+	if own == inbox.DefaultRetention() {
+		l.InSteps = configured != nil && !configured(queue)
+		l.ByDefault = configured == nil || l.InSteps
+	}
+	l.Sparing = l.ByDefault || own.KeepsMore()
+	return l
+}

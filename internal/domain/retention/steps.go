@@ -1,0 +1,80 @@
+package retention
+
+import (
+	"math"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+)
+
+// Step is what a publisher remembers about its last removal from a queue, until the end of that
+// second (RET-7). The zero value means that nothing is known.
+type Step struct {
+	// Left is the number of items that remained, or 0 if the removal was capped.
+	Left int64
+	// Through is an id up to which only spared items remained. The next removal starts after it, and
+	// so need not scan a server's dead rows.
+	Through int64
+	// SparedThrough was the end of the stored [Spared] record. Through is valid only while the record
+	// still ends there.
+	SparedThrough int64
+}
+
+// Previous is what a publisher knows from its earlier commits.
+type Previous struct {
+	Step       Step             // the last removal from the queue in this second
+	Remembered inbox.HeldLimits // the queue's remembered limits at that commit
+	Recent     bool             // see [RecentlyCommitted]
+}
+
+// RecentlyCommitted reports whether a publisher's last commit, at the Unix second last, is at most a
+// minute old. Only such a publisher applies the default limit in steps, so a command that publishes
+// once keeps to the limit exactly (RET-7).
+func RecentlyCommitted(last, now int64) bool { return last <= now && now-last <= 60 }
+
+// Schedule decides whether a publish can postpone its removal until a later step (RET-7). single
+// says that the publish stores single messages rather than a batch. If the removal is not postponed,
+// it continues from the returned step, which is zero if the limit must be applied exactly.
+func (t Trim) Schedule(single bool, previous Previous) (from Step, postponed bool) {
+	onlyDefault := t.Limits.InSteps && len(t.Remembered) == 0 && len(previous.Remembered) == 0
+	if !single || !previous.Recent || !onlyDefault {
+		return Step{}, false
+	}
+	return previous.Step, len(t.Outdated) == 0 && t.Count <= Ceiling(previous.Step.Left)
+}
+
+// Ceiling returns how many items a queue may have before the default limit takes its next step. A
+// step is 2 % of the limit (RET-7). left is the last step's [Step.Left].
+func Ceiling(left int64) int64 {
+	limit := inbox.DefaultRetention().MaxItems
+	return max(limit, left) + limit/50
+}
+
+// Room returns the number of items up to which single publishes can fill a queue before the count
+// limit has anything to do. last is the last removal from the queue in this second.
+func Room(limits Limits, remembered inbox.HeldLimits, last Step) int64 {
+	switch {
+	case limits.InSteps && len(remembered) == 0:
+		return Ceiling(last.Left)
+	case limits.MaxItems == 0:
+		return math.MaxInt64
+	}
+	return limits.MaxItems
+}
+
+// ResumeAfter returns the id after which the next removal searches for the oldest items.
+func (s Step) ResumeAfter(spared Spared) int64 {
+	if s.SparedThrough == spared.Through {
+		return max(spared.Through, s.Through)
+	}
+	return spared.Through
+}
+
+// NextStep returns what to remember about a removal that began after the given id. spared is the
+// record that includes the items which the removal has spared.
+func (t Trim) NextStep(after int64, r Removal, spared Spared) Step {
+	next := Step{Through: max(after, r.Through), SparedThrough: spared.Through}
+	if !r.Capped {
+		next.Left = t.Count + int64(len(t.Outdated)-len(r.Items))
+	}
+	return next
+}

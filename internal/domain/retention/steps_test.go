@@ -1,0 +1,74 @@
+package retention_test
+
+import (
+	"math"
+	"testing"
+
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/domain/retention"
+)
+
+// Rules: RET-7.1, RET-7.2
+func TestOnlyABusyPublisherOfSingleMessagesPostponesARemoval(t *testing.T) {
+	last := retention.Step{Left: 10500, Through: 7}
+	busy := retention.Previous{Step: last, Recent: true}
+	owner := inbox.HeldLimits{{Owner: "a"}}
+	byDefault := limitsOf(10000)
+	for name, c := range map[string]struct {
+		trim      retention.Trim
+		single    bool
+		previous  retention.Previous
+		from      retention.Step
+		postponed bool
+	}{
+		"within the step":      {retention.Trim{Limits: byDefault, Count: 10700}, true, busy, last, true},
+		"beyond it":            {retention.Trim{Limits: byDefault, Count: 10701}, true, busy, last, false},
+		"an outdated item":     {retention.Trim{Limits: byDefault, Outdated: []int64{1}}, true, busy, last, false},
+		"a batch":              {retention.Trim{Limits: byDefault}, false, busy, retention.Step{}, false},
+		"the first publish":    {retention.Trim{Limits: byDefault}, true, retention.Previous{}, retention.Step{}, false},
+		"a configured limit":   {retention.Trim{Limits: limitsOf(20000)}, true, busy, retention.Step{}, false},
+		"a remembered limit":   {retention.Trim{Limits: byDefault, Remembered: owner}, true, busy, retention.Step{}, false},
+		"one was just removed": {retention.Trim{Limits: byDefault}, true, retention.Previous{Step: last, Remembered: owner, Recent: true}, retention.Step{}, false},
+	} {
+		if from, postponed := c.trim.Schedule(c.single, c.previous); from != c.from || postponed != c.postponed {
+			t.Errorf("%s: got %+v and %t", name, from, postponed)
+		}
+	}
+}
+
+// Rules: RET-7.1, RET-7.2
+func TestRoomExceedsTheLimitOnlyForTheDefaultAlone(t *testing.T) {
+	for _, c := range []struct{ maxItems, owners, left, want int64 }{
+		{10000, 0, 0, 10200}, {10000, 0, 10500, 10700}, {10000, 1, 10500, 10000}, {50, 0, 70, 50}, {0, 1, 0, math.MaxInt64},
+	} {
+		if got := retention.Room(limitsOf(c.maxItems), make(inbox.HeldLimits, c.owners), retention.Step{Left: c.left}); got != c.want {
+			t.Errorf("%+v: got %d", c, got)
+		}
+	}
+}
+
+func TestARemovalResumesAfterTheLastOneWhileTheSparedRecordIsUnchanged(t *testing.T) {
+	last := retention.Step{Through: 9, SparedThrough: 5}
+	for sparedThrough, want := range map[int64]int64{5: 9, 0: 0, 7: 7, 12: 12} {
+		if got := last.ResumeAfter(retention.Spared{Through: sparedThrough}); got != want {
+			t.Errorf("spared through %d: got %d, want %d", sparedThrough, got, want)
+		}
+	}
+}
+
+// Rules: RET-7.1
+func TestNextStepCountsWhatIsLeftUnlessTheRemovalWasCapped(t *testing.T) {
+	trim := retention.Trim{Count: 100, Outdated: []int64{1}}
+	for _, c := range []struct {
+		removal retention.Removal
+		want    retention.Step
+	}{
+		{retention.Removal{Items: []int64{1}}, retention.Step{Left: 100, Through: 5, SparedThrough: 4}},
+		{retention.Removal{Items: []int64{1, 6, 7}, Through: 7}, retention.Step{Left: 98, Through: 7, SparedThrough: 4}},
+		{retention.Removal{Items: []int64{1, 6, 7}, Through: 7, Capped: true}, retention.Step{Through: 7, SparedThrough: 4}},
+	} {
+		if got := trim.NextStep(5, c.removal, retention.Spared{Through: 4}); got != c.want {
+			t.Errorf("%+v: got %+v", c, got)
+		}
+	}
+}
