@@ -85,13 +85,13 @@ func (in *Inbox) ackAll(ctx context.Context, who claimant, a AckMany) (done []Ac
 		now := in.now()
 		ackedAhead := map[string]inbox.BoundSubscription{} // by subscription; their positions may now pass acked items
 		for _, item := range distinct(a.Items) {
-			one, bound, err := storeAck(tx, who, item, a.Note, now)
+			acked, bound, err := storeAck(tx, who, item, a.Note, now)
 			if err != nil {
 				return err
 			}
-			done = append(done, one)
-			if one.NeverPulled {
-				ackedAhead[one.Subscription] = bound
+			done = append(done, acked)
+			if acked.NeverPulled {
+				ackedAhead[acked.Subscription] = bound
 			}
 		}
 		for _, bound := range ackedAhead {
@@ -123,22 +123,22 @@ func (in *Inbox) ackThrough(ctx context.Context, who claimant, a AckMany) (done 
 	if err != nil {
 		return nil, err
 	}
-	for step := range slices.Chunk(items, acksPerTransaction) {
-		acked := make([]Acked, 0, len(step))
+	for batch := range slices.Chunk(items, acksPerTransaction) {
+		acked := make([]Acked, 0, len(batch))
 		err := in.store.Update(ctx, func(tx storage.Writer) error {
-			tx, err := withClaimCache(tx, step)
+			tx, err := withClaimCache(tx, batch)
 			if err != nil {
 				return err
 			}
 			now := in.now()
-			for _, item := range step {
-				one, err := ackOne(tx, who, item, a.Note, now)
+			for _, item := range batch {
+				result, err := ackOne(tx, who, item, a.Note, now)
 				switch code := domain.CodeOf(err); {
-				case code == domain.Claimed || code == domain.NotFound || one.Repeat: // the item has changed since the snapshot
+				case code == domain.Claimed || code == domain.NotFound || result.Repeat: // the item has changed since the snapshot
 				case err != nil:
 					return err
 				default:
-					acked = append(acked, one)
+					acked = append(acked, result)
 				}
 			}
 			return nil

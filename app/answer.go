@@ -52,14 +52,14 @@ func scanAnswers(r storage.Reader, mailbox, key string, message int64, yield fun
 
 // withheldAnswer returns the answer that was withheld for the command that asked a question. If
 // there is none, the item has id 0.
-func withheldAnswer(r storage.Reader, mailbox, key string, question int64) (held inbox.Item, answer inbox.Message, err error) {
+func withheldAnswer(r storage.Reader, mailbox, key string, question int64) (withheld inbox.Item, answer inbox.Message, err error) {
 	err = scanAnswers(r, mailbox, key, question, func(item inbox.Item, m inbox.Message) bool {
 		if m.Held != 0 {
-			held, answer = item, m
+			withheld, answer = item, m
 		}
 		return m.Held == 0
 	})
-	return held, answer, err
+	return withheld, answer, err
 }
 
 // scheduledCopy returns the number of the scheduled copy of a withheld answer, or 0 if the copy was
@@ -92,12 +92,12 @@ func (in *Inbox) TakeAnswer(
 	}
 	key := inbox.ConversationKey(inbox.Item{ID: question.ID})
 	var number int64
-	var held inbox.Item
+	var withheld inbox.Item
 	var answer inbox.Message
 	findAnswer := func(r storage.Reader) (err error) {
 		number = 0
-		held, answer, err = withheldAnswer(r, mailbox, key, question.ID)
-		if err != nil || held.ID == 0 {
+		withheld, answer, err = withheldAnswer(r, mailbox, key, question.ID)
+		if err != nil || withheld.ID == 0 {
 			return err
 		}
 		number, err = scheduledCopy(r, mailbox, answer)
@@ -116,7 +116,7 @@ func (in *Inbox) TakeAnswer(
 			return err
 		}
 		now := in.now()
-		if err := ackAnswered(tx, held, question.From, now); err != nil {
+		if err := ackAnswered(tx, withheld, question.From, now); err != nil {
 			return err
 		}
 		if _, err := tx.NextPull(question.From, now); err != nil { // taking an answer counts as a delivery
@@ -137,13 +137,13 @@ func removeWithheldAnswer(tx storage.Writer, s inbox.Scheduled) error {
 	if !ok || copied.Re == 0 || s.Key == nil {
 		return nil
 	}
-	held, answer, err := withheldAnswer(tx, s.Queue, *s.Key, copied.Re)
+	withheld, answer, err := withheldAnswer(tx, s.Queue, *s.Key, copied.Re)
 	if err != nil {
 		return err
 	}
-	sameAnswer := held.ID != 0 && answer.From == copied.From && answer.Text == copied.Text
+	sameAnswer := withheld.ID != 0 && answer.From == copied.From && answer.Text == copied.Text
 	if !sameAnswer {
 		return nil
 	}
-	return tx.Remove(s.Queue, []int64{held.ID})
+	return tx.Remove(s.Queue, []int64{withheld.ID})
 }

@@ -62,7 +62,7 @@ func senderWaits(r storage.Reader, item inbox.Item, m inbox.Message, now int64, 
 	if waits != nil && !waits(question) {
 		return false, nil
 	}
-	back, _ := inbox.Mailbox(m.From) // ParseMessage has validated the name
-	done, err := hasAnswer(r, back, inbox.ConversationKey(item), item.ID)
-	return !done, err
+	senderMailbox, _ := inbox.Mailbox(m.From) // ParseMessage has validated the name
+	answered, err := hasAnswer(r, senderMailbox, inbox.ConversationKey(item), item.ID)
+	return !answered, err
 }

@@ -132,24 +132,24 @@ func (a *lookahead) delivery(lease inbox.Lease, payload string) Delivery {
 // read, which saves round trips.
 type turnReader struct {
 	storage.Reader
-	known *storage.Upcoming
+	upcoming *storage.Upcoming
 }
 
 func (r turnReader) Bound(_, _ string) (inbox.BoundSubscription, bool, error) {
-	return r.known.Bound, true, nil
+	return r.upcoming.Bound, true, nil
 }
 
 // Scan yields the items that are already known, and then continues in the store. It supports only
 // ascending scans for items without payloads.
 func (r turnReader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) error {
-	for _, head := range r.known.Heads {
+	for _, head := range r.upcoming.Heads {
 		if scan.Key != nil || head.ID <= scan.After {
 			continue
 		}
 		if more, err := yield(head); err != nil || !more {
 			return err
 		}
-		reachedEnd := scan.Limit == 1 || head.ID == r.known.Bound.Newest
+		reachedEnd := scan.Limit == 1 || head.ID == r.upcoming.Bound.Newest
 		if reachedEnd {
 			return nil
 		}

@@ -113,17 +113,17 @@ const (
 )
 
 func (e *exporter) writeItems(r storage.ArchiveReader) error {
-	var waiting []inbox.Item
+	var pending []inbox.Item
 	bytes := 0
 	flush := func() error {
-		err := e.writeItemBatch(r, waiting)
-		waiting, bytes = waiting[:0], 0
+		err := e.writeItemBatch(r, pending)
+		pending, bytes = pending[:0], 0
 		return err
 	}
 	take := func(item inbox.Item) (bool, error) {
-		waiting = append(waiting, item)
+		pending = append(pending, item)
 		bytes += len(item.Payload)
-		if len(waiting) < exportItems && bytes < exportBytes {
+		if len(pending) < exportItems && bytes < exportBytes {
 			return true, nil
 		}
 		return true, flush()

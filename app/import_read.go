@@ -38,7 +38,7 @@ type exportParser struct {
 	sink             importSink
 	lines            int64 // number of lines so far, without blank ones
 	blankBytes       int   // bytes of blank lines since the last other one
-	typeIndex        int   // the rank of the last line's type; types must not go back in rank
+	lastRank         int   // the rank of the last line's type; types must not go back in rank
 	ended            bool  // the end line was read
 	version          int
 	maxItemID        int64               // the highest id according to the header
@@ -130,17 +130,17 @@ func (p *exportParser) parseLine(ctx context.Context, text []byte) error {
 		}
 		return notExport("it is no JSON object")
 	}
-	place := slices.Index(types[:], kind.Type)
-	secondHeader := place == 0 && p.lines > 0
+	rank := slices.Index(types[:], kind.Type)
+	secondHeader := rank == 0 && p.lines > 0
 	switch {
-	case p.lines == 0 && place != 0:
+	case p.lines == 0 && rank != 0:
 		return notExport("it is no header of an export")
-	case place < 0:
+	case rank < 0:
 		return notExport(fmt.Sprintf("there is no type %q", domain.Shorten(kind.Type)))
-	case place < p.typeIndex || secondHeader || p.ended:
+	case rank < p.lastRank || secondHeader || p.ended:
 		return malformed("a line of type %s cannot come here", kind.Type)
 	}
-	p.typeIndex = place
+	p.lastRank = rank
 	switch kind.Type {
 	case typeHeader:
 		return p.parseHeader(text)

@@ -162,14 +162,14 @@ func (l *listing) findStart() (after int64, found bool, err error) {
 		return l.lowerBound, true, nil
 	}
 	left := l.Limit
-	down := storage.Scan{Descending: true, After: l.lowerBound}
+	scan := storage.Scan{Descending: true, After: l.lowerBound}
 	needsFiltering := l.Unacked || l.Parked || l.Text != ""
 	for {
-		down.Limit = listPageItems
+		scan.Limit = listPageItems
 		if !needsFiltering && l.Since == 0 { // each item that is read is selected
-			down.Limit = int(min(listPageItems, left))
+			scan.Limit = int(min(listPageItems, left))
 		}
-		p, err := l.readPage(down)
+		p, err := l.readPage(scan)
 		if err != nil || len(p.ids) == 0 {
 			return after, found, err
 		}
@@ -180,8 +180,8 @@ func (l *listing) findStart() (after int64, found bool, err error) {
 				return after, found, nil
 			}
 		}
-		down.Through = p.ids[len(p.ids)-1] - 1
-		if down.Through == 0 { // 0 would mean no limit
+		scan.Through = p.ids[len(p.ids)-1] - 1
+		if scan.Through == 0 { // 0 would mean no limit
 			return after, found, nil
 		}
 	}

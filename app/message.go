@@ -131,9 +131,9 @@ func (in *Inbox) storeMessage(ctx context.Context, to string, envelope Draft, m 
 }
 
 // storeMessages stores a message in the mailboxes of several agents, in one transaction.
-func (in *Inbox) storeMessages(ctx context.Context, readers []string, envelope Draft, m inbox.Message, complete messageFinisher) ([]Sent, error) {
-	sent, parts := make([]Sent, len(readers)), make([]insertion, len(readers))
-	for i, to := range readers {
+func (in *Inbox) storeMessages(ctx context.Context, recipients []string, envelope Draft, m inbox.Message, complete messageFinisher) ([]Sent, error) {
+	sent, parts := make([]Sent, len(recipients)), make([]insertion, len(recipients))
+	for i, to := range recipients {
 		box, err := inbox.Mailbox(to)
 		if err != nil {
 			return nil, err

@@ -87,8 +87,8 @@ func (in *Inbox) overview(ctx context.Context, filtered bool) (all Overview, err
 	return all, err
 }
 
-func countStoppedPrompts(ctx context.Context, prompts storage.Outbox) (n int64, err error) {
-	err = prompts.ViewOutbox(ctx, func(r storage.OutboxReader) error {
+func countStoppedPrompts(ctx context.Context, store storage.Outbox) (n int64, err error) {
+	err = store.ViewOutbox(ctx, func(r storage.OutboxReader) error {
 		figures, err := r.Figures()
 		n = figures["entries."+outbox.StatusError]
 		return err
@@ -152,12 +152,12 @@ func addLeases(r storage.Reader, sub inbox.Subscription, now int64, status *Subs
 		}
 	}
 	expiry := inbox.LeaseExpiryAt(now)
-	whole, err := r.CountLeases(sub.Name, storage.LeaseQuery{State: storage.OpenLease})
+	total, err := r.CountLeases(sub.Name, storage.LeaseQuery{State: storage.OpenLease})
 	if err != nil {
 		return err
 	}
 	ended, err := r.CountLeases(sub.Name, storage.LeaseQuery{State: storage.OpenLease, Ended: &expiry})
-	status.Leased = whole - ended
+	status.Leased = total - ended
 	return err
 }
 

@@ -58,11 +58,11 @@ type Skip struct {
 	Reason       string
 }
 
-// maxRaces is how often a pull starts again because others have taken all its items.
-const maxRaces = 10
+// maxPullAttempts is how often a pull starts again because others have taken all its items.
+const maxPullAttempts = 10
 
-// errRaced says that other subscribers have taken all items of the plan.
-var errRaced = errors.New("app: other subscribers were faster")
+// errLostRace says that other subscribers have taken all items of the plan.
+var errLostRace = errors.New("app: other subscribers were faster")
 
 // Pull prints the next batch to w and marks it as delivered. It writes the whole output
 // with one Write, and calls w's Flush() error if there is one. Only then does it
@@ -80,13 +80,13 @@ func (in *Inbox) Pull(ctx context.Context, p Pull, w io.Writer) (Pulled, error) 
 		return Pulled{}, err
 	}
 	run.timer = newScanTimer(ctx, in.clock)
-	for race := 1; ; race++ {
+	for attempt := 1; ; attempt++ {
 		plan, err := run.planSnapshot(ctx)
 		if err != nil || plan.Empty() {
 			return Pulled{Skipped: run.skipped}, err
 		}
-		delivered, err := run.deliver(ctx, plan, race, w)
-		if !errors.Is(err, errRaced) {
+		delivered, err := run.deliver(ctx, plan, attempt, w)
+		if !errors.Is(err, errLostRace) {
 			return Pulled{Delivered: delivered, Skipped: run.skipped}, err
 		}
 	}
@@ -187,15 +187,15 @@ func (p *pullRun) planOnce(ctx context.Context) (plan inbox.Plan, err error) {
 // deliver repeats the plan under the write lock, stores it, prints it, and commits. race counts the
 // pull's attempts from 1. If other subscribers have taken all planned items and attempts are left,
 // it returns errRaced.
-func (p *pullRun) deliver(ctx context.Context, plan inbox.Plan, race int, w io.Writer) (delivered int64, err error) {
-	retryIfEmpty := plan.Delivered() > 0 && race < maxRaces
+func (p *pullRun) deliver(ctx context.Context, plan inbox.Plan, attempt int, w io.Writer) (delivered int64, err error) {
+	retryIfEmpty := plan.Delivered() > 0 && attempt < maxPullAttempts
 	err = p.in.store.Update(ctx, func(tx storage.Writer) error {
 		if plan, err = p.planLocked(ctx, tx, plan); err != nil {
 			return err
 		}
 		delivered = plan.Delivered()
 		if retryIfEmpty && delivered == 0 {
-			return errRaced
+			return errLostRace
 		}
 		if err := p.apply(tx, plan); err != nil {
 			return err
@@ -253,14 +253,14 @@ func (p *pullRun) plan(ctx context.Context, r storage.Reader, evaluate bool) (in
 
 // buildWindow reads the window of one binding. The pull has all bindings in total, and waiting of
 // them, including this one, still have to share the remaining time.
-func (p *pullRun) buildWindow(ctx context.Context, r storage.Reader, b inbox.BoundSubscription, waiting, all int, evaluate bool) (inbox.Window, error) {
+func (p *pullRun) buildWindow(ctx context.Context, r storage.Reader, b inbox.BoundSubscription, remaining, total int, evaluate bool) (inbox.Window, error) {
 	w := &windowBuilder{
 		reader: r, evaluator: p.evaluatorFor(b.Subscription), timer: p.timer, budget: p.pull.MaxBytes, evaluate: evaluate,
 		claimed: p.claimed, fair: p.fair,
 		window: inbox.Window{Bound: b, Limit: p.pull.Limit, Program: p.pull.program(b.Subscription)},
 	}
 	var stop func()
-	w.ctx, w.finalAttempt, stop = p.timer.share(ctx, waiting, all)
+	w.ctx, w.finalAttempt, stop = p.timer.share(ctx, remaining, total)
 	defer stop()
 	return w.build()
 }

@@ -7,15 +7,15 @@ import (
 
 // apply stores the changes of a plan: positions, counts, leases, acks and shown marks.
 func (p *pullRun) apply(tx storage.Writer, plan inbox.Plan) error {
-	var number int64
+	var pullNumber int64
 	if plan.Delivered() > 0 {
 		var err error
-		if number, err = tx.NextPull(p.pull.Subscriber, p.now); err != nil {
+		if pullNumber, err = tx.NextPull(p.pull.Subscriber, p.now); err != nil {
 			return err
 		}
 	}
 	for _, b := range plan.Batches {
-		if err := p.applyBatch(tx, b, number); err != nil {
+		if err := p.applyBatch(tx, b, pullNumber); err != nil {
 			return err
 		}
 	}
@@ -24,7 +24,7 @@ func (p *pullRun) apply(tx storage.Writer, plan inbox.Plan) error {
 
 // applyBatch stores the changes for one binding. number is the sequence number of this pull, or 0
 // if the pull delivers nothing.
-func (p *pullRun) applyBatch(tx storage.Writer, b inbox.Batch, number int64) error {
+func (p *pullRun) applyBatch(tx storage.Writer, b inbox.Batch, pullNumber int64) error {
 	name := b.Subscription.Name
 	if b.Park {
 		if _, err := tx.Park(name, exhaustedLeases(b.Subscription.Rules, p.now)); err != nil {
@@ -38,7 +38,7 @@ func (p *pullRun) applyBatch(tx storage.Writer, b inbox.Batch, number int64) err
 	}
 	if b.BindingChanged || len(b.Texts) > 0 {
 		if len(b.Texts) > 0 {
-			b.Binding.LastPull = number
+			b.Binding.LastPull = pullNumber
 		}
 		if err := tx.PutBinding(b.Binding); err != nil {
 			return err

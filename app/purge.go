@@ -37,19 +37,19 @@ func (in *Inbox) Purge(ctx context.Context, p Purge) (done Purged, err error) {
 	}
 	for {
 		began := in.clock.Elapsed()
-		var step Purged
+		var batch Purged
 		err := in.store.Update(ctx, func(tx storage.Writer) (err error) {
-			step, err = p.removeBatch(tx, newest, in.now())
+			batch, err = p.removeBatch(tx, newest, in.now())
 			return err
 		})
 		if err != nil {
 			return done, err
 		}
-		if step == (Purged{}) {
+		if batch == (Purged{}) {
 			break
 		}
-		done.Items += step.Items
-		done.Scheduled += step.Scheduled
+		done.Items += batch.Items
+		done.Scheduled += batch.Scheduled
 		if p.Progress != nil {
 			p.Progress(done.Items)
 		}

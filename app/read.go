@@ -91,8 +91,8 @@ func (in *Inbox) SubscribedQueues(ctx context.Context) (queues []string, err err
 func (in *Inbox) SubscribedInstead(ctx context.Context, queue string) (queues []string, err error) {
 	err = in.store.View(ctx, func(r storage.Reader) error {
 		queues = nil
-		if quick := asSubscribed(r); quick != nil {
-			queues, err = quick.SubscribedInstead(queue)
+		if subscribed := asSubscribed(r); subscribed != nil {
+			queues, err = subscribed.SubscribedInstead(queue)
 			slices.Sort(queues)
 			return err
 		}

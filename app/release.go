@@ -16,8 +16,8 @@ const pullReleaseBytes = 1 << 20
 // releaseScheduled turns the due messages of a queue into items, in the order of their times, and
 // returns the new ids. It stops once their payloads reach the given number of bytes (TIME-1,
 // TIME-4).
-func releaseScheduled(tx storage.Writer, queue string, bytes int, now int64) ([]int64, error) {
-	due, err := dueMessages(tx, queue, bytes, now)
+func releaseScheduled(tx storage.Writer, queue string, maxBytes int, now int64) ([]int64, error) {
+	due, err := dueMessages(tx, queue, maxBytes, now)
 	if err != nil {
 		return nil, err
 	}
@@ -47,13 +47,13 @@ func releaseScheduled(tx storage.Writer, queue string, bytes int, now int64) ([]
 // dueMessages returns the due messages of a queue, until their payloads reach the given number of
 // bytes. A server sends the payloads in the same round trip. A local store reads them one by one
 // afterward, because its query would otherwise sort the payloads too.
-func dueMessages(r storage.Reader, queue string, bytes int, now int64) (due []inbox.Scheduled, err error) {
+func dueMessages(r storage.Reader, queue string, bytesLeft int, now int64) (due []inbox.Scheduled, err error) {
 	dueBy := inbox.DueAt(now)
 	query := storage.ScheduleQuery{Queue: queue, DueBy: &dueBy, Ripe: &dueBy, Limit: inbox.MaxRelease, HeadsOnly: asBulkReader(r) == nil} //nolint:staticcheck // older stores read Ripe
 	err = r.Scheduled(query, func(s inbox.Scheduled) (bool, error) {
 		due = append(due, s)
-		bytes -= len(s.Payload)
-		return bytes > 0, nil
+		bytesLeft -= len(s.Payload)
+		return bytesLeft > 0, nil
 	})
 	if err != nil || !query.HeadsOnly {
 		return due, err
@@ -63,8 +63,8 @@ func dueMessages(r storage.Reader, queue string, bytes int, now int64) (due []in
 		if due[i], err = scheduledByNumber(r, due[i].Number); err != nil {
 			return nil, err
 		}
-		bytes -= len(due[i].Payload)
-		if bytes <= 0 {
+		bytesLeft -= len(due[i].Payload)
+		if bytesLeft <= 0 {
 			return due[:i+1], nil
 		}
 	}

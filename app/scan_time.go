@@ -50,13 +50,13 @@ type finalAttempt func(used time.Duration) context.Context
 // share returns a context with the next subscription's share of the remaining time, so that one
 // slow filter cannot starve the others. The pull has all subscriptions in total, and waiting of
 // them still need time. renew is nil if no time is left. The caller must call stop.
-func (t scanTimer) share(ctx context.Context, waiting, all int) (part context.Context, renew finalAttempt, stop func()) {
-	span := (t.hard - t.clock.Elapsed()) / time.Duration(waiting)
+func (t scanTimer) share(ctx context.Context, remaining, total int) (part context.Context, renew finalAttempt, stop func()) {
+	span := (t.hard - t.clock.Elapsed()) / time.Duration(remaining)
 	part, cancel := context.WithTimeoutCause(ctx, span, errOutOfTime)
 	if span <= 0 {
 		return part, nil, cancel
 	}
-	owed := max(span, t.total/time.Duration(all))
+	owed := max(span, t.total/time.Duration(total))
 	return part, func(used time.Duration) (final context.Context) {
 		cancel()
 		final, cancel = context.WithTimeoutCause(ctx, max(owed-used, owed/8, minFinalTime), errOutOfTime)

@@ -56,19 +56,19 @@ func (w *windowBuilder) newestMatch(item inbox.Item) (newest int64, ok bool, err
 		reader.Binding.Position, reader.Binding.Judged = item.ID-1, inbox.Span{}
 	}
 	reader.Subscription.Rules.Select, reader.Subscription.Rules.Limit = inbox.Latest, 1
-	down := &windowBuilder{
+	nested := &windowBuilder{
 		ctx: w.ctx, reader: w.reader, evaluator: w.evaluator, timer: w.timer, budget: w.budget, evaluate: true,
 		window: inbox.Window{Bound: reader}, onlyKey: item.Key, evaluatedCount: w.evaluatedCount, finalAttempt: w.finalAttempt,
 	}
-	err = down.scanLatest()
-	w.ctx, w.evaluatedCount = down.ctx, down.evaluatedCount
-	for _, it := range down.window.Items {
+	err = nested.scanLatest()
+	w.ctx, w.evaluatedCount = nested.ctx, nested.evaluatedCount
+	for _, it := range nested.window.Items {
 		if it.Result == inbox.Matched {
 			return it.ID, true, err
 		}
 	}
-	if err == nil && down.window.More {
-		w.evaluator.keys.undecided, w.evaluator.keys.checked = item.ID, down.window.Judged
+	if err == nil && nested.window.More {
+		w.evaluator.keys.undecided, w.evaluator.keys.checked = item.ID, nested.window.Judged
 		return 0, false, nil
 	}
 	return 0, true, err

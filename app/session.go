@@ -52,7 +52,7 @@ func (in *Inbox) OpenSession(ctx context.Context, name string, routes []inbox.Su
 			return err
 		}
 		for _, route := range routes {
-			if err := joinRoute(tx, route, name, in.now()); err != nil {
+			if err := joinBranchSubscription(tx, route, name, in.now()); err != nil {
 				return err
 			}
 		}
@@ -78,14 +78,14 @@ func (in *Inbox) CloseSession(ctx context.Context, name string) error {
 
 // rebind unbinds a session from all branch subscriptions except those in routes. For each remaining
 // binding except the mailbox, it replaces the due time by what due returns for it.
-func rebind(tx storage.Writer, name string, routes []string, now int64, due func(int64) int64) error {
+func rebind(tx storage.Writer, name string, keep []string, now int64, due func(int64) int64) error {
 	bound, err := tx.BoundBy(name)
 	if err != nil {
 		return err
 	}
 	for _, b := range bound {
-		if b.Subscription.IsRoute() && !slices.Contains(routes, b.Subscription.Name) {
-			err = leaveRoute(tx, b.Subscription, name, now)
+		if b.Subscription.IsRoute() && !slices.Contains(keep, b.Subscription.Name) {
+			err = leaveBranchSubscription(tx, b.Subscription, name, now)
 		} else if next := due(b.Binding.NextAt); next != b.Binding.NextAt && !b.OwnMailbox() {
 			b.Binding.NextAt = next
 			err = tx.PutBinding(b.Binding)
@@ -114,20 +114,20 @@ func staleThrough(r storage.Reader, queue string, now int64) (int64, error) {
 	return r.Newest(queue)
 }
 
-// joinRoute binds a session to a branch subscription, which it creates or updates. If no session
+// joinBranchSubscription binds a session to a branch subscription, which it creates or updates. If no session
 // was bound, it skips the items that have waited too long.
-func joinRoute(tx storage.Writer, route inbox.Subscription, name string, now int64) error {
-	sub, _, err := tx.Subscription(route.Name)
+func joinBranchSubscription(tx storage.Writer, wanted inbox.Subscription, name string, now int64) error {
+	sub, _, err := tx.Subscription(wanted.Name)
 	if err != nil {
 		return err
 	}
-	bindings, err := tx.Bindings(route.Name)
+	bindings, err := tx.Bindings(wanted.Name)
 	if err != nil {
 		return err
 	}
-	sub.Name, sub.Rules, sub.Broken = route.Name, route.Rules, ""
+	sub.Name, sub.Rules, sub.Broken = wanted.Name, wanted.Rules, ""
 	if len(bindings) == 0 {
-		stale, err := staleThrough(tx, route.Rules.Queue, now)
+		stale, err := staleThrough(tx, wanted.Rules.Queue, now)
 		if err != nil {
 			return err
 		}
@@ -139,29 +139,29 @@ func joinRoute(tx storage.Writer, route inbox.Subscription, name string, now int
 	return tx.PutBinding(inbox.NewBinding(sub, name, 0))
 }
 
-// leaveRoute unbinds a session from a branch subscription, and removes the subscription if it is no
+// leaveBranchSubscription unbinds a session from a branch subscription, and removes the subscription if it is no
 // longer needed.
-func leaveRoute(tx storage.Writer, route inbox.Subscription, name string, now int64) error {
-	if err := tx.RemoveBinding(route.Name, name); err != nil {
+func leaveBranchSubscription(tx storage.Writer, sub inbox.Subscription, name string, now int64) error {
+	if err := tx.RemoveBinding(sub.Name, name); err != nil {
 		return err
 	}
-	return pruneRoute(tx, route, now)
+	return pruneBranchSubscription(tx, sub, now)
 }
 
-// pruneRoute removes a branch subscription that has no session. It keeps the subscription while it
+// pruneBranchSubscription removes a branch subscription that has no session. It keeps the subscription while it
 // has acks on recent items, because a new subscription would deliver those items again.
-func pruneRoute(tx storage.Writer, route inbox.Subscription, now int64) error {
-	if bindings, err := tx.Bindings(route.Name); err != nil || len(bindings) > 0 {
+func pruneBranchSubscription(tx storage.Writer, sub inbox.Subscription, now int64) error {
+	if bindings, err := tx.Bindings(sub.Name); err != nil || len(bindings) > 0 {
 		return err
 	}
-	stale, err := staleThrough(tx, route.Rules.Queue, now)
+	stale, err := staleThrough(tx, sub.Rules.Queue, now)
 	if err != nil {
 		return err
 	}
-	if delivered, err := tx.Claimed(route.Name, stale, 0); err != nil || len(delivered) > 0 {
+	if delivered, err := tx.Claimed(sub.Name, stale, 0); err != nil || len(delivered) > 0 {
 		return err
 	}
-	_, err = tx.RemoveSubscription(route.Name)
+	_, err = tx.RemoveSubscription(sub.Name)
 	return err
 }
 
@@ -225,7 +225,7 @@ func pruneUnused(tx storage.Writer, forgotten []string, now int64) error {
 	}
 	for _, sub := range subs {
 		if sub.IsRoute() {
-			err = pruneRoute(tx, sub, now)
+			err = pruneBranchSubscription(tx, sub, now)
 		} else if reserved := sub.Reserves(); reserved != "" && free[reserved] {
 			_, err = tx.RemoveSubscription(sub.Name)
 		}

@@ -10,11 +10,11 @@ import (
 // resetIfRestored discards the cached results of expressions if a restore has replaced the items
 // since the last plan.
 func (p *pullRun) resetIfRestored(r storage.Reader) error {
-	named := asContentIdentifier(r)
-	if named == nil {
+	identifier := asContentIdentifier(r)
+	if identifier == nil {
 		return nil
 	}
-	content, err := named.Content()
+	content, err := identifier.Content()
 	if err == nil && content != p.contentID {
 		if p.contentID != nil { // nil also if a wrapper has hidden Content from the snapshot
 			clear(p.evaluators)

@@ -197,14 +197,14 @@ func clearLeases(tx storage.Writer, name string, bindings []inbox.Binding) ([]in
 	if err != nil {
 		return nil, err
 	}
-	held := map[string][]int64{}
+	leasedBy := map[string][]int64{}
 	var lost []int64
 	for _, l := range leases {
-		held[l.Owner] = append(held[l.Owner], l.Item)
+		leasedBy[l.Owner] = append(leasedBy[l.Owner], l.Item)
 		lost = append(lost, l.Item)
 	}
 	for _, b := range bindings {
-		if items := held[b.Subscriber]; len(items) > 0 {
+		if items := leasedBy[b.Subscriber]; len(items) > 0 {
 			if err := tx.MarkShown(name, b.Subscriber, items); err != nil {
 				return nil, err
 			}

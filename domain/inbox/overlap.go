@@ -6,7 +6,7 @@ import "strings"
 // would get those items twice. It recognizes only rules that are equal except for Start and Filter,
 // and where other's filter is the same as r's or has the form "(r's filter) and (…".
 func (r Rules) Includes(other Rules) bool {
-	fewer := r.Filter == other.Filter || strings.HasPrefix(other.Filter, "("+r.Filter+") and (")
+	narrower := r.Filter == other.Filter || strings.HasPrefix(other.Filter, "("+r.Filter+") and (")
 	r.Filter, r.Start = other.Filter, other.Start
-	return fewer && r == other
+	return narrower && r == other
 }

@@ -217,7 +217,7 @@ func addCounts(counts *Counts, lastError *string, skipped Counts, text string) {
 // items (PULL-5).
 func (p *Planner) addClaims(b *Batch, s selection) {
 	rules, name, who := b.Subscription.Rules, b.Binding.Subscription, b.Binding.Subscriber
-	one := func(item, attempts int64) {
+	claim := func(item, attempts int64) {
 		if rules.grantsLeases() {
 			b.Leases = append(b.Leases, Grant(rules, name, who, item, attempts, p.now))
 		} else {
@@ -227,10 +227,10 @@ func (p *Planner) addClaims(b *Batch, s selection) {
 	switch {
 	case rules.Share == One:
 		for _, r := range s.retries {
-			one(r.Item, r.Attempts)
+			claim(r.Item, r.Attempts)
 		}
 		for _, it := range s.items {
-			one(it.ID, 0)
+			claim(it.ID, 0)
 		}
 	case rules.tracksShown():
 		for _, it := range s.items {

@@ -18,7 +18,7 @@ type Question struct {
 //
 // sole maps each role that only one session reads to that session. Waiting for such a role counts
 // as waiting for the session.
-func Ring(asker, reader string, sole map[string]string, open func(to string) ([]Question, error)) ([]Question, error) {
+func Ring(asker, reader string, sole map[string]string, openQuestions func(to string) ([]Question, error)) ([]Question, error) {
 	reader = cmp.Or(sole[reader], reader)
 	// This is a breadth-first search from asker. chains has, for each agent that was reached, the
 	// questions through which it waits for asker.
@@ -29,7 +29,7 @@ func Ring(asker, reader string, sole map[string]string, open func(to string) ([]
 				chains[role], frontier = chains[session], slices.Insert(frontier, 1, role)
 			}
 		}
-		questions, err := open(frontier[0])
+		questions, err := openQuestions(frontier[0])
 		if err != nil {
 			return nil, err
 		}

@@ -32,19 +32,19 @@ func (p Place) At(first, newest int64) int64 {
 // SEEK-2).
 func Seek(sub Subscription, bindings []Binding, subscriber string, position, now int64) (Subscription, []Binding) {
 	moved := slices.Clone(bindings)
-	one := sub.Rules.Share == One
-	if one {
+	shared := sub.Rules.Share == One
+	if shared {
 		sub.Scan = position
 	}
 	for i := range moved {
 		b := &moved[i]
-		if one {
+		if shared {
 			b.Position = min(b.Position, position)
 		}
 		if b.Subscriber != subscriber {
 			continue
 		}
-		if !one {
+		if !shared {
 			b.Position, b.Judged = position, Span{}
 		}
 		b.NextAt = min(b.NextAt, now)
