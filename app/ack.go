@@ -42,9 +42,9 @@ type Acked struct {
 	NoteLost     bool   `json:"note_lost,omitempty" jsonschema:"the first ack has another note, which stays"`
 }
 
-// Ack stores the subscriber's ack. The owner can repeat it. If another subscriber has
-// acked the item or has a live lease on it, the error has code domain.Claimed and wraps
-// an *inbox.ClaimedError (ACK-1).
+// Ack records that the subscriber has handled an item. Repeating one's own ack is no error. If
+// another subscriber has acked the item or has a live lease on it, the error has code
+// domain.Claimed and wraps an *inbox.ClaimedError (ACK-1).
 func (in *Inbox) Ack(ctx context.Context, a Ack) (Acked, error) {
 	done, err := in.AckMany(ctx, AckMany{Items: []int64{a.Item}, Subscriber: a.Subscriber, Subscription: a.Subscription, Note: a.Note})
 	if err != nil {
@@ -57,10 +57,12 @@ func (in *Inbox) Ack(ctx context.Context, a Ack) (Acked, error) {
 // many items, and publishers have to wait for each transaction.
 const acksPerTransaction = 250
 
-// AckMany stores acks in one transaction. If Ack would refuse an item, nothing is
-// stored, and the error is that of the first such item. With Through, no item can be
-// refused, and there may be none. Very many items then take several transactions. If
-// one of them fails, the result has the acks of those before (ACK-3).
+// AckMany acks several items in one transaction. If [Inbox.Ack] would refuse one of them, nothing
+// is stored, and the error is that of the first such item (ACK-3).
+//
+// With Through, items that would be refused are skipped, and it is no error if none is left. A
+// large number of items then takes several transactions. If one of them fails, the result has the
+// acks of the earlier ones.
 func (in *Inbox) AckMany(ctx context.Context, a AckMany) (done []Acked, err error) {
 	if err := a.check(); err != nil {
 		return nil, err
@@ -94,6 +96,7 @@ func (in *Inbox) ackAll(ctx context.Context, who claimant, a AckMany) (done []Ac
 				ackedAhead[acked.Subscription] = bound
 			}
 		}
+
 		for _, bound := range ackedAhead {
 			if err := advancePastAnswered(tx, bound); err != nil {
 				return err
@@ -123,6 +126,7 @@ func (in *Inbox) ackThrough(ctx context.Context, who claimant, a AckMany) (done 
 	if err != nil {
 		return nil, err
 	}
+
 	for batch := range slices.Chunk(items, acksPerTransaction) {
 		acked := make([]Acked, 0, len(batch))
 		err := in.store.Update(ctx, func(tx storage.Writer) error {
@@ -212,6 +216,7 @@ func storeAck(tx storage.Writer, who claimant, item int64, note string, now int6
 	if decision.Record == nil {
 		return done, facts.Bound, nil
 	}
+
 	if _, err := parkExhausted(tx, sub, now); err != nil {
 		return Acked{}, facts.Bound, err
 	}

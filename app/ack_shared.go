@@ -90,6 +90,7 @@ func withClaimCache(tx storage.Writer, items []int64) (storage.Writer, error) {
 		serverTx: bulk, heads: map[int64]inbox.Item{}, acks: map[claimKey]inbox.Ack{}, leases: map[claimKey]inbox.Lease{},
 		bound: map[string][]inbox.BoundSubscription{}, parked: map[string]bool{},
 	}
+
 	heads, err := bulk.Heads(items)
 	if err != nil {
 		return nil, err
@@ -97,6 +98,7 @@ func withClaimCache(tx storage.Writer, items []int64) (storage.Writer, error) {
 	for _, head := range heads {
 		c.heads[head.ID] = head
 	}
+
 	acks, err := tx.Acks(items)
 	if err != nil {
 		return nil, err
@@ -104,6 +106,7 @@ func withClaimCache(tx storage.Writer, items []int64) (storage.Writer, error) {
 	for _, a := range acks {
 		c.acks[claimKey{a.Subscription, a.Item}] = a
 	}
+
 	leases, err := tx.LeasesOn(items)
 	for _, l := range leases {
 		c.leases[claimKey{l.Subscription, l.Item}] = l

@@ -68,6 +68,7 @@ func (s agentTotals) add(r storage.Reader, sub inbox.Subscription, status Subscr
 			}
 		}
 	}
+
 	for _, lag := range status.Subscribers {
 		a := s[lag.Subscriber]
 		if a == nil {

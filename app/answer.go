@@ -91,6 +91,7 @@ func (in *Inbox) TakeAnswer(
 		return "", err
 	}
 	key := inbox.ConversationKey(inbox.Item{ID: question.ID})
+
 	var number int64
 	var withheld inbox.Item
 	var answer inbox.Message
@@ -108,6 +109,7 @@ func (in *Inbox) TakeAnswer(
 	if err := in.store.View(ctx, findAnswer); err != nil || number == 0 {
 		return "", err
 	}
+
 	err = in.store.Update(ctx, func(tx storage.Writer) error {
 		if err := findAnswer(tx); err != nil || number == 0 {
 			return err

@@ -101,6 +101,7 @@ func (in *Inbox) Consume(ctx context.Context, c Consumer, handle Handler) error 
 	if c.Backoff == nil {
 		c.Backoff = defaultBackoff
 	}
+
 	queue, err := in.subscribeConsumer(ctx, &c)
 	if err != nil && ctx.Err() == nil {
 		return err
@@ -147,10 +148,12 @@ func (in *Inbox) subscribeConsumer(ctx context.Context, c *Consumer) (queue stri
 	if err != nil {
 		return "", err
 	}
+
 	done, err := in.subscribe(ctx, request, func(r storage.Reader) (_ string, err error) {
 		c.Subscription, err = subscriptionFor(r, request.Name, c.Queue)
 		return c.Subscription, err
 	})
+
 	c.Log = cmp.Or(c.Log, slog.Default()).With("subscription", c.Subscription)
 	if err == nil && c.Subscription != request.Name {
 		c.Log.WarnContext(ctx, "the name was in use for another queue, so this queue has a subscription of its own", "name", request.Name, "queue", c.Queue)

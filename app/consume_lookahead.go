@@ -10,7 +10,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Limits of a lookahead.
+// These constants limit the size and the age of a lookahead.
 const (
 	aheadPerWorker = 32   // items
 	maxAhead       = 1000 // items in all
@@ -40,6 +40,7 @@ func (c *consumerRun) refreshLookahead(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	heads := map[int64]inbox.Item{}
 	run.fair = &retryFairness{}
 	run.timer = newScanTimer(context.WithoutCancel(ctx), c.in.clock)
@@ -49,6 +50,7 @@ func (c *consumerRun) refreshLookahead(ctx context.Context) error {
 		heads[item.ID] = item
 		return payload
 	}
+
 	plan, err := run.planSnapshot(ctx)
 	if err != nil {
 		return err

@@ -9,7 +9,7 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/trouble"
 )
 
-// The shortest and the longest pause of a consumer after a failure of the store.
+// After an error of the store, a consumer pauses. The pause doubles between these bounds.
 const (
 	minStorePause = 50 * time.Millisecond
 	maxStorePause = time.Second
@@ -39,6 +39,7 @@ func (c *consumerRun) run(ctx context.Context, queue string) error {
 	handlerCtx, abort := context.WithCancelCause(context.WithoutCancel(ctx))
 	changed := make(chan struct{}, 1)
 	defer c.in.notifier.listen(changed, queue)()
+
 	var watcher sync.WaitGroup
 	watcher.Go(func() {
 		for ctx.Err() == nil {
@@ -48,6 +49,7 @@ func (c *consumerRun) run(ctx context.Context, queue string) error {
 		sleep(handlerCtx, c.Drain)
 		abort(context.Cause(ctx))
 	})
+
 	err := c.loop(ctx, handlerCtx, changed)
 	abort(err)
 	stop()

@@ -81,6 +81,7 @@ func (c *consumerRun) storeTurn(ctx context.Context, tx storage.Writer, t *turn)
 	if err := cmp.Or(checkNotMoved(t.bound.Subscription, c.Queue), checkConsumable(t.bound.Subscription)); err != nil {
 		return err
 	}
+
 	leases := map[int64]inbox.Lease{}
 	for _, lease := range upcoming.Leases {
 		if lease.Subscription == c.Subscription {
@@ -92,6 +93,7 @@ func (c *consumerRun) storeTurn(ctx context.Context, tx storage.Writer, t *turn)
 			t.freeWorkers = 0 // a late ack must be stored before its item is taken again
 		}
 	}
+
 	if t.freeWorkers > 0 {
 		for _, item := range t.due {
 			if lease, ok := leases[item]; ok && lease.Retryable(t.bound.Subscription.Rules, t.now) {
@@ -210,6 +212,7 @@ func (c *consumerRun) recordOutcomes(ctx context.Context, t *turn) {
 			c.mayHaveItems = true
 		}
 	}
+
 	c.jobs = slices.DeleteFunc(c.jobs, func(j *job) bool { return j.finished })
 	next := time.Now().Add(time.Duration(t.bound.Subscription.Rules.Lease) * time.Second / 4)
 	if t.renews || c.running == 0 || next.Before(c.renewAt) {
@@ -230,6 +233,7 @@ func (c *consumerRun) startHandlers(handlerCtx context.Context, t *turn) {
 	if counts.Dropped > 0 || counts.Parked > 0 {
 		c.Log.WarnContext(handlerCtx, "items were not handled in time", "dropped", counts.Dropped, "parked", counts.Parked)
 	}
+
 	for i, lease := range t.batch.Leases {
 		ctx, cancel := context.WithCancelCause(handlerCtx)
 		j := &job{lease: lease, cancel: cancel, expiry: time.AfterFunc(c.timeLeft(lease), func() { cancel(ErrLeaseLost) })}
@@ -237,6 +241,7 @@ func (c *consumerRun) startHandlers(handlerCtx context.Context, t *turn) {
 		c.running++
 		go c.runHandler(ctx, j, c.ahead.delivery(lease, t.batch.Texts[i]))
 	}
+
 	if t.freeWorkers == 0 {
 		return
 	}

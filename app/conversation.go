@@ -10,7 +10,7 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Conversation selects the messages between two agents.
+// Conversation is the request for [Inbox.Conversation]. It selects the messages between two agents.
 type Conversation struct {
 	Who    string // one of the agents; empty for everybody
 	With   string // the other agent; empty for everybody

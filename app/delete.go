@@ -17,10 +17,9 @@ type Deleted struct {
 	Shown        int64    `json:"shown"`
 }
 
-// Delete removes a subscription with its bindings, acks, leases and shown marks. It
-// works also if the rules cannot be used. The items of the queue stay (CARE-5). If
-// there is an error and Deleted has a subscription, it was deleted, but parts of it may
-// still be readable in the file.
+// Delete removes a subscription with its bindings, acks, leases and shown marks, even if its rules
+// cannot be used. The items of the queue stay (CARE-5). If Delete returns an error together with a
+// result, the subscription was deleted, but parts of it may still be readable in the file.
 func (in *Inbox) Delete(ctx context.Context, name string) (Deleted, error) {
 	if err := inbox.CheckSubscription(name); err != nil {
 		return Deleted{}, err

@@ -22,11 +22,11 @@ type Exported struct {
 	Skipped       []string // rows that could not be read, one line each (STO-5)
 }
 
-// Export writes the inbox to w as JSON lines, without the outbox: a header,
-// subscriptions with their bindings, remembered limits, items with their acks, leases,
-// shown marks and the reasons of dead letters, publishers' ids, scheduled messages, and
-// a last line with the number of lines before it.
-// Everything is from one snapshot (CARE-7).
+// Export writes the inbox, without the outbox, to w as JSON lines from one snapshot (CARE-7). A
+// header is followed by the subscriptions with their bindings, the remembered limits, the items,
+// the dedupe records and the scheduled messages. Each item includes its acks, leases and shown
+// marks, and its last errors if it is a dead letter. The last line has the number of lines before
+// it.
 func (in *Inbox) Export(ctx context.Context, e Export, w io.Writer) (Exported, error) {
 	archive, err := in.archive()
 	if err != nil {
@@ -128,6 +128,7 @@ func (e *exporter) writeItems(r storage.ArchiveReader) error {
 		}
 		return true, flush()
 	}
+
 	var err error
 	if e.queue != "" {
 		err = r.Scan(storage.Scan{Queue: e.queue}, take)
@@ -153,6 +154,7 @@ func (e *exporter) writeItemBatch(r storage.ArchiveReader, items []inbox.Item) e
 	if err := e.attachClaims(r, ids, lines); err != nil {
 		return err
 	}
+
 	for _, item := range items {
 		if !json.Valid(item.Payload) {
 			e.result.Skipped = append(e.result.Skipped, "the payload of item "+decimal(item.ID)+" is not JSON")
@@ -179,6 +181,7 @@ func (e *exporter) attachClaims(r storage.ArchiveReader, ids []int64, lines map[
 			line.Acks = append(line.Acks, a)
 		}
 	}
+
 	leases, err := r.LeasesOn(ids)
 	if err != nil {
 		return err
@@ -189,6 +192,7 @@ func (e *exporter) attachClaims(r storage.ArchiveReader, ids []int64, lines map[
 			line.Leases = append(line.Leases, l)
 		}
 	}
+
 	shown, err := r.ShownOn(ids)
 	for _, m := range shown {
 		if line := lines[m.Item]; !e.skippedSubscriptions[m.Subscription] {

@@ -24,6 +24,7 @@ func (e *exporter) readStates(r storage.Reader, now int64) (err error) {
 		return err
 	}
 	e.remembered = slices.DeleteFunc(e.remembered, func(l QueueLimit) bool { return e.queue != "" && l.Queue != e.queue })
+
 	e.failures = map[int64][]inbox.Failure{}
 	subs, err := r.Subscriptions()
 	for _, sub := range subs {

@@ -23,10 +23,9 @@ type Imported struct {
 	Waiting       int64 `json:"waiting"`  // scheduled messages that ImportItems has left out
 }
 
-// Import stores an export with its ids. The inbox must have no items, subscriptions or
-// scheduled messages. If anything is wrong, nothing is stored. Source is read twice
-// from its current position: first to check everything, then to store it under the
-// write lock (CARE-8).
+// Import stores an export with its original ids. The inbox must have no items, subscriptions or
+// scheduled messages. If anything is wrong, nothing is stored. source is read twice from its
+// beginning: first to validate everything, and then to store it under the write lock (CARE-8).
 func (in *Inbox) Import(ctx context.Context, source io.ReadSeeker) (done Imported, err error) {
 	archive, err := in.archive()
 	if err != nil {
@@ -38,6 +37,7 @@ func (in *Inbox) Import(ctx context.Context, source io.ReadSeeker) (done Importe
 	if err := in.readExport(ctx, source, discardSink{}); err != nil {
 		return done, err
 	}
+
 	err = archive.UpdateArchive(ctx, func(tx storage.ArchiveWriter) error {
 		done = Imported{}
 		if err := checkEmpty(tx); err != nil {
@@ -242,6 +242,7 @@ func (p *republisher) item(ctx context.Context, item itemLine) error {
 	if err != nil || !p.store {
 		return err
 	}
+
 	full := len(p.pending) >= importItems || p.pendingBytes+len(draft.payload) > importBytes
 	if len(p.pending) > 0 && (full || p.pending[0].queue != draft.queue) {
 		if err := p.flush(ctx); err != nil {

@@ -30,6 +30,7 @@ func (p *exportParser) parseSubscription(text []byte) error {
 	sub := inbox.Subscription{
 		Name: line.Name, Rules: rules, Scan: line.Scan, LastError: line.LastError, Unreported: line.Counts,
 	}
+
 	p.subscribers[line.Name] = []string{}
 	bindings := make([]inbox.Binding, 0, len(line.Bindings))
 	valid := inRange(line.Scan, line.Dropped, line.Errors, line.Parked)
@@ -46,6 +47,7 @@ func (p *exportParser) parseSubscription(text []byte) error {
 		furthest = max(furthest, b.Position, b.JudgedThrough)
 		bindings = append(bindings, b.binding(line.Name))
 	}
+
 	switch {
 	case !valid:
 		return malformed("a number is out of range")
@@ -114,6 +116,7 @@ func (p *exportParser) checkClaims(line itemLine) error {
 		}
 		line.Acks[i].Item = line.ID
 	}
+
 	acked := maps.Clone(claimed)
 	for i, l := range line.Leases {
 		err := p.addClaim(claimed, l.Subscription)
@@ -128,6 +131,7 @@ func (p *exportParser) checkClaims(line itemLine) error {
 		}
 		line.Leases[i].Item = line.ID
 	}
+
 	for i, m := range line.Shown {
 		if acked[m.Subscription] {
 			return malformed("the subscription %s has acked it, and shown it to %s", m.Subscription, domain.Shorten(m.Subscriber))

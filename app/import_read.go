@@ -66,6 +66,7 @@ func (in *Inbox) readExport(ctx context.Context, source io.ReadSeeker, to import
 			return atLine(number, err)
 		}
 	}
+
 	switch err := scanner.Err(); {
 	case errors.Is(err, bufio.ErrTooLong):
 		return atLine(number+1, malformed("it is longer than %d bytes", maxLine))
@@ -130,6 +131,7 @@ func (p *exportParser) parseLine(ctx context.Context, text []byte) error {
 		}
 		return notExport("it is no JSON object")
 	}
+
 	rank := slices.Index(types[:], kind.Type)
 	secondHeader := rank == 0 && p.lines > 0
 	switch {
@@ -141,6 +143,7 @@ func (p *exportParser) parseLine(ctx context.Context, text []byte) error {
 		return malformed("a line of type %s cannot come here", kind.Type)
 	}
 	p.lastRank = rank
+
 	switch kind.Type {
 	case typeHeader:
 		return p.parseHeader(text)

@@ -81,6 +81,7 @@ func (l *listing) begin() (some bool, err error) {
 	if err != nil {
 		return false, err
 	}
+
 	if l.Limit == 0 {
 		return false, nil
 	}
@@ -128,6 +129,7 @@ func (l *listing) nextItems() (items []ItemView, more bool, err error) {
 	if len(p.selected) == 0 {
 		return nil, more, nil
 	}
+
 	failures, err := failuresByItem(l.reader, p.selected...)
 	if err != nil {
 		return nil, false, err
@@ -161,6 +163,7 @@ func (l *listing) findStart() (after int64, found bool, err error) {
 	if l.Limit < 0 {
 		return l.lowerBound, true, nil
 	}
+
 	left := l.Limit
 	scan := storage.Scan{Descending: true, After: l.lowerBound}
 	needsFiltering := l.Unacked || l.Parked || l.Text != ""
@@ -207,6 +210,7 @@ func (l *listing) readPage(scan storage.Scan) (p listPage, err error) {
 			return listPage{}, err
 		}
 	}
+
 	all, err := l.reader.Acks(p.selected)
 	if err != nil {
 		return listPage{}, err

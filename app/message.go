@@ -91,6 +91,7 @@ func (in *Inbox) Reply(ctx context.Context, r Reply) (Sent, error) {
 	if err != nil {
 		return Sent{}, err
 	}
+
 	owner := inbox.MailboxOwner(item.Queue)
 	answer := inbox.Message{From: r.From, Text: r.Text, Re: item.ID}
 	if answer.From == "" {
@@ -103,6 +104,7 @@ func (in *Inbox) Reply(ctx context.Context, r Reply) (Sent, error) {
 	if asked.Until != 0 && r.Asks != nil && !r.Asks(to) {
 		asked.Until = 0
 	}
+
 	sent, err := in.storeMessage(ctx, to, Draft{key: &key, dedupe: r.Dedupe}, answer, func(tx storage.Writer, m *inbox.Message, now int64) error {
 		if answer.From == owner {
 			if err := ackAnswered(tx, item, owner, now); err != nil {
@@ -161,6 +163,7 @@ func (in *Inbox) storeMessages(ctx context.Context, recipients []string, envelop
 			return 1, err
 		}}
 	}
+
 	if err := m.Check(); err != nil {
 		return nil, err
 	}
@@ -211,6 +214,7 @@ func openMailbox(tx storage.Writer, name string, start inbox.Start) error {
 			Remedy: "remove that subscription with tundish delete " + box,
 		}
 	}
+
 	if !exists {
 		sub = inbox.Subscription{Name: box, Rules: inbox.DefaultRules(box)}
 	}
@@ -221,6 +225,7 @@ func openMailbox(tx storage.Writer, name string, start inbox.Start) error {
 			return err
 		}
 	}
+
 	if _, bound, err := tx.Bound(box, name); err != nil || bound {
 		return err
 	}

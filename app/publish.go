@@ -151,11 +151,13 @@ func (in *Inbox) Prepare(ctx context.Context, m Message) (Draft, error) {
 			return Draft{}, err
 		}
 	}
+
 	payload, err := in.payloads.Canonical(domain.TrimBOM(m.Payload), MaxPayloadDepth)
 	if err != nil {
 		err = cmp.Or(domain.CheckEncoding("it", m.Payload), domain.CheckUTF8("it", m.Payload), err)
 		return Draft{}, &domain.Error{Code: domain.Payload, Text: "the payload is not valid JSON", Err: err}
 	}
+
 	key := m.Key
 	if m.KeySelector != "" {
 		if key, err = in.selectKey(ctx, m.KeySelector, payload); err != nil {

@@ -90,6 +90,7 @@ func storeTogether(tx storage.Writer, drafts []Draft, now int64) ([]Published, e
 			return nil, err
 		}
 	}
+
 	ids, err := tx.InsertAll(items)
 	if err != nil {
 		return nil, err

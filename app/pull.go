@@ -18,8 +18,8 @@ type Pull struct {
 	Due          bool     // all subscriptions that are due (PULL-10)
 	Only         []string // with Due: only these subscriptions; nil means all
 	Subscriber   string
-	// Also names more subscribers whose mail the pull delivers, such as a role that
-	// the reader shares with others.
+	// Also lists further subscribers whose items the pull delivers too, such as a role that the
+	// reader shares with others.
 	Also []string
 	// Wants reports whether a pull with Due delivers a subscription. Nil means all. It may
 	// be called under the write lock, and must not wait.
@@ -58,22 +58,21 @@ type Skip struct {
 	Reason       string
 }
 
-// maxPullAttempts is how often a pull starts again because others have taken all its items.
+// maxPullAttempts limits how often a pull is planned if other subscribers keep taking all of its
+// items first.
 const maxPullAttempts = 10
 
 // errLostRace says that other subscribers have taken all items of the plan.
 var errLostRace = errors.New("app: other subscribers were faster")
 
-// Pull prints the next batch to w and marks it as delivered. It writes the whole output
-// with one Write, and calls w's Flush() error if there is one. Only then does it
-// commit. If the output could not be written completely, the code is domain.Output, and
-// nothing is marked. If there is nothing to print, nothing is written to w or to the
-// store (PULL-13).
+// Pull prints the next batch of items to w, and marks them as delivered. It writes the whole output
+// with one Write, and then calls w's Flush method if there is one. Only then does it commit. If the
+// output cannot be written completely, the error has code domain.Output and nothing is marked. If
+// there is nothing to print, nothing is written to w or to the store (PULL-13).
 //
-// The deadline of ctx limits the wait for the lock, the expressions and the writing. A
-// pull that misses it does not commit (PULL-11). If w has SetWriteDeadline(time.Time)
-// error, writing also ends after 500 ms. If such a Write still blocks a second later, Pull
-// returns without it.
+// The deadline of ctx limits the wait for the lock, the expressions and the writing. A pull that
+// misses it does not commit (PULL-11). If w has a SetWriteDeadline method, writing is also limited
+// to 500 ms. If the Write still blocks a second after that, Pull abandons it and returns.
 func (in *Inbox) Pull(ctx context.Context, p Pull, w io.Writer) (Pulled, error) {
 	run, err := in.newPullRun(p)
 	if err != nil {
@@ -184,9 +183,9 @@ func (p *pullRun) planOnce(ctx context.Context) (plan inbox.Plan, err error) {
 	return plan, err
 }
 
-// deliver repeats the plan under the write lock, stores it, prints it, and commits. race counts the
-// pull's attempts from 1. If other subscribers have taken all planned items and attempts are left,
-// it returns errRaced.
+// deliver repeats the plan under the write lock, stores it, prints it, and commits. attempt counts
+// the pull's attempts from 1. If other subscribers have taken all planned items and attempts are
+// left, it returns errLostRace.
 func (p *pullRun) deliver(ctx context.Context, plan inbox.Plan, attempt int, w io.Writer) (delivered int64, err error) {
 	retryIfEmpty := plan.Delivered() > 0 && attempt < maxPullAttempts
 	err = p.in.store.Update(ctx, func(tx storage.Writer) error {
@@ -228,6 +227,7 @@ func (p *pullRun) plan(ctx context.Context, r storage.Reader, evaluate bool) (in
 			return inbox.Plan{}, err
 		}
 	}
+
 	planner := inbox.NewPlanner(p.pull.MaxBytes, p.now)
 	if p.pull.ItemsOnly {
 		planner.ItemsOnly()
@@ -251,8 +251,8 @@ func (p *pullRun) plan(ctx context.Context, r storage.Reader, evaluate bool) (in
 	return planner.Plan(), nil
 }
 
-// buildWindow reads the window of one binding. The pull has all bindings in total, and waiting of
-// them, including this one, still have to share the remaining time.
+// buildWindow reads the window of one binding. total is the number of the pull's bindings.
+// remaining is how many of them, including this one, still have to share the time.
 func (p *pullRun) buildWindow(ctx context.Context, r storage.Reader, b inbox.BoundSubscription, remaining, total int, evaluate bool) (inbox.Window, error) {
 	w := &windowBuilder{
 		reader: r, evaluator: p.evaluatorFor(b.Subscription), timer: p.timer, budget: p.pull.MaxBytes, evaluate: evaluate,

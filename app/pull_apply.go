@@ -22,8 +22,8 @@ func (p *pullRun) apply(tx storage.Writer, plan inbox.Plan) error {
 	return nil
 }
 
-// applyBatch stores the changes for one binding. number is the sequence number of this pull, or 0
-// if the pull delivers nothing.
+// applyBatch stores the changes for one binding. pullNumber is the sequence number of this pull, or
+// 0 if the pull delivers nothing.
 func (p *pullRun) applyBatch(tx storage.Writer, b inbox.Batch, pullNumber int64) error {
 	name := b.Subscription.Name
 	if b.Park {

@@ -52,6 +52,7 @@ func (p *pullRun) dueBindings(r storage.Reader) ([]inbox.BoundSubscription, erro
 	if p.pull.Wants != nil {
 		all = slices.DeleteFunc(all, func(b inbox.BoundSubscription) bool { return !p.pull.Wants(b.Subscription) })
 	}
+
 	due := inbox.DueOrder(all, p.now)
 	usables := due[:0]
 	for _, b := range due {

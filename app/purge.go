@@ -26,10 +26,10 @@ type Purged struct {
 	Scheduled int64 // number of scheduled messages
 }
 
-// Purge removes items in steps of at most inbox.MaxRemoval. Each step is a transaction,
-// and others can write in between. Items that are published meanwhile stay. At the end,
-// the file is rewritten (CARE-4). If there is an error and Purged has items, they were
-// removed, but may still be readable in the file.
+// Purge removes items in steps of at most inbox.MaxRemoval. Each step is a transaction, and others
+// can write in between. Items that are published meanwhile stay. At the end, the file is rewritten
+// (CARE-4). If Purge returns an error together with a result, those items were removed, but may
+// still be readable in the file.
 func (in *Inbox) Purge(ctx context.Context, p Purge) (done Purged, err error) {
 	newest, err := in.newestID(ctx, p.Queue)
 	if err != nil {
@@ -97,6 +97,7 @@ func (p Purge) removeBatch(tx storage.Writer, newest, now int64) (Purged, error)
 	if err != nil || len(removed) == 0 {
 		return Purged{}, err
 	}
+
 	readers, err := parkInQueue(tx, p.Queue, now)
 	if err != nil {
 		return Purged{}, err

@@ -44,6 +44,7 @@ func (p Purge) plan(r storage.Reader, now int64) (plan PurgePlan, err error) {
 	if err != nil {
 		return plan, err
 	}
+
 	impact := purgeImpact{reader: r, readers: readers, now: now, unread: map[readerKey]Unread{}}
 	for after := int64(0); ; {
 		ids, err := p.scanBatch(r, after, newest)
@@ -62,6 +63,7 @@ func (p Purge) plan(r storage.Reader, now int64) (plan PurgePlan, err error) {
 	plan.Unread = slices.SortedFunc(maps.Values(impact.unread), func(a, b Unread) int {
 		return cmp.Or(cmp.Compare(a.Subscription, b.Subscription), cmp.Compare(a.Subscriber, b.Subscriber))
 	})
+
 	plan.Bytes, err = p.countBytes(r, newest)
 	if err != nil || p.Before != 0 {
 		return plan, err

@@ -10,7 +10,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Search selects items of all queues by a text in their payload or key, whatever its case.
+// Search is the request for [Inbox.Search]. It selects items of all queues whose payload or key
+// contains a text, ignoring case.
 type Search struct {
 	Text   string
 	Mail   bool  // search the mailboxes; otherwise, all other queues
@@ -57,6 +58,7 @@ func (in *Inbox) Search(ctx context.Context, s Search) (page Page, err error) {
 			}
 			return true, nil
 		}
+
 		if err := scanBack(r, query, s.Before, visit); err != nil {
 			return err
 		}

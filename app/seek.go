@@ -15,16 +15,16 @@ type Seek struct {
 	To           inbox.Place
 }
 
-// Sought is the result of a seek.
+// Sought is the result of [Inbox.Seek].
 type Sought struct {
 	Position int64 // the next pull begins after this id
 	From     int64 // the old position
 	Shared   bool  // under share one: the position of all subscribers has moved
 }
 
-// Seek moves a position and makes the subscriber due at once. Acks, leases and counts
-// stay. Under share one, items with an ack or a lease do not come again. Under share
-// all, all items after the position do, and count as not shown (SEEK-1 to SEEK-3).
+// Seek moves a subscriber's position and makes the subscriber due at once. Acks, leases and counts
+// stay. Under share one, items with an ack or a lease are not delivered again. Under share all,
+// every item after the position is delivered again, and counts as not shown (SEEK-1 to SEEK-3).
 func (in *Inbox) Seek(ctx context.Context, s Seek) (Sought, error) {
 	if err := inbox.CheckSubscription(s.Subscription); err != nil {
 		return Sought{}, err

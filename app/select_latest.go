@@ -21,6 +21,7 @@ func (w *windowBuilder) scanLatest() error {
 	if known.After > position {
 		spans = append(spans, inbox.Span{After: position, Through: known.After})
 	}
+
 	w.window.Judged = known
 	for i, span := range spans {
 		// A binding stores only one checked range. So progress in a span can be recorded only if no

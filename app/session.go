@@ -76,8 +76,8 @@ func (in *Inbox) CloseSession(ctx context.Context, name string) error {
 	})
 }
 
-// rebind unbinds a session from all branch subscriptions except those in routes. For each remaining
-// binding except the mailbox, it replaces the due time by what due returns for it.
+// rebind unbinds a session from all branch subscriptions except those named in keep. For each
+// remaining binding except the mailbox, it replaces the due time by what due returns for it.
 func rebind(tx storage.Writer, name string, keep []string, now int64, due func(int64) int64) error {
 	bound, err := tx.BoundBy(name)
 	if err != nil {
@@ -114,8 +114,8 @@ func staleThrough(r storage.Reader, queue string, now int64) (int64, error) {
 	return r.Newest(queue)
 }
 
-// joinBranchSubscription binds a session to a branch subscription, which it creates or updates. If no session
-// was bound, it skips the items that have waited too long.
+// joinBranchSubscription binds a session to a branch subscription, which it creates or updates. If
+// no session was bound, it skips the items that have waited too long.
 func joinBranchSubscription(tx storage.Writer, wanted inbox.Subscription, name string, now int64) error {
 	sub, _, err := tx.Subscription(wanted.Name)
 	if err != nil {
@@ -139,8 +139,8 @@ func joinBranchSubscription(tx storage.Writer, wanted inbox.Subscription, name s
 	return tx.PutBinding(inbox.NewBinding(sub, name, 0))
 }
 
-// leaveBranchSubscription unbinds a session from a branch subscription, and removes the subscription if it is no
-// longer needed.
+// leaveBranchSubscription unbinds a session from a branch subscription, and removes the
+// subscription if it is no longer needed.
 func leaveBranchSubscription(tx storage.Writer, sub inbox.Subscription, name string, now int64) error {
 	if err := tx.RemoveBinding(sub.Name, name); err != nil {
 		return err
@@ -148,8 +148,9 @@ func leaveBranchSubscription(tx storage.Writer, sub inbox.Subscription, name str
 	return pruneBranchSubscription(tx, sub, now)
 }
 
-// pruneBranchSubscription removes a branch subscription that has no session. It keeps the subscription while it
-// has acks on recent items, because a new subscription would deliver those items again.
+// pruneBranchSubscription removes a branch subscription that has no session. It keeps the
+// subscription while it has acks on recent items, because a new subscription would deliver those
+// items again.
 func pruneBranchSubscription(tx storage.Writer, sub inbox.Subscription, now int64) error {
 	if bindings, err := tx.Bindings(sub.Name); err != nil || len(bindings) > 0 {
 		return err

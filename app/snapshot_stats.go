@@ -136,6 +136,7 @@ func (s *snapshotStats) sharedLag(sub inbox.Subscription) (lag, error) {
 	if backlog.Count == 0 && !s.claims[sub.Name].Leased {
 		return lag{}, nil
 	}
+
 	var claimed []int64
 	var retries int64
 	var err error
@@ -151,6 +152,7 @@ func (s *snapshotStats) sharedLag(sub inbox.Subscription) (lag, error) {
 			return lag{}, err
 		}
 	}
+
 	total := lag{unread: backlog.Count - int64(len(claimed)) + retries, oldestIsRetry: retries > 0}
 	switch {
 	case total.unread == 0:

@@ -47,6 +47,7 @@ func (s *snapshotStats) applyFilters(ctx context.Context, in *Inbox) error {
 		}
 	}
 	slices.SortStableFunc(all, func(a, b work) int { return cmp.Compare(a.backlog, b.backlog) })
+
 	ctx, stop := withCPUTimeout(ctx, overviewCPUTime, overviewWallTime)
 	defer stop()
 	s.rejections = map[readerPosition]rejection{}

@@ -80,9 +80,9 @@ func currentState(r storage.StateReader, name string, now int64) (inbox.State, e
 	return state, err
 }
 
-// CommitState stores a state, publishes and withdraws in one transaction. If the state no longer
-// has c.Version, it returns ErrStateChanged. So a change is published once, however many
-// publishers notice it (PUB-5).
+// CommitState stores a state, publishes messages and withdraws items, all in one transaction. If
+// the state no longer has c.Version, it returns [ErrStateChanged]. So a change is published only
+// once, however many publishers notice it (PUB-5).
 func (in *Inbox) CommitState(ctx context.Context, c StateChange) (StateCommitted, error) {
 	drafts, err := in.prepareChange(ctx, c)
 	if err != nil {
@@ -92,6 +92,7 @@ func (in *Inbox) CommitState(ctx context.Context, c StateChange) (StateCommitted
 	if err != nil {
 		return StateCommitted{}, err
 	}
+
 	var done StateCommitted
 	put := func(tx storage.Writer, now int64) (_ int, err error) {
 		done, err = c.commit(tx, drafts, outdated, now)
@@ -146,6 +147,7 @@ func (c StateChange) commit(tx storage.Writer, drafts []Draft, outdated withdraw
 	if old.Version != c.Version {
 		return done, ErrStateChanged
 	}
+
 	if done.Withdrawn, err = outdated.apply(tx, now); err != nil {
 		return done, err
 	}

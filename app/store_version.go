@@ -39,8 +39,9 @@ func (p *pullRun) planLocked(ctx context.Context, tx storage.Writer, plan inbox.
 	return p.plan(ctx, tx, false)
 }
 
-// Version identifies the content of the store. While it stays equal (==), nothing was
-// committed to the inbox. It is nil if there is no database yet.
+// Version returns an opaque value that identifies the state of the store. While it stays equal
+// (==), nothing was committed to the inbox. It is nil if there is no database yet, or if the store
+// has no versions.
 func (in *Inbox) Version(ctx context.Context) (version any, err error) {
 	err = in.store.View(ctx, func(r storage.Reader) (err error) {
 		version, err = versionOf(r)

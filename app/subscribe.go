@@ -7,8 +7,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Subscribe binds a subscriber to a subscription. With Rules, it first creates the
-// subscription or replaces its rules.
+// Subscribe is the request for [Inbox.Subscribe], which binds a subscriber to a subscription. If
+// Rules is set, the subscription is first created, or its rules are replaced.
 type Subscribe struct {
 	Name       string
 	Subscriber string
@@ -69,6 +69,7 @@ func (in *Inbox) subscribe(ctx context.Context, s Subscribe, name func(storage.R
 			return Subscribed{}, err
 		}
 	}
+
 	var done Subscribed
 	err := in.store.Update(ctx, func(tx storage.Writer) (err error) {
 		if s.Name, err = name(tx); err != nil {
@@ -87,6 +88,7 @@ func (in *Inbox) subscribe(ctx context.Context, s Subscribe, name func(storage.R
 	if err != nil {
 		return Subscribed{}, err
 	}
+
 	if s.Rules != nil {
 		done.FilterStray, done.TemplateStray = in.expressions.Stray(s.Rules.Filter), in.expressions.Stray(s.Rules.Template)
 		done.FilterAssigns = in.expressions.Assigns(s.Rules.Filter)
@@ -131,6 +133,7 @@ func (in *Inbox) storeRules(tx storage.Writer, s Subscribe, done *Subscribed) (i
 		}
 		done.Keyless = !ok || item.Key == nil
 	}
+
 	old, exists, err := tx.Subscription(s.Name)
 	if err != nil {
 		return old, err
@@ -163,6 +166,7 @@ func replaceRules(tx storage.Writer, old inbox.Subscription, s Subscribe, newest
 			done.SharedWith = append(done.SharedWith, b.Subscriber)
 		}
 	}
+
 	done.Replaced = !r.Moved
 	if r.Moved {
 		done.MovedFrom = old.Rules.Queue
@@ -178,6 +182,7 @@ func replaceRules(tx storage.Writer, old inbox.Subscription, s Subscribe, newest
 			return old, err
 		}
 	}
+
 	if err := tx.PutSubscription(r.Subscription); err != nil {
 		return old, err
 	}

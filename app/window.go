@@ -38,7 +38,7 @@ type windowBuilder struct {
 func (w *windowBuilder) rules() *inbox.Rules { return &w.window.Bound.Subscription.Rules }
 func (w *windowBuilder) name() string        { return w.window.Bound.Subscription.Name }
 
-// build fills the window.
+// build returns the window: first the retries, and then unread items if there is room.
 func (w *windowBuilder) build() (inbox.Window, error) {
 	w.window.Through = w.window.Bound.Position()
 	addRetries := w.addLowestRetries

@@ -136,6 +136,7 @@ func (w *windowBuilder) setRetries(leases []inbox.Lease) error {
 	if err != nil {
 		return err
 	}
+
 	ids := itemsOf(leases)
 	items := &itemBatch{reader: w.reader, size: w.retryBatchSize()}
 	for i, lease := range leases {

@@ -46,6 +46,7 @@ func Replace(sub Subscription, bindings []Binding, rules Rules, newest int64) Re
 	if rules == sub.Rules && sub.Broken == "" {
 		return r
 	}
+
 	r.Subscription.LastError = ""
 	for i := range r.Bindings {
 		r.Bindings[i].LastError, r.Bindings[i].Judged = "", Span{}

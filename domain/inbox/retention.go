@@ -94,6 +94,7 @@ func Losses(readers []QueueReader, removed []int64, acks []Ack, leases []Lease) 
 	for _, l := range leases {
 		lease[claim{l.Subscription, l.Item}] = l
 	}
+
 	var losses []Loss
 	for _, r := range readers {
 		name := r.Subscription.Name

@@ -14,7 +14,7 @@ type Question struct {
 // Ring detects a deadlock between agents that wait for each other's answers (SES-13). It is called
 // when asker is about to wait for reader. It returns the shortest chain of open questions through
 // which reader already waits for asker, or nil if there is none. The first question is from reader,
-// and the last is to asker. open returns the open questions to an agent.
+// and the last is to asker. openQuestions returns the open questions to an agent.
 //
 // sole maps each role that only one session reads to that session. Waiting for such a role counts
 // as waiting for the session.

@@ -89,6 +89,7 @@ func (g *Group[T]) commitShared(ctx context.Context, c *groupCall[T]) error {
 		g.recordBusyError(ctx, err)
 		return err
 	}
+
 	wait, cancel := context.WithTimeout(ctx, groupWait)
 	defer cancel()
 	select {
@@ -100,6 +101,7 @@ func (g *Group[T]) commitShared(ctx context.Context, c *groupCall[T]) error {
 		}
 	case <-wait.Done():
 	}
+
 	waiting, failure := g.leave(c)
 	switch {
 	case !waiting:
