@@ -22,7 +22,8 @@ func (r reader) Acks(items []int64) ([]inbox.Ack, error) {
 func (r reader) Claimed(subscription string, after, through int64) ([]int64, error) {
 	var ids []int64
 	add := func(c claimKey) {
-		if c.subscription == subscription && c.item > after && (through == 0 || c.item <= through) {
+		inRange := c.item > after && (through == 0 || c.item <= through)
+		if c.subscription == subscription && inRange {
 			ids = append(ids, c.item)
 		}
 	}

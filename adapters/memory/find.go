@@ -15,7 +15,9 @@ func (r reader) ItemIDs(q storage.ItemQuery) (ids []int64, _ error) {
 		}
 		for _, item := range items {
 			ack, acked := r.acks.Get(claimKey{q.Subscription, item.ID})
-			if (q.Through == 0 || item.ID <= q.Through) && (!acked || ack.Owner != q.UnackedBy) {
+			inRange := q.Through == 0 || item.ID <= q.Through
+			excludedByAck := acked && ack.Owner == q.UnackedBy
+			if inRange && !excludedByAck {
 				ids = append(ids, item.ID)
 			}
 		}

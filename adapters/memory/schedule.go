@@ -16,8 +16,10 @@ func (r reader) Scheduled(query storage.ScheduleQuery, yield func(inbox.Schedule
 		return misuse("DueBy needs a queue")
 	}
 	waiting := r.scheduled.Pick(func(s inbox.Scheduled) bool {
-		return (query.Queue == "" || s.Queue == query.Queue) && (query.Number == 0 || s.Number == query.Number) &&
-			(query.DueBy == nil || query.DueBy.Has(s))
+		queueMatches := query.Queue == "" || s.Queue == query.Queue
+		numberMatches := query.Number == 0 || s.Number == query.Number
+		timeMatches := query.DueBy == nil || query.DueBy.Has(s)
+		return queueMatches && numberMatches && timeMatches
 	}, func(a, b inbox.Scheduled) int {
 		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Number, b.Number))
 	})

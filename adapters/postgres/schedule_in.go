@@ -53,7 +53,9 @@ func (s *Store) ScheduleIn(
 		if err := checkCallerMessage(m, count); err != nil {
 			return 0, err
 		}
-		number, stored := firstCallerNumber+transaction*numbersPerCallerTx+count, false
+
+		number := firstCallerNumber + transaction*numbersPerCallerTx + count
+		var stored bool
 		row := queryRow(ctx, fmt.Sprintf(insertInCallerTxSQL, s.db.Quoted()), number, m.Queue, m.At, m.MadeAt, m.Delayed, m.ExpiresAt, m.Key, m.Payload)
 		if err := row.Scan(&stored); err != nil {
 			return 0, s.scheduleError(err)

@@ -41,6 +41,7 @@ func (s *Store) Backup(ctx context.Context, path string, replace bool) (storage.
 	if err := s.copyInto(ctx, part, target); err != nil {
 		return storage.Backup{}, err
 	}
+
 	result := storage.Backup{}
 	if result.Items, err = s.countItems(ctx, part.Name()); err != nil {
 		return storage.Backup{}, err
@@ -48,6 +49,7 @@ func (s *Store) Backup(ctx context.Context, path string, replace bool) (storage.
 	if info, err := part.Stat(); err == nil {
 		result.Bytes = info.Size()
 	}
+
 	err = part.Commit()
 	if errors.Is(err, fs.ErrExist) {
 		return storage.Backup{}, fileExistsError(target)
@@ -86,6 +88,7 @@ func (s *Store) checkBackupTarget(target string, replace bool) error {
 	case !replace:
 		return fileExistsError(target)
 	}
+
 	if target, err = atomicfile.Resolve(target); err != nil {
 		return fileError("write", target, err)
 	}
@@ -93,7 +96,8 @@ func (s *Store) checkBackupTarget(target string, replace bool) error {
 		return err
 	}
 	for _, beside := range []string{"-wal", "-journal"} {
-		if info, err := os.Stat(target + beside); err == nil && info.Size() > 0 {
+		info, err := os.Stat(target + beside)
+		if err == nil && info.Size() > 0 {
 			return refuse("name another file", "%s has the log of a database beside it, which would spoil a new one there")
 		}
 	}
@@ -104,7 +108,8 @@ func (s *Store) checkBackupTarget(target string, replace bool) error {
 // files, whether or not that file exists now. SQLite would delete or overwrite a backup there.
 func (s *Store) isReserved(path string) bool {
 	suffix, hasPrefix := strings.CutPrefix(filepath.Base(path), filepath.Base(s.path))
-	if !hasPrefix || suffix != "-wal" && suffix != "-shm" && suffix != "-journal" {
+	isSideFile := suffix == "-wal" || suffix == "-shm" || suffix == "-journal"
+	if !hasPrefix || !isSideFile {
 		return false
 	}
 	folder, err := os.Stat(filepath.Dir(path))

@@ -25,6 +25,7 @@ func (s *Store) Check(ctx context.Context) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	checks := []func(*tx) ([]string, error){(*tx).findMissingObjects, (*tx).findOrphans}
 	for _, check := range inbox.Checks() {
 		checks = append(checks, func(t *tx) ([]string, error) { return check(t) })
@@ -37,10 +38,12 @@ func (s *Store) Check(ctx context.Context) ([]string, error) {
 			return check(t)
 		})
 	}
+
 	for _, check := range checks {
 		found, err := s.runCheck(ctx, check)
 		code := domain.CodeOf(err)
-		if explained := len(findings) > 0 && (code == domain.Corrupt || code == domain.Internal); err != nil && !explained {
+		causedByKnownDamage := len(findings) > 0 && (code == domain.Corrupt || code == domain.Internal)
+		if err != nil && !causedByKnownDamage {
 			return nil, err
 		}
 		findings = append(findings, found...)
@@ -83,6 +86,7 @@ func (s *Store) warnOfEnvironment() {
 	if platform.DiskFull(folder) {
 		s.opts.warn(warning{DiskFull: true, Text: fmt.Sprintf("the disk of %s is full", win.Quote(s.path)), Remedy: "free some space"})
 	}
+
 	private := fileMode
 	if info, err := os.Stat(folder); err == nil && info.Mode()&fs.ModeSetgid != 0 {
 		private |= 0o060 // the folder is meant to be shared with its group
@@ -130,6 +134,7 @@ func (s *Store) findDamage(ctx context.Context) ([]string, error) {
 	if domain.CodeOf(err) != domain.Corrupt {
 		return findings, err
 	}
+
 	unreadable := 0
 	for _, table := range tables {
 		found, tableErr := s.runCheck(ctx, func(t *tx) ([]string, error) { return t.quickCheck("(" + table + ")") })
@@ -162,7 +167,8 @@ func (t *tx) quickCheck(table string) ([]string, error) {
 	var findings []string
 	for _, row := range rows {
 		for line := range strings.Lines(row) {
-			if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "***") {
+			line = strings.TrimSpace(line)
+			if line != "" && !strings.HasPrefix(line, "***") {
 				findings = append(findings, "the file is damaged: "+line)
 			}
 		}

@@ -27,9 +27,14 @@ const shortLogBytes = 1 << 20
 // concurrently or afterward.
 func (s *Store) Leave() error {
 	logBytes := s.logSize()
-	if !s.sawDatabase.Load() || logBytes == 0 || s.opts.KeepLog && (s.commits.Load() > 0 || logBytes > shortLogBytes) {
+	if !s.sawDatabase.Load() || logBytes == 0 {
 		return nil
 	}
+	unsafeIfKilled := s.commits.Load() > 0 || logBytes > shortLogBytes
+	if s.opts.KeepLog && unsafeIfKilled {
+		return nil
+	}
+
 	s.trimLog(longLogPages)
 	return s.Close()
 }
@@ -45,7 +50,8 @@ func (s *Store) logSize() int64 {
 // afterCommit keeps the log short in a long-running process. It skips the first commit: a
 // short-lived process makes only one, and checkpoints in Leave, after its output.
 func (s *Store) afterCommit() {
-	if s.commits.Add(1) > 1 && !s.opts.KeepLog {
+	commits := s.commits.Add(1)
+	if commits > 1 && !s.opts.KeepLog {
 		s.trimLog(longLogPages)
 	}
 }

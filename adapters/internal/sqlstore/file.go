@@ -32,7 +32,8 @@ type dbFile struct {
 func (s *Store) currentFile() *dbFile {
 	info, err := os.Stat(s.path)
 	gone := errors.Is(err, fs.ErrNotExist) && s.sawDatabase.Load()
-	if !s.reportedMissing.Swap(gone) && gone {
+	alreadyReported := s.reportedMissing.Swap(gone)
+	if gone && !alreadyReported {
 		s.opts.warn(warning{Text: fmt.Sprintf("the database %s is gone", win.Quote(s.path)), Remedy: "put it back, or restore a backup"})
 	}
 	s.mu.Lock()
@@ -56,7 +57,8 @@ func (s *Store) awaitFile(ctx context.Context) (exists bool, err error) {
 	tick := time.NewTicker(longDelay)
 	defer tick.Stop()
 	for {
-		if exists, err = s.exists(); err != nil || exists {
+		exists, err = s.exists()
+		if err != nil || exists {
 			return exists, err
 		}
 		select {

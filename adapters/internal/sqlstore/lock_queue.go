@@ -24,12 +24,14 @@ func (s *Store) joinLockQueue(ctx context.Context) (leave func(), first bool) {
 	if !s.inLockQueue.CompareAndSwap(false, true) {
 		return nil, false // an earlier call gave up, but its goroutine is still in the queue
 	}
+
 	longest := lockQueueTime
 	if end, ok := ctx.Deadline(); ok {
 		longest = min(longest, time.Until(end)/2)
 	}
 	timeout := time.NewTimer(longest)
 	defer timeout.Stop()
+
 	acquired, abandoned := make(chan *os.File), make(chan struct{})
 	go func() {
 		defer s.inLockQueue.Store(false)

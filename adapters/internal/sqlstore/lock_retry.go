@@ -55,25 +55,29 @@ func (w *lockWaiter) retry(ctx context.Context, op string, try func() error) err
 		if ctx.Err() != nil || w.store.classify(err) != domain.Busy {
 			return w.store.describeError(ctx, op, err)
 		}
+
 		waited := time.Since(w.begun)
-		excused := waited > maintenanceNotice && w.blockedByLongWork(ctx)
-		if excused {
+		behindLongWork := waited > maintenanceNotice && w.blockedByLongWork(ctx)
+		if behindLongWork { // stop the clock
 			waited = maintenanceNotice
 			w.begun = time.Now().Add(-waited)
 		}
 		if waited > maxWait {
 			return w.store.busyError(op, err)
 		}
+
 		if attempts == 1 && w.joinsQueue {
 			var leave func()
-			if leave, first = w.store.joinLockQueue(ctx); first {
+			leave, first = w.store.joinLockQueue(ctx)
+			if first {
 				defer leave()
 				continue
 			}
 		}
+
 		mean := retryDelay(attempts, waited)
 		switch {
-		case excused:
+		case behindLongWork:
 			mean = longDelay
 		case first:
 			mean = firstDelay

@@ -210,7 +210,9 @@ func (s *Store) acquire(ctx context.Context) (*connection, error) {
 // transaction.
 func (s *Store) putBack(conn *connection) {
 	s.mu.Lock()
-	keep := !s.closed.Load() && !conn.broken && len(s.idle) < maxIdle && s.locklessFS.Load() == nil
+	readOnly := s.locklessFS.Load() != nil // such a connection would miss later commits
+	reusable := !conn.broken && !readOnly
+	keep := reusable && !s.closed.Load() && len(s.idle) < maxIdle
 	if keep {
 		s.idle = append(s.idle, conn)
 	}

@@ -90,8 +90,13 @@ func (s *Store) createFile() error {
 	if err := makeFolder(folder); err != nil {
 		return systemError("make the folder of", s.path, err)
 	}
-	if info, err := os.Stat(folder); err == nil && atomicfile.RootFor(info) && createWithOwner(s.path, s.path, info, fileMode) == nil {
-		return nil
+
+	// In another user's folder, root creates the file for that user.
+	info, err := os.Stat(folder)
+	if err == nil && atomicfile.RootFor(info) {
+		if err := createWithOwner(s.path, s.path, info, fileMode); err == nil {
+			return nil
+		}
 	}
 	if err := platform.CreateEmpty(s.path, fileMode); err != nil && !errors.Is(err, fs.ErrExist) {
 		return systemError("create", s.path, err)

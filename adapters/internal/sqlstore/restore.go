@@ -35,7 +35,9 @@ func (s *Store) Restore(ctx context.Context, path string, hold outbox.Hold) (don
 		return done, err
 	}
 	defer func() { <-s.writerSlot }()
-	for again := true; again; _, again = errors.AsType[tablesAddedError](err) { // this ends, because only a few tables can be added
+
+	done, err = s.restoreInPlace(ctx, staged.path, hold)
+	for errors.Is(err, tablesAddedError{}) { // this ends, because only a few tables can be added
 		done, err = s.restoreInPlace(ctx, staged.path, hold)
 	}
 	switch {
@@ -86,6 +88,7 @@ func (s *Store) stage(ctx context.Context, path string) (staged *Store, err erro
 	if err := source.checkBackup(ctx); err != nil {
 		return nil, err
 	}
+
 	if err := makeFolder(filepath.Dir(s.path)); err != nil {
 		return nil, systemError("make the folder of", s.path, err)
 	}
@@ -98,6 +101,7 @@ func (s *Store) stage(ctx context.Context, path string) (staged *Store, err erro
 		return nil, err
 	}
 	staged.tempFile = part
+
 	if err = source.copyInto(ctx, part, part.Name()); err == nil {
 		err = errors.Join(staged.verifyStaged(ctx, path), staged.Close())
 	}
@@ -183,6 +187,7 @@ func (s *Store) verifyStaged(ctx context.Context, name string) error {
 	if err == nil && len(findings) > 0 {
 		err = &domain.Error{Code: domain.Corrupt, Text: strings.Join(findings[:min(3, len(findings))], "; ")}
 	}
+
 	switch domain.CodeOf(err) {
 	case domain.Full, domain.IO, domain.Busy: // not the backup's fault
 		return err
@@ -231,6 +236,7 @@ func (s *Store) matchSchemas(ctx context.Context, path string) (err error) {
 	staged.opts.Warn = nil // it would repeat the warnings
 	defer func() { err = errors.Join(err, staged.Close()) }()
 	version := int64(inboxSchema)
+	// Raise the database to the copy's version, and then the copy to the database's.
 	for _, store := range []*Store{staged, s, staged} {
 		t, err := store.begin(ctx, writing(version))
 		if err != nil {

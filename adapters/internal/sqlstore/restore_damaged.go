@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/tundish-go/tundish/adapters/internal/sqlstore/platform"
 	"github.com/tundish-go/tundish/domain"
@@ -61,6 +62,7 @@ func (s *Store) replaceFile(ctx context.Context, path string, hold outbox.Hold) 
 	}
 	staged.opts.Warn = nil // it would repeat the warnings
 	defer func() { err = errors.Join(err, staged.Close()) }()
+
 	if err := s.skipIDs(ctx, staged); err != nil {
 		return done, err
 	}
@@ -70,6 +72,7 @@ func (s *Store) replaceFile(ctx context.Context, path string, hold outbox.Hold) 
 	if err := staged.Close(); err != nil {
 		return storage.Restored{}, err
 	}
+
 	if err := copyOwnerAndMode(staged.path, s.path); err != nil {
 		return storage.Restored{}, systemError("restore", s.path, err)
 	}
@@ -155,23 +158,24 @@ func (s *Store) swapInFile(path string) (kept string, err error) {
 		return "", s.moveError("lock", err)
 	}
 	defer allow()
+
+	// A hard link keeps the damaged file at its path until the new one replaces it.
 	kept = s.freeName(".damaged")
-	moves := [][2]string{{path, s.path}}
-	linked := !win.Is && os.Link(s.path, kept) == nil // Windows could not remove a link to an open file
+	linked := false
+	if !win.Is { // Windows could not remove a link to an open file
+		linked = os.Link(s.path, kept) == nil
+	}
+
+	var moves []move
+	for _, suffix := range []string{"-journal", "-wal", "-shm"} {
+		moves = append(moves, move{from: s.path + suffix, to: kept + suffix, optional: true})
+	}
 	if !linked {
-		moves = append(moves, [2]string{s.path, kept})
+		moves = append(moves, move{from: s.path, to: kept, optional: true})
 	}
-	for _, suffix := range []string{"-shm", "-wal", "-journal"} {
-		moves = append(moves, [2]string{s.path + suffix, kept + suffix})
-	}
-	for i := len(moves) - 1; i >= 0; i-- {
-		err := os.Rename(moves[i][0], moves[i][1])
-		if err == nil || errors.Is(err, fs.ErrNotExist) && i > 0 {
-			continue
-		}
-		for _, move := range moves[i+1:] {
-			_ = os.Rename(move[1], move[0])
-		}
+	moves = append(moves, move{from: path, to: s.path})
+
+	if err := moveAll(moves); err != nil {
 		if linked {
 			_ = os.Remove(kept)
 		}
@@ -179,6 +183,27 @@ func (s *Store) swapInFile(path string) (kept string, err error) {
 	}
 	atomicfile.SyncFolder(filepath.Dir(s.path))
 	return kept, nil
+}
+
+// move is the renaming of one file.
+type move struct {
+	from, to string
+	optional bool // the file may be missing
+}
+
+// moveAll renames files in order. If one cannot be renamed, it tries to move the earlier ones back.
+func moveAll(moves []move) error {
+	for i, m := range moves {
+		err := os.Rename(m.from, m.to)
+		if err == nil || m.optional && errors.Is(err, fs.ErrNotExist) {
+			continue
+		}
+		for _, done := range slices.Backward(moves[:i]) {
+			_ = os.Rename(done.to, done.from)
+		}
+		return err
+	}
+	return nil
 }
 
 // moveError is like systemError, but returns a Busy error unchanged, so that the caller retries.

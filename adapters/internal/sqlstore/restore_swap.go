@@ -38,6 +38,7 @@ func (s *Store) replaceAll(ctx context.Context, conn *connection, staged string,
 	if err != nil {
 		return done, err
 	}
+
 	kept, err := s.swapTables(&tx{ctx: ctx, store: s, conn: conn, op: op}, hold, &done)
 	if err == nil && ctx.Err() != nil {
 		err = deadlineError(ctx, op, s.path)
@@ -53,6 +54,7 @@ func (s *Store) replaceAll(ctx context.Context, conn *connection, staged string,
 		}
 		return storage.Restored{}, s.describeError(ctx, op, err)
 	}
+
 	done.Kept = kept
 	_, _ = conn.checkpoint(context.WithoutCancel(ctx), "TRUNCATE") // if this fails, the next command checkpoints
 	return done, nil
@@ -65,28 +67,33 @@ func (s *Store) swapTables(t *tx, hold outbox.Hold, done *storage.Restored) (kep
 	if err != nil {
 		return "", err
 	}
-	part, err := s.backUpIfNotEmpty(t, tables)
-	if part != nil {
-		defer part.Discard()
+	backup, err := s.backUpIfNotEmpty(t, tables)
+	if backup != nil {
+		defer backup.Discard()
 	}
-	for _, table := range tables {
-		if err == nil {
-			err = refillTable(t, table)
-		}
-	}
-	if err == nil {
-		err = advanceSequences(t)
-	}
-	if err == nil {
-		err = changeContentID(t)
-	}
-	if err == nil {
-		err = parkAndCount(t, tables, hold, done)
-	}
-	if err != nil || part == nil {
+	if err != nil {
 		return "", err
 	}
-	return s.nameCopy(part, ".before-restore")
+
+	for _, table := range tables {
+		if err := refillTable(t, table); err != nil {
+			return "", err
+		}
+	}
+	if err := advanceSequences(t); err != nil {
+		return "", err
+	}
+	if err := changeContentID(t); err != nil {
+		return "", err
+	}
+	if err := parkAndCount(t, tables, hold, done); err != nil {
+		return "", err
+	}
+
+	if backup == nil {
+		return "", nil
+	}
+	return s.nameCopy(backup, ".before-restore")
 }
 
 // backUpIfNotEmpty copies the database to a temporary file, or returns nil if all tables are empty.

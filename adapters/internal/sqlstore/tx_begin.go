@@ -48,9 +48,12 @@ func (s *Store) begin(ctx context.Context, p txPurpose) (*tx, error) {
 		if there, err := s.prepareFile(ctx, p); err != nil || !there {
 			return nil, err
 		}
-		if err := s.checkWritable(); p.write && err != nil {
-			return nil, err
+		if p.write {
+			if err := s.checkWritable(); err != nil {
+				return nil, err
+			}
 		}
+
 		var conn *connection
 		err := wait.retry(ctx, p.op, func() (err error) {
 			conn, err = s.acquire(ctx)
@@ -64,6 +67,7 @@ func (s *Store) begin(ctx context.Context, p txPurpose) (*tx, error) {
 			s.putBack(conn)
 			return nil, err
 		}
+
 		t := &tx{ctx: ctx, store: s, conn: conn, op: p.op, schema: version}
 		if conn.file == s.currentFile() {
 			return t, nil
@@ -166,6 +170,7 @@ func (s *Store) completeOpen(ctx context.Context, wait *lockWaiter, conn *connec
 	if !write || conn.file.inWALMode.Load() {
 		return false, nil
 	}
+
 	var mode string
 	if err := conn.raw.GetContext(ctx, &mode, "PRAGMA journal_mode"); err != nil {
 		_ = conn.rollback(ctx)
@@ -193,6 +198,7 @@ func (s *Store) inspect(ctx context.Context, conn *connection, minSchema int64) 
 	if conn.file.isTundish.Load() && version >= minSchema && version <= schemaVersion {
 		return stateCurrent, version, nil
 	}
+
 	var application int64
 	if err := conn.readPragma(ctx, "PRAGMA application_id", &application); err != nil {
 		return 0, 0, err

@@ -40,6 +40,7 @@ func (s *Store) upgrade012(ctx context.Context, wait *lockWaiter, conn *connecti
 		}
 		return nil // the caller inspects the database again
 	}
+
 	copied, err := s.upgradeLocked(ctx, wait, conn)
 	if err != nil {
 		// A commit that reports an error may still have succeeded. If there is nothing to roll
@@ -69,6 +70,7 @@ func (s *Store) upgradeLocked(ctx context.Context, wait *lockWaiter, conn *conne
 	if err := inbox.Upgrade012(ctx, &tx{ctx: ctx, store: s, conn: conn, op: "take over"}, s.opts.Expressions); err != nil {
 		return "", err
 	}
+
 	name, err := s.nameCopy(part, ".old-0.1.2")
 	if err != nil {
 		return "", err

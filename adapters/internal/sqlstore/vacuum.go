@@ -29,6 +29,7 @@ func (s *Store) Vacuum(ctx context.Context) (storage.Vacuumed, error) {
 	if err := s.requireDatabase(ctx, p); err != nil {
 		return storage.Vacuumed{}, err
 	}
+
 	s.removeAbandoned()
 	defer s.beginMaintenance()()
 	conn, err := s.dedicatedConnection(ctx, op)
@@ -36,6 +37,7 @@ func (s *Store) Vacuum(ctx context.Context) (storage.Vacuumed, error) {
 		return storage.Vacuumed{}, err
 	}
 	defer conn.close()
+
 	done := storage.Vacuumed{Before: s.size()}
 	wait = s.newLockWaiter()
 	if err := wait.retry(ctx, op, func() error { return conn.exec(ctx, "VACUUM") }); err != nil {

@@ -174,7 +174,11 @@ func storedTime(t time.Time) time.Time { return t.UTC().Truncate(time.Millisecon
 func storedEntry(e outbox.Entry) outbox.Entry {
 	e.AcceptedAt, e.LastAttemptAt = storedTime(e.AcceptedAt), storedTime(e.LastAttemptAt)
 	e.NextAttemptAt, e.PriorSince = storedTime(e.NextAttemptAt), storedTime(e.PriorSince)
-	e.BlockedByInFlight, e.InFlightFor, e.StaleLease, e.BlockedBy, e.WorkspaceParked = false, 0, false, "", false
+	e.BlockedByInFlight = false
+	e.InFlightFor = 0
+	e.StaleLease = false
+	e.BlockedBy = ""
+	e.WorkspaceParked = false
 	e.Model = bytes.Clone(e.Model)
 	return e
 }

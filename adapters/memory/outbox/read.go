@@ -42,7 +42,8 @@ func (r reader) DueLanes(now, beyond time.Time, yield func(storage.DueLane) bool
 		}
 		var due []dueLane
 		for _, e := range entries {
-			if e.Interrupted() || e.Waits() && (!e.NextAttemptAt.After(now) || e.NextAttemptAt.After(beyond)) {
+			timeIsDue := !e.NextAttemptAt.After(now) || e.NextAttemptAt.After(beyond)
+			if e.Interrupted() || e.Waits() && timeIsDue {
 				due = append(due, dueLane{storage.DueLane{Lane: lane, Since: waitingSince(e)}, e.Seq})
 			}
 		}
@@ -73,7 +74,8 @@ func (r reader) Leases() ([]storage.LaneLease, error) {
 func (r reader) Entries(query storage.EntryQuery) ([]outbox.Entry, error) {
 	var found []outbox.Entry
 	for lane, entries := range r.entries.Rows {
-		if query.Workspace != "" && (lane.Workspace != query.Workspace || query.Session != "" && lane.Session != query.Session) {
+		otherSession := query.Session != "" && lane.Session != query.Session
+		if query.Workspace != "" && (lane.Workspace != query.Workspace || otherSession) {
 			continue
 		}
 		for _, e := range entries {

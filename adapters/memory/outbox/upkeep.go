@@ -13,7 +13,8 @@ import (
 func (s Store) Renew(ctx context.Context, lease storage.LaneLease, until time.Time) (kept bool, err error) {
 	err = s.db.Update(ctx, func(state *State) error {
 		current, ok := state.leases.Get(lease.Lane)
-		if kept = ok && current.Token == lease.Token; !kept {
+		kept = ok && current.Token == lease.Token
+		if !kept {
 			return nil
 		}
 		current.Until = storedTime(until)
@@ -30,8 +31,9 @@ func (s Store) ClaimHook(
 ) (record storage.DeliveredRecord, ok bool, err error) {
 	err = s.db.Update(ctx, func(state *State) error {
 		record, ok = state.delivered.Get(seen.Entry.ID)
-		same := record.HookOwner == seen.HookOwner && record.HookUntil.Equal(storedTime(seen.HookUntil))
-		if !ok || record.HookDone || record.HookOwner != owner && !same {
+		unchanged := record.HookOwner == seen.HookOwner && record.HookUntil.Equal(storedTime(seen.HookUntil))
+		claimable := record.HookOwner == owner || unchanged
+		if !ok || record.HookDone || !claimable {
 			ok = false
 			return nil
 		}

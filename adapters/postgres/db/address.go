@@ -57,8 +57,11 @@ func parseAddress(text string) (*location, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	loc := &location{schema: schema, label: address.Label(text), address: text, passfile: findPassfile(query)}
-	loc.userChosen = u.User != nil || query.Has("user") || query.Has("service") || os.Getenv("PGUSER")+os.Getenv("PGSERVICE") != ""
+	userInAddress := u.User != nil || query.Has("user") || query.Has("service")
+	userInEnvironment := os.Getenv("PGUSER") != "" || os.Getenv("PGSERVICE") != ""
+	loc.userChosen = userInAddress || userInEnvironment
 	loc.passfile.addToQuery(query)
 	loc.config, err = parseConfig(*u, query)
 	return loc, err
@@ -93,6 +96,7 @@ func parseConfig(u url.URL, query url.Values) (*pgx.ConnConfig, error) {
 		}
 		return config, applyRemainingParameters(config)
 	}
+
 	config, err := read()
 	if err != nil {
 		return nil, err
@@ -104,12 +108,14 @@ func parseConfig(u url.URL, query url.Values) (*pgx.ConnConfig, error) {
 			return nil, err
 		}
 	}
+
 	if config.ConnectTimeout <= 0 || config.ConnectTimeout > connectTimeout {
 		config.ConnectTimeout = connectTimeout
 	}
 	if config.RuntimeParams["application_name"] == "" {
 		config.RuntimeParams["application_name"] = "tundish"
 	}
+
 	// Each query takes one round trip, and pgx prepares no statements on its own, because that
 	// fails behind a connection pooler (PG-9).
 	config.DefaultQueryExecMode = pgx.QueryExecModeExec
@@ -125,7 +131,8 @@ func prefersTLSToRemoteHost(config *pgx.ConnConfig) bool {
 	previous := pgconn.FallbackConfig{Host: config.Host, Port: config.Port, TLSConfig: config.TLSConfig}
 	for _, next := range config.Fallbacks {
 		sameServer := next.Host == previous.Host && next.Port == previous.Port
-		if sameServer && previous.TLSConfig != nil && next.TLSConfig == nil && !isLocalHost(next.Host) {
+		fallsBackToPlaintext := previous.TLSConfig != nil && next.TLSConfig == nil
+		if sameServer && fallsBackToPlaintext && !isLocalHost(next.Host) {
 			return true
 		}
 		previous = *next
@@ -135,6 +142,9 @@ func prefersTLSToRemoteHost(config *pgx.ConnConfig) bool {
 
 // isLocalHost reports whether host is a Unix socket directory, "localhost" or a loopback address.
 func isLocalHost(host string) bool {
+	if filepath.IsAbs(host) || host == "localhost" {
+		return true
+	}
 	ip, err := netip.ParseAddr(host)
-	return filepath.IsAbs(host) || host == "localhost" || err == nil && ip.IsLoopback()
+	return err == nil && ip.IsLoopback()
 }

@@ -29,38 +29,42 @@ var errOutdated = errors.New("the schema is outdated")
 // begin starts a transaction, normally in one round trip (PG-2). It returns a nil Tx and no error
 // if the inbox does not exist. It migrates an outdated schema first. If the server ends the
 // transaction right after a long wait for the locks, begin starts over.
-func (db *DB) begin(ctx context.Context, p Purpose) (t *Tx, err error) {
-	created := false // another process created the tables after the first attempt
-	for begun := time.Now(); ; {
+func (db *DB) begin(ctx context.Context, p Purpose) (*Tx, error) {
+	started := time.Now()
+	tablesAppeared := false // another process created the tables after the first attempt
+	for {
 		if contextDone(ctx) {
 			return nil, db.deadlineError(ctx, p.Op)
 		}
-		var waitedLong bool
-		t, waitedLong, err = db.tryBegin(ctx, p)
-		if isMissingObject(err) && !created {
-			if created, err = db.Exists(ctx); err != nil || !created {
+
+		t, waitedLong, err := db.tryBegin(ctx, p)
+		switch {
+		case isMissingObject(err) && !tablesAppeared:
+			exists, err := db.Exists(ctx)
+			if err != nil || !exists {
 				return nil, err
 			}
-			if err = db.awaitTables(ctx); err != nil {
+			tablesAppeared = true
+			if err := db.awaitTables(ctx); err != nil {
 				return nil, err
 			}
-			continue
-		}
-		if errors.Is(err, errOutdated) {
-			if err = db.migrate(ctx); err != nil {
+		case errors.Is(err, errOutdated):
+			if err := db.migrate(ctx); err != nil {
 				return nil, err
 			}
-			continue
-		}
-		if err != nil || !waitedLong {
-			return t, db.describeError(ctx, p.Op, err)
-		}
-		if err = t.restoreIdleTimeout(); err == nil {
-			return t, nil
-		}
-		t.release()
-		if time.Since(begun) > lockWait {
+		case err != nil:
 			return nil, db.describeError(ctx, p.Op, err)
+		case waitedLong:
+			err := t.restoreIdleTimeout()
+			if err == nil {
+				return t, nil
+			}
+			t.release()
+			if time.Since(started) > lockWait {
+				return nil, db.describeError(ctx, p.Op, err)
+			}
+		default:
+			return t, nil
 		}
 	}
 }
@@ -71,10 +75,12 @@ func (db *DB) begin(ctx context.Context, p Purpose) (t *Tx, err error) {
 func (db *DB) tryBegin(ctx context.Context, p Purpose) (t *Tx, waitedLong bool, err error) {
 	var plain bool
 	conn, results, err := db.startWith(ctx, func(conn *connection) (string, []Question) {
-		if plain = p.Plain != "" && !conn.used && !conn.distant(); plain {
+		plain = p.Plain != "" && !conn.used && !conn.distant()
+		if plain {
 			return db.plainOpeningSQL(p), nil
 		}
-		sql, ahead := db.openingSQL(ctx, p), []Question(nil)
+		sql := db.openingSQL(ctx, p)
+		var ahead []Question
 		if p.Ahead != nil {
 			ahead = p.Ahead()
 		}
@@ -93,6 +99,7 @@ func (db *DB) tryBegin(ctx context.Context, p Purpose) (t *Tx, waitedLong bool, 
 		}
 		return nil, false, db.describeError(ctx, p.Op, err)
 	}
+
 	t = &Tx{ctx: ctx, db: db, conn: conn, op: p.Op, plain: plain}
 	return t.verifyOpening(results, p)
 }
@@ -169,10 +176,12 @@ func (t *Tx) verifyOpening(results [][]Row, p Purpose) (_ *Tx, waitedLong bool, 
 		t.db.rollbackAndRelease(t.conn)
 		return nil, false, errOutdated
 	}
+
 	row := results[last][0]
 	version := row.Int(2)
 	t.begun = row.Int(0)
 	t.db.setClock(t.begun)
+
 	supported := int64(len(t.db.migrations))
 	if version == supported {
 		t.mu.Lock() // heartbeat may run before the assignment is done

@@ -40,6 +40,7 @@ func (t *Tx) commit() error {
 	if err := t.failureLocked(); err != nil || !t.changed {
 		return err
 	}
+
 	token := newToken(t.begun)
 	if t.storeToken != nil {
 		t.storeToken(token)
@@ -47,6 +48,7 @@ func (t *Tx) commit() error {
 		t.queued.Queue("INSERT INTO token (id) VALUES ($1)", token)
 	}
 	t.queueCommit(token)
+
 	var commandTag string
 	ctx := context.WithoutCancel(t.ctx)
 	err := t.send(ctx, capToDeadline(t.ctx, responseTimeout), 1, func(results pgx.BatchResults) error {

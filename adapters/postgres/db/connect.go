@@ -125,6 +125,7 @@ func (db *DB) dial(ctx context.Context) (*connection, error) {
 	config.Password = cmp.Or(db.location.passwordFromCallback(), config.Password)
 	ctx, cancel := context.WithTimeout(ctx, config.ConnectTimeout)
 	defer cancel()
+
 	config.ConnectTimeout /= time.Duration(countHosts(config)) // pgx applies the timeout to each host
 	dialer := net.Dialer{
 		Timeout:         config.ConnectTimeout / 2, // leave time for a host's second IP address
@@ -139,6 +140,7 @@ func (db *DB) dial(ctx context.Context) (*connection, error) {
 		conn.socket = &timedConn{Conn: pgxConn, opened: time.Now()}
 		return conn.socket, err
 	}
+
 	db.trips.Add(1)
 	pgxConn, err := pgx.ConnectConfig(ctx, config)
 	connected.Store(true)
@@ -183,7 +185,7 @@ func (db *DB) checkServer(conn *connection) error {
 func (db *DB) putBack(conn *connection) {
 	conn.used = true
 	db.mu.Lock()
-	keep := !db.closed && !conn.broken && !conn.IsClosed() && (conn.pendingRollback != nil || conn.owesRollback || conn.PgConn().TxStatus() == 'I') && len(db.idle) < maxIdle
+	keep := !db.closed && len(db.idle) < maxIdle && conn.reusable()
 	if keep {
 		db.idle = append(db.idle, conn)
 		if conn.owesRollback {
@@ -195,6 +197,19 @@ func (db *DB) putBack(conn *connection) {
 		conn.close()
 	}
 }
+
+// reusable reports whether the connection works, and is either outside a transaction or about to
+// leave it.
+func (conn *connection) reusable() bool {
+	if conn.broken || conn.IsClosed() {
+		return false
+	}
+	rollingBack := conn.pendingRollback != nil || conn.owesRollback
+	return rollingBack || !conn.inTransaction()
+}
+
+// inTransaction reports whether a transaction was open at the server's last response.
+func (conn *connection) inTransaction() bool { return conn.PgConn().TxStatus() != 'I' }
 
 // close closes the connection. If a response is missing, it closes the socket without the
 // protocol's goodbye.
@@ -235,7 +250,10 @@ func (conn *connection) roundTrip(ctx context.Context, limit time.Duration, do f
 	if !stop() {
 		<-interrupted
 	}
-	if err != nil && !isStatementError(err) || hasCode(err, "25006") { // a server that only lets read may have a successor
+
+	connectionFailed := err != nil && !isStatementError(err)
+	serverIsReadOnly := hasCode(err, "25006") // a new connection may reach a new primary
+	if connectionFailed || serverIsReadOnly {
 		conn.broken = true
 	}
 	return err

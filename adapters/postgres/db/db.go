@@ -133,14 +133,11 @@ func (db *DB) Update(ctx context.Context, p Purpose, fn func(*Tx) error) error {
 		return err
 	}
 	defer func() { <-db.writerSlots }()
+
 	t, err := db.begin(ctx, p)
-	if err == nil && t == nil && !p.Keeps {
-		if err = db.migrate(ctx); err == nil {
-			t, err = db.begin(ctx, p)
-		}
-		if err == nil && t == nil {
-			err = &domain.Error{Code: domain.IO, Text: "the inbox at " + db.location.label + " was removed meanwhile, and nothing was stored", Remedy: "try again"}
-		}
+	noInbox := err == nil && t == nil
+	if noInbox && !p.Keeps {
+		t, err = db.createAndBegin(ctx, p)
 	}
 	if err != nil || t == nil {
 		return err
@@ -150,4 +147,19 @@ func (db *DB) Update(ctx context.Context, p Purpose, fn func(*Tx) error) error {
 		return err
 	}
 	return t.commit()
+}
+
+// createAndBegin creates the tables, and then begins a transaction.
+func (db *DB) createAndBegin(ctx context.Context, p Purpose) (*Tx, error) {
+	if err := db.migrate(ctx); err != nil {
+		return nil, err
+	}
+	t, err := db.begin(ctx, p)
+	if err == nil && t == nil {
+		return nil, &domain.Error{
+			Code: domain.IO, Text: "the inbox at " + db.location.label + " was removed meanwhile, and nothing was stored",
+			Remedy: "try again",
+		}
+	}
+	return t, err
 }

@@ -79,9 +79,13 @@ func (db *DB) describeError(ctx context.Context, op string, err error) error {
 	}
 	var serverErr *pgconn.PgError
 	fromServer := errors.As(err, &serverErr)
-	if contextDone(ctx) || fromServer && serverErr.Code == codeLockTimeout && awaitImminentDeadline(ctx) {
+	if fromServer && serverErr.Code == codeLockTimeout {
+		awaitImminentDeadline(ctx)
+	}
+	if contextDone(ctx) {
 		return db.deadlineError(ctx, op)
 	}
+
 	p := connectionProblem(err)
 	if fromServer {
 		p = db.serverProblem(serverErr)
@@ -89,14 +93,13 @@ func (db *DB) describeError(ctx context.Context, op string, err error) error {
 	return &domain.Error{Code: p.code, Text: fmt.Sprintf("cannot %s the inbox at %s: %s", op, db.location.label, p.cause), Remedy: p.remedy}
 }
 
-// awaitImminentDeadline reports whether the deadline of ctx is so close that it must be what cut a
-// lock wait short. If so, it first waits until ctx has ended.
-func awaitImminentDeadline(ctx context.Context) bool {
-	if _, ok := ctx.Deadline(); !ok || lockTimeoutFor(ctx) > lockWaitMargin {
-		return false
+// awaitImminentDeadline waits until ctx has ended if its deadline is so close that it must be what
+// cut a lock wait short.
+func awaitImminentDeadline(ctx context.Context) {
+	_, hasDeadline := ctx.Deadline()
+	if hasDeadline && lockTimeoutFor(ctx) <= lockWaitMargin {
+		<-ctx.Done()
 	}
-	<-ctx.Done()
-	return true
 }
 
 // serverProblem explains an error of the server by its SQLSTATE code, or else by the code's class.

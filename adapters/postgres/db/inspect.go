@@ -41,12 +41,14 @@ func (db *DB) Inspect(ctx context.Context) (s storage.Server, err error) {
 	if err != nil {
 		return s, db.describeError(ctx, "inspect", err)
 	}
+
 	begun := time.Now()
 	results, err := db.run(ctx, conn, responseTimeout, fmt.Sprintf(inspectServer, schema, oldSnapshots)+";"+fmt.Sprintf(inspectTables, schema))
 	if err != nil {
 		return s, db.describeError(ctx, "inspect", err)
 	}
 	middle := begun.Add(time.Since(begun) / 2)
+
 	row := results[0][0]
 	_, encrypted := conn.PgConn().Conn().(*tls.Conn)
 	s = storage.Server{

@@ -43,7 +43,8 @@ func (t *Tx) queue(args []any, add func()) error {
 	}
 	add()
 	t.changed = true
-	if t.queuedBytes += bytesPerStatement; t.queued.Len() >= maxQueuedStatements {
+	t.queuedBytes += bytesPerStatement
+	if t.queued.Len() >= maxQueuedStatements {
 		return t.flush()
 	}
 	return nil

@@ -31,13 +31,16 @@ func (db *DB) execOneShot(ctx context.Context, s oneshot.Statement) (number int6
 	if conn == nil {
 		return 0, false, nil
 	}
+
 	begun := db.clock.Now().UnixMicro()
-	t, token := &Tx{ctx: ctx, db: db, conn: conn, begun: begun}, newToken(begun)
+	token := newToken(begun)
+	t := &Tx{ctx: ctx, db: db, conn: conn, begun: begun}
 	t.queued.Queue("BEGIN ISOLATION LEVEL READ COMMITTED")
 	t.queued.Queue("SELECT micros FROM "+db.Quoted()+".opening($1, $2, $3, NULL, $4)",
 		db.Quoted()+", pg_temp", writerIdleTimeout.Milliseconds(), lockTimeoutFor(ctx).Milliseconds(), db.location.schema+"/"+InboxLock)
 	t.queued.Queue(s.SQL, append([]any{token, len(db.migrations)}, s.Args...)...)
 	t.queueCommit(token)
+
 	conn.sendRollback()
 	err = t.send(ctx, lockWait+responseTimeout, t.queued.Len()-1, func(results pgx.BatchResults) error {
 		var micros int64
@@ -48,6 +51,7 @@ func (db *DB) execOneShot(ctx context.Context, s oneshot.Statement) (number int6
 		return Question{Dest: []any{&number}, Next: func() {}}.readNext(results)
 	})
 	db.rollbackAndRelease(conn)
+
 	switch {
 	case err == nil:
 		return number, true, nil

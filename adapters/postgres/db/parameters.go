@@ -65,11 +65,13 @@ func applyRemainingParameters(config *pgx.ConnConfig) error {
 	if value, ok := rest["ssl"]; ok { // pgx has already consumed ssl=true
 		return invalidAddress(fmt.Sprintf("ssl is %q, and can only be true", domain.Shorten(value)), "use sslmode instead")
 	}
+
 	versions := map[string]uint16{"": 0, "tlsv1": tls.VersionTLS10, "tlsv1.1": tls.VersionTLS11, "tlsv1.2": tls.VersionTLS12, "tlsv1.3": tls.VersionTLS13}
 	lowest, knownLowest := versions[strings.ToLower(rest[minTLS])]
 	highest, knownHighest := versions[strings.ToLower(rest[maxTLS])]
 	lowest = max(lowest, tls.VersionTLS12)
-	if !knownLowest || !knownHighest || highest != 0 && highest < lowest {
+	emptyRange := highest != 0 && highest < lowest
+	if !knownLowest || !knownHighest || emptyRange {
 		return invalidAddress(fmt.Sprintf("%s %q and %s %q allow no version of TLS", minTLS, domain.Shorten(rest[minTLS]), maxTLS, domain.Shorten(rest[maxTLS])),
 			"use TLSv1.2 or TLSv1.3")
 	}
@@ -82,6 +84,7 @@ func applyRemainingParameters(config *pgx.ConnConfig) error {
 	for _, host := range config.Fallbacks {
 		limit(host.TLSConfig)
 	}
+
 	for _, name := range append(ignoredParameters(), "gssencmode", minTLS, maxTLS) {
 		delete(rest, name)
 	}

@@ -39,11 +39,13 @@ func (db *DB) prepareFrequent(ctx context.Context, conn *connection, batch *pgx.
 		}
 		conn.statementUsage = statementUsage{since: time.Now(), uses: map[string]int{}, direct: conn.direct}
 	}
+
 	for _, q := range batch.QueuedQueries {
 		if len(q.Arguments) == 0 {
 			continue
 		}
-		if conn.uses[q.SQL]++; conn.uses[q.SQL] != usesBeforePrepare {
+		conn.uses[q.SQL]++
+		if conn.uses[q.SQL] != usesBeforePrepare {
 			continue
 		}
 		if err := db.detectPooler(ctx, conn); err != nil || !conn.direct {
@@ -70,7 +72,8 @@ func (db *DB) detectPooler(ctx context.Context, conn *connection) error {
 	if err := conn.QueryRow(ctx, "SELECT pg_backend_pid()").Scan(&backendPID); err != nil {
 		return err
 	}
-	if conn.direct = backendPID == int64(conn.PgConn().PID()); !conn.direct {
+	conn.direct = backendPID == int64(conn.PgConn().PID())
+	if !conn.direct {
 		db.behindPooler.Store(true)
 	}
 	return nil

@@ -42,7 +42,8 @@ func (db *DB) run(ctx context.Context, conn *connection, limit time.Duration, sq
 			_, failed = responses.ResultReader().Close()
 		}
 		for n := 0; responses.NextResult(); n++ {
-			if i := n - openingStatements; i >= 0 && i < len(ahead) {
+			i := n - openingStatements
+			if i >= 0 && i < len(ahead) {
 				failed = errors.Join(failed, ahead[i].read(pgx.RowsFromResultReader(conn.TypeMap(), responses.ResultReader())))
 				continue
 			}
@@ -74,7 +75,8 @@ func (db *DB) startWith(ctx context.Context, build func(*connection) (string, []
 		}
 		sql, ahead := build(conn)
 		results, err = db.run(ctx, conn, lockWait+responseTimeout, sql, ahead...)
-		if err == nil || isStatementError(err) || !conn.used || contextDone(ctx) {
+		closedWhileIdle := err != nil && !isStatementError(err) && conn.used
+		if !closedWhileIdle || contextDone(ctx) {
 			return conn, results, err
 		}
 		db.rollbackAndRelease(conn)
@@ -111,7 +113,7 @@ func (db *DB) Number(ctx context.Context, query string) (int64, error) {
 // Without the ROLLBACK, pgbouncer would close its own connection to the server (PG-9). It does not
 // wait for the response, which is read when the connection is next used or closed.
 func (db *DB) rollbackAndRelease(conn *connection) {
-	conn.owesRollback = !conn.broken && !conn.IsClosed() && conn.PgConn().TxStatus() != 'I'
+	conn.owesRollback = !conn.broken && !conn.IsClosed() && conn.inTransaction()
 	if !conn.distant() {
 		conn.sendRollback()
 	}

@@ -163,6 +163,7 @@ func (db *DB) migrate(ctx context.Context) error {
 	if err := db.checkNotForeign(contents); err != nil {
 		return err
 	}
+
 	var script strings.Builder
 	if !contents.exists {
 		script.WriteString("CREATE SCHEMA " + db.Quoted() + ";")
@@ -187,6 +188,7 @@ func (db *DB) migrate(ctx context.Context) error {
 		script.WriteString(migration + ";")
 	}
 	fmt.Fprintf(&script, "UPDATE tundish SET version = %d; COMMIT", len(db.migrations))
+
 	_, err = db.run(ctx, conn, migrationTimeout, script.String())
 	if !contents.hasVersionTable && hasCode(err, "42501") {
 		return db.notOwnerError(contents.exists)

@@ -71,7 +71,11 @@ func (w *timedConn) roundTripTime() time.Duration { return time.Duration(w.first
 func (w *timedConn) Read(b []byte) (int, error) {
 	w.extendDeadline()
 	n, err := w.Conn.Read(b)
-	if n > 0 && w.firstResponse.CompareAndSwap(0, int64(max(1, time.Since(w.opened)))) && isOtherProtocol(b[:n]) {
+	if n == 0 {
+		return 0, err
+	}
+	isFirst := w.firstResponse.CompareAndSwap(0, int64(max(1, time.Since(w.opened))))
+	if isFirst && isOtherProtocol(b[:n]) {
 		return 0, errOtherProtocol
 	}
 	return n, err
@@ -82,7 +86,8 @@ func (w *timedConn) Write(b []byte) (sent int, err error) {
 	for {
 		w.extendDeadline()
 		n, err := w.Conn.Write(b[sent:min(len(b), sent+writeChunkBytes)])
-		if sent += n; err != nil || sent == len(b) {
+		sent += n
+		if err != nil || sent == len(b) {
 			return sent, err
 		}
 	}

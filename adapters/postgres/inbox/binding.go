@@ -32,9 +32,13 @@ func (r Reader) BoundByBoth(first, second string) ([]inbox.BoundSubscription, er
 	r.facts.lastLookup = &Lookup{all: true, subscriber: second, earlier: first}
 	one := &prefetchedBindings{lookup: Lookup{all: true, subscriber: first}}
 	two := &prefetchedBindings{lookup: Lookup{all: true, subscriber: second}, earlier: one}
-	if b := r.facts.prefetched; b != nil && !r.tx.Changed() && b.lookup == two.lookup && b.earlier != nil && b.earlier.lookup == one.lookup {
-		return slices.Concat(b.earlier.found, b.found), nil
+
+	cached := r.facts.prefetched
+	havePair := cached != nil && cached.earlier != nil && !r.tx.Changed()
+	if havePair && cached.lookup == two.lookup && cached.earlier.lookup == one.lookup {
+		return slices.Concat(cached.earlier.found, cached.found), nil
 	}
+
 	if r.tx.Plain() {
 		var row boundRow
 		var found []inbox.BoundSubscription

@@ -33,6 +33,7 @@ func (r Reader) Upcoming(subscription, subscriber string, n int, leased []int64)
 	var head inbox.Item
 	var claimed bool
 	var lease inbox.Lease
+
 	binding := db.Question{
 		SQL: "SELECT * FROM bindings($1, $2)", Args: []any{subscription, subscriber},
 		Dest: bound.dest(), Next: func() { u.Bound = bound.parse() },
@@ -40,7 +41,8 @@ func (r Reader) Upcoming(subscription, subscriber string, n int, leased []int64)
 	heads := db.Question{
 		SQL: "SELECT * FROM next_heads($1, $2)", Args: []any{subscription, n},
 		Dest: []any{&head.ID, &head.Queue, &head.CreatedAt, &head.ExpiresAt, &claimed}, Next: func() {
-			if u.Heads = append(u.Heads, head); claimed {
+			u.Heads = append(u.Heads, head)
+			if claimed {
 				u.Claimed[head.ID] = true
 			}
 		},
@@ -49,6 +51,7 @@ func (r Reader) Upcoming(subscription, subscriber string, n int, leased []int64)
 		SQL: "SELECT * FROM leases_on($1)", Args: []any{leased},
 		Dest: leaseDest(&lease), Next: func() { u.Leases = append(u.Leases, lease) },
 	}
+
 	questions := []db.Question{binding, heads, leases}
 	if !r.facts.hasFunctions {
 		heads.SQL, leases.SQL = unversioned.NextHeads, unversioned.LeasesOn

@@ -39,7 +39,8 @@ func (r Reader) ScanItems(ids []int64, text string, yield func(inbox.Item) (bool
 			if more, err := yield(item); err != nil || !more {
 				return err
 			}
-			if bytes += len(item.Payload); bytes >= pageBytes {
+			bytes += len(item.Payload)
+			if bytes >= pageBytes { // the server ended the page here
 				passed = slices.Index(ids, item.ID) + 1
 			}
 		}

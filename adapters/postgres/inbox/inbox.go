@@ -9,7 +9,6 @@ import (
 
 	"github.com/tundish-go/tundish/adapters/postgres/db"
 	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
-	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/lib/bulk"
 	"github.com/tundish-go/tundish/internal/lib/private"
 	"github.com/tundish-go/tundish/ports/storage"
@@ -57,26 +56,21 @@ func View(ctx context.Context, d *db.DB, previous *Lookup, fn func(Reader) error
 // is distant, those bindings are prefetched with the opening, because a pull reads them again under
 // the lock.
 func Update(ctx context.Context, d *db.DB, previous *Lookup, cache *LimitsCache, fn func(Writer) error) error {
-	p, cached := Writing(), cache.last.Load()
+	cached := cache.last.Load()
 	var prefetch openingPrefetch
-	p.Ahead = func() []db.Question {
-		if prefetch = (openingPrefetch{}); !d.Distant() && cached.likelyValid() {
-			return nil
-		}
-		if prefetch = (openingPrefetch{limits: map[string]inbox.State{}}); !d.Distant() {
-			return []db.Question{limitsQuery(prefetch.limits)}
-		}
-		prefetch.names = new(subscriptionNames)
-		return append(prefetch.repeatLookup(previous), prefetch.names.query(), limitsQuery(prefetch.limits))
-	}
+	p := Writing()
+	p.Ahead = func() []db.Question { return prefetch.writerQueries(d.Distant(), cached, previous) }
+
 	var next *cachedLimits
 	var hasFunctions bool
 	err := d.Update(ctx, p, func(t *db.Tx) error {
 		w := Writer{prefetch.reader(t)}
 		next = cached.applyTo(w.facts)
 		w.facts.hasFunctions = cache.hasFunctions.Load()
+
 		err := fn(w)
 		hasFunctions = w.facts.hasFunctions
+
 		if err == nil && w.facts.servesWorkers && cache.creationDue() {
 			err = t.Later(unversioned.CreateIfPossible)
 		}
@@ -89,7 +83,8 @@ func Update(ctx context.Context, d *db.DB, previous *Lookup, cache *LimitsCache,
 	if err == nil {
 		cache.last.Store(next)
 	}
-	cache.hasFunctions.Store(hasFunctions && err == nil) // after a failure, the schema may be a restored one
+	// After a failure, check for the functions again: a restore may have removed them.
+	cache.hasFunctions.Store(hasFunctions && err == nil)
 	return err
 }
 

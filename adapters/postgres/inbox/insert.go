@@ -41,7 +41,10 @@ func (w Writer) InsertWithIDs(items []inbox.Item) error {
 // removed.
 func (w Writer) insert(ids []int64, items []inbox.Item) error {
 	queue, n := items[0].Queue, len(items)
-	created, expires, keys, payloads := make([]int64, n), make([]*int64, n), make([]*string, n), make([][]byte, n)
+	created := make([]int64, n)
+	expires := make([]*int64, n)
+	keys := make([]*string, n)
+	payloads := make([][]byte, n)
 	for i, item := range items {
 		created[i], keys[i] = item.CreatedAt, item.Key
 		payloads[i] = append([]byte{}, item.Payload...) // sent later, when the caller may have reused the buffer
@@ -50,7 +53,9 @@ func (w Writer) insert(ids []int64, items []inbox.Item) error {
 			w.facts.expiresAt = min(w.facts.expiresAt, item.ExpiresAt)
 		}
 	}
-	w.facts.last.Item, w.facts.countersChanged = max(w.facts.last.Item, ids[n-1]), true // an import may have raised it further
+
+	w.facts.last.Item = max(w.facts.last.Item, ids[n-1]) // an import may have raised it further
+	w.facts.countersChanged = true
 	w.facts.recordInserts(queue, int64(n), ids[n-1])
 	return w.tx.Call("insert_items", queue, ids[n-1], ids, created, expires, keys, payloads)
 }

@@ -46,6 +46,7 @@ func (r Reader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) er
 	if ended, err := r.scanPrefetched(&scan, yield); ended || err != nil {
 		return err
 	}
+
 	size, left := firstPage, scan.Limit
 	if scan.HeadsOnly {
 		size = headsPage
@@ -66,11 +67,15 @@ func (r Reader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) er
 				return err
 			}
 		}
+
 		left -= len(page)
-		if len(page) == 0 || lastPage || scan.Limit > 0 && left == 0 {
+		limitReached := scan.Limit > 0 && left == 0
+		if len(page) == 0 || lastPage || limitReached {
 			return nil
 		}
-		if last := page[len(page)-1].ID; scan.Descending {
+
+		last := page[len(page)-1].ID
+		if scan.Descending {
 			scan.Through = last - 1
 		} else {
 			scan.After = last

@@ -36,7 +36,10 @@ type cachedLimits struct {
 // likelyValid reports whether the limits will probably still be valid in the next transaction. They
 // are read again every second, because after a restore the same number of commits can occur again.
 func (c *cachedLimits) likelyValid() bool {
-	return c != nil && c.soleWriter && c.limits != nil && time.Since(c.readAt) < time.Second
+	if c == nil || c.limits == nil {
+		return false
+	}
+	return c.soleWriter && time.Since(c.readAt) < time.Second
 }
 
 // applyTo gives the cached limits to a new transaction if they are still valid. It returns the

@@ -88,7 +88,11 @@ func (b *prefetchedBindings) plainQueries() []db.Question {
 // buildQueries resets b and returns the queries that fill it. args is the argument list, in SQL,
 // for each of the functions.
 func (b *prefetchedBindings) buildQueries(args string, withItems bool) []db.Question {
-	b.found, b.leases, b.acks, b.items = nil, map[string][]inbox.Lease{}, map[string]rowRange[inbox.Ack]{}, map[string]rowRange[inbox.Item]{}
+	b.found = nil
+	b.leases = map[string][]inbox.Lease{}
+	b.acks = map[string]rowRange[inbox.Ack]{}
+	b.items = map[string]rowRange[inbox.Item]{}
+
 	call := func(query string, dest []any, next func()) db.Question {
 		return db.Question{SQL: "SELECT " + query + "(" + args + ")", Dest: dest, Next: next}
 	}
@@ -120,7 +124,8 @@ func (b *prefetchedBindings) buildQueries(args string, withItems bool) []db.Ques
 // follow the binding's position.
 func (b *prefetchedBindings) add(bound inbox.BoundSubscription, withItems bool) {
 	b.found = append(b.found, bound)
-	name, queue, after := bound.Subscription.Name, bound.Subscription.Rules.Queue, max(bound.Subscription.Scan, bound.Binding.Position)
+	name, queue := bound.Subscription.Name, bound.Subscription.Rules.Queue
+	after := max(bound.Subscription.Scan, bound.Binding.Position)
 	b.leases[name] = nil
 	if !withItems {
 		return
@@ -136,7 +141,8 @@ func (b *prefetchedBindings) add(bound inbox.BoundSubscription, withItems bool) 
 // along with the rows that usually come next.
 func (r Reader) lookUpBindings(lookup Lookup) ([]inbox.BoundSubscription, error) {
 	r.facts.lastLookup = &lookup
-	if known := r.findPrefetched(func(b *prefetchedBindings) bool { return b.lookup == lookup }); known.lookup == lookup {
+	known := r.findPrefetched(func(b *prefetchedBindings) bool { return b.lookup == lookup })
+	if known.lookup == lookup {
 		return slices.Clone(known.found), nil
 	}
 	b := &prefetchedBindings{lookup: lookup}
@@ -147,7 +153,9 @@ func (r Reader) lookUpBindings(lookup Lookup) ([]inbox.BoundSubscription, error)
 	if err := r.tx.Ask(queries...); err != nil {
 		return nil, err
 	}
-	if b.earlier = r.facts.prefetched; b.earlier != nil {
+
+	b.earlier = r.facts.prefetched
+	if b.earlier != nil {
 		b.earlier.earlier = nil
 	}
 	r.facts.prefetched = b
@@ -252,7 +260,9 @@ func (r Reader) scanPrefetched(scan *storage.Scan, yield func(inbox.Item) (bool,
 		return false, nil
 	}
 	for _, item := range items.rows {
-		if item.ID <= scan.After || item.ID > scan.Through || scan.Key != nil && (item.Key == nil || *item.Key != *scan.Key) {
+		inRange := item.ID > scan.After && item.ID <= scan.Through
+		keyMatches := scan.Key == nil || item.Key != nil && *item.Key == *scan.Key
+		if !inRange || !keyMatches {
 			continue
 		}
 		if scan.HeadsOnly {
@@ -261,7 +271,8 @@ func (r Reader) scanPrefetched(scan *storage.Scan, yield func(inbox.Item) (bool,
 		if more, err := yield(item); err != nil || !more {
 			return true, err
 		}
-		if scan.Limit--; scan.Limit == 0 {
+		scan.Limit-- // without a limit, this goes below 0, and is reset after the loop
+		if scan.Limit == 0 {
 			return true, nil
 		}
 	}

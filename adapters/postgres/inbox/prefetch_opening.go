@@ -15,6 +15,22 @@ type openingPrefetch struct {
 	limits   map[string]inbox.State
 }
 
+// writerQueries resets a, and returns the queries for the opening of a write transaction. A nearby
+// server sends only the remembered limits, and not even those if the cached ones are likely to be
+// valid. A distant server sends everything that may save a round trip.
+func (a *openingPrefetch) writerQueries(distant bool, cached *cachedLimits, previous *Lookup) []db.Question {
+	*a = openingPrefetch{}
+	if !distant && cached.likelyValid() {
+		return nil
+	}
+	a.limits = map[string]inbox.State{}
+	if !distant {
+		return []db.Question{limitsQuery(a.limits)}
+	}
+	a.names = new(subscriptionNames)
+	return append(a.repeatLookup(previous), a.names.query(), limitsQuery(a.limits))
+}
+
 // repeatLookup returns the queries that repeat the lookup of an earlier transaction. previous may
 // be nil.
 func (a *openingPrefetch) repeatLookup(previous *Lookup) (questions []db.Question) {
@@ -22,7 +38,8 @@ func (a *openingPrefetch) repeatLookup(previous *Lookup) (questions []db.Questio
 		return nil
 	}
 	a.bindings = &prefetchedBindings{lookup: *previous}
-	if a.bindings.lookup.earlier = ""; previous.earlier != "" {
+	a.bindings.lookup.earlier = ""
+	if previous.earlier != "" {
 		a.bindings.earlier = &prefetchedBindings{lookup: Lookup{all: true, subscriber: previous.earlier}}
 		questions = a.bindings.earlier.queries(true)
 	}

@@ -28,7 +28,8 @@ func (r Reader) Scheduled(query storage.ScheduleQuery, yield func(inbox.Schedule
 			}
 		}
 		last = &page[len(page)-1]
-		if left -= len(page); left == 0 {
+		left -= len(page) // without a limit, this goes below 0
+		if left == 0 {
 			return nil
 		}
 	}
@@ -81,7 +82,8 @@ func (w Writer) Schedule(s inbox.Scheduled) (int64, error) {
 
 // Reschedule implements [storage.ArchiveWriter].
 func (w Writer) Reschedule(s inbox.Scheduled) error {
-	w.facts.last.Scheduled, w.facts.countersChanged = max(w.facts.last.Scheduled, s.Number), true
+	w.facts.last.Scheduled = max(w.facts.last.Scheduled, s.Number)
+	w.facts.countersChanged = true
 	w.facts.dueAt = min(w.facts.dueAt, s.At)
 	if s.Delayed {
 		w.facts.madeAt = max(w.facts.madeAt, s.MadeAt)

@@ -51,6 +51,7 @@ func (r reader) Entries(query storage.EntryQuery) (found []outbox.Entry, err err
 	if query.Workspace == "" {
 		query.Session = ""
 	}
+
 	where, args := "WHERE seq > $1", []any{query.AfterSeq}
 	for _, condition := range []struct{ column, value string }{
 		{"workspace", query.Workspace}, {"session", query.Session}, {"status", query.Status},
@@ -60,13 +61,15 @@ func (r reader) Entries(query storage.EntryQuery) (found []outbox.Entry, err err
 			where += fmt.Sprintf(" AND %s = $%d", condition.column, len(args))
 		}
 	}
+
 	for size := limit; ; size = max(size, minPage) {
 		page, err := queryEntries(r.tx, columns, fmt.Sprintf("%s ORDER BY seq LIMIT %d", where, size), args...)
 		if err != nil {
 			return nil, err
 		}
 		for _, e := range page {
-			if args[0] = e.Seq; query.Status == "" || e.Status == query.Status {
+			args[0] = e.Seq // the next page starts after this entry
+			if query.Status == "" || e.Status == query.Status {
 				found = append(found, e)
 			}
 		}

@@ -30,19 +30,19 @@ func (w Writer) InsertAll(items []inbox.Item) (ids []int64, err error) {
 
 // InsertWithIDs implements [storage.ArchiveWriter].
 func (w Writer) InsertWithIDs(items []inbox.Item) error {
-	err := w.addQueue(items[0].Queue)
-	for i, item := range items {
-		if err == nil {
-			_, _, err = w.insertRow(item.ID, item, i)
-		}
-		if err == nil {
-			err = w.storeExpiry(item.ID, item)
-		}
-	}
-	if err != nil {
+	queue := items[0].Queue
+	if err := w.addQueue(queue); err != nil {
 		return err
 	}
-	return w.updateCounts(items[0].Queue, items[len(items)-1].ID, len(items))
+	for i, item := range items {
+		if _, _, err := w.insertRow(item.ID, item, i); err != nil {
+			return err
+		}
+		if err := w.storeExpiry(item.ID, item); err != nil {
+			return err
+		}
+	}
+	return w.updateCounts(queue, items[len(items)-1].ID, len(items))
 }
 
 // insertNew stores an item under a new id, and creates its queue's row if necessary. uncounted is

@@ -18,6 +18,7 @@ WHERE id IN (SELECT value FROM json_each(?)) AND queue_id = (SELECT id FROM queu
 	if err != nil || len(existing) == 0 {
 		return err
 	}
+
 	idList := jsonArray(existing)
 	tables := []string{"ack", "lease", "shown"}
 	if w.tx.HasV4() {
@@ -33,6 +34,7 @@ WHERE id IN (SELECT value FROM json_each(?)) AND queue_id = (SELECT id FROM queu
 			return err
 		}
 	}
+
 	if _, err := w.tx.Exec("DELETE FROM item WHERE id IN (SELECT value FROM json_each(?))", idList); err != nil {
 		return err
 	}

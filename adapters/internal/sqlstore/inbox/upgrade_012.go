@@ -99,8 +99,13 @@ func (w Writer) upgradeRules(ctx context.Context, sub inbox.Subscription, expres
 	_, err := w.tx.Exec(`
 UPDATE lease SET granted_ms = until_ms - ? WHERE subscription_id = (SELECT id FROM subscription WHERE name = ?)`,
 		toMS(length), sub.Name)
-	if err != nil || sub.Broken != "" || sub.Rules.Share != inbox.All || sub.Rules.Consume != inbox.OnAck {
+	if err != nil {
 		return err
+	}
+
+	tracksShown := sub.Broken == "" && sub.Rules.Share == inbox.All && sub.Rules.Consume == inbox.OnAck
+	if !tracksShown {
+		return nil
 	}
 	return w.upgradeShown(ctx, sub, oldFilter(sub.Rules.Filter, expressions))
 }

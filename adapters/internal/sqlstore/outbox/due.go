@@ -67,9 +67,11 @@ func (r *reader) DueLanesOf(wanted func(string) bool, now, beyond time.Time, yie
 		if seen[e.Lane] {
 			continue
 		}
-		if ok, err := r.isSendable(e.Seq); err != nil {
+		sendable, err := r.isSendable(e.Seq)
+		if err != nil {
 			return err
-		} else if !ok {
+		}
+		if !sendable {
 			continue // the lane may have another due entry
 		}
 		seen[e.Lane] = true
@@ -128,7 +130,8 @@ func (r *reader) readNextPage(q *dueQueue) (err error) {
 	q.size = max(2*q.size, minDuePage)
 	args := slices.Concat(q.workspaces, []any{q.last.Since, q.last.Seq, q.through, q.size})
 	err = r.tx.Select(&q.page, q.query, args...)
-	if q.exhausted = len(q.page) < q.size; !q.exhausted {
+	q.exhausted = len(q.page) < q.size
+	if !q.exhausted {
 		q.last = q.page[q.size-1]
 	}
 	return err
@@ -140,5 +143,6 @@ func (r *reader) isSendable(seq int64) (bool, error) {
 	var row entryRow
 	ok, err := r.tx.Get(&row, "SELECT "+headColumns+" FROM outbox_entry WHERE seq = ?", seq)
 	e := row.entry()
-	return ok && e.Check() == nil && (e.Waits() || e.Interrupted()), err
+	valid := ok && e.Check() == nil
+	return valid && (e.Waits() || e.Interrupted()), err
 }

@@ -47,7 +47,10 @@ func (r *reader) restrictToWanted(queues []*dueQueue, wanted func(string) bool, 
 	list, err := json.Marshal(names)
 	for _, q := range queues {
 		q.query = strings.Replace(q.query, "WHERE ", "WHERE +workspace IN (SELECT value FROM json_each(?)) AND ", 1)
-		q.workspaces, q.exhausted = []any{string(list)}, q.exhausted || len(names) == 0
+		q.workspaces = []any{string(list)}
+		if len(names) == 0 {
+			q.exhausted = true
+		}
 	}
 	return err
 }

@@ -67,7 +67,9 @@ func (w *laneWriter) Dedupe(clientMessageID string) (record outbox.Dedupe, ok bo
 	err = w.tx.Scan(`
 SELECT entry_id, digest, final, accepted_ms FROM outbox_dedupe WHERE workspace = +? AND session = +? AND client_message_id = +?`,
 		w.laneArgs(clientMessageID), []any{&record.EntryID, &record.Digest, &record.Final, &accepted}, func() (bool, error) {
-			record.Lane, record.ClientMessageID, record.AcceptedAt, ok = w.lane, clientMessageID, fromMS(accepted), true
+			record.Lane, record.ClientMessageID = w.lane, clientMessageID
+			record.AcceptedAt = fromMS(accepted)
+			ok = true
 			return false, nil
 		})
 	return record, ok, err

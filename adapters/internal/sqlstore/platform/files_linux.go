@@ -47,8 +47,13 @@ func FileSystem(folder string) string {
 	if syscall.Statfs(folder, &stat) != nil {
 		return ""
 	}
-	if int64(stat.Type) == fuseMagic || int64(stat.Type) == fakeownerMagic && fuseKind(folder) == "virtiofs" {
+	switch int64(stat.Type) {
+	case fuseMagic:
 		return fuseKind(folder)
+	case fakeownerMagic:
+		if kind := fuseKind(folder); kind == "virtiofs" {
+			return kind
+		}
 	}
 	return kindOf(int64(stat.Type))
 }
@@ -105,7 +110,8 @@ func mountKind(line, device string) (string, bool) {
 	before, after, found := strings.Cut(line, " - ")
 	fields := strings.Fields(before)
 	kinds := strings.Fields(after)
-	if !found || len(fields) < 3 || fields[2] != device || len(kinds) == 0 {
+	wellFormed := found && len(fields) >= 3 && len(kinds) > 0
+	if !wellFormed || fields[2] != device {
 		return "", false
 	}
 	return kinds[0], true

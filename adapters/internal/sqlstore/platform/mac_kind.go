@@ -9,7 +9,8 @@ func macKind(kind, source string) string {
 		return kind
 	}
 	host, folder, remote := strings.Cut(source, ":")
-	if strings.HasSuffix(kind, "sshfs") || remote && !strings.Contains(host, "/") && !strings.HasPrefix(folder, "//") {
+	isSSHAddress := remote && !strings.Contains(host, "/") && !strings.HasPrefix(folder, "//") // not a path or a URL
+	if strings.HasSuffix(kind, "sshfs") || isSSHAddress {
 		return "sshfs"
 	}
 	return kind
