@@ -83,7 +83,7 @@ func (w writer) InsertWithIDs(items []inbox.Item) error {
 }
 
 func (w writer) Reschedule(s inbox.Scheduled) error {
-	if _, there := w.scheduled.Get(s.Number); there {
+	if _, exists := w.scheduled.Get(s.Number); exists {
 		return misuse("message %d waits already", s.Number)
 	}
 	w.lastScheduled = max(w.lastScheduled, s.Number)

@@ -33,24 +33,24 @@ func (s *Store) Backup(ctx context.Context, path string, replace bool) (storage.
 		return storage.Backup{}, err
 	}
 	s.removeAbandoned()
-	part, err := atomicfile.Create(target, atomicfile.Options{Replace: replace, NoteAt: s.path})
+	temp, err := atomicfile.Create(target, atomicfile.Options{Replace: replace, NoteAt: s.path})
 	if err != nil {
 		return storage.Backup{}, fileError("write", target, err)
 	}
-	defer part.Discard()
-	if err := s.copyInto(ctx, part, target); err != nil {
+	defer temp.Discard()
+	if err := s.copyInto(ctx, temp, target); err != nil {
 		return storage.Backup{}, err
 	}
 
 	result := storage.Backup{}
-	if result.Items, err = s.countItems(ctx, part.Name()); err != nil {
+	if result.Items, err = s.countItems(ctx, temp.Name()); err != nil {
 		return storage.Backup{}, err
 	}
-	if info, err := part.Stat(); err == nil {
+	if info, err := temp.Stat(); err == nil {
 		result.Bytes = info.Size()
 	}
 
-	err = part.Commit()
+	err = temp.Commit()
 	if errors.Is(err, fs.ErrExist) {
 		return storage.Backup{}, fileExistsError(target)
 	}
@@ -150,8 +150,8 @@ func (s *Store) removeAbandoned() {
 }
 
 // copyInto writes a consistent copy of the database, including the commits in its log, to the empty
-// file part. target is the name for error messages.
-func (s *Store) copyInto(ctx context.Context, part *atomicfile.File, target string) error {
+// file temp. target is the name for error messages.
+func (s *Store) copyInto(ctx context.Context, temp *atomicfile.File, target string) error {
 	const op = "copy"
 	conn, err := s.dedicatedConnection(ctx, op)
 	if err != nil {
@@ -160,9 +160,9 @@ func (s *Store) copyInto(ctx context.Context, part *atomicfile.File, target stri
 	defer conn.close()
 	defer s.beginLongRead()()
 	return s.newLockWaiter().retry(ctx, op, func() error {
-		err := conn.exec(ctx, "VACUUM INTO ?", part.Name())
+		err := conn.exec(ctx, "VACUUM INTO ?", temp.Name())
 		if err == nil {
-			err = part.Sync()
+			err = temp.Sync()
 		}
 		if err == nil || ctx.Err() != nil {
 			return err

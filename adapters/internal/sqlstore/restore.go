@@ -92,17 +92,17 @@ func (s *Store) stage(ctx context.Context, path string) (staged *Store, err erro
 	if err := makeFolder(filepath.Dir(s.path)); err != nil {
 		return nil, systemError("make the folder of", s.path, err)
 	}
-	part, err := s.createTempCopy()
+	temp, err := s.createTempCopy()
 	if err != nil {
 		return nil, systemError("restore", s.path, err)
 	}
-	if staged, err = s.storeAt(part.Name()); err != nil {
-		part.Discard()
+	if staged, err = s.storeAt(temp.Name()); err != nil {
+		temp.Discard()
 		return nil, err
 	}
-	staged.tempFile = part
+	staged.tempFile = temp
 
-	if err = source.copyInto(ctx, part, part.Name()); err == nil {
+	if err = source.copyInto(ctx, temp, temp.Name()); err == nil {
 		err = errors.Join(staged.verifyStaged(ctx, path), staged.Close())
 	}
 	if err != nil {
@@ -143,11 +143,11 @@ const (
 )
 
 func (s *Store) inspectBackup(ctx context.Context) error {
-	there, err := s.exists()
+	exists, err := s.exists()
 	if err != nil {
 		return err
 	}
-	if !there {
+	if !exists {
 		return &domain.Error{Code: domain.NotFound, Text: fmt.Sprintf("there is no backup at %s", win.Quote(s.path)), Remedy: remedyUseBackup}
 	}
 	conn, err := s.dedicatedConnection(ctx, "read")

@@ -114,18 +114,18 @@ func (s *Store) backUpIfNotEmpty(t *tx, tables []string) (*atomicfile.File, erro
 // copyToTemp copies the database to a temporary file next to it, which nameCopy can make permanent.
 // The caller must call Discard on a non-nil file, even after an error.
 func (s *Store) copyToTemp(ctx context.Context) (*atomicfile.File, error) {
-	part, err := s.createTempCopy()
+	temp, err := s.createTempCopy()
 	if err != nil {
 		return nil, systemError("keep a copy of", s.path, err)
 	}
-	return part, s.copyInto(ctx, part, part.Name())
+	return temp, s.copyInto(ctx, temp, temp.Name())
 }
 
 // nameCopy renames a temporary copy to the first free name from copyNames, and returns that name.
-func (s *Store) nameCopy(part *atomicfile.File, label string) (string, error) {
-	part.Release()
+func (s *Store) nameCopy(temp *atomicfile.File, label string) (string, error) {
+	temp.Release()
 	for name := range s.copyNames(label) {
-		err := atomicfile.Rename(part.Name(), name, false)
+		err := atomicfile.Rename(temp.Name(), name, false)
 		if errors.Is(err, fs.ErrExist) {
 			continue
 		}

@@ -45,7 +45,7 @@ func (s *Store) begin(ctx context.Context, p txPurpose) (*tx, error) {
 		if s.closed.Load() {
 			return nil, storage.ErrClosed // before a file could be created
 		}
-		if there, err := s.prepareFile(ctx, p); err != nil || !there {
+		if exists, err := s.prepareFile(ctx, p); err != nil || !exists {
 			return nil, err
 		}
 		if p.write {

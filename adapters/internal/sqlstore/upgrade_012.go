@@ -57,9 +57,9 @@ func (s *Store) upgrade012(ctx context.Context, wait *lockWaiter, conn *connecti
 // upgradeLocked is the part of upgrade012 that runs under the write lock, including the commit. It
 // returns the name of the backup if one was made, even together with an error.
 func (s *Store) upgradeLocked(ctx context.Context, wait *lockWaiter, conn *connection) (string, error) {
-	part, err := s.copyToTemp(ctx)
-	if part != nil {
-		defer part.Discard()
+	temp, err := s.copyToTemp(ctx)
+	if temp != nil {
+		defer temp.Discard()
 	}
 	if err != nil {
 		return "", err
@@ -71,7 +71,7 @@ func (s *Store) upgradeLocked(ctx context.Context, wait *lockWaiter, conn *conne
 		return "", err
 	}
 
-	name, err := s.nameCopy(part, ".old-0.1.2")
+	name, err := s.nameCopy(temp, ".old-0.1.2")
 	if err != nil {
 		return "", err
 	}

@@ -108,9 +108,9 @@ type Question struct {
 }
 
 // Ask runs several queries in one round trip.
-func (t *Tx) Ask(questions ...Question) error {
-	return t.query(questions, func(results pgx.BatchResults) error {
-		for _, q := range questions {
+func (t *Tx) Ask(queries ...Question) error {
+	return t.query(queries, func(results pgx.BatchResults) error {
+		for _, q := range queries {
 			if err := q.readNext(results); err != nil {
 				return err
 			}
@@ -141,7 +141,7 @@ func (q Question) read(rows pgx.Rows) error {
 
 // query sends the queued writes and the given queries in one round trip. read gets the results of
 // the queries.
-func (t *Tx) query(questions []Question, read func(pgx.BatchResults) error) error {
+func (t *Tx) query(queries []Question, read func(pgx.BatchResults) error) error {
 	if t.conn == nil {
 		return nil
 	}
@@ -150,10 +150,10 @@ func (t *Tx) query(questions []Question, read func(pgx.BatchResults) error) erro
 	if err := t.failureLocked(); err != nil {
 		return err
 	}
-	for _, q := range questions {
+	for _, q := range queries {
 		t.queued.Queue(q.SQL, q.Args...)
 	}
-	if err := t.send(t.ctx, responseTimeout, len(questions), read); err != nil {
+	if err := t.send(t.ctx, responseTimeout, len(queries), read); err != nil {
 		t.err = t.db.describeError(t.ctx, t.op, err)
 	}
 	return t.err

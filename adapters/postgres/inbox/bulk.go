@@ -52,12 +52,12 @@ func (r Reader) Upcoming(subscription, subscriber string, n int, leased []int64)
 		Dest: leaseDest(&lease), Next: func() { u.Leases = append(u.Leases, lease) },
 	}
 
-	questions := []db.Question{binding, heads, leases}
+	queries := []db.Question{binding, heads, leases}
 	if !r.facts.hasFunctions {
 		heads.SQL, leases.SQL = unversioned.NextHeads, unversioned.LeasesOn
-		questions = []db.Question{binding, heads, leases, {SQL: unversioned.HasFunctions, Dest: []any{&r.facts.hasFunctions}, Next: func() {}}}
+		queries = []db.Question{binding, heads, leases, {SQL: unversioned.HasFunctions, Dest: []any{&r.facts.hasFunctions}, Next: func() {}}}
 	}
-	err := r.tx.Ask(questions...)
+	err := r.tx.Ask(queries...)
 	return u, err
 }
 

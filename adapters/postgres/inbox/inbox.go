@@ -39,17 +39,17 @@ func Reading() db.Purpose {
 // View runs fn on a snapshot, and returns the last lookup of bindings that fn made, or nil. A
 // long-running process often repeats its lookup, so pass the result as previous to the next call,
 // which prefetches those bindings with its opening.
-func View(ctx context.Context, d *db.DB, previous *Lookup, fn func(Reader) error) (asked *Lookup, err error) {
+func View(ctx context.Context, d *db.DB, previous *Lookup, fn func(Reader) error) (lookup *Lookup, err error) {
 	p := Reading()
 	var prefetch openingPrefetch
 	p.Ahead = func() []db.Question { return prefetch.repeatLookup(previous) }
 	err = d.View(ctx, p, func(t *db.Tx) error {
 		r := prefetch.reader(t)
 		err := fn(r)
-		asked = r.facts.lastLookup
+		lookup = r.facts.lastLookup
 		return err
 	})
-	return asked, err
+	return lookup, err
 }
 
 // Update runs fn in a write transaction. previous is the result of the last [View]. If the server

@@ -15,42 +15,42 @@ type openingPrefetch struct {
 	limits   map[string]inbox.State
 }
 
-// writerQueries resets a, and returns the queries for the opening of a write transaction. A nearby
+// writerQueries resets p, and returns the queries for the opening of a write transaction. A nearby
 // server sends only the remembered limits, and not even those if the cached ones are likely to be
 // valid. A distant server sends everything that may save a round trip.
-func (a *openingPrefetch) writerQueries(distant bool, cached *cachedLimits, previous *Lookup) []db.Question {
-	*a = openingPrefetch{}
+func (p *openingPrefetch) writerQueries(distant bool, cached *cachedLimits, previous *Lookup) []db.Question {
+	*p = openingPrefetch{}
 	if !distant && cached.likelyValid() {
 		return nil
 	}
-	a.limits = map[string]inbox.State{}
+	p.limits = map[string]inbox.State{}
 	if !distant {
-		return []db.Question{limitsQuery(a.limits)}
+		return []db.Question{limitsQuery(p.limits)}
 	}
-	a.names = new(subscriptionNames)
-	return append(a.repeatLookup(previous), a.names.query(), limitsQuery(a.limits))
+	p.names = new(subscriptionNames)
+	return append(p.repeatLookup(previous), p.names.query(), limitsQuery(p.limits))
 }
 
 // repeatLookup returns the queries that repeat the lookup of an earlier transaction. previous may
 // be nil.
-func (a *openingPrefetch) repeatLookup(previous *Lookup) (questions []db.Question) {
+func (p *openingPrefetch) repeatLookup(previous *Lookup) (queries []db.Question) {
 	if previous == nil {
 		return nil
 	}
-	a.bindings = &prefetchedBindings{lookup: *previous}
-	a.bindings.lookup.earlier = ""
+	p.bindings = &prefetchedBindings{lookup: *previous}
+	p.bindings.lookup.earlier = ""
 	if previous.earlier != "" {
-		a.bindings.earlier = &prefetchedBindings{lookup: Lookup{all: true, subscriber: previous.earlier}}
-		questions = a.bindings.earlier.queries(true)
+		p.bindings.earlier = &prefetchedBindings{lookup: Lookup{all: true, subscriber: previous.earlier}}
+		queries = p.bindings.earlier.queries(true)
 	}
-	return append(questions, a.bindings.queries(true)...)
+	return append(queries, p.bindings.queries(true)...)
 }
 
 // reader returns a Reader for t that uses the prefetched rows.
-func (a *openingPrefetch) reader(t *db.Tx) Reader {
+func (p *openingPrefetch) reader(t *db.Tx) Reader {
 	r := NewReader(t)
 	if t.Facts() != nil && !t.Plain() { // a plain opening prefetches nothing; any rows are from a failed attempt
-		r.facts.prefetched, r.names, r.facts.limits = a.bindings, a.names, a.limits
+		r.facts.prefetched, r.names, r.facts.limits = p.bindings, p.names, p.limits
 	}
 	return r
 }

@@ -16,8 +16,8 @@ type DB interface {
 	// View runs fn on a snapshot. If the tables do not exist, queries find no rows.
 	View(ctx context.Context, fn func(sqltx.Tx) error) error
 	// Change runs fn under the write lock, and commits if fn returns nil. If the tables do not
-	// exist, it creates them, unless create is false; then it does not call fn, and there is false.
-	Change(ctx context.Context, create bool, fn func(sqltx.Tx) error) (there bool, err error)
+	// exist, it creates them, unless create is false; then it does not call fn, and ran is false.
+	Change(ctx context.Context, create bool, fn func(sqltx.Tx) error) (ran bool, err error)
 }
 
 // Store implements [storage.Outbox].
