@@ -98,7 +98,7 @@ func (s *Store) checkBackupTarget(target string, replace bool) error {
 	for _, beside := range []string{"-wal", "-journal"} {
 		info, err := os.Stat(target + beside)
 		if err == nil && info.Size() > 0 {
-			return refuse("name another file", "%s has the log of a database beside it, which would spoil a new one there")
+			return refuse("name another file", "%s has the log of a database beside it, and SQLite would apply that log to the backup")
 		}
 	}
 	return nil

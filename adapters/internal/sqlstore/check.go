@@ -94,7 +94,7 @@ func (s *Store) warnOfEnvironment() {
 	for _, path := range []string{s.path, s.path + "-wal", s.path + "-shm"} {
 		info, err := os.Stat(path)
 		if err == nil && win.Shared(info.Mode()&^private) {
-			text := fmt.Sprintf("the file %s has mode %04o, which lets others at your items", win.Quote(path), info.Mode().Perm())
+			text := fmt.Sprintf("the file %s has mode %04o, which gives other users access to your items", win.Quote(path), info.Mode().Perm())
 			chmod := fmt.Sprintf("chmod %04o", private)
 			s.opts.warn(warning{Mode: info.Mode(), Text: text, Remedy: chmod + " makes it private", Fix: chmod, Path: path})
 			return // the other files get their mode from the database

@@ -98,7 +98,7 @@ func (s *Store) emptyLog(ctx context.Context, conn *connection) error {
 		return err
 	}
 	return &domain.Error{
-		Code: domain.Busy, Text: fmt.Sprintf("what was deleted may still be in %s, from which another program keeps reading", win.Quote(s.path+"-wal")),
+		Code: domain.Busy, Text: fmt.Sprintf("deleted data may still be in %s, because another program keeps reading from that file", win.Quote(s.path+"-wal")),
 		Remedy: "run tundish vacuum when that program has ended",
 	}
 }

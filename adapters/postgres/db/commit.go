@@ -122,6 +122,6 @@ SELECT lost::int, %[4]s FROM %[2]s.token WHERE id = %[3]d; COMMIT`,
 func (db *DB) unknownCommitError() error {
 	return &domain.Error{
 		Code: domain.IO, Text: "the connection to " + db.location.label + " was lost during the commit", Err: storage.ErrUnknown,
-		Remedy: "look before you try again",
+		Remedy: "check whether the change was stored before you try again",
 	}
 }

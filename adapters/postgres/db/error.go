@@ -124,9 +124,9 @@ func (db *DB) serverProblem(e *pgconn.PgError) problem {
 	case codeLockTimeout, "40P01": // the second is deadlock_detected
 		return problem{domain.Busy, "others kept it locked", "try again"}
 	case codeMissingStatement, codeDuplicateStatement:
-		return problem{domain.IO, "a pooler has mixed up prepared statements, so no more are used", "try again"}
+		return problem{domain.IO, "a connection pooler has mixed up prepared statements, so this process no longer prepares any", "try again"}
 	case "22012": // division_by_zero, which our SQL raises for a missing row; see FailIfNone
-		return problem{domain.NotFound, "what the change belongs to does not exist", ""}
+		return problem{domain.NotFound, "the subscription or prompt to change does not exist", ""}
 	case "25P03": // idle_in_transaction_session_timeout
 		return problem{domain.Busy, "the server heard nothing from this process for too long and gave its lock to others", "try again"}
 	case "42703", "42P01", "42804", "42883": // a column, table or function is missing, or a type is wrong
@@ -162,7 +162,7 @@ func connectionProblem(err error) problem {
 	var call *os.SyscallError
 	switch {
 	case errors.Is(err, errOtherProtocol), errors.As(err, new(tls.RecordHeaderError)):
-		return problem{domain.IO, "what answers there is not PostgreSQL", "look at the address, above all at its port"}
+		return problem{domain.IO, "the program at that address is not PostgreSQL", "look at the address, above all at its port"}
 	case strings.Contains(err.Error(), "channel binding"):
 		return problem{domain.Denied, "the server does not offer what channel_binding requires", "use TLS and a SCRAM password there, or take the parameter out"}
 	case strings.Contains(err.Error(), "require_auth check"):
