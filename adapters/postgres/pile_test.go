@@ -41,6 +41,17 @@ func (p place) subscribeWorker(t *testing.T) {
 	})
 }
 
+// asMember creates a role that may use the tables but does not own them, and returns its place.
+func (p place) asMember(t *testing.T) place {
+	t.Helper()
+	role := "member_" + p.schema
+	p.server.Query(t, "CREATE ROLE "+role+" LOGIN")
+	p.server.Query(t, "GRANT USAGE ON SCHEMA "+p.schema+" TO "+role)
+	p.server.Query(t, "GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA "+p.schema+" TO "+role)
+	p.address += "&user=" + role
+	return p
+}
+
 // publishPullAndHandle publishes two jobs. A pull takes one job, and a worker takes another.
 func publishPullAndHandle(ctx context.Context, in *app.Inbox) error {
 	ctx, stop := context.WithCancel(ctx)
@@ -110,16 +121,13 @@ func TestAJobReadsFewRowsOfAPileOfLeases(t *testing.T) {
 func TestOnlyTheOwnerAddsIndexesAndFunctionsToAnEarlierSchema(t *testing.T) {
 	owner := direct(t).(place)
 	owner.subscribeWorker(t)
-	role := "member_" + owner.schema
 	for _, statement := range []string{
 		"DROP INDEX S.open_lease_until, S.open_lease_granted, S.open_lease_attempts",
-		"DROP FUNCTION S.next_heads, S.leases_on, S.put_leases, S.put_acks", "CREATE ROLE " + role + " LOGIN",
-		"GRANT USAGE ON SCHEMA " + owner.schema + " TO " + role, "GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA " + owner.schema + " TO " + role,
+		"DROP FUNCTION S.next_heads, S.leases_on, S.put_leases, S.put_acks",
 	} {
 		owner.server.Query(t, strings.ReplaceAll(statement, "S.", owner.schema+"."))
 	}
-	member := owner
-	member.address += "&user=" + role
+	member := owner.asMember(t)
 	for _, c := range []struct {
 		who  place
 		want string

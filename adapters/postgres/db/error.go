@@ -14,6 +14,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/tundish-go/tundish/adapters/postgres/internal/unversioned"
 	"github.com/tundish-go/tundish/domain"
 )
 
@@ -104,6 +105,12 @@ func awaitImminentDeadline(ctx context.Context) {
 
 // serverProblem explains an error of the server by its SQLSTATE code, or else by the code's class.
 func (db *DB) serverProblem(e *pgconn.PgError) problem {
+	// A restore can remove the optional functions, or the right to call them, while a process still
+	// relies on them. The error is temporary, because the next transaction checks for them again.
+	if hasCode(e, "42883", "42501") && unversioned.MentionsFunction(e.Message) {
+		return problem{domain.IO, "its SQL functions have changed, as after a restore, and nothing was stored", "try again"}
+	}
+
 	switch e.Code {
 	case "28P01": // invalid_password
 		return db.location.passwordProblem()

@@ -4,6 +4,11 @@
 // change one, give it a new name.
 package unversioned
 
+import (
+	"slices"
+	"strings"
+)
+
 // IndexPrefix starts the name of each index of this package. No other index has this prefix.
 const IndexPrefix = "open_lease_"
 
@@ -75,6 +80,12 @@ const Create = indexes + functions
 // HasFunctions selects whether the functions exist and the current role may call them. It tests
 // only one, since they are created together. Some servers grant EXECUTE only to the owner.
 const HasFunctions = "SELECT coalesce(has_function_privilege(to_regproc('put_acks')::oid, 'EXECUTE'), false)"
+
+// MentionsFunction reports whether an error message of the server names one of the functions.
+func MentionsFunction(message string) bool {
+	names := []string{"next_heads", "leases_on", "put_leases", "put_acks"}
+	return slices.ContainsFunc(names, func(name string) bool { return strings.Contains(message, name) })
+}
 
 // CreateIfPossible runs Create on a schema from an earlier release. It does nothing if the role
 // does not own the tables. It also does nothing if it would have to wait for a vacuum, because its
