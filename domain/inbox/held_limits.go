@@ -2,8 +2,8 @@ package inbox
 
 import "slices"
 
-// LimitsPrefix, followed by a queue's name, is the name of the state that stores the queue's
-// [HeldLimits].
+// LimitsPrefix begins the name of the state that stores a queue's [HeldLimits]. The queue's name
+// follows it.
 const LimitsPrefix = "retention/"
 
 // HeldLimit is a remembered limit: a retention limit that keeps more than the default. The store
