@@ -55,7 +55,8 @@ func (f fixture) answers(t *testing.T, b build, script string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if name == "export" {
+	exportLacksLimits := bytes.Contains(want, []byte(`"tundish-export","version":1`))
+	if name == "export" && exportLacksLimits {
 		want = f.withImportersLimit(t, want)
 	}
 	if diff := cmp.Diff(string(want), string(got)); diff != "" {

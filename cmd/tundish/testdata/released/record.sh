@@ -42,12 +42,27 @@ times_and_notes() {
 	t ack 1 --as bob --note 'fixed'
 	t publish jobs '"later"' --delay 30m
 	t publish jobs '"urgent"' --expires 5m
+	[ -z "$remembers" ] || dead_letter_and_limit
+}
+
+# The limit belongs to another configuration. The database stores that one's path and the name of
+# the machine, so record in a sandbox that has neither of yours.
+dead_letter_and_limit() {
+	printf 'format: 1\nqueues:\n  audit: {max_items: 50000}\n' >audit.yml
+	t subscribe archive --as carl --queue audit --share one --consume on-ack --max-attempts 1
+	item=$(tundish --config "$work/audit.yml" --db "$db" --now 1800000000 publish audit '"login"')
+	t pull archive --as carl
+	t nack "$item" --as carl --reason 'the archive is full'
 }
 
 # answers DATABASE NAME records what the release itself makes of a database.
 answers() { sh "$here/use.sh" "$out/config.yml" "$1" >"$out/$2.txt"; }
 
-# Each release stores something that the other one lacks.
+# Each release stores something that the others lack.
+case $1 in
+51aabd1 | 8954868 | c245ae9) remembers='' ;;
+*) remembers=yes ;; # its exports have limits, and the errors of dead letters
+esac
 case $1 in
 51aabd1) latest=latest filter='.payload.state | test("fail ed # any case"; "xi")' ;;
 *) latest=latest-per-key filter='.payload.state == "failed"' ;;
