@@ -362,9 +362,9 @@ lint-api: $(APIDIFF)
 	@echo "the released Go API is intact"
 
 .PHONY: api
-api: lint-api ## for a release: make today's Go API the one that must not break
-	CGO_ENABLED=1 $(APIDIFF) -m -w api/go.zip $$($(GO) list -m)
-	zip -qd api/go.zip '*/internal/*' '*/cmd/*' '*/bench*' '*/demo*' '*/docs/*' '*/patches*'
+api: lint-api ## for a release: record today's Go API as one that must not break
+	CGO_ENABLED=1 $(APIDIFF) -m -w api/go-$(SOURCE_VERSION).zip $$($(GO) list -m)
+	zip -qd api/go-$(SOURCE_VERSION).zip '*/internal/*' '*/cmd/*' '*/bench*' '*/demo*' '*/docs/*' '*/patches*'
 
 .PHONY: fmt
 fmt: ## format all Go files

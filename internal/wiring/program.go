@@ -12,7 +12,8 @@ import (
 	"github.com/tundish-go/tundish/ports"
 )
 
-const version = "0.2.0"
+// version is the newest one in CHANGELOG.md. The Makefile and the Python build read this line.
+const version = "0.3.0"
 
 // Program returns the parts of the program that tundish and tundish-net have in common.
 func Program() cli.Program {
