@@ -18,11 +18,17 @@ func completeEntries(env *cli.Env, depth int) cobra.CompletionFunc {
 			return cobra.NoFileCompletions(cmd, args, begun)
 		}
 		lane := append(slices.Clone(args), "", "")
+		// An id may also stand alone. Ids would bury the workspaces, so they are offered
+		// only once the user has begun the word.
+		offersIDs := depth == 3 && len(args) == 0 && begun != ""
 		var names []string
 		err := withOutbox(cmd.Context(), env, func(service *outbox.Service) error {
 			entries, err := service.List(cmd.Context(), lane[0], lane[1])
 			for _, e := range entries {
 				names = append(names, domain.Escape([...]string{e.WorkspaceID, e.SessionID, e.ID}[len(args)]))
+				if offersIDs {
+					names = append(names, domain.Escape(e.ID))
+				}
 			}
 			return err
 		})

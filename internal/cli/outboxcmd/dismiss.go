@@ -9,17 +9,21 @@ import (
 
 func dismiss(env *cli.Env) *cobra.Command {
 	cmd := &cobra.Command{
-		Use:   "dismiss WORKSPACE SESSION ID",
+		Use:   "dismiss [WORKSPACE SESSION] ID",
 		Short: "Delete a prompt",
 		Long: `Delete a prompt permanently, even an unreadable one. Its --id still counts as
 used. If the prompt is being sent or verified, it is kept and the command exits
 3.`,
-		Example:           "  tundish outbox dismiss web ses_1 ob_0198c6f2-7e1a-7cc3-98c8-0123456789ab",
-		Args:              cli.Operands("WORKSPACE", "SESSION", "ID"),
+		Example: `  tundish outbox dismiss ob_0198c6f2-7e1a-7cc3-98c8-0123456789ab
+  tundish outbox dismiss web ses_1 ob_0198c6f2-7e1a-7cc3-98c8-0123456789ab`,
+		Args:              promptOperands,
 		ValidArgsFunction: completeEntries(env, 3),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return withOutbox(cmd.Context(), env, func(service *outbox.Service) error {
-				workspace, session, id := args[0], args[1], args[2]
+				workspace, session, id, err := locatePrompt(cmd.Context(), service, args)
+				if err != nil {
+					return err
+				}
 				done, err := service.Dismiss(cmd.Context(), workspace, session, id)
 				switch {
 				case err != nil:

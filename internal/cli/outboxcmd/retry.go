@@ -13,17 +13,21 @@ import (
 func retry(env *cli.Env) *cobra.Command {
 	var resend bool
 	cmd := &cobra.Command{
-		Use:   "retry WORKSPACE SESSION ID",
+		Use:   "retry [WORKSPACE SESSION] ID",
 		Short: "Retry a prompt in error",
 		Long: `Retry a prompt in error and reset its attempts. If the outcome of its last send
 is unknown, the route's verifier is asked first. Without a verifier you need
 --resend, and the prompt may arrive twice.`,
-		Example:           "  tundish outbox retry web ses_1 ob_0198c6f2-7e1a-7cc3-98c8-0123456789ab",
-		Args:              cli.Operands("WORKSPACE", "SESSION", "ID"),
+		Example: `  tundish outbox retry ob_0198c6f2-7e1a-7cc3-98c8-0123456789ab
+  tundish outbox retry web ses_1 ob_0198c6f2-7e1a-7cc3-98c8-0123456789ab`,
+		Args:              promptOperands,
 		ValidArgsFunction: completeEntries(env, 3),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			return withWorker(cmd.Context(), env, workerOptions{}, func(service *outbox.Service, _ []outbox.Route) error {
-				workspace, session, id := args[0], args[1], args[2]
+				workspace, session, id, err := locatePrompt(cmd.Context(), service, args)
+				if err != nil {
+					return err
+				}
 				done, err := service.RetryWith(cmd.Context(), workspace, session, id, outbox.RetryOptions{Resend: resend, Ask: true})
 				switch {
 				case errors.Is(err, outbox.ErrFateUnknown):
