@@ -54,7 +54,7 @@ still accepts prompts, with a note. Exits 4 if the session's outbox is full.`,
 }
 
 // printAccepted prints the result of an accept. asked has the lane.
-func printAccepted(env *cli.Env, asked outbox.Entry, entry *outbox.Entry, err error) error {
+func printAccepted(env *cli.Env, request outbox.Entry, entry *outbox.Entry, err error) error {
 	var duplicate *outbox.Duplicate
 	switch {
 	case errors.As(err, &duplicate):
@@ -65,9 +65,9 @@ func printAccepted(env *cli.Env, asked outbox.Entry, entry *outbox.Entry, err er
 		env.PrintResult(acceptedJSON{duplicate.AcceptedID, duplicate.State, true, duplicate.BodyDiffers}, "duplicate %s %s%s\n", duplicate.AcceptedID, duplicate.State, differs)
 		return nil
 	case errors.Is(err, outbox.ErrCapped):
-		return fullLane(env, asked)
+		return describeFullLane(env, request)
 	case domain.CodeOf(err) == domain.Invalid:
-		return notAccepted(err)
+		return invalidPromptError(err)
 	case err != nil:
 		return err
 	}
@@ -86,8 +86,8 @@ func printAccepted(env *cli.Env, asked outbox.Entry, entry *outbox.Entry, err er
 	return nil
 }
 
-// notAccepted returns the error for a call whose arguments are right, but not its prompt.
-func notAccepted(err error) error {
+// invalidPromptError returns the error for a call whose arguments are right, but not its prompt.
+func invalidPromptError(err error) error {
 	return &domain.Error{Code: domain.Payload, Text: "nothing was accepted", Err: err}
 }
 
@@ -98,8 +98,8 @@ type acceptedJSON struct {
 	BodyDiffers bool   `json:"body_differs,omitempty"`
 }
 
-// fullLane returns the error for a full session, with the limit.
-func fullLane(env *cli.Env, asked outbox.Entry) error {
+// describeFullLane returns the error for a full session, with the limit.
+func describeFullLane(env *cli.Env, request outbox.Entry) error {
 	settings, _, err := env.Configuration()
 	if err != nil {
 		return err
@@ -110,7 +110,7 @@ func fullLane(env *cli.Env, asked outbox.Entry) error {
 	}
 	return fullLaneError{&domain.Error{
 		Text: fmt.Sprintf("session %q of workspace %q already has %s, the limit of outbox.cap",
-			domain.Shorten(asked.SessionID), domain.Shorten(asked.WorkspaceID), humanize.Count(int64(limits.Cap), "prompt")),
+			domain.Shorten(request.SessionID), domain.Shorten(request.WorkspaceID), humanize.Count(int64(limits.Cap), "prompt")),
 		Remedy: "dismiss one, or raise outbox.cap",
 	}}
 }
@@ -125,7 +125,7 @@ func (fullLaneError) Unwrap() error { return outbox.ErrCapped }
 func readPrompt(env *cli.Env) (string, error) {
 	prompt, err := env.ReadText("the prompt", rules.MaxTextBytes)
 	if domain.CodeOf(err) == domain.Invalid {
-		return "", notAccepted(err)
+		return "", invalidPromptError(err)
 	}
 	if err != nil {
 		return "", err

@@ -20,7 +20,7 @@ discarded. The command is safe to repeat.`,
 		Args:              cli.Operands("WORKSPACE"),
 		ValidArgsFunction: completeEntries(env, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return countEntries(cmd.Context(), env, args[0], func(ctx context.Context, service *outbox.Service) (int, error) {
+			return changeWorkspace(cmd.Context(), env, args[0], func(ctx context.Context, service *outbox.Service) (int, error) {
 				return service.CleanupWorkspace(ctx, args[0])
 			})
 		},

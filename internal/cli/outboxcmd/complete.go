@@ -12,15 +12,15 @@ import (
 
 // completeEntries completes a workspace, a session and the id of an entry from the
 // outbox. depth is how many of them the command takes.
-func completeEntries(env *cli.Env, depth int) cobra.CompletionFunc {
+func completeEntries(env *cli.Env, operands int) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, begun string) ([]cobra.Completion, cobra.ShellCompDirective) {
-		if len(args) >= depth {
+		if len(args) >= operands {
 			return cobra.NoFileCompletions(cmd, args, begun)
 		}
 		lane := append(slices.Clone(args), "", "")
 		// An id may also stand alone. Ids would bury the workspaces, so they are offered
 		// only once the user has begun the word.
-		offersIDs := depth == 3 && len(args) == 0 && begun != ""
+		offersIDs := operands == 3 && len(args) == 0 && begun != ""
 		var names []string
 		err := withOutbox(cmd.Context(), env, func(service *outbox.Service) error {
 			entries, err := service.List(cmd.Context(), lane[0], lane[1])

@@ -29,9 +29,9 @@ used. If the prompt is being sent or verified, it is kept and the command exits
 				case err != nil:
 					return err
 				case done == outbox.DismissNotFound:
-					return noEntry(workspace, session, id)
+					return notFoundError(workspace, session, id)
 				case done == outbox.DismissBusy:
-					return busy(cmd.Context(), env, service, workspace, session, id)
+					return busyError(cmd.Context(), env, service, workspace, session, id)
 				}
 				env.PrintResult(dismissedJSON{id, true}, "dismissed %s\n", id)
 				return nil

@@ -69,7 +69,7 @@ func entryLine(e outbox.Entry, now time.Time) string {
 	}
 	return fmt.Sprintf("%s\t%s\t%s\t%s\tattempts=%d\tdue=%s\tunknown=%d\treason=%s\tblocked=%s\tprior_since=%s\tlast_error=%s",
 		domain.Escape(e.ID), domain.Escape(e.WorkspaceID), domain.Escape(e.SessionID), domain.Escape(e.Status), e.Attempts,
-		dueIn(e, now), unknown, cli.Quoted(e.Reason), blocked(e), prior, cli.Quoted(e.LastError))
+		dueIn(e, now), unknown, cli.Quoted(e.Reason), describeBlockers(e), prior, cli.Quoted(e.LastError))
 }
 
 // entryTable returns the entries as a table. The line below an entry says what keeps it
@@ -87,18 +87,18 @@ func entryTable(entries []outbox.Entry, now time.Time) cli.Table {
 		t.Rows = append(t.Rows, []string{
 			domain.Escape(e.ID), domain.Escape(e.WorkspaceID), domain.Escape(e.SessionID), domain.Escape(e.Status), strconv.Itoa(e.Attempts), due,
 		})
-		t.Notes = append(t.Notes, strings.Join(trouble(e), "; "))
+		t.Notes = append(t.Notes, strings.Join(entryProblems(e), "; "))
 	}
 	return t
 }
 
-// trouble returns what a person should know about an entry that is not delivered.
-func trouble(e outbox.Entry) (lines []string) {
+// entryProblems returns what a person should know about an entry that is not delivered.
+func entryProblems(e outbox.Entry) (lines []string) {
 	if e.Unknown {
 		lines = append(lines, "the last send may have arrived")
 	}
 	for _, each := range []struct{ name, text string }{
-		{"reason", cli.Quoted(e.Reason)}, {"blocked", blocked(e)}, {"last error", cli.Quoted(e.LastError)},
+		{"reason", cli.Quoted(e.Reason)}, {"blocked", describeBlockers(e)}, {"last error", cli.Quoted(e.LastError)},
 	} {
 		if each.text != "" {
 			lines = append(lines, each.name+": "+each.text)
@@ -119,21 +119,21 @@ func dueIn(e outbox.Entry, now time.Time) string {
 	return (e.NextAttemptAt.Sub(now) + time.Second - 1).Truncate(time.Second).String()
 }
 
-// blocked returns what keeps an entry from being sent.
-func blocked(e outbox.Entry) string {
-	var by []string
+// describeBlockers returns what keeps an entry from being sent.
+func describeBlockers(e outbox.Entry) string {
+	var blockers []string
 	if e.WorkspaceParked {
-		by = append(by, "workspace parked")
+		blockers = append(blockers, "workspace parked")
 	}
 	if e.BlockedBy != "" {
-		by = append(by, "by "+domain.Escape(e.BlockedBy))
+		blockers = append(blockers, "by "+domain.Escape(e.BlockedBy))
 	}
 	if e.BlockedByInFlight {
 		flight := "in-flight for " + e.InFlightFor.Truncate(time.Second).String()
 		if e.StaleLease {
 			flight += " (stale)"
 		}
-		by = append(by, flight)
+		blockers = append(blockers, flight)
 	}
-	return strings.Join(by, ", ")
+	return strings.Join(blockers, ", ")
 }

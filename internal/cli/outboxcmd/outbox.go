@@ -47,28 +47,28 @@ func Commands() []cli.Command {
 
 // workerOptions are the options of outbox run.
 type workerOptions struct {
-	delivers []string
-	workers  int           // 0 for the value in the configuration
-	drain    time.Duration // 0 for the value in the configuration
-	log      *slog.Logger
-	worker   bool // it delivers, so it needs a route
+	delivers   []string
+	workers    int           // 0 for the value in the configuration
+	drain      time.Duration // 0 for the value in the configuration
+	log        *slog.Logger
+	needsRoute bool // it delivers, so it needs a route
 }
 
 // withOutbox calls do with an outbox that delivers nothing.
 func withOutbox(ctx context.Context, env *cli.Env, do func(*outbox.Service) error) error {
-	return open(ctx, env, workerOptions{}, orders, func(service *outbox.Service, _ []outbox.Route) error { return do(service) })
+	return openOutbox(ctx, env, workerOptions{}, routesWithoutReceivers, func(service *outbox.Service, _ []outbox.Route) error { return do(service) })
 }
 
 // withWorker is withOutbox for commands that deliver, or ask receivers.
 func withWorker(ctx context.Context, env *cli.Env, o workerOptions, do func(*outbox.Service, []outbox.Route) error) error {
-	return open(ctx, env, o, workerRoutes, do)
+	return openOutbox(ctx, env, o, routesWithReceivers, do)
 }
 
-// makeRoutes makes the routes of the configuration and the command line.
-type makeRoutes func(*cli.Env, cli.Store, config.Config, workerOptions) ([]outbox.Route, error)
+// routeBuilder makes the routes of the configuration and the command line.
+type routeBuilder func(*cli.Env, cli.Store, config.Config, workerOptions) ([]outbox.Route, error)
 
-// open reads the configuration, opens the database, and calls do with the outbox.
-func open(ctx context.Context, env *cli.Env, o workerOptions, build makeRoutes, do func(*outbox.Service, []outbox.Route) error) error {
+// openOutbox reads the configuration, opens the database, and calls do with the outbox.
+func openOutbox(ctx context.Context, env *cli.Env, o workerOptions, build routeBuilder, do func(*outbox.Service, []outbox.Route) error) error {
 	settings, path, err := env.Configuration()
 	if err != nil {
 		return err
@@ -77,7 +77,7 @@ func open(ctx context.Context, env *cli.Env, o workerOptions, build makeRoutes, 
 		return err
 	}
 	return env.WithStore(ctx, path, env.Warn, func(store cli.Store) error {
-		service, all, err := serviceOn(env, store, settings, o, build)
+		service, all, err := newService(env, store, settings, o, build)
 		if err != nil {
 			return err
 		}
@@ -91,11 +91,11 @@ func Service(env *cli.Env, store cli.Store, settings config.Config) (*outbox.Ser
 	if err := routes.CheckConfig(settings.Outbox); err != nil {
 		return nil, err
 	}
-	service, _, err := serviceOn(env, store, settings, workerOptions{}, workerRoutes)
+	service, _, err := newService(env, store, settings, workerOptions{}, routesWithReceivers)
 	return service, err
 }
 
-func serviceOn(env *cli.Env, store cli.Store, settings config.Config, o workerOptions, build makeRoutes) (*outbox.Service, []outbox.Route, error) {
+func newService(env *cli.Env, store cli.Store, settings config.Config, o workerOptions, build routeBuilder) (*outbox.Service, []outbox.Route, error) {
 	all, err := build(env, store, settings, o)
 	if err != nil {
 		return nil, nil, err
@@ -110,9 +110,9 @@ func serviceOn(env *cli.Env, store cli.Store, settings config.Config, o workerOp
 	return service, all, err
 }
 
-// orders returns the routes for a process that delivers nothing. They only have the
+// routesWithoutReceivers returns the routes for a process that delivers nothing. They only have the
 // order, and whether the receiver ignores duplicates.
-func orders(_ *cli.Env, _ cli.Store, settings config.Config, _ workerOptions) ([]outbox.Route, error) {
+func routesWithoutReceivers(_ *cli.Env, _ cli.Store, settings config.Config, _ workerOptions) ([]outbox.Route, error) {
 	all := make([]outbox.Route, len(settings.Outbox.Routes))
 	for i, r := range settings.Outbox.Routes {
 		all[i] = outbox.Route{Workspace: r.Workspace, Idempotent: r.Idempotent, Order: r.Order}
@@ -120,8 +120,8 @@ func orders(_ *cli.Env, _ cli.Store, settings config.Config, _ workerOptions) ([
 	return all, nil
 }
 
-// workerRoutes makes the routes of a worker, and checks whether their receivers can work.
-func workerRoutes(env *cli.Env, store cli.Store, settings config.Config, o workerOptions) ([]outbox.Route, error) {
+// routesWithReceivers makes the routes of a worker, and checks whether their receivers can work.
+func routesWithReceivers(env *cli.Env, store cli.Store, settings config.Config, o workerOptions) ([]outbox.Route, error) {
 	publish := func(ctx context.Context, queue, key, dedupe string, payload []byte) error {
 		in, err := env.Inbox(store, settings)
 		if err != nil {
@@ -130,19 +130,19 @@ func workerRoutes(env *cli.Env, store cli.Store, settings config.Config, o worke
 		_, err = in.Publish(ctx, app.Message{Queue: queue, Key: &key, Payload: payload, Dedupe: dedupe})
 		return err
 	}
-	made := &routes.Maker{Receivers: env.Net.Receivers(publish)}
-	all, err := made.Routes(o.delivers, settings.Outbox)
-	if err != nil || !o.worker {
+	maker := &routes.Maker{Receivers: env.Net.Receivers(publish)}
+	all, err := maker.Routes(o.delivers, settings.Outbox)
+	if err != nil || !o.needsRoute {
 		return all, err
 	}
 	if len(all) == 0 {
 		return nil, cli.Usage("give --deliver, such as --deliver exec:PROGRAM, or set outbox.routes in the configuration", "there is no route, so prompts have no receiver")
 	}
-	return all, made.Ready(func(warning string) { env.Note("%s", warning) })
+	return all, maker.Ready(func(warning string) { env.Note("%s", warning) })
 }
 
-// busy returns the error for a prompt that is being sent or verified.
-func busy(ctx context.Context, env *cli.Env, service *outbox.Service, workspace, session, id string) error {
+// busyError returns the error for a prompt that is being sent or verified.
+func busyError(ctx context.Context, env *cli.Env, service *outbox.Service, workspace, session, id string) error {
 	lease, ok, err := service.Holder(ctx, workspace, session)
 	switch {
 	case err != nil:
@@ -157,7 +157,7 @@ func busy(ctx context.Context, env *cli.Env, service *outbox.Service, workspace,
 	}
 }
 
-func noEntry(workspace, session, id string) error {
+func notFoundError(workspace, session, id string) error {
 	return &domain.Error{
 		Code: domain.NotFound, Text: "session " + session + " of " + workspace + " has no prompt " + id,
 		Remedy: "tundish outbox list names them",

@@ -128,7 +128,7 @@ func TestStatusJSONHasWholeSecondsAndEveryCount(t *testing.T) {
 		`"sweeps":{"completed":0,"indeterminate":0,"rearmed":3,"unchanged":0},` +
 		`"leases":[{"workspaceID":"w","sessionID":"s","entryID":"ob_1","owner":"o","for":1,"stale":true}],` +
 		`"holds":[{"workspaceID":"w","for":0}],"lastLoopAt":"1970-01-01T00:16:40.000Z"}`
-	if got := domain.JSON(statusOf(status)); got != want {
+	if got := domain.JSON(newStatusJSON(status)); got != want {
 		t.Errorf("\n got %s\nwant %s", got, want)
 	}
 }

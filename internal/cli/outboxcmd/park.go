@@ -23,7 +23,7 @@ This is unrelated to the inbox's parked items, which are dead letters.`,
 		Args:              cli.Operands("WORKSPACE"),
 		ValidArgsFunction: completeEntries(env, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return countEntries(cmd.Context(), env, args[0], func(ctx context.Context, service *outbox.Service) (int, error) {
+			return changeWorkspace(cmd.Context(), env, args[0], func(ctx context.Context, service *outbox.Service) (int, error) {
 				return service.ParkWorkspace(ctx, args[0], reason)
 			})
 		},
@@ -43,7 +43,7 @@ sent when it was parked, the worker first checks whether it arrived.`,
 		Args:              cli.Operands("WORKSPACE"),
 		ValidArgsFunction: completeEntries(env, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return countEntries(cmd.Context(), env, args[0], func(ctx context.Context, service *outbox.Service) (int, error) {
+			return changeWorkspace(cmd.Context(), env, args[0], func(ctx context.Context, service *outbox.Service) (int, error) {
 				return service.UnparkWorkspace(ctx, args[0])
 			})
 		},
@@ -57,8 +57,8 @@ type countedJSON struct {
 	Count     int    `json:"count"` // of entries, and rows for cleanup
 }
 
-// countEntries changes a workspace, and prints the number of changed entries or rows.
-func countEntries(ctx context.Context, env *cli.Env, workspace string, change func(context.Context, *outbox.Service) (int, error)) error {
+// changeWorkspace changes a workspace, and prints the number of changed entries or rows.
+func changeWorkspace(ctx context.Context, env *cli.Env, workspace string, change func(context.Context, *outbox.Service) (int, error)) error {
 	if err := domain.CheckLabel("workspace", workspace); err != nil {
 		return err
 	}

@@ -38,14 +38,14 @@ is unknown, the route's verifier is asked first. Without a verifier you need
 				case err != nil:
 					return err
 				case done == outbox.RetryNotFound:
-					return noEntry(workspace, session, id)
+					return notFoundError(workspace, session, id)
 				case done == outbox.RetryNotError:
 					return &domain.Error{
 						Code: domain.NotFound, Text: "prompt " + id + " is not in error",
 						Remedy: "tundish outbox list shows its state",
 					}
 				case done == outbox.RetryBusy:
-					return busy(cmd.Context(), env, service, workspace, session, id)
+					return busyError(cmd.Context(), env, service, workspace, session, id)
 				}
 				env.PrintResult(retriedJSON{id, true}, "retried %s\n", id)
 				return nil

@@ -82,7 +82,7 @@ timeout send each signal twice.`,
 
 // options checks the flags.
 func (f runFlags) options(cmd *cobra.Command, stderr *os.File) (o workerOptions, err error) {
-	o = workerOptions{delivers: f.delivers, worker: true}
+	o = workerOptions{delivers: f.delivers, needsRoute: true}
 	if cmd.Flags().Changed("workers") {
 		n, err := cli.Number("workers", f.workers, 1)
 		if err != nil {
@@ -128,30 +128,30 @@ func runOutbox(ctx context.Context, env *cli.Env, service *outbox.Service, once 
 	return err
 }
 
-// echo is the time after the first signal in which a second one counts as the same.
+// duplicateSignalWindow is the time after the first signal in which a second one counts as the same.
 // timeout, and similar wrappers, signal their child and then its whole group.
-const echo = 250 * time.Millisecond
+const duplicateSignalWindow = 250 * time.Millisecond
 
 // stopOnSignals ends the worker at the first signal, and cancels its sends at the second
 // one. stop frees the resources.
 func stopOnSignals(env *cli.Env, service *outbox.Service, cancel context.CancelFunc) (stop func()) {
 	signals := make(chan os.Signal, 4)
 	signal.Notify(signals, cli.EndSignals()...)
-	over := make(chan struct{})
+	stopped := make(chan struct{})
 	var wg sync.WaitGroup
 	wg.Go(func() {
-		var begun time.Duration
+		var firstAt time.Duration
 		for first := true; ; first = false {
 			select {
-			case <-over:
+			case <-stopped:
 				return
 			case <-signals:
 			}
-			if !first && env.Clock.Elapsed()-begun < echo {
+			if !first && env.Clock.Elapsed()-firstAt < duplicateSignalWindow {
 				continue
 			}
 			if first {
-				begun = env.Clock.Elapsed()
+				firstAt = env.Clock.Elapsed()
 				env.Note("the outbox worker starts no more sends and waits for the running ones; a second signal cancels them")
 				cancel()
 			} else {
@@ -162,7 +162,7 @@ func stopOnSignals(env *cli.Env, service *outbox.Service, cancel context.CancelF
 	})
 	return func() {
 		signal.Stop(signals)
-		close(over)
+		close(stopped)
 		wg.Wait()
 	}
 }

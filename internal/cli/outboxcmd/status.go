@@ -35,14 +35,14 @@ active worker.`,
 				case err != nil:
 					return err
 				case env.JSON:
-					line := domain.JSON(statusOf(status))
+					line := domain.JSON(newStatusJSON(status))
 					return env.PrintRaw([]byte(domain.Escape(line)))
 				}
-				at, span := timeText, func(d time.Duration) string { return d.Truncate(time.Second).String() }
+				formatTime, formatDuration := timeText, func(d time.Duration) string { return d.Truncate(time.Second).String() }
 				if env.Tabular() {
-					at, span = timesForPeople(env.Clock.Now())
+					formatTime, formatDuration = terminalFormats(env.Clock.Now())
 				}
-				lines := statusLines(status, at, span)
+				lines := statusLines(status, formatTime, formatDuration)
 				if env.Tabular() {
 					for i, line := range lines {
 						lines[i] = []string{line[0], strings.Join(line[1:], "  ")}
@@ -88,10 +88,10 @@ type holdJSON struct {
 	For         int64  `json:"for"` // seconds
 }
 
-func statusOf(status outbox.Status) statusJSON {
+func newStatusJSON(status outbox.Status) statusJSON {
 	out := statusJSON{
 		Entries: withZeros(status.Entries, entryStates()), Sweeps: withZeros(status.Sweeps, sweepOutcomes()),
-		OldestID: status.OldestID, OldestAt: milliseconded(status.OldestAt), LastLoopAt: milliseconded(status.LastLoopAt),
+		OldestID: status.OldestID, OldestAt: timeTextOrEmpty(status.OldestAt), LastLoopAt: timeTextOrEmpty(status.LastLoopAt),
 		Leases: []laneLeaseJSON{}, Holds: []holdJSON{},
 	}
 	for _, l := range status.Leases {
@@ -122,7 +122,7 @@ func withZeros(counts map[string]int64, names []string) map[string]int64 {
 	return all
 }
 
-func milliseconded(t time.Time) string {
+func timeTextOrEmpty(t time.Time) string {
 	if t.IsZero() {
 		return ""
 	}
@@ -131,19 +131,19 @@ func milliseconded(t time.Time) string {
 
 // statusLines returns a line for each kind of figure, each parked workspace and each
 // lease.
-func statusLines(status outbox.Status, at func(time.Time) string, span func(time.Duration) string) [][]string {
+func statusLines(status outbox.Status, formatTime func(time.Time) string, formatDuration func(time.Duration) string) [][]string {
 	oldest := []string{"oldest", "-"}
 	if status.OldestID != "" {
-		oldest = []string{"oldest", domain.Escape(status.OldestID), "accepted=" + at(status.OldestAt)}
+		oldest = []string{"oldest", domain.Escape(status.OldestID), "accepted=" + formatTime(status.OldestAt)}
 	}
 	lines := [][]string{
-		figures("entries", status.Entries, entryStates()),
+		countsLine("entries", status.Entries, entryStates()),
 		oldest,
-		figures("sweeps", status.Sweeps, sweepOutcomes()),
-		{"loop", at(status.LastLoopAt)},
+		countsLine("sweeps", status.Sweeps, sweepOutcomes()),
+		{"loop", formatTime(status.LastLoopAt)},
 	}
 	for _, h := range status.Holds {
-		lines = append(lines, []string{"hold", domain.Escape(h.WorkspaceID), "for=" + span(h.For), "reason=" + cli.Quoted(h.Reason)})
+		lines = append(lines, []string{"hold", domain.Escape(h.WorkspaceID), "for=" + formatDuration(h.For), "reason=" + cli.Quoted(h.Reason)})
 	}
 	for _, l := range status.Leases {
 		state := "held"
@@ -152,38 +152,38 @@ func statusLines(status outbox.Status, at func(time.Time) string, span func(time
 		}
 		lines = append(lines, []string{
 			"lease", domain.Escape(l.WorkspaceID), domain.Escape(l.SessionID), domain.Escape(l.EntryID),
-			state, "for=" + span(l.For), "owner=" + domain.Escape(l.Owner),
+			state, "for=" + formatDuration(l.For), "owner=" + domain.Escape(l.Owner),
 		})
 	}
 	return lines
 }
 
-// timesForPeople returns functions that write a time and a duration for a terminal
+// terminalFormats returns functions that write a time and a duration for a terminal
 // (SEE-2).
-func timesForPeople(now time.Time) (at func(time.Time) string, span func(time.Duration) string) {
-	at = func(t time.Time) string {
+func terminalFormats(now time.Time) (formatTime func(time.Time) string, formatDuration func(time.Duration) string) {
+	formatTime = func(t time.Time) string {
 		if t.IsZero() {
 			return "-"
 		}
 		return humanize.Distance(t.Unix(), now.Unix())
 	}
-	return at, func(d time.Duration) string { return humanize.Span(int64(d / time.Second)) }
+	return formatTime, func(d time.Duration) string { return humanize.Span(int64(d / time.Second)) }
 }
 
-// figures returns the counts in a fixed order, and then those with other names.
-func figures(title string, counts map[string]int64, names []string) []string {
+// countsLine returns the counts in a fixed order, and then those with other names.
+func countsLine(title string, counts map[string]int64, names []string) []string {
 	line := []string{title}
 	for _, name := range names {
 		line = append(line, fmt.Sprintf("%s=%d", name, counts[name]))
 	}
-	var more []string
+	var otherNames []string
 	for name := range counts {
 		if !slices.Contains(names, name) {
-			more = append(more, name)
+			otherNames = append(otherNames, name)
 		}
 	}
-	slices.Sort(more)
-	for _, name := range more {
+	slices.Sort(otherNames)
+	for _, name := range otherNames {
 		line = append(line, fmt.Sprintf("%s=%d", domain.Escape(name), counts[name]))
 	}
 	return line

@@ -37,7 +37,7 @@ ledger or verifier to ask.`,
 				if n := done.Indeterminate; n > 0 {
 					env.Note("the ledger could not be asked about %s, so nothing changed there", humanize.Count(int64(n), "prompt"))
 				}
-				noteSilent(env, all, args[0])
+				noteIfNothingToQuery(env, all, args[0])
 				return nil
 			})
 		},
@@ -53,8 +53,8 @@ type sweptJSON struct {
 	Indeterminate int    `json:"indeterminate"`
 }
 
-// noteSilent prints a note if no receiver can be asked about the prompts of a workspace.
-func noteSilent(env *cli.Env, all []outbox.Route, workspace string) {
+// noteIfNothingToQuery prints a note if no receiver can be asked about the prompts of a workspace.
+func noteIfNothingToQuery(env *cli.Env, all []outbox.Route, workspace string) {
 	const remedy = "use tundish outbox retry or dismiss for its prompts in error"
 	at := slices.IndexFunc(all, func(r outbox.Route) bool { return r.Matches(workspace) })
 	switch {
