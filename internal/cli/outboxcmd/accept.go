@@ -53,7 +53,8 @@ still accepts prompts, with a note. Exits 4 if the session's outbox is full.`,
 	return cmd
 }
 
-// printAccepted prints the result of an accept. asked has the lane.
+// printAccepted prints the result of Accept, or returns its error as the command reports it.
+// Request has only the workspace and the session, for the message about a full lane.
 func printAccepted(env *cli.Env, request outbox.Entry, entry *outbox.Entry, err error) error {
 	var duplicate *outbox.Duplicate
 	switch {
@@ -86,7 +87,8 @@ func printAccepted(env *cli.Env, request outbox.Entry, entry *outbox.Entry, err 
 	return nil
 }
 
-// invalidPromptError returns the error for a call whose arguments are right, but not its prompt.
+// invalidPromptError wraps an error about the prompt, so that its exit code differs from that of a
+// usage error.
 func invalidPromptError(err error) error {
 	return &domain.Error{Code: domain.Payload, Text: "nothing was accepted", Err: err}
 }
@@ -98,7 +100,7 @@ type acceptedJSON struct {
 	BodyDiffers bool   `json:"body_differs,omitempty"`
 }
 
-// describeFullLane returns the error for a full session, with the limit.
+// describeFullLane returns the error for a session that has reached outbox.cap, with that limit.
 func describeFullLane(env *cli.Env, request outbox.Entry) error {
 	settings, _, err := env.Configuration()
 	if err != nil {
@@ -118,10 +120,10 @@ func describeFullLane(env *cli.Env, request outbox.Entry) error {
 // fullLaneError is ErrCapped with the limit and a remedy.
 type fullLaneError struct{ error }
 
-// Unwrap returns ErrCapped, which decides the exit code.
+// Unwrap returns ErrCapped, which determines the exit code.
 func (fullLaneError) Unwrap() error { return outbox.ErrCapped }
 
-// readPrompt reads standard input without one newline at the end.
+// readPrompt reads the prompt from standard input, and drops one trailing newline.
 func readPrompt(env *cli.Env) (string, error) {
 	prompt, err := env.ReadText("the prompt", rules.MaxTextBytes)
 	if domain.CodeOf(err) == domain.Invalid {

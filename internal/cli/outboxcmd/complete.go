@@ -10,8 +10,8 @@ import (
 	"github.com/tundish-go/tundish/internal/cli"
 )
 
-// completeEntries completes a workspace, a session and the id of an entry from the
-// outbox. depth is how many of them the command takes.
+// completeEntries returns a completion for the operands WORKSPACE, SESSION and ID, with the values
+// in the outbox. Operands is how many of these three the command takes.
 func completeEntries(env *cli.Env, operands int) cobra.CompletionFunc {
 	return func(cmd *cobra.Command, args []string, begun string) ([]cobra.Completion, cobra.ShellCompDirective) {
 		if len(args) >= operands {

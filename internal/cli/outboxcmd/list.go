@@ -44,7 +44,7 @@ includes the text.`,
 				}
 				for _, e := range entries {
 					if env.JSON {
-						_ = env.PrintRaw([]byte(domain.Escape(domain.JSON(e)))) // flush tells
+						_ = env.PrintRaw([]byte(domain.Escape(domain.JSON(e)))) // a write error is reported when the output is flushed
 					} else {
 						env.Print("%s\n", entryLine(e, env.Clock.Now()))
 					}
@@ -72,8 +72,8 @@ func entryLine(e outbox.Entry, now time.Time) string {
 		dueIn(e, now), unknown, cli.Quoted(e.Reason), describeBlockers(e), prior, cli.Quoted(e.LastError))
 }
 
-// entryTable returns the entries as a table. The line below an entry says what keeps it
-// from being sent, because that can be long.
+// entryTable returns the entries as a table for a terminal. What keeps an entry from being sent can
+// be long, so it goes into a note below the entry's row.
 func entryTable(entries []outbox.Entry, now time.Time) cli.Table {
 	t := cli.Table{
 		Head:  []string{"ID", "WORKSPACE", "SESSION", "STATUS", "ATTEMPTS", "DUE"},
@@ -92,7 +92,7 @@ func entryTable(entries []outbox.Entry, now time.Time) cli.Table {
 	return t
 }
 
-// entryProblems returns what a person should know about an entry that is not delivered.
+// entryProblems returns the reasons why an entry has not been delivered, for a person.
 func entryProblems(e outbox.Entry) (lines []string) {
 	if e.Unknown {
 		lines = append(lines, "the last send may have arrived")
@@ -107,8 +107,7 @@ func entryProblems(e outbox.Entry) (lines []string) {
 	return lines
 }
 
-// dueIn returns when an entry is due: "now", a duration, or "-" if it does not wait for a
-// time.
+// dueIn returns when an entry is due: "now", the time that is left, or "-" if it is not waiting.
 func dueIn(e outbox.Entry, now time.Time) string {
 	switch {
 	case !e.Waits():
@@ -119,7 +118,7 @@ func dueIn(e outbox.Entry, now time.Time) string {
 	return (e.NextAttemptAt.Sub(now) + time.Second - 1).Truncate(time.Second).String()
 }
 
-// describeBlockers returns what keeps an entry from being sent.
+// describeBlockers returns what keeps an entry from being sent, or "" if nothing does.
 func describeBlockers(e outbox.Entry) string {
 	var blockers []string
 	if e.WorkspaceParked {

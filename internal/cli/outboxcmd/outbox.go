@@ -1,4 +1,6 @@
-// Package outboxcmd has the commands of the outbox, which sends prompts to agents.
+// Package outboxcmd has the subcommands of tundish outbox, which sends prompts to agents. Each is
+// in the file of its name. Start reading at outbox.go, which lists them and opens the outbox for
+// them.
 package outboxcmd
 
 import (
@@ -17,7 +19,7 @@ import (
 	"github.com/tundish-go/tundish/internal/routes"
 )
 
-// Outbox is tundish outbox. Its subcommands are in Commands.
+// Outbox returns the command tundish outbox. Its subcommands are in Commands.
 func Outbox(*cli.Env) *cobra.Command {
 	return cli.ReadOnly(&cobra.Command{
 		Use:   "outbox COMMAND",
@@ -45,26 +47,28 @@ func Commands() []cli.Command {
 	}
 }
 
-// workerOptions are the options of outbox run.
+// workerOptions are the options of outbox run. Other commands use the zero value.
 type workerOptions struct {
-	delivers   []string
+	delivers   []string      // the values of --deliver
 	workers    int           // 0 for the value in the configuration
 	drain      time.Duration // 0 for the value in the configuration
 	log        *slog.Logger
-	needsRoute bool // it delivers, so it needs a route
+	needsRoute bool // the command delivers, so it fails without a usable route
 }
 
-// withOutbox calls do with an outbox that delivers nothing.
+// withOutbox calls do with an outbox that has no receivers, for the commands that only use the
+// database.
 func withOutbox(ctx context.Context, env *cli.Env, do func(*outbox.Service) error) error {
 	return openOutbox(ctx, env, workerOptions{}, routesWithoutReceivers, func(service *outbox.Service, _ []outbox.Route) error { return do(service) })
 }
 
-// withWorker is withOutbox for commands that deliver, or ask receivers.
+// withWorker calls do with an outbox that has receivers, and with its routes. It is for the
+// commands that deliver or verify, which run in tundish-net.
 func withWorker(ctx context.Context, env *cli.Env, o workerOptions, do func(*outbox.Service, []outbox.Route) error) error {
 	return openOutbox(ctx, env, o, routesWithReceivers, do)
 }
 
-// routeBuilder makes the routes of the configuration and the command line.
+// routeBuilder builds the routes from the configuration and the command line.
 type routeBuilder func(*cli.Env, cli.Store, config.Config, workerOptions) ([]outbox.Route, error)
 
 // openOutbox reads the configuration, opens the database, and calls do with the outbox.
@@ -85,8 +89,8 @@ func openOutbox(ctx context.Context, env *cli.Env, o workerOptions, build routeB
 	})
 }
 
-// Service returns an outbox on an open database, for a person who decides about prompts.
-// It can ask receivers about them.
+// Service returns an outbox on an open database, for the web page. It has the configured receivers,
+// so that a retry can take their verifiers into account.
 func Service(env *cli.Env, store cli.Store, settings config.Config) (*outbox.Service, error) {
 	if err := routes.CheckConfig(settings.Outbox); err != nil {
 		return nil, err
@@ -95,6 +99,7 @@ func Service(env *cli.Env, store cli.Store, settings config.Config) (*outbox.Ser
 	return service, err
 }
 
+// newService builds the routes and the outbox. The options override the configuration.
 func newService(env *cli.Env, store cli.Store, settings config.Config, o workerOptions, build routeBuilder) (*outbox.Service, []outbox.Route, error) {
 	all, err := build(env, store, settings, o)
 	if err != nil {
@@ -110,8 +115,8 @@ func newService(env *cli.Env, store cli.Store, settings config.Config, o workerO
 	return service, all, err
 }
 
-// routesWithoutReceivers returns the routes for a process that delivers nothing. They only have the
-// order, and whether the receiver ignores duplicates.
+// routesWithoutReceivers is the routeBuilder for commands that contact no receiver. Its routes have
+// only the settings that the rules need: the order, and whether the receiver ignores duplicates.
 func routesWithoutReceivers(_ *cli.Env, _ cli.Store, settings config.Config, _ workerOptions) ([]outbox.Route, error) {
 	all := make([]outbox.Route, len(settings.Outbox.Routes))
 	for i, r := range settings.Outbox.Routes {
@@ -120,7 +125,8 @@ func routesWithoutReceivers(_ *cli.Env, _ cli.Store, settings config.Config, _ w
 	return all, nil
 }
 
-// routesWithReceivers makes the routes of a worker, and checks whether their receivers can work.
+// routesWithReceivers is the routeBuilder that builds the adapters too. For a command that
+// delivers, it also checks that there is a route, and that its receivers are ready.
 func routesWithReceivers(env *cli.Env, store cli.Store, settings config.Config, o workerOptions) ([]outbox.Route, error) {
 	publish := func(ctx context.Context, queue, key, dedupe string, payload []byte) error {
 		in, err := env.Inbox(store, settings)
@@ -141,7 +147,8 @@ func routesWithReceivers(env *cli.Env, store cli.Store, settings config.Config, 
 	return all, maker.Ready(func(warning string) { env.Note("%s", warning) })
 }
 
-// busyError returns the error for a prompt that is being sent or verified.
+// busyError returns the error for a prompt that is being sent or verified. It names the worker if
+// that still holds the lease.
 func busyError(ctx context.Context, env *cli.Env, service *outbox.Service, workspace, session, id string) error {
 	lease, ok, err := service.Holder(ctx, workspace, session)
 	switch {

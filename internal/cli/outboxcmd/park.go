@@ -57,7 +57,8 @@ type countedJSON struct {
 	Count     int    `json:"count"` // of entries, and rows for cleanup
 }
 
-// changeWorkspace changes a workspace, and prints the number of changed entries or rows.
+// changeWorkspace checks the name of a workspace, runs change, and prints the count that it
+// returns.
 func changeWorkspace(ctx context.Context, env *cli.Env, workspace string, change func(context.Context, *outbox.Service) (int, error)) error {
 	if err := domain.CheckLabel("workspace", workspace); err != nil {
 		return err

@@ -80,7 +80,7 @@ timeout send each signal twice.`,
 	return cmd
 }
 
-// options checks the flags.
+// options validates the flags, and converts them to a worker's options.
 func (f runFlags) options(cmd *cobra.Command, stderr *os.File) (o workerOptions, err error) {
 	o = workerOptions{delivers: f.delivers, needsRoute: true}
 	if cmd.Flags().Changed("workers") {
@@ -109,7 +109,7 @@ func (f runFlags) options(cmd *cobra.Command, stderr *os.File) (o workerOptions,
 	return o, err
 }
 
-// runOutbox delivers until a signal comes, or once.
+// runOutbox delivers until a signal arrives. With once, it runs one tick and prints its counts.
 func runOutbox(ctx context.Context, env *cli.Env, service *outbox.Service, once bool) error {
 	if _, err := service.Status(ctx); err != nil {
 		return err // a worker that cannot read the database must not start
@@ -128,12 +128,12 @@ func runOutbox(ctx context.Context, env *cli.Env, service *outbox.Service, once 
 	return err
 }
 
-// duplicateSignalWindow is the time after the first signal in which a second one counts as the same.
-// timeout, and similar wrappers, signal their child and then its whole group.
+// duplicateSignalWindow is the time after the first signal in which a second one is ignored.
+// Wrappers such as timeout send each signal twice: to their child, and then to its whole group.
 const duplicateSignalWindow = 250 * time.Millisecond
 
-// stopOnSignals ends the worker at the first signal, and cancels its sends at the second
-// one. stop frees the resources.
+// stopOnSignals handles the signals that end the worker. The first calls cancel, which starts the
+// drain, and the second cancels the running sends. Stop ends the handling.
 func stopOnSignals(env *cli.Env, service *outbox.Service, cancel context.CancelFunc) (stop func()) {
 	signals := make(chan os.Signal, 4)
 	signal.Notify(signals, cli.EndSignals()...)
@@ -167,6 +167,7 @@ func stopOnSignals(env *cli.Env, service *outbox.Service, cancel context.CancelF
 	}
 }
 
-// reportClosedPipes makes a write to a closed pipe return an error. It does not ignore
-// SIGPIPE, because the programs that deliver would inherit that.
+// reportClosedPipes makes a write to a closed pipe return an error instead of ending the process.
+// It catches SIGPIPE rather than ignoring it, because the programs that deliver would inherit an
+// ignored signal.
 func reportClosedPipes() { signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) }

@@ -8,7 +8,8 @@ import (
 	"github.com/tundish-go/tundish/internal/netprogram"
 )
 
-// withMetrics serves the figures of the outbox while work runs, if there is an address.
+// withMetrics runs work. If address is not empty, it serves the outbox's metrics there in the
+// meantime.
 func withMetrics(ctx context.Context, env *cli.Env, service *outbox.Service, address string, work func() error) error {
 	if address == "" {
 		return work()

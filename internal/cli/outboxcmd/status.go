@@ -61,8 +61,8 @@ active worker.`,
 	return cmd
 }
 
-// statusJSON is the status with times as entries have them, durations in whole
-// seconds, and each count that the text shows.
+// statusJSON is the output of status --json. Unlike outbox.Status, it has times in the format of
+// entries, durations in whole seconds, and zeros for missing counts.
 type statusJSON struct {
 	Entries    map[string]int64 `json:"entries"`
 	OldestID   string           `json:"oldestID,omitempty"`
@@ -113,7 +113,7 @@ func sweepOutcomes() []string {
 	return []string{"completed", "rearmed", "unchanged", "indeterminate"}
 }
 
-// withZeros returns the counts, with a 0 for each name that has none.
+// withZeros returns a copy of counts that has an entry for each of the names.
 func withZeros(counts map[string]int64, names []string) map[string]int64 {
 	all := maps.Clone(counts)
 	for _, name := range names {
@@ -129,8 +129,8 @@ func timeTextOrEmpty(t time.Time) string {
 	return timeText(t)
 }
 
-// statusLines returns a line for each kind of figure, each parked workspace and each
-// lease.
+// statusLines returns the fields of each line of the status: the counts and times, then one line
+// for each parked workspace and each lease.
 func statusLines(status outbox.Status, formatTime func(time.Time) string, formatDuration func(time.Duration) string) [][]string {
 	oldest := []string{"oldest", "-"}
 	if status.OldestID != "" {
@@ -158,8 +158,8 @@ func statusLines(status outbox.Status, formatTime func(time.Time) string, format
 	return lines
 }
 
-// terminalFormats returns functions that write a time and a duration for a terminal
-// (SEE-2).
+// terminalFormats returns the functions that format a time and a duration for a person at a
+// terminal (SEE-2).
 func terminalFormats(now time.Time) (formatTime func(time.Time) string, formatDuration func(time.Duration) string) {
 	formatTime = func(t time.Time) string {
 		if t.IsZero() {
@@ -170,7 +170,8 @@ func terminalFormats(now time.Time) (formatTime func(time.Time) string, formatDu
 	return formatTime, func(d time.Duration) string { return humanize.Span(int64(d / time.Second)) }
 }
 
-// countsLine returns the counts in a fixed order, and then those with other names.
+// countsLine returns the fields of a line of counts: the title, the counts of names in their order,
+// and then any other counts sorted by name.
 func countsLine(title string, counts map[string]int64, names []string) []string {
 	line := []string{title}
 	for _, name := range names {

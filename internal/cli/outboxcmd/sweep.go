@@ -53,7 +53,8 @@ type sweptJSON struct {
 	Indeterminate int    `json:"indeterminate"`
 }
 
-// noteIfNothingToQuery prints a note if no receiver can be asked about the prompts of a workspace.
+// noteIfNothingToQuery prints a note if a sweep can find out nothing about a workspace, because it
+// has no route, or its route has no ledger or verifier.
 func noteIfNothingToQuery(env *cli.Env, all []outbox.Route, workspace string) {
 	const remedy = "use tundish outbox retry or dismiss for its prompts in error"
 	at := slices.IndexFunc(all, func(r outbox.Route) bool { return r.Matches(workspace) })
