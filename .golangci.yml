@@ -155,7 +155,7 @@ linters:
       - path: ^adapters/postgres/
         linters: [dupword]
       # A send ends before the renewals of its lease and the storing of its result do.
-      - path: ^app/outbox/(take|job|hook)\.go$
+      - path: ^app/outbox/(take|job|lease|hook)\.go$
         linters: [containedctx, contextcheck]
       # An example that cannot go on ends, whatever is left to clean up.
       - path: example.*_test\.go$
@@ -172,10 +172,10 @@ linters:
         linters: [contextcheck]
       # The meter is a context: the engine asks it for Done once a step, and an
       # evaluation keeps the meter instead of the caller's context.
-      - path: ^adapters/jq/(meter|engine)\.go$
+      - path: ^adapters/jq/(meter|program)\.go$
         linters: [containedctx, contextcheck]
       # gojq checks the types of the values that it gives to these functions.
-      - path: ^adapters/jq/(cost|regexp)\.go$
+      - path: ^adapters/jq/(cost|match)\.go$
         linters: [forcetypeassert]
       # The types of what the system answers differ between processors.
       - path: _linux\.go$

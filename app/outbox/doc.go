@@ -49,8 +49,8 @@
 //
 // # Reading the source
 //
-// Start at run.go. A worker scans the store for lanes with work (scan.go) and gives each
-// a slot in its pool (pool.go). For each lane, it takes the lease (take.go), sends or
-// verifies one entry (job.go), and stores the outcome (record.go). The decisions are
-// made in package domain/outbox.
+// Start at run.go. A worker (worker.go) scans the store for lanes with work (scan.go)
+// and gives each a slot in its pool (pool.go). For each lane, it takes the lease
+// (take.go), sends or verifies one entry (job.go), and stores the outcome (record.go).
+// The decisions are made in package domain/outbox.
 package outbox

@@ -4,8 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"sync"
-	"time"
 
 	"github.com/tundish-go/tundish/domain/outbox"
 	"github.com/tundish-go/tundish/ports/delivery"
@@ -32,75 +30,6 @@ func (j *job) run(jobCtx context.Context) eventResult {
 		return j.sendAndRecord(ctx, sendCtx)
 	}
 	return j.verify(ctx)
-}
-
-// renewLease starts a goroutine that renews the job's lease until stop is called. It renews a
-// little before a third of LeaseTTL has passed, because other workers take a third without a
-// renewal as a sign of death.
-//
-// It calls onLost if another worker has taken the lane. It calls onExpired if no renewal succeeds
-// for the whole LeaseTTL, because another worker may take the lane from then on.
-func (j *job) renewLease(onLost, onExpired context.CancelCauseFunc) (stop func()) {
-	ctx, cancel := context.WithCancel(context.Background())
-	stopped := make(chan struct{})
-	go func() {
-		defer close(stopped)
-		disarm := j.armExpiry(j.s.config.LeaseTTL, onExpired)
-		defer func() { disarm() }()
-		tick := time.NewTicker(j.s.config.LeaseTTL * 3 / 10)
-		defer tick.Stop()
-		for {
-			select {
-			case <-ctx.Done():
-				return
-			case <-tick.C:
-			}
-			started := j.s.clock.Elapsed()
-			stopped, err := j.s.store.Renew(ctx, storage.LaneLease{Lane: j.lane, Lease: j.lease}, j.s.now().Add(j.s.config.LeaseTTL))
-			switch {
-			case ctx.Err() != nil:
-				return
-			case err != nil:
-				j.s.log.Warn("a lease could not be renewed", "workspace", j.lane.Workspace, "session", j.lane.Session, "err", err)
-			case !stopped:
-				onLost(ErrLeaseLost)
-				return
-			default:
-				disarm()
-				disarm = j.armExpiry(j.s.config.LeaseTTL-(j.s.clock.Elapsed()-started), onExpired)
-			}
-		}
-	}()
-	return func() {
-		cancel()
-		<-stopped
-	}
-}
-
-// armExpiry calls onExpired when the time that is left of the lease has passed, unless disarm is
-// called first.
-//
-// It waits on two timers in turn. If the process is suspended past the end of its lease, only the
-// first timer fires when it resumes, and the second leaves it time to renew. After a slow renewal
-// the second timer is shorter, so that it fires by the time another worker may take over (OUT-5).
-func (j *job) armExpiry(left time.Duration, onExpired context.CancelCauseFunc) (disarm func()) {
-	disarmed := make(chan struct{})
-	var waiting sync.WaitGroup
-	waiting.Go(func() {
-		finalStep := min(max(left, j.s.config.TakeoverDelay(j.lease)), j.s.config.LeaseTTL/2)
-		for _, step := range []time.Duration{left - finalStep, finalStep} {
-			select {
-			case <-disarmed:
-				return
-			case <-time.After(step):
-			}
-		}
-		onExpired(errLeaseExpired)
-	})
-	return func() {
-		close(disarmed)
-		waiting.Wait()
-	}
 }
 
 // sendAndRecord sends the entry and stores the outcome. SendCtx is derived from ctx, and also ends
@@ -171,29 +100,6 @@ func (j *job) recordLateSuccess(err error) {
 	j.recordOutcome(ctx, func(*outbox.Ledger) outbox.Event {
 		return outbox.Settled{Token: j.lease.Token, AttemptNo: j.entry.AttemptNo, Outcome: outbox.Delivered}
 	})
-}
-
-// checkLease implements delivery.Send.Held. It returns ErrLeaseLost if the job no longer holds its
-// lane, and a transient error if that cannot be checked.
-func (j *job) checkLease(ctx context.Context) error {
-	if ctx.Err() != nil {
-		return outbox.Transient(context.Cause(ctx))
-	}
-	mine := false
-	err := j.s.store.ViewOutbox(ctx, func(r storage.OutboxReader) error {
-		leases, err := r.Leases()
-		for _, l := range leases {
-			mine = mine || l.Lane == j.lane && l.Token == j.lease.Token
-		}
-		return err
-	})
-	switch {
-	case err != nil:
-		return outbox.Transient(fmt.Errorf("the lease could not be looked at: %w", err))
-	case !mine:
-		return ErrLeaseLost
-	}
-	return nil
 }
 
 // storePeerID implements delivery.Send.Note. It stores the id of the running send at its receiver,

@@ -1,0 +1,222 @@
+package jq
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+
+	"github.com/itchyny/gojq"
+
+	"github.com/tundish-go/tundish/ports"
+)
+
+// program is a compiled expression. It is safe for concurrent use.
+type program struct {
+	text           string
+	key            string // the item key that the filter requires, if hasKey
+	hasKey         bool
+	simpleFilter   *simpleExpr // each of these three is nil if that use needs gojq
+	simpleTemplate *simpleExpr
+	simpleQuery    *simpleExpr
+	stepLimit      int // gojq instructions for one evaluation
+
+	// The following fields are for gojq. A simple expression always compiles, so its tree and its
+	// meters are built only when an input makes it fall back to gojq.
+	guardedTree func() (*gojq.Query, error) // instruments the syntax tree, once
+	idleMeters  sync.Pool                   // of *meter, each with its own compiled code
+}
+
+// compile compiles a jq expression, and rejects one that uses more than its item (CMD-3, PULL-15).
+func compile(text string) (*program, error) {
+	if len(text) > maxText {
+		return nil, errorAtToken(text[:100], "", "the expression is longer than 32 KiB", "")
+	}
+	if strings.TrimSpace(text) == "" {
+		return nil, errorAtToken(text, "", "the expression is empty", "write . for the whole item")
+	}
+	q, err := gojq.Parse(text)
+	if err == nil {
+		err = resolveLocations(text, q)
+	}
+	if err != nil {
+		return nil, explainSyntaxError(text, err)
+	}
+	definesFunctions, err := checkAllowed(text, q)
+	if err != nil {
+		return nil, err
+	}
+	p := &program{
+		text: text, simpleFilter: parseSimpleFilter(q), simpleTemplate: parseSimpleTemplate(q), simpleQuery: parseSimpleTemplate(q, "payload"), stepLimit: maxSteps,
+		guardedTree: sync.OnceValues(func() (*gojq.Query, error) { return instrument(q) }),
+	}
+	p.key, p.hasKey = requiredKey(q)
+	if definesFunctions {
+		p.stepLimit = maxSteps / 4 // gojq needs longer to find a variable when there are functions
+	}
+	if p.simpleFilter == nil && p.simpleTemplate == nil {
+		m, err := p.acquireMeter()
+		if err != nil {
+			return nil, err
+		}
+		p.idleMeters.Put(m)
+	}
+	return p, nil
+}
+
+// acquireMeter takes a meter from the pool, or compiles the expression for a new one. Each meter
+// has its own code, because the guards in the code are closures over it.
+func (p *program) acquireMeter() (m *meter, err error) {
+	if m, ok := p.idleMeters.Get().(*meter); ok {
+		return m, nil
+	}
+	defer func() {
+		if recover() != nil { // gojq's compiler panics on some expressions
+			err = errorAtToken(p.text, "", "the expression cannot be compiled", "")
+		}
+	}()
+	q, err := p.guardedTree()
+	if err != nil {
+		return nil, err
+	}
+	m = &meter{patterns: map[[2]string]*pattern{}}
+	if m.code, err = gojq.Compile(q, nativeFunctions(m)...); err != nil {
+		return nil, explainCompileError(p.text, err)
+	}
+	return m, nil
+}
+
+// run evaluates the expression with gojq, and calls yield with each output until yield returns
+// false. The input is the item if wholeItem is set, and otherwise only its payload. The error is
+// the expression's, yield's, or the cause of ctx.
+func (p *program) run(ctx context.Context, doc ports.Document, wholeItem bool, yield func(m *meter, output any) (more bool, err error)) (err error) {
+	m, err := p.acquireMeter()
+	if err != nil {
+		return err
+	}
+	defer p.idleMeters.Put(m)
+	if len(m.patterns) > 64 {
+		clear(m.patterns)
+	}
+	*m = meter{
+		Context: ctx, stepsLeft: p.stepLimit, workLeft: maxWork, now: doc.Now, done: make(chan struct{}),
+		code: m.code, evaluation: m.evaluation + 1, patterns: m.patterns,
+	}
+	if m.checkContext(); m.err != nil {
+		return m.err
+	}
+	input, err := m.decode(doc.Payload)
+	if err != nil {
+		return err
+	}
+	if wholeItem {
+		item := map[string]any{"payload": input}
+		for _, name := range []string{"id", "queue", "key", "created_at"} {
+			item[name], _ = (&operand{itemField: name}).resolve(&doc, nil)
+		}
+		input = item
+	}
+	defer func() {
+		if recover() != nil {
+			err = errors.New("the expression does something that the engine cannot do")
+		}
+	}()
+	outputs := m.code.RunWithContext(m, input)
+	for {
+		v, ok := outputs.Next()
+		if m.err != nil || !ok {
+			return m.err
+		}
+		if failure, failed := v.(error); failed {
+			if thrown, ok := errors.AsType[gojq.ValueError](failure); ok && m.spend(m.deepCost(thrown.Value())) != nil { // the message prints the x of error(x)
+				return m.err
+			}
+			text := strings.TrimPrefix(failure.Error(), "error: ")
+			return errors.New(strings.ToValidUTF8(text[:min(len(text), 4096)], ""))
+		}
+		if more, err := yield(m, v); err != nil || !more {
+			return err
+		}
+	}
+}
+
+// Match implements ports.Matcher. It stops at the first output that is neither false
+// nor null (PULL-1).
+func (p *program) Match(ctx context.Context, doc ports.Document) (matched bool, err error) {
+	if p.simpleFilter != nil {
+		if matched, ok := p.simpleFilter.match(ctx, &doc); ok {
+			return matched, nil
+		}
+	}
+	err = p.run(ctx, doc, true, func(_ *meter, v any) (bool, error) {
+		matched = v != nil && v != false
+		return !matched, nil
+	})
+	return matched, err
+}
+
+// Key implements ports.Matcher (PULL-14).
+func (p *program) Key() (string, bool) { return p.key, p.hasKey }
+
+// Render implements ports.Renderer (PULL-8). A result over 1 MiB is an error.
+func (p *program) Render(ctx context.Context, doc ports.Document) (string, error) {
+	if p.simpleTemplate != nil {
+		if text, ok := p.simpleTemplate.render(ctx, &doc); ok {
+			return text, nil
+		}
+	}
+	var texts []string
+	size := 0
+	err := p.run(ctx, doc, true, func(m *meter, v any) (bool, error) {
+		text, err := m.format(v)
+		if size += len(text) + 1; err == nil && size > maxResult+1 {
+			err = errors.New("the result is larger than 1 MiB")
+		}
+		texts = append(texts, text)
+		return true, err
+	})
+	if err != nil {
+		return "", err
+	}
+	return strings.Join(texts, "\n"), nil
+}
+
+// Select implements ports.KeySelector (PUB-3).
+func (p *program) Select(ctx context.Context, doc ports.Document) (*string, error) {
+	var values []any
+	err := p.run(ctx, doc, false, func(_ *meter, v any) (bool, error) {
+		values = append(values, v)
+		return len(values) < 2, nil
+	})
+	got := "more than one value"
+	switch {
+	case err != nil || len(values) == 1 && values[0] == nil:
+		return nil, err
+	case len(values) == 0:
+		got = "nothing"
+	case len(values) == 1:
+		if key, ok := values[0].(string); ok {
+			return &key, nil
+		}
+		got = "the " + gojq.TypeOf(values[0]) + " " + gojq.Preview(values[0])
+	}
+	return nil, fmt.Errorf("the key expression gives %s; it must give one string, or null for no key", got)
+}
+
+// Run implements ports.Query (VIEW-4). An output over 1 MiB is an error.
+func (p *program) Run(ctx context.Context, input []byte, now int64, yield func(output string) error) error {
+	doc := ports.Document{Payload: input, Now: now}
+	if p.simpleQuery != nil {
+		if text, ok := p.simpleQuery.render(ctx, &doc); ok {
+			return yield(text)
+		}
+	}
+	return p.run(ctx, doc, false, func(m *meter, v any) (bool, error) {
+		text, err := m.format(v)
+		if err != nil {
+			return false, err
+		}
+		return true, yield(text)
+	})
+}

@@ -1,0 +1,111 @@
+package jq
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/go-json-experiment/json/jsontext"
+	"github.com/itchyny/gojq"
+
+	"github.com/tundish-go/tundish/ports"
+)
+
+// scanPayload returns the JSON text of each payload field that the expression reads, by slot. Ok is
+// false if the payload needs gojq, or if ctx has ended.
+func (p *simpleExpr) scanPayload(ctx context.Context, payload []byte) (found [][]byte, ok bool) {
+	if p.payload == nil {
+		return nil, ctx.Err() == nil
+	}
+	s := scanner{text: payload, found: make([][]byte, p.fieldCount)}
+	return s.found, ctx.Err() == nil && s.scanValue(p.payload) && s.offset == len(payload)
+}
+
+// match evaluates a simple filter, with the same result as gojq. If ok is false, the caller must
+// use gojq instead.
+func (p *simpleExpr) match(ctx context.Context, doc *ports.Document) (matched, ok bool) {
+	found, ok := p.scanPayload(ctx, doc.Payload)
+	if !ok {
+		return false, false
+	}
+	return p.condition.evaluate(doc, found)
+}
+
+// evaluate returns the truth of the condition. Found is the result of scanPayload. If ok is false,
+// the caller must use gojq instead.
+func (t *condition) evaluate(doc *ports.Document, found [][]byte) (result, ok bool) {
+	if t.left != nil {
+		result, ok = t.left.evaluate(doc, found)
+		if t.op == gojq.OpPipe {
+			return !result, ok
+		} else if !ok || result == (t.op == gojq.OpOr) {
+			return result, ok
+		}
+		return t.right.evaluate(doc, found)
+	}
+	v, ok := t.value.resolve(doc, found)
+	if t.op == 0 {
+		return v != nil && v != false, ok
+	}
+	order := gojq.Compare(v, t.literal)
+	holding := [][]gojq.Operator{{gojq.OpNe, gojq.OpLt, gojq.OpLe}, {gojq.OpEq, gojq.OpLe, gojq.OpGe}, {gojq.OpNe, gojq.OpGt, gojq.OpGe}}
+	return slices.Contains(holding[order+1], t.op), ok
+}
+
+// resolve returns the operand's value. An array or object is returned empty, which compares with a
+// literal as the full one would. If ok is false, the caller must use gojq instead.
+func (s *operand) resolve(doc *ports.Document, found [][]byte) (v any, ok bool) {
+	switch s.itemField {
+	case "":
+		return s.literal, true
+	case "id":
+		return jqInteger(doc.ID), true
+	case "created_at":
+		return jqInteger(doc.CreatedAt), true
+	case "queue":
+		return doc.Queue, true
+	case "key":
+		if doc.Key == nil {
+			return nil, true
+		}
+		return *doc.Key, true
+	}
+	text := found[s.slot]
+	switch {
+	case text == nil || text[0] == 'n':
+		return nil, true
+	case text[0] == 't' || text[0] == 'f':
+		return text[0] == 't', true
+	case text[0] == '[':
+		return []any{}, true
+	case text[0] == '{':
+		return map[string]any{}, true
+	case text[0] == '"':
+		unquoted, err := jsontext.AppendUnquote(nil, text)
+		return string(unquoted), err == nil
+	}
+	return parseNumber(string(text)), len(text) <= maxNumber
+}
+
+// render evaluates a simple template. If ok is false, the caller must use gojq instead. That
+// includes a result that is too long, so that gojq's path reports the error.
+func (p *simpleExpr) render(ctx context.Context, doc *ports.Document) (text string, ok bool) {
+	found, ok := p.scanPayload(ctx, doc.Payload)
+	var b strings.Builder
+	for _, s := range p.pieces {
+		if !ok || b.Len() > maxResult {
+			return "", false
+		}
+		if s.itemField == "payload" && found[s.slot] != nil && found[s.slot][0] != '"' {
+			b.Write(found[s.slot])
+			continue
+		}
+		var v any
+		if v, ok = s.resolve(doc, found); v == nil {
+			v = "null"
+		}
+		fmt.Fprint(&b, v)
+	}
+	return strings.ToValidUTF8(b.String(), "\ufffd"), ok && b.Len() <= maxResult
+}
