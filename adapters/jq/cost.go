@@ -184,11 +184,13 @@ func nativeFunctions(m *meter) []gojq.CompilerOption {
 	}
 	for name, cost := range guardCosts() {
 		options = append(options, gojq.WithFunction("__"+name, 0, 2, func(v any, args []any) any {
-			passed, arg := v, any(nil)
+			passed := v
+			var arg any
 			if len(args) == 1 {
 				arg = args[0]
 			} else if len(args) == 2 { // the operands of an operator, which are passed on as an array
-				v, arg, passed = args[0], args[1], slices.Clone(args)
+				v, arg = args[0], args[1]
+				passed = slices.Clone(args)
 			}
 			if err := m.spend(cost(m, v, arg)); err != nil {
 				return err

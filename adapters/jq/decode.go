@@ -36,7 +36,8 @@ func (m *meter) decode(text []byte) (any, error) {
 // decodeValue parses the next value. The tokenizer limits the depth of the recursion.
 func (d decoder) decodeValue() (any, error) {
 	token, err := d.ReadToken()
-	if d.nodes++; err != nil || d.nodes > maxNodes {
+	d.nodes++
+	if err != nil || d.nodes > maxNodes {
 		return nil, cmp.Or(err, errors.New("it has more than 1000000 values"))
 	}
 	switch token.Kind() {
@@ -44,7 +45,7 @@ func (d decoder) decodeValue() (any, error) {
 		return token.Bool(), nil
 	case '"':
 		text := token.String()
-		d.shallowCost(text)
+		d.shallowCost(text) // only to update previewCost
 		return text, nil
 	case '0':
 		text := token.String()
@@ -76,7 +77,7 @@ func (d decoder) decodeValue() (any, error) {
 				return nil, err
 			}
 		}
-		d.shallowCost(object)
+		d.shallowCost(object) // only to update previewCost
 		_, err = d.ReadToken()
 		return object, err
 	}

@@ -34,7 +34,6 @@ func explainSyntaxError(text string, err error) error {
 		return errorAtToken(text, "", err.Error(), "")
 	}
 	f := &ports.CompileError{Text: text, Offset: min(max(bad.Offset-len(bad.Token), 0), len(text)), Reason: bad.Error()}
-	before, after := text[:f.Offset], text[f.Offset:]
 	first, _ := utf8.DecodeRuneInString(bad.Token)
 	switch lookalike, remedy := humanize.Lookalike(first); {
 	case lookalike != "":
@@ -48,23 +47,32 @@ func explainSyntaxError(text string, err error) error {
 	case strings.HasPrefix(f.Reason, "unterminated"):
 		f.Reason = "a string is not closed"
 	}
-	switch {
-	case bad.Token == "&" && strings.HasPrefix(after, "&&") || bad.Token == "AND":
-		f.Hint = "write and"
-	case bad.Token == "|" && strings.HasSuffix(before, "|") || bad.Token == "OR":
-		f.Hint = "write or"
-	case bad.Token == "!":
-		f.Hint = "write … | not"
-	case bad.Token == "not":
-		f.Hint = "write | not"
-	case bad.Token == "=":
-		f.Hint = "compare with =="
-	case bad.Token == `\`, looksLikeProse(before) && bad.Token != "" && strings.IndexByte(".([{$", bad.Token[0]) < 0:
-		f.Hint = textHint
-	case strings.HasPrefix(strings.TrimSpace(before), ".") && startsWithLetter(bad.Token):
-		f.Hint = "a function needs | in front of it, such as .payload.title | contains(\"x\")"
-	}
+	f.Hint = hintForToken(bad.Token, text[:f.Offset], text[f.Offset:])
 	return f
+}
+
+// hintForToken returns a hint for a token that the parser did not expect, or "". Before is the text
+// up to the token, and after is the rest, including the token.
+func hintForToken(token, before, after string) string {
+	couldBeWord := token != "" && strings.IndexByte(".([{$", token[0]) < 0
+	continuesProse := couldBeWord && looksLikeProse(before)
+	switch {
+	case token == "&" && strings.HasPrefix(after, "&&"), token == "AND":
+		return "write and"
+	case token == "|" && strings.HasSuffix(before, "|"), token == "OR":
+		return "write or"
+	case token == "!":
+		return "write … | not"
+	case token == "not":
+		return "write | not"
+	case token == "=":
+		return "compare with =="
+	case token == `\`, continuesProse:
+		return textHint
+	case strings.HasPrefix(strings.TrimSpace(before), ".") && startsWithLetter(token):
+		return "a function needs | in front of it, such as .payload.title | contains(\"x\")"
+	}
+	return ""
 }
 
 // textHint is the hint for text that lacks its quotes. The outer quotes in the example are for the
@@ -80,7 +88,11 @@ func looksLikeProse(text string) bool {
 }
 
 func startsWithLetter(word string) bool {
-	return word != "" && 'a' <= word[0]|0x20 && word[0]|0x20 <= 'z'
+	if word == "" {
+		return false
+	}
+	lower := word[0] | 0x20 // the lower case of an ASCII letter
+	return 'a' <= lower && lower <= 'z'
 }
 
 // explainCompileError turns an error of gojq's compiler into a CompileError. For an undefined
@@ -95,16 +107,24 @@ func explainCompileError(text string, err error) error {
 	switch {
 	case kind == "variable":
 		f.Hint = "bind it first: … as " + name + " | …"
-	case !strings.HasSuffix(name, "/0") || f.Offset < 0:
+	case !strings.HasSuffix(name, "/0") || f.Offset < 0: // the hints below are for a bare word
 	case strings.Contains(itemFields, " "+bare+" "):
 		f.Hint = "did you mean ." + bare + "?"
 	case strings.Contains(" True TRUE False FALSE None nil NULL undefined ", " "+bare+" "):
 		f.Hint = "write true, false or null"
-	default:
-		before, after := strings.TrimSpace(text[:f.Offset]), strings.TrimSpace(text[f.Offset+len(bare):])
-		if before+after == "" || before != "" && strings.IndexByte("=+(:,", before[len(before)-1]) >= 0 && !strings.HasPrefix(after, "(") {
-			f.Hint = textHint
-		}
+	case standsForValue(text[:f.Offset], text[f.Offset+len(bare):]):
+		f.Hint = textHint
 	}
 	return f
+}
+
+// standsForValue reports whether a word between before and after is in a place where a string would
+// fit: it is the whole expression, or an operand or argument without arguments of its own.
+func standsForValue(before, after string) bool {
+	before, after = strings.TrimSpace(before), strings.TrimSpace(after)
+	if before == "" {
+		return after == ""
+	}
+	followsOperator := strings.IndexByte("=+(:,", before[len(before)-1]) >= 0
+	return followsOperator && !strings.HasPrefix(after, "(")
 }

@@ -19,6 +19,7 @@ func instrument(q *gojq.Query) (*gojq.Query, error) {
 	for _, definition := range definitions {
 		g[signatureOfDefinition(definition)] = true
 	}
+
 	needed := map[string]bool{}
 	noteCall := func(node any, _ []string) {
 		if f, ok := node.(*gojq.Func); ok {
@@ -27,6 +28,7 @@ func instrument(q *gojq.Query) (*gojq.Query, error) {
 	}
 	walk(q, nil, g.guardNode)
 	walk(q, nil, noteCall)
+
 	// A definition can call only earlier ones, so one pass from the last to the first finds all
 	// that are needed.
 	for _, definition := range slices.Backward(definitions) {
@@ -85,14 +87,18 @@ func withSizeGuard(q *gojq.Query) *gojq.Query {
 }
 
 // guardOperator replaces an operator with a call of its guarded version in the prelude, such as
-// __OpAdd for +. An operator that always takes constant time is left alone.
+// __OpAdd for +. Comparing with a literal, or adding one that is no string, takes constant time
+// and needs no guard.
 func (g instrumenter) guardOperator(q *gojq.Query) {
 	for _, side := range []*gojq.Query{q.Left, q.Right} {
 		v, literal := literalOf(side)
-		if _, isText := v.(string); literal && (q.Op >= gojq.OpEq && q.Op <= gojq.OpLe || !isText && q.Op <= gojq.OpSub) {
+		_, isText := v.(string)
+		addsScalar := (q.Op == gojq.OpAdd || q.Op == gojq.OpSub) && !isText
+		if literal && (isComparison(q.Op) || addsScalar) {
 			return
 		}
 	}
+
 	if name := "__" + strings.TrimPrefix(q.Op.GoString(), "gojq."); g[name+"/2"] {
 		guarded := call(name, q.Left, q.Right)
 		guarded.FuncDefs, guarded.Meta = q.FuncDefs, q.Meta
@@ -132,16 +138,21 @@ func (g instrumenter) guardCall(q *gojq.Query, defined []string) *gojq.Query {
 	f := q.Term.Func
 	sig := signature(f.Name, len(f.Args))
 	guard, countsArgument := guardOf(sig)
-	switch {
-	case guard == "__none" || g[sig] || slices.Contains(defined, sig) || strings.HasPrefix(sig, "$") || strings.HasPrefix(sig, "__"):
+	hasGuardsInside := g[sig] || slices.Contains(defined, sig)
+	isVariableOrGuard := strings.HasPrefix(sig, "$") || strings.HasPrefix(sig, "__")
+	if guard == "__none" || hasGuardsInside || isVariableOrGuard {
 		return nil
-	case !countsArgument:
+	}
+	if !countsArgument {
 		return withSizeGuard(pipe(call(guard), q))
 	}
+
 	value := f.Args[0]
 	if _, literal := literalOf(value); literal {
 		return withSizeGuard(pipe(call(guard, value), q))
 	}
+
+	// Evaluate the argument only once: "value as $__value | guard($__value) | f($__value)".
 	f.Args[0] = call("$__value")
 	q = pipe(value, withSizeGuard(pipe(call(guard, f.Args[0]), q)))
 	q.Patterns = []*gojq.Pattern{{Name: "$__value"}}
@@ -159,12 +170,14 @@ func guardedTry(body, catch *gojq.Query) *gojq.Try {
 // because gojq's [] copies all elements before it yields the first, and indexing or slicing a
 // string counts its characters.
 func guardSuffixes(t *gojq.Term) {
+	// The loop moves the suffixes one by one from rest to front, the term built so far.
 	rest, front := t.SuffixList, *t
 	front.SuffixList = nil
 	if _, named := fieldNameOf(t.Index); t.Type == gojq.TermTypeIndex && !named {
 		rest = append([]*gojq.Suffix{{Index: t.Index}}, rest...)
 		front = gojq.Term{Type: gojq.TermTypeIdentity}
 	}
+
 	lastStep := gojq.Term{Type: gojq.TermTypeIdentity} // the last suffix as a term of its own, if it reads nothing but its input
 	for _, s := range rest {
 		inner := front
@@ -178,16 +191,20 @@ func guardSuffixes(t *gojq.Term) {
 			} else {
 				q = optional(front)
 			}
-			front, lastStep.SuffixList = *parenthesize(q).Term, nil
+			front = *parenthesize(q).Term
+			lastStep.SuffixList = nil
 			continue
 		case s.Iter:
 			front = *parenthesize(withSizeGuard(q)).Term
 		case !named:
 			front = *parenthesize(pipe(q, call("__letters"))).Term
-			s = &gojq.Suffix{Index: &gojq.Index{Str: s.Index.Str, Start: withIndexGuard(s.Index.Start), End: withIndexGuard(s.Index.End), IsSlice: s.Index.IsSlice}}
+			s = &gojq.Suffix{Index: &gojq.Index{
+				Str: s.Index.Str, Start: withIndexGuard(s.Index.Start), End: withIndexGuard(s.Index.End), IsSlice: s.Index.IsSlice,
+			}}
 		}
 		front.SuffixList = append(front.SuffixList, s)
-		if lastStep.SuffixList = nil; s.Iter || named {
+		lastStep.SuffixList = nil
+		if s.Iter || named {
 			lastStep.SuffixList = []*gojq.Suffix{s}
 		}
 	}
@@ -201,7 +218,11 @@ func optional(t gojq.Term) *gojq.Query {
 
 // withIndexGuard returns the index expression q followed by a guard. A short literal needs none.
 func withIndexGuard(q *gojq.Query) *gojq.Query {
-	if _, literal := literalOf(q); q == nil || literal && len(q.Term.Number) < 7 {
+	const maxSafeDigits = 6 // such a number is below maxNodes
+	if q == nil {
+		return nil
+	}
+	if _, literal := literalOf(q); literal && len(q.Term.Number) <= maxSafeDigits {
 		return q
 	}
 	return pipe(q, call("__index"))

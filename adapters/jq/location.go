@@ -25,16 +25,19 @@ func resolveLocations(text string, q *gojq.Query) error {
 	if err != nil {
 		return err
 	}
-	var names []string
-	shadowed := false // the expression binds $__loc__ itself
+
+	var names []string // of the numbered tree, one for each node in the order of the walk
+	shadowed := false  // the expression binds $__loc__ itself
 	walk(numbered, nil, func(node any, _ []string) {
 		p, binds := node.(*gojq.Pattern)
 		shadowed = shadowed || binds && strings.HasPrefix(p.Name, locationVariable)
 		names = append(names, variableOf(node))
 	})
+
 	walk(q, nil, func(node any, _ []string) {
 		line := strings.TrimPrefix(names[0], locationVariable)
-		if names = names[1:]; shadowed || variableOf(node) != locationVariable {
+		names = names[1:]
+		if shadowed || variableOf(node) != locationVariable {
 			return
 		}
 		value := &gojq.Term{Type: gojq.TermTypeObject, Object: &gojq.Object{KeyVals: []*gojq.ObjectKeyVal{

@@ -31,9 +31,11 @@ func (s *meteredText) ReadRune() (rune, int, error) {
 // find returns the submatch indexes of the first match that begins at or after the byte offset
 // from, as regexp's FindSubmatchIndex does. The result is empty if there is no match.
 func (s *meteredText) find(p *pattern, from int) []int {
-	if s.offset = 0; from == 0 {
+	if from == 0 {
+		s.offset = 0
 		return p.fromStart.FindReaderSubmatchIndex(s)
 	}
+
 	_, size := utf8.DecodeLastRuneInString(s.text[:from])
 	from -= size
 	s.offset = from
@@ -43,7 +45,7 @@ func (s *meteredText) find(p *pattern, from int) []int {
 			found[i] += from
 		}
 	}
-	return found[min(2, len(found)):]
+	return found[min(2, len(found)):] // drop group 0, which includes the extra rune
 }
 
 // match implements all of jq's regular expression functions, in one pass over the string v. It
@@ -59,8 +61,11 @@ func (m *meter) match(v, re, flags any, function string) any {
 	if err != nil {
 		return err
 	}
+
 	s := &meteredText{meter: m, text: text, costPerByte: p.costPerByte}
 	wantsGaps := function == "split" || function == "sub"
+	alwaysGlobal := function == "scan" || function == "split"
+	firstOnly := function == "test" || !p.global && !alwaysGlobal
 	found, gapStart := []any{}, 0
 	for from := 0; from <= len(text); {
 		indexes := s.find(p, from)
@@ -68,7 +73,8 @@ func (m *meter) match(v, re, flags any, function string) any {
 			break
 		}
 		start, end := indexes[0], indexes[1]
-		if from = end; start == end {
+		from = end
+		if start == end { // step over a rune, so that the search advances
 			_, size := utf8.DecodeRuneInString(text[end:])
 			from += max(size, 1)
 		}
@@ -76,13 +82,15 @@ func (m *meter) match(v, re, flags any, function string) any {
 		if p.skipEmpty && start == end {
 			continue
 		}
+
 		if wantsGaps {
 			found = append(found, text[gapStart:start])
 		}
 		if function != "split" {
 			found = append(found, s.matchResult(p.fromStart.SubexpNames(), indexes, function))
 		}
-		if gapStart = end; function == "test" || !p.global && function != "scan" && function != "split" {
+		gapStart = end
+		if firstOnly {
 			break
 		}
 	}
@@ -101,19 +109,23 @@ func (m *meter) match(v, re, flags any, function string) any {
 func (s *meteredText) matchResult(names []string, indexes []int, function string) any {
 	s.matchRunes += utf8.RuneCountInString(s.text[s.matchOffset:indexes[0]])
 	s.matchOffset = indexes[0]
+
 	named, texts, groups := map[string]any{}, []any{}, []any{}
 	for i, name := range names {
-		group := map[string]any{"offset": -1, "length": 0, "string": nil}
+		group := map[string]any{"offset": -1, "length": 0, "string": nil, "name": nil}
 		if start, end := indexes[2*i], indexes[2*i+1]; start >= 0 {
 			group["offset"] = s.matchRunes + utf8.RuneCountInString(s.text[s.matchOffset:start])
 			group["length"] = utf8.RuneCountInString(s.text[start:end])
 			group["string"] = s.text[start:end]
 		}
-		if group["name"] = nil; name != "" {
-			group["name"], named[name] = name, group["string"]
+		if name != "" {
+			group["name"] = name
+			named[name] = group["string"]
 		}
-		texts, groups = append(texts, group["string"]), append(groups, group)
+		texts = append(texts, group["string"])
+		groups = append(groups, group)
 	}
+
 	switch {
 	case function == "scan" && len(names) == 1:
 		return texts[0]

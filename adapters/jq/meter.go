@@ -49,6 +49,20 @@ type meter struct {
 	done                chan struct{}          // closed when err is set
 }
 
+// reset prepares the meter for a new evaluation with a full budget. If ctx has already ended, so has
+// the evaluation.
+func (m *meter) reset(ctx context.Context, stepLimit int, now int64) {
+	const maxCachedPatterns = 64
+	if len(m.patterns) > maxCachedPatterns {
+		clear(m.patterns)
+	}
+	*m = meter{
+		Context: ctx, stepsLeft: stepLimit, workLeft: maxWork, now: now, done: make(chan struct{}),
+		code: m.code, evaluation: m.evaluation + 1, patterns: m.patterns,
+	}
+	m.checkContext()
+}
+
 // Done counts one instruction. The returned channel is closed when the evaluation must end.
 func (m *meter) Done() <-chan struct{} {
 	m.stepsLeft--
@@ -88,7 +102,8 @@ func (m *meter) spend(n int) error {
 		return m.fail("the expression works on too much data")
 	}
 	before := m.workLeft >> 20
-	if m.workLeft -= n; m.workLeft>>20 != before {
+	m.workLeft -= n
+	if m.workLeft>>20 != before {
 		m.checkContext()
 	}
 	return m.err
@@ -133,7 +148,8 @@ func (m *meter) deepCost(v any) int {
 // sumCosts is the recursive part of deepCost.
 func (m *meter) sumCosts(v any, depth int) int {
 	work := elementWork
-	if m.nodes++; m.nodes > maxNodes || depth > maxDepth {
+	m.nodes++
+	if m.nodes > maxNodes || depth > maxDepth {
 		_ = m.fail("the expression walks a value of more than 1000000 values, or 10000 levels")
 	}
 	if m.err != nil {
@@ -167,4 +183,18 @@ func (m *meter) format(v any) (string, error) {
 		err = errors.New("the result is larger than 1 MiB")
 	}
 	return string(text), err
+}
+
+// uncaughtError turns an error that the expression has not caught into one with a message of limited
+// length.
+func (m *meter) uncaughtError(failure error) error {
+	const maxMessageBytes = 4096
+	if thrown, ok := errors.AsType[gojq.ValueError](failure); ok {
+		// The message of error(x) prints all of x, which may be huge.
+		if err := m.spend(m.deepCost(thrown.Value())); err != nil {
+			return err
+		}
+	}
+	text := strings.TrimPrefix(failure.Error(), "error: ")
+	return errors.New(strings.ToValidUTF8(text[:min(len(text), maxMessageBytes)], ""))
 }

@@ -21,17 +21,22 @@ func (e *Engine) Stray(text string) (name string) {
 	if err != nil {
 		return ""
 	}
+
+	// enter returns whether the children of a node also have the item as their input.
 	var enter func(node any) bool
 	enter = func(node any) bool {
 		switch node := node.(type) {
 		case *gojq.Query:
 			path, isPath := pathOf(stripParens(node.Left), nil)
-			passesOn := isPath && len(path) == 0 || isCall(stripParens(node.Left), "select", 1)
-			if node.Op == gojq.OpPipe && len(node.Patterns)+len(node.FuncDefs) == 0 && !passesOn {
+			leftIsIdentity := isPath && len(path) == 0
+			leftYieldsItem := leftIsIdentity || isCall(stripParens(node.Left), "select", 1)
+			isPlainPipe := node.Op == gojq.OpPipe && len(node.Patterns)+len(node.FuncDefs) == 0
+			if isPlainPipe && !leftYieldsItem { // the right side has another input
 				walk(node.Left, enter, nil)
 				return false
 			}
-			return name == "" && len(node.FuncDefs) == 0 && node.Op < gojq.OpAssign // an assignment may create the field
+			isAssignment := node.Op >= gojq.OpAssign // it may create the field
+			return name == "" && len(node.FuncDefs) == 0 && !isAssignment
 		case *gojq.Term:
 			if node.Type == gojq.TermTypeIdentity && len(node.SuffixList) > 0 {
 				walk(node.SuffixList[0].Index, enter, nil)

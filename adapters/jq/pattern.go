@@ -37,6 +37,8 @@ func compilePattern(text, flags string) (*pattern, error) {
 	if strings.Contains(flags, "x") {
 		text = regexp.MustCompile(extendedWhitespace).ReplaceAllString(text, "$1")
 	}
+
+	// RE2 takes only the flags i and s, as a prefix. The others are handled in this package.
 	flagged := "(?" + strings.NewReplacer("g", "", "x", "", "n", "", "l", "", "p", "s").Replace(flags) + ")" + text
 	tree, err := syntax.Parse(flagged, syntax.Perl)
 	if err != nil {
@@ -50,11 +52,17 @@ func compilePattern(text, flags string) (*pattern, error) {
 	if size > maxPattern || size*tree.MaxCap() > 64*maxPattern {
 		return nil, errors.New("a regular expression is too large")
 	}
-	p := &pattern{global: strings.Contains(flags, "g"), skipEmpty: strings.Contains(flags, "n"), costPerByte: 16 + size*(8+tree.MaxCap())/4}
+
+	p := &pattern{
+		global:      strings.Contains(flags, "g"),
+		skipEmpty:   strings.Contains(flags, "n"),
+		costPerByte: 16 + size*(8+tree.MaxCap())/4,
+	}
 	if p.afterRune, err = regexp.Compile(`(?s:.)(` + flagged + `)`); err != nil {
 		return nil, fmt.Errorf(`%s is nested too deeply, or has \Q without \E`, gojq.Preview(text))
 	}
-	if p.fromStart = regexp.MustCompile(flagged); strings.Contains(flags, "l") {
+	p.fromStart = regexp.MustCompile(flagged)
+	if strings.Contains(flags, "l") {
 		p.fromStart.Longest()
 		p.afterRune.Longest()
 	}
@@ -85,7 +93,8 @@ func patternSize(re *syntax.Regexp) int {
 // cached, so that the result does not depend on earlier evaluations.
 func (m *meter) loadPattern(re, flags any) (*pattern, error) {
 	if both, ok := re.([]any); ok && len(both) > 0 {
-		if re = both[0]; len(both) > 1 {
+		re = both[0]
+		if len(both) > 1 {
 			flags = both[1]
 		}
 	}
@@ -94,6 +103,7 @@ func (m *meter) loadPattern(re, flags any) (*pattern, error) {
 	if !ok || flags != nil && !isText {
 		return nil, errors.New("a regular expression and its flags are strings, not " + gojq.Preview([]any{re, flags}))
 	}
+
 	key := [2]string{text, options}
 	p := m.patterns[key]
 	if p != nil && p.chargedIn == m.evaluation {
@@ -106,6 +116,7 @@ func (m *meter) loadPattern(re, flags any) (*pattern, error) {
 	if err != nil {
 		return nil, err
 	}
-	m.patterns[key], p.chargedIn = p, m.evaluation
+	m.patterns[key] = p
+	p.chargedIn = m.evaluation
 	return p, m.spend(cappedProduct(500, p.costPerByte))
 }

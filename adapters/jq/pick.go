@@ -38,10 +38,19 @@ func (m *meter) setPath(in any, copies copyTree, path []any, value any) (out any
 		clear(copies)
 		return value, true
 	}
-	shared := len(copies) == 0
-	if len(path) > maxDepth || m.spend(256+indexCost(m, path[0], nil)) != nil || shared && m.spend(512+m.shallowCost(in)) != nil {
+	if len(path) > maxDepth {
 		return nil, false
 	}
+
+	shared := len(copies) == 0
+	err := m.spend(256 + indexCost(m, path[0], nil))
+	if err == nil && shared {
+		err = m.spend(512 + m.shallowCost(in))
+	}
+	if err != nil {
+		return nil, false
+	}
+
 	key, isKey := path[0].(string)
 	if object, isObject := in.(map[string]any); isKey && (isObject || in == nil) {
 		if shared {
@@ -50,10 +59,15 @@ func (m *meter) setPath(in any, copies copyTree, path []any, value any) (out any
 		object[key], ok = m.setPath(object[key], copies.child(key), path[1:], value)
 		return object, ok
 	}
+
 	at, isIndex := gojq.ToInt(path[0])
 	array, isArray := in.([]any)
+	fitsArray := isArray || in == nil
+	if !isIndex || at < 0 || !fitsArray {
+		return nil, false
+	}
 	missing := max(0, at+1-len(array))
-	if !isIndex || at < 0 || !isArray && in != nil || m.spend(elementWork*missing) != nil {
+	if err := m.spend(elementWork * missing); err != nil {
 		return nil, false
 	}
 	if shared {

@@ -36,6 +36,7 @@ func compile(text string) (*program, error) {
 	if strings.TrimSpace(text) == "" {
 		return nil, errorAtToken(text, "", "the expression is empty", "write . for the whole item")
 	}
+
 	q, err := gojq.Parse(text)
 	if err == nil {
 		err = resolveLocations(text, q)
@@ -47,14 +48,21 @@ func compile(text string) (*program, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	p := &program{
-		text: text, simpleFilter: parseSimpleFilter(q), simpleTemplate: parseSimpleTemplate(q), simpleQuery: parseSimpleTemplate(q, "payload"), stepLimit: maxSteps,
-		guardedTree: sync.OnceValues(func() (*gojq.Query, error) { return instrument(q) }),
+		text:           text,
+		simpleFilter:   parseSimpleFilter(q),
+		simpleTemplate: parseSimpleTemplate(q),
+		simpleQuery:    parseSimpleTemplate(q, "payload"),
+		stepLimit:      maxSteps,
+		guardedTree:    sync.OnceValues(func() (*gojq.Query, error) { return instrument(q) }),
 	}
 	p.key, p.hasKey = requiredKey(q)
 	if definesFunctions {
 		p.stepLimit = maxSteps / 4 // gojq needs longer to find a variable when there are functions
 	}
+
+	// Compile for gojq now, so that an unknown function is reported at once.
 	if p.simpleFilter == nil && p.simpleTemplate == nil {
 		m, err := p.acquireMeter()
 		if err != nil {
@@ -96,27 +104,19 @@ func (p *program) run(ctx context.Context, doc ports.Document, wholeItem bool, y
 		return err
 	}
 	defer p.idleMeters.Put(m)
-	if len(m.patterns) > 64 {
-		clear(m.patterns)
-	}
-	*m = meter{
-		Context: ctx, stepsLeft: p.stepLimit, workLeft: maxWork, now: doc.Now, done: make(chan struct{}),
-		code: m.code, evaluation: m.evaluation + 1, patterns: m.patterns,
-	}
-	if m.checkContext(); m.err != nil {
+	m.reset(ctx, p.stepLimit, doc.Now)
+	if m.err != nil {
 		return m.err
 	}
+
 	input, err := m.decode(doc.Payload)
 	if err != nil {
 		return err
 	}
 	if wholeItem {
-		item := map[string]any{"payload": input}
-		for _, name := range []string{"id", "queue", "key", "created_at"} {
-			item[name], _ = (&operand{itemField: name}).resolve(&doc, nil)
-		}
-		input = item
+		input = itemObject(&doc, input)
 	}
+
 	defer func() {
 		if recover() != nil {
 			err = errors.New("the expression does something that the engine cannot do")
@@ -129,16 +129,21 @@ func (p *program) run(ctx context.Context, doc ports.Document, wholeItem bool, y
 			return m.err
 		}
 		if failure, failed := v.(error); failed {
-			if thrown, ok := errors.AsType[gojq.ValueError](failure); ok && m.spend(m.deepCost(thrown.Value())) != nil { // the message prints the x of error(x)
-				return m.err
-			}
-			text := strings.TrimPrefix(failure.Error(), "error: ")
-			return errors.New(strings.ToValidUTF8(text[:min(len(text), 4096)], ""))
+			return m.uncaughtError(failure)
 		}
 		if more, err := yield(m, v); err != nil || !more {
 			return err
 		}
 	}
+}
+
+// itemObject returns the item as an expression sees it, with its decoded payload.
+func itemObject(doc *ports.Document, payload any) map[string]any {
+	item := map[string]any{"payload": payload}
+	for _, name := range []string{"id", "queue", "key", "created_at"} {
+		item[name], _ = (&operand{itemField: name}).resolve(doc, nil)
+	}
+	return item
 }
 
 // Match implements ports.Matcher. It stops at the first output that is neither false
@@ -170,7 +175,8 @@ func (p *program) Render(ctx context.Context, doc ports.Document) (string, error
 	size := 0
 	err := p.run(ctx, doc, true, func(m *meter, v any) (bool, error) {
 		text, err := m.format(v)
-		if size += len(text) + 1; err == nil && size > maxResult+1 {
+		size += len(text) + 1 // with the newline after it, which the last output does not get
+		if err == nil && size > maxResult+1 {
 			err = errors.New("the result is larger than 1 MiB")
 		}
 		texts = append(texts, text)

@@ -67,10 +67,13 @@ func checkNode(node any, defined []string) (token, reason, hint string) {
 // checkLiteralPattern returns the error message for a call of a regular expression function with an
 // invalid literal pattern. For any other call, it returns "".
 func checkLiteralPattern(f *gojq.Func) string {
-	flagsIndex := map[string]int{"test": 1, "match": 1, "capture": 1, "scan": 1, "split": 1, "splits": 1, "sub": 2, "gsub": 2}[f.Name]
-	if flagsIndex == 0 || len(f.Args) == 0 || f.Name == "split" && len(f.Args) == 1 {
+	// The pattern is always the first argument, but the position of the flags differs.
+	flagsIndex, takesPattern := map[string]int{"test": 1, "match": 1, "capture": 1, "scan": 1, "split": 1, "splits": 1, "sub": 2, "gsub": 2}[f.Name]
+	splitsAtString := f.Name == "split" && len(f.Args) == 1
+	if !takesPattern || len(f.Args) == 0 || splitsAtString {
 		return ""
 	}
+
 	text, ok := literalString(f.Args[0])
 	options := ""
 	if len(f.Args) > flagsIndex {

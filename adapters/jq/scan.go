@@ -51,9 +51,13 @@ func (s *scanner) scanObject(f *field) bool {
 		}
 		start := s.offset + 1
 		s.skipString()
-		if s.offset >= len(s.text) || s.text[s.offset] != ':' || bytes.IndexByte(s.text[start:s.offset], '\\') >= 0 {
+		if s.offset >= len(s.text) || s.text[s.offset] != ':' {
 			return false
 		}
+		if hasEscapes := bytes.IndexByte(s.text[start:s.offset], '\\') >= 0; hasEscapes {
+			return false
+		}
+
 		var next *field
 		for _, inner := range f.children {
 			if inner.name == string(s.text[start:s.offset-1]) {
@@ -61,7 +65,8 @@ func (s *scanner) scanObject(f *field) bool {
 			}
 		}
 		s.offset++
-		if next != nil && s.found[next.slot] != nil || !s.scanValue(next) {
+		repeated := next != nil && s.found[next.slot] != nil
+		if repeated || !s.scanValue(next) {
 			return false
 		}
 	}
@@ -81,7 +86,8 @@ func (s *scanner) skipValue() bool {
 		case '{', '[':
 			depth++
 		case '}', ']':
-			if depth--; depth < 0 {
+			depth--
+			if depth < 0 {
 				return true
 			}
 		case ',':

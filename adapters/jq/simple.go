@@ -59,7 +59,7 @@ func parseSimpleTemplate(q *gojq.Query, root ...string) *simpleExpr {
 	p := &simpleExpr{}
 	q = stripParens(q)
 	parts := []*gojq.Query{q}
-	if t := q.Term; t != nil && t.Type == gojq.TermTypeString && t.Str.Queries != nil && len(q.FuncDefs)+len(t.SuffixList) == 0 {
+	if t := bareTerm(q); t != nil && t.Type == gojq.TermTypeString && t.Str.Queries != nil { // "a\(.b)"
 		parts = t.Str.Queries
 	}
 	for _, part := range parts {
@@ -80,11 +80,15 @@ func parseSimpleTemplate(q *gojq.Query, root ...string) *simpleExpr {
 // and. The store can then select the items by their key (PULL-14). Ok is false for all other
 // filters.
 func requiredKey(q *gojq.Query) (key string, ok bool) {
-	for q = stripParens(q); q.Op == gojq.OpAnd && len(q.FuncDefs) == 0; q = stripParens(q.Left) {
+	q = stripParens(q)
+	for q.Op == gojq.OpAnd && len(q.FuncDefs) == 0 {
+		q = stripParens(q.Left)
 	}
-	if t := (&simpleExpr{}).parseCondition(q, nil); t != nil && t.op == gojq.OpEq && t.value.itemField == "key" {
-		key, ok = t.literal.(string)
+	first := (&simpleExpr{}).parseCondition(q, nil)
+	if first == nil || first.op != gojq.OpEq || first.value.itemField != "key" {
+		return "", false
 	}
+	key, ok = first.literal.(string)
 	return key, ok
 }
 
@@ -92,24 +96,27 @@ func requiredKey(q *gojq.Query) (key string, ok bool) {
 // the input of q.
 func (p *simpleExpr) parseCondition(q *gojq.Query, path []string) *condition {
 	q = stripParens(q)
-	if p.conditionCount++; p.conditionCount > maxConditions || len(q.FuncDefs)+len(q.Patterns) > 0 {
+	p.conditionCount++
+	if p.conditionCount > maxConditions || len(q.FuncDefs)+len(q.Patterns) > 0 {
 		return nil
 	}
+
 	t := &condition{op: q.Op}
 	ok := true
 	switch {
 	case q.Op == gojq.OpPipe && isCall(q.Right, "not", 0):
 		t.left = p.parseCondition(q.Left, path)
-		t.right = t.left
+		t.right = t.left // never evaluated, but checked below
 	case q.Op == gojq.OpPipe:
 		if path, ok = pathOf(stripParens(q.Left), path); ok {
 			return p.parseCondition(q.Right, path)
 		}
 	case q.Op == gojq.OpAnd || q.Op == gojq.OpOr:
 		t.left, t.right = p.parseCondition(q.Left, path), p.parseCondition(q.Right, path)
-	case gojq.OpEq <= q.Op && q.Op <= gojq.OpLe:
+	case isComparison(q.Op):
 		value, literal := stripParens(q.Left), stripParens(q.Right)
-		if _, first := literalOf(value); first && q.Op <= gojq.OpNe {
+		symmetric := q.Op == gojq.OpEq || q.Op == gojq.OpNe
+		if _, literalFirst := literalOf(value); literalFirst && symmetric {
 			value, literal = literal, value
 		}
 		if t.literal, ok = literalOf(literal); ok {
@@ -118,7 +125,10 @@ func (p *simpleExpr) parseCondition(q *gojq.Query, path []string) *condition {
 	default:
 		t.value, ok = p.parseOperand(q, path)
 	}
-	if !ok || t.value.itemField == "" && (t.left == nil || t.right == nil) {
+
+	isLeaf := t.value.itemField != ""
+	hasChildren := t.left != nil && t.right != nil
+	if !ok || !isLeaf && !hasChildren {
 		return nil
 	}
 	return t

@@ -3,7 +3,6 @@ package jq
 import (
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
@@ -19,7 +18,10 @@ func (p *simpleExpr) scanPayload(ctx context.Context, payload []byte) (found [][
 		return nil, ctx.Err() == nil
 	}
 	s := scanner{text: payload, found: make([][]byte, p.fieldCount)}
-	return s.found, ctx.Err() == nil && s.scanValue(p.payload) && s.offset == len(payload)
+	if ctx.Err() != nil || !s.scanValue(p.payload) {
+		return s.found, false
+	}
+	return s.found, s.offset == len(payload)
 }
 
 // match evaluates a simple filter, with the same result as gojq. If ok is false, the caller must
@@ -39,18 +41,38 @@ func (t *condition) evaluate(doc *ports.Document, found [][]byte) (result, ok bo
 		result, ok = t.left.evaluate(doc, found)
 		if t.op == gojq.OpPipe {
 			return !result, ok
-		} else if !ok || result == (t.op == gojq.OpOr) {
+		}
+		shortCircuits := result == (t.op == gojq.OpOr) // "true or …", or "false and …"
+		if !ok || shortCircuits {
 			return result, ok
 		}
 		return t.right.evaluate(doc, found)
 	}
+
 	v, ok := t.value.resolve(doc, found)
 	if t.op == 0 {
 		return v != nil && v != false, ok
 	}
-	order := gojq.Compare(v, t.literal)
-	holding := [][]gojq.Operator{{gojq.OpNe, gojq.OpLt, gojq.OpLe}, {gojq.OpEq, gojq.OpLe, gojq.OpGe}, {gojq.OpNe, gojq.OpGt, gojq.OpGe}}
-	return slices.Contains(holding[order+1], t.op), ok
+	return satisfies(t.op, gojq.Compare(v, t.literal)), ok
+}
+
+// satisfies reports whether a comparison is true of two values for which gojq.Compare returns order.
+func satisfies(comparison gojq.Operator, order int) bool {
+	switch comparison {
+	case gojq.OpEq:
+		return order == 0
+	case gojq.OpNe:
+		return order != 0
+	case gojq.OpLt:
+		return order < 0
+	case gojq.OpLe:
+		return order <= 0
+	case gojq.OpGt:
+		return order > 0
+	case gojq.OpGe:
+		return order >= 0
+	}
+	return false
 }
 
 // resolve returns the operand's value. An array or object is returned empty, which compares with a
@@ -97,12 +119,14 @@ func (p *simpleExpr) render(ctx context.Context, doc *ports.Document) (text stri
 		if !ok || b.Len() > maxResult {
 			return "", false
 		}
-		if s.itemField == "payload" && found[s.slot] != nil && found[s.slot][0] != '"' {
+		inPayload := s.itemField == "payload" && found[s.slot] != nil
+		if inPayload && found[s.slot][0] != '"' { // anything but a string is printed as it is stored
 			b.Write(found[s.slot])
 			continue
 		}
 		var v any
-		if v, ok = s.resolve(doc, found); v == nil {
+		v, ok = s.resolve(doc, found)
+		if v == nil {
 			v = "null"
 		}
 		fmt.Fprint(&b, v)

@@ -59,22 +59,47 @@ func signaturesInScope(f *gojq.FuncDef) []string {
 
 // stripParens returns q without the parentheses around it.
 func stripParens(q *gojq.Query) *gojq.Query {
-	for q != nil && q.Term != nil && q.Term.Type == gojq.TermTypeQuery && len(q.Term.SuffixList)+len(q.FuncDefs) == 0 {
-		q = q.Term.Query
+	for {
+		t := bareTerm(q)
+		if t == nil || t.Type != gojq.TermTypeQuery {
+			return q
+		}
+		q = t.Query
 	}
-	return q
 }
+
+// soleTerm returns the term of a query that has no operator and defines no function. It returns nil
+// for any other query, and for nil.
+func soleTerm(q *gojq.Query) *gojq.Term {
+	if q == nil || len(q.FuncDefs) > 0 {
+		return nil
+	}
+	return q.Term
+}
+
+// bareTerm is soleTerm, but also returns nil if the term has a suffix, such as [0] or ?.
+func bareTerm(q *gojq.Query) *gojq.Term {
+	if t := soleTerm(q); t != nil && len(t.SuffixList) == 0 {
+		return t
+	}
+	return nil
+}
+
+// isComparison reports whether op is one of ==, !=, >, <, >= and <=.
+func isComparison(op gojq.Operator) bool { return gojq.OpEq <= op && op <= gojq.OpLe }
 
 // pathOf returns the field names in a query such as .a["b"], appended to a copy of input. Ok is
 // false if q is anything but a path of constant names.
 func pathOf(q *gojq.Query, input []string) (path []string, ok bool) {
-	if q == nil || q.Term == nil || len(q.FuncDefs) > 0 || q.Term.Type != gojq.TermTypeIdentity && q.Term.Type != gojq.TermTypeIndex {
+	t := soleTerm(q)
+	if t == nil || t.Type != gojq.TermTypeIdentity && t.Type != gojq.TermTypeIndex {
 		return nil, false
 	}
+
 	path = slices.Clone(input)
-	suffixes := q.Term.SuffixList
-	if q.Term.Index != nil {
-		suffixes = append([]*gojq.Suffix{{Index: q.Term.Index}}, suffixes...)
+	suffixes := t.SuffixList
+	if t.Index != nil {
+		suffixes = append([]*gojq.Suffix{{Index: t.Index}}, suffixes...)
 	}
 	for _, s := range suffixes {
 		name, ok := fieldNameOf(s.Index)
@@ -103,11 +128,11 @@ func fieldNameOf(i *gojq.Index) (string, bool) {
 // isCall reports whether q is nothing but a call of the function with that name and number of
 // arguments.
 func isCall(q *gojq.Query, name string, args int) bool {
-	if q == nil || q.Term == nil || len(q.FuncDefs) > 0 {
+	t := bareTerm(q)
+	if t == nil || t.Type != gojq.TermTypeFunc {
 		return false
 	}
-	t := q.Term
-	return t.Type == gojq.TermTypeFunc && len(t.SuffixList) == 0 && t.Func.Name == name && len(t.Func.Args) == args
+	return t.Func.Name == name && len(t.Func.Args) == args
 }
 
 // literalString returns the value of q, and whether q is nothing but a string literal.
@@ -120,10 +145,11 @@ func literalString(q *gojq.Query) (string, bool) {
 // literalOf returns the value of q, and whether q is nothing but a literal null, boolean, number or
 // string.
 func literalOf(q *gojq.Query) (v any, ok bool) {
-	if q == nil || q.Term == nil || len(q.FuncDefs)+len(q.Term.SuffixList) > 0 {
+	t := bareTerm(q)
+	if t == nil {
 		return nil, false
 	}
-	switch t := q.Term; t.Type {
+	switch t.Type {
 	case gojq.TermTypeNull:
 		return nil, true
 	case gojq.TermTypeFalse, gojq.TermTypeTrue:
@@ -134,7 +160,8 @@ func literalOf(q *gojq.Query) (v any, ok bool) {
 		return t.Str.Str, t.Str.Queries == nil
 	case gojq.TermTypeUnary:
 		inner := t.Unary.Term
-		return parseNumber("-" + inner.Number), t.Unary.Op == gojq.OpSub && inner.Type == gojq.TermTypeNumber && len(inner.SuffixList) == 0
+		isBareNumber := inner.Type == gojq.TermTypeNumber && len(inner.SuffixList) == 0
+		return parseNumber("-" + inner.Number), t.Unary.Op == gojq.OpSub && isBareNumber
 	}
 	return nil, false
 }
