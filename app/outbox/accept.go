@@ -29,6 +29,7 @@ func (s *Service) Accept(ctx context.Context, workspaceID, sessionID, userID, cl
 	if err := a.Check(); err != nil {
 		return nil, err
 	}
+
 	call := &acceptCall{Acceptance: a, digest: a.Digest()}
 	err := s.commitAccept(ctx, call)
 	entry := call.entry
@@ -39,10 +40,15 @@ func (s *Service) Accept(ctx context.Context, workspaceID, sessionID, userID, cl
 		return nil, duplicate
 	case errors.Is(err, ErrCapped):
 		return nil, ErrCapped
-	case entry.ID != "" && mayBeStored(err) && s.laneHasEntry(ctx, entry.Lane(), func(e Entry) bool { return e.ID == entry.ID }):
-	default:
+	case entry.ID == "" || !mayBeStored(err):
 		return nil, err
+	default: // the commit has failed, but the entry is accepted if it was stored all the same
+		isEntry := func(e Entry) bool { return e.ID == entry.ID }
+		if !s.laneHasEntry(ctx, entry.Lane(), isEntry) {
+			return nil, err
+		}
 	}
+
 	s.notifyWorkers(entry.Lane())
 	s.log.Debug("accepted", "entry", entry.ID, "workspace", workspaceID, "session", sessionID)
 	return &entry, nil

@@ -80,7 +80,10 @@ func (j *job) send(ctx context.Context) error {
 	err := j.s.runCallback(ctx, callback{"the deliverer", j.lane}, func() error {
 		return delivery.Classify(j.route.Deliverer.Deliver(ctx, send))
 	}, j.recordLateSuccess)
-	if cause := context.Cause(ctx); err != nil && (errors.Is(cause, errStopped) || errors.Is(cause, errLeaseExpired) || errors.Is(cause, ErrLeaseLost)) {
+
+	cause := context.Cause(ctx)
+	cancelledByWorker := errors.Is(cause, errStopped) || errors.Is(cause, errLeaseExpired) || errors.Is(cause, ErrLeaseLost)
+	if err != nil && cancelledByWorker {
 		err = fmt.Errorf("%w: %w", cause, err)
 	}
 	if outcome, _ := outbox.OutcomeOf(err); ctx.Err() != nil && outcome == outbox.Definitive {

@@ -32,13 +32,13 @@ func (j *job) renewLease(onLost, onExpired context.CancelCauseFunc) (stop func()
 			case <-tick.C:
 			}
 			started := j.s.clock.Elapsed()
-			stopped, err := j.s.store.Renew(ctx, storage.LaneLease{Lane: j.lane, Lease: j.lease}, j.s.now().Add(j.s.config.LeaseTTL))
+			renewed, err := j.s.store.Renew(ctx, storage.LaneLease{Lane: j.lane, Lease: j.lease}, j.s.now().Add(j.s.config.LeaseTTL))
 			switch {
 			case ctx.Err() != nil:
 				return
 			case err != nil:
 				j.s.log.Warn("a lease could not be renewed", "workspace", j.lane.Workspace, "session", j.lane.Session, "err", err)
-			case !stopped:
+			case !renewed:
 				onLost(ErrLeaseLost)
 				return
 			default:

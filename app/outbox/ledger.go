@@ -63,7 +63,8 @@ func (s *Service) queryAttempt(ctx context.Context, route Route, e Entry, attemp
 		s.log.Warn("the ledger could not be asked", "entry", e.ID, "attempt", attempt, "err", err)
 		return outbox.Answer{Failed: true}
 	}
-	if a.State = state; !a.Known() {
+	a.State = state
+	if !a.Known() {
 		s.log.Warn("the ledger returned an unknown state", "entry", e.ID, "attempt", attempt, "state", a.State)
 	}
 	return a

@@ -42,8 +42,10 @@ func (j *job) recordOutcome(ctx context.Context, event func(*outbox.Ledger) outb
 	timeout := j.s.config.BookkeepingTimeout
 	endWrite := sync.OnceFunc(j.slot.beginWrite())
 	defer func() { endWrite() }()
+
 	for pause := firstRetryPause; ; {
-		lastTry := ctx.Err() != nil || j.callerCtx != nil && j.callerCtx.Err() != nil
+		callerGone := j.callerCtx != nil && j.callerCtx.Err() != nil
+		lastTry := ctx.Err() != nil || callerGone
 		result, err := j.commitEvent(ctx, timeout, event, ledger)
 		switch {
 		case err == nil && result.needsLedger != nil:
@@ -60,12 +62,13 @@ func (j *job) recordOutcome(ctx context.Context, event func(*outbox.Ledger) outb
 			j.s.runHookIfDelivered(ctx, result, maybeCommitted, j.entry.ID)
 			return result
 		}
+
 		maybeCommitted = maybeCommitted || mayBeStored(err)
 		j.s.log.Warn("an outcome could not be stored", "entry", j.entry.ID, "err", err)
 		if lastTry {
 			return eventResult{}
 		}
-		if j.slot != nil {
+		if inWorker := j.slot != nil; inWorker {
 			timeout = max(timeout, min(2*timeout, maxStoreTimeout))
 		}
 		j.sleep(ctx, pause)
@@ -132,7 +135,8 @@ func (j *job) applyAndRelease(w storage.LaneWriter, event func(*outbox.Ledger) o
 	switch {
 	case event == nil:
 	case holdsLease || j.action == outbox.StartSend:
-		if result, err = j.s.applyEvent(w, j.route, j.entry.ID, event(ledger), true); err != nil || result.needsLedger != nil {
+		result, err = j.s.applyEvent(w, j.route, j.entry.ID, event(ledger), true)
+		if err != nil || result.needsLedger != nil {
 			return result, err
 		}
 	default: // without a lease, a verdict does not count
@@ -171,6 +175,7 @@ func (s *Service) applyEvent(w storage.LaneWriter, route Route, id string, event
 	case effect != outbox.Finish:
 		return eventResult{stored: true, entry: next}, w.Put(next)
 	}
+
 	record := storage.DeliveredRecord{Entry: entry, At: now, HookDone: byWorker && s.onDelivered == nil}
 	if s.onDelivered != nil {
 		record.HookOwner, record.HookUntil, record.HookRuns = s.owner, now.Add(s.config.HookLength()), 1

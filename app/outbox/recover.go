@@ -35,7 +35,8 @@ func (s *Service) awaitTakeoverDelay(ctx context.Context, routes []Route, includ
 	var leases []storage.LaneLease
 	var hasExpiredClaim bool
 	err := s.store.ViewOutbox(ctx, func(r storage.OutboxReader) (err error) {
-		if leases, err = r.Leases(); err == nil && includeHooks {
+		leases, err = r.Leases()
+		if err == nil && includeHooks {
 			_, hasExpiredClaim, err = s.runnableHooks(r, routes, s.now())
 		}
 		return err
@@ -43,11 +44,13 @@ func (s *Service) awaitTakeoverDelay(ctx context.Context, routes []Route, includ
 	if err != nil {
 		return err
 	}
+
 	free := s.observeLeases(leases)
 	now := s.now()
 	var longest time.Duration
 	for _, l := range leases {
-		if _, ok := s.findRoute(routes, l.Lane.Workspace); ok && l.Expired(now) && !slices.Contains(free, l.Lane) {
+		_, routed := s.findRoute(routes, l.Lane.Workspace)
+		if routed && l.Expired(now) && !slices.Contains(free, l.Lane) {
 			longest = max(longest, s.config.TakeoverDelay(l.Lease))
 		}
 	}
@@ -57,6 +60,7 @@ func (s *Service) awaitTakeoverDelay(ctx context.Context, routes []Route, includ
 	if longest == 0 {
 		return nil
 	}
+
 	timer := time.NewTimer(longest)
 	defer timer.Stop()
 	select {

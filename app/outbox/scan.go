@@ -1,6 +1,7 @@
 package outbox
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -49,46 +50,68 @@ func (w *worker) queueDueLanes(r storage.OutboxReader, orphaned []outbox.Lane, n
 	if err != nil {
 		return nil, err
 	}
-	var lanes, overShare []outbox.Lane
-	more := false
-	admit := func(lane outbox.Lane) bool {
-		switch {
-		case !w.overShare(lane) && len(lanes) < maxQueue:
-			lanes = append(lanes, lane)
-		case len(lanes) == maxQueue:
-			more = true
-			return false
-		case len(overShare) < maxQueue:
-			overShare = append(overShare, lane)
-		default:
-			more = true
-		}
-		return true
+	var waiting laneCandidates
+	err = w.collectDueLanes(r, orphaned, parked, now, &waiting)
+	w.replaceQueue(append(waiting.withinShare, waiting.overShare...), waiting.more)
+	found, _ = w.dequeue()
+	return found, err
+}
+
+// laneCandidates collects the lanes that a scan finds, in the order in which they are to be served.
+type laneCandidates struct {
+	withinShare []outbox.Lane // at most maxQueue
+	overShare   []outbox.Lane // at most maxQueue; their workspace or route uses its whole share
+	more        bool          // a lane was left out
+}
+
+// add adds a lane if there is room for it, and reports whether the scan should go on. It goes on
+// past any number of lanes that are over their share, so that those cannot hide the others.
+func (c *laneCandidates) add(lane outbox.Lane, overShare bool) bool {
+	switch {
+	case len(c.withinShare) == maxQueue:
+		c.more = true
+		return false
+	case !overShare:
+		c.withinShare = append(c.withinShare, lane)
+	case len(c.overShare) < maxQueue:
+		c.overShare = append(c.overShare, lane)
+	default:
+		c.more = true
 	}
-	defer func() {
-		w.replaceQueue(append(lanes, overShare...), more)
-		found, _ = w.dequeue()
-	}()
+	return true
+}
+
+// collectDueLanes adds the orphaned lanes and then the due ones to found, until that is full. It
+// skips lanes for which the worker cannot start a job.
+func (w *worker) collectDueLanes(
+	r storage.OutboxReader, orphaned []outbox.Lane, parked map[string]bool, now time.Time, found *laneCandidates,
+) error {
 	for _, lane := range orphaned {
-		if _, ok := w.routeIfEligible(lane); ok && !admit(lane) {
-			return nil, nil
+		if _, ok := w.routeIfEligible(lane); !ok {
+			continue
+		}
+		if !found.add(lane, w.overShare(lane)) {
+			return nil
 		}
 	}
-	dueErr := w.forEachDueLane(r, parked, now, func(due storage.DueLane) bool {
+
+	var readErr error
+	err := w.forEachDueLane(r, parked, now, func(due storage.DueLane) bool {
 		route, ok := w.routeIfEligible(due.Lane)
 		if !ok || route.Deliverer == nil {
 			return true
 		}
-		var idle bool
-		if idle, err = w.s.laneBlocked(r, due.Lane, route, parked, now); err != nil || idle {
-			return err == nil
+		blocked, err := w.s.laneBlocked(r, due.Lane, route, parked, now)
+		if err != nil {
+			readErr = err
+			return false
 		}
-		return admit(due.Lane)
+		if blocked {
+			return true
+		}
+		return found.add(due.Lane, w.overShare(due.Lane))
 	})
-	if err == nil {
-		err = dueErr
-	}
-	return nil, err
+	return cmp.Or(readErr, err)
 }
 
 // forEachDueLane calls yield for each due lane, until it returns false. If the store supports it,
@@ -147,7 +170,10 @@ func (s *Service) runnableHooks(r storage.OutboxReader, routes []Route, now time
 	before := s.hookObservations
 	s.mu.Unlock()
 	elapsed := s.clock.Elapsed()
-	soon, beyond := now.Add(s.config.HookTakeoverDelay()), now.Add(s.config.LongestHookDelay()) // claims are observed before they expire
+	soon := now.Add(s.config.HookTakeoverDelay()) // claims are observed before they expire
+	beyond := now.Add(s.config.LongestHookDelay())
+
+	// Hooks that cannot run here may fill a page, so the page grows until it has one that can.
 	for limit := maxHooksPerTick; ; limit *= 2 {
 		records, err := r.DueHooks(soon, beyond, limit)
 		if err != nil {
@@ -163,8 +189,9 @@ func (s *Service) runnableHooks(r storage.OutboxReader, routes []Route, now time
 			seen[record.Entry.ID] = observation
 			if ok {
 				runnable = append(runnable, record)
+			} else if s.config.HookDue(record.HookOwner, record.HookUntil, now) {
+				hasExpiredClaim = true
 			}
-			hasExpiredClaim = hasExpiredClaim || !ok && s.config.HookDue(record.HookOwner, record.HookUntil, now)
 		}
 		if len(runnable) > 0 || len(records) < limit {
 			s.mu.Lock()

@@ -43,10 +43,18 @@ func (s *Service) takeLane(ctx context.Context, lane outbox.Lane, route Route) (
 		return nil, 0, nil
 	case err == nil:
 		return j, recovered, nil
-	case j != nil && j.action == outbox.StartSend && mayBeStored(err) && s.laneHasEntry(ctx, lane, j.isSending):
-		return j, recovered, nil
 	}
-	return nil, 0, err
+
+	// If the failed commit has staged a send after all, go on with it. Otherwise a send that never
+	// began would have to be verified.
+	stagedSend := j != nil && j.action == outbox.StartSend
+	if !stagedSend || !mayBeStored(err) {
+		return nil, 0, err
+	}
+	if !s.laneHasEntry(ctx, lane, j.isSending) {
+		return nil, 0, err
+	}
+	return j, recovered, nil
 }
 
 // isSending reports whether e is the job's entry, stored as being sent by this job.
@@ -126,9 +134,20 @@ func (s *Service) stageNextJob(w storage.LaneWriter, lane outbox.Lane, route Rou
 	if err != nil || action == outbox.Rest {
 		return nil, err
 	}
-	j := &job{s: s, route: route, lane: lane, entry: entry, action: action, newAttempt: entry.Status == StatusPending, stopRenewing: func() {}}
-	j.lease = outbox.Lease{Token: newToken(), Owner: s.owner, Acquired: now, Until: now.Add(s.config.LeaseTTL), Length: s.config.LeaseTTL, EntryID: entry.ID}
-	if reporter, ok := route.Deliverer.(delivery.RunningReporter); ok && entry.Unknown && entry.Deliverer == reporter.Kind() {
+
+	j := &job{
+		s: s, route: route, lane: lane, entry: entry, action: action,
+		newAttempt: entry.Status == StatusPending, stopRenewing: func() {},
+	}
+	j.lease = outbox.Lease{
+		Token: newToken(), Owner: s.owner, EntryID: entry.ID,
+		Acquired: now, Until: now.Add(s.config.LeaseTTL), Length: s.config.LeaseTTL,
+	}
+
+	// Even a receiver that ignores duplicates gets no resend while the last send is still running,
+	// or if that went to another receiver.
+	reporter, canReport := route.Deliverer.(delivery.RunningReporter)
+	if canReport && entry.Unknown && entry.Deliverer == reporter.Kind() {
 		j.priorSendRunning = reporter.Running(entry)
 	}
 	if j.receiverChanged, err = receiverChanged(w, route, entry); err != nil {
@@ -137,6 +156,7 @@ func (s *Service) stageNextJob(w storage.LaneWriter, lane outbox.Lane, route Rou
 	if j.priorSendRunning || j.receiverChanged {
 		j.action = outbox.Verify
 	}
+
 	if j.action == outbox.StartSend {
 		if err := j.stageSend(w, policy, now); err != nil {
 			return nil, err

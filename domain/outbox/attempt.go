@@ -7,7 +7,7 @@ package outbox
 // last number belongs to such a transient failure, and is used again.
 func (e Entry) withNextAttemptNo() Entry {
 	switch {
-	case e.AttemptNo > e.FailedNo:
+	case e.AttemptNo > e.FailedNo: // the last number is not used up
 	case e.AttemptNo > 0 && e.Attempts == 0 && e.TransientFails > 0:
 		e.FailedNo--
 	default:

@@ -49,7 +49,11 @@ func (p Policy) Choose(entries []Entry, order Order, now time.Time) (Entry, Acti
 // again. An entry from a restored backup is sent anyway if there is neither a verifier nor a
 // ledger, because a person has chosen to unpark it.
 func (p Policy) mustVerifyFirst(e Entry) bool {
-	return e.inDoubt() && !p.canResendUnverified(e) && (p.Verifiable || p.Ledgered || !e.fromBackup())
+	if !e.inDoubt() || p.canResendUnverified(e) {
+		return false
+	}
+	canCheck := p.Verifiable || p.Ledgered
+	return canCheck || !e.fromBackup()
 }
 
 // canResendUnverified reports whether an entry with an unknown outcome may simply be sent again,

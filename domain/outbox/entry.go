@@ -125,8 +125,9 @@ func (e Entry) Check() error {
 			return fmt.Errorf("parked from unknown status %q", e.ParkedFrom)
 		}
 	}
+	hasNegativeCount := min(e.Attempts, e.VerifyAttempts, e.TransientFails, e.FailedNo) < 0
 	switch {
-	case e.Attempts < 0 || e.VerifyAttempts < 0 || e.TransientFails < 0 || e.FailedNo < 0 || e.AttemptNo < e.FailedNo:
+	case hasNegativeCount || e.AttemptNo < e.FailedNo:
 		return fmt.Errorf("impossible counts")
 	case len(e.Model) > 0 && !json.Valid(e.Model):
 		return fmt.Errorf("the model is not JSON")

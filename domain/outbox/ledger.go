@@ -33,7 +33,10 @@ func (a Answer) state() string {
 
 // Known reports whether the query succeeded, and the state is empty or one of the LedgerState
 // constants.
-func (a Answer) Known() bool { return a.noRecord() || a.undecided() || a.rejected() || a.admitted() }
+func (a Answer) Known() bool { return a.notDelivered() || a.undecided() || a.admitted() }
+
+// notDelivered reports whether the receiver certainly does not have the attempt.
+func (a Answer) notDelivered() bool { return a.noRecord() || a.rejected() }
 
 // admitted reports whether the receiver has accepted the attempt.
 func (a Answer) admitted() bool {
@@ -53,6 +56,9 @@ func (a Answer) rejected() bool  { return !a.Failed && a.state() == LedgerStateF
 func (l Ledger) admitted() bool {
 	return l.Last.admitted() || !l.Last.Failed && l.Next.admitted()
 }
+
+// notDelivered reports whether the receiver certainly has neither of the two attempts.
+func (l Ledger) notDelivered() bool { return l.Last.notDelivered() && l.Next.notDelivered() }
 
 // undecided reports whether the receiver is still deciding about one of the two attempts.
 func (l Ledger) undecided() bool { return l.Last.undecided() || l.Next.undecided() }

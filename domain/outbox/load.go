@@ -29,7 +29,8 @@ func (l *Load) Add(workspace, route string, n int) {
 }
 
 func addCount(counts map[string]int, key string, n int) {
-	if counts[key] += n; counts[key] == 0 {
+	counts[key] += n
+	if counts[key] == 0 {
 		delete(counts, key)
 	}
 }

@@ -20,17 +20,14 @@ func (p Policy) onUnparked(e Entry) (Entry, Effect, error) {
 		return e, Store, WrongState
 	}
 	from := e.ParkedFrom
-	e.Status, e.Reason, e.ParkedFrom, e.ParkedError = from, "", "", ""
+	e.Status, e.Reason = from, ""
+	e.ParkedFrom, e.ParkedError = "", ""
+
 	switch from {
 	case StatusPending:
 		setStage(&e, StatusPending, time.Time{})
 	case StatusError: // parking has overwritten the reason, so it is derived from the counts
-		e.Reason = ReasonFailed
-		if e.Unknown {
-			e.Reason = ReasonUnverifiable
-		} else if e.Attempts > 0 && e.Attempts < p.Config.MaxAttempts && e.TransientFails < p.Config.MaxTransientFailures {
-			e.Reason = ReasonRefused // no limit was reached, and a sweep must leave it alone
-		}
+		e.Reason = p.inferErrorReason(e)
 	default:
 		if e.Sending() { // the send is still running, so keep its token and wait for its result
 			e.Status = StatusVerifying
@@ -42,4 +39,16 @@ func (p Policy) onUnparked(e Entry) (Entry, Effect, error) {
 		setStage(&e, StatusVerifying, time.Time{})
 	}
 	return e, Store, nil
+}
+
+// inferErrorReason returns why an entry must have gone to error, judging by its counts.
+func (p Policy) inferErrorReason(e Entry) string {
+	reachedLimit := e.Attempts >= p.Config.MaxAttempts || e.TransientFails >= p.Config.MaxTransientFailures
+	switch {
+	case e.Unknown:
+		return ReasonUnverifiable
+	case e.Attempts > 0 && !reachedLimit:
+		return ReasonRefused // a sweep must not resume it
+	}
+	return ReasonFailed
 }

@@ -8,14 +8,14 @@ func (p Policy) onRetried(e Entry, ev Retried) (Entry, Effect, error) {
 	if e.Status != StatusError {
 		return e, Store, WrongState
 	}
-	resolvable := p.Verifiable || p.Idempotent
-	if e.Unknown && !ev.Resend && !resolvable && ev.Ask {
+	mustResolve := e.Unknown && !ev.Resend
+	if mustResolve && !p.canResolveUnknown() && ev.Ask {
 		return e, Store, NeedsConfirmation
 	}
-	verify := e.Unknown && !ev.Resend && resolvable
+
 	e.Attempts, e.VerifyAttempts, e.TransientFails = 0, 0, 0
 	e.LastError, e.Reason = "", ""
-	if verify {
+	if mustResolve && p.canResolveUnknown() {
 		setStage(&e, StatusVerifying, time.Time{})
 		return e, Store, nil
 	}
@@ -26,10 +26,14 @@ func (p Policy) onRetried(e Entry, ev Retried) (Entry, Effect, error) {
 	return e, Store, nil
 }
 
+// canResolveUnknown reports whether an unknown outcome can be resolved without the risk of a
+// duplicate: by a verifier, or by a resend to a receiver that ignores duplicates.
+func (p Policy) canResolveUnknown() bool { return p.Verifiable || p.Idempotent }
+
 // onReached restarts the verification of an entry in error with an unknown outcome, now that its
 // receiver is reachable again.
 func (p Policy) onReached(e Entry) (Entry, Effect, error) {
-	if e.Status != StatusError || !e.Unknown || !p.Verifiable && !p.Idempotent {
+	if e.Status != StatusError || !e.Unknown || !p.canResolveUnknown() {
 		return e, Store, WrongState
 	}
 	e.VerifyAttempts, e.Reason = 0, ""
@@ -53,7 +57,7 @@ func (p Policy) checkRestoredByLedger(e Entry, ledger *Ledger, now time.Time) (E
 		return e, Probe, nil
 	case ledger.admitted():
 		return e, Finish, nil
-	case (ledger.Last.noRecord() || ledger.Last.rejected()) && (ledger.Next.noRecord() || ledger.Next.rejected()):
+	case ledger.notDelivered():
 		return e.asNeverSent(), Store, nil
 	}
 	return p.countInconclusive(e, e, PriorDelay, ledger, now) // the receiver is still deciding, or the ledger could not be asked
@@ -71,7 +75,7 @@ func (p Policy) onSwept(e Entry, ledger Ledger) (Entry, Effect, error) {
 		return e, Finish, nil
 	case e.Reason == ReasonRefused:
 		return e, Store, WrongState
-	case e.Unknown, !ledger.Last.rejected() && !ledger.Last.noRecord(), !ledger.Next.rejected() && !ledger.Next.noRecord():
+	case e.Unknown || !ledger.notDelivered():
 		return e, Store, WrongState // the ledger could not be asked, the receiver is still deciding, or the state is unknown
 	case ledger.Next.rejected():
 		e.Attempts++

@@ -77,8 +77,11 @@ func (p Policy) onStageOut(e Entry, ev StageOut, now time.Time) (Entry, Effect, 
 // onSettled records the outcome of a send. The result of a send that has lost its lease is refused
 // as Late, unless it is a success that resolves an unknown outcome.
 func (p Policy) onSettled(e Entry, ev Settled, now time.Time) (Entry, Effect, error) {
-	if e.SendToken == "" || e.SendToken != ev.Token || e.AttemptNo != ev.AttemptNo {
-		if ev.Outcome == Delivered && e.AttemptNo == ev.AttemptNo && (e.Unknown || e.Stage() == StatusVerifying) {
+	sameAttempt := e.AttemptNo == ev.AttemptNo
+	sendIsCurrent := sameAttempt && e.SendToken != "" && e.SendToken == ev.Token
+	if !sendIsCurrent {
+		outcomeUnknown := e.Unknown || e.Stage() == StatusVerifying
+		if ev.Outcome == Delivered && sameAttempt && outcomeUnknown {
 			return e, Finish, nil
 		}
 		return e, Store, Late
@@ -86,6 +89,7 @@ func (p Policy) onSettled(e Entry, ev Settled, now time.Time) (Entry, Effect, er
 	if ev.Outcome == Delivered {
 		return e, Finish, nil
 	}
+
 	before := e
 	e.LastError = clipError(ev.Err)
 	if ev.Outcome == PriorPending {
@@ -229,6 +233,7 @@ func (p Policy) onVerified(e Entry, ev Verified, now time.Time) (Entry, Effect, 
 	if ev.Moved && (ev.NoVerifier || ev.Verdict == VerdictAbsent) {
 		ev.Verdict, e.LastError = VerdictInconclusive, receiverChangedText
 	}
+
 	before := e
 	switch {
 	case ev.NoVerifier && e.fromBackup():
