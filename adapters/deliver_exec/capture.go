@@ -49,7 +49,8 @@ func secretValues() (values [][]byte, longest int) {
 		if !isSecretName(strings.ToUpper(name)) || len(value) < shortest {
 			continue
 		}
-		values, longest = append(values, []byte(value)), max(longest, len(value))
+		values = append(values, []byte(value))
+		longest = max(longest, len(value))
 	}
 	return values, longest
 }

@@ -55,12 +55,15 @@ func startProcess(ctx context.Context, words command, env []string, stdout io.Wr
 	secrets, longest := secretValues()
 	p := &process{timeouts: l, secrets: secrets, stderr: tailBuffer{limit: maxQuote + longest}}
 	cmd := exec.CommandContext(ctx, words[0], words[1:]...)
-	cmd.Env, cmd.SysProcAttr, cmd.WaitDelay = env, processAttributes(), l.killAfter
+	cmd.Env = env
+	cmd.SysProcAttr = processAttributes()
+	cmd.WaitDelay = l.killAfter
 	cmd.Cancel = func() error {
 		p.cancelled = true
 		return terminate(cmd.Process)
 	}
 	p.cmd = cmd
+
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		return nil, err
@@ -79,8 +82,10 @@ func startProcess(ctx context.Context, words command, env []string, stdout io.Wr
 			p.drain(0)
 			return nil, errors.Join(err, stdin.Close())
 		}
-		cmd.Stdout, writers = outW, append(writers, outW)
+		cmd.Stdout = outW
+		writers = append(writers, outW)
 	}
+
 	runtime.LockOSThread()
 	err = cmd.Start()
 	closeAll(writers...)

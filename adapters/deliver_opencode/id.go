@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync"
 	"time"
+	"unicode"
 
 	"github.com/tundish-go/tundish/domain/outbox"
 )
@@ -54,7 +55,7 @@ func messageID(n uint64, entryID string) string {
 // All message ids of the entry end with them.
 func entrySuffix(entryID string) string {
 	plain := strings.Map(func(r rune) rune {
-		if r >= '0' && r <= '9' || r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' {
+		if r <= unicode.MaxASCII && (unicode.IsLetter(r) || unicode.IsDigit(r)) {
 			return r
 		}
 		return -1

@@ -71,7 +71,8 @@ func findTooDeep(raw []byte, maxDepth int) int {
 		case '"':
 			i = stringEnd(raw, i)
 		case '[', '{':
-			if depth++; depth > maxDepth {
+			depth++
+			if depth > maxDepth {
 				return i
 			}
 		case ']', '}':

@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"strings"
 	"syscall"
+	"unicode"
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
@@ -160,7 +161,9 @@ func resolvePath(text, file string, home func() (string, error)) (string, error)
 // database (CFG-3).
 func Unexpanded(path string) error {
 	for i, part := range strings.Split(filepath.ToSlash(path), "/") {
-		if startsWithShellVariable(part) || i == 0 && len(part) > 1 && part[0] == '~' && part != path {
+		isTildeName := len(part) > 1 && part[0] == '~'
+		isUsersHome := isTildeName && i == 0 && part != path // ~ann/…, but not a file named ~ann
+		if startsWithShellVariable(part) || isUsersHome {
 			return fmt.Errorf("%s is not expanded; write the folder's own path, or ~/ for your home folder", part)
 		}
 	}
@@ -173,5 +176,6 @@ func startsWithShellVariable(name string) bool {
 		return false
 	}
 	c := name[1]
-	return c == '{' || c == '_' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z'
+	isLetter := c <= unicode.MaxASCII && unicode.IsLetter(rune(c))
+	return c == '{' || c == '_' || isLetter
 }

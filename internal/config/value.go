@@ -37,10 +37,12 @@ func parseDocument(file string, text []byte) (value, error) {
 		return root, root.errorf("%w", err)
 	}
 	for line := range bytes.Lines(text) {
-		if root.line++; !utf8.Valid(line) {
+		root.line++
+		if !utf8.Valid(line) {
 			return root, root.errorf("the text is not UTF-8; save the file as UTF-8")
 		}
 	}
+
 	root.line = 0
 	decoder := yaml.NewDecoder(bytes.NewReader(text))
 	var first, second yaml.Node
@@ -55,6 +57,8 @@ func parseDocument(file string, text []byte) (value, error) {
 	if errors.Is(err, io.EOF) {
 		return root, nil
 	}
+
+	// The YAML parser has the line only in the text of its error.
 	reason := strings.TrimPrefix(err.Error(), "yaml: ")
 	root.line = 0
 	if n, _ := fmt.Sscanf(reason, "line %d:", &root.line); n == 1 {

@@ -31,7 +31,9 @@ func (w *Watch) readTrust(v value) error {
 	w.Trust = []string{}
 	for _, node := range v.node.Content {
 		login := strings.TrimPrefix(node.Value, "@")
-		if entry := (value{node: node}); node.Kind != yaml.ScalarNode || entry.isNull() || login == "" || strings.ContainsAny(login, "*/@, ") {
+		entry := value{node: node}
+		isText := node.Kind == yaml.ScalarNode && !entry.isNull()
+		if !isText || login == "" || strings.ContainsAny(login, "*/@, ") {
 			return v.errorf("%s is not a login; name each user or app, without teams or patterns", entry.describe())
 		}
 		w.Trust = append(w.Trust, login)
@@ -64,10 +66,12 @@ func checkAPIAddress(address string) string {
 	if name, hasPort := strings.CutSuffix(strings.TrimRight(host, "0123456789"), ":"); hasPort {
 		host = name
 	}
+	isHTTP := scheme == "https" || scheme == "http"
+	isLoopback := host == "127.0.0.1" || host == "localhost" || host == "[::1]"
 	switch {
-	case scheme != "https" && scheme != "http", host == "", strings.ContainsAny(rest, `@?#\ `):
+	case !isHTTP, host == "", strings.ContainsAny(rest, `@?#\ `):
 		return "this is not the address of an API; write one such as https://git.example.com/api/v3, without a user or a query"
-	case scheme == "http" && host != "127.0.0.1" && host != "localhost" && host != "[::1]":
+	case scheme == "http" && !isLoopback:
 		return "http would send the token to " + host + " unencrypted; use https, or 127.0.0.1"
 	}
 	return ""
@@ -80,8 +84,13 @@ func WithTrust(text []byte, logins []string) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	lines, watch := slices.Collect(strings.Lines(string(text))), root.child("watch")
-	at, indent, added := len(lines), "  ", "watch:\n"
+
+	// The list goes right below the key watch, or with that key at the end of the file.
+	lines := slices.Collect(strings.Lines(string(text)))
+	watch := root.child("watch")
+	at := len(lines)
+	indent := "  "
+	added := "watch:\n"
 	if root.node == nil {
 		added = "format: 1\nwatch:\n"
 	} else if watch.node != nil {
@@ -90,6 +99,7 @@ func WithTrust(text []byte, logins []string) ([]byte, error) {
 			indent = strings.Repeat(" ", watch.node.Content[0].Column-1)
 		}
 	}
+
 	if at > 0 && !strings.HasSuffix(lines[at-1], "\n") {
 		added = "\n" + added
 	}
@@ -101,7 +111,10 @@ func WithTrust(text []byte, logins []string) ([]byte, error) {
 		added = strings.ReplaceAll(added, "\n", "\r\n")
 	}
 	text = []byte(strings.Join(slices.Insert(lines, at, added), ""))
-	if c, err := parse("", text, 0o600, func() (string, error) { return "/", nil }); err != nil || !slices.Equal(c.Watch.Trust, logins) {
+
+	// In an unusual layout, such as "watch: {}", the added lines are invalid or mean something else.
+	c, err := parse("", text, 0o600, func() (string, error) { return "/", nil })
+	if err != nil || !slices.Equal(c.Watch.Trust, logins) {
 		return nil, errors.New("the form of the file allows no lines to be added")
 	}
 	return text, nil

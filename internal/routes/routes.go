@@ -85,20 +85,22 @@ func (m *Maker) buildRoute(r config.Route) (route outbox.Route, err error) {
 		return route, keyError{"deliver", err}
 	}
 	route.Idempotent = route.Idempotent || receiver.form == FormInbox
-	by := receiver
+
+	verifier := receiver
 	if r.Verify != "" {
-		by, err = m.parseAndRecord("verifier", r.Verify, verifierForms()...)
+		verifier, err = m.parseAndRecord("verifier", r.Verify, verifierForms()...)
 	}
 	if err == nil && (r.Verify != "" || receiver.form == FormOpencode) {
-		route.Verifier, err = m.Verifier(by.form, by.rest, route.Deliverer.Kind())
+		route.Verifier, err = m.Verifier(verifier.form, verifier.rest, route.Deliverer.Kind())
 	}
 	if err != nil {
 		return route, keyError{"verify", err}
 	}
+
 	if r.Ledger != "" {
-		by, err := m.parseAndRecord("ledger", r.Ledger, FormExec)
+		ledger, err := m.parseAndRecord("ledger", r.Ledger, FormExec)
 		if err == nil {
-			route.Ledger, err = m.Ledger(by.rest)
+			route.Ledger, err = m.Ledger(ledger.rest)
 		}
 		if err != nil {
 			return route, keyError{"ledger", err}

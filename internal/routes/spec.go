@@ -15,7 +15,7 @@ type spec struct{ form, rest string }
 // as "verifier".
 func parseSpec(what, text string, forms ...string) (spec, error) {
 	for _, form := range forms {
-		if form == FormHTTP && (strings.HasPrefix(text, "http://") || strings.HasPrefix(text, "https://")) {
+		if form == FormHTTP && isHTTPURL(text) {
 			return spec{form, text}, nil
 		}
 		rest, ok := strings.CutPrefix(text, form+":")
@@ -30,7 +30,7 @@ func parseSpec(what, text string, forms ...string) (spec, error) {
 				return spec{}, err
 			}
 		}
-		if form == FormOpencode && !strings.HasPrefix(strings.ToLower(rest), "http://") && !strings.HasPrefix(strings.ToLower(rest), "https://") {
+		if form == FormOpencode && !isHTTPURL(strings.ToLower(rest)) {
 			return spec{}, &domain.Error{
 				Code: domain.Invalid, Text: fmt.Sprintf("%q has no server address", redact(text)),
 				Remedy: "write opencode:http://HOST:PORT or opencode:https://HOST",
@@ -39,6 +39,10 @@ func parseSpec(what, text string, forms ...string) (spec, error) {
 		return spec{form, rest}, nil
 	}
 	return spec{}, &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf("%q is not a valid %s", redact(text), what), Remedy: "use " + listForms(forms)}
+}
+
+func isHTTPURL(text string) bool {
+	return strings.HasPrefix(text, "http://") || strings.HasPrefix(text, "https://")
 }
 
 // redact returns the part of an invalid SPEC that a message may show: an address up to

@@ -44,6 +44,7 @@ func (d Dialer) Do(request *http.Request, beforeSend func() error) (*http.Respon
 	if ctx.Err() != nil {
 		return nil, &UnsentError{errors.Join(context.Cause(ctx), conn.Close())}
 	}
+
 	useConn := func(context.Context, string, string) (net.Conn, error) { return conn, nil }
 	transport := &http.Transport{
 		DialContext: useConn, DialTLSContext: useConn,
@@ -68,7 +69,10 @@ func (d Dialer) dial(ctx context.Context, request *http.Request) (*trackedConn, 
 	defer cancel()
 	port := request.URL.Port()
 	if port == "" {
-		port = map[bool]string{false: "80", true: "443"}[request.URL.Scheme == "https"]
+		port = "80"
+		if request.URL.Scheme == "https" {
+			port = "443"
+		}
 	}
 	address := net.JoinHostPort(request.URL.Hostname(), port)
 	var conn net.Conn

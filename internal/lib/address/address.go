@@ -19,10 +19,9 @@ const exampleAddress = "postgres://HOST/DATABASE?schema=NAME"
 // Is reports whether text is an address, such as postgres://db/mail, and not a path. A scheme of
 // one letter does not count, because that is a Windows drive.
 func Is(text string) bool {
-	kind, _, ok := strings.Cut(text, "://")
-	return ok && len(kind) > 1 && !strings.ContainsFunc(kind, func(c rune) bool {
-		return (c < 'a' || c > 'z') && (c < 'A' || c > 'Z') && (c < '0' || c > '9') && !strings.ContainsRune("+-.", c)
-	})
+	const schemeCharacters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789+-."
+	scheme, _, ok := strings.Cut(text, "://")
+	return ok && len(scheme) > 1 && strings.Trim(scheme, schemeCharacters) == ""
 }
 
 // Check returns an error for an address that is not PostgreSQL's, cannot be parsed, or has a

@@ -72,7 +72,8 @@ func CheckPath(path string) error {
 	path = strings.ToLower(path)
 	has := func(mark string) bool { return strings.Contains(path, mark) }
 	mistyped := strings.HasPrefix(path, "postgres") && has(":") && has("@")
-	if mistyped || has("postgres://") || has("postgresql://") || has("password=") {
+	containsAddress := has("postgres://") || has("postgresql://")
+	if mistyped || containsAddress || has("password=") {
 		return invalidError("the database is neither a path nor an address", "write only the address, which looks like "+exampleAddress)
 	}
 	if keyword := connectionKeyword(path); keyword != "" {

@@ -35,8 +35,10 @@ func Abandoned(path string) (left []string) {
 
 // isTempSuffix reports whether suffix has the form .NUMBER.part.
 func isTempSuffix(suffix string) bool {
-	digits, ours := strings.CutSuffix(suffix, tempExtension)
-	return ours && len(digits) > 1 && digits[0] == '.' && strings.Trim(digits[1:], "0123456789") == ""
+	rest, hasExtension := strings.CutSuffix(suffix, tempExtension)
+	digits, hasDot := strings.CutPrefix(rest, ".")
+	isNumber := digits != "" && strings.Trim(digits, "0123456789") == ""
+	return hasExtension && hasDot && isNumber
 }
 
 // abandonedAt is Abandoned for one name, which is a temporary file or a link to one.
@@ -48,7 +50,8 @@ func abandonedAt(name, tempSuffix string) (left []string) {
 	temp := name
 	if info.Mode()&fs.ModeSymlink != 0 {
 		link := info
-		if temp, err = os.Readlink(name); err != nil || !strings.HasSuffix(temp, tempSuffix) {
+		temp, err = os.Readlink(name)
+		if err != nil || !strings.HasSuffix(temp, tempSuffix) {
 			return nil
 		}
 		info, err = os.Lstat(temp)
@@ -63,6 +66,7 @@ func abandonedAt(name, tempSuffix string) (left []string) {
 	if !info.Mode().IsRegular() || isLocked(temp) {
 		return nil
 	}
+
 	for _, suffix := range []string{"-wal", "-shm", "-journal", ""} {
 		if _, err := os.Lstat(temp + suffix); err == nil {
 			left = append(left, temp+suffix)
@@ -81,11 +85,13 @@ func (f *File) linkBeside(path string) {
 	if err != nil {
 		return
 	}
-	if path, err = Resolve(path); err != nil || path == f.target {
+	path, err = Resolve(path)
+	if err != nil || path == f.target {
 		return
 	}
 	suffix := strings.TrimPrefix(filepath.Base(temp), filepath.Base(f.target))
-	if link := path + suffix; os.Symlink(temp, link) == nil {
+	link := path + suffix
+	if err := os.Symlink(temp, link); err == nil {
 		f.link = link
 	}
 }

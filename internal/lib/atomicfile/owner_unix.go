@@ -14,11 +14,21 @@ import (
 func CopyOwner(file, like fs.FileInfo, chown func(uid, gid int) error) (group bool) {
 	has, ok := file.Sys().(*syscall.Stat_t)
 	want, known := like.Sys().(*syscall.Stat_t)
-	if !ok || !known || has.Uid == want.Uid && has.Gid == want.Gid {
+	if !ok || !known {
 		return true
 	}
+	if has.Uid == want.Uid && has.Gid == want.Gid {
+		return true
+	}
+
 	uid, gid := int(want.Uid), int(want.Gid)
-	return chown(uid, gid) == nil || has.Gid == want.Gid || chown(-1, gid) == nil
+	if err := chown(uid, gid); err == nil {
+		return true
+	}
+	if has.Gid == want.Gid {
+		return true
+	}
+	return chown(-1, gid) == nil // the group alone
 }
 
 // RootFor reports whether root runs this process, and the file belongs to another user.

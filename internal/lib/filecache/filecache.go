@@ -72,7 +72,10 @@ func (c *Cache[V]) Clear() {
 }
 
 func unchanged(before, now fs.FileInfo) bool {
-	return before != nil && before.Size() == now.Size() && before.ModTime().Equal(now.ModTime()) && os.SameFile(before, now)
+	if before == nil || !os.SameFile(before, now) {
+		return false
+	}
+	return before.Size() == now.Size() && before.ModTime().Equal(now.ModTime())
 }
 
 // timestampResolution returns for how long after a write another write could give the file the same

@@ -18,16 +18,24 @@ import (
 func chooseHome(fromDatabase string) (string, error) {
 	fromEnv, err := os.UserHomeDir()
 	envSet := err == nil && filepath.IsAbs(fromEnv)
+	databaseSet := filepath.IsAbs(fromDatabase)
 	switch {
-	case filepath.IsAbs(fromDatabase) && (!envSet || fromEnv == fromDatabase || !folderMissing(fromDatabase) || writeDenied(fromEnv)):
-		return fromDatabase, nil
-	case !envSet:
+	case !databaseSet && !envSet:
 		return "", &domain.Error{
 			Code: domain.IO, Text: "your home folder is not known: the passwd database has no entry for you and HOME is not set",
 			Remedy: "give --db and --config",
 		}
+	case !databaseSet:
+		return fromEnv, nil
+	case !envSet || fromEnv == fromDatabase:
+		return fromDatabase, nil
 	}
-	return fromEnv, nil
+
+	// The two disagree, so the disk decides.
+	if folderMissing(fromDatabase) && !writeDenied(fromEnv) {
+		return fromEnv, nil
+	}
+	return fromDatabase, nil
 }
 
 // folderMissing reports whether it is certain that there is no such folder.

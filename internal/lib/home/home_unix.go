@@ -42,7 +42,8 @@ func passwdEntry(passwd io.Reader, uid int) (login, home string) {
 	lines := bufio.NewScanner(passwd)
 	for lines.Scan() {
 		fields := strings.Split(lines.Text(), ":")
-		if len(fields) >= 6 && fields[2] == want && fields[0] != "" && fields[0][0] != '#' {
+		isEntry := len(fields) >= 6 && fields[0] != "" && fields[0][0] != '#'
+		if isEntry && fields[2] == want {
 			return fields[0], fields[5]
 		}
 	}

@@ -24,19 +24,23 @@ func WriteJSON(w io.Writer, value []byte) error {
 		if c <= ' ' {
 			continue
 		}
-		opened, closes, indented := last == '[' || last == '{', c == ']' || c == '}', depth <= indentedLevels
+
+		opened := last == '[' || last == '{'
+		closes := c == ']' || c == '}'
+		indented := depth <= indentedLevels
 		if closes {
 			depth--
 		}
 		switch {
 		case !indented:
-		case last == ',', opened != closes:
+		case last == ',', opened != closes: // an empty array or object stays on one line
 			_, _ = out.WriteString(margin[:1+2*depth]) // Flush returns the first error
 		case last == ':':
 			_ = out.WriteByte(' ')
 		}
 		_, _ = out.Write(token)
-		if last = c; c == '[' || c == '{' {
+		last = c
+		if c == '[' || c == '{' {
 			depth++
 		}
 	}

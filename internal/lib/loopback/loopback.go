@@ -112,7 +112,8 @@ func (s *idleConns) track(conn net.Conn, state http.ConnState) {
 	if state != http.StateNew && state != http.StateIdle {
 		return
 	}
-	if s.conns = append(s.conns, conn); len(s.conns) > maxIdleConns {
+	s.conns = append(s.conns, conn)
+	if len(s.conns) > maxIdleConns {
 		_ = s.conns[0].Close()
 		s.conns = s.conns[1:]
 	}

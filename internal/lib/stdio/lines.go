@@ -47,7 +47,9 @@ func (r *LineReader) Next(until time.Time) (Line, error) {
 			return r.takeLine(searched+end, 1), nil
 		}
 		searched = len(r.unread)
-		if r.inLongLine = searched > r.Most; r.inLongLine || r.atEOF && searched > 0 {
+		r.inLongLine = searched > r.Most
+		lacksFinalNewline := r.atEOF && searched > 0
+		if r.inLongLine || lacksFinalNewline {
 			return r.takeLine(searched, 0), nil
 		}
 		if r.atEOF {

@@ -58,7 +58,9 @@ func (a *signalAlarm) hasOpen(path string) bool {
 func (a *signalAlarm) open(path string) {
 	_ = a.folder.Close()
 	folder, err := os.OpenFile(path, os.O_RDONLY|unix.O_DIRECTORY, 0)
-	if a.folder, a.reliable = folder, false; err != nil {
+	a.folder = folder
+	a.reliable = false
+	if err != nil {
 		return
 	}
 	// Without an owner, the signal would depend on the thread that has set the alarm.

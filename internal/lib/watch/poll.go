@@ -78,15 +78,17 @@ func (p *Poll) Next(ctx context.Context, soon bool) error {
 			}
 			p.changePending = p.statFiles(file) || p.changePending
 		}
+		checkWanted := p.changePending || p.recheckPending || soon
 		switch {
 		case !time.Now().Before(deadline):
 			p.minTicks = 1
-		case ticks >= p.minTicks && (p.changePending || p.recheckPending || soon):
+		case ticks >= p.minTicks && checkWanted:
 			p.minTicks = min(2*p.minTicks, maxTicksBetweenChecks)
 		default:
 			continue
 		}
-		p.changePending, p.recheckPending = false, p.changePending
+		p.recheckPending = p.changePending
+		p.changePending = false
 		return nil
 	}
 }
@@ -94,7 +96,10 @@ func (p *Poll) Next(ctx context.Context, soon bool) error {
 // tryArmAlarm sets the alarm, unless a check is pending. It reports whether Next may sleep, because
 // the alarm will ring at the next write.
 func (p *Poll) tryArmAlarm(file string) bool {
-	if p.alarm == nil || p.changePending || p.recheckPending || !p.alarm.set(file) {
+	if p.alarm == nil || p.changePending || p.recheckPending {
+		return false
+	}
+	if armed := p.alarm.set(file); !armed {
 		return false
 	}
 	p.changePending = p.statFiles(file) // catches a write just before the alarm was set

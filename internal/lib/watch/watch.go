@@ -80,7 +80,8 @@ func (w *Watch) Next(ctx context.Context, soon bool) error {
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		case <-timer.C:
-			if w.pause *= backoffFactor; notified {
+			w.pause *= backoffFactor
+			if notified {
 				w.pause = burstDelay * backoffFactor
 			}
 			w.pause = min(w.pause, w.maxPause())
@@ -194,5 +195,6 @@ func (w *Watch) isAboutDatabase(event fsnotify.Event) bool {
 		return true
 	}
 	rest, ours := strings.CutPrefix(filepath.Base(event.Name), w.childName)
-	return ours && (rest == "" || rest == "-wal" || rest == "-journal")
+	isFileOrLog := rest == "" || rest == "-wal" || rest == "-journal"
+	return ours && isFileOrLog
 }
