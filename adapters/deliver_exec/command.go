@@ -17,25 +17,10 @@ import (
 // command is a program and its arguments.
 type command []string
 
-// splitCommand splits a command at its spaces. With allowQuotes, a word in double quotes may
-// contain spaces.
-func splitCommand(text string, allowQuotes bool) (words command) {
-	for text = strings.TrimLeft(text, " "); text != ""; {
-		word, rest, _ := strings.Cut(text, " ")
-		if allowQuotes && text[0] == '"' {
-			if inner, after, closed := strings.Cut(text[1:]+" ", `" `); closed {
-				word, rest = inner, after
-			}
-		}
-		words, text = append(words, word), strings.TrimLeft(rest, " ")
-	}
-	return words
-}
-
 // parseCommand splits and checks a command, without using a shell. Quoting works only on Windows,
 // where the usual folders have spaces in their names.
 func parseCommand(text string) (command, error) {
-	words := splitCommand(text, win.Is)
+	words := win.SplitCommand(text, win.Is)
 	switch {
 	case len(words) == 0 || words[0] == "":
 		return nil, &domain.Error{

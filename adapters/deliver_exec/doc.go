@@ -4,20 +4,20 @@
 // A deliverer's program gets the entry as one line of compact JSON on standard input,
 // which is then closed. It also gets the worker's environment and these variables:
 //
-// 	TUNDISH_WORKSPACE    the workspace
-// 	TUNDISH_SESSION      the session
-// 	TUNDISH_ENTRY        the id of the entry
-// 	TUNDISH_ATTEMPT      the number of the send
-// 	TUNDISH_USER         the user, if the entry has one
-// 	TUNDISH_DEADLINE_MS  the time for the send in milliseconds, from the start of the program
+//	TUNDISH_WORKSPACE    the workspace
+//	TUNDISH_SESSION      the session
+//	TUNDISH_ENTRY        the id of the entry
+//	TUNDISH_ATTEMPT      the number of the send
+//	TUNDISH_USER         the user, if the entry has one
+//	TUNDISH_DEADLINE_MS  the time for the send in milliseconds, from the start of the program
 //
 // Its exit code is the outcome:
 //
-// 	0      delivered
-// 	75     not sent, because the receiver is not available now
-// 	76     unknown
-// 	79     not sent, because the receiver is still deciding about an earlier attempt
-// 	other  not delivered
+//	0      delivered
+//	75     not sent, because the receiver is not available now
+//	76     unknown
+//	79     not sent, because the receiver is still deciding about an earlier attempt
+//	other  not delivered
 //
 // Its standard output is ignored, and the end of its standard error becomes part of the
 // error. The program must not act before it has read the whole line, because the worker

@@ -17,6 +17,7 @@ import (
 	deliveropencode "github.com/tundish-go/tundish/adapters/deliver_opencode"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
+	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/internal/routes"
 	"github.com/tundish-go/tundish/ports/delivery"
 )
@@ -46,16 +47,26 @@ func New(publish routes.Publish) routes.Receivers {
 func (r receivers) Check(form, rest string) (warning string, err error) {
 	switch form {
 	case routes.FormExec:
-		program, _, _ := strings.Cut(strings.TrimLeft(rest, " "), " ")
-		if _, err := exec.LookPath(program); err != nil {
-			return fmt.Sprintf("the program %q cannot be run now: %v", domain.Shorten(program), errors.Unwrap(err)), nil
-		}
+		return checkProgram(rest, win.Is), nil
 	case routes.FormHTTP:
 		_, err = r.token()
 	case routes.FormOpencode:
 		_, _, err = r.login()
 	}
 	return "", err
+}
+
+// checkProgram returns a warning if the program of a command cannot be run, or "". It splits the
+// command as the deliverer does.
+func checkProgram(command string, allowQuotes bool) (warning string) {
+	program := ""
+	if words := win.SplitCommand(command, allowQuotes); len(words) > 0 {
+		program = words[0]
+	}
+	if _, err := exec.LookPath(program); err != nil {
+		return fmt.Sprintf("the program %q cannot be run now: %v", domain.Shorten(program), errors.Unwrap(err))
+	}
+	return ""
 }
 
 // Deliverer implements [routes.Receivers].

@@ -128,3 +128,17 @@ func TestBadTokenIsRefusedAndMissingProgramWarns(t *testing.T) {
 		}
 	}
 }
+
+// Rules: WIN-4.1, OUT-16.8
+func TestAQuotedProgramWithSpacesInItsPathIsFound(t *testing.T) {
+	program := filepath.Join(t.TempDir(), "send prompt.exe")
+	if err := os.WriteFile(program, nil, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	if warning := checkProgram(`"`+program+`" --now`, true); warning != "" {
+		t.Errorf("a program that exists causes the warning %q", warning)
+	}
+	if warning := checkProgram(`"no such program" --now`, true); !strings.Contains(warning, `"no such program" cannot be run`) {
+		t.Errorf("the warning %q does not name the missing program", warning)
+	}
+}

@@ -1,4 +1,4 @@
-package deliverexec
+package win
 
 import (
 	"slices"
@@ -7,7 +7,7 @@ import (
 
 // Rules: WIN-4.1
 func TestDoubleQuotesJoinWords(t *testing.T) {
-	for text, want := range map[string]command{
+	for text, want := range map[string][]string{
 		`  send  --now `:                     {"send", "--now"},
 		`"C:\Program Files\send.exe"`:        {`C:\Program Files\send.exe`},
 		`py "C:\Zoë Lin\a.py"  "" "C:\b c\"`: {"py", `C:\Zoë Lin\a.py`, "", `C:\b c\`},
@@ -16,7 +16,7 @@ func TestDoubleQuotesJoinWords(t *testing.T) {
 		`"`:                                  {`"`},
 		` `:                                  nil,
 	} {
-		if got := splitCommand(text, true); !slices.Equal(got, want) {
+		if got := SplitCommand(text, true); !slices.Equal(got, want) {
 			t.Errorf("%s is split into %q, want %q", text, got, want)
 		}
 	}
