@@ -60,7 +60,7 @@ func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 	}
 	if err := registerSend(ctx, send, processIdentity(p.cmd.Process.Pid)); err != nil {
 		p.abandon()
-		return outbox.Transient(fmt.Errorf("%s was given nothing: %w", d.command.name(), err))
+		return outbox.Transient(fmt.Errorf("%s was stopped before it got the entry: %w", d.command.name(), err))
 	}
 	p.writeInput(line)
 	return d.classifyExit(p.wait())

@@ -66,7 +66,7 @@ func (d *Deliverer) Deliver(ctx context.Context, send delivery.Send) error {
 		return errors.New("the send was staged without the id of its message")
 	}
 	if !strings.HasPrefix(entry.SessionID, sessionPrefix) {
-		return outbox.Pointless(fmt.Errorf("the session %q is none of opencode's", domain.Shorten(entry.SessionID)))
+		return outbox.Pointless(fmt.Errorf("the session %q is not the id of an opencode session, which begins with ses", domain.Shorten(entry.SessionID)))
 	}
 	model, err := parseModel(entry.Model)
 	if err != nil {

@@ -40,7 +40,7 @@ func (s client) checkMessage(ctx context.Context, session, id string) (messageSt
 	}
 	var m message
 	if json.Unmarshal(a.body, &m) != nil || m.Info.ID != id {
-		return unknown, errors.New("opencode answered with something else than the message")
+		return unknown, errors.New("opencode answered with something other than the message")
 	}
 	return m.state()
 }
@@ -58,7 +58,7 @@ func (s client) findMessageOfEntry(ctx context.Context, session, entryID string)
 	}
 	var all []message
 	if json.Unmarshal(a.body, &all) != nil || all == nil {
-		return unknown, errors.New("opencode answered with something else than the messages of the session")
+		return unknown, errors.New("opencode answered with something other than the messages of the session")
 	}
 	for _, m := range all {
 		if isMessageID(m.Info.ID) && strings.HasSuffix(m.Info.ID, entrySuffix(entryID)) {

@@ -114,7 +114,7 @@ func (a response) decodeInto(result any) bool {
 func (a response) unexpected(wanted string) error {
 	err := a.classify(time.Now())
 	if err == nil {
-		return fmt.Errorf("opencode answered with something else than %s; check the address of the route", wanted)
+		return fmt.Errorf("opencode answered with something other than %s; check the address of the route", wanted)
 	}
 	if _, unclear := errors.AsType[*outbox.AmbiguousError](err); unclear {
 		return outbox.Transient(a.err())

@@ -96,7 +96,7 @@ func (v *Verifier) Verify(ctx context.Context, entry outbox.Entry) (outbox.Verdi
 	if v.confirmsAbsence(key, state, begun) {
 		return outbox.VerdictAbsent, nil
 	}
-	return outbox.VerdictInconclusive, fmt.Errorf("%w, and is asked once more", reason)
+	return outbox.VerdictInconclusive, fmt.Errorf("%w, and will be checked once more", reason)
 }
 
 // confirmsAbsence reports whether a check that began at begun has missed the message in the same

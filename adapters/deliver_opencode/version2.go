@@ -51,7 +51,7 @@ func (s client) deliverV2(ctx context.Context, entry outbox.Entry, target sessio
 		return err
 	}
 	if admitted := (envelope[input]{}); !a.decodeInto(&admitted) || admitted.Data.ID != id {
-		return outbox.Ambiguous(errors.New("opencode answered with something else than the prompt"))
+		return outbox.Ambiguous(errors.New("opencode answered with something other than the prompt"))
 	}
 	return nil
 }

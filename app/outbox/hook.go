@@ -148,7 +148,7 @@ func (s *Service) recordHookResult(ctx context.Context, record storage.Delivered
 			s.clearLocalHookState(record.Entry.ID)
 			return
 		}
-		s.log.Warn("the mark of a delivered hook could not be stored", "entry", record.Entry.ID, "err", err)
+		s.log.Warn("the result of a delivered hook could not be stored", "entry", record.Entry.ID, "err", err)
 		wait := time.NewTimer(pause)
 		select {
 		case <-wait.C:

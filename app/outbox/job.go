@@ -128,7 +128,7 @@ func (j *job) storePeerID(ctx context.Context, peerID string) error {
 		return w.Put(entry)
 	})
 	if err != nil && !errors.Is(err, ErrLeaseLost) {
-		return outbox.Transient(fmt.Errorf("the send could not be noted: %w", err))
+		return outbox.Transient(fmt.Errorf("the id of the send could not be stored: %w", err))
 	}
 	return err
 }
@@ -161,7 +161,7 @@ func (j *job) callVerifier(ctx context.Context) (verdict Verdict, err error) {
 	case j.priorSendRunning:
 		return VerdictInconclusive, errors.New("the program of the last send still runs")
 	case verifier.Kind() != "" && j.entry.Deliverer != "" && verifier.Kind() != j.entry.Deliverer:
-		return VerdictInconclusive, fmt.Errorf("the last send went by %q, which the verifier of %q cannot judge", j.entry.Deliverer, verifier.Kind())
+		return VerdictInconclusive, fmt.Errorf("the last send used a deliverer of kind %q, which a verifier of kind %q cannot check", j.entry.Deliverer, verifier.Kind())
 	}
 	ctx, cancel := context.WithTimeout(ctx, j.s.config.VerifyTimeout)
 	defer cancel()

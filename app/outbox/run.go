@@ -120,7 +120,7 @@ func (s *Service) requireDeliverer(d Deliverer) error {
 	if d != nil || slices.ContainsFunc(s.routes, func(r Route) bool { return r.Deliverer != nil }) {
 		return nil
 	}
-	return &domain.Error{Code: domain.Invalid, Text: "the outbox has nothing to deliver with", Remedy: "give a Deliverer, or a Route that has one"}
+	return &domain.Error{Code: domain.Invalid, Text: "the outbox has no deliverer", Remedy: "give a Deliverer, or a Route that has one"}
 }
 
 // routesWithFallback returns the Service's routes, followed by one that gives all other workspaces

@@ -196,6 +196,6 @@ func (s *Service) sweepAll(ctx context.Context, routes []Route) {
 // running.
 func (s *Service) recordHeartbeat(ctx context.Context) {
 	if err := s.store.Count(ctx, nil, map[string]int64{figureLastLoop: s.now().UnixMilli()}); err != nil && ctx.Err() == nil {
-		s.log.Warn("the mark of the loop could not be stored", "err", err)
+		s.log.Warn("the worker's heartbeat could not be stored", "err", err)
 	}
 }

@@ -75,7 +75,7 @@ func Load(path string, home func() (string, error)) (Config, error) {
 	absent := errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR)
 	switch {
 	case err == nil && len(text) > maxFileBytes:
-		return Config{}, value{file: file}.errorf("the file is longer than %d bytes; a configuration is not", maxFileBytes)
+		return Config{}, value{file: file}.errorf("the file is longer than %d bytes, which is too long for a configuration", maxFileBytes)
 	case err == nil:
 		return parse(file, text, mode, home)
 	case absent && path == "":

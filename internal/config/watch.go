@@ -115,7 +115,7 @@ func WithTrust(text []byte, logins []string) ([]byte, error) {
 	// In an unusual layout, such as "watch: {}", the added lines are invalid or mean something else.
 	c, err := parse("", text, 0o600, func() (string, error) { return "/", nil })
 	if err != nil || !slices.Equal(c.Watch.Trust, logins) {
-		return nil, errors.New("the form of the file allows no lines to be added")
+		return nil, errors.New("the layout of the file does not allow adding lines to it")
 	}
 	return text, nil
 }

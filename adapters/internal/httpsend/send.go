@@ -52,7 +52,7 @@ func (d Dialer) Do(request *http.Request, beforeSend func() error) (*http.Respon
 	}
 	response, err := transport.RoundTrip(request)
 	if err == nil && !conn.maybeSent.Load() {
-		err = errors.Join(errors.New("it answered before it was asked"), response.Body.Close())
+		err = errors.Join(errors.New("it responded before the request was sent"), response.Body.Close())
 	}
 	if err == nil {
 		return response, nil

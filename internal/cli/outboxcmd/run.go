@@ -67,7 +67,7 @@ timeout send each signal twice.`,
 		},
 	}
 	cmd.Flags().StringArrayVar(&flags.delivers, "deliver", nil, "a route `[GLOB=]SPEC`: prompts for workspaces that match GLOB, or for all, go to SPEC; repeatable")
-	cmd.Flags().StringVar(&flags.workers, "workers", "", "at most `N` sends and verifications at once, from 1 to 256; slow ones do not count")
+	cmd.Flags().StringVar(&flags.workers, "workers", "", "at most `N` sends and verifications at once, from 1 to 256; those that have run for 2s no longer count")
 	cmd.Flags().StringVar(&flags.drain, "drain", "", "at shutdown, wait up to this `DURATION` for running sends, such as 500ms or 2m")
 	cmd.Flags().StringVar(&flags.level, "log-level", "info", "log this `LEVEL` and above: debug, info, warn or error")
 	cmd.Flags().StringVar(&flags.metrics, "metrics", "", "serve Prometheus metrics on this loopback `ADDRESS`; see tundish docs how-to-web")

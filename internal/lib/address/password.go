@@ -61,7 +61,7 @@ func hasBareWord(text string) bool {
 }
 
 func ambiguousPasswordError() error {
-	return invalidError("the password in the address of the database cannot be told from the rest",
+	return invalidError("the password in the address of the database cannot be separated from the rest of the address",
 		"write postgres://USER:PASSWORD@HOST/DATABASE, with %3F for ? in the password and %40 for any other @; sslpassword belongs in PGSSLPASSWORD")
 }
 

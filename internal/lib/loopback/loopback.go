@@ -22,7 +22,7 @@ func Listen(ctx context.Context, address string) (net.Listener, error) {
 	if err != nil || !Host(address) {
 		return nil, &domain.Error{
 			Code: domain.Invalid, Text: "the address " + domain.Shorten(address) + " is not one of this machine",
-			Remedy: "use 127.0.0.1:PORT; for another machine, ssh -L leads to it",
+			Remedy: "use 127.0.0.1:PORT; to reach it from another machine, forward the port with ssh -L",
 		}
 	}
 	if host == "localhost" { // do not trust what the name resolves to
