@@ -1,5 +1,5 @@
 // Package jq evaluates jq expressions with itchyny/gojq, the library behind gh --jq. Start reading
-// at engine.go.
+// at engine.go and program.go.
 //
 // Simple expressions, such as .payload.action == "closed" or a path, are evaluated directly on the
 // stored JSON text (simple.go, scan.go). All others run on gojq. An expression sees only its item

@@ -60,7 +60,7 @@ func (p Policy) checkRestoredByLedger(e Entry, ledger *Ledger, now time.Time) (E
 	case ledger.notDelivered():
 		return e.asNeverSent(), Store, nil
 	}
-	return p.countInconclusive(e, e, PriorDelay, ledger, now) // the receiver is still deciding, or the ledger could not be asked
+	return p.countInconclusive(e, e, PriorDelay, ledger, now) // the receiver is still deciding, or the query failed
 }
 
 // onSwept applies the ledger's answers to an entry in error. The entry is finished if the receiver
@@ -76,7 +76,7 @@ func (p Policy) onSwept(e Entry, ledger Ledger) (Entry, Effect, error) {
 	case e.Reason == ReasonRefused:
 		return e, Store, WrongState
 	case e.Unknown || !ledger.notDelivered():
-		return e, Store, WrongState // the ledger could not be asked, the receiver is still deciding, or the state is unknown
+		return e, Store, WrongState // the query failed, the receiver is still deciding, or the state is unknown
 	case ledger.Next.rejected():
 		e.Attempts++
 		e.FailedNo = e.AttemptNo
