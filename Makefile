@@ -158,8 +158,8 @@ check-parts: check-builds skip-log
 
 .PHONY: quick
 quick: export TMPDIR ?= $(MEMORY)
-quick: ## test only the pure packages, app and service, in under a minute
-	$(TEST) $(patsubst %,./%/...,$(wildcard domain internal/domain app internal/service))
+quick: ## test only the pure packages, app, service and the plans of init, in under a minute
+	$(TEST) $(patsubst %,./%/...,$(wildcard domain internal/domain app internal/service)) ./internal/setup
 
 .PHONY: test-root
 test-root: SKIPPED := $(SKIPPED)-root
@@ -229,7 +229,7 @@ WINE ?= wine
 test-windows: TIMEOUT := 40m
 test-windows: ## test the store and the rules as programs for Windows; on Linux with WINE (wine), version 10
 	GOOS=windows CGO_ENABLED=0 $(TEST) -exec '$(WINE)' $(PORTABLE)
-	GOOS=windows CGO_ENABLED=0 $(TEST) -exec '$(WINE)' -run '^TestWindows' ./internal/agent ./internal/lib/stdio
+	GOOS=windows CGO_ENABLED=0 $(TEST) -exec '$(WINE)' -run '^TestWindows' ./internal/setup/settings ./internal/lib/stdio
 
 .PHONY: test-386
 test-386: export TMPDIR ?= $(MEMORY)

@@ -15,9 +15,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/lib/filelock"
 	"github.com/tundish-go/tundish/internal/session/process"
+	"github.com/tundish-go/tundish/internal/shell"
 )
 
 // waiter is a process that waits for the mail of a session.
@@ -139,7 +139,7 @@ func TestAPromptReplacesAKilledWaiterOfCodex(t *testing.T) {
 		defer server.Wait()
 		defer script.Close()
 		fire := func(input string, cmd *exec.Cmd) {
-			fmt.Fprintf(script, "echo '{\"session_id\":\"one\",%s}' | %s\n", input, agent.CommandLine(cmd.Args...))
+			fmt.Fprintf(script, "echo '{\"session_id\":\"one\",%s}' | %s\n", input, shell.Join(cmd.Args...))
 			registered(t, dir, "one")
 		}
 		fire(`"hook_event_name":"SessionStart"`, command(t, b, dir, "wake", "codex", "--as", "a"))

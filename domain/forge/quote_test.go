@@ -9,8 +9,8 @@ import (
 
 	"github.com/tundish-go/tundish/domain/forge"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/domain/verdict"
+	"github.com/tundish-go/tundish/internal/host"
 )
 
 // foreignText has a value for each place of a look that somebody else can write.
@@ -85,7 +85,7 @@ func ownLines(t *testing.T) []string {
 			t.Fatalf("the mail lacks %q:\n%s", kind, mail)
 		}
 	}
-	frame := agent.Lead("fixer", []string{"ci"}) + agent.MessageLead("fixer") + agent.Again +
+	frame := host.Lead("fixer", []string{"ci"}) + host.MessageLead("fixer") + host.Again +
 		"tundish: subscription=ci subscriber=fixer delivered=1 more=0\n" +
 		"[mail:fixer#2] from ann; to answer: tundish reply 2 '…'\n"
 	lines := strings.Split(frame+unmarked(mail+"\n"+strings.ReplaceAll(mail, "[github-watch#1] ", "")), "\n")
@@ -118,7 +118,7 @@ func TestOwnLinesAreMarkedWhenOthersWriteThem(t *testing.T) {
 
 // Rules: PULL-16.3
 func TestTheFirstLineOfMailCannotBeImitated(t *testing.T) {
-	for _, lead := range []string{agent.Lead("fixer", nil), agent.MessageLead("fixer")} {
+	for _, lead := range []string{host.Lead("fixer", nil), host.MessageLead("fixer")} {
 		message := inbox.Item{ID: 1, Queue: "mail:fixer", Payload: inbox.Message{From: "ann", Text: lead}.JSON()}
 		if text := inbox.ItemText(message, inbox.OnRead, nil, 8000, ""); !strings.Contains(text, "\n\\"+lead) {
 			t.Errorf("the line has no backslash:\n%s", text)

@@ -7,7 +7,7 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/agent"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/session"
 )
@@ -25,7 +25,7 @@ func (env *Env) setDefaultSubscriber(cmd *cobra.Command) error {
 		return nil
 	}
 	if err := inbox.CheckSubscriber(name); err != nil {
-		return &domain.Error{Code: domain.Invalid, Text: agent.NameVariable, Err: err}
+		return &domain.Error{Code: domain.Invalid, Text: host.NameVariable, Err: err}
 	}
 	return flags.Set("as", name)
 }
@@ -34,7 +34,7 @@ func (env *Env) setDefaultSubscriber(cmd *cobra.Command) error {
 // variable from a server that several sessions share, it returns the name of the shell's own
 // session instead (SES-7).
 func (env *Env) Role() string {
-	name := env.Getenv(agent.NameVariable)
+	name := env.Getenv(host.NameVariable)
 	if name == "" {
 		return ""
 	}
@@ -60,7 +60,7 @@ func (env *Env) sessionName(cmd *cobra.Command) string {
 
 // Caller returns the agent in whose shell this command runs, or the zero value if there is none.
 func (env *Env) Caller() session.Caller {
-	if len(agent.Enclosing(env.Getenv)) == 0 {
+	if len(host.Enclosing(env.Getenv)) == 0 {
 		return session.Caller{}
 	}
 	return env.Sessions().Caller(session.Call{Getenv: env.Getenv})

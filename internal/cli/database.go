@@ -100,12 +100,7 @@ func (env *Env) NoteAbsent(ctx context.Context) error {
 
 // Label returns the name of a database for use in messages: its absolute path, or its server's
 // address without the user.
-func Label(database string) string {
-	if absolute, err := filepath.Abs(database); err == nil && !address.Is(database) {
-		return absolute
-	}
-	return address.Label(database)
-}
+func Label(database string) string { return address.FullLabel(database) }
 
 // Inbox returns an inbox on a store. Its retention follows later changes to the configuration file.
 func (env *Env) Inbox(store storage.Store, settings config.Config) (*app.Inbox, error) {

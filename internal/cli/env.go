@@ -15,10 +15,9 @@ type Env struct {
 	Begun time.Time     // when the process started; deadlines count from here
 	Out   *stdio.Output // unbuffered standard output, for items that count as delivered once written
 
-	JSON         bool   // --json or --jq was given
-	Database     string // the database's path or address, once it has been opened
-	Changes      bool   // the command is not marked ReadOnly
-	FailedServer string // the address of a server that has failed, and should not be tried again
+	JSON     bool   // --json or --jq was given
+	Database string // the database's path or address, once it has been opened
+	Changes  bool   // the command is not marked ReadOnly
 
 	global  struct{ database, config, now string }
 	text    *bufio.Writer // writes to Out; flushed at the end of the run

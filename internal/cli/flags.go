@@ -6,15 +6,15 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/internal/lib/address"
+	"github.com/tundish-go/tundish/internal/shell"
 )
 
 // CommandLine returns a tundish command that the user can paste into a shell. It includes the --db
 // and --config of this run.
 func (env *Env) CommandLine(words ...string) string {
-	return agent.Call(env.GlobalFlags(), words...)
+	return shell.Call(env.GlobalFlags(), words...)
 }
 
 // GlobalFlags returns the --db and --config of this run, with absolute paths so that they also work

@@ -6,25 +6,26 @@ import (
 	"path/filepath"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/agent"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/session/git"
+	"github.com/tundish-go/tundish/internal/setup/settings"
 )
 
 // Place returns where hosts look for their files: in the home folder, or with project in
 // the repository of the working directory. Unlike the database, these files follow HOME.
-func (env *Env) Place(project bool) (agent.Place, error) {
+func (env *Env) Place(project bool) (settings.Place, error) {
 	home, err := env.hostsHome()
 	if err != nil {
-		return agent.Place{}, err
+		return settings.Place{}, err
 	}
 	folder, err := os.Getwd()
 	if err != nil {
-		return agent.Place{}, &domain.Error{Code: domain.IO, Text: "the working directory is not known", Err: err}
+		return settings.Place{}, &domain.Error{Code: domain.IO, Text: "the working directory is not known", Err: err}
 	}
-	return agent.Place{Home: home, Folder: git.ProjectRoot(folder), Project: project, Getenv: env.Getenv}, nil
+	return settings.Place{Home: home, Folder: git.ProjectRoot(folder), Project: project, Getenv: env.Getenv}, nil
 }
 
 func (env *Env) hostsHome() (string, error) {
@@ -49,22 +50,22 @@ func (env *Env) Sessions() *session.Registry {
 
 // Served returns for whom a hook that init has installed reads the mail of this folder's
 // sessions; empty if none does. The hooks of a plugin have nothing to do then (SETUP-10).
-func (env *Env) Served(h agent.Host) (who string) {
+func (env *Env) Served(h host.Host) (who string) {
 	place, err := env.Place(false)
 	if err != nil {
 		return ""
 	}
-	return h.Served(place)
+	return settings.For(h).Served(place)
 }
 
 // Yields reports whether a hook leaves the mail to another one: the plugin's to that of init,
 // and the user's to the project's (SETUP-10, SES-6).
-func (env *Env) Yields(h agent.Host, plugin bool) bool {
+func (env *Env) Yields(h host.Host, plugin bool) bool {
 	if plugin {
 		return env.Served(h) != ""
 	}
 	place, err := env.Place(false)
-	return err == nil && h.Overridden(place, env.Args)
+	return err == nil && settings.For(h).Overridden(place, env.Args)
 }
 
 // PollCommand returns the command that runs tundish watch for the open sessions (WATCH-1).

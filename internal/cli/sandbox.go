@@ -10,9 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/agent"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/atomicfile"
+	"github.com/tundish-go/tundish/internal/setup/settings"
 	"github.com/tundish-go/tundish/ports"
 	"github.com/tundish-go/tundish/ports/storage"
 )
@@ -20,10 +21,10 @@ import (
 // confine keeps a command that init --allow has allowed to its own inbox (SES-2). A host's
 // rule matches how a command begins, so it does not see --db or --config after the verb.
 func (env *Env) confine(cmd *cobra.Command) error {
-	if env.global.database+env.global.config == "" || cmd.Parent() != cmd.Root() || !slices.Contains(agent.Verbs(), cmd.Name()) {
+	if env.global.database+env.global.config == "" || cmd.Parent() != cmd.Root() || !slices.Contains(settings.Verbs(), cmd.Name()) {
 		return nil
 	}
-	if cmd.Flags().Changed("hook") && agent.InHook(env.Getenv) {
+	if cmd.Flags().Changed("hook") && host.InHook(env.Getenv) {
 		return nil
 	}
 	var before []string
@@ -37,7 +38,7 @@ func (env *Env) confine(cmd *cobra.Command) error {
 	if env.WithFlags(before).global == env.global {
 		return nil
 	}
-	for _, shell := range agent.Shells(env.Getenv) {
+	for _, shell := range settings.Shells(env.Getenv) {
 		if reach := shell.Host.Reach(env.userPlace()); reach != nil && !slices.ContainsFunc(reach, env.sameInbox) {
 			return Usage("for another inbox, put them first: "+env.CommandLine(cmd.Name())+" …",
 				"%s runs tundish %s without asking, so --db and --config after %[2]s may only name the session's inbox", shell.Host.Title, cmd.Name())
@@ -57,9 +58,9 @@ func (env *Env) sameInbox(flags []string) bool {
 }
 
 // userPlace is Place for the user's own files.
-func (env *Env) userPlace() agent.Place {
+func (env *Env) userPlace() settings.Place {
 	home, _ := env.hostsHome() // without one there are no settings
-	return agent.Place{Home: home, Getenv: env.Getenv}
+	return settings.Place{Home: home, Getenv: env.Getenv}
 }
 
 // refuseLinks makes the driver refuse a symbolic link in a folder that init --allow has opened.
@@ -71,7 +72,7 @@ func (env *Env) refuseLinks() {
 		if err != nil {
 			return nil, err
 		}
-		if file, ok := store.(interface{ Path() string }); ok && file.Path() != Label(path) && agent.Opened(env.userPlace(), filepath.Dir(Label(path))) {
+		if file, ok := store.(interface{ Path() string }); ok && file.Path() != Label(path) && settings.Opened(env.userPlace(), filepath.Dir(Label(path))) {
 			_ = store.Close()
 			return nil, &domain.Error{
 				Code: domain.Foreign, Text: "the database " + path + " is a symbolic link, in a folder that sandboxed commands can write",
@@ -91,11 +92,11 @@ func (env *Env) sandboxed(err error, refuses func(path string) error) error {
 	if !ok || env.Database == "" || isHookCall(env.Args) || !slices.Contains([]domain.Code{domain.IO, domain.ReadOnly, domain.Denied}, failed.Code) {
 		return err
 	}
-	shells := agent.Shells(env.Getenv)
+	shells := settings.Shells(env.Getenv)
 	if len(shells) == 0 {
 		return err
 	}
-	shell := shells[max(0, slices.IndexFunc(shells, func(s agent.Shell) bool { return s.Sandbox }))]
+	shell := shells[max(0, slices.IndexFunc(shells, func(s settings.Shell) bool { return s.Sandbox }))]
 	sandbox := "the sandbox of " + shell.Host.Title
 	remedy := "use the MCP tools of tundish, which run outside it; if there are none, ask the user to run " + env.allowLine(shell.Host)
 	if address.Is(env.Database) {
@@ -118,11 +119,11 @@ func (env *Env) sandboxed(err error, refuses func(path string) error) error {
 }
 
 // allowLine returns the call of init that allows answers, and keeps the hook as it is.
-func (env *Env) allowLine(host agent.Host) string {
+func (env *Env) allowLine(h settings.Settings) string {
 	place, err := env.Place(true)
-	if err != nil || agent.Check(host, place, "").Binary == "" {
+	if err != nil || h.Check(place, settings.Expected{}).Binary == "" {
 		place = env.userPlace()
 	}
-	report := agent.Check(host, place, "")
-	return host.Init(place, report.Role(), env.GlobalFlags(), "--allow")
+	report := h.Check(place, settings.Expected{})
+	return h.InitLine(place, report.Role(), env.GlobalFlags(), "--allow")
 }

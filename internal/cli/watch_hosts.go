@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/session/git"
+	"github.com/tundish-go/tundish/internal/setup/settings"
 )
 
 // approvedHostsFile holds the value of watch.hosts that init last saw. It is stored among the
@@ -73,11 +73,11 @@ func (env *Env) configurationInProject() bool {
 	}
 
 	for _, project := range projects {
-		if project == "" || agent.Within(sessions.Home, project) {
+		if project == "" || settings.Within(sessions.Home, project) {
 			continue
 		}
 		for _, path := range paths {
-			if path != project && agent.Within(path, project) {
+			if path != project && settings.Within(path, project) {
 				return true
 			}
 		}

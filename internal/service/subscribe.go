@@ -9,7 +9,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/agent"
+	"github.com/tundish-go/tundish/internal/shell"
 )
 
 // Subscribed is the result of Subscribe.
@@ -34,7 +34,7 @@ func (s *Service) subscribeNotes(request app.Subscribe, done app.Subscribed) (li
 		program, show, keys = inbox.Program, "the tool show", "key"
 	}
 	command := func(verb, name string, flags ...string) string {
-		return program + strings.TrimPrefix(agent.Call(nil, append([]string{verb, name, "--as", request.Subscriber}, flags...)...), inbox.Program)
+		return program + strings.TrimPrefix(shell.Call(nil, append([]string{verb, name, "--as", request.Subscriber}, flags...)...), inbox.Program)
 	}
 	add := func(format string, args ...any) { lines = append(lines, fmt.Sprintf(format, args...)) }
 	if len(done.SharedWith) > 0 {

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/tundish-go/tundish/internal/agent"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/session/git"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
 )
@@ -168,8 +168,8 @@ func (r *Registry) show(s *Record, now time.Time) Session {
 		shown.Pushed = append(shown.Pushed, push.Upstream)
 	}
 	if !busy && !s.EndedByHook() {
-		host, _ := agent.Find(s.Host)
-		if stop := rules.Stoppage(r.facts(host, s, nil, rules.Waiter{}, now)); stop.Reason == rules.UsageLimit {
+		agentHost, _ := host.Find(s.Host)
+		if stop := rules.Stoppage(r.facts(agentHost, s, nil, rules.Waiter{}, now)); stop.Reason == rules.UsageLimit {
 			shown.LimitedUntil = stop.Until
 		} else {
 			shown.StoppedBy = stop.Reason

@@ -3,8 +3,8 @@ package session
 import (
 	"time"
 
-	"github.com/tundish-go/tundish/internal/agent"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/shell"
 )
 
 // Assignments returns the branches that tundish watch polls for this user, each with the session that
@@ -37,5 +37,5 @@ func ResumeCommand(push rules.ClosedPush) string {
 	if resume == "" || push.Conversation == "" {
 		return ""
 	}
-	return "cd " + agent.ShellWord(push.Folder) + " && " + resume + " " + agent.ShellWord(push.Conversation)
+	return "cd " + shell.Quote(push.Folder) + " && " + resume + " " + shell.Quote(push.Conversation)
 }

@@ -6,8 +6,8 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/agent"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/session/process"
 )
 
@@ -37,16 +37,16 @@ func (c Caller) Wants(sub inbox.Subscription) bool {
 // Caller finds the session behind a call (SES-5). If one agent has started another, that is
 // the one whose conversation began last.
 func (r *Registry) Caller(c Call) Caller {
-	hosts := agent.Enclosing(c.Getenv)
-	for _, name := range agent.Names() {
+	hosts := host.Enclosing(c.Getenv)
+	for _, name := range host.Names() {
 		if name == c.Host || r.Records.ByID(name, c.Session) != nil {
-			host, _ := agent.Find(name)
-			hosts = []agent.Host{host}
+			agentHost, _ := host.Find(name)
+			hosts = []host.Host{agentHost}
 		}
 	}
 	var found *Record
-	for _, host := range hosts {
-		s := r.calling(host, c)
+	for _, agentHost := range hosts {
+		s := r.calling(agentHost, c)
 		if s != nil && (found == nil || r.Records.Seen(s.Host, s.Conversation).After(r.Records.Seen(found.Host, found.Conversation))) {
 			found = s
 		}
@@ -66,29 +66,29 @@ func (r *Registry) Caller(c Call) Caller {
 
 // calling returns the session of a host that a call comes from, or nil. The process counts
 // before the conversation, which may have been resumed in another one.
-func (r *Registry) calling(host agent.Host, c Call) *Record {
-	shown := r.Records.ByID(host.Name, cmp.Or(c.Session, c.Getenv(host.Sessions.ID)))
-	if shown != nil && (c.Session != "" || host.Sessions.Detached) { // one process runs them all
+func (r *Registry) calling(agentHost host.Host, c Call) *Record {
+	shown := r.Records.ByID(agentHost.Name, cmp.Or(c.Session, c.Getenv(agentHost.Sessions.ID)))
+	if shown != nil && (c.Session != "" || agentHost.Sessions.Detached) { // one process runs them all
 		return shown
 	}
-	h := Hook{Host: host, Getenv: c.Getenv}
+	h := Hook{Host: agentHost, Getenv: c.Getenv}
 	told := h.process()
 	if c.Host != "" { // an MCP server may have inherited the variable from another session
 		told = 0
 	}
-	p := process.OfHost(host, told)
-	sure := told != 0 || p.Is(host)
+	p := process.OfHost(agentHost, told)
+	sure := told != 0 || p.Is(agentHost)
 	if !sure && c.Host == "" {
 		return shown
 	}
 	folder := h.folder()
 	same := slices.DeleteFunc(r.Records.Sessions(), func(s *Record) bool {
-		return s.Host != host.Name || s.Process != p.ID || p.Serves(host) && (s.Folder != folder || s.Headless || s.App)
+		return s.Host != agentHost.Name || s.Process != p.ID || p.Serves(agentHost) && (s.Folder != folder || s.Headless || s.App)
 	})
-	if s := rules.Likeliest(same, process.Namespace(), cmp.Or(c.Session, c.Getenv(host.Sessions.ID))); s != nil {
+	if s := rules.Likeliest(same, process.Namespace(), cmp.Or(c.Session, c.Getenv(agentHost.Sessions.ID))); s != nil {
 		return s
 	}
-	if sure && !p.Serves(host) {
+	if sure && !p.Serves(agentHost) {
 		return nil
 	}
 	return shown
@@ -96,7 +96,7 @@ func (r *Registry) calling(host agent.Host, c Call) *Record {
 
 // MissesOutput reports whether the agent that started a command would miss its output now (MSG-5).
 func (r *Registry) MissesOutput(c Caller) bool {
-	if host, _ := agent.Find(c.Host); !host.Sessions.IgnoresLateOutput || c.Key == "" {
+	if agentHost, _ := host.Find(c.Host); !agentHost.Sessions.IgnoresLateOutput || c.Key == "" {
 		return false
 	}
 	s := r.Records.ByKey(c.Key)

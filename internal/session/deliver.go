@@ -11,7 +11,7 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/agent"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/session/process"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
 	"github.com/tundish-go/tundish/internal/session/records"
@@ -21,7 +21,7 @@ import (
 // Delivery is a hook that pulls.
 type Delivery struct {
 	Hook
-	Event  agent.Event
+	Event  host.Event
 	Pull   app.Pull // without the subscriber; MaxBytes is for the whole text
 	Plugin bool     // the host's plugin runs the hook, so init has not shown how to try it
 	Out    io.Writer
@@ -72,7 +72,7 @@ func (r *Registry) print(ctx context.Context, in *app.Inbox, d *Delivery, s *Rec
 		return none, err
 	case notice != "":
 		return none, d.write(d.Event.Notice(notice, greeting))
-	case d.Event.Opens && d.Host.ModeOf(d.Getenv) == agent.Attended:
+	case d.Event.Opens && d.Host.ModeOf(d.Getenv) == host.Attended:
 		d.Note("nothing was pulled: mail wakes an interactive session that has just begun, or comes with the first prompt")
 		return none, d.write(d.Event.Wrap(greeting))
 	case s.Replay:
@@ -145,10 +145,10 @@ func (r *Registry) greeting(d *Delivery, s *Record) string {
 	if s.Key == "" || s.Headless || !d.starts() && (s.Greeted || !prompt) {
 		return ""
 	}
-	if !d.Auto && d.Host.ModeOf(d.Getenv) != agent.Attended && !process.OfHost(d.Host, s.Process).Is(d.Host) {
+	if !d.Auto && d.Host.ModeOf(d.Getenv) != host.Attended && !process.OfHost(d.Host, s.Process).Is(d.Host) {
 		return "" // a program of the user's runs this hook, and expects only mail
 	}
-	return d.Host.Greet(agent.Greeting{Name: s.Name, Person: r.Person(), Program: d.Pull.Program, Watched: slices.Contains(s.Recipes, inbox.WatchQueue)})
+	return d.Host.Greet(host.Greeting{Name: s.Name, Person: r.Person(), Program: d.Pull.Program, Watched: slices.Contains(s.Recipes, inbox.WatchQueue)})
 }
 
 var (

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
-	"github.com/tundish-go/tundish/internal/agent"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/session/git"
 )
@@ -108,7 +108,7 @@ type window struct {
 
 // start begins a session. Its first hook has not run yet.
 // args are those of its process, from the name of the program on.
-func (d desk) start(host, folder string, args ...string) *window {
+func (d desk) start(agentHost, folder string, args ...string) *window {
 	d.Helper()
 	w := &window{desk: d, process: exec.CommandContext(d.Context(), "sleep", "600"), env: map[string]string{"CLAUDE_CODE_ENTRYPOINT": "cli"}}
 	if len(args) > 0 {
@@ -120,10 +120,10 @@ func (d desk) start(host, folder string, args ...string) *window {
 	d.Cleanup(w.kill)
 	awaitArguments(w.process.Process.Pid)
 	w.hook = Hook{
-		Auto: true, Recipes: []string{"github-ci"}, Process: w.process.Process.Pid, Input: agent.Input{Folder: folder}, Getenv: func(name string) string { return w.env[name] },
+		Auto: true, Recipes: []string{"github-ci"}, Process: w.process.Process.Pid, Input: host.Input{Folder: folder}, Getenv: func(name string) string { return w.env[name] },
 		Inbox: func(_ context.Context, do func(*app.Inbox) error) error { return do(d.inbox) },
 	}
-	w.hook.Host, _ = agent.Find(host)
+	w.hook.Host, _ = host.Find(agentHost)
 	w.show(rand.Text())
 	return w
 }
@@ -157,7 +157,7 @@ func (w *window) kill() {
 func (w *window) fire(event string) string {
 	w.Helper()
 	var out bytes.Buffer
-	d := Delivery{Hook: w.hook, Pull: app.Pull{Due: true, MaxBytes: agent.Budget, Program: "tundish"}, Out: &out, Note: w.Logf}
+	d := Delivery{Hook: w.hook, Pull: app.Pull{Due: true, MaxBytes: host.Budget, Program: "tundish"}, Out: &out, Note: w.Logf}
 	d.Event, _ = d.Host.Event(event)
 	_, err := w.Deliver(w.Context(), w.inbox, &d)
 	w.must(err)

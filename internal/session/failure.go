@@ -5,19 +5,19 @@ import (
 	"slices"
 
 	"github.com/tundish-go/tundish/app"
-	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/domain/history"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/host"
 )
 
 // keepForTurn keeps a delivery until a turn has ended well, if the host tells of failed turns. Earlier
 // deliveries stay if one hook can print all together. The conversation has them in any case.
-func (r *Registry) keepForTurn(host agent.Host, s *Record, text string, items int64) {
-	if host.Sessions.Activity == nil || s.Key == "" || s.Headless {
+func (r *Registry) keepForTurn(agentHost host.Host, s *Record, text string, items int64) {
+	if agentHost.Sessions.Activity == nil || s.Key == "" || s.Headless {
 		return
 	}
 	mail := r.Records.TurnMail(s)
-	if all := r.Records.TurnText(s) + text; len(agent.Again+all) <= host.MaxBytes {
+	if all := r.Records.TurnText(s) + text; len(host.Again+all) <= agentHost.MaxBytes {
 		text, items = all, items+mail.Items
 	}
 	mail.Items = items
@@ -50,7 +50,7 @@ func (r *Registry) failedItems(s *Record) int64 {
 
 // repeat writes that mail again.
 func (r *Registry) repeat(s *Record, write func(text string) error) error {
-	err := write(agent.Again + r.Records.TurnText(s))
+	err := write(host.Again + r.Records.TurnText(s))
 	if err == nil {
 		r.countRepeat(s)
 	}
@@ -66,7 +66,7 @@ func (r *Registry) countRepeat(s *Record) {
 // pullAfterFailure adds that mail to a prompt. New mail follows it if there is room, and else comes with
 // the next hook.
 func (r *Registry) pullAfterFailure(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, greeting string) (pulled app.Pulled, err error) {
-	first := greeting + agent.Again + r.Records.TurnText(s)
+	first := greeting + host.Again + r.Records.TurnText(s)
 	if len(first) > d.Pull.MaxBytes/2 {
 		return pulled, r.repeat(s, func(text string) error { return d.write(d.Event.Wrap(greeting + text)) })
 	}

@@ -8,17 +8,17 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/agent"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
 	"github.com/tundish-go/tundish/internal/session/screen"
 )
 
 // facts observes what may keep mail from waking a session, apart from its screen and pauses.
-func (r *Registry) facts(host agent.Host, s *Record, desk *rules.Desk, w rules.Waiter, now time.Time) rules.Facts {
+func (r *Registry) facts(agentHost host.Host, s *Record, desk *rules.Desk, w rules.Waiter, now time.Time) rules.Facts {
 	f := rules.Facts{Session: s, Desk: desk, Now: now, Waiter: w, WakingOff: s.WakingOff}
 	f.Busy, f.Dialog = r.traces.Activity(s)
-	f.Busy = f.Busy && (host.Sessions.Activity != nil || !w.Runs) // a plugin's waiter runs only while it is idle
+	f.Busy = f.Busy && (agentHost.Sessions.Activity != nil || !w.Runs) // a plugin's waiter runs only while it is idle
 	if !f.Busy {
 		f.Failure = r.traces.LastFailure(s)
 	}
@@ -30,11 +30,11 @@ func (r *Registry) facts(host agent.Host, s *Record, desk *rules.Desk, w rules.W
 
 // observeScreen completes the facts of a session that has mail, and returns the conversation to
 // notify. It may have to list all processes.
-func (r *Registry) observeScreen(ctx context.Context, host agent.Host, f *rules.Facts) (shown string) {
-	if !host.Sessions.Detached || !f.Waiter.Runs || f.Busy {
+func (r *Registry) observeScreen(ctx context.Context, agentHost host.Host, f *rules.Facts) (shown string) {
+	if !agentHost.Sessions.Detached || !f.Waiter.Runs || f.Busy {
 		return f.Session.Conversation
 	}
-	shown = screen.Showing(ctx, r.Records, host, f.Session)
+	shown = screen.Showing(ctx, r.Records, agentHost, f.Session)
 	f.ScreenUnknown = shown == ""
 	return shown
 }
@@ -108,16 +108,16 @@ func oldestMessageAge(overview app.Overview, name string) time.Duration {
 
 // holdsOf returns each reason of an open session once.
 func (r *Registry) holdsOf(ctx context.Context, s *Record, desk *rules.Desk, unread map[string][]inbox.Subscription, now time.Time) (holds []rules.Hold) {
-	host, _ := agent.Find(s.Host)
+	agentHost, _ := host.Find(s.Host)
 	waiter := r.Records.Wakeable(s).Waiter()
 	signs, _ := r.Signs(s.Name, reconcile.MarkID(s))
 	waiter.Killed = signs.Killed && !waiter.Runs
-	f, mail := r.facts(host, s, desk, waiter, now), slices.Concat(unread[s.Name], unread[s.Role])
+	f, mail := r.facts(agentHost, s, desk, waiter, now), slices.Concat(unread[s.Name], unread[s.Role])
 	if f.PausedUntil = r.pausedUntil(s, now); !f.Busy && r.hasFailedMail(s) {
 		mail = append(mail, mailboxOf(s))
 	}
 	if len(mail) > 0 {
-		r.observeScreen(ctx, host, &f)
+		r.observeScreen(ctx, agentHost, &f)
 	}
 	add := func(hold rules.Hold) {
 		if hold.Reason != "" && !slices.ContainsFunc(holds, func(h rules.Hold) bool { return h.Reason == hold.Reason }) {

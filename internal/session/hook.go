@@ -10,8 +10,8 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/agent"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/session/git"
@@ -20,8 +20,8 @@ import (
 
 // Hook is one call of tundish by a host's hook or plugin.
 type Hook struct {
-	Host    agent.Host
-	Input   agent.Input
+	Host    host.Host
+	Input   host.Input
 	Getenv  func(name string) string
 	As      string   // the role in the hook's line
 	Auto    bool     // a session without a role gets a name of its own
@@ -37,7 +37,7 @@ type Hook struct {
 
 // LeadBytes returns the size of the longest first line of the hook's text.
 func (h *Hook) LeadBytes() int {
-	return agent.LeadBytes(cmp.Or(h.role(), strings.Repeat("x", inbox.MaxMailboxOwnerBytes)))
+	return host.LeadBytes(cmp.Or(h.role(), strings.Repeat("x", inbox.MaxMailboxOwnerBytes)))
 }
 
 // process returns the id of the host's process if the host tells it, or else 0.
@@ -69,7 +69,7 @@ func rolesOf(terminal, server process.Process) rules.Roles {
 // role returns the role of the hook's session, or "" if it is to get a name. One hook serves
 // all sessions of a user, so the environment comes first (NAME-2).
 func (h *Hook) role() string {
-	name := h.Getenv(agent.NameVariable)
+	name := h.Getenv(host.NameVariable)
 	if name == h.roles.Server {
 		name = h.roles.Terminal
 	}

@@ -9,8 +9,8 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/app"
-	"github.com/tundish-go/tundish/internal/agent"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/session/git"
 	"github.com/tundish-go/tundish/internal/session/process"
 	"github.com/tundish-go/tundish/internal/session/pushes"
@@ -24,7 +24,7 @@ import (
 func (r *Registry) Identify(ctx context.Context, h *Hook) (*Record, error) {
 	id := h.Input.Session
 	if role := h.role(); role != "" && id == "" && h.process() == 0 {
-		return &Record{Name: role, Host: h.Host.Name, Headless: h.Host.ModeOf(h.Getenv) == agent.Headless}, nil
+		return &Record{Name: role, Host: h.Host.Name, Headless: h.Host.ModeOf(h.Getenv) == host.Headless}, nil
 	}
 	known := r.Records.ByID(h.Host.Name, id)
 	if known != nil {
@@ -84,44 +84,44 @@ func (r *Registry) abandoned(h *Hook) bool {
 
 // describe returns a record without a name for the session of a hook.
 func (r *Registry) describe(h *Hook) *Record {
-	host, p := h.Host, process.OfHost(h.Host, h.process())
-	s := &Record{Host: host.Name, Folder: h.folder(), Space: process.Namespace(), Conversation: h.Input.Session, Transcript: h.Input.Transcript, Remote: r.Server}
-	s.Headless = host.ModeOf(h.Getenv) == agent.Headless || p.Batch(host) || h.Input.Unattended()
-	s.Script = s.Headless && p.Has(host.Sessions.Script)
+	agentHost, p := h.Host, process.OfHost(h.Host, h.process())
+	s := &Record{Host: agentHost.Name, Folder: h.folder(), Space: process.Namespace(), Conversation: h.Input.Session, Transcript: h.Input.Transcript, Remote: r.Server}
+	s.Headless = agentHost.ModeOf(h.Getenv) == host.Headless || p.Batch(agentHost) || h.Input.Unattended()
+	s.Script = s.Headless && p.Has(agentHost.Sessions.Script)
 	if h.Process == 0 { // a detached waiter still has the server's environment
 		h.roles = rules.Roles{}
 	}
-	if s.App = host.Sessions.Detached && p.Serves(host) && !s.Headless; s.App && p.Has(host.Sessions.Shared) {
-		terminal, ok := screen.Terminal(r.Records, host, h.Input)
+	if s.App = agentHost.Sessions.Detached && p.Serves(agentHost) && !s.Headless; s.App && p.Has(agentHost.Sessions.Shared) {
+		terminal, ok := screen.Terminal(r.Records, agentHost, h.Input)
 		if h.roles.Server, _ = p.Role(); ok {
 			h.roles, p, s.App = rolesOf(terminal, p), terminal, false
 		}
 	}
-	s.Roles, s.Process, s.Birth, s.Key = h.roles, p.ID, process.Birth(p.ID), keyOf(host, p, s)
+	s.Roles, s.Process, s.Birth, s.Key = h.roles, p.ID, process.Birth(p.ID), keyOf(agentHost, p, s)
 	if known := r.Records.ByProcess(s.Key, s.Space); known != nil {
 		s.Key = known.Key
 	} else {
 		s.Key = records.KeyIn(s.Key, s.Space)
 	}
-	if !p.Serves(host) && !p.Started.IsZero() {
+	if !p.Serves(agentHost) && !p.Started.IsZero() {
 		s.Began = -int64(time.Since(p.Started).Seconds()) // record adds the inbox's time
 	}
-	if trace := host.Sessions.Trace; trace != nil {
-		s.Trace = trace(agent.Place{Home: r.Home, Getenv: h.Getenv}, p.ID, h.Input)
+	if trace := agentHost.Sessions.Trace; trace != nil {
+		s.Trace = trace(r.Home, h.Getenv, p.ID, h.Input)
 	}
 	return s
 }
 
 // keyOf returns the key of a session among the processes that this one can see.
-func keyOf(host agent.Host, p process.Process, s *Record) string {
-	key := records.Key(host.Name, p.ID)
+func keyOf(agentHost host.Host, p process.Process, s *Record) string {
+	key := records.Key(agentHost.Name, p.ID)
 	if s.App {
 		return records.KeyIn(key, s.Conversation)
 	}
-	if p.Serves(host) {
+	if p.Serves(agentHost) {
 		key = records.KeyFor(key, s.Folder)
 	}
-	if s.Headless && !s.Script || host.Sessions.Detached && !p.Is(host) {
+	if s.Headless && !s.Script || agentHost.Sessions.Detached && !p.Is(agentHost) {
 		key = records.KeyFor(key, s.Conversation)
 	}
 	return key
@@ -129,11 +129,11 @@ func keyOf(host agent.Host, p process.Process, s *Record) string {
 
 // inherited reports whether a run has its role only because an agent of that name started it.
 func (r *Registry) inherited(h *Hook, s *Record) bool {
-	if agent.Inherits(h.role(), s.Process, h.Getenv) {
+	if host.Inherits(h.role(), s.Process, h.Getenv) {
 		return true
 	}
-	return slices.ContainsFunc(agent.Enclosing(h.Getenv), func(host agent.Host) bool {
-		parent := r.calling(host, Call{Getenv: h.Getenv})
+	return slices.ContainsFunc(host.Enclosing(h.Getenv), func(agentHost host.Host) bool {
+		parent := r.calling(agentHost, Call{Getenv: h.Getenv})
 		return parent != nil && parent.Process != s.Process && (parent.Name == h.role() || parent.Roles.Server == h.role()) && r.Alive(parent)
 	})
 }
@@ -222,7 +222,7 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, desk *rule
 
 // End closes the session of a hook whose host is about to exit, or whose app has unloaded it.
 func (r *Registry) End(ctx context.Context, in *app.Inbox, h *Hook) error {
-	if h.Host.ModeOf(h.Getenv) == agent.Headless && !h.Input.Switches() {
+	if h.Host.ModeOf(h.Getenv) == host.Headless && !h.Input.Switches() {
 		r.Records.EndScript(r.describe(h))
 	}
 	s := r.Records.ByID(h.Host.Name, h.Input.Session)

@@ -5,8 +5,8 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/agent"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/host"
 )
 
 // letter makes the text of one delivery.
@@ -18,9 +18,9 @@ type letter struct {
 
 func (l *letter) leadBytes() int {
 	if l.session.Named() {
-		return agent.LeadBytes(l.session.Name) + agent.InheritedBytes
+		return host.LeadBytes(l.session.Name) + host.InheritedBytes
 	}
-	return agent.LeadBytes(l.session.Name)
+	return host.LeadBytes(l.session.Name)
 }
 
 // note is app.Pull.Whole.
@@ -46,12 +46,12 @@ func (l *letter) text(plan inbox.Plan) string {
 			queues = append(queues, queue)
 		}
 	}
-	lead := agent.MessageLead(l.session.Name)
+	lead := host.MessageLead(l.session.Name)
 	if l.hasData || slices.ContainsFunc(queues, func(queue string) bool { return inbox.MailboxOwner(queue) == "" }) {
-		lead = agent.Lead(l.session.Name, queues)
+		lead = host.Lead(l.session.Name, queues)
 	}
 	if l.inherited != 0 {
-		lead = agent.Inherited(lead, l.inherited)
+		lead = host.Inherited(lead, l.inherited)
 	}
 	return lead + text
 }

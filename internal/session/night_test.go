@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/adapters/payload"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/agent"
+	"github.com/tundish-go/tundish/internal/host"
 )
 
 // clock is moved by the test, and by those who sleep.
@@ -63,8 +63,8 @@ func (n *night) publish(queue, text string) {
 // waiter is a new process for the session, with the memory of the one before.
 func (n *night) waiter(folder string) *Waiter {
 	n.Helper()
-	host, _ := agent.Find("opencode")
-	hook := Hook{Host: host, Getenv: func(string) string { return "" }, As: "fixer"}
+	agentHost, _ := host.Find("opencode")
+	hook := Hook{Host: agentHost, Getenv: func(string) string { return "" }, As: "fixer"}
 	w, err := Open(folder, folder+"/t.db", false).Wake(n.Context(), &Waking{Hook: hook, Every: time.Minute, Now: n.clock.Now, Out: n})
 	n.must(err)
 	if w == nil {

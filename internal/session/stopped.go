@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/tundish-go/tundish/internal/agent"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/session/notifier"
 )
 
@@ -14,8 +14,8 @@ import (
 // notifier asks every few seconds, so for other sessions it opens no file that has not changed.
 func (r *Registry) Stopped(now time.Time) (stopped []Held) {
 	for _, s := range r.Records.Sessions() {
-		host, _ := agent.Find(s.Host)
-		hold := rules.Stoppage(r.facts(host, s, nil, rules.Waiter{}, now))
+		agentHost, _ := host.Find(s.Host)
+		hold := rules.Stoppage(r.facts(agentHost, s, nil, rules.Waiter{}, now))
 		if hold.Reason != "" && !s.Headless && r.Alive(s) {
 			stopped = append(stopped, Held{hold, *s})
 		}

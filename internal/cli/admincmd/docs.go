@@ -11,8 +11,9 @@ import (
 
 	"github.com/tundish-go/tundish/docs/guides"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/setup/settings"
+	"github.com/tundish-go/tundish/internal/shell"
 )
 
 // guide is a page of the embedded manual, with a one-line description.
@@ -31,10 +32,9 @@ func topics() []guide {
 		{"security", "Who can read and write what"},
 		{"hosts", "Install hooks or the plugin; what an agent sees"},
 	}
-	for _, name := range agent.Configurable() {
-		host, _ := agent.Find(name)
-		if _, err := guides.Pages.Open("how-to-" + name + ".md"); err == nil {
-			first = append(first, guide{"how-to-" + name, "Deliver mail to " + host.Title})
+	for _, h := range settings.All() {
+		if _, err := guides.Pages.Open("how-to-" + h.Name + ".md"); err == nil {
+			first = append(first, guide{"how-to-" + h.Name, "Deliver mail to " + h.Title})
 		}
 	}
 	return append(first, []guide{
@@ -122,7 +122,7 @@ func runDocs(env *cli.Env, args []string, all bool) error {
 	if len(args) == 2 && topic != "search" {
 		remedy := "tundish docs search TEXT searches all guides"
 		if slices.Contains(cli.NearWords([]string{"search"}, topic), "search") {
-			remedy = "did you mean tundish docs search " + agent.ShellWord(domain.Shorten(args[1])) + "?"
+			remedy = "did you mean tundish docs search " + shell.Quote(domain.Shorten(args[1])) + "?"
 		}
 		return cli.Usage(remedy, "unexpected argument %q", domain.Shorten(args[1]))
 	}
@@ -160,7 +160,7 @@ func unknownGuideError(topic string) error {
 	for _, g := range topics() {
 		words = append(words, g.topic)
 	}
-	remedy := "tundish docs search " + agent.ShellWord(domain.Shorten(topic)) + " finds guides with that text"
+	remedy := "tundish docs search " + shell.Quote(domain.Shorten(topic)) + " finds guides with that text"
 	if near := cli.NearWords(words, topic); len(near) > 0 {
 		remedy = "did you mean tundish docs " + strings.Join(near, " or ") + "?"
 	}

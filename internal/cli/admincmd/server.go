@@ -6,9 +6,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/lib/address"
+	"github.com/tundish-go/tundish/internal/shell"
 )
 
 // backupOperand returns the path of the backup that backup and restore take as their argument. It
@@ -33,10 +33,10 @@ func requireFileDatabase(env *cli.Env) error {
 	schema, place := address.Schema(address.Shown(database))
 	pattern := `"` + strings.ReplaceAll(schema, `"`, `""`) + `"` // unquoted, the name would be a pattern that can match other schemas
 	// The restore runs in one transaction, so that the old inbox survives if a statement fails.
-	restore := agent.CommandLine("psql", "-v", "ON_ERROR_STOP=1", "--single-transaction", "-c", "DROP SCHEMA IF EXISTS "+pattern+" CASCADE", "-f", "FILE", place)
+	restore := shell.Join("psql", "-v", "ON_ERROR_STOP=1", "--single-transaction", "-c", "DROP SCHEMA IF EXISTS "+pattern+" CASCADE", "-f", "FILE", place)
 	return &domain.Error{
 		Code: domain.Unsupported, Text: "the database is on a server, where tundish makes and restores no backups",
-		Remedy: "to back it up, as its owner: " + agent.CommandLine("pg_dump", "-n", pattern, "-f", "FILE", place) +
+		Remedy: "to back it up, as its owner: " + shell.Join("pg_dump", "-n", pattern, "-f", "FILE", place) +
 			"; to restore it, as an administrator of PostgreSQL: " + restore + ", and then " + env.CommandLine("doctor", "--restored"),
 	}
 }

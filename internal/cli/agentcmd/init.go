@@ -10,30 +10,29 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/setup"
+	"github.com/tundish-go/tundish/internal/setup/settings"
 )
 
-// setup is one call of init.
-type setup struct {
-	env   *cli.Env
-	place agent.Place
+// initCall is one call of init. It has the flags, and holds the conversation with the user; package setup
+// makes the decisions.
+type initCall struct {
+	env     *cli.Env
+	deps    setup.Deps
+	request setup.Request // most flags are read directly into it
 
-	as, queue, name      string
-	recipe               string
-	user, project        bool
-	print, remove, check bool
-	yes, alone, replace  bool
-	wake, allow, github  bool
-	instructions         bool
-	every                string
+	user, project                     bool
+	check, yes                        bool
+	wake, allow, github, instructions bool
+	every                             string
 
-	given func(name string) bool // the flag is on the command line
+	given func(name string) bool // reports whether a flag is on the command line
 }
 
 // Init is tundish init.
 func Init(env *cli.Env) *cobra.Command {
-	s := &setup{env: env}
+	c := &initCall{env: env}
 	cmd := &cobra.Command{
 		Use:   "init [HOST] [--as WHO] [--github] [--wake] [--allow] [--instructions] [--user | --project] [--print | --remove | --check]",
 		Short: "Install the hooks that deliver mail to your agents",
@@ -80,68 +79,23 @@ reverts them.`,
   tundish init --remove`,
 		Args: cli.Operands("[HOST]"),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
-			return agent.Configurable(), cobra.ShellCompDirectiveNoFileComp
+			return settings.Names(), cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return s.run(cmd.Context(), args)
+			return c.run(cmd.Context(), args)
 		},
 	}
-	s.define(cmd.Flags())
+	c.define(cmd.Flags())
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "with --check: print the result as JSON")
 	return cmd
-}
-
-// hosts returns the host that was named, or else those that the call is about (SES-1).
-func (s *setup) hosts(args []string) ([]agent.Host, error) {
-	if len(args) > 0 {
-		host, err := findHost(args[0])
-		if err == nil && s.wake && !host.CanWake() {
-			err = cli.Usage("leave out --wake, or use "+strings.Join(agent.Wakeable(), ", "), "tundish cannot wake an idle session of %s", host.Title)
-		}
-		if err == nil && s.wake && !host.CanWakeAt(s.place) {
-			err = cli.Usage("leave --project out", "%s keeps what wakes it in the user's folder only", host.Title)
-		}
-		return []agent.Host{host}, err
-	}
-	var installed, hooked []agent.Host
-	for _, name := range agent.Configurable() {
-		host, _ := agent.Find(name)
-		if host.Path(s.place) == "" {
-			continue
-		}
-		if host.Installed(s.place) {
-			installed = append(installed, host)
-		}
-		if report := agent.Check(host, s.place, ""); !report.Absent() || host.Allowed(s.place) || host.Instructed(s.place) {
-			hooked = append(hooked, host)
-		}
-	}
-	switch {
-	case s.remove, s.check && len(hooked) > 0:
-		return hooked, nil
-	case len(installed) == 0:
-		return nil, cli.Usage("install one, or name one of "+strings.Join(agent.Configurable(), ", "), "no host is on the PATH, or has settings in %s", s.place.Home)
-	}
-	return installed, nil
-}
-
-// findHost finds a host that init can configure.
-func findHost(name string) (agent.Host, error) {
-	hosts := agent.Configurable()
-	if !slices.Contains(hosts, name) {
-		return agent.Host{}, cli.Usage("use one of "+strings.Join(hosts, ", "), "there is no host %q", name)
-	}
-	host, _ := agent.Find(name)
-	return host, nil
 }
 
 // hostList has a line for each host that init knows.
 func hostList() string {
 	var list strings.Builder
-	for _, name := range agent.Configurable() {
-		host, _ := agent.Find(name)
-		fmt.Fprintf(&list, "    %-12s %s", name, host.Title)
-		if !host.Proven {
+	for _, h := range settings.All() {
+		fmt.Fprintf(&list, "    %-12s %s", h.Name, h.Title)
+		if !h.Proven {
 			list.WriteString(" (not proven)")
 		}
 		list.WriteByte('\n')
@@ -149,57 +103,57 @@ func hostList() string {
 	return list.String()
 }
 
-func (s *setup) define(flags *pflag.FlagSet) {
-	s.given = flags.Changed
-	flags.StringVar(&s.as, "as", "", "the role `WHO` that sessions share, instead of individual names")
-	flags.BoolVar(&s.user, "user", false, "change the user's configuration (the default)")
-	flags.BoolVar(&s.project, "project", false, "change the project's configuration: in the root of the repository, or in this folder")
-	flags.StringVar(&s.queue, "queue", "", "subscribe WHO to this `QUEUE`, unless already subscribed")
-	flags.StringVar(&s.recipe, "recipe", "", "subscribe WHO with this `RECIPE`, such as github-ci")
-	flags.StringVar(&s.name, "name", "", "the `NAME` of that subscription; without it, the name of the queue or the recipe")
-	flags.BoolVar(&s.alone, "no-subscribe", false, "do not change subscriptions")
-	flags.BoolVar(&s.replace, "replace", false, "replace a hook that is for another role or database")
-	flags.BoolVar(&s.github, "github", false, "tell each session what happens to its branch on GitHub; uses your gh login")
-	flags.BoolVar(&s.wake, "wake", false, "let mail wake idle sessions too; each wake-up costs a model request")
-	flags.BoolVar(&s.allow, "allow", false, "let agents reply without a permission prompt, even in a sandbox; sandboxed commands can then read and forge all mail")
-	flags.BoolVar(&s.instructions, "instructions", false, "add to your own instructions for the host what mail may ask of an agent")
-	flags.StringVar(&s.every, "every", "1m", "with --wake: wake at most once in this `DURATION`, except for messages from agents")
-	flags.BoolVar(&s.yes, "yes", false, "do not ask on a terminal")
-	flags.BoolVar(&s.print, "print", false, "change nothing: print the new file, and a diff on standard error; on a terminal only the diff")
-	flags.BoolVar(&s.remove, "remove", false, "remove the hook, and what --allow and --instructions added; with --as, only if it is WHO's; subscriptions stay")
-	flags.BoolVar(&s.check, "check", false, "exit 0 if the hook is installed and would deliver; otherwise exit 1 and say why")
+func (c *initCall) define(flags *pflag.FlagSet) {
+	c.given = flags.Changed
+	flags.StringVar(&c.request.Role, "as", "", "the role `WHO` that sessions share, instead of individual names")
+	flags.BoolVar(&c.user, "user", false, "change the user's configuration (the default)")
+	flags.BoolVar(&c.project, "project", false, "change the project's configuration: in the root of the repository, or in this folder")
+	flags.StringVar(&c.request.Queue, "queue", "", "subscribe WHO to this `QUEUE`, unless already subscribed")
+	flags.StringVar(&c.request.Recipe, "recipe", "", "subscribe WHO with this `RECIPE`, such as github-ci")
+	flags.StringVar(&c.request.SubscriptionName, "name", "", "the `NAME` of that subscription; without it, the name of the queue or the recipe")
+	flags.BoolVar(&c.request.NoSubscribe, "no-subscribe", false, "do not change subscriptions")
+	flags.BoolVar(&c.request.Replace, "replace", false, "replace a hook that is for another role or database")
+	flags.BoolVar(&c.github, "github", false, "tell each session what happens to its branch on GitHub; uses your gh login")
+	flags.BoolVar(&c.wake, "wake", false, "let mail wake idle sessions too; each wake-up costs a model request")
+	flags.BoolVar(&c.allow, "allow", false, "let agents reply without a permission prompt, even in a sandbox; sandboxed commands can then read and forge all mail")
+	flags.BoolVar(&c.instructions, "instructions", false, "add to your own instructions for the host what mail may ask of an agent")
+	flags.StringVar(&c.every, "every", "1m", "with --wake: wake at most once in this `DURATION`, except for messages from agents")
+	flags.BoolVar(&c.yes, "yes", false, "do not ask on a terminal")
+	flags.BoolVar(&c.request.Preview, "print", false, "change nothing: print the new file, and a diff on standard error; on a terminal only the diff")
+	flags.BoolVar(&c.request.Remove, "remove", false, "remove the hook, and what --allow and --instructions added; with --as, only if it is WHO's; subscriptions stay")
+	flags.BoolVar(&c.check, "check", false, "exit 0 if the hook is installed and would deliver; otherwise exit 1 and say why")
 }
 
 // verify returns an error for flags that cannot be combined.
-func (s *setup) verify() error {
+func (c *initCall) verify() error {
 	for _, names := range [][]string{{"user", "project"}, {"print", "remove", "check"}, {"queue", "recipe", "no-subscribe"}, {"name", "no-subscribe"}} {
-		if given := slices.DeleteFunc(names, func(name string) bool { return !s.given(name) }); len(given) > 1 {
+		if given := slices.DeleteFunc(names, func(name string) bool { return !c.given(name) }); len(given) > 1 {
 			return cli.Usage("give one of them", "--%s and --%s were both given", given[0], given[1])
 		}
 	}
 	for _, name := range []string{"queue", "recipe", "name", "no-subscribe", "allow", "github"} {
 		for _, other := range []string{"remove", "check"} {
-			if s.given(name) && s.given(other) {
+			if c.given(name) && c.given(other) {
 				return cli.Usage("leave one of them out", "--%s has no meaning with --%s", name, other)
 			}
 		}
 	}
 	switch {
-	case s.env.JSON && !s.check:
+	case c.env.JSON && !c.check:
 		return cli.Usage("add --check", "--json was given without --check")
-	case s.given("name") && !s.given("queue") && !s.given("recipe"):
+	case c.given("name") && !c.given("queue") && !c.given("recipe"):
 		return cli.Usage("add --queue QUEUE", "--name was given without --queue")
-	case s.given("every") && !s.wake:
+	case c.given("every") && !c.wake:
 		return cli.Usage("add --wake", "--every was given without --wake")
-	case s.wake && s.remove:
+	case c.wake && c.request.Remove:
 		return cli.Usage("leave --wake out", "--remove also removes what wakes sessions")
-	case s.given("instructions") && s.remove:
+	case c.given("instructions") && c.request.Remove:
 		return cli.Usage("leave --instructions out, or give --instructions=false alone", "--remove removes the hook and the instructions")
-	case s.given("instructions") && s.project:
+	case c.given("instructions") && c.project:
 		return cli.Usage("run init again without --project", "--instructions is for your own files, which hold in every project")
 	}
-	if _, err := cli.DurationFlag("every", s.every); err != nil || !s.given("as") {
+	if _, err := cli.DurationFlag("every", c.every); err != nil || !c.given("as") {
 		return err
 	}
-	return inbox.CheckSubscriber(s.as)
+	return inbox.CheckSubscriber(c.request.Role)
 }

@@ -6,27 +6,28 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/setup"
+	"github.com/tundish-go/tundish/internal/setup/settings"
 )
 
 // preview prints what init would do.
-func (s *setup) preview(plans []*hostPlan) error {
-	for _, p := range plans {
-		for _, change := range p.changes {
+func (c *initCall) preview(plan *setup.Plan) error {
+	for _, p := range plan.Hosts {
+		for _, change := range p.Changes {
 			if change.Quiet {
 				continue
 			}
-			if err := printPlan(s.env, change); err != nil {
+			if err := printPlan(c.env, change); err != nil {
 				return err
 			}
-			s.noteShared(change)
+			c.noteShared(change)
 		}
-		switch sub := p.subscription; {
-		case sub.wanted:
-			s.env.Note("%s would get the subscription %s, on the queue %s", sub.who, sub.name, sub.queue)
-		case sub.name != "":
-			s.env.Note("%s has a subscription on the queue %s already: %s", sub.who, sub.queue, sub.name)
+		switch sub := p.Subscription; {
+		case sub.New:
+			c.env.Note("%s would get the subscription %s, on the queue %s", sub.Subscriber, sub.Name, sub.Queue)
+		case sub.Name != "":
+			c.env.Note("%s has a subscription on the queue %s already: %s", sub.Subscriber, sub.Queue, sub.Name)
 		}
 	}
 	return nil
@@ -34,7 +35,7 @@ func (s *setup) preview(plans []*hostPlan) error {
 
 // printPlan prints the new file to standard output, and the difference to standard error.
 // On a terminal it prints only the difference.
-func printPlan(env *cli.Env, change *agent.Change) error {
+func printPlan(env *cli.Env, change *settings.Change) error {
 	screen := cli.IsTerminal(env.Stdout)
 	switch {
 	case !screen:
@@ -59,7 +60,7 @@ func printPlan(env *cli.Env, change *agent.Change) error {
 
 // effects returns what a change does besides its difference: new permissions, and the
 // loss of edits by hand.
-func effects(change *agent.Change) (lines []string) {
+func effects(change *settings.Change) (lines []string) {
 	if mode, changes := change.Mode(); changes {
 		line := fmt.Sprintf("the permissions of %s become %o", change.Path, mode)
 		if change.Private != "" {
@@ -74,17 +75,17 @@ func effects(change *agent.Change) (lines []string) {
 }
 
 // noteShared prints a note if a file in a repository gets paths of this machine.
-func (s *setup) noteShared(change *agent.Change) {
-	if !s.project || s.remove || change.Nothing() || change.Quiet || change.Removes {
+func (c *initCall) noteShared(change *settings.Change) {
+	if !c.project || c.request.Remove || change.Nothing() || change.Quiet || change.Removes {
 		return
 	}
-	if _, err := os.Stat(filepath.Join(s.place.Folder, ".git")); err == nil {
-		s.env.Note("%s is in a git work tree and contains paths of this machine; a commit would share them", change.Path)
+	if _, err := os.Stat(filepath.Join(c.request.Place.Folder, ".git")); err == nil {
+		c.env.Note("%s is in a git work tree and contains paths of this machine; a commit would share them", change.Path)
 	}
 }
 
 // confirmChange prints a change, and asks for confirmation on a terminal.
-func confirmChange(env *cli.Env, change *agent.Change, yes bool) error {
+func confirmChange(env *cli.Env, change *settings.Change, yes bool) error {
 	if change.Nothing() || change.Quiet {
 		return nil
 	}
@@ -99,29 +100,29 @@ func confirmChange(env *cli.Env, change *agent.Change, yes bool) error {
 }
 
 // tellChange prints what happened to a file.
-func (s *setup) tellChange(change *agent.Change) {
+func (c *initCall) tellChange(change *settings.Change) {
 	switch {
-	case change.Quiet && !s.remove:
-	case s.remove, change.Undoes, change.Removes:
-		tellRemoved(s.env, change)
+	case change.Quiet && !c.request.Remove:
+	case c.request.Remove, change.Undoes, change.Removes:
+		tellRemoved(c.env, change)
 	case change.Nothing():
-		s.env.Print("the hook is in place already: %s\n", change.Path)
+		c.env.Print("the hook is in place already: %s\n", change.Path)
 	default:
 		if change.Was != "" {
-			s.env.Print("the hook was for %s before\n", change.Was)
+			c.env.Print("the hook was for %s before\n", change.Was)
 		}
-		s.env.Print("wrote %s\n", change.Path)
+		c.env.Print("wrote %s\n", change.Path)
 		if change.Backup != "" {
-			s.env.Print("the file as it was: %s\n", change.Backup)
+			c.env.Print("the file as it was: %s\n", change.Backup)
 		}
 	}
 	if change.Edited != "" {
-		s.env.Print("the file with the changes by hand: %s\n", change.Edited)
+		c.env.Print("the file with the changes by hand: %s\n", change.Edited)
 	}
 }
 
 // tellRemoved prints what was taken out of a file.
-func tellRemoved(env *cli.Env, change *agent.Change) {
+func tellRemoved(env *cli.Env, change *settings.Change) {
 	switch {
 	case change.Nothing(), change.Quiet:
 	case change.Removes && change.Edited != "":

@@ -2,125 +2,126 @@ package agentcmd
 
 import (
 	"context"
-	"errors"
+	"os"
 	"slices"
 	"strings"
 
-	"github.com/tundish-go/tundish/internal/agent"
+	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/cli"
-	"github.com/tundish-go/tundish/ports/storage"
+	"github.com/tundish-go/tundish/internal/host"
+	"github.com/tundish-go/tundish/internal/setup"
+	"github.com/tundish-go/tundish/internal/setup/doctor"
+	"github.com/tundish-go/tundish/internal/setup/settings"
 )
 
-// run plans the changes for all hosts, and then confirms, applies and reports them. So it finds
-// all errors that it can before it changes anything (SETUP-1, SES-1).
-func (s *setup) run(ctx context.Context, args []string) (err error) {
-	if err := s.verify(); err != nil {
+// run plans the changes for all hosts, and then confirms, applies and reports them.
+func (c *initCall) run(ctx context.Context, args []string) error {
+	if err := c.verify(); err != nil {
 		return err
 	}
-	typed := slices.ContainsFunc(s.env.Args, func(word string) bool { return word == "--as" || strings.HasPrefix(word, "--as=") })
-	if !typed && (len(args) == 0 || s.as != s.env.Getenv(agent.NameVariable)) {
-		s.as = "" // the name of the session that runs init is no role for all the others
-	}
-	if s.place, err = s.env.Place(s.project); err != nil {
+	if err := c.completeRequest(args); err != nil {
 		return err
 	}
-	hosts, err := s.hosts(args)
-	switch {
-	case err != nil:
-		return err
-	case len(hosts) == 0:
-		s.env.Print("no host has a hook of tundish\n")
-		return nil
-	case s.check:
-		for _, host := range hosts {
-			err = errors.Join(err, s.checkHost(ctx, s.waking(host, s.wake)))
+	c.deps = setupDeps(c.env)
+	if c.check {
+		return c.checkHooks(ctx)
+	}
+
+	if c.mayAsk() && !c.request.Preview {
+		if err := c.askQuestions(ctx); err != nil {
+			return err
 		}
-		return err
 	}
-	plans, err := s.plan(ctx, hosts)
+	plan, err := setup.NewPlan(ctx, c.deps, c.request)
 	if err != nil {
 		return err
 	}
-	if s.print {
-		return s.preview(plans)
+	if len(plan.Hosts) == 0 {
+		c.env.Print("no host has a hook of tundish\n")
+		return nil
 	}
-	if err := s.confirm(plans, len(args) > 0); err != nil {
+	c.offerTrust(plan)
+	if c.request.Preview {
+		return c.preview(plan)
+	}
+	if err := c.confirm(plan); err != nil {
 		return err
 	}
-	if err := s.approveHosts(ctx); err != nil {
+
+	report, err := plan.Apply(ctx)
+	c.printReport(ctx, report)
+	if err != nil {
 		return err
 	}
-	for _, p := range plans {
-		if err := s.apply(ctx, p); err != nil {
-			return err
-		}
-		s.report(ctx, p)
+	if c.request.NamesSessions() {
+		c.tellSessions(ctx, plan.Hosts[0])
 	}
-	if s.namesSessions() {
-		s.tellSessions(ctx, plans[0])
-	}
-	return s.offerNotifications()
+	return c.offerNotifications()
 }
 
-// namesSessions reports whether the call installs hooks that give each session its own name.
-func (s *setup) namesSessions() bool { return s.as == "" && !s.remove }
-
-// confirm shows each change and asks about it on a terminal. A removal for which no host was
-// named gets one question instead, and hooks that name sessions get none.
-func (s *setup) confirm(plans []*hostPlan, named bool) error {
-	var titles []string
-	var changes []*agent.Change
-	for _, p := range plans {
-		titles, changes = append(titles, p.host.Title), append(changes, p.changes...)
+// completeRequest fills in the parts of the request that no flag sets directly.
+func (c *initCall) completeRequest(args []string) (err error) {
+	r := &c.request
+	if r.Place, err = c.env.Place(c.project); err != nil {
+		return err
 	}
-	switch {
-	case s.namesSessions():
-		return nil
-	case s.remove && !named:
-		return s.env.Confirm(s.yes, "Remove tundish from %s?", strings.Join(titles, ", "))
-	}
-	for _, change := range changes {
-		if err := confirmChange(s.env, change, s.yes); err != nil {
+	if len(args) > 0 {
+		r.Host = args[0]
+		if _, err := setup.FindHost(r.Host); err != nil { // the name may be empty
 			return err
 		}
+	}
+
+	typed := slices.ContainsFunc(c.env.Args, func(word string) bool { return word == "--as" || strings.HasPrefix(word, "--as=") })
+	if !typed && (r.Host == "" || r.Role != c.env.Getenv(host.NameVariable)) {
+		r.Role = "" // the name of the session that runs init is no role for all the others
+	}
+
+	r.Wake = c.switchOf("wake", c.wake)
+	r.Allow = c.switchOf("allow", c.allow)
+	r.GitHub = c.switchOf("github", c.github)
+	r.Instructions = c.switchOf("instructions", c.instructions)
+	if c.given("every") {
+		r.WakeEvery = c.every
 	}
 	return nil
 }
 
-// apply changes the database and the files of one host.
-func (s *setup) apply(ctx context.Context, p *hostPlan) error {
-	defer s.unwatch(ctx, p)
-	defer s.switchWaking(ctx, p)
-	if s.namesSessions() || s.allow {
-		if err := createDatabase(ctx, s.env); err != nil {
-			return err
-		}
+func (c *initCall) switchOf(flag string, value bool) settings.Switch {
+	switch {
+	case value:
+		return settings.On
+	case c.given(flag):
+		return settings.Off
 	}
-	if err := s.subscribe(ctx, p); err != nil {
-		return err
-	}
-	for _, change := range p.changes {
-		if err := change.Apply(); err != nil {
-			return err
-		}
-		if !s.namesSessions() { // that report sums the changes up
-			s.tellChange(change)
-		}
-		s.noteShared(change)
-	}
-	return nil
+	return settings.Unchanged
 }
 
-// createDatabase creates the database, since a sandbox can only open a folder that exists.
-func createDatabase(ctx context.Context, env *cli.Env) error {
-	_, path, err := env.Configuration()
-	if err != nil {
-		return err
+func setupDeps(env *cli.Env) setup.Deps {
+	return setup.Deps{
+		Database:   env,
+		DatabaseAt: func(flags []string) setup.Database { return env.WithFlags(flags) },
+		Executable: os.Executable,
+		Getenv:     env.Getenv,
+		Person:     cli.Person(""),
 	}
-	return env.WithStore(ctx, path, env.Warn, func(store cli.Store) error {
-		if there, err := env.Exists(ctx); there || err != nil {
-			return err
+}
+
+// checkHooks prints the state of the hooks. It returns an error if one is missing or would not deliver
+// (SETUP-6).
+func (c *initCall) checkHooks(ctx context.Context) error {
+	reports, err := doctor.CheckHooks(ctx, c.deps, c.request)
+	for _, report := range reports {
+		if c.env.JSON {
+			c.env.PrintJSON(report)
+		} else {
+			for _, f := range report.Findings {
+				printFinding(c.env, report.Host, f)
+			}
 		}
-		return store.Update(ctx, func(storage.Writer) error { return nil })
-	})
+		if !report.Delivers {
+			err = cli.Silent(&domain.Error{Code: domain.IO, Text: "the hook of " + report.Host + " would not deliver"})
+		}
+	}
+	return err
 }

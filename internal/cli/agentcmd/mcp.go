@@ -10,8 +10,8 @@ import (
 
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/netprogram"
 	"github.com/tundish-go/tundish/internal/service"
@@ -44,11 +44,11 @@ stops at the end of standard input, or on SIGTERM or SIGINT.`,
 		Args: cli.Operands(),
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			deps := netprogram.ServerDeps{Subscriber: as, Host: cmp.Or(auto, plugin)}
-			switch host, ok := agent.Find(deps.Host); {
+			switch agentHost, ok := host.Find(deps.Host); {
 			case cmd.Flags().Changed("auto") && !ok:
 				return cli.Usage("name the host that starts the server, such as codex", "--auto: there is no host %q", domain.Shorten(auto))
-			case ok && auto == "" && host.ModeOf(env.Getenv) != agent.Headless: // the name of the hooks, so that answers come back
-				deps.Role = cmp.Or(env.Served(host), host.Name)
+			case ok && auto == "" && agentHost.ModeOf(env.Getenv) != host.Headless: // the name of the hooks, so that answers come back
+				deps.Role = cmp.Or(env.Served(agentHost), agentHost.Name)
 			}
 			if cmd.Flags().Changed("as") {
 				if err := inbox.CheckSubscriber(as); err != nil {

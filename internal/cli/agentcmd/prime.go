@@ -11,8 +11,8 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/service"
@@ -118,7 +118,7 @@ func introduction(program, as, who, person string) string {
 	quoting := `In single quotes, write an apostrophe as '\''. In Claude Code, give a text of several
 lines as a here-document: <<'EOF' in place of '<text>'.`
 	if win.Is {
-		quoting = agent.WindowsQuoting
+		quoting = host.WindowsQuoting
 	}
 	text := fmt.Sprintf(`
 You are the agent %s. Other agents can send you messages, and you can write to them:
@@ -126,11 +126,11 @@ You are the agent %s. Other agents can send you messages, and you can write to t
   %s send <agent> --wait %s '<question>'%s   (prints the answer; a later one is mail)
   %s reply <id> '<text>'%s
 %s
-`, who, program, as, program, agent.SuggestedWait, as, program, as, quoting)
+`, who, program, as, program, host.SuggestedWait, as, program, as, quoting)
 	if person != "" {
 		text += fmt.Sprintf(`%s is a person, your user. To ask:
   %s send %s --wait %s '<question>'%s
-`, person, program, person, agent.SuggestedWait, as)
+`, person, program, person, host.SuggestedWait, as)
 	}
 	return text
 }

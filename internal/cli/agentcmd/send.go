@@ -14,9 +14,9 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/cli/inboxcmd"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/service"
 )
 
@@ -85,7 +85,7 @@ others, it exits 1 immediately and names the message to answer first.`,
 // notifyOf lets a script's message notify the person although no session is open. An agent's shell
 // may be a sandbox, so there it is left to hooks.
 func notifyOf(ctx context.Context, env *cli.Env, to string) {
-	if settings := env.Notifications(); settings.Command != nil && len(agent.Enclosing(env.Getenv)) == 0 && to == cmp.Or(settings.As, env.Sessions().Person()) {
+	if settings := env.Notifications(); settings.Command != nil && len(host.Enclosing(env.Getenv)) == 0 && to == cmp.Or(settings.As, env.Sessions().Person()) {
 		env.StartNotifier(ctx, nil)
 	}
 }

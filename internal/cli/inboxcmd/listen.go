@@ -8,11 +8,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/config"
 	"github.com/tundish-go/tundish/internal/netprogram"
 	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/shell"
 )
 
 // Listen is tundish listen.
@@ -113,7 +113,7 @@ func greet(env *cli.Env, settings config.Listen, read []netprogram.Webhook, serv
 func shellSecret(path, secret string) string {
 	info, err := os.Stat(path)
 	if err == nil && info.Size() > int64(len(secret+"\n")) && domain.Plain(secret) && !strings.Contains(secret, " ") {
-		return "$(LC_ALL=C tr -cd '[:graph:]' <" + agent.ShellWord(path) + ")"
+		return "$(LC_ALL=C tr -cd '[:graph:]' <" + shell.Quote(path) + ")"
 	}
-	return "$(cat " + agent.ShellWord(path) + ")"
+	return "$(cat " + shell.Quote(path) + ")"
 }

@@ -17,10 +17,10 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/shell"
 )
 
 type publishFlags struct {
@@ -232,7 +232,7 @@ func payloadHint(queue, text string, argument bool) string {
 	case !argument:
 		return ""
 	case isFile(text):
-		return "to publish what is in the file: " + agent.Call(nil, "publish", queue, "-") + " <" + agent.ShellWord(text)
+		return "to publish what is in the file: " + shell.Call(nil, "publish", queue, "-") + " <" + shell.Quote(text)
 	case strings.ContainsAny(text[:1], "{[") && !strings.ContainsAny(text, `"'`) && strings.ContainsFunc(text, unicode.IsLetter):
 		return "the shell may have removed the quotation marks: put the JSON in single quotes"
 	case !strings.ContainsAny(text, "{}[]\"',"):

@@ -14,8 +14,8 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/lib/address"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/recipes"
@@ -38,7 +38,7 @@ type hookFlags struct {
 }
 
 func (f *hookFlags) define(flags *pflag.FlagSet) {
-	flags.StringVar(&f.host, "hook", "", "format the output for a hook of `HOST`: "+strings.Join(agent.Names(), ", "))
+	flags.StringVar(&f.host, "hook", "", "format the output for a hook of `HOST`: "+strings.Join(host.Names(), ", "))
 	flags.StringVar(&f.event, "event", "", "with --hook: the `EVENT`, if the host does not name it itself")
 	flags.BoolVar(&f.subagents, "subagents", false, "with --hook: deliver inside subagents too")
 	flags.BoolVar(&f.auto, "auto", false, "with --hook: name each session after its worktree and its host")
@@ -50,11 +50,11 @@ func (f *hookFlags) define(flags *pflag.FlagSet) {
 // complete adds completions for the hosts, and for the events of the host in --hook.
 func (f *hookFlags) complete(cmd *cobra.Command) {
 	events := func(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
-		h, _ := agent.Find(f.host)
+		h, _ := host.Find(f.host)
 		return h.EventNames(), cobra.ShellCompDirectiveNoFileComp
 	}
 	err := errors.Join(
-		cmd.RegisterFlagCompletionFunc("hook", cobra.FixedCompletions(agent.Names(), cobra.ShellCompDirectiveNoFileComp)),
+		cmd.RegisterFlagCompletionFunc("hook", cobra.FixedCompletions(host.Names(), cobra.ShellCompDirectiveNoFileComp)),
 		cmd.RegisterFlagCompletionFunc("event", events),
 	)
 	if err != nil {
@@ -63,7 +63,7 @@ func (f *hookFlags) complete(cmd *cobra.Command) {
 }
 
 // find returns the host in --hook. Ok is false without that flag.
-func (f *hookFlags) find(flags *pflag.FlagSet) (h agent.Host, ok bool, err error) {
+func (f *hookFlags) find(flags *pflag.FlagSet) (h host.Host, ok bool, err error) {
 	if !flags.Changed("hook") {
 		for _, name := range []string{"event", "subagents", "auto", "recipe"} {
 			if flags.Changed(name) {
@@ -72,8 +72,8 @@ func (f *hookFlags) find(flags *pflag.FlagSet) (h agent.Host, ok bool, err error
 		}
 		return h, false, nil
 	}
-	if h, ok = agent.Find(f.host); !ok {
-		return h, false, cli.Usage("use one of "+strings.Join(agent.Names(), ", "), "there is no host %q", f.host)
+	if h, ok = host.Find(f.host); !ok {
+		return h, false, cli.Usage("use one of "+strings.Join(host.Names(), ", "), "there is no host %q", f.host)
 	}
 	for _, name := range f.recipes {
 		if !f.auto && name != recipes.Watch || !recipes.Routed(name) {
@@ -87,7 +87,7 @@ func (f *hookFlags) find(flags *pflag.FlagSet) (h agent.Host, ok bool, err error
 // event, or in a subagent, nothing is printed or taken, and only a push opens the database. If the
 // host has ended the shell of the hook, nobody reads the output, and the write fails
 // (HOOK-2).
-func pullInHook(env *cli.Env, cmd *cobra.Command, h agent.Host, request app.Pull, limit timeLimit, f hookFlags) (err error) {
+func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull, limit timeLimit, f hookFlags) (err error) {
 	if env.Yields(h, f.plugin) {
 		return nil
 	}
@@ -105,7 +105,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h agent.Host, request app.Pull
 		return cli.Usage(fmt.Sprintf("use %d or more: the first line is part of it", least), "--max-bytes is too small for a hook")
 	}
 	request.Program = shownProgram(env, request.MaxBytes-hook.LeadBytes())
-	if hook.Input = hookInput(env, h, env.Begun.Add(limit.usable())); hook.Input.Event == agent.EndEvent && (f.auto || h.HooksEnd(false)) {
+	if hook.Input = hookInput(env, h, env.Begun.Add(limit.usable())); hook.Input.Event == host.EndEvent && (f.auto || h.HooksEnd(false)) {
 		ctx, cancel := limit.bound(cmd.Context(), env.Begun)
 		defer cancel()
 		// Without a deadline the store shortens its log at the end. No mail is lost if the host kills that.
@@ -163,7 +163,7 @@ func shownProgram(env *cli.Env, maxBytes int) string {
 }
 
 // hookBudget returns the size of a hook's text in bytes (HOOK-4).
-func hookBudget(h agent.Host, given int, set bool) int {
+func hookBudget(h host.Host, given int, set bool) int {
 	if h.MaxBytes > 0 && (!set || given > h.MaxBytes) {
 		return h.MaxBytes
 	}
@@ -172,17 +172,17 @@ func hookBudget(h agent.Host, given int, set bool) int {
 
 // hookInput returns what the host says about the event. It waits at most until a time
 // (HOOK-1).
-func hookInput(env *cli.Env, h agent.Host, until time.Time) agent.Input {
+func hookInput(env *cli.Env, h host.Host, until time.Time) host.Input {
 	switch {
 	case h.Variable != "":
-		return agent.Input{Event: env.Getenv(h.Variable)}
+		return host.Input{Event: env.Getenv(h.Variable)}
 	case !h.Stdin || cli.IsTerminal(env.Stdin):
-		return agent.Input{}
+		return host.Input{}
 	}
 	if soon := time.Now().Add(hookInputTime); soon.Before(until) {
 		until = soon
 	}
-	return agent.Read(&boundedInput{file: env.Stdin, until: until})
+	return host.Read(&boundedInput{file: env.Stdin, until: until})
 }
 
 // boundedInput stops reading at a time. It needs no goroutine.

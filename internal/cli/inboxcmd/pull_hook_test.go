@@ -21,8 +21,9 @@ import (
 	"github.com/tundish-go/tundish/adapters/payload"
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/host"
+	"github.com/tundish-go/tundish/internal/shell"
 	"github.com/tundish-go/tundish/ports"
 )
 
@@ -127,7 +128,7 @@ func TestHookOutputIsOneBoundedObjectForAnyMail(t *testing.T) {
 			}
 		}
 		args := []string{"pull", "--due", "--as", "hooked", "--hook", "codex"}
-		budget := agent.Budget
+		budget := host.Budget
 		if rapid.Bool().Draw(t, "given") {
 			given := rapid.IntRange(700, 20_000).Draw(t, "bytes")
 			budget = min(budget, given)
@@ -136,8 +137,8 @@ func TestHookOutputIsOneBoundedObjectForAnyMail(t *testing.T) {
 		event := rapid.SampledFrom([]string{"SessionStart", "Stop"}).Draw(t, "event")
 		code, out, told := d.run(t, `{"hook_event_name":"`+event+`"}`, args...)
 		var want bytes.Buffer
-		request := app.Pull{Due: true, Subscriber: "plain1", MaxBytes: budget - agent.LeadBytes("hooked")}
-		if request.Program = agent.Call([]string{"--db", dir + "/t.db", "--config", dir + "/c.yml"}); len(request.Program) > request.MaxBytes/4 {
+		request := app.Pull{Due: true, Subscriber: "plain1", MaxBytes: budget - host.LeadBytes("hooked")}
+		if request.Program = shell.Call([]string{"--db", dir + "/t.db", "--config", dir + "/c.yml"}); len(request.Program) > request.MaxBytes/4 {
 			request.Program = "tundish --db …"
 		}
 		_, err := in.Pull(ctx, request, &want)
@@ -195,10 +196,10 @@ func TestPanicEndsAHookWithOneAndNoOutput(t *testing.T) {
 // The budget is the host's, or what was given where that is less.
 // Rules: HOOK-4.1
 func TestHookBudgetIsTheHostsUnlessLessIsGiven(t *testing.T) {
-	codex, _ := agent.Find("codex")
-	gaff, _ := agent.Find("gaff")
+	codex, _ := host.Find("codex")
+	gaff, _ := host.Find("gaff")
 	for _, row := range []struct {
-		h     agent.Host
+		h     host.Host
 		given int
 		set   bool
 		want  int
@@ -211,7 +212,7 @@ func TestHookBudgetIsTheHostsUnlessLessIsGiven(t *testing.T) {
 		}
 	}
 	// the smallest budget that a user needs to know of is below every default
-	if longest := strings.Repeat("w", inbox.MaxNameBytes); inbox.MinMaxBytes+agent.LeadBytes(longest) > inbox.DefaultMaxBytes {
+	if longest := strings.Repeat("w", inbox.MaxNameBytes); inbox.MinMaxBytes+host.LeadBytes(longest) > inbox.DefaultMaxBytes {
 		t.Error("the default of gaff is too small for a subscriber with a long name")
 	}
 }

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/tundish-go/tundish/internal/agent"
+	"github.com/tundish-go/tundish/internal/host"
 )
 
 func pipe(t *testing.T) (r, w *os.File) {
@@ -32,23 +32,23 @@ func TestHookInputIsBoundedInTimeAndSize(t *testing.T) {
 		t.Fatal(err)
 	}
 	far := time.Now().Add(time.Hour)
-	if got := agent.Read(&boundedInput{file: r, until: far}); !reflect.DeepEqual(got, agent.Input{Event: "Stop"}) {
+	if got := host.Read(&boundedInput{file: r, until: far}); !reflect.DeepEqual(got, host.Input{Event: "Stop"}) {
 		t.Errorf("of an open input came %+v", got)
 	}
 	if _, err := io.WriteString(w, `{"hook_event_name":"Stop",`); err != nil {
 		t.Fatal(err)
 	}
 	soon := time.Now().Add(10 * time.Millisecond)
-	if got := agent.Read(&boundedInput{file: r, until: soon}); !reflect.DeepEqual(got, agent.Input{Event: "Stop", Partial: true}) {
+	if got := host.Read(&boundedInput{file: r, until: soon}); !reflect.DeepEqual(got, host.Input{Event: "Stop", Partial: true}) {
 		t.Errorf("of half an object came %+v", got)
 	}
-	if got := agent.Read(&boundedInput{file: r, until: time.Now()}); !reflect.DeepEqual(got, agent.Input{}) {
+	if got := host.Read(&boundedInput{file: r, until: time.Now()}); !reflect.DeepEqual(got, host.Input{}) {
 		t.Errorf("of an input without anything came %+v", got)
 	}
 	const start, end = `{"hook_event_name":"Stop","x":"`, `"}`
 	for size, long := range map[int]bool{1 << 20: false, 1<<20 + 1: true} {
-		got := agent.Read(strings.NewReader(start + strings.Repeat("x", size-len(start+end)) + end))
-		if !reflect.DeepEqual(got, agent.Input{Event: "Stop", Partial: long, Long: long}) {
+		got := host.Read(strings.NewReader(start + strings.Repeat("x", size-len(start+end)) + end))
+		if !reflect.DeepEqual(got, host.Input{Event: "Stop", Partial: long, Long: long}) {
 			t.Errorf("%d bytes give %+v", size, got)
 		}
 	}

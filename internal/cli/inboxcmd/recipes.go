@@ -13,11 +13,11 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/lib/home"
 	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/session/git"
+	"github.com/tundish-go/tundish/internal/shell"
 )
 
 // Recipes is tundish recipes.
@@ -39,7 +39,7 @@ With NAME, print a sample event for that recipe.`,
 				listRecipes(env)
 				return nil
 			}
-			r, err := FindRecipe(args[0])
+			r, err := recipes.Get(args[0])
 			if err == nil {
 				env.Print("%s", r.Sample)
 			}
@@ -71,19 +71,6 @@ func listRecipes(env *cli.Env) {
 	if env.Tabular() {
 		env.PrintTable(t)
 	}
-}
-
-// FindRecipe finds a recipe, or returns an error that names all of them.
-func FindRecipe(name string) (recipes.Recipe, error) {
-	r, ok := recipes.Find(name)
-	if ok {
-		return r, nil
-	}
-	var names []string
-	for _, r := range recipes.All() {
-		names = append(names, r.Name)
-	}
-	return r, cli.Usage("use one of "+strings.Join(names, ", "), "there is no recipe %q", domain.Shorten(name))
 }
 
 // recipeFlags are the flags that choose a recipe for a subscription.
@@ -127,7 +114,7 @@ func (f *subscribeFlags) useRecipe(cmd *cobra.Command, args []string) (named, er
 		}
 		return made, nil
 	}
-	r, err := FindRecipe(f.recipe.name)
+	r, err := recipes.Get(f.recipe.name)
 	if err != nil {
 		return made, err
 	}
@@ -206,12 +193,12 @@ func (n *named) freeName(ctx context.Context, in *app.Inbox) (string, error) {
 func printSubscribe(env *cli.Env, name, who string, flags *pflag.FlagSet) {
 	last := "" // a name that begins with a dash goes after all flags (IN-4)
 	if strings.HasPrefix(name, "-") {
-		last = " -- " + agent.ShellWord(name)
+		last = " -- " + shell.Quote(name)
 	}
 	env.Print("%s", strings.TrimSuffix(env.CommandLine("subscribe", name, "--as", who), last))
 	expressions := ""
 	for _, flag := range append([]string{"queue"}, ruleFlags()...) {
-		value := agent.ShellWord(flags.Lookup(flag).Value.String())
+		value := shell.Quote(flags.Lookup(flag).Value.String())
 		if flag == "filter" || flag == "template" {
 			expressions += " \\\n  --" + flag + " " + value
 		} else if flags.Changed(flag) {

@@ -10,8 +10,8 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
@@ -40,7 +40,7 @@ func watchStatus(ctx context.Context, env *cli.Env, s *service.Service, all bool
 }
 
 // person returns the name of who works in this shell (SEE-1).
-func person(env *cli.Env) string { return cli.Person(env.Getenv(agent.NameVariable)) }
+func person(env *cli.Env) string { return cli.Person(env.Getenv(host.NameVariable)) }
 
 // statusText is the status for a person.
 func statusText(ctx context.Context, env *cli.Env, s *service.Service, whole bool) (string, error) {

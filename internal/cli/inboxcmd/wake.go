@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/lib/win"
 	"github.com/tundish-go/tundish/internal/session"
 )
@@ -50,12 +50,12 @@ session, or when the session is not interactive, as with "claude -p".`,
   tundish wake claude-code --as fixer --every 5m --only builds`,
 		Args: cli.Operands("HOST"),
 		ValidArgsFunction: func(*cobra.Command, []string, string) ([]cobra.Completion, cobra.ShellCompDirective) {
-			return agent.Wakeable(), cobra.ShellCompDirectiveNoFileComp
+			return host.Wakeable(), cobra.ShellCompDirectiveNoFileComp
 		},
 		RunE: func(cmd *cobra.Command, args []string) error {
-			host, ok := agent.Find(args[0])
-			if !ok || !host.CanWake() {
-				return cli.Usage("use one of "+strings.Join(agent.Wakeable(), ", "), "tundish cannot wake a session of %q", args[0])
+			agentHost, ok := host.Find(args[0])
+			if !ok || !agentHost.CanWake() {
+				return cli.Usage("use one of "+strings.Join(host.Wakeable(), ", "), "tundish cannot wake a session of %q", args[0])
 			}
 			if flags.direct {
 				return guardWake(cmd.Context(), env)
@@ -64,8 +64,8 @@ session, or when the session is not interactive, as with "claude -p".`,
 			if err != nil {
 				return err
 			}
-			waking := flags.waking(env, host)
-			if waking.Nameless() || flags.transcript == "" && env.Yields(host, flags.plugin) {
+			waking := flags.waking(env, agentHost)
+			if waking.Nameless() || flags.transcript == "" && env.Yields(agentHost, flags.plugin) {
 				return nil
 			}
 			waking.Every, waking.EagerRoutes = every, !cmd.Flags().Changed("every")
@@ -89,14 +89,14 @@ session, or when the session is not interactive, as with "claude -p".`,
 	return cmd
 }
 
-func (f *wakeFlags) waking(env *cli.Env, host agent.Host) *session.Waking {
-	hook := session.Hook{Host: host, Getenv: env.Getenv, As: f.as, Auto: f.auto, Process: f.process, Inbox: env.WithInbox, Poll: env.PollCommand}
-	hook.Input = agent.Input{Session: cmp.Or(f.session, env.Getenv(host.Sessions.ID)), Transcript: f.transcript}
-	if host.Sessions.Notify != nil && f.process == 0 {
-		hook.Input = hookInput(env, host, time.Now().Add(hookInputTime))
+func (f *wakeFlags) waking(env *cli.Env, agentHost host.Host) *session.Waking {
+	hook := session.Hook{Host: agentHost, Getenv: env.Getenv, As: f.as, Auto: f.auto, Process: f.process, Inbox: env.WithInbox, Poll: env.PollCommand}
+	hook.Input = host.Input{Session: cmp.Or(f.session, env.Getenv(agentHost.Sessions.ID)), Transcript: f.transcript}
+	if agentHost.Sessions.Notify != nil && f.process == 0 {
+		hook.Input = hookInput(env, agentHost, time.Now().Add(hookInputTime))
 	}
 	return &session.Waking{
-		Hook: hook, Only: f.only, Program: shownProgram(env, host.MaxBytes-hook.LeadBytes()), Args: env.Args, Now: env.Clock.Now, Out: env.Out,
+		Hook: hook, Only: f.only, Program: shownProgram(env, agentHost.MaxBytes-hook.LeadBytes()), Args: env.Args, Now: env.Clock.Now, Out: env.Out,
 		StartNotifier: env.StartNotifier,
 	}
 }
@@ -108,11 +108,11 @@ func guardWake(ctx context.Context, env *cli.Env) error {
 	if err != nil {
 		return &domain.Error{Code: domain.IO, Text: "the path of this program is not known", Err: err}
 	}
-	waiter := exec.CommandContext(ctx, self, slices.DeleteFunc(slices.Clone(env.Args), func(arg string) bool { return strings.HasPrefix(arg, agent.DirectFlag) })...)
+	waiter := exec.CommandContext(ctx, self, slices.DeleteFunc(slices.Clone(env.Args), func(arg string) bool { return strings.HasPrefix(arg, host.DirectFlag) })...)
 	waiter.Stdin, waiter.Stdout, waiter.Stderr = env.Stdin, env.Stdout, env.Stderr
 	err = win.RunTied(waiter)
 	switch ended, ok := errors.AsType[*exec.ExitError](err); {
-	case ok && ended.ExitCode() == agent.WokeMail:
+	case ok && ended.ExitCode() == host.WokeMail:
 		return cli.Exit(2)
 	case ok:
 		return cli.Exit(1)

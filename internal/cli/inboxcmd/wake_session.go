@@ -6,8 +6,8 @@ import (
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
-	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/lib/stdio"
 	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
@@ -21,7 +21,7 @@ func wakeSession(ctx context.Context, env *cli.Env, w *session.Waking) error {
 		return err
 	}
 	if w.Host.Sessions.Stderr {
-		if w.Host.ModeOf(env.Getenv) == agent.Unstated {
+		if w.Host.ModeOf(env.Getenv) == host.Unstated {
 			if cli.IsTerminal(env.Stdin) {
 				env.Note("%s runs this command in a hook; there is no session to wake here", w.Host.Title)
 			}
@@ -56,9 +56,9 @@ func mute(env *cli.Env) (restore func(), err error) {
 }
 
 // waitToWake waits until the session was woken, or has ended.
-func waitToWake(ctx context.Context, env *cli.Env, host agent.Host, waiter *session.Waiter) error {
+func waitToWake(ctx context.Context, env *cli.Env, agentHost host.Host, waiter *session.Waiter) error {
 	until := ctx
-	if host.Sessions.TimesOut { // its next hook ends this one, but not between the commit and the exit code
+	if agentHost.Sessions.TimesOut { // its next hook ends this one, but not between the commit and the exit code
 		var stop func()
 		until, stop = cli.UntilSignal(ctx)
 		defer stop()
@@ -75,7 +75,7 @@ func waitToWake(ctx context.Context, env *cli.Env, host agent.Host, waiter *sess
 	})
 	switch {
 	case waiter.Printed:
-		return cli.Exit(agent.WokeMail)
+		return cli.Exit(host.WokeMail)
 	case until.Err() != nil:
 		return nil
 	}

@@ -10,9 +10,9 @@ import (
 	"github.com/tundish-go/tundish/app/outbox"
 	"github.com/tundish-go/tundish/domain"
 	rules "github.com/tundish-go/tundish/domain/outbox"
-	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/shell"
 )
 
 type acceptFlags struct{ id, user, model string }
@@ -82,7 +82,7 @@ func printAccepted(env *cli.Env, request outbox.Entry, entry *outbox.Entry, err 
 			because = ": " + entry.Reason
 		}
 		env.Note("workspace %q is parked%s; its prompts wait for %s",
-			entry.WorkspaceID, because, agent.Call(nil, "outbox", "unpark", entry.WorkspaceID))
+			entry.WorkspaceID, because, shell.Call(nil, "outbox", "unpark", entry.WorkspaceID))
 	}
 	return nil
 }

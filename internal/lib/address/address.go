@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"hash/fnv"
 	"net/url"
+	"path/filepath"
 	"strconv"
 	"strings"
 
@@ -149,4 +150,12 @@ func Schema(text string) (schema, rest string) {
 		rest, _ = cutParameter(rest, name)
 	}
 	return cmp.Or(decode(schema), "tundish"), rest
+}
+
+// FullLabel is Label with an absolute path for a file.
+func FullLabel(database string) string {
+	if absolute, err := filepath.Abs(database); err == nil && !Is(database) {
+		return absolute
+	}
+	return Label(database)
 }

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/tundish-go/tundish/internal/agent"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
@@ -24,7 +24,7 @@ type Process struct {
 
 // OfHost returns the process of the host that has started this one. told is its id, or
 // 0 if that is unknown. If no ancestor looks like the host, it is the first that is no shell.
-func OfHost(host agent.Host, told int) Process {
+func OfHost(agentHost host.Host, told int) Process {
 	if told != 0 {
 		p, _ := Of(told)
 		p.ID = told
@@ -32,7 +32,7 @@ func OfHost(host agent.Host, told int) Process {
 	}
 	first := Process{ID: os.Getppid()}
 	for p, ok := Of(first.ID); ok; p, ok = Of(p.Parent) {
-		if p.Is(host) {
+		if p.Is(agentHost) {
 			return p
 		}
 		if first.Args == nil && !p.passesOn() {
@@ -60,7 +60,7 @@ func (p Process) runs(program string) bool {
 }
 
 // Is reports whether a process is a program of the host.
-func (p Process) Is(host agent.Host) bool { return p.runs(host.Sessions.Short) }
+func (p Process) Is(agentHost host.Host) bool { return p.runs(agentHost.Sessions.Short) }
 
 // Has reports whether one of some flags or subcommands is among the arguments. The name of a
 // profile or a folder is neither.
@@ -75,24 +75,24 @@ func (p Process) Has(words []string) bool {
 }
 
 // Serves reports whether a process runs many sessions of a host.
-func (p Process) Serves(host agent.Host) bool {
-	return host.Sessions.Short == "" || p.Is(host) && p.Has(host.Sessions.Server)
+func (p Process) Serves(agentHost host.Host) bool {
+	return agentHost.Sessions.Short == "" || p.Is(agentHost) && p.Has(agentHost.Sessions.Server)
 }
 
 // Batch reports whether a process is a run of the host that nobody attends.
-func (p Process) Batch(host agent.Host) bool {
-	return host.Sessions.Batch != nil && p.Is(host) && !p.Serves(host) && (p.Terminal == "" || p.Has(host.Sessions.Batch))
+func (p Process) Batch(agentHost host.Host) bool {
+	return agentHost.Sessions.Batch != nil && p.Is(agentHost) && !p.Serves(agentHost) && (p.Terminal == "" || p.Has(agentHost.Sessions.Batch))
 }
 
 // Interactive reports whether a process shows a session of the host in a terminal.
-func (p Process) Interactive(host agent.Host) bool {
-	return p.Is(host) && !p.Serves(host) && !p.Batch(host)
+func (p Process) Interactive(agentHost host.Host) bool {
+	return p.Is(agentHost) && !p.Serves(agentHost) && !p.Batch(agentHost)
 }
 
 // Role returns the TUNDISH_AS of a process. Known is false if the system does not show it.
 func (p Process) Role() (name string, known bool) {
 	text, _ := os.ReadFile("/proc/" + strconv.Itoa(p.ID) + "/environ") // of Linux
-	_, rest, _ := strings.Cut("\x00"+string(text), "\x00"+agent.NameVariable+"=")
+	_, rest, _ := strings.Cut("\x00"+string(text), "\x00"+host.NameVariable+"=")
 	name, _, _ = strings.Cut(rest, "\x00")
 	return name, len(text) > 0
 }

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/tundish-go/tundish/internal/agent"
+	"github.com/tundish-go/tundish/internal/host"
 )
 
 // Rules: SES-6.1
@@ -20,8 +20,8 @@ func TestOnlyInteractiveProcessesAreAttended(t *testing.T) {
 		"opencode /bin/opencode": true, "opencode /bin/opencode run hi": false, "copilot /bin/copilot -p hi": false,
 	} {
 		words := strings.Fields(line)
-		host, _ := agent.Find(words[0])
-		if (Process{Args: words[1:], Terminal: "/dev/pts/0"}).Interactive(host) != want || (Process{Args: words[1:]}).Interactive(host) {
+		agentHost, _ := host.Find(words[0])
+		if (Process{Args: words[1:], Terminal: "/dev/pts/0"}).Interactive(agentHost) != want || (Process{Args: words[1:]}).Interactive(agentHost) {
 			t.Errorf("%s: want %v in a terminal, and false without one", line, want)
 		}
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
-	"github.com/tundish-go/tundish/internal/agent"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/lib/home"
 )
 
@@ -59,9 +59,9 @@ func (r *Reconciler) shareUser(ctx context.Context, in *app.Inbox) error {
 func (r *Reconciler) Restored(ctx context.Context, in *app.Inbox) error {
 	agents, err := in.Agents(ctx)
 	var hosts []string
-	for _, name := range agent.Names() {
-		host, _ := agent.Find(name)
-		hosts = append(hosts, cmp.Or(host.Sessions.Short, name))
+	for _, name := range host.Names() {
+		agentHost, _ := host.Find(name)
+		hosts = append(hosts, cmp.Or(agentHost.Sessions.Short, name))
 	}
 	agents = slices.DeleteFunc(agents, func(a app.Agent) bool {
 		stem := rules.StemOf(a.Name, hosts)

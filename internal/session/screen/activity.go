@@ -4,8 +4,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/lib/filecache"
 )
 
@@ -29,16 +29,16 @@ type activity struct {
 // Activity reports whether a session is in a turn, and what its host asks the user. Hooks
 // alone cannot tell, because none runs when the user interrupts a turn or answers a dialog.
 func (t *Traces) Activity(s *session.Session) (busy bool, dialog string) {
-	host, _ := agent.Find(s.Host)
-	if t.stillAsks(host, s) {
+	agentHost, _ := host.Find(s.Host)
+	if t.stillAsks(agentHost, s) {
 		return true, "permission prompt"
 	}
-	if s.EndedByHook() || host.Sessions.Activity == nil {
+	if s.EndedByHook() || agentHost.Sessions.Activity == nil {
 		return s.Working, ""
 	}
 
 	now := t.activities.Get(filecache.Key{Path: s.Trace}, func() (activity, time.Duration) {
-		if busy, dialog := host.Sessions.Activity(s.Trace, time.Now()); busy {
+		if busy, dialog := agentHost.Sessions.Activity(s.Trace, time.Now()); busy {
 			return activity{busy, dialog}, busyLifetime
 		}
 		return activity{}, filecache.Forever
@@ -47,19 +47,19 @@ func (t *Traces) Activity(s *session.Session) (busy bool, dialog string) {
 }
 
 // stillAsks reports whether a permission prompt that a hook has announced is unanswered.
-func (t *Traces) stillAsks(host agent.Host, s *session.Session) bool {
-	if host.Sessions.StillAsks == nil || s.Asked <= s.Worked {
+func (t *Traces) stillAsks(agentHost host.Host, s *session.Session) bool {
+	if agentHost.Sessions.StillAsks == nil || s.Asked <= s.Worked {
 		return false
 	}
 	return t.prompts.Get(filecache.Key{Path: s.Trace, Question: strconv.FormatInt(s.Asked, 10)}, func() (bool, time.Duration) {
-		return host.Sessions.StillAsks(s.Trace, time.UnixMicro(s.Asked)), filecache.Forever
+		return agentHost.Sessions.StillAsks(s.Trace, time.UnixMicro(s.Asked)), filecache.Forever
 	})
 }
 
-// LastFailure is [agent.Host.LastFailure] for the transcript of a session.
+// LastFailure is [host.Host.LastFailure] for the transcript of a session.
 func (t *Traces) LastFailure(s *session.Session) session.Failure {
 	return t.failures.Get(filecache.Key{Path: s.Transcript}, func() (session.Failure, time.Duration) {
-		host, _ := agent.Find(s.Host)
-		return session.Failure(host.LastFailure(s.Transcript)), filecache.Forever
+		agentHost, _ := host.Find(s.Host)
+		return session.Failure(agentHost.LastFailure(s.Transcript)), filecache.Forever
 	})
 }

@@ -13,8 +13,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/tundish-go/tundish/internal/agent"
 	"github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/session/git"
 	"github.com/tundish-go/tundish/internal/session/process"
 	"github.com/tundish-go/tundish/internal/session/records"
@@ -35,14 +35,14 @@ const (
 	unloadTime = 70 * time.Second // Codex unloads a conversation a minute after its user has left it
 )
 
-func terminals(store *records.Store, host agent.Host) (all []terminal) {
-	running := slices.DeleteFunc(process.All(), func(p process.Process) bool { return !p.Interactive(host) })
+func terminals(store *records.Store, agentHost host.Host) (all []terminal) {
+	running := slices.DeleteFunc(process.All(), func(p process.Process) bool { return !p.Interactive(agentHost) })
 	for _, p := range running {
 		if slices.ContainsFunc(running, func(child process.Process) bool { return child.Parent == p.ID && child.Terminal == p.Terminal }) {
 			continue // it is only a launcher, such as that of npm
 		}
 		t := terminal{Process: p, files: process.OpenFiles(p.ID), typed: process.LastInput(p.Terminal)}
-		if s := store.ByProcess(records.Key(host.Name, p.ID), process.Namespace()); s != nil && s.Birth == process.Birth(p.ID) {
+		if s := store.ByProcess(records.Key(agentHost.Name, p.ID), process.Namespace()); s != nil && s.Birth == process.Birth(p.ID) {
 			t.shows, t.notified, t.worktree = s.Conversation, s.Notified, s.Folder
 		}
 		all = append(all, t)
@@ -52,8 +52,8 @@ func terminals(store *records.Store, host agent.Host) (all []terminal) {
 
 // Terminal returns the terminal that shows the conversation of a hook in the shared server. Ok is
 // false if an app shows it.
-func Terminal(store *records.Store, host agent.Host, in agent.Input) (_ process.Process, ok bool) {
-	all, loaded := terminals(store, host), host.Sessions.Loaded(in.Transcript)
+func Terminal(store *records.Store, agentHost host.Host, in host.Input) (_ process.Process, ok bool) {
+	all, loaded := terminals(store, agentHost), agentHost.Sessions.Loaded(in.Transcript)
 	opened, byTerminal := loaded[in.Session]
 	if !byTerminal {
 		opened = time.Now()
@@ -104,14 +104,14 @@ func (t terminal) mayOpen(at time.Time) bool {
 }
 
 // Showing returns the conversation that a session shows now, or "" if that is not known yet.
-func Showing(ctx context.Context, store *records.Store, host agent.Host, s *session.Session) string {
+func Showing(ctx context.Context, store *records.Store, agentHost host.Host, s *session.Session) string {
 	if s.App {
 		return s.Conversation
 	}
-	if opening := host.Sessions.Opening; opening != nil && opening(s.Trace) {
+	if opening := agentHost.Sessions.Opening; opening != nil && opening(s.Trace) {
 		return ""
 	}
-	fresh := host.Sessions.Loaded(s.Trace)
+	fresh := agentHost.Sessions.Loaded(s.Trace)
 	_, loaded := fresh[s.Conversation]
 	maps.DeleteFunc(fresh, func(id string, opened time.Time) bool { return !store.Seen(s.Host, id).Before(opened) })
 	if len(fresh) == 0 {
@@ -120,11 +120,11 @@ func Showing(ctx context.Context, store *records.Store, host agent.Host, s *sess
 	folders := map[string]string{}
 	folderOf := func(id string) string {
 		if _, asked := folders[id]; !asked {
-			folders[id] = host.Sessions.FolderOf(ctx, id)
+			folders[id] = agentHost.Sessions.FolderOf(ctx, id)
 		}
 		return folders[id]
 	}
-	return screen{terminals(store, host), fresh, folderOf, time.Now()}.of(s, loaded)
+	return screen{terminals(store, agentHost), fresh, folderOf, time.Now()}.of(s, loaded)
 }
 
 // screen has the terminals, and the conversations in which no hook has run since they were opened.

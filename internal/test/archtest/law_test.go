@@ -59,7 +59,7 @@ func layers() []layer {
 
 		core    = of("domain/...", "ports/...")
 		adapter = and(core, "adapters/internal/...", "internal/lib/...")
-		session = and(core, own, "internal/domain/...", "app/...", "internal/lib/...", "internal/agent", "internal/recipes")
+		session = and(core, own, "internal/domain/...", "app/...", "internal/lib/...", "internal/host", "internal/recipes", "internal/shell")
 		service = and(session, "internal/session/...")
 		front   = and(service, "internal/service/...", "internal/netprogram")
 	)
@@ -83,14 +83,20 @@ func layers() []layer {
 		{of("docs/guides"), nil, impure},
 		{of("internal/lib"), of("domain/...", fsnotify, xsys), sql},
 		{
-			of("internal/agent", "internal/config", "internal/recipes"),
+			of("internal/config", "internal/recipes"),
 			of(own, "domain/...", "internal/lib/...", diff, hujson, toml, yaml), offline,
 		},
+		{of("internal/host", "internal/shell"), of("domain/...", "internal/lib/..."), offline},
+		{
+			of("internal/setup/settings", "internal/setup/edit"),
+			of("domain/...", "internal/lib/...", "internal/host", "internal/shell", "internal/setup/edit", diff, hujson, toml, yaml), offline,
+		},
+		{of("internal/setup"), and(service, "internal/setup", "internal/service/...", "internal/config", "internal/routes"), offline},
 		{of("internal/session"), and(session, xsys), offline},
 		{of("internal/service"), service, offline},
 		{of("internal/routes"), and(core, "app/outbox", "internal/config"), offline},
 		{of("internal/netprogram"), and(front, "internal/routes"), offline},
-		{of("internal/cli"), and(front, "internal/config", "internal/routes", "docs/guides", cobra, pflag, xterm), sql},
+		{of("internal/cli"), and(front, "internal/config", "internal/routes", "internal/setup", "internal/setup/...", "docs/guides", cobra, pflag, xterm), sql},
 		{of("internal/mcpserver", "internal/web", "internal/webhooks"), and(front, mcpSDK, mcpSchema), sql},
 		{of("internal/poller"), and(front, goGitHub), sql},
 		{of("internal/web/markdown"), of("domain/...", goldmark), sql},

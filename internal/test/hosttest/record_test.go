@@ -15,7 +15,7 @@ import (
 )
 
 // fixtures is where recorded inputs of hooks are kept, which fast tests read.
-const fixtures = "../../agent/testdata/input"
+const fixtures = "../../host/testdata/input"
 
 // recorder replaces the program while TUNDISH_HOSTS_RECORD is set. It stores what a hook
 // is told, and passes it on.

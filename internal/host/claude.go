@@ -1,0 +1,107 @@
+package host
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+)
+
+// ClaudeCode describes Claude Code.
+//
+// It drops plain text at most events, and takes the envelope at all of them. At Stop, text continues the turn.
+// It also runs UserPromptSubmit when a background agent ends.
+func ClaudeCode() Host {
+	return Host{
+		Name: "claude-code", Title: "Claude Code", Proven: true,
+		MaxBytes: Budget, Stdin: true, ReportsSubagents: true, Wakeable: true,
+		Environment: "CLAUDE_ENV_FILE", ProjectVariable: "CLAUDE_PROJECT_DIR",
+		Events: []Event{
+			{Name: "SessionStart", Form: Envelope, Opens: true, Hooked: true},
+			{Name: "UserPromptSubmit", Form: Envelope, Hooked: true},
+			{Name: "PreToolUse", Form: Envelope},
+			{Name: "PostToolUse", Form: Envelope},
+			{Name: "PostToolBatch", Form: Envelope, Hooked: true},
+			{Name: "SubagentStart", Form: Envelope, Child: true},
+			{Name: "SubagentStop", Form: Envelope, Child: true, Continues: true},
+			{Name: "Stop", Form: Envelope, Continues: true, Hooked: true},
+		},
+		Sessions: Sessions{
+			Short: "claude", ID: "CLAUDE_CODE_SESSION_ID", Process: "CLAUDE_PID", Folder: "CLAUDE_PROJECT_DIR",
+			Script: []string{"--input-format"},
+			Start:  "SessionStart", End: EndEvent,
+			Mode: claudeMode, Trace: claudeStatusFile, Activity: claudeActivity, Failure: claudeFailure,
+			Stderr: true, TimesOut: true, HereDocuments: true,
+		},
+		dialect: dialect{afterToolEvent: "PostToolUse", shellTools: []string{"Bash", "PowerShell"}},
+	}
+}
+
+// claudeStatusFile returns the file in which a process of Claude Code keeps its status.
+func claudeStatusFile(home string, getenv func(string) string, process int, _ Input) string {
+	folder := getenv("CLAUDE_CONFIG_DIR")
+	if !filepath.IsAbs(folder) {
+		folder = filepath.Join(home, ".claude")
+	}
+	return filepath.Join(folder, "sessions", strconv.Itoa(process)+".json")
+}
+
+func claudeMode(getenv func(string) string) Mode {
+	switch entry, attended := getenv("CLAUDE_CODE_ENTRYPOINT"), getenv("CLAUDE_CODE_SESSION_ATTENDED"); {
+	case entry == "cli", attended == "1" && !strings.HasPrefix(entry, "sdk-"): // claude --bg says cli and 0
+		return Attended
+	case strings.HasPrefix(entry, "sdk-"), attended == "0":
+		return Headless
+	}
+	return Unstated
+}
+
+// claudeActivity reads the status that claude agents shows. No hook tells of Esc or of a dialog.
+func claudeActivity(trace string, _ time.Time) (busy bool, dialog string) {
+	var now struct {
+		Status     string `json:"status"`
+		WaitingFor string `json:"waitingFor"`
+	}
+	text, err := os.ReadFile(trace)
+	if err != nil || json.Unmarshal(text, &now) != nil {
+		return false, ""
+	}
+	return now.Status == "busy" || now.WaitingFor != "", now.WaitingFor
+}
+
+func claudeFailure(lines [][]byte, changed time.Time) Failure {
+	for _, text := range slices.Backward(lines) {
+		var line struct {
+			Type, Error, Timestamp string
+			IsSidechain            bool
+			APIErrorStatus         int
+			Message                struct{ Model string }
+			QuotaLimits            struct{ ResetsAt int64 }
+		}
+		if !bytes.Contains(text, []byte(`"assistant"`)) || json.Unmarshal(text, &line) != nil || line.Type != "assistant" || line.IsSidechain {
+			continue
+		}
+		if line.Error == "" && line.Message.Model == "<synthetic>" { // the host's own words are no answer
+			continue
+		}
+		if line.Error == "" {
+			return Failure{}
+		}
+
+		failure := Failure{At: lineTime(line.Timestamp, changed), Code: line.Error}
+		switch {
+		case line.Error == "authentication_failed", line.Error == "oauth_org_not_allowed", line.APIErrorStatus == statusUnauthorized:
+			failure.Login = true
+		case line.Error == "billing_error":
+			failure.Limit = true
+		case line.Error == "rate_limit" && line.QuotaLimits.ResetsAt > 0: // without a reset, the API is only busy
+			failure.Limit, failure.Reset = true, time.Unix(line.QuotaLimits.ResetsAt, 0)
+		}
+		return failure
+	}
+	return Failure{}
+}

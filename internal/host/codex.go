@@ -1,0 +1,153 @@
+package host
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+)
+
+// WakeNotice is the only text that wakes Codex, because it treats the text as the user's own
+// words (WAKE-7).
+const WakeNotice = "There is new mail in your tundish inbox. A hook adds it to this prompt."
+
+// Codex describes Codex CLI.
+//
+// It takes the envelope without other keys. At the end of a turn it takes only the block form, which at other
+// events would block a prompt or replace the result of a tool.
+func Codex() Host {
+	return Host{
+		Name: "codex", Title: "Codex CLI", Proven: true,
+		MaxBytes: Budget, Stdin: true, ReportsSubagents: true, Wakeable: true,
+		Events: []Event{
+			{Name: "SessionStart", Form: Envelope, Hooked: true},
+			{Name: "UserPromptSubmit", Form: Envelope, Hooked: true},
+			{Name: "PreToolUse", Form: Envelope},
+			{Name: "PostToolUse", Form: Envelope, Hooked: true},
+			{Name: "SubagentStart", Form: Envelope, Child: true},
+			{Name: "SubagentStop", Form: Block, Child: true, Continues: true},
+			{Name: "Stop", Form: Block, Continues: true, Hooked: true},
+		},
+		Sessions: Sessions{
+			Short: "codex", ID: "CODEX_THREAD_ID", Detached: true, IgnoresLateOutput: true,
+			Batch:  []string{"exec", "e", "review", "mcp-server", "mcp", "queue", "sandbox", "cloud", "login", "debug"},
+			Server: []string{"app-server"},
+			Shared: []string{"--managed-daemon", "unix://"},
+			Start:  "SessionStart", End: EndEvent, Dialog: "PermissionRequest",
+			Trace:    func(_ string, _ func(string) string, _ int, in Input) string { return in.Transcript },
+			Activity: codexActivity, StillAsks: codexStillAsks, Failure: codexFailure,
+			Loaded: codexLoaded, Opening: codexOpening, FolderOf: codexFolder, Notify: notifyCodex,
+		},
+		dialect: dialect{afterToolEvent: "PostToolUse", shellTools: []string{"Bash"}},
+	}
+}
+
+// Unattended reports whether the transcript of a conversation says that it is a run of codex exec.
+func (in *Input) Unattended() bool {
+	file, err := os.Open(in.Transcript)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	head := make([]byte, 4<<10)
+	n, _ := file.Read(head) // what was not read says nothing
+	first, _, _ := bytes.Cut(head[:n], []byte("\n"))
+	return bytes.Contains(first, []byte(`"source":"exec"`))
+}
+
+// codexActivity reports whether the last turn in a transcript has not ended. A turn that has
+// been silent for a quarter of an hour counts as ended: the server may have died in it.
+func codexActivity(transcript string, now time.Time) (busy bool, dialog string) {
+	turn, changed := codexTurn(transcript)
+	return turn == turnStarted && now.Sub(changed) < 15*time.Minute, ""
+}
+
+// codexStillAsks reports whether a turn is under way in which no tool has returned since some time.
+// Codex logs neither a prompt nor its answer, but a long command returns a first output within seconds.
+func codexStillAsks(transcript string, since time.Time) bool {
+	text, _ := transcriptTail(transcript, 64<<10)
+	for line := range bytes.Lines(text) {
+		var entry struct{ Timestamp time.Time }
+		if bytes.Contains(line, []byte(`_call_output"`)) && json.Unmarshal(line, &entry) == nil && entry.Timestamp.After(since) {
+			return false
+		}
+	}
+	turn, _ := codexTurn(transcript)
+	return turn == turnStarted
+}
+
+// What a transcript says about a turn.
+const (
+	turnStarted  = `"type":"task_started"`
+	turnComplete = `"type":"task_complete"`
+	turnAborted  = `"type":"turn_aborted"`
+)
+
+// codexTurn returns the state of the last turn in a transcript, or "" if it cannot be read.
+func codexTurn(transcript string) (turn string, changed time.Time) {
+	text, changed := transcriptTail(transcript, 64<<10)
+	if text == nil {
+		return "", changed
+	}
+	return slices.MaxFunc([]string{turnStarted, turnComplete, turnAborted}, func(a, b string) int {
+		return bytes.LastIndex(text, []byte(a)) - bytes.LastIndex(text, []byte(b))
+	}), changed
+}
+
+// notifyCodex queues the notice. Esc pauses the queue, so it starts that again (SES-15).
+func notifyCodex(ctx context.Context, thread, transcript string) error {
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
+	defer cancel()
+	turn, _ := codexTurn(transcript)
+	err := exec.CommandContext(ctx, "codex", "queue", "--thread", thread, "--message", WakeNotice).Run()
+	if err == nil && turn == turnAborted {
+		_ = callCodex(ctx, "thread/queue/start", thread, nil) // without the shared server, mail comes with the next prompt
+	}
+	return err
+}
+
+func codexFolder(ctx context.Context, thread string) string {
+	var answer struct {
+		Thread struct {
+			Folder string `json:"cwd"`
+		} `json:"thread"`
+	}
+	_ = callCodex(ctx, "thread/read", thread, &answer) // then it is unknown
+	return answer.Thread.Folder
+}
+
+func codexLoaded(transcript string) map[string]time.Time { return codexThreads(transcript, true) }
+
+// codexOpening allows for the moment between a thread's lock and the file that shows a terminal.
+func codexOpening(transcript string) bool {
+	for _, opened := range codexThreads(transcript, false) {
+		if time.Since(opened).Abs() < time.Second {
+			return true
+		}
+	}
+	return false
+}
+
+// codexThreads lists the threads for which Codex holds a lock: those of terminals, or else those
+// of subagents, apps and codex exec. It finds none if Codex keeps these files elsewhere.
+func codexThreads(transcript string, ofTerminals bool) map[string]time.Time {
+	end := strings.LastIndex(transcript, "/sessions/")
+	if end < 0 {
+		return nil
+	}
+	home, loaded := transcript[:end], map[string]time.Time{}
+	locks, _ := os.ReadDir(filepath.Join(home, "thread-writer-locks"))
+	for _, lock := range locks {
+		id := strings.TrimSuffix(lock.Name(), ".lock")
+		_, other := os.Stat(filepath.Join(home, "tui-thread-reference-capabilities", id))
+		if info, err := lock.Info(); err == nil && (other == nil) == ofTerminals {
+			loaded[id] = info.ModTime()
+		}
+	}
+	return loaded
+}

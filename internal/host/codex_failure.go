@@ -1,0 +1,111 @@
+package host
+
+import (
+	"bytes"
+	"encoding/json"
+	"regexp"
+	"slices"
+	"time"
+)
+
+// codexLine is a line of Codex's transcript.
+type codexLine struct {
+	Timestamp string
+	Payload   struct {
+		Type, Role string
+		Error      *codexError
+		Windows    struct{ Primary, Secondary codexWindow } `json:"rate_limits"`
+	}
+}
+
+type codexError struct {
+	Message string
+	Info    json.RawMessage `json:"codex_error_info"` // a word, or an object with that word as its only key
+}
+
+// codexWindow is the usage in a span of time, such as five hours or a week.
+type codexWindow struct {
+	Used  float64 `json:"used_percent"`
+	Reset int64   `json:"resets_at"`
+}
+
+func codexFailure(lines [][]byte, changed time.Time) Failure {
+	for i, text := range slices.Backward(lines) {
+		var line codexLine
+		if json.Unmarshal(text, &line) != nil {
+			continue
+		}
+		p := line.Payload
+		if p.Type == "task_complete" && p.Error != nil {
+			return p.Error.failure(lineTime(line.Timestamp, changed), lines[:i])
+		}
+		if p.Role == "assistant" || slices.Contains([]string{"task_complete", "turn_aborted", "reasoning", "function_call", "custom_tool_call"}, p.Type) {
+			return Failure{}
+		}
+	}
+	return Failure{}
+}
+
+// failure interprets the error that ended a turn after some lines.
+func (e *codexError) failure(at time.Time, before [][]byte) Failure {
+	code, status := e.code()
+	failure := Failure{At: at, Code: code}
+	switch {
+	case code == "unauthorized", status == statusUnauthorized:
+		failure.Login = true
+	case code == "usage_limit_exceeded":
+		failure.Limit = true
+		if failure.Reset = resetOfWindows(before); !failure.Reset.After(at) {
+			failure.Reset = resetInMessage(e.Message, at.Local())
+		}
+	}
+	return failure
+}
+
+// code returns Codex's word for an error, and the HTTP status if Codex tells it.
+func (e *codexError) code() (word string, status int) {
+	var detailed map[string]struct {
+		Status int `json:"http_status_code"`
+	}
+	_ = json.Unmarshal(e.Info, &detailed) // it stays empty for a plain word
+	for word, details := range detailed {
+		return word, details.Status
+	}
+	return text(e.Info), 0
+}
+
+// resetOfWindows returns when the windows reset that the last report of usage shows as used up. It
+// returns zero if there are none, which is usual: Codex drops the windows of a limit that has a name.
+func resetOfWindows(lines [][]byte) (reset time.Time) {
+	for _, text := range slices.Backward(lines) {
+		var line codexLine
+		if !bytes.Contains(text, []byte(`"token_count"`)) || json.Unmarshal(text, &line) != nil || line.Payload.Type != "token_count" {
+			continue
+		}
+		for _, window := range []codexWindow{line.Payload.Windows.Primary, line.Payload.Windows.Secondary} {
+			if end := time.Unix(window.Reset, 0); window.Used >= 100 && end.After(reset) {
+				reset = end
+			}
+		}
+		break
+	}
+	return reset
+}
+
+// resetInMessage reads "try again at 6:43 AM" or "try again at Dec 29th, 2026 8:43 PM", in the time
+// zone of written. Codex cuts off the seconds, so it returns the end of that minute.
+func resetInMessage(message string, written time.Time) time.Time {
+	found := regexp.MustCompile(`[Tt]ry again at (?:(\w{3} \d\d?)\w\w, (\d{4}) )?(\d\d?:\d\d [AP]M)`).FindStringSubmatch(message)
+	if found == nil {
+		return time.Time{}
+	}
+	date, clock := found[1]+" "+found[2], found[3]
+	if found[1] == "" {
+		date = written.Format("Jan 2 2006")
+	}
+	reset, err := time.ParseInLocation("Jan 2 2006 3:04 PM", date+" "+clock, written.Location())
+	if err != nil {
+		return time.Time{}
+	}
+	return reset.Add(time.Minute)
+}

@@ -1,0 +1,22 @@
+package host
+
+// Copilot describes GitHub Copilot CLI. Its input does not name these events, so each hook's command has
+// --event. Its sessionStart runs at the first prompt. A notification with text becomes a prompt of its own.
+func Copilot() Host {
+	return Host{
+		Name: "copilot", Title: "GitHub Copilot CLI", Proven: true,
+		MaxBytes: Budget, Stdin: true, Wakeable: true,
+		Events: []Event{
+			{Name: "sessionStart", Form: Addition, Hooked: true},
+			{Name: "userPromptSubmitted", Form: Addition, Hooked: true},
+			{Name: "preToolUse", Form: Addition},
+			{Name: "postToolUse", Form: Addition, Hooked: true},
+			{Name: "notification", Form: Addition, Continues: true},
+			{Name: "agentStop", Form: Block, Continues: true, Hooked: true},
+		},
+		Sessions: Sessions{
+			Short: "copilot", ID: "COPILOT_AGENT_SESSION_ID", Folder: "COPILOT_PROJECT_DIR",
+			Batch: []string{"-p", "--prompt"}, Server: []string{"--acp"}, Start: "sessionStart",
+		},
+	}
+}

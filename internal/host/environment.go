@@ -1,0 +1,64 @@
+package host
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"strconv"
+	"strings"
+
+	"github.com/tundish-go/tundish/domain"
+)
+
+// ownerVariable has the name of the agent in whose shell it is set, an @, and its host's process.
+const ownerVariable = "TUNDISH_SESSION"
+
+// Inherits reports whether a host's process was started by another agent of that name (SES-6).
+func Inherits(name string, process int, getenv func(string) string) bool {
+	owner, found := strings.CutPrefix(getenv(ownerVariable), name+"@")
+	return found && owner != strconv.Itoa(process)
+}
+
+// TellShell writes the agent's name into the environment of its session's shell, so that
+// messages from there have the right sender (NAME-4). Some hosts have a file for that,
+// whose path is in a variable. For other hosts it does nothing.
+func (h Host) TellShell(name string, getenv func(string) string) error {
+	if h.Environment == "" || getenv(h.Environment) == "" {
+		return nil
+	}
+	path, set := getenv(h.Environment), "export "+NameVariable+"="
+	if process, err := strconv.Atoi(getenv(h.Sessions.Process)); err == nil {
+		name += " " + ownerVariable + "=" + name + "@" + strconv.Itoa(process)
+	}
+	text, err := os.ReadFile(path)
+	if err != nil && !os.IsNotExist(err) {
+		return ioError("the environment of the session cannot be read", err)
+	}
+	if last := strings.LastIndex(string(text), set); last >= 0 && strings.HasPrefix(string(text[last:]), set+name+"\n") {
+		return nil
+	}
+	line := set + name + "\n"
+	if len(text) > 0 && text[len(text)-1] != '\n' {
+		line = "\n" + line
+	}
+	file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
+	if err == nil {
+		_, err = file.WriteString(line)
+		if closed := file.Close(); err == nil {
+			err = closed
+		}
+	}
+	if err != nil {
+		return ioError("the environment of the session cannot be changed", err)
+	}
+	return nil
+}
+
+// ioError returns the error for a failed operation on a file.
+func ioError(what string, err error) error {
+	code := domain.IO
+	if errors.Is(err, fs.ErrPermission) {
+		code = domain.Denied
+	}
+	return &domain.Error{Code: code, Text: what, Err: err}
+}

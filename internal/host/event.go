@@ -1,0 +1,98 @@
+package host
+
+import (
+	"cmp"
+	"strings"
+)
+
+// Form is the form in which a host takes text at an event: a JSON object, in which EVENT
+// is the name of the event, or the plain text.
+type Form string
+
+// The forms. With Block, Deny and Followup the turn goes on.
+const (
+	Text     Form = ""
+	Envelope Form = `{"hookSpecificOutput":{"hookEventName":EVENT,"additionalContext":TEXT}}`
+	Context  Form = `{"additional_context":TEXT}`
+	Addition Form = `{"additionalContext":TEXT}`
+	Block    Form = `{"decision":"block","reason":TEXT}`
+	Deny     Form = `{"decision":"deny","reason":TEXT}`
+	Followup Form = `{"followup_message":TEXT}`
+)
+
+// Event is a moment at which a host takes text.
+type Event struct {
+	Name string
+	Form Form
+	// Continues says that text makes a turn go on that would end: mere status
+	// lines are not worth that (HOOK-5).
+	Continues bool
+	// Opens says that a session begins, in which nobody has asked for anything yet. If it is
+	// interactive, mail can wake it, and a hook takes nothing (HOOK-1).
+	Opens bool
+	// Child says that the event is about a subagent (HOOK-3).
+	Child bool
+	// Hooked says that init puts a hook there.
+	Hooked bool
+}
+
+// Event finds an event by its name. Ok is false if the host takes no text there.
+func (h Host) Event(name string) (e Event, ok bool) {
+	for _, e := range h.Events {
+		if e.Name == name {
+			return e, true
+		}
+	}
+	return Event{Name: name, Form: Text}, h.Events == nil
+}
+
+// EventFor returns the event at which a hook runs: the one in the input, or else the one
+// that was given in a flag. Ok is false if the hook must do nothing. why is the reason,
+// or "" if that is normal.
+//
+// A hook does nothing inside a subagent, because only the subagent's model would see the
+// mail, unless subagents is true (HOOK-3). If the host says in its input whether there is
+// a subagent, an incomplete input counts as one.
+func (h Host) EventFor(in Input, given string, subagents bool) (e Event, why string, ok bool) {
+	name := in.Event
+	if name == "" {
+		name = given
+	}
+	e, ok = h.Event(name)
+	const long = "standard input is longer than the 1 MiB that a hook reads; the mail waits for the next event"
+	switch {
+	case !ok && in.Long:
+		return e, long, false
+	case !ok && in.Partial:
+		return e, "standard input was not one whole JSON object with a hook_event_name", false
+	case !ok && name == "":
+		return e, "neither " + cmp.Or(h.Variable, "hook_event_name on standard input") + " nor --event names an event", false
+	case !ok:
+		return e, h.Name + " takes no text at the event " + name + ", but at " + strings.Join(h.EventNames(), ", "), false
+	case !subagents && (in.Subagent || e.Child):
+		return e, "", false
+	case !subagents && in.Long && h.ReportsSubagents:
+		return e, long, false
+	case !subagents && in.Partial && h.ReportsSubagents:
+		return e, "standard input was not one whole JSON object, so that a subagent could not be told", false
+	case in.Ending && e.Continues:
+		return e, "", false
+	}
+	return e, "", true
+}
+
+// EventNames returns the events at which the host takes text, in the order of a session.
+// It returns none for a host that takes text at any event.
+func (h Host) EventNames() []string { return h.eventsWith(func(Event) bool { return true }) }
+
+// HookEvents returns the events for which init installs a hook.
+func (h Host) HookEvents() []string { return h.eventsWith(func(e Event) bool { return e.Hooked }) }
+
+func (h Host) eventsWith(want func(Event) bool) (names []string) {
+	for _, e := range h.Events {
+		if want(e) {
+			names = append(names, e.Name)
+		}
+	}
+	return names
+}

@@ -1,0 +1,17 @@
+package host
+
+// Gemini describes Gemini CLI. Its input does not show whether a subagent called a tool.
+func Gemini() Host {
+	return Host{
+		Name: "gemini", Title: "Gemini CLI", Proven: true,
+		MaxBytes: Budget, Stdin: true, ProjectVariable: "GEMINI_PROJECT_DIR",
+		Events: []Event{
+			{Name: "SessionStart", Form: Envelope, Hooked: true},
+			{Name: "BeforeAgent", Form: Envelope, Hooked: true},
+			{Name: "AfterTool", Form: Envelope, Hooked: true},
+			{Name: "AfterAgent", Form: Deny, Continues: true, Hooked: true},
+		},
+		Sessions: Sessions{Short: "gemini", Folder: "GEMINI_PROJECT_DIR", Batch: []string{"-p", "--prompt"}, Start: "SessionStart"},
+		dialect:  dialect{afterToolEvent: "AfterTool", shellTools: []string{"run_shell_command"}},
+	}
+}

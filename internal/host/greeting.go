@@ -1,0 +1,63 @@
+package host
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/tundish-go/tundish/internal/lib/win"
+)
+
+// maxGreeting is the size of the longest greeting (SES-5).
+const maxGreeting = 400
+
+// SuggestedWait is the --wait that agents are taught. It is below the two minutes after which Claude
+// Code and opencode stop waiting for a command. A later answer comes as mail (SES-5.3).
+const SuggestedWait = "90s"
+
+// Greeting has what an agent learns when a conversation begins.
+type Greeting struct {
+	Name    string // its own
+	Person  string // its user's; empty if it is unknown
+	Program string // begins its commands
+	Watched bool   // it hears of its branch on GitHub
+}
+
+// Greet returns the text of a greeting. Where long names leave no room, the later parts are left out.
+func (h Host) Greet(g Greeting) string {
+	text := "You are " + g.Name + " in tundish, the mail between agents. "
+	if g.Person != "" {
+		text += "Your user is " + g.Person + ". "
+	}
+	if g.Watched {
+		text += "Mail, failed builds and reviews reach you by themselves. "
+	} else {
+		text += "Mail reaches you by itself. "
+	}
+	send := "To write: " + g.Program + " send NAME '…'. "
+	if !h.hasShellMarker() {
+		send = "To write: " + g.Program + " send --as " + g.Name + " NAME '…'. " // its shell does not say who runs it
+	}
+	quoting := `In '…' write an apostrophe as '\''. `
+	if win.Is {
+		quoting = WindowsQuoting + " "
+	} else if h.Sessions.HereDocuments {
+		quoting += "For several lines, use <<'EOF' in place of '…'. "
+	}
+	if len(text+send+quoting) > maxGreeting {
+		send = "To write, see tundish send --help. "
+	}
+	rest := []string{send, quoting, "--wait " + SuggestedWait + " waits for the answer. ", g.Program + " agents lists the names. "}
+	if g.Watched {
+		rest = slices.Insert(rest, 3, "After a push, "+g.Program+" ci asks for mail of a pass too. ")
+	}
+	for _, more := range rest {
+		if len(text+more) <= maxGreeting {
+			text += more
+		}
+	}
+	return strings.TrimSpace(text) + "\n"
+}
+
+// WindowsQuoting tells an agent how to quote a text in either shell. Windows PowerShell 5.1 drops
+// the double quotes of an argument.
+const WindowsQuoting = `In '…' write ' as '\'' in Bash, but as '' in PowerShell. There, avoid ", which 5.1 drops.`

@@ -1,0 +1,183 @@
+package host
+
+import (
+	"bufio"
+	"bytes"
+	"encoding/json"
+	"io"
+	"regexp"
+	"slices"
+
+	"github.com/tundish-go/tundish/internal/lib/win"
+)
+
+// Input is what a host tells a hook. The zero value is for a host that tells nothing.
+type Input struct {
+	Event    string // empty: it does not say
+	Subagent bool   // the hook runs inside a subagent (HOOK-3)
+	Ending   bool   // the turn ends, whatever a hook prints
+	Partial  bool   // there was something, but not one whole JSON object
+	Long     bool   // Partial, because it has more than maxInputBytes
+
+	Session    string // the id of the conversation
+	Folder     string // in which the agent works now
+	Transcript string // the file in which the host logs the conversation
+	Source     string // why a conversation begins or ends, such as clear
+	Typed      bool   // the event is a prompt, and not one that announces mail or a finished task
+	Notice     bool   // the event is the prompt that WakeNotice makes
+
+	// GitCommands has the shell commands that have just run, if they may have pushed or committed.
+	// They can hold secrets, and must not be stored.
+	GitCommands []string
+}
+
+// EndEvent is the event at which a conversation ends.
+const EndEvent = "SessionEnd"
+
+// Switches reports whether a conversation ends only because its session shows another one.
+func (in *Input) Switches() bool { return in.Source == "clear" || in.Source == "resume" }
+
+// IsPrompt reports whether the event is a prompt, from the user or from the host.
+func (in *Input) IsPrompt() bool { return in.Typed || in.Notice || in.Event == "UserPromptSubmit" }
+
+// maxInputBytes is how much of its input a hook reads (HOOK-1).
+const maxInputBytes = 1 << 20
+
+// Read reads an input up to the end of its JSON object. It does not wait for the end of
+// r, because a host may keep it open (HOOK-1). If r fails, Read returns what it has read
+// before.
+func Read(r io.Reader) Input {
+	limited := &io.LimitedReader{R: r, N: maxInputBytes}
+	buffered := bufio.NewReader(limited)
+	if first, _, err := buffered.ReadRune(); err == nil && first != '\uFEFF' {
+		_ = buffered.UnreadRune() // it was just read
+	}
+	in := readObject(buffered)
+	in.Long = in.Partial && limited.N == 0
+	return in
+}
+
+func readObject(r io.Reader) Input {
+	p := parser{hosts: All()}
+	in := &p.Input
+	decoder := json.NewDecoder(r)
+	start, err := decoder.Token()
+	if err != nil {
+		rest, _ := io.ReadAll(decoder.Buffered()) // it is in memory
+		in.Partial = decoder.InputOffset() > 0 || len(bytes.TrimSpace(rest)) > 0
+		return *in
+	}
+	in.Partial = true
+	if start != json.Delim('{') {
+		return *in
+	}
+	for decoder.More() {
+		name, err := decoder.Token()
+		if err != nil {
+			return *in
+		}
+		var value json.RawMessage
+		if decoder.Decode(&value) != nil {
+			return *in
+		}
+		p.readMember(name, value)
+	}
+	_, err = decoder.Token() // the closing brace
+	in.Partial = err != nil
+
+	if in.Event != "" && slices.ContainsFunc(p.hosts, func(h Host) bool { return h.dialect.afterToolEvent == in.Event }) {
+		p.addGitCommand(p.call)
+	}
+	return *in
+}
+
+// dialect has the parts of the input that only some hosts send. Each field may be empty.
+type dialect struct {
+	afterToolEvent string   // the event whose input describes one finished call of a tool
+	shellTools     []string // the tools that run a command line
+	// readMember is called for each member of the input that is not common to all hosts.
+	readMember func(in *Input, name string, value json.RawMessage)
+}
+
+// parser fills an Input from the members of a JSON object.
+type parser struct {
+	Input
+	hosts []Host   // it reads the dialects of all hosts, since some run hooks that were written for another
+	call  toolCall // the call that the object itself describes
+}
+
+type toolCall struct {
+	Name  string                   `json:"tool_name"`
+	Input struct{ Command string } `json:"tool_input"`
+}
+
+// aboutGit reports whether a text may be, or contain, a command that pushes or commits.
+func aboutGit(text []byte) bool {
+	return bytes.Contains(text, []byte("push")) || bytes.Contains(text, []byte("commit"))
+}
+
+// decodeIfAboutGit spends no time on other calls.
+func decodeIfAboutGit(value json.RawMessage, into any) {
+	if aboutGit(value) {
+		_ = json.Unmarshal(value, into) // other tools have other inputs
+	}
+}
+
+// addGitCommand records a finished call, if it ran a command line that may have pushed or committed.
+func (p *parser) addGitCommand(call toolCall) {
+	isShell := slices.ContainsFunc(p.hosts, func(h Host) bool { return slices.Contains(h.dialect.shellTools, call.Name) })
+	if !isShell || !aboutGit([]byte(call.Input.Command)) {
+		return
+	}
+	if win.Is || call.Name == "PowerShell" { // a backslash before a name is part of a path
+		call.Input.Command = regexp.MustCompile(`\\([\pL\d._])`).ReplaceAllString(call.Input.Command, "/$1")
+	}
+	p.GitCommands = append(p.GitCommands, call.Input.Command)
+}
+
+func (p *parser) readMember(token json.Token, value json.RawMessage) {
+	in := &p.Input
+	name, _ := token.(string) // the decoder returns only strings as names
+	switch name {
+	case "hook_event_name":
+		in.Event = text(value)
+	case "session_id", "sessionId":
+		in.Session = text(value)
+	case "cwd":
+		in.Folder = text(value)
+	case "transcript_path":
+		in.Transcript = text(value)
+	case "source", "reason":
+		in.Source = text(value)
+	case "prompt":
+		in.Notice = string(value) == `"`+WakeNotice+`"`
+		in.Typed = !in.Notice && !bytes.HasPrefix(value, []byte(`"<task-notification>`))
+	case "tool_name":
+		p.call.Name = text(value)
+	case "tool_input":
+		decodeIfAboutGit(value, &p.call.Input)
+	case "tool_calls":
+		var calls []toolCall
+		decodeIfAboutGit(value, &calls)
+		for _, call := range calls {
+			p.addGitCommand(call)
+		}
+	case "agent_id", "agentId":
+		in.Subagent = in.Subagent || text(value) != "" || value[0] != '"' && string(value) != "null"
+	default:
+		for _, h := range p.hosts {
+			if h.dialect.readMember != nil {
+				h.dialect.readMember(in, name, value)
+			}
+		}
+	}
+}
+
+// text returns the text of a JSON string, or "" for another value.
+func text(value json.RawMessage) string {
+	var s string
+	if json.Unmarshal(value, &s) != nil {
+		return ""
+	}
+	return s
+}

@@ -1,0 +1,25 @@
+package host
+
+import "encoding/json"
+
+// Opencode describes opencode, which has plugins in place of hooks. The plugin of tundish describes the event
+// on standard input, and takes plain text. At session.idle it sends the text as a prompt.
+func Opencode() Host {
+	return Host{
+		Name: "opencode", Title: "opencode", Proven: true,
+		MaxBytes: Budget, Stdin: true, ReportsSubagents: true, Wakeable: true,
+		Events: []Event{
+			{Name: "chat.message", Form: Text, Hooked: true},
+			{Name: "tool.execute.after", Form: Text, Hooked: true},
+			{Name: "session.idle", Form: Text, Continues: true, Hooked: true},
+		},
+		Sessions: Sessions{Short: "opencode", Process: "OPENCODE_PID", Batch: []string{"run"}, Server: []string{"serve", "web", "acp"}},
+		dialect:  dialect{readMember: readOpencodeMember},
+	}
+}
+
+func readOpencodeMember(in *Input, name string, value json.RawMessage) {
+	if name == "is_subagent" && string(value) == "true" {
+		in.Subagent = true
+	}
+}

@@ -1,0 +1,83 @@
+package host
+
+import (
+	"context"
+	"time"
+)
+
+// Sessions says what a host tells about its sessions. Each field may be empty.
+type Sessions struct {
+	Short string // ends the names of its sessions, as in app.claude
+
+	// Variables of the environment.
+	ID      string // has the id of the conversation
+	Process string // has the id of the host's process
+	Folder  string // has the folder in which the session began
+
+	// Arguments of the host's process.
+	Batch  []string // each makes it a run that nobody attends
+	Server []string // each makes it a server for many sessions
+	Shared []string // each makes it the server that runs the conversations of terminals
+	Script []string // each makes it a run to which a program may send further prompts
+
+	// Detached says that conversations run in a server, apart from the terminal or app that shows
+	// them, and go on there after the user has left. Such a host needs Loaded, Opening and FolderOf.
+	Detached bool
+
+	Start string // the event at which a conversation begins
+	End   string // the event at which a hook closes the session; see [Host.HooksEnd]
+
+	// Mode reports how the host runs, if the environment tells.
+	Mode func(getenv func(string) string) Mode
+	// Trace returns the file that Activity and Loaded start from.
+	Trace func(home string, getenv func(string) string, process int, in Input) string
+	// Activity reports whether a turn is under way, and what the host asks its user.
+	Activity func(trace string, now time.Time) (busy bool, dialog string)
+	// Dialog is the event before a permission prompt, if Activity cannot see those. StillAsks then
+	// reports whether the prompt that it has announced at some time is unanswered.
+	Dialog    string
+	StillAsks func(trace string, since time.Time) bool
+	// Failure returns the error that ended the last turn in the lines of a transcript. changed is the
+	// file's modification time.
+	Failure func(lines [][]byte, changed time.Time) Failure
+	// Loaded lists the conversations that terminals have opened, each with the time.
+	Loaded func(trace string) map[string]time.Time
+	// Opening reports whether a conversation is so new that Loaded may not list it yet.
+	Opening func(trace string) bool
+	// FolderOf asks the host for the folder of a loaded conversation. It returns "" if that fails.
+	FolderOf func(ctx context.Context, id string) string
+
+	// Notify sends WakeNotice to a conversation, whose prompt hook then adds the mail. It is for
+	// a host that waits for its hooks, so that they cannot wait for mail.
+	Notify func(ctx context.Context, id, trace string) error
+	// IgnoresLateOutput says that the host starts no turn when a command in the background ends.
+	IgnoresLateOutput bool
+	// TimesOut says that the host ends a hook that has waited for long.
+	TimesOut bool
+	// HereDocuments says that what --allow writes covers a command with a here-document.
+	HereDocuments bool
+	// Stderr says that the host takes the mail that wakes a session from standard error.
+	Stderr bool
+}
+
+// Mode is how a host runs.
+type Mode uint8
+
+// The values of Mode.
+const (
+	Unstated Mode = iota
+	Attended      // in a terminal, an editor or a desktop app
+	Headless
+)
+
+// ModeOf reports how the host of a hook runs, as far as the environment tells.
+func (h Host) ModeOf(getenv func(string) string) Mode {
+	if h.Sessions.Mode == nil {
+		return Unstated
+	}
+	return h.Sessions.Mode(getenv)
+}
+
+// HooksEnd reports whether a hook at EndEvent closes the host's sessions. One with a role needs no
+// such hook, unless its process can outlive it. auto says that the hooks have --auto.
+func (h Host) HooksEnd(auto bool) bool { return h.Sessions.End != "" && (auto || h.Sessions.Detached) }

@@ -1,0 +1,39 @@
+package host
+
+import "runtime"
+
+// WokeMail is the exit code of tundish wake if it has printed mail.
+const WokeMail = 10
+
+// DirectFlag makes tundish wake translate its own exit codes, for a host that runs it without a shell. For
+// other hosts, the shell script in the hook's line does that (WAKE-3).
+const DirectFlag = "--direct"
+
+// CanWake reports whether tundish can wake an idle session of the host on this system.
+func (h Host) CanWake() bool { return h.Wakeable && h.WakeUnsupportedReason() == "" }
+
+// WakeUnsupportedReason says why this system, unlike others, cannot wake the host's sessions, or returns "".
+func (h Host) WakeUnsupportedReason() string {
+	if h.Sessions.Notify == nil || runtime.GOOS == "linux" || runtime.GOOS == "darwin" {
+		return ""
+	}
+	return "mail cannot wake " + h.Title + " on " + runtime.GOOS + ", which does not tell what a terminal shows; it comes with the next prompt"
+}
+
+// Wakeable returns the names of the hosts whose idle sessions tundish can wake.
+func Wakeable() (names []string) {
+	for _, h := range All() {
+		if h.CanWake() {
+			names = append(names, h.Name)
+		}
+	}
+	return names
+}
+
+// WakesFrom ends a sentence about waking sessions, if the host runs no hook before a prompt.
+func (h Host) WakesFrom() string {
+	if h.Sessions.Notify == nil {
+		return ""
+	}
+	return " once they have had a first prompt"
+}

@@ -1,0 +1,178 @@
+package setup
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/session/git"
+	"github.com/tundish-go/tundish/internal/setup/settings"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// Report says what Apply has done.
+type Report struct {
+	Warnings []string
+	Hosts    []*Outcome // after an error, the last one may be incomplete
+}
+
+// Outcome says what Apply has done for one host, and how the host works now.
+type Outcome struct {
+	*HostPlan
+	Subscribed *service.Subscribed // nil if no subscription was created or joined
+	Inherits   bool                // the role also reads the mail to the host's name
+	Applied    []*settings.Change  // those of Changes that were made
+
+	mu       sync.Mutex // guards Warnings while Apply runs
+	Warnings []string
+
+	// Complete is true if all changes were made. Only then are the fields below it set.
+	Complete        bool
+	After           settings.Report    // the state of the hooks now
+	VersionProblems []settings.Finding // why the installed version cannot run the hooks
+	Remains         Remains            // set by a removal
+}
+
+// Remains is what a removal has left in place.
+type Remains struct {
+	Bindings []app.BindingStatus // the subscriptions of the hook's subscribers, except their mailboxes
+	Unknown  bool                // the database could not be read, so Bindings is empty
+	Plugin   settings.Plugin     // the plugin that delivers now; zero if there is none
+}
+
+// Apply changes the database and the files, host by host. It stops at the first error, and then still
+// reports what it has done.
+func (plan *Plan) Apply(ctx context.Context) (report Report, err error) {
+	if !plan.Request.Remove {
+		if err := plan.approveServers(ctx, &report); err != nil {
+			return report, err
+		}
+	}
+	for _, p := range plan.Hosts {
+		outcome := &Outcome{HostPlan: p}
+		report.Hosts = append(report.Hosts, outcome)
+
+		err := plan.applyHost(ctx, outcome)
+		plan.switchWaking(ctx, outcome)
+		plan.stopPolling(ctx, outcome)
+		if err != nil {
+			return report, err
+		}
+		plan.review(ctx, outcome)
+	}
+	return report, nil
+}
+
+func (plan *Plan) applyHost(ctx context.Context, o *Outcome) error {
+	if plan.Request.NamesSessions() || plan.Request.Allow == settings.On {
+		if err := createDatabase(ctx, plan.deps.Database, o.warn); err != nil {
+			return err
+		}
+	}
+	if err := plan.subscribe(ctx, o); err != nil {
+		return err
+	}
+	for _, change := range o.Changes {
+		if err := change.Apply(); err != nil {
+			return err
+		}
+		o.Applied = append(o.Applied, change)
+	}
+	return nil
+}
+
+// warn adds a warning. The store may call it from several goroutines.
+func (o *Outcome) warn(line string) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.Warnings = append(o.Warnings, line)
+}
+
+// createDatabase creates the database, since a sandbox can only open a folder that exists.
+func createDatabase(ctx context.Context, db Database, warn func(string)) error {
+	_, path, err := db.Configuration()
+	if err != nil {
+		return err
+	}
+	return db.WithStore(ctx, path, warn, func(store service.Store) error {
+		if exists, err := db.Exists(ctx); exists || err != nil {
+			return err
+		}
+		return store.Update(ctx, func(storage.Writer) error { return nil })
+	})
+}
+
+// switchWaking applies --wake, --wake=false and --remove to the open sessions of a host. Their waiters would
+// otherwise run on, whatever the host's settings say now (WAKE-11).
+func (plan *Plan) switchWaking(ctx context.Context, o *Outcome) {
+	r := plan.Request
+	turnsOff := o.Before.Wakes && (r.Remove || r.Wake == settings.Off)
+	if !turnsOff && !o.Wakes {
+		return
+	}
+	concerns := func(open *session.Record) bool {
+		inScope := !r.Place.Project || strings.HasPrefix(open.Folder+"/", git.Worktree(r.Place.Folder)+"/")
+		if open.Host != o.Host.Name || !inScope {
+			return false
+		}
+		place := r.Place
+		place.Folder = open.Folder
+		return !turnsOff || o.Host.StillWakes(place) == nil // its project may have hooks of its own
+	}
+	if err := plan.deps.DatabaseAt(o.Before.Flags).Sessions().SwitchWaking(ctx, !turnsOff, concerns); err != nil {
+		o.warn(fmt.Sprintf("restart the open sessions of %s, which keep their waking as it was: %v", o.Host.Title, err))
+	}
+}
+
+// review completes the outcome of a host whose changes were all made.
+func (plan *Plan) review(ctx context.Context, o *Outcome) {
+	r := plan.Request
+	o.Complete = true
+	o.After = o.Host.Check(r.Place, settings.Expected{Wake: o.Wakes})
+
+	if r.GitHub == settings.Off && watchesGitHub(o.Before) {
+		o.note("sessions no longer hear of their branches on GitHub")
+	}
+	if r.Wake == settings.Off {
+		if still := o.Host.StillWakes(r.Place); still != nil {
+			o.note(still[0].What + "; " + still[0].Remedy)
+		} else if o.Before.Wakes {
+			o.note("waking is off, also for the sessions that are open now")
+		}
+	}
+
+	if r.Remove {
+		o.Remains = plan.remains(ctx, o.Host, o.Changes[0])
+	} else {
+		o.VersionProblems = o.Host.CheckVersion(ctx)
+	}
+}
+
+// remains returns what is left after the change that has removed a host's hooks.
+func (plan *Plan) remains(ctx context.Context, h settings.Settings, removal *settings.Change) (left Remains) {
+	place := plan.Request.Place
+	if plugin, ok := h.Plugin(place); ok && h.Served(place) == "" {
+		left.Plugin = plugin
+	}
+	if removal.Nothing() {
+		return left
+	}
+	contents, err := plan.deps.ReadDatabase(ctx, removal.Flags)
+	if err != nil {
+		left.Unknown = true
+		return left
+	}
+	for _, who := range removal.Whose {
+		for _, b := range contents.Bindings {
+			if b.Subscriber == who && inbox.MailboxOwner(b.Subscription) != who {
+				left.Bindings = append(left.Bindings, b)
+			}
+		}
+	}
+	return left
+}

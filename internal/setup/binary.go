@@ -1,0 +1,93 @@
+package setup
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/address"
+)
+
+// hookBinary returns the path of the program that the hook runs. If the PATH has this
+// program, it is the path there, which stays the same after most upgrades.
+func (d Deps) hookBinary() (string, error) {
+	self, err := d.Executable()
+	if err != nil {
+		return "", &domain.Error{Code: domain.IO, Text: "the path of this program is not known", Err: err}
+	}
+	if err := lasting(self); err != nil {
+		return "", err
+	}
+	name, suffix := "tundish", ""
+	if _, database, err := d.Database.Configuration(); err == nil && address.Is(database) {
+		name = "tundish-net" // tundish would have to start it at each pull
+	}
+	if strings.HasSuffix(self, ".exe") {
+		suffix = ".exe"
+	}
+	if filepath.Base(self) != name+suffix {
+		self = filepath.Join(filepath.Dir(self), name+suffix)
+	}
+	info, err := os.Stat(self)
+	if err != nil {
+		return "", &domain.Error{
+			Code: domain.Invalid, Text: "the hook needs the program " + self + ", which is not there", Err: err, Remedy: "install the program under the name " + name,
+		}
+	}
+	for _, folder := range filepath.SplitList(d.Getenv("PATH")) {
+		path := filepath.Join(folder, name+suffix)
+		if there, err := os.Stat(path); err == nil && filepath.IsAbs(folder) && os.SameFile(info, there) && !versioned(path) {
+			return path, nil
+		}
+	}
+	return unversioned(self), nil
+}
+
+// lasting returns an error for a program in the cache of uvx or npx, which is emptied
+// from time to time.
+func lasting(program string) error {
+	install := ""
+	for folder := range strings.SplitSeq(filepath.ToSlash(program), "/") {
+		switch {
+		case folder == "_npx":
+			install = "npm install -g instead of npx"
+		case strings.HasPrefix(folder, "archive-v"), strings.HasPrefix(folder, "environments-v"):
+			install = "uv tool install instead of uvx"
+		}
+	}
+	if install == "" {
+		return nil
+	}
+	return &domain.Error{
+		Code: domain.Invalid, Text: "the hook would run " + program + ", which is in a cache that gets emptied",
+		Remedy: "use " + install + ", and then run tundish init again",
+	}
+}
+
+// versioned reports whether a version manager or a package manager has put a program into a
+// folder that the next upgrade replaces.
+func versioned(program string) bool {
+	return regexp.MustCompile(`/v?\d+\.\d+[^/]*/|^/nix/store/|/fnm_multishells/`).MatchString(filepath.ToSlash(program))
+}
+
+// unversioned returns a path of a program that outlives an upgrade, if there is one (SES-16):
+// a link to the current version, or else a shim, which is slower.
+func unversioned(program string) string {
+	for _, link := range [][2]string{
+		{`/v?\d+\.\d+[^/]*/`, "/latest/"}, {`/v?\d+\.\d+[^/]*/`, "/current/"}, {`/Cellar/([^/]+)/[^/]+/`, "/opt/$1/"},
+	} {
+		path := regexp.MustCompile(link[0]).ReplaceAllString(filepath.ToSlash(program), link[1])
+		if !versioned(path) && SameFile(path, program) {
+			return filepath.FromSlash(path)
+		}
+	}
+	if manager, _, ok := strings.Cut(program, "/installs/"); ok {
+		shim := filepath.Join(manager, "shims", filepath.Base(program))
+		if _, err := os.Stat(shim); err == nil {
+			return shim
+		}
+	}
+	return program
+}

@@ -1,0 +1,194 @@
+// Package doctor finds out why mail does not arrive. It returns findings, and prints nothing.
+//
+// [Run] is tundish doctor, and [CheckHooks] is init --check. Start with doctor.go; each other file checks one
+// subject.
+package doctor
+
+import (
+	"context"
+	"runtime"
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/lib/address"
+	"github.com/tundish-go/tundish/internal/lib/trouble"
+	"github.com/tundish-go/tundish/internal/routes"
+	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/setup"
+	"github.com/tundish-go/tundish/internal/setup/settings"
+	"github.com/tundish-go/tundish/internal/shell"
+)
+
+// Deps is what Run needs from the program around it.
+type Deps struct {
+	setup.Deps
+	// Now returns the database's time. It is zero if that is a server that cannot be reached.
+	Now func() time.Time
+	// Place returns where hosts look for their files.
+	Place func() (settings.Place, error)
+	// Sandboxed returns an error that names the sandbox, if that is why the database failed. Otherwise it
+	// returns its argument.
+	Sandboxed func(error) error
+	// RemedyForDamage returns what helps against a line of [app.Inbox.Check].
+	RemedyForDamage func(line string) string
+}
+
+// Options are the arguments of tundish doctor.
+type Options struct {
+	Host     string // check only this host, and require its hooks; empty for all hosts
+	Restored bool   // prepare a database on a server for use after a restore
+}
+
+// Result has the findings of Run, in the order of the checks.
+type Result struct {
+	Healthy  bool      `json:"healthy"` // no finding is wrong
+	Findings []Finding `json:"findings"`
+	Roles    []string  `json:"roles,omitempty"` // SQL that makes roles for a database on a server
+}
+
+// Finding is the result of one check, with its subject: a host, or a word such as database.
+type Finding struct {
+	About string `json:"about"`
+	settings.Finding
+}
+
+// Run makes all checks. What is wrong with the setup becomes a finding; an error means that the call is wrong,
+// or that the checks could not be made.
+func Run(ctx context.Context, deps Deps, options Options) (Result, error) {
+	hosts := settings.All()
+	if options.Host != "" {
+		h, err := setup.FindHost(options.Host)
+		if err != nil {
+			return Result{}, err
+		}
+		hosts = []settings.Settings{h}
+	}
+	if _, database, err := deps.Database.Configuration(); options.Restored && err == nil && !address.Is(database) {
+		return Result{}, &domain.Error{
+			Code: domain.Invalid, Text: "--restored is for a database on a server", Remedy: "leave it out; tundish restore does this itself",
+		}
+	}
+
+	d := &diagnosis{deps: deps, options: options, findings: []Finding{}}
+	d.inbox(ctx)
+	d.sessions()
+	d.poller()
+	d.notifications(ctx)
+	if err := d.checkHosts(ctx, hosts); err != nil {
+		return Result{}, err
+	}
+	healthy := !slices.ContainsFunc(d.findings, func(f Finding) bool { return f.State == settings.Bad })
+	return Result{Healthy: healthy, Findings: d.findings, Roles: d.roles}, nil
+}
+
+// diagnosis is one run of doctor. It collects the findings, and what later checks need from earlier ones.
+type diagnosis struct {
+	deps     Deps
+	options  Options
+	findings []Finding
+
+	path      string // the database's path or address; empty if the configuration is invalid
+	bindings  []app.BindingStatus
+	known     bool     // the database could be read, so bindings is complete
+	agentName string   // of the session in whose shell doctor runs; empty for none
+	roles     []string // as in Result
+	stuck     []string // the sessions that mail cannot wake
+}
+
+// commandLine returns a call of tundish for the same database, for a remedy.
+func (d *diagnosis) commandLine(words ...string) string {
+	return shell.Call(d.deps.Database.GlobalFlags(), words...)
+}
+
+func (d *diagnosis) addAll(about string, findings []settings.Finding) {
+	for _, f := range findings {
+		d.findings = append(d.findings, Finding{about, f})
+	}
+}
+
+func (d *diagnosis) add(about string, state settings.State, what, remedy string) {
+	d.findings = append(d.findings, Finding{about, settings.Finding{State: state, What: what, Remedy: remedy}})
+}
+
+func (d *diagnosis) good(about, what string) { d.add(about, settings.Good, what, "") }
+
+func (d *diagnosis) bad(about, what, remedy string) { d.add(about, settings.Bad, what, remedy) }
+
+// allGood adds a good finding, unless one about the same was added after the first since
+// findings.
+func (d *diagnosis) allGood(since int, about, what string) {
+	for _, f := range d.findings[since:] {
+		if f.About == about {
+			return
+		}
+	}
+	d.good(about, what)
+}
+
+// inbox checks the configuration, the database and the mail.
+func (d *diagnosis) inbox(ctx context.Context) {
+	configuration, path, err := d.deps.Database.Configuration()
+	if err == nil {
+		err = routes.CheckConfig(configuration.Outbox)
+	}
+	if err != nil {
+		d.bad("config", err.Error(), "")
+		return
+	}
+	d.path = path
+	d.good("config", "the configuration is valid; the database is "+address.Label(path))
+	for _, err := range configuration.Listen.Check() {
+		d.bad("webhooks", err.Error(), "")
+	}
+	var warnings []trouble.Warning
+	ctx = context.WithValue(ctx, trouble.HandlerKey{}, func(w trouble.Warning) { warnings = append(warnings, w) })
+	since := len(d.findings)
+	err = d.deps.Database.WithStore(ctx, path, nil, func(store service.Store) error {
+		return d.store(ctx, store, configuration)
+	})
+	d.warned(warnings)
+	if err != nil {
+		d.failed(err)
+		return
+	}
+	if !d.known || address.Is(path) {
+		return
+	}
+	if runtime.GOOS != "windows" { // nothing checks the rights there
+		d.allGood(since, "permissions", "only its owner, or the group that shares it, can use the database")
+	}
+	d.allGood(since, "file system", "the file system is suitable")
+}
+
+// store checks an open database.
+func (d *diagnosis) store(ctx context.Context, store service.Store, configuration config.Config) error {
+	in, err := d.deps.Database.Inbox(store, configuration)
+	if err != nil {
+		return err
+	}
+	if server, ok := store.(serverStore); ok {
+		if !d.server(ctx, server) {
+			return nil
+		}
+		if d.options.Restored {
+			if err := d.restored(ctx, server, in); err != nil {
+				return err
+			}
+		}
+	}
+	if !d.database(ctx, store, in) {
+		return nil
+	}
+	d.locks(ctx, store)
+	if d.bindings, err = in.Status(ctx); err != nil {
+		return err
+	}
+	d.known = true
+	if err := d.clock(ctx, in); err != nil {
+		return err
+	}
+	return d.mail(ctx, in, configuration.Retention)
+}

@@ -1,0 +1,194 @@
+package doctor
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/host"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/setup"
+	"github.com/tundish-go/tundish/internal/setup/settings"
+	"github.com/tundish-go/tundish/internal/shell"
+)
+
+// CheckHooks checks the hooks of the hosts that a request concerns, for init --check (SETUP-6). Without a
+// named host, those are the hosts that are set up, or else all that are installed. The request's switches say
+// what must be on or off.
+func CheckHooks(ctx context.Context, deps setup.Deps, r setup.Request) (reports []settings.Report, err error) {
+	var hosts []settings.Settings
+	if r.Host == "" {
+		hosts = setup.ConfiguredHosts(r.Place)
+	}
+	if len(hosts) == 0 {
+		if hosts, err = setup.Hosts(r); err != nil {
+			return nil, err
+		}
+	}
+	for _, h := range hosts {
+		reports = append(reports, checkHooksOf(ctx, deps, r, h))
+	}
+	return reports, nil
+}
+
+func checkHooksOf(ctx context.Context, deps setup.Deps, r setup.Request, h settings.Settings) settings.Report {
+	report := h.Check(r.Place, settings.Expected{Subscriber: r.Role, Wake: r.Wake == settings.On && h.CanWakeAt(r.Place)})
+	adviseInit(ctx, deps, h, r.Place, r.Role, &report)
+	report.Add(h.CheckVersion(ctx)...)
+	report.Add(checkSubscriber(ctx, deps, report)...)
+
+	flags := deps.Database.GlobalFlags()
+	if mismatch := deps.DatabaseMismatch(report); len(flags) > 0 && mismatch != "" {
+		again := h.InitLine(r.Place, report.Subscriber, flags, "--no-subscribe")
+		if report.Auto {
+			again = h.InitLine(r.Place, "", flags, "--replace")
+		}
+		report.Add(settings.Finding{State: settings.Bad, What: mismatch, Remedy: "run " + again})
+		report.InPlace = false
+	}
+	if r.Wake == settings.Off {
+		report.Add(h.StillWakes(r.Place)...)
+	}
+
+	switch { // only the flag makes it a fault to have instructions, or to lack them
+	case r.Instructions == settings.On:
+		report.Add(checkInstructions(deps, h, r.Place, report, settings.Bad)...)
+	case r.Instructions == settings.Off && h.Instructed(r.Place):
+		remedy := "run " + h.InitLine(r.Place, report.Role(), report.Flags, "--instructions=false")
+		report.Add(settings.Finding{State: settings.Bad, What: "your instructions still let agents act on mail", Remedy: remedy})
+	default:
+		report.Add(checkInstructions(deps, h, r.Place, report, "")...)
+	}
+	return report
+}
+
+// checkInstructions reports the state of a host's instructions. If there are none, it returns a finding with
+// the state ifMissing, or nothing if that is empty.
+func checkInstructions(deps setup.Deps, h settings.Settings, place settings.Place, hook settings.Report, ifMissing settings.State) []settings.Finding {
+	place = place.ForUser() // the user's instructions hold in every project
+	again := h.InitLine(place, hook.Role(), hook.Flags, "--instructions")
+	found := h.CheckInstructions(place, deps.InstructionsText(hook.Flags), again)
+	if found == nil && ifMissing != "" && h.CanInstruct(place) {
+		const what = "without instructions from you, agents often ask in the terminal before they act on mail"
+		return []settings.Finding{{State: ifMissing, What: what, Remedy: "run " + again}}
+	}
+	return found
+}
+
+// checkSubscriber checks whether the subscriber of a hook has a subscription in the hook's database (SETUP-6).
+func checkSubscriber(ctx context.Context, deps setup.Deps, hook settings.Report) []settings.Finding {
+	who := hook.Subscriber
+	if who == "" && !hook.Auto {
+		return nil // there is no hook, or the report already says that it lacks --as
+	}
+	db, err := deps.ReadDatabase(ctx, hook.Flags)
+	if err != nil {
+		return []settings.Finding{{State: settings.Bad, What: "the mail of " + cmp.Or(who, "sessions") + " cannot be looked at: " + err.Error()}}
+	}
+
+	names := subscriptionsOf(db, who)
+	subscribe := subscribeLine(db, who, hook.Flags)
+	switch {
+	case who == "":
+		return []settings.Finding{{State: settings.Good, What: "each session gets a name of its own, and its mail from " + db.Label}}
+	case len(names) > 0:
+		good := settings.Finding{State: settings.Good, What: who + " subscribes to " + strings.Join(names, ", ") + " in " + db.Label}
+		return slices.Concat(strandedMail(db, hook), []settings.Finding{good}, otherRoles(db, who, deps.Person))
+	case hook.Plugin != "":
+		return []settings.Finding{{
+			State: settings.Note, What: who + " gets only messages, and had none yet", Remedy: "for items of a queue, run " + subscribe,
+		}}
+	case db.Missing:
+		return []settings.Finding{{
+			State: settings.Bad, What: "there is no database at " + db.Label + ", where the hook pulls for " + who,
+			Remedy: "for example, run " + subscribe,
+		}}
+	}
+	return []settings.Finding{{
+		State: settings.Bad, What: who + ", for whom the hook pulls, has no subscription in " + db.Label,
+		Remedy: "for example, run " + subscribe,
+	}}
+}
+
+func subscriptionsOf(db setup.Contents, who string) (names []string) {
+	for _, b := range db.Bindings {
+		if b.Subscriber == who {
+			names = append(names, b.Subscription)
+		}
+	}
+	return names
+}
+
+// subscribeLine returns a command that gives a subscriber a subscription: an existing one with its rules, or
+// a new one.
+func subscribeLine(db setup.Contents, who string, flags []string) string {
+	for _, b := range db.Bindings {
+		if inbox.MailboxOwner(b.Queue) == "" { // a mailbox has the messages of another agent
+			return shell.Call(flags, "subscribe", b.Subscription, "--as", who)
+		}
+	}
+	return shell.Call(flags, "subscribe", db.ExampleQueue, "--as", who, "--queue", db.ExampleQueue)
+}
+
+// strandedMail reports unread mail to the host's name, which sessions have with the plugin, if the hook pulls
+// for another name (SETUP-10).
+func strandedMail(db setup.Contents, hook settings.Report) []settings.Finding {
+	mailbox, _ := inbox.Mailbox(hook.Host) // the name of a host is valid
+	i := slices.IndexFunc(db.Bindings, func(b app.BindingStatus) bool { return b.Subscription == mailbox && b.Unread > 0 })
+	hookReadsIt := hook.Auto || hook.Plugin != "" || slices.Contains(subscriptionsOf(db, hook.Subscriber), mailbox)
+	if i < 0 || hookReadsIt {
+		return nil
+	}
+	return []settings.Finding{{
+		State: settings.Note, What: "the hook does not pull for " + hook.Host + ", which has " + humanize.Count(db.Bindings[i].Unread, "unread message"),
+		Remedy: "to let " + hook.Subscriber + " read that mail: " +
+			shell.Call(hook.Flags, "subscribe", mailbox, "--as", hook.Subscriber, "--queue", mailbox, "--share", "one"),
+	}}
+}
+
+// otherRoles names up to five other agents, for which the hook of who pulls in sessions with their names.
+func otherRoles(db setup.Contents, who, person string) []settings.Finding {
+	var others []string
+	for _, b := range db.Bindings {
+		if b.Subscriber != who && b.Subscriber != person && inbox.MailboxOwner(b.Queue) == b.Subscriber {
+			others = append(others, b.Subscriber)
+		}
+	}
+	if len(others) == 0 {
+		return nil
+	}
+	if len(others) > 5 {
+		others = append(others[:5], "…")
+	}
+	what := "in sessions that start with " + host.NameVariable + "=NAME, the hook pulls for that agent, such as " + strings.Join(others, ", ")
+	return []settings.Finding{{State: settings.Good, What: what}}
+}
+
+// adviseInit gives the report about a host without a hook its remedy: a call of init that works as it is.
+func adviseInit(ctx context.Context, deps setup.Deps, h settings.Settings, place settings.Place, role string, report *settings.Report) {
+	if report.Absent() {
+		report.Findings[0].Remedy = "run " + initLine(ctx, deps, h, place, role)
+	}
+}
+
+// initLine returns a call of init for a host. If role is empty, it takes a role from the database, if that
+// has one.
+func initLine(ctx context.Context, deps setup.Deps, h settings.Settings, place settings.Place, role string) string {
+	flags := deps.Database.GlobalFlags()
+	db, _ := deps.ReadDatabase(ctx, flags) // init will say what is wrong with it
+	i := slices.IndexFunc(db.Bindings, func(b app.BindingStatus) bool {
+		isSession := strings.Contains(b.Subscriber, ".") || slices.Contains(host.Names(), b.Subscriber)
+		return inbox.MailboxOwner(b.Queue) == "" && !isSession
+	})
+	if role == "" && i >= 0 {
+		role = db.Bindings[i].Subscriber
+	}
+
+	if role != "" && subscriptionsOf(db, role) == nil {
+		return h.InitLine(place, role, flags, "--queue", db.ExampleQueue)
+	}
+	return h.InitLine(place, role, flags)
+}

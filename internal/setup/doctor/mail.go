@@ -1,0 +1,183 @@
+package doctor
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/recipes"
+	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/setup/settings"
+	"github.com/tundish-go/tundish/internal/shell"
+)
+
+// mail checks all subscriptions and their subscribers.
+func (d *diagnosis) mail(ctx context.Context, in *app.Inbox, limits func(queue string) inbox.Retention) error {
+	since := len(d.findings)
+	all, err := in.FilteredOverview(ctx)
+	if err != nil {
+		return err
+	}
+	var deserted []string // such as those of branches that were merged
+	for _, sub := range all.Subscriptions {
+		if (inbox.Subscription{Name: sub.Subscription, Rules: sub.Rules}).IsRoute() { // sessions look after it
+			continue
+		}
+		if len(sub.Subscribers) == 0 {
+			deserted = append(deserted, sub.Subscription)
+		}
+		for _, lag := range sub.Subscribers {
+			d.reader(sub, lag, limits(sub.Queue).MaxItems)
+			if sub.Share == inbox.One { // the same for all of them
+				break
+			}
+		}
+		d.recipe(sub)
+	}
+	d.deserted(deserted)
+	status := service.StatusOf(all, nil, service.Holds(ctx, d.deps.Database.Sessions(), all, d.deps.Now().Local())...)
+	for _, need := range append(status.Needs, status.Waiting...) {
+		d.need(need)
+		if need.About == service.WakeNeed && need.Weight == service.Wrong {
+			d.stuck = append(d.stuck, need.Agent)
+		}
+	}
+	d.allGood(since, "subscribers", "no subscriber is far behind")
+	for _, b := range d.bindings {
+		if b.Counts.Dropped > 0 {
+			d.bad("dropped", fmt.Sprintf("retention removed %s that %s had not got from %s", humanize.Count(b.Counts.Dropped, "item"), b.Subscriber, b.Subscription),
+				"pull more often, or raise max_items and max_age of the queue "+domain.Escape(b.Queue))
+		}
+		d.expressions(ctx, in, b)
+	}
+	d.allGood(since, "parked", "no items are parked")
+	d.allGood(since, "dropped", "no unread item was lost")
+	d.allGood(since, "expressions", "filters and templates work, and are quick")
+	return d.heldLimits(ctx, in, limits)
+}
+
+// heldLimits names the owners whose limits differ from those of this configuration (RET-5).
+func (d *diagnosis) heldLimits(ctx context.Context, in *app.Inbox, limits func(queue string) inbox.Retention) error {
+	held, err := in.HeldLimits(ctx)
+	held = slices.DeleteFunc(held, func(l app.QueueLimit) bool { return l.Retention() == limits(l.Queue) })
+	for _, l := range slices.CompactFunc(held, func(a, b app.QueueLimit) bool { return a.Queue == b.Queue }) {
+		d.add("retention", settings.Note, domain.Escape(l.Owner+" has set other limits for "+l.Queue+" than your configuration has"),
+			"to see them, run "+d.commandLine("retention"))
+	}
+	return err
+}
+
+// deserted reports subscriptions without subscribers. It names the first and counts the
+// others.
+func (d *diagnosis) deserted(subscriptions []string) {
+	if len(subscriptions) == 0 {
+		return
+	}
+	what := "nobody subscribes to " + subscriptions[0]
+	if more := len(subscriptions) - 1; more > 0 {
+		what += " and " + humanize.Count(int64(more), "other subscription")
+	}
+	d.add("subscribers", settings.Unknown, what, "if nobody will, run "+d.commandLine("delete", subscriptions[0]))
+}
+
+// need reports a finding that status has too.
+func (d *diagnosis) need(n service.Need) {
+	switch n.About {
+	case "": // expressions says more
+	case service.ParkedNeed:
+		d.parked(n.Sub)
+	case service.LateNeed:
+		d.bad(n.About, fmt.Sprintf("%s has left %s of %s unread, the oldest for %s",
+			n.Agent, humanize.Count(n.Lag.Unread, "item"), n.Sub.Subscription, humanize.Span(n.Lag.Age)), d.letPull(n.Sub, n.Agent))
+	default:
+		state := settings.Note
+		if n.Weight == service.Wrong {
+			state = settings.Bad
+		}
+		d.add(n.About, state, n.Text, cmp.Or(n.Remedy, "run "+d.commandLine(n.Do...)))
+	}
+}
+
+func (d *diagnosis) letPull(sub app.SubscriptionStatus, subscriber string) string {
+	if inbox.MailboxOwner(sub.Queue) == subscriber { // without it, messages would be lost
+		return "let it pull; to look at them, run " + d.commandLine("pull", sub.Subscription, "--as", subscriber, "--peek")
+	}
+	return "let it pull, or run " + d.commandLine("unsubscribe", sub.Subscription, "--as", subscriber)
+}
+
+// reader reports a subscriber whose unread items keep retention from limiting the queue.
+func (d *diagnosis) reader(sub app.SubscriptionStatus, lag app.Lag, most int64) {
+	if lag.NextAt != inbox.Suspended && most > 0 && lag.Unread+lag.Rejected > most {
+		d.bad("subscribers", fmt.Sprintf("%s has left %s of %s unread, so that retention cannot cut %s to %d",
+			lag.Subscriber, humanize.Count(lag.Unread+lag.Rejected, "item"), sub.Subscription, domain.Escape(sub.Queue), most), d.letPull(sub, lag.Subscriber))
+	}
+}
+
+// recipe reports a subscription that has the unchanged recipe of an earlier release (REC-6).
+func (d *diagnosis) recipe(sub app.SubscriptionStatus) {
+	if renewed, name := recipes.Renew(sub.Rules); renewed != sub.Rules && len(sub.Subscribers) > 0 {
+		d.add("recipes", settings.Note, sub.Subscription+" has the recipe "+name+" of an earlier release",
+			"run "+d.commandLine("subscribe", sub.Subscription, "--as", sub.Subscribers[0].Subscriber, "--renew"))
+	}
+}
+
+// parked reports dead letters, and the commands that help.
+func (d *diagnosis) parked(sub app.SubscriptionStatus) {
+	const most = 5
+	var ids []string
+	for _, lease := range sub.ParkedItems[:min(most, len(sub.ParkedItems))] {
+		ids = append(ids, strconv.FormatInt(lease.Item, 10))
+	}
+	what := fmt.Sprintf("%s has %s on which every attempt failed: %s", sub.Subscription, humanize.Count(sub.Parked, "item"), strings.Join(ids, ", "))
+	if left := sub.Parked - int64(len(ids)); left > 0 {
+		what += fmt.Sprintf(" and %d more", left)
+	}
+	named := func(command string, more ...string) string {
+		return d.commandLine(slices.Concat([]string{command}, ids, []string{"--subscription", sub.Subscription}, more)...)
+	}
+	remedy := "to try again: " + named("unpark")
+	if len(sub.Subscribers) > 0 {
+		remedy += "; to give up: " + named("ack", "--as", sub.Subscribers[0].Subscriber)
+	}
+	d.bad("parked", what, remedy)
+}
+
+// expressions checks whether the rules of a subscription work, and how long a pull takes.
+// It marks nothing as delivered.
+func (d *diagnosis) expressions(ctx context.Context, in *app.Inbox, b app.BindingStatus) {
+	change := "to see its rules: " + d.commandLine("subscribe", b.Subscription, "--as", b.Subscriber) +
+		"; to change them, add --queue " + shell.Quote(b.Queue) + " and all rules that you want to keep"
+	switch {
+	case b.Broken != "":
+		d.bad("expressions", "the rules of "+b.Subscription+" cannot be used: "+b.Broken, change)
+		return
+	case b.LastError != "":
+		d.bad("expressions", "the filter of "+b.Subscription+" failed last with "+b.LastError, change+
+			"; then, to get all kept items again, also those that it skipped: "+d.commandLine("seek", b.Subscription, "--as", b.Subscriber, "--to", "all"))
+	}
+	const slow, longest = 300 * time.Millisecond, 2 * time.Second // gaff allows 400 ms
+	ctx, cancel := context.WithTimeout(ctx, longest)
+	defer cancel()
+	begun := time.Now()
+	pulled, err := in.Peek(ctx, app.Pull{Subscription: b.Subscription, Subscriber: b.Subscriber, MaxBytes: 9000}, io.Discard)
+	took := time.Since(begun)
+	switch {
+	case ctx.Err() != nil, err == nil && took > slow:
+		d.bad("expressions", fmt.Sprintf("a pull of %s by %s takes %d ms, and a hook may have 400", b.Subscription, b.Subscriber, took.Milliseconds()),
+			"make the filter simpler, or let "+b.Subscriber+" pull more often")
+	case err != nil:
+		d.bad("expressions", "a pull of "+b.Subscription+" by "+b.Subscriber+" fails: "+err.Error(), change)
+	}
+	for _, skip := range pulled.Skipped {
+		d.bad("expressions", "a pull skips "+skip.Subscription+": "+fmt.Sprint(skip.Reason), change)
+	}
+}

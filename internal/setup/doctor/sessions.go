@@ -1,0 +1,100 @@
+package doctor
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/domain/notify"
+	"github.com/tundish-go/tundish/internal/host"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/session/notifier"
+	"github.com/tundish-go/tundish/internal/session/process"
+	"github.com/tundish-go/tundish/internal/setup"
+	"github.com/tundish-go/tundish/internal/setup/settings"
+)
+
+// sessions reports which sessions wait for mail, and how often each was woken today
+// (WAKE-6). It leaves out those that have ended, and those whose fault was reported.
+func (d *diagnosis) sessions() {
+	found, err := d.deps.Database.Sessions().Records.Wakeables()
+	if err != nil {
+		d.bad("wake", err.Error(), "")
+		return
+	}
+	now := d.deps.Now()
+	if now.IsZero() { // a server that could not be asked
+		now = time.Now()
+	}
+	wakeUps := d.deps.Database.Sessions().WakeUpsToday(now.Local())
+	for _, s := range found {
+		times := wakeUps[s.Subscriber]
+		waits := "waits for mail"
+		if !s.Waits {
+			if times == 0 || !process.Runs(s.Process) || slices.Contains(d.stuck, s.Subscriber) {
+				continue
+			}
+			waits = "does not wait now, as during a turn"
+		}
+		d.good("wake", fmt.Sprintf("%s in %s %s; mail woke it %s today (process %d)", s.Subscriber, s.Host, waits, humanize.Count(int64(times), "time"), s.Process))
+	}
+}
+
+// recordable tries what a hook needs besides the database. A sandbox may not write there (SES-18).
+func (d *diagnosis) recordable() {
+	if err := d.deps.Database.Sessions().Records.Writable(); err != nil && len(host.Enclosing(d.deps.Getenv)) == 0 {
+		d.bad("sessions", "hooks cannot name or wake sessions: "+err.Error(), "")
+	}
+}
+
+// poller reports whether tundish watch runs for the sessions that need it (WATCH-1).
+func (d *diagnosis) poller() {
+	sessions := d.deps.Database.Sessions()
+	switch why := sessions.PollerError(); {
+	case len(sessions.Upstreams()) == 0:
+	case sessions.Poller() != 0:
+		d.good("watch", fmt.Sprintf("tundish watch runs for the open sessions (process %d)", sessions.Poller()))
+	case why != "":
+		d.bad("watch", "tundish watch has stopped: "+why, "")
+	default:
+		d.add("watch", settings.Note, "tundish watch does not run now", "the next hook starts it")
+	}
+}
+
+// notifications tries the notification command (NOTIFY-5).
+func (d *diagnosis) notifications(ctx context.Context) {
+	const about, guide = "notify", `see "Get notified" in tundish docs how-to-web`
+	given, _, broken := d.deps.Database.Configuration()
+	wanted, err := d.deps.Database.NotifySettings()
+	sessions := d.deps.Database.Sessions()
+	switch {
+	case broken != nil: // which was reported
+	case err != nil:
+		d.bad(about, err.Error(), "")
+	case given.Notify.Command != nil && !slices.Equal(given.Notify.Command, wanted.Command):
+		d.bad(about, "notify.command does not count in the file of --config, which a sandbox might write", "move it to ~/.config/tundish/config.yml")
+	case wanted.Command == nil:
+	case notify.BareVariable(wanted.Command):
+		d.bad(about, "notify.command has $TUNDISH_TEXT in an argument, but no shell replaces it, so notifications show the variable's name",
+			`write [sh, -c, 'PROGRAM "$TUNDISH_TEXT"'], or let the program read standard input`)
+	case len(host.Enclosing(d.deps.Getenv)) > 0:
+		d.add(about, settings.Unknown, "the notification command is not tried in an agent's shell", "run tundish doctor in a terminal")
+	default:
+		if err := notifier.Run(ctx, wanted.Command, sessions.Home, "tundish: this is a test by tundish doctor"); err != nil {
+			d.bad(about, err.Error(), guide)
+			return
+		}
+		d.good(about, wanted.Command[0]+" has sent a test; it will tell "+cmp.Or(wanted.As, sessions.Person())+" who is stuck")
+		if notify.UsesScriptEditor(wanted.Command) {
+			d.add(about, settings.Note, "macOS hides the notifications of osascript without an error, until Script Editor may send them", "if you saw no test, "+setup.AllowScriptEditor)
+		}
+		if why := notifier.LastError(sessions.Records); why != "" {
+			d.add(about, settings.Note, "the last real notification has failed: "+why, "it is tried again, with the variables of an open session")
+		}
+		if len(sessions.Living()) > 0 && !notifier.Runs(sessions.Records) {
+			d.add(about, settings.Note, "notifications begin with the next prompt in any session", "")
+		}
+	}
+}

@@ -1,0 +1,174 @@
+package doctor
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/address"
+	"github.com/tundish-go/tundish/internal/lib/atomicfile"
+	"github.com/tundish-go/tundish/internal/lib/trouble"
+	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/setup/settings"
+	"github.com/tundish-go/tundish/internal/shell"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// database checks the file and its content. It returns false if there is nothing more to
+// check.
+func (d *diagnosis) database(ctx context.Context, store service.Store, in *app.Inbox) bool {
+	path := d.path
+	if exists, err := d.deps.Database.Exists(ctx); err == nil && !exists {
+		remedy := "the first message makes it: " + d.commandLine("publish", "ci", `"hello"`)
+		if address.Is(path) { // tables of another role would lock the owner out
+			remedy = "look at the name of the schema; if it is right, its owner must publish once: " + address.FirstPublish(path)
+		}
+		d.bad("database", "there is no database at "+address.Label(path)+" yet", remedy)
+		return false
+	}
+	if d.maintained(store) {
+		return true
+	}
+	found, err := in.Check(ctx)
+	if err != nil {
+		d.failed(err)
+		return false
+	}
+	for _, line := range found {
+		d.bad("database", line, d.deps.RemedyForDamage(line))
+	}
+	if len(found) == 0 {
+		d.good("database", address.Label(path)+" is sound")
+		d.good("schema", "this version of tundish can use it")
+	}
+	if address.Is(path) {
+		return true // it has no files here
+	}
+	const much = 64 << 20
+	store.TrimLog() // only a reader keeps it long, or maintenance that has just begun
+	if log, err := os.Stat(path + "-wal"); err == nil && log.Size() > much && !d.maintained(store) {
+		d.bad("database", fmt.Sprintf("the log of the database has %d MiB, because a program keeps reading from it", log.Size()>>20), "end that process, then run "+d.commandLine("vacuum"))
+	}
+	for _, left := range atomicfile.Abandoned(path) {
+		if info, err := os.Lstat(left); err == nil && info.Mode().IsRegular() && filepath.Ext(left) == ".part" {
+			d.bad("database", "a killed process left a copy of the mail in "+left, "remove it with "+d.commandLine("vacuum"))
+		}
+	}
+	return true
+}
+
+// maintained reports whether another process does maintenance, and adds a note about it.
+// A check of the whole file would delay that process.
+func (d *diagnosis) maintained(store service.Store) bool {
+	if !store.Maintained() {
+		return false
+	}
+	if !slices.ContainsFunc(d.findings, func(f Finding) bool { return f.About == "maintenance" }) {
+		d.add("maintenance", settings.Note, "a vacuum, purge, delete or restore is at work", "run doctor again when it has ended")
+	}
+	return true
+}
+
+// failed adds an error of the store.
+func (d *diagnosis) failed(err error) {
+	about := "database"
+	if address.Is(d.path) {
+		d.deps.FailedServer = d.path
+	}
+	switch domain.CodeOf(err) {
+	case domain.Unsupported:
+		about = "file system"
+	case domain.Denied, domain.ReadOnly:
+		about = "permissions"
+	case domain.Newer:
+		about = "schema"
+	case domain.Busy:
+		about = "locks"
+	}
+	d.bad(about, d.deps.Sandboxed(err).Error(), "")
+}
+
+// warned adds the warnings of the store. A file that others can only read is worth a
+// note, as in check.
+func (d *diagnosis) warned(warnings []trouble.Warning) {
+	for _, w := range warnings {
+		if w.Fix != "" {
+			w.Remedy = "run " + w.Fix + " " + shell.Quote(w.Path)
+		}
+		switch {
+		case w.Shared:
+			d.add("file system", settings.Unknown, w.Text, w.Remedy)
+		case w.DiskFull:
+			d.bad("file system", w.Text, w.Remedy)
+		case w.Mode != 0 && w.Mode&0o022 == 0:
+			d.add("permissions", settings.Note, w.Text, w.Remedy)
+		default:
+			d.bad("permissions", w.Text, w.Remedy)
+		}
+	}
+}
+
+// locks checks whether the write lock is free. It writes nothing.
+func (d *diagnosis) locks(ctx context.Context, store service.Store) {
+	const lockWait = 2 * time.Second
+	// In a sandbox SQLite opens the file for reading, and grants the lock all the same.
+	if probe := (&domain.Error{Code: domain.ReadOnly}); !address.Is(d.path) && !errors.Is(d.deps.Sandboxed(probe), probe) {
+		d.failed(probe)
+		return
+	}
+	if d.maintained(store) {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, lockWait)
+	defer cancel()
+	release := errors.New("only the lock was wanted")
+	err := store.Update(ctx, func(storage.Writer) error { return release })
+	switch {
+	case err == nil, errors.Is(err, release):
+		d.good("locks", "the write lock is free")
+	case (ctx.Err() != nil || domain.CodeOf(err) == domain.Busy) && d.maintained(store):
+	case ctx.Err() != nil, domain.CodeOf(err) == domain.Busy:
+		remedy := "which this finds: fuser " + shell.Quote(d.path)
+		if address.Is(d.path) {
+			remedy = "which pg_locks names"
+		}
+		d.bad("locks", fmt.Sprintf("another process has held the write lock for %s", lockWait), "end that process, "+remedy)
+	default:
+		d.failed(err)
+	}
+}
+
+// clock compares the clock with the items. Retention, leases and --every need a clock
+// that does not go back.
+func (d *diagnosis) clock(ctx context.Context, in *app.Inbox) error {
+	now := d.deps.Now()
+	const earliest, slack = 1767225600, 60 // the year 2026; seconds
+	if now.Unix() < earliest {
+		d.bad("clock", "the clock says "+now.UTC().Format(time.DateTime)+", which is long ago", "set the clock")
+		return nil
+	}
+	queues, err := in.Queues(ctx)
+	if err != nil {
+		return err
+	}
+	since := len(d.findings)
+	for _, q := range queues {
+		err := in.List(ctx, app.List{Queue: q.Queue, Limit: 1}, func(v app.ItemView) error {
+			if v.CreatedAt > now.Unix()+slack {
+				d.bad("clock", fmt.Sprintf("item %d is %d seconds from the future: the clock goes wrong now, or did then", v.ID, v.CreatedAt-now.Unix()), "set the clock")
+			}
+			return nil
+		})
+		if err != nil {
+			return err
+		}
+	}
+	d.allGood(since, "clock", "no item is from the future")
+	return nil
+}

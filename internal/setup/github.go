@@ -1,0 +1,106 @@
+package setup
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"os/exec"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/lib/address"
+	"github.com/tundish-go/tundish/internal/recipes"
+	"github.com/tundish-go/tundish/internal/setup/settings"
+)
+
+// HasGitHubLogin reports whether tundish watch would find a token. It does not keep the token of gh, and
+// contacts no server.
+func HasGitHubLogin(ctx context.Context, getenv func(string) string) bool {
+	for _, name := range []string{"GH_TOKEN", "GITHUB_TOKEN", "GH_ENTERPRISE_TOKEN", "GITHUB_ENTERPRISE_TOKEN"} {
+		if getenv(name) != "" {
+			return true
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	return exec.CommandContext(ctx, cmp.Or(getenv("GH_PATH"), "gh"), "auth", "token").Run() == nil
+}
+
+// watchesGitHub reports whether a hook was installed with --github.
+func watchesGitHub(hook settings.Report) bool { return slices.Contains(hook.Recipes, recipes.Watch) }
+
+// approveServers accepts the watch.hosts of a configuration in a project as they are now, with a warning that
+// names them (WATCH-3.7).
+func (plan *Plan) approveServers(ctx context.Context, report *Report) error {
+	db := plan.deps.Database
+	hosts := db.HostsOfProject()
+	if hosts == nil {
+		return nil
+	}
+	var servers []string
+	for _, name := range slices.Sorted(maps.Keys(hosts)) {
+		servers = append(servers, domain.Escape(cmp.Or(hosts[name], name)))
+	}
+	file, _ := db.ConfigurationFile() // it was read
+	report.Warnings = append(report.Warnings, fmt.Sprintf(
+		"a sandbox can write %s, so sessions use its watch.hosts only as they are now; your GitHub token may go to %s",
+		address.FullLabel(file), strings.Join(servers, ", ")))
+	return db.ApproveHosts(ctx, hosts)
+}
+
+// stopPolling stops the polling for a host's open sessions if its hook has lost --github. They may never run a
+// hook again.
+func (plan *Plan) stopPolling(ctx context.Context, o *Outcome) {
+	if !watchesGitHub(o.Before) || watchesGitHub(o.Host.Check(plan.Request.Place, settings.Expected{})) {
+		return
+	}
+	if err := plan.deps.DatabaseAt(o.Before.Flags).Sessions().Unwatch(ctx, o.Host.Name); err != nil {
+		o.warn(fmt.Sprintf("GitHub is read until the open sessions of %s end: %v", o.Host.Title, err))
+	}
+}
+
+// ReviewApps returns the logins of well-known apps that review pull requests.
+func ReviewApps() []string {
+	return []string{
+		"chatgpt-codex-connector[bot]", "claude[bot]", "coderabbitai[bot]", "copilot-pull-request-reviewer[bot]",
+		"cursor[bot]", "devin-ai-integration[bot]", "gemini-code-assist[bot]", "greptile-apps[bot]",
+	}
+}
+
+// OfferTrust returns the change that lists the review apps in watch.trust, for the user to accept with
+// AcceptTrust. It returns nil unless the user turns --github on for the first time, and has no such list
+// (WATCH-1.4). If the configuration cannot be changed, the plan gets a note instead.
+func (plan *Plan) OfferTrust() *settings.Change {
+	db := plan.deps.Database
+	configuration, _, err := db.Configuration()
+	if err != nil || configuration.Watch.Trust != nil {
+		return nil
+	}
+	if plan.Request.GitHub != settings.On || anyHostWatchesGitHub(plan.Request.Place) {
+		return nil
+	}
+
+	path, _ := db.ConfigurationFile() // it was just read
+	change, err := settings.Edit(path, func(text []byte) ([]byte, error) { return config.WithTrust(text, ReviewApps()) })
+	if err != nil || change.Writable() != nil {
+		plan.Hosts[0].note("init cannot change " + path + "; to hear review apps, list them there in watch.trust: " + strings.Join(ReviewApps(), ", "))
+		return nil
+	}
+	return change
+}
+
+// AcceptTrust adds the change that OfferTrust has returned to the plan.
+func (plan *Plan) AcceptTrust(change *settings.Change) {
+	plan.Hosts[0].Changes = append(plan.Hosts[0].Changes, change)
+}
+
+// anyHostWatchesGitHub reports whether a hook of the user, or one in the place, has --github already.
+func anyHostWatchesGitHub(p settings.Place) bool {
+	return slices.ContainsFunc(settings.All(), func(h settings.Settings) bool {
+		return watchesGitHub(h.Check(p.ForUser(), settings.Expected{})) || watchesGitHub(h.Check(p, settings.Expected{}))
+	})
+}

@@ -1,0 +1,274 @@
+package setup
+
+import (
+	"cmp"
+	"context"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/tundish-go/tundish/internal/recipes"
+	"github.com/tundish-go/tundish/internal/setup/settings"
+	"github.com/tundish-go/tundish/internal/shell"
+)
+
+// Plan is what one call of init will change.
+type Plan struct {
+	Request Request
+	Hosts   []*HostPlan // empty if a removal has found nothing
+
+	deps Deps
+}
+
+// HostPlan is what init will change for one host.
+type HostPlan struct {
+	Host         settings.Settings
+	Before       settings.Report // the state of its hooks before the change
+	Role         string          // the role in the hook's command; empty if the hook names sessions
+	Wakes        bool            // this call installs what wakes sessions
+	Subscription Subscription
+	Changes      []*settings.Change // for a removal, the first is that of the file of hooks
+	Notes        []string           // what the user should know afterward
+}
+
+func (p *HostPlan) note(line string) { p.Notes = append(p.Notes, line) }
+
+// NewPlan plans a request for all of its hosts, and changes nothing. So it finds every error that it can
+// before the first change (SETUP-1, SES-1).
+func NewPlan(ctx context.Context, deps Deps, request Request) (*Plan, error) {
+	plan, err := survey(ctx, deps, request)
+	if err != nil {
+		return nil, err
+	}
+	for _, p := range plan.Hosts {
+		if !request.Remove {
+			if err := plan.planHooks(p); err != nil {
+				return nil, err
+			}
+		}
+		if err := plan.planInstructions(p); err != nil {
+			return nil, err
+		}
+		for _, change := range p.Changes {
+			p.Notes = append(p.Notes, change.Notes...)
+		}
+	}
+
+	for _, change := range plan.Changes() {
+		if request.Preview {
+			break
+		}
+		if err := change.Writable(); err != nil {
+			return nil, err
+		}
+	}
+	return plan, nil
+}
+
+// Changes returns the changes of all hosts, in the order in which they are applied.
+func (plan *Plan) Changes() (changes []*settings.Change) {
+	for _, p := range plan.Hosts {
+		changes = append(changes, p.Changes...)
+	}
+	return changes
+}
+
+// survey begins a plan with the parts that no answer to a question can change: the hosts, their present
+// state, and the role and the subscription of each. For a removal, it also plans the hooks.
+func survey(ctx context.Context, deps Deps, request Request) (*Plan, error) {
+	hosts, err := Hosts(request)
+	if err != nil {
+		return nil, err
+	}
+	if request.ByBranch() && request.SubscriptionName != "" {
+		return nil, invalid("leave it out, or add --as WHO", "--name has no meaning for %s, which gets a subscription for each branch", request.Recipe)
+	}
+
+	plan := &Plan{Request: request, deps: deps}
+	for _, h := range hosts {
+		p := &HostPlan{Host: h, Before: h.Check(request.Place, settings.Expected{})}
+		if request.Remove {
+			p.Changes, err = plan.planRemoval(h)
+		} else if p.Role, err = plan.hookRole(p.Before); err == nil {
+			p.Subscription, err = plan.subscriptionFor(ctx, h)
+		}
+		if err != nil {
+			return nil, err
+		}
+		plan.Hosts = append(plan.Hosts, p)
+	}
+	return plan, nil
+}
+
+// planRemoval plans --remove (SETUP-5). If the request has a role, a hook for somebody else is an error.
+func (plan *Plan) planRemoval(h settings.Settings) ([]*settings.Change, error) {
+	r := plan.Request
+	changes, err := h.PlanRemoval(r.Place)
+	for _, change := range changes {
+		others := slices.DeleteFunc(slices.Clone(change.Whose), func(who string) bool { return who == r.Role })
+		if r.Role != "" && len(others) > 0 {
+			return nil, invalid("run "+h.InitLine(r.Place, others[0], nil, "--remove"), "the hook in %s is for %s, not for %s",
+				change.Path, strings.Join(others, " and "), r.Role)
+		}
+	}
+	return changes, err
+}
+
+// hookRole returns the role in the hook's command, or "" if the hook names sessions. One hook serves all
+// agents of a user, so an existing one stays as it is (NAME-3).
+func (plan *Plan) hookRole(before settings.Report) (string, error) {
+	wanted, existing := plan.Request.Role, before.Role()
+	noOtherHook := !before.Auto && (existing == "" || existing == wanted)
+	switch {
+	case plan.Request.Replace, noOtherHook:
+		return wanted, nil
+	case wanted == "" && existing != "":
+		return "", invalid("give --replace for a name for each session, or --as "+existing+" to keep it", "the hook in %s is for the role %s", before.File, existing)
+	}
+	if mismatch := plan.deps.DatabaseMismatch(before); mismatch != "" {
+		return "", invalid("use the same database, or give --replace", "the hook is for %s, but %s", cmp.Or(existing, "all sessions"), mismatch)
+	}
+	return existing, nil
+}
+
+// planHooks plans the hooks of a host, and the settings of --allow.
+func (plan *Plan) planHooks(p *HostPlan) error {
+	r := plan.Request
+	binary, err := plan.deps.hookBinary()
+	if err != nil {
+		return err
+	}
+
+	options := plan.planWaking(p)
+	options.Command = p.Host.Command(binary, p.Role, append(plan.recipeFlags(p), plan.deps.Database.GlobalFlags()...)...)
+	if p.Changes, err = p.Host.PlanInstall(r.Place, options); err != nil {
+		return err
+	}
+
+	if recipe, _ := recipes.Find(r.Recipe); recipe.Misses != "" && r.ByBranch() && r.GitHub != settings.On {
+		p.note(recipe.Misses)
+	}
+	if versioned(binary) {
+		p.note("an upgrade may remove " + binary + "; tundish doctor then says whether to run init again")
+	}
+	return plan.planAllow(p, binary)
+}
+
+// planWaking decides whether the host gets what wakes its sessions, and returns the options for that.
+func (plan *Plan) planWaking(p *HostPlan) settings.Options {
+	r := plan.Request
+	replacesPlugin := p.Before.Plugin != "" // the plugin wakes sessions, so the hooks in its place must too
+	switch {
+	case r.Wake == settings.Off:
+		return settings.Options{Wake: settings.Off}
+	case r.Wake == settings.Unchanged && !replacesPlugin:
+		return settings.Options{}
+	case !p.Host.CanWakeAt(r.Place):
+		p.note(cmp.Or(p.Host.WakeUnsupportedReason(), "mail cannot wake its idle sessions, and comes with the next prompt"))
+		return settings.Options{}
+	}
+
+	p.Wakes = true
+	options := settings.Options{Wake: settings.On}
+	if r.WakeEvery != "" {
+		options.WakeFlags = []string{"--every", r.WakeEvery}
+	}
+	return options
+}
+
+// recipeFlags returns the flags --recipe of the hook: those that it has, and those of this call.
+func (plan *Plan) recipeFlags(p *HostPlan) (flags []string) {
+	r := plan.Request
+	names := slices.DeleteFunc(slices.Clone(p.Before.Recipes), func(word string) bool {
+		return word == "--recipe" || word == recipes.Watch && r.GitHub == settings.Off
+	})
+	if r.ByBranch() {
+		names = append(names, r.Recipe)
+	}
+	if r.GitHub == settings.On {
+		names = append(names, recipes.Watch)
+	}
+	for _, name := range names {
+		if (p.Role == "" || name == recipes.Watch) && !slices.Contains(flags, name) {
+			flags = append(flags, "--recipe", name)
+		}
+	}
+	return flags
+}
+
+// NotOnPath describes the problem of an agent whose shell does not find tundish.
+const NotOnPath = "agents answer by running tundish, which is not on the PATH"
+
+// planAllow plans the settings of --allow or their removal. Without the flag, it notes what they would be
+// (SES-2).
+func (plan *Plan) planAllow(p *HostPlan, binary string) (err error) {
+	h, place, allow := p.Host, plan.Request.Place, plan.Request.Allow
+	in, whyClosed := AgentInbox(plan.deps.Database, place, binary)
+	switch {
+	case !h.CanAllow(place):
+		if allow == settings.On {
+			p.note("--allow changes nothing here; " + h.ByHand())
+		}
+		return nil
+	case allow == settings.Off && h.Allowed(place):
+		p.note("what --allow added is taken back")
+		p.Changes, err = h.Disallow(place, p.Changes)
+		return err
+	case allow != settings.On && h.AllowedElsewhere(place, in):
+		return invalid("add --allow to move those settings, or run init --remove first", "agents of %s are allowed to answer in another inbox", h.Title)
+	case allow != settings.On:
+		if !h.Allowed(place) && len(h.Obstacles(place, in, p.Role)) > 0 {
+			p.note("to let agents answer unattended, add --allow, which sets " + h.Allowance(place, in))
+		}
+		return nil
+	}
+
+	switch {
+	case !h.Sandboxed():
+		p.note("agents may answer unattended")
+	case in.Folder == "":
+		p.note("agents may answer unattended; in a sandbox only with the MCP tools, because " + whyClosed)
+	default:
+		p.note("agents may answer unattended; " + AllowCost)
+	}
+	if _, err := exec.LookPath("tundish"); err != nil {
+		p.note(NotOnPath + "; add " + filepath.Dir(binary) + " to it")
+	}
+	p.Changes, err = h.Allow(place, in, p.Changes)
+	return err
+}
+
+// InstructionsText returns the text of --instructions for the inbox that flags such as --db select.
+func (d Deps) InstructionsText(flags []string) string {
+	return settings.Instructions(cmp.Or(d.Person, "user"), shell.Call(flags))
+}
+
+// planInstructions plans --instructions, or their removal (SES-19). Without the flag, they stay as they are.
+func (plan *Plan) planInstructions(p *HostPlan) (err error) {
+	r := plan.Request
+	text := plan.deps.InstructionsText(plan.deps.Database.GlobalFlags())
+	outdated := p.Host.OutdatedInstructions(r.Place, text)
+	wakes := (p.Wakes || p.Before.Wakes) && r.Wake != settings.Off
+
+	var changes []*settings.Change
+	switch {
+	case r.Remove, r.Instructions == settings.Off:
+		changes, err = p.Host.Uninstruct(r.Place)
+	case r.Instructions == settings.On:
+		var note string
+		changes, note, err = p.Host.Instruct(r.Place, text)
+		p.note(note)
+	case outdated != "":
+		p.note("the instructions in " + outdated + " are outdated; to renew them, add --instructions")
+	case wakes && p.Host.CanInstruct(r.Place) && !p.Host.Instructed(r.Place):
+		p.note("to let agents act on mail without asking you, add --instructions")
+	}
+
+	for _, change := range changes {
+		if !slices.ContainsFunc(plan.Changes(), change.SameFile) { // hosts may share one file of instructions
+			p.Changes = append(p.Changes, change)
+		}
+	}
+	return err
+}

@@ -1,0 +1,86 @@
+package setup
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/lib/address"
+	"github.com/tundish-go/tundish/internal/lib/home"
+	"github.com/tundish-go/tundish/internal/session/records"
+	"github.com/tundish-go/tundish/internal/setup/settings"
+)
+
+// AgentInbox returns how agents reach the database. If no folder may be opened in a sandbox,
+// closed says why (SES-2).
+func AgentInbox(db Database, place settings.Place, binary string) (in settings.Inbox, closed string) {
+	in = settings.Inbox{Binary: binary, Flags: db.GlobalFlags()}
+	_, database, err := db.Configuration()
+	switch {
+	case err != nil:
+		return in, err.Error()
+	case address.Is(database):
+		return in, "the database is on a server"
+	}
+	folder := filepath.Dir(address.FullLabel(database))
+	if why := notOurs(folder, filepath.Base(database), reserved(place)); why != "" {
+		return in, folder + " is not opened: " + why + "; give the database a folder of its own"
+	}
+	in.Folder = folder
+	return in, ""
+}
+
+// reserved returns paths that no sandbox may get, even while they are empty or do not exist.
+func reserved(place settings.Place) []string {
+	configuration, _ := config.UnderHome("~/.config/tundish", home.Folder)
+	paths := append(filepath.SplitList(place.Getenv("PATH")), configuration, os.TempDir(), filepath.Join(place.Home, records.Root))
+	for _, h := range settings.All() {
+		paths = append(paths, h.Path(place.ForUser()), h.Path(place.ForProject()))
+	}
+	return paths
+}
+
+// notOurs returns why a folder is more than the place of a database, or "".
+func notOurs(folder, database string, reserved []string) string {
+	if strings.ContainsAny(folder, "*?[") {
+		return "a host would take its name for a pattern"
+	}
+	entries, err := os.ReadDir(folder)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return "it cannot be listed"
+	}
+	beside := regexp.MustCompile(`^(|-wal|-shm|-journal|-wake|\..*\.part)$`)
+	copies := regexp.MustCompile(`^(\.db)?\.(before-restore|damaged|old-0)`)
+	for _, entry := range entries {
+		name := entry.Name()
+		suffix, ok := strings.CutPrefix(name, database)
+		kind, sameStem := strings.CutPrefix(name, strings.TrimSuffix(database, ".db"))
+		switch {
+		case entry.Type()&fs.ModeSymlink != 0:
+			return name + " is a symbolic link"
+		case ok && beside.MatchString(suffix), sameStem && copies.MatchString(kind):
+		case name == "web.key", name == "metrics.token", name == ".DS_Store":
+		case strings.HasPrefix(name, "postgres") && strings.HasSuffix(name, "-wake"):
+		case placeholder(filepath.Join(folder, name)):
+		default:
+			return "it also holds " + name
+		}
+	}
+	for _, path := range reserved {
+		if settings.Within(path, folder) {
+			return "it is also the place of " + path
+		}
+	}
+	return ""
+}
+
+// placeholder reports whether a path is a hidden folder with nothing in it, such as the .git
+// that the sandbox of Codex puts into each folder that it opens.
+func placeholder(path string) bool {
+	entries, err := os.ReadDir(path)
+	return strings.HasPrefix(filepath.Base(path), ".") && err == nil && len(entries) == 0
+}

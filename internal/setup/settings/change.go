@@ -1,0 +1,143 @@
+package settings
+
+import (
+	"bytes"
+	"cmp"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/atomicfile"
+	"github.com/tundish-go/tundish/internal/setup/edit"
+)
+
+// Change is a planned change of one host's file. Apply makes it.
+type Change struct {
+	Path    string // the file, as the host names it
+	Backup  string // the copy of the file that Apply makes or restores; empty for none
+	Edited  string // the copy that Apply makes because edits by hand would be lost; empty for none
+	Was     string // the earlier subscriber of the hook, if it changes
+	Removes bool   // the file is removed
+	Undoes  bool   // the change takes back what init wrote
+	Private string // why only the user may read the file; empty if others may
+
+	// For removals: the subscribers of the hooks, their flags as in Report, and the copy
+	// that stays because the file was edited since.
+	Whose []string
+	Flags []string
+	Stays string
+
+	Notes []string // what the user has to know or to do afterwards
+	Quiet bool     // the file is tundish's own record, and not worth showing
+
+	file    file
+	after   []byte
+	mode    fs.FileMode
+	saves   bool // Backup is written
+	returns bool // Backup becomes the file again
+	drops   bool // Backup is the same as the file, and is removed
+}
+
+// Nothing reports whether the file is already as it should be.
+func (c *Change) Nothing() bool {
+	return !c.Removes && !c.returns && !c.drops && c.file.exists == (c.after != nil) && bytes.Equal(c.file.text, c.after) &&
+		(!c.file.exists || c.mode == c.file.mode)
+}
+
+// Text returns the new text of the file, or nil if the file is removed.
+func (c *Change) Text() []byte { return c.after }
+
+// Diff returns the change as a unified diff. It is empty if the text stays the same.
+func (c *Change) Diff() string {
+	from, to := c.Path, c.Path
+	if !c.file.exists {
+		from = os.DevNull
+	}
+	if c.after == nil {
+		to = os.DevNull
+	}
+	return edit.Diff(from, to, c.file.text, c.after)
+}
+
+// Mode returns the new permissions of the file, and whether they change.
+func (c *Change) Mode() (mode fs.FileMode, changes bool) {
+	return c.mode, c.file.exists && c.after != nil && c.mode != c.file.mode
+}
+
+// Edit plans a change of a file that belongs to no host. A new one is private.
+func Edit(path string, edit func(text []byte) ([]byte, error)) (*Change, error) {
+	f, err := readFile(path)
+	if err != nil {
+		return nil, err
+	}
+	after, err := edit(f.text)
+	return &Change{Path: path, file: f, after: after, mode: cmp.Or(f.mode, 0o600)}, err
+}
+
+// Writable returns an error if the file cannot be replaced, as when Nix has generated it.
+func (c *Change) Writable() error {
+	if c.Nothing() {
+		return nil
+	}
+	if err := atomicfile.Refused(c.file.target); err != nil {
+		return &domain.Error{
+			Code: domain.Denied, Text: c.Path + " cannot be changed in " + filepath.Dir(c.file.target), Err: err,
+			Remedy: "if a program generates the file, make the change there (--print shows it), or use --project",
+		}
+	}
+	return nil
+}
+
+// Apply changes the file. It writes the copies first, and replaces each file in one step,
+// so that the file is the old or the new one at any time (SETUP-4). If the file was
+// changed after the plan, it stays as it is.
+func (c *Change) Apply() error {
+	if c.Nothing() {
+		return nil
+	}
+	if err := c.file.unchanged(); err != nil {
+		return err
+	}
+	if c.Edited != "" {
+		if err := c.file.copyTo(c.Edited); err != nil {
+			return err
+		}
+	}
+	switch {
+	case c.drops:
+		return removeFile(c.Backup)
+	case c.returns:
+		if err := os.Rename(c.Backup, c.file.target); err != nil {
+			return ioError("the file cannot be put back", err)
+		}
+		atomicfile.SyncFolder(filepath.Dir(c.file.target))
+		return nil
+	case c.Removes:
+		return removeFile(c.file.target)
+	}
+	private := fs.FileMode(0o700)
+	if c.mode&0o044 != 0 {
+		private = 0o755
+	}
+	if err := os.MkdirAll(filepath.Dir(c.file.target), private); err != nil {
+		return ioError("the folder cannot be made", err)
+	}
+	if c.saves {
+		if err := c.file.copyTo(c.Backup); err != nil {
+			return err
+		}
+	}
+	return replace(c.file.target, c.file.encode(c.after), c.mode, c.file.info)
+}
+
+func removeFile(path string) error {
+	if err := os.Remove(path); err != nil {
+		return ioError("the file cannot be removed", err)
+	}
+	atomicfile.SyncFolder(filepath.Dir(path))
+	return nil
+}
+
+// SameFile reports whether two changes are of one file. Users link the instructions of their hosts.
+func (c *Change) SameFile(other *Change) bool { return c.file.target == other.file.target }

@@ -1,0 +1,212 @@
+package settings
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/tundish-go/tundish/internal/host"
+	"github.com/tundish-go/tundish/internal/setup/edit"
+)
+
+// Expected says what Check requires beyond working hooks.
+type Expected struct {
+	Subscriber string // whose mail the hooks must be able to pull; empty for anybody's
+	Wake       bool   // mail must wake idle sessions
+}
+
+// Check reports whether the hooks are installed and would deliver (SETUP-6). They must be there for all
+// events, with a program that can be run and a reasonable time limit, and the host's files must not switch
+// them off. Check changes nothing.
+func (s Settings) Check(p Place, expected Expected) Report {
+	r := Report{Host: s.Name, File: s.Path(p), Proven: s.Proven, Events: []string{}, Findings: []Finding{}}
+	_, found, err := s.read(s.hookFile, p)
+	syntax, isSyntaxError := errors.AsType[*edit.PlaceError](err)
+	plugin, hasPlugin := s.Plugin(p)
+	switch {
+	case isSyntaxError:
+		r.Add(bad("the file cannot be understood: "+syntax.Error(), "correct it"))
+	case err != nil:
+		r.Add(bad(err.Error(), ""))
+	case len(found) > 0:
+		r.checkHooks(s, p, found, expected)
+		if hasPlugin {
+			r.besidePlugin(s, p, plugin)
+		}
+		if !s.Proven {
+			r.Add(unknown("whether "+s.Title+" takes it: written from its documentation, never seen to run", "watch a session"))
+		}
+	case hasPlugin && !p.Project && s.Served(p) == "":
+		r.checkPlugin(s, p, plugin, expected.Subscriber)
+	default:
+		r.none = true
+		r.Add(bad("no hook of tundish in "+r.File, repair(s.Name, p, nil, expected.Subscriber)))
+	}
+	return r
+}
+
+// checkHooks checks the hooks in the host's file, of which there is at least one.
+func (r *Report) checkHooks(s Settings, p Place, found []hook, expected Expected) {
+	pulls := pulling(found)
+	chosen := pulls[max(0, slices.IndexFunc(pulls, func(at hook) bool { return Subscriber(at.words) == expected.Subscriber }))]
+	r.role = Subscriber(chosen.words)
+	r.Subscriber = r.role
+	r.Auto = auto(chosen.words)
+	r.Binary = chosen.program()
+	r.Flags = globalFlags(chosen.words)
+	r.Recipes = recipeFlags(chosen.words)
+	r.InPlace, r.Delivers = true, true
+
+	again := repair(s.Name, p, chosen.words, expected.Subscriber)
+	r.events(s, pulls, again)
+	r.subscriber(s, pulls, expected.Subscriber, again)
+	r.waking(s, p, found, expected.Wake, again)
+	r.Subscriber = cmp.Or(expected.Subscriber, r.Subscriber)
+	r.binary(found, again)
+	if i := slices.IndexFunc(found, func(at hook) bool { return at.bare }); i >= 0 {
+		what := r.at(found[i]) + " passes exit code 2 on: when the system runs out of processes or memory, " + s.Title + " may refuse your prompt"
+		r.Add(Finding{Note, what, again})
+	}
+	r.checkTimeLimits(s.timeLimit, pulls)
+	if s.checkHooksEnabled != nil {
+		r.Add(s.checkHooksEnabled(p, r.File, found)...)
+	}
+	r.Delivers = r.Delivers && r.InPlace
+}
+
+// at returns the place of a hook.
+func (r *Report) at(h hook) string { return fmt.Sprintf("%s:%d", r.File, h.line) }
+
+func (r *Report) events(s Settings, found []hook, again string) {
+	for _, at := range found {
+		if !slices.Contains(r.Events, at.event) {
+			r.Events = append(r.Events, at.event)
+		}
+	}
+	var hooked []string
+	for _, event := range s.HookEvents() {
+		switch {
+		case slices.Contains(r.Events, event):
+			hooked = append(hooked, event)
+		case event == s.optionalEvent && !r.Auto:
+			r.Add(Finding{Note, "no hook of tundish at " + event + " in " + r.File + ", so mail waits for the next event", again})
+		default:
+			r.InPlace = false
+			r.Add(bad("no hook of tundish at "+event+" in "+r.File, again))
+		}
+	}
+	if r.InPlace {
+		r.Add(good("hooks at " + strings.Join(hooked, ", ") + " in " + r.File))
+	}
+	if !r.InPlace || !s.Sessions.Detached {
+		return
+	}
+	for _, event := range []string{s.Sessions.Dialog, s.Sessions.End} {
+		if !slices.Contains(r.Events, event) {
+			r.Add(Finding{Note, "no hook of tundish at " + event + " in " + r.File + ", so " + lossWithout(s.Host, event), again})
+		}
+	}
+}
+
+// subscriber looks for events at which no hook pulls for the subscriber from the same
+// database. More hooks for others do no harm.
+func (r *Report) subscriber(s Settings, found []hook, who, again string) {
+	served := map[string]bool{}
+	for _, at := range found {
+		served[at.event] = served[at.event] || Subscriber(at.words) == r.Subscriber && slices.Equal(globalFlags(at.words), r.Flags)
+	}
+	other := slices.IndexFunc(found, func(at hook) bool { return !served[at.event] && slices.Contains(s.HookEvents(), at.event) })
+	switch {
+	case other >= 0:
+		what := " uses another database than another hook"
+		if is := Subscriber(found[other].words); is != r.Subscriber {
+			what = " pulls for " + is + " and another hook for " + r.Subscriber
+		}
+		r.Add(bad(r.at(found[other])+what, again))
+	case who == "" && r.Subscriber == "" && !r.Auto:
+		r.Add(bad("the hook has no --as, and reads nothing in sessions without "+host.NameVariable, again))
+	case who != "" && r.Subscriber != "" && who != r.Subscriber:
+		r.Add(Finding{Note, "the hooks are for " + r.Subscriber + ", and for " + who + " in sessions that start with " + host.NameVariable + "=" + who, ""})
+	}
+}
+
+func (r *Report) binary(found []hook, again string) {
+	for _, at := range found {
+		if at.misread {
+			r.Add(bad(r.at(at)+" is spelled so that the host's shell does not find "+binaryOf(at.words), again))
+			return
+		}
+		if why := unusable(at.program()); why != "" {
+			r.Add(bad(r.at(at)+" runs "+binaryOf(at.words)+", "+why, again))
+			return
+		}
+	}
+	r.Add(good(r.Binary + " is there and can be run"))
+}
+
+// unusable returns why a host cannot run a program, or "".
+func unusable(binary string) string {
+	if !filepath.IsAbs(binary) {
+		return "which the host's PATH may not have"
+	}
+	info, err := os.Stat(binary)
+	switch {
+	case err != nil:
+		return "which does not exist"
+	case !info.Mode().IsRegular() || runtime.GOOS != "windows" && info.Mode()&0o111 == 0:
+		return "which is no program"
+	}
+	return ""
+}
+
+// lossWithout says what the user loses without the hook at an event that delivers no mail. It returns "" for
+// the other events.
+func lossWithout(h host.Host, event string) string {
+	switch event {
+	case h.Sessions.Dialog:
+		return "nothing tells you of a permission prompt"
+	case h.Sessions.End:
+		return "a conversation that you archive in an app stays open until the app quits"
+	}
+	return ""
+}
+
+// timeLimit describes the acceptable time limits of a hook, in the unit of the host's file. The zero value
+// accepts any.
+type timeLimit struct {
+	recommended       string // with its unit, such as "5 s"
+	shortest, longest int
+	optional          bool // mail also arrives if the limit is missing or longer
+}
+
+// state judges a limit as the file has it.
+func (l timeLimit) state(written string) State {
+	n, err := strconv.Atoi(written)
+	tooLong := err == nil && n > l.longest
+	switch {
+	case l == timeLimit{}:
+		return Good
+	case l.optional && (written == "" || tooLong):
+		return Note
+	case err != nil, n < l.shortest, tooLong:
+		return Bad
+	}
+	return Good
+}
+
+// checkTimeLimits reports the worst time limit: one that stops pulls, or else one that can delay the session.
+func (r *Report) checkTimeLimits(limit timeLimit, found []hook) {
+	for _, state := range []State{Bad, Note} {
+		if i := slices.IndexFunc(found, func(at hook) bool { return limit.state(at.timeout) == state }); i >= 0 {
+			what := r.at(found[i]) + " has the time limit " + cmp.Or(found[i].timeout, "none")
+			r.Add(Finding{state, what, "set it to " + limit.recommended})
+			return
+		}
+	}
+}

@@ -1,0 +1,131 @@
+package settings
+
+import (
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/tundish-go/tundish/internal/lib/win"
+	"github.com/tundish-go/tundish/internal/setup/edit"
+)
+
+func claudeAccess() permissionRules {
+	return permissionRules{
+		shell: []string{"CLAUDECODE", "CLAUDE_CODE_SESSION_ID"}, sandbox: []string{"SANDBOX_RUNTIME"},
+		setting: "sandbox.filesystem.allowWrite", grants: claudeGrants, obstacles: claudeObstacles,
+		files: claudeAllowFiles,
+	}
+}
+
+// claudeAllowFiles returns the files for permissions and for MCP servers. In a project, the
+// permissions go into the local settings, so that a commit widens nobody else's.
+func claudeAllowFiles(p Place) (settings, servers string) {
+	if p.Project {
+		return claudeFiles(p)[2], filepath.Join(p.Folder, ".mcp.json")
+	}
+	return claudeFiles(p)[0], filepath.Join(p.folder("CLAUDE_CONFIG_DIR", ""), ".claude.json")
+}
+
+// claudeGrants allows the commands and opens the folder. Without a folder, commands fail in the
+// sandbox, so it adds the MCP server, which runs outside.
+func claudeGrants(p Place, in Inbox) (grants []grant) {
+	allow := func(before string, names []string, after string) {
+		for _, name := range names {
+			grants = append(grants, element(before+name+after, "permissions", "allow"))
+		}
+	}
+	for _, shell := range claudeShells() {
+		allow(shell+"(", in.commands(), ":*)")
+	}
+	if claudePlugin(p) != "" {
+		allow("mcp__plugin_tundish_tundish__", Verbs(), "")
+	}
+	if in.Folder != "" {
+		return append(grants, element(in.Folder, "sandbox", "filesystem", "allowWrite"))
+	}
+	allow("mcp__tundish__", Verbs(), "")
+	return append(grants, grant{Addition: edit.Addition{Key: []string{"mcpServers", "tundish"}, Table: in.server("claude-code")}})
+}
+
+// claudeShells returns the tools that run commands.
+func claudeShells() []string {
+	if win.Is {
+		return []string{"Bash", "PowerShell"}
+	}
+	return []string{"Bash"}
+}
+
+// claudeCalls returns each command for each of those tools, as in Bash(tundish send.
+func claudeCalls(in Inbox) (calls []string) {
+	for _, shell := range claudeShells() {
+		for _, command := range in.commands() {
+			calls = append(calls, shell+"("+command)
+		}
+	}
+	return calls
+}
+
+func claudeObstacles(p Place, in Inbox) (found []Finding) {
+	files, asked := claudeFiles(p), claudeCalls(in)
+	for _, file := range slices.Compact(slices.Clone(files)) {
+		for _, rule := range listIn(file, "permissions", "allow") {
+			asked = slices.DeleteFunc(asked, claudeRule(rule))
+		}
+		for _, list := range []string{"deny", "ask"} {
+			for _, rule := range listIn(file, "permissions", list) {
+				if slices.ContainsFunc(claudeCalls(in), claudeRule(rule)) {
+					found = append(found, bad(rule+" in permissions."+list+" of "+file+" stops an agent's answer", "remove the rule, or narrow it"))
+				}
+			}
+		}
+	}
+	switch mode, file := lastSetting(files, "permissions", "defaultMode"); {
+	case mode == `"plan"`:
+		found = append(found, Finding{Note, "permissions.defaultMode in " + file + " is plan, in which an agent may not answer", "leave that mode before you leave the session"})
+	case mode != `"bypassPermissions"` && len(asked) > 0:
+		command := strings.Replace(strings.TrimPrefix(asked[0], "Bash("), "PowerShell(", "PowerShell's ", 1)
+		found = append(found, bad("an agent's answer waits at a dialog: permissions.allow has no rule for "+command, ""))
+	}
+	if on, file := lastSetting(files, "sandbox", "enabled"); on == "true" {
+		found = append(found, claudeSandbox(p, in, "the sandbox, which "+file+" turns on,")...)
+	}
+	return found
+}
+
+func claudeSandbox(p Place, in Inbox, sandbox string) []Finding {
+	if in.Folder == "" {
+		_, servers := claudeAllowFiles(p)
+		if server, _ := lastSetting([]string{servers}, "mcpServers", "tundish"); server != "" || claudePlugin(p) != "" {
+			return nil
+		}
+		return []Finding{bad(sandbox+" keeps commands from the database, and there are no MCP tools", "")}
+	}
+	open := false
+	for _, file := range claudeFiles(p) {
+		for _, list := range []string{"denyWrite", "denyRead"} {
+			if p.covers(listIn(file, "sandbox", "filesystem", list), in.Folder) {
+				return []Finding{bad("sandbox.filesystem."+list+" in "+file+" closes "+in.Folder, "remove the entry, or narrow it")}
+			}
+		}
+		open = open || p.covers(listIn(file, "sandbox", "filesystem", "allowWrite"), in.Folder)
+	}
+	if open {
+		return nil
+	}
+	return []Finding{bad(sandbox+" stops an agent's answer: sandbox.filesystem.allowWrite lacks "+in.Folder, "")}
+}
+
+// claudeRule returns a test whether a permission rule matches one of claudeCalls with any arguments.
+func claudeRule(rule string) func(call string) bool {
+	tool, pattern, ok := strings.Cut(strings.TrimSuffix(rule, ")"), "(")
+	if prefix, ok := strings.CutSuffix(pattern, ":*"); ok {
+		pattern = prefix + " *"
+	}
+	pattern = "^" + strings.ReplaceAll(regexp.QuoteMeta(pattern), `\*`, ".*") + "$"
+	return func(call string) bool {
+		command, sameTool := strings.CutPrefix(call, tool+"(")
+		matches, _ := regexp.MatchString(pattern, command+" …") // a rule that is not UTF-8 matches nothing
+		return sameTool && (!ok || matches)
+	}
+}

@@ -1,0 +1,124 @@
+package settings
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/pelletier/go-toml/v2"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/host"
+)
+
+// codex describes the settings of Codex CLI. Its hooks are in hooks.json. config.toml, next to it, lists the
+// hooks that the user trusts.
+func codex() Settings {
+	return Settings{
+		Host: host.Codex(), Start: "codex", standaloneFlag: "--no-daemon",
+		hookFile: managedFile{
+			location:    location{project: ".codex/hooks.json", variable: "CODEX_HOME", folder: ".codex", name: "hooks.json"},
+			reorderNote: "Codex trusts a hook by its position, and your other hooks have moved: start codex and type /hooks to trust them again",
+		},
+		wakeEvents:        []string{"SessionStart"},
+		permissions:       codexAccess(),
+		instructions:      instructionFiles{paths: codexMemory},
+		plugin:            pluginSupport{enabledID: codexPlugin, checkHooksEnabled: watchCodexPlugin, removeCommand: "codex plugin remove"},
+		checkHooksEnabled: watchCodex,
+		manualSteps:       codexManualSteps,
+	}.withJSONHooks(jsonHooks{groups: true, typed: true, strict: true, endLimit: codexEndLimit})
+}
+
+func codexManualSteps(p Place) []string {
+	steps := []string{
+		"Codex skips a hook that you have not trusted, without a word: start codex and type /hooks to trust it." +
+			" Any later edit of the hook ends the trust",
+		"for one run without that: codex exec --dangerously-bypass-hook-trust",
+	}
+	if p.Project {
+		steps = append(steps, fmt.Sprintf("a project's hooks also need [projects.%s] trust_level = \"trusted\" in %s",
+			domain.JSON(p.Folder), filepath.Join(codexHome(p), "config.toml")))
+	}
+	return steps
+}
+
+// codexEndLimit is the most seconds that Codex gives a hook at EndEvent. It warns of a longer limit.
+const codexEndLimit = 3
+
+func codexHome(p Place) string { return p.folder("CODEX_HOME", ".codex") }
+
+// codexConfig is the part of config.toml about hooks and the sandbox.
+type codexConfig struct {
+	Mode    string `toml:"sandbox_mode"`
+	Sandbox struct {
+		Roots []string `toml:"writable_roots"`
+	} `toml:"sandbox_workspace_write"`
+	Servers map[string]struct {
+		Command string
+		Enabled *bool
+	} `toml:"mcp_servers"`
+	Features struct{ Hooks *bool }
+	Hooks    struct {
+		State map[string]struct {
+			Hash    string `toml:"trusted_hash"`
+			Enabled *bool
+		}
+	}
+	Plugins  map[string]struct{ Enabled *bool }
+	Projects map[string]struct {
+		Trust string `toml:"trust_level"`
+	}
+}
+
+// brokenConfigError says that config.toml is not TOML.
+type brokenConfigError struct {
+	path string
+	err  error
+}
+
+func (e *brokenConfigError) Error() string {
+	place := e.path
+	if syntax, ok := errors.AsType[*toml.DecodeError](e.err); ok {
+		line, _ := syntax.Position()
+		place += ":" + strconv.Itoa(line)
+	}
+	return place + " is not TOML: " + strings.TrimPrefix(e.err.Error(), "toml: ")
+}
+
+func readCodexConfig(path string) (config codexConfig, err error) {
+	f, err := readFile(path)
+	if err != nil {
+		return config, err
+	}
+	text := domain.TrimBOM(f.text)
+	if err = toml.Unmarshal(text, &config); err != nil {
+		// A value of another type may be right for a newer Codex.
+		if syntax := toml.Unmarshal(text, new(map[string]any)); syntax != nil {
+			return config, &brokenConfigError{path, syntax}
+		}
+	}
+	return config, err
+}
+
+func codexPlugin(p Place) string {
+	config, _ := readCodexConfig(filepath.Join(codexHome(p), "config.toml")) // without it there are no plugins
+	for id, plugin := range config.Plugins {
+		if isPlugin(id) && (plugin.Enabled == nil || *plugin.Enabled) {
+			return id
+		}
+	}
+	return ""
+}
+
+// codexMemory is AGENTS.md, unless an override with some text hides it.
+func codexMemory(p Place) []string {
+	files := []string{filepath.Join(codexHome(p), "AGENTS.md"), filepath.Join(codexHome(p), "AGENTS.override.md")}
+	if f, _ := readFile(files[1]); len(bytes.TrimSpace(f.text)) > 0 {
+		slices.Reverse(files)
+	}
+	return files
+}

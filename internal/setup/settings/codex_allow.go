@@ -1,0 +1,82 @@
+package settings
+
+import (
+	"os/exec"
+	"path/filepath"
+	"slices"
+
+	"github.com/tundish-go/tundish/internal/host"
+	"github.com/tundish-go/tundish/internal/setup/edit"
+)
+
+func codexAccess() permissionRules {
+	return permissionRules{
+		shell: []string{"CODEX_THREAD_ID"}, sandbox: []string{"CODEX_SANDBOX", "CODEX_SANDBOX_NETWORK_DISABLED"},
+		setting: "sandbox_workspace_write.writable_roots", grants: codexGrants, obstacles: codexObstacles,
+		files: func(p Place) (string, string) { return codexSettings(p), codexSettings(p) },
+	}
+}
+
+func codexSettings(p Place) string {
+	return filepath.Join(filepath.Dir(codex().Path(p)), "config.toml")
+}
+
+// codexGrants opens the folder, and adds the MCP server for a read-only sandbox. A rule for the
+// commands would run them outside the sandbox, and fail in pipes.
+func codexGrants(p Place, in Inbox) (grants []grant) {
+	var roots []string
+	if in.Folder != "" {
+		roots = []string{in.Folder}
+		// A project's list hides the user's, so a new one begins as a copy.
+		user, _ := readCodexConfig(filepath.Join(codexHome(p), "config.toml"))
+		project, _ := readCodexConfig(codexSettings(p))
+		for _, root := range user.Sandbox.Roots {
+			if p.Project && (project.Sandbox.Roots == nil || slices.Contains(project.Sandbox.Roots, root)) {
+				roots = append(roots, root)
+			}
+		}
+	}
+	for _, root := range roots {
+		grants = append(grants, element(root, "sandbox_workspace_write", "writable_roots"))
+	}
+	server := in.server("codex")
+	server["env_vars"] = []string{host.NameVariable}
+	return append(grants, grant{Addition: edit.Addition{Key: []string{"mcp_servers", "tundish"}, Table: server}})
+}
+
+func codexObstacles(p Place, in Inbox) (found []Finding) {
+	var mode, modeIn, rootsIn, remedy string
+	open, tools := false, codexPlugin(p) != ""
+	for _, p.Project = range []bool{false, true} {
+		file := codexSettings(p)
+		config, _ := readCodexConfig(file) // Codex itself refuses to start with a broken one
+		if config.Mode != "" {
+			mode, modeIn = config.Mode, file
+		}
+		if roots := config.Sandbox.Roots; roots != nil || !p.Project {
+			if open, rootsIn = p.covers(roots, in.Folder), file; p.Project {
+				remedy = "add the folder there"
+			}
+		}
+		if server, ok := config.Servers["tundish"]; ok {
+			tools = server.Enabled == nil || *server.Enabled
+			if _, err := exec.LookPath(server.Command); !tools {
+				found = append(found, Finding{Note, "mcp_servers.tundish in " + file + " is disabled", "set enabled to true"})
+			} else if err != nil && server.Command != "" {
+				found = append(found, bad("mcp_servers.tundish in "+file+" runs "+server.Command+", which is no program", "correct its command"))
+			}
+		}
+	}
+	switch {
+	case mode == "danger-full-access":
+	case mode == "read-only" && tools:
+		found = append(found, Finding{Note, "sandbox_mode in " + modeIn + " is read-only, so agents answer only with the MCP tools", "for commands too, use workspace-write"})
+	case mode == "read-only":
+		found = append(found, bad("sandbox_mode in "+modeIn+" is read-only, and there are no MCP tools to answer with", ""))
+	case in.Folder == "" && !tools:
+		found = append(found, bad("the sandbox keeps commands from the database, and there are no MCP tools", ""))
+	case in.Folder != "" && !open:
+		found = append(found, bad("the sandbox stops an agent's answer: sandbox_workspace_write.writable_roots in "+rootsIn+" lacks "+in.Folder, remedy))
+	}
+	return found
+}

@@ -1,0 +1,177 @@
+package settings
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/tundish-go/tundish/internal/host"
+	"github.com/tundish-go/tundish/internal/shell"
+)
+
+// Command returns the command of the hook that pulls: tundish at an absolute path, for a subscriber. Without
+// a subscriber, each session gets a name of its own (SES-4). Flags such as --db may follow.
+func (s Settings) Command(binary, subscriber string, flags ...string) []string {
+	return hookCommands{host: s.Name, pullArgs: s.pullArgs}.pull(binary, subscriber, flags)
+}
+
+// hookCommands builds the commands that the hooks of one host run.
+type hookCommands struct {
+	host     string
+	pullArgs []string // further arguments of the command that pulls
+	direct   bool     // the host runs commands without a shell
+}
+
+func (c hookCommands) pull(binary, subscriber string, flags []string) []string {
+	return slices.Concat([]string{binary, "pull", "--due"}, naming(subscriber), []string{"--hook", c.host}, c.pullArgs, flags)
+}
+
+// wake returns the command that waits for mail, with the program, the subscriber and the database of the
+// command that pulls.
+func (c hookCommands) wake(pull, flags []string) []string {
+	if c.direct {
+		flags = append([]string{host.DirectFlag}, flags...)
+	}
+	return slices.Concat([]string{binaryOf(pull), "wake", c.host}, naming(Subscriber(pull)), flags, globalFlags(pull))
+}
+
+// isUnedited reports whether init would write a command, for any subscriber and database.
+func (c hookCommands) isUnedited(words []string) bool {
+	switch {
+	case len(words) == 0:
+		return false
+	case wakes(words):
+		return slices.Equal(words, c.wake(words, wakeFlagsOf(words)))
+	}
+	return slices.Equal(words, c.pull(words[0], Subscriber(words), append(recipeFlags(words), globalFlags(words)...)))
+}
+
+// naming returns the flags that say whose mail a hook reads.
+func naming(subscriber string) []string {
+	if subscriber == "" {
+		return []string{"--auto"}
+	}
+	return []string{"--as", subscriber}
+}
+
+// auto reports whether a hook's command names sessions.
+func auto(words []string) bool { return slices.Contains(words, "--auto") }
+
+// recipeFlags returns the flags --recipe of a hook's command.
+func recipeFlags(words []string) (flags []string) {
+	for i, word := range words {
+		if word == "--recipe" || strings.HasPrefix(word, "--recipe=") {
+			flags = append(flags, "--recipe", flagOf(words[i:], "recipe"))
+		}
+	}
+	return flags
+}
+
+// Subscriber returns the subscriber in a hook's command, or "".
+func Subscriber(words []string) string { return flagOf(words, "as") }
+
+// InitLine returns a call of init for the host that can be pasted. role may be empty. flags such as --db
+// come before the word init, and more comes last.
+func (s Settings) InitLine(p Place, role string, flags []string, more ...string) string {
+	return initLine(s.Name, p, role, flags, more...)
+}
+
+func initLine(hostName string, p Place, role string, flags []string, more ...string) string {
+	words := []string{"init", hostName}
+	if role != "" {
+		words = append(words, "--as", role)
+	}
+	if p.Project {
+		words = append(words, "--project")
+	}
+	return shell.Call(flags, append(words, more...)...)
+}
+
+// repair returns how to correct a hook for the subscriber who, or for its own if that is
+// empty. The database and the subscriptions stay the same.
+func repair(hostName string, p Place, words []string, who string) string {
+	if auto(words) {
+		return "run " + initLine(hostName, p, "", globalFlags(words))
+	}
+	who = cmp.Or(who, Subscriber(words), hostName)
+	return "run " + initLine(hostName, p, who, globalFlags(words), "--no-subscribe")
+}
+
+// globalFlags returns the flags --db and --config of a hook's command.
+func globalFlags(words []string) []string {
+	var flags []string
+	for _, name := range []string{"db", "config"} {
+		if path := flagOf(words, name); path != "" {
+			flags = append(flags, "--"+name, path)
+		}
+	}
+	return flags
+}
+
+// ours reports whether words call tundish in a hook of host, to pull or to wake
+// (SETUP-2). Words before the program, such as env, do not matter.
+func ours(words []string, hostName string) bool {
+	program := slices.IndexFunc(words, isProgram)
+	if program < 0 {
+		return false
+	}
+	at := slices.Index(words[program:], "pull")
+	return at > 0 && flagOf(words[program+at:], "hook") == hostName || wakes(words) && slices.Contains(words[program:], hostName)
+}
+
+// isProgram reports whether a word names tundish, or tundish-net.
+func isProgram(word string) bool {
+	name := path.Base(strings.ReplaceAll(word, `\`, "/"))
+	return strings.TrimSuffix(strings.TrimSuffix(name, ".exe"), "-net") == "tundish"
+}
+
+// binaryOf returns the word that names the program, or "".
+func binaryOf(words []string) string {
+	if i := slices.IndexFunc(words, isProgram); i >= 0 {
+		return words[i]
+	}
+	return ""
+}
+
+// flagOf returns the value of a flag in words, or "".
+func flagOf(words []string, name string) string {
+	for i, word := range words {
+		if value, ok := strings.CutPrefix(word, "--"+name+"="); ok {
+			return value
+		}
+		if word == "--"+name && i+1 < len(words) {
+			return words[i+1]
+		}
+	}
+	return ""
+}
+
+// wakes reports whether the words of a hook are a call of tundish wake.
+func wakes(words []string) bool {
+	program := slices.IndexFunc(words, isProgram)
+	return program >= 0 && slices.Contains(words[program:], "wake")
+}
+
+// wakeFlagsOf returns the flags --every and --only in a call of tundish wake.
+func wakeFlagsOf(words []string) (flags []string) {
+	for i, word := range words {
+		name, _, hasValue := strings.Cut(word, "=")
+		if name != "--every" && name != "--only" {
+			continue
+		}
+		flags = append(flags, word)
+		if !hasValue && i+1 < len(words) {
+			flags = append(flags, words[i+1])
+		}
+	}
+	return flags
+}
+
+// withoutEvent returns a command without its closing --event, which differs from hook to hook.
+func withoutEvent(words []string) []string {
+	if at := len(words) - 2; at >= 0 && words[at] == "--event" {
+		return words[:at]
+	}
+	return words
+}

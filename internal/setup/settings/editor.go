@@ -1,0 +1,126 @@
+package settings
+
+import (
+	"io/fs"
+	"os/exec"
+	"slices"
+	"strings"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/win"
+	"github.com/tundish-go/tundish/internal/setup/edit"
+)
+
+// managedFile is a file of a host into which init writes.
+type managedFile struct {
+	location
+	editor editor
+
+	private     bool   // the host refuses the file if others may read it
+	readsUTF16  bool   // the host also reads the file in UTF-16
+	reorderNote string // what the user must do after other hooks have moved up in the file; may be empty
+}
+
+// editor finds and changes the entries of tundish in the text of a file.
+type editor interface {
+	// find lists the hooks of tundish.
+	find(text []byte) ([]hook, error)
+	// set returns the text with the hooks that the options ask for.
+	set(text []byte, options Options) ([]byte, error)
+	// unset returns the text without the hooks of tundish, or nil if nothing else was in the file. base is
+	// the text before init first changed it, or nil if that is unknown.
+	unset(text, base []byte) ([]byte, error)
+	// loses reports whether a change by set or unset drops something that somebody has written by hand into
+	// the entries of tundish.
+	loses(before, after []byte) bool
+}
+
+// hook is one hook of ours in a file.
+type hook struct {
+	event   string
+	words   []string
+	line    int
+	timeout string // as the file has it; empty without one
+
+	// In JSON only.
+	command  string      // the line that words are of
+	bare     bool        // it has no guard, though it should
+	misread  bool        // the host's shell cannot run it
+	text     *edit.Value // it, in handler
+	handler  *edit.Value
+	array    *edit.Value // of the event; i is the place in it
+	handlers *edit.Value // of the group, nil without groups; j is the place in it
+	i, j     int
+}
+
+// editorAt returns the file's editor, which then spells paths in the home folder of a place with $HOME.
+func (m managedFile) editorAt(p Place) editor {
+	if e, ok := m.editor.(jsonHooks); ok {
+		e.home = strings.TrimRight(p.Home, "/")
+		return e
+	}
+	return m.editor
+}
+
+// read reads one of the host's files, and lists the hooks of tundish in it.
+func (s Settings) read(m managedFile, p Place) (f file, found []hook, err error) {
+	path := m.path(p)
+	if path == "" {
+		return f, nil, &domain.Error{
+			Code: domain.Invalid, Text: s.Title + " keeps its hooks in the user's folder only", Remedy: "leave --project out",
+		}
+	}
+	if f, err = readFile(path); err != nil {
+		return f, nil, err
+	}
+	if f.wide && !m.readsUTF16 {
+		return f, nil, broken(path, &edit.PlaceError{Line: 1, Text: "it is saved as UTF-16, not as UTF-8"})
+	}
+	if found, err = m.editorAt(p).find(f.text); err != nil {
+		err = broken(path, err)
+	}
+	return f, found, err
+}
+
+// hasEntries reports whether a file can be read, and has something from tundish.
+func (s Settings) hasEntries(m managedFile, p Place) bool {
+	_, found, err := s.read(m, p)
+	return err == nil && len(found) > 0
+}
+
+// fileMode returns the permissions that a host's file gets. An existing file keeps its own, unless it must
+// be private.
+func fileMode(p Place, f file, private bool) fs.FileMode {
+	switch {
+	case f.exists && (!private || win.Is):
+		return f.mode
+	case p.Project:
+		return 0o644 // to be shared with the project
+	}
+	return 0o600
+}
+
+// wakes reports whether the hook waits for mail to wake a session, rather than pulls it.
+func (at hook) wakes() bool { return wakes(at.words) }
+
+// pulling returns the hooks that pull, or all hooks if none does.
+func pulling(found []hook) []hook {
+	if pulls := slices.DeleteFunc(slices.Clone(found), func(at hook) bool { return wakes(at.words) }); len(pulls) > 0 {
+		return pulls
+	}
+	return found
+}
+
+// args returns the words after the program.
+func (at hook) args() []string { return at.words[slices.IndexFunc(at.words, isProgram)+1:] }
+
+// program returns the program that a hook would run now.
+func (at hook) program() string {
+	binary := binaryOf(at.words)
+	if strings.Contains(at.command, fallback) && unusable(binary) != "" {
+		if found, err := exec.LookPath("tundish"); err == nil {
+			return found
+		}
+	}
+	return binary
+}

@@ -1,0 +1,65 @@
+package settings
+
+import "slices"
+
+// State is the state of something that was checked.
+type State string
+
+// The states. What cannot be found out from here is Unknown; a Note is good to know
+// and holds no mail back.
+const (
+	Good    State = "ok"
+	Note    State = "note"
+	Bad     State = "wrong"
+	Unknown State = "unknown"
+)
+
+// Finding is the result of one check. What says what was found, and Remedy what to do.
+// Both have no full stop. Remedy is empty if nothing is wrong.
+type Finding struct {
+	State  State  `json:"state"`
+	What   string `json:"what"`
+	Remedy string `json:"remedy,omitempty"`
+}
+
+func good(what string) Finding { return Finding{Good, what, ""} }
+
+func bad(what, remedy string) Finding { return Finding{Bad, what, remedy} }
+
+func unknown(what, remedy string) Finding { return Finding{Unknown, what, remedy} }
+
+// Report is the state of a host's hook.
+type Report struct {
+	Host       string    `json:"host"`
+	File       string    `json:"file"`
+	Proven     bool      `json:"proven"` // the host was seen to take the hook
+	InPlace    bool      `json:"in_place"`
+	Delivers   bool      `json:"delivers"` // in place, and nothing is wrong
+	Subscriber string    `json:"subscriber,omitempty"`
+	Auto       bool      `json:"auto,omitempty"` // each session gets a name of its own
+	Binary     string    `json:"binary,omitempty"`
+	Plugin     string    `json:"plugin,omitempty"` // it delivers, and there is no hook
+	Wakes      bool      `json:"wakes"`            // mail wakes an idle session
+	Events     []string  `json:"events"`           // at which there is a hook of ours that pulls
+	Findings   []Finding `json:"findings"`
+
+	// Flags are the flags of the hook that say where its mail is: --db, --config.
+	Flags []string `json:"-"`
+	// Recipes are its flags --recipe.
+	Recipes []string `json:"-"`
+
+	role string
+	none bool // there is no hook, and no error
+}
+
+// Add adds findings. If one of them is wrong, the hook does not deliver.
+func (r *Report) Add(findings ...Finding) {
+	r.Findings = append(r.Findings, findings...)
+	r.Delivers = r.Delivers && !slices.ContainsFunc(findings, func(f Finding) bool { return f.State == Bad })
+}
+
+// Role returns the name in the hook's command. It is empty for --auto and for the plugin.
+func (r *Report) Role() string { return r.role }
+
+// Absent reports whether the host's file could be read and has no hook of tundish.
+func (r *Report) Absent() bool { return r.none }

@@ -1,0 +1,132 @@
+package settings
+
+import (
+	"bytes"
+	"errors"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/tundish-go/tundish/internal/setup/edit"
+)
+
+func (gaffHandlers) set(text []byte, options Options) ([]byte, error) {
+	words := options.Command
+	d, err := parseHandlers(text)
+	if err != nil {
+		return nil, err
+	}
+	if arranged(d.ours(), words) {
+		return text, nil
+	}
+	after := d.renewed(words)
+	if !settled(text, after, words) {
+		if d, err = d.withoutOurs(); err != nil {
+			return nil, err
+		}
+		if after = d.add(words); !settled(text, after, words) {
+			return nil, errCannotEdit
+		}
+	}
+	return after, nil
+}
+
+// arranged reports whether handlers are as init leaves them: all run words, each
+// event has one, and the one at stop has no other event.
+func arranged(found []handler, words []string) bool {
+	var events []string
+	for _, h := range found {
+		if !slices.Equal(h.words, words) || h.mixed() || !h.named {
+			return false
+		}
+		events = append(events, h.events...)
+	}
+	return !slices.ContainsFunc(gaffEvents(), func(event string) bool {
+		at := slices.Index(events, event)
+		return at < 0 || slices.Contains(events[at+1:], event)
+	})
+}
+
+// settled reports whether a change leaves all else, and our handlers as they are to
+// be.
+func settled(before, after []byte, words []string) bool {
+	d, err := parseHandlers(after)
+	return err == nil && arranged(d.ours(), words) && sameExceptOurs(before, after)
+}
+
+// renewed changes the commands of our handlers in their place. It is nil where they are
+// written in another way.
+func (d handlersText) renewed(words []string) []byte {
+	var cuts []edit.Cut
+	for _, h := range d.ours() {
+		if !edit.IsFlow(h.command) {
+			return nil
+		}
+		cuts = append(cuts, edit.Cut{Start: d.Start(h.command), End: d.End(h.command), Put: quotedList(words)})
+	}
+	return edit.Apply(d.Text, cuts...)
+}
+
+// add puts our handlers in front of the others, so that no comment is parted from
+// the one below it. There are two, since gaff counts what happens for each handler:
+// one for all events has spent its tool calls and prompts before the agent stops,
+// and is not run then.
+func (d handlersText) add(words []string) []byte {
+	var entries []string
+	for _, events := range [][]string{gaffWork(), {gaffStop}} {
+		entries = append(entries, d.written(entry(d.free(events), events, words)))
+	}
+	if d.inBrackets() {
+		in, put := d.list, strings.Join(entries, ", ")
+		if in == nil {
+			in, put = d.Root, "handlers: ["+put+"]"
+		}
+		if len(in.Content) > 0 {
+			put += ", "
+		}
+		at := d.Start(in) + 1
+		return edit.Apply(d.Text, edit.Cut{Start: at, End: at, Put: put})
+	}
+	nl, put := edit.Newline(d.Text), strings.Join(entries, "")
+	if len(d.Text) > 0 && !bytes.HasSuffix(d.Text, []byte{'\n'}) {
+		d.Text = append(bytes.Clone(d.Text), nl...)
+	}
+	at := len(d.Text)
+	if d.list == nil {
+		put = "handlers:" + nl + put
+	} else {
+		at = d.Line(d.key.Line + 1)
+	}
+	return edit.Apply(d.Text, edit.Cut{Start: at, End: at, Put: put})
+}
+
+func (gaffHandlers) loses(before, after []byte) bool {
+	d, err := parseHandlers(before)
+	next, again := parseHandlers(after)
+	if errors.Join(err, again) != nil {
+		return true // never: both were read
+	}
+	stay := next.ours()
+	renewed := len(stay) > 0 && (bytes.Equal(after, before) || bytes.Equal(after, d.renewed(stay[0].words)))
+	return slices.ContainsFunc(d.ours(), func(h handler) bool {
+		if renewed { // with all but their commands
+			return !slices.Equal(h.words, stay[0].words) && !gaffCommands().isUnedited(h.words)
+		}
+		return !d.plain(h)
+	})
+}
+
+// plain reports whether a handler of ours is to the byte as init writes it. The first
+// release wrote it without gaffPass.
+func (d handlersText) plain(h handler) bool {
+	known := slices.Equal(h.events, gaffWork()) || slices.Equal(h.events, []string{gaffStop})
+	_, name := edit.Pair(h.node, "name")
+	if !known || name == nil || !gaffCommands().isUnedited(h.words) ||
+		!regexp.MustCompile(`^tundish(-mail)?`+nameSuffix(h.events)+`(-\d+)?$`).MatchString(name.Value) {
+		return false
+	}
+	start, end := d.span(h)
+	members := slices.DeleteFunc(entry(name.Value, h.events, h.words), func(member string) bool { return member == gaffPass && !h.named })
+	want := d.written(members)
+	return end >= 0 && strings.TrimRight(string(d.Text[start:end]), "\r\n") == strings.TrimRight(want, "\r\n")
+}

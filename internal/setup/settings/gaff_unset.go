@@ -1,0 +1,80 @@
+package settings
+
+import (
+	"bytes"
+	"strings"
+
+	"github.com/tundish-go/tundish/internal/setup/edit"
+)
+
+func (gaffHandlers) unset(text, base []byte) ([]byte, error) {
+	d, err := parseHandlers(text)
+	if err == nil {
+		d, err = d.withoutOurs()
+	}
+	if err != nil {
+		return nil, err
+	}
+	after := d.Text
+	if before, err := parseHandlers(base); d.list != nil && len(d.list.Content) == 0 && (err != nil || before.key == nil) {
+		after = d.withoutKey()
+	}
+	if all := edit.Lines(base); len(all) > 0 && !bytes.HasSuffix(base, []byte{'\n'}) {
+		last, end := all[len(all)-1], edit.Newline(base) // which add had put there
+		if now := edit.Lines(after); len(now) > 0 && now[len(now)-1] == last+end {
+			after = bytes.TrimSuffix(after, []byte(end))
+		}
+	}
+	if base == nil && len(bytes.TrimSpace(bytes.TrimPrefix(after, []byte("\ufeff")))) == 0 {
+		return nil, nil
+	}
+	if !sameExceptOurs(text, after) {
+		return nil, errCannotEdit
+	}
+	return after, nil
+}
+
+// withoutOurs takes all handlers of ours out.
+func (d handlersText) withoutOurs() (handlersText, error) {
+	for found := d.ours(); len(found) > 0; found = d.ours() {
+		next, err := d.without(found[0])
+		if err != nil || len(next.ours()) >= len(found) {
+			return d, errCannotEdit
+		}
+		d = next
+	}
+	return d, nil
+}
+
+// without takes a handler of ours out.
+func (d handlersText) without(h handler) (handlersText, error) {
+	start, end := d.span(h)
+	if end < 0 {
+		return d, errCannotEdit
+	}
+	if rest := d.Text[end:]; d.inBrackets() {
+		if after := bytes.TrimPrefix(rest, []byte{','}); len(after) < len(rest) {
+			end = len(d.Text) - len(bytes.TrimPrefix(after, []byte{' '}))
+		} else if h.at > 0 {
+			start = bytes.LastIndexByte(d.Text[:start], ',')
+		}
+	}
+	return parseHandlers(edit.Apply(d.Text, edit.Cut{Start: start, End: end}))
+}
+
+// withoutKey takes out handlers, which is empty.
+func (d handlersText) withoutKey() []byte {
+	start, end := d.Line(d.key.Line), d.Line(d.key.Line+1)
+	if edit.IsFlow(d.Root) {
+		start, end = d.Start(d.key), d.End(d.list)
+		if end >= 0 && bytes.HasPrefix(d.Text[end:], []byte(", ")) {
+			end += 2
+		}
+	} else if line := string(d.Text[start:end]); !strings.HasPrefix(strings.TrimSpace(line), "handlers:") || strings.Contains(line, "#") {
+		return d.Text
+	}
+	if end < 0 {
+		return d.Text
+	}
+	return edit.Apply(d.Text, edit.Cut{Start: start, End: end})
+}

@@ -1,0 +1,188 @@
+package settings
+
+import (
+	"errors"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/tundish-go/tundish/internal/host"
+	"github.com/tundish-go/tundish/internal/setup/edit"
+)
+
+// gaffHandlers edits gaff's handlers.yml by lines and brackets. Each result is read
+// again and must say the same but for our handlers.
+type gaffHandlers struct{}
+
+var errCannotEdit = errors.New("the file cannot be edited without breaking it, so nothing was changed; edit it by hand")
+
+// handlersText is handlers.yml with its list.
+type handlersText struct {
+	edit.YAML
+	key, list *yaml.Node // handlers, and its value; nil without it
+}
+
+func parseHandlers(text []byte) (d handlersText, err error) {
+	d.YAML, err = edit.ParseYAML(text)
+	d.key, d.list = edit.Pair(d.Root, "handlers")
+	if err == nil && d.list != nil && d.list.Kind != yaml.SequenceNode && !edit.IsNothing(d.list) {
+		err = edit.WrongYAML(d.list, "handlers is not a list")
+	}
+	return d, err
+}
+
+// handler is a handler of ours in the list.
+type handler struct {
+	at            int
+	node, command *yaml.Node
+	words         []string
+	events        []string // at which gaff runs it
+	named         bool     // gaff gives it the variable NameVariable
+}
+
+// mixed reports whether the handler is at stop and at other events too.
+func (h handler) mixed() bool { return len(h.events) > 1 && slices.Contains(h.events, gaffStop) }
+
+func (d handlersText) ours() []handler {
+	if d.list == nil {
+		return nil
+	}
+	var found []handler
+	for i, n := range d.list.Content {
+		_, command := edit.Pair(n, "command")
+		if words := texts(command); ours(words, "gaff") {
+			_, events := edit.Pair(n, "events")
+			_, variables := edit.Pair(n, "env_passthrough")
+			named := slices.Contains(texts(variables), host.NameVariable)
+			found = append(found, handler{at: i, node: n, command: command, words: words, events: texts(events), named: named})
+		}
+	}
+	return found
+}
+
+// texts are the elements of a list; none of another value.
+func texts(list *yaml.Node) []string {
+	if list == nil || list.Kind != yaml.SequenceNode {
+		return nil
+	}
+	texts := make([]string, len(list.Content))
+	for i, n := range list.Content {
+		texts[i] = n.Value
+	}
+	return texts
+}
+
+func (gaffHandlers) find(text []byte) ([]hook, error) {
+	d, err := parseHandlers(text)
+	if err != nil {
+		return nil, err
+	}
+	var found []hook
+	for _, h := range d.ours() {
+		for _, event := range h.events {
+			at := hook{event: event, words: h.words, line: h.node.Line, i: h.at}
+			if _, limit := edit.Pair(h.node, "timeout_ms"); limit != nil {
+				at.timeout = limit.Value
+			}
+			found = append(found, at)
+		}
+	}
+	return found, nil
+}
+
+// gaffPass makes gaff give a handler the name of the session's agent. It passes on no
+// other variable that the user has set.
+const gaffPass = "env_passthrough: [" + host.NameVariable + "]"
+
+// entry is one handler, a member a line.
+func entry(name string, events, words []string) []string {
+	return []string{
+		"name: " + name,
+		"events: " + quotedList(events),
+		"every: {tool_calls: 1, prompts: 1}", // a prompt alone is not a tool call
+		gaffPass,
+		"command: " + quotedList(words),
+		"timeout_ms: 400",
+		"max_bytes: 3000",
+	}
+}
+
+// nameSuffix tells the names of the two handlers apart.
+func nameSuffix(events []string) string {
+	if slices.Equal(events, []string{gaffStop}) {
+		return "-" + gaffStop
+	}
+	return ""
+}
+
+// free is a name for the handler of these events that no handler has.
+func (d handlersText) free(events []string) string {
+	taken := func(name string) bool {
+		return d.list != nil && slices.ContainsFunc(d.list.Content, func(n *yaml.Node) bool {
+			_, is := edit.Pair(n, "name")
+			return is != nil && is.Value == name
+		})
+	}
+	suffix := nameSuffix(events)
+	name := "tundish" + suffix
+	for n := 1; taken(name); n++ {
+		name = "tundish-mail" + suffix
+		if n > 1 {
+			name += "-" + strconv.Itoa(n)
+		}
+	}
+	return name
+}
+
+// written is the text of a handler in the list: an object in brackets, or lines.
+func (d handlersText) written(entry []string) string {
+	if d.inBrackets() {
+		return "{" + strings.Join(entry, ", ") + "}"
+	}
+	indent, nl := "  ", edit.Newline(d.Text)
+	if d.list != nil && len(d.list.Content) > 0 {
+		indent = strings.Repeat(" ", d.list.Column-1)
+	}
+	return indent + "- " + strings.Join(entry, nl+indent+"  ") + nl
+}
+
+// inBrackets reports whether the list is in brackets, or would be.
+func (d handlersText) inBrackets() bool {
+	if d.list != nil {
+		return edit.IsFlow(d.list)
+	}
+	return d.Root != nil && edit.IsFlow(d.Root)
+}
+
+// span returns the start and the end of a handler in the text. The end is negative if it
+// cannot be found.
+func (d handlersText) span(h handler) (start, end int) {
+	if d.inBrackets() {
+		return d.Start(h.node), d.End(h.node)
+	}
+	return d.Line(h.node.Line), d.Line(edit.LastLine(h.node) + 1)
+}
+
+// sameExceptOurs reports whether two texts say the same, but for handlers of ours.
+func sameExceptOurs(a, b []byte) bool {
+	rest := func(text []byte) (all map[string]any, err error) {
+		d, err := parseHandlers(text)
+		if err != nil || d.Root == nil {
+			return nil, err
+		}
+		for _, h := range slices.Backward(d.ours()) {
+			d.list.Content = slices.Delete(d.list.Content, h.at, h.at+1)
+		}
+		err = d.Root.Decode(&all)
+		if list, ok := all["handlers"].([]any); all["handlers"] == nil || ok && len(list) == 0 {
+			delete(all, "handlers")
+		}
+		return all, err
+	}
+	of, err := rest(a)
+	is, again := rest(b)
+	return errors.Join(err, again) == nil && (len(of)+len(is) == 0 || reflect.DeepEqual(of, is))
+}

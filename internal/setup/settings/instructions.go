@@ -1,0 +1,147 @@
+package settings
+
+import (
+	"bytes"
+	_ "embed" // for the text
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/tundish-go/tundish/internal/setup/edit"
+)
+
+//go:embed instructions.md
+var instructionsText string
+
+// Instructions returns what a user tells agents about mail (SES-19). Hook output can't say it,
+// because it does not come from the user. program begins the agent's commands.
+func Instructions(person, program string) string {
+	return strings.NewReplacer("PERSON", person, "PROGRAM", program).Replace(instructionsText)
+}
+
+// instructionFiles says where a host reads the user's own instructions.
+type instructionFiles struct {
+	// paths returns the file that the host reads now, and then those that it may read instead.
+	paths func(Place) []string
+	own   bool // the file is only for tundish
+}
+
+// ownInstructionFile describes a file that is only for tundish, in a host's folder of instructions.
+func ownInstructionFile(variable, folder, name string) instructionFiles {
+	paths := func(p Place) []string { return []string{filepath.Join(p.folder(variable, folder), name)} }
+	return instructionFiles{own: true, paths: paths}
+}
+
+// CanInstruct reports whether the host has a file for the user's instructions. A project's
+// files are shared with others, and a sandbox can write them.
+func (s Settings) CanInstruct(p Place) bool { return s.instructions.paths != nil && !p.Project }
+
+// instructed is a file of instructions, with our block in it.
+type instructed struct {
+	file
+	edit.Block
+}
+
+// readInstructions reads the host's files of instructions, the one that counts first.
+func (s Settings) readInstructions(p Place) (all []instructed, err error) {
+	if !s.CanInstruct(p) {
+		return nil, nil
+	}
+	for _, path := range s.instructions.paths(p) {
+		f, err := readFile(path)
+		if err != nil {
+			return nil, err
+		}
+		block, err := edit.FindBlock(f.text)
+		if err != nil {
+			return nil, broken(path, err)
+		}
+		if heading, _, _ := strings.Cut(instructionsText, "\n"); s.instructions.own && !block.Found && bytes.Contains(f.text, []byte(heading)) {
+			block = edit.WholeBlock(f.text)
+		}
+		all = append(all, instructed{f, block})
+	}
+	return all, nil
+}
+
+// Instructed reports whether a file of the host has the instructions.
+func (s Settings) Instructed(p Place) bool {
+	all, _ := s.readInstructions(p)
+	return slices.ContainsFunc(all, func(in instructed) bool { return in.Found })
+}
+
+// OutdatedInstructions returns the file whose instructions Instruct would replace with text, or ""
+// if there is none.
+func (s Settings) OutdatedInstructions(p Place, text string) (path string) {
+	all, _ := s.readInstructions(p) // doctor reports a broken file
+	if len(all) == 0 || !all[0].Found || all[0].Edited || all[0].Body == text {
+		return ""
+	}
+	return all[0].path
+}
+
+// Instruct plans how to put text into the user's instructions. Text that the user has edited
+// stays. It returns no change if there is nothing to do.
+func (s Settings) Instruct(p Place, text string) (changes []*Change, note string, err error) {
+	all, err := s.readInstructions(p)
+	if err != nil {
+		return nil, "", err
+	}
+	if all == nil {
+		return nil, "--instructions changes nothing here; to add the text by hand, see " + instructionsPreview(), nil
+	}
+	in := all[0]
+	if in.Edited {
+		return nil, "your edits of the instructions in " + in.path + " stay", nil
+	}
+	note = "agents may act on mail as " + in.path + " says; you can edit that"
+	if in.Body == text {
+		return nil, note, nil
+	}
+	return []*Change{{Path: in.path, file: in.file, after: in.Set(in.text, text), mode: fileMode(p, in.file, false)}}, note, nil
+}
+
+// Uninstruct plans how to take the instructions out again. Edited ones are kept in a copy.
+func (s Settings) Uninstruct(p Place) (changes []*Change, err error) {
+	all, err := s.readInstructions(p)
+	for i, in := range all {
+		if !in.Found || i > 0 && in.target == all[0].target {
+			continue
+		}
+		c := &Change{Path: in.path, Undoes: true, file: in.file, after: in.Remove(in.text), mode: in.mode}
+		if c.Removes = c.after == nil; in.Edited {
+			if c.Edited, err = in.backupPath(); err != nil {
+				return nil, err
+			}
+		}
+		changes = append(changes, c)
+	}
+	return changes, err
+}
+
+// CheckInstructions reports the state of the instructions, or nothing if there are none. text is
+// what Instruct would write, and again the command for that.
+func (s Settings) CheckInstructions(p Place, text, again string) []Finding {
+	all, err := s.readInstructions(p)
+	at := slices.IndexFunc(all, func(in instructed) bool { return in.Found })
+	switch {
+	case err != nil:
+		return []Finding{{Note, err.Error(), ""}}
+	case at < 0:
+		return nil
+	case at > 0:
+		return []Finding{{Note, s.Title + " reads " + all[0].path + ", and not the instructions in " + all[at].path, "run " + again}}
+	case all[0].Edited:
+		return []Finding{good("your edited instructions in " + all[0].path + " say what mail may ask")}
+	case all[0].Body != text:
+		return []Finding{{Note, "the instructions in " + all[0].path + " are outdated: they are from another version, user or inbox", "run " + again}}
+	}
+	return []Finding{good("the instructions in " + all[0].path + " say what mail may ask")}
+}
+
+// instructionsPreview returns a command that prints the instructions as a block for a file with other text.
+func instructionsPreview() string {
+	all := All()
+	i := slices.IndexFunc(all, func(s Settings) bool { return s.instructions.paths != nil && !s.instructions.own })
+	return all[i].InitLine(Place{}, "", nil, "--instructions", "--print")
+}

@@ -1,0 +1,135 @@
+package settings
+
+import (
+	"bytes"
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/lib/win"
+	"github.com/tundish-go/tundish/internal/setup/edit"
+	"github.com/tundish-go/tundish/internal/shell"
+)
+
+// called is what the command for an event runs.
+func (h jsonHooks) called(words []string, event string) []string {
+	if h.event {
+		words = append(append([]string{}, words...), "--event", event)
+	}
+	return words
+}
+
+// line is the command for an event, as a host's shell takes it.
+func (h jsonHooks) line(words []string, event string) string {
+	switch {
+	case h.direct:
+		return shell.Join(h.called(words, event)...)
+	case win.Is:
+		return shell.PowerShellLine(h.called(words, event))
+	}
+	before := guard()
+	if h.rewake && wakes(words) {
+		before = wakeGuard()
+	}
+	if auto(words) && filepath.IsAbs(words[0]) {
+		return shell.JoinWithHome(h.home, append(withFallback(before), h.called(words, event)...))
+	}
+	return shell.Join(append(before, h.called(words, event)...)...)
+}
+
+// handler is a hook as JSON.
+func (h jsonHooks) handler(event, line string) string {
+	var b bytes.Buffer
+	b.WriteByte('{')
+	if h.typed {
+		b.WriteString(`"type":"command",`)
+	}
+	if h.named {
+		b.WriteString(`"name":"tundish",`)
+	}
+	words, _ := shell.Split(line)
+	command := domain.JSON(line)
+	if h.direct {
+		command = domain.JSON(words[0]) + `,"args":` + domain.JSON(words[1:])
+	}
+	fmt.Fprintf(&b, `%s:%s,%s:%d`, domain.JSON(h.command[0]), command, domain.JSON(h.timeout), h.limitOf(event, line))
+	if h.rewake && wakes(words) {
+		b.WriteString(`,"asyncRewake":true`)
+	}
+	b.WriteByte('}')
+	return b.String()
+}
+
+// entry is an element of an event's array.
+func (h jsonHooks) entry(event, line string) string {
+	if h.groups {
+		return `{"hooks":[` + h.handler(event, line) + `]}`
+	}
+	return h.handler(event, line)
+}
+
+// setCommand changes the command of a hook.
+func (h jsonHooks) setCommand(d *edit.JSON, at hook, line string) {
+	if !h.direct {
+		d.SetString(at.text, line)
+		return
+	}
+	words, _ := shell.Split(line)
+	d.SetString(at.text, words[0])
+	if i := edit.Index(at.handler, "args"); i >= 0 {
+		d.Remove(at.handler, i)
+	}
+	d.Insert(at.handler, "args", domain.JSON(words[1:]))
+}
+
+// lineOf returns the command of a hook in a file as a line. With args, the host uses no shell.
+func (h jsonHooks) lineOf(handler, command *edit.Value) string {
+	args := edit.Member(handler, "args")
+	if !h.direct || args == nil {
+		return edit.Scalar(command)
+	}
+	words := []string{edit.Scalar(command)}
+	for _, arg := range edit.Items(args) {
+		words = append(words, edit.Scalar(arg.Value))
+	}
+	return shell.Join(words...)
+}
+
+// misread reports whether a shell of Windows cannot run a hook as earlier releases wrote it. Git Bash
+// drops backslashes, and PowerShell takes a path in quotes for a text.
+func (h jsonHooks) misread(at hook) bool {
+	if h.direct {
+		return edit.Member(at.handler, "args") == nil && strings.Contains(binaryOf(at.words), `\`)
+	}
+	return win.Is && strings.HasPrefix(at.command, `"`)
+}
+
+// limit is the time limit that init writes.
+func (h jsonHooks) limit() int {
+	if h.milliseconds {
+		return 5000
+	}
+	return 5
+}
+
+// limitOf is the time limit that init writes for a command at an event.
+func (h jsonHooks) limitOf(event, line string) int {
+	if event == h.host.Sessions.End && h.endLimit != 0 {
+		return h.endLimit
+	}
+	if words, _ := shell.Split(line); h.rewake && wakes(words) {
+		return wakeLimit
+	}
+	return h.limit()
+}
+
+// waitsADay reports whether a hook that wakes has the time limit of an earlier release.
+func (at hook) waitsADay() bool { return wakes(at.words) && at.timeout == earlierWakeLimit }
+
+// wakeLimit is how long a hook may wait for mail, in seconds: 20 days. That outlasts a weekly
+// usage limit, and fits the timers of Node.js, which end at 24.8 days.
+const wakeLimit = 20 * 86_400
+
+// earlierWakeLimit is the limit that releases before 0.3.0 wrote.
+const earlierWakeLimit = "86400"

@@ -1,0 +1,222 @@
+package settings
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+
+	"github.com/tundish-go/tundish/internal/host"
+	"github.com/tundish-go/tundish/internal/setup/edit"
+	"github.com/tundish-go/tundish/internal/shell"
+)
+
+// jsonHooks edits the JSON files in which most hosts list their hooks: an object
+// hooks with an array for each event.
+type jsonHooks struct {
+	host         host.Host
+	wakeEvents   []string // the events that get a hook that waits for mail
+	home         string   // what $HOME stands for in a command
+	strict       bool     // the host refuses an object that has a name twice
+	groups       bool     // the array has groups, and each an array hooks of its own
+	named        bool     // a hook has a name
+	typed        bool     // a hook has "type": "command"
+	event        bool     // the command must say the event itself
+	version      bool     // the file has "version": 1
+	milliseconds bool     // the time limit is in these, not in seconds
+	rewake       bool     // a hook that wakes runs in the background, until wakeLimit
+	direct       bool     // a hook has command and args, which the host runs without a shell
+	command      []string // members that may hold the command, by default command; the first is written
+	timeout      string   // member with the time limit, by default timeout
+	endLimit     int      // the time limit at the host's end event, if it allows less there
+}
+
+// withJSONHooks gives a host's file of hooks its editor, and the hooks a time limit of five seconds.
+func (s Settings) withJSONHooks(e jsonHooks) Settings {
+	e.host, e.wakeEvents = s.Host, s.wakeEvents
+	e.timeout = cmp.Or(e.timeout, "timeout")
+	if e.command == nil {
+		e.command = []string{"command"}
+	}
+	s.hookFile.editor = e
+
+	s.timeLimit = timeLimit{recommended: "5 s", shortest: e.limit() / 5, longest: 12 * e.limit(), optional: true}
+	if e.milliseconds {
+		s.timeLimit.recommended = "5000 ms"
+	}
+	return s
+}
+
+func (h jsonHooks) commands() hookCommands { return hookCommands{host: h.host.Name, direct: h.direct} }
+
+func (h jsonHooks) find(text []byte) ([]hook, error) {
+	d, err := edit.ParseJSON(text)
+	if err != nil {
+		return nil, err
+	}
+	return h.list(d)
+}
+
+// list lists the hooks of ours, in the order of the file.
+func (h jsonHooks) list(d *edit.JSON) ([]hook, error) {
+	if h.strict {
+		if err := d.Unique(); err != nil {
+			return nil, err
+		}
+	}
+	all := edit.Member(d.Root, "hooks")
+	switch {
+	case d.Root != nil && !edit.IsObject(d.Root):
+		return nil, d.Wrong(d.Root, "the file is not an object")
+	case all != nil && !edit.IsObject(all):
+		return nil, d.Wrong(all, "hooks is not an object")
+	}
+	var found []hook
+	for _, event := range edit.Items(all) {
+		if event.Value != edit.Member(all, event.Name()) {
+			continue // a later one of that name counts
+		}
+		if !edit.IsArray(event.Value) {
+			if h.known(event.Name()) {
+				return nil, d.Wrong(event.Value, "hooks."+event.Name()+" is not a list")
+			}
+			continue // another setting
+		}
+		for i, element := range edit.Items(event.Value) {
+			at := hook{event: event.Name(), array: event.Value, i: i, handler: element.Value}
+			if !h.groups {
+				found = h.add(d, found, at)
+				continue
+			}
+			if at.handlers = edit.Member(element.Value, "hooks"); !edit.IsArray(at.handlers) {
+				continue
+			}
+			for j, inner := range edit.Items(at.handlers) {
+				at.j, at.handler = j, inner.Value
+				found = h.add(d, found, at)
+			}
+		}
+	}
+	return found, nil
+}
+
+// add adds a hook if it is ours.
+func (h jsonHooks) add(d *edit.JSON, found []hook, at hook) []hook {
+	for _, name := range h.command {
+		text := edit.Member(at.handler, name)
+		line := h.lineOf(at.handler, text)
+		if words, compound := shell.SplitWithHome(h.home, line); ours(words, h.host.Name) && !compound {
+			words, ok := guarded(words)
+			at.text, at.words, at.command, at.bare, at.line = text, words, line, !ok, d.Line(text)
+			at.timeout, at.misread = edit.Raw(edit.Member(at.handler, h.timeout)), h.misread(at)
+			return append(found, at)
+		}
+	}
+	return found
+}
+
+func (h jsonHooks) known(event string) bool {
+	return slices.Contains(h.pullEvents(true), event) || slices.Contains(h.wakeEvents, event)
+}
+
+// pullEvents returns the events that get a hook that pulls.
+func (h jsonHooks) pullEvents(auto bool) []string {
+	events := h.host.HookEvents()
+	if dialog := h.host.Sessions.Dialog; dialog != "" {
+		events = append(events, dialog)
+	}
+	if h.host.HooksEnd(auto) {
+		events = append(events, h.host.Sessions.End)
+	}
+	return events
+}
+
+// samePurpose reports whether two hooks have the same event and the same purpose, so that
+// one of them is enough.
+func (at hook) samePurpose(event string, words []string) bool {
+	return at.event == event && wakes(at.words) == wakes(words)
+}
+
+// set puts a hook for each event in place, or brings what is there up to date.
+// More than one of ours for the same purpose at an event becomes one. Hooks that wake
+// are put in place or removed if the host asks for that, and else kept where they are.
+func (h jsonHooks) set(text []byte, options Options) ([]byte, error) {
+	d, err := edit.ParseJSON(text)
+	if err != nil {
+		return nil, err
+	}
+	found, err := h.list(d)
+	if err != nil {
+		return nil, err
+	}
+
+	words := options.Command
+	for i, at := range slices.Backward(found) { // so that the places of the others stay
+		needlessEndHook := at.event == h.host.Sessions.End && auto(at.words) && !h.host.HooksEnd(auto(words))
+		unwantedWaiter := options.Wake == Off && at.wakes()
+		repeated := slices.IndexFunc(found, func(other hook) bool { return other.samePurpose(at.event, at.words) }) < i
+		if needlessEndHook || unwantedWaiter || repeated {
+			h.drop(d, at)
+			prune(d, edit.Member(d.Root, "hooks"), at.event, nil)
+		}
+	}
+
+	d.Begin()
+	if h.version && edit.Member(d.Root, "version") == nil {
+		d.Insert(d.Root, "version", "1")
+	}
+	if edit.Member(d.Root, "hooks") == nil {
+		d.Insert(d.Root, "hooks", "{}")
+	}
+	for _, event := range h.pullEvents(auto(words)) {
+		h.setEvent(d, event, words)
+	}
+	if flags, ok := options.wakeFlags(found); ok {
+		for _, event := range h.wakeEvents {
+			h.setEvent(d, event, h.commands().wake(words, flags))
+		}
+	}
+	return d.Text(), nil
+}
+
+func (h jsonHooks) setEvent(d *edit.JSON, event string, words []string) {
+	line := h.line(words, event)
+	all := edit.Member(d.Root, "hooks")
+	array := edit.Member(all, event)
+	found, _ := h.list(d) // it was checked
+	i := slices.IndexFunc(found, func(at hook) bool { return at.samePurpose(event, words) })
+	switch {
+	case array == nil:
+		d.Insert(all, event, "["+h.entry(event, line)+"]")
+	case i < 0:
+		d.Insert(array, "", h.entry(event, line))
+	default:
+		if found[i].misread || !h.same(found[i].command, line) {
+			h.setCommand(d, found[i], line)
+		}
+		if found[i].timeout == "" {
+			d.Insert(found[i].handler, h.timeout, strconv.Itoa(h.limitOf(event, line)))
+		} else if found[i].waitsADay() {
+			d.SetNumber(edit.Member(found[i].handler, h.timeout), h.limitOf(event, line))
+		}
+	}
+}
+
+// same reports whether two lines run the same command, however they spell the home folder.
+func (h jsonHooks) same(a, b string) bool {
+	first, _ := shell.SplitWithHome(h.home, a)
+	second, _ := shell.SplitWithHome(h.home, b)
+	return slices.Equal(first, second)
+}
+
+// drop takes one hook out, and its group if that holds nothing else.
+func (h jsonHooks) drop(d *edit.JSON, at hook) {
+	if at.onlyHookInGroup() {
+		d.Remove(at.array, at.i)
+	} else {
+		d.Remove(at.handlers, at.j)
+	}
+}
+
+// onlyHookInGroup reports whether nothing else is in the element of the array that
+// has the hook.
+func (at hook) onlyHookInGroup() bool { return at.handlers == nil || len(edit.Items(at.handlers)) == 1 }

@@ -1,0 +1,47 @@
+package settings
+
+import (
+	"slices"
+
+	"github.com/tundish-go/tundish/internal/setup/edit"
+)
+
+// readJSON reads a host's JSON file. It returns nil if that fails, because the check of
+// the file reports the error.
+func readJSON(path string) *edit.Value {
+	f, err := readFile(path)
+	if err != nil {
+		return nil
+	}
+	d, err := edit.ParseJSON(f.text)
+	if err != nil {
+		return nil
+	}
+	return d.Root
+}
+
+// lastSetting returns a value as the last of some JSON files has it, and that file.
+func lastSetting(files []string, key ...string) (value, file string) {
+	for _, file := range slices.Backward(files) {
+		if v := edit.At(readJSON(file), key...); v != nil {
+			return edit.Raw(v), file
+		}
+	}
+	return "", ""
+}
+
+// listIn returns the strings of a list in a JSON file.
+func listIn(file string, key ...string) (list []string) {
+	for _, it := range edit.Items(edit.At(readJSON(file), key...)) {
+		list = append(list, edit.Scalar(it.Value))
+	}
+	return list
+}
+
+// disabled checks the setting that switches all hooks of a file off.
+func disabled(path, name string) []Finding {
+	if edit.Raw(edit.Member(readJSON(path), name)) == "true" {
+		return []Finding{bad(name+" in "+path+" is true, so that no hook runs", "set it to false")}
+	}
+	return nil
+}

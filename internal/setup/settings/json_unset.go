@@ -1,0 +1,152 @@
+package settings
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/tundish-go/tundish/internal/setup/edit"
+	"github.com/tundish-go/tundish/internal/shell"
+)
+
+// unset takes all hooks of ours out, and the containers that became empty by it,
+// unless base has them.
+func (h jsonHooks) unset(text, base []byte) ([]byte, error) {
+	before, err := edit.ParseJSON(base)
+	if err != nil {
+		before = &edit.JSON{}
+	}
+	d, err := edit.ParseJSON(text)
+	if err != nil {
+		return nil, err
+	}
+	found, err := h.list(d)
+	if err != nil {
+		return nil, err
+	}
+	for _, at := range slices.Backward(found) { // so that the places of the others stay
+		h.drop(d, at)
+	}
+	was := edit.Member(before.Root, "hooks")
+	for _, at := range found {
+		prune(d, edit.Member(d.Root, "hooks"), at.event, edit.Member(was, at.event))
+	}
+	prune(d, d.Root, "hooks", was)
+	h.dropVersion(d, before.Root)
+	return left(d, before, base), nil
+}
+
+// left is the text of a file without what was ours; nil when nothing is left.
+func left(d, before *edit.JSON, base []byte) []byte {
+	switch {
+	case d.Root == nil || !d.Emptied(d.Root, before.Root):
+	case base != nil:
+		return d.End(base)
+	case len(bytes.TrimSpace(slices.Concat(d.Root.BeforeExtra, d.Root.AfterExtra))) == 0:
+		return nil
+	}
+	return d.Text()
+}
+
+// prune takes a member out if it is empty now and was not there before. was is what it
+// was then.
+func prune(d *edit.JSON, parent *edit.Value, name string, was *edit.Value) {
+	i := edit.Index(parent, name)
+	if i >= 0 && d.Emptied(edit.Items(parent)[i].Value, was) {
+		d.Remove(parent, i)
+	}
+}
+
+// dropVersion takes out the version that init wrote, unless hooks that came later
+// may need it.
+func (h jsonHooks) dropVersion(d *edit.JSON, before *edit.Value) {
+	all := edit.Member(d.Root, "hooks")
+	if !h.version || edit.Member(before, "version") != nil || all != nil && edit.Raw(all) != edit.Raw(edit.Member(before, "hooks")) {
+		return
+	}
+	for i, it := range edit.Items(d.Root) {
+		if it.Name() == "version" && edit.Raw(it.Value) == "1" && (before != nil || len(edit.Items(d.Root)) == 1) {
+			d.Remove(d.Root, i)
+			return
+		}
+	}
+}
+
+func (h jsonHooks) loses(before, after []byte) bool {
+	found, unread := h.find(before)
+	next, again := h.find(after)
+	if errors.Join(unread, again) != nil {
+		return true // never: both were read
+	}
+	type purpose struct {
+		event string
+		wakes bool
+	}
+	stays := map[purpose]string{} // the commands
+	for _, at := range next {
+		stays[purpose{at.event, wakes(at.words)}] = at.command
+	}
+	seen := map[purpose]bool{}
+	for _, at := range found {
+		p := purpose{at.event, wakes(at.words)}
+		command, stay := stays[p]
+		switch {
+		case seen[p]: // init writes one, and leaves one
+			return true
+		case stay && command != at.command && !h.usual(at), !stay && !h.plain(at):
+			return true // one that stays keeps all but its command
+		}
+		seen[p] = true
+	}
+	return false
+}
+
+// usual reports whether the command of a hook is as init writes it, for any
+// subscriber. The first release wrote it without a guard.
+func (h jsonHooks) usual(at hook) bool {
+	words := withoutEvent(at.words)
+	if !h.commands().isUnedited(words) {
+		return false
+	}
+	withGuard, withoutGuard := h.line(words, at.event), shell.Join(h.called(words, at.event)...)
+	return earlier(at.command) == earlier(withGuard) || at.command == withoutGuard
+}
+
+// plain reports whether a hook, with its group if that goes with it, is as init
+// writes it but for space.
+func (h jsonHooks) plain(at hook) bool {
+	is, want := at.handler, h.handler(at.event, at.command)
+	if at.onlyHookInGroup() {
+		is, want = edit.Items(at.array)[at.i].Value, h.entry(at.event, at.command)
+	}
+	if at.waitsADay() {
+		want = strings.Replace(want, ":"+strconv.Itoa(wakeLimit), ":"+earlierWakeLimit, 1)
+	}
+	var b bytes.Buffer
+	err := json.Compact(&b, []byte(edit.Raw(is))) // takes no comments, which init does not write
+	events := h.pullEvents(auto(at.words))
+	if wakes(at.words) {
+		events = h.wakeEvents
+	}
+	return err == nil && b.String() == want && h.usual(at) && slices.Contains(events, at.event)
+}
+
+// followed reports whether another program's hook comes after one of ours at its event.
+func followed(found []hook) bool {
+	mine := func(handler *edit.Value) bool {
+		return slices.ContainsFunc(found, func(at hook) bool { return at.handler == handler })
+	}
+	for _, at := range found {
+		for i, group := range edit.Items(at.array)[at.i:] {
+			for j, it := range edit.Items(edit.Member(group.Value, "hooks")) {
+				if (i > 0 || j > at.j) && !mine(it.Value) {
+					return true
+				}
+			}
+		}
+	}
+	return false
+}

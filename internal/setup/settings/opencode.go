@@ -1,0 +1,82 @@
+package settings
+
+import (
+	"context"
+	_ "embed" // for the plugins
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"time"
+
+	"github.com/tundish-go/tundish/internal/host"
+)
+
+// opencode describes the settings of opencode. One plugin pulls the mail. A second one wakes sessions; it is
+// a plugin of the terminal interface, because only that knows which session is on the screen.
+func opencode() Settings {
+	inUserFolder := func(name string) location {
+		return location{variable: "XDG_CONFIG_HOME", folder: ".config", name: "opencode/" + name}
+	}
+	hooks := inUserFolder("plugins/tundish.js")
+	hooks.project, hooks.inSubfolder = ".opencode/plugins/tundish.js", true
+	waiter := script{host: "opencode", text: opencodeWakeText, sums: []string{
+		"ba248d7d0efea57c3b7c3c62ee16c22aa1e6a561d17c5fb8dd1257f4ac145528",
+		"dc5702b7e0a89eed9647d02c8b096b371101f5a7e219e0031db0d153138da75c",
+	}}
+
+	return Settings{
+		Host: host.Opencode(), Start: "opencode",
+		hookFile: managedFile{location: hooks},
+		wakeFiles: []managedFile{
+			{location: inUserFolder("tundish-wake.js"), editor: waiter},
+			{location: inUserFolder("tui.json"), editor: listed{"plugin", "./tundish-wake.js"}},
+		},
+		instructions: instructionFiles{paths: opencodeMemory},
+		checkVersion: checkOpencodeVersion,
+		manualSteps: func(Place) []string {
+			return []string{"with a plugin there, opencode installs @opencode-ai/plugin beside it when it starts first, which needs the network"}
+		},
+	}.withScript(script{text: pluginText, sums: []string{
+		"65b496ef51b77e25eed45018257a6b8e2f6e5398f3071cd7e5693ca47ac701b8",
+		"b1f094ae6e709db45ab1647a0603751793ad910a57b33e2467d4b8a127124079",
+		"4e0e20b61d97bc5cb94616cca491ce74c62ec5cfedf381a458b56710e3e308f4",
+	}})
+}
+
+// checkOpencodeVersion reports an opencode from version 2 on, which refuses plugins for version 1.
+// It reports nothing if the program is missing, or does not name its version in time.
+func checkOpencodeVersion(ctx context.Context) []Finding {
+	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, "opencode", "--version")
+	cmd.WaitDelay = time.Second
+	printed, _ := cmd.Output()
+	version := regexp.MustCompile(`(\d+)\.\d+\.\d+`).FindStringSubmatch(string(printed))
+	if version == nil || version[1] == "0" || version[1] == "1" {
+		return nil
+	}
+	return []Finding{bad(
+		"opencode "+version[0]+" cannot load tundish's plugins, so its sessions get no mail and are not woken",
+		"use opencode 1, or send prompts with the outbox; see tundish docs how-to-opencode",
+	)}
+}
+
+//go:embed opencode_plugin.js
+var pluginText string
+
+//go:embed opencode_wake.js
+var opencodeWakeText string
+
+// opencodeMemory is AGENTS.md. Without that, opencode reads Claude Code's file, which a new
+// AGENTS.md would hide.
+func opencodeMemory(p Place) []string {
+	files := []string{filepath.Join(p.folder("XDG_CONFIG_HOME", ".config"), "opencode", "AGENTS.md"), filepath.Join(p.Home, ".claude", "CLAUDE.md")}
+	_, own := os.Stat(files[0])
+	_, borrowed := os.Stat(files[1])
+	if own != nil && borrowed == nil && p.Getenv("OPENCODE_DISABLE_CLAUDE_CODE")+p.Getenv("OPENCODE_DISABLE_CLAUDE_CODE_PROMPT") == "" {
+		slices.Reverse(files)
+	}
+	return files
+}

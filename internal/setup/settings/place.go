@@ -1,0 +1,86 @@
+package settings
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// Place says where hosts look for their files.
+type Place struct {
+	Home    string                   // the user's home folder, absolute
+	Folder  string                   // the project's folder, absolute
+	Project bool                     // selects the project's files instead of the user's
+	Getenv  func(name string) string // for the variables that move a host's folder
+}
+
+// ForUser returns the place with the user's files selected.
+func (p Place) ForUser() Place {
+	p.Project = false
+	return p
+}
+
+// ForProject returns the place with the project's files selected.
+func (p Place) ForProject() Place {
+	p.Project = true
+	return p
+}
+
+// folder returns the folder that a variable names, or else the one at belowHome.
+func (p Place) folder(variable, belowHome string) string {
+	if folder := p.Getenv(variable); filepath.IsAbs(folder) {
+		return folder
+	}
+	return filepath.Join(p.Home, belowHome)
+}
+
+// location says where a host keeps a file. Its paths have slashes.
+type location struct {
+	project string // the project's file, below the project's folder; empty if there is none
+
+	// The user's file is at name, in the folder that variable names. If the variable is not set, that is
+	// folder, below the home folder.
+	variable, folder, name string
+	inSubfolder            bool // the file is one level below the host's own folder
+}
+
+// path returns the path of the file, or "" if there is none in that place.
+func (l location) path(p Place) string {
+	switch {
+	case !p.Project && l.name != "":
+		return filepath.Join(p.folder(l.variable, l.folder), l.name)
+	case p.Project && l.project != "":
+		return filepath.Join(p.Folder, l.project)
+	}
+	return ""
+}
+
+// covers reports whether a folder is within one of a sandbox's roots.
+func (p Place) covers(roots []string, folder string) bool {
+	return slices.ContainsFunc(roots, func(root string) bool {
+		if below, ok := strings.CutPrefix(root, "~"); ok {
+			root = p.Home + below
+		}
+		return Within(folder, strings.TrimSuffix(root, "/**"))
+	})
+}
+
+// Within reports whether path is a folder or lies below it, with or without symbolic links.
+func Within(path, folder string) bool {
+	for _, path := range spellings(path) {
+		for _, folder := range spellings(folder) {
+			if below, err := filepath.Rel(folder, path); err == nil && filepath.IsLocal(below) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// spellings returns a path as it is, and without symbolic links.
+func spellings(path string) []string {
+	if resolved, err := filepath.EvalSymlinks(path); err == nil && resolved != path {
+		return []string{path, resolved}
+	}
+	return []string{path}
+}

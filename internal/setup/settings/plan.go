@@ -1,0 +1,203 @@
+package settings
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+)
+
+// Switch is the value of an option that stays as it is until the user changes it.
+type Switch uint8
+
+// The values of a Switch.
+const (
+	Unchanged Switch = iota
+	On
+	Off
+)
+
+// Options says which hooks PlanInstall writes.
+type Options struct {
+	// Command is the command that pulls mail, as [Settings.Command] returns it.
+	Command []string
+	// Wake adds or removes what wakes idle sessions. If it is Unchanged, existing hooks keep their own
+	// flags, and get the subscriber and the database of Command.
+	Wake Switch
+	// WakeFlags are flags of tundish wake, such as --every. They count only if Wake is On.
+	WakeFlags []string
+}
+
+// wakeFlags returns the flags for the hooks that wake sessions, in a file that has the hooks found. ok is
+// false if the file is to have no such hooks.
+func (o Options) wakeFlags(found []hook) (flags []string, ok bool) {
+	if o.Wake != Unchanged {
+		return o.WakeFlags, o.Wake == On
+	}
+	i := slices.IndexFunc(found, hook.wakes)
+	if i < 0 {
+		return nil, false
+	}
+	return wakeFlagsOf(found[i].words), true
+}
+
+// PlanInstall plans how to put the hooks into the host's files (SETUP-1). The change of the file of hooks
+// comes first. If a file cannot be used, the error names line and column.
+func (s Settings) PlanInstall(p Place, options Options) ([]*Change, error) {
+	first, err := s.planFile(s.hookFile, p, options)
+	if err != nil {
+		return nil, err
+	}
+	changes := []*Change{first}
+
+	// Without tundish's own script, which is the first file, a setting in the others is the user's.
+	if options.Wake == Off && len(s.wakeFiles) > 0 && s.hasEntries(s.wakeFiles[0], p) {
+		return s.planWakeFilesRemoval(p, changes)
+	}
+	if options.Wake == Off {
+		options.Wake = Unchanged
+	}
+	for _, m := range s.wakeFiles {
+		if options.Wake != On && !s.hasEntries(m, p) {
+			continue
+		}
+		c, err := s.planFile(m, p, options)
+		if err != nil {
+			return nil, err
+		}
+		changes = append(changes, c)
+	}
+	return changes, nil
+}
+
+// planFile plans the installation in one file.
+func (s Settings) planFile(m managedFile, p Place, options Options) (*Change, error) {
+	f, found, err := s.read(m, p)
+	if err != nil {
+		return nil, err
+	}
+	editor := m.editorAt(p)
+	after, err := editor.set(f.text, options)
+	if err != nil {
+		return nil, broken(f.path, err)
+	}
+
+	c := &Change{Path: f.path, file: f, after: after, mode: fileMode(p, f, m.private)}
+	if len(found) > 0 && Subscriber(found[0].words) != Subscriber(options.Command) {
+		c.Was = Subscriber(found[0].words)
+	}
+	waiters := slices.DeleteFunc(slices.Clone(found), func(at hook) bool { return !at.wakes() })
+	if options.Wake == Off && m.reorderNote != "" && followed(waiters) {
+		c.Notes = append(c.Notes, m.reorderNote)
+	}
+	if m.private {
+		c.Private = s.Title + " refuses a file that others may read or write"
+	}
+	// Only a file without hooks of tundish is worth keeping as the original (SETUP-4).
+	if f.exists && len(found) == 0 && !bytes.Equal(after, f.text) {
+		c.saves, c.Backup = true, f.originalPath()
+	}
+	return c, c.planBackup(editor)
+}
+
+// planBackup plans a copy of the file if the change would lose edits by hand in tundish's own entries
+// (SETUP-4).
+func (c *Change) planBackup(e editor) (err error) {
+	if c.file.exists && e.loses(c.file.text, c.after) {
+		c.Edited, err = c.file.backupPath()
+	}
+	return err
+}
+
+// PlanRemoval plans how to take out the hooks, what wakes idle sessions, and what Allow has added (SETUP-5).
+// The change of the file of hooks comes first.
+func (s Settings) PlanRemoval(p Place) ([]*Change, error) {
+	changes, err := s.Disallow(p, nil)
+	if err != nil {
+		return nil, err
+	}
+	var permissions *Change // if they are in the same file as the hooks
+	if i := slices.IndexFunc(changes, func(c *Change) bool { return c.Path == s.Path(p) }); i >= 0 {
+		permissions = changes[i]
+		changes = slices.Delete(changes, i, i+1)
+	}
+	c, err := s.planFileRemoval(s.hookFile, p, permissions)
+	if err != nil {
+		return nil, err
+	}
+	return s.planWakeFilesRemoval(p, slices.Insert(changes, 0, c))
+}
+
+// planWakeFilesRemoval appends the changes that take tundish out of the host's wakeFiles.
+func (s Settings) planWakeFilesRemoval(p Place, changes []*Change) ([]*Change, error) {
+	for _, m := range slices.Backward(s.wakeFiles) {
+		if !s.hasEntries(m, p) {
+			continue
+		}
+		c, err := s.planFileRemoval(m, p, nil)
+		if err != nil {
+			return nil, err
+		}
+		changes = append(changes, c)
+	}
+	return changes, nil
+}
+
+// planFileRemoval plans the removal from one file. It extends earlier, a planned change of the same file,
+// unless that is nil.
+func (s Settings) planFileRemoval(m managedFile, p Place, earlier *Change) (*Change, error) {
+	f, found, err := s.read(m, p)
+	if err != nil {
+		return nil, err
+	}
+	original, err := readFile(f.originalPath())
+	if err != nil {
+		return nil, err
+	}
+
+	c := cmp.Or(earlier, &Change{Path: f.path, file: f, after: f.text, mode: f.mode})
+	c.Undoes = true
+	if len(found) == 0 {
+		copyLeftByCrash := original.exists && f.exists && bytes.Equal(original.text, f.text)
+		if copyLeftByCrash && earlier == nil {
+			c.drops, c.Backup = true, f.originalPath()
+		}
+		return c, nil
+	}
+
+	if m.reorderNote != "" && followed(found) {
+		c.Notes = append(c.Notes, m.reorderNote)
+	}
+	for _, at := range found {
+		if who := s.reader(at.words); at.words != nil && !slices.Contains(c.Whose, who) {
+			c.Whose = append(c.Whose, who)
+		}
+	}
+	c.Flags = globalFlags(pulling(found)[0].words)
+
+	editor := m.editorAt(p)
+	if c.after, err = withoutHooks(editor, c.after, found, original); err != nil {
+		return nil, broken(f.path, err)
+	}
+	switch {
+	case original.exists && bytes.Equal(c.after, original.text):
+		c.returns, c.Backup = true, f.originalPath()
+		c.after, c.mode = original.text, original.mode
+	case original.exists:
+		c.Stays = f.originalPath()
+	}
+	c.Removes = c.after == nil
+	return c, c.planBackup(editor)
+}
+
+// withoutHooks returns a text without the hooks found in it. That is the original, byte for byte, if
+// installing the same hooks in the original gives the text.
+func withoutHooks(e editor, text []byte, found []hook, original file) ([]byte, error) {
+	installed := Options{Command: withoutEvent(pulling(found)[0].words)}
+	if flags, ok := installed.wakeFlags(found); ok {
+		installed.Wake, installed.WakeFlags = On, flags
+	}
+	if again, err := e.set(original.text, installed); original.exists && err == nil && bytes.Equal(again, text) {
+		return original.text, nil
+	}
+	return e.unset(text, original.text)
+}

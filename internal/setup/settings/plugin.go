@@ -1,0 +1,81 @@
+package settings
+
+import (
+	"cmp"
+	"fmt"
+	"os/exec"
+	"slices"
+	"strings"
+
+	"github.com/tundish-go/tundish/internal/host"
+	"github.com/tundish-go/tundish/internal/lib/win"
+	"github.com/tundish-go/tundish/internal/shell"
+)
+
+// pluginSupport describes how a host loads the plugin of tundish. The plugin brings the hooks that init
+// --wake writes, and leaves the mail to any hook that init has installed (SETUP-10).
+type pluginSupport struct {
+	enabledID         func(Place) string                 // returns an ID such as tundish@tundish, or "" without the plugin
+	checkHooksEnabled func(p Place, id string) []Finding // checks whether the host runs the plugin's hooks
+	removeCommand     string                             // removes the plugin whose ID follows it
+	mayUseGitBash     bool                               // on Windows, hooks run in Git Bash if that is installed
+}
+
+// Plugin is tundish among the plugins of a host.
+type Plugin struct {
+	ID     string
+	Remove string // the host's command that removes it
+}
+
+// Plugin finds the plugin of tundish. ok is false if a session in the project's folder
+// does not have it.
+func (s Settings) Plugin(p Place) (plugin Plugin, ok bool) {
+	if s.plugin.enabledID == nil {
+		return plugin, false
+	}
+	id := s.plugin.enabledID(p)
+	return Plugin{id, s.plugin.removeCommand + " " + id}, id != ""
+}
+
+// checkPlugin checks a plugin that delivers the mail, because no hook of init does.
+func (r *Report) checkPlugin(s Settings, p Place, plugin Plugin, who string) {
+	r.Plugin, r.Subscriber = plugin.ID, cmp.Or(who, s.Name)
+	r.Events, r.Wakes, r.InPlace, r.Delivers = s.HookEvents(), true, true, true
+	r.Add(good(fmt.Sprintf("the plugin %s has the hooks that deliver mail and wake idle sessions, for %s in sessions without %s", plugin.ID, s.Name, host.NameVariable)))
+	binary, err := exec.LookPath("tundish")
+	if r.Binary = binary; err != nil {
+		r.Add(bad("the plugin finds no program tundish on the PATH", "install it there"))
+	} else {
+		r.Add(good(r.Binary + " is there and can be run"))
+	}
+	if win.Is {
+		state := Bad
+		if s.plugin.mayUseGitBash {
+			state = Note
+		}
+		r.Add(Finding{state, "the plugin's hooks need /bin/sh, and do not run in PowerShell", "run " + s.InitLine(p, "", nil)})
+	}
+	r.Add(s.plugin.checkHooksEnabled(p, plugin.ID)...)
+}
+
+// besidePlugin says which of the two delivers where there are a hook and the plugin.
+func (r *Report) besidePlugin(s Settings, p Place, plugin Plugin) {
+	if s.Served(p) != "" {
+		r.Add(Finding{
+			Note, "the plugin " + plugin.ID + " leaves the mail to this hook",
+			"to let the plugin deliver, remove the hook: " + shell.Join(slices.Concat([]string{"tundish", "init", s.Name, "--remove"}, scope(p))...),
+		})
+		return
+	}
+	r.Add(Finding{Note, "until this hook runs, mail is left to the plugin " + plugin.ID + ", for " + s.Name, ""})
+}
+
+func scope(p Place) []string {
+	if p.Project {
+		return []string{"--project"}
+	}
+	return nil
+}
+
+// isPlugin reports whether the ID of a plugin, which ends with its marketplace, is ours.
+func isPlugin(id string) bool { return strings.HasPrefix(id, "tundish@") }

@@ -1,0 +1,80 @@
+package settings
+
+import (
+	"bytes"
+	"os"
+	"slices"
+
+	"github.com/tundish-go/tundish/internal/shell"
+)
+
+// Opened reports whether init --allow has opened a folder in the sandbox of a host.
+func Opened(p Place, folder string) bool {
+	for _, s := range All() {
+		for _, r := range s.receipts(p) {
+			if r.Folder != "" && Within(folder, r.Folder) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// Shell is the shell of a host's agent.
+type Shell struct {
+	Host    Settings
+	Sandbox bool   // the host says that it is in a sandbox
+	Setting string // that opens a folder there; may be empty
+}
+
+// Shells returns the shells that a process with these variables runs in. There are several
+// if one agent has started another.
+func Shells(getenv func(string) string) (shells []Shell) {
+	set := func(name string) bool { return name != "" && getenv(name) != "" }
+	for _, s := range All() {
+		if sandbox := slices.ContainsFunc(s.permissions.sandbox, set); sandbox || slices.ContainsFunc(s.permissions.shell, set) {
+			shells = append(shells, Shell{s, sandbox, s.permissions.setting})
+		}
+	}
+	return shells
+}
+
+// Reach returns the flags of the inboxes to which the host's agents are confined. It is empty
+// if the user has never allowed their commands. It reads only the user's own files, since an
+// agent chooses its folder.
+func (s Settings) Reach(p Place) (inboxes [][]string) {
+	for _, r := range s.receipts(p) {
+		inboxes = append(inboxes, r.Flags)
+	}
+	p.Project = false
+	if inboxes == nil { // the rules may have come from another machine, without the receipt
+		text := s.rules(p)
+		if !bytes.Contains(text, []byte(" nack")) || !bytes.Contains(text, []byte(" extend")) {
+			return nil
+		}
+	}
+	_, found, _ := s.read(s.hookFile, p)
+	for _, at := range found {
+		in := Inbox{Flags: globalFlags(at.words)}
+		if inboxes != nil || s.hasRules(p, in) {
+			inboxes = append(inboxes, in.Flags)
+		}
+	}
+	return inboxes
+}
+
+// rules returns the text of the file that gets the permissions, or nothing.
+func (s Settings) rules(p Place) []byte {
+	text, _ := os.ReadFile(s.fileOf(p, grant{}))
+	text, _ = narrow(text)
+	return text
+}
+
+// hasRules reports whether the host's settings name all commands that Allow allows. Those of an
+// earlier release lack ci.
+func (s Settings) hasRules(p Place, in Inbox) bool {
+	text := s.rules(p)
+	return !slices.ContainsFunc(in.commands(), func(command string) bool {
+		return command != shell.Call(in.Flags, "ci") && !bytes.Contains(text, []byte(command))
+	})
+}

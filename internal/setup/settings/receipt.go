@@ -1,0 +1,233 @@
+package settings
+
+import (
+	"bytes"
+	"cmp"
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/setup/edit"
+)
+
+// grant is a setting that lets agents answer. Without a Key, its Element is text for the end of a file.
+type grant struct {
+	edit.Addition
+	Created bool `json:"created,omitempty"` // the file did not exist
+}
+
+// receipt lists what init --allow has added in one place. The settings themselves do not show
+// who wrote them, and --remove must leave those of the user (SES-1).
+type receipt struct {
+	Inbox
+	Grants []grant `json:"grants"`
+	Home   string  `json:"home,omitempty"` // tells apart machines that share the settings; empty before 0.3.0
+}
+
+// madeAt reports whether init wrote the receipt on this machine, and not in a container that
+// shares the settings, or on that container's host. Without Home, it goes by the folder.
+func (r receipt) madeAt(p Place) bool {
+	if r.Home != "" {
+		return Within(r.Home, p.Home) && Within(p.Home, r.Home)
+	}
+	_, err := os.Stat(r.Folder)
+	return err == nil || r.Folder == "" || r.Flags != nil || Within(r.Folder, p.Home)
+}
+
+// receipts has the content of a host's file of receipts. The first one of a place is under the
+// place's scope, and those of other machines under the scope and their home folder.
+type receipts map[string]receipt
+
+// split returns the key of this machine's receipt for a place, which need not exist, and the
+// grants that other machines have there.
+func (all receipts) split(p Place) (own string, others []grant) {
+	own = p.scope()
+	if _, taken := all[own]; taken {
+		own += " at " + p.Home
+	}
+	for key, r := range all {
+		if key != p.scope() && key != p.scope()+" at "+r.Home {
+			continue
+		}
+		if r.madeAt(p) {
+			own = key
+		} else {
+			others = append(others, r.Grants...)
+		}
+	}
+	return own, others
+}
+
+// receipt returns this machine's receipt for a place.
+func (s Settings) receipt(p Place) (r receipt, ok bool) {
+	all := s.receipts(p)
+	key, _ := all.split(p)
+	r, ok = all[key]
+	return r, ok
+}
+
+// scope names a place in the keys of receipts.
+func (p Place) scope() string {
+	if p.Project {
+		return p.Folder
+	}
+	return "user"
+}
+
+// receiptPath is in the user's folder also for projects, where a sandbox could write it.
+func (s Settings) receiptPath(p Place) string {
+	return filepath.Join(s.userFolder(p), "tundish-allowed.json")
+}
+
+// receipts returns the host's receipts. regrant reports a damaged file.
+func (s Settings) receipts(p Place) (all receipts) {
+	if s.permissions.grants != nil {
+		f, _ := readFile(s.receiptPath(p))
+		_ = json.Unmarshal(f.text, &all)
+	}
+	return all
+}
+
+func (s Settings) fileOf(p Place, g grant) string {
+	settings, servers := s.permissions.files(p)
+	if g.Table != nil {
+		return servers
+	}
+	return settings
+}
+
+// regrant adds to changes those that make wanted the grants of a place. A grant that
+// another machine has too stays until both have taken it back. The last change is that of the
+// receipts.
+func (s Settings) regrant(p Place, changes []*Change, in Inbox, wanted []grant) ([]*Change, error) {
+	if !s.CanAllow(p) {
+		return changes, nil
+	}
+	f, err := readFile(s.receiptPath(p))
+	if err != nil {
+		return nil, err
+	}
+	all := receipts{}
+	if err := json.Unmarshal(f.text, &all); f.exists && err != nil || all == nil {
+		return nil, &domain.Error{Code: domain.Invalid, Text: f.path + " is damaged", Err: err, Remedy: "delete it; --remove then leaves what --allow has added"}
+	}
+	d := &draft{host: s, place: p, changes: changes}
+	var notes []string
+	key, others := all.split(p)
+	granted := all[key].Grants
+	if slices.ContainsFunc(granted, func(g grant) bool { return !slices.ContainsFunc(wanted, g.same) }) {
+		for _, g := range slices.Backward(granted) {
+			if !slices.ContainsFunc(others, g.same) {
+				d.edit(g, g.remove)
+			}
+		}
+		granted = nil
+	}
+	for _, g := range wanted {
+		switch added := d.edit(g, g.add); {
+		case slices.ContainsFunc(granted, g.same):
+		case added, slices.ContainsFunc(others, g.same):
+			g.follow(others)
+			granted = append(granted, g)
+		case g.Table != nil:
+			notes = append(notes, "your own "+strings.Join(g.Key, ".")+" stays; for the names of sessions it needs "+g.Value())
+		}
+	}
+	if wanted == nil && others != nil {
+		notes = append(notes, "what --allow added to "+s.fileOf(p, grant{})+" on another machine or in a container stays; take it back there")
+	} else if wanted == nil && !s.Allowed(p) && s.hasRules(p, Inbox{Flags: s.Check(p, Expected{}).Flags}) {
+		notes = append(notes, "the rules for tundish in "+s.fileOf(p, grant{})+" stay, since init did not add them on this machine")
+	}
+	if !s.Sandboxed() {
+		in.Folder = ""
+	}
+	if all[key] = (receipt{in, granted, p.Home}); wanted == nil {
+		delete(all, key)
+	}
+	record := &Change{Path: f.path, Quiet: true, Notes: notes, Removes: f.exists && len(all) == 0, file: f, mode: fileMode(Place{}, f, false)}
+	if len(all) > 0 {
+		record.after = []byte(domain.JSON(all) + "\n")
+	}
+	return append(d.changes, record), d.err
+}
+
+// draft collects edits, with one change for each file. It stops at the first error.
+type draft struct {
+	host    Settings
+	place   Place
+	changes []*Change
+	err     error
+}
+
+// edit gives the file of a grant the text that do returns, and reports whether that is new.
+func (d *draft) edit(g grant, do func(*Change) ([]byte, error)) bool {
+	path := d.host.fileOf(d.place, g)
+	i := slices.IndexFunc(d.changes, func(c *Change) bool { return c.Path == path })
+	if i < 0 && d.err == nil {
+		var f file
+		f, d.err = readFile(path)
+		i, d.changes = len(d.changes), append(d.changes, &Change{Path: path, file: f, after: f.text, mode: fileMode(d.place, f, false)})
+	}
+	if d.err != nil {
+		return false
+	}
+	c := d.changes[i]
+	text, err := do(c)
+	if err != nil {
+		d.err = broken(path, err)
+		return false
+	}
+	changed := !bytes.Equal(text, c.after)
+	c.after, c.Removes = text, text == nil && c.file.exists
+	return changed
+}
+
+func (g *grant) same(other grant) bool {
+	return slices.Equal(g.Key, other.Key) && g.Value() == other.Value()
+}
+
+// follow records what was at the grant's key before other machines added to it, so that the
+// last one to take its grants back leaves no trace.
+func (g *grant) follow(others []grant) {
+	for _, other := range others {
+		if slices.Equal(g.Key, other.Key) {
+			g.Had, g.Space, g.Created = min(g.Had, other.Had), cmp.Or(g.Space, other.Space), g.Created || other.Created
+		}
+	}
+}
+
+func (g *grant) add(c *Change) ([]byte, error) {
+	g.Created = c.after == nil
+	switch {
+	case g.Key == nil && bytes.Contains(c.after, []byte(g.Element)):
+		return c.after, nil
+	case g.Key == nil:
+		return append(slices.Clone(c.after), g.Element...), nil
+	case filepath.Ext(c.Path) == ".toml":
+		return g.AddTOML(c.after)
+	}
+	return g.AddJSON(c.after)
+}
+
+func (g *grant) remove(c *Change) (text []byte, err error) {
+	switch {
+	case c.after == nil:
+		return nil, nil
+	case g.Key == nil:
+		text = []byte(strings.Replace(string(c.after), g.Element, "", 1))
+	case filepath.Ext(c.Path) == ".toml":
+		text, err = g.RemoveTOML(c.after)
+	default:
+		text, err = g.RemoveJSON(c.after)
+	}
+	if (g.Key == nil || g.Table != nil) && bytes.Equal(text, c.after) {
+		c.Notes = append(c.Notes, "what --allow wrote into "+c.Path+" was edited since, and stays as it is")
+	}
+	if g.Created && len(bytes.Trim(text, "{} \r\n")) == 0 {
+		return nil, err
+	}
+	return text, err
+}

@@ -1,0 +1,79 @@
+package settings
+
+import (
+	"bytes"
+	"cmp"
+	"os"
+	"slices"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/shell"
+)
+
+// Served returns for whom a hook that init has installed reads the mail of sessions in a
+// folder; empty if none runs. It may be a hook of the user, or of the project. For a hook
+// with --auto, it is the name of the host.
+func (s Settings) Served(p Place) (who string) {
+	for _, p.Project = range []bool{true, false} {
+		if s.Path(p) == "" {
+			continue
+		}
+		_, found, err := s.read(s.hookFile, p)
+		if err != nil {
+			continue // nor does the host understand it
+		}
+		for _, at := range found {
+			if s.delivers(p, at) {
+				return s.reader(at.words)
+			}
+		}
+	}
+	return ""
+}
+
+// runs reports whether nothing is known that keeps the host from running a hook.
+func (s Settings) runs(p Place, at hook) bool {
+	if at.event != "" && (at.event == s.Sessions.Dialog || at.event == s.Sessions.End) { // it reads no mail
+		return false
+	}
+	return s.checkHooksEnabled == nil || !slices.ContainsFunc(s.checkHooksEnabled(p, s.Path(p), []hook{at}), func(f Finding) bool { return f.State == Bad })
+}
+
+// reader returns the role whose subscriptions a hook reads, or "".
+func (s Settings) reader(words []string) string {
+	if auto(words) {
+		return cmp.Or(Subscriber(words), s.Name)
+	}
+	return Subscriber(words)
+}
+
+// delivers reports whether a hook runs and pulls somebody's mail.
+func (s Settings) delivers(p Place, at hook) bool {
+	return s.reader(at.words) != "" && !wakes(at.words) && !at.misread && unusable(at.program()) == "" && s.runs(p, at)
+}
+
+// Overridden reports whether the hook that runs with args is the user's, and a working hook
+// of the project with another command for the same inbox takes its place (SES-6). args are
+// without the program. It parses nothing unless the project has a hook that is spelled otherwise.
+func (s Settings) Overridden(p Place, args []string) bool {
+	if s.hookFile.project == "" {
+		return false
+	}
+	user := p
+	user.Project, p.Project, p.Folder = false, true, cmp.Or(p.Getenv(s.ProjectVariable), p.Folder)
+	text, _ := os.ReadFile(s.Path(p)) // the host runs no hook from a file that cannot be read
+	text, _ = narrow(text)
+	if !bytes.Contains(text, []byte("--hook")) || bytes.Contains(text, []byte(domain.JSON(shell.JoinWithHome(p.Home, args))[1:])) {
+		return false
+	}
+	_, projects, _ := s.read(s.hookFile, p)
+	_, users, _ := s.read(s.hookFile, user)
+	same := func(at hook) bool {
+		if slices.Contains(args, "wake") { // a waiter serves each hook that reads the same mail
+			return Subscriber(at.words) == Subscriber(args) && slices.Equal(globalFlags(at.words), globalFlags(args))
+		}
+		return slices.Equal(withoutEvent(at.args()), withoutEvent(args))
+	}
+	return slices.ContainsFunc(users, same) && !slices.ContainsFunc(projects, same) &&
+		slices.ContainsFunc(projects, func(at hook) bool { return s.delivers(p, at) && slices.Equal(globalFlags(at.words), globalFlags(args)) })
+}

@@ -1,0 +1,149 @@
+// Package setup makes the decisions of tundish init. It neither prints nor asks.
+//
+// A [Request] says what the user wants. [OpenQuestions] lists what it leaves open, [NewPlan] turns it into
+// the changes of files and subscriptions, and [Plan.Apply] makes them. Start with plan.go. Package settings
+// has the knowledge of each host's files, and package doctor checks the result.
+package setup
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/tundish-go/tundish/app"
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/internal/config"
+	"github.com/tundish-go/tundish/internal/host"
+	"github.com/tundish-go/tundish/internal/recipes"
+	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/session"
+	"github.com/tundish-go/tundish/internal/setup/settings"
+	"github.com/tundish-go/tundish/ports/storage"
+)
+
+// Request is one call of init.
+type Request struct {
+	Place settings.Place
+	Host  string // the name of the host; empty for all that the call concerns
+
+	Role    string // the subscriber that sessions share; empty if each gets a name of its own
+	Replace bool   // a hook for another role or database may be replaced
+	Remove  bool   // take tundish out instead of installing it
+	Preview bool   // the plan will only be shown, so its files need not be writable
+
+	// Queue or Recipe asks for a subscription. It is called SubscriptionName, or else like them.
+	Queue, Recipe, SubscriptionName string
+	NoSubscribe                     bool // change no subscription, and create no mailbox
+
+	Wake, Allow, GitHub, Instructions settings.Switch
+	WakeEvery                         string // the value of --every; empty for the default
+}
+
+// NamesSessions reports whether the request installs hooks that give each session its own name.
+func (r Request) NamesSessions() bool { return r.Role == "" && !r.Remove }
+
+// ByBranch reports whether each session subscribes to the recipe itself, for its branch (SES-9).
+func (r Request) ByBranch() bool {
+	recipe, _ := recipes.Find(r.Recipe)
+	return r.Role == "" && recipe.HasBranch()
+}
+
+// Deps is what setup needs from the program around it.
+type Deps struct {
+	// Database is the one that this call names with --db and --config, or else the default one.
+	Database Database
+	// DatabaseAt returns the one that a hook names with those flags.
+	DatabaseAt func(flags []string) Database
+	// Executable returns the path of the running program.
+	Executable func() (string, error)
+	Getenv     func(name string) string
+	// Person is the user's name in mail. It may be empty.
+	Person string
+	// FailedServer is the address of a server that has failed before, and is not tried again.
+	FailedServer string
+}
+
+// Database gives access to one database, its configuration and its sessions.
+type Database interface {
+	// GlobalFlags returns the --db and --config that select it, with absolute paths.
+	GlobalFlags() []string
+	// Configuration also returns the database's path or address.
+	Configuration() (config.Config, string, error)
+	ConfigurationFile() (string, error)
+	// UserFile returns the path of the user's own configuration, and NotifySettings reads it.
+	UserFile() (string, error)
+	NotifySettings() (config.Notify, error)
+	// HostsOfProject returns watch.hosts if a sandbox can write the configuration, and ApproveHosts lets
+	// the poller use them.
+	HostsOfProject() map[string]string
+	ApproveHosts(ctx context.Context, hosts map[string]string) error
+
+	WithStore(ctx context.Context, path string, warn func(string), do func(service.Store) error) error
+	WithInbox(ctx context.Context, do func(*app.Inbox) error) error
+	WithService(ctx context.Context, mode service.Mode, do func(*service.Service) error) error
+	Inbox(store storage.Store, configuration config.Config) (*app.Inbox, error)
+	// Exists reports whether the database that was opened last has been created.
+	Exists(ctx context.Context) (bool, error)
+	Sessions() *session.Registry
+}
+
+// Hosts returns the host that a request names, or else all that are installed. For a removal it returns
+// those that have something from tundish (SES-1).
+func Hosts(r Request) ([]settings.Settings, error) {
+	switch {
+	case r.Host != "":
+		h, err := namedHost(r)
+		return []settings.Settings{h}, err
+	case r.Remove:
+		return ConfiguredHosts(r.Place), nil
+	}
+	installed := slices.DeleteFunc(settings.All(), func(h settings.Settings) bool {
+		return h.Path(r.Place) == "" || !h.Installed(r.Place)
+	})
+	if len(installed) == 0 {
+		return nil, invalid("install one, or name one of "+strings.Join(settings.Names(), ", "), "no host is on the PATH, or has settings in %s", r.Place.Home)
+	}
+	return installed, nil
+}
+
+// ConfiguredHosts returns the hosts that have hooks, permissions or instructions of tundish in a place.
+func ConfiguredHosts(p settings.Place) (configured []settings.Settings) {
+	for _, h := range settings.All() {
+		if h.Path(p) == "" {
+			continue
+		}
+		if report := h.Check(p, settings.Expected{}); !report.Absent() || h.Allowed(p) || h.Instructed(p) {
+			configured = append(configured, h)
+		}
+	}
+	return configured
+}
+
+// namedHost returns the host of a request, or an error if it cannot do what the request asks for.
+func namedHost(r Request) (settings.Settings, error) {
+	h, err := FindHost(r.Host)
+	switch {
+	case err != nil, r.Wake != settings.On:
+		return h, err
+	case !h.CanWake():
+		return h, invalid("leave out --wake, or use "+strings.Join(host.Wakeable(), ", "), "tundish cannot wake an idle session of %s", h.Title)
+	case !h.CanWakeAt(r.Place):
+		return h, invalid("leave --project out", "%s keeps what wakes it in the user's folder only", h.Title)
+	}
+	return h, nil
+}
+
+// FindHost returns the settings of a host, or an error that lists the hosts that init can set up.
+func FindHost(name string) (settings.Settings, error) {
+	h, ok := settings.Find(name)
+	if !ok {
+		return h, invalid("use one of "+strings.Join(settings.Names(), ", "), "there is no host %q", name)
+	}
+	return h, nil
+}
+
+// invalid returns the error for a request that cannot be carried out as it is.
+func invalid(remedy, format string, args ...any) error {
+	return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf(format, args...), Remedy: remedy}
+}

@@ -1,0 +1,132 @@
+// Package shell quotes and splits command lines: those of hooks, and those that messages offer for pasting.
+package shell
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/tundish-go/tundish/internal/lib/address"
+	"github.com/tundish-go/tundish/internal/lib/win"
+)
+
+// Split splits a command line into words. It knows quotation marks, but no variables.
+// compound says that a shell would run more than one command. tundish does not change
+// such a line, because a person has written it.
+func Split(line string) (words []string, compound bool) { return SplitWithHome("", line) }
+
+// SplitWithHome is Split for a line in which $HOME/ and ~/ stand for a home folder.
+func SplitWithHome(home, line string) (words []string, compound bool) {
+	if win.Is {
+		line = strings.TrimPrefix(line, callOperator)
+	}
+	var word strings.Builder
+	var quoting byte
+	begun := false
+	end := func() {
+		if begun {
+			words = append(words, word.String())
+		}
+		word.Reset()
+		begun = false
+	}
+	for i := 0; i < len(line); i++ {
+		c := line[i]
+		redirects := c == '&' && i > 0 && strings.IndexByte("<>", line[i-1]) >= 0 // as in 2>&1
+		compound = compound || quoting != '\'' && (c == '`' || strings.HasPrefix(line[i:], "$(")) ||
+			quoting == 0 && strings.IndexByte(";|&()\n", c) >= 0 && !redirects
+		switch n := homeLength(line[i:], begun); {
+		case n > 0 && home != "" && quoting != '\'':
+			word.WriteString(home)
+			i, begun = i+n-1, true
+		case win.Is && quoting == '\'' && doubledQuote(line[i:]) != "":
+			quote := doubledQuote(line[i:])
+			word.WriteString(quote)
+			i += 2*len(quote) - 1
+		case quoting != 0 && c == quoting:
+			quoting = 0
+		case quoting == 0 && (c == '"' || c == '\''):
+			quoting, begun = c, true
+		case quoting == 0 && strings.IndexByte(" \t\n", c) >= 0:
+			end()
+		default:
+			if c == '\\' && quoting != '\'' && i+1 < len(line) && !win.Is {
+				i++
+			}
+			word.WriteByte(line[i])
+			begun = true
+		}
+	}
+	end()
+	return words, compound
+}
+
+// homeLength returns how many bytes at the start of text name the home folder.
+func homeLength(text string, inWord bool) int {
+	switch {
+	case strings.HasPrefix(text, "${HOME}"):
+		return len("${HOME}")
+	case strings.HasPrefix(text, "$HOME/"), strings.HasPrefix(text, `$HOME"`):
+		return len("$HOME")
+	case strings.HasPrefix(text, "~/") && !inWord:
+		return len("~")
+	}
+	return 0
+}
+
+// Join returns a command that can be pasted into a shell. Split is the reverse.
+func Join(words ...string) string { return JoinWithHome("", words) }
+
+// JoinWithHome is Join with $HOME for a home folder, so that the line works on the user's
+// other machines.
+func JoinWithHome(home string, words []string) string {
+	quoted := make([]string, len(words))
+	for i, word := range words {
+		quoted[i] = Quote(word)
+		if home != "" && strings.HasPrefix(word, home+"/") {
+			quoted[i] = `"$HOME"` + Quote(word[len(home):])
+		}
+	}
+	return strings.Join(quoted, " ")
+}
+
+// Call returns a call of tundish for a message, with flags such as --db. It hides the
+// user in the address of a server.
+func Call(flags []string, words ...string) string {
+	line := []string{"tundish"}
+	for _, flag := range flags {
+		line = append(line, address.Shown(flag))
+	}
+	return Join(append(line, nameLast(words)...)...)
+}
+
+// nameLast moves the operands of a command behind -- if the first one is a name that begins with
+// a dash, such as the id of a chat. Callers put that name before all flags (IN-4).
+func nameLast(words []string) []string {
+	for _, command := range []string{"delete", "list", "publish", "pull", "purge", "seek", "send", "subscribe", "unsubscribe", "outbox unpark"} {
+		at := strings.Count(command, " ") + 1
+		if len(words) <= at || strings.Join(words[:at], " ") != command || !strings.HasPrefix(words[at], "-") {
+			continue
+		}
+		end := at + 1
+		for end < len(words) && !strings.HasPrefix(words[end], "--") {
+			end++
+		}
+		return slices.Concat(words[:at], words[end:], []string{"--"}, words[at:end])
+	}
+	return words
+}
+
+// Quote quotes a word for a shell if it needs that.
+func Quote(word string) string {
+	plain := func(r rune) bool {
+		return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("/._:-+=", r) ||
+			!win.Is && strings.ContainsRune("@%,", r)
+	}
+	switch {
+	case word != "" && strings.IndexFunc(word, func(r rune) bool { return !plain(r) }) < 0:
+		return word
+	case win.Is:
+		return windowsWord(word)
+	}
+	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+}
