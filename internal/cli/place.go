@@ -55,7 +55,7 @@ func (env *Env) Served(h host.Host) (who string) {
 	if err != nil {
 		return ""
 	}
-	return settings.For(h).Served(place)
+	return settings.For(h).ServedSubscriber(place)
 }
 
 // Yields reports whether a hook leaves the mail to another one: the plugin's to that of init,

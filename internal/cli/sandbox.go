@@ -39,7 +39,7 @@ func (env *Env) confine(cmd *cobra.Command) error {
 		return nil
 	}
 	for _, shell := range settings.Shells(env.Getenv) {
-		if reach := shell.Host.Reach(env.userPlace()); reach != nil && !slices.ContainsFunc(reach, env.sameInbox) {
+		if reach := shell.Host.AllowedInboxes(env.userPlace()); reach != nil && !slices.ContainsFunc(reach, env.sameInbox) {
 			return Usage("for another inbox, put them first: "+env.CommandLine(cmd.Name())+" …",
 				"%s runs tundish %s without asking, so --db and --config after %[2]s may only name the session's inbox", shell.Host.Title, cmd.Name())
 		}
@@ -72,7 +72,7 @@ func (env *Env) refuseLinks() {
 		if err != nil {
 			return nil, err
 		}
-		if file, ok := store.(interface{ Path() string }); ok && file.Path() != Label(path) && settings.Opened(env.userPlace(), filepath.Dir(Label(path))) {
+		if file, ok := store.(interface{ Path() string }); ok && file.Path() != Label(path) && settings.OpenedInSandbox(env.userPlace(), filepath.Dir(Label(path))) {
 			_ = store.Close()
 			return nil, &domain.Error{
 				Code: domain.Foreign, Text: "the database " + path + " is a symbolic link, in a folder that sandboxed commands can write",

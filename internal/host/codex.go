@@ -41,7 +41,7 @@ func Codex() Host {
 			Start:  "SessionStart", End: EndEvent, Dialog: "PermissionRequest",
 			Trace:    func(_ string, _ func(string) string, _ int, in Input) string { return in.Transcript },
 			Activity: codexActivity, StillAsks: codexStillAsks, Failure: codexFailure,
-			Loaded: codexLoaded, Opening: codexOpening, FolderOf: codexFolder, Notify: notifyCodex,
+			Loaded: codexTerminalThreads, Opening: codexIsOpeningThread, FolderOf: codexFolder, Notify: notifyCodex,
 		},
 		dialect: dialect{afterToolEvent: "PostToolUse", shellTools: []string{"Bash"}},
 	}
@@ -63,7 +63,7 @@ func (in *Input) Unattended() bool {
 // codexActivity reports whether the last turn in a transcript has not ended. A turn that has
 // been silent for a quarter of an hour counts as ended: the server may have died in it.
 func codexActivity(transcript string, now time.Time) (busy bool, dialog string) {
-	turn, changed := codexTurn(transcript)
+	turn, changed := codexLastTurn(transcript)
 	return turn == turnStarted && now.Sub(changed) < 15*time.Minute, ""
 }
 
@@ -77,7 +77,7 @@ func codexStillAsks(transcript string, since time.Time) bool {
 			return false
 		}
 	}
-	turn, _ := codexTurn(transcript)
+	turn, _ := codexLastTurn(transcript)
 	return turn == turnStarted
 }
 
@@ -88,8 +88,8 @@ const (
 	turnAborted  = `"type":"turn_aborted"`
 )
 
-// codexTurn returns the state of the last turn in a transcript, or "" if it cannot be read.
-func codexTurn(transcript string) (turn string, changed time.Time) {
+// codexLastTurn returns the state of the last turn in a transcript, or "" if it cannot be read.
+func codexLastTurn(transcript string) (turn string, changed time.Time) {
 	text, changed := transcriptTail(transcript, 64<<10)
 	if text == nil {
 		return "", changed
@@ -103,7 +103,7 @@ func codexTurn(transcript string) (turn string, changed time.Time) {
 func notifyCodex(ctx context.Context, thread, transcript string) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	turn, _ := codexTurn(transcript)
+	turn, _ := codexLastTurn(transcript)
 	err := exec.CommandContext(ctx, "codex", "queue", "--thread", thread, "--message", WakeNotice).Run()
 	if err == nil && turn == turnAborted {
 		_ = callCodex(ctx, "thread/queue/start", thread, nil) // without the shared server, mail comes with the next prompt
@@ -121,10 +121,12 @@ func codexFolder(ctx context.Context, thread string) string {
 	return answer.Thread.Folder
 }
 
-func codexLoaded(transcript string) map[string]time.Time { return codexThreads(transcript, true) }
+func codexTerminalThreads(transcript string) map[string]time.Time {
+	return codexThreads(transcript, true)
+}
 
-// codexOpening allows for the moment between a thread's lock and the file that shows a terminal.
-func codexOpening(transcript string) bool {
+// codexIsOpeningThread allows for the moment between a thread's lock and the file that shows a terminal.
+func codexIsOpeningThread(transcript string) bool {
 	for _, opened := range codexThreads(transcript, false) {
 		if time.Since(opened).Abs() < time.Second {
 			return true

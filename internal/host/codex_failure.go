@@ -71,7 +71,7 @@ func (e *codexError) code() (word string, status int) {
 	for word, details := range detailed {
 		return word, details.Status
 	}
-	return text(e.Info), 0
+	return jsonString(e.Info), 0
 }
 
 // resetOfWindows returns when the windows reset that the last report of usage shows as used up. It

@@ -24,7 +24,7 @@ func Cursor() Host {
 func readCursorMember(in *Input, name string, value json.RawMessage) {
 	switch name {
 	case "status":
-		if status := text(value); status != "" && status != "completed" {
+		if status := jsonString(value); status != "" && status != "completed" {
 			in.Ending = true
 		}
 	case "loop_count":

@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// failureTail is how many bytes of a transcript are searched. Claude Code writes lines of 64 KB
+// failureTailBytes is how many bytes of a transcript are searched. Claude Code writes lines of 64 KB
 // between two answers.
-const failureTail = 512 << 10
+const failureTailBytes = 512 << 10
 
 // statusUnauthorized is the HTTP status of a refused login. Hooks do not link net/http.
 const statusUnauthorized = 401
@@ -30,7 +30,7 @@ func (h Host) LastFailure(transcript string) Failure {
 	if h.Sessions.Failure == nil {
 		return Failure{}
 	}
-	text, changed := transcriptTail(transcript, failureTail)
+	text, changed := transcriptTail(transcript, failureTailBytes)
 	return h.Sessions.Failure(bytes.Split(text, []byte("\n")), changed)
 }
 

@@ -64,7 +64,7 @@ func TestAUsageLimitCountsOnlyInTheLastTurn(t *testing.T) {
 		quoting := func(lines string) string {
 			return strings.Replace(p["prompt"], `:"limit"`, ":"+domain.JSON(lines), 1)
 		}
-		long := quoting(strings.Repeat("x", failureTail/2))
+		long := quoting(strings.Repeat("x", failureTailBytes/2))
 		for name, c := range map[string]struct {
 			transcript string
 			reset      int64
@@ -132,7 +132,7 @@ func TestOnlyARegularFileIsReadAsATranscript(t *testing.T) {
 		if got := Codex().LastFailure(path); got != (Failure{}) {
 			t.Errorf("%q: %+v", path, got)
 		}
-		if text, changed := transcriptTail(path, failureTail); text != nil || !changed.IsZero() {
+		if text, changed := transcriptTail(path, failureTailBytes); text != nil || !changed.IsZero() {
 			t.Errorf("%q was read as a transcript of %d bytes that changed at %v", path, len(text), changed)
 		}
 	}

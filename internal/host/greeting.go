@@ -7,8 +7,8 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// maxGreeting is the size of the longest greeting (SES-5).
-const maxGreeting = 400
+// maxGreetingBytes is the size of the longest greeting (SES-5).
+const maxGreetingBytes = 400
 
 // SuggestedWait is the --wait that agents are taught. It is below the two minutes after which Claude
 // Code and opencode stop waiting for a command. A later answer comes as mail (SES-5.3).
@@ -43,7 +43,7 @@ func (h Host) Greet(g Greeting) string {
 	} else if h.Sessions.HereDocuments {
 		quoting += "For several lines, use <<'EOF' in place of '…'. "
 	}
-	if len(text+send+quoting) > maxGreeting {
+	if len(text+send+quoting) > maxGreetingBytes {
 		send = "To write, see tundish send --help. "
 	}
 	rest := []string{send, quoting, "--wait " + SuggestedWait + " waits for the answer. ", g.Program + " agents lists the names. "}
@@ -51,7 +51,7 @@ func (h Host) Greet(g Greeting) string {
 		rest = slices.Insert(rest, 3, "After a push, "+g.Program+" ci asks for mail of a pass too. ")
 	}
 	for _, more := range rest {
-		if len(text+more) <= maxGreeting {
+		if len(text+more) <= maxGreetingBytes {
 			text += more
 		}
 	}

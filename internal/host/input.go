@@ -111,14 +111,14 @@ type toolCall struct {
 	Input struct{ Command string } `json:"tool_input"`
 }
 
-// aboutGit reports whether a text may be, or contain, a command that pushes or commits.
-func aboutGit(text []byte) bool {
+// mayRunGit reports whether a text may be, or contain, a command that pushes or commits.
+func mayRunGit(text []byte) bool {
 	return bytes.Contains(text, []byte("push")) || bytes.Contains(text, []byte("commit"))
 }
 
-// decodeIfAboutGit spends no time on other calls.
-func decodeIfAboutGit(value json.RawMessage, into any) {
-	if aboutGit(value) {
+// decodeIfMayRunGit spends no time on other calls.
+func decodeIfMayRunGit(value json.RawMessage, into any) {
+	if mayRunGit(value) {
 		_ = json.Unmarshal(value, into) // other tools have other inputs
 	}
 }
@@ -126,7 +126,7 @@ func decodeIfAboutGit(value json.RawMessage, into any) {
 // addGitCommand records a finished call, if it ran a command line that may have pushed or committed.
 func (p *parser) addGitCommand(call toolCall) {
 	isShell := slices.ContainsFunc(p.hosts, func(h Host) bool { return slices.Contains(h.dialect.shellTools, call.Name) })
-	if !isShell || !aboutGit([]byte(call.Input.Command)) {
+	if !isShell || !mayRunGit([]byte(call.Input.Command)) {
 		return
 	}
 	if win.Is || call.Name == "PowerShell" { // a backslash before a name is part of a path
@@ -140,30 +140,30 @@ func (p *parser) readMember(token json.Token, value json.RawMessage) {
 	name, _ := token.(string) // the decoder returns only strings as names
 	switch name {
 	case "hook_event_name":
-		in.Event = text(value)
+		in.Event = jsonString(value)
 	case "session_id", "sessionId":
-		in.Session = text(value)
+		in.Session = jsonString(value)
 	case "cwd":
-		in.Folder = text(value)
+		in.Folder = jsonString(value)
 	case "transcript_path":
-		in.Transcript = text(value)
+		in.Transcript = jsonString(value)
 	case "source", "reason":
-		in.Source = text(value)
+		in.Source = jsonString(value)
 	case "prompt":
 		in.Notice = string(value) == `"`+WakeNotice+`"`
 		in.Typed = !in.Notice && !bytes.HasPrefix(value, []byte(`"<task-notification>`))
 	case "tool_name":
-		p.call.Name = text(value)
+		p.call.Name = jsonString(value)
 	case "tool_input":
-		decodeIfAboutGit(value, &p.call.Input)
+		decodeIfMayRunGit(value, &p.call.Input)
 	case "tool_calls":
 		var calls []toolCall
-		decodeIfAboutGit(value, &calls)
+		decodeIfMayRunGit(value, &calls)
 		for _, call := range calls {
 			p.addGitCommand(call)
 		}
 	case "agent_id", "agentId":
-		in.Subagent = in.Subagent || text(value) != "" || value[0] != '"' && string(value) != "null"
+		in.Subagent = in.Subagent || jsonString(value) != "" || value[0] != '"' && string(value) != "null"
 	default:
 		for _, h := range p.hosts {
 			if h.dialect.readMember != nil {
@@ -173,8 +173,8 @@ func (p *parser) readMember(token json.Token, value json.RawMessage) {
 	}
 }
 
-// text returns the text of a JSON string, or "" for another value.
-func text(value json.RawMessage) string {
+// jsonString returns the text of a JSON string, or "" for another value.
+func jsonString(value json.RawMessage) string {
 	var s string
 	if json.Unmarshal(value, &s) != nil {
 		return ""

@@ -7,8 +7,8 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// maxQueues is the maximum length of the queues' names in the first line, in bytes.
-const maxQueues = 64
+// maxQueueNameBytes is the maximum length of the queues' names in the first line, in bytes.
+const maxQueueNameBytes = 64
 
 const (
 	leadStart = "Mail from the tundish inbox of "
@@ -27,7 +27,7 @@ const (
 func Lead(subscriber string, queues []string) string {
 	var names strings.Builder
 	for i, queue := range queues {
-		room := maxQueues - names.Len()
+		room := maxQueueNameBytes - names.Len()
 		if i > 0 {
 			queue = ", " + queue
 		}
@@ -69,7 +69,7 @@ const Again = "An error ended the turn that had this mail, so here it is again.\
 
 // LeadBytes returns the size of the longest first line.
 func LeadBytes(subscriber string) int {
-	return len(leadStart) + len(subscriber) + len(leadQueue) + maxQueues + len(leadEnd)
+	return len(leadStart) + len(subscriber) + len(leadQueue) + maxQueueNameBytes + len(leadEnd)
 }
 
 // Wrap returns a text in the form of the event: a JSON object on one line, or the text

@@ -156,10 +156,10 @@ func (plan *Plan) review(ctx context.Context, o *Outcome) {
 // remains returns what is left after the change that has removed a host's hooks.
 func (plan *Plan) remains(ctx context.Context, h settings.Settings, removal *settings.Change) (left Remains) {
 	place := plan.Request.Place
-	if plugin, ok := h.Plugin(place); ok && h.Served(place) == "" {
+	if plugin, ok := h.Plugin(place); ok && h.ServedSubscriber(place) == "" {
 		left.Plugin = plugin
 	}
-	if removal.Nothing() {
+	if removal.IsEmpty() {
 		return left
 	}
 	contents, err := plan.deps.ReadDatabase(ctx, removal.Flags)
@@ -167,7 +167,7 @@ func (plan *Plan) remains(ctx context.Context, h settings.Settings, removal *set
 		left.Unknown = true
 		return left
 	}
-	for _, who := range removal.Whose {
+	for _, who := range removal.Subscribers {
 		for _, b := range contents.Bindings {
 			if b.Subscriber == who && inbox.MailboxOwner(b.Subscription) != who {
 				left.Bindings = append(left.Bindings, b)

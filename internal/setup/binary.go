@@ -17,7 +17,7 @@ func (d Deps) hookBinary() (string, error) {
 	if err != nil {
 		return "", &domain.Error{Code: domain.IO, Text: "the path of this program is not known", Err: err}
 	}
-	if err := lasting(self); err != nil {
+	if err := rejectCachedBinary(self); err != nil {
 		return "", err
 	}
 	name, suffix := "tundish", ""
@@ -38,16 +38,16 @@ func (d Deps) hookBinary() (string, error) {
 	}
 	for _, folder := range filepath.SplitList(d.Getenv("PATH")) {
 		path := filepath.Join(folder, name+suffix)
-		if there, err := os.Stat(path); err == nil && filepath.IsAbs(folder) && os.SameFile(info, there) && !versioned(path) {
+		if there, err := os.Stat(path); err == nil && filepath.IsAbs(folder) && os.SameFile(info, there) && !inVersionedFolder(path) {
 			return path, nil
 		}
 	}
-	return unversioned(self), nil
+	return stablePath(self), nil
 }
 
-// lasting returns an error for a program in the cache of uvx or npx, which is emptied
+// rejectCachedBinary returns an error for a program in the cache of uvx or npx, which is emptied
 // from time to time.
-func lasting(program string) error {
+func rejectCachedBinary(program string) error {
 	install := ""
 	for folder := range strings.SplitSeq(filepath.ToSlash(program), "/") {
 		switch {
@@ -66,20 +66,20 @@ func lasting(program string) error {
 	}
 }
 
-// versioned reports whether a version manager or a package manager has put a program into a
+// inVersionedFolder reports whether a version manager or a package manager has put a program into a
 // folder that the next upgrade replaces.
-func versioned(program string) bool {
+func inVersionedFolder(program string) bool {
 	return regexp.MustCompile(`/v?\d+\.\d+[^/]*/|^/nix/store/|/fnm_multishells/`).MatchString(filepath.ToSlash(program))
 }
 
-// unversioned returns a path of a program that outlives an upgrade, if there is one (SES-16):
+// stablePath returns a path of a program that outlives an upgrade, if there is one (SES-16):
 // a link to the current version, or else a shim, which is slower.
-func unversioned(program string) string {
+func stablePath(program string) string {
 	for _, link := range [][2]string{
 		{`/v?\d+\.\d+[^/]*/`, "/latest/"}, {`/v?\d+\.\d+[^/]*/`, "/current/"}, {`/Cellar/([^/]+)/[^/]+/`, "/opt/$1/"},
 	} {
 		path := regexp.MustCompile(link[0]).ReplaceAllString(filepath.ToSlash(program), link[1])
-		if !versioned(path) && SameFile(path, program) {
+		if !inVersionedFolder(path) && SameFile(path, program) {
 			return filepath.FromSlash(path)
 		}
 	}

@@ -14,7 +14,7 @@ func TestInitRefusesCaches(t *testing.T) {
 		"/usr/lib/node_modules/tundish-go-linux-x64/tundish":                "",
 		"/home/me/.local/share/uv/tools/tundish-go/bin/tundish":             "",
 	} {
-		err := lasting(program)
+		err := rejectCachedBinary(program)
 		if (err != nil) != (install != "") || err != nil && !strings.Contains(err.Error(), install) {
 			t.Errorf("%s: %v", program, err)
 		}

@@ -16,9 +16,9 @@ import (
 // AllowScriptEditor is the step without which osascript shows nothing on a new Mac, and still succeeds.
 const AllowScriptEditor = `run the line display notification "test" once in Script Editor, and allow its notifications`
 
-// desktopCommand returns the program that shows a notification on this desktop, and how the
+// notificationCommand returns the program that shows a notification on this desktop, and how the
 // configuration calls it. The program is empty if there is no desktop.
-func desktopCommand(getenv func(string) string) (program, script string) {
+func notificationCommand(getenv func(string) string) (program, script string) {
 	switch {
 	case runtime.GOOS == "darwin" && getenv("SSH_CONNECTION") == "":
 		return "osascript", `osascript -e "on run a" -e "display notification (item 1 of a)" -e "end run" "$TUNDISH_TEXT"`
@@ -41,7 +41,7 @@ type Notifications struct {
 // OfferNotifications returns nil if this machine has no desktop, or if the user's configuration has the key
 // notify, even without a value (NOTIFY-6).
 func OfferNotifications(deps Deps) *Notifications {
-	program, script := desktopCommand(deps.Getenv)
+	program, script := notificationCommand(deps.Getenv)
 	if _, err := exec.LookPath(program); err != nil {
 		return nil
 	}

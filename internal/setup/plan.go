@@ -106,7 +106,7 @@ func (plan *Plan) planRemoval(h settings.Settings) ([]*settings.Change, error) {
 	r := plan.Request
 	changes, err := h.PlanRemoval(r.Place)
 	for _, change := range changes {
-		others := slices.DeleteFunc(slices.Clone(change.Whose), func(who string) bool { return who == r.Role })
+		others := slices.DeleteFunc(slices.Clone(change.Subscribers), func(who string) bool { return who == r.Role })
 		if r.Role != "" && len(others) > 0 {
 			return nil, invalid("run "+h.InitLine(r.Place, others[0], nil, "--remove"), "the hook in %s is for %s, not for %s",
 				change.Path, strings.Join(others, " and "), r.Role)
@@ -149,7 +149,7 @@ func (plan *Plan) planHooks(p *HostPlan) error {
 	if recipe, _ := recipes.Find(r.Recipe); recipe.Misses != "" && r.ByBranch() && r.GitHub != settings.On {
 		p.note(recipe.Misses)
 	}
-	if versioned(binary) {
+	if inVersionedFolder(binary) {
 		p.note("an upgrade may remove " + binary + "; tundish doctor then says whether to run init again")
 	}
 	return plan.planAllow(p, binary)
@@ -213,13 +213,13 @@ func (plan *Plan) planAllow(p *HostPlan, binary string) (err error) {
 		return nil
 	case allow == settings.Off && h.Allowed(place):
 		p.note("what --allow added is taken back")
-		p.Changes, err = h.Disallow(place, p.Changes)
+		p.Changes, err = h.PlanDisallow(place, p.Changes)
 		return err
 	case allow != settings.On && h.AllowedElsewhere(place, in):
 		return invalid("add --allow to move those settings, or run init --remove first", "agents of %s are allowed to answer in another inbox", h.Title)
 	case allow != settings.On:
 		if !h.Allowed(place) && len(h.Obstacles(place, in, p.Role)) > 0 {
-			p.note("to let agents answer unattended, add --allow, which sets " + h.Allowance(place, in))
+			p.note("to let agents answer unattended, add --allow, which sets " + h.DescribeAllow(place, in))
 		}
 		return nil
 	}
@@ -235,7 +235,7 @@ func (plan *Plan) planAllow(p *HostPlan, binary string) (err error) {
 	if _, err := exec.LookPath("tundish"); err != nil {
 		p.note(NotOnPath + "; add " + filepath.Dir(binary) + " to it")
 	}
-	p.Changes, err = h.Allow(place, in, p.Changes)
+	p.Changes, err = h.PlanAllow(place, in, p.Changes)
 	return err
 }
 
@@ -254,14 +254,14 @@ func (plan *Plan) planInstructions(p *HostPlan) (err error) {
 	var changes []*settings.Change
 	switch {
 	case r.Remove, r.Instructions == settings.Off:
-		changes, err = p.Host.Uninstruct(r.Place)
+		changes, err = p.Host.PlanInstructionsRemoval(r.Place)
 	case r.Instructions == settings.On:
 		var note string
-		changes, note, err = p.Host.Instruct(r.Place, text)
+		changes, note, err = p.Host.PlanInstructions(r.Place, text)
 		p.note(note)
 	case outdated != "":
 		p.note("the instructions in " + outdated + " are outdated; to renew them, add --instructions")
-	case wakes && p.Host.CanInstruct(r.Place) && !p.Host.Instructed(r.Place):
+	case wakes && p.Host.CanInstruct(r.Place) && !p.Host.HasInstructions(r.Place):
 		p.note("to let agents act on mail without asking you, add --instructions")
 	}
 

@@ -37,6 +37,6 @@ func OpenQuestions(ctx context.Context, deps Deps, r Request) (open Questions, e
 		Wake:         isOpen(r.Wake, func(p *HostPlan) bool { return p.Host.CanWakeAt(r.Place) && !p.Before.Wakes }),
 		Allow:        isOpen(r.Allow, func(p *HostPlan) bool { return p.Host.CanAllow(r.Place) && !p.Host.Allowed(r.Place) }),
 		GitHub:       isOpen(r.GitHub, func(p *HostPlan) bool { return !watchesGitHub(p.Before) }) && HasGitHubLogin(ctx, deps.Getenv),
-		Instructions: isOpen(r.Instructions, func(p *HostPlan) bool { return p.Host.CanInstruct(r.Place) && !p.Host.Instructed(r.Place) }),
+		Instructions: isOpen(r.Instructions, func(p *HostPlan) bool { return p.Host.CanInstruct(r.Place) && !p.Host.HasInstructions(r.Place) }),
 	}, nil
 }

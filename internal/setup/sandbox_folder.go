@@ -27,15 +27,15 @@ func AgentInbox(db Database, place settings.Place, binary string) (in settings.I
 		return in, "the database is on a server"
 	}
 	folder := filepath.Dir(address.FullLabel(database))
-	if why := notOurs(folder, filepath.Base(database), reserved(place)); why != "" {
+	if why := whyNotOpenable(folder, filepath.Base(database), reservedPaths(place)); why != "" {
 		return in, folder + " is not opened: " + why + "; give the database a folder of its own"
 	}
 	in.Folder = folder
 	return in, ""
 }
 
-// reserved returns paths that no sandbox may get, even while they are empty or do not exist.
-func reserved(place settings.Place) []string {
+// reservedPaths returns paths that no sandbox may get, even while they are empty or do not exist.
+func reservedPaths(place settings.Place) []string {
 	configuration, _ := config.UnderHome("~/.config/tundish", home.Folder)
 	paths := append(filepath.SplitList(place.Getenv("PATH")), configuration, os.TempDir(), filepath.Join(place.Home, records.Root))
 	for _, h := range settings.All() {
@@ -44,8 +44,8 @@ func reserved(place settings.Place) []string {
 	return paths
 }
 
-// notOurs returns why a folder is more than the place of a database, or "".
-func notOurs(folder, database string, reserved []string) string {
+// whyNotOpenable returns why a folder is more than the place of a database, or "".
+func whyNotOpenable(folder, database string, reserved []string) string {
 	if strings.ContainsAny(folder, "*?[") {
 		return "a host would take its name for a pattern"
 	}
@@ -65,7 +65,7 @@ func notOurs(folder, database string, reserved []string) string {
 		case ok && beside.MatchString(suffix), sameStem && copies.MatchString(kind):
 		case name == "web.key", name == "metrics.token", name == ".DS_Store":
 		case strings.HasPrefix(name, "postgres") && strings.HasSuffix(name, "-wake"):
-		case placeholder(filepath.Join(folder, name)):
+		case isEmptyHiddenFolder(filepath.Join(folder, name)):
 		default:
 			return "it also holds " + name
 		}
@@ -78,9 +78,9 @@ func notOurs(folder, database string, reserved []string) string {
 	return ""
 }
 
-// placeholder reports whether a path is a hidden folder with nothing in it, such as the .git
+// isEmptyHiddenFolder reports whether a path is a hidden folder with nothing in it, such as the .git
 // that the sandbox of Codex puts into each folder that it opens.
-func placeholder(path string) bool {
+func isEmptyHiddenFolder(path string) bool {
 	entries, err := os.ReadDir(path)
 	return strings.HasPrefix(filepath.Base(path), ".") && err == nil && len(entries) == 0
 }

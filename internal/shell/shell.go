@@ -20,48 +20,48 @@ func SplitWithHome(home, line string) (words []string, compound bool) {
 		line = strings.TrimPrefix(line, callOperator)
 	}
 	var word strings.Builder
-	var quoting byte
-	begun := false
-	end := func() {
-		if begun {
+	var openQuote byte
+	inWord := false
+	endWord := func() {
+		if inWord {
 			words = append(words, word.String())
 		}
 		word.Reset()
-		begun = false
+		inWord = false
 	}
 	for i := 0; i < len(line); i++ {
 		c := line[i]
 		redirects := c == '&' && i > 0 && strings.IndexByte("<>", line[i-1]) >= 0 // as in 2>&1
-		compound = compound || quoting != '\'' && (c == '`' || strings.HasPrefix(line[i:], "$(")) ||
-			quoting == 0 && strings.IndexByte(";|&()\n", c) >= 0 && !redirects
-		switch n := homeLength(line[i:], begun); {
-		case n > 0 && home != "" && quoting != '\'':
+		compound = compound || openQuote != '\'' && (c == '`' || strings.HasPrefix(line[i:], "$(")) ||
+			openQuote == 0 && strings.IndexByte(";|&()\n", c) >= 0 && !redirects
+		switch n := homePrefixLength(line[i:], inWord); {
+		case n > 0 && home != "" && openQuote != '\'':
 			word.WriteString(home)
-			i, begun = i+n-1, true
-		case win.Is && quoting == '\'' && doubledQuote(line[i:]) != "":
+			i, inWord = i+n-1, true
+		case win.Is && openQuote == '\'' && doubledQuote(line[i:]) != "":
 			quote := doubledQuote(line[i:])
 			word.WriteString(quote)
 			i += 2*len(quote) - 1
-		case quoting != 0 && c == quoting:
-			quoting = 0
-		case quoting == 0 && (c == '"' || c == '\''):
-			quoting, begun = c, true
-		case quoting == 0 && strings.IndexByte(" \t\n", c) >= 0:
-			end()
+		case openQuote != 0 && c == openQuote:
+			openQuote = 0
+		case openQuote == 0 && (c == '"' || c == '\''):
+			openQuote, inWord = c, true
+		case openQuote == 0 && strings.IndexByte(" \t\n", c) >= 0:
+			endWord()
 		default:
-			if c == '\\' && quoting != '\'' && i+1 < len(line) && !win.Is {
+			if c == '\\' && openQuote != '\'' && i+1 < len(line) && !win.Is {
 				i++
 			}
 			word.WriteByte(line[i])
-			begun = true
+			inWord = true
 		}
 	}
-	end()
+	endWord()
 	return words, compound
 }
 
-// homeLength returns how many bytes at the start of text name the home folder.
-func homeLength(text string, inWord bool) int {
+// homePrefixLength returns how many bytes at the start of text name the home folder.
+func homePrefixLength(text string, inWord bool) int {
 	switch {
 	case strings.HasPrefix(text, "${HOME}"):
 		return len("${HOME}")
@@ -96,12 +96,12 @@ func Call(flags []string, words ...string) string {
 	for _, flag := range flags {
 		line = append(line, address.Shown(flag))
 	}
-	return Join(append(line, nameLast(words)...)...)
+	return Join(append(line, moveDashedOperands(words)...)...)
 }
 
-// nameLast moves the operands of a command behind -- if the first one is a name that begins with
+// moveDashedOperands moves the operands of a command behind -- if the first one is a name that begins with
 // a dash, such as the id of a chat. Callers put that name before all flags (IN-4).
-func nameLast(words []string) []string {
+func moveDashedOperands(words []string) []string {
 	for _, command := range []string{"delete", "list", "publish", "pull", "purge", "seek", "send", "subscribe", "unsubscribe", "outbox unpark"} {
 		at := strings.Count(command, " ") + 1
 		if len(words) <= at || strings.Join(words[:at], " ") != command || !strings.HasPrefix(words[at], "-") {
@@ -126,7 +126,7 @@ func Quote(word string) string {
 	case word != "" && strings.IndexFunc(word, func(r rune) bool { return !plain(r) }) < 0:
 		return word
 	case win.Is:
-		return windowsWord(word)
+		return quoteForWindows(word)
 	}
 	return "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
 }

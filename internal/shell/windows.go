@@ -8,8 +8,8 @@ import (
 // singleQuotes are what PowerShell takes for one.
 const singleQuotes = "'‘’‚‛"
 
-// windowsWord quotes a word for PowerShell, Git Bash and cmd alike, or else for PowerShell.
-func windowsWord(word string) string {
+// quoteForWindows quotes a word for PowerShell, Git Bash and cmd alike, or else for PowerShell.
+func quoteForWindows(word string) string {
 	if !strings.ContainsAny(word, "$`\"“”„") && !strings.Contains(word+`\`, `\\`) {
 		return `"` + word + `"`
 	}

@@ -85,7 +85,7 @@ reverts them.`,
 			return c.run(cmd.Context(), args)
 		},
 	}
-	c.define(cmd.Flags())
+	c.defineFlags(cmd.Flags())
 	cmd.Flags().BoolVar(&env.JSON, "json", false, "with --check: print the result as JSON")
 	return cmd
 }
@@ -103,7 +103,7 @@ func hostList() string {
 	return list.String()
 }
 
-func (c *initCall) define(flags *pflag.FlagSet) {
+func (c *initCall) defineFlags(flags *pflag.FlagSet) {
 	c.given = flags.Changed
 	flags.StringVar(&c.request.Role, "as", "", "the role `WHO` that sessions share, instead of individual names")
 	flags.BoolVar(&c.user, "user", false, "change the user's configuration (the default)")
@@ -124,8 +124,8 @@ func (c *initCall) define(flags *pflag.FlagSet) {
 	flags.BoolVar(&c.check, "check", false, "exit 0 if the hook is installed and would deliver; otherwise exit 1 and say why")
 }
 
-// verify returns an error for flags that cannot be combined.
-func (c *initCall) verify() error {
+// checkFlags returns an error for flags that cannot be combined.
+func (c *initCall) checkFlags() error {
 	for _, names := range [][]string{{"user", "project"}, {"print", "remove", "check"}, {"queue", "recipe", "no-subscribe"}, {"name", "no-subscribe"}} {
 		if given := slices.DeleteFunc(names, func(name string) bool { return !c.given(name) }); len(given) > 1 {
 			return cli.Usage("give one of them", "--%s and --%s were both given", given[0], given[1])

@@ -18,7 +18,7 @@ func (c *initCall) preview(plan *setup.Plan) error {
 			if change.Quiet {
 				continue
 			}
-			if err := printPlan(c.env, change); err != nil {
+			if err := previewChange(c.env, change); err != nil {
 				return err
 			}
 			c.noteShared(change)
@@ -33,14 +33,14 @@ func (c *initCall) preview(plan *setup.Plan) error {
 	return nil
 }
 
-// printPlan prints the new file to standard output, and the difference to standard error.
+// previewChange prints the new file to standard output, and the difference to standard error.
 // On a terminal it prints only the difference.
-func printPlan(env *cli.Env, change *settings.Change) error {
+func previewChange(env *cli.Env, change *settings.Change) error {
 	screen := cli.IsTerminal(env.Stdout)
 	switch {
 	case !screen:
 		env.Print("%s", change.Text())
-	case !change.Nothing():
+	case !change.IsEmpty():
 		env.Print("%s would change:\n%s", change.Path, change.Diff())
 	}
 	if err := env.Flush(); err != nil {
@@ -49,18 +49,18 @@ func printPlan(env *cli.Env, change *settings.Change) error {
 	if !screen {
 		_, _ = io.WriteString(env.Stderr, cli.EscapeForTerminal(env.Stderr, change.Diff()))
 	}
-	if change.Nothing() {
+	if change.IsEmpty() {
 		env.Note("%s is like that already", change.Path)
 	}
-	for _, line := range effects(change) {
+	for _, line := range sideEffects(change) {
 		env.Note("%s", line)
 	}
 	return nil
 }
 
-// effects returns what a change does besides its difference: new permissions, and the
+// sideEffects returns what a change does besides its difference: new permissions, and the
 // loss of edits by hand.
-func effects(change *settings.Change) (lines []string) {
+func sideEffects(change *settings.Change) (lines []string) {
 	if mode, changes := change.Mode(); changes {
 		line := fmt.Sprintf("the permissions of %s become %o", change.Path, mode)
 		if change.Private != "" {
@@ -68,15 +68,15 @@ func effects(change *settings.Change) (lines []string) {
 		}
 		lines = append(lines, line)
 	}
-	if change.Edited != "" {
-		lines = append(lines, fmt.Sprintf("%s was changed by hand, which this takes back; a copy of it as it is will be in %s", change.Path, change.Edited))
+	if change.EditedCopy != "" {
+		lines = append(lines, fmt.Sprintf("%s was changed by hand, which this takes back; a copy of it as it is will be in %s", change.Path, change.EditedCopy))
 	}
 	return lines
 }
 
 // noteShared prints a note if a file in a repository gets paths of this machine.
 func (c *initCall) noteShared(change *settings.Change) {
-	if !c.project || c.request.Remove || change.Nothing() || change.Quiet || change.Removes {
+	if !c.project || c.request.Remove || change.IsEmpty() || change.Quiet || change.Removes {
 		return
 	}
 	if _, err := os.Stat(filepath.Join(c.request.Place.Folder, ".git")); err == nil {
@@ -86,11 +86,11 @@ func (c *initCall) noteShared(change *settings.Change) {
 
 // confirmChange prints a change, and asks for confirmation on a terminal.
 func confirmChange(env *cli.Env, change *settings.Change, yes bool) error {
-	if change.Nothing() || change.Quiet {
+	if change.IsEmpty() || change.Quiet {
 		return nil
 	}
 	env.Print("%s", change.Diff())
-	for _, line := range effects(change) {
+	for _, line := range sideEffects(change) {
 		env.Print("%s\n", line)
 	}
 	if err := env.Flush(); err != nil { // before the question
@@ -99,39 +99,39 @@ func confirmChange(env *cli.Env, change *settings.Change, yes bool) error {
 	return env.Confirm(yes, "Change %s?", change.Path)
 }
 
-// tellChange prints what happened to a file.
-func (c *initCall) tellChange(change *settings.Change) {
+// printChange prints what happened to a file.
+func (c *initCall) printChange(change *settings.Change) {
 	switch {
 	case change.Quiet && !c.request.Remove:
 	case c.request.Remove, change.Undoes, change.Removes:
-		tellRemoved(c.env, change)
-	case change.Nothing():
+		printRemoved(c.env, change)
+	case change.IsEmpty():
 		c.env.Print("the hook is in place already: %s\n", change.Path)
 	default:
-		if change.Was != "" {
-			c.env.Print("the hook was for %s before\n", change.Was)
+		if change.EarlierSubscriber != "" {
+			c.env.Print("the hook was for %s before\n", change.EarlierSubscriber)
 		}
 		c.env.Print("wrote %s\n", change.Path)
 		if change.Backup != "" {
 			c.env.Print("the file as it was: %s\n", change.Backup)
 		}
 	}
-	if change.Edited != "" {
-		c.env.Print("the file with the changes by hand: %s\n", change.Edited)
+	if change.EditedCopy != "" {
+		c.env.Print("the file with the changes by hand: %s\n", change.EditedCopy)
 	}
 }
 
-// tellRemoved prints what was taken out of a file.
-func tellRemoved(env *cli.Env, change *settings.Change) {
+// printRemoved prints what was taken out of a file.
+func printRemoved(env *cli.Env, change *settings.Change) {
 	switch {
-	case change.Nothing(), change.Quiet:
-	case change.Removes && change.Edited != "":
+	case change.IsEmpty(), change.Quiet:
+	case change.Removes && change.EditedCopy != "":
 		env.Print("removed %s\n", change.Path)
 	case change.Removes:
 		env.Print("removed %s, which held nothing else\n", change.Path)
 	case change.Backup != "":
 		env.Print("%s is as it was before, to the byte; %s is gone\n", change.Path, change.Backup)
-	case change.Whose == nil:
+	case change.Subscribers == nil:
 		env.Print("took the settings of tundish out of %s\n", change.Path)
 	default:
 		env.Print("took the hook out of %s\n", change.Path)
@@ -139,7 +139,7 @@ func tellRemoved(env *cli.Env, change *settings.Change) {
 	for _, note := range change.Notes {
 		env.Print("%s\n", note)
 	}
-	if change.Stays != "" && !change.Nothing() {
-		env.Print("it was edited since, so that the copy of the file as it was before stays: %s\n", change.Stays)
+	if change.KeptBackup != "" && !change.IsEmpty() {
+		env.Print("it was edited since, so that the copy of the file as it was before stays: %s\n", change.KeptBackup)
 	}
 }

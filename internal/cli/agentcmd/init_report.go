@@ -30,16 +30,16 @@ func (c *initCall) printReport(ctx context.Context, report setup.Report) {
 		switch usable := len(o.VersionProblems) == 0; {
 		case !o.Complete:
 		case c.request.Remove:
-			c.reportRemoval(o)
+			c.printRemains(o)
 		case c.request.NamesSessions():
-			c.sumUp(o)
+			c.printFileSummary(o)
 			if usable {
-				c.review(o)
+				c.printHostNotes(o)
 			}
 		default:
-			c.reportRole(ctx, o)
+			c.printRole(ctx, o)
 			if usable {
-				c.tellNext(o)
+				c.printNextSteps(o)
 			}
 		}
 	}
@@ -57,33 +57,33 @@ func (c *initCall) printChanges(o *setup.Outcome) {
 	}
 	for _, change := range o.Applied {
 		if detailed {
-			c.tellChange(change)
+			c.printChange(change)
 		}
 		c.noteShared(change)
 	}
 }
 
-// tellGitHub says what --github does, and what it still needs (WATCH-1).
-func tellGitHub(ctx context.Context, env *cli.Env) {
+// printGitHub says what --github does, and what it still needs (WATCH-1).
+func printGitHub(ctx context.Context, env *cli.Env) {
 	env.Print("each session hears of builds and reviews on its branch; %s\n", setup.GitHubCost)
 	if !setup.HasGitHubLogin(ctx, env.Getenv) {
 		env.Print("  to do: run gh auth login, or set GH_TOKEN (no login for GitHub was found)\n")
 	}
 }
 
-// sumUp prints which files of a host were changed.
-func (c *initCall) sumUp(o *setup.Outcome) {
+// printFileSummary prints which files of a host were changed.
+func (c *initCall) printFileSummary(o *setup.Outcome) {
 	var wrote, removed []string
 	for _, change := range o.Changes {
 		switch path := strings.Replace(change.Path, c.request.Place.Home+"/", "~/", 1); {
-		case change.Nothing(), change.Quiet:
+		case change.IsEmpty(), change.Quiet:
 		case change.Removes:
 			removed = append(removed, path)
 		default:
 			wrote = append(wrote, path)
 		}
-		if change.Edited != "" {
-			o.Notes = append(o.Notes, "your edits of what init wrote into "+filepath.Base(change.Path)+" are taken back; a copy is in "+change.Edited)
+		if change.EditedCopy != "" {
+			o.Notes = append(o.Notes, "your edits of what init wrote into "+filepath.Base(change.Path)+" are taken back; a copy is in "+change.EditedCopy)
 		}
 	}
 	if wrote != nil {
@@ -96,8 +96,8 @@ func (c *initCall) sumUp(o *setup.Outcome) {
 	}
 }
 
-// review prints how hooks that name sessions work, and what still keeps them from running.
-func (c *initCall) review(o *setup.Outcome) {
+// printHostNotes prints how hooks that name sessions work, and what still keeps them from running.
+func (c *initCall) printHostNotes(o *setup.Outcome) {
 	if o.After.Wakes {
 		o.Notes = slices.Insert(o.Notes, 0, "mail wakes idle sessions"+o.Host.WakesFrom()+"; "+setup.WakeCost)
 	} else if o.Host.CanWakeAt(c.request.Place) {
@@ -122,11 +122,11 @@ func (c *initCall) review(o *setup.Outcome) {
 	}
 }
 
-// tellSessions prints what holds for all hosts, and a command to try with the first.
-func (c *initCall) tellSessions(ctx context.Context, first *setup.HostPlan) {
+// printClosing prints what holds for all hosts, and a command to try with the first.
+func (c *initCall) printClosing(ctx context.Context, first *setup.HostPlan) {
 	c.env.Print("\neach session is named after its folder and its host; tundish agents lists them\n")
 	if c.request.GitHub == settings.On || c.request.Recipe == recipes.Watch {
-		tellGitHub(ctx, c.env)
+		printGitHub(ctx, c.env)
 	}
 	if c.request.ByBranch() && c.request.Recipe != recipes.Watch {
 		c.env.Print("%s: an event goes to the session on its branch; to receive events, see tundish docs how-to-webhooks\n", c.request.Recipe)
@@ -136,9 +136,9 @@ func (c *initCall) tellSessions(ctx context.Context, first *setup.HostPlan) {
 	c.env.Print("to see it work: %s && %s\n", c.env.CommandLine("send", first.Host.Name, "hello"), first.Host.Start)
 }
 
-// reportRole prints what the hook of a role does.
-func (c *initCall) reportRole(ctx context.Context, o *setup.Outcome) {
-	if !o.Host.Proven && !o.Changes[0].Nothing() {
+// printRole prints what the hook of a role does.
+func (c *initCall) printRole(ctx context.Context, o *setup.Outcome) {
+	if !o.Host.Proven && !o.Changes[0].IsEmpty() {
 		c.env.Print("not proven: this follows the documentation of %s and was never seen to run\n", o.Host.Title)
 	}
 	if o.Wakes {
@@ -159,12 +159,12 @@ func (c *initCall) reportRole(ctx context.Context, o *setup.Outcome) {
 		c.env.Print("%s\n", note)
 	}
 	if c.request.GitHub == settings.On {
-		tellGitHub(ctx, c.env)
+		printGitHub(ctx, c.env)
 	}
 }
 
-// tellNext prints what the user must still do, and how to see the role's first mail.
-func (c *initCall) tellNext(o *setup.Outcome) {
+// printNextSteps prints what the user must still do, and how to see the role's first mail.
+func (c *initCall) printNextSteps(o *setup.Outcome) {
 	more := c.env.GlobalFlags()
 	if slices.ContainsFunc(more, func(flag string) bool { return address.Shown(flag) != flag }) {
 		c.env.Note("the agent's mail has commands with USER in place of the role; so that the agent can run them, name the database in the configuration, not with --db")
@@ -183,10 +183,10 @@ func (c *initCall) tellNext(o *setup.Outcome) {
 	c.env.Print("to see it work: %s%s && %s\n", sample, shell.Call(more, words...), o.Host.Start)
 }
 
-// reportRemoval prints what is left after a removal: subscriptions, and the plugin.
-func (c *initCall) reportRemoval(o *setup.Outcome) {
+// printRemains prints what is left after a removal: subscriptions, and the plugin.
+func (c *initCall) printRemains(o *setup.Outcome) {
 	removal, left := o.Changes[0], o.Remains
-	if removal.Nothing() {
+	if removal.IsEmpty() {
 		c.env.Print("no hook of tundish in %s\n", removal.Path)
 	}
 	if left.Unknown {

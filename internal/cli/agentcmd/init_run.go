@@ -16,7 +16,7 @@ import (
 
 // run plans the changes for all hosts, and then confirms, applies and reports them.
 func (c *initCall) run(ctx context.Context, args []string) error {
-	if err := c.verify(); err != nil {
+	if err := c.checkFlags(); err != nil {
 		return err
 	}
 	if err := c.completeRequest(args); err != nil {
@@ -54,7 +54,7 @@ func (c *initCall) run(ctx context.Context, args []string) error {
 		return err
 	}
 	if c.request.NamesSessions() {
-		c.tellSessions(ctx, plan.Hosts[0])
+		c.printClosing(ctx, plan.Hosts[0])
 	}
 	return c.offerNotifications()
 }

@@ -73,10 +73,10 @@ func Run(ctx context.Context, deps Deps, options Options) (Result, error) {
 	}
 
 	d := &diagnosis{deps: deps, options: options, findings: []Finding{}}
-	d.inbox(ctx)
-	d.sessions()
-	d.poller()
-	d.notifications(ctx)
+	d.checkInbox(ctx)
+	d.checkSessions()
+	d.checkPoller()
+	d.checkNotifications(ctx)
 	if err := d.checkHosts(ctx, hosts); err != nil {
 		return Result{}, err
 	}
@@ -90,12 +90,12 @@ type diagnosis struct {
 	options  Options
 	findings []Finding
 
-	path      string // the database's path or address; empty if the configuration is invalid
-	bindings  []app.BindingStatus
-	known     bool     // the database could be read, so bindings is complete
-	agentName string   // of the session in whose shell doctor runs; empty for none
-	roles     []string // as in Result
-	stuck     []string // the sessions that mail cannot wake
+	path         string // the database's path or address; empty if the configuration is invalid
+	bindings     []app.BindingStatus
+	bindingsRead bool     // the database could be read, so bindings is complete
+	agentName    string   // of the session in whose shell doctor runs; empty for none
+	roles        []string // as in Result
+	stuck        []string // the sessions that mail cannot wake
 }
 
 // commandLine returns a call of tundish for the same database, for a remedy.
@@ -117,9 +117,9 @@ func (d *diagnosis) good(about, what string) { d.add(about, settings.Good, what,
 
 func (d *diagnosis) bad(about, what, remedy string) { d.add(about, settings.Bad, what, remedy) }
 
-// allGood adds a good finding, unless one about the same was added after the first since
+// goodIfNoneSince adds a good finding, unless one about the same was added after the first since
 // findings.
-func (d *diagnosis) allGood(since int, about, what string) {
+func (d *diagnosis) goodIfNoneSince(since int, about, what string) {
 	for _, f := range d.findings[since:] {
 		if f.About == about {
 			return
@@ -128,8 +128,8 @@ func (d *diagnosis) allGood(since int, about, what string) {
 	d.good(about, what)
 }
 
-// inbox checks the configuration, the database and the mail.
-func (d *diagnosis) inbox(ctx context.Context) {
+// checkInbox checks the configuration, the database and the mail.
+func (d *diagnosis) checkInbox(ctx context.Context) {
 	configuration, path, err := d.deps.Database.Configuration()
 	if err == nil {
 		err = routes.CheckConfig(configuration.Outbox)
@@ -147,48 +147,48 @@ func (d *diagnosis) inbox(ctx context.Context) {
 	ctx = context.WithValue(ctx, trouble.HandlerKey{}, func(w trouble.Warning) { warnings = append(warnings, w) })
 	since := len(d.findings)
 	err = d.deps.Database.WithStore(ctx, path, nil, func(store service.Store) error {
-		return d.store(ctx, store, configuration)
+		return d.checkStore(ctx, store, configuration)
 	})
-	d.warned(warnings)
+	d.addStoreWarnings(warnings)
 	if err != nil {
-		d.failed(err)
+		d.addStoreError(err)
 		return
 	}
-	if !d.known || address.Is(path) {
+	if !d.bindingsRead || address.Is(path) {
 		return
 	}
 	if runtime.GOOS != "windows" { // nothing checks the rights there
-		d.allGood(since, "permissions", "only its owner, or the group that shares it, can use the database")
+		d.goodIfNoneSince(since, "permissions", "only its owner, or the group that shares it, can use the database")
 	}
-	d.allGood(since, "file system", "the file system is suitable")
+	d.goodIfNoneSince(since, "file system", "the file system is suitable")
 }
 
-// store checks an open database.
-func (d *diagnosis) store(ctx context.Context, store service.Store, configuration config.Config) error {
+// checkStore checks an open database.
+func (d *diagnosis) checkStore(ctx context.Context, store service.Store, configuration config.Config) error {
 	in, err := d.deps.Database.Inbox(store, configuration)
 	if err != nil {
 		return err
 	}
 	if server, ok := store.(serverStore); ok {
-		if !d.server(ctx, server) {
+		if !d.checkServer(ctx, server) {
 			return nil
 		}
 		if d.options.Restored {
-			if err := d.restored(ctx, server, in); err != nil {
+			if err := d.prepareAfterRestore(ctx, server, in); err != nil {
 				return err
 			}
 		}
 	}
-	if !d.database(ctx, store, in) {
+	if !d.checkDatabase(ctx, store, in) {
 		return nil
 	}
-	d.locks(ctx, store)
+	d.checkWriteLock(ctx, store)
 	if d.bindings, err = in.Status(ctx); err != nil {
 		return err
 	}
-	d.known = true
-	if err := d.clock(ctx, in); err != nil {
+	d.bindingsRead = true
+	if err := d.checkClock(ctx, in); err != nil {
 		return err
 	}
-	return d.mail(ctx, in, configuration.Retention)
+	return d.checkMail(ctx, in, configuration.Retention)
 }

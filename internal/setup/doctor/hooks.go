@@ -56,7 +56,7 @@ func checkHooksOf(ctx context.Context, deps setup.Deps, r setup.Request, h setti
 	switch { // only the flag makes it a fault to have instructions, or to lack them
 	case r.Instructions == settings.On:
 		report.Add(checkInstructions(deps, h, r.Place, report, settings.Bad)...)
-	case r.Instructions == settings.Off && h.Instructed(r.Place):
+	case r.Instructions == settings.Off && h.HasInstructions(r.Place):
 		remedy := "run " + h.InitLine(r.Place, report.Role(), report.Flags, "--instructions=false")
 		report.Add(settings.Finding{State: settings.Bad, What: "your instructions still let agents act on mail", Remedy: remedy})
 	default:

@@ -33,7 +33,7 @@ func (d *diagnosis) checkHosts(ctx context.Context, hosts []settings.Settings) e
 		}
 	}
 	if anyHooked {
-		d.recordable()
+		d.checkRecordsWritable()
 	} else if d.options.Host == "" && !d.options.Restored { // an administrator's machine needs no hook
 		d.bad("hooks", "no host has a hook of tundish, in your configuration or in this project's",
 			"for example, run "+initLine(ctx, d.deps.Deps, hosts[0], settings.Place{}, ""))
@@ -101,7 +101,7 @@ func (d *diagnosis) addHookReport(ctx context.Context, hook settings.Report) {
 	if mismatch != "" {
 		d.add(hook.Host, settings.Note, mismatch, "to look there: "+shell.Call(hook.Flags, "doctor", hook.Host))
 	}
-	failureReported := d.path != "" && !d.known
+	failureReported := d.path != "" && !d.bindingsRead
 	if !failureReported || mismatch != "" {
 		d.addAll(hook.Host, checkSubscriber(ctx, d.deps.Deps, hook))
 	}

@@ -20,8 +20,8 @@ import (
 	"github.com/tundish-go/tundish/internal/shell"
 )
 
-// mail checks all subscriptions and their subscribers.
-func (d *diagnosis) mail(ctx context.Context, in *app.Inbox, limits func(queue string) inbox.Retention) error {
+// checkMail checks all subscriptions and their subscribers.
+func (d *diagnosis) checkMail(ctx context.Context, in *app.Inbox, limits func(queue string) inbox.Retention) error {
 	since := len(d.findings)
 	all, err := in.FilteredOverview(ctx)
 	if err != nil {
@@ -36,37 +36,37 @@ func (d *diagnosis) mail(ctx context.Context, in *app.Inbox, limits func(queue s
 			deserted = append(deserted, sub.Subscription)
 		}
 		for _, lag := range sub.Subscribers {
-			d.reader(sub, lag, limits(sub.Queue).MaxItems)
+			d.checkBacklog(sub, lag, limits(sub.Queue).MaxItems)
 			if sub.Share == inbox.One { // the same for all of them
 				break
 			}
 		}
-		d.recipe(sub)
+		d.checkRecipeVersion(sub)
 	}
-	d.deserted(deserted)
+	d.addDeserted(deserted)
 	status := service.StatusOf(all, nil, service.Holds(ctx, d.deps.Database.Sessions(), all, d.deps.Now().Local())...)
 	for _, need := range append(status.Needs, status.Waiting...) {
-		d.need(need)
+		d.addStatusFinding(need)
 		if need.About == service.WakeNeed && need.Weight == service.Wrong {
 			d.stuck = append(d.stuck, need.Agent)
 		}
 	}
-	d.allGood(since, "subscribers", "no subscriber is far behind")
+	d.goodIfNoneSince(since, "subscribers", "no subscriber is far behind")
 	for _, b := range d.bindings {
 		if b.Counts.Dropped > 0 {
 			d.bad("dropped", fmt.Sprintf("retention removed %s that %s had not got from %s", humanize.Count(b.Counts.Dropped, "item"), b.Subscriber, b.Subscription),
 				"pull more often, or raise max_items and max_age of the queue "+domain.Escape(b.Queue))
 		}
-		d.expressions(ctx, in, b)
+		d.checkExpressions(ctx, in, b)
 	}
-	d.allGood(since, "parked", "no items are parked")
-	d.allGood(since, "dropped", "no unread item was lost")
-	d.allGood(since, "expressions", "filters and templates work, and are quick")
-	return d.heldLimits(ctx, in, limits)
+	d.goodIfNoneSince(since, "parked", "no items are parked")
+	d.goodIfNoneSince(since, "dropped", "no unread item was lost")
+	d.goodIfNoneSince(since, "expressions", "filters and templates work, and are quick")
+	return d.checkRememberedLimits(ctx, in, limits)
 }
 
-// heldLimits names the owners whose limits differ from those of this configuration (RET-5).
-func (d *diagnosis) heldLimits(ctx context.Context, in *app.Inbox, limits func(queue string) inbox.Retention) error {
+// checkRememberedLimits names the owners whose limits differ from those of this configuration (RET-5).
+func (d *diagnosis) checkRememberedLimits(ctx context.Context, in *app.Inbox, limits func(queue string) inbox.Retention) error {
 	held, err := in.HeldLimits(ctx)
 	held = slices.DeleteFunc(held, func(l app.QueueLimit) bool { return l.Retention() == limits(l.Queue) })
 	for _, l := range slices.CompactFunc(held, func(a, b app.QueueLimit) bool { return a.Queue == b.Queue }) {
@@ -76,9 +76,9 @@ func (d *diagnosis) heldLimits(ctx context.Context, in *app.Inbox, limits func(q
 	return err
 }
 
-// deserted reports subscriptions without subscribers. It names the first and counts the
+// addDeserted reports subscriptions without subscribers. It names the first and counts the
 // others.
-func (d *diagnosis) deserted(subscriptions []string) {
+func (d *diagnosis) addDeserted(subscriptions []string) {
 	if len(subscriptions) == 0 {
 		return
 	}
@@ -89,15 +89,15 @@ func (d *diagnosis) deserted(subscriptions []string) {
 	d.add("subscribers", settings.Unknown, what, "if nobody will, run "+d.commandLine("delete", subscriptions[0]))
 }
 
-// need reports a finding that status has too.
-func (d *diagnosis) need(n service.Need) {
+// addStatusFinding reports a finding that status has too.
+func (d *diagnosis) addStatusFinding(n service.Need) {
 	switch n.About {
 	case "": // expressions says more
 	case service.ParkedNeed:
-		d.parked(n.Sub)
+		d.addParked(n.Sub)
 	case service.LateNeed:
 		d.bad(n.About, fmt.Sprintf("%s has left %s of %s unread, the oldest for %s",
-			n.Agent, humanize.Count(n.Lag.Unread, "item"), n.Sub.Subscription, humanize.Span(n.Lag.Age)), d.letPull(n.Sub, n.Agent))
+			n.Agent, humanize.Count(n.Lag.Unread, "item"), n.Sub.Subscription, humanize.Span(n.Lag.Age)), d.backlogRemedy(n.Sub, n.Agent))
 	default:
 		state := settings.Note
 		if n.Weight == service.Wrong {
@@ -107,31 +107,31 @@ func (d *diagnosis) need(n service.Need) {
 	}
 }
 
-func (d *diagnosis) letPull(sub app.SubscriptionStatus, subscriber string) string {
+func (d *diagnosis) backlogRemedy(sub app.SubscriptionStatus, subscriber string) string {
 	if inbox.MailboxOwner(sub.Queue) == subscriber { // without it, messages would be lost
 		return "let it pull; to look at them, run " + d.commandLine("pull", sub.Subscription, "--as", subscriber, "--peek")
 	}
 	return "let it pull, or run " + d.commandLine("unsubscribe", sub.Subscription, "--as", subscriber)
 }
 
-// reader reports a subscriber whose unread items keep retention from limiting the queue.
-func (d *diagnosis) reader(sub app.SubscriptionStatus, lag app.Lag, most int64) {
+// checkBacklog reports a subscriber whose unread items keep retention from limiting the queue.
+func (d *diagnosis) checkBacklog(sub app.SubscriptionStatus, lag app.Lag, most int64) {
 	if lag.NextAt != inbox.Suspended && most > 0 && lag.Unread+lag.Rejected > most {
 		d.bad("subscribers", fmt.Sprintf("%s has left %s of %s unread, so that retention cannot cut %s to %d",
-			lag.Subscriber, humanize.Count(lag.Unread+lag.Rejected, "item"), sub.Subscription, domain.Escape(sub.Queue), most), d.letPull(sub, lag.Subscriber))
+			lag.Subscriber, humanize.Count(lag.Unread+lag.Rejected, "item"), sub.Subscription, domain.Escape(sub.Queue), most), d.backlogRemedy(sub, lag.Subscriber))
 	}
 }
 
-// recipe reports a subscription that has the unchanged recipe of an earlier release (REC-6).
-func (d *diagnosis) recipe(sub app.SubscriptionStatus) {
+// checkRecipeVersion reports a subscription that has the unchanged recipe of an earlier release (REC-6).
+func (d *diagnosis) checkRecipeVersion(sub app.SubscriptionStatus) {
 	if renewed, name := recipes.Renew(sub.Rules); renewed != sub.Rules && len(sub.Subscribers) > 0 {
 		d.add("recipes", settings.Note, sub.Subscription+" has the recipe "+name+" of an earlier release",
 			"run "+d.commandLine("subscribe", sub.Subscription, "--as", sub.Subscribers[0].Subscriber, "--renew"))
 	}
 }
 
-// parked reports dead letters, and the commands that help.
-func (d *diagnosis) parked(sub app.SubscriptionStatus) {
+// addParked reports dead letters, and the commands that help.
+func (d *diagnosis) addParked(sub app.SubscriptionStatus) {
 	const most = 5
 	var ids []string
 	for _, lease := range sub.ParkedItems[:min(most, len(sub.ParkedItems))] {
@@ -151,9 +151,9 @@ func (d *diagnosis) parked(sub app.SubscriptionStatus) {
 	d.bad("parked", what, remedy)
 }
 
-// expressions checks whether the rules of a subscription work, and how long a pull takes.
+// checkExpressions checks whether the rules of a subscription work, and how long a pull takes.
 // It marks nothing as delivered.
-func (d *diagnosis) expressions(ctx context.Context, in *app.Inbox, b app.BindingStatus) {
+func (d *diagnosis) checkExpressions(ctx context.Context, in *app.Inbox, b app.BindingStatus) {
 	change := "to see its rules: " + d.commandLine("subscribe", b.Subscription, "--as", b.Subscriber) +
 		"; to change them, add --queue " + shell.Quote(b.Queue) + " and all rules that you want to keep"
 	switch {

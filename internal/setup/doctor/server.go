@@ -14,12 +14,12 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// server looks at the server that has the database, and reports whether the database can be
+// checkServer looks at the server that has the database, and reports whether the database can be
 // looked at too (SRV-2).
-func (d *diagnosis) server(ctx context.Context, server serverStore) bool {
+func (d *diagnosis) checkServer(ctx context.Context, server serverStore) bool {
 	s, err := server.Inspect(ctx)
 	if err != nil {
-		d.failed(err)
+		d.addStoreError(err)
 		return false
 	}
 	d.roles = s.Roles
@@ -33,11 +33,11 @@ func (d *diagnosis) server(ctx context.Context, server serverStore) bool {
 	if ahead := s.Ahead.Round(time.Second); ahead.Abs() > slack {
 		d.add("clock", settings.Note, fmt.Sprintf("this machine's clock differs from the server's by %s; tundish uses the server's", ahead.Abs()), "set this machine's clock")
 	}
-	d.snapshots(s)
-	d.tables(s.Tables)
+	d.checkOldTransactions(s)
+	d.checkDeadRows(s.Tables)
 	switch there, err := server.Exists(ctx); {
 	case err != nil:
-		d.failed(err)
+		d.addStoreError(err)
 		return false
 	case !there && !s.Usable:
 		d.bad("database", "there is no database at "+address.Label(d.path)+" yet, and the role may not create it",
@@ -51,8 +51,8 @@ func (d *diagnosis) server(ctx context.Context, server serverStore) bool {
 	return true
 }
 
-// snapshots looks for transactions that keep the server from removing dead rows.
-func (d *diagnosis) snapshots(s storage.Server) {
+// checkOldTransactions looks for transactions that keep the server from removing dead rows.
+func (d *diagnosis) checkOldTransactions(s storage.Server) {
 	switch {
 	case s.Readers > 0:
 		d.bad("vacuum", fmt.Sprintf("the server cannot remove dead rows because of %s of other programs, the oldest for %s", humanize.Count(s.Readers, "transaction"), s.Oldest),
@@ -64,8 +64,8 @@ func (d *diagnosis) snapshots(s storage.Server) {
 	}
 }
 
-// tables names tables that are mostly dead rows: every pull reads past them.
-func (d *diagnosis) tables(all []storage.Table) {
+// checkDeadRows names tables that are mostly dead rows: every pull reads past them.
+func (d *diagnosis) checkDeadRows(all []storage.Table) {
 	const many = 10_000 // autovacuum begins far below
 	var total int64
 	since := len(d.findings)
@@ -75,11 +75,11 @@ func (d *diagnosis) tables(all []storage.Table) {
 			d.bad("size", fmt.Sprintf("the table %s has %d dead rows and %d others, in %d MiB", t.Name, t.Dead, t.Rows, t.Bytes>>20), "see whether autovacuum runs, and run VACUUM there")
 		}
 	}
-	d.allGood(since, "size", fmt.Sprintf("%d MiB, without many dead rows", total>>20))
+	d.goodIfNoneSince(since, "size", fmt.Sprintf("%d MiB, without many dead rows", total>>20))
 }
 
-// restored makes the database usable after somebody has restored it (SRV-2).
-func (d *diagnosis) restored(ctx context.Context, server serverStore, in *app.Inbox) error {
+// prepareAfterRestore makes the database usable after somebody has restored it (SRV-2).
+func (d *diagnosis) prepareAfterRestore(ctx context.Context, server serverStore, in *app.Inbox) error {
 	now, err := in.Now(ctx)
 	if err != nil {
 		return err

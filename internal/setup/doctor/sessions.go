@@ -16,9 +16,9 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/settings"
 )
 
-// sessions reports which sessions wait for mail, and how often each was woken today
+// checkSessions reports which sessions wait for mail, and how often each was woken today
 // (WAKE-6). It leaves out those that have ended, and those whose fault was reported.
-func (d *diagnosis) sessions() {
+func (d *diagnosis) checkSessions() {
 	found, err := d.deps.Database.Sessions().Records.Wakeables()
 	if err != nil {
 		d.bad("wake", err.Error(), "")
@@ -42,15 +42,15 @@ func (d *diagnosis) sessions() {
 	}
 }
 
-// recordable tries what a hook needs besides the database. A sandbox may not write there (SES-18).
-func (d *diagnosis) recordable() {
+// checkRecordsWritable tries what a hook needs besides the database. A sandbox may not write there (SES-18).
+func (d *diagnosis) checkRecordsWritable() {
 	if err := d.deps.Database.Sessions().Records.Writable(); err != nil && len(host.Enclosing(d.deps.Getenv)) == 0 {
 		d.bad("sessions", "hooks cannot name or wake sessions: "+err.Error(), "")
 	}
 }
 
-// poller reports whether tundish watch runs for the sessions that need it (WATCH-1).
-func (d *diagnosis) poller() {
+// checkPoller reports whether tundish watch runs for the sessions that need it (WATCH-1).
+func (d *diagnosis) checkPoller() {
 	sessions := d.deps.Database.Sessions()
 	switch why := sessions.PollerError(); {
 	case len(sessions.Upstreams()) == 0:
@@ -63,8 +63,8 @@ func (d *diagnosis) poller() {
 	}
 }
 
-// notifications tries the notification command (NOTIFY-5).
-func (d *diagnosis) notifications(ctx context.Context) {
+// checkNotifications tries the notification command (NOTIFY-5).
+func (d *diagnosis) checkNotifications(ctx context.Context) {
 	const about, guide = "notify", `see "Get notified" in tundish docs how-to-web`
 	given, _, broken := d.deps.Database.Configuration()
 	wanted, err := d.deps.Database.NotifySettings()

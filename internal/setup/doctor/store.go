@@ -20,9 +20,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// database checks the file and its content. It returns false if there is nothing more to
+// checkDatabase checks the file and its content. It returns false if there is nothing more to
 // check.
-func (d *diagnosis) database(ctx context.Context, store service.Store, in *app.Inbox) bool {
+func (d *diagnosis) checkDatabase(ctx context.Context, store service.Store, in *app.Inbox) bool {
 	path := d.path
 	if exists, err := d.deps.Database.Exists(ctx); err == nil && !exists {
 		remedy := "the first message makes it: " + d.commandLine("publish", "ci", `"hello"`)
@@ -32,12 +32,12 @@ func (d *diagnosis) database(ctx context.Context, store service.Store, in *app.I
 		d.bad("database", "there is no database at "+address.Label(path)+" yet", remedy)
 		return false
 	}
-	if d.maintained(store) {
+	if d.noteMaintenance(store) {
 		return true
 	}
 	found, err := in.Check(ctx)
 	if err != nil {
-		d.failed(err)
+		d.addStoreError(err)
 		return false
 	}
 	for _, line := range found {
@@ -52,7 +52,7 @@ func (d *diagnosis) database(ctx context.Context, store service.Store, in *app.I
 	}
 	const much = 64 << 20
 	store.TrimLog() // only a reader keeps it long, or maintenance that has just begun
-	if log, err := os.Stat(path + "-wal"); err == nil && log.Size() > much && !d.maintained(store) {
+	if log, err := os.Stat(path + "-wal"); err == nil && log.Size() > much && !d.noteMaintenance(store) {
 		d.bad("database", fmt.Sprintf("the log of the database has %d MiB, because a program keeps reading from it", log.Size()>>20), "end that process, then run "+d.commandLine("vacuum"))
 	}
 	for _, left := range atomicfile.Abandoned(path) {
@@ -63,9 +63,9 @@ func (d *diagnosis) database(ctx context.Context, store service.Store, in *app.I
 	return true
 }
 
-// maintained reports whether another process does maintenance, and adds a note about it.
+// noteMaintenance reports whether another process does maintenance, and adds a note about it.
 // A check of the whole file would delay that process.
-func (d *diagnosis) maintained(store service.Store) bool {
+func (d *diagnosis) noteMaintenance(store service.Store) bool {
 	if !store.Maintained() {
 		return false
 	}
@@ -75,8 +75,8 @@ func (d *diagnosis) maintained(store service.Store) bool {
 	return true
 }
 
-// failed adds an error of the store.
-func (d *diagnosis) failed(err error) {
+// addStoreError adds an error of the store.
+func (d *diagnosis) addStoreError(err error) {
 	about := "database"
 	if address.Is(d.path) {
 		d.deps.FailedServer = d.path
@@ -94,9 +94,9 @@ func (d *diagnosis) failed(err error) {
 	d.bad(about, d.deps.Sandboxed(err).Error(), "")
 }
 
-// warned adds the warnings of the store. A file that others can only read is worth a
+// addStoreWarnings adds the warnings of the store. A file that others can only read is worth a
 // note, as in check.
-func (d *diagnosis) warned(warnings []trouble.Warning) {
+func (d *diagnosis) addStoreWarnings(warnings []trouble.Warning) {
 	for _, w := range warnings {
 		if w.Fix != "" {
 			w.Remedy = "run " + w.Fix + " " + shell.Quote(w.Path)
@@ -114,15 +114,15 @@ func (d *diagnosis) warned(warnings []trouble.Warning) {
 	}
 }
 
-// locks checks whether the write lock is free. It writes nothing.
-func (d *diagnosis) locks(ctx context.Context, store service.Store) {
+// checkWriteLock checks whether the write lock is free. It writes nothing.
+func (d *diagnosis) checkWriteLock(ctx context.Context, store service.Store) {
 	const lockWait = 2 * time.Second
 	// In a sandbox SQLite opens the file for reading, and grants the lock all the same.
 	if probe := (&domain.Error{Code: domain.ReadOnly}); !address.Is(d.path) && !errors.Is(d.deps.Sandboxed(probe), probe) {
-		d.failed(probe)
+		d.addStoreError(probe)
 		return
 	}
-	if d.maintained(store) {
+	if d.noteMaintenance(store) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(ctx, lockWait)
@@ -132,7 +132,7 @@ func (d *diagnosis) locks(ctx context.Context, store service.Store) {
 	switch {
 	case err == nil, errors.Is(err, release):
 		d.good("locks", "the write lock is free")
-	case (ctx.Err() != nil || domain.CodeOf(err) == domain.Busy) && d.maintained(store):
+	case (ctx.Err() != nil || domain.CodeOf(err) == domain.Busy) && d.noteMaintenance(store):
 	case ctx.Err() != nil, domain.CodeOf(err) == domain.Busy:
 		remedy := "which this finds: fuser " + shell.Quote(d.path)
 		if address.Is(d.path) {
@@ -140,13 +140,13 @@ func (d *diagnosis) locks(ctx context.Context, store service.Store) {
 		}
 		d.bad("locks", fmt.Sprintf("another process has held the write lock for %s", lockWait), "end that process, "+remedy)
 	default:
-		d.failed(err)
+		d.addStoreError(err)
 	}
 }
 
-// clock compares the clock with the items. Retention, leases and --every need a clock
+// checkClock compares the clock with the items. Retention, leases and --every need a clock
 // that does not go back.
-func (d *diagnosis) clock(ctx context.Context, in *app.Inbox) error {
+func (d *diagnosis) checkClock(ctx context.Context, in *app.Inbox) error {
 	now := d.deps.Now()
 	const earliest, slack = 1767225600, 60 // the year 2026; seconds
 	if now.Unix() < earliest {
@@ -169,6 +169,6 @@ func (d *diagnosis) clock(ctx context.Context, in *app.Inbox) error {
 			return err
 		}
 	}
-	d.allGood(since, "clock", "no item is from the future")
+	d.goodIfNoneSince(since, "clock", "no item is from the future")
 	return nil
 }

@@ -39,7 +39,7 @@ func (a *Addition) AddJSON(text []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	d.Begin()
+	d.EnsureRoot()
 	at := d.Root
 	for a.Had = 0; a.Had < len(a.Key) && Member(at, a.Key[a.Had]) != nil; a.Had++ {
 		at = Member(at, a.Key[a.Had])
@@ -47,11 +47,11 @@ func (a *Addition) AddJSON(text []byte) ([]byte, error) {
 	missing := a.Key[a.Had:]
 	switch {
 	case len(missing) > 0 && !IsObject(at), len(missing) == 0 && a.Table == nil && !IsArray(at):
-		return nil, d.Wrong(at, "this value has the wrong type for "+strings.Join(a.Key, "."))
+		return nil, d.ErrorAt(at, "this value has the wrong type for "+strings.Join(a.Key, "."))
 	case len(missing) == 0 && (a.Table != nil || a.indexIn(at) >= 0):
 		return text, nil
 	case len(Items(at)) == 0:
-		a.Space = string(*Inner(at))
+		a.Space = string(*TrailingSpace(at))
 	}
 	name, value := "", a.Value()
 	if len(missing) > 0 {
@@ -82,7 +82,7 @@ func (a *Addition) RemoveJSON(text []byte) ([]byte, error) {
 		at, whole = At(d.Root, a.Key[:n]...), false
 		d.Remove(at, Index(at, a.Key[n]))
 	}
-	if inner := Inner(at); inner != nil && len(Items(at)) == 0 && slices.Equal(strings.Fields(string(*inner)), strings.Fields(a.Space)) {
+	if inner := TrailingSpace(at); inner != nil && len(Items(at)) == 0 && slices.Equal(strings.Fields(string(*inner)), strings.Fields(a.Space)) {
 		*inner = []byte(a.Space)
 	}
 	return d.Text(), nil

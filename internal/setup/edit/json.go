@@ -34,7 +34,7 @@ func ParseJSON(text []byte) (*JSON, error) {
 		d.mark, text = byteOrderMark, rest
 	}
 	if bytes.Count(text, []byte{'{'})+bytes.Count(text, []byte{'['}) > maxBrackets {
-		return nil, placed(text, 0, fmt.Sprintf("there are more than %d opening brackets", maxBrackets))
+		return nil, errorAt(text, 0, fmt.Sprintf("there are more than %d opening brackets", maxBrackets))
 	}
 	text = append(bytes.Clone(text), '\n') // a comment may end the file
 	if hujson.Extra(text).IsValid() {
@@ -51,20 +51,20 @@ func ParseJSON(text []byte) (*JSON, error) {
 		if errors.Is(err, io.ErrUnexpectedEOF) {
 			at, what = len(text)-1, "the file ends too early"
 		}
-		return nil, placed(text, at, what)
+		return nil, errorAt(text, at, what)
 	}
 	d.Root = &root
 	return d, nil
 }
 
-// placed is the error of what is at an offset of text.
-func placed(text []byte, at int, what string) error {
+// errorAt is the error of what is at an offset of text.
+func errorAt(text []byte, at int, what string) error {
 	start := bytes.LastIndexByte(text[:at], '\n') + 1
 	return &PlaceError{Line: bytes.Count(text[:at], []byte{'\n'}) + 1, Column: utf8.RuneCount(text[start:at]) + 1, Text: what}
 }
 
-// Unique refuses an object that has a name twice.
-func (d *JSON) Unique() error {
+// CheckUniqueNames refuses an object that has a name twice.
+func (d *JSON) CheckUniqueNames() error {
 	if d.Root == nil {
 		return nil
 	}
@@ -72,7 +72,7 @@ func (d *JSON) Unique() error {
 		seen := map[string]bool{}
 		for _, it := range Items(v) {
 			if IsObject(v) && seen[it.Name()] {
-				return d.Wrong(it.first, fmt.Sprintf("the name %q is there twice", it.Name()))
+				return d.ErrorAt(it.first, fmt.Sprintf("the name %q is there twice", it.Name()))
 			}
 			seen[it.Name()] = true
 		}
@@ -82,10 +82,10 @@ func (d *JSON) Unique() error {
 
 // Text is the text as it is now.
 func (d *JSON) Text() []byte {
-	return append([]byte(d.mark), bytes.TrimSuffix(d.packed(), []byte{'\n'})...)
+	return append([]byte(d.mark), bytes.TrimSuffix(d.pack(), []byte{'\n'})...)
 }
 
-func (d *JSON) packed() []byte {
+func (d *JSON) pack() []byte {
 	if d.Root == nil {
 		return d.blank
 	}
@@ -93,10 +93,10 @@ func (d *JSON) packed() []byte {
 }
 
 // Line is the line of a value, from 1.
-func (d *JSON) Line(v *Value) int { return 1 + bytes.Count(d.packed()[:v.StartOffset], []byte{'\n'}) }
+func (d *JSON) Line(v *Value) int { return 1 + bytes.Count(d.pack()[:v.StartOffset], []byte{'\n'}) }
 
-// Wrong is the error of a value that cannot be used.
-func (d *JSON) Wrong(v *Value, what string) error { return placed(d.packed(), v.StartOffset, what) }
+// ErrorAt is the error of a value that cannot be used.
+func (d *JSON) ErrorAt(v *Value, what string) error { return errorAt(d.pack(), v.StartOffset, what) }
 
 // Item is a member of an object or an element of an array.
 type Item struct {
@@ -130,9 +130,9 @@ func kindOf(v *Value) hujson.ValueTrimmed {
 	return v.Value
 }
 
-// Inner is the space and the comments in front of the closing bracket; nil when v
+// TrailingSpace is the space and the comments in front of the closing bracket; nil when v
 // is neither an object nor an array.
-func Inner(v *Value) *hujson.Extra {
+func TrailingSpace(v *Value) *hujson.Extra {
 	switch is := kindOf(v).(type) {
 	case *hujson.Object:
 		return &is.AfterExtra

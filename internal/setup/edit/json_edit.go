@@ -24,40 +24,40 @@ func (d *JSON) SetNumber(v *Value, n int) {
 	d.Root.UpdateOffsets()
 }
 
-// indent is the space that begins the line of an offset, and whether nothing else
+// indentAt is the space that begins the line of an offset, and whether nothing else
 // is in front of it.
-func indent(text []byte, at int) (space string, alone bool) {
+func indentAt(text []byte, at int) (space string, alone bool) {
 	line := text[bytes.LastIndexByte(text[:at], '\n')+1 : at]
 	rest := bytes.TrimLeft(line, " \t")
 	return string(line[:len(line)-len(rest)]), len(rest) == 0 && len(line) < at
 }
 
-// step is one step of the text's own indentation: that of the first member that
+// indentUnit is one step of the text's own indentation: that of the first member that
 // has a line of its own.
-func (d *JSON) step(text []byte) string {
+func (d *JSON) indentUnit(text []byte) string {
 	for _, it := range Items(d.Root) {
-		if space, alone := indent(text, it.first.StartOffset); alone && space != "" {
+		if space, alone := indentAt(text, it.first.StartOffset); alone && space != "" {
 			return space
 		}
 	}
 	return "  "
 }
 
-// oneLine reports whether a container, or the whole text where it is empty, is
+// isOneLine reports whether a container, or the whole text where it is empty, is
 // written without line breaks.
-func (d *JSON) oneLine(c *Value) bool {
+func (d *JSON) isOneLine(c *Value) bool {
 	if items := Items(c); len(items) > 0 {
 		return !bytes.Contains(items[0].first.BeforeExtra, []byte{'\n'})
 	}
-	return c != d.Root && d.oneLine(d.Root)
+	return c != d.Root && d.isOneLine(d.Root)
 }
 
 // Insert puts a member, or with no name an element, after the last one of c. The
 // value is JSON; it is written in the style of the text.
 func (d *JSON) Insert(c *Value, name, value string) {
-	text, items, gap := d.packed(), Items(c), hujson.Extra(" ")
+	text, items, gap := d.pack(), Items(c), hujson.Extra(" ")
 	var before hujson.Extra
-	if d.oneLine(c) {
+	if d.isOneLine(c) {
 		if !bytes.Contains(text, []byte(", ")) && !bytes.Contains(text, []byte(": ")) {
 			gap = nil
 		}
@@ -88,8 +88,8 @@ func (d *JSON) Insert(c *Value, name, value string) {
 // ownLine is what stands between the last item of c and a new one on lines of its
 // own, and the new value with its indentation.
 func (d *JSON) ownLine(text []byte, c *Value, items []Item, value string) (before hujson.Extra, styled string) {
-	nl, step, after := Newline(text), d.step(text), Inner(c)
-	inner, _ := indent(text, c.StartOffset)
+	nl, step, after := Newline(text), d.indentUnit(text), TrailingSpace(c)
+	inner, _ := indentAt(text, c.StartOffset)
 	if len(items) == 0 {
 		if len(bytes.Trim(*after, " \t")) == 0 {
 			*after = nil
@@ -100,8 +100,8 @@ func (d *JSON) ownLine(text []byte, c *Value, items []Item, value string) (befor
 		inner += step
 	} else {
 		var alone bool
-		if inner, alone = indent(text, items[len(items)-1].first.StartOffset); !alone {
-			inner, _ = indent(text, items[0].first.StartOffset)
+		if inner, alone = indentAt(text, items[len(items)-1].first.StartOffset); !alone {
+			inner, _ = indentAt(text, items[0].first.StartOffset)
 		}
 		// Comments on the line of the last item stay there.
 		line := len(regexp.MustCompile(`^([ \t]*/\*[^\n]*?\*/)*([ \t]*//[^\r\n]*)?`).Find(*after))
@@ -117,7 +117,7 @@ func (d *JSON) ownLine(text []byte, c *Value, items []Item, value string) (befor
 // Remove takes an item away with the space that Insert put around it. Comments
 // stay.
 func (d *JSON) Remove(c *Value, i int) {
-	items, after := Items(c), Inner(c)
+	items, after := Items(c), TrailingSpace(c)
 	it, follow := items[i], after
 	before := it.first.BeforeExtra
 	kept := bytes.TrimRight(before, " \t\r\n")
@@ -145,8 +145,8 @@ func (d *JSON) Remove(c *Value, i int) {
 	d.Root.UpdateOffsets()
 }
 
-// Begin gives a text without a value an empty object.
-func (d *JSON) Begin() {
+// EnsureRoot gives a text without a value an empty object.
+func (d *JSON) EnsureRoot() {
 	if d.Root != nil {
 		return
 	}
@@ -158,14 +158,14 @@ func (d *JSON) Begin() {
 	d.Root.UpdateOffsets()
 }
 
-// End takes out the object that Begin had put into base.
-func (d *JSON) End(base []byte) []byte {
+// WithoutAddedRoot takes out the object that Begin had put into base.
+func (d *JSON) WithoutAddedRoot(base []byte) []byte {
 	base = bytes.TrimPrefix(base, []byte(byteOrderMark))
 	between, is := bytes.CutPrefix(d.Root.BeforeExtra, base)
 	if !is {
 		return d.Text()
 	}
-	nl := []byte(Newline(d.packed()))
+	nl := []byte(Newline(d.pack()))
 	text := append([]byte(d.mark), base...)
 	text = append(text, bytes.TrimPrefix(between, nl)...)
 	return append(text, bytes.TrimPrefix(bytes.TrimSuffix(d.Root.AfterExtra, []byte{'\n'}), nl)...)
@@ -174,7 +174,7 @@ func (d *JSON) End(base []byte) []byte {
 // Emptied reports whether c is empty now, holds no comment, and was not there
 // before. A container that was empty before gets back the space that was in it.
 func (d *JSON) Emptied(c, was *Value) bool {
-	inner, before := Inner(c), Inner(was)
+	inner, before := TrailingSpace(c), TrailingSpace(was)
 	if inner == nil || len(Items(c))+len(Items(was)) > 0 {
 		return false
 	}

@@ -48,7 +48,7 @@ func parseTOML(text []byte) (*tomlText, error) {
 	for parser.Reset(body); parser.NextExpression(); {
 		node := parser.Expression()
 		if node.Kind == unstable.KeyValue {
-			d.pair(node, table, false)
+			d.recordPair(node, table, false)
 			continue
 		}
 		key, start, end := d.key(node)
@@ -73,8 +73,8 @@ func (d *tomlText) key(node *unstable.Node) (key []string, start, end int) {
 	return key, start, end
 }
 
-// pair records a key with its value, and what is in that.
-func (d *tomlText) pair(node *unstable.Node, table []string, inline bool) {
+// recordPair records a key with its value, and what is in that.
+func (d *tomlText) recordPair(node *unstable.Node, table []string, inline bool) {
 	key, _, after := d.key(node)
 	part := tomlPart{kind: node.Value().Kind, key: slices.Concat(table, key), scope: len(table), inline: inline}
 	part.start, part.end = d.span(node)
@@ -82,7 +82,7 @@ func (d *tomlText) pair(node *unstable.Node, table []string, inline bool) {
 	d.parts = append(d.parts, part)
 	for it := node.Value().Children(); it.Next(); {
 		if child := it.Node(); child.Kind == unstable.KeyValue {
-			d.pair(child, part.key, true)
+			d.recordPair(child, part.key, true)
 		} else if child.Kind == unstable.String {
 			start, end := d.span(child)
 			d.parts = append(d.parts, tomlPart{key: part.key, element: string(child.Data), inline: true, start: start, end: end})
@@ -90,8 +90,8 @@ func (d *tomlText) pair(node *unstable.Node, table []string, inline bool) {
 	}
 }
 
-// at returns the value of a key, or nil.
-func (d *tomlText) at(key []string) any {
+// valueAt returns the value of a key, or nil.
+func (d *tomlText) valueAt(key []string) any {
 	var value any = d.values
 	for _, name := range key {
 		table, _ := value.(map[string]any)
@@ -100,12 +100,12 @@ func (d *tomlText) at(key []string) any {
 	return value
 }
 
-func (d *tomlText) empty(key []string) bool {
-	value := domain.JSON(d.at(key))
+func (d *tomlText) isEmpty(key []string) bool {
+	value := domain.JSON(d.valueAt(key))
 	return value == "[]" || value == "{}"
 }
 
-func under(key, table []string) bool {
+func hasKeyPrefix(key, table []string) bool {
 	return len(key) >= len(table) && slices.Equal(key[:len(table)], table)
 }
 
@@ -115,24 +115,24 @@ func (a *Addition) AddTOML(text []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	for a.Had = len(a.Key); a.Had > 0 && d.at(a.Key[:a.Had]) == nil; {
+	for a.Had = len(a.Key); a.Had > 0 && d.valueAt(a.Key[:a.Had]) == nil; {
 		a.Had--
 	}
 	last := len(a.Key) - 1
-	switch list, isList := d.at(a.Key).([]any); {
+	switch list, isList := d.valueAt(a.Key).([]any); {
 	case a.Table != nil && a.Had > last, slices.Contains(list, any(a.Element)):
 		return text, nil
 	case a.Table != nil:
 		text = d.insert(a.Key, a.Table)
 	case isList:
-		text = d.prepend(d.parts[slices.IndexFunc(d.parts, func(p tomlPart) bool { return under(p.key, a.Key) })], a.Value())
+		text = d.prepend(d.parts[slices.IndexFunc(d.parts, func(p tomlPart) bool { return hasKeyPrefix(p.key, a.Key) })], a.Value())
 	default:
 		if !slices.ContainsFunc(d.parts, func(p tomlPart) bool { return slices.Equal(p.key, a.Key[:last]) }) {
 			a.Had = min(a.Had, last-1) // the table is at most implied, so a header for it is ours
 		}
 		text = d.insert(a.Key[:last], map[string]any{a.Key[last]: []string{a.Element}})
 	}
-	if d, err = parseTOML(text); err != nil || d.at(a.Key) == nil {
+	if d, err = parseTOML(text); err != nil || d.valueAt(a.Key) == nil {
 		return nil, errors.New("a value has the wrong type for " + strings.Join(a.Key, "."))
 	}
 	return text, nil
@@ -140,7 +140,7 @@ func (a *Addition) AddTOML(text []byte) ([]byte, error) {
 
 // prepend puts items first into a list or an inline table.
 func (d *tomlText) prepend(into tomlPart, items ...string) []byte {
-	if !d.empty(into.key) {
+	if !d.isEmpty(into.key) {
 		items = append(items, "")
 	}
 	return Apply(d.text, Cut{into.inside, into.inside, strings.Join(items, ", ")})
@@ -157,9 +157,9 @@ func (d *tomlText) insert(table []string, members map[string]any) []byte {
 	nl := Newline(d.text)
 	for _, p := range slices.Backward(d.parts) {
 		switch {
-		case p.kind == unstable.InlineTable && under(table, p.key):
+		case p.kind == unstable.InlineTable && hasKeyPrefix(table, p.key):
 			return d.prepend(p, pairs(len(p.key))...)
-		case !p.inline && under(p.key, table) && p.scope <= len(table):
+		case !p.inline && hasKeyPrefix(p.key, table) && p.scope <= len(table):
 			end := d.lineEnd(p.end)
 			return Apply(d.text, Cut{end, end, nl + strings.Join(pairs(p.scope), nl)})
 		}
@@ -190,12 +190,12 @@ func (a *Addition) RemoveTOML(text []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	whole := a.Table != nil && domain.JSON(d.at(a.Key)) == a.Value()
+	whole := a.Table != nil && domain.JSON(d.valueAt(a.Key)) == a.Value()
 	for i := len(d.parts) - 1; i >= 0; i-- { // so that the parts before it keep their places
 		p := d.parts[i]
-		added := under(p.key, a.Key) && (whole || a.Table == nil && p.element == a.Element)
-		bare := p.kind == unstable.Table && (i+1 == len(d.parts) || !under(d.parts[i+1].key, p.key))
-		emptied := under(a.Key, p.key) && len(p.key) > a.Had && (bare || d.empty(p.key))
+		added := hasKeyPrefix(p.key, a.Key) && (whole || a.Table == nil && p.element == a.Element)
+		bare := p.kind == unstable.Table && (i+1 == len(d.parts) || !hasKeyPrefix(d.parts[i+1].key, p.key))
+		emptied := hasKeyPrefix(a.Key, p.key) && len(p.key) > a.Had && (bare || d.isEmpty(p.key))
 		if added || emptied {
 			if d, err = parseTOML(d.without(p)); err != nil {
 				return nil, err

@@ -24,7 +24,7 @@ func roundTrip(t *testing.T, before string, user *strings.Replacer) string {
 		if text, err = a.AddTOML(text); err != nil {
 			t.Fatalf("%q: %v", before, err)
 		}
-		if d, err := parseTOML(text); err != nil || !strings.Contains(domain.JSON(d.at(a.Key)), a.Value()) {
+		if d, err := parseTOML(text); err != nil || !strings.Contains(domain.JSON(d.valueAt(a.Key)), a.Value()) {
 			t.Fatalf("%q lacks %s (%v)", text, a.Value(), err)
 		}
 	}

@@ -41,14 +41,14 @@ func ParseYAML(text []byte) (YAML, error) {
 	case IsNothing(doc.Content[0]):
 		return d, nil
 	case doc.Content[0].Kind != yaml.MappingNode:
-		return d, WrongYAML(doc.Content[0], "the file is not a mapping")
+		return d, YAMLErrorAt(doc.Content[0], "the file is not a mapping")
 	}
 	d.Root = doc.Content[0]
 	return d, nil
 }
 
-// WrongYAML is the error of a value that cannot be used.
-func WrongYAML(n *yaml.Node, what string) error {
+// YAMLErrorAt is the error of a value that cannot be used.
+func YAMLErrorAt(n *yaml.Node, what string) error {
 	return &PlaceError{Line: n.Line, Column: n.Column, Text: what}
 }
 

@@ -22,24 +22,24 @@ type Inbox struct {
 	Folder string   `json:"folder,omitempty"` // to open in a sandbox; empty if there is none that may be opened
 }
 
-// commands returns how the commands in mail begin.
-func (in Inbox) commands() (lines []string) {
+// commandPrefixes returns how the commands in mail begin.
+func (in Inbox) commandPrefixes() (lines []string) {
 	for _, verb := range Verbs() {
 		lines = append(lines, shell.Call(in.Flags, verb))
 	}
 	return lines
 }
 
-// server returns the settings of an MCP server for a host's sessions.
-func (in Inbox) server(hostName string) map[string]any {
+// mcpServer returns the settings of an MCP server for a host's sessions.
+func (in Inbox) mcpServer(hostName string) map[string]any {
 	return map[string]any{"command": in.Binary, "args": append([]string{"mcp", "--auto", hostName}, in.Flags...)}
 }
 
 // permissionRules says what stands between the agents of a host and the commands of tundish.
 type permissionRules struct {
-	shell   []string // variables, of which the agent's shell has one
-	sandbox []string // those that it has in a sandbox
-	setting string   // that opens a folder in the sandbox; empty if init opens none
+	shellVariables   []string // variables, of which the agent's shell has one
+	sandboxVariables []string // those that it has in a sandbox
+	sandboxSetting   string   // that opens a folder in the sandbox; empty if init opens none
 
 	byHand    string // what the user can do where there are no grants
 	userOnly  bool   // the host takes no such settings from a project
@@ -59,11 +59,11 @@ func (s Settings) ByHand() string {
 }
 
 // Sandboxed reports whether Allow opens the database's folder in the host's sandbox.
-func (s Settings) Sandboxed() bool { return s.permissions.setting != "" }
+func (s Settings) Sandboxed() bool { return s.permissions.sandboxSetting != "" }
 
-// Allow adds to the changes of Plans the settings with which agents answer unattended (SES-2).
-func (s Settings) Allow(p Place, in Inbox, changes []*Change) ([]*Change, error) {
-	changes, err := s.regrant(p, changes, in, s.permissions.grants(p, in))
+// PlanAllow adds to the changes of Plans the settings with which agents answer unattended (SES-2).
+func (s Settings) PlanAllow(p Place, in Inbox, changes []*Change) ([]*Change, error) {
+	changes, err := s.planGrants(p, changes, in, s.permissions.grants(p, in))
 	if err != nil {
 		return nil, err
 	}
@@ -71,20 +71,20 @@ func (s Settings) Allow(p Place, in Inbox, changes []*Change) ([]*Change, error)
 	return slices.Concat(changes[last:], changes[:last]), nil
 }
 
-// Disallow adds to the changes of Plans those that take back what Allow has added.
-func (s Settings) Disallow(p Place, changes []*Change) ([]*Change, error) {
-	return s.regrant(p, changes, Inbox{}, nil)
+// PlanDisallow adds to the changes of Plans those that take back what Allow has added.
+func (s Settings) PlanDisallow(p Place, changes []*Change) ([]*Change, error) {
+	return s.planGrants(p, changes, Inbox{}, nil)
 }
 
-// Allowance says in one line what Allow would write.
-func (s Settings) Allowance(p Place, in Inbox) string {
+// DescribeAllow says in one line what Allow would write.
+func (s Settings) DescribeAllow(p Place, in Inbox) string {
 	var parts []string
 	for grants := s.permissions.grants(p, in); len(grants) > 0; {
 		g, all := grants[0], len(grants)
 		grants = slices.DeleteFunc(grants, func(other grant) bool { return slices.Equal(other.Key, g.Key) })
 		part := strings.TrimSpace(strings.Join(g.Key, ".") + " " + g.Element)
 		if g.Key == nil {
-			part = "a rule for " + in.commands()[0] + " and the like in " + s.fileOf(p, g)
+			part = "a rule for " + in.commandPrefixes()[0] + " and the like in " + s.grantFile(p, g)
 		} else if more := all - len(grants) - 1; more > 0 {
 			part += fmt.Sprintf(" and %d more", more)
 		}
@@ -124,7 +124,7 @@ func (s Settings) AllowedElsewhere(p Place, in Inbox) bool {
 	return ok && !slices.Equal(receipt.Flags, in.Flags)
 }
 
-// element returns the grant of a string in a list.
-func element(value string, key ...string) grant {
+// listGrant returns the grant of a string in a list.
+func listGrant(value string, key ...string) grant {
 	return grant{Addition: edit.Addition{Key: key, Element: value}}
 }

@@ -15,7 +15,7 @@ func applyAll(t *testing.T, changes []*Change, err error) (changed bool) {
 		t.Fatal(err)
 	}
 	for _, c := range changes {
-		changed = changed || !c.Nothing()
+		changed = changed || !c.IsEmpty()
 		if err := c.Apply(); err != nil {
 			t.Fatal(err)
 		}
@@ -28,7 +28,7 @@ func (d desk) allow(t *testing.T, in Inbox) (changed bool) {
 	t.Helper()
 	changes, err := d.host.PlanInstall(d.place, d.waking().options(d.words("")))
 	if err == nil {
-		changes, err = d.host.Allow(d.place, in, changes)
+		changes, err = d.host.PlanAllow(d.place, in, changes)
 	}
 	return applyAll(t, changes, err)
 }
@@ -67,7 +67,7 @@ func TestSES1_AllowAndRemoveLeaveTheBytes(t *testing.T) {
 			if d.allow(t, in); d.allow(t, in) {
 				t.Error("a second run changes something")
 			}
-			text, wide := narrow(d.read(t))
+			text, wide := decodeUTF16(d.read(t))
 			if found := d.host.Obstacles(d.place, in, ""); len(found) > 0 || bytes.Contains(text, []byte("/old/")) || wide != (name == "UTF-16") {
 				t.Errorf("%v in\n%s", found, text)
 			}

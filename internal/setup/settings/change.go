@@ -14,34 +14,34 @@ import (
 
 // Change is a planned change of one host's file. Apply makes it.
 type Change struct {
-	Path    string // the file, as the host names it
-	Backup  string // the copy of the file that Apply makes or restores; empty for none
-	Edited  string // the copy that Apply makes because edits by hand would be lost; empty for none
-	Was     string // the earlier subscriber of the hook, if it changes
-	Removes bool   // the file is removed
-	Undoes  bool   // the change takes back what init wrote
-	Private string // why only the user may read the file; empty if others may
+	Path              string // the file, as the host names it
+	Backup            string // the copy of the file that Apply makes or restores; empty for none
+	EditedCopy        string // the copy that Apply makes because edits by hand would be lost; empty for none
+	EarlierSubscriber string // the earlier subscriber of the hook, if it changes
+	Removes           bool   // the file is removed
+	Undoes            bool   // the change takes back what init wrote
+	Private           string // why only the user may read the file; empty if others may
 
 	// For removals: the subscribers of the hooks, their flags as in Report, and the copy
 	// that stays because the file was edited since.
-	Whose []string
-	Flags []string
-	Stays string
+	Subscribers []string
+	Flags       []string
+	KeptBackup  string
 
 	Notes []string // what the user has to know or to do afterwards
 	Quiet bool     // the file is tundish's own record, and not worth showing
 
-	file    file
-	after   []byte
-	mode    fs.FileMode
-	saves   bool // Backup is written
-	returns bool // Backup becomes the file again
-	drops   bool // Backup is the same as the file, and is removed
+	file           file
+	after          []byte
+	mode           fs.FileMode
+	writesBackup   bool // Backup is written
+	restoresBackup bool // Backup becomes the file again
+	removesBackup  bool // Backup is the same as the file, and is removed
 }
 
-// Nothing reports whether the file is already as it should be.
-func (c *Change) Nothing() bool {
-	return !c.Removes && !c.returns && !c.drops && c.file.exists == (c.after != nil) && bytes.Equal(c.file.text, c.after) &&
+// IsEmpty reports whether the file is already as it should be.
+func (c *Change) IsEmpty() bool {
+	return !c.Removes && !c.restoresBackup && !c.removesBackup && c.file.exists == (c.after != nil) && bytes.Equal(c.file.text, c.after) &&
 		(!c.file.exists || c.mode == c.file.mode)
 }
 
@@ -77,7 +77,7 @@ func Edit(path string, edit func(text []byte) ([]byte, error)) (*Change, error) 
 
 // Writable returns an error if the file cannot be replaced, as when Nix has generated it.
 func (c *Change) Writable() error {
-	if c.Nothing() {
+	if c.IsEmpty() {
 		return nil
 	}
 	if err := atomicfile.Refused(c.file.target); err != nil {
@@ -93,21 +93,21 @@ func (c *Change) Writable() error {
 // so that the file is the old or the new one at any time (SETUP-4). If the file was
 // changed after the plan, it stays as it is.
 func (c *Change) Apply() error {
-	if c.Nothing() {
+	if c.IsEmpty() {
 		return nil
 	}
-	if err := c.file.unchanged(); err != nil {
+	if err := c.file.checkUnchanged(); err != nil {
 		return err
 	}
-	if c.Edited != "" {
-		if err := c.file.copyTo(c.Edited); err != nil {
+	if c.EditedCopy != "" {
+		if err := c.file.copyTo(c.EditedCopy); err != nil {
 			return err
 		}
 	}
 	switch {
-	case c.drops:
+	case c.removesBackup:
 		return removeFile(c.Backup)
-	case c.returns:
+	case c.restoresBackup:
 		if err := os.Rename(c.Backup, c.file.target); err != nil {
 			return ioError("the file cannot be put back", err)
 		}
@@ -123,12 +123,12 @@ func (c *Change) Apply() error {
 	if err := os.MkdirAll(filepath.Dir(c.file.target), private); err != nil {
 		return ioError("the folder cannot be made", err)
 	}
-	if c.saves {
+	if c.writesBackup {
 		if err := c.file.copyTo(c.Backup); err != nil {
 			return err
 		}
 	}
-	return replace(c.file.target, c.file.encode(c.after), c.mode, c.file.info)
+	return replaceFile(c.file.target, c.file.encode(c.after), c.mode, c.file.info)
 }
 
 func removeFile(path string) error {

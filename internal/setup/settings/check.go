@@ -37,40 +37,40 @@ func (s Settings) Check(p Place, expected Expected) Report {
 	case len(found) > 0:
 		r.checkHooks(s, p, found, expected)
 		if hasPlugin {
-			r.besidePlugin(s, p, plugin)
+			r.notePlugin(s, p, plugin)
 		}
 		if !s.Proven {
 			r.Add(unknown("whether "+s.Title+" takes it: written from its documentation, never seen to run", "watch a session"))
 		}
-	case hasPlugin && !p.Project && s.Served(p) == "":
+	case hasPlugin && !p.Project && s.ServedSubscriber(p) == "":
 		r.checkPlugin(s, p, plugin, expected.Subscriber)
 	default:
-		r.none = true
-		r.Add(bad("no hook of tundish in "+r.File, repair(s.Name, p, nil, expected.Subscriber)))
+		r.absent = true
+		r.Add(bad("no hook of tundish in "+r.File, repairRemedy(s.Name, p, nil, expected.Subscriber)))
 	}
 	return r
 }
 
 // checkHooks checks the hooks in the host's file, of which there is at least one.
 func (r *Report) checkHooks(s Settings, p Place, found []hook, expected Expected) {
-	pulls := pulling(found)
+	pulls := pullHooks(found)
 	chosen := pulls[max(0, slices.IndexFunc(pulls, func(at hook) bool { return Subscriber(at.words) == expected.Subscriber }))]
 	r.role = Subscriber(chosen.words)
 	r.Subscriber = r.role
-	r.Auto = auto(chosen.words)
+	r.Auto = namesSessions(chosen.words)
 	r.Binary = chosen.program()
 	r.Flags = globalFlags(chosen.words)
 	r.Recipes = recipeFlags(chosen.words)
 	r.InPlace, r.Delivers = true, true
 
-	again := repair(s.Name, p, chosen.words, expected.Subscriber)
-	r.events(s, pulls, again)
-	r.subscriber(s, pulls, expected.Subscriber, again)
-	r.waking(s, p, found, expected.Wake, again)
+	again := repairRemedy(s.Name, p, chosen.words, expected.Subscriber)
+	r.checkEvents(s, pulls, again)
+	r.checkSubscriber(s, pulls, expected.Subscriber, again)
+	r.checkWakeHooks(s, p, found, expected.Wake, again)
 	r.Subscriber = cmp.Or(expected.Subscriber, r.Subscriber)
-	r.binary(found, again)
-	if i := slices.IndexFunc(found, func(at hook) bool { return at.bare }); i >= 0 {
-		what := r.at(found[i]) + " passes exit code 2 on: when the system runs out of processes or memory, " + s.Title + " may refuse your prompt"
+	r.checkProgram(found, again)
+	if i := slices.IndexFunc(found, func(at hook) bool { return at.unguarded }); i >= 0 {
+		what := r.positionOf(found[i]) + " passes exit code 2 on: when the system runs out of processes or memory, " + s.Title + " may refuse your prompt"
 		r.Add(Finding{Note, what, again})
 	}
 	r.checkTimeLimits(s.timeLimit, pulls)
@@ -80,10 +80,10 @@ func (r *Report) checkHooks(s Settings, p Place, found []hook, expected Expected
 	r.Delivers = r.Delivers && r.InPlace
 }
 
-// at returns the place of a hook.
-func (r *Report) at(h hook) string { return fmt.Sprintf("%s:%d", r.File, h.line) }
+// positionOf returns the place of a hook.
+func (r *Report) positionOf(h hook) string { return fmt.Sprintf("%s:%d", r.File, h.line) }
 
-func (r *Report) events(s Settings, found []hook, again string) {
+func (r *Report) checkEvents(s Settings, found []hook, again string) {
 	for _, at := range found {
 		if !slices.Contains(r.Events, at.event) {
 			r.Events = append(r.Events, at.event)
@@ -114,9 +114,9 @@ func (r *Report) events(s Settings, found []hook, again string) {
 	}
 }
 
-// subscriber looks for events at which no hook pulls for the subscriber from the same
+// checkSubscriber looks for events at which no hook pulls for the subscriber from the same
 // database. More hooks for others do no harm.
-func (r *Report) subscriber(s Settings, found []hook, who, again string) {
+func (r *Report) checkSubscriber(s Settings, found []hook, who, again string) {
 	served := map[string]bool{}
 	for _, at := range found {
 		served[at.event] = served[at.event] || Subscriber(at.words) == r.Subscriber && slices.Equal(globalFlags(at.words), r.Flags)
@@ -128,7 +128,7 @@ func (r *Report) subscriber(s Settings, found []hook, who, again string) {
 		if is := Subscriber(found[other].words); is != r.Subscriber {
 			what = " pulls for " + is + " and another hook for " + r.Subscriber
 		}
-		r.Add(bad(r.at(found[other])+what, again))
+		r.Add(bad(r.positionOf(found[other])+what, again))
 	case who == "" && r.Subscriber == "" && !r.Auto:
 		r.Add(bad("the hook has no --as, and reads nothing in sessions without "+host.NameVariable, again))
 	case who != "" && r.Subscriber != "" && who != r.Subscriber:
@@ -136,22 +136,22 @@ func (r *Report) subscriber(s Settings, found []hook, who, again string) {
 	}
 }
 
-func (r *Report) binary(found []hook, again string) {
+func (r *Report) checkProgram(found []hook, again string) {
 	for _, at := range found {
 		if at.misread {
-			r.Add(bad(r.at(at)+" is spelled so that the host's shell does not find "+binaryOf(at.words), again))
+			r.Add(bad(r.positionOf(at)+" is spelled so that the host's shell does not find "+binaryOf(at.words), again))
 			return
 		}
-		if why := unusable(at.program()); why != "" {
-			r.Add(bad(r.at(at)+" runs "+binaryOf(at.words)+", "+why, again))
+		if why := whyUnusable(at.program()); why != "" {
+			r.Add(bad(r.positionOf(at)+" runs "+binaryOf(at.words)+", "+why, again))
 			return
 		}
 	}
 	r.Add(good(r.Binary + " is there and can be run"))
 }
 
-// unusable returns why a host cannot run a program, or "".
-func unusable(binary string) string {
+// whyUnusable returns why a host cannot run a program, or "".
+func whyUnusable(binary string) string {
 	if !filepath.IsAbs(binary) {
 		return "which the host's PATH may not have"
 	}
@@ -204,7 +204,7 @@ func (l timeLimit) state(written string) State {
 func (r *Report) checkTimeLimits(limit timeLimit, found []hook) {
 	for _, state := range []State{Bad, Note} {
 		if i := slices.IndexFunc(found, func(at hook) bool { return limit.state(at.timeout) == state }); i >= 0 {
-			what := r.at(found[i]) + " has the time limit " + cmp.Or(found[i].timeout, "none")
+			what := r.positionOf(found[i]) + " has the time limit " + cmp.Or(found[i].timeout, "none")
 			r.Add(Finding{state, what, "set it to " + limit.recommended})
 			return
 		}

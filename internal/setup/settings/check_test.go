@@ -175,7 +175,7 @@ func TestSETUP6_CodexTrust(t *testing.T) {
 		}
 		text := more
 		for _, h := range found {
-			text += fmt.Sprintf("[hooks.state.%q]\ntrusted_hash = %q\n", fmt.Sprintf("%s:%s:%d:%d", path, snake(h.event), h.i, h.j), codexHash(h))
+			text += fmt.Sprintf("[hooks.state.%q]\ntrusted_hash = %q\n", fmt.Sprintf("%s:%s:%d:%d", path, snakeCase(h.event), h.entryIndex, h.handlerIndex), codexHash(h))
 		}
 		if err := os.WriteFile(config, []byte(text), 0o600); err != nil {
 			t.Fatal(err)

@@ -5,16 +5,16 @@ import (
 	"strings"
 )
 
-// waking checks the hooks that wake idle sessions, if there are some. They need the
+// checkWakeHooks checks the hooks that wake idle sessions, if there are some. They need the
 // subscriber and the database of the hooks that pull.
-func (r *Report) waking(s Settings, p Place, found []hook, required bool, again string) {
+func (r *Report) checkWakeHooks(s Settings, p Place, found []hook, required bool, again string) {
 	if why := s.WakeUnsupportedReason(); why != "" {
 		r.Add(Finding{Note, why, ""})
 		return
 	}
 	again += " --wake"
 	if len(s.wakeFiles) > 0 {
-		r.besideWaking(s, p, required, again)
+		r.checkWakeFiles(s, p, required, again)
 		return
 	}
 	if !required && !slices.ContainsFunc(found, hook.wakes) {
@@ -22,7 +22,7 @@ func (r *Report) waking(s Settings, p Place, found []hook, required bool, again 
 	}
 	var there, missing []string
 	for _, event := range s.wakeEvents {
-		i := slices.IndexFunc(found, func(at hook) bool { return wakes(at.words) && at.event == event })
+		i := slices.IndexFunc(found, func(at hook) bool { return isWakeCommand(at.words) && at.event == event })
 		if i < 0 && slices.Contains(s.rearmEvents, event) {
 			missing = append(missing, event)
 			continue
@@ -33,22 +33,22 @@ func (r *Report) waking(s Settings, p Place, found []hook, required bool, again 
 			return
 		}
 		if words := found[i].words; Subscriber(words) != r.Subscriber || !slices.Equal(globalFlags(words), r.Flags) {
-			r.Add(bad(r.at(found[i])+" waits for the mail of "+Subscriber(words)+", and the hooks that pull are for "+r.Subscriber+", or for another database", again))
+			r.Add(bad(r.positionOf(found[i])+" waits for the mail of "+Subscriber(words)+", and the hooks that pull are for "+r.Subscriber+", or for another database", again))
 			return
 		}
 	}
 	r.Wakes = true
 	r.Add(good("hooks at " + strings.Join(there, ", ") + ", to wake idle sessions" + s.WakesFrom())) // the host may not run them
-	if i := slices.IndexFunc(found, hook.waitsADay); i >= 0 {
-		r.Add(Finding{Note, r.at(found[i]) + " stops waking a session that has been idle for a day", strings.TrimSuffix(again, " --wake")})
+	if i := slices.IndexFunc(found, hook.hasEarlierWakeLimit); i >= 0 {
+		r.Add(Finding{Note, r.positionOf(found[i]) + " stops waking a session that has been idle for a day", strings.TrimSuffix(again, " --wake")})
 	}
 	if len(missing) > 0 {
 		r.Add(Finding{Note, "mail may not wake a session after an error or Esc: no hook waits at " + strings.Join(missing, " and "), again})
 	}
 }
 
-// besideWaking is waking for a host that has other files for that.
-func (r *Report) besideWaking(s Settings, p Place, required bool, again string) {
+// checkWakeFiles is waking for a host that has other files for that.
+func (r *Report) checkWakeFiles(s Settings, p Place, required bool, again string) {
 	var there []string
 	for _, other := range s.wakeFiles {
 		_, found, err := s.read(other, p)
@@ -71,7 +71,7 @@ func (r *Report) besideWaking(s Settings, p Place, required bool, again string) 
 // StillWakes is the check for a user who wants no wake-ups. It returns what wakes sessions in
 // the project's folder: the plugin, the user's hooks or the project's (WAKE-1).
 func (s Settings) StillWakes(p Place) []Finding {
-	if plugin, ok := s.Plugin(p); ok && s.Served(p) == "" {
+	if plugin, ok := s.Plugin(p); ok && s.ServedSubscriber(p) == "" {
 		return []Finding{bad("the plugin "+plugin.ID+" wakes idle sessions until a hook of init runs in its place", "to remove it, run "+plugin.Remove)}
 	}
 	for _, p.Project = range []bool{false, true} {

@@ -18,13 +18,13 @@ func claudeCode() Settings {
 		},
 		wakeEvents:   []string{"SessionStart", "UserPromptSubmit", "Stop", "StopFailure"},
 		rearmEvents:  []string{"UserPromptSubmit", "StopFailure"},
-		permissions:  claudeAccess(),
+		permissions:  claudePermissions(),
 		instructions: ownInstructionFile("CLAUDE_CONFIG_DIR", ".claude", "rules/tundish.md"),
 		plugin: pluginSupport{
-			enabledID: claudePlugin, removeCommand: "claude plugin uninstall", mayUseGitBash: true,
-			checkHooksEnabled: func(p Place, _ string) []Finding { return claudeHooksOff(p) },
+			enabledID: claudePluginID, removeCommand: "claude plugin uninstall", mayUseGitBash: true,
+			checkHooksEnabled: func(p Place, _ string) []Finding { return checkClaudeSwitch(p) },
 		},
-		checkHooksEnabled: func(p Place, _ string, _ []hook) []Finding { return claudeHooksOff(p) },
+		checkHooksEnabled: func(p Place, _ string, _ []hook) []Finding { return checkClaudeSwitch(p) },
 		wakeScreenNote:    `when mail wakes a session, the screen only says "Stop hook feedback"; the agent reads the mail`,
 	}.withJSONHooks(jsonHooks{groups: true, typed: true, rewake: true, direct: win.Is})
 }
@@ -38,16 +38,16 @@ func claudeFiles(p Place) []string {
 	}
 }
 
-func claudeHooksOff(p Place) []Finding {
+func checkClaudeSwitch(p Place) []Finding {
 	if value, path := lastSetting(claudeFiles(p), "disableAllHooks"); value == "true" {
-		return disabled(path, "disableAllHooks")
+		return checkDisableSetting(path, "disableAllHooks")
 	}
 	return nil
 }
 
-// claudePlugin looks into the settings in which Claude Code lists plugins. Those of the
+// claudePluginID looks into the settings in which Claude Code lists plugins. Those of the
 // project come after the user's, and may switch a plugin off.
-func claudePlugin(p Place) (enabled string) {
+func claudePluginID(p Place) (enabled string) {
 	for _, path := range claudeFiles(p) {
 		for _, plugin := range edit.Items(edit.Member(readJSON(path), "enabledPlugins")) {
 			switch {

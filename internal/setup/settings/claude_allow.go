@@ -10,10 +10,10 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/edit"
 )
 
-func claudeAccess() permissionRules {
+func claudePermissions() permissionRules {
 	return permissionRules{
-		shell: []string{"CLAUDECODE", "CLAUDE_CODE_SESSION_ID"}, sandbox: []string{"SANDBOX_RUNTIME"},
-		setting: "sandbox.filesystem.allowWrite", grants: claudeGrants, obstacles: claudeObstacles,
+		shellVariables: []string{"CLAUDECODE", "CLAUDE_CODE_SESSION_ID"}, sandboxVariables: []string{"SANDBOX_RUNTIME"},
+		sandboxSetting: "sandbox.filesystem.allowWrite", grants: claudeGrants, obstacles: claudeObstacles,
 		files: claudeAllowFiles,
 	}
 }
@@ -32,20 +32,20 @@ func claudeAllowFiles(p Place) (settings, servers string) {
 func claudeGrants(p Place, in Inbox) (grants []grant) {
 	allow := func(before string, names []string, after string) {
 		for _, name := range names {
-			grants = append(grants, element(before+name+after, "permissions", "allow"))
+			grants = append(grants, listGrant(before+name+after, "permissions", "allow"))
 		}
 	}
 	for _, shell := range claudeShells() {
-		allow(shell+"(", in.commands(), ":*)")
+		allow(shell+"(", in.commandPrefixes(), ":*)")
 	}
-	if claudePlugin(p) != "" {
+	if claudePluginID(p) != "" {
 		allow("mcp__plugin_tundish_tundish__", Verbs(), "")
 	}
 	if in.Folder != "" {
-		return append(grants, element(in.Folder, "sandbox", "filesystem", "allowWrite"))
+		return append(grants, listGrant(in.Folder, "sandbox", "filesystem", "allowWrite"))
 	}
 	allow("mcp__tundish__", Verbs(), "")
-	return append(grants, grant{Addition: edit.Addition{Key: []string{"mcpServers", "tundish"}, Table: in.server("claude-code")}})
+	return append(grants, grant{Addition: edit.Addition{Key: []string{"mcpServers", "tundish"}, Table: in.mcpServer("claude-code")}})
 }
 
 // claudeShells returns the tools that run commands.
@@ -59,7 +59,7 @@ func claudeShells() []string {
 // claudeCalls returns each command for each of those tools, as in Bash(tundish send.
 func claudeCalls(in Inbox) (calls []string) {
 	for _, shell := range claudeShells() {
-		for _, command := range in.commands() {
+		for _, command := range in.commandPrefixes() {
 			calls = append(calls, shell+"("+command)
 		}
 	}
@@ -70,11 +70,11 @@ func claudeObstacles(p Place, in Inbox) (found []Finding) {
 	files, asked := claudeFiles(p), claudeCalls(in)
 	for _, file := range slices.Compact(slices.Clone(files)) {
 		for _, rule := range listIn(file, "permissions", "allow") {
-			asked = slices.DeleteFunc(asked, claudeRule(rule))
+			asked = slices.DeleteFunc(asked, claudeRuleMatcher(rule))
 		}
 		for _, list := range []string{"deny", "ask"} {
 			for _, rule := range listIn(file, "permissions", list) {
-				if slices.ContainsFunc(claudeCalls(in), claudeRule(rule)) {
+				if slices.ContainsFunc(claudeCalls(in), claudeRuleMatcher(rule)) {
 					found = append(found, bad(rule+" in permissions."+list+" of "+file+" stops an agent's answer", "remove the rule, or narrow it"))
 				}
 			}
@@ -88,15 +88,15 @@ func claudeObstacles(p Place, in Inbox) (found []Finding) {
 		found = append(found, bad("an agent's answer waits at a dialog: permissions.allow has no rule for "+command, ""))
 	}
 	if on, file := lastSetting(files, "sandbox", "enabled"); on == "true" {
-		found = append(found, claudeSandbox(p, in, "the sandbox, which "+file+" turns on,")...)
+		found = append(found, claudeSandboxObstacles(p, in, "the sandbox, which "+file+" turns on,")...)
 	}
 	return found
 }
 
-func claudeSandbox(p Place, in Inbox, sandbox string) []Finding {
+func claudeSandboxObstacles(p Place, in Inbox, sandbox string) []Finding {
 	if in.Folder == "" {
 		_, servers := claudeAllowFiles(p)
-		if server, _ := lastSetting([]string{servers}, "mcpServers", "tundish"); server != "" || claudePlugin(p) != "" {
+		if server, _ := lastSetting([]string{servers}, "mcpServers", "tundish"); server != "" || claudePluginID(p) != "" {
 			return nil
 		}
 		return []Finding{bad(sandbox+" keeps commands from the database, and there are no MCP tools", "")}
@@ -104,11 +104,11 @@ func claudeSandbox(p Place, in Inbox, sandbox string) []Finding {
 	open := false
 	for _, file := range claudeFiles(p) {
 		for _, list := range []string{"denyWrite", "denyRead"} {
-			if p.covers(listIn(file, "sandbox", "filesystem", list), in.Folder) {
+			if p.rootsCover(listIn(file, "sandbox", "filesystem", list), in.Folder) {
 				return []Finding{bad("sandbox.filesystem."+list+" in "+file+" closes "+in.Folder, "remove the entry, or narrow it")}
 			}
 		}
-		open = open || p.covers(listIn(file, "sandbox", "filesystem", "allowWrite"), in.Folder)
+		open = open || p.rootsCover(listIn(file, "sandbox", "filesystem", "allowWrite"), in.Folder)
 	}
 	if open {
 		return nil
@@ -116,8 +116,8 @@ func claudeSandbox(p Place, in Inbox, sandbox string) []Finding {
 	return []Finding{bad(sandbox+" stops an agent's answer: sandbox.filesystem.allowWrite lacks "+in.Folder, "")}
 }
 
-// claudeRule returns a test whether a permission rule matches one of claudeCalls with any arguments.
-func claudeRule(rule string) func(call string) bool {
+// claudeRuleMatcher returns a test whether a permission rule matches one of claudeCalls with any arguments.
+func claudeRuleMatcher(rule string) func(call string) bool {
 	tool, pattern, ok := strings.Cut(strings.TrimSuffix(rule, ")"), "(")
 	if prefix, ok := strings.CutSuffix(pattern, ":*"); ok {
 		pattern = prefix + " *"

@@ -25,10 +25,10 @@ func codex() Settings {
 			reorderNote: "Codex trusts a hook by its position, and your other hooks have moved: start codex and type /hooks to trust them again",
 		},
 		wakeEvents:        []string{"SessionStart"},
-		permissions:       codexAccess(),
-		instructions:      instructionFiles{paths: codexMemory},
-		plugin:            pluginSupport{enabledID: codexPlugin, checkHooksEnabled: watchCodexPlugin, removeCommand: "codex plugin remove"},
-		checkHooksEnabled: watchCodex,
+		permissions:       codexPermissions(),
+		instructions:      instructionFiles{paths: codexInstructionPaths},
+		plugin:            pluginSupport{enabledID: codexPluginID, checkHooksEnabled: checkCodexPluginTrust, removeCommand: "codex plugin remove"},
+		checkHooksEnabled: checkCodexTrust,
 		manualSteps:       codexManualSteps,
 	}.withJSONHooks(jsonHooks{groups: true, typed: true, strict: true, endLimit: codexEndLimit})
 }
@@ -104,7 +104,7 @@ func readCodexConfig(path string) (config codexConfig, err error) {
 	return config, err
 }
 
-func codexPlugin(p Place) string {
+func codexPluginID(p Place) string {
 	config, _ := readCodexConfig(filepath.Join(codexHome(p), "config.toml")) // without it there are no plugins
 	for id, plugin := range config.Plugins {
 		if isPlugin(id) && (plugin.Enabled == nil || *plugin.Enabled) {
@@ -114,8 +114,8 @@ func codexPlugin(p Place) string {
 	return ""
 }
 
-// codexMemory is AGENTS.md, unless an override with some text hides it.
-func codexMemory(p Place) []string {
+// codexInstructionPaths is AGENTS.md, unless an override with some text hides it.
+func codexInstructionPaths(p Place) []string {
 	files := []string{filepath.Join(codexHome(p), "AGENTS.md"), filepath.Join(codexHome(p), "AGENTS.override.md")}
 	if f, _ := readFile(files[1]); len(bytes.TrimSpace(f.text)) > 0 {
 		slices.Reverse(files)

@@ -9,10 +9,10 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/edit"
 )
 
-func codexAccess() permissionRules {
+func codexPermissions() permissionRules {
 	return permissionRules{
-		shell: []string{"CODEX_THREAD_ID"}, sandbox: []string{"CODEX_SANDBOX", "CODEX_SANDBOX_NETWORK_DISABLED"},
-		setting: "sandbox_workspace_write.writable_roots", grants: codexGrants, obstacles: codexObstacles,
+		shellVariables: []string{"CODEX_THREAD_ID"}, sandboxVariables: []string{"CODEX_SANDBOX", "CODEX_SANDBOX_NETWORK_DISABLED"},
+		sandboxSetting: "sandbox_workspace_write.writable_roots", grants: codexGrants, obstacles: codexObstacles,
 		files: func(p Place) (string, string) { return codexSettings(p), codexSettings(p) },
 	}
 }
@@ -37,16 +37,16 @@ func codexGrants(p Place, in Inbox) (grants []grant) {
 		}
 	}
 	for _, root := range roots {
-		grants = append(grants, element(root, "sandbox_workspace_write", "writable_roots"))
+		grants = append(grants, listGrant(root, "sandbox_workspace_write", "writable_roots"))
 	}
-	server := in.server("codex")
+	server := in.mcpServer("codex")
 	server["env_vars"] = []string{host.NameVariable}
 	return append(grants, grant{Addition: edit.Addition{Key: []string{"mcp_servers", "tundish"}, Table: server}})
 }
 
 func codexObstacles(p Place, in Inbox) (found []Finding) {
 	var mode, modeIn, rootsIn, remedy string
-	open, tools := false, codexPlugin(p) != ""
+	open, tools := false, codexPluginID(p) != ""
 	for _, p.Project = range []bool{false, true} {
 		file := codexSettings(p)
 		config, _ := readCodexConfig(file) // Codex itself refuses to start with a broken one
@@ -54,7 +54,7 @@ func codexObstacles(p Place, in Inbox) (found []Finding) {
 			mode, modeIn = config.Mode, file
 		}
 		if roots := config.Sandbox.Roots; roots != nil || !p.Project {
-			if open, rootsIn = p.covers(roots, in.Folder), file; p.Project {
+			if open, rootsIn = p.rootsCover(roots, in.Folder), file; p.Project {
 				remedy = "add the folder there"
 			}
 		}

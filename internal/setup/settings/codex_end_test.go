@@ -20,7 +20,7 @@ func (d desk) trustInCodex(t *testing.T) {
 	}
 	var text strings.Builder
 	for _, h := range found {
-		fmt.Fprintf(&text, "[hooks.state.%q]\ntrusted_hash = %q\n", fmt.Sprintf("%s:%s:%d:%d", d.path, snake(h.event), h.i, h.j), codexHash(h))
+		fmt.Fprintf(&text, "[hooks.state.%q]\ntrusted_hash = %q\n", fmt.Sprintf("%s:%s:%d:%d", d.path, snakeCase(h.event), h.entryIndex, h.handlerIndex), codexHash(h))
 	}
 	if err := os.WriteFile(filepath.Join(codexHome(d.place), "config.toml"), []byte(text.String()), 0o600); err != nil {
 		t.Fatal(err)

@@ -16,9 +16,9 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/edit"
 )
 
-// watchCodex checks whether Codex would run the hooks. It skips hooks that the user does
+// checkCodexTrust checks whether Codex would run the hooks. It skips hooks that the user does
 // not trust in their current form (SETUP-6).
-func watchCodex(p Place, path string, found []hook) []Finding {
+func checkCodexTrust(p Place, path string, found []hook) []Finding {
 	file := filepath.Join(codexHome(p), "config.toml")
 	config, err := readCodexConfig(file)
 	if broken, ok := errors.AsType[*brokenConfigError](err); ok {
@@ -28,27 +28,27 @@ func watchCodex(p Place, path string, found []hook) []Finding {
 		return []Finding{unknown("whether the hooks are trusted: "+file+" cannot be read: "+err.Error(), "correct it")}
 	}
 	if on := config.Features.Hooks; on != nil && !*on {
-		return []Finding{hooksOff(file)}
+		return []Finding{codexHooksOff(file)}
 	}
-	wrong := codexDistrusts(path, config, found)
+	wrong := codexSkippedHooks(path, config, found)
 	if len(wrong) == 0 {
 		wrong = []Finding{good("Codex trusts the hooks as they are, says " + file)}
 	} else if len(wrong) > 1 { // the remedy for the others covers the note
 		wrong = slices.DeleteFunc(wrong, func(f Finding) bool { return f.State == Note })
 	}
-	return append(codexProject(p, config, file), wrong...)
+	return append(checkCodexProjectTrust(p, config, file), wrong...)
 }
 
-func hooksOff(file string) Finding {
+func codexHooksOff(file string) Finding {
 	return bad("features.hooks in "+file+" is false, so that no hook runs", "set it to true")
 }
 
-// codexProject checks whether Codex trusts the folder, which the hooks of a project need.
-func codexProject(p Place, config codexConfig, file string) []Finding {
+// checkCodexProjectTrust checks whether Codex trusts the folder, which the hooks of a project need.
+func checkCodexProjectTrust(p Place, config codexConfig, file string) []Finding {
 	if !p.Project {
 		return nil
 	}
-	for _, folder := range spellings(p.Folder) {
+	for _, folder := range withResolvedPath(p.Folder) {
 		if config.Projects[folder].Trust == "trusted" {
 			return []Finding{good("Codex trusts the project, says " + file)}
 		}
@@ -60,16 +60,16 @@ func codexProject(p Place, config codexConfig, file string) []Finding {
 // TrustRemedy is the remedy for a hook that Codex skips.
 const TrustRemedy = "start codex and type /hooks"
 
-// codexDistrusts returns why Codex skips hooks.
-func codexDistrusts(path string, config codexConfig, found []hook) (findings []Finding) {
+// codexSkippedHooks returns why Codex skips hooks.
+func codexSkippedHooks(path string, config codexConfig, found []hook) (findings []Finding) {
 	const off = "switched off in Codex are the hooks at %s"
 	const untrusted = "Codex does not trust the hooks at %s and skips them without a word"
 	const edited = "Codex skips the hooks at %s, which were edited since it was told to trust them"
 	events := map[string][]string{}
 	for _, h := range found {
 		trusted, enabled := "", true
-		for _, spelled := range spellings(path) {
-			state := config.Hooks.State[fmt.Sprintf("%s:%s:%d:%d", spelled, snake(h.event), h.i, h.j)]
+		for _, spelled := range withResolvedPath(path) {
+			state := config.Hooks.State[fmt.Sprintf("%s:%s:%d:%d", spelled, snakeCase(h.event), h.entryIndex, h.handlerIndex)]
 			trusted = cmp.Or(state.Hash, trusted)
 			enabled = enabled && (state.Enabled == nil || *state.Enabled)
 		}
@@ -93,8 +93,8 @@ func codexDistrusts(path string, config codexConfig, found []hook) (findings []F
 	return findings
 }
 
-// snake returns an event as Codex writes it in the keys of its state.
-func snake(event string) string {
+// snakeCase returns an event as Codex writes it in the keys of its state.
+func snakeCase(event string) string {
 	return strings.ToLower(regexp.MustCompile(`\B[A-Z]`).ReplaceAllString(event, "_$0"))
 }
 
@@ -111,8 +111,8 @@ func codexHash(h hook) string {
 	if n, err := strconv.ParseInt(edit.Raw(edit.Member(h.handler, "additionalContextLimit")), 10, 64); err == nil && !silent {
 		handler["additionalContextLimit"] = n
 	}
-	identity := map[string]any{"event_name": snake(h.event), "hooks": []any{handler}}
-	matcher := edit.Member(edit.Items(h.array)[h.i].Value, "matcher")
+	identity := map[string]any{"event_name": snakeCase(h.event), "hooks": []any{handler}}
+	matcher := edit.Member(edit.Items(h.array)[h.entryIndex].Value, "matcher")
 	if matcher != nil && h.event != "UserPromptSubmit" && h.event != "Stop" {
 		identity["matcher"] = edit.Scalar(matcher)
 	}
@@ -131,13 +131,13 @@ func codexTimeout(h hook) int64 {
 	return max(1, seconds)
 }
 
-// watchCodexPlugin finds out whether Codex trusts the plugin's hooks. Codex also compares
+// checkCodexPluginTrust finds out whether Codex trusts the plugin's hooks. Codex also compares
 // the hash of all files of the plugin, which is not known here.
-func watchCodexPlugin(p Place, id string) []Finding {
+func checkCodexPluginTrust(p Place, id string) []Finding {
 	file := filepath.Join(codexHome(p), "config.toml")
 	config, _ := readCodexConfig(file) // it was read
 	if on := config.Features.Hooks; on != nil && !*on {
-		return []Finding{hooksOff(file)}
+		return []Finding{codexHooksOff(file)}
 	}
 	name, market, _ := strings.Cut(id, "@")
 	const hooks = "hooks/codex.json"
@@ -150,7 +150,7 @@ func watchCodexPlugin(p Place, id string) []Finding {
 	if err = errors.Join(err, unread); err != nil {
 		return []Finding{unknown("whether the hooks of the plugin are trusted: "+err.Error(), "")}
 	}
-	if wrong := codexDistrusts(id+":"+hooks, config, found); len(wrong) > 0 {
+	if wrong := codexSkippedHooks(id+":"+hooks, config, found); len(wrong) > 0 {
 		return wrong
 	}
 	return []Finding{good("Codex trusts the hooks of the plugin, unless it was updated since")}

@@ -24,7 +24,7 @@ type hookCommands struct {
 }
 
 func (c hookCommands) pull(binary, subscriber string, flags []string) []string {
-	return slices.Concat([]string{binary, "pull", "--due"}, naming(subscriber), []string{"--hook", c.host}, c.pullArgs, flags)
+	return slices.Concat([]string{binary, "pull", "--due"}, namingFlags(subscriber), []string{"--hook", c.host}, c.pullArgs, flags)
 }
 
 // wake returns the command that waits for mail, with the program, the subscriber and the database of the
@@ -33,7 +33,7 @@ func (c hookCommands) wake(pull, flags []string) []string {
 	if c.direct {
 		flags = append([]string{host.DirectFlag}, flags...)
 	}
-	return slices.Concat([]string{binaryOf(pull), "wake", c.host}, naming(Subscriber(pull)), flags, globalFlags(pull))
+	return slices.Concat([]string{binaryOf(pull), "wake", c.host}, namingFlags(Subscriber(pull)), flags, globalFlags(pull))
 }
 
 // isUnedited reports whether init would write a command, for any subscriber and database.
@@ -41,35 +41,35 @@ func (c hookCommands) isUnedited(words []string) bool {
 	switch {
 	case len(words) == 0:
 		return false
-	case wakes(words):
+	case isWakeCommand(words):
 		return slices.Equal(words, c.wake(words, wakeFlagsOf(words)))
 	}
 	return slices.Equal(words, c.pull(words[0], Subscriber(words), append(recipeFlags(words), globalFlags(words)...)))
 }
 
-// naming returns the flags that say whose mail a hook reads.
-func naming(subscriber string) []string {
+// namingFlags returns the flags that say whose mail a hook reads.
+func namingFlags(subscriber string) []string {
 	if subscriber == "" {
 		return []string{"--auto"}
 	}
 	return []string{"--as", subscriber}
 }
 
-// auto reports whether a hook's command names sessions.
-func auto(words []string) bool { return slices.Contains(words, "--auto") }
+// namesSessions reports whether a hook's command names sessions.
+func namesSessions(words []string) bool { return slices.Contains(words, "--auto") }
 
 // recipeFlags returns the flags --recipe of a hook's command.
 func recipeFlags(words []string) (flags []string) {
 	for i, word := range words {
 		if word == "--recipe" || strings.HasPrefix(word, "--recipe=") {
-			flags = append(flags, "--recipe", flagOf(words[i:], "recipe"))
+			flags = append(flags, "--recipe", flagValue(words[i:], "recipe"))
 		}
 	}
 	return flags
 }
 
 // Subscriber returns the subscriber in a hook's command, or "".
-func Subscriber(words []string) string { return flagOf(words, "as") }
+func Subscriber(words []string) string { return flagValue(words, "as") }
 
 // InitLine returns a call of init for the host that can be pasted. role may be empty. flags such as --db
 // come before the word init, and more comes last.
@@ -88,10 +88,10 @@ func initLine(hostName string, p Place, role string, flags []string, more ...str
 	return shell.Call(flags, append(words, more...)...)
 }
 
-// repair returns how to correct a hook for the subscriber who, or for its own if that is
+// repairRemedy returns how to correct a hook for the subscriber who, or for its own if that is
 // empty. The database and the subscriptions stay the same.
-func repair(hostName string, p Place, words []string, who string) string {
-	if auto(words) {
+func repairRemedy(hostName string, p Place, words []string, who string) string {
+	if namesSessions(words) {
 		return "run " + initLine(hostName, p, "", globalFlags(words))
 	}
 	who = cmp.Or(who, Subscriber(words), hostName)
@@ -102,22 +102,22 @@ func repair(hostName string, p Place, words []string, who string) string {
 func globalFlags(words []string) []string {
 	var flags []string
 	for _, name := range []string{"db", "config"} {
-		if path := flagOf(words, name); path != "" {
+		if path := flagValue(words, name); path != "" {
 			flags = append(flags, "--"+name, path)
 		}
 	}
 	return flags
 }
 
-// ours reports whether words call tundish in a hook of host, to pull or to wake
+// isHookCommand reports whether words call tundish in a hook of host, to pull or to wake
 // (SETUP-2). Words before the program, such as env, do not matter.
-func ours(words []string, hostName string) bool {
+func isHookCommand(words []string, hostName string) bool {
 	program := slices.IndexFunc(words, isProgram)
 	if program < 0 {
 		return false
 	}
 	at := slices.Index(words[program:], "pull")
-	return at > 0 && flagOf(words[program+at:], "hook") == hostName || wakes(words) && slices.Contains(words[program:], hostName)
+	return at > 0 && flagValue(words[program+at:], "hook") == hostName || isWakeCommand(words) && slices.Contains(words[program:], hostName)
 }
 
 // isProgram reports whether a word names tundish, or tundish-net.
@@ -134,8 +134,8 @@ func binaryOf(words []string) string {
 	return ""
 }
 
-// flagOf returns the value of a flag in words, or "".
-func flagOf(words []string, name string) string {
+// flagValue returns the value of a flag in words, or "".
+func flagValue(words []string, name string) string {
 	for i, word := range words {
 		if value, ok := strings.CutPrefix(word, "--"+name+"="); ok {
 			return value
@@ -147,8 +147,8 @@ func flagOf(words []string, name string) string {
 	return ""
 }
 
-// wakes reports whether the words of a hook are a call of tundish wake.
-func wakes(words []string) bool {
+// isWakeCommand reports whether the words of a hook are a call of tundish wake.
+func isWakeCommand(words []string) bool {
 	program := slices.IndexFunc(words, isProgram)
 	return program >= 0 && slices.Contains(words[program:], "wake")
 }

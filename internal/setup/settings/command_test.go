@@ -67,15 +67,15 @@ func TestSETUP5_WhatARemovalLeaves(t *testing.T) {
 	words := append(d.words("ann"), "--db", "/x.db")
 	applied(t, func() (*Change, error) { return d.plan(d.place, words) })
 	c, err := d.planRemoval()
-	if err != nil || c.Stays != "" || !slices.Equal(c.Whose, []string{"ann"}) || !slices.Equal(c.Flags, []string{"--db", "/x.db"}) {
+	if err != nil || c.KeptBackup != "" || !slices.Equal(c.Subscribers, []string{"ann"}) || !slices.Equal(c.Flags, []string{"--db", "/x.db"}) {
 		t.Errorf("untouched (%v): %+v", err, c)
 	}
 	text := bytes.Replace(d.read(t), []byte(`"a": 1`), []byte(`"a": 2`), 1)
 	d.write(t, bytes.Replace(text, []byte("--as ann"), []byte("--as bob"), 1))
-	if c = d.remove(t); c.Stays != d.path+".before-tundish" || !slices.Equal(c.Whose, []string{"bob", "ann"}) {
+	if c = d.remove(t); c.KeptBackup != d.path+".before-tundish" || !slices.Equal(c.Subscribers, []string{"bob", "ann"}) {
 		t.Errorf("edited: %+v", c)
 	}
-	if _, err := os.Stat(c.Stays); err != nil {
+	if _, err := os.Stat(c.KeptBackup); err != nil {
 		t.Error(err)
 	}
 }

@@ -54,7 +54,7 @@ func (d desk) inbox() Inbox {
 
 func (d desk) disallow(t *testing.T) {
 	t.Helper()
-	changes, err := d.host.Disallow(d.place, nil)
+	changes, err := d.host.PlanDisallow(d.place, nil)
 	applyAll(t, changes, err)
 }
 
@@ -73,7 +73,7 @@ func TestSES16_MachinesShareTheSettingsOfAllow(t *testing.T) {
 			t.Run(host+"/"+name, func(t *testing.T) {
 				d := newDesk(t, host)
 				d.waking().init(t, "")
-				before := d.host.rules(d.place)
+				before := d.host.permissionsText(d.place)
 				both := []desk{d, d.container(t)}
 				for _, d := range both {
 					d.allow(t, d.inbox())
@@ -86,11 +86,11 @@ func TestSES16_MachinesShareTheSettingsOfAllow(t *testing.T) {
 				first, last := both[i], both[1-i]
 				first.disallow(t)
 				last.answers(t)
-				if text := d.host.rules(d.place); bytes.Contains(text, []byte(first.inbox().Folder)) || first.host.Allowed(first.place) {
+				if text := d.host.permissionsText(d.place); bytes.Contains(text, []byte(first.inbox().Folder)) || first.host.Allowed(first.place) {
 					t.Errorf("%s is still allowed:\n%s", first.place.Home, text)
 				}
 				last.disallow(t)
-				if text := d.host.rules(d.place); !bytes.Equal(text, before) || d.host.receipts(d.place) != nil {
+				if text := d.host.permissionsText(d.place); !bytes.Equal(text, before) || d.host.receipts(d.place) != nil {
 					t.Errorf("something is left:\n%s", text)
 				}
 			})

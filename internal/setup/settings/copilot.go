@@ -29,11 +29,11 @@ func copilot() Settings {
 		hookFile: managedFile{location: hooks},
 		wakeFiles: []managedFile{
 			{location: inUserFolder("extensions/tundish/extension.mjs"), editor: extension},
-			{location: inUserFolder("settings.json"), editor: setting{"experimental"}},
+			{location: inUserFolder("settings.json"), editor: jsonFlag{"experimental"}},
 		},
 		optionalEvent:     "userPromptSubmitted",
 		permissions:       permissionRules{byHand: "Copilot can only allow all of tundish: copilot --allow-tool 'shell(tundish:*)'"},
 		instructions:      ownInstructionFile("COPILOT_HOME", ".copilot", "instructions/tundish.instructions.md"),
-		checkHooksEnabled: func(_ Place, path string, _ []hook) []Finding { return disabled(path, "disableAllHooks") },
-	}.withJSONHooks(jsonHooks{version: true, typed: true, event: true, command: shells, timeout: "timeoutSec"})
+		checkHooksEnabled: func(_ Place, path string, _ []hook) []Finding { return checkDisableSetting(path, "disableAllHooks") },
+	}.withJSONHooks(jsonHooks{version: true, typed: true, needsEventFlag: true, commandKeys: shells, timeoutKey: "timeoutSec"})
 }

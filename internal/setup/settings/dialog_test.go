@@ -14,7 +14,7 @@ func TestCheckSaysIfPromptsOfCodexGoUnseen(t *testing.T) {
 	if r := d.check(d.place, ""); !r.InPlace || !strings.Contains(says(r, Note), "nothing tells you of a permission prompt") {
 		t.Errorf("%+v", r)
 	}
-	if f := codexDistrusts("hooks.json", codexConfig{}, []hook{{event: d.host.Sessions.Dialog}}); len(f) != 1 || f[0].State != Note {
+	if f := codexSkippedHooks("hooks.json", codexConfig{}, []hook{{event: d.host.Sessions.Dialog}}); len(f) != 1 || f[0].State != Note {
 		t.Errorf("%+v", f)
 	}
 }

@@ -21,11 +21,11 @@ func TestWindows_ClaudeGetsCommandAndArgs(t *testing.T) {
 			d.write(t, before)
 		}
 		d.init(t, "bob")
-		if change := d.init(t, "ann"); change.Edited != "" {
+		if change := d.init(t, "ann"); change.EditedCopy != "" {
 			t.Errorf("%s: the hooks count as edited", name)
 		}
 		_, found, _ := d.host.read(d.host.hookFile, d.place)
-		waiter := found[slices.IndexFunc(found, func(at hook) bool { return wakes(at.words) })]
+		waiter := found[slices.IndexFunc(found, func(at hook) bool { return isWakeCommand(at.words) })]
 		var got struct {
 			Command string
 			Args    []string

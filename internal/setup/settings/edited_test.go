@@ -12,14 +12,14 @@ import (
 // kept fails unless a copy of text, with the file's mode, is what the change named.
 func (d desk) kept(t *testing.T, c *Change, suffix string, text []byte) {
 	t.Helper()
-	if want := d.path + ".before-tundish" + suffix; c.Edited != want {
-		t.Fatalf("the copy is %q, want %q", c.Edited, want)
+	if want := d.path + ".before-tundish" + suffix; c.EditedCopy != want {
+		t.Fatalf("the copy is %q, want %q", c.EditedCopy, want)
 	}
-	got, err := os.ReadFile(c.Edited)
+	got, err := os.ReadFile(c.EditedCopy)
 	if err != nil || !bytes.Equal(got, text) {
 		t.Fatalf("the copy is\n%s(%v), want\n%s", got, err, text)
 	}
-	if info, err := os.Stat(c.Edited); err != nil || info.Mode().Perm() != 0o600 {
+	if info, err := os.Stat(c.EditedCopy); err != nil || info.Mode().Perm() != 0o600 {
 		t.Errorf("the copy: %v, %v", info, err)
 	}
 }
@@ -28,8 +28,8 @@ func (d desk) kept(t *testing.T, c *Change, suffix string, text []byte) {
 func (d desk) planned(t *testing.T, plan func() (*Change, error), edited string) {
 	t.Helper()
 	before := d.files(t)
-	if c, err := plan(); err != nil || c.Edited != edited {
-		t.Errorf("planned is a copy at %q (%v), want %q", c.Edited, err, edited)
+	if c, err := plan(); err != nil || c.EditedCopy != edited {
+		t.Errorf("planned is a copy at %q (%v), want %q", c.EditedCopy, err, edited)
 	}
 	if after := d.files(t); after != before {
 		t.Errorf("a plan made %s of %s", after, before)
@@ -112,18 +112,18 @@ func TestSETUP4_EditedPluginIsKept(t *testing.T) {
 func TestSETUP4_WrittenPluginGoes(t *testing.T) {
 	for _, words := range [][]string{opencode().Command("/opt/my tools/tundish", "ann"), opencode().Command("tundish", "eve", "--db", "/a b", "--config", "c")} {
 		d := newDesk(t, "opencode")
-		old := withCommand(pluginText, words)
+		old := withCommand(opencodePluginText, words)
 		d.write(t, old)
 		if r := d.check(d.place, ""); says(r, Note) != "" {
 			t.Errorf("not edited, and yet %+v", r)
 		}
-		if c := d.init(t, "bob"); c.Edited != "" || c.Diff() == "" {
+		if c := d.init(t, "bob"); c.EditedCopy != "" || c.Diff() == "" {
 			t.Errorf("the change is %+v", c)
 		}
 		d.inPlace(t, "bob")
 		d.alone(t)
 		d.write(t, old)
-		if c := d.remove(t); c.Edited != "" {
+		if c := d.remove(t); c.EditedCopy != "" {
 			t.Errorf("the change is %+v", c)
 		}
 		d.same(t, nil)
@@ -144,7 +144,7 @@ func TestSETUP4_EditedPluginInAnEmptyFile(t *testing.T) {
 	if c.Removes || !strings.HasSuffix(c.Backup, ".before-tundish") {
 		t.Errorf("the change is %+v", c)
 	}
-	if err := os.Remove(c.Edited); err != nil {
+	if err := os.Remove(c.EditedCopy); err != nil {
 		t.Fatal(err)
 	}
 	d.same(t, []byte{})
@@ -200,17 +200,17 @@ func TestSETUP4_EditedHandlersAreKept(t *testing.T) {
 			d.write(t, edited)
 			c := d.init(t, "bob")
 			d.inPlace(t, "bob")
-			if inPlace := name != "a flag" && name != "fewer events"; inPlace != (c.Edited == "") {
-				t.Errorf("%s: the copy of what init changed is %q in\n%s", name, c.Edited, edited)
+			if inPlace := name != "a flag" && name != "fewer events"; inPlace != (c.EditedCopy == "") {
+				t.Errorf("%s: the copy of what init changed is %q in\n%s", name, c.EditedCopy, edited)
 			}
 			d.write(t, edited)
 			c = d.remove(t)
 			d.kept(t, c, "-1", edited)
-			if err := os.Remove(c.Edited); err != nil {
+			if err := os.Remove(c.EditedCopy); err != nil {
 				t.Fatal(err)
 			}
-			if c.Stays != "" {
-				if err := os.Remove(c.Stays); err != nil {
+			if c.KeptBackup != "" {
+				if err := os.Remove(c.KeptBackup); err != nil {
 					t.Fatal(err)
 				}
 			}

@@ -43,14 +43,14 @@ type hook struct {
 	timeout string // as the file has it; empty without one
 
 	// In JSON only.
-	command  string      // the line that words are of
-	bare     bool        // it has no guard, though it should
-	misread  bool        // the host's shell cannot run it
-	text     *edit.Value // it, in handler
-	handler  *edit.Value
-	array    *edit.Value // of the event; i is the place in it
-	handlers *edit.Value // of the group, nil without groups; j is the place in it
-	i, j     int
+	command                  string      // the line that words are of
+	unguarded                bool        // it has no guard, though it should
+	misread                  bool        // the host's shell cannot run it
+	commandValue             *edit.Value // it, in handler
+	handler                  *edit.Value
+	array                    *edit.Value // of the event; i is the place in it
+	handlers                 *edit.Value // of the group, nil without groups; j is the place in it
+	entryIndex, handlerIndex int
 }
 
 // editorAt returns the file's editor, which then spells paths in the home folder of a place with $HOME.
@@ -73,11 +73,11 @@ func (s Settings) read(m managedFile, p Place) (f file, found []hook, err error)
 	if f, err = readFile(path); err != nil {
 		return f, nil, err
 	}
-	if f.wide && !m.readsUTF16 {
-		return f, nil, broken(path, &edit.PlaceError{Line: 1, Text: "it is saved as UTF-16, not as UTF-8"})
+	if f.utf16 && !m.readsUTF16 {
+		return f, nil, unusableFileError(path, &edit.PlaceError{Line: 1, Text: "it is saved as UTF-16, not as UTF-8"})
 	}
 	if found, err = m.editorAt(p).find(f.text); err != nil {
-		err = broken(path, err)
+		err = unusableFileError(path, err)
 	}
 	return f, found, err
 }
@@ -101,11 +101,11 @@ func fileMode(p Place, f file, private bool) fs.FileMode {
 }
 
 // wakes reports whether the hook waits for mail to wake a session, rather than pulls it.
-func (at hook) wakes() bool { return wakes(at.words) }
+func (at hook) wakes() bool { return isWakeCommand(at.words) }
 
-// pulling returns the hooks that pull, or all hooks if none does.
-func pulling(found []hook) []hook {
-	if pulls := slices.DeleteFunc(slices.Clone(found), func(at hook) bool { return wakes(at.words) }); len(pulls) > 0 {
+// pullHooks returns the hooks that pull, or all hooks if none does.
+func pullHooks(found []hook) []hook {
+	if pulls := slices.DeleteFunc(slices.Clone(found), func(at hook) bool { return isWakeCommand(at.words) }); len(pulls) > 0 {
 		return pulls
 	}
 	return found
@@ -117,7 +117,7 @@ func (at hook) args() []string { return at.words[slices.IndexFunc(at.words, isPr
 // program returns the program that a hook would run now.
 func (at hook) program() string {
 	binary := binaryOf(at.words)
-	if strings.Contains(at.command, fallback) && unusable(binary) != "" {
+	if strings.Contains(at.command, pathFallback) && whyUnusable(binary) != "" {
 		if found, err := exec.LookPath("tundish"); err == nil {
 			return found
 		}

@@ -6,9 +6,9 @@ import (
 	"unicode/utf16"
 )
 
-// narrow converts a text in UTF-16, as Windows PowerShell saves it and Claude Code reads it, to
+// decodeUTF16 converts a text in UTF-16, as Windows PowerShell saves it and Claude Code reads it, to
 // UTF-8. It returns any other text as it is, and so one that widen would not give back.
-func narrow(text []byte) (utf8 []byte, wide bool) {
+func decodeUTF16(text []byte) (utf8 []byte, wide bool) {
 	if !bytes.HasPrefix(text, []byte("\xff\xfe")) {
 		return text, false
 	}
@@ -16,13 +16,13 @@ func narrow(text []byte) (utf8 []byte, wide bool) {
 	for i := range units {
 		units[i] = binary.LittleEndian.Uint16(text[2*i:])
 	}
-	if utf8 = []byte(string(utf16.Decode(units))); !bytes.Equal(widen(utf8), text) {
+	if utf8 = []byte(string(utf16.Decode(units))); !bytes.Equal(encodeUTF16(utf8), text) {
 		return text, false
 	}
 	return utf8, true
 }
 
-func widen(text []byte) (wide []byte) {
+func encodeUTF16(text []byte) (wide []byte) {
 	for _, unit := range utf16.Encode(bytes.Runes(text)) {
 		wide = binary.LittleEndian.AppendUint16(wide, unit)
 	}
@@ -31,8 +31,8 @@ func widen(text []byte) (wide []byte) {
 
 // encode returns a text in the file's own encoding.
 func (f file) encode(text []byte) []byte {
-	if f.wide {
-		return widen(text)
+	if f.utf16 {
+		return encodeUTF16(text)
 	}
 	return text
 }

@@ -21,7 +21,7 @@ type file struct {
 	path   string // as the host names it
 	target string // behind symbolic links
 	exists bool
-	wide   bool   // it is in UTF-16, and text in UTF-8
+	utf16  bool   // it is in UTF-16, and text in UTF-8
 	text   []byte // nil when it does not exist
 	mode   fs.FileMode
 	info   fs.FileInfo
@@ -50,12 +50,12 @@ func readFile(path string) (file, error) {
 		return f, ioError("the file cannot be read", err)
 	}
 	f.exists, f.info, f.mode = true, info, info.Mode().Perm()
-	f.text, f.wide = narrow(append([]byte{}, text...)) // not nil, though it may be empty
+	f.text, f.utf16 = decodeUTF16(append([]byte{}, text...)) // not nil, though it may be empty
 	return f, nil
 }
 
-// unchanged returns an error if the file has changed since it was read.
-func (f file) unchanged() error {
+// checkUnchanged returns an error if the file has changed since it was read.
+func (f file) checkUnchanged() error {
 	now, err := readFile(f.path)
 	if err != nil {
 		return err
@@ -90,12 +90,12 @@ func (f file) backupPath() (string, error) {
 }
 
 // copyTo makes a copy of the file as it was read.
-func (f file) copyTo(path string) error { return replace(path, f.encode(f.text), f.mode, f.info) }
+func (f file) copyTo(path string) error { return replaceFile(path, f.encode(f.text), f.mode, f.info) }
 
-// replace replaces the file at path in one step. A reader sees the old or the new file,
+// replaceFile replaces the file at path in one step. A reader sees the old or the new file,
 // also after a crash. The new file gets the owner of like if the system allows that. like
 // may be nil.
-func replace(path string, text []byte, mode fs.FileMode, like fs.FileInfo) error {
+func replaceFile(path string, text []byte, mode fs.FileMode, like fs.FileInfo) error {
 	temp, err := atomicfile.Create(path, atomicfile.Options{Replace: true, Mode: mode, Like: like})
 	if err != nil {
 		return ioError("a file cannot be made", err)
@@ -110,8 +110,8 @@ func replace(path string, text []byte, mode fs.FileMode, like fs.FileInfo) error
 	return nil
 }
 
-// broken adds the path of the file to an error of an editor.
-func broken(path string, err error) error {
+// unusableFileError adds the path of the file to an error of an editor.
+func unusableFileError(path string, err error) error {
 	var place *edit.PlaceError
 	if errors.As(err, &place) {
 		place.Path = path

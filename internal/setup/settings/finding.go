@@ -48,8 +48,8 @@ type Report struct {
 	// Recipes are its flags --recipe.
 	Recipes []string `json:"-"`
 
-	role string
-	none bool // there is no hook, and no error
+	role   string
+	absent bool // there is no hook, and no error
 }
 
 // Add adds findings. If one of them is wrong, the hook does not deliver.
@@ -62,4 +62,4 @@ func (r *Report) Add(findings ...Finding) {
 func (r *Report) Role() string { return r.role }
 
 // Absent reports whether the host's file could be read and has no hook of tundish.
-func (r *Report) Absent() bool { return r.none }
+func (r *Report) Absent() bool { return r.absent }

@@ -21,7 +21,7 @@ func gaff() Settings {
 		hookFile:          managedFile{location: location{folder: ".config/gaff", name: "handlers.yml"}, editor: gaffHandlers{}, private: true},
 		pullArgs:          gaffCommands().pullArgs,
 		timeLimit:         timeLimit{recommended: "400 ms", shortest: 200, longest: 2000},
-		checkHooksEnabled: watchGaff,
+		checkHooksEnabled: checkGaffConsent,
 		manualSteps: func(Place) []string {
 			return []string{
 				"gaff runs handlers only in folders that you allow; in the folder where you start the agent: gaff trust",
@@ -41,15 +41,15 @@ func gaffFolder(p Place) string { return filepath.Join(p.Home, ".config", "gaff"
 // gaffStop is the event at which the agent ends its turn.
 const gaffStop = "stop"
 
-// gaffWork returns the events before that.
-func gaffWork() []string { return []string{"session_start", "prompt", "tool_batch"} }
+// gaffWorkEvents returns the events before that.
+func gaffWorkEvents() []string { return []string{"session_start", "prompt", "tool_batch"} }
 
-func gaffEvents() []string { return append(gaffWork(), gaffStop) }
+func gaffEvents() []string { return append(gaffWorkEvents(), gaffStop) }
 
-// watchGaff checks what else gaff needs: a handler only for stop, a file that only the
+// checkGaffConsent checks what else gaff needs: a handler only for stop, a file that only the
 // user can read, consent for the folder, and gaff's own hooks in the agent's settings.
-func watchGaff(p Place, path string, found []hook) []Finding {
-	findings := gaffMixed(p, path, found)
+func checkGaffConsent(p Place, path string, found []hook) []Finding {
+	findings := checkGaffStopHandler(p, path, found)
 	if info, err := os.Stat(path); err == nil && win.Shared(info.Mode()) {
 		findings = append(findings, bad(path+" may be read or written by others, and gaff refuses it then", "chmod 600 "+shell.Quote(path)))
 	}
@@ -57,33 +57,33 @@ func watchGaff(p Place, path string, found []hook) []Finding {
 	text, _ := os.ReadFile(trusted)
 	folders := strings.FieldsFunc(string(text), func(r rune) bool { return r == '\n' || r == '\r' })
 	switch {
-	case slices.ContainsFunc(spellings(p.Folder), func(spelled string) bool { return slices.Contains(folders, spelled) }):
+	case slices.ContainsFunc(withResolvedPath(p.Folder), func(spelled string) bool { return slices.Contains(folders, spelled) }):
 		findings = append(findings, good("gaff may run handlers in "+p.Folder))
 	case len(folders) == 0:
 		findings = append(findings, bad("gaff may run handlers in no folder yet, says "+trusted, "run gaff trust where you start the agent"))
 	default:
 		findings = append(findings, unknown("whether gaff may run handlers where you start the agent: not in "+p.Folder, "run gaff trust there"))
 	}
-	return append(findings, gaffHooked(p))
+	return append(findings, checkGaffRegistered(p))
 }
 
-// gaffMixed looks for a handler that has stop and other events. gaff counts tool calls
+// checkGaffStopHandler looks for a handler that has stop and other events. gaff counts tool calls
 // and prompts for each handler, and the other events have used them up before stop.
-func gaffMixed(p Place, path string, found []hook) []Finding {
+func checkGaffStopHandler(p Place, path string, found []hook) []Finding {
 	for _, stop := range found {
 		for _, at := range found {
-			if stop.event == gaffStop && at.event != gaffStop && at.i == stop.i {
+			if stop.event == gaffStop && at.event != gaffStop && at.entryIndex == stop.entryIndex {
 				what := fmt.Sprintf("the handler at %s:%d has stop among other events, so that gaff passes it over at stop, which needs one of its own", path, stop.line)
-				return []Finding{bad(what, repair("gaff", p, stop.words, ""))}
+				return []Finding{bad(what, repairRemedy("gaff", p, stop.words, ""))}
 			}
 		}
 	}
 	return nil
 }
 
-// gaffHooked looks for gaff's own hooks in the settings of Claude Code, where "gaff init"
+// checkGaffRegistered looks for gaff's own hooks in the settings of Claude Code, where "gaff init"
 // writes them.
-func gaffHooked(p Place) Finding {
+func checkGaffRegistered(p Place) Finding {
 	for _, file := range []string{
 		filepath.Join(p.Folder, ".claude", "settings.local.json"), filepath.Join(p.Folder, ".claude", "settings.json"),
 		filepath.Join(p.folder("CLAUDE_CONFIG_DIR", ".claude"), "settings.json"),

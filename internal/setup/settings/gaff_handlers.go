@@ -16,27 +16,27 @@ func (gaffHandlers) set(text []byte, options Options) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if arranged(d.ours(), words) {
+	if handlersComplete(d.ourHandlers(), words) {
 		return text, nil
 	}
-	after := d.renewed(words)
-	if !settled(text, after, words) {
+	after := d.withCommands(words)
+	if !isSoundEdit(text, after, words) {
 		if d, err = d.withoutOurs(); err != nil {
 			return nil, err
 		}
-		if after = d.add(words); !settled(text, after, words) {
+		if after = d.add(words); !isSoundEdit(text, after, words) {
 			return nil, errCannotEdit
 		}
 	}
 	return after, nil
 }
 
-// arranged reports whether handlers are as init leaves them: all run words, each
+// handlersComplete reports whether handlers are as init leaves them: all run words, each
 // event has one, and the one at stop has no other event.
-func arranged(found []handler, words []string) bool {
+func handlersComplete(found []handler, words []string) bool {
 	var events []string
 	for _, h := range found {
-		if !slices.Equal(h.words, words) || h.mixed() || !h.named {
+		if !slices.Equal(h.words, words) || h.mixesStop() || !h.getsName {
 			return false
 		}
 		events = append(events, h.events...)
@@ -47,18 +47,18 @@ func arranged(found []handler, words []string) bool {
 	})
 }
 
-// settled reports whether a change leaves all else, and our handlers as they are to
+// isSoundEdit reports whether a change leaves all else, and our handlers as they are to
 // be.
-func settled(before, after []byte, words []string) bool {
+func isSoundEdit(before, after []byte, words []string) bool {
 	d, err := parseHandlers(after)
-	return err == nil && arranged(d.ours(), words) && sameExceptOurs(before, after)
+	return err == nil && handlersComplete(d.ourHandlers(), words) && sameExceptOurs(before, after)
 }
 
-// renewed changes the commands of our handlers in their place. It is nil where they are
+// withCommands changes the commands of our handlers in their place. It is nil where they are
 // written in another way.
-func (d handlersText) renewed(words []string) []byte {
+func (d handlersText) withCommands(words []string) []byte {
 	var cuts []edit.Cut
-	for _, h := range d.ours() {
+	for _, h := range d.ourHandlers() {
 		if !edit.IsFlow(h.command) {
 			return nil
 		}
@@ -73,8 +73,8 @@ func (d handlersText) renewed(words []string) []byte {
 // and is not run then.
 func (d handlersText) add(words []string) []byte {
 	var entries []string
-	for _, events := range [][]string{gaffWork(), {gaffStop}} {
-		entries = append(entries, d.written(entry(d.free(events), events, words)))
+	for _, events := range [][]string{gaffWorkEvents(), {gaffStop}} {
+		entries = append(entries, d.format(gaffHandlerLines(d.freeName(events), events, words)))
 	}
 	if d.inBrackets() {
 		in, put := d.list, strings.Join(entries, ", ")
@@ -106,27 +106,27 @@ func (gaffHandlers) loses(before, after []byte) bool {
 	if errors.Join(err, again) != nil {
 		return true // never: both were read
 	}
-	stay := next.ours()
-	renewed := len(stay) > 0 && (bytes.Equal(after, before) || bytes.Equal(after, d.renewed(stay[0].words)))
-	return slices.ContainsFunc(d.ours(), func(h handler) bool {
+	stay := next.ourHandlers()
+	renewed := len(stay) > 0 && (bytes.Equal(after, before) || bytes.Equal(after, d.withCommands(stay[0].words)))
+	return slices.ContainsFunc(d.ourHandlers(), func(h handler) bool {
 		if renewed { // with all but their commands
 			return !slices.Equal(h.words, stay[0].words) && !gaffCommands().isUnedited(h.words)
 		}
-		return !d.plain(h)
+		return !d.isUnedited(h)
 	})
 }
 
-// plain reports whether a handler of ours is to the byte as init writes it. The first
+// isUnedited reports whether a handler of ours is to the byte as init writes it. The first
 // release wrote it without gaffPass.
-func (d handlersText) plain(h handler) bool {
-	known := slices.Equal(h.events, gaffWork()) || slices.Equal(h.events, []string{gaffStop})
+func (d handlersText) isUnedited(h handler) bool {
+	known := slices.Equal(h.events, gaffWorkEvents()) || slices.Equal(h.events, []string{gaffStop})
 	_, name := edit.Pair(h.node, "name")
 	if !known || name == nil || !gaffCommands().isUnedited(h.words) ||
 		!regexp.MustCompile(`^tundish(-mail)?`+nameSuffix(h.events)+`(-\d+)?$`).MatchString(name.Value) {
 		return false
 	}
 	start, end := d.span(h)
-	members := slices.DeleteFunc(entry(name.Value, h.events, h.words), func(member string) bool { return member == gaffPass && !h.named })
-	want := d.written(members)
+	members := slices.DeleteFunc(gaffHandlerLines(name.Value, h.events, h.words), func(member string) bool { return member == gaffPassName && !h.getsName })
+	want := d.format(members)
 	return end >= 0 && strings.TrimRight(string(d.Text[start:end]), "\r\n") == strings.TrimRight(want, "\r\n")
 }

@@ -22,7 +22,7 @@ func eachHandlers(t *testing.T, run func(t *testing.T, d desk, before []byte)) {
 
 // gaffByHand is a handler as people write it.
 func gaffByHand(events []string, who string) string {
-	return "  - name: tundish # mine\n    events: " + quotedList(events) + "\n    every: {tool_calls: 3}\n    " + gaffPass + "\n    command: " +
+	return "  - name: tundish # mine\n    events: " + quotedList(events) + "\n    every: {tool_calls: 3}\n    " + gaffPassName + "\n    command: " +
 		quotedList([]string{"/opt/my tools/tundish", "pull", "--due", "--as", who, "--hook", "gaff", "--max-bytes", "2900"}) + "\n    timeout_ms: 300\n"
 }
 
@@ -50,15 +50,15 @@ func TestSETUP3_GaffInPlace(t *testing.T) {
 	const first = "handlers:\n  # theirs\n  - {name: tundish-stop, events: [stop], every: {prompts: 1}, command: [/bin/date]}\n"
 	const last = "  # the last one\n  - name: z\n    events: [stop]\n    every: {prompts: 1}\n    command: [/bin/date]\n"
 	d := newDesk(t, "gaff")
-	want := first + gaffByHand(gaffWork(), "ann") + d.block(t, "tundish-mail-stop") + last
+	want := first + gaffByHand(gaffWorkEvents(), "ann") + d.block(t, "tundish-mail-stop") + last
 	d.write(t, []byte(strings.ReplaceAll(want, `"ann"`, `"eve"`)))
-	if c := d.init(t, "ann"); c.Was != "eve" || c.Backup != "" || c.Edited != "" {
+	if c := d.init(t, "ann"); c.EarlierSubscriber != "eve" || c.Backup != "" || c.EditedCopy != "" {
 		t.Errorf("the change is %+v", c)
 	}
 	if got := string(d.read(t)); got != want {
 		t.Error(cmp.Diff(want, got))
 	}
-	if c := d.init(t, "ann"); !c.Nothing() {
+	if c := d.init(t, "ann"); !c.IsEmpty() {
 		t.Errorf("the same again is a change:\n%s", c.Diff())
 	}
 
@@ -70,7 +70,7 @@ func TestSETUP3_GaffInPlace(t *testing.T) {
 	c := d.init(t, "ann")
 	d.inPlace(t, "ann")
 	d.kept(t, c, "-1", []byte(lost)) // what its owner made of it had to go
-	if err := os.Remove(c.Edited); err != nil {
+	if err := os.Remove(c.EditedCopy); err != nil {
 		t.Fatal(err)
 	}
 	d.remove(t)
@@ -84,7 +84,7 @@ func TestNAME3_GaffPassesTheName(t *testing.T) {
 		d := newDesk(t, "gaff")
 		d.init(t, "ann")
 		fresh := d.read(t)
-		old := bytes.ReplaceAll(fresh, []byte(gaffPass+"\n    "), []byte(other))
+		old := bytes.ReplaceAll(fresh, []byte(gaffPassName+"\n    "), []byte(other))
 		d.write(t, old)
 		if change := d.init(t, "ann"); other == "" { // as the first release wrote it
 			d.alone(t)

@@ -36,9 +36,9 @@ func (gaffHandlers) unset(text, base []byte) ([]byte, error) {
 
 // withoutOurs takes all handlers of ours out.
 func (d handlersText) withoutOurs() (handlersText, error) {
-	for found := d.ours(); len(found) > 0; found = d.ours() {
+	for found := d.ourHandlers(); len(found) > 0; found = d.ourHandlers() {
 		next, err := d.without(found[0])
-		if err != nil || len(next.ours()) >= len(found) {
+		if err != nil || len(next.ourHandlers()) >= len(found) {
 			return d, errCannotEdit
 		}
 		d = next
@@ -55,7 +55,7 @@ func (d handlersText) without(h handler) (handlersText, error) {
 	if rest := d.Text[end:]; d.inBrackets() {
 		if after := bytes.TrimPrefix(rest, []byte{','}); len(after) < len(rest) {
 			end = len(d.Text) - len(bytes.TrimPrefix(after, []byte{' '}))
-		} else if h.at > 0 {
+		} else if h.index > 0 {
 			start = bytes.LastIndexByte(d.Text[:start], ',')
 		}
 	}

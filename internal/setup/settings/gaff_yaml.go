@@ -29,42 +29,42 @@ func parseHandlers(text []byte) (d handlersText, err error) {
 	d.YAML, err = edit.ParseYAML(text)
 	d.key, d.list = edit.Pair(d.Root, "handlers")
 	if err == nil && d.list != nil && d.list.Kind != yaml.SequenceNode && !edit.IsNothing(d.list) {
-		err = edit.WrongYAML(d.list, "handlers is not a list")
+		err = edit.YAMLErrorAt(d.list, "handlers is not a list")
 	}
 	return d, err
 }
 
 // handler is a handler of ours in the list.
 type handler struct {
-	at            int
+	index         int
 	node, command *yaml.Node
 	words         []string
 	events        []string // at which gaff runs it
-	named         bool     // gaff gives it the variable NameVariable
+	getsName      bool     // gaff gives it the variable NameVariable
 }
 
-// mixed reports whether the handler is at stop and at other events too.
-func (h handler) mixed() bool { return len(h.events) > 1 && slices.Contains(h.events, gaffStop) }
+// mixesStop reports whether the handler is at stop and at other events too.
+func (h handler) mixesStop() bool { return len(h.events) > 1 && slices.Contains(h.events, gaffStop) }
 
-func (d handlersText) ours() []handler {
+func (d handlersText) ourHandlers() []handler {
 	if d.list == nil {
 		return nil
 	}
 	var found []handler
 	for i, n := range d.list.Content {
 		_, command := edit.Pair(n, "command")
-		if words := texts(command); ours(words, "gaff") {
+		if words := yamlStrings(command); isHookCommand(words, "gaff") {
 			_, events := edit.Pair(n, "events")
 			_, variables := edit.Pair(n, "env_passthrough")
-			named := slices.Contains(texts(variables), host.NameVariable)
-			found = append(found, handler{at: i, node: n, command: command, words: words, events: texts(events), named: named})
+			named := slices.Contains(yamlStrings(variables), host.NameVariable)
+			found = append(found, handler{index: i, node: n, command: command, words: words, events: yamlStrings(events), getsName: named})
 		}
 	}
 	return found
 }
 
-// texts are the elements of a list; none of another value.
-func texts(list *yaml.Node) []string {
+// yamlStrings are the elements of a list; none of another value.
+func yamlStrings(list *yaml.Node) []string {
 	if list == nil || list.Kind != yaml.SequenceNode {
 		return nil
 	}
@@ -81,9 +81,9 @@ func (gaffHandlers) find(text []byte) ([]hook, error) {
 		return nil, err
 	}
 	var found []hook
-	for _, h := range d.ours() {
+	for _, h := range d.ourHandlers() {
 		for _, event := range h.events {
-			at := hook{event: event, words: h.words, line: h.node.Line, i: h.at}
+			at := hook{event: event, words: h.words, line: h.node.Line, entryIndex: h.index}
 			if _, limit := edit.Pair(h.node, "timeout_ms"); limit != nil {
 				at.timeout = limit.Value
 			}
@@ -93,17 +93,17 @@ func (gaffHandlers) find(text []byte) ([]hook, error) {
 	return found, nil
 }
 
-// gaffPass makes gaff give a handler the name of the session's agent. It passes on no
+// gaffPassName makes gaff give a handler the name of the session's agent. It passes on no
 // other variable that the user has set.
-const gaffPass = "env_passthrough: [" + host.NameVariable + "]"
+const gaffPassName = "env_passthrough: [" + host.NameVariable + "]"
 
-// entry is one handler, a member a line.
-func entry(name string, events, words []string) []string {
+// gaffHandlerLines is one handler, a member a line.
+func gaffHandlerLines(name string, events, words []string) []string {
 	return []string{
 		"name: " + name,
 		"events: " + quotedList(events),
 		"every: {tool_calls: 1, prompts: 1}", // a prompt alone is not a tool call
-		gaffPass,
+		gaffPassName,
 		"command: " + quotedList(words),
 		"timeout_ms: 400",
 		"max_bytes: 3000",
@@ -118,8 +118,8 @@ func nameSuffix(events []string) string {
 	return ""
 }
 
-// free is a name for the handler of these events that no handler has.
-func (d handlersText) free(events []string) string {
+// freeName is a name for the handler of these events that no handler has.
+func (d handlersText) freeName(events []string) string {
 	taken := func(name string) bool {
 		return d.list != nil && slices.ContainsFunc(d.list.Content, func(n *yaml.Node) bool {
 			_, is := edit.Pair(n, "name")
@@ -137,8 +137,8 @@ func (d handlersText) free(events []string) string {
 	return name
 }
 
-// written is the text of a handler in the list: an object in brackets, or lines.
-func (d handlersText) written(entry []string) string {
+// format is the text of a handler in the list: an object in brackets, or lines.
+func (d handlersText) format(entry []string) string {
 	if d.inBrackets() {
 		return "{" + strings.Join(entry, ", ") + "}"
 	}
@@ -173,8 +173,8 @@ func sameExceptOurs(a, b []byte) bool {
 		if err != nil || d.Root == nil {
 			return nil, err
 		}
-		for _, h := range slices.Backward(d.ours()) {
-			d.list.Content = slices.Delete(d.list.Content, h.at, h.at+1)
+		for _, h := range slices.Backward(d.ourHandlers()) {
+			d.list.Content = slices.Delete(d.list.Content, h.index, h.index+1)
 		}
 		err = d.Root.Decode(&all)
 		if list, ok := all["handlers"].([]any); all["handlers"] == nil || ok && len(list) == 0 {

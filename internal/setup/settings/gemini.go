@@ -16,14 +16,14 @@ func gemini() Settings {
 	return Settings{
 		Host: host.Gemini(), Start: "gemini",
 		hookFile:          managedFile{location: location{project: ".gemini/settings.json", variable: "GEMINI_CLI_HOME", name: ".gemini/settings.json"}},
-		permissions:       geminiAccess(),
-		instructions:      instructionFiles{paths: geminiMemory},
-		checkHooksEnabled: watchGemini,
+		permissions:       geminiPermissions(),
+		instructions:      instructionFiles{paths: geminiInstructionPaths},
+		checkHooksEnabled: checkGeminiSwitches,
 	}.withJSONHooks(jsonHooks{groups: true, typed: true, named: true, milliseconds: true})
 }
 
-// watchGemini looks at the switches that Gemini CLI has for hooks.
-func watchGemini(p Place, _ string, _ []hook) []Finding {
+// checkGeminiSwitches looks at the switches that Gemini CLI has for hooks.
+func checkGeminiSwitches(p Place, _ string, _ []hook) []Finding {
 	files := gemini().userAndProjectPaths(p)
 	if value, path := lastSetting(files, "hooksConfig", "enabled"); value == "false" {
 		return []Finding{bad("hooksConfig.enabled in "+path+" is false, so that no hook runs", "set it to true")}
@@ -36,8 +36,8 @@ func watchGemini(p Place, _ string, _ []hook) []Finding {
 	return nil
 }
 
-// geminiMemory is GEMINI.md, which Gemini CLI reads whatever other names its settings give.
-func geminiMemory(p Place) []string {
+// geminiInstructionPaths is GEMINI.md, which Gemini CLI reads whatever other names its settings give.
+func geminiInstructionPaths(p Place) []string {
 	return []string{filepath.Join(p.folder("GEMINI_CLI_HOME", ""), ".gemini", "GEMINI.md")}
 }
 
@@ -46,10 +46,10 @@ const (
 	geminiPriority = 100
 )
 
-// geminiAccess is for the user only, because Gemini CLI ignores the policies of a project.
-func geminiAccess() permissionRules {
+// geminiPermissions is for the user only, because Gemini CLI ignores the policies of a project.
+func geminiPermissions() permissionRules {
 	return permissionRules{
-		shell: []string{"GEMINI_CLI"}, grants: geminiGrants, obstacles: geminiObstacles,
+		shellVariables: []string{"GEMINI_CLI"}, grants: geminiGrants, obstacles: geminiObstacles,
 		userOnly: true, byHand: "run it without --project",
 		files: func(p Place) (string, string) { return filepath.Join(geminiPolicies(p), "tundish.toml"), "" },
 	}
@@ -59,14 +59,14 @@ func geminiPolicies(p Place) string { return filepath.Join(gemini().userFolder(p
 
 // geminiGrants allows no redirection, with which a command could overwrite any file.
 func geminiGrants(_ Place, in Inbox) []grant {
-	return []grant{element(fmt.Sprintf(`
+	return []grant{listGrant(fmt.Sprintf(`
 # Lets agents answer their mail. "tundish init gemini --remove" takes it back.
 [[rule]]
 toolName = %q
 commandPrefix = %s
 decision = "allow"
 priority = %d
-`, geminiShell, quotedList(in.commands()), geminiPriority))}
+`, geminiShell, quotedList(in.commandPrefixes()), geminiPriority))}
 }
 
 // geminiRule is a rule of a policy. Its tool and its prefix are a string or a list.
@@ -95,7 +95,7 @@ func geminiObstacles(p Place, in Inbox) (found []Finding) {
 			found = append(found, bad("tools.exclude in "+file+" takes away the shell, in which an agent answers", "take "+geminiShell+" out of the list"))
 		}
 	}
-	asked := in.commands()
+	asked := in.commandPrefixes()
 	files, _ := filepath.Glob(filepath.Join(geminiPolicies(p), "*.toml"))
 	for _, file := range files {
 		var policy struct{ Rule []geminiRule }
@@ -104,7 +104,7 @@ func geminiObstacles(p Place, in Inbox) (found []Finding) {
 		for _, rule := range policy.Rule {
 			if rule.Decision == "allow" {
 				asked = slices.DeleteFunc(asked, rule.matches)
-			} else if rule.Priority >= geminiPriority && slices.ContainsFunc(in.commands(), rule.matches) {
+			} else if rule.Priority >= geminiPriority && slices.ContainsFunc(in.commandPrefixes(), rule.matches) {
 				found = append(found, bad("a rule with "+rule.Decision+" in "+file+" stops an agent's answer", "narrow it, or lower its priority"))
 			}
 		}

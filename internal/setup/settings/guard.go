@@ -6,14 +6,14 @@ import (
 	"strings"
 )
 
-// guard returns how the command line of a hook that pulls begins (SETUP-1.7). Hosts
+// pullGuard returns how the command line of a hook that pulls begins (SETUP-1.7). Hosts
 // refuse the user's prompt if a hook exits with 2. A Go program does that before main if
 // the system has no memory or no threads left, and dash if it cannot start a process. The
 // trap turns every failure into 1.
 //
 // A host may use any shell, such as fish. So the line starts sh, and exec leaves nothing
 // to do for the other shell. On Windows there is no guard.
-func guard() []string {
+func pullGuard() []string {
 	return shellScript(needsProgram + `trap "exit 1" EXIT; "$0" "$@" && trap - EXIT`)
 }
 
@@ -24,8 +24,8 @@ const (
 	needsFallback = `[ -x "$0" ] || command -v tundish >/dev/null || exit 0; `
 )
 
-// earlier returns a guard's script, or a line with one, as releases before 0.3.0 wrote it.
-func earlier(text string) string {
+// asEarlierRelease returns a guard's script, or a line with one, as releases before 0.3.0 wrote it.
+func asEarlierRelease(text string) string {
 	return strings.Replace(strings.Replace(text, needsProgram, "", 1), needsFallback, "", 1)
 }
 
@@ -38,22 +38,22 @@ func shellScript(script string) []string {
 	return []string{"exec", "/bin/sh", "-c", script}
 }
 
-// fallback runs the tundish on the PATH if the hook's own is gone, as after an upgrade or on
+// pathFallback runs the tundish on the PATH if the hook's own is gone, as after an upgrade or on
 // another machine (SES-16).
-const fallback = `[ -x "$0" ] && set -- "$0" "$@" || set -- tundish "$@"; "$@"`
+const pathFallback = `[ -x "$0" ] && set -- "$0" "$@" || set -- tundish "$@"; "$@"`
 
 // withFallback puts the fallback into a guard.
 func withFallback(guard []string) []string {
 	for i, word := range guard {
-		guard[i] = strings.Replace(strings.Replace(word, needsProgram, needsFallback, 1), `"$0" "$@"`, fallback, 1)
+		guard[i] = strings.Replace(strings.Replace(word, needsProgram, needsFallback, 1), `"$0" "$@"`, pathFallback, 1)
 	}
 	return guard
 }
 
-// guarded returns the words of a hook without their guard. Ok is false if they have none.
-func guarded(words []string) (rest []string, ok bool) {
-	same := func(word, want string) bool { return earlier(word) == earlier(want) }
-	for _, before := range [][]string{guard(), wakeGuard(), withFallback(guard()), withFallback(wakeGuard())} {
+// cutGuard returns the words of a hook without their guard. Ok is false if they have none.
+func cutGuard(words []string) (rest []string, ok bool) {
+	same := func(word, want string) bool { return asEarlierRelease(word) == asEarlierRelease(want) }
+	for _, before := range [][]string{pullGuard(), wakeGuard(), withFallback(pullGuard()), withFallback(wakeGuard())} {
 		if len(words) >= len(before) && slices.EqualFunc(words[:len(before)], before, same) {
 			return words[len(before):], true
 		}

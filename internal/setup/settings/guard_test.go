@@ -23,7 +23,7 @@ func TestSETUP1_HooksGetTheGuard(t *testing.T) {
 		}
 		d.init(t, "ann")
 		fresh := d.read(t)
-		bare := bytes.ReplaceAll(fresh, []byte(strings.Trim(domain.JSON(shell.Join(guard()...)), `"`)+" "), nil)
+		bare := bytes.ReplaceAll(fresh, []byte(strings.Trim(domain.JSON(shell.Join(pullGuard()...)), `"`)+" "), nil)
 		d.write(t, bare)
 		d.inPlace(t, "ann")
 		if r := d.check(d.place, "ann"); !r.InPlace || strings.Count(says(r, Note), "passes exit code 2 on") != 1 {

@@ -36,14 +36,14 @@ func ownInstructionFile(variable, folder, name string) instructionFiles {
 // files are shared with others, and a sandbox can write them.
 func (s Settings) CanInstruct(p Place) bool { return s.instructions.paths != nil && !p.Project }
 
-// instructed is a file of instructions, with our block in it.
-type instructed struct {
+// instructionsFile is a file of instructions, with our block in it.
+type instructionsFile struct {
 	file
 	edit.Block
 }
 
 // readInstructions reads the host's files of instructions, the one that counts first.
-func (s Settings) readInstructions(p Place) (all []instructed, err error) {
+func (s Settings) readInstructions(p Place) (all []instructionsFile, err error) {
 	if !s.CanInstruct(p) {
 		return nil, nil
 	}
@@ -54,20 +54,20 @@ func (s Settings) readInstructions(p Place) (all []instructed, err error) {
 		}
 		block, err := edit.FindBlock(f.text)
 		if err != nil {
-			return nil, broken(path, err)
+			return nil, unusableFileError(path, err)
 		}
 		if heading, _, _ := strings.Cut(instructionsText, "\n"); s.instructions.own && !block.Found && bytes.Contains(f.text, []byte(heading)) {
 			block = edit.WholeBlock(f.text)
 		}
-		all = append(all, instructed{f, block})
+		all = append(all, instructionsFile{f, block})
 	}
 	return all, nil
 }
 
-// Instructed reports whether a file of the host has the instructions.
-func (s Settings) Instructed(p Place) bool {
+// HasInstructions reports whether a file of the host has the instructions.
+func (s Settings) HasInstructions(p Place) bool {
 	all, _ := s.readInstructions(p)
-	return slices.ContainsFunc(all, func(in instructed) bool { return in.Found })
+	return slices.ContainsFunc(all, func(in instructionsFile) bool { return in.Found })
 }
 
 // OutdatedInstructions returns the file whose instructions Instruct would replace with text, or ""
@@ -80,9 +80,9 @@ func (s Settings) OutdatedInstructions(p Place, text string) (path string) {
 	return all[0].path
 }
 
-// Instruct plans how to put text into the user's instructions. Text that the user has edited
+// PlanInstructions plans how to put text into the user's instructions. Text that the user has edited
 // stays. It returns no change if there is nothing to do.
-func (s Settings) Instruct(p Place, text string) (changes []*Change, note string, err error) {
+func (s Settings) PlanInstructions(p Place, text string) (changes []*Change, note string, err error) {
 	all, err := s.readInstructions(p)
 	if err != nil {
 		return nil, "", err
@@ -101,8 +101,8 @@ func (s Settings) Instruct(p Place, text string) (changes []*Change, note string
 	return []*Change{{Path: in.path, file: in.file, after: in.Set(in.text, text), mode: fileMode(p, in.file, false)}}, note, nil
 }
 
-// Uninstruct plans how to take the instructions out again. Edited ones are kept in a copy.
-func (s Settings) Uninstruct(p Place) (changes []*Change, err error) {
+// PlanInstructionsRemoval plans how to take the instructions out again. Edited ones are kept in a copy.
+func (s Settings) PlanInstructionsRemoval(p Place) (changes []*Change, err error) {
 	all, err := s.readInstructions(p)
 	for i, in := range all {
 		if !in.Found || i > 0 && in.target == all[0].target {
@@ -110,7 +110,7 @@ func (s Settings) Uninstruct(p Place) (changes []*Change, err error) {
 		}
 		c := &Change{Path: in.path, Undoes: true, file: in.file, after: in.Remove(in.text), mode: in.mode}
 		if c.Removes = c.after == nil; in.Edited {
-			if c.Edited, err = in.backupPath(); err != nil {
+			if c.EditedCopy, err = in.backupPath(); err != nil {
 				return nil, err
 			}
 		}
@@ -123,7 +123,7 @@ func (s Settings) Uninstruct(p Place) (changes []*Change, err error) {
 // what Instruct would write, and again the command for that.
 func (s Settings) CheckInstructions(p Place, text, again string) []Finding {
 	all, err := s.readInstructions(p)
-	at := slices.IndexFunc(all, func(in instructed) bool { return in.Found })
+	at := slices.IndexFunc(all, func(in instructionsFile) bool { return in.Found })
 	switch {
 	case err != nil:
 		return []Finding{{Note, err.Error(), ""}}

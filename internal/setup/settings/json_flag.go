@@ -6,24 +6,24 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/edit"
 )
 
-// setting edits a JSON file in which one member has to be true. A user may have set it
+// jsonFlag edits a JSON file in which one member has to be true. A user may have set it
 // for other reasons.
-type setting struct{ member string }
+type jsonFlag struct{ member string }
 
-func (s setting) find(text []byte) ([]hook, error) {
+func (s jsonFlag) find(text []byte) ([]hook, error) {
 	d, err := edit.ParseJSON(text)
 	switch {
 	case err != nil:
 		return nil, err
 	case d.Root != nil && !edit.IsObject(d.Root):
-		return nil, d.Wrong(d.Root, "the file is not an object")
+		return nil, d.ErrorAt(d.Root, "the file is not an object")
 	case edit.Raw(edit.Member(d.Root, s.member)) != "true":
 		return nil, nil
 	}
 	return []hook{{event: s.member, line: d.Line(edit.Member(d.Root, s.member))}}, nil
 }
 
-func (s setting) set(text []byte, _ Options) ([]byte, error) {
+func (s jsonFlag) set(text []byte, _ Options) ([]byte, error) {
 	found, err := s.find(text)
 	if err != nil || len(found) > 0 {
 		return text, err
@@ -32,7 +32,7 @@ func (s setting) set(text []byte, _ Options) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	d.Begin()
+	d.EnsureRoot()
 	if value := edit.Member(d.Root, s.member); value != nil {
 		at := value.StartOffset
 		return edit.Apply(text, edit.Cut{Start: at, End: at + len(edit.Raw(value)), Put: "true"}), nil
@@ -43,7 +43,7 @@ func (s setting) set(text []byte, _ Options) ([]byte, error) {
 
 // unset takes back what set did: where there is no text of before, the file has to be
 // just as set makes it.
-func (s setting) unset(text, base []byte) ([]byte, error) {
+func (s jsonFlag) unset(text, base []byte) ([]byte, error) {
 	mine, err := s.set(nil, Options{})
 	if err != nil || base == nil && bytes.Equal(text, mine) {
 		return nil, err
@@ -67,7 +67,7 @@ func (s setting) unset(text, base []byte) ([]byte, error) {
 		d.Remove(d.Root, i)
 		break
 	}
-	return left(d, before, base), nil
+	return remainingText(d, before, base), nil
 }
 
-func (setting) loses([]byte, []byte) bool { return false }
+func (jsonFlag) loses([]byte, []byte) bool { return false }

@@ -12,9 +12,9 @@ import (
 	"github.com/tundish-go/tundish/internal/shell"
 )
 
-// called is what the command for an event runs.
-func (h jsonHooks) called(words []string, event string) []string {
-	if h.event {
+// commandAt is what the command for an event runs.
+func (h jsonHooks) commandAt(words []string, event string) []string {
+	if h.needsEventFlag {
 		words = append(append([]string{}, words...), "--event", event)
 	}
 	return words
@@ -24,18 +24,18 @@ func (h jsonHooks) called(words []string, event string) []string {
 func (h jsonHooks) line(words []string, event string) string {
 	switch {
 	case h.direct:
-		return shell.Join(h.called(words, event)...)
+		return shell.Join(h.commandAt(words, event)...)
 	case win.Is:
-		return shell.PowerShellLine(h.called(words, event))
+		return shell.PowerShellLine(h.commandAt(words, event))
 	}
-	before := guard()
-	if h.rewake && wakes(words) {
+	before := pullGuard()
+	if h.rewake && isWakeCommand(words) {
 		before = wakeGuard()
 	}
-	if auto(words) && filepath.IsAbs(words[0]) {
-		return shell.JoinWithHome(h.home, append(withFallback(before), h.called(words, event)...))
+	if namesSessions(words) && filepath.IsAbs(words[0]) {
+		return shell.JoinWithHome(h.home, append(withFallback(before), h.commandAt(words, event)...))
 	}
-	return shell.Join(append(before, h.called(words, event)...)...)
+	return shell.Join(append(before, h.commandAt(words, event)...)...)
 }
 
 // handler is a hook as JSON.
@@ -53,8 +53,8 @@ func (h jsonHooks) handler(event, line string) string {
 	if h.direct {
 		command = domain.JSON(words[0]) + `,"args":` + domain.JSON(words[1:])
 	}
-	fmt.Fprintf(&b, `%s:%s,%s:%d`, domain.JSON(h.command[0]), command, domain.JSON(h.timeout), h.limitOf(event, line))
-	if h.rewake && wakes(words) {
+	fmt.Fprintf(&b, `%s:%s,%s:%d`, domain.JSON(h.commandKeys[0]), command, domain.JSON(h.timeoutKey), h.limitOf(event, line))
+	if h.rewake && isWakeCommand(words) {
 		b.WriteString(`,"asyncRewake":true`)
 	}
 	b.WriteByte('}')
@@ -72,11 +72,11 @@ func (h jsonHooks) entry(event, line string) string {
 // setCommand changes the command of a hook.
 func (h jsonHooks) setCommand(d *edit.JSON, at hook, line string) {
 	if !h.direct {
-		d.SetString(at.text, line)
+		d.SetString(at.commandValue, line)
 		return
 	}
 	words, _ := shell.Split(line)
-	d.SetString(at.text, words[0])
+	d.SetString(at.commandValue, words[0])
 	if i := edit.Index(at.handler, "args"); i >= 0 {
 		d.Remove(at.handler, i)
 	}
@@ -118,14 +118,16 @@ func (h jsonHooks) limitOf(event, line string) int {
 	if event == h.host.Sessions.End && h.endLimit != 0 {
 		return h.endLimit
 	}
-	if words, _ := shell.Split(line); h.rewake && wakes(words) {
+	if words, _ := shell.Split(line); h.rewake && isWakeCommand(words) {
 		return wakeLimit
 	}
 	return h.limit()
 }
 
-// waitsADay reports whether a hook that wakes has the time limit of an earlier release.
-func (at hook) waitsADay() bool { return wakes(at.words) && at.timeout == earlierWakeLimit }
+// hasEarlierWakeLimit reports whether a hook that wakes has the time limit of an earlier release.
+func (at hook) hasEarlierWakeLimit() bool {
+	return isWakeCommand(at.words) && at.timeout == earlierWakeLimit
+}
 
 // wakeLimit is how long a hook may wait for mail, in seconds: 20 days. That outlasts a weekly
 // usage limit, and fits the timers of Node.js, which end at 24.8 days.

@@ -13,29 +13,29 @@ import (
 // jsonHooks edits the JSON files in which most hosts list their hooks: an object
 // hooks with an array for each event.
 type jsonHooks struct {
-	host         host.Host
-	wakeEvents   []string // the events that get a hook that waits for mail
-	home         string   // what $HOME stands for in a command
-	strict       bool     // the host refuses an object that has a name twice
-	groups       bool     // the array has groups, and each an array hooks of its own
-	named        bool     // a hook has a name
-	typed        bool     // a hook has "type": "command"
-	event        bool     // the command must say the event itself
-	version      bool     // the file has "version": 1
-	milliseconds bool     // the time limit is in these, not in seconds
-	rewake       bool     // a hook that wakes runs in the background, until wakeLimit
-	direct       bool     // a hook has command and args, which the host runs without a shell
-	command      []string // members that may hold the command, by default command; the first is written
-	timeout      string   // member with the time limit, by default timeout
-	endLimit     int      // the time limit at the host's end event, if it allows less there
+	host           host.Host
+	wakeEvents     []string // the events that get a hook that waits for mail
+	home           string   // what $HOME stands for in a command
+	strict         bool     // the host refuses an object that has a name twice
+	groups         bool     // the array has groups, and each an array hooks of its own
+	named          bool     // a hook has a name
+	typed          bool     // a hook has "type": "command"
+	needsEventFlag bool     // the command must say the event itself
+	version        bool     // the file has "version": 1
+	milliseconds   bool     // the time limit is in these, not in seconds
+	rewake         bool     // a hook that wakes runs in the background, until wakeLimit
+	direct         bool     // a hook has command and args, which the host runs without a shell
+	commandKeys    []string // members that may hold the command, by default command; the first is written
+	timeoutKey     string   // member with the time limit, by default timeout
+	endLimit       int      // the time limit at the host's end event, if it allows less there
 }
 
 // withJSONHooks gives a host's file of hooks its editor, and the hooks a time limit of five seconds.
 func (s Settings) withJSONHooks(e jsonHooks) Settings {
 	e.host, e.wakeEvents = s.Host, s.wakeEvents
-	e.timeout = cmp.Or(e.timeout, "timeout")
-	if e.command == nil {
-		e.command = []string{"command"}
+	e.timeoutKey = cmp.Or(e.timeoutKey, "timeout")
+	if e.commandKeys == nil {
+		e.commandKeys = []string{"command"}
 	}
 	s.hookFile.editor = e
 
@@ -59,16 +59,16 @@ func (h jsonHooks) find(text []byte) ([]hook, error) {
 // list lists the hooks of ours, in the order of the file.
 func (h jsonHooks) list(d *edit.JSON) ([]hook, error) {
 	if h.strict {
-		if err := d.Unique(); err != nil {
+		if err := d.CheckUniqueNames(); err != nil {
 			return nil, err
 		}
 	}
 	all := edit.Member(d.Root, "hooks")
 	switch {
 	case d.Root != nil && !edit.IsObject(d.Root):
-		return nil, d.Wrong(d.Root, "the file is not an object")
+		return nil, d.ErrorAt(d.Root, "the file is not an object")
 	case all != nil && !edit.IsObject(all):
-		return nil, d.Wrong(all, "hooks is not an object")
+		return nil, d.ErrorAt(all, "hooks is not an object")
 	}
 	var found []hook
 	for _, event := range edit.Items(all) {
@@ -76,45 +76,45 @@ func (h jsonHooks) list(d *edit.JSON) ([]hook, error) {
 			continue // a later one of that name counts
 		}
 		if !edit.IsArray(event.Value) {
-			if h.known(event.Name()) {
-				return nil, d.Wrong(event.Value, "hooks."+event.Name()+" is not a list")
+			if h.isHookedEvent(event.Name()) {
+				return nil, d.ErrorAt(event.Value, "hooks."+event.Name()+" is not a list")
 			}
 			continue // another setting
 		}
 		for i, element := range edit.Items(event.Value) {
-			at := hook{event: event.Name(), array: event.Value, i: i, handler: element.Value}
+			at := hook{event: event.Name(), array: event.Value, entryIndex: i, handler: element.Value}
 			if !h.groups {
-				found = h.add(d, found, at)
+				found = h.appendIfOurs(d, found, at)
 				continue
 			}
 			if at.handlers = edit.Member(element.Value, "hooks"); !edit.IsArray(at.handlers) {
 				continue
 			}
 			for j, inner := range edit.Items(at.handlers) {
-				at.j, at.handler = j, inner.Value
-				found = h.add(d, found, at)
+				at.handlerIndex, at.handler = j, inner.Value
+				found = h.appendIfOurs(d, found, at)
 			}
 		}
 	}
 	return found, nil
 }
 
-// add adds a hook if it is ours.
-func (h jsonHooks) add(d *edit.JSON, found []hook, at hook) []hook {
-	for _, name := range h.command {
+// appendIfOurs adds a hook if it is ours.
+func (h jsonHooks) appendIfOurs(d *edit.JSON, found []hook, at hook) []hook {
+	for _, name := range h.commandKeys {
 		text := edit.Member(at.handler, name)
 		line := h.lineOf(at.handler, text)
-		if words, compound := shell.SplitWithHome(h.home, line); ours(words, h.host.Name) && !compound {
-			words, ok := guarded(words)
-			at.text, at.words, at.command, at.bare, at.line = text, words, line, !ok, d.Line(text)
-			at.timeout, at.misread = edit.Raw(edit.Member(at.handler, h.timeout)), h.misread(at)
+		if words, compound := shell.SplitWithHome(h.home, line); isHookCommand(words, h.host.Name) && !compound {
+			words, ok := cutGuard(words)
+			at.commandValue, at.words, at.command, at.unguarded, at.line = text, words, line, !ok, d.Line(text)
+			at.timeout, at.misread = edit.Raw(edit.Member(at.handler, h.timeoutKey)), h.misread(at)
 			return append(found, at)
 		}
 	}
 	return found
 }
 
-func (h jsonHooks) known(event string) bool {
+func (h jsonHooks) isHookedEvent(event string) bool {
 	return slices.Contains(h.pullEvents(true), event) || slices.Contains(h.wakeEvents, event)
 }
 
@@ -133,7 +133,7 @@ func (h jsonHooks) pullEvents(auto bool) []string {
 // samePurpose reports whether two hooks have the same event and the same purpose, so that
 // one of them is enough.
 func (at hook) samePurpose(event string, words []string) bool {
-	return at.event == event && wakes(at.words) == wakes(words)
+	return at.event == event && isWakeCommand(at.words) == isWakeCommand(words)
 }
 
 // set puts a hook for each event in place, or brings what is there up to date.
@@ -151,7 +151,7 @@ func (h jsonHooks) set(text []byte, options Options) ([]byte, error) {
 
 	words := options.Command
 	for i, at := range slices.Backward(found) { // so that the places of the others stay
-		needlessEndHook := at.event == h.host.Sessions.End && auto(at.words) && !h.host.HooksEnd(auto(words))
+		needlessEndHook := at.event == h.host.Sessions.End && namesSessions(at.words) && !h.host.HooksEnd(namesSessions(words))
 		unwantedWaiter := options.Wake == Off && at.wakes()
 		repeated := slices.IndexFunc(found, func(other hook) bool { return other.samePurpose(at.event, at.words) }) < i
 		if needlessEndHook || unwantedWaiter || repeated {
@@ -160,14 +160,14 @@ func (h jsonHooks) set(text []byte, options Options) ([]byte, error) {
 		}
 	}
 
-	d.Begin()
+	d.EnsureRoot()
 	if h.version && edit.Member(d.Root, "version") == nil {
 		d.Insert(d.Root, "version", "1")
 	}
 	if edit.Member(d.Root, "hooks") == nil {
 		d.Insert(d.Root, "hooks", "{}")
 	}
-	for _, event := range h.pullEvents(auto(words)) {
+	for _, event := range h.pullEvents(namesSessions(words)) {
 		h.setEvent(d, event, words)
 	}
 	if flags, ok := options.wakeFlags(found); ok {
@@ -190,19 +190,19 @@ func (h jsonHooks) setEvent(d *edit.JSON, event string, words []string) {
 	case i < 0:
 		d.Insert(array, "", h.entry(event, line))
 	default:
-		if found[i].misread || !h.same(found[i].command, line) {
+		if found[i].misread || !h.sameCommand(found[i].command, line) {
 			h.setCommand(d, found[i], line)
 		}
 		if found[i].timeout == "" {
-			d.Insert(found[i].handler, h.timeout, strconv.Itoa(h.limitOf(event, line)))
-		} else if found[i].waitsADay() {
-			d.SetNumber(edit.Member(found[i].handler, h.timeout), h.limitOf(event, line))
+			d.Insert(found[i].handler, h.timeoutKey, strconv.Itoa(h.limitOf(event, line)))
+		} else if found[i].hasEarlierWakeLimit() {
+			d.SetNumber(edit.Member(found[i].handler, h.timeoutKey), h.limitOf(event, line))
 		}
 	}
 }
 
-// same reports whether two lines run the same command, however they spell the home folder.
-func (h jsonHooks) same(a, b string) bool {
+// sameCommand reports whether two lines run the same command, however they spell the home folder.
+func (h jsonHooks) sameCommand(a, b string) bool {
 	first, _ := shell.SplitWithHome(h.home, a)
 	second, _ := shell.SplitWithHome(h.home, b)
 	return slices.Equal(first, second)
@@ -211,9 +211,9 @@ func (h jsonHooks) same(a, b string) bool {
 // drop takes one hook out, and its group if that holds nothing else.
 func (h jsonHooks) drop(d *edit.JSON, at hook) {
 	if at.onlyHookInGroup() {
-		d.Remove(at.array, at.i)
+		d.Remove(at.array, at.entryIndex)
 	} else {
-		d.Remove(at.handlers, at.j)
+		d.Remove(at.handlers, at.handlerIndex)
 	}
 }
 

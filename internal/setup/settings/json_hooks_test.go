@@ -22,7 +22,7 @@ type handEdit struct {
 // into puts other words into a command.
 func into(old, with string) func(jsonHooks, *edit.JSON, hook) []byte {
 	return func(_ jsonHooks, d *edit.JSON, at hook) []byte {
-		d.SetString(at.text, strings.Replace(at.command, old, with, 1))
+		d.SetString(at.commandValue, strings.Replace(at.command, old, with, 1))
 		return d.Text()
 	}
 }
@@ -61,7 +61,7 @@ func handEdits() []handEdit {
 		{"a repeat", true, inserted("", "--as ann", array)},
 		{"one for another", true, inserted("", "--as eve", array)},
 		{"another time", false, func(h jsonHooks, d *edit.JSON, at hook) []byte {
-			limit := edit.Member(at.handler, h.timeout)
+			limit := edit.Member(at.handler, h.timeoutKey)
 			return between(d, limit.StartOffset, limit.EndOffset, "17")
 		}},
 		{"no time", false, func(_ jsonHooks, d *edit.JSON, at hook) []byte {
@@ -70,13 +70,13 @@ func handEdits() []handEdit {
 		}},
 		{"a member", false, inserted("statusMessage", `"mine"`, func(_ *edit.JSON, at hook) *edit.Value { return at.handler })},
 		{"a comment", false, func(_ jsonHooks, d *edit.JSON, at hook) []byte {
-			return between(d, at.text.EndOffset, at.text.EndOffset, " /* mine */")
+			return between(d, at.commandValue.EndOffset, at.commandValue.EndOffset, " /* mine */")
 		}},
 		{"a matcher", false, inserted("matcher", `"startup"`, func(_ *edit.JSON, at hook) *edit.Value {
 			if at.handlers == nil {
 				return nil
 			}
-			return edit.Items(at.array)[at.i].Value
+			return edit.Items(at.array)[at.entryIndex].Value
 		})},
 		{"another event", false, func(h jsonHooks, d *edit.JSON, at hook) []byte {
 			d.Insert(edit.Member(d.Root, "hooks"), "Mine", "["+h.entry("Mine", at.command)+"]")
@@ -170,14 +170,14 @@ func TestSETUP4_EditedHooksAreKept(t *testing.T) {
 			if again := d.init(t, "bob"); e.init {
 				d.kept(t, again, "-1", edited)
 				d.inPlace(t, "bob")
-			} else if again.Edited != "" {
-				t.Errorf("%s: it stays, and yet there is a copy %s", e.name, again.Edited)
+			} else if again.EditedCopy != "" {
+				t.Errorf("%s: it stays, and yet there is a copy %s", e.name, again.EditedCopy)
 			}
 			d.write(t, edited)
 			d.planned(t, d.planRemoval, d.path+".before-tundish-1")
 			c := d.remove(t)
 			d.kept(t, c, "-1", edited)
-			for _, path := range []string{c.Edited, c.Stays} {
+			for _, path := range []string{c.EditedCopy, c.KeptBackup} {
 				if path == "" {
 					continue
 				}

@@ -7,10 +7,10 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/edit"
 )
 
-// listed edits a JSON file that lists plugins, one of which is ours.
-type listed struct{ member, value string }
+// jsonListEntry edits a JSON file that lists plugins, one of which is ours.
+type jsonListEntry struct{ member, value string }
 
-func (l listed) find(text []byte) ([]hook, error) {
+func (l jsonListEntry) find(text []byte) ([]hook, error) {
 	d, err := edit.ParseJSON(text)
 	if err != nil {
 		return nil, err
@@ -18,21 +18,21 @@ func (l listed) find(text []byte) ([]hook, error) {
 	list := edit.Member(d.Root, l.member)
 	switch {
 	case d.Root != nil && !edit.IsObject(d.Root):
-		return nil, d.Wrong(d.Root, "the file is not an object")
+		return nil, d.ErrorAt(d.Root, "the file is not an object")
 	case list != nil && !edit.IsArray(list):
-		return nil, d.Wrong(list, l.member+" is not a list")
+		return nil, d.ErrorAt(list, l.member+" is not a list")
 	}
 	if i := l.index(list); i >= 0 {
-		return []hook{{event: l.member, line: d.Line(edit.Items(list)[i].Value), i: i}}, nil
+		return []hook{{event: l.member, line: d.Line(edit.Items(list)[i].Value), entryIndex: i}}, nil
 	}
 	return nil, nil
 }
 
-func (l listed) index(list *edit.Value) int {
+func (l jsonListEntry) index(list *edit.Value) int {
 	return slices.IndexFunc(edit.Items(list), func(it edit.Item) bool { return edit.Scalar(it.Value) == l.value })
 }
 
-func (l listed) set(text []byte, _ Options) ([]byte, error) {
+func (l jsonListEntry) set(text []byte, _ Options) ([]byte, error) {
 	found, err := l.find(text)
 	if err != nil || len(found) > 0 {
 		return text, err
@@ -41,7 +41,7 @@ func (l listed) set(text []byte, _ Options) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	d.Begin()
+	d.EnsureRoot()
 	if edit.Member(d.Root, l.member) == nil {
 		d.Insert(d.Root, l.member, "["+domain.JSON(l.value)+"]")
 	} else {
@@ -50,7 +50,7 @@ func (l listed) set(text []byte, _ Options) ([]byte, error) {
 	return d.Text(), nil
 }
 
-func (l listed) unset(text, base []byte) ([]byte, error) {
+func (l jsonListEntry) unset(text, base []byte) ([]byte, error) {
 	before, err := edit.ParseJSON(base)
 	if err != nil {
 		before = &edit.JSON{}
@@ -64,7 +64,7 @@ func (l listed) unset(text, base []byte) ([]byte, error) {
 		d.Remove(list, i)
 	}
 	prune(d, d.Root, l.member, edit.Member(before.Root, l.member))
-	return left(d, before, base), nil
+	return remainingText(d, before, base), nil
 }
 
-func (listed) loses([]byte, []byte) bool { return false }
+func (jsonListEntry) loses([]byte, []byte) bool { return false }

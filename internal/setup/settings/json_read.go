@@ -38,8 +38,8 @@ func listIn(file string, key ...string) (list []string) {
 	return list
 }
 
-// disabled checks the setting that switches all hooks of a file off.
-func disabled(path, name string) []Finding {
+// checkDisableSetting checks the setting that switches all hooks of a file off.
+func checkDisableSetting(path, name string) []Finding {
 	if edit.Raw(edit.Member(readJSON(path), name)) == "true" {
 		return []Finding{bad(name+" in "+path+" is true, so that no hook runs", "set it to false")}
 	}

@@ -36,15 +36,15 @@ func (h jsonHooks) unset(text, base []byte) ([]byte, error) {
 	}
 	prune(d, d.Root, "hooks", was)
 	h.dropVersion(d, before.Root)
-	return left(d, before, base), nil
+	return remainingText(d, before, base), nil
 }
 
-// left is the text of a file without what was ours; nil when nothing is left.
-func left(d, before *edit.JSON, base []byte) []byte {
+// remainingText is the text of a file without what was ours; nil when nothing is left.
+func remainingText(d, before *edit.JSON, base []byte) []byte {
 	switch {
 	case d.Root == nil || !d.Emptied(d.Root, before.Root):
 	case base != nil:
-		return d.End(base)
+		return d.WithoutAddedRoot(base)
 	case len(bytes.TrimSpace(slices.Concat(d.Root.BeforeExtra, d.Root.AfterExtra))) == 0:
 		return nil
 	}
@@ -87,16 +87,16 @@ func (h jsonHooks) loses(before, after []byte) bool {
 	}
 	stays := map[purpose]string{} // the commands
 	for _, at := range next {
-		stays[purpose{at.event, wakes(at.words)}] = at.command
+		stays[purpose{at.event, isWakeCommand(at.words)}] = at.command
 	}
 	seen := map[purpose]bool{}
 	for _, at := range found {
-		p := purpose{at.event, wakes(at.words)}
+		p := purpose{at.event, isWakeCommand(at.words)}
 		command, stay := stays[p]
 		switch {
 		case seen[p]: // init writes one, and leaves one
 			return true
-		case stay && command != at.command && !h.usual(at), !stay && !h.plain(at):
+		case stay && command != at.command && !h.commandIsUnedited(at), !stay && !h.hookIsUnedited(at):
 			return true // one that stays keeps all but its command
 		}
 		seen[p] = true
@@ -104,45 +104,45 @@ func (h jsonHooks) loses(before, after []byte) bool {
 	return false
 }
 
-// usual reports whether the command of a hook is as init writes it, for any
+// commandIsUnedited reports whether the command of a hook is as init writes it, for any
 // subscriber. The first release wrote it without a guard.
-func (h jsonHooks) usual(at hook) bool {
+func (h jsonHooks) commandIsUnedited(at hook) bool {
 	words := withoutEvent(at.words)
 	if !h.commands().isUnedited(words) {
 		return false
 	}
-	withGuard, withoutGuard := h.line(words, at.event), shell.Join(h.called(words, at.event)...)
-	return earlier(at.command) == earlier(withGuard) || at.command == withoutGuard
+	withGuard, withoutGuard := h.line(words, at.event), shell.Join(h.commandAt(words, at.event)...)
+	return asEarlierRelease(at.command) == asEarlierRelease(withGuard) || at.command == withoutGuard
 }
 
-// plain reports whether a hook, with its group if that goes with it, is as init
+// hookIsUnedited reports whether a hook, with its group if that goes with it, is as init
 // writes it but for space.
-func (h jsonHooks) plain(at hook) bool {
+func (h jsonHooks) hookIsUnedited(at hook) bool {
 	is, want := at.handler, h.handler(at.event, at.command)
 	if at.onlyHookInGroup() {
-		is, want = edit.Items(at.array)[at.i].Value, h.entry(at.event, at.command)
+		is, want = edit.Items(at.array)[at.entryIndex].Value, h.entry(at.event, at.command)
 	}
-	if at.waitsADay() {
+	if at.hasEarlierWakeLimit() {
 		want = strings.Replace(want, ":"+strconv.Itoa(wakeLimit), ":"+earlierWakeLimit, 1)
 	}
 	var b bytes.Buffer
 	err := json.Compact(&b, []byte(edit.Raw(is))) // takes no comments, which init does not write
-	events := h.pullEvents(auto(at.words))
-	if wakes(at.words) {
+	events := h.pullEvents(namesSessions(at.words))
+	if isWakeCommand(at.words) {
 		events = h.wakeEvents
 	}
-	return err == nil && b.String() == want && h.usual(at) && slices.Contains(events, at.event)
+	return err == nil && b.String() == want && h.commandIsUnedited(at) && slices.Contains(events, at.event)
 }
 
-// followed reports whether another program's hook comes after one of ours at its event.
-func followed(found []hook) bool {
+// othersFollow reports whether another program's hook comes after one of ours at its event.
+func othersFollow(found []hook) bool {
 	mine := func(handler *edit.Value) bool {
 		return slices.ContainsFunc(found, func(at hook) bool { return at.handler == handler })
 	}
 	for _, at := range found {
-		for i, group := range edit.Items(at.array)[at.i:] {
+		for i, group := range edit.Items(at.array)[at.entryIndex:] {
 			for j, it := range edit.Items(edit.Member(group.Value, "hooks")) {
-				if (i > 0 || j > at.j) && !mine(it.Value) {
+				if (i > 0 || j > at.handlerIndex) && !mine(it.Value) {
 					return true
 				}
 			}

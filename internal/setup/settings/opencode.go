@@ -31,14 +31,14 @@ func opencode() Settings {
 		hookFile: managedFile{location: hooks},
 		wakeFiles: []managedFile{
 			{location: inUserFolder("tundish-wake.js"), editor: waiter},
-			{location: inUserFolder("tui.json"), editor: listed{"plugin", "./tundish-wake.js"}},
+			{location: inUserFolder("tui.json"), editor: jsonListEntry{"plugin", "./tundish-wake.js"}},
 		},
-		instructions: instructionFiles{paths: opencodeMemory},
+		instructions: instructionFiles{paths: opencodeInstructionPaths},
 		checkVersion: checkOpencodeVersion,
 		manualSteps: func(Place) []string {
 			return []string{"with a plugin there, opencode installs @opencode-ai/plugin beside it when it starts first, which needs the network"}
 		},
-	}.withScript(script{text: pluginText, sums: []string{
+	}.withScript(script{text: opencodePluginText, sums: []string{
 		"65b496ef51b77e25eed45018257a6b8e2f6e5398f3071cd7e5693ca47ac701b8",
 		"b1f094ae6e709db45ab1647a0603751793ad910a57b33e2467d4b8a127124079",
 		"4e0e20b61d97bc5cb94616cca491ce74c62ec5cfedf381a458b56710e3e308f4",
@@ -64,14 +64,14 @@ func checkOpencodeVersion(ctx context.Context) []Finding {
 }
 
 //go:embed opencode_plugin.js
-var pluginText string
+var opencodePluginText string
 
 //go:embed opencode_wake.js
 var opencodeWakeText string
 
-// opencodeMemory is AGENTS.md. Without that, opencode reads Claude Code's file, which a new
+// opencodeInstructionPaths is AGENTS.md. Without that, opencode reads Claude Code's file, which a new
 // AGENTS.md would hide.
-func opencodeMemory(p Place) []string {
+func opencodeInstructionPaths(p Place) []string {
 	files := []string{filepath.Join(p.folder("XDG_CONFIG_HOME", ".config"), "opencode", "AGENTS.md"), filepath.Join(p.Home, ".claude", "CLAUDE.md")}
 	_, own := os.Stat(files[0])
 	_, borrowed := os.Stat(files[1])

@@ -55,8 +55,8 @@ func (l location) path(p Place) string {
 	return ""
 }
 
-// covers reports whether a folder is within one of a sandbox's roots.
-func (p Place) covers(roots []string, folder string) bool {
+// rootsCover reports whether a folder is within one of a sandbox's roots.
+func (p Place) rootsCover(roots []string, folder string) bool {
 	return slices.ContainsFunc(roots, func(root string) bool {
 		if below, ok := strings.CutPrefix(root, "~"); ok {
 			root = p.Home + below
@@ -67,8 +67,8 @@ func (p Place) covers(roots []string, folder string) bool {
 
 // Within reports whether path is a folder or lies below it, with or without symbolic links.
 func Within(path, folder string) bool {
-	for _, path := range spellings(path) {
-		for _, folder := range spellings(folder) {
+	for _, path := range withResolvedPath(path) {
+		for _, folder := range withResolvedPath(folder) {
 			if below, err := filepath.Rel(folder, path); err == nil && filepath.IsLocal(below) {
 				return true
 			}
@@ -77,8 +77,8 @@ func Within(path, folder string) bool {
 	return false
 }
 
-// spellings returns a path as it is, and without symbolic links.
-func spellings(path string) []string {
+// withResolvedPath returns a path as it is, and without symbolic links.
+func withResolvedPath(path string) []string {
 	if resolved, err := filepath.EvalSymlinks(path); err == nil && resolved != path {
 		return []string{path, resolved}
 	}

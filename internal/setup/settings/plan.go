@@ -78,15 +78,15 @@ func (s Settings) planFile(m managedFile, p Place, options Options) (*Change, er
 	editor := m.editorAt(p)
 	after, err := editor.set(f.text, options)
 	if err != nil {
-		return nil, broken(f.path, err)
+		return nil, unusableFileError(f.path, err)
 	}
 
 	c := &Change{Path: f.path, file: f, after: after, mode: fileMode(p, f, m.private)}
 	if len(found) > 0 && Subscriber(found[0].words) != Subscriber(options.Command) {
-		c.Was = Subscriber(found[0].words)
+		c.EarlierSubscriber = Subscriber(found[0].words)
 	}
 	waiters := slices.DeleteFunc(slices.Clone(found), func(at hook) bool { return !at.wakes() })
-	if options.Wake == Off && m.reorderNote != "" && followed(waiters) {
+	if options.Wake == Off && m.reorderNote != "" && othersFollow(waiters) {
 		c.Notes = append(c.Notes, m.reorderNote)
 	}
 	if m.private {
@@ -94,7 +94,7 @@ func (s Settings) planFile(m managedFile, p Place, options Options) (*Change, er
 	}
 	// Only a file without hooks of tundish is worth keeping as the original (SETUP-4).
 	if f.exists && len(found) == 0 && !bytes.Equal(after, f.text) {
-		c.saves, c.Backup = true, f.originalPath()
+		c.writesBackup, c.Backup = true, f.originalPath()
 	}
 	return c, c.planBackup(editor)
 }
@@ -103,7 +103,7 @@ func (s Settings) planFile(m managedFile, p Place, options Options) (*Change, er
 // (SETUP-4).
 func (c *Change) planBackup(e editor) (err error) {
 	if c.file.exists && e.loses(c.file.text, c.after) {
-		c.Edited, err = c.file.backupPath()
+		c.EditedCopy, err = c.file.backupPath()
 	}
 	return err
 }
@@ -111,7 +111,7 @@ func (c *Change) planBackup(e editor) (err error) {
 // PlanRemoval plans how to take out the hooks, what wakes idle sessions, and what Allow has added (SETUP-5).
 // The change of the file of hooks comes first.
 func (s Settings) PlanRemoval(p Place) ([]*Change, error) {
-	changes, err := s.Disallow(p, nil)
+	changes, err := s.PlanDisallow(p, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -159,31 +159,31 @@ func (s Settings) planFileRemoval(m managedFile, p Place, earlier *Change) (*Cha
 	if len(found) == 0 {
 		copyLeftByCrash := original.exists && f.exists && bytes.Equal(original.text, f.text)
 		if copyLeftByCrash && earlier == nil {
-			c.drops, c.Backup = true, f.originalPath()
+			c.removesBackup, c.Backup = true, f.originalPath()
 		}
 		return c, nil
 	}
 
-	if m.reorderNote != "" && followed(found) {
+	if m.reorderNote != "" && othersFollow(found) {
 		c.Notes = append(c.Notes, m.reorderNote)
 	}
 	for _, at := range found {
-		if who := s.reader(at.words); at.words != nil && !slices.Contains(c.Whose, who) {
-			c.Whose = append(c.Whose, who)
+		if who := s.subscriberOf(at.words); at.words != nil && !slices.Contains(c.Subscribers, who) {
+			c.Subscribers = append(c.Subscribers, who)
 		}
 	}
-	c.Flags = globalFlags(pulling(found)[0].words)
+	c.Flags = globalFlags(pullHooks(found)[0].words)
 
 	editor := m.editorAt(p)
 	if c.after, err = withoutHooks(editor, c.after, found, original); err != nil {
-		return nil, broken(f.path, err)
+		return nil, unusableFileError(f.path, err)
 	}
 	switch {
 	case original.exists && bytes.Equal(c.after, original.text):
-		c.returns, c.Backup = true, f.originalPath()
+		c.restoresBackup, c.Backup = true, f.originalPath()
 		c.after, c.mode = original.text, original.mode
 	case original.exists:
-		c.Stays = f.originalPath()
+		c.KeptBackup = f.originalPath()
 	}
 	c.Removes = c.after == nil
 	return c, c.planBackup(editor)
@@ -192,7 +192,7 @@ func (s Settings) planFileRemoval(m managedFile, p Place, earlier *Change) (*Cha
 // withoutHooks returns a text without the hooks found in it. That is the original, byte for byte, if
 // installing the same hooks in the original gives the text.
 func withoutHooks(e editor, text []byte, found []hook, original file) ([]byte, error) {
-	installed := Options{Command: withoutEvent(pulling(found)[0].words)}
+	installed := Options{Command: withoutEvent(pullHooks(found)[0].words)}
 	if flags, ok := installed.wakeFlags(found); ok {
 		installed.Wake, installed.WakeFlags = On, flags
 	}

@@ -58,19 +58,19 @@ func (r *Report) checkPlugin(s Settings, p Place, plugin Plugin, who string) {
 	r.Add(s.plugin.checkHooksEnabled(p, plugin.ID)...)
 }
 
-// besidePlugin says which of the two delivers where there are a hook and the plugin.
-func (r *Report) besidePlugin(s Settings, p Place, plugin Plugin) {
-	if s.Served(p) != "" {
+// notePlugin says which of the two delivers where there are a hook and the plugin.
+func (r *Report) notePlugin(s Settings, p Place, plugin Plugin) {
+	if s.ServedSubscriber(p) != "" {
 		r.Add(Finding{
 			Note, "the plugin " + plugin.ID + " leaves the mail to this hook",
-			"to let the plugin deliver, remove the hook: " + shell.Join(slices.Concat([]string{"tundish", "init", s.Name, "--remove"}, scope(p))...),
+			"to let the plugin deliver, remove the hook: " + shell.Join(slices.Concat([]string{"tundish", "init", s.Name, "--remove"}, projectFlag(p))...),
 		})
 		return
 	}
 	r.Add(Finding{Note, "until this hook runs, mail is left to the plugin " + plugin.ID + ", for " + s.Name, ""})
 }
 
-func scope(p Place) []string {
+func projectFlag(p Place) []string {
 	if p.Project {
 		return []string{"--project"}
 	}

@@ -135,7 +135,7 @@ func TestSETUP10_CodexTrust(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, at := range found {
-		plugged += fmt.Sprintf("[hooks.state.\"tundish@x:hooks/codex.json:%s:%d:%d\"]\ntrusted_hash = %q\n", snake(at.event), at.i, at.j, codexHash(at))
+		plugged += fmt.Sprintf("[hooks.state.\"tundish@x:hooks/codex.json:%s:%d:%d\"]\ntrusted_hash = %q\n", snakeCase(at.event), at.entryIndex, at.handlerIndex, codexHash(at))
 	}
 	put(config, plugged)
 	if r := d.check(d.place, ""); !strings.Contains(says(r, Good), "Codex trusts the hooks of the plugin") {

@@ -8,8 +8,8 @@ import (
 	"github.com/tundish-go/tundish/internal/shell"
 )
 
-// Opened reports whether init --allow has opened a folder in the sandbox of a host.
-func Opened(p Place, folder string) bool {
+// OpenedInSandbox reports whether init --allow has opened a folder in the sandbox of a host.
+func OpenedInSandbox(p Place, folder string) bool {
 	for _, s := range All() {
 		for _, r := range s.receipts(p) {
 			if r.Folder != "" && Within(folder, r.Folder) {
@@ -32,23 +32,23 @@ type Shell struct {
 func Shells(getenv func(string) string) (shells []Shell) {
 	set := func(name string) bool { return name != "" && getenv(name) != "" }
 	for _, s := range All() {
-		if sandbox := slices.ContainsFunc(s.permissions.sandbox, set); sandbox || slices.ContainsFunc(s.permissions.shell, set) {
-			shells = append(shells, Shell{s, sandbox, s.permissions.setting})
+		if sandbox := slices.ContainsFunc(s.permissions.sandboxVariables, set); sandbox || slices.ContainsFunc(s.permissions.shellVariables, set) {
+			shells = append(shells, Shell{s, sandbox, s.permissions.sandboxSetting})
 		}
 	}
 	return shells
 }
 
-// Reach returns the flags of the inboxes to which the host's agents are confined. It is empty
+// AllowedInboxes returns the flags of the inboxes to which the host's agents are confined. It is empty
 // if the user has never allowed their commands. It reads only the user's own files, since an
 // agent chooses its folder.
-func (s Settings) Reach(p Place) (inboxes [][]string) {
+func (s Settings) AllowedInboxes(p Place) (inboxes [][]string) {
 	for _, r := range s.receipts(p) {
 		inboxes = append(inboxes, r.Flags)
 	}
 	p.Project = false
 	if inboxes == nil { // the rules may have come from another machine, without the receipt
-		text := s.rules(p)
+		text := s.permissionsText(p)
 		if !bytes.Contains(text, []byte(" nack")) || !bytes.Contains(text, []byte(" extend")) {
 			return nil
 		}
@@ -56,25 +56,25 @@ func (s Settings) Reach(p Place) (inboxes [][]string) {
 	_, found, _ := s.read(s.hookFile, p)
 	for _, at := range found {
 		in := Inbox{Flags: globalFlags(at.words)}
-		if inboxes != nil || s.hasRules(p, in) {
+		if inboxes != nil || s.hasAllRules(p, in) {
 			inboxes = append(inboxes, in.Flags)
 		}
 	}
 	return inboxes
 }
 
-// rules returns the text of the file that gets the permissions, or nothing.
-func (s Settings) rules(p Place) []byte {
-	text, _ := os.ReadFile(s.fileOf(p, grant{}))
-	text, _ = narrow(text)
+// permissionsText returns the text of the file that gets the permissions, or nothing.
+func (s Settings) permissionsText(p Place) []byte {
+	text, _ := os.ReadFile(s.grantFile(p, grant{}))
+	text, _ = decodeUTF16(text)
 	return text
 }
 
-// hasRules reports whether the host's settings name all commands that Allow allows. Those of an
+// hasAllRules reports whether the host's settings name all commands that Allow allows. Those of an
 // earlier release lack ci.
-func (s Settings) hasRules(p Place, in Inbox) bool {
-	text := s.rules(p)
-	return !slices.ContainsFunc(in.commands(), func(command string) bool {
+func (s Settings) hasAllRules(p Place, in Inbox) bool {
+	text := s.permissionsText(p)
+	return !slices.ContainsFunc(in.commandPrefixes(), func(command string) bool {
 		return command != shell.Call(in.Flags, "ci") && !bytes.Contains(text, []byte(command))
 	})
 }

@@ -27,9 +27,9 @@ type receipt struct {
 	Home   string  `json:"home,omitempty"` // tells apart machines that share the settings; empty before 0.3.0
 }
 
-// madeAt reports whether init wrote the receipt on this machine, and not in a container that
+// madeOnThisMachine reports whether init wrote the receipt on this machine, and not in a container that
 // shares the settings, or on that container's host. Without Home, it goes by the folder.
-func (r receipt) madeAt(p Place) bool {
+func (r receipt) madeOnThisMachine(p Place) bool {
 	if r.Home != "" {
 		return Within(r.Home, p.Home) && Within(p.Home, r.Home)
 	}
@@ -41,18 +41,18 @@ func (r receipt) madeAt(p Place) bool {
 // place's scope, and those of other machines under the scope and their home folder.
 type receipts map[string]receipt
 
-// split returns the key of this machine's receipt for a place, which need not exist, and the
+// partition returns the key of this machine's receipt for a place, which need not exist, and the
 // grants that other machines have there.
-func (all receipts) split(p Place) (own string, others []grant) {
-	own = p.scope()
+func (all receipts) partition(p Place) (own string, others []grant) {
+	own = p.receiptScope()
 	if _, taken := all[own]; taken {
 		own += " at " + p.Home
 	}
 	for key, r := range all {
-		if key != p.scope() && key != p.scope()+" at "+r.Home {
+		if key != p.receiptScope() && key != p.receiptScope()+" at "+r.Home {
 			continue
 		}
-		if r.madeAt(p) {
+		if r.madeOnThisMachine(p) {
 			own = key
 		} else {
 			others = append(others, r.Grants...)
@@ -64,13 +64,13 @@ func (all receipts) split(p Place) (own string, others []grant) {
 // receipt returns this machine's receipt for a place.
 func (s Settings) receipt(p Place) (r receipt, ok bool) {
 	all := s.receipts(p)
-	key, _ := all.split(p)
+	key, _ := all.partition(p)
 	r, ok = all[key]
 	return r, ok
 }
 
-// scope names a place in the keys of receipts.
-func (p Place) scope() string {
+// receiptScope names a place in the keys of receipts.
+func (p Place) receiptScope() string {
 	if p.Project {
 		return p.Folder
 	}
@@ -91,7 +91,7 @@ func (s Settings) receipts(p Place) (all receipts) {
 	return all
 }
 
-func (s Settings) fileOf(p Place, g grant) string {
+func (s Settings) grantFile(p Place, g grant) string {
 	settings, servers := s.permissions.files(p)
 	if g.Table != nil {
 		return servers
@@ -99,10 +99,10 @@ func (s Settings) fileOf(p Place, g grant) string {
 	return settings
 }
 
-// regrant adds to changes those that make wanted the grants of a place. A grant that
+// planGrants adds to changes those that make wanted the grants of a place. A grant that
 // another machine has too stays until both have taken it back. The last change is that of the
 // receipts.
-func (s Settings) regrant(p Place, changes []*Change, in Inbox, wanted []grant) ([]*Change, error) {
+func (s Settings) planGrants(p Place, changes []*Change, in Inbox, wanted []grant) ([]*Change, error) {
 	if !s.CanAllow(p) {
 		return changes, nil
 	}
@@ -116,7 +116,7 @@ func (s Settings) regrant(p Place, changes []*Change, in Inbox, wanted []grant) 
 	}
 	d := &draft{host: s, place: p, changes: changes}
 	var notes []string
-	key, others := all.split(p)
+	key, others := all.partition(p)
 	granted := all[key].Grants
 	if slices.ContainsFunc(granted, func(g grant) bool { return !slices.ContainsFunc(wanted, g.same) }) {
 		for _, g := range slices.Backward(granted) {
@@ -130,16 +130,16 @@ func (s Settings) regrant(p Place, changes []*Change, in Inbox, wanted []grant) 
 		switch added := d.edit(g, g.add); {
 		case slices.ContainsFunc(granted, g.same):
 		case added, slices.ContainsFunc(others, g.same):
-			g.follow(others)
+			g.adoptEarlierState(others)
 			granted = append(granted, g)
 		case g.Table != nil:
 			notes = append(notes, "your own "+strings.Join(g.Key, ".")+" stays; for the names of sessions it needs "+g.Value())
 		}
 	}
 	if wanted == nil && others != nil {
-		notes = append(notes, "what --allow added to "+s.fileOf(p, grant{})+" on another machine or in a container stays; take it back there")
-	} else if wanted == nil && !s.Allowed(p) && s.hasRules(p, Inbox{Flags: s.Check(p, Expected{}).Flags}) {
-		notes = append(notes, "the rules for tundish in "+s.fileOf(p, grant{})+" stay, since init did not add them on this machine")
+		notes = append(notes, "what --allow added to "+s.grantFile(p, grant{})+" on another machine or in a container stays; take it back there")
+	} else if wanted == nil && !s.Allowed(p) && s.hasAllRules(p, Inbox{Flags: s.Check(p, Expected{}).Flags}) {
+		notes = append(notes, "the rules for tundish in "+s.grantFile(p, grant{})+" stay, since init did not add them on this machine")
 	}
 	if !s.Sandboxed() {
 		in.Folder = ""
@@ -164,7 +164,7 @@ type draft struct {
 
 // edit gives the file of a grant the text that do returns, and reports whether that is new.
 func (d *draft) edit(g grant, do func(*Change) ([]byte, error)) bool {
-	path := d.host.fileOf(d.place, g)
+	path := d.host.grantFile(d.place, g)
 	i := slices.IndexFunc(d.changes, func(c *Change) bool { return c.Path == path })
 	if i < 0 && d.err == nil {
 		var f file
@@ -177,7 +177,7 @@ func (d *draft) edit(g grant, do func(*Change) ([]byte, error)) bool {
 	c := d.changes[i]
 	text, err := do(c)
 	if err != nil {
-		d.err = broken(path, err)
+		d.err = unusableFileError(path, err)
 		return false
 	}
 	changed := !bytes.Equal(text, c.after)
@@ -189,9 +189,9 @@ func (g *grant) same(other grant) bool {
 	return slices.Equal(g.Key, other.Key) && g.Value() == other.Value()
 }
 
-// follow records what was at the grant's key before other machines added to it, so that the
+// adoptEarlierState records what was at the grant's key before other machines added to it, so that the
 // last one to take its grants back leaves no trace.
-func (g *grant) follow(others []grant) {
+func (g *grant) adoptEarlierState(others []grant) {
 	for _, other := range others {
 		if slices.Equal(g.Key, other.Key) {
 			g.Had, g.Space, g.Created = min(g.Had, other.Had), cmp.Or(g.Space, other.Space), g.Created || other.Created

@@ -23,20 +23,20 @@ func TestSETUP5_InitAndRemoveLeaveTheBytes(t *testing.T) {
 		t.Parallel()
 		c := d.init(t, "ann")
 		d.inPlace(t, "ann")
-		if c.Diff() == "" || c.Nothing() {
+		if c.Diff() == "" || c.IsEmpty() {
 			t.Error("no change was shown")
 		}
 		once := d.read(t)
-		if c := d.init(t, "ann"); !c.Nothing() || c.Diff() != "" || !bytes.Equal(d.read(t), once) {
+		if c := d.init(t, "ann"); !c.IsEmpty() || c.Diff() != "" || !bytes.Equal(d.read(t), once) {
 			t.Errorf("the same again is a change:\n%s", c.Diff())
 		}
-		if c := d.init(t, "bob"); c.Was != "ann" || c.Diff() == "" {
-			t.Errorf("somebody else comes after %q, with\n%s", c.Was, c.Diff())
+		if c := d.init(t, "bob"); c.EarlierSubscriber != "ann" || c.Diff() == "" {
+			t.Errorf("somebody else comes after %q, with\n%s", c.EarlierSubscriber, c.Diff())
 		}
 		d.inPlace(t, "bob")
 		d.remove(t)
 		d.same(t, before)
-		if c := d.remove(t); !c.Nothing() {
+		if c := d.remove(t); !c.IsEmpty() {
 			t.Error("removing again is a change")
 		}
 	})
@@ -107,8 +107,8 @@ func rounds(t *testing.T, d desk, before []byte, random *rand.Rand) bool {
 		}
 		d.inPlace(t, who)
 		for _, c := range append(changes, d.remove(t)) {
-			if c.Edited != "" {
-				t.Errorf("in round %d, %s would hold what nobody edited", round, c.Edited)
+			if c.EditedCopy != "" {
+				t.Errorf("in round %d, %s would hold what nobody edited", round, c.EditedCopy)
 				return false
 			}
 		}

@@ -36,7 +36,7 @@ func (s script) find(text []byte) ([]hook, error) {
 	for i, line := range edit.Lines(text) {
 		list, ok := strings.CutPrefix(strings.TrimSpace(line), commandMark)
 		var words []string
-		if !ok || json.Unmarshal([]byte(strings.TrimSuffix(list, ";")), &words) != nil || !ours(words, s.host) {
+		if !ok || json.Unmarshal([]byte(strings.TrimSuffix(list, ";")), &words) != nil || !isHookCommand(words, s.host) {
 			continue
 		}
 		if s.waits() {
@@ -72,12 +72,12 @@ func withCommand(text string, words []string) []byte {
 func (script) unset([]byte, []byte) ([]byte, error) { return nil, nil }
 
 func (s script) loses(before, after []byte) bool {
-	return len(before) > 0 && !bytes.Equal(before, after) && !s.written(before)
+	return len(before) > 0 && !bytes.Equal(before, after) && !s.isUnedited(before)
 }
 
-// written reports whether a script is as this or an earlier version wrote it, for any
+// isUnedited reports whether a script is as this or an earlier version wrote it, for any
 // subscriber. Then nobody has edited it.
-func (s script) written(text []byte) bool {
+func (s script) isUnedited(text []byte) bool {
 	found, err := s.find(text)
 	if err != nil || len(found) == 0 || !s.commands().isUnedited(found[0].words) {
 		return false
@@ -99,12 +99,12 @@ func (s Settings) withScript(pulls script) Settings {
 // checkUnedited reports whether somebody has edited the script.
 func (s script) checkUnedited(p Place, path string, found []hook) []Finding {
 	f, err := readFile(path)
-	if err != nil || len(found) == 0 || s.written(f.text) {
+	if err != nil || len(found) == 0 || s.isUnedited(f.text) {
 		return nil
 	}
 	return []Finding{{
 		Note, path + " was changed by hand since init wrote it",
-		"to write it again and keep the changed one next to it, " + repair(s.host, p, found[0].words, ""),
+		"to write it again and keep the changed one next to it, " + repairRemedy(s.host, p, found[0].words, ""),
 	}}
 }
 

@@ -10,10 +10,10 @@ import (
 	"github.com/tundish-go/tundish/internal/shell"
 )
 
-// Served returns for whom a hook that init has installed reads the mail of sessions in a
+// ServedSubscriber returns for whom a hook that init has installed reads the mail of sessions in a
 // folder; empty if none runs. It may be a hook of the user, or of the project. For a hook
 // with --auto, it is the name of the host.
-func (s Settings) Served(p Place) (who string) {
+func (s Settings) ServedSubscriber(p Place) (who string) {
 	for _, p.Project = range []bool{true, false} {
 		if s.Path(p) == "" {
 			continue
@@ -24,24 +24,24 @@ func (s Settings) Served(p Place) (who string) {
 		}
 		for _, at := range found {
 			if s.delivers(p, at) {
-				return s.reader(at.words)
+				return s.subscriberOf(at.words)
 			}
 		}
 	}
 	return ""
 }
 
-// runs reports whether nothing is known that keeps the host from running a hook.
-func (s Settings) runs(p Place, at hook) bool {
+// hostRuns reports whether nothing is known that keeps the host from running a hook.
+func (s Settings) hostRuns(p Place, at hook) bool {
 	if at.event != "" && (at.event == s.Sessions.Dialog || at.event == s.Sessions.End) { // it reads no mail
 		return false
 	}
 	return s.checkHooksEnabled == nil || !slices.ContainsFunc(s.checkHooksEnabled(p, s.Path(p), []hook{at}), func(f Finding) bool { return f.State == Bad })
 }
 
-// reader returns the role whose subscriptions a hook reads, or "".
-func (s Settings) reader(words []string) string {
-	if auto(words) {
+// subscriberOf returns the role whose subscriptions a hook reads, or "".
+func (s Settings) subscriberOf(words []string) string {
+	if namesSessions(words) {
 		return cmp.Or(Subscriber(words), s.Name)
 	}
 	return Subscriber(words)
@@ -49,7 +49,7 @@ func (s Settings) reader(words []string) string {
 
 // delivers reports whether a hook runs and pulls somebody's mail.
 func (s Settings) delivers(p Place, at hook) bool {
-	return s.reader(at.words) != "" && !wakes(at.words) && !at.misread && unusable(at.program()) == "" && s.runs(p, at)
+	return s.subscriberOf(at.words) != "" && !isWakeCommand(at.words) && !at.misread && whyUnusable(at.program()) == "" && s.hostRuns(p, at)
 }
 
 // Overridden reports whether the hook that runs with args is the user's, and a working hook
@@ -62,7 +62,7 @@ func (s Settings) Overridden(p Place, args []string) bool {
 	user := p
 	user.Project, p.Project, p.Folder = false, true, cmp.Or(p.Getenv(s.ProjectVariable), p.Folder)
 	text, _ := os.ReadFile(s.Path(p)) // the host runs no hook from a file that cannot be read
-	text, _ = narrow(text)
+	text, _ = decodeUTF16(text)
 	if !bytes.Contains(text, []byte("--hook")) || bytes.Contains(text, []byte(domain.JSON(shell.JoinWithHome(p.Home, args))[1:])) {
 		return false
 	}

@@ -23,7 +23,7 @@ func TestSES6_Overridden(t *testing.T) {
 		d := newDesk(t, "claude-code")
 		binary, args := program(t, d), strings.Fields(c.args)
 		applied(t, func() (*Change, error) { return d.waking().plan(d.place, d.host.Command(binary, "")) })
-		if d.host.Overridden(d.place, args) || d.host.Served(d.place) != "claude-code" {
+		if d.host.Overridden(d.place, args) || d.host.ServedSubscriber(d.place) != "claude-code" {
 			t.Errorf("%s: the user's hook alone does not serve", c.name)
 		}
 		d.place.Project = true

@@ -32,7 +32,7 @@ func TestSETUP2_OursIsTheCommand(t *testing.T) {
 		"echo 'tundish pull --hook codex'":                           false,
 		"/usr/bin/tundish.exe pull --due --as a --hook codex --db x": true,
 	} {
-		if words, _ := shell.Split(line); ours(words, "codex") != want {
+		if words, _ := shell.Split(line); isHookCommand(words, "codex") != want {
 			t.Errorf("%s: ours is not %t", line, want)
 		}
 	}
@@ -50,7 +50,7 @@ func TestSETUP2_SeveralCommandsStay(t *testing.T) {
 		d := newDesk(t, "claude-code")
 		before := []byte(`{"hooks": {"Stop": [{"hooks": [{"type": "command", "command": ` + domain.JSON(line) + `}]}]}}` + "\n")
 		d.write(t, before)
-		if c := d.init(t, "ann"); c.Was != "" || c.Backup == "" || !bytes.Contains(d.read(t), []byte(domain.JSON(line))) {
+		if c := d.init(t, "ann"); c.EarlierSubscriber != "" || c.Backup == "" || !bytes.Contains(d.read(t), []byte(domain.JSON(line))) {
 			t.Errorf("%q: the change is\n%s", line, c.Diff())
 		}
 		d.inPlace(t, "ann")
@@ -185,7 +185,7 @@ func TestSETUP4_ACrashBehindTheCopy(t *testing.T) {
 			if err := os.WriteFile(d.path+".before-tundish", before, 0o600); err != nil { // and then it died
 				t.Fatal(err)
 			}
-			if c, err := d.planRemoval(); err != nil || c.Nothing() {
+			if c, err := d.planRemoval(); err != nil || c.IsEmpty() {
 				t.Fatalf("the copy is not noticed: %v", err)
 			}
 			d.init(t, "ann")
@@ -259,8 +259,8 @@ func TestSETUP3_RepeatsBecomeOne(t *testing.T) {
 	d.write(t, []byte(`{"version": 1, "hooks": {"stop": [
   {"command": "tundish pull --due --as x --hook cursor"}, {"command": "mine"},
   {"command": "/a/tundish pull --due --as y --hook cursor", "timeout": 3}]}}`))
-	if c := d.init(t, "ann"); c.Was != "x" {
-		t.Errorf("it was %q", c.Was)
+	if c := d.init(t, "ann"); c.EarlierSubscriber != "x" {
+		t.Errorf("it was %q", c.EarlierSubscriber)
 	}
 	d.inPlace(t, "ann")
 	if !bytes.Contains(d.read(t), []byte(`{"command": "mine"}`)) {

@@ -30,11 +30,11 @@ func TestWAKE1_InitAndRemoveLeaveTheBytes(t *testing.T) {
 				d.waking("--every", "5m").init(t, "ann")
 				d.waits(t, "ann", "--every", "5m")
 				once := d.read(t)
-				if c := d.waking("--every", "5m").init(t, "ann"); !c.Nothing() {
+				if c := d.waking("--every", "5m").init(t, "ann"); !c.IsEmpty() {
 					t.Errorf("the same again is a change:\n%s", c.Diff())
 				}
-				if c := d.init(t, "bob"); c.Edited != "" {
-					t.Errorf("a copy %s is kept of what init wrote", c.Edited)
+				if c := d.init(t, "bob"); c.EditedCopy != "" {
+					t.Errorf("a copy %s is kept of what init wrote", c.EditedCopy)
 				}
 				d.waits(t, "bob", "--every", "5m")
 				d.waking().init(t, "bob")
@@ -63,9 +63,9 @@ func (d desk) waits(t *testing.T, who string, flags ...string) {
 	var events []string
 	want := slices.Concat([]string{"/opt/my tools/tundish", "wake", d.host.Name, "--as", who}, flags)
 	for _, at := range found {
-		if wakes(at.words) {
+		if isWakeCommand(at.words) {
 			events = append(events, at.event)
-			if !slices.Equal(at.words, want) || at.bare {
+			if !slices.Equal(at.words, want) || at.unguarded {
 				t.Errorf("%s runs %q, want %q", at.event, at.words, want)
 			}
 		}
@@ -170,8 +170,8 @@ func TestWAKE1_FilesBeside(t *testing.T) {
 				t.Fatal(err)
 			}
 			for _, c := range changes {
-				if err := c.Apply(); err != nil || c.Edited != "" {
-					t.Fatal(c.Edited, err)
+				if err := c.Apply(); err != nil || c.EditedCopy != "" {
+					t.Fatal(c.EditedCopy, err)
 				}
 			}
 			if got := string(desk{path: file}.read(t)); strings.HasSuffix(file, ".json") && got != before {
@@ -192,8 +192,8 @@ func (d desk) all(t *testing.T, who string) {
 		t.Fatal(err)
 	}
 	for _, c := range changes {
-		if err := c.Apply(); err != nil || c.Edited != "" {
-			t.Fatal(c.Edited, err)
+		if err := c.Apply(); err != nil || c.EditedCopy != "" {
+			t.Fatal(c.EditedCopy, err)
 		}
 	}
 }
