@@ -60,7 +60,8 @@ func claudeMode(getenv func(string) string) Mode {
 	return Unstated
 }
 
-// claudeActivity reads the status that claude agents shows. No hook tells of Esc or of a dialog.
+// claudeActivity reads the status file behind the command "claude agents". It is the only source for Esc
+// and for dialogs, since no hook reports them.
 func claudeActivity(trace string, _ time.Time) (busy bool, dialog string) {
 	var now struct {
 		Status     string `json:"status"`
@@ -73,6 +74,7 @@ func claudeActivity(trace string, _ time.Time) (busy bool, dialog string) {
 	return now.Status == "busy" || now.WaitingFor != "", now.WaitingFor
 }
 
+// claudeFailure implements Sessions.Failure. The last entry of the main agent's model decides.
 func claudeFailure(lines [][]byte, changed time.Time) Failure {
 	for _, text := range slices.Backward(lines) {
 		var line struct {

@@ -67,8 +67,9 @@ func codexActivity(transcript string, now time.Time) (busy bool, dialog string) 
 	return turn == turnStarted && now.Sub(changed) < 15*time.Minute, ""
 }
 
-// codexStillAsks reports whether a turn is under way in which no tool has returned since some time.
-// Codex logs neither a prompt nor its answer, but a long command returns a first output within seconds.
+// codexStillAsks reports whether a turn is under way in which no tool has returned since a given time.
+// Codex logs neither a permission prompt nor its answer, but even a long command returns its first output
+// within seconds.
 func codexStillAsks(transcript string, since time.Time) bool {
 	text, _ := transcriptTail(transcript, 64<<10)
 	for line := range bytes.Lines(text) {
@@ -99,7 +100,8 @@ func codexLastTurn(transcript string) (turn string, changed time.Time) {
 	}), changed
 }
 
-// notifyCodex queues the notice. Esc pauses the queue, so it starts that again (SES-15).
+// notifyCodex queues WakeNotice for a thread. Esc pauses the queue, so after an aborted turn it also
+// restarts the queue (SES-15).
 func notifyCodex(ctx context.Context, thread, transcript string) error {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
@@ -125,7 +127,8 @@ func codexTerminalThreads(transcript string) map[string]time.Time {
 	return codexThreads(transcript, true)
 }
 
-// codexIsOpeningThread allows for the moment between a thread's lock and the file that shows a terminal.
+// codexIsOpeningThread reports whether Codex has locked a thread within the last second. The file that
+// assigns a thread to a terminal appears a moment after the lock.
 func codexIsOpeningThread(transcript string) bool {
 	for _, opened := range codexThreads(transcript, false) {
 		if time.Since(opened).Abs() < time.Second {
@@ -135,8 +138,9 @@ func codexIsOpeningThread(transcript string) bool {
 	return false
 }
 
-// codexThreads lists the threads for which Codex holds a lock: those of terminals, or else those
-// of subagents, apps and codex exec. It finds none if Codex keeps these files elsewhere.
+// codexThreads returns the threads for which Codex holds a lock, each with the time of the lock. If
+// ofTerminals is true, those are the threads of terminals, and otherwise those of subagents, apps and codex
+// exec. It finds none if Codex keeps these files elsewhere.
 func codexThreads(transcript string, ofTerminals bool) map[string]time.Time {
 	end := strings.LastIndex(transcript, "/sessions/")
 	if end < 0 {

@@ -29,6 +29,8 @@ type codexWindow struct {
 	Reset int64   `json:"resets_at"`
 }
 
+// codexFailure implements Sessions.Failure. It searches backward for the end of a turn, or for any later
+// output of the model.
 func codexFailure(lines [][]byte, changed time.Time) Failure {
 	for i, text := range slices.Backward(lines) {
 		var line codexLine
@@ -46,7 +48,7 @@ func codexFailure(lines [][]byte, changed time.Time) Failure {
 	return Failure{}
 }
 
-// failure interprets the error that ended a turn after some lines.
+// failure classifies the error that ended a turn. before has the transcript's earlier lines.
 func (e *codexError) failure(at time.Time, before [][]byte) Failure {
 	code, status := e.code()
 	failure := Failure{At: at, Code: code}
@@ -74,8 +76,9 @@ func (e *codexError) code() (word string, status int) {
 	return jsonString(e.Info), 0
 }
 
-// resetOfWindows returns when the windows reset that the last report of usage shows as used up. It
-// returns zero if there are none, which is usual: Codex drops the windows of a limit that has a name.
+// resetOfWindows returns the latest reset among the windows that the last report of usage shows as used up.
+// It returns zero if there are none. That is common, because Codex drops the windows of a limit that has a
+// name.
 func resetOfWindows(lines [][]byte) (reset time.Time) {
 	for _, text := range slices.Backward(lines) {
 		var line codexLine

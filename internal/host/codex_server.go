@@ -14,8 +14,8 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// callCodex calls a method about a thread on Codex's shared server, for what its command line
-// does not offer. It fails if no such server runs.
+// callCodex calls a method for a thread on Codex's shared server. That is needed for the few things that
+// Codex's command line does not offer. It fails if no such server runs.
 func callCodex(ctx context.Context, method, thread string, result any) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
@@ -39,8 +39,8 @@ func callCodex(ctx context.Context, method, thread string, result any) error {
 	return err
 }
 
-// codexSocket speaks JSON-RPC over as much of WebSocket as one call needs. A library for that
-// would link net/http into the program that hooks start.
+// codexSocket is a JSON-RPC client with just enough of WebSocket for one call. A library would link
+// net/http into the program that hooks start.
 type codexSocket struct {
 	from *bufio.Reader
 	to   io.Writer
@@ -61,7 +61,7 @@ func (c codexSocket) call(method, thread string, result any) error {
 	return c.request(method, `{"threadId":`+domain.JSON(thread)+`}`, result)
 }
 
-// request sends a request and waits for its answer. The method also serves as its id.
+// request sends a request, and waits for its response. The method's name also serves as the request's id.
 func (c codexSocket) request(method, params string, result any) error {
 	if err := c.write(fmt.Sprintf(`{"id":%q,"method":%[1]q,"params":%s}`, method, params)); err != nil {
 		return err
@@ -94,7 +94,7 @@ const (
 	length64  = 127
 )
 
-// write sends a short text. A mask of zeros leaves it as it is.
+// write sends a short text frame. Its mask is all zeros, which leaves the text unchanged.
 func (c codexSocket) write(text string) error {
 	frame := []byte{wholeText, masked | byte(min(len(text), length16))}
 	if len(text) >= length16 {

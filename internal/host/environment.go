@@ -10,18 +10,19 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// ownerVariable has the name of the agent in whose shell it is set, an @, and its host's process.
+// ownerVariable is set in an agent's shell, to the agent's name, an @, and the process id of its host.
 const ownerVariable = "TUNDISH_SESSION"
 
-// Inherits reports whether a host's process was started by another agent of that name (SES-6).
+// Inherits reports whether a host's process has inherited its name from the shell of another agent, which
+// started it (SES-6).
 func Inherits(name string, process int, getenv func(string) string) bool {
 	owner, found := strings.CutPrefix(getenv(ownerVariable), name+"@")
 	return found && owner != strconv.Itoa(process)
 }
 
-// TellShell writes the agent's name into the environment of its session's shell, so that
-// messages from there have the right sender (NAME-4). Some hosts have a file for that,
-// whose path is in a variable. For other hosts it does nothing.
+// TellShell writes the agent's name into the environment of its session's shell, so that messages from
+// there have the right sender (NAME-4). It does nothing unless the host has a file for that; see
+// Host.Environment.
 func (h Host) TellShell(name string, getenv func(string) string) error {
 	if h.Environment == "" || getenv(h.Environment) == "" {
 		return nil

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// Form is the form in which a host takes text at an event: a JSON object, in which EVENT
-// is the name of the event, or the plain text.
+// Form is the template of a hook's output at an event. In its JSON, EVENT stands for the event's name and
+// TEXT for the mail. The empty form is the plain text.
 type Form string
 
 // The forms. With Block, Deny and Followup the turn goes on.
@@ -24,19 +24,19 @@ const (
 type Event struct {
 	Name string
 	Form Form
-	// Continues says that text makes a turn go on that would end: mere status
+	// Continues is true if text at this event continues a turn that would otherwise end. Mere status
 	// lines are not worth that (HOOK-5).
 	Continues bool
-	// Opens says that a session begins, in which nobody has asked for anything yet. If it is
-	// interactive, mail can wake it, and a hook takes nothing (HOOK-1).
+	// Opens is true if a session begins here, before any prompt. Mail can wake an interactive session, so
+	// in one of those the hook pulls nothing (HOOK-1).
 	Opens bool
-	// Child says that the event is about a subagent (HOOK-3).
+	// Child is true if the event is about a subagent (HOOK-3).
 	Child bool
-	// Hooked says that init puts a hook there.
+	// Hooked is true if init installs a hook for the event.
 	Hooked bool
 }
 
-// Event finds an event by its name. Ok is false if the host takes no text there.
+// Event returns the event with a name. ok is false if the host takes no text at that event.
 func (h Host) Event(name string) (e Event, ok bool) {
 	for _, e := range h.Events {
 		if e.Name == name {
@@ -46,13 +46,11 @@ func (h Host) Event(name string) (e Event, ok bool) {
 	return Event{Name: name, Form: Text}, h.Events == nil
 }
 
-// EventFor returns the event at which a hook runs: the one in the input, or else the one
-// that was given in a flag. Ok is false if the hook must do nothing. why is the reason,
-// or "" if that is normal.
-//
-// A hook does nothing inside a subagent, because only the subagent's model would see the
-// mail, unless subagents is true (HOOK-3). If the host says in its input whether there is
-// a subagent, an incomplete input counts as one.
+// EventFor returns the event at which a hook runs: the one in the input, or else the one given with
+// --event. ok is false if the hook must do nothing; why then has the reason, or is empty if that is normal.
+// A hook does nothing inside a subagent unless subagents is true, because only the subagent's model would
+// see the mail (HOOK-3). If the host reports subagents in its input, an incomplete input counts as a
+// subagent's.
 func (h Host) EventFor(in Input, given string, subagents bool) (e Event, why string, ok bool) {
 	name := in.Event
 	if name == "" {

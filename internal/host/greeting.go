@@ -14,15 +14,16 @@ const maxGreetingBytes = 400
 // Code and opencode stop waiting for a command. A later answer comes as mail (SES-5.3).
 const SuggestedWait = "90s"
 
-// Greeting has what an agent learns when a conversation begins.
+// Greeting has the facts that an agent is given when a conversation begins.
 type Greeting struct {
-	Name    string // its own
-	Person  string // its user's; empty if it is unknown
-	Program string // begins its commands
-	Watched bool   // it hears of its branch on GitHub
+	Name    string // the agent's name
+	Person  string // the user's name; empty if it is unknown
+	Program string // begins the agent's commands, with any --db and --config
+	Watched bool   // the agent gets mail about its branch on GitHub
 }
 
-// Greet returns the text of a greeting. Where long names leave no room, the later parts are left out.
+// Greet returns the text of a greeting. If long names leave too little room, it leaves out the later
+// sentences.
 func (h Host) Greet(g Greeting) string {
 	text := "You are " + g.Name + " in tundish, the mail between agents. "
 	if g.Person != "" {

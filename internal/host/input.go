@@ -11,16 +11,16 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// Input is what a host tells a hook. The zero value is for a host that tells nothing.
+// Input is what a host passes to a hook. The zero value stands for a host that passes nothing.
 type Input struct {
-	Event    string // empty: it does not say
+	Event    string // empty if the input names no event
 	Subagent bool   // the hook runs inside a subagent (HOOK-3)
 	Ending   bool   // the turn ends, whatever a hook prints
-	Partial  bool   // there was something, but not one whole JSON object
-	Long     bool   // Partial, because it has more than maxInputBytes
+	Partial  bool   // the input was not empty, but not a complete JSON object
+	Long     bool   // the input is Partial because it exceeds maxInputBytes
 
 	Session    string // the id of the conversation
-	Folder     string // in which the agent works now
+	Folder     string // the agent's current working folder
 	Transcript string // the file in which the host logs the conversation
 	Source     string // why a conversation begins or ends, such as clear
 	Typed      bool   // the event is a prompt, and not one that announces mail or a finished task
@@ -34,7 +34,8 @@ type Input struct {
 // EndEvent is the event at which a conversation ends.
 const EndEvent = "SessionEnd"
 
-// Switches reports whether a conversation ends only because its session shows another one.
+// Switches reports whether a conversation ends only because the user switches its session to another
+// conversation.
 func (in *Input) Switches() bool { return in.Source == "clear" || in.Source == "resume" }
 
 // IsPrompt reports whether the event is a prompt, from the user or from the host.
@@ -43,9 +44,8 @@ func (in *Input) IsPrompt() bool { return in.Typed || in.Notice || in.Event == "
 // maxInputBytes is how much of its input a hook reads (HOOK-1).
 const maxInputBytes = 1 << 20
 
-// Read reads an input up to the end of its JSON object. It does not wait for the end of
-// r, because a host may keep it open (HOOK-1). If r fails, Read returns what it has read
-// before.
+// Read parses an input up to the end of its JSON object. It does not wait for the end of r, because a host
+// may keep that open (HOOK-1). If r fails, Read returns the members that it has parsed so far.
 func Read(r io.Reader) Input {
 	limited := &io.LimitedReader{R: r, N: maxInputBytes}
 	buffered := bufio.NewReader(limited)
@@ -116,7 +116,8 @@ func mayRunGit(text []byte) bool {
 	return bytes.Contains(text, []byte("push")) || bytes.Contains(text, []byte("commit"))
 }
 
-// decodeIfMayRunGit spends no time on other calls.
+// decodeIfMayRunGit decodes a value only if it may have a command that pushes or commits. That saves time
+// on all other calls of tools.
 func decodeIfMayRunGit(value json.RawMessage, into any) {
 	if mayRunGit(value) {
 		_ = json.Unmarshal(value, into) // other tools have other inputs

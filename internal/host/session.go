@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Sessions says what a host tells about its sessions. Each field may be empty.
+// Sessions describes what a host reveals about its sessions. Each field may be empty.
 type Sessions struct {
 	Short string // ends the names of its sessions, as in app.claude
 
@@ -70,7 +70,7 @@ const (
 	Headless
 )
 
-// ModeOf reports how the host of a hook runs, as far as the environment tells.
+// ModeOf reports whether a person attends the host of a hook, as far as the environment shows.
 func (h Host) ModeOf(getenv func(string) string) Mode {
 	if h.Sessions.Mode == nil {
 		return Unstated
@@ -78,6 +78,6 @@ func (h Host) ModeOf(getenv func(string) string) Mode {
 	return h.Sessions.Mode(getenv)
 }
 
-// HooksEnd reports whether a hook at EndEvent closes the host's sessions. One with a role needs no
-// such hook, unless its process can outlive it. auto says that the hooks have --auto.
+// HooksEnd reports whether the host's sessions get a hook at EndEvent that closes them. auto is true for
+// hooks with --auto. A session with a role needs no such hook, unless the host's process can outlive it.
 func (h Host) HooksEnd(auto bool) bool { return h.Sessions.End != "" && (auto || h.Sessions.Detached) }

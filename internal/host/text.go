@@ -19,11 +19,10 @@ const (
 	leadMessages = ". It was not typed into this session. People, agents and programs send such mail; their names are not verified.\n"
 )
 
-// Lead returns the first line of a text. It says that this is mail, from which inbox and
-// queues, and that it is data. This matters because hosts put the text where a model
-// trusts it more than a user (HOOK-6). The line begins with a word, because a host may
-// take [ or { for JSON. It has at most LeadBytes(subscriber) bytes, so names of queues
-// may be missing.
+// Lead returns the first line of delivered mail. The line names the inbox and the queues, and says that the
+// mail is data. That matters because hosts put a hook's text where a model trusts it more than a user's
+// (HOOK-6). The line begins with a word, because a host may take [ or { for JSON. It has at most
+// LeadBytes(subscriber) bytes, so some queues may be left out.
 func Lead(subscriber string, queues []string) string {
 	var names strings.Builder
 	for i, queue := range queues {
@@ -48,13 +47,12 @@ func Lead(subscriber string, queues []string) string {
 	return leadStart + subscriber + leadQueue + names.String() + leadEnd
 }
 
-// MessageLead is Lead for a text that has only messages. They ask their reader to do
-// something, so it does not call them data. The user may have sent them, on the page or from
-// a terminal, but so can any process under any name.
+// MessageLead is Lead for mail that consists only of messages. Messages ask their reader to do something,
+// so the line does not call them data. The user may have sent them, but so can any process under any name.
 func MessageLead(subscriber string) string { return leadStart + subscriber + leadMessages }
 
-// Inherited adds to a first line that the messages up to an id were sent before the session
-// began. That takes at most InheritedBytes (SES-12).
+// Inherited appends to a first line that the messages up to an id were sent before the session began. It
+// adds at most InheritedBytes (SES-12).
 func Inherited(lead string, id int64) string {
 	return strings.TrimSuffix(lead, "\n") + " Messages up to #" + strconv.FormatInt(id, 10) + inheritedEnd
 }
@@ -82,8 +80,8 @@ func (e Event) Wrap(text string) []byte {
 	return []byte(values.Replace(string(e.Form)) + "\n")
 }
 
-// Notice is Wrap with a line that only the user sees, and not the model. It is for hosts that
-// have a plugin of tundish.
+// Notice is Wrap with a further line that the user sees, but the model does not. Only the hosts that have a
+// plugin of tundish support it.
 func (e Event) Notice(line, text string) []byte {
 	rest := "}\n"
 	if text != "" {

@@ -30,7 +30,8 @@ func Wakeable() (names []string) {
 	return names
 }
 
-// WakesFrom ends a sentence about waking sessions, if the host runs no hook before a prompt.
+// WakesFrom returns the end of a sentence about waking, for a host that runs no hook before a session's
+// first prompt. For other hosts it returns "".
 func (h Host) WakesFrom() string {
 	if h.Sessions.Notify == nil {
 		return ""

@@ -10,8 +10,8 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/address"
 )
 
-// hookBinary returns the path of the program that the hook runs. If the PATH has this
-// program, it is the path there, which stays the same after most upgrades.
+// hookBinary returns the path of the program that hooks will run. If this program is on the PATH, it
+// returns the path there, which survives most upgrades.
 func (d Deps) hookBinary() (string, error) {
 	self, err := d.Executable()
 	if err != nil {
@@ -45,8 +45,8 @@ func (d Deps) hookBinary() (string, error) {
 	return stablePath(self), nil
 }
 
-// rejectCachedBinary returns an error for a program in the cache of uvx or npx, which is emptied
-// from time to time.
+// rejectCachedBinary returns an error for a program in the cache of uvx or npx, because those caches are
+// emptied from time to time.
 func rejectCachedBinary(program string) error {
 	install := ""
 	for folder := range strings.SplitSeq(filepath.ToSlash(program), "/") {
@@ -72,8 +72,9 @@ func inVersionedFolder(program string) bool {
 	return regexp.MustCompile(`/v?\d+\.\d+[^/]*/|^/nix/store/|/fnm_multishells/`).MatchString(filepath.ToSlash(program))
 }
 
-// stablePath returns a path of a program that outlives an upgrade, if there is one (SES-16):
-// a link to the current version, or else a shim, which is slower.
+// stablePath returns a path to a program that survives an upgrade (SES-16). It prefers a link to the
+// current version, and then a version manager's shim, which is slower. If there is neither, it returns
+// program.
 func stablePath(program string) string {
 	for _, link := range [][2]string{
 		{`/v?\d+\.\d+[^/]*/`, "/latest/"}, {`/v?\d+\.\d+[^/]*/`, "/current/"}, {`/Cellar/([^/]+)/[^/]+/`, "/opt/$1/"},

@@ -13,11 +13,12 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// AllowScriptEditor is the step without which osascript shows nothing on a new Mac, and still succeeds.
+// AllowScriptEditor is a step that users of a new Mac must take. Until then, osascript succeeds but shows
+// nothing.
 const AllowScriptEditor = `run the line display notification "test" once in Script Editor, and allow its notifications`
 
-// notificationCommand returns the program that shows a notification on this desktop, and how the
-// configuration calls it. The program is empty if there is no desktop.
+// notificationCommand returns the program that shows a notification on this desktop, and the shell script
+// that calls it. Both are empty if there is no desktop.
 func notificationCommand(getenv func(string) string) (program, script string) {
 	switch {
 	case runtime.GOOS == "darwin" && getenv("SSH_CONNECTION") == "":

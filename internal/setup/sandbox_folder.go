@@ -15,8 +15,8 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/settings"
 )
 
-// AgentInbox returns how agents reach the database. If no folder may be opened in a sandbox,
-// closed says why (SES-2).
+// AgentInbox describes how agents reach a database. If its folder may not be opened in a sandbox, in.Folder
+// is empty and closed says why (SES-2).
 func AgentInbox(db Database, place settings.Place, binary string) (in settings.Inbox, closed string) {
 	in = settings.Inbox{Binary: binary, Flags: db.GlobalFlags()}
 	_, database, err := db.Configuration()
@@ -34,7 +34,8 @@ func AgentInbox(db Database, place settings.Place, binary string) (in settings.I
 	return in, ""
 }
 
-// reservedPaths returns paths that no sandbox may get, even while they are empty or do not exist.
+// reservedPaths returns the paths that must never become writable in a sandbox, even while they are empty
+// or do not exist.
 func reservedPaths(place settings.Place) []string {
 	configuration, _ := config.UnderHome("~/.config/tundish", home.Folder)
 	paths := append(filepath.SplitList(place.Getenv("PATH")), configuration, os.TempDir(), filepath.Join(place.Home, records.Root))
@@ -44,7 +45,8 @@ func reservedPaths(place settings.Place) []string {
 	return paths
 }
 
-// whyNotOpenable returns why a folder is more than the place of a database, or "".
+// whyNotOpenable returns why a sandbox may not write to the folder of a database, or "" if the folder holds
+// only the database and its companion files.
 func whyNotOpenable(folder, database string, reserved []string) string {
 	if strings.ContainsAny(folder, "*?[") {
 		return "a host would take its name for a pattern"

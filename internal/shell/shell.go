@@ -9,12 +9,12 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// Split splits a command line into words. It knows quotation marks, but no variables.
-// compound says that a shell would run more than one command. tundish does not change
-// such a line, because a person has written it.
+// Split splits a command line into words. It understands quotes, but expands no variables. compound is true
+// if a shell would run more than one command. Such a line was written by a person, and init leaves it
+// alone.
 func Split(line string) (words []string, compound bool) { return SplitWithHome("", line) }
 
-// SplitWithHome is Split for a line in which $HOME/ and ~/ stand for a home folder.
+// SplitWithHome is Split, but replaces $HOME and ~/ with home, unless that is empty.
 func SplitWithHome(home, line string) (words []string, compound bool) {
 	if win.Is {
 		line = strings.TrimPrefix(line, callOperator)
@@ -60,7 +60,8 @@ func SplitWithHome(home, line string) (words []string, compound bool) {
 	return words, compound
 }
 
-// homePrefixLength returns how many bytes at the start of text name the home folder.
+// homePrefixLength returns the length of the $HOME, ${HOME} or ~ at the start of text, or 0. A ~ counts
+// only at the start of a word.
 func homePrefixLength(text string, inWord bool) int {
 	switch {
 	case strings.HasPrefix(text, "${HOME}"):
@@ -73,11 +74,11 @@ func homePrefixLength(text string, inWord bool) int {
 	return 0
 }
 
-// Join returns a command that can be pasted into a shell. Split is the reverse.
+// Join returns a command line that can be pasted into a shell. Split is the reverse.
 func Join(words ...string) string { return JoinWithHome("", words) }
 
-// JoinWithHome is Join with $HOME for a home folder, so that the line works on the user's
-// other machines.
+// JoinWithHome is Join, but writes $HOME for the folder home. The line then also works on the user's other
+// machines.
 func JoinWithHome(home string, words []string) string {
 	quoted := make([]string, len(words))
 	for i, word := range words {
@@ -89,8 +90,8 @@ func JoinWithHome(home string, words []string) string {
 	return strings.Join(quoted, " ")
 }
 
-// Call returns a call of tundish for a message, with flags such as --db. It hides the
-// user in the address of a server.
+// Call returns a command line of tundish for use in a message. flags such as --db come before the words. It
+// hides the user in a server's address.
 func Call(flags []string, words ...string) string {
 	line := []string{"tundish"}
 	for _, flag := range flags {
@@ -99,8 +100,8 @@ func Call(flags []string, words ...string) string {
 	return Join(append(line, moveDashedOperands(words)...)...)
 }
 
-// moveDashedOperands moves the operands of a command behind -- if the first one is a name that begins with
-// a dash, such as the id of a chat. Callers put that name before all flags (IN-4).
+// moveDashedOperands moves the operands of a command behind -- if the first is a name that begins with a
+// dash, such as the id of a chat. Callers must put that name before all flags (IN-4).
 func moveDashedOperands(words []string) []string {
 	for _, command := range []string{"delete", "list", "publish", "pull", "purge", "seek", "send", "subscribe", "unsubscribe", "outbox unpark"} {
 		at := strings.Count(command, " ") + 1

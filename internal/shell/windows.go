@@ -5,10 +5,11 @@ import (
 	"strings"
 )
 
-// singleQuotes are what PowerShell takes for one.
+// singleQuotes are the characters that PowerShell treats as a single quote.
 const singleQuotes = "'‘’‚‛"
 
-// quoteForWindows quotes a word for PowerShell, Git Bash and cmd alike, or else for PowerShell.
+// quoteForWindows quotes a word so that PowerShell, Git Bash and cmd all accept it. If that is impossible,
+// it quotes for PowerShell.
 func quoteForWindows(word string) string {
 	if !strings.ContainsAny(word, "$`\"“”„") && !strings.Contains(word+`\`, `\\`) {
 		return `"` + word + `"`
@@ -19,7 +20,8 @@ func quoteForWindows(word string) string {
 	return "'" + word + "'"
 }
 
-// doubledQuote returns the single quote with which a text begins twice, or "".
+// doubledQuote returns the quote character if text begins with the same single quote twice, which is
+// PowerShell's escape for it. Otherwise it returns "".
 func doubledQuote(text string) string {
 	for _, quote := range singleQuotes {
 		if strings.HasPrefix(text, string(quote)+string(quote)) {

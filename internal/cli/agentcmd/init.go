@@ -90,7 +90,7 @@ reverts them.`,
 	return cmd
 }
 
-// hostList has a line for each host that init knows.
+// hostList returns the help's list of the hosts that init can set up.
 func hostList() string {
 	var list strings.Builder
 	for _, h := range settings.All() {

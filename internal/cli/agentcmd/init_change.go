@@ -33,8 +33,8 @@ func (c *initCall) preview(plan *setup.Plan) error {
 	return nil
 }
 
-// previewChange prints the new file to standard output, and the difference to standard error.
-// On a terminal it prints only the difference.
+// previewChange prints the new file to standard output, and the diff to standard error. On a terminal it
+// prints only the diff.
 func previewChange(env *cli.Env, change *settings.Change) error {
 	screen := cli.IsTerminal(env.Stdout)
 	switch {
@@ -58,8 +58,8 @@ func previewChange(env *cli.Env, change *settings.Change) error {
 	return nil
 }
 
-// sideEffects returns what a change does besides its difference: new permissions, and the
-// loss of edits by hand.
+// sideEffects describes what a change does that its diff does not show: new permissions, and the loss of
+// edits by hand.
 func sideEffects(change *settings.Change) (lines []string) {
 	if mode, changes := change.Mode(); changes {
 		line := fmt.Sprintf("the permissions of %s become %o", change.Path, mode)

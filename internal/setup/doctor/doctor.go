@@ -117,8 +117,8 @@ func (d *diagnosis) good(about, what string) { d.add(about, settings.Good, what,
 
 func (d *diagnosis) bad(about, what, remedy string) { d.add(about, settings.Bad, what, remedy) }
 
-// goodIfNoneSince adds a good finding, unless one about the same was added after the first since
-// findings.
+// goodIfNoneSince adds a good finding about a subject, unless that subject already has a finding at the
+// index since or later.
 func (d *diagnosis) goodIfNoneSince(since int, about, what string) {
 	for _, f := range d.findings[since:] {
 		if f.About == about {

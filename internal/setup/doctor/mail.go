@@ -65,7 +65,8 @@ func (d *diagnosis) checkMail(ctx context.Context, in *app.Inbox, limits func(qu
 	return d.checkRememberedLimits(ctx, in, limits)
 }
 
-// checkRememberedLimits names the owners whose limits differ from those of this configuration (RET-5).
+// checkRememberedLimits reports queues for which the database remembers another owner's limits that differ
+// from those of this configuration (RET-5).
 func (d *diagnosis) checkRememberedLimits(ctx context.Context, in *app.Inbox, limits func(queue string) inbox.Retention) error {
 	held, err := in.HeldLimits(ctx)
 	held = slices.DeleteFunc(held, func(l app.QueueLimit) bool { return l.Retention() == limits(l.Queue) })
@@ -89,7 +90,7 @@ func (d *diagnosis) addDeserted(subscriptions []string) {
 	d.add("subscribers", settings.Unknown, what, "if nobody will, run "+d.commandLine("delete", subscriptions[0]))
 }
 
-// addStatusFinding reports a finding that status has too.
+// addStatusFinding adds a finding that tundish status also shows.
 func (d *diagnosis) addStatusFinding(n service.Need) {
 	switch n.About {
 	case "": // expressions says more
@@ -107,6 +108,7 @@ func (d *diagnosis) addStatusFinding(n service.Need) {
 	}
 }
 
+// backlogRemedy returns the remedy for a subscriber that leaves its items unread.
 func (d *diagnosis) backlogRemedy(sub app.SubscriptionStatus, subscriber string) string {
 	if inbox.MailboxOwner(sub.Queue) == subscriber { // without it, messages would be lost
 		return "let it pull; to look at them, run " + d.commandLine("pull", sub.Subscription, "--as", subscriber, "--peek")
@@ -151,8 +153,8 @@ func (d *diagnosis) addParked(sub app.SubscriptionStatus) {
 	d.bad("parked", what, remedy)
 }
 
-// checkExpressions checks whether the rules of a subscription work, and how long a pull takes.
-// It marks nothing as delivered.
+// checkExpressions checks that a subscription's filter and template work, and that a pull is fast enough
+// for a hook. It marks nothing as delivered.
 func (d *diagnosis) checkExpressions(ctx context.Context, in *app.Inbox, b app.BindingStatus) {
 	change := "to see its rules: " + d.commandLine("subscribe", b.Subscription, "--as", b.Subscriber) +
 		"; to change them, add --queue " + shell.Quote(b.Queue) + " and all rules that you want to keep"

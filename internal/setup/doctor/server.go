@@ -14,8 +14,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// checkServer looks at the server that has the database, and reports whether the database can be
-// looked at too (SRV-2).
+// checkServer checks the database's server. It returns true if the database itself can be checked too
+// (SRV-2).
 func (d *diagnosis) checkServer(ctx context.Context, server serverStore) bool {
 	s, err := server.Inspect(ctx)
 	if err != nil {
@@ -51,7 +51,7 @@ func (d *diagnosis) checkServer(ctx context.Context, server serverStore) bool {
 	return true
 }
 
-// checkOldTransactions looks for transactions that keep the server from removing dead rows.
+// checkOldTransactions reports transactions that keep the server from removing dead rows.
 func (d *diagnosis) checkOldTransactions(s storage.Server) {
 	switch {
 	case s.Readers > 0:
@@ -64,7 +64,7 @@ func (d *diagnosis) checkOldTransactions(s storage.Server) {
 	}
 }
 
-// checkDeadRows names tables that are mostly dead rows: every pull reads past them.
+// checkDeadRows reports tables that consist mostly of dead rows, because every pull has to read past those.
 func (d *diagnosis) checkDeadRows(all []storage.Table) {
 	const many = 10_000 // autovacuum begins far below
 	var total int64

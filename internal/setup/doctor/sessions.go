@@ -42,7 +42,8 @@ func (d *diagnosis) checkSessions() {
 	}
 }
 
-// checkRecordsWritable tries what a hook needs besides the database. A sandbox may not write there (SES-18).
+// checkRecordsWritable checks that hooks can write the records of sessions. A failure in an agent's shell
+// does not count, because a sandbox is meant to forbid that (SES-18).
 func (d *diagnosis) checkRecordsWritable() {
 	if err := d.deps.Database.Sessions().Records.Writable(); err != nil && len(host.Enclosing(d.deps.Getenv)) == 0 {
 		d.bad("sessions", "hooks cannot name or wake sessions: "+err.Error(), "")

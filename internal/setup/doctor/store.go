@@ -20,8 +20,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// checkDatabase checks the file and its content. It returns false if there is nothing more to
-// check.
+// checkDatabase checks that the database exists and is sound. It returns false if its content cannot be
+// checked any further.
 func (d *diagnosis) checkDatabase(ctx context.Context, store service.Store, in *app.Inbox) bool {
 	path := d.path
 	if exists, err := d.deps.Database.Exists(ctx); err == nil && !exists {
@@ -63,8 +63,8 @@ func (d *diagnosis) checkDatabase(ctx context.Context, store service.Store, in *
 	return true
 }
 
-// noteMaintenance reports whether another process does maintenance, and adds a note about it.
-// A check of the whole file would delay that process.
+// noteMaintenance reports whether another process is doing maintenance, and adds a note about that once.
+// Callers then skip the checks that would delay that process.
 func (d *diagnosis) noteMaintenance(store service.Store) bool {
 	if !store.Maintained() {
 		return false
@@ -75,7 +75,8 @@ func (d *diagnosis) noteMaintenance(store service.Store) bool {
 	return true
 }
 
-// addStoreError adds an error of the store.
+// addStoreError adds an error of the store as a finding. After it, later checks do not contact a server
+// again.
 func (d *diagnosis) addStoreError(err error) {
 	about := "database"
 	if address.Is(d.path) {
@@ -94,8 +95,8 @@ func (d *diagnosis) addStoreError(err error) {
 	d.bad(about, d.deps.Sandboxed(err).Error(), "")
 }
 
-// addStoreWarnings adds the warnings of the store. A file that others can only read is worth a
-// note, as in check.
+// addStoreWarnings adds the warnings of the store as findings. A file that others can read but not write is
+// only a note, as in tundish check.
 func (d *diagnosis) addStoreWarnings(warnings []trouble.Warning) {
 	for _, w := range warnings {
 		if w.Fix != "" {
@@ -144,8 +145,8 @@ func (d *diagnosis) checkWriteLock(ctx context.Context, store service.Store) {
 	}
 }
 
-// checkClock compares the clock with the items. Retention, leases and --every need a clock
-// that does not go back.
+// checkClock compares the clock with the newest item of each queue. Retention, leases and --every need a
+// clock that does not go back.
 func (d *diagnosis) checkClock(ctx context.Context, in *app.Inbox) error {
 	now := d.deps.Now()
 	const earliest, slack = 1767225600, 60 // the year 2026; seconds

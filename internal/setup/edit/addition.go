@@ -8,17 +8,17 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// Addition is a string for a list, or a whole table, at a path of names in JSON or TOML. It
-// can be taken out again after other edits, and then leaves no trace.
+// Addition is an element of a list, or a whole table, that is added at a key in JSON or TOML. Adding it
+// records what was there before. With that, it can be removed after other edits, and leaves no trace.
 type Addition struct {
 	Key     []string       `json:"key,omitempty"`
 	Element string         `json:"element,omitempty"`
 	Table   map[string]any `json:"table,omitempty"` // of strings and lists of strings
 
-	// Adding it records what was there.
+	// AddJSON and AddTOML set these.
 
-	Had   int    `json:"had,omitempty"`   // so many names of Key
-	Space string `json:"space,omitempty"` // in the last of them, if that was empty
+	Had   int    `json:"had,omitempty"`   // how many names of Key existed before
+	Space string `json:"space,omitempty"` // the space inside the last existing container, if that was empty
 }
 
 // Value returns the element or the table as JSON.
@@ -33,7 +33,8 @@ func (a *Addition) indexIn(list *Value) int {
 	return slices.IndexFunc(Items(list), func(it Item) bool { return Scalar(it.Value) == a.Element })
 }
 
-// AddJSON adds a to a text, unless that has the element, or any table of that name.
+// AddJSON returns a text with the addition. It changes nothing if the text already has the element, or any
+// table at the key.
 func (a *Addition) AddJSON(text []byte) ([]byte, error) {
 	d, err := ParseJSON(text)
 	if err != nil {
@@ -66,7 +67,7 @@ func (a *Addition) AddJSON(text []byte) ([]byte, error) {
 	return d.Text(), nil
 }
 
-// RemoveJSON is the reverse of AddJSON. A table that somebody has changed stays.
+// RemoveJSON is the reverse of AddJSON. It keeps a table that somebody has changed since.
 func (a *Addition) RemoveJSON(text []byte) ([]byte, error) {
 	d, err := ParseJSON(text)
 	if err != nil {

@@ -15,7 +15,7 @@ const (
 	blockEnd   = "<!-- tundish end -->\n"
 )
 
-// Block is our marked text in a Markdown file of the user's.
+// Block is the text between the two markers of tundish in a user's Markdown file.
 type Block struct {
 	Found  bool
 	Edited bool   // Body is not what was written
@@ -24,7 +24,8 @@ type Block struct {
 	start, end int
 }
 
-// FindBlock finds the block in a file. It returns a *PlaceError unless the marks are one pair.
+// FindBlock finds the block in a file. It returns a *PlaceError if there are markers, but not exactly one
+// pair.
 func FindBlock(text []byte) (Block, error) {
 	marks := regexp.MustCompile(`<!-- tundish (?:begin(.*?)|end *)-->[ \t]*\r?\n?`).FindAllSubmatchIndex(text, 3)
 	for i, mark := range marks {
@@ -41,11 +42,12 @@ func FindBlock(text []byte) (Block, error) {
 	return Block{Found: true, Edited: !bytes.HasPrefix(text[marks[0][2]:], []byte(sum)), Body: body, start: marks[0][0], end: marks[1][1]}, nil
 }
 
-// WholeBlock is the block of a file of ours from which the user has deleted the marks.
+// WholeBlock returns a block that covers the whole text. It is for a file of tundish from which the user
+// has deleted the markers.
 func WholeBlock(text []byte) Block { return Block{Found: true, Edited: true, end: len(text)} }
 
-// Set returns text with a new body in the block, or with a block at its end. text is nil if
-// there is no file.
+// Set returns text with a new body in the block. If the block was not found, it appends one. text is nil if
+// the file does not exist.
 func (b Block) Set(text []byte, body string) []byte {
 	block := fmt.Sprintf(blockBegin, crc32.ChecksumIEEE([]byte(body))) + body + blockEnd
 	if !b.Found && text != nil {
@@ -57,7 +59,7 @@ func (b Block) Set(text []byte, body string) []byte {
 	return slices.Concat(text[:b.start], []byte(block), text[b.end:])
 }
 
-// Remove returns text as it was before Set. That is nil if the block is all of it.
+// Remove returns text as it was before Set, or nil if the block was the whole text.
 func (b Block) Remove(text []byte) []byte {
 	before, after := text[:b.start], text[b.end:]
 	if len(before)+len(after) == 0 {

@@ -14,11 +14,11 @@ import (
 // Value is a value of a JSON text with the space and the comments around it.
 type Value = hujson.Value
 
-// JSON is a JSON text in which comments are allowed, and a comma after the last
-// item. What is not edited keeps its bytes.
+// JSON is a parsed JSON text that may have comments and trailing commas. Whatever is not edited keeps its
+// bytes.
 type JSON struct {
 	Root  *Value // nil when there is nothing but space and comments
-	blank []byte // the text then
+	blank []byte // the whole text, while Root is nil
 	mark  string // a byte order mark, or nothing
 }
 
@@ -57,13 +57,13 @@ func ParseJSON(text []byte) (*JSON, error) {
 	return d, nil
 }
 
-// errorAt is the error of what is at an offset of text.
+// errorAt returns a *PlaceError for an offset in text.
 func errorAt(text []byte, at int, what string) error {
 	start := bytes.LastIndexByte(text[:at], '\n') + 1
 	return &PlaceError{Line: bytes.Count(text[:at], []byte{'\n'}) + 1, Column: utf8.RuneCount(text[start:at]) + 1, Text: what}
 }
 
-// CheckUniqueNames refuses an object that has a name twice.
+// CheckUniqueNames returns an error if any object has the same name twice.
 func (d *JSON) CheckUniqueNames() error {
 	if d.Root == nil {
 		return nil
@@ -80,7 +80,7 @@ func (d *JSON) CheckUniqueNames() error {
 	return nil
 }
 
-// Text is the text as it is now.
+// Text returns the text with all edits so far.
 func (d *JSON) Text() []byte {
 	return append([]byte(d.mark), bytes.TrimSuffix(d.pack(), []byte{'\n'})...)
 }
@@ -92,10 +92,10 @@ func (d *JSON) pack() []byte {
 	return d.Root.Pack()
 }
 
-// Line is the line of a value, from 1.
+// Line returns the line on which a value begins, counted from 1.
 func (d *JSON) Line(v *Value) int { return 1 + bytes.Count(d.pack()[:v.StartOffset], []byte{'\n'}) }
 
-// ErrorAt is the error of a value that cannot be used.
+// ErrorAt returns a *PlaceError for a value that cannot be used.
 func (d *JSON) ErrorAt(v *Value, what string) error { return errorAt(d.pack(), v.StartOffset, what) }
 
 // Item is a member of an object or an element of an array.
@@ -104,10 +104,10 @@ type Item struct {
 	first *Value // the name of a member, or the element
 }
 
-// Name is the name of a member.
+// Name returns the name of a member.
 func (it Item) Name() string { return Scalar(it.first) }
 
-// Items are the members of an object or the elements of an array.
+// Items returns the members of an object, or the elements of an array. For any other value it returns nil.
 func Items(c *Value) []Item {
 	var items []Item
 	switch is := kindOf(c).(type) {
@@ -130,8 +130,8 @@ func kindOf(v *Value) hujson.ValueTrimmed {
 	return v.Value
 }
 
-// TrailingSpace is the space and the comments in front of the closing bracket; nil when v
-// is neither an object nor an array.
+// TrailingSpace returns the space and the comments before the closing bracket of v. It returns nil if v is
+// neither an object nor an array.
 func TrailingSpace(v *Value) *hujson.Extra {
 	switch is := kindOf(v).(type) {
 	case *hujson.Object:
@@ -148,7 +148,8 @@ func IsObject(v *Value) bool { _, is := kindOf(v).(*hujson.Object); return is }
 // IsArray reports whether v is an array.
 func IsArray(v *Value) bool { _, is := kindOf(v).(*hujson.Array); return is }
 
-// Member finds the value of a name; nil without one, and when v is no object.
+// Member returns the value of a member. It returns nil if there is no such member, or if v is not an
+// object.
 func Member(v *Value, name string) *Value {
 	if i := Index(v, name); i >= 0 {
 		return Items(v)[i].Value
@@ -156,7 +157,7 @@ func Member(v *Value, name string) *Value {
 	return nil
 }
 
-// Index returns the place of a name in an object, or -1. Of two with the same name the last
+// Index returns the index of a member in an object, or -1. Of two members with the same name, the last
 // counts, as in JavaScript.
 func Index(v *Value, name string) int {
 	if object, ok := kindOf(v).(*hujson.Object); ok {
@@ -177,7 +178,8 @@ func At(v *Value, path ...string) *Value {
 	return v
 }
 
-// Scalar is the text of a string, and any other simple value as it is written.
+// Scalar returns the content of a string, or the literal of a number, a boolean or null. For any other
+// value it returns "".
 func Scalar(v *Value) string {
 	if literal, ok := kindOf(v).(hujson.Literal); ok {
 		return literal.String()
@@ -185,7 +187,7 @@ func Scalar(v *Value) string {
 	return ""
 }
 
-// Raw is a value as it is written.
+// Raw returns a value as it is written, or "" for nil.
 func Raw(v *Value) string {
 	if v == nil {
 		return ""

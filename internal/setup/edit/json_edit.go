@@ -12,28 +12,28 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// SetString puts a string in the place of a value.
+// SetString replaces a value with a string.
 func (d *JSON) SetString(v *Value, text string) {
 	v.Value = hujson.Literal(domain.JSON(text))
 	d.Root.UpdateOffsets()
 }
 
-// SetNumber puts a number in the place of a value.
+// SetNumber replaces a value with a number.
 func (d *JSON) SetNumber(v *Value, n int) {
 	v.Value = hujson.Int(int64(n))
 	d.Root.UpdateOffsets()
 }
 
-// indentAt is the space that begins the line of an offset, and whether nothing else
-// is in front of it.
+// indentAt returns the indentation of the line that contains an offset. alone is true if only that
+// indentation precedes the offset, and the line is not the first.
 func indentAt(text []byte, at int) (space string, alone bool) {
 	line := text[bytes.LastIndexByte(text[:at], '\n')+1 : at]
 	rest := bytes.TrimLeft(line, " \t")
 	return string(line[:len(line)-len(rest)]), len(rest) == 0 && len(line) < at
 }
 
-// indentUnit is one step of the text's own indentation: that of the first member that
-// has a line of its own.
+// indentUnit returns one level of the text's indentation, taken from the first member that has its own
+// line.
 func (d *JSON) indentUnit(text []byte) string {
 	for _, it := range Items(d.Root) {
 		if space, alone := indentAt(text, it.first.StartOffset); alone && space != "" {
@@ -43,8 +43,8 @@ func (d *JSON) indentUnit(text []byte) string {
 	return "  "
 }
 
-// isOneLine reports whether a container, or the whole text where it is empty, is
-// written without line breaks.
+// isOneLine reports whether a container is written without line breaks. For an empty container, the root
+// decides.
 func (d *JSON) isOneLine(c *Value) bool {
 	if items := Items(c); len(items) > 0 {
 		return !bytes.Contains(items[0].first.BeforeExtra, []byte{'\n'})
@@ -52,8 +52,8 @@ func (d *JSON) isOneLine(c *Value) bool {
 	return c != d.Root && d.isOneLine(d.Root)
 }
 
-// Insert puts a member, or with no name an element, after the last one of c. The
-// value is JSON; it is written in the style of the text.
+// Insert appends a member to an object, or an element to an array, for which name is ignored. value must be
+// valid JSON. It is reformatted in the style of the text.
 func (d *JSON) Insert(c *Value, name, value string) {
 	text, items, gap := d.pack(), Items(c), hujson.Extra(" ")
 	var before hujson.Extra
@@ -85,8 +85,8 @@ func (d *JSON) Insert(c *Value, name, value string) {
 	d.Root.UpdateOffsets()
 }
 
-// ownLine is what stands between the last item of c and a new one on lines of its
-// own, and the new value with its indentation.
+// ownLine formats a new item for a container that has one item on each line. It returns the space that goes
+// before the item, and the indented value.
 func (d *JSON) ownLine(text []byte, c *Value, items []Item, value string) (before hujson.Extra, styled string) {
 	nl, step, after := Newline(text), d.indentUnit(text), TrailingSpace(c)
 	inner, _ := indentAt(text, c.StartOffset)
@@ -114,8 +114,7 @@ func (d *JSON) ownLine(text []byte, c *Value, items []Item, value string) (befor
 	return append(before, nl+inner...), strings.ReplaceAll(out.String(), "\n", nl)
 }
 
-// Remove takes an item away with the space that Insert put around it. Comments
-// stay.
+// Remove removes an item, together with the space that Insert puts around one. It keeps comments.
 func (d *JSON) Remove(c *Value, i int) {
 	items, after := Items(c), TrailingSpace(c)
 	it, follow := items[i], after
@@ -145,7 +144,7 @@ func (d *JSON) Remove(c *Value, i int) {
 	d.Root.UpdateOffsets()
 }
 
-// EnsureRoot gives a text without a value an empty object.
+// EnsureRoot adds an empty object to a text that has no value.
 func (d *JSON) EnsureRoot() {
 	if d.Root != nil {
 		return
@@ -158,7 +157,7 @@ func (d *JSON) EnsureRoot() {
 	d.Root.UpdateOffsets()
 }
 
-// WithoutAddedRoot takes out the object that Begin had put into base.
+// WithoutAddedRoot returns the text without the empty object that EnsureRoot added to base.
 func (d *JSON) WithoutAddedRoot(base []byte) []byte {
 	base = bytes.TrimPrefix(base, []byte(byteOrderMark))
 	between, is := bytes.CutPrefix(d.Root.BeforeExtra, base)
@@ -171,8 +170,9 @@ func (d *JSON) WithoutAddedRoot(base []byte) []byte {
 	return append(text, bytes.TrimPrefix(bytes.TrimSuffix(d.Root.AfterExtra, []byte{'\n'}), nl)...)
 }
 
-// Emptied reports whether c is empty now, holds no comment, and was not there
-// before. A container that was empty before gets back the space that was in it.
+// Emptied reports whether the container c can be removed: it is empty, has no comment, and did not exist
+// before. was is the same container in the original text, or nil. If that was empty too, Emptied restores
+// the space inside c.
 func (d *JSON) Emptied(c, was *Value) bool {
 	inner, before := TrailingSpace(c), TrailingSpace(was)
 	if inner == nil || len(Items(c))+len(Items(was)) > 0 {

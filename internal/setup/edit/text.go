@@ -27,13 +27,13 @@ func (e *PlaceError) Error() string {
 	return fmt.Sprintf("%s:%d:%d: %s", e.Path, e.Line, e.Column, e.Text)
 }
 
-// Cut is a change to a text: the bytes from Start to End become Put.
+// Cut is a replacement in a text: the bytes from Start to End become Put.
 type Cut struct {
 	Start, End int
 	Put        string
 }
 
-// Apply makes changes that do not overlap.
+// Apply returns text with the cuts made. They must not overlap.
 func Apply(text []byte, cuts ...Cut) []byte {
 	slices.SortStableFunc(cuts, func(a, b Cut) int { return a.Start - b.Start })
 	var out []byte
@@ -45,7 +45,7 @@ func Apply(text []byte, cuts ...Cut) []byte {
 	return append(out, text[at:]...)
 }
 
-// Newline is the end of a line as the text has it.
+// Newline returns the line ending that a text uses.
 func Newline(text []byte) string {
 	if at := bytes.IndexByte(text, '\n'); at > 0 && text[at-1] == '\r' {
 		return "\r\n"
@@ -56,7 +56,7 @@ func Newline(text []byte) string {
 // Lines splits a text after each newline.
 func Lines(text []byte) []string { return slices.Collect(strings.Lines(string(text))) }
 
-// Diff is a unified diff of two texts; empty when they are equal.
+// Diff returns a unified diff of two texts, or "" if they are equal.
 func Diff(from, to string, before, after []byte) string {
 	_, out, _ := bytes.Cut(diff.Diff(from, before, to, after), []byte{'\n'}) // its first line repeats the names
 	return strings.ReplaceAll(string(out), "\r\n", "\n")

@@ -14,7 +14,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 )
 
-// tomlText is a TOML text with the places of its parts.
+// tomlText is a parsed TOML text, with the offsets of its parts.
 type tomlText struct {
 	text   []byte
 	begin  int // after a byte order mark
@@ -73,7 +73,7 @@ func (d *tomlText) key(node *unstable.Node) (key []string, start, end int) {
 	return key, start, end
 }
 
-// recordPair records a key with its value, and what is in that.
+// recordPair records a key with its value, and the keys and strings inside that value.
 func (d *tomlText) recordPair(node *unstable.Node, table []string, inline bool) {
 	key, _, after := d.key(node)
 	part := tomlPart{kind: node.Value().Kind, key: slices.Concat(table, key), scope: len(table), inline: inline}
@@ -109,7 +109,7 @@ func hasKeyPrefix(key, table []string) bool {
 	return len(key) >= len(table) && slices.Equal(key[:len(table)], table)
 }
 
-// AddTOML is AddJSON for TOML. Key has at least two names, which need no quotes.
+// AddTOML is AddJSON for TOML. Key must have at least two names, and none that needs quotes.
 func (a *Addition) AddTOML(text []byte) ([]byte, error) {
 	d, err := parseTOML(text)
 	if err != nil {
@@ -138,7 +138,7 @@ func (a *Addition) AddTOML(text []byte) ([]byte, error) {
 	return text, nil
 }
 
-// prepend puts items first into a list or an inline table.
+// prepend returns the text with items added at the start of a list or an inline table.
 func (d *tomlText) prepend(into tomlPart, items ...string) []byte {
 	if !d.isEmpty(into.key) {
 		items = append(items, "")
@@ -146,7 +146,8 @@ func (d *tomlText) prepend(into tomlPart, items ...string) []byte {
 	return Apply(d.text, Cut{into.inside, into.inside, strings.Join(items, ", ")})
 }
 
-// insert adds members to a table, in the form in which the text has that table.
+// insert returns the text with members added to a table. It follows the form in which that table is
+// written: with a header, with dotted keys, or inline.
 func (d *tomlText) insert(table []string, members map[string]any) []byte {
 	pairs := func(scope int) (lines []string) {
 		for _, name := range slices.Sorted(maps.Keys(members)) {
@@ -184,7 +185,7 @@ func (d *tomlText) beforeBreak(at int) int {
 	return len(bytes.TrimSuffix(bytes.TrimSuffix(d.text[:at], []byte("\n")), []byte("\r")))
 }
 
-// RemoveTOML is the reverse of AddTOML. A table that somebody has changed stays.
+// RemoveTOML is the reverse of AddTOML. It keeps a table that somebody has changed since.
 func (a *Addition) RemoveTOML(text []byte) ([]byte, error) {
 	d, err := parseTOML(text)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// YAML is a YAML text whose values know their places.
+// YAML is a parsed YAML text. Its methods turn the positions of nodes into offsets.
 type YAML struct {
 	Text []byte
 	Root *yaml.Node // a mapping; nil when the text holds nothing
@@ -47,12 +47,12 @@ func ParseYAML(text []byte) (YAML, error) {
 	return d, nil
 }
 
-// YAMLErrorAt is the error of a value that cannot be used.
+// YAMLErrorAt returns a *PlaceError for a value that cannot be used.
 func YAMLErrorAt(n *yaml.Node, what string) error {
 	return &PlaceError{Line: n.Line, Column: n.Column, Text: what}
 }
 
-// IsNothing reports whether nothing is written where a value may stand.
+// IsNothing reports whether a value was left out, as in "key:".
 func IsNothing(n *yaml.Node) bool {
 	return n.Kind == yaml.ScalarNode && n.Tag == "!!null" && n.Value == ""
 }
@@ -60,7 +60,7 @@ func IsNothing(n *yaml.Node) bool {
 // IsFlow reports whether a value is written in brackets.
 func IsFlow(n *yaml.Node) bool { return n.Style&yaml.FlowStyle != 0 }
 
-// Pair finds a key of a mapping and its value; nil without it.
+// Pair returns a key of a mapping and its value. Both are nil if the key is missing.
 func Pair(n *yaml.Node, name string) (key, value *yaml.Node) {
 	if n != nil && n.Kind == yaml.MappingNode {
 		for i := 0; i+1 < len(n.Content); i += 2 {
@@ -72,13 +72,14 @@ func Pair(n *yaml.Node, name string) (key, value *yaml.Node) {
 	return nil, nil
 }
 
-// Line is where a line, from 1, begins in the text, or the end of the text.
+// Line returns the offset at which a line begins, counted from 1. Past the last line, it returns the length
+// of the text.
 func (d YAML) Line(line int) int {
 	all := Lines(d.Text)
 	return len(strings.Join(all[:min(line-1, len(all))], ""))
 }
 
-// Start is where a value begins in the text.
+// Start returns the offset at which a value begins.
 func (d YAML) Start(n *yaml.Node) int {
 	at, column := d.Line(n.Line), n.Column // in characters
 	for i := range string(d.Text[at:]) {
@@ -89,8 +90,7 @@ func (d YAML) Start(n *yaml.Node) int {
 	return at
 }
 
-// End is the place after the bracket that ends a value in brackets; -1 when there
-// is none.
+// End returns the offset after the closing bracket of a value in brackets, or -1 if there is none.
 func (d YAML) End(n *yaml.Node) int {
 	depth := 0
 	for i := d.Start(n); i < len(d.Text); i++ {
@@ -112,7 +112,7 @@ func (d YAML) End(n *yaml.Node) int {
 	return -1
 }
 
-// LastLine is the last line of a value whose scalars are all on lines of their own.
+// LastLine returns the last line of a value. It assumes that no scalar spans several lines.
 func LastLine(n *yaml.Node) int {
 	last := n.Line
 	for _, inner := range n.Content {

@@ -15,14 +15,14 @@ func Verbs() []string {
 	return []string{"send", "reply", "ack", "nack", "extend", "pull", "show", "agents", "ci"}
 }
 
-// Inbox says how an agent reaches its mail.
+// Inbox describes how an agent's commands reach the database.
 type Inbox struct {
 	Binary string   `json:"-"`
 	Flags  []string `json:"flags,omitempty"`  // --db and --config of the hook
 	Folder string   `json:"folder,omitempty"` // to open in a sandbox; empty if there is none that may be opened
 }
 
-// commandPrefixes returns how the commands in mail begin.
+// commandPrefixes returns the beginning of each command that --allow permits, as it appears in mail.
 func (in Inbox) commandPrefixes() (lines []string) {
 	for _, verb := range Verbs() {
 		lines = append(lines, shell.Call(in.Flags, verb))
@@ -35,33 +35,34 @@ func (in Inbox) mcpServer(hostName string) map[string]any {
 	return map[string]any{"command": in.Binary, "args": append([]string{"mcp", "--auto", hostName}, in.Flags...)}
 }
 
-// permissionRules says what stands between the agents of a host and the commands of tundish.
+// permissionRules describes the permissions and the sandbox that can keep a host's agents from running
+// tundish.
 type permissionRules struct {
-	shellVariables   []string // variables, of which the agent's shell has one
-	sandboxVariables []string // those that it has in a sandbox
-	sandboxSetting   string   // that opens a folder in the sandbox; empty if init opens none
+	shellVariables   []string // at least one of these is set in the agent's shell
+	sandboxVariables []string // at least one of these is set in a sandbox
+	sandboxSetting   string   // opens a folder in the sandbox; empty if init opens none
 
-	byHand    string // what the user can do where there are no grants
+	byHand    string // advice for a place in which init cannot add grants
 	userOnly  bool   // the host takes no such settings from a project
 	files     func(Place) (settings, servers string)
 	grants    func(Place, Inbox) []grant
-	obstacles func(Place, Inbox) []Finding // those without a remedy are for --allow to remove
+	obstacles func(Place, Inbox) []Finding // a finding without a remedy is one that --allow mends
 }
 
-// CanAllow reports whether Allow knows settings for the host in a place.
+// CanAllow reports whether --allow can change the host's settings in a place.
 func (s Settings) CanAllow(p Place) bool {
 	return s.permissions.grants != nil && (!p.Project || !s.permissions.userOnly)
 }
 
-// ByHand says how agents come to answer unattended where CanAllow is false.
+// ByHand returns advice on letting agents answer unattended, for when CanAllow is false.
 func (s Settings) ByHand() string {
 	return cmp.Or(s.permissions.byHand, "the host's own permissions decide")
 }
 
-// Sandboxed reports whether Allow opens the database's folder in the host's sandbox.
+// Sandboxed reports whether --allow opens the database's folder in the host's sandbox.
 func (s Settings) Sandboxed() bool { return s.permissions.sandboxSetting != "" }
 
-// PlanAllow adds to the changes of Plans the settings with which agents answer unattended (SES-2).
+// PlanAllow extends the changes of PlanInstall with the settings that let agents answer unattended (SES-2).
 func (s Settings) PlanAllow(p Place, in Inbox, changes []*Change) ([]*Change, error) {
 	changes, err := s.planGrants(p, changes, in, s.permissions.grants(p, in))
 	if err != nil {
@@ -71,12 +72,12 @@ func (s Settings) PlanAllow(p Place, in Inbox, changes []*Change) ([]*Change, er
 	return slices.Concat(changes[last:], changes[:last]), nil
 }
 
-// PlanDisallow adds to the changes of Plans those that take back what Allow has added.
+// PlanDisallow extends changes with those that take back what --allow has added.
 func (s Settings) PlanDisallow(p Place, changes []*Change) ([]*Change, error) {
 	return s.planGrants(p, changes, Inbox{}, nil)
 }
 
-// DescribeAllow says in one line what Allow would write.
+// DescribeAllow returns one line that summarizes the settings of PlanAllow.
 func (s Settings) DescribeAllow(p Place, in Inbox) string {
 	var parts []string
 	for grants := s.permissions.grants(p, in); len(grants) > 0; {
@@ -93,8 +94,8 @@ func (s Settings) DescribeAllow(p Place, in Inbox) string {
 	return strings.Join(parts, ", ")
 }
 
-// Obstacles returns what would stop an agent's answer in the project's folder (SES-3). It is
-// wrong if the user has allowed answers, and else a note. who is the role of the hook, or "".
+// Obstacles returns the settings that would stop an agent's answer in the project's folder (SES-3). They
+// are faults if the user has run --allow, and notes otherwise. who is the hook's role, or "".
 func (s Settings) Obstacles(p Place, in Inbox, who string) []Finding {
 	if s.permissions.obstacles == nil {
 		return nil
@@ -124,7 +125,7 @@ func (s Settings) AllowedElsewhere(p Place, in Inbox) bool {
 	return ok && !slices.Equal(receipt.Flags, in.Flags)
 }
 
-// listGrant returns the grant of a string in a list.
+// listGrant returns a grant that adds a string to the list at a key.
 func listGrant(value string, key ...string) grant {
 	return grant{Addition: edit.Addition{Key: key, Element: value}}
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/edit"
 )
 
-// Change is a planned change of one host's file. Apply makes it.
+// Change is a planned change of one file. Apply makes it.
 type Change struct {
 	Path              string // the file, as the host names it
 	Backup            string // the copy of the file that Apply makes or restores; empty for none
@@ -22,11 +22,11 @@ type Change struct {
 	Undoes            bool   // the change takes back what init wrote
 	Private           string // why only the user may read the file; empty if others may
 
-	// For removals: the subscribers of the hooks, their flags as in Report, and the copy
-	// that stays because the file was edited since.
-	Subscribers []string
-	Flags       []string
-	KeptBackup  string
+	// These are set only for a removal.
+
+	Subscribers []string // for whom the removed hooks pulled
+	Flags       []string // their --db and --config
+	KeptBackup  string   // the copy of the original file, which stays because the file was edited since
 
 	Notes []string // what the user has to know or to do afterwards
 	Quiet bool     // the file is tundish's own record, and not worth showing
@@ -39,7 +39,7 @@ type Change struct {
 	removesBackup  bool // Backup is the same as the file, and is removed
 }
 
-// IsEmpty reports whether the file is already as it should be.
+// IsEmpty reports whether Apply would do nothing, because the file is already as it should be.
 func (c *Change) IsEmpty() bool {
 	return !c.Removes && !c.restoresBackup && !c.removesBackup && c.file.exists == (c.after != nil) && bytes.Equal(c.file.text, c.after) &&
 		(!c.file.exists || c.mode == c.file.mode)
@@ -65,7 +65,7 @@ func (c *Change) Mode() (mode fs.FileMode, changes bool) {
 	return c.mode, c.file.exists && c.after != nil && c.mode != c.file.mode
 }
 
-// Edit plans a change of a file that belongs to no host. A new one is private.
+// Edit plans a change of a file that belongs to no host. A new file is readable only by its owner.
 func Edit(path string, edit func(text []byte) ([]byte, error)) (*Change, error) {
 	f, err := readFile(path)
 	if err != nil {
@@ -89,9 +89,9 @@ func (c *Change) Writable() error {
 	return nil
 }
 
-// Apply changes the file. It writes the copies first, and replaces each file in one step,
-// so that the file is the old or the new one at any time (SETUP-4). If the file was
-// changed after the plan, it stays as it is.
+// Apply changes the file. It writes the copies first and replaces each file atomically, so that the file is
+// always either the old or the new one (SETUP-4). It fails if somebody has changed the file since it was
+// planned.
 func (c *Change) Apply() error {
 	if c.IsEmpty() {
 		return nil
@@ -139,5 +139,6 @@ func removeFile(path string) error {
 	return nil
 }
 
-// SameFile reports whether two changes are of one file. Users link the instructions of their hosts.
+// SameFile reports whether two changes concern the same file. That happens when a user links the
+// instructions of several hosts.
 func (c *Change) SameFile(other *Change) bool { return c.file.target == other.file.target }

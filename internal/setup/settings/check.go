@@ -80,9 +80,11 @@ func (r *Report) checkHooks(s Settings, p Place, found []hook, expected Expected
 	r.Delivers = r.Delivers && r.InPlace
 }
 
-// positionOf returns the place of a hook.
+// positionOf returns the file and line of a hook.
 func (r *Report) positionOf(h hook) string { return fmt.Sprintf("%s:%d", r.File, h.line) }
 
+// checkEvents checks that each event has a hook that pulls. again is the remedy that repairs the hooks,
+// here and in the checks below.
 func (r *Report) checkEvents(s Settings, found []hook, again string) {
 	for _, at := range found {
 		if !slices.Contains(r.Events, at.event) {
@@ -114,8 +116,8 @@ func (r *Report) checkEvents(s Settings, found []hook, again string) {
 	}
 }
 
-// checkSubscriber looks for events at which no hook pulls for the subscriber from the same
-// database. More hooks for others do no harm.
+// checkSubscriber checks that every event has a hook for the report's subscriber and database. Further
+// hooks for other subscribers do no harm.
 func (r *Report) checkSubscriber(s Settings, found []hook, who, again string) {
 	served := map[string]bool{}
 	for _, at := range found {
@@ -136,6 +138,7 @@ func (r *Report) checkSubscriber(s Settings, found []hook, who, again string) {
 	}
 }
 
+// checkProgram checks that the host can run the program of every hook.
 func (r *Report) checkProgram(found []hook, again string) {
 	for _, at := range found {
 		if at.misread {

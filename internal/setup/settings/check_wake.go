@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// checkWakeHooks checks the hooks that wake idle sessions, if there are some. They need the
-// subscriber and the database of the hooks that pull.
+// checkWakeHooks checks the hooks that wake idle sessions, if there are any or they are required. They must
+// have the same subscriber and database as the hooks that pull.
 func (r *Report) checkWakeHooks(s Settings, p Place, found []hook, required bool, again string) {
 	if why := s.WakeUnsupportedReason(); why != "" {
 		r.Add(Finding{Note, why, ""})
@@ -47,7 +47,7 @@ func (r *Report) checkWakeHooks(s Settings, p Place, found []hook, required bool
 	}
 }
 
-// checkWakeFiles is waking for a host that has other files for that.
+// checkWakeFiles is checkWakeHooks for a host that has wakeFiles.
 func (r *Report) checkWakeFiles(s Settings, p Place, required bool, again string) {
 	var there []string
 	for _, other := range s.wakeFiles {
@@ -68,8 +68,8 @@ func (r *Report) checkWakeFiles(s Settings, p Place, required bool, again string
 	r.Add(good("mail wakes idle sessions, by " + strings.Join(there, " and ")))
 }
 
-// StillWakes is the check for a user who wants no wake-ups. It returns what wakes sessions in
-// the project's folder: the plugin, the user's hooks or the project's (WAKE-1).
+// StillWakes returns a finding if anything wakes sessions in the project's folder: the plugin, the user's
+// hooks or the project's. It is the check for a user who wants no wake-ups (WAKE-1).
 func (s Settings) StillWakes(p Place) []Finding {
 	if plugin, ok := s.Plugin(p); ok && s.ServedSubscriber(p) == "" {
 		return []Finding{bad("the plugin "+plugin.ID+" wakes idle sessions until a hook of init runs in its place", "to remove it, run "+plugin.Remove)}

@@ -45,8 +45,8 @@ func checkClaudeSwitch(p Place) []Finding {
 	return nil
 }
 
-// claudePluginID looks into the settings in which Claude Code lists plugins. Those of the
-// project come after the user's, and may switch a plugin off.
+// claudePluginID returns the ID of tundish's plugin if Claude Code has it enabled, or "". The project's
+// settings override the user's, and may switch a plugin off.
 func claudePluginID(p Place) (enabled string) {
 	for _, path := range claudeFiles(p) {
 		for _, plugin := range edit.Items(edit.Member(readJSON(path), "enabledPlugins")) {

@@ -27,8 +27,8 @@ func claudeAllowFiles(p Place) (settings, servers string) {
 	return claudeFiles(p)[0], filepath.Join(p.folder("CLAUDE_CONFIG_DIR", ""), ".claude.json")
 }
 
-// claudeGrants allows the commands and opens the folder. Without a folder, commands fail in the
-// sandbox, so it adds the MCP server, which runs outside.
+// claudeGrants permits the commands, and opens the database's folder in the sandbox. If no folder may be
+// opened, the commands fail there. So it then adds the MCP server, which runs outside the sandbox.
 func claudeGrants(p Place, in Inbox) (grants []grant) {
 	allow := func(before string, names []string, after string) {
 		for _, name := range names {
@@ -56,7 +56,8 @@ func claudeShells() []string {
 	return []string{"Bash"}
 }
 
-// claudeCalls returns each command for each of those tools, as in Bash(tundish send.
+// claudeCalls returns the beginning of each permitted command for each shell tool, such as "Bash(tundish
+// send".
 func claudeCalls(in Inbox) (calls []string) {
 	for _, shell := range claudeShells() {
 		for _, command := range in.commandPrefixes() {
@@ -116,7 +117,8 @@ func claudeSandboxObstacles(p Place, in Inbox, sandbox string) []Finding {
 	return []Finding{bad(sandbox+" stops an agent's answer: sandbox.filesystem.allowWrite lacks "+in.Folder, "")}
 }
 
-// claudeRuleMatcher returns a test whether a permission rule matches one of claudeCalls with any arguments.
+// claudeRuleMatcher returns a function that reports whether a permission rule matches one of claudeCalls
+// with any arguments.
 func claudeRuleMatcher(rule string) func(call string) bool {
 	tool, pattern, ok := strings.Cut(strings.TrimSuffix(rule, ")"), "(")
 	if prefix, ok := strings.CutSuffix(pattern, ":*"); ok {

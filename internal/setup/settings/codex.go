@@ -114,7 +114,7 @@ func codexPluginID(p Place) string {
 	return ""
 }
 
-// codexInstructionPaths is AGENTS.md, unless an override with some text hides it.
+// codexInstructionPaths puts AGENTS.md first, unless an AGENTS.override.md with some text hides it.
 func codexInstructionPaths(p Place) []string {
 	files := []string{filepath.Join(codexHome(p), "AGENTS.md"), filepath.Join(codexHome(p), "AGENTS.override.md")}
 	if f, _ := readFile(files[1]); len(bytes.TrimSpace(f.text)) > 0 {

@@ -21,8 +21,8 @@ func codexSettings(p Place) string {
 	return filepath.Join(filepath.Dir(codex().Path(p)), "config.toml")
 }
 
-// codexGrants opens the folder, and adds the MCP server for a read-only sandbox. A rule for the
-// commands would run them outside the sandbox, and fail in pipes.
+// codexGrants opens the database's folder, and adds the MCP server for use in a read-only sandbox. It adds
+// no rule for the commands: a rule would run them outside the sandbox, and would not match in a pipeline.
 func codexGrants(p Place, in Inbox) (grants []grant) {
 	var roots []string
 	if in.Folder != "" {

@@ -60,7 +60,7 @@ func checkCodexProjectTrust(p Place, config codexConfig, file string) []Finding 
 // TrustRemedy is the remedy for a hook that Codex skips.
 const TrustRemedy = "start codex and type /hooks"
 
-// codexSkippedHooks returns why Codex skips hooks.
+// codexSkippedHooks returns a finding for each reason why Codex skips some of the hooks in a file.
 func codexSkippedHooks(path string, config codexConfig, found []hook) (findings []Finding) {
 	const off = "switched off in Codex are the hooks at %s"
 	const untrusted = "Codex does not trust the hooks at %s and skips them without a word"
@@ -93,7 +93,7 @@ func codexSkippedHooks(path string, config codexConfig, found []hook) (findings 
 	return findings
 }
 
-// snakeCase returns an event as Codex writes it in the keys of its state.
+// snakeCase returns an event's name as Codex spells it in the keys of hooks.state.
 func snakeCase(event string) string {
 	return strings.ToLower(regexp.MustCompile(`\B[A-Z]`).ReplaceAllString(event, "_$0"))
 }
@@ -131,8 +131,8 @@ func codexTimeout(h hook) int64 {
 	return max(1, seconds)
 }
 
-// checkCodexPluginTrust finds out whether Codex trusts the plugin's hooks. Codex also compares
-// the hash of all files of the plugin, which is not known here.
+// checkCodexPluginTrust checks whether Codex trusts the plugin's hooks. Codex also compares a hash of all
+// the plugin's files, which this does not compute.
 func checkCodexPluginTrust(p Place, id string) []Finding {
 	file := filepath.Join(codexHome(p), "config.toml")
 	config, _ := readCodexConfig(file) // it was read

@@ -47,7 +47,7 @@ func (c hookCommands) isUnedited(words []string) bool {
 	return slices.Equal(words, c.pull(words[0], Subscriber(words), append(recipeFlags(words), globalFlags(words)...)))
 }
 
-// namingFlags returns the flags that say whose mail a hook reads.
+// namingFlags returns the flags that select whose mail a hook reads.
 func namingFlags(subscriber string) []string {
 	if subscriber == "" {
 		return []string{"--auto"}
@@ -55,7 +55,7 @@ func namingFlags(subscriber string) []string {
 	return []string{"--as", subscriber}
 }
 
-// namesSessions reports whether a hook's command names sessions.
+// namesSessions reports whether a hook's command gives each session its own name.
 func namesSessions(words []string) bool { return slices.Contains(words, "--auto") }
 
 // recipeFlags returns the flags --recipe of a hook's command.
@@ -88,8 +88,8 @@ func initLine(hostName string, p Place, role string, flags []string, more ...str
 	return shell.Call(flags, append(words, more...)...)
 }
 
-// repairRemedy returns how to correct a hook for the subscriber who, or for its own if that is
-// empty. The database and the subscriptions stay the same.
+// repairRemedy returns the remedy that rewrites a hook for the subscriber who, or for the hook's own
+// subscriber if who is empty. It keeps the database and the subscriptions.
 func repairRemedy(hostName string, p Place, words []string, who string) string {
 	if namesSessions(words) {
 		return "run " + initLine(hostName, p, "", globalFlags(words))
@@ -109,8 +109,8 @@ func globalFlags(words []string) []string {
 	return flags
 }
 
-// isHookCommand reports whether words call tundish in a hook of host, to pull or to wake
-// (SETUP-2). Words before the program, such as env, do not matter.
+// isHookCommand reports whether words call tundish in a hook of a host, to pull or to wake (SETUP-2). It
+// ignores words before the program, such as env.
 func isHookCommand(words []string, hostName string) bool {
 	program := slices.IndexFunc(words, isProgram)
 	if program < 0 {
@@ -126,7 +126,7 @@ func isProgram(word string) bool {
 	return strings.TrimSuffix(strings.TrimSuffix(name, ".exe"), "-net") == "tundish"
 }
 
-// binaryOf returns the word that names the program, or "".
+// binaryOf returns the word that names tundish, or "".
 func binaryOf(words []string) string {
 	if i := slices.IndexFunc(words, isProgram); i >= 0 {
 		return words[i]

@@ -35,22 +35,25 @@ type editor interface {
 	loses(before, after []byte) bool
 }
 
-// hook is one hook of ours in a file.
+// hook is one hook of tundish, as an editor has found it in a file.
 type hook struct {
 	event   string
-	words   []string
+	words   []string // the command, without its guard; nil for a mere setting
 	line    int
-	timeout string // as the file has it; empty without one
+	timeout string // as the file has it; empty if it has none
 
-	// In JSON only.
-	command                  string      // the line that words are of
-	unguarded                bool        // it has no guard, though it should
-	misread                  bool        // the host's shell cannot run it
-	commandValue             *edit.Value // it, in handler
-	handler                  *edit.Value
-	array                    *edit.Value // of the event; i is the place in it
-	handlers                 *edit.Value // of the group, nil without groups; j is the place in it
-	entryIndex, handlerIndex int
+	entryIndex int // the index in the event's array, or in gaff's list of handlers
+
+	// These are set only for hooks in JSON.
+
+	command      string      // the whole command line
+	unguarded    bool        // the line lacks the guard; see pullGuard
+	misread      bool        // the host's shell cannot run the line
+	array        *edit.Value // the event's array
+	handlers     *edit.Value // the array of the hook's group; nil if the host has no groups
+	handlerIndex int         // the index in handlers
+	handler      *edit.Value // the hook's own object
+	commandValue *edit.Value // the member of handler that has the command
 }
 
 // editorAt returns the file's editor, which then spells paths in the home folder of a place with $HOME.
@@ -114,7 +117,8 @@ func pullHooks(found []hook) []hook {
 // args returns the words after the program.
 func (at hook) args() []string { return at.words[slices.IndexFunc(at.words, isProgram)+1:] }
 
-// program returns the program that a hook would run now.
+// program returns the program that the hook would run now. That is the one on the PATH if the hook's own is
+// gone and its line has the fallback.
 func (at hook) program() string {
 	binary := binaryOf(at.words)
 	if strings.Contains(at.command, pathFallback) && whyUnusable(binary) != "" {

@@ -6,8 +6,9 @@ import (
 	"unicode/utf16"
 )
 
-// decodeUTF16 converts a text in UTF-16, as Windows PowerShell saves it and Claude Code reads it, to
-// UTF-8. It returns any other text as it is, and so one that widen would not give back.
+// decodeUTF16 converts little-endian UTF-16 with a byte order mark to UTF-8. Windows PowerShell saves files
+// like that, and Claude Code reads them. Any other text is returned unchanged, and so is one that
+// encodeUTF16 could not restore exactly.
 func decodeUTF16(text []byte) (utf8 []byte, wide bool) {
 	if !bytes.HasPrefix(text, []byte("\xff\xfe")) {
 		return text, false

@@ -19,9 +19,9 @@ const maxFile = 4 << 20
 // file is a file as it was read.
 type file struct {
 	path   string // as the host names it
-	target string // behind symbolic links
+	target string // path with symbolic links resolved
 	exists bool
-	utf16  bool   // it is in UTF-16, and text in UTF-8
+	utf16  bool   // the file is in UTF-16; text is always UTF-8
 	text   []byte // nil when it does not exist
 	mode   fs.FileMode
 	info   fs.FileInfo
@@ -69,8 +69,8 @@ func (f file) checkUnchanged() error {
 // originalPath is the path of the copy that is made before the first change.
 func (f file) originalPath() string { return f.target + ".before-tundish" }
 
-// backupPath returns the path for a copy of an edited file: the first one with a number
-// that is free, or that already has the same text.
+// backupPath returns the path for a copy of an edited file. It is the first numbered path that is free, or
+// that already has the same text.
 func (f file) backupPath() (string, error) {
 	for n := 1; ; n++ {
 		path := fmt.Sprintf("%s-%d", f.originalPath(), n)
@@ -92,9 +92,8 @@ func (f file) backupPath() (string, error) {
 // copyTo makes a copy of the file as it was read.
 func (f file) copyTo(path string) error { return replaceFile(path, f.encode(f.text), f.mode, f.info) }
 
-// replaceFile replaces the file at path in one step. A reader sees the old or the new file,
-// also after a crash. The new file gets the owner of like if the system allows that. like
-// may be nil.
+// replaceFile replaces the file at path atomically, so that a reader sees either the old or the new file,
+// even after a crash. The new file gets the owner of like if the system allows that. like may be nil.
 func replaceFile(path string, text []byte, mode fs.FileMode, like fs.FileInfo) error {
 	temp, err := atomicfile.Create(path, atomicfile.Options{Replace: true, Mode: mode, Like: like})
 	if err != nil {
@@ -110,7 +109,7 @@ func replaceFile(path string, text []byte, mode fs.FileMode, like fs.FileInfo) e
 	return nil
 }
 
-// unusableFileError adds the path of the file to an error of an editor.
+// unusableFileError adds the path of a file to an editor's error.
 func unusableFileError(path string, err error) error {
 	var place *edit.PlaceError
 	if errors.As(err, &place) {

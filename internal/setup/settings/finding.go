@@ -5,8 +5,8 @@ import "slices"
 // State is the state of something that was checked.
 type State string
 
-// The states. What cannot be found out from here is Unknown; a Note is good to know
-// and holds no mail back.
+// The states. Unknown is for what cannot be found out from here. A Note is good to know, but holds no mail
+// back.
 const (
 	Good    State = "ok"
 	Note    State = "note"
@@ -14,8 +14,8 @@ const (
 	Unknown State = "unknown"
 )
 
-// Finding is the result of one check. What says what was found, and Remedy what to do.
-// Both have no full stop. Remedy is empty if nothing is wrong.
+// Finding is the result of one check. What says what was found, and Remedy what to do about it. Neither
+// ends with a full stop. Remedy is empty if nothing is wrong.
 type Finding struct {
 	State  State  `json:"state"`
 	What   string `json:"what"`
@@ -28,7 +28,7 @@ func bad(what, remedy string) Finding { return Finding{Bad, what, remedy} }
 
 func unknown(what, remedy string) Finding { return Finding{Unknown, what, remedy} }
 
-// Report is the state of a host's hook.
+// Report is the state of a host's hooks in one place. It is also the JSON output of init --check.
 type Report struct {
 	Host       string    `json:"host"`
 	File       string    `json:"file"`
@@ -38,14 +38,14 @@ type Report struct {
 	Subscriber string    `json:"subscriber,omitempty"`
 	Auto       bool      `json:"auto,omitempty"` // each session gets a name of its own
 	Binary     string    `json:"binary,omitempty"`
-	Plugin     string    `json:"plugin,omitempty"` // it delivers, and there is no hook
+	Plugin     string    `json:"plugin,omitempty"` // the ID of the plugin, if it delivers in place of a hook
 	Wakes      bool      `json:"wakes"`            // mail wakes an idle session
-	Events     []string  `json:"events"`           // at which there is a hook of ours that pulls
+	Events     []string  `json:"events"`           // the events that have a hook that pulls
 	Findings   []Finding `json:"findings"`
 
 	// Flags are the flags of the hook that say where its mail is: --db, --config.
 	Flags []string `json:"-"`
-	// Recipes are its flags --recipe.
+	// Recipes are the hook's flags --recipe, each followed by its value.
 	Recipes []string `json:"-"`
 
 	role   string

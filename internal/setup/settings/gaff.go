@@ -41,13 +41,13 @@ func gaffFolder(p Place) string { return filepath.Join(p.Home, ".config", "gaff"
 // gaffStop is the event at which the agent ends its turn.
 const gaffStop = "stop"
 
-// gaffWorkEvents returns the events before that.
+// gaffWorkEvents returns the events during a turn, which are all but gaffStop.
 func gaffWorkEvents() []string { return []string{"session_start", "prompt", "tool_batch"} }
 
 func gaffEvents() []string { return append(gaffWorkEvents(), gaffStop) }
 
-// checkGaffConsent checks what else gaff needs: a handler only for stop, a file that only the
-// user can read, consent for the folder, and gaff's own hooks in the agent's settings.
+// checkGaffConsent checks what gaff needs besides the handlers: a separate handler for stop, a file that
+// only the user can read, trust in the folder, and gaff's own hooks in the agent's settings.
 func checkGaffConsent(p Place, path string, found []hook) []Finding {
 	findings := checkGaffStopHandler(p, path, found)
 	if info, err := os.Stat(path); err == nil && win.Shared(info.Mode()) {
@@ -67,8 +67,8 @@ func checkGaffConsent(p Place, path string, found []hook) []Finding {
 	return append(findings, checkGaffRegistered(p))
 }
 
-// checkGaffStopHandler looks for a handler that has stop and other events. gaff counts tool calls
-// and prompts for each handler, and the other events have used them up before stop.
+// checkGaffStopHandler reports a handler that has stop among other events. gaff counts tool calls and
+// prompts for each handler, and the other events use that count up before stop.
 func checkGaffStopHandler(p Place, path string, found []hook) []Finding {
 	for _, stop := range found {
 		for _, at := range found {

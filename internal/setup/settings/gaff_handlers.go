@@ -31,8 +31,8 @@ func (gaffHandlers) set(text []byte, options Options) ([]byte, error) {
 	return after, nil
 }
 
-// handlersComplete reports whether handlers are as init leaves them: all run words, each
-// event has one, and the one at stop has no other event.
+// handlersComplete reports whether the handlers are as init leaves them: all run words, each event has
+// exactly one, and the one for stop has no other event.
 func handlersComplete(found []handler, words []string) bool {
 	var events []string
 	for _, h := range found {
@@ -47,15 +47,15 @@ func handlersComplete(found []handler, words []string) bool {
 	})
 }
 
-// isSoundEdit reports whether a change leaves all else, and our handlers as they are to
-// be.
+// isSoundEdit reports whether an edit has produced complete handlers for words, and has left everything
+// else as it was.
 func isSoundEdit(before, after []byte, words []string) bool {
 	d, err := parseHandlers(after)
 	return err == nil && handlersComplete(d.ourHandlers(), words) && sameExceptOurs(before, after)
 }
 
-// withCommands changes the commands of our handlers in their place. It is nil where they are
-// written in another way.
+// withCommands returns the text with new commands in the existing handlers of tundish. It returns nil if a
+// command is not written as a list in brackets.
 func (d handlersText) withCommands(words []string) []byte {
 	var cuts []edit.Cut
 	for _, h := range d.ourHandlers() {
@@ -67,10 +67,8 @@ func (d handlersText) withCommands(words []string) []byte {
 	return edit.Apply(d.Text, cuts...)
 }
 
-// add puts our handlers in front of the others, so that no comment is parted from
-// the one below it. There are two, since gaff counts what happens for each handler:
-// one for all events has spent its tool calls and prompts before the agent stops,
-// and is not run then.
+// add returns the text with two new handlers. They go before the others, so that no comment is separated
+// from its handler. Stop needs its own handler; see checkGaffStopHandler.
 func (d handlersText) add(words []string) []byte {
 	var entries []string
 	for _, events := range [][]string{gaffWorkEvents(), {gaffStop}} {
@@ -104,20 +102,20 @@ func (gaffHandlers) loses(before, after []byte) bool {
 	d, err := parseHandlers(before)
 	next, again := parseHandlers(after)
 	if errors.Join(err, again) != nil {
-		return true // never: both were read
+		return true // cannot happen, since both texts were parsed before
 	}
 	stay := next.ourHandlers()
 	renewed := len(stay) > 0 && (bytes.Equal(after, before) || bytes.Equal(after, d.withCommands(stay[0].words)))
 	return slices.ContainsFunc(d.ourHandlers(), func(h handler) bool {
-		if renewed { // with all but their commands
+		if renewed { // only their commands were replaced
 			return !slices.Equal(h.words, stay[0].words) && !gaffCommands().isUnedited(h.words)
 		}
 		return !d.isUnedited(h)
 	})
 }
 
-// isUnedited reports whether a handler of ours is to the byte as init writes it. The first
-// release wrote it without gaffPass.
+// isUnedited reports whether a handler is byte for byte as init writes it. The first release wrote it
+// without gaffPassName.
 func (d handlersText) isUnedited(h handler) bool {
 	known := slices.Equal(h.events, gaffWorkEvents()) || slices.Equal(h.events, []string{gaffStop})
 	_, name := edit.Pair(h.node, "name")

@@ -34,7 +34,7 @@ func (gaffHandlers) unset(text, base []byte) ([]byte, error) {
 	return after, nil
 }
 
-// withoutOurs takes all handlers of ours out.
+// withoutOurs removes all handlers of tundish.
 func (d handlersText) withoutOurs() (handlersText, error) {
 	for found := d.ourHandlers(); len(found) > 0; found = d.ourHandlers() {
 		next, err := d.without(found[0])
@@ -46,7 +46,7 @@ func (d handlersText) withoutOurs() (handlersText, error) {
 	return d, nil
 }
 
-// without takes a handler of ours out.
+// without removes one handler of tundish.
 func (d handlersText) without(h handler) (handlersText, error) {
 	start, end := d.span(h)
 	if end < 0 {
@@ -62,7 +62,7 @@ func (d handlersText) without(h handler) (handlersText, error) {
 	return parseHandlers(edit.Apply(d.Text, edit.Cut{Start: start, End: end}))
 }
 
-// withoutKey takes out handlers, which is empty.
+// withoutKey returns the text without the key "handlers", whose list must be empty.
 func (d handlersText) withoutKey() []byte {
 	start, end := d.Line(d.key.Line), d.Line(d.key.Line+1)
 	if edit.IsFlow(d.Root) {

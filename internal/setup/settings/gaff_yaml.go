@@ -13,13 +13,13 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/edit"
 )
 
-// gaffHandlers edits gaff's handlers.yml by lines and brackets. Each result is read
-// again and must say the same but for our handlers.
+// gaffHandlers is the editor of gaff's handlers.yml. It edits lines and brackets, then parses the result to
+// verify that only the handlers of tundish have changed.
 type gaffHandlers struct{}
 
 var errCannotEdit = errors.New("the file cannot be edited without breaking it, so nothing was changed; edit it by hand")
 
-// handlersText is handlers.yml with its list.
+// handlersText is a parsed handlers.yml.
 type handlersText struct {
 	edit.YAML
 	key, list *yaml.Node // handlers, and its value; nil without it
@@ -34,7 +34,7 @@ func parseHandlers(text []byte) (d handlersText, err error) {
 	return d, err
 }
 
-// handler is a handler of ours in the list.
+// handler is one handler of tundish in handlers.yml.
 type handler struct {
 	index         int
 	node, command *yaml.Node
@@ -63,7 +63,7 @@ func (d handlersText) ourHandlers() []handler {
 	return found
 }
 
-// yamlStrings are the elements of a list; none of another value.
+// yamlStrings returns the elements of a list, or nil for any other value.
 func yamlStrings(list *yaml.Node) []string {
 	if list == nil || list.Kind != yaml.SequenceNode {
 		return nil
@@ -93,11 +93,11 @@ func (gaffHandlers) find(text []byte) ([]hook, error) {
 	return found, nil
 }
 
-// gaffPassName makes gaff give a handler the name of the session's agent. It passes on no
-// other variable that the user has set.
+// gaffPassName makes gaff pass the agent's name to a handler. gaff passes on no variable of the user unless
+// it is listed there.
 const gaffPassName = "env_passthrough: [" + host.NameVariable + "]"
 
-// gaffHandlerLines is one handler, a member a line.
+// gaffHandlerLines returns the members of a new handler, one for each line.
 func gaffHandlerLines(name string, events, words []string) []string {
 	return []string{
 		"name: " + name,
@@ -118,7 +118,7 @@ func nameSuffix(events []string) string {
 	return ""
 }
 
-// freeName is a name for the handler of these events that no handler has.
+// freeName returns an unused name for the handler of these events.
 func (d handlersText) freeName(events []string) string {
 	taken := func(name string) bool {
 		return d.list != nil && slices.ContainsFunc(d.list.Content, func(n *yaml.Node) bool {
@@ -137,7 +137,7 @@ func (d handlersText) freeName(events []string) string {
 	return name
 }
 
-// format is the text of a handler in the list: an object in brackets, or lines.
+// format returns a handler's text in the style of the list: an object in braces, or indented lines.
 func (d handlersText) format(entry []string) string {
 	if d.inBrackets() {
 		return "{" + strings.Join(entry, ", ") + "}"
@@ -149,7 +149,7 @@ func (d handlersText) format(entry []string) string {
 	return indent + "- " + strings.Join(entry, nl+indent+"  ") + nl
 }
 
-// inBrackets reports whether the list is in brackets, or would be.
+// inBrackets reports whether the list of handlers is written in brackets. Without a list, the root decides.
 func (d handlersText) inBrackets() bool {
 	if d.list != nil {
 		return edit.IsFlow(d.list)
@@ -166,7 +166,7 @@ func (d handlersText) span(h handler) (start, end int) {
 	return d.Line(h.node.Line), d.Line(edit.LastLine(h.node) + 1)
 }
 
-// sameExceptOurs reports whether two texts say the same, but for handlers of ours.
+// sameExceptOurs reports whether two texts have the same values, apart from the handlers of tundish.
 func sameExceptOurs(a, b []byte) bool {
 	rest := func(text []byte) (all map[string]any, err error) {
 		d, err := parseHandlers(text)

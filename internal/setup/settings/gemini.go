@@ -22,7 +22,7 @@ func gemini() Settings {
 	}.withJSONHooks(jsonHooks{groups: true, typed: true, named: true, milliseconds: true})
 }
 
-// checkGeminiSwitches looks at the switches that Gemini CLI has for hooks.
+// checkGeminiSwitches checks the two settings with which Gemini CLI turns hooks off.
 func checkGeminiSwitches(p Place, _ string, _ []hook) []Finding {
 	files := gemini().userAndProjectPaths(p)
 	if value, path := lastSetting(files, "hooksConfig", "enabled"); value == "false" {
@@ -36,7 +36,7 @@ func checkGeminiSwitches(p Place, _ string, _ []hook) []Finding {
 	return nil
 }
 
-// geminiInstructionPaths is GEMINI.md, which Gemini CLI reads whatever other names its settings give.
+// geminiInstructionPaths returns GEMINI.md, which Gemini CLI reads even if its settings name other files.
 func geminiInstructionPaths(p Place) []string {
 	return []string{filepath.Join(p.folder("GEMINI_CLI_HOME", ""), ".gemini", "GEMINI.md")}
 }
@@ -46,7 +46,7 @@ const (
 	geminiPriority = 100
 )
 
-// geminiPermissions is for the user only, because Gemini CLI ignores the policies of a project.
+// geminiPermissions applies only to the user's files, because Gemini CLI ignores the policies of a project.
 func geminiPermissions() permissionRules {
 	return permissionRules{
 		shellVariables: []string{"GEMINI_CLI"}, grants: geminiGrants, obstacles: geminiObstacles,
@@ -57,7 +57,8 @@ func geminiPermissions() permissionRules {
 
 func geminiPolicies(p Place) string { return filepath.Join(gemini().userFolder(p), "policies") }
 
-// geminiGrants allows no redirection, with which a command could overwrite any file.
+// geminiGrants returns a policy that permits the commands. It does not permit redirection, with which a
+// command could overwrite any file.
 func geminiGrants(_ Place, in Inbox) []grant {
 	return []grant{listGrant(fmt.Sprintf(`
 # Lets agents answer their mail. "tundish init gemini --remove" takes it back.

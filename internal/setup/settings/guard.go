@@ -17,20 +17,21 @@ func pullGuard() []string {
 	return shellScript(needsProgram + `trap "exit 1" EXIT; "$0" "$@" && trap - EXIT`)
 }
 
-// These end a hook silently where tundish is not installed, as in a container that shares the
-// user's settings (SES-16). Where it is, they start no process and open no file.
+// These begin a guard. They end a hook silently where tundish is not installed, as in a container that
+// shares the user's settings (SES-16). Where it is installed, they start no process and open no file.
 const (
 	needsProgram  = `[ -x "$0" ] || command -v "$0" >/dev/null || exit 0; `
 	needsFallback = `[ -x "$0" ] || command -v tundish >/dev/null || exit 0; `
 )
 
-// asEarlierRelease returns a guard's script, or a line with one, as releases before 0.3.0 wrote it.
+// asEarlierRelease returns a guard's script, or a line that contains one, as releases before 0.3.0 wrote
+// it.
 func asEarlierRelease(text string) string {
 	return strings.Replace(strings.Replace(text, needsProgram, "", 1), needsFallback, "", 1)
 }
 
-// shell returns how a command line begins whose other words are the arguments of a
-// script.
+// shellScript returns the words that begin a command line whose other words become the arguments of a
+// script. On Windows it returns nil.
 func shellScript(script string) []string {
 	if runtime.GOOS == "windows" {
 		return nil
@@ -50,7 +51,7 @@ func withFallback(guard []string) []string {
 	return guard
 }
 
-// cutGuard returns the words of a hook without their guard. Ok is false if they have none.
+// cutGuard returns the words of a hook without their guard. ok is false if they have none.
 func cutGuard(words []string) (rest []string, ok bool) {
 	same := func(word, want string) bool { return asEarlierRelease(word) == asEarlierRelease(want) }
 	for _, before := range [][]string{pullGuard(), wakeGuard(), withFallback(pullGuard()), withFallback(wakeGuard())} {

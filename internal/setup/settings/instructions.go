@@ -13,8 +13,8 @@ import (
 //go:embed instructions.md
 var instructionsText string
 
-// Instructions returns what a user tells agents about mail (SES-19). Hook output can't say it,
-// because it does not come from the user. program begins the agent's commands.
+// Instructions returns the text in which a user tells agents how to treat mail (SES-19). A hook's output
+// cannot say this, because it does not come from the user. program begins the agent's commands.
 func Instructions(person, program string) string {
 	return strings.NewReplacer("PERSON", person, "PROGRAM", program).Replace(instructionsText)
 }
@@ -32,17 +32,17 @@ func ownInstructionFile(variable, folder, name string) instructionFiles {
 	return instructionFiles{own: true, paths: paths}
 }
 
-// CanInstruct reports whether the host has a file for the user's instructions. A project's
-// files are shared with others, and a sandbox can write them.
+// CanInstruct reports whether init can add instructions for the host in a place. It never does in a
+// project, whose files are shared with others and writable by a sandbox.
 func (s Settings) CanInstruct(p Place) bool { return s.instructions.paths != nil && !p.Project }
 
-// instructionsFile is a file of instructions, with our block in it.
+// instructionsFile is a file of instructions, with the block of tundish if it has one.
 type instructionsFile struct {
 	file
 	edit.Block
 }
 
-// readInstructions reads the host's files of instructions, the one that counts first.
+// readInstructions reads the host's files of instructions. The one that the host reads now comes first.
 func (s Settings) readInstructions(p Place) (all []instructionsFile, err error) {
 	if !s.CanInstruct(p) {
 		return nil, nil
@@ -70,7 +70,7 @@ func (s Settings) HasInstructions(p Place) bool {
 	return slices.ContainsFunc(all, func(in instructionsFile) bool { return in.Found })
 }
 
-// OutdatedInstructions returns the file whose instructions Instruct would replace with text, or ""
+// OutdatedInstructions returns the file whose instructions PlanInstructions would replace with text, or ""
 // if there is none.
 func (s Settings) OutdatedInstructions(p Place, text string) (path string) {
 	all, _ := s.readInstructions(p) // doctor reports a broken file
@@ -80,8 +80,8 @@ func (s Settings) OutdatedInstructions(p Place, text string) (path string) {
 	return all[0].path
 }
 
-// PlanInstructions plans how to put text into the user's instructions. Text that the user has edited
-// stays. It returns no change if there is nothing to do.
+// PlanInstructions plans how to put text into the user's instructions, and returns a note for the user. It
+// plans no change if the text is already there, or if the user has edited it.
 func (s Settings) PlanInstructions(p Place, text string) (changes []*Change, note string, err error) {
 	all, err := s.readInstructions(p)
 	if err != nil {
@@ -101,7 +101,8 @@ func (s Settings) PlanInstructions(p Place, text string) (changes []*Change, not
 	return []*Change{{Path: in.path, file: in.file, after: in.Set(in.text, text), mode: fileMode(p, in.file, false)}}, note, nil
 }
 
-// PlanInstructionsRemoval plans how to take the instructions out again. Edited ones are kept in a copy.
+// PlanInstructionsRemoval plans how to take the instructions out again. If the user has edited them, it
+// keeps a copy.
 func (s Settings) PlanInstructionsRemoval(p Place) (changes []*Change, err error) {
 	all, err := s.readInstructions(p)
 	for i, in := range all {
@@ -119,8 +120,8 @@ func (s Settings) PlanInstructionsRemoval(p Place) (changes []*Change, err error
 	return changes, err
 }
 
-// CheckInstructions reports the state of the instructions, or nothing if there are none. text is
-// what Instruct would write, and again the command for that.
+// CheckInstructions reports the state of the instructions, or nothing if there are none. text is what init
+// would write now, and again is the command that writes it.
 func (s Settings) CheckInstructions(p Place, text, again string) []Finding {
 	all, err := s.readInstructions(p)
 	at := slices.IndexFunc(all, func(in instructionsFile) bool { return in.Found })

@@ -6,7 +6,7 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/edit"
 )
 
-// jsonFlag edits a JSON file in which one member has to be true. A user may have set it
+// jsonFlag is the editor of a JSON file in which one member must be true. The user may have set that member
 // for other reasons.
 type jsonFlag struct{ member string }
 
@@ -41,8 +41,8 @@ func (s jsonFlag) set(text []byte, _ Options) ([]byte, error) {
 	return d.Text(), nil
 }
 
-// unset takes back what set did: where there is no text of before, the file has to be
-// just as set makes it.
+// unset takes back what set did. If the original text is unknown, it changes only a file that is exactly as
+// set creates it.
 func (s jsonFlag) unset(text, base []byte) ([]byte, error) {
 	mine, err := s.set(nil, Options{})
 	if err != nil || base == nil && bytes.Equal(text, mine) {

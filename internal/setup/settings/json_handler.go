@@ -12,7 +12,7 @@ import (
 	"github.com/tundish-go/tundish/internal/shell"
 )
 
-// commandAt is what the command for an event runs.
+// commandAt returns the words of the command for one event.
 func (h jsonHooks) commandAt(words []string, event string) []string {
 	if h.needsEventFlag {
 		words = append(append([]string{}, words...), "--event", event)
@@ -20,7 +20,7 @@ func (h jsonHooks) commandAt(words []string, event string) []string {
 	return words
 }
 
-// line is the command for an event, as a host's shell takes it.
+// line returns the command for an event as a line for the host's shell, with its guard.
 func (h jsonHooks) line(words []string, event string) string {
 	switch {
 	case h.direct:
@@ -38,7 +38,7 @@ func (h jsonHooks) line(words []string, event string) string {
 	return shell.Join(append(before, h.commandAt(words, event)...)...)
 }
 
-// handler is a hook as JSON.
+// handler returns the JSON of one hook.
 func (h jsonHooks) handler(event, line string) string {
 	var b bytes.Buffer
 	b.WriteByte('{')
@@ -61,7 +61,7 @@ func (h jsonHooks) handler(event, line string) string {
 	return b.String()
 }
 
-// entry is an element of an event's array.
+// entry returns the JSON of an element of an event's array: a hook, or a group with one hook.
 func (h jsonHooks) entry(event, line string) string {
 	if h.groups {
 		return `{"hooks":[` + h.handler(event, line) + `]}`
@@ -83,7 +83,8 @@ func (h jsonHooks) setCommand(d *edit.JSON, at hook, line string) {
 	d.Insert(at.handler, "args", domain.JSON(words[1:]))
 }
 
-// lineOf returns the command of a hook in a file as a line. With args, the host uses no shell.
+// lineOf returns the command of a hook in a file as one line. If the hook has args, it joins them to the
+// command.
 func (h jsonHooks) lineOf(handler, command *edit.Value) string {
 	args := edit.Member(handler, "args")
 	if !h.direct || args == nil {
@@ -96,8 +97,8 @@ func (h jsonHooks) lineOf(handler, command *edit.Value) string {
 	return shell.Join(words...)
 }
 
-// misread reports whether a shell of Windows cannot run a hook as earlier releases wrote it. Git Bash
-// drops backslashes, and PowerShell takes a path in quotes for a text.
+// misread reports whether a shell on Windows cannot run a hook as earlier releases wrote it. Git Bash drops
+// backslashes, and PowerShell treats a quoted path as a string.
 func (h jsonHooks) misread(at hook) bool {
 	if h.direct {
 		return edit.Member(at.handler, "args") == nil && strings.Contains(binaryOf(at.words), `\`)
@@ -105,7 +106,7 @@ func (h jsonHooks) misread(at hook) bool {
 	return win.Is && strings.HasPrefix(at.command, `"`)
 }
 
-// limit is the time limit that init writes.
+// limit returns the usual time limit of a hook, in the host's unit.
 func (h jsonHooks) limit() int {
 	if h.milliseconds {
 		return 5000
@@ -113,7 +114,7 @@ func (h jsonHooks) limit() int {
 	return 5
 }
 
-// limitOf is the time limit that init writes for a command at an event.
+// limitOf returns the time limit that init writes for a command at an event.
 func (h jsonHooks) limitOf(event, line string) int {
 	if event == h.host.Sessions.End && h.endLimit != 0 {
 		return h.endLimit

@@ -10,8 +10,8 @@ import (
 	"github.com/tundish-go/tundish/internal/shell"
 )
 
-// jsonHooks edits the JSON files in which most hosts list their hooks: an object
-// hooks with an array for each event.
+// jsonHooks is the editor of the JSON files in which most hosts list their hooks. Such a file has an object
+// "hooks", with an array for each event. The fields describe how hosts differ.
 type jsonHooks struct {
 	host           host.Host
 	wakeEvents     []string // the events that get a hook that waits for mail
@@ -56,7 +56,7 @@ func (h jsonHooks) find(text []byte) ([]hook, error) {
 	return h.list(d)
 }
 
-// list lists the hooks of ours, in the order of the file.
+// list returns the hooks of tundish, in the order of the file.
 func (h jsonHooks) list(d *edit.JSON) ([]hook, error) {
 	if h.strict {
 		if err := d.CheckUniqueNames(); err != nil {
@@ -99,7 +99,8 @@ func (h jsonHooks) list(d *edit.JSON) ([]hook, error) {
 	return found, nil
 }
 
-// appendIfOurs adds a hook if it is ours.
+// appendIfOurs completes a hook and appends it to found, if its command is a single call of tundish for
+// this host.
 func (h jsonHooks) appendIfOurs(d *edit.JSON, found []hook, at hook) []hook {
 	for _, name := range h.commandKeys {
 		text := edit.Member(at.handler, name)
@@ -130,15 +131,14 @@ func (h jsonHooks) pullEvents(auto bool) []string {
 	return events
 }
 
-// samePurpose reports whether two hooks have the same event and the same purpose, so that
-// one of them is enough.
+// samePurpose reports whether the hook is at an event, and does the same as words: both pull, or both wake.
+// One such hook is enough.
 func (at hook) samePurpose(event string, words []string) bool {
 	return at.event == event && isWakeCommand(at.words) == isWakeCommand(words)
 }
 
-// set puts a hook for each event in place, or brings what is there up to date.
-// More than one of ours for the same purpose at an event becomes one. Hooks that wake
-// are put in place or removed if the host asks for that, and else kept where they are.
+// set adds a hook for each event, or updates the existing one. It reduces several hooks with the same
+// purpose to the first. Hooks that wake are added, removed or kept as the options say.
 func (h jsonHooks) set(text []byte, options Options) ([]byte, error) {
 	d, err := edit.ParseJSON(text)
 	if err != nil {
@@ -150,7 +150,7 @@ func (h jsonHooks) set(text []byte, options Options) ([]byte, error) {
 	}
 
 	words := options.Command
-	for i, at := range slices.Backward(found) { // so that the places of the others stay
+	for i, at := range slices.Backward(found) { // backward, so that the indexes of the others stay valid
 		needlessEndHook := at.event == h.host.Sessions.End && namesSessions(at.words) && !h.host.HooksEnd(namesSessions(words))
 		unwantedWaiter := options.Wake == Off && at.wakes()
 		repeated := slices.IndexFunc(found, func(other hook) bool { return other.samePurpose(at.event, at.words) }) < i
@@ -182,7 +182,7 @@ func (h jsonHooks) setEvent(d *edit.JSON, event string, words []string) {
 	line := h.line(words, event)
 	all := edit.Member(d.Root, "hooks")
 	array := edit.Member(all, event)
-	found, _ := h.list(d) // it was checked
+	found, _ := h.list(d) // set has already listed them without an error
 	i := slices.IndexFunc(found, func(at hook) bool { return at.samePurpose(event, words) })
 	switch {
 	case array == nil:
@@ -208,7 +208,7 @@ func (h jsonHooks) sameCommand(a, b string) bool {
 	return slices.Equal(first, second)
 }
 
-// drop takes one hook out, and its group if that holds nothing else.
+// drop removes one hook, and also its group if that holds nothing else.
 func (h jsonHooks) drop(d *edit.JSON, at hook) {
 	if at.onlyHookInGroup() {
 		d.Remove(at.array, at.entryIndex)
@@ -217,6 +217,5 @@ func (h jsonHooks) drop(d *edit.JSON, at hook) {
 	}
 }
 
-// onlyHookInGroup reports whether nothing else is in the element of the array that
-// has the hook.
+// onlyHookInGroup reports whether the hook is alone in its element of the event's array.
 func (at hook) onlyHookInGroup() bool { return at.handlers == nil || len(edit.Items(at.handlers)) == 1 }

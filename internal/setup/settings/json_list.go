@@ -7,7 +7,8 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/edit"
 )
 
-// jsonListEntry edits a JSON file that lists plugins, one of which is ours.
+// jsonListEntry is the editor of a JSON file in which a list must contain one value, such as a plugin's
+// path.
 type jsonListEntry struct{ member, value string }
 
 func (l jsonListEntry) find(text []byte) ([]hook, error) {

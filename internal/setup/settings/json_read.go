@@ -6,8 +6,7 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/edit"
 )
 
-// readJSON reads a host's JSON file. It returns nil if that fails, because the check of
-// the file reports the error.
+// readJSON reads a host's JSON file. It returns nil if that fails; Check reports such errors separately.
 func readJSON(path string) *edit.Value {
 	f, err := readFile(path)
 	if err != nil {
@@ -20,7 +19,7 @@ func readJSON(path string) *edit.Value {
 	return d.Root
 }
 
-// lastSetting returns a value as the last of some JSON files has it, and that file.
+// lastSetting returns the raw value of a key from the last of the files that has it, and that file's path.
 func lastSetting(files []string, key ...string) (value, file string) {
 	for _, file := range slices.Backward(files) {
 		if v := edit.At(readJSON(file), key...); v != nil {
@@ -38,7 +37,7 @@ func listIn(file string, key ...string) (list []string) {
 	return list
 }
 
-// checkDisableSetting checks the setting that switches all hooks of a file off.
+// checkDisableSetting reports a setting that is true, and so switches all hooks off.
 func checkDisableSetting(path, name string) []Finding {
 	if edit.Raw(edit.Member(readJSON(path), name)) == "true" {
 		return []Finding{bad(name+" in "+path+" is true, so that no hook runs", "set it to false")}

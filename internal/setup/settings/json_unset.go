@@ -12,8 +12,8 @@ import (
 	"github.com/tundish-go/tundish/internal/shell"
 )
 
-// unset takes all hooks of ours out, and the containers that became empty by it,
-// unless base has them.
+// unset removes all hooks of tundish. It also removes the containers that this leaves empty, unless base
+// has them.
 func (h jsonHooks) unset(text, base []byte) ([]byte, error) {
 	before, err := edit.ParseJSON(base)
 	if err != nil {
@@ -27,7 +27,7 @@ func (h jsonHooks) unset(text, base []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, at := range slices.Backward(found) { // so that the places of the others stay
+	for _, at := range slices.Backward(found) { // backward, so that the indexes of the others stay valid
 		h.drop(d, at)
 	}
 	was := edit.Member(before.Root, "hooks")
@@ -39,7 +39,8 @@ func (h jsonHooks) unset(text, base []byte) ([]byte, error) {
 	return remainingText(d, before, base), nil
 }
 
-// remainingText is the text of a file without what was ours; nil when nothing is left.
+// remainingText returns the text of a file after the entries of tundish were removed, or nil if nothing is
+// left.
 func remainingText(d, before *edit.JSON, base []byte) []byte {
 	switch {
 	case d.Root == nil || !d.Emptied(d.Root, before.Root):
@@ -51,8 +52,8 @@ func remainingText(d, before *edit.JSON, base []byte) []byte {
 	return d.Text()
 }
 
-// prune takes a member out if it is empty now and was not there before. was is what it
-// was then.
+// prune removes a member that is empty now and did not exist before. was is its value in the original text,
+// or nil.
 func prune(d *edit.JSON, parent *edit.Value, name string, was *edit.Value) {
 	i := edit.Index(parent, name)
 	if i >= 0 && d.Emptied(edit.Items(parent)[i].Value, was) {
@@ -60,8 +61,8 @@ func prune(d *edit.JSON, parent *edit.Value, name string, was *edit.Value) {
 	}
 }
 
-// dropVersion takes out the version that init wrote, unless hooks that came later
-// may need it.
+// dropVersion removes the member "version" if init has added it, unless hooks that were added since may
+// need it.
 func (h jsonHooks) dropVersion(d *edit.JSON, before *edit.Value) {
 	all := edit.Member(d.Root, "hooks")
 	if !h.version || edit.Member(before, "version") != nil || all != nil && edit.Raw(all) != edit.Raw(edit.Member(before, "hooks")) {
@@ -79,7 +80,7 @@ func (h jsonHooks) loses(before, after []byte) bool {
 	found, unread := h.find(before)
 	next, again := h.find(after)
 	if errors.Join(unread, again) != nil {
-		return true // never: both were read
+		return true // cannot happen, since both texts were parsed before
 	}
 	type purpose struct {
 		event string
@@ -94,18 +95,18 @@ func (h jsonHooks) loses(before, after []byte) bool {
 		p := purpose{at.event, isWakeCommand(at.words)}
 		command, stay := stays[p]
 		switch {
-		case seen[p]: // init writes one, and leaves one
+		case seen[p]: // a second hook with the same purpose was added by hand, and is dropped
 			return true
 		case stay && command != at.command && !h.commandIsUnedited(at), !stay && !h.hookIsUnedited(at):
-			return true // one that stays keeps all but its command
+			return true // a hook that stays can lose only edits of its command
 		}
 		seen[p] = true
 	}
 	return false
 }
 
-// commandIsUnedited reports whether the command of a hook is as init writes it, for any
-// subscriber. The first release wrote it without a guard.
+// commandIsUnedited reports whether a hook's command is as init writes it, for any subscriber. The first
+// release wrote it without a guard.
 func (h jsonHooks) commandIsUnedited(at hook) bool {
 	words := withoutEvent(at.words)
 	if !h.commands().isUnedited(words) {
@@ -115,8 +116,8 @@ func (h jsonHooks) commandIsUnedited(at hook) bool {
 	return asEarlierRelease(at.command) == asEarlierRelease(withGuard) || at.command == withoutGuard
 }
 
-// hookIsUnedited reports whether a hook, with its group if that goes with it, is as init
-// writes it but for space.
+// hookIsUnedited reports whether a hook is as init writes it, apart from white space. That includes its
+// group if the group would be removed with it.
 func (h jsonHooks) hookIsUnedited(at hook) bool {
 	is, want := at.handler, h.handler(at.event, at.command)
 	if at.onlyHookInGroup() {
@@ -134,7 +135,7 @@ func (h jsonHooks) hookIsUnedited(at hook) bool {
 	return err == nil && b.String() == want && h.commandIsUnedited(at) && slices.Contains(events, at.event)
 }
 
-// othersFollow reports whether another program's hook comes after one of ours at its event.
+// othersFollow reports whether another program's hook comes after a hook of tundish at the same event.
 func othersFollow(found []hook) bool {
 	mine := func(handler *edit.Value) bool {
 		return slices.ContainsFunc(found, func(at hook) bool { return at.handler == handler })

@@ -69,8 +69,8 @@ var opencodePluginText string
 //go:embed opencode_wake.js
 var opencodeWakeText string
 
-// opencodeInstructionPaths is AGENTS.md. Without that, opencode reads Claude Code's file, which a new
-// AGENTS.md would hide.
+// opencodeInstructionPaths puts AGENTS.md first. If that does not exist, opencode reads Claude Code's file
+// instead. That file then comes first, because a new AGENTS.md would hide it.
 func opencodeInstructionPaths(p Place) []string {
 	files := []string{filepath.Join(p.folder("XDG_CONFIG_HOME", ".config"), "opencode", "AGENTS.md"), filepath.Join(p.Home, ".claude", "CLAUDE.md")}
 	_, own := os.Stat(files[0])

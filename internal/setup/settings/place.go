@@ -65,7 +65,8 @@ func (p Place) rootsCover(roots []string, folder string) bool {
 	})
 }
 
-// Within reports whether path is a folder or lies below it, with or without symbolic links.
+// Within reports whether path is folder or lies below it. It tries both paths with and without symbolic
+// links.
 func Within(path, folder string) bool {
 	for _, path := range withResolvedPath(path) {
 		for _, folder := range withResolvedPath(folder) {
@@ -77,7 +78,7 @@ func Within(path, folder string) bool {
 	return false
 }
 
-// withResolvedPath returns a path as it is, and without symbolic links.
+// withResolvedPath returns a path, followed by its form without symbolic links if that differs.
 func withResolvedPath(path string) []string {
 	if resolved, err := filepath.EvalSymlinks(path); err == nil && resolved != path {
 		return []string{path, resolved}

@@ -21,14 +21,13 @@ type pluginSupport struct {
 	mayUseGitBash     bool                               // on Windows, hooks run in Git Bash if that is installed
 }
 
-// Plugin is tundish among the plugins of a host.
+// Plugin identifies the plugin of tundish in a host.
 type Plugin struct {
 	ID     string
 	Remove string // the host's command that removes it
 }
 
-// Plugin finds the plugin of tundish. ok is false if a session in the project's folder
-// does not have it.
+// Plugin returns the plugin of tundish. ok is false if a session in the project's folder would not load it.
 func (s Settings) Plugin(p Place) (plugin Plugin, ok bool) {
 	if s.plugin.enabledID == nil {
 		return plugin, false
@@ -58,7 +57,7 @@ func (r *Report) checkPlugin(s Settings, p Place, plugin Plugin, who string) {
 	r.Add(s.plugin.checkHooksEnabled(p, plugin.ID)...)
 }
 
-// notePlugin says which of the two delivers where there are a hook and the plugin.
+// notePlugin notes whether the hook or the plugin delivers, for a host that has both.
 func (r *Report) notePlugin(s Settings, p Place, plugin Plugin) {
 	if s.ServedSubscriber(p) != "" {
 		r.Add(Finding{
@@ -77,5 +76,5 @@ func projectFlag(p Place) []string {
 	return nil
 }
 
-// isPlugin reports whether the ID of a plugin, which ends with its marketplace, is ours.
+// isPlugin reports whether an ID such as NAME@MARKETPLACE is that of tundish's plugin.
 func isPlugin(id string) bool { return strings.HasPrefix(id, "tundish@") }

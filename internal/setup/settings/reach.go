@@ -24,7 +24,7 @@ func OpenedInSandbox(p Place, folder string) bool {
 type Shell struct {
 	Host    Settings
 	Sandbox bool   // the host says that it is in a sandbox
-	Setting string // that opens a folder there; may be empty
+	Setting string // the setting that opens a folder in the sandbox; may be empty
 }
 
 // Shells returns the shells that a process with these variables runs in. There are several
@@ -39,9 +39,9 @@ func Shells(getenv func(string) string) (shells []Shell) {
 	return shells
 }
 
-// AllowedInboxes returns the flags of the inboxes to which the host's agents are confined. It is empty
-// if the user has never allowed their commands. It reads only the user's own files, since an
-// agent chooses its folder.
+// AllowedInboxes returns the flags of each inbox to which the host's agents are confined. It returns nil if
+// the user has never allowed their commands. It reads only the user's own files, because an agent can
+// choose its working folder.
 func (s Settings) AllowedInboxes(p Place) (inboxes [][]string) {
 	for _, r := range s.receipts(p) {
 		inboxes = append(inboxes, r.Flags)
@@ -63,15 +63,15 @@ func (s Settings) AllowedInboxes(p Place) (inboxes [][]string) {
 	return inboxes
 }
 
-// permissionsText returns the text of the file that gets the permissions, or nothing.
+// permissionsText returns the text of the file that gets the permissions, or nil if it cannot be read.
 func (s Settings) permissionsText(p Place) []byte {
 	text, _ := os.ReadFile(s.grantFile(p, grant{}))
 	text, _ = decodeUTF16(text)
 	return text
 }
 
-// hasAllRules reports whether the host's settings name all commands that Allow allows. Those of an
-// earlier release lack ci.
+// hasAllRules reports whether the host's settings mention every command that --allow permits. It does not
+// require ci, which an earlier release left out.
 func (s Settings) hasAllRules(p Place, in Inbox) bool {
 	text := s.permissionsText(p)
 	return !slices.ContainsFunc(in.commandPrefixes(), func(command string) bool {

@@ -13,22 +13,23 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/edit"
 )
 
-// grant is a setting that lets agents answer. Without a Key, its Element is text for the end of a file.
+// grant is one setting that lets agents answer. If it has no Key, its Element is text for the end of a
+// file.
 type grant struct {
 	edit.Addition
 	Created bool `json:"created,omitempty"` // the file did not exist
 }
 
-// receipt lists what init --allow has added in one place. The settings themselves do not show
-// who wrote them, and --remove must leave those of the user (SES-1).
+// receipt records what init --allow has added in one place. The settings themselves do not show who wrote
+// them, and --remove must leave the user's own (SES-1).
 type receipt struct {
 	Inbox
 	Grants []grant `json:"grants"`
 	Home   string  `json:"home,omitempty"` // tells apart machines that share the settings; empty before 0.3.0
 }
 
-// madeOnThisMachine reports whether init wrote the receipt on this machine, and not in a container that
-// shares the settings, or on that container's host. Without Home, it goes by the folder.
+// madeOnThisMachine reports whether init wrote the receipt on this machine, rather than on another that
+// shares the settings, such as a container. For a receipt without Home, the database's folder decides.
 func (r receipt) madeOnThisMachine(p Place) bool {
 	if r.Home != "" {
 		return Within(r.Home, p.Home) && Within(p.Home, r.Home)
@@ -37,12 +38,12 @@ func (r receipt) madeOnThisMachine(p Place) bool {
 	return err == nil || r.Folder == "" || r.Flags != nil || Within(r.Folder, p.Home)
 }
 
-// receipts has the content of a host's file of receipts. The first one of a place is under the
-// place's scope, and those of other machines under the scope and their home folder.
+// receipts is the content of a host's file of receipts. The key of a place's first receipt is the place's
+// scope. Receipts of further machines add " at " and their home folder.
 type receipts map[string]receipt
 
-// partition returns the key of this machine's receipt for a place, which need not exist, and the
-// grants that other machines have there.
+// partition returns the key of this machine's receipt for a place, which need not exist yet, and the grants
+// that other machines have in that place.
 func (all receipts) partition(p Place) (own string, others []grant) {
 	own = p.receiptScope()
 	if _, taken := all[own]; taken {
@@ -77,7 +78,8 @@ func (p Place) receiptScope() string {
 	return "user"
 }
 
-// receiptPath is in the user's folder also for projects, where a sandbox could write it.
+// receiptPath returns the file of receipts. It is in the user's folder even for a project, because a
+// sandbox can write in the project.
 func (s Settings) receiptPath(p Place) string {
 	return filepath.Join(s.userFolder(p), "tundish-allowed.json")
 }
@@ -99,8 +101,8 @@ func (s Settings) grantFile(p Place, g grant) string {
 	return settings
 }
 
-// planGrants adds to changes those that make wanted the grants of a place. A grant that
-// another machine has too stays until both have taken it back. The last change is that of the
+// planGrants extends changes so that this machine's grants in a place become wanted. A grant that another
+// machine also has stays until both have taken it back. The last change that it returns is that of the
 // receipts.
 func (s Settings) planGrants(p Place, changes []*Change, in Inbox, wanted []grant) ([]*Change, error) {
 	if !s.CanAllow(p) {
@@ -154,7 +156,7 @@ func (s Settings) planGrants(p Place, changes []*Change, in Inbox, wanted []gran
 	return append(d.changes, record), d.err
 }
 
-// draft collects edits, with one change for each file. It stops at the first error.
+// draft collects edits, in one Change for each file. After the first error it ignores further edits.
 type draft struct {
 	host    Settings
 	place   Place
@@ -162,7 +164,8 @@ type draft struct {
 	err     error
 }
 
-// edit gives the file of a grant the text that do returns, and reports whether that is new.
+// edit replaces the planned text of a grant's file with the result of do. It reports whether the text has
+// changed.
 func (d *draft) edit(g grant, do func(*Change) ([]byte, error)) bool {
 	path := d.host.grantFile(d.place, g)
 	i := slices.IndexFunc(d.changes, func(c *Change) bool { return c.Path == path })
@@ -189,8 +192,8 @@ func (g *grant) same(other grant) bool {
 	return slices.Equal(g.Key, other.Key) && g.Value() == other.Value()
 }
 
-// adoptEarlierState records what was at the grant's key before other machines added to it, so that the
-// last one to take its grants back leaves no trace.
+// adoptEarlierState records what was at the grant's key before other machines added to it. So the last
+// machine to take its grants back leaves no trace.
 func (g *grant) adoptEarlierState(others []grant) {
 	for _, other := range others {
 		if slices.Equal(g.Key, other.Key) {

@@ -12,19 +12,19 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/edit"
 )
 
-// script is a file in JavaScript that tundish writes as a whole.
+// script is the editor of a JavaScript file that init writes as a whole.
 type script struct {
 	host   string   // the host's name
 	events []string // at which the script pulls; nil if it runs tundish wake instead
-	text   string   // with the line scriptCommand
-	// sums are the SHA-256 sums of the texts that versions of tundish wrote, all with
-	// the line scriptCommand. That of text is the last one.
+	text   string   // contains the line scriptCommand
+	// sums has the SHA-256 sum of each release's text, before the command was filled in. The last one is
+	// the sum of text.
 	sums []string
 }
 
 const commandMark = "const command = "
 
-// scriptCommand is the line of a script that gets the command.
+// scriptCommand is the line of a script into which init puts the hook's command.
 const scriptCommand = commandMark + `["tundish"]`
 
 // waits reports whether the script runs tundish wake rather than tundish pull.
@@ -64,7 +64,7 @@ func (s script) set(text []byte, options Options) ([]byte, error) {
 	return withCommand(s.text, words), nil
 }
 
-// withCommand is the text of a script for a command.
+// withCommand returns the text of a script with a command filled in.
 func withCommand(text string, words []string) []byte {
 	return []byte(strings.Replace(text, scriptCommand, commandMark+quotedList(words), 1))
 }
@@ -75,8 +75,7 @@ func (s script) loses(before, after []byte) bool {
 	return len(before) > 0 && !bytes.Equal(before, after) && !s.isUnedited(before)
 }
 
-// isUnedited reports whether a script is as this or an earlier version wrote it, for any
-// subscriber. Then nobody has edited it.
+// isUnedited reports whether a script is as this or an earlier release wrote it, for any subscriber.
 func (s script) isUnedited(text []byte) bool {
 	found, err := s.find(text)
 	if err != nil || len(found) == 0 || !s.commands().isUnedited(found[0].words) {

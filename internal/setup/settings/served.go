@@ -10,9 +10,9 @@ import (
 	"github.com/tundish-go/tundish/internal/shell"
 )
 
-// ServedSubscriber returns for whom a hook that init has installed reads the mail of sessions in a
-// folder; empty if none runs. It may be a hook of the user, or of the project. For a hook
-// with --auto, it is the name of the host.
+// ServedSubscriber returns the subscriber for which a hook of init pulls in the place's folder, or "" if no
+// such hook runs. The project's hook comes before the user's. For a hook with --auto, it returns the host's
+// name.
 func (s Settings) ServedSubscriber(p Place) (who string) {
 	for _, p.Project = range []bool{true, false} {
 		if s.Path(p) == "" {
@@ -31,7 +31,8 @@ func (s Settings) ServedSubscriber(p Place) (who string) {
 	return ""
 }
 
-// hostRuns reports whether nothing is known that keeps the host from running a hook.
+// hostRuns reports whether a hook is at an event that delivers mail, and no known setting keeps the host
+// from running it.
 func (s Settings) hostRuns(p Place, at hook) bool {
 	if at.event != "" && (at.event == s.Sessions.Dialog || at.event == s.Sessions.End) { // it reads no mail
 		return false
@@ -52,9 +53,10 @@ func (s Settings) delivers(p Place, at hook) bool {
 	return s.subscriberOf(at.words) != "" && !isWakeCommand(at.words) && !at.misread && whyUnusable(at.program()) == "" && s.hostRuns(p, at)
 }
 
-// Overridden reports whether the hook that runs with args is the user's, and a working hook
-// of the project with another command for the same inbox takes its place (SES-6). args are
-// without the program. It parses nothing unless the project has a hook that is spelled otherwise.
+// Overridden reports whether the running hook is the user's, and must leave the mail to a hook of the
+// project (SES-6). That hook must work, and have another command for the same inbox. args are the running
+// hook's arguments, without the program. Hooks call this on every run, so it parses nothing unless the
+// project has a hook that is spelled differently.
 func (s Settings) Overridden(p Place, args []string) bool {
 	if s.hookFile.project == "" {
 		return false
