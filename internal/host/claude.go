@@ -84,7 +84,10 @@ func claudeFailure(lines [][]byte, changed time.Time) Failure {
 			Message                struct{ Model string }
 			QuotaLimits            struct{ ResetsAt int64 }
 		}
-		if !bytes.Contains(text, []byte(`"assistant"`)) || json.Unmarshal(text, &line) != nil || line.Type != "assistant" || line.IsSidechain {
+		if !bytes.Contains(text, []byte(`"assistant"`)) || json.Unmarshal(text, &line) != nil {
+			continue
+		}
+		if line.Type != "assistant" || line.IsSidechain {
 			continue
 		}
 		if line.Error == "" && line.Message.Model == "<synthetic>" { // the host's own words are no answer

@@ -164,7 +164,9 @@ func (p *parser) readMember(token json.Token, value json.RawMessage) {
 			p.addGitCommand(call)
 		}
 	case "agent_id", "agentId":
-		in.Subagent = in.Subagent || jsonString(value) != "" || value[0] != '"' && string(value) != "null"
+		if id := string(value); id != `""` && id != "null" {
+			in.Subagent = true
+		}
 	default:
 		for _, h := range p.hosts {
 			if h.dialect.readMember != nil {

@@ -30,15 +30,14 @@ func (d Deps) hookBinary() (string, error) {
 	if filepath.Base(self) != name+suffix {
 		self = filepath.Join(filepath.Dir(self), name+suffix)
 	}
-	info, err := os.Stat(self)
-	if err != nil {
+	if _, err := os.Stat(self); err != nil {
 		return "", &domain.Error{
 			Code: domain.Invalid, Text: "the hook needs the program " + self + ", which is not there", Err: err, Remedy: "install the program under the name " + name,
 		}
 	}
 	for _, folder := range filepath.SplitList(d.Getenv("PATH")) {
 		path := filepath.Join(folder, name+suffix)
-		if there, err := os.Stat(path); err == nil && filepath.IsAbs(folder) && os.SameFile(info, there) && !inVersionedFolder(path) {
+		if filepath.IsAbs(folder) && SameFile(path, self) && !inVersionedFolder(path) {
 			return path, nil
 		}
 	}

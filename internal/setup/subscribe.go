@@ -27,8 +27,8 @@ type Subscription struct {
 func (plan *Plan) subscriptionFor(ctx context.Context, h settings.Settings) (Subscription, error) {
 	r := plan.Request
 	asked := r.Queue != "" || r.Recipe != ""
-	reportsExisting := r.Role != "" && !r.Preview
-	if r.NoSubscribe || r.ByBranch() || !asked && !reportsExisting {
+	needsLookup := asked || r.Role != "" && !r.Preview // a role may have one already
+	if r.NoSubscribe || r.ByBranch() || !needsLookup {
 		return Subscription{}, nil
 	}
 

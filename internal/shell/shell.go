@@ -32,8 +32,10 @@ func SplitWithHome(home, line string) (words []string, compound bool) {
 	for i := 0; i < len(line); i++ {
 		c := line[i]
 		redirects := c == '&' && i > 0 && strings.IndexByte("<>", line[i-1]) >= 0 // as in 2>&1
-		compound = compound || openQuote != '\'' && (c == '`' || strings.HasPrefix(line[i:], "$(")) ||
-			openQuote == 0 && strings.IndexByte(";|&()\n", c) >= 0 && !redirects
+		substitutes := openQuote != '\'' && (c == '`' || strings.HasPrefix(line[i:], "$("))
+		separates := openQuote == 0 && strings.IndexByte(";|&()\n", c) >= 0 && !redirects
+		compound = compound || substitutes || separates
+
 		switch n := homePrefixLength(line[i:], inWord); {
 		case n > 0 && home != "" && openQuote != '\'':
 			word.WriteString(home)
@@ -49,7 +51,8 @@ func SplitWithHome(home, line string) (words []string, compound bool) {
 		case openQuote == 0 && strings.IndexByte(" \t\n", c) >= 0:
 			endWord()
 		default:
-			if c == '\\' && openQuote != '\'' && i+1 < len(line) && !win.Is {
+			escapes := c == '\\' && openQuote != '\'' && !win.Is
+			if escapes && i+1 < len(line) {
 				i++
 			}
 			word.WriteByte(line[i])
@@ -117,14 +120,14 @@ func moveDashedOperands(words []string) []string {
 	return words
 }
 
-// Quote quotes a word for a shell if it needs that.
+// Quote quotes a word for a shell, unless it has only characters without a special meaning.
 func Quote(word string) string {
-	plain := func(r rune) bool {
-		return r >= 'a' && r <= 'z' || r >= 'A' && r <= 'Z' || r >= '0' && r <= '9' || strings.ContainsRune("/._:-+=", r) ||
-			!win.Is && strings.ContainsRune("@%,", r)
+	plain := "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789/._:-+="
+	if !win.Is {
+		plain += "@%,"
 	}
 	switch {
-	case word != "" && strings.IndexFunc(word, func(r rune) bool { return !plain(r) }) < 0:
+	case word != "" && strings.TrimLeft(word, plain) == "":
 		return word
 	case win.Is:
 		return quoteForWindows(word)

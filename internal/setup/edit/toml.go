@@ -194,9 +194,11 @@ func (a *Addition) RemoveTOML(text []byte) ([]byte, error) {
 	whole := a.Table != nil && domain.JSON(d.valueAt(a.Key)) == a.Value()
 	for i := len(d.parts) - 1; i >= 0; i-- { // so that the parts before it keep their places
 		p := d.parts[i]
-		added := hasKeyPrefix(p.key, a.Key) && (whole || a.Table == nil && p.element == a.Element)
+		isElement := a.Table == nil && p.element == a.Element
+		added := hasKeyPrefix(p.key, a.Key) && (whole || isElement)
 		bare := p.kind == unstable.Table && (i+1 == len(d.parts) || !hasKeyPrefix(d.parts[i+1].key, p.key))
-		emptied := hasKeyPrefix(a.Key, p.key) && len(p.key) > a.Had && (bare || d.isEmpty(p.key))
+		addedParent := hasKeyPrefix(a.Key, p.key) && len(p.key) > a.Had
+		emptied := addedParent && (bare || d.isEmpty(p.key))
 		if added || emptied {
 			if d, err = parseTOML(d.without(p)); err != nil {
 				return nil, err

@@ -41,8 +41,13 @@ type Change struct {
 
 // IsEmpty reports whether Apply would do nothing, because the file is already as it should be.
 func (c *Change) IsEmpty() bool {
-	return !c.Removes && !c.restoresBackup && !c.removesBackup && c.file.exists == (c.after != nil) && bytes.Equal(c.file.text, c.after) &&
-		(!c.file.exists || c.mode == c.file.mode)
+	if c.Removes || c.restoresBackup || c.removesBackup {
+		return false
+	}
+	if !c.file.exists {
+		return c.after == nil
+	}
+	return c.after != nil && bytes.Equal(c.file.text, c.after) && c.mode == c.file.mode
 }
 
 // Text returns the new text of the file, or nil if the file is removed.

@@ -117,7 +117,9 @@ func isHookCommand(words []string, hostName string) bool {
 		return false
 	}
 	at := slices.Index(words[program:], "pull")
-	return at > 0 && flagValue(words[program+at:], "hook") == hostName || isWakeCommand(words) && slices.Contains(words[program:], hostName)
+	pulls := at > 0 && flagValue(words[program+at:], "hook") == hostName
+	wakes := isWakeCommand(words) && slices.Contains(words[program:], hostName)
+	return pulls || wakes
 }
 
 // isProgram reports whether a word names tundish, or tundish-net.

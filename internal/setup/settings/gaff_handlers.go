@@ -119,8 +119,10 @@ func (gaffHandlers) loses(before, after []byte) bool {
 func (d handlersText) isUnedited(h handler) bool {
 	known := slices.Equal(h.events, gaffWorkEvents()) || slices.Equal(h.events, []string{gaffStop})
 	_, name := edit.Pair(h.node, "name")
-	if !known || name == nil || !gaffCommands().isUnedited(h.words) ||
-		!regexp.MustCompile(`^tundish(-mail)?`+nameSuffix(h.events)+`(-\d+)?$`).MatchString(name.Value) {
+	if !known || name == nil || !gaffCommands().isUnedited(h.words) {
+		return false
+	}
+	if !regexp.MustCompile(`^tundish(-mail)?` + nameSuffix(h.events) + `(-\d+)?$`).MatchString(name.Value) {
 		return false
 	}
 	start, end := d.span(h)

@@ -16,11 +16,13 @@ func (gaffHandlers) unset(text, base []byte) ([]byte, error) {
 		return nil, err
 	}
 	after := d.Text
-	if before, err := parseHandlers(base); d.list != nil && len(d.list.Content) == 0 && (err != nil || before.key == nil) {
+	original, err := parseHandlers(base)
+	keyWasAdded := err != nil || original.key == nil
+	if keyWasAdded && d.list != nil && len(d.list.Content) == 0 {
 		after = d.withoutKey()
 	}
 	if all := edit.Lines(base); len(all) > 0 && !bytes.HasSuffix(base, []byte{'\n'}) {
-		last, end := all[len(all)-1], edit.Newline(base) // which add had put there
+		last, end := all[len(all)-1], edit.Newline(base) // add has appended this line ending
 		if now := edit.Lines(after); len(now) > 0 && now[len(now)-1] == last+end {
 			after = bytes.TrimSuffix(after, []byte(end))
 		}

@@ -28,7 +28,8 @@ type handlersText struct {
 func parseHandlers(text []byte) (d handlersText, err error) {
 	d.YAML, err = edit.ParseYAML(text)
 	d.key, d.list = edit.Pair(d.Root, "handlers")
-	if err == nil && d.list != nil && d.list.Kind != yaml.SequenceNode && !edit.IsNothing(d.list) {
+	isList := d.list == nil || d.list.Kind == yaml.SequenceNode || edit.IsNothing(d.list)
+	if err == nil && !isList {
 		err = edit.YAMLErrorAt(d.list, "handlers is not a list")
 	}
 	return d, err

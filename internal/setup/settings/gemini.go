@@ -86,8 +86,12 @@ func (r geminiRule) matches(command string) bool {
 			return prefix == nil || prefix == "*" || strings.HasPrefix(text, fmt.Sprint(prefix))
 		})
 	}
-	return r.CommandRegex+r.ArgsPattern == "" && r.Modes == nil && (r.ToolName != nil || r.CommandPrefix != nil) &&
-		begins(geminiShell, r.ToolName) && begins(command, r.CommandPrefix)
+	conditional := r.CommandRegex != "" || r.ArgsPattern != "" || r.Modes != nil
+	hasSubject := r.ToolName != nil || r.CommandPrefix != nil
+	if conditional || !hasSubject {
+		return false
+	}
+	return begins(geminiShell, r.ToolName) && begins(command, r.CommandPrefix)
 }
 
 func geminiObstacles(p Place, in Inbox) (found []Finding) {

@@ -74,10 +74,13 @@ func (s Settings) HasInstructions(p Place) bool {
 // if there is none.
 func (s Settings) OutdatedInstructions(p Place, text string) (path string) {
 	all, _ := s.readInstructions(p) // doctor reports a broken file
-	if len(all) == 0 || !all[0].Found || all[0].Edited || all[0].Body == text {
+	if len(all) == 0 {
 		return ""
 	}
-	return all[0].path
+	if current := all[0]; current.Found && !current.Edited && current.Body != text {
+		return current.path
+	}
+	return ""
 }
 
 // PlanInstructions plans how to put text into the user's instructions, and returns a note for the user. It

@@ -107,8 +107,11 @@ func (h jsonHooks) appendIfOurs(d *edit.JSON, found []hook, at hook) []hook {
 		line := h.lineOf(at.handler, text)
 		if words, compound := shell.SplitWithHome(h.home, line); isHookCommand(words, h.host.Name) && !compound {
 			words, ok := cutGuard(words)
-			at.commandValue, at.words, at.command, at.unguarded, at.line = text, words, line, !ok, d.Line(text)
-			at.timeout, at.misread = edit.Raw(edit.Member(at.handler, h.timeoutKey)), h.misread(at)
+			at.words, at.unguarded = words, !ok
+			at.command, at.commandValue = line, text
+			at.line = d.Line(text)
+			at.timeout = edit.Raw(edit.Member(at.handler, h.timeoutKey))
+			at.misread = h.misread(at)
 			return append(found, at)
 		}
 	}

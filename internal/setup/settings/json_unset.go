@@ -65,11 +65,14 @@ func prune(d *edit.JSON, parent *edit.Value, name string, was *edit.Value) {
 // need it.
 func (h jsonHooks) dropVersion(d *edit.JSON, before *edit.Value) {
 	all := edit.Member(d.Root, "hooks")
-	if !h.version || edit.Member(before, "version") != nil || all != nil && edit.Raw(all) != edit.Raw(edit.Member(before, "hooks")) {
+	addedByInit := h.version && edit.Member(before, "version") == nil
+	hooksChanged := all != nil && edit.Raw(all) != edit.Raw(edit.Member(before, "hooks"))
+	if !addedByInit || hooksChanged {
 		return
 	}
 	for i, it := range edit.Items(d.Root) {
-		if it.Name() == "version" && edit.Raw(it.Value) == "1" && (before != nil || len(edit.Items(d.Root)) == 1) {
+		isVersion := it.Name() == "version" && edit.Raw(it.Value) == "1"
+		if isVersion && (before != nil || len(edit.Items(d.Root)) == 1) {
 			d.Remove(d.Root, i)
 			return
 		}
@@ -132,7 +135,8 @@ func (h jsonHooks) hookIsUnedited(at hook) bool {
 	if isWakeCommand(at.words) {
 		events = h.wakeEvents
 	}
-	return err == nil && b.String() == want && h.commandIsUnedited(at) && slices.Contains(events, at.event)
+	sameJSON := err == nil && b.String() == want
+	return sameJSON && h.commandIsUnedited(at) && slices.Contains(events, at.event)
 }
 
 // othersFollow reports whether another program's hook comes after a hook of tundish at the same event.

@@ -39,7 +39,8 @@ func (s Settings) Plugin(p Place) (plugin Plugin, ok bool) {
 // checkPlugin checks a plugin that delivers the mail, because no hook of init does.
 func (r *Report) checkPlugin(s Settings, p Place, plugin Plugin, who string) {
 	r.Plugin, r.Subscriber = plugin.ID, cmp.Or(who, s.Name)
-	r.Events, r.Wakes, r.InPlace, r.Delivers = s.HookEvents(), true, true, true
+	r.Events = s.HookEvents()
+	r.Wakes, r.InPlace, r.Delivers = true, true, true
 	r.Add(good(fmt.Sprintf("the plugin %s has the hooks that deliver mail and wake idle sessions, for %s in sessions without %s", plugin.ID, s.Name, host.NameVariable)))
 	binary, err := exec.LookPath("tundish")
 	if r.Binary = binary; err != nil {

@@ -34,8 +34,11 @@ func (r receipt) madeOnThisMachine(p Place) bool {
 	if r.Home != "" {
 		return Within(r.Home, p.Home) && Within(p.Home, r.Home)
 	}
+	if r.Folder == "" || r.Flags != nil { // then nothing in it depends on the home folder
+		return true
+	}
 	_, err := os.Stat(r.Folder)
-	return err == nil || r.Folder == "" || r.Flags != nil || Within(r.Folder, p.Home)
+	return err == nil || Within(r.Folder, p.Home)
 }
 
 // receipts is the content of a host's file of receipts. The key of a place's first receipt is the place's

@@ -50,7 +50,11 @@ func (s Settings) subscriberOf(words []string) string {
 
 // delivers reports whether a hook runs and pulls somebody's mail.
 func (s Settings) delivers(p Place, at hook) bool {
-	return s.subscriberOf(at.words) != "" && !isWakeCommand(at.words) && !at.misread && whyUnusable(at.program()) == "" && s.hostRuns(p, at)
+	pulls := s.subscriberOf(at.words) != "" && !at.wakes()
+	if !pulls || at.misread {
+		return false
+	}
+	return whyUnusable(at.program()) == "" && s.hostRuns(p, at)
 }
 
 // Overridden reports whether the running hook is the user's, and must leave the mail to a hook of the
