@@ -19,7 +19,7 @@ import (
 )
 
 // The test plays GitHub, and Claude Code, which runs the hooks. Its branch has a generated name.
-// Rules: WATCH-10.1, WATCH-10.3, WATCH-10.4, WATCH-10.7
+// Rules: WATCH-10.1, WATCH-10.3, WATCH-10.4, WATCH-10.7, WATCH-10.9, LOG-1.2
 func TestAgentHearsTheResultOfItsPush(t *testing.T) {
 	t.Parallel()
 	if _, err := exec.LookPath("git"); err != nil {
@@ -70,18 +70,26 @@ func TestAgentHearsTheResultOfItsPush(t *testing.T) {
 			}
 			t.Log(waiter.text.String())
 		}
-		build := func() *githubtest.Job {
-			says(commit+" && "+push+" && tundish ci", "End your turn now, and do not poll.\nexit 0")
+		build := func(advice string) *githubtest.Job {
+			says(commit+" && "+push+" && tundish ci", advice)
 			hook(fmt.Sprintf(`"hook_event_name":"PostToolBatch","cwd":%q,"tool_calls":[{"tool_name":"Bash","tool_input":{"command":"git push origin HEAD:fix && tundish ci"}}]`, g.folder))
 			hook(`"hook_event_name":"Stop"`)
 			repo.Reset("fix", strings.TrimSpace(g.must(t, "git", "rev-parse", "HEAD")), githubtest.Login)
 			return repo.Run("fix", "CI", "test").Job("test")
 		}
 		says("git init -q --bare server/me/app.git", "exit 0")
-		build().Fail("Run tests", "--- FAIL: TestLogin")
+		build("Waking is off, so the mail comes only with a prompt").Fail("Run tests", "--- FAIL: TestLogin") // no waiter has run yet
 		wakes("--- FAIL: TestLogin")
-		build().Pass()
+		says("tundish pause 1h && tundish ci; tundish pause --lift", "Wake-ups are paused until ")
+		says("tundish init --wake=false --yes && tundish ci; tundish init --wake --yes", "Waking is off")
+		build("End your turn now, and do not poll.\nexit 0").Pass()
 		wakes("] me/app: all checks on fix at " + repo.Head("fix")[:7] + " have finished and passed: CI / test.\n")
+
+		passed := repo.Head("fix")[:7]
+		says("tundish log", "\tpushed "+passed+" to fix of me/app\n")
+		says("tundish log", "\ttundish ci answered: me/app: all checks on fix at "+passed+" have finished and passed")
+		says("tundish log", "\twas woken by the answer of tundish ci about fix (#")
+		says(`tundish log --jq 'select(.repo and (.agent | not))' | wc -l | tr -d ' '`, "0\nexit 0")
 
 		// While GitHub is away, ci says so. Its request is answered afterwards.
 		eventually := func(line, want string) {

@@ -41,6 +41,24 @@ func (p *poller) recordVerdict(u session.Upstream, stored judged, head string, c
 	hasResult := current.state != verdict.None && current.state != verdict.Pending
 	isTold := slices.ContainsFunc(change.Mail, func(m forge.Mail) bool { return history.OfNews(0, m.Kind).Kind == history.Checks })
 	if p.Record != nil && current != last && hasResult && !isTold {
-		p.Record(u, history.Event{Kind: history.Checks, Commit: head, Reason: string(current.state), Detail: strings.Join(change.Verdict.AllFailed(), ", ")})
+		p.Record(u, history.Event{Kind: history.Checks, Commit: head, Reason: string(current.state), Detail: detailOf(change.Verdict)})
+	}
+}
+
+// detailOf names the red checks of a verdict, and its caveat.
+func detailOf(v verdict.Verdict) string {
+	parts := v.AllFailed()
+	if caveat := v.Caveat(); caveat != "" {
+		parts = append(slices.Clip(parts), caveat)
+	}
+	return strings.Join(parts, ", ")
+}
+
+// recordAnswer adds an answer to the history of the session that has asked for it.
+func (p *poller) recordAnswer(at time.Time, id int64, r request) {
+	if p.Record != nil {
+		event := history.OfNews(id, history.Answer)
+		event.At, event.Agent, event.Commit = at, r.asker.Name, r.Commit
+		p.Record(r.upstream(), event)
 	}
 }

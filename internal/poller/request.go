@@ -92,13 +92,14 @@ func (p *poller) serve(ctx context.Context, r *request) error {
 		_, err := p.saveRequest(ctx, r, app.StateChange{}, func([]int64) ci.Request { return next })
 		return err
 	}
-	change := p.addressAnswer(ctx, *r, *answer)
+	change, began := p.addressAnswer(ctx, *r, *answer), time.Now()
 	done, err := p.saveRequest(ctx, r, change, func(ids []int64) ci.Request {
 		next.Sent = ci.Sent{Item: ids[0], InMailbox: change.Queue != queue}
 		return next
 	})
 	for _, id := range done.IDs {
 		p.Published(id, answer.Text)
+		p.recordAnswer(began, id, *r)
 	}
 	return err
 }

@@ -6,12 +6,15 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/ci"
 	"github.com/tundish-go/tundish/internal/domain/quote"
+	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/recipes"
 	"github.com/tundish-go/tundish/internal/session"
 	"github.com/tundish-go/tundish/internal/session/git"
@@ -53,10 +56,30 @@ func (s *Service) AskCI(ctx context.Context, caller session.Caller, folder strin
 	}
 
 	text := outage + fmt.Sprintf("You will get mail when the checks on %s at %.7s have finished. ", quote.Name(push.Branch), push.Commit)
-	if !logged {
-		return text + "Git has logged no push of that commit: push it if you have not, then end your turn.", nil
+	return text + nextStep(s.Sessions.WakeBlocker(asker, s.o.Now()), logged, s.o.Now().Local()), nil
+}
+
+// nextStep tells an agent what to do after its request. It must not count on a wake-up that will not
+// come. Now is in the user's time zone (WATCH-10.9).
+func nextStep(blocker rules.Hold, isPushLogged bool, now time.Time) string {
+	const instead = " If you need the result sooner, run gh pr checks --watch. Otherwise tell your user that it is still open."
+	const unlogged = "Git has logged no push of that commit: push it if you have not"
+
+	var warning string
+	switch {
+	case blocker.Reason == rules.Paused:
+		warning = "Wake-ups are paused until " + humanize.Clock(blocker.Until.Unix(), now) + ", so before that the mail comes only with a prompt or a tool call."
+	case blocker.Reason == rules.WakingOff:
+		warning = "Waking is off, so the mail comes only with a prompt or a tool call."
+	case isPushLogged:
+		return "End your turn now, and do not poll."
+	default:
+		return unlogged + ", then end your turn."
 	}
-	return text + "End your turn now, and do not poll.", nil
+	if isPushLogged {
+		return warning + instead
+	}
+	return unlogged + ". " + warning + instead
 }
 
 // storeRequest replaces a session's request for a branch. It withdraws an unread answer to the

@@ -56,6 +56,7 @@ func (s *Service) History(ctx context.Context, q HistoryQuery) (History, error) 
 	if len(part.Entries) < len(all) {
 		part.Older = part.Entries[0].At.Truncate(time.Second)
 	}
+	part.Entries = history.Condense(part.Entries)
 	zone := s.o.Now().Location()
 	for i := range part.Entries {
 		entry := &part.Entries[i]
@@ -236,7 +237,11 @@ func (r *historyReader) addMail(ctx context.Context, entry *history.Entry) error
 
 		mail := r.mail[id]
 		if !r.existedAt(id, entry.At) {
-			mail = history.Mail{ID: id, NewsKind: r.news[id].Reason, Branch: r.news[id].Branch}
+			mail = history.Mail{ID: id}
+		}
+		// Only its event says what an item was that is gone, and that one in a mailbox is an answer.
+		if news, isNews := r.news[id]; isNews && mail.NewsKind == "" && mail.From == "" {
+			mail.NewsKind, mail.Branch = news.Reason, news.Branch
 		}
 		entry.Mail = append(entry.Mail, mail)
 	}

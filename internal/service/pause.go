@@ -14,16 +14,18 @@ import (
 )
 
 // Pause stops the wake-ups of an agent for some time, or those of all sessions if agent is empty. It
-// needs no database, so it also works while a server is away (WAKE-11).
-func Pause(ctx context.Context, sessions *session.Registry, agent string, length time.Duration, now time.Time) (rules.Pause, error) {
-	pause := rules.Pause{Agent: agent, Until: now.Add(length).Round(time.Second).UTC()}
+// returns the pause that holds, and whether that is a longer one from before. It needs no database, so
+// it also works while a server is away (WAKE-11).
+func Pause(ctx context.Context, sessions *session.Registry, agent string, length time.Duration, now time.Time) (_ rules.Pause, isLonger bool, err error) {
 	if err := checkPausable(sessions, agent); err != nil {
-		return pause, err
+		return rules.Pause{}, false, err
 	}
-	return pause, sessions.Pause(ctx, pause, now)
+	wanted := rules.Pause{Agent: agent, Until: now.Add(length).Round(time.Second).UTC()}
+	kept, err := sessions.Pause(ctx, wanted, now)
+	return kept, kept.Until.After(wanted.Until), err
 }
 
-// checkPausable refuses a name that no session of this machine has had. The pause would stop nothing.
+// checkPausable refuses a name or role that no session of this machine has had. The pause would stop nothing.
 func checkPausable(sessions *session.Registry, agent string) error {
 	if agent == "" || sessions.Records.ClosedAs(agent) != nil {
 		return nil
@@ -34,6 +36,9 @@ func checkPausable(sessions *session.Registry, agent string) error {
 			return nil
 		}
 		open[s.Name] = true
+	}
+	if slices.ContainsFunc(sessions.Records.Closed(), func(s *session.Record) bool { return s.Role == agent }) {
+		return nil
 	}
 	waiters, err := sessions.Records.Wakeables() // some have no record of a session
 	for _, waiter := range waiters {

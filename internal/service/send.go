@@ -96,7 +96,7 @@ func (s *Service) withNotes(ctx context.Context, sent app.Sent) Sent {
 	reader, _ := s.Sessions.Agent(sent.To, s.o.Now()) // without it no session is known
 	switch {
 	case isOpen(reader) || reader.Page || s.Sessions.Shares(sent.To):
-		if len(reader.Sessions) > 0 && reader.Sessions[0].State == session.Idle && !reader.Can {
+		if len(reader.Sessions) > 0 && reader.Sessions[0].State == session.Idle && !reader.Can && !reader.Waits {
 			s.recordHold(sent, rules.NoWaiter)
 		}
 	case len(reader.Sessions) > 0:

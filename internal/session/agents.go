@@ -16,6 +16,7 @@ import (
 // Agent says how mail wakes the sessions of an agent.
 type Agent struct {
 	Can   bool // a process waits for mail and would wake a session
+	Waits bool // a process waits for mail, even if a pause or init keeps it from waking
 	Today int  // number of wake-ups since local midnight
 	// Unread counts the items that went into failed turns. The inbox takes them for read.
 	Unread int64
@@ -113,6 +114,7 @@ func (r *Registry) agents(now time.Time, closed []*Record) (map[string]Agent, er
 	agents := r.sessions(now, closed)
 	for _, s := range waiters {
 		a := agents[s.Subscriber]
+		a.Waits = a.Waits || s.Waits
 		a.Can = a.Can || s.Waits && !r.isSwitchedOff(s, now)
 		agents[s.Subscriber] = a
 	}

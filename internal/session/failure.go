@@ -66,6 +66,9 @@ func (r *Registry) countRepeat(s *Record) {
 // pullAfterFailure adds that mail to a prompt. New mail follows it if there is room, and else comes with
 // the next hook.
 func (r *Registry) pullAfterFailure(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, greeting string) (pulled app.Pulled, err error) {
+	if d.Input.Typed { // a notice has its wake-up in the history
+		r.recordDelivery(d, s, nil)
+	}
 	first := greeting + host.Again + r.Records.TurnText(s)
 	if len(first) > d.Pull.MaxBytes/2 {
 		return pulled, r.repeat(s, func(text string) error { return d.write(d.Event.Wrap(greeting + text)) })

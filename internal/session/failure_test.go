@@ -39,6 +39,12 @@ func (d desk) reasonsIn(kind history.Kind) (reasons []string) {
 	return reasons
 }
 
+func (d desk) pause(name string, length time.Duration) {
+	d.Helper()
+	_, err := d.Pause(d.Context(), rules.Pause{Agent: name, Until: d.clock.Now().Add(length)}, d.clock.Now())
+	d.must(err)
+}
+
 func (d desk) agent(name string) Agent {
 	d.Helper()
 	a, err := d.Agent(name, d.clock.Now())
@@ -118,7 +124,7 @@ func TestAPauseStopsWakeUpsButNotPrompts(t *testing.T) {
 	d := newDesk(t)
 	w := d.transcribed("claude-code")
 	d.has(w.woken(), "")
-	d.must(d.Pause(t.Context(), rules.Pause{Until: d.clock.Now().Add(time.Hour)}, d.clock.Now()))
+	d.pause("", time.Hour)
 	d.send("app.claude", "letter")
 	d.has(w.woken(), "")
 	d.is(d.reasons(), "app.claude: paused")
@@ -134,7 +140,8 @@ func TestAPauseOfOneSessionSparesOthersAndCanBeLifted(t *testing.T) {
 	d := newDesk(t)
 	folder := d.clone("app", "me/app", "main")
 	first, second := d.claude(folder, "app.claude "), d.claude(folder, "app.claude-2 ")
-	d.must(d.Pause(t.Context(), rules.Pause{Agent: "app.claude", Until: d.clock.Now().Add(time.Hour)}, d.clock.Now()))
+	d.pause("app.claude", time.Hour)
+	d.pause("app.claude", time.Second) // changes nothing
 	d.send("app.claude", "letter")
 	d.send("app.claude-2", "another")
 	d.has(first.woken(), "")

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -24,16 +25,24 @@ func (r *Registry) WakeUpsToday(now time.Time) map[string]int {
 	return counts
 }
 
-// RecordNews adds what the poller has found out about a branch to the history. It is filed under the
-// session that hears of the branch, or else under the last one that has pushed it within a week.
+// RecordNews adds what the poller has found out about a branch to the history. An event without an
+// agent is filed under the session that hears of the branch, or else under the last one that has pushed
+// it within a week.
 func (r *Registry) RecordNews(branch Upstream, event history.Event) {
 	event.Repo, event.Branch = branch.Repo, branch.Branch
-	if hearer := (&rules.Desk{Open: r.Living()}).Hearer(branch); hearer != nil {
-		event.Agent = hearer.Name
-	} else {
+	open := r.Living()
+	if hearer := (&rules.Desk{Open: open}).Hearer(branch); hearer != nil {
+		event.Agent = cmp.Or(event.Agent, hearer.Name)
+	} else if event.Agent == "" {
 		event.Agent = r.lastPusher(branch)
 	}
 	r.Records.Record(event)
+
+	// No waiter is left that could record why a failure wakes nobody.
+	isClosed := event.Agent != "" && !slices.ContainsFunc(open, func(s *Record) bool { return s.Name == event.Agent })
+	if isClosed && event.IsTrouble() && len(event.Items) > 0 {
+		r.Records.Record(history.Event{Kind: history.Held, Agent: event.Agent, Items: event.Items, Reason: string(rules.Closed)})
+	}
 }
 
 func (r *Registry) lastPusher(branch Upstream) string {
@@ -58,16 +67,13 @@ func failureOf(name, part string, err error) history.Event {
 	return history.Event{Kind: history.Failed, Agent: name, Reason: part, Detail: err.Error()}
 }
 
-// recordDelivery records the items that a hook has printed. After a notice, it leaves out the one
-// that the wake-up has named.
+// recordDelivery records the items that a hook has printed. Without items, it records that the mail of
+// a failed turn has come again.
 func (r *Registry) recordDelivery(d *Delivery, s *Record, items []int64) {
 	occasion := history.InTurn
 	switch {
 	case d.Input.Notice:
-		for woken := range r.Records.Events(records.EventQuery{Since: time.Now().Add(-time.Hour), Kind: history.Woken, Agent: s.Name}) {
-			items = slices.DeleteFunc(items, func(id int64) bool { return slices.Contains(woken.Items, id) })
-			break
-		}
+		occasion = history.WithNotice
 	case d.starts():
 		occasion = history.AtStart
 	case d.Input.Typed:
@@ -75,14 +81,13 @@ func (r *Registry) recordDelivery(d *Delivery, s *Record, items []int64) {
 	case d.Event.Continues:
 		occasion = history.AtTurnEnd
 	}
-	if len(items) > 0 {
-		r.Records.Record(history.Event{Kind: history.Delivered, Agent: s.Name, Items: items, Reason: occasion})
-	}
+	r.Records.Record(history.Event{Kind: history.Delivered, Agent: s.Name, Items: items, Reason: occasion})
 }
 
-func (w *Waiter) recordWakeUp(cause []int64) {
+// recordWakeUp records a wake-up with the time at which it began. The host may have run its hooks since.
+func (w *Waiter) recordWakeUp(began time.Time, cause []int64) {
 	w.recorded = history.Event{}
-	w.registry.Records.Record(history.Event{Kind: history.Woken, Agent: w.session.Name, Items: cause})
+	w.registry.Records.Record(history.Event{At: began, Kind: history.Woken, Agent: w.session.Name, Items: cause})
 }
 
 // recordHold records why the mail that the waiter has found does not wake the session.

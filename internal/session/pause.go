@@ -9,6 +9,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/domain/history"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/session/records"
 )
 
@@ -31,22 +32,42 @@ func (r *Registry) isSwitchedOff(waiter records.Wakeable, now time.Time) bool {
 	return s.WakingOff || !r.pausedUntil(s, now).IsZero()
 }
 
-// Pause stops wake-ups. Each waiter reads the pauses just before it would wake its session.
-func (r *Registry) Pause(ctx context.Context, pause rules.Pause, now time.Time) error {
-	err := r.Records.EditPauses(ctx, func(all rules.Pauses) rules.Pauses { return all.At(now).With(pause) })
-	if err == nil {
-		r.Records.Record(history.Event{Kind: history.Paused, Agent: pause.Agent, Until: pause.Until})
+// WakeBlocker says what will keep mail from waking a session after its current turn: a pause, or that
+// waking is off. It returns the zero value if nothing is known to do so.
+func (r *Registry) WakeBlocker(s *Record, now time.Time) rules.Hold {
+	// The hosts that report their activity start a waiter with the session. Plugins start none before
+	// the first turn has ended.
+	program, _ := host.Find(s.Host)
+	lacksWaiter := program.Sessions.Activity != nil && r.Records.Wakeable(s).Subscriber == ""
+	if s.WakingOff || lacksWaiter {
+		return rules.Hold{Reason: rules.WakingOff}
 	}
-	return pauseError(err)
+	if until := r.pausedUntil(s, now); !until.IsZero() {
+		return rules.Hold{Reason: rules.Paused, Until: until}
+	}
+	return rules.Hold{}
 }
 
-// Lift ends the pause of an agent, or every pause if agent is empty. It returns those that it has ended.
-func (r *Registry) Lift(ctx context.Context, agent string, now time.Time) (lifted rules.Pauses, err error) {
+// Pause stops wake-ups. If the agent has a longer pause already, it changes nothing and returns that
+// one. Each waiter reads the pauses just before it would wake its session.
+func (r *Registry) Pause(ctx context.Context, pause rules.Pause, now time.Time) (kept rules.Pause, err error) {
+	err = r.Records.EditPauses(ctx, func(all rules.Pauses) rules.Pauses {
+		all, kept = all.At(now).With(pause)
+		return all
+	})
+	if err == nil && kept.Until.Equal(pause.Until) {
+		r.Records.Record(history.Event{Kind: history.Paused, Agent: pause.Agent, Until: pause.Until})
+	}
+	return kept, pauseError(err)
+}
+
+// Lift ends the pause of an agent, or every pause if name is empty. It returns those that it has ended.
+func (r *Registry) Lift(ctx context.Context, name string, now time.Time) (lifted rules.Pauses, err error) {
 	if len(r.Pauses(now)) == 0 {
 		return nil, nil
 	}
 	err = r.Records.EditPauses(ctx, func(all rules.Pauses) rules.Pauses {
-		left := all.At(now).Without(agent)
+		left := all.At(now).Without(name)
 		lifted = slices.DeleteFunc(all.At(now), func(p rules.Pause) bool { return slices.Contains(left, p) })
 		return left
 	})
@@ -77,9 +98,9 @@ func (r *Registry) SwitchWaking(ctx context.Context, on bool, concerns func(*Rec
 		if failed := r.Edit(ctx, s, func(s *Record) error { s.WakingOff = !on; return nil }); failed != nil {
 			err = errors.Join(err, failed)
 		} else if on {
-			r.Records.Record(history.Event{Kind: history.Unpaused, Agent: s.Name})
+			r.Records.Record(history.Event{Kind: history.Unpaused, Agent: s.Name, Reason: history.ByInit})
 		} else {
-			r.Records.Record(history.Event{Kind: history.Paused, Agent: s.Name})
+			r.Records.Record(history.Event{Kind: history.Paused, Agent: s.Name, Reason: history.ByInit})
 		}
 	}
 	return err

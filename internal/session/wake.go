@@ -89,12 +89,13 @@ func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mail string, cause []i
 			release()
 			return app.Soon, err
 		}
+		began := time.Now()
 		err := w.Remember(w.hook.Now()) // a notice that fails counts too, so that it is not tried again at once
 		if w.announced = w.shown + mail; w.notify(ctx) != nil {
 			w.announced = ""
 			release()
 		} else {
-			w.recordWakeUp(cause)
+			w.recordWakeUp(began, cause)
 		}
 		return app.Rest, err
 	}
@@ -103,7 +104,7 @@ func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mail string, cause []i
 		return app.Rest, err
 	}
 	_ = w.Remember(w.hook.Now()) // the mail was delivered and must reach the host, even if this fails
-	w.recordWakeUp(w.written)
+	w.recordWakeUp(time.Now(), w.written)
 	w.Printed = true
 	return app.Done, nil
 }

@@ -2,20 +2,25 @@ package agentcmd
 
 import (
 	"cmp"
+	"context"
 	"time"
 	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
+	"github.com/tundish-go/tundish/app"
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/domain/history"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// defaultLogEvents is how many events log shows without --since.
-const defaultLogEvents = 50
+const (
+	defaultLogEvents = 50 // without --since
+	maxLeftMessages  = 5  // in the notes after the events
+)
 
 // Log is tundish log.
 func Log(env *cli.Env) *cobra.Command {
@@ -25,7 +30,8 @@ func Log(env *cli.Env) *cobra.Command {
 		Short: "Show what has happened to your agents",
 		Long: `Show what has happened, one line for each event and the oldest first: sessions,
 pushes, results of checks, reviews, messages, each wake-up with its cause, mail
-that had to wait and why, and errors of hooks and waiters.
+that had to wait and why, and errors of hooks and waiters. Notes at the end say
+what still needs you.
 
 WHO selects one agent, also if its session is closed. Without --since, the last
 50 events are shown. "tundish show ID" prints all of the mail that a line calls
@@ -58,7 +64,10 @@ WHO selects one agent, also if its session is closed. Without --since, the last
 					return err
 				}
 				printHistory(env, query, part)
-				return nil
+				if env.JSON {
+					return nil
+				}
+				return noteWhatIsLeft(cmd.Context(), env, s, query.Agent)
 			})
 		},
 	})
@@ -99,6 +108,29 @@ func printHistory(env *cli.Env, query service.HistoryQuery, part service.History
 			env.Print("%s\t%s\t%s\n", entry.At.Format(time.RFC3339), agentOf(entry), entry.Sentence())
 		}
 	}
+}
+
+// noteWhatIsLeft ends the log with what still needs the user, since events do not show whether their
+// cause has been mended. An empty name selects all agents (LOG-1.5).
+func noteWhatIsLeft(ctx context.Context, env *cli.Env, s *service.Service, name string) error {
+	person := cmp.Or(env.Notifications().As, s.Sessions.Person())
+	stuck, err := s.Stuck(ctx, app.OpenMail{To: person, Limit: maxLeftMessages})
+	if err != nil {
+		return err
+	}
+	if err := env.Flush(); err != nil { // so that the notes follow the events
+		return err
+	}
+
+	for _, need := range stuck.Needs(env.Clock.Now().Local()) {
+		if name == "" || name == need.Agent || name == need.Letter.From {
+			env.Note("still needs you: %s; %s", need.Text, cmp.Or(need.Remedy, "run "+env.CommandLine(need.Do...)))
+		}
+	}
+	if more := stuck.Open - len(stuck.Letters); more > 0 && name == "" {
+		env.Note("still needs you: %s; run %s", humanize.Count(int64(more), "more message"), env.CommandLine("web", "--open"))
+	}
+	return nil
 }
 
 func agentOf(entry history.Entry) string { return domain.Escape(cmp.Or(entry.Agent, "-")) }

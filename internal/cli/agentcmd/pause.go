@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -25,7 +26,8 @@ at once, for all your sessions on this machine, or for those with the name or
 the role NAME. It also holds for sessions that you start later.
 
 Mail still comes with prompts and tool calls, but does not keep a turn going.
-When the pause ends or is lifted, waiting mail wakes its session.
+When the pause ends or is lifted, waiting mail wakes its session. A new pause can
+extend an earlier one, but never shortens it.
 
 Without arguments, list the pauses.`,
 		Example: "  tundish pause 1h\n  tundish pause 30m app.claude\n  tundish pause --lift",
@@ -66,11 +68,19 @@ func beginPause(ctx context.Context, env *cli.Env, duration, name string) error 
 	if err != nil {
 		return fmt.Errorf("the length of the pause: %w", err)
 	}
-	pause, err := service.Pause(ctx, env.Sessions(), name, time.Duration(seconds)*time.Second, time.Now())
-	if err == nil {
-		printPauses(env, rules.Pauses{pause})
+	if strings.Trim(duration, "0123456789") == "" { // elsewhere that means seconds, which few would mean here
+		return cli.Usage(fmt.Sprintf("write %dm for minutes, or %dh for hours", seconds, seconds), "the length of the pause: %q has no unit", duration)
 	}
-	return err
+
+	pause, isLonger, err := service.Pause(ctx, env.Sessions(), name, time.Duration(seconds)*time.Second, time.Now())
+	if err != nil {
+		return err
+	}
+	if isLonger {
+		env.Note("a longer pause holds already; to shorten it, first run %s", env.CommandLine(strings.Fields("pause --lift "+name)...))
+	}
+	printPauses(env, rules.Pauses{pause})
+	return nil
 }
 
 // liftPause prints the pauses that remain, since one of them may still hold for the name.

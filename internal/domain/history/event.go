@@ -14,8 +14,8 @@ type Kind string
 const (
 	Started    Kind = "started"     // a session has opened in Folder
 	Closed     Kind = "closed"      // a session has ended
-	Pushed     Kind = "pushed"      // a session has pushed Commit to Branch
-	Checks     Kind = "checks"      // the checks of Commit have the verdict in Reason; Detail names the red ones
+	Pushed     Kind = "pushed"      // Commit has reached Branch, whose news goes to a session; see Indirect
+	Checks     Kind = "checks"      // the checks of Commit have the verdict in Reason; Detail names the red ones, or a caveat
 	Review     Kind = "review"      // somebody has written the review or comment in Items
 	News       Kind = "news"        // the poller has published Items, whose kind is Reason, such as "conflict"
 	Woken      Kind = "woken"       // the mail in Items has woken a session
@@ -37,7 +37,18 @@ const (
 	WithPrompt = "prompt"
 	InTurn     = "turn"
 	AtTurnEnd  = "end of turn" // which makes the turn go on
+	WithNotice = "notice"      // that a waiter has sent to the host, so it belongs to a wake-up
 )
+
+// Indirect is the reason of a push that no git push of the session was seen to make. The user, a
+// script or a call in the background may have made it.
+const Indirect = "indirect"
+
+// ByInit is the reason of Paused and Unpaused if init has turned waking off or on.
+const ByInit = "init"
+
+// Answer is the reason of News that answers a request of tundish ci.
+const Answer = "answer"
 
 // FoundClosed is the reason of a session that has ended without a word, at some time before its event.
 const FoundClosed = "found closed"
@@ -64,6 +75,15 @@ type Event struct {
 
 // IsAboutBranch reports whether the poller records events of this kind.
 func (k Kind) IsAboutBranch() bool { return k == Checks || k == Review || k == News }
+
+// HasAgentAsSubject reports whether the event's sentence continues the agent's name. Other sentences
+// have a subject of their own.
+func (e Event) HasAgentAsSubject() bool {
+	if e.Kind == Pushed {
+		return e.Reason != Indirect
+	}
+	return slices.Contains([]Kind{Started, Closed, Woken, Delivered, Held, TurnFailed, Message}, e.Kind)
+}
 
 // IsState reports whether events of this kind describe a condition that lasts, and that several
 // processes may find one after the other.

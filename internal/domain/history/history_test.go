@@ -2,6 +2,7 @@ package history
 
 import (
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -26,6 +27,16 @@ func TestSentencesSayWhatHasHappenedAndWhy(t *testing.T) {
 		"was not yet woken by a message from ann (#8), because it had hit a usage limit; the mail waits until Jan 2 03:00": {
 			Event{At: at(0), Kind: Held, Reason: "usage limit", Items: []int64{8}, Until: at(27 * 3600_000)}, []Mail{message},
 		},
+		"pushed 0123456 to pay of me/app": {Event{Kind: Pushed, Repo: "me/app", Branch: "pay", Commit: red.Commit}, nil},
+		"0123456 was pushed to pay of me/app by you, a script or a background job; this session gets its news": {
+			Event{Kind: Pushed, Repo: "me/app", Branch: "pay", Commit: red.Commit, Reason: Indirect}, nil,
+		},
+		"me/app: the checks passed on pay (2 skipped)": {Event{Kind: Checks, Repo: "me/app", Branch: "pay", Reason: "passed", Detail: "2 skipped"}, nil},
+		"was stopped in its turn, because its login had expired or was refused; it stays stopped until you log in and type a prompt": {
+			Event{Kind: TurnFailed, Reason: "login refused", Detail: "authentication_failed"}, nil,
+		},
+		"got the mail of its failed turn with a prompt": {Event{Kind: Delivered, Reason: WithPrompt}, nil},
+
 		"wake-ups were paused for all sessions until 01:00": {Event{At: at(0), Kind: Paused, Until: at(3600_000)}, nil},
 	} {
 		if got := entry.Sentence(); got != want {
@@ -66,5 +77,40 @@ func TestWithinASecondACauseComesBeforeItsEffect(t *testing.T) {
 	}
 	if newest := Newest(merged, 2); len(newest) != 6 {
 		t.Errorf("a limit has cut a second: %d entries", len(newest))
+	}
+}
+
+// Rules: LOG-1.4
+func TestEventsAboutOneThingBecomeOneEntry(t *testing.T) {
+	push := func(agent, commit, reason string) Event {
+		return Event{Kind: Pushed, Agent: agent, Repo: "me/app", Branch: "pay", Commit: commit, Reason: reason}
+	}
+	woken := Event{At: at(0), Kind: Woken, Agent: "a", Items: []int64{1}}
+	notice := func(seconds int64, items ...int64) Event {
+		return Event{At: at(seconds * 1000), Kind: Delivered, Agent: "a", Reason: WithNotice, Items: items}
+	}
+	for name, c := range map[string]struct{ stored, want []Event }{
+		"a better claim":          {[]Event{push("a", "1", Indirect), push("b", "1", "")}, []Event{push("b", "1", "")}},
+		"a worse claim":           {[]Event{push("a", "1", ""), push("b", "1", Indirect)}, []Event{push("a", "1", "")}},
+		"back to an old commit":   {stored: []Event{push("a", "1", ""), push("a", "2", ""), push("a", "1", "")}},
+		"a notice":                {[]Event{woken, notice(1, 1, 2)}, []Event{{At: at(0), Kind: Woken, Agent: "a", Items: []int64{1, 2}}}},
+		"a late notice":           {stored: []Event{woken, notice(600, 1)}},
+		"other mail":              {stored: []Event{woken, notice(1, 2)}},
+		"the wake-up is not read": {stored: []Event{notice(1, 1)}},
+	} {
+		if c.want == nil {
+			c.want = c.stored
+		}
+		var entries []Entry
+		for _, event := range c.stored {
+			entries = append(entries, Entry{Event: event})
+		}
+		var got []Event
+		for _, entry := range Condense(entries) {
+			got = append(got, entry.Event)
+		}
+		if !reflect.DeepEqual(got, c.want) {
+			t.Errorf("%s: got %+v, want %+v", name, got, c.want)
+		}
 	}
 }

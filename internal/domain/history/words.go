@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/inbox"
 	"github.com/tundish-go/tundish/internal/domain/quote"
 )
 
@@ -15,11 +16,13 @@ const (
 	NamedItems = 3
 
 	maxGistBytes = 160
-	maxNewsBytes = 400
+
+	// failedMail stands for the items of a wake-up or a delivery that has none.
+	failedMail = "the mail of its failed turn"
 )
 
-// Sentence says on one line what has happened. Its subject is the entry's agent, which it does not
-// repeat. What others have written is in quotes or escaped, so it can neither begin a line nor steer
+// Sentence says on one line what has happened. It does not repeat the entry's agent, which is often its
+// subject. What others have written is in quotes or escaped, so it can neither begin a line nor steer
 // a terminal (LOG-6). Times are in the zone of At.
 func (e Entry) Sentence() string { return domain.Escape(e.words()) }
 
@@ -33,22 +36,25 @@ func (e Entry) words() string {
 		}
 		return "closed its session"
 	case Pushed:
-		return fmt.Sprintf("pushed %s to %s of %s", cmp.Or(e.shortCommit(), "a commit"), quote.Name(e.Branch), quote.Name(e.Repo))
+		return e.pushWords()
 	case Checks, Review, News:
 		return e.newsWords()
 	case Message:
 		return messageWords(e.Mail[0])
 	case Woken:
-		return "was woken by " + e.causes("mail that an earlier turn had failed on")
+		return "was woken by " + e.causes(failedMail)
 	case Delivered:
-		return "got " + e.causes("mail") + " " + occasions()[e.Reason]
+		return "got " + e.causes(failedMail) + " " + occasions()[e.Reason]
 	case Held:
 		return "was not yet woken by " + e.causes("its mail") + ", because " + e.holdWords()
 	case TurnFailed:
-		return "was stopped in its turn: " + e.Reason + e.quotedDetail() + e.until(", until ")
+		return "was stopped in its turn, because " + e.failureWords()
 	case Paused:
 		return "wake-ups were " + e.pauseWords()
 	case Unpaused:
+		if e.Reason == ByInit {
+			return "wake-ups were turned on again"
+		}
 		return "the pause of wake-ups was lifted" + e.forAll()
 	case Notified:
 		return "you were notified: " + e.Reason + e.quotedDetail()
@@ -61,13 +67,35 @@ func (e Entry) words() string {
 func occasions() map[string]string {
 	return map[string]string{
 		AtStart: "at its start", WithPrompt: "with a prompt", InTurn: "during its turn", AtTurnEnd: "at the end of its turn, and went on",
+		WithNotice: "with a wake-up",
 	}
+}
+
+func (e Entry) pushWords() string {
+	commit, branch := cmp.Or(e.shortCommit(), "a commit"), quote.Name(e.Branch)+" of "+quote.Name(e.Repo)
+	if e.Reason == Indirect {
+		return commit + " was pushed to " + branch + " by you, a script or a background job; this session gets its news"
+	}
+	return "pushed " + commit + " to " + branch
+}
+
+// failureWords says why a turn has failed, and what mends that if only the user can.
+func (e Entry) failureWords() string {
+	switch e.Reason {
+	case "login refused":
+		return "its login had expired or was refused; it stays stopped until you log in and type a prompt"
+	case "usage limit without a reset":
+		return "it had hit a usage limit with no known end; it stays stopped until you add credit and type a prompt"
+	case "usage limit":
+		return "it had hit a usage limit" + e.until(", which lasts until ")
+	}
+	return "its model's API had failed" + e.quotedDetail()
 }
 
 func (e Entry) holdWords() string {
 	why, known := map[string]string{
 		"closed":                      "its session was closed",
-		"no waiter":                   "no waiter was running for it",
+		"no waiter":                   "no waiter was running for it, so only a prompt would bring the mail",
 		"busy":                        "it was in a turn",
 		"dialog":                      "it was waiting at a dialog",
 		"usage limit":                 "it had hit a usage limit",
@@ -89,8 +117,8 @@ func (e Entry) holdWords() string {
 }
 
 func (e Entry) pauseWords() string {
-	if e.Until.IsZero() {
-		return "turned off" + e.forAll()
+	if e.Reason == ByInit {
+		return "turned off"
 	}
 	return "paused" + e.forAll() + e.until(" until ")
 }
@@ -115,45 +143,6 @@ func messageWords(m Mail) string {
 		unread = ", still unread"
 	}
 	return fmt.Sprintf("%s (#%d%s): %s", verb, m.ID, unread, gist(m.Text))
-}
-
-// newsWords gives the first line of the mail while the inbox has that, and otherwise the stored facts.
-func (e Entry) newsWords() string {
-	if len(e.Mail) == 0 {
-		return quote.Name(e.Repo) + ": " + e.newsFacts()
-	}
-	m := e.Mail[0]
-	if m.IsGone() {
-		return fmt.Sprintf("%s: %s (#%d, since withdrawn or removed)", quote.Name(e.Repo), e.newsFacts(), m.ID)
-	}
-
-	headline, rest, _ := strings.Cut(m.Text, "\n")
-	text := fmt.Sprintf("%s (#%d)", shorten(strings.TrimRight(headline, ".: "), maxNewsBytes), m.ID)
-	var quoted []string
-	for line := range strings.Lines(rest) {
-		if line, isQuoted := strings.CutPrefix(line, quote.Mark); isQuoted {
-			quoted = append(quoted, line)
-		}
-	}
-	if len(quoted) > 0 {
-		text += ": " + gist(strings.Join(quoted, " "))
-	}
-	return text
-}
-
-func (e Entry) newsFacts() string {
-	place := "on " + quote.Name(e.Branch) + prefixed(" at ", e.shortCommit())
-	switch {
-	case e.Kind != Checks && e.Pull != 0:
-		return fmt.Sprintf("%s, pull request #%d", newsName(e.Reason, e.Branch), e.Pull)
-	case e.Kind != Checks:
-		return newsName(e.Reason, e.Branch)
-	case e.Reason == checksFailed:
-		return "checks failed " + place + prefixed(": ", e.Detail)
-	case e.Reason == checksPassed:
-		return "the checks passed " + place
-	}
-	return "the checks " + place + " ended without a failure, but also without a complete pass"
 }
 
 // causes names the mail of an event, or returns a text for an event that knows none.
@@ -181,26 +170,10 @@ func (m Mail) name() string {
 		return fmt.Sprintf("mail that is no longer stored (#%d)", m.ID)
 	case m.From != "":
 		return fmt.Sprintf("a message from %s (#%d)", m.From, m.ID)
+	case inbox.MailboxOwner(m.Queue) != "":
+		return fmt.Sprintf("a program's message (#%d: %s)", m.ID, gist(m.Text))
 	}
 	return fmt.Sprintf("an item in %s (#%d: %s)", quote.Name(m.Queue), m.ID, gist(m.Text))
-}
-
-func newsName(kind, branch string) string {
-	name, known := map[string]string{
-		checksFailed:  "the failed checks of ",
-		checksPassed:  "the passed checks of ",
-		"review":      "a review of ",
-		"comment":     "a comment on ",
-		"conflict":    "a merge conflict of ",
-		"closed":      "the end of the pull request of ",
-		"dequeued":    "the merge queue's rejection of ",
-		"approval":    "checks that await approval on ",
-		"unreachable": "a failure to see GitHub's news of ",
-	}[kind]
-	if !known {
-		name = "news of "
-	}
-	return name + quote.Name(branch)
 }
 
 func (e Entry) shortCommit() string { return domain.Truncate(e.Commit, 7) }

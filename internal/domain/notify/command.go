@@ -5,18 +5,34 @@ import (
 	"strings"
 )
 
-// BareVariable reports whether a command has $TUNDISH_TEXT where no shell replaces it: before any
-// shell's name, or as an argument of its own, which a shell passes to its script as it is (NOTIFY-5).
+// BareVariable reports whether a command has $TUNDISH_TEXT where nothing replaces it: before the option
+// that gives a shell its script, or as an argument of its own, which a shell passes on as it is (NOTIFY-5).
 func BareVariable(command []string) bool {
-	shells := []string{"sh", "ash", "bash", "dash", "ksh", "mksh", "zsh", "fish", "csh", "tcsh", "env"} // env -S replaces ${NAME}
-	afterShell := false
-	for _, word := range command {
+	for i, word := range command {
 		for _, variable := range []string{"$TUNDISH_TEXT", "${TUNDISH_TEXT}"} {
-			if strings.Contains(word, variable) && (!afterShell || strings.Trim(word, `"`) == variable) {
+			if strings.Contains(word, variable) && (!hasScript(command[:i+1]) || strings.Trim(word, `"`) == variable) {
 				return true
 			}
 		}
-		afterShell = afterShell || slices.Contains(shells, programName(word))
+	}
+	return false
+}
+
+// hasScript reports whether some words name a shell with the option -c, or env with -S, which also
+// replaces variables.
+func hasScript(words []string) bool {
+	shells := []string{"sh", "ash", "bash", "dash", "ksh", "mksh", "zsh", "fish", "csh", "tcsh"}
+	option := ""
+	for _, word := range words {
+		flags, _, _ := strings.Cut(word, " ")
+		switch name := programName(word); {
+		case option != "" && strings.HasPrefix(flags, "-") && strings.Contains(flags, option):
+			return true
+		case slices.Contains(shells, name):
+			option = "c"
+		case name == "env":
+			option = "S"
+		}
 	}
 	return false
 }

@@ -30,6 +30,10 @@ type Evidence struct {
 	Turn  int64 // Unix microseconds at which the turn began that the signs come from
 }
 
+// IsDirect reports whether a git push of the session was running at the time of the push. Without that,
+// the session gets the news of a branch that somebody else may have pushed.
+func (e Evidence) IsDirect() bool { return e.Signs&pushedDuringItsCall != 0 }
+
 // outweighs reports whether one session has a better right to a push than another. With the same
 // signs the later turn wins, because the earlier one may have been interrupted without a hook.
 func (e Evidence) outweighs(other Evidence) bool {

@@ -80,12 +80,17 @@ func TestTheLongestPauseOfASessionHolds(t *testing.T) {
 	in := func(hours int) time.Time { return now.Add(time.Duration(hours) * time.Hour) }
 	s := &Session{Name: "app.claude", Role: "claude-code"}
 	all := Pauses{{"", in(1)}, {"claude-code", in(2)}, {"app.claude", in(3)}, {"blog.claude", in(4)}}
+	with := func(pause Pause) Pauses {
+		next, _ := all.With(pause)
+		return next
+	}
 	for name, c := range map[string]struct {
 		pauses Pauses
 		want   time.Time
 	}{
 		"its own":          {all, in(3)},
-		"a shorter one":    {all.With(Pause{"app.claude", in(1)}), in(2)},
+		"a shorter one":    {with(Pause{"app.claude", in(1)}), in(3)},
+		"a longer one":     {with(Pause{"app.claude", in(5)}), in(5)},
 		"that of its role": {all.Without("app.claude"), in(2)},
 		"that of all":      {all.Without("app.claude").Without("claude-code"), in(1)},
 		"all are lifted":   {all.Without(""), time.Time{}},

@@ -19,9 +19,14 @@ func (all Pauses) At(now time.Time) Pauses {
 	return slices.DeleteFunc(slices.Clone(all), func(p Pause) bool { return !now.Before(p.Until) })
 }
 
-// With adds a pause. It replaces the one with the same Agent, even if that is longer.
-func (all Pauses) With(pause Pause) Pauses {
-	return append(slices.DeleteFunc(slices.Clone(all), func(p Pause) bool { return p.Agent == pause.Agent }), pause)
+// With adds a pause, and returns the one that its Agent has afterward. Of two pauses with the same
+// Agent, only the longer one stays.
+func (all Pauses) With(pause Pause) (_ Pauses, kept Pause) {
+	hasSameAgent := func(p Pause) bool { return p.Agent == pause.Agent }
+	if i := slices.IndexFunc(all, hasSameAgent); i >= 0 && all[i].Until.After(pause.Until) {
+		return all, all[i]
+	}
+	return append(slices.DeleteFunc(slices.Clone(all), hasSameAgent), pause), pause
 }
 
 // Without lifts the pause of an agent, or every pause if agent is empty.

@@ -34,10 +34,22 @@ func (r *Reconciler) recordChanges(before snapshot, s *rules.Session, isSaved bo
 		return
 	}
 	for _, push := range s.Pushes.Branches {
-		if !slices.ContainsFunc(known, func(old rules.Push) bool { return old.Same(push.Upstream) && old.Commit == push.Commit }) {
-			r.Records.Record(history.Event{At: timeOf(push), Kind: history.Pushed, Agent: s.Name, Repo: push.Repo, Branch: push.Branch, Commit: push.Commit})
+		// The poller can find a push before the hook has reported the call that made it.
+		isRecorded := slices.ContainsFunc(known, func(old rules.Push) bool {
+			return old.Same(push.Upstream) && old.Commit == push.Commit && old.Evidence.IsDirect() == push.Evidence.IsDirect()
+		})
+		if !isRecorded {
+			r.recordPush(s, push)
 		}
 	}
+}
+
+func (r *Reconciler) recordPush(s *rules.Session, push rules.Push) {
+	event := history.Event{At: timeOf(push), Kind: history.Pushed, Agent: s.Name, Repo: push.Repo, Branch: push.Branch, Commit: push.Commit}
+	if !push.Evidence.IsDirect() {
+		event.Reason = history.Indirect
+	}
+	r.Records.Record(event)
 }
 
 // timeOf returns the latest time at which a push can have ended. Git logs whole seconds.

@@ -60,6 +60,13 @@ func TestAnExpiredLoginKeepsTheMailAndNotifiesOnce(t *testing.T) {
 		if want := "tundish: " + s.name + " has stopped, because its login has expired or was refused\n"; notified() != want {
 			t.Errorf("the user was notified of\n%swant\n%s", notified(), want)
 		}
+
+		log := r.tundish("log", "--since", "1h")
+		r.contains(log, "because its login had expired or was refused", "you were notified", "got the mail of its failed turn with a prompt")
+		if strings.Count(log, "was woken by a message from") != 2 || strings.Contains(log, "with a wake-up") {
+			t.Errorf("the log should have two wake-ups, on one line each:\n%s", log)
+		}
+		t.Log(log)
 	})
 }
 

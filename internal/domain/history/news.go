@@ -1,0 +1,80 @@
+package history
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/tundish-go/tundish/internal/domain/quote"
+)
+
+const maxNewsBytes = 400
+
+// newsWords gives the first line of the mail while the inbox has that, and otherwise the stored facts.
+func (e Entry) newsWords() string {
+	if len(e.Mail) == 0 {
+		return quote.Name(e.Repo) + ": " + e.newsFacts()
+	}
+	m := e.Mail[0]
+	if m.IsGone() {
+		return fmt.Sprintf("%s: %s (#%d, since withdrawn or removed)", quote.Name(e.Repo), e.newsFacts(), m.ID)
+	}
+
+	headline, rest, _ := strings.Cut(m.Text, "\n")
+	text := fmt.Sprintf("%s (#%d)", shorten(strings.TrimRight(headline, ".: "), maxNewsBytes), m.ID)
+	if e.Reason == Answer {
+		return "tundish ci answered: " + text
+	}
+	var quoted []string
+	for line := range strings.Lines(rest) {
+		if line, isQuoted := strings.CutPrefix(line, quote.Mark); isQuoted {
+			quoted = append(quoted, line)
+		}
+	}
+	if len(quoted) > 0 {
+		text += ": " + gist(strings.Join(quoted, " "))
+	}
+	return text
+}
+
+func (e Entry) newsFacts() string {
+	place := "on " + quote.Name(e.Branch) + prefixed(" at ", e.shortCommit())
+	switch {
+	case e.Kind != Checks && e.Pull != 0:
+		return fmt.Sprintf("%s, pull request #%d", newsName(e.Reason, e.Branch), e.Pull)
+	case e.Kind != Checks:
+		return newsName(e.Reason, e.Branch)
+	case e.Reason == checksFailed:
+		return "checks failed " + place + prefixed(": ", e.Detail)
+	case e.Reason == checksPassed:
+		return "the checks passed " + place + e.caveat()
+	}
+	return "the checks " + place + " ended without a failure, but also without a complete pass" + e.caveat()
+}
+
+// caveat returns the Detail of a verdict other than a failure, which is in tundish's own words.
+func (e Entry) caveat() string {
+	if e.Detail == "" {
+		return ""
+	}
+	return " (" + e.Detail + ")"
+}
+
+func newsName(kind, branch string) string {
+	name, known := map[string]string{
+		checksFailed:  "the failed checks of ",
+		checksPassed:  "the passed checks of ",
+		Answer:        "the answer of tundish ci about ",
+		"unconfirmed": "the incomplete checks of ",
+		"review":      "a review of ",
+		"comment":     "a comment on ",
+		"conflict":    "a merge conflict of ",
+		"closed":      "the end of the pull request of ",
+		"dequeued":    "the merge queue's rejection of ",
+		"approval":    "checks that await approval on ",
+		"unreachable": "a failure to see GitHub's news of ",
+	}[kind]
+	if !known {
+		name = "news of "
+	}
+	return name + quote.Name(branch)
+}
