@@ -66,7 +66,7 @@ func (s *Service) Notify(ctx context.Context, starter string, settings func() (p
 }
 
 func (s *Service) tell(ctx context.Context, n *notifier.Notifier, person string, command []string) (blocking int, err error) {
-	stuck, err := s.Stuck(ctx, app.OpenMail{To: person, Limit: notifyLetters})
+	stuck, err := s.stuckWithRecentMail(ctx, person)
 	if err != nil {
 		return 0, err
 	}

@@ -63,7 +63,7 @@ func (m Memory) Equal(other Memory) bool {
 // remember. If the rate limit allows too few, the last one counts the rest. If it allows none, they
 // stay due. No text begins with a character that a program could take for an option or a file.
 func (m Memory) Next(entries []Entry, now int64) (_ Memory, notifications []Notification) {
-	isNews := func(sent int64) bool { return max(now-sent, sent-now) < recent }
+	isNews := func(sent int64) bool { return IsNews(sent, now) }
 	next := Memory{Told: maps.Collect(maps.All(m.Told)), Retries: map[string]Retry{}}
 	next.Rested = min(m.Rested, now+Burst*Pause)                                         // the clock may have gone back
 	maps.DeleteFunc(next.Told, func(_ string, sent int64) bool { return !isNews(sent) }) // a recent message may be opened again
@@ -143,3 +143,7 @@ func (m Memory) RetriesSoon() bool {
 	}
 	return false
 }
+
+// IsNews reports whether a message that blocks nobody is recent enough for a notification. Both times
+// are Unix seconds, and may come from different clocks.
+func IsNews(sent, now int64) bool { return max(now-sent, sent-now) < recent }
