@@ -99,7 +99,7 @@ func claudeFailure(lines [][]byte, changed time.Time) Failure {
 
 		failure := Failure{At: lineTime(line.Timestamp, changed), Code: line.Error}
 		switch {
-		case line.Error == "authentication_failed", line.Error == "oauth_org_not_allowed", line.APIErrorStatus == statusUnauthorized:
+		case isClaudeLoginError(line.Error), line.APIErrorStatus == statusUnauthorized:
 			failure.Login = true
 		case line.Error == "billing_error":
 			failure.Limit = true
@@ -109,4 +109,12 @@ func claudeFailure(lines [][]byte, changed time.Time) Failure {
 		return failure
 	}
 	return Failure{}
+}
+
+// isClaudeLoginError reports whether an error lasts until the user has seen to their login or account.
+// The words are those of SDKAssistantMessageError in Claude's Agent SDK.
+func isClaudeLoginError(code string) bool {
+	return slices.Contains([]string{
+		"authentication_failed", "oauth_org_not_allowed", "account_on_hold", "verification_required", "cloud_credential_error",
+	}, code)
 }

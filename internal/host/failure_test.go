@@ -168,6 +168,9 @@ func TestEachErrorOfAHostHasItsKind(t *testing.T) {
 	}{
 		{"claude-code", claude["login"], Failure{Code: "authentication_failed", Login: true}},
 		{"claude-code", claude["error"], Failure{Code: "unknown"}},
+		{"claude-code", claudeSays("cloud_credential_error"), Failure{Code: "cloud_credential_error", Login: true}},
+		{"claude-code", claudeSays("account_on_hold"), Failure{Code: "account_on_hold", Login: true}},
+		{"claude-code", claudeSays("verification_required"), Failure{Code: "verification_required", Login: true}},
 		{"claude-code", claudeSays("billing_error"), Failure{Code: "billing_error", Limit: true}},
 		{"claude-code", claudeSays("rate_limit"), Failure{Code: "rate_limit"}},
 		{"codex", codex["login"], Failure{Code: "http_connection_failed", Login: true}},
