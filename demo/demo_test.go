@@ -64,28 +64,49 @@ func TestReadmeCommandsWork(t *testing.T) {
 	t.Run("worker", func(t *testing.T) { tryWorker(t, database) })
 }
 
-// tryDemo demands that the demo fits on a screen, and prints what the README shows of it.
+// tryDemo demands that the demo's story and its log each fit on a screen, and that the README
+// shows exactly that log, apart from the times.
 func tryDemo(t *testing.T, binary string) {
 	out, err := exec.CommandContext(t.Context(), "sh", "run.sh", binary).CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
-	lines := strings.Split(strings.TrimSuffix(string(out), "\n"), "\n")
-	if len(lines) > 24 {
-		t.Errorf("the demo prints %d lines", len(lines))
+	story, morning, _ := strings.Cut(strings.TrimSuffix(string(out), "\n"), "\n\n")
+	fitsOnAScreen(t, story)
+	fitsOnAScreen(t, morning)
+	if !strings.Contains(story, "> --- FAIL: TestLogin") || !strings.Contains(story, "finished and passed") {
+		t.Errorf("the demo lacks the mail about the failure or the pass:\n%s", story)
 	}
-	shown := strings.Split(strings.TrimSpace(blocks(t, "../README.md", "```text\n")[0]), "\n")
+
+	shown, printed := events(blocks(t, "../README.md", "```text\n")[0]), events(morning)
+	if len(shown) == 0 || !slices.Equal(shown, printed) {
+		t.Errorf("the README shows the log\n%s\nbut the demo prints\n%s", strings.Join(shown, "\n"), strings.Join(printed, "\n"))
+	}
+}
+
+func fitsOnAScreen(t *testing.T, text string) {
+	t.Helper()
+	lines := strings.Split(text, "\n")
+	if len(lines) > 24 {
+		t.Errorf("the demo prints %d lines at once:\n%s", len(lines), text)
+	}
 	for _, line := range lines {
 		if utf8.RuneCountInString(line) > 80 {
 			t.Errorf("more than 80 columns: %s", line)
 		}
-		if len(shown) > 0 && line == shown[0] {
-			shown = shown[1:]
-		}
 	}
-	if len(shown) > 0 {
-		t.Errorf("the demo does not print %q of the README there:\n%s", shown[0], out)
+}
+
+// events returns the lines of tundish log in a text, without their times. It joins the lines that
+// were wrapped, and sorts them, because the events of one second can come in any order.
+func events(text string) []string {
+	unwrapped := regexp.MustCompile(`\n +`).ReplaceAllString(text, " ")
+	var found []string
+	for _, match := range regexp.MustCompile(`(?m)^\d\d:\d\d:\d\d +(.*)$`).FindAllStringSubmatch(unwrapped, -1) {
+		found = append(found, match[1])
 	}
+	slices.Sort(found)
+	return found
 }
 
 // TestReadmeIsShort keeps the README readable: at most 100 lines, none of them long.

@@ -1,6 +1,7 @@
 #!/bin/sh
-# run.sh BINARY: a build fails, and two agents get it green. The commands and their
-# output are real. A test server plays GitHub, and functions the agents, in a temporary folder.
+# run.sh BINARY: a build fails, two agents get it green, and tundish log tells the story. The
+# commands and their output are real. A test server plays GitHub, and functions play the agents,
+# in a temporary folder.
 set -eu
 
 if [ $# -ne 1 ]; then
@@ -67,9 +68,9 @@ reviewer() {
 	types "tundish reply 2 'Yes, the new page is right.'"
 }
 
-# hook runs the fixer's hook at an event. The first one starts tundish watch.
+# hook EVENT [FIELDS] runs the fixer's hook at an event. The first one starts tundish watch.
 hook() {
-	printf '{"hook_event_name":"%s","session_id":"fixer","cwd":"%s"}' "$1" "$PWD" >"$folder/event-fixer"
+	printf '{"hook_event_name":"%s","session_id":"fixer","cwd":"%s"%s}' "$1" "$PWD" "${2:+,$2}" >"$folder/event-fixer"
 	tundish pull --due --hook claude-code --recipe github-watch <"$folder/event-fixer" >>"$folder/setup" 2>&1
 }
 
@@ -84,15 +85,29 @@ fixer() {
 	wait "$reviewer"
 	scene fixer 'The fixer reads the answer, pushes a fix, and asks for the result:'
 	shows "$out"
+	sleep 1 # git logs a push to the second, and the history should show it after the answer
 	commit 'Fix the test'
 	types 'git push -q && tundish ci'
 	shows "$out"
+	hook PostToolBatch '"tool_calls":[{"tool_name":"Bash","tool_input":{"command":"git push -q && tundish ci"}}]'
 	hook Stop
 	idle
 	scene fixer 'The pass wakes it again:'
 	shows "$out"
 	hook SessionEnd
 	sleep 2 # tundish watch ends at its next poll
+}
+
+# morning prints the history on a screen of its own. In a pipe, tundish log prints long timestamps
+# and tabs, so this keeps only the time of day, lines up the columns, and wraps the text.
+morning() {
+	unset TUNDISH_AS CLAUDECODE CLAUDE_PID CLAUDE_CODE_SESSION_ID CLAUDE_CODE_ENTRYPOINT # you are no agent
+	printf '\n%s\n%s\n' 'In the morning, you read what happened:' '$ tundish log'
+	tundish log | while IFS=$(printf '\t') read -r time agent text; do
+		clock=$(printf %s "$time" | cut -c 12-19)
+		printf '%s\n' "$text" | sed 's|"[^" ]*/app"|~/app|' | fold -s -w 60 |
+			sed "s/ *\$//; s/^/                    /; 1s/^ \{20\}/$(printf '%s  %-10s' "$clock" "$agent")/"
+	done
 }
 
 # git's command for ssh leads to the folder me/app.git.
@@ -111,4 +126,5 @@ tundish subscribe --as reviewer --recipe github-review >>setup
 reviewer & reviewer=$!
 played="$played $reviewer"
 fixer
+morning
 echo 'The commands and their output are real. demo/run.sh plays GitHub and the agents.'

@@ -18,7 +18,7 @@ import (
 	"github.com/tundish-go/tundish/internal/test/githubtest"
 )
 
-// The README has the command. The test plays GitHub, and Claude Code, which runs the hooks.
+// The guide to builds has the command. The test plays GitHub, and Claude Code, which runs the hooks.
 // Rules: WATCH-1.1, WATCH-1.2, WATCH-1.3, WEB-1.3
 func TestSessionsRunThePoller(t *testing.T) {
 	t.Parallel()
@@ -38,11 +38,11 @@ func TestSessionsRunThePoller(t *testing.T) {
 		defer server.Close()
 		config := "format: 1\ndatabase: t.db\nwatch: {every: 1s, hosts: {github.com: {api: '" + server.URL + "'}}}\n"
 		check(os.WriteFile(filepath.Join(g.folder, "c.yml"), []byte(config), 0o600))
-		readme, err := os.ReadFile("../../README.md")
+		guidePage, err := os.ReadFile("../../docs/guides/how-to-ci.md")
 		check(err)
 		g.env = append(g.env, "GH_TOKEN="+githubtest.Token)
 		g.must(t, "sh", "-ec", `mkdir "$HOME/.claude"; git init -qb fix/login; git remote add origin git@github.com:me/app.git; `+
-			regexp.MustCompile(`(?m)^tundish init --github.*`).FindString(string(readme)))
+			regexp.MustCompile(`(?m)^tundish init claude-code --github.*`).FindString(string(guidePage)))
 
 		host := exec.CommandContext(t.Context(), "sleep", "600")
 		check(host.Start())
