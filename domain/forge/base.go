@@ -71,7 +71,8 @@ func (b *buildState) compareWithBase(look Look, newFailures []Check) (toReport [
 		before, wasShared := b.Shared[check.id()]
 		var cause causeLines
 		if red.onBase != nil && logsLeft > 0 {
-			cause, logsLeft = readCauseLines(check.Cause, comparedBytes), logsLeft-1
+			cause = readCauseLines(check.Cause, comparedBytes)
+			logsLeft--
 		}
 		isRepeat := len(cause) > 0 && check.Step == before.Step && cause.addsNothingTo(before.Lines)
 		if red.onBase != nil && !isRepeat {
@@ -135,7 +136,7 @@ func readCauseLines(read func(limit int) string, limit int) causeLines {
 	noise := regexp.MustCompile(volatilePattern)
 	seen, places := map[string]bool{}, map[string]int{}
 	for line := range strings.SplitSeq(read(limit), "\n") {
-		words := strings.FieldsFunc(noise.ReplaceAllString(line, " "), func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+		words := strings.FieldsFunc(noise.ReplaceAllString(line, " "), isSeparator)
 		if len(words) == 0 || strings.HasPrefix(line, logExit) || seen[line] {
 			continue
 		}
@@ -143,16 +144,20 @@ func readCauseLines(read func(limit int) string, limit int) causeLines {
 
 		// Line numbers have been removed, so two errors in one file can have the same text. The
 		// hash includes a count to keep them apart.
-		text, features := strings.Join(words, " "), parseFeatures(line)
+		text := strings.Join(words, " ")
+		features := parseFeatures(line)
 		if features.location {
 			places[text]++
 		}
 		hash := fnv.New32a()
 		_, _ = fmt.Fprintln(hash, text, places[text]) // it never fails
-		lines[hash.Sum32()] = features.failure || (features.suspicious || features.location) && !features.harmless
+		isSuspicious := features.suspicious || features.location
+		lines[hash.Sum32()] = features.failure || isSuspicious && !features.harmless
 	}
 	return lines
 }
+
+func isSeparator(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
 
 func (c causeLines) hashes() []uint32 { return slices.Sorted(maps.Keys(c)) }
 

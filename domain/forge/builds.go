@@ -36,54 +36,91 @@ type openItem struct {
 // failures that are over, reports new failures and recoveries, and sets the verdict.
 func (c *Change) updateBuilds(old State, look Look) {
 	b := &c.state.Builds
-	if look.Head != old.Head {
-		b.Pushed, b.Reported = look.Time, nil
+	pushed := look.Head != old.Head
+	if pushed {
+		b.Pushed = look.Time
+		b.Reported = nil
 	}
-	b.Reported, b.Open = stillRed(b.Reported, look.Checks), nil
-	for _, f := range old.Builds.Open {
-		if slices.ContainsFunc(f.Checks, func(id string) bool { _, red := b.Reported[id]; return red }) {
-			b.Open = append(b.Open, f)
-		} else {
-			c.Withdraw = append(c.Withdraw, f.Item)
-		}
-	}
-	// An earlier release forgets what it cannot see. Beside it, that would be news at each look.
-	forgotten := old.Builds.Streaks == nil && look.Head == old.Head
-	var newFailures []Check
-	for _, check := range look.Checks {
-		attempt, known := b.Reported[check.id()]
-		if check.Result == Red && (!known || attempt != check.Attempt && !check.Copied) {
-			b.Reported[check.id()] = check.Attempt
-			wasOvertaken := look.Details.StoredByEarlierRelease && look.Details.Overtaken[check.Group] && look.Head == old.Head
-			if !wasOvertaken && (!forgotten || !look.toleratesFailure(check)) {
-				newFailures = append(newFailures, check)
-			}
-		}
-	}
+	b.Reported = stillRed(b.Reported, look.Checks)
+	c.withdrawFixed(old.Builds.Open)
+
+	// An earlier release drops from the state what it does not understand: tolerated failures
+	// and approvals. While it polls too, they would otherwise be reported again at each poll.
+	storedByEarlierRelease := old.Builds.Streaks == nil && !pushed
+	newFailures := b.recordFailures(look, pushed, storedByEarlierRelease)
 	b.Streaks = continuingStreaks(old, look)
 	b.Shared = stillShared(old.Builds.Shared, look)
 	if toReport := b.compareWithBase(look, newFailures); len(toReport) > 0 {
 		c.reportFailures(look, toReport)
 	}
-	c.Verdict = b.computeVerdict(look, old.Pulls)
 
-	recovery, hasRecovered := look.recoveryMail(c.Verdict)
-	hasRecovered = hasRecovered && len(b.Broken) > 0
-	if hasRecovered {
-		c.Mail = append(c.Mail, recovery)
+	c.Verdict = b.computeVerdict(look, old.Pulls)
+	c.reportRecovery(look)
+	b.Wakes = longestStreak(b.Streaks)
+	c.updateApprovals(look, pushed, storedByEarlierRelease)
+}
+
+// withdrawFixed withdraws each item of open whose checks are no longer red, and keeps the others.
+func (c *Change) withdrawFixed(open []openItem) {
+	b := &c.state.Builds
+	isRed := func(id string) bool {
+		_, red := b.Reported[id]
+		return red
 	}
-	if hasRecovered || look.Head == "" { // a later branch of this name starts afresh
+
+	b.Open = nil
+	for _, item := range open {
+		if slices.ContainsFunc(item.Checks, isRed) {
+			b.Open = append(b.Open, item)
+		} else {
+			c.Withdraw = append(c.Withdraw, item.Item)
+		}
+	}
+}
+
+// recordFailures adds the red checks of a poll to b.Reported, and returns those that are new. It
+// leaves out a failure that is missing from the state only because an earlier release dropped it.
+func (b *buildState) recordFailures(look Look, pushed, storedByEarlierRelease bool) (newFailures []Check) {
+	for _, check := range look.Checks {
+		attempt, wasReported := b.Reported[check.id()]
+		ranAgain := attempt != check.Attempt && !check.Copied
+		if check.Result != Red || wasReported && !ranAgain {
+			continue
+		}
+		b.Reported[check.id()] = check.Attempt
+
+		droppedAsOvertaken := look.Details.StoredByEarlierRelease && look.Details.Overtaken[check.Group] && !pushed
+		droppedAsTolerated := storedByEarlierRelease && look.toleratesFailure(check)
+		if !droppedAsOvertaken && !droppedAsTolerated {
+			newFailures = append(newFailures, check)
+		}
+	}
+	return newFailures
+}
+
+// reportRecovery adds a mail if a branch that had failed is now clean according to c.Verdict.
+func (c *Change) reportRecovery(look Look) {
+	b := &c.state.Builds
+	mail, isClean := look.recoveryMail(c.Verdict)
+	hasRecovered := isClean && len(b.Broken) > 0
+	if hasRecovered {
+		c.Mail = append(c.Mail, mail)
+	}
+
+	wasDeleted := look.Head == "" // a later branch with the same name starts afresh
+	if hasRecovered || wasDeleted {
 		b.Broken = nil
 		clear(b.Streaks)
 	}
-	b.Wakes = longestStreak(b.Streaks)
-	c.updateApprovals(look, look.Head != old.Head, forgotten)
 }
 
 // toleratesFailure reports whether a check's group has passed as a whole, as it does when a failing
 // job has continue-on-error.
 func (l Look) toleratesFailure(check Check) bool {
-	return slices.ContainsFunc(l.Checks, func(whole Check) bool { return whole.Group == check.Group && whole.Key == "" && whole.Result == Green })
+	return slices.ContainsFunc(l.Checks, func(other Check) bool {
+		isWholeGroup := other.Group == check.Group && other.Key == ""
+		return isWholeGroup && other.Result == Green
+	})
 }
 
 // updateApprovals publishes a mail when checks begin to wait for approval, and withdraws it when
@@ -96,17 +133,21 @@ func (c *Change) updateApprovals(look Look, pushed, suppressMail bool) {
 	isNew := false
 	for _, check := range look.Checks {
 		if check.Held {
-			ids, names, url = append(ids, check.id()), append(names, quote.Name(check.Name)), check.URL
+			ids = append(ids, check.id())
+			names = append(names, quote.Name(check.Name))
+			url = check.URL
 			isNew = isNew || pushed || !slices.Contains(held.Checks, check.id())
 		}
 	}
 	if !isNew && len(ids) > 0 {
 		return
 	}
+
 	if held.Item != 0 {
 		c.Withdraw = append(c.Withdraw, held.Item)
 	}
-	if *held = (openItem{Checks: ids}); isNew && !suppressMail {
+	*held = openItem{Checks: ids}
+	if isNew && !suppressMail {
 		text := "a person must approve " + nameList(slices.Compact(names)) + " " + look.place() + ". " + quote.Address(url)
 		c.Mail = append(c.Mail, look.mail("approval", cmp.Or(url, look.URL), false, strings.TrimSpace(text)))
 	}
@@ -117,7 +158,8 @@ func (c *Change) updateApprovals(look Look, pushed, suppressMail bool) {
 func stillRed(reported map[string]string, checks []Check) map[string]string {
 	listed, red := map[string]bool{}, map[string]bool{}
 	for _, check := range checks {
-		listed[check.Group], red[check.id()] = true, check.Result == Red
+		listed[check.Group] = true
+		red[check.id()] = check.Result == Red
 	}
 	still := map[string]string{}
 	maps.Copy(still, reported)
@@ -132,12 +174,15 @@ func stillRed(reported map[string]string, checks []Check) map[string]string {
 // session unless every streak is too long (WATCH-9). On the default branch, only failures of the
 // user's own push can wake.
 func (c *Change) reportFailures(look Look, failures []redCheck) {
-	b, wake := &c.state.Builds, false
+	b := &c.state.Builds
+	wake := false
 	for _, check := range failures {
 		c.failedChecks = append(c.failedChecks, check.id())
-		if !look.Default || look.isUser(look.Pusher) && !check.Unprompted {
-			next := b.Streaks[check.id()].withFailure(look.Head)
-			b.Streaks[check.id()], wake = next, wake || next.length() <= maxWakes
+		causedByUser := look.isUser(look.Pusher) && !check.Unprompted
+		if !look.Default || causedByUser {
+			extended := b.Streaks[check.id()].withFailure(look.Head)
+			b.Streaks[check.id()] = extended
+			wake = wake || extended.length() <= maxWakes
 		}
 		if !slices.Contains(b.Broken, check.Group) {
 			b.Broken = append(slices.Clip(b.Broken), check.Group)

@@ -51,8 +51,9 @@ func (c *Change) updateEdits(was map[string]debounced, look Look, p Pull, trust 
 		if !known {
 			edit.Told = sum
 		}
-		var hasLasted bool
-		if now[r.ID], hasLasted = edit.observe(sum, look.Time, editDebounceSeconds); hasLasted && text != "" {
+		edit, hasLasted := edit.observe(sum, look.Time, editDebounceSeconds)
+		now[r.ID] = edit
+		if hasLasted && text != "" {
 			r.Verdict = "edited its comment on"
 			c.Mail = append(c.Mail, post{Remark: r, kind: "comment"}.mail(look, p, trust)...)
 		}

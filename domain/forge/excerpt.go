@@ -67,8 +67,7 @@ func readLogLine(r *bufio.Reader) (string, error) {
 // for the rest.
 func splitLogLine(line string) (stamp, text string) {
 	text = strings.TrimRight(strings.TrimPrefix(line, "\ufeff"), "\r\n")
-	if first, rest, _ := strings.Cut(text, " "); len(first) >= len("2006-01-02T15:04:05Z") &&
-		first[4] == '-' && first[10] == 'T' && strings.HasSuffix(first, "Z") {
+	if first, rest, _ := strings.Cut(text, " "); isTimestamp(first) {
 		stamp, text = first, rest
 	}
 	if !domain.Plain(text) {
@@ -81,6 +80,14 @@ func splitLogLine(line string) (stamp, text string) {
 		}, text[strings.LastIndexByte(text, '\r')+1:])
 	}
 	return stamp, strings.TrimRight(text, " \t")
+}
+
+// isTimestamp reports whether word has the shape of a UTC time in RFC 3339.
+func isTimestamp(word string) bool {
+	if len(word) < len("2006-01-02T15:04:05Z") {
+		return false
+	}
+	return word[4] == '-' && word[10] == 'T' && strings.HasSuffix(word, "Z")
 }
 
 // logScanner divides a log into steps, and keeps the step that most likely failed the job.
@@ -101,7 +108,9 @@ type logScanner struct {
 func (s *logScanner) scan(stamp, text string, red bool) {
 	switch {
 	case strings.HasPrefix(text, logStepMark):
-		s.inHeader, s.isHeader, s.headerStamp, s.beforeHeader = true, false, stamp, s.step
+		s.inHeader, s.isHeader = true, false
+		s.headerStamp = stamp
+		s.beforeHeader = s.step
 	case text == logGroupEnd:
 		if s.inHeader && (s.isHeader || s.step.count == s.beforeHeader.count) {
 			s.step = s.beforeHeader
@@ -112,7 +121,8 @@ func (s *logScanner) scan(stamp, text string, red bool) {
 		s.nextStep(stamp)
 		s.cleaningUp = true
 	case text != "" && !strings.HasPrefix(text, "##[debug]"):
-		s.isHeader = s.isHeader || strings.HasPrefix(text, "shell: ") || text == "with:" || text == "env:"
+		echoesSettings := strings.HasPrefix(text, "shell: ") || text == "with:" || text == "env:"
+		s.isHeader = s.isHeader || echoesSettings
 		s.step.add(strings.TrimPrefix(text, logGroupMark), stamp != "", red)
 		if strings.HasPrefix(text, logErrorMark+logExit) {
 			s.nextStep(stamp)
@@ -126,9 +136,11 @@ func (s *logScanner) scan(stamp, text string, red bool) {
 // error, because the runner was lost or the log is incomplete, s.best is the last step that printed
 // something.
 func (s *logScanner) nextStep(stamp string) {
-	if s.step.suspicion() > s.best.suspicion() || s.best.suspicion() == 0 && s.step.count > 0 && !s.cleaningUp {
+	isFallback := s.best.suspicion() == 0 && s.step.count > 0 && !s.cleaningUp
+	if s.step.suspicion() > s.best.suspicion() || isFallback {
 		s.best = s.step
 	}
+
 	began, err := time.Parse(time.RFC3339, stamp)
 	s.step = logStep{expected: s.start != 0 && err == nil && began.Unix() >= s.start}
 }

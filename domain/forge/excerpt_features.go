@@ -22,12 +22,14 @@ func parseFeatures(text string) (f lineFeatures) {
 	for field := range strings.FieldsSeq(text) {
 		word := strings.TrimFunc(field, func(r rune) bool { return !unicode.IsLetter(r) })
 		if word != "" && words < 2 {
-			words, f.kind = words+1, hashWord(f.kind, word)
+			f.kind = hashWord(f.kind, word)
+			words++
 		}
 		if previous != "0" && previous != "no" {
 			f.addWord(field, word, previous)
 		}
-		f.location, previous = f.location || isSourceLocation(field), field
+		f.location = f.location || isSourceLocation(field)
+		previous = field
 	}
 	return f
 }
@@ -42,12 +44,17 @@ func (f *lineFeatures) addWord(field, word, previous string) {
 	case "expected", "unexpected", "actual", "assert", "assertion", "cannot", "can't", "not", "unable", "undefined", "invalid", "missing", "denied", "timeout", "timed":
 		f.suspicious = true
 	case "ok":
-		f.failure, f.harmless = f.failure || previous == "not", f.harmless || previous != "not"
+		if previous == "not" {
+			f.failure = true
+		} else {
+			f.harmless = true
+		}
 	case "warning", "warn", "pass":
 		f.harmless = true
 	case "":
 		f.failure = f.failure || strings.ContainsAny(field, "✗✘✖✕×❌●")
-		f.suspicious, f.harmless = f.suspicious || field == "@@", f.harmless || strings.ContainsAny(field, "✓✔")
+		f.suspicious = f.suspicious || field == "@@"
+		f.harmless = f.harmless || strings.ContainsAny(field, "✓✔")
 	default:
 		f.failure = f.failure || strings.HasSuffix(word, "Error") || strings.HasSuffix(word, "Exception")
 	}
@@ -70,7 +77,9 @@ func isSourceLocation(field string) bool {
 	ending := field[strings.LastIndexByte(field, '.')+1:]
 	rest := strings.TrimLeftFunc(ending, unicode.IsLetter)
 	number := strings.TrimLeft(rest, ":([")
-	return ending != field && rest != ending && number != rest && number != "" && unicode.IsDigit(rune(number[0]))
+	hasExtension := ending != field && rest != ending
+	hasNumber := number != rest && number != "" && unicode.IsDigit(rune(number[0]))
+	return hasExtension && hasNumber
 }
 
 // hasRedColor reports whether a line contains the ANSI code for red text or a red background.

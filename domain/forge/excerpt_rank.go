@@ -33,16 +33,22 @@ func (s *logStep) rankedLines() []logLine {
 	ownWeight := func(l logLine) float64 {
 		return l.weight / math.Sqrt(math.Sqrt(float64(max(1, s.kinds[l.kind]))))
 	}
-	near, at := 0.0, 0
+
+	// A forward pass spreads the weights to later lines, and a backward pass to earlier ones.
+	nearness, previous := 0.0, 0
 	for i, l := range lines {
-		near, at = max(ownWeight(l), near*math.Pow(decayAfter, float64(l.number-at))), l.number
-		lines[i].score = near
+		nearness = max(ownWeight(l), nearness*math.Pow(decayAfter, float64(l.number-previous)))
+		previous = l.number
+		lines[i].score = nearness
 	}
-	near = 0
+	nearness = 0
 	for i, l := range slices.Backward(lines) {
-		near, at = max(ownWeight(l), near*math.Pow(decayBefore, float64(at-l.number))), l.number
-		size := len(lines[max(0, i-1)].text) + len(l.text) + len(lines[min(i+1, len(lines)-1)].text) // so passages stay whole
-		lines[i].score = (l.score + near + math.Pow(decayFromEnd, float64(s.count-l.number))) / math.Sqrt(float64(size+60))
+		nearness = max(ownWeight(l), nearness*math.Pow(decayBefore, float64(previous-l.number)))
+		previous = l.number
+		nearnessToEnd := math.Pow(decayFromEnd, float64(s.count-l.number))
+		// The size includes both neighbours, so that the lines of a passage score alike.
+		size := len(lines[max(0, i-1)].text) + len(l.text) + len(lines[min(i+1, len(lines)-1)].text)
+		lines[i].score = (l.score + nearness + nearnessToEnd) / math.Sqrt(float64(size+60))
 		if l.number > s.count-lastLinesKept || l.number == s.firstError.number {
 			lines[i].score = math.Inf(1)
 		}
@@ -62,8 +68,11 @@ func (s *logStep) excerpt(limit int) string {
 		gapCost  = lineCost + len(excerptGap)
 		short    = 15 // bytes; short lines, such as closing brackets, give structure to others
 	)
-	taken, takenTexts, room := map[int]string{0: ""}, map[string]bool{}, limit+lineCost
-	ranked, wholeSize := s.rankedLines(), 0
+	taken := map[int]string{0: ""} // by line number; line 0 spares the first line a gap
+	takenTexts := map[string]bool{}
+	room := limit + lineCost
+	ranked := s.rankedLines()
+	wholeSize := 0
 	for _, line := range ranked {
 		wholeSize += lineCost + len(line.text)
 	}
@@ -82,12 +91,21 @@ func (s *logStep) excerpt(limit int) string {
 			}
 		}
 		_, isTaken := taken[line.number]
-		mustWait := i < len(ranked) && takenTexts[text] && (len(text) > short || !joinsPassage)
+		isFirstPass := i < len(ranked)
+		isStructure := len(text) <= short && joinsPassage
+		mustWait := isFirstPass && takenTexts[text] && !isStructure
 		if !isTaken && !mustWait && size <= room {
-			taken[line.number], takenTexts[text], room = text, true, room-size
+			taken[line.number] = text
+			takenTexts[text] = true
+			room -= size
 		}
 	}
+	return domain.Truncate(joinWithGaps(taken), max(0, limit))
+}
 
+// joinWithGaps joins the taken lines in the order of their numbers, and marks where lines were
+// left out. It skips the placeholder for line 0.
+func joinWithGaps(taken map[int]string) string {
 	var lines []string
 	for _, number := range slices.Sorted(maps.Keys(taken))[1:] {
 		if _, follows := taken[number-1]; !follows {
@@ -95,7 +113,7 @@ func (s *logStep) excerpt(limit int) string {
 		}
 		lines = append(lines, taken[number])
 	}
-	return domain.Truncate(strings.Join(lines, "\n"), max(0, limit))
+	return strings.Join(lines, "\n")
 }
 
 // shortenPadding shortens the runs of spaces and dashes with which programs align columns and draw

@@ -53,13 +53,23 @@ func (s *logStep) suspicion() int {
 // timestamp continues the message before it.
 func (s *logStep) add(text string, hasTimestamp, red bool) {
 	text, marked := strings.CutPrefix(text, logErrorMark)
-	s.hasError, s.endsInError = s.hasError || marked, marked || s.endsInError && !hasTimestamp
-	if text = ellipsize(text, excerptLineBytes); text == "" || s.count > 0 && text == s.lines[len(s.lines)-1].text {
+	continuesError := s.endsInError && !hasTimestamp
+	s.endsInError = marked || continuesError
+	s.hasError = s.hasError || marked
+
+	text = ellipsize(text, excerptLineBytes)
+	var previous string
+	if s.count > 0 {
+		previous = s.lines[len(s.lines)-1].text
+	}
+	if text == "" || text == previous {
 		return
 	}
-	followsHunkHeader := s.count > 0 && strings.HasPrefix(s.lines[len(s.lines)-1].text, "@@ ")
+
 	s.count++
-	line, features := logLine{number: s.count, text: strings.Clone(text)}, parseFeatures(text)
+	line := logLine{number: s.count, text: strings.Clone(text)}
+	features := parseFeatures(text)
+	followsHunkHeader := strings.HasPrefix(previous, "@@ ")
 	if followsHunkHeader && (text[0] == '-' || text[0] == '+') {
 		features.suspicious = true // the header of a diff hunk is useless without the change
 	}
@@ -71,7 +81,9 @@ func (s *logStep) add(text string, hasTimestamp, red bool) {
 			s.firstError = logLine{number: s.count, weight: weight}
 		}
 	}
-	if s.lines = append(s.lines, line); len(s.lines) == 2*keptLines {
+
+	s.lines = append(s.lines, line)
+	if len(s.lines) == 2*keptLines {
 		s.lines = s.rankedLines()[:keptLines]
 		slices.SortFunc(s.lines, func(a, b logLine) int { return a.number - b.number })
 	}

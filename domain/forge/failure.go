@@ -33,9 +33,13 @@ func describeFailures(text, place string, all []redCheck, rerun rerunFunc) (_ st
 	var red []redCheck
 	var shownNames []string
 	for _, c := range all {
-		if name := ellipsize(domain.Escape(c.Name), maxName); !slices.Contains(names, name) { // a job can run for the push and for the pull request
-			red, names, shownNames = append(red, c), append(names, name), append(shownNames, quote.Name(c.Name))
+		name := ellipsize(domain.Escape(c.Name), maxName)
+		if slices.Contains(names, name) { // a job can run both for the push and for the pull request
+			continue
 		}
+		red = append(red, c)
+		names = append(names, name)
+		shownNames = append(shownNames, quote.Name(c.Name))
 	}
 	text += nameList(shownNames) + " failed " + place + "." + baseNotes(red)
 
@@ -44,6 +48,8 @@ func describeFailures(text, place string, all []redCheck, rerun rerunFunc) (_ st
 	for _, c := range causes {
 		text += c.commands(rerun, len(red) > len(c))
 	}
+
+	// The commands have used some room, so there may be space for fewer excerpts.
 	causes = chooseCauses(causes, max(1, (maxText-len(text))/(2*minQuote)))
 	for i, c := range causes {
 		text += c.explain((maxText - len(text)) / (len(causes) - i))
@@ -109,7 +115,8 @@ func repeatsCause(cause, other string) bool {
 	letters := func(text string) string {
 		return strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r != '\n' && !unicode.IsLetter(r) }), "") + "\n"
 	}
-	known, newBytes := "\n"+letters(other), 0
+	known := "\n" + letters(other)
+	newBytes := 0
 	for line := range strings.SplitSeq(cause, "\n") {
 		if strings.Contains(known, "\n"+letters(line)) {
 			continue
@@ -135,10 +142,14 @@ func chooseCauses(causes []causeGroup, count int) (chosen []causeGroup) {
 		}
 		return 2
 	}
-	ranked := slices.SortedStableFunc(slices.Values(causes), func(a, b causeGroup) int { return cmp.Or(interest(b)-interest(a), len(b)-len(a)) })
-	slices.SortStableFunc(ranked[1:], func(a, b causeGroup) int { return cmp.Or(interest(b)-interest(a), len(a)-len(b)) })
+	largestFirst := func(a, b causeGroup) int { return cmp.Or(interest(b)-interest(a), len(b)-len(a)) }
+	smallestFirst := func(a, b causeGroup) int { return cmp.Or(interest(b)-interest(a), len(a)-len(b)) }
+	ranked := slices.SortedStableFunc(slices.Values(causes), largestFirst)
+	slices.SortStableFunc(ranked[1:], smallestFirst)
+
+	best := ranked[:min(count, len(ranked))]
 	for _, c := range causes {
-		if slices.ContainsFunc(ranked[:min(count, len(ranked))], func(other causeGroup) bool { return other[0].id() == c[0].id() }) {
+		if slices.ContainsFunc(best, func(other causeGroup) bool { return other[0].id() == c[0].id() }) {
 			chosen = append(chosen, c)
 		}
 	}

@@ -20,18 +20,26 @@ const markupPattern = "(?ms)^[ >]*````.*?^[ >]*````|^[ >]*```.*?^[ >]*```|``[^\n
 // visibleText returns what a person sees of a comment on GitHub's page (WATCH-8.4). It removes
 // hidden notes, and replaces each fold with its title and each image with its name.
 func visibleText(body string) string {
-	if body = tidy(body); !strings.ContainsAny(body, "<[") {
+	body = tidy(body)
+	if !strings.ContainsAny(body, "<[") {
 		return body
 	}
+
 	var text strings.Builder
-	markup, at, folds := regexp.MustCompile(markupPattern), 0, 0
+	markup := regexp.MustCompile(markupPattern)
+	at := 0    // where the previous match ended
+	folds := 0 // how deep the position is inside a collapsed fold
 	for _, m := range markup.FindAllStringSubmatchIndex(body, -1) {
 		token := body[m[0]:m[1]]
-		opening, _, _ := strings.Cut(token, ">")
 		if folds == 0 {
-			text.WriteString(body[at:m[0]] + replacementFor(token, string(markup.ExpandString(nil, "$image$title", body, m))))
+			name := string(markup.ExpandString(nil, "$image$title", body, m))
+			text.WriteString(body[at:m[0]] + replacementFor(token, name))
 		}
-		if at = m[1]; strings.HasPrefix(token, "<details") && (folds > 0 || !strings.Contains(opening, " open")) {
+		at = m[1]
+
+		opening, _, _ := strings.Cut(token, ">")
+		isHidden := folds > 0 || !strings.Contains(opening, " open")
+		if strings.HasPrefix(token, "<details") && isHidden {
 			folds++
 		} else if opening == "</details" {
 			folds = max(0, folds-1)
@@ -73,9 +81,13 @@ func replacementFor(token, name string) string {
 func splitFirstSentence(text string) (first, rest string) {
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)
-		if ends := line[:min(1, len(line))] + line[max(0, len(line)-1):]; ends == "" || ends == "__" || ends == "[]" || strings.HasPrefix(line, "```") {
+		if line == "" || strings.HasPrefix(line, "```") {
 			continue
 		}
+		if ends := line[:1] + line[len(line)-1:]; ends == "__" || ends == "[]" { // a label
+			continue
+		}
+
 		const least = 30 // bytes; a shorter sentence, such as "Hm.", says too little
 		if end := strings.Index(line[min(least, len(line)):], ". "); end >= 0 {
 			line = line[:least+end+1]

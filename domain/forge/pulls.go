@@ -36,7 +36,12 @@ func (s State) IsNew(p Pull, r Remark) bool {
 func (s State) isUnseen(p Pull, r Remark) bool {
 	known := s.Pulls[p.ID]
 	_, seen := slices.BinarySearch(known.Seen, r.ID)
-	return !seen && !r.Pending && s.Since != 0 && !(known.Unread && r.Time <= s.Since)
+	isFirstPoll := s.Since == 0
+	if seen || r.Pending || isFirstPoll {
+		return false
+	}
+	predatesFirstPoll := known.Unread && r.Time <= s.Since
+	return !predatesFirstPoll
 }
 
 // updatePulls compares the pull requests of a poll with the old state, and reports new remarks,
@@ -52,11 +57,14 @@ func (c *Change) updatePulls(old State, look Look, trust []string) {
 			}
 			continue
 		}
+
 		posts, seen := old.newPosts(p)
 		for _, post := range posts {
 			c.Mail = append(c.Mail, post.mail(look, p, trust)...)
 		}
-		edits, queue := c.updateEdits(was.Edits, look, p, trust), c.updateQueue(was.Queue, look, p)
+		edits := c.updateEdits(was.Edits, look, p, trust)
+		queue := c.updateQueue(was.Queue, look, p)
+
 		conflict := p.hasConflict(was)
 		switch {
 		case p.Merged:
@@ -74,7 +82,8 @@ func (c *Change) updatePulls(old State, look Look, trust []string) {
 // no more work is expected on the branch.
 func (l Look) closedMail(p Pull, how string) Mail {
 	anotherIsOpen := slices.ContainsFunc(l.Pulls, func(other Pull) bool { return !other.Closed })
-	deleted, headMerged := l.Head == "", p.Merged && p.Head == l.Head
+	deleted := l.Head == ""
+	headMerged := p.Merged && p.Head == l.Head
 
 	mail := l.pullMail("closed", p, how)
 	mail.Finished = !anotherIsOpen && (deleted || headMerged)
@@ -84,7 +93,10 @@ func (l Look) closedMail(p Pull, how string) Mail {
 // hasConflict reports whether an open pull request has a merge conflict. While the forge is testing
 // the merge again, the previous result stands.
 func (p Pull) hasConflict(was pullState) bool {
-	return !p.Closed && (p.Mergeable == Red || p.Mergeable == Undecided && was.Conflict)
+	if p.Mergeable == Undecided {
+		return !p.Closed && was.Conflict
+	}
+	return !p.Closed && p.Mergeable == Red
 }
 
 // post is what becomes one mail: a plain comment, or a review together with its line comments.
@@ -105,12 +117,14 @@ func (s State) newPosts(p Pull) (posts []*post, seen []string) {
 		if r.Pending {
 			continue
 		}
-		seen, reviews[r.ID] = append(seen, r.ID), nil
+		seen = append(seen, r.ID)
+		reviews[r.ID] = nil
 		if s.isUnseen(p, r) {
 			reviews[r.ID] = &post{Remark: r, kind: "review"}
 			posts = append(posts, reviews[r.ID])
 		}
 	}
+
 	for _, r := range p.LineComments {
 		review, submitted := reviews[r.Review]
 		switch {
@@ -126,11 +140,14 @@ func (s State) newPosts(p Pull) (posts []*post, seen []string) {
 		}
 		seen = append(seen, r.ID)
 	}
+
 	for _, r := range p.Comments {
-		if seen = append(seen, r.ID); s.isUnseen(p, r) {
+		seen = append(seen, r.ID)
+		if s.isUnseen(p, r) {
 			posts = append(posts, &post{Remark: r, kind: "comment"})
 		}
 	}
+
 	slices.SortStableFunc(posts, func(a, b *post) int { return cmp.Compare(a.Time, b.Time) })
 	slices.Sort(seen)
 	return posts, slices.Compact(seen)
@@ -147,8 +164,11 @@ func (p post) mail(look Look, pull Pull, trust []string) []Mail {
 	if p.Verdict == "" && visibleText(p.Body) == "" && len(p.lines) == 0 {
 		return nil
 	}
-	trusted := p.Author != "" && (own || p.Member || isTrusted(trust, p.Author))
-	m := look.mail(p.kind, p.URL, trusted && !(own && p.kind == "comment"), p.text(look, pull, trusted))
+
+	hasStanding := own || p.Member || isTrusted(trust, p.Author)
+	trusted := p.Author != "" && hasStanding
+	isOwnComment := own && p.kind == "comment"
+	m := look.mail(p.kind, p.URL, trusted && !isOwnComment, p.text(look, pull, trusted))
 	m.SHA, m.Pull, m.Author = pull.Head, pull.Number, p.Author
 	return []Mail{m}
 }

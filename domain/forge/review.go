@@ -28,6 +28,7 @@ func (p post) text(look Look, pull Pull, trusted bool) string {
 	if !trusted {
 		return text + " (not quoted: the author is not a collaborator, and not in watch.trust of the user's configuration)"
 	}
+
 	body, lines := visibleText(p.Body), slices.Clone(p.lines)
 	whole := quote.Lines(body)
 	for i, line := range lines {
@@ -37,6 +38,7 @@ func (p post) text(look Look, pull Pull, trusted bool) string {
 	if len(whole) <= look.room(text) && !strings.Contains(whole, foldMark) {
 		return text + whole
 	}
+
 	ending := "\n[shortened; the address above has everything]"
 	if p.Command != "" {
 		ending = "\nShortened. Read all: " + domain.Escape(p.Command)
@@ -85,6 +87,7 @@ func shortenReview(body string, lineComments []Remark, room int) string {
 			details = append(details, quote.Lines("More on "+f.Place+": "+rest))
 		}
 	}
+
 	listRoom := room - min(len(quote.Lines(body)), minLineComment)
 	if len(strings.Join(list, "")) > listRoom {
 		list = brief
@@ -94,7 +97,11 @@ func shortenReview(body string, lineComments []Remark, room int) string {
 		text, omitted = joinWithin(list, listRoom-len(leftOut+"9999"), minLineComment)
 		text += fmt.Sprintf(leftOut, omitted)
 	}
-	text += ellipsize(quote.Lines(body), max((room-len(text))/2, min(minLineComment, room-len(text)), room-len(text+strings.Join(details, ""))))
+
+	// The body gets half of the rest, or its minimum, or all that the details do not need.
+	rest := room - len(text)
+	bodyRoom := max(rest/2, min(minLineComment, rest), rest-len(strings.Join(details, "")))
+	text += ellipsize(quote.Lines(body), bodyRoom)
 	more, _ := joinWithin(details, room-len(text), minQuote)
 	return text + more
 }
@@ -102,15 +109,18 @@ func shortenReview(body string, lineComments []Remark, room int) string {
 // joinWithin joins parts within room bytes, and returns how many it had to omit. It shortens the
 // longest parts first, but none below least bytes. If that is not enough, it omits the last parts.
 func joinWithin(parts []string, room, least int) (text string, omitted int) {
-	each := max(least, sort.Search(room+1, func(each int) bool {
+	overflows := func(partSize int) bool {
 		sum := 0
 		for _, part := range parts {
-			sum += min(len(part), each)
+			sum += min(len(part), partSize)
 		}
 		return sum > room
-	})-1)
+	}
+	partSize := max(least, sort.Search(room+1, overflows)-1)
+
 	for i, part := range parts {
-		if part = ellipsize(part, each); len(text)+len(part) > room {
+		part = ellipsize(part, partSize)
+		if len(text)+len(part) > room {
 			return text, len(parts) - i
 		}
 		text += part

@@ -72,7 +72,8 @@ func (o Outage) Fail(look Look, refused bool, reason string) (Outage, []Mail) {
 	if o.Since == 0 || o.Since > look.Time {
 		o.Since = look.Time
 	}
-	if o.Reported || !refused && look.Time-o.Since < outageGraceSeconds {
+	isDue := refused || look.Time-o.Since >= outageGraceSeconds
+	if o.Reported || !isDue {
 		return o, nil
 	}
 	o.Reported = true

@@ -31,7 +31,8 @@ func (s State) Muted() bool { return s.Builds.Wakes >= maxWakes }
 // state inherits that count.
 func continuingStreaks(old State, look Look) map[string]streak {
 	streaks := map[string]streak{}
-	if maps.Copy(streaks, old.Builds.Streaks); old.Builds.Streaks == nil {
+	maps.Copy(streaks, old.Builds.Streaks)
+	if old.Builds.Streaks == nil {
 		for id := range old.Builds.Reported {
 			streaks[id] = streak{Commits: old.Builds.Wakes, Head: old.Head}
 		}

@@ -58,7 +58,8 @@ func (l Look) queueMail(p Pull) Mail {
 func nameList(names []string) string {
 	size := 0
 	for i, name := range names {
-		if size += len(name + ", "); size > maxNames {
+		size += len(name + ", ")
+		if size > maxNames {
 			return fmt.Sprintf("%s and %d more", strings.Join(names[:i], ", "), len(names)-i)
 		}
 	}

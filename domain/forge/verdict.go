@@ -22,8 +22,9 @@ func (b *buildState) computeVerdict(look Look, pulls map[int64]pullState) verdic
 	facts := verdict.Facts{Hidden: look.Details.Hidden, Unreported: look.Details.Unreported}
 	for _, p := range look.Pulls {
 		conflict := p.hasConflict(pulls[p.ID])
+		isTesting := !p.Closed && p.Mergeable == Undecided && !conflict
 		facts.Conflict = facts.Conflict || conflict
-		facts.MergeUnknown = facts.MergeUnknown || !p.Closed && p.Mergeable == Undecided && !conflict
+		facts.MergeUnknown = facts.MergeUnknown || isTesting
 	}
 
 	listed := map[string]bool{}

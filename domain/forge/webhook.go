@@ -29,18 +29,24 @@ type Webhook struct {
 // is running again, or the branch has a new head. It compares ids and not the order of arrival,
 // because the build of an older commit can end last.
 func (w Webhook) Overtakes(failure Webhook) bool {
-	switch {
-	case failure.sha == "" || w.repo != failure.repo:
+	if failure.sha == "" || w.repo != failure.repo {
 		return false
-	case w.name == failure.name && w.id == failure.id && w.sha == failure.sha:
+	}
+
+	isSameBuild := w.name == failure.name
+	isNewer := w.id > failure.id
+	switch {
+	case isSameBuild && w.id == failure.id && w.sha == failure.sha:
 		return w.attempt > failure.attempt || w.passed && w.attempt == failure.attempt
-	case w.name == failure.name && w.id > failure.id && w.passed:
+	case isSameBuild && isNewer && w.passed:
 		return true
 	case failure.branch == "" || w.branch != failure.branch:
 		return false
 	}
-	return w.replaced == failure.sha ||
-		w.trigger != "" && w.trigger == failure.trigger && w.id > failure.id && w.sha != failure.sha
+
+	hasSameTrigger := w.trigger != "" && w.trigger == failure.trigger
+	buildsNewerHead := hasSameTrigger && isNewer && w.sha != failure.sha
+	return w.replaced == failure.sha || buildsNewerHead
 }
 
 type webhookRepo struct {

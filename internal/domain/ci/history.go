@@ -26,7 +26,8 @@ type History struct {
 // AfterPoll returns the history updated with the head and the checks of a poll.
 func (h History) AfterPoll(look forge.Look) History {
 	if look.Head != h.Head {
-		h.Head, h.Woke, h.WokeFingerprint = look.Head, 0, ""
+		h.Head = look.Head
+		h.Woke, h.WokeFingerprint = 0, ""
 		if len(h.Groups) > 0 {
 			h.Before = h.Groups
 		}

@@ -130,9 +130,11 @@ func (r Request) Next(f Facts) (Request, *Answer) {
 // observe records what a poll has found, and restarts the quiet period if that has changed. A
 // stored time in the future means that the clock was set back, so it is reset.
 func (r Request) observe(f Facts) Request {
-	found, now := "another head", f.Look.Time
+	now := f.Look.Time
+	found := "another head"
 	if f.Look.Head == r.Commit {
-		found, r.LastState = fingerprint(f.Look.Checks), f.Verdict.State
+		found = fingerprint(f.Look.Checks)
+		r.LastState = f.Verdict.State
 	}
 	if found != r.Fingerprint || r.Since > now {
 		r.Fingerprint, r.Since = found, now
@@ -176,8 +178,11 @@ func (r Request) nextAtHead(f Facts, quietPeriods int64) (Request, *Answer) {
 	if !isMerged && !hasSettled {
 		return r, nil
 	}
-	r.AnswerKey, r.Done = answerKey(f.Verdict), f.Verdict.LooksClean() || isMerged
+	r.AnswerKey = answerKey(f.Verdict)
+	r.Done = f.Verdict.LooksClean() || isMerged
 
+	// A failure may have woken the session already. If the checks are unchanged since then,
+	// the answer is not worth a second wake-up.
 	answer := r.verdictAnswer(f)
 	wokenByFailure := f.ReceivesBranchMail && f.History.Woke >= r.Asked
 	answer.Wake = !wokenByFailure || f.History.WokeFingerprint != r.Fingerprint

@@ -75,8 +75,11 @@ func (r Request) Encode() []byte {
 
 // Decode reads a request in either of its stored forms. ok is false if data cannot be decoded.
 func Decode(data []byte) (r Request, ok bool) {
-	ok = json.Unmarshal(data, &r) == nil && json.Unmarshal(data, &answeredRequest{&r}) == nil
-	return r, ok
+	if json.Unmarshal(data, &r) != nil {
+		return r, false
+	}
+	err := json.Unmarshal(data, &answeredRequest{&r})
+	return r, err == nil
 }
 
 // Restore undoes the loss of fields that occurs when the poller of an earlier release stores a
@@ -84,7 +87,9 @@ func Decode(data []byte) (r Request, ok bool) {
 // stripped copy of it, and otherwise r.
 func (r Request) Restore(last Request) Request {
 	isFromEarlierRelease := r.Fingerprint != "" && r.Started == 0 && r.Sent.Item == 0
-	if isFromEarlierRelease && last.AnswerKey == "" && last.Asked == r.Asked && last.Commit == r.Commit {
+	isSameRequest := last.Asked == r.Asked && last.Commit == r.Commit
+	wasOpen := last.AnswerKey == ""
+	if isFromEarlierRelease && isSameRequest && wasOpen {
 		return last
 	}
 	return r

@@ -177,14 +177,18 @@ func (v Verdict) IsFinished() bool { return v.State != Pending && len(v.Running)
 // LooksClean reports whether the push's checks have passed as far as they are visible. The branch's
 // author can do nothing to improve such a verdict.
 func (v Verdict) LooksClean() bool {
+	if v.State != Incomplete {
+		return v.State == Passed
+	}
 	hasObstacle := v.Conflict || len(v.Waiting)+len(v.Cancelled)+len(v.Unreported) > 0
-	return v.State == Passed || v.State == Incomplete && len(v.Succeeded) > 0 && !hasObstacle
+	return len(v.Succeeded) > 0 && !hasObstacle
 }
 
 // MayGrow reports whether there is a reason to expect a check that has not shown up yet.
 func (v Verdict) MayGrow() bool {
 	hasResult := len(v.AllFailed())+len(v.Waiting)+len(v.Cancelled)+len(v.Succeeded) > 0
-	return !hasResult || v.MergeUnknown || !v.Conflict && len(v.Absent)+len(v.Unreported) > 0
+	missingMayStart := !v.Conflict && len(v.Absent)+len(v.Unreported) > 0
+	return !hasResult || v.MergeUnknown || missingMayStart
 }
 
 // without returns the names that are not in others.
