@@ -87,7 +87,8 @@ func replaces(newer, older run, checks []checkReport) bool {
 		return false
 	}
 	for _, skipped := range checks {
-		if skipped.Suite == 0 || skipped.Suite != newer.Suite || skipped.Conclusion != "skipped" {
+		isInNewerRun := skipped.Suite != 0 && skipped.Suite == newer.Suite
+		if !isInNewerRun || skipped.Conclusion != "skipped" {
 			continue
 		}
 		name, _, _ := strings.Cut(skipped.Name, " (") // a skipped matrix appears as one job, without its values
@@ -120,6 +121,7 @@ func (s *branchPoll) addRuns(ctx context.Context, repo string, runs []run, check
 			Stopped: isStopped(r.Conclusion), Held: needsApproval(r.Conclusion),
 			Command: fmt.Sprintf("gh run view %d %s", r.ID, s.repoFlag(repo)),
 		}
+
 		jobs, err := s.jobChecks(ctx, repo, r, runCheck, checks)
 		if err != nil {
 			return err

@@ -54,7 +54,8 @@ func (c cache) withMaxAge(maxAge time.Duration) cache {
 // unless the page is signed with the current token.
 func cachedPage[F any](c cache, path string) (p page, facts F) {
 	p = c.previous[path]
-	if _, sealed := p.ETags[c.token.sign(path, p.Facts)]; !sealed || json.Unmarshal(p.Facts, &facts) != nil {
+	_, isSigned := p.ETags[c.token.sign(path, p.Facts)]
+	if !isSigned || json.Unmarshal(p.Facts, &facts) != nil {
 		return page{}, *new(F)
 	}
 	return p, facts
@@ -63,13 +64,14 @@ func cachedPage[F any](c cache, path string) (p page, facts F) {
 // newPage returns the page for a response with status 200. The ETags of other tokens are kept if
 // the facts have not changed.
 func (c cache) newPage(path string, header http.Header, facts []byte) page {
-	old, seal := c.previous[path], c.token.sign(path, facts)
-	_, known := old.ETags[seal]
-	p := page{ETags: map[string]string{}, Noisy: old.Noisy || known, Asked: c.Now().Unix(), Facts: facts}
+	old := c.previous[path]
+	signature := c.token.sign(path, facts)
+	_, hasSameFacts := old.ETags[signature]
+	p := page{ETags: map[string]string{}, Noisy: old.Noisy || hasSameFacts, Asked: c.Now().Unix(), Facts: facts}
 	if bytes.Equal(old.Facts, facts) && len(old.ETags) <= maxTokens {
 		maps.Copy(p.ETags, old.ETags)
 	}
-	p.ETags[seal] = c.token.redact(header.Get("ETag"))
+	p.ETags[signature] = c.token.redact(header.Get("ETag"))
 	return p
 }
 
@@ -86,6 +88,7 @@ func get[A, F any](ctx context.Context, c cache, path string, extract func(A) (F
 		c.current[path] = p
 		return facts, nil
 	}
+
 	header, body, err := c.fetch(ctx, path, p.ETags[c.token.sign(path, p.Facts)])
 	if err != nil {
 		return none, err
@@ -101,6 +104,7 @@ func get[A, F any](ctx context.Context, c cache, path string, extract func(A) (F
 		}
 		p = c.newPage(path, header, []byte(domain.JSON(facts)))
 	}
+
 	p.More = p.More || strings.Contains(header.Get("Link"), `rel="next"`)
 	if c.maxAge > 0 {
 		p.Asked = c.Now().Unix()
@@ -113,14 +117,20 @@ func get[A, F any](ctx context.Context, c cache, path string, extract func(A) (F
 // nil if the response lacks it.
 func list[A, E, F any](ctx context.Context, c cache, path string, entries func(A) []*E, extract func(*E) (F, bool)) (all []F, err error) {
 	first := firstPage(path)
-	for n, at := 1, first; n <= maxPages; n, at = n+1, first+"&page="+strconv.Itoa(n+1) {
-		facts, err := get(ctx, c, at, func(response A) ([]F, bool) { return extractAll(entries(response), extract) })
+	for n := 1; n <= maxPages; n++ {
+		pagePath := first
+		if n > 1 {
+			pagePath += "&page=" + strconv.Itoa(n)
+		}
+		facts, err := get(ctx, c, pagePath, func(response A) ([]F, bool) { return extractAll(entries(response), extract) })
 		if err != nil {
 			return nil, err
 		}
+		all = append(all, facts...)
+
 		// A full page keeps its ETag when a further page begins, so a 304 would not reveal that
 		// page. The page after a full one is therefore always requested.
-		if all = append(all, facts...); !c.current[at].More && len(facts) != pageSize {
+		if !c.current[pagePath].More && len(facts) != pageSize {
 			return all, nil
 		}
 	}

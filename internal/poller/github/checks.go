@@ -92,8 +92,11 @@ func (s *branchPoll) findChecks(ctx context.Context) error {
 	if s.look.Head == "" {
 		return nil
 	}
-	s.runOfGroup, s.checkRunNames = map[string]runOfGroup{}, map[string]bool{}
-	s.look.Details.Overtaken, s.excerpts = map[string]bool{}, map[int64]string{}
+	s.runOfGroup = map[string]runOfGroup{}
+	s.checkRunNames = map[string]bool{}
+	s.excerpts = map[int64]string{}
+	s.look.Details.Overtaken = map[string]bool{}
+
 	for i, repo := range s.checkRepos {
 		runs, err := s.fetchRuns(ctx, repo) // before the check runs, so that those of a finished run are final
 		if err != nil {
@@ -110,20 +113,29 @@ func (s *branchPoll) findChecks(ctx context.Context) error {
 			s.checkRunNames[r.Name] = true
 		}
 		s.look.Details.Hidden = s.look.Details.Hidden || s.checksRefused(repo)
+
 		checks = slices.DeleteFunc(checks, s.isJob)
 		statuses, err := list(ctx, s.cache, repoPath(repo, "/commits/%s/status", escapePath(s.look.Head)), func(a *gh.CombinedStatus) []*gh.RepoStatus { return a.Statuses }, statusOf)
 		if err != nil {
 			return err
 		}
-		group := func(r checkReport) string { return fmt.Sprintf("%d %s %q", i, r.App, r.Name) }
-		for _, r := range newestOfEach(slices.Concat(checks, statuses), group, func(r checkReport) int64 { return r.ID }) {
-			s.look.Checks = append(s.look.Checks, forge.Check{
-				Group: group(r), Attempt: fmt.Sprint(r.ID, r.Started), Name: r.Name, URL: r.URL, Result: resultOf(r.Conclusion), TimedOut: r.Conclusion == "timed_out",
-				Stopped: isStopped(r.Conclusion), Held: needsApproval(r.Conclusion), Cause: func(limit int) string { return s.reportCause(ctx, repo, r, limit) },
-			})
-		}
+		s.addReports(ctx, i, repo, slices.Concat(checks, statuses))
 	}
 	return nil
+}
+
+// addReports adds the newest report of each app and name to s.look. repoIndex is the place of
+// repo in s.checkRepos, which keeps apart the checks of a fork and of its parent.
+func (s *branchPoll) addReports(ctx context.Context, repoIndex int, repo string, reports []checkReport) {
+	group := func(r checkReport) string { return fmt.Sprintf("%d %s %q", repoIndex, r.App, r.Name) }
+	for _, r := range newestOfEach(reports, group, func(r checkReport) int64 { return r.ID }) {
+		s.look.Checks = append(s.look.Checks, forge.Check{
+			Group: group(r), Attempt: fmt.Sprint(r.ID, r.Started), Name: r.Name, URL: r.URL,
+			Result: resultOf(r.Conclusion), TimedOut: r.Conclusion == "timed_out",
+			Stopped: isStopped(r.Conclusion), Held: needsApproval(r.Conclusion),
+			Cause: func(limit int) string { return s.reportCause(ctx, repo, r, limit) },
+		})
+	}
 }
 
 // isJob reports whether a check run is a job of Actions, which addRuns has covered already.
@@ -145,7 +157,8 @@ func (s *branchPoll) fetchCheckRuns(ctx context.Context, repo string) ([]checkRe
 		if s.memory.NoChecks[repo] == 0 {
 			s.Note("the token may not read the checks of %s, so checks of other apps and time-outs of jobs are missed; the token of gh auth login can", repo)
 		}
-		s.memory.NoChecks[repo], err = s.look.Time, nil
+		s.memory.NoChecks[repo] = s.look.Time
+		return checks, nil
 	}
 	return checks, err
 }

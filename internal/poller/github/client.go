@@ -113,11 +113,15 @@ func (c *Client) BeginRound(stored []byte) {
 	if kept.Limit.Until < c.memory.Limit.Until {
 		kept.Limit = c.memory.Limit
 	}
-	c.required = map[targetBranch][]string{}
 	kept.Budget = max(kept.Budget, c.memory.Budget)
 	maps.DeleteFunc(kept.Pages, func(_ string, p page) bool { return !c.isRecent(p.Asked, pageLifetime) })
 	maps.DeleteFunc(kept.NoChecks, func(_ string, asked int64) bool { return !c.isRecent(asked, pageLifetime) })
-	if c.memory, c.user, c.roundErr = kept, nil, nil; kept.Budget.isOverdrawn(c.Now()) && !kept.Limit.isActive(c.Now()) {
+	c.memory = kept
+
+	c.user = nil
+	c.required = map[targetBranch][]string{}
+	c.roundErr = nil
+	if kept.Budget.isOverdrawn(c.Now()) && !kept.Limit.isActive(c.Now()) {
 		c.roundErr = &domain.Error{Code: domain.Busy, Text: "tundish asks " + c.host + " less often, to leave some of the rate limit to gh", Remedy: "try again later"}
 	}
 }
@@ -142,9 +146,11 @@ func (c *Client) fetch(ctx context.Context, path, etag string) (http.Header, []b
 	defer resp.Body.Close()
 	if resp.StatusCode == http.StatusNotModified && etag != "" {
 		return resp.Header, nil, nil
-	} else if resp.StatusCode != http.StatusOK {
+	}
+	if resp.StatusCode != http.StatusOK {
 		return nil, nil, c.unexpectedStatusError(path, resp)
 	}
+
 	body, err := io.ReadAll(io.LimitReader(resp.Body, maxResponseBytes+1))
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
@@ -188,23 +194,27 @@ func (c *Client) send(ctx context.Context, path, etag string) (*http.Response, e
 			c.user = nil // fetching the user again will show whether the whole host is down
 			return nil, c.noResponseError(err)
 		}
-		body, failure := resp.Body, error(nil)
+
+		var failure error
 		if resp.StatusCode != http.StatusOK {
-			failure = gh.CheckResponse(resp) // replaces the body
+			body := resp.Body
+			failure = gh.CheckResponse(resp) // replaces resp.Body
 			_ = body.Close()
 		}
 		c.memory.Budget.charge(resp, c.Now())
 		if c.memory.Limit.observe(resp, failure, c.Now()) {
 			return nil, c.rateLimitError()
 		}
-		to, renamed := c.renamedPath(req.URL, resp)
-		switch {
-		case hops == maxRedirects:
+
+		if hops == maxRedirects {
 			return resp, nil
-		case renamed:
+		}
+		if newPath, isRenamed := c.renamedPath(req.URL, resp); isRenamed {
 			delete(c.memory.Pages, "repos/"+repoOf(path)) // so that the next poll learns the new name
-			path = to
-		case resp.StatusCode != http.StatusUnauthorized || !c.renewToken(ctx):
+			path = newPath
+		} else if resp.StatusCode != http.StatusUnauthorized {
+			return resp, nil
+		} else if hasNewToken := c.renewToken(ctx); !hasNewToken {
 			return resp, nil
 		}
 		if err := c.ready(ctx); err != nil {

@@ -50,31 +50,34 @@ func jobOf(j *gh.WorkflowJob) (job, bool) {
 // cost a request at each poll. As long as nothing has gone wrong, the jobs are therefore derived
 // from the check runs (WATCH-4).
 func (s *branchPoll) fetchJobs(ctx context.Context, repo string, r run, checks []checkReport) ([]job, error) {
-	var brief []job
-	fine := func(conclusion string) bool {
-		bothRun := conclusion == "" && r.Conclusion == ""
-		return bothRun || isGreenOrSkipped(conclusion)
+	isUneventful := func(conclusion string) bool {
+		isRunning := conclusion == "" && r.Conclusion == ""
+		return isRunning || isGreenOrSkipped(conclusion)
 	}
-	enough := fine(r.Conclusion)
+	var derived []job
+	allUneventful := isUneventful(r.Conclusion)
 	for _, c := range checks {
 		if c.Suite != 0 && c.Suite == r.Suite {
-			brief, enough = append(brief, job{ID: c.ID, Name: c.Name, Conclusion: c.Conclusion}), enough && fine(c.Conclusion)
+			derived = append(derived, job{ID: c.ID, Name: c.Name, Conclusion: c.Conclusion})
+			allUneventful = allUneventful && isUneventful(c.Conclusion)
 		}
 	}
-	if enough && brief != nil {
-		return brief, nil
+	if allUneventful && derived != nil {
+		return derived, nil
 	}
-	read := func(pages cache) ([]job, error) {
+
+	listJobs := func(pages cache) ([]job, error) {
 		return list(ctx, pages, repoPath(repo, "/actions/runs/%d/jobs", r.ID), func(a *gh.Jobs) []*gh.WorkflowJob { return a.Jobs }, jobOf)
 	}
-	if brief != nil {
-		known, err := read(s.withMaxAge(pageLifetime))
-		same := func(a, b job) bool { return a.ID == b.ID && a.Conclusion == b.Conclusion && a.Attempt == r.Attempt }
-		if err != nil || slices.EqualFunc(sortedJobs(known), sortedJobs(brief), same) {
-			return known, err
+	if derived != nil {
+		// A cached list of any age will do if it agrees with the check runs.
+		cached, err := listJobs(s.withMaxAge(pageLifetime))
+		agree := func(a, b job) bool { return a.ID == b.ID && a.Conclusion == b.Conclusion && a.Attempt == r.Attempt }
+		if err != nil || slices.EqualFunc(sortedJobs(cached), sortedJobs(derived), agree) {
+			return cached, err
 		}
 	}
-	return read(s.cache)
+	return listJobs(s.cache)
 }
 
 // sortedJobs returns the jobs sorted by id and without duplicates, which occur when pages shift
@@ -94,31 +97,40 @@ func (s *branchPoll) jobChecks(ctx context.Context, repo string, r run, runCheck
 	} else if err != nil {
 		return nil, err
 	}
+
 	countByName := map[string]int{}
 	for _, j := range sortedJobs(jobs) {
 		countByName[j.Name]++
+		endedInEarlierAttempt := r.Attempt > 1 && j.Ended != 0 && j.Ended < r.Started
 		c := forge.Check{
-			Group: runCheck.Group, Key: fmt.Sprint(countByName[j.Name], " ", j.Name), Attempt: strconv.FormatInt(j.ID, 10), Unprompted: runCheck.Unprompted,
-			Copied: r.Attempt > 1 && j.Ended != 0 && j.Ended < r.Started, Result: resultOf(j.Conclusion), TimedOut: j.Conclusion == "timed_out",
-			Stopped: isStopped(j.Conclusion), Name: r.Name + " / " + j.Name, Step: j.Step, URL: cmp.Or(j.URL, r.URL), Command: s.logCommand(repo, r, j),
+			Group: runCheck.Group, Key: fmt.Sprint(countByName[j.Name], " ", j.Name),
+			Attempt: strconv.FormatInt(j.ID, 10), Copied: endedInEarlierAttempt, Unprompted: runCheck.Unprompted,
+			Result: resultOf(j.Conclusion), TimedOut: j.Conclusion == "timed_out", Stopped: isStopped(j.Conclusion),
+			Name: r.Name + " / " + j.Name, Step: j.Step, URL: cmp.Or(j.URL, r.URL), Command: s.logCommand(repo, r, j),
 			Cause: func(limit int) string { return s.jobCause(ctx, repo, j, limit) },
 		}
 		if j.Conclusion == "cancelled" {
-			pages := s.cache
-			if !s.isRecent(j.Ended, 5*time.Minute) { // these no longer change, and a matrix can have hundreds
-				pages = s.withMaxAge(rareCheckInterval)
-			}
-			notes, err := s.fetchAnnotations(ctx, pages, repo, j.CheckRun)
+			timedOut, err := s.hasTimedOut(ctx, repo, j)
 			if err != nil {
 				return nil, err
 			}
-			if strings.Contains(notes, timeoutPhrase) {
+			if timedOut {
 				c.Result, c.TimedOut, c.Stopped = forge.Red, true, false
 			}
 		}
 		checks = append(checks, c)
 	}
 	return checks, nil
+}
+
+// hasTimedOut reports whether a cancelled job was cancelled because it took too long.
+func (s *branchPoll) hasTimedOut(ctx context.Context, repo string, j job) (bool, error) {
+	pages := s.cache
+	if !s.isRecent(j.Ended, 5*time.Minute) { // its annotations are final, and a matrix can have hundreds of jobs
+		pages = s.withMaxAge(rareCheckInterval)
+	}
+	annotations, err := s.fetchAnnotations(ctx, pages, repo, j.CheckRun)
+	return strings.Contains(annotations, timeoutPhrase), err
 }
 
 // logCommand returns a shell command that prints a job's log. While the run is unfinished it uses

@@ -34,7 +34,8 @@ func (l *rateLimit) isActive(now time.Time) bool {
 // If GitHub names no time, the wait starts at one minute and doubles with each refusal.
 func (l *rateLimit) observe(resp *http.Response, err error, now time.Time) (refused bool) {
 	wait := announcedWait(resp, now)
-	refused = resp.StatusCode == http.StatusTooManyRequests || resp.StatusCode == http.StatusForbidden && (wait > 0 || mentionsRateLimit(err))
+	isRateLimit403 := resp.StatusCode == http.StatusForbidden && (wait > 0 || mentionsRateLimit(err))
+	refused = resp.StatusCode == http.StatusTooManyRequests || isRateLimit403
 	if refused && wait <= 0 {
 		wait = time.Minute << min(l.Strikes, 5)
 		l.Strikes++
@@ -57,7 +58,8 @@ func serverTime(resp *http.Response, now time.Time) time.Time {
 
 // announcedWait returns how long the headers of a response say to wait, or 0.
 func announcedWait(resp *http.Response, now time.Time) (wait time.Duration) {
-	after, spent := resp.Header.Get("Retry-After"), resp.Header.Get(gh.HeaderRateRemaining) == "0"
+	after := resp.Header.Get("Retry-After")
+	spent := resp.Header.Get(gh.HeaderRateRemaining) == "0"
 	if after == "" && !spent {
 		return 0
 	}

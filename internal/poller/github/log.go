@@ -21,17 +21,25 @@ const (
 // annotations, or else "" (WATCH-7).
 func (s *branchPoll) jobCause(ctx context.Context, repo string, j job, limit int) string {
 	text, err := s.readExcerpt(ctx, repo, j, limit)
-	for _, wait := range []time.Duration{2 * time.Second, 8 * time.Second} { // a log can appear a moment after its job has ended
-		if !s.isBase && hasStatus(err, http.StatusNotFound) && time.Until(s.logDeadline) > wait && sleep(ctx, wait) == nil {
-			text, err = s.readExcerpt(ctx, repo, j, limit)
+	// A log can appear a moment after its job has ended.
+	for _, wait := range []time.Duration{2 * time.Second, 8 * time.Second} {
+		mayAppear := !s.isBase && hasStatus(err, http.StatusNotFound)
+		if !mayAppear || time.Until(s.logDeadline) <= wait {
+			break
 		}
+		if sleep(ctx, wait) != nil {
+			break
+		}
+		text, err = s.readExcerpt(ctx, repo, j, limit)
 	}
+
 	if err == nil && text != "" {
 		s.excerpts[j.ID] = s.token.redact(text)
 	}
-	if excerpt, wasRead := s.excerpts[j.ID]; wasRead { // maybe in another size, before the time for logs ran out
+	if excerpt, wasRead := s.excerpts[j.ID]; wasRead { // it may be from an earlier call with another limit
 		return excerpt
 	}
+
 	if err != nil && ctx.Err() == nil {
 		why := "cannot be read" // the error may quote the log's address, which is a secret
 		if status, ok := errors.AsType[statusError](err); ok {
@@ -78,7 +86,8 @@ func (c *Client) openLog(ctx context.Context, path string) (io.ReadCloser, error
 	for hops := 0; resp.StatusCode != http.StatusOK; hops++ {
 		_ = resp.Body.Close()
 		to, err := from.Parse(resp.Header.Get("Location"))
-		if err != nil || hops == maxRedirects || resp.StatusCode/100 != 3 || to.Scheme != "https" && !(loopback.Host(from.Host) && loopback.Host(to.Host)) {
+		isRedirect := resp.StatusCode/100 == 3 && err == nil
+		if !isRedirect || hops == maxRedirects || !isSafeRedirect(from, to) {
 			return nil, statusError(resp.StatusCode)
 		}
 		req, err := http.NewRequestWithContext(ctx, http.MethodGet, to.String(), nil)
@@ -91,4 +100,9 @@ func (c *Client) openLog(ctx context.Context, path string) (io.ReadCloser, error
 		from = to
 	}
 	return resp.Body, nil
+}
+
+// isSafeRedirect reports whether a redirect uses HTTPS, or stays on this machine.
+func isSafeRedirect(from, to *url.URL) bool {
+	return to.Scheme == "https" || loopback.Host(from.Host) && loopback.Host(to.Host)
 }

@@ -77,7 +77,8 @@ func (c *Client) Look(ctx context.Context, repo, branch string, old forge.State,
 		reader := baseReader{poll: &s, base: base, checks: map[string][]forge.Check{}}
 		s.look.Details.OnBase = func(id verdict.CheckID) *verdict.BaseFailure { return reader.findFailure(ctx, id) }
 	}
-	if memory = []byte(domain.JSON(s.current)); len(memory) > maxMemory {
+	memory = []byte(domain.JSON(s.current))
+	if len(memory) > maxMemory {
 		return s.look, nil, c.badResponseError("the branch "+branch, fmt.Sprintf("has more than %d KiB of jobs and comments", maxMemory>>10))
 	}
 	return s.look, memory, nil
@@ -127,12 +128,16 @@ func (s *branchPoll) findHead(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	s.look.Default, s.checkRepos = s.look.Branch == s.repo.Default, []string{s.repo.Name}
-	if s.state.Head == "" && s.state.Since != 0 {
+	s.look.Default = s.look.Branch == s.repo.Default
+	s.checkRepos = []string{s.repo.Name}
+
+	wasMissing := s.state.Head == "" && s.state.Since != 0
+	if wasMissing {
 		if absent, err := s.isUnpushed(ctx); absent || err != nil {
 			return err
 		}
 	}
+
 	head, err := get(ctx, s.cache, repoPath(s.repo.Name, "/branches/%s", escapePath(s.look.Branch)), func(b *gh.Branch) (commit, bool) {
 		if b.Name != nil && b.GetName() != s.look.Branch { // the branch was renamed, and GitHub has redirected us
 			return commit{}, true
@@ -150,7 +155,10 @@ func (s *branchPoll) findHead(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	if s.look.Head, s.look.Pusher = head.SHA, head.Committer; head.SHA != "" {
+
+	s.look.Head = head.SHA
+	s.look.Pusher = head.Committer
+	if head.SHA != "" {
 		s.look.URL += "/commit/" + escapePath(head.SHA)
 	}
 	return nil

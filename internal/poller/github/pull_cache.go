@@ -17,8 +17,8 @@ const pullLagSeconds = 25
 
 // quietPeriod records since when nothing has happened that could change a branch's pull requests.
 type quietPeriod struct {
-	Signs string
-	Since int64
+	Fingerprint string `json:"Signs"`
+	Since       int64  // Unix seconds
 }
 
 // pullCache returns the cache to use for the branch's pull requests in a repository.
@@ -28,7 +28,8 @@ type quietPeriod struct {
 // request for as long as a fingerprint of cheaper responses stays the same (WATCH-4).
 func (s *branchPoll) pullCache(ctx context.Context, repo string) (cache, error) {
 	last, pulls := cachedPage[[]pull](s.cache, firstPage(s.pullListPath(repo, "all")))
-	if !last.Noisy || last.More || len(pulls) == 0 || s.noFingerprint[repo] {
+	isWorthwhile := last.Noisy && !last.More && len(pulls) > 0
+	if !isWorthwhile || s.noFingerprint[repo] {
 		return s.cache, nil
 	}
 	fingerprint, err := s.pullsFingerprint(ctx, repo, pulls)
@@ -36,19 +37,24 @@ func (s *branchPoll) pullCache(ctx context.Context, repo string) (cache, error) 
 		s.noFingerprint[repo] = ignoreUnavailable(err) == nil
 		return s.cache, ignoreUnavailable(err)
 	}
-	computing := slices.ContainsFunc(pulls, func(p pull) bool {
-		_, whole := cachedPage[pull](s.cache, repoPath(repo, "/pulls/%d", p.Number))
-		return !p.Closed && whole.Mergeable == forge.Undecided
-	})
-	key, now := "calm "+repo, quietPeriod{}
-	if json.Unmarshal(s.previous[key].Facts, &now) != nil || now.Signs != fingerprint {
-		now = quietPeriod{fingerprint, s.Now().Unix()}
+
+	key := "calm " + repo
+	var quiet quietPeriod
+	if json.Unmarshal(s.previous[key].Facts, &quiet) != nil || quiet.Fingerprint != fingerprint {
+		quiet = quietPeriod{Fingerprint: fingerprint, Since: s.Now().Unix()}
 	}
-	if s.current[key] = (page{Facts: json.RawMessage(domain.JSON(now))}); computing {
+	s.current[key] = page{Facts: json.RawMessage(domain.JSON(quiet))}
+
+	// The fingerprint does not change when GitHub finishes its trial merge.
+	isTestingMerge := slices.ContainsFunc(pulls, func(listed pull) bool {
+		_, detailed := cachedPage[pull](s.cache, repoPath(repo, "/pulls/%d", listed.Number))
+		return !listed.Closed && detailed.Mergeable == forge.Undecided
+	})
+	if isTestingMerge {
 		return s.cache, nil
 	}
 	pages := s.withMaxAge(rareCheckInterval)
-	pages.notBefore = now.Since + pullLagSeconds
+	pages.notBefore = quiet.Since + pullLagSeconds
 	return pages, nil
 }
 

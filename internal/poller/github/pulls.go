@@ -75,7 +75,9 @@ func (s *branchPoll) findPullsIn(ctx context.Context, repo string) error {
 		return err
 	}
 	for _, p := range slices.Backward(pulls) {
-		if !s.repo.isSame(p.From) || p.Branch != s.look.Branch || slices.ContainsFunc(s.look.Pulls, func(q forge.Pull) bool { return q.ID == p.ID }) {
+		isFromBranch := s.repo.isSame(p.From) && p.Branch == s.look.Branch
+		isDuplicate := slices.ContainsFunc(s.look.Pulls, func(other forge.Pull) bool { return other.ID == p.ID })
+		if !isFromBranch || isDuplicate {
 			continue
 		}
 		found := p.toForge()
@@ -102,7 +104,9 @@ func (s *branchPoll) fetchPullDetails(ctx context.Context, pullPages cache, repo
 	if err != nil || !s.state.Follows(found) {
 		return found, err
 	}
-	pages, before := s.cache, pull{}
+
+	pages := s.cache
+	var before pull
 	if json.Unmarshal(s.previous[path].Facts, &before) != nil || before.Activity != p.Activity {
 		pages.previous = nil // fetch anew, since a 304 would not link to a page that has just been added
 	}
@@ -177,9 +181,15 @@ func (s *branchPoll) findRemarks(ctx context.Context, pages cache, repo string, 
 		return err
 	}
 	s.addCommands(repo, p)
+	return s.findPrivateMembers(ctx, repo, p)
+}
+
+// findPrivateMembers sets Member in new remarks whose authors look like outsiders, but may push.
+func (s *branchPoll) findPrivateMembers(ctx context.Context, repo string, p *forge.Pull) (err error) {
 	for _, all := range [][]forge.Remark{p.Reviews, p.LineComments, p.Comments} {
 		for i, r := range all {
-			if r.Member || r.Author == "" || r.Author == s.look.User || !s.state.IsNew(*p, r) {
+			looksLikeOutsider := !r.Member && r.Author != "" && r.Author != s.look.User
+			if !looksLikeOutsider || !s.state.IsNew(*p, r) {
 				continue
 			}
 			if all[i].Member, err = s.mayPush(ctx, repo, r.Author); err != nil {
@@ -243,9 +253,12 @@ func listRemarks[E any](ctx context.Context, s *branchPoll, c cache, path string
 	listed := map[string]bool{} // to drop duplicates, since pages can shift between two requests
 	for _, r := range found {
 		s.look.Details.Reviewed[r.ID] = r.commit
-		if r.content.ID, r.content.Review, r.content.Pending = r.ID, r.Review, r.Pending; !listed[r.ID] {
-			all, listed[r.ID] = append(all, r.content), true
+		if listed[r.ID] {
+			continue
 		}
+		listed[r.ID] = true
+		r.content.ID, r.content.Review, r.content.Pending = r.ID, r.Review, r.Pending
+		all = append(all, r.content)
 	}
 	return all, err
 }

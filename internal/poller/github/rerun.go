@@ -35,7 +35,8 @@ func (s *branchPoll) rerunCommand(ids []verdict.CheckID) string {
 		if id == ids[0] {
 			firstJob = c.Attempt
 		}
-		if c.Group == ids[0].Group && c.Key != "" && (c.Result == forge.Red || c.Stopped) {
+		isJobOfRun := c.Group == ids[0].Group && c.Key != ""
+		if isJobOfRun && (c.Result == forge.Red || c.Stopped) {
 			coversAll = coversAll && slices.Contains(ids, id)
 		}
 	}
