@@ -96,9 +96,12 @@ func checkArguments(texts map[string]json.RawMessage, schema *jsonschema.Schema)
 // that follow the argument's name. normalized is the value in a form that encoding/json accepts, or
 // "" if it needs no change.
 func checkValue(kind string, text json.RawMessage) (normalized, problem string) {
-	if is := kindOf(text); is != kind && (is != "number" || kind != typeInteger) {
-		return "", "is " + withArticle(is)
+	actual := kindOf(text)
+	mayBeInteger := actual == "number" && kind == typeInteger
+	if actual != kind && !mayBeInteger {
+		return "", "is " + withArticle(actual)
 	}
+
 	switch kind {
 	case typeString:
 		return "", checkUnicode(text)
@@ -143,10 +146,11 @@ func checkInteger(text json.RawMessage) (normalized, problem string) {
 // encoding/json would silently replace the bad characters.
 func checkUnicode(text json.RawMessage) string {
 	const replacement = "\uFFFD"
-	var read string
-	err := json.Unmarshal(text, &read)
-	if meant := bytes.Count(text, []byte(replacement)) + bytes.Count(bytes.ToLower(text), []byte(`\ufffd`)); err != nil ||
-		!utf8.Valid(text) || strings.Count(read, replacement) > meant {
+	var decoded string
+	err := json.Unmarshal(text, &decoded)
+	intended := bytes.Count(text, []byte(replacement)) + bytes.Count(bytes.ToLower(text), []byte(`\ufffd`))
+	wasReplaced := strings.Count(decoded, replacement) > intended
+	if err != nil || !utf8.Valid(text) || wasReplaced {
 		return "holds half of a character"
 	}
 	return ""

@@ -14,32 +14,44 @@ import (
 // that name, which may be empty. The session is looked up for each call, because a server can start
 // before its session has a name, and can serve several sessions (MCP-2, SES-5).
 func (s *server) identifyCaller(ctx context.Context, as string) (session.Caller, error) {
-	named := func(name string) session.Caller { return session.Caller{Name: name, Sender: name} }
-	if as != "" && (s.allowsAnySubscriber || s.deps.Subscriber == "" && s.deps.Host == "") {
-		return named(as), inbox.CheckSubscriber(as)
+	isUnbound := s.deps.Subscriber == "" && s.deps.Host == ""
+	if as != "" && (s.allowsAnySubscriber || isUnbound) {
+		return callerNamed(as), inbox.CheckSubscriber(as)
 	}
-	own, id := named(s.deps.Subscriber), callFrom(ctx).session
-	if own.Sender == "" || s.deps.Host != "" {
-		if found := s.deps.Caller(id); slices.Contains([]string{"", found.Name, found.ServerRole}, own.Sender) {
-			own = found
-		}
-	}
-	if own.Name == "" && id == "" && s.deps.Role != "" {
-		own = named(s.deps.Role)
-	}
-	if own.Sender == "" {
-		own = named(s.deps.Person)
-	}
+
+	own := s.ownCaller(callFrom(ctx).session)
 	switch {
 	case own.Sender == "":
 		return own, invalid("give a string (the subscriber for whom the call is)", "as is missing")
 	case slices.Contains(own.Also, as):
-		return named(as), nil
+		return callerNamed(as), nil
 	case as != "" && as != own.Sender:
 		return own, invalid("leave as out", "this server serves the subscriber %s only, and the call is for %q", own.Sender, domain.Shorten(as))
 	}
 	return own, nil
 }
+
+// ownCaller returns the subscriber that the server serves in a conversation. In order of
+// precedence, that is the configured subscriber, the session, the role, or the person.
+func (s *server) ownCaller(conversation string) session.Caller {
+	own := callerNamed(s.deps.Subscriber)
+	if own.Sender == "" || s.deps.Host != "" {
+		found := s.deps.Caller(conversation)
+		// The session stands in for a configured subscriber that is its own name or role.
+		if slices.Contains([]string{"", found.Name, found.ServerRole}, own.Sender) {
+			own = found
+		}
+	}
+	if own.Name == "" && conversation == "" && s.deps.Role != "" {
+		own = callerNamed(s.deps.Role)
+	}
+	if own.Sender == "" {
+		own = callerNamed(s.deps.Person)
+	}
+	return own
+}
+
+func callerNamed(name string) session.Caller { return session.Caller{Name: name, Sender: name} }
 
 // identifyReader is identifyCaller for a call that reads mail. It also fails if the session has no
 // name under which to read (SES-6).

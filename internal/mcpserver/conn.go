@@ -127,8 +127,9 @@ func (c *conn) Read(context.Context) (jsonrpc.Message, error) {
 // nextLine returns the rest of the previous line, or else the next line. If whole is false, the
 // line was too long and only its beginning is returned.
 func (c *conn) nextLine() (line []byte, whole bool, err error) {
-	if line, c.restOfLine = c.restOfLine, nil; len(line) > 0 {
-		return line, true, nil
+	if rest := c.restOfLine; len(rest) > 0 {
+		c.restOfLine = nil
+		return rest, true, nil
 	}
 	if !c.lines.HasLine() {
 		c.flushPending()

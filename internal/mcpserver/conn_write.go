@@ -26,7 +26,10 @@ func (c *conn) Write(_ context.Context, message jsonrpc.Message) error {
 		return c.writeFrame(frame)
 	}
 	defer c.markAnswered(pending)
-	switch d, cancelled := pending.currentDelivery(), pending.cancelled.Load(); {
+
+	d := pending.currentDelivery()
+	cancelled := pending.cancelled.Load()
+	switch {
 	case cancelled && d != nil:
 		d.rollBack()
 	case d != nil:
@@ -50,7 +53,8 @@ func (c *conn) markAnswered(answered *call) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	answered.yield()
-	if c.unanswered--; c.unanswered == 0 && c.allAnswered != nil {
+	c.unanswered--
+	if c.unanswered == 0 && c.allAnswered != nil {
 		close(c.allAnswered)
 		c.allAnswered = nil
 	}
@@ -70,6 +74,7 @@ func (c *conn) deliver(id jsonrpc.ID, d *delivery, frame []byte) error {
 		<-d.ended
 		return c.writeDeliveryError(id, d)
 	}
+
 	n, err := c.writeUntil(frame, d.deadline())
 	d.written <- err
 	<-d.ended
@@ -77,6 +82,7 @@ func (c *conn) deliver(id jsonrpc.ID, d *delivery, frame []byte) error {
 		err = c.writeAll(frame[n:])
 	}
 	<-c.writeLock
+
 	switch {
 	case err != nil && n == 0 && errors.Is(err, os.ErrDeadlineExceeded):
 		return c.writeDeliveryError(id, d) // the host was too slow, and nothing was written

@@ -99,7 +99,8 @@ type itemAck struct {
 func itemOf(view app.ItemView) itemOutput {
 	out := itemOutput{ID: view.ID, Queue: view.Queue, Key: view.Key, Payload: view.Payload, CreatedAt: view.CreatedAt, ExpiresAt: view.ExpiresAt}
 	if !out.Payload.fitsInResponse() {
-		out.CutFrom, out.Payload = len(view.Payload), document(domain.JSON(domain.Truncate(string(view.Payload), maxListBytes)))
+		out.CutFrom = len(view.Payload)
+		out.Payload = document(domain.JSON(domain.Truncate(string(view.Payload), maxListBytes)))
 	}
 	out.Failures = view.Failures
 	for _, a := range view.Acks {

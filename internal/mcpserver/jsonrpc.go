@@ -21,8 +21,10 @@ func sdkID(text json.RawMessage) jsonrpc.ID {
 	var value any
 	_ = json.Unmarshal(text, &value) // a number may be too large
 	id, err := jsonrpc.MakeID(value)
-	if written, ok := value.(string); err != nil || domain.JSON(id.Raw()) != string(text) || ok && strings.HasPrefix(written, verbatimIDPrefix) {
-		id, _ = jsonrpc.MakeID(verbatimIDPrefix + string(text)) // which takes any string
+	survives := err == nil && domain.JSON(id.Raw()) == string(text)
+	asString, _ := value.(string)
+	if !survives || strings.HasPrefix(asString, verbatimIDPrefix) {
+		id, _ = jsonrpc.MakeID(verbatimIDPrefix + string(text)) // it accepts any string
 	}
 	return id
 }
@@ -78,7 +80,11 @@ func leadingID(start []byte) json.RawMessage {
 	for {
 		var value json.RawMessage
 		name, err := reader.Token()
-		if err != nil || reader.Decode(&value) != nil || !reader.More() { // if nothing follows, the value may be a truncated number
+		if err != nil {
+			return nil
+		}
+		err = reader.Decode(&value)
+		if err != nil || !reader.More() { // if nothing follows, the value may be a truncated number
 			return nil
 		}
 		if name == "id" {
@@ -121,7 +127,8 @@ func truncateNesting(line []byte) []byte {
 	kept := make([]byte, 0, len(line))
 	depth, inString, escaped := 0, false, false
 	for _, b := range line {
-		opens, closes := !inString && (b == '[' || b == '{'), !inString && (b == ']' || b == '}')
+		opens := !inString && (b == '[' || b == '{')
+		closes := !inString && (b == ']' || b == '}')
 		if closes {
 			depth--
 		}
@@ -148,7 +155,8 @@ func cancelledID(message jsonrpc.Message) (id jsonrpc.ID, ok bool) {
 		ID any `json:"requestId"`
 	}
 	request, ok := message.(*jsonrpc.Request)
-	if !ok || request.IsCall() || request.Method != methodCancelled || json.Unmarshal(request.Params, &params) != nil {
+	isCancellation := ok && !request.IsCall() && request.Method == methodCancelled
+	if !isCancellation || json.Unmarshal(request.Params, &params) != nil {
 		return id, false
 	}
 	id, err := jsonrpc.MakeID(params.ID)

@@ -64,7 +64,9 @@ func (s *server) send(ctx context.Context, input sendInput) (out sentOutput, err
 func sentOf(all ...service.Sent) (out sentOutput) {
 	readers := make([]string, len(all))
 	for i, sent := range all {
-		readers[i], out.ID, out.Notes = sent.To, all[0].ID, append(out.Notes, sent.Notes...)
+		readers[i] = sent.To
+		out.ID = all[0].ID
+		out.Notes = append(out.Notes, sent.Notes...)
 		if len(all) > 1 {
 			out.IDs = append(out.IDs, sent.ID)
 		}

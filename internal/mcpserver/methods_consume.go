@@ -33,7 +33,8 @@ type consumeInput struct {
 
 func (i consumeInput) consumer() (c app.Consumer, err error) {
 	c = app.Consumer{Subscription: i.Subscription, Queue: i.Queue, Filter: i.Filter, MaxAttempts: i.MaxAttempts, Workers: i.Workers}
-	if i.Queue == "" && (i.Filter != "" || i.Lease != "" || i.MaxAttempts != 0) {
+	hasRules := i.Filter != "" || i.Lease != "" || i.MaxAttempts != 0
+	if hasRules && i.Queue == "" {
 		return c, invalid("name the queue, or leave them out to keep the stored rules", "filter, lease and max_attempts need queue")
 	}
 	if pauses := i.Backoff; len(pauses) > 0 {

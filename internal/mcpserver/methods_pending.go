@@ -25,9 +25,13 @@ type pendingPublishes struct {
 // other methods, invalid publishes, and a publish that has no other call to share a commit with.
 func (s *methodServer) deferPublish(ctx context.Context, request *jsonrpc.Request) bool {
 	pending := &s.pending
-	if request.Method != "publish" || len(pending.requests) == 0 && !s.conn.lines.HasLine() {
+	if request.Method != "publish" {
 		return false
 	}
+	if isAlone := len(pending.requests) == 0 && !s.conn.lines.HasLine(); isAlone {
+		return false
+	}
+
 	var input publishInput
 	if decodeArguments(request.Params, s.publishSchema(), &input) != nil {
 		return false
@@ -40,10 +44,13 @@ func (s *methodServer) deferPublish(ctx context.Context, request *jsonrpc.Reques
 	if err != nil {
 		return false
 	}
+
 	if len(pending.messages) > 0 && pending.messages[0].Queue != message.Queue {
 		s.flushPending(ctx)
 	}
-	pending.requests, pending.messages, pending.drafts = append(pending.requests, request), append(pending.messages, message), append(pending.drafts, draft)
+	pending.requests = append(pending.requests, request)
+	pending.messages = append(pending.messages, message)
+	pending.drafts = append(pending.drafts, draft)
 	return true
 }
 

@@ -82,9 +82,11 @@ func (l listInput) items(ctx context.Context, in *app.Inbox) (out []itemOutput, 
 	out = []itemOutput{}
 	err = in.List(ctx, request, func(view app.ItemView) error {
 		out = append(out, itemOf(view))
-		for size += len(out[len(out)-1].Payload); size > maxListBytes && len(out) > 1; leftOut++ {
+		size += len(out[len(out)-1].Payload)
+		for size > maxListBytes && len(out) > 1 {
 			size -= len(out[0].Payload)
 			out = out[1:]
+			leftOut++
 		}
 		return nil
 	})
