@@ -17,9 +17,14 @@ import (
 // session.Hook.
 func (env *Env) setDefaultSubscriber(cmd *cobra.Command) error {
 	flags := cmd.Flags()
-	if flag := flags.Lookup("as"); flag == nil || flag.Changed || flags.Changed("hook") || cmd.Name() == "wake" && flags.Changed("auto") {
+	if flag := flags.Lookup("as"); flag == nil || flag.Changed {
 		return nil
 	}
+	isHook := flags.Changed("hook") || cmd.Name() == "wake" && flags.Changed("auto")
+	if isHook {
+		return nil
+	}
+
 	name := cmp.Or(env.Role(), env.sessionName(cmd))
 	if name == "" {
 		return nil
@@ -76,8 +81,11 @@ func Person(as string) string {
 // missing and a person is at a terminal, the result is that person's name (NAME-6). An explicitly
 // empty --as stays empty, because it probably comes from an unset shell variable.
 func (env *Env) Self(cmd *cobra.Command, as string) string {
-	if as == "" && !cmd.Flags().Changed("as") && IsTerminal(env.Stdout) && env.Caller().Host == "" {
+	if as != "" || cmd.Flags().Changed("as") {
+		return as
+	}
+	if IsTerminal(env.Stdout) && env.Caller().Host == "" {
 		return Person("")
 	}
-	return as
+	return ""
 }

@@ -135,7 +135,8 @@ func isHyphenOperand(word string) bool {
 		return false
 	}
 	name, _, _ := strings.Cut(word, "=")
-	return word[1] == '.' || word[1] >= '0' && word[1] <= '9' || strings.ContainsFunc(name, unicode.IsSpace)
+	isNumber := word[1] == '.' || word[1] >= '0' && word[1] <= '9'
+	return isNumber || strings.ContainsFunc(name, unicode.IsSpace)
 }
 
 // DurationFlag parses the value of a flag as a duration. Units as small as milliseconds are

@@ -198,7 +198,9 @@ func (env *Env) openFile(ctx context.Context, path string, warn func(string)) (S
 	if !ok || file.Path() == Label(path) {
 		return store, nil
 	}
-	if info, err := os.Stat(file.Path()); err == nil && info.Size() > 0 || !env.Sessions().Records.Used() {
+	info, err := os.Stat(file.Path())
+	hasContent := err == nil && info.Size() > 0
+	if hasContent || !env.Sessions().Records.Used() {
 		return store, nil
 	}
 	_ = store.Close() // it has opened nothing yet
@@ -272,5 +274,9 @@ func (env *Env) Exists(ctx context.Context) (bool, error) {
 		return true, nil
 	}
 	info, err := os.Stat(env.Database)
-	return !errors.Is(err, fs.ErrNotExist) && (err != nil || !info.Mode().IsRegular() || info.Size() > 0), nil
+	if err != nil {
+		return !errors.Is(err, fs.ErrNotExist), nil
+	}
+	isEmptyFile := info.Mode().IsRegular() && info.Size() == 0
+	return !isEmptyFile, nil
 }

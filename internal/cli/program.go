@@ -170,7 +170,10 @@ func Silent(err error) error { return silentError{err} }
 // reportError prints a command's error. A read-only command prints nothing about a broken pipe,
 // which only means that a reader such as head has seen enough.
 func (env *Env) reportError(err error) {
-	if err == nil || errors.As(err, &silentError{}) || !env.Changes && win.Errno(err) == syscall.EPIPE {
+	if err == nil || errors.As(err, &silentError{}) {
+		return
+	}
+	if readerHasGone := win.Errno(err) == syscall.EPIPE; readerHasGone && !env.Changes {
 		return
 	}
 	env.Note("%v", env.Sandboxed(err))

@@ -78,7 +78,8 @@ func (t Table) fitTo(maxWidth int) (Table, []int) {
 	for total := lineWidth(widths); total > maxWidth; total-- {
 		widest := -1
 		for i, w := range widths {
-			if i >= t.Whole && w > minColumnWidth && (widest < 0 || w > widths[widest]) {
+			canShrink := i >= t.Whole && w > minColumnWidth
+			if canShrink && (widest < 0 || w > widths[widest]) {
 				widest = i
 			}
 		}

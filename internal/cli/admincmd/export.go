@@ -124,7 +124,8 @@ func noteSkipped(env *cli.Env, done app.Exported) {
 
 // noteUnknownQueue prints a note if an export is empty because its queue does not exist.
 func noteUnknownQueue(ctx context.Context, env *cli.Env, in *app.Inbox, queue string, done app.Exported) {
-	if queue != "" && done.Items == 0 && done.Scheduled == 0 && done.Subscriptions == 0 && len(done.Skipped) == 0 {
+	isEmpty := done.Items+done.Scheduled+done.Subscriptions == 0 && len(done.Skipped) == 0
+	if queue != "" && isEmpty {
 		inboxcmd.NoteNoQueue(ctx, env, in, queue)
 	}
 }

@@ -74,7 +74,8 @@ func isReservedBySQLite(env *cli.Env, path string) bool {
 		database = env.Database
 	}
 	rest, ours := strings.CutPrefix(filepath.Base(path), filepath.Base(database))
-	if !ours || rest != "-wal" && rest != "-shm" && rest != "-journal" {
+	isSideFile := rest == "-wal" || rest == "-shm" || rest == "-journal"
+	if !ours || !isSideFile {
 		return false
 	}
 	folder, err := os.Stat(filepath.Dir(path))

@@ -132,15 +132,21 @@ func purge(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Purge, 
 		return done != (app.Purged{}), err
 	})
 	env.ClearProgress()
-	if err == nil || done != (app.Purged{}) {
-		if err == nil && done == (app.Purged{}) && inboxcmd.NoteNoQueue(ctx, env, in, request.Queue) && env.Tabular() {
-			return nil // the note says it all
+
+	purgedAny := done != (app.Purged{})
+	if !purgedAny {
+		if err != nil {
+			return err
 		}
-		env.PrintResult(purgedJSON{Queue: request.Queue, Items: done.Items, Scheduled: done.Scheduled},
-			"purged %s: %s%s\n", domain.Escape(request.Queue), humanize.Count(done.Items, "item"), scheduledSuffix(done.Scheduled))
-		if address.Is(env.Database) && done != (app.Purged{}) {
-			env.Note("the server's log, its replicas and its backups may still hold what was purged")
+		noted := inboxcmd.NoteNoQueue(ctx, env, in, request.Queue)
+		if noted && env.Tabular() { // a person needs no count after that note
+			return nil
 		}
+	}
+	env.PrintResult(purgedJSON{Queue: request.Queue, Items: done.Items, Scheduled: done.Scheduled},
+		"purged %s: %s%s\n", domain.Escape(request.Queue), humanize.Count(done.Items, "item"), scheduledSuffix(done.Scheduled))
+	if purgedAny && address.Is(env.Database) {
+		env.Note("the server's log, its replicas and its backups may still hold what was purged")
 	}
 	return err
 }
