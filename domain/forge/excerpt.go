@@ -44,7 +44,7 @@ func ExcerptSince(log io.Reader, start int64, limit int) (string, error) {
 		if errors.Is(err, io.EOF) {
 			err = nil
 		}
-		s.nextStep("")
+		s.endStep("")
 		return s.best.excerpt(limit), err
 	}
 }
@@ -114,18 +114,18 @@ func (s *logScanner) scan(stamp, text string, red bool) {
 	case text == logGroupEnd:
 		if s.inHeader && (s.isHeader || s.step.count == s.beforeHeader.count) {
 			s.step = s.beforeHeader
-			s.nextStep(s.headerStamp)
+			s.endStep(s.headerStamp)
 		}
 		s.inHeader = false
 	case text == "Post job cleanup.", text == "Cleaning up orphan processes":
-		s.nextStep(stamp)
+		s.endStep(stamp)
 		s.cleaningUp = true
 	case text != "" && !strings.HasPrefix(text, "##[debug]"):
 		echoesSettings := strings.HasPrefix(text, "shell: ") || text == "with:" || text == "env:"
 		s.isHeader = s.isHeader || echoesSettings
 		s.step.add(strings.TrimPrefix(text, logGroupMark), stamp != "", red)
 		if strings.HasPrefix(text, logErrorMark+logExit) {
-			s.nextStep(stamp)
+			s.endStep(stamp)
 			s.inHeader = false
 		}
 	}
@@ -135,7 +135,7 @@ func (s *logScanner) scan(stamp, text string, red bool) {
 // is more likely to have failed the job; in a tie, the earlier step stays. If no step shows an
 // error, because the runner was lost or the log is incomplete, s.best is the last step that printed
 // something.
-func (s *logScanner) nextStep(stamp string) {
+func (s *logScanner) endStep(stamp string) {
 	isFallback := s.best.suspicion() == 0 && s.step.count > 0 && !s.cleaningUp
 	if s.step.suspicion() > s.best.suspicion() || isFallback {
 		s.best = s.step

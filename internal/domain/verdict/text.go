@@ -19,12 +19,12 @@ func (v Verdict) Text(place string) string {
 	case v.State == Passed:
 		return "the checks that ran " + place + " have finished and passed: " + listOf(v.Succeeded) + "." + v.Doubts()
 	}
-	return fmt.Sprintf(v.headline(), place) + v.Reasons()
+	return fmt.Sprintf(v.headlineFormat(), place) + v.Reasons()
 }
 
 // headlineFormat returns the first sentence for any verdict but a pass. It is a format string with
 // one %s for the place.
-func (v Verdict) headline() string {
+func (v Verdict) headlineFormat() string {
 	switch {
 	case v.State == Failed && len(v.Failed) == 0:
 		return "the checks %s have failed, but only where the base branch fails too."
