@@ -103,7 +103,7 @@ func (d *delivery) Write(text []byte) (int, error) {
 	err := os.ErrDeadlineExceeded
 	select {
 	case err = <-d.written:
-		return d.outcome(text, err)
+		return d.writeResult(text, err)
 	case <-timeout.C:
 	case <-d.callDone:
 		err = d.callErr()
@@ -111,10 +111,10 @@ func (d *delivery) Write(text []byte) (int, error) {
 	if d.leaveWaiting(deliveryAbandoned) {
 		return 0, err
 	}
-	return d.outcome(text, <-d.written)
+	return d.writeResult(text, <-d.written)
 }
 
-func (d *delivery) outcome(text []byte, err error) (int, error) {
+func (d *delivery) writeResult(text []byte, err error) (int, error) {
 	if err != nil {
 		return 0, err
 	}

@@ -112,7 +112,7 @@ const (
 	defaultRowsBytes = 64 << 10 // of text, unless the call gives max_bytes
 )
 
-func (s *methodServer) rowsPullRequest(ctx context.Context, input pullRowsInput) (request app.Pull, err error) {
+func (s *methodServer) prepareRowsPull(ctx context.Context, input pullRowsInput) (request app.Pull, err error) {
 	request = app.Pull{Subscription: input.Subscription, MaxBytes: defaultRowsBytes, Limit: max(1, input.Limit), ItemsOnly: true}
 	switch {
 	case input.Subscription == "":
@@ -134,7 +134,7 @@ func (s *methodServer) rowsPullRequest(ctx context.Context, input pullRowsInput)
 // pullRows is the method pull. As with the tool, the items count as delivered once the response has
 // been written (RPC-2).
 func (s *methodServer) pullRows(ctx context.Context, input pullRowsInput) (json.RawMessage, error) {
-	request, err := s.rowsPullRequest(ctx, input)
+	request, err := s.prepareRowsPull(ctx, input)
 	if err != nil {
 		return nil, err
 	}

@@ -34,7 +34,7 @@ If you mean to act on an item that others may get too, call ack with its id firs
 		if refused, err := decodeToolArguments(request.Params.Arguments, in, &input); refused != nil || err != nil {
 			return refused, err
 		}
-		pull, err := s.pullRequest(ctx, input)
+		pull, err := s.preparePull(ctx, input)
 		if err != nil {
 			return errorResult(err), nil
 		}
@@ -42,7 +42,7 @@ If you mean to act on an item that others may get too, call ack with its id firs
 	})
 }
 
-func (s *server) pullRequest(ctx context.Context, input pullInput) (app.Pull, error) {
+func (s *server) preparePull(ctx context.Context, input pullInput) (app.Pull, error) {
 	who, err := s.identifyReader(ctx, input.As)
 	request := app.Pull{Subscription: input.Subscription, Due: input.Subscription == "", Subscriber: who.Name, Also: who.Also, Wants: who.Wants, MaxBytes: s.deps.MaxBytes}
 	if input.MaxBytes != 0 {

@@ -17,7 +17,7 @@ type rule struct {
 	}
 }
 
-func requiredBy(r *rule) (names []string, valid bool) {
+func requiredChecksOf(r *rule) (names []string, valid bool) {
 	for _, check := range r.Parameters.Checks {
 		names = append(names, check.Context)
 	}
@@ -63,7 +63,7 @@ func (s *branchPoll) requiredChecks(ctx context.Context, t targetBranch) ([]stri
 		return nil, err
 	}
 	err = s.unlessRefused("rules of "+t.repo+" "+t.branch, func() error {
-		lists, err := list(ctx, s.sharedCache(), repoPath(t.repo, "/rules/branches/%s", escapePath(t.branch)), plainList, requiredBy)
+		lists, err := list(ctx, s.sharedCache(), repoPath(t.repo, "/rules/branches/%s", escapePath(t.branch)), plainList, requiredChecksOf)
 		required = append(required, slices.Concat(lists...)...)
 		return err
 	})
