@@ -17,6 +17,7 @@ const (
 	maxLogs   = 30 // how many logs are read to find them; each costs a request
 )
 
+// failureMail returns the mail that reports the red checks, of which there must be at least one.
 func (l Look) failureMail(red []redCheck, wake bool) Mail {
 	m := l.mail("failed", cmp.Or(red[0].URL, l.URL), wake, "")
 	m.Text, m.Jobs = describeFailures(m.Text, l.place(), red, l.Details.Rerun)

@@ -173,6 +173,7 @@ func (p post) mail(look Look, pull Pull, trust []string) []Mail {
 	return []Mail{m}
 }
 
+// isTrusted reports whether author is one of the logins in trust, ignoring case.
 func isTrusted(trust []string, author string) bool {
 	return slices.ContainsFunc(trust, func(login string) bool { return strings.EqualFold(login, author) })
 }

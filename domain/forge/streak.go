@@ -12,6 +12,7 @@ type streak struct {
 	Runs    int    `json:"runs"`    // how often Head has failed, so that reruns cannot wake a session forever
 }
 
+// withFailure returns the streak after one more failure of the commit head.
 func (s streak) withFailure(head string) streak {
 	if s.Head != head {
 		s = streak{Commits: s.Commits + 1, Head: head}
@@ -20,6 +21,7 @@ func (s streak) withFailure(head string) streak {
 	return s
 }
 
+// length is the number that maxWakes limits.
 func (s streak) length() int { return max(s.Commits, s.Runs) }
 
 // Muted reports whether some check has failed so often in a row that its further failures wake

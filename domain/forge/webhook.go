@@ -53,6 +53,7 @@ type webhookRepo struct {
 	FullName string `json:"full_name"`
 }
 
+// webhookRun holds the fields of a GitHub workflow run or check run.
 type webhookRun struct {
 	ID                      int64
 	Name, Event, Conclusion string

@@ -49,6 +49,7 @@ func (c *conn) takeCall(id jsonrpc.ID) *call {
 	return found
 }
 
+// markAnswered records that a call needs nothing more written, which lets the next call begin.
 func (c *conn) markAnswered(answered *call) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

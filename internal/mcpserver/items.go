@@ -96,6 +96,7 @@ type itemAck struct {
 	Note         string `json:"note,omitempty" jsonschema:"what the owner said with it"`
 }
 
+// itemOf converts an item for a response. It truncates a payload that is too large.
 func itemOf(view app.ItemView) itemOutput {
 	out := itemOutput{ID: view.ID, Queue: view.Queue, Key: view.Key, Payload: view.Payload, CreatedAt: view.CreatedAt, ExpiresAt: view.ExpiresAt}
 	if !out.Payload.fitsInResponse() {

@@ -61,6 +61,7 @@ func (s *server) send(ctx context.Context, input sendInput) (out sentOutput, err
 	return out, err
 }
 
+// sentOf returns the result for a message that was sent to one or more recipients.
 func sentOf(all ...service.Sent) (out sentOutput) {
 	readers := make([]string, len(all))
 	for i, sent := range all {

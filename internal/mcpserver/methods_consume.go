@@ -31,6 +31,7 @@ type consumeInput struct {
 	Drain        string  `json:"drain,omitempty" jsonschema:"how long jobs may go on at shutdown, such as 20s or 0"`
 }
 
+// consumer validates the input, and converts it into the settings of a consumer.
 func (i consumeInput) consumer() (c app.Consumer, err error) {
 	c = app.Consumer{Subscription: i.Subscription, Queue: i.Queue, Filter: i.Filter, MaxAttempts: i.MaxAttempts, Workers: i.Workers}
 	hasRules := i.Filter != "" || i.Lease != "" || i.MaxAttempts != 0
@@ -56,6 +57,7 @@ func (i consumeInput) consumer() (c app.Consumer, err error) {
 	return c, err
 }
 
+// optionalDuration parses the named argument as a duration. An empty text gives 0.
 func optionalDuration(argument, text string) (time.Duration, error) {
 	if text == "" {
 		return 0, nil
@@ -203,6 +205,7 @@ func noteLogger(note noteWriter) *slog.Logger {
 	}}))
 }
 
+// noteWriter is an io.Writer that turns each write into one note.
 type noteWriter func(format string, args ...any)
 
 func (note noteWriter) Write(line []byte) (int, error) {

@@ -112,6 +112,8 @@ const (
 	defaultRowsBytes = 64 << 10 // of text, unless the call gives max_bytes
 )
 
+// prepareRowsPull validates the parameters of the method pull, and converts them into a use case's
+// request.
 func (s *methodServer) prepareRowsPull(ctx context.Context, input pullRowsInput) (request app.Pull, err error) {
 	request = app.Pull{Subscription: input.Subscription, MaxBytes: defaultRowsBytes, Limit: max(1, input.Limit), ItemsOnly: true}
 	switch {

@@ -42,6 +42,9 @@ If you mean to act on an item that others may get too, call ack with its id firs
 	})
 }
 
+// preparePull validates the arguments of the tool pull, and converts them into a use case's
+// request. It caps the output so that the response stays within maxResponseBytes even if every byte
+// needs escaping.
 func (s *server) preparePull(ctx context.Context, input pullInput) (app.Pull, error) {
 	who, err := s.identifyReader(ctx, input.As)
 	request := app.Pull{Subscription: input.Subscription, Due: input.Subscription == "", Subscriber: who.Name, Also: who.Also, Wants: who.Wants, MaxBytes: s.deps.MaxBytes}

@@ -83,6 +83,7 @@ func (s *server) newSDKServer() *sdk.Server {
 	return tools
 }
 
+// instructions returns the text that tells the model how to use the tools.
 func (s *server) instructions() string {
 	who := "A call is for your session. If that has no name, say in \"as\" for which subscriber it is; use one lasting name."
 	if s.deps.Subscriber != "" {

@@ -72,6 +72,7 @@ func argumentError(name string, err error) error {
 	return &domain.Error{Code: domain.CodeOf(err), Text: name, Err: err}
 }
 
+// invalid returns the error for a bad argument.
 func invalid(remedy, format string, args ...any) error {
 	return &domain.Error{Code: domain.Invalid, Text: fmt.Sprintf(format, args...), Remedy: remedy}
 }

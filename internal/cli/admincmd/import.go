@@ -44,6 +44,8 @@ scheduled items are skipped and counted on standard error.`,
 	return cmd
 }
 
+// importFrom imports an export and prints the result. If items is set, it only publishes the items,
+// under new ids.
 func importFrom(ctx context.Context, env *cli.Env, in *app.Inbox, source io.ReadSeeker, items bool) error {
 	if !items {
 		done, err := in.Import(ctx, source)

@@ -95,6 +95,7 @@ type purgedJSON struct {
 	Unread    *[]app.Unread `json:"unread,omitempty"`
 }
 
+// planPurge prints what a purge would delete, for --dry-run.
 func planPurge(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Purge) error {
 	plan, err := in.PlanPurge(ctx, request)
 	if err != nil {
@@ -113,6 +114,8 @@ func planPurge(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Pur
 	return nil
 }
 
+// purge asks for confirmation, deletes the items, and prints the counts. It also prints them after
+// an error, if something was deleted.
 func purge(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Purge, yes bool) error {
 	question := ""
 	if !yes && env.CanAsk() {
@@ -151,6 +154,7 @@ func purge(ctx context.Context, env *cli.Env, in *app.Inbox, request app.Purge, 
 	return err
 }
 
+// purgeQuestion returns the confirmation prompt, which says who has not read the items.
 func purgeQuestion(queue string, plan app.PurgePlan) string {
 	var readers []string
 	for _, u := range plan.Unread {

@@ -100,6 +100,7 @@ func (v Verdict) Caveat() string {
 	return ""
 }
 
+// sentence returns " TITLE: NAMES.", or "" if there are no names.
 func sentence(title string, names []string) string {
 	if len(names) == 0 {
 		return ""

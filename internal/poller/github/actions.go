@@ -41,6 +41,8 @@ const workflowGroup = "workflow "
 // CodeQL's default setup.
 const dynamicEvent = "dynamic"
 
+// group returns the forge.Check.Group of the run and its jobs. It is the same for all runs of one
+// workflow for one kind of event.
 func (r run) group() string { return fmt.Sprint(workflowGroup, r.Workflow, " ", r.Event) }
 
 // fetchRuns returns the head's workflow runs in a repository. It drops the runs of the same commit

@@ -45,6 +45,8 @@ type cache struct {
 	notBefore         int64         // a page fetched before this Unix second always needs a request
 }
 
+// withMaxAge returns a copy of the cache that reuses a page without any request for up to maxAge.
+// The copy shares the cache's pages.
 func (c cache) withMaxAge(maxAge time.Duration) cache {
 	c.maxAge = maxAge
 	return c

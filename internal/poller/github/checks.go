@@ -33,6 +33,8 @@ func resultOf(conclusion string) forge.Result {
 // as a conclusion.
 const statusWaiting = "waiting"
 
+// conclusionOf returns the conclusion of a run or job, or statusWaiting. It is "" while the run or
+// job is running.
 func conclusionOf(status, conclusion string) string {
 	if status == statusWaiting {
 		return statusWaiting

@@ -94,6 +94,8 @@ func New(host, address string, o Options) (*Client, error) {
 	return &Client{Options: o, host: host, api: address, httpClient: plain, noFingerprint: map[string]bool{}, basePages: map[string]page{}}, nil
 }
 
+// isGitHubCloud reports whether GitHub operates a host, as opposed to a self-hosted Enterprise
+// Server.
 func isGitHubCloud(host string) bool {
 	return host == "github.com" || strings.HasSuffix(host, ".ghe.com")
 }
@@ -223,6 +225,8 @@ func (c *Client) send(ctx context.Context, path, etag string) (*http.Response, e
 	}
 }
 
+// newRequest returns an authorized GET request for an API path. It rejects a path with "..", which
+// a forged repository or branch name could introduce.
 func (c *Client) newRequest(ctx context.Context, path, etag string) (*http.Request, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.api+path, nil)
 	if err != nil || strings.Contains(req.URL.Path+"/", "/../") {

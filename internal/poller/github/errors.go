@@ -79,6 +79,8 @@ func (c *Client) switchAccountHint() string {
 
 const networkRemedy = "check the network, the proxy, and watch.hosts in the configuration"
 
+// badResponseError returns the error for a response that cannot be used. why completes a sentence
+// about the response, as in "was cut off".
 func (c *Client) badResponseError(path, why string) error {
 	return &domain.Error{Code: domain.IO, Text: fmt.Sprintf("the answer of %s for %s %s", c.host, withoutQuery(path), why), Remedy: networkRemedy}
 }

@@ -25,6 +25,8 @@ type rateLimit struct {
 	Strikes int   `json:"strikes,omitempty"` // consecutive refusals that did not say how long to wait
 }
 
+// isActive reports whether the wait is still running. A wait beyond maxWait can only come from a
+// wrong clock, and is ignored.
 func (l *rateLimit) isActive(now time.Time) bool {
 	left := time.Unix(l.Until, 0).Sub(now)
 	return left > 0 && left <= maxWait+time.Second

@@ -21,6 +21,7 @@ import (
 // the rate limit each time.
 const rareCheckInterval = time.Hour
 
+// repository holds the facts of a repository that are cached.
 type repository struct {
 	ID      int64
 	Name    string // OWNER/NAME
@@ -37,6 +38,7 @@ func (r repository) isSame(other repository) bool {
 	return r.ID != 0 && r.ID == other.ID || strings.EqualFold(r.Name, other.Name)
 }
 
+// commit holds the facts of a branch's head that are cached.
 type commit struct{ SHA, Committer string }
 
 // branchPoll holds the state of one poll while it runs. Its methods named findX each fill a part of
@@ -106,6 +108,8 @@ func (c *Client) sharedCache() cache {
 	return cache{Client: c, previous: c.memory.Pages, current: c.memory.Pages}
 }
 
+// findUser finds the token's login, once per round. If that request fails, the host is taken to be
+// down for the rest of the round.
 func (s *branchPoll) findUser(ctx context.Context) error {
 	if s.user == nil {
 		login, err := get(ctx, s.sharedCache(), "user", func(u *gh.User) (string, bool) { return u.GetLogin(), u.GetLogin() != "" })

@@ -59,6 +59,8 @@ func (s *branchPoll) findPulls(ctx context.Context) error {
 	return err
 }
 
+// pullListPath returns the API path that lists the branch's pull requests in repo. state is "open"
+// or "all".
 func (s *branchPoll) pullListPath(repo, state string) string {
 	owner, _, _ := strings.Cut(s.repo.Name, "/")
 	return repoPath(repo, "/pulls?state=%s&head=%s", state, url.QueryEscape(owner+":"+s.look.Branch))

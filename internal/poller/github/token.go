@@ -18,6 +18,7 @@ import (
 // logout is noticed.
 const tokenMaxAge = 5 * time.Minute
 
+// token is a GitHub access token, with where and when it was found.
 type token struct {
 	value    string
 	variable string // the environment variable that it came from; empty if it came from gh
@@ -53,6 +54,7 @@ func (c *Client) findToken(ctx context.Context) (token, error) {
 	return token{}, noToken{e}
 }
 
+// validateToken rejects a token that cannot be sent in a header, and otherwise sets its foundAt.
 func (c *Client) validateToken(t token) (token, error) {
 	if !domain.Plain(t.value) || strings.Contains(t.value, " ") {
 		return token{}, noToken{&domain.Error{
