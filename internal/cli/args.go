@@ -47,7 +47,7 @@ func Number(flag, text string, least int64) (int64, error) {
 	n, err := strconv.ParseInt(text, 10, 64)
 	switch {
 	case err != nil:
-		return 0, Usage("use a whole number from "+strconv.FormatInt(least, 10), "--%s %q is not a number that fits", flag, domain.Shorten(text))
+		return 0, Usage("use a whole number from "+strconv.FormatInt(least, 10), "--%s %q is not a whole number, or is too large", flag, domain.Shorten(text))
 	case n < least:
 		return 0, Usage("use "+strconv.FormatInt(least, 10)+" or more", "--%s %d is too small", flag, n)
 	}

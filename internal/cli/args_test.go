@@ -90,7 +90,7 @@ func TestNumberIsParsedOrRefused(t *testing.T) {
 		fails string
 	}{
 		{"7", 1, 7, ""}, {"-1", -1, -1, ""}, {"0", 1, 0, "use 1 or more"}, {"-2", -1, 0, "use -1 or more"},
-		{"", 0, 0, `""`}, {"1.5", 0, 0, `"1.5"`}, {"99999999999999999999", 0, 0, "fits"}, {" 1", 0, 0, `" 1"`},
+		{"", 0, 0, `""`}, {"1.5", 0, 0, `"1.5"`}, {"99999999999999999999", 0, 0, "too large"}, {" 1", 0, 0, `" 1"`},
 	} {
 		got, err := Number("limit", test.text, test.least)
 		switch {

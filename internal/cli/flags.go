@@ -58,7 +58,7 @@ func checkDatabase(database string) error {
 	case database == "~":
 		return Usage("name a file, such as ~/tundish.db", "--db ~ is a folder")
 	case strings.HasPrefix(database, ":memory:"):
-		return Usage("name a file", "--db %s would be lost at once", database)
+		return Usage("name a file", "--db %s is an in-memory database, which would be lost when the command ends", database)
 	}
 	if err := config.Unexpanded(database); err != nil {
 		return &domain.Error{Code: domain.Invalid, Text: "--db " + database, Err: err}

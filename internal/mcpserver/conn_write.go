@@ -90,7 +90,7 @@ func (c *conn) deliver(id jsonrpc.ID, d *delivery, frame []byte) error {
 	case err != nil:
 		return err
 	case d.err != nil:
-		c.note("the items of a pull will be delivered again, because they could not be marked: %v", d.err)
+		c.note("the items of a pull will be delivered again, because they could not be marked as delivered: %v", d.err)
 	}
 	return nil
 }

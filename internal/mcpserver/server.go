@@ -38,7 +38,7 @@ func Serve(ctx context.Context, deps netprogram.ServerDeps) error {
 	conn := newConn(deps)
 	session, err := s.newSDKServer().Connect(ctx, transport{conn}, nil)
 	if err != nil {
-		return &domain.Error{Code: domain.IO, Text: "the server cannot begin", Err: err}
+		return &domain.Error{Code: domain.IO, Text: "the server cannot start", Err: err}
 	}
 	ended := make(chan struct{})
 	var closing sync.WaitGroup

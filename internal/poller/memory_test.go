@@ -73,6 +73,6 @@ func TestTwoTokensKeepTheirETags(t *testing.T) {
 func TestRemoteCannotLeaveTheAPI(t *testing.T) {
 	simulate(t, func(r *rig) {
 		r.watch("../..", "fix")
-		r.fails("is no path", "remote")
+		r.fails("is not a valid path", "remote")
 	})
 }

@@ -31,7 +31,7 @@ func signingKey(hook netprogram.Webhook) ([]byte, error) {
 	key, err := base64.StdEncoding.DecodeString(text)
 	if err != nil || len(key) == 0 {
 		return nil, &domain.Error{
-			Code: domain.Invalid, Text: "the secret for gitlab begins with " + signingSecretPrefix + " and has no base64 after it", Remedy: "copy the whole signing token",
+			Code: domain.Invalid, Text: "the secret for gitlab begins with " + signingSecretPrefix + ", but the rest is not valid base64", Remedy: "copy the whole signing token",
 		}
 	}
 	return key, nil

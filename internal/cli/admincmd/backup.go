@@ -62,7 +62,7 @@ func fileOperand(text string) (string, error) {
 	case "":
 		return "", cli.Usage("name a file", "the file name is empty")
 	case "-":
-		return "", cli.Usage("name a file: a database cannot be a stream; tundish export writes one", "- is not a file")
+		return "", cli.Usage("name a file; to write to a stream, use tundish export", "- is not a file")
 	}
 	return cli.UnderHome(text)
 }

@@ -111,7 +111,7 @@ type replayableStream struct {
 func newReplayableStream(stream io.ReadCloser) (io.ReadSeekCloser, error) {
 	file, err := os.CreateTemp("", "tundish-import-*")
 	if err != nil {
-		return nil, errors.Join(fileError("made", os.TempDir(), err), stream.Close())
+		return nil, errors.Join(fileError("created", os.TempDir(), err), stream.Close())
 	}
 	os.Remove(file.Name())
 	return &replayableStream{stream: stream, spool: file}, nil
@@ -125,7 +125,7 @@ func (r *replayableStream) Read(p []byte) (int, error) {
 	n, err := r.stream.Read(p)
 	r.ended = errors.Is(err, io.EOF)
 	if _, err := r.spool.Write(p[:n]); err != nil {
-		return 0, fileError("kept", r.spool.Name(), err)
+		return 0, fileError("written", r.spool.Name(), err)
 	}
 	return n, err
 }

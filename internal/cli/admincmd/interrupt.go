@@ -32,7 +32,7 @@ func deleteAndCompact(ctx context.Context, env *cli.Env, do func(context.Context
 	return cancelOnSignal(ctx, env, func(ctx context.Context) error {
 		deleted, err := do(ctx)
 		if deleted && err != nil && ctx.Err() != nil {
-			env.Note("what was deleted can still be read in the file until tundish vacuum has run")
+			env.Note("the deleted data stays readable in the database file until you run tundish vacuum")
 		}
 		return err
 	})

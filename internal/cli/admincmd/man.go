@@ -72,9 +72,9 @@ func manPage(cmd *cobra.Command, version string) string {
 		fmt.Fprintf(&b, ".SH EXAMPLES\n.nf\n%s\n.fi\n", escapeRoff(cmd.Example))
 	}
 	b.WriteString(`.SH EXIT STATUS
-0: done. 1: an error. 2: a wrong call, or something that does not exist.
-3: another subscriber has the item, or a worker the entry. 4: the session's
-outbox is full.
+0: success. 1: an error. 2: invalid usage, or something that does not exist.
+3: another subscriber has the item, or a worker has the outbox entry.
+4: the session's outbox is full.
 `)
 	manSeeAlso(&b, cmd)
 	return b.String()

@@ -19,13 +19,15 @@ func Retention(env *cli.Env) *cobra.Command {
 		Use:   "retention [QUEUE]",
 		Short: "List retention limits above the default",
 		Long: `List the limits that keep more than 10,000 items, with the configuration that set
-each one. The database learns a limit when its owner publishes to the queue. From then
-on, publishers without an entry for the queue keep those items too.
+each one, which is its owner. The database remembers a limit when its owner publishes
+to the queue. From then on, the limit also applies to publishers whose own
+configuration has no entry for the queue.
 
-To drop your limit, remove the entry and publish again. Use --forget for an owner that
-no longer publishes. Later publishes then remove what nobody else keeps.
+To drop your own limit, remove its entry from your configuration and publish again.
+Use --forget for an owner that no longer publishes. Later publishes then remove the
+items that no other limit keeps.
 
-Through a pipe and with --json, max_age is in seconds, and 0 means no limit.`,
+In piped output and with --json, max_age is in seconds, and 0 means no limit.`,
 		Example: "  tundish retention\n  tundish retention audit --forget build-1:/etc/tundish.yml",
 		Args:    cli.Operands("[QUEUE]"),
 		RunE: func(cmd *cobra.Command, args []string) error {

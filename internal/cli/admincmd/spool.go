@@ -23,7 +23,7 @@ func writeViaTempFile(env *cli.Env, out io.Writer, write func(io.Writer) error) 
 		file, err = atomicfile.Create(filepath.Join(os.TempDir(), "tundish"), atomicfile.Options{})
 	}
 	if err != nil {
-		return fileError("made", database+".part", err)
+		return fileError("created", database+".part", err)
 	}
 	defer file.Discard()
 	_ = os.Remove(file.Name()) // an open file needs no name, and nothing is left after a kill

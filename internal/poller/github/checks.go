@@ -157,7 +157,7 @@ func (s *branchPoll) fetchCheckRuns(ctx context.Context, repo string) ([]checkRe
 		delete(s.memory.NoChecks, repo)
 	} else if hasStatus(err, http.StatusForbidden) {
 		if s.memory.NoChecks[repo] == 0 {
-			s.Note("the token may not read the checks of %s, so checks of other apps and time-outs of jobs are missed; the token of gh auth login can", repo)
+			s.Note("the token may not read the checks of %s, so checks of other apps and time-outs of jobs are missed; a token from gh auth login can read them", repo)
 		}
 		s.memory.NoChecks[repo] = s.look.Time
 		return checks, nil

@@ -124,7 +124,7 @@ func (c *Client) BeginRound(stored []byte) {
 	c.required = map[targetBranch][]string{}
 	c.roundErr = nil
 	if kept.Budget.isOverdrawn(c.Now()) && !kept.Limit.isActive(c.Now()) {
-		c.roundErr = &domain.Error{Code: domain.Busy, Text: "tundish asks " + c.host + " less often, to leave some of the rate limit to gh", Remedy: "try again later"}
+		c.roundErr = &domain.Error{Code: domain.Busy, Text: "tundish is polling " + c.host + " less often, to leave some of the rate limit to gh", Remedy: "try again later"}
 	}
 }
 
@@ -230,7 +230,7 @@ func (c *Client) send(ctx context.Context, path, etag string) (*http.Response, e
 func (c *Client) newRequest(ctx context.Context, path, etag string) (*http.Request, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.api+path, nil)
 	if err != nil || strings.Contains(req.URL.Path+"/", "/../") {
-		return nil, &domain.Error{Code: domain.Denied, Text: fmt.Sprintf("%q is no path of GitHub's API", withoutQuery(path)), Remedy: "check the address of the remote"}
+		return nil, &domain.Error{Code: domain.Denied, Text: fmt.Sprintf("%q is not a valid path in GitHub's API", withoutQuery(path)), Remedy: "check the address of the remote"}
 	}
 	req.Header.Set("Accept", "application/vnd.github+json")
 	req.Header.Set("Authorization", "Bearer "+c.token.value)
