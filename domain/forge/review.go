@@ -23,8 +23,9 @@ func (p post) text(look Look, pull Pull, trusted bool) string {
 	if p.kind == "review" {
 		verb = cmp.Or(p.Verdict, "reviewed")
 	}
+	atCommit := reviewedCommit(look.Details.Reviewed[p.ID], pull)
 	text := fmt.Sprintf("%s %s pull request #%d (%s)%s. %s",
-		p.shownAuthor(), verb, pull.Number, quote.Name(look.Branch), reviewedCommit(look.Details.Reviewed[p.ID], pull), quote.Address(p.URL))
+		p.shownAuthor(), verb, pull.Number, quote.Name(look.Branch), atCommit, quote.Address(p.URL))
 	if !trusted {
 		return text + " (not quoted: the author is not a collaborator, and not in watch.trust of the user's configuration)"
 	}

@@ -18,7 +18,15 @@ const (
 // mail returns a mail about the branch's head. Its text begins with the repository's name, and is
 // cut to maxText.
 func (l Look) mail(kind, url string, wake bool, text string) Mail {
-	return Mail{Kind: kind, Repo: l.Repo, Branch: l.Branch, SHA: l.Head, URL: url, Wake: wake, Text: ellipsize(l.Repo+": "+text, maxText)}
+	return Mail{
+		Kind:   kind,
+		Repo:   l.Repo,
+		Branch: l.Branch,
+		SHA:    l.Head,
+		URL:    url,
+		Wake:   wake,
+		Text:   ellipsize(l.Repo+": "+text, maxText),
+	}
 }
 
 // room returns how many bytes a mail has left after text.
@@ -30,7 +38,8 @@ func (l Look) place() string { return fmt.Sprintf("on %s at %.7s", quote.Name(l.
 // pullMail returns a mail that says what has happened to a pull request. All kinds but "closed"
 // wake a session.
 func (l Look) pullMail(kind string, p Pull, what string) Mail {
-	m := l.mail(kind, p.URL, kind != "closed", fmt.Sprintf("pull request #%d (%s) %s. %s", p.Number, quote.Name(l.Branch), what, quote.Address(p.URL)))
+	text := fmt.Sprintf("pull request #%d (%s) %s. %s", p.Number, quote.Name(l.Branch), what, quote.Address(p.URL))
+	m := l.mail(kind, p.URL, kind != "closed", text)
 	m.SHA, m.Pull = p.Head, p.Number
 	return m
 }

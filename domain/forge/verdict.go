@@ -42,7 +42,11 @@ func (b *buildState) computeVerdict(look Look, pulls map[int64]pullState) verdic
 	for _, id := range slices.Sorted(maps.Keys(b.Reported)) {
 		if group, _, _ := strings.Cut(id, "\n"); !listed[group] { // a red group can be missing from one response; see stillRed
 			listed[group] = true
-			facts.Checks = append(facts.Checks, verdict.Check{Group: group, Name: "a check that is no longer listed", Outcome: verdict.HasFailed})
+			facts.Checks = append(facts.Checks, verdict.Check{
+				Group:   group,
+				Name:    "a check that is no longer listed",
+				Outcome: verdict.HasFailed,
+			})
 		}
 	}
 

@@ -106,8 +106,14 @@ func ParseWebhook(payload []byte) Webhook {
 	case p.Run != nil:
 		r := p.Run
 		return Webhook{
-			repo: cmp.Or(r.From.FullName, repo), branch: r.Branch, sha: r.SHA, trigger: headTrigger(r.Event),
-			name: fmt.Sprintln("run", r.Workflow, r.Event, r.Branch, r.Name), id: r.ID, attempt: r.Attempt, passed: r.Conclusion == "success",
+			repo:    cmp.Or(r.From.FullName, repo),
+			branch:  r.Branch,
+			sha:     r.SHA,
+			trigger: headTrigger(r.Event),
+			name:    fmt.Sprintln("run", r.Workflow, r.Event, r.Branch, r.Name),
+			id:      r.ID,
+			attempt: r.Attempt,
+			passed:  r.Conclusion == "success",
 		}
 	case p.Check != nil:
 		c := p.Check

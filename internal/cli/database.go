@@ -71,7 +71,9 @@ func (env *Env) Now(ctx context.Context) (now int64, err error) {
 // NoDatabase returns the error for a command that needs an existing database.
 func (env *Env) NoDatabase() error {
 	return &domain.Error{
-		Code: domain.NotFound, Text: fmt.Sprintf("there is no database at %q", Label(env.Database)), Remedy: "name another one with --db",
+		Code:   domain.NotFound,
+		Text:   fmt.Sprintf("there is no database at %q", Label(env.Database)),
+		Remedy: "name another one with --db",
 	}
 }
 
@@ -171,7 +173,9 @@ func (env *Env) Open(ctx context.Context, database string, warn func(string)) (S
 			_ = env.execNet() // it replaces this process
 		}
 		return nil, &domain.Error{
-			Code: domain.Unsupported, Text: "tundish cannot reach " + address.Label(database) + " by itself", Remedy: "run tundish-net with the same arguments",
+			Code:   domain.Unsupported,
+			Text:   "tundish cannot reach " + address.Label(database) + " by itself",
+			Remedy: "run tundish-net with the same arguments",
 		}
 	}
 	server, err := env.Driver.Server(database, env.passwordSource(database))
@@ -205,7 +209,8 @@ func (env *Env) openFile(ctx context.Context, path string, warn func(string)) (S
 	}
 	_ = store.Close() // it has opened nothing yet
 	return nil, &domain.Error{
-		Code: domain.IO, Text: fmt.Sprintf("%s is a link to %s, where there is no database", win.Quote(Label(path)), win.Quote(file.Path())),
+		Code:   domain.IO,
+		Text:   fmt.Sprintf("%s is a link to %s, where there is no database", win.Quote(Label(path)), win.Quote(file.Path())),
 		Remedy: "an agent may have made it: remove the link, or create the database by naming its target with --db",
 	}
 }

@@ -20,7 +20,12 @@ func (env *Env) ReadInput(what string, most int) ([]byte, error) {
 	env.NoteTyping("waiting for " + what + " from the terminal; end it with Ctrl-D")
 	text, err := io.ReadAll(io.LimitReader(env.Stdin, int64(most)+1))
 	if err != nil {
-		return nil, &domain.Error{Code: domain.IO, Text: "standard input cannot be read", Err: err, Remedy: "give " + what + " as an argument"}
+		return nil, &domain.Error{
+			Code:   domain.IO,
+			Text:   "standard input cannot be read",
+			Err:    err,
+			Remedy: "give " + what + " as an argument",
+		}
 	}
 	return text, nil
 }

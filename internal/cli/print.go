@@ -128,7 +128,10 @@ func (env *Env) FlushStored(stored, verb string) error {
 		return nil
 	}
 	return &domain.Error{
-		Code: domain.Output, Text: stored + ", which could not be printed", Err: errors.Unwrap(err), Remedy: "do not " + verb + " it again",
+		Code:   domain.Output,
+		Text:   stored + ", which could not be printed",
+		Err:    errors.Unwrap(err),
+		Remedy: "do not " + verb + " it again",
 	}
 }
 

@@ -25,7 +25,9 @@ type ackOutput struct {
 
 func (s *server) addAck(to *sdk.Server) {
 	addTool(to, tool{
-		name: "ack", title: "Take responsibility for items", idempotent: true,
+		name:       "ack",
+		title:      "Take responsibility for items",
+		idempotent: true,
 		description: `Take responsibility for items of one subscription, all of them or none. Call it before you act on them. The first ack wins.
 An error that says "already acked by WHO at SECONDS" or "leased by WHO until SECONDS" means that another agent has the item: leave it to them, and do not act on it.`,
 	}, s.ack)
@@ -75,7 +77,13 @@ func (s *server) nackAttempt(ctx context.Context, input nackInput, attempt int64
 	if err != nil {
 		return out, err
 	}
-	request := app.Nack{Items: input.IDs, Subscriber: who.Name, Subscription: input.Subscription, Reason: input.Reason, Attempt: attempt}
+	request := app.Nack{
+		Items:        input.IDs,
+		Subscriber:   who.Name,
+		Subscription: input.Subscription,
+		Reason:       input.Reason,
+		Attempt:      attempt,
+	}
 	if input.Delay != "" {
 		if request.Delay, err = inbox.ParseDuration(input.Delay); err != nil {
 			return out, argumentError("delay", err)

@@ -31,7 +31,8 @@ type publishOutput struct {
 
 func (s *server) addPublish(to *sdk.Server) {
 	addTool(to, tool{
-		name: "publish", title: "Publish an item",
+		name:        "publish",
+		title:       "Publish an item",
 		description: "Publish a JSON item to a queue. Its subscribers get it: other agents, and programs. The result has the id after the item is on disk, or the number of a scheduled item. Give dedupe if you may have to repeat the call.",
 	}, s.publish)
 }
@@ -43,7 +44,12 @@ func (s *server) publish(ctx context.Context, input publishInput) (out publishOu
 	}
 	err = s.withService(ctx, func(svc *service.Service) error {
 		published, err := svc.Publish(ctx, message)
-		out = publishOutput{ID: published.ID, Scheduled: published.Scheduled, Duplicate: published.Duplicate, Notes: published.Notes}
+		out = publishOutput{
+			ID:        published.ID,
+			Scheduled: published.Scheduled,
+			Duplicate: published.Duplicate,
+			Notes:     published.Notes,
+		}
 		return err
 	})
 	return out, err
@@ -98,7 +104,14 @@ type itemAck struct {
 
 // itemOf converts an item for a response. It truncates a payload that is too large.
 func itemOf(view app.ItemView) itemOutput {
-	out := itemOutput{ID: view.ID, Queue: view.Queue, Key: view.Key, Payload: view.Payload, CreatedAt: view.CreatedAt, ExpiresAt: view.ExpiresAt}
+	out := itemOutput{
+		ID:        view.ID,
+		Queue:     view.Queue,
+		Key:       view.Key,
+		Payload:   view.Payload,
+		CreatedAt: view.CreatedAt,
+		ExpiresAt: view.ExpiresAt,
+	}
 	if !out.Payload.fitsInResponse() {
 		out.CutFrom = len(view.Payload)
 		out.Payload = document(domain.JSON(domain.Truncate(string(view.Payload), maxListBytes)))
@@ -112,7 +125,10 @@ func itemOf(view app.ItemView) itemOutput {
 
 func (s *server) addShow(to *sdk.Server) {
 	addTool(to, tool{
-		name: "show", title: "Show an item", readOnly: true, idempotent: true,
+		name:        "show",
+		title:       "Show an item",
+		readOnly:    true,
+		idempotent:  true,
 		description: "Show one whole item with its acks, for example if a pull has cut it, or to see who has it. Nothing is marked as delivered.",
 	}, func(ctx context.Context, input showInput) (out itemOutput, err error) {
 		if input.ID < 1 {

@@ -42,7 +42,8 @@ func decodeMessage(line []byte, deep bool) (message jsonrpc.Message, id json.Raw
 	if err != nil {
 		first, id, rest, _ = splitFirstMessage(truncateNesting(line)) // any remaining error recurs in DecodeMessage
 	}
-	if message, err = jsonrpc.DecodeMessage(first); err != nil && deep {
+	message, err = jsonrpc.DecodeMessage(first)
+	if err != nil && deep {
 		message, err = decodeDeep(first)
 	}
 	if err != nil {

@@ -32,7 +32,8 @@ type sentOutput struct {
 
 func (s *server) addSend(to *sdk.Server) {
 	addTool(to, tool{
-		name: "send", title: "Send a message to an agent",
+		name:        "send",
+		title:       "Send a message to an agent",
 		description: "Send a message to another agent. The agent reads who wrote it and how to answer. The answer reaches you like other mail. With wait, it is the result of this call.",
 	}, s.send)
 }
@@ -102,7 +103,10 @@ func (s *server) ask(ctx context.Context, request app.Send) (sentOutput, error) 
 			return context.Cause(ctx)
 		}
 		return &domain.Error{
-			Code: domain.CodeOf(err), Text: "the message was sent, but its answer cannot be awaited", Err: err, Remedy: "it will be delivered like other mail",
+			Code:   domain.CodeOf(err),
+			Text:   "the message was sent, but its answer cannot be awaited",
+			Err:    err,
+			Remedy: "it will be delivered like other mail",
 		}
 	})
 	if out.From == "" {
@@ -155,7 +159,10 @@ type agentRow struct {
 
 func (s *server) addAgents(to *sdk.Server) {
 	addTool(to, tool{
-		name: "agents", title: "List the agents", readOnly: true, idempotent: true,
+		name:        "agents",
+		title:       "List the agents",
+		readOnly:    true,
+		idempotent:  true,
 		description: "List the agents to whom you can send messages, with how much mail waits for each, and the host, folder, branch and state of their sessions.",
 	}, s.agents)
 }
@@ -165,7 +172,15 @@ func (s *server) agents(ctx context.Context, _ agentsInput) (agentsOutput, error
 	err := s.withService(ctx, func(svc *service.Service) error {
 		found, err := svc.Agents(ctx)
 		for _, a := range found {
-			out.Agents = append(out.Agents, agentRow{a.Name, a.Unread, a.Age, a.Leased, a.LastDelivery, a.Wake.Can, service.PresenceOf(a.Wake)})
+			out.Agents = append(out.Agents, agentRow{
+				Name:         a.Name,
+				Unread:       a.Unread,
+				Oldest:       a.Age,
+				Leased:       a.Leased,
+				LastDelivery: a.LastDelivery,
+				CanWake:      a.Wake.Can,
+				Presence:     service.PresenceOf(a.Wake),
+			})
 		}
 		return err
 	})

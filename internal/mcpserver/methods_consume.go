@@ -33,7 +33,13 @@ type consumeInput struct {
 
 // consumer validates the input, and converts it into the settings of a consumer.
 func (i consumeInput) consumer() (c app.Consumer, err error) {
-	c = app.Consumer{Subscription: i.Subscription, Queue: i.Queue, Filter: i.Filter, MaxAttempts: i.MaxAttempts, Workers: i.Workers}
+	c = app.Consumer{
+		Subscription: i.Subscription,
+		Queue:        i.Queue,
+		Filter:       i.Filter,
+		MaxAttempts:  i.MaxAttempts,
+		Workers:      i.Workers,
+	}
 	hasRules := i.Filter != "" || i.Lease != "" || i.MaxAttempts != 0
 	if hasRules && i.Queue == "" {
 		return c, invalid("name the queue, or leave them out to keep the stored rules", "filter, lease and max_attempts need queue")

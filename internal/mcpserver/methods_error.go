@@ -34,7 +34,8 @@ func methodError(err error) *jsonrpc.Error {
 	}
 	data := errorData{Code: codeName(err)}
 	if claimed, ok := errors.AsType[*inbox.ClaimedError](err); ok {
-		data.Item, data.Owner, data.At, data.Until = claimed.Item, claimed.Owner, claimed.At, claimed.Until
+		data.Item, data.Owner = claimed.Item, claimed.Owner
+		data.At, data.Until = claimed.At, claimed.Until
 	}
 	if ring, ok := errors.AsType[*service.RingError](err); ok {
 		data.Code, data.Item = "deadlock", ring.Question

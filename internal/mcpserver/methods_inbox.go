@@ -146,7 +146,8 @@ func (s *methodServer) pullRows(ctx context.Context, input pullRowsInput) (json.
 		request.Form = func(plan inbox.Plan) (_ []byte, err error) {
 			// The response is encoded now, before the write deadline starts, because a large
 			// payload takes long to encode. The returned text is only a placeholder.
-			d.frame, err = encodeMessage(&jsonrpc.Response{ID: callFrom(ctx).id, Result: json.RawMessage(domain.JSON(rowsOf(plan, items)))})
+			rows := json.RawMessage(domain.JSON(rowsOf(plan, items)))
+			d.frame, err = encodeMessage(&jsonrpc.Response{ID: callFrom(ctx).id, Result: rows})
 			return []byte("in the frame"), err
 		}
 		pull := func(svc *service.Service) error {
@@ -195,7 +196,11 @@ func rowsOf(plan inbox.Plan, items []inbox.Item) []any {
 			attempts[lease.Item] = lease.Attempts
 		}
 		for i, text := range b.Texts {
-			rows = append(rows, itemRow{items[i].ID, status.Queue, status.Subscription, text, items[i].Key, items[i].Payload, attempts[items[i].ID]})
+			item := items[i]
+			rows = append(rows, itemRow{
+				Item: item.ID, Queue: status.Queue, Subscription: status.Subscription,
+				Text: text, Key: item.Key, Payload: item.Payload, Attempt: attempts[item.ID],
+			})
 		}
 	}
 	return rows

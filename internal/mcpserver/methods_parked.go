@@ -26,7 +26,13 @@ func (s *methodServer) deadLetters(ctx context.Context, input deadLettersInput) 
 	err := s.withService(ctx, func(svc *service.Service) error {
 		letters, err := service.DeadLetters(ctx, svc.Inbox, input.Subscription, cmp.Or(input.Limit, maxRows))
 		for _, letter := range letters {
-			rows = append(rows, deadLetterRow{Item: letter.ID, Queue: letter.Queue, Key: letter.Key, Payload: letter.Payload, Error: letter.Error})
+			rows = append(rows, deadLetterRow{
+				Item:    letter.ID,
+				Queue:   letter.Queue,
+				Key:     letter.Key,
+				Payload: letter.Payload,
+				Error:   letter.Error,
+			})
 		}
 		return err
 	})

@@ -47,7 +47,14 @@ If you mean to act on an item that others may get too, call ack with its id firs
 // needs escaping.
 func (s *server) preparePull(ctx context.Context, input pullInput) (app.Pull, error) {
 	who, err := s.identifyReader(ctx, input.As)
-	request := app.Pull{Subscription: input.Subscription, Due: input.Subscription == "", Subscriber: who.Name, Also: who.Also, Wants: who.Wants, MaxBytes: s.deps.MaxBytes}
+	request := app.Pull{
+		Subscription: input.Subscription,
+		Due:          input.Subscription == "",
+		Subscriber:   who.Name,
+		Also:         who.Also,
+		Wants:        who.Wants,
+		MaxBytes:     s.deps.MaxBytes,
+	}
 	if input.MaxBytes != 0 {
 		if input.MaxBytes < inbox.MinMaxBytes {
 			return request, invalid("give 400 or more, or leave it out", "max_bytes %d is too small", input.MaxBytes)

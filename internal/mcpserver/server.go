@@ -138,7 +138,9 @@ func errorResult(err error) *sdk.CallToolResult {
 	if err != nil {
 		text = err.Error()
 	}
-	if e, ok := errors.AsType[*domain.Error](err); ok && e.Error() == text && !strings.Contains(e.Remedy, "tundish ") {
+	e, ok := errors.AsType[*domain.Error](err)
+	isUnwrapped := ok && e.Error() == text
+	if isUnwrapped && !strings.Contains(e.Remedy, "tundish ") { // a command line must keep its flags
 		named := *e
 		named.Remedy = strings.ReplaceAll(e.Remedy, "--", "") // a remedy names flags, and the arguments have the same names
 		text = named.Error()
@@ -147,7 +149,9 @@ func errorResult(err error) *sdk.CallToolResult {
 	if errors.As(err, &claimed) {
 		text = claimed.Error() + "; leave it to " + claimed.Owner
 	}
-	return &sdk.CallToolResult{IsError: true, Content: []sdk.Content{&sdk.TextContent{Text: domain.Escape(elideMiddle(strings.TrimSpace(text)))}}}
+	result := textResult(domain.Escape(elideMiddle(strings.TrimSpace(text))))
+	result.IsError = true
+	return result
 }
 
 // toolErrorResponse returns errorResult as a JSON-RPC response.

@@ -41,7 +41,10 @@ type subscribeOutput struct {
 
 func (s *server) addSubscribe(to *sdk.Server) {
 	addTool(to, tool{
-		name: "subscribe", title: "Subscribe to a queue", destructive: true, idempotent: true,
+		name:        "subscribe",
+		title:       "Subscribe to a queue",
+		destructive: true,
+		idempotent:  true,
 		description: `Add a subscriber to a subscription, which filters and formats the items of one queue. Without queue, the subscription must exist, and its rules stay as they are.
 With queue, the subscription is created, or all of its rules are replaced, for its other subscribers too: a rule that you leave out gets its default. status lists the subscriptions.`,
 	}, s.subscribe)

@@ -46,7 +46,9 @@ func CheckCaller(version string) error {
 		path = "tundish-net"
 	}
 	return &domain.Error{
-		Code: domain.IO, Text: "tundish " + caller + " needs tundish-net of its own version, and " + path + " has " + version, Remedy: howToInstall,
+		Code:   domain.IO,
+		Text:   "tundish " + caller + " needs tundish-net of its own version, and " + path + " has " + version,
+		Remedy: howToInstall,
 	}
 }
 
@@ -65,7 +67,8 @@ func findNetProgram(own string) (string, error) {
 		}
 	}
 	return "", &domain.Error{
-		Code: domain.IO, Text: "this command needs the program tundish-net: there is neither " + beside + " nor tundish-net on PATH",
+		Code:   domain.IO,
+		Text:   "this command needs the program tundish-net: there is neither " + beside + " nor tundish-net on PATH",
 		Remedy: howToInstall,
 	}
 }

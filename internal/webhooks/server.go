@@ -87,13 +87,16 @@ func handler(deps netprogram.ListenDeps) http.Handler {
 			_, _ = io.WriteString(w, response)
 		})
 	}
+
 	rejectWith := func(status int, reason string) http.Handler {
 		return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { refuse(w, deps, r, &refusal{status, reason}) })
 	}
 	routes.Handle("/", rejectWith(http.StatusNotFound, "there is no webhook here; POST to "+strings.Join(paths, " or ")))
+
 	origins := http.NewCrossOriginProtection()
 	origins.SetDenyHandler(rejectWith(http.StatusForbidden, "web pages cannot send webhooks"))
-	guarded, foreign := origins.Handler(routes), rejectWith(http.StatusMisdirectedRequest, "the Host of the request is not in listen.hosts of the configuration")
+	guarded := origins.Handler(routes)
+	foreign := rejectWith(http.StatusMisdirectedRequest, "the Host of the request is not in listen.hosts of the configuration")
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		name := strings.ToLower((&url.URL{Host: r.Host}).Hostname())
 		if loopback.Host(r.Host) || slices.Contains(deps.Hosts, name) {

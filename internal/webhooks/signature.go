@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"encoding/hex"
 	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -31,7 +32,9 @@ func signingKey(hook netprogram.Webhook) ([]byte, error) {
 	key, err := base64.StdEncoding.DecodeString(text)
 	if err != nil || len(key) == 0 {
 		return nil, &domain.Error{
-			Code: domain.Invalid, Text: "the secret for gitlab begins with " + signingSecretPrefix + ", but the rest is not valid base64", Remedy: "copy the whole signing token",
+			Code:   domain.Invalid,
+			Text:   "the secret for gitlab begins with " + signingSecretPrefix + ", but the rest is not valid base64",
+			Remedy: "copy the whole signing token",
 		}
 	}
 	return key, nil
@@ -40,42 +43,61 @@ func signingKey(hook netprogram.Webhook) ([]byte, error) {
 // authenticate returns an error unless the request comes from somebody who has the webhook's secret
 // (HOOK-IN-2).
 func authenticate(hook netprogram.Webhook, header http.Header, body []byte, now time.Time) error {
-	var given, want, signedAt string
-	signsTime := false
-	switch hook.Sender {
-	case "github":
-		given, want = header.Get("X-Hub-Signature-256"), "sha256="+hex.EncodeToString(sign([]byte(hook.Secret), "", body))
-	case "slack":
-		signedAt, signsTime = header.Get("X-Slack-Request-Timestamp"), true
-		given, want = header.Get("X-Slack-Signature"), "v0="+hex.EncodeToString(sign([]byte(hook.Secret), "v0:"+signedAt+":", body))
-	case "gitlab":
-		key, err := signingKey(hook)
-		if err != nil {
-			return err
-		}
-		if key == nil {
-			given, want = header.Get("X-Gitlab-Token"), hook.Secret
-			break
-		}
-		signedAt, signsTime = header.Get("Webhook-Timestamp"), true
-		want = "v1," + base64.StdEncoding.EncodeToString(sign(key, header.Get("Webhook-Id")+"."+signedAt+".", body))
-		for given = range strings.FieldsSeq(header.Get("Webhook-Signature")) { // there are several while a secret is being rotated
-			if equalInConstantTime(given, want) {
-				break
-			}
-		}
-	default:
-		scheme, token, _ := strings.Cut(header.Get("Authorization"), " ")
-		given, want = strings.ToLower(scheme)+" "+token, "bearer "+hook.Secret
+	proof, err := proofOf(hook, header, body)
+	if err != nil {
+		return err
 	}
-	if !equalInConstantTime(given, want) {
+	matches := func(given string) bool { return equalInConstantTime(given, proof.want) }
+	if !slices.ContainsFunc(proof.given, matches) {
 		return &refusal{http.StatusUnauthorized, "the signature or the token does not match the secret for " + hook.Sender}
 	}
-	at, err := strconv.ParseInt(signedAt, 10, 64)
-	if signsTime && (err != nil || now.Sub(time.Unix(at, 0)).Abs() > maxClockSkew) {
+	if !proof.signsTime {
+		return nil
+	}
+
+	signedAt, err := strconv.ParseInt(proof.signedAt, 10, 64)
+	if err != nil || now.Sub(time.Unix(signedAt, 0)).Abs() > maxClockSkew {
 		return &refusal{http.StatusUnauthorized, "the event was not signed in the last five minutes; is the clock right?"}
 	}
 	return nil
+}
+
+// proof is what a request offers to show that its sender has the secret.
+type proof struct {
+	given     []string // signatures or tokens; several while a secret is being rotated
+	want      string   // what one of them must be
+	signsTime bool     // the signature covers signedAt
+	signedAt  string   // Unix seconds, as the header has them
+}
+
+// proofOf reads the proof from a request, in the scheme of the webhook's sender.
+func proofOf(hook netprogram.Webhook, header http.Header, body []byte) (proof, error) {
+	var p proof
+	switch hook.Sender {
+	case "github":
+		p.given = []string{header.Get("X-Hub-Signature-256")}
+		p.want = "sha256=" + hex.EncodeToString(sign([]byte(hook.Secret), "", body))
+	case "slack":
+		p.signsTime, p.signedAt = true, header.Get("X-Slack-Request-Timestamp")
+		p.given = []string{header.Get("X-Slack-Signature")}
+		p.want = "v0=" + hex.EncodeToString(sign([]byte(hook.Secret), "v0:"+p.signedAt+":", body))
+	case "gitlab":
+		key, err := signingKey(hook)
+		if err != nil {
+			return p, err
+		}
+		if key == nil { // a plain token
+			return proof{given: []string{header.Get("X-Gitlab-Token")}, want: hook.Secret}, nil
+		}
+		p.signsTime, p.signedAt = true, header.Get("Webhook-Timestamp")
+		p.given = strings.Fields(header.Get("Webhook-Signature"))
+		p.want = "v1," + base64.StdEncoding.EncodeToString(sign(key, header.Get("Webhook-Id")+"."+p.signedAt+".", body))
+	default:
+		scheme, token, _ := strings.Cut(header.Get("Authorization"), " ")
+		p.given = []string{strings.ToLower(scheme) + " " + token}
+		p.want = "bearer " + hook.Secret
+	}
+	return p, nil
 }
 
 // sign returns the HMAC-SHA256 of prefix followed by body.

@@ -97,5 +97,10 @@ func fileError(participle, path string, err error) error {
 		}
 		err = inner
 	}
-	return &domain.Error{Code: code, Text: fmt.Sprintf("the file %s cannot be %s", win.Quote(path), participle), Remedy: "check its folder and disk, or name another file", Err: err}
+	return &domain.Error{
+		Code:   code,
+		Text:   fmt.Sprintf("the file %s cannot be %s", win.Quote(path), participle),
+		Remedy: "check its folder and disk, or name another file",
+		Err:    err,
+	}
 }

@@ -72,7 +72,11 @@ func importFrom(ctx context.Context, env *cli.Env, in *app.Inbox, source io.Read
 		env.Note("%s left out: --items publishes no scheduled items", humanize.Count(done.Waiting, "scheduled item"))
 	}
 	if err != nil && done.Items > 0 {
-		return &domain.Error{Code: domain.CodeOf(err), Text: "stopped after " + humanize.Count(done.Items, "stored item"), Err: err}
+		return &domain.Error{
+			Code: domain.CodeOf(err),
+			Text: "stopped after " + humanize.Count(done.Items, "stored item"),
+			Err:  err,
+		}
 	}
 	return err
 }

@@ -28,9 +28,18 @@ type run struct {
 
 func runOf(r *gh.WorkflowRun) (run, bool) {
 	return run{
-		ID: r.GetID(), Workflow: r.GetWorkflowID(), Started: unixSeconds(r.RunStartedAt), Suite: r.GetCheckSuiteID(), Attempt: r.GetRunAttempt(),
-		Name: cmp.Or(r.GetName(), r.GetPath(), "workflow"), Event: r.GetEvent(), URL: r.GetHTMLURL(), Conclusion: conclusionOf(r.GetStatus(), r.GetConclusion()),
-		Actor: r.GetActor().GetLogin(), Branch: r.GetHeadBranch(), From: repositoryOf(r.HeadRepository),
+		ID:         r.GetID(),
+		Workflow:   r.GetWorkflowID(),
+		Started:    unixSeconds(r.RunStartedAt),
+		Suite:      r.GetCheckSuiteID(),
+		Attempt:    r.GetRunAttempt(),
+		Name:       cmp.Or(r.GetName(), r.GetPath(), "workflow"),
+		Event:      r.GetEvent(),
+		URL:        r.GetHTMLURL(),
+		Conclusion: conclusionOf(r.GetStatus(), r.GetConclusion()),
+		Actor:      r.GetActor().GetLogin(),
+		Branch:     r.GetHeadBranch(),
+		From:       repositoryOf(r.HeadRepository),
 	}, r.ID != nil
 }
 
@@ -48,7 +57,9 @@ func (r run) group() string { return fmt.Sprint(workflowGroup, r.Workflow, " ", 
 // fetchRuns returns the head's workflow runs in a repository. It drops the runs of the same commit
 // on other branches and in other forks.
 func (s *branchPoll) fetchRuns(ctx context.Context, repo string) ([]run, error) {
-	runs, err := list(ctx, s.cache, repoPath(repo, "/actions/runs?head_sha=%s", url.QueryEscape(s.look.Head)), func(a *gh.WorkflowRuns) []*gh.WorkflowRun { return a.WorkflowRuns }, runOf)
+	path := repoPath(repo, "/actions/runs?head_sha=%s", url.QueryEscape(s.look.Head))
+	entries := func(a *gh.WorkflowRuns) []*gh.WorkflowRun { return a.WorkflowRuns }
+	runs, err := list(ctx, s.cache, path, entries, runOf)
 	if err != nil && !hasStatus(err, http.StatusNotFound) { // a server may have Actions turned off
 		return nil, err
 	}

@@ -63,7 +63,13 @@ func (r *baseReader) findFailure(ctx context.Context, id verdict.CheckID) *verdi
 				continue
 			}
 			if c.Result == forge.Red {
-				return &verdict.BaseFailure{Branch: r.base.branch, Commit: commit, Step: c.Step, TimedOut: c.TimedOut, Cause: c.Cause}
+				return &verdict.BaseFailure{
+					Branch:   r.base.branch,
+					Commit:   commit,
+					Step:     c.Step,
+					TimedOut: c.TimedOut,
+					Cause:    c.Cause,
+				}
 			}
 			hasPassed = hasPassed || c.Result == forge.Green
 		}

@@ -69,11 +69,23 @@ type checkReport struct {
 func checkRunOf(c *gh.CheckRun) (checkReport, bool) {
 	isPosted := c.GetDetailsURL() != "" && !isPageOfJob(c.GetDetailsURL())
 	if c.GetApp().GetSlug() == "github-actions" && !isPosted {
-		return checkReport{ID: c.GetID(), Suite: c.GetCheckSuite().GetID(), Name: c.GetName(), Conclusion: conclusionOf(c.GetStatus(), c.GetConclusion())}, true
+		return checkReport{
+			ID:         c.GetID(),
+			Suite:      c.GetCheckSuite().GetID(),
+			Name:       c.GetName(),
+			Conclusion: conclusionOf(c.GetStatus(), c.GetConclusion()),
+		}, true
 	}
-	r := checkReport{ID: c.GetID(), Started: unixSeconds(c.StartedAt), App: cmp.Or(c.GetApp().GetSlug(), "app"), Name: c.GetName(), Conclusion: c.GetConclusion()}
+	r := checkReport{
+		ID:         c.GetID(),
+		Started:    unixSeconds(c.StartedAt),
+		App:        cmp.Or(c.GetApp().GetSlug(), "app"),
+		Name:       c.GetName(),
+		Conclusion: c.GetConclusion(),
+	}
 	if out := c.GetOutput(); resultOf(r.Conclusion) == forge.Red || needsApproval(r.Conclusion) {
-		r.URL, r.Summary = cmp.Or(c.GetHTMLURL(), c.GetDetailsURL()), domain.Truncate(joinLines(out.GetTitle(), out.GetSummary(), out.GetText()), 3000)
+		r.URL = cmp.Or(c.GetHTMLURL(), c.GetDetailsURL())
+		r.Summary = domain.Truncate(joinLines(out.GetTitle(), out.GetSummary(), out.GetText()), 3000)
 	}
 	return r, c.ID != nil
 }
@@ -86,7 +98,13 @@ func isPageOfJob(address string) bool {
 }
 
 func statusOf(s *gh.RepoStatus) (checkReport, bool) {
-	return checkReport{ID: s.GetID(), Name: s.GetContext(), Conclusion: s.GetState(), URL: s.GetTargetURL(), Summary: s.GetDescription()}, s.State != nil
+	return checkReport{
+		ID:         s.GetID(),
+		Name:       s.GetContext(),
+		Conclusion: s.GetState(),
+		URL:        s.GetTargetURL(),
+		Summary:    s.GetDescription(),
+	}, s.State != nil
 }
 
 // findChecks adds the head's workflow runs, jobs, check runs and commit statuses to s.look.
@@ -117,7 +135,9 @@ func (s *branchPoll) findChecks(ctx context.Context) error {
 		s.look.Details.Hidden = s.look.Details.Hidden || s.checksRefused(repo)
 
 		checks = slices.DeleteFunc(checks, s.isJob)
-		statuses, err := list(ctx, s.cache, repoPath(repo, "/commits/%s/status", escapePath(s.look.Head)), func(a *gh.CombinedStatus) []*gh.RepoStatus { return a.Statuses }, statusOf)
+		path := repoPath(repo, "/commits/%s/status", escapePath(s.look.Head))
+		entries := func(a *gh.CombinedStatus) []*gh.RepoStatus { return a.Statuses }
+		statuses, err := list(ctx, s.cache, path, entries, statusOf)
 		if err != nil {
 			return err
 		}
@@ -152,7 +172,9 @@ func (s *branchPoll) fetchCheckRuns(ctx context.Context, repo string) ([]checkRe
 	if s.checksRefused(repo) {
 		return nil, nil
 	}
-	checks, err := list(ctx, s.cache, repoPath(repo, "/commits/%s/check-runs", escapePath(s.look.Head)), func(a *gh.ListCheckRunsResults) []*gh.CheckRun { return a.CheckRuns }, checkRunOf)
+	path := repoPath(repo, "/commits/%s/check-runs", escapePath(s.look.Head))
+	entries := func(a *gh.ListCheckRunsResults) []*gh.CheckRun { return a.CheckRuns }
+	checks, err := list(ctx, s.cache, path, entries, checkRunOf)
 	if err == nil {
 		delete(s.memory.NoChecks, repo)
 	} else if hasStatus(err, http.StatusForbidden) {
@@ -186,25 +208,28 @@ func (s *branchPoll) fetchAnnotations(ctx context.Context, c cache, repo string,
 	if s.checksRefused(repo) {
 		return "", nil
 	}
-	text, err := get(ctx, c, repoPath(repo, "/check-runs/%d/annotations?per_page=%d", id, pageSize), func(all []*gh.CheckRunAnnotation) (string, bool) {
-		var failures, others []string
-		for _, a := range all {
-			line := a.GetMessage()
-			if path := a.GetPath(); path != "" && path != ".github" {
-				line = fmt.Sprintf("%s:%d: %s", path, a.GetStartLine(), line)
-			}
-			switch {
-			case strings.Contains(line, timeoutPhrase):
-				failures = slices.Insert(failures, 0, line)
-			case a.GetAnnotationLevel() == "failure":
-				failures = append(failures, line)
-			default:
-				others = append(others, line)
-			}
-		}
-		return domain.Truncate(joinLines(append(failures, others...)...), 2000), true
-	})
+	path := repoPath(repo, "/check-runs/%d/annotations?per_page=%d", id, pageSize)
+	text, err := get(ctx, c, path, annotationsOf)
 	return text, ignoreUnavailable(err)
+}
+
+func annotationsOf(all []*gh.CheckRunAnnotation) (string, bool) {
+	var failures, others []string
+	for _, a := range all {
+		line := a.GetMessage()
+		if path := a.GetPath(); path != "" && path != ".github" {
+			line = fmt.Sprintf("%s:%d: %s", path, a.GetStartLine(), line)
+		}
+		switch {
+		case strings.Contains(line, timeoutPhrase):
+			failures = slices.Insert(failures, 0, line)
+		case a.GetAnnotationLevel() == "failure":
+			failures = append(failures, line)
+		default:
+			others = append(others, line)
+		}
+	}
+	return domain.Truncate(joinLines(append(failures, others...)...), 2000), true
 }
 
 // newestOfEach returns the entry with the highest id from each group, sorted by id.

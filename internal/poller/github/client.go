@@ -89,9 +89,21 @@ func New(host, address string, o Options) (*Client, error) {
 	// The HTTP client follows no redirects, so that send and openLog control where the token goes.
 	plain := &http.Client{Transport: o.Transport, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
 	if _, err := url.Parse(address); err != nil {
-		return nil, &domain.Error{Code: domain.Invalid, Text: "the API of " + host + " has no valid address", Err: err, Remedy: "correct watch.hosts in the configuration"}
+		return nil, &domain.Error{
+			Code:   domain.Invalid,
+			Text:   "the API of " + host + " has no valid address",
+			Err:    err,
+			Remedy: "correct watch.hosts in the configuration",
+		}
 	}
-	return &Client{Options: o, host: host, api: address, httpClient: plain, noFingerprint: map[string]bool{}, basePages: map[string]page{}}, nil
+	return &Client{
+		Options:       o,
+		host:          host,
+		api:           address,
+		httpClient:    plain,
+		noFingerprint: map[string]bool{},
+		basePages:     map[string]page{},
+	}, nil
 }
 
 // isGitHubCloud reports whether GitHub operates a host, as opposed to a self-hosted Enterprise
@@ -124,7 +136,11 @@ func (c *Client) BeginRound(stored []byte) {
 	c.required = map[targetBranch][]string{}
 	c.roundErr = nil
 	if kept.Budget.isOverdrawn(c.Now()) && !kept.Limit.isActive(c.Now()) {
-		c.roundErr = &domain.Error{Code: domain.Busy, Text: "tundish is polling " + c.host + " less often, to leave some of the rate limit to gh", Remedy: "try again later"}
+		c.roundErr = &domain.Error{
+			Code:   domain.Busy,
+			Text:   "tundish is polling " + c.host + " less often, to leave some of the rate limit to gh",
+			Remedy: "try again later",
+		}
 	}
 }
 
@@ -230,7 +246,11 @@ func (c *Client) send(ctx context.Context, path, etag string) (*http.Response, e
 func (c *Client) newRequest(ctx context.Context, path, etag string) (*http.Request, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.api+path, nil)
 	if err != nil || strings.Contains(req.URL.Path+"/", "/../") {
-		return nil, &domain.Error{Code: domain.Denied, Text: fmt.Sprintf("%q is not a valid path in GitHub's API", withoutQuery(path)), Remedy: "check the address of the remote"}
+		return nil, &domain.Error{
+			Code:   domain.Denied,
+			Text:   fmt.Sprintf("%q is not a valid path in GitHub's API", withoutQuery(path)),
+			Remedy: "check the address of the remote",
+		}
 	}
 	req.Header.Set("Accept", "application/vnd.github+json")
 	req.Header.Set("Authorization", "Bearer "+c.token.value)

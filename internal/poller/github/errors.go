@@ -82,7 +82,11 @@ const networkRemedy = "check the network, the proxy, and watch.hosts in the conf
 // badResponseError returns the error for a response that cannot be used. why completes a sentence
 // about the response, as in "was cut off".
 func (c *Client) badResponseError(path, why string) error {
-	return &domain.Error{Code: domain.IO, Text: fmt.Sprintf("the answer of %s for %s %s", c.host, withoutQuery(path), why), Remedy: networkRemedy}
+	return &domain.Error{
+		Code:   domain.IO,
+		Text:   fmt.Sprintf("the answer of %s for %s %s", c.host, withoutQuery(path), why),
+		Remedy: networkRemedy,
+	}
 }
 
 // noResponseError returns the error for a request that got no response. It omits addresses and
@@ -97,7 +101,11 @@ func (c *Client) noResponseError(err error) error {
 	} else if e, ok := errors.AsType[*url.Error](err); ok {
 		err = e.Err
 	}
-	return &domain.Error{Code: domain.IO, Text: c.host + " does not answer: " + domain.Truncate(c.token.redact(err.Error()), 200), Remedy: networkRemedy}
+	return &domain.Error{
+		Code:   domain.IO,
+		Text:   c.host + " does not answer: " + domain.Truncate(c.token.redact(err.Error()), 200),
+		Remedy: networkRemedy,
+	}
 }
 
 func (c *Client) rateLimitError() error {

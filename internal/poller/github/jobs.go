@@ -31,7 +31,12 @@ type job struct {
 }
 
 func jobOf(j *gh.WorkflowJob) (job, bool) {
-	facts := job{ID: j.GetID(), Name: j.GetName(), Attempt: int(j.GetRunAttempt()), Conclusion: conclusionOf(j.GetStatus(), j.GetConclusion())}
+	facts := job{
+		ID:         j.GetID(),
+		Name:       j.GetName(),
+		Attempt:    int(j.GetRunAttempt()),
+		Conclusion: conclusionOf(j.GetStatus(), j.GetConclusion()),
+	}
 	if resultOf(facts.Conclusion) != forge.Red && facts.Conclusion != "cancelled" {
 		return facts, j.ID != nil
 	}
@@ -67,7 +72,9 @@ func (s *branchPoll) fetchJobs(ctx context.Context, repo string, r run, checks [
 	}
 
 	listJobs := func(pages cache) ([]job, error) {
-		return list(ctx, pages, repoPath(repo, "/actions/runs/%d/jobs", r.ID), func(a *gh.Jobs) []*gh.WorkflowJob { return a.Jobs }, jobOf)
+		path := repoPath(repo, "/actions/runs/%d/jobs", r.ID)
+		entries := func(a *gh.Jobs) []*gh.WorkflowJob { return a.Jobs }
+		return list(ctx, pages, path, entries, jobOf)
 	}
 	if derived != nil {
 		// A cached list of any age will do if it agrees with the check runs.

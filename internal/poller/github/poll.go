@@ -33,6 +33,13 @@ func repositoryOf(r *gh.Repository) repository {
 	return repository{ID: r.GetID(), Name: r.GetFullName()}
 }
 
+func repositoryDetailsOf(r *gh.Repository) (repository, bool) {
+	details := repositoryOf(r)
+	details.Default = r.GetDefaultBranch()
+	details.Parent = r.GetParent().GetFullName()
+	return details, details.Name != ""
+}
+
 // isSame reports whether r and other are the same repository, even if it was renamed.
 func (r repository) isSame(other repository) bool {
 	return r.ID != 0 && r.ID == other.ID || strings.EqualFold(r.Name, other.Name)
@@ -68,7 +75,13 @@ type branchPoll struct {
 // rate limit is reached.
 func (c *Client) Look(ctx context.Context, repo, branch string, old forge.State, memory []byte) (forge.Look, []byte, error) {
 	s := branchPoll{cache: c.cacheFrom(memory), state: old, pushRights: map[string]bool{}, pullNumbers: map[string][]int{}}
-	s.look = forge.Look{Repo: repo, Branch: branch, Time: c.Now().Unix(), Head: old.Head, URL: "https://" + c.host + "/" + escapePath(repo)}
+	s.look = forge.Look{
+		Repo:   repo,
+		Branch: branch,
+		Time:   c.Now().Unix(),
+		Head:   old.Head,
+		URL:    "https://" + c.host + "/" + escapePath(repo),
+	}
 	s.look.Details = verdict.Details{Rerun: s.rerunCommand, Reviewed: map[string]string{}}
 	for _, step := range []func(context.Context) error{s.findUser, s.findHead, s.findPulls, s.findChecks, s.findUnreported} {
 		if err := step(ctx); err != nil {
@@ -126,9 +139,7 @@ func (s *branchPoll) findUser(ctx context.Context) error {
 // findHead finds the repository, the branch's head and who pushed it. The head is "" if the branch
 // does not exist.
 func (s *branchPoll) findHead(ctx context.Context) (err error) {
-	s.repo, err = get(ctx, s.sharedCache().withMaxAge(rareCheckInterval), repoPath(s.look.Repo, ""), func(r *gh.Repository) (repository, bool) {
-		return repository{r.GetID(), r.GetFullName(), r.GetDefaultBranch(), r.GetParent().GetFullName()}, r.GetFullName() != ""
-	})
+	s.repo, err = get(ctx, s.sharedCache().withMaxAge(rareCheckInterval), repoPath(s.look.Repo, ""), repositoryDetailsOf)
 	if err != nil {
 		return err
 	}
@@ -142,17 +153,7 @@ func (s *branchPoll) findHead(ctx context.Context) (err error) {
 		}
 	}
 
-	head, err := get(ctx, s.cache, repoPath(s.repo.Name, "/branches/%s", escapePath(s.look.Branch)), func(b *gh.Branch) (commit, bool) {
-		if b.Name != nil && b.GetName() != s.look.Branch { // the branch was renamed, and GitHub has redirected us
-			return commit{}, true
-		}
-		c := b.GetCommit()
-		login := c.GetCommitter().GetLogin()
-		if login == "web-flow" { // the committer of changes made on GitHub's website
-			login = ""
-		}
-		return commit{c.GetSHA(), cmp.Or(login, c.GetAuthor().GetLogin())}, c.GetSHA() != ""
-	})
+	head, err := get(ctx, s.cache, repoPath(s.repo.Name, "/branches/%s", escapePath(s.look.Branch)), s.headOf)
 	if hasStatus(err, http.StatusNotFound) { // either the branch is gone, or we may no longer see the repository
 		_, err = get(ctx, s.uncached(), repoPath(s.repo.Name, ""), func(*gh.Repository) (bool, bool) { return true, true })
 	}
@@ -166,6 +167,19 @@ func (s *branchPoll) findHead(ctx context.Context) (err error) {
 		s.look.URL += "/commit/" + escapePath(head.SHA)
 	}
 	return nil
+}
+
+// headOf extracts the head of the polled branch. Its Committer is the best guess at who pushed.
+func (s *branchPoll) headOf(b *gh.Branch) (commit, bool) {
+	if b.Name != nil && b.GetName() != s.look.Branch { // the branch was renamed, and GitHub has redirected us
+		return commit{}, true
+	}
+	c := b.GetCommit()
+	login := c.GetCommitter().GetLogin()
+	if login == "web-flow" { // the committer of changes made on GitHub's website
+		login = ""
+	}
+	return commit{c.GetSHA(), cmp.Or(login, c.GetAuthor().GetLogin())}, c.GetSHA() != ""
 }
 
 // branchHead returns the head of a branch, or "" if there is no such branch. It lists matching refs

@@ -28,8 +28,14 @@ type pull struct {
 
 func pullOf(p *gh.PullRequest) (pull, bool) {
 	facts := pull{
-		ID: cmp.Or(p.GetID(), int64(p.GetNumber())), Number: p.GetNumber(), URL: p.GetHTMLURL(), Head: p.GetHead().GetSHA(), Base: p.GetBase().GetRef(),
-		From: repositoryOf(p.GetHead().GetRepo()), Branch: p.GetHead().GetRef(), Closed: p.GetState() == "closed",
+		ID:     cmp.Or(p.GetID(), int64(p.GetNumber())),
+		Number: p.GetNumber(),
+		URL:    p.GetHTMLURL(),
+		Head:   p.GetHead().GetSHA(),
+		Base:   p.GetBase().GetRef(),
+		From:   repositoryOf(p.GetHead().GetRepo()),
+		Branch: p.GetHead().GetRef(),
+		Closed: p.GetState() == "closed",
 	}
 	facts.Activity = fmt.Sprint(unixSeconds(p.UpdatedAt), p.GetComments(), p.GetReviewComments())
 	facts.Merged = facts.Closed && (p.GetMerged() || p.MergedAt != nil)
@@ -42,7 +48,16 @@ func pullOf(p *gh.PullRequest) (pull, bool) {
 }
 
 func (p pull) toForge() forge.Pull {
-	return forge.Pull{ID: p.ID, Number: p.Number, URL: p.URL, Head: p.Head, Base: p.Base, Closed: p.Closed, Merged: p.Merged, Mergeable: p.Mergeable}
+	return forge.Pull{
+		ID:        p.ID,
+		Number:    p.Number,
+		URL:       p.URL,
+		Head:      p.Head,
+		Base:      p.Base,
+		Closed:    p.Closed,
+		Merged:    p.Merged,
+		Mergeable: p.Mergeable,
+	}
 }
 
 // findPulls finds the pull requests from the branch, both in its repository and, for a fork, in the

@@ -60,14 +60,19 @@ func (s *branchPoll) findQueueRemoval(ctx context.Context, repo string, p *forge
 // given time, on a branch whose name has the prefix. It ignores errors, since the mail is useful
 // without the checks.
 func (s *branchPoll) queueChecks(ctx context.Context, repo, prefix string, since int64) []forge.Check {
-	attempt, _ := get(ctx, s.uncached(), firstPage(repoPath(repo, "/actions/runs?event=merge_group")), func(a *gh.WorkflowRuns) (forge.Look, bool) {
+	path := firstPage(repoPath(repo, "/actions/runs?event=merge_group"))
+	attempt, _ := get(ctx, s.uncached(), path, func(a *gh.WorkflowRuns) (forge.Look, bool) {
 		i := slices.IndexFunc(a.WorkflowRuns, func(r *gh.WorkflowRun) bool {
 			return strings.HasPrefix(r.GetHeadBranch(), prefix) && r.GetCreatedAt().Unix() >= since
 		})
 		if i < 0 {
 			return forge.Look{}, true
 		}
-		return forge.Look{Branch: a.WorkflowRuns[i].GetHeadBranch(), Head: a.WorkflowRuns[i].GetHeadSHA(), Time: s.look.Time}, true
+		return forge.Look{
+			Branch: a.WorkflowRuns[i].GetHeadBranch(),
+			Head:   a.WorkflowRuns[i].GetHeadSHA(),
+			Time:   s.look.Time,
+		}, true
 	})
 	queue := branchPoll{cache: s.uncached(), look: attempt, repo: repository{Name: repo}, checkRepos: []string{repo}}
 	_ = queue.findChecks(ctx)

@@ -42,7 +42,11 @@ func (c *Client) findToken(ctx context.Context) (token, error) {
 	cmd := exec.CommandContext(ctx, cmp.Or(c.Getenv("GH_PATH"), "gh"), "auth", "token", "--hostname", c.host)
 	cmd.WaitDelay = time.Second
 	out, err := cmd.Output()
-	e := &domain.Error{Code: domain.Denied, Text: "there is no token for " + c.host, Remedy: "set " + variables[0] + ", or run: " + c.loginCommand()}
+	e := &domain.Error{
+		Code:   domain.Denied,
+		Text:   "there is no token for " + c.host,
+		Remedy: "set " + variables[0] + ", or run: " + c.loginCommand(),
+	}
 	switch value := strings.TrimSpace(string(out)); {
 	case err == nil && value != "":
 		return c.validateToken(token{value: value})
