@@ -1,0 +1,178 @@
+package github
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+
+	gh "github.com/google/go-github/v93/github"
+
+	"github.com/tundish-go/tundish/domain/forge"
+)
+
+// remark is a review or a comment. Only its exported fields are cached, so the cache holds nobody's
+// words, and content is empty after a 304. That is enough, because the remarks on an unchanged page
+// were reported when the page was new. findRemarks and fetchComments handle the exceptions.
+type remark struct {
+	ID      string
+	Review  string `json:",omitempty"`
+	Pending bool   `json:",omitempty"`
+	content forge.Remark
+	commit  string // the commit that a review or a line comment is about
+}
+
+func newRemark(id string, user *gh.User, association, url, body string, at gh.Timestamp) remark {
+	member := association == "OWNER" || association == "MEMBER" || association == "COLLABORATOR"
+	return remark{ID: id, content: forge.Remark{Author: user.GetLogin(), Member: member, URL: url, Body: body, Time: at.Unix()}}
+}
+
+func reviewOf(v *gh.PullRequestReview) (remark, bool) {
+	r := newRemark(fmt.Sprint("r", v.GetID()), v.User, v.GetAuthorAssociation(), v.GetHTMLURL(), v.GetBody(), v.GetSubmittedAt())
+	r.commit = v.GetCommitID()
+	switch v.GetState() {
+	case "PENDING":
+		r.Pending = true
+	case "APPROVED":
+		r.content.Verdict = "approved"
+	case "CHANGES_REQUESTED":
+		r.content.Verdict = "requested changes on"
+	}
+	return r, v.ID != nil
+}
+
+func lineCommentOf(c *gh.PullRequestComment) (remark, bool) {
+	r := newRemark(fmt.Sprint("l", c.GetID()), c.User, c.GetAuthorAssociation(), c.GetHTMLURL(), c.GetBody(), c.GetCreatedAt())
+	r.commit = c.GetOriginalCommitID()
+	r.content.Place, r.content.Reply = c.GetPath(), c.GetInReplyTo() != 0
+	if line := cmp.Or(c.GetLine(), c.GetOriginalLine()); line != 0 {
+		r.content.Place += fmt.Sprint(":", line)
+	}
+	if id := c.GetPullRequestReviewID(); id != 0 {
+		r.Review = fmt.Sprint("r", id)
+	}
+	return r, c.ID != nil
+}
+
+func commentOf(c *gh.IssueComment) (remark, bool) {
+	return newRemark(fmt.Sprint("c", c.GetID()), c.User, c.GetAuthorAssociation(), c.GetHTMLURL(), c.GetBody(), c.GetCreatedAt()), c.ID != nil
+}
+
+// findRemarks fills in the reviews and comments of a pull request. It fetches the reviews before
+// the line comments, so that each listed review has all its comments.
+func (s *branchPoll) findRemarks(ctx context.Context, pages cache, repo string, p *forge.Pull) (err error) {
+	if p.Reviews, err = listRemarks(ctx, s, pages, repoPath(repo, "/pulls/%d/reviews", p.Number), reviewOf); err != nil {
+		return err
+	}
+	lines := pages
+	if slices.ContainsFunc(p.Reviews, func(r forge.Remark) bool { return s.state.IsNew(*p, r) }) {
+		lines.previous = nil // the review's comments may be cached from when it was pending, but now their text is needed
+	}
+	if p.LineComments, err = listRemarks(ctx, s, lines, repoPath(repo, "/pulls/%d/comments", p.Number), lineCommentOf); err != nil {
+		return err
+	}
+	unifyCopilotLogin(p)
+	if p.Comments, err = s.fetchComments(ctx, pages, repo, *p); err != nil {
+		return err
+	}
+	s.addCommands(repo, p)
+	return s.findPrivateMembers(ctx, repo, p)
+}
+
+// findPrivateMembers sets Member in new remarks whose authors look like outsiders, but may push.
+func (s *branchPoll) findPrivateMembers(ctx context.Context, repo string, p *forge.Pull) (err error) {
+	for _, all := range [][]forge.Remark{p.Reviews, p.LineComments, p.Comments} {
+		for i, r := range all {
+			looksLikeOutsider := !r.Member && r.Author != "" && r.Author != s.look.User
+			if !looksLikeOutsider || !s.state.IsNew(*p, r) {
+				continue
+			}
+			if all[i].Member, err = s.mayPush(ctx, repo, r.Author); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// fetchComments returns the plain comments of a pull request. It bypasses the cache while an edit
+// is being debounced, because that needs the comment's text at each poll.
+func (s *branchPoll) fetchComments(ctx context.Context, pages cache, repo string, p forge.Pull) ([]forge.Remark, error) {
+	path := repoPath(repo, "/issues/%d/comments", p.Number)
+	all, err := listRemarks(ctx, s, pages, path, commentOf)
+	if err == nil && slices.ContainsFunc(all, func(r forge.Remark) bool { return r.URL == "" && s.state.IsNew(p, r) }) {
+		pages.previous = nil
+		return listRemarks(ctx, s, pages, path, commentOf)
+	}
+	return all, err
+}
+
+// addCommands gives each remark a shell command that prints it, without the remarks of other
+// people.
+func (s *branchPoll) addCommands(repo string, p *forge.Pull) {
+	api := "gh api "
+	if s.host != "github.com" {
+		api += "--hostname " + s.host + " "
+	}
+	for i, r := range p.Reviews {
+		review := api + repoPath(repo, "/pulls/%d/reviews/%s", p.Number, r.ID[1:])
+		p.Reviews[i].Command = review + " --jq .body; " + review + "/comments --paginate --jq '.[] | .path, .body'"
+	}
+	for i, r := range p.LineComments {
+		p.LineComments[i].Command = api + repoPath(repo, "/pulls/comments/%s --jq .body", r.ID[1:])
+	}
+	for i, r := range p.Comments {
+		p.Comments[i].Command = api + repoPath(repo, "/issues/comments/%s --jq .body", r.ID[1:])
+	}
+}
+
+// unifyCopilotLogin gives Copilot's line comments the login of their review. GitHub shows the two
+// under different logins.
+func unifyCopilotLogin(p *forge.Pull) {
+	for i, c := range p.LineComments {
+		if c.Author != "Copilot" {
+			continue
+		}
+		for _, v := range p.Reviews {
+			if v.ID == c.Review && strings.HasSuffix(v.Author, "[bot]") {
+				p.LineComments[i].Author = v.Author
+			}
+		}
+	}
+}
+
+// listRemarks fetches a list of remarks, and records in the poll's Details which commit each is
+// about.
+func listRemarks[E any](ctx context.Context, s *branchPoll, c cache, path string, extract func(*E) (remark, bool)) (all []forge.Remark, err error) {
+	found, err := list(ctx, c, path, plainList, extract)
+	listed := map[string]bool{} // to drop duplicates, since pages can shift between two requests
+	for _, r := range found {
+		s.look.Details.Reviewed[r.ID] = r.commit
+		if listed[r.ID] {
+			continue
+		}
+		listed[r.ID] = true
+		r.content.ID, r.content.Review, r.content.Pending = r.ID, r.Review, r.Pending
+		all = append(all, r.content)
+	}
+	return all, err
+}
+
+// mayPush reports whether a user has write access to a repository. This identifies collaborators
+// whose membership is private, whom a comment shows as outsiders.
+func (s *branchPoll) mayPush(ctx context.Context, repo, login string) (bool, error) {
+	if strings.HasSuffix(login, "[bot]") { // an app may repeat what strangers wrote, so it is never trusted this way
+		return false, nil
+	}
+	path := repoPath(repo, "/collaborators/%s/permission", url.PathEscape(login))
+	if may, asked := s.pushRights[path]; asked {
+		return may, nil
+	}
+	may, err := get(ctx, s.uncached(), path, func(p *gh.RepositoryPermissionLevel) (bool, bool) {
+		return p.GetPermission() == "admin" || p.GetPermission() == "write", true
+	})
+	s.pushRights[path] = may
+	return may, ignoreUnavailable(err)
+}
