@@ -16,8 +16,8 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// branch is the stored state of a branch, which all watchers of an inbox share.
-type branch struct {
+// branchState is the stored state of a branch, which all watchers of an inbox share.
+type branchState struct {
 	service.BranchSummary
 	State   forge.State     `json:"state"`
 	Memory  json.RawMessage `json:"memory,omitempty"` // of the source
@@ -30,27 +30,27 @@ type alert struct {
 	Outage forge.Outage `json:"outage,omitzero"`
 }
 
-const confirmEvery = service.WatchAlertAge / 6
+const alertConfirmInterval = service.WatchAlertAge / 6
 
-var errMoved = errors.New("the branch has a new head")
+var errHeadMoved = errors.New("the branch has a new head")
 
-// visit looks at a branch and stores what follows. It looks again if a push or another watcher
+// pollBranch looks at a branch and stores what follows. It looks again if a push or another watcher
 // has overtaken it. Errors are those of the database; those of the forge become setbacks.
-func (p *poller) visit(ctx context.Context, src source, u session.Upstream) error {
+func (p *poller) pollBranch(ctx context.Context, src source, u session.Upstream) error {
 	for range 3 {
-		if err := p.look(ctx, src, u); !errors.Is(err, app.ErrStateChanged) && !errors.Is(err, errMoved) {
+		if err := p.poll(ctx, src, u); !errors.Is(err, app.ErrStateChanged) && !errors.Is(err, errHeadMoved) {
 			return err
 		}
 	}
 	return nil
 }
 
-func (p *poller) look(ctx context.Context, src source, u session.Upstream) error {
-	old, err := load[branch](ctx, p, service.WatchBranches+service.WatchName(u))
+func (p *poller) poll(ctx context.Context, src source, u session.Upstream) error {
+	old, err := load[branchState](ctx, p, service.WatchBranches+service.WatchName(u))
 	if err != nil {
 		return err
 	}
-	alerted, err := load[alert](ctx, p, service.WatchAlerts+service.WatchName(u)+" "+p.User)
+	storedAlert, err := load[alert](ctx, p, service.WatchAlerts+service.WatchName(u)+" "+p.User)
 	if err != nil {
 		return err
 	}
@@ -58,14 +58,14 @@ func (p *poller) look(ctx context.Context, src source, u session.Upstream) error
 	if ctx.Err() != nil {
 		return ctx.Err()
 	} else if err != nil {
-		return p.failed(ctx, u, look, alerted, err)
+		return p.recordFailedPoll(ctx, u, look, storedAlert, err)
 	}
 	history := old.value.History.AfterPoll(look)
 	look.Details.PreviousGroups, look.Details.StartSeconds = history.PreviousGroups(), ci.PeriodsAwaitingChecks*p.quietSeconds()
 	look.Details.StoredByEarlierRelease = old.value.History.IsFromEarlierRelease()
 	change := forge.Next(old.value.State, look, p.Trust)
 	if len(change.Mail) > 0 && src.HasMoved(ctx, look, memory) { // logs take a while
-		return errMoved
+		return errHeadMoved
 	}
 	if ctx.Err() != nil { // the mail may lack its excerpt
 		return ctx.Err()
@@ -77,41 +77,41 @@ func (p *poller) look(ctx context.Context, src source, u session.Upstream) error
 	var state forge.State
 	summary := summarize(old.value.BranchSummary, look, change.Verdict)
 	history = history.AfterMail(look, change.Mail)
-	err = old.commit(ctx, change.Mail, change.Withdraw, func(ids []int64) branch {
+	err = old.commit(ctx, change.Mail, change.Withdraw, func(ids []int64) branchState {
 		state = change.State(ids)
-		return branch{summary, state, memory, history}
+		return branchState{summary, state, memory, history}
 	})
 	if code := domain.CodeOf(err); code == domain.Invalid || code == domain.Payload { // too large; other branches go on
-		return p.failed(ctx, u, look, alerted, err)
+		return p.recordFailedPoll(ctx, u, look, storedAlert, err)
 	} else if err != nil {
 		return err
 	}
-	p.recordVerdict(u, judged{old.value.State.Head, verdict.State(old.value.Checks)}, look.Head, change)
-	delete(p.setbacks, u)
+	p.recordVerdict(u, commitVerdict{old.value.State.Head, verdict.State(old.value.Checks)}, look.Head, change)
+	delete(p.backoffs, u)
 	p.summaries[service.WatchName(u)] = summary
-	p.found[service.WatchName(u)] = ci.Facts{Look: &look, Verdict: change.Verdict, History: history, Muted: state.Muted()}
+	p.roundFacts[service.WatchName(u)] = ci.Facts{Look: &look, Verdict: change.Verdict, History: history, Muted: state.Muted()}
 	if !state.Muted() {
-		return alerted.delete(ctx)
+		return storedAlert.delete(ctx)
 	}
-	return p.raise(ctx, alerted, nil, alert{WatchAlert: service.NewWatchAlert(service.WatchMuted, u)})
+	return p.saveAlert(ctx, storedAlert, nil, alert{WatchAlert: service.NewWatchAlert(service.WatchMuted, u)})
 }
 
-// failed records a look that did not work.
-func (p *poller) failed(ctx context.Context, u session.Upstream, look forge.Look, alerted record[alert], cause error) error {
-	a := alerted.value
+// recordFailedPoll records a look that did not work.
+func (p *poller) recordFailedPoll(ctx context.Context, u session.Upstream, look forge.Look, storedAlert record[alert], cause error) error {
+	a := storedAlert.value
 	if domain.CodeOf(cause) == domain.Busy { // the source keeps the wait
-		p.setbacks[u] = setback{err: cause}
+		p.backoffs[u] = backoff{err: cause}
 		if a.Text == "" { // a limit is an answer, so the ten minutes start again
 			a = alert{WatchAlert: service.WatchAlert{Cause: service.RateLimited}}
 		}
-		return p.raise(ctx, alerted, nil, a)
+		return p.saveAlert(ctx, storedAlert, nil, a)
 	}
 	// The alert is confirmed while looks fail. If it was not, nobody has asked, as during a sleep.
-	if gap := p.Now().Sub(time.Unix(a.Confirmed, 0)); !p.Once && !a.Outage.Reported && gap > 2*confirmEvery+(maxRest+1)*p.Every {
+	if gap := p.Now().Sub(time.Unix(a.Confirmed, 0)); !p.Once && !a.Outage.Reported && gap > 2*alertConfirmInterval+(maxSkippedRounds+1)*p.Every {
 		a.Outage = forge.Outage{}
 	}
-	count := p.setbacks[u].count + 1
-	p.setbacks[u] = setback{err: cause, count: count, rest: min(count/3, maxRest)}
+	count := p.backoffs[u].failures + 1
+	p.backoffs[u] = backoff{err: cause, failures: count, roundsToSkip: min(count/3, maxSkippedRounds)}
 	var mail []forge.Mail
 	code := service.WatchSilent
 	if domain.CodeOf(cause) == domain.Denied {
@@ -119,10 +119,10 @@ func (p *poller) failed(ctx context.Context, u session.Upstream, look forge.Look
 	}
 	if a.Outage, mail = a.Outage.Fail(look, code == service.WatchRefused, cause.Error()); a.Outage.Reported {
 		a.WatchAlert = service.NewWatchAlert(code, u)
-		p.found[service.WatchName(u)] = ci.Facts{Outage: cause.Error()}
+		p.roundFacts[service.WatchName(u)] = ci.Facts{Outage: cause.Error()}
 	}
 	a.Cause = loginTrouble(cause)
-	return p.raise(ctx, alerted, mail, a)
+	return p.saveAlert(ctx, storedAlert, mail, a)
 }
 
 // loginTrouble returns the cause of an alert if a poll has failed because of the login, or else "".
@@ -136,10 +136,10 @@ func loginTrouble(err error) string {
 	return ""
 }
 
-// raise stores an alert, and confirms it often enough for status to keep showing it.
-func (p *poller) raise(ctx context.Context, old record[alert], mail []forge.Mail, a alert) error {
+// saveAlert stores an alert, and confirms it often enough for status to keep showing it.
+func (p *poller) saveAlert(ctx context.Context, old record[alert], mail []forge.Mail, a alert) error {
 	a.Confirmed = old.value.Confirmed
-	if now := p.Now(); now.Sub(time.Unix(a.Confirmed, 0)).Abs() > confirmEvery {
+	if now := p.Now(); now.Sub(time.Unix(a.Confirmed, 0)).Abs() > alertConfirmInterval {
 		a.Confirmed = now.Unix()
 	}
 	return old.commit(ctx, mail, nil, func([]int64) alert { return a })

@@ -24,14 +24,14 @@ func (p *poller) reviewClosedPushes(ctx context.Context) {
 
 func (p *poller) pollResult(ctx context.Context, push rules.ClosedPush) rules.PollResult {
 	branch := push.Upstream
-	branch.Host = p.resolve(ctx, branch.Host)
-	if !p.named(branch.Host) {
+	branch.Host = p.resolveHost(ctx, branch.Host)
+	if !p.isConfiguredHost(branch.Host) {
 		return rules.PollResult{Irrelevant: true}
 	}
 	summary, seen := p.summaries[service.WatchName(branch)]
 	if !seen {
-		failed := p.setbacks[branch]
-		return rules.PollResult{Failures: failed.count, RateLimited: domain.CodeOf(failed.err) == domain.Busy}
+		failed := p.backoffs[branch]
+		return rules.PollResult{Failures: failed.failures, RateLimited: domain.CodeOf(failed.err) == domain.Busy}
 	}
 
 	// Checks can start late, and one workflow can start another. So a result counts only once it has

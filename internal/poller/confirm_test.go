@@ -17,7 +17,7 @@ func TestAskingForAHeadPublishesNothing(t *testing.T) {
 			{Host: "github.com", Repo: "me/app", Branch: "never"}: {Answered: true},
 			{Host: "-unknown", Repo: "me/app", Branch: "pay"}:     {Unwatched: true},
 		} {
-			if got := p.askForHead(r.Context(), branch); got != want {
+			if got := p.confirmPush(r.Context(), branch); got != want {
 				r.Errorf("the answer for %v is %+v, want %+v", branch, got, want)
 			}
 		}
@@ -31,7 +31,7 @@ func TestAskingForAHeadPublishesNothing(t *testing.T) {
 func TestAPushThatCannotBeConfirmedWithoutALoginNeedsTheUser(t *testing.T) {
 	simulate(t, func(r *rig) {
 		delete(r.env, "GH_TOKEN")
-		if answer := r.start(false).askForHead(r.Context(), r.branches[0]); answer.Answered {
+		if answer := r.start(false).confirmPush(r.Context(), r.branches[0]); answer.Answered {
 			r.Fatalf("the answer is %+v", answer)
 		}
 		needs, err := r.service.WatchNeeds(r.Context())

@@ -11,8 +11,8 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// judged is a commit with the state of its verdict.
-type judged struct {
+// commitVerdict is a commit with the state of its verdict.
+type commitVerdict struct {
 	commit string
 	state  verdict.State
 }
@@ -30,12 +30,12 @@ func (p *poller) recordMail(at time.Time, id int64, mail forge.Mail) {
 
 // recordVerdict adds a new verdict to the history if no mail tells of it, as with a pass at the first
 // try. Another user's poller may have stored it first, so stored counts only in the first poll.
-func (p *poller) recordVerdict(u session.Upstream, stored judged, head string, change forge.Change) {
+func (p *poller) recordVerdict(u session.Upstream, stored commitVerdict, head string, change forge.Change) {
 	last, wasPolled := p.verdicts[u]
 	if !wasPolled {
 		last = stored
 	}
-	current := judged{head, change.Verdict.State}
+	current := commitVerdict{head, change.Verdict.State}
 	p.verdicts[u] = current
 
 	hasResult := current.state != verdict.None && current.state != verdict.Pending

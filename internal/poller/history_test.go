@@ -14,7 +14,7 @@ import (
 func TestEachVerdictIsRecordedOnceWithOrWithoutMail(t *testing.T) {
 	p, branch, got := newRig(t).start(true), session.Upstream{Repo: "me/app", Branch: "pay"}, ""
 	p.Record = func(_ session.Upstream, event history.Event) { got += event.Commit + ":" + event.Reason + " " }
-	for _, poll := range []judged{
+	for _, poll := range []commitVerdict{
 		{"a", verdict.Passed}, {"b", verdict.Pending}, {"b", verdict.Passed}, {"b", verdict.Passed}, {"c", verdict.Failed}, {"d", verdict.Incomplete},
 	} {
 		change := forge.Change{Verdict: verdict.Verdict{State: poll.state}}
@@ -22,7 +22,7 @@ func TestEachVerdictIsRecordedOnceWithOrWithoutMail(t *testing.T) {
 			change.Mail = []forge.Mail{{Kind: "failed", SHA: poll.commit}}
 			p.recordMail(time.Now(), 1, change.Mail[0])
 		}
-		p.recordVerdict(branch, judged{"a", verdict.Passed}, poll.commit, change)
+		p.recordVerdict(branch, commitVerdict{"a", verdict.Passed}, poll.commit, change)
 	}
 	if got != "b:passed c:failed d:incomplete " {
 		t.Errorf("the verdicts are %q", got)

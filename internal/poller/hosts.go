@@ -11,16 +11,16 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// byHost groups the branches. A remote can name any host, so only those that the user has named
+// groupByHost groups the branches. A remote can name any host, so only those that the user has named
 // get a token (WATCH-3).
-func (p *poller) byHost(ctx context.Context, all []session.Upstream) (hosts [][]session.Upstream, unknown []string) {
+func (p *poller) groupByHost(ctx context.Context, all []session.Upstream) (hosts [][]session.Upstream, unwatched []string) {
 	var watched []session.Upstream
 	for _, u := range all {
-		if host := p.resolve(ctx, u.Host); p.named(host) {
+		if host := p.resolveHost(ctx, u.Host); p.isConfiguredHost(host) {
 			u.Host = host
 			watched = append(watched, u)
 		} else {
-			unknown = append(unknown, notWatched(u.Host))
+			unwatched = append(unwatched, notWatchedText(u.Host))
 		}
 	}
 	slices.SortFunc(watched, func(a, b session.Upstream) int { return strings.Compare(service.WatchName(a), service.WatchName(b)) })
@@ -31,31 +31,31 @@ func (p *poller) byHost(ctx context.Context, all []session.Upstream) (hosts [][]
 		}
 		hosts[len(hosts)-1] = append(hosts[len(hosts)-1], u)
 	}
-	slices.Sort(unknown)
-	return hosts, slices.Compact(unknown)
+	slices.Sort(unwatched)
+	return hosts, slices.Compact(unwatched)
 }
 
-func notWatched(host string) string {
+func notWatchedText(host string) string {
 	return "branches on " + host + " are not watched; if that is a GitHub server, add it to watch.hosts in the configuration"
 }
 
-func (p *poller) named(host string) bool {
+func (p *poller) isConfiguredHost(host string) bool {
 	_, ok := p.Hosts[host]
 	return ok || host == "github.com"
 }
 
-// resolve returns the host behind the name in a remote, which may be an alias of ssh.
-func (p *poller) resolve(ctx context.Context, host string) string {
-	if name := canonical(host); p.named(name) {
+// resolveHost returns the host behind the name in a remote, which may be an alias of ssh.
+func (p *poller) resolveHost(ctx context.Context, host string) string {
+	if name := canonicalHost(host); p.isConfiguredHost(name) {
 		return name
 	}
-	if _, asked := p.aliases[host]; !asked {
-		p.aliases[host] = canonical(sshHostname(ctx, host))
+	if _, asked := p.sshAliases[host]; !asked {
+		p.sshAliases[host] = canonicalHost(sshHostname(ctx, host))
 	}
-	return p.aliases[host]
+	return p.sshAliases[host]
 }
 
-func canonical(host string) string {
+func canonicalHost(host string) string {
 	if host = strings.ToLower(host); host == "ssh.github.com" || host == "www.github.com" {
 		return "github.com"
 	}

@@ -13,8 +13,8 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// pollHistory is what this process remembers of one host's branches, to order their polls.
-type pollHistory struct {
+// hostSchedule is what this process remembers of one host's branches, to order their polls.
+type hostSchedule struct {
 	round    int
 	branches map[string]polledBranch // by service.WatchName
 }
@@ -36,45 +36,45 @@ func (p *poller) inPollOrder(ctx context.Context, src source, branches []session
 		for _, branch := range branches {
 			byName[service.WatchName(branch)] = branch
 		}
-		history := p.startRound(ctx, branches[0].Host, byName)
+		schedule := p.startRound(ctx, branches[0].Host, byName)
 
 		deadline := p.Now().Add(p.Every / 2)
-		active, quiet := polls.Order(history.facts(), p.Now().Unix(), p.Every)
+		active, quiet := polls.Order(schedule.sortedBranches(), p.Now().Unix(), p.Every)
 		for i, next := range slices.Concat(active, quiet) {
-			canWait := i > len(active)
-			if canWait && (p.Now().After(deadline) || !src.HasSpareRequests()) {
+			isOptional := i > len(active)
+			if isOptional && (p.Now().After(deadline) || !src.HasSpareRequests()) {
 				return
 			}
 			branch := byName[next.Name]
 			if !yield(branch) {
 				return
 			}
-			if domain.CodeOf(p.setbacks[branch].err) != domain.Busy { // at a rate limit, it keeps its turn
-				history.recordPoll(next.Name, p.found[next.Name].Look)
+			if domain.CodeOf(p.backoffs[branch].err) != domain.Busy { // at a rate limit, it keeps its turn
+				schedule.recordPoll(next.Name, p.roundFacts[next.Name].Look)
 			}
 		}
 	}
 }
 
 // startRound returns the history of a host, with exactly the branches that are watched now.
-func (p *poller) startRound(ctx context.Context, host string, watched map[string]session.Upstream) *pollHistory {
-	history := p.histories[host]
-	if history == nil {
-		history = new(pollHistory)
-		p.histories[host] = history
+func (p *poller) startRound(ctx context.Context, host string, watched map[string]session.Upstream) *hostSchedule {
+	schedule := p.schedules[host]
+	if schedule == nil {
+		schedule = new(hostSchedule)
+		p.schedules[host] = schedule
 	}
-	history.round++
+	schedule.round++
 
-	usage, before := p.usageOfBranches(ctx), history.branches
-	history.branches = map[string]polledBranch{}
+	usage, before := p.usageOfBranches(ctx), schedule.branches
+	schedule.branches = map[string]polledBranch{}
 	for name := range watched {
 		branch := before[name]
 		used, bySession := usage[name]
 		branch.Name, branch.Pushed = name, max(branch.Pushed, used.Pushed)
 		branch.CheckedOut = used.CheckedOut || !bySession // the user has named it, or works on it
-		history.branches[name] = branch
+		schedule.branches[name] = branch
 	}
-	return history
+	return schedule
 }
 
 // usageOfBranches returns, by service.WatchName, when sessions have last pushed each branch,
@@ -82,7 +82,7 @@ func (p *poller) startRound(ctx context.Context, host string, watched map[string
 func (p *poller) usageOfBranches(ctx context.Context) map[string]polls.Branch {
 	usage := map[string]polls.Branch{}
 	note := func(branch session.Upstream, pushed int64, checkedOut bool) {
-		branch.Host = p.resolve(ctx, branch.Host)
+		branch.Host = p.resolveHost(ctx, branch.Host)
 		name := service.WatchName(branch)
 		usage[name] = polls.Branch{Pushed: max(usage[name].Pushed, pushed), CheckedOut: usage[name].CheckedOut || checkedOut}
 	}
@@ -103,7 +103,7 @@ func (p *poller) usageOfBranches(ctx context.Context) map[string]polls.Branch {
 	return usage
 }
 
-func (h *pollHistory) facts() []polls.Branch {
+func (h *hostSchedule) sortedBranches() []polls.Branch {
 	var all []polls.Branch
 	for _, name := range slices.Sorted(maps.Keys(h.branches)) {
 		all = append(all, h.branches[name].Branch)
@@ -112,7 +112,7 @@ func (h *pollHistory) facts() []polls.Branch {
 }
 
 // recordPoll notes that a branch has had its turn. look is nil if the poll has failed.
-func (h *pollHistory) recordPoll(name string, look *forge.Look) {
+func (h *hostSchedule) recordPoll(name string, look *forge.Look) {
 	branch := h.branches[name]
 	branch.LastRound = h.round
 	if look != nil {

@@ -23,9 +23,9 @@ import (
 )
 
 const (
-	queue = inbox.WatchQueue
-	// maxRest is the most rounds that a branch is left out after failed looks.
-	maxRest = 4
+	mailQueue = inbox.WatchQueue
+	// maxSkippedRounds is the most rounds that a branch is left out after failed looks.
+	maxSkippedRounds = 4
 )
 
 // source is a host as one user sees it. What it needs to remember, such as ETags and
@@ -48,23 +48,23 @@ type source interface {
 type poller struct {
 	netprogram.PollerDeps
 	netprogram.PollerSettings
-	options  github.Options
-	sources  map[string]source
-	setbacks map[session.Upstream]setback
-	aliases  map[string]string
-	found    map[string]ci.Facts   // in this round, by service.WatchName
-	served   map[string]ci.Request // as the last round has left them, by the names of their states
-	noted    []string              // the problems of the last round
+	githubOptions github.Options
+	sources       map[string]source
+	backoffs      map[session.Upstream]backoff
+	sshAliases    map[string]string
+	roundFacts    map[string]ci.Facts   // in this round, by service.WatchName
+	lastRequests  map[string]ci.Request // as the last round has left them, by the names of their states
+	lastProblems  []string              // the problems of the last round
 
-	summaries map[string]service.BranchSummary // of the polls that have worked in this round, by service.WatchName
-	histories map[string]*pollHistory          // by host
-	verdicts  map[session.Upstream]judged      // of this process's last poll
+	summaries map[string]service.BranchSummary   // of the polls that have worked in this round, by service.WatchName
+	schedules map[string]*hostSchedule           // by host
+	verdicts  map[session.Upstream]commitVerdict // of this process's last poll
 }
 
-// setback slows down the looks at a branch that keep failing.
-type setback struct {
-	err         error
-	count, rest int
+// backoff slows down the looks at a branch that keep failing.
+type backoff struct {
+	err                    error
+	failures, roundsToSkip int
 }
 
 // Watch publishes the changes of branches until ctx ends (WATCH-2).
@@ -73,10 +73,10 @@ func Watch(ctx context.Context, deps netprogram.PollerDeps) error { return newPo
 func newPoller(deps netprogram.PollerDeps) *poller {
 	return &poller{
 		PollerDeps: deps, PollerSettings: deps.Settings(),
-		found: map[string]ci.Facts{}, summaries: map[string]service.BranchSummary{},
-		sources: map[string]source{}, setbacks: map[session.Upstream]setback{}, aliases: map[string]string{},
-		histories: map[string]*pollHistory{}, verdicts: map[session.Upstream]judged{},
-		options: github.Options{Version: deps.Version, Getenv: deps.Getenv, Now: deps.Now, Note: deps.Note},
+		roundFacts: map[string]ci.Facts{}, summaries: map[string]service.BranchSummary{},
+		sources: map[string]source{}, backoffs: map[session.Upstream]backoff{}, sshAliases: map[string]string{},
+		schedules: map[string]*hostSchedule{}, verdicts: map[session.Upstream]commitVerdict{},
+		githubOptions: github.Options{Version: deps.Version, Getenv: deps.Getenv, Now: deps.Now, Note: deps.Note},
 	}
 }
 
@@ -96,22 +96,22 @@ func (p *poller) run(ctx context.Context) error {
 			problems = append(problems, err.Error())
 		case p.Once && len(problems) > 0:
 			last := len(problems) - 1
-			p.note(problems[:last])
+			p.noteNewProblems(problems[:last])
 			return &domain.Error{Code: domain.IO, Text: problems[last]}
 		case p.Once:
 			return nil
 		}
-		p.note(problems)
+		p.noteNewProblems(problems)
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-tick.C:
-			p.reload(tick)
+			p.reloadSettings(tick)
 		}
 	}
 }
 
-func (p *poller) reload(tick *time.Ticker) {
+func (p *poller) reloadSettings(tick *time.Ticker) {
 	settings := p.Settings()
 	if settings.Every != p.Every {
 		tick.Reset(settings.Every)
@@ -119,41 +119,41 @@ func (p *poller) reload(tick *time.Ticker) {
 	p.PollerSettings = settings
 }
 
-// note tells each problem once, for as long as it lasts.
-func (p *poller) note(problems []string) {
+// noteNewProblems tells each problem once, for as long as it lasts.
+func (p *poller) noteNewProblems(problems []string) {
 	for _, problem := range problems {
-		if !slices.Contains(p.noted, problem) {
+		if !slices.Contains(p.lastProblems, problem) {
 			p.Note("%s", problem)
 		}
 	}
-	p.noted = problems
+	p.lastProblems = problems
 }
 
 // round polls the branches whose turn it is. It returns why some could not be seen, or an error of the
 // database.
 func (p *poller) round(ctx context.Context) (problems []string, err error) {
 	if p.FindPushes != nil {
-		p.FindPushes(ctx, p.askForHead)
+		p.FindPushes(ctx, p.confirmPush)
 	}
 	all := p.Branches(ctx)
 	defer p.RoundEnded(ctx, all)
 	defer p.reviewClosedPushes(ctx)
-	p.found, p.summaries = map[string]ci.Facts{}, map[string]service.BranchSummary{}
-	hosts, unknown := p.byHost(ctx, all)
+	p.roundFacts, p.summaries = map[string]ci.Facts{}, map[string]service.BranchSummary{}
+	hosts, unwatched := p.groupByHost(ctx, all)
 	switch {
-	case len(hosts)+len(unknown) == 0:
+	case len(hosts)+len(unwatched) == 0:
 		return []string{"there is no branch to watch: neither this folder nor an open session is on a branch with a remote; name one with --repo and --branch"}, p.answerRequests(ctx)
 	case len(hosts) > 0 && p.Once: // a session on another forge is no failure
-		p.note(unknown)
+		p.noteNewProblems(unwatched)
 	default:
-		problems = unknown
+		problems = unwatched
 	}
 	for _, branches := range hosts {
-		if err = p.visitHost(ctx, branches); err != nil {
+		if err = p.pollHost(ctx, branches); err != nil {
 			break
 		}
 		for _, u := range branches {
-			if s, failed := p.setbacks[u]; failed {
+			if s, failed := p.backoffs[u]; failed {
 				problems = append(problems, s.err.Error())
 			}
 		}
@@ -165,13 +165,13 @@ func (p *poller) round(ctx context.Context) (problems []string, err error) {
 	return slices.Compact(problems), err
 }
 
-func (p *poller) visitHost(ctx context.Context, branches []session.Upstream) error {
+func (p *poller) pollHost(ctx context.Context, branches []session.Upstream) error {
 	return p.withSource(ctx, branches[0].Host, func(src source) error {
 		for u := range p.inPollOrder(ctx, src, branches) {
-			if s := p.setbacks[u]; s.rest > 0 {
-				s.rest--
-				p.setbacks[u] = s
-			} else if err := p.visit(ctx, src, u); err != nil {
+			if s := p.backoffs[u]; s.roundsToSkip > 0 {
+				s.roundsToSkip--
+				p.backoffs[u] = s
+			} else if err := p.pollBranch(ctx, src, u); err != nil {
 				return err
 			}
 		}
@@ -182,7 +182,7 @@ func (p *poller) visitHost(ctx context.Context, branches []session.Upstream) err
 // withSource calls use with the source of a host, and then stores what the source must remember.
 func (p *poller) withSource(ctx context.Context, host string, use func(source) error) error {
 	if p.sources[host] == nil {
-		client, err := github.New(host, p.Hosts[host], p.options)
+		client, err := github.New(host, p.Hosts[host], p.githubOptions)
 		if err != nil {
 			return err
 		}
@@ -198,12 +198,12 @@ func (p *poller) withSource(ctx context.Context, host string, use func(source) e
 	// An announced wait must reach the next process, also after a signal.
 	ctx = context.WithoutCancel(ctx)
 	for {
-		stored := memory.commit(ctx, nil, nil, func([]int64) json.RawMessage { return src.Memory() })
-		if !errors.Is(stored, app.ErrStateChanged) {
-			return cmp.Or(err, stored)
+		storeErr := memory.commit(ctx, nil, nil, func([]int64) json.RawMessage { return src.Memory() })
+		if !errors.Is(storeErr, app.ErrStateChanged) {
+			return cmp.Or(err, storeErr)
 		}
-		if memory, stored = load[json.RawMessage](ctx, p, memory.stored.Name); stored != nil {
-			return stored
+		if memory, storeErr = load[json.RawMessage](ctx, p, memory.stored.Name); storeErr != nil {
+			return storeErr
 		}
 		src.BeginRound(memory.value)
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// keep is how long a state outlives its last use, less up to a day.
-const keep = 31 * 24 * time.Hour
+// stateLifetime is how long a state outlives its last use, less up to a day.
+const stateLifetime = 31 * 24 * time.Hour
 
 // record is a state of the inbox that holds a T as JSON.
 type record[T any] struct {
@@ -34,14 +34,14 @@ func load[T any](ctx context.Context, p *poller, name string) (record[T], error)
 
 // commit stores a value with its mail and withdrawals, unless nothing has changed. If another
 // watcher was first, it stores nothing and returns [app.ErrStateChanged] (WATCH-5).
-func (r record[T]) commit(ctx context.Context, mail []forge.Mail, withdraw []int64, value func(ids []int64) T) error {
-	fresh := time.Unix(r.stored.ExpiresAt, 0).Sub(r.p.Now()) > keep-24*time.Hour
-	if len(mail)+len(withdraw) == 0 && fresh && domain.JSON(value(nil)) == string(r.stored.Data) {
+func (r record[T]) commit(ctx context.Context, mail []forge.Mail, withdraw []int64, newValue func(ids []int64) T) error {
+	fresh := time.Unix(r.stored.ExpiresAt, 0).Sub(r.p.Now()) > stateLifetime-24*time.Hour
+	if len(mail)+len(withdraw) == 0 && fresh && domain.JSON(newValue(nil)) == string(r.stored.Data) {
 		return nil
 	}
 	change := app.StateChange{
-		Name: r.stored.Name, Version: r.stored.Version, Keep: keep, Queue: queue, Withdraw: withdraw,
-		Data: func(ids []int64) ([]byte, error) { return []byte(domain.JSON(value(ids))), nil },
+		Name: r.stored.Name, Version: r.stored.Version, Keep: stateLifetime, Queue: mailQueue, Withdraw: withdraw,
+		Data: func(ids []int64) ([]byte, error) { return []byte(domain.JSON(newValue(ids))), nil },
 	}
 	for _, m := range mail {
 		change.Publish = append(change.Publish, messageOf(m))

@@ -20,9 +20,9 @@ import (
 // request is a stored request of tundish ci, with the open session that has made it.
 type request struct {
 	ci.Request
-	stored inbox.State
-	asker  *session.Record
-	desk   *rules.Desk
+	stored    inbox.State
+	requester *session.Record
+	sessions  *rules.Desk
 }
 
 func (r request) upstream() session.Upstream { return session.Upstream(r.Branch) }
@@ -33,14 +33,14 @@ func (p *poller) loadRequests(ctx context.Context) (requests []request, err erro
 	if len(states) == 0 {
 		return nil, err
 	}
-	desk := &rules.Desk{Open: p.Sessions()}
+	sessions := &rules.Desk{Open: p.Sessions()}
 	for _, state := range states {
 		decoded, ok := ci.Decode(state.Data)
-		i := slices.IndexFunc(desk.Open, func(s *session.Record) bool {
+		i := slices.IndexFunc(sessions.Open, func(s *session.Record) bool {
 			return state.Name == service.RequestName(s, session.Upstream(decoded.Branch))
 		})
 		if ok && i >= 0 {
-			requests = append(requests, request{decoded, state, desk.Open[i], desk})
+			requests = append(requests, request{decoded, state, sessions.Open[i], sessions})
 		}
 	}
 	return requests, nil
@@ -55,29 +55,29 @@ func (p *poller) answerRequests(ctx context.Context) error {
 	}
 	served := map[string]ci.Request{}
 	for _, r := range requests {
-		r.Request = r.Restore(p.served[r.stored.Name])
-		err := p.serve(ctx, &r)
+		r.Request = r.Restore(p.lastRequests[r.stored.Name])
+		err := p.advanceRequest(ctx, &r)
 		switch code := domain.CodeOf(err); {
 		case err == nil:
 			served[r.stored.Name] = r.Request
 		case code == domain.Invalid || code == domain.Payload: // a forged one must not end the poller
-			p.Note("a request of %s cannot be answered: %v", r.asker.Name, err)
+			p.Note("a request of %s cannot be answered: %v", r.requester.Name, err)
 		case !errors.Is(err, app.ErrStateChanged):
 			return err
 		}
 	}
-	p.served = served
+	p.lastRequests = served
 	return nil
 }
 
-// serve takes a request one step further, and stores it together with its answer.
-func (p *poller) serve(ctx context.Context, r *request) error {
+// advanceRequest takes a request one step further, and stores it together with its answer.
+func (p *poller) advanceRequest(ctx context.Context, r *request) error {
 	facts := p.factsFor(ctx, *r)
 	if overtaken, err := p.isOvertaken(ctx, *r, facts); err != nil || overtaken {
 		return err
 	}
 	if r.IsOutdated(facts) {
-		if goesOn, err := p.renew(ctx, r, facts); err != nil || !goesOn {
+		if goesOn, err := p.renewRequest(ctx, r, facts); err != nil || !goesOn {
 			return err
 		}
 	}
@@ -92,9 +92,10 @@ func (p *poller) serve(ctx context.Context, r *request) error {
 		_, err := p.saveRequest(ctx, r, app.StateChange{}, func([]int64) ci.Request { return next })
 		return err
 	}
-	change, began := p.addressAnswer(ctx, *r, *answer), time.Now()
+	change := p.publishChangeFor(ctx, *r, *answer)
+	began := time.Now()
 	done, err := p.saveRequest(ctx, r, change, func(ids []int64) ci.Request {
-		next.Sent = ci.Sent{Item: ids[0], InMailbox: change.Queue != queue}
+		next.Sent = ci.Sent{Item: ids[0], InMailbox: change.Queue != mailQueue}
 		return next
 	})
 	for _, id := range done.IDs {
@@ -111,16 +112,16 @@ func (p *poller) isOvertaken(ctx context.Context, r request, facts ci.Facts) (bo
 		return false, nil
 	}
 	name, _, _ := p.watchName(ctx, r)
-	stored, err := load[branch](ctx, p, service.WatchBranches+name)
+	stored, err := load[branchState](ctx, p, service.WatchBranches+name)
 	if now := stored.value; !now.History.IsFromEarlierRelease() {
 		return domain.JSON([]any{now.Verdict, now.History}) != domain.JSON([]any{facts.Verdict, facts.History}), err
 	}
 	return stored.value.History.Head != facts.Look.Head, err
 }
 
-// renew withdraws the last answer to an outdated request. Only that shows whether the session has
+// renewRequest withdraws the last answer to an outdated request. Only that shows whether the session has
 // read it. Until then the request is stored as open, so a crash in between loses no answer.
-func (p *poller) renew(ctx context.Context, r *request, facts ci.Facts) (goesOn bool, err error) {
+func (p *poller) renewRequest(ctx context.Context, r *request, facts ci.Facts) (goesOn bool, err error) {
 	outdated := r.Request
 	open, _ := outdated.Renew(facts, false)
 	if wasUnread, err := p.withdrawAnswer(ctx, r, open); err != nil || wasUnread {
@@ -136,7 +137,7 @@ func (p *poller) renew(ctx context.Context, r *request, facts ci.Facts) (goesOn 
 // withdrawAnswer takes back the last answer to a request, and stores next in the request's place.
 func (p *poller) withdrawAnswer(ctx context.Context, r *request, next ci.Request) (wasUnread bool, err error) {
 	var change app.StateChange
-	change.Queue, change.Withdraw = service.SentAnswer(r.asker, r.Sent)
+	change.Queue, change.Withdraw = service.SentAnswer(r.requester, r.Sent)
 	next.Sent = ci.Sent{}
 	done, err := p.saveRequest(ctx, r, change, func([]int64) ci.Request { return next })
 	return len(done.Withdrawn) > 0, err
@@ -162,47 +163,47 @@ func (p *poller) quietSeconds() int64 { return int64(min(time.Minute, 6*p.Every)
 
 // watchName returns the name under which the branch of a request is polled, and whether it is.
 func (p *poller) watchName(ctx context.Context, r request) (name, host string, watched bool) {
-	u, watched := r.desk.Watched(r.upstream())
+	u, watched := r.sessions.Watched(r.upstream())
 	if !watched {
 		return "", "", false
 	}
-	u.Host = p.resolve(ctx, u.Host)
+	u.Host = p.resolveHost(ctx, u.Host)
 	return service.WatchName(u), u.Host, true
 }
 
 func (p *poller) factsFor(ctx context.Context, r request) ci.Facts {
 	name, host, watched := p.watchName(ctx, r)
-	facts := p.found[name]
-	facts.QuietSeconds, facts.ReceivesBranchMail = p.quietSeconds(), r.desk.Hearer(r.upstream()) == r.asker
-	for _, push := range r.asker.Pushes.Branches {
+	facts := p.roundFacts[name]
+	facts.QuietSeconds, facts.ReceivesBranchMail = p.quietSeconds(), r.sessions.Hearer(r.upstream()) == r.requester
+	for _, push := range r.requester.Pushes.Branches {
 		if push.Same(r.upstream()) {
 			facts.Pushed, facts.PushedAt = push.Commit, push.At
 		}
 	}
 
 	switch {
-	case watched && !p.named(host):
-		facts.Unwatched = notWatched(host)
+	case watched && !p.isConfiguredHost(host):
+		facts.Unwatched = notWatchedText(host)
 	case !watched && p.Now().Unix()-r.Asked > 2*facts.QuietSeconds: // a push is recorded only after the command
 		facts.Unwatched = "no open session has pushed that branch or has it checked out, so it is not watched"
 	}
 	return facts
 }
 
-// addressAnswer returns the change that publishes an answer. It goes to the mailbox, which wakes
+// publishChangeFor returns the change that publishes an answer. It goes to the mailbox, which wakes
 // only its session. It comes with the branch's news if it is to wake nobody, or if sessions with
 // one role share the mailbox.
-func (p *poller) addressAnswer(ctx context.Context, r request, answer ci.Answer) app.StateChange {
+func (p *poller) publishChangeFor(ctx context.Context, r request, answer ci.Answer) app.StateChange {
 	u := r.upstream()
-	isShared := slices.ContainsFunc(r.desk.Open, func(s *session.Record) bool { return s != r.asker && s.Name == r.asker.Name })
-	mailbox, err := inbox.Mailbox(r.asker.Name)
-	if answer.Wake && err == nil && (!isShared || r.desk.Hearer(u) != r.asker) {
+	isShared := slices.ContainsFunc(r.sessions.Open, func(s *session.Record) bool { return s != r.requester && s.Name == r.requester.Name })
+	mailbox, err := inbox.Mailbox(r.requester.Name)
+	if answer.Wake && err == nil && (!isShared || r.sessions.Hearer(u) != r.requester) {
 		return app.StateChange{Queue: mailbox, Publish: []app.Message{{Payload: []byte(domain.JSON(answer.Text))}}}
 	}
 
-	url := "https://" + strings.ToLower(p.resolve(ctx, u.Host)) + "/" + u.Repo + "/commit/" + r.Commit
+	url := "https://" + strings.ToLower(p.resolveHost(ctx, u.Host)) + "/" + u.Repo + "/commit/" + r.Commit
 	mail := forge.Mail{Kind: "answer", Repo: u.Repo, Branch: u.Branch, SHA: r.Commit, URL: url, Wake: answer.Wake, Text: answer.Text}
-	return app.StateChange{Queue: queue, Publish: []app.Message{messageOf(mail)}}
+	return app.StateChange{Queue: mailQueue, Publish: []app.Message{messageOf(mail)}}
 }
 
 // withoutRepeatedPass drops the item about a recovery if its only reader has asked for the verdict
@@ -224,8 +225,8 @@ func (p *poller) withoutRepeatedPass(ctx context.Context, u session.Upstream, ma
 
 	bindings, err := p.Inbox.Status(ctx)
 	hasOtherReader := slices.ContainsFunc(bindings, func(b app.BindingStatus) bool {
-		route := inbox.Subscription{Name: b.Subscription, Rules: inbox.Rules{Queue: queue, Share: inbox.One, Consume: inbox.OnRead}}
-		return b.Queue == queue && !route.IsRoute()
+		route := inbox.Subscription{Name: b.Subscription, Rules: inbox.Rules{Queue: mailQueue, Share: inbox.One, Consume: inbox.OnRead}}
+		return b.Queue == mailQueue && !route.IsRoute()
 	})
 	if err != nil || hasOtherReader {
 		return mail, err

@@ -198,7 +198,7 @@ func TestVerdictWakesAfterFiveFailures(t *testing.T) {
 // Rules: WATCH-10.6
 func TestSubscriberHearsOfAPassThatASessionHasAskedFor(t *testing.T) {
 	withAsker(t, func(a asker) {
-		a.subscribe("board", queue)
+		a.subscribe("board", mailQueue)
 		a.build("test").End("failure")
 		a.hears("failed! answer")
 		a.push(a.session)

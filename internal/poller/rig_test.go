@@ -102,7 +102,7 @@ func (r *rig) start(once bool) *poller {
 			}
 		},
 	})
-	p.options.Transport = r.transport
+	p.githubOptions.Transport = r.transport
 	return p
 }
 
@@ -168,7 +168,7 @@ func (r *rig) stored() map[int64]forge.Mail { return r.list(-1) }
 
 func (r *rig) list(limit int64) map[int64]forge.Mail {
 	all := map[int64]forge.Mail{}
-	err := r.service.Inbox.List(r.Context(), app.List{Queue: queue, Limit: limit}, func(item app.ItemView) error {
+	err := r.service.Inbox.List(r.Context(), app.List{Queue: mailQueue, Limit: limit}, func(item app.ItemView) error {
 		var m forge.Mail
 		err := json.Unmarshal(item.Payload, &m)
 		all[item.ID] = m
