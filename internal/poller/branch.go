@@ -16,26 +16,30 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// branchState is the stored state of a branch, which all watchers of an inbox share.
+// branchState is what is stored about a branch between polls. All pollers of an inbox share it.
 type branchState struct {
 	service.BranchSummary
 	State   forge.State     `json:"state"`
-	Memory  json.RawMessage `json:"memory,omitempty"` // of the source
+	Memory  json.RawMessage `json:"memory,omitempty"` // the source's cached responses
 	History ci.History      `json:"history,omitzero"`
 }
 
-// alert is the stored state of a branch that one user cannot see, or that is muted.
+// alert is stored for a user while that user's polls of a branch fail, or while the branch is
+// muted. tundish status shows it.
 type alert struct {
 	service.WatchAlert
 	Outage forge.Outage `json:"outage,omitzero"`
 }
 
+// alertConfirmInterval is how often a lasting alert is stored again, so that it does not count as
+// stale.
 const alertConfirmInterval = service.WatchAlertAge / 6
 
 var errHeadMoved = errors.New("the branch has a new head")
 
-// pollBranch looks at a branch and stores what follows. It looks again if a push or another watcher
-// has overtaken it. Errors are those of the database; those of the forge become setbacks.
+// pollBranch polls a branch and stores the result. It polls again, up to three times in all, if a
+// push or another poller has overtaken it. It returns only errors of the database or of ctx; an
+// error of the forge becomes a backoff.
 func (p *poller) pollBranch(ctx context.Context, src source, u session.Upstream) error {
 	for range 3 {
 		if err := p.poll(ctx, src, u); !errors.Is(err, app.ErrStateChanged) && !errors.Is(err, errHeadMoved) {
@@ -45,6 +49,8 @@ func (p *poller) pollBranch(ctx context.Context, src source, u session.Upstream)
 	return nil
 }
 
+// poll makes one attempt to poll a branch, and to publish and store what has changed. It returns
+// errHeadMoved or app.ErrStateChanged if the result was out of date before it could be stored.
 func (p *poller) poll(ctx context.Context, src source, u session.Upstream) error {
 	old, err := load[branchState](ctx, p, service.WatchBranches+service.WatchName(u))
 	if err != nil {
@@ -64,10 +70,10 @@ func (p *poller) poll(ctx context.Context, src source, u session.Upstream) error
 	look.Details.PreviousGroups, look.Details.StartSeconds = history.PreviousGroups(), ci.PeriodsAwaitingChecks*p.quietSeconds()
 	look.Details.StoredByEarlierRelease = old.value.History.IsFromEarlierRelease()
 	change := forge.Next(old.value.State, look, p.Trust)
-	if len(change.Mail) > 0 && src.HasMoved(ctx, look, memory) { // logs take a while
+	if len(change.Mail) > 0 && src.HasMoved(ctx, look, memory) { // reading the logs may have taken a while
 		return errHeadMoved
 	}
-	if ctx.Err() != nil { // the mail may lack its excerpt
+	if ctx.Err() != nil { // the cancellation may have cut short the reading of logs
 		return ctx.Err()
 	}
 	if change.Mail, err = p.withoutRepeatedPass(ctx, u, change.Mail); err != nil {
@@ -81,7 +87,7 @@ func (p *poller) poll(ctx context.Context, src source, u session.Upstream) error
 		state = change.State(ids)
 		return branchState{summary, state, memory, history}
 	})
-	if code := domain.CodeOf(err); code == domain.Invalid || code == domain.Payload { // too large; other branches go on
+	if code := domain.CodeOf(err); code == domain.Invalid || code == domain.Payload { // the state is too large, which must not stop other branches
 		return p.recordFailedPoll(ctx, u, look, storedAlert, err)
 	} else if err != nil {
 		return err
@@ -96,7 +102,8 @@ func (p *poller) poll(ctx context.Context, src source, u session.Upstream) error
 	return p.saveAlert(ctx, storedAlert, nil, alert{WatchAlert: service.NewWatchAlert(service.WatchMuted, u)})
 }
 
-// recordFailedPoll records a look that did not work.
+// recordFailedPoll backs off from a branch whose poll has failed, and updates its alert. That may
+// publish a mail about the outage.
 func (p *poller) recordFailedPoll(ctx context.Context, u session.Upstream, look forge.Look, storedAlert record[alert], cause error) error {
 	a := storedAlert.value
 	if domain.CodeOf(cause) == domain.Busy { // the source keeps the wait
@@ -136,7 +143,8 @@ func loginTrouble(err error) string {
 	return ""
 }
 
-// saveAlert stores an alert, and confirms it often enough for status to keep showing it.
+// saveAlert stores an alert together with any mail. It renews the alert's Confirmed time often
+// enough for status to keep showing it.
 func (p *poller) saveAlert(ctx context.Context, old record[alert], mail []forge.Mail, a alert) error {
 	a.Confirmed = old.value.Confirmed
 	if now := p.Now(); now.Sub(time.Unix(a.Confirmed, 0)).Abs() > alertConfirmInterval {

@@ -22,6 +22,7 @@ func (p *poller) reviewClosedPushes(ctx context.Context) {
 	})
 }
 
+// pollResult returns what this round's poll has found out about a closed session's push.
 func (p *poller) pollResult(ctx context.Context, push rules.ClosedPush) rules.PollResult {
 	branch := push.Upstream
 	branch.Host = p.resolveHost(ctx, branch.Host)

@@ -17,8 +17,9 @@ type commitVerdict struct {
 	state  verdict.State
 }
 
-// recordMail adds a published item to the history. The inbox knows neither whom the item concerned,
-// nor anything about it once it is withdrawn (LOG-1).
+// recordMail adds a published item to the history that tundish log shows. The inbox alone is not
+// enough: it does not record whom the item concerned, and forgets an item that is withdrawn
+// (LOG-1).
 func (p *poller) recordMail(at time.Time, id int64, mail forge.Mail) {
 	if p.Record == nil {
 		return
@@ -28,8 +29,9 @@ func (p *poller) recordMail(at time.Time, id int64, mail forge.Mail) {
 	p.Record(session.Upstream{Repo: mail.Repo, Branch: mail.Branch}, event)
 }
 
-// recordVerdict adds a new verdict to the history if no mail tells of it, as with a pass at the first
-// try. Another user's poller may have stored it first, so stored counts only in the first poll.
+// recordVerdict adds a new verdict to the history if no mail reports it, as when a commit passes at
+// the first attempt. It compares with this process's previous poll, because another user's poller
+// may have stored the new verdict already. stored is used only for the first poll.
 func (p *poller) recordVerdict(u session.Upstream, stored commitVerdict, head string, change forge.Change) {
 	last, wasPolled := p.verdicts[u]
 	if !wasPolled {

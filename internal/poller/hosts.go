@@ -11,8 +11,9 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// groupByHost groups the branches. A remote can name any host, so only those that the user has named
-// get a token (WATCH-3).
+// groupByHost groups branches by their host, without duplicates. A git remote can name any host, so
+// only configured hosts are polled and get a token (WATCH-3). unwatched has a message for each
+// other host.
 func (p *poller) groupByHost(ctx context.Context, all []session.Upstream) (hosts [][]session.Upstream, unwatched []string) {
 	var watched []session.Upstream
 	for _, u := range all {
@@ -39,12 +40,13 @@ func notWatchedText(host string) string {
 	return "branches on " + host + " are not watched; if that is a GitHub server, add it to watch.hosts in the configuration"
 }
 
+// isConfiguredHost reports whether a host is github.com, or is listed in watch.hosts.
 func (p *poller) isConfiguredHost(host string) bool {
 	_, ok := p.Hosts[host]
 	return ok || host == "github.com"
 }
 
-// resolveHost returns the host behind the name in a remote, which may be an alias of ssh.
+// resolveHost returns the real name of the host in a git remote, which may be an ssh alias.
 func (p *poller) resolveHost(ctx context.Context, host string) string {
 	if name := canonicalHost(host); p.isConfiguredHost(name) {
 		return name
@@ -62,8 +64,9 @@ func canonicalHost(host string) string {
 	return host
 }
 
-// sshHostname asks ssh for its settings, which opens no connection. They can run commands with
-// the name in them, so only a plain name is passed on.
+// sshHostname returns the host name that ssh's configuration gives an alias, or else the alias. ssh
+// -G opens no connection, but its configuration can run commands that contain the name, so only a
+// plain name is passed to it.
 func sshHostname(ctx context.Context, alias string) string {
 	if strings.HasPrefix(alias, "-") || strings.Trim(strings.ToLower(alias), "abcdefghijklmnopqrstuvwxyz0123456789.-_") != "" {
 		return alias

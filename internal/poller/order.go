@@ -13,9 +13,10 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// hostSchedule is what this process remembers of one host's branches, to order their polls.
+// hostSchedule is what this process remembers about one host's branches, in order to decide which
+// to poll first.
 type hostSchedule struct {
-	round    int
+	round    int                     // the number of the current round
 	branches map[string]polledBranch // by service.WatchName
 }
 
@@ -24,9 +25,10 @@ type polledBranch struct {
 	head string // at its last poll
 }
 
-// inPollOrder yields those branches of one host that this round polls. After the first quiet
-// branch, it stops at half of the interval, or when the rate limit has little to spare. So the next
-// round starts on time, and can pay for a fresh push (WATCH-2).
+// inPollOrder yields the branches of one host that this round should poll. It always yields all
+// active branches and one quiet branch. It stops yielding the other quiet ones after half of the
+// interval, or when the rate limit has little to spare. The next round can therefore start on time,
+// and has requests left for a fresh push (WATCH-2).
 func (p *poller) inPollOrder(ctx context.Context, src source, branches []session.Upstream) iter.Seq[session.Upstream] {
 	if p.Once {
 		return slices.Values(branches)
@@ -49,14 +51,15 @@ func (p *poller) inPollOrder(ctx context.Context, src source, branches []session
 			if !yield(branch) {
 				return
 			}
-			if domain.CodeOf(p.backoffs[branch].err) != domain.Busy { // at a rate limit, it keeps its turn
+			if domain.CodeOf(p.backoffs[branch].err) != domain.Busy { // after a rate limit, the branch keeps its place in line
 				schedule.recordPoll(next.Name, p.roundFacts[next.Name].Look)
 			}
 		}
 	}
 }
 
-// startRound returns the history of a host, with exactly the branches that are watched now.
+// startRound returns the schedule of a host for a new round, with exactly the branches that are
+// watched now.
 func (p *poller) startRound(ctx context.Context, host string, watched map[string]session.Upstream) *hostSchedule {
 	schedule := p.schedules[host]
 	if schedule == nil {
@@ -71,14 +74,14 @@ func (p *poller) startRound(ctx context.Context, host string, watched map[string
 		branch := before[name]
 		used, bySession := usage[name]
 		branch.Name, branch.Pushed = name, max(branch.Pushed, used.Pushed)
-		branch.CheckedOut = used.CheckedOut || !bySession // the user has named it, or works on it
+		branch.CheckedOut = used.CheckedOut || !bySession // without a session, the user has named it or works on it
 		schedule.branches[name] = branch
 	}
 	return schedule
 }
 
-// usageOfBranches returns, by service.WatchName, when sessions have last pushed each branch,
-// and whether one has it checked out.
+// usageOfBranches returns when sessions last pushed each branch, and whether an open session has it
+// checked out. The keys are from service.WatchName.
 func (p *poller) usageOfBranches(ctx context.Context) map[string]polls.Branch {
 	usage := map[string]polls.Branch{}
 	note := func(branch session.Upstream, pushed int64, checkedOut bool) {
@@ -111,12 +114,12 @@ func (h *hostSchedule) sortedBranches() []polls.Branch {
 	return all
 }
 
-// recordPoll notes that a branch has had its turn. look is nil if the poll has failed.
+// recordPoll records that a branch was polled in this round. look is nil if the poll failed.
 func (h *hostSchedule) recordPoll(name string, look *forge.Look) {
 	branch := h.branches[name]
 	branch.LastRound = h.round
 	if look != nil {
-		if branch.head != "" && look.Head != branch.head { // also if it was pushed from another machine
+		if branch.head != "" && look.Head != branch.head { // a push, possibly from another machine
 			branch.Pushed = max(branch.Pushed, look.Time)
 		}
 		branch.head = look.Head

@@ -1,5 +1,9 @@
-// Package poller asks forges about branches, and publishes what has changed. domain/forge
-// decides what that is. A folder for each kind of forge asks the questions.
+// Package poller implements tundish watch. In each round it polls the watched branches, publishes
+// what has changed, and answers the requests of tundish ci. The subpackage github makes the HTTP
+// requests, and domain/forge decides which changes become mail.
+//
+// Start reading at poller.round in poller.go, and then at poller.poll in branch.go. Several pollers
+// may share an inbox: each stores its result with a version check, and the loser polls again.
 package poller
 
 import (
@@ -24,50 +28,54 @@ import (
 
 const (
 	mailQueue = inbox.WatchQueue
-	// maxSkippedRounds is the most rounds that a branch is left out after failed looks.
+	// maxSkippedRounds is the most rounds in a row that a branch is skipped after failed polls.
 	maxSkippedRounds = 4
 )
 
-// source is a host as one user sees it. What it needs to remember, such as ETags and
-// announced waits, it hands over as JSON: for the host, and for each branch.
+// source is a forge's host as one user sees it. Anything that it must remember, such as ETags and
+// rate limits, it returns as JSON for the poller to store: one memory for the host, and one for
+// each branch.
 type source interface {
-	// BeginRound starts a round with what Memory returned before, maybe in another process.
+	// BeginRound starts a round with an earlier result of Memory, possibly from another process.
 	BeginRound(memory []byte)
+	// Memory returns the host's memory.
 	Memory() []byte
-	// Look returns an error with code Denied if access is refused, and Busy at a rate limit.
-	// Even then, the look has its names, time and address.
+	// Look polls a branch. It takes and returns the branch's memory. An error has the code Denied
+	// if access is refused, and Busy at a rate limit. Even with an error, the result has its Repo,
+	// Branch, Time and URL.
 	Look(ctx context.Context, repo, branch string, old forge.State, memory []byte) (forge.Look, []byte, error)
 	// Head returns the commit at the head of a branch, or "" if there is none.
 	Head(ctx context.Context, repo, branch string) (string, error)
-	// HasMoved reports whether a look's branch is known to have another head by now.
+	// HasMoved reports whether the branch's head is known to have changed since look.
 	HasMoved(ctx context.Context, look forge.Look, memory []byte) bool
-	// HasSpareRequests reports whether the rate limit leaves room for polls that can wait.
+	// HasSpareRequests reports whether the rate limit leaves room for polls that are not urgent.
 	HasSpareRequests() bool
 }
 
+// poller holds the state of one tundish watch. Only one goroutine uses it.
 type poller struct {
 	netprogram.PollerDeps
 	netprogram.PollerSettings
 	githubOptions github.Options
-	sources       map[string]source
-	backoffs      map[session.Upstream]backoff
-	sshAliases    map[string]string
-	roundFacts    map[string]ci.Facts   // in this round, by service.WatchName
-	lastRequests  map[string]ci.Request // as the last round has left them, by the names of their states
-	lastProblems  []string              // the problems of the last round
+	sources       map[string]source            // by host
+	backoffs      map[session.Upstream]backoff // of the branches whose last poll failed
+	sshAliases    map[string]string            // caches the results of resolveHost
+	roundFacts    map[string]ci.Facts          // this round's results for tundish ci, by service.WatchName
+	lastRequests  map[string]ci.Request        // as the previous round stored them, by state name
+	lastProblems  []string                     // those of the previous round, which have been printed
 
-	summaries map[string]service.BranchSummary   // of the polls that have worked in this round, by service.WatchName
+	summaries map[string]service.BranchSummary   // of this round's successful polls, by service.WatchName
 	schedules map[string]*hostSchedule           // by host
-	verdicts  map[session.Upstream]commitVerdict // of this process's last poll
+	verdicts  map[session.Upstream]commitVerdict // from this process's last poll of each branch
 }
 
-// backoff slows down the looks at a branch that keep failing.
+// backoff slows down the polling of a branch whose polls keep failing.
 type backoff struct {
 	err                    error
 	failures, roundsToSkip int
 }
 
-// Watch publishes the changes of branches until ctx ends (WATCH-2).
+// Watch polls branches and publishes their changes until ctx ends (WATCH-2).
 func Watch(ctx context.Context, deps netprogram.PollerDeps) error { return newPoller(deps).run(ctx) }
 
 func newPoller(deps netprogram.PollerDeps) *poller {
@@ -80,6 +88,8 @@ func newPoller(deps netprogram.PollerDeps) *poller {
 	}
 }
 
+// run runs a round at each interval. It survives temporary errors of the database. With Once, it
+// runs one round and fails if any branch could not be polled.
 func (p *poller) run(ctx context.Context) error {
 	tick := time.NewTicker(p.Every)
 	defer tick.Stop()
@@ -119,7 +129,8 @@ func (p *poller) reloadSettings(tick *time.Ticker) {
 	p.PollerSettings = settings
 }
 
-// noteNewProblems tells each problem once, for as long as it lasts.
+// noteNewProblems prints the problems that the previous round did not have, so each is printed once
+// for as long as it lasts.
 func (p *poller) noteNewProblems(problems []string) {
 	for _, problem := range problems {
 		if !slices.Contains(p.lastProblems, problem) {
@@ -129,8 +140,8 @@ func (p *poller) noteNewProblems(problems []string) {
 	p.lastProblems = problems
 }
 
-// round polls the branches whose turn it is. It returns why some could not be seen, or an error of the
-// database.
+// round polls the branches that are due, and then answers requests. problems says why some branches
+// could not be polled. err is an error of the database.
 func (p *poller) round(ctx context.Context) (problems []string, err error) {
 	if p.FindPushes != nil {
 		p.FindPushes(ctx, p.confirmPush)
@@ -143,7 +154,7 @@ func (p *poller) round(ctx context.Context) (problems []string, err error) {
 	switch {
 	case len(hosts)+len(unwatched) == 0:
 		return []string{"there is no branch to watch: neither this folder nor an open session is on a branch with a remote; name one with --repo and --branch"}, p.answerRequests(ctx)
-	case len(hosts) > 0 && p.Once: // a session on another forge is no failure
+	case len(hosts) > 0 && p.Once: // a session on another forge does not make --once fail
 		p.noteNewProblems(unwatched)
 	default:
 		problems = unwatched
@@ -165,6 +176,7 @@ func (p *poller) round(ctx context.Context) (problems []string, err error) {
 	return slices.Compact(problems), err
 }
 
+// pollHost polls the branches of one host, except those that are backing off.
 func (p *poller) pollHost(ctx context.Context, branches []session.Upstream) error {
 	return p.withSource(ctx, branches[0].Host, func(src source) error {
 		for u := range p.inPollOrder(ctx, src, branches) {
@@ -179,7 +191,8 @@ func (p *poller) pollHost(ctx context.Context, branches []session.Upstream) erro
 	})
 }
 
-// withSource calls use with the source of a host, and then stores what the source must remember.
+// withSource calls use with the source for a host, and then stores the source's memory. If another
+// poller has stored one in the meantime, the two are merged.
 func (p *poller) withSource(ctx context.Context, host string, use func(source) error) error {
 	if p.sources[host] == nil {
 		client, err := github.New(host, p.Hosts[host], p.githubOptions)
@@ -195,7 +208,7 @@ func (p *poller) withSource(ctx context.Context, host string, use func(source) e
 	}
 	src.BeginRound(memory.value)
 	err = use(src)
-	// An announced wait must reach the next process, also after a signal.
+	// A rate limit must reach the next process, even if a signal has cancelled ctx.
 	ctx = context.WithoutCancel(ctx)
 	for {
 		storeErr := memory.commit(ctx, nil, nil, func([]int64) json.RawMessage { return src.Memory() })

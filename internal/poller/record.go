@@ -11,16 +11,18 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// stateLifetime is how long a state outlives its last use, less up to a day.
+// stateLifetime is how long a state is kept after it was last stored. An unchanged state is stored
+// again once a day, to extend that.
 const stateLifetime = 31 * 24 * time.Hour
 
-// record is a state of the inbox that holds a T as JSON.
+// record is a state in the inbox, together with the T that it holds as JSON.
 type record[T any] struct {
 	value  T
 	stored inbox.State
 	p      *poller
 }
 
+// load reads the state with a name. Its value is zero if the state is missing or cannot be decoded.
 func load[T any](ctx context.Context, p *poller, name string) (record[T], error) {
 	stored, err := p.Inbox.State(ctx, name)
 	stored.Name = name
@@ -32,8 +34,9 @@ func load[T any](ctx context.Context, p *poller, name string) (record[T], error)
 	return r, err
 }
 
-// commit stores a value with its mail and withdrawals, unless nothing has changed. If another
-// watcher was first, it stores nothing and returns [app.ErrStateChanged] (WATCH-5).
+// commit stores a new value, publishes mail and withdraws items, all in one transaction. newValue
+// receives the ids of the published items. commit writes nothing if nothing has changed. If another
+// poller has stored the state since it was loaded, commit returns [app.ErrStateChanged] (WATCH-5).
 func (r record[T]) commit(ctx context.Context, mail []forge.Mail, withdraw []int64, newValue func(ids []int64) T) error {
 	fresh := time.Unix(r.stored.ExpiresAt, 0).Sub(r.p.Now()) > stateLifetime-24*time.Hour
 	if len(mail)+len(withdraw) == 0 && fresh && domain.JSON(newValue(nil)) == string(r.stored.Data) {
@@ -46,7 +49,7 @@ func (r record[T]) commit(ctx context.Context, mail []forge.Mail, withdraw []int
 	for _, m := range mail {
 		change.Publish = append(change.Publish, messageOf(m))
 	}
-	began := time.Now() // a waiter may record its wake-up before CommitState has returned
+	began := time.Now() // taken first, because a waiter may log its wake-up before CommitState returns
 	done, err := r.p.Inbox.CommitState(ctx, change)
 	if err != nil {
 		return err
@@ -58,11 +61,13 @@ func (r record[T]) commit(ctx context.Context, mail []forge.Mail, withdraw []int
 	return nil
 }
 
+// messageOf converts mail into a message, with the key REPO:BRANCH.
 func messageOf(m forge.Mail) app.Message {
 	key := domain.Truncate(domain.Escape(m.Repo+":"+m.Branch), domain.MaxLabelBytes)
 	return app.Message{Key: &key, Payload: []byte(domain.JSON(m))}
 }
 
+// delete removes the state, if it exists.
 func (r record[T]) delete(ctx context.Context) error {
 	if r.stored.Version == 0 {
 		return nil

@@ -17,17 +17,17 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// request is a stored request of tundish ci, with the open session that has made it.
+// request is a stored request of tundish ci, together with the open session that made it.
 type request struct {
 	ci.Request
 	stored    inbox.State
 	requester *session.Record
-	sessions  *rules.Desk
+	sessions  *rules.Desk // all open sessions of this user
 }
 
 func (r request) upstream() session.Upstream { return session.Upstream(r.Branch) }
 
-// loadRequests returns the requests of this user's open sessions. Others expire.
+// loadRequests returns the requests of this user's open sessions. Any others are left to expire.
 func (p *poller) loadRequests(ctx context.Context) (requests []request, err error) {
 	states, err := p.Inbox.States(ctx, service.WatchRequests)
 	if len(states) == 0 {
@@ -46,8 +46,8 @@ func (p *poller) loadRequests(ctx context.Context) (requests []request, err erro
 	return requests, nil
 }
 
-// answerRequests serves the requests with what the round has found. It asks the forge nothing, so
-// a forged request cannot make it read another repository (WATCH-10).
+// answerRequests advances each request with what the round has found. It sends nothing to the
+// forge, so a forged request cannot make the poller read another repository (WATCH-10).
 func (p *poller) answerRequests(ctx context.Context) error {
 	requests, err := p.loadRequests(ctx)
 	if err != nil {
@@ -60,7 +60,7 @@ func (p *poller) answerRequests(ctx context.Context) error {
 		switch code := domain.CodeOf(err); {
 		case err == nil:
 			served[r.stored.Name] = r.Request
-		case code == domain.Invalid || code == domain.Payload: // a forged one must not end the poller
+		case code == domain.Invalid || code == domain.Payload: // a forged request must not stop the poller
 			p.Note("a request of %s cannot be answered: %v", r.requester.Name, err)
 		case !errors.Is(err, app.ErrStateChanged):
 			return err
@@ -70,7 +70,8 @@ func (p *poller) answerRequests(ctx context.Context) error {
 	return nil
 }
 
-// advanceRequest takes a request one step further, and stores it together with its answer.
+// advanceRequest applies this round's facts to a request, and stores it together with any answer
+// that is due.
 func (p *poller) advanceRequest(ctx context.Context, r *request) error {
 	facts := p.factsFor(ctx, *r)
 	if overtaken, err := p.isOvertaken(ctx, *r, facts); err != nil || overtaken {
@@ -105,8 +106,8 @@ func (p *poller) advanceRequest(ctx context.Context, r *request) error {
 	return err
 }
 
-// isOvertaken reports whether another poller has stored a newer view of a request's branch since
-// this round has polled it. An answer from the older one could be false, or come twice.
+// isOvertaken reports whether another poller has stored a newer result for the request's branch
+// since this round polled it. An answer based on the older result could be wrong, or be sent twice.
 func (p *poller) isOvertaken(ctx context.Context, r request, facts ci.Facts) (bool, error) {
 	if facts.Look == nil {
 		return false, nil
@@ -119,8 +120,10 @@ func (p *poller) isOvertaken(ctx context.Context, r request, facts ci.Facts) (bo
 	return stored.value.History.Head != facts.Look.Head, err
 }
 
-// renewRequest withdraws the last answer to an outdated request. Only that shows whether the session has
-// read it. Until then the request is stored as open, so a crash in between loses no answer.
+// renewRequest withdraws the last answer to an outdated request, and replaces the request with its
+// renewal. Only the withdrawal reveals whether the session had read the answer. It stores the
+// request as open, so a crash right after it loses no answer. goesOn is false if the request was
+// deleted.
 func (p *poller) renewRequest(ctx context.Context, r *request, facts ci.Facts) (goesOn bool, err error) {
 	outdated := r.Request
 	open, _ := outdated.Renew(facts, false)
@@ -134,7 +137,8 @@ func (p *poller) renewRequest(ctx context.Context, r *request, facts ci.Facts) (
 	return goesOn, err
 }
 
-// withdrawAnswer takes back the last answer to a request, and stores next in the request's place.
+// withdrawAnswer withdraws the last answer to a request, and stores next in place of the request.
+// wasUnread says that the session had not received the answer yet.
 func (p *poller) withdrawAnswer(ctx context.Context, r *request, next ci.Request) (wasUnread bool, err error) {
 	var change app.StateChange
 	change.Queue, change.Withdraw = service.SentAnswer(r.requester, r.Sent)
@@ -143,7 +147,8 @@ func (p *poller) withdrawAnswer(ctx context.Context, r *request, next ci.Request
 	return len(done.Withdrawn) > 0, err
 }
 
-// saveRequest commits a change with the next state of a request, unless both are nothing new.
+// saveRequest commits change together with the request that next returns, and updates r. It writes
+// nothing if change is empty and the request is unchanged.
 func (p *poller) saveRequest(ctx context.Context, r *request, change app.StateChange, next func(ids []int64) ci.Request) (app.StateCommitted, error) {
 	if len(change.Publish)+len(change.Withdraw) == 0 && slices.Equal(next(nil).Encode(), r.stored.Data) {
 		r.Request = next(nil)
@@ -158,10 +163,11 @@ func (p *poller) saveRequest(ctx context.Context, r *request, change app.StateCh
 	return done, err
 }
 
-// quietSeconds is how long the checks must stay as they are before they count as complete.
+// quietSeconds is how long a commit's checks must stay unchanged before they count as complete.
 func (p *poller) quietSeconds() int64 { return int64(min(time.Minute, 6*p.Every) / time.Second) }
 
-// watchName returns the name under which the branch of a request is polled, and whether it is.
+// watchName returns the name under which a request's branch is polled, and its resolved host.
+// watched is false if no open session has the branch.
 func (p *poller) watchName(ctx context.Context, r request) (name, host string, watched bool) {
 	u, watched := r.sessions.Watched(r.upstream())
 	if !watched {
@@ -171,6 +177,7 @@ func (p *poller) watchName(ctx context.Context, r request) (name, host string, w
 	return service.WatchName(u), u.Host, true
 }
 
+// factsFor returns what this round has found out about a request's branch and session.
 func (p *poller) factsFor(ctx context.Context, r request) ci.Facts {
 	name, host, watched := p.watchName(ctx, r)
 	facts := p.roundFacts[name]
@@ -184,15 +191,16 @@ func (p *poller) factsFor(ctx context.Context, r request) ci.Facts {
 	switch {
 	case watched && !p.isConfiguredHost(host):
 		facts.Unwatched = notWatchedText(host)
-	case !watched && p.Now().Unix()-r.Asked > 2*facts.QuietSeconds: // a push is recorded only after the command
+	case !watched && p.Now().Unix()-r.Asked > 2*facts.QuietSeconds: // a push is recorded only once its command has ended, so allow some time
 		facts.Unwatched = "no open session has pushed that branch or has it checked out, so it is not watched"
 	}
 	return facts
 }
 
-// publishChangeFor returns the change that publishes an answer. It goes to the mailbox, which wakes
-// only its session. It comes with the branch's news if it is to wake nobody, or if sessions with
-// one role share the mailbox.
+// publishChangeFor returns the change that publishes an answer. Normally that goes to the session's
+// mailbox, which wakes only that session. It goes to the queue of branch mail instead if it should
+// wake nobody, or if several sessions with one role share the mailbox and the branch's mail reaches
+// the right one.
 func (p *poller) publishChangeFor(ctx context.Context, r request, answer ci.Answer) app.StateChange {
 	u := r.upstream()
 	isShared := slices.ContainsFunc(r.sessions.Open, func(s *session.Record) bool { return s != r.requester && s.Name == r.requester.Name })
@@ -206,8 +214,9 @@ func (p *poller) publishChangeFor(ctx context.Context, r request, answer ci.Answ
 	return app.StateChange{Queue: mailQueue, Publish: []app.Message{messageOf(mail)}}
 }
 
-// withoutRepeatedPass drops the item about a recovery if its only reader has asked for the verdict
-// of that commit, which will say the same (WATCH-10.6). Subscribers other than sessions keep it.
+// withoutRepeatedPass drops the mail about a recovery if its only reader has requested the verdict
+// of that commit, since the answer will say the same (WATCH-10.6). The mail is kept if the queue
+// has a subscriber that is not a session.
 func (p *poller) withoutRepeatedPass(ctx context.Context, u session.Upstream, mail []forge.Mail) ([]forge.Mail, error) {
 	i := slices.IndexFunc(mail, func(m forge.Mail) bool { return m.Kind == "passed" || m.Kind == "unconfirmed" })
 	if i < 0 {

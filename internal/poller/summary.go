@@ -6,7 +6,8 @@ import (
 	"github.com/tundish-go/tundish/internal/service"
 )
 
-// summarize returns what a person sees of a poll. before is the summary of the previous poll.
+// summarize returns the summary of a poll that status and the web page show. before is the summary
+// of the previous poll.
 func summarize(before service.BranchSummary, look forge.Look, v verdict.Verdict) service.BranchSummary {
 	s := service.BranchSummary{Checks: string(v.State), Failed: v.AllFailed(), Verdict: v, Head: look.Head, Since: look.Time}
 	if before.Since != 0 && before.Head == s.Head && before.Checks == s.Checks {
