@@ -56,18 +56,22 @@ func (p *poller) poll(ctx context.Context, src source, u session.Upstream) error
 	if err != nil {
 		return err
 	}
-	storedAlert, err := load[alert](ctx, p, service.WatchAlerts+service.WatchName(u)+" "+p.User)
+	storedAlert, err := p.loadAlert(ctx, u)
 	if err != nil {
 		return err
 	}
+
 	look, memory, err := src.Look(ctx, u.Repo, u.Branch, old.value.State, old.value.Memory)
 	if ctx.Err() != nil {
 		return ctx.Err()
-	} else if err != nil {
+	}
+	if err != nil {
 		return p.recordFailedPoll(ctx, u, look, storedAlert, err)
 	}
+
 	history := old.value.History.AfterPoll(look)
-	look.Details.PreviousGroups, look.Details.StartSeconds = history.PreviousGroups(), ci.PeriodsAwaitingChecks*p.quietSeconds()
+	look.Details.PreviousGroups = history.PreviousGroups()
+	look.Details.StartSeconds = ci.PeriodsAwaitingChecks * p.quietSeconds()
 	look.Details.StoredByEarlierRelease = old.value.History.IsFromEarlierRelease()
 	change := forge.Next(old.value.State, look, p.Trust)
 	if len(change.Mail) > 0 && src.HasMoved(ctx, look, memory) { // reading the logs may have taken a while
@@ -92,6 +96,7 @@ func (p *poller) poll(ctx context.Context, src source, u session.Upstream) error
 	} else if err != nil {
 		return err
 	}
+
 	p.recordVerdict(u, commitVerdict{old.value.State.Head, verdict.State(old.value.Checks)}, look.Head, change)
 	delete(p.backoffs, u)
 	p.summaries[service.WatchName(u)] = summary
@@ -105,31 +110,53 @@ func (p *poller) poll(ctx context.Context, src source, u session.Upstream) error
 // recordFailedPoll backs off from a branch whose poll has failed, and updates its alert. That may
 // publish a mail about the outage.
 func (p *poller) recordFailedPoll(ctx context.Context, u session.Upstream, look forge.Look, storedAlert record[alert], cause error) error {
-	a := storedAlert.value
-	if domain.CodeOf(cause) == domain.Busy { // the source keeps the wait
-		p.backoffs[u] = backoff{err: cause}
-		if a.Text == "" { // a limit is an answer, so the ten minutes start again
-			a = alert{WatchAlert: service.WatchAlert{Cause: service.RateLimited}}
-		}
-		return p.saveAlert(ctx, storedAlert, nil, a)
-	}
-	// The alert is confirmed while looks fail. If it was not, nobody has asked, as during a sleep.
-	if gap := p.Now().Sub(time.Unix(a.Confirmed, 0)); !p.Once && !a.Outage.Reported && gap > 2*alertConfirmInterval+(maxSkippedRounds+1)*p.Every {
-		a.Outage = forge.Outage{}
-	}
-	count := p.backoffs[u].failures + 1
-	p.backoffs[u] = backoff{err: cause, failures: count, roundsToSkip: min(count/3, maxSkippedRounds)}
-	var mail []forge.Mail
-	code := service.WatchSilent
-	if domain.CodeOf(cause) == domain.Denied {
-		code = service.WatchRefused
-	}
-	if a.Outage, mail = a.Outage.Fail(look, code == service.WatchRefused, cause.Error()); a.Outage.Reported {
-		a.WatchAlert = service.NewWatchAlert(code, u)
+	p.backoffs[u] = p.backoffs[u].afterFailure(cause)
+
+	// While polls fail, they keep confirming the alert. A longer gap means that nobody polled,
+	// as when the machine was asleep.
+	longestGap := 2*alertConfirmInterval + (maxSkippedRounds+1)*p.Every
+	wasAsleep := !p.Once && p.Now().Sub(time.Unix(storedAlert.value.Confirmed, 0)) > longestGap
+
+	next, mail := storedAlert.value.afterFailure(u, look, cause, wasAsleep)
+	if next.Outage.Reported && !isRateLimit(cause) {
 		p.roundFacts[service.WatchName(u)] = ci.Facts{Outage: cause.Error()}
 	}
+	return p.saveAlert(ctx, storedAlert, mail, next)
+}
+
+// afterFailure returns the alert after a poll of the branch u has failed with cause, and any mail
+// that reports the outage. wasAsleep says that polling had paused, so that the time since the
+// last failure does not count as an outage.
+func (a alert) afterFailure(u session.Upstream, look forge.Look, cause error, wasAsleep bool) (alert, []forge.Mail) {
+	if isRateLimit(cause) {
+		if a.Text == "" { // the forge is responding, so an unreported outage is over
+			a = alert{WatchAlert: service.WatchAlert{Cause: service.RateLimited}}
+		}
+		return a, nil
+	}
+
+	if wasAsleep && !a.Outage.Reported {
+		a.Outage = forge.Outage{}
+	}
+	refused := domain.CodeOf(cause) == domain.Denied
+	var mail []forge.Mail
+	a.Outage, mail = a.Outage.Fail(look, refused, cause.Error())
+	if a.Outage.Reported {
+		code := service.WatchSilent
+		if refused {
+			code = service.WatchRefused
+		}
+		a.WatchAlert = service.NewWatchAlert(code, u)
+	}
 	a.Cause = loginTrouble(cause)
-	return p.saveAlert(ctx, storedAlert, mail, a)
+	return a, mail
+}
+
+func isRateLimit(err error) bool { return domain.CodeOf(err) == domain.Busy }
+
+// loadAlert reads this user's alert about a branch. Its value is zero if there is none.
+func (p *poller) loadAlert(ctx context.Context, u session.Upstream) (record[alert], error) {
+	return load[alert](ctx, p, service.WatchAlerts+service.WatchName(u)+" "+p.User)
 }
 
 // loginTrouble returns the cause of an alert if a poll has failed because of the login, or else "".

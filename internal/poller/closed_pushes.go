@@ -43,7 +43,13 @@ func (p *poller) pollResult(ctx context.Context, push rules.ClosedPush) rules.Po
 	}
 	finished := summary.Verdict.IsFinished()
 	settled := finished && p.Now().Unix()-max(summary.Since, push.PushedAt) >= patience
-	return rules.PollResult{Irrelevant: settled && summary.IsOver(), Seen: true, Finished: finished, Settled: settled, Red: summary.IsRed()}
+	return rules.PollResult{
+		Irrelevant: settled && summary.IsOver(),
+		Seen:       true,
+		Finished:   finished,
+		Settled:    settled,
+		Red:        summary.IsRed(),
+	}
 }
 
 // closedPushes returns the pushes that closed sessions have left behind.

@@ -6,7 +6,6 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/domain/forge"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
-	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session"
 )
 
@@ -32,11 +31,16 @@ func (p *poller) confirmPush(ctx context.Context, branch session.Upstream) (conf
 // refused, as it is without a login. Otherwise nothing would explain why the session gets no mail
 // about the branch.
 func (p *poller) reportRefusal(ctx context.Context, branch session.Upstream, cause error) error {
-	storedAlert, err := load[alert](ctx, p, service.WatchAlerts+service.WatchName(branch)+" "+p.User)
+	storedAlert, err := p.loadAlert(ctx, branch)
 	if err != nil {
 		return err
 	}
 	defer delete(p.backoffs, branch) // no backoff, so that the branch is polled as soon as it is confirmed
-	look := forge.Look{Repo: branch.Repo, Branch: branch.Branch, Time: p.Now().Unix(), URL: "https://" + branch.Host + "/" + branch.Repo}
+	look := forge.Look{
+		Repo:   branch.Repo,
+		Branch: branch.Branch,
+		Time:   p.Now().Unix(),
+		URL:    "https://" + branch.Host + "/" + branch.Repo,
+	}
 	return p.recordFailedPoll(ctx, branch, look, storedAlert, cause)
 }

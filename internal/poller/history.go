@@ -25,7 +25,9 @@ func (p *poller) recordMail(at time.Time, id int64, mail forge.Mail) {
 		return
 	}
 	event := history.OfNews(id, mail.Kind)
-	event.At, event.Commit, event.Pull, event.Detail = at, mail.SHA, mail.Pull, strings.Join(mail.Jobs, ", ")
+	event.At = at
+	event.Commit, event.Pull = mail.SHA, mail.Pull
+	event.Detail = strings.Join(mail.Jobs, ", ")
 	p.Record(session.Upstream{Repo: mail.Repo, Branch: mail.Branch}, event)
 }
 
@@ -41,9 +43,17 @@ func (p *poller) recordVerdict(u session.Upstream, stored commitVerdict, head st
 	p.verdicts[u] = current
 
 	hasResult := current.state != verdict.None && current.state != verdict.Pending
-	isTold := slices.ContainsFunc(change.Mail, func(m forge.Mail) bool { return history.OfNews(0, m.Kind).Kind == history.Checks })
-	if p.Record != nil && current != last && hasResult && !isTold {
-		p.Record(u, history.Event{Kind: history.Checks, Commit: head, Reason: string(current.state), Detail: detailOf(change.Verdict)})
+	if p.Record == nil || current == last || !hasResult {
+		return
+	}
+	isInMail := slices.ContainsFunc(change.Mail, func(m forge.Mail) bool { return history.OfNews(0, m.Kind).Kind == history.Checks })
+	if !isInMail {
+		p.Record(u, history.Event{
+			Kind:   history.Checks,
+			Commit: head,
+			Reason: string(current.state),
+			Detail: detailOf(change.Verdict),
+		})
 	}
 }
 
@@ -56,11 +66,11 @@ func detailOf(v verdict.Verdict) string {
 	return strings.Join(parts, ", ")
 }
 
-// recordAnswer adds an answer to the history of the session that has asked for it.
+// recordAnswer adds an answer to the history of the session that requested it.
 func (p *poller) recordAnswer(at time.Time, id int64, r request) {
 	if p.Record != nil {
 		event := history.OfNews(id, history.Answer)
-		event.At, event.Agent, event.Commit = at, r.asker.Name, r.Commit
+		event.At, event.Agent, event.Commit = at, r.requester.Name, r.Commit
 		p.Record(r.upstream(), event)
 	}
 }

@@ -58,7 +58,8 @@ func (p *poller) resolveHost(ctx context.Context, host string) string {
 }
 
 func canonicalHost(host string) string {
-	if host = strings.ToLower(host); host == "ssh.github.com" || host == "www.github.com" {
+	host = strings.ToLower(host)
+	if host == "ssh.github.com" || host == "www.github.com" {
 		return "github.com"
 	}
 	return host

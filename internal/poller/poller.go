@@ -71,8 +71,19 @@ type poller struct {
 
 // backoff slows down the polling of a branch whose polls keep failing.
 type backoff struct {
-	err                    error
-	failures, roundsToSkip int
+	err          error // of the last poll
+	failures     int   // in a row
+	roundsToSkip int
+}
+
+// afterFailure returns the backoff after one more failed poll. A rate limit does not count as a
+// failure, because the source itself waits for that to end.
+func (b backoff) afterFailure(err error) backoff {
+	if isRateLimit(err) {
+		return backoff{err: err}
+	}
+	failures := b.failures + 1
+	return backoff{err: err, failures: failures, roundsToSkip: min(failures/3, maxSkippedRounds)}
 }
 
 // Watch polls branches and publishes their changes until ctx ends (WATCH-2).
@@ -80,11 +91,16 @@ func Watch(ctx context.Context, deps netprogram.PollerDeps) error { return newPo
 
 func newPoller(deps netprogram.PollerDeps) *poller {
 	return &poller{
-		PollerDeps: deps, PollerSettings: deps.Settings(),
-		roundFacts: map[string]ci.Facts{}, summaries: map[string]service.BranchSummary{},
-		sources: map[string]source{}, backoffs: map[session.Upstream]backoff{}, sshAliases: map[string]string{},
-		schedules: map[string]*hostSchedule{}, verdicts: map[session.Upstream]commitVerdict{},
-		githubOptions: github.Options{Version: deps.Version, Getenv: deps.Getenv, Now: deps.Now, Note: deps.Note},
+		PollerDeps:     deps,
+		PollerSettings: deps.Settings(),
+		githubOptions:  github.Options{Version: deps.Version, Getenv: deps.Getenv, Now: deps.Now, Note: deps.Note},
+		sources:        map[string]source{},
+		backoffs:       map[session.Upstream]backoff{},
+		sshAliases:     map[string]string{},
+		roundFacts:     map[string]ci.Facts{},
+		summaries:      map[string]service.BranchSummary{},
+		schedules:      map[string]*hostSchedule{},
+		verdicts:       map[session.Upstream]commitVerdict{},
 	}
 }
 
@@ -149,7 +165,9 @@ func (p *poller) round(ctx context.Context) (problems []string, err error) {
 	all := p.Branches(ctx)
 	defer p.RoundEnded(ctx, all)
 	defer p.reviewClosedPushes(ctx)
-	p.roundFacts, p.summaries = map[string]ci.Facts{}, map[string]service.BranchSummary{}
+	p.roundFacts = map[string]ci.Facts{}
+	p.summaries = map[string]service.BranchSummary{}
+
 	hosts, unwatched := p.groupByHost(ctx, all)
 	switch {
 	case len(hosts)+len(unwatched) == 0:
@@ -159,6 +177,7 @@ func (p *poller) round(ctx context.Context) (problems []string, err error) {
 	default:
 		problems = unwatched
 	}
+
 	for _, branches := range hosts {
 		if err = p.pollHost(ctx, branches); err != nil {
 			break
@@ -208,6 +227,7 @@ func (p *poller) withSource(ctx context.Context, host string, use func(source) e
 	}
 	src.BeginRound(memory.value)
 	err = use(src)
+
 	// A rate limit must reach the next process, even if a signal has cancelled ctx.
 	ctx = context.WithoutCancel(ctx)
 	for {

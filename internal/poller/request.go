@@ -84,7 +84,9 @@ func (p *poller) advanceRequest(ctx context.Context, r *request) error {
 	}
 
 	next, answer := r.Next(facts)
-	if answer != nil && r.Sent.Item != 0 || next.Sent != r.Sent {
+	replacesNotice := answer != nil && r.Sent.Item != 0
+	cancelsNotice := next.Sent != r.Sent
+	if replacesNotice || cancelsNotice {
 		if _, err := p.withdrawAnswer(ctx, r, r.Request); err != nil {
 			return err
 		}
@@ -181,7 +183,8 @@ func (p *poller) watchName(ctx context.Context, r request) (name, host string, w
 func (p *poller) factsFor(ctx context.Context, r request) ci.Facts {
 	name, host, watched := p.watchName(ctx, r)
 	facts := p.roundFacts[name]
-	facts.QuietSeconds, facts.ReceivesBranchMail = p.quietSeconds(), r.sessions.Hearer(r.upstream()) == r.requester
+	facts.QuietSeconds = p.quietSeconds()
+	facts.ReceivesBranchMail = r.sessions.Hearer(r.upstream()) == r.requester
 	for _, push := range r.requester.Pushes.Branches {
 		if push.Same(r.upstream()) {
 			facts.Pushed, facts.PushedAt = push.Commit, push.At
@@ -204,13 +207,22 @@ func (p *poller) factsFor(ctx context.Context, r request) ci.Facts {
 func (p *poller) publishChangeFor(ctx context.Context, r request, answer ci.Answer) app.StateChange {
 	u := r.upstream()
 	isShared := slices.ContainsFunc(r.sessions.Open, func(s *session.Record) bool { return s != r.requester && s.Name == r.requester.Name })
+	prefersBranchMail := isShared && r.sessions.Hearer(u) == r.requester
 	mailbox, err := inbox.Mailbox(r.requester.Name)
-	if answer.Wake && err == nil && (!isShared || r.sessions.Hearer(u) != r.requester) {
+	if answer.Wake && err == nil && !prefersBranchMail {
 		return app.StateChange{Queue: mailbox, Publish: []app.Message{{Payload: []byte(domain.JSON(answer.Text))}}}
 	}
 
 	url := "https://" + strings.ToLower(p.resolveHost(ctx, u.Host)) + "/" + u.Repo + "/commit/" + r.Commit
-	mail := forge.Mail{Kind: "answer", Repo: u.Repo, Branch: u.Branch, SHA: r.Commit, URL: url, Wake: answer.Wake, Text: answer.Text}
+	mail := forge.Mail{
+		Kind:   "answer",
+		Repo:   u.Repo,
+		Branch: u.Branch,
+		SHA:    r.Commit,
+		URL:    url,
+		Wake:   answer.Wake,
+		Text:   answer.Text,
+	}
 	return app.StateChange{Queue: mailQueue, Publish: []app.Message{messageOf(mail)}}
 }
 
@@ -234,7 +246,11 @@ func (p *poller) withoutRepeatedPass(ctx context.Context, u session.Upstream, ma
 
 	bindings, err := p.Inbox.Status(ctx)
 	hasOtherReader := slices.ContainsFunc(bindings, func(b app.BindingStatus) bool {
-		route := inbox.Subscription{Name: b.Subscription, Rules: inbox.Rules{Queue: mailQueue, Share: inbox.One, Consume: inbox.OnRead}}
+		route := inbox.Subscription{Name: b.Subscription, Rules: inbox.Rules{
+			Queue:   mailQueue,
+			Share:   inbox.One,
+			Consume: inbox.OnRead,
+		}}
 		return b.Queue == mailQueue && !route.IsRoute()
 	})
 	if err != nil || hasOtherReader {
