@@ -1,0 +1,97 @@
+package poller
+
+import (
+	"context"
+	"time"
+
+	"github.com/tundish-go/tundish/domain"
+	"github.com/tundish-go/tundish/domain/forge"
+	"github.com/tundish-go/tundish/internal/domain/ci"
+	"github.com/tundish-go/tundish/internal/poller/github"
+	"github.com/tundish-go/tundish/internal/service"
+	"github.com/tundish-go/tundish/internal/session"
+)
+
+// alert is stored for a user while that user's polls of a branch fail, or while the branch is
+// muted. tundish status shows it.
+type alert struct {
+	service.WatchAlert
+	Outage forge.Outage `json:"outage,omitzero"`
+}
+
+// alertConfirmInterval is how often a lasting alert is stored again, so that it does not count as
+// stale.
+const alertConfirmInterval = service.WatchAlertAge / 6
+
+// recordFailedPoll backs off from a branch whose poll has failed, and updates its alert. That may
+// publish a mail about the outage.
+func (p *poller) recordFailedPoll(ctx context.Context, u session.Upstream, look forge.Look, storedAlert record[alert], cause error) error {
+	p.backoffs[u] = p.backoffs[u].afterFailure(cause)
+
+	// While polls fail, they keep confirming the alert. A longer gap means that nobody polled,
+	// as when the machine was asleep.
+	longestGap := 2*alertConfirmInterval + (maxSkippedRounds+1)*p.Every
+	wasAsleep := !p.Once && p.Now().Sub(time.Unix(storedAlert.value.Confirmed, 0)) > longestGap
+
+	next, mail := storedAlert.value.afterFailure(u, look, cause, wasAsleep)
+	if next.Outage.Reported && !isRateLimit(cause) {
+		p.roundFacts[service.WatchName(u)] = ci.Facts{Outage: cause.Error()}
+	}
+	return p.saveAlert(ctx, storedAlert, mail, next)
+}
+
+// afterFailure returns the alert after a poll of the branch u has failed with cause, and any mail
+// that reports the outage. wasAsleep says that polling had paused, so that the time since the
+// last failure does not count as an outage.
+func (a alert) afterFailure(u session.Upstream, look forge.Look, cause error, wasAsleep bool) (alert, []forge.Mail) {
+	if isRateLimit(cause) {
+		if a.Text == "" { // the forge is responding, so an unreported outage is over
+			a = alert{WatchAlert: service.WatchAlert{Cause: service.RateLimited}}
+		}
+		return a, nil
+	}
+
+	if wasAsleep && !a.Outage.Reported {
+		a.Outage = forge.Outage{}
+	}
+	refused := domain.CodeOf(cause) == domain.Denied
+	var mail []forge.Mail
+	a.Outage, mail = a.Outage.Fail(look, refused, cause.Error())
+	if a.Outage.Reported {
+		code := service.WatchSilent
+		if refused {
+			code = service.WatchRefused
+		}
+		a.WatchAlert = service.NewWatchAlert(code, u)
+	}
+	a.Cause = loginTrouble(cause)
+	return a, mail
+}
+
+func isRateLimit(err error) bool { return domain.CodeOf(err) == domain.Busy }
+
+// loadAlert reads this user's alert about a branch. Its value is zero if there is none.
+func (p *poller) loadAlert(ctx context.Context, u session.Upstream) (record[alert], error) {
+	return load[alert](ctx, p, service.WatchAlerts+service.WatchName(u)+" "+p.User)
+}
+
+// loginTrouble returns the cause of an alert if a poll has failed because of the login, or else "".
+func loginTrouble(err error) string {
+	switch {
+	case github.IsLoginRefused(err):
+		return service.LoginRefused
+	case github.IsLoginMissing(err) && domain.CodeOf(err) == domain.Denied: // a locked keychain is an outage
+		return service.LoginMissing
+	}
+	return ""
+}
+
+// saveAlert stores an alert together with any mail. It renews the alert's Confirmed time often
+// enough for status to keep showing it.
+func (p *poller) saveAlert(ctx context.Context, old record[alert], mail []forge.Mail, a alert) error {
+	a.Confirmed = old.value.Confirmed
+	if now := p.Now(); now.Sub(time.Unix(a.Confirmed, 0)).Abs() > alertConfirmInterval {
+		a.Confirmed = now.Unix()
+	}
+	return old.commit(ctx, mail, nil, func([]int64) alert { return a })
+}
