@@ -207,9 +207,7 @@ func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Reco
 		_ = r.Records.Keep(ctx, s, text) // the mail is delivered, and the host would drop it after an error
 	}
 	r.keepForTurn(d.Host, s, text, pulled.Delivered)
-	if len(items) > 0 {
-		r.recordDelivery(d, s, items)
-	}
+	r.recordDelivery(d, s, items)
 	return pulled, nil
 }
 

@@ -23,7 +23,7 @@ func Condense(entries []Entry) []Entry {
 		case entry.Kind == Pushed:
 			pushedTo := branch{strings.ToLower(entry.Repo), entry.Branch}
 			if i, found := lastPush[pushedTo]; found && condensed[i].Commit == entry.Commit {
-				condensed[i].creditTo(entry)
+				condensed[i] = condensed[i].creditedTo(entry)
 				continue
 			}
 			lastPush[pushedTo] = len(condensed)
@@ -40,11 +40,12 @@ func Condense(entries []Entry) []Entry {
 	return condensed
 }
 
-// creditTo gives a push to the session that has claimed it later, unless the first one was seen to make it.
-func (e *Entry) creditTo(later Entry) {
+// creditedTo gives a push to the session that has claimed it later, unless the first one was seen to make it.
+func (e Entry) creditedTo(later Entry) Entry {
 	if e.Reason == Indirect {
 		e.Agent, e.Reason = later.Agent, later.Reason
 	}
+	return e
 }
 
 // hasBrought reports whether a delivery is the result of a wake-up. A wake-up by a notice knows only the
