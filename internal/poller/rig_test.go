@@ -198,7 +198,7 @@ func (r *rig) status() (text string) {
 		r.Fatal(err)
 	}
 	for _, need := range status.Needs {
-		if need.About == "" {
+		if need.About == service.WatchNeed {
 			text += need.Text + "\n"
 		}
 	}

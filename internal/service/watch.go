@@ -127,7 +127,8 @@ func (f watchFacts) isCurrent(alert storedAlert) bool {
 // forged alert could make the user read that one into the inbox.
 func (f watchFacts) alertNeeds() (needs []Need) {
 	for _, alert := range f.alerts {
-		if alert.Text == "" || alert.Cause != "" {
+		isAboutHost := alert.isOwn && alert.Cause != "" // hostNeeds reports it
+		if alert.Text == "" || isAboutHost {
 			continue
 		}
 		worded := NewWatchAlert(alert.Code, alert.branch)
