@@ -31,7 +31,7 @@ func ClaudeCode() Host {
 			{Name: "Stop", Form: Envelope, Continues: true, Hooked: true},
 		},
 		Sessions: Sessions{
-			Short: "claude", ID: "CLAUDE_CODE_SESSION_ID", Process: "CLAUDE_PID", Folder: "CLAUDE_PROJECT_DIR",
+			Short: "claude", Resume: "claude --resume", ID: "CLAUDE_CODE_SESSION_ID", Process: "CLAUDE_PID", Folder: "CLAUDE_PROJECT_DIR",
 			Script: []string{"--input-format"},
 			Start:  "SessionStart", End: EndEvent,
 			Mode: claudeMode, Trace: claudeStatusFile, Activity: claudeActivity, Failure: claudeFailure,

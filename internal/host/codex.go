@@ -34,7 +34,7 @@ func Codex() Host {
 			{Name: "Stop", Form: Block, Continues: true, Hooked: true},
 		},
 		Sessions: Sessions{
-			Short: "codex", ID: "CODEX_THREAD_ID", Detached: true, IgnoresLateOutput: true,
+			Short: "codex", Resume: "codex resume", ID: "CODEX_THREAD_ID", Detached: true, IgnoresLateOutput: true,
 			Batch:  []string{"exec", "e", "review", "mcp-server", "mcp", "queue", "sandbox", "cloud", "login", "debug"},
 			Server: []string{"app-server"},
 			Shared: []string{"--managed-daemon", "unix://"},

@@ -7,7 +7,8 @@ import (
 
 // Sessions describes what a host reveals about its sessions. Each field may be empty.
 type Sessions struct {
-	Short string // ends the names of its sessions, as in app.claude
+	Short  string // ends the names of its sessions, as in app.claude
+	Resume string // the command that resumes a conversation, without its id; empty if there is none
 
 	// Variables of the environment.
 	ID      string // has the id of the conversation

@@ -29,6 +29,7 @@ type BranchSummary struct {
 	Verdict verdict.Verdict `json:"verdict,omitzero"`
 	Head    string          `json:"head,omitempty"`  // the commit of Verdict; empty if the server lacks the branch
 	Since   int64           `json:"since,omitempty"` // the Unix second at which Head or Checks last changed
+	Woke    bool            `json:"woke,omitempty"`  // a failure of Head was mail that wakes an agent
 
 	// Polled is false if no poller has stored the branch yet.
 	Polled bool `json:"-"`

@@ -163,7 +163,7 @@ func (f watchFacts) branchNeeds(b WatchedBranch) []Need {
 	return nil
 }
 
-// redNeed words a red branch. One that fails only as its base does gets no key, so it notifies nobody.
+// redNeed words a red branch. One whose failure is not the agent's gets no key, so it notifies nobody.
 func (f watchFacts) redNeed(b WatchedBranch) Need {
 	need := Need{About: BuildNeed, Weight: Attention, Agent: b.Agent(), Do: []string{"log", b.Agent()}}
 	need.Text = fmt.Sprintf("checks have failed on %s (%s)", branchText(b), b.FailedText())
@@ -171,6 +171,11 @@ func (f watchFacts) redNeed(b WatchedBranch) Need {
 		base := Line(b.Verdict.Base, MaxSummary)
 		need.Text += ", as they do on " + base
 		need.Remedy = "get " + base + " fixed, and then have " + b.Agent() + " update its branch"
+		return need
+	}
+	if !b.Woke && !b.WasPushed() { // as when a colleague has broken the default branch
+		need.Text += ", which " + b.Agent() + " has checked out"
+		need.Remedy = "no agent was woken for that; tell whoever has pushed it"
 		return need
 	}
 

@@ -45,6 +45,7 @@ func TestBuildsNeedThePersonOnlyWhenNobodyElseActs(t *testing.T) {
 		"the base fails too": {func(_ *watchFacts, b *WatchedBranch) {
 			b.Verdict = verdict.Verdict{FailedOnBase: b.Failed, Base: "main"}
 		}, "is listed: checks have failed on fix of me/app (CI / test), as they do on main; get main fixed"},
+		"a colleague has pushed it": {func(_ *watchFacts, b *WatchedBranch) { b.Woke = false }, "is listed: checks have failed on fix of me/app (CI / test), which app.claude has checked out"},
 		"muted": {func(f *watchFacts, _ *WatchedBranch) {
 			f.alerts = []storedAlert{{WatchAlert: NewWatchAlert(WatchMuted, fix), name: "muted", branch: fix}}
 		}, "notifies: fix of me/app has failed five times"},
@@ -90,7 +91,7 @@ func TestBuildsNeedThePersonOnlyWhenNobodyElseActs(t *testing.T) {
 	} {
 		branch := WatchedBranch{
 			rules.Assignment{Upstream: fix, Session: &session.Record{Name: "app.claude", Worked: ago(time.Hour).UnixMicro()}},
-			BranchSummary{Checks: "failed", Failed: []string{"CI / test"}, Head: "abc", Since: ago(time.Hour).Unix()},
+			BranchSummary{Checks: "failed", Failed: []string{"CI / test"}, Head: "abc", Woke: true, Since: ago(time.Hour).Unix()},
 		}
 		facts := watchFacts{now: now, isBusy: func(*session.Record) bool { return false }, folderExists: func(string) bool { return true }}
 		c.change(&facts, &branch)

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	rules "github.com/tundish-go/tundish/internal/domain/session"
+	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/shell"
 )
 
@@ -33,7 +34,8 @@ func (r *Registry) IsBusy(s *Record) bool {
 // ResumeCommand returns the line for a shell that resumes the conversation of a closed session, or ""
 // if its host has no such command.
 func ResumeCommand(push rules.ClosedPush) string {
-	resume := map[string]string{"claude-code": "claude --resume", "codex": "codex resume"}[push.AgentHost]
+	h, _ := host.Find(push.AgentHost)
+	resume := h.Sessions.Resume
 	if resume == "" || push.Conversation == "" {
 		return ""
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/tundish-go/tundish/domain"
 	"github.com/tundish-go/tundish/internal/cli"
 	"github.com/tundish-go/tundish/internal/cli/admincmd"
+	"github.com/tundish-go/tundish/internal/lib/humanize"
 	"github.com/tundish-go/tundish/internal/setup"
 	"github.com/tundish-go/tundish/internal/setup/doctor"
 	"github.com/tundish-go/tundish/internal/setup/settings"
@@ -23,9 +24,10 @@ func Doctor(env *cli.Env) *cobra.Command {
 		Long: `Find out why mail does not arrive, and what to do about it.
 
 doctor checks the configuration, database, disk and clock; stalled subscribers;
-parked and dropped items; failing or slow expressions; user and project hooks;
-and permissions or sandboxes that would block an agent's reply. Each line starts
-with ok, note, wrong or unknown. With HOST, a missing hook for that host is an
+parked and dropped items; failing or slow expressions; the GitHub login and red
+branches; user and project hooks; and permissions or sandboxes that would block
+an agent's reply. Each line starts with ok, note, wrong or unknown. On a
+terminal, problems come first. With HOST, a missing hook for that host is an
 error.
 
 With PostgreSQL, it also checks the server and prints the SQL that grants others
@@ -74,8 +76,15 @@ func printDiagnosis(env *cli.Env, result doctor.Result) error {
 	if env.JSON {
 		env.PrintJSON(result)
 	} else {
-		for _, f := range result.Findings {
+		findings := result.Findings
+		if env.Tabular() {
+			findings = result.ProblemsFirst()
+		}
+		for _, f := range findings {
 			printFinding(env, f.About, f.Finding)
+		}
+		if env.Tabular() {
+			env.Print("\n%s\n", summaryOf(findings))
 		}
 		if len(result.Roles) > 0 {
 			env.Print("\n-- SQL for a role that owns the database, and for one that can use it:\n%s;\n", strings.Join(result.Roles, ";\n"))
@@ -85,6 +94,23 @@ func printDiagnosis(env *cli.Env, result doctor.Result) error {
 		return nil
 	}
 	return cli.Silent(&domain.Error{Code: domain.IO, Text: "something is wrong"})
+}
+
+// summaryOf counts the findings. It is the last line, which stays on a terminal when the first ones have
+// scrolled away.
+func summaryOf(findings []doctor.Finding) string {
+	count := map[settings.State]int64{}
+	for _, f := range findings {
+		count[f.State]++
+	}
+	text := humanize.Count(count[settings.Good], "check") + " passed."
+	if wrong := count[settings.Bad]; wrong > 0 {
+		return text + " " + humanize.Count(wrong, "problem") + ", listed first."
+	}
+	if notes := count[settings.Note] + count[settings.Unknown]; notes > 0 {
+		return text + " " + humanize.Count(notes, "note") + ", listed first."
+	}
+	return text
 }
 
 // printFinding prints one line: the state, what was checked, and the remedy.

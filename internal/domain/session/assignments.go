@@ -63,6 +63,11 @@ func (a Assignment) Agent() string {
 	return a.Session.Name
 }
 
+// WasPushed reports whether the responsible session has pushed the branch, and not only checked it out.
+func (a Assignment) WasPushed() bool {
+	return a.Session == nil || a.Session.Pushes.find(a.Upstream) != nil
+}
+
 // IsLeftAlone reports whether a branch that has been red since some time needs its user: its session
 // is closed, or has done nothing for [RedPatience]. busy says that the session is in a turn.
 func (a Assignment) IsLeftAlone(redSince time.Time, busy bool, now time.Time) bool {

@@ -49,6 +49,12 @@ type Result struct {
 	Roles    []string  `json:"roles,omitempty"` // SQL that makes roles for a database on a server
 }
 
+// ProblemsFirst returns the findings with those that are wrong first, and those that are ok last.
+func (r Result) ProblemsFirst() []Finding {
+	rank := map[settings.State]int{settings.Bad: 0, settings.Unknown: 1, settings.Note: 1, settings.Good: 2}
+	return slices.SortedStableFunc(slices.Values(r.Findings), func(a, b Finding) int { return rank[a.State] - rank[b.State] })
+}
+
 // Finding is the result of one check, with its subject: a host, or a word such as database.
 type Finding struct {
 	About string `json:"about"`

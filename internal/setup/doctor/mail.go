@@ -44,7 +44,12 @@ func (d *diagnosis) checkMail(ctx context.Context, in *app.Inbox, limits func(qu
 		d.checkRecipeVersion(sub)
 	}
 	d.addDeserted(deserted)
-	status := service.StatusOf(all, nil, service.Holds(ctx, d.deps.Database.Sessions(), all, d.deps.Now().Local())...)
+	sessions, now := d.deps.Database.Sessions(), d.deps.Now().Local()
+	aboutBuilds, err := service.WatchNeeds(ctx, in, sessions, now)
+	if err != nil {
+		return err
+	}
+	status := service.StatusOf(all, nil, append(service.Holds(ctx, sessions, all, now), aboutBuilds...)...)
 	for _, need := range append(status.Needs, status.Waiting...) {
 		d.addStatusFinding(need)
 		if need.About == service.WakeNeed && need.Weight == service.Wrong {

@@ -10,6 +10,7 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/notify"
 	"github.com/tundish-go/tundish/internal/host"
 	"github.com/tundish-go/tundish/internal/lib/humanize"
+	"github.com/tundish-go/tundish/internal/service"
 	"github.com/tundish-go/tundish/internal/session/notifier"
 	"github.com/tundish-go/tundish/internal/session/process"
 	"github.com/tundish-go/tundish/internal/setup"
@@ -50,17 +51,10 @@ func (d *diagnosis) checkRecordsWritable() {
 	}
 }
 
-// checkPoller reports whether tundish watch runs for the sessions that need it (WATCH-1).
+// checkPoller reports that tundish watch runs, unless checkMail has found a problem with it (WATCH-1).
 func (d *diagnosis) checkPoller() {
-	sessions := d.deps.Database.Sessions()
-	switch why := sessions.PollerError(); {
-	case len(sessions.Upstreams()) == 0:
-	case sessions.Poller() != 0:
-		d.good("watch", fmt.Sprintf("tundish watch runs for the open sessions (process %d)", sessions.Poller()))
-	case why != "":
-		d.bad("watch", "tundish watch has stopped: "+why, "")
-	default:
-		d.add("watch", settings.Note, "tundish watch does not run now", "the next hook starts it")
+	if poller := d.deps.Database.Sessions().Poller(); poller != 0 && d.bindingsRead {
+		d.goodIfNoneSince(0, service.WatchNeed, fmt.Sprintf("tundish watch runs for the open sessions (process %d)", poller))
 	}
 }
 

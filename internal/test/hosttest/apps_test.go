@@ -118,7 +118,9 @@ func (s *session) quit() {
 }
 
 // resume continues a conversation in a new process of its host.
-func (s *session) resume(id string) {
+func (s *session) resume(id string) { s.resumeIn("app", id) }
+
+func (s *session) resumeIn(folder, id string) {
 	r := s.run
 	r.t.Helper()
 	p := s.host.command(r, event{})
@@ -130,5 +132,5 @@ func (s *session) resume(id string) {
 	default:
 		p.argv = []string{"claude", "--resume", id}
 	}
-	s.launch(r, s.host, "app", p)
+	s.launch(r, s.host, folder, p)
 }
