@@ -7,7 +7,7 @@ import (
 )
 
 // Rules: NAME-4.1
-func TestNAME4_TellShell(t *testing.T) {
+func TestSessionsShellIsToldItsName(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "env.sh")
 	getenv := func(name string) string { return map[string]string{"CLAUDE_ENV_FILE": path}[name] }
 	host, _ := Find("claude-code")

@@ -12,7 +12,7 @@ import (
 // What each host says and takes at each of its events, to the byte: testdata/output has a
 // file for each host.
 // Rules: HOOK-1.2
-func TestHOOK1_Forms(t *testing.T) {
+func TestEachHostsOutputHasItsRecordedForm(t *testing.T) {
 	for _, name := range host.Names() {
 		h, _ := host.Find(name)
 		var got strings.Builder
@@ -42,7 +42,7 @@ func TestHOOK1_Forms(t *testing.T) {
 
 // What decides whether a hook pulls.
 // Rules: HOOK-1.1, HOOK-1.4, HOOK-3.1
-func TestHOOK3_Occasion(t *testing.T) {
+func TestEventAndSubagentDecideWhetherAHookPulls(t *testing.T) {
 	for _, row := range []struct {
 		name, given string
 		in          host.Input

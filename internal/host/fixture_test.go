@@ -17,7 +17,7 @@ import (
 // Of every recorded input of every host the event is found, and
 // whether it is a subagent's.
 // Rules: HOOK-1.1, HOOK-3.1
-func TestHOOK1_RecordedInputs(t *testing.T) {
+func TestRecordedInputsGiveEventAndSubagent(t *testing.T) {
 	recorded := map[string]bool{}
 	files := os.DirFS("testdata/input")
 	err := fs.WalkDir(files, ".", func(file string, d fs.DirEntry, err error) error {

@@ -12,7 +12,7 @@ import (
 
 // Inputs that no host should send do no harm.
 // Rules: HOOK-1.4
-func TestHOOK1_OddInputs(t *testing.T) {
+func TestOddInputsDoNoHarm(t *testing.T) {
 	deep := strings.Repeat("[", 20_000)
 	for text, want := range map[string]host.Input{
 		"":           {},
@@ -90,7 +90,7 @@ func TestInputHasOnlyShellCommandsThatHaveRunAndMayPush(t *testing.T) {
 
 // Nothing is read behind the object, which a host may never end.
 // Rules: HOOK-1.3
-func TestHOOK1_InputIsReadToTheEndOfTheObject(t *testing.T) {
+func TestInputIsReadToTheEndOfTheObject(t *testing.T) {
 	late := errors.New("too late")
 	for text, want := range map[string]host.Input{
 		`{"hook_event_name":"Stop","agent_id":"a"}`: {Event: "Stop", Subagent: true},

@@ -11,7 +11,7 @@ import (
 )
 
 // Rules: SES-5.3
-func TestSES5_GreetingFits(t *testing.T) {
+func TestGreetingFitsItsLimit(t *testing.T) {
 	for _, h := range All() {
 		for size := range 500 {
 			name := strings.Repeat("n", 1+size%64)
@@ -24,7 +24,7 @@ func TestSES5_GreetingFits(t *testing.T) {
 }
 
 // Rules: SES-5.3
-func TestSES5_GreetingNamesTheSenderIfTheShellCannot(t *testing.T) {
+func TestGreetingNamesTheSenderIfTheShellCannot(t *testing.T) {
 	for name, want := range map[string]bool{"cursor": true, "gaff": true, "claude-code": false, "gemini": false} {
 		h, _ := Find(name)
 		if text := h.Greet(Greeting{Name: "app", Person: "ann", Program: "tundish"}); strings.Contains(text, "send --as app NAME") != want {
@@ -34,7 +34,7 @@ func TestSES5_GreetingNamesTheSenderIfTheShellCannot(t *testing.T) {
 }
 
 // Rules: SES-15.2
-func TestSES15_CodexActivity(t *testing.T) {
+func TestCodexActivityIsReadFromItsTranscript(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "rollout.jsonl")
 	for text, want := range map[string]bool{
 		turnStarted: true, turnStarted + turnComplete: false, turnStarted + turnAborted: false, turnAborted + turnStarted: true,
@@ -51,7 +51,7 @@ func TestSES15_CodexActivity(t *testing.T) {
 }
 
 // Rules: SES-15.2
-func TestSES15_CallOfCodex(t *testing.T) {
+func TestCallToCodexReadsItsResponse(t *testing.T) {
 	frame := func(text string) string { return "\x81" + string(rune(len(text))) + text }
 	start := "HTTP/1.1 101 Switching Protocols\r\n\r\n" + frame(`{"id":"initialize","result":{}}`) +
 		"\x81\x7e\x01\x00" + strings.Repeat(" ", 254) + "{}" + "\x81\x7f\x00\x00\x00\x00\x00\x01\x00\x00" + strings.Repeat(" ", 1<<16)

@@ -14,7 +14,7 @@ import (
 
 // The first line names the inbox and the queues, as far as they fit.
 // Rules: HOOK-6.1
-func TestHOOK6_Lead(t *testing.T) {
+func TestFirstLineNamesTheInboxAndQueues(t *testing.T) {
 	long := strings.Repeat("q", 65)
 	for _, row := range []struct {
 		queues []string

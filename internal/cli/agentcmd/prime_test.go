@@ -7,14 +7,14 @@ import (
 )
 
 // What prime prints takes little of an agent's context.
-func TestPrime(t *testing.T) {
+func TestPrimeIsShort(t *testing.T) {
 	if len(primeText) > 700 {
 		t.Errorf("prime prints %d bytes", len(primeText))
 	}
 }
 
 // Rules: MSG-7.2
-func TestMSG7_OtherAgents(t *testing.T) {
+func TestListOfOtherAgentsIsBounded(t *testing.T) {
 	for _, count := range []int{0, 1, 2, 50, 1000} {
 		names := make([]string, count)
 		for i := range names {

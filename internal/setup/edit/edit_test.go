@@ -7,7 +7,7 @@ import (
 )
 
 // Rules: SETUP-3.3
-func TestSETUP3_Diff(t *testing.T) {
+func TestDiffIsUnified(t *testing.T) {
 	for _, test := range []struct{ name, before, after, want string }{
 		{"equal", "a\n", "a\n", ""},
 		{"new", "", "a\nb\n", "--- x\n+++ y\n@@ -0,0 +1,2 @@\n+a\n+b\n"},
@@ -27,7 +27,7 @@ func TestSETUP3_Diff(t *testing.T) {
 // A text comes back as it was read, and after an item was put in and taken
 // out again.
 // Rules: SETUP-5.2
-func FuzzSETUP5_JSON(f *testing.F) {
+func FuzzJSONRoundTrip(f *testing.F) {
 	for _, text := range []string{
 		"", "\ufeff// x", "{}", "[1, 2 /* a */, // b\n]", "{\"a\": {\"b\": [ ], }, // c\r\n\t\"d\": 1 /* e */ }", "{\"a\": 1, \"a\": 2}", "{\"a\":[1],\"b\":2}",
 	} {
@@ -76,7 +76,7 @@ func full(d *JSON, n int) *Value {
 
 // A file that nests without end is refused, and does not use up the stack.
 // Rules: SETUP-7.1
-func TestSETUP7_Deep(t *testing.T) {
+func TestEndlessNestingIsRefused(t *testing.T) {
 	for _, text := range []string{"[", `{"a":`} {
 		if _, err := ParseJSON(bytes.Repeat([]byte(text), 1<<19)); err == nil || !strings.Contains(err.Error(), "brackets") {
 			t.Errorf("the error is %v", err)

@@ -38,7 +38,7 @@ func roundTrip(t *testing.T, before string, user *strings.Replacer) string {
 }
 
 // Rules: SES-1.4, SES-16.3
-func TestSES1_TOMLKeepsItsBytes(t *testing.T) {
+func TestTOMLKeepsItsBytes(t *testing.T) {
 	for _, text := range []string{
 		"", "# a comment", "model = 'm' # mine", "[box]", "  [ 'box' ] # [x]\n\n[other]\na = 1", "[box]\nroots = [ ]",
 		"[box]\nroots = [ # first\n  '/a', # why\n  \"/b\",\n]", "box.net = true\n[other]", "box.roots = ['/a']",
@@ -55,7 +55,7 @@ func TestSES1_TOMLKeepsItsBytes(t *testing.T) {
 }
 
 // Rules: SES-1.4
-func TestSES1_TOMLKeepsLaterEdits(t *testing.T) {
+func TestTOMLKeepsLaterEdits(t *testing.T) {
 	for _, c := range []struct{ from, to, want string }{
 		{`ä"]`, `ä", "/b"]`, "a = 1\n\n[box]\nroots = [\"/b\"]\n"},
 		{`roots = [`, `roots = ["/b", `, "a = 1\n\n[box]\nroots = [\"/b\"]\n"},
@@ -69,7 +69,7 @@ func TestSES1_TOMLKeepsLaterEdits(t *testing.T) {
 	}
 }
 
-func TestTOMLThatCannotBeUsed(t *testing.T) {
+func TestUnusableTOMLIsRefused(t *testing.T) {
 	for _, text := range []string{"box = 1", "[box]\nroots = '/a'", "[[box]]", "[[box.roots]]", "[box"} {
 		if got, err := additions()[0].AddTOML([]byte(text)); err == nil {
 			t.Errorf("%q became %q", text, got)

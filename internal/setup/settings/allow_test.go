@@ -49,7 +49,7 @@ func (d desk) put(t *testing.T, path, text string) {
 }
 
 // Rules: SES-1.4, SES-16.3
-func TestSES1_AllowAndRemoveLeaveTheBytes(t *testing.T) {
+func TestAllowAndRemoveLeaveTheBytes(t *testing.T) {
 	files := samples(t, "claude-code")
 	files["own rules"] = []byte(`{"permissions": {"allow": ["Bash(tundish ack:*)"]}, "sandbox": { }}`)
 	files["repeated keys"] = []byte(`{"hooks": {}, "permissions": 1, "hooks": {"Stop": 1, "Stop": []}, "permissions": {"allow": [ ]}}`)
@@ -78,7 +78,7 @@ func TestSES1_AllowAndRemoveLeaveTheBytes(t *testing.T) {
 }
 
 // Rules: SES-1.4
-func TestSES1_RemoveKeepsTheRulesOfTheUser(t *testing.T) {
+func TestRemoveKeepsTheRulesOfTheUser(t *testing.T) {
 	d := newDesk(t, "claude-code")
 	d.init(t, "")
 	d.write(t, bytes.Replace(d.read(t), []byte("{"), []byte(`{"permissions": {"allow": ["Bash(tundish ack:*)"]},`), 1))
@@ -92,7 +92,7 @@ func TestSES1_RemoveKeepsTheRulesOfTheUser(t *testing.T) {
 }
 
 // Rules: SES-3.2
-func TestSES3_Obstacles(t *testing.T) {
+func TestSettingsThatStopAnAnswerAreFound(t *testing.T) {
 	const local, policy = "project/.claude/settings.local.json", ".gemini/policies/mine.toml"
 	for _, c := range []struct{ host, file, text, want string }{
 		{"claude-code", local, `{"permissions": {"deny": ["Bash(tundish:*)"]}}`, "permissions.deny"},
@@ -121,7 +121,7 @@ func TestSES3_Obstacles(t *testing.T) {
 }
 
 // Rules: SES-2.1
-func TestSES2_ProjectKeepsTheRootsOfTheUser(t *testing.T) {
+func TestProjectKeepsTheRootsOfTheUser(t *testing.T) {
 	d := newDesk(t, "codex")
 	d.put(t, ".codex/config.toml", `sandbox_workspace_write.writable_roots = ["/cache"]`)
 	d.place.Project = true

@@ -39,7 +39,7 @@ func says(r Report, state State) string {
 // Every host's hook is found in place after init, and each thing that
 // would keep it from delivering is named with a remedy.
 // Rules: SETUP-6.1
-func TestSETUP6_PlantedFaults(t *testing.T) {
+func TestCheckNamesEachFaultWithARemedy(t *testing.T) {
 	for _, test := range []struct {
 		host, name, says string
 		plant            func(t *testing.T, d desk, text []byte) []byte
@@ -124,7 +124,7 @@ func sameSet(a, b []string) bool {
 // The hash is the one that Codex 0.171 was seen to compute for these
 // hooks.
 // Rules: SETUP-6.2
-func TestSETUP6_CodexHash(t *testing.T) {
+func TestHookHashEqualsTheOneOfCodex(t *testing.T) {
 	const command = "/usr/bin/tundish pull --due --as a --hook codex"
 	group := func(matcher, more string) string {
 		return fmt.Sprintf(`[{%s"hooks": [{"type": "command", "command": %q%s}]}]`, matcher, command, more)
@@ -159,7 +159,7 @@ func TestSETUP6_CodexHash(t *testing.T) {
 // A hook of Codex is trusted, edited since, switched off, or held back
 // with its project.
 // Rules: SETUP-6.2
-func TestSETUP6_CodexTrust(t *testing.T) {
+func TestCheckReportsWhetherCodexTrustsAHook(t *testing.T) {
 	d := newDesk(t, "codex")
 	words := d.host.Command(program(t, d), "ann")
 	config := filepath.Join(d.place.Home, ".codex", "config.toml")
@@ -214,7 +214,7 @@ func TestSETUP6_CodexTrust(t *testing.T) {
 
 // Where the files of a host are.
 // Rules: SETUP-1.1
-func TestSETUP1_Places(t *testing.T) {
+func TestEachHostsFilesAreFound(t *testing.T) {
 	moved := map[string]string{
 		"CLAUDE_CONFIG_DIR": "/c", "CODEX_HOME": "/x", "GEMINI_CLI_HOME": "/g", "XDG_CONFIG_HOME": "/cfg", "COPILOT_HOME": "relative",
 	}
@@ -250,7 +250,7 @@ func TestSETUP1_Places(t *testing.T) {
 
 // What Codex writes into its configuration is read in every spelling.
 // Rules: SETUP-6.2
-func TestSETUP6_CodexConfig(t *testing.T) {
+func TestCodexConfigIsReadInEverySpelling(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "config.toml")
 	text := "\ufeff# mine\r\nmodel = \"gpt\" # the one\n" + `
 numbers = [ 1, 2.5, # three

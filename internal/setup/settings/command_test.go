@@ -13,7 +13,7 @@ import (
 // What is to be run repeats whom the hook is for and where its mail is, and
 // can be pasted.
 // Rules: SETUP-6.5
-func TestSETUP6_RemediesCanBePasted(t *testing.T) {
+func TestRemediesCanBePasted(t *testing.T) {
 	for _, host := range Names() {
 		for _, project := range []bool{false, true} {
 			d := newDesk(t, host)
@@ -46,7 +46,7 @@ func TestSETUP6_RemediesCanBePasted(t *testing.T) {
 
 // Hooks that look into different databases are found.
 // Rules: SETUP-6.4
-func TestSETUP6_TwoDatabases(t *testing.T) {
+func TestHooksForDifferentDatabasesAreFound(t *testing.T) {
 	d := newDesk(t, "claude-code")
 	words := d.host.Command(program(t, d), "ann", "--db", "/x.db")
 	applied(t, func() (*Change, error) { return d.plan(d.place, words) })
@@ -61,7 +61,7 @@ func TestSETUP6_TwoDatabases(t *testing.T) {
 
 // A removal says whose hooks go, where their mail is, and which copy stays.
 // Rules: SETUP-5.5
-func TestSETUP5_WhatARemovalLeaves(t *testing.T) {
+func TestRemovalSaysWhatGoesAndWhatStays(t *testing.T) {
 	d := newDesk(t, "claude-code")
 	d.write(t, []byte("{\n  \"a\": 1\n}\n"))
 	words := append(d.words("ann"), "--db", "/x.db")

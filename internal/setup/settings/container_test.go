@@ -11,7 +11,7 @@ import (
 )
 
 // Rules: SES-16.4
-func TestSES16_HooksAreSilentWithoutTheProgram(t *testing.T) {
+func TestHooksAreSilentWithoutTheProgram(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("there is no guard")
 	}
@@ -67,7 +67,7 @@ func (d desk) answers(t *testing.T) {
 }
 
 // Rules: SES-16.5
-func TestSES16_MachinesShareTheSettingsOfAllow(t *testing.T) {
+func TestMachinesShareTheSettingsOfAllow(t *testing.T) {
 	for _, host := range []string{"claude-code", "codex", "gemini"} {
 		for i, name := range []string{"the host leaves first", "the container leaves first"} {
 			t.Run(host+"/"+name, func(t *testing.T) {
@@ -99,7 +99,7 @@ func TestSES16_MachinesShareTheSettingsOfAllow(t *testing.T) {
 }
 
 // Rules: SES-16.5
-func TestSES16_ReceiptOfAnEarlierRelease(t *testing.T) {
+func TestReceiptOfAnEarlierReleaseStillCounts(t *testing.T) {
 	d := newDesk(t, "claude-code")
 	d.allow(t, d.inbox())
 	path := d.host.receiptPath(d.place)

@@ -9,9 +9,9 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/edit"
 )
 
-// TestWindows_ClaudeGetsCommandAndArgs runs on every system.
+// TestWindowsClaudeGetsCommandAndArgs runs on every system.
 // Rules: WIN-1.1
-func TestWindows_ClaudeGetsCommandAndArgs(t *testing.T) {
+func TestWindowsClaudeGetsCommandAndArgs(t *testing.T) {
 	for name, before := range samples(t, "claude-code") {
 		d := newDesk(t, "claude-code")
 		editor := d.host.hookFile.editor.(jsonHooks)

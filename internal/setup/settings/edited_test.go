@@ -56,7 +56,7 @@ func replaced(old, with string) func([]byte) []byte {
 // A plugin that somebody edited is told of, and kept when init
 // writes it again or takes it out: each text under a number of its own, and once.
 // Rules: SETUP-4.4, SETUP-6.6
-func TestSETUP4_EditedPluginIsKept(t *testing.T) {
+func TestEditedPluginIsKept(t *testing.T) {
 	for name, edit := range map[string]func([]byte) []byte{
 		"a line more":         func(text []byte) []byte { return append(bytes.Clone(text), "// mine\n"...) },
 		"another time":        replaced("timeout = 5000", "timeout = 9000"),
@@ -109,7 +109,7 @@ func TestSETUP4_EditedPluginIsKept(t *testing.T) {
 
 // Without an edit there is no copy, for whatever subscriber and with whatever flags.
 // Rules: SETUP-4.4
-func TestSETUP4_WrittenPluginGoes(t *testing.T) {
+func TestUneditedPluginGetsNoCopy(t *testing.T) {
 	for _, words := range [][]string{opencode().Command("/opt/my tools/tundish", "ann"), opencode().Command("tundish", "eve", "--db", "/a b", "--config", "c")} {
 		d := newDesk(t, "opencode")
 		old := withCommand(opencodePluginText, words)
@@ -133,7 +133,7 @@ func TestSETUP4_WrittenPluginGoes(t *testing.T) {
 // SETUP-4, SETUP-5: where an empty file was before, it comes back, and the edit is
 // kept all the same.
 // Rules: SETUP-4.4
-func TestSETUP4_EditedPluginInAnEmptyFile(t *testing.T) {
+func TestEmptyFileReturnsAfterAnEditedPlugin(t *testing.T) {
 	d := newDesk(t, "opencode")
 	d.write(t, []byte{})
 	d.init(t, "ann")
@@ -153,7 +153,7 @@ func TestSETUP4_EditedPluginInAnEmptyFile(t *testing.T) {
 // What is not a file of just this text is not taken for a copy of it, nor
 // written over.
 // Rules: SETUP-4.4
-func TestSETUP4_CopiesOfOthersStay(t *testing.T) {
+func TestCopiesOfOthersStay(t *testing.T) {
 	d := newDesk(t, "opencode")
 	d.init(t, "ann")
 	edited := append(d.read(t), "// mine\n"...)
@@ -176,7 +176,7 @@ func TestSETUP4_CopiesOfOthersStay(t *testing.T) {
 // Handlers of gaff that somebody edited stay in their place with init, and
 // are kept when they are taken out, or have to be put in again.
 // Rules: SETUP-4.4
-func TestSETUP4_EditedHandlersAreKept(t *testing.T) {
+func TestEditedHandlersAreKept(t *testing.T) {
 	edits := map[string]func([]byte) []byte{
 		"every":        replaced("every: {tool_calls: 1", "every: {tool_calls: 3"),
 		"time":         replaced("timeout_ms: 400", "timeout_ms: 300"),

@@ -28,7 +28,7 @@ func gaffByHand(events []string, who string) string {
 
 // A check warns of one handler for all events. init makes two of it.
 // Rules: SETUP-1.5, SETUP-3.2, SETUP-6.3
-func TestSETUP3_GaffOneBecomesTwo(t *testing.T) {
+func TestSingleGaffHandlerBecomesTwo(t *testing.T) {
 	d := newDesk(t, "gaff")
 	d.init(t, "ann")
 	fresh := d.read(t)
@@ -46,7 +46,7 @@ func TestSETUP3_GaffOneBecomesTwo(t *testing.T) {
 // Handlers stay where they are in the list, with what their owner made of them. An event
 // that got lost comes back.
 // Rules: SETUP-3.2
-func TestSETUP3_GaffInPlace(t *testing.T) {
+func TestGaffHandlersStayInPlace(t *testing.T) {
 	const first = "handlers:\n  # theirs\n  - {name: tundish-stop, events: [stop], every: {prompts: 1}, command: [/bin/date]}\n"
 	const last = "  # the last one\n  - name: z\n    events: [stop]\n    every: {prompts: 1}\n    command: [/bin/date]\n"
 	d := newDesk(t, "gaff")
@@ -79,7 +79,7 @@ func TestSETUP3_GaffInPlace(t *testing.T) {
 
 // A handler to which gaff does not pass the name of the agent gets a new one in its place.
 // Rules: NAME-3.1
-func TestNAME3_GaffPassesTheName(t *testing.T) {
+func TestGaffPassesTheName(t *testing.T) {
 	for _, other := range []string{"", "env_passthrough: [TOKEN]\n    "} {
 		d := newDesk(t, "gaff")
 		d.init(t, "ann")
@@ -115,7 +115,7 @@ func (d desk) block(t *testing.T, name string) string {
 // The names of ours are not those of other handlers, however many they
 // took.
 // Rules: SETUP-1.5
-func TestSETUP1_GaffNamesAreFree(t *testing.T) {
+func TestGaffHandlersGetUnusedNames(t *testing.T) {
 	d := newDesk(t, "gaff")
 	var text strings.Builder
 	text.WriteString("handlers:\n")
@@ -143,7 +143,7 @@ func TestSETUP1_GaffNamesAreFree(t *testing.T) {
 // Gaff may run handlers in the folder, its file is private, and its own
 // hooks are registered.
 // Rules: SETUP-6.3
-func TestSETUP6_GaffTrust(t *testing.T) {
+func TestCheckReportsWhetherGaffMayRunHandlers(t *testing.T) {
 	d := newDesk(t, "gaff")
 	applied(t, func() (*Change, error) { return d.plan(d.place, d.host.Command(program(t, d), "ann")) })
 	trusted := filepath.Join(gaffFolder(d.place), "trusted")
@@ -177,7 +177,8 @@ func TestSETUP6_GaffTrust(t *testing.T) {
 }
 
 // SETUP-5.2: what somebody wrote behind a last line without a newline keeps its own.
-func TestSETUP5_TheLastNewlineStays(t *testing.T) {
+// Rules: SETUP-5.2
+func TestTheLastNewlineStays(t *testing.T) {
 	for _, test := range []struct{ before, added, want string }{
 		{"a: 1", "", "a: 1"},
 		{"a: 1", "b: 2\n", "a: 1\nb: 2\n"},

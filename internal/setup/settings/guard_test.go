@@ -12,7 +12,7 @@ import (
 
 // A hook without a guard, as the first release wrote it, is found and gets one.
 // Rules: SETUP-1.7
-func TestSETUP1_HooksGetTheGuard(t *testing.T) {
+func TestHooksGetTheGuard(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("there is no guard")
 	}

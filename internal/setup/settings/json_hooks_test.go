@@ -118,7 +118,7 @@ func must(t *testing.T) func(text []byte, err error) []byte {
 // any file, and only then; without it there is nothing to lose. Each file gets a third
 // of the edits.
 // Rules: SETUP-4.4
-func TestSETUP4_EditedHooksAreSeen(t *testing.T) {
+func TestEditedHooksAreSeen(t *testing.T) {
 	eachSample(t, func(t *testing.T, d desk, before []byte) {
 		h, is := d.host.hookFile.editor.(jsonHooks)
 		if !is {
@@ -153,7 +153,7 @@ func TestSETUP4_EditedHooksAreSeen(t *testing.T) {
 // Hooks that somebody edited are kept when init or a removal takes that
 // back, also where all of them have the same flag more.
 // Rules: SETUP-4.4
-func TestSETUP4_EditedHooksAreKept(t *testing.T) {
+func TestEditedHooksAreKept(t *testing.T) {
 	eachSample(t, func(t *testing.T, d desk, before []byte) {
 		h, is := d.host.hookFile.editor.(jsonHooks)
 		if !is || before != nil && !strings.HasSuffix(t.Name(), "/settings.json") {
@@ -193,7 +193,7 @@ func TestSETUP4_EditedHooksAreKept(t *testing.T) {
 // What init wrote gets no copy, for whomever it was, with whatever flags,
 // and though a host wrote its file again; nor do the hooks of others beside it.
 // Rules: SETUP-4.4
-func TestSETUP4_WrittenHooksGo(t *testing.T) {
+func TestUneditedHooksGetNoCopy(t *testing.T) {
 	for _, host := range Names() {
 		d := newDesk(t, host)
 		h, is := d.host.hookFile.editor.(jsonHooks)
@@ -237,7 +237,7 @@ func TestSETUP4_WrittenHooksGo(t *testing.T) {
 // A comment that somebody wrote between brackets stays, though they were
 // empty before, or not there.
 // Rules: SETUP-5.2
-func TestSETUP5_CommentsBetweenBracketsStay(t *testing.T) {
+func TestCommentsBetweenBracketsStay(t *testing.T) {
 	h, is := claudeCode().hookFile.editor.(jsonHooks)
 	if !is {
 		t.Fatal("claude-code has another editor")
@@ -255,7 +255,7 @@ func TestSETUP5_CommentsBetweenBracketsStay(t *testing.T) {
 
 // An edit with which mail comes all the same is not wrong.
 // Rules: SETUP-6.1
-func TestSETUP6_EditsThatDeliver(t *testing.T) {
+func TestEditsThatStillDeliverPassTheCheck(t *testing.T) {
 	for _, host := range Names() {
 		d := newDesk(t, host)
 		h, is := d.host.hookFile.editor.(jsonHooks)
@@ -286,7 +286,7 @@ func TestSETUP6_EditsThatDeliver(t *testing.T) {
 // If two subscribers have a hook at each event, both get mail, whatever other hooks there
 // are. A time limit that is too short is reported, also after longer ones.
 // Rules: SETUP-6.1
-func TestSETUP6_TwoSubscribers(t *testing.T) {
+func TestCheckHandlesHooksOfTwoSubscribers(t *testing.T) {
 	d := newDesk(t, "cursor")
 	binary := program(t, d)
 	h, is := d.host.hookFile.editor.(jsonHooks)
@@ -327,7 +327,7 @@ func TestSETUP6_TwoSubscribers(t *testing.T) {
 }
 
 // Rules: SETUP-7.1
-func FuzzSETUP7_JSON(f *testing.F) {
+func FuzzJSONSettings(f *testing.F) {
 	f.Add([]byte("{\"hooks\": {\"Stop\": [ /* a */ {\"hooks\": [{\"command\": \"x\"}]}, ]}}"))
 	f.Fuzz(func(t *testing.T, text []byte) {
 		editor := claudeCode().hookFile.editor

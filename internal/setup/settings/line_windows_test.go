@@ -13,7 +13,7 @@ import (
 	"github.com/tundish-go/tundish/internal/shell"
 )
 
-func TestWindows_WordsSurviveALine(t *testing.T) {
+func TestWindowsWordsSurviveALine(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		words := rapid.SliceOfN(rapid.StringOf(rapid.RuneFrom([]rune("a \\'\"$`‘’“&;,@é/"))), 1, 4).Draw(t, "words")
 		if got, compound := shell.Split(shell.Join(words...)); compound || !slices.Equal(got, words) {
@@ -23,7 +23,7 @@ func TestWindows_WordsSurviveALine(t *testing.T) {
 }
 
 // Rules: WIN-1.1
-func TestWindows_LinesRunInPowerShell(t *testing.T) {
+func TestWindowsLinesRunInPowerShell(t *testing.T) {
 	for program, want := range map[string]string{
 		`C:\go\tundish.exe`:         `C:/go/tundish.exe pull --db "C:\a.db"`,
 		`C:\Zoë O'Hara\tundish.exe`: `& "C:\Zoë O'Hara\tundish.exe" pull --db "C:\a.db"`,
@@ -36,7 +36,7 @@ func TestWindows_LinesRunInPowerShell(t *testing.T) {
 }
 
 // Rules: WIN-1.1
-func TestWindows_InitRepairsAHookThatTheShellMisreads(t *testing.T) {
+func TestWindowsInitRepairsAHookThatTheShellMisreads(t *testing.T) {
 	program := filepath.Join(t.TempDir(), "tundish.exe")
 	os.WriteFile(program, nil, 0o700)
 	for host, line := range map[string]string{"claude-code": program, "gemini": `"` + program + `"`} {
@@ -54,7 +54,7 @@ func TestWindows_InitRepairsAHookThatTheShellMisreads(t *testing.T) {
 }
 
 // Rules: WIN-2.1
-func TestWindows_CodexIsSaidNotToWake(t *testing.T) {
+func TestWindowsCodexIsSaidNotToWake(t *testing.T) {
 	d := newDesk(t, "codex")
 	d.init(t, "ann")
 	said := func(f Finding) bool { return strings.Contains(f.What, "mail cannot wake Codex") }

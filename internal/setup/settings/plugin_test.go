@@ -31,7 +31,7 @@ func pluginHooks(t *testing.T, host string) string {
 
 // The plugin's hooks are those of init, and are written only there.
 // Rules: SETUP-10.1
-func TestSETUP10_HooksOfThePlugin(t *testing.T) {
+func TestPluginHasTheHooksOfInit(t *testing.T) {
 	for _, host := range []string{"claude-code", "codex"} {
 		path := filepath.Join(pluginFolder, "hooks", host+".json")
 		text, err := os.ReadFile(path)
@@ -44,7 +44,7 @@ func TestSETUP10_HooksOfThePlugin(t *testing.T) {
 // Without the program, the first hook of a session tells the user, the others print
 // nothing, and none fails. In a container all are silent.
 // Rules: SETUP-10.1
-func TestSETUP10_ProgramIsMissing(t *testing.T) {
+func TestPluginHooksDoNotFailWithoutTheProgram(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("there is no shell")
 	}
@@ -88,7 +88,7 @@ func TestSETUP10_ProgramIsMissing(t *testing.T) {
 
 // The report says which of a hook and the plugin delivers.
 // Rules: SETUP-10.3
-func TestSETUP10_Report(t *testing.T) {
+func TestReportSaysWhetherHookOrPluginDelivers(t *testing.T) {
 	d := newDesk(t, "claude-code")
 	d.write(t, []byte(`{"enabledPlugins": {"other@x": true, "tundish@x": true}}`))
 	r := d.check(d.place, "")
@@ -112,7 +112,7 @@ func TestSETUP10_Report(t *testing.T) {
 
 // Codex runs the hooks of a plugin only if it was told to trust them.
 // Rules: SETUP-10.3
-func TestSETUP10_CodexTrust(t *testing.T) {
+func TestPluginHooksNeedTheTrustOfCodex(t *testing.T) {
 	d := newDesk(t, "codex")
 	config := filepath.Join(filepath.Dir(d.path), "config.toml")
 	hooks := filepath.Join(filepath.Dir(d.path), "plugins", "cache", "x", "tundish", "local", "hooks", "codex.json")

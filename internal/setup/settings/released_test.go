@@ -13,7 +13,7 @@ import (
 // The files that each release wrote are in place, and count as edited only once they are.
 // cmd/tundish/testdata/released/record.sh records them.
 // Rules: SETUP-4.4, SETUP-6.1
-func TestSETUP4_FilesOfReleases(t *testing.T) {
+func TestFilesOfReleasesCountAsUnedited(t *testing.T) {
 	releases, err := os.ReadDir("testdata/released")
 	if err != nil {
 		t.Fatal(err)
@@ -54,7 +54,7 @@ func TestSETUP4_FilesOfReleases(t *testing.T) {
 // The hooks of c245ae9 wait for a day. They pass the check, and count as unedited when init
 // renews or removes them.
 // Rules: SETUP-4.4, WAKE-1.7
-func TestWAKE1_HooksThatWaitForADay(t *testing.T) {
+func TestHooksThatWaitForADayPassAndAreRenewed(t *testing.T) {
 	released, err := os.ReadFile("testdata/wake-c245ae9.json")
 	if err != nil {
 		t.Fatal(err)

@@ -18,7 +18,7 @@ import (
 // In place at every event, the same again changes
 // nothing, somebody else takes the place, and removal gives the bytes back.
 // Rules: SETUP-1.2, SETUP-3.1, SETUP-3.2, SETUP-5.1, SETUP-5.3
-func TestSETUP5_InitAndRemoveLeaveTheBytes(t *testing.T) {
+func TestInitAndRemoveLeaveTheBytes(t *testing.T) {
 	eachSample(t, func(t *testing.T, d desk, before []byte) {
 		t.Parallel()
 		c := d.init(t, "ann")
@@ -45,7 +45,7 @@ func TestSETUP5_InitAndRemoveLeaveTheBytes(t *testing.T) {
 // Without the copy, and so by taking out what is ours alone, the bytes
 // come back too. Where the file's object held nothing, what it says comes back.
 // Rules: SETUP-5.2
-func TestSETUP5_RemovalByStructure(t *testing.T) {
+func TestRemovalWithoutTheCopyRestoresTheBytes(t *testing.T) {
 	eachSample(t, func(t *testing.T, d desk, before []byte) {
 		after, err := d.host.hookFile.editor.set(before, Options{Command: d.words("ann")})
 		if err != nil {
@@ -65,7 +65,7 @@ func TestSETUP5_RemovalByStructure(t *testing.T) {
 // and with other things edited in between, leave exactly those edits. The long
 // test takes all files, and many times as many rounds.
 // Rules: SETUP-5.2
-func TestSETUP5_RoundsWithEdits(t *testing.T) {
+func TestRoundsOfInitAndRemovalKeepOtherEdits(t *testing.T) {
 	files := 5
 	if os.Getenv("TUNDISH_LONG") != "" {
 		files = 100
@@ -122,7 +122,7 @@ func rounds(t *testing.T, d desk, before []byte, random *rand.Rand) bool {
 
 // The same of every file and with every edit, without a disk.
 // Rules: SETUP-5.2
-func TestSETUP5_EditsStay(t *testing.T) {
+func TestOtherEditsSurviveARemoval(t *testing.T) {
 	eachSample(t, func(t *testing.T, d desk, before []byte) {
 		if len(before) == 0 {
 			return

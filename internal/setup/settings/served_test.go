@@ -6,7 +6,7 @@ import (
 )
 
 // Rules: SES-6.3
-func TestSES6_Overridden(t *testing.T) {
+func TestProjectHookOverridesTheUsersHook(t *testing.T) {
 	const pull, wake = "pull --due --auto --hook claude-code", "wake claude-code --auto"
 	for _, c := range []struct {
 		name, role, program, args string
@@ -41,7 +41,7 @@ func TestSES6_Overridden(t *testing.T) {
 }
 
 // Rules: SES-1.6
-func TestSES1_EarlierHooksPassWithANote(t *testing.T) {
+func TestEarlierHooksPassWithANote(t *testing.T) {
 	d := newDesk(t, "claude-code")
 	earlier := d.waking()
 	earlier.host.wakeEvents = []string{"SessionStart", "Stop"}

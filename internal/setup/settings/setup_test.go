@@ -19,7 +19,7 @@ import (
 
 // What looks like ours and is not stays, in any event.
 // Rules: SETUP-2.1
-func TestSETUP2_OursIsTheCommand(t *testing.T) {
+func TestOurHookIsRecognizedByItsCommand(t *testing.T) {
 	for line, want := range map[string]bool{
 		"/usr/bin/tundish pull --due --as a --hook codex":            true,
 		"tundish pull x --as a --hook=codex --max-bytes 900":         true,
@@ -39,7 +39,8 @@ func TestSETUP2_OursIsTheCommand(t *testing.T) {
 }
 
 // SETUP-2: a line of several commands is its author's.
-func TestSETUP2_SeveralCommandsStay(t *testing.T) {
+// Rules: SETUP-2.1
+func TestLineOfSeveralCommandsStays(t *testing.T) {
 	for _, line := range []string{
 		"/opt/notify done; tundish pull --due --as me --hook claude-code",
 		"cd /x && tundish pull --due --as me --hook claude-code",
@@ -68,7 +69,7 @@ func TestSETUP2_SeveralCommandsStay(t *testing.T) {
 }
 
 // Rules: SETUP-2.1
-func TestSETUP2_WordsComeBack(t *testing.T) {
+func TestCommandLineSplitsBackIntoItsWords(t *testing.T) {
 	rapid.Check(t, func(r *rapid.T) {
 		words := rapid.SliceOfN(rapid.StringN(0, 12, -1), 1, 6).Draw(r, "words")
 		if got, _ := shell.Split(shell.Join(words...)); !slices.Equal(got, words) {
@@ -80,7 +81,7 @@ func TestSETUP2_WordsComeBack(t *testing.T) {
 // A file that cannot be understood stays as it is, and the error says
 // where.
 // Rules: SETUP-7.1
-func TestSETUP7_BrokenFilesStay(t *testing.T) {
+func TestBrokenFilesStay(t *testing.T) {
 	paths, err := filepath.Glob("testdata/broken/*")
 	if err != nil || len(paths) == 0 {
 		t.Fatal(paths, err)
@@ -119,7 +120,7 @@ func TestSETUP7_BrokenFilesStay(t *testing.T) {
 
 // A plugin of the same name that is somebody else's stays.
 // Rules: SETUP-7.2
-func TestSETUP7_AnothersPluginStays(t *testing.T) {
+func TestForeignPluginStays(t *testing.T) {
 	d := newDesk(t, "opencode")
 	text := []byte("export const Mine = async () => ({})\n")
 	d.write(t, text)
@@ -132,7 +133,7 @@ func TestSETUP7_AnothersPluginStays(t *testing.T) {
 // A link stays a link, its file keeps its mode, and only its folder gets
 // the copy.
 // Rules: SETUP-4.1, SETUP-4.2
-func TestSETUP4_LinksAndModes(t *testing.T) {
+func TestLinksAndModesAreKept(t *testing.T) {
 	d := newDesk(t, "claude-code")
 	file := filepath.Join(d.place.Home, "dotfiles", "claude.json")
 	if err := os.MkdirAll(filepath.Dir(file), 0o700); err != nil {
@@ -176,7 +177,7 @@ func TestSETUP4_LinksAndModes(t *testing.T) {
 // The copy is of the file without hooks of ours, whatever was tried
 // before; a copy that a crash left behind does no harm.
 // Rules: SETUP-4.1, SETUP-4.2
-func TestSETUP4_ACrashBehindTheCopy(t *testing.T) {
+func TestCopyHasNoHooksOfOursEvenAfterACrash(t *testing.T) {
 	for _, host := range []string{"claude-code", "gaff"} {
 		t.Run(host, func(t *testing.T) {
 			d := newDesk(t, host)
@@ -210,7 +211,7 @@ func TestSETUP4_ACrashBehindTheCopy(t *testing.T) {
 
 // What somebody else writes between the plan and the change is kept.
 // Rules: SETUP-4.3
-func TestSETUP4_ChangedMeanwhile(t *testing.T) {
+func TestFileChangedAfterThePlanIsKept(t *testing.T) {
 	d := newDesk(t, "gemini")
 	d.write(t, []byte("{}\n"))
 	c, err := d.plan(d.place, d.words("ann"))
@@ -226,7 +227,7 @@ func TestSETUP4_ChangedMeanwhile(t *testing.T) {
 
 // Gaff wants its file private, and gives back the mode that was.
 // Rules: SETUP-1.4, SETUP-5.1
-func TestSETUP1_GaffFileIsPrivate(t *testing.T) {
+func TestGaffFileIsPrivate(t *testing.T) {
 	d := newDesk(t, "gaff")
 	mode := func() fs.FileMode {
 		info, err := os.Stat(d.path)
@@ -254,7 +255,7 @@ func TestSETUP1_GaffFileIsPrivate(t *testing.T) {
 
 // Two of ours at one event become one.
 // Rules: SETUP-3.2
-func TestSETUP3_RepeatsBecomeOne(t *testing.T) {
+func TestRepeatedHooksBecomeOne(t *testing.T) {
 	d := newDesk(t, "cursor")
 	d.write(t, []byte(`{"version": 1, "hooks": {"stop": [
   {"command": "tundish pull --due --as x --hook cursor"}, {"command": "mine"},

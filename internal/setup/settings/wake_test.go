@@ -18,7 +18,7 @@ func (d desk) waking(flags ...string) desk {
 // With --wake there are hooks that wait for mail beside those that pull, and a
 // removal gives back the bytes. A later init without --wake keeps them up to date.
 // Rules: WAKE-1.1, WAKE-1.2
-func TestWAKE1_InitAndRemoveLeaveTheBytes(t *testing.T) {
+func TestInitAndRemoveWithWakeLeaveTheBytes(t *testing.T) {
 	for _, host := range []string{"claude-code", "codex"} {
 		for name, before := range samples(t, host) {
 			t.Run(host+"/"+name, func(t *testing.T) {
@@ -78,7 +78,7 @@ func (d desk) waits(t *testing.T, who string, flags ...string) {
 
 // Claude Code gets a hook that runs in the background for 20 days.
 // Rules: WAKE-1.1, WAKE-1.7
-func TestWAKE1_ClaudeCode(t *testing.T) {
+func TestClaudeCodeGetsABackgroundHookFor20Days(t *testing.T) {
 	d := newDesk(t, "claude-code").waking()
 	d.init(t, "ann")
 	if text := d.read(t); bytes.Count(text, []byte(`"asyncRewake": true`)) != 4 || bytes.Count(text, []byte(`"timeout": 1728000`)) != 4 {
@@ -97,7 +97,7 @@ func TestWAKE1_ClaudeCode(t *testing.T) {
 
 // The line of a hook that wakes says 2 only for mail, in each shell.
 // Rules: WAKE-3.1
-func TestWAKE3_OnlyMailExitsWith2(t *testing.T) {
+func TestOnlyMailExitsWith2(t *testing.T) {
 	if runtime.GOOS == "windows" {
 		t.Skip("there is no guard")
 	}
@@ -131,7 +131,7 @@ func TestWAKE3_OnlyMailExitsWith2(t *testing.T) {
 // Each version's text of a script is known, so that a file of an earlier version is
 // not taken for one that somebody edited.
 // Rules: SETUP-4.4
-func TestSETUP4_TextsOfScripts(t *testing.T) {
+func TestEachVersionOfAScriptIsKnown(t *testing.T) {
 	for _, host := range All() {
 		for _, m := range append(host.wakeFiles, host.hookFile) {
 			if s, is := m.editor.(script); is && s.sums[len(s.sums)-1] != sumOf(s.text) {
@@ -144,7 +144,7 @@ func TestSETUP4_TextsOfScripts(t *testing.T) {
 // Some hosts need files of their own for --wake: they come with it, follow a later init
 // and go with --remove, while the rest of a user's file keeps its bytes.
 // Rules: WAKE-1.1, WAKE-1.2
-func TestWAKE1_FilesBeside(t *testing.T) {
+func TestExtraFilesForWakeComeAndGoWithIt(t *testing.T) {
 	for _, host := range []string{"opencode", "copilot"} {
 		for _, before := range []string{"", "{}\n", "{\n  // mine\n  \"theme\": \"dark\",\n}\n", `{"plugin":["./a.js"],"x":1}`, "{\n\t\"plugin\": [\n\t\t\"./a.js\"\n\t]\n}"} {
 			d := newDesk(t, host)

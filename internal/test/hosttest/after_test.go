@@ -7,10 +7,11 @@ import (
 	"testing"
 )
 
-// TestAfter has Claude Code and Codex in one folder, and something happens to one of them.
-// The next failure on its branch still wakes it, and the two still ask and answer.
+// TestSessionsAreStillWokenAfterDisruptions has Claude Code and Codex in one folder, and something
+// happens to one of them. The next failure on its branch still wakes it, and the two still ask and
+// answer.
 // Rules: SES-4.2, SES-7.1, SES-15.2
-func TestAfter(t *testing.T) {
+func TestSessionsAreStillWokenAfterDisruptions(t *testing.T) {
 	installed(t)
 	t.Parallel()
 	for name, happen := range map[string]func(*session){

@@ -85,10 +85,11 @@ func (s *session) fixes(repository, branch string, desk ...*session) time.Durati
 	return took
 }
 
-// TestDesk has five sessions in two repositories and a worktree, and a `claude -p` now and
-// then. Each failure wakes the session on its branch; of two, the one that worked last.
+// TestEachFailureWakesTheSessionOnItsBranch has five sessions in two repositories and a worktree,
+// and a `claude -p` now and then. Each failure wakes the session on its branch; of two, the one
+// that worked last.
 // Rules: SES-6.1, SES-9.1
-func TestDesk(t *testing.T) {
+func TestEachFailureWakesTheSessionOnItsBranch(t *testing.T) {
 	r := newRun(t, claude{}, codex{}).setUp()
 	r.git("app", "worktree", "add", "-b", "feat/search", "../tree")
 	r.repository("blog", branch)

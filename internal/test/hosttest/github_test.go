@@ -32,9 +32,10 @@ func (r *run) withGitHub() *githubtest.Repo {
 	return github.Repo("me/app")
 }
 
-// TestGitHub has Claude Code and Codex in two worktrees, and a test server in GitHub's place.
+// TestGitHubNewsReachesEachWorktree has Claude Code and Codex in two worktrees, and a test server
+// in GitHub's place.
 // Rules: WATCH-1.1, WATCH-1.2
-func TestGitHub(t *testing.T) {
+func TestGitHubNewsReachesEachWorktree(t *testing.T) {
 	r := newRun(t, claude{}, codex{})
 	r.git("app", "worktree", "add", "-b", "feat/search", "../tree")
 	repo := r.withGitHub()

@@ -137,9 +137,9 @@ func TestHosts(t *testing.T) {
 	}
 }
 
-// TestControl sees to it that the table can fail: the text of a hook without
+// TestTableOfHostsCanFail sees to it that the table can fail: the text of a hook without
 // --hook is plain, which Claude Code drops at this event.
-func TestControl(t *testing.T) {
+func TestTableOfHostsCanFail(t *testing.T) {
 	t.Parallel()
 	h, e := claude{}, event{name: "PostToolBatch", when: atTool, like: "PostToolBatch"}
 	r := begin(t, h, e, planned(h, e))

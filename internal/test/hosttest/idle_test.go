@@ -22,10 +22,10 @@ const (
 // sleepers are the hosts whose idle sessions mail can wake.
 func sleepers() []agent { return []agent{claude{}, codex{}, opencode{}, copilot{}} }
 
-// TestWake has a session of a role in which nobody types. Mail wakes it that is there at the
-// start, and later mail. Each mail takes a request, and its ack another one.
+// TestMailWakesAnIdleSession has a session of a role in which nobody types. Mail wakes it that is
+// there at the start, and later mail. Each mail takes a request, and its ack another one.
 // Rules: WAKE-1.1, WAKE-4.2
-func TestWake(t *testing.T) {
+func TestMailWakesAnIdleSession(t *testing.T) {
 	var p plan
 	for i := range wakeUps + 1 {
 		p.letters = append(p.letters, letter{fmt.Sprintf("MAIL-%02d", i), 1 + 2*i})

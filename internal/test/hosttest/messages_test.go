@@ -58,10 +58,10 @@ var claudeModes = map[string]object{
 	"sandbox": {"permissions": object{"defaultMode": "default"}, "sandbox": object{"enabled": true, "failIfUnavailable": true}},
 }
 
-// TestDialogue has Claude Code and Codex in one folder, which ask and answer each other.
-// The settings that allow it allow nothing else.
+// TestTwoHostsAskAndAnswerEachOther has Claude Code and Codex in one folder, which ask and answer
+// each other. The settings that allow it allow nothing else.
 // Rules: MSG-5.1, SES-2.1, SES-2.3, SES-11.1, WAKE-6.2
-func TestDialogue(t *testing.T) {
+func TestTwoHostsAskAndAnswerEachOther(t *testing.T) {
 	installed(t)
 	t.Parallel()
 	for mode, settings := range claudeModes {
@@ -130,10 +130,10 @@ func (s *session) confined() {
 	}
 }
 
-// TestRoles has two sessions and one hook. The second session has another role, and is
+// TestOneHookServesTwoRoles has two sessions and one hook. The second session has another role, and is
 // started as init says.
 // Rules: NAME-2.1, NAME-3.2
-func TestRoles(t *testing.T) {
+func TestOneHookServesTwoRoles(t *testing.T) {
 	t.Parallel()
 	each(t, markets(), func(t *testing.T, h market) {
 		r := newRun(t, h)
@@ -152,10 +152,10 @@ func TestRoles(t *testing.T) {
 	})
 }
 
-// TestServerRole starts Codex's shared server from a session with a role. The next session
-// does not inherit that, in its hooks, its shell or its tools.
+// TestCodexServersRoleIsNotInherited starts Codex's shared server from a session with a role. The
+// next session does not inherit that, in its hooks, its shell or its tools.
 // Rules: SES-7.3
-func TestServerRole(t *testing.T) {
+func TestCodexServersRoleIsNotInherited(t *testing.T) {
 	t.Parallel()
 	h := codex{}
 	r := newRun(t, h).setUp()
@@ -171,9 +171,10 @@ func TestServerRole(t *testing.T) {
 	}
 }
 
-// TestSharedRole has three sessions of Codex with one role. An item wakes one of them.
+// TestItemWakesOneSessionOfASharedRole has three sessions of Codex with one role. An item wakes one
+// of them.
 // Rules: SES-10.2
-func TestSharedRole(t *testing.T) {
+func TestItemWakesOneSessionOfASharedRole(t *testing.T) {
 	t.Parallel()
 	r := newRun(t, codex{})
 	r.tundish("init", "codex", "--as", who, "--wake", "--yes")

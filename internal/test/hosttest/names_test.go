@@ -48,10 +48,11 @@ func (s *session) pulls() {
 	s.run.contains(s.approved(pulled), "MAIL-by-tool")
 }
 
-// TestNames has a session of each host. A run without a terminal comes first, and leaves
-// the mail to it. The session answers unattended, under its name, and can do no more.
+// TestSessionAnswersUnderItsOwnName has a session of each host. A run without a terminal comes
+// first, and leaves the mail to it. The session answers unattended, under its name, and can do no
+// more.
 // Rules: SES-5.1, SES-6.1
-func TestNames(t *testing.T) {
+func TestSessionAnswersUnderItsOwnName(t *testing.T) {
 	t.Parallel()
 	each(t, named(), func(t *testing.T, h agent) {
 		r := newRun(t, h).setUp()
@@ -79,9 +80,10 @@ func TestNames(t *testing.T) {
 	})
 }
 
-// TestTwins has two sessions of one host in one folder. Their names outlive /clear.
+// TestTwoSessionsInAFolderKeepTheirNames has two sessions of one host in one folder. Their names
+// outlive /clear.
 // Rules: SES-4.1, SES-4.2, SES-5.10
-func TestTwins(t *testing.T) {
+func TestTwoSessionsInAFolderKeepTheirNames(t *testing.T) {
 	t.Parallel()
 	each(t, markets(), func(t *testing.T, h market) {
 		r := newRun(t, h).setUp()
@@ -99,10 +101,10 @@ func TestTwins(t *testing.T) {
 	})
 }
 
-// TestReadOnly has Codex in a sandbox in which the shell cannot answer. The error points to
-// the MCP tools, which can.
+// TestReadOnlySandboxPointsToTheMCPTools has Codex in a sandbox in which the shell cannot answer.
+// The error points to the MCP tools, which can.
 // Rules: SES-3.1
-func TestReadOnly(t *testing.T) {
+func TestReadOnlySandboxPointsToTheMCPTools(t *testing.T) {
 	t.Parallel()
 	h := codex{}
 	r := newRun(t, h)

@@ -6,11 +6,12 @@ import (
 	"testing"
 )
 
-// TestNewcomer has the plugin and nothing else: no name, no subscription and no database.
-// The user starts the host, reads how to send mail, and does that. The idle session wakes
-// and has it. Then init gives the sessions a role, and mail to the host's name still wakes them.
+// TestNewcomerGetsMailWithOnlyThePlugin has the plugin and nothing else: no name, no subscription
+// and no database. The user starts the host, reads how to send mail, and does that. The idle
+// session wakes and has it. Then init gives the sessions a role, and mail to the host's name still
+// wakes them.
 // Rules: SETUP-10.4, SETUP-10.5, SETUP-10.6
-func TestNewcomer(t *testing.T) {
+func TestNewcomerGetsMailWithOnlyThePlugin(t *testing.T) {
 	t.Parallel()
 	each(t, markets(), func(t *testing.T, h market) {
 		r := newRun(t, h)

@@ -28,10 +28,11 @@ type night struct {
 	pushes int
 }
 
-// TestANightsWork has four jobs: audit is red on main too, changelog demands an entry, and e2e fails
-// once for the network. Then a review comes. Three pushes and a rerun must take at most seven items.
+// TestANightsWorkTakesFewItems has four jobs: audit is red on main too, changelog demands an entry,
+// and e2e fails once for the network. Then a review comes. Three pushes and a rerun must take at
+// most seven items.
 // Rules: WATCH-9.2, WATCH-10.4, HOOK-5.2
-func TestANightsWork(t *testing.T) {
+func TestANightsWorkTakesFewItems(t *testing.T) {
 	inEach(t, []seat{claudeTerminal, codexTerminal}, func(t *testing.T, at seat) {
 		r := newRun(t, at.host)
 		n := &night{repo: r.withOrigin()}

@@ -10,10 +10,11 @@ import (
 	"time"
 )
 
-// TestNotifications has five sessions, no page and no --wake. A question from a sandbox and a
-// permission prompt each run the user's command once, outside the sandbox, within two seconds.
+// TestQuestionsAndPromptsNotifyTheUserOnce has five sessions, no page and no --wake. A question
+// from a sandbox and a permission prompt each run the user's command once, outside the sandbox,
+// within two seconds.
 // Rules: NOTIFY-3.1, SEE-3.2
-func TestNotifications(t *testing.T) {
+func TestQuestionsAndPromptsNotifyTheUserOnce(t *testing.T) {
 	r := newRun(t, claude{}, codex{})
 	r.writeJSON(claude{}.settings(r), claudeModes["sandbox"])
 	log := filepath.Join(r.home, "notified") // which no sandbox may write

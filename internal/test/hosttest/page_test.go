@@ -80,10 +80,11 @@ func (b *browser) write(page, action, text string) string {
 	return b.text(b.PostForm(b.base+"/do/"+action, fields))
 }
 
-// TestPage has an idle session of Claude Code, and its user at the web page. What they write
-// there wakes the agent. It asks back and waits, and its command prints what the page sends.
+// TestPageWakesAndAnswersAnAgent has an idle session of Claude Code, and its user at the web page.
+// What they write there wakes the agent. It asks back and waits, and its command prints what the
+// page sends.
 // Rules: MSG-5.1, WAKE-6.2, WEB-3.1, WEB-5.1
-func TestPage(t *testing.T) {
+func TestPageWakesAndAnswersAnAgent(t *testing.T) {
 	t.Parallel()
 	r := newRun(t, claude{}).setUp()
 	s := r.open(claude{}, "app", "app.claude")

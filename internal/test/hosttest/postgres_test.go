@@ -11,10 +11,10 @@ import (
 	"github.com/tundish-go/tundish/adapters/postgres/pgtest"
 )
 
-// TestPostgres has the inbox on a server, which a sandboxed shell cannot reach. The error
-// points to the MCP tools, which can.
+// TestPostgresBehindASandboxPointsToTheMCPTools has the inbox on a server, which a sandboxed shell
+// cannot reach. The error points to the MCP tools, which can.
 // Rules: SES-2.2, SES-3.1
-func TestPostgres(t *testing.T) {
+func TestPostgresBehindASandboxPointsToTheMCPTools(t *testing.T) {
 	startPostgres(t)
 	each(t, markets(), func(t *testing.T, h market) {
 		r, short := newRun(t, h), strings.TrimSuffix(h.name(), "-code")

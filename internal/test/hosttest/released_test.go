@@ -10,9 +10,9 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 )
 
-// TestReleased has the files that `init HOST --as agent --wake` of commit 8954868 wrote.
-// With today's program they still deliver, also without a terminal, and wake.
-func TestReleased(t *testing.T) {
+// TestReleasedHooksStillDeliverAndWake has the files that `init HOST --as agent --wake` of commit
+// 8954868 wrote. With today's program they still deliver, also without a terminal, and wake.
+func TestReleasedHooksStillDeliverAndWake(t *testing.T) {
 	t.Parallel()
 	each(t, named(), func(t *testing.T, h agent) {
 		r := newRun(t, h)

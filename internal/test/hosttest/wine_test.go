@@ -128,9 +128,9 @@ func powerShell(command string) call {
 	return call{name: "PowerShell", args: object{"command": command, "description": "Run tundish"}}
 }
 
-// TestWine has Claude Code for Windows, and a test server in GitHub's place.
+// TestWineRunsClaudeCodeAndWakesIt has Claude Code for Windows, and a test server in GitHub's place.
 // Rules: WIN-1.1, WIN-2.1, WIN-3.1
-func TestWine(t *testing.T) {
+func TestWineRunsClaudeCodeAndWakesIt(t *testing.T) {
 	w := newWineRun(t)
 	repo := w.withGitHub("")
 	const settings = "{\r\n  \"permissions\": {\r\n    \"defaultMode\": \"default\"\r\n  }\r\n}\r\n"

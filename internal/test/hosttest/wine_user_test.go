@@ -10,9 +10,9 @@ import (
 	"github.com/tundish-go/tundish/internal/test/githubtest"
 )
 
-// TestWineWithAnAbsentUser has an agent with instructions. It is woken by a pass that it asked for.
-// Its question runs the user's notification command, and the user answers on the page.
-func TestWineWithAnAbsentUser(t *testing.T) {
+// TestWineWakesTheAgentOfAnAbsentUser has an agent with instructions. It is woken by a pass that it
+// asked for. Its question runs the user's notification command, and the user answers on the page.
+func TestWineWakesTheAgentOfAnAbsentUser(t *testing.T) {
 	w := newWineRun(t)
 	repo := w.withGitHub("notify:\r\n  command: ['" + wineTundish + "', send, phone, --as, bell]\r\n")
 	w.write(claude{}.settings(w.run), `{"permissions": {"defaultMode": "default"}}`)
@@ -50,9 +50,10 @@ func TestWineWithAnAbsentUser(t *testing.T) {
 	}
 }
 
-// TestWineWithoutAHost sends a prompt to a program, and restores a backup while the page is served.
+// TestWineRunsTheOutboxAndARestore sends a prompt to a program, and restores a backup while the
+// page is served.
 // Rules: WIN-4.1
-func TestWineWithoutAHost(t *testing.T) {
+func TestWineRunsTheOutboxAndARestore(t *testing.T) {
 	w := newWineRun(t)
 	const received, backup = wineHome + `\reçu 日本.db`, wineHome + `\copie d'été.db`
 	w.tundish("outbox", "accept", "web", "s1", "Run the tests, Zoë.")
