@@ -98,31 +98,49 @@ func unrecorded(page string, files []source) []string {
 	return found
 }
 
-// dangling lists the citations of numbers that no rule has: FAMILY-N and
-// FAMILY-N.N anywhere, FAMILYN between underscores in the names of tests.
+// families returns a pattern that matches the family of each rule.
+func families(rules []rule) string {
+	var all []string
+	for _, r := range rules {
+		if !slices.Contains(all, r.family) {
+			all = append(all, r.family)
+		}
+	}
+	return "(?:" + strings.Join(all, "|") + ")"
+}
+
+// dangling lists the citations, FAMILY-N or FAMILY-N.N, of numbers that no rule has.
 func dangling(rules []rule, files []source) []string {
 	known := map[string]bool{}
-	var families []string
 	for _, r := range rules {
 		known[r.String()] = true
 		known[fmt.Sprintf("%s-%d", r.family, r.group)] = true
-		if !slices.Contains(families, r.family) {
-			families = append(families, r.family)
-		}
 	}
-	family := strings.Join(families, "|")
-	cited := regexp.MustCompile(`\b(?:` + family + `)-[0-9]+(?:\.[0-9]+)?`)
-	name := regexp.MustCompile(`\b(?:Test|Fuzz|Example|Benchmark)(?:(?:` + family + `)[0-9]+_)+`)
-	part := regexp.MustCompile(`(` + family + `)([0-9]+)_`)
+	cited := regexp.MustCompile(`\b` + families(rules) + `-[0-9]+(?:\.[0-9]+)?`)
 	var found []string
 	for _, s := range files {
-		numbers := cited.FindAllString(s.text, -1)
-		for _, m := range name.FindAllString(s.text, -1) {
-			numbers = append(numbers, strings.Split(strings.Trim(part.ReplaceAllString(m, " $1-$2"), " "), " ")[1:]...)
-		}
-		for _, number := range numbers {
+		for _, number := range cited.FindAllString(s.text, -1) {
 			if line := fmt.Sprintf("%s cites %s, which docs/rules.md does not have; correct the number, or add the rule", s.path, number); !known[number] && !slices.Contains(found, line) {
 				found = append(found, line)
+			}
+		}
+	}
+	return found
+}
+
+// numbered lists the tests that have a rule number in their names: functions in Go
+// and Python, subtests, and the cases of the shared suites.
+func numbered(rules []rule, files []source) []string {
+	family := strings.ReplaceAll(families(rules), "-", "[-_]?")
+	names := regexp.MustCompile(`(?m)^func ((?:Test|Fuzz|Example|Benchmark|test)\w*)\(|^(?:async )?def (test_\w*)\(|\.Run\("([^"]*)"|\{"([^"]*)", test[A-Z]\w*\}`)
+	// The second form is Python's, as in test_pull9_budget.
+	number := regexp.MustCompile(`(?:^|[^A-Z])` + family + `[-_]?[0-9]|_` + strings.ToLower(family) + `[0-9]`)
+	var found []string
+	for _, s := range files {
+		for _, groups := range names.FindAllStringSubmatch(s.text, -1) {
+			name := strings.Join(groups[1:], "") // only one group has matched
+			if number.MatchString(name) {
+				found = append(found, fmt.Sprintf(`%s: the test %q has a rule number in its name; name it after what it checks, and cite the rule in its "Rules:" comment`, s.path, name))
 			}
 		}
 	}
@@ -163,7 +181,7 @@ func TestRulesHaveTests(t *testing.T) {
 		t.Fatalf("found %d rules", len(rules))
 	}
 	files := slices.Concat(sources(t), pages(t))
-	report(t, slices.Concat(found, repeated(rules), untested(rules, files), unrecorded(page, files), dangling(rules, files)))
+	report(t, slices.Concat(found, repeated(rules), untested(rules, files), unrecorded(page, files), dangling(rules, files), numbered(rules, files)))
 }
 
 // TestRuleLawsCatch shows each of these laws failing, on rules that the page does
@@ -178,13 +196,13 @@ func TestRuleLawsCatch(t *testing.T) {
 	good := book("AB-0.1", "AB-1.1", "AB-1.2", "AB-1.3", "CD-1.1", "EF-1.1")
 	recorded := "| script | rules |\n|---|---|\n| `c` | AB-1.2, AB-1.3 |\n"
 	files := []source{
-		{"x/a_test.go", "package x\n\n// Why.\n// Rules: AB-0.1,\n// AB-1.1\nfunc TestAB0_A(t *testing.T) {}\nfunc TestAB1_CD1_Both(t *testing.T) {}\n// AB-1, AB-1.2. And CD-1.\n"},
+		{"x/a_test.go", "package x\n\n// Why.\n// Rules: AB-0.1,\n// AB-1.1\nfunc TestA(t *testing.T) {}\nfunc TestB(t *testing.T) {}\n// AB-1, AB-1.2. And CD-1.\n"},
 		{"s/c.txtar", "# What.\n# Rules: CD-1.1\ntundish\n"},
 		{"p/test_d.py", "# Rules: EF-1.1, CD-1.1\n@mark\ndef test_d() -> None:\n"},
 		{"cmd/tundish/testdata/reference/c.txtar", "tundish\n"},
 		{"docs/rules.md", recorded},
 	}
-	caught(t, slices.Concat(repeated(good), untested(good, files), unrecorded(recorded, files), dangling(good, files)))
+	caught(t, slices.Concat(repeated(good), untested(good, files), unrecorded(recorded, files), dangling(good, files), numbered(good, files)))
 
 	for _, line := range []string{"| AB-1 | a |", "| AB-1.1 |", "| AB-1.1 |  |", "| AB-1.1 | a or b | c |"} {
 		_, found := rulebook(line)
@@ -208,7 +226,18 @@ func TestRuleLawsCatch(t *testing.T) {
 	cites := func(text string) []string { return dangling(good, []source{{"x/y.go", text}}) }
 	caught(t, cites("// AB-2 is not there, nor AB-2 again"), "x/y.go cites AB-2,")
 	caught(t, cites("// AB-1.4"), "AB-1.4")
-	caught(t, cites("func TestAB2_A(t *testing.T) {}"), "AB-2")
-	caught(t, cites("func TestAB1_CD7_A(t *testing.T) {}"), "CD-7")
 	caught(t, cites("// XAB-9, AB-, AB9_, Test_AB9_, GH-1 cite nothing"))
+
+	names := func(text string) []string { return numbered(book("AB-1.1", "CD-EF-1.1"), []source{{"x/y.go", text}}) }
+	for text, name := range map[string]string{
+		"func TestAB1_A(t *testing.T) {}":     "TestAB1_A",
+		"func TestAB7Holds(t *testing.T) {}":  "TestAB7Holds",
+		"func FuzzInputOfCDEF1(f *testing.F)": "FuzzInputOfCDEF1",
+		`t.Run("AB-1.1", check)`:              "AB-1.1",
+		`{"CD-EF-1 order", testOrder},`:       "CD-EF-1 order",
+		"def test_ab1_order() -> None:":       "test_ab1_order",
+	} {
+		caught(t, names(text), name)
+	}
+	caught(t, names("func TestTAB2AndUTF8Pass(t *testing.T) {}\nfunc helpAB1() {}\ndef test_tab1_and_ab_2():"))
 }
