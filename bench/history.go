@@ -85,7 +85,7 @@ func (p *pastInbox) fill(ctx context.Context, count int) error {
 				event = events.Event{Kind: events.Woken, Items: []int64{lastMessage}}
 			}
 			event.At, event.Agent = at.Add(time.Duration(n)*eventGap), name
-			records.Record(event)
+			records.RecordEvent(event)
 		}
 	}
 	return nil

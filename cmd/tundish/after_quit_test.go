@@ -55,7 +55,7 @@ func newEvening(t *testing.T, b build) *evening {
 	repo := e.github.Repo("me/app")
 	repo.Reset("fix", strings.TrimSpace(e.run("git rev-parse HEAD")), githubtest.Login)
 	e.job = repo.Run("fix", "CI", "test").Job("test")
-	e.await("the poller and the notifier run", func() bool { return e.sessions.Poller() != 0 && notifier.Runs(e.sessions.Records) })
+	e.await("the poller and the notifier run", func() bool { return e.sessions.PollerPID() != 0 && notifier.Runs(e.sessions.Records) })
 
 	// A script pushes, so no hook sees a command of git.
 	e.run("git -c url.$PWD/server/.insteadOf=git@github.com: push -q origin fix")
@@ -93,7 +93,7 @@ func (e *evening) await(what string, holds func() bool) {
 
 func (e *evening) awaitEnd() {
 	e.Helper()
-	e.await("the poller and the notifier end", func() bool { return e.sessions.Poller() == 0 && !notifier.Runs(e.sessions.Records) })
+	e.await("the poller and the notifier end", func() bool { return e.sessions.PollerPID() == 0 && !notifier.Runs(e.sessions.Records) })
 }
 
 func (e *evening) notified() string {

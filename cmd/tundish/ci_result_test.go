@@ -116,7 +116,7 @@ func TestAgentHearsTheResultOfItsPush(t *testing.T) {
 		hook(`"hook_event_name":"Stop"`)
 		wakes("was not pushed")
 		outdated := poller
-		if poller = sessions.Poller(); poller == outdated {
+		if poller = sessions.PollerPID(); poller == outdated {
 			t.Error("the outdated poller still runs")
 		}
 

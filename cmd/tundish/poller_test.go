@@ -98,7 +98,7 @@ func TestSessionsRunThePoller(t *testing.T) {
 func pollerAfter(t *testing.T, sessions *session.Registry, before int) int {
 	t.Helper()
 	for end := time.Now().Add(time.Minute); time.Now().Before(end); time.Sleep(20 * time.Millisecond) { // a lock gives no notice
-		if now := sessions.Poller(); now != before {
+		if now := sessions.PollerPID(); now != before {
 			return now
 		}
 	}

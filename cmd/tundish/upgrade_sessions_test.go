@@ -73,11 +73,11 @@ func (h oldHome) clone(name string) string {
 // adopt moves the open session of a conversation to this home folder and this process.
 func (h oldHome) adopt(conversation string) {
 	h.Helper()
-	s := h.store.ByID("claude-code", conversation)
+	s := h.store.ByConversation("claude-code", conversation)
 	if s == nil {
 		h.Fatalf("the conversation %s has no record", conversation)
 	}
-	if waiter := h.store.Wakeable(s); waiter.ID != conversation {
+	if waiter := h.store.WaiterOf(s); waiter.ID != conversation {
 		h.Errorf("the waiter of %s is %+v", s.Name, waiter)
 	}
 	path, id := h.store.Path("open/"+s.Key), os.Getpid()
@@ -86,7 +86,7 @@ func (h oldHome) adopt(conversation string) {
 		h.Fatal(err)
 	}
 	key := fmt.Sprint("claude-code-", id)
-	for name, value := range map[string]string{"key": key, "process": strconv.Itoa(id), "birth": process.Birth(id), "space": process.Namespace()} {
+	for name, value := range map[string]string{"key": key, "process": strconv.Itoa(id), "birth": process.StartTime(id), "space": process.PIDNamespace()} {
 		text = regexp.MustCompile("(?m)^"+name+" .*").ReplaceAllLiteral(text, fmt.Appendf(nil, "%s %q", name, value))
 	}
 	h.sh(`cd "$1"; rm "open/$2"; printf %s "$4" >"open/$3"
@@ -124,15 +124,15 @@ func TestUpgradeKeepsAnOpenSessionsNameRoutesAndMail(t *testing.T) {
 			eachOldHome(t, func(h oldHome) {
 				folder := h.clone(c.folder)
 				h.adopt(c.folder)
-				before := h.store.ByID("claude-code", c.folder)
+				before := h.store.ByConversation("claude-code", c.folder)
 
 				text := h.prompt(c.folder, folder, c.role)
 				if h.delivered(text, "unread message for "+c.folder, "unread news for "+c.folder); strings.Contains(text, "You are") {
 					h.Errorf("the session is greeted again: %s", text)
 				}
 				h.delivered(h.prompt(c.folder, folder, c.role))
-				s := h.store.ByID("claude-code", c.folder)
-				if s == nil || s.Name != c.name || len(s.Routes) != 1 || !slices.Equal(s.Routes, before.Routes) {
+				s := h.store.ByConversation("claude-code", c.folder)
+				if s == nil || s.Name != c.name || len(s.BranchSubscriptions) != 1 || !slices.Equal(s.BranchSubscriptions, before.BranchSubscriptions) {
 					h.Errorf("the record was\n%+v\nand is\n%+v", before, s)
 				}
 			})

@@ -57,5 +57,5 @@ func callerNamed(name string) session.Caller { return session.Caller{Name: name,
 // name under which to read (SES-6).
 func (s *server) identifyReader(ctx context.Context, as string) (session.Caller, error) {
 	who, err := s.identifyCaller(ctx, as)
-	return who, cmp.Or(err, who.Unnamed())
+	return who, cmp.Or(err, who.RequireName())
 }

@@ -40,7 +40,7 @@ func (s *server) ack(ctx context.Context, input ackInput) (out ackOutput, err er
 	}
 	err = s.withService(ctx, func(svc *service.Service) error {
 		request := app.AckMany{Items: input.IDs, Subscriber: who.Name, Subscription: input.Subscription, Note: input.Note}
-		out.Acked, err = session.Claim(who, &request.Subscriber, func() ([]app.Acked, error) { return svc.Inbox.AckMany(ctx, request) })
+		out.Acked, err = session.WithRoleFallback(who, &request.Subscriber, func() ([]app.Acked, error) { return svc.Inbox.AckMany(ctx, request) })
 		out.owner = request.Subscriber
 		return err
 	})
@@ -90,7 +90,7 @@ func (s *server) nackAttempt(ctx context.Context, input nackInput, attempt int64
 		}
 	}
 	err = s.withService(ctx, func(svc *service.Service) error {
-		out.Nacked, err = session.Claim(who, &request.Subscriber, func() ([]app.Nacked, error) { return svc.Inbox.Nack(ctx, request) })
+		out.Nacked, err = session.WithRoleFallback(who, &request.Subscriber, func() ([]app.Nacked, error) { return svc.Inbox.Nack(ctx, request) })
 		return err
 	})
 	return out, err

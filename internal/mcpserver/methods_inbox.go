@@ -89,7 +89,7 @@ func (s *methodServer) extendRows(ctx context.Context, input extendInput) (rows 
 		return nil, argumentError("lease", err)
 	}
 	err = s.withService(ctx, func(svc *service.Service) error {
-		done, err := session.Claim(who, &request.Subscriber, func() ([]app.Extended, error) { return svc.Inbox.Extend(ctx, request) })
+		done, err := session.WithRoleFallback(who, &request.Subscriber, func() ([]app.Extended, error) { return svc.Inbox.Extend(ctx, request) })
 		for _, one := range done {
 			rows = append(rows, one.Row())
 		}

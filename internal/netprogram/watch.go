@@ -34,7 +34,7 @@ type PollerDeps struct {
 	Sessions func() []*session.Record
 	// FindPushes assigns new pushes to the open sessions. It is called before each call of
 	// Branches, and may be nil.
-	FindPushes func(context.Context, pushes.AskServer)
+	FindPushes func(context.Context, pushes.QueryHead)
 	// ClosedPushes stores the pushes of closed sessions, whose watch the poller ends. It may be nil.
 	ClosedPushes *records.Store
 	// RoundEnded is called at the end of each round, with that round's result of Branches.

@@ -22,7 +22,7 @@ type request struct {
 	ci.Request
 	stored    inbox.State
 	requester *session.Record
-	sessions  *rules.Desk // all open sessions of this user
+	sessions  *rules.SessionSet // all open sessions of this user
 }
 
 func (r request) upstream() session.Upstream { return session.Upstream(r.Branch) }
@@ -33,7 +33,7 @@ func (p *poller) loadRequests(ctx context.Context) (requests []request, err erro
 	if len(states) == 0 {
 		return nil, err
 	}
-	sessions := &rules.Desk{Open: p.Sessions()}
+	sessions := &rules.SessionSet{Open: p.Sessions()}
 	for _, state := range states {
 		decoded, ok := ci.Decode(state.Data)
 		i := slices.IndexFunc(sessions.Open, func(s *session.Record) bool {
@@ -171,7 +171,7 @@ func (p *poller) quietSeconds() int64 { return int64(min(time.Minute, 6*p.Every)
 // watchName returns the name under which a request's branch is polled, and its resolved host.
 // watched is false if no open session has the branch.
 func (p *poller) watchName(ctx context.Context, r request) (name, host string, watched bool) {
-	u, watched := r.sessions.Watched(r.upstream())
+	u, watched := r.sessions.PolledBranch(r.upstream())
 	if !watched {
 		return "", "", false
 	}
@@ -184,7 +184,7 @@ func (p *poller) factsFor(ctx context.Context, r request) ci.Facts {
 	name, host, watched := p.watchName(ctx, r)
 	facts := p.roundFacts[name]
 	facts.QuietSeconds = p.quietSeconds()
-	facts.ReceivesBranchMail = r.sessions.Hearer(r.upstream()) == r.requester
+	facts.ReceivesBranchMail = r.sessions.Recipient(r.upstream()) == r.requester
 	for _, push := range r.requester.Pushes.Branches {
 		if push.Same(r.upstream()) {
 			facts.Pushed, facts.PushedAt = push.Commit, push.At
@@ -207,7 +207,7 @@ func (p *poller) factsFor(ctx context.Context, r request) ci.Facts {
 func (p *poller) publishChangeFor(ctx context.Context, r request, answer ci.Answer) app.StateChange {
 	u := r.upstream()
 	isShared := slices.ContainsFunc(r.sessions.Open, func(s *session.Record) bool { return s != r.requester && s.Name == r.requester.Name })
-	prefersBranchMail := isShared && r.sessions.Hearer(u) == r.requester
+	prefersBranchMail := isShared && r.sessions.Recipient(u) == r.requester
 	mailbox, err := inbox.Mailbox(r.requester.Name)
 	if answer.Wake && err == nil && !prefersBranchMail {
 		return app.StateChange{Queue: mailbox, Publish: []app.Message{{Payload: []byte(domain.JSON(answer.Text))}}}

@@ -27,7 +27,7 @@ func (s *Service) Ask(ctx context.Context, m app.Send) (Question, error) {
 	if _, err := s.Readers(m); err != nil {
 		return Question{}, err
 	}
-	release := s.Sessions.Ask(m.From)
+	release := s.Sessions.LockAsAsker(m.From)
 	sent, ring, err := s.Inbox.Ask(ctx, m, s.Sessions.SoleReaders(), s.Sessions.MayWaitFor)
 	if err == nil && len(ring) > 0 {
 		err = &RingError{Question: ring[len(ring)-1].ID, text: s.ringText(sent, ring)}
@@ -37,7 +37,7 @@ func (s *Service) Ask(ctx context.Context, m app.Send) (Question, error) {
 		return Question{}, err
 	}
 	s.reached.Store(true)
-	awaited := s.Sessions.Await(sent.ID)
+	awaited := s.Sessions.LockQuestion(sent.ID)
 	return Question{Sent: s.withNotes(ctx, sent), release: func(answered bool) {
 		awaited(answered)
 		release()

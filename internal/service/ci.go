@@ -26,7 +26,7 @@ const WatchRequests = "watch/request/"
 // RequestName names the one request of a session for a branch. A name of its own outlasts a resume.
 func RequestName(s *session.Record, u session.Upstream) string {
 	who := s.Name
-	if !s.Named() {
+	if !s.HasOwnName() {
 		who += "@" + s.Key
 	}
 	return WatchRequests + who + " " + WatchName(u)
@@ -61,7 +61,7 @@ func (s *Service) AskCI(ctx context.Context, caller session.Caller, folder strin
 
 // nextStep tells an agent what to do after its request. It must not count on a wake-up that will not
 // come. Now is in the user's time zone (WATCH-10.9).
-func nextStep(blocker rules.Hold, isPushLogged bool, now time.Time) string {
+func nextStep(blocker rules.WakeBlocker, isPushLogged bool, now time.Time) string {
 	const instead = " If you need the result sooner, run gh pr checks --watch. Otherwise tell your user that it is still open."
 	const unlogged = "Git has logged no push of that commit: push it if you have not"
 
@@ -155,7 +155,7 @@ func (s *Service) asker(caller session.Caller) (*session.Record, error) {
 		return refuse("this is no agent's session that mail can wake", "")
 	case !slices.Contains(asker.Recipes, recipes.Watch):
 		return refuse("this session gets no mail from GitHub", "ask the user to run "+s.o.Program+" init --github; until then, ")
-	case s.Sessions.Poller() == 0 && s.Sessions.PollerError() != "":
+	case s.Sessions.PollerPID() == 0 && s.Sessions.PollerError() != "":
 		return refuse("tundish watch does not run: "+s.Sessions.PollerError(), "ask the user to run "+s.o.Program+" doctor; until then, ")
 	}
 	return asker, nil

@@ -18,7 +18,7 @@ import (
 
 // Holds says why mail waits for the sessions of this machine (WAKE-9).
 func Holds(ctx context.Context, sessions *session.Registry, all app.Overview, now time.Time) (needs []Need) {
-	for _, held := range sessions.Holds(ctx, all, now) {
+	for _, held := range sessions.BlockedSessions(ctx, all, now) {
 		needs = append(needs, explain(held, now))
 	}
 	for _, pause := range sessions.Pauses(now) {
@@ -49,7 +49,7 @@ func weightOf(reason rules.Reason) Weight {
 }
 
 // explain words a reason and its remedy.
-func explain(h session.Held, now time.Time) Need {
+func explain(h session.BlockedSession, now time.Time) Need {
 	if h.Reason == rules.FolderGone {
 		return explainRemoval(h, now)
 	}
@@ -94,13 +94,13 @@ func explain(h session.Held, now time.Time) Need {
 }
 
 // whereIs tells a person how to find the terminal of a session.
-func whereIs(h session.Held) string {
+func whereIs(h session.BlockedSession) string {
 	return fmt.Sprintf("%s, in %s (process %d)", h.Host, h.Folder, h.Process)
 }
 
 // explainStoppage words a reason for which a session has stopped. Such an entry gets a key, so that
 // it is notified once. until is the time at which a usage limit ends.
-func explainStoppage(n *Need, h session.Held, until string) {
+func explainStoppage(n *Need, h session.BlockedSession, until string) {
 	if h.Reason == rules.UsageLimit {
 		n.Key = fmt.Sprint("limit ", h.Key, " ", h.Until.Unix())
 		n.Text = fmt.Sprintf("%s has hit a usage limit: limited until %s", h.Name, until)
@@ -110,7 +110,7 @@ func explainStoppage(n *Need, h session.Held, until string) {
 
 	n.About, n.Do = SessionNeed, []string{"doctor"}
 	if h.Reason == rules.Dialog {
-		n.Key = fmt.Sprint("dialog ", h.Key, " ", h.Asked)
+		n.Key = fmt.Sprint("dialog ", h.Key, " ", h.DialogAt)
 		n.Text = fmt.Sprintf("%s waits at a dialog (%s), and reads no mail", h.Name, h.Detail)
 		n.Remedy = "answer it in " + whereIs(h)
 		return
@@ -123,7 +123,7 @@ func explainStoppage(n *Need, h session.Held, until string) {
 }
 
 // explainRemoval words the hold of a session whose folder is gone. It needs attention in its last week.
-func explainRemoval(h session.Held, now time.Time) Need {
+func explainRemoval(h session.BlockedSession, now time.Time) Need {
 	mailbox, _ := inbox.Mailbox(h.Name) // a session's name has one
 	day := h.Until.In(now.Location()).Format(time.DateOnly)
 	n := Need{
@@ -138,7 +138,7 @@ func explainRemoval(h session.Held, now time.Time) Need {
 }
 
 // explainFailure says which error has stopped a session, and what its user must do first.
-func explainFailure(h session.Held) (cause, remedy string) {
+func explainFailure(h session.BlockedSession) (cause, remedy string) {
 	switch {
 	case h.Reason == rules.LoginRefused && h.Host == "codex":
 		return "its login has expired or was refused", "run codex login or renew its API key"

@@ -25,7 +25,7 @@ func TestEachReasonHasItsWordsItsRemedyAndItsWeight(t *testing.T) {
 		rules.GitFailed: {"git failed: DETAIL", Wrong}, rules.Dialog: {"dialog (DETAIL)", Wrong},
 		rules.WaiterKilled: {"killed", Wrong}, rules.NoticeFailed: {"notice failed: DETAIL", Wrong},
 	} {
-		n := explain(session.Held{Hold: rules.Hold{Reason: reason, Until: now.Add(2 * time.Hour), Detail: "DETAIL"}, Record: session.Record{Name: "app.claude"}}, now)
+		n := explain(session.BlockedSession{WakeBlocker: rules.WakeBlocker{Reason: reason, Until: now.Add(2 * time.Hour), Detail: "DETAIL"}, Record: session.Record{Name: "app.claude"}}, now)
 		if !strings.Contains(n.Text, want.words) || !strings.Contains(n.Text, "app.claude") || n.Remedy == "" || n.Weight != want.weight {
 			t.Errorf("%s: %+v", reason, n)
 		}
@@ -36,7 +36,7 @@ func TestEachReasonHasItsWordsItsRemedyAndItsWeight(t *testing.T) {
 func TestARemovalNeedsAttentionOnlyInItsLastWeek(t *testing.T) {
 	now := time.Date(2026, 12, 16, 1, 0, 0, 0, time.UTC)
 	for left, want := range map[time.Duration]Weight{rules.Week + time.Hour: Passing, rules.Week: Attention, -time.Hour: Attention} {
-		held := session.Held{Hold: rules.Hold{Reason: rules.FolderGone, Until: now.Add(left)}, Record: session.Record{Name: "app.claude"}}
+		held := session.BlockedSession{WakeBlocker: rules.WakeBlocker{Reason: rules.FolderGone, Until: now.Add(left)}, Record: session.Record{Name: "app.claude"}}
 		if got := explain(held, now).Weight; got != want {
 			t.Errorf("%v before the removal, the weight is %v, want %v", left, got, want)
 		}

@@ -31,24 +31,24 @@ func (s *Service) Notify(ctx context.Context, starter string, settings func() (p
 	var looked time.Time
 	return s.Wait(ctx, func(ctx context.Context, _ bool) (app.Step, error) {
 		stored, err := s.Inbox.Version(ctx)
-		sessions, working := s.Sessions.Turns()
+		sessions, working := s.Sessions.TurnFingerprint()
 		next := app.Rest
 		commands := n.Running()
 		if working || commands > 0 { // no hook and no write tells of a dialog, or of a command's end
 			next = app.Soon
 		}
 		// The poller is asked for before the entries, so that the last result that it stores is notified.
-		pollerRuns := s.Sessions.Poller() != 0
+		pollerRuns := s.Sessions.PollerPID() != 0
 		version := [4]any{stored, sessions, commands, pollerRuns}
 		if err == nil && version == seen && time.Since(looked) < notifyRefresh {
 			return next, nil
 		}
 		seen, looked = version, time.Now()
 		person, command, broken := settings()
-		if !n.Holds() || broken == nil && command == nil {
+		if !n.HoldsLock() || broken == nil && command == nil {
 			return app.Done, nil
 		}
-		s.Sessions.RecordFailures(ctx)
+		s.Sessions.RecordFailedTurns(ctx)
 		blocking := 0
 		if broken == nil { // otherwise the user is in the middle of an edit
 			blocking, err = s.tell(ctx, n, cmp.Or(person, s.Sessions.Person()), command)
@@ -82,7 +82,7 @@ func (s *Service) tell(ctx context.Context, n *notifier.Notifier, person string,
 		}
 		entries = append(entries, entry)
 	}
-	return stuck.Blocking(), n.Tell(ctx, command, s.Sessions.Home, entries, s.o.Now)
+	return stuck.Blocking(), n.Notify(ctx, command, s.Sessions.Home, entries, s.o.Now)
 }
 
 // topic says in a few words what an entry of Stuck is about.

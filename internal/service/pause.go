@@ -40,7 +40,7 @@ func checkPausable(sessions *session.Registry, agent string) error {
 	if slices.ContainsFunc(sessions.Records.Closed(), func(s *session.Record) bool { return s.Role == agent }) {
 		return nil
 	}
-	waiters, err := sessions.Records.Wakeables() // some have no record of a session
+	waiters, err := sessions.Records.Waiters() // some have no record of a session
 	for _, waiter := range waiters {
 		if waiter.Subscriber == agent {
 			return nil

@@ -99,7 +99,7 @@ func (s *Service) sweep(ctx context.Context) {
 		s.swept = time.Now()
 	}
 	s.mu.Unlock()
-	if due && !s.Sessions.Records.Swept() {
+	if due && !s.Sessions.Records.IsSweepCurrent() {
 		s.Sessions.Sweep(ctx, s.Inbox)
 	}
 }

@@ -95,7 +95,7 @@ func (s *Service) Send(ctx context.Context, m app.Send) ([]Sent, error) {
 func (s *Service) withNotes(ctx context.Context, sent app.Sent) Sent {
 	reader, _ := s.Sessions.Agent(sent.To, s.o.Now()) // without it no session is known
 	switch {
-	case isOpen(reader) || reader.Page || s.Sessions.Shares(sent.To):
+	case isOpen(reader) || reader.Page || s.Sessions.IsRoleShared(sent.To):
 		if len(reader.Sessions) > 0 && reader.Sessions[0].State == session.Idle && !reader.Can && !reader.Waits {
 			s.recordHold(sent, rules.NoWaiter)
 		}
@@ -119,7 +119,7 @@ func (s *Service) Reply(ctx context.Context, r app.Reply) (sent Sent, err error)
 	if err != nil {
 		return sent, err
 	}
-	s.Sessions.Answered(r.Message)
+	s.Sessions.RemoveQuestion(r.Message)
 	if s.IsClosed(sent.To) {
 		sent.Notes = append(sent.Notes, closedNote(sent.To))
 		s.recordHold(sent.Sent, rules.Closed)
@@ -129,13 +129,13 @@ func (s *Service) Reply(ctx context.Context, r app.Reply) (sent Sent, err error)
 
 // recordHold records why a message wakes nobody, where no waiter runs that could do so (LOG-1).
 func (s *Service) recordHold(sent app.Sent, reason rules.Reason) {
-	s.Sessions.Records.Record(history.Event{Kind: history.Held, Agent: sent.To, Items: []int64{sent.ID}, Reason: string(reason)})
+	s.Sessions.Records.RecordEvent(history.Event{Kind: history.Held, Agent: sent.To, Items: []int64{sent.ID}, Reason: string(reason)})
 }
 
 // IsClosed reports whether an agent has had sessions, and nobody reads its mail now.
 func (s *Service) IsClosed(name string) bool {
 	reader, _ := s.Sessions.Agent(name, s.o.Now()) // without it no session is known
-	return Agent{Wake: reader}.Closed() && !reader.Page && !s.Sessions.Shares(name) && !s.Sessions.Asks(name)
+	return Agent{Wake: reader}.Closed() && !reader.Page && !s.Sessions.IsRoleShared(name) && !s.Sessions.IsAsking(name)
 }
 
 func closedNote(name string) string {

@@ -35,7 +35,7 @@ func watchNeeds(ctx context.Context, in *app.Inbox, sessions *session.Registry, 
 	if facts.branches, err = summaries.read(ctx, in, sessions.Assignments(now)); err != nil {
 		return nil, err
 	}
-	if len(facts.branches) > 0 && sessions.Poller() == 0 {
+	if len(facts.branches) > 0 && sessions.PollerPID() == 0 {
 		facts.pollerIsDown, facts.pollerError = true, sessions.PollerError()
 	}
 	return facts.needs(), nil
@@ -181,8 +181,8 @@ func (f watchFacts) redNeed(b WatchedBranch) Need {
 
 	need.Key, need.Topic, need.Once = "red "+WatchName(b.Upstream)+" "+b.Head, "red branch", true
 	if s := b.Session; s != nil {
-		need.Text += fmt.Sprintf(", and %s has been idle since %s", s.Name, humanize.Clock(time.UnixMicro(max(s.Worked, s.Shown)).Unix(), f.now))
-		need.Remedy = "read what it last said, and tell it how to go on, in " + whereIs(session.Held{Record: *s})
+		need.Text += fmt.Sprintf(", and %s has been idle since %s", s.Name, humanize.Clock(time.UnixMicro(max(s.WorkedAt, s.ShownAt)).Unix(), f.now))
+		need.Remedy = "read what it last said, and tell it how to go on, in " + whereIs(session.BlockedSession{Record: *s})
 		return need
 	}
 	need.Text += ", and " + b.Agent() + " is closed"

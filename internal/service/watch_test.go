@@ -38,7 +38,7 @@ func TestBuildsNeedThePersonOnlyWhenNobodyElseActs(t *testing.T) {
 		"left alone":        {func(*watchFacts, *WatchedBranch) {}, red + "has been idle since 02:00; read what it last said"},
 		"the agent is busy": {func(f *watchFacts, _ *WatchedBranch) { f.isBusy = func(*session.Record) bool { return true } }, ""},
 		"it has just worked": {func(_ *watchFacts, b *WatchedBranch) {
-			b.Session.Worked = ago(rules.RedPatience - time.Second).UnixMicro()
+			b.Session.WorkedAt = ago(rules.RedPatience - time.Second).UnixMicro()
 		}, ""},
 		"it has just failed": {func(_ *watchFacts, b *WatchedBranch) { b.Since = ago(rules.RedPatience - time.Second).Unix() }, ""},
 		"merged":             {func(_ *watchFacts, b *WatchedBranch) { b.PullState = "merged" }, ""},
@@ -90,7 +90,7 @@ func TestBuildsNeedThePersonOnlyWhenNobodyElseActs(t *testing.T) {
 		"a lasting outage": {func(f *watchFacts, b *WatchedBranch) { alert(f, b, WatchAlert{}, outageGrace) }, "is listed: GitHub does not answer"},
 	} {
 		branch := WatchedBranch{
-			rules.Assignment{Upstream: fix, Session: &session.Record{Name: "app.claude", Worked: ago(time.Hour).UnixMicro()}},
+			rules.Assignment{Upstream: fix, Session: &session.Record{Name: "app.claude", WorkedAt: ago(time.Hour).UnixMicro()}},
 			BranchSummary{Checks: "failed", Failed: []string{"CI / test"}, Head: "abc", Woke: true, Since: ago(time.Hour).Unix()},
 		}
 		facts := watchFacts{now: now, isBusy: func(*session.Record) bool { return false }, folderExists: func(string) bool { return true }}

@@ -35,7 +35,7 @@ type Agent struct {
 // withNeighbor adds an open session of another container. Only its mark is in reach, which does not
 // tell its folder or its state (SES-18).
 func (a Agent) withNeighbor(other rules.Neighbor) Agent {
-	a.Can, a.Elsewhere, a.Gone = a.Can || other.Listens, true, false
+	a.Can, a.Elsewhere, a.Gone = a.Can || other.HasWaiter, true, false
 	a.Sessions = slices.DeleteFunc(a.Sessions, func(s Session) bool { return s.State == Closed })
 	return a
 }
@@ -79,8 +79,8 @@ func (r *Registry) Agent(name string, now time.Time) (Agent, error) {
 	return agents[name], err
 }
 
-// Shares reports whether an open session reads the mail of a role besides its own.
-func (r *Registry) Shares(role string) bool {
+// IsRoleShared reports whether an open session reads the mail of a role besides its own.
+func (r *Registry) IsRoleShared(role string) bool {
 	return slices.ContainsFunc(r.Records.Sessions(), func(s *Record) bool { return s.Role == role && r.Alive(s) })
 }
 
@@ -103,15 +103,15 @@ func (r *Registry) SoleReaders() map[string]string {
 // Version changes when a session opens, closes, or changes its state or branches, and when the
 // history grows. None of that need change the database, and a page shows it all the same.
 func (r *Registry) Version(now time.Time) string {
-	return fmt.Sprint(r.sessions(now, nil), r.Pauses(now), r.Records.EventsVersion())
+	return fmt.Sprint(r.agentsWithSessions(now, nil), r.Pauses(now), r.Records.EventsVersion())
 }
 
 func (r *Registry) agents(now time.Time, closed []*Record) (map[string]Agent, error) {
-	waiters, err := r.Records.Wakeables()
+	waiters, err := r.Records.Waiters()
 	if err != nil {
 		return nil, err
 	}
-	agents := r.sessions(now, closed)
+	agents := r.agentsWithSessions(now, closed)
 	for _, s := range waiters {
 		a := agents[s.Subscriber]
 		a.Waits = a.Waits || s.Waits
@@ -136,15 +136,15 @@ func (r *Registry) agents(now time.Time, closed []*Record) (map[string]Agent, er
 	return agents, nil
 }
 
-func (r *Registry) sessions(now time.Time, closed []*Record) map[string]Agent {
+func (r *Registry) agentsWithSessions(now time.Time, closed []*Record) map[string]Agent {
 	agents := map[string]Agent{}
 	var ended []*Record
 	for _, s := range r.Records.Sessions() {
 		if r.Alive(s) {
 			a := agents[s.Name]
-			agents[s.Name] = Agent{Sessions: append(a.Sessions, r.show(s, now)), Unread: a.Unread + r.failedItems(s)}
+			agents[s.Name] = Agent{Sessions: append(a.Sessions, r.summarize(s, now)), Unread: a.Unread + r.failedItems(s)}
 		} else if !s.Headless {
-			s.Worked, s.Branch = r.Records.Touched(s).UnixMicro(), git.CheckedOut(s.Folder)
+			s.WorkedAt, s.Branch = r.Records.TouchedAt(s).UnixMicro(), git.CheckedOut(s.Folder)
 			ended = append(ended, s)
 		}
 	}
@@ -153,17 +153,17 @@ func (r *Registry) sessions(now time.Time, closed []*Record) map[string]Agent {
 			agents[s.Name] = Agent{
 				Sessions: []Session{{Host: s.Host, Folder: s.Folder, Branch: s.Branch, State: Closed}},
 				Unread:   r.failedItems(s),
-				Gone:     s.Named() && now.Sub(time.UnixMicro(s.Worked)) > rules.Week,
+				Gone:     s.HasOwnName() && now.Sub(time.UnixMicro(s.WorkedAt)) > rules.Week,
 			}
 		}
 	}
 	return agents
 }
 
-func (r *Registry) show(s *Record, now time.Time) Session {
+func (r *Registry) summarize(s *Record, now time.Time) Session {
 	busy, dialog := r.traces.Activity(s)
 	shown := Session{Host: s.Host, Folder: s.Folder, Branch: git.CheckedOut(s.Folder), State: Idle, Dialog: dialog}
-	if !reconcile.Moved(s) {
+	if !reconcile.MayHaveMoved(s) {
 		shown.Upstream = s.Upstream
 	}
 	for _, push := range slices.Backward(s.Pushes.Branches) {
@@ -171,7 +171,7 @@ func (r *Registry) show(s *Record, now time.Time) Session {
 	}
 	if !busy && !s.EndedByHook() {
 		agentHost, _ := host.Find(s.Host)
-		if stop := rules.Stoppage(r.facts(agentHost, s, nil, rules.Waiter{}, now)); stop.Reason == rules.UsageLimit {
+		if stop := rules.Stoppage(r.observeFacts(agentHost, s, nil, rules.Waiter{}, now)); stop.Reason == rules.UsageLimit {
 			shown.LimitedUntil = stop.Until
 		} else {
 			shown.StoppedBy = stop.Reason
@@ -179,7 +179,7 @@ func (r *Registry) show(s *Record, now time.Time) Session {
 	}
 	shown.PausedUntil = r.pausedUntil(s, now)
 	switch {
-	case dialog != "" || r.Asks(s.Name):
+	case dialog != "" || r.IsAsking(s.Name):
 		shown.State = Waiting
 	case busy:
 		shown.State = Working

@@ -20,18 +20,18 @@ type Call struct {
 
 // Caller is the agent behind a call. The zero value stands for a person or a program.
 type Caller struct {
-	Host       string   // as in pull --hook
-	Key        string   // of its session; empty if that has no record
-	Name       string   // whose mail it reads; empty for a run that gets none
-	Also       []string // other subscribers whose mail it reads: see app.Pull
-	Sender     string   // the name under which it writes, even if Name is empty
-	ServerRole string   // a TUNDISH_AS that its commands inherit from a shared server, and that stands for Name
-	Routes     []string // for a role: those of this session
+	Host                string   // as in pull --hook
+	Key                 string   // of its session; empty if that has no record
+	Name                string   // whose mail it reads; empty for a run that gets none
+	Also                []string // other subscribers whose mail it reads: see app.Pull
+	Sender              string   // the name under which it writes, even if Name is empty
+	ServerRole          string   // a TUNDISH_AS that its commands inherit from a shared server, and that stands for Name
+	BranchSubscriptions []string // for a role: those of this session
 }
 
 // Wants is app.Pull.Wants: a session leaves the branches of others with its role to them.
 func (c Caller) Wants(sub inbox.Subscription) bool {
-	return c.Host == "" || len(c.Also) > 0 || !sub.IsRoute() || slices.Contains(c.Routes, sub.Name)
+	return c.Host == "" || len(c.Also) > 0 || !sub.IsRoute() || slices.Contains(c.BranchSubscriptions, sub.Name)
 }
 
 // Caller finds the session behind a call (SES-5). If one agent has started another, that is
@@ -39,23 +39,23 @@ func (c Caller) Wants(sub inbox.Subscription) bool {
 func (r *Registry) Caller(c Call) Caller {
 	hosts := host.Enclosing(c.Getenv)
 	for _, name := range host.Names() {
-		if name == c.Host || r.Records.ByID(name, c.Session) != nil {
+		if name == c.Host || r.Records.ByConversation(name, c.Session) != nil {
 			agentHost, _ := host.Find(name)
 			hosts = []host.Host{agentHost}
 		}
 	}
 	var found *Record
 	for _, agentHost := range hosts {
-		s := r.calling(agentHost, c)
-		if s != nil && (found == nil || r.Records.Seen(s.Host, s.Conversation).After(r.Records.Seen(found.Host, found.Conversation))) {
+		s := r.callingSession(agentHost, c)
+		if s != nil && (found == nil || r.Records.LinkedAt(s.Host, s.Conversation).After(r.Records.LinkedAt(found.Host, found.Conversation))) {
 			found = s
 		}
 	}
 	switch {
 	case found != nil:
-		c := Caller{Host: found.Host, Key: found.Key, Name: found.Name, Also: found.Also(), Sender: found.Name, ServerRole: found.Roles.Server}
-		if !found.Named() {
-			c.Routes = found.Routes
+		c := Caller{Host: found.Host, Key: found.Key, Name: found.Name, Also: found.SharedRoles(), Sender: found.Name, ServerRole: found.Roles.Server}
+		if !found.HasOwnName() {
+			c.BranchSubscriptions = found.BranchSubscriptions
 		}
 		return c
 	case len(hosts) > 0:
@@ -64,15 +64,15 @@ func (r *Registry) Caller(c Call) Caller {
 	return Caller{}
 }
 
-// calling returns the session of a host that a call comes from, or nil. The process counts
+// callingSession returns the session of a host that a call comes from, or nil. The process counts
 // before the conversation, which may have been resumed in another one.
-func (r *Registry) calling(agentHost host.Host, c Call) *Record {
-	shown := r.Records.ByID(agentHost.Name, cmp.Or(c.Session, c.Getenv(agentHost.Sessions.ID)))
+func (r *Registry) callingSession(agentHost host.Host, c Call) *Record {
+	shown := r.Records.ByConversation(agentHost.Name, cmp.Or(c.Session, c.Getenv(agentHost.Sessions.ID)))
 	if shown != nil && (c.Session != "" || agentHost.Sessions.Detached) { // one process runs them all
 		return shown
 	}
 	h := Hook{Host: agentHost, Getenv: c.Getenv}
-	told := h.process()
+	told := h.hostPID()
 	if c.Host != "" { // an MCP server may have inherited the variable from another session
 		told = 0
 	}
@@ -83,12 +83,12 @@ func (r *Registry) calling(agentHost host.Host, c Call) *Record {
 	}
 	folder := h.folder()
 	same := slices.DeleteFunc(r.Records.Sessions(), func(s *Record) bool {
-		return s.Host != agentHost.Name || s.Process != p.ID || p.Serves(agentHost) && (s.Folder != folder || s.Headless || s.App)
+		return s.Host != agentHost.Name || s.Process != p.ID || p.IsServer(agentHost) && (s.Folder != folder || s.Headless || s.App)
 	})
-	if s := rules.Likeliest(same, process.Namespace(), cmp.Or(c.Session, c.Getenv(agentHost.Sessions.ID))); s != nil {
+	if s := rules.LikeliestCaller(same, process.PIDNamespace(), cmp.Or(c.Session, c.Getenv(agentHost.Sessions.ID))); s != nil {
 		return s
 	}
-	if sure && !p.Serves(agentHost) {
+	if sure && !p.IsServer(agentHost) {
 		return nil
 	}
 	return shown
@@ -107,8 +107,8 @@ func (r *Registry) MissesOutput(c Caller) bool {
 	return !busy
 }
 
-// Unnamed returns an error if the caller is an agent that gets no mail (SES-6).
-func (c Caller) Unnamed() error {
+// RequireName returns an error if the caller is an agent that gets no mail (SES-6).
+func (c Caller) RequireName() error {
 	if c.Host == "" || c.Name != "" {
 		return nil
 	}
@@ -117,9 +117,9 @@ func (c Caller) Unnamed() error {
 	}
 }
 
-// Claim calls do, which acts on a subscription for the subscriber who. If that is the
+// WithRoleFallback calls do, which acts on a subscription for the subscriber who. If that is the
 // caller and is not bound to it, Claim sets who to each role that the caller shares.
-func Claim[T any](c Caller, who *string, do func() (T, error)) (T, error) {
+func WithRoleFallback[T any](c Caller, who *string, do func() (T, error)) (T, error) {
 	done, err := do()
 	if *who != c.Name || domain.CodeOf(err) != domain.NotFound {
 		return done, err

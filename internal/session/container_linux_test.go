@@ -46,14 +46,14 @@ func TestThePollerDoesNotLookForThePushesOfAnotherContainer(t *testing.T) {
 	w := d.listening(folder)
 	w.begin()
 	var there *Record
-	d.must(d.Records.Change(t.Context(), func(context.Context) error { there = d.moveOut(); return nil }))
-	before := d.Records.Work(there).LookedAt
+	d.must(d.Records.WithLock(t.Context(), func(context.Context) error { there = d.moveOut(); return nil }))
+	before := d.Records.Work(there).SearchedUntil
 
 	d.sh(folder, pushing("pay"))
 	d.round()
 
 	d.is(w.pushed(), "")
-	if d.Records.Work(there).LookedAt != before {
+	if d.Records.Work(there).SearchedUntil != before {
 		t.Error("the session's own next look would skip this time")
 	}
 }

@@ -30,9 +30,9 @@ func (d desk) container() desk {
 func (d desk) moveOut() *Record {
 	d.Helper()
 	s := d.Records.Sessions()[0]
-	d.Remove(s.Name, reconcile.MarkID(s))
+	d.RemoveSession(s.Name, reconcile.LockFileID(s))
 	d.must(d.Records.Close(s))
-	s.Space, s.Key = "pid:[1]", records.KeyIn(s.Key, "pid:[1]")
+	s.PIDNamespace, s.Key = "pid:[1]", records.KeyIn(s.Key, "pid:[1]")
 	d.must(d.Records.Save(s))
 	d.Records.Link(s)
 	return s
@@ -43,7 +43,7 @@ func TestEqualProcessIDsInTwoContainersAreTwoSessions(t *testing.T) {
 	d := newDesk(t)
 	w := d.claude(d.clone("app", "me/app", "main"), "app.claude ")
 	there := d.moveOut()
-	release := d.Listen(there.Name, reconcile.MarkID(there), true)
+	release := d.LockAsWaiter(there.Name, reconcile.LockFileID(there), true)
 	w.show("here")
 	d.has(w.fire("SessionStart"), "You are app.claude-2 ")
 	w.env["CLAUDE_PID"] = strconv.Itoa(w.hook.Process)
@@ -58,7 +58,7 @@ func TestAConversationResumedInARestartedContainerIsWoken(t *testing.T) {
 	d := newDesk(t)
 	w := d.claude(d.clone("app", "me/app", "main"), "app.claude ")
 	before := d.moveOut()
-	d.Listen(before.Name, reconcile.MarkID(before), true)(false)
+	d.LockAsWaiter(before.Name, reconcile.LockFileID(before), true)(false)
 	d.has(w.woken(), "") // the waiter's hook comes first
 	d.has(w.fire("SessionStart"), "You are app.claude ")
 	d.send("app.claude", "letter")
@@ -73,8 +73,8 @@ func TestARebuiltContainerGetsItsNamesAndRepeatsNoNews(t *testing.T) {
 	old := d.listening(folder)
 	d.news("main", "READ", true)
 	d.has(old.fire("Stop"), "READ")
-	s := d.Records.ByID("claude-code", old.hook.Input.Session)
-	release := d.Listen(s.Name, reconcile.MarkID(s), true)
+	s := d.Records.ByConversation("claude-code", old.hook.Input.Session)
+	release := d.LockAsWaiter(s.Name, reconcile.LockFileID(s), true)
 	d.send(s.Name, "letter")
 	d.container().claude(folder, s.Name+"-2 ")
 
@@ -126,14 +126,14 @@ func TestAfterARestoreOrImportFoldersGetTheirNamesAndHoldNothingBack(t *testing.
 		d.must(err)
 		home := git.Resolve(t.TempDir())
 		laptop := desk{d.night, Open(home, filepath.Join(home, "t.db"), false)}
-		d.must(laptop.Records.Change(t.Context(), func(context.Context) error { return laptop.Records.SetUser("another") }))
+		d.must(laptop.Records.WithLock(t.Context(), func(context.Context) error { return laptop.Records.SetUser("another") }))
 		if imported { // an export has no states
 			states, err := d.inbox.States(t.Context(), "sessions/")
 			d.must(err)
 			_, err = d.inbox.CommitState(t.Context(), app.StateChange{Name: states[0].Name, Version: states[0].Version})
 			d.must(err)
 		}
-		d.must(laptop.Restored(t.Context(), d.inbox))
+		d.must(laptop.AfterRestore(t.Context(), d.inbox))
 		all, err := d.inbox.Status(t.Context())
 		if d.must(err); slices.ContainsFunc(all, func(b app.BindingStatus) bool { return b.Queue == "github" || b.NextAt < 0 }) {
 			t.Errorf("a session that is gone still has its route, or a role is suspended: %+v", all)
@@ -163,7 +163,7 @@ func TestARestoreDoesNotReadOnceForEachRole(t *testing.T) {
 		d.must(in.OpenMailbox(t.Context(), "role"+strconv.Itoa(n)))
 	}
 	store.views = 0
-	if d.must(d.Restored(t.Context(), in)); store.views >= roles {
+	if d.must(d.AfterRestore(t.Context(), in)); store.views >= roles {
 		t.Errorf("%d roles took %d transactions", roles, store.views)
 	}
 }
@@ -175,7 +175,7 @@ func TestTheHostSeesWhetherAContainersSessionCanBeWoken(t *testing.T) {
 	d.claude(folder, "app.claude ").kill() // the host has had that name before
 	d.Sweep(t.Context(), d.inbox)
 	box := d.container()
-	d.must(box.Records.Change(t.Context(), func(context.Context) error { return box.Records.SetUser(d.Records.User()) }))
+	d.must(box.Records.WithLock(t.Context(), func(context.Context) error { return box.Records.SetUser(d.Records.User()) }))
 	box.claude(folder, "app.claude ")
 	d.send("app.claude", "letter")
 	expect := func(when string, canWake, closed bool) {
@@ -184,14 +184,14 @@ func TestTheHostSeesWhetherAContainersSessionCanBeWoken(t *testing.T) {
 		d.must(err)
 		overview, err := d.inbox.Overview(t.Context())
 		d.must(err)
-		holds := d.Holds(t.Context(), overview, time.Now())
+		holds := d.BlockedSessions(t.Context(), overview, time.Now())
 		if a.Can != canWake || a.Elsewhere == closed || (len(a.Sessions) > 0) != closed || (len(holds) > 0) != closed {
 			t.Errorf("%s, the host sees %+v and the holds %+v", when, a, holds)
 		}
 	}
 
 	expect("without a waiter", false, false)
-	release := box.Listen("app.claude", reconcile.MarkID(box.Records.Sessions()[0]), true)
+	release := box.LockAsWaiter("app.claude", reconcile.LockFileID(box.Records.Sessions()[0]), true)
 	expect("with a waiter", true, false)
 	release(false)
 	expect("after the container was stopped", false, true)

@@ -34,7 +34,7 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 	d.Input.Event = d.Event.Name
 	s, err := r.Identify(ctx, &d.Hook)
 	if err == nil && s.Script && d.Event.Continues {
-		_ = r.Records.Change(ctx, func(context.Context) error { return r.Records.EndTurn(s) }) // or else it stays a script
+		_ = r.Records.WithLock(ctx, func(context.Context) error { return r.Records.MarkScriptTurn(s) }) // or else it stays a script
 	}
 	switch {
 	case err != nil:
@@ -42,29 +42,31 @@ func (r *Registry) Deliver(ctx context.Context, in *app.Inbox, d *Delivery) (pul
 	case s.Name == "":
 		_, err = r.recordWork(ctx, &d.Hook, s, !d.Event.Continues)
 		return pulled, err
-	case r.offScreen(ctx, d, s):
+	case r.isOffScreen(ctx, d, s):
 		return pulled, nil
 	}
-	r.prepare(ctx, in, d, s)
-	greeting, goesOn := r.greeting(d, s), s.Replay || !d.Event.Continues
+	r.refreshSession(ctx, in, d, s)
+	greeting, turnContinues := r.greeting(d, s), s.Replay || !d.Event.Continues
 	pulled, err = r.print(ctx, in, d, s, greeting)
 	s.Greeted = s.Greeted || greeting != "" && err == nil
-	if !d.starts() {
-		s.Worked, s.Working = time.Now().UnixMicro(), goesOn || pulled.Delivered > 0
+	if !d.isSessionStart() {
+		s.WorkedAt, s.Working = time.Now().UnixMicro(), turnContinues || pulled.Delivered > 0
 	}
 	if d.Input.Typed {
-		s.Shown = s.Worked
+		s.ShownAt = s.WorkedAt
 	}
 	r.Records.Touch(s)
 	return pulled, err
 }
 
-func (d *Delivery) starts() bool { return d.Event.Name != "" && d.Event.Name == d.Host.Sessions.Start }
+func (d *Delivery) isSessionStart() bool {
+	return d.Event.Name != "" && d.Event.Name == d.Host.Sessions.Start
+}
 
 // print writes the one output that a hook has.
 func (r *Registry) print(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, greeting string) (none app.Pulled, err error) {
 	notice := ""
-	if d.starts() && d.Plugin {
+	if d.isSessionStart() && d.Plugin {
 		notice, err = welcome(ctx, in, d.Pull.Program, s)
 	}
 	switch {
@@ -92,17 +94,17 @@ func (d *Delivery) write(text []byte) (err error) {
 	return err
 }
 
-// prepare brings up to date what depends on the session: its shell, routes and waiter. Messages
+// refreshSession brings up to date what depends on the session: its shell, routes and waiter. Messages
 // are delivered even if that fails.
-func (r *Registry) prepare(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) {
-	if d.Input.Typed && d.keeps(s) && !s.Replay {
-		r.Records.DropKept(s)
+func (r *Registry) refreshSession(ctx context.Context, in *app.Inbox, d *Delivery, s *Record) {
+	if d.Input.Typed && d.mayNeedReplay(s) && !s.Replay {
+		r.Records.DropReplay(s)
 	}
 	if d.Event.Continues && !d.Input.Subagent && s.Key != "" {
 		r.Records.DropTurnMail(s)
 	}
 	var err error
-	if !s.Named() {
+	if !s.HasOwnName() {
 		err = d.Host.TellShell(s.Name, d.Getenv)
 	}
 	if told := d.Input.Transcript; told != "" && told != s.Transcript && s.Key != "" && !d.Input.Subagent {
@@ -111,30 +113,30 @@ func (r *Registry) prepare(ctx context.Context, in *app.Inbox, d *Delivery, s *R
 	if s.HasCommandLine {
 		err = errors.Join(err, r.Edit(ctx, s, func(s *Record) error { s.HasCommandLine = false; return nil }))
 	}
-	if routed := s.Routed(d.Recipes); reconcile.Moved(s) || !slices.Equal(s.Recipes, routed) {
-		err = errors.Join(err, r.Route(ctx, in, s, routed))
+	if routed := s.BranchRecipes(d.Recipes); reconcile.MayHaveMoved(s) || !slices.Equal(s.Recipes, routed) {
+		err = errors.Join(err, r.SubscribeToBranch(ctx, in, s, routed))
 	}
 	err = errors.Join(err, r.followPushes(ctx, in, d, s))
 	if d.Host.Sessions.Notify != nil && s.Key != "" && (d.Input.Typed || len(d.Input.GitCommands) > 0) { // only its first hook starts a waiter
-		if signs, _ := r.Signs(s.Name, reconcile.MarkID(s)); !signs.Listens {
-			err = errors.Join(err, r.Records.Restart(ctx, s, signs.Killed))
+		if liveness, _ := r.Liveness(s.Name, reconcile.LockFileID(s)); !liveness.HasWaiter {
+			err = errors.Join(err, r.Records.RestartWaiter(ctx, s, liveness.WaiterKilled))
 		}
 	}
 	r.StartPoller(ctx, d.Poll, s)
 	if err != nil {
 		d.Note("%v", err)
-		r.Records.Record(failureOf(s.Name, "hook", err))
+		r.Records.RecordEvent(errorEvent(s.Name, "hook", err))
 	}
 }
 
-// offScreen reports whether the user has left the conversation, such as while a notice was on
+// isOffScreen reports whether the user has left the conversation, such as while a notice was on
 // its way. Only a turn that nobody has typed for can begin there (SES-7).
-func (r *Registry) offScreen(ctx context.Context, d *Delivery, s *Record) bool {
-	return d.keeps(s) && !s.Working && !d.begins() && cmp.Or(screen.Showing(ctx, r.Records, d.Host, s), s.Conversation) != s.Conversation
+func (r *Registry) isOffScreen(ctx context.Context, d *Delivery, s *Record) bool {
+	return d.mayNeedReplay(s) && !s.Working && !d.provesOnScreen() && cmp.Or(screen.Showing(ctx, r.Records, d.Host, s), s.Conversation) != s.Conversation
 }
 
-// keeps reports whether the session's mail may have to be repeated.
-func (d *Delivery) keeps(s *Record) bool {
+// mayNeedReplay reports whether the session's mail may have to be repeated.
+func (d *Delivery) mayNeedReplay(s *Record) bool {
 	return d.Host.Sessions.Detached && s.Key != "" && !s.Headless && !s.App
 }
 
@@ -142,7 +144,7 @@ func (d *Delivery) keeps(s *Record) bool {
 // has missed that. Otherwise it returns "" (SES-5).
 func (r *Registry) greeting(d *Delivery, s *Record) string {
 	prompt := d.Input.Typed || d.Host.Sessions.Start == "" && !d.Event.Continues
-	if s.Key == "" || s.Headless || !d.starts() && (s.Greeted || !prompt) {
+	if s.Key == "" || s.Headless || !d.isSessionStart() && (s.Greeted || !prompt) {
 		return ""
 	}
 	if !d.Auto && d.Host.ModeOf(d.Getenv) != host.Attended && !process.OfHost(d.Host, s.Process).Is(d.Host) {
@@ -152,69 +154,69 @@ func (r *Registry) greeting(d *Delivery, s *Record) string {
 }
 
 var (
-	errQuiet   = errors.New("this mail can wait for the next delivery")
-	errClaimed = errors.New("another session is being woken for this mail")
+	errCanWait  = errors.New("this mail can wait for the next delivery")
+	errReserved = errors.New("another session is being woken for this mail")
 )
 
 // pull prints the greeting and the mail.
 func (r *Registry) pull(ctx context.Context, in *app.Inbox, d *Delivery, s *Record, greeting string) (app.Pulled, error) {
 	p, text, bound := d.Pull, "", map[string]bool{}
-	p.Subscriber, p.Also, p.ItemsOnly = s.Name, s.Also(), d.Event.Continues
-	mail, items := letter{session: s}, []int64(nil)
+	p.Subscriber, p.Also, p.ItemsOnly = s.Name, s.SharedRoles(), d.Event.Continues
+	mail, items := deliveryText{session: s}, []int64(nil)
 	p.MaxBytes = max(inbox.MinMaxBytes, p.MaxBytes-mail.leadBytes()-len(greeting))
 	p.Wants = func(sub inbox.Subscription) bool {
 		bound[sub.Name] = true
-		return reads(s, sub, d.worktrees) && !s.AwaitsPoll(sub, time.Now().Unix())
+		return readsSubscription(s, sub, d.worktrees) && !s.AwaitsPoll(sub, time.Now().Unix())
 	}
 	wakes := !d.Event.Continues // continuing a turn costs a request, as waking does
-	if !wakes || s.Named() {
+	if !wakes || s.HasOwnName() {
 		p.Whole = func(item inbox.Item) {
 			wakes = wakes || item.Wakes()
-			mail.note(item)
+			mail.noteItem(item)
 		}
 	}
 	p.Form = func(plan inbox.Plan) ([]byte, error) {
 		if !wakes && plan.Delivered() > 0 && !slices.ContainsFunc(plan.Batches, func(b inbox.Batch) bool { return b.Status.More }) {
-			return nil, errQuiet
+			return nil, errCanWait
 		}
 		if d.Event.Continues && !r.pausedUntil(s, time.Now()).IsZero() {
-			return nil, errQuiet
+			return nil, errCanWait
 		}
-		if r.claimedByOther(s, plan) {
-			return nil, errClaimed
+		if r.isReservedByOther(s, plan) {
+			return nil, errReserved
 		}
-		if text = mail.text(plan); text == "" {
+		if text = mail.render(plan); text == "" {
 			return nil, nil
 		}
 		items = itemsOf(plan)
 		return d.Event.Wrap(greeting + text), nil
 	}
 	pulled, err := in.Pull(ctx, p, d.Out)
-	if p.Due && domain.CodeOf(err) == domain.NotFound || errors.Is(err, errClaimed) || errors.Is(err, errQuiet) {
+	if p.Due && domain.CodeOf(err) == domain.NotFound || errors.Is(err, errReserved) || errors.Is(err, errCanWait) {
 		err = nil // there is no mail for this session
 	}
 	switch {
 	case err != nil:
 		return pulled, err
 	case text == "":
-		if p.Due && (s.Named() && len(bound) == 0 || slices.ContainsFunc(s.Routes, func(route string) bool { return !bound[route] })) {
+		if p.Due && (s.HasOwnName() && len(bound) == 0 || slices.ContainsFunc(s.BranchSubscriptions, func(name string) bool { return !bound[name] })) {
 			err = r.Rebind(ctx, in, s)
 		}
 		return pulled, cmp.Or(err, d.write(d.Event.Wrap(greeting)))
 	case pulled.Delivered == 0:
 		return pulled, nil
-	case d.keeps(s) && !d.Input.Typed:
-		_ = r.Records.Keep(ctx, s, text) // the mail is delivered, and the host would drop it after an error
+	case d.mayNeedReplay(s) && !d.Input.Typed:
+		_ = r.Records.SaveForReplay(ctx, s, text) // the mail is delivered, and the host would drop it after an error
 	}
-	r.keepForTurn(d.Host, s, text, pulled.Delivered)
+	r.saveTurnMail(d.Host, s, text, pulled.Delivered)
 	r.recordDelivery(d, s, items)
 	return pulled, nil
 }
 
-// claimedByOther reports whether a plan would leave another session's wake-up empty (SES-10).
-func (r *Registry) claimedByOther(s *Record, plan inbox.Plan) bool {
+// isReservedByOther reports whether a plan would leave another session's wake-up empty (SES-10).
+func (r *Registry) isReservedByOther(s *Record, plan inbox.Plan) bool {
 	first := slices.IndexFunc(plan.Batches, func(b inbox.Batch) bool { return len(b.Items) > 0 })
-	return first >= 0 && s.Process != 0 && r.Records.ClaimedByOther(s, records.MailKey(plan.Batches[first].Binding.Subscriber, plan.Batches[first].Items[0]))
+	return first >= 0 && s.Process != 0 && r.Records.IsReservedByOther(s, records.MailKey(plan.Batches[first].Binding.Subscriber, plan.Batches[first].Items[0]))
 }
 
 // welcome returns a line that tells the user how to send mail to a new session, or "" if its

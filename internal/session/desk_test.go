@@ -169,7 +169,7 @@ func (w *window) woken() string {
 	w.Helper()
 	var err error
 	if w.waiter == nil {
-		w.waiter, err = w.Wake(w.Context(), &Waking{Hook: w.hook, Every: time.Minute, EagerRoutes: true, Now: w.clock.Now, Out: w.night})
+		w.waiter, err = w.StartWaiter(w.Context(), &WakeHook{Hook: w.hook, Every: time.Minute, EagerRoutes: true, Now: w.clock.Now, Out: w.night})
 		if w.must(err); w.waiter == nil {
 			return "no waiter"
 		}
@@ -177,7 +177,7 @@ func (w *window) woken() string {
 	w.texts = nil
 	w.clock.sleep(4 * time.Second)
 	for range 2 { // the first look may only follow a switch of branch
-		next, err := w.waiter.Look(w.Context(), w.inbox, true)
+		next, err := w.waiter.CheckInbox(w.Context(), w.inbox, true)
 		if w.must(err); next != app.Soon {
 			break
 		}

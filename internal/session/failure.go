@@ -10,9 +10,9 @@ import (
 	"github.com/tundish-go/tundish/internal/host"
 )
 
-// keepForTurn keeps a delivery until a turn has ended well, if the host tells of failed turns. Earlier
+// saveTurnMail keeps a delivery until a turn has ended well, if the host tells of failed turns. Earlier
 // deliveries stay if one hook can print all together. The conversation has them in any case.
-func (r *Registry) keepForTurn(agentHost host.Host, s *Record, text string, items int64) {
+func (r *Registry) saveTurnMail(agentHost host.Host, s *Record, text string, items int64) {
 	if agentHost.Sessions.Activity == nil || s.Key == "" || s.Headless {
 		return
 	}
@@ -48,8 +48,8 @@ func (r *Registry) failedItems(s *Record) int64 {
 	return 0
 }
 
-// repeat writes that mail again.
-func (r *Registry) repeat(s *Record, write func(text string) error) error {
+// repeatFailedMail writes that mail again.
+func (r *Registry) repeatFailedMail(s *Record, write func(text string) error) error {
 	err := write(host.Again + r.Records.TurnText(s))
 	if err == nil {
 		r.countRepeat(s)
@@ -71,7 +71,7 @@ func (r *Registry) pullAfterFailure(ctx context.Context, in *app.Inbox, d *Deliv
 	}
 	first := greeting + host.Again + r.Records.TurnText(s)
 	if len(first) > d.Pull.MaxBytes/2 {
-		return pulled, r.repeat(s, func(text string) error { return d.write(d.Event.Wrap(greeting + text)) })
+		return pulled, r.repeatFailedMail(s, func(text string) error { return d.write(d.Event.Wrap(greeting + text)) })
 	}
 	if pulled, err = r.pull(ctx, in, d, s, first); err == nil {
 		r.countRepeat(s)
@@ -81,13 +81,13 @@ func (r *Registry) pullAfterFailure(ctx context.Context, in *app.Inbox, d *Deliv
 
 // carryFailedMail passes the mail of a failed turn on to the next conversation under the same name.
 // A user whose login has expired may well begin a new one. left is the record that s had before.
-func (r *Registry) carryFailedMail(desk *rules.Desk, left, s *Record) {
+func (r *Registry) carryFailedMail(set *rules.SessionSet, left, s *Record) {
 	if s.Key == "" || s.Headless {
 		return
 	}
 	previous := left
-	if i := slices.IndexFunc(desk.Open, func(other *Record) bool { return other.Ended && other.Name == s.Name }); i >= 0 {
-		previous = desk.Open[i] // its host was killed
+	if i := slices.IndexFunc(set.Open, func(other *Record) bool { return other.Ended && other.Name == s.Name }); i >= 0 {
+		previous = set.Open[i] // its host was killed
 	} else if left.Name != s.Name {
 		previous = r.Records.ClosedAs(s.Name)
 	}
@@ -100,21 +100,21 @@ func (r *Registry) carryFailedMail(desk *rules.Desk, left, s *Record) {
 	}
 }
 
-// recordFailure adds the error that has ended a session's turn to the history. Codex runs no hook
+// recordFailedTurn adds the error that has ended a session's turn to the history. Codex runs no hook
 // then, so the waiter and the notifier look for it. The session's record says which one was added last.
-func (r *Registry) recordFailure(ctx context.Context, s *Record) {
+func (r *Registry) recordFailedTurn(ctx context.Context, s *Record) {
 	if busy, _ := r.traces.Activity(s); busy || s.Key == "" || s.EndedByHook() {
 		return
 	}
 	failure := r.traces.LastFailure(s)
-	isNew := func(s *Record) bool { return failure.At.UnixMicro() > max(s.Failed, s.Shown) }
+	isNew := func(s *Record) bool { return failure.At.UnixMicro() > max(s.FailedAt, s.ShownAt) }
 	if !isNew(s) {
 		return
 	}
 	_ = r.Edit(ctx, s, func(s *Record) error { // or else the next look tries again
 		if isNew(s) {
-			s.Failed = failure.At.UnixMicro()
-			r.Records.Record(history.Event{
+			s.FailedAt = failure.At.UnixMicro()
+			r.Records.RecordEvent(history.Event{
 				At: failure.At, Kind: history.TurnFailed, Agent: s.Name, Reason: string(failure.Reason()), Detail: failure.Code, Until: failure.Reset,
 			})
 		}
@@ -122,9 +122,9 @@ func (r *Registry) recordFailure(ctx context.Context, s *Record) {
 	})
 }
 
-// RecordFailures is recordFailure for all open sessions.
-func (r *Registry) RecordFailures(ctx context.Context) {
+// RecordFailedTurns is recordFailure for all open sessions.
+func (r *Registry) RecordFailedTurns(ctx context.Context) {
 	for _, s := range r.Records.Sessions() {
-		r.recordFailure(ctx, s)
+		r.recordFailedTurn(ctx, s)
 	}
 }

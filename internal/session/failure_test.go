@@ -146,7 +146,7 @@ func TestAPauseOfOneSessionSparesOthersAndCanBeLifted(t *testing.T) {
 	d.send("app.claude-2", "another")
 	d.has(first.woken(), "")
 	d.has(second.woken(), "another")
-	_, err := d.Lift(t.Context(), "app.claude", d.clock.Now())
+	_, err := d.LiftPause(t.Context(), "app.claude", d.clock.Now())
 	d.must(err)
 	d.has(first.woken(), "letter")
 	if len(d.reasonsIn(history.Paused)) != 1 || len(d.reasonsIn(history.Unpaused)) != 1 {

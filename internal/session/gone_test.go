@@ -59,7 +59,7 @@ func (d desk) expectRemovalIn(days int) {
 	d.Helper()
 	overview, err := d.inbox.Overview(d.Context())
 	d.must(err)
-	holds := d.Holds(d.Context(), overview, time.Now())
+	holds := d.BlockedSessions(d.Context(), overview, time.Now())
 	if len(holds) != 1 || holds[0].Reason != rules.FolderGone || time.Until(holds[0].Until).Round(day) != time.Duration(days)*day {
 		d.Fatalf("want a removal in %d days, got %+v", days, holds)
 	}
@@ -126,7 +126,7 @@ func TestTheDaysBeginAgainIfAFolderWasBack(t *testing.T) {
 func TestASessionWhoseFolderIsOutOfSightLosesNothing(t *testing.T) {
 	for name, hide := range map[string]func(*Record){
 		"a disk that is not mounted": func(s *Record) { s.Mount = s.Folder },
-		"a container":                func(s *Record) { s.Space = "pid:[1]" },
+		"a container":                func(s *Record) { s.PIDNamespace = "pid:[1]" },
 		"another machine":            func(s *Record) { s.Machine += "-other" },
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -136,7 +136,7 @@ func TestASessionWhoseFolderIsOutOfSightLosesNothing(t *testing.T) {
 			d.must(err)
 			closed := d.Records.ClosedAs("app.claude")
 			hide(closed)
-			d.must(d.Records.Change(t.Context(), func(context.Context) error { return d.Records.Close(closed) }))
+			d.must(d.Records.WithLock(t.Context(), func(context.Context) error { return d.Records.Close(closed) }))
 
 			d.pass(40)
 			d.pass(40)

@@ -31,17 +31,17 @@ func (r *Registry) WakeUpsToday(now time.Time) map[string]int {
 func (r *Registry) RecordNews(branch Upstream, event history.Event) {
 	event.Repo, event.Branch = branch.Repo, branch.Branch
 	open := r.Living()
-	if hearer := (&rules.Desk{Open: open}).Hearer(branch); hearer != nil {
+	if hearer := (&rules.SessionSet{Open: open}).Recipient(branch); hearer != nil {
 		event.Agent = cmp.Or(event.Agent, hearer.Name)
 	} else if event.Agent == "" {
 		event.Agent = r.lastPusher(branch)
 	}
-	r.Records.Record(event)
+	r.Records.RecordEvent(event)
 
 	// No waiter is left that could record why a failure wakes nobody.
 	isClosed := event.Agent != "" && !slices.ContainsFunc(open, func(s *Record) bool { return s.Name == event.Agent })
 	if isClosed && event.IsTrouble() && len(event.Items) > 0 {
-		r.Records.Record(history.Event{Kind: history.Held, Agent: event.Agent, Items: event.Items, Reason: string(rules.Closed)})
+		r.Records.RecordEvent(history.Event{Kind: history.Held, Agent: event.Agent, Items: event.Items, Reason: string(rules.Closed)})
 	}
 }
 
@@ -54,16 +54,16 @@ func (r *Registry) lastPusher(branch Upstream) string {
 	return ""
 }
 
-// RecordFailure adds an error to the history of a hook's session. Part is "hook" or "waiter".
-func (r *Registry) RecordFailure(h *Hook, part string, err error) {
+// RecordHookError adds an error to the history of a hook's session. Part is "hook" or "waiter".
+func (r *Registry) RecordHookError(h *Hook, part string, err error) {
 	name := h.role()
-	if s := r.Records.ByID(h.Host.Name, h.Input.Session); s != nil {
+	if s := r.Records.ByConversation(h.Host.Name, h.Input.Session); s != nil {
 		name = s.Name
 	}
-	r.Records.Record(failureOf(name, part, err))
+	r.Records.RecordEvent(errorEvent(name, part, err))
 }
 
-func failureOf(name, part string, err error) history.Event {
+func errorEvent(name, part string, err error) history.Event {
 	return history.Event{Kind: history.Failed, Agent: name, Reason: part, Detail: err.Error()}
 }
 
@@ -74,47 +74,47 @@ func (r *Registry) recordDelivery(d *Delivery, s *Record, items []int64) {
 	switch {
 	case d.Input.Notice:
 		occasion = history.WithNotice
-	case d.starts():
+	case d.isSessionStart():
 		occasion = history.AtStart
 	case d.Input.Typed:
 		occasion = history.WithPrompt
 	case d.Event.Continues:
 		occasion = history.AtTurnEnd
 	}
-	r.Records.Record(history.Event{Kind: history.Delivered, Agent: s.Name, Items: items, Reason: occasion})
+	r.Records.RecordEvent(history.Event{Kind: history.Delivered, Agent: s.Name, Items: items, Reason: occasion})
 }
 
 // recordWakeUp records a wake-up with the time at which it began. The host may have run its hooks since.
 func (w *Waiter) recordWakeUp(began time.Time, cause []int64) {
-	w.recorded = history.Event{}
-	w.registry.Records.Record(history.Event{At: began, Kind: history.Woken, Agent: w.session.Name, Items: cause})
+	w.lastRecorded = history.Event{}
+	w.registry.Records.RecordEvent(history.Event{At: began, Kind: history.Woken, Agent: w.session.Name, Items: cause})
 }
 
-// recordHold records why the mail that the waiter has found does not wake the session.
-func (w *Waiter) recordHold(mail unread) {
-	if w.next.Reason == "" {
+// recordBlocker records why the mail that the waiter has found does not wake the session.
+func (w *Waiter) recordBlocker(mail unreadMail) {
+	if w.nextBlocker.Reason == "" {
 		return
 	}
-	event := history.Event{Kind: history.Held, Agent: w.session.Name, Reason: string(w.next.Reason), Detail: w.next.Detail, Until: w.next.Until}
+	event := history.Event{Kind: history.Held, Agent: w.session.Name, Reason: string(w.nextBlocker.Reason), Detail: w.nextBlocker.Detail, Until: w.nextBlocker.Until}
 	if mail.First != 0 {
 		event.Items = []int64{mail.First}
 	}
 	w.recordState(event)
 }
 
-// recordFailure records an error that the waiter may outlast. A subscription that is still missing
+// recordError records an error that the waiter may outlast. A subscription that is still missing
 // is none, and neither is the end of the wait.
-func (w *Waiter) recordFailure(err error) {
+func (w *Waiter) recordError(err error) {
 	if err != nil && domain.CodeOf(err) != domain.NotFound && !errors.Is(err, context.Canceled) {
-		w.recordState(failureOf(w.session.Name, "waiter", err))
+		w.recordState(errorEvent(w.session.Name, "waiter", err))
 	}
 }
 
 // recordState touches no file while each look finds what the one before has found.
 func (w *Waiter) recordState(event history.Event) {
-	if !event.Repeats(w.recorded) {
-		w.recorded = event
-		w.registry.Records.Record(event)
+	if !event.Repeats(w.lastRecorded) {
+		w.lastRecorded = event
+		w.registry.Records.RecordEvent(event)
 	}
 }
 

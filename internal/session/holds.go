@@ -14,9 +14,9 @@ import (
 	"github.com/tundish-go/tundish/internal/session/screen"
 )
 
-// facts observes what may keep mail from waking a session, apart from its screen and pauses.
-func (r *Registry) facts(agentHost host.Host, s *Record, desk *rules.Desk, w rules.Waiter, now time.Time) rules.Facts {
-	f := rules.Facts{Session: s, Desk: desk, Now: now, Waiter: w, WakingOff: s.WakingOff}
+// observeFacts observes what may keep mail from waking a session, apart from its screen and pauses.
+func (r *Registry) observeFacts(agentHost host.Host, s *Record, set *rules.SessionSet, w rules.Waiter, now time.Time) rules.Facts {
+	f := rules.Facts{Session: s, Desk: set, Now: now, Waiter: w, WakingOff: s.WakingOff}
 	f.Busy, f.Dialog = r.traces.Activity(s)
 	f.Busy = f.Busy && (agentHost.Sessions.Activity != nil || !w.Runs) // a plugin's waiter runs only while it is idle
 	if !f.Busy {
@@ -44,53 +44,53 @@ func mailboxOf(s *Record) inbox.Subscription {
 	return inbox.Subscription{Name: name}
 }
 
-// Held is a reason why mail does not wake a session.
-type Held struct {
-	rules.Hold
+// BlockedSession is a reason why mail does not wake a session.
+type BlockedSession struct {
+	rules.WakeBlocker
 	Record
 }
 
-// Holds says for each session why its unread mail waits. A reason that would hold any mail for
+// BlockedSessions says for each session why its unread mail waits. A reason that would hold any mail for
 // long is listed even if there is none (WAKE-9).
-func (r *Registry) Holds(ctx context.Context, overview app.Overview, now time.Time) (all []Held) {
-	desk, unread := r.Observe(), unreadBy(overview)
-	sessions := slices.DeleteFunc(slices.Clone(desk.Open), func(s *Record) bool { return s.Ended || s.Headless })
+func (r *Registry) BlockedSessions(ctx context.Context, overview app.Overview, now time.Time) (all []BlockedSession) {
+	set, unread := r.Observe(), unreadBy(overview)
+	sessions := slices.DeleteFunc(slices.Clone(set.Open), func(s *Record) bool { return s.Ended || s.Headless })
 	if len(unread) > 0 {
-		desk.Elsewhere = r.Neighbors(desk.Open)
+		set.Elsewhere = r.Neighbors(set.Open)
 	}
 	for _, name := range slices.Sorted(maps.Keys(unread)) {
 		has := func(s *Record) bool { return s.Name == name }
-		if slices.ContainsFunc(sessions, has) || desk.HeldElsewhere(name) {
+		if slices.ContainsFunc(sessions, has) || set.OpenElsewhere(name) {
 			continue
 		}
-		if held, ok := r.holdOfClosed(name, desk, overview, now); ok {
-			all = append(all, held)
+		if blocked, ok := r.blockerOfClosed(name, set, overview, now); ok {
+			all = append(all, blocked)
 		}
 	}
 	for _, s := range sessions {
-		for _, hold := range r.holdsOf(ctx, s, desk, unread, now) {
-			all = append(all, Held{hold, *s})
+		for _, blocker := range r.blockersOf(ctx, s, set, unread, now) {
+			all = append(all, BlockedSession{blocker, *s})
 		}
 	}
 	return all
 }
 
-// holdOfClosed says why the mail of a name without an open session waits. Ok is false for a role.
-func (r *Registry) holdOfClosed(name string, desk *rules.Desk, overview app.Overview, now time.Time) (_ Held, ok bool) {
+// blockerOfClosed says why the mail of a name without an open session waits. Ok is false for a role.
+func (r *Registry) blockerOfClosed(name string, set *rules.SessionSet, overview app.Overview, now time.Time) (_ BlockedSession, ok bool) {
 	var closed *Record
-	if i := slices.IndexFunc(desk.Open, func(s *Record) bool { return s.Name == name }); i >= 0 {
-		closed = desk.Open[i] // its host has ended since the last sweep
+	if i := slices.IndexFunc(set.Open, func(s *Record) bool { return s.Name == name }); i >= 0 {
+		closed = set.Open[i] // its host has ended since the last sweep
 	} else if gone, since := r.Gone(name); gone != nil {
 		removal := rules.RemovalTime(since, now.Add(-oldestMessageAge(overview, name)))
-		return Held{rules.Hold{Reason: rules.FolderGone, Until: removal}, *gone}, true
+		return BlockedSession{rules.WakeBlocker{Reason: rules.FolderGone, Until: removal}, *gone}, true
 	} else {
 		closed = r.Records.ClosedAs(name)
 	}
-	if closed == nil || !closed.Named() {
-		return Held{}, false
+	if closed == nil || !closed.HasOwnName() {
+		return BlockedSession{}, false
 	}
 	closed.Ended = true
-	return Held{r.check(rules.Facts{Session: closed}, mailboxOf(closed)), *closed}, true
+	return BlockedSession{r.blockerFor(rules.Facts{Session: closed}, mailboxOf(closed)), *closed}, true
 }
 
 // oldestMessageAge returns how long the first unread message to an agent has waited.
@@ -106,36 +106,36 @@ func oldestMessageAge(overview app.Overview, name string) time.Duration {
 	return 0
 }
 
-// holdsOf returns each reason of an open session once.
-func (r *Registry) holdsOf(ctx context.Context, s *Record, desk *rules.Desk, unread map[string][]inbox.Subscription, now time.Time) (holds []rules.Hold) {
+// blockersOf returns each reason of an open session once.
+func (r *Registry) blockersOf(ctx context.Context, s *Record, set *rules.SessionSet, unread map[string][]inbox.Subscription, now time.Time) (blockers []rules.WakeBlocker) {
 	agentHost, _ := host.Find(s.Host)
-	waiter := r.Records.Wakeable(s).Waiter()
-	signs, _ := r.Signs(s.Name, reconcile.MarkID(s))
-	waiter.Killed = signs.Killed && !waiter.Runs
-	f, mail := r.facts(agentHost, s, desk, waiter, now), slices.Concat(unread[s.Name], unread[s.Role])
+	waiter := r.Records.WaiterOf(s).Waiter()
+	liveness, _ := r.Liveness(s.Name, reconcile.LockFileID(s))
+	waiter.Killed = liveness.WaiterKilled && !waiter.Runs
+	f, mail := r.observeFacts(agentHost, s, set, waiter, now), slices.Concat(unread[s.Name], unread[s.Role])
 	if f.PausedUntil = r.pausedUntil(s, now); !f.Busy && r.hasFailedMail(s) {
 		mail = append(mail, mailboxOf(s))
 	}
 	if len(mail) > 0 {
 		r.observeScreen(ctx, agentHost, &f)
 	}
-	add := func(hold rules.Hold) {
-		if hold.Reason != "" && !slices.ContainsFunc(holds, func(h rules.Hold) bool { return h.Reason == hold.Reason }) {
-			holds = append(holds, hold)
+	add := func(blocker rules.WakeBlocker) {
+		if blocker.Reason != "" && !slices.ContainsFunc(blockers, func(h rules.WakeBlocker) bool { return h.Reason == blocker.Reason }) {
+			blockers = append(blockers, blocker)
 		}
 	}
 	add(rules.Stoppage(f))
 	for _, sub := range mail {
-		if reads(s, sub, nil) {
-			add(r.check(f, sub))
+		if readsSubscription(s, sub, nil) {
+			add(r.blockerFor(f, sub))
 		}
 	}
 	for _, sub := range []inbox.Subscription{mailboxOf(s), inbox.Route("", "", "", "", inbox.Rules{})} {
-		if hold := r.check(f, sub); hold.Reason.Lasts() {
-			add(hold)
+		if blocker := r.blockerFor(f, sub); blocker.Reason.IsLasting() {
+			add(blocker)
 		}
 	}
-	return holds
+	return blockers
 }
 
 // unreadBy returns the subscriptions with unread items of each subscriber.

@@ -37,7 +37,7 @@ func (d desk) reasons() string {
 	all, err := d.inbox.FilteredOverview(d.Context())
 	d.must(err)
 	var reasons []string
-	for _, held := range d.Holds(d.Context(), all, d.clock.Now()) {
+	for _, held := range d.BlockedSessions(d.Context(), all, d.clock.Now()) {
 		reasons = append(reasons, held.Name+": "+string(held.Reason))
 	}
 	return strings.Join(reasons, ", ")
@@ -111,14 +111,14 @@ func TestTheWaiterAndStatusAskOneFunction(t *testing.T) {
 	d := newDesk(t)
 	w := d.claude(d.clone("app", "me/app", "main"), "app.claude ")
 	d.send("app.claude", "letter")
-	d.check = func(rules.Facts, inbox.Subscription) rules.Hold { return rules.Hold{Reason: "full moon"} }
+	d.blockerFor = func(rules.Facts, inbox.Subscription) rules.WakeBlocker { return rules.WakeBlocker{Reason: "full moon"} }
 	d.has(w.woken(), "")
 	d.is(d.reasons(), "app.claude: full moon")
 
 	w.fire("UserPromptSubmit")
 	w.status(`{"status":"busy"}`)
 	d.send("app.claude", "another")
-	d.check = func(rules.Facts, inbox.Subscription) rules.Hold { return rules.Hold{} }
+	d.blockerFor = func(rules.Facts, inbox.Subscription) rules.WakeBlocker { return rules.WakeBlocker{} }
 	d.is(d.reasons(), "")
 	d.has(w.woken(), "another")
 }
@@ -133,7 +133,7 @@ func TestHoldsNameWhatIsTrueOfASession(t *testing.T) {
 	d.is(d.reasons(), "app.claude: no waiter")
 	w.prompt()
 	s := d.Records.Sessions()[0]
-	d.Listen(s.Name, reconcile.MarkID(s), true)(false)
+	d.LockAsWaiter(s.Name, reconcile.LockFileID(s), true)(false)
 	d.is(d.reasons(), "app.claude: waiter killed")
 	w.status(`{"status":"busy"}`)
 	d.send("app.claude", "letter")

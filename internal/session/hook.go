@@ -40,8 +40,8 @@ func (h *Hook) LeadBytes() int {
 	return host.LeadBytes(cmp.Or(h.role(), strings.Repeat("x", inbox.MaxMailboxOwnerBytes)))
 }
 
-// process returns the id of the host's process if the host tells it, or else 0.
-func (h *Hook) process() int {
+// hostPID returns the id of the host's process if the host tells it, or else 0.
+func (h *Hook) hostPID() int {
 	told, _ := strconv.Atoi(h.Getenv(h.Host.Sessions.Process))
 	return cmp.Or(h.Process, told)
 }
@@ -54,8 +54,8 @@ func (h *Hook) folder() string {
 	return git.Worktree(folder)
 }
 
-// begins reports whether the event shows that its conversation is on the screen.
-func (h *Hook) begins() bool { return h.Input.Typed || h.Input.Event == h.Host.Sessions.Start }
+// provesOnScreen reports whether the event shows that its conversation is on the screen.
+func (h *Hook) provesOnScreen() bool { return h.Input.Typed || h.Input.Event == h.Host.Sessions.Start }
 
 // rolesOf returns the zero value if the system does not show environments.
 func rolesOf(terminal, server process.Process) rules.Roles {
@@ -85,11 +85,11 @@ func (h *Hook) Nameless() bool {
 	return (role != "" || !h.Auto) && inbox.CheckSubscriber(role) != nil
 }
 
-// reads reports whether a subscription is for the branches and the worktree of a session. others
+// readsSubscription reports whether a subscription is for the branches and the worktree of a session. others
 // are further worktrees that it counts as being in (SES-10).
-func reads(s *Record, sub inbox.Subscription, others func() []string) bool {
+func readsSubscription(s *Record, sub inbox.Subscription, others func() []string) bool {
 	if sub.IsRoute() {
-		return slices.Contains(s.Routes, sub.Name)
+		return slices.Contains(s.BranchSubscriptions, sub.Name)
 	}
 	worktree := recipes.WorktreeOf(sub.Rules.Filter)
 	isThere := func(folder string) bool { return home.SameFolder(folder, worktree) }

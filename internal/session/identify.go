@@ -23,87 +23,87 @@ import (
 // no mail has no name (SES-4, SES-6, SES-7).
 func (r *Registry) Identify(ctx context.Context, h *Hook) (*Record, error) {
 	id := h.Input.Session
-	if role := h.role(); role != "" && id == "" && h.process() == 0 {
+	if role := h.role(); role != "" && id == "" && h.hostPID() == 0 {
 		return &Record{Name: role, Host: h.Host.Name, Headless: h.Host.ModeOf(h.Getenv) == host.Headless}, nil
 	}
-	known := r.Records.ByID(h.Host.Name, id)
+	known := r.Records.ByConversation(h.Host.Name, id)
 	if known != nil {
 		h.roles = known.Roles
 	}
 	shown := known != nil && known.Conversation == id
-	continued := shown && r.continues(h, known)
-	if continued && r.upToDate(h, known) {
+	continued := shown && r.ownsConversation(h, known)
+	if continued && r.isUpToDate(h, known) {
 		return known, nil
 	}
-	if !shown && r.abandoned(h) {
+	if !shown && r.isAbandoned(h) {
 		return &Record{}, nil
 	}
-	s := r.describe(h)
-	if continued && known.Fits(h.role()) { // the record knows better where the conversation is shown
-		s.Key, s.Process, s.Birth, s.Space, s.App = known.Key, known.Process, known.Birth, known.Space, known.App
+	s := r.observeSession(h)
+	if continued && known.FitsRole(h.role()) { // the record knows better where the conversation is shown
+		s.Key, s.Process, s.StartTime, s.PIDNamespace, s.App = known.Key, known.Process, known.StartTime, known.PIDNamespace, known.App
 	} else if known = r.Records.ByKey(s.Key); known != nil && !known.SameProcess(s) {
 		known = nil
 	}
 	switch {
-	case h.Nameless(), s.Headless && h.role() != "" && r.inherited(h, s):
+	case h.Nameless(), s.Headless && h.role() != "" && r.hasInheritedRole(h, s):
 		return &Record{}, nil
-	case known != nil && id == "" && r.upToDate(h, known):
+	case known != nil && id == "" && r.isUpToDate(h, known):
 		return known, nil
 	case s.Script:
-		s.ScriptGoesOn(known, r.last(h, s), h.Input.Typed && r.Records.HadTurn(s))
+		s.ClassifyScript(known, r.lastRecord(h, s), h.Input.Typed && r.Records.HadScriptTurn(s))
 	}
 	if s.Headless && h.role() == "" {
 		return s, nil
 	}
-	return r.record(ctx, h, s, known == nil)
+	return r.register(ctx, h, s, known == nil)
 }
 
-// continues reports whether a conversation is still in the session that has shown it. It may
+// ownsConversation reports whether a conversation is still in the session that has shown it. It may
 // have been resumed in another process.
-func (r *Registry) continues(h *Hook, s *Record) bool {
-	told := h.process()
+func (r *Registry) ownsConversation(h *Hook, s *Record) bool {
+	told := h.hostPID()
 	if told == 0 {
-		return !h.begins() || r.Alive(s)
+		return !h.provesOnScreen() || r.Alive(s)
 	}
-	inTurn := h.Input.Event != "" && !h.begins() // otherwise a restarted container may have given the id again
-	return told == s.Process && (inTurn || s.Space == process.Namespace() && r.Alive(s))
+	inTurn := h.Input.Event != "" && !h.provesOnScreen() // otherwise a restarted container may have given the id again
+	return told == s.Process && (inTurn || s.PIDNamespace == process.PIDNamespace() && r.Alive(s))
 }
 
-// upToDate reports whether a record needs no change for a hook. Once a minute it renews the mark,
+// isUpToDate reports whether a record needs no change for a hook. Once a minute it renews the mark,
 // which a session of another container removes when it takes the name.
-func (r *Registry) upToDate(h *Hook, s *Record) bool {
-	recent := time.Now().Unix()/60 == time.UnixMicro(s.Worked).Unix()/60
-	return s.Fits(h.role()) && !(s.Script && h.Input.Typed) && (recent || !s.Named() || r.Renew(s.Name, reconcile.MarkID(s)))
+func (r *Registry) isUpToDate(h *Hook, s *Record) bool {
+	recent := time.Now().Unix()/60 == time.UnixMicro(s.WorkedAt).Unix()/60
+	return s.FitsRole(h.role()) && !(s.Script && h.Input.Typed) && (recent || !s.HasOwnName() || r.RenewSession(s.Name, reconcile.LockFileID(s)))
 }
 
-// abandoned reports whether a hook's conversation runs on although its session has left it.
-func (r *Registry) abandoned(h *Hook) bool {
-	return h.Host.Sessions.Detached && !h.begins() && !r.Records.Seen(h.Host.Name, h.Input.Session).IsZero() &&
-		process.OfHost(h.Host, h.process()).Is(h.Host)
+// isAbandoned reports whether a hook's conversation runs on although its session has left it.
+func (r *Registry) isAbandoned(h *Hook) bool {
+	return h.Host.Sessions.Detached && !h.provesOnScreen() && !r.Records.LinkedAt(h.Host.Name, h.Input.Session).IsZero() &&
+		process.OfHost(h.Host, h.hostPID()).Is(h.Host)
 }
 
-// describe returns a record without a name for the session of a hook.
-func (r *Registry) describe(h *Hook) *Record {
-	agentHost, p := h.Host, process.OfHost(h.Host, h.process())
-	s := &Record{Host: agentHost.Name, Folder: h.folder(), Space: process.Namespace(), Conversation: h.Input.Session, Transcript: h.Input.Transcript, Remote: r.Server}
-	s.Headless = agentHost.ModeOf(h.Getenv) == host.Headless || p.Batch(agentHost) || h.Input.Unattended()
-	s.Script = s.Headless && p.Has(agentHost.Sessions.Script)
+// observeSession returns a record without a name for the session of a hook.
+func (r *Registry) observeSession(h *Hook) *Record {
+	agentHost, p := h.Host, process.OfHost(h.Host, h.hostPID())
+	s := &Record{Host: agentHost.Name, Folder: h.folder(), PIDNamespace: process.PIDNamespace(), Conversation: h.Input.Session, Transcript: h.Input.Transcript, Remote: r.Server}
+	s.Headless = agentHost.ModeOf(h.Getenv) == host.Headless || p.IsBatch(agentHost) || h.Input.Unattended()
+	s.Script = s.Headless && p.HasArg(agentHost.Sessions.Script)
 	if h.Process == 0 { // a detached waiter still has the server's environment
 		h.roles = rules.Roles{}
 	}
-	if s.App = agentHost.Sessions.Detached && p.Serves(agentHost) && !s.Headless; s.App && p.Has(agentHost.Sessions.Shared) {
+	if s.App = agentHost.Sessions.Detached && p.IsServer(agentHost) && !s.Headless; s.App && p.HasArg(agentHost.Sessions.Shared) {
 		terminal, ok := screen.Terminal(r.Records, agentHost, h.Input)
 		if h.roles.Server, _ = p.Role(); ok {
 			h.roles, p, s.App = rolesOf(terminal, p), terminal, false
 		}
 	}
-	s.Roles, s.Process, s.Birth, s.Key = h.roles, p.ID, process.Birth(p.ID), keyOf(agentHost, p, s)
-	if known := r.Records.ByProcess(s.Key, s.Space); known != nil {
+	s.Roles, s.Process, s.StartTime, s.Key = h.roles, p.ID, process.StartTime(p.ID), keyOf(agentHost, p, s)
+	if known := r.Records.ByProcess(s.Key, s.PIDNamespace); known != nil {
 		s.Key = known.Key
 	} else {
-		s.Key = records.KeyIn(s.Key, s.Space)
+		s.Key = records.KeyIn(s.Key, s.PIDNamespace)
 	}
-	if !p.Serves(agentHost) && !p.Started.IsZero() {
+	if !p.IsServer(agentHost) && !p.Started.IsZero() {
 		s.Began = -int64(time.Since(p.Started).Seconds()) // record adds the inbox's time
 	}
 	if trace := agentHost.Sessions.Trace; trace != nil {
@@ -118,7 +118,7 @@ func keyOf(agentHost host.Host, p process.Process, s *Record) string {
 	if s.App {
 		return records.KeyIn(key, s.Conversation)
 	}
-	if p.Serves(agentHost) {
+	if p.IsServer(agentHost) {
 		key = records.KeyFor(key, s.Folder)
 	}
 	if s.Headless && !s.Script || agentHost.Sessions.Detached && !p.Is(agentHost) {
@@ -127,20 +127,20 @@ func keyOf(agentHost host.Host, p process.Process, s *Record) string {
 	return key
 }
 
-// inherited reports whether a run has its role only because an agent of that name started it.
-func (r *Registry) inherited(h *Hook, s *Record) bool {
+// hasInheritedRole reports whether a run has its role only because an agent of that name started it.
+func (r *Registry) hasInheritedRole(h *Hook, s *Record) bool {
 	if host.Inherits(h.role(), s.Process, h.Getenv) {
 		return true
 	}
 	return slices.ContainsFunc(host.Enclosing(h.Getenv), func(agentHost host.Host) bool {
-		parent := r.calling(agentHost, Call{Getenv: h.Getenv})
+		parent := r.callingSession(agentHost, Call{Getenv: h.Getenv})
 		return parent != nil && parent.Process != s.Process && (parent.Name == h.role() || parent.Roles.Server == h.role()) && r.Alive(parent)
 	})
 }
 
-// last returns the record that a hook's conversation was last seen with, or nil. It has no name
+// lastRecord returns the record that a hook's conversation was last seen with, or nil. It has no name
 // if that has been forgotten since, or is in use.
-func (r *Registry) last(h *Hook, s *Record) *Record {
+func (r *Registry) lastRecord(h *Hook, s *Record) *Record {
 	last := r.Records.Past(s.Host, h.Input.Session)
 	if last == nil && !s.Script && h.Input.Source != "startup" && h.Input.Source != "clear" { // earlier releases kept only the last record of each name
 		closed := r.Records.Closed()
@@ -158,8 +158,8 @@ func (r *Registry) last(h *Hook, s *Record) *Record {
 	return last
 }
 
-// record stores a session that describe has returned, or the new conversation of a known one.
-func (r *Registry) record(ctx context.Context, h *Hook, s *Record, fresh bool) (entered *Record, err error) {
+// register stores a session that describe has returned, or the new conversation of a known one.
+func (r *Registry) register(ctx context.Context, h *Hook, s *Record, fresh bool) (entered *Record, err error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	reconcile.Locate(s)
@@ -174,10 +174,10 @@ func (r *Registry) record(ctx context.Context, h *Hook, s *Record, fresh bool) (
 			if a.Began += now; err != nil {
 				return err
 			}
-			defer r.Exclude(ctx)()
+			defer r.LockNames(ctx)()
 		}
-		return r.Run(ctx, in, func(ctx context.Context, desk *rules.Desk) (_ *Record, err error) {
-			entered, err = r.enter(ctx, in, h, desk, a)
+		return r.Run(ctx, in, func(ctx context.Context, set *rules.SessionSet) (_ *Record, err error) {
+			entered, err = r.enter(ctx, in, h, set, a)
 			return entered, err
 		})
 	})
@@ -189,14 +189,14 @@ func (r *Registry) record(ctx context.Context, h *Hook, s *Record, fresh bool) (
 }
 
 // enter gathers what the rules need to admit a conversation.
-func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, desk *rules.Desk, a rules.Arrival) (_ *Record, err error) {
+func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, set *rules.SessionSet, a rules.Arrival) (_ *Record, err error) {
 	var left Record
-	known := desk.Continues(&a)
+	known := set.InProcessOf(&a)
 	if known != nil {
 		left = *known
 	}
-	desk.Elsewhere = append(desk.Elsewhere, r.Siblings(a.Key)...)
-	if a.Last = r.last(h, &a.Session); a.Name == "" && desk.NeedsName(&a) {
+	set.Elsewhere = append(set.Elsewhere, r.Siblings(a.Key)...)
+	if a.Last = r.lastRecord(h, &a.Session); a.Name == "" && set.NeedsName(&a) {
 		user, err := r.User(ctx, in)
 		if err != nil {
 			return nil, err
@@ -205,16 +205,16 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, desk *rule
 			return nil, err
 		}
 	}
-	s := desk.Enter(a)
-	r.carryFailedMail(desk, &left, s)
+	s := set.Enter(a)
+	r.carryFailedMail(set, &left, s)
 	if s == known && s.Conversation != left.Conversation {
 		if h.Host.Sessions.Detached {
-			s.Replay = r.Records.KeepUnseen(s, h.Host.Sessions.Loaded(s.Trace)[s.Conversation])
+			s.Replay = r.Records.ScheduleReplay(s, h.Host.Sessions.Loaded(s.Trace)[s.Conversation])
 		}
 		left.Pushes = rules.Pushes{} // they stay with the session
 		return s, errors.Join(r.Records.SavePast(&left), r.Records.CarryWork(&left, s))
 	}
-	if last := r.Records.ClosedAs(s.Name); s != known && s.Named() && s.Recipes == nil && last != nil {
+	if last := r.Records.ClosedAs(s.Name); s != known && s.HasOwnName() && s.Recipes == nil && last != nil {
 		s.Recipes = last.Recipes // for a waiter that starts long before the first hook
 	}
 	return s, nil
@@ -223,23 +223,23 @@ func (r *Registry) enter(ctx context.Context, in *app.Inbox, h *Hook, desk *rule
 // End closes the session of a hook whose host is about to exit, or whose app has unloaded it.
 func (r *Registry) End(ctx context.Context, in *app.Inbox, h *Hook) error {
 	if h.Host.ModeOf(h.Getenv) == host.Headless && !h.Input.Switches() {
-		r.Records.EndScript(r.describe(h))
+		r.Records.EndScript(r.observeSession(h))
 	}
-	s := r.Records.ByID(h.Host.Name, h.Input.Session)
-	if s == nil || s.Conversation != h.Input.Session || !r.continues(h, s) || h.Input.Switches() {
+	s := r.Records.ByConversation(h.Host.Name, h.Input.Session)
+	if s == nil || s.Conversation != h.Input.Session || !r.ownsConversation(h, s) || h.Input.Switches() {
 		return nil
 	}
 	// Codex also ends a conversation that a terminal has left with /clear, and gives no reason. So
 	// a terminal is closed only with its process (SES-8).
-	if h.Host.Sessions.Detached && (!s.App || process.OfHost(h.Host, h.process()).ID != s.Process) {
+	if h.Host.Sessions.Detached && (!s.App || process.OfHost(h.Host, h.hostPID()).ID != s.Process) {
 		return nil
 	}
 	if s.Polled() { // a push that the poller has not found yet must be watched too (WATCH-14)
 		search, cancel := git.HalfTime(ctx)
 		defer cancel()
-		_ = pushes.NewFinder(r.Reconciler).Look(search, in, s) // the session is closed in any case
+		_ = pushes.NewFinder(r.Reconciler).FindPushes(search, in, s) // the session is closed in any case
 	}
-	return r.Update(ctx, in, s, func(_ context.Context, _ *rules.Desk, s *Record) error {
+	return r.Update(ctx, in, s, func(_ context.Context, _ *rules.SessionSet, s *Record) error {
 		s.Ended = true
 		return nil
 	})

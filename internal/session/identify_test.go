@@ -54,7 +54,7 @@ func TestTheHostsRoleIsShared(t *testing.T) {
 	d.has(second.woken(), "for any")
 	d.has(first.woken(), "")
 	for _, call := range []Call{{Getenv: second.hook.Getenv}, {Getenv: first.hook.Getenv, Session: second.hook.Input.Session}} {
-		want := Caller{Host: "claude-code", Key: d.Records.ByID("claude-code", second.hook.Input.Session).Key, Name: "app.claude-2", Sender: "app.claude-2", Also: []string{"claude-code"}}
+		want := Caller{Host: "claude-code", Key: d.Records.ByConversation("claude-code", second.hook.Input.Session).Key, Name: "app.claude-2", Sender: "app.claude-2", Also: []string{"claude-code"}}
 		if diff := cmp.Diff(want, d.Caller(call)); diff != "" {
 			t.Error(diff)
 		}
@@ -171,11 +171,11 @@ func TestSessionIsNotClosedByWhoCannotSeeItsHost(t *testing.T) {
 	d := newDesk(t)
 	w := d.claude(d.clone("app", "me/app", "main"), "app.claude ")
 	s := d.Records.Sessions()[0]
-	if s.Birth += "0"; d.Alive(s) {
+	if s.StartTime += "0"; d.Alive(s) {
 		t.Error("a later process with the same id counts as the host")
 	}
 	w.kill()
-	if s.Space = "another"; !d.Alive(s) {
+	if s.PIDNamespace = "another"; !d.Alive(s) {
 		t.Error("a session of another container counts as closed")
 	}
 	d.must(os.Chtimes(d.Records.Path("open/"+s.Key), time.Time{}, time.Now().Add(-time.Hour)))

@@ -33,7 +33,7 @@ func (d desk) age(path string, by time.Duration) {
 }
 
 func (w *window) record() *Record {
-	return w.Records.ByKey(w.Records.ByID(w.hook.Host.Name, w.hook.Input.Session).Key)
+	return w.Records.ByKey(w.Records.ByConversation(w.hook.Host.Name, w.hook.Input.Session).Key)
 }
 
 // Rules: WAKE-2.7
@@ -58,7 +58,7 @@ func TestAnUnchangedRecordIsReadAgainOnlyUnderTheLock(t *testing.T) {
 	d.is(d.Records.ByKey(key).Name, "app.claude")
 	d.disguise(path, `name "app.claude"`, `name "new.claude"`)
 	d.is(d.Records.ByKey(key).Name, "app.claude")
-	d.must(d.Records.Change(t.Context(), func(context.Context) error {
+	d.must(d.Records.WithLock(t.Context(), func(context.Context) error {
 		d.is(d.Records.ByKey(key).Name, "new.claude")
 		return nil
 	}))
@@ -75,7 +75,7 @@ func TestAWaiterObservesOnlyThoseWhoShareItsMail(t *testing.T) {
 	observed := func() string {
 		d.has(first.woken(), "")
 		var names []string
-		for _, s := range first.waiter.desk.Open {
+		for _, s := range first.waiter.sharers.Open {
 			names = append(names, s.Name)
 		}
 		return strings.Join(names, " ")
@@ -136,7 +136,7 @@ func TestAChangeOfGitsSettingsReconcilesOnlyIfTheBranchChanges(t *testing.T) {
 	d.claude(d.clone("blog", "me/blog", "main"), "blog.claude ").kill()
 	d.git(folder, "config branch.other.remote origin")
 	d.has(w.woken(), "")
-	if open := len(d.Records.Sessions()); open != 2 || reconcile.Moved(w.record()) {
+	if open := len(d.Records.Sessions()); open != 2 || reconcile.MayHaveMoved(w.record()) {
 		t.Errorf("%d sessions are open, and the record is %+v", open, w.record())
 	}
 	d.git(folder, "switch -c pay")
@@ -162,8 +162,8 @@ func TestTurnsTellsWhetherASessionIsInATurn(t *testing.T) {
 		{"a whole turn", func() { w.fire("UserPromptSubmit"); w.fire("Stop") }, false},
 	} {
 		step.do()
-		fingerprint, working := d.Turns()
-		if again, _ := d.Turns(); fingerprint == last || again != fingerprint || working != step.working {
+		fingerprint, working := d.TurnFingerprint()
+		if again, _ := d.TurnFingerprint(); fingerprint == last || again != fingerprint || working != step.working {
 			t.Errorf("after %s: %q became %q and %q; working is %t", step.name, last, fingerprint, again, working)
 		}
 		last = fingerprint

@@ -9,22 +9,22 @@ import (
 	"github.com/tundish-go/tundish/internal/host"
 )
 
-// letter makes the text of one delivery.
-type letter struct {
+// deliveryText makes the text of one delivery.
+type deliveryText struct {
 	session   *Record
 	inherited int64 // the last message that was sent before the session began
 	hasData   bool  // an item is no message, such as the answer to tundish ci
 }
 
-func (l *letter) leadBytes() int {
-	if l.session.Named() {
+func (l *deliveryText) leadBytes() int {
+	if l.session.HasOwnName() {
 		return host.LeadBytes(l.session.Name) + host.InheritedBytes
 	}
 	return host.LeadBytes(l.session.Name)
 }
 
-// note is app.Pull.Whole.
-func (l *letter) note(item inbox.Item) {
+// noteItem is app.Pull.Whole.
+func (l *deliveryText) noteItem(item inbox.Item) {
 	if !l.hasData {
 		_, isMessage := inbox.ParseMessage(item.Queue, item.Payload)
 		l.hasData = !isMessage
@@ -34,8 +34,8 @@ func (l *letter) note(item inbox.Item) {
 	}
 }
 
-// text returns the output of a plan. Its first line says what the text is (HOOK-6).
-func (l *letter) text(plan inbox.Plan) string {
+// render returns the output of a plan. Its first line says what the text is (HOOK-6).
+func (l *deliveryText) render(plan inbox.Plan) string {
 	text := rules.HookOutput(plan)
 	if text == "" {
 		return ""

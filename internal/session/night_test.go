@@ -65,7 +65,7 @@ func (n *night) waiter(folder string) *Waiter {
 	n.Helper()
 	agentHost, _ := host.Find("opencode")
 	hook := Hook{Host: agentHost, Getenv: func(string) string { return "" }, As: "fixer"}
-	w, err := Open(folder, folder+"/t.db", false).Wake(n.Context(), &Waking{Hook: hook, Every: time.Minute, Now: n.clock.Now, Out: n})
+	w, err := Open(folder, folder+"/t.db", false).StartWaiter(n.Context(), &WakeHook{Hook: hook, Every: time.Minute, Now: n.clock.Now, Out: n})
 	n.must(err)
 	if w == nil {
 		n.Fatal("another process waits for the session")
@@ -108,7 +108,7 @@ func TestANightOf500EventsLosesNoneAndWakesRarely(t *testing.T) {
 				at[i] = -1
 			}
 		}
-		next, err := w.Look(t.Context(), n.inbox, reopened)
+		next, err := w.CheckInbox(t.Context(), n.inbox, reopened)
 		n.must(err)
 		reopened = false
 		if next == app.Done { // its turn takes some seconds, and then there is a new process

@@ -209,7 +209,7 @@ func TestALongConversationKeepsASmallJournalAndItsFirstCommit(t *testing.T) {
 	w := d.listening(folder)
 	w.run(commit)
 	w.begin()
-	s := d.Records.ByID("claude-code", w.hook.Input.Session)
+	s := d.Records.ByConversation("claude-code", w.hook.Input.Session)
 	for range 2000 {
 		_, err := d.recordWork(t.Context(), &w.hook, s, true)
 		d.must(err)

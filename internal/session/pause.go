@@ -22,7 +22,7 @@ func (r *Registry) pausedUntil(s *Record, now time.Time) time.Time {
 }
 
 // isSwitchedOff reports whether a pause or init keeps a waiter from waking its session.
-func (r *Registry) isSwitchedOff(waiter records.Wakeable, now time.Time) bool {
+func (r *Registry) isSwitchedOff(waiter records.WaiterInfo, now time.Time) bool {
 	s := &Record{Name: waiter.Subscriber}
 	if waiter.Key != "" {
 		if open := r.Records.ByKey(waiter.Key); open != nil {
@@ -34,18 +34,18 @@ func (r *Registry) isSwitchedOff(waiter records.Wakeable, now time.Time) bool {
 
 // WakeBlocker says what will keep mail from waking a session after its current turn: a pause, or that
 // waking is off. It returns the zero value if nothing is known to do so.
-func (r *Registry) WakeBlocker(s *Record, now time.Time) rules.Hold {
+func (r *Registry) WakeBlocker(s *Record, now time.Time) rules.WakeBlocker {
 	// The hosts that report their activity start a waiter with the session. Plugins start none before
 	// the first turn has ended.
 	program, _ := host.Find(s.Host)
-	lacksWaiter := program.Sessions.Activity != nil && r.Records.Wakeable(s).Subscriber == ""
+	lacksWaiter := program.Sessions.Activity != nil && r.Records.WaiterOf(s).Subscriber == ""
 	if s.WakingOff || lacksWaiter {
-		return rules.Hold{Reason: rules.WakingOff}
+		return rules.WakeBlocker{Reason: rules.WakingOff}
 	}
 	if until := r.pausedUntil(s, now); !until.IsZero() {
-		return rules.Hold{Reason: rules.Paused, Until: until}
+		return rules.WakeBlocker{Reason: rules.Paused, Until: until}
 	}
-	return rules.Hold{}
+	return rules.WakeBlocker{}
 }
 
 // Pause stops wake-ups. If the agent has a longer pause already, it changes nothing and returns that
@@ -56,13 +56,13 @@ func (r *Registry) Pause(ctx context.Context, pause rules.Pause, now time.Time) 
 		return all
 	})
 	if err == nil && kept.Until.Equal(pause.Until) {
-		r.Records.Record(history.Event{Kind: history.Paused, Agent: pause.Agent, Until: pause.Until})
+		r.Records.RecordEvent(history.Event{Kind: history.Paused, Agent: pause.Agent, Until: pause.Until})
 	}
 	return kept, pauseError(err)
 }
 
-// Lift ends the pause of an agent, or every pause if name is empty. It returns those that it has ended.
-func (r *Registry) Lift(ctx context.Context, name string, now time.Time) (lifted rules.Pauses, err error) {
+// LiftPause ends the pause of an agent, or every pause if name is empty. It returns those that it has ended.
+func (r *Registry) LiftPause(ctx context.Context, name string, now time.Time) (lifted rules.Pauses, err error) {
 	if len(r.Pauses(now)) == 0 {
 		return nil, nil
 	}
@@ -75,7 +75,7 @@ func (r *Registry) Lift(ctx context.Context, name string, now time.Time) (lifted
 		return nil, pauseError(err)
 	}
 	for _, pause := range lifted {
-		r.Records.Record(history.Event{Kind: history.Unpaused, Agent: pause.Agent})
+		r.Records.RecordEvent(history.Event{Kind: history.Unpaused, Agent: pause.Agent})
 	}
 	return lifted, nil
 }
@@ -98,9 +98,9 @@ func (r *Registry) SwitchWaking(ctx context.Context, on bool, concerns func(*Rec
 		if failed := r.Edit(ctx, s, func(s *Record) error { s.WakingOff = !on; return nil }); failed != nil {
 			err = errors.Join(err, failed)
 		} else if on {
-			r.Records.Record(history.Event{Kind: history.Unpaused, Agent: s.Name, Reason: history.ByInit})
+			r.Records.RecordEvent(history.Event{Kind: history.Unpaused, Agent: s.Name, Reason: history.ByInit})
 		} else {
-			r.Records.Record(history.Event{Kind: history.Paused, Agent: s.Name, Reason: history.ByInit})
+			r.Records.RecordEvent(history.Event{Kind: history.Paused, Agent: s.Name, Reason: history.ByInit})
 		}
 	}
 	return err

@@ -132,10 +132,10 @@ func TestAnOldFailureWaitsForAPoll(t *testing.T) {
 		w, other := d.watching("app", "fix", role), d.watching("other", "feat", role)
 		d.news("feat", "REVIEW", true)
 		d.has(other.fire("Stop"), "REVIEW")
-		d.Looked(t.Context(), d.inbox, []Upstream{{Host: "example.com", Repo: "me/app", Branch: "feat"}})
+		d.AfterRound(t.Context(), d.inbox, []Upstream{{Host: "example.com", Repo: "me/app", Branch: "feat"}})
 		d.has(w.woken(), "")
 		d.has(w.fire("Stop"), "")
-		d.Looked(t.Context(), d.inbox, d.Upstreams())
+		d.AfterRound(t.Context(), d.inbox, d.Upstreams())
 		d.has(w.woken(), "RED")
 	}
 }

@@ -12,12 +12,12 @@ import (
 	"github.com/tundish-go/tundish/internal/session/pushes"
 )
 
-// Worked records the work of a subagent, which gets no mail, for its parent's session. It opens the
+// RecordSubagentWork records the work of a subagent, which gets no mail, for its parent's session. It opens the
 // inbox only if the subagent may have pushed.
-func (r *Registry) Worked(ctx context.Context, h *Hook) error {
-	s := r.Records.ByID(h.Host.Name, h.Input.Session)
-	if s == nil || !r.continues(h, s) {
-		s = r.describe(h)
+func (r *Registry) RecordSubagentWork(ctx context.Context, h *Hook) error {
+	s := r.Records.ByConversation(h.Host.Name, h.Input.Session)
+	if s == nil || !r.ownsConversation(h, s) {
+		s = r.observeSession(h)
 	}
 	call, err := r.recordWork(ctx, h, s, true)
 	if call == nil {
@@ -30,7 +30,7 @@ func (r *Registry) Worked(ctx context.Context, h *Hook) error {
 
 // recordWork adds what a hook knows to the work of its conversation (SES-9.8). It returns the call
 // that may have pushed, or nil.
-func (r *Registry) recordWork(ctx context.Context, h *Hook, s *Record, goesOn bool) (*pushes.Call, error) {
+func (r *Registry) recordWork(ctx context.Context, h *Hook, s *Record, turnContinues bool) (*pushes.Call, error) {
 	awaitsName := s.Name == "" && s.Script && len(h.Recipes) > 0 // which its second prompt brings
 	if len(s.Recipes) == 0 && !awaitsName {
 		return nil, nil
@@ -38,7 +38,7 @@ func (r *Registry) recordWork(ctx context.Context, h *Hook, s *Record, goesOn bo
 	starts := h.Input.Event != "" && h.Input.Event == h.Host.Sessions.Start
 	step := rules.Step{
 		Now: time.Now().UnixMicro(), Worktree: s.Folder, Subagent: h.Input.Subagent,
-		Beginning: starts || h.Input.IsPrompt() && goesOn, GoesOn: goesOn && !starts,
+		Beginning: starts || h.Input.IsPrompt() && turnContinues, TurnContinues: turnContinues && !starts,
 	}
 	if folder := h.Input.Folder; folder != "" && folder != s.Folder {
 		step.Worktree = git.Worktree(folder)
@@ -49,7 +49,7 @@ func (r *Registry) recordWork(ctx context.Context, h *Hook, s *Record, goesOn bo
 		call.Words = append(call.Words, rules.Words(line)...)
 		call.Pushes = append(call.Pushes, rules.PushOperands(line)...)
 	}
-	step.Named, step.MayPush = git.WorktreesIn(call.Words, r.Home, h.Input.Folder, s.Folder), len(call.Pushes) > 0
+	step.NamedWorktrees, step.MayPush = git.WorktreesIn(call.Words, r.Home, h.Input.Folder, s.Folder), len(call.Pushes) > 0
 	if step.MayPush {
 		if _, exists := git.RepositoryOf(step.Worktree); !exists { // the command may have removed it
 			step.Worktree = s.Folder
@@ -79,11 +79,11 @@ func (r *Registry) followPushes(ctx context.Context, in *app.Inbox, d *Delivery,
 		return err
 	}
 
-	polled := d.Poll != nil && s.Polled() && r.Poller() != 0
+	polled := d.Poll != nil && s.Polled() && r.PollerPID() != 0
 	if call != nil {
 		err = errors.Join(err, pushes.NewFinder(r.Reconciler).AfterCall(ctx, in, s, *call))
 	} else if pollerLooks := polled && r.PollerIsHere(); betweenTurns && !pollerLooks {
-		err = errors.Join(err, pushes.NewFinder(r.Reconciler).Look(ctx, in, s))
+		err = errors.Join(err, pushes.NewFinder(r.Reconciler).FindPushes(ctx, in, s))
 	}
 
 	// A hook lets go of the branches whose news was read, unless that takes round trips to a server.
@@ -97,11 +97,11 @@ func (r *Registry) followPushes(ctx context.Context, in *app.Inbox, d *Delivery,
 
 // PushFinder returns the step with which each round of the poller begins. It gives the open sessions
 // their new pushes, and confirms their candidates. What fails in one round is repeated in the next.
-func (r *Registry) PushFinder(in *app.Inbox) func(context.Context, pushes.AskServer) {
+func (r *Registry) PushFinder(in *app.Inbox) func(context.Context, pushes.QueryHead) {
 	finder := pushes.NewFinder(r.Reconciler)
-	return func(ctx context.Context, ask pushes.AskServer) {
+	return func(ctx context.Context, ask pushes.QueryHead) {
 		// A session whose host has just ended is included, so that its last push is watched.
-		_ = finder.Look(ctx, in, pushes.InThisContainer(r.Records.Sessions())...)
+		_ = finder.FindPushes(ctx, in, pushes.InThisContainer(r.Records.Sessions())...)
 		_ = finder.Confirm(ctx, in, ask, r.Living()...)
 	}
 }
@@ -112,12 +112,12 @@ const searchEvery = 15 * time.Second
 // findPushes finds the pushes that no hook has seen, such as those of the user.
 func (w *Waiter) findPushes(ctx context.Context, in *app.Inbox) {
 	now := w.hook.Now()
-	if len(w.session.Recipes) == 0 || now.Sub(w.searched).Abs() < searchEvery {
+	if len(w.session.Recipes) == 0 || now.Sub(w.lastPushSearch).Abs() < searchEvery {
 		return
 	}
-	w.searched = now
+	w.lastPushSearch = now
 	if w.session.Polled() && w.registry.PollerIsHere() {
 		return
 	}
-	_ = pushes.NewFinder(w.registry.Reconciler).Look(ctx, in, w.session) // or else the next look does
+	_ = pushes.NewFinder(w.registry.Reconciler).FindPushes(ctx, in, w.session) // or else the next look does
 }

@@ -74,7 +74,7 @@ func (w *window) report(line string) {
 	w.Helper()
 	w.hook.Input.GitCommands = []string{line}
 	if w.hook.Input.Subagent {
-		w.must(w.Worked(w.Context(), &w.hook))
+		w.must(w.RecordSubagentWork(w.Context(), &w.hook))
 	} else {
 		w.fire("PostToolBatch")
 	}
@@ -95,7 +95,7 @@ func (d desk) round() {
 // pushed lists the branches that the session has pushed, as agents does.
 func (w *window) pushed() string {
 	w.Helper()
-	a, err := w.Agent(w.Records.ByID("claude-code", w.hook.Input.Session).Name, time.Now())
+	a, err := w.Agent(w.Records.ByConversation("claude-code", w.hook.Input.Session).Name, time.Now())
 	w.must(err)
 	var names []string
 	for _, branch := range a.Sessions[0].Pushed {
@@ -344,6 +344,6 @@ func TestThePollerBindsASessionWithoutAWaiterToItsNews(t *testing.T) {
 	d := newDesk(t)
 	d.listening(d.served("app")).run(pushing("pay") + " && git switch main")
 	d.news("pay", "RED", true)
-	d.Looked(t.Context(), d.inbox, d.Upstreams())
+	d.AfterRound(t.Context(), d.inbox, d.Upstreams())
 	d.is(d.reasons(), "app.claude: no waiter")
 }

@@ -26,8 +26,8 @@ type Registry struct {
 	*reconcile.Reconciler
 	polling.Supervisor
 
-	check  func(rules.Facts, inbox.Subscription) rules.Hold // rules.Check, for both the waiter and status
-	traces screen.Traces
+	blockerFor func(rules.Facts, inbox.Subscription) rules.WakeBlocker // rules.Check, for both the waiter and status
+	traces     screen.Traces
 }
 
 // Open returns the registry of a database. It creates no file. local is the path next to
@@ -35,6 +35,6 @@ type Registry struct {
 func Open(home, local string, server bool) *Registry {
 	absolute, _ := filepath.Abs(local) // without a working directory, the database cannot be opened either
 	database := filepath.Join(git.Resolve(filepath.Dir(absolute)), filepath.Base(absolute))
-	r := &reconcile.Reconciler{Marks: marks.Beside(local, server), Records: records.Open(home, database), Home: home, Server: server}
-	return &Registry{Reconciler: r, Supervisor: polling.For(r), check: rules.Check}
+	r := &reconcile.Reconciler{LockFiles: marks.Beside(local, server), Records: records.Open(home, database), Home: home, Server: server}
+	return &Registry{Reconciler: r, Supervisor: polling.For(r), blockerFor: rules.WakeBlockerFor}
 }

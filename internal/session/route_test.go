@@ -139,10 +139,10 @@ func TestGitIsAskedAgainAfterAFailure(t *testing.T) {
 	d.has(w.fire("Stop"), "[mail:app.claude#")
 	t.Setenv("GIT_CONFIG_COUNT", "0")
 	s := d.Records.Sessions()[0]
-	if reconcile.Moved(s) || s.Retry == 0 {
-		t.Fatalf("git is asked again at %d", s.Retry)
+	if reconcile.MayHaveMoved(s) || s.RetryAt == 0 {
+		t.Fatalf("git is asked again at %d", s.RetryAt)
 	}
-	s.Retry -= 15
+	s.RetryAt -= 15
 	d.must(d.Records.Save(s))
 	d.has(w.woken(), "failed on main")
 }

@@ -12,27 +12,27 @@ import (
 
 // Stopped returns those of Holds that wait for a person: dialogs, limits and errors (SEE-3). The
 // notifier asks every few seconds, so for other sessions it opens no file that has not changed.
-func (r *Registry) Stopped(now time.Time) (stopped []Held) {
+func (r *Registry) Stopped(now time.Time) (stopped []BlockedSession) {
 	for _, s := range r.Records.Sessions() {
 		agentHost, _ := host.Find(s.Host)
-		hold := rules.Stoppage(r.facts(agentHost, s, nil, rules.Waiter{}, now))
-		if hold.Reason != "" && !s.Headless && r.Alive(s) {
-			stopped = append(stopped, Held{hold, *s})
+		blocker := rules.Stoppage(r.observeFacts(agentHost, s, nil, rules.Waiter{}, now))
+		if blocker.Reason != "" && !s.Headless && r.Alive(s) {
+			stopped = append(stopped, BlockedSession{blocker, *s})
 		}
 	}
 	return stopped
 }
 
-// Turns returns a text that changes when a session opens or closes, begins or ends a turn, or
+// TurnFingerprint returns a text that changes when a session opens or closes, begins or ends a turn, or
 // shows a dialog. Working reports whether one is in a turn, and so may stop at any moment. That
 // includes a turn that waits at a dialog: only the moment between two dialogs tells them apart.
-func (r *Registry) Turns() (fingerprint string, working bool) {
+func (r *Registry) TurnFingerprint() (fingerprint string, working bool) {
 	var text []byte
 	for _, s := range r.Records.Sessions() {
 		busy, dialog := r.traces.Activity(s)
-		text = fmt.Appendln(text, s.Key, s.Asked, busy, dialog)
+		text = fmt.Appendln(text, s.Key, s.DialogAt, busy, dialog)
 		if !busy { // a whole turn may have passed since the last call
-			text = fmt.Appendln(text, s.Worked)
+			text = fmt.Appendln(text, s.WorkedAt)
 		}
 		working = working || busy && r.Alive(s)
 	}
@@ -41,7 +41,7 @@ func (r *Registry) Turns() (fingerprint string, working bool) {
 
 // KeyOf returns the key of the recorded session of a hook, or "".
 func (r *Registry) KeyOf(h *Hook) string {
-	if s := r.Records.ByID(h.Host.Name, h.Input.Session); s != nil {
+	if s := r.Records.ByConversation(h.Host.Name, h.Input.Session); s != nil {
 		return s.Key
 	}
 	return ""
@@ -53,9 +53,9 @@ const notifierRetry = 10 * time.Second
 // replaceNotifier starts a notifier with this session's variables, once the session that started the
 // running one has ended (NOTIFY-3).
 func (w *Waiter) replaceNotifier(ctx context.Context) {
-	mayStart := w.hook.StartNotifier != nil && w.session.Key != "" && time.Since(w.restarted) > notifierRetry
+	mayStart := w.hook.StartNotifier != nil && w.session.Key != "" && time.Since(w.lastNotifierStart) > notifierRetry
 	if mayStart && notifier.Retired(w.registry.Records) {
-		w.restarted = time.Now()
+		w.lastNotifierStart = time.Now()
 		w.hook.StartNotifier(ctx, func() string { return w.session.Key })
 	}
 }

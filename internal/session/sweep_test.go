@@ -15,10 +15,10 @@ func TestASweepHoldsUntilSomethingChanges(t *testing.T) {
 		"a session began": func() { d.claude(d.clone("new", "me/app", "two"), "new.claude ") },
 		"a minute passed": func() { d.must(os.Chtimes(d.Records.Path("swept"), time.Time{}, time.Now().Add(-time.Minute))) },
 	} {
-		if d.Sweep(t.Context(), d.inbox); !d.Records.Swept() {
+		if d.Sweep(t.Context(), d.inbox); !d.Records.IsSweepCurrent() {
 			t.Errorf("the sweep does not hold before %s", name)
 		}
-		if change(); d.Records.Swept() {
+		if change(); d.Records.IsSweepCurrent() {
 			t.Errorf("the sweep holds although %s", name)
 		}
 		d.Sweep(t.Context(), d.inbox)

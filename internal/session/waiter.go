@@ -25,39 +25,39 @@ type Waiter struct {
 	Printed bool
 
 	registry *Registry
-	hook     *Waking
+	hook     *WakeHook
 	session  *Record
 	release  func(done bool)
 	sleep    func(time.Duration)
 	written  writtenItems
 
-	follower    reconcile.Follower
-	desk        *rules.Desk  // who shares its routes; empty while there is no mail
-	mail, ready *app.Watcher // what is for this session, and what of that wakes it now
-	facts       rules.Facts  // for ready
-	next        rules.Hold   // of what ready has left out, the hold that ends first
-	shown       string       // the conversation on the screen
-	announced   string       // the conversation that was notified last, and the mail for it
-	searched    time.Time    // see findPushes
-	restarted   time.Time    // see replaceNotifier
-	skimmed     time.Time    // see skim
+	follower           reconcile.Follower
+	sharers            *rules.SessionSet // who shares its routes; empty while there is no mail
+	allMail, readyMail *app.Watcher      // what is for this session, and what of that wakes it now
+	facts              rules.Facts       // for ready
+	nextBlocker        rules.WakeBlocker // of what ready has left out, the hold that ends first
+	shown              string            // the conversation on the screen
+	announced          string            // the conversation that was notified last, and the mail for it
+	lastPushSearch     time.Time         // see findPushes
+	lastNotifierStart  time.Time         // see replaceNotifier
+	lastAdvance        time.Time         // see skim
 
-	recorded history.Event // see recordState
+	lastRecorded history.Event // see recordState
 }
 
 const (
-	nap      = 2 * time.Second  // the longest wait within a look: the host may end meanwhile
-	skimTime = 10 * time.Second // between two calls of skim
+	maxSleep        = 2 * time.Second  // the longest wait within a look: the host may end meanwhile
+	advanceInterval = 10 * time.Second // between two calls of skim
 )
 
-// Look looks at the inbox once, and wakes the session if it should (WAKE-2, WAKE-6).
+// CheckInbox looks at the inbox once, and wakes the session if it should (WAKE-2, WAKE-6).
 // reopened says that in is another inbox than before.
-func (w *Waiter) Look(ctx context.Context, in *app.Inbox, reopened bool) (step app.Step, err error) {
+func (w *Waiter) CheckInbox(ctx context.Context, in *app.Inbox, reopened bool) (step app.Step, err error) {
 	defer func() {
 		if step == app.Done {
 			w.release(true)
 		}
-		w.recordFailure(err)
+		w.recordError(err)
 	}()
 	if !w.reload() {
 		w.registry.Sweep(ctx, in)
@@ -66,36 +66,36 @@ func (w *Waiter) Look(ctx context.Context, in *app.Inbox, reopened bool) (step a
 	if reopened {
 		w.written = nil // the ids are those of another database
 		w.follower = reconcile.Follower{}
-		if err := w.watch(in); err != nil {
+		if err := w.createWatchers(in); err != nil {
 			return app.Rest, err
 		}
 	}
-	if s := w.session; reconcile.Moved(s) {
-		return app.Soon, w.registry.Reroute(ctx, in, s)
+	if s := w.session; reconcile.MayHaveMoved(s) {
+		return app.Soon, w.registry.Resubscribe(ctx, in, s)
 	}
 	w.findPushes(ctx, in)
 	if err := w.follower.Follow(ctx, w.registry.Reconciler, in, w.session); err != nil {
 		return app.Rest, err
 	}
-	if reopened || w.registry.Poller() == 0 { // which program runs it is asked once, and by hooks
+	if reopened || w.registry.PollerPID() == 0 { // which program runs it is asked once, and by hooks
 		w.registry.StartPoller(ctx, w.hook.Poll, w.session)
 	}
-	w.registry.recordFailure(ctx, w.session)
+	w.registry.recordFailedTurn(ctx, w.session)
 	w.replaceNotifier(ctx)
-	pending, err := w.pending(ctx)
+	pending, err := w.findUnread(ctx)
 	switch {
 	case domain.CodeOf(err) == domain.NotFound: // there is no subscription yet
 		return app.Rest, nil
 	case err != nil:
 		return app.Rest, err
 	case pending.Partial:
-		return app.Soon, w.skim(ctx, in)
+		return app.Soon, w.advancePositions(ctx, in)
 	case pending.key != "":
-		return w.wakeInTime(ctx, in, pending)
+		return w.wakeUnlessBlocked(ctx, in, pending)
 	}
 	// All waiters skim at about the same time, since each one's write wakes the others.
-	if w.announced = ""; !w.skimmed.Truncate(skimTime).Equal(time.Now().Truncate(skimTime)) {
-		err = w.skim(ctx, in)
+	if w.announced = ""; !w.lastAdvance.Truncate(advanceInterval).Equal(time.Now().Truncate(advanceInterval)) {
+		err = w.advancePositions(ctx, in)
 	}
 	return app.Rest, err
 }
@@ -104,7 +104,7 @@ func (w *Waiter) Look(ctx context.Context, in *app.Inbox, reopened bool) (step a
 func (w *Waiter) reload() bool {
 	if key := w.session.Key; key != "" {
 		s := w.registry.Records.ByKey(key)
-		if s == nil || s.Named() && w.session.Named() && s.Name != w.session.Name {
+		if s == nil || s.HasOwnName() && w.session.HasOwnName() && s.Name != w.session.Name {
 			return false
 		}
 		if s.Name == w.session.Name {
@@ -112,27 +112,27 @@ func (w *Waiter) reload() bool {
 		}
 		w.registry.Records.Renew(s)
 	}
-	w.desk = new(rules.Desk)
+	w.sharers = new(rules.SessionSet)
 	return process.Runs(w.Process) && (w.hook.Host.Sessions.Notify != nil || w.hook.Out.HasReader())
 }
 
-// unread is the mail that waits for a session.
-type unread struct {
+// unreadMail is the mail that waits for a session.
+type unreadMail struct {
 	app.Pending
-	key   string // names it; empty if there is none
-	again bool   // it went into a failed turn
+	key            string // names it; empty if there is none
+	fromFailedTurn bool   // it went into a failed turn
 }
 
-func (w *Waiter) pending(ctx context.Context) (u unread, err error) {
+func (w *Waiter) findUnread(ctx context.Context) (u unreadMail, err error) {
 	if busy, _ := w.registry.traces.Activity(w.session); !busy {
 		if mail, failed := w.registry.failedMail(w.session); failed {
-			return unread{key: records.MailKey(w.session.Key, mail.Delivered.UnixMicro()), again: true}, nil
+			return unreadMail{key: records.MailKey(w.session.Key, mail.Delivered.UnixMicro()), fromFailedTurn: true}, nil
 		}
 	}
-	u.Pending, err = w.mail.Look(ctx)
-	if u.Items > 0 && len(w.session.Routes) > 0 { // only now does it matter who else is on those routes
-		w.desk = w.registry.ObserveSharers(w.session)
-		u.Pending, err = w.mail.Look(ctx)
+	u.Pending, err = w.allMail.Look(ctx)
+	if u.Items > 0 && len(w.session.BranchSubscriptions) > 0 { // only now does it matter who else is on those routes
+		w.sharers = w.registry.ObserveSharers(w.session)
+		u.Pending, err = w.allMail.Look(ctx)
 	}
 	if u.Items > 0 {
 		u.key = records.MailKey(u.Subscriber, u.First)
@@ -140,45 +140,45 @@ func (w *Waiter) pending(ctx context.Context) (u unread, err error) {
 	return u, err
 }
 
-func (w *Waiter) pull(wants func(inbox.Subscription) bool) app.Pull {
-	return app.Pull{Due: true, Subscriber: w.session.Name, Also: w.session.Also(), ItemsOnly: true, Wants: wants}
+func (w *Waiter) newPull(wants func(inbox.Subscription) bool) app.Pull {
+	return app.Pull{Due: true, Subscriber: w.session.Name, Also: w.session.SharedRoles(), ItemsOnly: true, Wants: wants}
 }
 
 // wants reports whether a wake-up brings the items of a subscription.
-func (w *Waiter) wants(sub inbox.Subscription) bool { return w.takes(sub, nil) }
+func (w *Waiter) wants(sub inbox.Subscription) bool { return w.wakesWhenReady(sub, nil) }
 
-// takes reports whether the items of a subscription wake the session once it is ready.
-func (w *Waiter) takes(sub inbox.Subscription, only []string) bool {
-	ready := rules.Facts{Session: w.session, Desk: w.desk, Now: time.Now(), Waiter: rules.Waiter{Runs: true, Only: only}}
-	return reads(w.session, sub, w.hook.worktrees) && w.registry.check(ready, sub).Reason == ""
+// wakesWhenReady reports whether the items of a subscription wake the session once it is ready.
+func (w *Waiter) wakesWhenReady(sub inbox.Subscription, only []string) bool {
+	ready := rules.Facts{Session: w.session, Desk: w.sharers, Now: time.Now(), Waiter: rules.Waiter{Runs: true, Only: only}}
+	return readsSubscription(w.session, sub, w.hook.worktrees) && w.registry.blockerFor(ready, sub).Reason == ""
 }
 
-// wakes reports whether they wake it now.
-func (w *Waiter) wakes(sub inbox.Subscription) bool {
-	hold := w.registry.check(w.facts, sub)
-	if hold.Reason != "" && (w.next.Until.IsZero() || !hold.Until.IsZero() && hold.Until.Before(w.next.Until)) {
-		w.next = hold
+// wakesNow reports whether they wake it now.
+func (w *Waiter) wakesNow(sub inbox.Subscription) bool {
+	blocker := w.registry.blockerFor(w.facts, sub)
+	if blocker.Reason != "" && (w.nextBlocker.Until.IsZero() || !blocker.Until.IsZero() && blocker.Until.Before(w.nextBlocker.Until)) {
+		w.nextBlocker = blocker
 	}
-	return hold.Reason == ""
+	return blocker.Reason == ""
 }
 
-func (w *Waiter) watch(in *app.Inbox) (err error) {
-	if w.mail, err = in.WatchWaking(w.pull(func(sub inbox.Subscription) bool { return w.takes(sub, w.Only) })); err != nil {
+func (w *Waiter) createWatchers(in *app.Inbox) (err error) {
+	if w.allMail, err = in.WatchWaking(w.newPull(func(sub inbox.Subscription) bool { return w.wakesWhenReady(sub, w.Only) })); err != nil {
 		return err
 	}
-	w.ready, err = in.WatchWaking(w.pull(func(sub inbox.Subscription) bool { return w.takes(sub, w.Only) && w.wakes(sub) }))
+	w.readyMail, err = in.WatchWaking(w.newPull(func(sub inbox.Subscription) bool { return w.wakesWhenReady(sub, w.Only) && w.wakesNow(sub) }))
 	return err
 }
 
 var errMail = errors.New("there is mail")
 
-// skim moves the session's routes past the events of other branches. Otherwise these would
+// advancePositions moves the session's routes past the events of other branches. Otherwise these would
 // count as unread, and hold back retention, for as long as the session is idle.
-func (w *Waiter) skim(ctx context.Context, in *app.Inbox) error {
-	if w.skimmed = time.Now(); !slices.ContainsFunc(w.session.Routes, func(route string) bool { return w.desk.Leader(w.session, route) == w.session }) {
+func (w *Waiter) advancePositions(ctx context.Context, in *app.Inbox) error {
+	if w.lastAdvance = time.Now(); !slices.ContainsFunc(w.session.BranchSubscriptions, func(name string) bool { return w.sharers.Leader(w.session, name) == w.session }) {
 		return nil
 	}
-	p := w.pull(func(sub inbox.Subscription) bool { return slices.Contains(w.session.Routes, sub.Name) })
+	p := w.newPull(func(sub inbox.Subscription) bool { return slices.Contains(w.session.BranchSubscriptions, sub.Name) })
 	p.Form = func(plan inbox.Plan) (text []byte, err error) {
 		if plan.Delivered() > 0 {
 			err = errMail
@@ -191,29 +191,29 @@ func (w *Waiter) skim(ctx context.Context, in *app.Inbox) error {
 	return nil
 }
 
-// wakeInTime wakes the session unless the rules have a reason to wait. In a turn, hooks deliver
+// wakeUnlessBlocked wakes the session unless the rules have a reason to wait. In a turn, hooks deliver
 // the mail, and the waiter stays for a turn that ends without a hook (SES-15).
-func (w *Waiter) wakeInTime(ctx context.Context, in *app.Inbox, mail unread) (app.Step, error) {
+func (w *Waiter) wakeUnlessBlocked(ctx context.Context, in *app.Inbox, mail unreadMail) (app.Step, error) {
 	waiter := w.Waiter()
-	waiter.Runs, w.next = true, rules.Hold{}
-	w.facts = w.registry.facts(w.hook.Host, w.session, w.desk, waiter, w.hook.Now())
+	waiter.Runs, w.nextBlocker = true, rules.WakeBlocker{}
+	w.facts = w.registry.observeFacts(w.hook.Host, w.session, w.sharers, waiter, w.hook.Now())
 	w.facts.PausedUntil = w.registry.pausedUntil(w.session, w.facts.Now)
 	w.shown = w.registry.observeScreen(ctx, w.hook.Host, &w.facts)
-	if mail.again {
+	if mail.fromFailedTurn {
 		w.facts.Waiter.Only = nil
-		if w.wakes(mailboxOf(w.session)) {
+		if w.wakesNow(mailboxOf(w.session)) {
 			return w.wake(ctx, in, mail.key, nil)
 		}
-	} else if ready, err := w.ready.Look(ctx); err != nil {
+	} else if ready, err := w.readyMail.Look(ctx); err != nil {
 		return app.Rest, err
 	} else if ready.Items > 0 {
 		return w.wake(ctx, in, mail.key, []int64{ready.First})
 	}
-	if wait := w.next.Until.Sub(w.facts.Now); wait > 0 && wait <= nap {
+	if wait := w.nextBlocker.Until.Sub(w.facts.Now); wait > 0 && wait <= maxSleep {
 		w.sleep(wait)
 		return app.Soon, nil
 	}
-	w.recordHold(mail)
+	w.recordBlocker(mail)
 	if w.facts.Busy {
 		return app.Soon, nil
 	}

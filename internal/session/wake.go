@@ -15,8 +15,8 @@ import (
 	"github.com/tundish-go/tundish/internal/session/records"
 )
 
-// Waking is a hook that waits for mail.
-type Waking struct {
+// WakeHook is a hook that waits for mail.
+type WakeHook struct {
 	Hook
 	Only        []string      // the subscriptions whose items wake the session; nil for all
 	Every       time.Duration // between wake-ups for items that are no messages (WAKE-6)
@@ -35,9 +35,9 @@ type Output interface {
 	HasReader() bool
 }
 
-// Wake makes this process the waiter of a hook's session. It returns nil if there is nothing
+// StartWaiter makes this process the waiter of a hook's session. It returns nil if there is nothing
 // to wait for: nobody attends the session, or another process waits (WAKE-4, WAKE-5).
-func (r *Registry) Wake(ctx context.Context, w *Waking) (waiter *Waiter, err error) {
+func (r *Registry) StartWaiter(ctx context.Context, w *WakeHook) (waiter *Waiter, err error) {
 	if w.Input.Subagent {
 		return nil, nil
 	}
@@ -53,9 +53,9 @@ func (r *Registry) Wake(ctx context.Context, w *Waking) (waiter *Waiter, err err
 	}
 	release := func(bool) {}
 	if s.Key != "" { // before the other waiter ends, so that somebody always listens
-		release = r.Listen(s.Name, reconcile.MarkID(s), w.Host.Sessions.Activity != nil) // plugins end their waiters at will
+		release = r.LockAsWaiter(s.Name, reconcile.LockFileID(s), w.Host.Sessions.Activity != nil) // plugins end their waiters at will
 	}
-	wakeable := records.WakeableOf(s)
+	wakeable := records.NewWaiterInfo(s)
 	wakeable.ID, wakeable.Every, wakeable.EagerRoutes, wakeable.Only, wakeable.Args = w.Input.Session, w.Every, w.EagerRoutes, w.Only, w.Args
 	registration, ok, err := r.Records.Register(wakeable, w.Host.Sessions.TimesOut)
 	if err != nil || !ok {
@@ -66,8 +66,8 @@ func (r *Registry) Wake(ctx context.Context, w *Waking) (waiter *Waiter, err err
 }
 
 // detach starts a process that waits in place of a hook. It ends with the session.
-func detach(ctx context.Context, w *Waking, s *Record) error {
-	if p, _ := process.Of(s.Process); !s.App && !p.Interactive(w.Host) {
+func detach(ctx context.Context, w *WakeHook, s *Record) error {
+	if p, _ := process.Of(s.Process); !s.App && !p.IsInteractive(w.Host) {
 		return nil
 	}
 	return process.Detach(ctx, slices.Concat(w.Args, []string{"--process", strconv.Itoa(s.Process), "--session", s.Conversation, "--transcript", s.Trace}))
@@ -80,17 +80,17 @@ func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mail string, cause []i
 	if notifies && w.shown+mail == w.announced {
 		return app.Rest, nil
 	}
-	release, ok := w.registry.Records.Claim(ctx, w.session, mail)
+	release, ok := w.registry.Records.ReserveWake(ctx, w.session, mail)
 	if !ok {
 		return app.Rest, nil
 	}
 	if notifies {
-		if now, err := w.pending(ctx); err != nil || now.key != mail { // a hook was faster than the claim
+		if now, err := w.findUnread(ctx); err != nil || now.key != mail { // a hook was faster than the claim
 			release()
 			return app.Soon, err
 		}
 		began := time.Now()
-		err := w.Remember(w.hook.Now()) // a notice that fails counts too, so that it is not tried again at once
+		err := w.RecordWakeUp(w.hook.Now()) // a notice that fails counts too, so that it is not tried again at once
 		if w.announced = w.shown + mail; w.notify(ctx) != nil {
 			w.announced = ""
 			release()
@@ -103,7 +103,7 @@ func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mail string, cause []i
 	if woke, err := w.print(ctx, in); err != nil || !woke {
 		return app.Rest, err
 	}
-	_ = w.Remember(w.hook.Now()) // the mail was delivered and must reach the host, even if this fails
+	_ = w.RecordWakeUp(w.hook.Now()) // the mail was delivered and must reach the host, even if this fails
 	w.recordWakeUp(time.Now(), w.written)
 	w.Printed = true
 	return app.Done, nil
@@ -113,15 +113,15 @@ func (w *Waiter) wake(ctx context.Context, in *app.Inbox, mail string, cause []i
 func (w *Waiter) print(ctx context.Context, in *app.Inbox) (bool, error) {
 	r, host, s := w.registry, w.hook.Host, w.session
 	if r.hasFailedMail(s) {
-		return true, r.repeat(s, func(text string) error {
+		return true, r.repeatFailedMail(s, func(text string) error {
 			_, err := io.WriteString(w.hook.Out, text)
 			return err
 		})
 	}
-	p, mail, text := w.pull(w.wants), letter{session: s}, ""
-	p.MaxBytes, p.Program, p.Whole = host.MaxBytes-mail.leadBytes(), w.hook.Program, mail.note
+	p, mail, text := w.newPull(w.wants), deliveryText{session: s}, ""
+	p.MaxBytes, p.Program, p.Whole = host.MaxBytes-mail.leadBytes(), w.hook.Program, mail.noteItem
 	p.Form = func(plan inbox.Plan) ([]byte, error) {
-		text = mail.text(plan)
+		text = mail.render(plan)
 		if anyNew := w.written.add(plan); !anyNew {
 			return nil, nil
 		}
@@ -129,7 +129,7 @@ func (w *Waiter) print(ctx context.Context, in *app.Inbox) (bool, error) {
 	}
 	pulled, err := in.Pull(ctx, p, w.hook.Out)
 	if err == nil && pulled.Delivered > 0 {
-		r.keepForTurn(host, s, text, pulled.Delivered)
+		r.saveTurnMail(host, s, text, pulled.Delivered)
 	}
 	return pulled.Delivered > 0, err
 }
@@ -141,7 +141,7 @@ func (w *Waiter) notify(ctx context.Context) error {
 		_ = w.registry.Edit(ctx, w.session, func(s *Record) error { s.Notified = w.shown; return nil }) // or else the hook guesses
 	}
 	err := w.hook.Host.Sessions.Notify(ctx, w.shown, w.session.Trace)
-	_ = w.Report(err) // only status reads it
-	w.recordFailure(err)
+	_ = w.RecordNoticeError(err) // only status reads it
+	w.recordError(err)
 	return err
 }

@@ -6,10 +6,10 @@ import "testing"
 // Rules: WEB-9.2
 func TestFieldAnswersTheQuestionThatStillBlocks(t *testing.T) {
 	r := newRig(t)
-	killed := r.page.Sessions.Await(1)
+	killed := r.page.Sessions.LockQuestion(1)
 	r.question("fixer", "ann", "May I drop it?")
 	killed(false)
-	defer r.page.Sessions.Await(2)(true)
+	defer r.page.Sessions.LockQuestion(2)(true)
 	r.question("fixer", "ann", "May I rename it instead?")
 	inOrder(t, r.get("/"), "May I rename it instead?", "May I drop it?")
 	inOrder(t, r.get("/agent?name=fixer"), `<form class="write"`, `name="item" value="2"`, "#2</a>: May I rename it instead?")

@@ -22,7 +22,7 @@ func (r *rig) week() {
 		r.clock.at.Store(noon - day*24*3600 + 12*3600)
 		record := func(event history.Event) {
 			event.At, event.Agent, event.Repo, event.Branch, event.Commit = r.clock.Now(), "shop.claude", "me/shop", "fix/limit", "cc1538a"
-			records.Record(event)
+			records.RecordEvent(event)
 			r.clock.at.Add(200)
 		}
 		record(history.Event{Kind: history.Started, Host: "claude-code", Folder: "/home/ann/shop"})
@@ -67,7 +67,7 @@ func TestThePagesOfTheHistoryHaveEachEventOnce(t *testing.T) {
 	for i := range int64(messages) {
 		r.clock.at.Store(noon - 1000 + i/3)
 		id := r.send("ann", "fixer", "hello")
-		r.page.Sessions.Records.Record(history.Event{At: r.clock.Now().Add(time.Duration(i%3) * time.Millisecond), Kind: history.Woken, Agent: "fixer", Items: []int64{id}})
+		r.page.Sessions.Records.RecordEvent(history.Event{At: r.clock.Now().Add(time.Duration(i%3) * time.Millisecond), Kind: history.Woken, Agent: "fixer", Items: []int64{id}})
 	}
 	all, older := "", regexp.MustCompile(`href="([^"]*)">Show older events`)
 	for path := []string{"", "/"}; path != nil; {

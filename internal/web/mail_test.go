@@ -37,7 +37,7 @@ func TestAllOpenMessagesAreCountedAndReachable(t *testing.T) {
 	r := newRig(t)
 	r.send("docs", "ann", "the oldest")
 	r.question("fixer", "ann", "May I drop it?")
-	ended := r.page.Sessions.Await(2)
+	ended := r.page.Sessions.LockQuestion(2)
 	for i := range 60 {
 		r.send("planner", "ann", fmt.Sprint("step ", i))
 	}

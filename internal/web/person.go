@@ -16,6 +16,6 @@ func (s *server) attend(ctx context.Context) {
 		}
 	}
 	_ = s.Inbox.OpenMailbox(ctx, s.Person) // if that fails, the first message to the person does it
-	defer s.Sessions.Attend(s.Person)()
+	defer s.Sessions.LockAsReader(s.Person)()
 	<-ctx.Done()
 }

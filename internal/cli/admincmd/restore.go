@@ -72,7 +72,7 @@ whether they arrived.`,
 // resyncSessions updates the records of sessions after the inbox's content has been replaced. A
 // failure is only noted.
 func resyncSessions(ctx context.Context, env *cli.Env, in *app.Inbox) {
-	if err := env.Sessions().Restored(ctx, in); err != nil {
+	if err := env.Sessions().AfterRestore(ctx, in); err != nil {
 		env.Note("sessions may not get their old names back: %v", err)
 	}
 }

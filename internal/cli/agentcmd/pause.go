@@ -85,7 +85,7 @@ func beginPause(ctx context.Context, env *cli.Env, duration, name string) error 
 
 // liftPause prints the pauses that remain, since one of them may still hold for the name.
 func liftPause(ctx context.Context, env *cli.Env, name string) error {
-	lifted, err := env.Sessions().Lift(ctx, name, time.Now())
+	lifted, err := env.Sessions().LiftPause(ctx, name, time.Now())
 	if err != nil {
 		return err
 	}

@@ -84,7 +84,7 @@ func (f *ackFlags) request(cmd *cobra.Command, args []string) (request app.AckMa
 }
 
 func ack(ctx context.Context, env *cli.Env, in *app.Inbox, request app.AckMany) error {
-	done, err := session.Claim(env.Caller(), &request.Subscriber, func() ([]app.Acked, error) { return in.AckMany(ctx, request) })
+	done, err := session.WithRoleFallback(env.Caller(), &request.Subscriber, func() ([]app.Acked, error) { return in.AckMany(ctx, request) })
 	for _, one := range done {
 		env.PrintResult(claimJSON{Item: one.Item, Subscription: one.Subscription, Acked: new(true), Owner: request.Subscriber}, "acked %d\n", one.Item)
 		noteAcked(env, one)

@@ -34,7 +34,7 @@ Exits 3 if another subscriber holds the lease, and 2 if nobody does.`,
 				return err
 			}
 			return WithTagged(cmd.Context(), env, flags.tags, func(in *app.Inbox) error {
-				done, err := session.Claim(env.Caller(), &request.Subscriber, func() ([]app.Extended, error) { return in.Extend(cmd.Context(), request) })
+				done, err := session.WithRoleFallback(env.Caller(), &request.Subscriber, func() ([]app.Extended, error) { return in.Extend(cmd.Context(), request) })
 				if err != nil {
 					return refused(env, err, len(request.Items), claimJSON{Subscription: request.Subscription, Extended: new(false)})
 				}

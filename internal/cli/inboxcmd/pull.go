@@ -121,7 +121,7 @@ func (f *pullFlags) request(env *cli.Env, cmd *cobra.Command, args []string) (ap
 	case !f.due && len(args) == 0:
 		return request, cli.Missing(cmd, "the NAME of a subscription, or --due,")
 	case f.as == "" && !cmd.Flags().Changed("as") && !cmd.Flags().Changed("hook"):
-		return request, cmp.Or(caller.Unnamed(), cli.Missing(cmd, "--as WHO"))
+		return request, cmp.Or(caller.RequireName(), cli.Missing(cmd, "--as WHO"))
 	case !f.due:
 		request.Subscription = args[0]
 		if err := inbox.CheckSubscription(args[0]); err != nil {

@@ -114,7 +114,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 	if in := hook.Input; in.Event != "" && in.Event == h.Sessions.Dialog {
 		ctx, cancel := limit.bound(cmd.Context(), env.Begun)
 		defer cancel()
-		return env.Sessions().Asked(ctx, h.Name, in.Session)
+		return env.Sessions().RecordDialog(ctx, h.Name, in.Session)
 	}
 	event, why, ok := h.EventFor(hook.Input, f.event, f.subagents)
 	if !ok {
@@ -122,7 +122,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 			ctx, cancel := limit.bound(cmd.Context(), env.Begun)
 			defer cancel()
 			hook.Inbox = env.WithInbox
-			return env.Sessions().Worked(ctx, &hook)
+			return env.Sessions().RecordSubagentWork(ctx, &hook)
 		}
 		if why == "" {
 			return nil
@@ -147,7 +147,7 @@ func pullInHook(env *cli.Env, cmd *cobra.Command, h host.Host, request app.Pull,
 // only for a moment (LOG-1).
 func recordFailure(env *cli.Env, hook *session.Hook, part string, err error) {
 	if _, isFailure := errors.AsType[*domain.Error](err); isFailure { // others only set the exit code
-		env.Sessions().RecordFailure(hook, part, err)
+		env.Sessions().RecordHookError(hook, part, err)
 	}
 }
 

@@ -51,7 +51,7 @@ leases and counters are unchanged.`,
 				return err
 			}
 			return env.WithExisting(cmd.Context(), func(in *app.Inbox) error {
-				done, err := session.Claim(env.Caller(), &request.Subscriber, func() (app.Sought, error) { return in.Seek(cmd.Context(), request) })
+				done, err := session.WithRoleFallback(env.Caller(), &request.Subscriber, func() (app.Sought, error) { return in.Seek(cmd.Context(), request) })
 				if err != nil {
 					return err
 				}

@@ -24,7 +24,7 @@ last until they expire. The subscription remains, even without subscribers.`,
 			}
 			return env.WithExisting(cmd.Context(), func(in *app.Inbox) error {
 				unbind := func() (struct{}, error) { return struct{}{}, in.Unsubscribe(cmd.Context(), args[0], as) }
-				if _, err := session.Claim(env.Caller(), &as, unbind); err != nil {
+				if _, err := session.WithRoleFallback(env.Caller(), &as, unbind); err != nil {
 					return err
 				}
 				env.PrintResult(unboundJSON{args[0], as, true}, "unbound %s from %s; its read position was removed\n", as, args[0])

@@ -89,13 +89,13 @@ session, or when the session is not interactive, as with "claude -p".`,
 	return cmd
 }
 
-func (f *wakeFlags) waking(env *cli.Env, agentHost host.Host) *session.Waking {
+func (f *wakeFlags) waking(env *cli.Env, agentHost host.Host) *session.WakeHook {
 	hook := session.Hook{Host: agentHost, Getenv: env.Getenv, As: f.as, Auto: f.auto, Process: f.process, Inbox: env.WithInbox, Poll: env.PollCommand}
 	hook.Input = host.Input{Session: cmp.Or(f.session, env.Getenv(agentHost.Sessions.ID)), Transcript: f.transcript}
 	if agentHost.Sessions.Notify != nil && f.process == 0 {
 		hook.Input = hookInput(env, agentHost, time.Now().Add(hookInputTime))
 	}
-	return &session.Waking{
+	return &session.WakeHook{
 		Hook: hook, Only: f.only, Program: shownProgram(env, agentHost.MaxBytes-hook.LeadBytes()), Args: env.Args, Now: env.Clock.Now, Out: env.Out,
 		StartNotifier: env.StartNotifier,
 	}

@@ -16,7 +16,7 @@ import (
 
 // wakeSession waits for mail, and wakes the session with it. It returns at once where
 // nobody sits in front of the session (WAKE-5).
-func wakeSession(ctx context.Context, env *cli.Env, w *session.Waking) error {
+func wakeSession(ctx context.Context, env *cli.Env, w *session.WakeHook) error {
 	if _, _, err := env.Configuration(); err != nil {
 		return err
 	}
@@ -34,7 +34,7 @@ func wakeSession(ctx context.Context, env *cli.Env, w *session.Waking) error {
 		}
 		defer restore()
 	}
-	waiter, err := env.Sessions().Wake(ctx, w)
+	waiter, err := env.Sessions().StartWaiter(ctx, w)
 	if err != nil || waiter == nil {
 		return err
 	}
@@ -70,7 +70,7 @@ func waitToWake(ctx context.Context, env *cli.Env, agentHost host.Host, waiter *
 			if reopened && !env.Absent(ctx) {
 				_ = s.Inbox.OpenMailbox(ctx, waiter.Subscriber) // else the first message does it, and takes the agent for unknown
 			}
-			return waiter.Look(ctx, s.Inbox, reopened)
+			return waiter.CheckInbox(ctx, s.Inbox, reopened)
 		})
 	})
 	switch {

@@ -83,7 +83,7 @@ func (f *watchFlags) run(ctx context.Context, env *cli.Env, s *service.Service, 
 	deps := netprogram.PollerDeps{
 		Version: env.Version, Inbox: s.Inbox, Branches: branches, Settings: watchSettings(env), Once: f.once,
 		User: cli.Person(""), Getenv: env.Getenv, Now: env.Clock.Now, Note: env.Note, Sessions: s.Sessions.Living,
-		RoundEnded:   func(ctx context.Context, branches []session.Upstream) { s.Sessions.Looked(ctx, s.Inbox, branches) },
+		RoundEnded:   func(ctx context.Context, branches []session.Upstream) { s.Sessions.AfterRound(ctx, s.Inbox, branches) },
 		FindPushes:   s.Sessions.PushFinder(s.Inbox),
 		ClosedPushes: s.Sessions.Records,
 		Record:       s.Sessions.RecordNews,

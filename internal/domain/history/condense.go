@@ -30,7 +30,7 @@ func Condense(entries []Entry) []Entry {
 		case entry.Kind == Woken:
 			lastWakeUp[entry.Agent] = len(condensed)
 		case entry.Kind == Delivered && entry.Reason == WithNotice:
-			if i, found := lastWakeUp[entry.Agent]; found && condensed[i].hasBrought(entry) {
+			if i, found := lastWakeUp[entry.Agent]; found && condensed[i].ledTo(entry) {
 				condensed[i].Items = entry.Items
 				continue
 			}
@@ -48,8 +48,8 @@ func (e Entry) creditedTo(later Entry) Entry {
 	return e
 }
 
-// hasBrought reports whether a delivery is the result of a wake-up. A wake-up by a notice knows only the
+// ledTo reports whether a delivery is the result of a wake-up. A wake-up by a notice knows only the
 // first item, and a session that is in a turn gets the notice late.
-func (e Entry) hasBrought(delivery Entry) bool {
+func (e Entry) ledTo(delivery Entry) bool {
 	return len(e.Items) > 0 && slices.Contains(delivery.Items, e.Items[0]) && delivery.At.Sub(e.At) < noticeDelay
 }

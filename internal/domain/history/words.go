@@ -42,11 +42,11 @@ func (e Entry) words() string {
 	case Message:
 		return messageWords(e.Mail[0])
 	case Woken:
-		return "was woken by " + e.causes(failedMail)
+		return "was woken by " + e.mailNames(failedMail)
 	case Delivered:
-		return "got " + e.causes(failedMail) + " " + occasions()[e.Reason]
+		return "got " + e.mailNames(failedMail) + " " + occasions()[e.Reason]
 	case Held:
-		return "was not yet woken by " + e.causes("its mail") + ", because " + e.holdWords()
+		return "was not yet woken by " + e.mailNames("its mail") + ", because " + e.blockerWords()
 	case TurnFailed:
 		return "was stopped in its turn, because " + e.failureWords()
 	case Paused:
@@ -92,7 +92,7 @@ func (e Entry) failureWords() string {
 	return "its model's API had failed" + e.quotedDetail()
 }
 
-func (e Entry) holdWords() string {
+func (e Entry) blockerWords() string {
 	why, known := map[string]string{
 		"closed":                      "its session was closed",
 		"no waiter":                   "no waiter was running for it, so only a prompt would bring the mail",
@@ -145,8 +145,8 @@ func messageWords(m Mail) string {
 	return fmt.Sprintf("%s (#%d%s): %s", verb, m.ID, unread, gist(m.Text))
 }
 
-// causes names the mail of an event, or returns a text for an event that knows none.
-func (e Entry) causes(unknown string) string {
+// mailNames names the mail of an event, or returns a text for an event that knows none.
+func (e Entry) mailNames(unknown string) string {
 	var names []string
 	for _, m := range e.Mail[:min(len(e.Mail), NamedItems)] {
 		names = append(names, m.name())

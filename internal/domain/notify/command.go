@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// BareVariable reports whether a command has $TUNDISH_TEXT where nothing replaces it: before the option
+// HasUnexpandedVariable reports whether a command has $TUNDISH_TEXT where nothing replaces it: before the option
 // that gives a shell its script, or as an argument of its own, which a shell passes on as it is (NOTIFY-5).
-func BareVariable(command []string) bool {
+func HasUnexpandedVariable(command []string) bool {
 	for i, word := range command {
 		for _, variable := range []string{"$TUNDISH_TEXT", "${TUNDISH_TEXT}"} {
 			if strings.Contains(word, variable) && (!hasScript(command[:i+1]) || strings.Trim(word, `"`) == variable) {

@@ -47,16 +47,16 @@ type Retry struct {
 
 // Memory is what the person has been told. The zero value is for nothing.
 type Memory struct {
-	Told       map[string]int64 `json:"told"`                 // Sent of each entry, by key
-	Rested     int64            `json:"rested"`               // Unix second from which a whole Burst is allowed again
-	Retries    map[string]Retry `json:"retries,omitempty"`    // by key
-	Remembered map[string]int64 `json:"remembered,omitempty"` // by key: when each entry with Once was notified
+	Notified    map[string]int64 `json:"told"`                 // Sent of each entry, by key
+	FullBurstAt int64            `json:"rested"`               // Unix second from which a whole Burst is allowed again
+	Retries     map[string]Retry `json:"retries,omitempty"`    // by key
+	Remembered  map[string]int64 `json:"remembered,omitempty"` // by key: when each entry with Once was notified
 }
 
 // Equal reports whether two memories are the same.
 func (m Memory) Equal(other Memory) bool {
-	sameTold := maps.Equal(m.Told, other.Told) && maps.Equal(m.Remembered, other.Remembered)
-	return sameTold && m.Rested == other.Rested && maps.Equal(m.Retries, other.Retries)
+	sameTold := maps.Equal(m.Notified, other.Notified) && maps.Equal(m.Remembered, other.Remembered)
+	return sameTold && m.FullBurstAt == other.FullBurstAt && maps.Equal(m.Retries, other.Retries)
 }
 
 // Next returns the notifications for the entries that are new or due for a retry, and what to
@@ -64,20 +64,20 @@ func (m Memory) Equal(other Memory) bool {
 // stay due. No text begins with a character that a program could take for an option or a file.
 func (m Memory) Next(entries []Entry, now int64) (_ Memory, notifications []Notification) {
 	isNews := func(sent int64) bool { return IsNews(sent, now) }
-	next := Memory{Told: maps.Collect(maps.All(m.Told)), Retries: map[string]Retry{}}
-	next.Rested = min(m.Rested, now+Burst*Pause)                                         // the clock may have gone back
-	maps.DeleteFunc(next.Told, func(_ string, sent int64) bool { return !isNews(sent) }) // a recent message may be opened again
+	next := Memory{Notified: maps.Collect(maps.All(m.Notified)), Retries: map[string]Retry{}}
+	next.FullBurstAt = min(m.FullBurstAt, now+Burst*Pause)                                   // the clock may have gone back
+	maps.DeleteFunc(next.Notified, func(_ string, sent int64) bool { return !isNews(sent) }) // a recent message may be opened again
 	next.Remembered = maps.Collect(maps.All(m.Remembered))
 	maps.DeleteFunc(next.Remembered, func(_ string, notified int64) bool { return now-notified >= onceFor })
 
 	var due []Entry
 	for _, e := range entries {
-		_, told := m.Told[e.Key]
+		_, told := m.Notified[e.Key]
 		if _, remembered := next.Remembered[e.Key]; remembered {
 			told = true
 		}
 		if told {
-			next.Told[e.Key] = e.Sent
+			next.Notified[e.Key] = e.Sent
 		}
 		retry, failed := m.Retries[e.Key]
 		if failed {
@@ -89,13 +89,13 @@ func (m Memory) Next(entries []Entry, now int64) (_ Memory, notifications []Noti
 			due = append(due, e)
 		}
 	}
-	allowed := min(len(due), int((now+Burst*Pause-max(now, next.Rested))/Pause))
+	allowed := min(len(due), int((now+Burst*Pause-max(now, next.FullBurstAt))/Pause))
 	if allowed == 0 {
 		return next, nil
 	}
 
 	for _, e := range due {
-		next.Told[e.Key] = e.Sent
+		next.Notified[e.Key] = e.Sent
 		if e.Once {
 			next.Remembered[e.Key] = now
 		}
@@ -103,7 +103,7 @@ func (m Memory) Next(entries []Entry, now int64) (_ Memory, notifications []Noti
 			next.Retries[e.Key] = Retry{Failures: retry.Failures}
 		}
 	}
-	next.Rested = max(now, next.Rested) + int64(allowed)*Pause
+	next.FullBurstAt = max(now, next.FullBurstAt) + int64(allowed)*Pause
 	return next, condense(due, allowed)
 }
 
@@ -119,8 +119,8 @@ func condense(entries []Entry, n int) (notifications []Notification) {
 	return notifications
 }
 
-// Failed returns what to remember after the command has failed. Its entries come again while they wait.
-func (m Memory) Failed(n Notification, now int64) Memory {
+// AfterFailure returns what to remember after the command has failed. Its entries come again while they wait.
+func (m Memory) AfterFailure(n Notification, now int64) Memory {
 	m.Retries = maps.Collect(maps.All(m.Retries))
 	m.Remembered = maps.Clone(m.Remembered)
 	for _, e := range n.Entries {

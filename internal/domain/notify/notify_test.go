@@ -38,8 +38,8 @@ func TestEachEntryIsToldOnce(t *testing.T) {
 			t.Errorf("step %d: %q, want %q", i, texts, step.want)
 		}
 	}
-	if m, _ = m.Next(nil, noon+recent); len(m.Told) != 0 {
-		t.Errorf("%v is still remembered", m.Told)
+	if m, _ = m.Next(nil, noon+recent); len(m.Notified) != 0 {
+		t.Errorf("%v is still remembered", m.Notified)
 	}
 }
 
@@ -78,7 +78,7 @@ func TestAFloodIsLimitedAndLosesNothing(t *testing.T) {
 
 // Rules: NOTIFY-2.2
 func TestAClockThatGoesBackSilencesOnlyAMinute(t *testing.T) {
-	m, entries := Memory{Rested: noon + 86400}, []Entry{{Key: "d"}}
+	m, entries := Memory{FullBurstAt: noon + 86400}, []Entry{{Key: "d"}}
 	m, _ = m.Next(entries, noon)
 	if _, texts := nextTexts(m, entries, noon+Pause); len(texts) != 1 {
 		t.Errorf("%q", texts)
@@ -96,7 +96,7 @@ func TestAFailedNotificationComesAgainLessAndLessOften(t *testing.T) {
 			continue
 		}
 		if tries = append(tries, now-noon); len(tries) < 7 {
-			m = m.Failed(due[0], now)
+			m = m.AfterFailure(due[0], now)
 		}
 		if m.RetriesSoon() {
 			awaited = append(awaited, now-noon)
@@ -110,8 +110,8 @@ func TestAFailedNotificationComesAgainLessAndLessOften(t *testing.T) {
 // Rules: NOTIFY-2.3
 func TestARetryCoversCountedEntriesAndEndsWithItsEntry(t *testing.T) {
 	entries := []Entry{{Key: "a", Text: "a"}, {Key: "b", Text: "b"}, {Key: "c", Text: "c"}}
-	m, due := Memory{Rested: noon + (Burst-1)*Pause}.Next(entries, noon)
-	m, texts := nextTexts(m.Failed(due[0], noon), entries[1:], noon+2*Pause)
+	m, due := Memory{FullBurstAt: noon + (Burst-1)*Pause}.Next(entries, noon)
+	m, texts := nextTexts(m.AfterFailure(due[0], noon), entries[1:], noon+2*Pause)
 	if !slices.Equal(texts, []string{"tundish: b", "tundish: c"}) {
 		t.Errorf("the retries are %q", texts)
 	}
@@ -136,7 +136,7 @@ func TestAVariableWithoutAShellIsFound(t *testing.T) {
 		`pwsh|-Command|msg $env:TUNDISH_TEXT`:            false,
 		`curl|--data-binary|@-|https://example.com`:      false,
 	} {
-		if BareVariable(strings.Split(line, "|")) != bare {
+		if HasUnexpandedVariable(strings.Split(line, "|")) != bare {
 			t.Errorf("%s: want %t", line, bare)
 		}
 	}
@@ -151,7 +151,7 @@ func TestARedCommitIsNotifiedOnceAlthoughItsAgentWorksInBetween(t *testing.T) {
 		t.Errorf("it is notified %d times, and then %d", len(first), len(again))
 	}
 
-	away, _ = memory.Failed(first[0], noon).Next(nil, noon+1)
+	away, _ = memory.AfterFailure(first[0], noon).Next(nil, noon+1)
 	if _, again := away.Next(red, noon+recent); len(again) != 1 {
 		t.Errorf("after a failed command, it is notified %d times", len(again))
 	}

@@ -31,25 +31,25 @@ type Absence struct {
 	FolderExists bool // or it may, as it is not known to be deleted
 }
 
-// Forgets reports whether a name loses its subscriptions, unless it has unread messages. It keeps
+// ShouldForget reports whether a name loses its subscriptions, unless it has unread messages. It keeps
 // them while its folder exists (SES-8).
-func (d *Desk) Forgets(name string, a Absence) bool {
-	return !d.taken(name) && !a.FolderExists && a.For > Week
+func (d *SessionSet) ShouldForget(name string, a Absence) bool {
+	return !d.isNameTaken(name) && !a.FolderExists && a.For > Week
 }
 
 // InUse reports whether an open session has a name, here or in another container.
-func (d *Desk) InUse(name string) bool { return d.taken(name) }
+func (d *SessionSet) InUse(name string) bool { return d.isNameTaken(name) }
 
 // Supersedes reports whether a closed record is of a later session than another of the same name.
 func (s *Session) Supersedes(earlier *Session) bool {
-	return s.Worked > earlier.Worked || s.Folder != earlier.Folder
+	return s.WorkedAt > earlier.WorkedAt || s.Folder != earlier.Folder
 }
 
 // RemovalTime returns when a session is removed with its mail. goneSince is when its folder was
 // first missed, and oldestUnread is zero without unread messages. Those are announced for a week,
 // also if they came late (SES-8).
 func RemovalTime(goneSince, oldestUnread time.Time) time.Time {
-	removal := goneSince.Add(Memory)
+	removal := goneSince.Add(RetentionPeriod)
 	if announced := oldestUnread.Add(Week); announced.After(removal) {
 		return announced
 	}

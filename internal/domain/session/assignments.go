@@ -19,7 +19,7 @@ type Assignment struct {
 // Assignments returns each branch that an attended session has checked out, or has pushed within a
 // week. The branches of closed sessions come last, unless an open session has taken them over.
 // now is a Unix second.
-func (d *Desk) Assignments(closed ClosedPushes, now int64) (all []Assignment) {
+func (d *SessionSet) Assignments(closed ClosedPushes, now int64) (all []Assignment) {
 	isAssigned := func(branch Upstream) bool {
 		return slices.ContainsFunc(all, func(a Assignment) bool { return a.Same(branch) })
 	}
@@ -28,7 +28,7 @@ func (d *Desk) Assignments(closed ClosedPushes, now int64) (all []Assignment) {
 			continue
 		}
 		for _, branch := range s.currentBranches(now) {
-			if d.Hearer(branch) == s && !isAssigned(branch) {
+			if d.Recipient(branch) == s && !isAssigned(branch) {
 				all = append(all, Assignment{Upstream: branch, Session: s})
 			}
 		}
@@ -74,6 +74,6 @@ func (a Assignment) IsLeftAlone(redSince time.Time, busy bool, now time.Time) bo
 	if a.Session == nil {
 		return true
 	}
-	lastActive := time.UnixMicro(max(a.Session.Worked, a.Session.Shown))
+	lastActive := time.UnixMicro(max(a.Session.WorkedAt, a.Session.ShownAt))
 	return !busy && now.Sub(redSince) >= RedPatience && now.Sub(lastActive) >= RedPatience
 }

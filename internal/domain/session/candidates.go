@@ -27,30 +27,30 @@ const (
 	unansweredTime = 24 * time.Hour
 )
 
-// Claim is a push that a look at git's logs, or at a command, has found for a session.
-type Claim struct {
+// FoundPush is a push that a look at git's logs, or at a command, has found for a session.
+type FoundPush struct {
 	Candidate
 	Logged bool // git has logged it, which it does not for a refused push
 }
 
-// Claimed gives a session a push for which there is evidence, or keeps it as a candidate. A push
+// AttributePush gives a session a push for which there is evidence, or keeps it as a candidate. A push
 // without evidence is somebody else's.
-func (d *Desk) Claimed(s *Session, c Claim) {
+func (d *SessionSet) AttributePush(s *Session, c FoundPush) {
 	switch {
 	case c.Evidence == Evidence{}:
-		d.pushedByAnother(s, c.Push)
+		d.releaseOvertakenPush(s, c.Push)
 	case s.needsConfirmation(c):
 		s.Pushes.Candidates = slices.DeleteFunc(slices.Clone(s.Pushes.Candidates), func(old Candidate) bool { return old.Same(c.Upstream) })
 		s.Pushes.Candidates = append(s.Pushes.Candidates[max(0, len(s.Pushes.Candidates)-maxCandidates+1):], c.Candidate)
 	default:
-		d.Pushed(s, c.Push)
+		d.AssignPush(s, c.Push)
 	}
 }
 
-// Knows reports whether Claimed would have nothing to do for a push of a branch with this name. The
+// KnowsPush reports whether Claimed would have nothing to do for a push of a branch with this name. The
 // caller then need not ask git which server the branch is on. A later push of the same commit is
 // news, because it may have gone to another remote.
-func (s *Session) Knows(branch, commit string, pushed Moment, e Evidence) bool {
+func (s *Session) KnowsPush(branch, commit string, pushed Moment, e Evidence) bool {
 	same := func(p Push) bool { return p.Branch == branch && p.Commit == commit && p.LoggedAt >= pushed.Earliest }
 	recorded := func(p Push) bool { return same(p) && !e.outweighs(p.Evidence) }
 	if e == (Evidence{}) {
@@ -61,7 +61,7 @@ func (s *Session) Knows(branch, commit string, pushed Moment, e Evidence) bool {
 }
 
 // needsConfirmation is false without the poller, as then no token is used and nobody could ask.
-func (s *Session) needsConfirmation(c Claim) bool {
+func (s *Session) needsConfirmation(c FoundPush) bool {
 	if !slices.Contains(s.Recipes, inbox.WatchQueue) {
 		return false
 	}
@@ -71,9 +71,9 @@ func (s *Session) needsConfirmation(c Claim) bool {
 	return !c.Logged || !knownRepository
 }
 
-// pushedByAnother ends a session's hold on a branch that has moved on without it, if another session
+// releaseOvertakenPush ends a session's hold on a branch that has moved on without it, if another session
 // has that branch checked out and it has not. Otherwise nobody has a better right to the news.
-func (d *Desk) pushedByAnother(s *Session, push Push) {
+func (d *SessionSet) releaseOvertakenPush(s *Session, push Push) {
 	known := s.Pushes.find(push.Upstream)
 	if known == nil || known.Commit == push.Commit || push.LoggedAt < known.LoggedAt || s.Upstream.Same(push.Upstream) {
 		return
@@ -85,20 +85,20 @@ func (d *Desk) pushedByAnother(s *Session, push Push) {
 
 // Confirmation is what the server has said about the branch of a candidate.
 type Confirmation struct {
-	Unwatched  bool   // the poller sends no token to that host, so there is nothing to protect
-	Answered   bool   // false if the server could not be asked
-	Head       string // empty if there is no such branch
-	NamedThere bool   // the references or logs of the candidate's worktree name Head
+	Unwatched    bool   // the poller sends no token to that host, so there is nothing to protect
+	Answered     bool   // false if the server could not be asked
+	Head         string // empty if there is no such branch
+	KnownLocally bool   // the references or logs of the candidate's worktree name Head
 }
 
-// Confirms returns the push that a candidate has turned out to be. If there is none, pending says
+// Resolve returns the push that a candidate has turned out to be. If there is none, pending says
 // whether to ask again later. now is a Unix second by the inbox's clock.
-func (a Confirmation) Confirms(c Candidate, now int64) (push *Push, pending bool) {
+func (a Confirmation) Resolve(c Candidate, now int64) (push *Push, pending bool) {
 	switch age := time.Duration(now-c.At) * time.Second; {
 	case a.Unwatched, a.Head != "" && a.Head == c.Commit:
 		return &c.Push, false
-	case a.Head != "" && a.NamedThere: // the evidence was for another commit, so it takes this one from nobody
-		c.Commit, c.Evidence = a.Head, Evidence{Signs: pushedInItsTurn}
+	case a.Head != "" && a.KnownLocally: // the evidence was for another commit, so it takes this one from nobody
+		c.Commit, c.Evidence = a.Head, Evidence{Clues: pushedInItsTurn}
 		return &c.Push, false
 	case a.Answered:
 		return nil, age < candidateTime
@@ -107,10 +107,10 @@ func (a Confirmation) Confirms(c Candidate, now int64) (push *Push, pending bool
 	}
 }
 
-// Resolved removes a candidate of a session, and gives it the push that was confirmed, if any.
-func (d *Desk) Resolved(s *Session, c Candidate, confirmed *Push) {
+// ResolveCandidate removes a candidate of a session, and gives it the push that was confirmed, if any.
+func (d *SessionSet) ResolveCandidate(s *Session, c Candidate, confirmed *Push) {
 	s.Pushes.Candidates = slices.DeleteFunc(slices.Clone(s.Pushes.Candidates), func(other Candidate) bool { return other == c })
 	if confirmed != nil {
-		d.Pushed(s, *confirmed)
+		d.AssignPush(s, *confirmed)
 	}
 }

@@ -17,8 +17,8 @@ type Arrival struct {
 	Now         int64    // Unix microseconds
 }
 
-// Continues returns the open session that runs in the process of an arrival, or nil.
-func (d *Desk) Continues(a *Arrival) *Session {
+// InProcessOf returns the open session that runs in the process of an arrival, or nil.
+func (d *SessionSet) InProcessOf(a *Arrival) *Session {
 	i := slices.IndexFunc(d.Open, func(s *Session) bool { return !s.Ended && s.Key == a.Key && s.SameProcess(&a.Session) })
 	if i < 0 {
 		return nil
@@ -27,37 +27,37 @@ func (d *Desk) Continues(a *Arrival) *Session {
 }
 
 // NeedsName reports whether Enter may need the Stem of an arrival that has no role.
-func (d *Desk) NeedsName(a *Arrival) bool {
-	s := d.Continues(a)
-	return s == nil || !s.Named() || d.HeldElsewhere(s.Name)
+func (d *SessionSet) NeedsName(a *Arrival) bool {
+	s := d.InProcessOf(a)
+	return s == nil || !s.HasOwnName() || d.OpenElsewhere(s.Name)
 }
 
-// ScriptGoesOn decides if a script counts as attended. Its host takes 30 seconds to exit while a
+// ClassifyScript decides if a script counts as attended. Its host takes 30 seconds to exit while a
 // waiter runs, and a hook cannot know if a second prompt will come. So it is attended from that prompt
 // on. Before, it gets mail only if it resumes a conversation that has a name (SES-6).
-func (s *Session) ScriptGoesOn(known, last *Session, secondPrompt bool) {
+func (s *Session) ClassifyScript(known, last *Session, secondPrompt bool) {
 	s.Script = !secondPrompt && (known == nil || known.Script)
-	s.Headless = s.Script && (last == nil || !last.Named()) && (known == nil || known.Headless)
+	s.Headless = s.Script && (last == nil || !last.HasOwnName()) && (known == nil || known.Headless)
 }
 
 // Enter returns the session of an arrival: that of its process, or a new one. A session keeps
 // its name in a new conversation. A resumed conversation gets its last name, if that is free
 // (SES-4).
-func (d *Desk) Enter(a Arrival) *Session {
+func (d *SessionSet) Enter(a Arrival) *Session {
 	if i := slices.IndexFunc(d.Open, func(s *Session) bool { return s.Ended && a.resumes(s) }); i >= 0 {
 		a.Last = d.Open[i] // its host was killed
 	}
-	s := d.Continues(&a)
+	s := d.InProcessOf(&a)
 	switch {
 	case s == nil:
-	case !s.Fits(a.Name) && a.Name != "": // one more hook, for another subscriber
+	case !s.FitsRole(a.Name) && a.Name != "": // one more hook, for another subscriber
 		return &Session{Name: a.Name, Host: a.Host, Folder: a.Folder, Process: a.Process}
-	case !s.Fits(a.Name), s.Named() && d.HeldElsewhere(s.Name), a.switches(s) && a.Name == "" && d.lastName(&a) != "":
+	case !s.FitsRole(a.Name), s.HasOwnName() && d.OpenElsewhere(s.Name), a.switches(s) && a.Name == "" && d.reusableName(&a) != "":
 		if a.resumes(s) {
 			a.Last = s
 		}
 	default:
-		s.show(&a)
+		s.switchTo(&a)
 		return s
 	}
 	return d.begin(&a)
@@ -71,10 +71,10 @@ func (a *Arrival) switches(s *Session) bool {
 	return a.Conversation != "" && !a.resumes(s) && !a.Subagent
 }
 
-// show turns an open session to the conversation of an arrival.
-func (s *Session) show(a *Arrival) {
+// switchTo turns an open session to the conversation of an arrival.
+func (s *Session) switchTo(a *Arrival) {
 	if a.switches(s) {
-		s.Conversation, s.Notified, s.Trace, s.Transcript, s.Greeted, s.Shown = a.Conversation, "", a.Trace, a.Transcript, false, a.Now
+		s.Conversation, s.Notified, s.Trace, s.Transcript, s.Greeted, s.ShownAt = a.Conversation, "", a.Trace, a.Transcript, false, a.Now
 		s.resumePushes(a.Last)
 	}
 	if s.Script && !a.Script {
@@ -84,27 +84,27 @@ func (s *Session) show(a *Arrival) {
 }
 
 // begin opens a session. It ends the one that had its key before, if any.
-func (d *Desk) begin(a *Arrival) *Session {
+func (d *SessionSet) begin(a *Arrival) *Session {
 	for _, before := range d.Open {
 		before.Ended = before.Ended || before.Key == a.Key
 	}
 	s := &a.Session
-	s.Shown, s.Rebind = a.Now, true
+	s.ShownAt, s.Rebind = a.Now, true
 	s.resumePushes(a.Last)
 	if s.Name != "" {
 		s.Role = ""
-	} else if s.Name = d.lastName(a); s.Name != "" {
+	} else if s.Name = d.reusableName(a); s.Name != "" {
 		s.Began, s.NamedAfter = a.Last.Began, a.Last.NameFolder()
 	} else {
-		s.Name = inbox.SessionName(a.Stem, a.Short, d.taken)
+		s.Name = inbox.SessionName(a.Stem, a.Short, d.isNameTaken)
 	}
 	d.Open = append(d.Open, s)
 	return s
 }
 
-// lastName returns the automatic name that a conversation has had, or "" if that is not free.
-func (d *Desk) lastName(a *Arrival) string {
-	if a.Last == nil || !a.Last.Named() || d.taken(a.Last.Name) {
+// reusableName returns the automatic name that a conversation has had, or "" if that is not free.
+func (d *SessionSet) reusableName(a *Arrival) string {
+	if a.Last == nil || !a.Last.HasOwnName() || d.isNameTaken(a.Last.Name) {
 		return ""
 	}
 	return a.Last.Name
@@ -113,11 +113,11 @@ func (d *Desk) lastName(a *Arrival) string {
 // NameFolder returns the folder that has reserved the session's name.
 func (s *Session) NameFolder() string { return cmp.Or(s.NamedAfter, s.Folder) }
 
-func (d *Desk) taken(name string) bool {
-	return d.HeldElsewhere(name) || slices.ContainsFunc(d.Open, func(s *Session) bool { return !s.Ended && s.Name == name })
+func (d *SessionSet) isNameTaken(name string) bool {
+	return d.OpenElsewhere(name) || slices.ContainsFunc(d.Open, func(s *Session) bool { return !s.Ended && s.Name == name })
 }
 
-// HeldElsewhere reports whether an open session in another container has a name.
-func (d *Desk) HeldElsewhere(name string) bool {
+// OpenElsewhere reports whether an open session in another container has a name.
+func (d *SessionSet) OpenElsewhere(name string) bool {
 	return slices.ContainsFunc(d.Elsewhere, func(other Neighbor) bool { return other.Name == name && other.Alive() })
 }

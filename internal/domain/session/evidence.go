@@ -26,18 +26,18 @@ const (
 // Evidence says how sure it is that a push is the work of a session. The zero value means that
 // nothing speaks for it.
 type Evidence struct {
-	Signs int64 // the sum of the signs; a higher one is stronger
+	Clues int64 // the sum of the signs; a higher one is stronger
 	Turn  int64 // Unix microseconds at which the turn began that the signs come from
 }
 
 // IsDirect reports whether a git push of the session was running at the time of the push. Without that,
 // the session gets the news of a branch that somebody else may have pushed.
-func (e Evidence) IsDirect() bool { return e.Signs&pushedDuringItsCall != 0 }
+func (e Evidence) IsDirect() bool { return e.Clues&pushedDuringItsCall != 0 }
 
 // outweighs reports whether one session has a better right to a push than another. With the same
 // signs the later turn wins, because the earlier one may have been interrupted without a hook.
 func (e Evidence) outweighs(other Evidence) bool {
-	return e.Signs > other.Signs || e.Signs == other.Signs && e.Turn > other.Turn
+	return e.Clues > other.Clues || e.Clues == other.Clues && e.Turn > other.Turn
 }
 
 // EvidenceFor weighs a push against the work of a conversation (SES-9.8). sightings has an entry for
@@ -45,8 +45,8 @@ func (e Evidence) outweighs(other Evidence) bool {
 func (w *Work) EvidenceFor(pushed Moment, sightings map[string]Sighting) (e Evidence) {
 	for _, span := range w.Spans {
 		seen, sameRepository := sightings[span.Worktree]
-		if signs := span.signsOf(pushed, seen); sameRepository && signs != 0 {
-			e.Signs |= signs
+		if clues := span.cluesFor(pushed, seen); sameRepository && clues != 0 {
+			e.Clues |= clues
 			if !span.MayPush {
 				e.Turn = max(e.Turn, span.From)
 			}
@@ -55,7 +55,7 @@ func (w *Work) EvidenceFor(pushed Moment, sightings map[string]Sighting) (e Evid
 	return e
 }
 
-func (s Span) signsOf(pushed Moment, seen Sighting) (signs int64) {
+func (s Span) cluesFor(pushed Moment, seen Sighting) (clues int64) {
 	during := pushed.within(s.From, s.end())
 	switch {
 	case s.MayPush && during:
@@ -66,10 +66,10 @@ func (s Span) signsOf(pushed Moment, seen Sighting) (signs int64) {
 		return 0
 	}
 	if during && seen.IsHead {
-		signs |= pushedInItsTurn
+		clues |= pushedInItsTurn
 	}
 	if seen.Made.within(s.From, s.end()) && pushed.Latest >= s.From { // a commit is older than its push
-		signs |= madeInItsTurn
+		clues |= madeInItsTurn
 	}
-	return signs
+	return clues
 }

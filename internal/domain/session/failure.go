@@ -63,41 +63,41 @@ func (f Failure) repeatTime(repeats int) time.Time {
 // resumed the conversation since. They may have fixed the cause before doing so.
 func (f Facts) unattendedFailure() bool {
 	at := f.Failure.At.UnixMicro()
-	endedWellSince := f.Session.EndedByHook() && f.Session.Worked > at // the transcript may not have the answer yet
-	return !f.Failure.At.IsZero() && at >= f.Session.Shown && !endedWellSince
+	endedWellSince := f.Session.EndedByHook() && f.Session.WorkedAt > at // the transcript may not have the answer yet
+	return !f.Failure.At.IsZero() && at >= f.Session.ShownAt && !endedWellSince
 }
 
-// afterFailure says how a failed turn keeps all mail from waking a session (WAKE-10).
-func (f Facts) afterFailure() Hold {
+// failureBlocker says how a failed turn keeps all mail from waking a session (WAKE-10).
+func (f Facts) failureBlocker() WakeBlocker {
 	failure, mailFailed := f.Failure, f.TurnMail.FailedWith(f.Failure)
 	switch reason := failure.Reason(); {
 	case failure.LimitsAt(f.Now):
-		return Hold{Reason: UsageLimit, Until: failure.Reset}
+		return WakeBlocker{Reason: UsageLimit, Until: failure.Reset}
 	case !f.unattendedFailure():
-		return Hold{}
+		return WakeBlocker{}
 	case reason == LoginRefused, reason == NoCredit:
-		return Hold{Reason: reason}
+		return WakeBlocker{Reason: reason}
 	case mailFailed && f.TurnMail.Repeats >= MaxRepeats:
-		return Hold{Reason: APIError, Detail: failure.Code}
+		return WakeBlocker{Reason: APIError, Detail: failure.Code}
 	case mailFailed && f.Now.Before(failure.repeatTime(f.TurnMail.Repeats)):
-		return Hold{Reason: AwaitsRepeat, Until: failure.repeatTime(f.TurnMail.Repeats), Detail: failure.Code}
+		return WakeBlocker{Reason: AwaitsRepeat, Until: failure.repeatTime(f.TurnMail.Repeats), Detail: failure.Code}
 	}
-	return Hold{}
+	return WakeBlocker{}
 }
 
 // Stoppage says what has stopped a session so that its user should know, or returns the zero value
 // (SEE-3). It needs no facts about the waiter or other sessions.
-func Stoppage(f Facts) Hold {
-	hold := f.afterFailure()
+func Stoppage(f Facts) WakeBlocker {
+	blocker := f.failureBlocker()
 	switch {
-	case hold.Reason == AwaitsRepeat:
-		return Hold{}
-	case hold.Reason != "":
-		return hold
+	case blocker.Reason == AwaitsRepeat:
+		return WakeBlocker{}
+	case blocker.Reason != "":
+		return blocker
 	case f.Dialog != "":
-		return Hold{Reason: Dialog, Detail: f.Dialog}
+		return WakeBlocker{Reason: Dialog, Detail: f.Dialog}
 	case !f.unattendedFailure() || f.Failure.Limit:
-		return Hold{}
+		return WakeBlocker{}
 	}
 	// New mail would still wake this session. But unless its own comes again, nothing takes up its work.
 	nextTurn := f.TurnMail.Delivered // mail has woken it since, and the host may not show that turn yet
@@ -105,7 +105,7 @@ func Stoppage(f Facts) Hold {
 		nextTurn = f.Failure.repeatTime(f.TurnMail.Repeats)
 	}
 	if f.Now.Before(nextTurn.Add(repeatGrace)) {
-		return Hold{}
+		return WakeBlocker{}
 	}
-	return Hold{Reason: APIError, Detail: f.Failure.Code}
+	return WakeBlocker{Reason: APIError, Detail: f.Failure.Code}
 }

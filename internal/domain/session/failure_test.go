@@ -42,12 +42,12 @@ func TestAFailedTurnHoldsMailOrNeedsTheUser(t *testing.T) {
 	} {
 		f := Facts{Session: &Session{}, Now: at.Add(c.after), Failure: c.failure, TurnMail: c.mail, Waiter: Waiter{Runs: true}}
 		if c.endedWell {
-			f.Session.Key, f.Session.Worked = "1", at.UnixMicro()+1
+			f.Session.Key, f.Session.WorkedAt = "1", at.UnixMicro()+1
 		}
 		if c.resumed {
-			f.Session.Shown = at.UnixMicro() + 1
+			f.Session.ShownAt = at.UnixMicro() + 1
 		}
-		if hold, stops := Check(f, inbox.Subscription{Name: "mail:a"}).Reason, Stoppage(f).Reason; hold != c.hold || stops != c.stops {
+		if hold, stops := WakeBlockerFor(f, inbox.Subscription{Name: "mail:a"}).Reason, Stoppage(f).Reason; hold != c.hold || stops != c.stops {
 			t.Errorf("%s: mail waits for %q and the user hears of %q; want %q and %q", name, hold, stops, c.hold, c.stops)
 		}
 	}
@@ -59,7 +59,7 @@ func TestFailuresInARowCostFewTurnsAndEndWithTheUser(t *testing.T) {
 	for range 200 {
 		f, turns := Facts{Session: &Session{}, Now: time.Unix(1_800_000_000, 0), Waiter: Waiter{Runs: true}}, 0
 		for range 500 {
-			if Check(f, inbox.Subscription{Name: "mail:a"}).Reason == "" {
+			if WakeBlockerFor(f, inbox.Subscription{Name: "mail:a"}).Reason == "" {
 				f.TurnMail, turns = TurnMail{Delivered: f.Now, Repeats: turns}, turns+1
 				f.Failure = Failure{At: f.Now, Login: dice.IntN(10) == 0, Limit: dice.IntN(3) == 0}
 				if f.Failure.Limit && dice.IntN(4) > 0 {

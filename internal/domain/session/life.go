@@ -6,12 +6,12 @@ import (
 	"time"
 )
 
-// Signs are what can be known about a session whose process is in another container. Process
+// Liveness are what can be known about a session whose process is in another container. Process
 // ids mean nothing there, but locks do (SES-18).
-type Signs struct {
-	Listens bool          // its waiter holds a lock
-	Killed  bool          // its waiter has ended without a word
-	Quiet   time.Duration // since its last hook
+type Liveness struct {
+	HasWaiter     bool          // its waiter holds a lock
+	WaiterKilled  bool          // its waiter has ended without a word
+	SinceLastHook time.Duration // since its last hook
 }
 
 const (
@@ -19,24 +19,24 @@ const (
 
 	// Week is how long lists show a closed session (SES-8).
 	Week = 7 * 24 * time.Hour
-	// Memory is how long a conversation keeps its name, a session the branches that it pushed, and
+	// RetentionPeriod is how long a conversation keeps its name, a session the branches that it pushed, and
 	// a session without a folder its mail.
-	Memory = 30 * 24 * time.Hour
+	RetentionPeriod = 30 * 24 * time.Hour
 )
 
 // Alive reports whether the session counts as open.
-func (s Signs) Alive() bool { return s.Listens || !s.Killed && s.Quiet < maxQuiet }
+func (s Liveness) Alive() bool { return s.HasWaiter || !s.WaiterKilled && s.SinceLastHook < maxQuiet }
 
 // Neighbor is a session of the same inbox whose record is out of reach, as in a container with
 // a home folder of its own.
 type Neighbor struct {
 	Name string
 	ID   string // tells it from others of that name
-	Signs
+	Liveness
 }
 
-// gone reports whether a neighbor may be closed. One without a waiter may only be idle.
-func (n Neighbor) gone() bool { return !n.Listens && (n.Killed || n.Quiet > Week) }
+// isGone reports whether a neighbor may be closed. One without a waiter may only be idle.
+func (n Neighbor) isGone() bool { return !n.HasWaiter && (n.WaiterKilled || n.SinceLastHook > Week) }
 
 // StemOf returns the first part of an automatic name, such as app of app.claude-2. It returns ""
 // for a name that ends in none of the hosts' short names.

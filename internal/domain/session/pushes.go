@@ -98,10 +98,10 @@ func (p *Pushes) Reset(now int64) {
 	}
 }
 
-// Pushed gives a session the branch of a push. git logs the pushes of all worktrees in one place,
+// AssignPush gives a session the branch of a push. git logs the pushes of all worktrees in one place,
 // so a commit that another session has reported stays with that one, unless there is better evidence.
-func (d *Desk) Pushed(s *Session, push Push) {
-	if pusher, known := d.pusher(push.Upstream); pusher != nil {
+func (d *SessionSet) AssignPush(s *Session, push Push) {
+	if pusher, known := d.lastPusher(push.Upstream); pusher != nil {
 		sameCommit := push.Commit == known.Commit
 		if sameCommit && !push.Evidence.outweighs(known.Evidence) || !sameCommit && push.LoggedAt < known.LoggedAt {
 			return
@@ -113,21 +113,21 @@ func (d *Desk) Pushed(s *Session, push Push) {
 	s.Pushes.add(push)
 }
 
-// pusher returns the open session that has pushed a branch last, or nil.
-func (d *Desk) pusher(branch Upstream) (last *Session, its *Push) {
+// lastPusher returns the open session that has pushed a branch last, or nil.
+func (d *SessionSet) lastPusher(branch Upstream) (last *Session, lastPush *Push) {
 	for _, s := range d.Open {
-		if push := s.Pushes.find(branch); push != nil && !s.Ended && (its == nil || push.At > its.At) {
-			last, its = s, push
+		if push := s.Pushes.find(branch); push != nil && !s.Ended && (lastPush == nil || push.At > lastPush.At) {
+			last, lastPush = s, push
 		}
 	}
-	return last, its
+	return last, lastPush
 }
 
-// settlePushes leaves each branch to the session that has pushed it last.
-func (d *Desk) settlePushes() {
+// keepOnlyLastPushers leaves each branch to the session that has pushed it last.
+func (d *SessionSet) keepOnlyLastPushers() {
 	for _, s := range d.Open {
 		s.Pushes.Branches = slices.DeleteFunc(slices.Clone(s.Pushes.Branches), func(push Push) bool {
-			pusher, _ := d.pusher(push.Upstream)
+			pusher, _ := d.lastPusher(push.Upstream)
 			return pusher != s
 		})
 	}
@@ -138,8 +138,8 @@ func (p *Pushes) HasUnread() bool {
 	return slices.ContainsFunc(p.Branches, func(push Push) bool { return push.Unread })
 }
 
-// Read notes that some branches have no unread news left, and drops those whose work is over.
-func (p *Pushes) Read(branches []Upstream, now int64) {
+// MarkRead notes that some branches have no unread news left, and drops those whose work is over.
+func (p *Pushes) MarkRead(branches []Upstream, now int64) {
 	if p.Since > now { // the clock was set back
 		p.Since = now - lookBack
 	}
@@ -150,12 +150,12 @@ func (p *Pushes) Read(branches []Upstream, now int64) {
 		}
 	}
 	p.Branches = slices.DeleteFunc(p.Branches, func(push Push) bool {
-		return !push.Unread && (push.Closed || now-push.At > int64(Memory/time.Second))
+		return !push.Unread && (push.Closed || now-push.At > int64(RetentionPeriod/time.Second))
 	})
 }
 
-// See notes which branches an item may be about. The filter of a route has the last word.
-func (p *Pushes) See(item inbox.Item, now int64) {
+// NoteItem notes which branches an item may be about. The filter of a route has the last word.
+func (p *Pushes) NoteItem(item inbox.Item, now int64) {
 	if now-item.CreatedAt > lookBack || now-p.Since > 2*lookBack {
 		p.Since = now - lookBack
 	}
@@ -196,14 +196,14 @@ const (
 	pollWait   = 90 // the most seconds to wait for the poller
 )
 
-// Joined is called with each unread item when a session comes to a branch.
-func (s *Session) Joined(item inbox.Item, now int64) {
+// NoteUnreadNews is called with each unread item when a session comes to a branch.
+func (s *Session) NoteUnreadNews(item inbox.Item, now int64) {
 	if newsOf(item).Kind == "failed" && now-item.CreatedAt > oldFailure {
-		s.PollBy = now + pollWait
+		s.AwaitPollUntil = now + pollWait
 	}
 }
 
 // AwaitsPoll reports whether the news of a subscription waits for the poller. now is a Unix second.
 func (s *Session) AwaitsPoll(sub inbox.Subscription, now int64) bool {
-	return now < s.PollBy && sub.Rules.Queue == inbox.WatchQueue && sub.IsRoute()
+	return now < s.AwaitPollUntil && sub.Rules.Queue == inbox.WatchQueue && sub.IsRoute()
 }

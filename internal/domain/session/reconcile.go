@@ -7,8 +7,8 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Desk has one user's sessions of one inbox, as this machine sees them.
-type Desk struct {
+// SessionSet has one user's sessions of one inbox, as this machine sees them.
+type SessionSet struct {
 	Open      []*Session // the one that worked last first
 	Elsewhere []Neighbor
 }
@@ -18,82 +18,82 @@ type Plan struct {
 	Close   []*Session // their records
 	Evict   []Neighbor // that are gone, or whose name has passed on
 	Suspend []string   // automatic names that no session has any more
-	Bind    []Binding
+	Bind    []SubscriptionPlan
 }
 
-// Binding has all the routes of a name, which sessions with a role share.
-type Binding struct {
+// SubscriptionPlan has all the routes of a name, which sessions with a role share.
+type SubscriptionPlan struct {
 	Name string
-	Join []Route
+	Join []BranchSubscription
 	Keep []string // the names of those that it has already
 }
 
-// Route takes one recipe's news of a branch to a session.
-type Route struct {
+// BranchSubscription takes one recipe's news of a branch to a session.
+type BranchSubscription struct {
 	Recipe string
 	Upstream
 }
 
 // Name returns the name of the route's subscription for a user.
-func (r Route) Name(user string) string {
+func (r BranchSubscription) Name(user string) string {
 	return inbox.Route(user, r.Recipe, r.Repo, r.Branch, inbox.Rules{}).Name
 }
 
 // CheckOut gives a session its recipes and its branch. The others in its worktree are on that
 // branch too.
-func (d *Desk) CheckOut(s *Session, recipes []string, c Checkout) {
+func (d *SessionSet) CheckOut(s *Session, recipes []string, c Checkout) {
 	s.Recipes, s.Checkout, s.Moved = recipes, c, false
 	for _, other := range d.Open {
-		if len(recipes) > 0 && other.Moved && other.Folder == s.Folder && other.Space == s.Space {
+		if len(recipes) > 0 && other.Moved && other.Folder == s.Folder && other.PIDNamespace == s.PIDNamespace {
 			other.Checkout, other.Moved = c, false
 		}
 	}
 }
 
 // Reconcile closes the sessions that have ended, and gives the others their routes (SES-8, SES-9).
-func (d *Desk) Reconcile(user string) Plan {
+func (d *SessionSet) Reconcile(user string) Plan {
 	plan, changed := d.closeEnded()
-	d.settlePushes()
-	wanted := map[string]Binding{}
+	d.keepOnlyLastPushers()
+	wanted := map[string]SubscriptionPlan{}
 	for _, s := range d.Open {
 		var names []string
 		b := wanted[s.Name]
-		for _, route := range d.routes(s) {
-			name := route.Name(user)
-			if names = append(names, name); slices.Contains(s.Routes, name) && !s.Rebind {
+		for _, subscription := range d.wantedSubscriptions(s) {
+			name := subscription.Name(user)
+			if names = append(names, name); slices.Contains(s.BranchSubscriptions, name) && !s.Rebind {
 				b.Keep = append(b.Keep, name)
 			} else {
-				b.Join = append(b.Join, route)
+				b.Join = append(b.Join, subscription)
 			}
 		}
 		wanted[s.Name] = b
-		if !slices.Equal(names, s.Routes) || s.Rebind && (s.Named() || len(names) > 0) {
+		if !slices.Equal(names, s.BranchSubscriptions) || s.Rebind && (s.HasOwnName() || len(names) > 0) {
 			changed = append(changed, s.Name)
 		}
-		s.Routes, s.Rebind, s.HasPushes, s.HasPushNews = names, false, s.Pushes.Any(), s.Pushes.HasUnread()
+		s.BranchSubscriptions, s.Rebind, s.HasPushes, s.HasPushNews = names, false, s.Pushes.Any(), s.Pushes.HasUnread()
 	}
 	slices.Sort(changed)
 	for _, name := range slices.Compact(changed) {
-		plan.Bind = append(plan.Bind, Binding{name, wanted[name].Join, wanted[name].Keep})
+		plan.Bind = append(plan.Bind, SubscriptionPlan{name, wanted[name].Join, wanted[name].Keep})
 	}
 	return plan
 }
 
 // closeEnded also returns the roles that lose routes with a session.
-func (d *Desk) closeEnded() (plan Plan, roles []string) {
+func (d *SessionSet) closeEnded() (plan Plan, roles []string) {
 	for _, s := range d.Open {
 		if !s.Ended {
 			continue
 		}
-		if plan.Close = append(plan.Close, s); s.Named() && !d.taken(s.Name) {
+		if plan.Close = append(plan.Close, s); s.HasOwnName() && !d.isNameTaken(s.Name) {
 			plan.Suspend = append(plan.Suspend, s.Name)
-		} else if !s.Named() && len(s.Routes) > 0 {
+		} else if !s.HasOwnName() && len(s.BranchSubscriptions) > 0 {
 			roles = append(roles, s.Name)
 		}
 	}
 	d.Open = slices.DeleteFunc(slices.Clone(d.Open), func(s *Session) bool { return s.Ended })
 	for _, n := range d.Elsewhere {
-		if taken := d.taken(n.Name); n.gone() || taken && !n.Alive() {
+		if taken := d.isNameTaken(n.Name); n.isGone() || taken && !n.Alive() {
 			if plan.Evict = append(plan.Evict, n); !taken {
 				plan.Suspend = append(plan.Suspend, n.Name)
 			}
@@ -102,29 +102,29 @@ func (d *Desk) closeEnded() (plan Plan, roles []string) {
 	return plan, roles
 }
 
-// routes returns the routes that a session is to be bound to. A branch is for the session that
+// wantedSubscriptions returns the routes that a session is to be bound to. A branch is for the session that
 // has pushed it, or else for those that have it checked out.
-func (d *Desk) routes(s *Session) (routes []Route) {
-	pusher, _ := d.pusher(s.Upstream)
+func (d *SessionSet) wantedSubscriptions(s *Session) (subscriptions []BranchSubscription) {
+	pusher, _ := d.lastPusher(s.Upstream)
 	for _, recipe := range s.Recipes {
 		if s.Upstream.Repo != "" && (pusher == nil || pusher == s || !slices.Contains(pusher.Recipes, recipe)) {
-			routes = append(routes, Route{recipe, s.Upstream})
+			subscriptions = append(subscriptions, BranchSubscription{recipe, s.Upstream})
 		}
 	}
 	unread := slices.DeleteFunc(slices.Clone(s.Pushes.Branches), func(push Push) bool { return !push.Unread || push.Same(s.Upstream) })
-	for _, push := range unread[max(0, len(unread)-maxBound):] {
+	for _, push := range unread[max(0, len(unread)-maxBoundPushes):] {
 		for _, recipe := range s.Recipes {
-			routes = append(routes, Route{recipe, push.Upstream})
+			subscriptions = append(subscriptions, BranchSubscription{recipe, push.Upstream})
 		}
 	}
-	return routes
+	return subscriptions
 }
 
-// maxBound limits the work of one hook. Branches with older news follow when these are read.
-const maxBound = 8
+// maxBoundPushes limits the work of one hook. Branches with older news follow when these are read.
+const maxBoundPushes = 8
 
-// Watched returns a branch as the record of a polled session names it.
-func (d *Desk) Watched(branch Upstream) (Upstream, bool) {
+// PolledBranch returns a branch as the record of a polled session names it.
+func (d *SessionSet) PolledBranch(branch Upstream) (Upstream, bool) {
 	for _, s := range d.Open {
 		for _, b := range s.Branches() {
 			if s.Polled() && b.Same(branch) && strings.EqualFold(b.Host, branch.Host) {
@@ -135,9 +135,9 @@ func (d *Desk) Watched(branch Upstream) (Upstream, bool) {
 	return Upstream{}, false
 }
 
-// Hearer returns the session that the poller's news of a branch wakes, or nil.
-func (d *Desk) Hearer(branch Upstream) *Session {
-	if pusher, _ := d.pusher(branch); pusher != nil && pusher.Polled() {
+// Recipient returns the session that the poller's news of a branch wakes, or nil.
+func (d *SessionSet) Recipient(branch Upstream) *Session {
+	if pusher, _ := d.lastPusher(branch); pusher != nil && pusher.Polled() {
 		return pusher
 	}
 	if i := slices.IndexFunc(d.Open, func(s *Session) bool { return s.Polled() && s.Upstream.Same(branch) }); i >= 0 {
@@ -148,12 +148,12 @@ func (d *Desk) Hearer(branch Upstream) *Session {
 
 // Leader returns the session that a route's news wakes: of those on the route, the one that
 // worked last.
-func (d *Desk) Leader(s *Session, route string) *Session {
+func (d *SessionSet) Leader(s *Session, subscription string) *Session {
 	for _, other := range d.Open {
 		if other.Key == s.Key {
 			break
 		}
-		if slices.Contains(other.Routes, route) && !other.Moved && !other.Ended {
+		if slices.Contains(other.BranchSubscriptions, subscription) && !other.Moved && !other.Ended {
 			return other
 		}
 	}

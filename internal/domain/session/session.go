@@ -33,9 +33,9 @@ type Session struct {
 	Remote   bool // its database is on a server
 	Roles    Roles
 
-	Process int
-	Birth   string // its start time, to detect a reused id
-	Space   string // the namespace in which the id of the process is valid
+	Process      int
+	StartTime    string // its start time, to detect a reused id
+	PIDNamespace string // the namespace in which the id of the process is valid
 
 	Conversation string
 	Notified     string // another conversation that its waiter has found on the screen
@@ -49,14 +49,14 @@ type Session struct {
 	Checkout
 	Pushes                 Pushes
 	HasPushes, HasPushNews bool     // what an idle hook must know of Pushes, which it does not read
-	Routes                 []string // the names of the routes that it is bound to
-	PollBy                 int64    // Unix second until which the poller's news waits for its next round; else 0
+	BranchSubscriptions    []string // the names of the routes that it is bound to
+	AwaitPollUntil         int64    // Unix second until which the poller's news waits for its next round; else 0
 
-	Worked  int64 // Unix microseconds of its last hook in a turn; 0 for none
-	Shown   int64 // Unix microseconds at which its conversation was last known to be on the screen
-	Asked   int64 // Unix microseconds at which a hook last announced a dialog; 0 for never
-	Failed  int64 // Unix microseconds of its last failed turn that the history has; 0 for none
-	Working bool  // its last hook did not end the turn
+	WorkedAt int64 // Unix microseconds of its last hook in a turn; 0 for none
+	ShownAt  int64 // Unix microseconds at which its conversation was last known to be on the screen
+	DialogAt int64 // Unix microseconds at which a hook last announced a dialog; 0 for never
+	FailedAt int64 // Unix microseconds of its last failed turn that the history has; 0 for none
+	Working  bool  // its last hook did not end the turn
 
 	// These are not stored.
 	Ended  bool // it is to be closed
@@ -68,11 +68,11 @@ type Session struct {
 
 // Checkout says which branch a worktree is on.
 type Checkout struct {
-	Upstream Upstream // zero if it is on none
-	Watched  []string // the files that decide that
-	Stamp    string   // their state when git was asked
-	GitError string   // why that failed
-	Retry    int64    // Unix second at which to ask git again, after it has failed; else 0
+	Upstream    Upstream // zero if it is on none
+	GitFiles    []string // the files that decide that
+	Fingerprint string   // their state when git was asked
+	GitError    string   // why that failed
+	RetryAt     int64    // Unix second at which to ask git again, after it has failed; else 0
 }
 
 // Roles says with which role a session was started, if its hooks cannot see that. Codex runs
@@ -94,22 +94,22 @@ func (u Upstream) Same(other Upstream) bool {
 	return u.Branch == other.Branch && strings.EqualFold(u.Repo, other.Repo)
 }
 
-// Named reports whether the session has a name of its own (SES-4).
-func (s *Session) Named() bool { return s.Role != "" }
+// HasOwnName reports whether the session has a name of its own (SES-4).
+func (s *Session) HasOwnName() bool { return s.Role != "" }
 
 // EndedByHook reports whether a hook has ended the session's last turn, which therefore has not failed.
 // A new conversation may begin with a turn that no hook has seen.
-func (s *Session) EndedByHook() bool { return !s.Working && s.Key != "" && s.Worked >= s.Shown }
+func (s *Session) EndedByHook() bool { return !s.Working && s.Key != "" && s.WorkedAt >= s.ShownAt }
 
-// Also returns the other subscribers whose mail the session reads.
-func (s *Session) Also() []string { return strings.Fields(s.Role) }
+// SharedRoles returns the other subscribers whose mail the session reads.
+func (s *Session) SharedRoles() []string { return strings.Fields(s.Role) }
 
-// Fits reports whether the session has the name that it would get with a role, or without one.
-func (s *Session) Fits(role string) bool { return role == s.Name || role == "" && s.Named() }
+// FitsRole reports whether the session has the name that it would get with a role, or without one.
+func (s *Session) FitsRole(role string) bool { return role == s.Name || role == "" && s.HasOwnName() }
 
 // SameProcess reports whether two records are of one run of a host.
 func (s *Session) SameProcess(other *Session) bool {
-	return s.Process == other.Process && s.Birth == other.Birth && s.Space == other.Space
+	return s.Process == other.Process && s.StartTime == other.StartTime && s.PIDNamespace == other.PIDNamespace
 }
 
 // Branches returns the branch that is checked out, and then those that the session has pushed.
@@ -130,11 +130,11 @@ func (s *Session) Polled() bool {
 	return slices.Contains(s.Recipes, inbox.WatchQueue) && (s.Upstream.Repo != "" || s.HasPushes)
 }
 
-// Routed returns those of a hook's recipes whose news the session gets by branch. A role gets
+// BranchRecipes returns those of a hook's recipes whose news the session gets by branch. A role gets
 // webhooks through its own subscriptions.
-func (s *Session) Routed(recipes []string) []string {
+func (s *Session) BranchRecipes(recipes []string) []string {
 	switch {
-	case s.Named():
+	case s.HasOwnName():
 		return recipes
 	case s.Key != "" && !s.Headless && slices.Contains(recipes, inbox.WatchQueue):
 		return []string{inbox.WatchQueue}
@@ -142,11 +142,11 @@ func (s *Session) Routed(recipes []string) []string {
 	return nil
 }
 
-// Likeliest picks a command's session among those with its host's process id, which containers
+// LikeliestCaller picks a command's session among those with its host's process id, which containers
 // repeat. A sandbox has a namespace of its own, so there the conversation decides (SES-5).
-func Likeliest(sessions []*Session, space, conversation string) *Session {
+func LikeliestCaller(sessions []*Session, namespace, conversation string) *Session {
 	for _, fits := range []func(*Session) bool{
-		func(s *Session) bool { return s.Space == space },
+		func(s *Session) bool { return s.PIDNamespace == namespace },
 		func(s *Session) bool { return s.Conversation == conversation },
 		func(*Session) bool { return len(sessions) == 1 },
 	} {
@@ -160,5 +160,5 @@ func Likeliest(sessions []*Session, space, conversation string) *Session {
 // Inherits reports whether an item is a message to the session's name from before it began, and so
 // may be meant for an earlier session (SES-12).
 func (s *Session) Inherits(item inbox.Item) bool {
-	return s.Named() && item.CreatedAt < s.Began && inbox.MailboxOwner(item.Queue) == s.Name
+	return s.HasOwnName() && item.CreatedAt < s.Began && inbox.MailboxOwner(item.Queue) == s.Name
 }

@@ -31,12 +31,12 @@ func TestAThousandMonthsKeepAllPromises(t *testing.T) {
 
 func TestTheSimulationFindsFaultyRules(t *testing.T) {
 	firstFree, oldestStays, forgetful := realRules(), realRules(), realRules()
-	firstFree.enter = func(d *Desk, a Arrival) *Session {
+	firstFree.enter = func(d *SessionSet, a Arrival) *Session {
 		a.Last = nil
 		return d.Enter(a)
 	}
-	oldestStays.stays = func(r Rival) bool { return r.SameConversation }
-	forgetful.forgets = func(_ *Desk, _ string, a Absence) bool { return a.For > Week }
+	oldestStays.stays = func(r ExistingWaiter) bool { return r.SameConversation }
+	forgetful.forgets = func(_ *SessionSet, _ string, a Absence) bool { return a.For > Week }
 	onlyCalls := realRules()
 	onlyCalls.evidence = func(work *Work, pushed Moment, _ map[string]Sighting) Evidence {
 		return work.EvidenceFor(pushed, map[string]Sighting{"app": {}, "tree": {}})
@@ -158,7 +158,7 @@ func (w *world) news(b Upstream) {
 	item := inbox.Item{ID: int64(w.serial), Queue: inbox.WatchQueue, CreatedAt: w.now.Unix()}
 	item.Payload = fmt.Appendf(nil, `{"kind":"failed","repo":%q,"branch":%q}`, b.Repo, b.Branch)
 	for _, h := range w.hosts {
-		h.Pushes.See(item, w.now.Unix())
+		h.Pushes.NoteItem(item, w.now.Unix())
 	}
 	w.reconcile()
 	var leaders []*host
@@ -184,7 +184,7 @@ func (w *world) verify(subscribed map[string]bool) {
 	open := map[string]bool{}
 	for _, h := range w.hosts {
 		w.demand(!open[h.Name], "two sessions are called %s", h.Name)
-		w.demand(!w.inbox.suspended[h.Name] && slices.Equal(w.inbox.routes[h.Name], slices.Sorted(slices.Values(h.Routes))), "the bindings of %s differ from its record", h.Name)
+		w.demand(!w.inbox.suspended[h.Name] && slices.Equal(w.inbox.routes[h.Name], slices.Sorted(slices.Values(h.BranchSubscriptions))), "the bindings of %s differ from its record", h.Name)
 		if open[h.Name] = true; w.mail[h.Name] > 0 && w.offer(h, inbox.Subscription{Name: "mail:" + h.Name}) == "" {
 			w.turn(h)
 		}

@@ -35,16 +35,16 @@ const (
 	ScreenUnknown Reason = "screen unknown"
 )
 
-// Lasts reports whether a reason is worth telling even if the inbox has no unread mail. So are all
+// IsLasting reports whether a reason is worth telling even if the inbox has no unread mail. So are all
 // that Stoppage gives.
-func (r Reason) Lasts() bool {
+func (r Reason) IsLasting() bool {
 	return slices.Contains([]Reason{GitFailed, AwaitsRepeat, WaiterKilled, RateLimit}, r)
 }
 
 // Facts are what is known about a session that has unread mail.
 type Facts struct {
 	Session *Session
-	Desk    *Desk
+	Desk    *SessionSet
 	Now     time.Time
 
 	Busy          bool
@@ -67,61 +67,61 @@ type Waiter struct {
 	Error        string        // of its last notice
 }
 
-// Hold is the answer of Check. The zero value says that the mail wakes the session.
-type Hold struct {
+// WakeBlocker is the answer of Check. The zero value says that the mail wakes the session.
+type WakeBlocker struct {
 	Reason Reason
 	Until  time.Time // when it ends by itself; zero if that is unknown
 	Detail string    // the other session, the dialog or the error
 }
 
-// Check says why the items of a subscription do not wake a session now. The waiter acts on the
+// WakeBlockerFor says why the items of a subscription do not wake a session now. The waiter acts on the
 // answer, and status and doctor print it (WAKE-9).
-func Check(f Facts, sub inbox.Subscription) Hold {
-	s, w, failed := f.Session, f.Waiter, f.afterFailure()
+func WakeBlockerFor(f Facts, sub inbox.Subscription) WakeBlocker {
+	s, w, failed := f.Session, f.Waiter, f.failureBlocker()
 	switch {
 	case s.Ended:
-		return Hold{Reason: Closed}
-	case sub.IsRoute() && s.GitError != "" && !slices.Contains(s.Routes, sub.Name):
-		return Hold{Reason: GitFailed, Detail: s.GitError}
+		return WakeBlocker{Reason: Closed}
+	case sub.IsRoute() && s.GitError != "" && !slices.Contains(s.BranchSubscriptions, sub.Name):
+		return WakeBlocker{Reason: GitFailed, Detail: s.GitError}
 	case sub.IsRoute() && f.Desk.Leader(s, sub.Name) != s:
-		return Hold{Reason: OtherLeads, Detail: f.Desk.Leader(s, sub.Name).Name}
+		return WakeBlocker{Reason: OtherLeads, Detail: f.Desk.Leader(s, sub.Name).Name}
 	case s.AwaitsPoll(sub, f.Now.Unix()):
-		return Hold{Reason: AwaitsPoll, Until: time.Unix(s.PollBy, 0)}
+		return WakeBlocker{Reason: AwaitsPoll, Until: time.Unix(s.AwaitPollUntil, 0)}
 	case failed.Reason != "":
 		return failed
 	case f.Dialog != "":
-		return Hold{Reason: Dialog, Detail: f.Dialog}
+		return WakeBlocker{Reason: Dialog, Detail: f.Dialog}
 	case f.Busy:
-		return Hold{Reason: Busy}
+		return WakeBlocker{Reason: Busy}
 	case f.WakingOff:
-		return Hold{Reason: WakingOff}
+		return WakeBlocker{Reason: WakingOff}
 	case f.Now.Before(f.PausedUntil):
-		return Hold{Reason: Paused, Until: f.PausedUntil}
+		return WakeBlocker{Reason: Paused, Until: f.PausedUntil}
 	case w.Killed:
-		return Hold{Reason: WaiterKilled}
+		return WakeBlocker{Reason: WaiterKilled}
 	case !w.Runs:
-		return Hold{Reason: NoWaiter}
+		return WakeBlocker{Reason: NoWaiter}
 	case w.Only != nil && !slices.ContainsFunc(w.Only, sub.Called):
-		return Hold{Reason: NotInOnly, Detail: sub.Name}
+		return WakeBlocker{Reason: NotInOnly, Detail: sub.Name}
 	}
-	return f.pace(inbox.MailboxOwner(sub.Name) != "" || sub.IsRoute() && w.EagerRoutes)
+	return f.pacingBlocker(inbox.MailboxOwner(sub.Name) != "" || sub.IsRoute() && w.EagerRoutes)
 }
 
-// pace is Check for an idle session with a waiter. Urgent mail does not wait for Every (WAKE-6).
-func (f Facts) pace(urgent bool) Hold {
+// pacingBlocker is Check for an idle session with a waiter. Urgent mail does not wait for Every (WAKE-6).
+func (f Facts) pacingBlocker(urgent bool) WakeBlocker {
 	w, now := f.Waiter, f.Now.UnixMilli()
 	next := inbox.NextWake(w.Woken, now, urgent, w.Every.Milliseconds())
 	switch {
 	case next > now && w.Error != "":
-		return Hold{Reason: NoticeFailed, Until: time.UnixMilli(next), Detail: w.Error}
+		return WakeBlocker{Reason: NoticeFailed, Until: time.UnixMilli(next), Detail: w.Error}
 	case w.atRateLimit(f.Now):
-		return Hold{Reason: RateLimit, Until: time.UnixMilli(next)}
+		return WakeBlocker{Reason: RateLimit, Until: time.UnixMilli(next)}
 	case next > now:
-		return Hold{Reason: Batched, Until: time.UnixMilli(next)}
+		return WakeBlocker{Reason: Batched, Until: time.UnixMilli(next)}
 	case f.ScreenUnknown:
-		return Hold{Reason: ScreenUnknown}
+		return WakeBlocker{Reason: ScreenUnknown}
 	}
-	return Hold{}
+	return WakeBlocker{}
 }
 
 // atRateLimit reports whether the session has had the most wake-ups of an hour.
@@ -129,12 +129,12 @@ func (w Waiter) atRateLimit(now time.Time) bool {
 	return inbox.NextWake(w.Woken, now.UnixMilli(), true, 0)-now.UnixMilli() > inbox.WakePause
 }
 
-// Rival describes the waiter that a new one finds in its place.
-type Rival struct {
+// ExistingWaiter describes the waiter that a new one finds in its place.
+type ExistingWaiter struct {
 	SameConversation bool
 	Outdated         bool // an earlier release runs it
 	TimesOut         bool // its host ends each waiter after some time, the oldest first
 }
 
 // Stays reports whether the rival goes on waiting. Otherwise the new waiter ends it (WAKE-4).
-func (r Rival) Stays() bool { return r.SameConversation && !r.Outdated && !r.TimesOut }
+func (r ExistingWaiter) Stays() bool { return r.SameConversation && !r.Outdated && !r.TimesOut }

@@ -16,54 +16,54 @@ func TestCheckGivesEachReason(t *testing.T) {
 	for name, c := range map[string]struct {
 		change func(*Facts)
 		sub    inbox.Subscription
-		want   Hold
+		want   WakeBlocker
 	}{
-		"idle":              {func(*Facts) {}, route, Hold{}},
-		"closed":            {func(f *Facts) { f.Session.Ended = true }, message, Hold{Reason: Closed}},
-		"git fails":         {func(f *Facts) { f.Session.GitError, f.Session.Routes = "no", nil }, route, Hold{Reason: GitFailed, Detail: "no"}},
-		"git and a message": {func(f *Facts) { f.Session.GitError, f.Session.Routes = "no", nil }, message, Hold{}},
-		"another leads":     {func(f *Facts) { slices.Reverse(f.Desk.Open) }, route, Hold{Reason: OtherLeads, Detail: "b"}},
-		"that one has left": {func(f *Facts) { f.Desk.Open[1].Moved = true; slices.Reverse(f.Desk.Open) }, route, Hold{}},
-		"an old failure":    {func(f *Facts) { f.Session.PollBy = now.Unix() + 1 }, route, Hold{Reason: AwaitsPoll, Until: now.Add(time.Second)}},
-		"limited":           {func(f *Facts) { f.Failure.Reset = now.Add(time.Hour) }, message, Hold{Reason: UsageLimit, Until: now.Add(time.Hour)}},
-		"after the reset":   {func(f *Facts) { f.Failure.Reset = now.Add(-resetSlack) }, message, Hold{}},
-		"paused":            {func(f *Facts) { f.PausedUntil = now.Add(time.Hour) }, message, Hold{Reason: Paused, Until: now.Add(time.Hour)}},
-		"after the pause":   {func(f *Facts) { f.PausedUntil = now }, message, Hold{}},
-		"waking is off":     {func(f *Facts) { f.WakingOff = true }, route, Hold{Reason: WakingOff}},
-		"a dialog":          {func(f *Facts) { f.Busy, f.Dialog = true, "may I" }, message, Hold{Reason: Dialog, Detail: "may I"}},
-		"busy":              {func(f *Facts) { f.Busy, f.Waiter = true, Waiter{Killed: true} }, message, Hold{Reason: Busy}},
-		"killed":            {func(f *Facts) { f.Waiter = Waiter{Killed: true} }, message, Hold{Reason: WaiterKilled}},
-		"no waiter":         {func(f *Facts) { f.Waiter = Waiter{} }, message, Hold{Reason: NoWaiter}},
-		"not in --only":     {func(f *Facts) { f.Waiter.Only = []string{inbox.WatchQueue} }, item, Hold{Reason: NotInOnly, Detail: "ci"}},
-		"in --only":         {func(f *Facts) { f.Waiter.Only = []string{inbox.WatchQueue} }, route, Hold{}},
-		"batched":           {func(f *Facts) { f.Waiter.Woken = ago(10 * time.Second) }, item, Hold{Reason: Batched, Until: now.Add(50 * time.Second)}},
-		"urgent":            {func(f *Facts) { f.Waiter.Woken = ago(10 * time.Second) }, route, Hold{}},
-		"screen unknown":    {func(f *Facts) { f.ScreenUnknown = true }, message, Hold{Reason: ScreenUnknown}},
+		"idle":              {func(*Facts) {}, route, WakeBlocker{}},
+		"closed":            {func(f *Facts) { f.Session.Ended = true }, message, WakeBlocker{Reason: Closed}},
+		"git fails":         {func(f *Facts) { f.Session.GitError, f.Session.BranchSubscriptions = "no", nil }, route, WakeBlocker{Reason: GitFailed, Detail: "no"}},
+		"git and a message": {func(f *Facts) { f.Session.GitError, f.Session.BranchSubscriptions = "no", nil }, message, WakeBlocker{}},
+		"another leads":     {func(f *Facts) { slices.Reverse(f.Desk.Open) }, route, WakeBlocker{Reason: OtherLeads, Detail: "b"}},
+		"that one has left": {func(f *Facts) { f.Desk.Open[1].Moved = true; slices.Reverse(f.Desk.Open) }, route, WakeBlocker{}},
+		"an old failure":    {func(f *Facts) { f.Session.AwaitPollUntil = now.Unix() + 1 }, route, WakeBlocker{Reason: AwaitsPoll, Until: now.Add(time.Second)}},
+		"limited":           {func(f *Facts) { f.Failure.Reset = now.Add(time.Hour) }, message, WakeBlocker{Reason: UsageLimit, Until: now.Add(time.Hour)}},
+		"after the reset":   {func(f *Facts) { f.Failure.Reset = now.Add(-resetSlack) }, message, WakeBlocker{}},
+		"paused":            {func(f *Facts) { f.PausedUntil = now.Add(time.Hour) }, message, WakeBlocker{Reason: Paused, Until: now.Add(time.Hour)}},
+		"after the pause":   {func(f *Facts) { f.PausedUntil = now }, message, WakeBlocker{}},
+		"waking is off":     {func(f *Facts) { f.WakingOff = true }, route, WakeBlocker{Reason: WakingOff}},
+		"a dialog":          {func(f *Facts) { f.Busy, f.Dialog = true, "may I" }, message, WakeBlocker{Reason: Dialog, Detail: "may I"}},
+		"busy":              {func(f *Facts) { f.Busy, f.Waiter = true, Waiter{Killed: true} }, message, WakeBlocker{Reason: Busy}},
+		"killed":            {func(f *Facts) { f.Waiter = Waiter{Killed: true} }, message, WakeBlocker{Reason: WaiterKilled}},
+		"no waiter":         {func(f *Facts) { f.Waiter = Waiter{} }, message, WakeBlocker{Reason: NoWaiter}},
+		"not in --only":     {func(f *Facts) { f.Waiter.Only = []string{inbox.WatchQueue} }, item, WakeBlocker{Reason: NotInOnly, Detail: "ci"}},
+		"in --only":         {func(f *Facts) { f.Waiter.Only = []string{inbox.WatchQueue} }, route, WakeBlocker{}},
+		"batched":           {func(f *Facts) { f.Waiter.Woken = ago(10 * time.Second) }, item, WakeBlocker{Reason: Batched, Until: now.Add(50 * time.Second)}},
+		"urgent":            {func(f *Facts) { f.Waiter.Woken = ago(10 * time.Second) }, route, WakeBlocker{}},
+		"screen unknown":    {func(f *Facts) { f.ScreenUnknown = true }, message, WakeBlocker{Reason: ScreenUnknown}},
 		"a failed notice": {
 			func(f *Facts) { f.Waiter.Woken, f.Waiter.Error = ago(time.Second), "no codex" },
-			message, Hold{Reason: NoticeFailed, Until: now.Add(2 * time.Second), Detail: "no codex"},
+			message, WakeBlocker{Reason: NoticeFailed, Until: now.Add(2 * time.Second), Detail: "no codex"},
 		},
 		"the rate limit": {
 			func(f *Facts) { f.Waiter.Woken = slices.Repeat(ago(time.Minute), inbox.MaxWakes) },
-			message, Hold{Reason: RateLimit, Until: now.Add(59 * time.Minute)},
+			message, WakeBlocker{Reason: RateLimit, Until: now.Add(59 * time.Minute)},
 		},
 	} {
-		s := &Session{Name: "a", Key: "1", Routes: []string{route.Name}}
+		s := &Session{Name: "a", Key: "1", BranchSubscriptions: []string{route.Name}}
 		f := Facts{Session: s, Now: now, Waiter: Waiter{Runs: true, Every: time.Minute, EagerRoutes: true}}
-		f.Desk = &Desk{Open: []*Session{s, {Name: "b", Key: "2", Routes: s.Routes}}}
-		if c.change(&f); Check(f, c.sub) != c.want {
-			t.Errorf("%s: %+v, want %+v", name, Check(f, c.sub), c.want)
+		f.Desk = &SessionSet{Open: []*Session{s, {Name: "b", Key: "2", BranchSubscriptions: s.BranchSubscriptions}}}
+		if c.change(&f); WakeBlockerFor(f, c.sub) != c.want {
+			t.Errorf("%s: %+v, want %+v", name, WakeBlockerFor(f, c.sub), c.want)
 		}
 	}
 }
 
 // Rules: SES-8.4
 func TestANameIsForgottenOnlyWithoutItsFolder(t *testing.T) {
-	desk := Desk{Open: []*Session{{Name: "open"}}}
+	desk := SessionSet{Open: []*Session{{Name: "open"}}}
 	for absence, want := range map[Absence]bool{
 		{For: 400 * Week, FolderExists: true}: false, {For: Week}: false, {For: Week + 1}: true,
 	} {
-		if desk.Forgets("closed", absence) != want || desk.Forgets("open", absence) {
+		if desk.ShouldForget("closed", absence) != want || desk.ShouldForget("open", absence) {
 			t.Errorf("%+v: want %v, and false for a name in use", absence, want)
 		}
 	}
@@ -71,17 +71,17 @@ func TestANameIsForgottenOnlyWithoutItsFolder(t *testing.T) {
 
 // Rules: SES-18.2
 func TestANeighborHoldsItsNameWhileItShowsSignsOfLife(t *testing.T) {
-	for signs, want := range map[Signs]struct {
+	for signs, want := range map[Liveness]struct {
 		name    string
 		evicted bool // also when nobody wants its name
 	}{
-		{Listens: true, Quiet: Memory}: {"app.claude-2", false},
-		{Quiet: maxQuiet - 1}:          {"app.claude-2", false},
-		{Quiet: maxQuiet}:              {"app.claude", false},
-		{Quiet: Week + 1}:              {"app.claude", true},
-		{Killed: true}:                 {"app.claude", true},
+		{HasWaiter: true, SinceLastHook: RetentionPeriod}: {"app.claude-2", false},
+		{SinceLastHook: maxQuiet - 1}:                     {"app.claude-2", false},
+		{SinceLastHook: maxQuiet}:                         {"app.claude", false},
+		{SinceLastHook: Week + 1}:                         {"app.claude", true},
+		{WaiterKilled: true}:                              {"app.claude", true},
 	} {
-		desk := Desk{Elsewhere: []Neighbor{{Name: "app.claude", Signs: signs}}}
+		desk := SessionSet{Elsewhere: []Neighbor{{Name: "app.claude", Liveness: signs}}}
 		if plan := desk.Reconcile("ann"); len(plan.Evict) > 0 != want.evicted || len(plan.Suspend) != len(plan.Evict) {
 			t.Errorf("%+v: the plan is %+v", signs, plan)
 		}

@@ -11,16 +11,16 @@ import (
 //
 // All times in this file are Unix microseconds by this machine's clock, which git's logs use too.
 type Work struct {
-	Spans    []Span // in the order in which they were added
-	LookedAt int64  // git's logs have been searched for pushes up to this time; 0 for never
+	Spans         []Span // in the order in which they were added
+	SearchedUntil int64  // git's logs have been searched for pushes up to this time; 0 for never
 }
 
 // Span is a stretch of time in which a conversation has worked in one worktree.
 type Span struct {
-	Worktree    string
-	From, Until int64
-	GoesOn      bool // the turn had not ended at Until, and no hook has run since
-	MayPush     bool // the span is one call of git push
+	Worktree      string
+	From, Until   int64
+	TurnContinues bool // the turn had not ended at Until, and no hook has run since
+	MayPush       bool // the span is one call of git push
 }
 
 const (
@@ -37,13 +37,13 @@ const (
 
 // Step is what one hook knows about the work since the hook before it.
 type Step struct {
-	Now       int64
-	Worktree  string   // in which the agent is now
-	Named     []string // the worktrees that its commands name
-	MayPush   bool     // one of its commands is a git push
-	Beginning bool     // a conversation or a turn begins, so nothing has been done yet
-	GoesOn    bool     // the turn goes on after the hook
-	Subagent  bool     // the hook runs in a subagent, which may work while its parent is idle
+	Now            int64
+	Worktree       string   // in which the agent is now
+	NamedWorktrees []string // the worktrees that its commands name
+	MayPush        bool     // one of its commands is a git push
+	Beginning      bool     // a conversation or a turn begins, so nothing has been done yet
+	TurnContinues  bool     // the turn goes on after the hook
+	Subagent       bool     // the hook runs in a subagent, which may work while its parent is idle
 }
 
 // SpansOf returns the spans that a step of the session adds to its work.
@@ -55,11 +55,11 @@ func (s *Session) SpansOf(step Step) []Span {
 	case !s.Working && !step.Subagent:
 		reach = unannouncedTurn
 	}
-	from := min(step.Now, max(step.Now-reach, s.Worked, s.Shown))
+	from := min(step.Now, max(step.Now-reach, s.WorkedAt, s.ShownAt))
 
 	var spans []Span
-	for i, worktree := range slices.Concat([]string{step.Worktree}, step.Named) {
-		spans = append(spans, Span{Worktree: worktree, From: from, Until: step.Now, GoesOn: step.GoesOn && i == 0})
+	for i, worktree := range slices.Concat([]string{step.Worktree}, step.NamedWorktrees) {
+		spans = append(spans, Span{Worktree: worktree, From: from, Until: step.Now, TurnContinues: step.TurnContinues && i == 0})
 		if step.MayPush {
 			spans = append(spans, Span{Worktree: worktree, From: from, Until: step.Now, MayPush: true})
 		}
@@ -70,8 +70,8 @@ func (s *Session) SpansOf(step Step) []Span {
 // Add adds a span. The spans of one turn in one worktree become one.
 func (w *Work) Add(next Span) {
 	for i := range w.Spans {
-		if span := &w.Spans[i]; span.GoesOn && span.Until < next.Until {
-			span.Until, span.GoesOn = min(next.Until, span.end()), false
+		if span := &w.Spans[i]; span.TurnContinues && span.Until < next.Until {
+			span.Until, span.TurnContinues = min(next.Until, span.end()), false
 		}
 	}
 	for i, span := range slices.Backward(w.Spans) {
@@ -87,7 +87,7 @@ func (w *Work) Add(next Span) {
 
 // end returns the last moment that counts as part of the span.
 func (s Span) end() int64 {
-	if s.GoesOn {
+	if s.TurnContinues {
 		return s.Until + longestCall
 	}
 	return s.Until
@@ -103,12 +103,12 @@ func (w *Work) Worktrees() (worktrees []string) {
 	return worktrees
 }
 
-// LookFrom returns the time from which git's logs may have pushes that this work has not been
+// SearchFrom returns the time from which git's logs may have pushes that this work has not been
 // compared with. A hook reports a span at its end, so a look in the middle of it did not know it.
-func (w *Work) LookFrom() int64 {
-	from := w.LookedAt
+func (w *Work) SearchFrom() int64 {
+	from := w.SearchedUntil
 	for _, span := range w.Spans {
-		if span.Until >= w.LookedAt {
+		if span.Until >= w.SearchedUntil {
 			from = min(cmp.Or(from, span.From), span.From)
 		}
 	}

@@ -18,7 +18,7 @@ func (w *world) hook(h *host, step Step) {
 	for _, span := range h.SpansOf(step) {
 		h.work.Add(span)
 	}
-	h.Worked, h.Working = step.Now, step.GoesOn
+	h.WorkedAt, h.Working = step.Now, step.TurnContinues
 }
 
 // commitAndPush has a turn of a host, and a push of a new commit from its worktree. The session or the
@@ -29,7 +29,7 @@ func (w *world) commitAndPush(h *host, b Upstream) {
 	if byUser {
 		made = w.moment()
 	}
-	w.hook(h, Step{Beginning: true, GoesOn: true})
+	w.hook(h, Step{Beginning: true, TurnContinues: true})
 	if !byUser {
 		made = w.moment()
 	}
@@ -37,7 +37,7 @@ func (w *world) commitAndPush(h *host, b Upstream) {
 	switch pusher := w.random.IntN(4); pusher {
 	case 0, 1: // a git push, or a script
 		pushed = w.moment()
-		w.hook(h, Step{MayPush: pusher == 0, GoesOn: true})
+		w.hook(h, Step{MayPush: pusher == 0, TurnContinues: true})
 		w.hook(h, Step{})
 	case 2: // the user
 		w.hook(h, Step{})
@@ -47,9 +47,9 @@ func (w *world) commitAndPush(h *host, b Upstream) {
 	case 3:
 		w.hook(h, Step{})
 		other := w.hosts[w.random.IntN(len(w.hosts))]
-		w.hook(other, Step{Beginning: true, GoesOn: true})
+		w.hook(other, Step{Beginning: true, TurnContinues: true})
 		pushed = w.moment()
-		w.hook(other, Step{MayPush: true, GoesOn: true})
+		w.hook(other, Step{MayPush: true, TurnContinues: true})
 		if w.hook(other, Step{}); byUser {
 			owner = other
 		}
@@ -68,11 +68,11 @@ func (w *world) look(b Upstream, worktree string, made, pushed Moment, owner *ho
 	for _, i := range w.random.Perm(len(w.hosts)) {
 		h := w.hosts[i]
 		push.Evidence = w.evidence(&h.work, pushed, sightings)
-		w.desk.Claimed(h.Session, Claim{Candidate: Candidate{Push: push}, Logged: true})
+		w.desk.AttributePush(h.Session, FoundPush{Candidate: Candidate{Push: push}, Logged: true})
 		h.work.Spans = slices.DeleteFunc(h.work.Spans, func(s Span) bool { return s.MayPush }) // the next push is another story
 	}
 
-	pusher, known := w.desk.pusher(b)
+	pusher, known := w.desk.lastPusher(b)
 	if owner != nil {
 		w.demand(pusher == owner.Session, "%s belongs to %s, but another has it", b.Branch, owner.Name)
 		w.pushed[b] = owner

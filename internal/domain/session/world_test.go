@@ -15,14 +15,14 @@ const hookLimit = 24 * time.Hour
 
 // rules are those that a test may replace by a faulty one.
 type rules struct {
-	enter    func(*Desk, Arrival) *Session
-	stays    func(Rival) bool
-	forgets  func(*Desk, string, Absence) bool
+	enter    func(*SessionSet, Arrival) *Session
+	stays    func(ExistingWaiter) bool
+	forgets  func(*SessionSet, string, Absence) bool
 	evidence func(*Work, Moment, map[string]Sighting) Evidence
 }
 
 func realRules() rules {
-	return rules{(*Desk).Enter, Rival.Stays, (*Desk).Forgets, (*Work).EvidenceFor}
+	return rules{(*SessionSet).Enter, ExistingWaiter.Stays, (*SessionSet).ShouldForget, (*Work).EvidenceFor}
 }
 
 // host is a process that shows a session, with what really happens to it.
@@ -53,7 +53,7 @@ type world struct {
 	now    time.Time
 	serial int
 
-	desk         Desk
+	desk         SessionSet
 	closed, past map[string]Session // by name, and by conversation
 	inbox, saved store
 
@@ -90,7 +90,7 @@ func (w *world) demand(ok bool, format string, args ...any) {
 }
 
 func (w *world) reconcile() {
-	slices.SortStableFunc(w.desk.Open, func(a, b *Session) int { return int(min(max(b.Worked-a.Worked, -1), 1)) })
+	slices.SortStableFunc(w.desk.Open, func(a, b *Session) int { return int(min(max(b.WorkedAt-a.WorkedAt, -1), 1)) })
 	plan := w.desk.Reconcile("ann")
 	for _, name := range plan.Suspend {
 		w.inbox.suspended[name], w.inbox.routes[name] = true, nil
@@ -104,7 +104,7 @@ func (w *world) reconcile() {
 		w.inbox.suspended[b.Name], w.inbox.routes[b.Name] = false, routes
 	}
 	for _, s := range plan.Close {
-		s.Worked = w.now.UnixMicro()
+		s.WorkedAt = w.now.UnixMicro()
 		w.closed[s.Name], w.past[s.Conversation] = *s, *s
 		maps.DeleteFunc(w.pushed, func(_ Upstream, h *host) bool { return h.Session == s })
 	}
@@ -113,7 +113,7 @@ func (w *world) reconcile() {
 // tidy runs before a session enters, when its name is not in use yet.
 func (w *world) tidy() {
 	for name, s := range w.closed {
-		if w.forgets(&w.desk, name, Absence{For: w.now.Sub(time.UnixMicro(s.Worked)), FolderExists: true}) {
+		if w.forgets(&w.desk, name, Absence{For: w.now.Sub(time.UnixMicro(s.WorkedAt)), FolderExists: true}) {
 			delete(w.inbox.subscribed, name)
 		}
 	}
@@ -145,7 +145,7 @@ func (w *world) show(h *host, conversation string) {
 
 // arm runs the hook that starts a waiter.
 func (w *world) arm(h *host, same bool) {
-	if !w.waits(h) || !w.stays(Rival{SameConversation: same, TimesOut: true}) {
+	if !w.waits(h) || !w.stays(ExistingWaiter{SameConversation: same, TimesOut: true}) {
 		h.waiter = w.now
 	}
 	h.lastHook = w.now
@@ -155,8 +155,8 @@ func (w *world) waits(h *host) bool { return w.now.Sub(h.waiter) < hookLimit }
 
 // turn runs the hooks of a turn, which deliver all mail.
 func (w *world) turn(h *host) {
-	h.Worked, w.mail[h.Name] = w.now.UnixMicro(), 0
-	h.Pushes.Read(h.Branches(), w.now.Unix())
+	h.WorkedAt, w.mail[h.Name] = w.now.UnixMicro(), 0
+	h.Pushes.MarkRead(h.Branches(), w.now.Unix())
 	w.reconcile()
 	w.arm(h, true)
 }
@@ -164,7 +164,7 @@ func (w *world) turn(h *host) {
 // offer asks whether an item wakes a session, and checks the reason against what is true.
 func (w *world) offer(h *host, sub inbox.Subscription) Reason {
 	waiter := Waiter{Runs: w.waits(h), Killed: !w.waits(h), Woken: h.woken, EagerRoutes: true}
-	hold := Check(Facts{Session: h.Session, Desk: &w.desk, Now: w.now, Failure: Failure{Reset: h.reset}, Waiter: waiter}, sub)
+	hold := WakeBlockerFor(Facts{Session: h.Session, Desk: &w.desk, Now: w.now, Failure: Failure{Reset: h.reset}, Waiter: waiter}, sub)
 	switch hold.Reason {
 	case "":
 		w.demand(!w.now.Before(h.reset), "%s is woken before its limit resets", h.Name)

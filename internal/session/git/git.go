@@ -57,8 +57,8 @@ func firstLine(path string) string {
 	return strings.TrimSpace(line)
 }
 
-// from returns a path that may be relative to a folder.
-func from(folder, path string) string {
+// absoluteFrom returns a path that may be relative to a folder.
+func absoluteFrom(folder, path string) string {
 	if filepath.IsAbs(path) {
 		return path
 	}
@@ -69,7 +69,7 @@ func from(folder, path string) string {
 func gitFolder(worktree string) string {
 	folder := filepath.Join(worktree, ".git")
 	if linked, ok := strings.CutPrefix(firstLine(folder), "gitdir: "); ok {
-		return from(worktree, linked)
+		return absoluteFrom(worktree, linked)
 	}
 	return folder
 }
@@ -77,7 +77,7 @@ func gitFolder(worktree string) string {
 // commonFolder returns where git keeps what all worktrees of a repository share.
 func commonFolder(worktree string) string {
 	own := gitFolder(worktree)
-	return from(own, firstLine(filepath.Join(own, "commondir")))
+	return absoluteFrom(own, firstLine(filepath.Join(own, "commondir")))
 }
 
 // CheckedOut returns the branch of a worktree without asking git, or "" if HEAD names none.
@@ -92,16 +92,16 @@ func branchOf(folder string) string {
 	return branch
 }
 
-// Files returns the files on which the result of UpstreamOf depends.
-func Files(worktree, home string) []string {
+// UpstreamFiles returns the files on which the result of UpstreamOf depends.
+func UpstreamFiles(worktree, home string) []string {
 	own := gitFolder(worktree)
 	rare := []string{filepath.Join(own, "config.worktree"), filepath.Join(own, "reftable/tables.list"), filepath.Join(home, ".config/git/config")}
-	return append(slices.DeleteFunc(rare, func(path string) bool { return Stamp([]string{path}) == "" }),
+	return append(slices.DeleteFunc(rare, func(path string) bool { return Fingerprint([]string{path}) == "" }),
 		filepath.Join(own, "HEAD"), filepath.Join(commonFolder(worktree), "config"), filepath.Join(home, ".gitconfig"))
 }
 
-// Stamp returns a text that changes whenever one of the files does.
-func Stamp(paths []string) string {
+// Fingerprint returns a text that changes whenever one of the files does.
+func Fingerprint(paths []string) string {
 	var stamp []byte
 	for _, path := range paths {
 		if info, err := os.Stat(path); err == nil {
@@ -123,8 +123,8 @@ func UpstreamOf(ctx context.Context, folder string) (session.Upstream, error) {
 		return session.Upstream{}, &domain.Error{Text: "--here cannot read the settings of git", Err: err}
 	}
 	local := strings.TrimPrefix(head, heads)
-	remote, branch := pushedTo(local, settings, func(remote, branch string) bool { return pushedFrom(folder, local, remote+"/"+branch) })
-	return onRemote(ctx, folder, remote, branch)
+	remote, branch := pushTarget(local, settings, func(remote, branch string) bool { return wasPushedTo(folder, local, remote+"/"+branch) })
+	return upstreamOnRemote(ctx, folder, remote, branch)
 }
 
 // readSettings returns the values of those settings that decide where a push goes, by their keys.
@@ -142,13 +142,13 @@ func readSettings(ctx context.Context, folder string) (map[string][]string, erro
 	return settings, nil
 }
 
-// onRemote returns a branch of a remote, which is a name or an address.
-func onRemote(ctx context.Context, folder, remote, branch string) (_ session.Upstream, err error) {
+// upstreamOnRemote returns a branch of a remote, which is a name or an address.
+func upstreamOnRemote(ctx context.Context, folder, remote, branch string) (_ session.Upstream, err error) {
 	address := remote // gh pr checkout stores the address of a fork in place of a name
-	if repositoryOf(remote) == "" {
+	if repositoryName(remote) == "" {
 		address, err = run(ctx, folder, "remote", "get-url", "--push", "--", remote)
 	}
-	repository := repositoryOf(address)
+	repository := repositoryName(address)
 	if repository == "" {
 		if err == nil || exited(err, 2) { // 2: there is no such remote
 			err = fmt.Errorf("%w as the remote %s", ErrNoServer, remote[strings.LastIndexByte(remote, '@')+1:]) // an address may begin with a token
@@ -163,9 +163,9 @@ var ErrNoServer = errors.New("no server is set")
 
 const heads = "refs/heads/"
 
-// pushedTo applies the rules of git push to its settings. A branch that tracks one of another
+// pushTarget applies the rules of git push to its settings. A branch that tracks one of another
 // name counts as that one if it was pushed there.
-func pushedTo(local string, settings map[string][]string, wasPushed func(remote, branch string) bool) (remote, branch string) {
+func pushTarget(local string, settings map[string][]string, wasPushed func(remote, branch string) bool) (remote, branch string) {
 	last := func(key string) string {
 		if values := settings[key]; len(values) > 0 {
 			return values[len(values)-1]
@@ -200,9 +200,9 @@ func HalfTime(ctx context.Context) (context.Context, context.CancelFunc) {
 	return ctx, func() {}
 }
 
-// repositoryOf is the path of a remote on its server, such as me/app of
+// repositoryName is the path of a remote on its server, such as me/app of
 // git@github.com:me/app.git. It is empty for a local path.
-func repositoryOf(address string) string {
+func repositoryName(address string) string {
 	_, path, remote := strings.Cut(address, "://")
 	if remote {
 		_, path, remote = strings.Cut(path, "/")

@@ -24,7 +24,7 @@ func PushOfHead(ctx context.Context, folder string) (push session.Push, wasLogge
 		if logged.Commit != push.Commit {
 			continue
 		}
-		if push.Upstream, err = onRemote(ctx, folder, logged.Remote, logged.Branch); err == nil {
+		if push.Upstream, err = upstreamOnRemote(ctx, folder, logged.Remote, logged.Branch); err == nil {
 			return push, true, nil
 		}
 	}
@@ -64,7 +64,7 @@ func (r Remotes) Upstream(ctx context.Context, worktree string, push Push) (sess
 	branch, known := r[push.Remote]
 	if !known {
 		var err error
-		if branch, err = onRemote(ctx, worktree, push.Remote, ""); err != nil && !errors.Is(err, ErrNoServer) {
+		if branch, err = upstreamOnRemote(ctx, worktree, push.Remote, ""); err != nil && !errors.Is(err, ErrNoServer) {
 			return branch, errors.Unwrap(err)
 		}
 		r[push.Remote] = branch

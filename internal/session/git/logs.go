@@ -23,16 +23,16 @@ const (
 	clockTick = 10 * time.Millisecond
 )
 
-// entry is a line in the log of a reference.
-type entry struct {
+// reflogEntry is a line in the log of a reference.
+type reflogEntry struct {
 	commit, message string
 	at              session.Moment
 }
 
-func (e entry) isPush() bool { return e.message == "update by push" }
+func (e reflogEntry) isPush() bool { return e.message == "update by push" }
 
 // createsCommit is false for the entries with which HEAD only moves to a commit that exists already.
-func (e entry) createsCommit() bool {
+func (e reflogEntry) createsCommit() bool {
 	action, detail, _ := strings.Cut(e.message, ": ")
 	moves := slices.Contains([]string{"", "checkout", "reset", "clone", "Branch", "initial pull"}, action)
 	boundsRebase := strings.HasSuffix(action, "(start)") || strings.HasSuffix(action, "(finish)") || strings.HasSuffix(action, "(abort)")
@@ -41,7 +41,7 @@ func (e entry) createsCommit() bool {
 }
 
 // readLog returns the last entries of a log, the newest first.
-func readLog(path string) (entries []entry) {
+func readLog(path string) (entries []reflogEntry) {
 	tail, written := readTail(path, logTail)
 	for _, line := range slices.Backward(strings.Split(tail, "\n")) {
 		head, message, _ := strings.Cut(line, "\t")
@@ -55,7 +55,7 @@ func readLog(path string) (entries []entry) {
 		if lag := written.Unix() - second; len(entries) == 0 && written.Nanosecond() != 0 && lag >= -1 && lag <= 1 {
 			at = session.Moment{Earliest: written.UnixMicro(), Latest: written.Add(clockTick).UnixMicro()}
 		}
-		entries = append(entries, entry{commit: fields[1], message: message, at: at})
+		entries = append(entries, reflogEntry{commit: fields[1], message: message, at: at})
 	}
 	return entries
 }
@@ -172,7 +172,7 @@ func (r Repository) lastPush(remote, branch string, since time.Time) (push Push,
 		return push, false
 	}
 	log := readLog(r.path(remoteLogs, remote, branch))
-	i := slices.IndexFunc(log, entry.isPush)
+	i := slices.IndexFunc(log, reflogEntry.isPush)
 	if i < 0 || log[i].at.Latest < since.UnixMicro() {
 		return push, false
 	}
@@ -196,7 +196,7 @@ func (r Repository) respell(remote, branch string, spellings []string) string {
 // History is the log of a worktree's HEAD.
 type History struct {
 	worktree string
-	entries  []entry
+	entries  []reflogEntry
 }
 
 // HistoryOf reads the log of a worktree. It is empty where the references are in a reftable.
@@ -230,13 +230,13 @@ func (h History) Branches() []string {
 	return branches
 }
 
-// pushedFrom reports whether a local branch was pushed to one such as origin/fix. It was not if it
+// wasPushedTo reports whether a local branch was pushed to one such as origin/fix. It was not if it
 // has only taken its commits from there.
-func pushedFrom(folder, local, tracked string) bool {
+func wasPushedTo(folder, local, tracked string) bool {
 	repository := Repository(commonFolder(Worktree(folder)))
 	own := readLog(repository.path("logs", heads, local))
-	return slices.ContainsFunc(readLog(repository.path(remoteLogs, tracked)), func(push entry) bool {
-		return push.isPush() && slices.ContainsFunc(own, func(e entry) bool {
+	return slices.ContainsFunc(readLog(repository.path(remoteLogs, tracked)), func(push reflogEntry) bool {
+		return push.isPush() && slices.ContainsFunc(own, func(e reflogEntry) bool {
 			taken := strings.HasPrefix(e.message, "pull") || strings.HasPrefix(e.message, "rebase") || strings.Contains(e.message, tracked)
 			surelyBefore, maybeBefore := e.at.Latest < push.at.Earliest, e.at.Earliest <= push.at.Latest
 			return e.commit == push.commit && (surelyBefore || maybeBefore && !taken)

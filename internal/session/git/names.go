@@ -63,7 +63,7 @@ func WorktreesIn(words []string, home string, starts ...string) (worktrees []str
 	starts = slices.Compact(slices.DeleteFunc(slices.Clone(starts), func(start string) bool { return !filepath.IsAbs(start) }))
 	for _, word := range words {
 		for _, start := range starts {
-			folder := from(start, expand(word, home))
+			folder := absoluteFrom(start, expand(word, home))
 			if len(worktrees) == maxNamed || slices.Contains(starts, folder) || !isFolder(folder) {
 				continue
 			}

@@ -14,7 +14,7 @@ func MainWorktree(worktree string) string {
 	if common == "" {
 		return worktree
 	}
-	if common = from(own, common); filepath.Base(common) == ".git" {
+	if common = absoluteFrom(own, common); filepath.Base(common) == ".git" {
 		return filepath.Dir(common)
 	}
 	return common // a bare repository

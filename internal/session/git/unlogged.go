@@ -23,7 +23,7 @@ func Unlogged(ctx context.Context, worktree string, operands []string) (pushes [
 		return len(settings["remote."+word+".url"]) > 0 || isAddress(word)
 	})
 	local := currentBranch(ctx, worktree)
-	remote, branch := pushedTo(local, settings, func(string, string) bool { return false })
+	remote, branch := pushTarget(local, settings, func(string, string) bool { return false })
 	refspecs := []string{"HEAD:" + branch}
 	if remoteAt >= 0 {
 		if remote, refspecs = operands[remoteAt], operands[remoteAt+1:]; len(refspecs) == 0 {
@@ -31,7 +31,7 @@ func Unlogged(ctx context.Context, worktree string, operands []string) (pushes [
 		}
 	}
 
-	keepsLogs := Stamp([]string{Repository(commonFolder(worktree)).path("logs")}) != ""
+	keepsLogs := Fingerprint([]string{Repository(commonFolder(worktree)).path("logs")}) != ""
 	for _, refspec := range refspecs {
 		source, target := splitRefspec(refspec)
 		if isHead(target) {
@@ -53,7 +53,7 @@ func Unlogged(ctx context.Context, worktree string, operands []string) (pushes [
 
 // isAddress tells git@host:me/app from a refspec such as HEAD:fix/login, which can only follow it.
 func isAddress(word string) bool {
-	return repositoryOf(word) != "" && !isHead(strings.Split(word, ":")[0])
+	return repositoryName(word) != "" && !isHead(strings.Split(word, ":")[0])
 }
 
 // isHead also takes a variable of the shell for the current branch.
@@ -95,8 +95,8 @@ func commitOf(ctx context.Context, worktree, source string) (string, error) {
 	return commit, err
 }
 
-// Names reports whether a commit is or was checked out in a worktree, or is the head of a local branch.
-func Names(ctx context.Context, worktree, branch, commit string) bool {
+// KnowsCommit reports whether a commit is or was checked out in a worktree, or is the head of a local branch.
+func KnowsCommit(ctx context.Context, worktree, branch, commit string) bool {
 	if HistoryOf(worktree).Sighting(commit).Had {
 		return true
 	}

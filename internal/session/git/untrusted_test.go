@@ -67,7 +67,7 @@ func askEverything(ctx context.Context, worktree string) (answers int) {
 			answers++
 		}
 	}
-	Names(ctx, worktree, "topic", "1212121212121212121212121212121212121212")
+	KnowsCommit(ctx, worktree, "topic", "1212121212121212121212121212121212121212")
 	PushedFrom(ctx, worktree, time.Time{})
 	Repository(commonFolder(worktree)).RemotesChanged()
 	Repository(commonFolder(worktree)).PushesOf([]string{"main"}, time.Time{})

@@ -9,23 +9,23 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/home"
 )
 
-const pageEnding = ".page"
+const pageSuffix = ".page"
 
-// Attend records that a person reads mail on a page, until release is called or the process
+// LockAsReader records that a person reads mail on a page, until release is called or the process
 // ends. If that fails, nothing is recorded, and agents know the person by name only.
-func (m Marks) Attend(person string) (release func()) {
-	return hold(m.folder, person+pageEnding)
+func (m LockFiles) LockAsReader(person string) (release func()) {
+	return lock(m.folder, person+pageSuffix)
 }
 
 // People returns who reads mail on a page now, by name.
-func (m Marks) People() (people []string) {
+func (m LockFiles) People() (people []string) {
 	entries, _ := os.ReadDir(m.folder) // without it nobody does
 	for _, entry := range entries {
-		person, ok := strings.CutSuffix(entry.Name(), pageEnding)
+		person, ok := strings.CutSuffix(entry.Name(), pageSuffix)
 		if !ok || inbox.CheckSubscriber(person) != nil {
 			continue
 		}
-		if locked, _ := held(m.folder, entry.Name()); locked {
+		if locked, _ := isLocked(m.folder, entry.Name()); locked {
 			people = append(people, person)
 		}
 	}
@@ -34,7 +34,7 @@ func (m Marks) People() (people []string) {
 
 // Person returns the name under which the user gets mail: that on an open page, or else the
 // login name. It is empty if there is neither (SES-5).
-func (m Marks) Person() string {
+func (m LockFiles) Person() string {
 	login, people := inbox.FitName(home.Login(), inbox.MaxMailboxOwnerBytes), m.People()
 	if len(people) == 0 || slices.Contains(people, login) {
 		return login

@@ -19,16 +19,16 @@ const commandTime = 10 * time.Second
 func Run(ctx context.Context, command []string, folder, text string) error {
 	ctx, cancel := context.WithTimeout(ctx, commandTime)
 	defer cancel()
-	var said strings.Builder
+	var stderr strings.Builder
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
 	cmd.Dir, cmd.Env = folder, append(os.Environ(), "TUNDISH_TEXT="+text)
-	cmd.Stdin, cmd.Stderr, cmd.WaitDelay = strings.NewReader(text+"\n"), &said, time.Second
+	cmd.Stdin, cmd.Stderr, cmd.WaitDelay = strings.NewReader(text+"\n"), &stderr, time.Second
 	switch err := process.RunInGroup(cmd); {
 	case cmd.ProcessState != nil && cmd.ProcessState.Success(): // also if it has left a child behind
 		return nil
 	case ctx.Err() != nil:
 		return fmt.Errorf("%s was stopped after %v", command[0], commandTime)
 	default:
-		return fmt.Errorf("%s failed: %s", command[0], strings.TrimSuffix(err.Error()+": "+domain.Truncate(strings.TrimSpace(said.String()), 200), ": "))
+		return fmt.Errorf("%s failed: %s", command[0], strings.TrimSuffix(err.Error()+": "+domain.Truncate(strings.TrimSpace(stderr.String()), 200), ": "))
 	}
 }

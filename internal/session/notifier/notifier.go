@@ -33,18 +33,20 @@ type Notifier struct {
 	running  atomic.Int32 // how many of them have not ended
 }
 
-func place(store *records.Store, release string) singleton.Singleton {
+func singletonFor(store *records.Store, release string) singleton.Singleton {
 	return singleton.Singleton{Store: store, Name: lockFile, Release: release}
 }
 
 // Runs reports whether a process has that place. That process must not call it.
-func Runs(store *records.Store) bool { return place(store, "").Holder() != 0 }
+func Runs(store *records.Store) bool { return singletonFor(store, "").Holder() != 0 }
 
 // NeedsStart reports whether the place is free, or its process has retired or is an older program.
-func NeedsStart(store *records.Store, release string) bool { return place(store, release).NeedsStart() }
+func NeedsStart(store *records.Store, release string) bool {
+	return singletonFor(store, release).NeedsStart()
+}
 
 // Retired reports whether the last process has asked for one with the variables of an open session.
-func Retired(store *records.Store) bool { return place(store, "").Retired() }
+func Retired(store *records.Store) bool { return singletonFor(store, "").Retired() }
 
 // LastError returns why the last command failed, or "".
 func LastError(store *records.Store) string {
@@ -54,15 +56,15 @@ func LastError(store *records.Store) string {
 
 // Take takes the place until Close. It returns nil if a program that is not older has it.
 func Take(ctx context.Context, store *records.Store, release string) (*Notifier, error) {
-	lock, err := place(store, release).Take(ctx, "")
+	lock, err := singletonFor(store, release).Take(ctx, "")
 	if lock == nil {
 		return nil, err
 	}
 	return &Notifier{store: store, lock: lock}, nil
 }
 
-// Holds reports whether the place is still this one's. A newer program may have taken it.
-func (n *Notifier) Holds() bool { return n.lock.Holds() }
+// HoldsLock reports whether the place is still this one's. A newer program may have taken it.
+func (n *Notifier) HoldsLock() bool { return n.lock.IsHeld() }
 
 // Close gives up the place, and waits for the commands.
 func (n *Notifier) Close() {
@@ -84,14 +86,14 @@ func (n *Notifier) Unfinished() bool {
 	return n.Running() > 0 || parseMemory(n.store.Get(memoryFile)).RetriesSoon()
 }
 
-// Tell starts the command for each entry that is due. It stores them first, so none is told twice.
-func (n *Notifier) Tell(ctx context.Context, command []string, folder string, entries []notify.Entry, now func() time.Time) error {
+// Notify starts the command for each entry that is due. It stores them first, so none is told twice.
+func (n *Notifier) Notify(ctx context.Context, command []string, folder string, entries []notify.Entry, now func() time.Time) error {
 	memory := parseMemory(n.store.Get(memoryFile))
 	if next, _ := memory.Next(entries, now().Unix()); next.Equal(memory) {
 		return nil
 	}
 	var due []notify.Notification
-	err := n.remember(ctx, func(memory notify.Memory) notify.Memory {
+	err := n.updateMemory(ctx, func(memory notify.Memory) notify.Memory {
 		memory, due = memory.Next(entries, now().Unix())
 		return memory
 	})
@@ -113,18 +115,18 @@ func (n *Notifier) recordOutcome(ctx context.Context, notification notify.Notifi
 	if failure == nil {
 		_ = n.store.Put(ctx, errorFile, "") // only doctor reads it
 		for _, entry := range notification.Entries {
-			n.store.Record(history.Event{Kind: history.Notified, Agent: entry.Agent, Reason: entry.Topic})
+			n.store.RecordEvent(history.Event{Kind: history.Notified, Agent: entry.Agent, Reason: entry.Topic})
 		}
 		return
 	}
 	_ = n.store.Put(ctx, errorFile, failure.Error())
-	_ = n.remember(ctx, func(memory notify.Memory) notify.Memory { return memory.Failed(notification, now.Unix()) }) // or else there is no retry
+	_ = n.updateMemory(ctx, func(memory notify.Memory) notify.Memory { return memory.AfterFailure(notification, now.Unix()) }) // or else there is no retry
 	// The command's own words stay out of the history, since they may repeat the mail.
-	n.store.Record(history.Event{Kind: history.Failed, Reason: "notification", Detail: "the command has failed; tundish doctor says why"})
+	n.store.RecordEvent(history.Event{Kind: history.Failed, Reason: "notification", Detail: "the command has failed; tundish doctor says why"})
 }
 
-// remember changes the stored memory. The process that this one has replaced may still add failures.
-func (n *Notifier) remember(ctx context.Context, change func(notify.Memory) notify.Memory) error {
+// updateMemory changes the stored memory. The process that this one has replaced may still add failures.
+func (n *Notifier) updateMemory(ctx context.Context, change func(notify.Memory) notify.Memory) error {
 	return n.store.Edit(ctx, memoryFile, func(text string) string { return domain.JSON(change(parseMemory(text))) })
 }
 

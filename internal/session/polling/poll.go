@@ -25,13 +25,13 @@ type Job struct {
 // checks of the last pushes have ended (WATCH-14). It returns at once if there is a poller already
 // that is not older.
 func (p Supervisor) Poll(ctx context.Context, job Job) error {
-	lock, err := p.singleton().Take(ctx, fmt.Sprint(os.Getpid(), pollerMark))
+	lock, err := p.singleton().Take(ctx, fmt.Sprint(os.Getpid(), pollerCapability))
 	if lock == nil {
 		return err
 	}
 	defer lock.Close()
 
-	for lock.Holds() {
+	for lock.IsHeld() {
 		isNeeded := p.hasOpenSession
 		if !p.hasOpenSession() {
 			p.closeEndedSessions(ctx, job)
@@ -39,9 +39,9 @@ func (p Supervisor) Poll(ctx context.Context, job Job) error {
 		}
 		if !isNeeded() && !p.hasOpenSession() {
 			// Without the log, the next session starts a poller at once.
-			return p.sessions.Records.Failed(os.RemoveAll(p.sessions.Records.Path(pollerLog)))
+			return p.sessions.Records.WrapError(os.RemoveAll(p.sessions.Records.Path(pollerLog)))
 		}
-		if returned, err := runWhile(ctx, job.Run, func() bool { return lock.Holds() && isNeeded() }); returned {
+		if returned, err := runWhile(ctx, job.Run, func() bool { return lock.IsHeld() && isNeeded() }); returned {
 			return err
 		}
 	}
@@ -81,6 +81,6 @@ func (p Supervisor) closeEndedSessions(ctx context.Context, job Job) {
 	if job.IsInboxDeleted(ctx) { // closing a session would create it again
 		return
 	}
-	_ = pushes.NewFinder(p.sessions).Look(ctx, job.Inbox, pushes.InThisContainer(p.sessions.Records.Sessions())...) // the known ones are still watched
+	_ = pushes.NewFinder(p.sessions).FindPushes(ctx, job.Inbox, pushes.InThisContainer(p.sessions.Records.Sessions())...) // the known ones are still watched
 	p.sessions.Sweep(ctx, job.Inbox)
 }

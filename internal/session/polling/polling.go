@@ -22,9 +22,9 @@ import (
 // While sessions get the news of tundish watch, one such process runs for all of them: the
 // poller. It holds the lock of one file, and its last words go to another (WATCH-1).
 const (
-	pollerLock = "poller"
-	pollerLog  = "poller.log"
-	pollerMark = "\nanswers requests\n" // follows the process id in the lock, or the last release would end the poller
+	pollerLock       = "poller"
+	pollerLog        = "poller.log"
+	pollerCapability = "\nanswers requests\n" // follows the process id in the lock, or the last release would end the poller
 
 	pollerRetry = 10 * time.Second // between two starts
 	pollerCheck = 2 * time.Second  // how often it looks whether it is still needed
@@ -57,14 +57,14 @@ func (p Supervisor) Upstreams() (all []rules.Upstream) {
 	return all
 }
 
-// Looked follows a round of the poller. It releases the news that has waited for a look at these
+// AfterRound follows a round of the poller. It releases the news that has waited for a look at these
 // branches, and binds sessions without a waiter to what is new. A killed one passes its branches on.
-func (p Supervisor) Looked(ctx context.Context, in *app.Inbox, branches []rules.Upstream) {
+func (p Supervisor) AfterRound(ctx context.Context, in *app.Inbox, branches []rules.Upstream) {
 	p.sessions.Sweep(ctx, in)
 	for _, s := range p.sessions.Records.Sessions() {
 		_ = p.sessions.Follow(ctx, in, s) // or else its next hook does
-		if s.PollBy != 0 && !slices.ContainsFunc(s.Branches(), func(b rules.Upstream) bool { return !slices.Contains(branches, b) }) {
-			_ = p.sessions.Edit(ctx, s, func(s *rules.Session) error { s.PollBy = 0; return nil }) // or else its time runs out
+		if s.AwaitPollUntil != 0 && !slices.ContainsFunc(s.Branches(), func(b rules.Upstream) bool { return !slices.Contains(branches, b) }) {
+			_ = p.sessions.Edit(ctx, s, func(s *rules.Session) error { s.AwaitPollUntil = 0; return nil }) // or else its time runs out
 		}
 	}
 }
@@ -85,9 +85,9 @@ func (p Supervisor) Unwatch(ctx context.Context, host string) (err error) {
 	}))
 }
 
-// Poller returns the poller's process id, -1 if it is in another container, or 0 if none runs.
+// PollerPID returns the poller's process id, -1 if it is in another container, or 0 if none runs.
 // The poller itself must not call it: closing the file would release its lock.
-func (p Supervisor) Poller() int {
+func (p Supervisor) PollerPID() int {
 	return p.singleton().Holder()
 }
 
@@ -97,7 +97,7 @@ func (p Supervisor) Poller() int {
 func (p Supervisor) PollerIsHere() bool {
 	text, _ := os.ReadFile(p.sessions.Records.Path(pollerLock)) // without the file none runs
 	ownID, _, _ := strings.Cut(string(text), "\n")
-	return ownID == strconv.Itoa(p.Poller())
+	return ownID == strconv.Itoa(p.PollerPID())
 }
 
 func (p Supervisor) singleton() singleton.Singleton {

@@ -24,10 +24,10 @@ type Process struct {
 
 // OfHost returns the process of the host that has started this one. told is its id, or
 // 0 if that is unknown. If no ancestor looks like the host, it is the first that is no shell.
-func OfHost(agentHost host.Host, told int) Process {
-	if told != 0 {
-		p, _ := Of(told)
-		p.ID = told
+func OfHost(agentHost host.Host, knownPID int) Process {
+	if knownPID != 0 {
+		p, _ := Of(knownPID)
+		p.ID = knownPID
 		return p
 	}
 	first := Process{ID: os.Getppid()}
@@ -35,16 +35,16 @@ func OfHost(agentHost host.Host, told int) Process {
 		if p.Is(agentHost) {
 			return p
 		}
-		if first.Args == nil && !p.passesOn() {
+		if first.Args == nil && !p.isIntermediary() {
 			first = p
 		}
 	}
 	return first
 }
 
-// passesOn reports whether a process only runs a hook for its host. On Windows, tundish stays
+// isIntermediary reports whether a process only runs a hook for its host. On Windows, tundish stays
 // the parent of tundish-net.
-func (p Process) passesOn() bool {
+func (p Process) isIntermediary() bool {
 	between := []string{"powershell", "pwsh", "cmd.exe", "bash.exe", "tundish.exe"}
 	return p.runs("gaff") || slices.Contains(p.Args, "-c") || win.Is && slices.ContainsFunc(between, p.runs)
 }
@@ -62,9 +62,9 @@ func (p Process) runs(program string) bool {
 // Is reports whether a process is a program of the host.
 func (p Process) Is(agentHost host.Host) bool { return p.runs(agentHost.Sessions.Short) }
 
-// Has reports whether one of some flags or subcommands is among the arguments. The name of a
+// HasArg reports whether one of some flags or subcommands is among the arguments. The name of a
 // profile or a folder is neither.
-func (p Process) Has(words []string) bool {
+func (p Process) HasArg(words []string) bool {
 	valued := []string{"-p", "--profile", "-C", "--cd", "--add-dir", "-m", "--model", "--agent", "resume", "fork"}
 	for i := 1; i < len(p.Args); i++ {
 		if word, _, _ := strings.Cut(p.Args[i], "="); slices.Contains(words, word) && (word[0] == '-' || !slices.Contains(valued, p.Args[i-1])) {
@@ -74,19 +74,19 @@ func (p Process) Has(words []string) bool {
 	return false
 }
 
-// Serves reports whether a process runs many sessions of a host.
-func (p Process) Serves(agentHost host.Host) bool {
-	return agentHost.Sessions.Short == "" || p.Is(agentHost) && p.Has(agentHost.Sessions.Server)
+// IsServer reports whether a process runs many sessions of a host.
+func (p Process) IsServer(agentHost host.Host) bool {
+	return agentHost.Sessions.Short == "" || p.Is(agentHost) && p.HasArg(agentHost.Sessions.Server)
 }
 
-// Batch reports whether a process is a run of the host that nobody attends.
-func (p Process) Batch(agentHost host.Host) bool {
-	return agentHost.Sessions.Batch != nil && p.Is(agentHost) && !p.Serves(agentHost) && (p.Terminal == "" || p.Has(agentHost.Sessions.Batch))
+// IsBatch reports whether a process is a run of the host that nobody attends.
+func (p Process) IsBatch(agentHost host.Host) bool {
+	return agentHost.Sessions.Batch != nil && p.Is(agentHost) && !p.IsServer(agentHost) && (p.Terminal == "" || p.HasArg(agentHost.Sessions.Batch))
 }
 
-// Interactive reports whether a process shows a session of the host in a terminal.
-func (p Process) Interactive(agentHost host.Host) bool {
-	return p.Is(agentHost) && !p.Serves(agentHost) && !p.Batch(agentHost)
+// IsInteractive reports whether a process shows a session of the host in a terminal.
+func (p Process) IsInteractive(agentHost host.Host) bool {
+	return p.Is(agentHost) && !p.IsServer(agentHost) && !p.IsBatch(agentHost)
 }
 
 // Role returns the TUNDISH_AS of a process. Known is false if the system does not show it.

@@ -21,7 +21,7 @@ func TestOnlyInteractiveProcessesAreAttended(t *testing.T) {
 	} {
 		words := strings.Fields(line)
 		agentHost, _ := host.Find(words[0])
-		if (Process{Args: words[1:], Terminal: "/dev/pts/0"}).Interactive(agentHost) != want || (Process{Args: words[1:]}).Interactive(agentHost) {
+		if (Process{Args: words[1:], Terminal: "/dev/pts/0"}).IsInteractive(agentHost) != want || (Process{Args: words[1:]}).IsInteractive(agentHost) {
 			t.Errorf("%s: want %v in a terminal, and false without one", line, want)
 		}
 	}

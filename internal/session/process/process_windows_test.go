@@ -83,8 +83,8 @@ func TestAProcessIsSeenUntilItEnds(t *testing.T) {
 	if !ok || !Runs(id) || p.Parent != os.Getpid() || !p.runs(filepath.Base(cmd.Path)) || time.Since(p.Started).Abs() > time.Minute {
 		t.Errorf("%+v, %v", p, ok)
 	}
-	if Birth(id) == "" || Birth(id) == Birth(os.Getpid()) {
-		t.Errorf("it was born at %q", Birth(id))
+	if StartTime(id) == "" || StartTime(id) == StartTime(os.Getpid()) {
+		t.Errorf("it was born at %q", StartTime(id))
 	}
 	End(id)
 	eventually(t, "it has ended, though its handle is open", func() bool { return !Runs(id) })
@@ -93,7 +93,7 @@ func TestAProcessIsSeenUntilItEnds(t *testing.T) {
 // Rules: WIN-3.2
 func TestAProcessThatCannotBeOpenedHasABirth(t *testing.T) {
 	_, id := start(t, "idle")
-	birth := Birth(id)
+	birth := StartTime(id)
 	process, err := windows.OpenProcess(windows.WRITE_DAC|windows.READ_CONTROL, false, uint32(id))
 	if err != nil {
 		t.Fatal(err)
@@ -111,8 +111,8 @@ func TestAProcessThatCannotBeOpenedHasABirth(t *testing.T) {
 		t.Log("the process can still be opened")
 	}
 
-	if listed := strconv.FormatInt(listedStart(id), 10); !Runs(id) || Birth(id) != birth || listed != birth {
-		t.Errorf("it was born at %s, but Birth says %q and the list %s", birth, Birth(id), listed)
+	if listed := strconv.FormatInt(listedStart(id), 10); !Runs(id) || StartTime(id) != birth || listed != birth {
+		t.Errorf("it was born at %s, but StartTime says %q and the list %s", birth, StartTime(id), listed)
 	}
 }
 

@@ -6,6 +6,6 @@ package process
 
 func Of(int) (Process, bool) { return Process{}, false }
 
-func Birth(int) string { return "" }
+func StartTime(int) string { return "" }
 
 func zombie(int) bool { return false }

@@ -38,8 +38,8 @@ func Of(id int) (p Process, ok bool) {
 	return p, true
 }
 
-// Birth returns the start time of a process, or "" if it is unknown. It detects a reused id.
-func Birth(id int) string {
+// StartTime returns the start time of a process, or "" if it is unknown. It detects a reused id.
+func StartTime(id int) string {
 	info, err := unix.SysctlKinfoProc("kern.proc.pid", id)
 	if err != nil {
 		return ""
@@ -47,8 +47,8 @@ func Birth(id int) string {
 	return strconv.FormatInt(info.Proc.P_starttime.Nano(), 10)
 }
 
-// Namespace is empty: macOS has one set of processes.
-func Namespace() string { return "" }
+// PIDNamespace is empty: macOS has one set of processes.
+func PIDNamespace() string { return "" }
 
 func zombie(id int) bool {
 	const ended = 5 // SZOMB

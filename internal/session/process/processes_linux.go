@@ -69,8 +69,8 @@ func Of(id int) (p Process, ok bool) {
 	return p, true
 }
 
-// Birth returns the start time of a process, or "" if it is unknown. It detects a reused id.
-func Birth(id int) string {
+// StartTime returns the start time of a process, or "" if it is unknown. It detects a reused id.
+func StartTime(id int) string {
 	if fields := stat(id); fields != nil {
 		return fields[statStart]
 	}
@@ -82,8 +82,8 @@ func zombie(id int) bool {
 	return fields != nil && fields[0] == "Z"
 }
 
-// Namespace names the set of processes whose ids this one can see.
-func Namespace() string {
+// PIDNamespace names the set of processes whose ids this one can see.
+func PIDNamespace() string {
 	name, _ := os.Readlink("/proc/self/ns/pid")
 	return name
 }

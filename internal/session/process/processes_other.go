@@ -8,4 +8,4 @@ func All() []Process { return nil }
 
 func OpenFiles(int) []string { return nil }
 
-func Namespace() string { return "" }
+func PIDNamespace() string { return "" }

@@ -76,8 +76,8 @@ func listProcesses() []byte {
 	return nil
 }
 
-// Birth returns the start time of a process, or "" if it is unknown. It detects a reused id.
-func Birth(id int) string {
+// StartTime returns the start time of a process, or "" if it is unknown. It detects a reused id.
+func StartTime(id int) string {
 	if at := started(id); at != 0 {
 		return strconv.FormatInt(at, 10)
 	}

@@ -19,33 +19,33 @@ import (
 const (
 	// overlap is how much of its time a look leaves to the next one. Some disks round their times.
 	overlap = 2 * time.Second
-	// lookTime bounds the look for one session. A repository can make git wait for ever.
-	lookTime = 5 * time.Second
+	// searchTimeout bounds the look for one session. A repository can make git wait for ever.
+	searchTimeout = 5 * time.Second
 )
 
 // Finder finds the pushes of sessions. It belongs to one goroutine.
 type Finder struct {
-	sessions *reconcile.Reconciler
-	nextAsk  map[rules.Candidate]int64 // the Unix second at which Confirm asks the server again
+	sessions  *reconcile.Reconciler
+	nextQuery map[rules.Candidate]int64 // the Unix second at which Confirm asks the server again
 }
 
 // NewFinder returns a Finder for some sessions.
 func NewFinder(sessions *reconcile.Reconciler) *Finder { return &Finder{sessions: sessions} }
 
-// Look gives sessions the pushes that git has logged since their last look. While no branch of a
+// FindPushes gives sessions the pushes that git has logged since their last look. While no branch of a
 // remote changes, it reads no log, starts no program and writes nothing. What it could not finish is
 // left for the next look.
-func (f *Finder) Look(ctx context.Context, in *app.Inbox, sessions ...*rules.Session) (err error) {
+func (f *Finder) FindPushes(ctx context.Context, in *app.Inbox, sessions ...*rules.Session) (err error) {
 	began := time.Now()
 	changed := map[git.Repository]time.Time{}
-	claims := map[*rules.Session][]rules.Claim{}
+	foundPushes := map[*rules.Session][]rules.FoundPush{}
 	var finished []*rules.Session
 	for _, s := range sessions {
 		if len(s.Recipes) == 0 {
 			continue
 		}
 		work := f.sessions.Records.Work(s)
-		since := time.UnixMicro(work.LookFrom())
+		since := time.UnixMicro(work.SearchFrom())
 
 		repositories := slices.DeleteFunc(repositoriesOf(work), func(r *repository) bool {
 			if _, known := changed[r.Repository]; !known {
@@ -57,17 +57,17 @@ func (f *Finder) Look(ctx context.Context, in *app.Inbox, sessions ...*rules.Ses
 			continue
 		}
 		var failed error
-		if claims[s], failed = f.search(ctx, s, work, repositories); failed == nil {
+		if foundPushes[s], failed = f.search(ctx, s, work, repositories); failed == nil {
 			finished = append(finished, s)
 		}
 		err = errors.Join(err, failed)
 	}
 
-	if failed := f.store(ctx, in, claims); failed != nil {
+	if failed := f.store(ctx, in, foundPushes); failed != nil {
 		return errors.Join(err, failed)
 	}
 	for _, s := range finished {
-		err = errors.Join(err, f.sessions.Records.AddWork(ctx, s, rules.Work{LookedAt: began.Add(-overlap).UnixMicro()}))
+		err = errors.Join(err, f.sessions.Records.AddWork(ctx, s, rules.Work{SearchedUntil: began.Add(-overlap).UnixMicro()}))
 	}
 	return err
 }
@@ -75,21 +75,21 @@ func (f *Finder) Look(ctx context.Context, in *app.Inbox, sessions ...*rules.Ses
 // InThisContainer leaves out the sessions whose paths may lead to other folders here, or to none. They
 // look for their pushes themselves (SES-18.7).
 func InThisContainer(sessions []*rules.Session) []*rules.Session {
-	here := process.Namespace()
-	return slices.DeleteFunc(slices.Clone(sessions), func(s *rules.Session) bool { return s.Space != here })
+	here := process.PIDNamespace()
+	return slices.DeleteFunc(slices.Clone(sessions), func(s *rules.Session) bool { return s.PIDNamespace != here })
 }
 
 // search returns the claims of a session to the recent pushes in some of its repositories.
-func (f *Finder) search(ctx context.Context, s *rules.Session, work rules.Work, repositories []*repository) (claims []rules.Claim, err error) {
-	ctx, cancel := context.WithTimeout(ctx, lookTime)
+func (f *Finder) search(ctx context.Context, s *rules.Session, work rules.Work, repositories []*repository) (foundPushes []rules.FoundPush, err error) {
+	ctx, cancel := context.WithTimeout(ctx, searchTimeout)
 	defer cancel()
 	s.Pushes = f.sessions.Records.Pushes(s)
 	for _, r := range repositories {
 		spellings := func() []string { return r.spellings(s) }
-		found, failed := r.claims(ctx, s, work, r.Pushes(time.UnixMicro(work.LookFrom()), spellings), nil)
-		claims, err = append(claims, found...), errors.Join(err, failed)
+		found, failed := r.findPushes(ctx, s, work, r.Pushes(time.UnixMicro(work.SearchFrom()), spellings), nil)
+		foundPushes, err = append(foundPushes, found...), errors.Join(err, failed)
 	}
-	return claims, err
+	return foundPushes, err
 }
 
 // Call describes the git pushes that a session has just run.
@@ -105,10 +105,10 @@ type Call struct {
 func (f *Finder) AfterCall(ctx context.Context, in *app.Inbox, s *rules.Session, call Call) (err error) {
 	s.Pushes = f.sessions.Records.Pushes(s)
 	work, during := f.sessions.Records.Work(s), rules.Moment{Earliest: call.Spans[0].From, Latest: call.Spans[0].Until}
-	var claims []rules.Claim
+	var foundPushes []rules.FoundPush
 	anyLogged := false
 	for _, r := range repositoriesOf(work) {
-		worktrees := r.among(call.Spans)
+		worktrees := r.worktreesOf(call.Spans)
 		if len(worktrees) == 0 {
 			continue
 		}
@@ -117,32 +117,32 @@ func (f *Finder) AfterCall(ctx context.Context, in *app.Inbox, s *rules.Session,
 			names = append(names, git.CheckedOut(worktree))
 		}
 		logged := r.PushesOf(git.BranchesIn(slices.Concat(names, call.Words)), time.UnixMicro(during.Earliest))
-		found, failed := r.claims(ctx, s, work, logged, git.BranchesIn(names))
-		claims, err = append(claims, found...), errors.Join(err, failed)
+		found, failed := r.findPushes(ctx, s, work, logged, git.BranchesIn(names))
+		foundPushes, err = append(foundPushes, found...), errors.Join(err, failed)
 		anyLogged = anyLogged || len(logged) > 0
 	}
 	if !anyLogged {
-		found, failed := unloggedClaims(ctx, work, call, during)
-		claims, err = append(claims, found...), errors.Join(err, failed)
+		found, failed := findUnlogged(ctx, work, call, during)
+		foundPushes, err = append(foundPushes, found...), errors.Join(err, failed)
 	}
-	err = errors.Join(err, f.store(ctx, in, map[*rules.Session][]rules.Claim{s: claims}))
+	err = errors.Join(err, f.store(ctx, in, map[*rules.Session][]rules.FoundPush{s: foundPushes}))
 	if !anyLogged {
-		err = errors.Join(err, f.Look(ctx, in, s))
+		err = errors.Join(err, f.FindPushes(ctx, in, s))
 	}
 	return err
 }
 
 // store lets the rules decide on the claims of some sessions, and renews those sessions.
-func (f *Finder) store(ctx context.Context, in *app.Inbox, claims map[*rules.Session][]rules.Claim) error {
-	changes := map[*rules.Session]func(*rules.Desk, *rules.Session, int64){}
-	for s, its := range claims {
-		if len(its) == 0 {
+func (f *Finder) store(ctx context.Context, in *app.Inbox, foundPushes map[*rules.Session][]rules.FoundPush) error {
+	changes := map[*rules.Session]func(*rules.SessionSet, *rules.Session, int64){}
+	for s, ofSession := range foundPushes {
+		if len(ofSession) == 0 {
 			continue
 		}
-		changes[s] = func(desk *rules.Desk, stored *rules.Session, now int64) {
-			for _, claim := range its {
-				claim.At = now - max(0, int64(time.Since(time.UnixMicro(claim.LoggedAt)).Seconds()))
-				desk.Claimed(stored, claim)
+		changes[s] = func(set *rules.SessionSet, stored *rules.Session, now int64) {
+			for _, foundPush := range ofSession {
+				foundPush.At = now - max(0, int64(time.Since(time.UnixMicro(foundPush.LoggedAt)).Seconds()))
+				set.AttributePush(stored, foundPush)
 			}
 		}
 	}
@@ -150,17 +150,17 @@ func (f *Finder) store(ctx context.Context, in *app.Inbox, claims map[*rules.Ses
 }
 
 // update changes the records of some sessions in one step. Each change gets the inbox's time.
-func (f *Finder) update(ctx context.Context, in *app.Inbox, changes map[*rules.Session]func(*rules.Desk, *rules.Session, int64)) error {
+func (f *Finder) update(ctx context.Context, in *app.Inbox, changes map[*rules.Session]func(*rules.SessionSet, *rules.Session, int64)) error {
 	if len(changes) == 0 {
 		return nil
 	}
 	renewed := map[*rules.Session]*rules.Session{}
-	err := f.sessions.Run(ctx, in, func(ctx context.Context, desk *rules.Desk) (*rules.Session, error) {
+	err := f.sessions.Run(ctx, in, func(ctx context.Context, set *rules.SessionSet) (*rules.Session, error) {
 		now, err := in.Now(ctx)
-		for _, stored := range desk.Open {
+		for _, stored := range set.Open {
 			for s, change := range changes {
 				if err == nil && s.Key == stored.Key {
-					change(desk, stored, now)
+					change(set, stored, now)
 					renewed[s] = stored
 				}
 			}

@@ -33,8 +33,8 @@ func repositoriesOf(work rules.Work) (all []*repository) {
 	return all
 }
 
-// among returns the repository's worktrees that some spans are in.
-func (r *repository) among(spans []rules.Span) []string {
+// worktreesOf returns the repository's worktrees that some spans are in.
+func (r *repository) worktreesOf(spans []rules.Span) []string {
 	return slices.DeleteFunc(slices.Clone(r.worktrees), func(worktree string) bool {
 		return !slices.ContainsFunc(spans, func(span rules.Span) bool { return span.Worktree == worktree })
 	})
@@ -61,26 +61,26 @@ func (r *repository) spellings(s *rules.Session) (names []string) {
 	return names
 }
 
-// claims weighs some logged pushes against the work of a session. It leaves out those that would
+// findPushes weighs some logged pushes against the work of a session. It leaves out those that would
 // change nothing. named has the branches that a call of the session has just told git to push.
-func (r *repository) claims(ctx context.Context, s *rules.Session, work rules.Work, pushes []git.Push, named []string) (claims []rules.Claim, err error) {
+func (r *repository) findPushes(ctx context.Context, s *rules.Session, work rules.Work, pushes []git.Push, named []string) (foundPushes []rules.FoundPush, err error) {
 	for _, push := range pushes {
 		evidence, from := r.weigh(work, push)
 		if evidence != (rules.Evidence{}) && !slices.Contains(named, push.Branch) && r.belongsElsewhere(push) {
 			evidence = rules.Evidence{}
 		}
-		if s.Knows(push.Branch, push.Commit, push.At, evidence) {
+		if s.KnowsPush(push.Branch, push.Commit, push.At, evidence) {
 			continue
 		}
-		claim, err := r.claim(ctx, from, push, evidence)
+		foundPush, err := r.locate(ctx, from, push, evidence)
 		if err != nil {
-			return claims, err
+			return foundPushes, err
 		}
-		if claim.Logged = true; claim.Repo != "" {
-			claims = append(claims, claim)
+		if foundPush.Logged = true; foundPush.Repo != "" {
+			foundPushes = append(foundPushes, foundPush)
 		}
 	}
-	return claims, nil
+	return foundPushes, nil
 }
 
 // belongsElsewhere reports whether a push is of a branch that another worktree has checked out, and of
@@ -105,19 +105,19 @@ func (r *repository) weigh(work rules.Work, push git.Push) (_ rules.Evidence, fr
 	return work.EvidenceFor(push.At, sightings), from
 }
 
-// claim asks git for the server of a push. The claim has no repository if there is none.
-func (r *repository) claim(ctx context.Context, worktree string, push git.Push, evidence rules.Evidence) (claim rules.Claim, err error) {
-	claim.Worktree, claim.Commit, claim.Evidence, claim.LoggedAt = worktree, push.Commit, evidence, push.At.Latest
-	claim.Upstream, err = r.remotes.Upstream(ctx, worktree, push)
-	return claim, err
+// locate asks git for the server of a push. The claim has no repository if there is none.
+func (r *repository) locate(ctx context.Context, worktree string, push git.Push, evidence rules.Evidence) (foundPush rules.FoundPush, err error) {
+	foundPush.Worktree, foundPush.Commit, foundPush.Evidence, foundPush.LoggedAt = worktree, push.Commit, evidence, push.At.Latest
+	foundPush.Upstream, err = r.remotes.Upstream(ctx, worktree, push)
+	return foundPush, err
 }
 
 // maxUnlogged bounds the pushes of one call for which git is asked.
 const maxUnlogged = 4
 
-// unloggedClaims returns the claims to the pushes of a call that git would not have logged. The call
+// findUnlogged returns the claims to the pushes of a call that git would not have logged. The call
 // is taken to have run in the last worktree that it names, or else where the agent is.
-func unloggedClaims(ctx context.Context, work rules.Work, call Call, during rules.Moment) (claims []rules.Claim, err error) {
+func findUnlogged(ctx context.Context, work rules.Work, call Call, during rules.Moment) (foundPushes []rules.FoundPush, err error) {
 	worktree := call.Spans[len(call.Spans)-1].Worktree
 	repositories := repositoriesOf(work)
 	i := slices.IndexFunc(repositories, func(r *repository) bool { return slices.Contains(r.worktrees, worktree) })
@@ -130,11 +130,11 @@ func unloggedClaims(ctx context.Context, work rules.Work, call Call, during rule
 		for _, push := range pushes {
 			push.At = during
 			evidence, _ := repositories[i].weigh(work, push)
-			claim, failed := repositories[i].claim(ctx, worktree, push, evidence)
-			if err = errors.Join(err, failed); claim.Repo != "" {
-				claims = append(claims, claim)
+			foundPush, failed := repositories[i].locate(ctx, worktree, push, evidence)
+			if err = errors.Join(err, failed); foundPush.Repo != "" {
+				foundPushes = append(foundPushes, foundPush)
 			}
 		}
 	}
-	return claims, err
+	return foundPushes, err
 }

@@ -28,7 +28,7 @@ func (r *Reconciler) observeFolder(s *rules.Session, folder string) (facts rules
 		return facts
 	}
 	machine, _ := os.Hostname()
-	facts.Foreign = s.Space != process.Namespace() || s.Machine != "" && s.Machine != machine
+	facts.Foreign = s.PIDNamespace != process.PIDNamespace() || s.Machine != "" && s.Machine != machine
 
 	above := folder
 	for isMissing(above) && above != filepath.Dir(above) {

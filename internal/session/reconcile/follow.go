@@ -66,7 +66,7 @@ func (r *Reconciler) follow(ctx context.Context, in *app.Inbox, s *rules.Session
 		return next, err
 	}
 
-	err = r.Update(ctx, in, s, func(ctx context.Context, _ *rules.Desk, s *rules.Session) (err error) {
+	err = r.Update(ctx, in, s, func(ctx context.Context, _ *rules.SessionSet, s *rules.Session) (err error) {
 		if !s.Pushes.Equal(before) {
 			next, _, err = r.readNews(ctx, in, s)
 		}
@@ -82,7 +82,7 @@ func (r *Reconciler) saveProgress(ctx context.Context, s *rules.Session, next ru
 	if next.Equal(s.Pushes) {
 		return nil
 	}
-	return r.Records.Change(ctx, func(context.Context) error {
+	return r.Records.WithLock(ctx, func(context.Context) error {
 		if stored := r.Records.Pushes(s); !stored.Equal(s.Pushes) {
 			return nil
 		}
@@ -99,9 +99,9 @@ func (r *Reconciler) readNews(ctx context.Context, in *app.Inbox, s *rules.Sessi
 	}
 	var read []rules.Upstream
 	if next.HasUnread() {
-		read, bound = r.readBranches(ctx, in, s)
+		read, bound = r.fullyReadBranches(ctx, in, s)
 	}
-	next.Read(read, now)
+	next.MarkRead(read, now)
 	var queues []string
 	for _, recipe := range s.Recipes {
 		queues = append(queues, recipes.QueueOf(recipe))
@@ -109,22 +109,22 @@ func (r *Reconciler) readNews(ctx context.Context, in *app.Inbox, s *rules.Sessi
 	since := next.Since
 	for _, queue := range slices.Compact(queues) {
 		err = errors.Join(err, in.List(ctx, app.List{Queue: queue, Since: since, Limit: -1}, func(v app.ItemView) error {
-			next.See(v.Item, now)
+			next.NoteItem(v.Item, now)
 			return nil
 		}))
 	}
 	return next, bound, err
 }
 
-// readBranches returns the pushed branches that a session is bound to, if none of them has news.
-func (r *Reconciler) readBranches(ctx context.Context, in *app.Inbox, s *rules.Session) (read []rules.Upstream, bound bool) {
+// fullyReadBranches returns the pushed branches that a session is bound to, if none of them has news.
+func (r *Reconciler) fullyReadBranches(ctx context.Context, in *app.Inbox, s *rules.Session) (read []rules.Upstream, bound bool) {
 	user, branches := r.Records.User(), map[string]rules.Upstream{}
 	bound = true
 	for _, push := range s.Pushes.Branches {
 		for _, recipe := range s.Recipes {
 			if push.Unread {
-				route := rules.Route{Recipe: recipe, Upstream: push.Upstream}.Name(user)
-				branches[route], bound = push.Upstream, bound && slices.Contains(s.Routes, route)
+				subscription := rules.BranchSubscription{Recipe: recipe, Upstream: push.Upstream}.Name(user)
+				branches[subscription], bound = push.Upstream, bound && slices.Contains(s.BranchSubscriptions, subscription)
 			}
 		}
 	}

@@ -13,9 +13,9 @@ import (
 // the history (LOG-1).
 type snapshot map[*rules.Session][]rules.Push
 
-func snapshotOf(desk *rules.Desk) snapshot {
+func snapshotOf(set *rules.SessionSet) snapshot {
 	before := snapshot{}
-	for _, s := range desk.Open {
+	for _, s := range set.Open {
 		if !s.Headless {
 			before[s] = slices.Clone(s.Pushes.Branches)
 		}
@@ -29,7 +29,7 @@ func (r *Reconciler) recordChanges(before snapshot, s *rules.Session, isSaved bo
 	known, wasOpen := before[s]
 	if !wasOpen {
 		if isSaved && !s.Headless {
-			r.Records.Record(history.Event{Kind: history.Started, Agent: s.Name, Host: s.Host, Folder: s.Folder, Repo: s.Upstream.Repo, Branch: git.CheckedOut(s.Folder)})
+			r.Records.RecordEvent(history.Event{Kind: history.Started, Agent: s.Name, Host: s.Host, Folder: s.Folder, Repo: s.Upstream.Repo, Branch: git.CheckedOut(s.Folder)})
 		}
 		return
 	}
@@ -49,7 +49,7 @@ func (r *Reconciler) recordPush(s *rules.Session, push rules.Push) {
 	if !push.Evidence.IsDirect() {
 		event.Reason = history.Indirect
 	}
-	r.Records.Record(event)
+	r.Records.RecordEvent(event)
 }
 
 // timeOf returns the latest time at which a push can have ended. Git logs whole seconds.
@@ -69,5 +69,5 @@ func (r *Reconciler) recordClosed(s *rules.Session, hostHadEnded bool) {
 	if hostHadEnded {
 		event.Reason = history.FoundClosed
 	}
-	r.Records.Record(event)
+	r.Records.RecordEvent(event)
 }

@@ -16,7 +16,7 @@ import (
 
 // Reconciler has one user's sessions of one database on this machine.
 type Reconciler struct {
-	marks.Marks
+	marks.LockFiles
 	Records *records.Store
 	Home    string
 	Server  bool   // other machines use the database too
@@ -24,22 +24,22 @@ type Reconciler struct {
 }
 
 // Observe observes the recorded sessions.
-func (r *Reconciler) Observe() *rules.Desk { return r.observe(r.Records.Sessions()) }
+func (r *Reconciler) Observe() *rules.SessionSet { return r.observe(r.Records.Sessions()) }
 
 // ObserveSharers observes the sessions that are on a route of s, which is all that
 // [rules.Desk.Leader] needs. s is among them.
-func (r *Reconciler) ObserveSharers(s *rules.Session) *rules.Desk {
-	shared := func(route string) bool { return slices.Contains(s.Routes, route) }
+func (r *Reconciler) ObserveSharers(s *rules.Session) *rules.SessionSet {
+	shared := func(subscription string) bool { return slices.Contains(s.BranchSubscriptions, subscription) }
 	return r.observe(slices.DeleteFunc(r.Records.Sessions(), func(other *rules.Session) bool {
-		return other.Key != s.Key && !slices.ContainsFunc(other.Routes, shared)
+		return other.Key != s.Key && !slices.ContainsFunc(other.BranchSubscriptions, shared)
 	}))
 }
 
-func (r *Reconciler) observe(open []*rules.Session) *rules.Desk {
+func (r *Reconciler) observe(open []*rules.Session) *rules.SessionSet {
 	for _, s := range open {
-		s.Ended, s.Moved = !r.Alive(s), Moved(s)
+		s.Ended, s.Moved = !r.Alive(s), MayHaveMoved(s)
 	}
-	return &rules.Desk{Open: open}
+	return &rules.SessionSet{Open: open}
 }
 
 // AnyLiving reports whether the host of a wanted session still runs. It stops at the first one, so
@@ -56,13 +56,13 @@ func (r *Reconciler) Living() []*rules.Session {
 // Alive reports whether the host of a session still runs. A sandbox cannot see that process,
 // and believes the record. Another container goes by the session's signs of life.
 func (r *Reconciler) Alive(s *rules.Session) bool {
-	if s.Space == process.Namespace() {
-		born := process.Birth(s.Process)
-		return process.Runs(s.Process) && (born == "" || born == s.Birth)
+	if s.PIDNamespace == process.PIDNamespace() {
+		born := process.StartTime(s.Process)
+		return process.Runs(s.Process) && (born == "" || born == s.StartTime)
 	}
-	signs, _ := r.Signs(s.Name, MarkID(s))
-	signs.Listens, signs.Quiet = signs.Listens || r.Records.Wakeable(s).Waits, time.Since(r.Records.Touched(s))
-	return signs.Alive() || r.Records.Writable() != nil
+	liveness, _ := r.Liveness(s.Name, LockFileID(s))
+	liveness.HasWaiter, liveness.SinceLastHook = liveness.HasWaiter || r.Records.WaiterOf(s).Waits, time.Since(r.Records.TouchedAt(s))
+	return liveness.Alive() || r.Records.Writable() != nil
 }
 
 // Neighbors returns the sessions that have a mark, but none of these records. One with a role is
@@ -70,26 +70,26 @@ func (r *Reconciler) Alive(s *rules.Session) bool {
 func (r *Reconciler) Neighbors(open []*rules.Session) []rules.Neighbor {
 	own := map[string]bool{}
 	for _, s := range open {
-		own[MarkID(s)] = true
+		own[LockFileID(s)] = true
 	}
-	others := r.Marks.Sessions(func(_, id string) bool { return !own[id] })
-	return slices.DeleteFunc(others, func(n rules.Neighbor) bool { return strings.HasPrefix(n.ID, roleMark) && !n.Listens })
+	others := r.LockFiles.Sessions(func(_, id string) bool { return !own[id] })
+	return slices.DeleteFunc(others, func(n rules.Neighbor) bool { return strings.HasPrefix(n.ID, rolePrefix) && !n.HasWaiter })
 }
 
-// roleMark begins the id in the mark of a session that shares its name.
-const roleMark = "role-"
+// rolePrefix begins the id in the mark of a session that shares its name.
+const rolePrefix = "role-"
 
-// MarkID returns the id in the mark of a session.
-func MarkID(s *rules.Session) string {
-	if s.Named() {
+// LockFileID returns the id in the mark of a session.
+func LockFileID(s *rules.Session) string {
+	if s.HasOwnName() {
 		return records.ID(s)
 	}
-	return roleMark + records.ID(s)
+	return rolePrefix + records.ID(s)
 }
 
 // Edit changes what no binding depends on in the record of a session, unless that was closed.
 func (r *Reconciler) Edit(ctx context.Context, s *rules.Session, do func(*rules.Session) error) error {
-	return r.Records.Change(ctx, func(context.Context) error {
+	return r.Records.WithLock(ctx, func(context.Context) error {
 		stored := r.Records.ByKey(s.Key)
 		if stored == nil {
 			return nil
@@ -102,13 +102,13 @@ func (r *Reconciler) Edit(ctx context.Context, s *rules.Session, do func(*rules.
 	})
 }
 
-// Asked records that the host of a conversation is about to show a dialog (SEE-3).
-func (r *Reconciler) Asked(ctx context.Context, host, conversation string) error {
-	s := r.Records.ByID(host, conversation)
+// RecordDialog records that the host of a conversation is about to show a dialog (SEE-3).
+func (r *Reconciler) RecordDialog(ctx context.Context, host, conversation string) error {
+	s := r.Records.ByConversation(host, conversation)
 	if s == nil {
 		return nil
 	}
-	return r.Edit(ctx, s, func(s *rules.Session) error { s.Asked = time.Now().UnixMicro(); return nil })
+	return r.Edit(ctx, s, func(s *rules.Session) error { s.DialogAt = time.Now().UnixMicro(); return nil })
 }
 
 // Siblings returns this user's other sessions that may use the same server by another address,
@@ -118,9 +118,9 @@ func (r *Reconciler) Siblings(key string) (all []rules.Neighbor) {
 		return nil
 	}
 	for _, store := range r.Records.All() {
-		for _, s := range (&Reconciler{Marks: r.Marks, Records: store}).Living() {
+		for _, s := range (&Reconciler{LockFiles: r.LockFiles, Records: store}).Living() {
 			if s.Remote && s.Key != key && store.Path("") != r.Records.Path("") {
-				all = append(all, rules.Neighbor{Name: s.Name, Signs: rules.Signs{Listens: true}})
+				all = append(all, rules.Neighbor{Name: s.Name, Liveness: rules.Liveness{HasWaiter: true}})
 			}
 		}
 	}

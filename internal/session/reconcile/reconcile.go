@@ -18,33 +18,33 @@ import (
 
 // Run is the one step that changes sessions and their bindings. It observes the desk, lets
 // change alter it, and applies what the rules derive. change may return a session that has entered.
-func (r *Reconciler) Run(ctx context.Context, in *app.Inbox, change func(context.Context, *rules.Desk) (*rules.Session, error)) error {
-	return r.Records.Change(ctx, func(ctx context.Context) error {
-		desk, watched := r.Observe(), map[*rules.Session][]rules.Upstream{}
-		desk.Elsewhere = r.Marks.Sessions(func(_, id string) bool {
-			return !strings.HasPrefix(id, roleMark) && !slices.ContainsFunc(desk.Open, func(s *rules.Session) bool { return MarkID(s) == id })
+func (r *Reconciler) Run(ctx context.Context, in *app.Inbox, change func(context.Context, *rules.SessionSet) (*rules.Session, error)) error {
+	return r.Records.WithLock(ctx, func(ctx context.Context) error {
+		set, watched := r.Observe(), map[*rules.Session][]rules.Upstream{}
+		set.Elsewhere = r.LockFiles.Sessions(func(_, id string) bool {
+			return !strings.HasPrefix(id, rolePrefix) && !slices.ContainsFunc(set.Open, func(s *rules.Session) bool { return LockFileID(s) == id })
 		})
-		for _, s := range desk.Open {
+		for _, s := range set.Open {
 			if s.Polled() {
 				watched[s] = s.Branches()
 			}
 		}
-		before := snapshotOf(desk)
-		entered, err := change(ctx, desk)
+		before := snapshotOf(set)
+		entered, err := change(ctx, set)
 		user := ""
-		if err == nil && slices.ContainsFunc(desk.Open, func(s *rules.Session) bool { return len(s.Recipes) > 0 }) {
+		if err == nil && slices.ContainsFunc(set.Open, func(s *rules.Session) bool { return len(s.Recipes) > 0 }) {
 			user, err = r.User(ctx, in)
 		}
 		if err != nil {
 			return err
 		}
-		plan := desk.Reconcile(user)
+		plan := set.Reconcile(user)
 		if err = r.bind(ctx, in, plan, user); err == nil {
 			err = r.close(plan)
 		} else if len(plan.Close) > 0 {
 			return err
 		}
-		for _, s := range desk.Open {
+		for _, s := range set.Open {
 			if err = errors.Join(err, r.Records.SavePushes(s)); err == nil { // a push is kept even if the inbox is busy
 				awaitPoll(ctx, in, s, watched[s])
 				err = r.save(s, s == entered)
@@ -54,20 +54,20 @@ func (r *Reconciler) Run(ctx context.Context, in *app.Inbox, change func(context
 		if err != nil || len(plan.Bind) == 0 {
 			return err
 		}
-		return errors.Join(r.shareUser(ctx, in), r.tidy(ctx, in, desk))
+		return errors.Join(r.backUpUserID(ctx, in), r.tidy(ctx, in, set))
 	})
 }
 
 // Update is Run for a change to one session, unless that was closed. It renews s.
-func (r *Reconciler) Update(ctx context.Context, in *app.Inbox, s *rules.Session, do func(context.Context, *rules.Desk, *rules.Session) error) error {
+func (r *Reconciler) Update(ctx context.Context, in *app.Inbox, s *rules.Session, do func(context.Context, *rules.SessionSet, *rules.Session) error) error {
 	stored := s
-	err := r.Run(ctx, in, func(ctx context.Context, desk *rules.Desk) (*rules.Session, error) {
-		i := slices.IndexFunc(desk.Open, func(open *rules.Session) bool { return open.Key == s.Key })
+	err := r.Run(ctx, in, func(ctx context.Context, set *rules.SessionSet) (*rules.Session, error) {
+		i := slices.IndexFunc(set.Open, func(open *rules.Session) bool { return open.Key == s.Key })
 		if i < 0 {
 			return nil, nil
 		}
-		stored = desk.Open[i]
-		return nil, do(ctx, desk, stored)
+		stored = set.Open[i]
+		return nil, do(ctx, set, stored)
 	})
 	if err == nil {
 		*s = *stored
@@ -83,15 +83,15 @@ func (r *Reconciler) bind(ctx context.Context, in *app.Inbox, plan rules.Plan, u
 		}
 	}
 	for _, b := range plan.Bind {
-		var routes []inbox.Subscription
-		for _, route := range b.Join {
-			if recipe, ok := recipes.Find(route.Recipe); ok && recipe.HasBranch() {
+		var subscriptions []inbox.Subscription
+		for _, subscription := range b.Join {
+			if recipe, ok := recipes.Find(subscription.Recipe); ok && recipe.HasBranch() {
 				selects := inbox.DefaultRules(recipe.Queue)
-				selects.Filter, selects.Template = recipe.Branch(route.Repo, route.Branch).Filter, recipe.TextFor(false)
-				routes = append(routes, inbox.Route(user, route.Recipe, route.Repo, route.Branch, selects))
+				selects.Filter, selects.Template = recipe.Branch(subscription.Repo, subscription.Branch).Filter, recipe.TextFor(false)
+				subscriptions = append(subscriptions, inbox.Route(user, subscription.Recipe, subscription.Repo, subscription.Branch, selects))
 			}
 		}
-		if err := in.OpenSession(ctx, b.Name, routes, b.Keep...); err != nil {
+		if err := in.OpenSession(ctx, b.Name, subscriptions, b.Keep...); err != nil {
 			return err
 		}
 	}
@@ -101,12 +101,12 @@ func (r *Reconciler) bind(ctx context.Context, in *app.Inbox, plan rules.Plan, u
 // close removes the records and marks of the sessions that a plan ends.
 func (r *Reconciler) close(plan rules.Plan) error {
 	for _, n := range plan.Evict {
-		r.Remove(n.Name, n.ID)
+		r.RemoveSession(n.Name, n.ID)
 	}
 	for _, s := range plan.Close {
 		hadEnded := !r.Alive(s)
-		r.Remove(s.Name, MarkID(s))
-		s.Worked, s.Working, s.Branch = time.Now().UnixMicro(), false, git.CheckedOut(s.Folder)
+		r.RemoveSession(s.Name, LockFileID(s))
+		s.WorkedAt, s.Working, s.Branch = time.Now().UnixMicro(), false, git.CheckedOut(s.Folder)
 		if err := r.Records.Close(s); err != nil {
 			return err
 		}
@@ -119,8 +119,8 @@ func (r *Reconciler) save(s *rules.Session, entered bool) error {
 	if err := r.Records.Save(s); err != nil || !entered {
 		return err
 	}
-	if s.Named() {
-		r.Add(s.Name, MarkID(s))
+	if s.HasOwnName() {
+		r.AddSession(s.Name, LockFileID(s))
 	}
 	r.Records.Touch(s)
 	r.Records.Link(s)
@@ -138,12 +138,12 @@ func (r *Reconciler) Sweep(ctx context.Context, in *app.Inbox) {
 		}
 		ctx, cancel := context.WithTimeout(ctx, limit)
 		defer cancel()
-		_ = r.Run(ctx, in, func(context.Context, *rules.Desk) (*rules.Session, error) { return nil, nil })
+		_ = r.Run(ctx, in, func(context.Context, *rules.SessionSet) (*rules.Session, error) { return nil, nil })
 		return
 	}
 	var ids []string
 	for _, s := range open {
-		if s.Space == process.Namespace() {
+		if s.PIDNamespace == process.PIDNamespace() {
 			ids = append(ids, strconv.Itoa(s.Process))
 		}
 	}

@@ -16,44 +16,44 @@ import (
 // gitRetry is the pause after git has failed or was too slow. Events wait meanwhile.
 const gitRetry = 15 * time.Second
 
-// Moved reports whether the worktree of a session may be on another branch than its record says.
-func Moved(s *rules.Session) bool {
-	return len(s.Recipes) > 0 && (s.Watched == nil || git.Stamp(s.Watched) != s.Stamp || s.Retry != 0 && time.Now().Unix() >= s.Retry)
+// MayHaveMoved reports whether the worktree of a session may be on another branch than its record says.
+func MayHaveMoved(s *rules.Session) bool {
+	return len(s.Recipes) > 0 && (s.GitFiles == nil || git.Fingerprint(s.GitFiles) != s.Fingerprint || s.RetryAt != 0 && time.Now().Unix() >= s.RetryAt)
 }
 
 // Checkout asks git which branch of a repository on a server a worktree is on.
 func (r *Reconciler) Checkout(ctx context.Context, folder string) (c rules.Checkout) {
 	ctx, cancel := git.HalfTime(ctx)
 	defer cancel()
-	c.Watched = git.Files(folder, r.Home)
-	c.Stamp = git.Stamp(c.Watched) // before git reads them, so that a change meanwhile is noticed
+	c.GitFiles = git.UpstreamFiles(folder, r.Home)
+	c.Fingerprint = git.Fingerprint(c.GitFiles) // before git reads them, so that a change meanwhile is noticed
 	var err error
 	if c.Upstream, err = git.UpstreamOf(ctx, folder); err != nil && !errors.Is(err, git.ErrNoServer) && git.CheckedOut(folder) != "" {
-		c.GitError, c.Retry = errors.Unwrap(err).Error(), time.Now().Add(gitRetry).Unix()
+		c.GitError, c.RetryAt = errors.Unwrap(err).Error(), time.Now().Add(gitRetry).Unix()
 	}
 	return c
 }
 
-// Route gives a session the news of some recipes for the branch that its worktree is on (SES-9).
-func (r *Reconciler) Route(ctx context.Context, in *app.Inbox, s *rules.Session, names []string) error {
+// SubscribeToBranch gives a session the news of some recipes for the branch that its worktree is on (SES-9).
+func (r *Reconciler) SubscribeToBranch(ctx context.Context, in *app.Inbox, s *rules.Session, names []string) error {
 	var c rules.Checkout
 	if len(names) > 0 {
 		c = r.Checkout(ctx, s.Folder)
 	}
-	return r.Update(ctx, in, s, func(_ context.Context, desk *rules.Desk, s *rules.Session) error {
-		desk.CheckOut(s, names, c)
+	return r.Update(ctx, in, s, func(_ context.Context, set *rules.SessionSet, s *rules.Session) error {
+		set.CheckOut(s, names, c)
 		return nil
 	})
 }
 
-// Reroute is Route for a waiter whose session has Moved. A change of git's settings moves all
+// Resubscribe is Route for a waiter whose session has Moved. A change of git's settings moves all
 // sessions of a repository at once, and mostly leaves each on its branch. Then only the record changes.
-func (r *Reconciler) Reroute(ctx context.Context, in *app.Inbox, s *rules.Session) error {
+func (r *Reconciler) Resubscribe(ctx context.Context, in *app.Inbox, s *rules.Session) error {
 	c := r.Checkout(ctx, s.Folder)
 	sharesFolder := func(other *rules.Session) bool { return other.Key != s.Key && other.Folder == s.Folder }
 	if c.Upstream != s.Upstream || c.GitError != s.GitError || slices.ContainsFunc(r.Records.Sessions(), sharesFolder) {
-		return r.Update(ctx, in, s, func(_ context.Context, desk *rules.Desk, s *rules.Session) error {
-			desk.CheckOut(s, s.Recipes, c)
+		return r.Update(ctx, in, s, func(_ context.Context, set *rules.SessionSet, s *rules.Session) error {
+			set.CheckOut(s, s.Recipes, c)
 			return nil
 		})
 	}
@@ -67,7 +67,7 @@ func (r *Reconciler) Reroute(ctx context.Context, in *app.Inbox, s *rules.Sessio
 
 // Rebind binds a session again, after the database was deleted or replaced.
 func (r *Reconciler) Rebind(ctx context.Context, in *app.Inbox, s *rules.Session) error {
-	return r.Update(ctx, in, s, func(ctx context.Context, _ *rules.Desk, s *rules.Session) error {
+	return r.Update(ctx, in, s, func(ctx context.Context, _ *rules.SessionSet, s *rules.Session) error {
 		now, err := in.Now(ctx)
 		s.Rebind = true
 		s.Pushes.Reset(now)
@@ -86,10 +86,10 @@ func awaitPoll(ctx context.Context, in *app.Inbox, s *rules.Session, watched []r
 	peek := app.Pull{
 		Due: true, Subscriber: s.Name, ItemsOnly: true,
 		Wants: func(sub inbox.Subscription) bool {
-			return sub.Rules.Queue == inbox.WatchQueue && slices.Contains(s.Routes, sub.Name)
+			return sub.Rules.Queue == inbox.WatchQueue && slices.Contains(s.BranchSubscriptions, sub.Name)
 		},
 		Form:  func(inbox.Plan) ([]byte, error) { return nil, errMail }, // leaves the items unread
-		Whole: func(item inbox.Item) { s.Joined(item, time.Now().Unix()) },
+		Whole: func(item inbox.Item) { s.NoteUnreadNews(item, time.Now().Unix()) },
 	}
 	_, _ = in.Pull(ctx, peek, io.Discard) // the pull that follows reports errors
 }

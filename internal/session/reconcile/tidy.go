@@ -18,27 +18,27 @@ const (
 
 // tidy lets go of the sessions whose folders were deleted, at most once a day. After a week their
 // names are free, unless they have unread messages. After 30 days their mail goes too (SES-8).
-func (r *Reconciler) tidy(ctx context.Context, in *app.Inbox, desk *rules.Desk) error {
+func (r *Reconciler) tidy(ctx context.Context, in *app.Inbox, set *rules.SessionSet) error {
 	r.Records.Scrub()
 	old, ran := r.Records.Tidy()
 	if !ran {
 		return nil
 	}
-	if anyNamed := r.noticeDeletedFolders(); anyNamed {
-		if err := r.freeNames(ctx, in, desk, old); err != nil {
+	if anyNamed := r.updateGoneMarkers(); anyNamed {
+		if err := r.freeNames(ctx, in, set, old); err != nil {
 			return err
 		}
 	}
-	return r.removeGone(ctx, in, desk)
+	return r.removeGone(ctx, in, set)
 }
 
-// noticeDeletedFolders reports whether any closed session has a name of its own.
-func (r *Reconciler) noticeDeletedFolders() (anyNamed bool) {
-	closed := r.Records.SomeClosed()
+// updateGoneMarkers reports whether any closed session has a name of its own.
+func (r *Reconciler) updateGoneMarkers() (anyNamed bool) {
+	closed := r.Records.ShuffledClosed()
 	deadline := time.Now().Add(tidyStep)
 	for s := range closed {
-		if s.Named() {
-			r.noticeFolder(s)
+		if s.HasOwnName() {
+			r.updateGoneMarker(s)
 			anyNamed = true
 		}
 		if time.Now().After(deadline) {
@@ -48,9 +48,9 @@ func (r *Reconciler) noticeDeletedFolders() (anyNamed bool) {
 	return anyNamed
 }
 
-// noticeFolder begins to count the days if a closed session's folder is deleted, and stops if it is
+// updateGoneMarker begins to count the days if a closed session's folder is deleted, and stops if it is
 // back. It reports whether the folder is deleted.
-func (r *Reconciler) noticeFolder(s *rules.Session) (deleted bool) {
+func (r *Reconciler) updateGoneMarker(s *rules.Session) (deleted bool) {
 	if !r.FolderDeleted(s) {
 		r.Records.UnmarkGone(s.Name)
 		return false
@@ -61,11 +61,11 @@ func (r *Reconciler) noticeFolder(s *rules.Session) (deleted bool) {
 	return true
 }
 
-func (r *Reconciler) freeNames(ctx context.Context, in *app.Inbox, desk *rules.Desk, old []*rules.Session) error {
+func (r *Reconciler) freeNames(ctx context.Context, in *app.Inbox, set *rules.SessionSet, old []*rules.Session) error {
 	var names []string
 	for _, s := range old {
-		deleted := r.noticeFolder(s)
-		if desk.Forgets(s.Name, rules.Absence{For: time.Since(time.UnixMicro(s.Worked)), FolderExists: !deleted}) {
+		deleted := r.updateGoneMarker(s)
+		if set.ShouldForget(s.Name, rules.Absence{For: time.Since(time.UnixMicro(s.WorkedAt)), FolderExists: !deleted}) {
 			names = append(names, s.Name)
 		}
 	}
@@ -77,11 +77,11 @@ func (r *Reconciler) freeNames(ctx context.Context, in *app.Inbox, desk *rules.D
 }
 
 // removeGone removes the sessions whose folders have been gone for long, with their mail.
-func (r *Reconciler) removeGone(ctx context.Context, in *app.Inbox, desk *rules.Desk) error {
-	gone, user, batch := r.Records.GoneFor(rules.Memory), r.Records.User(), map[string]string{}
+func (r *Reconciler) removeGone(ctx context.Context, in *app.Inbox, set *rules.SessionSet) error {
+	gone, user, batch := r.Records.GoneFor(rules.RetentionPeriod), r.Records.User(), map[string]string{}
 	deadline := time.Now().Add(tidyStep)
 	for s := range gone {
-		if desk.InUse(s.Name) || !r.stillGone(s) {
+		if set.InUse(s.Name) || !r.stillGone(s) {
 			r.Records.UnmarkGone(s.Name)
 			continue
 		}
@@ -120,7 +120,7 @@ func (r *Reconciler) Gone(name string) (s *rules.Session, since time.Time) {
 	if s, since = r.Records.Gone(name); s != nil && r.stillGone(s) {
 		return s, since
 	}
-	if s = r.Records.ClosedAs(name); s != nil && s.Named() && r.FolderDeleted(s) {
+	if s = r.Records.ClosedAs(name); s != nil && s.HasOwnName() && r.FolderDeleted(s) {
 		return s, time.Now() // the next tidy notices it
 	}
 	return nil, time.Time{}

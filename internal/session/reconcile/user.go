@@ -20,7 +20,7 @@ import (
 // machine. A database in a file is on one machine. So it keeps a copy for each login, from which a
 // rebuilt container or a new laptop gets the id back (SES-18).
 
-func userState() string { return "sessions/user/" + domain.Escape(home.Login()) }
+func userStateName() string { return "sessions/user/" + domain.Escape(home.Login()) }
 
 // User returns the id. A home folder that has none gets one.
 func (r *Reconciler) User(ctx context.Context, in *app.Inbox) (id string, err error) {
@@ -29,7 +29,7 @@ func (r *Reconciler) User(ctx context.Context, in *app.Inbox) (id string, err er
 	}
 	var kept inbox.State
 	if !r.Server {
-		if kept, err = in.State(ctx, userState()); err != nil {
+		if kept, err = in.State(ctx, userStateName()); err != nil {
 			return "", err
 		}
 	}
@@ -37,26 +37,26 @@ func (r *Reconciler) User(ctx context.Context, in *app.Inbox) (id string, err er
 	return id, r.Records.SetUser(id)
 }
 
-// shareUser stores the copy, unless there is one.
-func (r *Reconciler) shareUser(ctx context.Context, in *app.Inbox) error {
+// backUpUserID stores the copy, unless there is one.
+func (r *Reconciler) backUpUserID(ctx context.Context, in *app.Inbox) error {
 	id := r.Records.User()
 	if r.Server || id == "" {
 		return nil
 	}
-	if kept, err := in.State(ctx, userState()); err != nil || kept.Version != 0 {
+	if kept, err := in.State(ctx, userStateName()); err != nil || kept.Version != 0 {
 		return err
 	}
 	const century = 100 * 365 * 24 * time.Hour
-	_, err := in.CommitState(ctx, app.StateChange{Name: userState(), Keep: century, Data: func([]int64) ([]byte, error) { return []byte(id), nil }})
+	_, err := in.CommitState(ctx, app.StateChange{Name: userStateName(), Keep: century, Data: func([]int64) ([]byte, error) { return []byte(id), nil }})
 	if errors.Is(err, app.ErrStateChanged) {
 		return nil
 	}
 	return err
 }
 
-// Restored follows a restore or an import. The sessions in that content are gone, and hold no
+// AfterRestore follows a restore or an import. The sessions in that content are gone, and hold no
 // retention. Folders get their names back. Open sessions bind again (SES-18).
-func (r *Reconciler) Restored(ctx context.Context, in *app.Inbox) error {
+func (r *Reconciler) AfterRestore(ctx context.Context, in *app.Inbox) error {
 	agents, err := in.Agents(ctx)
 	var hosts []string
 	for _, name := range host.Names() {
@@ -70,17 +70,17 @@ func (r *Reconciler) Restored(ctx context.Context, in *app.Inbox) error {
 	if err != nil || len(agents) == 0 && !r.Records.Used() {
 		return err
 	}
-	return r.Run(ctx, in, func(ctx context.Context, desk *rules.Desk) (*rules.Session, error) {
-		kept, err := in.State(ctx, userState())
+	return r.Run(ctx, in, func(ctx context.Context, set *rules.SessionSet) (*rules.Session, error) {
+		kept, err := in.State(ctx, userStateName())
 		if err == nil && kept.Version != 0 {
 			err = r.Records.SetUser(string(kept.Data))
 		}
 		known := map[string]bool{}
-		for _, s := range append(r.Records.Closed(), desk.Open...) {
+		for _, s := range append(r.Records.Closed(), set.Open...) {
 			known[rules.StemOf(s.Name, hosts)] = true
 		}
 		for _, a := range agents {
-			if desk.HeldElsewhere(a.Name) {
+			if set.OpenElsewhere(a.Name) {
 				continue
 			}
 			err = errors.Join(err, in.CloseSession(ctx, a.Name))
@@ -90,7 +90,7 @@ func (r *Reconciler) Restored(ctx context.Context, in *app.Inbox) error {
 				known[stem] = true
 			}
 		}
-		for _, s := range desk.Open {
+		for _, s := range set.Open {
 			s.Rebind = true
 		}
 		return nil, err

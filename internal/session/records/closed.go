@@ -14,14 +14,14 @@ import (
 // and for its conversation, and its pushes are still watched.
 func (r *Store) Close(s *session.Session) error {
 	if s.Headless {
-		_ = os.Remove(r.path(idFolder, conversationFile(s.Host, s.Conversation)))
+		_ = os.Remove(r.path(conversationsFolder, conversationFile(s.Host, s.Conversation)))
 	} else if err := errors.Join(r.replace(r.path(closedFolder, hash(s.Name)), append(head(s), body(s)...)), r.SavePast(s), r.addClosedPushes(s)); err != nil {
 		return err
 	}
 	for _, folder := range []string{pushesFolder, replayFolder} {
 		_ = remove(r.path(folder, s.Key)) // few sessions have them
 	}
-	return r.Failed(atomicfile.Retry(func() error { return os.RemoveAll(r.path(openFolder, s.Key)) }))
+	return r.WrapError(atomicfile.Retry(func() error { return os.RemoveAll(r.path(openFolder, s.Key)) }))
 }
 
 // Closed returns the last record of each name that was closed.
@@ -53,13 +53,13 @@ func (r *Store) Past(host, id string) *session.Session {
 	return s
 }
 
-// EndTurn records that a script has ended a turn.
-func (r *Store) EndTurn(s *session.Session) error {
+// MarkScriptTurn records that a script has ended a turn.
+func (r *Store) MarkScriptTurn(s *session.Session) error {
 	return r.replace(r.path(scriptsFolder, ID(s)), nil)
 }
 
-// HadTurn reports whether EndTurn was called for a script.
-func (r *Store) HadTurn(s *session.Session) bool { return exists(r.path(scriptsFolder, ID(s))) }
+// HadScriptTurn reports whether EndTurn was called for a script.
+func (r *Store) HadScriptTurn(s *session.Session) bool { return exists(r.path(scriptsFolder, ID(s))) }
 
 // EndScript removes what EndTurn has recorded.
 func (r *Store) EndScript(s *session.Session) { _ = os.Remove(r.path(scriptsFolder, ID(s))) }
@@ -70,32 +70,32 @@ const maxOld = 50
 // Tidy removes old files, at most once a day. It returns closed sessions that were last looked at
 // over a week ago, and reports whether it has run.
 func (r *Store) Tidy() (old []*session.Session, ran bool) {
-	if time.Since(changed(r.Path("tidied"))) < day {
+	if time.Since(modTime(r.Path("tidied"))) < day {
 		return nil, false
 	}
-	for _, id := range r.older(idFolder, session.Week) {
-		if !exists(through(r.path(idFolder, id))) {
-			_ = os.Remove(r.path(idFolder, id)) // or else tomorrow
+	for _, id := range r.olderThan(conversationsFolder, session.Week) {
+		if !exists(followLink(r.path(conversationsFolder, id))) {
+			_ = os.Remove(r.path(conversationsFolder, id)) // or else tomorrow
 		}
 	}
-	for _, key := range r.older(pushesFolder, session.Week) {
+	for _, key := range r.olderThan(pushesFolder, session.Week) {
 		if !exists(r.path(openFolder, key)) { // an earlier release has closed it
 			_ = os.Remove(r.path(pushesFolder, key))
 		}
 	}
-	for folder, age := range map[string]time.Duration{pastFolder: session.Memory, workFolder: session.Memory, turnFolder: session.Memory, scriptsFolder: session.Week} {
-		for _, file := range r.older(folder, age) {
+	for folder, age := range map[string]time.Duration{pastFolder: session.RetentionPeriod, workFolder: session.RetentionPeriod, turnFolder: session.RetentionPeriod, scriptsFolder: session.Week} {
+		for _, file := range r.olderThan(folder, age) {
 			_ = os.Remove(r.path(folder, file))
 		}
 	}
-	for _, file := range r.older(closedFolder, session.Week) {
+	for _, file := range r.olderThan(closedFolder, session.Week) {
 		path := r.path(closedFolder, file)
 		s := readRecord(path)
-		if s == nil || !s.Named() {
+		if s == nil || !s.HasOwnName() {
 			_ = os.Remove(path)
 			continue
 		}
-		s.Worked = min(s.Worked, changed(path).UnixMicro())
+		s.WorkedAt = min(s.WorkedAt, modTime(path).UnixMicro())
 		_ = os.Chtimes(path, time.Time{}, time.Now()) // if it stays, look again in a week
 		if old = append(old, s); len(old) == maxOld {
 			return old, true

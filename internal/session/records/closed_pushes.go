@@ -24,7 +24,7 @@ func (r *Store) EditClosedPushes(ctx context.Context, edit func(session.ClosedPu
 	if slices.Equal(edit(r.ClosedPushes()), r.ClosedPushes()) {
 		return nil
 	}
-	return r.Change(ctx, func(context.Context) error { return r.saveClosedPushes(edit(r.ClosedPushes())) })
+	return r.WithLock(ctx, func(context.Context) error { return r.saveClosedPushes(edit(r.ClosedPushes())) })
 }
 
 // addClosedPushes stores the pushes of a session that is being closed. The caller holds the lock.

@@ -32,18 +32,18 @@ const (
 	MaxDisorder = 50
 )
 
-// Record adds an event to the history, with the current time unless it has one. It leaves out a
+// RecordEvent adds an event to the history, with the current time unless it has one. It leaves out a
 // state that is still the last thing known of its agent. It never waits and never fails, because a
 // history that cannot be written must stop no mail (LOG-3). It stores nothing for a database that no
 // session has used. It may be called within Change.
-func (r *Store) Record(event history.Event) {
+func (r *Store) RecordEvent(event history.Event) {
 	if event.At.IsZero() {
 		event.At = time.Now()
 	}
 	if len(event.Detail) > maxDetailBytes {
 		event.Detail = strings.ToValidUTF8(event.Detail[:maxDetailBytes], "") + "…"
 	}
-	if !filepath.IsAbs(r.folder) || !r.Used() || event.Kind.IsState() && r.hasTold(event) {
+	if !filepath.IsAbs(r.folder) || !r.Used() || event.Kind.IsState() && r.isRecorded(event) {
 		return
 	}
 	object, err := json.Marshal(event)
@@ -56,8 +56,8 @@ func (r *Store) Record(event history.Event) {
 	}
 }
 
-// hasTold reports whether the history has a state already, and nothing else has happened to its agent since.
-func (r *Store) hasTold(state history.Event) bool {
+// isRecorded reports whether the history has a state already, and nothing else has happened to its agent since.
+func (r *Store) isRecorded(state history.Event) bool {
 	compared := 0
 	for earlier := range r.Events(EventQuery{}) {
 		if state.Repeats(earlier) {

@@ -34,7 +34,7 @@ func TestAStateIsRecordedAgainOnlyAfterSomethingElseHasHappened(t *testing.T) {
 	for _, event := range []history.Event{
 		failure, failure, {Kind: history.Woken, Agent: "other", Reason: "elsewhere"}, failure, {Kind: history.Woken, Agent: "fixer", Reason: "here"}, failure,
 	} {
-		store.Record(event)
+		store.RecordEvent(event)
 	}
 	if got := reasonsOf(store, EventQuery{}); got != "hook here elsewhere hook" {
 		t.Errorf("the events are %q", got)
@@ -45,12 +45,12 @@ func TestAStateIsRecordedAgainOnlyAfterSomethingElseHasHappened(t *testing.T) {
 func TestTheFileOfEventsIsBoundedAndSurvivesACutLine(t *testing.T) {
 	store, event := usedStore(t), history.Event{Kind: history.Started, Folder: strings.Repeat("x", 100<<10)}
 	for range 250 {
-		store.Record(event)
+		store.RecordEvent(event)
 	}
 	if _, err := appendTo(store.Path(eventsFile), []byte("\n1797505200000 {\"kind\":\"wo")); err != nil {
 		t.Fatal(err)
 	}
-	store.Record(history.Event{Kind: history.Closed})
+	store.RecordEvent(history.Event{Kind: history.Closed})
 
 	for _, name := range []string{eventsFile, oldEventsFile} {
 		if info, err := os.Stat(store.Path(name)); err != nil || info.Size() > maxEventsBytes+101<<10 {
@@ -66,9 +66,9 @@ func TestTheFileOfEventsIsBoundedAndSurvivesACutLine(t *testing.T) {
 // Rules: LOG-5.1
 func TestAQueryOfEventsLooksPastAFewOlderOnes(t *testing.T) {
 	store, now := usedStore(t), time.Now()
-	store.Record(history.Event{At: now, Kind: history.Woken, Agent: "fixer", Reason: "unread"})
+	store.RecordEvent(history.Event{At: now, Kind: history.Woken, Agent: "fixer", Reason: "unread"})
 	for range MaxDisorder + 1 {
-		store.Record(history.Event{At: now.Add(-2 * time.Hour), Kind: history.Woken, Agent: "fixer"})
+		store.RecordEvent(history.Event{At: now.Add(-2 * time.Hour), Kind: history.Woken, Agent: "fixer"})
 	}
 	for _, event := range []history.Event{
 		{Kind: history.Woken, Agent: "fixer", Reason: "woken"},
@@ -76,7 +76,7 @@ func TestAQueryOfEventsLooksPastAFewOlderOnes(t *testing.T) {
 		{Kind: history.Paused, Reason: "all"},
 		{Kind: history.Paused, Agent: "fixer2", Reason: "other", Detail: `"agent":"fixer"`},
 	} {
-		store.Record(event)
+		store.RecordEvent(event)
 	}
 	if got := reasonsOf(store, EventQuery{Since: now.Add(-time.Hour), Agent: "fixer"}); got != "all woken" {
 		t.Errorf("the events are %q", got)

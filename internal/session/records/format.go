@@ -19,18 +19,18 @@ func fields(s *session.Session) map[string]any {
 		"folder": &s.Folder, "named-after": &s.NamedAfter, "mount": &s.Mount, "machine": &s.Machine, "branch": &s.Branch,
 		"headless": &s.Headless, "script": &s.Script, "app": &s.App, "remote": &s.Remote,
 		"given": &s.Roles.Terminal, "stray": &s.Roles.Server,
-		"process": &s.Process, "birth": &s.Birth, "space": &s.Space,
-		"conversation": &s.Conversation, "notified": &s.Notified, "trace": &s.Trace, "transcript": &s.Transcript, "replay": &s.Replay, "asked": &s.Asked,
-		"failed": &s.Failed, "waking-off": &s.WakingOff,
-		"recipe": &s.Recipes, "watched": &s.Watched, "stamp": &s.Stamp, "git-error": &s.GitError, "retry": &s.Retry,
+		"process": &s.Process, "birth": &s.StartTime, "space": &s.PIDNamespace,
+		"conversation": &s.Conversation, "notified": &s.Notified, "trace": &s.Trace, "transcript": &s.Transcript, "replay": &s.Replay, "asked": &s.DialogAt,
+		"failed": &s.FailedAt, "waking-off": &s.WakingOff,
+		"recipe": &s.Recipes, "watched": &s.GitFiles, "stamp": &s.Fingerprint, "git-error": &s.GitError, "retry": &s.RetryAt,
 		"has-pushes": &s.HasPushes, "has-push-news": &s.HasPushNews,
-		"forge": &s.Upstream.Host, "repo": &s.Upstream.Repo, "pushed": &s.Upstream.Branch, "route": &s.Routes, "doubt": &s.PollBy,
+		"forge": &s.Upstream.Host, "repo": &s.Upstream.Repo, "pushed": &s.Upstream.Branch, "route": &s.BranchSubscriptions, "doubt": &s.AwaitPollUntil,
 	}
 }
 
 // head returns the first line of the file. Its length is fixed, so that a hook can overwrite it.
 func head(s *session.Session) []byte {
-	return fmt.Appendf(nil, "%017d %5t %017d %5t\n", s.Worked, s.Working, s.Shown, s.Greeted)
+	return fmt.Appendf(nil, "%017d %5t %017d %5t\n", s.WorkedAt, s.Working, s.ShownAt, s.Greeted)
 }
 
 // body returns the other lines.
@@ -64,7 +64,7 @@ func parse(text string) *session.Session {
 	if len(head) != 4 {
 		return nil
 	}
-	s := &session.Session{Worked: number(head[0]), Working: head[1] == "true", Shown: number(head[2]), Greeted: head[3] == "true"}
+	s := &session.Session{WorkedAt: number(head[0]), Working: head[1] == "true", ShownAt: number(head[2]), Greeted: head[3] == "true"}
 	s.HasCommandLine = strings.Contains(text, "\n"+commandLineField)
 	all := fields(s)
 	for line := range strings.SplitSeq(rest, "\n") {

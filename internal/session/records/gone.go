@@ -21,17 +21,17 @@ func (r *Store) UnmarkGone(name string) { _ = os.Remove(r.path(goneFolder, hash(
 // Gone returns what MarkGone has kept for a name, or nil.
 func (r *Store) Gone(name string) (s *session.Session, since time.Time) {
 	path := r.path(goneFolder, hash(name))
-	return readRecord(path), changed(path)
+	return readRecord(path), modTime(path)
 }
 
 // GoneFor yields the records that MarkGone has kept for longer than some time, as SomeClosed does.
 func (r *Store) GoneFor(age time.Duration) iter.Seq[*session.Session] {
-	return r.shuffled(goneFolder, r.older(goneFolder, age))
+	return r.shuffled(goneFolder, r.olderThan(goneFolder, age))
 }
 
-// SomeClosed yields what Closed returns, and reads each record only when its turn comes. The order
+// ShuffledClosed yields what Closed returns, and reads each record only when its turn comes. The order
 // is random, so that a caller who stops early comes to all of them in time.
-func (r *Store) SomeClosed() iter.Seq[*session.Session] {
+func (r *Store) ShuffledClosed() iter.Seq[*session.Session] {
 	entries, _ := os.ReadDir(r.path(closedFolder, "")) // without the folder there are none
 	files := make([]string, len(entries))
 	for i, entry := range entries {

@@ -32,8 +32,8 @@ func linkText(path string) string {
 	return text
 }
 
-// through returns a path that opens the file behind a link.
-func through(path string) string {
+// followLink returns a path that opens the file behind a link.
+func followLink(path string) string {
 	if !win.Is {
 		return path
 	}

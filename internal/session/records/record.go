@@ -15,8 +15,8 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/filecache"
 )
 
-// keyPart precedes each part of a key that tells apart sessions with one process id.
-const keyPart = "@"
+// keySeparator precedes each part of a key that tells apart sessions with one process id.
+const keySeparator = "@"
 
 // Key returns the key of the session that a process runs.
 func Key(host string, process int) string { return host + "-" + strconv.Itoa(process) }
@@ -30,11 +30,11 @@ func KeyIn(key, scope string) string {
 	if scope == "" || scope == outermost {
 		return key
 	}
-	return key + keyPart + hash(scope)
+	return key + keySeparator + hash(scope)
 }
 
 // ID tells a session from all others, also from later ones with its key.
-func ID(s *session.Session) string { return hash(s.Key + " " + s.Birth + " " + s.Space) }
+func ID(s *session.Session) string { return hash(s.Key + " " + s.StartTime + " " + s.PIDNamespace) }
 
 // readText returns "" for a file that is missing.
 func readText(path string) string {
@@ -75,9 +75,9 @@ func (r *Store) Pushes(s *session.Session) session.Pushes {
 func (r *Store) ByKey(key string) *session.Session { return r.readOpen(r.path(openFolder, key)) }
 
 // ByProcess is ByKey in one namespace of process ids. The keys of earlier releases don't show it.
-func (r *Store) ByProcess(key, space string) *session.Session {
-	for _, key := range []string{KeyIn(key, space), key} {
-		if s := r.ByKey(key); s != nil && s.Space == space {
+func (r *Store) ByProcess(key, namespace string) *session.Session {
+	for _, key := range []string{KeyIn(key, namespace), key} {
+		if s := r.ByKey(key); s != nil && s.PIDNamespace == namespace {
 			return s
 		}
 	}
@@ -86,33 +86,33 @@ func (r *Store) ByProcess(key, space string) *session.Session {
 
 func conversationFile(host, id string) string { return host + "-" + hash(id) }
 
-// ByID returns the session that shows a conversation, or has shown it last. It lacks its
+// ByConversation returns the session that shows a conversation, or has shown it last. It lacks its
 // Pushes, so that a hook takes no longer with many.
-func (r *Store) ByID(host, id string) *session.Session {
+func (r *Store) ByConversation(host, id string) *session.Session {
 	if id == "" {
 		return nil
 	}
-	return readRecord(through(r.path(idFolder, conversationFile(host, id))))
+	return readRecord(followLink(r.path(conversationsFolder, conversationFile(host, id))))
 }
 
 // Link lets ByID find a session by its conversation. If that fails, hooks find it by its process.
 func (r *Store) Link(s *session.Session) {
-	path := r.path(idFolder, conversationFile(s.Host, s.Conversation))
+	path := r.path(conversationsFolder, conversationFile(s.Host, s.Conversation))
 	_ = remove(path)
 	_ = link(filepath.Join("..", openFolder, s.Key), path)
 }
 
-// Seen returns when a session last began to show a conversation, or the zero time.
-func (r *Store) Seen(host, id string) time.Time {
-	return changed(r.path(idFolder, conversationFile(host, id)))
+// LinkedAt returns when a session last began to show a conversation, or the zero time.
+func (r *Store) LinkedAt(host, id string) time.Time {
+	return modTime(r.path(conversationsFolder, conversationFile(host, id)))
 }
 
-// Touched returns the time of an open session's last hook, or the zero time.
-func (r *Store) Touched(s *session.Session) time.Time { return changed(r.path(openFolder, s.Key)) }
+// TouchedAt returns the time of an open session's last hook, or the zero time.
+func (r *Store) TouchedAt(s *session.Session) time.Time { return modTime(r.path(openFolder, s.Key)) }
 
 // Renew keeps earlier releases from closing a session whose waiter's file they cannot find.
 func (r *Store) Renew(s *session.Session) {
-	if strings.Contains(s.Key, keyPart) && time.Since(r.Touched(s)) > time.Minute {
+	if strings.Contains(s.Key, keySeparator) && time.Since(r.TouchedAt(s)) > time.Minute {
 		_ = os.Chtimes(r.path(openFolder, s.Key), time.Time{}, time.Now())
 	}
 }
@@ -127,7 +127,7 @@ func (r *Store) list(folder string, read func(path string) *session.Session) (al
 			all = append(all, s)
 		}
 	}
-	slices.SortStableFunc(all, func(a, b *session.Session) int { return cmp.Compare(b.Worked, a.Worked) })
+	slices.SortStableFunc(all, func(a, b *session.Session) int { return cmp.Compare(b.WorkedAt, a.WorkedAt) })
 	return all
 }
 
@@ -138,7 +138,7 @@ func (r *Store) SavePushes(s *session.Session) error {
 	case readText(path) == string(text):
 		return nil
 	case len(text) == 0:
-		return r.Failed(remove(path))
+		return r.WrapError(remove(path))
 	}
 	return r.replace(path, text)
 }

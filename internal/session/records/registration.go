@@ -19,8 +19,8 @@ import (
 	"github.com/tundish-go/tundish/internal/session/process"
 )
 
-// Wakeable is a session of an agent's host that mail can wake.
-type Wakeable struct {
+// WaiterInfo is a session of an agent's host that mail can wake.
+type WaiterInfo struct {
 	Host       string  `json:"host"` // as in pull --hook
 	Subscriber string  `json:"subscriber"`
 	Process    int     `json:"process"` // of the host
@@ -35,38 +35,38 @@ type Wakeable struct {
 	Error       string        `json:"error"`
 
 	// Waits reports whether a process waits for mail now.
-	Waits  bool `json:"-"`
-	waiter int  // its id
+	Waits     bool `json:"-"`
+	waiterPID int  // its id
 }
 
-// WakeableOf returns the registration that the waiter of a session makes.
-func WakeableOf(s *session.Session) Wakeable {
-	return Wakeable{Host: s.Host, Subscriber: s.Name, Process: s.Process, ID: s.Conversation, Key: s.Key}
+// NewWaiterInfo returns the registration that the waiter of a session makes.
+func NewWaiterInfo(s *session.Session) WaiterInfo {
+	return WaiterInfo{Host: s.Host, Subscriber: s.Name, Process: s.Process, ID: s.Conversation, Key: s.Key}
 }
 
 // Waiter describes the process that waits for the session.
-func (s Wakeable) Waiter() session.Waiter {
+func (s WaiterInfo) Waiter() session.Waiter {
 	return session.Waiter{Runs: s.Waits, Woken: s.Woken, Every: s.Every, EagerRoutes: s.EagerRoutes, Only: s.Only, Error: s.Error}
 }
 
-const ending = ".json"
+const waiterSuffix = ".json"
 
-// name returns the name of the session's file. Two agents may share a process of a host.
-func (s Wakeable) name() string {
-	_, parts, _ := strings.Cut(s.Key, keyPart)
-	return fmt.Sprintf("%d-%s%s%s", s.Process, win.FileName(s.Subscriber), parts, ending)
+// fileName returns the name of the session's file. Two agents may share a process of a host.
+func (s WaiterInfo) fileName() string {
+	_, parts, _ := strings.Cut(s.Key, keySeparator)
+	return fmt.Sprintf("%d-%s%s%s", s.Process, win.FileName(s.Subscriber), parts, waiterSuffix)
 }
 
-// Wakeable returns the last registration for a session, or the zero value.
-func (r *Store) Wakeable(s *session.Session) Wakeable {
-	found, _ := readSession(r.path(waitersFolder, WakeableOf(s).name()))
+// WaiterOf returns the last registration for a session, or the zero value.
+func (r *Store) WaiterOf(s *session.Session) WaiterInfo {
+	found, _ := readWaiterInfo(r.path(waitersFolder, NewWaiterInfo(s).fileName()))
 	return found
 }
 
-// Restart starts a detached waiter again, if it was killed or an earlier release runs it.
-func (r *Store) Restart(ctx context.Context, s *session.Session, killed bool) error {
-	found := r.Wakeable(s)
-	if old, runs := process.Of(found.waiter); runs && found.Key == "" && slices.Contains(old.Args, "wake") {
+// RestartWaiter starts a detached waiter again, if it was killed or an earlier release runs it.
+func (r *Store) RestartWaiter(ctx context.Context, s *session.Session, killed bool) error {
+	found := r.WaiterOf(s)
+	if old, runs := process.Of(found.waiterPID); runs && found.Key == "" && slices.Contains(old.Args, "wake") {
 		return process.Detach(ctx, old.Args[1:]) // it ends the old one
 	}
 	if killed && !found.Waits && found.Args != nil {
@@ -75,9 +75,9 @@ func (r *Store) Restart(ctx context.Context, s *session.Session, killed bool) er
 	return nil
 }
 
-// Wakeables returns the sessions for which a process has waited within a day, ordered by the
+// Waiters returns the sessions for which a process has waited within a day, ordered by the
 // names of their files. There are none if the folder belongs to another user.
-func (r *Store) Wakeables() ([]Wakeable, error) {
+func (r *Store) Waiters() ([]WaiterInfo, error) {
 	folder := r.path(waitersFolder, "")
 	entries, err := os.ReadDir(folder)
 	if err != nil {
@@ -86,53 +86,53 @@ func (r *Store) Wakeables() ([]Wakeable, error) {
 		}
 		return nil, &domain.Error{Code: domain.IO, Text: "the sessions cannot be listed", Err: err}
 	}
-	var sessions []Wakeable
+	var sessions []WaiterInfo
 	for _, entry := range entries {
-		if !strings.HasSuffix(entry.Name(), ending) {
+		if !strings.HasSuffix(entry.Name(), waiterSuffix) {
 			continue
 		}
-		if s, ok := readSession(filepath.Join(folder, entry.Name())); ok {
+		if s, ok := readWaiterInfo(filepath.Join(folder, entry.Name())); ok {
 			sessions = append(sessions, s)
 		}
 	}
 	return sessions, nil
 }
 
-func readSession(path string) (s Wakeable, ok bool) {
+func readWaiterInfo(path string) (s WaiterInfo, ok bool) {
 	file, err := os.Open(path)
 	if err != nil {
 		return s, false
 	}
 	defer file.Close()
 	ok = json.NewDecoder(file).Decode(&s) == nil
-	s.waiter = filelock.Holder(file)
-	s.Waits = s.waiter != 0
+	s.waiterPID = filelock.Holder(file)
+	s.Waits = s.waiterPID != 0
 	return s, ok
 }
 
 // Registration makes this process the waiter of a session until it ends.
 type Registration struct {
-	Wakeable
+	WaiterInfo
 	file *os.File
 }
 
 // How long Register waits for another waiter to show its process, and then to end.
 const (
-	takeover = 5 * time.Second
-	slowEnd  = time.Minute // it finishes its look at the inbox first
+	takeoverTimeout = 5 * time.Second
+	exitTimeout     = time.Minute // it finishes its look at the inbox first
 )
 
 // Register makes this process the waiter of a session, and ends the one before. Ok is false if
 // that one stays. See session.Rival for timesOut.
-func (r *Store) Register(s Wakeable, timesOut bool) (_ *Registration, ok bool, err error) {
+func (r *Store) Register(s WaiterInfo, timesOut bool) (_ *Registration, ok bool, err error) {
 	folder := r.path(waitersFolder, "")
 	if err := os.MkdirAll(folder, 0o700); err != nil {
 		return nil, false, registerError(err)
 	}
-	forget(folder)
+	removeOldWaiterFiles(folder)
 	// The system does not report when another process has freed a lock, so this looks again.
-	path, waiter, ended := filepath.Join(folder, s.name()), 0, 0
-	for until := time.Now().Add(takeover); ; time.Sleep(20 * time.Millisecond) {
+	path, waiter, ended := filepath.Join(folder, s.fileName()), 0, 0
+	for until := time.Now().Add(takeoverTimeout); ; time.Sleep(20 * time.Millisecond) {
 		file, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)
 		if err != nil {
 			return nil, false, registerError(err)
@@ -142,23 +142,23 @@ func (r *Store) Register(s Wakeable, timesOut bool) (_ *Registration, ok bool, e
 			_ = file.Close()
 			return nil, false, registerError(err)
 		}
-		var before Wakeable
+		var before WaiterInfo
 		_ = json.NewDecoder(file).Decode(&before) // a new file is empty
 		if locked && IsAt(file, path) {
 			s.Woken = before.Woken
-			own := &Registration{Wakeable: s, file: file}
+			own := &Registration{WaiterInfo: s, file: file}
 			_ = own.write() // the lock makes it the waiter, also on a full disk; only status reads the text
 			return own, true, nil
 		}
 		other := filelock.Holder(file)
 		_ = file.Close()
-		rival := session.Rival{SameConversation: before.ID == s.ID, Outdated: before.Key != s.Key, TimesOut: timesOut}
-		if !locked && (rival.Stays() || time.Now().After(until)) {
+		existing := session.ExistingWaiter{SameConversation: before.ID == s.ID, Outdated: before.Key != s.Key, TimesOut: timesOut}
+		if !locked && (existing.Stays() || time.Now().After(until)) {
 			return nil, false, nil
 		}
 		if other == waiter && other != ended { // it has had time to write its session
 			process.End(other) // once: a second signal would not let it finish a wake-up
-			ended, until = other, time.Now().Add(slowEnd)
+			ended, until = other, time.Now().Add(exitTimeout)
 		}
 		waiter = other
 	}
@@ -179,8 +179,8 @@ func IsAt(file *os.File, path string) bool {
 // day is how long wake-ups are kept.
 const day = 24 * time.Hour
 
-// Remember stores a wake-up.
-func (r *Registration) Remember(at time.Time) error {
+// RecordWakeUp stores a wake-up.
+func (r *Registration) RecordWakeUp(at time.Time) error {
 	var last []int64
 	for _, t := range append(r.Woken, at.UnixMilli()) {
 		if t > at.Add(-day).UnixMilli() {
@@ -191,8 +191,8 @@ func (r *Registration) Remember(at time.Time) error {
 	return r.write()
 }
 
-// Report stores why the last notice has failed, or that it has not.
-func (r *Registration) Report(failure error) error {
+// RecordNoticeError stores why the last notice has failed, or that it has not.
+func (r *Registration) RecordNoticeError(failure error) error {
 	if r.Error = ""; failure != nil {
 		r.Error = failure.Error()
 	}
@@ -202,7 +202,7 @@ func (r *Registration) Report(failure error) error {
 // write changes the file in place, because the lock belongs to the file. A reader sees
 // one whole object. The end of the old one may follow it.
 func (r *Registration) write() error {
-	text, err := json.Marshal(r.Wakeable)
+	text, err := json.Marshal(r.WaiterInfo)
 	if err == nil {
 		_, err = r.file.WriteAt(append(text, '\n'), 0)
 	}
@@ -218,16 +218,16 @@ func (r *Registration) write() error {
 // Close ends the registration.
 func (r *Registration) Close() error { return r.file.Close() }
 
-// forget removes the files of sessions that ended more than a day ago.
-func forget(folder string) {
+// removeOldWaiterFiles removes the files of sessions that ended more than a day ago.
+func removeOldWaiterFiles(folder string) {
 	entries, _ := os.ReadDir(folder)
 	for _, entry := range entries {
 		path := filepath.Join(folder, entry.Name())
 		info, err := entry.Info()
-		if err != nil || time.Since(info.ModTime()) < day || !strings.HasSuffix(path, ending) {
+		if err != nil || time.Since(info.ModTime()) < day || !strings.HasSuffix(path, waiterSuffix) {
 			continue
 		}
-		if s, ok := readSession(path); !ok || !s.Waits {
+		if s, ok := readWaiterInfo(path); !ok || !s.Waits {
 			_ = os.Remove(path)
 		}
 	}

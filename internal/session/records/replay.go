@@ -15,20 +15,20 @@ import (
 // store keeps what a session got since its user last typed. If it turns out that the user
 // had left that conversation, the new one gets the same texts (SES-7).
 
-// printed is the text of a delivery.
-type printed struct {
+// savedDelivery is the text of a delivery.
+type savedDelivery struct {
 	At    time.Time `json:"at"`
 	Text  string    `json:"text"`
 	Again bool      `json:"again"` // it is to be repeated
 }
 
-func (r *Store) printedTo(s *session.Session) (all []printed) {
+func (r *Store) savedDeliveries(s *session.Session) (all []savedDelivery) {
 	text, _ := os.ReadFile(r.path(replayFolder, s.Key))
 	_ = json.Unmarshal(text, &all) // without the file there are none
 	return all
 }
 
-func (r *Store) setPrinted(s *session.Session, all []printed) error {
+func (r *Store) saveDeliveries(s *session.Session, all []savedDelivery) error {
 	text, err := json.Marshal(all[max(0, len(all)-inbox.MaxWakes):])
 	if err != nil {
 		return err
@@ -36,29 +36,29 @@ func (r *Store) setPrinted(s *session.Session, all []printed) error {
 	return r.replace(r.path(replayFolder, s.Key), text)
 }
 
-// Keep remembers a delivery.
-func (r *Store) Keep(ctx context.Context, s *session.Session, text string) error {
-	return r.Change(ctx, func(context.Context) error {
-		return r.setPrinted(s, append(r.printedTo(s), printed{At: time.Now(), Text: text}))
+// SaveForReplay remembers a delivery.
+func (r *Store) SaveForReplay(ctx context.Context, s *session.Session, text string) error {
+	return r.WithLock(ctx, func(context.Context) error {
+		return r.saveDeliveries(s, append(r.savedDeliveries(s), savedDelivery{At: time.Now(), Text: text}))
 	})
 }
 
-// DropKept forgets the deliveries, as the user has seen them.
-func (r *Store) DropKept(s *session.Session) { _ = os.Remove(r.path(replayFolder, s.Key)) }
+// DropReplay forgets the deliveries, as the user has seen them.
+func (r *Store) DropReplay(s *session.Session) { _ = os.Remove(r.path(replayFolder, s.Key)) }
 
-// KeepUnseen marks what a session got after its new conversation was opened, or all if that
+// ScheduleReplay marks what a session got after its new conversation was opened, or all if that
 // time is unknown. It reports whether there is something to repeat.
-func (r *Store) KeepUnseen(s *session.Session, opened time.Time) bool {
-	all := slices.DeleteFunc(r.printedTo(s), func(p printed) bool { return !p.Again && p.At.Before(opened) })
+func (r *Store) ScheduleReplay(s *session.Session, opened time.Time) bool {
+	all := slices.DeleteFunc(r.savedDeliveries(s), func(p savedDelivery) bool { return !p.Again && p.At.Before(opened) })
 	for i := range all {
 		all[i].Again = true
 	}
-	return r.setPrinted(s, all) == nil && len(all) > 0
+	return r.saveDeliveries(s, all) == nil && len(all) > 0
 }
 
 // Replay passes the next texts that are to be repeated to write: one, and more within size bytes.
 func (r *Store) Replay(s *session.Session, size int, write func(text string) error) error {
-	all, text := r.printedTo(s), ""
+	all, text := r.savedDeliveries(s), ""
 	for len(all) > 0 && all[0].Again && (text == "" || len(text)+len(all[0].Text) <= size) {
 		text, all = text+all[0].Text, all[1:]
 	}
@@ -66,5 +66,5 @@ func (r *Store) Replay(s *session.Session, size int, write func(text string) err
 		return err
 	}
 	s.Replay = len(all) > 0 && all[0].Again
-	return r.setPrinted(s, all)
+	return r.saveDeliveries(s, all)
 }

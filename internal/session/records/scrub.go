@@ -19,15 +19,15 @@ const scrubbedFile = "scrubbed"
 // Scrub removes command lines from the records of closed sessions and past conversations. It reads
 // only those that were written since it last ran. The caller must be within Change.
 func (r *Store) Scrub() {
-	since, began := changed(r.Path(scrubbedFile)), time.Now()
+	since, began := modTime(r.Path(scrubbedFile)), time.Now()
 	for _, folder := range []string{closedFolder, pastFolder} {
-		if changed(r.path(folder, "")).Before(since) {
+		if modTime(r.path(folder, "")).Before(since) {
 			continue
 		}
 		entries, _ := os.ReadDir(r.path(folder, "")) // without the folder there are none
 		for _, entry := range entries {
 			path := r.path(folder, entry.Name())
-			if written := changed(path); !written.Before(since) && r.scrubFile(path, written) != nil {
+			if written := modTime(path); !written.Before(since) && r.scrubFile(path, written) != nil {
 				return // the next call tries again
 			}
 		}

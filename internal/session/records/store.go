@@ -21,18 +21,18 @@ const Root = ".local/state/tundish-sessions"
 
 // The folders of a store.
 const (
-	openFolder    = "open"          // a record for each open session, by its key
-	pushesFolder  = "pushes"        // beside it, as a waiter of an earlier release drops fields that it does not know
-	workFolder    = "work"          // a journal for each conversation, which says where and when it has worked
-	closedFolder  = "closed"        // the last record of each name that has no open session
-	goneFolder    = "gone"          // a copy of that record, from when its folder was missed
-	idFolder      = "conversations" // a link to the record for each conversation
-	pastFolder    = "past"          // the last record of each conversation that may be resumed
-	scriptsFolder = "scripts"       // an empty file for each script that has ended a turn
-	replayFolder  = "replay"        // mail that may have gone to a conversation off the screen
-	turnFolder    = "turn"          // mail of a turn that has not ended well yet
-	waitersFolder = "waiters"       // see Registration
-	claimsFolder  = "claims"        // items for which a session is being woken
+	openFolder          = "open"          // a record for each open session, by its key
+	pushesFolder        = "pushes"        // beside it, as a waiter of an earlier release drops fields that it does not know
+	workFolder          = "work"          // a journal for each conversation, which says where and when it has worked
+	closedFolder        = "closed"        // the last record of each name that has no open session
+	goneFolder          = "gone"          // a copy of that record, from when its folder was missed
+	conversationsFolder = "conversations" // a link to the record for each conversation
+	pastFolder          = "past"          // the last record of each conversation that may be resumed
+	scriptsFolder       = "scripts"       // an empty file for each script that has ended a turn
+	replayFolder        = "replay"        // mail that may have gone to a conversation off the screen
+	turnFolder          = "turn"          // mail of a turn that has not ended well yet
+	waitersFolder       = "waiters"       // see Registration
+	reservationsFolder  = "claims"        // items for which a session is being woken
 )
 
 // Store is safe for concurrent use.
@@ -85,24 +85,24 @@ func (r *Store) Writable() error {
 	if filelock.Writable(folder + "/") { // which a file is not
 		return nil
 	}
-	return r.Failed(&domain.Error{Text: folder + " is not a writable folder"})
+	return r.WrapError(&domain.Error{Text: folder + " is not a writable folder"})
 }
 
-// Change calls do while no other process changes the store.
-func (r *Store) Change(ctx context.Context, do func(context.Context) error) error {
+// WithLock calls do while no other process changes the store.
+func (r *Store) WithLock(ctx context.Context, do func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()
 	if !filepath.IsAbs(r.folder) {
 		return &domain.Error{Code: domain.IO, Text: "the session cannot be recorded without a home folder", Remedy: "set HOME"}
 	}
-	for _, folder := range []string{openFolder, pushesFolder, workFolder, closedFolder, goneFolder, idFolder, pastFolder, scriptsFolder, replayFolder, turnFolder, claimsFolder} {
+	for _, folder := range []string{openFolder, pushesFolder, workFolder, closedFolder, goneFolder, conversationsFolder, pastFolder, scriptsFolder, replayFolder, turnFolder, reservationsFolder} {
 		if err := os.MkdirAll(r.path(folder, ""), 0o700); err != nil {
-			return r.Failed(err)
+			return r.WrapError(err)
 		}
 	}
 	file, err := os.OpenFile(r.Path("lock"), os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
-		return r.Failed(err)
+		return r.WrapError(err)
 	}
 	defer file.Close()
 	if !filelock.Await(ctx, file) {
@@ -112,8 +112,8 @@ func (r *Store) Change(ctx context.Context, do func(context.Context) error) erro
 	return do(ctx)
 }
 
-// Failed explains an error of the store's files. It returns nil for nil.
-func (r *Store) Failed(err error) error {
+// WrapError explains an error of the store's files. It returns nil for nil.
+func (r *Store) WrapError(err error) error {
 	if err == nil {
 		return nil
 	}
@@ -146,14 +146,14 @@ func (r *Store) SetUser(id string) error {
 func (r *Store) replace(path string, text []byte) error {
 	draft := r.Path(".draft")
 	if err := os.WriteFile(draft, text, 0o600); err != nil {
-		return r.Failed(err)
+		return r.WrapError(err)
 	}
-	return r.Failed(atomicfile.Retry(func() error { return os.Rename(draft, path) }))
+	return r.WrapError(atomicfile.Retry(func() error { return os.Rename(draft, path) }))
 }
 
 // Put writes a file that belongs to no single session.
 func (r *Store) Put(ctx context.Context, name, text string) error {
-	return r.Change(ctx, func(context.Context) error { return r.replace(r.Path(name), []byte(text)) })
+	return r.WithLock(ctx, func(context.Context) error { return r.replace(r.Path(name), []byte(text)) })
 }
 
 // Get returns the text of such a file, or "". It reads none again that has not changed.
@@ -161,13 +161,13 @@ func (r *Store) Get(name string) string { return r.cachedText(r.Path(name)) }
 
 // Edit replaces the text of such a file, while no other process can.
 func (r *Store) Edit(ctx context.Context, name string, edit func(text string) string) error {
-	return r.Change(ctx, func(context.Context) error { return r.replace(r.Path(name), []byte(edit(r.Get(name)))) })
+	return r.WithLock(ctx, func(context.Context) error { return r.replace(r.Path(name), []byte(edit(r.Get(name)))) })
 }
 
 func remove(path string) error { return atomicfile.Retry(func() error { return os.Remove(path) }) }
 
-// older returns the files in a folder that have not changed for some time.
-func (r *Store) older(folder string, age time.Duration) (names []string) {
+// olderThan returns the files in a folder that have not changed for some time.
+func (r *Store) olderThan(folder string, age time.Duration) (names []string) {
 	entries, _ := os.ReadDir(r.path(folder, "")) // without the folder there are none
 	for _, entry := range entries {
 		if info, err := entry.Info(); err == nil && time.Since(info.ModTime()) > age {
@@ -177,8 +177,8 @@ func (r *Store) older(folder string, age time.Duration) (names []string) {
 	return names
 }
 
-// changed returns when a file or a link was last written, or the zero time.
-func changed(path string) time.Time {
+// modTime returns when a file or a link was last written, or the zero time.
+func modTime(path string) time.Time {
 	if info, err := os.Lstat(path); err == nil {
 		return info.ModTime()
 	}

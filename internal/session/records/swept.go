@@ -16,9 +16,9 @@ import (
 // removes it.
 const sweptFile = "swept"
 
-// Swept reports whether a sweep within the last minute still holds. Each publish asks, so it
+// IsSweepCurrent reports whether a sweep within the last minute still holds. Each publish asks, so it
 // reads no records. It overlooks zombies, reused ids and hosts in other containers for that minute.
-func (r *Store) Swept() bool {
+func (r *Store) IsSweepCurrent() bool {
 	file, err := home.Open(r.Path(sweptFile))
 	if err != nil {
 		return false

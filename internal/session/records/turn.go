@@ -12,7 +12,7 @@ import (
 // The mail of a turn is kept until a turn has ended well. If an error ends it, the mail comes again,
 // also if the conversation is resumed later (WAKE-10). One file has the text, and its time is that
 // of the last delivery. Earlier releases know only that file, so the counts are in a second one.
-const countsEnding = ".json"
+const countsSuffix = ".json"
 
 func (r *Store) turnPath(s *session.Session) string {
 	return r.path(turnFolder, conversationFile(s.Host, s.Conversation))
@@ -20,8 +20,8 @@ func (r *Store) turnPath(s *session.Session) string {
 
 // TurnMail describes the kept deliveries.
 func (r *Store) TurnMail(s *session.Session) (mail session.TurnMail) {
-	if mail.Delivered = changed(r.turnPath(s)); !mail.Delivered.IsZero() {
-		_ = json.Unmarshal([]byte(r.cachedText(r.turnPath(s)+countsEnding)), &mail) // without the file, all counts are zero
+	if mail.Delivered = modTime(r.turnPath(s)); !mail.Delivered.IsZero() {
+		_ = json.Unmarshal([]byte(r.cachedText(r.turnPath(s)+countsSuffix)), &mail) // without the file, all counts are zero
 	}
 	return mail
 }
@@ -32,15 +32,15 @@ func (r *Store) TurnText(s *session.Session) string { return readText(r.turnPath
 // SetTurnMail replaces the kept deliveries, as delivered now. If that fails, they cannot come again.
 func (r *Store) SetTurnMail(s *session.Session, mail session.TurnMail, text string) {
 	path := r.turnPath(s)
-	_ = os.WriteFile(path+countsEnding, []byte(domain.JSON(mail)), 0o600)
+	_ = os.WriteFile(path+countsSuffix, []byte(domain.JSON(mail)), 0o600)
 	_ = os.WriteFile(path, []byte(text), 0o600)
 	_ = os.Chtimes(path, time.Time{}, time.Now()) // the clock that stamps files lags by some milliseconds
 }
 
 // DropTurnMail forgets the kept deliveries.
 func (r *Store) DropTurnMail(s *session.Session) {
-	if path := r.turnPath(s); !changed(path).IsZero() { // one call of the system, where removing takes two
+	if path := r.turnPath(s); !modTime(path).IsZero() { // one call of the system, where removing takes two
 		_ = remove(path)
-		_ = remove(path + countsEnding)
+		_ = remove(path + countsSuffix)
 	}
 }

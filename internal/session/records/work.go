@@ -37,10 +37,10 @@ func (r *Store) Work(s *session.Session) (work session.Work) {
 	for line := range strings.SplitSeq(r.cachedText(r.WorkFile(s)), "\n") {
 		switch values := strings.Split(line, "\t"); {
 		case values[0] == "looked" && len(values) == 2:
-			work.LookedAt = number(values[1])
+			work.SearchedUntil = number(values[1])
 		case values[0] == "span" && len(values) == 6:
 			if worktree, err := strconv.Unquote(values[5]); err == nil { // a full disk can cut a line off
-				work.Add(session.Span{From: number(values[1]), Until: number(values[2]), GoesOn: values[3] == "true", MayPush: values[4] == "true", Worktree: worktree})
+				work.Add(session.Span{From: number(values[1]), Until: number(values[2]), TurnContinues: values[3] == "true", MayPush: values[4] == "true", Worktree: worktree})
 			}
 		}
 	}
@@ -52,9 +52,9 @@ func (r *Store) Work(s *session.Session) (work session.Work) {
 func (r *Store) AddWork(ctx context.Context, s *session.Session, work session.Work) error {
 	size, err := appendTo(r.WorkFile(s), workText(work))
 	if err != nil || size <= compactAbove {
-		return r.Failed(err)
+		return r.WrapError(err)
 	}
-	return r.Change(ctx, func(context.Context) error { return r.replace(r.WorkFile(s), workText(r.Work(s))) })
+	return r.WithLock(ctx, func(context.Context) error { return r.replace(r.WorkFile(s), workText(r.Work(s))) })
 }
 
 // CarryWork lets the new conversation of a session inherit the work of the one that it has left. The
@@ -68,16 +68,16 @@ func (r *Store) CarryWork(left, s *session.Session) error {
 	for _, span := range carried.Spans {
 		work.Add(span)
 	}
-	work.LookedAt = min(work.LookFrom(), carried.LookFrom())
+	work.SearchedUntil = min(work.SearchFrom(), carried.SearchFrom())
 	return r.replace(r.WorkFile(s), workText(work))
 }
 
 func workText(work session.Work) (text []byte) {
 	for _, s := range work.Spans {
-		text = fmt.Appendf(text, "span\t%d\t%d\t%t\t%t\t%q\n", s.From, s.Until, s.GoesOn, s.MayPush, s.Worktree)
+		text = fmt.Appendf(text, "span\t%d\t%d\t%t\t%t\t%q\n", s.From, s.Until, s.TurnContinues, s.MayPush, s.Worktree)
 	}
-	if work.LookedAt != 0 {
-		text = fmt.Appendf(text, "looked\t%d\n", work.LookedAt)
+	if work.SearchedUntil != 0 {
+		text = fmt.Appendf(text, "looked\t%d\n", work.SearchedUntil)
 	}
 	return text
 }

@@ -48,11 +48,11 @@ func (t *Traces) Activity(s *session.Session) (busy bool, dialog string) {
 
 // stillAsks reports whether a permission prompt that a hook has announced is unanswered.
 func (t *Traces) stillAsks(agentHost host.Host, s *session.Session) bool {
-	if agentHost.Sessions.StillAsks == nil || s.Asked <= s.Worked {
+	if agentHost.Sessions.StillAsks == nil || s.DialogAt <= s.WorkedAt {
 		return false
 	}
-	return t.prompts.Get(filecache.Key{Path: s.Trace, Question: strconv.FormatInt(s.Asked, 10)}, func() (bool, time.Duration) {
-		return agentHost.Sessions.StillAsks(s.Trace, time.UnixMicro(s.Asked)), filecache.Forever
+	return t.prompts.Get(filecache.Key{Path: s.Trace, Question: strconv.FormatInt(s.DialogAt, 10)}, func() (bool, time.Duration) {
+		return agentHost.Sessions.StillAsks(s.Trace, time.UnixMicro(s.DialogAt)), filecache.Forever
 	})
 }
 

@@ -23,11 +23,11 @@ import (
 // terminal is a process that shows a conversation to its user.
 type terminal struct {
 	process.Process
-	files    []string  // the names of its open files; without the server, it has the locks of its conversations
-	typed    time.Time // zero if it is unknown
-	worktree string    // of its session; empty before its first prompt
-	notified string    // the conversation that its waiter has found on the screen since
-	shows    string    // the conversation of its last hook; empty before its first prompt
+	files     []string  // the names of its open files; without the server, it has the locks of its conversations
+	lastInput time.Time // zero if it is unknown
+	worktree  string    // of its session; empty before its first prompt
+	notified  string    // the conversation that its waiter has found on the screen since
+	shows     string    // the conversation of its last hook; empty before its first prompt
 }
 
 const (
@@ -36,13 +36,13 @@ const (
 )
 
 func terminals(store *records.Store, agentHost host.Host) (all []terminal) {
-	running := slices.DeleteFunc(process.All(), func(p process.Process) bool { return !p.Interactive(agentHost) })
+	running := slices.DeleteFunc(process.All(), func(p process.Process) bool { return !p.IsInteractive(agentHost) })
 	for _, p := range running {
 		if slices.ContainsFunc(running, func(child process.Process) bool { return child.Parent == p.ID && child.Terminal == p.Terminal }) {
 			continue // it is only a launcher, such as that of npm
 		}
-		t := terminal{Process: p, files: process.OpenFiles(p.ID), typed: process.LastInput(p.Terminal)}
-		if s := store.ByProcess(records.Key(agentHost.Name, p.ID), process.Namespace()); s != nil && s.Birth == process.Birth(p.ID) {
+		t := terminal{Process: p, files: process.OpenFiles(p.ID), lastInput: process.LastInput(p.Terminal)}
+		if s := store.ByProcess(records.Key(agentHost.Name, p.ID), process.PIDNamespace()); s != nil && s.StartTime == process.StartTime(p.ID) {
 			t.shows, t.notified, t.worktree = s.Conversation, s.Notified, s.Folder
 		}
 		all = append(all, t)
@@ -59,20 +59,20 @@ func Terminal(store *records.Store, agentHost host.Host, in host.Input) (_ proce
 		opened = time.Now()
 	}
 	if !byTerminal && len(loaded) > 0 { // an app has begun it; a terminal can only have resumed it, with a prompt
-		all = slices.DeleteFunc(all, func(t terminal) bool { return in.Source == "startup" || !t.mayOpen(opened) })
+		all = slices.DeleteFunc(all, func(t terminal) bool { return in.Source == "startup" || !t.mayHaveOpened(opened) })
 	}
-	t, ok := showing(all, in.Session, git.Resolve(in.Folder), in.Source == "clear", opened)
+	t, ok := likeliestTerminal(all, in.Session, git.Resolve(in.Folder), in.Source == "clear", opened)
 	return t.Process, ok
 }
 
-// showing picks the terminal in which a conversation was opened.
-func showing(all []terminal, id, folder string, cleared bool, opened time.Time) (terminal, bool) {
-	all = slices.DeleteFunc(slices.Clone(all), func(t terminal) bool { return !t.mayWork(folder) || t.Has([]string{"--no-daemon"}) })
+// likeliestTerminal picks the terminal in which a conversation was opened.
+func likeliestTerminal(all []terminal, id, folder string, cleared bool, opened time.Time) (terminal, bool) {
+	all = slices.DeleteFunc(slices.Clone(all), func(t terminal) bool { return !t.mayShowFolder(folder) || t.HasArg([]string{"--no-daemon"}) })
 	for _, likely := range []func(terminal) bool{
 		func(t terminal) bool { return t.shows == id || t.notified == id },
 		func(t terminal) bool { return t.Started.Before(opened) },
 		func(t terminal) bool { return t.Folder == folder },
-		func(t terminal) bool { return t.mayOpen(opened) },
+		func(t terminal) bool { return t.mayHaveOpened(opened) },
 		func(t terminal) bool { return (t.shows != "") == cleared },
 	} {
 		if slices.ContainsFunc(all, likely) {
@@ -86,21 +86,21 @@ func showing(all []terminal, id, folder string, cleared bool, opened time.Time) 
 		if a.shows == "" && b.shows == "" { // each has opened a conversation when it started
 			return a.Started.Compare(b.Started)
 		}
-		return cmp.Or(a.typed.Compare(b.typed), a.Started.Compare(b.Started))
+		return cmp.Or(a.lastInput.Compare(b.lastInput), a.Started.Compare(b.Started))
 	}), true
 }
 
-// mayWork reports whether a terminal may show a conversation of a folder, which may be unknown.
-func (t terminal) mayWork(folder string) bool {
+// mayShowFolder reports whether a terminal may show a conversation of a folder, which may be unknown.
+func (t terminal) mayShowFolder(folder string) bool {
 	if folder == "" || t.Folder == git.Resolve(folder) || t.worktree == git.Worktree(folder) {
 		return true
 	}
-	return t.worktree == "" && (t.Folder == "" || t.Has([]string{"-C", "--cd", "--worktree", "resume", "fork", "agents"}))
+	return t.worktree == "" && (t.Folder == "" || t.HasArg([]string{"-C", "--cd", "--worktree", "resume", "fork", "agents"}))
 }
 
-// mayOpen reports whether the user of a terminal may have opened a conversation at a time.
-func (t terminal) mayOpen(at time.Time) bool {
-	return t.Started.Before(at) && (t.typed.IsZero() || t.typed.After(at.Add(-typedSlack)))
+// mayHaveOpened reports whether the user of a terminal may have opened a conversation at a time.
+func (t terminal) mayHaveOpened(at time.Time) bool {
+	return t.Started.Before(at) && (t.lastInput.IsZero() || t.lastInput.After(at.Add(-typedSlack)))
 }
 
 // Showing returns the conversation that a session shows now, or "" if that is not known yet.
@@ -113,7 +113,7 @@ func Showing(ctx context.Context, store *records.Store, agentHost host.Host, s *
 	}
 	fresh := agentHost.Sessions.Loaded(s.Trace)
 	_, loaded := fresh[s.Conversation]
-	maps.DeleteFunc(fresh, func(id string, opened time.Time) bool { return !store.Seen(s.Host, id).Before(opened) })
+	maps.DeleteFunc(fresh, func(id string, opened time.Time) bool { return !store.LinkedAt(s.Host, id).Before(opened) })
 	if len(fresh) == 0 {
 		return s.Conversation
 	}
@@ -124,7 +124,7 @@ func Showing(ctx context.Context, store *records.Store, agentHost host.Host, s *
 		}
 		return folders[id]
 	}
-	return screen{terminals(store, agentHost), fresh, folderOf, time.Now()}.of(s, loaded)
+	return screen{terminals(store, agentHost), fresh, folderOf, time.Now()}.conversationOf(s, loaded)
 }
 
 // screen has the terminals, and the conversations in which no hook has run since they were opened.
@@ -135,13 +135,13 @@ type screen struct {
 	now       time.Time
 }
 
-// of is Showing. loaded says whether the host still runs the session's last known conversation.
-func (c screen) of(s *session.Session, loaded bool) string {
+// conversationOf is Showing. loaded says whether the host still runs the session's last known conversation.
+func (c screen) conversationOf(s *session.Session, loaded bool) string {
 	ids := slices.SortedFunc(maps.Keys(c.fresh), func(a, b string) int { return c.fresh[a].Compare(c.fresh[b]) })
 	for _, id := range slices.Backward(ids) {
 		opened := c.fresh[id]
-		own := func(t terminal) bool { return t.ID == s.Process && t.mayOpen(opened) }
-		stayed := opened.UnixMicro() < s.Shown || loaded && c.now.Sub(opened) > unloadTime
+		own := func(t terminal) bool { return t.ID == s.Process && t.mayHaveOpened(opened) }
+		stayed := opened.UnixMicro() < s.ShownAt || loaded && c.now.Sub(opened) > unloadTime
 		if stayed || !slices.ContainsFunc(c.terminals, own) {
 			continue
 		}
@@ -152,9 +152,9 @@ func (c screen) of(s *session.Session, loaded bool) string {
 			continue
 		}
 		folder := c.folderOf(id)
-		suspects := slices.DeleteFunc(slices.Clone(c.terminals), func(t terminal) bool { return !t.mayOpen(opened) || !t.mayWork(folder) })
+		suspects := slices.DeleteFunc(slices.Clone(c.terminals), func(t terminal) bool { return !t.mayHaveOpened(opened) || !t.mayShowFolder(folder) })
 		switch {
-		case !slices.ContainsFunc(suspects, own), slices.Contains(c.firsts(ids), id):
+		case !slices.ContainsFunc(suspects, own), slices.Contains(c.initialConversations(ids), id):
 		case len(suspects) == 1 || !loaded:
 			return id
 		default:
@@ -164,11 +164,11 @@ func (c screen) of(s *session.Session, loaded bool) string {
 	return s.Conversation
 }
 
-// firsts returns the conversations that terminals began with. ids are ordered by time.
-func (c screen) firsts(ids []string) (firsts []string) {
+// initialConversations returns the conversations that terminals began with. ids are ordered by time.
+func (c screen) initialConversations(ids []string) (firsts []string) {
 	for _, t := range c.terminals {
 		if i := slices.IndexFunc(ids, func(id string) bool {
-			return t.shows == "" && c.fresh[id].After(t.Started) && !slices.Contains(firsts, id) && t.mayWork(c.folderOf(id))
+			return t.shows == "" && c.fresh[id].After(t.Started) && !slices.Contains(firsts, id) && t.mayShowFolder(c.folderOf(id))
 		}); i >= 0 {
 			firsts = append(firsts, ids[i])
 		}

@@ -12,7 +12,7 @@ func second(n int64) time.Time { return time.Unix(1000+n, 0) }
 
 // tty is a terminal that started at the second of its id.
 func tty(id int, folder, shows string, typed int64, args ...string) terminal {
-	return terminal{Process: process.Process{ID: id, Folder: folder, Args: append([]string{"codex"}, args...), Started: second(int64(id))}, shows: shows, typed: second(typed)}
+	return terminal{Process: process.Process{ID: id, Folder: folder, Args: append([]string{"codex"}, args...), Started: second(int64(id))}, shows: shows, lastInput: second(typed)}
 }
 
 // Rules: WAKE-7.1
@@ -35,7 +35,7 @@ func TestTerminalThatOpenedAConversationIsFound(t *testing.T) {
 		"one without the server":  {[]terminal{tty(1, "/p", "", 60, "--no-daemon")}, false, 0},
 		"the user has left":       {nil, false, 0},
 	} {
-		if got, ok := showing(c.all, "id", "/p", c.cleared, second(50)); got.ID != c.want || ok != (c.want != 0) {
+		if got, ok := likeliestTerminal(c.all, "id", "/p", c.cleared, second(50)); got.ID != c.want || ok != (c.want != 0) {
 			t.Errorf("%s: the terminal is %d, want %d", name, got.ID, c.want)
 		}
 	}
@@ -66,7 +66,7 @@ func TestConversationOnTheScreenIsFound(t *testing.T) {
 		"its own has been unloaded": {all: []terminal{typed, twin}, now: 115, unloaded: true, want: "new"},
 	} {
 		all := screen{c.all, map[string]time.Time{"new": second(50)}, func(string) string { return "/p" }, second(max(c.now, 55))}
-		if got := all.of(&session.Session{Process: 1, Conversation: "old", Shown: second(c.shown).UnixMicro()}, !c.unloaded); got != c.want {
+		if got := all.conversationOf(&session.Session{Process: 1, Conversation: "old", ShownAt: second(c.shown).UnixMicro()}, !c.unloaded); got != c.want {
 			t.Errorf("%s: it shows %q, want %q", name, got, c.want)
 		}
 	}

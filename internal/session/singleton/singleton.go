@@ -68,28 +68,28 @@ func (s Singleton) runningProgram() (program rules.Program) {
 // Lock makes this process the one of its kind, until Close.
 type Lock struct {
 	file, program *os.File
-	place         Singleton
+	kind          Singleton
 }
 
 // Take returns the lock, and writes a text into its file. It returns nil if a program that is not
 // older than this one has it.
 func (s Singleton) Take(ctx context.Context, text string) (lock *Lock, err error) {
 	// Under the store's lock, no other taker sees a process that has not named its program yet.
-	err = s.Store.Change(ctx, func(ctx context.Context) error {
+	err = s.Store.WithLock(ctx, func(ctx context.Context) error {
 		if !s.NeedsStart() {
 			return nil
 		}
 		s.evict(ctx)
 		file, err := lockWithText(s.lockPath(), text)
 		if file == nil {
-			return s.Store.Failed(err)
+			return s.Store.WrapError(err)
 		}
 		own := thisProgram(s.Release)
 		_ = os.Remove(s.programPath()) // the last process may not have closed it yet
 		program, err := lockWithText(s.programPath(), fmt.Sprintln(own.Committed, own.Release))
 		if program == nil {
 			_ = file.Close()
-			return s.Store.Failed(err)
+			return s.Store.WrapError(err)
 		}
 		_ = os.Remove(s.retiredPath()) // usually there is none
 		lock = &Lock{file, program, s}
@@ -132,16 +132,16 @@ func lockWithText(path, text string) (*os.File, error) {
 	return file, nil
 }
 
-// Holds reports whether the lock is still this process's. If not, the process must end.
-func (l *Lock) Holds() bool { return records.IsAt(l.file, l.file.Name()) }
+// IsHeld reports whether the lock is still this process's. If not, the process must end.
+func (l *Lock) IsHeld() bool { return records.IsAt(l.file, l.file.Name()) }
 
 // Retire lets the next process that wants the lock take it. Until then, this one goes on.
 func (l *Lock) Retire(ctx context.Context) error {
-	return l.place.Store.Change(ctx, func(context.Context) error {
-		if !l.Holds() {
+	return l.kind.Store.WithLock(ctx, func(context.Context) error {
+		if !l.IsHeld() {
 			return nil
 		}
-		return l.place.Store.Failed(os.WriteFile(l.place.retiredPath(), nil, 0o600))
+		return l.kind.Store.WrapError(os.WriteFile(l.kind.retiredPath(), nil, 0o600))
 	})
 }
 

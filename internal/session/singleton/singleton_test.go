@@ -38,7 +38,7 @@ func TestRole(t *testing.T) {
 		lock, _ = s.Take(t.Context(), "")
 	}
 	fmt.Fprintln(os.Stdout, lock != nil)
-	for lock != nil && lock.Holds() {
+	for lock != nil && lock.IsHeld() {
 		time.Sleep(10 * time.Millisecond) // as the poller does, but more often
 	}
 }

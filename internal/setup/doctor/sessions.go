@@ -20,7 +20,7 @@ import (
 // checkSessions reports which sessions wait for mail, and how often each was woken today
 // (WAKE-6). It leaves out those that have ended, and those whose fault was reported.
 func (d *diagnosis) checkSessions() {
-	found, err := d.deps.Database.Sessions().Records.Wakeables()
+	found, err := d.deps.Database.Sessions().Records.Waiters()
 	if err != nil {
 		d.bad("wake", err.Error(), "")
 		return
@@ -53,7 +53,7 @@ func (d *diagnosis) checkRecordsWritable() {
 
 // checkPoller reports that tundish watch runs, unless checkMail has found a problem with it (WATCH-1).
 func (d *diagnosis) checkPoller() {
-	if poller := d.deps.Database.Sessions().Poller(); poller != 0 && d.bindingsRead {
+	if poller := d.deps.Database.Sessions().PollerPID(); poller != 0 && d.bindingsRead {
 		d.goodIfNoneSince(0, service.WatchNeed, fmt.Sprintf("tundish watch runs for the open sessions (process %d)", poller))
 	}
 }
@@ -71,7 +71,7 @@ func (d *diagnosis) checkNotifications(ctx context.Context) {
 	case given.Notify.Command != nil && !slices.Equal(given.Notify.Command, wanted.Command):
 		d.bad(about, "notify.command does not count in the file of --config, which a sandbox might write", "move it to ~/.config/tundish/config.yml")
 	case wanted.Command == nil:
-	case notify.BareVariable(wanted.Command):
+	case notify.HasUnexpandedVariable(wanted.Command):
 		d.bad(about, "notify.command has $TUNDISH_TEXT in an argument, but no shell replaces it, so notifications show the variable's name",
 			`write [sh, -c, 'PROGRAM "$TUNDISH_TEXT"'], or let the program read standard input`)
 	case len(host.Enclosing(d.deps.Getenv)) > 0:
