@@ -6,7 +6,7 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 	rules "github.com/tundish-go/tundish/internal/domain/session"
 	"github.com/tundish-go/tundish/internal/session/git"
-	"github.com/tundish-go/tundish/internal/session/marks"
+	"github.com/tundish-go/tundish/internal/session/lockfiles"
 	"github.com/tundish-go/tundish/internal/session/polling"
 	"github.com/tundish-go/tundish/internal/session/reconcile"
 	"github.com/tundish-go/tundish/internal/session/records"
@@ -35,6 +35,6 @@ type Registry struct {
 func Open(home, local string, server bool) *Registry {
 	absolute, _ := filepath.Abs(local) // without a working directory, the database cannot be opened either
 	database := filepath.Join(git.Resolve(filepath.Dir(absolute)), filepath.Base(absolute))
-	r := &reconcile.Reconciler{LockFiles: marks.Beside(local, server), Records: records.Open(home, database), Home: home, Server: server}
+	r := &reconcile.Reconciler{LockFiles: lockfiles.Beside(local, server), Records: records.Open(home, database), Home: home, Server: server}
 	return &Registry{Reconciler: r, Supervisor: polling.For(r), blockerFor: rules.WakeBlockerFor}
 }

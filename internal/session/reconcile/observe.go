@@ -9,14 +9,14 @@ import (
 	"time"
 
 	rules "github.com/tundish-go/tundish/internal/domain/session"
-	"github.com/tundish-go/tundish/internal/session/marks"
+	"github.com/tundish-go/tundish/internal/session/lockfiles"
 	"github.com/tundish-go/tundish/internal/session/process"
 	"github.com/tundish-go/tundish/internal/session/records"
 )
 
 // Reconciler has one user's sessions of one database on this machine.
 type Reconciler struct {
-	marks.LockFiles
+	lockfiles.LockFiles
 	Records *records.Store
 	Home    string
 	Server  bool   // other machines use the database too

@@ -1,7 +1,7 @@
-// Package marks lets commands that wait, pages and waiters each hold a lock on a file: a mark.
+// Package lockfiles lets commands that wait, pages and waiters each hold a lock on a file: a mark.
 // Unlike a process id, a lock means the same in every container. Marks are next to the database,
 // where sandboxed commands can write, so nothing there is trusted (SES-2).
-package marks
+package lockfiles
 
 import (
 	"os"
