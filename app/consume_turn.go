@@ -245,7 +245,7 @@ func (c *consumerRun) startHandlers(handlerCtx context.Context, t *turn) {
 	if t.freeWorkers == 0 {
 		return
 	}
-	retries := c.ahead.consumeDue(t)
+	retries := c.ahead.pruneDueRetries(t)
 	c.newFirst = worker.NewFirst(c.newFirst, retries, len(t.batch.Leases)-retries)
 	if len(t.batch.Leases) < t.freeWorkers && !c.ahead.isCatchingUp() {
 		c.ahead = nil

@@ -83,8 +83,8 @@ func (e *evaluator) requiredKey() *string {
 // (PULL-15).
 func (e *evaluator) evaluate(ctx context.Context, item inbox.Item, final bool) (outcome evaluation, ok bool) {
 	outcome.result = inbox.Matched
-	hidden := item.Held() || e.wakingOnly && !item.Wakes()
-	if hidden {
+	ignored := item.Held() || e.wakingOnly && !item.Wakes()
+	if ignored {
 		outcome.result = inbox.NotMatched
 	} else if e.filter != nil {
 		matched, err := e.filter.Match(ctx, e.document(item))

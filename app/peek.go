@@ -17,7 +17,7 @@ func (in *Inbox) Peek(ctx context.Context, p Pull, w io.Writer) (Pulled, error) 
 		return Pulled{}, err
 	}
 	run.timer = newScanTimer(ctx, in.clock)
-	run.releasesDue = false
+	run.releasesScheduled = false
 	plan, err := run.planSnapshot(ctx)
 	if err == nil && !plan.Empty() {
 		err = run.print(ctx, w, plan)

@@ -105,14 +105,14 @@ func (in *Inbox) publish(ctx context.Context, call *publishCall, bytes int) ([]P
 func storeEach(tx storage.Writer, drafts []Draft, now int64) ([]Published, error) {
 	done := make([]Published, len(drafts))
 	for i, d := range drafts {
-		earlier, found, err := d.findDuplicate(tx, now)
+		result, found, err := d.findDuplicate(tx, now)
 		if err == nil && !found {
-			earlier, err = d.store(tx, now)
+			result, err = d.store(tx, now)
 		}
 		if err != nil {
 			return nil, err
 		}
-		done[i] = earlier
+		done[i] = result
 	}
 	return done, nil
 }

@@ -99,7 +99,7 @@ func (in *Inbox) newPullRun(p Pull) (*pullRun, error) {
 	if p.MaxBytes == 0 {
 		p.MaxBytes = inbox.DefaultMaxBytes
 	}
-	return &pullRun{in: in, pull: p, evaluators: map[string]*evaluator{}, releasesDue: true}, nil
+	return &pullRun{in: in, pull: p, evaluators: map[string]*evaluator{}, releasesScheduled: true}, nil
 }
 
 // program returns the value of Program that applies to the texts of a subscription.
@@ -150,19 +150,19 @@ type pullRun struct {
 	claimed claimedItems
 	fair    *retryFairness
 
-	releasesDue bool     // due scheduled messages are released; otherwise they are ignored
-	checkDue    bool     // the next plan first checks for due scheduled messages
-	dueQueues   []string // queues in which the last plan has found due messages
+	releasesScheduled bool     // due scheduled messages are released; otherwise they are ignored
+	checkScheduled    bool     // the next plan first checks for due scheduled messages
+	queuesToRelease   []string // queues in which the last plan has found due messages
 }
 
 // planSnapshot makes a plan from a snapshot, without the write lock. If scheduled messages are due,
 // it releases them and plans a second time (TIME-1).
 func (p *pullRun) planSnapshot(ctx context.Context) (inbox.Plan, error) {
-	p.checkDue, p.dueQueues = p.releasesDue, nil
+	p.checkScheduled, p.queuesToRelease = p.releasesScheduled, nil
 	plan, err := p.planOnce(ctx)
-	if err == nil && len(p.dueQueues) > 0 {
-		p.checkDue = false
-		if err = p.releaseDue(ctx); err == nil {
+	if err == nil && len(p.queuesToRelease) > 0 {
+		p.checkScheduled = false
+		if err = p.releaseQueues(ctx); err == nil {
 			plan, err = p.planOnce(ctx)
 		}
 	}
@@ -170,7 +170,7 @@ func (p *pullRun) planSnapshot(ctx context.Context) (inbox.Plan, error) {
 }
 
 // planOnce makes a plan from one snapshot. If scheduled messages must be released first, it sets
-// p.dueQueues and returns an empty plan.
+// p.queuesToRelease and returns an empty plan.
 func (p *pullRun) planOnce(ctx context.Context) (plan inbox.Plan, err error) {
 	err = p.in.store.View(ctx, func(r storage.Reader) error {
 		p.now = p.in.now()
@@ -221,9 +221,9 @@ func (p *pullRun) plan(ctx context.Context, r storage.Reader, evaluate bool) (in
 	if err != nil {
 		return inbox.Plan{}, err
 	}
-	if evaluate && p.checkDue {
-		p.dueQueues, err = dueQueues(r, bound, p.now)
-		if err != nil || len(p.dueQueues) > 0 {
+	if evaluate && p.checkScheduled {
+		p.queuesToRelease, err = queuesWithDueMessages(r, bound, p.now)
+		if err != nil || len(p.queuesToRelease) > 0 {
 			return inbox.Plan{}, err
 		}
 	}

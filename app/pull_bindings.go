@@ -54,7 +54,7 @@ func (p *pullRun) dueBindings(r storage.Reader) ([]inbox.BoundSubscription, erro
 	}
 
 	due := inbox.DueOrder(all, p.now)
-	usables := due[:0]
+	usable := due[:0]
 	for _, b := range due {
 		if p.pull.Only != nil && !slices.Contains(p.pull.Only, b.Subscription.Name) {
 			continue
@@ -63,9 +63,9 @@ func (p *pullRun) dueBindings(r storage.Reader) ([]inbox.BoundSubscription, erro
 			p.skip(b.Subscription.Name, b.Subscription.Broken)
 			continue
 		}
-		usables = append(usables, b)
+		usable = append(usable, b)
 	}
-	return usables, nil
+	return usable, nil
 }
 
 // skip records that a due subscription cannot be used. Each subscription is recorded once.

@@ -80,17 +80,17 @@ func scheduledByNumber(r storage.Reader, number int64) (message inbox.Scheduled,
 	return message, err
 }
 
-// releaseDue turns the due messages in p.dueQueues into items. Each queue gets its own transaction,
+// releaseQueues turns the due messages in p.queuesToRelease into items. Each queue gets its own transaction,
 // which applies retention as a publish does. If that takes more than half of the pull's remaining
 // time, the other messages are left for later and the pull continues (TIME-4).
-func (p *pullRun) releaseDue(ctx context.Context) error {
+func (p *pullRun) releaseQueues(ctx context.Context) error {
 	releaseCtx := ctx
 	if deadline, ok := ctx.Deadline(); ok {
 		var cancel context.CancelFunc
 		releaseCtx, cancel = context.WithTimeoutCause(ctx, time.Until(deadline)/2, errOutOfTime)
 		defer cancel()
 	}
-	for _, queue := range p.dueQueues {
+	for _, queue := range p.queuesToRelease {
 		err := p.in.insert(releaseCtx, queue, pullReleaseBytes, func(storage.Writer, int64) (int, error) { return 0, nil })
 		if err != nil && releaseCtx.Err() != nil && ctx.Err() == nil {
 			return nil
@@ -102,8 +102,8 @@ func (p *pullRun) releaseDue(ctx context.Context) error {
 	return nil
 }
 
-// dueQueues returns the queues of the bindings in which scheduled messages are due.
-func dueQueues(r storage.Reader, bound []inbox.BoundSubscription, now int64) ([]string, error) {
+// queuesWithDueMessages returns the queues of the bindings in which scheduled messages are due.
+func queuesWithDueMessages(r storage.Reader, bound []inbox.BoundSubscription, now int64) ([]string, error) {
 	dueBy := inbox.DueAt(now)
 	var queues []string
 	for _, b := range bound {

@@ -51,16 +51,16 @@ type finalAttempt func(used time.Duration) context.Context
 // slow filter cannot starve the others. total is the number of the pull's subscriptions, and
 // remaining is how many of them still need time. renew is nil if no time is left. The caller must
 // call stop.
-func (t scanTimer) share(ctx context.Context, remaining, total int) (part context.Context, renew finalAttempt, stop func()) {
-	span := (t.hard - t.clock.Elapsed()) / time.Duration(remaining)
-	part, cancel := context.WithTimeoutCause(ctx, span, errOutOfTime)
-	if span <= 0 {
+func (t scanTimer) share(ctx context.Context, remaining, total int) (part context.Context, lastAttempt finalAttempt, stop func()) {
+	portion := (t.hard - t.clock.Elapsed()) / time.Duration(remaining)
+	part, cancel := context.WithTimeoutCause(ctx, portion, errOutOfTime)
+	if portion <= 0 {
 		return part, nil, cancel
 	}
-	owed := max(span, t.total/time.Duration(total))
+	fairShare := max(portion, t.total/time.Duration(total))
 	return part, func(used time.Duration) (final context.Context) {
 		cancel()
-		final, cancel = context.WithTimeoutCause(ctx, max(owed-used, owed/8, minFinalTime), errOutOfTime)
+		final, cancel = context.WithTimeoutCause(ctx, max(fairShare-used, fairShare/8, minFinalTime), errOutOfTime)
 		return final
 	}, func() { cancel() }
 }

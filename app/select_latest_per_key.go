@@ -51,14 +51,14 @@ func (w *windowBuilder) isSuperseded(item inbox.Item) (superseded, ok bool, err 
 // if none matches. It runs a nested scan like select latest with a limit of 1. If the time runs
 // out, ok is false and the evaluator remembers how far the scan got.
 func (w *windowBuilder) newestMatch(item inbox.Item) (newest int64, ok bool, err error) {
-	reader := w.window.Bound
-	if reader.Binding.Position != item.ID-1 {
-		reader.Binding.Position, reader.Binding.Judged = item.ID-1, inbox.Span{}
+	bound := w.window.Bound
+	if bound.Binding.Position != item.ID-1 {
+		bound.Binding.Position, bound.Binding.Judged = item.ID-1, inbox.Span{}
 	}
-	reader.Subscription.Rules.Select, reader.Subscription.Rules.Limit = inbox.Latest, 1
+	bound.Subscription.Rules.Select, bound.Subscription.Rules.Limit = inbox.Latest, 1
 	nested := &windowBuilder{
 		ctx: w.ctx, reader: w.reader, evaluator: w.evaluator, timer: w.timer, budget: w.budget, evaluate: true,
-		window: inbox.Window{Bound: reader}, onlyKey: item.Key, evaluatedCount: w.evaluatedCount, finalAttempt: w.finalAttempt,
+		window: inbox.Window{Bound: bound}, onlyKey: item.Key, evaluatedCount: w.evaluatedCount, finalAttempt: w.finalAttempt,
 	}
 	err = nested.scanLatest()
 	w.ctx, w.evaluatedCount = nested.ctx, nested.evaluatedCount
@@ -90,8 +90,8 @@ func (e *evaluator) isSuperseded(ctx context.Context, r storage.Reader, item inb
 	if err != nil {
 		return false, err
 	}
-	reader := inbox.BoundSubscription{Subscription: inbox.Subscription{Rules: e.rules}, Newest: newest}
-	w := &windowBuilder{ctx: ctx, reader: r, evaluator: e, timer: newScanTimer(ctx, e.in.clock), evaluate: true, window: inbox.Window{Bound: reader}}
+	bound := inbox.BoundSubscription{Subscription: inbox.Subscription{Rules: e.rules}, Newest: newest}
+	w := &windowBuilder{ctx: ctx, reader: r, evaluator: e, timer: newScanTimer(ctx, e.in.clock), evaluate: true, window: inbox.Window{Bound: bound}}
 	superseded, ok, err := w.isSuperseded(item)
 	return ok && superseded, err
 }

@@ -158,10 +158,10 @@ func replaceRules(tx storage.Writer, old inbox.Subscription, s Subscribe, newest
 	}
 	r := inbox.Replace(old, bindings, *s.Rules, newest)
 	done.Same = old.Rules == *s.Rules && old.Broken == ""
-	changed := old.Rules.Filter != s.Rules.Filter && !r.Moved
-	done.Failed = changed && old.LastError != ""
+	filterChanged := old.Rules.Filter != s.Rules.Filter && !r.Moved
+	done.Failed = filterChanged && old.LastError != ""
 	for _, b := range bindings {
-		done.Failed = done.Failed || changed && b.LastError != ""
+		done.Failed = done.Failed || filterChanged && b.LastError != ""
 		if b.Subscriber != s.Subscriber && !done.Same {
 			done.SharedWith = append(done.SharedWith, b.Subscriber)
 		}

@@ -42,32 +42,32 @@ func unpark(tx storage.Writer, name string, items []int64, now int64) error {
 	if err != nil {
 		return err
 	}
-	readers := map[string]inbox.Subscription{} // by queue
-	var parked, freed []inbox.Lease
+	subs := map[string]inbox.Subscription{} // by queue
+	var parked, resets []inbox.Lease
 	for _, id := range items {
 		item, err := requireItem(claims, id)
 		if err != nil {
-			_, noReader := prepareUnpark(tx, name, "", now) // an unusable subscription is reported before a missing item
-			return cmp.Or(noReader, err)
+			_, subErr := prepareUnpark(tx, name, "", now) // an unusable subscription is reported before a missing item
+			return cmp.Or(subErr, err)
 		}
-		sub, known := readers[item.Queue]
+		sub, known := subs[item.Queue]
 		if !known {
 			if sub, err = prepareUnpark(tx, name, item.Queue, now); err != nil {
 				return err
 			}
-			readers[item.Queue] = sub
+			subs[item.Queue] = sub
 		}
-		lease, free, err := unparkedLease(claims, sub, item, now)
+		lease, reset, err := unparkedLease(claims, sub, item, now)
 		if err != nil {
 			return err
 		}
 		parked = append(parked, lease)
-		freed = append(freed, free)
+		resets = append(resets, reset)
 	}
 	if err := forgetFailures(tx, parked...); err != nil {
 		return err
 	}
-	return putAll(tx, freed, tx.PutLease, storage.BulkWriter.PutLeases)
+	return putAll(tx, resets, tx.PutLease, storage.BulkWriter.PutLeases)
 }
 
 // prepareUnpark returns the subscription in which the items of a queue are unparked. It first
@@ -84,19 +84,19 @@ func prepareUnpark(tx storage.Writer, name, queue string, now int64) (inbox.Subs
 }
 
 // unparkedLease returns the lease of a parked item, and the one that replaces it.
-func unparkedLease(r storage.Reader, sub inbox.Subscription, item inbox.Item, now int64) (parked, free inbox.Lease, err error) {
+func unparkedLease(r storage.Reader, sub inbox.Subscription, item inbox.Item, now int64) (parked, reset inbox.Lease, err error) {
 	if item.Queue != sub.Rules.Queue {
-		return parked, free, wrongQueueError(sub, item)
+		return parked, reset, wrongQueueError(sub, item)
 	}
 	parked, found, err := r.Lease(sub.Name, item.ID)
 	if err != nil {
-		return parked, free, err
+		return parked, reset, err
 	}
-	var known *inbox.Lease
+	var current *inbox.Lease
 	if found {
-		known = &parked
+		current = &parked
 	}
-	free, err = inbox.DecideUnpark(sub, item.ID, known, now)
+	reset, err = inbox.DecideUnpark(sub, item.ID, current, now)
 	parked.Parked = true // the lease may have been cached before prepareUnpark parked it
-	return parked, free, err
+	return parked, reset, err
 }

@@ -35,10 +35,10 @@ func (w *windowBuilder) dropExpiredRetries(leases []inbox.Lease) ([]inbox.Lease,
 	}
 	return slices.DeleteFunc(leases, func(lease inbox.Lease) bool {
 		item := inbox.Item{ExpiresAt: expiries[lease.Item]}
-		lapsed := item.Expired(w.evaluator.now)
-		if lapsed {
+		expired := item.Expired(w.evaluator.now)
+		if expired {
 			w.window.ExpiredRetries = append(w.window.ExpiredRetries, lease.Item)
 		}
-		return lapsed
+		return expired
 	}), nil
 }

@@ -65,7 +65,7 @@ func (w withdrawal) apply(tx storage.Writer, now int64) (removed []int64, err er
 }
 
 // withdrawable returns those of the items that can still be withdrawn: see [inbox.Withdrawn].
-func (w withdrawal) withdrawable(r storage.Reader, readers []inbox.QueueReader, now int64) (unread []int64, _ error) {
+func (w withdrawal) withdrawable(r storage.Reader, readers []inbox.QueueReader, now int64) (ids []int64, _ error) {
 	allAcks, err := r.Acks(w.items)
 	if err != nil {
 		return nil, err
@@ -83,10 +83,10 @@ func (w withdrawal) withdrawable(r storage.Reader, readers []inbox.QueueReader, 
 		acks := slices.DeleteFunc(slices.Clone(allAcks), func(a inbox.Ack) bool { return a.Item != id })
 		leases := slices.DeleteFunc(slices.Clone(allLeases), func(l inbox.Lease) bool { return l.Item != id })
 		if found && item.Queue == w.queue && inbox.Withdrawn(id, w.matchingReaders(id, readers), acks, leases, now) {
-			unread = append(unread, id)
+			ids = append(ids, id)
 		}
 	}
-	return unread, nil
+	return ids, nil
 }
 
 // matchingReaders returns the readers whose filters may match an item. If a filter has changed

@@ -14,12 +14,12 @@ func TrimBOM(text []byte) []byte { return bytes.TrimPrefix(text, []byte("\uFEFF"
 func CheckEncoding(what string, start []byte) error {
 	has := func(prefix string) bool { return bytes.HasPrefix(start, []byte(prefix)) }
 	// Without a byte order mark, UTF-16 is recognized by the zero byte beside each ASCII character.
-	zerosAt := func(i int) bool {
+	isUTF16 := func(highByte int) bool {
 		if len(start) < 4 {
 			return false
 		}
-		highBytesZero := start[i] == 0 && start[i+2] == 0
-		lowBytesSet := start[1-i] != 0 && start[3-i] != 0
+		highBytesZero := start[highByte] == 0 && start[highByte+2] == 0
+		lowBytesSet := start[1-highByte] != 0 && start[3-highByte] != 0
 		return highBytesZero && lowBytesSet
 	}
 	var name string
@@ -30,9 +30,9 @@ func CheckEncoding(what string, start []byte) error {
 		name = "UTF-32"
 	case has("\xff\xfe"), has("\xfe\xff"):
 		name = "UTF-16"
-	case zerosAt(1):
+	case isUTF16(1):
 		name = "UTF-16LE"
-	case zerosAt(0):
+	case isUTF16(0):
 		name = "UTF-16BE"
 	default:
 		return nil

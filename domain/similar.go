@@ -37,21 +37,21 @@ func editDistance(a, b []rune) int {
 		rows[1][j] = j
 	}
 	for i := range a {
-		before, last, row := rows[0], rows[1], rows[2]
+		twoAbove, above, row := rows[0], rows[1], rows[2]
 		row[0] = i + 1
 		for j := range b {
-			replaced := last[j]
+			replaced := above[j]
 			if a[i] != b[j] {
 				replaced++
 			}
-			row[j+1] = min(replaced, last[j+1]+1, row[j]+1)
+			row[j+1] = min(replaced, above[j+1]+1, row[j]+1)
 			hasPrevious := i > 0 && j > 0
 			swapped := hasPrevious && a[i] == b[j-1] && a[i-1] == b[j]
 			if swapped {
-				row[j+1] = min(row[j+1], before[j-1]+1)
+				row[j+1] = min(row[j+1], twoAbove[j-1]+1)
 			}
 		}
-		rows = [3][]int{last, row, before}
+		rows = [3][]int{above, row, twoAbove}
 	}
 	return rows[1][len(b)]
 }

@@ -74,9 +74,9 @@ func move(sub Subscription, bindings []Binding, rules Rules, newest int64) Repla
 
 // lowestPosition returns the lowest position of the bindings, or the argument none if there are no
 // bindings.
-func lowestPosition(bindings []Binding, none int64) int64 {
+func lowestPosition(bindings []Binding, fallback int64) int64 {
 	if len(bindings) == 0 {
-		return none
+		return fallback
 	}
 	low := bindings[0].Position
 	for _, b := range bindings[1:] {

@@ -28,11 +28,11 @@ func Unleased(items []int64, leases []Lease, now int64) []int64 {
 	for _, l := range leases {
 		held[l.Item] = held[l.Item] || l.Owner != "" && l.Live(now)
 	}
-	kept := items[:0:0]
+	removable := items[:0:0]
 	for _, id := range items {
 		if !held[id] {
-			kept = append(kept, id)
+			removable = append(removable, id)
 		}
 	}
-	return kept
+	return removable
 }

@@ -46,7 +46,7 @@ func SessionName(stem, host string, taken func(name string) bool) string {
 
 const (
 	reservationPrefix = "tundish:folder:"
-	routePrefix       = "tundish:"
+	branchPrefix      = "tundish:"
 )
 
 // Reservation returns the record that reserves a stem for a folder. It takes the form of a
@@ -68,12 +68,12 @@ func (s Subscription) Reserves() string {
 func Route(user, recipe, repository, branch string, rules Rules) Subscription {
 	suffix := ":" + digest(user, recipe, strings.ToLower(repository), branch)
 	rules.Share, rules.Consume = One, OnRead
-	return Subscription{Name: FitName(routePrefix+recipe+":"+FitName(branch, MaxNameBytes), MaxNameBytes-len(suffix)) + suffix, Rules: rules}
+	return Subscription{Name: FitName(branchPrefix+recipe+":"+FitName(branch, MaxNameBytes), MaxNameBytes-len(suffix)) + suffix, Rules: rules}
 }
 
 // IsRoute reports whether s is a branch subscription, as [Route] returns it.
 func (s Subscription) IsRoute() bool {
-	if s.Rules.Share != One || s.Rules.Consume != OnRead || !strings.HasPrefix(s.Name, routePrefix) {
+	if s.Rules.Share != One || s.Rules.Consume != OnRead || !strings.HasPrefix(s.Name, branchPrefix) {
 		return false
 	}
 	sum, err := hex.DecodeString(s.Name[strings.LastIndexByte(s.Name, ':')+1:])
@@ -83,5 +83,5 @@ func (s Subscription) IsRoute() bool {
 // Called reports whether name refers to s. A branch subscription can also be referred to by the
 // name of its recipe.
 func (s Subscription) Called(name string) bool {
-	return s.Name == name || s.IsRoute() && strings.HasPrefix(s.Name, routePrefix+name+":")
+	return s.Name == name || s.IsRoute() && strings.HasPrefix(s.Name, branchPrefix+name+":")
 }

@@ -45,16 +45,16 @@ func ParsePast(text string, now int64) (int64, error) { return ParsePastIn(text,
 // ParseTimeIn parses @SECONDS, or a date such as 2026-01-31 with an optional time of day and
 // offset, and returns Unix seconds. A text without an offset is in zone, or is refused if zone
 // is nil. The time must be after 1970 and before the year 10000 (IN-3).
-func ParseTimeIn(text string, zone *time.Location) (int64, error) { return parseTimeOr("", text, zone) }
+func ParseTimeIn(text string, zone *time.Location) (int64, error) { return parseTime("", text, zone) }
 
 // ParseWhenIn parses a duration from now, or a time as ParseTimeIn does.
 func ParseWhenIn(text string, zone *time.Location) (w When, err error) {
-	date := strings.Count(text, "-") > 1 || strings.Count(text, ".") > 1 || strings.ContainsAny(text, "@T:/")
-	if strings.TrimRight(text, "smhd0123456789") != text && !date {
+	looksLikeDate := strings.Count(text, "-") > 1 || strings.Count(text, ".") > 1 || strings.ContainsAny(text, "@T:/")
+	if strings.TrimRight(text, "smhd0123456789") != text && !looksLikeDate {
 		w.In, err = ParseDuration(text)
 		return w, err
 	}
-	w.At, err = parseTimeOr("a duration such as 1d, ", text, zone)
+	w.At, err = parseTime("a duration such as 1d, ", text, zone)
 	return w, err
 }
 
@@ -66,13 +66,13 @@ func ParsePastIn(text string, now int64, zone *time.Location) (int64, error) {
 		ago, err := ParseDuration(text)
 		return max(now-ago, 1), err
 	}
-	return parseTimeOr("a duration such as 2h for two hours ago, ", text, zone)
+	return parseTime("a duration such as 2h for two hours ago, ", text, zone)
 }
 
-// parseTimeOr implements ParseTimeIn. other describes a further valid form, which the remedy of an
+// parseTime implements ParseTimeIn. other describes a further valid form, which the remedy of an
 // error lists first.
-func parseTimeOr(other, text string, zone *time.Location) (int64, error) {
-	remedy := "use " + other + "@SECONDS of Unix time, or a time such as 2026-01-31T09:30:00Z"
+func parseTime(alsoValid, text string, zone *time.Location) (int64, error) {
+	remedy := "use " + alsoValid + "@SECONDS of Unix time, or a time such as 2026-01-31T09:30:00Z"
 	var seconds int64
 	if digits, unix := strings.CutPrefix(text, "@"); unix {
 		n, err := strconv.ParseInt(digits, 10, 64)

@@ -128,21 +128,21 @@ type outputSpace struct {
 
 // admit adds a text to s if the limit and the space allow it. The first text of the
 // whole output is cut to fit (PULL-9).
-func (r *outputSpace) admit(s *selection, text string, id int64) bool {
-	if r.maxItems > 0 && int64(len(s.texts)) == r.maxItems {
+func (space *outputSpace) admit(s *selection, text string, id int64) bool {
+	if space.maxItems > 0 && int64(len(s.texts)) == space.maxItems {
 		return false
 	}
-	if r.first && len(s.texts) == 0 {
-		show := r.showCommand(id, text)
-		if len(" … "+show) >= r.bytesLeft {
+	if space.first && len(s.texts) == 0 {
+		show := space.showCommand(id, text)
+		if len(" … "+show) >= space.bytesLeft {
 			show = "" // the path of a database can be long
 		}
-		text = Cut(text, r.bytesLeft-1, show)
+		text = Cut(text, space.bytesLeft-1, show)
 	}
-	if len(text)+1 > r.bytesLeft {
+	if len(text)+1 > space.bytesLeft {
 		return false
 	}
-	r.bytesLeft -= len(text) + 1
+	space.bytesLeft -= len(text) + 1
 	s.bytes += len(text) + 1
 	s.texts = append(s.texts, text)
 	return true
@@ -173,11 +173,11 @@ func (w Window) MostItems() int64 {
 // take selects what the window delivers within left bytes. first says that the output has no text
 // yet.
 func (w Window) take(left int, first bool) selection {
-	r := &outputSpace{bytesLeft: left, maxItems: w.MostItems(), first: first, showCommand: w.showCommand}
+	space := &outputSpace{bytesLeft: left, maxItems: w.MostItems(), first: first, showCommand: w.showCommand}
 	if w.Bound.Subscription.Rules.Select == Latest {
-		return w.takeLatest(r)
+		return w.takeLatest(space)
 	}
-	s := w.takeOldest(r)
+	s := w.takeOldest(space)
 	if w.Bound.Subscription.Rules.Select == LatestPerKey {
 		s.checked = w.checkedSpanAfter(s.position)
 	}
@@ -198,11 +198,11 @@ func (w Window) checkedSpanAfter(position int64) Span {
 }
 
 // takeOldest takes retries, then new items in order (PULL-1, PULL-3).
-func (w Window) takeOldest(r *outputSpace) selection {
+func (w Window) takeOldest(space *outputSpace) selection {
 	s := selection{position: w.Bound.Position(), checked: w.Bound.Binding.Judged}
 	s.items = make([]ScannedItem, 0, len(w.Items))
 	for _, retry := range w.Retries {
-		if !r.admit(&s, retry.Text, retry.Item) {
+		if !space.admit(&s, retry.Text, retry.Item) {
 			s.stopped = true
 			return s
 		}
@@ -219,7 +219,7 @@ func (w Window) takeOldest(r *outputSpace) selection {
 	for _, it := range w.Items {
 		switch {
 		case w.deliverable(it):
-			if !r.admit(&s, it.Text, it.ID) {
+			if !space.admit(&s, it.Text, it.ID) {
 				s.stopped = true
 				return s
 			}
@@ -238,7 +238,7 @@ func (w Window) takeOldest(r *outputSpace) selection {
 
 // takeLatest takes the newest items that fit, and orders them oldest first. Older items are never
 // delivered (PULL-4).
-func (w Window) takeLatest(r *outputSpace) selection {
+func (w Window) takeLatest(space *outputSpace) selection {
 	s := selection{position: w.Bound.Position(), checked: w.Bound.Binding.Judged}
 	untouched := s
 	unfinished := w.More && w.Ready() == 0
@@ -255,13 +255,13 @@ func (w Window) takeLatest(r *outputSpace) selection {
 		case it.Result == Expired:
 			s.dropped++
 		case it.Result == Matched:
-			if r.admit(&s, it.Text, it.ID) {
+			if space.admit(&s, it.Text, it.ID) {
 				s.items = append(s.items, it)
 			} else if len(s.items) == 0 {
 				untouched.stopped = true
 				return untouched
 			} else {
-				r.maxItems = int64(len(s.items)) // take no older items
+				space.maxItems = int64(len(s.items)) // take no older items
 			}
 		}
 	}

@@ -90,16 +90,16 @@ func (g *Group[T]) commitShared(ctx context.Context, c *groupCall[T]) error {
 		return err
 	}
 
-	wait, cancel := context.WithTimeout(ctx, groupWait)
+	waitCtx, cancel := context.WithTimeout(ctx, groupWait)
 	defer cancel()
 	select {
 	case err := <-c.result:
 		return err
 	case <-c.elected:
-		if taken, err := g.lead(ctx, wait); !taken && wait.Err() == nil {
+		if taken, err := g.lead(ctx, waitCtx); !taken && waitCtx.Err() == nil {
 			return err
 		}
-	case <-wait.Done():
+	case <-waitCtx.Done():
 	}
 
 	waiting, failure := g.leave(c)
@@ -130,10 +130,10 @@ func (g *Group[T]) commitAlone(ctx context.Context, request T) error {
 //
 // wait limits only the wait for the write lock. After that, the transaction is cancelled when own,
 // the leader's context, and the contexts of all other calls have ended.
-func (g *Group[T]) lead(own, wait context.Context) (taken bool, err error) {
-	ctx, cancel := context.WithCancelCause(context.WithoutCancel(wait))
+func (g *Group[T]) lead(leaderCtx, waitCtx context.Context) (taken bool, err error) {
+	txCtx, cancel := context.WithCancelCause(context.WithoutCancel(waitCtx))
 	defer cancel(nil)
-	detach := context.AfterFunc(wait, func() { cancel(nil) })
+	detach := context.AfterFunc(waitCtx, func() { cancel(nil) })
 	defer func() { detach() }()
 
 	var calls []*groupCall[T]
@@ -143,12 +143,12 @@ func (g *Group[T]) lead(own, wait context.Context) (taken bool, err error) {
 			c.result <- outcome
 		}
 	}()
-	rolledBack, err := g.Commit(ctx, sync.OnceValue(func() (requests []T) {
+	rolledBack, err := g.Commit(txCtx, sync.OnceValue(func() (requests []T) {
 		if detach() { // false if wait has already ended
 			calls = g.take()
-			detach = context.AfterFunc(own, func() {
-				awaitAllCancelled(ctx, calls)
-				cancel(context.Cause(own))
+			detach = context.AfterFunc(leaderCtx, func() {
+				awaitAllCancelled(txCtx, calls)
+				cancel(context.Cause(leaderCtx))
 			})
 		}
 		for _, c := range calls {
@@ -160,7 +160,7 @@ func (g *Group[T]) lead(own, wait context.Context) (taken bool, err error) {
 	if rolledBack && len(calls) > 1 {
 		outcome = errRetryAlone
 	}
-	g.recordBusyError(wait, err)
+	g.recordBusyError(waitCtx, err)
 	return len(calls) > 0, err
 }
 

@@ -27,23 +27,23 @@ func isLongLived(l inbox.Lease, now int64) bool { return !l.Held(now) || now-l.G
 // If sparing is set, recent dead letters and items with long-lived leases are spared. Both results
 // end before the first other item whose open lease holds back retention (RET-1.4, RET-6).
 func SplitOldest(items []int64, leases []inbox.Lease, readers []inbox.QueueReader, sparing bool, now int64) (removed, spared []int64) {
-	stays, stops := map[int64]bool{}, map[int64]bool{}
+	isSpared, blocksRemoval := map[int64]bool{}, map[int64]bool{}
 	for _, l := range leases {
 		switch {
 		case l.Parked:
-			stays[l.Item] = stays[l.Item] || sparing && Spares(l, now)
+			isSpared[l.Item] = isSpared[l.Item] || sparing && Spares(l, now)
 		case !holdsBack(l, readers):
 		case sparing && isLongLived(l, now):
-			stays[l.Item] = true
+			isSpared[l.Item] = true
 		default:
-			stops[l.Item] = true
+			blocksRemoval[l.Item] = true
 		}
 	}
 	for _, item := range items {
 		switch {
-		case stops[item]:
+		case blocksRemoval[item]:
 			return removed, spared
-		case stays[item]:
+		case isSpared[item]:
 			spared = append(spared, item)
 		default:
 			removed = append(removed, item)
