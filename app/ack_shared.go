@@ -41,7 +41,8 @@ func (in *Inbox) commitAcks(ctx context.Context, take func() []*ackCall) (rolled
 }
 
 // storeAcks stores the acks of a group commit. A refused ack has written nothing, so it is reported
-// to its own caller and the others proceed. Any other error fails the transaction.
+// to its own caller and the others proceed. If it is the only call, there is nothing to commit, and
+// the refusal rolls the transaction back. Any other error fails the transaction.
 func storeAcks(tx storage.Writer, calls []*ackCall, now int64) error {
 	items := make([]int64, len(calls))
 	for i, call := range calls {

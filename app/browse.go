@@ -31,8 +31,8 @@ const (
 	browseBytes = 4 << 20
 )
 
-// Browse reads one page of a queue. The page ends early if reading takes too long or the payloads
-// are too large, but at least one item is always examined.
+// Browse reads one page of a queue. The page ends early if reading takes too long or, without Find,
+// if the payloads are too large. At least one item is always examined.
 func (in *Inbox) Browse(ctx context.Context, b Browse) (page Page, err error) {
 	begun, matches := in.clock.Elapsed(), textMatcher(b.Find)
 	err = in.store.View(ctx, func(r storage.Reader) error {

@@ -20,7 +20,7 @@ const (
 // the position may be claimed.
 type claimedItems struct {
 	through int64 // the last id of the range that was read
-	size    int64 // the length of that range; 0 before the first read
+	size    int64 // the length of that range, which the next read doubles; 0 while no range is cached
 	items   map[int64]bool
 }
 

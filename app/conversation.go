@@ -30,7 +30,7 @@ const maxSearchedMessages = 2000
 // Conversation reads the newest page of a conversation. If thousands of unrelated messages are
 // newer, the page can be empty although Thread.Older points to another one (WEB-9).
 func (in *Inbox) Conversation(ctx context.Context, c Conversation) (t Thread, err error) {
-	if c.Before == 1 {
+	if c.Before == 1 { // no id is lower, and a Through of 0 would mean no limit
 		return t, nil
 	}
 	err = in.viewFinder(ctx, func(r finder) error {

@@ -28,7 +28,7 @@ func (in *Inbox) Lookout(p Pull) (*Watcher, error) { return in.Watch(p) }
 // Deprecated: Pass its fields to [Inbox.ListScheduled].
 type Scheduled struct {
 	Queue string // empty means all
-	Limit int64  // 0 means none, and a negative one all
+	Limit int64  // the maximum number of messages; 0 selects no message, and a negative value all
 }
 
 // NextDue returns the first Unix second, now or later, at which time alone may give a pull

@@ -11,8 +11,8 @@ import (
 
 // All filters that one publish runs share these time limits (RET-4).
 const (
-	filterCPUTime  = 20 * time.Millisecond  // of the processor
-	filterWallTime = 200 * time.Millisecond // of the clock
+	filterCPUTime  = 20 * time.Millisecond  // processor time
+	filterWallTime = 200 * time.Millisecond // wall-clock time
 )
 
 // errNotEvaluated rolls back a publish that needs filter results, because filters must not run

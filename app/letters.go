@@ -26,8 +26,9 @@ type Letter struct {
 const maxRecentMessages = 50
 
 // Letters returns the newest messages that an agent has received or sent, the oldest first. It
-// searches for sent messages only in the mailboxes of agents that have recently written to who, and
-// in that of the agent named also. [Inbox.Conversation] finds all messages.
+// searches for sent messages only in the mailboxes of agents that have recently written to who.
+// also names one more agent whose mailbox is searched, or is empty. [Inbox.Conversation] finds all
+// messages.
 func (in *Inbox) Letters(ctx context.Context, who, also string) (letters []Letter, err error) {
 	err = in.store.View(ctx, func(r storage.Reader) error {
 		letters, err = messagesTo(r, who, maxRecentMessages)

@@ -98,7 +98,7 @@ func (in *Inbox) Reply(ctx context.Context, r Reply) (Sent, error) {
 		answer.From = owner
 	}
 	to, key := asked.From, inbox.ConversationKey(item)
-	if to == answer.From {
+	if to == answer.From { // a reply to one's own message goes to its recipient, who does not wait for it
 		to, asked.Until = owner, 0
 	}
 	if asked.Until != 0 && r.Asks != nil && !r.Asks(to) {

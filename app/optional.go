@@ -11,9 +11,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// This file has all type assertions for optional ports. Each as function returns nil if the store
-// or transaction lacks the port. The comment of [storage.Store] lists the ports for authors of
-// wrappers.
+// This file has all type assertions for optional ports. The functions whose names begin with "as"
+// return nil if the store or transaction lacks the port. The comment of [storage.Store] lists the
+// ports for authors of wrappers.
 
 func asStateReader(r storage.Reader) storage.StateReader     { return as[storage.StateReader](r) }
 func asStateWriter(w storage.Writer) storage.StateWriter     { return as[storage.StateWriter](w) }

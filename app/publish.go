@@ -140,7 +140,7 @@ func (in *Inbox) Prepare(ctx context.Context, m Message) (Draft, error) {
 	if err := m.check(); err != nil {
 		return Draft{}, err
 	}
-	// A duration can only end too early if there is also a time of release.
+	// An expiry that is a duration is always in the future, so it can conflict only with a release.
 	relativeAndScheduled := m.Expires.In != 0 && m.Release != (inbox.When{})
 	if m.Expires.At != 0 || relativeAndScheduled {
 		now, err := in.Now(ctx)

@@ -96,7 +96,7 @@ func storeTogether(tx storage.Writer, drafts []Draft, now int64) ([]Published, e
 		return nil, err
 	}
 	for i := range done {
-		if done[i] == (Published{}) {
+		if done[i] == (Published{}) { // neither a duplicate nor scheduled, so it was inserted
 			done[i].ID, ids = ids[0], ids[1:]
 		}
 	}

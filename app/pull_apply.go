@@ -45,6 +45,7 @@ func (p *pullRun) applyBatch(tx storage.Writer, b inbox.Batch, pullNumber int64)
 		}
 	}
 	for _, item := range b.ExpiredRetries {
+		// A lease without an owner counts as one that may have failed, so its failure is deleted.
 		if err := forgetFailures(tx, inbox.Lease{Subscription: name, Item: item}); err != nil {
 			return err
 		}

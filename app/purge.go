@@ -165,7 +165,8 @@ func (p Purge) scanBatch(r storage.Reader, after, newest int64) (ids []int64, er
 	return ids, err
 }
 
-// forgetErrors deletes the texts of the errors of filters and handlers, which may quote purged items.
+// forgetErrors deletes the stored errors of filters and handlers, because their texts may quote
+// purged items.
 func forgetErrors(tx storage.Writer, readers []inbox.QueueReader) error {
 	for i := range readers {
 		readers[i].Subscription.LastError = ""

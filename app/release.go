@@ -80,9 +80,9 @@ func scheduledByNumber(r storage.Reader, number int64) (message inbox.Scheduled,
 	return message, err
 }
 
-// releaseQueues turns the due messages in p.queuesToRelease into items. Each queue gets its own transaction,
-// which applies retention as a publish does. If that takes more than half of the pull's remaining
-// time, the other messages are left for later and the pull continues (TIME-4).
+// releaseQueues turns the due messages in p.queuesToRelease into items. Each queue gets its own
+// transaction, which applies retention as a publish does. If that takes more than half of the
+// pull's remaining time, the other messages are left for later and the pull continues (TIME-4).
 func (p *pullRun) releaseQueues(ctx context.Context) error {
 	releaseCtx := ctx
 	if deadline, ok := ctx.Deadline(); ok {

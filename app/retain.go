@@ -14,8 +14,10 @@ func (in *Inbox) limitsOf(queue string) retention.Limits {
 }
 
 // loadTrim reads the facts for the removal of up to maxRemoval items from a queue (RET-1, RET-2,
-// RET-4, TIME-8), and records this publisher's limits. Items in released stay even if they have
-// expired, because no snapshot has them yet, so filters could not run on them.
+// RET-4, TIME-8), and records this publisher's limits.
+//
+// released has the items that this transaction has made from scheduled messages. They stay even if
+// they have expired: filters run on a snapshot, and no snapshot has these items yet.
 func (in *Inbox) loadTrim(tx storage.Writer, queue string, now int64, released []int64, maxRemoval int) (t retention.Trim, err error) {
 	t = retention.Trim{Queue: queue, Limits: in.limitsOf(queue), Now: now, MaxRemoval: maxRemoval}
 	if t.Remembered, err = in.rememberLimits(tx, queue, t.Limits.Retention); err != nil {

@@ -39,7 +39,7 @@ func (in *Inbox) applyRemoval(tx storage.Writer, t retention.Trim, removal reten
 // and its items must already be deleted. All positions before the same kept item share one query.
 func advancePositions(r storage.Reader, queue string, removed []int64, readers []inbox.QueueReader) (err error) {
 	moved := map[int64]int64{}
-	nextKept := int64(-1) // the first kept item after the position; 0 if there is none
+	nextKept := int64(-1) // the first kept item after the position; 0 if there is none, and -1 before the first query
 	for _, position := range retention.Positions(readers) {
 		if position >= removed[len(removed)-1] {
 			break

@@ -49,8 +49,8 @@ type finalAttempt func(used time.Duration) context.Context
 
 // share returns a context with the next subscription's share of the remaining time, so that one
 // slow filter cannot starve the others. total is the number of the pull's subscriptions, and
-// remaining is how many of them still need time. renew is nil if no time is left. The caller must
-// call stop.
+// remaining is how many of them still need time. lastAttempt is nil if no time is left. The caller
+// must call stop.
 func (t scanTimer) share(ctx context.Context, remaining, total int) (part context.Context, lastAttempt finalAttempt, stop func()) {
 	portion := (t.hard - t.clock.Elapsed()) / time.Duration(remaining)
 	part, cancel := context.WithTimeoutCause(ctx, portion, errOutOfTime)

@@ -12,8 +12,8 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// ListScheduled returns the scheduled messages of a queue, or of all queues if it is empty,
-// the next one first (TIME-9). A limit of 0 means none, and a negative one all.
+// ListScheduled returns the scheduled messages of a queue, or of all queues if it is empty, the
+// next one first (TIME-9). It returns at most limit messages, or all of them if limit is negative.
 func (in *Inbox) ListScheduled(ctx context.Context, queue string, limit int64) (waiting []inbox.Scheduled, err error) {
 	if limit == 0 {
 		return nil, nil

@@ -70,7 +70,7 @@ func (in *Inbox) Search(ctx context.Context, s Search) (page Page, err error) {
 // scanBack calls yield for the items that query selects, the newest first, until yield returns
 // false. If before is not 0, it starts below that id.
 func scanBack(r finder, query storage.ItemQuery, before int64, yield func(inbox.Item) (bool, error)) error {
-	for more := true; more && before != 1; {
+	for more := true; more && before != 1; { // no id is below 1, and a Through of 0 would mean no limit
 		query.Through, query.Limit = max(0, before-1), searchItems+1 // the last one may end the search
 		ids, err := r.ItemIDs(query)
 		if err != nil || len(ids) == 0 {

@@ -8,6 +8,8 @@ import (
 // scanLatest fills the window for select latest. It scans from the newest item down to the
 // position, and skips the range that earlier pulls have checked without a match (PULL-4, PULL-14).
 func (w *windowBuilder) scanLatest() error {
+	// The plan under the lock must start at the same item as the plan on the snapshot, because
+	// newer items have no cached result.
 	if w.evaluate {
 		w.evaluator.newestScanned = w.window.Bound.Newest
 	}

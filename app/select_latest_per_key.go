@@ -11,8 +11,8 @@ import (
 type keyCache struct {
 	queueNewest int64            // the queue's newest id when the map was started
 	newest      map[string]int64 // by key: the newest unread item that matches; 0 for none
-	// undecided is an item whose key has too many newer items to check in one pull. None of those
-	// in the range checked matches.
+	// undecided is an item whose key has too many newer items to check in one pull. checked is the
+	// range of those that were checked so far, none of which matches.
 	undecided int64
 	checked   inbox.Span
 }

@@ -15,6 +15,8 @@ import (
 // [inbox.FolderStems] for the arguments (SES-4).
 func (in *Inbox) ReserveFolder(ctx context.Context, name, identity string) (stem string, err error) {
 	err = in.store.Update(ctx, func(tx storage.Writer) error {
+		// The worst candidate comes first, so that the best free one is left in stem. A stem that
+		// this folder has already reserved takes precedence.
 		for _, candidate := range slices.Backward(inbox.FolderStems(name, identity)) {
 			want := inbox.Reservation(candidate, identity)
 			switch have, taken, err := tx.Subscription(want.Name); {

@@ -13,8 +13,8 @@ import (
 // All filters of one overview share these time limits (VIEW-9). No single reader gets more than
 // half of them.
 const (
-	overviewCPUTime  = 400 * time.Millisecond // of the processor
-	overviewWallTime = 2 * time.Second        // of the clock
+	overviewCPUTime  = 400 * time.Millisecond // processor time
+	overviewWallTime = 2 * time.Second        // wall-clock time
 )
 
 // readerPosition is a position in a subscription.

@@ -102,6 +102,7 @@ func (w *windowBuilder) scan() (err error) {
 func (w *windowBuilder) scanOldest() error {
 	scan := storage.Scan{Queue: w.rules().Queue, Key: w.key(), HeadsOnly: !w.evaluate}
 	for {
+		// Skip the range in which an earlier scan has found no match, once the scan has reached it.
 		if unmatched := w.evaluator.unmatched; w.window.Through >= unmatched.After {
 			w.window.Through = max(w.window.Through, unmatched.Through)
 		}
@@ -194,7 +195,7 @@ func (w *windowBuilder) add(item inbox.Item) (ok bool, err error) {
 // that a newer one supersedes counts as not matched. ok is as in add.
 func (w *windowBuilder) resultFor(item inbox.Item) (outcome evaluation, ok bool, err error) {
 	if w.rules().Select == inbox.LatestPerKey && item.Key != nil {
-		if !w.knowsNewest(*item.Key) { // an item that does not match needs no newer one
+		if !w.knowsNewest(*item.Key) { // if the item itself does not match, the search for newer ones can be skipped
 			outcome, ok, err = w.evaluateOnce(item)
 			if err != nil || !ok || outcome.result == inbox.NotMatched {
 				return outcome, ok, err

@@ -41,7 +41,7 @@ func (in *Inbox) prepareWithdrawal(ctx context.Context, queue string, items []in
 	return w, err
 }
 
-// apply deletes the items that are still unread, and returns them (PUB-5).
+// apply deletes the items that can still be withdrawn, and returns them (PUB-5).
 func (w withdrawal) apply(tx storage.Writer, now int64) (removed []int64, err error) {
 	if len(w.items) == 0 {
 		return nil, nil

@@ -14,6 +14,7 @@ func TrimBOM(text []byte) []byte { return bytes.TrimPrefix(text, []byte("\uFEFF"
 func CheckEncoding(what string, start []byte) error {
 	has := func(prefix string) bool { return bytes.HasPrefix(start, []byte(prefix)) }
 	// Without a byte order mark, UTF-16 is recognized by the zero byte beside each ASCII character.
+	// highByte is the index of that byte in a code unit: 0 for big-endian, and 1 for little-endian.
 	isUTF16 := func(highByte int) bool {
 		if len(start) < 4 {
 			return false

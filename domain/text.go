@@ -22,11 +22,11 @@ func Hidden(r rune) bool {
 		return true
 	case r == 0x2028, r == 0x2029: // they break lines, but are not control characters
 		return true
-	case r == 0x061C, r == 0x200E, r == 0x200F:
+	case r == 0x061C, r == 0x200E, r == 0x200F: // bidirectional marks
 		return true
-	case r >= 0x202A && r <= 0x202E, r >= 0x2066 && r <= 0x2069:
+	case r >= 0x202A && r <= 0x202E, r >= 0x2066 && r <= 0x2069: // bidirectional embeddings, overrides and isolates
 		return true
-	case r >= 0xE0000 && r <= 0xE007F:
+	case r >= 0xE0000 && r <= 0xE007F: // tag characters
 		return true
 	}
 	return false

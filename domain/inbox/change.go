@@ -72,8 +72,7 @@ func move(sub Subscription, bindings []Binding, rules Rules, newest int64) Repla
 	return r
 }
 
-// lowestPosition returns the lowest position of the bindings, or the argument none if there are no
-// bindings.
+// lowestPosition returns the lowest position of the bindings, or fallback if there are none.
 func lowestPosition(bindings []Binding, fallback int64) int64 {
 	if len(bindings) == 0 {
 		return fallback

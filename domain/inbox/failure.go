@@ -35,10 +35,10 @@ func (l Lease) Failure(reason string, now int64) Failure {
 // be stored for it.
 func (l Lease) MayHaveFailed() bool { return l.Parked || l.Owner == "" || l.Attempts > 1 }
 
-// Continues reports whether l is the lease held, which a worker was granted earlier, or a renewal
-// of it. Workers can share a name, so the attempt number distinguishes their leases. After an
-// unpark the attempts count from 1 again, but such a lease begins after the end of the old one
-// (LIB-3).
+// Continues reports whether l is still the same lease as held, possibly renewed. held is the lease
+// as it was granted to a worker. Workers can share a name, so the attempt number distinguishes
+// their leases. After an unpark the attempts count from 1 again, but such a lease begins after the
+// end of the old one (LIB-3).
 func (l Lease) Continues(held Lease) bool {
 	return l.Owner == held.Owner && l.Attempts == held.Attempts && l.Granted < held.Until
 }

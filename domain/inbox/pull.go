@@ -200,7 +200,7 @@ func (p *Planner) batch(w Window, s selection, status Status, printed bool) Batc
 	return b
 }
 
-// skipped counts the items that a selection passes without delivering them: those on which the
+// skipped counts the items that a selection moves past without delivering them: those on which the
 // filter failed, and expired ones. Expired retries count regardless of the selection.
 func (w Window) skipped(s selection) Counts {
 	return Counts{Errors: s.errors, Dropped: s.dropped + int64(len(w.ExpiredRetries))}

@@ -53,5 +53,6 @@ func Withdrawn(item int64, readers []QueueReader, acks []Ack, leases []Lease, no
 			return true
 		}
 	}
+	// No reader waits for the item. It is deleted only if nobody can have received it either.
 	return len(acks) == 0 && !slices.ContainsFunc(readers, func(r QueueReader) bool { return len(r.Bindings) > 0 })
 }

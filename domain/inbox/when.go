@@ -69,8 +69,8 @@ func ParsePastIn(text string, now int64, zone *time.Location) (int64, error) {
 	return parseTime("a duration such as 2h for two hours ago, ", text, zone)
 }
 
-// parseTime implements ParseTimeIn. other describes a further valid form, which the remedy of an
-// error lists first.
+// parseTime implements ParseTimeIn. alsoValid describes a further form that the caller accepts,
+// which the remedy of an error lists first.
 func parseTime(alsoValid, text string, zone *time.Location) (int64, error) {
 	remedy := "use " + alsoValid + "@SECONDS of Unix time, or a time such as 2026-01-31T09:30:00Z"
 	var seconds int64

@@ -61,8 +61,8 @@ type OutboxUpkeep interface {
 	// HookUntil, regardless of seen. ok is false if nothing was changed.
 	ClaimHook(ctx context.Context, seen DeliveredRecord, owner string, until time.Time) (record DeliveredRecord, ok bool, err error)
 	// SettleHook ends owner's claim on a hook. If done is set, it deletes Text and Model of the
-	// entry. Otherwise the hook becomes due at the time in the argument again. If the record is
-	// gone or has another owner, nothing happens.
+	// entry. Otherwise again is the time at which the hook is next due. If the record is gone or
+	// has another owner, nothing happens.
 	SettleHook(ctx context.Context, entryID, owner string, done bool, again time.Time) error
 	// Forget deletes old records, the oldest first, up to limit in all, and returns
 	// their number. These are delivered records with a done hook that were delivered
@@ -97,8 +97,10 @@ type DeliveredRecord struct {
 
 // DueLane is a lane with an entry that is due.
 type DueLane struct {
-	Lane  outbox.Lane
-	Since time.Time // the earliest NextAttemptAt of its due entries; AcceptedAt counts if that is zero or a send was interrupted
+	Lane outbox.Lane
+	// Since is the earliest time at which one of the lane's entries became due. That is an entry's
+	// NextAttemptAt, or its AcceptedAt if NextAttemptAt is zero or its send was interrupted.
+	Since time.Time
 }
 
 // EntryQuery selects entries. A zero field selects everything.

@@ -26,12 +26,14 @@ var ErrClosed error = &domain.Error{Text: "the store is closed"}
 // Optional ports are found by type assertion, so a wrapper must forward those that it wraps:
 //   - of a store: [Archive], [Clocked], [Maintenance], [Operated], [Outbox] and [Watched];
 //   - of a transaction: [StateReader] and [StateWriter], or else the errors of failed attempts are
-//     lost. With this module's stores, a publish still respects others' limits (RET-5), if Update
-//     passes on its context or one derived from it;
+//     lost;
 //   - [Finder] and [AckRemover], or else their use cases return code Unsupported;
 //   - Content() (any, error), or else a pull does not notice a restore while it runs;
 //   - for speed: [BulkReader], [BulkWriter], [BindingPairReader], [EndedLeaseReader],
 //     [SubscribedReader], and Version() (any, error), without which app.Inbox.Version returns nil.
+//
+// If a wrapper hides the states of one of this module's stores, a publish still respects the limits
+// of other owners (RET-5), provided that Update passes on its context or one derived from it.
 type Store interface {
 	// View runs fn on a consistent snapshot. If there is no database yet, fn sees an
 	// empty one, and nothing is created (CMD-5).

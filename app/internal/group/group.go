@@ -96,6 +96,8 @@ func (g *Group[T]) commitShared(ctx context.Context, c *groupCall[T]) error {
 	case err := <-c.result:
 		return err
 	case <-c.elected:
+		// If the transaction could not even begin, only the leader gets that error. In all other
+		// cases, the outcome or the timeout is handled below.
 		if taken, err := g.lead(ctx, waitCtx); !taken && waitCtx.Err() == nil {
 			return err
 		}
@@ -128,8 +130,8 @@ func (g *Group[T]) commitAlone(ctx context.Context, request T) error {
 // lead runs a transaction for the queued calls, and sends each of them the outcome. taken reports
 // whether it got as far as taking calls from the queue.
 //
-// wait limits only the wait for the write lock. After that, the transaction is cancelled when own,
-// the leader's context, and the contexts of all other calls have ended.
+// waitCtx limits only the wait for the write lock. After that, the transaction is cancelled when
+// leaderCtx and the contexts of all other calls have ended.
 func (g *Group[T]) lead(leaderCtx, waitCtx context.Context) (taken bool, err error) {
 	txCtx, cancel := context.WithCancelCause(context.WithoutCancel(waitCtx))
 	defer cancel(nil)
@@ -144,7 +146,7 @@ func (g *Group[T]) lead(leaderCtx, waitCtx context.Context) (taken bool, err err
 		}
 	}()
 	rolledBack, err := g.Commit(txCtx, sync.OnceValue(func() (requests []T) {
-		if detach() { // false if wait has already ended
+		if detach() { // false if waitCtx has already ended
 			calls = g.take()
 			detach = context.AfterFunc(leaderCtx, func() {
 				awaitAllCancelled(txCtx, calls)

@@ -5,10 +5,11 @@ import "github.com/tundish-go/tundish/domain/inbox"
 // Limits are a publisher's limits for a queue, and the way in which they are applied.
 type Limits struct {
 	inbox.Retention
-	// ByDefault reports that the limits equal the default, and are not known to be set explicitly.
+	// ByDefault reports that the limits equal the default, and that the user has not set them or it
+	// is unknown whether the user has.
 	ByDefault bool
-	// InSteps reports that they are known not to be set explicitly. Only then may the count limit
-	// be applied in steps (RET-7).
+	// InSteps is like ByDefault, but requires certainty that the user has not set them. Only then
+	// may the count limit be applied in steps (RET-7).
 	InSteps bool
 	// Sparing reports that they are the default or keep more. The count limit then spares dead
 	// letters and waiting jobs, and removes the items around them (RET-6).

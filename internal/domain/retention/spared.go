@@ -32,7 +32,7 @@ func SplitOldest(items []int64, leases []inbox.Lease, readers []inbox.QueueReade
 		switch {
 		case l.Parked:
 			isSpared[l.Item] = isSpared[l.Item] || sparing && Spares(l, now)
-		case !holdsBack(l, readers):
+		case !holdsBack(l, readers): // the lease does not affect retention
 		case sparing && isLongLived(l, now):
 			isSpared[l.Item] = true
 		default:
@@ -63,8 +63,8 @@ func holdsBack(l inbox.Lease, readers []inbox.QueueReader) bool {
 	return inbox.Hold([]inbox.QueueReader{reader}, l.Item) < l.Item
 }
 
-// Spared is a stored record that a queue has only spared items up to the id Through, so that a
-// publish need not read them again (RET-4).
+// Spared is a stored summary of the start of a queue: all items up to the id Through are spared, so
+// a publish need not read them again (RET-4).
 //
 // Spared items age, get unparked or are finished, so the record is discarded after a day, once its
 // count has doubled, or when its last dead letter is a week old. Until then Count may be too high,
