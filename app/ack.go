@@ -156,8 +156,9 @@ func (in *Inbox) ackThrough(ctx context.Context, who claimant, a AckMany) (done 
 }
 
 func (a AckMany) check() error {
+	hasThrough, hasItems := a.Through > 0, len(a.Items) > 0
 	switch {
-	case a.Through < 0 || (a.Through > 0) == (len(a.Items) > 0):
+	case a.Through < 0 || hasThrough == hasItems:
 		return &domain.Error{Code: domain.Invalid, Text: "an ack needs either items or the last one, not both"}
 	case a.Note != "":
 		if err := inbox.CheckNote(a.Note); err != nil {

@@ -46,7 +46,10 @@ func hasAnswer(r storage.Reader, mailbox, key string, message int64) (found bool
 func scanAnswers(r storage.Reader, mailbox, key string, message int64, yield func(inbox.Item, inbox.Message) bool) error {
 	return r.Scan(storage.Scan{Queue: mailbox, Key: &key, After: message}, func(item inbox.Item) (bool, error) {
 		answer, ok := inbox.ParseMessage(mailbox, item.Payload)
-		return !ok || answer.Re != message || yield(item, answer), nil
+		if !ok || answer.Re != message {
+			return true, nil
+		}
+		return yield(item, answer), nil
 	})
 }
 

@@ -88,6 +88,12 @@ func (discardSink) item(context.Context, itemLine) error                   { ret
 func (discardSink) dedupe(inbox.Dedupe) error                              { return nil }
 func (discardSink) scheduled(inbox.Scheduled) error                        { return nil }
 
+// An importer inserts its pending items when they reach one of these limits.
+const (
+	maxPendingItems = 5000
+	maxPendingBytes = MaxPayloadBytes / 2
+)
+
 // importer is the sink that stores the lines of an export unchanged. It inserts items in batches,
 // because each insert updates the queue's counts, and a server keeps every old version of those
 // rows until the transaction ends.
@@ -123,7 +129,7 @@ func (im *importer) item(_ context.Context, line itemLine) error {
 	im.pendingItems[line.Queue] = append(im.pendingItems[line.Queue], line.item())
 	im.pendingLines = append(im.pendingLines, line)
 	im.pendingBytes += len(line.Payload)
-	if len(im.pendingLines) < 10*importItems && im.pendingBytes < importBytes/2 {
+	if len(im.pendingLines) < maxPendingItems && im.pendingBytes < maxPendingBytes {
 		return nil
 	}
 	return im.flush()

@@ -165,10 +165,11 @@ func (p *exportParser) parseDedupe(text []byte) error {
 	if err := inbox.CheckDedupe(line.ID); err != nil {
 		return err
 	}
+	hasItem, hasScheduled := line.Item != 0, line.Scheduled != 0
 	switch {
 	case line.Queue == "":
 		return malformed("there is no queue")
-	case !inRange(line.Item, line.Scheduled) || (line.Item == 0) == (line.Scheduled == 0):
+	case !inRange(line.Item, line.Scheduled) || hasItem == hasScheduled:
 		return malformed("it names neither an item nor a scheduled message, or both")
 	}
 	return p.sink.dedupe(line.Dedupe)

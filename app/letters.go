@@ -25,6 +25,9 @@ type Letter struct {
 // maxRecentMessages is how many of a mailbox's newest messages Letters reads.
 const maxRecentMessages = 50
 
+// maxPeers is how many other mailboxes Letters searches at most.
+const maxPeers = 10
+
 // Letters returns the newest messages that an agent has received or sent, the oldest first. It
 // searches for sent messages only in the mailboxes of agents that have recently written to who.
 // also names one more agent whose mailbox is searched, or is empty. [Inbox.Conversation] finds all
@@ -37,7 +40,7 @@ func (in *Inbox) Letters(ctx context.Context, who, also string) (letters []Lette
 		}
 		peers := []string{also}
 		for _, l := range slices.Backward(letters) {
-			if !slices.Contains(peers, l.From) && len(peers) < 10 {
+			if !slices.Contains(peers, l.From) && len(peers) < maxPeers {
 				peers = append(peers, l.From)
 			}
 		}

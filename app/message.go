@@ -113,7 +113,8 @@ func (in *Inbox) Reply(ctx context.Context, r Reply) (Sent, error) {
 		}
 		return withholdAnswer(tx, to, key, asked, m, now)
 	})
-	if err == nil && answer.From != owner && to != owner {
+	inOwnersPlace := answer.From != owner && to != owner
+	if err == nil && inOwnersPlace {
 		sent.Asked = owner
 	}
 	return sent, err

@@ -57,7 +57,9 @@ func (o OpenMail) readPage(r finder, ids []int64, now int64) ([]Letter, error) {
 	}
 	letters, skip := append(blocking, ended...), max(0, o.Skip)
 	err = r.ScanItems(ids, "", func(item inbox.Item) (bool, error) {
-		if l, _ := letterOf(item); l.Until == 0 || l.ID < ranked[len(ranked)-1] {
+		l, _ := letterOf(item)
+		listedAsQuestion := l.Until != 0 && l.ID >= ranked[len(ranked)-1]
+		if !listedAsQuestion {
 			letters = append(letters, l)
 		}
 		return len(letters)-skip < o.Limit, nil

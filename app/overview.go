@@ -175,7 +175,8 @@ func queueStatus(r storage.Reader) ([]QueueStatus, error) {
 	var all []QueueStatus
 	for len(items) > 0 || len(waiting) > 0 {
 		var q QueueStatus
-		if len(waiting) == 0 || len(items) > 0 && items[0].Queue <= waiting[0].Queue {
+		nextHasItems := len(items) > 0 && (len(waiting) == 0 || items[0].Queue <= waiting[0].Queue)
+		if nextHasItems {
 			q.Queue, q.Items = items[0].Queue, items[0].Count
 			items = items[1:]
 		} else {

@@ -114,7 +114,7 @@ func (p Pull) check() error {
 	if err := inbox.CheckSubscriber(p.Subscriber); err != nil {
 		return err
 	}
-	if p.Due != (p.Subscription == "") {
+	if hasSubscription := p.Subscription != ""; hasSubscription == p.Due {
 		return &domain.Error{Code: domain.Invalid, Text: "a pull needs either a subscription or due, not both"}
 	}
 	if p.MaxBytes != 0 && p.MaxBytes < inbox.MinMaxBytes {

@@ -92,12 +92,13 @@ func (p *pullRun) releaseQueues(ctx context.Context) error {
 	}
 	for _, queue := range p.queuesToRelease {
 		err := p.in.insert(releaseCtx, queue, pullReleaseBytes, func(storage.Writer, int64) (int, error) { return 0, nil })
-		if err != nil && releaseCtx.Err() != nil && ctx.Err() == nil {
+		if err == nil {
+			continue
+		}
+		if onlyReleaseTimedOut := releaseCtx.Err() != nil && ctx.Err() == nil; onlyReleaseTimedOut {
 			return nil
 		}
-		if err != nil {
-			return err
-		}
+		return err
 	}
 	return nil
 }

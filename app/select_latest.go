@@ -28,7 +28,8 @@ func (w *windowBuilder) scanLatest() error {
 	for i, span := range spans {
 		// A binding stores only one checked range. So progress in a span can be recorded only if no
 		// checked range is below it.
-		whole, err := w.scanDown(span, i > 0 || known.Through <= position, top)
+		knownIsBelow := i == 0 && known.Through > position
+		whole, err := w.scanDown(span, !knownIsBelow, top)
 		if err != nil || !whole {
 			return err
 		}

@@ -58,7 +58,8 @@ func (in *Inbox) OpenSession(ctx context.Context, name string, routes []inbox.Su
 				return err
 			}
 		}
-		return rebind(tx, name, keep, in.now(), func(nextAt int64) int64 { return max(nextAt, 0) })
+		resume := func(nextAt int64) int64 { return max(nextAt, 0) } // inbox.Suspended is negative
+		return rebind(tx, name, keep, in.now(), resume)
 	})
 }
 

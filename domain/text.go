@@ -46,7 +46,10 @@ func Plain(text string) bool {
 // Escape replaces newlines, tabs and [Hidden] characters in text by JSON's \u escapes. The result
 // is one line. If text is compact JSON, its meaning stays the same (PULL-16, CMD-5).
 func Escape(text string) string {
-	if Plain(text) || !strings.ContainsFunc(text, needsEscape) && utf8.ValidString(text) {
+	if Plain(text) {
+		return text
+	}
+	if utf8.ValidString(text) && !strings.ContainsFunc(text, needsEscape) {
 		return text
 	}
 	var b strings.Builder

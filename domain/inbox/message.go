@@ -227,6 +227,8 @@ func looksLikeMessageHeader(line string) bool {
 	if len(line) < len(from) || !strings.EqualFold(line[:len(from)], from) {
 		return false
 	}
-	rest := strings.TrimLeftFunc(line[len(from):], unicode.IsSpace)
-	return len(rest) < len(line)-len(from) && strings.Contains(strings.ToLower(rest), "tundish")
+	afterFrom := line[len(from):]
+	rest := strings.TrimLeftFunc(afterFrom, unicode.IsSpace)
+	spaceFollows := len(rest) < len(afterFrom)
+	return spaceFollows && strings.Contains(strings.ToLower(rest), "tundish")
 }

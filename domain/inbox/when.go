@@ -50,7 +50,8 @@ func ParseTimeIn(text string, zone *time.Location) (int64, error) { return parse
 // ParseWhenIn parses a duration from now, or a time as ParseTimeIn does.
 func ParseWhenIn(text string, zone *time.Location) (w When, err error) {
 	looksLikeDate := strings.Count(text, "-") > 1 || strings.Count(text, ".") > 1 || strings.ContainsAny(text, "@T:/")
-	if strings.TrimRight(text, "smhd0123456789") != text && !looksLikeDate {
+	endsLikeDuration := strings.TrimRight(text, "smhd0123456789") != text
+	if endsLikeDuration && !looksLikeDate {
 		w.In, err = ParseDuration(text)
 		return w, err
 	}

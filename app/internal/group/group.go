@@ -238,7 +238,10 @@ func (g *Group[T]) take() (calls []*groupCall[T]) {
 func (g *Group[T]) recordBusyError(ctx context.Context, err error) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	if err == nil || ctx.Err() == nil && domain.CodeOf(err) == domain.Busy {
+	switch {
+	case err == nil:
+		g.lastBusyError = nil
+	case ctx.Err() == nil && domain.CodeOf(err) == domain.Busy:
 		g.lastBusyError = err
 	}
 }
