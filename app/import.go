@@ -124,6 +124,14 @@ func (im *importer) subscription(sub inbox.Subscription, bindings []inbox.Bindin
 	return nil
 }
 
+func (im *importer) limit(l QueueLimit) error {
+	if asStateWriter(im.tx) == nil {
+		return errNoStates
+	}
+	_, _, err := im.in.changeLimits(im.tx, l.Queue, func() string { return l.Owner }, l.Retention())
+	return err
+}
+
 func (im *importer) item(_ context.Context, line itemLine) error {
 	im.result.addItem(line.ID)
 	im.pendingItems[line.Queue] = append(im.pendingItems[line.Queue], line.item())

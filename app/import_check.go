@@ -199,3 +199,34 @@ func (p *exportParser) parseScheduled(text []byte) error {
 	}
 	return p.sink.scheduled(waiting)
 }
+
+func (p *exportParser) parseLimit(text []byte) error {
+	var line limitLine
+	if err := decodeStrict(text, &line); err != nil {
+		return err
+	}
+	switch {
+	case p.version == plainVersion:
+		return malformed("an export of version %d has no limits", p.version)
+	case line.Queue == "" || line.Owner == "":
+		return malformed("there is no queue, or no owner")
+	case !inRange(line.MaxItems, line.MaxAge):
+		return malformed("a number is out of range")
+	}
+	return p.sink.limit(line.QueueLimit)
+}
+
+// checkFailures validates and cleans the failures of an item, and sets their item ids.
+func (p *exportParser) checkFailures(line itemLine) error {
+	for i, f := range line.Failures {
+		at := slices.IndexFunc(line.Leases, func(l inbox.Lease) bool { return l.Subscription == f.Subscription })
+		switch {
+		case p.version == plainVersion:
+			return malformed("an export of version %d has no failures", p.version)
+		case at < 0:
+			return malformed("there is a failure in the subscription %q, but no lease", domain.Shorten(f.Subscription))
+		}
+		line.Failures[i] = inbox.Lease{Subscription: f.Subscription, Item: line.ID, Attempts: f.Attempt}.Failure(f.Error, f.At)
+	}
+	return nil
+}
