@@ -91,7 +91,7 @@ func (s *server) ask(ctx context.Context, request app.Send) (sentOutput, error) 
 	out := sentOf(question.Sent)
 	out.Answer, err = s.runDelivery(ctx, func(d *delivery) error {
 		err := waitFor(ctx, request.Wait, func(ctx context.Context) error {
-			return s.deps.Service.Await(ctx, question, d, func(from, text string) []byte {
+			return s.deps.Service.AwaitAnswer(ctx, question, d, func(from, text string) []byte {
 				out.From = from
 				return []byte(text)
 			})

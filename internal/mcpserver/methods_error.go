@@ -37,7 +37,7 @@ func methodError(err error) *jsonrpc.Error {
 		data.Item, data.Owner = claimed.Item, claimed.Owner
 		data.At, data.Until = claimed.At, claimed.Until
 	}
-	if ring, ok := errors.AsType[*service.RingError](err); ok {
+	if ring, ok := errors.AsType[*service.DeadlockError](err); ok {
 		data.Code, data.Item = "deadlock", ring.Question
 	}
 	text := "the call was cancelled"

@@ -35,7 +35,7 @@ func (p *poller) recordFailedPoll(ctx context.Context, u session.Upstream, look 
 
 	next, mail := storedAlert.value.afterFailure(u, look, cause, wasAsleep)
 	if next.Outage.Reported && !isRateLimit(cause) {
-		p.roundFacts[service.WatchName(u)] = ci.Facts{Outage: cause.Error()}
+		p.roundFacts[service.BranchKey(u)] = ci.Facts{Outage: cause.Error()}
 	}
 	return p.saveAlert(ctx, storedAlert, mail, next)
 }
@@ -58,7 +58,7 @@ func (a alert) afterFailure(u session.Upstream, look forge.Look, cause error, wa
 	var mail []forge.Mail
 	a.Outage, mail = a.Outage.Fail(look, refused, cause.Error())
 	if a.Outage.Reported {
-		code := service.WatchSilent
+		code := service.WatchUnreachable
 		if refused {
 			code = service.WatchRefused
 		}
@@ -72,7 +72,7 @@ func isRateLimit(err error) bool { return domain.CodeOf(err) == domain.Busy }
 
 // loadAlert reads this user's alert about a branch. Its value is zero if there is none.
 func (p *poller) loadAlert(ctx context.Context, u session.Upstream) (record[alert], error) {
-	return load[alert](ctx, p, service.WatchAlerts+service.WatchName(u)+" "+p.User)
+	return load[alert](ctx, p, service.AlertPrefix+service.BranchKey(u)+" "+p.User)
 }
 
 // loginTrouble returns the cause of an alert if a poll has failed because of the login, or else "".

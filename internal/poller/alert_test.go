@@ -15,7 +15,7 @@ func TestFailedPollUpdatesTheAlert(t *testing.T) {
 	look := forge.Look{Repo: branch.Repo, Branch: branch.Branch, Time: now}
 	unreported := alert{Outage: forge.Outage{Since: longAgo}}
 	reported := alert{
-		WatchAlert: service.NewWatchAlert(service.WatchSilent, branch),
+		WatchAlert: service.NewWatchAlert(service.WatchUnreachable, branch),
 		Outage:     forge.Outage{Since: longAgo, Reported: true},
 	}
 
@@ -31,11 +31,11 @@ func TestFailedPollUpdatesTheAlert(t *testing.T) {
 	}{
 		{"a first failure is only recorded", alert{}, domain.IO, false, forge.Outage{Since: now}, "", 0},
 		{"a refusal is reported at once", alert{}, domain.Denied, false, forge.Outage{Since: now, Reported: true}, service.WatchRefused, 1},
-		{"a long outage is reported", unreported, domain.IO, false, reported.Outage, service.WatchSilent, 1},
+		{"a long outage is reported", unreported, domain.IO, false, reported.Outage, service.WatchUnreachable, 1},
 		{"a sleep is no outage", unreported, domain.IO, true, forge.Outage{Since: now}, "", 0},
-		{"a sleep does not repeat the mail", reported, domain.IO, true, reported.Outage, service.WatchSilent, 0},
+		{"a sleep does not repeat the mail", reported, domain.IO, true, reported.Outage, service.WatchUnreachable, 0},
 		{"a rate limit ends an unreported outage", unreported, domain.Busy, false, forge.Outage{}, "", 0},
-		{"a rate limit keeps a reported outage", reported, domain.Busy, false, reported.Outage, service.WatchSilent, 0},
+		{"a rate limit keeps a reported outage", reported, domain.Busy, false, reported.Outage, service.WatchUnreachable, 0},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			got, mail := test.before.afterFailure(branch, look, &domain.Error{Code: test.cause, Text: "no luck"}, test.wasAsleep)

@@ -39,7 +39,7 @@ func (p *poller) pollBranch(ctx context.Context, src source, u session.Upstream)
 // poll makes one attempt to poll a branch, and to publish and store what has changed. It returns
 // errHeadMoved or app.ErrStateChanged if the result was out of date before it could be stored.
 func (p *poller) poll(ctx context.Context, src source, u session.Upstream) error {
-	old, err := load[branchState](ctx, p, service.WatchBranches+service.WatchName(u))
+	old, err := load[branchState](ctx, p, service.BranchPrefix+service.BranchKey(u))
 	if err != nil {
 		return err
 	}
@@ -87,8 +87,8 @@ func (p *poller) poll(ctx context.Context, src source, u session.Upstream) error
 
 	p.recordVerdict(u, commitVerdict{old.value.State.Head, verdict.State(old.value.Checks)}, look.Head, change)
 	delete(p.backoffs, u)
-	p.summaries[service.WatchName(u)] = summary
-	p.roundFacts[service.WatchName(u)] = ci.Facts{Look: &look, Verdict: change.Verdict, History: history, Muted: state.Muted()}
+	p.summaries[service.BranchKey(u)] = summary
+	p.roundFacts[service.BranchKey(u)] = ci.Facts{Look: &look, Verdict: change.Verdict, History: history, Muted: state.Muted()}
 	if !state.Muted() {
 		return storedAlert.delete(ctx)
 	}

@@ -29,7 +29,7 @@ func (p *poller) pollResult(ctx context.Context, push rules.ClosedPush) rules.Po
 	if !p.isConfiguredHost(branch.Host) {
 		return rules.PollResult{Irrelevant: true}
 	}
-	summary, seen := p.summaries[service.WatchName(branch)]
+	summary, seen := p.summaries[service.BranchKey(branch)]
 	if !seen {
 		failed := p.backoffs[branch]
 		return rules.PollResult{Failures: failed.failures, RateLimited: domain.CodeOf(failed.err) == domain.Busy}

@@ -24,7 +24,7 @@ func (p *poller) groupByHost(ctx context.Context, all []session.Upstream) (hosts
 			unwatched = append(unwatched, notWatchedText(u.Host))
 		}
 	}
-	slices.SortFunc(watched, func(a, b session.Upstream) int { return strings.Compare(service.WatchName(a), service.WatchName(b)) })
+	slices.SortFunc(watched, func(a, b session.Upstream) int { return strings.Compare(service.BranchKey(a), service.BranchKey(b)) })
 	watched = slices.Compact(watched)
 	for i, u := range watched {
 		if i == 0 || watched[i-1].Host != u.Host {

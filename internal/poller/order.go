@@ -36,7 +36,7 @@ func (p *poller) inPollOrder(ctx context.Context, src source, branches []session
 	return func(yield func(session.Upstream) bool) {
 		byName := map[string]session.Upstream{}
 		for _, branch := range branches {
-			byName[service.WatchName(branch)] = branch
+			byName[service.BranchKey(branch)] = branch
 		}
 		schedule := p.startRound(ctx, branches[0].Host, byName)
 
@@ -86,7 +86,7 @@ func (p *poller) usageOfBranches(ctx context.Context) map[string]polls.Branch {
 	usage := map[string]polls.Branch{}
 	note := func(branch session.Upstream, pushed int64, checkedOut bool) {
 		branch.Host = p.resolveHost(ctx, branch.Host)
-		name := service.WatchName(branch)
+		name := service.BranchKey(branch)
 		usage[name] = polls.Branch{Pushed: max(usage[name].Pushed, pushed), CheckedOut: usage[name].CheckedOut || checkedOut}
 	}
 	for _, s := range p.Sessions() {

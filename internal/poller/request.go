@@ -29,7 +29,7 @@ func (r request) upstream() session.Upstream { return session.Upstream(r.Branch)
 
 // loadRequests returns the requests of this user's open sessions. Any others are left to expire.
 func (p *poller) loadRequests(ctx context.Context) (requests []request, err error) {
-	states, err := p.Inbox.States(ctx, service.WatchRequests)
+	states, err := p.Inbox.States(ctx, service.RequestPrefix)
 	if len(states) == 0 {
 		return nil, err
 	}
@@ -115,7 +115,7 @@ func (p *poller) isOvertaken(ctx context.Context, r request, facts ci.Facts) (bo
 		return false, nil
 	}
 	name, _, _ := p.watchName(ctx, r)
-	stored, err := load[branchState](ctx, p, service.WatchBranches+name)
+	stored, err := load[branchState](ctx, p, service.BranchPrefix+name)
 	if now := stored.value; !now.History.IsFromEarlierRelease() {
 		return domain.JSON([]any{now.Verdict, now.History}) != domain.JSON([]any{facts.Verdict, facts.History}), err
 	}
@@ -176,7 +176,7 @@ func (p *poller) watchName(ctx context.Context, r request) (name, host string, w
 		return "", "", false
 	}
 	u.Host = p.resolveHost(ctx, u.Host)
-	return service.WatchName(u), u.Host, true
+	return service.BranchKey(u), u.Host, true
 }
 
 // factsFor returns what this round has found out about a request's branch and session.
@@ -238,7 +238,7 @@ func (p *poller) withoutRepeatedPass(ctx context.Context, u session.Upstream, ma
 	isAwaited := slices.ContainsFunc(requests, func(r request) bool {
 		name, _, _ := p.watchName(ctx, r)
 		facts := p.factsFor(ctx, r)
-		return name == service.WatchName(u) && facts.ReceivesBranchMail && r.Awaits(mail[i].SHA, facts)
+		return name == service.BranchKey(u) && facts.ReceivesBranchMail && r.Awaits(mail[i].SHA, facts)
 	})
 	if !isAwaited {
 		return mail, err

@@ -197,8 +197,8 @@ func (r *rig) status() (text string) {
 	if err != nil {
 		r.Fatal(err)
 	}
-	for _, need := range status.Needs {
-		if need.About == service.WatchNeed {
+	for _, need := range status.NeedsUser {
+		if need.About == service.AboutPoller {
 			text += need.Text + "\n"
 		}
 	}

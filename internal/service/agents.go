@@ -83,8 +83,8 @@ func (s *Service) Bindings(ctx context.Context) ([]Binding, error) {
 	return bindings, nil
 }
 
-// Place has the JSON fields of a session.
-type Place struct {
+// SessionInfo has the JSON fields of a session.
+type SessionInfo struct {
 	Host   string `json:"host,omitempty"`
 	Folder string `json:"folder,omitempty"`
 	Branch string `json:"branch,omitempty"`
@@ -98,13 +98,13 @@ type Place struct {
 
 // Presence has the JSON fields that sessions add to an agent, in each front end.
 type Presence struct {
-	Place            // of the session that worked last
-	Sessions []Place `json:"sessions,omitempty" jsonschema:"all sessions, if several share the name"`
+	SessionInfo               // of the session that worked last
+	Sessions    []SessionInfo `json:"sessions,omitempty" jsonschema:"all sessions, if several share the name"`
 }
 
-// PlaceOf describes a session.
-func PlaceOf(s session.Session) Place {
-	place := Place{Host: s.Host, Folder: s.Folder, Branch: s.Branch, State: string(s.State), StoppedBy: string(s.StoppedBy)}
+// SessionInfoOf describes a session.
+func SessionInfoOf(s session.Session) SessionInfo {
+	place := SessionInfo{Host: s.Host, Folder: s.Folder, Branch: s.Branch, State: string(s.State), StoppedBy: string(s.StoppedBy)}
 	for _, branch := range s.Pushed {
 		place.Pushed = append(place.Pushed, branch.Branch)
 	}
@@ -120,9 +120,9 @@ func PlaceOf(s session.Session) Place {
 // PresenceOf describes the sessions of an agent.
 func PresenceOf(a session.Agent) (p Presence) {
 	for i, s := range a.Sessions {
-		place := PlaceOf(s)
+		place := SessionInfoOf(s)
 		if i == 0 {
-			p.Place = place
+			p.SessionInfo = place
 		}
 		if len(a.Sessions) > 1 {
 			p.Sessions = append(p.Sessions, place)

@@ -24,7 +24,7 @@ func TestLongClosedSessionIsListedOnlyWithUnreadMail(t *testing.T) {
 	if !slices.Equal(names, []string{"new", "owed", "recent", "role"}) {
 		t.Errorf("the agents are %q", names)
 	}
-	if len(status.Needs) != 1 || status.Needs[0].Text != "new waits at a dialog (permission prompt), and reads no mail" {
-		t.Errorf("the needs are %+v", status.Needs)
+	if len(status.NeedsUser) != 1 || status.NeedsUser[0].Text != "new waits at a dialog (permission prompt), and reads no mail" {
+		t.Errorf("the needs are %+v", status.NeedsUser)
 	}
 }

@@ -14,17 +14,17 @@ import (
 )
 
 const (
-	// WatchAlerts begins the names of the states that hold a WatchAlert.
-	WatchAlerts = "watch/alert/"
+	// AlertPrefix begins the names of the states that hold a WatchAlert.
+	AlertPrefix = "watch/alert/"
 	// WatchAlertAge is how long an alert is shown after a poller last confirmed it.
 	WatchAlertAge = time.Hour
 )
 
 // The codes of alerts.
 const (
-	WatchMuted   = "muted"
-	WatchRefused = "refused"
-	WatchSilent  = "silent"
+	WatchMuted       = "muted"
+	WatchRefused     = "refused"
+	WatchUnreachable = "silent"
 )
 
 // The causes of alerts that concern all branches of a host.
@@ -72,10 +72,10 @@ type storedAlert struct {
 
 // readAlerts returns the alerts that a poller has confirmed within maxAge.
 func readAlerts(ctx context.Context, in *app.Inbox, now time.Time, maxAge time.Duration) (alerts []storedAlert, err error) {
-	states, err := in.States(ctx, WatchAlerts)
+	states, err := in.States(ctx, AlertPrefix)
 	for _, state := range states {
 		alert := storedAlert{name: state.Name}
-		words := strings.SplitN(strings.TrimPrefix(state.Name, WatchAlerts), " ", 3) // HOST/REPO BRANCH USER
+		words := strings.SplitN(strings.TrimPrefix(state.Name, AlertPrefix), " ", 3) // HOST/REPO BRANCH USER
 		if len(words) < 2 || json.Unmarshal(state.Data, &alert) != nil {
 			continue
 		}

@@ -24,13 +24,13 @@ type Question struct {
 // Ask sends a question (MSG-5). If its reader waits for the sender, directly or through
 // others, it stays as ordinary mail, and the error is a *RingError (SES-13).
 func (s *Service) Ask(ctx context.Context, m app.Send) (Question, error) {
-	if _, err := s.Readers(m); err != nil {
+	if _, err := s.Recipients(m); err != nil {
 		return Question{}, err
 	}
 	release := s.Sessions.LockAsAsker(m.From)
 	sent, ring, err := s.Inbox.Ask(ctx, m, s.Sessions.SoleReaders(), s.Sessions.MayWaitFor)
 	if err == nil && len(ring) > 0 {
-		err = &RingError{Question: ring[len(ring)-1].ID, text: s.ringText(sent, ring)}
+		err = &DeadlockError{Question: ring[len(ring)-1].ID, text: s.ringText(sent, ring)}
 	}
 	if err != nil {
 		release()
@@ -44,13 +44,13 @@ func (s *Service) Ask(ctx context.Context, m app.Send) (Question, error) {
 	}}, nil
 }
 
-// RingError says that agents would wait for each other.
-type RingError struct {
+// DeadlockError says that agents would wait for each other.
+type DeadlockError struct {
 	Question int64 // to answer first
 	text     string
 }
 
-func (e *RingError) Error() string { return e.text }
+func (e *DeadlockError) Error() string { return e.text }
 
 func (s *Service) ringText(sent app.Sent, ring []inbox.Question) string {
 	var chain strings.Builder
@@ -62,7 +62,7 @@ func (s *Service) ringText(sent app.Sent, ring []inbox.Question) string {
 		how = fmt.Sprintf("%s reply %d '…'", s.o.Program, first.ID)
 	}
 	return fmt.Sprintf("%s waits for %syour answer to message %d (%q); your question stays as message %d, and its answer will come as mail; answer first with %s",
-		sent.To, &chain, first.ID, Line(first.Text, maxLetterBytes), sent.ID, how)
+		sent.To, &chain, first.ID, OneLine(first.Text, maxLetterBytes), sent.ID, how)
 }
 
 // AnswerWriter is where Await writes an answer.
@@ -89,10 +89,10 @@ func (o answerOutput) Flush() error {
 	return nil
 }
 
-// Await waits for the answer and writes it to w, at most once, as form returns it. If ctx
+// AwaitAnswer waits for the answer and writes it to w, at most once, as form returns it. If ctx
 // ends first, the error is its cause, and the answer will be ordinary mail. An answer that the
 // agent would miss is written for the sake of scripts, and becomes mail too.
-func (s *Service) Await(ctx context.Context, q Question, w AnswerWriter, form func(from, text string) []byte) (err error) {
+func (s *Service) AwaitAnswer(ctx context.Context, q Question, w AnswerWriter, form func(from, text string) []byte) (err error) {
 	defer func() { q.release(err == nil) }()
 	out := answerOutput{w, func() bool { return q.Caller.Name == q.From && s.Sessions.MissesOutput(q.Caller) }}
 	return s.Wait(ctx, func(ctx context.Context, _ bool) (app.Step, error) {

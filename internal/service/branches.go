@@ -14,8 +14,8 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// WatchBranches begins the names of the states that hold a BranchSummary.
-const WatchBranches = "watch/branch/"
+// BranchPrefix begins the names of the states that hold a BranchSummary.
+const BranchPrefix = "watch/branch/"
 
 // BranchSummary is what the poller last saw of a branch. Its texts are not escaped.
 type BranchSummary struct {
@@ -55,7 +55,7 @@ func (b BranchSummary) FailedText() string {
 	const maxNames, maxNameBytes = 3, 60
 	var names []string
 	for _, name := range b.Failed[:min(len(b.Failed), maxNames)] {
-		names = append(names, Line(name, maxNameBytes))
+		names = append(names, OneLine(name, maxNameBytes))
 	}
 	if len(b.Failed) > maxNames {
 		names = append(names, "…")
@@ -63,8 +63,8 @@ func (b BranchSummary) FailedText() string {
 	return strings.Join(names, ", ")
 }
 
-// WatchName identifies a branch in the names of states. The name of a repository has no case.
-func WatchName(u session.Upstream) string {
+// BranchKey identifies a branch in the names of states. The name of a repository has no case.
+func BranchKey(u session.Upstream) string {
 	return domain.Escape(strings.ToLower(u.Host+"/"+u.Repo) + " " + u.Branch)
 }
 
@@ -74,7 +74,7 @@ func (s *Service) Branch(ctx context.Context, u session.Upstream) (BranchSummary
 }
 
 func readSummary(ctx context.Context, in *app.Inbox, u session.Upstream) (summary BranchSummary, err error) {
-	state, err := in.State(ctx, WatchBranches+WatchName(u))
+	state, err := in.State(ctx, BranchPrefix+BranchKey(u))
 	if err == nil && state.Version == 0 && u.Host != "github.com" { // it may be an alias of ssh
 		u.Host = "github.com"
 		return readSummary(ctx, in, u)

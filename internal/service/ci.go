@@ -20,8 +20,8 @@ import (
 	"github.com/tundish-go/tundish/internal/session/git"
 )
 
-// WatchRequests begins the names of the states that hold a ci.Request.
-const WatchRequests = "watch/request/"
+// RequestPrefix begins the names of the states that hold a ci.Request.
+const RequestPrefix = "watch/request/"
 
 // RequestName names the one request of a session for a branch. A name of its own outlasts a resume.
 func RequestName(s *session.Record, u session.Upstream) string {
@@ -29,7 +29,7 @@ func RequestName(s *session.Record, u session.Upstream) string {
 	if !s.HasOwnName() {
 		who += "@" + s.Key
 	}
-	return WatchRequests + who + " " + WatchName(u)
+	return RequestPrefix + who + " " + BranchKey(u)
 }
 
 // AskCI asks the poller for the result of the commit that is checked out in a folder, or in the
@@ -123,7 +123,7 @@ func (s *Service) knownOutage(ctx context.Context, u session.Upstream) (string, 
 	if len(alerts) == 0 {
 		return "", err
 	}
-	polled, err := s.Inbox.State(ctx, WatchBranches+WatchName(u))
+	polled, err := s.Inbox.State(ctx, BranchPrefix+BranchKey(u))
 	if err != nil {
 		return "", err
 	}

@@ -16,8 +16,8 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// Holds says why mail waits for the sessions of this machine (WAKE-9).
-func Holds(ctx context.Context, sessions *session.Registry, all app.Overview, now time.Time) (needs []Need) {
+// WakeFindings says why mail waits for the sessions of this machine (WAKE-9).
+func WakeFindings(ctx context.Context, sessions *session.Registry, all app.Overview, now time.Time) (needs []Finding) {
 	for _, held := range sessions.BlockedSessions(ctx, all, now) {
 		needs = append(needs, explain(held, now))
 	}
@@ -27,13 +27,13 @@ func Holds(ctx context.Context, sessions *session.Registry, all app.Overview, no
 	return needs
 }
 
-// Holds is the function of that name for the whole inbox. It reads nothing if no session has used that.
-func (s *Service) Holds(ctx context.Context) ([]Need, error) {
+// WakeFindings is the function of that name for the whole inbox. It reads nothing if no session has used that.
+func (s *Service) WakeFindings(ctx context.Context) ([]Finding, error) {
 	if !s.Sessions.Records.Used() {
 		return nil, nil
 	}
 	all, err := s.Inbox.FilteredOverview(ctx)
-	return Holds(ctx, s.Sessions, all, s.o.Now().Local()), err
+	return WakeFindings(ctx, s.Sessions, all, s.o.Now().Local()), err
 }
 
 // weightOf says how much a reason matters.
@@ -45,15 +45,15 @@ func weightOf(reason rules.Reason) Weight {
 	case reason == rules.UsageLimit, reason == rules.RateLimit:
 		return Attention
 	}
-	return Passing
+	return Transient
 }
 
 // explain words a reason and its remedy.
-func explain(h session.BlockedSession, now time.Time) Need {
+func explain(h session.BlockedSession, now time.Time) Finding {
 	if h.Reason == rules.FolderGone {
 		return explainRemoval(h, now)
 	}
-	n := Need{About: WakeNeed, Agent: h.Name, Do: []string{"agents"}, Weight: weightOf(h.Reason), Topic: string(h.Reason)}
+	n := Finding{About: AboutWaking, Agent: h.Name, Command: []string{"agents"}, Weight: weightOf(h.Reason), Topic: string(h.Reason)}
 	say := func(remedy, format string, args ...any) { n.Text, n.Remedy = fmt.Sprintf(format, args...), remedy }
 	until, prompt := humanize.Clock(h.Until.Unix(), now), "type a prompt in "+whereIs(h)
 	switch h.Reason {
@@ -100,7 +100,7 @@ func whereIs(h session.BlockedSession) string {
 
 // explainStoppage words a reason for which a session has stopped. Such an entry gets a key, so that
 // it is notified once. until is the time at which a usage limit ends.
-func explainStoppage(n *Need, h session.BlockedSession, until string) {
+func explainStoppage(n *Finding, h session.BlockedSession, until string) {
 	if h.Reason == rules.UsageLimit {
 		n.Key = fmt.Sprint("limit ", h.Key, " ", h.Until.Unix())
 		n.Text = fmt.Sprintf("%s has hit a usage limit: limited until %s", h.Name, until)
@@ -108,7 +108,7 @@ func explainStoppage(n *Need, h session.BlockedSession, until string) {
 		return
 	}
 
-	n.About, n.Do = SessionNeed, []string{"doctor"}
+	n.About, n.Command = AboutSession, []string{"doctor"}
 	if h.Reason == rules.Dialog {
 		n.Key = fmt.Sprint("dialog ", h.Key, " ", h.DialogAt)
 		n.Text = fmt.Sprintf("%s waits at a dialog (%s), and reads no mail", h.Name, h.Detail)
@@ -123,11 +123,11 @@ func explainStoppage(n *Need, h session.BlockedSession, until string) {
 }
 
 // explainRemoval words the hold of a session whose folder is gone. It needs attention in its last week.
-func explainRemoval(h session.BlockedSession, now time.Time) Need {
+func explainRemoval(h session.BlockedSession, now time.Time) Finding {
 	mailbox, _ := inbox.Mailbox(h.Name) // a session's name has one
 	day := h.Until.In(now.Location()).Format(time.DateOnly)
-	n := Need{
-		About: WakeNeed, Agent: h.Name, Do: []string{"list", mailbox}, Weight: Passing,
+	n := Finding{
+		About: AboutWaking, Agent: h.Name, Command: []string{"list", mailbox}, Weight: Transient,
 		Text:   fmt.Sprintf("unread mail for %s will be removed on %s or soon after, because its folder %s is gone", h.Name, day, h.Folder),
 		Remedy: "read it with tundish list " + mailbox + "; to keep it, bring the folder back",
 	}
@@ -153,9 +153,9 @@ func explainFailure(h session.BlockedSession) (cause, remedy string) {
 }
 
 // explainPause words a pause, which is meant but easy to forget (WAKE-11).
-func explainPause(p rules.Pause, now time.Time) Need {
-	n := Need{About: WakeNeed, Agent: p.Agent, Do: strings.Fields("pause --lift " + p.Agent), Weight: Attention}
-	n.Text, n.Remedy = PauseText(p, now), "to lift the pause, run tundish "+strings.Join(n.Do, " ")
+func explainPause(p rules.Pause, now time.Time) Finding {
+	n := Finding{About: AboutWaking, Agent: p.Agent, Command: strings.Fields("pause --lift " + p.Agent), Weight: Attention}
+	n.Text, n.Remedy = PauseText(p, now), "to lift the pause, run tundish "+strings.Join(n.Command, " ")
 	return n
 }
 

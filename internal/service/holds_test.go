@@ -16,12 +16,12 @@ func TestEachReasonHasItsWordsItsRemedyAndItsWeight(t *testing.T) {
 		words  string
 		weight Weight
 	}{
-		rules.Closed: {"closed", Passing}, rules.OtherLeads: {"DETAIL has worked", Passing}, rules.AwaitsPoll: {"tundish watch", Passing},
-		rules.UsageLimit: {"limited until 03:00", Attention}, rules.Busy: {"busy", Passing}, rules.NoWaiter: {"no waiter", Passing},
-		rules.NotInOnly: {"--only", Passing}, rules.Batched: {"a moment ago", Passing}, rules.ScreenUnknown: {"which conversation", Passing},
+		rules.Closed: {"closed", Transient}, rules.OtherLeads: {"DETAIL has worked", Transient}, rules.AwaitsPoll: {"tundish watch", Transient},
+		rules.UsageLimit: {"limited until 03:00", Attention}, rules.Busy: {"busy", Transient}, rules.NoWaiter: {"no waiter", Transient},
+		rules.NotInOnly: {"--only", Transient}, rules.Batched: {"a moment ago", Transient}, rules.ScreenUnknown: {"which conversation", Transient},
 		rules.FolderGone: {"removed on 2026-12-16", Attention}, rules.RateLimit: {"60 times", Attention},
 		rules.LoginRefused: {"login has expired", Wrong}, rules.NoCredit: {"names no reset", Wrong}, rules.APIError: {"failed (DETAIL)", Wrong},
-		rules.AwaitsRepeat: {"has ended its turn", Passing}, rules.Paused: {"paused", Passing}, rules.WakingOff: {"waking is off", Passing},
+		rules.AwaitsRepeat: {"has ended its turn", Transient}, rules.Paused: {"paused", Transient}, rules.WakingOff: {"waking is off", Transient},
 		rules.GitFailed: {"git failed: DETAIL", Wrong}, rules.Dialog: {"dialog (DETAIL)", Wrong},
 		rules.WaiterKilled: {"killed", Wrong}, rules.NoticeFailed: {"notice failed: DETAIL", Wrong},
 	} {
@@ -35,7 +35,7 @@ func TestEachReasonHasItsWordsItsRemedyAndItsWeight(t *testing.T) {
 // Rules: SES-8.7
 func TestARemovalNeedsAttentionOnlyInItsLastWeek(t *testing.T) {
 	now := time.Date(2026, 12, 16, 1, 0, 0, 0, time.UTC)
-	for left, want := range map[time.Duration]Weight{rules.Week + time.Hour: Passing, rules.Week: Attention, -time.Hour: Attention} {
+	for left, want := range map[time.Duration]Weight{rules.Week + time.Hour: Transient, rules.Week: Attention, -time.Hour: Attention} {
 		held := session.BlockedSession{WakeBlocker: rules.WakeBlocker{Reason: rules.FolderGone, Until: now.Add(left)}, Record: session.Record{Name: "app.claude"}}
 		if got := explain(held, now).Weight; got != want {
 			t.Errorf("%v before the removal, the weight is %v, want %v", left, got, want)

@@ -31,7 +31,7 @@ func (s *Service) OpenMail(ctx context.Context, o app.OpenMail) ([]app.Letter, i
 	if err != nil {
 		return nil, 0, err
 	}
-	acked, err := s.Blocking(ctx)
+	acked, err := s.BlockingQuestions(ctx)
 	acked = slices.DeleteFunc(acked, func(l app.Letter) bool { return l.To != o.To || !l.Done })
 	if o.Skip == 0 && o.Limit > 0 {
 		page = slices.Concat(acked, page)
@@ -39,8 +39,8 @@ func (s *Service) OpenMail(ctx context.Context, o app.OpenMail) ([]app.Letter, i
 	return page, total + len(acked), err
 }
 
-// Blocking returns the questions whose senders wait for an answer now, the oldest first.
-func (s *Service) Blocking(ctx context.Context) ([]app.Letter, error) {
+// BlockingQuestions returns the questions whose senders wait for an answer now, the oldest first.
+func (s *Service) BlockingQuestions(ctx context.Context) ([]app.Letter, error) {
 	return s.Inbox.Blocking(ctx, s.Sessions.MayWaitFor)
 }
 
@@ -52,22 +52,22 @@ func (g *Status) letters(letters []app.Letter, total int, now time.Time) {
 	}
 	to := letters[0].To
 	mailbox, _ := inbox.Mailbox(to) // it has one, since it got letters
-	stopped, rest := Stopped(slices.DeleteFunc(g.Needs, func(n Need) bool { return n.Agent == to && slices.Contains(n.Do, mailbox) }))
-	g.Needs = Stuck{letters, total, stopped}.Needs(now)
+	stopped, rest := SplitNotifiable(slices.DeleteFunc(g.NeedsUser, func(n Finding) bool { return n.Agent == to && slices.Contains(n.Command, mailbox) }))
+	g.NeedsUser = Agenda{letters, total, stopped}.Findings(now)
 	if more := total - len(letters); more > 0 {
 		g.need([]string{"web", "--open"}, "%s to %s", humanize.Count(int64(more), "more message"), to)
 	}
-	g.Needs = append(g.Needs, rest...)
+	g.NeedsUser = append(g.NeedsUser, rest...)
 }
 
-func letterNeed(l app.Letter, now time.Time) Need {
-	id, text := strconv.FormatInt(l.ID, 10), Line(l.Text, maxLetterBytes)
-	n := Need{Do: []string{"reply", id, "…"}, Or: []string{"ack", id}, Letter: l, Key: fmt.Sprint("message ", l.ID, l.At)} // a new database counts from 1 again
+func letterNeed(l app.Letter, now time.Time) Finding {
+	id, text := strconv.FormatInt(l.ID, 10), OneLine(l.Text, maxLetterBytes)
+	n := Finding{Command: []string{"reply", id, "…"}, OtherCommand: []string{"ack", id}, Message: l, Key: fmt.Sprint("message ", l.ID, l.At)} // a new database counts from 1 again
 	switch {
 	case l.From == "":
-		n.Do, n.Text = []string{"show", id}, fmt.Sprintf("a program wrote to %s (%s): %s", l.To, humanize.Clock(l.At, now), text)
+		n.Command, n.Text = []string{"show", id}, fmt.Sprintf("a program wrote to %s (%s): %s", l.To, humanize.Clock(l.At, now), text)
 	case l.Blocks: // which an ack would not end
-		n.Or, n.Text = nil, fmt.Sprintf("%s has waited %s for %s: %s", l.From, humanize.Span(max(0, now.Unix()-l.At)), l.To, text)
+		n.OtherCommand, n.Text = nil, fmt.Sprintf("%s has waited %s for %s: %s", l.From, humanize.Span(max(0, now.Unix()-l.At)), l.To, text)
 	default:
 		n.Text = fmt.Sprintf("%s wrote to %s (%s): %s", l.From, l.To, humanize.Clock(l.At, now), text)
 	}
@@ -75,7 +75,7 @@ func letterNeed(l app.Letter, now time.Time) Need {
 }
 
 // Gist is a message in one line: the question with which it ends, or else its beginning.
-func Gist(text string) string { return Line(cmp.Or(ClosingQuestion(text), text), maxLetterBytes) }
+func Gist(text string) string { return OneLine(cmp.Or(ClosingQuestion(text), text), maxLetterBytes) }
 
 // ClosingQuestion returns the last line of a text, if it is a short question.
 func ClosingQuestion(text string) string {
@@ -86,9 +86,9 @@ func ClosingQuestion(text string) string {
 	return ""
 }
 
-// Line returns a text as one line of at most size bytes and an ellipsis, without hidden
+// OneLine returns a text as one line of at most size bytes and an ellipsis, without hidden
 // characters.
-func Line(text string, size int) string {
+func OneLine(text string, size int) string {
 	text = strings.Join(strings.Fields(inbox.Strip(text)), " ")
 	if len(text) <= size {
 		return text

@@ -29,8 +29,8 @@ func TestMostUrgentMessagesComeFirst(t *testing.T) {
 	letters[0].Blocks, letters[0].At = true, now.Unix()-180
 	g.letters(letters[:5], 7, now)
 	var got []string
-	for _, n := range g.Needs {
-		got = append(got, n.Text+" > "+strings.Join(n.Do, " "))
+	for _, n := range g.NeedsUser {
+		got = append(got, n.Text+" > "+strings.Join(n.Command, " "))
 	}
 	want := []string{
 		"fixer has waited 3 minutes for ann: a b 7 > reply 7 …", "fixer wrote to ann (10:42): a b 6 > reply 6 …", "fixer wrote to ann (10:42): a b 5 > reply 5 …",
@@ -40,7 +40,7 @@ func TestMostUrgentMessagesComeFirst(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("got\n%s\nwant\n%s", strings.Join(got, "\n"), strings.Join(want, "\n"))
 	}
-	if line := Line(strings.Repeat("é", 100), 99); !utf8.ValidString(line) || len(line) != 98+len("…") {
+	if line := OneLine(strings.Repeat("é", 100), 99); !utf8.ValidString(line) || len(line) != 98+len("…") {
 		t.Errorf("%q", line)
 	}
 }

@@ -72,25 +72,25 @@ func (s *Service) tell(ctx context.Context, n *notifier.Notifier, person string,
 	}
 	now := s.o.Now().Local()
 	var entries []notify.Entry
-	for _, need := range stuck.Needs(now) {
-		entry := notify.Entry{Key: need.Key, Text: need.Notice(), Agent: cmp.Or(need.Agent, need.Letter.From), Topic: need.topic(), Once: need.Once}
-		if need.Letter.From != "" {
-			entry.Text += fmt.Sprintf(" (tundish reply %d)", need.Letter.ID)
+	for _, need := range stuck.Findings(now) {
+		entry := notify.Entry{Key: need.Key, Text: need.NotificationText(), Agent: cmp.Or(need.Agent, need.Message.From), Topic: need.topic(), Once: need.Once}
+		if need.Message.From != "" {
+			entry.Text += fmt.Sprintf(" (tundish reply %d)", need.Message.ID)
 		}
-		if !need.Letter.Blocks {
-			entry.Sent = need.Letter.At
+		if !need.Message.Blocks {
+			entry.Sent = need.Message.At
 		}
 		entries = append(entries, entry)
 	}
-	return stuck.Blocking(), n.Notify(ctx, command, s.Sessions.Home, entries, s.o.Now)
+	return stuck.BlockingCount(), n.Notify(ctx, command, s.Sessions.Home, entries, s.o.Now)
 }
 
 // topic says in a few words what an entry of Stuck is about.
-func (n Need) topic() string {
+func (n Finding) topic() string {
 	switch {
-	case n.Letter.Blocks:
+	case n.Message.Blocks:
 		return "question"
-	case n.Letter.ID != 0:
+	case n.Message.ID != 0:
 		return "message"
 	}
 	return cmp.Or(n.Topic, "alert")

@@ -33,11 +33,11 @@ func (s *Service) PublishNotes(ctx context.Context, m app.Message, done app.Publ
 		notes = []string{fmt.Sprintf(
 			"the time of %s has passed: it becomes an item with the next publish to %s, or the next pull from it", s.flag("at"), m.Queue)}
 	}
-	return slices.Concat(notes, s.CheckDurations(m), s.CheckQueue(ctx, m.Queue))
+	return slices.Concat(notes, s.DurationNotes(m), s.QueueNameNotes(ctx, m.Queue))
 }
 
-// CheckDurations returns a note for each duration that was probably meant as a Unix time (IN-3).
-func (s *Service) CheckDurations(m app.Message) (notes []string) {
+// DurationNotes returns a note for each duration that was probably meant as a Unix time (IN-3).
+func (s *Service) DurationNotes(m app.Message) (notes []string) {
 	check := func(when inbox.When, given, meant string) {
 		if when.In > 0 && when.LooksLikeUnixTime(s.o.Now().Unix()) {
 			notes = append(notes, fmt.Sprintf("%s %d is a duration of %d years; for a Unix time, write %s=@%[2]d",
@@ -55,9 +55,9 @@ func (s *Service) PublishBatch(ctx context.Context, queue string, drafts []app.D
 	return s.Inbox.PublishAll(ctx, queue, drafts)
 }
 
-// PublishAll stores a batch of a stream whose caller has reached the database before. If a
+// PublishStreamBatch stores a batch of a stream whose caller has reached the database before. If a
 // server is away, it waits for as long as it is certain that nothing was stored (SRV-3).
-func (s *Service) PublishAll(ctx context.Context, queue string, drafts []app.Draft) (done []app.Published, err error) {
+func (s *Service) PublishStreamBatch(ctx context.Context, queue string, drafts []app.Draft) (done []app.Published, err error) {
 	if done, err = s.PublishBatch(ctx, queue, drafts); !s.away(err) {
 		return done, err
 	}
@@ -74,9 +74,9 @@ func (s *Service) PublishAll(ctx context.Context, queue string, drafts []app.Dra
 // maxChecked is how many names of queues a Service remembers.
 const maxChecked = 10_000
 
-// CheckQueue returns a note if the name of a queue is probably mistyped. It looks only once
+// QueueNameNotes returns a note if the name of a queue is probably mistyped. It looks only once
 // for each queue (MSG-6).
-func (s *Service) CheckQueue(ctx context.Context, queue string) []string {
+func (s *Service) QueueNameNotes(ctx context.Context, queue string) []string {
 	s.mu.Lock()
 	checked := s.checked[queue]
 	if len(s.checked) == maxChecked {

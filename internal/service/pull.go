@@ -14,7 +14,7 @@ import (
 // the items that a filter skips, however many they are. It writes to w at most once (RPC-5).
 func (s *Service) Pull(ctx context.Context, p app.Pull, w io.Writer) (app.Pulled, error) {
 	if own, err := inbox.Mailbox(p.Subscriber); err == nil && own == p.Subscription { // RPC-5.2
-		if s.Absent(ctx) {
+		if s.IsDatabaseAbsent(ctx) {
 			return app.Pulled{}, nil
 		}
 		if err := s.Inbox.OpenMailbox(ctx, p.Subscriber); err != nil {

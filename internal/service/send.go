@@ -25,9 +25,9 @@ type Sent struct {
 	Notes []string
 }
 
-// Readers returns whom a message goes to. Its To is a name, several with commas between
+// Recipients returns whom a message goes to. Its To is a name, several with commas between
 // them, or Everybody. A question has one reader (SES-14).
-func (s *Service) Readers(m app.Send) (names []string, err error) {
+func (s *Service) Recipients(m app.Send) (names []string, err error) {
 	if m.Wait > 0 && (m.To == Everybody || strings.Contains(m.To, ",")) {
 		return nil, &domain.Error{
 			Code: domain.Invalid, Text: fmt.Sprintf("%s takes one agent, not %q", s.flag("wait"), domain.Shorten(m.To)),
@@ -69,7 +69,7 @@ func isOpen(a session.Agent) bool {
 
 // Send stores a message for all of its Readers, or for none. Dedupe counts only with one reader.
 func (s *Service) Send(ctx context.Context, m app.Send) ([]Sent, error) {
-	readers, err := s.Readers(m)
+	readers, err := s.Recipients(m)
 	if err != nil {
 		return nil, err
 	}

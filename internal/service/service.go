@@ -78,8 +78,8 @@ func Open(ctx context.Context, o Options) (*Service, error) {
 // Store returns the open store. Its Leave ends the Service.
 func (s *Service) Store() Store { return s.db }
 
-// Absent reports whether it is certain that there is no database yet.
-func (s *Service) Absent(ctx context.Context) bool {
+// IsDatabaseAbsent reports whether it is certain that there is no database yet.
+func (s *Service) IsDatabaseAbsent(ctx context.Context) bool {
 	there, err := s.o.Exists(ctx)
 	return err == nil && !there
 }

@@ -14,55 +14,55 @@ import (
 
 // Status is the state of an inbox in the order in which it matters.
 type Status struct {
-	Overview app.Overview
-	Needs    []Need // what needs somebody, the most urgent first
-	Waiting  []Need // mail that waits for a reason that passes by itself
-	Agents   []Agent
-	Queues   []Queue // by name, without mailboxes, which belong to their agents
+	Overview    app.Overview
+	NeedsUser   []Finding // what needs somebody, the most urgent first
+	WaitingMail []Finding // mail that waits for a reason that passes by itself
+	Agents      []Agent
+	Queues      []Queue // by name, without mailboxes, which belong to their agents
 }
 
-// Need is a finding of status, doctor and the page.
-type Need struct {
-	Text string
-	Do   []string // the command that helps, without tundish itself
-	Or   []string // another one, or nil
+// Finding is a finding of status, doctor and the page.
+type Finding struct {
+	Text         string
+	Command      []string // the command that helps, without tundish itself
+	OtherCommand []string // another one, or nil
 	// Remedy says what helps, if that is no command. Do then shows more.
 	Remedy string
 	About  string // one of the constants below, or empty
 	Weight Weight
-	// Sub is set for ParkedNeed and LateNeed, and Lag for the second.
-	Sub app.SubscriptionStatus
-	Lag app.Lag
+	// Subscription is set for ParkedNeed and LateNeed, and Lag for the second.
+	Subscription app.SubscriptionStatus
+	Lag          app.Lag
 	// Queue or Agent is set if the need is about one.
 	Queue, Agent string
 	// Key is set if it is an entry of Stuck, and stays the same for as long as it waits.
-	Key    string
-	Topic  string     // a few fixed words for the history, if it has a Key
-	Once   bool       // it is notified only once, even if it leaves the list and returns
-	Letter app.Letter // zero unless it is a message
+	Key     string
+	Topic   string     // a few fixed words for the history, if it has a Key
+	Once    bool       // it is notified only once, even if it leaves the list and returns
+	Message app.Letter // zero unless it is a message
 }
 
-// Notice returns the text of a notification.
-func (n Need) Notice() string {
-	switch l := n.Letter; {
+// NotificationText returns the text of a notification.
+func (n Finding) NotificationText() string {
+	switch l := n.Message; {
 	case l.Blocks:
 		return l.From + " waits for your answer: " + Gist(l.Text)
 	case l.ID != 0:
 		return cmp.Or(l.From, "a program") + " wrote: " + Gist(l.Text)
 	}
-	return Line(n.Text, 2*maxLetterBytes)
+	return OneLine(n.Text, 2*maxLetterBytes)
 }
 
 // What a need can be about.
 const (
-	QueueNeed   = "queues"
-	OutboxNeed  = "outbox"
-	ParkedNeed  = "parked"
-	LateNeed    = "subscribers"
-	SessionNeed = "sessions"
-	WakeNeed    = "wake"
-	WatchNeed   = "watch"
-	BuildNeed   = "builds"
+	AboutQueue       = "queues"
+	AboutOutbox      = "outbox"
+	AboutDeadLetters = "parked"
+	AboutBacklog     = "subscribers"
+	AboutSession     = "sessions"
+	AboutWaking      = "wake"
+	AboutPoller      = "watch"
+	AboutBuild       = "builds"
 )
 
 // Weight says how much a need matters.
@@ -72,7 +72,7 @@ type Weight uint8
 const (
 	Wrong     Weight = iota // it does not get better by itself
 	Attention               // it may be meant, but somebody should know
-	Passing                 // nobody has to act
+	Transient               // nobody has to act
 )
 
 // Queue is a queue and the subscribers that read it.
@@ -93,8 +93,8 @@ func (s *Service) Status(ctx context.Context, person string) (Status, error) {
 	}
 	now := s.o.Now().Local()
 	present, err := s.Sessions.Agents(now)
-	alerts, unread := s.WatchNeeds(ctx)
-	status := StatusOf(all, present, append(Holds(ctx, s.Sessions, all, now), alerts...)...)
+	alerts, unread := s.BuildFindings(ctx)
+	status := StatusOf(all, present, append(WakeFindings(ctx, s.Sessions, all, now), alerts...)...)
 	if err = cmp.Or(err, unread); err != nil || person == "" {
 		return status, err
 	}
@@ -106,7 +106,7 @@ func (s *Service) Status(ctx context.Context, person string) (Status, error) {
 // StatusOf arranges what a snapshot says. woken has the agents whose sessions mail wakes. holds
 // are those of Holds. Texts
 // are not escaped.
-func StatusOf(all app.Overview, woken map[string]session.Agent, holds ...Need) Status {
+func StatusOf(all app.Overview, woken map[string]session.Agent, holds ...Finding) Status {
 	g := Status{Overview: all, Agents: join(all.Agents, woken)}
 	for _, sub := range all.Subscriptions {
 		g.deadLetters(sub)
@@ -119,13 +119,13 @@ func StatusOf(all app.Overview, woken map[string]session.Agent, holds ...Need) S
 			g.unread(sub)
 		}
 	}
-	first, holds := Stopped(holds)
-	g.Needs = append(first, g.Needs...)
+	first, holds := SplitNotifiable(holds)
+	g.NeedsUser = append(first, g.NeedsUser...)
 	for _, hold := range holds {
-		if hold.Weight == Passing {
-			g.Waiting = append(g.Waiting, hold)
+		if hold.Weight == Transient {
+			g.WaitingMail = append(g.WaitingMail, hold)
 		} else {
-			g.Needs = append(g.Needs, hold)
+			g.NeedsUser = append(g.NeedsUser, hold)
 		}
 	}
 	readers, routed := map[string][]string{}, map[string]bool{}
@@ -140,7 +140,7 @@ func StatusOf(all app.Overview, woken map[string]session.Agent, holds ...Need) S
 	}
 	if all.Stopped > 0 {
 		g.need([]string{"outbox", "list"}, "%s of the outbox in error; the list says what happened", humanize.Count(all.Stopped, "prompt"))
-		g.last().About = OutboxNeed
+		g.last().About = AboutOutbox
 	}
 	return g
 }
@@ -150,18 +150,18 @@ func isRoute(sub app.SubscriptionStatus) bool {
 }
 
 func (g *Status) need(do []string, format string, args ...any) {
-	g.Needs = append(g.Needs, Need{Text: fmt.Sprintf(format, args...), Do: do})
+	g.NeedsUser = append(g.NeedsUser, Finding{Text: fmt.Sprintf(format, args...), Command: do})
 }
 
 // last returns the last need, to say what it is about.
-func (g *Status) last() *Need { return &g.Needs[len(g.Needs)-1] }
+func (g *Status) last() *Finding { return &g.NeedsUser[len(g.NeedsUser)-1] }
 
 // deadLetters adds the items on which every attempt failed.
 func (g *Status) deadLetters(sub app.SubscriptionStatus) {
 	if sub.Parked > 0 {
 		g.need([]string{"list", sub.Queue, "--parked", "--subscription", sub.Subscription},
 			"%s of %s failed on every attempt", humanize.Count(sub.Parked, "item"), sub.Subscription)
-		g.last().About, g.last().Queue, g.last().Sub = ParkedNeed, sub.Queue, sub
+		g.last().About, g.last().Queue, g.last().Subscription = AboutDeadLetters, sub.Queue, sub
 	}
 }
 
@@ -189,7 +189,7 @@ func (g *Status) unread(sub app.SubscriptionStatus) {
 		if lag.Unread > 0 && lag.Age >= lateAfter && lag.NextAt != inbox.Suspended {
 			g.need([]string{"pull", sub.Subscription, "--as", lag.Subscriber, "--peek"},
 				"%s read %s; the oldest waits for %s", who, itemsOf(sub, lag.Unread), humanize.Span(lag.Age))
-			g.last().About, g.last().Agent, g.last().Sub, g.last().Lag = LateNeed, lag.Subscriber, sub, lag
+			g.last().About, g.last().Agent, g.last().Subscription, g.last().Lag = AboutBacklog, lag.Subscriber, sub, lag
 		}
 		if sub.Share == inbox.One {
 			return
@@ -215,8 +215,8 @@ func (g *Status) queue(q app.QueueStatus, readers []string, routed bool) {
 	if len(row.Readers) == 0 && q.Items > 0 && !routed {
 		name := cmp.Or(inbox.FitName(q.Queue, inbox.MaxNameBytes), "NAME")
 		g.need([]string{"subscribe", name, "--as", "WHO", "--queue", q.Queue}, "nobody reads the queue %s (%s)", q.Queue, humanize.Count(q.Items, "item"))
-		g.last().About, g.last().Queue, g.last().Weight = QueueNeed, q.Queue, Attention // somebody may subscribe later
-		g.last().Or = []string{"purge", q.Queue}                                        // its name may be mistyped
+		g.last().About, g.last().Queue, g.last().Weight = AboutQueue, q.Queue, Attention // somebody may subscribe later
+		g.last().OtherCommand = []string{"purge", q.Queue}                               // its name may be mistyped
 	}
 	g.Queues = append(g.Queues, row)
 }

@@ -34,8 +34,8 @@ func TestFindingsAreOrderedByWeightAndHaveACommand(t *testing.T) {
 	all.Agents = []app.Agent{{Name: "fixer"}, {Name: "planner"}}
 	g := StatusOf(all, map[string]session.Agent{"fixer": {Can: true, Today: 70}}, explain(session.BlockedSession{WakeBlocker: rules.WakeBlocker{Reason: rules.RateLimit}, Record: session.Record{Name: "fixer"}}, time.Time{}))
 	var needs []string
-	for _, n := range g.Needs {
-		needs = append(needs, n.Text+" > "+strings.Join(n.Do, " "))
+	for _, n := range g.NeedsUser {
+		needs = append(needs, n.Text+" > "+strings.Join(n.Command, " "))
 	}
 	want := []string{
 		"2 items of work failed on every attempt > list jobs --parked --subscription work",

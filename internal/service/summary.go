@@ -46,7 +46,7 @@ func Summary(payload []byte) string {
 	if line == "" {
 		line = string(payload[:min(len(payload), 2*MaxSummary)])
 	}
-	return Line(line, MaxSummary)
+	return OneLine(line, MaxSummary)
 }
 
 // happening describes the event of a webhook, such as "issue opened: Spelling error".

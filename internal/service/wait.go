@@ -12,10 +12,10 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Look looks at the database once. ctx is for reading: a file answers at once, so ctx
+// Check looks at the database once. ctx is for reading: a file answers at once, so ctx
 // ends with the wait only for a server. fresh is set for the first look at a database.
 // An error that comes with app.Done ends the wait, even if it could pass.
-type Look func(ctx context.Context, fresh bool) (app.Step, error)
+type Check func(ctx context.Context, fresh bool) (app.Step, error)
 
 // maxFailures is how many looks in a row may fail with errors that can pass.
 const maxFailures = 3
@@ -31,7 +31,7 @@ type waiting struct {
 
 // Wait calls look until that returns app.Done, or an error that does not pass. If ctx ends
 // first, the error is its cause.
-func (s *Service) Wait(ctx context.Context, look Look) error {
+func (s *Service) Wait(ctx context.Context, look Check) error {
 	w, reading, first := &waiting{Service: s}, ctx, true
 	if !s.db.remote {
 		reading = context.WithoutCancel(ctx)
@@ -41,7 +41,7 @@ func (s *Service) Wait(ctx context.Context, look Look) error {
 		if err != nil && step != app.Done {
 			step, err = w.outlast(ctx, err)
 		}
-		if first && err == nil && step != app.Done && s.o.Mode != Server && s.Absent(ctx) {
+		if first && err == nil && step != app.Done && s.o.Mode != Server && s.IsDatabaseAbsent(ctx) {
 			s.o.Note("there is no database at %s yet; waiting for it", address.Label(s.o.Database))
 		}
 		first = false
@@ -50,7 +50,7 @@ func (s *Service) Wait(ctx context.Context, look Look) error {
 }
 
 // turn looks once. A Server keeps its store, which other calls use.
-func (w *waiting) turn(ctx context.Context, look Look) (app.Step, error) {
+func (w *waiting) turn(ctx context.Context, look Check) (app.Step, error) {
 	if w.o.Mode != Server {
 		if err := w.follow(ctx); err != nil {
 			return app.Rest, err
@@ -88,7 +88,7 @@ func (w *waiting) outlast(ctx context.Context, err error) (app.Step, error) {
 			return app.Done, err
 		}
 		return app.Done, context.Cause(ctx)
-	case code == domain.NotFound && w.mayAppear, code == domain.IO && !w.db.remote && w.Absent(ctx):
+	case code == domain.NotFound && w.mayAppear, code == domain.IO && !w.db.remote && w.IsDatabaseAbsent(ctx):
 		w.mayAppear = true
 		w.reached.Store(true)
 		return app.Rest, nil

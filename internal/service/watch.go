@@ -16,18 +16,18 @@ import (
 // outageGrace is how long polls may fail before a finding says so. Single failures are common.
 const outageGrace = time.Minute
 
-// WatchNeeds returns what the person must know about builds: why GitHub cannot be seen, and which
+// BuildFindings returns what the person must know about builds: why GitHub cannot be seen, and which
 // red branches have been left alone (SEE-4).
-func (s *Service) WatchNeeds(ctx context.Context) ([]Need, error) {
-	return watchNeeds(ctx, s.Inbox, s.Sessions, &s.summaries, s.o.Now().Local())
+func (s *Service) BuildFindings(ctx context.Context) ([]Finding, error) {
+	return buildFindings(ctx, s.Inbox, s.Sessions, &s.summaries, s.o.Now().Local())
 }
 
-// WatchNeeds is the method of that name, for a caller without a Service.
-func WatchNeeds(ctx context.Context, in *app.Inbox, sessions *session.Registry, now time.Time) ([]Need, error) {
-	return watchNeeds(ctx, in, sessions, new(summaryCache), now)
+// BuildFindings is the method of that name, for a caller without a Service.
+func BuildFindings(ctx context.Context, in *app.Inbox, sessions *session.Registry, now time.Time) ([]Finding, error) {
+	return buildFindings(ctx, in, sessions, new(summaryCache), now)
 }
 
-func watchNeeds(ctx context.Context, in *app.Inbox, sessions *session.Registry, summaries *summaryCache, now time.Time) (_ []Need, err error) {
+func buildFindings(ctx context.Context, in *app.Inbox, sessions *session.Registry, summaries *summaryCache, now time.Time) (_ []Finding, err error) {
 	facts := watchFacts{now: now, isBusy: sessions.IsBusy, folderExists: folderExists}
 	if facts.alerts, err = readAlerts(ctx, in, now, WatchAlertAge); err != nil {
 		return nil, err
@@ -59,7 +59,7 @@ type watchFacts struct {
 }
 
 // needs returns first why builds cannot be seen, and then the builds that need the person.
-func (f watchFacts) needs() []Need {
+func (f watchFacts) needs() []Finding {
 	needs := slices.Concat(f.pollerNeeds(), f.hostNeeds(), f.alertNeeds())
 	for _, branch := range f.branches {
 		needs = append(needs, f.branchNeeds(branch)...)
@@ -68,26 +68,26 @@ func (f watchFacts) needs() []Need {
 }
 
 // pollerNeeds reports a poller that does not run although an open session relies on it.
-func (f watchFacts) pollerNeeds() []Need {
+func (f watchFacts) pollerNeeds() []Finding {
 	isRelied := slices.ContainsFunc(f.branches, func(b WatchedBranch) bool { return b.Session != nil })
 	switch {
 	case !f.pollerIsDown || !isRelied:
 		return nil
 	case f.pollerError != "":
-		return []Need{{
-			About: WatchNeed, Weight: Wrong, Key: "poller " + f.pollerError, Topic: "poller", Do: []string{"watch", "--once"},
+		return []Finding{{
+			About: AboutPoller, Weight: Wrong, Key: "poller " + f.pollerError, Topic: "poller", Command: []string{"watch", "--once"},
 			Text: "tundish watch has stopped: " + f.pollerError,
 		}}
 	}
-	return []Need{{
-		About: WatchNeed, Weight: Attention, Do: []string{"doctor"},
+	return []Finding{{
+		About: AboutPoller, Weight: Attention, Command: []string{"doctor"},
 		Text: "tundish watch does not run now, so no build is seen", Remedy: "the next prompt in any session starts it",
 	}}
 }
 
 // hostNeeds reports the weightiest trouble that hides all branches at once. The remedy names no
 // host, or a forged alert could send the user to log in at another one (WATCH-11).
-func (f watchFacts) hostNeeds() []Need {
+func (f watchFacts) hostNeeds() []Finding {
 	anyAlert := func(matches func(storedAlert) bool) bool {
 		return slices.ContainsFunc(f.alerts, func(a storedAlert) bool { return a.isOwn && f.isCurrent(a) && matches(a) })
 	}
@@ -96,7 +96,7 @@ func (f watchFacts) hostNeeds() []Need {
 		return a.Text == "" && a.Outage.Since != 0 && f.now.Sub(time.Unix(a.Outage.Since, 0)) >= outageGrace
 	}
 
-	need := Need{About: WatchNeed, Weight: Attention, Do: []string{"watch", "--once"}}
+	need := Finding{About: AboutPoller, Weight: Attention, Command: []string{"watch", "--once"}}
 	switch {
 	case hasCause(LoginRefused):
 		need.Weight, need.Key, need.Topic = Wrong, "github login", "GitHub login"
@@ -114,7 +114,7 @@ func (f watchFacts) hostNeeds() []Need {
 	default:
 		return nil
 	}
-	return []Need{need}
+	return []Finding{need}
 }
 
 // isCurrent reports whether an alert would have been removed if its trouble were over. That holds
@@ -125,14 +125,14 @@ func (f watchFacts) isCurrent(alert storedAlert) bool {
 
 // alertNeeds reports the alerts about single branches. Their commands name no repository, or a
 // forged alert could make the user read that one into the inbox.
-func (f watchFacts) alertNeeds() (needs []Need) {
+func (f watchFacts) alertNeeds() (needs []Finding) {
 	for _, alert := range f.alerts {
 		isAboutHost := alert.isOwn && alert.Cause != "" // hostNeeds reports it
 		if alert.Text == "" || isAboutHost {
 			continue
 		}
 		worded := NewWatchAlert(alert.Code, alert.branch)
-		need := Need{About: WatchNeed, Weight: Attention, Key: alert.name, Text: worded.Text, Do: worded.Do}
+		need := Finding{About: AboutPoller, Weight: Attention, Key: alert.name, Text: worded.Text, Command: worded.Do}
 		if alert.isOwn && alert.Code != WatchMuted && f.isCurrent(alert) {
 			need.Weight = Wrong
 		}
@@ -142,7 +142,7 @@ func (f watchFacts) alertNeeds() (needs []Need) {
 }
 
 // branchNeeds reports a branch that is red and left alone, or whose result nobody has seen.
-func (f watchFacts) branchNeeds(b WatchedBranch) []Need {
+func (f watchFacts) branchNeeds(b WatchedBranch) []Finding {
 	isClosed := b.Session == nil
 	if isClosed && !f.folderExists(b.Closed.Folder) { // the user has cleared the work away
 		return nil
@@ -153,10 +153,10 @@ func (f watchFacts) branchNeeds(b WatchedBranch) []Need {
 	switch {
 	case b.IsRed() && isMuted: // its alert is listed
 	case b.IsRed() && b.IsLeftAlone(time.Unix(b.Since, 0), !isClosed && f.isBusy(b.Session), f.now):
-		return []Need{f.redNeed(b)}
+		return []Finding{f.redNeed(b)}
 	case isUnseen && !b.IsOver():
-		return []Need{{
-			About: BuildNeed, Weight: Attention, Agent: b.Agent(), Do: []string{"watch", "--once"},
+		return []Finding{{
+			About: AboutBuild, Weight: Attention, Agent: b.Agent(), Command: []string{"watch", "--once"},
 			Text: fmt.Sprintf("%s has pushed %s and is closed, and tundish has not seen the checks end", b.Agent(), branchText(b)),
 		}}
 	}
@@ -164,11 +164,11 @@ func (f watchFacts) branchNeeds(b WatchedBranch) []Need {
 }
 
 // redNeed words a red branch. One whose failure is not the agent's gets no key, so it notifies nobody.
-func (f watchFacts) redNeed(b WatchedBranch) Need {
-	need := Need{About: BuildNeed, Weight: Attention, Agent: b.Agent(), Do: []string{"log", b.Agent()}}
+func (f watchFacts) redNeed(b WatchedBranch) Finding {
+	need := Finding{About: AboutBuild, Weight: Attention, Agent: b.Agent(), Command: []string{"log", b.Agent()}}
 	need.Text = fmt.Sprintf("checks have failed on %s (%s)", branchText(b), b.FailedText())
 	if b.FailsOnlyAsBase() {
-		base := Line(b.Verdict.Base, MaxSummary)
+		base := OneLine(b.Verdict.Base, MaxSummary)
 		need.Text += ", as they do on " + base
 		need.Remedy = "get " + base + " fixed, and then have " + b.Agent() + " update its branch"
 		return need
@@ -179,7 +179,7 @@ func (f watchFacts) redNeed(b WatchedBranch) Need {
 		return need
 	}
 
-	need.Key, need.Topic, need.Once = "red "+WatchName(b.Upstream)+" "+b.Head, "red branch", true
+	need.Key, need.Topic, need.Once = "red "+BranchKey(b.Upstream)+" "+b.Head, "red branch", true
 	if s := b.Session; s != nil {
 		need.Text += fmt.Sprintf(", and %s has been idle since %s", s.Name, humanize.Clock(time.UnixMicro(max(s.WorkedAt, s.ShownAt)).Unix(), f.now))
 		need.Remedy = "read what it last said, and tell it how to go on, in " + whereIs(session.BlockedSession{Record: *s})

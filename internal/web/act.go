@@ -160,7 +160,7 @@ func lines(text string) string { return strings.ReplaceAll(text, "\r\n", "\n") }
 const declined = "[No answer: your question was closed on the web page. This is not an approval.]"
 
 func (s *server) ack(ctx context.Context, f form) error {
-	blocking, err := s.Blocking(ctx)
+	blocking, err := s.BlockingQuestions(ctx)
 	for _, q := range blocking {
 		if err == nil && q.To == s.Person && f.Get("as") == s.Person && slices.Contains(f.items(), q.ID) {
 			_, err = s.Reply(ctx, app.Reply{Message: q.ID, From: s.Person, Text: declined})

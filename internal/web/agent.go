@@ -47,7 +47,7 @@ func (s *server) agent(r *http.Request, p *page) error {
 	if err != nil {
 		return err
 	}
-	blocking, err := s.Blocking(r.Context())
+	blocking, err := s.BlockingQuestions(r.Context())
 	if err != nil {
 		return err
 	}

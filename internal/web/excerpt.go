@@ -19,5 +19,5 @@ func excerpt(item inbox.Item, find string) string {
 		lead := l.Text[at-service.MaxSummary/3 : at]
 		l.Text = "…" + strings.ToValidUTF8(lead[strings.IndexByte(lead, ' ')+1:]+l.Text[at:], "")
 	}
-	return l.From + ": " + service.Line(l.Text, service.MaxSummary)
+	return l.From + ": " + service.OneLine(l.Text, service.MaxSummary)
 }

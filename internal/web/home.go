@@ -26,14 +26,14 @@ const maxDead = 20
 type homeData struct {
 	Letters    []app.Letter
 	Blocking   int // how many of them come before Halted
-	Halted     []need
+	Halted     []findingRow
 	Closed     map[string]bool // by sender
 	Skip, Rest int             // open messages before and after them
 	Next       int             // Skip of the next page
 	AllDone    *button         // for those that are no questions, if there are many
 	Dead       []deadLetter
 	Prompts    []outbox.Entry
-	Needs      []need
+	Needs      []findingRow
 	Total      int
 	Agents     []repository
 	Queues     []queueRow
@@ -66,11 +66,11 @@ type deadLetter struct {
 	Error string // the reason of its last nack
 }
 
-// need is a service.Need with commands as one line.
-type need struct {
-	service.Need
-	Command string
-	Purge   string // for a queue that nobody reads
+// findingRow is a service.Need with commands as one line.
+type findingRow struct {
+	service.Finding
+	CommandLine string
+	Purge       string // for a queue that nobody reads
 }
 
 // current reads the inbox and completes the head of the page.
@@ -127,7 +127,7 @@ func (s *server) home(r *http.Request, p *page) error {
 		return err
 	}
 	s.addNeeds(data, state)
-	blocking, err := s.Blocking(r.Context())
+	blocking, err := s.BlockingQuestions(r.Context())
 	data.Agents, data.More.Agents = s.repositories(state, blocking)
 	data.Queues, data.More.Queues = state.Rows[:min(maxRows, len(state.Rows))], max(0, len(state.Rows)-maxRows)
 	p.Data = data
@@ -141,20 +141,20 @@ func (s *server) addNeeds(d *homeData, state *snapshot) {
 		shown[dead.Subscription]++
 	}
 	d.Total += len(d.Dead) + len(d.Prompts)
-	for _, n := range state.Needs {
+	for _, n := range state.NeedsUser {
 		count, list := int64(1), &d.Needs
 		switch {
 		case n.Key != "":
 			list = &d.Halted
-		case n.About == service.ParkedNeed:
-			count = n.Sub.Parked - shown[n.Sub.Subscription]
-		case n.About == service.OutboxNeed:
+		case n.About == service.AboutDeadLetters:
+			count = n.Subscription.Parked - shown[n.Subscription.Subscription]
+		case n.About == service.AboutOutbox:
 			count = state.Stopped - int64(len(d.Prompts))
 		case n.Agent == s.Person: // their messages are there already
 			count = 0
 		}
 		if d.Total += int(max(0, count)); count > 0 && len(*list) < maxRows {
-			*list = append(*list, need{n, s.Command(n.Do...), s.Command(n.Or...)})
+			*list = append(*list, findingRow{n, s.Command(n.Command...), s.Command(n.OtherCommand...)})
 		}
 	}
 }
@@ -167,7 +167,7 @@ func (s *server) openLetters(r *http.Request, p *page, d *homeData) (err error) 
 			break
 		}
 	}
-	d.Total, d.Blocking, d.Closed = p.Open, service.Stuck{Letters: d.Letters}.Blocking(), map[string]bool{}
+	d.Total, d.Blocking, d.Closed = p.Open, service.Agenda{Messages: d.Letters}.BlockingCount(), map[string]bool{}
 	for _, l := range d.Letters {
 		if _, known := d.Closed[l.From]; !known && !l.Blocks {
 			d.Closed[l.From] = s.IsClosed(l.From)

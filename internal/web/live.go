@@ -84,7 +84,7 @@ func (s *server) onChange(ctx context.Context, alive, changed func()) {
 
 // mail returns how many are stuck on the person, the newest messages and who else is, as JSON (WEB-12).
 func (s *server) mail(ctx context.Context) (string, error) {
-	stuck, err := s.Stuck(ctx, app.OpenMail{To: s.Person})
+	stuck, err := s.Agenda(ctx, app.OpenMail{To: s.Person})
 	if err != nil {
 		return "", err
 	}
@@ -96,8 +96,8 @@ func (s *server) mail(ctx context.Context) (string, error) {
 		}
 	}
 	stopped := []map[string]any{}
-	for _, n := range stuck.Stopped {
-		stopped = append(stopped, map[string]any{"key": n.Key, "text": n.Notice()})
+	for _, n := range stuck.Alarms {
+		stopped = append(stopped, map[string]any{"key": n.Key, "text": n.NotificationText()})
 	}
 	return domain.JSON(map[string]any{"open": stuck.Count(), "letters": letters, "stopped": stopped}), err
 }

@@ -47,7 +47,7 @@ func TestAllOpenMessagesAreCountedAndReachable(t *testing.T) {
 	inOrder(t, r.get("/?skip=80"), "May I drop it?", "42 older")
 	status, err := r.page.Status(t.Context(), "ann")
 	r.must(err)
-	inOrder(t, fmt.Sprint(status.Needs), "fixer has waited 5 minutes for ann: May I drop it?", "step 59", "57 more messages")
+	inOrder(t, fmt.Sprint(status.NeedsUser), "fixer has waited 5 minutes for ann: May I drop it?", "step 59", "57 more messages")
 	ended(false)
 	inOrder(t, r.get("/"), "and stopped waiting", "May I drop it?", "step 59")
 

@@ -32,7 +32,7 @@ func (s *server) notice(r *http.Request, p *page) {
 	case l.ID == 0:
 		p.Notice = fmt.Sprintf("Done with #%d.", items[0])
 	default:
-		p.Notice = fmt.Sprintf("Done with #%d from %s: “%s”", l.ID, l.From, service.Line(service.Gist(l.Text), 60))
+		p.Notice = fmt.Sprintf("Done with #%d from %s: “%s”", l.ID, l.From, service.OneLine(service.Gist(l.Text), 60))
 		if l.Until > s.Now().Unix() {
 			p.Notice += " Its sender goes on with no answer."
 		}

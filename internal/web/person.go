@@ -8,7 +8,7 @@ import (
 // attend lets agents know the person while the page is served. It creates no database: it waits
 // until there is one, because a new user may open the page first (WEB-3).
 func (s *server) attend(ctx context.Context) {
-	for s.Absent(ctx) {
+	for s.IsDatabaseAbsent(ctx) {
 		select {
 		case <-ctx.Done():
 			return

@@ -26,13 +26,13 @@ type page struct {
 	Part     string // of the navigation: agents, outbox, or empty
 	Person   string
 	ReadOnly bool
-	Notice   string         // about the last action
-	Passing  bool           // the notice only confirms the action, so it goes away by itself
-	Undo     *button        // for that action, or nil
-	Open     int            // messages that wait for the person
-	Halted   []service.Need // who else is stuck on them
-	Early    bool           // after a start, the state is still being read
-	Command  string         // that a reader may need
+	Notice   string            // about the last action
+	Passing  bool              // the notice only confirms the action, so it goes away by itself
+	Undo     *button           // for that action, or nil
+	Open     int               // messages that wait for the person
+	Halted   []service.Finding // who else is stuck on them
+	Early    bool              // after a start, the state is still being read
+	Command  string            // that a reader may need
 	Find     string
 	Database string
 	Version  string
@@ -45,7 +45,7 @@ type page struct {
 }
 
 // Stuck counts who is stuck on the person.
-func (p page) Stuck() int { return service.Stuck{Open: p.Open, Stopped: p.Halted}.Count() }
+func (p page) Stuck() int { return service.Agenda{OpenMessages: p.Open, Alarms: p.Halted}.Count() }
 
 // wait is how long this page waits for the newest state.
 func (p page) wait() time.Duration {

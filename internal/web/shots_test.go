@@ -101,7 +101,7 @@ func (r *rig) team() {
 		present[name] = session.Agent{Can: true, Sessions: []session.Session{{Host: host, Folder: "/home/ann/" + folder, Branch: branch, State: state, Upstream: up}}}
 		checks.PullURL = fmt.Sprintf("https://github.example/%s/pull/%d", repo, checks.Pull)
 		data := func([]int64) ([]byte, error) { return []byte(domain.JSON(checks)), nil }
-		if _, err := r.inbox.CommitState(r.Context(), app.StateChange{Name: service.WatchBranches + service.WatchName(up), Data: data}); !errors.Is(err, app.ErrStateChanged) {
+		if _, err := r.inbox.CommitState(r.Context(), app.StateChange{Name: service.BranchPrefix + service.BranchKey(up), Data: data}); !errors.Is(err, app.ErrStateChanged) {
 			r.must(err)
 		}
 	}

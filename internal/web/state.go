@@ -45,7 +45,7 @@ type snapshot struct {
 	service.Status
 	Rows     []queueRow // those first whose readers are furthest behind
 	Dead     []deadLetter
-	Halted   []service.Need          // those of Needs that stop an agent
+	Halted   []service.Finding       // those of Needs that stop an agent
 	Sessions map[string][]sessionRow // by agent
 	At       time.Time
 }
@@ -155,7 +155,7 @@ func (s *server) readState(ctx context.Context) (*snapshot, error) {
 func (s *server) arrange(ctx context.Context, status service.Status) (_ *snapshot, err error) {
 	state := &snapshot{Overview: status.Overview, Status: status, At: s.Now()}
 	state.Rows = queueRows(state)
-	state.Halted, _ = service.Stopped(state.Needs)
+	state.Halted, _ = service.SplitNotifiable(state.NeedsUser)
 	slices.SortStableFunc(state.Status.Agents, func(a, b service.Agent) int {
 		return cmp.Or(cmp.Compare(b.Age, a.Age), cmp.Compare(b.Unread, a.Unread), cmp.Compare(closed(a), closed(b)))
 	})

@@ -21,7 +21,7 @@ import (
 // mute says what the watcher says of a branch whose failures wake nobody any more.
 func (r *rig) mute() {
 	alert := domain.JSON(service.WatchAlert{Code: service.WatchMuted, Text: "muted", Confirmed: noon})
-	_, err := r.inbox.CommitState(r.Context(), app.StateChange{Name: service.WatchAlerts + "github.com/me/app main", Data: func([]int64) ([]byte, error) { return []byte(alert), nil }})
+	_, err := r.inbox.CommitState(r.Context(), app.StateChange{Name: service.AlertPrefix + "github.com/me/app main", Data: func([]int64) ([]byte, error) { return []byte(alert), nil }})
 	r.must(err)
 }
 
@@ -34,7 +34,7 @@ func TestPageStatusAndStreamShareOneList(t *testing.T) {
 	r.page.state.settle(t.Context(), nil)
 	status, err := r.page.Status(t.Context(), "ann")
 	r.must(err)
-	for _, text := range []string{r.get("/"), fmt.Sprint(status.Needs)} {
+	for _, text := range []string{r.get("/"), fmt.Sprint(status.NeedsUser)} {
 		inOrder(t, text, "May I merge?", "wakes nobody", "a note")
 	}
 	inOrder(t, r.get("/outbox"), "<title>(3) ")

@@ -78,7 +78,7 @@ func printAgent(env *cli.Env, a service.Agent) {
 	var sessions strings.Builder
 	for _, s := range a.Wake.Sessions {
 		fmt.Fprintf(&sessions, "\thost=%s\tfolder=%s\tbranch=%s\tstate=%s", s.Host, domain.Escape(s.Folder), domain.Escape(s.Branch), s.State)
-		place := service.PlaceOf(s)
+		place := service.SessionInfoOf(s)
 		if len(place.Pushed) > 0 {
 			fmt.Fprintf(&sessions, "\tpushed=%s", domain.Escape(strings.Join(place.Pushed, " ")))
 		}

@@ -114,7 +114,7 @@ func printHistory(env *cli.Env, query service.HistoryQuery, part service.History
 // cause has been mended. An empty name selects all agents (LOG-1.5).
 func noteWhatIsLeft(ctx context.Context, env *cli.Env, s *service.Service, name string) error {
 	person := cmp.Or(env.Notifications().As, s.Sessions.Person())
-	stuck, err := s.Stuck(ctx, app.OpenMail{To: person, Limit: maxLeftMessages})
+	stuck, err := s.Agenda(ctx, app.OpenMail{To: person, Limit: maxLeftMessages})
 	if err != nil {
 		return err
 	}
@@ -122,12 +122,12 @@ func noteWhatIsLeft(ctx context.Context, env *cli.Env, s *service.Service, name 
 		return err
 	}
 
-	for _, need := range stuck.Needs(env.Clock.Now().Local()) {
-		if name == "" || name == need.Agent || name == need.Letter.From {
-			env.Note("still needs you: %s; %s", need.Text, cmp.Or(need.Remedy, "run "+env.CommandLine(need.Do...)))
+	for _, need := range stuck.Findings(env.Clock.Now().Local()) {
+		if name == "" || name == need.Agent || name == need.Message.From {
+			env.Note("still needs you: %s; %s", need.Text, cmp.Or(need.Remedy, "run "+env.CommandLine(need.Command...)))
 		}
 	}
-	if more := stuck.Open - len(stuck.Letters); more > 0 && name == "" {
+	if more := stuck.OpenMessages - len(stuck.Messages); more > 0 && name == "" {
 		env.Note("still needs you: %s; run %s", humanize.Count(int64(more), "more message"), env.CommandLine("web", "--open"))
 	}
 	return nil

@@ -59,7 +59,7 @@ others, it exits 1 immediately and names the message to answer first.`,
 				return err
 			}
 			return env.WithService(cmd.Context(), service.Command, func(s *service.Service) error {
-				if _, err := s.Readers(request); err != nil { // before somebody types the text
+				if _, err := s.Recipients(request); err != nil { // before somebody types the text
 					return err
 				}
 				if request.Text, err = text(env, args[1:]); err != nil {
@@ -209,7 +209,7 @@ func ask(ctx context.Context, env *cli.Env, s *service.Service, request app.Send
 	env.Notes(question.Notes)
 	question.Caller = env.Caller()
 	from := request.To
-	err = s.Await(ctx, question, env.Out, func(who, text string) []byte {
+	err = s.AwaitAnswer(ctx, question, env.Out, func(who, text string) []byte {
 		from = who
 		return []byte(text + "\n")
 	})

@@ -53,7 +53,7 @@ on loopback only, so use a tunnel or "gh webhook forward". See
 				deps.Ready = func(address string) {
 					greet(env, settings.Listen, deps.Webhooks, "http://"+address)
 					for _, hook := range deps.Webhooks {
-						env.Notes(s.CheckQueue(ctx, hook.Queue))
+						env.Notes(s.QueueNameNotes(ctx, hook.Queue))
 					}
 				}
 				return env.Net.Listen(ctx, deps)

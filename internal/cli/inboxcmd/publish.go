@@ -63,8 +63,8 @@ counted in dropped=.`,
 					if _, err := s.Inbox.Now(cmd.Context()); err != nil {
 						return err // a server that was never reached
 					}
-					env.Notes(s.CheckDurations(message))
-					env.Notes(s.CheckQueue(cmd.Context(), message.Queue))
+					env.Notes(s.DurationNotes(message))
+					env.Notes(s.QueueNameNotes(cmd.Context(), message.Queue))
 					return publishLines(cmd.Context(), env, s, message)
 				}
 				return publishOne(cmd.Context(), env, s, message, args[1:])

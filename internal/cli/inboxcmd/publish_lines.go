@@ -155,7 +155,7 @@ func commitLines(ctx context.Context, env *cli.Env, s *service.Service, queue st
 	if len(b.drafts) == 0 {
 		return nil
 	}
-	done, err := s.PublishAll(ctx, queue, b.drafts)
+	done, err := s.PublishStreamBatch(ctx, queue, b.drafts)
 	if err != nil {
 		outcome := "are not stored"
 		if errors.Is(err, storage.ErrUnknown) {

@@ -73,7 +73,7 @@ func printBindings(ctx context.Context, env *cli.Env, s *service.Service) error 
 	if err != nil {
 		return err
 	}
-	alerts, err := s.WatchNeeds(ctx)
+	alerts, err := s.BuildFindings(ctx)
 	for _, alert := range alerts {
 		if alert.Remedy == "" {
 			env.Note("%s", alert.Text)
@@ -83,13 +83,13 @@ func printBindings(ctx context.Context, env *cli.Env, s *service.Service) error 
 	if err != nil {
 		return err
 	}
-	holds, err := s.Holds(ctx)
+	holds, err := s.WakeFindings(ctx)
 	noteHolds(env, holds)
 	return err
 }
 
 // noteHolds says why mail waits for sessions (WAKE-9).
-func noteHolds(env *cli.Env, holds []service.Need) {
+func noteHolds(env *cli.Env, holds []service.Finding) {
 	for _, hold := range holds {
 		if hold.Remedy != "" {
 			env.Note("%s; %s", hold.Text, hold.Remedy)

@@ -15,11 +15,11 @@ func printOverview(ctx context.Context, env *cli.Env, s *service.Service) error 
 	if err != nil {
 		return err
 	}
-	for _, need := range g.Needs {
-		line := needOverview{"need", need.Text, env.CommandLine(need.Do...)}
+	for _, need := range g.NeedsUser {
+		line := needOverview{"need", need.Text, env.CommandLine(need.Command...)}
 		env.PrintResult(line, "need\t%s\t%s\n", domain.Escape(line.Text), domain.Escape(line.Command))
 	}
-	noteHolds(env, append(g.Needs, g.Waiting...))
+	noteHolds(env, append(g.NeedsUser, g.WaitingMail...))
 	now := env.Clock.Now().Unix()
 	for _, sub := range g.Overview.Subscriptions {
 		if env.JSON {

@@ -54,7 +54,7 @@ func statusText(ctx context.Context, env *cli.Env, s *service.Service, whole boo
 	}
 	now := env.Clock.Now()
 	parts := []string{
-		needsText(env, "NEEDS YOU", g.Needs), needsText(env, "WAITING MAIL", g.Waiting),
+		needsText(env, "NEEDS YOU", g.NeedsUser), needsText(env, "WAITING MAIL", g.WaitingMail),
 		env.TableText(branchTable(branches, whole)), AgentsText(env, g.Agents), env.TableText(queueTable(g.Queues, now.Unix())),
 	}
 	if whole {
@@ -83,16 +83,16 @@ func NoMail(env *cli.Env) string {
 }
 
 // needsText lists each need with what helps.
-func needsText(env *cli.Env, title string, needs []service.Need) string {
+func needsText(env *cli.Env, title string, needs []service.Finding) string {
 	if len(needs) == 0 {
 		return ""
 	}
 	var b strings.Builder
 	b.WriteString(env.Bold(title) + "\n")
 	for _, need := range needs {
-		command := cmp.Or(need.Remedy, env.CommandLine(need.Do...))
-		if need.Or != nil {
-			command += ", or " + env.CommandLine(need.Or...)
+		command := cmp.Or(need.Remedy, env.CommandLine(need.Command...))
+		if need.OtherCommand != nil {
+			command += ", or " + env.CommandLine(need.OtherCommand...)
 		}
 		b.WriteString(domain.Escape(need.Text) + "\n    " + domain.Escape(command) + "\n")
 	}

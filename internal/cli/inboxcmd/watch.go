@@ -73,7 +73,7 @@ type branchList = func(context.Context) []session.Upstream
 func (f *watchFlags) runForSessions(ctx context.Context, env *cli.Env, branches branchList) error {
 	return env.WithService(ctx, service.Server, func(s *service.Service) error {
 		return s.Sessions.Poll(ctx, polling.Job{
-			Inbox: s.Inbox, IsInboxDeleted: s.Absent,
+			Inbox: s.Inbox, IsInboxDeleted: s.IsDatabaseAbsent,
 			Run: func(ctx context.Context) error { return f.run(ctx, env, s, branches) },
 		})
 	})

@@ -45,14 +45,14 @@ func (d *diagnosis) checkMail(ctx context.Context, in *app.Inbox, limits func(qu
 	}
 	d.addDeserted(deserted)
 	sessions, now := d.deps.Database.Sessions(), d.deps.Now().Local()
-	aboutBuilds, err := service.WatchNeeds(ctx, in, sessions, now)
+	aboutBuilds, err := service.BuildFindings(ctx, in, sessions, now)
 	if err != nil {
 		return err
 	}
-	status := service.StatusOf(all, nil, append(service.Holds(ctx, sessions, all, now), aboutBuilds...)...)
-	for _, need := range append(status.Needs, status.Waiting...) {
+	status := service.StatusOf(all, nil, append(service.WakeFindings(ctx, sessions, all, now), aboutBuilds...)...)
+	for _, need := range append(status.NeedsUser, status.WaitingMail...) {
 		d.addStatusFinding(need)
-		if need.About == service.WakeNeed && need.Weight == service.Wrong {
+		if need.About == service.AboutWaking && need.Weight == service.Wrong {
 			d.stuck = append(d.stuck, need.Agent)
 		}
 	}
@@ -96,20 +96,20 @@ func (d *diagnosis) addDeserted(subscriptions []string) {
 }
 
 // addStatusFinding adds a finding that tundish status also shows.
-func (d *diagnosis) addStatusFinding(n service.Need) {
+func (d *diagnosis) addStatusFinding(n service.Finding) {
 	switch n.About {
 	case "": // expressions says more
-	case service.ParkedNeed:
-		d.addParked(n.Sub)
-	case service.LateNeed:
+	case service.AboutDeadLetters:
+		d.addParked(n.Subscription)
+	case service.AboutBacklog:
 		d.bad(n.About, fmt.Sprintf("%s has left %s of %s unread, the oldest for %s",
-			n.Agent, humanize.Count(n.Lag.Unread, "item"), n.Sub.Subscription, humanize.Span(n.Lag.Age)), d.backlogRemedy(n.Sub, n.Agent))
+			n.Agent, humanize.Count(n.Lag.Unread, "item"), n.Subscription.Subscription, humanize.Span(n.Lag.Age)), d.backlogRemedy(n.Subscription, n.Agent))
 	default:
 		state := settings.Note
 		if n.Weight == service.Wrong {
 			state = settings.Bad
 		}
-		d.add(n.About, state, n.Text, cmp.Or(n.Remedy, "run "+d.commandLine(n.Do...)))
+		d.add(n.About, state, n.Text, cmp.Or(n.Remedy, "run "+d.commandLine(n.Command...)))
 	}
 }
 
