@@ -39,13 +39,13 @@ func (s *Service) Roster(ctx context.Context) ([]Agent, error) {
 }
 
 func (s *Service) withSessions(subscribers []app.Agent) ([]Agent, error) {
-	present, err := s.Sessions.Agents(s.o.Now().Local())
-	return join(subscribers, present), err
+	present, err := s.Sessions.Agents(s.options.Now().Local())
+	return joinAgents(subscribers, present), err
 }
 
-// join adds the sessions that have no subscription yet, and leaves out those that are long
+// joinAgents adds the sessions that have no subscription yet, and leaves out those that are long
 // gone and have no mail.
-func join(subscribers []app.Agent, present map[string]session.Agent) (agents []Agent) {
+func joinAgents(subscribers []app.Agent, present map[string]session.Agent) (agents []Agent) {
 	rest := maps.Clone(present)
 	for _, a := range subscribers {
 		a.Unread += present[a.Name].Unread
@@ -73,7 +73,7 @@ func (s *Service) Bindings(ctx context.Context) ([]Binding, error) {
 	if err != nil {
 		return nil, err
 	}
-	present, _ := s.Sessions.Agents(s.o.Now()) // the positions are of use without them
+	present, _ := s.Sessions.Agents(s.options.Now()) // the positions are of use without them
 	bindings := []Binding{}
 	for _, b := range all {
 		if a := present[b.Subscriber]; !a.Gone || b.Unread > 0 {

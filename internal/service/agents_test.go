@@ -16,7 +16,7 @@ func TestLongClosedSessionIsListedOnlyWithUnreadMail(t *testing.T) {
 	status := StatusOf(app.Overview{Agents: []app.Agent{{Name: "gone"}, {Name: "owed", Unread: 1}, {Name: "recent"}, {Name: "role"}}}, map[string]session.Agent{
 		"gone": {Gone: true, Sessions: closed}, "owed": {Gone: true, Sessions: closed}, "recent": {Sessions: closed},
 		"new": {Sessions: []session.Session{{State: session.Waiting, Dialog: "permission prompt"}}},
-	}, explain(session.BlockedSession{WakeBlocker: rules.WakeBlocker{Reason: rules.Dialog, Detail: "permission prompt"}, Record: session.Record{Name: "new"}}, time.Time{}))
+	}, explainBlocker(session.BlockedSession{WakeBlocker: rules.WakeBlocker{Reason: rules.Dialog, Detail: "permission prompt"}, Record: session.Record{Name: "new"}}, time.Time{}))
 	var names []string
 	for _, a := range status.Agents {
 		names = append(names, a.Name)

@@ -30,13 +30,13 @@ func (s *Service) Ask(ctx context.Context, m app.Send) (Question, error) {
 	release := s.Sessions.LockAsAsker(m.From)
 	sent, ring, err := s.Inbox.Ask(ctx, m, s.Sessions.SoleReaders(), s.Sessions.MayWaitFor)
 	if err == nil && len(ring) > 0 {
-		err = &DeadlockError{Question: ring[len(ring)-1].ID, text: s.ringText(sent, ring)}
+		err = &DeadlockError{Question: ring[len(ring)-1].ID, text: s.deadlockText(sent, ring)}
 	}
 	if err != nil {
 		release()
 		return Question{}, err
 	}
-	s.reached.Store(true)
+	s.hasConnected.Store(true)
 	awaited := s.Sessions.LockQuestion(sent.ID)
 	return Question{Sent: s.withNotes(ctx, sent), release: func(answered bool) {
 		awaited(answered)
@@ -52,17 +52,17 @@ type DeadlockError struct {
 
 func (e *DeadlockError) Error() string { return e.text }
 
-func (s *Service) ringText(sent app.Sent, ring []inbox.Question) string {
+func (s *Service) deadlockText(sent app.Sent, ring []inbox.Question) string {
 	var chain strings.Builder
 	for _, q := range ring[1:] {
 		chain.WriteString(q.From + ", who waits for ")
 	}
 	first, how := ring[len(ring)-1], "reply"
-	if s.o.Mode != Server {
-		how = fmt.Sprintf("%s reply %d '…'", s.o.Program, first.ID)
+	if s.options.Mode != Server {
+		how = fmt.Sprintf("%s reply %d '…'", s.options.Program, first.ID)
 	}
 	return fmt.Sprintf("%s waits for %syour answer to message %d (%q); your question stays as message %d, and its answer will come as mail; answer first with %s",
-		sent.To, &chain, first.ID, OneLine(first.Text, maxLetterBytes), sent.ID, how)
+		sent.To, &chain, first.ID, OneLine(first.Text, maxGistBytes), sent.ID, how)
 }
 
 // AnswerWriter is where Await writes an answer.
@@ -77,14 +77,14 @@ type AnswerWriter interface {
 // count as delivered.
 type answerOutput struct {
 	AnswerWriter
-	missed func() bool
+	isMissed func() bool
 }
 
-var errMissed = errors.New("the agent does not read the answer")
+var errAnswerMissed = errors.New("the agent does not read the answer")
 
 func (o answerOutput) Flush() error {
-	if o.missed() {
-		return errMissed
+	if o.isMissed() {
+		return errAnswerMissed
 	}
 	return nil
 }
@@ -104,7 +104,7 @@ func (s *Service) AwaitAnswer(ctx context.Context, q Question, w AnswerWriter, f
 			step = app.Done
 			return form(from, text)
 		})
-		if errors.Is(err, errMissed) {
+		if errors.Is(err, errAnswerMissed) {
 			return app.Done, nil
 		}
 		return step, err

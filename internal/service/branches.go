@@ -98,7 +98,7 @@ type WatchedBranch struct {
 
 // Branches returns the branches that tundish watch polls for this user's sessions (SEE-1.7).
 func (s *Service) Branches(ctx context.Context) ([]WatchedBranch, error) {
-	return s.summaries.read(ctx, s.Inbox, s.Sessions.Assignments(s.o.Now()))
+	return s.summaries.read(ctx, s.Inbox, s.Sessions.Assignments(s.options.Now()))
 }
 
 // summaryCache has the summaries that were read since the inbox last changed. With it, an idle

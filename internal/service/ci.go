@@ -35,12 +35,12 @@ func RequestName(s *session.Record, u session.Upstream) string {
 // AskCI asks the poller for the result of the commit that is checked out in a folder, or in the
 // session's if that is empty. It returns what to tell the agent (WATCH-10).
 func (s *Service) AskCI(ctx context.Context, caller session.Caller, folder string) (string, error) {
-	asker, err := s.asker(caller)
+	requester, err := s.requesterOf(caller)
 	if err != nil {
 		return "", err
 	}
 	if folder == "" {
-		folder = asker.Folder
+		folder = requester.Folder
 	}
 	push, logged, err := git.PushOfHead(ctx, folder)
 	if err != nil {
@@ -50,13 +50,13 @@ func (s *Service) AskCI(ctx context.Context, caller session.Caller, folder strin
 	if err != nil {
 		return "", err
 	}
-	request := ci.Request{Branch: ci.Branch(push.Upstream), Commit: push.Commit, Asked: s.o.Now().Unix(), Unpushed: !logged, OutageReported: outage != ""}
-	if err := s.storeRequest(ctx, asker, request); err != nil {
+	request := ci.Request{Branch: ci.Branch(push.Upstream), Commit: push.Commit, Asked: s.options.Now().Unix(), Unpushed: !logged, OutageReported: outage != ""}
+	if err := s.storeRequest(ctx, requester, request); err != nil {
 		return "", err
 	}
 
 	text := outage + fmt.Sprintf("You will get mail when the checks on %s at %.7s have finished. ", quote.Name(push.Branch), push.Commit)
-	return text + nextStep(s.Sessions.WakeBlocker(asker, s.o.Now()), logged, s.o.Now().Local()), nil
+	return text + nextStep(s.Sessions.WakeBlocker(requester, s.options.Now()), logged, s.options.Now().Local()), nil
 }
 
 // nextStep tells an agent what to do after its request. It must not count on a wake-up that will not
@@ -84,9 +84,9 @@ func nextStep(blocker rules.WakeBlocker, isPushLogged bool, now time.Time) strin
 
 // storeRequest replaces a session's request for a branch. It withdraws an unread answer to the
 // earlier one, which the hook after this command would otherwise deliver (WATCH-10.4).
-func (s *Service) storeRequest(ctx context.Context, asker *session.Record, request ci.Request) error {
+func (s *Service) storeRequest(ctx context.Context, requester *session.Record, request ci.Request) error {
 	for {
-		old, err := s.Inbox.State(ctx, RequestName(asker, session.Upstream(request.Branch)))
+		old, err := s.Inbox.State(ctx, RequestName(requester, session.Upstream(request.Branch)))
 		if err != nil {
 			return err
 		}
@@ -95,7 +95,7 @@ func (s *Service) storeRequest(ctx context.Context, asker *session.Record, reque
 			Data: func([]int64) ([]byte, error) { return request.Encode(), nil },
 		}
 		if earlier, ok := ci.Decode(old.Data); ok {
-			change.Queue, change.Withdraw = SentAnswer(asker, earlier.Sent)
+			change.Queue, change.Withdraw = SentAnswer(requester, earlier.Sent)
 		}
 		if _, err := s.Inbox.CommitState(ctx, change); !errors.Is(err, app.ErrStateChanged) {
 			return err
@@ -104,8 +104,8 @@ func (s *Service) storeRequest(ctx context.Context, asker *session.Record, reque
 }
 
 // SentAnswer returns the queue and the item of an answer to a session, or nothing if none was sent.
-func SentAnswer(asker *session.Record, sent ci.Sent) (queue string, items []int64) {
-	mailbox, err := inbox.Mailbox(asker.Name)
+func SentAnswer(requester *session.Record, sent ci.Sent) (queue string, items []int64) {
+	mailbox, err := inbox.Mailbox(requester.Name)
 	switch {
 	case sent.Item == 0:
 		return "", nil
@@ -119,7 +119,7 @@ func SentAnswer(asker *session.Record, sent ci.Sent) (queue string, items []int6
 // last poll has worked. For a branch that it has not polled yet, the others of the repository
 // count. Any sandbox can write an alert, so none of its text is used (WATCH-10.7, WATCH-11).
 func (s *Service) knownOutage(ctx context.Context, u session.Upstream) (string, error) {
-	alerts, err := readAlerts(ctx, s.Inbox, s.o.Now(), WatchAlertAge/2)
+	alerts, err := readAlerts(ctx, s.Inbox, s.options.Now(), WatchAlertAge/2)
 	if len(alerts) == 0 {
 		return "", err
 	}
@@ -133,7 +133,7 @@ func (s *Service) knownOutage(ctx context.Context, u session.Upstream) (string, 
 		switch {
 		case !concernsBranch || !alert.isOwn || alert.Outage.Since == 0:
 		case alert.Code == WatchRefused:
-			return "GitHub refuses access now, so tell your user to run " + s.o.Program + " watch --once, which says why. The request is kept. ", nil
+			return "GitHub refuses access now, so tell your user to run " + s.options.Program + " watch --once, which says why. The request is kept. ", nil
 		default:
 			return "GitHub is unreachable now. The request is kept until it answers again. ", nil
 		}
@@ -141,22 +141,22 @@ func (s *Service) knownOutage(ctx context.Context, u session.Upstream) (string, 
 	return "", nil
 }
 
-// asker returns the session of a caller, unless no answer would reach it.
-func (s *Service) asker(caller session.Caller) (*session.Record, error) {
+// requesterOf returns the session of a caller, unless no answer would reach it.
+func (s *Service) requesterOf(caller session.Caller) (*session.Record, error) {
 	refuse := func(why, remedy string) (*session.Record, error) {
 		return nil, &domain.Error{Code: domain.NotFound, Text: why, Remedy: remedy + "follow the checks with gh pr checks --watch"}
 	}
-	var asker *session.Record
+	var requester *session.Record
 	if caller.Key != "" {
-		asker = s.Sessions.Records.ByKey(caller.Key)
+		requester = s.Sessions.Records.ByKey(caller.Key)
 	}
 	switch {
-	case asker == nil || asker.Name == "" || asker.Headless || asker.Script:
+	case requester == nil || requester.Name == "" || requester.Headless || requester.Script:
 		return refuse("this is no agent's session that mail can wake", "")
-	case !slices.Contains(asker.Recipes, recipes.Watch):
-		return refuse("this session gets no mail from GitHub", "ask the user to run "+s.o.Program+" init --github; until then, ")
+	case !slices.Contains(requester.Recipes, recipes.Watch):
+		return refuse("this session gets no mail from GitHub", "ask the user to run "+s.options.Program+" init --github; until then, ")
 	case s.Sessions.PollerPID() == 0 && s.Sessions.PollerError() != "":
-		return refuse("tundish watch does not run: "+s.Sessions.PollerError(), "ask the user to run "+s.o.Program+" doctor; until then, ")
+		return refuse("tundish watch does not run: "+s.Sessions.PollerError(), "ask the user to run "+s.options.Program+" doctor; until then, ")
 	}
-	return asker, nil
+	return requester, nil
 }

@@ -26,28 +26,28 @@ type Store interface {
 // database is the one open store of a process. It implements [storage.Watched].
 type database struct {
 	Store
-	o      Options
-	remote bool
-	file   fs.FileInfo // for which Store was opened; nil for none
+	options  Options
+	isServer bool
+	file     fs.FileInfo // for which Store was opened; nil for none
 
-	lent     atomic.Bool   // a wait uses notified
-	notified storage.Watch // the one watch that gets notifications of the system; nil before the first wait
+	sharedInUse atomic.Bool   // a wait uses notified
+	shared      storage.Watch // the one watch that gets notifications of the system; nil before the first wait
 }
 
-// open opens the store, unless it is open for the file that is at the path now. An open
+// openCurrent opens the store, unless it is open for the file that is at the path now. An open
 // file keeps its inode, so a new one has another.
-func (d *database) open(ctx context.Context) (opened bool, err error) {
-	file, _ := os.Stat(d.o.Database) // the store reports what is wrong with the path
+func (d *database) openCurrent(ctx context.Context) (opened bool, err error) {
+	file, _ := os.Stat(d.options.Database) // the store reports what is wrong with the path
 	if d.Store != nil && (file == nil && d.file == nil || os.SameFile(file, d.file)) {
 		return false, nil
 	}
-	store, err := d.o.Open(ctx)
+	store, err := d.options.Open(ctx)
 	if err != nil {
 		return false, err
 	}
 	if d.Store != nil {
 		if err := d.Close(); err != nil {
-			d.o.Note("the database could not be closed cleanly: %v", err)
+			d.options.Note("the database could not be closed cleanly: %v", err)
 		}
 	}
 	d.Store, d.file = store, file
@@ -60,44 +60,44 @@ func (d *database) Watch() storage.Watch {
 	if server, ok := d.Store.(storage.Operated); ok {
 		return watch.NewCount(server.Commits)
 	}
-	if d.lent.Swap(true) {
-		return watch.NewPoll(d.o.Database)
+	if d.sharedInUse.Swap(true) {
+		return watch.NewPoll(d.options.Database)
 	}
-	switch notified := d.notified.(type) {
+	switch notified := d.shared.(type) {
 	case nil:
-		d.notified = d.newWatch()
+		d.shared = d.newWatch()
 	case *watch.Watch:
 		notified.Restart()
 	}
-	return loan{d.notified, &d.lent}
+	return sharedWatch{d.shared, &d.sharedInUse}
 }
 
 func (d *database) newWatch() storage.Watch {
-	if d.o.Mode == Waker {
-		return watch.NewSleepingPoll(d.o.Database)
+	if d.options.Mode == Waker {
+		return watch.NewSleepingPoll(d.options.Database)
 	}
-	return watch.New(d.o.Database, func(err error) {
-		d.o.Note("the system does not report changes of files, so tundish looks twice a second: %v", err)
+	return watch.New(d.options.Database, func(err error) {
+		d.options.Note("the system does not report changes of files, so tundish looks twice a second: %v", err)
 	})
 }
 
-// loan is a watch that stays open after its wait. On macOS it holds the files of the
+// sharedWatch is a watch that stays open after its wait. On macOS it holds the files of the
 // database, and closing them would release the store's locks.
-type loan struct {
+type sharedWatch struct {
 	storage.Watch
-	lent *atomic.Bool
+	inUse *atomic.Bool
 }
 
-func (l loan) Close() error {
-	l.lent.Store(false)
+func (l sharedWatch) Close() error {
+	l.inUse.Store(false)
 	return nil
 }
 
 // Leave closes the watch after the store: see loan.
 func (d *database) Leave() error {
 	err := d.Store.Leave()
-	if d.notified != nil {
-		_ = d.notified.Close()
+	if d.shared != nil {
+		_ = d.shared.Close()
 	}
 	return err
 }

@@ -57,7 +57,7 @@ func (s *Service) History(ctx context.Context, q HistoryQuery) (History, error) 
 		part.Older = part.Entries[0].At.Truncate(time.Second)
 	}
 	part.Entries = history.Condense(part.Entries)
-	zone := s.o.Now().Location()
+	zone := s.options.Now().Location()
 	for i := range part.Entries {
 		entry := &part.Entries[i]
 		entry.At = entry.At.In(zone)
@@ -81,7 +81,7 @@ type historyReader struct {
 }
 
 func (r *historyReader) measureSkew(ctx context.Context) error {
-	if !r.service.db.remote {
+	if !r.service.db.isServer {
 		return nil
 	}
 	now, err := r.service.Inbox.Now(ctx)
@@ -94,14 +94,14 @@ func (r *historyReader) measureSkew(ctx context.Context) error {
 // timeOf converts a time of the inbox.
 func (r *historyReader) timeOf(seconds int64) time.Time { return time.Unix(seconds, 0).Add(-r.skew) }
 
-// selects reports whether a time is in the query's range.
-func (r *historyReader) selects(at time.Time) bool {
+// isInRange reports whether a time is in the query's range.
+func (r *historyReader) isInRange(at time.Time) bool {
 	return !at.Before(r.query.Since) && (r.query.Before.IsZero() || at.Before(r.query.Before))
 }
 
-// isFull reports whether a source has given enough entries, the newest first. It must give more than
+// hasEnough reports whether a source has given enough entries, the newest first. It must give more than
 // the limit, and go on until a second is complete. Spare allows for a source that is not quite in order.
-func (r *historyReader) isFull(entries []history.Entry, spare int) bool {
+func (r *historyReader) hasEnough(entries []history.Entry, spare int) bool {
 	limit, count := r.query.Limit, len(entries)
 	return limit > 0 && count > limit+spare && entries[count-1-spare].At.Unix() != entries[limit-1].At.Unix()
 }
@@ -117,10 +117,10 @@ func (r *historyReader) storedEvents() (entries []history.Entry) {
 		if event.Kind.IsAboutBranch() && len(event.Items) > 0 {
 			r.news[event.Items[0]] = event
 		}
-		if r.selects(event.At) {
+		if r.isInRange(event.At) {
 			entries = append(entries, history.Entry{Event: event})
 		}
-		if r.isFull(entries, records.MaxDisorder) {
+		if r.hasEnough(entries, records.MaxDisorder) {
 			break
 		}
 	}
@@ -146,15 +146,15 @@ func (r *historyReader) messages(ctx context.Context) (entries []history.Entry, 
 		}
 		for _, letter := range slices.Backward(thread.Letters) {
 			at := r.timeOf(letter.At)
-			if at.Before(r.query.Since) || r.isFull(entries, 0) {
+			if at.Before(r.query.Since) || r.hasEnough(entries, 0) {
 				return entries, nil
 			}
-			r.mail[letter.ID], r.created[letter.ID] = mailOfLetter(letter), at
-			if r.selects(at) {
+			r.mail[letter.ID], r.created[letter.ID] = mailOfMessage(letter), at
+			if r.isInRange(at) {
 				entries = append(entries, history.Entry{Event: history.Event{At: at, Kind: history.Message, Agent: letter.From, Items: []int64{letter.ID}}})
 			}
 		}
-		if part.Before = thread.Older; part.Before == 0 || r.isFull(entries, 0) {
+		if part.Before = thread.Older; part.Before == 0 || r.hasEnough(entries, 0) {
 			return entries, nil
 		}
 	}
@@ -175,11 +175,11 @@ func (r *historyReader) unrecordedNews(ctx context.Context) (entries []history.E
 		}
 		for _, item := range page.Items {
 			at := r.timeOf(item.CreatedAt)
-			if at.Before(r.query.Since) || r.isFull(all, 0) {
+			if at.Before(r.query.Since) || r.hasEnough(all, 0) {
 				return entries, nil
 			}
 			news := r.remember(item.Item)
-			if news.Kind == "" || !r.selects(at) {
+			if news.Kind == "" || !r.isInRange(at) {
 				continue
 			}
 			event := history.OfNews(item.ID, news.Kind)
@@ -189,7 +189,7 @@ func (r *historyReader) unrecordedNews(ctx context.Context) (entries []history.E
 				entries = append(entries, history.Entry{Event: event})
 			}
 		}
-		if part.Before = page.Older; part.Before == 0 || r.isFull(all, 0) {
+		if part.Before = page.Older; part.Before == 0 || r.hasEnough(all, 0) {
 			return entries, nil
 		}
 	}
@@ -201,7 +201,7 @@ func (r *historyReader) remember(item inbox.Item) (news forge.Mail) {
 	message, isMessage := inbox.ParseMessage(item.Queue, item.Payload)
 	switch {
 	case isMessage:
-		mail = mailOfLetter(app.Letter{Message: message, ID: item.ID, To: inbox.MailboxOwner(item.Queue)})
+		mail = mailOfMessage(app.Letter{Message: message, ID: item.ID, To: inbox.MailboxOwner(item.Queue)})
 	case item.Queue == inbox.WatchQueue && json.Unmarshal(item.Payload, &news) == nil && news.Kind != "":
 		mail.NewsKind, mail.Branch, mail.Text = news.Kind, news.Branch, news.Text
 	case json.Unmarshal(item.Payload, &mail.Text) != nil: // the answer to tundish ci is a string
@@ -211,7 +211,7 @@ func (r *historyReader) remember(item inbox.Item) (news forge.Mail) {
 	return news
 }
 
-func mailOfLetter(l app.Letter) history.Mail {
+func mailOfMessage(l app.Letter) history.Mail {
 	queue, _ := inbox.Mailbox(l.To) // the letter is in it
 	return history.Mail{ID: l.ID, Queue: queue, Text: l.Text, From: l.From, To: l.To, Re: l.Re, Asks: l.Until != 0, Unread: l.Unread}
 }

@@ -17,14 +17,14 @@ import (
 )
 
 // WakeFindings says why mail waits for the sessions of this machine (WAKE-9).
-func WakeFindings(ctx context.Context, sessions *session.Registry, all app.Overview, now time.Time) (needs []Finding) {
+func WakeFindings(ctx context.Context, sessions *session.Registry, all app.Overview, now time.Time) (findings []Finding) {
 	for _, held := range sessions.BlockedSessions(ctx, all, now) {
-		needs = append(needs, explain(held, now))
+		findings = append(findings, explainBlocker(held, now))
 	}
 	for _, pause := range sessions.Pauses(now) {
-		needs = append(needs, explainPause(pause, now))
+		findings = append(findings, explainPause(pause, now))
 	}
-	return needs
+	return findings
 }
 
 // WakeFindings is the function of that name for the whole inbox. It reads nothing if no session has used that.
@@ -33,7 +33,7 @@ func (s *Service) WakeFindings(ctx context.Context) ([]Finding, error) {
 		return nil, nil
 	}
 	all, err := s.Inbox.FilteredOverview(ctx)
-	return WakeFindings(ctx, s.Sessions, all, s.o.Now().Local()), err
+	return WakeFindings(ctx, s.Sessions, all, s.options.Now().Local()), err
 }
 
 // weightOf says how much a reason matters.
@@ -48,14 +48,14 @@ func weightOf(reason rules.Reason) Weight {
 	return Transient
 }
 
-// explain words a reason and its remedy.
-func explain(h session.BlockedSession, now time.Time) Finding {
+// explainBlocker words a reason and its remedy.
+func explainBlocker(h session.BlockedSession, now time.Time) Finding {
 	if h.Reason == rules.FolderGone {
 		return explainRemoval(h, now)
 	}
 	n := Finding{About: AboutWaking, Agent: h.Name, Command: []string{"agents"}, Weight: weightOf(h.Reason), Topic: string(h.Reason)}
 	say := func(remedy, format string, args ...any) { n.Text, n.Remedy = fmt.Sprintf(format, args...), remedy }
-	until, prompt := humanize.Clock(h.Until.Unix(), now), "type a prompt in "+whereIs(h)
+	until, prompt := humanize.Clock(h.Until.Unix(), now), "type a prompt in "+terminalOf(h)
 	switch h.Reason {
 	case rules.Closed:
 		say("start "+h.Host+" in "+h.NameFolder()+" or resume the conversation "+h.Conversation+", and type a prompt", "mail for %s waits, because its session is closed", h.Name)
@@ -93,8 +93,8 @@ func explain(h session.BlockedSession, now time.Time) Finding {
 	return n
 }
 
-// whereIs tells a person how to find the terminal of a session.
-func whereIs(h session.BlockedSession) string {
+// terminalOf tells a person how to find the terminal of a session.
+func terminalOf(h session.BlockedSession) string {
 	return fmt.Sprintf("%s, in %s (process %d)", h.Host, h.Folder, h.Process)
 }
 
@@ -104,7 +104,7 @@ func explainStoppage(n *Finding, h session.BlockedSession, until string) {
 	if h.Reason == rules.UsageLimit {
 		n.Key = fmt.Sprint("limit ", h.Key, " ", h.Until.Unix())
 		n.Text = fmt.Sprintf("%s has hit a usage limit: limited until %s", h.Name, until)
-		n.Remedy = "mail waits until then; to try sooner, type a prompt in " + whereIs(h)
+		n.Remedy = "mail waits until then; to try sooner, type a prompt in " + terminalOf(h)
 		return
 	}
 
@@ -112,14 +112,14 @@ func explainStoppage(n *Finding, h session.BlockedSession, until string) {
 	if h.Reason == rules.Dialog {
 		n.Key = fmt.Sprint("dialog ", h.Key, " ", h.DialogAt)
 		n.Text = fmt.Sprintf("%s waits at a dialog (%s), and reads no mail", h.Name, h.Detail)
-		n.Remedy = "answer it in " + whereIs(h)
+		n.Remedy = "answer it in " + terminalOf(h)
 		return
 	}
 
 	cause, remedy := explainFailure(h)
 	n.Key = fmt.Sprint(h.Reason, " ", h.Key)
 	n.Text = fmt.Sprintf("%s has stopped, because %s", h.Name, cause)
-	n.Remedy = remedy + ", then type a prompt in " + whereIs(h) + "; its mail comes with that"
+	n.Remedy = remedy + ", then type a prompt in " + terminalOf(h) + "; its mail comes with that"
 }
 
 // explainRemoval words the hold of a session whose folder is gone. It needs attention in its last week.

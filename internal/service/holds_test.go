@@ -25,7 +25,7 @@ func TestEachReasonHasItsWordsItsRemedyAndItsWeight(t *testing.T) {
 		rules.GitFailed: {"git failed: DETAIL", Wrong}, rules.Dialog: {"dialog (DETAIL)", Wrong},
 		rules.WaiterKilled: {"killed", Wrong}, rules.NoticeFailed: {"notice failed: DETAIL", Wrong},
 	} {
-		n := explain(session.BlockedSession{WakeBlocker: rules.WakeBlocker{Reason: reason, Until: now.Add(2 * time.Hour), Detail: "DETAIL"}, Record: session.Record{Name: "app.claude"}}, now)
+		n := explainBlocker(session.BlockedSession{WakeBlocker: rules.WakeBlocker{Reason: reason, Until: now.Add(2 * time.Hour), Detail: "DETAIL"}, Record: session.Record{Name: "app.claude"}}, now)
 		if !strings.Contains(n.Text, want.words) || !strings.Contains(n.Text, "app.claude") || n.Remedy == "" || n.Weight != want.weight {
 			t.Errorf("%s: %+v", reason, n)
 		}
@@ -37,7 +37,7 @@ func TestARemovalNeedsAttentionOnlyInItsLastWeek(t *testing.T) {
 	now := time.Date(2026, 12, 16, 1, 0, 0, 0, time.UTC)
 	for left, want := range map[time.Duration]Weight{rules.Week + time.Hour: Transient, rules.Week: Attention, -time.Hour: Attention} {
 		held := session.BlockedSession{WakeBlocker: rules.WakeBlocker{Reason: rules.FolderGone, Until: now.Add(left)}, Record: session.Record{Name: "app.claude"}}
-		if got := explain(held, now).Weight; got != want {
+		if got := explainBlocker(held, now).Weight; got != want {
 			t.Errorf("%v before the removal, the weight is %v, want %v", left, got, want)
 		}
 	}

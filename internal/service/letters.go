@@ -17,9 +17,9 @@ import (
 
 // Bounds of the messages that a person sees at a glance.
 const (
-	maxLetters       = 5
-	maxLetterBytes   = 160
-	maxQuestionBytes = 360
+	maxStatusMessages = 5
+	maxGistBytes      = 160
+	maxQuestionBytes  = 360
 )
 
 // OpenMail returns a page of the messages that wait for a person, the most urgent first, and
@@ -44,24 +44,24 @@ func (s *Service) BlockingQuestions(ctx context.Context) ([]app.Letter, error) {
 	return s.Inbox.Blocking(ctx, s.Sessions.MayWaitFor)
 }
 
-// letters puts who is stuck, with the first page of OpenMail, before the other needs. Now is in the
+// prependMessages puts who is stuck, with the first page of OpenMail, before the other needs. Now is in the
 // person's time zone (SEE-1).
-func (g *Status) letters(letters []app.Letter, total int, now time.Time) {
+func (status *Status) prependMessages(letters []app.Letter, total int, now time.Time) {
 	if len(letters) == 0 {
 		return
 	}
 	to := letters[0].To
 	mailbox, _ := inbox.Mailbox(to) // it has one, since it got letters
-	stopped, rest := SplitNotifiable(slices.DeleteFunc(g.NeedsUser, func(n Finding) bool { return n.Agent == to && slices.Contains(n.Command, mailbox) }))
-	g.NeedsUser = Agenda{letters, total, stopped}.Findings(now)
+	stopped, rest := SplitNotifiable(slices.DeleteFunc(status.NeedsUser, func(n Finding) bool { return n.Agent == to && slices.Contains(n.Command, mailbox) }))
+	status.NeedsUser = Agenda{letters, total, stopped}.Findings(now)
 	if more := total - len(letters); more > 0 {
-		g.need([]string{"web", "--open"}, "%s to %s", humanize.Count(int64(more), "more message"), to)
+		status.addFinding([]string{"web", "--open"}, "%s to %s", humanize.Count(int64(more), "more message"), to)
 	}
-	g.NeedsUser = append(g.NeedsUser, rest...)
+	status.NeedsUser = append(status.NeedsUser, rest...)
 }
 
-func letterNeed(l app.Letter, now time.Time) Finding {
-	id, text := strconv.FormatInt(l.ID, 10), OneLine(l.Text, maxLetterBytes)
+func messageFinding(l app.Letter, now time.Time) Finding {
+	id, text := strconv.FormatInt(l.ID, 10), OneLine(l.Text, maxGistBytes)
 	n := Finding{Command: []string{"reply", id, "…"}, OtherCommand: []string{"ack", id}, Message: l, Key: fmt.Sprint("message ", l.ID, l.At)} // a new database counts from 1 again
 	switch {
 	case l.From == "":
@@ -75,7 +75,7 @@ func letterNeed(l app.Letter, now time.Time) Finding {
 }
 
 // Gist is a message in one line: the question with which it ends, or else its beginning.
-func Gist(text string) string { return OneLine(cmp.Or(ClosingQuestion(text), text), maxLetterBytes) }
+func Gist(text string) string { return OneLine(cmp.Or(ClosingQuestion(text), text), maxGistBytes) }
 
 // ClosingQuestion returns the last line of a text, if it is a short question.
 func ClosingQuestion(text string) string {

@@ -27,7 +27,7 @@ func TestMostUrgentMessagesComeFirst(t *testing.T) {
 	}
 	slices.Reverse(letters)
 	letters[0].Blocks, letters[0].At = true, now.Unix()-180
-	g.letters(letters[:5], 7, now)
+	g.prependMessages(letters[:5], 7, now)
 	var got []string
 	for _, n := range g.NeedsUser {
 		got = append(got, n.Text+" > "+strings.Join(n.Command, " "))

@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	notifyRefresh = 5 * time.Second // a wait and the rate limit end without any change
-	notifyLetters = 50
+	notifyRefresh  = 5 * time.Second // a wait and the rate limit end without any change
+	notifyPageSize = 50
 )
 
 // Notify runs a command for each new entry of Stuck, for as long as a session is open, the poller
@@ -27,8 +27,8 @@ func (s *Service) Notify(ctx context.Context, starter string, settings func() (p
 		return err
 	}
 	defer n.Close()
-	var seen [4]any
-	var looked time.Time
+	var lastVersion [4]any
+	var checkedAt time.Time
 	return s.Wait(ctx, func(ctx context.Context, _ bool) (app.Step, error) {
 		stored, err := s.Inbox.Version(ctx)
 		sessions, working := s.Sessions.TurnFingerprint()
@@ -40,23 +40,23 @@ func (s *Service) Notify(ctx context.Context, starter string, settings func() (p
 		// The poller is asked for before the entries, so that the last result that it stores is notified.
 		pollerRuns := s.Sessions.PollerPID() != 0
 		version := [4]any{stored, sessions, commands, pollerRuns}
-		if err == nil && version == seen && time.Since(looked) < notifyRefresh {
+		if err == nil && version == lastVersion && time.Since(checkedAt) < notifyRefresh {
 			return next, nil
 		}
-		seen, looked = version, time.Now()
-		person, command, broken := settings()
-		if !n.HoldsLock() || broken == nil && command == nil {
+		lastVersion, checkedAt = version, time.Now()
+		person, command, settingsErr := settings()
+		if !n.HoldsLock() || settingsErr == nil && command == nil {
 			return app.Done, nil
 		}
 		s.Sessions.RecordFailedTurns(ctx)
 		blocking := 0
-		if broken == nil { // otherwise the user is in the middle of an edit
-			blocking, err = s.tell(ctx, n, cmp.Or(person, s.Sessions.Person()), command)
+		if settingsErr == nil { // otherwise the user is in the middle of an edit
+			blocking, err = s.notifyNewEntries(ctx, n, cmp.Or(person, s.Sessions.Person()), command)
 		}
 		if s.Sessions.AnyLiving(func(open *session.Record) bool { return open.Key == starter }) {
 			return next, err
 		}
-		unfinished := pollerRuns || broken == nil && n.Unfinished()
+		unfinished := pollerRuns || settingsErr == nil && n.Unfinished()
 		if blocking == 0 && !unfinished && !s.Sessions.AnyLiving(func(*session.Record) bool { return true }) {
 			return app.Done, err
 		}
@@ -65,24 +65,24 @@ func (s *Service) Notify(ctx context.Context, starter string, settings func() (p
 	})
 }
 
-func (s *Service) tell(ctx context.Context, n *notifier.Notifier, person string, command []string) (blocking int, err error) {
-	stuck, err := s.stuckWithRecentMail(ctx, person)
+func (s *Service) notifyNewEntries(ctx context.Context, n *notifier.Notifier, person string, command []string) (blocking int, err error) {
+	agenda, err := s.agendaWithRecentMail(ctx, person)
 	if err != nil {
 		return 0, err
 	}
-	now := s.o.Now().Local()
+	now := s.options.Now().Local()
 	var entries []notify.Entry
-	for _, need := range stuck.Findings(now) {
-		entry := notify.Entry{Key: need.Key, Text: need.NotificationText(), Agent: cmp.Or(need.Agent, need.Message.From), Topic: need.topic(), Once: need.Once}
-		if need.Message.From != "" {
-			entry.Text += fmt.Sprintf(" (tundish reply %d)", need.Message.ID)
+	for _, finding := range agenda.Findings(now) {
+		entry := notify.Entry{Key: finding.Key, Text: finding.NotificationText(), Agent: cmp.Or(finding.Agent, finding.Message.From), Topic: finding.topic(), Once: finding.Once}
+		if finding.Message.From != "" {
+			entry.Text += fmt.Sprintf(" (tundish reply %d)", finding.Message.ID)
 		}
-		if !need.Message.Blocks {
-			entry.Sent = need.Message.At
+		if !finding.Message.Blocks {
+			entry.Sent = finding.Message.At
 		}
 		entries = append(entries, entry)
 	}
-	return stuck.BlockingCount(), n.Notify(ctx, command, s.Sessions.Home, entries, s.o.Now)
+	return agenda.BlockingCount(), n.Notify(ctx, command, s.Sessions.Home, entries, s.options.Now)
 }
 
 // topic says in a few words what an entry of Stuck is about.

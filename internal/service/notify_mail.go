@@ -7,17 +7,17 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/notify"
 )
 
-// stuckWithRecentMail is Stuck with every message that may be news. Questions come before other mail
+// agendaWithRecentMail is Stuck with every message that may be news. Questions come before other mail
 // however old they are, and pile up if the user answers them in the agent's terminal. So the page grows
 // until it ends with an old message that is no question (NOTIFY-2).
-func (s *Service) stuckWithRecentMail(ctx context.Context, person string) (Agenda, error) {
-	for limit := notifyLetters; ; limit *= 2 {
-		stuck, err := s.Agenda(ctx, app.OpenMail{To: person, Limit: limit})
-		if err != nil || len(stuck.Messages) < limit {
-			return stuck, err
+func (s *Service) agendaWithRecentMail(ctx context.Context, person string) (Agenda, error) {
+	for limit := notifyPageSize; ; limit *= 2 {
+		agenda, err := s.Agenda(ctx, app.OpenMail{To: person, Limit: limit})
+		if err != nil || len(agenda.Messages) < limit {
+			return agenda, err
 		}
-		if last := stuck.Messages[len(stuck.Messages)-1]; last.Until == 0 && !notify.IsNews(last.At, s.o.Now().Unix()) {
-			return stuck, nil
+		if last := agenda.Messages[len(agenda.Messages)-1]; last.Until == 0 && !notify.IsNews(last.At, s.options.Now().Unix()) {
+			return agenda, nil
 		}
 	}
 }

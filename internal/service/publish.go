@@ -29,9 +29,9 @@ func (s *Service) Publish(ctx context.Context, m app.Message) (done Published, e
 
 // PublishNotes returns the notes of Publish for a stored message.
 func (s *Service) PublishNotes(ctx context.Context, m app.Message, done app.Published) (notes []string) {
-	if at := m.Release.At; done.Scheduled != 0 && !done.Duplicate && at != 0 && at <= s.o.Now().Unix() {
+	if at := m.Release.At; done.Scheduled != 0 && !done.Duplicate && at != 0 && at <= s.options.Now().Unix() {
 		notes = []string{fmt.Sprintf(
-			"the time of %s has passed: it becomes an item with the next publish to %s, or the next pull from it", s.flag("at"), m.Queue)}
+			"the time of %s has passed: it becomes an item with the next publish to %s, or the next pull from it", s.flagName("at"), m.Queue)}
 	}
 	return slices.Concat(notes, s.DurationNotes(m), s.QueueNameNotes(ctx, m.Queue))
 }
@@ -39,9 +39,9 @@ func (s *Service) PublishNotes(ctx context.Context, m app.Message, done app.Publ
 // DurationNotes returns a note for each duration that was probably meant as a Unix time (IN-3).
 func (s *Service) DurationNotes(m app.Message) (notes []string) {
 	check := func(when inbox.When, given, meant string) {
-		if when.In > 0 && when.LooksLikeUnixTime(s.o.Now().Unix()) {
+		if when.In > 0 && when.LooksLikeUnixTime(s.options.Now().Unix()) {
 			notes = append(notes, fmt.Sprintf("%s %d is a duration of %d years; for a Unix time, write %s=@%[2]d",
-				s.flag(given), when.In, when.In/(365*86400), s.flag(meant)))
+				s.flagName(given), when.In, when.In/(365*86400), s.flagName(meant)))
 		}
 	}
 	check(m.Release, "delay", "at")
@@ -58,12 +58,12 @@ func (s *Service) PublishBatch(ctx context.Context, queue string, drafts []app.D
 // PublishStreamBatch stores a batch of a stream whose caller has reached the database before. If a
 // server is away, it waits for as long as it is certain that nothing was stored (SRV-3).
 func (s *Service) PublishStreamBatch(ctx context.Context, queue string, drafts []app.Draft) (done []app.Published, err error) {
-	if done, err = s.PublishBatch(ctx, queue, drafts); !s.away(err) {
+	if done, err = s.PublishBatch(ctx, queue, drafts); !s.isServerOutage(err) {
 		return done, err
 	}
-	s.reached.Store(true)
+	s.hasConnected.Store(true)
 	err = s.Wait(ctx, func(context.Context, bool) (_ app.Step, err error) {
-		if done, err = s.Inbox.PublishAll(ctx, queue, drafts); s.away(err) {
+		if done, err = s.Inbox.PublishAll(ctx, queue, drafts); s.isServerOutage(err) {
 			return app.Rest, err
 		}
 		return app.Done, err
@@ -71,32 +71,32 @@ func (s *Service) PublishStreamBatch(ctx context.Context, queue string, drafts [
 	return done, err
 }
 
-// maxChecked is how many names of queues a Service remembers.
-const maxChecked = 10_000
+// maxCheckedQueues is how many names of queues a Service remembers.
+const maxCheckedQueues = 10_000
 
 // QueueNameNotes returns a note if the name of a queue is probably mistyped. It looks only once
 // for each queue (MSG-6).
 func (s *Service) QueueNameNotes(ctx context.Context, queue string) []string {
 	s.mu.Lock()
-	checked := s.checked[queue]
-	if len(s.checked) == maxChecked {
-		clear(s.checked)
+	checked := s.checkedQueues[queue]
+	if len(s.checkedQueues) == maxCheckedQueues {
+		clear(s.checkedQueues)
 	}
-	s.checked[queue] = true
+	s.checkedQueues[queue] = true
 	s.mu.Unlock()
 	if checked {
 		return nil
 	}
 	subscribed, _ := s.Inbox.SubscribedInstead(ctx, queue) // without them there is no note
-	return mistypedNote(queue, subscribed)
+	return mistypedQueueNote(queue, subscribed)
 }
 
 // sweep frees what closed sessions hold before retention runs, at most once a minute (SES-8).
 func (s *Service) sweep(ctx context.Context) {
 	s.mu.Lock()
-	due := time.Since(s.swept) >= time.Minute
+	due := time.Since(s.sweptAt) >= time.Minute
 	if due {
-		s.swept = time.Now()
+		s.sweptAt = time.Now()
 	}
 	s.mu.Unlock()
 	if due && !s.Sessions.Records.IsSweepCurrent() {

@@ -21,7 +21,7 @@ func (s *Service) Pull(ctx context.Context, p app.Pull, w io.Writer) (app.Pulled
 			return app.Pulled{}, err
 		}
 	}
-	ahead, err := s.Inbox.Watch(p)
+	watcher, err := s.Inbox.Watch(p)
 	if err != nil {
 		return app.Pulled{}, err
 	}
@@ -42,7 +42,7 @@ func (s *Service) Pull(ctx context.Context, p app.Pull, w io.Writer) (app.Pulled
 		if err != nil || !skipped {
 			return pulled, err
 		}
-		if pending, err := ahead.Look(ctx); err != nil || pending.Items == 0 && !pending.Partial {
+		if pending, err := watcher.Look(ctx); err != nil || pending.Items == 0 && !pending.Partial {
 			return pulled, err
 		}
 	}
@@ -56,11 +56,11 @@ func (s *Service) noteFilterErrors(plan inbox.Plan) {
 	for _, b := range plan.Batches {
 		reader := [2]string{b.Subscription.Name, b.Binding.Subscriber}
 		unreported := b.Subscription.Unreported.Errors + b.Binding.Unreported.Errors
-		if n := b.Status.Counts.Errors - s.noted[reader]; n > 0 {
-			s.o.Note("%s skipped %d of its items, because the filter failed: %s", reader[0], n, cmp.Or(b.Binding.LastError, b.Subscription.LastError))
+		if n := b.Status.Counts.Errors - s.notedErrors[reader]; n > 0 {
+			s.options.Note("%s skipped %d of its items, because the filter failed: %s", reader[0], n, cmp.Or(b.Binding.LastError, b.Subscription.LastError))
 		}
-		if s.noted[reader] = unreported; unreported == 0 {
-			delete(s.noted, reader)
+		if s.notedErrors[reader] = unreported; unreported == 0 {
+			delete(s.notedErrors, reader)
 		}
 	}
 }

@@ -30,12 +30,12 @@ type Sent struct {
 func (s *Service) Recipients(m app.Send) (names []string, err error) {
 	if m.Wait > 0 && (m.To == Everybody || strings.Contains(m.To, ",")) {
 		return nil, &domain.Error{
-			Code: domain.Invalid, Text: fmt.Sprintf("%s takes one agent, not %q", s.flag("wait"), domain.Shorten(m.To)),
+			Code: domain.Invalid, Text: fmt.Sprintf("%s takes one agent, not %q", s.flagName("wait"), domain.Shorten(m.To)),
 			Remedy: "ask each agent separately, or leave it out and get the answers as mail",
 		}
 	}
 	if m.To == Everybody {
-		return s.othersOpen(m.From)
+		return s.otherOpenAgents(m.From)
 	}
 	for name := range strings.SplitSeq(m.To, ",") {
 		if _, err := inbox.Mailbox(name); err != nil {
@@ -48,7 +48,7 @@ func (s *Service) Recipients(m app.Send) (names []string, err error) {
 	return names, nil
 }
 
-func (s *Service) othersOpen(me string) (names []string, err error) {
+func (s *Service) otherOpenAgents(me string) (names []string, err error) {
 	present, err := s.Sessions.Agents(time.Now())
 	for _, name := range slices.Sorted(maps.Keys(present)) {
 		if _, noMailbox := inbox.Mailbox(name); noMailbox == nil && name != me && isOpen(present[name]) {
@@ -93,7 +93,7 @@ func (s *Service) Send(ctx context.Context, m app.Send) ([]Sent, error) {
 
 // withNotes says if nobody will read a message soon (MSG-6, SES-12).
 func (s *Service) withNotes(ctx context.Context, sent app.Sent) Sent {
-	reader, _ := s.Sessions.Agent(sent.To, s.o.Now()) // without it no session is known
+	reader, _ := s.Sessions.Agent(sent.To, s.options.Now()) // without it no session is known
 	switch {
 	case isOpen(reader) || reader.Page || s.Sessions.IsRoleShared(sent.To):
 		if len(reader.Sessions) > 0 && reader.Sessions[0].State == session.Idle && !reader.Can && !reader.Waits {
@@ -104,7 +104,7 @@ func (s *Service) withNotes(ctx context.Context, sent app.Sent) Sent {
 		return Sent{sent, []string{closedNote(sent.To)}}
 	case sent.Unknown && sent.To != s.Sessions.Person(): // agents are told to ask that name
 		agents, _ := s.Inbox.Agents(ctx) // without them the note names no other
-		return Sent{sent, unknownNote(sent, agents)}
+		return Sent{sent, unknownRecipientNote(sent, agents)}
 	}
 	return Sent{Sent: sent}
 }
@@ -134,7 +134,7 @@ func (s *Service) recordHold(sent app.Sent, reason rules.Reason) {
 
 // IsClosed reports whether an agent has had sessions, and nobody reads its mail now.
 func (s *Service) IsClosed(name string) bool {
-	reader, _ := s.Sessions.Agent(name, s.o.Now()) // without it no session is known
+	reader, _ := s.Sessions.Agent(name, s.options.Now()) // without it no session is known
 	return Agent{Wake: reader}.Closed() && !reader.Page && !s.Sessions.IsRoleShared(name) && !s.Sessions.IsAsking(name)
 }
 

@@ -50,29 +50,29 @@ type Service struct {
 	Inbox    *app.Inbox
 	Sessions *session.Registry
 
-	o       Options
-	db      *database
-	reached atomic.Bool // the database has answered, so an outage is no wrong address
+	options      Options
+	db           *database
+	hasConnected atomic.Bool // the database has answered, so an outage is no wrong address
 
 	summaries summaryCache
 
-	mu      sync.Mutex
-	swept   time.Time
-	checked map[string]bool     // queues whose names were checked for typos
-	noted   map[[2]string]int64 // by subscription and subscriber: unreported errors that had a note
+	mu            sync.Mutex
+	sweptAt       time.Time
+	checkedQueues map[string]bool     // queues whose names were checked for typos
+	notedErrors   map[[2]string]int64 // by subscription and subscriber: unreported errors that had a note
 }
 
 // Open opens the store. It creates no database.
 func Open(ctx context.Context, o Options) (*Service, error) {
-	db := &database{o: o, remote: address.Is(o.Database)}
-	if _, err := db.open(ctx); err != nil {
+	db := &database{options: o, isServer: address.Is(o.Database)}
+	if _, err := db.openCurrent(ctx); err != nil {
 		return nil, err
 	}
 	in, err := o.Inbox(db)
 	if err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
-	return &Service{Inbox: in, Sessions: o.Sessions, o: o, db: db, checked: map[string]bool{}, noted: map[[2]string]int64{}}, nil
+	return &Service{Inbox: in, Sessions: o.Sessions, options: o, db: db, checkedQueues: map[string]bool{}, notedErrors: map[[2]string]int64{}}, nil
 }
 
 // Store returns the open store. Its Leave ends the Service.
@@ -80,13 +80,13 @@ func (s *Service) Store() Store { return s.db }
 
 // IsDatabaseAbsent reports whether it is certain that there is no database yet.
 func (s *Service) IsDatabaseAbsent(ctx context.Context) bool {
-	there, err := s.o.Exists(ctx)
+	there, err := s.options.Exists(ctx)
 	return err == nil && !there
 }
 
-// flag returns the name of a flag or argument as the caller writes it.
-func (s *Service) flag(name string) string {
-	if s.o.Mode == Server {
+// flagName returns the name of a flag or argument as the caller writes it.
+func (s *Service) flagName(name string) string {
+	if s.options.Mode == Server {
 		return name
 	}
 	return "--" + name

@@ -10,9 +10,9 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// unknownNote returns a line if nobody has ever read mail under the name that a message went
+// unknownRecipientNote returns a line if nobody has ever read mail under the name that a message went
 // to. The name may be mistyped, so the line names an agent with a similar name (MSG-6).
-func unknownNote(sent app.Sent, agents []app.Agent) []string {
+func unknownRecipientNote(sent app.Sent, agents []app.Agent) []string {
 	if !sent.Unknown {
 		return nil
 	}
@@ -33,9 +33,9 @@ func unknownNote(sent app.Sent, agents []app.Agent) []string {
 	return []string{line}
 }
 
-// mistypedNote returns a line if no subscription reads the queue of a publish, but one reads a
+// mistypedQueueNote returns a line if no subscription reads the queue of a publish, but one reads a
 // queue with a similar name (MSG-6).
-func mistypedNote(queue string, subscribed []string) []string {
+func mistypedQueueNote(queue string, subscribed []string) []string {
 	if slices.Contains(subscribed, queue) {
 		return nil
 	}

@@ -21,7 +21,7 @@ func TestNoteOnAnUnknownAgentSuggestsASimilarName(t *testing.T) {
 		{app.Sent{To: "nobody-like-this", Unknown: true}, agents, []string{"nobody has read mail as nobody-like-this yet; the message waits"}},
 		{app.Sent{To: "reviwer", Unknown: true}, agents[2:], []string{"nobody has read mail as reviwer yet; the message waits"}},
 	} {
-		if got := unknownNote(tt.sent, tt.agents); !slices.Equal(got, tt.want) {
+		if got := unknownRecipientNote(tt.sent, tt.agents); !slices.Equal(got, tt.want) {
 			t.Errorf("%+v: %q", tt.sent, got)
 		}
 	}
@@ -38,7 +38,7 @@ func TestNoteOnAMistypedQueueSuggestsASimilarName(t *testing.T) {
 		if want != "" {
 			lines = []string{"no subscription reads the queue " + queue + ", but one reads " + want}
 		}
-		if got := mistypedNote(queue, slices.Clone(subscribed)); !slices.Equal(got, lines) {
+		if got := mistypedQueueNote(queue, slices.Clone(subscribed)); !slices.Equal(got, lines) {
 			t.Errorf("%s: %q", queue, got)
 		}
 	}

@@ -50,7 +50,7 @@ func (n Finding) NotificationText() string {
 	case l.ID != 0:
 		return cmp.Or(l.From, "a program") + " wrote: " + Gist(l.Text)
 	}
-	return OneLine(n.Text, 2*maxLetterBytes)
+	return OneLine(n.Text, 2*maxGistBytes)
 }
 
 // What a need can be about.
@@ -81,8 +81,8 @@ type Queue struct {
 	Readers []string
 }
 
-// lateAfter is the age of unread mail, in seconds, from which somebody should look.
-const lateAfter = 3600
+// backlogAge is the age of unread mail, in seconds, from which somebody should look.
+const backlogAge = 3600
 
 // Status reads the inbox and finds what needs somebody. The messages to person come first,
 // unless that is empty (SEE-1).
@@ -91,94 +91,94 @@ func (s *Service) Status(ctx context.Context, person string) (Status, error) {
 	if err != nil {
 		return Status{}, err
 	}
-	now := s.o.Now().Local()
+	now := s.options.Now().Local()
 	present, err := s.Sessions.Agents(now)
-	alerts, unread := s.BuildFindings(ctx)
+	alerts, buildErr := s.BuildFindings(ctx)
 	status := StatusOf(all, present, append(WakeFindings(ctx, s.Sessions, all, now), alerts...)...)
-	if err = cmp.Or(err, unread); err != nil || person == "" {
+	if err = cmp.Or(err, buildErr); err != nil || person == "" {
 		return status, err
 	}
-	letters, total, err := s.OpenMail(ctx, app.OpenMail{To: person, Limit: maxLetters})
-	status.letters(letters, total, now)
+	letters, total, err := s.OpenMail(ctx, app.OpenMail{To: person, Limit: maxStatusMessages})
+	status.prependMessages(letters, total, now)
 	return status, err
 }
 
 // StatusOf arranges what a snapshot says. woken has the agents whose sessions mail wakes. holds
 // are those of Holds. Texts
 // are not escaped.
-func StatusOf(all app.Overview, woken map[string]session.Agent, holds ...Finding) Status {
-	g := Status{Overview: all, Agents: join(all.Agents, woken)}
+func StatusOf(all app.Overview, sessions map[string]session.Agent, findings ...Finding) Status {
+	status := Status{Overview: all, Agents: joinAgents(all.Agents, sessions)}
 	for _, sub := range all.Subscriptions {
-		g.deadLetters(sub)
+		status.addDeadLetters(sub)
 	}
 	for _, sub := range all.Subscriptions {
-		g.fault(sub)
+		status.addRuleError(sub)
 	}
 	for _, sub := range all.Subscriptions {
-		if !isRoute(sub) { // most of its unread items are for other branches
-			g.unread(sub)
+		if !isBranchSubscription(sub) { // most of its unread items are for other branches
+			status.addBacklogs(sub)
 		}
 	}
-	first, holds := SplitNotifiable(holds)
-	g.NeedsUser = append(first, g.NeedsUser...)
-	for _, hold := range holds {
-		if hold.Weight == Transient {
-			g.WaitingMail = append(g.WaitingMail, hold)
+	first, findings := SplitNotifiable(findings)
+	status.NeedsUser = append(first, status.NeedsUser...)
+	for _, finding := range findings {
+		if finding.Weight == Transient {
+			status.WaitingMail = append(status.WaitingMail, finding)
 		} else {
-			g.NeedsUser = append(g.NeedsUser, hold)
+			status.NeedsUser = append(status.NeedsUser, finding)
 		}
 	}
 	readers, routed := map[string][]string{}, map[string]bool{}
 	for _, sub := range all.Subscriptions {
-		routed[sub.Queue] = routed[sub.Queue] || isRoute(sub)
+		routed[sub.Queue] = routed[sub.Queue] || isBranchSubscription(sub)
 		for _, lag := range sub.Subscribers {
 			readers[sub.Queue] = append(readers[sub.Queue], lag.Subscriber)
 		}
 	}
 	for _, q := range all.Queues {
-		g.queue(q, readers[q.Queue], routed[q.Queue])
+		status.addQueue(q, readers[q.Queue], routed[q.Queue])
 	}
 	if all.Stopped > 0 {
-		g.need([]string{"outbox", "list"}, "%s of the outbox in error; the list says what happened", humanize.Count(all.Stopped, "prompt"))
-		g.last().About = AboutOutbox
+		status.addFinding([]string{"outbox", "list"}, "%s of the outbox in error; the list says what happened", humanize.Count(all.Stopped, "prompt"))
+		status.lastFinding().About = AboutOutbox
 	}
-	return g
+	return status
 }
 
-func isRoute(sub app.SubscriptionStatus) bool {
+func isBranchSubscription(sub app.SubscriptionStatus) bool {
 	return inbox.Subscription{Name: sub.Subscription, Rules: sub.Rules}.IsRoute()
 }
 
-func (g *Status) need(do []string, format string, args ...any) {
-	g.NeedsUser = append(g.NeedsUser, Finding{Text: fmt.Sprintf(format, args...), Command: do})
+func (status *Status) addFinding(do []string, format string, args ...any) {
+	status.NeedsUser = append(status.NeedsUser, Finding{Text: fmt.Sprintf(format, args...), Command: do})
 }
 
-// last returns the last need, to say what it is about.
-func (g *Status) last() *Finding { return &g.NeedsUser[len(g.NeedsUser)-1] }
+// lastFinding returns the last need, to say what it is about.
+func (status *Status) lastFinding() *Finding { return &status.NeedsUser[len(status.NeedsUser)-1] }
 
-// deadLetters adds the items on which every attempt failed.
-func (g *Status) deadLetters(sub app.SubscriptionStatus) {
+// addDeadLetters adds the items on which every attempt failed.
+func (status *Status) addDeadLetters(sub app.SubscriptionStatus) {
 	if sub.Parked > 0 {
-		g.need([]string{"list", sub.Queue, "--parked", "--subscription", sub.Subscription},
+		status.addFinding([]string{"list", sub.Queue, "--parked", "--subscription", sub.Subscription},
 			"%s of %s failed on every attempt", humanize.Count(sub.Parked, "item"), sub.Subscription)
-		g.last().About, g.last().Queue, g.last().Subscription = AboutDeadLetters, sub.Queue, sub
+		status.lastFinding().About, status.lastFinding().Queue, status.lastFinding().Subscription = AboutDeadLetters, sub.Queue, sub
 	}
 }
 
-// fault adds rules that fail.
-func (g *Status) fault(sub app.SubscriptionStatus) {
+// addRuleError adds rules that fail.
+func (status *Status) addRuleError(sub app.SubscriptionStatus) {
 	fault := sub.Broken
 	for _, lag := range sub.Subscribers {
 		fault = cmp.Or(fault, lag.LastError)
 	}
 	if fault != "" {
-		g.need([]string{"doctor"}, "the rules of %s fail: %s", sub.Subscription, fault)
-		g.last().Queue = sub.Queue
+		status.addFinding([]string{"doctor"}, "the rules of %s fail: %s", sub.Subscription, fault)
+		status.lastFinding().Queue = sub.Queue
 	}
 }
 
-// unread adds subscribers that have not read their mail for long.
-func (g *Status) unread(sub app.SubscriptionStatus) {
+// addBacklogs adds subscribers that have not read their mail for long.
+func (status *Status) addBacklogs(sub app.SubscriptionStatus) {
 	for _, lag := range sub.Subscribers {
 		who := lag.Subscriber
 		if sub.Share == inbox.One {
@@ -186,10 +186,10 @@ func (g *Status) unread(sub app.SubscriptionStatus) {
 		} else {
 			who += " has not"
 		}
-		if lag.Unread > 0 && lag.Age >= lateAfter && lag.NextAt != inbox.Suspended {
-			g.need([]string{"pull", sub.Subscription, "--as", lag.Subscriber, "--peek"},
+		if lag.Unread > 0 && lag.Age >= backlogAge && lag.NextAt != inbox.Suspended {
+			status.addFinding([]string{"pull", sub.Subscription, "--as", lag.Subscriber, "--peek"},
 				"%s read %s; the oldest waits for %s", who, itemsOf(sub, lag.Unread), humanize.Span(lag.Age))
-			g.last().About, g.last().Agent, g.last().Subscription, g.last().Lag = AboutBacklog, lag.Subscriber, sub, lag
+			status.lastFinding().About, status.lastFinding().Agent, status.lastFinding().Subscription, status.lastFinding().Lag = AboutBacklog, lag.Subscriber, sub, lag
 		}
 		if sub.Share == inbox.One {
 			return
@@ -204,9 +204,9 @@ func itemsOf(sub app.SubscriptionStatus, n int64) string {
 	return humanize.Count(n, "item") + " of " + sub.Subscription
 }
 
-// queue adds a queue, and says so if nobody reads it. The items of a routed one wait for the
+// addQueue adds a queue, and says so if nobody reads it. The items of a routed one wait for the
 // next session on their branch.
-func (g *Status) queue(q app.QueueStatus, readers []string, routed bool) {
+func (status *Status) addQueue(q app.QueueStatus, readers []string, routed bool) {
 	if inbox.MailboxOwner(q.Queue) != "" {
 		return
 	}
@@ -214,9 +214,9 @@ func (g *Status) queue(q app.QueueStatus, readers []string, routed bool) {
 	row := Queue{QueueStatus: q, Readers: slices.Compact(readers)}
 	if len(row.Readers) == 0 && q.Items > 0 && !routed {
 		name := cmp.Or(inbox.FitName(q.Queue, inbox.MaxNameBytes), "NAME")
-		g.need([]string{"subscribe", name, "--as", "WHO", "--queue", q.Queue}, "nobody reads the queue %s (%s)", q.Queue, humanize.Count(q.Items, "item"))
-		g.last().About, g.last().Queue, g.last().Weight = AboutQueue, q.Queue, Attention // somebody may subscribe later
-		g.last().OtherCommand = []string{"purge", q.Queue}                               // its name may be mistyped
+		status.addFinding([]string{"subscribe", name, "--as", "WHO", "--queue", q.Queue}, "nobody reads the queue %s (%s)", q.Queue, humanize.Count(q.Items, "item"))
+		status.lastFinding().About, status.lastFinding().Queue, status.lastFinding().Weight = AboutQueue, q.Queue, Attention // somebody may subscribe later
+		status.lastFinding().OtherCommand = []string{"purge", q.Queue}                                                       // its name may be mistyped
 	}
-	g.Queues = append(g.Queues, row)
+	status.Queues = append(status.Queues, row)
 }

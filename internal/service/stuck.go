@@ -17,24 +17,24 @@ type Agenda struct {
 }
 
 // Agenda finds who is stuck on a person. Unlike Status, it does not read the whole inbox.
-func (s *Service) Agenda(ctx context.Context, o app.OpenMail) (stuck Agenda, err error) {
+func (s *Service) Agenda(ctx context.Context, o app.OpenMail) (agenda Agenda, err error) {
 	alerts, err := s.BuildFindings(ctx)
 	if err != nil {
-		return stuck, err
+		return agenda, err
 	}
-	now := s.o.Now().Local()
+	now := s.options.Now().Local()
 	for _, held := range s.Sessions.Stopped(now) {
-		stuck.Alarms = append(stuck.Alarms, explain(held, now))
+		agenda.Alarms = append(agenda.Alarms, explainBlocker(held, now))
 	}
 	notifiable, _ := SplitNotifiable(alerts)
-	stuck.Alarms = append(stuck.Alarms, notifiable...)
-	stuck.Messages, stuck.OpenMessages, err = s.OpenMail(ctx, o)
-	return stuck, err
+	agenda.Alarms = append(agenda.Alarms, notifiable...)
+	agenda.Messages, agenda.OpenMessages, err = s.OpenMail(ctx, o)
+	return agenda, err
 }
 
 // SplitNotifiable separates the needs that stop an agent from the rest.
-func SplitNotifiable(needs []Finding) (stopped, rest []Finding) {
-	for _, n := range needs {
+func SplitNotifiable(findings []Finding) (stopped, rest []Finding) {
+	for _, n := range findings {
 		if n.Key != "" {
 			stopped = append(stopped, n)
 		} else {
@@ -54,9 +54,9 @@ func (k Agenda) BlockingCount() int {
 }
 
 // Findings returns the entries, the most urgent first. Now is in the person's time zone.
-func (k Agenda) Findings(now time.Time) (needs []Finding) {
+func (k Agenda) Findings(now time.Time) (findings []Finding) {
 	for _, l := range k.Messages {
-		needs = append(needs, letterNeed(l, now))
+		findings = append(findings, messageFinding(l, now))
 	}
-	return slices.Insert(needs, k.BlockingCount(), k.Alarms...)
+	return slices.Insert(findings, k.BlockingCount(), k.Alarms...)
 }

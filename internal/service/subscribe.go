@@ -29,8 +29,8 @@ func (s *Service) Subscribe(ctx context.Context, request app.Subscribe) (Subscri
 }
 
 func (s *Service) subscribeNotes(request app.Subscribe, done app.Subscribed) (lines []string) {
-	program, show, keys := s.o.Program, s.o.Program+" show ID", "--key, or from the payload with --key-jq"
-	if s.o.Mode == Server {
+	program, show, keys := s.options.Program, s.options.Program+" show ID", "--key, or from the payload with --key-jq"
+	if s.options.Mode == Server {
 		program, show, keys = inbox.Program, "the tool show", "key"
 	}
 	command := func(verb, name string, flags ...string) string {
@@ -57,11 +57,11 @@ func (s *Service) subscribeNotes(request app.Subscribe, done app.Subscribed) (li
 		}
 	}
 	if done.FilterAssigns {
-		add("%s: a single = is an assignment, which always matches; use == to compare", s.flag("filter"))
+		add("%s: a single = is an assignment, which always matches; use == to compare", s.flagName("filter"))
 	}
 	for _, stray := range []struct{ flag, name string }{{"filter", done.FilterStray}, {"template", done.TemplateStray}} {
 		if stray.name != "" {
-			add("%s reads the field %q, which items do not have; what was published is in .payload", s.flag(stray.flag), domain.Shorten(stray.name))
+			add("%s reads the field %q, which items do not have; what was published is in .payload", s.flagName(stray.flag), domain.Shorten(stray.name))
 		}
 	}
 	if done.Keyless {

@@ -17,16 +17,16 @@ type subject struct {
 }
 
 func (s subject) text() string {
-	return cmp.Or(word(s.Title), word(s.Subject), word(s.DisplayTitle), word(s.Text), word(s.Message), word(s.Summary), word(s.Name), word(s.Body), word(s.TagName))
+	return cmp.Or(stringOf(s.Title), stringOf(s.Subject), stringOf(s.DisplayTitle), stringOf(s.Text), stringOf(s.Message), stringOf(s.Summary), stringOf(s.Name), stringOf(s.Body), stringOf(s.TagName))
 }
 
-func word(value any) string {
+func stringOf(value any) string {
 	text, _ := value.(string)
 	return text
 }
 
-// parts are the fields of webhooks that have the subject, the most particular first.
-func parts() []string {
+// subjectFields are the fields of webhooks that have the subject, the most particular first.
+func subjectFields() []string {
 	return []string{
 		"comment", "review", "pull_request", "issue", "workflow_run", "workflow_job", "check_run", "check_suite", "release", "head_commit",
 		"object_attributes", "event",
@@ -40,7 +40,7 @@ func Summary(payload []byte) string {
 	if len(payload) < 64<<10 {
 		var whole subject
 		if json.Unmarshal(payload, &whole) == nil { // other payloads have no fields
-			line = cmp.Or(whole.text(), happening(payload))
+			line = cmp.Or(whole.text(), describeWebhook(payload))
 		}
 	}
 	if line == "" {
@@ -49,8 +49,8 @@ func Summary(payload []byte) string {
 	return OneLine(line, MaxSummary)
 }
 
-// happening describes the event of a webhook, such as "issue opened: Spelling error".
-func happening(payload []byte) string {
+// describeWebhook describes the event of a webhook, such as "issue opened: Spelling error".
+func describeWebhook(payload []byte) string {
 	var fields map[string]json.RawMessage
 	_ = json.Unmarshal(payload, &fields)
 	var action, kind, ref string
@@ -58,13 +58,13 @@ func happening(payload []byte) string {
 	_ = json.Unmarshal(fields["object_kind"], &kind) // GitLab's
 	_ = json.Unmarshal(fields["ref"], &ref)
 	about := ""
-	for _, name := range parts() {
+	for _, name := range subjectFields() {
 		var part *subject
 		if json.Unmarshal(fields[name], &part) != nil || part == nil {
 			continue
 		}
 		if about == "" {
-			about = strings.ReplaceAll(strings.Join([]string{cmp.Or(kind, name), action, word(part.Conclusion)}, " "), "_", " ")
+			about = strings.ReplaceAll(strings.Join([]string{cmp.Or(kind, name), action, stringOf(part.Conclusion)}, " "), "_", " ")
 		}
 		if text := part.text(); text != "" {
 			return strings.TrimSpace(about) + ": " + text

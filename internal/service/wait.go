@@ -20,90 +20,90 @@ type Check func(ctx context.Context, fresh bool) (app.Step, error)
 // maxFailures is how many looks in a row may fail with errors that can pass.
 const maxFailures = 3
 
-// waiting is the state of one Wait.
-type waiting struct {
+// waitState is the state of one Wait.
+type waitState struct {
 	*Service
-	looked    bool
-	mayAppear bool // the database is new, so a missing subscription may still be created
-	outage    bool // a note has said that the server is away
-	failures  int  // number of failed looks in a row, except those that found the server away
+	hasChecked  bool
+	mayAppear   bool // the database is new, so a missing subscription may still be created
+	outageNoted bool // a note has said that the server is away
+	failures    int  // number of failed looks in a row, except those that found the server away
 }
 
 // Wait calls look until that returns app.Done, or an error that does not pass. If ctx ends
 // first, the error is its cause.
-func (s *Service) Wait(ctx context.Context, look Check) error {
-	w, reading, first := &waiting{Service: s}, ctx, true
-	if !s.db.remote {
+func (s *Service) Wait(ctx context.Context, check Check) error {
+	w, reading, first := &waitState{Service: s}, ctx, true
+	if !s.db.isServer {
 		reading = context.WithoutCancel(ctx)
 	}
 	return s.Inbox.Wait(ctx, func() (app.Step, error) {
-		step, err := w.turn(reading, look)
+		step, err := w.checkOnce(reading, check)
 		if err != nil && step != app.Done {
-			step, err = w.outlast(ctx, err)
+			step, err = w.handleError(ctx, err)
 		}
-		if first && err == nil && step != app.Done && s.o.Mode != Server && s.IsDatabaseAbsent(ctx) {
-			s.o.Note("there is no database at %s yet; waiting for it", address.Label(s.o.Database))
+		if first && err == nil && step != app.Done && s.options.Mode != Server && s.IsDatabaseAbsent(ctx) {
+			s.options.Note("there is no database at %s yet; waiting for it", address.Label(s.options.Database))
 		}
 		first = false
 		return step, err
 	})
 }
 
-// turn looks once. A Server keeps its store, which other calls use.
-func (w *waiting) turn(ctx context.Context, look Check) (app.Step, error) {
-	if w.o.Mode != Server {
-		if err := w.follow(ctx); err != nil {
+// checkOnce looks once. A Server keeps its store, which other calls use.
+func (w *waitState) checkOnce(ctx context.Context, check Check) (app.Step, error) {
+	if w.options.Mode != Server {
+		if err := w.reopenIfReplaced(ctx); err != nil {
 			return app.Rest, err
 		}
 	}
-	step, err := look(ctx, !w.looked)
-	if w.looked = true; err == nil {
-		w.mayAppear, w.outage, w.failures = false, false, 0
-		w.reached.Store(true)
+	step, err := check(ctx, !w.hasChecked)
+	if w.hasChecked = true; err == nil {
+		w.mayAppear, w.outageNoted, w.failures = false, false, 0
+		w.hasConnected.Store(true)
 	}
 	return step, err
 }
 
-// follow turns to the database that is at the path now.
-func (w *waiting) follow(ctx context.Context) error {
-	replaced, err := w.db.open(ctx)
-	if err != nil || w.looked && !replaced {
+// reopenIfReplaced turns to the database that is at the path now.
+func (w *waitState) reopenIfReplaced(ctx context.Context) error {
+	replaced, err := w.db.openCurrent(ctx)
+	if err != nil || w.hasChecked && !replaced {
 		return err
 	}
-	there, err := w.o.Exists(ctx)
-	w.looked, w.mayAppear = false, replaced || err == nil && !there
+	there, err := w.options.Exists(ctx)
+	w.hasChecked, w.mayAppear = false, replaced || err == nil && !there
 	return err
 }
 
-// outlast decides whether the wait goes on after an error. It does if the database or the
+// handleError decides whether the wait goes on after an error. It does if the database or the
 // subscription may still be created, while a server is away, and a few times if the error
 // can pass.
-func (w *waiting) outlast(ctx context.Context, err error) (app.Step, error) {
+func (w *waitState) handleError(ctx context.Context, err error) (app.Step, error) {
 	code := domain.CodeOf(err)
 	replaced := code == domain.Corrupt || code == domain.NotFound // as while somebody deletes its files
-	passes := replaced || trouble.Temporary(err, domain.Deadline, domain.Full, domain.ReadOnly)
+	isTemporary := replaced || trouble.Temporary(err, domain.Deadline, domain.Full, domain.ReadOnly)
 	switch {
-	case w.db.remote && ctx.Err() != nil:
+	case w.db.isServer && ctx.Err() != nil:
 		if errors.Is(err, storage.ErrUnknown) {
 			return app.Done, err
 		}
 		return app.Done, context.Cause(ctx)
-	case code == domain.NotFound && w.mayAppear, code == domain.IO && !w.db.remote && w.IsDatabaseAbsent(ctx):
+	case code == domain.NotFound && w.mayAppear, code == domain.IO && !w.db.isServer && w.IsDatabaseAbsent(ctx):
 		w.mayAppear = true
-		w.reached.Store(true)
+		w.hasConnected.Store(true)
 		return app.Rest, nil
-	case w.o.Mode == Waker && code == domain.Full:
+	case w.options.Mode == Waker && code == domain.Full:
 		return retryAfterFullDisk(ctx)
-	case w.o.Mode == Waker && passes:
+	case w.options.Mode == Waker && isTemporary:
 		return app.Rest, nil
-	case w.away(err) && (w.o.Mode == Waker || w.reached.Load()):
-		if !w.outage {
-			w.o.Note("%v; tundish goes on when the server is back", err)
+	case w.isServerOutage(err) && (w.options.Mode == Waker || w.hasConnected.Load()):
+		if !w.outageNoted {
+			w.options.Note("%v; tundish goes on when the server is back", err)
 		}
-		w.outage = true
+		w.outageNoted = true
 		return app.Rest, nil
 	}
-	if w.failures++; !w.reached.Load() || !passes || w.failures > maxFailures {
+	if w.failures++; !w.hasConnected.Load() || !isTemporary || w.failures > maxFailures {
 		return app.Done, err
 	}
 	return app.Soon, nil
@@ -123,9 +123,9 @@ func retryAfterFullDisk(ctx context.Context) (app.Step, error) {
 	}
 }
 
-// away reports whether an error passes when the server is back: after a restart, a time in
+// isServerOutage reports whether an error passes when the server is back: after a restart, a time in
 // which it only allowed to read, or a failure of the network (SRV-3). If nobody knows
 // whether a change was stored, it must not be repeated.
-func (s *Service) away(err error) bool {
-	return s.db.remote && trouble.Temporary(err, domain.Full) && !errors.Is(err, storage.ErrUnknown)
+func (s *Service) isServerOutage(err error) bool {
+	return s.db.isServer && trouble.Temporary(err, domain.Full) && !errors.Is(err, storage.ErrUnknown)
 }

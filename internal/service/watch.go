@@ -19,7 +19,7 @@ const outageGrace = time.Minute
 // BuildFindings returns what the person must know about builds: why GitHub cannot be seen, and which
 // red branches have been left alone (SEE-4).
 func (s *Service) BuildFindings(ctx context.Context) ([]Finding, error) {
-	return buildFindings(ctx, s.Inbox, s.Sessions, &s.summaries, s.o.Now().Local())
+	return buildFindings(ctx, s.Inbox, s.Sessions, &s.summaries, s.options.Now().Local())
 }
 
 // BuildFindings is the method of that name, for a caller without a Service.
@@ -28,7 +28,7 @@ func BuildFindings(ctx context.Context, in *app.Inbox, sessions *session.Registr
 }
 
 func buildFindings(ctx context.Context, in *app.Inbox, sessions *session.Registry, summaries *summaryCache, now time.Time) (_ []Finding, err error) {
-	facts := watchFacts{now: now, isBusy: sessions.IsBusy, folderExists: folderExists}
+	facts := buildFacts{now: now, isBusy: sessions.IsBusy, folderExists: folderExists}
 	if facts.alerts, err = readAlerts(ctx, in, now, WatchAlertAge); err != nil {
 		return nil, err
 	}
@@ -38,7 +38,7 @@ func buildFindings(ctx context.Context, in *app.Inbox, sessions *session.Registr
 	if len(facts.branches) > 0 && sessions.PollerPID() == 0 {
 		facts.pollerIsDown, facts.pollerError = true, sessions.PollerError()
 	}
-	return facts.needs(), nil
+	return facts.findings(), nil
 }
 
 func folderExists(path string) bool {
@@ -46,8 +46,8 @@ func folderExists(path string) bool {
 	return !os.IsNotExist(err)
 }
 
-// watchFacts is all that the findings about builds depend on.
-type watchFacts struct {
+// buildFacts is all that the findings about builds depend on.
+type buildFacts struct {
 	now          time.Time // in the person's time zone
 	alerts       []storedAlert
 	branches     []WatchedBranch
@@ -58,17 +58,17 @@ type watchFacts struct {
 	folderExists func(string) bool
 }
 
-// needs returns first why builds cannot be seen, and then the builds that need the person.
-func (f watchFacts) needs() []Finding {
-	needs := slices.Concat(f.pollerNeeds(), f.hostNeeds(), f.alertNeeds())
+// findings returns first why builds cannot be seen, and then the builds that need the person.
+func (f buildFacts) findings() []Finding {
+	findings := slices.Concat(f.pollerFindings(), f.hostFindings(), f.alertFindings())
 	for _, branch := range f.branches {
-		needs = append(needs, f.branchNeeds(branch)...)
+		findings = append(findings, f.branchFindings(branch)...)
 	}
-	return needs
+	return findings
 }
 
-// pollerNeeds reports a poller that does not run although an open session relies on it.
-func (f watchFacts) pollerNeeds() []Finding {
+// pollerFindings reports a poller that does not run although an open session relies on it.
+func (f buildFacts) pollerFindings() []Finding {
 	isRelied := slices.ContainsFunc(f.branches, func(b WatchedBranch) bool { return b.Session != nil })
 	switch {
 	case !f.pollerIsDown || !isRelied:
@@ -85,9 +85,9 @@ func (f watchFacts) pollerNeeds() []Finding {
 	}}
 }
 
-// hostNeeds reports the weightiest trouble that hides all branches at once. The remedy names no
+// hostFindings reports the weightiest trouble that hides all branches at once. The remedy names no
 // host, or a forged alert could send the user to log in at another one (WATCH-11).
-func (f watchFacts) hostNeeds() []Finding {
+func (f buildFacts) hostFindings() []Finding {
 	anyAlert := func(matches func(storedAlert) bool) bool {
 		return slices.ContainsFunc(f.alerts, func(a storedAlert) bool { return a.isOwn && f.isCurrent(a) && matches(a) })
 	}
@@ -96,53 +96,53 @@ func (f watchFacts) hostNeeds() []Finding {
 		return a.Text == "" && a.Outage.Since != 0 && f.now.Sub(time.Unix(a.Outage.Since, 0)) >= outageGrace
 	}
 
-	need := Finding{About: AboutPoller, Weight: Attention, Command: []string{"watch", "--once"}}
+	finding := Finding{About: AboutPoller, Weight: Attention, Command: []string{"watch", "--once"}}
 	switch {
 	case hasCause(LoginRefused):
-		need.Weight, need.Key, need.Topic = Wrong, "github login", "GitHub login"
-		need.Text = "GitHub refuses the login, so no build or review is seen"
-		need.Remedy = "run gh auth login; if your sessions have a token in a variable such as GH_TOKEN, renew that and restart them"
+		finding.Weight, finding.Key, finding.Topic = Wrong, "github login", "GitHub login"
+		finding.Text = "GitHub refuses the login, so no build or review is seen"
+		finding.Remedy = "run gh auth login; if your sessions have a token in a variable such as GH_TOKEN, renew that and restart them"
 	case hasCause(LoginMissing):
-		need.Weight, need.Key, need.Topic = Wrong, "github login", "GitHub login"
-		need.Text = "there is no login for GitHub, so no build or review is seen"
-		need.Remedy = "install gh and run gh auth login, or start your sessions with a token in GH_TOKEN"
+		finding.Weight, finding.Key, finding.Topic = Wrong, "github login", "GitHub login"
+		finding.Text = "there is no login for GitHub, so no build or review is seen"
+		finding.Remedy = "install gh and run gh auth login, or start your sessions with a token in GH_TOKEN"
 	case hasCause(RateLimited):
-		need.Text = "GitHub's rate limit is reached, so no build or review is seen for now"
-		need.Remedy = "tundish goes on by itself when the limit resets"
+		finding.Text = "GitHub's rate limit is reached, so no build or review is seen for now"
+		finding.Remedy = "tundish goes on by itself when the limit resets"
 	case anyAlert(isUnreportedOutage):
-		need.Text = "GitHub does not answer, so no build or review is seen for now"
+		finding.Text = "GitHub does not answer, so no build or review is seen for now"
 	default:
 		return nil
 	}
-	return []Finding{need}
+	return []Finding{finding}
 }
 
 // isCurrent reports whether an alert would have been removed if its trouble were over. That holds
 // for the branches of sessions. Without any, the user runs tundish watch for branches of their own.
-func (f watchFacts) isCurrent(alert storedAlert) bool {
+func (f buildFacts) isCurrent(alert storedAlert) bool {
 	return len(f.branches) == 0 || slices.ContainsFunc(f.branches, func(b WatchedBranch) bool { return b.Same(alert.branch) })
 }
 
-// alertNeeds reports the alerts about single branches. Their commands name no repository, or a
+// alertFindings reports the alerts about single branches. Their commands name no repository, or a
 // forged alert could make the user read that one into the inbox.
-func (f watchFacts) alertNeeds() (needs []Finding) {
+func (f buildFacts) alertFindings() (findings []Finding) {
 	for _, alert := range f.alerts {
 		isAboutHost := alert.isOwn && alert.Cause != "" // hostNeeds reports it
 		if alert.Text == "" || isAboutHost {
 			continue
 		}
 		worded := NewWatchAlert(alert.Code, alert.branch)
-		need := Finding{About: AboutPoller, Weight: Attention, Key: alert.name, Text: worded.Text, Command: worded.Do}
+		finding := Finding{About: AboutPoller, Weight: Attention, Key: alert.name, Text: worded.Text, Command: worded.Do}
 		if alert.isOwn && alert.Code != WatchMuted && f.isCurrent(alert) {
-			need.Weight = Wrong
+			finding.Weight = Wrong
 		}
-		needs = append(needs, need)
+		findings = append(findings, finding)
 	}
-	return needs
+	return findings
 }
 
-// branchNeeds reports a branch that is red and left alone, or whose result nobody has seen.
-func (f watchFacts) branchNeeds(b WatchedBranch) []Finding {
+// branchFindings reports a branch that is red and left alone, or whose result nobody has seen.
+func (f buildFacts) branchFindings(b WatchedBranch) []Finding {
 	isClosed := b.Session == nil
 	if isClosed && !f.folderExists(b.Closed.Folder) { // the user has cleared the work away
 		return nil
@@ -153,7 +153,7 @@ func (f watchFacts) branchNeeds(b WatchedBranch) []Finding {
 	switch {
 	case b.IsRed() && isMuted: // its alert is listed
 	case b.IsRed() && b.IsLeftAlone(time.Unix(b.Since, 0), !isClosed && f.isBusy(b.Session), f.now):
-		return []Finding{f.redNeed(b)}
+		return []Finding{f.redFinding(b)}
 	case isUnseen && !b.IsOver():
 		return []Finding{{
 			About: AboutBuild, Weight: Attention, Agent: b.Agent(), Command: []string{"watch", "--once"},
@@ -163,34 +163,34 @@ func (f watchFacts) branchNeeds(b WatchedBranch) []Finding {
 	return nil
 }
 
-// redNeed words a red branch. One whose failure is not the agent's gets no key, so it notifies nobody.
-func (f watchFacts) redNeed(b WatchedBranch) Finding {
-	need := Finding{About: AboutBuild, Weight: Attention, Agent: b.Agent(), Command: []string{"log", b.Agent()}}
-	need.Text = fmt.Sprintf("checks have failed on %s (%s)", branchText(b), b.FailedText())
+// redFinding words a red branch. One whose failure is not the agent's gets no key, so it notifies nobody.
+func (f buildFacts) redFinding(b WatchedBranch) Finding {
+	finding := Finding{About: AboutBuild, Weight: Attention, Agent: b.Agent(), Command: []string{"log", b.Agent()}}
+	finding.Text = fmt.Sprintf("checks have failed on %s (%s)", branchText(b), b.FailedText())
 	if b.FailsOnlyAsBase() {
 		base := OneLine(b.Verdict.Base, MaxSummary)
-		need.Text += ", as they do on " + base
-		need.Remedy = "get " + base + " fixed, and then have " + b.Agent() + " update its branch"
-		return need
+		finding.Text += ", as they do on " + base
+		finding.Remedy = "get " + base + " fixed, and then have " + b.Agent() + " update its branch"
+		return finding
 	}
 	if !b.Woke && !b.WasPushed() { // as when a colleague has broken the default branch
-		need.Text += ", which " + b.Agent() + " has checked out"
-		need.Remedy = "no agent was woken for that; tell whoever has pushed it"
-		return need
+		finding.Text += ", which " + b.Agent() + " has checked out"
+		finding.Remedy = "no agent was woken for that; tell whoever has pushed it"
+		return finding
 	}
 
-	need.Key, need.Topic, need.Once = "red "+BranchKey(b.Upstream)+" "+b.Head, "red branch", true
+	finding.Key, finding.Topic, finding.Once = "red "+BranchKey(b.Upstream)+" "+b.Head, "red branch", true
 	if s := b.Session; s != nil {
-		need.Text += fmt.Sprintf(", and %s has been idle since %s", s.Name, humanize.Clock(time.UnixMicro(max(s.WorkedAt, s.ShownAt)).Unix(), f.now))
-		need.Remedy = "read what it last said, and tell it how to go on, in " + whereIs(session.BlockedSession{Record: *s})
-		return need
+		finding.Text += fmt.Sprintf(", and %s has been idle since %s", s.Name, humanize.Clock(time.UnixMicro(max(s.WorkedAt, s.ShownAt)).Unix(), f.now))
+		finding.Remedy = "read what it last said, and tell it how to go on, in " + terminalOf(session.BlockedSession{Record: *s})
+		return finding
 	}
-	need.Text += ", and " + b.Agent() + " is closed"
-	need.Remedy = "start " + b.Closed.AgentHost + " on that branch in " + b.Closed.Folder
+	finding.Text += ", and " + b.Agent() + " is closed"
+	finding.Remedy = "start " + b.Closed.AgentHost + " on that branch in " + b.Closed.Folder
 	if command := session.ResumeCommand(b.Closed); command != "" {
-		need.Remedy = "to resume its conversation: " + command
+		finding.Remedy = "to resume its conversation: " + command
 	}
-	return need
+	return finding
 }
 
 func branchText(b WatchedBranch) string { return b.Branch + " of " + b.Repo }

@@ -21,7 +21,7 @@ func TestBuildsNeedThePersonOnlyWhenNobodyElseActs(t *testing.T) {
 		b.Session = nil
 		b.Closed = rules.ClosedPush{State: state, Agent: "app.claude", AgentHost: "claude-code", Folder: "/my app", Conversation: "c1"}
 	}
-	alert := func(f *watchFacts, b *WatchedBranch, a WatchAlert, since time.Duration) {
+	alert := func(f *buildFacts, b *WatchedBranch, a WatchAlert, since time.Duration) {
 		b.Checks = "passed"
 		for _, branch := range []string{"fix", "feat"} {
 			stored := storedAlert{WatchAlert: a, name: branch, branch: session.Upstream{Repo: "me/app", Branch: branch}, isOwn: true}
@@ -32,73 +32,73 @@ func TestBuildsNeedThePersonOnlyWhenNobodyElseActs(t *testing.T) {
 	const red = "notifies: checks have failed on fix of me/app (CI / test), and app.claude "
 
 	for name, c := range map[string]struct {
-		change func(*watchFacts, *WatchedBranch)
+		change func(*buildFacts, *WatchedBranch)
 		want   string // the beginning of the only finding, or "" for none
 	}{
-		"left alone":        {func(*watchFacts, *WatchedBranch) {}, red + "has been idle since 02:00; read what it last said"},
-		"the agent is busy": {func(f *watchFacts, _ *WatchedBranch) { f.isBusy = func(*session.Record) bool { return true } }, ""},
-		"it has just worked": {func(_ *watchFacts, b *WatchedBranch) {
+		"left alone":        {func(*buildFacts, *WatchedBranch) {}, red + "has been idle since 02:00; read what it last said"},
+		"the agent is busy": {func(f *buildFacts, _ *WatchedBranch) { f.isBusy = func(*session.Record) bool { return true } }, ""},
+		"it has just worked": {func(_ *buildFacts, b *WatchedBranch) {
 			b.Session.WorkedAt = ago(rules.RedPatience - time.Second).UnixMicro()
 		}, ""},
-		"it has just failed": {func(_ *watchFacts, b *WatchedBranch) { b.Since = ago(rules.RedPatience - time.Second).Unix() }, ""},
-		"merged":             {func(_ *watchFacts, b *WatchedBranch) { b.PullState = "merged" }, ""},
-		"the base fails too": {func(_ *watchFacts, b *WatchedBranch) {
+		"it has just failed": {func(_ *buildFacts, b *WatchedBranch) { b.Since = ago(rules.RedPatience - time.Second).Unix() }, ""},
+		"merged":             {func(_ *buildFacts, b *WatchedBranch) { b.PullState = "merged" }, ""},
+		"the base fails too": {func(_ *buildFacts, b *WatchedBranch) {
 			b.Verdict = verdict.Verdict{FailedOnBase: b.Failed, Base: "main"}
 		}, "is listed: checks have failed on fix of me/app (CI / test), as they do on main; get main fixed"},
-		"a colleague has pushed it": {func(_ *watchFacts, b *WatchedBranch) { b.Woke = false }, "is listed: checks have failed on fix of me/app (CI / test), which app.claude has checked out"},
-		"muted": {func(f *watchFacts, _ *WatchedBranch) {
+		"a colleague has pushed it": {func(_ *buildFacts, b *WatchedBranch) { b.Woke = false }, "is listed: checks have failed on fix of me/app (CI / test), which app.claude has checked out"},
+		"muted": {func(f *buildFacts, _ *WatchedBranch) {
 			f.alerts = []storedAlert{{WatchAlert: NewWatchAlert(WatchMuted, fix), name: "muted", branch: fix}}
 		}, "notifies: fix of me/app has failed five times"},
 
-		"closed": {func(_ *watchFacts, b *WatchedBranch) {
+		"closed": {func(_ *buildFacts, b *WatchedBranch) {
 			b.Since = now.Unix()
 			closeSession(b, rules.Watching)
 		}, red + "is closed; to resume its conversation: cd '/my app' && claude --resume c1"},
-		"its folder is gone": {func(f *watchFacts, b *WatchedBranch) {
+		"its folder is gone": {func(f *buildFacts, b *WatchedBranch) {
 			f.folderExists = func(string) bool { return false }
 			closeSession(b, rules.Concluded)
 		}, ""},
-		"closed while the checks run": {func(_ *watchFacts, b *WatchedBranch) {
+		"closed while the checks run": {func(_ *buildFacts, b *WatchedBranch) {
 			b.Checks = "pending"
 			closeSession(b, rules.Watching)
 		}, ""},
-		"the watch was given up": {func(_ *watchFacts, b *WatchedBranch) {
+		"the watch was given up": {func(_ *buildFacts, b *WatchedBranch) {
 			b.Checks = "pending"
 			closeSession(b, rules.GivenUp)
 		}, "is listed: app.claude has pushed fix of me/app and is closed, and tundish has not seen the checks end"},
-		"a restart has ended the watch": {func(f *watchFacts, b *WatchedBranch) {
+		"a restart has ended the watch": {func(f *buildFacts, b *WatchedBranch) {
 			f.pollerIsDown, b.Checks = true, "pending"
 			closeSession(b, rules.Watching)
 		}, "is listed: app.claude has pushed fix of me/app and is closed"},
 
-		"no poller": {func(f *watchFacts, b *WatchedBranch) { f.pollerIsDown, b.Checks = true, "passed" }, "is listed: tundish watch does not run"},
-		"the poller has failed": {func(f *watchFacts, b *WatchedBranch) {
+		"no poller": {func(f *buildFacts, b *WatchedBranch) { f.pollerIsDown, b.Checks = true, "passed" }, "is listed: tundish watch does not run"},
+		"the poller has failed": {func(f *buildFacts, b *WatchedBranch) {
 			f.pollerIsDown, f.pollerError, b.Checks = true, "no room", "passed"
 		}, "notifies: tundish watch has stopped: no room"},
-		"a refused login": {func(f *watchFacts, b *WatchedBranch) {
+		"a refused login": {func(f *buildFacts, b *WatchedBranch) {
 			alert(f, b, WatchAlert{Code: WatchRefused, Cause: LoginRefused, Text: "forged"}, 0)
 		}, "notifies: GitHub refuses the login, so no build or review is seen; run gh auth login"},
-		"no login": {func(f *watchFacts, b *WatchedBranch) {
+		"no login": {func(f *buildFacts, b *WatchedBranch) {
 			alert(f, b, WatchAlert{Code: WatchRefused, Cause: LoginMissing, Text: "forged"}, 0)
 		}, "notifies: there is no login for GitHub"},
-		"a refusal for a branch that is no longer polled": {func(f *watchFacts, b *WatchedBranch) {
+		"a refusal for a branch that is no longer polled": {func(f *buildFacts, b *WatchedBranch) {
 			alert(f, b, WatchAlert{Code: WatchRefused, Cause: LoginRefused, Text: "forged"}, 0)
 			f.alerts = f.alerts[1:]
 		}, ""},
-		"a rate limit":     {func(f *watchFacts, b *WatchedBranch) { alert(f, b, WatchAlert{Cause: RateLimited}, 0) }, "is listed: GitHub's rate limit"},
-		"one failed poll":  {func(f *watchFacts, b *WatchedBranch) { alert(f, b, WatchAlert{}, time.Second) }, ""},
-		"a lasting outage": {func(f *watchFacts, b *WatchedBranch) { alert(f, b, WatchAlert{}, outageGrace) }, "is listed: GitHub does not answer"},
+		"a rate limit":     {func(f *buildFacts, b *WatchedBranch) { alert(f, b, WatchAlert{Cause: RateLimited}, 0) }, "is listed: GitHub's rate limit"},
+		"one failed poll":  {func(f *buildFacts, b *WatchedBranch) { alert(f, b, WatchAlert{}, time.Second) }, ""},
+		"a lasting outage": {func(f *buildFacts, b *WatchedBranch) { alert(f, b, WatchAlert{}, outageGrace) }, "is listed: GitHub does not answer"},
 	} {
 		branch := WatchedBranch{
 			rules.Assignment{Upstream: fix, Session: &session.Record{Name: "app.claude", WorkedAt: ago(time.Hour).UnixMicro()}},
 			BranchSummary{Checks: "failed", Failed: []string{"CI / test"}, Head: "abc", Woke: true, Since: ago(time.Hour).Unix()},
 		}
-		facts := watchFacts{now: now, isBusy: func(*session.Record) bool { return false }, folderExists: func(string) bool { return true }}
+		facts := buildFacts{now: now, isBusy: func(*session.Record) bool { return false }, folderExists: func(string) bool { return true }}
 		c.change(&facts, &branch)
 		facts.branches = []WatchedBranch{branch}
 
 		var got []string
-		for _, need := range facts.needs() {
+		for _, need := range facts.findings() {
 			got = append(got, fmt.Sprint(map[bool]string{true: "notifies: ", false: "is listed: "}[need.Key != ""], need.Text, "; ", need.Remedy))
 		}
 		if wantCount := min(len(c.want), 1); len(got) != wantCount || !strings.HasPrefix(strings.Join(got, ""), c.want) {
