@@ -17,7 +17,7 @@ import (
 // to poll first.
 type hostSchedule struct {
 	round    int                     // the number of the current round
-	branches map[string]polledBranch // by service.WatchName
+	branches map[string]polledBranch // by service.BranchKey
 }
 
 type polledBranch struct {
@@ -81,7 +81,7 @@ func (p *poller) startRound(ctx context.Context, host string, watched map[string
 }
 
 // usageOfBranches returns when sessions last pushed each branch, and whether an open session has it
-// checked out. The keys are from service.WatchName.
+// checked out. The keys are from service.BranchKey.
 func (p *poller) usageOfBranches(ctx context.Context) map[string]polls.Branch {
 	usage := map[string]polls.Branch{}
 	note := func(branch session.Upstream, pushed int64, checkedOut bool) {

@@ -60,11 +60,11 @@ type poller struct {
 	sources       map[string]source            // by host
 	backoffs      map[session.Upstream]backoff // of the branches whose last poll failed
 	sshAliases    map[string]string            // caches the results of resolveHost
-	roundFacts    map[string]ci.Facts          // this round's results for tundish ci, by service.WatchName
+	roundFacts    map[string]ci.Facts          // this round's results for tundish ci, by service.BranchKey
 	lastRequests  map[string]ci.Request        // as the previous round stored them, by state name
 	lastProblems  []string                     // those of the previous round, which have been printed
 
-	summaries map[string]service.BranchSummary   // of this round's successful polls, by service.WatchName
+	summaries map[string]service.BranchSummary   // of this round's successful polls, by service.BranchKey
 	schedules map[string]*hostSchedule           // by host
 	verdicts  map[session.Upstream]commitVerdict // from this process's last poll of each branch
 }

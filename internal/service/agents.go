@@ -11,7 +11,7 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// Agent is a subscriber with what this machine knows about its sessions.
+// Agent is a subscriber together with its sessions on this machine.
 type Agent struct {
 	app.Agent
 	Wake session.Agent
@@ -29,7 +29,8 @@ func (s *Service) Agents(ctx context.Context) ([]Agent, error) {
 	return s.withSessions(all.Agents)
 }
 
-// Roster is Agents for hooks. It runs no filter, so its unread counts can be too high.
+// Roster is a faster Agents for hooks. It evaluates no filters, so its unread counts can be too
+// high.
 func (s *Service) Roster(ctx context.Context) ([]Agent, error) {
 	subscribers, err := s.Inbox.Agents(ctx)
 	if err != nil {
@@ -43,8 +44,8 @@ func (s *Service) withSessions(subscribers []app.Agent) ([]Agent, error) {
 	return joinAgents(subscribers, present), err
 }
 
-// joinAgents adds the sessions that have no subscription yet, and leaves out those that are long
-// gone and have no mail.
+// joinAgents merges the subscribers with the agents that have sessions, and sorts them by name. It
+// omits agents that are long gone and have no unread mail.
 func joinAgents(subscribers []app.Agent, present map[string]session.Agent) (agents []Agent) {
 	rest := maps.Clone(present)
 	for _, a := range subscribers {
@@ -67,13 +68,14 @@ type Binding struct {
 	Presence
 }
 
-// Bindings lists the bindings of the agents that Agents lists. The list is not nil.
+// Bindings returns the bindings of the agents that Agents would list. Without an error, the slice
+// is never nil, so it encodes as a JSON array.
 func (s *Service) Bindings(ctx context.Context) ([]Binding, error) {
 	all, err := s.Inbox.Status(ctx)
 	if err != nil {
 		return nil, err
 	}
-	present, _ := s.Sessions.Agents(s.options.Now()) // the positions are of use without them
+	present, _ := s.Sessions.Agents(s.options.Now()) // the bindings are still useful without the sessions
 	bindings := []Binding{}
 	for _, b := range all {
 		if a := present[b.Subscriber]; !a.Gone || b.Unread > 0 {
@@ -83,7 +85,7 @@ func (s *Service) Bindings(ctx context.Context) ([]Binding, error) {
 	return bindings, nil
 }
 
-// SessionInfo has the JSON fields of a session.
+// SessionInfo is a session as JSON output shows it.
 type SessionInfo struct {
 	Host   string `json:"host,omitempty"`
 	Folder string `json:"folder,omitempty"`
@@ -96,13 +98,13 @@ type SessionInfo struct {
 	StoppedBy    string   `json:"stopped_by,omitempty" jsonschema:"the error after which it needs its user"`
 }
 
-// Presence has the JSON fields that sessions add to an agent, in each front end.
+// Presence holds the JSON fields that describe an agent's sessions. All front ends embed it.
 type Presence struct {
 	SessionInfo               // of the session that worked last
 	Sessions    []SessionInfo `json:"sessions,omitempty" jsonschema:"all sessions, if several share the name"`
 }
 
-// SessionInfoOf describes a session.
+// SessionInfoOf converts a session for JSON output.
 func SessionInfoOf(s session.Session) SessionInfo {
 	place := SessionInfo{Host: s.Host, Folder: s.Folder, Branch: s.Branch, State: string(s.State), StoppedBy: string(s.StoppedBy)}
 	for _, branch := range s.Pushed {
@@ -117,7 +119,7 @@ func SessionInfoOf(s session.Session) SessionInfo {
 	return place
 }
 
-// PresenceOf describes the sessions of an agent.
+// PresenceOf converts the sessions of an agent for JSON output.
 func PresenceOf(a session.Agent) (p Presence) {
 	for i, s := range a.Sessions {
 		place := SessionInfoOf(s)

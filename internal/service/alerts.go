@@ -14,38 +14,40 @@ import (
 )
 
 const (
-	// AlertPrefix begins the names of the states that hold a WatchAlert.
+	// AlertPrefix is the prefix of the names of the states that hold a WatchAlert.
 	AlertPrefix = "watch/alert/"
 	// WatchAlertAge is how long an alert is shown after a poller last confirmed it.
 	WatchAlertAge = time.Hour
 )
 
-// The codes of alerts.
+// The values of WatchAlert.Code.
 const (
 	WatchMuted       = "muted"
 	WatchRefused     = "refused"
 	WatchUnreachable = "silent"
 )
 
-// The causes of alerts that concern all branches of a host.
+// The values of WatchAlert.Cause. Each affects all branches of a host at once.
 const (
 	LoginMissing = "login missing"
 	LoginRefused = "login refused"
 	RateLimited  = "rate limit"
 )
 
-// WatchAlert is what the poller of a branch wants a person to know (WATCH-5, WATCH-9).
+// WatchAlert is a problem with one branch that the poller has stored for the user (WATCH-5,
+// WATCH-9).
 type WatchAlert struct {
 	Code      string `json:"code,omitempty"`      // empty if an earlier release has stored it
 	Cause     string `json:"cause,omitempty"`     // one of the causes above, or empty
 	Confirmed int64  `json:"confirmed,omitempty"` // Unix seconds
-	// Earlier releases print these. Any sandbox can write them, so this one does not (WATCH-11).
-	// Text is empty while the trouble is too brief to be reported.
+	// Text and Do are stored for earlier releases, which print them. This release words alerts from
+	// their Code instead, because any sandbox can write the state (WATCH-11). Text is empty until
+	// the problem has lasted long enough to be reported.
 	Text string   `json:"text,omitempty"`
 	Do   []string `json:"do,omitempty"`
 }
 
-// NewWatchAlert words a code and its remedy.
+// NewWatchAlert returns the alert for a code and a branch, with its text and a command that helps.
 func NewWatchAlert(code string, u session.Upstream) WatchAlert {
 	a := WatchAlert{Code: code, Text: u.Branch + " of " + u.Repo, Do: []string{"watch", "--once"}}
 	switch code {
@@ -60,7 +62,7 @@ func NewWatchAlert(code string, u session.Upstream) WatchAlert {
 	return a
 }
 
-// storedAlert is an alert with what the name of its state says.
+// storedAlert is a WatchAlert together with the branch and the user that its state's name encodes.
 type storedAlert struct {
 	WatchAlert
 	Outage struct{ Since int64 } // the Unix second since which polls fail; else 0
@@ -70,7 +72,8 @@ type storedAlert struct {
 	isOwn  bool             // a poller of this user has stored it
 }
 
-// readAlerts returns the alerts that a poller has confirmed within maxAge.
+// readAlerts returns the alerts that a poller has confirmed within maxAge. It skips states that it
+// cannot parse.
 func readAlerts(ctx context.Context, in *app.Inbox, now time.Time, maxAge time.Duration) (alerts []storedAlert, err error) {
 	states, err := in.States(ctx, AlertPrefix)
 	for _, state := range states {

@@ -14,15 +14,17 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// Question is a message whose sender waits for the answer. Await must follow.
+// Question is a sent message whose sender waits for the answer. The caller must pass it to
+// AwaitAnswer, which releases the sender's locks.
 type Question struct {
 	Sent
-	Caller  session.Caller // in whose shell the command runs, if any
+	Caller  session.Caller // the session in whose shell the command runs, if any
 	release func(answered bool)
 }
 
-// Ask sends a question (MSG-5). If its reader waits for the sender, directly or through
-// others, it stays as ordinary mail, and the error is a *RingError (SES-13).
+// Ask sends a question (MSG-5). If the recipient is already waiting for the sender, directly or
+// through other agents, Ask returns a *DeadlockError, and the question stays as ordinary mail
+// (SES-13).
 func (s *Service) Ask(ctx context.Context, m app.Send) (Question, error) {
 	if _, err := s.Recipients(m); err != nil {
 		return Question{}, err
@@ -44,14 +46,15 @@ func (s *Service) Ask(ctx context.Context, m app.Send) (Question, error) {
 	}}, nil
 }
 
-// DeadlockError says that agents would wait for each other.
+// DeadlockError reports that a question would make agents wait for each other in a cycle.
 type DeadlockError struct {
-	Question int64 // to answer first
+	Question int64 // the id of the message that the sender must answer first
 	text     string
 }
 
 func (e *DeadlockError) Error() string { return e.text }
 
+// deadlockText describes a cycle of questions. The last one in ring is addressed to the sender.
 func (s *Service) deadlockText(sent app.Sent, ring []inbox.Question) string {
 	var chain strings.Builder
 	for _, q := range ring[1:] {
@@ -65,7 +68,7 @@ func (s *Service) deadlockText(sent app.Sent, ring []inbox.Question) string {
 		sent.To, &chain, first.ID, OneLine(first.Text, maxGistBytes), sent.ID, how)
 }
 
-// AnswerWriter is where Await writes an answer.
+// AnswerWriter is the output to which AwaitAnswer writes an answer.
 type AnswerWriter interface {
 	io.Writer
 	SetWriteDeadline(time.Time) error
@@ -73,8 +76,8 @@ type AnswerWriter interface {
 	HasReader() bool
 }
 
-// answerOutput fails after it has written an answer that the agent misses. That answer does not
-// count as delivered.
+// answerOutput wraps an AnswerWriter so that Flush fails if the agent will not see the output. The
+// answer is then written, but not marked as delivered.
 type answerOutput struct {
 	AnswerWriter
 	isMissed func() bool
@@ -89,9 +92,10 @@ func (o answerOutput) Flush() error {
 	return nil
 }
 
-// AwaitAnswer waits for the answer and writes it to w, at most once, as form returns it. If ctx
-// ends first, the error is its cause, and the answer will be ordinary mail. An answer that the
-// agent would miss is written for the sake of scripts, and becomes mail too.
+// AwaitAnswer waits for the answer to q, formats it with form, and writes it to w at most once. If
+// ctx ends first, it returns the context's cause, and the answer will arrive as ordinary mail. If
+// the agent will not see the output, the answer is still written, for scripts, and also arrives as
+// mail.
 func (s *Service) AwaitAnswer(ctx context.Context, q Question, w AnswerWriter, form func(from, text string) []byte) (err error) {
 	defer func() { q.release(err == nil) }()
 	out := answerOutput{w, func() bool { return q.Caller.Name == q.From && s.Sessions.MissesOutput(q.Caller) }}

@@ -14,10 +14,10 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// BranchPrefix begins the names of the states that hold a BranchSummary.
+// BranchPrefix is the prefix of the names of the states that hold a BranchSummary.
 const BranchPrefix = "watch/branch/"
 
-// BranchSummary is what the poller last saw of a branch. Its texts are not escaped.
+// BranchSummary is the result of the last poll of a branch. Its texts are not escaped.
 type BranchSummary struct {
 	Checks    string   `json:"checks,omitempty"` // the state of Verdict
 	Failed    []string `json:"failed,omitempty"` // the names of red checks
@@ -29,7 +29,7 @@ type BranchSummary struct {
 	Verdict verdict.Verdict `json:"verdict,omitzero"`
 	Head    string          `json:"head,omitempty"`  // the commit of Verdict; empty if the server lacks the branch
 	Since   int64           `json:"since,omitempty"` // the Unix second at which Head or Checks last changed
-	Woke    bool            `json:"woke,omitempty"`  // a failure of Head was mail that wakes an agent
+	Woke    bool            `json:"woke,omitempty"`  // a failure of Head was published as mail that wakes an agent
 
 	// Polled is false if no poller has stored the branch yet.
 	Polled bool `json:"-"`
@@ -45,12 +45,12 @@ func (b BranchSummary) IsOver() bool {
 // IsRed reports whether a check has failed on a branch that is still in use.
 func (b BranchSummary) IsRed() bool { return b.Checks == string(verdict.Failed) && !b.IsOver() }
 
-// FailsOnlyAsBase reports whether the base branch shares all the failures.
+// FailsOnlyAsBase reports whether every failed check also fails on the base branch.
 func (b BranchSummary) FailsOnlyAsBase() bool {
 	return len(b.Verdict.FailedOnBase) > 0 && len(b.Verdict.Failed) == 0
 }
 
-// FailedText returns the names of the first red checks.
+// FailedText returns the names of the first three failed checks as one line.
 func (b BranchSummary) FailedText() string {
 	const maxNames, maxNameBytes = 3, 60
 	var names []string
@@ -63,12 +63,13 @@ func (b BranchSummary) FailedText() string {
 	return strings.Join(names, ", ")
 }
 
-// BranchKey identifies a branch in the names of states. The name of a repository has no case.
+// BranchKey returns the string that identifies a branch in the names of states. Hosts and
+// repositories are case-insensitive, so it has them in lower case.
 func BranchKey(u session.Upstream) string {
 	return domain.Escape(strings.ToLower(u.Host+"/"+u.Repo) + " " + u.Branch)
 }
 
-// Branch returns the summary of a branch, which is empty if nobody has watched it.
+// Branch returns the summary of a branch. It is empty if the branch has never been polled.
 func (s *Service) Branch(ctx context.Context, u session.Upstream) (BranchSummary, error) {
 	return readSummary(ctx, s.Inbox, u)
 }
@@ -90,7 +91,7 @@ func readSummary(ctx context.Context, in *app.Inbox, u session.Upstream) (summar
 	return summary, err
 }
 
-// WatchedBranch is a branch with its responsible session, and what the poller last saw of it.
+// WatchedBranch is a branch with its responsible session and the result of its last poll.
 type WatchedBranch struct {
 	rules.Assignment
 	BranchSummary
@@ -101,8 +102,8 @@ func (s *Service) Branches(ctx context.Context) ([]WatchedBranch, error) {
 	return s.summaries.read(ctx, s.Inbox, s.Sessions.Assignments(s.options.Now()))
 }
 
-// summaryCache has the summaries that were read since the inbox last changed. With it, an idle
-// notifier or page reads no branch again. It is safe for concurrent use.
+// summaryCache holds the summaries that were read since the inbox last changed, so that an idle
+// notifier or page need not read them again. It is safe for concurrent use.
 type summaryCache struct {
 	mu       sync.Mutex
 	version  any // of the inbox, from before the first summary was read

@@ -20,10 +20,12 @@ import (
 	"github.com/tundish-go/tundish/internal/session/git"
 )
 
-// RequestPrefix begins the names of the states that hold a ci.Request.
+// RequestPrefix is the prefix of the names of the states that hold a ci.Request.
 const RequestPrefix = "watch/request/"
 
-// RequestName names the one request of a session for a branch. A name of its own outlasts a resume.
+// RequestName returns the name of the state that holds a session's request for a branch. For a
+// session with its own name, it stays the same after a resume. Sessions that share a role are told
+// apart by their keys.
 func RequestName(s *session.Record, u session.Upstream) string {
 	who := s.Name
 	if !s.HasOwnName() {
@@ -32,8 +34,9 @@ func RequestName(s *session.Record, u session.Upstream) string {
 	return RequestPrefix + who + " " + BranchKey(u)
 }
 
-// AskCI asks the poller for the result of the commit that is checked out in a folder, or in the
-// session's if that is empty. It returns what to tell the agent (WATCH-10).
+// AskCI stores a request for the result of the commit that is checked out in folder, which defaults
+// to the session's folder. The poller answers it by mail. AskCI returns the text to show the agent
+// (WATCH-10).
 func (s *Service) AskCI(ctx context.Context, caller session.Caller, folder string) (string, error) {
 	requester, err := s.requesterOf(caller)
 	if err != nil {
@@ -59,8 +62,8 @@ func (s *Service) AskCI(ctx context.Context, caller session.Caller, folder strin
 	return text + nextStep(s.Sessions.WakeBlocker(requester, s.options.Now()), logged, s.options.Now().Local()), nil
 }
 
-// nextStep tells an agent what to do after its request. It must not count on a wake-up that will not
-// come. Now is in the user's time zone (WATCH-10.9).
+// nextStep returns the advice that follows a request. If blocker prevents wake-ups, the advice does
+// not promise one. now is in the user's time zone (WATCH-10.9).
 func nextStep(blocker rules.WakeBlocker, isPushLogged bool, now time.Time) string {
 	const instead = " If you need the result sooner, run gh pr checks --watch. Otherwise tell your user that it is still open."
 	const unlogged = "Git has logged no push of that commit: push it if you have not"
@@ -103,7 +106,8 @@ func (s *Service) storeRequest(ctx context.Context, requester *session.Record, r
 	}
 }
 
-// SentAnswer returns the queue and the item of an answer to a session, or nothing if none was sent.
+// SentAnswer returns the queue and the id of the answer that was sent to a session, so that the
+// caller can withdraw it. Both are empty if none was sent.
 func SentAnswer(requester *session.Record, sent ci.Sent) (queue string, items []int64) {
 	mailbox, err := inbox.Mailbox(requester.Name)
 	switch {
@@ -115,9 +119,10 @@ func SentAnswer(requester *session.Record, sent ci.Sent) (queue string, items []
 	return inbox.WatchQueue, []int64{sent.Item}
 }
 
-// knownOutage returns the sentences that say that the poller cannot see a branch, or "" if its
-// last poll has worked. For a branch that it has not polled yet, the others of the repository
-// count. Any sandbox can write an alert, so none of its text is used (WATCH-10.7, WATCH-11).
+// knownOutage returns a warning for the agent if the poller cannot reach a branch, or "" if its
+// last poll succeeded. For a branch that was never polled, the other branches of the repository
+// decide. The warning uses no text of the alert, because any sandbox can write that (WATCH-10.7,
+// WATCH-11).
 func (s *Service) knownOutage(ctx context.Context, u session.Upstream) (string, error) {
 	alerts, err := readAlerts(ctx, s.Inbox, s.options.Now(), WatchAlertAge/2)
 	if len(alerts) == 0 {
@@ -141,7 +146,8 @@ func (s *Service) knownOutage(ctx context.Context, u session.Upstream) (string, 
 	return "", nil
 }
 
-// requesterOf returns the session of a caller, unless no answer would reach it.
+// requesterOf returns the caller's session. It fails if the poller's answer could not reach that
+// session.
 func (s *Service) requesterOf(caller session.Caller) (*session.Record, error) {
 	refuse := func(why, remedy string) (*session.Record, error) {
 		return nil, &domain.Error{Code: domain.NotFound, Text: why, Remedy: remedy + "follow the checks with gh pr checks --watch"}

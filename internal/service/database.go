@@ -14,12 +14,13 @@ import (
 type Store interface {
 	storage.Store
 	storage.Outbox
-	// Leave is Close for a process that ends, after its output was written. No other
-	// call may follow.
+	// Leave closes the store in a process that is about to exit and has written its output. No
+	// other call may follow.
 	Leave() error
-	// TrimLog shortens a long write-ahead log, as far as no process reads from it.
+	// TrimLog truncates a long write-ahead log, except for the part that another process is
+	// reading.
 	TrimLog()
-	// Maintained reports whether another process vacuums, purges, deletes or restores.
+	// Maintained reports whether another process is running a vacuum, purge, delete or restore.
 	Maintained() bool
 }
 
@@ -28,14 +29,15 @@ type database struct {
 	Store
 	options  Options
 	isServer bool
-	file     fs.FileInfo // for which Store was opened; nil for none
+	file     fs.FileInfo // the file that Store was opened on; nil if none existed
 
-	sharedInUse atomic.Bool   // a wait uses notified
-	shared      storage.Watch // the one watch that gets notifications of the system; nil before the first wait
+	sharedInUse atomic.Bool   // a wait is using shared
+	shared      storage.Watch // the only watch that uses the operating system's notifications; nil before the first wait
 }
 
-// openCurrent opens the store, unless it is open for the file that is at the path now. An open
-// file keeps its inode, so a new one has another.
+// openCurrent opens the store, or reopens it if the file at the path has been replaced. opened
+// reports whether it did either. Comparing inodes is safe, because an open file's inode is never
+// reused.
 func (d *database) openCurrent(ctx context.Context) (opened bool, err error) {
 	file, _ := os.Stat(d.options.Database) // the store reports what is wrong with the path
 	if d.Store != nil && (file == nil && d.file == nil || os.SameFile(file, d.file)) {
@@ -54,8 +56,9 @@ func (d *database) openCurrent(ctx context.Context) (opened bool, err error) {
 	return true, nil
 }
 
-// Watch uses the system's notifications for one wait at a time, because a user has only
-// few of them. Further waits watch the times of the files.
+// Watch returns a watch for changes of the database. Only one wait at a time gets the operating
+// system's notifications, because their number is limited for each user. Concurrent waits poll the
+// modification times of the files.
 func (d *database) Watch() storage.Watch {
 	if server, ok := d.Store.(storage.Operated); ok {
 		return watch.NewCount(server.Commits)
@@ -81,8 +84,8 @@ func (d *database) newWatch() storage.Watch {
 	})
 }
 
-// sharedWatch is a watch that stays open after its wait. On macOS it holds the files of the
-// database, and closing them would release the store's locks.
+// sharedWatch is a watch that Close only marks as free. On macOS the watch has the database's files
+// open, and closing those would release the store's locks.
 type sharedWatch struct {
 	storage.Watch
 	inUse *atomic.Bool
@@ -93,7 +96,7 @@ func (l sharedWatch) Close() error {
 	return nil
 }
 
-// Leave closes the watch after the store: see loan.
+// Leave closes the store first and the watch last, for the reason given at sharedWatch.
 func (d *database) Leave() error {
 	err := d.Store.Leave()
 	if d.shared != nil {

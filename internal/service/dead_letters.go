@@ -18,8 +18,8 @@ type DeadLetter struct {
 	Error string
 }
 
-// DeadLetters returns the newest items that are parked under a name, the oldest first. A negative limit
-// means all (VIEW-10).
+// DeadLetters returns the newest limit items that are parked for a subscription or consumer with
+// the given name, ordered from oldest to newest. A negative limit means all (VIEW-10).
 func DeadLetters(ctx context.Context, in *app.Inbox, name string, limit int64) (letters []DeadLetter, _ error) {
 	subs, err := subscriptionsFor(ctx, in, name)
 	if err != nil {
@@ -46,8 +46,8 @@ func DeadLetters(ctx context.Context, in *app.Inbox, name string, limit int64) (
 	return letters, nil
 }
 
-// subscriptionsFor returns the subscription with a name, and those that consumers with this name got
-// for other queues (LIB-2.10).
+// subscriptionsFor returns the subscription with the given name, and the subscriptions that were
+// created for consumers of that name on other queues (LIB-2.10).
 func subscriptionsFor(ctx context.Context, in *app.Inbox, name string) ([]app.SubscriptionStatus, error) {
 	if err := inbox.CheckSubscription(name); err != nil {
 		return nil, err
@@ -70,11 +70,12 @@ func listParked(ctx context.Context, in *app.Inbox, sub app.SubscriptionStatus, 
 	})
 }
 
-// unparkBatch keeps a transaction short enough for other writers to wait for it.
+// unparkBatch is the number of items in one transaction. It is small, so that other writers do not
+// time out.
 const unparkBatch = 100
 
-// UnparkAll unparks the items that are parked under a name now. It returns those that it has
-// unparked, also with an error (ACK-3).
+// UnparkAll unparks all items that DeadLetters would return. It returns the ids of the unparked
+// items, even together with an error (ACK-3).
 func UnparkAll(ctx context.Context, in *app.Inbox, name string) (done []int64, _ error) {
 	subs, err := subscriptionsFor(ctx, in, name)
 	if err != nil {
@@ -93,7 +94,8 @@ func UnparkAll(ctx context.Context, in *app.Inbox, name string) (done []int64, _
 	return done, nil
 }
 
-// unparkInBatches passes over items that were acked, unparked or removed meanwhile.
+// unparkInBatches unparks items in transactions of the given size. If an item was acked, unparked
+// or removed in the meantime, its batch fails, and is retried item by item.
 func unparkInBatches(ctx context.Context, in *app.Inbox, subscription string, items []int64, size int) (done []int64, _ error) {
 	for batch := range slices.Chunk(items, size) {
 		unparked, err := in.Unpark(ctx, app.Unpark{Subscription: subscription, Items: batch})

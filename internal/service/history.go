@@ -18,24 +18,24 @@ import (
 type HistoryQuery struct {
 	Agent         string    // empty for all
 	Since, Before time.Time // zero for no bound
-	Limit         int       // of the newest entries, which the rest of a second may exceed; 0 for all
+	Limit         int       // keep the newest Limit entries, and the rest of their oldest second; 0 for all
 }
 
-// History is a part of what has happened.
+// History is one page of the events that tundish log shows.
 type History struct {
 	Entries []history.Entry // the oldest first, with times in the zone of the service's clock
-	Older   time.Time       // Before of the part that precedes it; zero if the limit has left out nothing
+	Older   time.Time       // the query's Before for the next older page; zero if there is none
 }
 
 const (
-	// recordDelay is how far the times of an item and of its event may be apart.
+	// recordDelay is the longest expected time between the creation of an item and its event.
 	recordDelay = time.Minute
-	// itemsPerRead is how many items one read of the inbox takes at most.
+	// itemsPerRead is the most items that one query of the inbox returns.
 	itemsPerRead = 200
 )
 
-// History joins the stored events with the messages and the news that the inbox holds (LOG-1). Its
-// cost depends on the part that is asked for, and not on what came before (LOG-5).
+// History merges the recorded events with the messages and the poller's items in the inbox (LOG-1).
+// Its cost depends on the size of the page, and not on the length of the history before it (LOG-5).
 func (s *Service) History(ctx context.Context, q HistoryQuery) (History, error) {
 	r := &historyReader{service: s, query: q, mail: map[int64]history.Mail{}, created: map[int64]time.Time{}, news: map[int64]history.Event{}}
 	if err := r.measureSkew(ctx); err != nil {
@@ -72,14 +72,15 @@ func (s *Service) History(ctx context.Context, q HistoryQuery) (History, error) 
 type historyReader struct {
 	service *Service
 	query   HistoryQuery
-	skew    time.Duration // by which a server's clock is ahead of this machine's
+	skew    time.Duration // how far a database server's clock is ahead of this machine's
 
-	// These are by the id of an item.
+	// The keys of these maps are ids of items.
 	mail    map[int64]history.Mail
 	created map[int64]time.Time
-	news    map[int64]history.Event // the event that the poller has recorded for it
+	news    map[int64]history.Event // the event that the poller recorded for the item
 }
 
+// measureSkew sets skew if the database is on a server whose clock is more than a second off.
 func (r *historyReader) measureSkew(ctx context.Context) error {
 	if !r.service.db.isServer {
 		return nil
@@ -91,23 +92,25 @@ func (r *historyReader) measureSkew(ctx context.Context) error {
 	return err
 }
 
-// timeOf converts a time of the inbox.
+// timeOf converts a Unix time of the inbox to this machine's clock.
 func (r *historyReader) timeOf(seconds int64) time.Time { return time.Unix(seconds, 0).Add(-r.skew) }
 
-// isInRange reports whether a time is in the query's range.
+// isInRange reports whether a time lies in the query's range.
 func (r *historyReader) isInRange(at time.Time) bool {
 	return !at.Before(r.query.Since) && (r.query.Before.IsZero() || at.Before(r.query.Before))
 }
 
-// hasEnough reports whether a source has given enough entries, the newest first. It must give more than
-// the limit, and go on until a second is complete. Spare allows for a source that is not quite in order.
+// hasEnough reports whether reading a source can stop. entries are ordered from newest to oldest.
+// There must be more of them than the limit, and the second in which the limit falls must be
+// complete. spare is the number of extra entries to read from a source that is only roughly in
+// order.
 func (r *historyReader) hasEnough(entries []history.Entry, spare int) bool {
 	limit, count := r.query.Limit, len(entries)
 	return limit > 0 && count > limit+spare && entries[count-1-spare].At.Unix() != entries[limit-1].At.Unix()
 }
 
-// storedEvents returns the events of the file in the order in which they were stored. It reads a
-// little beyond Before, to find the events of the last items.
+// storedEvents returns the recorded events in the query's range, in the order in which they were
+// stored. It reads a little beyond Before, because the event of an item is recorded after the item.
 func (r *historyReader) storedEvents() (entries []history.Entry) {
 	query := records.EventQuery{Since: r.query.Since, Agent: r.query.Agent}
 	if !r.query.Before.IsZero() {
@@ -128,7 +131,7 @@ func (r *historyReader) storedEvents() (entries []history.Entry) {
 	return entries
 }
 
-// readSize returns how many items to ask for at a time.
+// readSize returns how many items to read in one query.
 func (r *historyReader) readSize() int {
 	if r.query.Limit > 0 && r.query.Before.IsZero() {
 		return min(r.query.Limit+1, itemsPerRead)
@@ -136,7 +139,8 @@ func (r *historyReader) readSize() int {
 	return itemsPerRead
 }
 
-// messages returns those that the query's agent has sent or got.
+// messages returns an entry for each message that the query's agent has sent or received, the
+// newest first.
 func (r *historyReader) messages(ctx context.Context) (entries []history.Entry, err error) {
 	part := app.Conversation{Who: r.query.Agent, Limit: r.readSize()}
 	for {
@@ -160,8 +164,8 @@ func (r *historyReader) messages(ctx context.Context) (entries []history.Entry, 
 	}
 }
 
-// unrecordedNews returns the items of the poller that have no event here, because an earlier release
-// or another user has published them. They belong to no agent.
+// unrecordedNews returns entries for the poller's items that have no recorded event, because an
+// earlier release or another user published them. These entries belong to no agent.
 func (r *historyReader) unrecordedNews(ctx context.Context) (entries []history.Entry, err error) {
 	if r.query.Agent != "" {
 		return nil, nil
@@ -195,7 +199,8 @@ func (r *historyReader) unrecordedNews(ctx context.Context) (entries []history.E
 	}
 }
 
-// remember keeps what the history says of an item. It returns the payload if that is the poller's.
+// remember caches the description and the creation time of an item. If the poller published the
+// item, remember returns its decoded payload.
 func (r *historyReader) remember(item inbox.Item) (news forge.Mail) {
 	mail := history.Mail{ID: item.ID, Queue: item.Queue}
 	message, isMessage := inbox.ParseMessage(item.Queue, item.Payload)
@@ -212,18 +217,18 @@ func (r *historyReader) remember(item inbox.Item) (news forge.Mail) {
 }
 
 func mailOfMessage(l app.Letter) history.Mail {
-	queue, _ := inbox.Mailbox(l.To) // the letter is in it
+	queue, _ := inbox.Mailbox(l.To) // a message's recipient always has a mailbox
 	return history.Mail{ID: l.ID, Queue: queue, Text: l.Text, From: l.From, To: l.To, Re: l.Re, Asks: l.Until != 0, Unread: l.Unread}
 }
 
-// existedAt reports whether the inbox has an item, and had it at a time. A new database counts from 1
-// again, so a later item may have the id of the one that an event means.
+// existedAt reports whether the item with this id already existed at the given time. A new database
+// numbers its items from 1 again, so an old event's id may now belong to a later item.
 func (r *historyReader) existedAt(id int64, at time.Time) bool {
 	created, found := r.created[id]
 	return found && !created.After(at.Add(recordDelay))
 }
 
-// addMail gives an entry the items that its sentence describes.
+// addMail fills entry.Mail with the descriptions of the first items that the entry refers to.
 func (r *historyReader) addMail(ctx context.Context, entry *history.Entry) error {
 	for _, id := range entry.Items[:min(len(entry.Items), history.NamedItems)] {
 		if _, known := r.mail[id]; !known {
@@ -239,7 +244,8 @@ func (r *historyReader) addMail(ctx context.Context, entry *history.Entry) error
 		if !r.existedAt(id, entry.At) {
 			mail = history.Mail{ID: id}
 		}
-		// Only its event says what an item was that is gone, and that one in a mailbox is an answer.
+		// If the item is gone, or is an answer of tundish ci in a mailbox, only its event
+		// identifies it as news of a branch.
 		if news, isNews := r.news[id]; isNews && mail.NewsKind == "" && mail.From == "" {
 			mail.NewsKind, mail.Branch = news.Reason, news.Branch
 		}

@@ -16,7 +16,8 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// WakeFindings says why mail waits for the sessions of this machine (WAKE-9).
+// WakeFindings explains why unread mail has not woken the sessions of this machine, and lists the
+// pauses (WAKE-9).
 func WakeFindings(ctx context.Context, sessions *session.Registry, all app.Overview, now time.Time) (findings []Finding) {
 	for _, held := range sessions.BlockedSessions(ctx, all, now) {
 		findings = append(findings, explainBlocker(held, now))
@@ -27,7 +28,8 @@ func WakeFindings(ctx context.Context, sessions *session.Registry, all app.Overv
 	return findings
 }
 
-// WakeFindings is the function of that name for the whole inbox. It reads nothing if no session has used that.
+// WakeFindings calls the function [WakeFindings] with an overview of the whole inbox. It reads
+// nothing if no session has ever used this inbox.
 func (s *Service) WakeFindings(ctx context.Context) ([]Finding, error) {
 	if !s.Sessions.Records.Used() {
 		return nil, nil
@@ -36,7 +38,7 @@ func (s *Service) WakeFindings(ctx context.Context) ([]Finding, error) {
 	return WakeFindings(ctx, s.Sessions, all, s.options.Now().Local()), err
 }
 
-// weightOf says how much a reason matters.
+// weightOf returns the weight of the finding for a blocker.
 func weightOf(reason rules.Reason) Weight {
 	switch {
 	case slices.Contains([]rules.Reason{rules.GitFailed, rules.Dialog, rules.WaiterKilled, rules.NoticeFailed}, reason),
@@ -48,7 +50,7 @@ func weightOf(reason rules.Reason) Weight {
 	return Transient
 }
 
-// explainBlocker words a reason and its remedy.
+// explainBlocker returns the finding for a session that mail does not wake.
 func explainBlocker(h session.BlockedSession, now time.Time) Finding {
 	if h.Reason == rules.FolderGone {
 		return explainRemoval(h, now)
@@ -93,13 +95,14 @@ func explainBlocker(h session.BlockedSession, now time.Time) Finding {
 	return n
 }
 
-// terminalOf tells a person how to find the terminal of a session.
+// terminalOf returns the words with which the user can find a session's terminal.
 func terminalOf(h session.BlockedSession) string {
 	return fmt.Sprintf("%s, in %s (process %d)", h.Host, h.Folder, h.Process)
 }
 
-// explainStoppage words a reason for which a session has stopped. Such an entry gets a key, so that
-// it is notified once. until is the time at which a usage limit ends.
+// explainStoppage completes the finding for a session that a limit, a dialog or an error has
+// stopped. It sets Key, so the user is notified. until is the formatted time at which a usage limit
+// ends.
 func explainStoppage(n *Finding, h session.BlockedSession, until string) {
 	if h.Reason == rules.UsageLimit {
 		n.Key = fmt.Sprint("limit ", h.Key, " ", h.Until.Unix())
@@ -122,7 +125,8 @@ func explainStoppage(n *Finding, h session.BlockedSession, until string) {
 	n.Remedy = remedy + ", then type a prompt in " + terminalOf(h) + "; its mail comes with that"
 }
 
-// explainRemoval words the hold of a session whose folder is gone. It needs attention in its last week.
+// explainRemoval returns the finding for a session whose folder is gone, so that its mail will be
+// removed. It needs attention during the last week before that.
 func explainRemoval(h session.BlockedSession, now time.Time) Finding {
 	mailbox, _ := inbox.Mailbox(h.Name) // a session's name has one
 	day := h.Until.In(now.Location()).Format(time.DateOnly)
@@ -137,7 +141,8 @@ func explainRemoval(h session.BlockedSession, now time.Time) Finding {
 	return n
 }
 
-// explainFailure says which error has stopped a session, and what its user must do first.
+// explainFailure returns the words for the error that has stopped a session, and for what the user
+// must do first.
 func explainFailure(h session.BlockedSession) (cause, remedy string) {
 	switch {
 	case h.Reason == rules.LoginRefused && h.Host == "codex":
@@ -152,14 +157,14 @@ func explainFailure(h session.BlockedSession) (cause, remedy string) {
 	return "its model's API has failed (" + quote.Name(h.Detail) + ")", "read the error on its screen"
 }
 
-// explainPause words a pause, which is meant but easy to forget (WAKE-11).
+// explainPause returns the finding for a pause. A pause is intended, but easy to forget (WAKE-11).
 func explainPause(p rules.Pause, now time.Time) Finding {
 	n := Finding{About: AboutWaking, Agent: p.Agent, Command: strings.Fields("pause --lift " + p.Agent), Weight: Attention}
 	n.Text, n.Remedy = PauseText(p, now), "to lift the pause, run tundish "+strings.Join(n.Command, " ")
 	return n
 }
 
-// PauseText describes a pause. Now is in the person's time zone.
+// PauseText describes a pause. now is in the user's time zone.
 func PauseText(p rules.Pause, now time.Time) string {
 	return fmt.Sprintf("wake-ups of %s are paused until %s", cmp.Or(p.Agent, "all sessions"), humanize.Clock(p.Until.Unix(), now))
 }

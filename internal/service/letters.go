@@ -15,15 +15,15 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/humanize"
 )
 
-// Bounds of the messages that a person sees at a glance.
+// These limit the messages that status and notifications show.
 const (
 	maxStatusMessages = 5
 	maxGistBytes      = 160
 	maxQuestionBytes  = 360
 )
 
-// OpenMail returns a page of the messages that wait for a person, the most urgent first, and
-// the number of all. A question stays for as long as it blocks its sender, even if it was acked
+// OpenMail returns a page of the messages that wait for a person, the most urgent first, and their
+// total number. A question is included for as long as it blocks its sender, even if it was acked
 // (WEB-2).
 func (s *Service) OpenMail(ctx context.Context, o app.OpenMail) ([]app.Letter, int, error) {
 	o.Waits = s.Sessions.MayWaitFor
@@ -39,19 +39,21 @@ func (s *Service) OpenMail(ctx context.Context, o app.OpenMail) ([]app.Letter, i
 	return page, total + len(acked), err
 }
 
-// BlockingQuestions returns the questions whose senders wait for an answer now, the oldest first.
+// BlockingQuestions returns the questions whose senders are waiting for an answer, the oldest
+// first.
 func (s *Service) BlockingQuestions(ctx context.Context) ([]app.Letter, error) {
 	return s.Inbox.Blocking(ctx, s.Sessions.MayWaitFor)
 }
 
-// prependMessages puts who is stuck, with the first page of OpenMail, before the other needs. Now is in the
-// person's time zone (SEE-1).
+// prependMessages reorders NeedsUser so that it begins with the agenda, which includes the given
+// first page of OpenMail. It drops the finding about that person's unread mail, which would repeat
+// the page. now is in the user's time zone (SEE-1).
 func (status *Status) prependMessages(letters []app.Letter, total int, now time.Time) {
 	if len(letters) == 0 {
 		return
 	}
 	to := letters[0].To
-	mailbox, _ := inbox.Mailbox(to) // it has one, since it got letters
+	mailbox, _ := inbox.Mailbox(to) // a message's recipient always has a mailbox
 	stopped, rest := SplitNotifiable(slices.DeleteFunc(status.NeedsUser, func(n Finding) bool { return n.Agent == to && slices.Contains(n.Command, mailbox) }))
 	status.NeedsUser = Agenda{letters, total, stopped}.Findings(now)
 	if more := total - len(letters); more > 0 {
@@ -60,13 +62,14 @@ func (status *Status) prependMessages(letters []app.Letter, total int, now time.
 	status.NeedsUser = append(status.NeedsUser, rest...)
 }
 
+// messageFinding returns the finding for an open message.
 func messageFinding(l app.Letter, now time.Time) Finding {
 	id, text := strconv.FormatInt(l.ID, 10), OneLine(l.Text, maxGistBytes)
-	n := Finding{Command: []string{"reply", id, "…"}, OtherCommand: []string{"ack", id}, Message: l, Key: fmt.Sprint("message ", l.ID, l.At)} // a new database counts from 1 again
+	n := Finding{Command: []string{"reply", id, "…"}, OtherCommand: []string{"ack", id}, Message: l, Key: fmt.Sprint("message ", l.ID, l.At)} // the time is needed, because a new database reuses ids
 	switch {
 	case l.From == "":
 		n.Command, n.Text = []string{"show", id}, fmt.Sprintf("a program wrote to %s (%s): %s", l.To, humanize.Clock(l.At, now), text)
-	case l.Blocks: // which an ack would not end
+	case l.Blocks: // an ack would not unblock the sender
 		n.OtherCommand, n.Text = nil, fmt.Sprintf("%s has waited %s for %s: %s", l.From, humanize.Span(max(0, now.Unix()-l.At)), l.To, text)
 	default:
 		n.Text = fmt.Sprintf("%s wrote to %s (%s): %s", l.From, l.To, humanize.Clock(l.At, now), text)
@@ -74,10 +77,10 @@ func messageFinding(l app.Letter, now time.Time) Finding {
 	return n
 }
 
-// Gist is a message in one line: the question with which it ends, or else its beginning.
+// Gist shortens a message to one line: its closing question if it has one, or else its beginning.
 func Gist(text string) string { return OneLine(cmp.Or(ClosingQuestion(text), text), maxGistBytes) }
 
-// ClosingQuestion returns the last line of a text, if it is a short question.
+// ClosingQuestion returns the last line of a text if that is a short question, or else "".
 func ClosingQuestion(text string) string {
 	text = strings.TrimSpace(inbox.Strip(text))
 	if last := text[strings.LastIndexByte(text, '\n')+1:]; len(last) < maxQuestionBytes && strings.Contains(last+" ", "? ") {
@@ -86,8 +89,8 @@ func ClosingQuestion(text string) string {
 	return ""
 }
 
-// OneLine returns a text as one line of at most size bytes and an ellipsis, without hidden
-// characters.
+// OneLine collapses the white space of a text and removes its hidden characters. If the result is
+// longer than size bytes, it is cut, and gets an ellipsis.
 func OneLine(text string, size int) string {
 	text = strings.Join(strings.Fields(inbox.Strip(text)), " ")
 	if len(text) <= size {

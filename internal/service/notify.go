@@ -13,14 +13,19 @@ import (
 )
 
 const (
-	notifyRefresh  = 5 * time.Second // a wait and the rate limit end without any change
+	// notifyRefresh is the longest time between two readings of the agenda. Some entries, and the
+	// end of the rate limit, depend only on the clock.
+	notifyRefresh  = 5 * time.Second
 	notifyPageSize = 50
 )
 
-// Notify runs a command for each new entry of Stuck, for as long as a session is open, the poller
-// runs, a question blocks its sender or a notification is unfinished. It returns at once if another process does that.
-// starter is the key of the session whose variables this process has, if any. settings may change
-// meanwhile; without a person, it is the one whom agents are told to ask (NOTIFY-3).
+// Notify makes this process the notifier, which runs the user's command for each new entry of the
+// agenda. It returns at once if there is a notifier already. Otherwise it runs while a session is
+// open, the poller runs, a question blocks its sender, or a notification is unfinished.
+//
+// starter is the key of the session whose environment this process has inherited, if any. settings
+// is called again and again, so edits take effect. If it returns no person, the one whom agents are
+// told to ask is notified (NOTIFY-3).
 func (s *Service) Notify(ctx context.Context, starter string, settings func() (person string, command []string, err error)) error {
 	n, err := notifier.Take(ctx, s.Sessions.Records, s.Sessions.Release)
 	if n == nil {
@@ -34,10 +39,11 @@ func (s *Service) Notify(ctx context.Context, starter string, settings func() (p
 		sessions, working := s.Sessions.TurnFingerprint()
 		next := app.Rest
 		commands := n.Running()
-		if working || commands > 0 { // no hook and no write tells of a dialog, or of a command's end
+		if working || commands > 0 { // neither a dialog nor the end of a command changes the database
 			next = app.Soon
 		}
-		// The poller is asked for before the entries, so that the last result that it stores is notified.
+		// Check the poller before reading the agenda, so that the last result it stored is
+		// notified.
 		pollerRuns := s.Sessions.PollerPID() != 0
 		version := [4]any{stored, sessions, commands, pollerRuns}
 		if err == nil && version == lastVersion && time.Since(checkedAt) < notifyRefresh {
@@ -65,6 +71,8 @@ func (s *Service) Notify(ctx context.Context, starter string, settings func() (p
 	})
 }
 
+// notifyNewEntries reads the person's agenda, and starts the command for the entries that are new.
+// It returns the number of questions that block their senders.
 func (s *Service) notifyNewEntries(ctx context.Context, n *notifier.Notifier, person string, command []string) (blocking int, err error) {
 	agenda, err := s.agendaWithRecentMail(ctx, person)
 	if err != nil {
@@ -85,7 +93,7 @@ func (s *Service) notifyNewEntries(ctx context.Context, n *notifier.Notifier, pe
 	return agenda.BlockingCount(), n.Notify(ctx, command, s.Sessions.Home, entries, s.options.Now)
 }
 
-// topic says in a few words what an entry of Stuck is about.
+// topic returns a few fixed words that describe an entry of the agenda in the history.
 func (n Finding) topic() string {
 	switch {
 	case n.Message.Blocks:

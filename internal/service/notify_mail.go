@@ -7,9 +7,10 @@ import (
 	"github.com/tundish-go/tundish/internal/domain/notify"
 )
 
-// agendaWithRecentMail is Stuck with every message that may be news. Questions come before other mail
-// however old they are, and pile up if the user answers them in the agent's terminal. So the page grows
-// until it ends with an old message that is no question (NOTIFY-2).
+// agendaWithRecentMail returns the agenda with every message that is recent enough for a
+// notification. Questions sort before other mail however old they are, and pile up if the user
+// answers them in the agent's terminal. So the page is doubled until it ends with an old message
+// that is not a question (NOTIFY-2).
 func (s *Service) agendaWithRecentMail(ctx context.Context, person string) (Agenda, error) {
 	for limit := notifyPageSize; ; limit *= 2 {
 		agenda, err := s.Agenda(ctx, app.OpenMail{To: person, Limit: limit})

@@ -13,9 +13,9 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// Pause stops the wake-ups of an agent for some time, or those of all sessions if agent is empty. It
-// returns the pause that holds, and whether that is a longer one from before. It needs no database, so
-// it also works while a server is away (WAKE-11).
+// Pause stops the wake-ups of an agent, or of all sessions if agent is empty. It returns the pause
+// that is now in effect; isLonger reports that this is an earlier pause that ends later. Pause
+// needs no database, so it also works during an outage of the server (WAKE-11).
 func Pause(ctx context.Context, sessions *session.Registry, agent string, length time.Duration, now time.Time) (_ rules.Pause, isLonger bool, err error) {
 	if err := checkPausable(sessions, agent); err != nil {
 		return rules.Pause{}, false, err
@@ -25,7 +25,8 @@ func Pause(ctx context.Context, sessions *session.Registry, agent string, length
 	return kept, kept.Until.After(wanted.Until), err
 }
 
-// checkPausable refuses a name or role that no session of this machine has had. The pause would stop nothing.
+// checkPausable returns an error if no session of this machine has had the name or role agent,
+// because such a pause would stop nothing.
 func checkPausable(sessions *session.Registry, agent string) error {
 	if agent == "" || sessions.Records.ClosedAs(agent) != nil {
 		return nil

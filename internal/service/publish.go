@@ -27,7 +27,8 @@ func (s *Service) Publish(ctx context.Context, m app.Message) (done Published, e
 	return done, nil
 }
 
-// PublishNotes returns the notes of Publish for a stored message.
+// PublishNotes returns the notes that Publish would return, for a message that the caller has
+// stored itself.
 func (s *Service) PublishNotes(ctx context.Context, m app.Message, done app.Published) (notes []string) {
 	if at := m.Release.At; done.Scheduled != 0 && !done.Duplicate && at != 0 && at <= s.options.Now().Unix() {
 		notes = []string{fmt.Sprintf(
@@ -55,8 +56,9 @@ func (s *Service) PublishBatch(ctx context.Context, queue string, drafts []app.D
 	return s.Inbox.PublishAll(ctx, queue, drafts)
 }
 
-// PublishStreamBatch stores a batch of a stream whose caller has reached the database before. If a
-// server is away, it waits for as long as it is certain that nothing was stored (SRV-3).
+// PublishStreamBatch is PublishBatch for a long-running stream whose caller has already reached the
+// database. During an outage of the server it retries, as long as it is certain that nothing was
+// stored (SRV-3).
 func (s *Service) PublishStreamBatch(ctx context.Context, queue string, drafts []app.Draft) (done []app.Published, err error) {
 	if done, err = s.PublishBatch(ctx, queue, drafts); !s.isServerOutage(err) {
 		return done, err
@@ -71,11 +73,11 @@ func (s *Service) PublishStreamBatch(ctx context.Context, queue string, drafts [
 	return done, err
 }
 
-// maxCheckedQueues is how many names of queues a Service remembers.
+// maxCheckedQueues bounds the size of Service.checkedQueues.
 const maxCheckedQueues = 10_000
 
-// QueueNameNotes returns a note if the name of a queue is probably mistyped. It looks only once
-// for each queue (MSG-6).
+// QueueNameNotes returns a note if the name of a queue is probably mistyped. Only the first call
+// for each queue checks that (MSG-6).
 func (s *Service) QueueNameNotes(ctx context.Context, queue string) []string {
 	s.mu.Lock()
 	checked := s.checkedQueues[queue]
@@ -87,11 +89,12 @@ func (s *Service) QueueNameNotes(ctx context.Context, queue string) []string {
 	if checked {
 		return nil
 	}
-	subscribed, _ := s.Inbox.SubscribedInstead(ctx, queue) // without them there is no note
+	subscribed, _ := s.Inbox.SubscribedInstead(ctx, queue) // after an error there is simply no note
 	return mistypedQueueNote(queue, subscribed)
 }
 
-// sweep frees what closed sessions hold before retention runs, at most once a minute (SES-8).
+// sweep closes the sessions whose hosts have ended, so that their subscriptions do not hold up
+// retention. It runs at most once a minute (SES-8).
 func (s *Service) sweep(ctx context.Context) {
 	s.mu.Lock()
 	due := time.Since(s.sweptAt) >= time.Minute

@@ -10,8 +10,9 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// Pull is a pull for callers who take an empty answer for an empty queue. It goes on past
-// the items that a filter skips, however many they are. It writes to w at most once (RPC-5).
+// Pull is app.Inbox.Pull for callers that take an empty result to mean an empty queue. It repeats
+// the pull for as long as a filter skips all items and more remain. It writes to w at most once
+// (RPC-5).
 func (s *Service) Pull(ctx context.Context, p app.Pull, w io.Writer) (app.Pulled, error) {
 	if own, err := inbox.Mailbox(p.Subscriber); err == nil && own == p.Subscription { // RPC-5.2
 		if s.IsDatabaseAbsent(ctx) {
@@ -48,8 +49,9 @@ func (s *Service) Pull(ctx context.Context, p app.Pull, w io.Writer) (app.Pulled
 	}
 }
 
-// noteFilterErrors tells of newly skipped items at once. A status line counts them only with the next
-// item, and behind a filter that always fails there is none (RPC-5).
+// noteFilterErrors prints a note for the items that were just skipped because a filter failed. The
+// status line would report them only with the next delivered item, which never comes if the filter
+// always fails (RPC-5).
 func (s *Service) noteFilterErrors(plan inbox.Plan) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

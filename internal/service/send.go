@@ -19,14 +19,14 @@ import (
 // Everybody is the address of all other open sessions (SES-14).
 const Everybody = "@all"
 
-// Sent is a stored message.
+// Sent is a stored message, with notes for its sender.
 type Sent struct {
 	app.Sent
 	Notes []string
 }
 
-// Recipients returns whom a message goes to. Its To is a name, several with commas between
-// them, or Everybody. A question has one reader (SES-14).
+// Recipients returns the names to which a message goes. m.To is one name, a comma-separated list,
+// or Everybody. A question must have a single recipient (SES-14).
 func (s *Service) Recipients(m app.Send) (names []string, err error) {
 	if m.Wait > 0 && (m.To == Everybody || strings.Contains(m.To, ",")) {
 		return nil, &domain.Error{
@@ -48,6 +48,8 @@ func (s *Service) Recipients(m app.Send) (names []string, err error) {
 	return names, nil
 }
 
+// otherOpenAgents returns the names of all agents with an open session, except me. It fails if
+// there are none.
 func (s *Service) otherOpenAgents(me string) (names []string, err error) {
 	present, err := s.Sessions.Agents(time.Now())
 	for _, name := range slices.Sorted(maps.Keys(present)) {
@@ -67,7 +69,8 @@ func isOpen(a session.Agent) bool {
 	return a.Can || a.Elsewhere || len(a.Sessions) > 0 && a.Sessions[0].State != session.Closed
 }
 
-// Send stores a message for all of its Readers, or for none. Dedupe counts only with one reader.
+// Send stores a message for all of its recipients, or for none. m.Dedupe applies only if there is a
+// single recipient.
 func (s *Service) Send(ctx context.Context, m app.Send) ([]Sent, error) {
 	readers, err := s.Recipients(m)
 	if err != nil {
@@ -91,9 +94,10 @@ func (s *Service) Send(ctx context.Context, m app.Send) ([]Sent, error) {
 	return sent, nil
 }
 
-// withNotes says if nobody will read a message soon (MSG-6, SES-12).
+// withNotes adds a note if the recipient is closed or unknown, and records in the history why the
+// message will wake nobody (MSG-6, SES-12).
 func (s *Service) withNotes(ctx context.Context, sent app.Sent) Sent {
-	reader, _ := s.Sessions.Agent(sent.To, s.options.Now()) // without it no session is known
+	reader, _ := s.Sessions.Agent(sent.To, s.options.Now()) // after an error, the recipient counts as having no session
 	switch {
 	case isOpen(reader) || reader.Page || s.Sessions.IsRoleShared(sent.To):
 		if len(reader.Sessions) > 0 && reader.Sessions[0].State == session.Idle && !reader.Can && !reader.Waits {
@@ -103,14 +107,14 @@ func (s *Service) withNotes(ctx context.Context, sent app.Sent) Sent {
 		s.recordHold(sent, rules.Closed)
 		return Sent{sent, []string{closedNote(sent.To)}}
 	case sent.Unknown && sent.To != s.Sessions.Person(): // agents are told to ask that name
-		agents, _ := s.Inbox.Agents(ctx) // without them the note names no other
+		agents, _ := s.Inbox.Agents(ctx) // after an error, the note suggests no name
 		return Sent{sent, unknownRecipientNote(sent, agents)}
 	}
 	return Sent{Sent: sent}
 }
 
-// Reply answers a message. A note says if it was sent to somebody else: perhaps the caller
-// has the wrong name (MSG-4).
+// Reply answers a message. It adds a note if that message was addressed to somebody else, because
+// the caller may be using the wrong name (MSG-4).
 func (s *Service) Reply(ctx context.Context, r app.Reply) (sent Sent, err error) {
 	r.Asks = s.Sessions.MayAsk
 	if sent.Sent, err = s.Inbox.Reply(ctx, r); sent.Asked != "" {
@@ -127,14 +131,15 @@ func (s *Service) Reply(ctx context.Context, r app.Reply) (sent Sent, err error)
 	return sent, nil
 }
 
-// recordHold records why a message wakes nobody, where no waiter runs that could do so (LOG-1).
+// recordHold records in the history why a message wakes nobody. The sender does this only if the
+// recipient has no waiter, which would otherwise record it (LOG-1).
 func (s *Service) recordHold(sent app.Sent, reason rules.Reason) {
 	s.Sessions.Records.RecordEvent(history.Event{Kind: history.Held, Agent: sent.To, Items: []int64{sent.ID}, Reason: string(reason)})
 }
 
 // IsClosed reports whether an agent has had sessions, and nobody reads its mail now.
 func (s *Service) IsClosed(name string) bool {
-	reader, _ := s.Sessions.Agent(name, s.options.Now()) // without it no session is known
+	reader, _ := s.Sessions.Agent(name, s.options.Now()) // after an error, the agent counts as having no session
 	return Agent{Wake: reader}.Closed() && !reader.Page && !s.Sessions.IsRoleShared(name) && !s.Sessions.IsAsking(name)
 }
 

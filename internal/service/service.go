@@ -1,6 +1,10 @@
-// Package service has the use cases that the command line, MCP, RPC, the web page and
-// webhooks share. It joins the inbox with the sessions of this machine. Results carry
-// their notes, which are not escaped. For everything else, front ends call the inbox.
+// Package service holds the use cases that the command line, MCP, RPC, the web page and webhooks
+// share. It combines the inbox with the sessions of this machine. Front ends call the inbox
+// directly for everything else.
+//
+// Start reading at [Service] in service.go. Then send.go shows a typical use case, status.go how a
+// [Finding] is made, and wait.go how commands wait. Results may carry notes for the user, which the
+// front end must escape.
 package service
 
 import (
@@ -20,14 +24,14 @@ import (
 type Mode uint8
 
 const (
-	// Command does one thing at a time. When it waits, the database need not exist yet, and
-	// may be deleted and created again (WAIT-2).
+	// Command is a process that makes one call at a time. While it waits, the database may be
+	// missing, or be deleted and created again (WAIT-2).
 	Command Mode = iota
-	// Waker is a Command that waits for one session. There may be many, so it sleeps only until
-	// the first write, and polls a busy database. It outlasts all errors that can pass, because
-	// nobody starts it again while the session is idle.
+	// Waker is a Command that waits for the mail of one session. Many may run at once, so each
+	// sleeps only until the first write, and polls while the database is busy. It survives every
+	// temporary error, because nothing would restart it while the session is idle.
 	Waker
-	// Server answers concurrent calls. Its notes name arguments, and not flags.
+	// Server is a process that serves concurrent calls. Its notes name arguments instead of flags.
 	Server
 )
 
@@ -42,24 +46,26 @@ type Options struct {
 	Exists func(context.Context) (bool, error) // reports whether the database was created
 	Inbox  func(storage.Store) (*app.Inbox, error)
 	Now    func() time.Time
-	Note   func(format string, args ...any) // tells a person what happens during a wait
+	Note   func(format string, args ...any) // prints a message for the user during a call
 }
 
-// Service is an open database with its sessions.
+// Service combines an open database with the sessions that use it. In the mode Server, it is safe
+// for concurrent use.
 type Service struct {
 	Inbox    *app.Inbox
 	Sessions *session.Registry
 
 	options      Options
 	db           *database
-	hasConnected atomic.Bool // the database has answered, so an outage is no wrong address
+	hasConnected atomic.Bool // a call has succeeded, so later failures are not due to a wrong address
 
 	summaries summaryCache
 
+	// mu guards the fields below.
 	mu            sync.Mutex
 	sweptAt       time.Time
 	checkedQueues map[string]bool     // queues whose names were checked for typos
-	notedErrors   map[[2]string]int64 // by subscription and subscriber: unreported errors that had a note
+	notedErrors   map[[2]string]int64 // by subscription and subscriber: how many filter errors were already noted
 }
 
 // Open opens the store. It creates no database.
@@ -75,16 +81,18 @@ func Open(ctx context.Context, o Options) (*Service, error) {
 	return &Service{Inbox: in, Sessions: o.Sessions, options: o, db: db, checkedQueues: map[string]bool{}, notedErrors: map[[2]string]int64{}}, nil
 }
 
-// Store returns the open store. Its Leave ends the Service.
+// Store returns the open store. The Service must not be used after the store's Leave.
 func (s *Service) Store() Store { return s.db }
 
-// IsDatabaseAbsent reports whether it is certain that there is no database yet.
+// IsDatabaseAbsent reports whether the database certainly does not exist. It returns false if that
+// cannot be determined.
 func (s *Service) IsDatabaseAbsent(ctx context.Context) bool {
 	there, err := s.options.Exists(ctx)
 	return err == nil && !there
 }
 
-// flagName returns the name of a flag or argument as the caller writes it.
+// flagName returns an option's name as the user writes it: "--wait" in a shell, and "wait" in a
+// call to a server.
 func (s *Service) flagName(name string) string {
 	if s.options.Mode == Server {
 		return name

@@ -10,8 +10,8 @@ import (
 	"github.com/tundish-go/tundish/domain/inbox"
 )
 
-// unknownRecipientNote returns a line if nobody has ever read mail under the name that a message went
-// to. The name may be mistyped, so the line names an agent with a similar name (MSG-6).
+// unknownRecipientNote returns a note if nobody has ever read mail under the recipient's name. That
+// name may be mistyped, so the note suggests a similar one (MSG-6).
 func unknownRecipientNote(sent app.Sent, agents []app.Agent) []string {
 	if !sent.Unknown {
 		return nil
@@ -33,8 +33,8 @@ func unknownRecipientNote(sent app.Sent, agents []app.Agent) []string {
 	return []string{line}
 }
 
-// mistypedQueueNote returns a line if no subscription reads the queue of a publish, but one reads a
-// queue with a similar name (MSG-6).
+// mistypedQueueNote returns a note if no subscription reads the queue, but one reads a queue with a
+// similar name (MSG-6).
 func mistypedQueueNote(queue string, subscribed []string) []string {
 	if slices.Contains(subscribed, queue) {
 		return nil

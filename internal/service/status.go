@@ -12,37 +12,38 @@ import (
 	"github.com/tundish-go/tundish/internal/session"
 )
 
-// Status is the state of an inbox in the order in which it matters.
+// Status is the state of an inbox as status, doctor and the web page show it.
 type Status struct {
 	Overview    app.Overview
-	NeedsUser   []Finding // what needs somebody, the most urgent first
-	WaitingMail []Finding // mail that waits for a reason that passes by itself
+	NeedsUser   []Finding // problems and open messages, the most urgent first
+	WaitingMail []Finding // the findings with the weight Transient
 	Agents      []Agent
 	Queues      []Queue // by name, without mailboxes, which belong to their agents
 }
 
-// Finding is a finding of status, doctor and the page.
+// Finding is one thing that status, doctor and the web page report, together with its remedy.
 type Finding struct {
 	Text         string
-	Command      []string // the command that helps, without tundish itself
-	OtherCommand []string // another one, or nil
-	// Remedy says what helps, if that is no command. Do then shows more.
+	Command      []string // the arguments of a tundish command that helps
+	OtherCommand []string // an alternative to Command, or nil
+	// Remedy is advice in words. If it is set, Command only shows details.
 	Remedy string
 	About  string // one of the constants below, or empty
 	Weight Weight
-	// Subscription is set for ParkedNeed and LateNeed, and Lag for the second.
+	// Subscription is set for AboutDeadLetters and AboutBacklog, and Lag for AboutBacklog.
 	Subscription app.SubscriptionStatus
 	Lag          app.Lag
-	// Queue or Agent is set if the need is about one.
+	// Queue or Agent is set if the finding concerns one.
 	Queue, Agent string
-	// Key is set if it is an entry of Stuck, and stays the same for as long as it waits.
+	// Key is set if the finding belongs on the [Agenda], and so causes a notification. It stays the
+	// same for as long as the problem lasts.
 	Key     string
-	Topic   string     // a few fixed words for the history, if it has a Key
-	Once    bool       // it is notified only once, even if it leaves the list and returns
-	Message app.Letter // zero unless it is a message
+	Topic   string     // a few fixed words for the history; set only with Key
+	Once    bool       // notify only once, even if the finding disappears and returns
+	Message app.Letter // zero unless the finding is an open message
 }
 
-// NotificationText returns the text of a notification.
+// NotificationText returns the text with which the user is notified of the finding.
 func (n Finding) NotificationText() string {
 	switch l := n.Message; {
 	case l.Blocks:
@@ -53,7 +54,7 @@ func (n Finding) NotificationText() string {
 	return OneLine(n.Text, 2*maxGistBytes)
 }
 
-// What a need can be about.
+// The values of Finding.About. doctor prints them as the subjects of its lines.
 const (
 	AboutQueue       = "queues"
 	AboutOutbox      = "outbox"
@@ -65,13 +66,13 @@ const (
 	AboutBuild       = "builds"
 )
 
-// Weight says how much a need matters.
+// Weight says how serious a finding is.
 type Weight uint8
 
 // The values of Weight.
 const (
-	Wrong     Weight = iota // it does not get better by itself
-	Attention               // it may be meant, but somebody should know
+	Wrong     Weight = iota // the problem will not go away by itself
+	Attention               // it may be intended, but somebody should know
 	Transient               // nobody has to act
 )
 
@@ -81,11 +82,11 @@ type Queue struct {
 	Readers []string
 }
 
-// backlogAge is the age of unread mail, in seconds, from which somebody should look.
+// backlogAge is the age of unread mail, in seconds, from which it is reported.
 const backlogAge = 3600
 
-// Status reads the inbox and finds what needs somebody. The messages to person come first,
-// unless that is empty (SEE-1).
+// Status reads the whole inbox, and collects all findings. If person is not empty, the open
+// messages to that name come first (SEE-1).
 func (s *Service) Status(ctx context.Context, person string) (Status, error) {
 	all, err := s.Inbox.FilteredOverview(ctx)
 	if err != nil {
@@ -103,9 +104,9 @@ func (s *Service) Status(ctx context.Context, person string) (Status, error) {
 	return status, err
 }
 
-// StatusOf arranges what a snapshot says. woken has the agents whose sessions mail wakes. holds
-// are those of Holds. Texts
-// are not escaped.
+// StatusOf derives the status from an overview of the inbox and the agents that have sessions. It
+// sorts in the given findings, such as those of WakeFindings and BuildFindings. Texts are not
+// escaped.
 func StatusOf(all app.Overview, sessions map[string]session.Agent, findings ...Finding) Status {
 	status := Status{Overview: all, Agents: joinAgents(all.Agents, sessions)}
 	for _, sub := range all.Subscriptions {
@@ -153,10 +154,10 @@ func (status *Status) addFinding(do []string, format string, args ...any) {
 	status.NeedsUser = append(status.NeedsUser, Finding{Text: fmt.Sprintf(format, args...), Command: do})
 }
 
-// lastFinding returns the last need, to say what it is about.
+// lastFinding returns the finding that was just added, so that the caller can set more fields.
 func (status *Status) lastFinding() *Finding { return &status.NeedsUser[len(status.NeedsUser)-1] }
 
-// addDeadLetters adds the items on which every attempt failed.
+// addDeadLetters reports a subscription's items on which every attempt has failed.
 func (status *Status) addDeadLetters(sub app.SubscriptionStatus) {
 	if sub.Parked > 0 {
 		status.addFinding([]string{"list", sub.Queue, "--parked", "--subscription", sub.Subscription},
@@ -165,7 +166,7 @@ func (status *Status) addDeadLetters(sub app.SubscriptionStatus) {
 	}
 }
 
-// addRuleError adds rules that fail.
+// addRuleError reports a subscription whose filter or template fails.
 func (status *Status) addRuleError(sub app.SubscriptionStatus) {
 	fault := sub.Broken
 	for _, lag := range sub.Subscribers {
@@ -177,7 +178,7 @@ func (status *Status) addRuleError(sub app.SubscriptionStatus) {
 	}
 }
 
-// addBacklogs adds subscribers that have not read their mail for long.
+// addBacklogs reports the subscribers whose oldest unread item has reached backlogAge.
 func (status *Status) addBacklogs(sub app.SubscriptionStatus) {
 	for _, lag := range sub.Subscribers {
 		who := lag.Subscriber
@@ -197,6 +198,7 @@ func (status *Status) addBacklogs(sub app.SubscriptionStatus) {
 	}
 }
 
+// itemsOf returns words for n items of a subscription, such as "2 messages" or "3 items of builds".
 func itemsOf(sub app.SubscriptionStatus, n int64) string {
 	if inbox.MailboxOwner(sub.Queue) != "" {
 		return humanize.Count(n, "message")
@@ -204,8 +206,9 @@ func itemsOf(sub app.SubscriptionStatus, n int64) string {
 	return humanize.Count(n, "item") + " of " + sub.Subscription
 }
 
-// addQueue adds a queue, and says so if nobody reads it. The items of a routed one wait for the
-// next session on their branch.
+// addQueue adds a queue that is not a mailbox, and reports it if it has items but no readers.
+// routed says that it has branch subscriptions. Such a queue is not reported, because its items
+// wait for the next session on their branch.
 func (status *Status) addQueue(q app.QueueStatus, readers []string, routed bool) {
 	if inbox.MailboxOwner(q.Queue) != "" {
 		return

@@ -8,15 +8,15 @@ import (
 	"github.com/tundish-go/tundish/app"
 )
 
-// Agenda is who is stuck on a person: status, the page, its title and all notifications show it
-// (SEE-3).
+// Agenda is the list of everything that waits for a person and causes a notification. status, the
+// web page, its title and the notifier all use it (SEE-3).
 type Agenda struct {
 	Messages     []app.Letter // a page of OpenMail
-	OpenMessages int          // the number of all open messages
+	OpenMessages int          // the total, including other pages
 	Alarms       []Finding    // dialogs, usage limits, errors, red branches, and trouble with GitHub
 }
 
-// Agenda finds who is stuck on a person. Unlike Status, it does not read the whole inbox.
+// Agenda returns the agenda of the person o.To. Unlike Status, it does not read the whole inbox.
 func (s *Service) Agenda(ctx context.Context, o app.OpenMail) (agenda Agenda, err error) {
 	alerts, err := s.BuildFindings(ctx)
 	if err != nil {
@@ -32,7 +32,7 @@ func (s *Service) Agenda(ctx context.Context, o app.OpenMail) (agenda Agenda, er
 	return agenda, err
 }
 
-// SplitNotifiable separates the needs that stop an agent from the rest.
+// SplitNotifiable separates the findings that belong on the agenda from the rest.
 func SplitNotifiable(findings []Finding) (stopped, rest []Finding) {
 	for _, n := range findings {
 		if n.Key != "" {
@@ -44,16 +44,17 @@ func SplitNotifiable(findings []Finding) (stopped, rest []Finding) {
 	return stopped, rest
 }
 
-// Count returns the number of all entries.
+// Count returns the number of entries, including the messages on other pages.
 func (k Agenda) Count() int { return k.OpenMessages + len(k.Alarms) }
 
-// BlockingCount returns how many of the letters block their senders. They come before Stopped, and the
-// other letters after it.
+// BlockingCount returns how many of Messages block their senders. Those are at the front of
+// Messages.
 func (k Agenda) BlockingCount() int {
 	return slices.IndexFunc(append(slices.Clip(k.Messages), app.Letter{}), func(l app.Letter) bool { return !l.Blocks })
 }
 
-// Findings returns the entries, the most urgent first. Now is in the person's time zone.
+// Findings returns the entries by urgency: blocking questions, then Alarms, then the other
+// messages. now is in the user's time zone.
 func (k Agenda) Findings(now time.Time) (findings []Finding) {
 	for _, l := range k.Messages {
 		findings = append(findings, messageFinding(l, now))

@@ -70,7 +70,7 @@ func (s *Service) subscribeNotes(request app.Subscribe, done app.Subscribed) (li
 	return lines
 }
 
-// idList returns the first ids of a list, and the number of the others.
+// idList formats up to 20 ids, followed by the number of the rest.
 func idList(ids []int64) string {
 	const most = 20
 	var b strings.Builder

@@ -6,10 +6,11 @@ import (
 	"strings"
 )
 
-// MaxSummary is the length of a summary in bytes.
+// MaxSummary is the most bytes of text in a result of Summary.
 const MaxSummary = 160
 
-// subject is what a payload, or a part of it, is about. A field of another type is left out.
+// subject holds the fields that may describe a JSON object. They have the type any, so that a value
+// that is not a string is ignored instead of failing the decoding.
 type subject struct {
 	Title, Subject, Text, Message, Summary, Name, Body, Conclusion any
 	DisplayTitle                                                   any `json:"display_title"`
@@ -25,7 +26,8 @@ func stringOf(value any) string {
 	return text
 }
 
-// subjectFields are the fields of webhooks that have the subject, the most particular first.
+// subjectFields returns the fields of webhook payloads that may hold a subject, the most specific
+// first.
 func subjectFields() []string {
 	return []string{
 		"comment", "review", "pull_request", "issue", "workflow_run", "workflow_job", "check_run", "check_suite", "release", "head_commit",
@@ -33,8 +35,8 @@ func subjectFields() []string {
 	}
 }
 
-// Summary says in one line what a payload is about: its title or text, what happened to which
-// part of it, or else how it begins.
+// Summary describes a payload in one line. It uses the payload's title or text, or else the webhook
+// event, or else the beginning of the JSON.
 func Summary(payload []byte) string {
 	line := ""
 	if len(payload) < 64<<10 {
@@ -49,7 +51,8 @@ func Summary(payload []byte) string {
 	return OneLine(line, MaxSummary)
 }
 
-// describeWebhook describes the event of a webhook, such as "issue opened: Spelling error".
+// describeWebhook returns words such as "issue opened: Spelling error" for a webhook's payload, or
+// "" for other payloads.
 func describeWebhook(payload []byte) string {
 	var fields map[string]json.RawMessage
 	_ = json.Unmarshal(payload, &fields)

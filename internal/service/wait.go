@@ -12,12 +12,15 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// Check looks at the database once. ctx is for reading: a file answers at once, so ctx
-// ends with the wait only for a server. fresh is set for the first look at a database.
-// An error that comes with app.Done ends the wait, even if it could pass.
+// Check is one reading of the database during a Wait. It returns when to check again. fresh is set
+// for the first check of a database, and again after its file was replaced.
+//
+// ctx is for the reading. It ends with the wait only if the database is on a server, since reading
+// a file does not block. An error together with app.Done ends the wait, even if the error is
+// temporary.
 type Check func(ctx context.Context, fresh bool) (app.Step, error)
 
-// maxFailures is how many looks in a row may fail with errors that can pass.
+// maxFailures is how many checks in a row may fail with temporary errors.
 const maxFailures = 3
 
 // waitState is the state of one Wait.
@@ -26,11 +29,11 @@ type waitState struct {
 	hasChecked  bool
 	mayAppear   bool // the database is new, so a missing subscription may still be created
 	outageNoted bool // a note has said that the server is away
-	failures    int  // number of failed looks in a row, except those that found the server away
+	failures    int  // failed checks in a row, not counting outages of the server
 }
 
-// Wait calls look until that returns app.Done, or an error that does not pass. If ctx ends
-// first, the error is its cause.
+// Wait calls check whenever the database may have changed, until check returns app.Done or a
+// permanent error. If ctx ends first, Wait returns the context's cause.
 func (s *Service) Wait(ctx context.Context, check Check) error {
 	w, reading, first := &waitState{Service: s}, ctx, true
 	if !s.db.isServer {
@@ -49,7 +52,8 @@ func (s *Service) Wait(ctx context.Context, check Check) error {
 	})
 }
 
-// checkOnce looks once. A Server keeps its store, which other calls use.
+// checkOnce reopens a replaced database, and calls check. A Server never reopens its store, because
+// concurrent calls use it.
 func (w *waitState) checkOnce(ctx context.Context, check Check) (app.Step, error) {
 	if w.options.Mode != Server {
 		if err := w.reopenIfReplaced(ctx); err != nil {
@@ -64,7 +68,7 @@ func (w *waitState) checkOnce(ctx context.Context, check Check) (app.Step, error
 	return step, err
 }
 
-// reopenIfReplaced turns to the database that is at the path now.
+// reopenIfReplaced switches to the database file that is at the path now.
 func (w *waitState) reopenIfReplaced(ctx context.Context) error {
 	replaced, err := w.db.openCurrent(ctx)
 	if err != nil || w.hasChecked && !replaced {
@@ -75,12 +79,12 @@ func (w *waitState) reopenIfReplaced(ctx context.Context) error {
 	return err
 }
 
-// handleError decides whether the wait goes on after an error. It does if the database or the
-// subscription may still be created, while a server is away, and a few times if the error
-// can pass.
+// handleError decides whether the wait continues after an error. It continues if the database or
+// the subscription may still be created, during an outage of the server, and up to maxFailures
+// times after other temporary errors.
 func (w *waitState) handleError(ctx context.Context, err error) (app.Step, error) {
 	code := domain.CodeOf(err)
-	replaced := code == domain.Corrupt || code == domain.NotFound // as while somebody deletes its files
+	replaced := code == domain.Corrupt || code == domain.NotFound // these occur while the files are being deleted
 	isTemporary := replaced || trouble.Temporary(err, domain.Deadline, domain.Full, domain.ReadOnly)
 	switch {
 	case w.db.isServer && ctx.Err() != nil:
@@ -112,8 +116,8 @@ func (w *waitState) handleError(ctx context.Context, err error) (app.Step, error
 // fullDiskPause is the time between two tries on a full disk.
 const fullDiskPause = time.Second
 
-// retryAfterFullDisk pauses, and asks for another look. Nothing tells a waiter that there is room
-// again, and no other would take its place before the session's next turn (WAKE-2).
+// retryAfterFullDisk sleeps, and then requests another check. No event signals that the disk has
+// room again, and no new waiter would start before the session's next turn (WAKE-2).
 func retryAfterFullDisk(ctx context.Context) (app.Step, error) {
 	select {
 	case <-ctx.Done():
@@ -123,9 +127,9 @@ func retryAfterFullDisk(ctx context.Context) (app.Step, error) {
 	}
 }
 
-// isServerOutage reports whether an error passes when the server is back: after a restart, a time in
-// which it only allowed to read, or a failure of the network (SRV-3). If nobody knows
-// whether a change was stored, it must not be repeated.
+// isServerOutage reports whether an error will end when the server is back, as after a restart, a
+// read-only period or a network failure (SRV-3). It returns false if a change may have been stored,
+// because that must not be repeated.
 func (s *Service) isServerOutage(err error) bool {
 	return s.db.isServer && trouble.Temporary(err, domain.Full) && !errors.Is(err, storage.ErrUnknown)
 }

@@ -16,13 +16,13 @@ import (
 // outageGrace is how long polls may fail before a finding says so. Single failures are common.
 const outageGrace = time.Minute
 
-// BuildFindings returns what the person must know about builds: why GitHub cannot be seen, and which
-// red branches have been left alone (SEE-4).
+// BuildFindings reports why GitHub cannot be polled, and which red branches have been left alone
+// (SEE-4).
 func (s *Service) BuildFindings(ctx context.Context) ([]Finding, error) {
 	return buildFindings(ctx, s.Inbox, s.Sessions, &s.summaries, s.options.Now().Local())
 }
 
-// BuildFindings is the method of that name, for a caller without a Service.
+// BuildFindings is [Service.BuildFindings] for a caller that has no Service.
 func BuildFindings(ctx context.Context, in *app.Inbox, sessions *session.Registry, now time.Time) ([]Finding, error) {
 	return buildFindings(ctx, in, sessions, new(summaryCache), now)
 }
@@ -46,7 +46,7 @@ func folderExists(path string) bool {
 	return !os.IsNotExist(err)
 }
 
-// buildFacts is all that the findings about builds depend on.
+// buildFacts is everything that the findings about builds depend on. Its methods read nothing else.
 type buildFacts struct {
 	now          time.Time // in the person's time zone
 	alerts       []storedAlert
@@ -58,7 +58,7 @@ type buildFacts struct {
 	folderExists func(string) bool
 }
 
-// findings returns first why builds cannot be seen, and then the builds that need the person.
+// findings returns the problems of polling, followed by the branches that need the user.
 func (f buildFacts) findings() []Finding {
 	findings := slices.Concat(f.pollerFindings(), f.hostFindings(), f.alertFindings())
 	for _, branch := range f.branches {
@@ -85,8 +85,8 @@ func (f buildFacts) pollerFindings() []Finding {
 	}}
 }
 
-// hostFindings reports the weightiest trouble that hides all branches at once. The remedy names no
-// host, or a forged alert could send the user to log in at another one (WATCH-11).
+// hostFindings reports the most serious of the problems that affect all branches at once. The
+// remedy names no host, or a forged alert could send the user to log in at another one (WATCH-11).
 func (f buildFacts) hostFindings() []Finding {
 	anyAlert := func(matches func(storedAlert) bool) bool {
 		return slices.ContainsFunc(f.alerts, func(a storedAlert) bool { return a.isOwn && f.isCurrent(a) && matches(a) })
@@ -117,8 +117,9 @@ func (f buildFacts) hostFindings() []Finding {
 	return []Finding{finding}
 }
 
-// isCurrent reports whether an alert would have been removed if its trouble were over. That holds
-// for the branches of sessions. Without any, the user runs tundish watch for branches of their own.
+// isCurrent reports whether an alert's branch is still polled, so that the alert would have been
+// removed if its problem were over. If no session has a branch, every alert counts, because the
+// user then runs tundish watch by hand.
 func (f buildFacts) isCurrent(alert storedAlert) bool {
 	return len(f.branches) == 0 || slices.ContainsFunc(f.branches, func(b WatchedBranch) bool { return b.Same(alert.branch) })
 }
@@ -127,7 +128,7 @@ func (f buildFacts) isCurrent(alert storedAlert) bool {
 // forged alert could make the user read that one into the inbox.
 func (f buildFacts) alertFindings() (findings []Finding) {
 	for _, alert := range f.alerts {
-		isAboutHost := alert.isOwn && alert.Cause != "" // hostNeeds reports it
+		isAboutHost := alert.isOwn && alert.Cause != "" // hostFindings reports it
 		if alert.Text == "" || isAboutHost {
 			continue
 		}
@@ -163,7 +164,8 @@ func (f buildFacts) branchFindings(b WatchedBranch) []Finding {
 	return nil
 }
 
-// redFinding words a red branch. One whose failure is not the agent's gets no key, so it notifies nobody.
+// redFinding returns the finding for a red branch. It has no Key, and so causes no notification, if
+// the failure is not the agent's.
 func (f buildFacts) redFinding(b WatchedBranch) Finding {
 	finding := Finding{About: AboutBuild, Weight: Attention, Agent: b.Agent(), Command: []string{"log", b.Agent()}}
 	finding.Text = fmt.Sprintf("checks have failed on %s (%s)", branchText(b), b.FailedText())
