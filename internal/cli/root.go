@@ -41,7 +41,7 @@ PostgreSQL. New here? Run "tundish docs getting-started".`,
 			if err := env.checkGlobals(cmd.Flags()); err != nil {
 				return err
 			}
-			if err := env.confine(cmd); err != nil {
+			if err := env.confineToAllowedInbox(cmd); err != nil {
 				return err
 			}
 			if err := env.setDefaultSubscriber(cmd); err != nil {

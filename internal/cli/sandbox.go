@@ -18,9 +18,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// confine keeps a command that init --allow has allowed to its own inbox (SES-2). A host's
+// confineToAllowedInbox keeps a command that init --allow has allowed to its own inbox (SES-2). A host's
 // rule matches how a command begins, so it does not see --db or --config after the verb.
-func (env *Env) confine(cmd *cobra.Command) error {
+func (env *Env) confineToAllowedInbox(cmd *cobra.Command) error {
 	if env.global.database+env.global.config == "" || cmd.Parent() != cmd.Root() || !slices.Contains(settings.Verbs(), cmd.Name()) {
 		return nil
 	}
@@ -39,7 +39,7 @@ func (env *Env) confine(cmd *cobra.Command) error {
 		return nil
 	}
 	for _, shell := range settings.Shells(env.Getenv) {
-		if reach := shell.Host.AllowedInboxes(env.userPlace()); reach != nil && !slices.ContainsFunc(reach, env.sameInbox) {
+		if allowedInboxes := shell.Host.AllowedInboxes(env.userPlace()); allowedInboxes != nil && !slices.ContainsFunc(allowedInboxes, env.usesSameInbox) {
 			return Usage("for another inbox, put them first: "+env.CommandLine(cmd.Name())+" …",
 				"%s runs tundish %s without asking, so --db and --config after %[2]s may only name the session's inbox", shell.Host.Title, cmd.Name())
 		}
@@ -47,8 +47,8 @@ func (env *Env) confine(cmd *cobra.Command) error {
 	return nil
 }
 
-// sameInbox reports whether this call reaches only what a call with flags does.
-func (env *Env) sameInbox(flags []string) bool {
+// usesSameInbox reports whether this call reaches only what a call with flags does.
+func (env *Env) usesSameInbox(flags []string) bool {
 	allowed := env.WithFlags(flags)
 	if slices.Equal(env.GlobalFlags(), allowed.GlobalFlags()) {
 		return !strings.Contains(env.global.database+env.global.config, "../") // which may follow a link
@@ -98,7 +98,7 @@ func (env *Env) sandboxed(err error, refuses func(path string) error) error {
 	}
 	shell := shells[max(0, slices.IndexFunc(shells, func(s settings.Shell) bool { return s.Sandbox }))]
 	sandbox := "the sandbox of " + shell.Host.Title
-	remedy := "use the MCP tools of tundish, which run outside it; if there are none, ask the user to run " + env.allowLine(shell.Host)
+	remedy := "use the MCP tools of tundish, which run outside it; if there are none, ask the user to run " + env.allowCommand(shell.Host)
 	if address.Is(env.Database) {
 		if !shell.Sandbox || failed.Code != domain.IO || errors.Is(err, storage.ErrUnknown) {
 			return err
@@ -118,8 +118,8 @@ func (env *Env) sandboxed(err error, refuses func(path string) error) error {
 	return &domain.Error{Code: failed.Code, Text: sandbox + " keeps this command from writing to " + filepath.Dir(Label(env.Database)), Err: refused, Remedy: remedy}
 }
 
-// allowLine returns the call of init that allows answers, and keeps the hook as it is.
-func (env *Env) allowLine(h settings.Settings) string {
+// allowCommand returns the call of init that allows answers, and keeps the hook as it is.
+func (env *Env) allowCommand(h settings.Settings) string {
 	place, err := env.Place(true)
 	if err != nil || h.Check(place, settings.Expected{}).Binary == "" {
 		place = env.userPlace()
