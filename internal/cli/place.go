@@ -14,8 +14,8 @@ import (
 	"github.com/tundish-go/tundish/internal/setup/settings"
 )
 
-// Place returns where hosts look for their files: in the home folder, or with project in
-// the repository of the working directory. Unlike the database, these files follow HOME.
+// Place returns where hosts look for their settings: in the home folder or, if project is set, in
+// the repository of the working directory.
 func (env *Env) Place(project bool) (settings.Place, error) {
 	home, err := env.hostsHome()
 	if err != nil {
@@ -28,6 +28,8 @@ func (env *Env) Place(project bool) (settings.Place, error) {
 	return settings.Place{Home: home, Folder: git.ProjectRoot(folder), Project: project, Getenv: env.Getenv}, nil
 }
 
+// hostsHome returns the home folder as hosts see it. Unlike the database's location, it follows the
+// variable HOME.
 func (env *Env) hostsHome() (string, error) {
 	if folder := env.Getenv("HOME"); filepath.IsAbs(folder) {
 		return folder, nil
@@ -35,8 +37,8 @@ func (env *Env) hostsHome() (string, error) {
 	return home.Folder()
 }
 
-// Sessions returns the registry of the sessions that use the database: the one that was
-// opened last, or else that of the configuration.
+// Sessions returns the registry of the sessions that use the database. That is the database that
+// was last opened, or else the configured one.
 func (env *Env) Sessions() *session.Registry {
 	database := env.Database
 	if database == "" {
@@ -48,8 +50,8 @@ func (env *Env) Sessions() *session.Registry {
 	return sessions
 }
 
-// Served returns for whom a hook that init has installed reads the mail of this folder's
-// sessions; empty if none does. The hooks of a plugin have nothing to do then (SETUP-10).
+// Served returns the subscriber whose mail a hook installed by init reads in this folder, or "" if
+// there is no such hook. If there is one, the plugin's hooks have nothing to do (SETUP-10).
 func (env *Env) Served(h host.Host) (who string) {
 	place, err := env.Place(false)
 	if err != nil {
@@ -58,8 +60,8 @@ func (env *Env) Served(h host.Host) (who string) {
 	return settings.For(h).ServedSubscriber(place)
 }
 
-// Yields reports whether a hook leaves the mail to another one: the plugin's to that of init,
-// and the user's to the project's (SETUP-10, SES-6).
+// Yields reports whether this hook should leave the mail to another hook. A plugin's hook yields to
+// one that init has installed, and a user's hook yields to a project's (SETUP-10, SES-6).
 func (env *Env) Yields(h host.Host, plugin bool) bool {
 	if plugin {
 		return env.Served(h) != ""
@@ -70,6 +72,6 @@ func (env *Env) Yields(h host.Host, plugin bool) bool {
 
 // PollCommand returns the command that runs tundish watch for the open sessions (WATCH-1).
 func (env *Env) PollCommand() []string {
-	self, _ := os.Executable() // or else the one on the PATH
+	self, _ := os.Executable() // after an error, the one on PATH is used
 	return append([]string{cmp.Or(self, "tundish"), "watch", "--sessions"}, env.GlobalFlags()...)
 }

@@ -18,8 +18,9 @@ import (
 	"github.com/tundish-go/tundish/ports/storage"
 )
 
-// confineToAllowedInbox keeps a command that init --allow has allowed to its own inbox (SES-2). A host's
-// rule matches how a command begins, so it does not see --db or --config after the verb.
+// confineToAllowedInbox rejects a command that the host runs without asking, thanks to init
+// --allow, if it names another inbox (SES-2). A host's rule matches only the beginning of a command
+// line, so it cannot see a --db or --config after the command's name.
 func (env *Env) confineToAllowedInbox(cmd *cobra.Command) error {
 	if env.global.database+env.global.config == "" || cmd.Parent() != cmd.Root() || !slices.Contains(settings.Verbs(), cmd.Name()) {
 		return nil
@@ -47,28 +48,30 @@ func (env *Env) confineToAllowedInbox(cmd *cobra.Command) error {
 	return nil
 }
 
-// usesSameInbox reports whether this call reaches only what a call with flags does.
+// usesSameInbox reports whether this run's --db and --config give access to no more than flags
+// would.
 func (env *Env) usesSameInbox(flags []string) bool {
 	allowed := env.WithFlags(flags)
 	if slices.Equal(env.GlobalFlags(), allowed.GlobalFlags()) {
-		return !strings.Contains(env.global.database+env.global.config, "../") // which may follow a link
+		return !strings.Contains(env.global.database+env.global.config, "../") // ".." after a link can lead anywhere
 	}
 	_, database, err := allowed.Configuration()
 	return err == nil && env.global.database == database && (env.global.config == "" || env.global.config == allowed.global.config)
 }
 
-// userPlace is Place for the user's own files.
+// userPlace returns where hosts look for the user's own settings.
 func (env *Env) userPlace() settings.Place {
 	home, _ := env.hostsHome() // without one there are no settings
 	return settings.Place{Home: home, Getenv: env.Getenv}
 }
 
-// refuseLinks makes the driver refuse a symbolic link in a folder that init --allow has opened.
-// A sandboxed command may have made it, so that a hook writes somewhere else (SES-2).
+// refuseLinks makes the driver refuse a database that is a symbolic link in a folder that init
+// --allow has opened to sandboxes. A sandboxed command could have made the link, to make a hook
+// write somewhere else (SES-2).
 func (env *Env) refuseLinks() {
 	open := env.Driver.Open
 	env.Driver.Open = func(ctx context.Context, path string, expressions ports.Expressions, warn func(string), containerOnly bool) (Store, error) {
-		store, err := open(ctx, path, expressions, warn, containerOnly) // it follows the link, but uses no file yet
+		store, err := open(ctx, path, expressions, warn, containerOnly) // this resolves the link, but touches no file yet
 		if err != nil {
 			return nil, err
 		}
@@ -83,10 +86,11 @@ func (env *Env) refuseLinks() {
 	}
 }
 
-// Sandboxed returns an error that names the sandbox and the remedy, if a host's sandbox is why
-// the database failed (SES-3). Otherwise it returns err.
+// Sandboxed rewrites an error of the database to name the host's sandbox and the remedy, if that
+// sandbox is the likely cause (SES-3). It returns other errors unchanged.
 func (env *Env) Sandboxed(err error) error { return env.sandboxed(err, atomicfile.Refused) }
 
+// sandboxed implements Sandboxed. refuses returns an error if this process may not write at path.
 func (env *Env) sandboxed(err error, refuses func(path string) error) error {
 	failed, ok := errors.AsType[*domain.Error](err)
 	if !ok || env.Database == "" || isHookCall(env.Args) || !slices.Contains([]domain.Code{domain.IO, domain.ReadOnly, domain.Denied}, failed.Code) {
@@ -118,7 +122,7 @@ func (env *Env) sandboxed(err error, refuses func(path string) error) error {
 	return &domain.Error{Code: failed.Code, Text: sandbox + " keeps this command from writing to " + filepath.Dir(Label(env.Database)), Err: refused, Remedy: remedy}
 }
 
-// allowCommand returns the call of init that allows answers, and keeps the hook as it is.
+// allowCommand returns the init command that adds --allow and leaves the installed hook as it is.
 func (env *Env) allowCommand(h settings.Settings) string {
 	place, err := env.Place(true)
 	if err != nil || h.Check(place, settings.Expected{}).Binary == "" {
