@@ -22,7 +22,8 @@ import (
 // --allow, if it names another inbox (SES-2). A host's rule matches only the beginning of a command
 // line, so it cannot see a --db or --config after the command's name.
 func (env *Env) confineToAllowedInbox(cmd *cobra.Command) error {
-	if env.global.database+env.global.config == "" || cmd.Parent() != cmd.Root() || !slices.Contains(settings.Verbs(), cmd.Name()) {
+	namesInbox := env.global.database != "" || env.global.config != ""
+	if !namesInbox || cmd.Parent() != cmd.Root() || !slices.Contains(settings.Verbs(), cmd.Name()) {
 		return nil
 	}
 	if cmd.Flags().Changed("hook") && host.InHook(env.Getenv) {
@@ -56,7 +57,8 @@ func (env *Env) usesSameInbox(flags []string) bool {
 		return !strings.Contains(env.global.database+env.global.config, "../") // ".." after a link can lead anywhere
 	}
 	_, database, err := allowed.Configuration()
-	return err == nil && env.global.database == database && (env.global.config == "" || env.global.config == allowed.global.config)
+	hasSameConfig := env.global.config == "" || env.global.config == allowed.global.config
+	return err == nil && env.global.database == database && hasSameConfig
 }
 
 // userPlace returns where hosts look for the user's own settings.
@@ -75,7 +77,9 @@ func (env *Env) refuseLinks() {
 		if err != nil {
 			return nil, err
 		}
-		if file, ok := store.(interface{ Path() string }); ok && file.Path() != Label(path) && settings.OpenedInSandbox(env.userPlace(), filepath.Dir(Label(path))) {
+		file, isFile := store.(interface{ Path() string })
+		isLink := isFile && file.Path() != Label(path)
+		if isLink && settings.OpenedInSandbox(env.userPlace(), filepath.Dir(Label(path))) {
 			_ = store.Close()
 			return nil, &domain.Error{
 				Code: domain.Foreign, Text: "the database " + path + " is a symbolic link, in a folder that sandboxed commands can write",
@@ -93,7 +97,8 @@ func (env *Env) Sandboxed(err error) error { return env.sandboxed(err, atomicfil
 // sandboxed implements Sandboxed. refuses returns an error if this process may not write at path.
 func (env *Env) sandboxed(err error, refuses func(path string) error) error {
 	failed, ok := errors.AsType[*domain.Error](err)
-	if !ok || env.Database == "" || isHookCall(env.Args) || !slices.Contains([]domain.Code{domain.IO, domain.ReadOnly, domain.Denied}, failed.Code) {
+	isAccessError := ok && slices.Contains([]domain.Code{domain.IO, domain.ReadOnly, domain.Denied}, failed.Code)
+	if !isAccessError || env.Database == "" || isHookCall(env.Args) {
 		return err
 	}
 	shells := settings.Shells(env.Getenv)
@@ -116,7 +121,8 @@ func (env *Env) sandboxed(err error, refuses func(path string) error) error {
 	if !shell.Sandbox {
 		sandbox += ", or a missing permission,"
 	}
-	if remedy += ", which sets " + shell.Setting; shell.Setting == "" {
+	remedy += ", which sets " + shell.Setting
+	if shell.Setting == "" {
 		remedy = "ask the user to let it write to that folder"
 	}
 	return &domain.Error{Code: failed.Code, Text: sandbox + " keeps this command from writing to " + filepath.Dir(Label(env.Database)), Err: refused, Remedy: remedy}
