@@ -5,14 +5,14 @@ import (
 	"net/http"
 )
 
-// noToken marks an error that says why there is no token to send.
-type noToken struct{ error }
+// noTokenError marks an error that says why there is no token to send.
+type noTokenError struct{ error }
 
-func (e noToken) Unwrap() error { return e.error }
+func (e noTokenError) Unwrap() error { return e.error }
 
 // IsLoginMissing reports whether a poll has failed because the user has no usable token.
 func IsLoginMissing(err error) bool {
-	_, ok := errors.AsType[noToken](err)
+	_, ok := errors.AsType[noTokenError](err)
 	return ok
 }
 

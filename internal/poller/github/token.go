@@ -55,13 +55,13 @@ func (c *Client) findToken(ctx context.Context) (token, error) {
 	case errors.Is(err, exec.ErrNotFound):
 		e.Err = errors.New("gh is not installed")
 	}
-	return token{}, noToken{e}
+	return token{}, noTokenError{e}
 }
 
 // validateToken rejects a token that cannot be sent in a header, and otherwise sets its foundAt.
 func (c *Client) validateToken(t token) (token, error) {
 	if !domain.Plain(t.value) || strings.Contains(t.value, " ") {
-		return token{}, noToken{&domain.Error{
+		return token{}, noTokenError{&domain.Error{
 			Code: domain.Denied, Text: "the token from " + cmp.Or(t.variable, "gh") + " contains spaces or special characters",
 			Remedy: "give only the token, or run: " + c.loginCommand(),
 		}}
