@@ -69,4 +69,5 @@ func (w writer) RemoveSubscription(name string) (size storage.SubscriptionSize, 
 	return size, nil
 }
 
+// onlyQueue returns what is known of unusable rules: their queue, which is stored separately.
 func onlyQueue(rules inbox.Rules) inbox.Rules { return inbox.Rules{Queue: rules.Queue} }

@@ -62,8 +62,8 @@ func Driver() (name, sqliteVersion string) {
 func newConnector(path string) (driver.Connector, error) { return withMode(path, "rw") }
 
 // withMode returns a connector that opens path as a URI. Only a URI allows any character in the
-// path, and can forbid SQLite to create the file. The store runs its own BEGIN statements, so
-// _txlock has no effect on it.
+// path, and can forbid SQLite to create the file. The parameter _txlock affects only transactions
+// of database/sql, which the store does not use.
 func withMode(path, mode string) (driver.Connector, error) {
 	registerVFS()
 	uri := url.URL{Scheme: "file", OmitHost: true, Path: path}

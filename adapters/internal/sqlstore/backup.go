@@ -141,7 +141,7 @@ func (s *Store) createTempCopy() (*atomicfile.File, error) {
 
 // removeAbandoned deletes the temporary copies that killed processes have left behind.
 func (s *Store) removeAbandoned() {
-	if s.locklessFS.Load() != nil { // without shared locks, the host's copies would all look abandoned
+	if s.locklessFS.Load() != nil { // copies in use outside the container would look abandoned, as no locks are shared
 		return
 	}
 	for _, path := range atomicfile.Abandoned(s.path) {

@@ -17,9 +17,9 @@ import (
 	"github.com/tundish-go/tundish/internal/lib/win"
 )
 
-// Check implements [storage.Store]. Permissions that let others read a file or the database's own
-// folder are not damage, and are reported to Warn (STO-2). A check that fails because of damage
-// that was already found is skipped, so that the damage is still reported (STO-5).
+// Check implements [storage.Store]. Unsafe permissions of the files or their folder are not damage,
+// so they go to Warn instead of the findings (STO-2). A check that fails because of damage that was
+// already found is skipped, so that the damage is still reported (STO-5).
 func (s *Store) Check(ctx context.Context) ([]string, error) {
 	findings, err := s.findDamage(ctx)
 	if err != nil {

@@ -22,9 +22,11 @@ const shortLogBytes = 1 << 20
 
 // Leave replaces Close in a process that has written its output and is about to exit. If no other
 // process uses the database, Leave checkpoints the log, so that the database file is complete by
-// itself. With Options.KeepLog it does so only if the store has committed nothing and the log is
-// short, so that no text is lost if the process is killed meanwhile. No other method may be called
-// concurrently or afterward.
+// itself. No other method may be called concurrently or afterward.
+//
+// A process with Options.KeepLog may be killed during the checkpoint, and its host would then drop
+// output that counts as delivered. So it checkpoints only if it has committed nothing and the log
+// is short.
 func (s *Store) Leave() error {
 	logBytes := s.logSize()
 	if !s.sawDatabase.Load() || logBytes == 0 {

@@ -40,8 +40,11 @@ type connection struct {
 // all are cached.
 //
 // SQLite prepares a statement again for each run if a parameter's value could change the plan. That
-// is the case after LIMIT, and for = in a join or among several conditions. Our statements write "?
-// + 0" and "+?" in those places, which hides the value from the planner.
+// is the case after LIMIT, and for = in a join or among several conditions. Our statements hide
+// such values from the planner:
+//
+//	LIMIT ? + 0
+//	name = +?
 type statement struct {
 	*sqlx.Stmt
 	open bool // its rows are being read, and running it again would close them

@@ -25,7 +25,8 @@ const (
 )
 
 // retryDelay returns the mean delay after the given number of failed attempts, which is at least 1,
-// and the given total wait.
+// and the given total wait. The delay doubles with each attempt, up to a cap. The cap falls
+// linearly from longDelay over delayDecayTime, but not below shortDelay.
 func retryDelay(attempts int, waited time.Duration) time.Duration {
 	bound := max(shortDelay, longDelay-min(waited, delayDecayTime)/(delayDecayTime/longDelay))
 	return min(bound, firstDelay<<min(attempts-1, 10))

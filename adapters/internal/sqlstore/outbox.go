@@ -28,8 +28,9 @@ func (db outboxDB) Change(ctx context.Context, create bool, fn func(sqltx.Tx) er
 	p := writing(outboxSchema)
 	p.create = create
 	return db.s.change(ctx, p, func(t *tx) error { //nolint:contextcheck // the transaction gets its own context back
-		// These statements change single rows. To honor a cancelable context, a driver starts a
-		// goroutine, which costs more than the statement. The commit still checks the context.
+		// The transactions with create, such as an accept, change single rows. To honor a
+		// cancelable context, a driver starts a goroutine, which costs more than such a statement.
+		// The commit still checks the context.
 		if original := t.ctx; create {
 			t.ctx = context.WithoutCancel(ctx)
 			defer func() { t.ctx = original }()

@@ -93,7 +93,7 @@ func (s *Store) replaceFile(ctx context.Context, path string, hold outbox.Hold) 
 const idGap = 1_000_000
 
 // skipIDs advances the sequences of the staged copy beyond every id that the damaged database has
-// issued.
+// issued. If that database cannot tell its last ids, skipIDs adds idGap to those of the copy.
 func (s *Store) skipIDs(ctx context.Context, staged *Store) error {
 	var last inbox.Last
 	readErr := s.ViewArchive(ctx, func(r storage.ArchiveReader) (err error) {

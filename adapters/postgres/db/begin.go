@@ -40,6 +40,7 @@ func (db *DB) begin(ctx context.Context, p Purpose) (*Tx, error) {
 		t, waitedLong, err := db.tryBegin(ctx, p)
 		switch {
 		case isMissingObject(err) && !tablesAppeared:
+			// Either there is no inbox, or another process is just creating it.
 			exists, err := db.Exists(ctx)
 			if err != nil || !exists {
 				return nil, err

@@ -61,7 +61,7 @@ func (t *Tx) commit() error {
 		return nil
 	case err == nil: // COMMIT of a failed transaction responds with ROLLBACK, not with an error
 		err = errors.New("the server rolled back")
-	case !isStatementError(err) && !isIdleTimeout(err):
+	case !isStatementError(err) && !isIdleTimeout(err): // the response is lost, so the outcome is unknown
 		ctx, cancel := context.WithTimeout(ctx, capToDeadline(t.ctx, connectTimeout))
 		defer cancel()
 		return t.db.resolveCommit(ctx, token, t.begun)

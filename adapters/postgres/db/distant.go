@@ -17,10 +17,10 @@ func (conn *connection) distant() bool {
 	return conn.socket.LocalAddr().Network() == "tcp" && conn.socket.roundTripTime() >= distantRoundTrip
 }
 
-// deferRollback sends the ROLLBACK of an idle connection after a short delay. If another
-// transaction begins first, as in a hook, the ROLLBACK is sent with its opening and needs no round
-// trip of its own. Sending the ROLLBACK now and the opening before its response would confuse
-// connection poolers. The caller holds db.mu.
+// deferRollback sends the ROLLBACK of an idle connection after a quarter of a round trip, or 50 ms
+// if that is less. If another transaction begins first, as in a hook, the ROLLBACK is sent with its
+// opening and needs no round trip of its own. Sending the ROLLBACK now and the opening before its
+// response would confuse connection poolers. The caller holds db.mu.
 func (db *DB) deferRollback(conn *connection) {
 	conn.rollbackTimer = time.AfterFunc(min(conn.socket.roundTripTime()/4, 50*time.Millisecond), func() {
 		db.mu.Lock()

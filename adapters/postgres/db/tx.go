@@ -168,7 +168,8 @@ const largeBatchBytes = 1 << 20
 // results are only checked for errors.
 func (t *Tx) send(ctx context.Context, limit time.Duration, resultCount int, read func(pgx.BatchResults) error) error {
 	batch := t.queued
-	// Raise the idle timeout until the server starts to run the batch.
+	// The transaction counts as idle while a large batch is on its way. So raise the idle timeout
+	// now, and let the batch's first statement lower it again.
 	if t.queuedBytes > largeBatchBytes {
 		if _, err := t.db.run(ctx, t.conn, responseTimeout, idleTimeoutSQL(responseTimeout)); err != nil {
 			return err

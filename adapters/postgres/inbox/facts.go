@@ -53,7 +53,7 @@ func newFacts(rows []db.Row) *facts {
 	if row[4] != nil {
 		f.dueAt = row.Int(4)
 	}
-	f.madeAt = row.Int(5)
+	f.madeAt = row.Int(5) // MinInt64 for NULL
 	if row[6] != nil {
 		f.expiresAt = row.Int(6)
 	}

@@ -74,7 +74,9 @@ func Update(ctx context.Context, d *db.DB, previous *Lookup, cache *LimitsCache,
 		if err == nil && w.facts.servesWorkers && cache.creationDue() {
 			err = t.Later(unversioned.CreateIfPossible)
 		}
-		if t.Changed() { // cache.last expects one more commit, which only a change produces
+		// next is for the commit count after this transaction. Without a change, the count stays,
+		// and next would be mistaken for the state after another process's commit.
+		if t.Changed() {
 			next.limits = w.facts.limits
 		}
 		w.Finish()

@@ -20,8 +20,7 @@ func (r Reader) Item(id int64) (inbox.Item, bool, error) {
 	return firstRow(db.Collect(r.tx, itemDest, "SELECT "+itemColumns+" FROM item WHERE id = $1", id))
 }
 
-// Items are read in pages. These are the limits of a page: three in rows, and an approximate one in
-// bytes of payload.
+// Items are read in pages. A page ends at a number of rows, or once its payloads reach pageBytes.
 const (
 	firstPage = 32
 	largePage = 512
@@ -80,7 +79,7 @@ func (r Reader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) er
 		} else {
 			scan.After = last
 		}
-		size = min(2*size, max(size, largePage))
+		size = min(2*size, max(size, largePage)) // double up to largePage, but never shrink
 	}
 }
 

@@ -126,7 +126,7 @@ func (b *prefetchedBindings) add(bound inbox.BoundSubscription, withItems bool) 
 	b.found = append(b.found, bound)
 	name, queue := bound.Subscription.Name, bound.Subscription.Rules.Queue
 	after := max(bound.Subscription.Scan, bound.Binding.Position)
-	b.leases[name] = nil
+	b.leases[name] = nil // the key tells prefetchedFor that b covers this subscription
 	if !withItems {
 		return
 	}

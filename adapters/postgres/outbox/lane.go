@@ -66,6 +66,8 @@ func (w *laneWriter) Heads() ([]outbox.Entry, error) {
 	return queryEntries(w.tx, headColumns, "WHERE workspace = $1 AND session = $2 ORDER BY seq", w.lane.Workspace, w.lane.Session)
 }
 
+// ofLane selects an entry by its id, provided that it is in the lane. Its parameters are the first
+// three of stateColumns, so Put needs no further arguments for it.
 const ofLane = "WHERE id = $1 AND workspace = $2 AND session = $3"
 
 // Entry implements [storage.LaneReader].

@@ -139,6 +139,9 @@ func (r reader) Figures() (map[string]int64, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	// Attempts is negative if any attempt counter is invalid, so that Readable treats that group as
+	// unreadable.
 	var row entryRow
 	err = r.tx.Rows([]any{&row.Status, &row.ParkedFrom, &row.Attempts, &value}, func() { figures["entries."+row.entry().Readable().Status] += value }, `
 SELECT status, parked_from, least(0, attempts, verify_attempts, transient_fails, failed_no, attempt_no - failed_no), count(*)

@@ -75,8 +75,8 @@ WHERE queue_id = (SELECT id FROM queue WHERE name = ?) AND id > ? ORDER BY id LI
 	return next, err
 }
 
-// FirstSince implements [storage.ItemReader]. Without the hints, SQLite might read
-// every item from the oldest on.
+// FirstSince implements [storage.ItemReader]. Without INDEXED BY and the "+" before id, SQLite
+// might read every item from the oldest on.
 func (r Reader) FirstSince(queue string, since int64) (id int64, err error) {
 	_, err = r.tx.Get(&id, `
 SELECT COALESCE(MIN(+id), 0) FROM item INDEXED BY item_created

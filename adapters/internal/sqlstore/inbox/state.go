@@ -18,12 +18,13 @@ var _ storage.StateWriter = Writer{}
 // table that they don't know (decision 33). The row's name is stateCounter followed by three
 // tab-separated fields: the state's name, its version, and its data in base64. The row's value is
 // the expiry time.
-const (
-	stateCounter = "state:"
-	withPrefix   = "name >= +?1 AND name < ?1 || x'ff'"
-)
+const stateCounter = "state:"
 
-// State implements [storage.StateReader].
+// withPrefix selects the names that start with ?1. No UTF-8 text contains the byte ff.
+const withPrefix = "name >= +?1 AND name < ?1 || x'ff'"
+
+// State implements [storage.StateReader]. The range selects the row whose name continues with a
+// tab, because a newline is the character after the tab.
 func (r Reader) State(name string) (inbox.State, error) {
 	var row string
 	var expiresAt int64

@@ -18,7 +18,8 @@ FROM subscription AS s CROSS JOIN binding AS b ON b.subscription_id = s.id ORDER
 	return bindings, err
 }
 
-// LastDeliveries implements [storage.SurveyReader].
+// LastDeliveries implements [storage.SurveyReader]. The range selects the names that start with
+// deliveryCounter, because ';' is the character after ':'.
 func (r Reader) LastDeliveries() (map[string]int64, error) {
 	all := map[string]int64{}
 	var name string
@@ -49,6 +50,9 @@ SELECT name, acked, leased FROM (
 // Backlogs implements [storage.SurveyReader]. If the seq numbers of a queue have no gaps, it
 // subtracts them instead of counting rows. Gaps appear when items other than the oldest are
 // removed. Retention by age does that if an item with a higher id has an earlier time.
+//
+// In the query, n is the next item after the position, and o and e are the queue's oldest and
+// newest items.
 func (r Reader) Backlogs(positions []storage.QueuePosition) ([]storage.Backlog, error) {
 	backlogs := make([]storage.Backlog, len(positions))
 	list := make([][2]any, len(positions))

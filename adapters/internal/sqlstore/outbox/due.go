@@ -41,9 +41,13 @@ func (r *reader) DueLanes(now, beyond time.Time, yield func(storage.DueLane) boo
 	return r.DueLanesOf(func(string) bool { return true }, now, beyond, yield)
 }
 
-// DueLanesOf implements [storage.DueFilter]. It merges four ordered streams of entries. It reads
-// little more than it yields, because many entries may be due while the worker has few free slots.
-// Only after it has met an unwanted workspace does it restrict the queries to the wanted ones.
+// DueLanesOf implements [storage.DueFilter]. It merges four ordered streams of entries: interrupted
+// sends, entries without a time, entries whose time has come, and entries whose time is after
+// beyond, and so must have been stored with a wrong clock.
+//
+// It reads little more than it yields, because many entries may be due while the worker has few
+// free slots. Only after it has met an unwanted workspace does it restrict the last three streams
+// to the wanted ones.
 func (r *reader) DueLanesOf(wanted func(string) bool, now, beyond time.Time, yield func(storage.DueLane) bool) error {
 	queues := []*dueQueue{
 		{query: selectInterrupted, last: dueEntry{Since: math.MinInt64}, through: math.MaxInt64},

@@ -135,8 +135,9 @@ func (r *reader) Forgettable(before time.Time) (some bool, err error) {
 	return some, err
 }
 
-// selectDepth counts the entries, grouped by status and by whether their attempt counters are
-// valid. It scans the table in file order, since no index would be faster.
+// selectDepth counts the entries by status. Its column attempts is negative if any attempt counter
+// is invalid, so that Readable treats that group as unreadable. It scans the table in file order,
+// since no index would be faster.
 const selectDepth = `
 SELECT status, parked_from, COUNT(*) AS value,
   MIN(0, attempts, verify_attempts, transient_fails, failed_no, attempt_no - failed_no) AS attempts

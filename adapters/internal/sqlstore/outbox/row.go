@@ -42,8 +42,8 @@ type entryRow struct {
 	UserID                 string `db:"user_id"`
 }
 
-// stateColumns are the columns that Put updates. headColumns are all columns except the large ones,
-// and entryColumns are all.
+// stateColumns are the small columns that Put copies unchanged from an entry. headColumns are the
+// columns of an entry without its model and text, and entryColumns include those two.
 const (
 	stateColumns = "status, send_token, attempts, attempt_no, failed_no, attempt_start_ms, verify_attempts, " +
 		"transient_fails, next_ms, accepted_ms, prior_since_ms, deliverer, peer_id, reason, last_error, " +

@@ -14,8 +14,8 @@ import (
 
 // RefuseOpening keeps other processes from opening the database until allow is called or this
 // process exits. Processes that already have it open can continue. If the lock is taken, the error
-// has code Busy. On systems where this process's own connections may be what holds it, closeOwn is
-// first called to close them.
+// has code Busy. On the BSDs, this process's own connections may be what holds it. There, a failed
+// attempt calls closeOwn to close them, so that the next attempt can succeed.
 func RefuseOpening(path string, closeOwn func()) (allow func(), err error) {
 	file, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
