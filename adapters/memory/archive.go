@@ -44,9 +44,9 @@ func (r reader) All(yield func(inbox.Item) (bool, error)) error {
 func (r reader) ShownOn(items []int64) ([]inbox.Shown, error) {
 	wanted := idSet(items)
 	var shown []inbox.Shown
-	for m := range r.shown.Rows {
-		if wanted[m.item] {
-			shown = append(shown, inbox.Shown{Subscription: m.subscription, Subscriber: m.subscriber, Item: m.item})
+	for key := range r.shown.Rows {
+		if wanted[key.item] {
+			shown = append(shown, inbox.Shown{Subscription: key.subscription, Subscriber: key.subscriber, Item: key.item})
 		}
 	}
 	slices.SortFunc(shown, func(a, b inbox.Shown) int {

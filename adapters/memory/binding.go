@@ -16,7 +16,7 @@ func (r reader) Bound(subscription, subscriber string) (inbox.BoundSubscription,
 
 func (r reader) BoundBy(subscriber string) ([]inbox.BoundSubscription, error) {
 	var all []inbox.BoundSubscription
-	for _, binding := range r.bindings.Pick(func(b inbox.Binding) bool { return b.Subscriber == subscriber }, byPair) {
+	for _, binding := range r.bindings.Pick(func(b inbox.Binding) bool { return b.Subscriber == subscriber }, bySubscriptionAndSubscriber) {
 		all = append(all, r.bound(binding))
 	}
 	return all, nil
@@ -28,10 +28,10 @@ func (r reader) bound(binding inbox.Binding) inbox.BoundSubscription {
 }
 
 func (r reader) Bindings(subscription string) ([]inbox.Binding, error) {
-	return r.bindings.Pick(func(b inbox.Binding) bool { return b.Subscription == subscription }, byPair), nil
+	return r.bindings.Pick(func(b inbox.Binding) bool { return b.Subscription == subscription }, bySubscriptionAndSubscriber), nil
 }
 
-func byPair(a, b inbox.Binding) int {
+func bySubscriptionAndSubscriber(a, b inbox.Binding) int {
 	return cmp.Or(cmp.Compare(a.Subscription, b.Subscription), cmp.Compare(a.Subscriber, b.Subscriber))
 }
 
@@ -44,9 +44,9 @@ func (w writer) PutBinding(binding inbox.Binding) error {
 }
 
 func (w writer) RemoveBinding(subscription, subscriber string) error {
-	p := bindingKey{subscription, subscriber}
-	w.bindings.Remove(func(key bindingKey) bool { return key == p })
-	w.shown.Remove(func(m shownKey) bool { return m.bindingKey == p })
+	binding := bindingKey{subscription, subscriber}
+	w.bindings.Remove(func(key bindingKey) bool { return key == binding })
+	w.shown.Remove(func(key shownKey) bool { return key.bindingKey == binding })
 	return nil
 }
 

@@ -39,8 +39,8 @@ func (r reader) Claimed(subscription string, after, through int64) ([]int64, err
 
 func (r reader) CountShown(subscription, subscriber string) (int64, error) {
 	count := int64(0)
-	for m := range r.shown.Rows {
-		if m.bindingKey == (bindingKey{subscription, subscriber}) {
+	for key := range r.shown.Rows {
+		if key.bindingKey == (bindingKey{subscription, subscriber}) {
 			count++
 		}
 	}
@@ -49,9 +49,9 @@ func (r reader) CountShown(subscription, subscriber string) (int64, error) {
 
 func (r reader) ShownTo(subscription, subscriber string, through int64) ([]int64, error) {
 	var items []int64
-	for m := range r.shown.Rows {
-		if m.bindingKey == (bindingKey{subscription, subscriber}) && m.item <= through {
-			items = append(items, m.item)
+	for key := range r.shown.Rows {
+		if key.bindingKey == (bindingKey{subscription, subscriber}) && key.item <= through {
+			items = append(items, key.item)
 		}
 	}
 	slices.Sort(items)
@@ -68,27 +68,27 @@ func (w writer) PutAck(ack inbox.Ack) error {
 	}
 	w.acks.Put(c, ack)
 	w.leases.Remove(func(key claimKey) bool { return key == c })
-	w.shown.Remove(func(m shownKey) bool { return m.subscription == c.subscription && m.item == c.item })
+	w.shown.Remove(func(key shownKey) bool { return key.subscription == c.subscription && key.item == c.item })
 	return nil
 }
 
 func (w writer) MarkShown(subscription, subscriber string, items []int64) error {
-	p := bindingKey{subscription, subscriber}
-	if _, ok := w.bindings.Get(p); !ok {
+	binding := bindingKey{subscription, subscriber}
+	if _, ok := w.bindings.Get(binding); !ok {
 		return misuse("items shown to %q, who is not bound to %q", subscriber, subscription)
 	}
 	for _, item := range items {
 		if err := w.checkClaimable(claimKey{subscription, item}); err != nil {
 			return err
 		}
-		w.shown.Put(shownKey{p, item}, struct{}{})
+		w.shown.Put(shownKey{binding, item}, struct{}{})
 	}
 	return nil
 }
 
 func (w writer) Unmark(subscription, subscriber string, after int64) error {
-	p := bindingKey{subscription, subscriber}
-	w.shown.Remove(func(m shownKey) bool { return m.bindingKey == p && m.item > after })
+	binding := bindingKey{subscription, subscriber}
+	w.shown.Remove(func(key shownKey) bool { return key.bindingKey == binding && key.item > after })
 	return nil
 }
 

@@ -158,7 +158,7 @@ func (w writer) Remove(queue string, ids []int64) error {
 	}
 	w.acks.Remove(func(c claimKey) bool { return gone[c.item] })
 	w.leases.Remove(func(c claimKey) bool { return gone[c.item] })
-	w.shown.Remove(func(m shownKey) bool { return gone[m.item] })
+	w.shown.Remove(func(key shownKey) bool { return gone[key.item] })
 	return nil
 }
 

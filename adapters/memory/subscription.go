@@ -56,15 +56,15 @@ func (w writer) PutProgress(sub inbox.Subscription) error {
 func (w writer) ResetClaims(subscription string) error {
 	w.acks.Remove(func(c claimKey) bool { return c.subscription == subscription })
 	w.leases.Remove(func(c claimKey) bool { return c.subscription == subscription })
-	w.shown.Remove(func(m shownKey) bool { return m.subscription == subscription })
+	w.shown.Remove(func(key shownKey) bool { return key.subscription == subscription })
 	return nil
 }
 
 func (w writer) RemoveSubscription(name string) (size storage.SubscriptionSize, err error) {
-	size.Bindings = w.bindings.Remove(func(p bindingKey) bool { return p.subscription == name }) //nolint:staticcheck // older programs read it
+	size.Bindings = w.bindings.Remove(func(binding bindingKey) bool { return binding.subscription == name }) //nolint:staticcheck // older programs read it
 	size.Acks = w.acks.Remove(func(c claimKey) bool { return c.subscription == name })
 	size.Leases = w.leases.Remove(func(c claimKey) bool { return c.subscription == name })
-	size.Shown = w.shown.Remove(func(m shownKey) bool { return m.subscription == name })
+	size.Shown = w.shown.Remove(func(key shownKey) bool { return key.subscription == name })
 	w.subscriptions.Remove(func(n string) bool { return n == name })
 	return size, nil
 }

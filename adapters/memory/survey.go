@@ -8,7 +8,7 @@ import (
 )
 
 func (r reader) AllBindings() ([]inbox.Binding, error) {
-	return r.bindings.Pick(func(inbox.Binding) bool { return true }, byPair), nil
+	return r.bindings.Pick(func(inbox.Binding) bool { return true }, bySubscriptionAndSubscriber), nil
 }
 
 func (r reader) LastDeliveries() (map[string]int64, error) {

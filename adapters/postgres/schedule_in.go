@@ -38,11 +38,11 @@ SELECT count(*) > 0 FROM s`
 func (s *Store) ScheduleIn(
 	ctx context.Context, queryRow func(ctx context.Context, sql string, args ...any) pgx.Row, message func(now int64) inbox.Scheduled,
 ) (int64, error) {
-	if !s.created.Load() {
+	if !s.tablesExist.Load() {
 		if err := s.Update(ctx, func(storage.Writer) error { return nil }); err != nil {
 			return 0, err
 		}
-		s.created.Store(true)
+		s.tablesExist.Store(true)
 	}
 	for { // repeat if a message from a restored backup already has the number
 		var now, transaction, count int64

@@ -27,7 +27,7 @@ type Store struct {
 	lastLookup atomic.Pointer[inbox.Lookup] // the bindings that the last View read, which the next one prefetches
 	limits     inbox.LimitsCache
 
-	created atomic.Bool // ScheduleIn has made sure that the tables exist
+	tablesExist atomic.Bool // ScheduleIn has made sure that the tables exist
 }
 
 var (

@@ -95,8 +95,8 @@ func (s *Store) checkBackupTarget(target string, replace bool) error {
 	if err := checkPathLength(target); err != nil {
 		return err
 	}
-	for _, beside := range []string{"-wal", "-journal"} {
-		info, err := os.Stat(target + beside)
+	for _, suffix := range []string{"-wal", "-journal"} {
+		info, err := os.Stat(target + suffix)
 		if err == nil && info.Size() > 0 {
 			return refuse("name another file", "%s has the log of a database beside it, and SQLite would apply that log to the backup")
 		}

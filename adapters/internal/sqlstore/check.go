@@ -106,16 +106,16 @@ func (s *Store) warnOfEnvironment() {
 // such as /tmp, is accepted: it is shared on purpose, and only a file's owner can rename or delete
 // the file. Access for the group is accepted if the folder has the setgid bit.
 func (s *Store) warnOfFolderMode(path string) {
-	var others, write fs.FileMode = 0o077, 0o022
+	var othersMask, writeMask fs.FileMode = 0o077, 0o022
 	info, err := os.Stat(path)
 	if err == nil && info.Mode()&fs.ModeSetgid != 0 {
-		others = 0o007
+		othersMask = 0o007
 	}
-	if err != nil || info.Mode()&fs.ModeSticky != 0 || !win.Shared(info.Mode()&others) {
+	if err != nil || info.Mode()&fs.ModeSticky != 0 || !win.Shared(info.Mode()&othersMask) {
 		return
 	}
 	danger := "others can see that there is a database"
-	if info.Mode().Perm()&others&write != 0 {
+	if info.Mode().Perm()&othersMask&writeMask != 0 {
 		danger = "others could replace the database by a file of theirs"
 	}
 	text := fmt.Sprintf("the folder %s has mode %04o: %s", win.Quote(path), info.Mode().Perm(), danger)

@@ -47,7 +47,7 @@ func (s *Store) newLockWaiter() *lockWaiter { return &lockWaiter{store: s, begun
 // try must have no effect. Time spent waiting for another process's long work, such as a vacuum,
 // does not count.
 func (w *lockWaiter) retry(ctx context.Context, op string, try func() error) error {
-	var first bool // this process is at the head of the lock queue
+	var atHead bool // this process is at the head of the lock queue
 	for attempts := 1; ; attempts++ {
 		err := try()
 		if err == nil {
@@ -58,9 +58,9 @@ func (w *lockWaiter) retry(ctx context.Context, op string, try func() error) err
 		}
 
 		waited := time.Since(w.begun)
-		behindLongWork := waited > maintenanceNotice && w.blockedByLongWork(ctx)
+		behindLongWork := waited > longWorkCheckDelay && w.blockedByLongWork(ctx)
 		if behindLongWork { // stop the clock
-			waited = maintenanceNotice
+			waited = longWorkCheckDelay
 			w.begun = time.Now().Add(-waited)
 		}
 		if waited > maxWait {
@@ -69,8 +69,8 @@ func (w *lockWaiter) retry(ctx context.Context, op string, try func() error) err
 
 		if attempts == 1 && w.joinsQueue {
 			var leave func()
-			leave, first = w.store.joinLockQueue(ctx)
-			if first {
+			leave, atHead = w.store.joinLockQueue(ctx)
+			if atHead {
 				defer leave()
 				continue
 			}
@@ -80,7 +80,7 @@ func (w *lockWaiter) retry(ctx context.Context, op string, try func() error) err
 		switch {
 		case behindLongWork:
 			mean = longDelay
-		case first:
+		case atHead:
 			mean = firstDelay
 		}
 		if end, ok := ctx.Deadline(); ok { // leave time for several attempts

@@ -11,9 +11,9 @@ import (
 // with an advisory lock, which the kernel releases if the process dies. While that lock is held,
 // other processes keep waiting beyond maxWait (STO-12).
 
-// maintenanceNotice is how long a transaction waits before it checks for long work and tells the
+// longWorkCheckDelay is how long a transaction waits before it checks for long work and tells the
 // user about it.
-const maintenanceNotice = time.Second
+const longWorkCheckDelay = time.Second
 
 // beginMaintenance announces to other processes that this one will hold the write lock for a long
 // time. The database must be open, because the announcement is a lock on its log file.

@@ -39,7 +39,7 @@ func (s *Store) replaceAll(ctx context.Context, conn *connection, staged string,
 		return done, err
 	}
 
-	kept, err := s.swapTables(&tx{ctx: ctx, store: s, conn: conn, op: op}, hold, &done)
+	backupPath, err := s.refillAllTables(&tx{ctx: ctx, store: s, conn: conn, op: op}, hold, &done)
 	if err == nil && ctx.Err() != nil {
 		err = deadlineError(ctx, op, s.path)
 	}
@@ -49,20 +49,20 @@ func (s *Store) replaceAll(ctx context.Context, conn *connection, staged string,
 	if err != nil {
 		// A commit that reports an error may still have succeeded. If there is nothing to roll
 		// back, keep the backup.
-		if conn.rollback(ctx) == nil && kept != "" {
-			os.Remove(kept)
+		if conn.rollback(ctx) == nil && backupPath != "" {
+			os.Remove(backupPath)
 		}
 		return storage.Restored{}, s.describeError(ctx, op, err)
 	}
 
-	done.Kept = kept
+	done.Kept = backupPath
 	_, _ = conn.checkpoint(context.WithoutCancel(ctx), "TRUNCATE") // if this fails, the next command checkpoints
 	return done, nil
 }
 
-// swapTables is the part of replaceAll that runs under the write lock. It returns the name of the
+// refillAllTables is the part of replaceAll that runs under the write lock. It returns the name of the
 // backup of the old content, or "" if the database was empty.
-func (s *Store) swapTables(t *tx, hold outbox.Hold, done *storage.Restored) (kept string, err error) {
+func (s *Store) refillAllTables(t *tx, hold outbox.Hold, done *storage.Restored) (backupPath string, err error) {
 	tables, err := sameTables(t)
 	if err != nil {
 		return "", err

@@ -100,15 +100,15 @@ func (s *Store) prepareFile(ctx context.Context, p txPurpose) (exists bool, err 
 // converts the tables first if necessary. ok is false if they do not exist and p does not create
 // them.
 func (s *Store) beginOn(ctx context.Context, wait *lockWaiter, conn *connection, p txPurpose) (version int64, ok bool, err error) {
-	mode := "BEGIN"
+	beginSQL := "BEGIN"
 	if p.write {
-		mode = "BEGIN IMMEDIATE"
+		beginSQL = "BEGIN IMMEDIATE"
 	}
 	for {
 		var found dbState
 		wait.joinsQueue = p.write
 		err := wait.retry(ctx, p.op, func() (err error) {
-			found, version, err = s.beginAndInspect(ctx, conn, mode, p.schema)
+			found, version, err = s.beginAndInspect(ctx, conn, beginSQL, p.schema)
 			return err
 		})
 		if err != nil {
@@ -143,8 +143,8 @@ func (s *Store) beginOn(ctx context.Context, wait *lockWaiter, conn *connection,
 
 // beginAndInspect runs mode, which is a BEGIN statement, and returns the result of inspect. After
 // an error, no transaction is open.
-func (s *Store) beginAndInspect(ctx context.Context, conn *connection, mode string, minSchema int64) (dbState, int64, error) {
-	if err := conn.execControl(ctx, mode); err != nil {
+func (s *Store) beginAndInspect(ctx context.Context, conn *connection, beginSQL string, minSchema int64) (dbState, int64, error) {
+	if err := conn.execControl(ctx, beginSQL); err != nil {
 		// Only a Busy error guarantees that no transaction has begun.
 		conn.broken = s.classify(err) != domain.Busy
 		return 0, 0, err

@@ -69,24 +69,24 @@ func (s Store) SettleHook(ctx context.Context, entryID, owner string, done bool,
 // Forget implements [storage.OutboxUpkeep]. It deletes the oldest records of both kinds
 // first.
 func (s Store) Forget(ctx context.Context, before time.Time, limit int) (forgotten int, err error) {
-	type old struct {
+	type expiredRow struct {
 		at  time.Time
 		id  string // the entry's id
 		key any    // the row's key in its table
 	}
 	err = s.db.Update(ctx, func(state *State) error {
-		var rows []old
+		var rows []expiredRow
 		for id, record := range state.delivered.Rows {
 			if recordExpired(record, before) {
-				rows = append(rows, old{record.At, id, id})
+				rows = append(rows, expiredRow{record.At, id, id})
 			}
 		}
 		for m, record := range state.dedupes.Rows {
 			if dedupeExpired(record, before) {
-				rows = append(rows, old{record.AcceptedAt, record.EntryID, m})
+				rows = append(rows, expiredRow{record.AcceptedAt, record.EntryID, m})
 			}
 		}
-		slices.SortFunc(rows, func(a, b old) int { return cmp.Or(a.at.Compare(b.at), cmp.Compare(a.id, b.id)) })
+		slices.SortFunc(rows, func(a, b expiredRow) int { return cmp.Or(a.at.Compare(b.at), cmp.Compare(a.id, b.id)) })
 		rows = rows[:min(max(limit, 0), len(rows))]
 		gone := map[any]bool{}
 		for _, r := range rows {

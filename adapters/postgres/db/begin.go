@@ -76,7 +76,7 @@ func (db *DB) begin(ctx context.Context, p Purpose) (*Tx, error) {
 func (db *DB) tryBegin(ctx context.Context, p Purpose) (t *Tx, waitedLong bool, err error) {
 	var plain bool
 	conn, results, err := db.startWith(ctx, func(conn *connection) (string, []Question) {
-		plain = p.Plain != "" && !conn.used && !conn.distant()
+		plain = p.Plain != "" && !conn.wasIdle && !conn.distant()
 		if plain {
 			return db.plainOpeningSQL(p), nil
 		}

@@ -36,9 +36,9 @@ const (
 type connection struct {
 	*pgx.Conn
 	statementUsage
-	socket *timedConn
-	used   bool // it has been idle, so the server may have closed it meanwhile
-	broken bool // it must not be reused, for example because a response is missing
+	socket  *timedConn
+	wasIdle bool // it has been idle, so the server may have closed it meanwhile
+	broken  bool // it must not be reused, for example because a response is missing
 
 	pendingRollback *pgconn.MultiResultReader // a ROLLBACK was sent, and its response is still unread
 	owesRollback    bool                      // a ROLLBACK is needed, and has not been sent yet
@@ -136,8 +136,8 @@ func (db *DB) dial(ctx context.Context) (*connection, error) {
 		if connected.Load() {
 			return nil, errCancelRefused
 		}
-		pgxConn, err := dialer.DialContext(ctx, network, address)
-		conn.socket = &timedConn{Conn: pgxConn, opened: time.Now()}
+		netConn, err := dialer.DialContext(ctx, network, address)
+		conn.socket = &timedConn{Conn: netConn, opened: time.Now()}
 		return conn.socket, err
 	}
 
@@ -183,7 +183,7 @@ func (db *DB) checkServer(conn *connection) error {
 // putBack returns a connection to the idle pool. It closes the connection instead if that cannot be
 // reused or the pool is full.
 func (db *DB) putBack(conn *connection) {
-	conn.used = true
+	conn.wasIdle = true
 	db.mu.Lock()
 	keep := !db.closed && len(db.idle) < maxIdle && conn.reusable()
 	if keep {

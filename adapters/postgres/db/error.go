@@ -161,12 +161,12 @@ func (db *DB) redact(text string) string {
 // connectionProblem explains an error of the network, of TLS or of the authentication handshake.
 func connectionProblem(err error) problem {
 	const network = "look at the address, the server and the network"
-	var expired x509.CertificateInvalidError
-	var unknown x509.UnknownAuthorityError
-	var name x509.HostnameError
-	var certificate *tls.CertificateVerificationError
+	var invalidCertificate x509.CertificateInvalidError
+	var unknownAuthority x509.UnknownAuthorityError
+	var wrongHostname x509.HostnameError
+	var unverified *tls.CertificateVerificationError
 	var dns *net.DNSError
-	var call *os.SyscallError
+	var syscallErr *os.SyscallError
 	switch {
 	case errors.Is(err, errOtherProtocol), errors.As(err, new(tls.RecordHeaderError)):
 		return problem{domain.IO, "the program at that address is not PostgreSQL", "look at the address, above all at its port"}
@@ -176,13 +176,13 @@ func connectionProblem(err error) problem {
 		return problem{domain.Denied, "the server authenticates in a way that require_auth does not allow", "change its pg_hba.conf, or the parameter"}
 	case strings.Contains(err.Error(), "tls: protocol version"):
 		return problem{domain.Denied, "the server accepts none of the allowed versions of TLS", "look at " + minTLS + " and " + maxTLS}
-	case errors.As(err, &expired) && expired.Reason == x509.Expired:
+	case errors.As(err, &invalidCertificate) && invalidCertificate.Reason == x509.Expired:
 		return problem{domain.Denied, "the server's certificate has expired or is not valid yet", "renew it, and look at the clocks"}
-	case errors.As(err, &unknown):
+	case errors.As(err, &unknownAuthority):
 		return problem{domain.Denied, "the server's certificate is signed by an unknown authority", "name the file of its authority with ?sslrootcert=FILE"}
-	case errors.As(err, &name):
+	case errors.As(err, &wrongHostname):
 		return problem{domain.Denied, "the server's certificate is for another host", "use the name that is in the certificate"}
-	case errors.As(err, &certificate):
+	case errors.As(err, &unverified):
 		return problem{domain.Denied, "the server's certificate is not valid", "renew it"}
 	case strings.Contains(err.Error(), "server refused TLS connection"):
 		return problem{domain.Denied, "the server offers no TLS", "switch it on there, or add ?sslmode=disable if the network is safe"}
@@ -190,8 +190,8 @@ func connectionProblem(err error) problem {
 		return problem{domain.IO, "it does not answer", network}
 	case errors.As(err, &dns):
 		return problem{domain.IO, "the host was not found", network}
-	case errors.As(err, &call):
-		return problem{domain.IO, call.Err.Error(), network}
+	case errors.As(err, &syscallErr):
+		return problem{domain.IO, syscallErr.Err.Error(), network}
 	}
 	return problem{domain.IO, "the connection was lost", network}
 }

@@ -75,7 +75,7 @@ func (db *DB) startWith(ctx context.Context, build func(*connection) (string, []
 		}
 		sql, ahead := build(conn)
 		results, err = db.run(ctx, conn, lockWait+responseTimeout, sql, ahead...)
-		closedWhileIdle := err != nil && !isStatementError(err) && conn.used
+		closedWhileIdle := err != nil && !isStatementError(err) && conn.wasIdle
 		if !closedWhileIdle || contextDone(ctx) {
 			return conn, results, err
 		}

@@ -25,25 +25,25 @@ type timedConn struct {
 const writeChunkBytes = 1 << 16
 
 // setTimeout sets how long the peer may be silent during the next round trip.
-func (w *timedConn) setTimeout(limit time.Duration) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.timeout, w.interrupted = limit, false
+func (c *timedConn) setTimeout(limit time.Duration) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.timeout, c.interrupted = limit, false
 }
 
 // interrupt makes the current round trip fail unless it completes within cancelGrace.
-func (w *timedConn) interrupt() {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.interrupted = true
-	_ = w.SetDeadline(time.Now().Add(cancelGrace))
+func (c *timedConn) interrupt() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.interrupted = true
+	_ = c.SetDeadline(time.Now().Add(cancelGrace))
 }
 
-func (w *timedConn) extendDeadline() {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	if w.timeout > 0 && !w.interrupted {
-		_ = w.SetDeadline(time.Now().Add(w.timeout))
+func (c *timedConn) extendDeadline() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.timeout > 0 && !c.interrupted {
+		_ = c.SetDeadline(time.Now().Add(c.timeout))
 	}
 }
 
@@ -65,16 +65,16 @@ func isOtherProtocol(response []byte) bool {
 var errOtherProtocol = errors.New("the answer is in another protocol")
 
 // roundTripTime returns how long the connection's first round trip took.
-func (w *timedConn) roundTripTime() time.Duration { return time.Duration(w.firstResponse.Load()) }
+func (c *timedConn) roundTripTime() time.Duration { return time.Duration(c.firstResponse.Load()) }
 
 // Read implements [net.Conn].
-func (w *timedConn) Read(b []byte) (int, error) {
-	w.extendDeadline()
-	n, err := w.Conn.Read(b)
+func (c *timedConn) Read(b []byte) (int, error) {
+	c.extendDeadline()
+	n, err := c.Conn.Read(b)
 	if n == 0 {
 		return 0, err
 	}
-	isFirst := w.firstResponse.CompareAndSwap(0, int64(max(1, time.Since(w.opened))))
+	isFirst := c.firstResponse.CompareAndSwap(0, int64(max(1, time.Since(c.opened))))
 	if isFirst && isOtherProtocol(b[:n]) {
 		return 0, errOtherProtocol
 	}
@@ -82,10 +82,10 @@ func (w *timedConn) Read(b []byte) (int, error) {
 }
 
 // Write implements [net.Conn].
-func (w *timedConn) Write(b []byte) (sent int, err error) {
+func (c *timedConn) Write(b []byte) (sent int, err error) {
 	for {
-		w.extendDeadline()
-		n, err := w.Conn.Write(b[sent:min(len(b), sent+writeChunkBytes)])
+		c.extendDeadline()
+		n, err := c.Conn.Write(b[sent:min(len(b), sent+writeChunkBytes)])
 		sent += n
 		if err != nil || sent == len(b) {
 			return sent, err

@@ -8,7 +8,7 @@ import (
 // All implements [storage.ArchiveReader].
 func (r Reader) All(yield func(inbox.Item) (bool, error)) error {
 	for last := int64(0); ; {
-		page, err := db.Collect(r.tx, pagedItemDest, limitPageBytes("SELECT "+itemColumns+" FROM item WHERE id > $1 ORDER BY id LIMIT $2", "id"), last, largePage)
+		page, err := db.Collect(r.tx, pagedItemDest, limitPageBytes("SELECT "+itemColumns+" FROM item WHERE id > $1 ORDER BY id LIMIT $2", "id"), last, largePageRows)
 		if err != nil || len(page) == 0 {
 			return err
 		}
@@ -32,7 +32,7 @@ SELECT subscription, subscriber, item FROM shown WHERE item = ANY($1) ORDER BY i
 func (r Reader) Dedupes(queue string, yield func(inbox.Dedupe) error) error {
 	for last := (inbox.Dedupe{}); ; {
 		page, err := db.Collect(r.tx, dedupeDest, dedupeQuery+`
-WHERE $1 IN ('', queue) AND (queue, id) > ($2, $3) ORDER BY queue, id LIMIT $4`, queue, last.Queue, last.ID, headsPage)
+WHERE $1 IN ('', queue) AND (queue, id) > ($2, $3) ORDER BY queue, id LIMIT $4`, queue, last.Queue, last.ID, headsPageRows)
 		if err != nil || len(page) == 0 {
 			return err
 		}

@@ -29,13 +29,13 @@ func (r Reader) BoundBy(subscriber string) ([]inbox.BoundSubscription, error) {
 
 // BoundByBoth implements [storage.BindingPairReader], in at most one round trip.
 func (r Reader) BoundByBoth(first, second string) ([]inbox.BoundSubscription, error) {
-	r.facts.lastLookup = &Lookup{all: true, subscriber: second, earlier: first}
-	one := &prefetchedBindings{lookup: Lookup{all: true, subscriber: first}}
-	two := &prefetchedBindings{lookup: Lookup{all: true, subscriber: second}, earlier: one}
+	r.facts.lastLookup = &Lookup{all: true, subscriber: second, firstSubscriber: first}
+	ofFirst := &prefetchedBindings{lookup: Lookup{all: true, subscriber: first}}
+	ofSecond := &prefetchedBindings{lookup: Lookup{all: true, subscriber: second}, earlier: ofFirst}
 
 	cached := r.facts.prefetched
 	havePair := cached != nil && cached.earlier != nil && !r.tx.Changed()
-	if havePair && cached.lookup == two.lookup && cached.earlier.lookup == one.lookup {
+	if havePair && cached.lookup == ofSecond.lookup && cached.earlier.lookup == ofFirst.lookup {
 		return slices.Concat(cached.earlier.found, cached.found), nil
 	}
 
@@ -45,11 +45,11 @@ func (r Reader) BoundByBoth(first, second string) ([]inbox.BoundSubscription, er
 		err := r.tx.Rows(row.dest(), func() { found = append(found, row.parse()) }, allBindings+" WHERE b.subscriber IN ($1, $2)", first, second)
 		return found, err
 	}
-	if err := r.tx.Ask(append(one.queries(true), two.queries(true)...)...); err != nil {
+	if err := r.tx.Ask(append(ofFirst.queries(true), ofSecond.queries(true)...)...); err != nil {
 		return nil, err
 	}
-	r.facts.prefetched = two
-	return slices.Concat(one.found, two.found), nil
+	r.facts.prefetched = ofSecond
+	return slices.Concat(ofFirst.found, ofSecond.found), nil
 }
 
 // boundRow receives a binding with its subscription.

@@ -15,9 +15,9 @@ type facts struct {
 	last            inbox.Last // the highest item id, pull number and scheduled number ever issued
 	countersChanged bool       // last must be stored with the commit
 
-	dueAt     int64 // the earliest At of a scheduled message; MaxInt64 if there is none
-	madeAt    int64 // the latest MadeAt of a delayed message; MinInt64 if there is none
-	expiresAt int64 // the earliest ExpiresAt of an item; MaxInt64 if there is none
+	earliestDue    int64 // the earliest At of a scheduled message; MaxInt64 if there is none
+	latestMade     int64 // the latest MadeAt of a delayed message; MinInt64 if there is none
+	earliestExpiry int64 // the earliest ExpiresAt of an item; MaxInt64 if there is none
 
 	queues         map[string]queueCounts
 	allQueuesKnown bool // a queue that is not in queues is empty
@@ -43,7 +43,7 @@ const maxQueues = 50
 // newFacts parses the rows of factsQuery. There is a row for each queue, or a single row without a
 // queue if there is none. Without any rows, the inbox does not exist.
 func newFacts(rows []db.Row) *facts {
-	f := &facts{dueAt: math.MaxInt64, madeAt: math.MinInt64, expiresAt: math.MaxInt64, queues: map[string]queueCounts{}, allQueuesKnown: true}
+	f := &facts{earliestDue: math.MaxInt64, latestMade: math.MinInt64, earliestExpiry: math.MaxInt64, queues: map[string]queueCounts{}, allQueuesKnown: true}
 	if len(rows) == 0 {
 		return f
 	}
@@ -51,11 +51,11 @@ func newFacts(rows []db.Row) *facts {
 	f.commits = row.Int(0)
 	f.last = inbox.Last{Item: row.Int(1), Pull: row.Int(2), Scheduled: row.Int(3)}
 	if row[4] != nil {
-		f.dueAt = row.Int(4)
+		f.earliestDue = row.Int(4)
 	}
-	f.madeAt = row.Int(5) // MinInt64 for NULL
+	f.latestMade = row.Int(5) // MinInt64 for NULL
 	if row[6] != nil {
-		f.expiresAt = row.Int(6)
+		f.earliestExpiry = row.Int(6)
 	}
 	f.allQueuesKnown = len(rows) <= maxQueues
 	for _, row := range rows {
@@ -87,4 +87,6 @@ func (f *facts) invalidateQueue(queue string) {
 }
 
 // noneDue reports whether it is certain that no scheduled message of any queue is due.
-func (f *facts) noneDue(by inbox.DueBy) bool { return f.dueAt > by.AtMost && f.madeAt <= by.MadeAfter }
+func (f *facts) noneDue(by inbox.DueBy) bool {
+	return f.earliestDue > by.AtMost && f.latestMade <= by.MadeAfter
+}

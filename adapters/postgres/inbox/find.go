@@ -28,9 +28,9 @@ WHERE q.name BETWEEN $5 AND $6 ORDER BY id DESC LIMIT $4`, append(args, q.FirstQ
 // ScanItems implements [storage.Finder]. Like Scan, it reads page by page.
 func (r Reader) ScanItems(ids []int64, text string, yield func(inbox.Item) (bool, error)) error {
 	query := limitPageBytes("SELECT "+itemColumns+" FROM item WHERE id = ANY($1) AND ($2::bytea = '' OR position($2 IN payload) > 0)", "id DESC")
-	for size := 4 * firstPage; len(ids) > 0; size = largePage {
-		passed := min(size, len(ids))
-		page, err := db.Collect(r.tx, pagedItemDest, query, ids[:passed], []byte(text))
+	for size := 4 * firstPageRows; len(ids) > 0; size = largePageRows {
+		covered := min(size, len(ids))
+		page, err := db.Collect(r.tx, pagedItemDest, query, ids[:covered], []byte(text))
 		if err != nil {
 			return err
 		}
@@ -41,10 +41,10 @@ func (r Reader) ScanItems(ids []int64, text string, yield func(inbox.Item) (bool
 			}
 			bytes += len(item.Payload)
 			if bytes >= pageBytes { // the server ended the page here
-				passed = slices.Index(ids, item.ID) + 1
+				covered = slices.Index(ids, item.ID) + 1
 			}
 		}
-		ids = ids[passed:]
+		ids = ids[covered:]
 	}
 	return nil
 }

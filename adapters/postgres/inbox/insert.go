@@ -50,7 +50,7 @@ func (w Writer) insert(ids []int64, items []inbox.Item) error {
 		payloads[i] = append([]byte{}, item.Payload...) // sent later, when the caller may have reused the buffer
 		if item.ExpiresAt != 0 {
 			expires[i] = &item.ExpiresAt
-			w.facts.expiresAt = min(w.facts.expiresAt, item.ExpiresAt)
+			w.facts.earliestExpiry = min(w.facts.earliestExpiry, item.ExpiresAt)
 		}
 	}
 

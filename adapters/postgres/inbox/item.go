@@ -22,10 +22,10 @@ func (r Reader) Item(id int64) (inbox.Item, bool, error) {
 
 // Items are read in pages. A page ends at a number of rows, or once its payloads reach pageBytes.
 const (
-	firstPage = 32
-	largePage = 512
-	headsPage = 4096
-	pageBytes = 1 << 20
+	firstPageRows = 32
+	largePageRows = 512
+	headsPageRows = 4096
+	pageBytes     = 1 << 20
 )
 
 // limitPageBytes wraps the query rows, which has its own ORDER BY and LIMIT. The result ends with
@@ -46,9 +46,9 @@ func (r Reader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) er
 		return err
 	}
 
-	size, left := firstPage, scan.Limit
+	size, left := firstPageRows, scan.Limit
 	if scan.HeadsOnly {
-		size = headsPage
+		size = headsPageRows
 	}
 	for {
 		if q, known := r.facts.queue(scan.Queue); known && q.newest <= scan.After {
@@ -79,7 +79,7 @@ func (r Reader) Scan(scan storage.Scan, yield func(inbox.Item) (bool, error)) er
 		} else {
 			scan.After = last
 		}
-		size = min(2*size, max(size, largePage)) // double up to largePage, but never shrink
+		size = min(2*size, max(size, largePageRows)) // double up to largePageRows, but never shrink
 	}
 }
 
@@ -141,7 +141,7 @@ func (r Reader) FirstSince(queue string, since int64) (int64, error) {
 
 // Expired implements [storage.ItemReader].
 func (r Reader) Expired(queue string, at int64, limit int) ([]int64, error) {
-	if r.facts.expiresAt > at {
+	if r.facts.earliestExpiry > at {
 		return nil, nil
 	}
 	return r.queryIDs(`
@@ -151,7 +151,7 @@ SELECT id FROM (SELECT id FROM item WHERE queue = $1 AND expires <= $2 ORDER BY 
 
 // Expiries implements [storage.ItemReader].
 func (r Reader) Expiries(items []int64) (map[int64]int64, error) {
-	if r.facts.expiresAt == math.MaxInt64 || len(items) == 0 {
+	if r.facts.earliestExpiry == math.MaxInt64 || len(items) == 0 {
 		return nil, nil
 	}
 	found := map[int64]int64{}

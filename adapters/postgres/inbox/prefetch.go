@@ -40,7 +40,7 @@ func (s *rowRange[T]) add(id int64, row T, fits bool) {
 type Lookup struct {
 	all                      bool // all bindings of the subscriber, whatever their subscription
 	subscription, subscriber string
-	earlier                  string // the first subscriber of BoundByBoth, or ""
+	firstSubscriber          string // the first subscriber of BoundByBoth, or ""
 }
 
 // prefetchedBindings holds the result of a lookup, together with the rows that a pull or an ack

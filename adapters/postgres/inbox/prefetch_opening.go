@@ -38,9 +38,9 @@ func (p *openingPrefetch) repeatLookup(previous *Lookup) (queries []db.Question)
 		return nil
 	}
 	p.bindings = &prefetchedBindings{lookup: *previous}
-	p.bindings.lookup.earlier = ""
-	if previous.earlier != "" {
-		p.bindings.earlier = &prefetchedBindings{lookup: Lookup{all: true, subscriber: previous.earlier}}
+	p.bindings.lookup.firstSubscriber = ""
+	if previous.firstSubscriber != "" {
+		p.bindings.earlier = &prefetchedBindings{lookup: Lookup{all: true, subscriber: previous.firstSubscriber}}
 		queries = p.bindings.earlier.queries(true)
 	}
 	return append(queries, p.bindings.queries(true)...)

@@ -51,7 +51,7 @@ func (r Reader) scheduledPage(query storage.ScheduleQuery, last *inbox.Scheduled
 	if last != nil {
 		c.add("(at, number) > ($%d, $%d)", last.At, last.Number)
 	}
-	size := largePage
+	size := largePageRows
 	if limit > 0 {
 		size = min(size, limit)
 	}
@@ -84,9 +84,9 @@ func (w Writer) Schedule(s inbox.Scheduled) (int64, error) {
 func (w Writer) Reschedule(s inbox.Scheduled) error {
 	w.facts.last.Scheduled = max(w.facts.last.Scheduled, s.Number)
 	w.facts.countersChanged = true
-	w.facts.dueAt = min(w.facts.dueAt, s.At)
+	w.facts.earliestDue = min(w.facts.earliestDue, s.At)
 	if s.Delayed {
-		w.facts.madeAt = max(w.facts.madeAt, s.MadeAt)
+		w.facts.latestMade = max(w.facts.latestMade, s.MadeAt)
 	}
 	return w.tx.Later(`
 INSERT INTO scheduled (number, queue, at, made, delayed, expires, dedupe, key, payload)

@@ -44,9 +44,9 @@ func (r Reader) Backlogs(positions []storage.QueuePosition) ([]storage.Backlog, 
 	for i, p := range positions {
 		queues[i], after[i] = p.Queue, p.After
 	}
-	var at int
+	var ordinal int
 	var one storage.Backlog
-	err := r.tx.Rows([]any{&at, &one.Count, &one.First, &one.CreatedAt}, func() { backlogs[at-1] = one }, `
+	err := r.tx.Rows([]any{&ordinal, &one.Count, &one.First, &one.CreatedAt}, func() { backlogs[ordinal-1] = one }, `
 SELECT p.at, CASE WHEN q.kept = q.last - q.first + 1 THEN q.last - n.seq + 1
   ELSE (SELECT count(*) FROM item WHERE queue = p.queue AND id > p.after) END, n.id, n.created
 FROM unnest($1::text[], $2::bigint[]) WITH ORDINALITY AS p (queue, after, at)

@@ -63,7 +63,7 @@ func (r Reader) Backlogs(positions []storage.QueuePosition) ([]storage.Backlog, 
 	if err != nil {
 		return nil, err
 	}
-	var at int
+	var index int
 	var one storage.Backlog
 	err = r.tx.Scan(`
 SELECT p.key, CASE WHEN q.kept = e.seq - o.seq + 1 THEN e.seq - n.seq + 1
@@ -71,8 +71,8 @@ SELECT p.key, CASE WHEN q.kept = e.seq - o.seq + 1 THEN e.seq - n.seq + 1
 FROM json_each(?) AS p CROSS JOIN queue AS q ON q.name = p.value ->> 0
 CROSS JOIN item AS n ON n.id = (SELECT MIN(id) FROM item WHERE queue_id = q.id AND id > p.value ->> 1)
 CROSS JOIN item AS o ON o.id = (SELECT MIN(id) FROM item WHERE queue_id = q.id)
-CROSS JOIN item AS e ON e.id = q.newest_id`, []any{string(text)}, []any{&at, &one.Count, &one.First, &one.CreatedAt}, func() (bool, error) {
-		backlogs[at] = one
+CROSS JOIN item AS e ON e.id = q.newest_id`, []any{string(text)}, []any{&index, &one.Count, &one.First, &one.CreatedAt}, func() (bool, error) {
+		backlogs[index] = one
 		return true, nil
 	})
 	return backlogs, err

@@ -38,9 +38,9 @@ func execAll(t Tx, script string) error {
 	return nil
 }
 
-// oldTime returns the SQL that converts a column of the old schema from seconds to
+// secondsToMillisSQL returns the SQL that converts a column of the old schema from seconds to
 // milliseconds, with the same limits as toMS.
-func oldTime(column string) string {
+func secondsToMillisSQL(column string) string {
 	return fmt.Sprintf("MAX(%d, MIN(CAST(%s AS INTEGER), %d)) * 1000", int64(-maxSeconds), column, int64(maxSeconds))
 }
 
@@ -52,7 +52,7 @@ func fillSQL() string {
 INSERT INTO queue (name) SELECT queue FROM items UNION SELECT queue FROM subscriptions ORDER BY 1;
 
 INSERT INTO item (id, queue_id, seq, created_ms, key, payload)
-SELECT i.id, q.id, ROW_NUMBER() OVER (PARTITION BY q.id ORDER BY i.id), ` + oldTime("i.created_at") + `,
+SELECT i.id, q.id, ROW_NUMBER() OVER (PARTITION BY q.id ORDER BY i.id), ` + secondsToMillisSQL("i.created_at") + `,
   CAST(i.key AS TEXT), CAST(i.payload AS TEXT)
 FROM items AS i JOIN queue AS q ON q.name = i.queue ORDER BY i.id;
 
@@ -69,15 +69,15 @@ SELECT s.name, q.id, s.rules, s.scan, s.dropped, s.errors, s.parked, COALESCE(s.
 FROM subscriptions AS s JOIN queue AS q ON q.name = s.queue;
 
 INSERT INTO binding (subscription_id, subscriber, position, next_ms, dropped, errors, last_error)
-SELECT s.id, b.Subscriber, b.Cursor, ` + oldTime("b.next_at") + `, b.dropped, b.errors, COALESCE(b.last_error, '')
+SELECT s.id, b.Subscriber, b.Cursor, ` + secondsToMillisSQL("b.next_at") + `, b.dropped, b.errors, COALESCE(b.last_error, '')
 FROM subscribers AS b JOIN subscription AS s ON s.name = b.subscription;
 
 INSERT INTO ack (subscription_id, item_id, owner, at_ms)
-SELECT s.id, a.item, a.owner, ` + oldTime("a.acked_at") + `
+SELECT s.id, a.item, a.owner, ` + secondsToMillisSQL("a.acked_at") + `
 FROM acks AS a JOIN subscription AS s ON s.name = a.subscription JOIN item AS i ON i.id = a.item;
 
 INSERT INTO lease (subscription_id, item_id, owner, granted_ms, until_ms, attempts, parked)
-SELECT s.id, l.item, l.owner, 0, ` + oldTime("l.expires_at") + `, l.attempts, l.parked <> 0
+SELECT s.id, l.item, l.owner, 0, ` + secondsToMillisSQL("l.expires_at") + `, l.attempts, l.parked <> 0
 FROM leases AS l JOIN subscription AS s ON s.name = l.subscription JOIN item AS i ON i.id = l.item`
 }
 

@@ -49,16 +49,16 @@ func (r *reader) DueLanes(now, beyond time.Time, yield func(storage.DueLane) boo
 // free slots. Only after it has met an unwanted workspace does it restrict the last three streams
 // to the wanted ones.
 func (r *reader) DueLanesOf(wanted func(string) bool, now, beyond time.Time, yield func(storage.DueLane) bool) error {
-	queues := []*dueQueue{
+	streams := []*dueStream{
 		{query: selectInterrupted, last: dueEntry{Since: math.MinInt64}, through: math.MaxInt64},
 		{query: selectReady, last: dueEntry{Since: math.MinInt64}, through: math.MaxInt64},
 		{query: selectDue, last: dueEntry{Since: math.MinInt64}, through: toMS(now)},
 		{query: selectDue, last: dueEntry{Since: toMS(beyond), Seq: math.MaxInt64}, through: math.MaxInt64},
 	}
 	seen := map[outbox.Lane]bool{}
-	narrow := sync.OnceValue(func() error { return r.restrictToWanted(queues[1:], wanted, now, beyond) })
+	narrow := sync.OnceValue(func() error { return r.restrictToWanted(streams[1:], wanted, now, beyond) })
 	for {
-		e, ok, err := r.nextDue(queues)
+		e, ok, err := r.nextDue(streams)
 		if err != nil || !ok {
 			return err
 		}
@@ -95,8 +95,8 @@ func (e dueEntry) compare(other dueEntry) int {
 	return cmp.Or(cmp.Compare(e.Since, other.Since), cmp.Compare(e.Seq, other.Seq))
 }
 
-// dueQueue is an ordered stream of due entries, which is read page by page.
-type dueQueue struct {
+// dueStream is an ordered stream of due entries, which is read page by page.
+type dueStream struct {
 	query     string
 	last      dueEntry   // the last entry that was read
 	through   int64      // the latest time to read
@@ -107,11 +107,11 @@ type dueQueue struct {
 	workspaces []any // the argument that restrictToWanted has added to query, if any
 }
 
-// nextDue removes and returns the entry that has waited longest. ok is false if all queues are
+// nextDue removes and returns the entry that has waited longest. ok is false if all streams are
 // exhausted.
-func (r *reader) nextDue(queues []*dueQueue) (e dueEntry, ok bool, err error) {
-	var from *dueQueue
-	for _, q := range queues {
+func (r *reader) nextDue(streams []*dueStream) (e dueEntry, ok bool, err error) {
+	var from *dueStream
+	for _, q := range streams {
 		if err := r.readNextPage(q); err != nil {
 			return dueEntry{}, false, err
 		}
@@ -127,7 +127,7 @@ func (r *reader) nextDue(queues []*dueQueue) (e dueEntry, ok bool, err error) {
 }
 
 // readNextPage refills q.page if it is empty.
-func (r *reader) readNextPage(q *dueQueue) (err error) {
+func (r *reader) readNextPage(q *dueStream) (err error) {
 	if q.exhausted || len(q.page) > 0 {
 		return nil
 	}

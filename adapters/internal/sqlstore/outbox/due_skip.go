@@ -36,16 +36,16 @@ SELECT name FROM waiting
 WHERE EXISTS (SELECT 1 FROM outbox_entry WHERE waits = 1 AND workspace = name AND next_ms <= +?)
    OR EXISTS (SELECT 1 FROM outbox_entry WHERE waits = 1 AND workspace = name AND next_ms > +?)`
 
-// restrictToWanted limits the further pages of queues to the wanted workspaces that have a due
+// restrictToWanted limits the further pages of streams to the wanted workspaces that have a due
 // entry.
-func (r *reader) restrictToWanted(queues []*dueQueue, wanted func(string) bool, now, beyond time.Time) error {
+func (r *reader) restrictToWanted(streams []*dueStream, wanted func(string) bool, now, beyond time.Time) error {
 	var names []string
 	if err := r.tx.Select(&names, selectDueWorkspaces, toMS(now), toMS(beyond)); err != nil {
 		return err
 	}
 	names = slices.DeleteFunc(names, func(name string) bool { return !wanted(name) })
 	list, err := json.Marshal(names)
-	for _, q := range queues {
+	for _, q := range streams {
 		q.query = strings.Replace(q.query, "WHERE ", "WHERE +workspace IN (SELECT value FROM json_each(?)) AND ", 1)
 		q.workspaces = []any{string(list)}
 		if len(names) == 0 {

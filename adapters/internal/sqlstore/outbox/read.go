@@ -135,10 +135,10 @@ func (r *reader) Forgettable(before time.Time) (some bool, err error) {
 	return some, err
 }
 
-// selectDepth counts the entries by status. Its column attempts is negative if any attempt counter
+// selectEntryCounts counts the entries by status. Its column attempts is negative if any attempt counter
 // is invalid, so that Readable treats that group as unreadable. It scans the table in file order,
 // since no index would be faster.
-const selectDepth = `
+const selectEntryCounts = `
 SELECT status, parked_from, COUNT(*) AS value,
   MIN(0, attempts, verify_attempts, transient_fails, failed_no, attempt_no - failed_no) AS attempts
 FROM outbox_entry NOT INDEXED GROUP BY 1, 2, 4`
@@ -157,7 +157,7 @@ func (r *reader) Figures() (map[string]int64, error) {
 	for _, row := range rows {
 		figures[row.Name] = row.Value
 	}
-	if err := r.tx.Select(&rows, selectDepth); err != nil {
+	if err := r.tx.Select(&rows, selectEntryCounts); err != nil {
 		return nil, err
 	}
 	for _, row := range rows {

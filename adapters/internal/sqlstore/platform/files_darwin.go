@@ -21,7 +21,7 @@ func FileSystem(folder string) string {
 	if syscall.Statfs(folder, &stat) != nil {
 		return ""
 	}
-	return macKind(cString(stat.Fstypename[:]), cString(stat.Mntfromname[:]))
+	return macFSName(cString(stat.Fstypename[:]), cString(stat.Mntfromname[:]))
 }
 
 func cString(chars []int8) string {

@@ -49,18 +49,18 @@ func FileSystem(folder string) string {
 	}
 	switch int64(stat.Type) {
 	case fuseMagic:
-		return fuseKind(folder)
+		return fsNameFromMountinfo(folder)
 	case fakeownerMagic:
-		if kind := fuseKind(folder); kind == "virtiofs" {
+		if kind := fsNameFromMountinfo(folder); kind == "virtiofs" {
 			return kind
 		}
 	}
-	return kindOf(int64(stat.Type))
+	return fsNameByMagic(int64(stat.Type))
 }
 
-// kindOf returns the name of a network or shared file system by its statfs type, and "" for any
+// fsNameByMagic returns the name of a network or shared file system by its statfs type, and "" for any
 // other.
-func kindOf(number int64) string {
+func fsNameByMagic(number int64) string {
 	switch uint32(number) {
 	case 0x6969:
 		return "nfs"
@@ -80,9 +80,9 @@ func kindOf(number int64) string {
 	return ""
 }
 
-// fuseKind returns the name that mountinfo gives the file system of folder, such as "fuse.sshfs" or
+// fsNameFromMountinfo returns the name that mountinfo gives the file system of folder, such as "fuse.sshfs" or
 // "virtiofs".
-func fuseKind(folder string) string {
+func fsNameFromMountinfo(folder string) string {
 	var stat syscall.Stat_t
 	if syscall.Stat(folder, &stat) != nil {
 		return ""
@@ -97,16 +97,16 @@ func fuseKind(folder string) string {
 	minor := dev&0xff | dev>>12&0xffffff00
 	device := fmt.Sprintf("%d:%d", major, minor)
 	for lines := bufio.NewScanner(mounts); lines.Scan(); {
-		if kind, ok := mountKind(lines.Text(), device); ok {
+		if kind, ok := parseMountLine(lines.Text(), device); ok {
 			return kind
 		}
 	}
 	return ""
 }
 
-// mountKind returns the file system's name from a line of mountinfo. It returns false if the line
+// parseMountLine returns the file system's name from a line of mountinfo. It returns false if the line
 // describes another device.
-func mountKind(line, device string) (string, bool) {
+func parseMountLine(line, device string) (string, bool) {
 	before, after, found := strings.Cut(line, " - ")
 	fields := strings.Fields(before)
 	kinds := strings.Fields(after)

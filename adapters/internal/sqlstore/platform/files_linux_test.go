@@ -12,7 +12,7 @@ func TestStatfsNumbersNameTheirFileSystems(t *testing.T) {
 		0x01021997: "9p", 0x6A656A63: "fakeowner", 0xEF53: "", 0x01021994: "",
 		int64(int32(-0x00ACB2BE)): "cifs", // where the number has a sign
 	} {
-		if got := kindOf(number); got != want {
+		if got := fsNameByMagic(number); got != want {
 			t.Errorf("%#x: %q, want %q", number, got, want)
 		}
 	}
@@ -21,11 +21,11 @@ func TestStatfsNumbersNameTheirFileSystems(t *testing.T) {
 // Rules: STO-5.6
 func TestFuseTypeIsReadFromTheMountTable(t *testing.T) {
 	const line = "36 35 0:51 / /home/x/remote rw,nosuid shared:1 - fuse.sshfs user@host:/ rw"
-	if kind, ok := mountKind(line, "0:51"); !ok || kind != "fuse.sshfs" {
+	if kind, ok := parseMountLine(line, "0:51"); !ok || kind != "fuse.sshfs" {
 		t.Errorf("mountKind is %q, %v", kind, ok)
 	}
 	for _, other := range []string{"0:5", "36:35", ""} {
-		if kind, ok := mountKind(line, other); ok {
+		if kind, ok := parseMountLine(line, other); ok {
 			t.Errorf("device %q is %q", other, kind)
 		}
 	}

@@ -2,9 +2,9 @@ package platform
 
 import "strings"
 
-// macKind converts a macOS file system type to the name that Linux would use. On macOS, all FUSE
+// macFSName converts a macOS file system type to the name that Linux would use. On macOS, all FUSE
 // file systems have the same type, and only a source such as ann@host:/folder reveals sshfs.
-func macKind(kind, source string) string {
+func macFSName(kind, source string) string {
 	if !strings.HasPrefix(kind, "macfuse") && !strings.HasPrefix(kind, "osxfuse") {
 		return kind
 	}

@@ -13,7 +13,7 @@ func TestMountsOfMacOSAreRecognized(t *testing.T) {
 		{"macfuse", "ann@host:/srv"}: "sshfs", {"osxfuse", "host:"}: "sshfs", {"macfuse_sshfs", "work"}: "sshfs",
 		{"macfuse", "/Users/ann/a:b"}: "macfuse", {"macfuse", "macfuse://1234"}: "macfuse", {"nfs", "host:/srv"}: "nfs", {"apfs", "/dev/disk3"}: "apfs",
 	} {
-		if got := macKind(mount[0], mount[1]); got != want {
+		if got := macFSName(mount[0], mount[1]); got != want {
 			t.Errorf("%q is %s, want %s", mount, got, want)
 		}
 	}
