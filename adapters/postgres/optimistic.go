@@ -52,7 +52,8 @@ const maxOptimisticBytes = 32 << 10
 // statement was sent to the server.
 func (s *Store) publishOptimistically(ctx context.Context, p optimistic.Publish) (id int64, tried bool, err error) {
 	item, schema := p.Item, s.db.Quoted()
-	if p.Store != any(s) || len(item.Payload) > maxOptimisticBytes {
+	wrapped := p.Store != any(s) // a user's wrapper around the store expects to see each change
+	if wrapped || len(item.Payload) > maxOptimisticBytes {
 		return 0, false, nil
 	}
 	args := []any{

@@ -31,7 +31,8 @@ func (db outboxDB) Change(ctx context.Context, create bool, fn func(sqltx.Tx) er
 		// The transactions with create, such as an accept, change single rows. To honor a
 		// cancelable context, a driver starts a goroutine, which costs more than such a statement.
 		// The commit still checks the context.
-		if original := t.ctx; create {
+		if create {
+			original := t.ctx
 			t.ctx = context.WithoutCancel(ctx)
 			defer func() { t.ctx = original }()
 		}

@@ -177,13 +177,7 @@ func (s *Store) verifyStaged(ctx context.Context, name string) error {
 	if _, err := s.change(ctx, writing(inboxSchema), func(*tx) error { return nil }); err != nil {
 		return err
 	}
-	findings, err := s.findDamage(ctx)
-	for _, check := range []func(*tx) ([]string, error){(*tx).findMissingObjects, (*tx).findOrphans, func(t *tx) ([]string, error) { return inbox.FindMiscounts(t) }} {
-		if err != nil || len(findings) > 0 {
-			break
-		}
-		findings, err = s.runCheck(ctx, check)
-	}
+	findings, err := s.firstFindings(ctx)
 	if err == nil && len(findings) > 0 {
 		err = &domain.Error{Code: domain.Corrupt, Text: strings.Join(findings[:min(3, len(findings))], "; ")}
 	}
@@ -199,6 +193,20 @@ func (s *Store) verifyStaged(ctx context.Context, name string) error {
 		Code: domain.CodeOf(err), Text: fmt.Sprintf("the backup %s cannot be used", win.Quote(name)), Err: err,
 		Remedy: remedyAnotherBackup,
 	}
+}
+
+// firstFindings runs the checks that a backup must pass, until one fails or finds something.
+func (s *Store) firstFindings(ctx context.Context) ([]string, error) {
+	if findings, err := s.findDamage(ctx); err != nil || len(findings) > 0 {
+		return findings, err
+	}
+	findMiscounts := func(t *tx) ([]string, error) { return inbox.FindMiscounts(t) }
+	for _, check := range []func(*tx) ([]string, error){(*tx).findMissingObjects, (*tx).findOrphans, findMiscounts} {
+		if findings, err := s.runCheck(ctx, check); err != nil || len(findings) > 0 {
+			return findings, err
+		}
+	}
+	return nil, nil
 }
 
 // discard closes a staged copy and deletes all its files.

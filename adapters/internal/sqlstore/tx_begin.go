@@ -116,8 +116,11 @@ func (s *Store) beginOn(ctx context.Context, wait *lockWaiter, conn *connection,
 		}
 		if found == stateCurrent {
 			again, err := s.completeOpen(ctx, wait, conn, p.write)
-			if err != nil || !again {
-				return version, err == nil, err
+			if err != nil {
+				return 0, false, err
+			}
+			if !again {
+				return version, true, nil
 			}
 			continue
 		}

@@ -81,7 +81,8 @@ func (r reader) Entries(query storage.EntryQuery) ([]outbox.Entry, error) {
 		}
 		for _, e := range entries {
 			e = readableCopy(e)
-			if e.Seq <= query.AfterSeq || query.Status != "" && e.Status != query.Status {
+			otherStatus := query.Status != "" && e.Status != query.Status
+			if e.Seq <= query.AfterSeq || otherStatus {
 				continue
 			}
 			if query.HeadsOnly {

@@ -173,14 +173,16 @@ func (t *Tx) verifyOpening(results [][]Row, p Purpose) (_ *Tx, waitedLong bool, 
 		t.facts = results[last]
 		last--
 	}
-	if len(results[last]) == 0 || results[last][0][2] == nil { // a snapshot from before the tables were created has no version
+	const timeColumn, waitedLongColumn, versionColumn = 0, 1, 2
+	opening := results[last]
+	if len(opening) == 0 || opening[0][versionColumn] == nil { // a snapshot from before the tables were created has no version
 		t.db.rollbackAndRelease(t.conn)
 		return nil, false, errOutdated
 	}
 
-	row := results[last][0]
-	version := row.Int(2)
-	t.begun = row.Int(0)
+	row := opening[0]
+	version := row.Int(versionColumn)
+	t.begun = row.Int(timeColumn)
 	t.db.setClock(t.begun)
 
 	supported := int64(len(t.db.migrations))
@@ -188,7 +190,7 @@ func (t *Tx) verifyOpening(results [][]Row, p Purpose) (_ *Tx, waitedLong bool, 
 		t.mu.Lock() // heartbeat may run before the assignment is done
 		defer t.mu.Unlock()
 		t.heartbeatTimer = time.AfterFunc(heartbeatInterval, t.heartbeat)
-		return t, row.Int(1) > 0, nil
+		return t, row.Int(waitedLongColumn) > 0, nil
 	}
 	t.db.rollbackAndRelease(t.conn)
 	if version < supported {

@@ -98,13 +98,15 @@ func (db *DB) resolveCommit(ctx context.Context, token, begun int64) error {
 INSERT INTO %[2]s.token (id, lost) VALUES (%[3]d, true) ON CONFLICT (id) DO NOTHING;
 SELECT lost::int, %[4]s FROM %[2]s.token WHERE id = %[3]d; COMMIT`,
 		lockWait.Milliseconds(), db.Quoted(), token, serverTime)
+	const selectStatement = 4 // the index of the SELECT in sql
+	const lostColumn, timeColumn = 0, 1
 	for delay := 50 * time.Millisecond; ; delay = min(2*delay, time.Second) {
-		rows, err := db.runAlone(ctx, sql, 4)
+		rows, err := db.runAlone(ctx, sql, selectStatement)
 		switch {
 		case err != nil || len(rows) == 0: // try again
-		case rows[0].Int(1)-begun > (tokenLifetime - tokenMargin).Microseconds():
+		case rows[0].Int(timeColumn)-begun > (tokenLifetime - tokenMargin).Microseconds(): // the token may have been deleted
 			return db.unknownCommitError()
-		case rows[0].Int(0) == 0: // the row is the transaction's own
+		case rows[0].Int(lostColumn) == 0: // the row is the transaction's own
 			return nil
 		default:
 			return &domain.Error{

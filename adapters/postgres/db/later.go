@@ -83,7 +83,8 @@ const maxCallArgs = 100
 // in order, because a statement costs the server more than a call.
 func (t *Tx) queueCall(function string, args []any) {
 	last := len(t.queued.QueuedQueries) - 1
-	if last < 0 || t.queued.QueuedQueries[last] != t.lastCall || len(t.lastCall.Arguments) > maxCallArgs {
+	followsCall := last >= 0 && t.queued.QueuedQueries[last] == t.lastCall
+	if !followsCall || len(t.lastCall.Arguments) > maxCallArgs {
 		t.lastCall = t.queued.Queue("SELECT " + function + "(")
 	} else {
 		t.lastCall.SQL += ", " + function + "("

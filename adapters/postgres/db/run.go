@@ -42,7 +42,7 @@ func (db *DB) run(ctx context.Context, conn *connection, limit time.Duration, sq
 			_, failed = responses.ResultReader().Close()
 		}
 		for n := 0; responses.NextResult(); n++ {
-			i := n - openingStatements
+			i := n - openingStatements // the queries in ahead follow the opening's own statements
 			if i >= 0 && i < len(ahead) {
 				failed = errors.Join(failed, ahead[i].read(pgx.RowsFromResultReader(conn.TypeMap(), responses.ResultReader())))
 				continue

@@ -45,7 +45,8 @@ func (r Reader) BoundByBoth(first, second string) ([]inbox.BoundSubscription, er
 		err := r.tx.Rows(row.dest(), func() { found = append(found, row.parse()) }, allBindings+" WHERE b.subscriber IN ($1, $2)", first, second)
 		return found, err
 	}
-	if err := r.tx.Ask(append(ofFirst.queries(true), ofSecond.queries(true)...)...); err != nil {
+	const withItems = true
+	if err := r.tx.Ask(append(ofFirst.queries(withItems), ofSecond.queries(withItems)...)...); err != nil {
 		return nil, err
 	}
 	r.facts.prefetched = ofSecond

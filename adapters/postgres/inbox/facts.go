@@ -40,6 +40,20 @@ type queueCounts struct{ kept, newest int64 }
 // more, to show whether there are others.
 const maxQueues = 50
 
+// These are the columns of factsQuery.
+const (
+	commitsColumn = iota
+	lastItemColumn
+	lastPullColumn
+	lastScheduledColumn
+	earliestDueColumn
+	latestMadeColumn
+	earliestExpiryColumn
+	queueNameColumn
+	queueKeptColumn
+	queueNewestColumn
+)
+
 // newFacts parses the rows of factsQuery. There is a row for each queue, or a single row without a
 // queue if there is none. Without any rows, the inbox does not exist.
 func newFacts(rows []db.Row) *facts {
@@ -48,19 +62,19 @@ func newFacts(rows []db.Row) *facts {
 		return f
 	}
 	row := rows[0]
-	f.commits = row.Int(0)
-	f.last = inbox.Last{Item: row.Int(1), Pull: row.Int(2), Scheduled: row.Int(3)}
-	if row[4] != nil {
-		f.earliestDue = row.Int(4)
+	f.commits = row.Int(commitsColumn)
+	f.last = inbox.Last{Item: row.Int(lastItemColumn), Pull: row.Int(lastPullColumn), Scheduled: row.Int(lastScheduledColumn)}
+	if row[earliestDueColumn] != nil {
+		f.earliestDue = row.Int(earliestDueColumn)
 	}
-	f.latestMade = row.Int(5) // MinInt64 for NULL
-	if row[6] != nil {
-		f.earliestExpiry = row.Int(6)
+	f.latestMade = row.Int(latestMadeColumn) // MinInt64 for NULL
+	if row[earliestExpiryColumn] != nil {
+		f.earliestExpiry = row.Int(earliestExpiryColumn)
 	}
 	f.allQueuesKnown = len(rows) <= maxQueues
 	for _, row := range rows {
-		if row[7] != nil {
-			f.queues[row.Text(7)] = queueCounts{row.Int(8), row.Int(9)}
+		if row[queueNameColumn] != nil {
+			f.queues[row.Text(queueNameColumn)] = queueCounts{row.Int(queueKeptColumn), row.Int(queueNewestColumn)}
 		}
 	}
 	return f

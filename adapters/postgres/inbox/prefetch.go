@@ -146,7 +146,8 @@ func (r Reader) lookUpBindings(lookup Lookup) ([]inbox.BoundSubscription, error)
 		return slices.Clone(known.found), nil
 	}
 	b := &prefetchedBindings{lookup: lookup}
-	queries := b.queries(r.facts.loadedItem == 0)
+	withItems := r.facts.loadedItem == 0 // a transaction that has loaded an item is not a pull
+	queries := b.queries(withItems)
 	if r.tx.Plain() {
 		queries = b.plainQueries()
 	}

@@ -38,8 +38,11 @@ func limitsQuery(limits map[string]inbox.State) db.Question {
 // State implements [storage.StateReader].
 func (r Reader) State(name string) (inbox.State, error) {
 	complete := r.facts.limits != nil && len(r.facts.limits) < maxLimits
-	if s, known := r.facts.limits[name]; known || complete && strings.HasPrefix(name, inbox.LimitsPrefix) {
+	if s, known := r.facts.limits[name]; known {
 		return s, nil
+	}
+	if complete && strings.HasPrefix(name, inbox.LimitsPrefix) { // all limits were read, and this one was not among them
+		return inbox.State{}, nil
 	}
 	s, _, err := firstRow(db.Collect(r.tx, stateDest, stateQuery+"subscription = $1", stateKey(name)))
 	return s, err

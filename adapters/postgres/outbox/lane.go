@@ -30,15 +30,16 @@ LEFT JOIN outbox_hold AS h ON h.workspace = ` + db.Quote(lane.Workspace)
 }
 
 func newLaneWriter(t *db.Tx, lane outbox.Lane) *laneWriter {
+	const holdReasonColumn, holdSinceColumn, countColumn = 9, 10, 11 // these follow leaseColumns
 	w, row := &laneWriter{tx: t, lane: lane}, t.Facts()[0]
-	if row[0] != nil {
+	if row[0] != nil { // without a lease, all leaseColumns are NULL
 		lease := leaseFrom(row).Lease
 		w.lease = &lease
 	}
-	if row[9] != nil {
-		w.hold = &outbox.Hold{Reason: row.Text(9), Since: fromMS(row.Int(10))}
+	if row[holdReasonColumn] != nil {
+		w.hold = &outbox.Hold{Reason: row.Text(holdReasonColumn), Since: fromMS(row.Int(holdSinceColumn))}
 	}
-	w.entryCount = int(row.Int(11))
+	w.entryCount = int(row.Int(countColumn))
 	return w
 }
 

@@ -28,7 +28,7 @@ func (s Store) ViewOutbox(ctx context.Context, fn func(storage.OutboxReader) err
 
 // UpdateLane implements [storage.OutboxUnits]. It does not block changes to other lanes (PG-8).
 func (s Store) UpdateLane(ctx context.Context, lane outbox.Lane, fn func(storage.LaneWriter) error) error {
-	return s.withLane(ctx, lane, false, func(w *laneWriter) error { return fn(w) })
+	return s.withLane(ctx, lane, createSchema, func(w *laneWriter) error { return fn(w) })
 }
 
 // LastSeq implements [storage.OutboxWatched].
@@ -37,6 +37,12 @@ func (s Store) UpdateLane(ctx context.Context, lane outbox.Lane, fn func(storage
 func (s Store) LastSeq(ctx context.Context) (int64, error) {
 	return s.db.Number(ctx, "SELECT coalesce(max(seq), 0) FROM SCHEMA.outbox_entry")
 }
+
+// These are the values of the parameter skipIfNoSchema.
+const (
+	createSchema      = false
+	skipWithoutSchema = true
+)
 
 // withLane runs fn in a write transaction that has locked the lane. If the schema does not exist,
 // it is created, unless skipIfNoSchema is true; then fn is not called.
@@ -59,7 +65,7 @@ func (s Store) withWorkspace(ctx context.Context, workspace string, skipIfNoSche
 
 // Hold implements [storage.OutboxWorkspaces].
 func (s Store) Hold(ctx context.Context, workspace string, hold outbox.Hold) error {
-	return s.withWorkspace(ctx, workspace, false, func(t *db.Tx) error {
+	return s.withWorkspace(ctx, workspace, createSchema, func(t *db.Tx) error {
 		return t.Later(`
 INSERT INTO outbox_hold (workspace, reason, since_ms) VALUES ($1, $2, $3)
 ON CONFLICT (workspace) DO UPDATE SET reason = excluded.reason, since_ms = excluded.since_ms`, workspace, hold.Reason, toMS(hold.Since))
@@ -68,14 +74,14 @@ ON CONFLICT (workspace) DO UPDATE SET reason = excluded.reason, since_ms = exclu
 
 // Release implements [storage.OutboxWorkspaces].
 func (s Store) Release(ctx context.Context, workspace string) error {
-	return s.withWorkspace(ctx, workspace, true, func(t *db.Tx) error {
+	return s.withWorkspace(ctx, workspace, skipWithoutSchema, func(t *db.Tx) error {
 		return t.Later("DELETE FROM outbox_hold WHERE workspace = $1", workspace)
 	})
 }
 
 // Clean implements [storage.OutboxWorkspaces].
 func (s Store) Clean(ctx context.Context, workspace string, now time.Time) (rows int, err error) {
-	err = s.withWorkspace(ctx, workspace, true, func(t *db.Tx) error {
+	err = s.withWorkspace(ctx, workspace, skipWithoutSchema, func(t *db.Tx) error {
 		_, err := t.Returning([]any{&rows}, `
 WITH e AS (DELETE FROM outbox_entry WHERE workspace = $1 RETURNING 1),
   d AS (DELETE FROM outbox_dedupe WHERE workspace = $1 RETURNING 1),

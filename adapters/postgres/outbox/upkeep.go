@@ -12,7 +12,7 @@ import (
 
 // Renew implements [storage.OutboxUpkeep].
 func (s Store) Renew(ctx context.Context, lease storage.LaneLease, until time.Time) (kept bool, err error) {
-	err = s.withLane(ctx, lease.Lane, true, func(w *laneWriter) error {
+	err = s.withLane(ctx, lease.Lane, skipWithoutSchema, func(w *laneWriter) error {
 		kept = w.lease != nil && w.lease.Token == lease.Token
 		if !kept {
 			return nil
@@ -35,7 +35,7 @@ func (s Store) ClaimHook(
 	ctx context.Context, seen storage.DeliveredRecord, owner string, until time.Time,
 ) (record storage.DeliveredRecord, ok bool, err error) {
 	var row deliveredRow
-	err = s.update(ctx, true, func(t *db.Tx) (err error) {
+	err = s.update(ctx, skipWithoutSchema, func(t *db.Tx) (err error) {
 		ok, err = t.Returning(deliveredDest(&row), `
 UPDATE outbox_delivered SET hook_owner = $2, hook_until_ms = $3, hook_runs = hook_runs + (hook_owner <> $2)::int
 WHERE id = $1 AND NOT hook_done AND (hook_owner = $2 OR hook_owner = $4 AND hook_until_ms = $5)
@@ -54,7 +54,7 @@ func (s Store) SettleHook(ctx context.Context, entryID, owner string, done bool,
 	if done {
 		set, again = "hook_until_ms = $3, hook_done = true, prompt = '', model = NULL", time.Time{}
 	}
-	return s.update(ctx, true, func(t *db.Tx) error {
+	return s.update(ctx, skipWithoutSchema, func(t *db.Tx) error {
 		return t.Later("UPDATE outbox_delivered SET hook_owner = '', "+set+" WHERE id = $1 AND NOT hook_done AND hook_owner = $2",
 			entryID, owner, toMS(again))
 	})
@@ -88,7 +88,7 @@ func (r reader) Forgettable(before time.Time) (some bool, err error) {
 // Forget implements [storage.OutboxUpkeep]. It skips rows that other transactions have locked, so
 // it never waits, and never deletes a record that has just been renewed.
 func (s Store) Forget(ctx context.Context, before time.Time, limit int) (forgotten int, err error) {
-	err = s.update(ctx, true, func(t *db.Tx) error {
+	err = s.update(ctx, skipWithoutSchema, func(t *db.Tx) error {
 		_, err := t.Returning([]any{&forgotten}, `
 WITH old AS (
   SELECT * FROM (SELECT delivered_ms AS at, '' AS workspace, '' AS session, id `+oldDelivered+` ORDER BY delivered_ms, id LIMIT $2 FOR UPDATE SKIP LOCKED) AS r
